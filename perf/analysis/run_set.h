@@ -149,6 +149,14 @@ int run_set_load_measured(const char *path, struct run_set *set, char error[RUN_
 
 void run_set_free(struct run_set *set);
 
+/* Point ${index} of ${scope}, in the order of the set. */
+static inline const struct run_set_point *run_set_member(const struct run_set *set,
+                                                         const struct run_set_scope *scope,
+                                                         size_t index)
+{
+	return &set->points[set->members[scope->first + index]];
+}
+
 /* Whether ${point} belongs to a search. */
 bool run_set_is_probe(const struct run_set_point *point);
 

@@ -16,7 +16,6 @@
 #include "chart_caption.h"
 #include "chart_files.h"
 #include "chart_gnuplot.h"
-#include "chart_list.h"
 #include "chart_page.h"
 #include "chart_series.h"
 #include "chart_systems.h"
@@ -24,6 +23,7 @@
 #include "perf/analysis/run_set.h"
 #include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
+#include "monitor/base/suggest.h"
 #include "chart_metric.h"
 
 enum { SENTENCE_BYTES = 1024, WORDS = 6, WORDS_BYTES = 2048, LEADERS_MAX = 3, RUNNING_MAX = 16 };
@@ -107,6 +107,40 @@ static bool has_any_axis(const struct chart *chart)
 	return chart->against && chart->against->axis == FACTOR_NONE;
 }
 
+/* Whether ${name} is in the comma-separated ${list}, or the list is NULL. */
+static bool is_listed(const char *name, const char *list)
+{
+	size_t length = strlen(name);
+
+	for (const char *entry = list; entry; entry = strchr(entry, ',')) {
+		entry += *entry == ',';
+		if (strncmp(entry, name, length) == 0 && strchr(",", entry[length]))
+			return true;
+	}
+	return !list;
+}
+
+/* Check that each entry of ${list} is one of ${names}, which NULL ends. */
+static int check_list(const char *list, const char *what, const char *const *names, char *error,
+                      size_t room)
+{
+	for (const char *entry = list; entry; entry = strchr(entry, ',')) {
+		char name[64];
+		char hint[SUGGEST_HINT_BYTES];
+		size_t i = 0;
+
+		entry += *entry == ',';
+		sentence(name, sizeof(name), "%.*s", (int)strcspn(entry, ","), entry);
+		while (names[i] && strcmp(names[i], name) != 0)
+			i++;
+		if (names[i])
+			continue;
+		return sentence(error, room, "unknown %s \"%s\"%s", what, name,
+		                suggest_hint(name, names, hint));
+	}
+	return 0;
+}
+
 static int check_axis(const struct chart_choice *choice, char *error, size_t room)
 {
 	char wrong[RUN_SET_ERROR_BYTES];
@@ -114,7 +148,7 @@ static int check_axis(const struct chart_choice *choice, char *error, size_t roo
 	if (point_name_find(choice->x, wrong) == FACTOR_NONE)
 		return sentence(error, room, "--x: %s", wrong);
 	for (size_t i = 0; i < CHARTS; i++) {
-		if (has_any_axis(&charts[i]) && chart_list_has(charts[i].name, choice->charts))
+		if (has_any_axis(&charts[i]) && is_listed(charts[i].name, choice->charts))
 			return 0;
 	}
 	return sentence(error, room, "--x has no effect; add throughput or items to --chart");
@@ -128,31 +162,21 @@ int chart_check(const struct chart_choice *choice, char *error, size_t room)
 
 	for (size_t i = 0; i < CHARTS; i++)
 		names[i] = charts[i].name;
-	failure = chart_list_check(choice->charts, "chart", names, error, room);
+	failure = check_list(choice->charts, "chart", names, error, room);
 	if (!failure && choice->x)
 		failure = check_axis(choice, error, room);
-	return failure ? failure
-	               : chart_list_check(choice->formats, "format", formats, error, room);
+	return failure ? failure : check_list(choice->formats, "format", formats, error, room);
 }
 
 /* The formats in which this drawing is done, with spaces between. */
 static const char *formats_of(const struct drawing *drawing)
 {
-	bool svg = chart_list_has("svg", drawing->choice->formats);
-	bool png = chart_list_has("png", drawing->choice->formats);
+	bool svg = is_listed("svg", drawing->choice->formats);
+	bool png = is_listed("png", drawing->choice->formats);
 
 	if (drawing->visit)
 		return drawing->columns ? "txt" : "svg";
 	return svg && png ? "svg png" : svg ? "svg" : "png";
-}
-
-static bool has_producers(const struct run_set *results)
-{
-	for (size_t i = 0; i < results->count; i++) {
-		if (results->points[i].producers > 0)
-			return true;
-	}
-	return false;
 }
 
 static void set_common(const struct drawing *drawing, struct chart_page *page)
@@ -169,11 +193,7 @@ static void set_common(const struct drawing *drawing, struct chart_page *page)
 	chart_page_number(page, "columns", (double)drawing->columns);
 	chart_page_text(page, "suite", chart_caption_suite(results, caption));
 	chart_page_characters(page, results->suite);
-	chart_page_number(page, "has_producers", has_producers(results));
-	chart_caption_runs(results, caption);
-	chart_page_text(page, "runs", caption);
-	chart_caption_bars(results, caption);
-	chart_page_text(page, "bar", caption);
+	chart_caption_points(page, &results->all);
 	chart_caption_machine(results, caption);
 	chart_page_text(page, "machine", caption);
 }
@@ -187,13 +207,13 @@ static int make_page(const struct drawing *drawing, const struct chart *chart,
 	int made = -1;
 
 	page->findings = drawing->findings;
+	page->results = &drawing->findings->results;
 	page->data = chart_files_open(drawing->folder, page->name, ".dat", "we");
 	page->variables = chart_files_open(drawing->folder, page->name, ".gp", "we");
 	if (page->data && page->variables && chart_page_begin(page)) {
 		set_common(drawing, page);
-		made = chart->write
-		           ? chart->write(&drawing->findings->results, page)
-		           : chart_against(&drawing->findings->results, page, chart->against);
+		made = chart->write ? chart->write(page->results, page)
+		                    : chart_against(page, chart->against);
 		if (made && page->dull && is_for_report(drawing))
 			made = chart_page_skip(page, page->dull);
 		chart_page_number(page, "longest", (double)page->longest);
@@ -214,16 +234,13 @@ static int make_page(const struct drawing *drawing, const struct chart *chart,
 /* Whether gnuplot has left something in every format. */
 static bool is_whole(const struct drawing *drawing, const char *name)
 {
-	const char *formats = formats_of(drawing);
+	char ending[8];
+	int length;
 
-	for (const char *format = formats; *format; format += strspn(format, " ")) {
-		char ending[8];
-		size_t length = strcspn(format, " ");
-
-		snprintf(ending, sizeof(ending), "%.*s", (int)length, format);
+	for (const char *rest = formats_of(drawing); sscanf(rest, "%7s%n", ending, &length) == 1;
+	     rest += length) {
 		if (!chart_files_is_drawn(drawing->folder, name, ending))
 			return false;
-		format += length;
 	}
 	return true;
 }
@@ -409,7 +426,6 @@ static void add_chart(struct drawing *drawing, const struct chart *chart)
 	    chart->per_scenario ? chart_systems_next(results, NULL) : NULL;
 	char name[CHART_FILES_NAME_BYTES];
 	struct chart_page page = { .name = chart->name,
-
 		                   .axis = drawing->axis,
 		                   .scenario = scenario };
 
@@ -474,6 +490,9 @@ static int prepare(struct drawing *drawing, char *error, size_t room)
 
 static int draw_all(struct drawing *drawing)
 {
+	/* Numbers in CSV files and scripts have a point, whatever the user's locale. */
+	locale_t c_locale = newlocale(LC_ALL_MASK, "C", (locale_t)0);
+	locale_t before = uselocale(c_locale);
 	char error[SENTENCE_BYTES];
 
 	drawing->axis = drawing->choice->x ? run_set_find_axis(&drawing->findings->results,
@@ -484,7 +503,7 @@ static int draw_all(struct drawing *drawing)
 		drawing->failed++;
 	} else {
 		for (size_t i = 0; i < CHARTS; i++) {
-			if (chart_list_has(charts[i].name, drawing->choice->charts))
+			if (is_listed(charts[i].name, drawing->choice->charts))
 				add_chart(drawing, &charts[i]);
 		}
 		if (is_for_report(drawing))
@@ -494,19 +513,9 @@ static int draw_all(struct drawing *drawing)
 	}
 	free(drawing->ranked);
 	free(drawing->series);
-	return (drawing->drawn > 0 || is_for_report(drawing)) && drawing->failed == 0 ? 0 : 1;
-}
-
-/* Numbers in CSV files and scripts have a point, whatever the user's locale. */
-static int draw_in_c_locale(struct drawing *drawing)
-{
-	locale_t c_locale = newlocale(LC_ALL_MASK, "C", (locale_t)0);
-	locale_t before = uselocale(c_locale);
-	int result = draw_all(drawing);
-
 	uselocale(before);
 	freelocale(c_locale);
-	return result;
+	return (drawing->drawn > 0 || is_for_report(drawing)) && drawing->failed == 0 ? 0 : 1;
 }
 
 static const struct chart_choice everything;
@@ -519,7 +528,7 @@ int chart_draw(const struct findings *findings, const char *output_folder,
 		                   .folder = output_folder,
 		                   .report = report };
 
-	return draw_in_c_locale(&drawing);
+	return draw_all(&drawing);
 }
 
 int chart_draw_path(const char *results, const char *output_folder,
@@ -552,7 +561,7 @@ int chart_draw_bare(const struct findings *findings, const struct chart_choice *
 		fprintf(report, "cannot create directory %s: %s\n", folder, strerror(result));
 		return 1;
 	}
-	result = draw_in_c_locale(&drawing);
+	result = draw_all(&drawing);
 	own_folder_remove(folder);
 	return result;
 }

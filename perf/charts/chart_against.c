@@ -9,34 +9,15 @@
 #include "chart_metric.h"
 
 /* Along the axis: by number, then by the place of the value, then as the results have it. */
-static int by_place(const void *left, const void *right, void *context)
+static int by_place(const void *left, const void *right)
 {
 	const struct chart_mark *a = left, *b = right;
-	const size_t *places = context;
 
 	if (a->x != b->x)
 		return a->x < b->x ? -1 : 1;
-	if (places[a->value] != places[b->value])
-		return places[a->value] < places[b->value] ? -1 : 1;
+	if (a->value != b->value)
+		return a->value < b->value ? -1 : 1;
 	return (a->point > b->point) - (a->point < b->point);
-}
-
-/* Workers are sorted by their producers; other values keep the order in which they first occur. */
-static bool sort_marks(struct chart_against *chart)
-{
-	size_t *places = calloc(chart->results->count + 1, sizeof(*places));
-
-	if (!places)
-		return false;
-	for (size_t i = chart->count; i-- > 0;) {
-		struct chart_mark *mark = &chart->marks[i];
-
-		mark->value = mark->point->factors[chart->axis].same;
-		places[mark->value] = chart->axis == FACTOR_WORKERS ? mark->value : i;
-	}
-	qsort_r(chart->marks, chart->count, sizeof(*chart->marks), by_place, places);
-	free(places);
-	return true;
 }
 
 /* Whether the lines are the series of chart_series.h, which run along the number of workers. */
@@ -45,128 +26,90 @@ static bool has_suite_series(const struct chart_against *chart)
 	return chart->axis == FACTOR_WORKERS;
 }
 
+/* ${across} is run_set_across() of the scenario of ${b}. */
 static bool are_joined(const struct chart_against *chart, const struct run_set_point *a,
-                       const struct run_set_point *b)
+                       const struct run_set_point *b, factor_set across)
 {
 	if (chart->kind->joined)
-		return chart->kind->joined(chart, a, b);
-	return a->scope == b->scope && run_set_alike(a, b, FACTOR_BIT(chart->axis));
+		return chart->kind->joined(a, b);
+	return a->scope == b->scope &&
+	       (chart->kind->by_series ? run_set_agree(a, b, across)
+	                               : run_set_alike(a, b, FACTOR_BIT(chart->axis)));
 }
 
-static void number_lines(struct chart_against *chart)
+/* Set the line and the value of ${mark} to the indices of the first marks that share them. Along
+ * the workers, lines have the order of their series, and values that of their producers. */
+static void classify(const struct chart_against *chart, struct chart_mark *mark, factor_set across)
 {
-	for (size_t i = 0; i < chart->count; i++) {
-		size_t k = 0;
+	const struct run_set_point *point = mark->point;
 
-		while (k < i && !are_joined(chart, chart->marks[k].point, chart->marks[i].point))
-			k++;
-		chart->marks[i].line = k < i ? chart->marks[k].line : chart->lines++;
+	for (size_t i = (size_t)(mark - chart->marks) + 1; i-- > 0;) {
+		const struct run_set_point *other = chart->marks[i].point;
+
+		if (other && run_set_same(other, point, chart->axis))
+			mark->value = i;
+		if (other && are_joined(chart, other, point, across))
+			mark->line = i;
+	}
+	if (has_suite_series(chart)) {
+		mark->line = chart_series_of(chart->page, point);
+		mark->value = point->factors[FACTOR_WORKERS].same;
 	}
 }
 
-/* Number the lines along any axis, scenario by scenario. The marks are in the results' order. */
-static void number_across(struct chart_against *chart)
+/* Keep the lines of the best-ranked points, number them consecutively, and remove the other marks.
+ * ${lines} is zeroed scratch space with an element per point. */
+static void keep_lines(struct chart_against *chart, size_t *lines)
 {
-	const struct run_set_scope *scope = NULL;
+	const size_t points = chart->results->count;
+	const size_t room = chart->kind->lines_max > 0 ? chart->kind->lines_max : points;
+	size_t all = 0;
+
+	for (size_t i = 0; i < points; i++) {
+		const struct chart_mark *mark = &chart->marks[chart->page->ranked[i]];
+
+		if (mark->point && lines[mark->line] == 0)
+			lines[mark->line] = ++all;
+	}
+	for (size_t i = 0; i < points; i++)
+		lines[i] = lines[i] > 0 && lines[i] <= room ? chart->lines++ : SIZE_MAX;
+	for (size_t i = 0; i < points; i++) {
+		chart->marks[i].line = lines[chart->marks[i].line];
+		if (chart->marks[i].point && chart->marks[i].line != SIZE_MAX)
+			chart->marks[chart->count++] = chart->marks[i];
+	}
+	chart_page_crop(chart->page, chart->lines, all, "series");
+}
+
+struct chart_against chart_against_find(struct chart_page *page, const struct chart_kind *kind)
+{
+	const struct run_set *results = page->results;
+	const enum factor axis = kind->axis != FACTOR_NONE ? kind->axis : page->axis;
+	struct chart_mark *marks = chart_page_alloc(page, results->count, sizeof(*marks));
+	size_t *lines = chart_page_alloc(page, results->count, sizeof(*lines));
+	struct chart_against chart = { results, page, kind, marks, .axis = axis };
 	factor_set across = 0;
-
-	for (size_t i = 0; i < chart->count; i++) {
-		const struct run_set_point *point = chart->marks[i].point;
-		size_t k = 0;
-
-		if (point->scope != scope)
-			across = run_set_across(chart->results, point->scope, chart->axis);
-		scope = point->scope;
-		while (k < i && (chart->marks[k].point->scope != scope ||
-		                 !run_set_agree(chart->marks[k].point, point, across)))
-			k++;
-		chart->marks[i].line = k < i ? chart->marks[k].line : chart->lines++;
-	}
-}
-
-static void number_series(struct chart_against *chart)
-{
-	for (size_t series = 0; series < chart->results->count; series++) {
-		bool shown = false;
-
-		for (size_t i = 0; i < chart->count; i++) {
-			if (chart_series_of(chart->results, chart->page, chart->marks[i].point) !=
-			    series)
-				continue;
-			chart->marks[i].line = chart->lines;
-			shown = true;
-		}
-		chart->lines += shown;
-	}
-}
-
-bool chart_against_find(struct chart_against *chart)
-{
-	const struct run_set *results = chart->results;
-	const struct chart_kind *kind = chart->kind;
-	const enum factor main = kind->axis == FACTOR_NONE ? chart->page->main : FACTOR_NONE;
-	const struct run_set_scope *scope = NULL;
 	bool on_page = true;
 
-	chart->axis = kind->axis != FACTOR_NONE ? kind->axis : chart->page->axis;
-	chart->marks = calloc(results->count + 1, sizeof(*chart->marks));
-	if (!chart->marks)
-		return chart_page_skip(chart->page, "out of memory");
+	if (!marks || !lines)
+		return chart;
 	for (size_t i = 0; i < results->count; i++) {
 		const struct run_set_point *point = &results->points[i];
+		const bool new_scope = i == 0 || point->scope != point[-1].scope;
 
-		if (main != FACTOR_NONE && point->scope != scope)
-			on_page = chart_axis_of(results, point->scope, main) == chart->axis;
-		scope = point->scope;
-		if (on_page && kind->shown(results, point))
-			chart->marks[chart->count++] =
-			    (struct chart_mark){ point, .x = point->factors[chart->axis].number };
+		if (new_scope && page->main != FACTOR_NONE)
+			on_page = chart_axis_of(results, point->scope, page->main) == axis;
+		if (new_scope && kind->by_series)
+			across = run_set_across(results, point->scope, axis);
+		if (!on_page || point->count == 0 || !kind->measure(results, point, marks[i].y))
+			continue;
+		marks[i].point = point;
+		marks[i].x = point->factors[axis].number;
+		classify(&chart, &marks[i], across);
 	}
-	if (kind->by_file)
-		number_lines(chart);
-	else if (kind->by_series && !has_suite_series(chart))
-		number_across(chart);
-	if (!sort_marks(chart)) {
-		free(chart->marks);
-		chart->marks = NULL;
-		return chart_page_skip(chart->page, "out of memory");
-	}
-	if (kind->by_series && has_suite_series(chart))
-		number_series(chart);
-	else if (!kind->by_file && !kind->by_series)
-		number_lines(chart);
-	return true;
-}
-
-/* Drop the lines that have no room, in the reverse order of page->ranked. */
-static void crop_lines(struct chart_against *chart, size_t room)
-{
-	size_t kept[CHART_LINES_MAX], lines = 0, marks = 0;
-
-	for (size_t i = 0; i < chart->results->count * chart->count && lines < room; i++) {
-		const struct chart_mark *mark = &chart->marks[i % chart->count];
-		bool wanted =
-		    mark->point == &chart->results->points[chart->page->ranked[i / chart->count]];
-
-		for (size_t k = 0; k < lines && wanted; k++)
-			wanted = kept[k] != mark->line;
-		if (wanted)
-			kept[lines++] = mark->line;
-	}
-	for (size_t i = 0; i < chart->count; i++) {
-		size_t before = 0, found = 0;
-
-		for (size_t k = 0; k < lines; k++) {
-			before += kept[k] < chart->marks[i].line;
-			found += kept[k] == chart->marks[i].line;
-		}
-		chart->marks[marks] = chart->marks[i];
-		chart->marks[marks].line = before;
-		marks += found;
-	}
-	chart_page_crop(chart->page, lines, chart->lines, "series");
-	chart->lines = lines;
-	chart->count = marks;
+	keep_lines(&chart, lines);
+	qsort(marks, chart.count, sizeof(*marks), by_place);
+	return chart;
 }
 
 size_t chart_against_open(const struct chart_against *chart)
@@ -178,36 +121,67 @@ size_t chart_against_open(const struct chart_against *chart)
 	return open;
 }
 
-bool chart_against(const struct run_set *results, struct chart_page *page,
-                   const struct chart_kind *kind)
+bool chart_against(struct chart_page *page, const struct chart_kind *kind)
 {
-	struct chart_against chart = { .results = results, .page = page, .kind = kind };
+	struct chart_against chart = chart_against_find(page, kind);
 
-	if (!chart_against_find(&chart))
-		return false;
-	if (kind->lines_max > 0 && chart.lines > kind->lines_max)
-		crop_lines(&chart, kind->lines_max);
-	if (chart.count > 0)
-		kind->write(&chart);
-	free(chart.marks);
-	return chart.count > 0 || chart_page_skip(page, kind->nothing);
+	if (chart.count == 0)
+		return *page->reason ? false : chart_page_skip(page, kind->nothing);
+	kind->write(&chart);
+	return true;
 }
 
-void chart_against_ticks(const struct chart_against *chart, double unit, double margin)
+struct chart_range chart_against_range(const struct chart_against *chart, size_t first, size_t last)
+{
+	struct chart_range range = { 0 };
+
+	for (size_t i = 0; i < chart->count; i++) {
+		for (size_t k = first; k <= last; k++) {
+			chart_range_add(&range, chart->marks[i].y[k].bar_low);
+			chart_range_add(&range, chart->marks[i].y[k].median);
+			chart_range_add(&range, chart->marks[i].y[k].bar_high);
+		}
+	}
+	return range;
+}
+
+void chart_against_block(const struct chart_against *chart, size_t line, size_t measure,
+                         double unit, const char *title, const char *header)
+{
+	bool apart = false;
+
+	chart_page_block(chart->page, title, header);
+	for (size_t i = 0; i < chart->count; i++) {
+		const struct chart_mark *mark = &chart->marks[i];
+		const struct spread *y = &mark->y[measure];
+
+		if (mark->line != line || y->count == 0)
+			continue;
+		if (apart)
+			fputc('\n', chart->page->data); /* interrupts the line */
+		apart = chart_axis_is_apart(chart, mark);
+		chart_page_row(chart->page, 10,
+		               (double[]){ mark->x, y->median / unit, y->bar_low / unit,
+		                           y->bar_high / unit, (double)y->count,
+		                           y->ceiling.median > 0 });
+	}
+}
+
+void chart_against_ticks(const struct chart_against *chart, double margin)
 {
 	const struct chart_mark *marks = chart->marks;
 	size_t ticks = 0;
 
-	chart_page_number(chart->page, "x_low", marks[0].x / unit / margin);
-	chart_page_number(chart->page, "x_high", marks[chart->count - 1].x / unit * margin);
+	chart_page_number(chart->page, "x_low", marks[0].x / margin);
+	chart_page_number(chart->page, "x_high", marks[chart->count - 1].x * margin);
 	for (size_t i = 0; i < chart->count; i++)
 		if (i == 0 || marks[i].x > marks[i - 1].x)
-			chart_page_element(chart->page, "x_tick", ++ticks, marks[i].x / unit);
+			chart_page_element(chart->page, "x_tick", ++ticks, marks[i].x);
 	chart_page_number(chart->page, "x_ticks", (double)ticks);
 }
 
-void chart_against_factors(const struct chart_against *chart, const struct run_set_point *point,
-                           char text[POINT_NAME_BYTES])
+static void name_factors(const struct chart_against *chart, const struct run_set_point *point,
+                         char text[POINT_NAME_BYTES])
 {
 	if (has_suite_series(chart))
 		chart_series_factors(chart->results, point, text);
@@ -216,39 +190,45 @@ void chart_against_factors(const struct chart_against *chart, const struct run_s
 		                 text);
 }
 
-size_t chart_against_legends(const struct chart_against *chart, bool with_scenario)
+void chart_against_name(const struct chart_against *chart, size_t line, bool with_scenario,
+                        char text[POINT_NAME_BYTES])
 {
-	const size_t per_panel = chart_page_panels(chart->page, chart->lines);
-	struct chart_series_entry entries[CHART_SERIES_MAX];
+	const struct run_set_point *point = chart_against_first(chart, line);
+	char factors[POINT_NAME_BYTES];
 
-	for (size_t first = 0; first < chart->lines; first += per_panel) {
-		size_t count = 0;
-
-		for (; count < per_panel && first + count < chart->lines; count++) {
-			const struct run_set_point *point =
-			    chart_against_first(chart, first + count)->point;
-			char factors[POINT_NAME_BYTES];
-
-			entries[count].series =
-			    has_suite_series(chart)
-			        ? chart_series_of(chart->results, chart->page, point)
-			        : first + count;
-			chart_against_factors(chart, point,
-			                      with_scenario ? factors : entries[count].name);
-			if (with_scenario)
-				chart_fit(chart->results, point->scenario, factors, CHART_NAME_MAX,
-				          entries[count].name);
-		}
-		chart_series_panel(chart->page, first + 1, entries, count);
-	}
-	return per_panel;
+	name_factors(chart, point, factors);
+	point_name_join(with_scenario ? point->scenario : "", factors, text);
 }
 
-const struct chart_mark *chart_against_first(const struct chart_against *chart, size_t line)
+void chart_against_legends(const struct chart_against *chart, bool with_scenario)
+{
+	const size_t per_panel = chart_page_per_panel(chart->lines);
+	struct chart_series_entry entries[CHART_SERIES_MAX];
+	size_t panels = 0;
+
+	for (size_t line = 0; line < chart->lines; line++) {
+		const struct run_set_point *point = chart_against_first(chart, line);
+		const size_t i = line % per_panel;
+		char factors[POINT_NAME_BYTES];
+
+		entries[i].series =
+		    has_suite_series(chart) ? chart_series_of(chart->page, point) : line;
+		name_factors(chart, point, factors);
+		chart_fit(chart->results, with_scenario ? point->scenario : "", factors,
+		          CHART_NAME_MAX, entries[i].name);
+		if (i + 1 == per_panel || line + 1 == chart->lines)
+			chart_series_panel(chart->page, panels++ * per_panel + 1, entries, i + 1);
+	}
+	chart_page_number(chart->page, "series", (double)chart->lines);
+	chart_page_number(chart->page, "panels", (double)panels);
+	chart_page_number(chart->page, "per_panel", (double)per_panel);
+}
+
+const struct run_set_point *chart_against_first(const struct chart_against *chart, size_t line)
 {
 	const struct chart_mark *mark = chart->marks;
 
 	while (mark->line != line)
 		mark++;
-	return mark;
+	return mark->point;
 }

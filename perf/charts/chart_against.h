@@ -9,13 +9,14 @@
 #include "perf/analysis/point_name.h"
 #include "chart_page.h"
 
-enum { CHART_LINES_MAX = 48 };
+enum { CHART_LINES_MAX = 48, CHART_MEASURES_MAX = 3 };
 
 struct chart_mark {
 	const struct run_set_point *point;
 	size_t line;  /* from 0 */
 	double x;     /* the factor's number */
-	size_t value; /* equal for marks with the same value of the factor */
+	size_t value; /* orders the values of the factor that have the same number */
+	struct spread y[CHART_MEASURES_MAX]; /* the count is 0 if a measure is unknown */
 };
 
 struct chart_against {
@@ -29,15 +30,14 @@ struct chart_against {
 
 struct chart_kind {
 	enum factor axis; /* FACTOR_NONE: any; see chart_axis.h */
-	bool by_file;     /* lines are numbered as the results have them, not along the axis */
-	bool by_series; /* each line is a series (see chart_series.h), in the order of their numbers
-	                 */
-	size_t lines_max; /* at most CHART_LINES_MAX; 0: no limit */
-	bool (*shown)(const struct run_set *results, const struct run_set_point *point);
+	bool by_series;   /* each line is a series; see chart_series.h */
+	size_t lines_max; /* 0: no limit */
+	/* Set the measures of ${point} in ${y}. Returns whether the point is shown. */
+	bool (*measure)(const struct run_set *results, const struct run_set_point *point,
+	                struct spread *y);
 	/* Whether a line joins two points. NULL: it does if they are of one scenario, and differ in
 	 * nothing but the axis. */
-	bool (*joined)(const struct chart_against *chart, const struct run_set_point *a,
-	               const struct run_set_point *b);
+	bool (*joined)(const struct run_set_point *a, const struct run_set_point *b);
 	void (*write)(struct chart_against *chart);
 	const char *nothing; /* why there is no such chart without marks */
 };
@@ -46,29 +46,36 @@ extern const struct chart_kind chart_throughput, chart_polling, chart_load, char
 extern const struct chart_kind chart_network, chart_items;
 
 /* Draw a chart of ${kind}. Returns as a chart_writer. */
-bool chart_against(const struct run_set *results, struct chart_page *page,
-                   const struct chart_kind *kind);
+bool chart_against(struct chart_page *page, const struct chart_kind *kind);
 
-/* Find the marks and lines alone, for who draws several such axes; free(${chart}->marks) releases
- * them. ${chart} has results, page and kind. False: there is not enough memory. */
-bool chart_against_find(struct chart_against *chart);
+/* Only find the marks and lines, for a page with several axes. */
+struct chart_against chart_against_find(struct chart_page *page, const struct chart_kind *kind);
 
-/* Lay out the x axis for ${unit} of the factor to one on it, with ticks at the numbers that were
- * run and nowhere else: from the lowest, divided by ${margin}, to the highest times that. */
-void chart_against_ticks(const struct chart_against *chart, double unit, double margin);
+/* The range of the error bars of the measures ${first} to ${last}. */
+struct chart_range chart_against_range(const struct chart_against *chart, size_t first,
+                                       size_t last);
+
+/* Write a block with ${measure} along ${line}, in ${unit}. ${header} names the first few or all of
+ * these columns: x, the median, the two ends of its bar, the runs, and 1 for a lower bound. */
+void chart_against_block(const struct chart_against *chart, size_t line, size_t measure,
+                         double unit, const char *title, const char *header);
+
+/* Lay out the x axis with ticks at the numbers that were run and nowhere else: from the lowest,
+ * divided by ${margin}, to the highest times that. */
+void chart_against_ticks(const struct chart_against *chart, double margin);
 
 /* Distribute the lines, each of which is a series, over panels and write their legends. The names
- * omit the scenario unless ${with_scenario}. Returns the number of lines per panel. */
-size_t chart_against_legends(const struct chart_against *chart, bool with_scenario);
+ * omit the scenario unless ${with_scenario}. */
+void chart_against_legends(const struct chart_against *chart, bool with_scenario);
 
-/* Name the factors that distinguish the line of ${point} within its scenario. */
-void chart_against_factors(const struct chart_against *chart, const struct run_set_point *point,
-                           char text[POINT_NAME_BYTES]);
+/* Name ${line} by its factors and, ${with_scenario}, by the full name of its scenario. */
+void chart_against_name(const struct chart_against *chart, size_t line, bool with_scenario,
+                        char text[POINT_NAME_BYTES]);
 
 /* How many marks are of an open loop. */
 size_t chart_against_open(const struct chart_against *chart);
 
-/* The first mark of ${line}. */
-const struct chart_mark *chart_against_first(const struct chart_against *chart, size_t line);
+/* The first point of ${line}. */
+const struct run_set_point *chart_against_first(const struct chart_against *chart, size_t line);
 
 #endif

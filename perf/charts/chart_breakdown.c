@@ -7,7 +7,6 @@
 #include "chart_page.h"
 
 #include <math.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "chart_fit.h"
@@ -42,18 +41,16 @@ struct breakdown {
 /* Add up the rows of all good runs, point by point. */
 static void add_up(struct breakdown *chart)
 {
-	const struct csv_table *table = &chart->rows.table;
+	const struct csv_table *table = chart->rows.table;
 
 	for (size_t row = 0; row < table->rows; row++) {
 		const char *name = csv_read_cell(table, row, "operation");
 		double count = csv_read_value(table, row, "count");
 		double mean_ns = csv_read_value(table, row, "mean_ns");
 		bool response = strcmp(csv_read_cell(table, row, "clock"), "response") == 0;
-		enum operation operation = 0;
+		enum operation operation = chart_rows_operation(name);
 		struct sum *sum;
 
-		while (operation < OPERATIONS && strcmp(operation_name(operation), name) != 0)
-			operation++;
 		if (chart->rows.run[row] == SIZE_MAX || operation == OPERATIONS || isnan(mean_ns) ||
 		    !(count > 0))
 			continue;
@@ -73,11 +70,6 @@ static double mean_ns(const struct breakdown *chart, size_t point, enum operatio
 	return sum->operations > 0 ? sum->ns / sum->operations : NAN;
 }
 
-static double or_nothing(double value_ns)
-{
-	return value_ns > 0 ? value_ns : 0;
-}
-
 /* An operation that had a schedule, or the item that it put. Returns whether there is one. */
 static bool find_scheduled(const struct breakdown *chart, size_t point, enum operation operation,
                            struct bar *found)
@@ -89,7 +81,7 @@ static bool find_scheduled(const struct breakdown *chart, size_t point, enum ope
 
 	if (isnan(service_ns) || isnan(response_ns))
 		return false;
-	bar.part_ns[LAG] = or_nothing(response_ns - service_ns);
+	bar.part_ns[LAG] = fmax(0, response_ns - service_ns);
 	bar.part_ns[SERVICE] = service_ns;
 	const double item_ns =
 	    run_set_column(chart->results, bar.point, "item_latency_mean_ns").median;
@@ -97,8 +89,8 @@ static bool find_scheduled(const struct breakdown *chart, size_t point, enum ope
 	if (operation == OPERATION_PUT && item_ns > 0) {
 		bar.operation = "item";
 		/* A consumer may have the item before its put returns. */
-		bar.part_ns[SERVICE] = fmin(service_ns, or_nothing(item_ns - bar.part_ns[LAG]));
-		bar.part_ns[BUFFER] = or_nothing(item_ns - response_ns);
+		bar.part_ns[SERVICE] = fmin(service_ns, fmax(0, item_ns - bar.part_ns[LAG]));
+		bar.part_ns[BUFFER] = fmax(0, item_ns - response_ns);
 	}
 	*found = bar;
 	return true;
@@ -115,38 +107,18 @@ static bool find_turn(const struct breakdown *chart, size_t point, struct bar *f
 	if (isnan(enter_ns) || isnan(exit_ns))
 		return false;
 	bar.part_ns[LAG] =
-	    or_nothing(mean_ns(chart, point, OPERATION_ENTER, OPERATION_RESPONSE) - enter_ns);
+	    fmax(0, mean_ns(chart, point, OPERATION_ENTER, OPERATION_RESPONSE) - enter_ns);
 	bar.part_ns[WAIT] = enter_ns;
-	bar.part_ns[HOLD] = or_nothing((double)shown->factors[FACTOR_HOLD].number);
+	bar.part_ns[HOLD] = fmax(0, (double)shown->factors[FACTOR_HOLD].number);
 	bar.part_ns[EXIT] = exit_ns;
 	*found = bar;
 	return true;
 }
 
-static bool find_bar(const struct breakdown *chart, const struct run_set_point *point,
-                     struct bar *bar)
+static bool find_bar(const struct breakdown *chart, size_t index, struct bar *bar)
 {
-	const size_t index = (size_t)(point - chart->results->points);
-
 	return find_turn(chart, index, bar) || find_scheduled(chart, index, OPERATION_PUT, bar) ||
 	       find_scheduled(chart, index, OPERATION_BROADCAST, bar);
-}
-
-static size_t count_bars(const void *chart, const struct run_set_point *point)
-{
-	struct bar bar;
-
-	return find_bar(chart, point, &bar);
-}
-
-static void gather(struct breakdown *chart)
-{
-	const struct run_set_point *kept[BARS_MAX];
-
-	chart->count = chart_page_keep(chart->page, chart->results, count_bars, chart, kept,
-	                               BARS_MAX, "points");
-	for (size_t i = 0; i < chart->count; i++)
-		find_bar(chart, kept[i], &chart->bars[i]);
 }
 
 /* A block for each part: where it begins and ends in each bar. */
@@ -206,19 +178,20 @@ bool chart_breakdown(const struct run_set *results, struct chart_page *page)
 {
 	static const char *const columns[] = { "operation", "clock", "count", "mean_ns", NULL };
 	struct breakdown chart = { .results = results, .page = page };
+	size_t *needs = chart_page_alloc(page, results->count, sizeof(*needs));
 
-	if (chart_rows_load(results, "operations.csv", columns, &chart.rows, page->reason,
-	                    sizeof(page->reason)))
+	chart.sums = chart_page_alloc(page, results->count, sizeof(*chart.sums));
+	if (!needs || !chart.sums || !chart_rows_load(page, "operations.csv", columns, &chart.rows))
 		return false;
-	chart.sums = calloc(results->count, sizeof(*chart.sums));
-	if (chart.sums) {
-		add_up(&chart);
-		gather(&chart);
+	add_up(&chart);
+	for (size_t i = 0; i < results->count; i++)
+		needs[i] = find_bar(&chart, i, &(struct bar){ 0 });
+	chart_page_keep(page, needs, BARS_MAX, "points");
+	for (size_t i = 0; i < results->count; i++) {
+		if (needs[i])
+			find_bar(&chart, i, &chart.bars[chart.count++]);
 	}
-	if (chart.count > 0)
-		write_bars(&chart);
-	free(chart.sums);
-	chart_rows_free(&chart.rows);
+	write_bars(&chart);
 	return chart.count > 0 ||
 	       chart_page_skip(page, "needs a lock workload or an open-loop run (mode = open)");
 }

@@ -1,31 +1,12 @@
 /* chart_caption.c: see chart_caption.h. */
 #include "chart_caption.h"
 
-#include <limits.h>
-#include <stdint.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "perf/results/manifest.h"
 #include "perf/run/item_result.h"
 #include "perf/statistics/statistics.h"
 #include "monitor/base/sentence.h"
-
-/* How many good runs the points have that have any, at the least and at the most. */
-static void count_runs(const struct run_set *results, size_t *least, size_t *most)
-{
-	*least = SIZE_MAX;
-	*most = 0;
-	for (size_t i = 0; i < results->count; i++) {
-		size_t runs = results->points[i].count;
-
-		if (runs > 0 && runs < *least)
-			*least = runs;
-		if (runs > *most)
-			*most = runs;
-	}
-}
 
 const char *chart_caption_suite(const struct run_set *results, char text[CHART_CAPTION_BYTES])
 {
@@ -34,73 +15,49 @@ const char *chart_caption_suite(const struct run_set *results, char text[CHART_C
 	return text;
 }
 
-static bool has_lower_bounds(const struct run_set *results)
+/* An error bar is the median's 95 % confidence interval, if a point has enough ${runs}. */
+static void describe_bars(struct chart_page *page, struct chart_range runs)
 {
-	for (size_t i = 0; i < results->count; i++) {
-		if (pooled_any_at_least(&results->points[i], 1) ||
-		    pooled_at_least(&results->points[i], ITEM_RESULT_NAME, OPERATION_RESPONSE, 1))
-			return true;
-	}
-	return false;
-}
+	char text[CHART_CAPTION_BYTES] = "";
 
-void chart_caption_runs(const struct run_set *results, char text[CHART_CAPTION_BYTES])
-{
-	size_t least, most;
-	char per_point[64];
-
-	*text = '\0';
-	if (results->count == 0)
-		return;
-	count_runs(results, &least, &most);
-	if (least < most)
-		sentence(per_point, sizeof(per_point), "%zu to %zu runs", least, most);
-	else
-		sentence(per_point, sizeof(per_point), "%zu run%s", most, sentence_s(most));
-	sentence(text, CHART_CAPTION_BYTES, "%s%s per point%s.%s",
-	         results->simulated == 0               ? ""
-	         : results->simulated < results->count ? "Partly simulated. "
-	                                               : "Simulated. ",
-	         per_point, results->runs > results->runs_ok ? ", without failed runs" : "",
-	         has_lower_bounds(results) ? " Some latencies are only lower bounds." : "");
-}
-
-void chart_caption_bars(const struct run_set *results, char text[CHART_CAPTION_BYTES])
-{
-	size_t least, most;
-
-	count_runs(results, &least, &most);
-	if (most < 2)
-		*text = '\0';
-	else if (most < STATISTICS_RUNS_MIN)
-		snprintf(text, CHART_CAPTION_BYTES, "Error bar: minimum to maximum.");
-	else if (least >= STATISTICS_RUNS_MIN)
-		snprintf(text, CHART_CAPTION_BYTES,
-		         "Error bar: 95 %% confidence interval of the median.");
-	else
-		snprintf(text, CHART_CAPTION_BYTES,
+	if (runs.low >= STATISTICS_RUNS_MIN)
+		sentence(text, sizeof(text), "Error bar: 95 %% confidence interval of the median.");
+	else if (runs.high >= STATISTICS_RUNS_MIN)
+		sentence(text, sizeof(text),
 		         "Error bar: 95 %% confidence interval (range below %d runs).",
 		         STATISTICS_RUNS_MIN);
+	else if (runs.high > 1)
+		sentence(text, sizeof(text), "Error bar: minimum to maximum.");
+	chart_page_text(page, "bar", text);
 }
 
-void chart_caption_scenario(const struct run_set *results, const struct run_set_point *point,
-                            char runs[CHART_CAPTION_BYTES], char bars[CHART_CAPTION_BYTES])
+void chart_caption_points(struct chart_page *page, const struct run_set_scope *scope)
 {
-	struct run_set part = { .points = calloc(results->count, sizeof(*results->points)) };
+	char text[CHART_CAPTION_BYTES] = "";
+	struct chart_range runs = { 0 };
+	bool failed = false, bounds = false, producers = false;
+	size_t simulated = 0;
 
-	for (size_t i = 0; part.points && i < results->count; i++) {
-		const struct run_set_point *member = &results->points[i];
+	for (size_t i = 0; i < scope->count; i++) {
+		const struct run_set_point *point = run_set_member(page->results, scope, i);
 
-		if (strcmp(member->scenario, point->scenario) != 0)
-			continue;
-		part.points[part.count++] = *member;
-		part.runs += member->runs;
-		part.runs_ok += member->count;
-		part.simulated += member->simulated;
+		chart_range_add(&runs, (double)point->count);
+		simulated += point->simulated;
+		failed |= point->runs > point->count;
+		producers |= point->producers > 0;
+		bounds |= pooled_any_at_least(point, 1) ||
+		          pooled_at_least(point, ITEM_RESULT_NAME, OPERATION_RESPONSE, 1);
 	}
-	chart_caption_runs(part.points ? &part : results, runs);
-	chart_caption_bars(part.points ? &part : results, bars);
-	free(part.points);
+	if (simulated > 0)
+		strcpy(text, simulated < scope->count ? "Partly simulated. " : "Simulated. ");
+	if (runs.low < runs.high)
+		sentence_append(text, sizeof(text), "%.0f to ", runs.low);
+	sentence_append(text, sizeof(text), "%.0f run%s per point%s.%s", runs.high,
+	                sentence_s((size_t)runs.high), failed ? ", without failed runs" : "",
+	                bounds ? " Some latencies are only lower bounds." : "");
+	chart_page_text(page, "runs", scope->count > 0 ? text : "");
+	chart_page_number(page, "has_producers", producers);
+	describe_bars(page, runs);
 }
 
 void chart_caption_machine(const struct run_set *results, char text[CHART_CAPTION_BYTES])

@@ -8,15 +8,12 @@
  */
 #include "chart_page.h"
 
-#include <limits.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "chart_fit.h"
 #include "perf/analysis/metrics.h"
-#include "monitor/base/sentence.h"
 #include "monitor/base/utf8.h"
 
 enum { ROWS_MAX = 40, ROW_NAME_MAX = 52 };
@@ -33,7 +30,7 @@ struct change {
 };
 
 struct comparison {
-	struct csv_table table;
+	const struct csv_table *table;
 	const struct run_set *results;
 	struct chart_page *page;
 	struct change *changes; /* the greatest first */
@@ -45,7 +42,7 @@ struct comparison {
 /* A ratio, where 1 is no change, in percent. */
 static double percent(const struct comparison *chart, size_t row, const char *column)
 {
-	return 100 * (csv_read_value(&chart->table, row, column) - 1);
+	return 100 * (csv_read_value(chart->table, row, column) - 1);
 }
 
 static int by_size(const void *left, const void *right)
@@ -65,14 +62,14 @@ static double ratio(double change)
 static void gather(struct comparison *chart)
 {
 	chart->ratios =
-	    chart->table.rows > 0 && csv_read_cell(&chart->table, 0, "by_key")[0] != '\0';
-	for (size_t row = 0; row < chart->table.rows; row++) {
+	    chart->table->rows > 0 && csv_read_cell(chart->table, 0, "by_key")[0] != '\0';
+	for (size_t row = 0; row < chart->table->rows; row++) {
 		struct change change = { row, percent(chart, row, "change_ratio"),
 			                 percent(chart, row, "ci_low"),
 			                 percent(chart, row, "ci_high"), 0 };
 
 		change.size = fabs(chart->ratios ? log(ratio(change.percent)) : change.percent);
-		if (strcmp(csv_read_cell(&chart->table, row, "verdict"), "regressed") == 0)
+		if (strcmp(csv_read_cell(chart->table, row, "verdict"), "regressed") == 0)
 			change.size += 100 * ratio_max; /* first, so that cropping keeps it */
 		if (isnan(change.high))                 /* of a base that is 0 in some samples */
 			change.high = INFINITY;
@@ -94,17 +91,17 @@ static void name_row(struct comparison *chart, size_t index)
 {
 	const struct change *change = &chart->changes[index];
 	const struct metric *metric =
-	    metrics_find(csv_read_cell(&chart->table, change->row, "metric"));
+	    metrics_find(csv_read_cell(chart->table, change->row, "metric"));
 	const char *label =
-	    metric ? metric->label : csv_read_cell(&chart->table, change->row, "metric");
+	    metric ? metric->label : csv_read_cell(chart->table, change->row, "metric");
 	char point[POINT_NAME_BYTES], name[POINT_NAME_BYTES], note[POINT_NAME_BYTES];
 
-	chart_fit(chart->results, csv_read_cell(&chart->table, change->row, "scenario"),
-	          csv_read_cell(&chart->table, change->row, "point"),
+	chart_fit(chart->results, csv_read_cell(chart->table, change->row, "scenario"),
+	          csv_read_cell(chart->table, change->row, "point"),
 	          ROW_NAME_MAX - utf8_width(label) - 2, point);
 	point_name_join(point, label, name);
 	chart_page_name(chart->page, "row_name", index + 1, name);
-	const char *verdict = csv_read_cell(&chart->table, change->row, "verdict");
+	const char *verdict = csv_read_cell(chart->table, change->row, "verdict");
 	if (chart->ratios)
 		snprintf(note, sizeof(note), change->percent < 9900 ? "%.3gx  %s" : "%.0fx  %s",
 		         1 + change->percent / 100, verdict);
@@ -126,7 +123,7 @@ static void write_verdict(struct comparison *chart, const char *verdict, size_t 
 	for (size_t i = 0; i < rows; i++) {
 		const struct change *change = &chart->changes[i];
 
-		if (strcmp(csv_read_cell(&chart->table, change->row, "verdict"), verdict) != 0)
+		if (strcmp(csv_read_cell(chart->table, change->row, "verdict"), verdict) != 0)
 			continue;
 		fprintf(chart->page->data, "%.6g,%zu,%.6g,%.6g\n", clip(chart, change->percent),
 		        i + 1, clip(chart, change->low), clip(chart, change->high));
@@ -168,7 +165,7 @@ static void lay_out_ratios(struct comparison *chart, size_t rows)
 /* The axis, as wide to the left as to the right, with two or so ticks on either side. */
 static void lay_out(struct comparison *chart, size_t rows)
 {
-	double away = 0, threshold = 100 * csv_read_value(&chart->table, chart->changes[0].row,
+	double away = 0, threshold = 100 * csv_read_value(chart->table, chart->changes[0].row,
 	                                                  "threshold_ratio");
 
 	for (size_t i = 0; i < rows; i++)
@@ -190,14 +187,14 @@ static void write_rows(struct comparison *chart)
 {
 	size_t rows = chart->count < ROWS_MAX ? chart->count : ROWS_MAX;
 	char runs[POINT_NAME_BYTES];
-	const char *by = csv_read_cell(&chart->table, 0, "by_key");
+	const char *by = csv_read_cell(chart->table, 0, "by_key");
 
 	chart->page->answers = true;
 	lay_out(chart, rows);
 	chart_page_text(chart->page, "by_key", by);
 	snprintf(runs, sizeof(runs), "Runs: %s new, %s baseline.",
-	         csv_read_cell(&chart->table, chart->changes[0].row, "new_n"),
-	         csv_read_cell(&chart->table, chart->changes[0].row, "base_n"));
+	         csv_read_cell(chart->table, chart->changes[0].row, "new_n"),
+	         csv_read_cell(chart->table, chart->changes[0].row, "base_n"));
 	chart_page_text(chart->page, "both", runs);
 	chart_page_number(chart->page, "rows", (double)rows);
 	chart_page_number(chart->page, "without", (double)chart->without);
@@ -211,21 +208,14 @@ static void write_rows(struct comparison *chart)
 
 bool chart_comparison(const struct run_set *results, struct chart_page *page)
 {
-	struct comparison chart = { .results = results, .page = page };
-	char path[PATH_MAX];
+	struct comparison chart = { chart_page_read(page, COMPARISON_NAME), results, .page = page };
 
-	sentence(path, sizeof(path), "%s/" COMPARISON_NAME, results->folder);
-	if (access(path, F_OK) != 0)
-		return chart_page_skip(page, "the results have no " COMPARISON_NAME);
-	if (csv_read(path, &chart.table, page->reason, sizeof(page->reason)))
+	if (!chart.table ||
+	    !(chart.changes = chart_page_alloc(page, chart.table->rows, sizeof(*chart.changes))))
 		return false;
-	chart.changes = calloc(chart.table.rows + 1, sizeof(*chart.changes));
-	if (chart.changes)
-		gather(&chart);
+	gather(&chart);
 	if (chart.count > 0)
 		write_rows(&chart);
-	free(chart.changes);
-	csv_read_free(&chart.table);
 	return chart.count > 0 ||
 	       chart_page_skip(page, "no row of comparison.csv could be compared");
 }

@@ -10,7 +10,6 @@
 #include <string.h>
 
 #include "chart_caption.h"
-#include "chart_question.h"
 #include "perf/recovery/recovery_attempt.h"
 #include "monitor/base/sentence.h"
 #include "monitor/base/utf8.h"
@@ -69,12 +68,7 @@ static struct spread spread_of(const struct engines *chart, size_t index, enum m
 		if (chart->latency)
 			return spread;
 		value = chart_systems_p99_ns(&chart->systems, point, &at_least);
-		return (struct spread){ .count = value >= 0,
-			                .median = value,
-			                .low = value,
-			                .high = value,
-			                .bar_low = value,
-			                .bar_high = value,
+		return (struct spread){ value >= 0, value, .bar_low = value, .bar_high = value,
 			                .ceiling.median = at_least ? INFINITY : 0 };
 	case CPU:
 		return point->throughput.count > 0 ? point->cpu_ns : spread;
@@ -87,71 +81,40 @@ static struct spread spread_of(const struct engines *chart, size_t index, enum m
 	default:
 		if (!of_waiters || run_set_spread(results, point, &lost, &spread, error) != 0)
 			return (struct spread){ 0 };
-		spread.median /= RECOVERY_SIGNALS;
-		spread.bar_low /= RECOVERY_SIGNALS;
-		spread.bar_high /= RECOVERY_SIGNALS;
-		return spread;
+		return chart_metric_scale(spread, 1.0 / RECOVERY_SIGNALS);
 	}
 }
 
-/* Where one point is seen in a panel. */
-struct mark {
-	size_t series;
-	double y; /* on its engine's line, those of all series beside each other */
-	struct spread spread;
-};
-
-/* False: it is not there. */
-static bool mark_of(const struct engines *chart, const struct chart_systems_row *row,
-                    enum measure measure, size_t index, struct mark *mark)
+/* The value that a panel shows for point ${index}. The count is 0 if the point is not there. */
+static struct spread mark_of(const struct engines *chart, size_t index, enum measure measure)
 {
 	const struct run_set_point *point = &chart->results->points[index];
-	const size_t system = chart_systems_place(&chart->systems, point);
+	struct spread spread = { 0 };
 
-	if (strcmp(point->scenario, row->scenario) != 0 || system == chart->systems.count ||
-	    chart->lines[system] == 0)
-		return false;
-	mark->series = chart_systems_series(row, point);
-	mark->y = (double)chart->lines[system] +
-	          0.8 * (((double)mark->series + 0.5) / (double)row->series_count - 0.5);
-	mark->spread = spread_of(chart, index, measure);
-	return mark->series < row->series_count && mark->spread.count > 0 &&
-	       (titles[measure].share || mark->spread.median > 0);
+	if (point->scope == chart->page->scenario->scope &&
+	    chart_systems_place(&chart->systems, point) < chart->systems.count &&
+	    chart_systems_series(&chart->row, point) < chart->row.series_count)
+		spread = spread_of(chart, index, measure);
+	return titles[measure].share || spread.median > 0 ? spread : (struct spread){ 0 };
 }
 
-/* From the least to the greatest of a panel; false: there is nothing in it. */
-static bool find_range(const struct engines *chart, const struct chart_systems_row *row,
-                       enum measure measure, double *low, double *high)
+/* A block for one series. On an engine's line, the marks of all series are beside each other. */
+static void write_marks(const struct engines *chart, size_t series, enum measure measure,
+                        double unit)
 {
-	struct mark mark;
+	const double aside = 0.8 * (((double)series + 0.5) / (double)chart->row.series_count - 0.5);
 
-	*low = INFINITY;
-	*high = 0;
+	chart_page_block(chart->page, titles[measure].text, "y,median,low,high,lower_bound");
 	for (size_t i = 0; i < chart->results->count; i++) {
-		if (!mark_of(chart, row, measure, i, &mark))
+		const struct run_set_point *point = &chart->results->points[i];
+		const struct spread mark = mark_of(chart, i, measure);
+
+		if (mark.count == 0 || chart_systems_series(&chart->row, point) != series)
 			continue;
-		*low = fmin(*low, mark.spread.bar_low);
-		*high = fmax(*high, mark.spread.bar_high);
-	}
-	return *low <= *high;
-}
-
-/* A block for each series. */
-static void write_marks(const struct engines *chart, const struct chart_systems_row *row,
-                        enum measure measure, double unit)
-{
-	struct mark mark;
-
-	for (size_t series = 0; series < row->series_count; series++) {
-		chart_page_block(chart->page, titles[measure].text,
-		                 "y,median,low,high,lower_bound");
-		for (size_t i = 0; i < chart->results->count; i++) {
-			if (!mark_of(chart, row, measure, i, &mark) || mark.series != series)
-				continue;
-			fprintf(chart->page->data, "%.3f,%.6g,%.6g,%.6g,%d\n", mark.y,
-			        mark.spread.median / unit, mark.spread.bar_low / unit,
-			        mark.spread.bar_high / unit, mark.spread.ceiling.median > 0);
-		}
+		fprintf(chart->page->data, "%.3f,%.6g,%.6g,%.6g,%d\n",
+		        (double)chart->lines[chart_systems_place(&chart->systems, point)] + aside,
+		        mark.median / unit, mark.bar_low / unit, mark.bar_high / unit,
+		        mark.ceiling.median > 0);
 	}
 }
 
@@ -221,10 +184,16 @@ static void write_axis(const struct engines *chart, bool share, double low, doub
 static void write_panel(struct engines *chart, enum measure measure)
 {
 	const struct title *title = &titles[measure];
-	double low, high, unit = title->share ? 0.01 : 1;
+	double low = INFINITY, high = 0, unit = title->share ? 0.01 : 1;
 	char text[POINT_NAME_BYTES];
 
-	if (!find_range(chart, &chart->row, measure, &low, &high))
+	for (size_t i = 0; i < chart->results->count; i++) {
+		const struct spread mark = mark_of(chart, i, measure);
+
+		low = mark.count > 0 ? fmin(low, mark.bar_low) : low;
+		high = fmax(high, mark.bar_high);
+	}
+	if (low > high)
 		return;
 	sentence(text, sizeof(text), "%s%s",
 	         measure == LATENCY ? chart->latency->label : title->text,
@@ -238,7 +207,8 @@ static void write_panel(struct engines *chart, enum measure measure)
 	}
 	const double stored = title->time ? 1e9 : title->share ? 0.01 : 1; /* the data's unit */
 
-	write_marks(chart, &chart->row, measure, stored);
+	for (size_t series = 0; series < chart->row.series_count; series++)
+		write_marks(chart, series, measure, stored);
 	chart_page_entry(chart->page, "panel_title", ++chart->panels, text);
 	chart_page_element(chart->page, "x_scale", chart->panels, stored / unit);
 	chart_page_element(chart->page, "is_time", chart->panels, title->time);
@@ -308,22 +278,95 @@ static void name_lines(const struct engines *chart, size_t lines)
 	chart_page_number(chart->page, "name_width", (double)longest);
 }
 
+static const struct question {
+	const char *workload, *text;
+} questions[] = {
+	{ "producer_consumer",
+	  "How fast does each system pass items from producers to consumers?" },
+	{ "lock", "How fast does each system acquire and release a lock?" },
+	{ "ping_pong", "How fast does each system wake a waiting process?" },
+	{ "broadcast", "How fast does each system wake all waiting processes?" },
+	{ "mixed", "How fast is each system with a mix of buffer and lock operations?" },
+	{ "killed_holder", "How soon is a lock available again after its owner is killed?" },
+	{ "stopped_holder", "How soon is a lock available again after its owner is stopped?" },
+	{ "killed_waiter",
+	  "Do signals reach the remaining waiters after a waiter is killed, and how soon?" },
+};
+
+static const char *question_of(const struct chart_systems_row *row)
+{
+	const char *workload = row->series[0]->factors[FACTOR_WORKLOAD].text;
+	const bool several = row->varying & FACTOR_BIT(FACTOR_WORKLOAD);
+
+	for (size_t i = 0; i < sizeof(questions) / sizeof(*questions) && !several; i++) {
+		if (strcmp(questions[i].workload, workload) == 0)
+			return questions[i].text;
+	}
+	return "How does each system perform on the same workload?";
+}
+
+/* Find the first point of ${row} that ran on ${engine} (NULL: any), and reduce ${set} to the
+ * factors in which all such points agree. Returns NULL if there is no such point. */
+static const struct run_set_point *find_shared(const struct run_set *results,
+                                               const struct chart_systems_row *row,
+                                               const char *engine, factor_set *set)
+{
+	const struct run_set_point *first = NULL;
+
+	for (size_t i = 0; i < results->count; i++) {
+		const struct run_set_point *point = &results->points[i];
+
+		if (strcmp(point->scenario, row->scenario) != 0 || point->runs == 0 ||
+		    (engine && strcmp(point->factors[FACTOR_ENGINE].text, engine) != 0))
+			continue;
+		first = first ? first : point;
+		for (enum factor factor = FACTOR_NONE + 1; factor < FACTORS; factor++) {
+			if (!run_set_same(first, point, factor))
+				*set &= ~FACTOR_BIT(factor);
+		}
+	}
+	return first;
+}
+
+/* Name the settings that all points of ${row} share, and then those of the engine `monitor` that
+ * other engines lack or set differently. */
+static void name_settings(const struct run_set *results, const struct chart_systems_row *row,
+                          char text[POINT_NAME_BYTES])
+{
+	static const enum factor named[] = {
+		FACTOR_WORKLOAD, FACTOR_OPTIONS, FACTOR_RTT,  FACTOR_STORAGE,    FACTOR_BATCH,
+		FACTOR_ACK,      FACTOR_EXIT,    FACTOR_LEND, FACTOR_DURABILITY, FACTOR_WORKERS,
+		FACTOR_CAPACITY, FACTOR_PAYLOAD, FACTOR_RATE,
+	};
+	char common[POINT_NAME_BYTES], special[POINT_NAME_BYTES] = "";
+	factor_set shared = 0;
+
+	for (size_t i = 0; i < sizeof(named) / sizeof(*named); i++)
+		shared |= FACTOR_BIT(named[i]);
+	factor_set own = shared;
+	const struct run_set_point *any = find_shared(results, row, NULL, &shared);
+	const struct run_set_point *monitor = find_shared(results, row, "monitor", &own);
+
+	point_name_factors(any, shared, common);
+	if (monitor)
+		point_name_factors(monitor, own & ~shared, special);
+	sentence(text, POINT_NAME_BYTES, "%s%s%s%s", common, *common && *special ? "; " : "",
+	         *special ? "dmonitor: " : "", special);
+}
+
 static void write_texts(const struct engines *chart)
 {
 	const struct chart_systems_row *row = &chart->row;
 	struct chart_page *page = chart->page;
-	char text[POINT_NAME_BYTES], runs[CHART_CAPTION_BYTES], bars[CHART_CAPTION_BYTES];
+	char text[POINT_NAME_BYTES];
 
 	chart_page_text(page, "scenario", row->scenario);
 	sentence(text, sizeof(text), "%s%s", row->scenario, chart->results->suite);
 	chart_page_characters(page, text);
-	chart_page_text(page, "question", chart_question(row));
-	chart_question_settings(chart->results, row, text);
+	chart_page_text(page, "question", question_of(row));
+	name_settings(chart->results, row, text);
 	chart_page_text(page, "settings", text);
-	chart_caption_scenario(chart->results, page->scenario, runs, bars);
-	chart_page_text(page, "runs", runs);
-	chart_page_text(page, "bar", bars);
-	chart_page_number(page, "has_producers", row->series[0]->producers > 0);
+	chart_caption_points(page, page->scenario->scope);
 	chart_page_number(page, "series", (double)row->series_count);
 	for (size_t i = 0; i < row->series_count; i++) {
 		chart_systems_name(row, i, text);

@@ -11,7 +11,6 @@
 
 #include "monitor/base/sentence.h"
 #include "perf/results/quota.h"
-#include "chart_fit.h"
 #include "chart_rows.h"
 #include "perf/results/columns.h"
 
@@ -32,20 +31,9 @@ struct shares {
 	size_t role_count;
 	bool by_chance; /* of any worker of the panel: its missing bar would look like starvation */
 	bool unequal;   /* in some role that competes */
-	double wait_low_ns, wait_high_ns;
+	struct chart_range wait_ns;
 	double operations_high[CHART_ROWS_PANELS_MAX];
 };
-
-static size_t role_called(struct shares *chart, const char *role)
-{
-	size_t i = 0;
-
-	while (i < chart->role_count && strcmp(chart->roles[i], role) != 0)
-		i++;
-	if (i == chart->role_count && i < ROLES_MAX)
-		chart->roles[chart->role_count++] = role;
-	return i < ROLES_MAX ? i : ROLES_MAX - 1;
-}
 
 static int by_role_and_operations(const void *left, const void *right)
 {
@@ -78,26 +66,23 @@ static bool has_random_times(const struct csv_table *runs, size_t run, const cha
 	            : !competes && strcmp(csv_read_cell(runs, run, "arrival"), "poisson") == 0);
 }
 
-static size_t gather(const struct shares *chart, size_t run, struct worker *workers)
+static void gather(const struct csv_table *runs, const struct chart_panel *panel,
+                   struct worker *workers)
 {
-	const unsigned roles = quota_free_roles_of_row(&chart->results->table, run);
-	size_t count = 0;
+	const unsigned roles = quota_free_roles_of_row(runs, panel->run);
 
-	for (size_t row = 0; row < chart->rows.table.rows; row++) {
-		if (chart->rows.run[row] != run)
-			continue;
-		const char *role = csv_read_cell(&chart->rows.table, row, "role");
+	for (size_t i = 0; i < panel->count; i++) {
+		const char *role = chart_rows_cell(panel, i, "role");
 
-		workers[count++] = (struct worker){
+		workers[i] = (struct worker){
 			role,
-			csv_read_value(&chart->rows.table, row, "operations"),
-			csv_read_value(&chart->rows.table, row, "longest_wait_ns"),
+			chart_rows_value(panel, i, "operations"),
+			chart_rows_value(panel, i, "longest_wait_ns"),
 			is_among(role, roles),
-			has_random_times(&chart->results->table, run, role, is_among(role, roles)),
+			has_random_times(runs, panel->run, role, is_among(role, roles)),
 		};
 	}
-	qsort(workers, count, sizeof(*workers), by_role_and_operations);
-	return count;
+	qsort(workers, panel->count, sizeof(*workers), by_role_and_operations);
 }
 
 /* Jain's index of the workers from ${first} that have its role: 1 where all have done the same,
@@ -114,43 +99,27 @@ static double jain(const struct worker *workers, size_t rest, size_t *count)
 	return squares > 0 ? sum * sum / ((double)*count * squares) : NAN;
 }
 
-/* The axis label, such as "2 producers, 3 consumers". */
-static void write_roles(struct shares *chart, const struct worker *workers, size_t count,
+/* The note "Jain's index: producer 0.999, consumer 0.710", and the label "2 producers, 3
+ * consumers". */
+static void write_texts(struct shares *chart, const struct worker *workers, size_t count,
                         size_t panel)
 {
-	char text[POINT_NAME_BYTES] = "";
+	char note[POINT_NAME_BYTES] = "", label[POINT_NAME_BYTES] = "";
 	size_t group;
 
 	for (size_t first = 0; first < count; first += group) {
-		jain(&workers[first], count - first, &group);
-		sentence_append(text, sizeof(text), "%s%zu %s%s", first ? ", " : "", group,
-		                workers[first].role, sentence_s(group));
-	}
-	chart_page_entry(chart->page, "panel_roles", panel, text);
-}
-
-/* "Jain's index: producer 0.999, consumer 0.710" */
-static void write_note(struct shares *chart, const struct worker *workers, size_t count,
-                       size_t panel)
-{
-	char note[POINT_NAME_BYTES] = "Jain's index:";
-	const size_t empty = strlen(note);
-	size_t group;
-
-	for (size_t first = 0; first < count; first += group) {
-		double index = jain(&workers[first], count - first, &group);
+		const double index = jain(&workers[first], count - first, &group);
 		const bool judged = workers[first].competes && !workers[first].by_chance;
-		size_t length = strlen(note);
 
 		chart->unequal |= judged && index < 0.99;
-		if (group > 1 && !judged)
-			snprintf(note + length, sizeof(note) - length, "%s %s n/a",
-			         length > empty ? "," : "", workers[first].role);
-		else if (group > 1 && !isnan(index))
-			snprintf(note + length, sizeof(note) - length, "%s %s %.3f",
-			         length > empty ? "," : "", workers[first].role, index);
+		sentence_append(label, sizeof(label), "%s%zu %s%s", first ? ", " : "", group,
+		                workers[first].role, sentence_s(group));
+		if (group > 1 && !(judged && isnan(index)))
+			sentence_append(note, sizeof(note), judged ? "%s %s %.3f" : "%s %s n/a",
+			                *note ? "," : "Jain's index:", workers[first].role, index);
 	}
-	chart_page_entry(chart->page, "note", panel, strlen(note) > empty ? note : "");
+	chart_page_entry(chart->page, "note", panel, note);
+	chart_page_entry(chart->page, "panel_roles", panel, label);
 }
 
 /* The number of neighbouring workers that share a bar. */
@@ -181,24 +150,16 @@ static void write_workers(struct shares *chart, const struct worker *workers, si
 				        longest_ns / 1e6);
 				longest_ns = NAN;
 			}
-			if (worker->longest_wait_ns > 0) {
-				chart->wait_low_ns =
-				    fmin(chart->wait_low_ns, worker->longest_wait_ns);
-				chart->wait_high_ns =
-				    fmax(chart->wait_high_ns, worker->longest_wait_ns);
-			}
+			chart_range_add(&chart->wait_ns, worker->longest_wait_ns);
 		}
 	}
 }
 
-static void write_panel(void *context, size_t run, const char *name, size_t panel)
+static void write_panel(struct shares *chart, const struct worker *workers, size_t count,
+                        size_t panel)
 {
-	struct shares *chart = context;
-	struct worker *workers = calloc(chart->rows.table.rows, sizeof(*workers));
-	size_t count = workers ? gather(chart, run, workers) : 0;
 	double most = 0;
 
-	(void)name;
 	chart->by_chance = false;
 	for (size_t i = 0; i < count; i++) {
 		chart->by_chance |= workers[i].by_chance;
@@ -208,35 +169,32 @@ static void write_panel(void *context, size_t run, const char *name, size_t pane
 	chart->operations_high[panel - 1] = most;
 	chart_page_element(chart->page, "workers", panel, (double)count);
 	chart_page_element(chart->page, "per_bar", panel, (double)workers_per_bar(count));
-	write_note(chart, workers, count, panel);
-	write_roles(chart, workers, count, panel);
+	write_texts(chart, workers, count, panel);
 	write_workers(chart, workers, count);
-	free(workers);
 }
 
-/* Leave out the runs in which no workers compete. Returns whether any run remains. */
-static bool keep_competing(struct shares *chart)
+/* Leave out the runs in which no workers compete, and find the roles of the others: each panel has
+ * a block of each. */
+static void find_roles(struct shares *chart)
 {
-	bool any = false;
-
-	for (size_t row = 0; row < chart->rows.table.rows; row++) {
-		size_t *run = &chart->rows.run[row];
+	for (size_t row = 0; row < chart->rows.table->rows; row++) {
+		const char *role = csv_read_cell(chart->rows.table, row, "role");
+		size_t *run = &chart->rows.run[row], i = 0;
 
 		if (*run != SIZE_MAX && quota_free_roles_of_row(&chart->results->table, *run) == 0)
 			*run = SIZE_MAX;
-		any |= *run != SIZE_MAX;
-	}
-	return any;
-}
-
-/* All roles of all runs: each panel has a block of each. */
-static void find_roles(struct shares *chart)
-{
-	for (size_t row = 0; row < chart->rows.table.rows; row++) {
-		if (chart->rows.run[row] != SIZE_MAX)
-			role_called(chart, csv_read_cell(&chart->rows.table, row, "role"));
+		while (i < chart->role_count && strcmp(chart->roles[i], role) != 0)
+			i++;
+		if (*run != SIZE_MAX && i == chart->role_count && i < ROLES_MAX)
+			chart->roles[chart->role_count++] = role;
 	}
 	chart_page_number(chart->page, "roles", (double)chart->role_count);
+}
+
+static double wait_of(const struct csv_table *table, size_t row, const struct run_set_point *point)
+{
+	(void)point;
+	return fmax(0, csv_read_value(table, row, "longest_wait_ns"));
 }
 
 static bool expects_fairness(const struct suite *plan)
@@ -255,24 +213,24 @@ static bool expects_fairness(const struct suite *plan)
 bool chart_fairness(const struct run_set *results, struct chart_page *page)
 {
 	static const char *const columns[] = { "role", "operations", "longest_wait_ns", NULL };
-	struct shares chart = { .results = results, .page = page, .wait_low_ns = INFINITY };
-	size_t panels;
+	struct shares chart = { .results = results, .page = page };
+	struct chart_panel panels[CHART_ROWS_PANELS_MAX];
+	struct worker *workers;
 
-	if (chart_rows_load(results, "workers.csv", columns, &chart.rows, page->reason,
-	                    sizeof(page->reason)))
+	if (!chart_rows_load(page, "workers.csv", columns, &chart.rows) ||
+	    !(workers = chart_page_alloc(page, chart.rows.table->rows, sizeof(*workers))))
 		return false;
-	if (!keep_competing(&chart)) {
-		chart_rows_free(&chart.rows);
-		return chart_page_skip(page, QUOTA_REASON);
-	}
 	find_roles(&chart);
-	panels = chart_rows_worst(results, &chart.rows, "longest_wait_ns", true, page, write_panel,
-	                          &chart);
+	const size_t count = chart_rows_worst(page, &chart.rows, wait_of, panels);
+
+	for (size_t i = 0; i < count; i++) {
+		gather(&results->table, &panels[i], workers);
+		write_panel(&chart, workers, panels[i].count, i + 1);
+	}
 	page->answers = expects_fairness(results->plan);
 	if (!page->answers && !chart.unequal)
 		page->dull = "the workers have equal shares, or random times decide them";
-	chart_page_linear_axes(page, "operations", chart.operations_high, panels);
-	chart_page_time_ticks(page, "wait", chart.wait_low_ns, chart.wait_high_ns, 1e6, true);
-	chart_rows_free(&chart.rows);
-	return true;
+	chart_page_linear_axes(page, "operations", chart.operations_high, count);
+	chart_page_time_ticks(page, "wait", chart.wait_ns, 1e6, true);
+	return count > 0 || chart_page_skip(page, QUOTA_REASON);
 }

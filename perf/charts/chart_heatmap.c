@@ -6,7 +6,6 @@
 #include "chart_page.h"
 
 #include <math.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "chart_fit.h"
@@ -48,8 +47,10 @@ static bool is_rate(const struct grid *grid, enum shade metric)
 static struct spread value_of(const struct heatmap *chart, const struct grid *grid,
                               const struct run_set_point *point, enum shade metric)
 {
-	return is_rate(grid, metric) ? chart_metric_throughput(chart->results, point)
-	                             : chart_metric_quantile(point, metric == P99 ? 0.99 : 0.5);
+	return is_rate(grid, metric)
+	           ? chart_metric_throughput(chart->results, point)
+	           : chart_metric_quantile(chart->results, point, chart_metric_latency(point),
+	                                   metric == P99 ? 0.99 : 0.5);
 }
 
 /* The factors that tell the grids of a scenario apart. Those that follow an axis do not. */
@@ -126,10 +127,13 @@ static void find_grids(struct heatmap *chart)
 	}
 }
 
-/* Name the values of an axis. Returns how long the longest name is. */
-static size_t name_axis(struct chart_page *page, const char *array, size_t at,
-                        const struct grid_axis *axis)
+/* Set PREFIX_count, PREFIX_title, PREFIX_name and PREFIX_longest for an axis of grid ${at}. */
+static void write_axis(const struct heatmap *chart, const char *prefix, size_t at,
+                       const struct grid_axis *axis)
 {
+	const enum factor key =
+	    run_set_narrow(chart->results, axis->values[0]->scope, axis->factor);
+	struct chart_page *page = chart->page;
 	size_t longest = 0;
 
 	for (size_t i = 0; i < axis->count; i++) {
@@ -138,30 +142,25 @@ static size_t name_axis(struct chart_page *page, const char *array, size_t at,
 		point_name_value(axis->values[i], axis->factor, name);
 		if (axis->factor == FACTOR_WORKERS)
 			name[strcspn(name, " ")] = '\0';
-		chart_page_entry(page, array, at * SIDE_MAX + i + 1, name);
+		chart_page_entry(page, CHART_VARIABLE(prefix, "name"), at * SIDE_MAX + i + 1, name);
 		if (utf8_width(name) > longest)
 			longest = utf8_width(name);
 	}
-	return longest;
+	chart_page_element(page, CHART_VARIABLE(prefix, "count"), at + 1, (double)axis->count);
+	chart_page_entry(page, CHART_VARIABLE(prefix, "title"), at + 1, point_name_axis(key));
+	chart_page_element(page, CHART_VARIABLE(prefix, "longest"), at + 1, (double)longest);
 }
 
-/* Lowest and highest of a metric over all of a grid. False if no point has it. */
-static bool range_of(const struct heatmap *chart, const struct grid *grid, enum shade metric,
-                     double *low, double *high)
+/* Extend ${range} to a metric over all of a grid. */
+static void add_range(const struct heatmap *chart, const struct grid *grid, enum shade metric,
+                      struct chart_range *range)
 {
-	*low = INFINITY;
-	*high = 0;
 	for (size_t i = 0; i < chart->results->count; i++) {
 		const struct run_set_point *point = &chart->results->points[i];
-		const double value =
-		    is_in_grid(grid, point) ? value_of(chart, grid, point, metric).median : 0;
 
-		if (value > 0) {
-			*low = fmin(*low, value);
-			*high = fmax(*high, value);
-		}
+		if (is_in_grid(grid, point))
+			chart_range_add(range, value_of(chart, grid, point, metric).median);
 	}
-	return *high > 0;
 }
 
 /* One panel. bad is 0 for the best cell and 100 for the worst, on a logarithmic scale that spans
@@ -172,17 +171,18 @@ static void write_cells(struct heatmap *chart, const struct grid *grid, enum sha
 	const struct pooled_operation *latency = chart_metric_latency(grid->first);
 	const bool rate = is_rate(grid, metric);
 	char title[POINT_NAME_BYTES], name[UNITS_TEXT_BYTES];
-	double low, high, scale = 1 / chart->unit_ns;
-	const bool known = range_of(chart, grid, metric, &low, &high);
+	double scale = 1 / chart->unit_ns;
+	struct chart_range range = { 0 };
 
+	add_range(chart, grid, metric, &range);
 	if (rate)
 		sentence(title, sizeof(title), "throughput [operations%s]",
-		         units_of_rate(high, &scale));
+		         units_of_rate(range.high, &scale));
 	else
 		sentence(title, sizeof(title), "%s %slatency [%s]", metric == P99 ? "p99" : "p50",
 		         latency && latency == grid->first->pooled.item ? "item " : "",
 		         chart->time_unit);
-	chart_page_entry(chart->page, "metric", panel, known ? title : "");
+	chart_page_entry(chart->page, "metric", panel, range.high > 0 ? title : "");
 	chart_page_block(chart->page,
 	                 rate            ? "throughput"
 	                 : metric == P99 ? "p99"
@@ -194,8 +194,9 @@ static void write_cells(struct heatmap *chart, const struct grid *grid, enum sha
 		if (!is_in_grid(grid, point))
 			continue;
 		const struct spread value = value_of(chart, grid, point, metric);
-		const double bad = 100 * log(rate ? high / value.median : value.median / low) /
-		                   log(fmax(2, high / low));
+		const double bad =
+		    100 * log(rate ? range.high / value.median : value.median / range.low) /
+		    log(fmax(2, range.high / range.low));
 
 		if (!(value.median > 0))
 			continue;
@@ -211,18 +212,14 @@ static void write_cells(struct heatmap *chart, const struct grid *grid, enum sha
 /* One unit for all latencies of the chart. */
 static void choose_unit(struct heatmap *chart)
 {
-	double least = INFINITY, most = 0, low, high;
+	struct chart_range ns = { 0 };
 
 	for (size_t i = 0; i < METRICS * chart->count; i++) {
-		const struct grid *grid = &chart->grids[i / METRICS];
-
-		if (!is_rate(grid, i % METRICS) &&
-		    range_of(chart, grid, i % METRICS, &low, &high)) {
-			least = fmin(least, low);
-			most = fmax(most, high);
-		}
+		if (!is_rate(&chart->grids[i / METRICS], i % METRICS))
+			add_range(chart, &chart->grids[i / METRICS], i % METRICS, &ns);
 	}
-	chart->time_unit = chart_page_unit_of(fmax(sqrt(least * most), most / 10), &chart->unit_ns);
+	chart->time_unit =
+	    chart_page_unit_of(fmax(sqrt(ns.low * ns.high), ns.high / 10), &chart->unit_ns);
 }
 
 static void write_grid(struct heatmap *chart, size_t index)
@@ -233,18 +230,8 @@ static void write_grid(struct heatmap *chart, size_t index)
 	point_name_factors(grid->first, fixed_in(grid), factors);
 	chart_fit(chart->results, grid->first->scenario, factors, CHART_NAME_MAX, name);
 	chart_page_entry(chart->page, "grid_name", index + 1, name);
-	chart_page_element(chart->page, "x_count", index + 1, (double)grid->x.count);
-	chart_page_element(chart->page, "y_count", index + 1, (double)grid->y.count);
-	chart_page_entry(
-	    chart->page, "x_title", index + 1,
-	    point_name_axis(run_set_narrow(chart->results, grid->first->scope, grid->x.factor)));
-	chart_page_entry(
-	    chart->page, "y_title", index + 1,
-	    point_name_axis(run_set_narrow(chart->results, grid->first->scope, grid->y.factor)));
-	chart_page_element(chart->page, "x_longest", index + 1,
-	                   (double)name_axis(chart->page, "x_name", index, &grid->x));
-	chart_page_element(chart->page, "y_longest", index + 1,
-	                   (double)name_axis(chart->page, "y_name", index, &grid->y));
+	write_axis(chart, "x", index, &grid->x);
+	write_axis(chart, "y", index, &grid->y);
 	for (enum shade metric = MAIN; metric < METRICS; metric++)
 		write_cells(chart, grid, metric, METRICS * index + metric + 1);
 }

@@ -20,18 +20,11 @@ enum {
 	ROW_NAME_MAX = 60   /* characters */
 };
 
-struct row {
-	const struct run_set_point *point;
-	const struct chart_pair *pair;
-	const struct histogram *sides[CHART_SIDES];
-};
-
 struct histograms {
 	const struct run_set *results;
 	struct chart_page *page;
-	struct row rows[CHART_POINTS_MAX];
-	size_t count;
-	double unit_ns, high_ns;
+	struct chart_pairs found;
+	double unit_ns;
 	double fullest; /* the largest count of any bin */
 };
 
@@ -69,12 +62,13 @@ static void write_bins(struct histograms *chart, const struct histogram *histogr
 	}
 }
 
-static void write_panel(struct histograms *chart, const struct row *row, size_t side, size_t panel)
+static void write_panel(struct histograms *chart, const struct chart_distribution *row, size_t side,
+                        size_t panel)
 {
 	const struct histogram *histogram = row->sides[side];
 	const double poll_ns = row->point->factors[FACTOR_POLL].number;
 	const double lines =
-	    poll_ns > 0 ? fmin(floor(chart->high_ns / poll_ns), POLL_LINES_MAX) : 0;
+	    poll_ns > 0 ? fmin(floor(chart->found.ns.high / poll_ns), POLL_LINES_MAX) : 0;
 	char name[POINT_NAME_BYTES], longest[UNITS_TEXT_BYTES], note[POINT_NAME_BYTES] = "";
 
 	chart_pairs_name(row->pair, side, name, sizeof(name));
@@ -116,8 +110,8 @@ static void name_row(const struct run_set *results, const struct run_set_point *
 
 static void write_row(struct histograms *chart, size_t index)
 {
-	const struct row *row = &chart->rows[index];
-	const size_t series = chart_series_of(chart->results, chart->page, row->point);
+	const struct chart_distribution *row = &chart->found.rows[index];
+	const size_t series = chart_series_of(chart->page, row->point);
 
 	name_row(chart->results, row->point, chart->page, index + 1);
 	chart_page_element(chart->page, "row_colour", index + 1,
@@ -126,50 +120,21 @@ static void write_row(struct histograms *chart, size_t index)
 		write_panel(chart, row, side, CHART_SIDES * index + side + 1);
 }
 
-static void find_rows(struct histograms *chart, const struct chart_pairs *found)
-{
-	for (size_t i = 0; i < found->count; i++) {
-		for (size_t pair = 0; pair < found->pair_count; pair++) {
-			struct row row = { .point = found->points[i], .pair = &found->pairs[pair] };
-
-			if (chart_pairs_of(row.pair, row.point, row.sides))
-				chart->rows[chart->count++] = row;
-		}
-	}
-}
-
-/* One latency axis covers the operations of all panels, with room for the outermost bins. */
-static void lay_out_latency(struct histograms *chart)
-{
-	const double bin_ratio = exp2(1.0 / BINS_PER_OCTAVE);
-	double low_ns = INFINITY;
-
-	chart->high_ns = 1;
-	for (size_t i = 0; i < CHART_SIDES * chart->count; i++) {
-		const struct histogram *histogram =
-		    chart->rows[i / CHART_SIDES].sides[i % CHART_SIDES];
-
-		if (histogram) {
-			low_ns = fmin(low_ns, fmax((double)histogram->minimum, 1));
-			chart->high_ns = fmax(chart->high_ns, (double)histogram->maximum);
-		}
-	}
-	chart->unit_ns =
-	    chart_page_time_axis(chart->page, "x", low_ns / bin_ratio, chart->high_ns * bin_ratio);
-}
-
 bool chart_histogram(const struct run_set *results, struct chart_page *page)
 {
 	struct histograms chart = { .results = results, .page = page };
-	struct chart_pairs found;
+	const double bin_ratio = exp2(1.0 / BINS_PER_OCTAVE);
 
-	if (!chart_pairs_find(results, page, &found))
+	if (!chart_pairs_find(results, page, &chart.found))
 		return false;
-	find_rows(&chart, &found);
-	chart_page_number(page, "rows", (double)chart.count);
+	/* One latency axis covers all panels, with room for the outermost bins. */
+	const struct chart_range ns = { chart.found.ns.low / bin_ratio,
+		                        chart.found.ns.high * bin_ratio };
+
+	chart.unit_ns = chart_page_time_axis(page, "x", ns);
+	chart_page_number(page, "rows", (double)chart.found.count);
 	chart_page_number(page, "polled", 0);
-	lay_out_latency(&chart);
-	for (size_t i = 0; i < chart.count; i++)
+	for (size_t i = 0; i < chart.found.count; i++)
 		write_row(&chart, i);
 	chart_page_number(page, "y_high", fmax(10, 1.5 * chart.fullest));
 	return true;

@@ -5,8 +5,6 @@
  */
 #include "chart_against.h"
 
-#include <math.h>
-
 #include "chart_fit.h"
 #include "chart_metric.h"
 
@@ -14,50 +12,36 @@ enum { PANELS_MAX = 12, QUANTILES = 3 };
 
 static const double quantiles[QUANTILES] = { 0.5, 0.99, 0.999 };
 
-/* Negative if the point has too few operations. */
-static double value_of(const struct run_set_point *point, size_t curve)
-{
-	return chart_metric_quantile(point, quantiles[curve]).median;
-}
-
 static bool has_value(const struct chart_against *chart, size_t family, size_t curve)
 {
 	for (size_t i = 0; i < chart->count; i++) {
-		if (chart->marks[i].line == family && value_of(chart->marks[i].point, curve) >= 0)
+		if (chart->marks[i].line == family && chart->marks[i].y[curve].count > 0)
 			return true;
 	}
 	return false;
 }
 
-static bool is_shown(const struct run_set *results, const struct run_set_point *point)
+static bool measure(const struct run_set *results, const struct run_set_point *point,
+                    struct spread *y)
 {
-	(void)results;
+	for (size_t i = 0; i < QUANTILES; i++)
+		y[i] = chart_metric_quantile(results, point, chart_metric_latency(point),
+		                             quantiles[i]);
 	return chart_metric_latency(point) && point->factors[FACTOR_RATE].number > 0;
 }
 
 /* The axes of all panels. Returns the ns of the latencies' unit. */
 static double lay_out(const struct chart_against *chart)
 {
-	double low_ns = INFINITY, high_ns = 0, unit_ns;
-	size_t known = 0; /* quantiles of which some point has enough operations */
+	size_t known = QUANTILES; /* quantiles of which some point has enough operations */
 
-	for (size_t i = 0; i < chart->count; i++) {
-		for (size_t k = 0; k < QUANTILES; k++) {
-			double value_ns = value_of(chart->marks[i].point, k);
-
-			if (value_ns > 0) {
-				low_ns = fmin(low_ns, value_ns);
-				high_ns = fmax(high_ns, value_ns);
-				known = k >= known ? k + 1 : known;
-			}
-		}
-	}
-	unit_ns = chart_page_time_axis(chart->page, "y", low_ns, high_ns);
+	while (known > 0 && chart_against_range(chart, known - 1, known - 1).high == 0)
+		known--;
 	const double high = chart->marks[chart->count - 1].x;
 	const double unit_s = chart_page_rate_unit(chart->page, "rate", high);
 	chart_page_log_axis(chart->page, "rate", unit_s * chart->marks[0].x, unit_s * high);
 	chart_page_number(chart->page, "quantiles", (double)known);
-	return unit_ns;
+	return chart_page_time_axis(chart->page, "y", chart_against_range(chart, 0, QUANTILES - 1));
 }
 
 /* One curve: its line, then the marks of the sustained, then those of the others. */
@@ -71,13 +55,11 @@ static void write_curve(const struct chart_against *chart, size_t family, size_t
 		chart_page_block(chart->page, titles[block], "rate,latency,achieved");
 		for (size_t i = 0; i < chart->count; i++) {
 			const struct chart_mark *mark = &chart->marks[i];
-			double value_ns = value_of(mark->point, curve);
+			double value_ns = mark->y[curve].median;
 			double achieved =
 			    run_set_column(chart->results, mark->point, "rate_achieved_ratio").low;
-			bool sustained =
-			    chart_metric_keeps_up(chart->results, mark->point) &&
-			    chart_metric_quantile(mark->point, quantiles[curve]).ceiling.median ==
-			        0;
+			bool sustained = chart_metric_keeps_up(chart->results, mark->point) &&
+			                 mark->y[curve].ceiling.median == 0;
 
 			if (mark->line != family || value_ns < 0 ||
 			    (block != LINE && sustained != (block == SUSTAINED)))
@@ -98,7 +80,7 @@ static void write_chart(struct chart_against *chart)
 		chart->page->dull = "no scenario varies the rate";
 	chart_page_number(chart->page, "panels", (double)panels);
 	for (size_t family = 0; family < panels; family++) {
-		const struct run_set_point *first = chart_against_first(chart, family)->point;
+		const struct run_set_point *first = chart_against_first(chart, family);
 		char factors[POINT_NAME_BYTES], name[POINT_NAME_BYTES];
 
 		point_name_factors(
@@ -117,9 +99,8 @@ static void write_chart(struct chart_against *chart)
 
 const struct chart_kind chart_load = {
 	.axis = FACTOR_RATE,
-	.by_file = true,
 	.lines_max = PANELS_MAX,
-	.shown = is_shown,
+	.measure = measure,
 	.write = write_chart,
 	.nothing = "needs a successful open-loop run (mode = open) at a constant rate",
 };

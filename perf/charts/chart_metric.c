@@ -3,6 +3,7 @@
 
 #include <math.h>
 #include <stdlib.h>
+#include <string.h>
 
 static double count_of(const struct run_set_point *point, const char *operation)
 {
@@ -57,15 +58,37 @@ const struct pooled_operation *chart_metric_latency(const struct run_set_point *
 	return worst;
 }
 
-struct spread chart_metric_quantile(const struct run_set_point *point, double quantile)
+struct spread chart_metric_quantile(const struct run_set *results,
+                                    const struct run_set_point *point,
+                                    const struct pooled_operation *latency, double quantile)
 {
-	const struct pooled_operation *latency = chart_metric_latency(point);
+	(void)results;
 	const double ns = latency ? pooled_ns(&latency->histogram, quantile) : -1;
 	struct spread spread = { ns < 0 ? 0 : point->count, ns, .bar_low = ns, .bar_high = ns };
 
 	if (latency && pooled_at_least(point, latency->operation, latency->clock, quantile))
 		spread.ceiling.median = INFINITY;
 	return spread;
+}
+
+struct spread chart_metric_scale(struct spread spread, double factor)
+{
+	spread.median *= factor;
+	spread.bar_low *= factor;
+	spread.bar_high *= factor;
+	return spread;
+}
+
+struct spread chart_metric_mean(const struct run_set *results, const struct run_set_point *point)
+{
+	const bool lock = strcmp(point->factors[FACTOR_WORKLOAD].text, "lock") == 0;
+
+	if (!free_metric_is_open(point))
+		return chart_metric_scale(run_set_column(results, point, "avg_latency_ms"), 1e6);
+	return run_set_column(results, point,
+	                      point->producers > 0 ? "item_latency_mean_ns"
+	                      : lock               ? "enter_response_mean_ns"
+	                                           : "broadcast_response_mean_ns");
 }
 
 static int by_key(const void *left, const void *right, void *context)

@@ -15,8 +15,16 @@ bool chart_metric_keeps_up(const struct run_set *results, const struct run_set_p
  * closed loop, the kind of operation with the highest p99. NULL without a histogram. */
 const struct pooled_operation *chart_metric_latency(const struct run_set_point *point);
 
-/* A quantile of that latency as a spread without error bar. The count is 0 if it is unknown. */
-struct spread chart_metric_quantile(const struct run_set_point *point, double quantile);
+/* A quantile of ${latency}, which may be NULL. The count is 0 if it is unknown. */
+struct spread chart_metric_quantile(const struct run_set *results,
+                                    const struct run_set_point *point,
+                                    const struct pooled_operation *latency, double quantile);
+
+/* The mean latency in ns: from the arrival in an open loop, and otherwise of an operation. */
+struct spread chart_metric_mean(const struct run_set *results, const struct run_set_point *point);
+
+/* Multiply the median and the error bar by ${factor}. */
+struct spread chart_metric_scale(struct spread spread, double factor);
 
 /* The indices of all points in the order in which a chart without room for all keeps them: the
  * best of each scenario, the worst, the second best, and so on. The caller frees the array. */

@@ -5,11 +5,51 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "monitor/base/sentence.h"
 #include "perf/analysis/point_name.h"
 #include "monitor/base/utf8.h"
 #include "perf/base/units.h"
+
+struct chart_owned {
+	struct chart_owned *next;
+	struct csv_table table;
+	max_align_t memory[];
+};
+
+void *chart_page_alloc(struct chart_page *page, size_t count, size_t size)
+{
+	struct chart_owned *owned = calloc(1, sizeof(*owned) + count * size);
+
+	if (!owned) {
+		chart_page_skip(page, "out of memory");
+		return NULL;
+	}
+	owned->next = page->owned;
+	page->owned = owned;
+	return owned->memory;
+}
+
+const struct csv_table *chart_page_read(struct chart_page *page, const char *name)
+{
+	char path[PATH_MAX];
+
+	if (access(run_set_beside(page->results, name, path), F_OK) != 0)
+		sentence(page->reason, sizeof(page->reason), "the results have no %s", name);
+	else if (chart_page_alloc(page, 0, 0) &&
+	         csv_read(path, &page->owned->table, page->reason, sizeof(page->reason)) == 0)
+		return &page->owned->table;
+	return NULL;
+}
+
+void chart_range_add(struct chart_range *range, double value)
+{
+	if (!(value > 0))
+		return;
+	range->low = range->low > 0 ? fmin(range->low, value) : value;
+	range->high = fmax(range->high, value);
+}
 
 /* In single quotes, where gnuplot takes everything literally but the quote itself. A quote is
  * concatenated rather than doubled, because gnuplot misreads a doubled quote at the start of a
@@ -96,37 +136,35 @@ void chart_page_crop(struct chart_page *page, size_t drawn, size_t all, const ch
 		         all, what);
 }
 
-size_t chart_page_keep(struct chart_page *page, const struct run_set *results, chart_need *need,
-                       const void *chart, const struct run_set_point **kept, size_t room,
-                       const char *what)
+void chart_page_keep(struct chart_page *page, size_t *needs, size_t room, const char *what)
 {
-	size_t count = 0, drawn = 0, all = 0;
+	size_t drawn = 0, all = 0;
 
-	for (size_t i = 0; i < results->count; i++) {
-		const struct run_set_point *point = &results->points[page->ranked[i]];
-		const size_t needed = need(chart, point);
-
-		all += needed;
-		if (needed == 0 || all > room)
-			continue;
-		size_t at = count++;
-
-		for (; at > 0 && kept[at - 1] > point; at--)
-			kept[at] = kept[at - 1];
-		kept[at] = point;
-		drawn = all;
+	for (size_t i = 0; i < page->results->count; i++) {
+		all += needs[page->ranked[i]];
+		if (all > room)
+			needs[page->ranked[i]] = 0;
+		else
+			drawn = all;
 	}
 	chart_page_crop(page, drawn, all, what);
-	return count;
+}
+
+void chart_page_row(struct chart_page *page, int digits, const double *values)
+{
+	for (size_t i = 0; i < page->block_columns; i++) {
+		if (!values || isnan(values[i]))
+			fputs("NaN", page->data);
+		else
+			fprintf(page->data, "%.*g", digits, values[i]);
+		fputc(i + 1 < page->block_columns ? ',' : '\n', page->data);
+	}
 }
 
 static void end_block(struct chart_page *page)
 {
-	if (page->block_begin == 0 || ftell(page->data) != page->block_begin)
-		return;
-	for (size_t i = 0; i < page->block_columns; i++)
-		fputs(i > 0 ? ",NaN" : "NaN", page->data);
-	fputc('\n', page->data);
+	if (page->block_begin > 0 && ftell(page->data) == page->block_begin)
+		chart_page_row(page, 0, NULL);
 }
 
 void chart_page_block(struct chart_page *page, const char *title, const char *header)
@@ -158,13 +196,14 @@ bool chart_page_end(struct chart_page *page)
 	if (kept)
 		fwrite(page->elements_text, 1, page->elements_bytes, page->variables);
 	free(page->elements_text);
+	for (struct chart_owned *owned; (owned = page->owned); free(owned)) {
+		page->owned = owned->next;
+		csv_read_free(&owned->table);
+	}
 	return kept && !ferror(page->data) && !ferror(page->variables);
 }
 
-/* "NAME_${ending}", which lasts as long as the enclosing block. */
-#define VARIABLE(name, ending) variable_of(name, ending, (char[32]){ "" })
-
-static const char *variable_of(const char *name, const char *ending, char text[32])
+const char *chart_page_variable(const char *name, const char *ending, char text[32])
 {
 	sentence(text, 32, "%s_%s", name, ending);
 	return text;
@@ -186,7 +225,8 @@ double chart_page_unit(struct chart_page *page, const char *name, double typical
 {
 	double unit_ns;
 
-	chart_page_text(page, VARIABLE(name, "unit"), chart_page_unit_of(typical_ns, &unit_ns));
+	chart_page_text(page, CHART_VARIABLE(name, "unit"),
+	                chart_page_unit_of(typical_ns, &unit_ns));
 	return unit_ns;
 }
 
@@ -194,20 +234,16 @@ double chart_page_rate_unit(struct chart_page *page, const char *name, double hi
 {
 	double unit_s;
 
-	chart_page_text(page, VARIABLE(name, "per"), units_of_rate(high_per_s, &unit_s));
-	chart_page_number(page, VARIABLE(name, "scale"), unit_s);
+	chart_page_text(page, CHART_VARIABLE(name, "per"), units_of_rate(high_per_s, &unit_s));
+	chart_page_number(page, CHART_VARIABLE(name, "scale"), unit_s);
 	return unit_s;
 }
 
-size_t chart_page_panels(struct chart_page *page, size_t series)
+size_t chart_page_per_panel(size_t series)
 {
-	size_t panels = (series + CHART_SERIES_MAX - 1) / CHART_SERIES_MAX;
-	size_t per_panel = (series + panels - 1) / panels;
+	const size_t panels = (series + CHART_SERIES_MAX - 1) / CHART_SERIES_MAX;
 
-	chart_page_number(page, "series", (double)series);
-	chart_page_number(page, "panels", (double)panels);
-	chart_page_number(page, "per_panel", (double)per_panel);
-	return per_panel;
+	return panels > 0 ? (series + panels - 1) / panels : 1;
 }
 
 /* The last of 1 2 5 10 20 50 ... not above ${value}, or the first not below it. */
@@ -224,14 +260,6 @@ static double round_step(double value, bool up)
 	return steps[i] * power;
 }
 
-static void add_tick(struct chart_page *page, const char *name, size_t count, double at,
-                     const char *text)
-{
-	chart_page_number(page, VARIABLE(name, "ticks"), (double)count);
-	chart_page_element(page, VARIABLE(name, "tick"), count, at);
-	chart_page_entry(page, VARIABLE(name, "text"), count, text);
-}
-
 /* Ticks at 1, 2 and 5, but at powers of ten alone where the axis spans more than ${most}. The ticks
  * are labelled in a unit that is ${unit} times that of the data. */
 static void lay_log_axis(struct chart_page *page, const char *name, double low, double high,
@@ -246,8 +274,8 @@ static void lay_log_axis(struct chart_page *page, const char *name, double low, 
 	low = round_step(low / unit / 1.05, false);
 	high = round_step(high / unit * 1.05, true);
 	/* gnuplot may miss a tick on the very edge. */
-	chart_page_number(page, VARIABLE(name, "low"), low * unit / 1.02);
-	chart_page_number(page, VARIABLE(name, "high"), high * unit * 1.02);
+	chart_page_number(page, CHART_VARIABLE(name, "low"), low * unit / 1.02);
+	chart_page_number(page, CHART_VARIABLE(name, "high"), high * unit * 1.02);
 	const double stride = floor(log10(high / low) / 7) + 1; /* in decades */
 	for (double tick = low; tick <= high * 1.01 && count < 64;
 	     tick = round_step(tick * 1.5, true)) {
@@ -256,9 +284,12 @@ static void lay_log_axis(struct chart_page *page, const char *name, double low, 
 		sentence(text, sizeof(text), "%.*f", (int)fmax(0, ceil(-log10(tick) - 1e-9)), tick);
 		if (strlen(text) > 7) /* too wide for the margin */
 			sentence(text, sizeof(text), "%g", tick);
-		if (high / low <= most || fabs(remainder(log10(tick), stride)) < 1e-9)
-			add_tick(page, name, ++count, tick * unit, text);
+		if (high / low > most && fabs(remainder(log10(tick), stride)) >= 1e-9)
+			continue;
+		chart_page_element(page, CHART_VARIABLE(name, "tick"), ++count, tick * unit);
+		chart_page_entry(page, CHART_VARIABLE(name, "text"), count, text);
 	}
+	chart_page_number(page, CHART_VARIABLE(name, "ticks"), (double)count);
 }
 
 void chart_page_log_axis(struct chart_page *page, const char *name, double low, double high)
@@ -266,18 +297,18 @@ void chart_page_log_axis(struct chart_page *page, const char *name, double low, 
 	lay_log_axis(page, name, low, high, 500, 1);
 }
 
-void chart_page_time_ticks(struct chart_page *page, const char *name, double low_ns, double high_ns,
+void chart_page_time_ticks(struct chart_page *page, const char *name, struct chart_range ns,
                            double data_ns, bool small)
 {
 	double unit_ns = data_ns;
 
-	if (!(low_ns > 0) || low_ns > high_ns)
-		low_ns = (high_ns = high_ns > 0 ? high_ns : data_ns) / 1000;
-	if (low_ns / unit_ns < 0.001 || high_ns / unit_ns >= (unit_ns < 1e9 ? 10000 : 200))
-		(void)chart_page_unit_of(fmax(fmin(high_ns, 1000 * low_ns), high_ns / 100),
+	if (ns.high == 0)
+		ns = (struct chart_range){ data_ns / 1000, data_ns };
+	if (ns.low / unit_ns < 0.001 || ns.high / unit_ns >= (unit_ns < 1e9 ? 10000 : 200))
+		(void)chart_page_unit_of(fmax(fmin(ns.high, 1000 * ns.low), ns.high / 100),
 		                         &unit_ns);
-	chart_page_text(page, VARIABLE(name, "unit"), name_of(unit_ns));
-	lay_log_axis(page, name, low_ns / data_ns, high_ns / data_ns, small ? 20 : 500,
+	chart_page_text(page, CHART_VARIABLE(name, "unit"), name_of(unit_ns));
+	lay_log_axis(page, name, ns.low / data_ns, ns.high / data_ns, small ? 20 : 500,
 	             unit_ns / data_ns);
 	page->tick_ns = unit_ns;
 }
@@ -297,33 +328,13 @@ void chart_page_print_time(const struct chart_page *page, double duration_ns,
 	sentence_append(text, UNITS_TEXT_BYTES, " %s", name_of(page->tick_ns));
 }
 
-double chart_page_time_axis(struct chart_page *page, const char *name, double low_ns,
-                            double high_ns)
+double chart_page_time_axis(struct chart_page *page, const char *name, struct chart_range ns)
 {
 	double unit_ns;
 
-	(void)chart_page_unit_of(sqrt(low_ns * high_ns), &unit_ns);
-	chart_page_time_ticks(page, name, low_ns, high_ns, unit_ns, false);
+	(void)chart_page_unit_of(sqrt(ns.low * ns.high), &unit_ns);
+	chart_page_time_ticks(page, name, ns, unit_ns, false);
 	return unit_ns;
-}
-
-void chart_page_run_axis(struct chart_page *page, double start_s, double end_s)
-{
-	const double unit_s = chart_page_unit(page, "x", 1e9 * fmax(end_s, -start_s)) / 1e9;
-
-	chart_page_number(page, "x_low", start_s);
-	chart_page_number(page, "x_high", end_s);
-	chart_page_number(page, "x_scale", unit_s);
-	chart_page_number(page, "x_step", chart_page_step((end_s - start_s) / unit_s / 2));
-}
-
-void chart_page_spread(struct chart_page *page, double x, const struct spread *spread, double unit)
-{
-	if (spread->count > 0)
-		fprintf(page->data, "%.8g,%.8g,%.8g,%.8g,%zu\n", x, spread->median / unit,
-		        spread->bar_low / unit, spread->bar_high / unit, spread->count);
-	else
-		fprintf(page->data, "%.8g,NaN,NaN,NaN,0\n", x);
 }
 
 double chart_page_step(double high)
@@ -334,25 +345,20 @@ double chart_page_step(double high)
 void chart_page_linear_axes(struct chart_page *page, const char *name, const double *highs,
                             size_t count)
 {
-	double least = INFINITY, most = 0;
-	char variable[32];
-	bool shared;
+	struct chart_range range = { 0 };
 
-	for (size_t i = 0; i < count; i++) {
-		most = fmax(most, highs[i]);
-		if (highs[i] > 0)
-			least = fmin(least, highs[i]);
-	}
-	shared = most <= 10 * least;
-	snprintf(variable, sizeof(variable), "%s_shared", name);
-	chart_page_number(page, variable, shared);
-	for (size_t i = 0; i < count; i++) {
-		const double high = shared ? most : highs[i];
+	for (size_t i = 0; i < count; i++)
+		chart_range_add(&range, highs[i]);
+	const bool shared = range.high <= 10 * range.low;
 
-		snprintf(variable, sizeof(variable), "%s_high", name);
-		chart_page_element(page, variable, i + 1, high > 0 ? 1.05 * high : 1);
-		snprintf(variable, sizeof(variable), "%s_step", name);
-		chart_page_element(page, variable, i + 1, chart_page_step(high));
+	chart_page_number(page, CHART_VARIABLE(name, "shared"), shared);
+	for (size_t i = 0; i < count; i++) {
+		const double high = shared ? range.high : highs[i];
+
+		chart_page_element(page, CHART_VARIABLE(name, "high"), i + 1,
+		                   high > 0 ? 1.05 * high : 1);
+		chart_page_element(page, CHART_VARIABLE(name, "step"), i + 1,
+		                   chart_page_step(high));
 	}
 }
 

@@ -21,11 +21,21 @@ enum {
 	CHART_NAME_MAX = 40 /* characters of a legend's line */
 };
 
+/* The lowest and the highest of some positive values. Both are 0 if there are none. */
+struct chart_range {
+	double low, high;
+};
+
+/* Extend ${range} to ${value}, if that is positive. */
+void chart_range_add(struct chart_range *range, double value);
+
 struct chart_page {
 	const struct findings *findings;
-	const char *name; /* of the script, the data and the pictures: "throughput" */
-	FILE *data;       /* NAME.dat */
-	FILE *variables;  /* the opening lines of NAME.gp */
+	const struct run_set *results;
+	struct chart_owned *owned; /* what chart_page_end() releases */
+	const char *name;          /* of the script, the data and the pictures: "throughput" */
+	FILE *data;                /* NAME.dat */
+	FILE *variables;           /* the opening lines of NAME.gp */
 	struct chart_array {
 		char name[24];
 		size_t elements;
@@ -74,13 +84,22 @@ chart_writer chart_search;
 bool chart_page_begin(struct chart_page *page);
 bool chart_page_end(struct chart_page *page);
 
+/* Allocate a zeroed array, or read the CSV file ${name} of the results. Both last until
+ * chart_page_end(). On failure they return NULL and set the page's reason. */
+void *chart_page_alloc(struct chart_page *page, size_t count, size_t size);
+const struct csv_table *chart_page_read(struct chart_page *page, const char *name);
+
 /* Set a variable of the script, or element ${index}, from 1, of one of its arrays. */
 void chart_page_number(struct chart_page *page, const char *name, double value);
 void chart_page_text(struct chart_page *page, const char *name, const char *text);
 void chart_page_element(struct chart_page *page, const char *name, size_t index, double value);
 void chart_page_entry(struct chart_page *page, const char *name, size_t index, const char *text);
 
-/* The same of the name of a series or a row, which makes the letters smaller if it is long. */
+/* "NAME_${ending}", which lasts as long as the enclosing block. */
+#define CHART_VARIABLE(name, ending) chart_page_variable(name, ending, (char[32]){ "" })
+const char *chart_page_variable(const char *name, const char *ending, char text[32]);
+
+/* Set the name of a series or a row, which makes the letters smaller if it is long. */
 void chart_page_name(struct chart_page *page, const char *array, size_t index, const char *name);
 
 /* Set element ${index} of series_name, and add it to the legend. ${colour} and ${mark} count
@@ -91,18 +110,12 @@ void chart_page_series(struct chart_page *page, size_t index, const char *name, 
 /* Say that the chart does not apply. Returns false, so that a writer can return it. */
 bool chart_page_skip(struct chart_page *page, const char *reason);
 
-/* Spread ${series} over as few panels as can be, equally: sets series, panels and
- * per_panel, and returns that. ${series} is not 0. */
-size_t chart_page_panels(struct chart_page *page, size_t series);
-
-/* How many of a chart's rows, bars or panels ${point} needs. */
-typedef size_t chart_need(const void *chart, const struct run_set_point *point);
+/* The series per panel, if ${series} are spread equally over as few panels as possible. */
+size_t chart_page_per_panel(size_t series);
 
 /* Choose the points that fit into ${room} things called ${what}, in the order of page->ranked.
- * ${kept}, which has ${room} elements, gets them in the order of the results. Returns how many. */
-size_t chart_page_keep(struct chart_page *page, const struct run_set *results, chart_need *need,
-                       const void *chart, const struct run_set_point **kept, size_t room,
-                       const char *what);
+ * ${needs} has the number of things for each point, and gets 0 for the points that do not fit. */
+void chart_page_keep(struct chart_page *page, size_t *needs, size_t room, const char *what);
 
 /* Note in the caption that only ${drawn} of ${all} things called ${what} fit, if that is so. */
 void chart_page_crop(struct chart_page *page, size_t drawn, size_t all, const char *what);
@@ -110,6 +123,9 @@ void chart_page_crop(struct chart_page *page, size_t drawn, size_t all, const ch
 /* Begin a block of the data: "# title", then the header line. Of one without rows gnuplot gets one
  * of NaN. */
 void chart_page_block(struct chart_page *page, const char *title, const char *header);
+
+/* Write a row with the first of ${values}: one for each column of the block. */
+void chart_page_row(struct chart_page *page, int digits, const double *values);
 
 /* The name of the unit that fits ${duration_ns}, and its length. */
 const char *chart_page_unit_of(double duration_ns, double *unit_ns);
@@ -133,7 +149,7 @@ void chart_page_log_axis(struct chart_page *page, const char *name, double low, 
 
 /* The same for times, where the data is in units of ${data_ns}. NAME_unit is the
  * unit of the ticks. A ${small} axis has fewer ticks. */
-void chart_page_time_ticks(struct chart_page *page, const char *name, double low_ns, double high_ns,
+void chart_page_time_ticks(struct chart_page *page, const char *name, struct chart_range ns,
                            double data_ns, bool small);
 
 /* Print three digits, or "<0.001". */
@@ -143,20 +159,12 @@ void chart_page_print_number(double number, char text[UNITS_TEXT_BYTES]);
 void chart_page_print_time(const struct chart_page *page, double duration_ns,
                            char text[UNITS_TEXT_BYTES]);
 
-/* The x axis of a time series, for `run_axis` in style.gp. */
-void chart_page_run_axis(struct chart_page *page, double start_s, double end_s);
-
 /* The unit for rates up to ${high_per_s}: sets NAME_per, and NAME_scale to its seconds, which it
  * returns. */
 double chart_page_rate_unit(struct chart_page *page, const char *name, double high_per_s);
 
-/* A logarithmic axis that shows ${low_ns} to ${high_ns} in a readable unit, whose ns it returns. */
-double chart_page_time_axis(struct chart_page *page, const char *name, double low_ns,
-                            double high_ns);
-
-/* A row of the data: ${x}, then the spread's median, bar and runs, in ${unit}. gnuplot wants a row
- * where there are no runs, too. */
-void chart_page_spread(struct chart_page *page, double x, const struct spread *spread, double unit);
+/* A logarithmic axis that shows ${ns} in a readable unit, whose ns it returns. */
+double chart_page_time_axis(struct chart_page *page, const char *name, struct chart_range ns);
 
 /* Tell the script which characters of ${text} are beyond what the font of charts has: their
  * numbers, as fc-list wants them. Another font may have them, or none. */

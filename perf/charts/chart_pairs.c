@@ -1,7 +1,7 @@
 /* chart_pairs.c: see chart_pairs.h. */
 #include "chart_pairs.h"
 
-#include <stdio.h>
+#include <math.h>
 #include <string.h>
 
 #include "chart_metric.h"
@@ -34,6 +34,22 @@ static bool is_known(const char *operation)
 	return false;
 }
 
+/* Find the durations of ${point} on either side. Returns whether there are any. */
+static bool find_sides(const struct chart_pair *pair, const struct run_set_point *point,
+                       const struct histogram *sides[CHART_SIDES])
+{
+	const char *first = pair->operations[0];
+	/* In an open loop, a get is idle time, and the service time of a put omits its wait. */
+	const bool hidden = free_metric_is_open(point)
+	                        ? pair->clock == OPERATION_SERVICE &&
+	                              (strcmp(first, "put") == 0 || strcmp(first, "get") == 0)
+	                        : is_delivery(first);
+
+	for (size_t i = 0; i < CHART_SIDES; i++)
+		sides[i] = hidden ? NULL : pooled_find(point, pair->operations[i], pair->clock);
+	return sides[0] || sides[1];
+}
+
 /* Keep of a pair what any point has durations of, at the left if it is one side alone. Returns
  * whether there is anything. */
 static bool keep_measured(const struct run_set *results, struct chart_pair *pair)
@@ -42,7 +58,7 @@ static bool keep_measured(const struct run_set *results, struct chart_pair *pair
 	bool measured[CHART_SIDES] = { false };
 
 	for (size_t i = 0; i < results->count; i++) {
-		chart_pairs_of(pair, &results->points[i], sides);
+		find_sides(pair, &results->points[i], sides);
 		for (size_t side = 0; side < CHART_SIDES; side++)
 			measured[side] |= sides[side] != NULL;
 	}
@@ -86,40 +102,42 @@ static size_t find_pairs(const struct run_set *results, struct chart_pair *pairs
 	return add_alone(results, pairs, count);
 }
 
-static size_t count_pairs(const void *context, const struct run_set_point *point)
+static void add_row(struct chart_pairs *found, struct chart_distribution row)
 {
-	const struct chart_pairs *found = context;
-	const struct histogram *sides[CHART_SIDES];
-	size_t count = 0;
-
-	for (size_t i = 0; i < found->pair_count; i++)
-		count += chart_pairs_of(&found->pairs[i], point, sides);
-	return count;
+	if (!find_sides(row.pair, row.point, row.sides))
+		return;
+	found->rows[found->count++] = row;
+	for (size_t i = 0; i < CHART_SIDES; i++) {
+		if (!row.sides[i])
+			continue;
+		chart_range_add(&found->ns, fmax((double)row.sides[i]->minimum, 1));
+		chart_range_add(&found->ns, (double)row.sides[i]->maximum);
+		found->most = fmax(found->most, (double)row.sides[i]->count);
+	}
 }
 
 bool chart_pairs_find(const struct run_set *results, struct chart_page *page,
                       struct chart_pairs *found)
 {
+	size_t *needs = chart_page_alloc(page, results->count, sizeof(*needs));
+	const struct histogram *sides[CHART_SIDES];
+
+	if (!needs)
+		return false;
+	*found = (struct chart_pairs){ 0 };
 	found->pair_count = find_pairs(results, found->pairs);
-	found->count = chart_page_keep(page, results, count_pairs, found, found->points,
-	                               CHART_POINTS_MAX, "distributions");
+	for (size_t i = 0; i < results->count; i++) {
+		for (size_t k = 0; k < found->pair_count; k++)
+			needs[i] += find_sides(&found->pairs[k], &results->points[i], sides);
+	}
+	chart_page_keep(page, needs, CHART_POINTS_MAX, "distributions");
+	for (size_t i = 0; i < results->count; i++) {
+		for (size_t k = 0; k < found->pair_count && needs[i] > 0; k++)
+			add_row(found, (struct chart_distribution){ &results->points[i],
+			                                            .pair = &found->pairs[k] });
+	}
 	return found->count > 0 ||
 	       chart_page_skip(page, "histograms.csv is missing or has no successful run");
-}
-
-bool chart_pairs_of(const struct chart_pair *pair, const struct run_set_point *point,
-                    const struct histogram *sides[CHART_SIDES])
-{
-	const char *first = pair->operations[0];
-	/* In an open loop, a get is idle time, and the service time of a put omits its wait. */
-	const bool hidden = free_metric_is_open(point)
-	                        ? pair->clock == OPERATION_SERVICE &&
-	                              (strcmp(first, "put") == 0 || strcmp(first, "get") == 0)
-	                        : is_delivery(first);
-
-	for (size_t i = 0; i < CHART_SIDES; i++)
-		sides[i] = hidden ? NULL : pooled_find(point, pair->operations[i], pair->clock);
-	return sides[0] || sides[1];
 }
 
 void chart_pairs_name(const struct chart_pair *pair, size_t side, char *text, size_t room)

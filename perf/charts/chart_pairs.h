@@ -15,19 +15,24 @@ struct chart_pair {
 	enum operation_clock clock;
 };
 
+/* The durations of one point on either side of a pair; NULL for none. */
+struct chart_distribution {
+	const struct run_set_point *point;
+	const struct chart_pair *pair;
+	const struct histogram *sides[CHART_SIDES];
+};
+
 struct chart_pairs {
 	struct chart_pair pairs[CHART_PAIRS_MAX];
-	const struct run_set_point *points[CHART_POINTS_MAX];
+	struct chart_distribution rows[CHART_POINTS_MAX]; /* point by point */
 	size_t pair_count, count;
+	struct chart_range ns; /* from 1 ns at least, because a logarithmic axis has no 0 */
+	double most;           /* operations in one histogram */
 };
 
 /* Find the measured pairs, and the points that fit on ${page}. Returns as a chart_writer. */
 bool chart_pairs_find(const struct run_set *results, struct chart_page *page,
                       struct chart_pairs *found);
-
-/* The durations of ${point} on either side, NULL for none. Returns whether there are any. */
-bool chart_pairs_of(const struct chart_pair *pair, const struct run_set_point *point,
-                    const struct histogram *sides[CHART_SIDES]);
 
 /* What one side shows: "put", "put response time"; "" of nothing. */
 void chart_pairs_name(const struct chart_pair *pair, size_t side, char *text, size_t room);

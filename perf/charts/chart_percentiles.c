@@ -10,14 +10,19 @@
 #include <math.h>
 #include <string.h>
 
-#include "chart_bounds.h"
+#include "perf/results/cells.h"
 #include "chart_fit.h"
 #include "chart_pairs.h"
 #include "chart_series.h"
 
 static const double ticks[] = { 0, 0.5, 0.9, 0.99, 0.999, 0.9999, 0.99999, 0.999999 };
 
-enum { TICKS = sizeof(ticks) / sizeof(*ticks), STEPS_PER_DECADE = 24, DECADES = 12 };
+enum {
+	TICKS = sizeof(ticks) / sizeof(*ticks),
+	STEPS_PER_DECADE = 24,
+	DECADES = 12,
+	BOUNDS_MAX = 32
+};
 
 static double place(double quantile)
 {
@@ -78,145 +83,98 @@ static double lay_out_axis(struct chart_page *page, double longest)
 	return maximum_at;
 }
 
-/* The ranges over all points: of latency, and how far the longest curve can go. */
-struct extent {
-	double low, high, longest, typical;
-};
-
-static void stretch(struct extent *extent, const struct histogram *histogram)
-{
-	if (!histogram)
-		return;
-	extent->low = fmin(extent->low, (double)histogram->minimum);
-	extent->high = fmax(extent->high, (double)histogram->maximum);
-	extent->longest = fmax(extent->longest, (double)histogram->count / 10);
-}
-
-static struct extent measure(const struct chart_pairs *found, const struct chart_bound *bounds,
-                             size_t bound_count)
-{
-	struct extent extent = { INFINITY, 0, 1, 0 };
-
-	for (size_t pair = 0; pair < found->pair_count; pair++) {
-		for (size_t i = 0; i < found->count; i++) {
-			const struct histogram *sides[CHART_SIDES];
-
-			chart_pairs_of(&found->pairs[pair], found->points[i], sides);
-			stretch(&extent, sides[0]);
-			stretch(&extent, sides[1]);
-		}
-	}
-	for (size_t i = 0; i < bound_count; i++) {
-		extent.low = fmin(extent.low, bounds[i].bound_ns);
-		extent.high = fmax(extent.high, bounds[i].bound_ns);
-	}
-	extent.low = fmax(extent.low, 1); /* an axis of logarithms has no 0 */
-	extent.typical = fmax(sqrt(extent.low * extent.high), extent.high / 1e5);
-	return extent;
-}
-
 struct percentiles {
 	const struct run_set *results;
 	struct chart_page *page;
 	struct chart_pairs found;
 	size_t drawn, panels; /* curves, and panels so far */
 	double unit_ns, maximum_at;
-	struct chart_bound bounds[CHART_BOUNDS_MAX];
+	const struct expectation *bounds[BOUNDS_MAX];
 	size_t bound_count, bounds_drawn;
-	struct chart_series_entry legend[CHART_SERIES_MAX]; /* of the current panel */
-	size_t in_panel;
 };
 
-static size_t count_points(const struct chart_pairs *found, const struct chart_pair *pair)
+/* Add ${limit} if it is an upper limit of a latency, unless it is already there. */
+static void add_bound(struct percentiles *chart, const struct expectation *limit)
 {
-	const struct histogram *sides[CHART_SIDES];
-	size_t count = 0;
-
-	for (size_t i = 0; i < found->count; i++)
-		count += chart_pairs_of(pair, found->points[i], sides);
-	return count;
-}
-
-/* The curves of one point. */
-static void write_point(struct percentiles *chart, const struct run_set_point *point,
-                        const struct chart_pair *pair, double aside)
-{
-	struct chart_series_entry *entry = &chart->legend[chart->in_panel++];
-	char name[POINT_NAME_BYTES];
-
-	entry->series = chart_series_of(chart->results, chart->page, point);
-	chart_fit_point(chart->results, point, entry->name);
-	chart->drawn++;
-	point_name_whole(point, name);
-	for (size_t side = 0; side < CHART_SIDES; side++)
-		write_curve(chart->page, point, pair->operations[side], pair->clock, name,
-		            chart->maximum_at * aside, chart->unit_ns);
+	if (limit->column->print != cells_latency || limit->column->quantile > CELLS_LATENCY_MAX ||
+	    (limit->relation != EXPECT_LE && limit->relation != EXPECT_LT))
+		return;
+	for (size_t i = 0; i < chart->bound_count; i++) {
+		if (chart->bounds[i]->column == limit->column &&
+		    chart->bounds[i]->bound == limit->bound)
+			return;
+	}
+	chart->bounds[chart->bound_count++] = limit;
+	chart_range_add(&chart->found.ns, limit->bound);
 }
 
 /* What is expected on one side of the panel. */
 static void write_bounds(struct percentiles *chart, const struct chart_pair *pair, size_t side)
 {
 	for (size_t i = 0; i < chart->bound_count; i++) {
-		const struct chart_bound *bound = &chart->bounds[i];
-		bool is_maximum = bound->quantile >= 1;
+		const struct column *column = chart->bounds[i]->column;
+		char name[EXPECT_PRINT_BYTES];
 
-		if (bound->clock != pair->clock ||
-		    strcmp(bound->operation, pair->operations[side]) != 0)
+		if ((column->clock == OPERATION_RESPONSE) != (pair->clock == OPERATION_RESPONSE) ||
+		    strcmp(operation_name(column->operation), pair->operations[side]) != 0)
 			continue;
-		chart->bounds_drawn++;
-		chart_page_element(chart->page, "bound_panel", chart->bounds_drawn,
-		                   (double)chart->panels);
-		chart_page_element(chart->page, "bound_side", chart->bounds_drawn,
-		                   (double)side + 1);
-		chart_page_element(chart->page, "bound_x", chart->bounds_drawn,
-		                   is_maximum ? chart->maximum_at : place(bound->quantile));
-		chart_page_element(chart->page, "bound_y", chart->bounds_drawn,
-		                   bound->bound_ns / chart->unit_ns);
-		chart_page_entry(chart->page, "bound_name", chart->bounds_drawn, bound->text);
+		const size_t at = ++chart->bounds_drawn;
+
+		expect_name(chart->bounds[i], name);
+		chart_page_element(chart->page, "bound_panel", at, (double)chart->panels);
+		chart_page_element(chart->page, "bound_side", at, (double)side + 1);
+		chart_page_element(chart->page, "bound_x", at,
+		                   column->quantile >= 1 ? chart->maximum_at
+		                                         : place(column->quantile));
+		chart_page_element(chart->page, "bound_y", at,
+		                   chart->bounds[i]->bound / chart->unit_ns);
+		chart_page_entry(chart->page, "bound_name", at, name);
 	}
 }
 
-static void begin_panel(struct percentiles *chart, const struct chart_pair *pair)
+/* A panel with the first ${per_panel} of ${count} ${points}. */
+static void write_panel(struct percentiles *chart, const struct chart_pair *pair,
+                        const struct run_set_point **points, size_t count, size_t per_panel)
 {
+	struct chart_series_entry legend[CHART_SERIES_MAX];
+	char name[POINT_NAME_BYTES];
+
+	count = count < per_panel ? count : per_panel;
 	chart_page_element(chart->page, "panel_first", ++chart->panels, (double)chart->drawn + 1);
 	for (size_t side = 0; side < CHART_SIDES; side++) {
-		char name[POINT_NAME_BYTES];
-
 		chart_pairs_name(pair, side, name, sizeof(name));
 		chart_page_entry(chart->page, "side_name",
 		                 (chart->panels - 1) * CHART_SIDES + side + 1, name);
 		write_bounds(chart, pair, side);
 	}
-}
+	for (size_t i = 0; i < count; i++) {
+		/* Maxima are often alike: a little apart they stay visible. */
+		const double aside = pow(1.13, (double)i - (double)(per_panel - 1) / 2);
 
-static void end_panel(struct percentiles *chart)
-{
+		legend[i].series = chart_series_of(chart->page, points[i]);
+		chart_fit_point(chart->results, points[i], legend[i].name);
+		point_name_whole(points[i], name);
+		for (size_t side = 0; side < CHART_SIDES; side++)
+			write_curve(chart->page, points[i], pair->operations[side], pair->clock,
+			            name, chart->maximum_at * aside, chart->unit_ns);
+	}
+	chart_series_panel(chart->page, chart->drawn + 1, legend, count);
+	chart->drawn += count;
 	chart_page_element(chart->page, "panel_last", chart->panels, (double)chart->drawn);
-	chart_series_panel(chart->page, chart->drawn - chart->in_panel + 1, chart->legend,
-	                   chart->in_panel);
-	chart->in_panel = 0;
 }
 
 /* The panels of one pair: as few as can be, with equally many points in each. */
 static void write_pair(struct percentiles *chart, const struct chart_pair *pair)
 {
-	size_t points = count_points(&chart->found, pair), done = 0;
-	size_t panels = (points + CHART_SERIES_MAX - 1) / CHART_SERIES_MAX;
-	size_t per_panel = panels > 0 ? (points + panels - 1) / panels : 1;
+	const struct run_set_point *points[CHART_POINTS_MAX];
+	size_t count = 0;
 
 	for (size_t i = 0; i < chart->found.count; i++) {
-		const struct histogram *sides[CHART_SIDES];
-		double away = (double)(done % per_panel) - (double)(per_panel - 1) / 2;
-
-		if (!chart_pairs_of(pair, chart->found.points[i], sides))
-			continue;
-		if (done++ % per_panel == 0)
-			begin_panel(chart, pair);
-		/* Maxima are often alike: a little apart they stay visible. */
-		write_point(chart, chart->found.points[i], pair, pow(1.13, away));
-		if (done % per_panel == 0 || done == points)
-			end_panel(chart);
+		if (chart->found.rows[i].pair == pair)
+			points[count++] = chart->found.rows[i].point;
 	}
+	for (size_t i = 0, per_panel = chart_page_per_panel(count); i < count; i += per_panel)
+		write_panel(chart, pair, points + i, count - i, per_panel);
 }
 
 bool chart_percentiles(const struct run_set *results, struct chart_page *page)
@@ -225,13 +183,18 @@ bool chart_percentiles(const struct run_set *results, struct chart_page *page)
 
 	if (!chart_pairs_find(results, page, &chart.found))
 		return false;
-	chart.bound_count = chart_bounds_read(results, chart.bounds);
-	const struct extent extent = measure(&chart.found, chart.bounds, chart.bound_count);
+	for (size_t i = 0; results->plan && i < results->plan->scenario_count; i++) {
+		const struct expectations *expected = &results->plan->scenarios[i].expectations;
+
+		for (size_t k = 0; k < expected->count && chart.bound_count < BOUNDS_MAX; k++)
+			add_bound(&chart, &expected->all[k]);
+	}
+	const struct chart_range ns = chart.found.ns;
 
 	page->answers = true;
-	chart.unit_ns = chart_page_unit(page, "y", extent.typical);
-	chart_page_time_ticks(page, "y", extent.low, extent.high, chart.unit_ns, false);
-	chart.maximum_at = lay_out_axis(page, extent.longest);
+	chart.unit_ns = chart_page_unit(page, "y", fmax(sqrt(ns.low * ns.high), ns.high / 1e5));
+	chart_page_time_ticks(page, "y", ns, chart.unit_ns, false);
+	chart.maximum_at = lay_out_axis(page, fmax(1, chart.found.most / 10));
 	for (size_t i = 0; i < chart.found.pair_count; i++)
 		write_pair(&chart, &chart.found.pairs[i]);
 	chart_page_number(page, "panels", (double)chart.panels);

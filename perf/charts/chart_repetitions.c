@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "perf/statistics/statistics.h"
+#include "chart_fit.h"
 #include "chart_metric.h"
 
 enum { RUNS_TO_TELL = 3, STEPS = 10, STEP_RUNS = 5 };
@@ -17,6 +18,8 @@ enum { RUNS_TO_TELL = 3, STEPS = 10, STEP_RUNS = 5 };
 struct dot {
 	double order, percent;
 	size_t row;
+	const struct run_set_point *point;
+	bool suspect;
 };
 
 struct repetitions {
@@ -24,17 +27,7 @@ struct repetitions {
 	struct chart_page *page;
 	struct dot *dots; /* in their order */
 	size_t count;
-	size_t series_count; /* 1 if the runs are not coloured by series */
-	bool coloured;
-	struct chart_series_entry series[CHART_SERIES_MAX];
 };
-
-static bool is_suspect(const struct repetitions *chart, size_t row)
-{
-	const struct csv_table *table = &chart->results->table;
-
-	return strcmp(csv_read_cell(table, row, "quality"), "suspect") == 0;
-}
 
 static int by_order(const void *left, const void *right)
 {
@@ -62,75 +55,67 @@ static void gather(struct repetitions *chart, bool open)
 			const size_t row = point->rows[k];
 			const double value = csv_read_value(&results->table, row, column);
 			const double order = csv_read_value(&results->table, row, "order_index");
+			const char *quality = csv_read_cell(&results->table, row, "quality");
 
 			if (!isnan(value))
 				chart->dots[chart->count++] =
 				    (struct dot){ isnan(order) ? (double)row + 1 : order,
-					          100 * value / all.median, row };
+					          100 * value / all.median, row, point,
+					          strcmp(quality, "suspect") == 0 };
 		}
 	}
 	qsort(chart->dots, chart->count, sizeof(*chart->dots), by_order);
 	chart_page_text(chart->page, "quantity", open ? "latency" : "throughput");
 }
 
-static const struct run_set_point *point_of(const struct repetitions *chart, size_t dot)
+/* Two blocks with the dots of ${series} (SIZE_MAX: of all): the suspect ones come second. */
+static void write_dots(struct repetitions *chart, size_t series, const char *name)
 {
-	return &chart->results->points[chart->results->run[chart->dots[dot].row].point];
-}
-
-static size_t series_of(const struct repetitions *chart, size_t dot)
-{
-	return chart->coloured ? chart_series_of(chart->results, chart->page, point_of(chart, dot))
-	                       : 0;
+	for (int suspect = 0; suspect < 2; suspect++) {
+		chart_page_block(chart->page, suspect ? "suspect" : name, "order,percent");
+		for (const struct dot *dot = chart->dots; dot < chart->dots + chart->count; dot++) {
+			if (dot->suspect == suspect &&
+			    (series == SIZE_MAX ||
+			     series == chart_series_of(chart->page, dot->point)))
+				fprintf(chart->page->data, "%.0f,%.6g\n", dot->order, dot->percent);
+		}
+	}
 }
 
 /* Colour the runs by series, unless the suite has more series than there are colours. */
-static void name_series(struct repetitions *chart)
+static void write_series(struct repetitions *chart)
 {
 	const struct run_set_point *examples[CHART_SERIES_MAX] = { NULL };
+	char factors[POINT_NAME_BYTES], name[POINT_NAME_BYTES];
+	bool coloured = true;
+	size_t count = 0;
 
-	chart->coloured = true;
-	for (size_t i = 0; i < chart->count && chart->coloured; i++) {
-		if (series_of(chart, i) < CHART_SERIES_MAX)
-			examples[series_of(chart, i)] = point_of(chart, i);
-		else
-			chart->coloured = false;
+	for (size_t i = 0; i < chart->count; i++) {
+		const size_t series = chart_series_of(chart->page, chart->dots[i].point);
+
+		coloured &= series < CHART_SERIES_MAX;
+		if (coloured)
+			examples[series] = chart->dots[i].point;
 	}
-	for (size_t i = 0; i < CHART_SERIES_MAX && chart->coloured; i++) {
-		struct chart_series_entry *entry = &chart->series[chart->series_count];
-
+	for (size_t i = 0; i < CHART_SERIES_MAX && coloured; i++) {
 		if (!examples[i])
 			continue;
-		entry->series = i;
-		chart_series_name(chart->results, examples[i], entry->name);
-		chart_page_series(chart->page, ++chart->series_count, entry->name, i + 1, 1);
-		chart_page_element(chart->page, "series_colour", chart->series_count,
-		                   (double)i + 1);
+		chart_series_factors(chart->results, examples[i], factors);
+		chart_fit(chart->results, examples[i]->scenario, factors, CHART_NAME_MAX, name);
+		chart_page_series(chart->page, ++count, name, i + 1, 1);
+		chart_page_element(chart->page, "series_colour", count, (double)i + 1);
+		write_dots(chart, i, name);
 	}
-	if (!chart->coloured)
-		chart->series[chart->series_count++] = (struct chart_series_entry){ 0, "all runs" };
-	chart_page_number(chart->page, "coloured", chart->coloured);
-	chart_page_number(chart->page, "series", (double)chart->series_count);
-}
-
-/* The dots of one series, the suspect ones or the others. gnuplot needs one at least. */
-static void write_dots(struct repetitions *chart, size_t series, bool suspect)
-{
-	chart_page_block(chart->page, suspect ? "suspect" : chart->series[series].name,
-	                 "order,percent");
-	for (size_t i = 0; i < chart->count; i++) {
-		if (series_of(chart, i) != chart->series[series].series ||
-		    is_suspect(chart, chart->dots[i].row) != suspect)
-			continue;
-		fprintf(chart->page->data, "%.0f,%.6g\n", chart->dots[i].order,
-		        chart->dots[i].percent);
-	}
+	if (!coloured)
+		write_dots(chart, SIZE_MAX, "all runs");
+	chart_page_number(chart->page, "coloured", coloured);
+	chart_page_number(chart->page, "series", coloured ? (double)count : 1);
 }
 
 /* The median of each tenth of the runs, or of each few where there are not so many. */
 static void write_steps(struct repetitions *chart)
 {
-	double *values = calloc(chart->count, sizeof(*values));
+	double *values = chart_page_alloc(chart->page, chart->count, sizeof(*values));
 	size_t steps = chart->count / STEP_RUNS < STEPS ? chart->count / STEP_RUNS : STEPS;
 
 	char each[64] = "";
@@ -152,7 +137,6 @@ static void write_steps(struct repetitions *chart)
 		        chart->dots[first].order - 0.5, median, chart->dots[last].order + 0.5,
 		        median);
 	}
-	free(values);
 }
 
 /* 100 % in the middle, and at least 20 % to either side: a tenth more or less is no drift. */
@@ -163,7 +147,7 @@ static void lay_out(struct repetitions *chart)
 
 	for (size_t i = 0; i < chart->count; i++) {
 		away = fmax(away, fabs(chart->dots[i].percent - 100));
-		suspects += is_suspect(chart, chart->dots[i].row);
+		suspects += chart->dots[i].suspect;
 	}
 	chart_page_number(chart->page, "y_low", fmax(0, 100 - away * 1.1));
 	chart_page_number(chart->page, "y_high", 100 + away * 1.1);
@@ -176,24 +160,18 @@ bool chart_repetitions(const struct run_set *results, struct chart_page *page)
 {
 	struct repetitions chart = { .results = results, .page = page };
 
-	chart.dots = calloc(results->table.rows ? results->table.rows : 1, sizeof(*chart.dots));
+	chart.dots = chart_page_alloc(page, results->table.rows, sizeof(*chart.dots));
 	if (!chart.dots)
-		return chart_page_skip(page, "out of memory");
+		return false;
 	gather(&chart, false);
 	if (chart.count == 0)
 		gather(&chart, true);
 	if (results->simulated == results->count)
 		page->dull = "simulated runs do not depend on the speed of the machine";
-	if (chart.count > 0) {
-		name_series(&chart);
-		lay_out(&chart);
-		for (size_t i = 0; i < chart.series_count; i++) {
-			write_dots(&chart, i, false);
-			write_dots(&chart, i, true);
-		}
-		write_steps(&chart);
-	}
-	free(chart.dots);
-	return chart.count > 0 ||
-	       chart_page_skip(page, "needs a point with at least 3 successful runs");
+	if (chart.count == 0)
+		return chart_page_skip(page, "needs a point with at least 3 successful runs");
+	lay_out(&chart);
+	write_series(&chart);
+	write_steps(&chart);
+	return true;
 }

@@ -5,42 +5,46 @@
 #ifndef PERF_CHART_ROWS_H
 #define PERF_CHART_ROWS_H
 
-#include <stddef.h>
-#include <stdint.h>
-
-#include "perf/analysis/run_set.h"
+#include "perf/analysis/point_name.h"
 #include "chart_page.h"
 
 enum { CHART_ROWS_PANELS_MAX = 12 };
 
 struct chart_rows {
-	struct csv_table table;
+	const struct csv_table *table;
 	size_t *run; /* to which row of the results each row belongs; SIZE_MAX where that
 	              * run is not there, or not a good one */
 };
 
-/**
- * chart_rows_load(results, name, columns, rows, error, room):
- * Read ${name} beside the results, in which there must be all ${columns}, ended by NULL, and
- * run_id; chart_rows_free(${rows}) releases it.
- *
- * Errors   ENOENT  there is no such file, or no row of a good run in it
- *          EINVAL  a column is not there; else as csv_read
- * On error ${rows} needs no release, and ${error}, of ${room} bytes, holds a sentence.
- */
-int chart_rows_load(const struct run_set *results, const char *name, const char *const *columns,
-                    struct chart_rows *rows, char *error, size_t room);
+/* Read the file ${name}, which must have run_id, all ${columns}, ended by NULL, and a row of a good
+ * run. ${rows} lasts as long as the page. Returns as a chart_writer. */
+bool chart_rows_load(struct chart_page *page, const char *name, const char *const *columns,
+                     struct chart_rows *rows);
 
-/* Write the panel of the point called ${name}: of what it did in ${run}. */
-typedef void chart_rows_panel(void *chart, size_t run, const char *name, size_t panel);
+/* One run of a point, and its rows in the file. */
+struct chart_panel {
+	size_t number; /* from 1 */
+	const struct run_set_point *point;
+	char name[POINT_NAME_BYTES];
+	size_t run;
+	const struct csv_table *table;
+	size_t *rows, count;
+};
 
-/* Name a panel for each point, as many as there is room for, and let ${write} fill it, for the run
- * in which ${column} is greatest; ${empty}: one without a number counts as 0. Warm-ups do not
- * count. Returns how many panels there are. */
-size_t chart_rows_worst(const struct run_set *results, const struct chart_rows *rows,
-                        const char *column, bool empty, struct chart_page *page,
-                        chart_rows_panel *write, void *chart);
+/* How bad ${row} is, which belongs to ${point}; NAN leaves the row out. */
+typedef double chart_rows_score(const struct csv_table *table, size_t row,
+                                const struct run_set_point *point);
 
-void chart_rows_free(struct chart_rows *rows);
+/* Choose and name a panel for each point, as many as there is room for, with the run that has the
+ * highest ${score}. Warm-ups do not count. Returns how many panels there are. */
+size_t chart_rows_worst(struct chart_page *page, const struct chart_rows *rows,
+                        chart_rows_score *score, struct chart_panel panels[CHART_ROWS_PANELS_MAX]);
+
+/* A cell of the panel's row ${index}. */
+const char *chart_rows_cell(const struct chart_panel *panel, size_t index, const char *column);
+double chart_rows_value(const struct chart_panel *panel, size_t index, const char *column);
+
+/* The operation called ${name}, or OPERATIONS. */
+enum operation chart_rows_operation(const char *name);
 
 #endif

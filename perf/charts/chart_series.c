@@ -4,8 +4,6 @@
 #include <stdint.h>
 #include <stdlib.h>
 
-#include "chart_fit.h"
-
 /* The factors that may vary within a series. The item count is one of them if the scenario only
  * adapts it to the number of workers, and so is a key that is tied to another. */
 static factor_set varying_within(const struct run_set_point *point)
@@ -51,10 +49,9 @@ size_t *chart_series_number(const struct run_set *results)
 	return series;
 }
 
-size_t chart_series_of(const struct run_set *results, const struct chart_page *page,
-                       const struct run_set_point *point)
+size_t chart_series_of(const struct chart_page *page, const struct run_set_point *point)
 {
-	return page->series[point - results->points];
+	return page->series[point - page->results->points];
 }
 
 void chart_series_factors(const struct run_set *results, const struct run_set_point *point,
@@ -62,15 +59,6 @@ void chart_series_factors(const struct run_set *results, const struct run_set_po
 {
 	point_name_apart(point, run_set_telling(results, point->scope, varying_within(point)),
 	                 text);
-}
-
-void chart_series_name(const struct run_set *results, const struct run_set_point *point,
-                       char text[POINT_NAME_BYTES])
-{
-	char factors[POINT_NAME_BYTES];
-
-	chart_series_factors(results, point, factors);
-	chart_fit(results, point->scenario, factors, CHART_NAME_MAX, text);
 }
 
 void chart_series_panel(struct chart_page *page, size_t first,

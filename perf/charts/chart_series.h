@@ -14,16 +14,11 @@
 size_t *chart_series_number(const struct run_set *results);
 
 /* Return the series number of ${point}, which must have a successful run. */
-size_t chart_series_of(const struct run_set *results, const struct chart_page *page,
-                       const struct run_set_point *point);
+size_t chart_series_of(const struct chart_page *page, const struct run_set_point *point);
 
 /* Name the parameters that distinguish the series of ${point} within its scenario. */
 void chart_series_factors(const struct run_set *results, const struct run_set_point *point,
                           char text[POINT_NAME_BYTES]);
-
-/* Name the series of ${point} for a legend: its scenario and those parameters. */
-void chart_series_name(const struct run_set *results, const struct run_set_point *point,
-                       char text[POINT_NAME_BYTES]);
 
 /**
  * chart_series_panel(page, first, entries, count):

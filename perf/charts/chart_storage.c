@@ -6,7 +6,6 @@
 #include "chart_against.h"
 
 #include <math.h>
-#include <stdlib.h>
 #include <string.h>
 
 enum { PANELS = 2, STORAGES = 2, TICK_BYTES = 32 };
@@ -36,9 +35,16 @@ static const struct run_set_point *other_of(const struct run_set *results,
 	return found;
 }
 
-static bool is_pair(const struct run_set *results, const struct run_set_point *point)
+static bool measure(const struct run_set *results, const struct run_set_point *point,
+                    struct spread *y)
 {
-	return has_cost(point, 0) && other_of(results, point);
+	const struct run_set_point *other = has_cost(point, 0) ? other_of(results, point) : NULL;
+
+	if (other) {
+		y[0] = point->cpu_ns;
+		y[1] = other->cpu_ns;
+	}
+	return other != NULL;
 }
 
 static const struct panel {
@@ -47,10 +53,10 @@ static const struct panel {
 	factor_set
 	    fixed; /* what all pairs of a panel share, of the two factors that panels are about */
 } panels[PANELS] = {
-	{ { .axis = FACTOR_CAPACITY, .by_file = true, .shown = is_pair },
+	{ { .axis = FACTOR_CAPACITY, .measure = measure },
 	  "buffer capacity [items, log scale]",
 	  FACTOR_BIT(FACTOR_PAYLOAD) },
-	{ { .axis = FACTOR_PAYLOAD, .by_file = true, .shown = is_pair },
+	{ { .axis = FACTOR_PAYLOAD, .measure = measure },
 	  "payload size [bytes, log scale]",
 	  FACTOR_BIT(FACTOR_CAPACITY) },
 };
@@ -77,9 +83,9 @@ static void keep_longest(struct chart_against *chart)
 	chart->count = kept;
 }
 
-static double ratio(const struct chart_against *chart, const struct chart_mark *mark)
+static double ratio(const struct chart_mark *mark)
 {
-	return other_of(chart->results, mark->point)->cpu_ns.median / mark->point->cpu_ns.median;
+	return mark->y[1].median / mark->y[0].median;
 }
 
 /* "8", "512", "2K": what has room below an axis. */
@@ -122,23 +128,14 @@ static void write_panel(const struct chart_against *chart, size_t index, double 
 	lay_out(chart, index, fixed);
 	for (size_t storage = 0; storage < STORAGES; storage++) {
 		snprintf(title, sizeof(title), "%s, %s", storages[storage], fixed);
-		chart_page_block(chart->page, title, "x,median,low,high,runs");
-		for (size_t i = 0; i < chart->count; i++) {
-			const struct run_set_point *point = chart->marks[i].point;
-			const struct spread *cost = storage == 0
-			                                ? &point->cpu_ns
-			                                : &other_of(chart->results, point)->cpu_ns;
-
-			fprintf(chart->page->data, "%.15g,%.8g,%.8g,%.8g,%zu\n", chart->marks[i].x,
-			        cost->median / unit_ns, cost->bar_low / unit_ns,
-			        cost->bar_high / unit_ns, cost->count);
-		}
+		chart_against_block(chart, chart->marks->line, storage, unit_ns, title,
+		                    "x,median,low,high,runs");
 	}
 	snprintf(title, sizeof(title), "variables over shared_memory, %s", fixed);
 	chart_page_block(chart->page, title, "x,ratio,text");
 	for (size_t i = 0; i < chart->count; i++)
 		fprintf(chart->page->data, "%.15g,%.4f,%.2f\n", chart->marks[i].x,
-		        ratio(chart, &chart->marks[i]), ratio(chart, &chart->marks[i]));
+		        ratio(&chart->marks[i]), ratio(&chart->marks[i]));
 }
 
 /* One range of costs and one of ratios for all panels, so that they can be compared. */
@@ -147,16 +144,13 @@ static double lay_out_costs(const struct chart_against *charts, size_t count)
 	struct chart_page *page = charts->page;
 	double most_ns = 0, low = 1, high = 1, unit_ns;
 
-	for (size_t p = 0; p < count; p++)
+	for (size_t p = 0; p < count; p++) {
+		most_ns = fmax(most_ns, chart_against_range(&charts[p], 0, 1).high);
 		for (size_t i = 0; i < charts[p].count; i++) {
-			const struct chart_mark *mark = &charts[p].marks[i];
-
-			most_ns = fmax(most_ns, mark->point->cpu_ns.bar_high);
-			most_ns =
-			    fmax(most_ns, other_of(charts->results, mark->point)->cpu_ns.bar_high);
-			low = fmin(low, ratio(charts, mark));
-			high = fmax(high, ratio(charts, mark));
+			low = fmin(low, ratio(&charts[p].marks[i]));
+			high = fmax(high, ratio(&charts[p].marks[i]));
 		}
+	}
 	unit_ns = chart_page_unit(page, "cost", most_ns / 5);
 	chart_page_number(page, "cost_high", most_ns / unit_ns * 1.25);
 	/* There is room for the figures above the points. */
@@ -167,32 +161,23 @@ static double lay_out_costs(const struct chart_against *charts, size_t count)
 
 bool chart_storage(const struct run_set *results, struct chart_page *page)
 {
+	(void)results;
 	struct chart_against charts[PANELS];
 	size_t count = 0;
-	bool good = true;
 
-	for (size_t i = 0; i < PANELS && good; i++) {
-		charts[count] = (struct chart_against){ .results = results,
-			                                .page = page,
-			                                .kind = &panels[i].kind };
-		good = chart_against_find(&charts[count]);
+	for (size_t i = 0; i < PANELS; i++) {
+		charts[count] = chart_against_find(page, &panels[i].kind);
 		keep_longest(&charts[count]);
-		if (charts[count].count > 0)
-			count++;
-		else
-			free(charts[count].marks);
+		count += charts[count].count > 0;
 	}
-	if (good && count > 0) {
-		const double unit_ns = lay_out_costs(charts, count);
+	if (count == 0)
+		return chart_page_skip(page, "needs runs in shared memory and variables at two or "
+		                             "more capacities or payload sizes");
+	const double unit_ns = lay_out_costs(charts, count);
 
-		page->answers = true;
-		chart_page_number(page, "panels", (double)count);
-		for (size_t i = 0; i < count; i++)
-			write_panel(&charts[i], i + 1, unit_ns);
-	}
+	page->answers = true;
+	chart_page_number(page, "panels", (double)count);
 	for (size_t i = 0; i < count; i++)
-		free(charts[i].marks);
-	return good &&
-	       (count > 0 || chart_page_skip(page, "needs runs in shared memory and variables at "
-	                                           "two or more capacities or payload sizes"));
+		write_panel(&charts[i], i + 1, unit_ns);
+	return true;
 }

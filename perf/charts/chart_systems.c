@@ -1,15 +1,11 @@
 /* chart_systems.c: see chart_systems.h. */
 #include "chart_systems.h"
 
-#include <limits.h>
 #include <math.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "perf/results/lower_bounds.h"
 #include "chart_metric.h"
-
-enum { ERROR_BYTES = 256 };
 
 /* What only some engines have: it is a series of its own where one of them has played both ways. */
 static const enum factor choices[] = { FACTOR_STORAGE, FACTOR_LEND,      FACTOR_TENURE,
@@ -61,26 +57,17 @@ static bool has_default_storage(const struct run_set_point *point)
 	return strcmp(storage, "variables") != 0 && strcmp(storage, "server") != 0;
 }
 
-static bool agree(const struct run_set_point *a, const struct run_set_point *b, enum factor factor)
-{
-	return run_set_same(a, b, factor) ||
-	       (factor == FACTOR_STORAGE && has_default_storage(a) && has_default_storage(b));
-}
-
 size_t chart_systems_series(const struct chart_systems_row *row, const struct run_set_point *point)
 {
-	size_t i = 0;
+	for (size_t i = 0; i < row->series_count; i++) {
+		factor_set factors = row->varying;
 
-	for (; i < row->series_count; i++) {
-		enum factor factor = 0;
-
-		while (factor < FACTORS && (!(row->varying & FACTOR_BIT(factor)) ||
-		                            agree(row->series[i], point, factor)))
-			factor++;
-		if (factor == FACTORS)
-			break;
+		if (has_default_storage(row->series[i]) && has_default_storage(point))
+			factors &= ~FACTOR_BIT(FACTOR_STORAGE);
+		if (run_set_agree(row->series[i], point, factors))
+			return i;
 	}
-	return i;
+	return row->series_count;
 }
 
 /* Runs in which somebody is killed or stopped have other numbers than those that work. */
@@ -108,16 +95,6 @@ bool chart_systems_fill(const struct run_set *results, const size_t *order,
 	return true;
 }
 
-/* Where there are no histograms, all that is known of a point's operations together is there. */
-static void read_summary(const struct run_set *results, struct csv_table *summary)
-{
-	char path[PATH_MAX], error[ERROR_BYTES];
-
-	snprintf(path, sizeof(path), "%s/summary.csv", results->folder);
-	if (results->histograms || csv_read(path, summary, error, sizeof(error)) != 0)
-		*summary = (struct csv_table){ .rows = 0 };
-}
-
 void chart_systems_free(struct chart_systems *systems)
 {
 	csv_read_free(&systems->summary);
@@ -134,54 +111,42 @@ struct chart_systems_row chart_systems_row_of(const struct run_set *results,
 	return row;
 }
 
-static bool starts_scenario(const struct run_set *results, const struct run_set_point *point)
-{
-	for (const struct run_set_point *earlier = results->points; earlier < point; earlier++) {
-		if (strcmp(earlier->scenario, point->scenario) == 0)
-			return false;
-	}
-	return true;
-}
-
+/* As chart_systems_next(), but ${with_failed} a failed run is enough. */
 static const struct run_set_point *next_scenario(const struct run_set *results,
-                                                 const struct run_set_point *previous)
+                                                 const struct run_set_point *previous,
+                                                 bool with_failed)
 {
 	for (size_t i = previous ? (size_t)(previous - results->points) + 1 : 0; i < results->count;
 	     i++) {
-		const struct run_set_point *point = &results->points[i];
+		const struct run_set_scope *scope = results->points[i].scope;
 
-		if (point->scope->varying & FACTOR_BIT(FACTOR_ENGINE) &&
-		    starts_scenario(results, point) &&
-		    chart_systems_row_of(results, point).series_count > 0)
-			return point;
+		if (!(scope->varying & FACTOR_BIT(FACTOR_ENGINE)) ||
+		    results->members[scope->first] != i)
+			continue;
+		for (size_t k = 0; k < scope->count; k++) {
+			const struct run_set_point *point = run_set_member(results, scope, k);
+
+			if ((with_failed ? point->runs : point->count) > 0)
+				return &results->points[i];
+		}
 	}
 	return NULL;
-}
-
-static bool has_successful_run(const struct run_set *results, const char *scenario)
-{
-	for (size_t i = 0; i < results->count; i++) {
-		if (results->points[i].count > 0 &&
-		    strcmp(results->points[i].scenario, scenario) == 0)
-			return true;
-	}
-	return false;
 }
 
 const struct run_set_point *chart_systems_next(const struct run_set *results,
                                                const struct run_set_point *previous)
 {
-	const struct run_set_point *point = next_scenario(results, previous);
-
-	while (point && !has_successful_run(results, point->scenario))
-		point = next_scenario(results, point);
-	return point;
+	return next_scenario(results, previous, false);
 }
 
 void chart_systems_find(const struct run_set *results, struct chart_systems *systems)
 {
-	*systems = (struct chart_systems){ .count = 0 };
-	read_summary(results, &systems->summary);
+	char path[PATH_MAX], ignored[RUN_SET_ERROR_BYTES];
+
+	*systems = (struct chart_systems){ .results = results };
+	if (!results->histograms)
+		(void)csv_read(run_set_beside(results, "summary.csv", path), &systems->summary,
+		               ignored, sizeof(ignored));
 	for (size_t i = 0; i < results->count; i++) {
 		const struct run_set_point *point = &results->points[i];
 
@@ -192,9 +157,9 @@ void chart_systems_find(const struct run_set *results, struct chart_systems *sys
 				    point->factors[FACTOR_ENGINE].text;
 		}
 	}
-	for (const struct run_set_point *point = next_scenario(results, NULL);
+	for (const struct run_set_point *point = next_scenario(results, NULL, true);
 	     point && systems->row_count < CHART_SYSTEMS_ROWS_MAX;
-	     point = next_scenario(results, point))
+	     point = next_scenario(results, point, true))
 		systems->rows[systems->row_count++] = chart_systems_row_of(results, point);
 }
 
@@ -233,7 +198,8 @@ double chart_systems_p99_ns(const struct chart_systems *systems, const struct ru
 	static const char *const others[] = { "enter", "wake", "broadcast" };
 	*at_least = false;
 	if (free_metric_is_open(point)) {
-		const struct spread p99 = chart_metric_quantile(point, 0.99);
+		const struct spread p99 = chart_metric_quantile(systems->results, point,
+		                                                chart_metric_latency(point), 0.99);
 
 		*at_least = p99.ceiling.median > 0;
 		return p99.median;

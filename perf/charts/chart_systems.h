@@ -23,6 +23,7 @@ struct chart_systems_row {
 };
 
 struct chart_systems {
+	const struct run_set *results;
 	const char *engines[CHART_SYSTEMS_MAX];
 	size_t count, all; /* that have room, and that there are */
 	struct chart_systems_row rows[CHART_SYSTEMS_ROWS_MAX];

@@ -117,12 +117,16 @@ static char *table_by(const struct run_set *set, const char *name)
 static char *chart_by(const struct run_set *set, enum factor axis)
 {
 	static const size_t series[64];
-	struct chart_page page = { .name = "throughput", .axis = axis, .series = series };
+	struct chart_page page = { .name = "throughput",
+		                   .axis = axis,
+		                   .series = series,
+		                   .results = set,
+		                   .ranked = set->members };
 	char *text;
 	size_t bytes;
 	page.data = page.variables = open_memstream(&text, &bytes);
 	assert_true(chart_page_begin(&page));
-	assert_true(chart_against(set, &page, &chart_throughput));
+	assert_true(chart_against(&page, &chart_throughput));
 	assert_true(chart_page_end(&page));
 	fclose(page.data);
 	return text;

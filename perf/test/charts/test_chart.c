@@ -136,7 +136,7 @@ static void a_suite_that_polls_gets_the_charts_that_it_has_data_for(void **state
 	         "loans: left out: no scenario varies the lending tenure\n"
 	         "storage: left out: needs runs in shared memory and variables at two or more "
 	         "capacities or payload sizes\n"
-	         "faults: left out: faults.csv is missing or unreadable\n"
+	         "faults: left out: the results have no faults.csv\n"
 	         "timeline: left out: the results have no timeseries.csv\n"
 	         "fairness: left out: the results have no workers.csv\n"
 	         "breakdown: left out: the results have no operations.csv\n"

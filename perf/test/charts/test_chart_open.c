@@ -206,7 +206,7 @@ static void polling_shows_latency_and_messages_against_the_interval(void **state
 	            "# producer_consumer, 1x1, capacity 1\ninterval,median,low,high,runs\n"
 	            "1,3,2,4,2\n2,5,5,5,1\n");
 	check_block("polling.dat", 1,
-	            "# producer_consumer, 1x1, capacity 1\ninterval,p99\n1,8.031\n2,nan\n");
+	            "# producer_consumer, 1x1, capacity 1\ninterval,p99\n1,8.031\n");
 	check_block("polling.dat", 2,
 	            "# producer_consumer, 1x1, capacity 1\ninterval,median,low,high,runs\n"
 	            "1,9,8,10,2\n2,7,7,7,1\n");

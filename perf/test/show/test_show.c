@@ -391,7 +391,7 @@ static void a_chart_is_text_as_wide_as_the_terminal(void **state)
 	assert_int_equal(widest, 80);
 	rewind(errors);
 	shown[fread(shown, 1, sizeof(shown) - 1, errors)] = '\0';
-	assert_string_equal(shown, "faults: left out: faults.csv is missing or unreadable\n");
+	assert_string_equal(shown, "faults: left out: the results have no faults.csv\n");
 	fclose(out);
 	fclose(errors);
 }
