@@ -6,7 +6,7 @@ title = "Heat map: ".suite
 question = "Results for each combination of two parameters (darker is worse)"
 has(text) = (sum [i = 1:2 * grids] strstrt(metric[i], text)) > 0
 bars = (has("throughput") ? "Throughput: median of the runs. " : "") \
-	.(has("latency") ? "Latency: all runs pooled".(has("throughput") ? ", for the slowest kind of operation. " : ". ") : "") \
+	.(has("latency") ? (has("throughput") ? "Latency: of the slowest operation. " : "").pooling_note." " : "") \
 	."Colours are per panel. Empty: too little data.".workers_note
 cell_height = 40
 # Panels with many columns are drawn one below the other.

@@ -4,7 +4,7 @@ load "style.gp"
 
 title = "Latency under load: ".suite
 question = "Latency by offered rate (a steep rise means that the system is saturated)"
-bars = "Latency counts from the scheduled arrival; all runs of a point are pooled." \
+bars = "Latency counts from the scheduled arrival. ".pooling_note \
 	." Hollow marker: a lower bound, or a rate that was not sustained."
 panel_height = 470
 panel_rows = (panels + 1) / 2
@@ -34,7 +34,6 @@ do for [format in formats] {
 		set label 5 panel_name[panel] at screen along(left_edge[side] - 60), screen below(top + 18) left font fitting(20, strlen(panel_name[panel]), 50)
 		set label 6 operation[panel].(operation[panel] eq "item" ? " latency" : " response time").log_scale(y_unit) at screen along(left_edge[side] - 60), screen below(top + 52) left font relative(16)
 		set key at screen along(left_edge[side] + panel_width), screen below(top + 84) right center horizontal maxrows 1 samplen 1.2
-		set label 7 (has_median[panel] ? "" : "too few operations: a median needs 20") at graph 0.5, graph 0.5 center font relative(16) tc rgb quiet
 		plot for [i = 1:quantiles] "load.dat" index 9 * (panel - 1) + 3 * (i - 1) using (rate_scale * column("rate")):(column("latency")) \
 				with lines lt 2 * i - 1 notitle, \
 			for [i = 1:quantiles] "load.dat" index 9 * (panel - 1) + 3 * (i - 1) + 1 using (rate_scale * column("rate")):(column("latency")) \

@@ -98,6 +98,10 @@ workers_note = has_producers ? " 2x4: 2 producers, 4 consumers." : ""
 # For the charts that draw rings, if the results have lower bounds.
 ring_note = strstrt(runs, "lower bounds") ? " A ring marks a lower bound." : ""
 
+# For the charts that draw single percentiles.
+pooling_note = !exists("by_run") || !by_run ? "Percentiles pool all runs." \
+	: "Open-loop p99 (p50 in short runs): median of the runs; other percentiles pool them."
+
 # The caption has two lines, and starts with the alert, whose bold letters are wider. It breaks between words.
 if (!exists("alert")) { alert = "" }
 alert_room = alert eq "" ? 0 : int(1.15 * strlen(alert)) + 4

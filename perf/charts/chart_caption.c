@@ -35,7 +35,7 @@ void chart_caption_points(struct chart_page *page, const struct run_set_scope *s
 {
 	char text[CHART_CAPTION_BYTES] = "";
 	struct chart_range runs = { 0 };
-	bool failed = false, bounds = false, producers = false;
+	bool failed = false, bounds = false, producers = false, by_run = false;
 	size_t simulated = 0;
 
 	for (size_t i = 0; i < scope->count; i++) {
@@ -43,6 +43,7 @@ void chart_caption_points(struct chart_page *page, const struct run_set_scope *s
 
 		chart_range_add(&runs, (double)point->count);
 		simulated += point->simulated;
+		by_run |= point->free_metric->operation && point->count > 1;
 		failed |= point->runs > point->count;
 		producers |= point->producers > 0;
 		bounds |= pooled_any_at_least(point, 1) ||
@@ -57,6 +58,7 @@ void chart_caption_points(struct chart_page *page, const struct run_set_scope *s
 	                bounds ? " Some latencies are only lower bounds." : "");
 	chart_page_text(page, "runs", scope->count > 0 ? text : "");
 	chart_page_number(page, "has_producers", producers);
+	chart_page_number(page, "by_run", by_run);
 	describe_bars(page, runs);
 }
 

@@ -10,7 +10,7 @@
 
 enum { CHART_CAPTION_BYTES = 256 };
 
-/* Describe the points of ${scope} in the script's variables runs, bar and has_producers. */
+/* Describe the points of ${scope} in the script's variables runs, bar, has_producers and by_run. */
 void chart_caption_points(struct chart_page *page, const struct run_set_scope *scope);
 
 /* Machine, commit and date from the manifest; else the date alone. */

@@ -27,7 +27,7 @@ static const struct title {
 	bool time;
 	bool share; /* from 0 to 100 % */
 } titles[MEASURES] = {
-	[LATENCY] = { "latency", .time = true },
+	[LATENCY] = { "mean latency", .time = true },
 	[RATE] = { .text = "throughput" },
 	[P99] = { "p99 latency", .time = true },
 	[CPU] = { "CPU time per operation", .time = true },
@@ -45,6 +45,7 @@ struct engines {
 	size_t lines[CHART_SYSTEMS_MAX]; /* of each system, from 1; 0: none */
 	size_t panels;
 	const struct metric *latency; /* the main measure of an open loop; otherwise NULL */
+	bool by_mean;                 /* some runs are too short for that percentile */
 };
 
 static struct spread spread_of(const struct engines *chart, size_t index, enum measure measure)
@@ -60,6 +61,8 @@ static struct spread spread_of(const struct engines *chart, size_t index, enum m
 
 	switch (measure) {
 	case LATENCY:
+		if (chart->by_mean)
+			return chart_metric_mean(results, point);
 		return chart->latency ? run_set_column(results, point, chart->latency->column)
 		                      : spread;
 	case RATE:
@@ -196,7 +199,7 @@ static void write_panel(struct engines *chart, enum measure measure)
 	if (low > high)
 		return;
 	sentence(text, sizeof(text), "%s%s",
-	         measure == LATENCY ? chart->latency->label : title->text,
+	         measure == LATENCY && !chart->by_mean ? chart->latency->label : title->text,
 	         measure == P99 && is_of_locks(&chart->row) ? " of enter" : "");
 	if (title->time) {
 		sentence_append(text, sizeof(text), " [%s]",
@@ -397,6 +400,13 @@ bool chart_engines(const struct run_set *results, struct chart_page *page)
 	page->answers = !chart.row.series_omitted && 2 * compared > results->count;
 	if (!chart.row.of_kills && page->scenario->free_metric->better == METRIC_LESS)
 		chart.latency = page->scenario->free_metric;
+	for (size_t i = 0; chart.latency && i < page->scenario->scope->count; i++) {
+		const struct run_set_point *point =
+		    run_set_member(results, page->scenario->scope, i);
+
+		chart.by_mean |= point->count > 0 &&
+		                 run_set_column(results, point, chart.latency->column).count == 0;
+	}
 	name_lines(&chart, rank(&chart, &chart.row));
 	write_texts(&chart);
 	const enum measure last = chart.row.of_kills ? LOST : MESSAGES;

@@ -92,6 +92,37 @@ static bool choose_axes(const struct run_set *results, const struct run_set_scop
 	       grid->y.count <= SIDE_MAX && 2 * scope->count > grid->x.count * grid->y.count;
 }
 
+/* Extend ${range} to a metric over all of a grid. */
+static void add_range(const struct heatmap *chart, const struct grid *grid, enum shade metric,
+                      struct chart_range *range)
+{
+	for (size_t i = 0; i < chart->results->count; i++) {
+		const struct run_set_point *point = &chart->results->points[i];
+
+		if (is_in_grid(grid, point))
+			chart_range_add(range, value_of(chart, grid, point, metric).median);
+	}
+}
+
+/* Remove the values of ${axis} that no point of ${grid} ran with. */
+static void trim(const struct run_set *results, const struct grid *grid, struct grid_axis *axis)
+{
+	bool used[SIDE_MAX + 1] = { false };
+	size_t count = 0;
+
+	for (size_t i = 0; i < results->count; i++) {
+		const struct run_set_point *point = &results->points[i];
+
+		if (point->runs > 0 && is_in_grid(grid, point))
+			used[run_set_place(axis->values, axis->count, point, axis->factor)] = true;
+	}
+	for (size_t i = 0; i < axis->count; i++) {
+		if (used[i])
+			axis->values[count++] = axis->values[i];
+	}
+	axis->count = count;
+}
+
 /* Find the grids: each point that is in none begins another. */
 static void find_grids(struct heatmap *chart)
 {
@@ -101,6 +132,7 @@ static void find_grids(struct heatmap *chart)
 
 	for (size_t i = 0; i < chart->results->count; i++) {
 		const struct run_set_point *point = &chart->results->points[chart->page->ranked[i]];
+		struct chart_range range = { 0 };
 		bool known = false;
 
 		if (scope != point->scope) {
@@ -112,9 +144,9 @@ static void find_grids(struct heatmap *chart)
 		grid.first = point;
 		for (size_t k = 0; k < i && !known; k++)
 			known = is_in_grid(&grid, &chart->results->points[chart->page->ranked[k]]);
-		if (known)
-			continue;
-		if (chart->all++ >= GRIDS_MAX)
+		if (!known)
+			add_range(chart, &grid, MAIN, &range);
+		if (range.high == 0 || chart->all++ >= GRIDS_MAX)
 			continue;
 		size_t at = chart->count++;
 
@@ -124,6 +156,8 @@ static void find_grids(struct heatmap *chart)
 		for (; at > 0 && chart->grids[at - 1].first > point; at--)
 			chart->grids[at] = chart->grids[at - 1];
 		chart->grids[at] = grid;
+		trim(chart->results, &grid, &chart->grids[at].x);
+		trim(chart->results, &grid, &chart->grids[at].y);
 	}
 }
 
@@ -149,18 +183,6 @@ static void write_axis(const struct heatmap *chart, const char *prefix, size_t a
 	chart_page_element(page, CHART_VARIABLE(prefix, "count"), at + 1, (double)axis->count);
 	chart_page_entry(page, CHART_VARIABLE(prefix, "title"), at + 1, point_name_axis(key));
 	chart_page_element(page, CHART_VARIABLE(prefix, "longest"), at + 1, (double)longest);
-}
-
-/* Extend ${range} to a metric over all of a grid. */
-static void add_range(const struct heatmap *chart, const struct grid *grid, enum shade metric,
-                      struct chart_range *range)
-{
-	for (size_t i = 0; i < chart->results->count; i++) {
-		const struct run_set_point *point = &chart->results->points[i];
-
-		if (is_in_grid(grid, point))
-			chart_range_add(range, value_of(chart, grid, point, metric).median);
-	}
 }
 
 /* One panel. bad is 0 for the best cell and 100 for the worst, on a logarithmic scale that spans
@@ -242,7 +264,8 @@ bool chart_heatmap(const struct run_set *results, struct chart_page *page)
 
 	find_grids(&chart);
 	if (chart.count == 0)
-		return chart_page_skip(page, "needs two swept keys, with at most 16 and 64 values");
+		return chart_page_skip(page, "needs two swept keys, with at most 16 and 64 values, "
+		                             "and a throughput or a median latency");
 	chart_page_crop(page, chart.count, chart.all, "grids");
 	chart_page_number(page, "grids", (double)chart.count);
 	chart_page_number(page, "side_max", SIDE_MAX);

@@ -12,22 +12,13 @@ enum { PANELS_MAX = 12, QUANTILES = 3 };
 
 static const double quantiles[QUANTILES] = { 0.5, 0.99, 0.999 };
 
-static bool has_value(const struct chart_against *chart, size_t family, size_t curve)
-{
-	for (size_t i = 0; i < chart->count; i++) {
-		if (chart->marks[i].line == family && chart->marks[i].y[curve].count > 0)
-			return true;
-	}
-	return false;
-}
-
 static bool measure(const struct run_set *results, const struct run_set_point *point,
                     struct spread *y)
 {
 	for (size_t i = 0; i < QUANTILES; i++)
 		y[i] = chart_metric_quantile(results, point, chart_metric_latency(point),
 		                             quantiles[i]);
-	return chart_metric_latency(point) && point->factors[FACTOR_RATE].number > 0;
+	return y[0].count > 0 && point->factors[FACTOR_RATE].number > 0;
 }
 
 /* The axes of all panels. Returns the ns of the latencies' unit. */
@@ -92,8 +83,6 @@ static void write_chart(struct chart_against *chart)
 		                 chart_metric_latency(first)->operation);
 		for (size_t k = 0; k < QUANTILES; k++)
 			write_curve(chart, family, k, unit_ns);
-		chart_page_element(chart->page, "has_median", family + 1,
-		                   has_value(chart, family, 0));
 	}
 }
 
@@ -102,5 +91,6 @@ const struct chart_kind chart_load = {
 	.lines_max = PANELS_MAX,
 	.measure = measure,
 	.write = write_chart,
-	.nothing = "needs a successful open-loop run (mode = open) at a constant rate",
+	.nothing = "needs a successful open-loop run (mode = open) at a constant rate, with at "
+	           "least 20 arrivals",
 };

@@ -92,10 +92,14 @@ static bool measure_items(const struct run_set *results, const struct run_set_po
 
 static void write_items(struct chart_against *chart)
 {
+	const bool has_p50 = chart_against_range(chart, 0, 0).high > 0;
 	bool has_p99 = true;
 
 	for (size_t i = 0; i < chart->count; i++)
 		has_p99 &= chart->marks[i].y[1].count > 0;
+	for (size_t i = 0; i < chart->count && !has_p50; i++)
+		chart->marks[i].y[0] = positive(
+		    run_set_column(chart->results, chart->marks[i].point, "item_latency_mean_ns"));
 	for (size_t i = 0; i < chart->count && !has_p99; i++)
 		chart->marks[i].y[1] = chart->marks[i].y[2];
 	chart_page_time_ticks(chart->page, "y1", chart_against_range(chart, 0, 1), 1e6, false);
@@ -103,7 +107,7 @@ static void write_items(struct chart_against *chart)
 	/* The load chart shows the same by rate. A larger buffer trades latency for throughput. */
 	chart->page->answers = chart->count > 1 && chart->axis != FACTOR_RATE &&
 	                       (chart_against_open(chart) > 0 || chart->axis == FACTOR_CAPACITY);
-	write_chart(chart, "p50 item latency", 1e6,
+	write_chart(chart, has_p50 ? "p50 item latency" : "mean item latency", 1e6,
 	            has_p99 ? "p99 item latency" : "maximum item latency");
 }
 

@@ -62,10 +62,17 @@ struct spread chart_metric_quantile(const struct run_set *results,
                                     const struct run_set_point *point,
                                     const struct pooled_operation *latency, double quantile)
 {
-	(void)results;
+	const struct metric *metric = point->free_metric;
 	const double ns = latency ? pooled_ns(&latency->histogram, quantile) : -1;
 	struct spread spread = { ns < 0 ? 0 : point->count, ns, .bar_low = ns, .bar_high = ns };
 
+	if (latency && metric->operation && metric->quantile == quantile &&
+	    pooled_find(point, metric->operation, OPERATION_RESPONSE) == &latency->histogram) {
+		const struct spread runs = run_set_column(results, point, metric->column);
+
+		if (runs.count > 0)
+			return runs;
+	}
 	if (latency && pooled_at_least(point, latency->operation, latency->clock, quantile))
 		spread.ceiling.median = INFINITY;
 	return spread;

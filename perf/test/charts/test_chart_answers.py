@@ -19,6 +19,9 @@ SUITES = {
     "open": OPEN + "storage = variables, server; consumers = 1, 16",  # one consumer delivers 100 items/s
     "kept-up": OPEN + "consumers = 4, 8",
     "engines": OPEN + "engine = monitor, monitor-poll; poll_interval = 1 ms; rtt = 10 us, 20 us",
+    "repeated": "mode = open; arrival = poisson; rate = 600/s, 900/s; duration = 2 s; warmup_time = 0; capacity = 1000; "
+                "consume_time = exp(1 ms); storage = server; consumers = 1, 2; repetitions = 3",
+    "short": OPEN.replace("200/s", "5/s, 8/s") + "engine = monitor, monitor-poll; poll_interval = 1 ms",
     "many": OPEN.replace("10 ms", "100 ms") + "storage = server; consumers = 1 .. 14",
     "think": "workload = lock; processes = 8; duration = 1 s; think = exp(100 ms)",
     "faults": OPEN + "consumers = 4; storage = server; ack = yes; faults = kill; fault_interval = 200 ms",
@@ -84,6 +87,25 @@ def test_an_open_loop_shows_item_latency_in_one_unit():
             true(re.search(r"item(:|$|\slatency)", text, re.M) and not re.search(r"^get\b|, get$", text, re.M), text)
             if chart != "network":  # its x axis is another time
                 same(len(set(re.findall(r"(?:\[|max >?[\d.]+ )([nµum]?s)\b", re.sub("(time since|poll).*", "", text)))), 1, text)
+
+
+def test_the_free_metric_is_the_median_of_the_runs():
+    plot(results("repeated"), "items,load,heatmap")
+    runs = {}
+    for row in csv.DictReader((results("repeated") / "performance_results_distributed.csv").read_text().splitlines()):
+        runs.setdefault(row["point_id"], []).append(int(row["item_latency_p99_ns"]) / 1e6)
+    medians = sorted(sorted(values)[1] for values in runs.values())
+    for chart, blocks, name in ("items", (1, 3), "value"), ("load", (3, 12), "latency"), ("heatmap", (1,), "text"):
+        drawn = sorted(value for block in blocks for value in column(chart, block, name))
+        same([f"{value:.2e}"[:4] for value in drawn], [f"{value:.2e}"[:4] for value in medians], chart)  # in any unit
+        true("median of the runs" in words(chart), chart)
+
+
+def test_runs_without_a_percentile_get_the_mean_or_a_reason():
+    said = plot(results("short"), "items,engines,load,heatmap")
+    true(re.search("load: left out: .*20 arrivals", said) and re.search("heatmap: left out: .*median latency", said), said)
+    for chart, name in ("items", "value"), ("engines", "median"):
+        true(re.search("mean (item )?latency", words(chart)) and column(chart, 0, name)[0] > 0, chart)
 
 
 def test_throughput_counts_only_delivered_items():
