@@ -4,7 +4,8 @@ load "style.gp"
 
 title = "Latency breakdown: ".suite
 question = "Components of the mean time per operation or item"
-bars = "Each bar shows means over all operations of one point. Start delay: time from the scheduled start to the actual start."
+bars = "Each bar shows means over all operations of one point." \
+	.(part_name[1] eq "" ? "" : " Start delay: time from the scheduled start to the actual start.")
 row_height = 36
 panel_height = 150 + row_height * rows
 height = head + foot + panel_height

@@ -38,7 +38,7 @@ do for [format in formats] {
 		set label 7 note[panel] at screen along(left_edge[side] + panel_width), screen below(top + 50) right font fitting(15, strlen(note[panel]), 54)
 		unset logscale y
 		set yrange [0:operations_high[panel]]
-		set ytics nomirror 0, operations_step[panel]
+		set ytics nomirror 0, operations_step[panel] format "%.7g"
 		unset xlabel
 		unset key
 		if (!has_bars[panel]) { unset ytics }

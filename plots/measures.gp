@@ -6,7 +6,7 @@ if (name eq "network") {
 	title = "Network: ".suite
 	question = "Throughput (higher is better) and latency (lower is better) by round-trip time"
 	bars = "Marker: median of the runs. ".bar \
-		." none: a direct connection. Latency: of a put, get or enter" \
+		.(tick_name[1] eq "none" ? " none: a direct connection." : "")." Latency: of a put, get or enter" \
 		.(open_loop ? "; in an open loop, item latency or response time." : ".").ring_note
 } else {
 	title = "Item latency".(name eq "items" ? "" : " by ".x_name).": ".suite
@@ -15,7 +15,7 @@ if (name eq "network") {
 }
 # Room for slanted tick labels, of which the longest has x_slanted characters.
 slant_height = as_text ? 0 : 6 * x_slanted
-legend = series > 1 ? legend_below(per_panel) : 0
+legend = has_legend ? legend_below(per_panel) : 0
 panel_height = 440 + slant_height + legend
 array left_edge[2] = [105, 695]
 height = head + foot + panels * panel_height
@@ -48,7 +48,7 @@ do for [format in formats] {
 			# One legend applies to both panels. Each panel draws one of its two columns.
 			set key at screen along(45 + (side - 1) * legend_column), screen below(top + panel_height - legend) \
 				left top Left reverse samplen 1.8 font letters
-			if (series == 1) { unset key }
+			if (!has_legend) { unset key }
 			set label 5 measure[side].log_scale(value(y."_unit")) \
 				at screen along(left_edge[side] - 60), screen below(top + 16) left font relative(20)
 			block(i) = 2 * (i - 1) + side - 1

@@ -4,7 +4,7 @@ load "style.gp"
 
 title = "Polling compared with push: ".suite
 question = "Latency and messages per operation by poll interval (lower is better)"
-bars = "Filled marker: median. ".bar." Hollow marker: p99 latency. Dashed line: push mode (thin: its p99)."
+bars = "Filled marker: median. ".bar." Hollow marker: p99 latency. Dashed line: dmonitor's push mode (thin: its p99)."
 panel_height = 460 + 26 * series
 height = head + foot + panel_height
 
@@ -49,7 +49,7 @@ do for [format in formats] {
 			plot for [i = 1:series] "polling.dat" index 3 * (i - 1) + 2 \
 					using (column("interval")):(column("median")):(column("low")):(column("high")) \
 					with yerrorlines lt i notitle, \
-				for [i = 1:series] messages_push[i] with lines lt i dt (12, 7) title "push, ".series_name[i]
+				for [i = 1:series] messages_push[i] with lines lt i dt (12, 7) title "push, ".push_name[i]
 		}
 		@framed
 	}

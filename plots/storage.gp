@@ -55,7 +55,7 @@ do for [format in formats] {
 		set xlabel x_label[panel]
 		plot 1 with lines lw 2 dt (12, 7) lc rgb quiet notitle, \
 			"storage.dat" index 3 * (panel - 1) + 2 using (column("x")):(column("ratio")) with linespoints lt 2 notitle, \
-			"" index 3 * (panel - 1) + 2 using (column("x")):(column("ratio")):(sprintf("%.2f", column("text"))) \
+			"" index 3 * (panel - 1) + 2 using (column("x")):(column("ratio") < 1 ? 1 : column("ratio")):(sprintf("%.2f", column("text"))) \
 				with labels offset 0, 1 font relative(15) notitle
 	}
 	@finish

@@ -9,7 +9,7 @@ bars = "Marker: median of the runs. ".bar \
 # Room for slanted tick labels, of which the longest has x_slanted characters.
 slant_height = as_text ? 0 : 6 * x_slanted
 panel_height = 490 + slant_height
-legend = series > 1 ? legend_width : 30
+legend = has_legend ? legend_width : 30
 height = head + foot + panels * panel_height
 
 set xrange [x_low:x_high]
@@ -35,7 +35,7 @@ do for [format in formats] {
 		set rmargin at screen along(width - legend)
 		set tmargin at screen below(top + 40)
 		set bmargin at screen below(top + panel_height - 80 - slant_height)
-		if (series > 1) {
+		if (has_legend) {
 			set key at screen along(width - legend + 10), screen below(top + 40) left top font letters
 		} else {
 			unset key

@@ -38,7 +38,7 @@ do for [format in formats] {
 		set label 6 "throughput [operations".rate_per."]" at screen along(left_edge[side] - 60), screen below(top + 50) left font relative(16)
 		unset logscale y
 		set yrange [0:rate_high[panel]]
-		set ytics 0, rate_step[panel]
+		set ytics 0, rate_step[panel] format "%.7g"
 		labelled = 0
 		eval run_axis
 		unset xlabel

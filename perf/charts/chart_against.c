@@ -161,8 +161,8 @@ void chart_against_block(const struct chart_against *chart, size_t line, size_t 
 			fputc('\n', chart->page->data); /* interrupts the line */
 		apart = chart_axis_is_apart(chart, mark);
 		chart_page_row(chart->page, 10,
-		               (double[]){ mark->x, y->median / unit, y->bar_low / unit,
-		                           y->bar_high / unit, (double)y->count,
+		               (double[]){ mark->x + mark->aside, y->median / unit,
+		                           y->bar_low / unit, y->bar_high / unit, (double)y->count,
 		                           y->ceiling.median > 0 });
 	}
 }
@@ -200,10 +200,11 @@ void chart_against_name(const struct chart_against *chart, size_t line, bool wit
 	point_name_join(with_scenario ? point->scenario : "", factors, text);
 }
 
-void chart_against_legends(const struct chart_against *chart, bool with_scenario)
+bool chart_against_legends(const struct chart_against *chart, bool with_scenario)
 {
 	const size_t per_panel = chart_page_per_panel(chart->lines);
 	struct chart_series_entry entries[CHART_SERIES_MAX];
+	const bool has_legend = chart->lines > 1 || chart->results->scope_count > 1;
 	size_t panels = 0;
 
 	for (size_t line = 0; line < chart->lines; line++) {
@@ -222,6 +223,8 @@ void chart_against_legends(const struct chart_against *chart, bool with_scenario
 	chart_page_number(chart->page, "series", (double)chart->lines);
 	chart_page_number(chart->page, "panels", (double)panels);
 	chart_page_number(chart->page, "per_panel", (double)per_panel);
+	chart_page_number(chart->page, "has_legend", has_legend);
+	return has_legend;
 }
 
 const struct run_set_point *chart_against_first(const struct chart_against *chart, size_t line)

@@ -15,6 +15,7 @@ struct chart_mark {
 	const struct run_set_point *point;
 	size_t line;  /* from 0 */
 	double x;     /* the factor's number */
+	double aside; /* from x, where the mark is drawn */
 	size_t value; /* orders the values of the factor that have the same number */
 	struct spread y[CHART_MEASURES_MAX]; /* the count is 0 if a measure is unknown */
 };
@@ -65,8 +66,9 @@ void chart_against_block(const struct chart_against *chart, size_t line, size_t 
 void chart_against_ticks(const struct chart_against *chart, double margin);
 
 /* Distribute the lines, each of which is a series, over panels and write their legends. The names
- * omit the scenario unless ${with_scenario}. */
-void chart_against_legends(const struct chart_against *chart, bool with_scenario);
+ * omit the scenario unless ${with_scenario}. Returns has_legend, which is false for the only line
+ * of the only scenario. */
+bool chart_against_legends(const struct chart_against *chart, bool with_scenario);
 
 /* Name ${line} by its factors and, ${with_scenario}, by the full name of its scenario. */
 void chart_against_name(const struct chart_against *chart, size_t line, bool with_scenario,

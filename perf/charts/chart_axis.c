@@ -105,7 +105,7 @@ static bool place_workers(const struct chart_against *chart)
 	}
 	chart_page_text(chart->page, "x_label",
 	                paired  ? "producers x consumers"
-	                : alone ? "processes"
+	                : alone ? (ordered && ticks > 2 ? "processes [log scale]" : "processes")
 	                        : "processes, or producers x consumers");
 	return ordered || is_one_sided(chart);
 }
@@ -202,8 +202,8 @@ static void shorten_workers(char *name)
 	}
 }
 
-/* A number that would overlap its neighbour loses its label; categories are slanted first. */
-static void write_ticks(const struct chart_against *chart, bool numeric, size_t characters)
+/* If labels would overlap, all are slanted; one that still has no room is omitted. */
+static void write_ticks(const struct chart_against *chart, size_t characters)
 {
 	const double low = chart->marks[0].x - 0.5, high = chart->marks[chart->count - 1].x + 0.5;
 	const double character = (high - low) / (double)characters;
@@ -223,13 +223,13 @@ static void write_ticks(const struct chart_against *chart, bool numeric, size_t 
 		const bool fits = mark->x - half >= free_from;
 
 		longest = strlen(name) > longest ? strlen(name) : longest;
-		if (numeric ? !fits : mark->x < labelled + 2.6 * character) {
+		if (mark->x < labelled + 2.6 * character) {
 			name[0] = '\0';
 		} else {
 			labelled = mark->x;
 			free_from = mark->x + half;
 		}
-		slanted += !fits && !numeric;
+		slanted += !fits;
 		chart_page_element(chart->page, "tick_at", ++ticks, mark->x);
 		chart_page_entry(chart->page, "tick_name", ticks, name);
 	}
@@ -237,6 +237,25 @@ static void write_ticks(const struct chart_against *chart, bool numeric, size_t 
 	chart_page_number(chart->page, "x_slanted", slanted > 0 ? (double)longest : 0);
 	chart_page_number(chart->page, "x_low", low);
 	chart_page_number(chart->page, "x_high", high);
+}
+
+/* How far to set a mark aside, so that bars at one place of a panel do not cover each other: by all
+ * together not so far that they seem to belong to the next tick. */
+static double aside(const struct chart_against *chart, size_t index)
+{
+	const size_t per_panel = chart_page_per_panel(chart->lines);
+	size_t panel = chart->marks[index].line / per_panel, before = 0, all = 0;
+
+	for (size_t i = 0; i < chart->count; i++) {
+		if (chart->marks[i].x != chart->marks[index].x ||
+		    chart->marks[i].line / per_panel != panel)
+			continue;
+		before += i < index;
+		all++;
+	}
+	return all < 2 ? 0
+	               : ((double)before - (double)(all - 1) / 2) *
+	                     fmin(0.07, 0.25 / (double)(all - 1));
 }
 
 void chart_axis_lay_out(const struct chart_against *chart, size_t characters)
@@ -256,7 +275,9 @@ void chart_axis_lay_out(const struct chart_against *chart, size_t characters)
 		chart_page_text(chart->page, "x_label", label);
 	}
 	chart_page_text(chart->page, "x_name", name);
-	write_ticks(chart, ordered, characters);
+	write_ticks(chart, characters);
+	for (size_t i = 0; i < chart->count; i++)
+		chart->marks[i].aside = aside(chart, i);
 	chart_page_number(chart->page, "joined",
 	                  ordered && chart->marks[chart->count - 1].x > chart->marks[0].x);
 }

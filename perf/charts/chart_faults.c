@@ -199,7 +199,7 @@ static void write_rows(struct faults *faults)
 
 		point_name_factors(faults->rows[i].point, faults->rows[i].across, factors);
 		point_name_join(fault_name(faults->rows[i].kind), factors, kind);
-		chart_fit(faults->results, several ? faults->rows[i].point->scenario : "", kind, 26,
+		chart_fit(faults->results, several ? faults->rows[i].point->scenario : "", kind, 38,
 		          name);
 		chart_page_name(faults->page, "row_name", i + 1, name);
 		write_note(faults, i);

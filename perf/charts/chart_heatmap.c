@@ -104,7 +104,7 @@ static void add_range(const struct heatmap *chart, const struct grid *grid, enum
 	}
 }
 
-/* Remove the values of ${axis} that no point of ${grid} ran with. */
+/* Remove the values of ${axis} that have no successful run in ${grid}. */
 static void trim(const struct run_set *results, const struct grid *grid, struct grid_axis *axis)
 {
 	bool used[SIDE_MAX + 1] = { false };
@@ -113,7 +113,7 @@ static void trim(const struct run_set *results, const struct grid *grid, struct 
 	for (size_t i = 0; i < results->count; i++) {
 		const struct run_set_point *point = &results->points[i];
 
-		if (point->runs > 0 && is_in_grid(grid, point))
+		if (point->count > 0 && is_in_grid(grid, point))
 			used[run_set_place(axis->values, axis->count, point, axis->factor)] = true;
 	}
 	for (size_t i = 0; i < axis->count; i++) {
@@ -190,7 +190,8 @@ static void write_axis(const struct heatmap *chart, const char *prefix, size_t a
 static void write_cells(struct heatmap *chart, const struct grid *grid, enum shade metric,
                         size_t panel)
 {
-	const struct pooled_operation *latency = chart_metric_latency(grid->first);
+	const bool items = free_metric_is_open(grid->first) && grid->first->pooled.item &&
+	                   grid->x.factor != FACTOR_WORKLOAD && grid->y.factor != FACTOR_WORKLOAD;
 	const bool rate = is_rate(grid, metric);
 	char title[POINT_NAME_BYTES], name[UNITS_TEXT_BYTES];
 	double scale = 1 / chart->unit_ns;
@@ -202,8 +203,7 @@ static void write_cells(struct heatmap *chart, const struct grid *grid, enum sha
 		         units_of_rate(range.high, &scale));
 	else
 		sentence(title, sizeof(title), "%s %slatency [%s]", metric == P99 ? "p99" : "p50",
-		         latency && latency == grid->first->pooled.item ? "item " : "",
-		         chart->time_unit);
+		         items ? "item " : "", chart->time_unit);
 	chart_page_entry(chart->page, "metric", panel, range.high > 0 ? title : "");
 	chart_page_block(chart->page,
 	                 rate            ? "throughput"
@@ -231,7 +231,7 @@ static void write_cells(struct heatmap *chart, const struct grid *grid, enum sha
 	}
 }
 
-/* One unit for all latencies of the chart. */
+/* One unit for all latencies of the chart, in which the lowest has digits if the highest fits. */
 static void choose_unit(struct heatmap *chart)
 {
 	struct chart_range ns = { 0 };
@@ -240,8 +240,9 @@ static void choose_unit(struct heatmap *chart)
 		if (!is_rate(&chart->grids[i / METRICS], i % METRICS))
 			add_range(chart, &chart->grids[i / METRICS], i % METRICS, &ns);
 	}
-	chart->time_unit =
-	    chart_page_unit_of(fmax(sqrt(ns.low * ns.high), ns.high / 10), &chart->unit_ns);
+	chart->time_unit = chart_page_unit_of(
+	    fmax(fmin(ns.high / 10, 1000 * ns.low), fmax(sqrt(ns.low * ns.high), ns.high / 1000)),
+	    &chart->unit_ns);
 }
 
 static void write_grid(struct heatmap *chart, size_t index)

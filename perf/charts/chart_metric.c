@@ -1,6 +1,7 @@
 /* chart_metric.c: see chart_metric.h. */
 #include "chart_metric.h"
 
+#include <float.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -114,7 +115,24 @@ static double cost_of(const struct run_set *results, const struct run_set_point 
 	                        ? -chart_metric_throughput(results, point).median
 	                        : run_set_column(results, point, metric->column).median;
 
-	return isnan(cost) ? INFINITY : cost;
+	return !isnan(cost) ? cost : point->count > 0 ? DBL_MAX : INFINITY;
+}
+
+/* Replace the costs in ${keys} with priorities. Points without a successful run stay last. */
+static void rank_scenario(const struct run_set_point *points, size_t *members, size_t count,
+                          double *keys)
+{
+	qsort_r(members, count, sizeof(*members), by_key, keys);
+	while (count > 0 && isinf(keys[members[count - 1]]))
+		count--;
+	for (size_t i = 0; i < count; i++) {
+		size_t best = 0; /* of the same engine */
+
+		while (!run_set_same(&points[members[best]], &points[members[i]], FACTOR_ENGINE))
+			best++;
+		keys[members[i]] =
+		    fmin(i > 0 && best == i ? 0.75 : (double)i, (double)(count - i) - 0.5);
+	}
 }
 
 size_t *chart_metric_rank(const struct run_set *results)
@@ -131,14 +149,9 @@ size_t *chart_metric_rank(const struct run_set *results)
 		ranked[i] = results->members[i];
 		keys[i] = cost_of(results, &results->points[i]);
 	}
-	for (size_t i = 0; i < results->scope_count; i++) {
-		size_t *members = ranked + results->scopes[i].first;
-		const size_t count = results->scopes[i].count;
-
-		qsort_r(members, count, sizeof(*members), by_key, keys);
-		for (size_t k = 0; k < count; k++)
-			keys[members[k]] = fmin((double)k, (double)(count - k) - 0.5);
-	}
+	for (size_t i = 0; i < results->scope_count; i++)
+		rank_scenario(results->points, ranked + results->scopes[i].first,
+		              results->scopes[i].count, keys);
 	qsort_r(ranked, results->count, sizeof(*ranked), by_key, keys);
 	free(keys);
 	return ranked;

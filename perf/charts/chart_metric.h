@@ -28,7 +28,8 @@ struct spread chart_metric_mean(const struct run_set *results, const struct run_
 struct spread chart_metric_scale(struct spread spread, double factor);
 
 /* The indices of all points in the order in which a chart without room for all keeps them: the
- * best of each scenario, the worst, the second best, and so on. The caller frees the array. */
+ * best of each scenario, the worst, the best of each other engine, the second best, and so on. The
+ * caller frees the array. */
 size_t *chart_metric_rank(const struct run_set *results);
 
 #endif

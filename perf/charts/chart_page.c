@@ -308,7 +308,7 @@ void chart_page_time_ticks(struct chart_page *page, const char *name, struct cha
 		(void)chart_page_unit_of(fmax(fmin(ns.high, 1000 * ns.low), ns.high / 100),
 		                         &unit_ns);
 	chart_page_text(page, CHART_VARIABLE(name, "unit"), name_of(unit_ns));
-	lay_log_axis(page, name, ns.low / data_ns, ns.high / data_ns, small ? 20 : 500,
+	lay_log_axis(page, name, ns.low / data_ns, ns.high / data_ns, small ? 30 : 500,
 	             unit_ns / data_ns);
 	page->tick_ns = unit_ns;
 }

@@ -142,9 +142,13 @@ static void write_panel(struct percentiles *chart, const struct chart_pair *pair
 	count = count < per_panel ? count : per_panel;
 	chart_page_element(chart->page, "panel_first", ++chart->panels, (double)chart->drawn + 1);
 	for (size_t side = 0; side < CHART_SIDES; side++) {
+		bool used = side == 0;
+
+		for (size_t i = 0; i < count; i++)
+			used |= pooled_find(points[i], pair->operations[side], pair->clock) != NULL;
 		chart_pairs_name(pair, side, name, sizeof(name));
 		chart_page_entry(chart->page, "side_name",
-		                 (chart->panels - 1) * CHART_SIDES + side + 1, name);
+		                 (chart->panels - 1) * CHART_SIDES + side + 1, used ? name : "");
 		write_bounds(chart, pair, side);
 	}
 	for (size_t i = 0; i < count; i++) {

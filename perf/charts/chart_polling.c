@@ -184,8 +184,12 @@ static void write_chart(struct chart_against *chart)
 	chart_page_number(chart->page, "series", (double)families);
 	for (size_t i = 0; i < families; i++) {
 		char name[POINT_NAME_BYTES];
+		const struct run_set_point *first = chart_against_first(chart, i);
+		const bool own = run_set_is_dmonitor(first->factors[FACTOR_ENGINE].text);
 
-		point_name_factors(chart_against_first(chart, i), named, name);
+		point_name_factors(first, named & ~FACTOR_BIT(FACTOR_ENGINE), name);
+		chart_page_entry(chart->page, "push_name", i + 1, name);
+		point_name_factors(first, named | (own ? 0 : FACTOR_BIT(FACTOR_ENGINE)), name);
 		chart_page_series(chart->page, i + 1, name, i + 1, i + 1);
 		write_family(chart, i, name, pushes[i].y, unit_ns);
 	}

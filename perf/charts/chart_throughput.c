@@ -43,25 +43,6 @@ static double lay_out(const struct chart_against *chart)
 	return unit;
 }
 
-/* How far to set a mark aside, so that bars at one place of a panel do not cover each other: by all
- * together not so far that they seem to belong to the next tick. */
-static double aside(const struct chart_against *chart, size_t index)
-{
-	const size_t per_panel = chart_page_per_panel(chart->lines);
-	size_t panel = chart->marks[index].line / per_panel, before = 0, all = 0;
-
-	for (size_t i = 0; i < chart->count; i++) {
-		if (chart->marks[i].x != chart->marks[index].x ||
-		    chart->marks[i].line / per_panel != panel)
-			continue;
-		before += i < index;
-		all++;
-	}
-	return all < 2 ? 0
-	               : ((double)before - (double)(all - 1) / 2) *
-	                     fmin(0.07, 0.25 / (double)(all - 1));
-}
-
 static void write_series(const struct chart_against *chart, double unit, size_t series)
 {
 	const bool by_workers = chart->axis == FACTOR_WORKERS;
@@ -81,7 +62,7 @@ static void write_series(const struct chart_against *chart, double unit, size_t 
 		if (apart)
 			fputc('\n', data); /* interrupts the line */
 		apart = chart_axis_is_apart(chart, mark);
-		fprintf(data, "%.10g,%.10g,%.10g,%.10g,%zu", mark->x + aside(chart, i),
+		fprintf(data, "%.10g,%.10g,%.10g,%.10g,%zu", mark->x + mark->aside,
 		        mark->y->median / unit, mark->y->bar_low / unit, mark->y->bar_high / unit,
 		        mark->y->count);
 		point_name_value(mark->point, chart->axis, name);
@@ -105,7 +86,7 @@ static void write_unsteady(const struct chart_against *chart, double unit)
 			continue;
 		if (count++ == 0)
 			chart_page_block(chart->page, "not sustained", "x,median,series");
-		fprintf(chart->page->data, "%.10g,%.10g,%zu\n", mark->x + aside(chart, i),
+		fprintf(chart->page->data, "%.10g,%.10g,%zu\n", mark->x + mark->aside,
 		        mark->y->median / unit, mark->line + 1);
 	}
 	chart_page_number(chart->page, "unsteady", count > 0);
@@ -125,10 +106,11 @@ static void write_chart(struct chart_against *chart)
 	const double unit = lay_out(chart);
 	const size_t open = chart_against_open(chart);
 
-	chart_against_legends(chart, true);
+	const bool has_legend = chart_against_legends(chart, true);
+
 	chart_axis_lay_out(
 	    chart,
-	    chart->lines == 1 ? 92 : 90 - (size_t)fmin(46, fmax(16, (double)chart->page->longest)));
+	    !has_legend ? 92 : 90 - (size_t)fmin(46, fmax(16, (double)chart->page->longest)));
 	chart_page_number(chart->page, "open_loop", open > 0);
 	chart->page->answers = chart->count > 1 && 2 * open <= chart->count;
 	for (size_t series = 0; series < chart->lines; series++)

@@ -64,9 +64,12 @@ static int by_start(const void *left, const void *right)
 }
 
 /* How many operations a row's count stands for. An item counts as a put and a get once it is
- * delivered, so a filling buffer adds nothing. An enter and its exit are one operation. */
-static double weight_of(const char *operation, bool has_gets)
+ * delivered, so a filling buffer adds nothing. An enter and its exit are one operation, and so are
+ * a broadcast and its wake-ups. */
+static double weight_of(const char *operation, bool has_gets, bool has_broadcasts)
 {
+	if (strcmp(operation, "wake") == 0)
+		return !has_broadcasts;
 	if (strcmp(operation, "put") == 0)
 		return !has_gets;
 	if (strcmp(operation, "get") == 0)
@@ -79,6 +82,7 @@ static size_t gather(const struct chart_panel *panel, const char *operation,
                      struct interval *intervals)
 {
 	const bool has_gets = has_operation(panel, "get", NULL);
+	const bool has_broadcasts = has_operation(panel, "broadcast", NULL);
 	bool responds[OPERATIONS]; /* an operation that has response times is shown by them */
 	size_t count = 0;
 
@@ -86,7 +90,7 @@ static size_t gather(const struct chart_panel *panel, const char *operation,
 		responds[kind] = has_operation(panel, operation_name(kind), "response");
 	for (size_t row = 0; row < panel->count; row++) {
 		const char *own = chart_rows_cell(panel, row, "operation");
-		const double weight = weight_of(own, has_gets);
+		const double weight = weight_of(own, has_gets, has_broadcasts);
 		double start_ns = chart_rows_value(panel, row, "start_ns");
 		double length_ns = chart_rows_value(panel, row, "length_ns");
 		double operations = chart_rows_value(panel, row, "count");
@@ -131,6 +135,11 @@ static void write_row(struct timeline *chart, const struct chart_panel *panel,
 	chart_range_add(&chart->latency_ns, interval->max_ns);
 }
 
+static int count_lines(const struct interval *interval)
+{
+	return !isnan(interval->p50_ns) + !isnan(interval->p99_ns) + !isnan(interval->max_ns);
+}
+
 /* An interval is a step from its start to its end, and what is not there at all had nothing. A line
  * of steps needs the end of its last one as a row of its own. */
 static void write_intervals(struct timeline *chart, const struct chart_panel *panel,
@@ -147,7 +156,7 @@ static void write_intervals(struct timeline *chart, const struct chart_panel *pa
 		bool gap = !last && now[1].start_ns > end_ns + now->length_ns / 2;
 
 		write_row(chart, panel, now, now->start_ns, end_ns);
-		if (last || gap || (!isnan(now->max_ns) && isnan(now[1].max_ns)))
+		if (last || gap || count_lines(now) > count_lines(now + 1))
 			write_row(chart, panel, now, end_ns, end_ns);
 		if (gap)
 			write_row(chart, panel, &nothing, end_ns, now[1].start_ns);

@@ -23,6 +23,7 @@ SUITES = {
                 "consume_time = exp(1 ms); storage = server; consumers = 1, 2; repetitions = 3",
     "short": OPEN.replace("200/s", "5/s, 8/s") + "engine = monitor, monitor-poll; poll_interval = 1 ms",
     "many": OPEN.replace("10 ms", "100 ms") + "storage = server; consumers = 1 .. 14",
+    "broadcast": "workload = broadcast; processes = 8; duration = 1 s; rtt = 1 ms",
     "think": "workload = lock; processes = 8; duration = 1 s; think = exp(100 ms)",
     "faults": OPEN + "consumers = 4; storage = server; ack = yes; faults = kill; fault_interval = 200 ms",
 }
@@ -120,6 +121,23 @@ def test_no_chart_drops_its_best_point():
     plot(results("many"), "backlog,load")
     for chart in ("backlog", "load"):
         true(all(re.search(part, words(chart)) for part in (r"Only\s12\sof\s14", "1x1\n", "1x14\n")), words(chart))
+
+
+def test_cropping_keeps_each_engine_and_ignores_points_without_runs():
+    rows = [("monitor", size, "ok", 100 * size) for size in range(1, 10)] + [("redis", 5, "ok", 555)]
+    rows += [("nats", size, "unsupported", "") for size in range(1, 10)]
+    path = pathlib.Path(folder, "runs.csv")
+    path.write_text("scenario,point_id,producers,consumers,items_per_producer,engine,capacity,status,ops_per_second\n"
+                    + "".join(f"a,{i},1,1,9,{','.join(map(str, row))}\n" for i, row in enumerate(rows)))
+    plot(path, "engines,heatmap")
+    same({100, 555, 900} - {value for block in range(6) for value in column("engines", block, "median")}, set())
+    true("nats" not in words("heatmap"), "an empty column")
+
+
+def test_the_timeline_counts_broadcasts_and_draws_every_median():
+    plot(results("broadcast"), "throughput,timeline")
+    true(0.9 < max(column("timeline", 0, "rate")) / column("throughput", 0, "median")[0] < 1.2, "wake-ups are counted")
+    true(max(at for at, p50 in zip(column("timeline", 0, "start"), column("timeline", 0, "p50")) if p50 > 0) >= 1, "cut off")
 
 
 def test_a_key_that_follows_an_axis_does_not_split_a_heat_map():

@@ -608,8 +608,8 @@ static void a_file_or_a_column_that_is_not_there_is_the_reason(void **state)
 	assert_non_null(strstr(said, "operations.csv has no row from a successful run\n"));
 	assert_non_null(strstr(said, "comparison: left out: the results have no comparison.csv\n"));
 	assert_non_null(strstr(said, "load: left out: needs a successful open-loop run"));
-	assert_non_null(strstr(
-	    said, "heatmap: left out: needs two swept keys, with at most 16 and 64 values\n"));
+	assert_non_null(strstr(said, "heatmap: left out: needs two swept keys, with at most 16 and "
+	                             "64 values, and a throughput or a median latency\n"));
 	assert_non_null(
 	    strstr(said, "repetitions: left out: needs a point with at least 3 successful runs"));
 }
