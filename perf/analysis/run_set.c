@@ -220,7 +220,8 @@ const char *run_set_beside(const struct run_set *set, const char *name, char pat
 size_t run_set_row(const struct run_set *set, const char *run_id)
 {
 	size_t *rows;
-	if (set->by_run_id.columns[0] < 0 || csv_index_find(&set->by_run_id, run_id, &rows) == 0)
+	if (set->count == 0 || set->by_run_id.columns[0] < 0 ||
+	    csv_index_find(&set->by_run_id, run_id, &rows) == 0)
 		return SIZE_MAX;
 	return set->run[rows[0]].good ? rows[0] : SIZE_MAX;
 }
