@@ -330,6 +330,7 @@ static void add_page(struct drawing *drawing, const struct chart *chart,
 	sentence(job->name, sizeof(job->name), "%s", page->name);
 	job->page.name = job->name;
 	job->page.series = drawing->series;
+	job->page.as_text = drawing->columns > 0;
 	job->page.ranked = drawing->ranked;
 	chart_files_remove(drawing->folder, job->name);
 	job->made = make_page(drawing, chart, &job->page);

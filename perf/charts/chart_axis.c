@@ -202,8 +202,8 @@ static void shorten_workers(char *name)
 	}
 }
 
-/* If labels would overlap, all are slanted; one that still has no room is omitted. */
-static void write_ticks(const struct chart_against *chart, size_t characters)
+/* If labels would overlap, all are slanted unless ${upright}. A label without room is omitted. */
+static void write_ticks(const struct chart_against *chart, bool upright, size_t characters)
 {
 	const double low = chart->marks[0].x - 0.5, high = chart->marks[chart->count - 1].x + 0.5;
 	const double character = (high - low) / (double)characters;
@@ -223,7 +223,7 @@ static void write_ticks(const struct chart_against *chart, size_t characters)
 		const bool fits = mark->x - half >= free_from;
 
 		longest = strlen(name) > longest ? strlen(name) : longest;
-		if (mark->x < labelled + 2.6 * character) {
+		if (upright ? !fits : mark->x < labelled + 2.6 * character) {
 			name[0] = '\0';
 		} else {
 			labelled = mark->x;
@@ -275,7 +275,7 @@ void chart_axis_lay_out(const struct chart_against *chart, size_t characters)
 		chart_page_text(chart->page, "x_label", label);
 	}
 	chart_page_text(chart->page, "x_name", name);
-	write_ticks(chart, characters);
+	write_ticks(chart, ordered && chart->page->as_text, characters);
 	for (size_t i = 0; i < chart->count; i++)
 		chart->marks[i].aside = aside(chart, i);
 	chart_page_number(chart->page, "joined",

@@ -52,6 +52,7 @@ struct chart_page {
 	const size_t *series;           /* the series number of each point; see chart_series.h */
 	const size_t *ranked;           /* see chart_metric_rank() */
 	double tick_ns;                 /* the unit of the last time axis */
+	bool as_text;                   /* for a terminal */
 	bool answers;     /* the chart suits these results well enough to lead their report */
 	const char *dull; /* why the report omits a chart that applies, or NULL */
 	enum factor axis; /* for a chart that can have any x axis; see chart_axis.h */
