@@ -127,7 +127,7 @@ static void a_suite_that_polls_gets_the_charts_that_it_has_data_for(void **state
 	         "throughput: %s/throughput.svg and .png\n"
 	         "network: left out: no scenario measures throughput at more than one rtt\n"
 	         "load: left out: needs a successful open-loop run (mode = open) at a constant "
-	         "rate\n"
+	         "rate, with at least 20 arrivals\n"
 	         "items: left out: no successful run has item latencies\n"
 	         "backlog: left out: the results have no timeseries.csv\n"
 	         "percentiles: %s/percentiles.svg and .png\nhistogram: %s/histogram.svg and .png\n"
