@@ -43,6 +43,20 @@ void findings_add(struct findings *findings, enum finding_kind kind, const char 
 		set_alert(findings);
 }
 
+void findings_rank(struct findings *findings, enum finding_kind kind, double size)
+{
+	if (findings->no_memory)
+		return;
+	struct finding *at = findings->all + findings->count - 1;
+	while (at->kind != kind)
+		at--;
+	const struct finding ranked = { kind, at->text, size };
+	for (; at > findings->all && at[-1].kind == kind && at[-1].size < size; at--)
+		*at = at[-1];
+	*at = ranked;
+	set_alert(findings);
+}
+
 const char *findings_alert(const struct findings *findings)
 {
 	return findings->alert;

@@ -27,6 +27,7 @@ enum { FINDING_BYTES = 2048, FINDINGS_ALERT_BYTES = 100 };
 struct finding {
 	enum finding_kind kind;
 	char *text;
+	double size; /* orders the findings of one kind, largest first */
 };
 
 struct comparison;

@@ -54,9 +54,13 @@ static size_t add_points(struct findings *findings, const struct check *checks, 
 		const char *point = checks[i].point;
 		char text[FINDING_BYTES];
 		size_t found = 0;
+		double size = 0;
 		for (; i < count && strcmp(checks[i].point, point) == 0; i++) {
 			if (!is_reported(&checks[i], verdict))
 				continue;
+			if (found == 0)
+				size = isnan(checks[i].change) ? INFINITY
+				                               : fabs(log1p(checks[i].change));
 			if (found++ == 0)
 				describe(&checks[i], text);
 			else if (checks[i].metric != NULL)
@@ -69,6 +73,8 @@ static size_t add_points(struct findings *findings, const struct check *checks, 
 			             verdict == VERDICT_REGRESSED ? FINDING_REGRESSED
 			                                          : FINDING_ANSWER,
 			             "%s%s", prefix, text);
+		if (found > 0 && verdict == VERDICT_REGRESSED)
+			findings_rank(findings, FINDING_REGRESSED, size);
 		total += found;
 	}
 	return total;

@@ -7,6 +7,9 @@
 #include "perf/analysis/point_name.h"
 #include "perf/compare/comparison.h"
 
+/* Give the latest problem of ${kind} its ${size}, and move it before those that are smaller. */
+void findings_rank(struct findings *findings, enum finding_kind kind, double size);
+
 /* A list of points that names only the first few. */
 struct point_list {
 	size_t count;

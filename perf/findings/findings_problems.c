@@ -157,6 +157,7 @@ static void add_jobs(struct findings *findings)
 			findings_add(findings, FINDING_LOST, "%s: %.0f job%s lost in %.0f fault%s.",
 			             name, jobs.lost, jobs.lost == 1 ? " was" : "s were",
 			             fmax(jobs.faults, 0), jobs.faults == 1 ? "" : "s");
+			findings_rank(findings, FINDING_LOST, jobs.lost);
 			losing++;
 		} else if (jobs.lost == 0 && jobs.faults > 0 && jobs.failed == 0) {
 			faults += jobs.faults;

@@ -105,16 +105,18 @@ def test_planted_effects_are_reported_alike_everywhere():
                 clear = {row["new_value"] for row in csv.DictReader(file) if row["verdict"] in ("cost", "gain")}
             same(clear, set() if size == 1 else {last}, text)
             same([abs(ratio / truth - 1) < 0.08 for ratio in claims(text)], [True] * len(clear), text)
+            for low, high in re.findall(r"\[([\d.]+), ([\d.]+)\]", text):
+                true(float(high) / float(low) < 1.2, text)
             true(size == 1 or re.search(re.escape(last) + r" (is|has) ", text), text)
             same("item latency p99" in text, key == "rate", text)
 
 
 def test_at_most_five_percent_of_suites_invent_an_effect():
-    suites = ["engine = monitor, sysv, local\nitems = 2", "capacity = 1 .. 16\nitems = 2\nclock = virtual",
+    suites = ["engine = monitor, sysv, local\nitems = 2", "capacity = 1 .. 12\nlend = no, yes\nitems = 2\nclock = virtual",
               "producers = 1, 2\nconsumers = 1, 2\ncapacity = 1, 10\nlend = no, yes\nitems = 2\nclock = virtual"]
     for keys in suites:
         count = 40 * SCALE
-        alarms = sum(bool(claims(lead(plant(keys, runs=(2, 3, 6, 10)[seed % 4], noise=0.2, seed=seed)))) for seed in range(count))
+        alarms = sum(bool(claims(lead(plant(keys, runs=(2, 3, 6, 10)[seed % 4], noise=0.4, seed=seed)))) for seed in range(count))
         print(f"{alarms} of {count} suites report an effect: {keys.splitlines()[0]}")
         true(alarms <= 0.05 * count, f"{alarms} of {count}")
 
@@ -226,6 +228,12 @@ def test_every_problem_leads_every_output():
             true(text.startswith(start) and "PASS" not in text, f"{start}: {text}")
         output("plot", "--chart", "throughput", "--format", "svg", "new")
         true(f"{start.split()[0]}: " in text_of(Path(folder, "new/charts/throughput.svg").read_text()), start)
+
+
+def test_the_largest_loss_comes_first():
+    text = lead(plant("capacity = 1, 9, 5\nitems = 2\nclock = virtual", runs=1,
+                      edit=lambda row: row.update(jobs_lost=row["capacity"], faults_done=9)))
+    same(re.findall(r"(\d) jobs? w", text), ["9", "5", "1"], text)
 
 
 def test_a_comparison_that_passes_says_what_it_could_miss():
