@@ -4,7 +4,7 @@ load "style.gp"
 
 title = "Polling compared with push: ".suite
 question = "Latency and messages per operation by poll interval (lower is better)"
-bars = "Filled marker: median. ".bar." Hollow marker: p99 latency. Dashed line: dmonitor's push mode (thin: its p99)."
+bars = "Filled marker: the median run's p50. ".bar." Hollow marker: p99 latency. Dashed line: dmonitor's push mode (thin: its p99)."
 panel_height = 460 + 26 * series
 height = head + foot + panel_height
 

@@ -100,7 +100,7 @@ ring_note = strstrt(runs, "lower bounds") ? " A ring marks a lower bound." : ""
 
 # For the charts that draw single percentiles.
 pooling_note = !exists("by_run") || !by_run ? "Percentiles pool all runs." \
-	: "Open-loop p99 (p50 in short runs): median of the runs; other percentiles pool them."
+	: "Open-loop percentiles: median of the runs, or pooled if runs are too short."
 
 # The caption has two lines, and starts with the alert, whose bold letters are wider. It breaks between words.
 if (!exists("alert")) { alert = "" }

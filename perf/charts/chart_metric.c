@@ -63,15 +63,21 @@ struct spread chart_metric_quantile(const struct run_set *results,
                                     const struct run_set_point *point,
                                     const struct pooled_operation *latency, double quantile)
 {
-	const struct metric *metric = point->free_metric;
+	size_t count;
+	const struct metric *metrics = metrics_all(&count);
 	const double ns = latency ? pooled_ns(&latency->histogram, quantile) : -1;
 	struct spread spread = { ns < 0 ? 0 : point->count, ns, .bar_low = ns, .bar_high = ns };
 
-	if (latency && metric->operation && metric->quantile == quantile &&
-	    pooled_find(point, metric->operation, OPERATION_RESPONSE) == &latency->histogram) {
+	for (size_t i = 0; i < count && latency && free_metric_is_open(point); i++) {
+		const struct metric *metric = &metrics[i];
+
+		if (!metric->operation || metric->quantile != quantile ||
+		    strcmp(metric->operation, latency->operation) != 0 ||
+		    strcmp(metric->clock, operation_clock_name(latency->clock)) != 0)
+			continue;
 		const struct spread runs = run_set_column(results, point, metric->column);
 
-		if (runs.count > 0)
+		if (runs.count == point->count)
 			return runs;
 	}
 	if (latency && pooled_at_least(point, latency->operation, latency->clock, quantile))

@@ -15,8 +15,9 @@ bool chart_metric_keeps_up(const struct run_set *results, const struct run_set_p
  * closed loop, the kind of operation with the highest p99. NULL without a histogram. */
 const struct pooled_operation *chart_metric_latency(const struct run_set_point *point);
 
-/* A quantile of ${latency}, which may be NULL, as the table gives it: the median of the runs if it
- * is the free metric, and otherwise of all runs pooled. The count is 0 if it is unknown. */
+/* A quantile of ${latency}, which may be NULL, as the table gives it: the median of the runs in an
+ * open loop whose runs all have it, and otherwise of all runs pooled. The count is 0 if it is
+ * unknown. */
 struct spread chart_metric_quantile(const struct run_set *results,
                                     const struct run_set_point *point,
                                     const struct pooled_operation *latency, double quantile);

@@ -217,30 +217,56 @@ const struct comparison_row *effect_strongest(const struct effect *effect, enum 
 	return strongest;
 }
 
+/* The change from the value of one row to that of another with the same reference. */
+static struct evidence step_between(const struct comparison_row *from,
+                                    const struct comparison_row *to)
+{
+	const struct evidence *a = &from->evidence, *b = &to->evidence;
+	const size_t runs = MIN(MIN(a->new_n, b->new_n), EVIDENCE_ROUNDS);
+	struct evidence step = { .change = (1 + b->change) / (1 + a->change) - 1,
+		                 .paired = a->paired && b->paired };
+	step.shift = robust_shift(a->rounds[1], b->rounds[1], runs);
+	set_interval(&step);
+	return step;
+}
+
+/* Whether that change is no gain by more than ${factor}. A clear decline is noted in ${plateau}. */
+static bool is_level(const struct comparison_row *from, const struct comparison_row *to,
+                     double factor, struct effect_plateau *plateau)
+{
+	const struct evidence step = step_between(from, to);
+	const double size = fabs(log1p(step.change));
+	const bool clear = (step.low > 0 || step.high < 0) && size > log(factor);
+	const bool better = (step.change > 0) == (from->metric->better == METRIC_MORE);
+	if (clear && !better && size > log(alike_factor) && size > fabs(log1p(plateau->decline))) {
+		plateau->worst = to->pair->new_value;
+		plateau->decline = step.change;
+	}
+	return !isnan(step.low) && !(better && (clear || size > log(factor * alike_factor)));
+}
+
+/* The means must stay within the threshold, and no single setting may gain much. */
 static bool is_plateau(const struct effect *effect, const struct comparison_row *from,
                        struct effect_plateau *plateau)
 {
 	const double threshold = effect->comparison->options->rules.threshold;
-	*plateau = (struct effect_plateau){ from, false, NAN, NAN };
+	bool level = true;
+	*plateau = (struct effect_plateau){ from, .low = NAN, .high = NAN };
 	for (const struct comparison_row *to = from + 1; to < effect->means + effect->value_count;
 	     to++) {
-		const struct evidence *a = &from->evidence, *b = &to->evidence;
-		struct evidence step = { .change = (1 + b->change) / (1 + a->change) - 1,
-			                 .paired = a->paired && b->paired,
-			                 .shift = robust_shift(
-			                     a->rounds[1], b->rounds[1],
-			                     MIN(MIN(a->new_n, b->new_n), EVIDENCE_ROUNDS)) };
-		set_interval(&step);
-		const bool clear = (step.low > 0 || step.high < 0) && fabs(step.change) > threshold;
-		const bool better = (step.change > 0) == (from->metric->better == METRIC_MORE);
-		if (isnan(step.low) ||
-		    (better && (clear || fabs(log1p(step.change)) > log(alike_factor))))
-			return false;
-		plateau->declines |= clear;
+		const struct evidence step = step_between(from, to);
+		level &= is_level(from, to, 1 + threshold, plateau);
 		plateau->low = fmin(plateau->low, step.low);
 		plateau->high = fmax(plateau->high, step.high);
 	}
-	return !isnan(plateau->low);
+	for (size_t i = 0; i < effect->count && level; i++) {
+		const struct comparison_row *row = effect->rows[i];
+		for (size_t k = i + 1; k < effect->count && has_value(row, from); k++) {
+			if (effect->rows[k]->pair->base == row->pair->base)
+				level &= is_level(row, effect->rows[k], alike_factor, plateau);
+		}
+	}
+	return level && !isnan(plateau->low);
 }
 
 /* Whether the values rise, and each was run with as many settings of the other keys. */

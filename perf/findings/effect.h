@@ -44,7 +44,8 @@ const struct comparison_row *effect_strongest(const struct effect *effect, enum 
 
 struct effect_plateau {
 	const struct comparison_row *mean;
-	bool declines;    /* a later value is clearly worse */
+	const char *worst; /* the later value with the largest clear decline, or NULL */
+	double decline;
 	double low, high; /* enclose the intervals of the changes from it to all later values */
 };
 

@@ -55,9 +55,13 @@ static size_t add_points(struct findings *findings, const struct check *checks, 
 		char text[FINDING_BYTES];
 		size_t found = 0;
 		double size = 0;
+		bool grave =
+		    false; /* even the best case is 1.5 times worse, which rules out a PASS */
 		for (; i < count && strcmp(checks[i].point, point) == 0; i++) {
 			if (!is_reported(&checks[i], verdict))
 				continue;
+			grave |= fmin(fabs(log1p(checks[i].low)), fabs(log1p(checks[i].high))) >
+			         log(1.5);
 			if (found == 0)
 				size = isnan(checks[i].change) ? INFINITY
 				                               : fabs(log1p(checks[i].change));
@@ -70,8 +74,9 @@ static size_t add_points(struct findings *findings, const struct check *checks, 
 		}
 		if (found > 0)
 			findings_add(findings,
-			             verdict == VERDICT_REGRESSED ? FINDING_REGRESSED
-			                                          : FINDING_ANSWER,
+			             verdict == VERDICT_REGRESSED               ? FINDING_REGRESSED
+			             : verdict == VERDICT_INCONCLUSIVE && grave ? FINDING_UNDECIDED
+			                                                        : FINDING_ANSWER,
 			             "%s%s", prefix, text);
 		if (found > 0 && verdict == VERDICT_REGRESSED)
 			findings_rank(findings, FINDING_REGRESSED, size);

@@ -87,9 +87,13 @@ static void add_value(char text[FINDING_BYTES], const struct effect *effect,
 {
 	const struct effect_range range = effect_range(effect, mean);
 	const bool speed = mean->metric->better == METRIC_MORE;
+	const double lowest = range.lowest->evidence.change,
+	             highest = range.highest->evidence.change;
+	const bool agree =
+	    range.alike || (lowest * highest > 0 && 1 + highest < 1.5 * (1 + lowest));
 	const bool extremes =
-	    range.count > 1 && (effect_is_clear(mean) ? range.clear > 0 && !range.alike
-	                                              : range.clear > 0 || !range.alike);
+	    range.count > 1 &&
+	    (effect_is_clear(mean) ? range.clear > 0 && !agree : range.clear > 0 || !range.alike);
 	const struct comparison_row *quoted = extremes ? range.lowest : mean;
 	if (first)
 		add_setting(text, effect, mean->pair->new_value);
@@ -105,7 +109,8 @@ static void add_value(char text[FINDING_BYTES], const struct effect *effect,
 		                mean->pair->base_value);
 	add_qualifiers(text, quoted, extremes || (range.count == 1 && effect->varied));
 	if (extremes) {
-		sentence_append(text, FINDING_BYTES, " and up to ");
+		sentence_append(text, FINDING_BYTES, " and %s",
+		                range.lower_bounds || lowest == highest ? "" : "up to ");
 		add_estimate(text, range.highest);
 		add_qualifiers(text, range.highest, true);
 	}
@@ -125,6 +130,7 @@ static bool add_clear(char text[FINDING_BYTES], const struct effect *effect)
 	const struct comparison_row *gain =
 	    levels ? plateau.mean : effect_strongest(effect, VERDICT_IMPROVED);
 	const struct comparison_row *cost = effect_strongest(effect, VERDICT_REGRESSED);
+	const bool several = effect->count > effect->value_count;
 	size_t named = 0;
 	if (gain == NULL && cost == NULL)
 		return false;
@@ -133,14 +139,18 @@ static bool add_clear(char text[FINDING_BYTES], const struct effect *effect)
 		if (lists_values(effect) || mean == gain || mean == cost)
 			add_value(text, effect, mean, named++ == 0);
 	}
-	if (levels)
-		sentence_append(text, FINDING_BYTES,
-		                ". Values above %s %s (%s%+.0f %% to %+.0f %%)",
-		                gain->pair->new_value,
-		                plateau.declines ? "bring no further gain, and can be clearly worse"
-		                                 : "bring no clear further gain",
-		                effect->count > effect->value_count ? "on average " : "",
-		                floor(100 * plateau.low), ceil(100 * plateau.high));
+	if (levels && plateau.worst != NULL)
+		sentence_append(
+		    text, FINDING_BYTES,
+		    ". Values above %s bring no further gain, and %s is clearly worse (%s%+.0f %%)",
+		    gain->pair->new_value, plateau.worst, several ? "up to " : "",
+		    100 * plateau.decline);
+	else if (levels)
+		sentence_append(
+		    text, FINDING_BYTES,
+		    ". Values above %s bring no clear further gain (%s%+.0f %% to %+.0f %%)",
+		    gain->pair->new_value, several ? "on average " : "", floor(100 * plateau.low),
+		    ceil(100 * plateau.high));
 	return true;
 }
 
@@ -213,9 +223,10 @@ static void add_unclear(char text[FINDING_BYTES], const struct effect *effect)
 		          all.low, "x");
 		add_ratio(text, " to ", all.high, "x");
 		if (largest->runs_needed > 0 && largest->verdict == VERDICT_INCONCLUSIVE)
-			sentence_append(text, FINDING_BYTES,
-			                ", and a verdict on %s needs about %zu runs per point",
-			                largest->pair->new_value, largest->runs_needed);
+			sentence_append(
+			    text, FINDING_BYTES,
+			    ", and a verdict on the value %s needs about %zu runs per point",
+			    largest->pair->new_value, largest->runs_needed);
 	}
 }
 

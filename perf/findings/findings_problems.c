@@ -103,6 +103,9 @@ static void add_expectation(struct findings *findings, const struct expect_group
 		sentence_append(name, sizeof(name), " in %zu of %zu run%s",
 		                verdict->runs - verdict->met, verdict->runs,
 		                sentence_s(verdict->runs));
+		if (verdict->inflated)
+			sentence_append(name, sizeof(name),
+			                ", without the puts that only filled the buffer");
 		point_list_add(&points, name);
 	}
 	if (group->failed > 0)

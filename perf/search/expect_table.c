@@ -13,6 +13,7 @@
 #include "monitor/base/sentence.h"
 #include "perf/analysis/superseded.h"
 #include "perf/base/units.h"
+#include "perf/results/stored_quality.h"
 
 /* Whether cell ${a} is further from what is wanted than the cell of ${than}, or that has none. */
 static bool is_worse(const char *a, bool undecided, const struct expect_verdict *than)
@@ -55,6 +56,17 @@ static bool could_break(const struct expectation *expectation, const char *cell,
 	return ceiling > expectation->bound;
 }
 
+static bool only_fills(const struct csv_table *results, size_t row,
+                       const struct expect_verdict *verdict)
+{
+	const struct expectation *limit = verdict->expectation;
+	return strcmp(limit->column->name, "ops_per_second") == 0 &&
+	       (limit->relation == EXPECT_GE || limit->relation == EXPECT_GT) &&
+	       verdict->point->factors.processes == 0 &&
+	       2 * csv_read_value(results, row, "items_per_second") < limit->bound &&
+	       (stored_quality_codes(results, row) & QUALITY_ANY_BACKLOG);
+}
+
 void expect_table_judge(struct expect_table *table, struct expect_verdict *verdict)
 {
 	const struct csv_index *by_point = &table->by_point;
@@ -84,7 +96,9 @@ void expect_table_judge(struct expect_table *table, struct expect_verdict *verdi
 		const double ceiling =
 		    good ? ceilings_get(&table->results->ceilings, row, column) : 0;
 		const bool undecided = holds && could_break(verdict->expectation, cell, ceiling);
-		verdict->met += holds && !undecided;
+		const bool inflated = holds && only_fills(results, row, verdict);
+		verdict->inflated |= inflated;
+		verdict->met += holds && !undecided && !inflated;
 		if (is_worse(cell, undecided, verdict)) {
 			verdict->cell = cell;
 			verdict->at_least = ceiling > 0 && cell[0] != '\0';

@@ -18,6 +18,7 @@ struct expect_verdict {
 	const char *cell; /* the worst there is; NULL without runs */
 	bool at_least;    /* that cell is a lower bound */
 	bool undecided;   /* that lower bound meets it, but the true value may not */
+	bool inflated;    /* a run reached the operation rate only by filling its buffer */
 	bool passed;      /* there are runs, and all met it */
 	bool lacking;     /* the engine does not have what was to be run */
 };

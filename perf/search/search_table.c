@@ -50,20 +50,6 @@ static bool is_one_burst(const struct point *point, double duration_ns)
 	return false;
 }
 
-/* Whether the run in ${row} reaches a required operation rate only by filling its buffer. */
-static bool only_fills(const struct csv_table *results, size_t row, const struct point *point)
-{
-	const struct expectations *limits = &point->scenario->expectations;
-	for (size_t i = 0; i < limits->count && point->factors.processes == 0; i++) {
-		const struct expectation *limit = &limits->all[i];
-		if (strcmp(limit->column->name, "ops_per_second") == 0 &&
-		    csv_read_value(results, row, "ops_per_second") >= limit->bound &&
-		    2 * csv_read_value(results, row, "items_per_second") < limit->bound)
-			return stored_quality_codes(results, row) & QUALITY_ANY_BACKLOG;
-	}
-	return false;
-}
-
 /* How the run in ${row} did not sustain its load, or NULL. A closed loop fills its buffer, and
  * leaves items in it, at any capacity. */
 static const char *find_overload(const struct csv_table *results, size_t row,
@@ -75,8 +61,6 @@ static const char *find_overload(const struct csv_table *results, size_t row,
 	    ((stored_quality_codes(results, row) & QUALITY_BIT(QUALITY_BACKLOG_GROWTH)) ||
 	     (factors->processes > 0 ? falls_behind(results, row) : exceeds_consumers(factors))))
 		return "the backlog keeps growing";
-	if (only_fills(results, row, point))
-		return "the consumers do not reach that throughput";
 	if (csv_read_value(results, row, "ops_skipped") > 0)
 		return "operations were skipped after max_lag";
 	if (csv_read_value(results, row, "ops_unfinished") > 0 ||
@@ -145,6 +129,8 @@ static enum probe_outcome judge(struct expect_table *expected, struct probe_resu
 		empty |= !verdict.passed && verdict.cell[0] == '\0';
 		unmet = !verdict.passed && verdict.cell[0] != '\0';
 	}
+	if (probe->overload == NULL && probe->verdict.inflated)
+		probe->overload = "the consumers do not reach the required throughput";
 	if (probe->overload != NULL || (unmet && probe->error == NULL))
 		return PROBE_FAILED;
 	if (probe->error != NULL || empty)

@@ -233,7 +233,7 @@ void gathering_fail(struct gathering_place *place, const char *why)
 	char bytes[sizeof(GATHERING_UNSUPPORTED) + GATHERING_ERROR_BYTES + 2];
 	const int size = snprintf(bytes, sizeof(bytes), "%s%.*s%c%c",
 	                          place->unsupported ? GATHERING_UNSUPPORTED : "",
-	                          GATHERING_ERROR_BYTES, why, '\0', place->unsupported);
+	                          GATHERING_ERROR_BYTES, why, '\0', (int)place->unsupported);
 	const struct turn failed = { .word = "failed", .bytes = bytes, .size_bytes = (size_t)size };
 
 	if (turns_end(&place->turns, &failed) == 0)

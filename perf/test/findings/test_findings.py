@@ -140,6 +140,9 @@ def test_a_gain_that_levels_off_names_the_value():
     true("capacity = 16 is" in text and "above 16 bring no" in text, text)
     text = lead(plant(keys, lambda row: int(row["capacity"]) ** 0.25))
     true("capacity = 256 is" in text and "bring no" not in text, text)
+    last = {"1": 4.5, "2": 2}  # their geometric mean is level
+    text = lead(plant(keys, lambda row: {"1": 1, "256": last[row["producers"]]}.get(row["capacity"], 3)))
+    true("bring no" not in text, text)
 
 
 def test_a_decline_after_a_peak_is_not_called_level():
@@ -158,6 +161,9 @@ def test_a_rate_of_zero_is_a_regression():
     plant(keys, runs=6, edit=lambda row: row["capacity"] == "4" and row.update(ops_per_second=0))
     true("capacity = 4 is 0.00x" in lead("new") and "nan" not in lead("new"), lead("new"))
     output("compare", "--no-plots", plant(keys, runs=6, name="base", seed=2), "new", code=3)
+    plant(keys, runs=6, edit=lambda row: row["capacity"] == "4" and row.update(ops_per_second=1e4 * (row["repetition"] == 1)))
+    text = execute("compare", "--no-plots", "base", "new").stdout
+    true(text.startswith(("UNDECIDED", "REGRESSED")), text)
 
 
 def test_puts_that_fill_a_buffer_decide_no_comparison_or_search():
@@ -168,6 +174,8 @@ def test_puts_that_fill_a_buffer_decide_no_comparison_or_search():
     true('"equivalent"' in text, text)
     text = output("run", "--no-plots", "--set", "search=lowest capacity", "--set", "expect=throughput >= 10000", "s.ini", code=3)
     true("the consumers do not reach" in text, text)
+    text = output("run", "--no-plots", "--set", "capacity=100000", "--set", "expect=throughput >= 10000", "s.ini", code=3)
+    true("only filled the buffer" in text, text)
 
 
 def test_a_range_says_which_points_it_covers():

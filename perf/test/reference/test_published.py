@@ -25,7 +25,8 @@ echo "${last##*/}" >>calls
 [ ! -e "fail-${last##*/}" ] || exit 3
 case $1 in
 --version) echo "commit $(cat commit)" ;;
-run) mkdir -p results/latest && (cd results/latest && touch manifest.json histograms.csv resolved.ini) && cp runs results/latest/%s ;;
+run) mkdir -p results/latest && (cd results/latest && touch manifest.json histograms.csv resolved.ini) &&
+    cp runs results/latest/%s ;;
 esac
 """ % RUNS
 
