@@ -124,11 +124,15 @@ def test_an_outage_is_neither_empty_nor_full(_):
         calls = (jobs[0].get_nowait, lambda: jobs[1].put_nowait(0), lambda: reserve(jobs[2], timeout=0.1),
                  lambda: jobs[3].get_many(9, timeout=0.1), lambda: jobs[4].join(0.1))
         with ThreadPoolExecutor(len(calls)) as threads:
-            results = threads.map(outcome, calls)
-            same(set(map(type, asyncio.run(crowd()))), {dmonitor.NotConfirmed})
-            same(list(results), [dmonitor.NotConfirmed] * len(calls))
+            futures = [threads.submit(call) for call in calls]
+            errors = asyncio.run(crowd()) + [future.exception() for future in futures]
+        same(set(map(type, errors)), {dmonitor.NotConfirmed})
         server.start()
-        same(jobs[0].qsize(), 100)
+        # A call that was sent before its session noticed the outage reports an unknown outcome, and may take effect now.
+        changes = [-1] * 100 + [1] * 100 + [-1, 1, -1, -9, 0]
+        unknown = [change for change, error in zip(changes, errors) if "may or may not" in str(error)]
+        difference = jobs[0].qsize() - 100
+        assert sum(min(0, each) for each in unknown) <= difference <= sum(max(0, each) for each in unknown), (difference, unknown)
         for connection in list(dmonitor._connection.connections.values()):
             connection.close()
 
