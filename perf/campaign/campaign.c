@@ -13,7 +13,7 @@
 #include "perf/scenario/plan.h"
 #include "perf/scenario/suite_trace.h"
 #include "perf/machine/provenance.h"
-#include "perf/search/search_table.h"
+#include "perf/search/search_text.h"
 #include "resume.h"
 #include "run_folder.h"
 #include "monitor/base/sentence.h"
@@ -197,16 +197,12 @@ static bool has_failed(const struct campaign *campaign)
 static void report_probe(const struct campaign *campaign, const struct search_table *table,
                          const struct point *point)
 {
-	static const char *const words[] = { [PROBE_PENDING] = "incomplete",
-		                             [PROBE_PASSED] = "pass",
-		                             [PROBE_FAILED] = "fail",
-		                             [PROBE_UNDECIDED] = "undecided" };
 	for (size_t i = 0; i < table->count; i++) {
 		const struct probe_result *probes = table->answers[i].probes;
 		for (size_t j = 0; j < table->answers[i].count; j++) {
 			if (strcmp(probes[j].point->id, point->id) == 0)
 				progress_probe(&campaign->progress, point,
-				               words[probes[j].outcome]);
+				               search_text_outcome(&probes[j]));
 		}
 	}
 }

@@ -285,7 +285,8 @@ static size_t prominence(const struct run_set *results, const struct key *key)
 		        : run_set_axis(results, scope, factor, values, POINTS_MAX);
 		most = count > 1 && count > most && !run_set_is_probe(point) ? count : most;
 	}
-	return most;
+	/* With as many values, the worker counts are seldom what a suite asks about. */
+	return most > 0 ? 2 * most + (key->factor != FACTOR_WORKERS) : 0;
 }
 
 void findings_add_effects(struct findings *findings)

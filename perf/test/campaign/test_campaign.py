@@ -557,7 +557,7 @@ def test_folders_are_put_together():
         folders, rows = [one.latest()], one.rows()
         one.run(0, options=("-s", "b"))
         folders, rows = folders + [one.latest()], rows + one.rows()
-        merge(one, 0, "PASS  4 of 4 runs", "\na  ", "\nb  ", folders=folders)
+        merge(one, 0, "PASS  4 of 4 runs", "\na  ", "\nb  ", "Expectations were not checked", folders=folders)
         assert one.latest() not in folders and one.rows() == rows
         assert histogram_counts(one) == {row["run_id"]: int(row["operations"]) for row in rows}
         assert [part["folder"] for part in one.manifest()["merged"]] == folders
