@@ -1,7 +1,10 @@
 /* trace.c: see trace.h. */
 #include "trace.h"
 
+#include <errno.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "monitor/base/clock.h"
 #include "perf/base/units.h"
@@ -14,6 +17,35 @@ __extension__ typedef __int128 wide;
 size_t trace_bytes(size_t count)
 {
 	return sizeof(struct trace) + count * sizeof(struct trace_row);
+}
+
+/* Merge two adjacent sorted ranges. Only the rows that overlap in time move, so a log that is
+ * nearly in order is sorted in nearly linear time. */
+static void merge(struct trace_row *rows, size_t middle, size_t end, struct trace_row *spare)
+{
+	size_t moved = 0;
+	for (; middle + moved < end && rows[middle + moved].time_ns < rows[middle - 1].time_ns;
+	     moved++)
+		spare[moved] = rows[middle + moved];
+	for (size_t to = middle + moved; moved > 0;)
+		rows[--to] = middle > 0 && rows[middle - 1].time_ns > spare[moved - 1].time_ns
+		                 ? rows[--middle]
+		                 : spare[--moved];
+}
+
+int trace_sort(struct trace *trace)
+{
+	struct trace_row *spare = calloc(trace->count / 2 + 1, sizeof(*spare));
+	if (spare == NULL)
+		return ENOMEM;
+	for (size_t width = 1; width < trace->count; width *= 2) {
+		for (size_t at = 0; at + width < trace->count; at += 2 * width)
+			merge(trace->rows + at, width, MIN(2 * width, trace->count - at), spare);
+	}
+	free(spare);
+	for (size_t row = 0; row < trace->count; row++)
+		trace->rows[row].earlier_work_ns = trace_total_work_ns(trace, 0, row);
+	return 0;
 }
 
 double trace_total_work_ns(const struct trace *trace, size_t first, size_t end)

@@ -20,6 +20,14 @@ struct trace_row {
 	uint32_t line; /* in the file */
 };
 
+/* What the reader knows of the log besides its rows. The digest does not depend on it. */
+struct trace_source {
+	bool has_dates;   /* the times are dates or epoch times */
+	int64_t first_ns; /* the first row's time on the log's own clock; dates count from 1970 */
+	int64_t resolution_ns; /* the greatest common divisor of the gaps in the timestamp column */
+	size_t skipped;        /* bad rows */
+};
+
 /* One block of trace_bytes() without pointers, so that it can be sent to the simulator. */
 struct trace {
 	size_t count; /* at least 1 */
@@ -27,11 +35,15 @@ struct trace {
 	bool missing; /* results were shared without it, so only the digest is real */
 	int64_t max_work_ns;
 	int64_t max_size_bytes;
+	struct trace_source source;
 	uint64_t digest;         /* of the times, work and sizes */
 	struct trace_row rows[]; /* sorted by time, and then by line */
 };
 
 size_t trace_bytes(size_t count);
+
+/* Sort the rows by time, keeping the order of ties, and sum their work. Errors: ENOMEM. */
+int trace_sort(struct trace *trace);
 
 /* The work of the rows from ${first} to before ${end}. */
 double trace_total_work_ns(const struct trace *trace, size_t first, size_t end);

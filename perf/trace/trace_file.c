@@ -206,14 +206,6 @@ static int convert_row(void *context, size_t line, char cells[TRACE_ROLES][TRACE
 	return 0;
 }
 
-static int compare_rows(const void *left, const void *right)
-{
-	const struct trace_row *a = left, *b = right;
-	if (a->time_ns != b->time_ns)
-		return a->time_ns < b->time_ns ? -1 : 1;
-	return (a->line > b->line) - (a->line < b->line);
-}
-
 /* The digest must not depend on the machine's byte order. */
 static uint64_t digest_number(uint64_t digest, int64_t number)
 {
@@ -225,7 +217,8 @@ static uint64_t digest_number(uint64_t digest, int64_t number)
 static int complete(const struct reader *reader)
 {
 	struct trace *trace = reader->trace;
-	qsort(trace->rows, trace->count, sizeof(*trace->rows), compare_rows);
+	if (trace_sort(trace) != 0)
+		return ENOMEM;
 	const struct trace_row first = trace->rows[0], last = trace->rows[trace->count - 1];
 	if ((uint64_t)last.time_ns - (uint64_t)first.time_ns > TRACE_DAYS_MAX * DAY_NS)
 		return trace_table_fail(
@@ -239,7 +232,6 @@ static int complete(const struct reader *reader)
 	trace->digest = digest_number(DIGEST_START, 2 * trace->has_work + trace->has_size);
 	for (struct trace_row *row = trace->rows; row < trace->rows + trace->count; row++) {
 		row->time_ns -= first.time_ns;
-		row->earlier_work_ns = trace_total_work_ns(trace, 0, (size_t)(row - trace->rows));
 		if (row->work_ns > trace->max_work_ns)
 			trace->max_work_ns = row->work_ns;
 		if (trace->has_size && row->size_bytes > trace->max_size_bytes)
