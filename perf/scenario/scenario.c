@@ -186,5 +186,4 @@ void scenario_fini(struct scenario *scenario)
 		axis_fini(&scenario->axes[i]);
 	skip_fini(&scenario->skips);
 	expect_fini(&scenario->expectations);
-	free(scenario->own_trace);
 }

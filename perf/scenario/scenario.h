@@ -21,8 +21,7 @@ struct scenario {
 	struct expectations expectations;
 	struct search search;
 	/* Set by suite_trace_load(). */
-	const struct trace *trace;
-	struct trace *own_trace;                          /* NULL if another scenario owns it */
+	const struct trace *trace;                        /* valid until the process exits */
 	char trace_origins[TRACE_ROLES][KEYS_TEXT_BYTES]; /* the user's columns; or "" */
 };
 

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "buffer/bounded_buffer.h"
@@ -19,7 +20,7 @@
 
 #define COPY_PREFIX "trace-"
 
-enum { STORED_NAME_BYTES = 100 };
+enum { STORED_NAME_BYTES = 100, KEYS_BYTES = (TRACE_ROLES + 2) * KEYS_TEXT_BYTES };
 
 _Static_assert((int)TRACE_ERROR_BYTES <= (int)SUITE_ERROR_BYTES,
                "a trace's errors are the suite's");
@@ -99,28 +100,58 @@ static int read_columns(const struct suite *suite, struct scenario *scenario,
 	return 0;
 }
 
-/* An earlier scenario with the same trace keys, or NULL. */
-static struct scenario *find_same(const struct suite *suite, struct scenario *scenario)
+/* Results are loaded again after each probe, so a process keeps every trace that it has read. */
+static struct known {
+	struct known *next;
+	struct stat file;
+	char keys[KEYS_BYTES];
+	const struct trace *trace;
+	struct trace *owned;
+} * known_traces;
+
+__attribute__((destructor)) static void forget_traces(void)
 {
-	for (struct scenario *other = suite->scenarios; other < scenario; other++) {
-		bool same = strcmp(text_of(other, "trace"), text_of(scenario, "trace")) == 0;
-		for (enum trace_role role = 0; role < TRACE_ROLES; role++)
-			same &= strcmp(text_of(other, trace_keys[role]),
-			               text_of(scenario, trace_keys[role])) == 0;
-		if (same)
-			return other;
+	for (struct known *known; (known = known_traces) != NULL; free(known)) {
+		known_traces = known->next;
+		free(known->owned);
 	}
-	return NULL;
 }
 
-static int load_missing(struct scenario *scenario)
+static bool is_same_file(const struct stat *a, const struct stat *b)
 {
-	scenario->own_trace = calloc(1, trace_bytes(1));
-	if (scenario->own_trace == NULL)
+	return a->st_dev == b->st_dev && a->st_ino == b->st_ino &&
+	       (!S_ISREG(a->st_mode) ||
+	        (a->st_size == b->st_size && a->st_mtim.tv_sec == b->st_mtim.tv_sec &&
+	         a->st_mtim.tv_nsec == b->st_mtim.tv_nsec));
+}
+
+/* Find or add the entry for ${path} with the keys of ${scenario}. NULL if memory is short. */
+static struct known *find_known(const struct scenario *scenario, const char *path)
+{
+	struct known wanted = { .next = known_traces }, *known;
+	if (stat(path, &wanted.file) != 0)
+		sentence(wanted.keys, KEYS_BYTES, "%s\n",
+		         scenario_axis(scenario, "trace")->values[0].text);
+	for (enum trace_role role = 0; role < TRACE_ROLES; role++)
+		sentence_append(wanted.keys, KEYS_BYTES, "%s\n",
+		                scenario_axis(scenario, trace_keys[role])->values[0].text);
+	for (known = known_traces; known != NULL; known = known->next) {
+		if (is_same_file(&known->file, &wanted.file) &&
+		    strcmp(known->keys, wanted.keys) == 0)
+			return known;
+	}
+	if ((known = malloc(sizeof(*known))) != NULL)
+		*(known_traces = known) = wanted;
+	return known;
+}
+
+static int load_missing(const char *name, struct trace **trace)
+{
+	if (*trace == NULL && (*trace = calloc(1, trace_bytes(1))) == NULL)
 		return ENOMEM;
-	const char *digest = text_of(scenario, "trace") + strlen(COPY_PREFIX);
-	*scenario->own_trace =
-	    (struct trace){ .count = 1, .missing = true, .digest = strtoull(digest, NULL, 16) };
+	**trace = (struct trace){ .count = 1,
+		                  .missing = true,
+		                  .digest = strtoull(name + strlen(COPY_PREFIX), NULL, 16) };
 	return 0;
 }
 
@@ -129,21 +160,22 @@ static int load(const struct suite *suite, struct scenario *scenario, bool of_re
 {
 	struct trace_column columns[TRACE_ROLES];
 	char path[PATH_MAX];
-	if (strcmp(text_of(scenario, "trace"), TRACE_NONE) == 0)
+	const char *name = text_of(scenario, "trace");
+	if (strcmp(name, TRACE_NONE) == 0)
 		return 0;
-	const struct scenario *same = find_same(suite, scenario);
-	if (same != NULL) {
-		scenario->trace = same->trace;
-		return 0;
-	}
 	find_file(suite, axis_of(scenario, "trace"), path);
+	struct known *known = find_known(scenario, path);
+	if (known == NULL)
+		return files_explain(ENOMEM, path, error, SUITE_ERROR_BYTES);
+	scenario->trace = known->trace;
+	if (known->trace != NULL && !known->trace->missing)
+		return 0;
 	int failure = read_columns(suite, scenario, columns, error);
 	if (failure == 0)
-		failure = trace_file_read(path, columns, &scenario->own_trace, error);
-	if (failure == ENOENT && of_results &&
-	    strncmp(text_of(scenario, "trace"), COPY_PREFIX, strlen(COPY_PREFIX)) == 0)
-		failure = load_missing(scenario);
-	scenario->trace = scenario->own_trace;
+		failure = trace_file_read(path, columns, &known->owned, error);
+	if (failure == ENOENT && of_results && strncmp(name, COPY_PREFIX, strlen(COPY_PREFIX)) == 0)
+		failure = load_missing(name, &known->owned);
+	scenario->trace = known->trace = known->owned;
 	return failure;
 }
 
@@ -179,9 +211,12 @@ int suite_trace_load(struct suite *suite, bool of_results, char error[SUITE_ERRO
 void suite_trace_describe(const struct suite *suite, FILE *out)
 {
 	for (size_t i = 0; i < suite->scenario_count; i++) {
-		const struct trace *trace = suite->scenarios[i].own_trace;
+		const struct trace *trace = suite->scenarios[i].trace;
 		char span[UNITS_TEXT_BYTES], work[UNITS_TEXT_BYTES];
-		if (trace == NULL)
+		size_t first = 0;
+		while (suite->scenarios[first].trace != trace)
+			first++;
+		if (trace == NULL || first < i)
 			continue;
 		units_print_time((double)trace->rows[trace->count - 1].time_ns, span);
 		units_print_time(trace_total_work_ns(trace, 0, trace->count) / (double)trace->count,
@@ -213,6 +248,9 @@ int suite_trace_save(const struct scenario *scenario, const char *folder,
 		trace_file_write(scenario->trace, draft.file);
 		failure = files_commit_draft(&draft);
 	}
+	struct known *copy = failure == 0 ? find_known(scenario, path) : NULL;
+	if (copy != NULL)
+		copy->trace = scenario->trace;
 	if (failure != 0)
 		sentence(error, SUITE_ERROR_BYTES, "%s: cannot store the trace: %s", path,
 		         strerror(failure));

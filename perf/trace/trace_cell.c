@@ -181,7 +181,7 @@ static const char *read_date(const char **at, enum trace_order order, struct mom
 }
 
 const char *trace_cell_timestamp(const char *cell, enum trace_order order, int64_t *time_ns,
-                                 char zone[TRACE_ZONE_BYTES])
+                                 struct trace_zone *zone)
 {
 	static const char *const times[] = { "H:i:s", "H:i", "his", NULL };
 	struct moment moment = { .second = -1 };
@@ -197,15 +197,16 @@ const char *trace_cell_timestamp(const char *cell, enum trace_order order, int64
 	const int64_t fraction_ns = moment.second >= 0 ? read_fraction_ns(&at) : 0;
 	moment.second = moment.second < 0 ? 0 : moment.second;
 	read_half_of_day(&at, &moment);
-	const int sign = read_zone(&at, &moment, zone);
+	const int sign = read_zone(&at, &moment, zone->name);
 	if (at[*at == ']'] != '\0')
 		return "has unexpected text after the time" USE_ISO;
 	if (!is_valid(&moment))
 		return "is not a valid date and time";
 	if (moment.year < 1700 || moment.year > 2250)
 		return "is not in the years 1700 to 2250";
-	const int minutes = (moment.hour - sign * moment.offset_hours) * 60 + moment.minute -
-	                    sign * moment.offset_minutes;
+	const int offset = sign * (moment.offset_hours * 60 + moment.offset_minutes);
+	const int minutes = moment.hour * 60 + moment.minute - offset;
+	zone->offset_ns = DMONITOR_NS_PER_S * 60 * offset;
 	const int64_t seconds = (days_since_1970(&moment) * 24 * 60 + minutes) * 60 + moment.second;
 	*time_ns = seconds * DMONITOR_NS_PER_S + fraction_ns;
 	return NULL;

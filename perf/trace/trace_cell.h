@@ -9,6 +9,12 @@
 
 enum { TRACE_ZONE_BYTES = 8 };
 
+struct trace_zone {
+	char name[TRACE_ZONE_BYTES]; /* "UTC" if the cell has an offset; else its abbreviation, or
+	                                "" */
+	int64_t offset_ns;
+};
+
 /* Of a date such as 03/04/2026. */
 enum trace_order { TRACE_MONTH_FIRST, TRACE_DAY_FIRST, TRACE_ORDER_UNKNOWN };
 
@@ -17,10 +23,9 @@ bool trace_cell_has_order(const char *cell, int numbers[2]);
 
 /* Both functions return NULL, or the end of a message that begins with the cell: "is negative". */
 
-/* Read a date and time as nanoseconds since 1970. ${zone} gets "UTC" if the cell has an offset from
- * UTC, which is then applied; otherwise it gets the zone's abbreviation, or "". */
+/* Read a date and time as nanoseconds since 1970, in UTC if the cell has an offset. */
 const char *trace_cell_timestamp(const char *cell, enum trace_order order, int64_t *time_ns,
-                                 char zone[TRACE_ZONE_BYTES]);
+                                 struct trace_zone *zone);
 
 /* Read a number, multiply it by ${unit}, and round it. ${marks} says how the file writes them. */
 const char *trace_cell_number(const char *cell, const struct csv_marks *marks, int64_t unit,

@@ -7,6 +7,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 
 #include "monitor/base/clock.h"
@@ -17,8 +18,10 @@
 #include "perf/base/units.h"
 #include "trace_cell.h"
 
-#define DAY_NS  (86400 * DMONITOR_NS_PER_S)
-#define SHORTEN "remove the rows or columns that you do not need"
+#define DAY_NS    (86400 * DMONITOR_NS_PER_S)
+#define LATEST_NS (DAY_NS * 365 * 285)
+#define SOURCE    "# has_dates first_ns resolution_ns skipped:"
+#define SHORTEN   "remove the rows or columns that you do not need"
 
 const char *const trace_keys[TRACE_ROLES] = { "trace_time", "trace_work", "trace_size" };
 const char *const trace_written_columns[TRACE_ROLES] = { "time_ns * 1 ns", "work_ns * 1 ns",
@@ -71,7 +74,8 @@ struct reader {
 	enum trace_order order;           /* as a number above 12 has shown */
 	int first_date[2];
 	bool several_dates;
-	char zone[TRACE_ZONE_BYTES]; /* of the first row */
+	struct trace_zone zone; /* of the latest row */
+	int64_t first_stamp_ns, earliest_ns;
 	struct trace *trace;
 };
 
@@ -132,7 +136,8 @@ static const char *read_number(const struct reader *reader, enum trace_role role
 	static const struct csv_marks point = { .point = true }, comma = { .comma = true };
 	const struct csv_marks *marks = &reader->marks[role];
 	const int64_t unit = reader->columns[role].unit;
-	char one[CSV_VALUE_BYTES], other[CSV_VALUE_BYTES], zone[TRACE_ZONE_BYTES];
+	char one[CSV_VALUE_BYTES], other[CSV_VALUE_BYTES];
+	struct trace_zone zone;
 	if (marks->point == marks->comma &&
 	    strpbrk(cell, reader->assumes_points[role] ? "," : ",.") != NULL &&
 	    csv_value_digits(cell, &point, one) && csv_value_digits(cell, &comma, other) &&
@@ -142,7 +147,7 @@ static const char *read_number(const struct reader *reader, enum trace_role role
 		       "without thousands separators, and with other than three decimals";
 	const char *cause = trace_cell_number(cell, marks, unit, value);
 	if (cause != NULL && role == TRACE_TIME &&
-	    trace_cell_timestamp(cell, TRACE_DAY_FIRST, value, zone) == NULL)
+	    trace_cell_timestamp(cell, TRACE_DAY_FIRST, value, &zone) == NULL)
 		return "is a date and time, which needs no unit; remove the unit from trace_time";
 	if (cause == NULL && *value > TRACE_DAYS_MAX * DAY_NS && strstr(cell, "E+") != NULL &&
 	    strlen(cell) <= strlen("1.23456E+12"))
@@ -157,23 +162,60 @@ static const char *read_number(const struct reader *reader, enum trace_role role
 
 static const char *read_timestamp(struct reader *reader, const char *cell, int64_t *time_ns)
 {
-	char zone[TRACE_ZONE_BYTES];
+	struct trace_zone zone;
 	/* Within one day, the order does not matter. */
 	const bool any_order = reader->order == TRACE_ORDER_UNKNOWN && !reader->several_dates;
 	const char *cause =
-	    trace_cell_timestamp(cell, any_order ? TRACE_DAY_FIRST : reader->order, time_ns, zone);
+	    trace_cell_timestamp(cell, any_order ? TRACE_DAY_FIRST : reader->order, time_ns, &zone);
 	if (cause != NULL &&
 	    trace_cell_number(cell, &reader->marks[TRACE_TIME], 1, time_ns) == NULL)
 		return "is a number, so trace_time needs its unit: append * 1 s, * 1 ms, * 1 us or "
 		       "* 1 ns";
 	if (cause != NULL)
 		return cause;
-	if (reader->trace->count == 0)
-		memcpy(reader->zone, zone, sizeof(zone));
-	if (strcmp(reader->zone, zone) == 0)
+	const bool related = reader->trace->count == 0 || strcmp(reader->zone.name, zone.name) == 0;
+	reader->zone = zone;
+	if (related)
 		return NULL;
 	return "is ambiguous: its time zone cannot be related to that of the first row; give every "
 	       "time an offset such as +01:00";
+}
+
+static void note_time(struct reader *reader, int64_t stamp_ns, int64_t arrival_ns)
+{
+	struct trace_source *source = &reader->trace->source;
+	if (reader->trace->count == 0)
+		reader->first_stamp_ns = stamp_ns;
+	if (reader->trace->count == 0 || arrival_ns < reader->earliest_ns) {
+		reader->earliest_ns = arrival_ns;
+		source->first_ns = arrival_ns + reader->zone.offset_ns;
+	}
+	uint64_t gap = (uint64_t)MAX(stamp_ns, reader->first_stamp_ns) -
+	               (uint64_t)MIN(stamp_ns, reader->first_stamp_ns);
+	for (uint64_t divisor = (uint64_t)source->resolution_ns, rest; divisor > 0;
+	     divisor = rest) {
+		rest = gap % divisor;
+		gap = divisor;
+	}
+	source->resolution_ns = (int64_t)gap;
+}
+
+/* A stored copy describes its log in a comment. */
+static void read_source(const char *text, struct trace_source *source)
+{
+	int64_t numbers[4];
+	if (strncmp(text, SOURCE, strlen(SOURCE)) != 0)
+		return;
+	text += strlen(SOURCE);
+	for (size_t i = 0; i < 4; i++) {
+		char *end;
+		numbers[i] = strtoll(text, &end, 10);
+		if (end == text || numbers[i] > LATEST_NS || numbers[i] < (i == 1 ? -LATEST_NS : 0))
+			return;
+		text = end;
+	}
+	*source =
+	    (struct trace_source){ numbers[0] != 0, numbers[1], numbers[2], (size_t)numbers[3] };
 }
 
 static int convert_row(void *context, size_t line, char cells[TRACE_ROLES][TRACE_CELL_BYTES])
@@ -194,6 +236,7 @@ static int convert_row(void *context, size_t line, char cells[TRACE_ROLES][TRACE
 			return trace_table_fail(&reader->table, line, "column \"%s\": \"%.80s\" %s",
 			                        column->name, cell, cause);
 	}
+	note_time(reader, values[TRACE_TIME], values[TRACE_TIME]);
 	const int64_t size = values[TRACE_SIZE];
 	reader->trace->rows[reader->trace->count++] =
 	    (struct trace_row){ .time_ns = values[TRACE_TIME],
@@ -227,6 +270,11 @@ static int complete(const struct reader *reader)
 		    "; check both lines%s",
 		    TRACE_DAYS_MAX, first.line,
 		    reader->columns[TRACE_TIME].unit > 0 ? " and the unit of trace_time" : "");
+	/* Numbers count as epoch times from 1990 to 2100. */
+	const int64_t year = 1970 + first.time_ns / (365 * DAY_NS);
+	trace->source.has_dates =
+	    reader->columns[TRACE_TIME].unit == 0 || (year >= 1990 && year < 2100);
+	read_source(reader->table.text.bytes, &trace->source);
 	trace->has_work = reader->columns[TRACE_WORK].name[0] != '\0';
 	trace->has_size = reader->columns[TRACE_SIZE].name[0] != '\0';
 	trace->digest = digest_number(DIGEST_START, 2 * trace->has_work + trace->has_size);
@@ -304,6 +352,8 @@ int trace_file_read(const char *path, const struct trace_column columns[TRACE_RO
 
 void trace_file_write(const struct trace *trace, FILE *out)
 {
+	fprintf(out, SOURCE " %d %" PRId64 " %" PRId64 " %zu\n", trace->source.has_dates,
+	        trace->source.first_ns, trace->source.resolution_ns, trace->source.skipped);
 	fprintf(out, "time_ns%s%s\n", trace->has_work ? ",work_ns" : "",
 	        trace->has_size ? ",size_bytes" : "");
 	for (const struct trace_row *row = trace->rows; row < trace->rows + trace->count; row++) {

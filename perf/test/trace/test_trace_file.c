@@ -171,14 +171,14 @@ static void timestamps_are_read(void **state)
 	};
 	(void)state;
 	for (size_t i = 0; i < COUNT(cases); i++) {
-		char zone[TRACE_ZONE_BYTES];
+		struct trace_zone zone;
 		int64_t time_ns;
 		const char *cause =
-		    trace_cell_timestamp(cases[i].cell, TRACE_ORDER_UNKNOWN, &time_ns, zone);
+		    trace_cell_timestamp(cases[i].cell, TRACE_ORDER_UNKNOWN, &time_ns, &zone);
 		if (cause != NULL || time_ns != base_ns + cases[i].after_ns)
 			fail_msg("%s %s", cases[i].cell,
 			         cause != NULL ? cause : "has another time");
-		assert_string_equal(zone, cases[i].zone);
+		assert_string_equal(zone.name, cases[i].zone);
 	}
 	static const char *const days[] = { "t\n1/12/2026 11:00 PM\n1/13/2026 1:00 AM\n",
 		                            "t\n12/01/2026 23:00\n13/01/2026 01:00\n",
@@ -186,11 +186,12 @@ static void timestamps_are_read(void **state)
 	for (size_t i = 0; i < COUNT(days); i++)
 		assert_string_equal(parse(days[i], strlen(days[i]), "t", "none"), "0/0 7200000/0");
 	for (time_t time = -4000000000; time < 8000000000; time += 2000003) {
-		char cell[64], zone[TRACE_ZONE_BYTES];
+		char cell[64];
+		struct trace_zone zone;
 		struct tm parts;
 		int64_t time_ns;
 		assert_true(strftime(cell, sizeof(cell), "%F %T", gmtime_r(&time, &parts)) > 0);
-		assert_null(trace_cell_timestamp(cell, TRACE_ORDER_UNKNOWN, &time_ns, zone));
+		assert_null(trace_cell_timestamp(cell, TRACE_ORDER_UNKNOWN, &time_ns, &zone));
 		assert_int_equal(time_ns, time * DMONITOR_NS_PER_S);
 	}
 }
