@@ -12,6 +12,7 @@
 #include "sim/process/interrupt.h"
 #include "perf/scenario/plan.h"
 #include "perf/scenario/suite_trace.h"
+#include "perf/machine/machine.h"
 #include "perf/machine/provenance.h"
 #include "perf/search/search_text.h"
 #include "resume.h"
@@ -270,16 +271,22 @@ static int stream_trial(struct campaign *campaign, struct trial *trial)
 static int do_trials(struct campaign *campaign)
 {
 	struct trial *trial;
+	struct machine machine;
+	machine_look("", &machine);
+	campaign->cpus = machine_cpus(&machine);
 	int failure = add_probes(campaign);
 	campaign->began_ns = dmonitor_clock_now_ns();
 	while (failure == 0 && interrupt_pending() == 0 &&
 	       (trial = schedule_next(campaign->schedule)) != NULL && !has_failed(campaign) &&
 	       !is_over(campaign)) {
+		campaign_simulate(campaign);
 		failure = campaign->options->rows != NULL ? stream_trial(campaign, trial)
 		                                          : campaign_trial(campaign, trial);
 		if (failure == 0)
 			failure = add_probes(campaign);
 	}
+	for (size_t i = 0; i < campaign->schedule->trial_count; i++)
+		simulator_stop(&campaign->schedule->trials[i].simulator);
 	return failure;
 }
 

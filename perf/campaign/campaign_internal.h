@@ -30,6 +30,8 @@ struct campaign {
 	size_t reported; /* points before this index have had their progress_probe() */
 	struct invitation invitation;
 	struct warm_servers warm;
+	double cpus;             /* that simulators may use */
+	int64_t available_bytes; /* of memory, measured while no simulator existed */
 	int64_t began_ns;
 	bool unmet;      /* an expectation, or it is not known; or it regressed */
 	bool uncompared; /* the comparison with the baseline could not rule out a regression */
@@ -43,6 +45,10 @@ void campaign_complain(const char *error);
 /* campaign_trial.c: wait for the machine to cool down, do one trial, and note it. Errors: what it
  * has measured cannot be kept; it has complained. */
 int campaign_trial(struct campaign *campaign, struct trial *trial);
+
+/* campaign_simulate.c: start the simulators of the next trials, as far as CPUs and memory allow,
+ * and stop those that are not needed or no longer fit. A failure is left to campaign_trial(). */
+void campaign_simulate(struct campaign *campaign);
 
 /* campaign_end.c: finish the manifest; show table, verdicts and charts, and what is missing. */
 int campaign_end_manifest(struct campaign *campaign);

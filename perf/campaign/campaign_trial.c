@@ -34,6 +34,8 @@ static void watch_run(void *watcher, const struct run_view *view)
 {
 	struct campaign *campaign = watcher;
 	progress_watch(&campaign->progress, view);
+	if (view->virtual_ns > 0)
+		campaign_simulate(campaign);
 }
 
 /* Idle before all runs of this session but the first. */
@@ -76,6 +78,7 @@ static void run_here(struct campaign *campaign, const struct row *row, struct ru
 		.seed = row->seed,
 		/* who only sees that it runs need not wait for it */
 		.warm = campaign->suite->settings.quick ? NULL : &campaign->warm,
+		.simulator = &schedule_next(campaign->schedule)->simulator,
 		.server_program = options->server_program,
 		.stop_fd = options->stop_fd,
 		.bind = invitation_bind(&campaign->invitation, factors),

@@ -190,8 +190,9 @@ static void add_round(const struct progress *progress, int64_t now_ns, const str
 {
 	size_t point = run_of(progress, progress->trial)->point;
 	int64_t window_ns = progress->schedule->matrix->points[point].factors.duration_ns;
-	int64_t spent_ns = now_ns - progress->round_began_ns;
-	double seconds = (double)spent_ns / (double)DMONITOR_NS_PER_S;
+	const int64_t seen_ns = now_ns - progress->round_began_ns;
+	const int64_t spent_ns = view->virtual_ns > 0 ? view->virtual_ns : seen_ns;
+	double seconds = (double)seen_ns / (double)DMONITOR_NS_PER_S;
 	char p99[UNITS_TEXT_BYTES];
 	const bool measuring = window_ns > 0 && strcmp(progress->round, RUN_MEASURING) == 0;
 	double unit_ns;
@@ -203,7 +204,7 @@ static void add_round(const struct progress *progress, int64_t now_ns, const str
 		                (double)window_ns / unit_ns, unit);
 	else if (view->virtual_ns > 0)
 		sentence_append(line, LINE_BYTES, " %.1f %s", (double)spent_ns / unit_ns, unit);
-	if (view->done > progress->round_done && spent_ns >= RATE_NS)
+	if (view->done > progress->round_done && seen_ns >= RATE_NS)
 		add_rate(line, (double)(view->done - progress->round_done) / seconds);
 	if (view->p99_ns >= 0) {
 		units_print_time((double)view->p99_ns, p99);
@@ -218,7 +219,7 @@ static int64_t simulation_left_ns(const struct progress *progress, int64_t now_n
 	const size_t point = run_of(progress, progress->trial)->point;
 	const int64_t done_ns = virtual_ns - progress->round_began_ns;
 	const int64_t rest_ns =
-	    progress->schedule->matrix->points[point].factors.duration_ns - done_ns;
+	    progress->schedule->matrix->points[point].factors.duration_ns - virtual_ns;
 	if (strcmp(progress->round, RUN_MEASURING) != 0 || done_ns <= 0 || rest_ns <= 0)
 		return 0;
 	return (int64_t)((double)(now_ns - progress->round_seen_ns) * (double)rest_ns /

@@ -8,6 +8,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "perf/run/simulator.h"
 #include "perf/scenario/matrix.h"
 
 /* So many runs carry a 95 % interval of their median. */
@@ -28,6 +29,8 @@ struct trial {
 	size_t run;   /* of the matrix */
 	size_t build; /* enum schedule_build */
 	enum trial_state state;
+	struct simulator simulator; /* see campaign_simulate() */
+	double memory_bytes; /* of its simulator: the estimate, or the peak if that is higher */
 };
 
 /* The runs of one point by one build. */

@@ -30,7 +30,7 @@ struct run_view {
 	const char *round;  /* such as RUN_MEASURING */
 	uint64_t done;      /* operations of that round so far */
 	int64_t p99_ns;     /* of those that ended in its last whole interval; -1: not known */
-	int64_t virtual_ns; /* the clock of a simulated run; otherwise 0 */
+	int64_t virtual_ns; /* the simulated time in that round, at least 1; 0 in a real run */
 };
 
 /* Called about ten times a second while the workers work. */
@@ -43,6 +43,7 @@ struct run_request {
 	const struct factors *factors;
 	int64_t seed;
 	struct warm_servers *warm;     /* campaign/warm_server.h; NULL: none is kept */
+	struct simulator *simulator;   /* which may have started this run already; or NULL */
 	const char *server_program;    /* NULL: where server_process.h finds it */
 	const char *bind;              /* where a spawned server listens; NULL: where it likes */
 	const char *gathering;         /* where workers join; NULL: the usual place */

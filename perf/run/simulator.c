@@ -22,7 +22,7 @@
 #define PROGRAM "simulator"
 #define REMEDY  "reduce the number of workers, duration, payload or batch"
 
-enum { LOOK_MS = 100 };
+enum { LOOK_MS = 50 };
 
 bool simulator_transfer(int socket, enum simulator_direction direction, void *data, size_t bytes)
 {
@@ -97,61 +97,99 @@ int simulator_check_memory(const struct factors *factors, char why[KEYS_SENTENCE
 	                workload_workers(factors), needed / 1e6, available / 1e6);
 }
 
-/* Relay the child's progress. Returns whether the result follows. */
-static bool follow(struct run *run, pid_t child, int socket)
+int simulator_start(struct simulator *simulator, const struct factors *factors, int64_t seed,
+                    int64_t limit_bytes)
+{
+	char path[PATH_MAX];
+	int sockets[2];
+	if (own_file_of_engine(PROGRAM, path, sizeof(path)) != 0)
+		return ENOENT;
+	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, sockets) != 0)
+		return errno;
+	const struct child_program program = { (const char *[]){ path, NULL },
+		                               .prepare = interrupt_leave_to_parent };
+	const pid_t child = child_start(&program, sockets[1], STDOUT_FILENO, STDERR_FILENO);
+	const int failure = errno;
+	close(sockets[1]);
+	if (child < 0) {
+		close(sockets[0]);
+		return failure;
+	}
+	*simulator = (struct simulator){ child,
+		                         sockets[0],
+		                         dmonitor_clock_wall_ns(),
+		                         limit_bytes,
+		                         { .round = "starting", .p99_ns = -1, .virtual_ns = 1 } };
+	struct simulator_job job = { SIMULATOR_LAYOUT, seed, *factors, "" };
+	sentence(job.profile, sizeof(job.profile), "%s", profile_text(factors->rate_profile));
+	job.factors.lease_ns = simulated_lease_ns(factors);
+	if (!simulator_transfer(sockets[0], SIMULATOR_SEND, &job, sizeof(job)) ||
+	    !simulator_transfer_trace(sockets[0], SIMULATOR_SEND, &job.factors))
+		shutdown(sockets[0], SHUT_WR); /* simulator_run() reports how the process exited */
+	return 0;
+}
+
+bool simulator_is_busy(struct simulator *simulator)
+{
+	struct simulator_progress *progress = &simulator->progress;
+	struct pollfd input = { .fd = simulator->socket, .events = POLLIN };
+	while (progress->round[0] != '\0' && poll(&input, 1, 0) > 0) {
+		if (!simulator_transfer(input.fd, SIMULATOR_RECEIVE, progress, sizeof(*progress)))
+			progress->round[0] = '\0';
+	}
+	return progress->round[0] != '\0';
+}
+
+int simulator_stop(struct simulator *simulator)
+{
+	if (simulator->child == 0)
+		return 0;
+	const int status = child_stop(simulator->child);
+	close(simulator->socket);
+	*simulator = (struct simulator){ .child = 0 };
+	return status;
+}
+
+/* Relay the progress, and then receive the result. Returns whether it is complete. */
+static bool follow(struct run *run, struct simulator *simulator)
 {
 	const struct run_request *request = run->request;
-	const int64_t limit_kib = machine_available_bytes("") / 1024;
-	struct simulator_progress progress = { .round = "starting", .p99_ns = -1, .virtual_ns = 1 };
+	const struct simulator_progress *progress = &simulator->progress;
 	int64_t look_ns = 0;
-	while (progress.round[0] != '\0') {
+	while (simulator_is_busy(simulator)) {
 		struct pollfd fds[] = { { .fd = request->stop_fd, .events = POLLIN },
-			                { .fd = socket, .events = POLLIN } };
-		if (request->watch != NULL)
-			request->watch(request->watcher,
-			               &(struct run_view){ progress.round, progress.done,
-			                                   progress.p99_ns, progress.virtual_ns });
-		(void)poll(fds, 2, LOOK_MS);
-		if (fds[0].revents != 0 ||
-		    (fds[1].revents != 0 &&
-		     !simulator_transfer(socket, SIMULATOR_RECEIVE, &progress, sizeof(progress))))
+			                { .fd = simulator->socket, .events = POLLIN } };
+		if (poll(fds, 2, LOOK_MS) > 0 && fds[0].revents != 0)
 			return false;
 		if (dmonitor_clock_now_ns() < look_ns)
 			continue;
 		look_ns = dmonitor_clock_now_ns() + LOOK_MS * DMONITOR_NS_PER_MS;
-		if (process_usage_max_rss_kib(child) > limit_kib) {
+		if (request->watch != NULL)
+			request->watch(request->watcher,
+			               &(struct run_view){ progress->round, progress->done,
+			                                   progress->p99_ns,
+			                                   progress->virtual_ns });
+		if (process_usage_max_rss_kib(simulator->child) * 1024 > simulator->limit_bytes) {
 			run_fail(run,
 			         "the simulation has used the available %.0f MB of memory; " REMEDY,
-			         (double)limit_kib * 1024 / 1e6);
+			         (double)simulator->limit_bytes / 1e6);
 			return false;
 		}
 	}
-	return true;
-}
-
-static bool converse(struct run *run, pid_t child, int socket)
-{
-	struct simulator_job job = { SIMULATOR_LAYOUT, run->request->seed, *run->factors, "" };
-	sentence(job.profile, sizeof(job.profile), "%s", profile_text(job.factors.rate_profile));
-	const int64_t started_at_ns = run->result->started_at_ns;
-	job.factors.lease_ns = simulated_lease_ns(run->factors);
-	if (!simulator_transfer(socket, SIMULATOR_SEND, &job, sizeof(job)) ||
-	    !simulator_transfer_trace(socket, SIMULATOR_SEND, &job.factors) ||
-	    !follow(run, child, socket))
-		return false;
-	const bool complete = simulator_transfer_result(socket, SIMULATOR_RECEIVE, run->result);
+	const bool complete =
+	    simulator_transfer_result(simulator->socket, SIMULATOR_RECEIVE, run->result);
 	if (!complete) {
 		run_result_fini(run->result);
 		run_result_init(run->result);
 	}
-	run->result->started_at_ns = started_at_ns;
 	return complete;
 }
 
-static void supervise(struct run *run, pid_t child, int socket)
+static void supervise(struct run *run, struct simulator *simulator)
 {
-	const bool complete = converse(run, child, socket);
-	const int status = child_stop(child);
+	const bool complete = follow(run, simulator);
+	run->result->started_at_ns = simulator->started_at_ns;
+	const int status = simulator_stop(simulator);
 	if (complete)
 		return;
 	if (WIFEXITED(status))
@@ -165,26 +203,18 @@ static void supervise(struct run *run, pid_t child, int socket)
 
 void simulator_run(struct run *run)
 {
-	char program[PATH_MAX];
-	int sockets[2];
-	if (own_file_of_engine(PROGRAM, program, sizeof(program)) != 0) {
+	struct simulator own = { .child = 0 };
+	struct simulator *simulator = run->request->simulator ? run->request->simulator : &own;
+	int failure = 0;
+	if (simulator->child == 0)
+		failure = simulator_start(simulator, run->factors, run->request->seed,
+		                          machine_available_bytes(""));
+	if (failure == ENOENT)
 		run_fail(run,
 		         "the program `" PROGRAM "` was not found next to this program or in the "
 		         "installation directory; run make, or reinstall");
-		return;
-	}
-	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, sockets) != 0) {
-		run_fail(run, "cannot connect to the simulator: %s", strerror(errno));
-		return;
-	}
-	const struct child_program simulator = { (const char *[]){ program, NULL },
-		                                 .prepare = interrupt_leave_to_parent };
-	const pid_t child = child_start(&simulator, sockets[1], STDOUT_FILENO, STDERR_FILENO);
-	const int failure = errno;
-	close(sockets[1]);
-	if (child < 0)
+	else if (failure != 0)
 		run_fail(run, "cannot start the simulator: %s", strerror(failure));
 	else
-		supervise(run, child, sockets[0]);
-	close(sockets[0]);
+		supervise(run, simulator);
 }

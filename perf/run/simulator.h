@@ -28,6 +28,15 @@ struct simulator_progress {
 	int64_t virtual_ns;
 };
 
+/* The harness's handle of a simulator process. Initialise it with zeros. */
+struct simulator {
+	pid_t child; /* 0: there is no process */
+	int socket;
+	int64_t started_at_ns;              /* wall clock */
+	int64_t limit_bytes;                /* of its memory */
+	struct simulator_progress progress; /* the latest report */
+};
+
 enum simulator_direction { SIMULATOR_SEND, SIMULATOR_RECEIVE };
 
 /* Transfer all of ${data}. Returns false if the other process has gone. */
@@ -43,6 +52,18 @@ bool simulator_transfer_trace(int socket, enum simulator_direction direction,
 
 /* Whether the estimated memory is available: 0, or EINVAL with a message in ${why}. */
 int simulator_check_memory(const struct factors *factors, char why[KEYS_SENTENCE_BYTES]);
+
+/* Start a process and send it the job. Errors: ENOENT if the program is missing, and those of
+ * socketpair(2) and fork(2). */
+int simulator_start(struct simulator *simulator, const struct factors *factors, int64_t seed,
+                    int64_t limit_bytes);
+
+/* Read the pending reports without blocking. False if the result is ready or the process has gone.
+ */
+bool simulator_is_busy(struct simulator *simulator);
+
+/* Kill the process, if there is one, and return its wait status. */
+int simulator_stop(struct simulator *simulator);
 
 /* Simulate ${run} and fill in its result. Failures are noted with run_fail(). */
 void simulator_run(struct run *run);

@@ -1,6 +1,8 @@
 /* main.c: the simulator, which does one run for performance_test. See run/simulator.h. */
 #include <stdlib.h>
+#include <string.h>
 #include <sys/prctl.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include "monitor/virtual/virtual.h"
@@ -10,15 +12,18 @@
 #include "perf/worker/window.h"
 #include "model.h"
 
+/* A report is dropped while the socket is full. It is too short to be sent in part. */
 static void report_progress(void *unused, const struct run_view *view)
 {
-	struct simulator_progress progress = { .done = view->done,
-		                               .p99_ns = view->p99_ns,
-		                               .virtual_ns = virtual_now_ns() };
+	static struct simulator_progress progress;
+	static int64_t began_ns;
 	(void)unused;
+	if (strcmp(progress.round, view->round) != 0)
+		began_ns = virtual_now_ns() - 1;
+	progress = (struct simulator_progress){ "", view->done, view->p99_ns,
+		                                virtual_now_ns() - began_ns };
 	sentence(progress.round, sizeof(progress.round), "%s", view->round);
-	if (!simulator_transfer(STDIN_FILENO, SIMULATOR_SEND, &progress, sizeof(progress)))
-		_exit(EXIT_FAILURE);
+	(void)send(STDIN_FILENO, &progress, sizeof(progress), MSG_DONTWAIT);
 }
 
 /* The workers have filled in some values that only real processes have. */
@@ -81,8 +86,8 @@ int main(void)
 	if (profile_parse(job.profile, &profile, job.factors.rate_profile, ignored) != 0)
 		return EXIT_FAILURE;
 	simulate(&job, &result);
-	report_progress(NULL, &(struct run_view){ .round = "" });
-	/* Exiting frees the simulation. */
-	_exit(simulator_transfer_result(STDIN_FILENO, SIMULATOR_SEND, &result) ? EXIT_SUCCESS
-	                                                                       : EXIT_FAILURE);
+	struct simulator_progress last = { .round = "" };
+	const bool sent = simulator_transfer(STDIN_FILENO, SIMULATOR_SEND, &last, sizeof(last)) &&
+	                  simulator_transfer_result(STDIN_FILENO, SIMULATOR_SEND, &result);
+	_exit(sent ? EXIT_SUCCESS : EXIT_FAILURE); /* which frees the simulation */
 }

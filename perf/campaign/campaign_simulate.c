@@ -1,0 +1,56 @@
+/* campaign_simulate.c: simulators run in parallel, ahead of the trial that is being recorded. */
+#include "campaign_internal.h"
+
+#include <math.h>
+
+#include "perf/machine/machine.h"
+#include "perf/scenario/obstacle.h"
+#include "perf/scenario/simulated.h"
+
+/* A finished simulator waits for its turn. This limits the work that an interrupt discards. */
+enum { TRIALS_PER_CPU = 4 };
+
+/* Returns whether ${trial} has a simulator now. ${free_bytes} of memory are left for it. */
+static bool admit(const struct campaign *campaign, struct trial *trial, double free_bytes,
+                  bool has_cpu)
+{
+	const struct planned_run *run = &campaign->matrix->runs[trial->run];
+	const struct point *point = &campaign->matrix->points[run->point];
+	const struct factors *factors = &point->factors;
+	const pid_t child = trial->simulator.child;
+	struct obstacle obstacle;
+	if (factors->clock == RUN_CLOCK_REAL || factors->cooldown_ns > 0)
+		return false;
+	trial->memory_bytes =
+	    fmax(trial->memory_bytes, child != 0 ? 1024 * (double)process_usage_max_rss_kib(child)
+	                                         : simulated_memory_bytes(factors));
+	if (trial->memory_bytes > free_bytes)
+		return false;
+	return child != 0 || (has_cpu && obstacle_find(factors, &obstacle) == OBSTACLE_NONE &&
+	                      simulator_start(&trial->simulator, factors,
+	                                      matrix_seed(campaign->suite, point, run->repetition),
+	                                      campaign->available_bytes) == 0);
+}
+
+void campaign_simulate(struct campaign *campaign)
+{
+	const struct schedule *schedule = campaign->schedule;
+	const struct trial *next = schedule_next(schedule);
+	if (next->simulator.child == 0)
+		campaign->available_bytes = machine_available_bytes("");
+	double free_bytes = (double)campaign->available_bytes;
+	int started = 0, busy = 0;
+	bool admits = schedule->builds == 1; /* no trial overtakes one that was not admitted */
+	for (size_t i = 0; i < schedule->trial_count; i++) {
+		struct trial *trial = &schedule->trials[i];
+		if (admits && trial->state == TRIAL_TO_DO)
+			admits = started++ < TRIALS_PER_CPU * campaign->cpus &&
+			         admit(campaign, trial, free_bytes, busy < campaign->cpus);
+		if (admits && trial->state == TRIAL_TO_DO) {
+			free_bytes -= trial->memory_bytes;
+			busy += simulator_is_busy(&trial->simulator);
+		} else if (trial != next) {
+			simulator_stop(&trial->simulator);
+		}
+	}
+}
