@@ -142,7 +142,7 @@ static const struct unit *read_unit(const char *text, size_t *length)
  * that is allowed. Returns what follows, or NULL if there is no digit. */
 static const char *read_decimal(const char *text, wide *billionths)
 {
-	const wide bound = (wide)DISTRIBUTION_MAX_NS * 1000000000 * 2;
+	const wide bound = (wide)DISTRIBUTION_OFFSET_MAX_NS * 1000000000 * 2;
 	wide value = 0, weight = 1000000000;
 	bool digits = false, point = false;
 
@@ -166,7 +166,8 @@ static const char *read_decimal(const char *text, wide *billionths)
 }
 
 /* Read one duration at ${*text} and move it behind. */
-static int read_duration(const char **text, int64_t *duration_ns, char *error, size_t room_bytes)
+static int read_duration(const char **text, uint64_t most_ns, int64_t *duration_ns, char *error,
+                         size_t room_bytes)
 {
 	const char *const begin = skip_blanks(*text);
 	const struct unit *unit;
@@ -190,8 +191,9 @@ static int read_duration(const char **text, int64_t *duration_ns, char *error, s
 		         begin);
 		return EINVAL;
 	}
-	number = number * (uint64_t)(unit != NULL ? unit->ns : 0) / 1000000000;
-	if (number > DISTRIBUTION_MAX_NS) {
+	const uint64_t unit_ns = (uint64_t)(unit != NULL ? unit->ns : 0);
+	number = number / 1000000000 * unit_ns + number % 1000000000 * unit_ns / 1000000000;
+	if (number > most_ns) {
 		snprintf(error, room_bytes, "'%s' exceeds the maximum of 31 d", begin);
 		return EINVAL;
 	}
@@ -214,11 +216,20 @@ int distribution_parse_duration(const char *text, int64_t *duration_ns, char *er
 	int64_t read_ns;
 	int result;
 
-	if ((result = read_duration(&text, &read_ns, error, room_bytes)) != 0 ||
+	if ((result = read_duration(&text, DISTRIBUTION_MAX_NS, &read_ns, error, room_bytes)) !=
+	        0 ||
 	    (result = nothing_follows(text, error, room_bytes)) != 0)
 		return result;
 	*duration_ns = read_ns;
 	return 0;
+}
+
+int distribution_parse_offset(const char *text, int64_t *offset_ns)
+{
+	char ignored[128];
+	const int result =
+	    read_duration(&text, DISTRIBUTION_OFFSET_MAX_NS, offset_ns, ignored, sizeof(ignored));
+	return *text == '\0' ? result : EINVAL;
 }
 
 /* Read "NAME(", with blanks anywhere, at ${*text}; move it behind where it is there. */
@@ -257,11 +268,13 @@ int distribution_parse(const char *text, struct distribution *distribution, char
 		read.kind = DISTRIBUTION_EXPONENTIAL;
 	else if (read_call(&text, "lognormal"))
 		read.kind = DISTRIBUTION_LOGNORMAL;
-	if ((result = read_duration(&text, &read.low_ns, error, room_bytes)) != 0)
+	if ((result = read_duration(&text, DISTRIBUTION_MAX_NS, &read.low_ns, error, room_bytes)) !=
+	    0)
 		return result;
 	if ((read.kind == DISTRIBUTION_UNIFORM || read.kind == DISTRIBUTION_LOGNORMAL) &&
 	    ((result = read_character(&text, ',', error, room_bytes)) != 0 ||
-	     (result = read_duration(&text, &read.high_ns, error, room_bytes)) != 0))
+	     (result = read_duration(&text, DISTRIBUTION_MAX_NS, &read.high_ns, error,
+	                             room_bytes)) != 0))
 		return result;
 	if (read.kind != DISTRIBUTION_CONSTANT &&
 	    (result = read_character(&text, ')', error, room_bytes)) != 0)

@@ -31,6 +31,9 @@ struct distribution_random {
 /* No duration may be longer. It keeps sums of drawn ones, and the text's products, in range. */
 #define DISTRIBUTION_MAX_NS (INT64_C(31) * 86400 * 1000 * 1000 * 1000)
 
+/* The limit on a position in a log, which is never drawn or summed. */
+#define DISTRIBUTION_OFFSET_MAX_NS (DISTRIBUTION_MAX_NS / 31 * 366)
+
 /* Begin the stream of ${seed}; ${stream} makes independent streams of one seed. */
 void distribution_seed(struct distribution_random *random, uint64_t seed, uint64_t stream);
 
@@ -73,6 +76,9 @@ int64_t distribution_mean_ns(const struct distribution *distribution);
  */
 int distribution_parse_duration(const char *text, int64_t *duration_ns, char *error,
                                 size_t room_bytes);
+
+/* The same up to DISTRIBUTION_OFFSET_MAX_NS, without a message. */
+int distribution_parse_offset(const char *text, int64_t *offset_ns);
 
 /**
  * distribution_parse(text, distribution, error, room_bytes):

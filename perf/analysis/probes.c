@@ -28,20 +28,25 @@ static int64_t number_in(const struct csv_table *results, size_t row, const stru
 	return number >= 0 && number < 1e18 ? llround(number) : -1;
 }
 
-int probes_add(struct matrix *matrix, const struct csv_table *results)
+int probes_add(struct matrix *matrix, const struct csv_table *results, bool only_stored)
 {
 	const int ids = csv_read_column(results, "point_id");
 	int failure = 0;
 	for (size_t i = 0; i < matrix->point_count && failure == 0; i++) {
 		const struct scenario *scenario = matrix->points[i].scenario;
+		bool replaces = only_stored;
 		for (size_t row = 0;
 		     matrix_is_search(matrix, i) && row < results->rows && failure == 0; row++) {
 			const int64_t rank =
 			    search_rank(scenario, number_in(results, row, scenario->search.key));
 			struct point probe;
-			if (rank >= 0 && matrix_probe(&matrix->points[i], rank, &probe) &&
-			    strcmp(probe.id, csv_read_text(results, row, ids)) == 0)
-				failure = matrix_add_probe(matrix, &probe);
+			if (rank < 0 || !matrix_probe(&matrix->points[i], rank, &probe) ||
+			    strcmp(probe.id, csv_read_text(results, row, ids)) != 0)
+				continue;
+			if (replaces)
+				matrix->points[i] = probe;
+			replaces = false;
+			failure = matrix_add_probe(matrix, &probe);
 		}
 	}
 	return failure;

@@ -5,7 +5,8 @@
 #include "perf/results/csv_read.h"
 #include "perf/scenario/matrix.h"
 
-/* Append to ${matrix} every probe of its searches that has a row in ${results}. ENOMEM. */
-int probes_add(struct matrix *matrix, const struct csv_table *results);
+/* Append to ${matrix} every probe of its searches that has a row in ${results}. ENOMEM. With
+ * ${only_stored}, they replace the first probe, which an estimate may have moved. */
+int probes_add(struct matrix *matrix, const struct csv_table *results, bool only_stored);
 
 #endif

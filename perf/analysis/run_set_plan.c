@@ -40,7 +40,7 @@ int run_set_plan(struct run_set *set)
 			memcpy(set->plan_error, error, sizeof(error));
 		return 0;
 	}
-	if (probes_add(set->matrix, &set->table) != 0)
+	if (probes_add(set->matrix, &set->table, true) != 0)
 		return ENOMEM;
 	for (size_t i = 0; i < set->matrix->point_count; i++) {
 		const struct point *planned = &set->matrix->points[i];

@@ -74,6 +74,8 @@ struct factors {
 	int64_t interval_ns;
 	int64_t trace_start_ns;
 	int64_t trace_speed_ppm;
+	int64_t trace_volume_ppm;
+	int64_t trace_spread_ns;
 	const struct trace *trace_rows; /* no key: what the trace keys select; or NULL */
 	bool auto_duration, auto_drain; /* no keys: the trace has set those values */
 	int64_t clock;                  /* enum run_clock */

@@ -83,7 +83,8 @@ static bool is_worth_saying(const struct key *key, const struct key_value *value
 	if (keys_read(key, key->fallback, &fallback, wrong) != 0)
 		return true;
 	if (wanted->trace_rows != NULL) /* a trace changes the defaults */
-		return traits_apply(key, wanted);
+		return traits_apply(key, wanted) &&
+		       !(key->later && key->former == NULL && keys_equal(key, &fallback, value));
 	if (key->not_factor)
 		return !keys_equal(key, &fallback, value) && value->number >= key->minimum;
 	keys_store(key, &fallback, said);

@@ -16,6 +16,7 @@
 #include "perf/results/csv_edit.h"
 #include "perf/results/samples_file.h"
 #include "perf/scenario/obstacle.h"
+#include "perf/trace/trace_shape.h"
 #include "one_run.h"
 #include "run_folder.h"
 #include "run_quality.h"
@@ -291,7 +292,15 @@ int campaign_trial(struct campaign *campaign, struct trial *trial)
 	         point->factors.clock == RUN_CLOCK_VIRTUAL ? "-simulated" : "");
 	progress_begin(&campaign->progress, trial);
 	char error[REPORT_ERROR_BYTES];
-	int failure = run_trial(campaign, trial, &row, result, error);
+	struct point replayed = *point;
+	struct trace *shaped = NULL;
+	row.point = &replayed;
+	run_result_init(result);
+	sentence(error, sizeof(error), "out of memory; reduce trace_volume");
+	int failure = trace_shape(&replayed.factors, row.seed, &shaped);
+	if (failure == 0)
+		failure = run_trial(campaign, trial, &row, result, error);
+	free(shaped);
 	if (failure != 0) {
 		campaign_complain(error);
 		trial->state = TRIAL_TO_DO; /* nothing is left of it */

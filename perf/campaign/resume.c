@@ -203,7 +203,7 @@ int resume_take(const struct resume *resume, int64_t *last_order, char error[RES
 	if (failure == 0)
 		failure = check_scenario(resume, error);
 	if (failure == 0)
-		failure = probes_add(resume->matrix, &table);
+		failure = probes_add(resume->matrix, &table, false);
 	if (failure == 0)
 		failure = schedule_grow(resume->schedule);
 	for (size_t row = 0; row < table.rows && failure == 0; row++)

@@ -37,6 +37,7 @@ static const struct chart {
 	bool per_scenario;                /* a page for each scenario that ran on several engines */
 } charts[] = {
 	{ "search", .write = chart_search },
+	{ "periods", .write = chart_periods },
 	{ "comparison", .write = chart_comparison },
 	{ "jobs", .write = chart_jobs },
 	{ "engines", .write = chart_engines, .per_scenario = true },
@@ -61,11 +62,11 @@ static const struct chart {
 enum { CHARTS = sizeof(charts) / sizeof(*charts) };
 
 /* The first charts of this list that suit the results lead the report. */
-static const char *const leaders[] = { "comparison", "search",  "jobs",     "timeline",
-	                               "faults",     "network", "engines",  "polling",
-	                               "storage",    "load",    "fairness", "throughput",
-	                               "loans",      "items",   "backlog",  "percentiles",
-	                               "heatmap" };
+static const char *const leaders[] = { "comparison",  "periods", "search",  "jobs",
+	                               "timeline",    "faults",  "network", "engines",
+	                               "polling",     "storage", "load",    "fairness",
+	                               "throughput",  "loans",   "items",   "backlog",
+	                               "percentiles", "heatmap" };
 
 /* A page whose script is written, on its way through gnuplot. */
 struct job {

@@ -80,6 +80,7 @@ chart_writer chart_breakdown;
 chart_writer chart_comparison;
 chart_writer chart_engines;
 chart_writer chart_search;
+chart_writer chart_periods;
 
 /* Open and close the page, whose files are there. False: something was not written. */
 bool chart_page_begin(struct chart_page *page);

@@ -22,6 +22,8 @@
 #include "perf/scenario/plan.h"
 #include "perf/scenario/quick.h"
 #include "perf/scenario/suite_trace.h"
+#include "perf/search/estimate.h"
+#include "perf/findings/findings.h"
 #include "perf/results/prospects.h"
 #include "perf/results/report.h"
 #include "perf/campaign/resume.h"
@@ -297,8 +299,8 @@ static void note_few_runs(const struct job *job, const struct campaign_options *
 	for (size_t i = 0; i < job->matrix->point_count && options->resume == NULL; i++) {
 		const struct factors *factors = &job->matrix->points[i].factors;
 		const enum run_kind kind = workload_run_kind(factors);
-		const bool exempt = quick || kind == RUN_WITH_FAULTS || kind == RUN_OF_KILLS ||
-		                    matrix_is_search(job->matrix, i);
+		const bool exempt =
+		    quick || kind == RUN_WITH_FAULTS || kind == RUN_OF_KILLS || factors->is_probe;
 		if (factors->clock == RUN_CLOCK_REAL && (baseline || !exempt) &&
 		    matrix_most_repetitions(factors) < fewest)
 			fewest = matrix_most_repetitions(factors);
@@ -326,10 +328,14 @@ static int load(const char *file, const struct arguments *arguments, struct job 
 		failure = suite_override(job->suite, arguments->overrides[i], error);
 	if (failure == 0)
 		failure = suite_trace_load(job->suite, false, error);
+	for (size_t i = 0; failure == 0 && i < job->suite->scenario_count; i++)
+		search_raise_defaults(&job->suite->scenarios[i]);
 	if (failure == 0 && (arguments->quick || job->suite->settings.quick == QUICK_YES))
 		quick_shorten(job->suite);
 	if (failure == 0)
 		failure = matrix_expand(job->suite, &job->matrix, error);
+	if (failure == 0 && estimate_choose_probes(job->suite, job->matrix) != 0)
+		failure = sentence(error, sizeof(error), "%s: out of memory", file);
 	if (failure == 0)
 		failure = campaign_check(job->suite, job->matrix, &arguments->campaign, error);
 	if (failure != 0) {
@@ -403,6 +409,7 @@ static int run_all(const struct arguments *arguments, const struct job *jobs)
 			worst = exit_code_worse(worst, EXIT_CODE_FAILED);
 			continue;
 		}
+		findings_print_estimates(job->suite, job->matrix, false, stderr);
 		int code = campaign_run(job->suite, job->matrix, &options);
 		worst = exit_code_worse(code, worst);
 		if (options.fail_fast && code != EXIT_CODE_GOOD)
@@ -420,6 +427,8 @@ static int plan_all(const struct arguments *arguments, const struct job *jobs)
 	int code = EXIT_CODE_GOOD;
 	for (size_t i = 0; i < arguments->file_count; i++) {
 		const struct job *job = &jobs[i];
+		findings_print_estimates(job->suite, job->matrix, true,
+		                         arguments->csv ? stderr : stdout);
 		if (arguments->csv)
 			plan_print_csv(job->suite, job->matrix, i == 0, stdout);
 		else

@@ -10,9 +10,9 @@
 
 enum { NAMED_MAX = 3, LEADING_MAX = 5 };
 
-static const char *const labels[FINDING_DETAIL + 1] = { "FAIL",      "REGRESSED", "LOST",
-	                                                "UNDECIDED", "PASS",      "",
-	                                                "",          "",          "" };
+static const char *const labels[FINDING_DETAIL + 1] = { "FAIL", "REGRESSED", "LOST", "UNDECIDED",
+	                                                "PASS", "",          "",     "",
+	                                                "",     "" };
 
 static void set_alert(struct findings *findings)
 {
@@ -35,6 +35,13 @@ void findings_add(struct findings *findings, enum finding_kind kind, const char 
 	va_end(arguments);
 	if (added.text == NULL)
 		return;
+	for (size_t i = 0;
+	     i < findings->count && (kind == FINDING_CONDITION || kind == FINDING_CAVEAT); i++) {
+		if (strcmp(all[i].text, added.text) == 0) {
+			free(added.text);
+			return;
+		}
+	}
 	size_t index = findings->count++;
 	for (; index > 0 && all[index - 1].kind > kind; index--)
 		all[index] = all[index - 1];

@@ -7,7 +7,7 @@
 #define PERF_FINDINGS_H
 
 #include "perf/analysis/run_set.h"
-#include "perf/search/search_table.h"
+#include "perf/search/periods.h"
 
 /* The kinds before FINDING_PASS are problems. */
 enum finding_kind {
@@ -17,12 +17,13 @@ enum finding_kind {
 	FINDING_UNDECIDED, /* runs are missing, or a comparison could not be made */
 	FINDING_PASS,
 	FINDING_ANSWER,
-	FINDING_FIGURE, /* a figure that supports the answers */
+	FINDING_CONDITION, /* an assumption that decides an answer */
+	FINDING_FIGURE,    /* a figure that supports the answers */
 	FINDING_CAVEAT,
 	FINDING_DETAIL /* a caveat that is too minor for the terminal */
 };
 
-enum { FINDING_BYTES = 2048, FINDINGS_ALERT_BYTES = 100 };
+enum { FINDING_BYTES = 2048, FINDINGS_ALERT_BYTES = 100, FINDINGS_PERIODS_MAX = 12 };
 
 struct finding {
 	enum finding_kind kind;
@@ -36,6 +37,8 @@ struct comparison;
 struct findings {
 	struct run_set results;
 	struct search_table searches; /* includes the expectations */
+	struct periods *periods[FINDINGS_PERIODS_MAX];
+	size_t period_count;
 	struct finding *all;
 	size_t count;
 	char question[FINDING_BYTES];
@@ -54,7 +57,12 @@ void findings_add_effects(struct findings *findings);
 /* For `compare`, whose new side is the loaded ${findings}->results: conclude from ${comparison}. */
 void findings_of_comparison(struct findings *findings, const struct comparison *comparison);
 
-/* Add a finding after the others of its kind. A failure sets no_memory. */
+/* Before the runs: print the estimate of each search, with its ${conditions} if they are wanted. */
+void findings_print_estimates(struct suite *suite, const struct matrix *matrix, bool conditions,
+                              FILE *out);
+
+/* Add a finding after the others of its kind, unless it repeats a condition or caveat. A failure
+ * sets no_memory. */
 void findings_add(struct findings *findings, enum finding_kind kind, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 

@@ -35,6 +35,9 @@ void findings_add_problems(struct findings *findings);
 void findings_add_summary(struct findings *findings);
 void findings_add_caveats(struct findings *findings);
 
+/* The part of findings_add_problems() on searches and replays. */
+void findings_add_searches(struct findings *findings);
+
 /* A row of a comparison of two builds, whether it was just made or read from comparison.csv. */
 struct check {
 	char point[POINT_NAME_BYTES];

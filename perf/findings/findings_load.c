@@ -120,6 +120,8 @@ void findings_free(struct findings *findings)
 {
 	for (size_t i = 0; i < findings->count; i++)
 		free(findings->all[i].text);
+	for (size_t i = 0; i < findings->period_count; i++)
+		free(findings->periods[i]);
 	free(findings->all);
 	search_table_free(&findings->searches);
 	run_set_free(&findings->results);

@@ -1,4 +1,4 @@
-/* findings_problems.c: failed and missing runs, expectations, searches and lost jobs. Pure. */
+/* findings_problems.c: failed and missing runs, expectations and lost jobs. Pure. */
 #include "findings_internal.h"
 
 #include <math.h>
@@ -7,7 +7,7 @@
 #include "perf/analysis/job_grid.h"
 #include "perf/compare/failures.h"
 #include "perf/results/quota.h"
-#include "perf/search/search_text.h"
+#include "perf/results/columns.h"
 
 static void add_failed_runs(struct findings *findings)
 {
@@ -128,24 +128,6 @@ static void add_expectation(struct findings *findings, const struct expect_group
 		             group->waived, sentence_s(group->waived));
 }
 
-static void add_searches(struct findings *findings)
-{
-	const struct search_table *searches = &findings->searches;
-	char text[SEARCH_TEXT_BYTES];
-	for (size_t i = 0; i < searches->count; i++) {
-		const struct search_answer *answer = &searches->answers[i];
-		search_text_sentence(
-		    answer, searches->count > 1 || findings->results.scope_count > 1, text);
-		findings_add(findings,
-		             answer->next >= 0               ? FINDING_UNDECIDED
-		             : search_table_is_unmet(answer) ? FINDING_FAIL
-		                                             : FINDING_ANSWER,
-		             "%s", text);
-	}
-	if (searches->count > 0)
-		findings_add(findings, FINDING_CAVEAT, "%s", search_text_assumptions(searches));
-}
-
 static void add_jobs(struct findings *findings)
 {
 	const struct run_set *results = &findings->results;
@@ -192,7 +174,7 @@ void findings_add_problems(struct findings *findings)
 	add_failed_runs(findings);
 	while (expect_table_next(findings->searches.expected, &group))
 		add_expectation(findings, &group);
-	add_searches(findings);
+	findings_add_searches(findings);
 	add_jobs(findings);
 	add_missing_runs(findings);
 	if (*findings->results.plan_error != '\0')

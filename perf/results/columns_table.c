@@ -492,6 +492,8 @@ static const struct column columns[] = {
 	  "stable codes for programs, separated by spaces: one for each of the quality_reasons in "
 	  "order, and then one for the bottleneck, if any",
 	  .print = cells_text },
+	{ "trace_volume_percent", COLUMN_REAL, "%", SAME_KEY, KEY("trace_volume") },
+	{ "trace_spread_ns", COLUMN_INTEGER, "ns", SAME_KEY, KEY("trace_spread") },
 };
 
 const struct column *columns_all(size_t *count)

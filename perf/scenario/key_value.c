@@ -66,12 +66,11 @@ static int read_number(const struct key *key, const char *text, struct key_value
 {
 	int64_t number = 0;
 	char reason[KEYS_SENTENCE_BYTES];
-	int failure = key->type == KEY_COUNT  ? units_read_count(text, &number)
-	              : key->type == KEY_SIZE ? units_read_size(text, &number)
-	              : key->type == KEY_RATE ? units_read_rate(text, &number)
-	              : key->type == KEY_PERCENT
-	                  ? units_read_percent(text, &number)
-	                  : distribution_parse_duration(text, &number, reason, sizeof(reason));
+	int failure = key->type == KEY_COUNT     ? units_read_count(text, &number)
+	              : key->type == KEY_SIZE    ? units_read_size(text, &number)
+	              : key->type == KEY_RATE    ? units_read_rate(text, &number)
+	              : key->type == KEY_PERCENT ? units_read_percent(text, &number)
+	                                         : distribution_parse_offset(text, &number);
 	bool good = failure == 0 && number >= key->minimum && number <= key->maximum &&
 	            (key->multiple == 0 || number % key->multiple == 0);
 	if (!good && key->type == KEY_RATE &&

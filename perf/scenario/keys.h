@@ -94,8 +94,9 @@ enum factor {
 	FACTOR_PROFILE,
 	FACTOR_RATE,
 	FACTOR_SPEED,
+	FACTOR_VOLUME,
 	FACTOR_OF_KEYS,    /* the first of those that results/factor.h assigns to keys */
-	FACTOR_OTHER = 67, /* distinguishes points that no recorded key distinguishes */
+	FACTOR_OTHER = 69, /* distinguishes points that no recorded key distinguishes */
 	FACTORS
 };
 

@@ -324,22 +324,36 @@ static const struct key scenario_keys[] = {
 	  .help = "The size of each row's item, as `COLUMN * UNIT`, such as `length * 1 B`. "
 	          "`payload` then defaults to the largest size. A size below 8 B is raised; one "
 	          "above `payload` is cut, and counted in `trace_sizes_cut`." },
-	{ "trace_start", SCENARIO(trace_start_ns), TIME(0, DISTRIBUTION_MAX_NS), .sweepable = true,
-	  .fallback = "0", .later = true, .title = "from %", .needs = TRAIT(TRACE),
+	{ "trace_start", SCENARIO(trace_start_ns), TIME(0, DISTRIBUTION_OFFSET_MAX_NS),
+	  .sweepable = true, .fallback = "0", .later = true, .title = "from %",
+	  .needs = TRAIT(TRACE),
 	  .help = "The time in the trace at which the measured window starts. A `warmup_time` "
 	          "replays the rows before it." },
 	{ "trace_speed", SCENARIO(trace_speed_ppm), PERCENT(INT64_C(10000000)),
 	  .minimum = UNITS_PPM_PER_PERCENT / 100, .sweepable = true, .fallback = "100 %",
 	  .later = true, .factor = FACTOR_SPEED, .title = "speed %", .heading = "speed",
 	  .needs = TRAIT(TRACE),
-	  .help = "`200 %` halves the gaps between arrivals and leaves the work unchanged. "
+	  .help = "`200 %` halves the gaps between arrivals and leaves the work unchanged, so "
+	          "bursts do not grow. "
 	          "`duration` and `warmup_time` are times of the replay." },
+	{ "trace_volume", SCENARIO(trace_volume_ppm), PERCENT(INT64_C(1000000)),
+	  .minimum = UNITS_PPM_PER_PERCENT / 100, .sweepable = true, .fallback = "100 %",
+	  .later = true, .random = true, .factor = FACTOR_VOLUME, .title = "volume %",
+	  .heading = "volume", .needs = TRAIT(TRACE),
+	  .help = "`300 %` replays three times the requests in the same time, and `50 %` a random "
+	          "half. A copy has its row's work and size, and arrives between that row's "
+	          "neighbours." },
+	{ "trace_spread", SCENARIO(trace_spread_ns), TIME(0, DISTRIBUTION_MAX_NS),
+	  .sweepable = true, .fallback = "0", .later = true, .random = true, .title = "spread %",
+	  .needs = TRAIT(TRACE),
+	  .help = "Moves each arrival later by a random part of this time. Use `1 s` for a log "
+	          "whose times are whole seconds." },
 	{ "max_lag", SCENARIO(max_lag_ns), TIME(DMONITOR_NS_PER_MS, DISTRIBUTION_MAX_NS),
 	  .or_auto = true, .sweepable = true, .fallback = "10 s",
 	  .needs = TRAIT(LOAD) | TRAIT(OPEN),
-	  .help =
-	      "An operation that would start later than this after its scheduled arrival is "
-	      "skipped (`ops_skipped`). `auto` skips no row of a trace, and is 10 s otherwise." },
+	  .help = "An operation that would start later than this after its scheduled arrival is "
+	          "skipped (`ops_skipped`). `auto` skips no row of a trace, and is 10 s otherwise. "
+	          "A search raises the default to fit its limits." },
 	{ "samples", SCENARIO(samples), .type = KEY_SAMPLES, .not_factor = true, .fallback = "none",
 	  .needs = TRAIT(LOAD), .random = true,
 	  .help = "Writes `all` measured operations, or a uniform random sample of this many per "
@@ -352,7 +366,8 @@ static const struct key scenario_keys[] = {
 	  .sweepable = true, .fallback = "2 s", .needs = TRAIT(LOAD) | TRAIT(DRAINS), .idle = "0",
 	  .help = "How long operations may continue after the measured window, before they count "
 	          "in `ops_unfinished`. `auto` leaves time for all the work of a trace, and is 2 s "
-	          "otherwise. With an external engine, or `faults` on another system, a job is "
+	          "otherwise. A search raises the default to fit its limits. With an external "
+	          "engine, or `faults` on another system, a job is "
 	          "lost if it is still missing when nothing has been delivered for this time." },
 	{ "interval", SCENARIO(interval_ns), TIME(DMONITOR_NS_PER_MS, DISTRIBUTION_MAX_NS),
 	  .or_auto = true, .not_factor = true, .fallback = "auto", .former = "100 ms",

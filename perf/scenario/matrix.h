@@ -14,12 +14,15 @@ enum {
 	MATRIX_TITLE_BYTES = 256
 };
 
+enum probe_estimate { ESTIMATE_NONE, ESTIMATE_PASSES, ESTIMATE_FAILS };
+
 /* The place of a point in a search. Each combination of the other axes is a separate search. */
 struct probe_place {
 	size_t first;       /* the index of the search's first probe, which represents the search */
 	size_t combination; /* of the other axes */
 	int64_t rank;       /* of its candidate; see search.h */
 	int64_t ahead;      /* in a first probe: how many more probes the search expects to add */
+	enum probe_estimate estimate;        /* in a first probe that the estimate chose */
 	char seed_id[MATRIX_POINT_ID_BYTES]; /* replaces the point's id in its seeds */
 };
 

@@ -157,7 +157,7 @@ void plan_print(const struct suite *suite, const struct matrix *matrix, FILE *ou
 		fprintf(out, "%5" PRId64 " run%s of %6s  %s  %s\n", runs, runs == 1 ? " " : "s",
 		        time, point->id, title);
 		const struct search *search = &point->scenario->search;
-		if (search->key != NULL)
+		if (matrix_is_search(matrix, i) && point->probe.estimate == ESTIMATE_NONE)
 			fprintf(out,
 			        "      the first of up to %" PRId64
 			        " probes for the %s %s among %" PRId64 " candidates\n",

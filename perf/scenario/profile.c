@@ -67,8 +67,9 @@ static double slope(const struct profile_step *step)
 double profile_arrivals(const struct profile *profile, int64_t until_ns)
 {
 	if (profile->replay.trace != NULL)
-		return (double)replay_rows_before(&profile->replay, until_ns) -
-		       (double)replay_rows_before(&profile->replay, 0);
+		return ((double)replay_rows_before(&profile->replay, until_ns) -
+		        (double)replay_rows_before(&profile->replay, 0)) *
+		       profile->replay.volume;
 	int64_t cycles = profile_repeats(profile) ? until_ns / profile->length_ns : 0;
 	int64_t at_ns = until_ns - cycles * profile->length_ns;
 	size_t i = profile->count - 1;

@@ -1,10 +1,14 @@
 /* search.c: see search.h. */
 #include "search.h"
 
+#include <math.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "monitor/base/sentence.h"
-#include "scenario.h"
+#include "sim/distribution.h"
+#include "matrix.h"
+#include "workload.h"
 
 int search_read(const char *text, struct search *search, char wrong[KEYS_SENTENCE_BYTES])
 {
@@ -78,6 +82,68 @@ int search_check(const struct scenario *scenario, struct place *place,
 	return fault == NULL ? 0
 	                     : sentence(wrong, KEYS_SENTENCE_BYTES, "search: in scenario %s, %s %s",
 	                                scenario->name, key->name, fault);
+}
+
+bool search_is_of(const struct scenario *scenario, const char *key)
+{
+	return scenario->search.key != NULL && strcmp(scenario->search.key->name, key) == 0;
+}
+
+struct search_limits search_limits(const struct scenario *scenario)
+{
+	struct search_limits found = { 0, 0 };
+	for (size_t i = 0; i < scenario->expectations.count; i++) {
+		const struct expectation *limit = &scenario->expectations.all[i];
+		const int64_t bound_ns = (int64_t)fmin(fmax(limit->bound, 1), DISTRIBUTION_MAX_NS);
+		if (strcmp(limit->column->unit, "ns") != 0 || limit->column->key != NULL ||
+		    strstr(limit->column->name, "cpu") != NULL ||
+		    (limit->relation != EXPECT_LE && limit->relation != EXPECT_LT))
+			continue;
+		found.shortest_ns =
+		    found.longest_ns > 0 ? MIN(found.shortest_ns, bound_ns) : bound_ns;
+		found.longest_ns = MAX(found.longest_ns, bound_ns);
+	}
+	return found;
+}
+
+bool search_is_one_burst(const struct point *point, double duration_ns)
+{
+	return point->factors.auto_duration &&
+	       (double)search_limits(point->scenario).longest_ns >= duration_ns;
+}
+
+/* The largest value on the axis of ${name}; for a distribution, its mean. */
+static int64_t largest(const struct scenario *scenario, const char *name)
+{
+	const struct key *key = keys_find(KEY_OF_SCENARIO, name);
+	const struct axis *axis = scenario_values(scenario, key);
+	int64_t found = 0;
+	for (const struct key_value *at = axis->values; at < axis->values + axis->value_count; at++)
+		found =
+		    MAX(found, key->type == KEY_DISTRIBUTION ? (int64_t)workload_mean_ns(at->text)
+		                                             : at->number);
+	return found;
+}
+
+static void raise_default(struct scenario *scenario, const char *name, int64_t least_ns)
+{
+	struct axis *axis = &scenario->axes[scenario_axis(scenario, name) - scenario->axes];
+	if (axis->place.line == 0 && !axis->place.overridden)
+		axis->values->number =
+		    MAX(axis->values->number, MIN(least_ns, DISTRIBUTION_MAX_NS));
+}
+
+/* A limit on a percentile or a mean allows some waits that are several times as long. */
+void search_raise_defaults(struct scenario *scenario)
+{
+	if (scenario->search.key == NULL || scenario->trace != NULL ||
+	    largest(scenario, "duration") == 0)
+		return;
+	const int64_t work_ns = largest(scenario, "consume_time") + largest(scenario, "hold");
+	const int64_t least_ns = 10 * MAX(search_limits(scenario).longest_ns, work_ns);
+	raise_default(scenario, "drain", least_ns);
+	if (largest(scenario, "mode") == MODE_OPEN)
+		raise_default(scenario, "max_lag", least_ns);
 }
 
 static int64_t length_of(const struct range *range)

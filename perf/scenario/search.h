@@ -9,6 +9,7 @@
 #include "axis.h"
 
 struct scenario;
+struct point;
 
 struct search {
 	const struct key *key; /* NULL: the scenario has no search */
@@ -26,6 +27,20 @@ const char *search_direction(const struct search *search);
  * Errors: EINVAL, with a message in ${wrong} and the setting to correct in *${place}. */
 int search_check(const struct scenario *scenario, struct place *place,
                  char wrong[KEYS_SENTENCE_BYTES]);
+
+bool search_is_of(const struct scenario *scenario, const char *key);
+
+/* The range of the maximums that ${scenario} sets on latencies; both are 0 without any. */
+struct search_limits {
+	int64_t shortest_ns, longest_ns;
+};
+struct search_limits search_limits(const struct scenario *scenario);
+
+/* A limit that lets items wait for longer than their whole trace lasts treats it as one burst. */
+bool search_is_one_burst(const struct point *point, double duration_ns);
+
+/* In a search without a trace, raise the defaults of drain and max_lag above the limits. */
+void search_raise_defaults(struct scenario *scenario);
 
 /* The number of candidates. */
 int64_t search_count(const struct scenario *scenario);

@@ -7,7 +7,7 @@
 #include "monitor/base/sentence.h"
 #include "sim/distribution.h"
 #include "perf/base/units.h"
-#include "perf/trace/trace.h"
+#include "perf/trace/trace_shape.h"
 #include "traits.h"
 #include "workload.h"
 
@@ -16,14 +16,17 @@
 /* A generous time for one put or get without a network delay. */
 #define CALL_NS DMONITOR_NS_PER_MS
 
-static size_t count_rows(const struct replay *replay, int64_t from_ns, int64_t until_ns)
+static double count_rows(const struct replay *replay, int64_t from_ns, int64_t until_ns)
 {
-	return replay_rows_before(replay, until_ns) - replay_rows_before(replay, from_ns);
+	return (double)(replay_rows_before(replay, until_ns) -
+	                replay_rows_before(replay, from_ns)) *
+	       replay->volume;
 }
 
-static int64_t rest_of_trace_ns(const struct replay *replay)
+static int64_t rest_of_trace_ns(struct replay replay, int64_t spread_ns)
 {
-	const int64_t last_ns = replay_time_ns(replay, replay->trace->count - 1);
+	replay.start_ns -= spread_ns;
+	const int64_t last_ns = replay_time_ns(&replay, replay.trace->count - 1);
 	int64_t step_ns = DMONITOR_NS_PER_MS; /* rounds up by at most 0.1 % of a longer trace */
 	while (step_ns < DMONITOR_NS_PER_S && 10000 * step_ns <= last_ns)
 		step_ns *= 10;
@@ -40,7 +43,7 @@ double trace_rules_work_ns(const struct factors *factors, int64_t from_ns, int64
 	const double work_ns =
 	    replay.has_work ? trace_total_work_ns(replay.trace, first, end)
 	                    : (double)(end - first) * workload_mean_ns(factors->consume_time);
-	return work_ns / (double)factors->consumers;
+	return work_ns * replay.volume / (double)factors->consumers;
 }
 
 bool trace_rules_overloads(const struct factors *factors)
@@ -51,14 +54,14 @@ bool trace_rules_overloads(const struct factors *factors)
 	return factors->workload == WORKLOAD_PRODUCER_CONSUMER && work_ns > (double)window_ns &&
 	       trace_rules_work_ns(factors, 0, most_ns) > (double)most_ns &&
 	       10 * work_ns * (double)factors->consumers <
-	           (double)window_ns * (double)count_rows(&replay, 0, window_ns);
+	           (double)window_ns * count_rows(&replay, 0, window_ns);
 }
 
 /* Enough time for all rows even if they arrived at the end of the window, with a factor of two to
  * spare. A run ends as soon as its last item is finished, so a long drain costs nothing. */
 static int64_t full_drain_ns(const struct factors *factors, const struct replay *replay)
 {
-	const double rows = (double)count_rows(replay, -factors->warmup_ns, factors->duration_ns);
+	const double rows = count_rows(replay, -factors->warmup_ns, factors->duration_ns);
 	const double work_ns =
 	    trace_rules_work_ns(factors, -factors->warmup_ns, factors->duration_ns);
 	const double longest_ns = replay->has_work ? (double)replay->trace->max_work_ns
@@ -90,7 +93,7 @@ void trace_rules_settle(struct factors *factors)
 	factors->auto_duration |= replays && factors->duration_ns == 0;
 	factors->auto_drain |= replays && factors->drain_ns == KEYS_AUTO;
 	if (replays && factors->duration_ns == 0)
-		factors->duration_ns = rest_of_trace_ns(&replay);
+		factors->duration_ns = rest_of_trace_ns(replay, factors->trace_spread_ns);
 	if (factors->drain_ns == KEYS_AUTO)
 		factors->drain_ns =
 		    replays ? full_drain_ns(factors, &replay) : fallback_ns("drain");
@@ -126,6 +129,12 @@ const char *trace_rules_check(const struct factors *factors, char wrong[KEYS_SEN
 		    "trace_time, raise trace_speed, or select a part with trace_start and duration",
 		    span);
 		return "trace";
+	}
+	if ((double)replay.trace->count * replay.volume > TRACE_SHAPED_ROWS_MAX) {
+		sentence(
+		    wrong, KEYS_SENTENCE_BYTES,
+		    "trace_volume gives more than 100,000,000 rows; reduce it, or shorten the log");
+		return "trace_volume";
 	}
 	if (count_rows(&replay, 0, factors->duration_ns) > 0)
 		return NULL;

@@ -5,6 +5,7 @@
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "perf/analysis/superseded.h"
 #include "perf/base/units.h"
@@ -37,36 +38,40 @@ static bool exceeds_consumers(const struct factors *factors)
 	       busy > (double)factors->consumers + margin;
 }
 
-/* A limit that lets items wait for longer than their whole trace lasts treats it as one burst. */
-static bool is_one_burst(const struct point *point, double duration_ns)
-{
-	const struct expectations *limits = &point->scenario->expectations;
-	for (size_t i = 0; i < limits->count && point->factors.auto_duration; i++) {
-		const struct expectation *limit = &limits->all[i];
-		if (strstr(limit->column->name, "_latency_") != NULL &&
-		    strcmp(limit->column->unit, "ns") == 0 && limit->bound >= duration_ns)
-			return true;
-	}
-	return false;
-}
-
 /* How the run in ${row} did not sustain its load, or NULL. A closed loop fills its buffer, and
  * leaves items in it, at any capacity. */
 static const char *find_overload(const struct csv_table *results, size_t row,
-                                 const struct point *point)
+                                 struct probe_result *probe)
 {
+	const struct point *point = probe->point;
 	const struct factors *factors = &point->factors;
 	const bool open = factors->mode == MODE_OPEN;
-	if (open && !is_one_burst(point, csv_read_value(results, row, "duration_ns")) &&
+	if (open && !search_is_one_burst(point, csv_read_value(results, row, "duration_ns")) &&
 	    ((stored_quality_codes(results, row) & QUALITY_BIT(QUALITY_BACKLOG_GROWTH)) ||
 	     (factors->processes > 0 ? falls_behind(results, row) : exceeds_consumers(factors))))
 		return "the backlog keeps growing";
-	if (csv_read_value(results, row, "ops_skipped") > 0)
+	if (csv_read_value(results, row, "ops_skipped") > 0) {
+		probe->cut_by = "max_lag";
 		return "operations were skipped after max_lag";
+	}
 	if (csv_read_value(results, row, "ops_unfinished") > 0 ||
-	    (open && csv_read_value(results, row, "items_unfinished") > 0))
+	    (open && csv_read_value(results, row, "items_unfinished") > 0)) {
+		probe->cut_by = "drain";
 		return "operations were unfinished after drain";
+	}
 	return NULL;
+}
+
+/* Items wait just as long outside a full buffer, so only a limit on the producers can judge its
+ * capacity. Without one, a search of the capacity requires that all waiting items fit. */
+static bool must_fit(const struct scenario *scenario)
+{
+	for (size_t i = 0; i < scenario->expectations.count; i++) {
+		const char *name = scenario->expectations.all[i].column->name;
+		if (strncmp(name, "put_", 4) == 0 || strncmp(name, "lag_", 4) == 0)
+			return false;
+	}
+	return search_is_of(scenario, "capacity");
 }
 
 /* Whether arrivals queued up before the workers that issue them, although the system had room. */
@@ -104,7 +109,12 @@ static int64_t judge_runs(const struct expect_table *expected, struct probe_resu
 		if (strcmp(status, columns_status(RUN_OK)) == 0) {
 			good++;
 			if (probe->overload == NULL)
-				probe->overload = find_overload(results, rows[i], probe->point);
+				probe->overload = find_overload(results, rows[i], probe);
+			if (factors->mode == MODE_OPEN && (traits_of(factors) & TRAIT(BOUNDED)))
+				probe->overflow =
+				    fmax(probe->overflow,
+				         csv_read_value(results, rows[i], "backlog_max") -
+				             (double)(factors->capacity * factors->monitors));
 			probe->generator |= is_generator_limited(results, rows[i], factors);
 		} else if (strcmp(status, columns_status(RUN_INTERRUPTED)) != 0 &&
 		           !superseded(results, rows, count, rows[i])) {
@@ -128,9 +138,14 @@ static enum probe_outcome judge(struct expect_table *expected, struct probe_resu
 			probe->verdict = verdict;
 		empty |= !verdict.passed && verdict.cell[0] == '\0';
 		unmet = !verdict.passed && verdict.cell[0] != '\0';
+		if (unmet && !verdict.undecided)
+			probe->cut_by = NULL;
 	}
 	if (probe->overload == NULL && probe->verdict.inflated)
 		probe->overload = "the consumers do not reach the required throughput";
+	if (probe->overload == NULL && !unmet && probe->overflow > 0 &&
+	    must_fit(probe->point->scenario))
+		probe->overload = "the waiting items do not fit into the buffer";
 	if (probe->overload != NULL || (unmet && probe->error == NULL))
 		return PROBE_FAILED;
 	if (probe->error != NULL || empty)
@@ -143,13 +158,61 @@ static int64_t rank_or(const struct probe_result *probe, int64_t end)
 	return probe != NULL ? probe->point->probe.rank : end;
 }
 
+/* How far ${probe} is from meeting limit ${index}: 0 if it meets it, and NAN if that is unknown.
+ * Sustaining the load counts as the last limit. */
+static double miss_of(struct expect_table *expected, const struct probe_result *probe, size_t index)
+{
+	const struct expectations *limits = &probe->point->scenario->expectations;
+	if (probe->outcome != PROBE_FAILED)
+		return probe->outcome == PROBE_PASSED ? 0 : NAN;
+	if (index == limits->count)
+		return probe->overload != NULL;
+	struct expect_verdict verdict = { .point = probe->point,
+		                          .expectation = &limits->all[index] };
+	expect_table_judge(expected, &verdict);
+	if (verdict.passed || verdict.undecided || verdict.cell[0] == '\0')
+		return verdict.passed ? 0 : NAN;
+	const double value = strtod(verdict.cell, NULL), bound = verdict.expectation->bound;
+	return value > 0 && bound > 0 ? fmax(value / bound, bound / value)
+	                              : 1 + fabs(value - bound);
+}
+
+/* When even the last candidate has failed, a limit may oppose the search, as a minimum utilisation
+ * opposes a maximum wait. It does so if another probe comes clearly closer to meeting it. */
+static void find_overshoots(struct expect_table *expected, struct probe_result *probes,
+                            size_t count)
+{
+	const struct probe_result *last = &probes[count - 1];
+	const struct scenario *scenario = last->point->scenario;
+	struct point beyond;
+	if (last->outcome != PROBE_FAILED ||
+	    matrix_probe_between(last->point, last->point->probe.rank, search_count(scenario),
+	                         &beyond))
+		return;
+	for (size_t i = 0; i < count; i++)
+		probes[i].overshoots = probes[i].outcome == PROBE_FAILED;
+	for (size_t limit = 0; limit <= scenario->expectations.count; limit++) {
+		double least = miss_of(expected, last, limit) * 0.9;
+		size_t best = count;
+		if (isnan(least)) /* an overload hides the value */
+			least = INFINITY;
+		for (size_t i = 0; i + 1 < count; i++) {
+			const double miss = miss_of(expected, &probes[i], limit);
+			best = miss < least ? i : best;
+			least = fmin(least, miss);
+		}
+		for (size_t i = 0; i < best; i++)
+			probes[i].overshoots &= !(miss_of(expected, &probes[i], limit) > 0);
+	}
+}
+
 /* Narrow the interval. Results that are not monotonic give the more cautious answer. */
 static void find_interval(struct search_answer *answer)
 {
 	for (size_t i = answer->count; i-- > 0 && answer->failing == NULL;) {
 		const struct probe_result *probe = &answer->probes[i];
 		if (probe->outcome == PROBE_FAILED)
-			answer->failing = probe;
+			*(probe->overshoots ? &answer->overshooting : &answer->failing) = probe;
 		if (probe->outcome == PROBE_PASSED) {
 			answer->passing = probe;
 			answer->undecided = NULL;
@@ -159,11 +222,26 @@ static void find_interval(struct search_answer *answer)
 	}
 }
 
+/* Two probes that refute an estimate are still near the answer. So a step towards an end of the
+ * axis is at most twice the distance between the outermost probes, which never restricts a
+ * bisection. */
+static bool find_probe(const struct search_answer *answer, int64_t low, int64_t high,
+                       struct point *next)
+{
+	const int64_t first = rank_or(answer->probes, 0),
+	              last = rank_or(&answer->probes[answer->count - 1], 0);
+	const int64_t reach = 4 * (last - first);
+	return matrix_probe_between(answer->first, MAX(low, first - reach), MIN(high, last + reach),
+	                            next) ||
+	       matrix_probe_between(answer->first, low, high, next);
+}
+
 /* Undecided probes divide the interval into gaps. Bisect the gap next to the passing probe, because
  * it can improve the answer; otherwise, the widest one. */
 static void choose_next(struct search_answer *answer)
 {
-	const int64_t end = rank_or(answer->passing, search_count(answer->first->scenario));
+	const int64_t end = rank_or(
+	    answer->passing, rank_or(answer->overshooting, search_count(answer->first->scenario)));
 	const int64_t start = rank_or(answer->failing, -1);
 	int64_t high = end, widest = 0;
 	size_t undecided = 0;
@@ -174,7 +252,7 @@ static void choose_next(struct search_answer *answer)
 		struct point next;
 		if (low >= high || (probe != NULL && probe->outcome == PROBE_PENDING))
 			continue;
-		if (high - low > widest && matrix_probe_between(answer->first, low, high, &next)) {
+		if (high - low > widest && find_probe(answer, low, high, &next)) {
 			answer->next = next.probe.rank;
 			answer->probes_left = search_probes(high - low - 1);
 			widest = high - low;
@@ -252,6 +330,7 @@ int search_table_make(const struct run_set *results, struct search_table *table)
 		answer->probes = &table->probes[i];
 		for (; i < count && table->probes[i].point->probe.first == first; i++)
 			answer->count++;
+		find_overshoots(table->expected, &table->probes[i - answer->count], answer->count);
 		find_interval(answer);
 		choose_next(answer);
 		align_verdicts(table, answer);

@@ -16,6 +16,9 @@ struct probe_result {
 	enum probe_outcome outcome;
 	const char *overload; /* how a run did not sustain the load, or NULL */
 	bool generator;       /* the workers could not offer the load */
+	const char *cut_by;   /* "drain" or "max_lag", if only that key makes the probe fail */
+	double overflow;      /* the most items that did not fit into the buffers */
+	bool overshoots;      /* it fails only on limits that a lower rank meets more easily */
 	const char *error;    /* why the probe is undecided */
 	bool unsupported;
 	/* On the first unmet expectation; else on the one that decides the search, or the first. */
@@ -29,9 +32,10 @@ struct search_answer {
 	size_t count;
 	/* The narrowest interval that contains the limit; NULL at an end of the axis. */
 	const struct probe_result *failing, *passing;
-	const struct probe_result *undecided; /* within it, and nearest to `passing`; or NULL */
-	int64_t next;                         /* the rank to probe next; -1: the search has ended */
-	int64_t probes_left;                  /* at most, unless probes are undecided */
+	const struct probe_result *undecided;    /* within it, and nearest to `passing`; or NULL */
+	const struct probe_result *overshooting; /* the first above `failing`; or NULL */
+	int64_t next;        /* the rank to probe next; -1: the search has ended */
+	int64_t probes_left; /* at most, if bisection continues */
 };
 
 struct search_table {

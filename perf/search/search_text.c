@@ -32,18 +32,17 @@ static bool is_other_axis(const struct scenario *scenario, const struct key *key
 	return key != scenario->search.key && scenario_axis(scenario, key->name)->value_count > 1;
 }
 
-/* The scenario and the values of its other axes: "sizing, rate = 500/s". */
-static void write_name(const struct search_answer *answer, char text[SEARCH_TEXT_BYTES])
+void search_text_name(const struct point *probe, char text[SEARCH_TEXT_BYTES])
 {
 	size_t count;
 	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
-	sentence(text, SEARCH_TEXT_BYTES, "%s", answer->first->scenario->name);
+	sentence(text, SEARCH_TEXT_BYTES, "%s", probe->scenario->name);
 	for (size_t i = 0; i < count; i++) {
 		struct key_value value;
 		char printed[KEYS_TEXT_BYTES];
-		if (!is_other_axis(answer->first->scenario, &keys[i]))
+		if (!is_other_axis(probe->scenario, &keys[i]))
 			continue;
-		keys_load(&keys[i], &answer->first->factors, &value);
+		keys_load(&keys[i], &probe->factors, &value);
 		keys_print(&keys[i], &value, printed);
 		sentence_append(text, SEARCH_TEXT_BYTES, ", %s = %s", keys[i].name, printed);
 	}
@@ -132,7 +131,7 @@ static void add_answer(const struct search_answer *answer, bool capital,
 
 void search_text_answer(const struct search_answer *answer, char text[SEARCH_TEXT_BYTES])
 {
-	write_name(answer, text);
+	search_text_name(answer->first, text);
 	sentence_append(text, SEARCH_TEXT_BYTES, ": ");
 	add_answer(answer, false, text);
 }
@@ -244,6 +243,13 @@ void search_text_sentence(const struct search_answer *answer, bool named,
 		add_answer(answer, true, text);
 	if (answer->passing != NULL || answer->failing != NULL)
 		add_evidence(answer, text);
+	if (answer->overshooting != NULL) {
+		sentence_append(text, SEARCH_TEXT_BYTES, "; in the other direction, %s fail%s",
+		                setting_of(answer, answer->overshooting, part),
+		                is_plural(answer->overshooting) ? "" : "s");
+		sentence_append(text, SEARCH_TEXT_BYTES, " (%s)",
+		                evidence_of(answer->overshooting, part));
+	}
 	if (blames_generator(answer))
 		sentence_append(
 		    text, SEARCH_TEXT_BYTES, "; the load generator was the limit (add %s)",
@@ -270,14 +276,11 @@ void search_text_sentence(const struct search_answer *answer, bool named,
 	sentence_append(text, SEARCH_TEXT_BYTES, ".");
 }
 
-const char *search_text_assumptions(const struct search_table *table)
+void search_text_candidate(const struct point *probe, int64_t rank, char text[SEARCH_TEXT_BYTES])
 {
-	for (size_t i = 0; i < table->count; i++) {
-		if (table->answers[i].first->factors.clock == RUN_CLOCK_VIRTUAL)
-			return "The search assumes that values beyond a passing one also pass. The "
-			       "simulation models dmonitor's queue.";
-	}
-	return "The search assumes that values beyond a passing one also pass.";
+	const struct point point = { .scenario = probe->scenario, .probe.rank = rank };
+	setting_of(&(struct search_answer){ .passing = NULL },
+	           &(struct probe_result){ .point = &point }, text);
 }
 
 void search_text_probes(const struct search_table *table, struct text_table *probes)
@@ -297,7 +300,7 @@ void search_text_probes(const struct search_table *table, struct text_table *pro
 	for (size_t i = 0; i < table->count; i++) {
 		const struct search_answer *answer = &table->answers[i];
 		for (size_t k = 0; k < answer->count; k++) {
-			write_name(answer, text);
+			search_text_name(answer->first, text);
 			if (!single)
 				text_table_cell(probes, text);
 			text_table_cell(probes, value_of(answer, &answer->probes[k], text));

@@ -18,7 +18,10 @@ void search_text_sentence(const struct search_answer *answer, bool named,
 const char *search_text_value(const struct probe_result *probe, char text[KEYS_TEXT_BYTES]);
 
 const char *search_text_outcome(const struct probe_result *probe);
-const char *search_text_assumptions(const struct search_table *table);
+
+/* The search of ${probe}, "sizing, rate = 500/s", and its candidate of ${rank}, "22 consumers". */
+void search_text_name(const struct point *probe, char text[SEARCH_TEXT_BYTES]);
+void search_text_candidate(const struct point *probe, int64_t rank, char text[SEARCH_TEXT_BYTES]);
 
 /* Fill the empty table ${probes} with a row for each probe. */
 void search_text_probes(const struct search_table *table, struct text_table *probes);

@@ -8,6 +8,7 @@
 #include "monitor/virtual/virtual.h"
 #include "monitor/base/sentence.h"
 #include "perf/run/simulator.h"
+#include "perf/trace/trace_shape.h"
 #include "perf/faults/torture.h"
 #include "perf/worker/window.h"
 #include "model.h"
@@ -66,6 +67,7 @@ int main(void)
 {
 	static struct simulator_job job;
 	static struct run_result result;
+	static struct trace *shaped;
 	struct profile profile;
 	char ignored[KEYS_TEXT_BYTES];
 	if (!simulator_transfer(STDIN_FILENO, SIMULATOR_RECEIVE, &job.layout, sizeof(job.layout)) ||
@@ -83,7 +85,8 @@ int main(void)
 	clearenv();
 	/* Stacks and logs are sparse, and huge pages would fill their gaps. */
 	prctl(PR_SET_THP_DISABLE, 1UL, 0UL, 0UL, 0UL);
-	if (profile_parse(job.profile, &profile, job.factors.rate_profile, ignored) != 0)
+	if (profile_parse(job.profile, &profile, job.factors.rate_profile, ignored) != 0 ||
+	    trace_shape(&job.factors, job.seed, &shaped) != 0)
 		return EXIT_FAILURE;
 	simulate(&job, &result);
 	struct simulator_progress last = { .round = "" };

@@ -67,15 +67,21 @@ struct replay replay_of(const struct factors *factors)
 	if (factors->trace_rows == NULL || factors->mode != MODE_OPEN ||
 	    strcmp(factors->trace, TRACE_NONE) == 0)
 		return (struct replay){ .trace = NULL };
-	return (struct replay){ factors->trace_rows, factors->trace_start_ns,
+	return (struct replay){ factors->trace_rows,
+		                factors->trace_start_ns,
 		                factors->trace_speed_ppm,
 		                .has_work = strcmp(factors->trace_work, TRACE_NONE) != 0,
-		                .has_size = strcmp(factors->trace_size, TRACE_NONE) != 0 };
+		                .has_size = strcmp(factors->trace_size, TRACE_NONE) != 0,
+		                .volume = factors->trace_rows->shaped
+		                              ? 1
+		                              : (double)factors->trace_volume_ppm / 1e6 };
 }
 
 int64_t replay_time_ns(const struct replay *replay, size_t row)
 {
 	const int64_t after_ns = replay->trace->rows[row].time_ns - replay->start_ns;
+	if (replay->speed_ppm == 100 * UNITS_PPM_PER_PERCENT)
+		return after_ns;
 	const wide time_ns = (wide)after_ns * 100 * UNITS_PPM_PER_PERCENT / replay->speed_ppm;
 	if (after_ns < 0)
 		return time_ns < -FAR_NS ? -FAR_NS : time_ns < 0 ? (int64_t)time_ns : -1;

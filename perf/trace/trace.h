@@ -33,6 +33,7 @@ struct trace {
 	size_t count; /* at least 1 */
 	bool has_work, has_size;
 	bool missing; /* results were shared without it, so only the digest is real */
+	bool shaped;  /* trace_shape() made it; the digest is still that of the log */
 	int64_t max_work_ns;
 	int64_t max_size_bytes;
 	struct trace_source source;
@@ -57,6 +58,7 @@ struct replay {
 	int64_t start_ns;          /* the time in the trace at which the window starts */
 	int64_t speed_ppm;
 	bool has_work, has_size; /* the run uses them */
+	double volume; /* the arrivals that each row stands for; 1 once the trace is shaped */
 };
 
 struct replay replay_of(const struct factors *factors);

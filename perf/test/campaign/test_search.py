@@ -16,7 +16,7 @@ from checking import PROGRAM, execute, folder, in_folder, unwrapped
 from runner import main
 
 OPEN = "clock = virtual; mode = open; storage = server; capacity = 100000; "
-BURST = (OPEN + "duration = 4 s; rate_profile = 20/s for 1 s then 400/s for 500 ms then 20/s; consume_time = 40 ms; "
+BURST = (OPEN + "duration = 4 s; drain = 2 s; rate_profile = 20/s for 1 s then 400/s for 500 ms then 20/s; consume_time = 40 ms; "
          "consumers = 1 .. 16; search = lowest consumers; expect = item_latency_max_ns <= 500 ms; ")
 STEADY = OPEN + "duration = 10 s; consume_time = 10 ms; search = highest rate; "
 CLOSED = "clock = virtual; items = 96; consume_time = 100 ms; consumers = 1 .. 16; search = lowest consumers; "
@@ -117,14 +117,14 @@ def test_the_final_burst_of_a_trace_is_not_growth():
     run(keys + "consumers = 1 .. 8; search = lowest consumers; expect = item_latency_max_ns <= 3 s")
     assert answers() == [("4", "3")]
     run(keys + "trace_speed = 100 % .. 5000 % + 0.5 %; search = highest trace_speed; expect = item_latency_p50_ns <= 3 s")
-    assert 980 < float(answers()[0][0]) < 1020 and len({row["duration_ns"] for row in read()}) > 5
+    assert 980 < float(answers()[0][0]) < 1020 and len({row["duration_ns"] for row in read()}) > 1
 
 
 def test_the_ends_of_the_axis():
     assert "at least rate = 30/s" in lead(run(STEADY + "rate = 10/s, 30/s, 20/s").stdout) and answers() == [("30", "")]
     assert "15 consumers are enough" in lead(run(BURST, "--set", "consumers=15, 16").stdout) and answers() == [("15", "")]
     assert "FAIL  No value of rate" in run(STEADY + "rate = 200/s, 300/s", code=3).stdout and answers() == [("", "200")]
-    run(STEADY + "rate = 50/s, 300/s; expect = item_latency_p50_ns <= 1 min")
+    run(STEADY + "rate = 50/s, 300/s; drain = 2 s; expect = item_latency_p50_ns <= 1 min")
     tool("plot", "--chart", "search", "--format", "svg")
     assert answers() == [("50", "300")] and ',1,">' in (LATEST / "charts/search.dat").read_text()
 

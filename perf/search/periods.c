@@ -1,0 +1,173 @@
+/* periods.c: see periods.h. */
+#include "periods.h"
+
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+#include <time.h>
+
+#include "monitor/base/clock.h"
+#include "monitor/base/sentence.h"
+#include "perf/trace/trace_shape.h"
+
+#define MINUTE_NS (60 * DMONITOR_NS_PER_S)
+#define HOUR_NS   (60 * MINUTE_NS)
+#define DAY_NS    (24 * HOUR_NS)
+
+/* A longer unit replaces one that gives more periods than this, or holds fewer limits. */
+enum { SHORT_PERIODS_MAX = 192, LIMITS_PER_PERIOD_MIN = 4 };
+
+static bool has_dates(const struct trace *trace)
+{
+	return trace->source.has_dates && trace->source.first_ns >= 0;
+}
+
+/* Divide the rows from ${first} to before ${end} at the full minutes, hours or days. */
+static void divide(struct periods *periods, const struct point *point, size_t first, size_t end)
+{
+	const struct trace *trace = point->factors.trace_rows;
+	const int64_t origin_ns = has_dates(trace) ? trace->source.first_ns : 0;
+	const int64_t least_ns =
+	    MAX((trace->rows[end - 1].time_ns - trace->rows[first].time_ns) / SHORT_PERIODS_MAX,
+	        LIMITS_PER_PERIOD_MIN * search_limits(point->scenario).longest_ns);
+	const int64_t length_ns = least_ns <= MINUTE_NS ? MINUTE_NS
+	                          : least_ns <= HOUR_NS ? HOUR_NS
+	                                                : DAY_NS;
+	periods->length_ns = length_ns;
+	periods->unit = length_ns == MINUTE_NS ? "minute" : length_ns == HOUR_NS ? "hour" : "day";
+	periods->number = (origin_ns + trace->rows[first].time_ns) / length_ns;
+	for (size_t row = first; row < end && periods->count < PERIODS_MAX;) {
+		struct period *period = &periods->all[periods->count++];
+		const int64_t end_ns =
+		    (periods->number + (int64_t)periods->count) * length_ns - origin_ns;
+		period->first = row;
+		while (row < end && trace->rows[row].time_ns < end_ns)
+			row++;
+		period->end = row;
+		period->hopeless = estimate_serve(point, period->first, row, NULL, 0).ratio > 1;
+	}
+}
+
+/* Whether a period misses the limit with a constant pool of ${consumers}. */
+static bool any_misses(struct periods *periods, const struct point *point, size_t consumers)
+{
+	int64_t *free_ns = estimate_warm_up(point, consumers);
+	bool missed = false;
+	if (free_ns == NULL)
+		periods->count = 0;
+	for (struct period *at = periods->all; at < periods->all + periods->count; at++) {
+		const struct estimate served =
+		    estimate_serve(point, at->first, at->end, free_ns, consumers);
+		if (consumers == (size_t)point->factors.consumers)
+			at->actual = served;
+		missed |= served.ratio > 1 && !at->hopeless;
+	}
+	free(free_ns);
+	return missed;
+}
+
+static size_t find_sufficient(struct periods *periods, const struct point *point)
+{
+	size_t high = (size_t)point->factors.consumers, low = high - 1;
+	for (; any_misses(periods, point, high); high *= 2)
+		low = high;
+	while (high - low > 1) {
+		const size_t middle = (low + high) / 2;
+		*(any_misses(periods, point, middle) ? &low : &high) = middle;
+	}
+	return high;
+}
+
+static int compare_times(const void *left, const void *right)
+{
+	const int64_t *a = left, *b = right;
+	return (*a > *b) - (*a < *b);
+}
+
+/* Each period starts with the jobs that the sufficient pool has not finished. A smaller pool
+ * consists of the consumers that stay busy the longest, because a job cannot be abandoned. */
+static void find_needs(struct periods *periods, const struct point *point)
+{
+	const size_t all = periods->sufficient;
+	int64_t *free_ns = estimate_warm_up(point, all), *fewer_ns = calloc(all, sizeof(*fewer_ns));
+	if (free_ns == NULL || fewer_ns == NULL)
+		periods->count = 0;
+	for (size_t i = 0; i < periods->count; i++) {
+		struct period *at = &periods->all[i];
+		qsort(free_ns, all, sizeof(*free_ns), compare_times);
+		at->needed = at->hopeless || at->first == at->end ? 0 : all;
+		for (size_t low = 0; at->needed > low + 1;) {
+			const size_t fewer = (low + at->needed) / 2;
+			memcpy(fewer_ns, free_ns + all - fewer, fewer * sizeof(*free_ns));
+			const bool missed =
+			    estimate_serve(point, at->first, at->end, fewer_ns, fewer).ratio > 1;
+			*(missed ? &low : &at->needed) = fewer;
+		}
+		estimate_serve(point, at->first, at->end, free_ns, all);
+	}
+	free(free_ns);
+	free(fewer_ns);
+}
+
+/* Fill in ${periods}, if the estimate is within a tenth of the limit of what ${point} measured. */
+static void fill(struct periods *periods, const struct search_table *table,
+                 const struct point *point)
+{
+	const struct replay replay = replay_of(&point->factors);
+	const size_t first = replay_rows_before(&replay, 0),
+	             consumers = (size_t)point->factors.consumers;
+	const size_t end = replay_rows_before(&replay, point->factors.duration_ns);
+	int64_t *free_ns = estimate_warm_up(point, consumers);
+	if (free_ns == NULL)
+		return;
+	const struct estimate whole = estimate_serve(point, first, end, free_ns, consumers);
+	struct expect_verdict measured = { .point = point, .expectation = whole.limit };
+	free(free_ns);
+	if (whole.limit == NULL)
+		return;
+	expect_table_judge(table->expected, &measured);
+	if (fabs(strtod(measured.cell, NULL) - whole.value_ns) > whole.limit->bound / 10)
+		return;
+	divide(periods, point, first, end);
+	periods->sufficient = find_sufficient(periods, point);
+	find_needs(periods, point);
+}
+
+struct periods *periods_make(const struct search_table *table, const struct search_answer *answer)
+{
+	const struct point *passing = answer->passing != NULL ? answer->passing->point : NULL;
+	if (passing == NULL || answer->next >= 0 || !search_is_of(passing->scenario, "consumers") ||
+	    !estimate_applies(passing) || passing->factors.batch > 1 ||
+	    strchr(passing->factors.consume_time, '(') != NULL)
+		return NULL;
+	struct periods *periods = calloc(1, sizeof(*periods));
+	for (int64_t r = 1;
+	     periods != NULL && periods->count == 0 && r <= passing->factors.repetitions; r++) {
+		struct point run = *passing;
+		struct trace *shaped;
+		periods->answer = answer;
+		if (trace_shape(&run.factors,
+		                matrix_seed(table->expected->results->plan, passing, r),
+		                &shaped) == 0)
+			fill(periods, table, &run);
+		free(shaped);
+	}
+	if (periods != NULL && periods->count > 1)
+		return periods;
+	free(periods);
+	return NULL;
+}
+
+const char *periods_name(const struct periods *periods, size_t index, char name[PERIODS_NAME_BYTES])
+{
+	const int64_t number = periods->number + (int64_t)index;
+	const time_t start_s = number * (periods->length_ns / DMONITOR_NS_PER_S);
+	struct tm date;
+	if (!has_dates(periods->answer->first->scenario->trace) ||
+	    gmtime_r(&start_s, &date) == NULL ||
+	    strftime(name, PERIODS_NAME_BYTES, periods->length_ns < DAY_NS ? "%F %R" : "%F",
+	             &date) == 0)
+		sentence(name, PERIODS_NAME_BYTES, "%s %lld", periods->unit, (long long)number + 1);
+	return name;
+}

@@ -1,0 +1,212 @@
+"""Tests of the estimate, the periods, trace_volume, trace_spread, and the assumptions that an answer states."""
+import collections
+import csv
+import heapq
+import math
+import pathlib
+import random
+import re
+import sys
+
+sys.dont_write_bytecode = True
+
+from checking import execute, folder, in_folder, unwrapped
+from runner import main
+
+QUEUE = "clock = virtual; storage = server; capacity = 100000; "
+REPLAY = QUEUE + "trace = log.csv; trace_time = time * 1 s; trace_work = work * 1 s; "
+SIZING = REPLAY + "consumers = 1 .. 64; search = lowest consumers; "
+LATEST = pathlib.Path(folder, "results/latest")
+RESULTS = "performance_results_distributed"
+MONDAY = 1767571200  # 2026-01-05 00:00 UTC
+
+
+def log(rows):
+    pathlib.Path(folder, "log.csv").write_text("time,work\n" + "".join(f"{time:.6f},{work:.6f}\n" for time, work in rows))
+    return rows
+
+
+def poisson(rate, work, seconds, start=0):
+    draw = random.Random(start)
+    return sorted((start + draw.uniform(0, seconds), draw.expovariate(1 / work)) for _ in range(round(rate * seconds)))
+
+
+def tool(*arguments, code=0):
+    done = execute(*arguments)
+    assert done.returncode == code, done
+    return unwrapped(done.stderr + done.stdout)
+
+
+def run(keys, *settings, code=0):
+    pathlib.Path(folder, "a.ini").write_text("[suite]\nrepetitions = 1\n[scenario a]\n" + keys.replace("; ", "\n") + "\n")
+    return tool("run", "a.ini", "--no-plots", *(f"--set={setting}" for setting in settings), code=code)
+
+
+def read(name=RESULTS):
+    with open(LATEST / f"{name}.csv", newline="") as file:
+        return list(csv.DictReader(file))
+
+
+def items():
+    """The number of items of each run."""
+    return sum((collections.Counter({row["run_id"]: int(row["count"])}) for row in read("histograms") if row["operation"] == "item"),
+               collections.Counter())
+
+
+def answer():
+    return float(read("search")[0]["passing"])
+
+
+def estimate(text):
+    return int(re.search(r"Estimate for a: \D*(\d+)", text)[1])
+
+
+def waits(rows, consumers):
+    free = [0] * consumers
+    return [max(heapq.heapreplace(free, max(time, free[0]) + work) - time, 0) for time, work in rows]
+
+
+def p99(values):
+    return sorted(values)[math.ceil(0.99 * len(values)) - 1]
+
+
+def fewest(passes):
+    return next(consumers for consumers in range(1, 999) if passes(consumers))
+
+
+def test_the_estimate_is_confirmed_in_two_probes():
+    rows = log(poisson(20, 0.4, 60) + poisson(1, 0.4, 300, start=60))
+    for limit, passes in (("item_latency_p99_ns <= 200 ms", lambda n: p99(waits(rows, n)) <= 0.2),
+                          ("item_latency_max_ns <= 50 ms", lambda n: max(waits(rows, n)) <= 0.05),
+                          ("job_latency_mean_ns <= 450 ms", lambda n: sum(waits(rows, n) + [w for _, w in rows]) <= 0.45 * 1500),
+                          ("item_latency_p50_ns <= 9 s, item_latency_max_ns <= 1 s", lambda n: max(waits(rows, n)) <= 1)):
+        text = run(SIZING + "expect = " + limit)
+        assert estimate(text) == answer() == fewest(passes) == estimate(tool("plan", "a.ini")) and len(read()) == 2, text
+        assert not re.search("coarse|holds only|skipped|outside|decides|missing", text), text
+    assert "no value passes, not even 64" in run(SIZING + "expect = job_latency_max_ns <= 1 s", code=3) and len(read()) == 1
+    assert estimate(run(SIZING + "trace_start = 61 s; warmup_time = 1 min; expect = item_latency_max_ns <= 5 s")) == answer() > 5
+    assert "Estimate" not in run(SIZING + "expect = backlog_max <= 9")
+
+
+def test_a_wrong_estimate_only_costs_probes_even_if_the_search_is_resumed():
+    log(poisson(20, 0.4, 60))
+    keys = SIZING + "batch = 8; expect = item_latency_p99_ns <= 1 s"
+    run(keys, "search=none", "consumers=8 .. 20", code=3)
+    true = 1 + max(int(row["consumers"]) for row in read() if int(row["item_latency_p99_ns"]) > 1e9)
+    text = run(keys, "consumers=1 .. 100000")
+    assert estimate(text) < answer() == true and max(int(row["consumers"]) for row in read()) < 3 * true, text
+    path = LATEST / f"{RESULTS}.csv"
+    lines = path.read_text().splitlines(keepends=True)
+    for kept in (1, 2, 3):
+        path.write_text("".join(lines[:1 + kept]))
+        assert "incomplete" in tool("show")
+        assert f"You need {true} " in tool("run", "--resume", LATEST, "--no-plots") and len(read()) == len(lines) - 1
+
+
+def chart():
+    tool("plot", "--chart", "periods", "--format", "svg")
+    return list(csv.DictReader(line for line in (LATEST / "charts/periods.dat").read_text().splitlines() if line[:1] != "#"))
+
+
+def test_the_periods_are_those_of_an_independent_calculation():
+    for length, name in ((86400, "days; the worst is 2026-01-12,"), (3600, "hours; the worst is 2026-01-05 07:00,")):
+        parts = [poisson(300 / seconds, 4, seconds, MONDAY + k * length + 1000) if seconds else []
+                 for k, seconds in enumerate((900, 2000, 400, 0, 800, 700, 1500, 250, 600, 999))]
+        log(sum(parts, []))
+        text = run(SIZING + "expect = item_latency_p99_ns <= 4 s")
+        needs = [fewest(lambda n: p99(waits(part, n)) <= 4) if part else 0 for part in parts]
+        missed = [need > answer() for need in needs]
+        assert f"misses it in {sum(missed)} of 10 {name}" in text and f"estimated {max(needs)} consumers" in text, (needs, text)
+        assert [(int(row["consumers"]), row["missed"] == "1") for row in chart()] == list(zip(needs, missed))
+    assert "worst is" not in run(SIZING + "batch = 8; expect = item_latency_p99_ns <= 4 s")
+
+
+def test_a_period_counts_the_jobs_that_are_still_running():
+    log([(k, 100) for k in range(5)] + [(70, 1), (130, 1)])
+    assert "in each of the 3 minutes; the worst is minute" in run(SIZING + "expect = item_latency_max_ns <= 1 s")
+    assert [row["consumers"] for row in chart()] == ["5", "6", "1"]
+    log([(k, 1) for k in range(40)] + [(70, 20), (130, 1)])
+    assert "In 1 of them, even requests that never wait" in run(SIZING + "expect = job_latency_p50_ns <= 2 s")
+    assert [row["consumers"] for row in chart()] == ["1", "nan", "1"]
+
+
+def test_growth_enlarges_the_bursts():
+    log([(3600 * hour + job / 1000, 2) for hour in range(6) for job in range(200)])
+    keys = REPLAY + "consumers = 8; expect = item_latency_p99_ns <= 59 s; "
+    text = run(keys + "trace_volume = 50 % .. 400 % + 5 %; search = highest trace_volume")
+    assert estimate(text) == answer() == 120 and "steady traffic" in text, text
+    assert "use trace_volume" in run(keys + "trace_speed = 100 % .. 400 % + 25 %; search = highest trace_speed")
+
+
+def test_both_clocks_replay_the_volume():
+    log([(k / 1000, 0) for k in range(200)])
+    run(REPLAY + "trace_volume = 100 %, 300 %; trace_spread = 0, 50 ms", "clock=real, virtual")
+    offered = collections.Counter(round(float(row["rate_offered_mean_per_s"]) * int(row["duration_ns"]) / 1e9) for row in read())
+    assert offered == {200: 4, 600: 4} and len({row["trace_digest"] for row in read()}) == 1, offered
+    assert sorted(items().values()) == [200] * 4 + [600] * 4, items()
+
+
+def test_coarse_timestamps_are_named_with_their_remedy():
+    rows = log(poisson(200, 0.017, 12))
+    keys = SIZING + "expect = item_latency_p99_ns <= 100 ms"
+    assert "coarse" not in run(keys)
+    true = answer()
+    log([(int(time), work) for time, work in rows])
+    assert f"set trace_spread = 1 s; the estimate is then {true:.0f} " in run(keys) and answer() > 5 * true
+    for text in (tool("show"), tool("plan", "a.ini"), run(keys, "search=none", "consumers=9", code=3)):
+        assert "trace_spread = 1 s" in text, text
+    text = run(keys, "trace_spread=1 s", "repetitions=3")
+    assert "coarse" not in text and 0 <= answer() - true <= 1 and estimate(text) == answer(), text
+    assert len({row["item_latency_mean_ns"] for row in read()}) == 6
+    assert "coarse" not in run(keys, "expect=item_latency_p99_ns <= 5 s")
+    log([(time, int(work * 20)) for time, work in rows[:200]])
+    assert "durations were rounded down" in run(keys, "expect=item_latency_max_ns <= 1 s")
+
+
+def test_a_short_sample_does_not_hide_an_overload():
+    log([(k / 50, 0.23) for k in range(1000)])
+    keys = SIZING + "expect = item_latency_p99_ns <= 1 min"
+    text = run(keys)
+    assert answer() == 3 and "shorter than the limit" in text and "needs at least 12 consumers" in text, text
+    assert "needs at least 12 consumers" in run(keys, "search=none", "consumers=4")
+    assert estimate(run(keys, "expect=item_latency_p99_ns <= 15 s")) == answer() == 12
+
+
+def test_the_lowest_capacity_holds_the_waiting_requests():
+    log([(job // 50 * 10 + job % 50 / 1000, 0.1) for job in range(200)])
+    keys = SIZING + "expect = item_latency_max_ns <= 1.5 s"
+    assert "Up to 36 items waited outside" in run(keys, "capacity=10")
+    capacity = ("consumers=4", "capacity=1 .. 64", "search=lowest capacity")
+    assert "do not fit" in run(keys, *capacity) and answer() == 46
+    assert "waited outside" in run(keys, *capacity, "expect=put_response_max_ns <= 500 ms") and 20 < answer() < 30
+
+
+def test_only_a_drain_that_the_user_set_overrides_the_limit():
+    keys = (QUEUE + "mode = open; arrival = poisson; duration = 2 d; consumers = 4; consume_time = exp(3 min); repetitions = 3; "
+            "rate = 20/h .. 79/h + 1/h; search = highest rate; expect = item_latency_p90_ns <= 15 min")
+    for capacity in ("capacity=1000", "capacity=1"):  # Erlang C allows 72/h
+        assert "/h gives " in run(keys, capacity) and 64 <= answer() * 3600 <= 74, answer() * 3600
+    assert "drain decides this answer" in run(keys, "drain=2 s") and answer() * 3600 < 64
+
+
+def test_opposed_limits_give_the_values_that_meet_both():
+    keys = QUEUE + "mode = open; duration = 5 s; rate = 95/s; consume_time = 100 ms; consumers = 1 .. 64; "
+    limits = "expect = item_latency_max_ns <= 50 ms, consumer_busy_ratio >= 75 %"
+    assert "in the other direction" in run(keys + limits, "search=lowest consumers") and answer() == 10
+    run(keys + limits, "search=highest consumers")
+    assert answer() == 12
+    run(keys + "expect = consumer_busy_ratio >= 75 %", "search=lowest consumers")
+    assert answer() == 10
+    text = run(keys + limits.replace("75", "99"), "search=lowest consumers", code=3)
+    assert "with 9 consumers" in text and "10 consumers fail (consumer_busy_ratio: 95" in text, text
+
+
+def test_any_part_of_a_year_can_be_selected():
+    log([(MONDAY + 43200 * k, 1) for k in range(731)])
+    text = run(SIZING + "trace_start = 350 d; expect = item_latency_max_ns <= 1 s")
+    assert list(items().values()) == [31] and "the worst is 2026-12-21" in text, text
+    assert "0 to 744 h" in run(REPLAY + "duration = 32 d", code=2)
+
+
+if __name__ == "__main__":
+    main(in_folder)
