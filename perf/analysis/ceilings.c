@@ -15,7 +15,7 @@
 #include "perf/statistics/statistics.h"
 #include "histogram_rows.h"
 
-struct reader {
+struct ceilings_reader {
 	const struct csv_table *results;
 	const char *folder; /* NULL once histograms.csv has been tried */
 	struct histogram_rows buckets;
@@ -23,7 +23,7 @@ struct reader {
 	struct histogram histogram;
 };
 
-static void open_buckets(struct reader *reader)
+static void open_buckets(struct ceilings_reader *reader)
 {
 	char path[PATH_MAX], ignored[1];
 	sentence(path, sizeof(path), "%s/" REPORT_HISTOGRAMS_NAME, reader->folder);
@@ -37,8 +37,8 @@ static void open_buckets(struct reader *reader)
 }
 
 /* One histogram of the run in ${row}, valid until the next call. NULL if it is unknown. */
-static const struct histogram *read_histogram(struct reader *reader, size_t row, const char *source,
-                                              enum operation_clock clock)
+static const struct histogram *read_histogram(struct ceilings_reader *reader, size_t row,
+                                              const char *source, enum operation_clock clock)
 {
 	const struct histogram_rows *buckets = &reader->buckets;
 	char ignored[1];
@@ -50,6 +50,7 @@ static const struct histogram *read_histogram(struct reader *reader, size_t row,
 	const size_t count =
 	    csv_index_find(&reader->by_run, csv_read_cell(reader->results, row, "run_id"), &rows);
 	histogram_init(&reader->histogram);
+	reader->histogram.minimum = 0;
 	for (size_t i = 0; i < count; i++) {
 		if (strcmp(csv_read_text(&buckets->table, rows[i], buckets->operation), source) ==
 		        0 &&
@@ -63,7 +64,7 @@ static const struct histogram *read_histogram(struct reader *reader, size_t row,
 }
 
 /* Returns whether any cell is a lower bound. */
-static bool fill_row(struct reader *reader, size_t row, const struct losses *losses,
+static bool fill_row(struct ceilings_reader *reader, size_t row, const struct losses *losses,
                      double *ceilings)
 {
 	const struct csv_table *results = reader->results;
@@ -107,24 +108,59 @@ static bool fill_row(struct reader *reader, size_t row, const struct losses *los
 
 int ceilings_read(const struct csv_table *results, const char *folder, struct ceilings *ceilings)
 {
-	struct reader reader = { .results = results, .folder = folder };
+	struct ceilings_reader *reader = ceilings->reader = malloc(sizeof(*reader));
+	if (reader == NULL)
+		return ENOMEM;
+	*reader = (struct ceilings_reader){ .results = results, .folder = folder };
 	ceilings->rows = (double **)calloc(results->rows + 1, sizeof(*ceilings->rows));
 	ceilings->count = ceilings->rows != NULL ? results->rows : 0;
-	int failure = ceilings->rows != NULL ? 0 : ENOMEM;
-	for (size_t row = 0; row < ceilings->count && failure == 0; row++) {
+	for (size_t row = 0; row < ceilings->count; row++) {
 		const struct losses losses = lower_bounds_of_table(results, row);
 		if (!(losses.skipped > 0 || losses.unfinished > 0 || losses.items_unfinished > 0 ||
 		      losses.jobs_lost > 0 || histogram_rows_truncated(results, row)))
 			continue;
 		ceilings->rows[row] = calloc(results->columns, sizeof(double));
 		if (ceilings->rows[row] == NULL)
-			failure = ENOMEM;
-		else
-			ceilings->any |= fill_row(&reader, row, &losses, ceilings->rows[row]);
+			return ENOMEM;
+		ceilings->any |= fill_row(reader, row, &losses, ceilings->rows[row]);
 	}
-	free(reader.by_run.rows);
-	csv_read_free(&reader.buckets.table);
-	return failure;
+	return ceilings->rows != NULL ? 0 : ENOMEM;
+}
+
+/* Another ${statistic} of the latency of ${column}. */
+static double stored_ns(const struct csv_table *results, size_t row, const struct column *column,
+                        const char *statistic)
+{
+	char name[COLUMN_NAME_BYTES];
+	const int length = (int)(strrchr(column->name, 'p') - column->name);
+	sentence(name, sizeof(name), "%.*s%s_ns", length, column->name, statistic);
+	return csv_read_value(results, row, name);
+}
+
+bool ceilings_percentile(const struct ceilings *ceilings, size_t row, const struct column *column,
+                         double *value_ns, double *ceiling_ns)
+{
+	const struct csv_table *results = ceilings->reader->results;
+	enum operation_clock clock;
+	const char *source = lower_bounds_source(column, &clock);
+	const struct histogram *histogram = read_histogram(ceilings->reader, row, source, clock);
+	const double max_ns = stored_ns(results, row, column, "max");
+	*value_ns = NAN;
+	*ceiling_ns = 0;
+	if (histogram == NULL || (double)histogram->maximum < max_ns)
+		return isnan(max_ns);
+	if (!statistics_quantile_known(histogram->count, column->quantile))
+		return true;
+	const struct losses losses = lower_bounds_of_table(results, row);
+	const struct censoring censoring =
+	    lower_bounds_censoring(&losses, source, clock, histogram);
+	*ceiling_ns = censoring_ceiling_ns(&censoring, histogram, column->quantile);
+	/* The minimum is not stored, but the median's cell is already clamped to it. */
+	const int64_t middle_ns = histogram_quantile(histogram, column->quantile);
+	const bool as_median = middle_ns == histogram_quantile(histogram, 0.5);
+	const double min_ns = as_median ? stored_ns(results, row, column, "p50") : 0;
+	*value_ns = fmin(fmax((double)middle_ns, min_ns), max_ns);
+	return true;
 }
 
 double ceilings_get(const struct ceilings *ceilings, size_t row, int column)
@@ -138,5 +174,10 @@ void ceilings_free(struct ceilings *ceilings)
 	for (size_t row = 0; row < ceilings->count; row++)
 		free(ceilings->rows[row]);
 	free((void *)ceilings->rows);
+	if (ceilings->reader != NULL) {
+		free(ceilings->reader->by_run.rows);
+		csv_read_free(&ceilings->reader->buckets.table);
+	}
+	free(ceilings->reader);
 	*ceilings = (struct ceilings){ .count = 0 };
 }

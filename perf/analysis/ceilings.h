@@ -1,22 +1,34 @@
-/* ceilings.h: the ceiling (see censoring.h) of every cell of a results file. */
+/* ceilings.h: the ceiling (see censoring.h) of every cell of a results file, and the
+ * percentiles that have no cell. Both come from the histograms of single runs. */
 #ifndef PERF_CEILINGS_H
 #define PERF_CEILINGS_H
 
 #include "perf/results/csv_read.h"
+#include "perf/scenario/column.h"
 
 struct ceilings {
 	double **rows; /* by row and column; NULL for a run that has no censored values */
 	size_t count;
 	bool any; /* some cell is a lower bound */
+	struct ceilings_reader *reader;
 };
 
 /* Find the ceilings of ${results}, with the histograms in ${folder} if they are needed and can be
- * read. Call ceilings_free() whatever is returned. Errors: ENOMEM. */
+ * read. Both must outlive ${ceilings}. Call ceilings_free() whatever is returned. Errors: ENOMEM.
+ */
 int ceilings_read(const struct csv_table *results, const char *folder, struct ceilings *ceilings);
 
 /* ${column} may be -1. An empty cell has a ceiling if its percentile is beyond the histogram of an
  * earlier release, and so at least HISTOGRAM_ROWS_OLD_END_NS. */
 double ceilings_get(const struct ceilings *ceilings, size_t row, int column);
+
+/* Compute the value (NAN: none) and the ceiling in ${row} of a percentile that is not stored.
+ * Returns false if the run's histogram is missing or incomplete. */
+bool ceilings_percentile(const struct ceilings *ceilings, size_t row, const struct column *column,
+                         double *value_ns, double *ceiling_ns);
+
+#define CEILINGS_NO_HISTOGRAM                                                                      \
+	"histograms.csv is missing or incomplete; restore it, or use p50, p90 or p99"
 
 void ceilings_free(struct ceilings *ceilings);
 

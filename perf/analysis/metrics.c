@@ -2,10 +2,11 @@
  * sure of any, as the tests are corrected for their number. */
 #include "metrics.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "monitor/base/suggest.h"
-#include "perf/scenario/column.h"
+#include "perf/results/columns.h"
 
 #define LATENCY(prefix, words, of, by, statistic, word, is_usual, q)                               \
 	{                                                                                          \
@@ -22,6 +23,13 @@
 	    LATENCY(prefix, words, operation, clock, "p99", "p99", usual, 0.99),                   \
 	    LATENCY(prefix, words, operation, clock, "p99_9", "p99.9", false, 0.999),              \
 	    LATENCY(prefix, words, NULL, NULL, "max", "max", false, 0)
+
+#define FLOW_LATENCIES(of, usual)                                                                  \
+	LATENCY(of "_latency", of " latency", NULL, NULL, "mean", "mean", false, 0),               \
+	    LATENCY(of "_latency", of " latency", of, "response", "p50", "p50", usual, 0.5),       \
+	    LATENCY(of "_latency", of " latency", of, "response", "p90", "p90", false, 0.9),       \
+	    LATENCY(of "_latency", of " latency", of, "response", "p99", "p99", usual, 0.99),      \
+	    LATENCY(of "_latency", of " latency", NULL, NULL, "max", "max", false, 0)
 
 /* A number of each run that stands in a column of its own. */
 #define COLUMN(column_name, words, unit_name, which_is)                                            \
@@ -52,16 +60,8 @@ static const struct metric metrics[] = {
 	  .column = "items_per_second",
 	  .better = METRIC_MORE,
 	  .usual = true },
-	LATENCY("item_latency", "item latency", NULL, NULL, "mean", "mean", false, 0),
-	LATENCY("item_latency", "item latency", "item", "response", "p50", "p50", true, 0.5),
-	LATENCY("item_latency", "item latency", "item", "response", "p90", "p90", false, 0.9),
-	LATENCY("item_latency", "item latency", "item", "response", "p99", "p99", true, 0.99),
-	LATENCY("item_latency", "item latency", NULL, NULL, "max", "max", false, 0),
-	LATENCY("job_latency", "job latency", NULL, NULL, "mean", "mean", false, 0),
-	LATENCY("job_latency", "job latency", "job", "response", "p50", "p50", false, 0.5),
-	LATENCY("job_latency", "job latency", "job", "response", "p90", "p90", false, 0.9),
-	LATENCY("job_latency", "job latency", "job", "response", "p99", "p99", false, 0.99),
-	LATENCY("job_latency", "job latency", NULL, NULL, "max", "max", false, 0),
+	FLOW_LATENCIES("item", true),
+	FLOW_LATENCIES("job", false),
 	COLUMN("consumer_busy_ratio", "consumers busy", "", METRIC_LESS),
 	COLUMN("backlog_mean", "backlog mean", "", METRIC_LESS),
 	COLUMN("backlog_max", "backlog max", "", METRIC_LESS),
@@ -98,13 +98,42 @@ const struct metric *metrics_all(size_t *count)
 	return metrics;
 }
 
+/* The metric of a percentile without a stored column. Equal names give equal pointers. */
+static const struct metric *derive(const struct metric *stored, const struct column *column)
+{
+	static struct derived {
+		struct metric metric;
+		char label[COLUMN_NAME_BYTES];
+		struct derived *next;
+	} * all;
+	for (const struct derived *at = all; at != NULL; at = at->next) {
+		if (at->metric.name == column->name)
+			return &at->metric;
+	}
+	struct derived *added = malloc(sizeof(*added));
+	if (added == NULL)
+		return NULL;
+	*added = (struct derived){ .metric = *stored, .next = all };
+	snprintf(added->label, sizeof(added->label), "%.*sp%g",
+	         (int)(strlen(stored->label) - strlen("p90")), stored->label,
+	         100 * column->quantile);
+	added->metric.name = added->metric.column = column->name;
+	added->metric.label = added->label;
+	added->metric.quantile = column->quantile;
+	added->metric.stored = stored;
+	all = added;
+	return &added->metric;
+}
+
 const struct metric *metrics_find(const char *name)
 {
 	char room[COLUMN_NAME_BYTES];
-	name = column_canonical(name, room);
+	const struct column *column = columns_find_printed(name);
+	const bool derived = column != NULL && column->stored != NULL;
+	name = derived ? column->stored->name : column_canonical(name, room);
 	for (size_t i = 0; i < METRICS; i++) {
 		if (strcmp(metrics[i].name, name) == 0)
-			return &metrics[i];
+			return derived ? derive(&metrics[i], column) : &metrics[i];
 	}
 	return NULL;
 }
@@ -136,6 +165,7 @@ void metrics_help(FILE *out)
 	      "  put p50, p99    median and 99th percentile of the named operation's latency\n"
 	      "  item p99        time from an item's arrival until a consumer starts on it\n"
 	      "  job p99         the same until its work is finished\n"
+	      "  item p95        any percentile of a latency, such as job_latency_p99_5_ns\n"
 	      "  backlog         mean number of items in a buffer or waiting to be put\n"
 	      "  msg/op          messages between client and server per operation\n"
 	      "  recovery        time from a fault until another worker makes progress\n"

@@ -24,12 +24,13 @@ struct metric {
 	const char *operation;
 	const char *clock;
 	double quantile;
+	const struct metric *stored; /* as in struct column */
 };
 
 /* All metrics; *${count} gets their number. The first one every run that is good has. */
 const struct metric *metrics_all(size_t *count);
 
-/* The metric with this canonical or printed name, or NULL. */
+/* The metric with this canonical or printed name, or NULL. See column_find_printed(). */
 const struct metric *metrics_find(const char *name);
 
 /* The one that it was probably meant to be, or NULL. */

@@ -3,6 +3,7 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "monitor/base/sentence.h"
 #include "perf/results/stored_quality.h"
 #include "perf/results/lower_bounds.h"
 #include "perf/statistics/statistics.h"
@@ -20,6 +21,7 @@ static int read_values(const struct run_set *set, const struct run_set_point *po
 	size_t found = 0;
 	for (size_t i = 0; i < 3; i++)
 		columns[i] = names[i] != NULL ? csv_read_column(table, names[i]) : -1;
+	const struct column *absent = columns[0] < 0 ? columns_find_printed(names[0]) : NULL;
 	for (size_t i = 0; i < point->count; i++) {
 		double cells[] = { NAN, 0, 1 };
 		for (size_t k = 0; k < 3; k++) {
@@ -28,7 +30,12 @@ static int read_values(const struct run_set *set, const struct run_set_point *po
 			                    RUN_SET_ERROR_BYTES) != 0)
 				return EINVAL;
 		}
-		const double ceiling = ceilings_get(&set->ceilings, point->rows[i], columns[0]);
+		double ceiling = ceilings_get(&set->ceilings, point->rows[i], columns[0]);
+		if (absent != NULL && absent->stored != NULL &&
+		    !ceilings_percentile(&set->ceilings, point->rows[i], absent, &cells[0],
+		                         &ceiling))
+			return sentence(error, RUN_SET_ERROR_BYTES, "%s: cannot compute %s: %s",
+			                set->folder, absent->name, CEILINGS_NO_HISTOGRAM);
 		if (isnan(cells[0]) && ceiling > 0)
 			cells[0] = HISTOGRAM_ROWS_OLD_END_NS;
 		const double value = (cells[0] + cells[1]) / cells[2];

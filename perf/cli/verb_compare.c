@@ -42,6 +42,9 @@ static int read_metrics(struct option_parser *parser)
 		const struct metric *metric = metrics_find(name);
 		const char *meant = metrics_suggest(name);
 		const struct column *column = columns_find_printed(name);
+		char error[RUN_SET_ERROR_BYTES];
+		if (column_check_percentile(name, error, sizeof(error)) != 0)
+			return options_refuse(parser, "%s", error);
 		if (metric == NULL && column != NULL)
 			return options_refuse(
 			    parser,

@@ -226,9 +226,12 @@ static int add_metric(struct maker *maker, const struct pair *pair, const struct
 	evidence->base_median = statistics_median(maker->base, base.count);
 	evidence->new_median = statistics_median(maker->new, new.count);
 	if (absent) {
-		sentence(
-		    row->reason, sizeof(row->reason), "neither side has a value for this metric%s",
-		    metric->quantile > 0.5 ? "; the runs may be too short for the percentile" : "");
+		char need[STATISTICS_NEED_BYTES];
+		sentence(row->reason, sizeof(row->reason),
+		         "neither side has a value for this metric");
+		if (metric->quantile > 0.5)
+			sentence_append(row->reason, sizeof(row->reason), "; %s",
+			                statistics_need(metric->quantile, need));
 		return 0;
 	}
 	if (stuck) {

@@ -170,6 +170,7 @@ bool noise_is_of(const struct noise *noise, const char *machine)
 double noise_find(const struct noise *noise, const char *id, const struct metric *metric)
 {
 	double greatest = NAN;
+	metric = metric->stored != NULL ? metric->stored : metric;
 	for (size_t row = 0; row < noise->table.rows; row++) {
 		if (strcmp(csv_read_text(&noise->table, row, noise->metric), metric->name) != 0)
 			continue;

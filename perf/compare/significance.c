@@ -166,14 +166,17 @@ static void test_suite(const struct suite_points *suite, size_t metrics)
 	}
 }
 
-static void gather(const struct significance_row *rows, size_t count, const struct metric *metric,
+/* The points of the metric of row ${first}; none if an earlier row has that metric. */
+static void gather(const struct significance_row *rows, size_t count, size_t first,
                    struct suite_points *suite)
 {
 	suite->count = 0;
 	suite->rounds = EVIDENCE_ROUNDS;
 	for (size_t i = 0; i < count; i++) {
 		struct evidence *evidence = rows[i].evidence;
-		if (rows[i].metric != metric || isnan(evidence->trimmed.mean))
+		if (rows[i].metric == rows[first].metric && i < first)
+			return;
+		if (rows[i].metric != rows[first].metric || isnan(evidence->trimmed.mean))
 			continue;
 		suite->points[suite->count++] = evidence;
 		suite->rounds = MIN(suite->rounds, MIN(evidence->base_n, evidence->new_n));
@@ -182,19 +185,17 @@ static void gather(const struct significance_row *rows, size_t count, const stru
 
 int significance_pool(const struct significance_row *rows, size_t count)
 {
-	size_t known;
 	size_t tested = 0;
-	const struct metric *metrics = metrics_all(&known);
 	struct suite_points suite = { .points = (struct evidence **)calloc(
 		                          count + 1, sizeof(struct evidence *)),
 		                      .scratch = calloc(count + 1, sizeof(double)) };
 	const int failure = suite.points != NULL && suite.scratch != NULL ? 0 : ENOMEM;
-	for (size_t i = 0; i < known && failure == 0; i++) {
-		gather(rows, count, &metrics[i], &suite);
+	for (size_t i = 0; i < count && failure == 0; i++) {
+		gather(rows, count, i, &suite);
 		tested += suite.count >= SUITE_POINTS_MIN;
 	}
-	for (size_t i = 0; i < known && failure == 0; i++) {
-		gather(rows, count, &metrics[i], &suite);
+	for (size_t i = 0; i < count && failure == 0; i++) {
+		gather(rows, count, i, &suite);
 		if (suite.count >= SUITE_POINTS_MIN)
 			test_suite(&suite, tested);
 	}

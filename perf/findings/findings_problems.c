@@ -92,6 +92,9 @@ static void add_expectation(struct findings *findings, const struct expect_group
 	char limit[EXPECT_PRINT_BYTES], value[COLUMNS_CELL_BYTES], name[POINT_NAME_BYTES];
 	expect_name(worst->expectation, limit);
 	expect_table_name(worst, value, sizeof(value));
+	char why[2 * STATISTICS_NEED_BYTES] = "", need[STATISTICS_NEED_BYTES];
+	if (worst->cell != NULL && *worst->cell == '\0' && worst->expectation->column->quantile > 0)
+		sentence(why, sizeof(why), " No value: %s.", expect_table_why_empty(worst, need));
 	for (size_t i = 0; i < group->count; i++) {
 		const struct expect_verdict *verdict = &group->verdicts[i];
 		size_t *rows;
@@ -115,10 +118,7 @@ static void add_expectation(struct findings *findings, const struct expect_group
 		    judged, sentence_s(judged), value, point_list_end(&points),
 		    worst->at_least ? " Operations or items were skipped or unfinished; lower the "
 		                      "load, or raise drain or max_lag."
-		    : worst->cell != NULL && *worst->cell == '\0' &&
-		            worst->expectation->column->quantile > 0.5
-		        ? " A p99 needs 1,000 operations per run, and a p99.9 needs 10,000."
-		        : "");
+		                    : why);
 	else if (worst->cell != NULL && worst->expectation->column->type != COLUMN_TEXT)
 		findings_add(findings, FINDING_FIGURE, "%s is met in every run of %s (worst: %s).",
 		             limit, worst->point->scenario->name, value);

@@ -114,15 +114,14 @@ static bool lacks_latency(const struct column *column, const struct factors *fac
                           char why[KEYS_SENTENCE_BYTES])
 {
 	const int64_t most = most_operations(column, factors);
+	char need[STATISTICS_NEED_BYTES];
 	if (!is_performed(column->operation, factors))
 		sentence(why, KEYS_SENTENCE_BYTES, "workload = %s does not time this operation",
 		         workload_names[factors->workload]);
 	else if (most < INT64_MAX && column->quantile < 1 &&
 	         !statistics_quantile_known((uint64_t)most, column->quantile))
-		sentence(
-		    why, KEYS_SENTENCE_BYTES,
-		    "a percentile needs 10 operations above it, and a run has at most %" PRId64,
-		    most);
+		sentence(why, KEYS_SENTENCE_BYTES, "%s, and a run has at most %" PRId64,
+		         statistics_need(column->quantile, need), most);
 	else
 		return false;
 	return true;

@@ -3,9 +3,12 @@
 
 #include <ctype.h>
 #include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "monitor/base/sentence.h"
+#include "perf/base/units.h"
 
 /* In lower case, with underscores for spaces. Latencies follow a rule instead. */
 static const char *const aliases[][2] = {
@@ -33,12 +36,31 @@ static const char *const aliases[][2] = {
 	{ "poll", "poll_interval_ns" },
 };
 
+/* The "_p99_5" in ${name} if only ${ending} follows it, or NULL. */
+static const char *find_percentile(const char *name, const char *ending)
+{
+	const char *p = strrchr(name, 'p');
+	if (p == NULL || p == name || p[-1] != '_' || !isdigit((unsigned char)p[1]))
+		return NULL;
+	return strcmp(p + 1 + strspn(p + 1, "0123456789_"), ending) == 0 ? p - 1 : NULL;
+}
+
+/* 0.995 for "_p99_5_ns"; 0 for an invalid number. */
+static double quantile_of(const char *percentile)
+{
+	char whole[3] = "", decimals[5] = "", percent[UNITS_TEXT_BYTES];
+	int end = 0;
+	int64_t ppm = 0;
+	(void)sscanf(percentile, "_p%2[0-9]%n_%4[0-9]%n", whole, &end, decimals, &end);
+	sentence(percent, sizeof(percent), "%s.%s0 %%", whole, decimals);
+	(void)units_read_percent(percent, &ppm);
+	return strcmp(percentile + end, "_ns") == 0 ? (double)ppm / 1e6 : 0;
+}
+
 const char *column_canonical(const char *printed, char name[COLUMN_NAME_BYTES])
 {
-	static const char *const statistics[][2] = { { "_p50", "p50" },   { "_p90", "p90" },
-		                                     { "_p99", "p99" },   { "_p99_9", "p99_9" },
-		                                     { "_mean", "mean" }, { "_max", "max" },
-		                                     { "50", "p50" },     { "99", "p99" } };
+	static const char *const endings[] = { "_mean", "_max", "50", "99" };
+	char statistic[COLUMN_NAME_BYTES];
 	size_t length = 0;
 	for (printed += strspn(printed, " "); *printed && length + 1 < COLUMN_NAME_BYTES; printed++)
 		name[length++] =
@@ -52,26 +74,74 @@ const char *column_canonical(const char *printed, char name[COLUMN_NAME_BYTES])
 	}
 	if (strncmp(name, "backlog", strlen("backlog")) == 0) /* a count, not a latency */
 		return name;
-	for (size_t i = 0; i < sizeof(statistics) / sizeof(statistics[0]); i++) {
-		const size_t tail = strlen(statistics[i][0]);
-		if (length <= tail || strcmp(name + length - tail, statistics[i][0]) != 0)
-			continue;
-		name[length - tail] = '\0';
-		const bool flow = strcmp(name, "item") == 0 || strcmp(name, "job") == 0;
-		sentence_append(name, COLUMN_NAME_BYTES, "%s_%s_ns", flow ? "_latency" : "",
-		                statistics[i][1]);
-		break;
+	const char *tail = find_percentile(name, "");
+	for (size_t i = 0; i < sizeof(endings) / sizeof(endings[0]) && tail == NULL; i++) {
+		const size_t bytes = strlen(endings[i]);
+		if (length > bytes && strcmp(name + length - bytes, endings[i]) == 0)
+			tail = name + length - bytes;
 	}
+	if (tail == NULL)
+		return name;
+	sentence(statistic, sizeof(statistic), "%s%s", *tail == '_' ? "" : "_p", tail);
+	name[tail - name] = '\0';
+	const bool flow = strcmp(name, "item") == 0 || strcmp(name, "job") == 0;
+	sentence_append(name, COLUMN_NAME_BYTES, "%s%s_ns", flow ? "_latency" : "", statistic);
 	return name;
+}
+
+static const struct column *find(const struct column_table *table, const char *name)
+{
+	for (const struct column *at = table->columns; at < table->columns + table->count; at++) {
+		if (strcmp(at->name, name) == 0)
+			return at;
+	}
+	return NULL;
+}
+
+/* The latencies that have a stored histogram are those with a p90 column. */
+static const struct column *derive(const struct column_table *table, const char *name)
+{
+	static struct derived {
+		struct column column;
+		char name[COLUMN_NAME_BYTES];
+		struct derived *next;
+	} * all;
+	for (const struct derived *at = all; at != NULL; at = at->next) {
+		if (strcmp(at->name, name) == 0)
+			return &at->column;
+	}
+	char p90[COLUMN_NAME_BYTES] = "";
+	const char *percentile = find_percentile(name, "ns");
+	if (percentile != NULL && quantile_of(percentile) > 0)
+		sentence(p90, sizeof(p90), "%.*s_p90_ns", (int)(percentile - name), name);
+	const struct column *stored = find(table, p90);
+	struct derived *added = stored != NULL ? malloc(sizeof(*added)) : NULL;
+	if (added == NULL)
+		return NULL;
+	*added = (struct derived){ .column = *stored, .next = all };
+	added->column.name = strcpy(added->name, name);
+	added->column.quantile = quantile_of(percentile);
+	added->column.stored = stored;
+	all = added;
+	return &added->column;
 }
 
 const struct column *column_find_printed(const struct column_table *table, const char *printed)
 {
 	char room[COLUMN_NAME_BYTES];
-	const char *name = column_canonical(printed, room);
-	for (const struct column *at = table->columns; at < table->columns + table->count; at++) {
-		if (strcmp(at->name, printed) == 0 || strcmp(at->name, name) == 0)
-			return at;
-	}
-	return NULL;
+	const char *name = find(table, printed) != NULL ? printed : column_canonical(printed, room);
+	const struct column *column = find(table, name);
+	return column != NULL ? column : derive(table, name);
+}
+
+int column_check_percentile(const char *printed, char *error, size_t room)
+{
+	char name[COLUMN_NAME_BYTES];
+	const char *percentile = find_percentile(column_canonical(printed, name), "ns");
+	if (percentile == NULL || quantile_of(percentile) > 0)
+		return 0;
+	return sentence(error, room,
+	                "invalid percentile in \"%s\": it must be above 0 and below 100, with up "
+	                "to 4 decimals; write p99_9 for 99.9 %%, or max for the maximum",
+	                printed);
 }

@@ -38,6 +38,8 @@ struct column {
 	double quantile; /* of latencies, or one of cells.h's numbers */
 	enum operation operation;
 	enum operation_clock clock;
+	/* Only for a percentile that no file has: the p90 column of the same latency. */
+	const struct column *stored;
 };
 
 /* A table of them. */
@@ -52,7 +54,11 @@ enum { COLUMN_NAME_BYTES = 64 };
  * result is ${name} or a constant. */
 const char *column_canonical(const char *printed, char name[COLUMN_NAME_BYTES]);
 
-/* The column with this canonical or printed name, or NULL. */
+/* The column with this canonical or printed name, or NULL. A latency has a column for any
+ * percentile, which is created on first use and never freed. Not thread-safe. */
 const struct column *column_find_printed(const struct column_table *table, const char *printed);
+
+/* Returns EINVAL with a message if ${printed} names an impossible percentile, and otherwise 0. */
+int column_check_percentile(const char *printed, char *error, size_t room);
 
 #endif

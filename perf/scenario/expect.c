@@ -166,6 +166,8 @@ static int read_one(const char *text, const struct column_table *columns,
 	snprintf(name, sizeof(name), "%.*s", (int)printed_bytes, text);
 	if (column_find_printed(columns, name) != NULL)
 		name_bytes = printed_bytes;
+	else if (column_check_percentile(name, wrong, KEYS_SENTENCE_BYTES) != 0)
+		return EINVAL;
 	else if (strcmp(column_canonical(name, room), "workers_cpu_per_operation_ns") == 0)
 		return sentence(wrong, KEYS_SENTENCE_BYTES,
 		                "expect: %s is not a column; use the total, workers_cpu_ns", name);

@@ -464,7 +464,8 @@ static const struct key rule_keys[] = {
 	      "inherited value." },
 	{ "expect", KEY_OF_RULES, KEY_EXPECTATIONS, .fallback = "none",
 	  .help = "Conditions on result columns (see `performance_test help columns`) that every "
-	          "run must meet, such as `expect = audit, put_p99_ns <= 50 ms`. The name of a "
+	          "run must meet, such as `expect = audit, put_p99_ns <= 50 ms`. A latency can "
+	          "have any percentile, such as `item_latency_p95_ns`. The name of a "
 	          "text column alone means `COLUMN = ok`. An empty cell, such as a p99 of fewer "
 	          "than 1,000 operations, fails its condition. `run` prints PASS or FAIL for each, "
 	          "and exits with status 3 if one fails. `none` cancels an inherited value." },

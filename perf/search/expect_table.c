@@ -15,6 +15,11 @@
 #include "perf/base/units.h"
 #include "perf/results/stored_quality.h"
 
+struct expect_cell {
+	struct expect_cell *next;
+	char text[UNITS_TEXT_BYTES];
+};
+
 /* Whether cell ${a} is further from what is wanted than the cell of ${than}, or that has none. */
 static bool is_worse(const char *a, bool undecided, const struct expect_verdict *than)
 {
@@ -67,6 +72,27 @@ static bool only_fills(const struct csv_table *results, size_t row,
 	       (stored_quality_codes(results, row) & QUALITY_ANY_BACKLOG);
 }
 
+/* The cell of a percentile that is not stored. It lives as long as ${table}. */
+static const char *compute_cell(struct expect_table *table, size_t row,
+                                struct expect_verdict *verdict, double *ceiling)
+{
+	double value_ns;
+	if (!ceilings_percentile(&table->results->ceilings, row, verdict->expectation->column,
+	                         &value_ns, ceiling))
+		verdict->unreadable = CEILINGS_NO_HISTOGRAM;
+	if (isnan(value_ns))
+		return "";
+	struct expect_cell *cell = malloc(sizeof(*cell));
+	if (cell == NULL) {
+		verdict->unreadable = "out of memory";
+		return "";
+	}
+	cell->next = table->cells;
+	table->cells = cell;
+	sentence(cell->text, sizeof(cell->text), "%.0f", value_ns);
+	return cell->text;
+}
+
 void expect_table_judge(struct expect_table *table, struct expect_verdict *verdict)
 {
 	const struct csv_index *by_point = &table->by_point;
@@ -92,9 +118,10 @@ void expect_table_judge(struct expect_table *table, struct expect_verdict *verdi
 			verdict->waived++;
 			continue;
 		}
+		double ceiling = good ? ceilings_get(&table->results->ceilings, row, column) : 0;
+		if (column < 0 && verdict->expectation->column->stored != NULL)
+			cell = compute_cell(table, row, verdict, &ceiling);
 		const bool holds = good && expect_holds(verdict->expectation, cell);
-		const double ceiling =
-		    good ? ceilings_get(&table->results->ceilings, row, column) : 0;
 		const bool undecided = holds && could_break(verdict->expectation, cell, ceiling);
 		const bool inflated = holds && only_fills(results, row, verdict);
 		verdict->inflated |= inflated;
@@ -207,6 +234,15 @@ void expect_table_name(const struct expect_verdict *verdict, char *text, size_t 
 	}
 }
 
+const char *expect_table_why_empty(const struct expect_verdict *verdict,
+                                   char text[STATISTICS_NEED_BYTES])
+{
+	const double quantile = verdict->expectation->column->quantile;
+	if (verdict->unreadable != NULL)
+		return verdict->unreadable;
+	return quantile > 0 && quantile < 1 ? statistics_need(quantile, text) : "not measured";
+}
+
 /* The worst of ${count} verdicts on one expectation. */
 static const struct expect_verdict *find_worst(const struct expect_verdict *verdicts, size_t count)
 {
@@ -242,6 +278,8 @@ void expect_table_free(struct expect_table **table)
 {
 	if (*table == NULL)
 		return;
+	for (struct expect_cell *cell; (cell = (*table)->cells) != NULL; free(cell))
+		(*table)->cells = cell->next;
 	free((*table)->by_point.rows);
 	free((*table)->verdicts);
 	free(*table);

@@ -7,6 +7,7 @@
 
 #include "perf/analysis/run_set.h"
 #include "perf/scenario/expect.h"
+#include "perf/statistics/statistics.h"
 
 /* One expectation at one point. */
 struct expect_verdict {
@@ -21,6 +22,7 @@ struct expect_verdict {
 	bool inflated;    /* a run reached the operation rate only by filling its buffer */
 	bool passed;      /* there are runs, and all met it */
 	bool lacking;     /* the engine does not have what was to be run */
+	const char *unreadable; /* why a percentile could not be computed, or NULL */
 };
 
 struct expect_table {
@@ -28,7 +30,8 @@ struct expect_table {
 	struct csv_index by_point;       /* the runs of all builds */
 	struct expect_verdict *verdicts; /* in the order of scenarios, expectations, points */
 	size_t count;
-	size_t failed; /* of the verdicts */
+	size_t failed;             /* of the verdicts */
+	struct expect_cell *cells; /* the computed percentiles */
 };
 
 /* Judge ${results}, which must outlive *${table}, by the expectations of their resolved.ini. Call
@@ -53,6 +56,10 @@ bool expect_table_next(const struct expect_table *table, struct expect_group *gr
 
 /* "61.2 ms", in the unit in which the limit was written; "no value" of an empty cell. */
 void expect_table_name(const struct expect_verdict *verdict, char *text, size_t room_bytes);
+
+/* Why the cell of ${verdict} is empty. The result is ${text} or a constant. */
+const char *expect_table_why_empty(const struct expect_verdict *verdict,
+                                   char text[STATISTICS_NEED_BYTES]);
 
 /* Free *${table} and null it; it may be NULL. */
 void expect_table_free(struct expect_table **table);

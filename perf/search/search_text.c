@@ -269,10 +269,10 @@ void search_text_sentence(const struct search_answer *answer, bool named,
 		                undecided->error);
 	else if (undecided != NULL)
 		sentence_append(
-		    text, SEARCH_TEXT_BYTES,
-		    "; %s is undecided, because %s is empty (a p99 needs 1,000 operations per run)",
-		    value_of(answer, undecided, part),
-		    undecided->verdict.expectation->column->name);
+		    text, SEARCH_TEXT_BYTES, "; %s is undecided, because %s is empty (%s)",
+		    value_of(answer, undecided, part), undecided->verdict.expectation->column->name,
+		    expect_table_why_empty(&undecided->verdict,
+		                           (char[STATISTICS_NEED_BYTES]){ 0 }));
 	sentence_append(text, SEARCH_TEXT_BYTES, ".");
 }
 

@@ -61,9 +61,12 @@ int show_metrics_spread(const struct run_set *results, size_t index, const char 
                         struct spread *spread, char error[RUN_SET_ERROR_BYTES])
 {
 	const struct metric *known = metrics_find(metric);
+	const struct metric *stored = known && known->stored ? known->stored : known;
 	int failure;
 
-	if (csv_read_column(&results->table, known ? known->column : metric) < 0) {
+	if (csv_read_column(&results->table, stored ? stored->column : metric) < 0) {
+		if (column_check_percentile(metric, error, RUN_SET_ERROR_BYTES) != 0)
+			return EINVAL;
 		const char **names = calloc(results->table.columns + 1, sizeof(*names));
 		const char *meant;
 

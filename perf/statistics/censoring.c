@@ -3,6 +3,8 @@
 
 #include <math.h>
 
+#include "statistics.h"
+
 /* A closed loop ends with items in its buffer, and a few of them may happen to be older than any
  * delivered item. More or much older leftovers were held up. */
 static const double leftover_share_max = 0.1;
@@ -53,14 +55,14 @@ double censoring_ceiling_ns(const struct censoring *censoring, const struct hist
 		                        leftover_age_max * bucket_end_ns(histogram, finished);
 		return normal ? 0 : INFINITY;
 	}
-	const double rank = ceil(quantile * (count + censoring->omitted));
+	const double rank = statistics_rank(count + censoring->omitted, quantile);
 	if (censoring->leftovers)
 		return rank <= finished ? 0 : INFINITY;
 	/* At worst, every counted value moves from below the percentile to above it. */
 	double ceiling_ns = bucket_end_ns(histogram, rank);
 	if (ceiling_ns > censoring->youngest_ns)
 		ceiling_ns = bucket_end_ns(histogram, rank + censoring->counted);
-	const bool stays =
-	    isfinite(ceiling_ns) && ceiling_ns == bucket_end_ns(histogram, ceil(quantile * count));
+	const bool stays = isfinite(ceiling_ns) &&
+	                   ceiling_ns == bucket_end_ns(histogram, statistics_rank(count, quantile));
 	return stays ? 0 : ceiling_ns;
 }

@@ -4,6 +4,8 @@
 #include <math.h>
 #include <string.h>
 
+#include "statistics.h"
+
 void histogram_init(struct histogram *histogram)
 {
 	histogram_init_totals(histogram);
@@ -91,8 +93,7 @@ void histogram_merge(struct histogram *histogram, const struct histogram *other)
 
 int64_t histogram_quantile(const struct histogram *histogram, double q)
 {
-	double wanted = ceil(q * (double)histogram->count);
-	uint64_t rank = wanted < 1.0 ? 1 : (uint64_t)wanted;
+	const uint64_t rank = (uint64_t)statistics_rank((double)histogram->count, q);
 	if (rank >= histogram->count && histogram->count > 0)
 		return histogram->maximum;
 	uint64_t seen = 0;

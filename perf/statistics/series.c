@@ -1,7 +1,6 @@
 /* series.c: the arithmetic of intervals. */
 #include "series.h"
 
-#include <math.h>
 #include <string.h>
 
 #include "statistics.h"
@@ -80,8 +79,7 @@ void series_merge(struct series_interval *interval, const struct series_interval
 
 int64_t series_quantile(const struct series_interval *interval, double q)
 {
-	double wanted = ceil(q * (double)interval->count);
-	uint64_t rank = wanted < 1.0 ? 1 : (uint64_t)wanted;
+	const uint64_t rank = (uint64_t)statistics_rank((double)interval->count, q);
 	if (interval->count == 0)
 		return -1;
 	if (rank >= interval->count)

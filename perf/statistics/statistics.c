@@ -8,11 +8,34 @@
 #include <gsl/gsl_cdf.h>
 #include <gsl/gsl_statistics_double.h>
 
+#include "monitor/base/sentence.h"
+
+/* 10 / (1 - 0.999) is 10,000 except for rounding, which must not decide. */
+static double samples_needed(double q)
+{
+	return ceil(STATISTICS_TAIL_SAMPLES / (1.0 - q) / (1.0 + 1e-9));
+}
+
 bool statistics_quantile_known(uint64_t count, double q)
 {
-	/* 10,000 * (1 - 0.999) is 10 but for rounding, which must not decide. */
-	double beyond = (double)count * (1.0 - q);
-	return beyond * (1.0 + 1e-9) >= STATISTICS_TAIL_SAMPLES;
+	return q < 1 && (double)count >= samples_needed(q);
+}
+
+const char *statistics_need(double q, char text[STATISTICS_NEED_BYTES])
+{
+	const long count = lround(samples_needed(q));
+	long unit = count >= 1000000 ? 1000000 : count >= 1000 ? 1000 : 1;
+	sentence(text, STATISTICS_NEED_BYTES, "a p%g needs %ld", 100 * q, count / unit);
+	while ((unit /= 1000) > 0)
+		sentence_append(text, STATISTICS_NEED_BYTES, ",%03ld", count / unit % 1000);
+	sentence_append(text, STATISTICS_NEED_BYTES, " operations per run");
+	return text;
+}
+
+/* In floating point, 0.55 * 100 is slightly more than 55. */
+double statistics_rank(double count, double q)
+{
+	return fmax(ceil(q * count * (1 - 0x1p-51)), 1);
 }
 
 static int compare(const void *left, const void *right)

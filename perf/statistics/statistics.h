@@ -10,7 +10,7 @@
 #include <stdint.h>
 
 /* A percentile with fewer samples beyond it than this is an accident, and is not reported. */
-enum { STATISTICS_TAIL_SAMPLES = 10 };
+enum { STATISTICS_TAIL_SAMPLES = 10, STATISTICS_NEED_BYTES = 64 };
 
 /* What an interval is for, where nothing else is said; and how many runs one takes. */
 #define STATISTICS_LEVEL 0.95
@@ -18,6 +18,12 @@ enum { STATISTICS_RUNS_MIN = 6, STATISTICS_RESAMPLES = 10000 };
 
 /* Whether ${count} samples carry the quantile ${q}: at least STATISTICS_TAIL_SAMPLES beyond it. */
 bool statistics_quantile_known(uint64_t count, double q);
+
+/* Returns "a p95 needs 200 operations per run" in ${text}. */
+const char *statistics_need(double q, char text[STATISTICS_NEED_BYTES]);
+
+/* The nearest rank of the quantile ${q} among ${count} samples, counted from 1. */
+double statistics_rank(double count, double q);
 
 void statistics_sort(double *values, size_t count);
 
