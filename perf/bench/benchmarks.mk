@@ -43,6 +43,10 @@ bench-python: build-all ## compare the client CPU time of the Python package and
 	@.ci/install-packages python3-redis python3-hiredis redis-server
 	/usr/bin/python3 perf/bench/python_clients.py $(B)
 
+bench-search: build-all ## compare a capacity search with the same study in SimPy
+	@.ci/install-packages python3-simpy3
+	/usr/bin/python3 perf/bench/search_speed.py $(B) $(OPTIONS)
+
 partitions: build-all ## check and time failover under kills, pauses and partitions
 	@.ci/install-packages python3 etcd-server iproute2 util-linux mount
 	/usr/bin/python3 perf/bench/partitions.py $(B) $(OPTIONS)
@@ -60,4 +64,4 @@ plots: build-all ## regenerate the manual's tables and charts from results/refer
 	@.ci/install-packages python3 pngquant
 	/usr/bin/python3 perf/reference/publish.py $(B)
 
-.PHONY: engines microbench validate recovery failover bench-python partitions hostile reference plots
+.PHONY: engines microbench validate recovery failover bench-python bench-search partitions hostile reference plots
