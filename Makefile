@@ -37,7 +37,7 @@ PACKAGES_LIB   := gcc libc6-dev make pkg-config libzmq3-dev libcjson-dev uthash-
 # Client libraries for the etcd journal and for the engines that measure other systems.
 PACKAGES_CLIENTS := libcurl4-openssl-dev libnghttp2-dev libhiredis-dev libpq-dev libzookeeper-mt-dev python3-dev
 PACKAGES_BUILD := $(PACKAGES_LIB) $(PACKAGES_CLIENTS) libcsv-dev libbsd-dev libgsl-dev libsqlite3-dev sqlite3 \
-                  libmicrohttpd-dev gnuplot-nox openssl
+                  libmicrohttpd-dev zlib1g-dev gnuplot-nox openssl
 PACKAGES_DEB   := $(PACKAGES_BUILD) build-essential debhelper dh-python lintian
 
 WARNINGS   := -Wall -Wextra -Wshadow -Wconversion -Wstrict-prototypes -Wmissing-prototypes \
@@ -50,13 +50,13 @@ ALL_LDFLAGS  = -pthread $(if $(SANITIZE),-fsanitize=$(SANITIZE)) $(LDFLAGS)
 
 LIBS_CLIENT := -Wl,--as-needed -lzmq -lcjson -lm -lrt
 LIBS_SERVER := $(LIBS_CLIENT) -lsqlite3 -lmicrohttpd
-LIBS        := $(LIBS_SERVER) -lcsv -lgsl -lgslcblas
+LIBS        := $(LIBS_SERVER) -lcsv -lz -lgsl -lgslcblas
 
 # What each part needs to be built, as HEADER=PACKAGE. `make -s missing-PART` prints the packages that are not installed.
 needs_of_library          := zmq.h=libzmq3-dev cjson/cJSON.h=libcjson-dev uthash.h=uthash-dev openssl/ssl.h=libssl-dev
 needs_of_dmonitor         := $(needs_of_library)
 needs_of_monitor_server   := $(needs_of_library) bsd/sys/tree.h=libbsd-dev sqlite3.h=libsqlite3-dev microhttpd.h=libmicrohttpd-dev
-needs_of_performance_test := $(needs_of_monitor_server) csv.h=libcsv-dev gsl/gsl_cdf.h=libgsl-dev
+needs_of_performance_test := $(needs_of_monitor_server) csv.h=libcsv-dev zlib.h=zlib1g-dev gsl/gsl_cdf.h=libgsl-dev
 missing_packages = for need in $(needs_of_$(1)); do \
 	echo "\#include <$${need%=*}>" | $(CC) $(CPPFLAGS) $(CFLAGS) -E -xc - >/dev/null 2>&1 || echo "$${need\#*=}"; done
 

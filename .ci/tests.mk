@@ -4,7 +4,7 @@ SECONDS ?= 30
 TESTS   :=
 COMMA   := ,
 
-PACKAGES_TEST  := $(PACKAGES_BUILD) g++ git libcmocka-dev openssl python3 python3-zmq locales iproute2 util-linux mount
+PACKAGES_TEST  := $(PACKAGES_BUILD) g++ git jq libcmocka-dev openssl python3 python3-zmq locales iproute2 util-linux mount
 PACKAGES_GATE  := $(PACKAGES_TEST) clang clang-format clang-tidy shellcheck flake8 mypy mandoc binutils abigail-tools
 PACKAGES_CI    := $(PACKAGES_GATE) $(PACKAGES_ENGINES) libclang-rt-dev llvm spin tcc valgrind \
                   chromium poppler-utils cmake meson ninja-build \

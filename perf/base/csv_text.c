@@ -30,26 +30,36 @@ static int read_bytes(FILE *file, size_t most_bytes, struct csv_text *text)
 	return ferror(file) ? errno : 0;
 }
 
+int csv_text_decode(struct csv_text *text)
+{
+	struct csv_text made = { .cut = text->cut };
+	if (strnlen(text->bytes, 2) == 2 && (unsigned char)text->bytes[0] < 0x80 &&
+	    memchr(text->bytes, 0xb5, text->length) == NULL)
+		return 0; /* no mark, no UTF-16 and no micro sign, so a copy would be the same */
+	const int failure = encoding_to_utf8(text->bytes, text->length, &made.bytes, &made.length);
+	if (failure != 0)
+		return failure;
+	/* All but a mark at the front is as it was, or nothing is. */
+	made.converted =
+	    made.length > text->length ||
+	    memcmp(text->bytes + text->length - made.length, made.bytes, made.length) != 0;
+	free(text->bytes);
+	*text = made;
+	return 0;
+}
+
 int csv_text_read(const char *path, size_t most_bytes, struct csv_text *text)
 {
 	struct csv_text read = { .bytes = NULL };
-	struct csv_text made = { .bytes = NULL };
 	FILE *file = fopen(path, "re");
 	if (file == NULL)
 		return errno;
 	int failure = read_bytes(file, most_bytes, &read);
 	fclose(file);
-	if (failure == 0)
-		failure = encoding_to_utf8(read.bytes, read.length, &made.bytes, &made.length);
-	if (failure == 0) {
-		/* All but a mark at the front is as it was, or nothing is. */
-		made.converted =
-		    made.length > read.length ||
-		    memcmp(read.bytes + read.length - made.length, made.bytes, made.length) != 0;
-		made.cut = read.cut;
-		*text = made;
-	}
-	free(read.bytes);
+	if (failure == 0 && (failure = csv_text_decode(&read)) == 0)
+		*text = read;
+	else
+		free(read.bytes);
 	return failure;
 }
 
@@ -61,6 +71,8 @@ const char *csv_text_other_format(const char *text)
 		        { "\xd0\xcf\x11\xe0", "an Excel .xls workbook" },
 		        { "\x1f\x8b", "compressed with gzip" },
 		        { "\x28\xb5\x2f\xfd", "compressed with zstd" },
+		        { "\3757zXZ", "compressed with xz" },
+		        { "BZh91AY", "compressed with bzip2" },
 		        { "PAR1\x15", "a Parquet file" },
 		        { "{\"", "JSON" },
 		        { "[{", "JSON" } };

@@ -21,6 +21,9 @@ struct csv_text {
  */
 int csv_text_read(const char *path, size_t most_bytes, struct csv_text *text);
 
+/* Replace a file's bytes in ${text} by UTF-8. Errors: EILSEQ; ENOMEM. */
+int csv_text_decode(struct csv_text *text);
+
 /* What ${text} is if it has the signature of another format, such as "compressed with gzip";
  * otherwise NULL. */
 const char *csv_text_other_format(const char *text);

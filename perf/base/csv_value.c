@@ -30,6 +30,8 @@ bool csv_value_is_missing(const char *cell)
 /* How many bytes at ${text} separate groups of digits. */
 static size_t group_space(const char *text)
 {
+	if (*text >= '+' && *text <= '9')
+		return 0;
 	for (size_t i = 0; i < sizeof(group_spaces) / sizeof(group_spaces[0]); i++) {
 		size_t length = strlen(group_spaces[i]);
 		if (strncmp(text, group_spaces[i], length) == 0)
@@ -56,7 +58,8 @@ static bool strip(const char *cell, char plain[CSV_VALUE_BYTES])
 		}
 		if (*cell == '\0')
 			break;
-		if (strchr("0123456789+-.,eE", *cell) == NULL || used + 1 == CSV_VALUE_BYTES)
+		if ((!isdigit((unsigned char)*cell) && strchr("+-.,eE", *cell) == NULL) ||
+		    used + 1 == CSV_VALUE_BYTES)
 			return false;
 		plain[used++] = *cell;
 	}

@@ -72,6 +72,7 @@ struct factors {
 	int64_t warmup_ns;
 	int64_t drain_ns;
 	int64_t interval_ns;
+	int64_t trace_bad_rows_ppm;
 	int64_t trace_start_ns;
 	int64_t trace_speed_ppm;
 	int64_t trace_volume_ppm;

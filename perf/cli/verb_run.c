@@ -339,7 +339,8 @@ static int load(const char *file, const struct arguments *arguments, struct job 
 	if (failure == 0)
 		failure = campaign_check(job->suite, job->matrix, &arguments->campaign, error);
 	if (failure != 0) {
-		fprintf(stderr, "%s\n", error);
+		fprintf(stderr, "%s\n%s", error,
+		        job->suite != NULL ? job->suite->trace_advice : "");
 		if (unknown_name)
 			list_shipped();
 		return failure;
@@ -359,6 +360,7 @@ static int load_all(const struct arguments *arguments, struct job *jobs)
 			return EXIT_CODE_USAGE;
 		ignored_options_note(&uses, jobs[i].suite, jobs[i].matrix);
 	}
+	suite_trace_release_texts();
 	ignored_options_warn_repeated(arguments->overrides, arguments->by_own_option,
 	                              arguments->override_count);
 	ignored_options_warn(&arguments->campaign, &uses);

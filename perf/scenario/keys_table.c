@@ -306,24 +306,29 @@ static const struct key scenario_keys[] = {
 	          "`RATE`, which then holds." },
 	{ "trace", SCENARIO(trace), .type = KEY_TEXT, .fallback = "none", .later = true,
 	  .needs = TRAIT(LOAD) | TRAIT(OPEN),
-	  .help = "A CSV file with one request per row, relative to the scenario file. It replaces "
-	          "`rate`, `rate_profile` and `arrival`. With a trace, `mode` defaults to `open`, "
-	          "`duration` to the rest of the trace, `warmup_time` to 0, and `drain` and "
-	          "`max_lag` to `auto`." },
+	  .help =
+	      "A log or pipe with one request per row, relative to the scenario file. It replaces "
+	      "`rate`, `rate_profile` and `arrival`. With a trace, `mode` defaults to `open`, "
+	      "`duration` to the rest of the trace, `warmup_time` to 0, and `drain` and "
+	      "`max_lag` to `auto`." },
 	{ "trace_time", SCENARIO(trace_time), .type = KEY_TEXT, .fallback = "none", .later = true,
 	  .needs = TRAIT(TRACE),
-	  .help = "The trace's column of arrival times: `COLUMN` for ISO 8601 times, or `COLUMN * "
-	          "UNIT` for numbers, such as `timestamp_ms * 1 ms`. The earliest row arrives at "
-	          "time 0." },
+	  .help = "The trace's arrival times: `COLUMN` for dates and times, `DATE + TIME`, or "
+	          "`COLUMN * UNIT` for numbers. Subtract the duration from a time of completion, "
+	          "as in `finished - ms * 1 ms`. The earliest row arrives at time 0." },
 	{ "trace_work", SCENARIO(trace_work), .type = KEY_TEXT, .fallback = "none", .later = true,
 	  .needs = TRAIT(TRACE) | TRAIT(BUFFER) | TRAIT(AUDITED),
-	  .help = "The consumer's work for each row, as `COLUMN * UNIT`, such as `tokens * 20 ms`. "
-	          "It replaces `consume_time`." },
+	  .help = "The consumer's work for each row: `COLUMN * UNIT`, such as `tokens * 20 ms`, a "
+	          "`COLUMN` of durations, or `END - START`. It replaces `consume_time`." },
 	{ "trace_size", SCENARIO(trace_size), .type = KEY_TEXT, .fallback = "none", .later = true,
 	  .needs = TRAIT(TRACE) | TRAIT(BUFFER) | TRAIT(AUDITED),
 	  .help = "The size of each row's item, as `COLUMN * UNIT`, such as `length * 1 B`. "
 	          "`payload` then defaults to the largest size. A size below 8 B is raised; one "
 	          "above `payload` is cut, and counted in `trace_sizes_cut`." },
+	{ "trace_bad_rows", SCENARIO(trace_bad_rows_ppm), PERCENT(100), .not_factor = true,
+	  .fallback = "0", .later = true, .needs = TRAIT(TRACE),
+	  .help = "The share of the trace's rows that may be skipped because a cell is missing, "
+	          "negative or unreadable." },
 	{ "trace_start", SCENARIO(trace_start_ns), TIME(0, DISTRIBUTION_OFFSET_MAX_NS),
 	  .sweepable = true, .fallback = "0", .later = true, .title = "from %",
 	  .needs = TRAIT(TRACE),

@@ -42,6 +42,7 @@ struct suite {
 	} defaults; /* where the values that scenarios start with were set */
 	char
 	    *remarks; /* lines on values that may be meant otherwise than they were read; or NULL */
+	char trace_advice[8192]; /* lines to print after an error of suite_trace_load() */
 };
 
 /**

@@ -16,6 +16,7 @@
 #include "monitor/base/utf8.h"
 #include "perf/base/units.h"
 #include "perf/trace/trace_file.h"
+#include "perf/trace/trace_input.h"
 #include "suite_reader.h"
 
 #define COPY_PREFIX "trace-"
@@ -107,10 +108,20 @@ static struct known {
 	char keys[KEYS_BYTES];
 	const struct trace *trace;
 	struct trace *owned;
+	struct csv_text text; /* of a pipe, which can be read only once */
 } * known_traces;
+
+void suite_trace_release_texts(void)
+{
+	for (struct known *known = known_traces; known != NULL; known = known->next) {
+		free(known->text.bytes);
+		known->text.bytes = NULL;
+	}
+}
 
 __attribute__((destructor)) static void forget_traces(void)
 {
+	suite_trace_release_texts();
 	for (struct known *known; (known = known_traces) != NULL; free(known)) {
 		known_traces = known->next;
 		free(known->owned);
@@ -135,6 +146,8 @@ static struct known *find_known(const struct scenario *scenario, const char *pat
 	for (enum trace_role role = 0; role < TRACE_ROLES; role++)
 		sentence_append(wanted.keys, KEYS_BYTES, "%s\n",
 		                scenario_axis(scenario, trace_keys[role])->values[0].text);
+	sentence_append(wanted.keys, KEYS_BYTES, "%" PRId64,
+	                scenario_axis(scenario, "trace_bad_rows")->values[0].number);
 	for (known = known_traces; known != NULL; known = known->next) {
 		if (is_same_file(&known->file, &wanted.file) &&
 		    strcmp(known->keys, wanted.keys) == 0)
@@ -155,10 +168,56 @@ static int load_missing(const char *name, struct trace **trace)
 	return 0;
 }
 
-static int load(const struct suite *suite, struct scenario *scenario, bool of_results,
+static const char *read_text(struct known *known, struct trace_request *request)
+{
+	for (const struct known *other = known_traces; other != NULL; other = other->next) {
+		if (other->text.bytes != NULL && is_same_file(&other->file, &known->file)) {
+			request->text = other->text;
+			return NULL;
+		}
+	}
+	/* Opening standard input again would fail for a socket, and block for a FIFO. */
+	FILE *file = strcmp(request->path, "/dev/stdin") == 0 && !S_ISREG(known->file.st_mode)
+	                 ? stdin
+	                 : fopen(request->path, "re");
+	if (file == NULL)
+		return strerror(errno);
+	if (isatty(STDERR_FILENO) &&
+	    (!S_ISREG(known->file.st_mode) || known->file.st_size > 50 << 20))
+		fprintf(stderr, "Reading %s ...\n", request->path);
+	const char *cause = trace_input_read(file, &known->text);
+	if (file != stdin)
+		fclose(file);
+	request->text = known->text;
+	return cause;
+}
+
+static int read_trace(struct suite *suite, struct scenario *scenario, struct known *known,
+                      const char *path, char error[SUITE_ERROR_BYTES])
+{
+	struct trace_request request = {
+		path, .error = error,
+		.bad_rows_ppm = axis_of(scenario, "trace_bad_rows")->values[0].number
+	};
+	const char *cause = read_text(known, &request);
+	int failure = cause != NULL ? EIO : read_columns(suite, scenario, request.columns, error);
+	if (failure == 0)
+		failure = trace_file_parse(&request, &known->owned);
+	if (failure == EINVAL && !request.keys_fit)
+		trace_file_advise(&request, suite->trace_advice, sizeof(suite->trace_advice));
+	if (failure != 0 && failure != EINVAL)
+		sentence(error, SUITE_ERROR_BYTES, "%s: cannot read the trace: %s", path,
+		         cause != NULL ? cause : strerror(failure));
+	if (S_ISREG(known->file.st_mode)) {
+		free(known->text.bytes);
+		known->text.bytes = NULL;
+	}
+	return failure;
+}
+
+static int load(struct suite *suite, struct scenario *scenario, bool of_results,
                 char error[SUITE_ERROR_BYTES])
 {
-	struct trace_column columns[TRACE_ROLES];
 	char path[PATH_MAX];
 	const char *name = text_of(scenario, "trace");
 	if (strcmp(name, TRACE_NONE) == 0)
@@ -170,11 +229,10 @@ static int load(const struct suite *suite, struct scenario *scenario, bool of_re
 	scenario->trace = known->trace;
 	if (known->trace != NULL && !known->trace->missing)
 		return 0;
-	int failure = read_columns(suite, scenario, columns, error);
-	if (failure == 0)
-		failure = trace_file_read(path, columns, &known->owned, error);
-	if (failure == ENOENT && of_results && strncmp(name, COPY_PREFIX, strlen(COPY_PREFIX)) == 0)
-		failure = load_missing(name, &known->owned);
+	const bool missing = of_results && strncmp(name, COPY_PREFIX, strlen(COPY_PREFIX)) == 0 &&
+	                     access(path, F_OK) != 0 && errno == ENOENT;
+	const int failure = missing ? load_missing(name, &known->owned)
+	                            : read_trace(suite, scenario, known, path, error);
 	scenario->trace = known->trace = known->owned;
 	return failure;
 }
@@ -221,11 +279,15 @@ void suite_trace_describe(const struct suite *suite, FILE *out)
 		units_print_time((double)trace->rows[trace->count - 1].time_ns, span);
 		units_print_time(trace_total_work_ns(trace, 0, trace->count) / (double)trace->count,
 		                 work);
-		fprintf(out, "%s: %zu row%s over %s%s%s\n",
+		fprintf(out, "%s: %zu row%s over %s%s%s",
 		        strchr(scenario_axis(&suite->scenarios[i], "trace")->values[0].text, '/') +
 		            1,
 		        trace->count, sentence_s(trace->count), span,
 		        trace->has_work ? ", mean work " : "", trace->has_work ? work : "");
+		if (trace->source.skipped > 0)
+			fprintf(out, "; %zu bad row%s skipped", trace->source.skipped,
+			        sentence_s(trace->source.skipped));
+		fputc('\n', out);
 	}
 }
 

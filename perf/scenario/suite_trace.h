@@ -11,9 +11,12 @@
  * that resolved.ini repeats the suite without the user's file. If the suite is that ${of_results},
  * a copy may be missing, and its points can then be identified but not run.
  *
- * Errors   EINVAL, ENOMEM, or why a file cannot be read; with a message in ${error}
+ * Errors   EINVAL, ENOMEM or EIO; with a message in ${error}, and perhaps the suite's trace_advice
  */
 int suite_trace_load(struct suite *suite, bool of_results, char error[SUITE_ERROR_BYTES]);
+
+/* Free the text of the pipes, once no further scenario file can name them. */
+void suite_trace_release_texts(void);
 
 /* Print a line on each trace, from which a wrong column or unit is evident. */
 void suite_trace_describe(const struct suite *suite, FILE *out);

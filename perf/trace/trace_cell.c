@@ -12,6 +12,7 @@
 
 __extension__ typedef __int128 wide;
 
+#define SECOND    DMONITOR_NS_PER_S
 #define DIGITS    "0123456789"
 #define CAPITALS  "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 #define USE_ISO   "; write times as in 2026-01-31T14:05:59.25Z"
@@ -49,18 +50,21 @@ static bool read_month_name(const char **at, int *month)
  * each letter is a field: M, D and H may have one digit, and m, d and h need two. */
 static bool match(const char **text, const char *pattern, struct moment *moment)
 {
-	static const char letters[] = "YMmDdHhisop";
+	static const unsigned char numbers[128] = {
+		['Y'] = 1, ['M'] = 2, ['m'] = 2, ['D'] = 3, ['d'] = 3, ['H'] = 4,
+		['h'] = 4, ['i'] = 5, ['s'] = 6, ['o'] = 7, ['p'] = 8
+	};
 	const char *at = *text;
 	struct moment read = *moment;
-	int *const fields[] = { &read.year,   &read.month,        &read.month,         &read.day,
-		                &read.day,    &read.hour,         &read.hour,          &read.minute,
-		                &read.second, &read.offset_hours, &read.offset_minutes };
+	int *const fields[] = {
+		&read.year,   &read.month,  &read.day,          &read.hour,
+		&read.minute, &read.second, &read.offset_hours, &read.offset_minutes
+	};
 	for (bool good = true; *pattern != '\0'; pattern++) {
-		const char *letter = strchr(letters, *pattern);
+		const size_t field = numbers[(unsigned char)*pattern];
 		const size_t most = *pattern == 'Y' ? 4 : 2;
-		if (letter != NULL)
-			good = read_digits(&at, strchr("MDH", *pattern) != NULL ? 1 : most, most,
-			                   fields[letter - letters]);
+		if (field > 0)
+			good = read_digits(&at, *pattern < 'Y' ? 1 : most, most, fields[field - 1]);
 		else
 			good =
 			    *pattern == 'b' ? read_month_name(&at, &read.month) : *at++ == *pattern;
@@ -153,6 +157,7 @@ static const char *const unordered_dates[] = { "M/D/Y", "M-D-Y", NULL };
 bool trace_cell_has_order(const char *cell, int numbers[2])
 {
 	struct moment moment = { 0 };
+	cell += cell[0] == '[';
 	const bool found = match_any(&cell, unordered_dates, &moment);
 	numbers[0] = moment.month;
 	numbers[1] = moment.day;
@@ -249,7 +254,9 @@ const char *trace_cell_number(const char *cell, const struct csv_marks *marks, i
 	char plain[CSV_VALUE_BYTES];
 	wide product;
 	long exponent;
-	if (!csv_value_digits(cell, marks, plain) || !read_decimal(plain, &product, &exponent))
+	const char *digits = cell[strspn(cell, DIGITS)] == '\0' ? cell : plain;
+	if ((digits == plain && !csv_value_digits(cell, marks, plain)) ||
+	    !read_decimal(digits, &product, &exponent))
 		return "is not a number";
 	product *= unit;
 	for (; exponent < -1; exponent++)
@@ -260,6 +267,83 @@ const char *trace_cell_number(const char *cell, const struct csv_marks *marks, i
 		product *= 10;
 	if (product > INT64_MAX)
 		return TOO_LARGE;
-	*value = plain[0] == '-' ? -(int64_t)product : (int64_t)product;
+	*value = digits[0] == '-' ? -(int64_t)product : (int64_t)product;
 	return NULL;
+}
+
+/* Read H:MM:SS or D-HH:MM:SS. MM:SS could be HH:MM, so it needs a fraction. */
+static bool read_clock(const char *at, wide *sum_ns)
+{
+	struct moment m = { 0 };
+	if (!read_digits(&at, 1, 6, &m.hour))
+		return false;
+	const int first = m.hour;
+	if (match(&at, "-H:i:s", &m))
+		m.hour += 24 * first;
+	else if (!match(&at, ":i:s", &m)) {
+		m = (struct moment){ .minute = first };
+		if (!match(&at, ":s", &m) || *at != '.')
+			return false;
+	}
+	*sum_ns +=
+	    (((wide)m.hour * 60 + m.minute) * 60 + m.second) * SECOND + read_fraction_ns(&at);
+	return *at == '\0' && m.minute < 60 && m.second < 60;
+}
+
+const char *trace_cell_duration(const char *cell, int64_t *duration_ns)
+{
+	static const struct {
+		const char *name;
+		int64_t ns;
+	} units[] = { { "ns", 1 },
+		      { "us", 1000 },
+		      { "\xc2\xb5s", 1000 },
+		      { "\xce\xbcs", 1000 },
+		      { "ms", 1000000 },
+		      { "s", SECOND },
+		      { "min", 60 * SECOND },
+		      { "m", 60 * SECOND },
+		      { "h", 3600 * SECOND },
+		      { "days", 86400 * SECOND },
+		      { "day", 86400 * SECOND },
+		      { "d", 86400 * SECOND },
+		      { "", 0 } };
+	const char *at = cell + (cell[0] == '-');
+	wide sum_ns = 0;
+	do {
+		char number[CSV_VALUE_BYTES] = "";
+		const size_t length = strspn(at, DIGITS ".");
+		const char *name = at + length + (at[length] == ' ');
+		size_t i = 0;
+		while (strncmp(name, units[i].name, strlen(units[i].name)) != 0)
+			i++;
+		if (units[i].ns == 0 && read_clock(at, &sum_ns))
+			break;
+		if (units[i].ns == 0 || length >= sizeof(number) ||
+		    trace_cell_number(memcpy(number, at, length),
+		                      &(struct csv_marks){ .point = true }, units[i].ns,
+		                      duration_ns) != NULL)
+			return "is not a duration such as 45ms, 1m30.5s, 00:12:58 or 1-02:03:04";
+		sum_ns += *duration_ns;
+		at = name + strlen(units[i].name);
+		at += strspn(at, ", ");
+	} while (*at != '\0');
+	*duration_ns = (int64_t)(cell[0] == '-' ? -sum_ns : sum_ns);
+	return sum_ns > INT64_MAX ? TOO_LARGE : NULL;
+}
+
+enum trace_kind trace_cell_kind(const char *cell)
+{
+	struct trace_zone zone;
+	int64_t value;
+	if (trace_cell_number(cell, &(struct csv_marks){ .comma = true }, 0, &value) == NULL)
+		return strchr(cell, ' ') == NULL ? TRACE_NUMBER : TRACE_TEXT;
+	if (trace_cell_duration(cell, &value) == NULL)
+		return TRACE_DURATION;
+	if (trace_cell_timestamp(cell, TRACE_DAY_FIRST, &value, &zone) == NULL ||
+	    trace_cell_timestamp(cell, TRACE_MONTH_FIRST, &value, &zone) == NULL)
+		return TRACE_TIMESTAMP;
+	return read_date(&cell, TRACE_DAY_FIRST, &(struct moment){ 0 }) == NULL && *cell == '\0'
+	           ? TRACE_DATE
+	           : TRACE_TEXT;
 }

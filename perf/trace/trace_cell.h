@@ -21,7 +21,10 @@ enum trace_order { TRACE_MONTH_FIRST, TRACE_DAY_FIRST, TRACE_ORDER_UNKNOWN };
 /* Whether ${cell} begins with such a date; ${numbers} then gets its first two numbers. */
 bool trace_cell_has_order(const char *cell, int numbers[2]);
 
-/* Both functions return NULL, or the end of a message that begins with the cell: "is negative". */
+enum trace_kind { TRACE_TEXT, TRACE_NUMBER, TRACE_DURATION, TRACE_DATE, TRACE_TIMESTAMP };
+enum trace_kind trace_cell_kind(const char *cell);
+
+/* The others return NULL, or the end of a message that begins with the cell: "is negative". */
 
 /* Read a date and time as nanoseconds since 1970, in UTC if the cell has an offset. */
 const char *trace_cell_timestamp(const char *cell, enum trace_order order, int64_t *time_ns,
@@ -30,5 +33,8 @@ const char *trace_cell_timestamp(const char *cell, enum trace_order order, int64
 /* Read a number, multiply it by ${unit}, and round it. ${marks} says how the file writes them. */
 const char *trace_cell_number(const char *cell, const struct csv_marks *marks, int64_t unit,
                               int64_t *value);
+
+/* Read a duration such as 1m30.5s or 1-02:03:04. */
+const char *trace_cell_duration(const char *cell, int64_t *duration_ns);
 
 #endif

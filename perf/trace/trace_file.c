@@ -1,5 +1,5 @@
-/* trace_file.c: a first pass counts the rows and finds out how the file writes its numbers; a
- * second pass converts them. */
+/* trace_file.c: a first pass over the cells of a part finds out how it writes its numbers and
+ * dates; a second pass converts them. */
 #include "trace_file.h"
 
 #include <endian.h>
@@ -8,7 +8,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
-#include <sys/stat.h>
 
 #include "monitor/base/clock.h"
 #include "monitor/base/sentence.h"
@@ -17,11 +16,11 @@
 #include "perf/base/digest.h"
 #include "perf/base/units.h"
 #include "trace_cell.h"
+#include "trace_table.h"
 
 #define DAY_NS    (86400 * DMONITOR_NS_PER_S)
 #define LATEST_NS (DAY_NS * 365 * 285)
 #define SOURCE    "# has_dates first_ns resolution_ns skipped:"
-#define SHORTEN   "remove the rows or columns that you do not need"
 
 const char *const trace_keys[TRACE_ROLES] = { "trace_time", "trace_work", "trace_size" };
 const char *const trace_written_columns[TRACE_ROLES] = { "time_ns * 1 ns", "work_ns * 1 ns",
@@ -37,148 +36,244 @@ static bool read_unit(enum trace_role role, const char *text, int64_t *unit)
 	return failure == 0 && *unit > 0 && *unit <= TRACE_DAYS_MAX * DAY_NS;
 }
 
+static bool read_term(enum trace_role role, const char *text, size_t length,
+                      struct trace_term *term)
+{
+	char copy[KEYS_TEXT_BYTES];
+	sentence(copy, sizeof(copy), "%.*s", (int)length, text);
+	for (length = strlen(copy); length > 0 && copy[length - 1] == ' ';)
+		copy[--length] = '\0';
+	const char *name = copy + strspn(copy, " \t"), *star = strrchr(name, '*');
+	if (star != NULL ? !read_unit(role, star + 1, &term->unit) : role == TRACE_SIZE)
+		return false;
+	length = star != NULL ? (size_t)(star - name) : strlen(name);
+	while (length > 0 && (name[length - 1] == ' ' || name[length - 1] == '\t'))
+		length--;
+	const int quoted = length > 2 && name[0] == '"' && name[length - 1] == '"';
+	sentence(term->name, sizeof(term->name), "%.*s", (int)length - 2 * quoted, name + quoted);
+	return length > 0;
+}
+
+/* Returns the number of terms, or 0. There may be two, besides the times of their dates. */
+static size_t read_terms(enum trace_role role, const char *text, struct trace_term *terms)
+{
+	size_t count = 0, times = 0;
+	bool quoted = false;
+	for (const char *at = text;; at++) {
+		quoted ^= *at == '"';
+		if (*at != '\0' &&
+		    (quoted || (strncmp(at, " + ", 3) != 0 && strncmp(at, " - ", 3) != 0)))
+			continue;
+		struct trace_term *term = &terms[count];
+		if (count++ == TRACE_TERMS_MAX || !read_term(role, text, (size_t)(at - text), term))
+			return 0;
+		term->subtracted = count > 1 && text[-1] == '-';
+		if (count > 1 && !term->subtracted && term->unit + term[-1].unit == 0 &&
+		    (count == 2 || !term[-2].takes_time))
+			times += term[-1].takes_time = true;
+		if (*at == '\0')
+			return count - times <= 2 ? count : 0;
+		text = at + 2;
+	}
+}
+
 int trace_column_read(enum trace_role role, const char *text, struct trace_column *column,
                       char wrong[KEYS_SENTENCE_BYTES])
 {
 	static const char *const forms[TRACE_ROLES] = {
 		"a COLUMN of dates and times, or COLUMN * UNIT, such as timestamp * 1 ms",
-		"COLUMN * UNIT, such as duration * 1 ms", "COLUMN * UNIT, such as length * 1 B"
+		"a COLUMN of durations, or COLUMN * UNIT, such as duration * 1 ms",
+		"COLUMN * UNIT, such as length * 1 B"
 	};
-	const char *name = text;
-	const char *star = strrchr(text, '*');
-	size_t length = star != NULL ? (size_t)(star - text) : strlen(text);
-	*column = (struct trace_column){ .unit = 0 };
-	if (role != TRACE_TIME && strcmp(text, TRACE_NONE) == 0)
-		return 0;
-	while (length > 0 && (name[length - 1] == ' ' || name[length - 1] == '\t'))
-		length--;
-	if (length > 2 && name[0] == '"' && name[length - 1] == '"') {
-		name++;
-		length -= 2;
-	}
-	sentence(column->name, sizeof(column->name), "%.*s", (int)length, name);
-	if (length > 0 && (star != NULL ? read_unit(role, star + 1, &column->unit)
-	                                : role == TRACE_TIME && strcmp(text, TRACE_NONE) != 0))
+	const bool none = strcmp(text, TRACE_NONE) == 0;
+	*column = (struct trace_column){ .count = 0 };
+	column->count = none ? 0 : read_terms(role, text, column->terms);
+	if (none ? role != TRACE_TIME
+	         : read_term(role, text, strlen(text), &column->whole) || column->count > 0)
 		return 0;
 	return sentence(wrong, KEYS_SENTENCE_BYTES, "%s is \"%s\"; with a trace, it must be %s",
 	                trace_keys[role], text, forms[role]);
 }
 
-struct reader {
-	struct trace_table table;
-	const struct trace_column *columns;
-	size_t count;
-	struct csv_marks marks[TRACE_ROLES];
-	bool has_whole[TRACE_ROLES];      /* a number of the column has neither point nor comma */
-	bool assumes_points[TRACE_ROLES]; /* 1.234 is a fraction, although no number shows it */
-	enum trace_order order;           /* as a number above 12 has shown */
+/* How one part of the log writes its values. */
+struct style {
+	struct csv_marks marks[TRACE_NAMES_MAX];
+	bool has_whole[TRACE_NAMES_MAX];      /* a number has neither point nor comma */
+	bool assumes_points[TRACE_NAMES_MAX]; /* 1.234 is a fraction, although no number shows it */
+	uint32_t order_lines[2]; /* the first on which a number above 12 shows each order */
 	int first_date[2];
 	bool several_dates;
-	struct trace_zone zone; /* of the latest row */
-	int64_t first_stamp_ns, earliest_ns;
-	struct trace *trace;
 };
 
-static void survey_date(struct reader *reader, const char *cell)
+struct reader {
+	const struct trace_term *terms[TRACE_NAMES_MAX]; /* of the table's names */
+	size_t starts[TRACE_ROLES + 1];                  /* each role's first term */
+	const char *cells[TRACE_NAMES_MAX];              /* of the current row */
+	char joined[2 * TRACE_CELL_BYTES];               /* a date and its time */
+	uint32_t line;
+	struct style style;
+	bool doubtful; /* a cell may be a valid request, so its row must not be skipped */
+	bool has_zone;
+	struct trace_zone zone;      /* of the latest timestamp */
+	int64_t stamp_ns, offset_ns; /* of the current row's timestamp */
+	int64_t first_stamp_ns, earliest_ns;
+	struct trace *trace;
+	struct trace_table table;
+};
+
+static bool next_row(struct reader *reader, size_t *at)
 {
-	int date[2];
-	if (!trace_cell_has_order(cell, date))
-		return;
-	if (reader->count == 0)
-		memcpy(reader->first_date, date, sizeof(date));
-	reader->several_dates |= memcmp(reader->first_date, date, sizeof(date)) != 0;
-	if (reader->order == TRACE_ORDER_UNKNOWN && (date[0] > 12 || date[1] > 12))
-		reader->order = date[0] > 12 ? TRACE_DAY_FIRST : TRACE_MONTH_FIRST;
+	if (*at == reader->table.used)
+		return false;
+	memcpy(&reader->line, reader->table.cells + *at, sizeof(reader->line));
+	*at += sizeof(reader->line);
+	for (size_t i = 0; i < reader->table.name_count; i++)
+		*at += strlen(reader->cells[i] = reader->table.cells + *at) + 1;
+	return true;
 }
 
-static int survey_row(void *context, size_t line, char cells[TRACE_ROLES][TRACE_CELL_BYTES])
+static void survey_cell(struct reader *reader, size_t i)
 {
-	struct reader *reader = context;
-	if (reader->columns[TRACE_TIME].unit == 0)
-		survey_date(reader, cells[TRACE_TIME]);
-	for (enum trace_role role = 0; role < TRACE_ROLES; role++) {
-		if (reader->columns[role].unit == 0)
-			continue;
-		csv_value_learn(cells[role], &reader->marks[role]);
-		reader->has_whole[role] |=
-		    strpbrk(cells[role], ".,") == NULL && strcmp(cells[role], "0") != 0;
+	struct style *style = &reader->style;
+	const char *cell = reader->cells[i];
+	int date[2];
+	if (reader->terms[i]->unit > 0) {
+		csv_value_learn(cell, &style->marks[i]);
+		style->has_whole[i] =
+		    style->has_whole[i] || (strpbrk(cell, ".,") == NULL && strcmp(cell, "0") != 0 &&
+		                            *cell != '-' && csv_value_is_number(cell));
+	} else if (trace_cell_has_order(cell, date)) {
+		if (style->first_date[0] == 0)
+			memcpy(style->first_date, date, sizeof(date));
+		style->several_dates |= memcmp(style->first_date, date, sizeof(date)) != 0;
+		uint32_t *line =
+		    &style->order_lines[date[0] > 12 ? TRACE_DAY_FIRST : TRACE_MONTH_FIRST];
+		if (*line == 0 && (date[0] > 12) != (date[1] > 12))
+			*line = reader->line;
 	}
-	if (++reader->count <= TRACE_ROWS_MAX)
-		return 0;
-	return trace_table_fail(&reader->table, line,
-	                        "a trace can have at most 10,000,000 rows; " SHORTEN);
 }
 
 /* A column whose own numbers do not show the decimal separator follows the other columns. */
-static void share_marks(struct reader *reader)
+static void share_marks(struct style *style, char separator, bool converted)
 {
 	struct csv_marks all = { false, false };
-	for (enum trace_role role = 0; role < TRACE_ROLES; role++) {
-		all.point |= reader->marks[role].point;
-		all.comma |= reader->marks[role].comma;
+	for (size_t i = 0; i < TRACE_NAMES_MAX; i++) {
+		all.point |= style->marks[i].point;
+		all.comma |= style->marks[i].comma;
 	}
 	/* Locales in which 1.234 is a whole number do not separate fields by commas. They use
 	 * semicolons, or tabs in a spreadsheet's UTF-16, and write 800 next to 1.234. */
-	const char separator = reader->table.separator;
-	const bool localised = separator == ';' || reader->table.text.converted;
-	for (enum trace_role role = 0; role < TRACE_ROLES; role++) {
-		reader->assumes_points[role] =
+	const bool localised = separator == ';' || converted;
+	for (size_t i = 0; i < TRACE_NAMES_MAX; i++) {
+		style->assumes_points[i] =
 		    !all.point && !all.comma &&
-		    (separator == ',' || !(localised || reader->has_whole[role]));
-		if (!reader->marks[role].point && !reader->marks[role].comma)
-			reader->marks[role] = all;
+		    (separator == ',' || !(localised || style->has_whole[i]));
+		if (!style->marks[i].point && !style->marks[i].comma)
+			style->marks[i] = all;
 	}
 }
 
-static const char *read_number(const struct reader *reader, enum trace_role role, const char *cell,
-                               int64_t *value)
+static const char *doubt(struct reader *reader, const char *cause)
+{
+	reader->doubtful = true;
+	return cause;
+}
+
+static const char *read_number(struct reader *reader, size_t i, int64_t *value)
 {
 	static const struct csv_marks point = { .point = true }, comma = { .comma = true };
-	const struct csv_marks *marks = &reader->marks[role];
-	const int64_t unit = reader->columns[role].unit;
+	const struct csv_marks *marks = &reader->style.marks[i];
+	const char *cell = reader->cells[i];
 	char one[CSV_VALUE_BYTES], other[CSV_VALUE_BYTES];
-	struct trace_zone zone;
 	if (marks->point == marks->comma &&
-	    strpbrk(cell, reader->assumes_points[role] ? "," : ",.") != NULL &&
+	    strpbrk(cell, reader->style.assumes_points[i] ? "," : ",.") != NULL &&
 	    csv_value_digits(cell, &point, one) && csv_value_digits(cell, &comma, other) &&
 	    strcmp(one, other) != 0)
-		return "is ambiguous: it may have a decimal or a thousands separator; export "
-		       "numbers "
-		       "without thousands separators, and with other than three decimals";
-	const char *cause = trace_cell_number(cell, marks, unit, value);
-	if (cause != NULL && role == TRACE_TIME &&
-	    trace_cell_timestamp(cell, TRACE_DAY_FIRST, value, &zone) == NULL)
-		return "is a date and time, which needs no unit; remove the unit from trace_time";
+		return doubt(
+		    reader,
+		    "is ambiguous: it may have a decimal or a thousands separator; export numbers "
+		    "without thousands separators, and with other than three decimals");
+	const char *cause = trace_cell_number(cell, marks, reader->terms[i]->unit, value);
+	if (cause != NULL && trace_cell_kind(cell) >= TRACE_DURATION)
+		return "is a date, time or duration, which needs no unit; remove the unit from the "
+		       "key";
 	if (cause == NULL && *value > TRACE_DAYS_MAX * DAY_NS && strstr(cell, "E+") != NULL &&
 	    strlen(cell) <= strlen("1.23456E+12"))
-		return "was rounded by a spreadsheet; format the column as a number, and export it "
-		       "again";
-	if (cause == NULL && role != TRACE_TIME && *value < 0)
-		return "is negative; correct or remove the row";
-	if (cause == NULL && role == TRACE_WORK && *value > DISTRIBUTION_MAX_NS)
-		return "is too long for a work time; check the unit of trace_work";
+		return doubt(reader, "was rounded by a spreadsheet; format the column as a number, "
+		                     "and export it again");
 	return cause;
 }
 
 static const char *read_timestamp(struct reader *reader, const char *cell, int64_t *time_ns)
 {
+	const struct style *style = &reader->style;
 	struct trace_zone zone;
 	/* Within one day, the order does not matter. */
-	const bool any_order = reader->order == TRACE_ORDER_UNKNOWN && !reader->several_dates;
-	const char *cause =
-	    trace_cell_timestamp(cell, any_order ? TRACE_DAY_FIRST : reader->order, time_ns, &zone);
-	if (cause != NULL &&
-	    trace_cell_number(cell, &reader->marks[TRACE_TIME], 1, time_ns) == NULL)
-		return "is a number, so trace_time needs its unit: append * 1 s, * 1 ms, * 1 us or "
-		       "* 1 ns";
+	const enum trace_order order =
+	    style->order_lines[TRACE_MONTH_FIRST] > 0 ? TRACE_MONTH_FIRST
+	    : style->order_lines[TRACE_DAY_FIRST] > 0 || !style->several_dates
+	        ? TRACE_DAY_FIRST
+	        : TRACE_ORDER_UNKNOWN;
+	const char *cause = trace_cell_timestamp(cell, order, time_ns, &zone);
 	if (cause != NULL)
-		return cause;
-	const bool related = reader->trace->count == 0 || strcmp(reader->zone.name, zone.name) == 0;
+		return trace_cell_kind(cell) == TRACE_TIMESTAMP ? doubt(reader, cause) : cause;
+	if (reader->has_zone && strcmp(reader->zone.name, zone.name) != 0)
+		return doubt(reader, "is ambiguous: its time zone cannot be related to that of the "
+		                     "first row; give every time an offset such as +01:00");
+	reader->has_zone = true;
 	reader->zone = zone;
-	if (related)
-		return NULL;
-	return "is ambiguous: its time zone cannot be related to that of the first row; give every "
-	       "time an offset such as +01:00";
+	return NULL;
+}
+
+/* Read term *${i}, and advance to its time of day if it has one. */
+static const char *read_value(struct reader *reader, enum trace_role role, size_t *i,
+                              int64_t *value)
+{
+	const struct trace_term *term = reader->terms[*i];
+	const char *cell = reader->cells[*i];
+	const char *cause = term->unit > 0 ? read_number(reader, *i, value)
+	                    : *i == 0      ? ""
+	                                   : trace_cell_duration(cell, value);
+	if (cause == NULL && *value < 0 && (*i > 0 || reader->table.request->bad_rows_ppm > 0))
+		return "is negative";
+	if (cause == NULL || term->unit > 0)
+		return cause;
+	if (term->takes_time && strchr(cell, ':') == NULL && *cell != '\0') {
+		stpcpy(stpcpy(stpcpy(reader->joined, cell), " "), reader->cells[*i + 1]);
+		reader->cells[++*i] = reader->joined;
+	}
+	if (term == reader->terms[0] ||
+	    (role == TRACE_WORK && reader->starts[role + 1] - reader->starts[role] > 1))
+		cause = read_timestamp(reader, reader->cells[*i], value);
+	return cause != NULL && trace_cell_kind(cell) == TRACE_NUMBER
+	           ? "is a number, so the key needs its unit: append * 1 s, * 1 ms, * 1 us or * 1 "
+	             "ns to the column"
+	           : cause;
+}
+
+/* Add up the terms of ${role}. On an error, *${i} is the term to blame. */
+static const char *read_role(struct reader *reader, enum trace_role role, size_t *i, int64_t *sum)
+{
+	for (size_t next = reader->starts[role]; next < reader->starts[role + 1]; next = *i + 1) {
+		int64_t value = 0;
+		*i = next;
+		const char *cause = read_value(reader, role, i, &value);
+		if (cause != NULL)
+			return csv_value_is_missing(reader->cells[*i]) ? "is a missing value"
+			                                               : cause;
+		if (__builtin_add_overflow(*sum, reader->terms[next]->subtracted ? -value : value,
+		                           sum) ||
+		    (next > 0 && role == TRACE_TIME && value > TRACE_DAYS_MAX * DAY_NS))
+			return "is too large; check the unit";
+		if (next == 0) {
+			reader->stamp_ns = value;
+			reader->offset_ns =
+			    reader->terms[0]->unit == 0 ? reader->zone.offset_ns : 0;
+		}
+	}
+	if (role == TRACE_WORK && *sum > DISTRIBUTION_MAX_NS)
+		return doubt(reader, "is too long for a work time; check trace_work and its unit");
+	return role != TRACE_TIME && *sum < 0 ? "makes the difference negative" : NULL;
 }
 
 static void note_time(struct reader *reader, int64_t stamp_ns, int64_t arrival_ns)
@@ -188,7 +283,7 @@ static void note_time(struct reader *reader, int64_t stamp_ns, int64_t arrival_n
 		reader->first_stamp_ns = stamp_ns;
 	if (reader->trace->count == 0 || arrival_ns < reader->earliest_ns) {
 		reader->earliest_ns = arrival_ns;
-		source->first_ns = arrival_ns + reader->zone.offset_ns;
+		source->first_ns = arrival_ns + reader->offset_ns;
 	}
 	uint64_t gap = (uint64_t)MAX(stamp_ns, reader->first_stamp_ns) -
 	               (uint64_t)MIN(stamp_ns, reader->first_stamp_ns);
@@ -218,25 +313,24 @@ static void read_source(const char *text, struct trace_source *source)
 	    (struct trace_source){ numbers[0] != 0, numbers[1], numbers[2], (size_t)numbers[3] };
 }
 
-static int convert_row(void *context, size_t line, char cells[TRACE_ROLES][TRACE_CELL_BYTES])
+static int convert_row(struct reader *reader)
 {
-	struct reader *reader = context;
 	int64_t values[TRACE_ROLES] = { 0 };
 	for (enum trace_role role = 0; role < TRACE_ROLES; role++) {
-		const struct trace_column *column = &reader->columns[role];
-		const char *cell = cells[role];
-		if (column->name[0] == '\0')
+		size_t i = 0;
+		const char *cause = read_role(reader, role, &i, &values[role]);
+		if (cause == NULL)
 			continue;
-		const char *cause = column->unit > 0
-		                        ? read_number(reader, role, cell, &values[role])
-		                        : read_timestamp(reader, cell, &values[role]);
-		if (cause != NULL && csv_value_is_missing(cell))
-			cause = "is a missing value; fill it in or remove the row";
-		if (cause != NULL)
-			return trace_table_fail(&reader->table, line, "column \"%s\": \"%.80s\" %s",
-			                        column->name, cell, cause);
+		const char *name = reader->terms[i]->name;
+		if (trace_table_reject(&reader->table, reader->line) || reader->doubtful)
+			trace_table_fail(&reader->table, reader->line,
+			                 reader->table.layout.numbered
+			                     ? "%s: \"%.80s\" %s"
+			                     : "column \"%s\": \"%.80s\" %s",
+			                 name, reader->cells[i], cause);
+		return reader->doubtful ? EINVAL : 0;
 	}
-	note_time(reader, values[TRACE_TIME], values[TRACE_TIME]);
+	note_time(reader, reader->stamp_ns, values[TRACE_TIME]);
 	const int64_t size = values[TRACE_SIZE];
 	reader->trace->rows[reader->trace->count++] =
 	    (struct trace_row){ .time_ns = values[TRACE_TIME],
@@ -245,7 +339,7 @@ static int convert_row(void *context, size_t line, char cells[TRACE_ROLES][TRACE
 		                                  ? sizeof(struct item)
 		                              : size > UINT32_MAX ? UINT32_MAX
 		                                                  : (uint32_t)size,
-		                .line = (uint32_t)line };
+		                .line = reader->line };
 	return 0;
 }
 
@@ -264,19 +358,19 @@ static int complete(const struct reader *reader)
 		return ENOMEM;
 	const struct trace_row first = trace->rows[0], last = trace->rows[trace->count - 1];
 	if ((uint64_t)last.time_ns - (uint64_t)first.time_ns > TRACE_DAYS_MAX * DAY_NS)
-		return trace_table_fail(
-		    &reader->table, last.line,
-		    "this time is more than %d days after that of line %" PRIu32
-		    "; check both lines%s",
-		    TRACE_DAYS_MAX, first.line,
-		    reader->columns[TRACE_TIME].unit > 0 ? " and the unit of trace_time" : "");
+		return trace_table_fail(&reader->table, last.line,
+		                        "this time is more than %d days after that of line %" PRIu32
+		                        "; check both lines%s",
+		                        TRACE_DAYS_MAX, first.line,
+		                        reader->terms[0]->unit > 0 ? " and the unit of trace_time"
+		                                                   : "");
 	/* Numbers count as epoch times from 1990 to 2100. */
 	const int64_t year = 1970 + first.time_ns / (365 * DAY_NS);
-	trace->source.has_dates =
-	    reader->columns[TRACE_TIME].unit == 0 || (year >= 1990 && year < 2100);
-	read_source(reader->table.text.bytes, &trace->source);
-	trace->has_work = reader->columns[TRACE_WORK].name[0] != '\0';
-	trace->has_size = reader->columns[TRACE_SIZE].name[0] != '\0';
+	trace->source.has_dates = reader->terms[0]->unit == 0 || (year >= 1990 && year < 2100);
+	trace->source.skipped = reader->table.bad_rows;
+	read_source(reader->table.request->text.bytes, &trace->source);
+	trace->has_work = reader->starts[TRACE_WORK + 1] > reader->starts[TRACE_WORK];
+	trace->has_size = reader->starts[TRACE_SIZE + 1] > reader->starts[TRACE_SIZE];
 	trace->digest = digest_number(DIGEST_START, 2 * trace->has_work + trace->has_size);
 	for (struct trace_row *row = trace->rows; row < trace->rows + trace->count; row++) {
 		row->time_ns -= first.time_ns;
@@ -291,62 +385,108 @@ static int complete(const struct reader *reader)
 	return 0;
 }
 
-int trace_file_parse(const char *path, struct csv_text text,
-                     const struct trace_column columns[TRACE_ROLES], struct trace **trace,
-                     char error[TRACE_ERROR_BYTES])
+static int read_part(struct reader *reader)
 {
-	struct reader reader = { .table = { .path = path, .text = text },
-		                 .columns = columns,
-		                 .order = TRACE_ORDER_UNKNOWN };
-	reader.table.error = error;
-	for (enum trace_role role = 0; role < TRACE_ROLES; role++)
-		reader.table.names[role] =
-		    columns[role].name[0] != '\0' ? columns[role].name : NULL;
-	if (csv_text_other_format(text.bytes) != NULL)
-		return trace_table_fail(&reader.table, 1,
-		                        "the file is %s; save it as CSV or extract it first",
-		                        csv_text_other_format(text.bytes));
-	int failure = trace_table_find_header(&reader.table);
-	if (failure == 0)
-		failure = trace_table_visit(&reader.table, survey_row, &reader);
-	if (failure != 0)
-		return failure;
-	if (reader.count == 0)
-		return trace_table_fail(&reader.table, reader.table.header_line,
-		                        "no rows follow the header line");
-	share_marks(&reader);
-	reader.trace = calloc(1, trace_bytes(reader.count));
-	if (reader.trace == NULL)
-		return ENOMEM;
-	failure = trace_table_visit(&reader.table, convert_row, &reader);
-	if (failure == 0)
-		failure = complete(&reader);
-	if (failure == 0)
-		*trace = reader.trace;
-	else
-		free(reader.trace);
+	struct trace_table *table = &reader->table;
+	const char separator =
+	    (char)(table->layout.numbered && table->layout.separator == ' '
+	               ? ','
+	               : table->layout.separator); /* raw logs do not group digits */
+	int failure = trace_table_read_part(table);
+	struct trace *larger =
+	    failure == 0 ? realloc(reader->trace, trace_bytes(table->rows)) : NULL;
+	if (larger == NULL)
+		return failure != 0 ? failure : ENOMEM;
+	reader->trace = larger;
+	reader->style = (struct style){ .several_dates = larger->count > 0 || *table->at != '\0' };
+	for (size_t at = 0; next_row(reader, &at);) {
+		for (size_t i = 0; i < table->name_count; i++)
+			survey_cell(reader, i);
+	}
+	const uint32_t *lines = reader->style.order_lines;
+	if (lines[0] > 0 && lines[1] > 0)
+		return trace_table_fail(
+		    table, MAX(lines[0], lines[1]),
+		    "the order of day and month differs from that of line %" PRIu32
+		    "; write dates as in 2026-01-31",
+		    MIN(lines[0], lines[1]));
+	share_marks(&reader->style, separator, table->request->text.converted);
+	for (size_t at = 0; failure == 0 && next_row(reader, &at);)
+		failure = convert_row(reader);
 	return failure;
 }
 
-int trace_file_read(const char *path, const struct trace_column columns[TRACE_ROLES],
-                    struct trace **trace, char error[TRACE_ERROR_BYTES])
+static int choose_terms(struct reader *reader)
 {
-	struct csv_text text = { .bytes = NULL };
-	struct stat status;
-	int failure = stat(path, &status) != 0 ? errno
-	              : status.st_size > TRACE_FILE_BYTES_MAX
-	                  ? EFBIG
-	                  : csv_text_read(path, TRACE_FILE_BYTES_MAX, &text);
-	if (failure == 0 && text.cut)
-		failure = EFBIG;
+	struct trace_table *table = &reader->table;
+	size_t count = 0;
+	for (enum trace_role role = 0; role < TRACE_ROLES; role++) {
+		const struct trace_column *column = &table->request->columns[role];
+		const bool whole =
+		    column->whole.name[0] != '\0' &&
+		    (column->count == 1 || trace_table_has(table, column->whole.name));
+		if (!whole && column->count == 0 && column->whole.name[0] != '\0')
+			return trace_table_fail(
+			    table, 1, "%s is neither a column nor two valid terms joined by + or -",
+			    trace_keys[role]);
+		for (size_t i = 0; i < (whole ? 1 : column->count); i++)
+			reader->terms[count++] = whole ? &column->whole : &column->terms[i];
+		reader->starts[role + 1] = count;
+	}
+	for (table->name_count = 0; table->name_count < count; table->name_count++)
+		table->names[table->name_count] = reader->terms[table->name_count]->name;
+	return trace_table_open(table);
+}
+
+static int read_log(struct reader *reader, struct trace_request *request)
+{
+	struct trace_table *table = &reader->table;
+	const char *text = request->text.bytes, *format = csv_text_other_format(text);
+	table->request = request;
+	if (text[strspn(text, " \t\r\n")] == '\0')
+		return trace_table_fail(table, 1, "the file is empty");
+	if (format != NULL && *text != '{' && *text != '[')
+		return trace_table_fail(
+		    table, 1, "the file is %s; save it as CSV or extract it first", format);
+	int failure = choose_terms(reader);
+	request->keys_fit = failure == 0;
+	while (failure == 0 && *table->at != '\0')
+		failure = read_part(reader);
+	const size_t bad = table->bad_rows, all = bad + reader->trace->count;
+	if (failure != 0 || all == 0)
+		return failure != 0 ? failure
+		                    : trace_table_fail(table, table->layout.line,
+		                                       "no rows follow the header line");
+	request->keys_fit = 2 * bad < all;
+	if (bad < all &&
+	    (uint64_t)bad * 100 * UNITS_PPM_PER_PERCENT <= all * (uint64_t)request->bad_rows_ppm) {
+		request->error[0] = '\0';
+		return complete(reader);
+	}
+	if (bad < all)
+		sentence_append(request->error, TRACE_ERROR_BYTES,
+		                ". This is the first of %zu bad row%s in %zu; trace_bad_rows = %zu "
+		                "%% would skip %s",
+		                bad, sentence_s(bad), all, (100 * bad + all - 1) / all,
+		                bad == 1 ? "it" : "them");
+	else
+		sentence_append(request->error, TRACE_ERROR_BYTES, ". No row can be read");
+	return EINVAL;
+}
+
+int trace_file_parse(struct trace_request *request, struct trace **trace)
+{
+	struct reader *reader = calloc(1, sizeof(*reader));
+	if (reader == NULL)
+		return ENOMEM;
+	reader->trace = calloc(1, trace_bytes(0));
+	const int failure = reader->trace != NULL ? read_log(reader, request) : ENOMEM;
 	if (failure == 0)
-		failure = trace_file_parse(path, text, columns, trace, error);
-	free(text.bytes);
-	if (failure != 0 && failure != EINVAL)
-		sentence(error, TRACE_ERROR_BYTES, "%s: cannot read the trace: %s", path,
-		         failure == EFBIG    ? "the file is larger than 1 GiB; " SHORTEN
-		         : failure == EILSEQ ? "the file is not valid UTF-16; save it as UTF-8"
-		                             : strerror(failure));
+		*trace = reader->trace;
+	else
+		free(reader->trace);
+	free(reader->table.cells);
+	free(reader);
 	return failure;
 }
 

@@ -1,42 +1,51 @@
-/* trace_file.h: reading a trace from a user's CSV file, and writing the values that it uses. */
+/* trace_file.h: reading a trace from a user's log, and writing the values that it uses. */
 #ifndef PERF_TRACE_FILE_H
 #define PERF_TRACE_FILE_H
 
 #include <stdio.h>
 
+#include "perf/base/csv_text.h"
 #include "trace.h"
-#include "trace_table.h"
 
-enum { TRACE_ROWS_MAX = 10000000, TRACE_FILE_BYTES_MAX = 1 << 30, TRACE_DAYS_MAX = 366 };
+enum { TRACE_ROWS_MAX = 10000000, TRACE_DAYS_MAX = 366, TRACE_TERMS_MAX = 4 };
+enum { TRACE_ERROR_BYTES = 1024 };
+
+struct trace_term {
+	char name[KEYS_TEXT_BYTES];
+	int64_t unit; /* in ns or bytes; 0 for dates, times and durations as text */
+	bool subtracted;
+	bool takes_time; /* it may be a date whose time of day is the next term */
+};
 
 struct trace_column {
-	char name[KEYS_TEXT_BYTES]; /* "": the role has no column */
-	int64_t unit;               /* in ns or bytes; 0 for a column of dates and times */
+	struct trace_term whole; /* the value as one term, which wins if the log has that name */
+	struct trace_term terms[TRACE_TERMS_MAX];
+	size_t count; /* 0 if the value is valid only as a whole, or is "none" */
+};
+
+struct trace_request {
+	const char *path;
+	struct csv_text text; /* from trace_input_read() */
+	struct trace_column columns[TRACE_ROLES];
+	int64_t bad_rows_ppm;
+	char *error;   /* TRACE_ERROR_BYTES */
+	bool keys_fit; /* set if most rows could be read, so that an error needs no advice on the
+	                  keys */
 };
 
 /* The scenario key of each role, and its value for a file of trace_file_write(). */
 extern const char *const trace_keys[TRACE_ROLES];
 extern const char *const trace_written_columns[TRACE_ROLES];
 
-/* Read "COLUMN * UNIT", "COLUMN" or "none". Errors: EINVAL, with a message in ${wrong}. */
+/* Read the value of a role's key. Errors: EINVAL, with a message in ${wrong}. */
 int trace_column_read(enum trace_role role, const char *text, struct trace_column *column,
                       char wrong[KEYS_SENTENCE_BYTES]);
 
-/**
- * trace_file_read(path, columns, trace, error):
- * Read ${path}, whose times must have a column.
- *
- * Owns     on 0 the caller frees *${trace}.
- * Errors   EINVAL  with "PATH:LINE: message" in ${error}
- *          others  the file cannot be read; with a message in ${error}
- */
-int trace_file_read(const char *path, const struct trace_column columns[TRACE_ROLES],
-                    struct trace **trace, char error[TRACE_ERROR_BYTES]);
+/* On 0, the caller frees *${trace}. Errors: EINVAL, with "PATH:LINE: message"; ENOMEM. */
+int trace_file_parse(struct trace_request *request, struct trace **trace);
 
-/* The same for a file's ${text}. Only EINVAL comes with a message. */
-int trace_file_parse(const char *path, struct csv_text text,
-                     const struct trace_column columns[TRACE_ROLES], struct trace **trace,
-                     char error[TRACE_ERROR_BYTES]);
+/* Append the log's columns and the likely keys to ${advice}. */
+void trace_file_advise(const struct trace_request *request, char *advice, size_t room);
 
 /* Write a file that reads back with the same digest. */
 void trace_file_write(const struct trace *trace, FILE *out);

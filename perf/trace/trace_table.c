@@ -1,70 +1,79 @@
-/* trace_table.c: libcsv is fed line by line, so that every error can name a line. */
+/* trace_table.c: only a row that does not fit the layout is examined as a possible header. */
 #include "trace_table.h"
 
-#include <csv.h>
+#include <ctype.h>
 #include <errno.h>
 #include <stdarg.h>
-#include <stdint.h>
-#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
 #include "monitor/base/sentence.h"
 #include "monitor/base/utf8.h"
+#include "trace_cell.h"
 
-#define BYTE_ORDER_MARK "\xef\xbb\xbf"
-
-enum { TITLE_LINES_MAX = 100, LISTED_BYTES = 400 };
+#define FIELDS "#Fields:"
+#define GLUED                                                                                      \
+	"two lines have run together, as after a file without a final newline; join files with "   \
+	"awk 1"
 
 enum match { MATCH_NONE, MATCH_BUT_CASE, MATCH_EXACT };
+
+void trace_table_clean(char *text)
+{
+	for (size_t at = 0, length = strlen(text); at < length;) {
+		uint32_t character;
+		const size_t size = utf8_character(text + at, length - at, &character);
+		if (size == 0 || character < ' ' || (character >= 0x7f && character < 0xa0))
+			text[at++] = '?';
+		else
+			at += size;
+	}
+}
 
 int trace_table_fail(const struct trace_table *table, size_t line, const char *format, ...)
 {
 	va_list arguments;
-	char *error = table->error;
-	sentence(error, TRACE_ERROR_BYTES, "%s:%zu: ", table->path, line);
+	char *error = table->request->error;
+	sentence(error, TRACE_ERROR_BYTES, "%s:%zu: ", table->request->path, line);
 	const size_t used = strlen(error);
 	va_start(arguments, format);
 	vsnprintf(error + used, TRACE_ERROR_BYTES - used, format, arguments);
 	va_end(arguments);
-	for (size_t at = 0, length = strlen(error); at < length;) {
-		uint32_t character;
-		const size_t size = utf8_character(error + at, length - at, &character);
-		if (size == 0 || character < ' ' || (character >= 0x7f && character < 0xa0))
-			error[at++] = '?';
-		else
-			at += size;
-	}
+	trace_table_clean(error);
 	return EINVAL;
 }
 
-static const char *next_line(const struct trace_table *table, const char *line)
+bool trace_table_reject(struct trace_table *table, size_t line)
 {
-	const char *end = table->text.bytes + table->text.length;
-	const char *found = memchr(line, table->line_end, (size_t)(end - line));
-	return found != NULL ? found + 1 : end;
+	const bool earliest = table->bad_rows++ == 0 || line < table->first_bad_line;
+	table->first_bad_line = earliest ? line : table->first_bad_line;
+	return earliest;
 }
 
-/* Copy a field without the blanks around it. */
-static void copy_cell(const char *field, size_t length, char cell[TRACE_CELL_BYTES])
+/* The length of ${prefix} if ${text} starts with it; otherwise 0. */
+static size_t starts(const char *text, const char *prefix)
 {
-	while (length > 0 && (field[length - 1] == ' ' || field[length - 1] == '\t'))
-		length--;
-	for (; length > 0 && (*field == ' ' || *field == '\t'); length--)
-		field++;
-	size_t used = 0;
-	size_t decimals = 0; /* 1 + the digits since a point or comma */
-	for (size_t i = 0; i < length && used < TRACE_CELL_BYTES - 1; i++) {
-		const bool digit = field[i] >= '0' && field[i] <= '9';
-		decimals = field[i] == '.' || field[i] == ',' ? 1
-		           : digit && decimals > 0            ? decimals + 1
-		                                              : 0;
-		if (decimals <= 30)
-			cell[used++] = (char)(field[i] != '\0' ? field[i] : '?');
-	}
-	cell[used] = '\0';
-	if (used == TRACE_CELL_BYTES - 1)
-		memcpy(cell + used - 3, "...", 3);
+	return text != NULL && strncmp(text, prefix, strlen(prefix)) == 0 ? strlen(prefix) : 0;
+}
+
+static const char *next_line(const char *line)
+{
+	line += strcspn(line, "\r\n");
+	const size_t returns = starts(line, "\r\r\n") + starts(line, "\r\n");
+	return line + (returns > 0 ? returns : *line != '\0');
+}
+
+static bool starts_value(const char *cell)
+{
+	return isdigit((unsigned char)cell[cell[0] == '[']);
+}
+
+static size_t copy_named(const struct trace_table *table, size_t name, char cell[TRACE_CELL_BYTES])
+{
+	const long index = table->layout.indices[name];
+	return trace_line_cell(
+	    &table->line, (size_t)(index < 0 ? (long)table->line.count + index : index - 1), cell);
 }
 
 /* Programs such as NumPy write their header as a comment. */
@@ -76,265 +85,423 @@ static enum match match_name(const char *cell, const char *name)
 	return strcasecmp(cell, name) == 0 ? MATCH_BUT_CASE : MATCH_NONE;
 }
 
-/* One line, read as a header with one separator. */
-struct candidate {
-	const struct trace_table *table;
-	char separator;
-	size_t line;
-	const char *body;
-	size_t fields, named_fields, found;
-	enum match matches[TRACE_ROLES];
-	size_t indices[TRACE_ROLES];
-	bool repeated[TRACE_ROLES];
-	char listed[LISTED_BYTES];
-};
-
-static void take_name(void *field, size_t length, void *context)
+static struct trace_layout read_header(struct trace_table *table, const char *text, size_t number,
+                                       char separator)
 {
-	struct candidate *candidate = context;
+	struct trace_layout layout = { separator, .header = text, .line = number };
+	enum match matches[TRACE_NAMES_MAX] = { MATCH_NONE },
+	           twice[TRACE_NAMES_MAX] = { MATCH_NONE };
 	char cell[TRACE_CELL_BYTES];
-	copy_cell(field, length, cell);
-	if (cell[0] == '\0') {
-		candidate->fields += candidate->separator != ' ';
-		return;
-	}
-	for (enum trace_role role = 0; role < TRACE_ROLES; role++) {
-		const char *name = candidate->table->names[role];
-		const enum match match = name != NULL ? match_name(cell, name) : MATCH_NONE;
-		if (match == MATCH_NONE || match < candidate->matches[role])
-			continue;
-		candidate->found += candidate->matches[role] == MATCH_NONE;
-		candidate->repeated[role] = match == candidate->matches[role];
-		candidate->matches[role] = match;
-		candidate->indices[role] = candidate->fields;
-	}
-	sentence_append(candidate->listed, LISTED_BYTES, "%s\"%s\"", *candidate->listed ? ", " : "",
-	                cell);
-	candidate->named_fields = ++candidate->fields;
-}
-
-/* Replace *${best} by a line that has more of the names, or as many names and more fields, if one
- * of ${separators} splits it. Stops at the first line that has all ${wanted} names. */
-static int find_candidate(const struct trace_table *table, const char *separators, size_t wanted,
-                          struct candidate *best)
-{
-	const char *line = table->text.bytes;
-	for (size_t number = 1; number <= TITLE_LINES_MAX && best->found < wanted; number++) {
-		const char *next = next_line(table, line);
-		for (const char *separator = separators; *separator != '\0'; separator++) {
-			struct candidate candidate = { table, *separator, number, .body = next };
-			struct csv_parser parser;
-			if (csv_init(&parser, 0) != 0)
-				return ENOMEM;
-			csv_set_delim(&parser, (unsigned char)*separator);
-			const size_t length = (size_t)(next - line);
-			const bool parsed =
-			    csv_parse(&parser, line, length, take_name, NULL, &candidate) == length;
-			(void)csv_fini(&parser, take_name, NULL, &candidate);
-			csv_free(&parser);
-			if (!parsed)
-				return ENOMEM;
-			/* Data may contain more separators than its header does. */
-			const bool comparable = best->line == number || best->named_fields < 2;
-			if (candidate.found > best->found ||
-			    (candidate.found == best->found && comparable &&
-			     candidate.named_fields > best->named_fields))
-				*best = candidate;
+	trace_line_split(&table->line, text + starts(text, FIELDS), separator, TRACE_ONE_LINE);
+	while (layout.fields < table->line.count) {
+		if (trace_line_cell(&table->line, layout.fields++, cell) > 0)
+			layout.named_fields = layout.fields;
+		for (size_t i = 0; i < table->name_count; i++) {
+			const enum match match = match_name(cell, table->names[i]);
+			if (match == MATCH_NONE || match < matches[i])
+				continue;
+			layout.found += matches[i] == MATCH_NONE;
+			twice[i] = matches[i];
+			matches[i] = match;
+			layout.indices[i] = (long)layout.fields;
 		}
-		line = next;
+		layout.has_value =
+		    layout.has_value || (starts_value(cell) && trace_cell_kind(cell) != TRACE_TEXT);
+		layout.after_value |= layout.found == 0 && starts_value(cell);
 	}
+	for (size_t i = 0; i < table->name_count; i++)
+		layout.repeated = twice[i] == matches[i] ? table->names[i] : layout.repeated;
+	/* Tabs may separate the rows although spaces separate these names. */
+	if (separator == ' ' && starts(text, FIELDS) &&
+	    next_line(text)[strcspn(next_line(text), "\t\n")] == '\t')
+		layout.separator = '\t';
+	return layout;
+}
+
+/* The first of the lines ${first} to ${last} with the most names. A file with one column gets the
+ * tab, which leaves its decimal commas alone. Spaces come last, because they split titles too. */
+static struct trace_layout find_header(struct trace_table *table, const char *text, size_t first,
+                                       size_t last)
+{
+	struct trace_layout best = { .line = first }, spaced = best;
+	for (size_t number = first; number <= last && best.found < table->name_count; number++) {
+		for (const char *separator = "\t,;| "; *separator != '\0'; separator++) {
+			const struct trace_layout next =
+			    read_header(table, text, number, *separator);
+			struct trace_layout *rival = *separator == ' ' ? &spaced : &best;
+			if (next.found > rival->found ||
+			    (next.found == rival->found && rival->line == number &&
+			     next.named_fields > rival->named_fields))
+				*rival = next;
+		}
+		text = next_line(text);
+	}
+	const bool in_row = best.after_value && spaced.found == table->name_count &&
+	                    spaced.line < best.line && table->line.count == spaced.fields;
+	return spaced.found > best.found || in_row ? spaced : best;
+}
+
+static int use_header(struct trace_table *table, const struct trace_layout *layout)
+{
+	for (size_t i = 0; i < table->name_count; i++) {
+		if (layout->indices[i] == 0)
+			return trace_table_fail(
+			    table, layout->line,
+			    table->at == NULL
+			        ? "no header line has the column \"%s\""
+			        : "another header begins here, which lacks the column \"%s\"; "
+			          "rename its column, or remove that part of the file",
+			    table->names[i]);
+	}
+	if (layout->repeated != NULL)
+		return trace_table_fail(table, layout->line,
+		                        "two columns are called \"%s\"; rename one",
+		                        layout->repeated);
+	table->layout = *layout;
+	table->at = next_line(layout->header);
+	table->number = layout->line + 1;
+	table->bad_rows -= table->titles < TRACE_TITLE_LINES_MAX ? table->titles : 0;
+	table->first_line = table->titles = 0;
 	return 0;
 }
 
-int trace_table_find_header(struct trace_table *table)
+bool trace_table_has(struct trace_table *table, const char *name)
 {
-	struct candidate best = { .line = 1 };
-	struct candidate spaced = { .line = 1 };
-	size_t wanted = 0;
-	for (enum trace_role role = 0; role < TRACE_ROLES; role++)
-		wanted += table->names[role] != NULL;
-	table->line_end = memchr(table->text.bytes, '\n', table->text.length) != NULL ? '\n' : '\r';
-	/* A file with one column gets the tab, which leaves its decimal commas alone. Spaces come
-	 * last, because they would split a title into words. */
-	if (find_candidate(table, "\t,;|", wanted, &best) != 0 ||
-	    (best.found == 0 && find_candidate(table, " ", wanted, &spaced) != 0))
-		return ENOMEM;
-	if (spaced.found == wanted && best.named_fields < 2)
-		best = spaced;
-	if (best.named_fields == 0)
-		return trace_table_fail(table, 1, "the file is empty");
-	for (enum trace_role role = 0; role < TRACE_ROLES; role++) {
-		const char *name = table->names[role];
-		if (name != NULL && best.matches[role] == MATCH_NONE && strstr(name, " + ") != NULL)
-			return trace_table_fail(
-			    table, best.line,
-			    "\"%s\" is not a column, and sums are not supported; "
-			    "add a column with the result to the file",
-			    name);
-		if (name != NULL && best.matches[role] == MATCH_NONE)
-			return trace_table_fail(
-			    table, best.line,
-			    "no header line has the column \"%s\"; this line has %s", name,
-			    best.listed);
-		if (best.repeated[role])
-			return trace_table_fail(table, best.line,
-			                        "two columns are called \"%s\"; rename one", name);
-		table->indices[role] = name != NULL ? best.indices[role] : SIZE_MAX;
+	const char *text = table->request->text.bytes;
+	char key[KEYS_TEXT_BYTES + 4];
+	sentence(key, sizeof(key), "\"%s\":", name);
+	table->names[0] = name;
+	table->name_count = 1;
+	return find_header(table, text, 1, TRACE_TITLE_LINES_MAX).found > 0 ||
+	       memmem(text, strnlen(text, TRACE_JSON_BYTES_MAX), key, strlen(key)) != NULL;
+}
+
+void trace_table_split(struct trace_table *table, const char *text)
+{
+	const struct trace_layout *layout = &table->layout;
+	const size_t prefix = starts(text, FIELDS " ");
+	trace_line_split(&table->line, text + prefix, (char)(prefix > 0 ? ' ' : layout->separator),
+	                 layout->numbered && layout->separator == ' ' ? TRACE_LOG
+	                                                              : TRACE_MANY_LINES);
+}
+
+/* A spreadsheet's #N/A is not a comment. */
+static bool is_comment(const struct trace_layout *layout, const char *text)
+{
+	if (*text == '#')
+		return starts(layout->header, FIELDS)
+		           ? !starts(text, FIELDS)
+		           : (layout->numbered || layout->json) && isspace((unsigned char)text[1]);
+	return layout->numbered && layout->separator == ' ' && text[strspn(text, " \t")] == ';';
+}
+
+/* How well the separator isolates values. A timestamp outweighs a list of numbers. */
+static size_t rate_line(struct trace_table *table, const char *text)
+{
+	char cell[TRACE_CELL_BYTES];
+	size_t bytes = 0, dates = 0;
+	trace_table_split(table, text);
+	for (size_t i = 0; i < table->line.count && i < 1000 && *text != '#'; i++) {
+		const size_t length = trace_line_cell(&table->line, i, cell);
+		const enum trace_kind kind = trace_cell_kind(cell);
+		bytes += kind != TRACE_TEXT && cell[0] != '-' ? length + 1 : 0;
+		dates |= kind >= TRACE_DATE ||
+		         (kind == TRACE_NUMBER && strspn(cell, "0123456789") >= 10);
 	}
-	table->separator = best.separator;
-	table->header_line = best.line;
-	table->body = best.body;
-	table->fields = best.fields;
-	table->named_fields = best.named_fields;
+	return 1000 * dates + 2 * bytes +
+	       (bytes > 0 && table->line.count > 1 && table->layout.separator != ' ');
+}
+
+/* Rate the first lines. The header is the first line with as many fields as the typical row, if it
+ * has no value. */
+static size_t rate_layout(struct trace_table *table, const char **typical)
+{
+	struct trace_layout *layout = &table->layout;
+	const char *const start = table->request->text.bytes;
+	size_t sum = 0, best = 0, lines = 0, objects = 0, votes = 0;
+	for (const char *text = start; *text != '\0' && lines < TRACE_TITLE_LINES_MAX;
+	     text = next_line(text)) {
+		if (is_comment(layout, text))
+			continue;
+		const char *brace = text + strspn(text, "[ \t");
+		objects +=
+		    (*brace == '{' && strchr("\"\r\n", brace[1 + (brace[1] == ' ')]) != NULL) ||
+		    starts(text, "[[[");
+		const size_t rating = rate_line(table, text);
+		lines++;
+		sum += rating;
+		/* A majority vote finds the usual number of fields. */
+		if (rating > 0 &&
+		    (votes == 0 || (table->line.count == layout->fields && rating > best))) {
+			best = rating;
+			*typical = text;
+			layout->fields = table->line.count;
+		}
+		if (rating > 0)
+			votes = table->line.count == layout->fields ? votes + 1 : votes - 1;
+	}
+	layout->json = objects > 0 && (4 * objects >= lines || strchr("{[", *start) != NULL);
+	lines = 0;
+	for (const char *text = start; best > 0 && text < *typical; text = next_line(text)) {
+		const size_t rating = rate_line(table, text);
+		lines++;
+		if (is_comment(layout, text) || table->line.count != layout->fields)
+			continue;
+		if (4 * rating > best || starts_value(text) || *text == '-')
+			break;
+		if (layout->header == NULL || starts(text, FIELDS) ||
+		    table->line.filled > layout->named_fields) {
+			layout->header = text;
+			layout->line = lines;
+			layout->named_fields = table->line.filled;
+		}
+	}
+	return sum;
+}
+
+const char *trace_table_guess(struct trace_table *table)
+{
+	struct trace_layout best = { .line = 1 };
+	const char *row = table->request->text.bytes, *typical = row;
+	size_t highest = 0;
+	for (const char *separator = "\t;|, "; *separator != '\0'; separator++) {
+		table->layout = (struct trace_layout){ *separator, .numbered = true, .line = 1 };
+		const size_t rating = 1 + rate_layout(table, &row);
+		if (rating > highest) {
+			highest = rating;
+			best = table->layout;
+			typical = row;
+		}
+	}
+	best.numbered = best.header == NULL && !best.json;
+	table->layout = best;
+	return typical;
+}
+
+int trace_table_open(struct trace_table *table)
+{
+	const char *text = table->request->text.bytes;
+	struct trace_layout *layout = &table->layout;
+	struct trace_layout header = find_header(table, text, 1, TRACE_TITLE_LINES_MAX);
+	table->line_end = strchr(text, '\n') != NULL ? '\n' : '\r';
+	table->title_bytes = header.found > 0 ? (size_t)(header.header - text) : 0;
+	if (header.found == table->name_count && !starts(text, "{\"") &&
+	    !starts(header.header, "{\""))
+		return use_header(table, &header);
+	(void)trace_table_guess(table);
+	if (layout->json)
+		*layout = (struct trace_layout){ ',', .json = true };
+	header.line = header.found > 0 ? header.line : layout->line;
+	for (size_t i = 0; i < table->name_count; i++) {
+		const size_t prefix = starts(table->names[i], "column ");
+		char *end = NULL;
+		layout->indices[i] =
+		    layout->json ? (long)i + 1 : strtol(table->names[i] + prefix, &end, 10);
+		if (end != NULL && (prefix == 0 || *end != '\0'))
+			return use_header(table, &header);
+		if (layout->header != NULL || layout->indices[i] == 0)
+			return trace_table_fail(
+			    table, layout->line, "\"%s\" cannot be used: %s", table->names[i],
+			    layout->header != NULL ? "this line is a header; write the column's "
+			                             "name, or remove the line"
+			                           : "columns count from 1, or from -1 at the end");
+		layout->ragged |=
+		    layout->indices[i] < 0 || layout->separator == ' ' || layout->json;
+	}
+	layout->named_fields = layout->fields;
+	table->at = text;
+	table->number = 1;
 	return 0;
-}
-
-struct visit {
-	const struct trace_table *table;
-	trace_visitor *visitor;
-	void *context;
-	int failure;
-	size_t first_line, first_fields; /* of the first row of data */
-	/* The current row. */
-	bool open;
-	const char *time; /* as find_time() gives it for its first line */
-	bool commented;   /* it begins with "# "; a spreadsheet's #N/A is no comment */
-	size_t line, fields;
-	size_t filled_fields; /* without empty ones at the end */
-	char cells[TRACE_ROLES][TRACE_CELL_BYTES];
-};
-
-static void take_field(void *field, size_t length, void *context)
-{
-	struct visit *visit = context;
-	if (length == 0 && visit->table->separator == ' ')
-		return;
-	for (enum trace_role role = 0; role < TRACE_ROLES; role++) {
-		if (visit->table->indices[role] == visit->fields)
-			copy_cell(field, length, visit->cells[role]);
-	}
-	visit->fields++;
-	visit->filled_fields = length > 0 ? visit->fields : visit->filled_fields;
-}
-
-/* An unquoted decimal comma adds a field, which an empty last column would otherwise hide. */
-static int check_fields(struct visit *visit)
-{
-	const struct trace_table *table = visit->table;
-	const bool fits =
-	    visit->fields >= table->named_fields && visit->filled_fields <= table->fields;
-	if (visit->first_line == 0) {
-		visit->first_line = visit->line;
-		visit->first_fields = visit->fields;
-	}
-	if (fits && visit->fields == visit->first_fields)
-		return 0;
-	return trace_table_fail(
-	    table, visit->line,
-	    "the line has %zu field%s, but line %zu has %zu; complete or remove "
-	    "the line, and quote each field that contains the separator",
-	    visit->fields, sentence_s(visit->fields), fits ? visit->first_line : table->header_line,
-	    fits ? visit->first_fields : table->fields);
-}
-
-/* Empty rows, comments and the headers of concatenated files are not data. */
-static bool is_data(const struct visit *visit)
-{
-	const char *time = visit->cells[TRACE_TIME];
-	const bool lone = visit->fields == 1 || time[0] == '#';
-	return visit->filled_fields > 0 && !(visit->commented && lone) &&
-	       match_name(time, visit->table->names[TRACE_TIME]) == MATCH_NONE;
-}
-
-static void take_row(int terminator, void *context)
-{
-	struct visit *visit = context;
-	(void)terminator;
-	if (visit->failure == 0 && is_data(visit) && (visit->failure = check_fields(visit)) == 0)
-		visit->failure = visit->visitor(visit->context, visit->line, visit->cells);
-	visit->open = false;
-	visit->fields = visit->filled_fields = 0;
-	visit->cells[TRACE_TIME][0] = '\0';
-}
-
-static bool is_blank(const char *line, size_t length)
-{
-	while (length > 0 && line[length - 1] != '\0' &&
-	       strchr(" \t\r\n", line[length - 1]) != NULL)
-		length--;
-	return length == 0;
 }
 
 /* The start of the time in ${line} if, with its quotation marks ignored, it has all fields. */
-static const char *find_time(const struct trace_table *table, const char *line, size_t length)
+static const char *find_time(const struct trace_layout *layout, const char *line)
 {
 	const char *time = line;
-	size_t field = 0;
-	for (size_t i = 0; i < length; i++) {
-		if (line[i] == table->separator && ++field == table->indices[TRACE_TIME])
-			time = line + i + 1;
+	long field = 1;
+	for (const char *end = next_line(line); line < end; line++) {
+		if (*line == layout->separator && ++field == layout->indices[0])
+			time = line + 1;
 	}
-	return field + 1 >= table->named_fields ? time : NULL;
+	return (size_t)field >= layout->named_fields ? time : NULL;
 }
 
-/* Whether ${line} looks like a row, as the first line of the current one does. */
-static bool looks_like_row(const struct visit *visit, const char *line, size_t length)
+/* Move past the row at ${text}. If it has several lines, the last must not look like another row.
+ */
+static int advance(struct trace_table *table, const char *text)
 {
-	const char *time = visit->time != NULL ? find_time(visit->table, line, length) : NULL;
-	const char ends[] = { visit->table->separator, '\r', '\n', '\0' };
-	return time != NULL && time[0] >= '0' && time[0] <= '9' &&
-	       2 * strcspn(time, ends) >= strcspn(visit->time, ends);
+	const char ends[] = { table->layout.separator, '\r', '\n', '\0' };
+	const size_t number = table->number;
+	const char *last = text;
+	table->at = table->line.end;
+	for (const char *end;
+	     (end = memchr(last, table->line_end, (size_t)(table->at - last))) != NULL;
+	     last = end + 1)
+		table->number++;
+	const char *first = last > text ? find_time(&table->layout, text) : NULL;
+	const char *time = first != NULL ? find_time(&table->layout, last) : NULL;
+	if (time == NULL || !isdigit((unsigned char)*time) ||
+	    2 * strcspn(time, ends) < strcspn(first, ends))
+		return 0;
+	return trace_table_fail(
+	    table, number,
+	    "a quotation mark opens a field that would swallow the rows up to line %zu; "
+	    "remove the mark, or export the file with quoted fields",
+	    table->number);
 }
 
-/* A stray quotation mark within a line is harmless. One that joins lines would hide rows, so the
- * rest of such a row must be strictly valid, and its last line must not look like another row. */
-static int feed(struct visit *visit, struct csv_parser *parser, const char *line, size_t length,
-                size_t number)
+/* An unquoted decimal comma adds a field, which an empty last column would otherwise hide. */
+static bool has_all_fields(const struct trace_table *table)
 {
-	(void)csv_set_opts(parser, visit->open ? CSV_STRICT : 0);
-	if (!visit->open) {
-		const size_t mark = strncmp(line, BYTE_ORDER_MARK, 3) == 0 ? 3 : 0;
-		line += mark;
-		length -= mark;
-		if (is_blank(line, length))
-			return 0;
-		visit->open = true;
-		visit->line = number;
-		visit->commented = strncmp(line, "# ", 2) == 0;
+	const struct trace_line *line = &table->line;
+	return table->layout.ragged || (table->first_line > 0 && line->count != table->first_fields
+	                                    ? false
+	                                    : line->count >= table->layout.named_fields &&
+	                                          line->filled <= table->layout.fields);
+}
+
+/* Whether a line without a header has the fields of two rows, and a time in each half. */
+static bool is_two_rows(const struct trace_table *table)
+{
+	const size_t half = table->layout.fields - 1, time = (size_t)table->layout.indices[0] - 1;
+	const struct trace_field *fields = table->line.fields;
+	return table->layout.numbered && half > 0 && table->line.count == 2 * half + 1 &&
+	       time <= half && fields[time].length >= 8 &&
+	       memmem(fields[time + half].text, fields[time + half].length,
+	              fields[time].text + fields[time].length / 8, 5) != NULL;
+}
+
+/* Append the row to the cells, without counting it. Returns its end; ${usual} tells whether it is
+ * certainly not a header. */
+static char *copy_row(struct trace_table *table, const char *text, bool *usual)
+{
+	struct trace_line *line = &table->line;
+	const uint32_t number = (uint32_t)table->number;
+	char *cell = mempcpy(table->cells + table->used, &number, sizeof(number));
+	cJSON *object = table->layout.json
+	                    ? trace_line_json(line, text, table->names, table->name_count)
+	                    : NULL;
+	if (table->layout.json)
+		line->count = line->filled = table->name_count;
+	else
+		trace_table_split(table, text);
+	for (size_t i = 0; i < table->name_count; i++) {
+		const char *member =
+		    object != NULL ? trace_line_member(object, table->names[i]) : NULL;
+		if (table->layout.json)
+			line->fields[i] =
+			    (struct trace_field){ member, member != NULL ? strlen(member) : 0 };
+		const size_t length = copy_named(table, i, cell);
+		*usual &= starts_value(cell) ? strcmp(cell, table->names[i]) != 0
+		                             : trace_cell_kind(cell) != TRACE_TEXT;
+		cell += length + 1;
 	}
-	if (csv_parse(parser, line, length, take_field, take_row, visit) != length)
-		return csv_error(parser) == CSV_EPARSE ? EILSEQ : ENOMEM;
-	if (visit->open && visit->line == number)
-		visit->time = find_time(visit->table, line, length);
-	if (!visit->open && visit->line < number && looks_like_row(visit, line, length))
-		return trace_table_fail(
-		    visit->table, visit->line,
-		    "a quotation mark opens a field that would swallow the rows up to line %zu; "
-		    "remove the mark, or export the file with quoted fields",
-		    number);
-	return visit->failure;
+	cJSON_Delete(object);
+	return cell;
 }
 
-int trace_table_visit(const struct trace_table *table, trace_visitor *visitor, void *context)
+/* Returns ENOENT unless the line is the header of a joined file. */
+static int try_header(struct trace_table *table, const char *text, size_t number, bool known_title)
 {
-	struct visit visit = { .table = table, .visitor = visitor, .context = context };
-	const char *end = table->text.bytes + table->text.length;
-	size_t number = table->header_line;
-	struct csv_parser parser;
+	const struct trace_layout *old = &table->layout,
+	                          next = find_header(table, text, number, number);
+	const bool complete = next.found == table->name_count;
+	if (starts(text, FIELDS))
+		return use_header(table, &next);
+	const bool prose = next.separator == ' ';
+	if (next.found == 0 || ((prose || !complete) &&
+	                        (known_title || (*text == '#' && (prose || *old->header != '#')))))
+		return ENOENT;
+	if (prose && ((!complete && (old->separator != ' ' || next.after_value)) ||
+	              (!next.after_value && next.fields != old->fields &&
+	               read_header(table, next_line(text), number, ' ').fields != next.fields)))
+		return ENOENT;
+	if (next.has_value && !next.after_value &&
+	    (!complete || (next.found == 1 && !old->has_value)))
+		return ENOENT; /* a row that mentions a name */
+	if (!next.after_value || (complete && old->after_value && next.fields == old->fields))
+		return use_header(table, &next);
+	return next.fields > old->fields || next.separator != old->separator
+	           ? trace_table_fail(table, number, GLUED)
+	           : ENOENT;
+}
+
+static int read_row(struct trace_table *table, const char *text)
+{
+	const struct trace_line *line = &table->line;
+	const size_t number = table->number;
+	const char *time = table->cells + table->used + sizeof(uint32_t);
+	bool usual = true;
+	const char *end = copy_row(table, text, &usual);
+	const char *defect = is_two_rows(table) ? GLUED : line->defect;
+	const size_t count = line->count;
+	const bool fits = has_all_fields(table) && defect == NULL;
+	int failure = advance(table, text);
+	if (failure != 0 || (line->filled == 0 && defect == NULL))
+		return failure;
+	const bool titled = !(usual && fits) && table->layout.header != NULL;
+	const bool known_title = titled && line->fields[0].length > 2 &&
+	                         !starts_value(line->fields[0].text) &&
+	                         memmem(table->request->text.bytes, table->title_bytes,
+	                                line->fields[0].text, line->fields[0].length) != NULL;
+	if (titled && (failure = try_header(table, text, number, known_title)) != ENOENT)
+		return failure;
+	if (starts(text, "# ") && (count == 1 || *time == '#'))
+		return 0;
+	if (starts(text, "\x1f\x8b"))
+		return trace_table_fail(table, number,
+		                        "gzip data begins here; join files with zcat -f");
+	table->titles = known_title || (!fits && !starts_value(text) && !starts_value(time))
+	                    ? table->titles + 1
+	                    : 0;
+	if (fits && !known_title) {
+		table->first_line = table->first_line > 0 ? table->first_line : number;
+		table->first_fields = count;
+		table->used = (size_t)(end - table->cells);
+		table->rows++;
+	} else if (!trace_table_reject(table, number))
+		return 0;
+	else if (defect != NULL || fits)
+		trace_table_fail(table, number, "%s", fits ? "the line is not a request" : defect);
+	else
+		trace_table_fail(table, number,
+		                 "the line has %zu field%s instead of %zu; complete or remove the "
+		                 "line, quote each field that contains the separator, and end each "
+		                 "joined file with a newline",
+		                 count, sentence_s(count),
+		                 table->first_line > 0 && count != table->first_fields
+		                     ? table->first_fields
+		                     : table->layout.fields);
+	return 0;
+}
+
+int trace_table_read_part(struct trace_table *table)
+{
+	const struct trace_layout layout = table->layout;
+	const size_t row_bytes = sizeof(uint32_t) + table->name_count * TRACE_CELL_BYTES;
 	int failure = 0;
-	if (csv_init(&parser, 0) != 0)
-		return ENOMEM;
-	csv_set_delim(&parser, (unsigned char)table->separator);
-	for (const char *line = table->body, *next; line < end && failure == 0; line = next) {
-		next = next_line(table, line);
-		failure = feed(&visit, &parser, line, (size_t)(next - line), ++number);
+	table->used = 0;
+	while (failure == 0 && *table->at != '\0' && layout.separator == table->layout.separator &&
+	       memcmp(layout.indices, table->layout.indices, sizeof(layout.indices)) == 0) {
+		if (table->used + row_bytes > table->room) {
+			char *larger =
+			    realloc(table->cells, table->room += table->room / 4 + row_bytes);
+			if (larger == NULL)
+				return ENOMEM;
+			table->cells = larger;
+		}
+		while (*table->at == '\r' || *table->at == '\n')
+			table->number += *table->at++ == table->line_end;
+		const char *text = table->at + starts(table->at, "\xef\xbb\xbf");
+		if (strchr("\r\n", text[strspn(text, " \t")]) != NULL ||
+		    is_comment(&table->layout, text))
+			table->at = text + strcspn(text, "\r\n");
+		else
+			failure = read_row(table, text);
+		if (table->rows > TRACE_ROWS_MAX || table->bad_rows > TRACE_ROWS_MAX)
+			failure = trace_table_fail(table, table->number,
+			                           "a trace can have at most 10,000,000 rows; "
+			                           "select those that you need with a pipe");
 	}
-	if (failure == 0 && visit.open) /* the last line may have no end */
-		failure = feed(&visit, &parser, "\n", 1, number);
-	csv_free(&parser);
-	if (failure == EILSEQ || (failure == 0 && visit.open))
-		return trace_table_fail(table, visit.line,
-		                        "a quoted field is not closed properly; double each "
-		                        "quotation mark inside it");
 	return failure;
 }

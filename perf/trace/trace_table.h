@@ -1,43 +1,68 @@
-/* trace_table.h: chosen columns of a CSV file that another program exported, row by row. Unlike
- * csv_read(), it stores nothing, and ignores what the other columns contain. */
+/* trace_table.h: the layout of a log, and the cells of chosen columns. Unlike csv_read(), it
+ * ignores what the other columns contain. */
 #ifndef PERF_TRACE_TABLE_H
 #define PERF_TRACE_TABLE_H
 
-#include <stddef.h>
+#include "trace_file.h"
+#include "trace_line.h"
 
-#include "perf/base/csv_text.h"
-#include "trace.h"
+enum { TRACE_NAMES_MAX = TRACE_ROLES * TRACE_TERMS_MAX, TRACE_TITLE_LINES_MAX = 100 };
 
-enum { TRACE_CELL_BYTES = 256, TRACE_ERROR_BYTES = 1024 };
-
-struct trace_table {
-	/* Set by the caller. */
-	const char *path;
-	struct csv_text text;
-	const char *names[TRACE_ROLES]; /* NULL: the role has no column */
-	char *error;                    /* TRACE_ERROR_BYTES */
-	/* Set by trace_table_find_header(). */
-	char separator, line_end;
-	size_t header_line;
-	const char *body;
-	size_t fields;       /* of the header */
-	size_t named_fields; /* the same without unnamed ones at the end */
-	size_t indices[TRACE_ROLES];
+struct trace_layout {
+	char separator;
+	bool json, numbered; /* either has no header */
+	bool ragged;         /* rows may differ in their number of fields */
+	const char *header;
+	size_t line;                   /* of the header */
+	size_t fields, named_fields;   /* with and without unnamed ones at the end */
+	long indices[TRACE_NAMES_MAX]; /* from 1, or from -1 at the end; 0: absent */
+	size_t found;                  /* of the names */
+	const char *repeated;          /* a name that two columns have */
+	bool has_value, after_value;   /* the line has a number or date; one precedes the names */
 };
 
-/* Write "PATH:LINE: message" to the table's error, with control characters and invalid UTF-8
- * replaced. Returns EINVAL. */
+struct trace_table {
+	/* Set by the caller, who also frees ${cells}. */
+	const struct trace_request *request;
+	const char *names[TRACE_NAMES_MAX]; /* the time comes first */
+	size_t name_count;
+	/* A part ends before a header with another layout. */
+	struct trace_layout layout;
+	const char *at;
+	size_t number;      /* of the line at ${at} */
+	size_t title_bytes; /* before the first header */
+	char line_end;
+	char *cells; /* for each row of the part, a uint32_t line and a string per name */
+	size_t used, room;
+	size_t first_line, first_fields; /* of the first row after a header */
+	size_t rows, bad_rows, first_bad_line;
+	size_t titles; /* the latest bad rows, which are titles if a header follows */
+	struct trace_line line;
+};
+
+/* Replace control characters and invalid UTF-8. */
+void trace_table_clean(char *text);
+
+/* Write "PATH:LINE: message" to the request's error. Returns EINVAL. */
 int trace_table_fail(const struct trace_table *table, size_t line, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
-/* Find the separator and the first line that has all the names. Errors: EINVAL; ENOMEM. */
-int trace_table_find_header(struct trace_table *table);
+/* Count a bad row. True if it is the earliest, which the caller then describes in the error. */
+bool trace_table_reject(struct trace_table *table, size_t line);
 
-/* Returns 0 to continue. Fractions are cut after 29 digits; a cell that is still too long ends in
- * "...". */
-typedef int trace_visitor(void *context, size_t line, char cells[TRACE_ROLES][TRACE_CELL_BYTES]);
+/* Whether the header or an early JSON object has ${name}. */
+bool trace_table_has(struct trace_table *table, const char *name);
 
-/* Visit each row of data. Errors: those of ${visit}; EINVAL; ENOMEM. */
-int trace_table_visit(const struct trace_table *table, trace_visitor *visit, void *context);
+/* Guess the layout from the values of the first lines. Returns a typical row. */
+const char *trace_table_guess(struct trace_table *table);
+
+/* Split a line as the layout requires. */
+void trace_table_split(struct trace_table *table, const char *text);
+
+/* Find the layout in which the log has the names. Errors: EINVAL. */
+int trace_table_open(struct trace_table *table);
+
+/* Replace the cells by those of the next part. Errors: EINVAL; ENOMEM. */
+int trace_table_read_part(struct trace_table *table);
 
 #endif

@@ -9,8 +9,8 @@
 
 #include "monitor/base/utf8.h"
 #include "monitor/test/fuzz/replay.h"
-#include "perf/base/encoding.h"
 #include "perf/trace/trace_file.h"
+#include "perf/trace/trace_input.h"
 
 static void require(bool good, const char *what)
 {
@@ -21,23 +21,22 @@ static void require(bool good, const char *what)
 }
 
 /* Returns NULL if the file is refused. */
-static struct trace *parse(const char *bytes, size_t size, const char *const keys[TRACE_ROLES])
+static struct trace *parse(struct csv_text text, int64_t bad_rows_ppm,
+                           const char *const keys[TRACE_ROLES])
 {
 	char error[TRACE_ERROR_BYTES] = "";
-	struct trace_column columns[TRACE_ROLES];
-	struct csv_text text = { .bytes = NULL };
+	struct trace_request request = { "f", text, .bad_rows_ppm = bad_rows_ppm, .error = error };
 	struct trace *trace = NULL;
 	for (enum trace_role role = 0; role < TRACE_ROLES; role++)
-		require(trace_column_read(role, keys[role], &columns[role], error) == 0, error);
-	if (encoding_to_utf8(bytes, size, &text.bytes, &text.length) != 0)
-		return NULL;
-	if (trace_file_parse("f", text, columns, &trace, error) != 0) {
+		require(trace_column_read(role, keys[role], &request.columns[role], error) == 0,
+		        error);
+	if (trace_file_parse(&request, &trace) != 0) {
 		require(strncmp(error, "f:", 2) == 0 && strtol(error + 2, NULL, 10) > 0, "no line");
 		require(utf8_valid_bytes(error, strlen(error)) == strlen(error) &&
 		            strpbrk(error, "\n\r\033") == NULL,
 		        "an unprintable error");
 	}
-	free(text.bytes);
+
 	return trace;
 }
 
@@ -53,9 +52,12 @@ static void check(const struct trace *trace)
 	require(out != NULL, "no memory");
 	trace_file_write(trace, out);
 	require(fclose(out) == 0, "no memory");
-	struct trace *again =
-	    parse(copy, copy_bytes, trace->has_work ? trace_written_columns : keys);
+	struct trace *again = parse((struct csv_text){ copy, .length = copy_bytes }, 0,
+	                            trace->has_work ? trace_written_columns : keys);
 	require(again != NULL && again->digest == trace->digest, "the copy differs");
+	require(!trace->source.has_dates || (again->source.first_ns == trace->source.first_ns &&
+	                                     again->source.skipped == trace->source.skipped),
+	        "the copy has another source");
 	free(again);
 	free(copy);
 }
@@ -65,12 +67,30 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 	static const char *const keys[][TRACE_ROLES] = { { "t", "w * 20 ms", "s * 4 B" },
 		                                         { "t * 1 s", "w * 1 ns", "w * 1 MiB" },
 		                                         { "t * 1 ns", "none", "none" },
-		                                         { "t", "none", "none" } };
+		                                         { "t", "none", "none" },
+		                                         { "d + t - w", "w", "s * 1 B" },
+		                                         { "t", "e - t", "a.b * 1 B" },
+		                                         { "column 2 - column -1 * 1 s",
+		                                           "column -1 * 1 s", "column 3 * 1 B" },
+		                                         { "column 1 * 1 s", "none", "none" } };
+	char advice[16384] = "";
+	struct csv_text text;
+	FILE *file = fmemopen((void *)(uintptr_t)data, size_bytes, "r");
+	if (file == NULL)
+		return 0;
+	const char *cause = trace_input_read(file, &text);
+	fclose(file);
+	if (cause != NULL)
+		return 0;
 	for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
-		struct trace *trace = parse((const char *)data, size_bytes, keys[i]);
+		struct trace *trace = parse(text, size_bytes % 2 == 0 ? 0 : 900000, keys[i]);
 		if (trace != NULL)
 			check(trace);
 		free(trace);
 	}
+	if (size_bytes % 7 == 0) /* it is slow */
+		trace_file_advise(&(struct trace_request){ .text = text }, advice, sizeof(advice));
+	require(strpbrk(advice, "\r\033") == NULL, "unprintable advice");
+	free(text.bytes);
 	return 0;
 }

@@ -241,7 +241,7 @@ def test_bad_keys_and_files_are_refused():
         file.truncate((1 << 30) + 1)
     for keys, expected in [
             ("trace = log.csv", 'a.ini:8: trace_time is "none"'),
-            (TRACE.replace(" * 1 ms", ""), 'a.ini:10: trace_work is "work ms"'),
+            (TRACE.replace(" * 1 ms", ""), "needs its unit"),
             (TRACE.replace("at *", "user *"), 'log.csv:2: column "user": "x" is not a number'),
             (TRACE.replace("log", "absent"), "absent.csv: cannot read the trace: No such file"),
             (TRACE.replace("log", "huge"), "larger than 1 GiB"),

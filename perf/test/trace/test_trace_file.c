@@ -20,26 +20,31 @@
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define MS           DMONITOR_NS_PER_MS
 
+static int64_t bad_rows_ppm;
+static struct trace_source source; /* of the latest trace */
+
 /* The rows of ${bytes} as "TIME/WORK ..." in ms, or the error. */
 static const char *parse(const char *bytes, size_t length, const char *time, const char *work)
 {
 	static char result[TRACE_ERROR_BYTES];
 	char wrong[KEYS_SENTENCE_BYTES];
-	struct trace_column columns[TRACE_ROLES] = { { .unit = 0 } };
-	struct csv_text text = { .bytes = NULL };
+	struct trace_request request = { "log", .bad_rows_ppm = bad_rows_ppm, .error = result };
+	struct trace_column *columns = request.columns;
 	struct trace *trace = NULL;
 	assert_int_equal(trace_column_read(TRACE_TIME, time, &columns[TRACE_TIME], wrong), 0);
 	assert_int_equal(trace_column_read(TRACE_WORK, work, &columns[TRACE_WORK], wrong), 0);
-	assert_int_equal(encoding_to_utf8(bytes, length, &text.bytes, &text.length), 0);
+	assert_int_equal(encoding_to_utf8(bytes, length, &request.text.bytes, &request.text.length),
+	                 0);
 	result[0] = '\0';
-	const int failure = trace_file_parse("log", text, columns, &trace, result);
+	const int failure = trace_file_parse(&request, &trace);
 	for (size_t i = 0; failure == 0 && i < trace->count; i++) {
 		const size_t used = strlen(result);
 		sentence(result + used, sizeof(result) - used, "%s%.15g/%.15g", i > 0 ? " " : "",
 		         (double)trace->rows[i].time_ns / MS, (double)trace->rows[i].work_ns / MS);
 	}
+	source = failure == 0 ? trace->source : (struct trace_source){ 0 };
 	free(trace);
-	free(text.bytes);
+	free(request.text.bytes);
 	return result;
 }
 
@@ -92,10 +97,9 @@ static void bad_files_name_the_line_and_the_cause(void **state)
 {
 	static const char *const cases[][2] = {
 		{ "", "log:1: the file is empty" },
-		{ "{\"t\":1}\n", "log:1: the file is JSON" },
+		{ "[{\"t\":1}]\n", "log:1: the line is not a JSON object" },
 		{ "title\nt,work time\n", "log:2: no rows follow" },
-		{ "title\nts,work time\n1,2\n", "log:2: no header line has the column \"t\"; this "
-		                                "line has \"ts\", \"work time\"" },
+		{ "title\nts,work time\n1,2\n", "log:2: no header line has the column \"t\"" },
 		{ "t,t,work time\n1,2,3\n", "log:1: two columns are called \"t\"" },
 		{ "t,work time\n1,2\n2,\n",
 		  "log:3: column \"work time\": \"\" is a missing value" },
@@ -110,11 +114,9 @@ static void bad_files_name_the_line_and_the_cause(void **state)
 		  "log:2: column \"work time\": \"1,234\" is ambiguous" },
 		{ "t;work time\n1;9\n2;1.234\n",
 		  "log:3: column \"work time\": \"1.234\" is ambiguous" },
-		{ "t,work time\n1,2\n2,3,5\n", "log:3: the line has 3 fields, but line 1 has 2" },
-		{ "t,work time,x\n1,2,\n2,3,5,\n",
-		  "log:3: the line has 4 fields, but line 2 has 3" },
-		{ "t,work time,x\n1,2,\"a\nb\"\n2,3",
-		  "log:4: the line has 2 fields, but line 1 has 3" },
+		{ "t,work time\n1,2\n2,3,5\n", "log:3: the line has 3 fields instead of 2" },
+		{ "t,work time,x\n1,2,\n2,3,5,\n", "log:3: the line has 4 fields instead of 3" },
+		{ "t,work time,x\n1,2,\"a\nb\"\n2,3", "log:4: the line has 2 fields instead of 3" },
 		{ "t,work time,x\n1,2,\"a\nb\n", "log:2: a quoted field is not closed" },
 		{ "t,work time,x\n1,2,\"a\n\"b\"\n", "log:2: a quoted field is not closed" },
 		{ "t,work time,x\n1,2,\"a\n2,3,b\"\n", "log:2: a quotation mark opens a field that "
@@ -134,8 +136,6 @@ static void bad_files_name_the_line_and_the_cause(void **state)
 		if (strncmp(error, cases[i][1], strlen(cases[i][1])) != 0)
 			fail_msg("expected %s, but got %s", cases[i][1], error);
 	}
-	assert_non_null(strstr(parse("t,a,b\n1,2,3\n", 12, "t * 1 s", "a * 2 ms + b * 1 ms"),
-	                       "sums are not supported"));
 }
 
 static void timestamps_are_read(void **state)
@@ -200,7 +200,7 @@ static void doubtful_timestamps_are_refused(void **state)
 {
 	static const char *const cases[][2] = {
 		{ "03/04/2026 23:00\n04/04/2026 1:00", "whether the day or the month" },
-		{ "13/01/2026 10:00\n01/14/2026 10:00", "log:3: column" },
+		{ "13/01/2026 10:00\n01/14/2026 10:00", "log:3: the order of day and month" },
 		{ "10:00:01.5", "has no date" },
 		{ "2026-01-31", "has no time of day" },
 		{ "2026-02-29 10:00:00", "is not a valid date" },
@@ -220,8 +220,136 @@ static void doubtful_timestamps_are_refused(void **state)
 		if (strstr(error, cases[i][1]) == NULL)
 			fail_msg("expected %s, but got %s", cases[i][1], error);
 	}
-	assert_non_null(strstr(parse("t,a,b\n1,2,3\n", 12, "t * 1 s", "a * 2 ms + b * 1 ms"),
-	                       "sums are not supported"));
+}
+
+/* Each case has a log, trace_time, trace_work, and the rows or a part of the error. Tolerating bad
+ * rows must not change it. */
+static void check_cases(const char *const cases[][4], size_t count)
+{
+	for (size_t i = 0; i < 2 * count; i++) {
+		const char *const *one = cases[i / 2];
+		bad_rows_ppm = i % 2 == 0 ? 1000000 : 0;
+		const char *result = parse(one[0], strlen(one[0]), one[1], one[2]);
+		if (one[3][0] == '0' ? strcmp(result, one[3]) != 0 : strstr(result, one[3]) == NULL)
+			fail_msg("%s: expected %s, but got %s", one[0], one[3], result);
+	}
+}
+
+static void joined_files_are_read_or_refused(void **state)
+{
+	static const char *const cases[][4] = {
+		{ "t,w\n1,5\nw,t\n7,3\n", "t * 1 s", "w * 1 ms", "0/5 2000/7" },
+		{ "t,w,x\n1,5,9\nt,x,w\n3,9,7\n", "t * 1 s", "w * 1 ms", "0/5 2000/7" },
+		{ "t,w\n1,5\n\357\273\277x;W;t\r\na;7,0;3\r\n", "t * 1 s", "w * 1 ms",
+		  "0/5 2000/7" },
+		{ "t,x,w\n1,a,5\nt w\n3 7\n", "t * 1 s", "w * 1 ms", "0/5 2000/7" },
+		{ "Report\nFrom,2026\nt,w\n1,5\nReport\nFrom,2027\nt,w\n3,7\n", "t * 1 s",
+		  "w * 1 ms", "0/5 2000/7" },
+		{ "t,w\n1,5\nsep=;\nt;w\n3;7\n", "t * 1 s", "w * 1 ms", "0/5 2000/7" },
+		{ "t;w\n1;5,0\nt,w\n3,7.000\n", "t * 1 s", "w * 1 ms", "0/5 2000/7" },
+		{ "#Version: 1\n#Fields: t w\n1 5\n#Date: x\n#Fields: w x t\n7 a;b 3\n", "t * 1 s",
+		  "w * 1 ms", "0/5 2000/7" },
+		{ "#Fields: t w\n1\t5\n3\t7\n", "t * 1 s", "w * 1 ms", "0/5 2000/7" },
+		{ "{\"t\":1,\"w\":5}{\"w\":\"7\",\"t\":3}", "t * 1 s", "w * 1 ms", "0/5 2000/7" },
+		{ "t,w\n1,5\n# t and w follow\n3,7\n", "t * 1 s", "w * 1 ms", "0/5 2000/7" },
+		{ "t w x\n1 5 \"a;b,c|d\"\n3 7 e;t;w\n", "t * 1 s", "w * 1 ms", "0/5 2000/7" },
+		{ "{\"x\": [1, {\"w\": 2}], \"t\": 1, \"w\": 5, \"y\": "
+		  "{}}\r\n{\"\\u0074\":3,\"w\":7}",
+		  "t * 1 s", "w * 1 ms", "0/5 2000/7" },
+		{ "t,w\n1,5\nt,x\n3,7\n", "t * 1 s", "w * 1 ms", "log:3: another header" },
+		{ "t,w\n1,5\nx,w\n3,7\n", "t * 1 s", "w * 1 ms", "log:3: another header" },
+		{ "#Fields: t w\n1 5\n#Fields: a b\n3 7\n", "t * 1 s", "w * 1 ms",
+		  "log:3: another header" },
+		{ "t,w\n1,5w,t\n7,3\n", "t * 1 s", "w * 1 ms",
+		  "log:2: two lines have run together" },
+		{ "t,w,x\n1,5,9t,x,w\n3,9,7\n", "t * 1 s", "w * 1 ms", "log:2: two lines" },
+		{ "t,w\n13/01/2026 10:00:00,5\nw,t\n7,01/13/2026 10:00:02\n", "t", "w * 1 ms",
+		  "0/5 2000/7" },
+		{ "t,w\n13/01/2026 10:00,5\nt;w\n02/01/2026 10:00;7\n", "t", "w * 1 ms",
+		  "is ambiguous" },
+	};
+	(void)state;
+	check_cases(cases, COUNT(cases));
+}
+
+static void columns_have_numbers_without_a_header(void **state)
+{
+	static const char *const cases[][4] = {
+		{ "1,5\n3,7\n", "column 1 * 1 s", "column 2 * 1 ms", "0/5 2000/7" },
+		{ "1,5;5\n3,5;7\n", "column 1 * 1 s", "column 2 * 1 ms", "0/5 2000/7" },
+		{ "; a, b\n;\n  1  5 -1\n 3\t7\n", "column 1 * 1 s", "column 2 * 1 ms",
+		  "0/5 2000/7" },
+		{ "# t,w\n1\t5\n3\t7\n", "column 1 * 1 s", "column 2 * 1 ms", "0/5 2000/7" },
+		{ "column 2,column 1\n5,1\n7,3\n", "column 1 * 1 s", "column 2 * 1 ms",
+		  "0/5 2000/7" },
+		{ "\"a \\\" b\\\\\" [c d] \"\" 1 5\n\"e,f;g\" [] - 3 h 7\n", "column 4 * 1 s",
+		  "column -1 * 1 ms", "0/5 2000/7" },
+		{ "2026-01-31 10:00:00,5\n2026-01-31 10:00:02,7\n", "column 1", "column 2 * 1 ms",
+		  "0/5 2000/7" },
+		{ "2026-01-31 10:00:00,123 5\n2026-01-31 10:00:02,123 7\n", "column 1 + column 2",
+		  "column 3 * 1 ms", "0/5 2000/7" },
+		{ "t,w\n1,5\n", "column 1 * 1 s", "column 2 * 1 ms", "this line is a header" },
+		{ "1,5\n", "column 0", "column 2 * 1 ms", "count from 1" },
+		{ "1,5\n", "column 1 * 1 s", "column -3 * 1 s", "missing value" },
+	};
+	(void)state;
+	check_cases(cases, COUNT(cases));
+}
+
+static void terms_are_combined(void **state)
+{
+	static const char *const cases[][4] = {
+		{ "a,b\n1,1.005\n3,3.007\n", "a * 1 s", "b * 1 s - a * 1 s", "0/5 2000/7" },
+		{ "t,w\n1.005,5ms\n3.007,7000µs\n", "t * 1 s - w", "w", "0/5 2000/7" },
+		{ "t,a,b,a - b\n1,9,1,5\n3,9,1,7\n", "t * 1 s", "a - b * 1 ms", "0/5 2000/7" },
+		{ "d,a,b\n1/13/2026,1:00:00 PM,13:00:00.005\n1/13/2026,13:00:02,13:00:02.007\n",
+		  "d + a", "d + b - d + a", "0/5 2000/7" },
+		{ "t,w\n1,1-02:03:04\n1,1m30.5s\n1,1 day 00:00:01\n1,02:03.5\n1,100:00:00\n",
+		  "t * 1 s", "w", "0/93784000 0/90500 0/86401000 0/123500 0/360000000" },
+		{ "t,w\n1,12:58\n", "t * 1 s", "w", "is not a duration" },
+		{ "t,w\n1,5\n", "t * 1 s", "w", "needs its unit" },
+		{ "t,w\n1,5\n", "t * 1 s", "t * 1 s - w * 1 s", "negative" },
+		{ "t,w\n1,5\n", "t * 1 s", "w - w - w", "two valid terms" },
+		{ "t\n2026-01-31 10:00\n", "t - t", "none", "is not a duration" },
+		{ "{\"t\":1769853600000000001,\"a\":{\"b\":9},\"a.b\":5}\n{\"x\":\"\\\"1\\\\\","
+		  "\"t\":1769853600000000002,\"a\":{\"b\":7e0}}\n",
+		  "t * 1 ns", "a.b * 1 ms", "0/5 1e-06/7" },
+	};
+	(void)state;
+	check_cases(cases, COUNT(cases));
+}
+
+static void bad_rows_are_counted(void **state)
+{
+	const char *text = "t,work time\n1,5\n2,-1\nrestarted\n2,-\n3,7\n4,1\n5,1\n6,\"1";
+	(void)state;
+	bad_rows_ppm = 500000;
+	assert_string_equal(parse_numbers(text), "0/5 2000/7 3000/1 4000/1");
+	assert_int_equal(source.skipped, 4);
+	assert_non_null(strstr(parse_numbers("t;work time\n1;9\n2;1.234\n"), "is ambiguous"));
+	bad_rows_ppm--;
+	assert_string_equal(parse_numbers(text),
+	                    "log:3: column \"work time\": \"-1\" is negative. This is the first of "
+	                    "4 bad rows in 8; trace_bad_rows = 50 % would skip them");
+	bad_rows_ppm = 0;
+	text = "a 1769853600 5\na 1769853601 5a 1769853602 7\na 1769853603 5\n";
+	assert_non_null(strstr(parse(text, strlen(text), "column 2 * 1 s", "column -1 * 1 s"),
+	                       "log:2: two lines"));
+}
+
+static void the_source_has_local_time_and_resolution(void **state)
+{
+	const char *text = "t,w\n1970-01-01T00:00:14+02,1ms\n1970-01-01T00:00:10+02,5ms\n1970-01-"
+	                   "01T00:00:20+01,7ms\n";
+	(void)state;
+	parse(text, strlen(text), "t - w", "w");
+	assert_true(source.has_dates);
+	assert_int_equal(source.first_ns, 9995 * MS);
+	assert_int_equal(source.resolution_ns, 2000 * MS);
+	parse_numbers("t,work time\n1769853600,1\n");
+	assert_true(source.has_dates);
+	parse_numbers("t,work time\n5094,1\n");
+	assert_false(source.has_dates);
 }
 
 int main(void)
@@ -231,6 +359,11 @@ int main(void)
 		cmocka_unit_test(bad_files_name_the_line_and_the_cause),
 		cmocka_unit_test(timestamps_are_read),
 		cmocka_unit_test(doubtful_timestamps_are_refused),
+		cmocka_unit_test(joined_files_are_read_or_refused),
+		cmocka_unit_test(columns_have_numbers_without_a_header),
+		cmocka_unit_test(terms_are_combined),
+		cmocka_unit_test(bad_rows_are_counted),
+		cmocka_unit_test(the_source_has_local_time_and_resolution),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

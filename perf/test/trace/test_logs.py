@@ -1,0 +1,133 @@
+#!/usr/bin/python3
+"""Raw logs through the harness: every form, the manual's formats and recipes, pipes, advice and limits."""
+import datetime
+import glob
+import gzip
+import os
+import pathlib
+import re
+import subprocess
+
+from checking import PROGRAM, execute, folder, in_folder
+from runner import ROOT, main, same, true
+
+DEFAULTS = "[suite]\nrepetitions = 1\n[defaults]\nclock = virtual\nstorage = server\ncapacity = 1000\n"
+KEYS = "trace_time = t * 1 s\ntrace_work = w * 1 ms\n"
+
+
+def write(name, content):
+    pathlib.Path(folder, name).write_bytes(content if isinstance(content, bytes) else content.encode())
+
+
+def scenario(keys):
+    write("mine.ini", f"{DEFAULTS}[scenario a]\n{keys}\n")
+
+
+def shell(command):
+    return subprocess.run(["bash", "-c", command], cwd=folder, capture_output=True, text=True, check=False,
+                          env={**os.environ, "PATH": f"{os.path.dirname(PROGRAM)}:{os.environ['PATH']}"})
+
+
+def plan(log, keys):
+    write("log", log)
+    scenario(f"trace = log\n{keys}")
+    return execute("plan", "--format", "csv", "mine.ini")
+
+
+def digest(done):
+    same(done.returncode, 0, done.stderr)
+    return re.search(r"trace-[0-9a-f]{16}", done.stdout)[0]
+
+
+def formats():
+    table = (ROOT / "docs/capacity.md").read_text().split("## Common log formats")[1]
+    rows = [line.split(" | ")[1:] for line in table.splitlines() if "| `trace_time" in line]
+    true(len(rows) >= 10, "the table is missing")
+    return [["\n".join(re.findall("`(.*?)`", cell)).replace("\\|", "|") + "\n" for cell in row] for row in rows]
+
+
+def test_every_form_gives_the_digest_of_a_clean_file():
+    def lines(form):
+        for n in range(50):
+            start, ms = datetime.datetime(2026, 1, 31, 23, 59, 50) + datetime.timedelta(milliseconds=n * n * 7), n * 377 % 2000
+            yield form.format(a=start, e=start + datetime.timedelta(milliseconds=ms), ms=ms, s=ms / 1000, t=n * n * 7 / 1000,
+                              ns=1769853600000000001 + n * n * 7000000) + "\n"
+
+    clean = ("t,w\n" + "".join(lines("{t},{ms}"))).encode()
+    expected = digest(plan(clean, KEYS))
+    same(digest(plan(gzip.compress(clean[:99]) + gzip.compress(clean[99:]), KEYS)), expected)
+    same(plan(clean + b"1,-\n", KEYS + "trace_bad_rows = 2 %").stderr.count("; 1 bad row skipped"), 1)
+    for header, form, time, work in [
+            ("", '{{"ts":{ns},"http":{{"ms":"{ms}"}}}}', "ts * 1 ns", "http.ms * 1 ms"),
+            ("", '::1 - - [{e:%d/%b/%Y:%T.%f} +0100] "GET /1,2;3" {s}', "column 4 - column -1 * 1 s", "column -1 * 1 s"),
+            ("; note\n", "1 {t} -1 {s}", "column 2 * 1 s", "column 4 * 1 s"),
+            ("", "{a},{e}", "column 1", "column 2 - column 1"),
+            ("#Fields: date time time-taken\n", "{e} {ms}", "date + time - time-taken * 1 ms", "time-taken * 1 ms"),
+            ("End|Elapsed\n", "{e}|00:00:0{s}", "End - Elapsed", "Elapsed"),
+            ("at took\n", "{a:%FT%T.%f}Z {ms}000µs", "at", "took")]:
+        same(digest(plan(header + "".join(lines(form)), f"trace_time = {time}\ntrace_work = {work}")), expected, form)
+
+
+def test_each_format_of_the_manual_arrives_at_ten_and_takes_two_seconds():
+    for n, (log, keys) in enumerate(formats()):
+        plan(log, keys)
+        done = execute("run", "-o", f"out{n}", "--no-plots", "--set", "duration=5 s", "mine.ini")
+        same(done.returncode, 0, done.stderr)
+        source, _, row = pathlib.Path(*glob.glob(f"{folder}/out{n}/latest/trace-*/log")).read_text().splitlines()
+        same((int(source.split()[-3]) % (86400 * 10**9), row), (36000 * 10**9, "0,2000000000"), log)
+
+
+def test_suggested_lines_can_be_pasted():
+    for log, _ in formats():
+        for keys in "", "trace_time = absent":
+            advice = plan(log, keys).stderr
+            lines = re.findall(r"^  (trace_\w+ = .*)", advice, re.M)
+            true(len(lines) == 2 and "guesses" in advice and "has these columns" in advice, advice)
+            digest(plan(log, "\n".join(lines)))
+    advice = plan("id;epoch;duration_us;bytes\n7;1769853600123;45;512\n", "").stderr
+    true(re.search(r"bytes +512\n.*\n  trace_time = epoch \* 1 ms\n  trace_work = duration_us \* 1 us", advice), advice)
+
+
+def test_the_recipes_of_the_manual():
+    expected = digest(plan("t,w\n0,45\n", KEYS))
+    keys, recipes = re.findall(r"```\w+\n(.*?)```", (ROOT / "docs/logs.md").read_text(), re.S)
+    scenario(keys)
+    write("app.log", "2026-01-31T10:00:01Z GET /health 1\n")
+    write("app.log.1.gz", gzip.compress(b"2026-01-31T10:00:00Z GET /api/a 45\n"))
+    write("haproxy.log", "Jan 31 10:00:00 lb haproxy[7]: 192.0.2.1:3317 [31/Jan/2026:10:00:00.120] in web/a 1/0/3/45/52 200 512 "
+                         '- - ---- 1/1/1/1/0 0/0 "GET / HTTP/1.1"\n')
+    write("requests.json", '[{"time": "2026-01-31T10:00:00Z", "ms": 45, "status": 200}, {"status": 503}]')
+    write("worker.log", 'time=2026-01-31T10:00:00Z msg="job done" ms=45\ntime=2026-01-31T10:00:01Z msg=idle\n')
+    for recipe in re.findall("^[^#].*", recipes, re.M):
+        same(digest(shell(recipe.replace(" run ", " plan --format csv "))), expected, recipe)
+
+
+def test_scenarios_and_files_share_a_pipe_and_resume_without_it():
+    write("log", "t,w\n1,5\n2,-\n3,7\n")
+    keys = f"trace = /dev/stdin\ntrace_bad_rows = 50 %\n{KEYS}"
+    scenario(f"{keys}[scenario b]\n{keys.replace('1 ms', '2 ms')}")
+    for command in ["gzip <log | performance_test plan mine.ini mine.ini",
+                    "performance_test plan --set trace=<(cat log) mine.ini mine.ini",
+                    "mkfifo fifo; cat log >fifo & performance_test plan --set trace=fifo mine.ini mine.ini",
+                    "cat log | performance_test run -o out --no-plots mine.ini",
+                    "performance_test run --no-plots --resume out/latest </dev/null",
+                    "cat log | performance_test run --no-plots --resume out/latest mine.ini"]:
+        done = shell(command)
+        same((done.returncode, set(re.findall(r"mean work (\d+) ms; 1 bad", done.stderr))), (0, {"6", "12"}), done.stderr)
+
+
+def test_damaged_and_oversized_input_is_refused_with_its_cause():
+    packed = gzip.compress(b"t,w\n1,5\n")
+    cap = "" if b"__asan_init" in pathlib.Path(PROGRAM).read_bytes() else "ulimit -v 500000; "
+    bomb = [(gzip.compress(b"1,5\n" * (1 << 18)) * 1100, "larger than 1 GiB")] if cap else []
+    scenario(f"trace = log\n{KEYS}")
+    for log, cause in [(packed[:-1], "truncated"), (packed[:-8] + bytes(8), "corrupt"), (packed + b"2,7\n", "other data"),
+                       ('{"t":' * 100000, "nested"), ('{"t":[' + "1," * 600000 + "1]}", "longer than 1 MiB"), *bomb]:
+        write("log", log)
+        done = shell(cap + "performance_test plan mine.ini")
+        true(done.returncode == 2 and cause in done.stderr, done.stderr)
+    true("a line is longer" in shell(cap + "performance_test plan --set trace=/dev/zero mine.ini").stderr, "an endless line")
+
+
+if __name__ == "__main__":
+    main(fixture=in_folder)

@@ -1,0 +1,13 @@
+/* trace_input.h: the text of a log, from a file or a pipe, which may be compressed with gzip. */
+#ifndef PERF_TRACE_INPUT_H
+#define PERF_TRACE_INPUT_H
+
+#include <stdio.h>
+
+#include "perf/base/csv_text.h"
+
+/* Returns NULL, and the caller then frees ${text}->bytes; or the cause of the failure. Null bytes
+ * become question marks. */
+const char *trace_input_read(FILE *file, struct csv_text *text);
+
+#endif

@@ -1,0 +1,176 @@
+/* trace_line.c: see trace_line.h. */
+#include "trace_line.h"
+
+#include <ctype.h>
+#include <string.h>
+
+enum { JSON_DEPTH_MAX = 100 };
+
+static struct trace_field fields[TRACE_FIELDS_MAX];
+static char json[3 * TRACE_JSON_BYTES_MAX + 1];
+
+/* The mark that closes the field which opens at ${at}, or NULL. A stray quotation mark within a
+ * line is harmless. One that joins lines would hide rows, so the rest of such a row must be valid.
+ */
+static const char *find_close(const char *at, const char *ends, const char *blanks,
+                              enum trace_quoting quoting, bool *joined)
+{
+	const char *stops = *at == '[' ? "]\r\n" : quoting == TRACE_LOG ? "\"\\\r\n" : "\"\r\n";
+	for (at++; *(at += strcspn(at, stops)) != '\0'; at++) {
+		if (*at == '\r' || *at == '\n')
+			*joined = true;
+		else if (*at == '\\' || (*at == '"' && at[1] == '"'))
+			at += at[1] == '"' || at[1] == '\\';
+		else if (*at == ']' || strchr(ends, at[1 + strspn(at + 1, blanks)]) != NULL)
+			return at;
+		else if (*joined)
+			break;
+		if (*joined && quoting != TRACE_MANY_LINES)
+			break;
+	}
+	return NULL;
+}
+
+void trace_line_split(struct trace_line *line, const char *text, char separator,
+                      enum trace_quoting quoting)
+{
+	const char ends[] = { separator, '\r', '\n', quoting == TRACE_LOG ? '\t' : '\0', '\0' };
+	const char *blanks = quoting == TRACE_LOG ? ""
+	                     : separator == ' '   ? "\t"
+	                     : separator == '\t'  ? " "
+	                                          : " \t";
+	bool joined = false;
+	line->fields = fields;
+	line->count = line->filled = 0;
+	line->defect = NULL;
+	do {
+		text += *text <= ' ' ? strspn(text, blanks) : 0;
+		const bool opens = *text == '"' || (*text == '[' && quoting == TRACE_LOG);
+		const char *close = opens ? find_close(text, ends, blanks, quoting, &joined) : NULL;
+		if (opens && close == NULL)
+			line->defect = "a quoted field is not closed properly; double each "
+			               "quotation mark inside it";
+		else if (line->count == TRACE_FIELDS_MAX - 1)
+			line->defect = "the line has too many fields";
+		line->end = close != NULL ? close : text;
+		line->end += strcspn(line->end, line->defect != NULL ? "\r\n" : ends);
+		const size_t length = (size_t)((close != NULL ? close : line->end) - text) - opens;
+		if (length > 0 || opens || separator != ' ')
+			line->fields[line->count++] = (struct trace_field){ text + opens, length };
+		line->filled = length > 0 ? line->count : line->filled;
+		text = line->end + 1;
+	} while (*line->end == separator || *line->end == '\t');
+}
+
+size_t trace_line_cell(const struct trace_line *line, size_t index, char cell[TRACE_CELL_BYTES])
+{
+	const char *field = index < line->count ? line->fields[index].text : "";
+	size_t length = index < line->count ? line->fields[index].length : 0;
+	while (length > 0 && (field[length - 1] == ' ' || field[length - 1] == '\t'))
+		length--;
+	for (; length > 0 && (*field == ' ' || *field == '\t'); length--)
+		field++;
+	size_t used = 0;
+	size_t decimals = 0; /* 1 + the digits since a point or comma */
+	for (size_t i = 0; i < length && used < TRACE_CELL_BYTES - 1; i++) {
+		const bool digit = field[i] >= '0' && field[i] <= '9';
+		decimals = field[i] == '.' || field[i] == ',' ? 1
+		           : digit && decimals > 0            ? decimals + 1
+		                                              : 0;
+		if (decimals <= 30)
+			cell[used++] = field[i];
+		i += field[i] == '"' && field[i + 1] == '"';
+	}
+	cell[used] = '\0';
+	if (used == TRACE_CELL_BYTES - 1)
+		memcpy(cell + used - 3, "...", 3);
+	return used;
+}
+
+/* The length of the string, number or other character at ${text}. */
+static size_t token_bytes(const char *text)
+{
+	const char *at = text + 1;
+	if (*text != '"')
+		return isdigit((unsigned char)*text) || *text == '-'
+		           ? strspn(text, "0123456789-+.eE")
+		           : 1;
+	while (*(at += strcspn(at, "\"\\\r\n")) == '\\')
+		at += at[1] == '"' || at[1] == '\\' ? 2 : 1;
+	return (size_t)(at - text) + (*at == '"');
+}
+
+static bool is_unused(const char *key, size_t length, const char *const *paths, size_t count)
+{
+	for (size_t i = 0; i < count; i++) {
+		if (length == 0 || (strchr(paths[i], *key) != NULL &&
+		                    memmem(paths[i], strlen(paths[i]), key, length) != NULL))
+			return false;
+	}
+	return count > 0 && memchr(key, '\\', length) == NULL;
+}
+
+/* Copy one object for cJSON, which would round epoch nanoseconds unless numbers are quoted, and
+ * would spend most of its time on unused members. A joined file may continue on the same line. */
+static const char *prepare(struct trace_line *line, const char *text, const char *const *paths,
+                           size_t count)
+{
+	char *to = json;
+	int depth = 0, unused_depth = 0;
+	for (const char *at = text;
+	     *at != '\0' && *at != '\n' && *at != '\r' && (at == text || depth > 0);
+	     at = line->end) {
+		const size_t length = token_bytes(at);
+		const size_t number = isdigit((unsigned char)*at) || *at == '-';
+		if ((line->end = at + length) - text > TRACE_JSON_BYTES_MAX)
+			return "the JSON line is longer than 1 MiB; select its fields with jq -c";
+		if ((depth += (*at == '{' || *at == '[') - (*at == '}' || *at == ']')) >
+		    JSON_DEPTH_MAX)
+			return "the JSON is nested more than 100 levels deep";
+		if (unused_depth == 0 && *at == '"' && *line->end == ':' &&
+		    is_unused(at + 1, length - 2, paths, count))
+			unused_depth = depth;
+		if (depth < unused_depth) {
+			to -= to[-1] == ',';
+			unused_depth = 0;
+		}
+		if (unused_depth == 0 && *at != ' ' && *at != '\t')
+			to = mempcpy(mempcpy(mempcpy(to, "\"", number), at, length), "\"", number);
+		else if (*at == ',' && depth == unused_depth)
+			unused_depth = 0;
+	}
+	*to = '\0';
+	return NULL;
+}
+
+cJSON *trace_line_json(struct trace_line *line, const char *text, const char *const *paths,
+                       size_t count)
+{
+	text += strspn(text, " \t");
+	line->fields = fields;
+	line->defect = prepare(line, text, paths, count);
+	cJSON *object = line->defect == NULL && *text == '{' ? cJSON_Parse(json) : NULL;
+	if (object == NULL)
+		line->end = text + strcspn(text, "\r\n");
+	if (object == NULL && line->defect == NULL)
+		line->defect = "the line is not a JSON object; write one object per line, as jq -c "
+		               ". does, or jq -c '.[]' for an array";
+	return object;
+}
+
+/* NOLINTNEXTLINE(misc-no-recursion): JSON_DEPTH_MAX is the limit. */
+const char *trace_line_member(const cJSON *object, const char *path)
+{
+	const char *found = NULL;
+	for (const cJSON *item = object->child; item != NULL && item->string != NULL;
+	     item = item->next) {
+		const size_t length = strlen(item->string);
+		if (strncmp(path, item->string, length) != 0)
+			continue;
+		if (path[length] == '\0')
+			return item->valuestring;
+		if (path[length] == '.' && found == NULL)
+			found = trace_line_member(item, path + length + 1);
+	}
+	return found;
+}

@@ -1,0 +1,41 @@
+/* trace_line.h: the fields of one row of a log, which is separated text or a JSON object. */
+#ifndef PERF_TRACE_LINE_H
+#define PERF_TRACE_LINE_H
+
+#include <cjson/cJSON.h>
+#include <stdbool.h>
+
+enum { TRACE_CELL_BYTES = 256, TRACE_FIELDS_MAX = 1 << 16, TRACE_JSON_BYTES_MAX = 1 << 20 };
+
+enum trace_quoting {
+	TRACE_ONE_LINE,   /* as in CSV */
+	TRACE_MANY_LINES, /* a quoted field may also contain line ends */
+	TRACE_LOG         /* a backslash escapes, and [...] is one field */
+};
+
+struct trace_line {
+	const char *end;
+	const char *defect;   /* why the row cannot be read, or NULL */
+	size_t count, filled; /* the fields with and without empty ones at the end */
+	struct trace_field {
+		const char *text;
+		size_t length;
+	} * fields; /* shared by all lines, and valid until the next one is read */
+};
+
+void trace_line_split(struct trace_line *line, const char *text, char separator,
+                      enum trace_quoting quoting);
+
+/* Copy a field without the blanks around it, and return its length. An absent field is empty.
+ * Fractions are cut after 29 digits; a cell that is still too long ends in "...". */
+size_t trace_line_cell(const struct trace_line *line, size_t index, char cell[TRACE_CELL_BYTES]);
+
+/* Parse an object, whose numbers become strings. With ${paths}, other members may be left out. The
+ * caller deletes it. NULL comes with a defect. */
+cJSON *trace_line_json(struct trace_line *line, const char *text, const char *const *paths,
+                       size_t count);
+
+/* The string at a key or a path such as http.ms, or NULL. */
+const char *trace_line_member(const cJSON *object, const char *path);
+
+#endif
