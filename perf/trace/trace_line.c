@@ -130,7 +130,7 @@ static const char *prepare(struct trace_line *line, const char *text, const char
 		if (unused_depth == 0 && *at == '"' && *line->end == ':' &&
 		    is_unused(at + 1, length - 2, paths, count))
 			unused_depth = depth;
-		if (depth < unused_depth) {
+		if (unused_depth > 0 && depth < unused_depth) {
 			to -= to[-1] == ',';
 			unused_depth = 0;
 		}
