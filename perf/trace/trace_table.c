@@ -124,7 +124,8 @@ static struct trace_layout find_header(struct trace_table *table, const char *te
                                        size_t last)
 {
 	struct trace_layout best = { .line = first }, spaced = best;
-	for (size_t number = first; number <= last && best.found < table->name_count; number++) {
+	for (size_t number = first;
+	     number <= last && *text != '\0' && best.found < table->name_count; number++) {
 		for (const char *separator = "\t,;| "; *separator != '\0'; separator++) {
 			const struct trace_layout next =
 			    read_header(table, text, number, *separator);
