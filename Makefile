@@ -276,7 +276,7 @@ install-docs:
 	for file in $(PAGES) $$(grep -oP '\]\(\K[^)#:]+(?=[)#])' $(PAGES) | sed 's|[^/]*\.md:||' | \
 			xargs realpath -m --relative-to=. | grep -vE '^configs/' | sort -u); do \
 		[ ! -f $$file ] || install -D -m 644 $$file "$(INSTALLED)/share/doc/dmonitor/$$file" || exit 1; done
-	install -D -m 644 -t '$(INSTALLED)/share/dmonitor/configs' configs/*.ini configs/*.csv
+	install -D -m 644 -t '$(INSTALLED)/share/dmonitor/configs' configs/*.ini configs/*.csv configs/*.log
 	install -D -m 644 -t '$(INSTALLED)/share/dmonitor/configs/engines' configs/engines/*.py configs/engines/*.c configs/engines/*.ini
 	ln -sfn ../../dmonitor/configs '$(INSTALLED)/share/doc/dmonitor/configs'
 

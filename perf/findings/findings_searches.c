@@ -167,7 +167,8 @@ static void add_periods(struct findings *findings, const struct periods *periods
 		sentence_append(text, sizeof(text), " %s %ss pass with an estimated %zu consumers.",
 		                hopeless > 0 ? "The other" : "All", periods->unit,
 		                periods->sufficient);
-	findings_add(findings, FINDING_FIGURE, "%sThis pool %s", name, text);
+	findings_add(findings, FINDING_FIGURE, "%sA pool of %" PRId64 " %s", name,
+	             point->factors.consumers, text);
 }
 
 /* A replay outside a search depends on its log in the same ways. */

@@ -103,6 +103,20 @@ def test_a_wrong_estimate_only_costs_probes_even_if_the_search_is_resumed():
         assert f"You need {true} " in tool("run", "--resume", LATEST, "--no-plots") and len(read()) == len(lines) - 1
 
 
+def test_searches_without_a_common_probe_can_be_compared():
+    log([(k / 1000, 1) for k in range(12)] + [(60, 1)])
+    run(SIZING + "expect = item_latency_max_ns <= 0.5 s")
+    base = LATEST.resolve()
+    run(SIZING + "expect = item_latency_max_ns <= 1.5 s")
+    assert re.search("You need 6 .* In the base, a: you need 12 ", tool("compare", "--no-plots", base, LATEST))
+
+
+def test_the_answer_counts_the_skipped_rows():
+    log([(k, 1 if k % 10 else -1) for k in range(100)])
+    run(SIZING + "trace_bad_rows = 10 %; expect = item_latency_max_ns <= 0.5 s")
+    assert "skipped 10 of the 100 rows of log.csv" in tool("show")
+
+
 def chart():
     tool("plot", "--chart", "periods", "--format", "svg")
     return list(csv.DictReader(line for line in (LATEST / "charts/periods.dat").read_text().splitlines() if line[:1] != "#"))
