@@ -23,7 +23,7 @@
 #include "perf/scenario/quick.h"
 #include "perf/scenario/suite_trace.h"
 #include "perf/search/estimate.h"
-#include "perf/findings/findings.h"
+#include "perf/show/show_notes.h"
 #include "perf/results/prospects.h"
 #include "perf/results/report.h"
 #include "perf/campaign/resume.h"
@@ -376,6 +376,18 @@ static void complain_of_nothing(const struct job *job)
 	                                    : "no point can run");
 }
 
+static void print_estimates(const struct job *job, bool conditions, FILE *out)
+{
+	for (size_t i = 0; i < job->matrix->point_count; i++) {
+		struct findings findings = { .count = 0 };
+		if (job->matrix->points[i].probe.estimate != ESTIMATE_NONE)
+			findings_of_estimate(&findings, job->suite, &job->matrix->points[i],
+			                     conditions);
+		show_notes_findings(&findings, SHOW_LEAD, "", TEXT_TABLE_TEXT, out);
+		findings_free(&findings);
+	}
+}
+
 static int run_all(const struct arguments *arguments, const struct job *jobs)
 {
 	struct campaign_options options = arguments->campaign;
@@ -411,7 +423,7 @@ static int run_all(const struct arguments *arguments, const struct job *jobs)
 			worst = exit_code_worse(worst, EXIT_CODE_FAILED);
 			continue;
 		}
-		findings_print_estimates(job->suite, job->matrix, false, stderr);
+		print_estimates(job, false, stderr);
 		int code = campaign_run(job->suite, job->matrix, &options);
 		worst = exit_code_worse(code, worst);
 		if (options.fail_fast && code != EXIT_CODE_GOOD)
@@ -429,8 +441,7 @@ static int plan_all(const struct arguments *arguments, const struct job *jobs)
 	int code = EXIT_CODE_GOOD;
 	for (size_t i = 0; i < arguments->file_count; i++) {
 		const struct job *job = &jobs[i];
-		findings_print_estimates(job->suite, job->matrix, true,
-		                         arguments->csv ? stderr : stdout);
+		print_estimates(job, true, arguments->csv ? stderr : stdout);
 		if (arguments->csv)
 			plan_print_csv(job->suite, job->matrix, i == 0, stdout);
 		else

@@ -57,9 +57,9 @@ void findings_add_effects(struct findings *findings);
 /* For `compare`, whose new side is the loaded ${findings}->results: conclude from ${comparison}. */
 void findings_of_comparison(struct findings *findings, const struct comparison *comparison);
 
-/* Before the runs: print the estimate of each search, with its ${conditions} if they are wanted. */
-void findings_print_estimates(struct suite *suite, const struct matrix *matrix, bool conditions,
-                              FILE *out);
+/* Before the runs: add the estimate that chose ${probe}, and optionally its ${conditions}. */
+void findings_of_estimate(struct findings *findings, const struct suite *suite,
+                          const struct point *probe, bool conditions);
 
 /* Add a finding after the others of its kind, unless it repeats a condition or caveat. A failure
  * sets no_memory. */

@@ -8,7 +8,6 @@
 #include <sys/param.h>
 
 #include "monitor/base/clock.h"
-#include "monitor/base/paragraph.h"
 #include "perf/base/units.h"
 #include "perf/scenario/trace_rules.h"
 #include "perf/search/search_text.h"
@@ -32,9 +31,9 @@ static int64_t rounding_ns(const struct trace *trace)
 }
 
 /* The estimate shows whether the rounding matters. Without one, its size must decide. */
-static void add_rounding(struct findings *findings, const struct point *point, const char *name)
+static void add_rounding(struct findings *findings, const struct suite *suite,
+                         const struct point *point, const char *name)
 {
-	const struct suite *suite = findings->results.plan;
 	const int64_t step_ns = rounding_ns(point->scenario->trace);
 	const int64_t limit_ns = search_limits(point->scenario).shortest_ns;
 	const double share =
@@ -59,7 +58,8 @@ static void add_rounding(struct findings *findings, const struct point *point, c
 	             *other != '\0' ? "; the estimate is then " : "", other);
 }
 
-static void add_log(struct findings *findings, const struct point *point, const char *name)
+static void add_log(struct findings *findings, const struct suite *suite, const struct point *point,
+                    const char *name)
 {
 	const struct replay replay = replay_of(&point->factors);
 	const struct trace *trace = replay.trace;
@@ -67,7 +67,7 @@ static void add_log(struct findings *findings, const struct point *point, const 
 		return;
 	const size_t skipped = trace->source.skipped;
 	size_t idle = 0;
-	add_rounding(findings, point, name);
+	add_rounding(findings, suite, point, name);
 	if (skipped > 0)
 		findings_add(findings, FINDING_CONDITION,
 		             "trace_bad_rows skipped %zu of the %zu rows of %s. If they were "
@@ -109,7 +109,7 @@ static void add_conditions(struct findings *findings, const struct search_answer
 {
 	const struct probe_result *passing = answer->passing, *failing = answer->failing;
 	const struct point *point = passing != NULL ? passing->point : answer->first;
-	add_log(findings, point, name);
+	add_log(findings, findings->results.plan, point, name);
 	if (failing != NULL && failing->cut_by != NULL)
 		findings_add(findings, FINDING_CONDITION,
 		             "%sThe value of %s decides this answer, because it ends the failing "
@@ -183,7 +183,7 @@ static void add_replays(struct findings *findings)
 		if (point == NULL || point->scenario->trace == NULL ||
 		    point->scenario->search.key != NULL)
 			continue;
-		add_log(findings, point, "");
+		add_log(findings, findings->results.plan, point, "");
 		bool passed = search_limits(point->scenario).longest_ns > 0;
 		for (size_t k = 0; k < expected->count; k++)
 			passed &=
@@ -236,27 +236,19 @@ void findings_add_searches(struct findings *findings)
 	add_replays(findings);
 }
 
-void findings_print_estimates(struct suite *suite, const struct matrix *matrix, bool conditions,
-                              FILE *out)
+void findings_of_estimate(struct findings *findings, const struct suite *suite,
+                          const struct point *probe, bool conditions)
 {
+	const bool passes = probe->probe.estimate == ESTIMATE_PASSES;
 	char name[SEARCH_TEXT_BYTES], value[SEARCH_TEXT_BYTES];
-	for (size_t i = 0; i < matrix->point_count; i++) {
-		const struct point *probe = &matrix->points[i];
-		struct findings findings = { .results.plan = suite };
-		if (probe->probe.estimate == ESTIMATE_NONE)
-			continue;
-		search_text_name(probe, name);
-		search_text_candidate(probe, probe->probe.rank, value);
-		fprintf(out, "Estimate for %s: %s%s%s (from an ideal FIFO queue).\n", name,
-		        probe->probe.estimate == ESTIMATE_FAILS ? "no value passes, not even " : "",
-		        value, probe->probe.rank == 0 ? ", where the range of values ends" : "");
-		if (conditions)
-			add_log(&findings, probe, "");
-		if (conditions && probe->probe.estimate == ESTIMATE_PASSES)
-			add_excess(&findings, probe, "");
-		for (size_t k = 0; k < findings.count; k++)
-			paragraph_print(out, "", 2, "%s", findings.all[k].text);
-		findings.results.plan = NULL;
-		findings_free(&findings);
-	}
+	search_text_name(probe, name);
+	search_text_candidate(probe, probe->probe.rank, value);
+	findings_add(findings, FINDING_ANSWER,
+	             "Estimate for %s: %s%s%s (from an ideal FIFO queue).", name,
+	             passes ? "" : "no value passes, not even ", value,
+	             probe->probe.rank == 0 ? ", where the range of values ends" : "");
+	if (conditions)
+		add_log(findings, suite, probe, "");
+	if (conditions && passes)
+		add_excess(findings, probe, "");
 }

@@ -6,6 +6,7 @@ import math
 import pathlib
 import random
 import re
+import shlex
 import sys
 
 sys.dont_write_bytecode = True
@@ -17,6 +18,7 @@ QUEUE = "clock = virtual; storage = server; capacity = 100000; "
 REPLAY = QUEUE + "trace = log.csv; trace_time = time * 1 s; trace_work = work * 1 s; "
 SIZING = REPLAY + "consumers = 1 .. 64; search = lowest consumers; "
 LATEST = pathlib.Path(folder, "results/latest")
+ROOT = pathlib.Path(__file__).resolve().parents[3]
 RESULTS = "performance_results_distributed"
 MONDAY = 1767571200  # 2026-01-05 00:00 UTC
 
@@ -220,6 +222,16 @@ def test_any_part_of_a_year_can_be_selected():
     text = run(SIZING + "trace_start = 350 d; expect = item_latency_max_ns <= 1 s")
     assert list(items().values()) == [31] and "the worst is 2026-12-21" in text, text
     assert "0 to 744 h" in run(REPLAY + "duration = 32 d", code=2)
+
+
+def test_the_tutorial_prints_what_it_shows():
+    page = (ROOT / "docs/capacity.md").read_text()
+    pathlib.Path(folder, "mine.ini").write_text(re.search(r"```ini\n(.*?)```", page, re.S)[1])
+    blocks = re.findall(r"```console\n\$ build/performance_test (.*?)\n(.*?)\n```", page, re.S)
+    assert len(blocks) == 4
+    for command, shown in blocks:
+        text = tool(*shlex.split(command.replace("run ", "run --no-plots ")))
+        assert unwrapped(shown) in text, text
 
 
 if __name__ == "__main__":
