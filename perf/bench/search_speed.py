@@ -98,7 +98,7 @@ def parse_options() -> argparse.Namespace:
     options = parser.parse_args()
     if options.rows < 1000:
         parser.error(f"--rows {options.rows}: a p99 needs at least 1000 rows")
-    for build in filter(None, (options.build, options.baseline)):
+    for build in options.build, options.baseline or options.build:
         if not (build / "performance_test").is_file():
             parser.error(f"{build} does not contain performance_test; specify a build directory")
     if importlib.util.find_spec("simpy") is None:

@@ -1,9 +1,10 @@
 /* campaign_check.c: what is wrong with a campaign before its first run. */
 #include "campaign.h"
 
-#include "perf/run/simulator.h"
+#include "perf/machine/machine.h"
 #include "perf/scenario/obstacle.h"
 #include "perf/scenario/plan.h"
+#include "perf/scenario/simulated.h"
 #include "perf/search/search_table.h"
 #include "schedule.h"
 #include "monitor/base/sentence.h"
@@ -75,14 +76,20 @@ static int check_total(const struct suite *suite, const struct matrix *matrix,
 static int check_memory(const struct suite *suite, const struct matrix *matrix,
                         char error[SUITE_ERROR_BYTES])
 {
+	const double available = (double)machine_available_bytes("");
 	for (size_t i = 0; i < matrix->point_count; i++) {
-		const struct point *point = &matrix->points[i];
+		const struct factors *factors = &matrix->points[i].factors;
 		struct obstacle obstacle;
-		if (point->factors.clock == RUN_CLOCK_VIRTUAL &&
-		    obstacle_find(&point->factors, &obstacle) != OBSTACLE_UNSUPPORTED &&
-		    simulator_check_memory(&point->factors, obstacle.why) != 0)
-			return sentence(error, SUITE_ERROR_BYTES, "%s: scenario %s: %s",
-			                suite->file, point->scenario->name, obstacle.why);
+		if (factors->clock == RUN_CLOCK_VIRTUAL &&
+		    obstacle_find(factors, &obstacle) != OBSTACLE_UNSUPPORTED &&
+		    simulated_memory_bytes(factors) > available)
+			return sentence(
+			    error, SUITE_ERROR_BYTES,
+			    "%s: scenario %s: simulating %zu workers needs about %.0f MB of "
+			    "memory, but only %.0f MB is available; " SIMULATOR_REMEDY,
+			    suite->file, matrix->points[i].scenario->name,
+			    workload_workers(factors), simulated_memory_bytes(factors) / 1e6,
+			    available / 1e6);
 	}
 	return 0;
 }

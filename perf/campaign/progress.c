@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "monitor/base/clock.h"
@@ -90,21 +91,24 @@ int64_t progress_left_ns(const struct progress *progress, int64_t now_ns)
 {
 	const struct schedule *schedule = progress->schedule;
 	double slow = slowness(progress);
-	int64_t left_ns = (int64_t)(slow * (double)plan_ahead_ns(schedule->matrix));
+	int64_t left_ns = 0;
 	for (size_t i = 0; i < schedule->trial_count; i++) {
 		const struct trial *trial = &schedule->trials[i];
 		if (trial->state != TRIAL_TO_DO)
 			continue;
 		size_t point = account_of(progress, trial);
 		const struct factors *factors = &schedule->matrix->points[point].factors;
-		left_ns += progress->ended[point] > 0
-		               ? progress->spent_ns[point] / progress->ended[point]
-		               : (int64_t)(slow * (double)plan_run_ns(factors));
+		const int64_t run_ns = progress->ended[point] > 0
+		                           ? progress->spent_ns[point] / progress->ended[point]
+		                           : (int64_t)(slow * (double)plan_run_ns(factors));
+		/* Simulators that have started overlap. */
+		left_ns = trial->simulator.child != 0 ? MAX(left_ns, run_ns) : left_ns + run_ns;
 		left_ns += trial != progress->trial ? factors->cooldown_ns : 0;
 	}
+	left_ns += (int64_t)(slow * (double)plan_ahead_ns(schedule->matrix));
 	if (progress->trial != NULL)
 		left_ns -= now_ns - progress->began_ns;
-	return left_ns > 0 ? left_ns : 0;
+	return MAX(left_ns, 0);
 }
 
 static size_t count_runs(const struct progress *progress)

@@ -137,7 +137,7 @@ int run_look(struct run *run, const char *round)
 }
 
 /* A simulated month would otherwise spend minutes on progress reports. */
-static int64_t look_interval_ns(const struct run *run)
+static int64_t look_ns(const struct run *run)
 {
 	return LOOK_NS *
 	       (run->simulation != NULL ? 1 + run_limit_ns(run->factors) / (10000 * LOOK_NS) : 1);
@@ -145,9 +145,7 @@ static int64_t look_interval_ns(const struct run *run)
 
 int run_await(struct run *run, run_await_function *wait_for, const char *round)
 {
-	const int64_t look_ns = look_interval_ns(run);
-	int failure;
-	while ((failure = wait_for(run->workers, look_ns)) != 0) {
+	for (int failure; (failure = wait_for(run->workers, look_ns(run))) != 0;) {
 		if (run_look(run, round) != 0)
 			return ECANCELED;
 		if (failure != ETIMEDOUT)
@@ -220,8 +218,7 @@ static int await_warmup(struct run *run, int64_t end_ns)
 	int failure = 0;
 	run->warming_up = true;
 	for (int64_t left_ns; failure == 0 && (left_ns = end_ns - dmonitor_clock_now_ns()) > 0;) {
-		const int waited =
-		    workers_await_ready(run->workers, MIN(left_ns, look_interval_ns(run)));
+		const int waited = workers_await_ready(run->workers, MIN(left_ns, look_ns(run)));
 		if (waited == 0)
 			break;
 		if (waited != ETIMEDOUT || left_ns > LOOK_NS)

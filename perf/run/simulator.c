@@ -20,7 +20,6 @@
 #include "perf/trace/trace.h"
 
 #define PROGRAM "simulator"
-#define REMEDY  "reduce the number of workers, duration, payload or batch"
 
 enum { LOOK_MS = 50 };
 
@@ -85,18 +84,6 @@ bool simulator_transfer_trace(int socket, enum simulator_direction direction,
 	return transfer.good;
 }
 
-int simulator_check_memory(const struct factors *factors, char why[KEYS_SENTENCE_BYTES])
-{
-	const double needed = simulated_memory_bytes(factors);
-	const double available = (double)machine_available_bytes("");
-	if (needed <= available)
-		return 0;
-	return sentence(why, KEYS_SENTENCE_BYTES,
-	                "simulating %zu workers needs about %.0f MB of memory, but only %.0f MB is "
-	                "available; " REMEDY,
-	                workload_workers(factors), needed / 1e6, available / 1e6);
-}
-
 int simulator_start(struct simulator *simulator, const struct factors *factors, int64_t seed,
                     int64_t limit_bytes)
 {
@@ -115,11 +102,9 @@ int simulator_start(struct simulator *simulator, const struct factors *factors, 
 		close(sockets[0]);
 		return failure;
 	}
-	*simulator = (struct simulator){ child,
-		                         sockets[0],
-		                         dmonitor_clock_wall_ns(),
-		                         limit_bytes,
-		                         { .round = "starting", .p99_ns = -1, .virtual_ns = 1 } };
+	const struct simulator_progress first = { "starting", .p99_ns = -1, .virtual_ns = 1 };
+	*simulator =
+	    (struct simulator){ child, sockets[0], dmonitor_clock_wall_ns(), limit_bytes, first };
 	struct simulator_job job = { SIMULATOR_LAYOUT, seed, *factors, "" };
 	sentence(job.profile, sizeof(job.profile), "%s", profile_text(factors->rate_profile));
 	job.factors.lease_ns = simulated_lease_ns(factors);
@@ -150,58 +135,35 @@ int simulator_stop(struct simulator *simulator)
 	return status;
 }
 
-/* Relay the progress, and then receive the result. Returns whether it is complete. */
-static bool follow(struct run *run, struct simulator *simulator)
+/* Relay the progress, and then receive the result. Returns 0 if it is complete. */
+static int follow(struct run *run, struct simulator *simulator)
 {
 	const struct run_request *request = run->request;
-	const struct simulator_progress *progress = &simulator->progress;
-	int64_t look_ns = 0;
-	while (simulator_is_busy(simulator)) {
+	const struct simulator_progress *last = &simulator->progress;
+	for (int64_t look_ns = 0; simulator_is_busy(simulator);) {
 		struct pollfd fds[] = { { .fd = request->stop_fd, .events = POLLIN },
 			                { .fd = simulator->socket, .events = POLLIN } };
 		if (poll(fds, 2, LOOK_MS) > 0 && fds[0].revents != 0)
-			return false;
+			return EINTR;
 		if (dmonitor_clock_now_ns() < look_ns)
 			continue;
 		look_ns = dmonitor_clock_now_ns() + LOOK_MS * DMONITOR_NS_PER_MS;
+		struct run_view view = { last->round, last->done, last->p99_ns, last->virtual_ns };
 		if (request->watch != NULL)
-			request->watch(request->watcher,
-			               &(struct run_view){ progress->round, progress->done,
-			                                   progress->p99_ns,
-			                                   progress->virtual_ns });
-		if (process_usage_max_rss_kib(simulator->child) * 1024 > simulator->limit_bytes) {
-			run_fail(run,
-			         "the simulation has used the available %.0f MB of memory; " REMEDY,
-			         (double)simulator->limit_bytes / 1e6);
-			return false;
-		}
+			request->watch(request->watcher, &view);
+		if (process_usage_max_rss_kib(simulator->child) * 1024 > simulator->limit_bytes)
+			return run_fail(
+			    run, "the simulation has used the available %.0f MB of memory; %s",
+			    (double)simulator->limit_bytes / 1e6, SIMULATOR_REMEDY);
 	}
-	const bool complete =
-	    simulator_transfer_result(simulator->socket, SIMULATOR_RECEIVE, run->result);
-	if (!complete) {
-		run_result_fini(run->result);
-		run_result_init(run->result);
-	}
-	return complete;
+	if (simulator_transfer_result(simulator->socket, SIMULATOR_RECEIVE, run->result))
+		return 0;
+	run_result_fini(run->result);
+	run_result_init(run->result);
+	return EPIPE;
 }
 
-static void supervise(struct run *run, struct simulator *simulator)
-{
-	const bool complete = follow(run, simulator);
-	run->result->started_at_ns = simulator->started_at_ns;
-	const int status = simulator_stop(simulator);
-	if (complete)
-		return;
-	if (WIFEXITED(status))
-		run_fail(run, "the simulator exited with status %d", WEXITSTATUS(status));
-	else
-		run_fail(
-		    run,
-		    "the simulator was killed by signal %d (%s); if it ran out of memory, " REMEDY,
-		    WTERMSIG(status), strsignal(WTERMSIG(status)));
-}
-
-void simulator_run(struct run *run)
+int simulator_run(struct run *run)
 {
 	struct simulator own = { .child = 0 };
 	struct simulator *simulator = run->request->simulator ? run->request->simulator : &own;
@@ -210,11 +172,18 @@ void simulator_run(struct run *run)
 		failure = simulator_start(simulator, run->factors, run->request->seed,
 		                          machine_available_bytes(""));
 	if (failure == ENOENT)
-		run_fail(run,
-		         "the program `" PROGRAM "` was not found next to this program or in the "
-		         "installation directory; run make, or reinstall");
-	else if (failure != 0)
-		run_fail(run, "cannot start the simulator: %s", strerror(failure));
-	else
-		supervise(run, simulator);
+		return run_fail(run, "the program `" PROGRAM "` was not found next to this program "
+		                     "or in the installation directory; run make, or reinstall");
+	if (failure != 0)
+		return run_fail(run, "cannot start the simulator: %s", strerror(failure));
+	failure = follow(run, simulator);
+	run->result->started_at_ns = simulator->started_at_ns;
+	const int status = simulator_stop(simulator);
+	if (failure == 0)
+		return 0;
+	if (WIFEXITED(status))
+		return run_fail(run, "the simulator exited with status %d", WEXITSTATUS(status));
+	return run_fail(run,
+	                "the simulator was killed by signal %d (%s); if it ran out of memory, %s",
+	                WTERMSIG(status), strsignal(WTERMSIG(status)), SIMULATOR_REMEDY);
 }

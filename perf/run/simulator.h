@@ -19,6 +19,7 @@ struct simulator_job {
 };
 
 #define SIMULATOR_LAYOUT (sizeof(struct simulator_job) + sizeof(struct run_result))
+#define SIMULATOR_REMEDY "reduce the number of workers, duration, trace, payload or batch"
 
 /* As struct run_view. */
 struct simulator_progress {
@@ -50,22 +51,18 @@ bool simulator_transfer_result(int socket, enum simulator_direction direction,
 bool simulator_transfer_trace(int socket, enum simulator_direction direction,
                               struct factors *factors);
 
-/* Whether the estimated memory is available: 0, or EINVAL with a message in ${why}. */
-int simulator_check_memory(const struct factors *factors, char why[KEYS_SENTENCE_BYTES]);
-
 /* Start a process and send it the job. Errors: ENOENT if the program is missing, and those of
  * socketpair(2) and fork(2). */
 int simulator_start(struct simulator *simulator, const struct factors *factors, int64_t seed,
                     int64_t limit_bytes);
 
-/* Read the pending reports without blocking. False if the result is ready or the process has gone.
- */
+/* Read the pending reports. False if the result is ready or the process has gone. */
 bool simulator_is_busy(struct simulator *simulator);
 
 /* Kill the process, if there is one, and return its wait status. */
 int simulator_stop(struct simulator *simulator);
 
-/* Simulate ${run} and fill in its result. Failures are noted with run_fail(). */
-void simulator_run(struct run *run);
+/* Simulate ${run} and fill in its result. Returns 0 if the result arrived, or as run_fail(). */
+int simulator_run(struct run *run);
 
 #endif

@@ -210,6 +210,10 @@ double simulated_memory_bytes(const struct factors *factors)
 	    (factors->storage == BOUNDED_BUFFER_SHARED_MEMORY ? fmin(slots, operations / 2) : 0);
 	/* A run with faults empties its logs after each round. */
 	const double entries = workload_run_kind(factors) == RUN_WITH_FAULTS ? 0 : operations;
+	/* Both the simulator and the harness make a reshaped copy of a trace. */
+	const struct replay replay = replay_of(factors);
+	const bool reshaped = replay.volume != 1 || factors->trace_spread_ns > 0;
+	const double trace = replay.trace != NULL ? (double)trace_bytes(replay.trace->count) : 0;
 	return bytes + users * LOG_BYTES + items * (double)factors->payload_bytes +
-	       entries * ENTRY_BYTES;
+	       entries * ENTRY_BYTES + trace * (1 + (reshaped ? 2 * replay.volume : 0));
 }

@@ -79,6 +79,10 @@ static void time_left_is_that_of_the_whole_matrix(void **state)
 	progress->trial = schedule_next(fixture.schedule);
 	progress->began_ns = 100 * S;
 	assert_int_equal(progress_left_ns(progress, 101 * S), 2 * 2 * S + 2 * 10 * S - S);
+	/* the next two are simulated in parallel */
+	fixture.schedule->trials[2].simulator.child = 1;
+	fixture.schedule->trials[3].simulator.child = 2;
+	assert_int_equal(progress_left_ns(progress, 101 * S), 2 * S + 2 * 10 * S - S);
 	/* longer than it should have taken: not a negative time */
 	do_trials(&fixture, 3);
 	progress->trial = schedule_next(fixture.schedule);

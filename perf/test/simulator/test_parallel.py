@@ -60,14 +60,16 @@ def statuses(folder):
 
 
 def test_results_do_not_depend_on_the_cpus():
-    def results(cpus):
+    def results(cpus, suite):
         with running("items = 2000, 5, 50; consume_time = exp(1 ms); repetitions = 2", "items = 5; link = curve",
-                     SHORT + "; ci_target = 50 %; repetitions = 6; max_repetitions = 20", TALKATIVE, cpus=cpus) as (program, folder):
+                     SHORT + "; ci_target = 50 %; repetitions = 6; max_repetitions = 20", TALKATIVE,
+                     cpus=cpus, suite=suite) as (program, folder):
             program.ends(0)
             assert len(read(folder)) == 14
             return [row | {"run_id": row["run_id"].removeprefix(folder.resolve().name), "started_at_utc": ""}
                     for row in read(folder) + read(folder, "histograms.csv")]
-    for serial, parallel in zip(results(1), results(2), strict=True):
+    # With a cooldown, no simulator starts ahead.
+    for serial, parallel in zip(results(1, "cooldown = 1 ns"), results(2, ""), strict=True):
         assert serial == parallel, serial.items() ^ parallel.items()
 
 
@@ -85,11 +87,11 @@ def test_cpus_memory_and_cooldown_limit_the_simulators():
 
 
 def test_a_simulator_that_outgrows_its_estimate_waits_for_its_turn():
-    growing = "lend = yes; rtt = 20 ms; capacity = 50000; duration = 1 h; interval = 1 min"
-    with running(ENDLESS, growing, limits=[f"--rss={120 << 20}"]) as (program, folder):
+    growing = "lend = yes; rtt = 20 ms; capacity = 50000; duration = 5 min; interval = 1 min"
+    with running(ENDLESS, growing, limits=[f"--rss={80 << 20}"]) as (program, folder):
         program.until("simulated:")
         os.kill(simulators(program, 1)[0], signal.SIGKILL)
-        program.ends(1, "has used the available 113 MB")
+        program.ends(1, "has used the available 75 MB")
 
 
 def test_no_simulator_exists_during_a_real_run():
@@ -124,6 +126,17 @@ def test_fail_fast_discards_later_runs():
         os.kill(pids[0], signal.SIGKILL)
         program.ends(1, "2 runs are left")
         assert statuses(folder) == ["failed"] and not any(about(pid, "comm") for pid in pids)
+
+
+def test_max_total_discards_later_runs():
+    with running(ENDLESS, ENDLESS, suite="max_total = 200 ms", options=["--yes"]) as (program, folder):
+        simulators(program, 2)
+        program.signal(signal.SIGINT)
+        program.ends(130)
+        resumed = start("--resume", folder, folder.parent / "a.ini")  # which does not check the estimated time
+        os.kill(simulators(resumed, 2)[0], signal.SIGKILL)
+        resumed.ends(1, "stopping because max_total")
+        assert statuses(folder) == ["interrupted", "failed"]
 
 
 def test_runs_wait_for_free_descriptors():

@@ -273,6 +273,14 @@ def test_a_run_that_cannot_fit_is_refused_or_stopped():
         assert "has used the available 57 MB" in tool("run", "-o", file.parent, file, code=1, within=small)
 
 
+def test_the_memory_estimate_counts_the_whole_trace():
+    with scenario("storage = server; trace = log.csv; trace_time = t * 1 s; duration = 10 s") as file:
+        file.with_name("log.csv").write_text("t\n" + "".join(f"{second}\n" for second in range(62500)))
+        for volume, megabytes in (100, 34 + 2), (300, 34 + 2 + 12):
+            said = tool("plan", "--set", f"trace_volume={volume} %", file, code=2, within=("prlimit", "--rss=1000000"))
+            assert f"needs about {megabytes} MB" in said, said
+
+
 def test_calibrate_writes_a_file_to_include():
     with scenario("include = costs.ini") as file:
         costs = file.parent / "costs.ini"
