@@ -136,19 +136,16 @@ static int open_client(struct connection *connection)
 	return failure;
 }
 
-static int adapter_close(void **context)
+static int adapter_close(void *context)
 {
-	struct connection *connection = *context;
+	struct connection *connection = context;
 
-	if (connection == NULL)
-		return 0;
 	begin(connection, "close");
 	for (size_t i = 0; i < connection->count && calls.close != NULL; i++)
 		calls.close(connection->clients[i].handle);
 	(void)end(connection, 0);
 	free(connection->item);
 	free(connection);
-	*context = NULL;
 	return 0;
 }
 
@@ -158,7 +155,7 @@ static int open_clients(const struct engine_setup *setup, bool removes, void **c
 	const size_t count = engine_place_count(setup);
 	struct connection *connection =
 	    calloc(1, sizeof(*connection) + count * sizeof(connection->clients[0]));
-	void *made = connection;
+	*context = connection;
 
 	if (connection == NULL)
 		return ENOMEM;
@@ -169,9 +166,6 @@ static int open_clients(const struct engine_setup *setup, bool removes, void **c
 	int failure = connection->item != NULL ? load(connection) : ENOMEM;
 	while (failure == 0 && connection->count < count && (!removes || calls.remove != NULL))
 		failure = open_client(connection);
-	if (failure != 0)
-		(void)adapter_close(&made);
-	*context = made;
 	return failure;
 }
 
@@ -188,7 +182,7 @@ static int adapter_remove(const struct engine_setup *setup)
 
 	for (size_t i = 0; failure == 0 && i < connection->count; i++)
 		failure = CALL(connection, remove, connection->clients[i].handle);
-	(void)adapter_close(&context);
+	(void)engine_close(&engine_adapter, &context);
 	return failure;
 }
 
@@ -259,12 +253,6 @@ static int adapter_exit(void *context, size_t monitor)
 	return CALL(connection, unlock, connection->clients[monitor].handle);
 }
 
-static uint64_t adapter_owner_token(void *context, size_t monitor)
-{
-	(void)monitor;
-	return engine_no_token(context);
-}
-
 const struct engine engine_adapter = {
 	.help = "an external engine",
 	.audited = true,
@@ -279,7 +267,7 @@ const struct engine engine_adapter = {
 	.look = engine_no_look,
 	.enter = adapter_enter,
 	.exit = adapter_exit,
-	.owner_token = adapter_owner_token,
+	.owner_token = engine_no_owner_token,
 	.close = adapter_close,
 	.remove = adapter_remove,
 };

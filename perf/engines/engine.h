@@ -133,7 +133,8 @@ struct engine {
 	int64_t capacity_max; /* of its buffer; 0: that of the key */
 	struct engine_promises promises;
 	/* Get ready, one verified round trip to the server included. ENOTSUP, with the cause in the
-	 * setup's error, makes the run "not supported": it exceeds a limit of the system. */
+	 * setup's error, makes the run "not supported": it exceeds a limit of the system. After a
+	 * failure, engine_open() closes *connection if it is set. */
 	int (*open)(const struct engine_setup *setup, void **connection);
 	int (*put)(void *connection, const void *item, size_t size_bytes);
 	int (*get)(void *connection, void *item, size_t room_bytes, size_t *size_bytes);
@@ -167,9 +168,9 @@ struct engine {
 	/* Ask the server whether the worker still holds the monitor. An engine that has this also
 	 * keeps the setup's watch and returns ESTALE for a lost session, so it supports faults. */
 	int (*check)(void *connection, size_t monitor);
-	/* Nulls *connection, which may be NULL. A worker also closes to reconnect after a fault, so
+	/* A worker also closes to reconnect after a fault, so
 	 * this deletes nothing from another system's server. */
-	int (*close)(void **connection);
+	int (*close)(void *connection);
 	/* Delete all that the run has created for the setup's buffer or monitors, if it exists.
 	 * Called after every run, in a child of the harness (removal.h). NULL: nothing remains. */
 	int (*remove)(const struct engine_setup *setup);
@@ -191,8 +192,11 @@ bool engine_is_private(const struct engine_setup *setup);
 /* Never NULL; those over other systems are loaded when they are first asked for. */
 const struct engine *engine_of(int64_t kind);
 
-/* The flags of dmonitor.h that sessions of this project's engine have where ${factors} hold. */
-unsigned engine_monitor_flags(const struct factors *factors);
+/* Open a connection; *${connection} is set only on success. */
+int engine_open(const struct engine *engine, const struct engine_setup *setup, void **connection);
+
+/* Close *${connection}, which may be NULL, and set it to NULL. */
+int engine_close(const struct engine *engine, void **connection);
 
 bool engine_has_faults(const struct factors *factors);
 

@@ -105,6 +105,24 @@ const struct engine *engine_of(int64_t kind)
 	return loaded[kind].engine;
 }
 
+int engine_open(const struct engine *engine, const struct engine_setup *setup, void **connection)
+{
+	void *opened = NULL;
+	const int failure = engine->open(setup, &opened);
+	if (failure == 0)
+		*connection = opened;
+	else
+		(void)engine_close(engine, &opened);
+	return failure;
+}
+
+int engine_close(const struct engine *engine, void **connection)
+{
+	void *closed = *connection;
+	*connection = NULL;
+	return closed != NULL ? engine->close(closed) : 0;
+}
+
 size_t engine_place_count(const struct engine_setup *setup)
 {
 	const struct engine_monitors *asked = &setup->monitors;
@@ -150,6 +168,20 @@ uint64_t engine_no_token(void *connection)
 int engine_no_look(void *connection)
 {
 	(void)connection;
+	return 0;
+}
+
+uint64_t engine_no_owner_token(void *connection, size_t monitor)
+{
+	(void)connection;
+	(void)monitor;
+	return 0;
+}
+
+int engine_no_step(void *connection, size_t monitor)
+{
+	(void)connection;
+	(void)monitor;
 	return 0;
 }
 

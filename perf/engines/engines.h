@@ -52,4 +52,8 @@ size_t engine_batch(const struct factors *factors);
 uint64_t engine_no_token(void *connection);
 int engine_no_look(void *connection);
 
+/* owner_token for locks without tokens, and an enter or exit that does nothing. */
+uint64_t engine_no_owner_token(void *connection, size_t monitor);
+int engine_no_step(void *connection, size_t monitor);
+
 #endif

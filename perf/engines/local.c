@@ -192,12 +192,11 @@ static int part(struct local_monitor *monitor)
 	return failure;
 }
 
-static int local_close(void **connection)
+static int local_close(void *connection)
 {
-	struct local_connection *local = *connection;
+	struct local_connection *local = connection;
 	int failure = 0;
-	*connection = NULL;
-	for (size_t i = 0; local != NULL && i < local->count; i++) {
+	for (size_t i = 0; i < local->count; i++) {
 		int part_failure = part(&local->monitors[i]);
 		failure = failure != 0 ? failure : part_failure;
 	}
@@ -210,10 +209,10 @@ static int local_open(const struct engine_setup *setup, void **connection)
 	const struct engine_monitors *asked = &setup->monitors;
 	const struct factors *factors = setup->factors;
 	bool buffer = asked->step == 0;
-	size_t count = buffer ? 1 : (asked->count - asked->first + asked->step - 1) / asked->step;
-	void *opened =
+	size_t count = engine_place_count(setup);
+	struct local_connection *local =
 	    calloc(1, sizeof(struct local_connection) + count * sizeof(struct local_monitor));
-	struct local_connection *local = opened;
+	*connection = local;
 	int failure = local == NULL ? ENOMEM : 0;
 	for (size_t i = 0; i < count && failure == 0; i++) {
 		char name[KEYS_TEXT_BYTES];
@@ -223,16 +222,13 @@ static int local_open(const struct engine_setup *setup, void **connection)
 		               buffer ? (size_t)factors->payload_bytes : 0);
 		local->count += failure == 0;
 	}
-	if (failure == 0) {
-		*connection = local;
+	if (failure == 0)
 		return 0;
-	}
 	char why[ROOM_TEXT_BYTES];
 	sentence(why, sizeof(why), "%s", strerror(failure));
 	if (failure == ENOSPC)
 		room_describe(local->monitors[local->count].site_bytes, why);
 	sentence(setup->error, setup->error_bytes, "cannot set up shared memory: %s", why);
-	local_close(&opened);
 	return failure;
 }
 
@@ -324,12 +320,6 @@ static int local_get(void *connection, void *item, size_t room_bytes, size_t *si
 	return failure != 0 ? failure : leave_failure;
 }
 
-static int local_look(void *connection)
-{
-	(void)connection;
-	return 0;
-}
-
 static int local_enter(void *connection, size_t monitor)
 {
 	return enter(&((struct local_connection *)connection)->monitors[monitor]);
@@ -380,7 +370,7 @@ const struct engine engine_local = {
 	.put = local_put,
 	.get = local_get,
 	.token = local_token,
-	.look = local_look,
+	.look = engine_no_look,
 	.enter = local_enter,
 	.exit = local_exit,
 	.wait = local_wait,

@@ -63,8 +63,7 @@ static int open_monitors(const struct engine_setup *setup, struct monitor_connec
 	char name[KEYS_TEXT_BYTES];
 	int failure = 0;
 	for (size_t i = 0; i < made->monitor_count && failure == 0; i++) {
-		sentence(name, sizeof(name), "%s.%zu", setup->buffer_name,
-		         setup->monitors.first + i * setup->monitors.step);
+		engine_place_name(setup, i, name);
 		failure = dmonitor_open(made->session,
 		                        setup->monitors.of_buffer ? setup->buffer_name : name, 0,
 		                        &made->monitors[i]);
@@ -79,26 +78,20 @@ static int open_monitors(const struct engine_setup *setup, struct monitor_connec
 	return failure;
 }
 
-unsigned engine_monitor_flags(const struct factors *factors)
-{
-	return (factors->exit_mode == EXIT_ASYNC ? DMONITOR_ASYNC_EXIT : 0u) |
-	       (factors->lend == LEND_YES ? DMONITOR_LEND : 0u);
-}
-
 static int monitor_open(const struct engine_setup *setup, void **connection)
 {
 	const struct factors *factors = setup->factors;
+	const unsigned flags = (factors->exit_mode == EXIT_ASYNC ? DMONITOR_ASYNC_EXIT : 0u) |
+	                       (factors->lend == LEND_YES ? DMONITOR_LEND : 0u);
 	struct dmonitor_options options = { .label = setup->label,
 		                            .process_id = setup->process_id,
 		                            .history_path = setup->history_path,
-		                            .flags = engine_monitor_flags(factors) };
+		                            .flags = flags };
 	if (engine_of(factors->engine)->traits & ENGINE_POLLS)
 		options.poll_interval_ms = factors->poll_interval_ns / DMONITOR_NS_PER_MS;
 	else
 		options.lease_ms = factors->lease_ns / DMONITOR_NS_PER_MS;
-	const struct engine_monitors *asked = &setup->monitors;
-	size_t monitors =
-	    asked->step > 0 ? (asked->count - asked->first + asked->step - 1) / asked->step : 0;
+	size_t monitors = setup->monitors.step > 0 ? engine_place_count(setup) : 0;
 	struct monitor_connection *made =
 	    calloc(1, sizeof(*made) + monitors * sizeof(made->monitors[0]));
 	if (made == NULL) {
@@ -236,12 +229,9 @@ static int monitor_check(void *connection, size_t monitor)
 	return dmonitor_check(own->monitors[monitor]);
 }
 
-static int monitor_close(void **connection)
+static int monitor_close(void *connection)
 {
-	struct monitor_connection *monitor = *connection;
-	*connection = NULL;
-	if (monitor == NULL)
-		return 0;
+	struct monitor_connection *monitor = connection;
 	int failure = bounded_buffer_close(&monitor->buffer);
 	for (size_t i = 0; i < monitor->monitor_count; i++) {
 		int close_failure = dmonitor_close(&monitor->monitors[i]);
@@ -284,60 +274,33 @@ static int monitor_remove(const struct engine_setup *setup)
 	return 0;
 }
 
+/* What both engines have in common. */
+#define ON_MONITORS                                                                                \
+	.needs_server = true, .audited = true,                                                     \
+	.promises = { .fencing = true, .abandonment = true, .turns = true, .machines = true },     \
+	.open = monitor_open, .put = monitor_put, .get = monitor_get,                              \
+	.put_many = monitor_put_many, .get_many = monitor_get_many, .token = monitor_token,        \
+	.look = monitor_look, .length = monitor_length, .enter = monitor_enter,                    \
+	.exit = monitor_exit, .wait = monitor_wait, .signal = monitor_signal,                      \
+	.broadcast = monitor_broadcast, .owner_token = monitor_owner_token,                        \
+	.close = monitor_close, .remove = monitor_remove, .messages = server_status_messages
+
 const struct engine engine_monitor = {
+	ON_MONITORS,
 	.name = "monitor",
 	.help = "dmonitor and its bounded buffer; the server notifies a worker when it is granted "
 	        "the monitor. With storage = server, the buffer is a queue, and a put or get is "
 	        "one round trip",
-	.needs_server = true,
-	.audited = true,
 	.traits = ENGINE_LINKS | ENGINE_STORES | ENGINE_LENDS | ENGINE_EXITS | ENGINE_LEASES |
 	          ENGINE_QUEUES | ENGINE_BATCHES | ENGINE_ACKS,
-	.promises = { .fencing = true, .abandonment = true, .turns = true, .machines = true },
 	.check = monitor_check,
-	.open = monitor_open,
-	.put = monitor_put,
-	.get = monitor_get,
-	.put_many = monitor_put_many,
-	.get_many = monitor_get_many,
 	.ack = monitor_ack,
 	.join = monitor_join,
-	.token = monitor_token,
-	.look = monitor_look,
-	.length = monitor_length,
-	.enter = monitor_enter,
-	.exit = monitor_exit,
-	.wait = monitor_wait,
-	.signal = monitor_signal,
-	.broadcast = monitor_broadcast,
-	.owner_token = monitor_owner_token,
-	.close = monitor_close,
-	.remove = monitor_remove,
-	.messages = server_status_messages,
 };
 
 const struct engine engine_monitor_poll = {
+	ON_MONITORS,
 	.name = "monitor-poll",
 	.help = "like monitor, but workers poll the server every poll_interval",
-	.needs_server = true,
-	.audited = true,
 	.traits = ENGINE_LINKS | ENGINE_STORES | ENGINE_POLLS | ENGINE_BATCHES,
-	.promises = { .fencing = true, .abandonment = true, .turns = true, .machines = true },
-	.open = monitor_open,
-	.put = monitor_put,
-	.get = monitor_get,
-	.put_many = monitor_put_many,
-	.get_many = monitor_get_many,
-	.token = monitor_token,
-	.look = monitor_look,
-	.length = monitor_length,
-	.enter = monitor_enter,
-	.exit = monitor_exit,
-	.wait = monitor_wait,
-	.signal = monitor_signal,
-	.broadcast = monitor_broadcast,
-	.owner_token = monitor_owner_token,
-	.close = monitor_close,
-	.remove = monitor_remove,
-	.messages = server_status_messages,
 };

@@ -19,13 +19,8 @@ struct null_connection {
 static int null_open(const struct engine_setup *setup, void **connection)
 {
 	struct null_connection *null = calloc(1, sizeof(*null));
-	int failure = null == NULL ? ENOMEM : specimen_new(setup, &null->item, &null->size_bytes);
-	if (failure != 0) {
-		free(null);
-		return failure;
-	}
 	*connection = null;
-	return 0;
+	return null == NULL ? ENOMEM : specimen_new(setup, &null->item, &null->size_bytes);
 }
 
 static int null_put(void *connection, const void *item, size_t size_bytes)
@@ -74,27 +69,11 @@ static int null_ack(void *connection, const struct bounded_buffer_item *items, s
 	return 0;
 }
 
-static int null_step(void *connection, size_t monitor)
+static int null_close(void *connection)
 {
-	(void)connection;
-	(void)monitor;
-	return 0;
-}
-
-static uint64_t null_owner_token(void *connection, size_t monitor)
-{
-	(void)connection;
-	(void)monitor;
-	return 0;
-}
-
-static int null_close(void **connection)
-{
-	struct null_connection *null = *connection;
-	if (null != NULL)
-		free(null->item);
+	struct null_connection *null = connection;
+	free(null->item);
 	free(null);
-	*connection = NULL;
 	return 0;
 }
 
@@ -110,8 +89,8 @@ const struct engine engine_null = {
 	.ack = null_ack,
 	.token = engine_no_token,
 	.look = engine_no_look,
-	.enter = null_step,
-	.exit = null_step,
-	.owner_token = null_owner_token,
+	.enter = engine_no_step,
+	.exit = engine_no_step,
+	.owner_token = engine_no_owner_token,
 	.close = null_close,
 };

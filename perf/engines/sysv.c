@@ -87,12 +87,11 @@ static int part(struct sysv_monitor *monitor)
 	return failure;
 }
 
-static int sysv_close(void **connection)
+static int sysv_close(void *connection)
 {
-	struct sysv_connection *sysv = *connection;
+	struct sysv_connection *sysv = connection;
 	int failure = 0;
-	*connection = NULL;
-	for (size_t i = 0; sysv != NULL && i < sysv->count; i++) {
+	for (size_t i = 0; i < sysv->count; i++) {
 		int part_failure = part(&sysv->monitors[i]);
 		failure = failure != 0 ? failure : part_failure;
 	}
@@ -131,9 +130,9 @@ static int sysv_open(const struct engine_setup *setup, void **connection)
 	const struct factors *factors = setup->factors;
 	bool buffer = setup->monitors.step == 0;
 	size_t count = engine_place_count(setup);
-	void *opened =
+	struct sysv_connection *sysv =
 	    calloc(1, sizeof(struct sysv_connection) + count * sizeof(struct sysv_monitor));
-	struct sysv_connection *sysv = opened;
+	*connection = sysv;
 	if (sysv == NULL)
 		return ENOMEM;
 	int failure = buffer && factors->capacity > SEMAPHORE_MAX ? ERANGE : 0;
@@ -147,15 +146,12 @@ static int sysv_open(const struct engine_setup *setup, void **connection)
 		failure = join(sysv, name, &sysv->monitors[i]);
 		sysv->count += failure == 0;
 	}
-	if (failure == 0) {
-		*connection = sysv;
+	if (failure == 0)
 		return 0;
-	}
 	sentence(
 	    setup->error, setup->error_bytes,
 	    "cannot allocate System V semaphores or shared memory (`ipcs -l` shows the limits): %s",
 	    strerror(failure));
-	sysv_close(&opened);
 	return failure;
 }
 
@@ -204,12 +200,6 @@ static int sysv_get(void *connection, void *item, size_t room_bytes, size_t *siz
 	memcpy(item, slot(sysv, buffer->site->taken), sysv->item_bytes);
 	buffer->site->taken++;
 	return end(buffer, ITEMS, ROOM);
-}
-
-static int sysv_look(void *connection)
-{
-	(void)connection;
-	return 0;
 }
 
 static int sysv_enter(void *connection, size_t monitor)
@@ -270,7 +260,7 @@ const struct engine engine_sysv = {
 	.put = sysv_put,
 	.get = sysv_get,
 	.token = sysv_token,
-	.look = sysv_look,
+	.look = engine_no_look,
 	.enter = sysv_enter,
 	.exit = sysv_exit,
 	.owner_token = sysv_owner_token,

@@ -32,12 +32,9 @@ static int round_trip(struct zeromq_connection *zeromq, const void *sent, void *
 	return (size_t)length == bytes ? 0 : EPROTO;
 }
 
-static int zeromq_close(void **connection)
+static int zeromq_close(void *connection)
 {
-	struct zeromq_connection *zeromq = *connection;
-	*connection = NULL;
-	if (zeromq == NULL)
-		return 0;
+	struct zeromq_connection *zeromq = connection;
 	if (zeromq->socket != NULL)
 		zmq_close(zeromq->socket);
 	if (zeromq->context != NULL)
@@ -49,13 +46,13 @@ static int zeromq_close(void **connection)
 
 static int zeromq_open(const struct engine_setup *setup, void **connection)
 {
-	void *opened = calloc(1, sizeof(struct zeromq_connection));
-	struct zeromq_connection *zeromq = opened;
+	struct zeromq_connection *zeromq = calloc(1, sizeof(struct zeromq_connection));
+	*connection = zeromq;
 	if (zeromq == NULL)
 		return ENOMEM;
 	int failure = specimen_new(setup, &zeromq->item, &zeromq->size_bytes);
 	if (failure != 0)
-		goto err0;
+		return failure;
 	zeromq->context = zmq_ctx_new();
 	zeromq->socket = zeromq->context != NULL ? zmq_socket(zeromq->context, ZMQ_REQ) : NULL;
 	failure = zeromq->socket == NULL
@@ -64,20 +61,13 @@ static int zeromq_open(const struct engine_setup *setup, void **connection)
 	if (failure != 0) {
 		sentence(setup->error, setup->error_bytes, "cannot connect to %s: %s",
 		         setup->endpoint, zmq_strerror(failure));
-		goto err0;
+		return failure;
 	}
 	failure = round_trip(zeromq, zeromq->item, zeromq->item, zeromq->size_bytes);
-	if (failure != 0) {
+	if (failure != 0)
 		sentence(setup->error, setup->error_bytes,
 		         "no reply from the echo server at %s: %s", setup->endpoint,
 		         zmq_strerror(failure));
-		goto err0;
-	}
-	*connection = zeromq;
-	return 0;
-
-err0:
-	zeromq_close(&opened);
 	return failure;
 }
 
@@ -96,37 +86,11 @@ static int zeromq_get(void *connection, void *item, size_t room_bytes, size_t *s
 	return round_trip(zeromq, zeromq->item, item, zeromq->size_bytes);
 }
 
-static uint64_t zeromq_token(void *connection)
-{
-	(void)connection;
-	return 0;
-}
-
-static int zeromq_look(void *connection)
-{
-	(void)connection;
-	return 0;
-}
-
 static int zeromq_enter(void *connection, size_t monitor)
 {
 	struct zeromq_connection *zeromq = connection;
 	(void)monitor;
 	return round_trip(zeromq, zeromq->item, zeromq->item, zeromq->size_bytes);
-}
-
-static int zeromq_exit(void *connection, size_t monitor)
-{
-	(void)connection;
-	(void)monitor;
-	return 0;
-}
-
-static uint64_t zeromq_owner_token(void *connection, size_t monitor)
-{
-	(void)connection;
-	(void)monitor;
-	return 0;
 }
 
 const struct engine engine_zeromq = {
@@ -139,10 +103,10 @@ const struct engine engine_zeromq = {
 	.open = zeromq_open,
 	.put = zeromq_put,
 	.get = zeromq_get,
-	.token = zeromq_token,
-	.look = zeromq_look,
+	.token = engine_no_token,
+	.look = engine_no_look,
 	.enter = zeromq_enter,
-	.exit = zeromq_exit,
-	.owner_token = zeromq_owner_token,
+	.exit = engine_no_step,
+	.owner_token = engine_no_owner_token,
 	.close = zeromq_close,
 };

@@ -70,7 +70,7 @@ int recovery_join(struct attempt *attempt, int index)
 		attempt->factors.poll_interval_ns = DMONITOR_NS_PER_MS;
 		attempt->engine = engine_of(ENGINE_MONITOR_POLL);
 	}
-	return attempt->engine->open(&setup, &attempt->connection);
+	return engine_open(attempt->engine, &setup, &attempt->connection);
 }
 
 int recovery_enter(struct attempt *attempt)

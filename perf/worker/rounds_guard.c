@@ -69,7 +69,7 @@ static int reconnect(struct guard *guard)
 	guard->connection = NULL;
 	set_phase(guard, BOUNDED_BUFFER_OUTSIDE);
 	int failure = connect_patiently(guard);
-	(void)guard->real->close(&lost);
+	(void)engine_close(guard->real, &lost);
 	return failure;
 }
 
@@ -291,7 +291,7 @@ static int end_job_call(struct guard *guard, int failure, const char *what)
 	memcpy(cause, own->error, sizeof(cause));
 	own->rounds.sessions_lost++;
 	set_phase(guard, BOUNDED_BUFFER_OUTSIDE);
-	(void)guard->real->close(&guard->connection);
+	(void)engine_close(guard->real, &guard->connection);
 	dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + JOBS_RETRY_NS);
 	if (connect_patiently(guard) != 0)
 		return ENOTCONN;
@@ -371,7 +371,7 @@ int guard_open(struct guard *guard, struct player *player)
 void guard_close(struct guard *guard)
 {
 	/* The session may have been lost after the last operation. */
-	(void)guard->real->close(&guard->connection);
+	(void)engine_close(guard->real, &guard->connection);
 	set_phase(guard, BOUNDED_BUFFER_OUTSIDE);
 	player_use(guard->player, guard->real, NULL);
 }

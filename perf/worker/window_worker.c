@@ -250,7 +250,7 @@ int player_open(const struct player *player, void **connection)
 		setup.monitors.step = round ? step : 1;
 		setup.monitors.count = round ? window->monitors : player->monitor + 1;
 	}
-	const int failure = engine->open(&setup, connection);
+	const int failure = engine_open(engine, &setup, connection);
 	own->present |= failure == 0;
 	return failure;
 }
@@ -365,7 +365,7 @@ static int live(struct player *player, const struct window_line *line)
 	/* No worker closes its connection until the buffers are drained. */
 	if (failure == 0 && player->window->remote == NULL)
 		failure = line->ready(line->context, &ignored_ns);
-	int close_failure = player->engine->close(&player->connection);
+	int close_failure = engine_close(player->engine, &player->connection);
 	if (failure == 0 && close_failure != 0)
 		explain(own, "cannot close the connection", close_failure);
 	return failure != 0 ? failure : close_failure;

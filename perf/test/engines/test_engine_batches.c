@@ -41,7 +41,7 @@ static void *open_engine(void)
 		                            .trace = trace,
 		                            .trace_bytes = sizeof(trace) };
 	void *connection = NULL;
-	if (engine->open(&setup, &connection) != 0)
+	if (engine_open(engine, &setup, &connection) != 0)
 		fail_msg("%s", error);
 	return connection;
 }
@@ -170,19 +170,19 @@ static void check_mode(int64_t batch, enum ack ack)
 	check_capacity();
 	if (ack == ACK_YES && factors.engine != ENGINE_MONITOR)
 		check_reservations();
-	assert_int_equal(engine->close(&consumer), 0);
+	assert_int_equal(engine_close(engine, &consumer), 0);
 	if (factors.engine == ENGINE_MONITOR) {
 		size_t released;
 		assert_int_equal(engine->length(producer, &released), 0);
 		assert_int_equal(released, ack == ACK_YES);
 	}
-	assert_int_equal(engine->close(&producer), 0);
+	assert_int_equal(engine_close(engine, &producer), 0);
 }
 
 static void reconnect(void)
 {
-	(void)engine->close(&producer);
-	(void)engine->close(&consumer);
+	(void)engine_close(engine, &producer);
+	(void)engine_close(engine, &consumer);
 	producer = open_engine();
 	consumer = open_engine();
 }
@@ -218,7 +218,7 @@ static void check_redelivery(void)
 	assert_int_equal(get(BATCH), 1);
 	assert_int_equal(engine->ack(consumer, received, 1), 0);
 	assert_int_equal(engine->ack(silent, received, 1), 0);
-	assert_int_equal(engine->close(&silent), 0);
+	assert_int_equal(engine_close(engine, &silent), 0);
 }
 
 /* Items survive both the last close and a crash of the server, and leave the capacity as it was. */
@@ -294,8 +294,8 @@ static void check_engine(void **state)
 		check_restart();
 		if (factors.engine == ENGINE_REDIS)
 			check_lost_and_surplus_slots();
-		(void)engine->close(&producer);
-		(void)engine->close(&consumer);
+		(void)engine_close(engine, &producer);
+		(void)engine_close(engine, &consumer);
 	}
 	assert_int_equal(server_process_stop(&server, error, sizeof(error)), 0);
 }
