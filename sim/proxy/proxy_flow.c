@@ -2,8 +2,6 @@
 #include "proxy_flow.h"
 
 #include <errno.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/socket.h>
 
 enum {
@@ -46,7 +44,7 @@ void proxy_flow_init(struct proxy_flow *flow)
 void proxy_flow_fini(struct proxy_flow *flow)
 {
 	proxy_queue_fini(&flow->queue);
-	free(flow->input);
+	dmonitor_bytes_forget(&flow->input);
 }
 
 bool proxy_flow_reads(const struct proxy_flow *flow)
@@ -108,12 +106,12 @@ static int forward(struct proxy_flow *flow, const struct proxy_fault *fault,
                    struct proxy_network *network)
 {
 	const int64_t due_ns = proxy_network_due_ns(network);
-	size_t at = 0;
+	struct dmonitor_bytes *input = &flow->input;
 	int error = 0;
 
-	while (error == 0 && at < flow->input_bytes) {
-		const unsigned char *bytes = flow->input + at;
-		size_t length = flow->input_bytes - at;
+	while (error == 0 && input->at < input->end) {
+		const unsigned char *bytes = input->bytes + input->at;
+		size_t length = dmonitor_bytes_size(input);
 		const enum proxy_piece piece =
 		    flow->opaque_reads > 0 ? PROXY_JUNK
 		                           : proxy_cut(&flow->stream, bytes, length, &length);
@@ -125,11 +123,8 @@ static int forward(struct proxy_flow *flow, const struct proxy_fault *fault,
 			error = add_message(flow, bytes, length, due_ns, fault, network);
 		else
 			error = proxy_queue_add(&flow->queue, bytes, length, due_ns);
-		at += length;
+		input->at += length;
 	}
-	if (at > 0)
-		memmove(flow->input, flow->input + at, flow->input_bytes - at);
-	flow->input_bytes -= at;
 	if (flow->broken)
 		proxy_flow_end(flow, network);
 	return error;
@@ -140,18 +135,11 @@ int proxy_flow_read(struct proxy_flow *flow, int fd, const struct proxy_fault *f
 {
 	ssize_t length;
 
-	if (flow->input_room - flow->input_bytes < READ_BYTES) {
-		const size_t room = flow->input_room * 2 + READ_BYTES;
-		unsigned char *more = realloc(flow->input, room);
-
-		if (more == NULL)
-			return ENOMEM;
-		flow->input = more;
-		flow->input_room = room;
-	}
-	length = recv(fd, flow->input + flow->input_bytes, READ_BYTES, MSG_DONTWAIT);
+	if (!dmonitor_bytes_make_room(&flow->input, READ_BYTES))
+		return ENOMEM;
+	length = recv(fd, flow->input.bytes + flow->input.end, READ_BYTES, MSG_DONTWAIT);
 	if (length > 0) {
-		flow->input_bytes += (size_t)length;
+		flow->input.end += (size_t)length;
 		return forward(flow, fault, network);
 	}
 	if (length == 0 || (errno != EAGAIN && errno != EINTR))

@@ -6,6 +6,7 @@
 #ifndef SIM_PROXY_FLOW_H
 #define SIM_PROXY_FLOW_H
 
+#include "monitor/wire/bytes.h"
 #include "sim/distribution.h"
 #include "proxy.h"
 #include "proxy_cut.h"
@@ -29,13 +30,12 @@ struct proxy_fault {
 struct proxy_flow {
 	struct proxy_stream stream;
 	struct proxy_queue queue;
-	unsigned char *input; /* an incomplete message */
-	size_t input_bytes, input_room;
-	uint64_t opaque_reads; /* 0 while the stream is unencrypted ZMTP */
-	int64_t end_ns;        /* when the receiver learns of the end; INT64_MAX: not ended */
-	bool blocked;          /* the receiver has not taken all that is due */
-	bool broken;           /* a fault has ended the stream, and so the connection */
-	bool done;             /* the end was delivered, or the receiver is gone */
+	struct dmonitor_bytes input; /* an incomplete message */
+	uint64_t opaque_reads;       /* 0 while the stream is unencrypted ZMTP */
+	int64_t end_ns;              /* when the receiver learns of the end; INT64_MAX: not ended */
+	bool blocked;                /* the receiver has not taken all that is due */
+	bool broken;                 /* a fault has ended the stream, and so the connection */
+	bool done;                   /* the end was delivered, or the receiver is gone */
 };
 
 /* When something that enters the network now arrives. */
