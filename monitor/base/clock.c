@@ -53,8 +53,7 @@ int dmonitor_clock_milliseconds_to(int64_t due_ns)
 
 void dmonitor_clock_sleep_until(int64_t due_ns)
 {
-	const struct timespec due = { .tv_sec = (time_t)(due_ns / DMONITOR_NS_PER_S),
-		                      .tv_nsec = (long)(due_ns % DMONITOR_NS_PER_S) };
+	const struct timespec due = dmonitor_clock_timespec(due_ns);
 
 	while (clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME, &due, NULL) == EINTR)
 		continue;

@@ -7,6 +7,7 @@
 
 #include <stdint.h>
 #include <sys/types.h>
+#include <time.h>
 
 #define DMONITOR_NS_PER_US INT64_C(1000)
 #define DMONITOR_NS_PER_MS INT64_C(1000000)
@@ -30,5 +31,11 @@ int dmonitor_clock_milliseconds_to(int64_t due_ns);
 
 /* Sleep until dmonitor_clock_now_ns() has reached ${due_ns}, however often signals interrupt. */
 void dmonitor_clock_sleep_until(int64_t due_ns);
+
+static inline struct timespec dmonitor_clock_timespec(int64_t time_ns)
+{
+	return (struct timespec){ .tv_sec = (time_t)(time_ns / DMONITOR_NS_PER_S),
+		                  .tv_nsec = (long)(time_ns % DMONITOR_NS_PER_S) };
+}
 
 #endif

@@ -130,8 +130,7 @@ static void publish_deadline(struct run_job *job, const dmonitor *monitor)
 static bool is_command_gone(struct holder *holder)
 {
 	const int64_t due_ns = dmonitor_clock_now_ns() + within_lease_ns(holder->job, CHECK_MS);
-	const struct timespec due = { .tv_sec = due_ns / DMONITOR_NS_PER_S,
-		                      .tv_nsec = due_ns % DMONITOR_NS_PER_S };
+	const struct timespec due = dmonitor_clock_timespec(due_ns);
 
 	return sem_clockwait(&holder->command_gone, CLOCK_MONOTONIC, &due) == 0;
 }

@@ -163,12 +163,6 @@ int64_t run_now_ns(const struct run_job *job)
 	return job->counts_suspend ? dmonitor_clock_boot_ns() : dmonitor_clock_now_ns();
 }
 
-static struct timespec timespec_of(int64_t time_ns)
-{
-	return (struct timespec){ .tv_sec = time_ns / DMONITOR_NS_PER_S,
-		                  .tv_nsec = time_ns % DMONITOR_NS_PER_S };
-}
-
 /* Have a timer end run_wait() at ${due_ns}. Unlike a timeout, it can count a suspend, and its
  * SIGCONT resumes a stopped holder. It repeats, so that there is no moment without it. */
 static void set_timer(const struct run_job *job, enum run_role role, int64_t due_ns)
@@ -178,8 +172,9 @@ static void set_timer(const struct run_job *job, enum run_role role, int64_t due
 		bool exists;
 	} timers[2];
 	const bool boot = job->counts_suspend;
-	const struct itimerspec due = { .it_value = timespec_of(due_ns),
-		                        .it_interval = timespec_of(AGAIN_MS * DMONITOR_NS_PER_MS) };
+	const struct itimerspec due = { .it_value = dmonitor_clock_timespec(due_ns),
+		                        .it_interval = dmonitor_clock_timespec(
+		                            AGAIN_MS * DMONITOR_NS_PER_MS) };
 	struct sigevent event = { .sigev_notify = SIGEV_SIGNAL,
 		                  .sigev_signo = role == RUN_HOLDER ? SIGCONT : SIGCHLD };
 
@@ -196,9 +191,10 @@ static int wait_for_signal(const struct run_job *job, enum run_role role, int64_
 {
 	const sigset_t signals = awaited();
 	const int64_t left_ns = due_ns - run_now_ns(job);
-	const struct timespec left = timespec_of(left_ns < 0                   ? 0
-	                                         : left_ns < DMONITOR_NS_PER_S ? left_ns
-	                                                                       : DMONITOR_NS_PER_S);
+	const struct timespec left =
+	    dmonitor_clock_timespec(left_ns < 0                   ? 0
+	                            : left_ns < DMONITOR_NS_PER_S ? left_ns
+	                                                          : DMONITOR_NS_PER_S);
 
 	if (due_ns == INT64_MAX)
 		return sigwaitinfo(&signals, info);

@@ -212,8 +212,7 @@ static int sleep_until_news(struct workers *workers, int64_t deadline_ns)
 {
 	struct pollfd *polled = workers->polled;
 	const int64_t left_ns = deadline_ns - dmonitor_clock_now_ns();
-	const struct timespec left = { .tv_sec = (time_t)(left_ns / DMONITOR_NS_PER_S),
-		                       .tv_nsec = (long)(left_ns % DMONITOR_NS_PER_S) };
+	const struct timespec left = dmonitor_clock_timespec(left_ns);
 	uint64_t news;
 	ssize_t ignored;
 

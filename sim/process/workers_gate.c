@@ -27,8 +27,7 @@ static void arrive(struct worker *self)
 /* Wait for the start. False: it has not come in time. */
 static bool await_start(const struct worker *self, int64_t timeout_ns)
 {
-	const struct timespec timeout = { .tv_sec = (time_t)(timeout_ns / DMONITOR_NS_PER_S),
-		                          .tv_nsec = (long)(timeout_ns % DMONITOR_NS_PER_S) };
+	const struct timespec timeout = dmonitor_clock_timespec(timeout_ns);
 	struct gate *gate = self->gate;
 	const uint32_t round = self->waited_for - 1;
 

@@ -250,8 +250,7 @@ static void serve_timers(struct relay *relay)
 		return;
 	relay->armed_ns = next_ns;
 	if (next_ns != INT64_MAX)
-		when.it_value = (struct timespec){ (time_t)(next_ns / DMONITOR_NS_PER_S),
-			                           (long)(next_ns % DMONITOR_NS_PER_S) };
+		when.it_value = dmonitor_clock_timespec(next_ns);
 	if (timerfd_settime(relay->timer_fd, TFD_TIMER_ABSTIME, &when, NULL) != 0)
 		fail(relay, errno);
 }
