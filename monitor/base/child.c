@@ -12,7 +12,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-static pid_t fork_dependent(int death_signal)
+pid_t child_fork(int death_signal)
 {
 	const pid_t parent = getpid(), child = fork();
 
@@ -33,7 +33,7 @@ static bool redirect(int from, int to)
 
 pid_t child_start(const struct child_program *program, int input, int output, int errors)
 {
-	const pid_t child = fork_dependent(program->death_signal);
+	const pid_t child = child_fork(program->death_signal);
 	char *const *argv;
 
 	if (child != 0)
@@ -124,7 +124,7 @@ int child_call(int (*function)(void *context), void *context, size_t context_byt
 	if (shared == MAP_FAILED)
 		return errno;
 	memcpy(shared, context, context_bytes);
-	const pid_t child = fork_dependent(SIGKILL);
+	const pid_t child = child_fork(SIGKILL);
 	if (child == 0)
 		_exit(function(shared));
 	const int status = child < 0 ? -1 : child_wait(child);

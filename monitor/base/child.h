@@ -22,6 +22,9 @@ struct child_program {
 	const char *directory; /* NULL: the parent's working directory */
 };
 
+/* As fork(2), but the child gets ${death_signal} (0: SIGKILL) when the calling thread exits. */
+pid_t child_fork(int death_signal);
+
 /* Start ${program} with these standard descriptors. Returns its pid, or -1 with errno. If exec
  * fails, the child writes the reason to ${errors} and exits with CHILD_NOT_STARTED. */
 pid_t child_start(const struct child_program *program, int input, int output, int errors);

@@ -57,6 +57,8 @@ static struct comparison_row *add_row(struct maker *maker, const struct pair *pa
 		                           .p_suite = NAN,
 		                           .noise_floor = NAN,
 		                           .clock_floor = NAN };
+	row->evidence.base_n = pair->base != NULL ? pair->base->count : 0;
+	row->evidence.new_n = pair->new != NULL ? pair->new->count : 0;
 	return row;
 }
 
@@ -263,8 +265,6 @@ static int add_refused(struct maker *maker, const struct pair *pair, const char 
 	    add_row(maker, pair, NULL, missing ? VERDICT_MISSING : VERDICT_NOT_COMPARABLE);
 	if (row == NULL)
 		return ENOMEM;
-	row->evidence.base_n = pair->base != NULL ? pair->base->count : 0;
-	row->evidence.new_n = pair->new != NULL ? pair->new->count : 0;
 	if (missing && why[0] == '\0')
 		sentence(row->reason, sizeof(row->reason), "the point exists only in the %s runs",
 		         pair->new == NULL ? "base" : "new");
@@ -290,8 +290,6 @@ static int add_failures(struct maker *maker, const struct pair *pair)
 	    add_row(maker, pair, NULL, by ? VERDICT_NOT_COMPARABLE : VERDICT_REGRESSED);
 	if (row == NULL)
 		return ENOMEM;
-	row->evidence.base_n = pair->base != NULL ? pair->base->count : 0;
-	row->evidence.new_n = pair->new->count;
 	failures_describe(&base, &new, by ? "reference" : "base", row->reason, sizeof(row->reason));
 	return 0;
 }

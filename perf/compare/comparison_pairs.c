@@ -126,14 +126,14 @@ static void refuse_empty(const char *side, const struct run_set_point *point, st
 {
 	const size_t used = strlen(pair->refusal);
 	if (point->count == 0 && point->runs == 0)
-		sentence(pair->refusal + used, sizeof(pair->refusal) - used,
-		         "%s%s: the engine is not installed or does not support this point",
-		         used > 0 ? "; " : "", side);
+		sentence_append(pair->refusal, sizeof(pair->refusal),
+		                "%s%s: the engine is not installed or does not support this point",
+		                used > 0 ? "; " : "", side);
 	else if (point->count == 0)
-		sentence(pair->refusal + used, sizeof(pair->refusal) - used,
-		         "%s%s: all %zu runs are excluded (%zu suspect, %zu not ok)",
-		         used > 0 ? "; " : "", side, point->excluded, point->unwanted,
-		         point->excluded - point->unwanted);
+		sentence_append(pair->refusal, sizeof(pair->refusal),
+		                "%s%s: all %zu runs are excluded (%zu suspect, %zu not ok)",
+		                used > 0 ? "; " : "", side, point->excluded, point->unwanted,
+		                point->excluded - point->unwanted);
 }
 
 void comparison_pairs_check(struct pair *pair, bool cross_machine)

@@ -79,15 +79,6 @@ const char *build_info_warning(void)
 	return NULL;
 }
 
-/* The folder of ${program}. */
-static bool find_folder(const char *program, char folder[PATH_MAX])
-{
-	if (realpath(program != NULL ? program : "/proc/self/exe", folder) == NULL)
-		return false;
-	*strrchr(folder, '/') = '\0';
-	return true;
-}
-
 void build_info_commit(const char *program, char commit[BUILD_INFO_COMMIT_BYTES], bool *dirty)
 {
 	char folder[PATH_MAX];
@@ -96,8 +87,9 @@ void build_info_commit(const char *program, char commit[BUILD_INFO_COMMIT_BYTES]
 	char change[PATH_MAX];
 	commit[0] = '\0';
 	*dirty = false;
-	if (!find_folder(program, folder))
+	if (realpath(program != NULL ? program : "/proc/self/exe", folder) == NULL)
 		return;
+	*strrchr(folder, '/') = '\0';
 	const char *ask_top[] = { "git", "-C", folder, "rev-parse", "--show-toplevel", NULL };
 	if (child_first_line(ask_top, top, sizeof(top)) != 0)
 		return;

@@ -17,7 +17,8 @@
  * not, it arrives shortly after the fault, and is not served any earlier. */
 #define ENTRY_NS (20 * DMONITOR_NS_PER_MS)
 
-bool recovery_has_waiters(enum recovery_fault fault)
+/* Whether ${fault} is about the condition. */
+static bool recovery_has_waiters(enum recovery_fault fault)
 {
 	return fault == RECOVERY_WAITER_KILLED || fault == RECOVERY_WAITER_KILLED_ALL ||
 	       fault == RECOVERY_SIGNALLED_KILLED;

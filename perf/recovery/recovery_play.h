@@ -57,9 +57,6 @@ struct attempt {
 	void *connection;
 };
 
-/* Whether ${fault} is about the condition. */
-bool recovery_has_waiters(enum recovery_fault fault);
-
 /* recovery_cast.c: joining, and the parts of victim and survivor, who go when they get their cue.
  * recovery_play() is a workers_run_function; what it returns stands on the board too. */
 int recovery_join(struct attempt *attempt, int index);

@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "monitor/base/files.h"
 #include "perf/charts/chart.h"
 #include "perf/results/csv_write.h"
 #include "perf/base/exit_code.h"
@@ -115,11 +116,8 @@ static int write_file(const struct comparison *comparison, const char *path,
                       char error[RUN_SET_ERROR_BYTES])
 {
 	FILE *file = fopen(path, "we");
-	if (file == NULL) {
-		int failure = errno;
-		sentence(error, RUN_SET_ERROR_BYTES, "%s: %s", path, strerror(failure));
-		return failure;
-	}
+	if (file == NULL)
+		return files_explain(errno, path, error, RUN_SET_ERROR_BYTES);
 	comparison_write(comparison, file);
 	return csv_write_close(file, path, error, RUN_SET_ERROR_BYTES);
 }

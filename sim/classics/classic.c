@@ -100,8 +100,9 @@ static int testify(const struct classic *classic, struct participant *self)
 }
 
 /* Be process ${index}; ${worker} is NULL if there is no parent. */
-static int play(const struct participant_run *run, size_t index, struct worker *worker)
+static int play(void *context, size_t index, struct worker *worker)
 {
+	const struct participant_run *run = context;
 	struct participant *self;
 	size_t role, number;
 	int status = 0;
@@ -120,13 +121,8 @@ static int play(const struct participant_run *run, size_t index, struct worker *
 	return status;
 }
 
-static int be(void *context, size_t index, struct worker *worker)
-{
-	return play(context, index, worker);
-}
-
 /* Be the one whom the options name. */
-static int play_part(const struct participant_run *run, const char *part)
+static int play_part(struct participant_run *run, const char *part)
 {
 	const struct classic *classic = run->classic;
 
@@ -214,7 +210,7 @@ static int watch(struct workers *workers, struct participant_run *run)
 static int run_participants(const struct classic *classic, struct participant_run *run, int stop_fd)
 {
 	const struct workers_plan plan = { .count = participants(classic) + 1,
-		                           .run = be,
+		                           .run = play,
 		                           .name = name_of,
 		                           .context = run,
 		                           .stop_fd = stop_fd };

@@ -194,14 +194,6 @@ void participant_exit(struct participant *self)
 	went_well(self, dmonitor_exit(self->monitor), 0);
 }
 
-/* Write the name of a condition into ${name}, which has NAME_ROOM. */
-static void name_condition(char *name, const char *format, va_list values)
-    __attribute__((format(printf, 2, 0)));
-static void name_condition(char *name, const char *format, va_list values)
-{
-	vsnprintf(name, NAME_ROOM, format, values);
-}
-
 void participant_wait(struct participant *self, const char *condition, ...)
 {
 	char name[NAME_ROOM];
@@ -209,7 +201,7 @@ void participant_wait(struct participant *self, const char *condition, ...)
 	bool signalled;
 
 	va_start(values, condition);
-	name_condition(name, condition, values);
+	vsnprintf(name, sizeof(name), condition, values);
 	va_end(values);
 	check_and_write(self);
 	signalled =
@@ -224,7 +216,7 @@ void participant_signal(struct participant *self, const char *condition, ...)
 	va_list values;
 
 	va_start(values, condition);
-	name_condition(name, condition, values);
+	vsnprintf(name, sizeof(name), condition, values);
 	va_end(values);
 	went_well(self, dmonitor_signal(self->monitor, name), 0);
 }
@@ -235,7 +227,7 @@ void participant_broadcast(struct participant *self, const char *condition, ...)
 	va_list values;
 
 	va_start(values, condition);
-	name_condition(name, condition, values);
+	vsnprintf(name, sizeof(name), condition, values);
 	va_end(values);
 	went_well(self, dmonitor_broadcast(self->monitor, name), 0);
 }

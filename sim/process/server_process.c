@@ -10,11 +10,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/prctl.h>
 #include <sys/random.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "monitor/base/child.h"
 #include "monitor/base/clock.h"
 #include "monitor/base/descriptors.h"
 #include "monitor/base/sentence.h"
@@ -39,8 +39,9 @@ struct server_process {
 	char
 	    tls_files[ENDPOINT_BYTES]; /* "?ca=..." of a TLS server, which does not announce them */
 	bool is_script;
-	int64_t timeout_ns; /* of a start */
-	char **arguments;   /* by which it is started again */
+	int64_t timeout_ns;        /* of a start */
+	char bind[ENDPOINT_BYTES]; /* after the first start, the endpoint with its real port */
+	char **arguments;          /* ended by NULL; all but bind are allocated */
 };
 
 static const int64_t start_timeout_ns = 5 * DMONITOR_NS_PER_S;
@@ -106,14 +107,11 @@ int server_process_endpoint_for(const char *transport, char *endpoint, size_t ro
 /* In the child: become the server. What goes wrong is told through ${trouble_fd}, which closes by
  * itself if nothing does. The kernel shares CPU time between sessions (autogroups), so every server
  * gets its own, like a daemon. That also keeps the terminal's signals from it. */
-static _Noreturn void be_server(char *const *arguments, int output_fd, int trouble_fd, pid_t parent)
+static _Noreturn void be_server(char *const *arguments, int output_fd, int trouble_fd)
 {
 	int trouble;
 	ssize_t written;
 
-	prctl(PR_SET_PDEATHSIG, SIGTERM);
-	if (getppid() != parent)
-		_exit(EOWNERDEAD);
 	setsid();
 	/* A stalled server must still act on SIGTERM. It gets SIGCONT when its output's reader
 	 * exits. */
@@ -151,63 +149,42 @@ static int count_connections(const struct server_process_options *options, char 
 	return 0;
 }
 
-/* The server's arguments, ended by NULL; to be freed. */
-static char **arguments_of(const struct server_process_options *options, char *path, char *bind,
-                           char *connections)
+/* Store the command line, which a restart needs again. Errors: ENOMEM. */
+static int keep_arguments(struct server_process *server,
+                          const struct server_process_options *options, const char *path,
+                          const char *connections)
 {
-	static char bind_option[] = "--bind", connections_option[] = "--max-connections";
-	size_t extra = 0, count = 0;
-	char **arguments;
+	const char *const own[] = { path, "--bind", server->bind, "--max-connections",
+		                    connections };
+	const size_t count = options->program == NULL ? 5 : 3; /* others take only --bind */
+	size_t extra = 0;
 
 	while (options->arguments != NULL && options->arguments[extra] != NULL)
 		extra++;
-	if ((arguments = calloc(extra + 6, sizeof(*arguments))) == NULL)
-		return NULL;
-	arguments[count++] = path;
-	arguments[count++] = bind_option;
-	arguments[count++] = bind;
-	if (options->program == NULL) {
-		arguments[count++] = connections_option;
-		arguments[count++] = connections;
+	if ((server->arguments = calloc(count + extra + 1, sizeof(char *))) == NULL)
+		return ENOMEM;
+	for (size_t i = 0; i < count + extra; i++) {
+		const char *word = i < count ? own[i] : options->arguments[i - count];
+
+		server->arguments[i] = word == server->bind ? server->bind : strdup(word);
+		if (server->arguments[i] == NULL)
+			return ENOMEM;
 	}
-	/* execv's type says that it may change them, which it does not. */
-	for (size_t i = 0; i < extra; i++)
-		memcpy(&arguments[count++], &options->arguments[i], sizeof(*arguments));
-	return arguments;
+	return 0;
 }
 
-static void free_arguments(char **arguments)
+static void free_server(struct server_process *server)
 {
-	for (size_t i = 0; arguments != NULL && arguments[i] != NULL; i++)
-		free(arguments[i]);
-	free(arguments);
-}
-
-/* The same arguments, but for the endpoint, which is known by now; NULL: out of memory. */
-static char **keep_arguments(char *const *arguments, const char *endpoint)
-{
-	size_t count = 0;
-	char **kept;
-
-	while (arguments[count] != NULL)
-		count++;
-	kept = calloc(count + 1, sizeof(*kept));
-	for (size_t i = 0; kept != NULL && i < count; i++) {
-		const bool binds = i > 0 && strcmp(arguments[i - 1], "--bind") == 0;
-
-		kept[i] = strdup(binds ? endpoint : arguments[i]);
-		if (kept[i] == NULL) {
-			free_arguments(kept);
-			return NULL;
-		}
-	}
-	return kept;
+	for (size_t i = 0; server->arguments != NULL && server->arguments[i] != NULL; i++)
+		if (server->arguments[i] != server->bind)
+			free(server->arguments[i]);
+	free(server->arguments);
+	free(server);
 }
 
 /* Fork and exec. On failure no child is left. */
-static int spawn(struct server_process *server, char *const *arguments)
+static int spawn(struct server_process *server)
 {
-	const pid_t parent = getpid();
 	int output[2], trouble[2], error;
 	ssize_t length;
 
@@ -218,12 +195,12 @@ static int spawn(struct server_process *server, char *const *arguments)
 		goto err0;
 	}
 	fflush(NULL);
-	if ((server->pid = fork()) == -1) {
+	if ((server->pid = child_fork(SIGTERM)) == -1) {
 		error = errno;
 		goto err1;
 	}
 	if (server->pid == 0)
-		be_server(arguments, output[1], trouble[1], parent);
+		be_server(server->arguments, output[1], trouble[1]);
 	close(trouble[1]);
 	close(output[1]);
 	while ((length = read(trouble[0], &error, sizeof(error))) == -1 && errno == EINTR)
@@ -356,7 +333,7 @@ int server_process_start(const struct server_process_options *options,
 {
 	static const struct server_process_options defaults = { .program = NULL };
 	const struct server_process_options *use = options != NULL ? options : &defaults;
-	char path[4096 + sizeof(SERVER_NAME)], bind[ENDPOINT_BYTES], connections[32], **arguments;
+	char path[4096 + sizeof(SERVER_NAME)], connections[32];
 	struct server_process *server;
 	bool killed;
 	int error;
@@ -371,30 +348,26 @@ int server_process_start(const struct server_process_options *options,
 	if ((error = count_connections(use, connections, sizeof(connections), text, room_bytes)) !=
 	    0)
 		return error;
-	snprintf(bind, sizeof(bind), "%s", use->bind != NULL ? use->bind : "tcp://127.0.0.1:*");
-	if ((server = calloc(1, sizeof(*server))) != NULL) {
-		if (strncmp(bind, "tls+", strlen("tls+")) == 0)
-			sentence(server->tls_files, sizeof(server->tls_files), "%s",
-			         strchrnul(bind, '?'));
-		server->is_script = use->is_script;
-		server->timeout_ns = use->timeout_ns > 0 ? use->timeout_ns : start_timeout_ns;
+	if ((server = calloc(1, sizeof(*server))) == NULL) {
+		explain_start(ENOMEM, path, "", text, room_bytes);
+		return ENOMEM;
 	}
-	arguments = arguments_of(use, path, bind, connections);
-	error = server == NULL || arguments == NULL ? ENOMEM : spawn(server, arguments);
+	sentence(server->bind, ENDPOINT_BYTES, "%s",
+	         use->bind != NULL ? use->bind : "tcp://127.0.0.1:*");
+	if (strncmp(server->bind, "tls+", strlen("tls+")) == 0)
+		sentence(server->tls_files, ENDPOINT_BYTES, "%s", strchrnul(server->bind, '?'));
+	server->is_script = use->is_script;
+	server->timeout_ns = use->timeout_ns > 0 ? use->timeout_ns : start_timeout_ns;
+	if ((error = keep_arguments(server, use, path, connections)) == 0)
+		error = spawn(server);
 	if (error == 0 && (error = read_endpoint(server)) != 0)
 		end(server, &killed);
-	if (error == 0 &&
-	    (server->arguments = keep_arguments(arguments, server->endpoint)) == NULL) {
-		end(server, &killed);
-		error = ENOMEM;
-	}
-	free(arguments);
 	if (error != 0) {
-		explain_start(error, path, server != NULL ? server->endpoint : "", text,
-		              room_bytes);
-		free(server);
+		explain_start(error, path, server->endpoint, text, room_bytes);
+		free_server(server);
 		return error;
 	}
+	memcpy(server->bind, server->endpoint, ENDPOINT_BYTES);
 	*result = server;
 	return 0;
 }
@@ -407,7 +380,7 @@ int server_process_restart(struct server_process *server, char *text, size_t roo
 	if (!server->is_script) {
 		waitpid(server->pid, NULL, 0);
 		close(server->output_fd);
-		if ((error = spawn(server, server->arguments)) != 0)
+		if ((error = spawn(server)) != 0)
 			server->pid = server->output_fd = -1;
 	}
 	if (error != 0 || (error = read_endpoint(server)) != 0)
@@ -467,8 +440,7 @@ int server_process_stop(struct server_process **address, char *text, size_t room
 		close(server->output_fd);
 	else
 		status = end(server, &killed);
-	free_arguments(server->arguments);
-	free(server);
+	free_server(server);
 	if (failed)
 		return EIO;
 	if (killed)

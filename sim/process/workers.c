@@ -17,10 +17,10 @@
 #include <string.h>
 #include <sys/eventfd.h>
 #include <sys/mman.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "monitor/base/child.h"
 #include "monitor/base/clock.h"
 #include "interrupt.h"
 #include "workers_gate.h"
@@ -74,13 +74,12 @@ static void explain_end(struct workers *workers, size_t index)
 /* The worker's side. Everything that this process still has of its siblings is closed; the
  * signal that ends it with its parent is asked for before anything can go wrong. One byte on
  * ${life_fd}, which is never read, confirms that to may_be_stopped(). */
-static _Noreturn void be_worker(struct workers *workers, size_t index, pid_t parent, int life_fd)
+static _Noreturn void be_worker(struct workers *workers, size_t index, int life_fd)
 {
 	struct worker self = { .gate = workers->gate, .index = index, .news_fd = workers->news_fd };
 	int status;
 
-	prctl(PR_SET_PDEATHSIG, SIGKILL);
-	if (getppid() != parent || write(life_fd, "", 1) != 1)
+	if (write(life_fd, "", 1) != 1)
 		_exit(EOWNERDEAD);
 	interrupt_leave_to_parent();
 	for (size_t i = 0; i < workers->plan.count; i++)
@@ -94,16 +93,15 @@ static _Noreturn void be_worker(struct workers *workers, size_t index, pid_t par
 static int fork_worker(struct workers *workers, size_t index)
 {
 	struct child *child = &workers->children[index];
-	const pid_t parent = getpid();
 	int life[2], error = 0;
 
 	if (pipe2(life, O_CLOEXEC) != 0)
 		return errno;
 	/* What is buffered would be written twice otherwise. */
 	fflush(NULL);
-	if ((child->pid = fork()) == 0) {
+	if ((child->pid = child_fork(SIGKILL)) == 0) {
 		close(life[0]);
-		be_worker(workers, index, parent, life[1]);
+		be_worker(workers, index, life[1]);
 	}
 	if (child->pid == -1) {
 		error = errno;

@@ -11,15 +11,15 @@
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
+#include "monitor/base/child.h"
 #include "sim/process/interrupt.h"
 #include "proxy_probe.h"
 #include "proxy_relay.h"
 
 struct proxy {
-	pid_t pid; /* 0: not forked */
+	pid_t pid; /* 0 or -1: not forked */
 	int orders_fd;
 	size_t links;
 	struct proxy_delay delay;
@@ -106,13 +106,12 @@ static void ask_for_short_slice(void)
 
 static int fork_relay(struct proxy *proxy, uint64_t seed)
 {
-	const pid_t parent = getpid();
 	int ends[2], error = 0;
 
 	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0)
 		return errno;
 	fflush(NULL);
-	if ((proxy->pid = fork()) == 0) {
+	if ((proxy->pid = child_fork(SIGKILL)) == 0) {
 		const struct proxy_plan plan = { .listeners = proxy->listeners,
 			                         .listener_count = proxy->listener_count,
 			                         .links = proxy->links,
@@ -121,19 +120,14 @@ static int fork_relay(struct proxy *proxy, uint64_t seed)
 			                         .orders_fd = ends[1],
 			                         .counts = proxy->counts };
 
-		prctl(PR_SET_PDEATHSIG, SIGKILL);
-		if (getppid() != parent)
-			_exit(EOWNERDEAD);
 		prctl(PR_SET_NAME, "proxy");
 		ask_for_short_slice();
 		interrupt_leave_to_parent();
 		close(ends[0]);
 		_exit(proxy->counts->error = proxy_relay(&plan));
 	}
-	if (proxy->pid == -1) {
+	if (proxy->pid == -1)
 		error = errno;
-		proxy->pid = 0;
-	}
 	close(ends[1]);
 	proxy->orders_fd = ends[0];
 	return error;
@@ -241,11 +235,8 @@ void proxy_stop(struct proxy **address)
 	*address = NULL;
 	if (proxy == NULL)
 		return;
-	if (proxy->pid != 0) {
-		kill(proxy->pid, SIGKILL);
-		while (waitpid(proxy->pid, NULL, 0) == -1 && errno == EINTR)
-			continue;
-	}
+	if (proxy->pid > 0)
+		child_stop(proxy->pid);
 	if (proxy->orders_fd != -1)
 		close(proxy->orders_fd);
 	if (proxy->echo_fd != -1)
