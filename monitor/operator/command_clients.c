@@ -109,25 +109,21 @@ static int print(const struct listing *clients, const char *id, bool json)
 		print_table(clients);
 	if (id == NULL || clients->count > 0)
 		return status;
-	fprintf(stderr, "dmonitor: unknown client %s; 'dmonitor clients' lists the IDs\n", id);
-	return EXIT_NO;
+	return report(EXIT_NO, "unknown client %s; 'dmonitor clients' lists the IDs", id);
 }
 
 int command_clients(const struct command_line *line)
 {
-	struct question *question = question_open(line);
+	struct question question = question_open(line);
 	struct listing clients;
 	int error, status;
 
-	if (question == NULL)
-		return EXIT_NO;
-	error = listing_of_clients(&clients, question, line->words[0]);
+	error = listing_of_clients(&clients, &question, line->words[0]);
 	status = question_close(&question);
 	if (error == ENOTSUP) {
-		fputs("dmonitor: the server cannot list its clients: upgrade it to 0.3.0 or later; "
-		      "'dmonitor list --held' shows the owners of monitors\n",
-		      stderr);
-		status = EXIT_NO;
+		status = report(EXIT_NO,
+		                "the server cannot list its clients: upgrade it to 0.3.0 or later; "
+		                "'dmonitor list --held' shows the owners of monitors");
 	} else if (error == 0) {
 		status = print(&clients, line->words[0], line->json);
 	}

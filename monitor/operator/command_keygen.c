@@ -32,18 +32,6 @@ struct client {
 	char *rights; /* each with a space before it */
 };
 
-__attribute__((format(printf, 2, 3))) static int report(int status, const char *format, ...)
-{
-	va_list values;
-
-	fputs("dmonitor: ", stderr);
-	va_start(values, format);
-	vfprintf(stderr, format, values);
-	va_end(values);
-	fputc('\n', stderr);
-	return status;
-}
-
 static int fail(const char *path, int error)
 {
 	return report(EXIT_NO, "%s: %s", path,

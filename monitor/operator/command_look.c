@@ -13,9 +13,9 @@
 
 int command_ping(const struct command_line *line)
 {
-	struct question *question = question_open(line);
+	struct question question = question_open(line);
 	int64_t begin_ns;
-	cJSON *answer = question == NULL ? NULL : question_ask_of(question, "STATUS", "", NULL);
+	cJSON *answer = question_ask_of(&question, "STATUS", "", NULL);
 	char text[256];
 	int status;
 
@@ -23,7 +23,7 @@ int command_ping(const struct command_line *line)
 		return question_close(&question);
 	cJSON_Delete(answer);
 	begin_ns = dmonitor_clock_now_ns();
-	answer = question_ask_of(question, "STATUS", "", NULL);
+	answer = question_ask_of(&question, "STATUS", "", NULL);
 	begin_ns = dmonitor_clock_now_ns() - begin_ns;
 	status = question_close(&question);
 	if (answer == NULL)
@@ -40,17 +40,6 @@ int command_ping(const struct command_line *line)
 
 /* ----- list ----- */
 
-static const cJSON *owner_of(const cJSON *monitor)
-{
-	return cJSON_GetObjectItemCaseSensitive(monitor, "owner");
-}
-
-static int64_t held_ms(const cJSON *monitor)
-{
-	return cJSON_IsObject(owner_of(monitor)) ? answer_number(owner_of(monitor), "since_ms")
-	                                         : -1;
-}
-
 static int64_t line_length(const cJSON *monitor)
 {
 	return answer_number(monitor, "line_length");
@@ -64,17 +53,7 @@ static int64_t waiters_length(const cJSON *monitor)
 static const struct order {
 	const char *name;
 	int64_t (*value)(const cJSON *monitor);
-} orders[] = { { "held", held_ms }, { "line", line_length }, { "waiting", waiters_length } };
-
-/* What is sorted by now; the greatest comes first. */
-static int64_t (*value_of)(const cJSON *monitor);
-
-static int by_value(const void *left, const void *right)
-{
-	const int64_t a = value_of(*(cJSON *const *)left), b = value_of(*(cJSON *const *)right);
-
-	return (a < b) - (a > b);
-}
+} orders[] = { { "held", scene_held_ms }, { "line", line_length }, { "waiting", waiters_length } };
 
 /* By name they are already. */
 static bool sort(const struct scene *scene, const char *by)
@@ -83,9 +62,7 @@ static bool sort(const struct scene *scene, const char *by)
 		return true;
 	for (size_t i = 0; i < sizeof(orders) / sizeof(*orders); i++)
 		if (strcmp(by, orders[i].name) == 0) {
-			value_of = orders[i].value;
-			qsort(scene->monitors.entries, scene->monitors.count,
-			      sizeof(*scene->monitors.entries), by_value);
+			scene_sort(scene, orders[i].value);
 			return true;
 		}
 	fprintf(stderr, "dmonitor: --sort must be name, held, line or waiting, not \"%s\"\n", by);
@@ -119,7 +96,7 @@ static bool matches(const char *word, const char *name)
 
 static bool is_wanted(const struct command_line *line, const cJSON *monitor)
 {
-	if (line->held && !cJSON_IsObject(owner_of(monitor)))
+	if (line->held && !cJSON_IsObject(scene_owner(monitor)))
 		return false;
 	for (int i = 0; i < line->count; i++)
 		if (matches(line->words[i], answer_text(monitor, "name")))
@@ -147,7 +124,7 @@ static void keep_wanted(const struct command_line *line, struct listing *monitor
 
 static void list_one(const cJSON *monitor, int width)
 {
-	const cJSON *owner = owner_of(monitor);
+	const cJSON *owner = scene_owner(monitor);
 	char name[129], label[32], id[256], span[SHOWN_NUMBER] = "-";
 
 	if (cJSON_IsObject(owner))
@@ -162,17 +139,17 @@ static void list_one(const cJSON *monitor, int width)
 
 int command_list(const struct command_line *line)
 {
-	struct question *question = question_open(line);
+	struct question question = question_open(line);
 	struct scene scene;
 	size_t width = strlen("MONITOR");
 	int status = 0;
 
-	if (question == NULL || !(has_only_names(line) ? scene_look_at(question, line->words,
-	                                                               (size_t)line->count, &scene)
-	                                               : scene_look(question, &scene)))
+	if (!(has_only_names(line)
+	          ? scene_look_at(&question, line->words, (size_t)line->count, &scene)
+	          : scene_look(&question, &scene)))
 		return question_close(&question);
 	keep_wanted(line, &scene.monitors);
-	if (!line->json && !line->held && question_finds_queue(question, NULL))
+	if (!line->json && !line->held && question_finds_queue(&question, NULL))
 		fputs("dmonitor: the server also has queues; 'dmonitor queues' lists them\n",
 		      stderr);
 	question_close(&question);
@@ -199,7 +176,7 @@ static void tell_circle(const cJSON *const *circle, size_t count)
 {
 	puts("Deadlock: these clients are waiting for each other:");
 	for (size_t i = 0; i < count; i++) {
-		const cJSON *owner = owner_of(circle[i]);
+		const cJSON *owner = scene_owner(circle[i]);
 		char name[129], next[129], label[64], id[256];
 
 		printf("  %s (%s) holds %s and waits for %s\n",
@@ -245,11 +222,11 @@ static int find_circles(const struct command_line *line, const struct scene *sce
 
 int command_deadlocks(const struct command_line *line)
 {
-	struct question *question = question_open(line);
+	struct question question = question_open(line);
 	struct scene scene;
 	int status;
 
-	if (question == NULL || !scene_look(question, &scene))
+	if (!scene_look(&question, &scene))
 		return question_close(&question);
 	question_close(&question);
 	status = find_circles(line, &scene);
@@ -261,18 +238,18 @@ int command_deadlocks(const struct command_line *line)
 
 int command_evict(const struct command_line *line)
 {
-	struct question *question = question_open(line);
+	struct question question = question_open(line);
 	int status = 0, last;
 
-	for (int i = 0; i < line->count && question != NULL; i++) {
-		cJSON *answer = question_ask_of(question, "EVICT", "process_id", line->words[i]);
+	for (int i = 0; i < line->count; i++) {
+		cJSON *answer = question_ask_of(&question, "EVICT", "process_id", line->words[i]);
 
 		if (answer == NULL)
 			status = EXIT_NO;
 		else
 			printf("Evicted %s and released its monitors\n", line->words[i]);
 		cJSON_Delete(answer);
-		if (question_status(question) == EXIT_NO_SERVER)
+		if (question.status == EXIT_NO_SERVER)
 			break;
 	}
 	last = question_close(&question);

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "queue_client.h"
-#include "show_text.h"
+#include "monitor/base/sentence.h"
 
 /* 0: ${text} is not an item ID. */
 static uint64_t id_of(const char *text)
@@ -26,15 +26,13 @@ static int retry(struct queue_client *client)
 	time_limit_arm(&client->limit, TIME_LIMIT_UNCONFIRMED, EXIT_NO_SERVER);
 	error = bounded_buffer_retry(client->queue, id == NULL ? 0 : id_of(id), &count);
 	time_limit_disarm();
-	if (error == 0 && id != NULL && count == 0) {
-		fprintf(stderr,
-		        "dmonitor: %s has no failed item %s; 'dmonitor take %s --failed --peek' "
-		        "lists the IDs\n",
-		        name, id, name);
-		return EXIT_NO;
-	}
+	if (error == 0 && id != NULL && count == 0)
+		return report(EXIT_NO,
+		              "%s has no failed item %s; 'dmonitor take %s --failed --peek' "
+		              "lists the IDs",
+		              name, id, name);
 	if (error == 0 || count > 0)
-		printf("Made %zu failed item%s of %s ready\n", count, show_plural(count), name);
+		printf("Made %zu failed item%s of %s ready\n", count, sentence_s(count), name);
 	return queue_client_status(client, error);
 }
 
@@ -42,9 +40,8 @@ int command_retry(const struct command_line *line)
 {
 	if (line->count == 1 || id_of(line->words[1]) != 0)
 		return queue_client_run(line, NULL, retry);
-	fprintf(stderr, "dmonitor: invalid item ID \"%s\": expected a positive integer\n",
-	        line->words[1]);
-	return EXIT_BAD_USAGE;
+	return report(EXIT_BAD_USAGE, "invalid item ID \"%s\": expected a positive integer",
+	              line->words[1]);
 }
 
 static int join(struct queue_client *client)
@@ -70,7 +67,7 @@ static int discard(struct queue_client *client)
 	time_limit_disarm();
 	if (error == 0)
 		printf("Discarded %s, which had %zu ready item%s\n", client->line->words[0], count,
-		       show_plural(count));
+		       sentence_s(count));
 	return queue_client_status(client, error);
 }
 

@@ -5,9 +5,8 @@
 
 int command_metrics(const struct command_line *line)
 {
-	struct question *question = question_open(line);
-	cJSON *answer =
-	    question == NULL ? NULL : question_ask_of(question, "STATUS", "view", "metrics");
+	struct question question = question_open(line);
+	cJSON *answer = question_ask_of(&question, "STATUS", "view", "metrics");
 	const int status = question_close(&question);
 
 	if (answer == NULL)

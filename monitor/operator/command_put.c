@@ -5,8 +5,8 @@
 #include <unistd.h>
 
 #include "queue_client.h"
-#include "show_text.h"
 #include "stop_signal.h"
+#include "monitor/base/sentence.h"
 
 struct batch {
 	const struct queue_client *client;
@@ -102,14 +102,14 @@ static int put(struct queue_client *client)
 	if (batch.error != 0)
 		fprintf(stderr, "dmonitor: added %s%zu item%s to %s\n",
 		        batch.error == ECONNABORTED ? "at least " : "", batch.added,
-		        show_plural(batch.added), line->words[0]);
+		        sentence_s(batch.added), line->words[0]);
 	return status;
 }
 
 int command_put(const struct command_line *line)
 {
 	if (line->lines && line->count > 1)
-		return refuse_usage(
-		    "--lines reads stdin, so it cannot be combined with ITEM arguments");
+		return report(EXIT_BAD_USAGE,
+		              "--lines reads stdin, so it cannot be combined with ITEM arguments");
 	return queue_client_run(line, NULL, put);
 }

@@ -117,13 +117,11 @@ static int print(const struct listing *queues, const char *name, bool json)
 int command_queues(const struct command_line *line)
 {
 	const char *name = line->words[0];
-	struct question *question;
+	struct question question = question_open(line);
 	struct listing queues = { .array = "queues", .key = "name" };
 	int status;
 
-	question = question_open(line);
-	if (question != NULL)
-		listing_add(&queues, question, question_request("QUEUES", "queue_name", name));
+	listing_add(&queues, &question, question_request("QUEUES", "queue_name", name));
 	status = question_close(&question);
 	if (queues.count > 0)
 		qsort(queues.entries, queues.count, sizeof(cJSON *), by_name);
@@ -138,15 +136,16 @@ int command_configure(const struct command_line *line)
 	const struct bounded_buffer_settings *to = &line->settings, none = { 0 };
 
 	if (memcmp(to, &none, sizeof(none)) == 0)
-		return refuse_usage("'configure' needs a setting, such as --retry-delay 1");
+		return report(EXIT_BAD_USAGE,
+		              "'configure' needs a setting, such as --retry-delay 1");
 	char *text = dmonitor_request_encode(&(struct dmonitor_request){
 	    .action = DMONITOR_ACTION_CONFIGURE,
 	    .queue.name = line->words[0],
 	    .queue.settings = { to->capacity, to->item_max_bytes, to->max_deliveries, to->max_bytes,
 	                        to->retry_delay_ms, to->max_retry_delay_ms } });
-	struct question *question = question_open(line);
+	struct question question = question_open(line);
 	cJSON *request = cJSON_Parse(text);
-	cJSON *answer = question == NULL ? NULL : question_ask(question, request);
+	cJSON *answer = question_ask(&question, request);
 	int status = question_close(&question);
 
 	if (status == 0 && line->json)

@@ -60,10 +60,8 @@ static int guard(struct run_job *job)
 	descendants_adopt();
 	descendants_reserve();
 	holder = run_spawn(job, RUN_HOLDER);
-	if (holder < 0) {
-		fprintf(stderr, "dmonitor: cannot create a process: %s\n", strerror(errno));
-		return EXIT_NO;
-	}
+	if (holder < 0)
+		return report(EXIT_NO, "cannot create a process: %s", strerror(errno));
 	if (holder == 0)
 		_exit(run_holder(job));
 	while (waitpid(holder, &status, WNOHANG) == 0)

@@ -77,7 +77,7 @@ static void print_participant(const struct scene *scene, const char *name, uint6
 	const cJSON *client;
 
 	snprintf(seat, sizeof(seat), "%s/%" PRIu64, name, number);
-	client = cJSON_GetObjectItemCaseSensitive(scene_find(scene, seat), "owner");
+	client = scene_owner(scene_find(scene, seat));
 	if (cJSON_IsObject(client))
 		printf("%s  %s, open for %s\n",
 		       show_text(answer_text(client, "id"), id, sizeof(id)),
@@ -190,9 +190,9 @@ static void explain(struct scene *scene, const cJSON *owner, bool may_search)
 		char name[129], of[129], id[256];
 
 		if (monitor == NULL && may_search && scene_is_thread(met[i]) &&
-		    question_status(scene->question) != EXIT_NO_SERVER && scene_add_all(scene))
+		    scene->question->status != EXIT_NO_SERVER && scene_add_all(scene))
 			monitor = scene_wait(scene, met[i], condition);
-		if (question_status(scene->question) == EXIT_NO_SERVER)
+		if (scene->question->status == EXIT_NO_SERVER)
 			return;
 		printf("           ");
 		if (monitor == NULL) {
@@ -205,7 +205,7 @@ static void explain(struct scene *scene, const cJSON *owner, bool may_search)
 			       show_text(condition, of, sizeof(of)), name);
 			return;
 		}
-		owner = cJSON_GetObjectItemCaseSensitive(monitor, "owner");
+		owner = scene_owner(monitor);
 		printf("which is waiting for %s, held by %s\n", name,
 		       show_text(answer_text(owner, "id"), id, sizeof(id)));
 		for (size_t k = 0; k <= i; k++)
@@ -242,7 +242,7 @@ static void print_variables(const cJSON *status)
 	const cJSON *variable;
 	const char *before = "variables  ";
 
-	cJSON_ArrayForEach (variable, cJSON_GetObjectItemCaseSensitive(status, "variables")) {
+	cJSON_ArrayForEach (variable, answer_member(status, "variables")) {
 		char name[129], size[SHOWN_NUMBER];
 
 		printf("%s%s  %s\n", before,
@@ -254,7 +254,7 @@ static void print_variables(const cJSON *status)
 
 static void print_monitor(struct scene *scene, const cJSON *status)
 {
-	const cJSON *owner = cJSON_GetObjectItemCaseSensitive(status, "owner");
+	const cJSON *owner = scene_owner(status);
 	const bool lent = answer_flag(owner, "lent");
 
 	if (cJSON_IsObject(owner)) {
@@ -269,9 +269,9 @@ static void print_monitor(struct scene *scene, const cJSON *status)
 	} else {
 		puts("held by    no client");
 	}
-	print_clients("in line    ", cJSON_GetObjectItemCaseSensitive(status, "line"),
+	print_clients("in line    ", answer_member(status, "line"),
 	              answer_number(status, "line_length"));
-	print_clients("waiting    ", cJSON_GetObjectItemCaseSensitive(status, "waiters"),
+	print_clients("waiting    ", answer_member(status, "waiters"),
 	              answer_number(status, "waiters_length"));
 	print_variables(status);
 	if (cJSON_IsObject(owner) && !lent) {
@@ -286,7 +286,7 @@ static void print_monitor(struct scene *scene, const cJSON *status)
  * blocks all others, so the operator needs to see it. */
 static bool is_held_long(const cJSON *status)
 {
-	const cJSON *owner = cJSON_GetObjectItemCaseSensitive(status, "owner");
+	const cJSON *owner = scene_owner(status);
 
 	return answer_number(owner, "since_ms") >= LONG_HOLD_MS && !answer_flag(owner, "lent");
 }
@@ -342,24 +342,20 @@ static bool resolve(struct question *question, char **name)
 
 int command_show(const struct command_line *line)
 {
-	struct question *question;
+	struct question question = question_open(line);
 	struct scene scene;
 	cJSON *status;
-	char *text = NULL;
 	bool used;
 
-	question = question_open(line);
-	status = question == NULL || !resolve(question, line->words)
-	             ? NULL
-	             : ask(question, line->words[0]);
-	if (status == NULL || !scene_look_at(question, line->words, 1, &scene)) {
+	status = !resolve(&question, line->words) ? NULL : ask(&question, line->words[0]);
+	if (status == NULL || !scene_look_at(&question, line->words, 1, &scene)) {
 		cJSON_Delete(status);
 		return question_close(&question);
 	}
 	used = scene_find(&scene, line->words[0]) != NULL;
 	if (line->json) {
-		text = cJSON_PrintUnformatted(status);
-		puts(text == NULL ? "null" : text);
+		if (answer_print(status) != 0)
+			puts("null");
 	} else if (!used) {
 		tell_unused(&scene, line->words[0], status);
 	} else if (!show_shared(line, &scene, status) || is_held_long(status)) {
@@ -367,9 +363,8 @@ int command_show(const struct command_line *line)
 	}
 	if (!line->json && answer_flag(status, "abandoned"))
 		puts("abandoned  the last owner crashed; the next owner will be notified");
-	if (!line->json && question_finds_queue(question, line->words[0]))
+	if (!line->json && question_finds_queue(&question, line->words[0]))
 		printf("A queue has this name. To show it: dmonitor queues %s\n", line->words[0]);
-	free(text);
 	scene_fini(&scene);
 	cJSON_Delete(status);
 	if (question_close(&question) == EXIT_NO_SERVER)

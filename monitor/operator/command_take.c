@@ -44,18 +44,21 @@ int command_take(const struct command_line *line)
 	const bool executes = line->count > 1;
 
 	if (!executes && line->ends_with_dashes)
-		return refuse_usage(
-		    "missing COMMAND after --; omit -- to print and remove the item");
+		return report(EXIT_BAD_USAGE,
+		              "missing COMMAND after --; omit -- to print and remove the item");
 	if ((line->items > 0) + line->all + line->follow > 1)
-		return refuse_usage("use only one of --count, --all and --follow");
+		return report(EXIT_BAD_USAGE, "use only one of --count, --all and --follow");
 	if (line->follow && (line->failed || line->try_only))
-		return refuse_usage("--failed and --try never wait; use --all instead of --follow");
+		return report(EXIT_BAD_USAGE,
+		              "--failed and --try never wait; use --all instead of --follow");
 	if (line->peek && !line->failed)
-		return refuse_usage("--peek requires --failed");
+		return report(EXIT_BAD_USAGE, "--peek requires --failed");
 	if (executes && (line->peek || line->json || line->lines))
-		return refuse_usage("--peek, --json and --lines cannot be combined with a COMMAND");
+		return report(EXIT_BAD_USAGE,
+		              "--peek, --json and --lines cannot be combined with a COMMAND");
 	if (line->delay_ms != 0 && (!executes || line->failed))
-		return refuse_usage("take --delay requires a COMMAND, and excludes --failed");
+		return report(EXIT_BAD_USAGE,
+		              "take --delay requires a COMMAND, and excludes --failed");
 	if (!run_has_valid_lease(line))
 		return EXIT_BAD_USAGE;
 	if (!executes && line->kill_after_s >= 0)

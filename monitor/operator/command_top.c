@@ -15,41 +15,23 @@ static int64_t since_of(const cJSON *client)
 	return cJSON_IsObject(client) ? answer_number(client, "since_ms") : -1;
 }
 
-static const cJSON *owner_of(const cJSON *monitor)
-{
-	return cJSON_GetObjectItemCaseSensitive(monitor, "owner");
-}
-
 /* Who has stood in line for longest. */
 static const cJSON *first_of(const cJSON *monitor)
 {
-	return cJSON_GetArrayItem(cJSON_GetObjectItemCaseSensitive(monitor, "line"), 0);
+	return cJSON_GetArrayItem(answer_member(monitor, "line"), 0);
 }
 
-static int by_hold(const void *left, const void *right)
+static int64_t waited_ms(const cJSON *monitor)
 {
-	const int64_t a = since_of(owner_of(*(cJSON *const *)left));
-	const int64_t b = since_of(owner_of(*(cJSON *const *)right));
-
-	return (a < b) - (a > b);
-}
-
-static int by_wait(const void *left, const void *right)
-{
-	const int64_t a = since_of(first_of(*(cJSON *const *)left));
-	const int64_t b = since_of(first_of(*(cJSON *const *)right));
-
-	return (a < b) - (a > b);
+	return since_of(first_of(monitor));
 }
 
 static void print_longest(const struct scene *scene, const char *title,
-                          int (*order)(const void *, const void *),
+                          int64_t (*order)(const cJSON *monitor),
                           const cJSON *(*client_of)(const cJSON *monitor))
 {
 	printf("\n%s\n", title);
-	if (scene->monitors.count > 0)
-		qsort(scene->monitors.entries, scene->monitors.count,
-		      sizeof(*scene->monitors.entries), order);
+	scene_sort(scene, order);
 	for (size_t i = 0; i < scene->monitors.count && i < SHOWN; i++) {
 		const cJSON *client = client_of(scene->monitors.entries[i]);
 		char name[41], id[64], span[SHOWN_NUMBER];
@@ -72,23 +54,23 @@ static void print_all(const struct command_line *line, const cJSON *status, int6
 	printf("%s: %lld monitors, %lld clients; %lld grants per second\n", line->server,
 	       (long long)answer_number(status, "monitors"),
 	       (long long)answer_number(status, "sessions"), (long long)grants);
-	print_longest(scene, "  HELD FOR  MONITOR, AND BY WHOM", by_hold, owner_of);
-	print_longest(scene, " WAITS FOR  MONITOR, AND WHO IS FIRST IN LINE", by_wait, first_of);
+	print_longest(scene, "  HELD FOR  MONITOR, AND BY WHOM", scene_held_ms, scene_owner);
+	print_longest(scene, " WAITS FOR  MONITOR, AND WHO IS FIRST IN LINE", waited_ms, first_of);
 	fflush(stdout);
 }
 
 int command_top(const struct command_line *line)
 {
-	struct question *question = question_open(line);
+	struct question question = question_open(line);
 	int64_t grants = -1, then_ns = 0;
 
-	while (question != NULL) {
-		cJSON *status = question_ask_of(question, "STATUS", "", NULL);
+	for (;;) {
+		cJSON *status = question_ask_of(&question, "STATUS", "", NULL);
 		const int64_t now_ns = dmonitor_clock_now_ns();
 		const int64_t told = answer_number(status, "grants");
 		struct scene scene;
 
-		if (status == NULL || !scene_look(question, &scene)) {
+		if (status == NULL || !scene_look(&question, &scene)) {
 			cJSON_Delete(status);
 			break;
 		}

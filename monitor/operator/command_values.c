@@ -17,11 +17,8 @@ static int print(const struct variables *variables, const struct command_line *l
 		return 0;
 	}
 	variable = variables_find(variables, line->words[1]);
-	if (variable == NULL) {
-		fprintf(stderr, "dmonitor: %s has no variable %s\n", line->words[0],
-		        line->words[1]);
-		return EXIT_NO;
-	}
+	if (variable == NULL)
+		return report(EXIT_NO, "%s has no variable %s", line->words[0], line->words[1]);
 	fwrite(variable->bytes, 1, variable->size_bytes, stdout);
 	return 0;
 }
@@ -46,14 +43,13 @@ static bool has_valid_names(const struct command_line *line, int count)
 
 int command_get(const struct command_line *line)
 {
-	struct question *question;
+	struct question question = question_open(line);
 	struct variables variables;
 	int status;
 
 	if (!has_valid_names(line, line->count))
 		return EXIT_BAD_USAGE;
-	question = question_open(line);
-	status = question == NULL ? EXIT_NO : variables_read(line, question, &variables);
+	status = variables_read(line, &question, &variables);
 	question_close(&question);
 	if (status != 0)
 		return status;
@@ -94,10 +90,8 @@ int command_set(const struct command_line *line)
 		change.size_bytes = strlen(line->words[2]);
 	} else {
 		change.bytes = input = read_input(&change.size_bytes);
-		if (input == NULL) {
-			fprintf(stderr, "dmonitor: cannot read stdin: %s\n", strerror(errno));
-			return EXIT_NO;
-		}
+		if (input == NULL)
+			return report(EXIT_NO, "cannot read stdin: %s", strerror(errno));
 	}
 	status = variables_write(line, &change, 1);
 	free(input);
@@ -113,10 +107,8 @@ int command_unset(const struct command_line *line)
 	if (!has_valid_names(line, line->count))
 		return EXIT_BAD_USAGE;
 	changes = calloc(count, sizeof(*changes));
-	if (changes == NULL) {
-		fprintf(stderr, "dmonitor: %s\n", strerror(ENOMEM));
-		return EXIT_NO;
-	}
+	if (changes == NULL)
+		return report(EXIT_NO, "%s", strerror(ENOMEM));
 	for (size_t i = 0; i < count; i++)
 		changes[i] =
 		    (struct dmonitor_variable){ .name = line->words[i + 1], .unset = true };

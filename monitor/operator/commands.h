@@ -38,8 +38,8 @@ struct command_line {
 /* The exit status for what a call of the library has returned, which is not 0. */
 int exit_status_of(int error);
 
-/* Print ${message}, and return EXIT_BAD_USAGE. */
-int refuse_usage(const char *message);
+/* Print a line on stderr after the program's name, and return ${status}. */
+int report(int status, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
 typedef int command_function(const struct command_line *line);
 

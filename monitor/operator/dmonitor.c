@@ -1,6 +1,7 @@
 /* dmonitor.c: the program for operators and scripts: who holds what, who waits, and a lock for
  * shell scripts. */
 #include <errno.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -122,10 +123,16 @@ int exit_status_of(int error)
 	}
 }
 
-int refuse_usage(const char *message)
+int report(int status, const char *format, ...)
 {
-	fprintf(stderr, "dmonitor: %s\n", message);
-	return EXIT_BAD_USAGE;
+	va_list values;
+
+	fputs("dmonitor: ", stderr);
+	va_start(values, format);
+	vfprintf(stderr, format, values);
+	va_end(values);
+	fputc('\n', stderr);
+	return status;
 }
 
 /* If the first argument names a monitor or queue, replace it with its wire name. False: the error
@@ -151,8 +158,9 @@ static int run(const struct command *command, struct command_line *line)
 {
 	/* After a mere warning, this would delete more than the user intended. */
 	if (command->does == command_discard && (line->failed || line->items > 0))
-		return refuse_usage("'discard' deletes the whole queue; to delete only some items, "
-		                    "take them, as in 'dmonitor take QUEUE --failed --all'");
+		return report(EXIT_BAD_USAGE,
+		              "'discard' deletes the whole queue; to delete only some items, "
+		              "take them, as in 'dmonitor take QUEUE --failed --all'");
 	if (line->count >= command->least && (command->most < 0 || line->count <= command->most)) {
 		options_drop_inapplicable(line);
 		return map_name(command, line) ? command->does(line) : EXIT_BAD_USAGE;
@@ -182,6 +190,7 @@ int main(int argc, char **argv)
 	int status, fault;
 
 	descriptors_keep_standard();
+	setlinebuf(stderr); /* one write per message, because workers may share a log */
 	status = run_words(argc, argv);
 	fault = standard_output_flush();
 	if (fault != 0 && fault != EPIPE)

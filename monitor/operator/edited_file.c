@@ -13,6 +13,8 @@
 #include <sys/xattr.h>
 #include <unistd.h>
 
+#include "monitor/base/descriptors.h"
+
 int edited_file_open(struct edited_file *file, const char *path, int flags)
 {
 	struct stat locked, named;
@@ -30,8 +32,7 @@ int edited_file_open(struct edited_file *file, const char *path, int flags)
 			return errno;
 		if (!S_ISREG(locked.st_mode))
 			return ESPIPE;
-	} while (stat(path, &named) != 0 || named.st_dev != locked.st_dev ||
-	         named.st_ino != locked.st_ino);
+	} while (!descriptors_is_same_file(path, file->descriptor));
 	file->path = realpath(path, NULL);
 	return file->path == NULL ? errno : 0;
 }

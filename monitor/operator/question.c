@@ -6,7 +6,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "monitor/client/requester.h"
 #include "monitor/base/clock.h"
 #include "monitor/dmonitor.h"
 #include "commands.h"
@@ -14,35 +13,10 @@
 
 enum { AGAIN_MS = 20 };
 
-struct question {
-	struct requester requester;
-	int status; /* as question_close() returns it */
-	bool hides_refusal, reported_holdoff;
-	struct time_limit limit;
-	/* The frames of the last reply: its envelope, and then any values. */
-	struct dmonitor_frame *frames;
-	size_t frame_count;
-};
-
-struct question *question_open(const struct command_line *line)
+struct question question_open(const struct command_line *line)
 {
-	struct question *question = calloc(1, sizeof(*question));
-
-	if (question == NULL)
-		return NULL;
-	question->requester.endpoints = line->server;
-	question->limit = time_limit_start(line);
-	return question;
-}
-
-int question_status(const struct question *question)
-{
-	return question->status;
-}
-
-const struct time_limit *question_limit(const struct question *question)
-{
-	return &question->limit;
+	return (struct question){ .requester.endpoints = line->server,
+		                  .limit = time_limit_start(line) };
 }
 
 static void drop_frames(struct question *question)
@@ -51,19 +25,12 @@ static void drop_frames(struct question *question)
 		free((void *)(uintptr_t)question->frames[--question->frame_count].bytes);
 }
 
-int question_close(struct question **question)
+int question_close(struct question *question)
 {
-	int status;
-
-	if (*question == NULL)
-		return EXIT_NO;
-	status = (*question)->status;
-	requester_close(&(*question)->requester);
-	drop_frames(*question);
-	free((*question)->frames);
-	free(*question);
-	*question = NULL;
-	return status;
+	requester_close(&question->requester);
+	drop_frames(question);
+	free(question->frames);
+	return question->status;
 }
 
 /* Nobody has answered. The library finds out why. */

@@ -8,17 +8,25 @@
 
 #include <cjson/cJSON.h>
 
+#include "monitor/client/requester.h"
 #include "monitor/wire/wire.h"
 #include "time_limit.h"
 
-struct question;
+struct question {
+	struct requester requester;
+	int status; /* as question_close() returns it */
+	bool hides_refusal, reported_holdoff;
+	struct time_limit limit;
+	/* The frames of the last reply: its envelope, and then any values. */
+	struct dmonitor_frame *frames;
+	size_t frame_count;
+};
 
-/* Prepare to query the server of ${line}, and start its --timeout. NULL: out of memory. */
-struct question *question_open(const struct command_line *line);
+/* Prepare to query the server of ${line}, and start its --timeout. */
+struct question question_open(const struct command_line *line);
 
-/* Both return the exit status: 0, or that of the last question without an answer. */
-int question_status(const struct question *question);
-int question_close(struct question **question);
+/* Returns the exit status: 0, or that of the last question without an answer. */
+int question_close(struct question *question);
 
 /* Print ${error}, which is ENOMEM, ETIMEDOUT or EPROTO, and set the exit status. */
 void question_fail(struct question *question, int error);
@@ -43,9 +51,6 @@ bool question_ask_values(struct question *question, const char *monitor,
 /* Whether the queue ${name} exists, or any queue if ${name} is NULL. This is only for hints, so a
  * refusal is not printed. */
 bool question_finds_queue(struct question *question, const char *name);
-
-/* The time limit that question_open() started. */
-const struct time_limit *question_limit(const struct question *question);
 
 /* What ${object} has under ${key}: NULL, "", 0 or false where it has no such thing. */
 cJSON *answer_member(const cJSON *object, const char *key);

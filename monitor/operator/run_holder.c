@@ -194,7 +194,7 @@ static void *use_session(void *argument)
 /* ----- The main thread ----- */
 
 /* Print the cause of a termination, if the user does not know it; return whether there is one. */
-static bool report(const struct holder *holder)
+static bool report_cause(const struct holder *holder)
 {
 	const struct run_job *job = holder->job;
 	const enum run_cause cause = job->cause;
@@ -243,13 +243,13 @@ static void supervise(struct holder *holder)
 		due_ns = run_enforce(job, RUN_HOLDER);
 		if (starter != 0)
 			run_wake(starter);
-		reported = reported || report(holder);
+		reported = reported || report_cause(holder);
 		received = run_wait(job, RUN_HOLDER, due_ns);
 		if (starter != 0)
 			run_relay(starter, received);
 	}
 	if (!reported)
-		report(holder);
+		report_cause(holder);
 }
 
 /* If the release does not arrive, the lease expires and the next owner sees a crash. Only a
@@ -293,10 +293,8 @@ int run_holder(struct run_job *job)
 	sem_init(&holder.command_gone, 0, 0);
 	if (starter > 0)
 		error = pthread_create(&thread, NULL, use_session, &holder);
-	if (error != 0) {
-		fprintf(stderr, "dmonitor: cannot create a process: %s\n", strerror(error));
-		return EXIT_NO;
-	}
+	if (error != 0)
+		return report(EXIT_NO, "cannot create a process: %s", strerror(error));
 	pthread_detach(thread);
 	supervise(&holder);
 	if (job->deadline_ns != 0)

@@ -77,6 +77,33 @@ const cJSON *scene_find(const struct scene *scene, const char *name)
 	return listing_find(&scene->monitors, name);
 }
 
+const cJSON *scene_owner(const cJSON *monitor)
+{
+	return answer_member(monitor, "owner");
+}
+
+int64_t scene_held_ms(const cJSON *monitor)
+{
+	const cJSON *owner = scene_owner(monitor);
+
+	return cJSON_IsObject(owner) ? answer_number(owner, "since_ms") : -1;
+}
+
+static int64_t (*value_of)(const cJSON *monitor); /* during scene_sort() */
+
+static int by_value(const void *left, const void *right)
+{
+	const int64_t a = value_of(*(cJSON *const *)left), b = value_of(*(cJSON *const *)right);
+
+	return (a < b) - (a > b);
+}
+
+void scene_sort(const struct scene *scene, int64_t (*value)(const cJSON *monitor))
+{
+	value_of = value;
+	qsort(scene->monitors.entries, scene->monitors.count, sizeof(cJSON *), by_value);
+}
+
 /* The length of a thread's ${id} without any +N; 0 if the ID has another form. */
 static size_t thread_length(const char *id)
 {
@@ -113,7 +140,7 @@ static const cJSON *find_client(const cJSON *monitor, const char *list, const ch
 {
 	const cJSON *client;
 
-	cJSON_ArrayForEach (client, cJSON_GetObjectItemCaseSensitive(monitor, list))
+	cJSON_ArrayForEach (client, answer_member(monitor, list))
 		if (scene_compare_actors(answer_text(client, "id"), id) == 0)
 			return client;
 	return NULL;
@@ -178,8 +205,8 @@ int scene_search_begin(const struct scene *scene, struct scene_search *search)
 	size_t room = 1;
 
 	for (size_t i = 0; i < scene->monitors.count; i++)
-		room += (size_t)cJSON_GetArraySize(
-		    cJSON_GetObjectItemCaseSensitive(scene->monitors.entries[i], "line"));
+		room +=
+		    (size_t)cJSON_GetArraySize(answer_member(scene->monitors.entries[i], "line"));
 	*search =
 	    (struct scene_search){ .edges = calloc(room, sizeof(*search->edges)),
 		                   .seen = calloc(scene->monitors.count + 1, 1),
@@ -191,8 +218,7 @@ int scene_search_begin(const struct scene *scene, struct scene_search *search)
 	for (size_t i = 0; i < scene->monitors.count; i++) {
 		const cJSON *client;
 
-		cJSON_ArrayForEach (
-		    client, cJSON_GetObjectItemCaseSensitive(scene->monitors.entries[i], "line"))
+		cJSON_ArrayForEach (client, answer_member(scene->monitors.entries[i], "line"))
 			search->edges[search->edge_count++] =
 			    (struct scene_edge){ answer_text(client, "id"), i };
 	}
@@ -209,8 +235,7 @@ void scene_search_end(struct scene_search *search)
 
 static const char *owner_of(const struct scene *scene, size_t monitor)
 {
-	return answer_text(
-	    cJSON_GetObjectItemCaseSensitive(scene->monitors.entries[monitor], "owner"), "id");
+	return answer_text(scene_owner(scene->monitors.entries[monitor]), "id");
 }
 
 /* Go on to ${monitor}, and find the first line that its owner stands in. */

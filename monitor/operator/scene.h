@@ -25,6 +25,13 @@ bool scene_add_all(struct scene *scene);
 /* The monitor ${name}; NULL: nobody uses it, or it has not been added. */
 const cJSON *scene_find(const struct scene *scene, const char *name);
 
+/* The owner of ${monitor}, and its hold time; -1 without an owner. */
+const cJSON *scene_owner(const cJSON *monitor);
+int64_t scene_held_ms(const cJSON *monitor);
+
+/* Sort the monitors by descending ${value}. scene_find() does not work afterwards. */
+void scene_sort(const struct scene *scene, int64_t (*value)(const cJSON *monitor));
+
 /* An actor is a client, or a thread whose sessions have the IDs X-HEX and X-HEX+N, where HEX is 16
  * hexadecimal digits and N is a decimal number. */
 bool scene_is_thread(const char *id);

@@ -46,8 +46,3 @@ const char *show_size(int64_t bytes, char room[SHOWN_NUMBER])
 		snprintf(room, SHOWN_NUMBER, "%.1f MiB", (double)bytes / (1024.0 * 1024));
 	return room;
 }
-
-const char *show_plural(size_t count)
-{
-	return count == 1 ? "" : "s";
-}

@@ -17,7 +17,4 @@ const char *show_span(int64_t span_ms, char room[SHOWN_NUMBER]);
 /* "12 B", "1.2 KiB", "1.0 MiB". */
 const char *show_size(int64_t bytes, char room[SHOWN_NUMBER]);
 
-/* The suffix of a noun that follows ${count}. */
-const char *show_plural(size_t count);
-
 #endif

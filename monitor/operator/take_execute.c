@@ -46,8 +46,7 @@ static int start(struct run_job *job, const struct bounded_buffer_item *item)
 		return 0;
 	if (pass_item(item))
 		return run_starter(job);
-	fprintf(stderr, "dmonitor: cannot pass the item to the command: %s\n", strerror(errno));
-	return EXIT_NO;
+	return report(EXIT_NO, "cannot pass the item to the command: %s", strerror(errno));
 }
 
 /* Only the first stop signal matters, because the job or a wrapper may repeat it with `kill 0`. */

@@ -140,8 +140,7 @@ int take_peek(struct queue_client *client)
 	status = peek(client, &text, client->line->items > 0 ? client->line->items : SIZE_MAX);
 	time_limit_disarm();
 	if (text.failed) {
-		fputs("dmonitor: out of memory; list fewer items with --count\n", stderr);
-		status = EXIT_NO;
+		status = report(EXIT_NO, "out of memory; list fewer items with --count");
 	} else if (text.length > 0) {
 		fwrite(text.bytes, 1, text.length, stdout);
 	}

@@ -107,9 +107,9 @@ int variables_read(const struct command_line *line, struct question *question,
 	struct dmonitor_reply reply;
 
 	if (!question_ask_values(question, line->words[0], &reply))
-		return question_status(question);
+		return question->status;
 	if (reply.carried == DMONITOR_CARRIED_NONE)
-		return read_by_entering(line, *question_limit(question), variables);
+		return read_by_entering(line, question->limit, variables);
 	*variables = (struct variables){ .first = reply.changes, .memory = reply.memory };
 	return 0;
 }
