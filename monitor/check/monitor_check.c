@@ -15,6 +15,7 @@
 #include "monitor/base/clock.h"
 #include "monitor/base/descriptors.h"
 #include "monitor/base/options.h"
+#include "monitor/base/sentence.h"
 #include "monitor/dmonitor.h"
 #include "monitor/base/standard_output.h"
 
@@ -113,11 +114,6 @@ static int check_event(struct check *check, struct record_line *line)
 	return fault == NULL ? HOLDS : print_history_fault(check, fault);
 }
 
-static const char *nothing_if(uint64_t count, const char *ending)
-{
-	return count == 1 ? "" : ending;
-}
-
 static void print_signals(const struct dmonitor_reference_counts *counts)
 {
 	const uint64_t pending = counts->signals - counts->signals_used - counts->signals_dropped;
@@ -128,8 +124,7 @@ static void print_signals(const struct dmonitor_reference_counts *counts)
 	if (pending > 0)
 		printf(", %" PRIu64 " still pending", pending);
 	printf("; passed on to the next waiter %" PRIu64 " time%s; %" PRIu64 " found no waiter\n",
-	       counts->signals_passed, nothing_if(counts->signals_passed, "s"),
-	       counts->signals_empty);
+	       counts->signals_passed, sentence_s(counts->signals_passed), counts->signals_empty);
 	printf("broadcasts    %" PRIu64 "; waiters woken %" PRIu64 "\n", counts->broadcasts,
 	       counts->broadcast_woken);
 }
@@ -183,7 +178,7 @@ static void print_counts(const struct check *check)
 		printf("              expired sessions were closed at most %.3f ms late\n",
 		       (double)counts->late_ns / 1e6);
 	printf("monitors      at most %" PRIu64 " at a time; %" PRIu64 " abandonment%s\n",
-	       counts->monitors_most, counts->abandonments, nothing_if(counts->abandonments, "s"));
+	       counts->monitors_most, counts->abandonments, sentence_s(counts->abandonments));
 	printf("grants        %" PRIu64 "; waits %" PRIu64 "; timeouts %" PRIu64 "\n",
 	       counts->grants, counts->waits, counts->time_outs);
 	print_signals(counts);
@@ -196,7 +191,7 @@ static void print_history_counts(const struct check_history_counts *counts)
 {
 	printf("histories     %" PRIu64 " client%s, %" PRIu64 " calls; %" PRIu64
 	       " acquisitions match the record\n",
-	       counts->clients, nothing_if(counts->clients, "s"), counts->calls, counts->matched);
+	       counts->clients, sentence_s(counts->clients), counts->calls, counts->matched);
 	if (counts->unsure > 0)
 		printf("              %" PRIu64
 		       " calls with an outcome unknown to the client; %" PRIu64 " took effect\n",
@@ -213,7 +208,7 @@ static void print_history_counts(const struct check_history_counts *counts)
 		    "overlaps      %" PRIu64
 		    " time%s a client whose session had ended still assumed that it held a monitor "
 		    "with a new owner, for at most %.3f ms; fencing tokens distinguish the two\n",
-		    counts->overlaps, nothing_if(counts->overlaps, "s"),
+		    counts->overlaps, sentence_s(counts->overlaps),
 		    (double)counts->overlap_most_ns / 1e6);
 }
 
@@ -352,13 +347,8 @@ int main(int argc, char **argv)
 		return UNREADABLE;
 	}
 	status = read_options(argc, argv, &check);
-	if (status < 0)
-		status = open_all(&check);
-	else
-		goto end;
-	if (status == HOLDS)
+	if (status < 0 && (status = open_all(&check)) == HOLDS)
 		status = run(&check);
-end:
 	if (standard_output_flush() != 0) { /* a verdict that nobody can read is none */
 		fprintf(stderr, "monitor_check: cannot write to stdout: %s\n",
 		        strerror(standard_output_flush()));

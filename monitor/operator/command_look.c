@@ -16,7 +16,6 @@ int command_ping(const struct command_line *line)
 	struct question question = question_open(line);
 	int64_t begin_ns;
 	cJSON *answer = question_ask_of(&question, "STATUS", "", NULL);
-	char text[256];
 	int status;
 
 	if (answer == NULL)
@@ -33,7 +32,7 @@ int command_ping(const struct command_line *line)
 		answer_print(answer);
 	else
 		printf("%s replied in %.0f us: %s\n", line->server, (double)begin_ns / 1000,
-		       show_text(answer_text(answer, "server"), text, sizeof(text)));
+		       SHOW_FIELD(answer, "server", 256));
 	cJSON_Delete(answer);
 	return 0;
 }
@@ -125,16 +124,14 @@ static void keep_wanted(const struct command_line *line, struct listing *monitor
 static void list_one(const cJSON *monitor, int width)
 {
 	const cJSON *owner = scene_owner(monitor);
-	char name[129], label[32], id[256], span[SHOWN_NUMBER] = "-";
+	char span[SHOWN_NUMBER] = "-";
 
 	if (cJSON_IsObject(owner))
 		show_span(answer_number(owner, "since_ms"), span);
 	printf("%-*s  %8s  %7lld  %7lld  %9lld  %-16s  %s\n", width,
-	       show_text(answer_text(monitor, "name"), name, sizeof(name)), span,
-	       (long long)line_length(monitor), (long long)waiters_length(monitor),
-	       (long long)answer_number(monitor, "variables"),
-	       show_text(answer_text(owner, "label"), label, sizeof(label)),
-	       show_text(answer_text(owner, "id"), id, sizeof(id)));
+	       SHOW_FIELD(monitor, "name", 129), span, (long long)line_length(monitor),
+	       (long long)waiters_length(monitor), (long long)answer_number(monitor, "variables"),
+	       SHOW_FIELD(owner, "label", 32), SHOW_FIELD(owner, "id", 256));
 }
 
 int command_list(const struct command_line *line)
@@ -177,13 +174,10 @@ static void tell_circle(const cJSON *const *circle, size_t count)
 	puts("Deadlock: these clients are waiting for each other:");
 	for (size_t i = 0; i < count; i++) {
 		const cJSON *owner = scene_owner(circle[i]);
-		char name[129], next[129], label[64], id[256];
 
-		printf("  %s (%s) holds %s and waits for %s\n",
-		       show_text(answer_text(owner, "id"), id, sizeof(id)),
-		       show_text(answer_text(owner, "label"), label, sizeof(label)),
-		       show_text(answer_text(circle[i], "name"), name, sizeof(name)),
-		       show_text(answer_text(circle[(i + 1) % count], "name"), next, sizeof(next)));
+		printf("  %s (%s) holds %s and waits for %s\n", SHOW_FIELD(owner, "id", 256),
+		       SHOW_FIELD(owner, "label", 64), SHOW_FIELD(circle[i], "name", 129),
+		       SHOW_FIELD(circle[(i + 1) % count], "name", 129));
 	}
 	puts("To break the deadlock, evict one of them: dmonitor evict ID");
 }

@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "queue_client.h"
 #include "monitor/base/sentence.h"
+#include "queue_client.h"
 
 /* 0: ${text} is not an item ID. */
 static uint64_t id_of(const char *text)

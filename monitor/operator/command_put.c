@@ -4,9 +4,9 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "monitor/base/sentence.h"
 #include "queue_client.h"
 #include "stop_signal.h"
-#include "monitor/base/sentence.h"
 
 struct batch {
 	const struct queue_client *client;

@@ -18,10 +18,9 @@ static void print_row(const cJSON *queue, int width, bool delays)
 {
 	const cJSON *first = cJSON_GetArrayItem(answer_member(queue, "holders"), 0);
 	const int holders = cJSON_GetArraySize(answer_member(queue, "holders"));
-	char text[256], span[SHOWN_NUMBER];
+	char span[SHOWN_NUMBER];
 
-	printf("%-*s  %7" PRId64 "  %8" PRId64 "  %6" PRId64, width,
-	       show_text(answer_text(queue, "name"), text, sizeof(text)),
+	printf("%-*s  %7" PRId64 "  %8" PRId64 "  %6" PRId64, width, SHOW_FIELD(queue, "name", 256),
 	       answer_number(queue, "ready"), answer_number(queue, "reserved"),
 	       answer_number(queue, "failed"));
 	if (delays)
@@ -29,7 +28,7 @@ static void print_row(const cJSON *queue, int width, bool delays)
 	printf("  %8s  %7" PRId64 "  %6" PRId64, oldest(queue, span),
 	       answer_number(queue, "producers"), answer_number(queue, "consumers"));
 	if (holders > 0)
-		printf("  %s", show_text(answer_text(first, "id"), text, sizeof(text)));
+		printf("  %s", SHOW_FIELD(first, "id", 256));
 	if (holders > 1)
 		printf(" and %d more", holders - 1);
 	putchar('\n');
@@ -67,15 +66,14 @@ static void print_settings(const cJSON *queue, bool has_delays)
 static void print_details(const cJSON *queue, const char *name)
 {
 	const cJSON *holder;
-	char number[SHOWN_NUMBER], id[256], label[64];
+	char number[SHOWN_NUMBER];
 
 	printf("ready      %" PRId64 "\noldest     %s\nreserved   %" PRId64 "\n",
 	       answer_number(queue, "ready"), oldest(queue, number),
 	       answer_number(queue, "reserved"));
 	cJSON_ArrayForEach (holder, answer_member(queue, "holders"))
 		printf("           %" PRId64 " by %s  %s%s\n", answer_number(holder, "reserved"),
-		       show_text(answer_text(holder, "id"), id, sizeof(id)),
-		       show_text(answer_text(holder, "label"), label, sizeof(label)),
+		       SHOW_FIELD(holder, "id", 256), SHOW_FIELD(holder, "label", 64),
 		       answer_flag(holder, "disconnected") ? " (disconnected)" : "");
 	printf("failed     %" PRId64 "\ndelayed    %" PRId64 "\nblocked    %" PRId64
 	       "\nsize       %s\n",

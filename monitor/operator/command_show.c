@@ -73,15 +73,14 @@ static bool add_seats(struct scene *scene, const char *name, uint64_t count)
 
 static void print_participant(const struct scene *scene, const char *name, uint64_t number)
 {
-	char seat[160], id[256], label[64], span[SHOWN_NUMBER];
+	char seat[160], span[SHOWN_NUMBER];
 	const cJSON *client;
 
 	snprintf(seat, sizeof(seat), "%s/%" PRIu64, name, number);
 	client = scene_owner(scene_find(scene, seat));
 	if (cJSON_IsObject(client))
-		printf("%s  %s, open for %s\n",
-		       show_text(answer_text(client, "id"), id, sizeof(id)),
-		       show_text(answer_text(client, "label"), label, sizeof(label)),
+		printf("%s  %s, open for %s\n", SHOW_FIELD(client, "id", 256),
+		       SHOW_FIELD(client, "label", 64),
 		       show_span(answer_number(client, "since_ms"), span));
 	else
 		fputs("unknown client (crashed, or still joining)\n", stdout);
@@ -158,11 +157,10 @@ static bool show_shared(const struct command_line *line, struct scene *scene, co
 /* How a client is named: what operators know it by, and what `evict` wants. */
 static void print_client(const char *before, const cJSON *client)
 {
-	char label[64], id[256], span[SHOWN_NUMBER];
+	char span[SHOWN_NUMBER];
 
-	printf("%s%s  %s, for %s\n", before, show_text(answer_text(client, "id"), id, sizeof(id)),
-	       show_text(answer_text(client, "label"), label, sizeof(label)),
-	       show_span(answer_number(client, "since_ms"), span));
+	printf("%s%s  %s, for %s\n", before, SHOW_FIELD(client, "id", 256),
+	       SHOW_FIELD(client, "label", 64), show_span(answer_number(client, "since_ms"), span));
 	if (answer_flag(client, "disconnected"))
 		puts("           disconnected: the server keeps its session until its lease "
 		     "expires");
@@ -187,7 +185,7 @@ static void explain(struct scene *scene, const cJSON *owner, bool may_search)
 	for (size_t i = 0; i < CHAIN; i++) {
 		char condition[DMONITOR_NAME_BYTES + 1];
 		const cJSON *monitor = scene_wait(scene, met[i], condition);
-		char name[129], of[129], id[256];
+		char name[129], of[129];
 
 		if (monitor == NULL && may_search && scene_is_thread(met[i]) &&
 		    scene->question->status != EXIT_NO_SERVER && scene_add_all(scene))
@@ -206,8 +204,7 @@ static void explain(struct scene *scene, const cJSON *owner, bool may_search)
 			return;
 		}
 		owner = scene_owner(monitor);
-		printf("which is waiting for %s, held by %s\n", name,
-		       show_text(answer_text(owner, "id"), id, sizeof(id)));
+		printf("which is waiting for %s, held by %s\n", name, SHOW_FIELD(owner, "id", 256));
 		for (size_t k = 0; k <= i; k++)
 			if (scene_compare_actors(met[k], answer_text(owner, "id")) == 0) {
 				puts("           deadlock: these clients are waiting for each "
@@ -243,10 +240,9 @@ static void print_variables(const cJSON *status)
 	const char *before = "variables  ";
 
 	cJSON_ArrayForEach (variable, answer_member(status, "variables")) {
-		char name[129], size[SHOWN_NUMBER];
+		char size[SHOWN_NUMBER];
 
-		printf("%s%s  %s\n", before,
-		       show_text(answer_text(variable, "name"), name, sizeof(name)),
+		printf("%s%s  %s\n", before, SHOW_FIELD(variable, "name", 129),
 		       show_size(answer_number(variable, "size_bytes"), size));
 		before = "           ";
 	}
@@ -274,12 +270,8 @@ static void print_monitor(struct scene *scene, const cJSON *status)
 	print_clients("waiting    ", answer_member(status, "waiters"),
 	              answer_number(status, "waiters_length"));
 	print_variables(status);
-	if (cJSON_IsObject(owner) && !lent) {
-		char id[256];
-
-		printf("To release the monitor: dmonitor evict %s\n",
-		       show_text(answer_text(owner, "id"), id, sizeof(id)));
-	}
+	if (cJSON_IsObject(owner) && !lent)
+		printf("To release the monitor: dmonitor evict %s\n", SHOW_FIELD(owner, "id", 256));
 }
 
 /* Clients hold the monitor of a semaphore or barrier only briefly. One that holds it for longer
@@ -347,7 +339,7 @@ int command_show(const struct command_line *line)
 	cJSON *status;
 	bool used;
 
-	status = !resolve(&question, line->words) ? NULL : ask(&question, line->words[0]);
+	status = resolve(&question, line->words) ? ask(&question, line->words[0]) : NULL;
 	if (status == NULL || !scene_look_at(&question, line->words, 1, &scene)) {
 		cJSON_Delete(status);
 		return question_close(&question);

@@ -34,14 +34,13 @@ static void print_longest(const struct scene *scene, const char *title,
 	scene_sort(scene, order);
 	for (size_t i = 0; i < scene->monitors.count && i < SHOWN; i++) {
 		const cJSON *client = client_of(scene->monitors.entries[i]);
-		char name[41], id[64], span[SHOWN_NUMBER];
+		char span[SHOWN_NUMBER];
 
 		if (!cJSON_IsObject(client))
 			break;
-		printf(
-		    "%10s  %-40s  %s\n", show_span(since_of(client), span),
-		    show_text(answer_text(scene->monitors.entries[i], "name"), name, sizeof(name)),
-		    show_text(answer_text(client, "id"), id, sizeof(id)));
+		printf("%10s  %-40s  %s\n", show_span(since_of(client), span),
+		       SHOW_FIELD(scene->monitors.entries[i], "name", 41),
+		       SHOW_FIELD(client, "id", 64));
 	}
 }
 

@@ -127,14 +127,13 @@ static void tell_refusal(struct question *question, const cJSON *answer, const c
 {
 	const char *code = answer_text(answer, "code"), *action = answer_text(asked, "action");
 	const char *monitor = answer_text(asked, "values_of");
-	char text[256];
 
 	question->status = strcmp(code, "bad_name") == 0 ? EXIT_BAD_USAGE : EXIT_NO;
 	if (strcmp(code, "unknown_client") == 0)
 		fprintf(
 		    stderr,
 		    "dmonitor: unknown client %s; 'dmonitor list --held' shows the owners' IDs\n",
-		    show_text(answer_text(asked, "process_id"), text, sizeof(text)));
+		    SHOW_FIELD(asked, "process_id", 256));
 	else if (strcmp(code, "unknown_action") == 0 && strcmp(action, "QUEUES") == 0)
 		fputs(
 		    "dmonitor: the server does not support queues: upgrade it to 0.3.0 or later\n",
@@ -148,10 +147,9 @@ static void tell_refusal(struct question *question, const cJSON *answer, const c
 		        answer_text(asked, "queue_name"));
 	else if (strcmp(code, "forbidden") == 0 && monitor[0] != '\0')
 		fprintf(stderr, "dmonitor: %s; reading the variables of %s requires use=\n",
-		        show_text(answer_text(answer, "message"), text, sizeof(text)), monitor);
+		        SHOW_FIELD(answer, "message", 256), monitor);
 	else
-		fprintf(stderr, "dmonitor: %s\n",
-		        show_text(answer_text(answer, "message"), text, sizeof(text)));
+		fprintf(stderr, "dmonitor: %s\n", SHOW_FIELD(answer, "message", 256));
 }
 
 cJSON *question_ask(struct question *question, const cJSON *request)

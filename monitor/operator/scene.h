@@ -38,7 +38,7 @@ bool scene_is_thread(const char *id);
 int scene_compare_actors(const char *left_id, const char *right_id);
 
 /* Add and return a monitor that the client ${id} waits for, with its ${condition}, or "" in the
- * entry queue. NULL: there is none, or question_status() has an error. Only a complete scene
+ * entry queue. NULL: there is none, or question->status has an error. Only a complete scene
  * includes the waits of the actor's other sessions. */
 const cJSON *scene_wait(struct scene *scene, const char *id,
                         char condition[DMONITOR_NAME_BYTES + 1]);

@@ -9,6 +9,10 @@
  * do something. Returns ${room}. */
 const char *show_text(const char *text, char *room, size_t room_bytes);
 
+/* show_text() of the field ${key} of a reply's ${object}. Valid in the enclosing block. */
+#define SHOW_FIELD(object, key, room_bytes)                                                        \
+	show_text(answer_text(object, key), (char[room_bytes]){ 0 }, room_bytes)
+
 enum { SHOWN_NUMBER = 24 };
 
 /* "830 ms", "12.3 s", "5 min", "3 h", "2 days". */

@@ -168,8 +168,8 @@ struct engine {
 	/* Ask the server whether the worker still holds the monitor. An engine that has this also
 	 * keeps the setup's watch and returns ESTALE for a lost session, so it supports faults. */
 	int (*check)(void *connection, size_t monitor);
-	/* A worker also closes to reconnect after a fault, so
-	 * this deletes nothing from another system's server. */
+	/* A worker also closes to reconnect after a fault, so this deletes nothing from another
+	 * system's server. */
 	int (*close)(void *connection);
 	/* Delete all that the run has created for the setup's buffer or monitors, if it exists.
 	 * Called after every run, in a child of the harness (removal.h). NULL: nothing remains. */

@@ -38,7 +38,6 @@ enum proxy_order proxy_fault_order(const struct proxy_fault *fault, int64_t now_
 void proxy_flow_init(struct proxy_flow *flow)
 {
 	*flow = (struct proxy_flow){ .end_ns = INT64_MAX };
-	proxy_queue_init(&flow->queue);
 }
 
 void proxy_flow_fini(struct proxy_flow *flow)

@@ -5,28 +5,21 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <utlist.h>
 
 struct proxy_parcel {
-	struct proxy_parcel *next;
+	struct proxy_parcel *prev, *next;
 	int64_t due_ns;
 	size_t size_bytes;
 	size_t sent_bytes;
 	unsigned char bytes[];
 };
 
-void proxy_queue_init(struct proxy_queue *queue)
-{
-	*queue = (struct proxy_queue){ .first = NULL };
-	queue->last = &queue->first;
-}
-
 static void remove_first(struct proxy_queue *queue)
 {
 	struct proxy_parcel *parcel = queue->first;
 
-	queue->first = parcel->next;
-	if (queue->first == NULL)
-		queue->last = &queue->first;
+	DL_DELETE(queue->first, parcel);
 	free(parcel);
 }
 
@@ -46,8 +39,7 @@ int proxy_queue_add(struct proxy_queue *queue, const unsigned char *bytes, size_
 	queue->due_ns = due_ns > queue->due_ns ? due_ns : queue->due_ns;
 	*parcel = (struct proxy_parcel){ .due_ns = queue->due_ns, .size_bytes = size_bytes };
 	memcpy(parcel->bytes, bytes, size_bytes);
-	*queue->last = parcel;
-	queue->last = &parcel->next;
+	DL_APPEND(queue->first, parcel);
 	queue->size_bytes += size_bytes;
 	return 0;
 }

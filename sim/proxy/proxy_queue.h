@@ -11,13 +11,13 @@
 
 struct proxy_parcel;
 
+/* All zero: empty. */
 struct proxy_queue {
-	struct proxy_parcel *first, **last;
+	struct proxy_parcel *first;
 	size_t size_bytes; /* that are still to be sent */
 	int64_t due_ns;    /* of the last parcel */
 };
 
-void proxy_queue_init(struct proxy_queue *queue);
 void proxy_queue_fini(struct proxy_queue *queue);
 
 /* Append a copy of ${bytes}, to be sent at ${due_ns} or when what is before it is. ENOMEM. */
