@@ -26,6 +26,8 @@ struct trace_source {
 	int64_t first_ns; /* the first row's time on the log's own clock; dates count from 1970 */
 	int64_t resolution_ns; /* the greatest common divisor of the gaps in the timestamp column */
 	size_t skipped;        /* bad rows */
+	bool overlaps;         /* it was joined from files that cover the same time */
+	bool several_zones;    /* its offset from UTC changes */
 };
 
 /* One block of trace_bytes() without pointers, so that it can be sent to the simulator. */

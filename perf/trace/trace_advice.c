@@ -107,9 +107,11 @@ static void rate(struct field *field, bool after_date)
 		                 2 * matches(name, "arriv|submit|creat|queued|receiv") +
 		                 matches(name, "start|begin");
 	if (field->as_time < 10 && !matches(name, "status|code|port|bytes|size|id$"))
-		field->as_work = 1 + fraction + 4 * (kind == TRACE_DURATION) +
+		field->as_work = 1 + fraction * (1 + matches(field->value, "[1-9]")) +
+		                 4 * (kind == TRACE_DURATION) +
 		                 2 * matches(name, "time|sec|(^|[^a-z])[mun]?s\\W?$") +
-		                 4 * matches(name, "dur|elapsed|latency|taken|took|work|run");
+		                 4 * matches(name, "dur|elapsed|latency|taken|took|work|run") +
+		                 matches(name, "^(elapsed|duration)$");
 }
 
 static void suggest(const struct sample *sample, char *advice, size_t room)
@@ -142,6 +144,13 @@ static void suggest(const struct sample *sample, char *advice, size_t room)
 		    "  trace_work = %s\nThis guesses that the time is a request's arrival. Most "
 		    "web servers log its completion; then write:\n  ; trace_time = %s - %s\n",
 		    work->term, time->term, work->term);
+	else
+		sentence_append(
+		    advice, room,
+		    "No column looks like a duration; set trace_work or consume_time yourself.\n");
+	sentence_append(advice, room,
+	                "docs/capacity.md has the exact lines for Apache (in us), nginx, SWF and "
+	                "other formats.\n");
 }
 
 void trace_file_advise(const struct trace_request *request, char *advice, size_t room)
@@ -158,6 +167,11 @@ void trace_file_advise(const struct trace_request *request, char *advice, size_t
 		trace_table_clean(field[1].name);
 		rate(field, i > 0 && trace_cell_kind(field[-1].value) == TRACE_DATE &&
 		                trace_cell_kind(field->value) == TRACE_DURATION);
+		/* An unnamed whole number is more often a status, or the size after it. */
+		if (field->as_work == 1 && sample->table.layout.numbered && sample->count > 5 &&
+		    (i + 1 < sample->count ||
+		     matches(field[-1].value, "^(20[0-6]|30[1-8]|40[0-4]|50[0-4])$")))
+			field->as_work = 0;
 		sentence(line, sizeof(line), "%-24s %s", field->name, field->value);
 		trace_table_clean(line);
 		if (i <= LISTED_MAX)

@@ -20,7 +20,7 @@
 
 #define DAY_NS    (86400 * DMONITOR_NS_PER_S)
 #define LATEST_NS (DAY_NS * 365 * 285)
-#define SOURCE    "# has_dates first_ns resolution_ns skipped:"
+#define SOURCE    "# has_dates first_ns resolution_ns skipped overlaps zones:"
 
 const char *const trace_keys[TRACE_ROLES] = { "trace_time", "trace_work", "trace_size" };
 const char *const trace_written_columns[TRACE_ROLES] = { "time_ns * 1 ns", "work_ns * 1 ns",
@@ -91,6 +91,9 @@ int trace_column_read(enum trace_role role, const char *text, struct trace_colum
 	if (none ? role != TRACE_TIME
 	         : read_term(role, text, strlen(text), &column->whole) || column->count > 0)
 		return 0;
+	if (none)
+		return sentence(wrong, KEYS_SENTENCE_BYTES,
+		                "a trace needs trace_time, which must be %s", forms[role]);
 	return sentence(wrong, KEYS_SENTENCE_BYTES, "%s is \"%s\"; with a trace, it must be %s",
 	                trace_keys[role], text, forms[role]);
 }
@@ -100,6 +103,7 @@ struct style {
 	struct csv_marks marks[TRACE_NAMES_MAX];
 	bool has_whole[TRACE_NAMES_MAX];      /* a number has neither point nor comma */
 	bool assumes_points[TRACE_NAMES_MAX]; /* 1.234 is a fraction, although no number shows it */
+	bool has_padded[TRACE_NAMES_MAX];     /* a number has fixed decimals, as in 0.120 */
 	uint32_t order_lines[2]; /* the first on which a number above 12 shows each order */
 	int first_date[2];
 	bool several_dates;
@@ -116,7 +120,8 @@ struct reader {
 	bool has_zone;
 	struct trace_zone zone;      /* of the latest timestamp */
 	int64_t stamp_ns, offset_ns; /* of the current row's timestamp */
-	int64_t first_stamp_ns, earliest_ns;
+	int64_t first_stamp_ns, earliest_ns, previous_stamp_ns;
+	struct trace_joints rises, falls; /* of the timestamps, in the order of the file */
 	struct trace *trace;
 	struct trace_table table;
 };
@@ -139,6 +144,9 @@ static void survey_cell(struct reader *reader, size_t i)
 	int date[2];
 	if (reader->terms[i]->unit > 0) {
 		csv_value_learn(cell, &style->marks[i]);
+		const char *point = reader->table.uneven ? strchr(cell, '.') : NULL;
+		style->has_padded[i] |=
+		    point != NULL && strlen(point) > 3 && point[strlen(point) - 1] == '0';
 		style->has_whole[i] =
 		    style->has_whole[i] || (strpbrk(cell, ".,") == NULL && strcmp(cell, "0") != 0 &&
 		                            *cell != '-' && csv_value_is_number(cell));
@@ -194,6 +202,9 @@ static const char *read_number(struct reader *reader, size_t i, int64_t *value)
 		    "is ambiguous: it may have a decimal or a thousands separator; export numbers "
 		    "without thousands separators, and with other than three decimals");
 	const char *cause = trace_cell_number(cell, marks, reader->terms[i]->unit, value);
+	if (cause == NULL && *value > 0 && reader->style.has_padded[i] && strchr(cell, '.') == NULL)
+		return "lacks the decimals of the other rows, so the line has a field too few or "
+		       "too many";
 	if (cause != NULL && trace_cell_kind(cell) >= TRACE_DURATION)
 		return "is a date, time or duration, which needs no unit; remove the unit from the "
 		       "key";
@@ -220,6 +231,8 @@ static const char *read_timestamp(struct reader *reader, const char *cell, int64
 	if (reader->has_zone && strcmp(reader->zone.name, zone.name) != 0)
 		return doubt(reader, "is ambiguous: its time zone cannot be related to that of the "
 		                     "first row; give every time an offset such as +01:00");
+	reader->trace->source.several_zones |=
+	    reader->has_zone && reader->zone.offset_ns != zone.offset_ns;
 	reader->has_zone = true;
 	reader->zone = zone;
 	return NULL;
@@ -281,6 +294,11 @@ static void note_time(struct reader *reader, int64_t stamp_ns, int64_t arrival_n
 	struct trace_source *source = &reader->trace->source;
 	if (reader->trace->count == 0)
 		reader->first_stamp_ns = stamp_ns;
+	else if (stamp_ns != reader->previous_stamp_ns)
+		trace_joints_add(stamp_ns > reader->previous_stamp_ns ? &reader->rises
+		                                                      : &reader->falls,
+		                 reader->line);
+	reader->previous_stamp_ns = stamp_ns;
 	if (reader->trace->count == 0 || arrival_ns < reader->earliest_ns) {
 		reader->earliest_ns = arrival_ns;
 		source->first_ns = arrival_ns + reader->offset_ns;
@@ -298,19 +316,19 @@ static void note_time(struct reader *reader, int64_t stamp_ns, int64_t arrival_n
 /* A stored copy describes its log in a comment. */
 static void read_source(const char *text, struct trace_source *source)
 {
-	int64_t numbers[4];
+	int64_t numbers[6];
 	if (strncmp(text, SOURCE, strlen(SOURCE)) != 0)
 		return;
 	text += strlen(SOURCE);
-	for (size_t i = 0; i < 4; i++) {
+	for (size_t i = 0; i < 6; i++) {
 		char *end;
 		numbers[i] = strtoll(text, &end, 10);
 		if (end == text || numbers[i] > LATEST_NS || numbers[i] < (i == 1 ? -LATEST_NS : 0))
 			return;
 		text = end;
 	}
-	*source =
-	    (struct trace_source){ numbers[0] != 0, numbers[1], numbers[2], (size_t)numbers[3] };
+	*source = (struct trace_source){ numbers[0] != 0,    numbers[1],      numbers[2],
+		                         (size_t)numbers[3], numbers[4] != 0, numbers[5] != 0 };
 }
 
 static int convert_row(struct reader *reader)
@@ -350,6 +368,26 @@ static uint64_t digest_number(uint64_t digest, int64_t number)
 	return digest_bytes(digest, &bytes, sizeof(bytes));
 }
 
+/* Whether the sorted rows alternate between joined files. Without headers, a file begins where an
+ * otherwise ordered log jumps in the other direction. */
+static bool parts_overlap(const struct reader *reader)
+{
+	const struct trace *trace = reader->trace;
+	const struct trace_joints *joints = reader->table.headers.count > 0 ? &reader->table.headers
+	                                    : reader->falls.count <= reader->rises.count
+	                                        ? &reader->falls
+	                                        : &reader->rises;
+	size_t changes = 0;
+	for (size_t row = 1; row < trace->count && joints->count <= TRACE_JOINTS_MAX; row++) {
+		bool changed = false;
+		for (size_t i = 0; i < joints->count; i++)
+			changed |= (trace->rows[row - 1].line < joints->lines[i]) !=
+			           (trace->rows[row].line < joints->lines[i]);
+		changes += changed;
+	}
+	return changes > 10 * joints->count + trace->count / 100;
+}
+
 /* Sort the rows, start them at 0, and compute the totals. */
 static int complete(const struct reader *reader)
 {
@@ -367,6 +405,7 @@ static int complete(const struct reader *reader)
 	/* Numbers count as epoch times from 1990 to 2100. */
 	const int64_t year = 1970 + first.time_ns / (365 * DAY_NS);
 	trace->source.has_dates = reader->terms[0]->unit == 0 || (year >= 1990 && year < 2100);
+	trace->source.overlaps = parts_overlap(reader);
 	trace->source.skipped = reader->table.bad_rows;
 	read_source(reader->table.request->text.bytes, &trace->source);
 	trace->has_work = reader->starts[TRACE_WORK + 1] > reader->starts[TRACE_WORK];
@@ -464,11 +503,11 @@ static int read_log(struct reader *reader, struct trace_request *request)
 		return complete(reader);
 	}
 	if (bad < all)
-		sentence_append(request->error, TRACE_ERROR_BYTES,
-		                ". This is the first of %zu bad row%s in %zu; trace_bad_rows = %zu "
-		                "%% would skip %s",
-		                bad, sentence_s(bad), all, (100 * bad + all - 1) / all,
-		                bad == 1 ? "it" : "them");
+		sentence_append(
+		    request->error, TRACE_ERROR_BYTES,
+		    ". The log has %zu bad row%s in %zu; trace_bad_rows = %zu %% would skip %s",
+		    bad, sentence_s(bad), all, (100 * bad + all - 1) / all,
+		    bad == 1 ? "it" : "them");
 	else
 		sentence_append(request->error, TRACE_ERROR_BYTES, ". No row can be read");
 	return EINVAL;
@@ -492,8 +531,9 @@ int trace_file_parse(struct trace_request *request, struct trace **trace)
 
 void trace_file_write(const struct trace *trace, FILE *out)
 {
-	fprintf(out, SOURCE " %d %" PRId64 " %" PRId64 " %zu\n", trace->source.has_dates,
-	        trace->source.first_ns, trace->source.resolution_ns, trace->source.skipped);
+	fprintf(out, SOURCE " %d %" PRId64 " %" PRId64 " %zu %d %d\n", trace->source.has_dates,
+	        trace->source.first_ns, trace->source.resolution_ns, trace->source.skipped,
+	        trace->source.overlaps, trace->source.several_zones);
 	fprintf(out, "time_ns%s%s\n", trace->has_work ? ",work_ns" : "",
 	        trace->has_size ? ",size_bytes" : "");
 	for (const struct trace_row *row = trace->rows; row < trace->rows + trace->count; row++) {

@@ -52,6 +52,9 @@ static const char *unpack(FILE *file, unsigned char *packed, size_t length, stru
 		stream.avail_out = CHUNK_BYTES;
 		status = inflate(&stream, Z_NO_FLUSH);
 		cause = append(input, chunk, CHUNK_BYTES - stream.avail_out);
+		for (; status == Z_STREAM_END && stream.avail_in > 0 && *stream.next_in == 0;
+		     stream.avail_in--)
+			stream.next_in++; /* padding */
 		if (stream.avail_in == 0)
 			stream.avail_in =
 			    (uInt)fread(stream.next_in = packed, 1, CHUNK_BYTES, file);

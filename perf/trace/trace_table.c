@@ -51,6 +51,12 @@ bool trace_table_reject(struct trace_table *table, size_t line)
 	return earliest;
 }
 
+void trace_joints_add(struct trace_joints *joints, size_t line)
+{
+	if (joints->count++ < TRACE_JOINTS_MAX)
+		joints->lines[joints->count - 1] = line;
+}
+
 /* The length of ${prefix} if ${text} starts with it; otherwise 0. */
 static size_t starts(const char *text, const char *prefix)
 {
@@ -69,11 +75,33 @@ static bool starts_value(const char *cell)
 	return isdigit((unsigned char)cell[cell[0] == '[']);
 }
 
+/* Whether ${word} belongs to a time of day before it. A zone's name cannot be told from GET or PUT,
+ * so only the common zones with daylight saving time count. */
+static bool continues_time(const char *word)
+{
+	char padded[16];
+	sentence(padded, sizeof(padded), " %.8s ", word);
+	return ((*word == '+' || *word == '-') && strspn(word + 1, "0123456789:") >= 4) ||
+	       strcasestr(" AM PM GMT BST CET CEST EET EEST EST EDT CST CDT MST MDT PST PDT ",
+	                  padded) != NULL;
+}
+
+/* In a raw log, a value may have a label, as in rt=0.120, and a time of day may span fields. */
 static size_t copy_named(const struct trace_table *table, size_t name, char cell[TRACE_CELL_BYTES])
 {
-	const long index = table->layout.indices[name];
-	return trace_line_cell(
-	    &table->line, (size_t)(index < 0 ? (long)table->line.count + index : index - 1), cell);
+	const long number = table->layout.indices[name];
+	size_t index = (size_t)(number < 0 ? (long)table->line.count + number : number - 1);
+	const size_t length = trace_line_cell(&table->line, index, cell);
+	char word[TRACE_CELL_BYTES];
+	if (!table->layout.numbered || table->layout.separator != ' ')
+		return length;
+	const char *label_end = isalpha((unsigned char)*cell) ? strchr(cell, '=') : NULL;
+	if (label_end != NULL)
+		memmove(cell, label_end + 1, strlen(label_end));
+	while (cell[strspn(cell, "0123456789")] == ':' &&
+	       trace_line_cell(&table->line, ++index, word) > 0 && continues_time(word))
+		sentence_append(cell, TRACE_CELL_BYTES, " %s", word);
+	return strlen(cell);
 }
 
 /* Programs such as NumPy write their header as a comment. */
@@ -158,6 +186,8 @@ static int use_header(struct trace_table *table, const struct trace_layout *layo
 		return trace_table_fail(table, layout->line,
 		                        "two columns are called \"%s\"; rename one",
 		                        layout->repeated);
+	if (table->at != NULL)
+		trace_joints_add(&table->headers, layout->line);
 	table->layout = *layout;
 	table->at = next_line(layout->header);
 	table->number = layout->line + 1;
@@ -186,9 +216,21 @@ void trace_table_split(struct trace_table *table, const char *text)
 	                                                              : TRACE_MANY_LINES);
 }
 
+/* The rulers and the row count that psql, mysql and sacct print. */
+static bool is_decoration(const char *text)
+{
+	const char *after = text + strspn(text, "(0123456789");
+	if (*after == ' ' && after > text)
+		return starts(after, *text == '(' ? " row" : " rows in set") > 0;
+	return starts(text + (*text == '+'), "--") &&
+	       strchr("\r\n", text[strspn(text, "-+| ")]) != NULL;
+}
+
 /* A spreadsheet's #N/A is not a comment. */
 static bool is_comment(const struct trace_layout *layout, const char *text)
 {
+	if (is_decoration(text))
+		return true;
 	if (*text == '#')
 		return starts(layout->header, FIELDS)
 		           ? !starts(text, FIELDS)
@@ -241,7 +283,9 @@ static size_t rate_layout(struct trace_table *table, const char **typical)
 		if (rating > 0)
 			votes = table->line.count == layout->fields ? votes + 1 : votes - 1;
 	}
-	layout->json = objects > 0 && (4 * objects >= lines || strchr("{[", *start) != NULL);
+	layout->json =
+	    objects > 0 && (4 * objects >= lines ||
+	                    (strchr("{[", *start) != NULL && !starts(table->names[0], "column ")));
 	lines = 0;
 	for (const char *text = start; best > 0 && text < *typical; text = next_line(text)) {
 		const size_t rating = rate_line(table, text);
@@ -427,6 +471,28 @@ static int try_header(struct trace_table *table, const char *text, size_t number
 	           : ENOENT;
 }
 
+/* Whether the current line is a header with none of the known names: all its fields are words. */
+static bool is_foreign_header(const struct trace_table *table)
+{
+	char cell[TRACE_CELL_BYTES];
+	for (size_t i = 0; i < table->line.count; i++) {
+		if (trace_line_cell(&table->line, i, cell) > 0
+		        ? trace_cell_kind(cell) != TRACE_TEXT || csv_value_is_missing(cell)
+		        : i > 0)
+			return false;
+	}
+	return table->line.count > 1 && table->rows > 0;
+}
+
+static const char *find_defect(const struct trace_table *table)
+{
+	const struct trace_line *line = &table->line;
+	if (table->layout.ragged && *line->end == '\0' && line->count < table->first_fields &&
+	    !table->uneven)
+		return "the last line is incomplete";
+	return is_two_rows(table) ? GLUED : line->defect;
+}
+
 static int read_row(struct trace_table *table, const char *text)
 {
 	const struct trace_line *line = &table->line;
@@ -434,7 +500,7 @@ static int read_row(struct trace_table *table, const char *text)
 	const char *time = table->cells + table->used + sizeof(uint32_t);
 	bool usual = true;
 	const char *end = copy_row(table, text, &usual);
-	const char *defect = is_two_rows(table) ? GLUED : line->defect;
+	const char *defect = find_defect(table);
 	const size_t count = line->count;
 	const bool fits = has_all_fields(table) && defect == NULL;
 	int failure = advance(table, text);
@@ -445,10 +511,17 @@ static int read_row(struct trace_table *table, const char *text)
 	                         !starts_value(line->fields[0].text) &&
 	                         memmem(table->request->text.bytes, table->title_bytes,
 	                                line->fields[0].text, line->fields[0].length) != NULL;
+	const bool foreign = titled && fits && !known_title && is_foreign_header(table);
 	if (titled && (failure = try_header(table, text, number, known_title)) != ENOENT)
 		return failure;
 	if (starts(text, "# ") && (count == 1 || *time == '#'))
 		return 0;
+	if (foreign)
+		return use_header(table, &(struct trace_layout){ .line = number });
+	/* Decoded as UTF-16, a whole UTF-8 file is one long line. */
+	if (!usual && count == 1 && table->request->text.converted && table->at - text > 500)
+		return trace_table_fail(
+		    table, number, "another encoding begins here; save each joined file as UTF-8");
 	if (starts(text, "\x1f\x8b"))
 		return trace_table_fail(table, number,
 		                        "gzip data begins here; join files with zcat -f");
@@ -456,6 +529,7 @@ static int read_row(struct trace_table *table, const char *text)
 	                    ? table->titles + 1
 	                    : 0;
 	if (fits && !known_title) {
+		table->uneven |= table->first_line > 0 && count != table->first_fields;
 		table->first_line = table->first_line > 0 ? table->first_line : number;
 		table->first_fields = count;
 		table->used = (size_t)(end - table->cells);

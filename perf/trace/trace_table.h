@@ -21,6 +21,14 @@ struct trace_layout {
 	bool has_value, after_value;   /* the line has a number or date; one precedes the names */
 };
 
+/* Lines on which a joined file may begin. Only the first few are kept. */
+enum { TRACE_JOINTS_MAX = 64 };
+struct trace_joints {
+	size_t count, lines[TRACE_JOINTS_MAX];
+};
+
+void trace_joints_add(struct trace_joints *joints, size_t line);
+
 struct trace_table {
 	/* Set by the caller, who also frees ${cells}. */
 	const struct trace_request *request;
@@ -28,6 +36,8 @@ struct trace_table {
 	size_t name_count;
 	/* A part ends before a header with another layout. */
 	struct trace_layout layout;
+	struct trace_joints headers; /* after the first */
+	bool uneven;                 /* the rows differ in their number of fields */
 	const char *at;
 	size_t number;      /* of the line at ${at} */
 	size_t title_bytes; /* before the first header */

@@ -74,7 +74,28 @@ def test_each_format_of_the_manual_arrives_at_ten_and_takes_two_seconds():
         done = execute("run", "-o", f"out{n}", "--no-plots", "--set", "duration=5 s", "mine.ini")
         same(done.returncode, 0, done.stderr)
         source, _, row = pathlib.Path(*glob.glob(f"{folder}/out{n}/latest/trace-*/log")).read_text().splitlines()
-        same((int(source.split()[-3]) % (86400 * 10**9), row), (36000 * 10**9, "0,2000000000"), log)
+        same((int(source.split(":")[1].split()[1]) % (86400 * 10**9), row), (36000 * 10**9, "0,2000000000"), log)
+
+
+def test_decorations_labels_and_padding_do_not_change_the_rows():
+    expected = digest(plan("t,w\n0,120\n3600,250\n", KEYS))
+    raw = "trace_time = column 1 + column 2\ntrace_work = column -1 * 1 s\n"
+    for log, keys in [(" t | w\n---+---\n 0 | 120\n 3600 | 250\n(2 rows)\n", KEYS),
+                      ("+--+--+\n|t|w|\n+--+--+\n|0|120|\n|3600|250|\n+--+--+\n2 rows in set (0.00 sec)\n", KEYS),
+                      (gzip.compress(b"t,w\n0,120\n3600,250\n") + bytes(512), KEYS),
+                      ("2026-01-31 12:30:00 PM rt=0.120\n2026-01-31 1:30:00 PM rt=0.250\n", raw),
+                      ("2026-10-25 02:30:00 +0200 0.120\n2026-10-25 02:30:00 +0100 0.250\n", raw)]:
+        same(digest(plan(log, keys)), expected, log)
+
+
+def test_other_columns_are_never_read_as_the_work():
+    rows, raw = "t,w,bytes\n" + "1,2,300\n" * 200, "trace_time = column 1 * 1 s\ntrace_work = column -1 * 1 s\n"
+    for log, keys, cause in [(rows + "time,size,ms\n2,300,2\n", KEYS + "trace_bad_rows = 5 %", "another header"),
+                             (rows.encode("utf-16") + rows.encode(), KEYS + "trace_bad_rows = 5 %", "another encoding"),
+                             ("1 GET 512 2\n2 GET 512 2\n3 GET 512", raw, "last line is incomplete"),
+                             ("1 GET 512\n2 GET 512 0.120\n3 GET 512 0.125\n", raw, "a field too few")]:
+        done = plan(log, keys)
+        true(done.returncode == 2 and cause in done.stderr, done.stderr)
 
 
 def test_suggested_lines_can_be_pasted():
@@ -82,7 +103,7 @@ def test_suggested_lines_can_be_pasted():
         for keys in "", "trace_time = absent":
             advice = plan(log, keys).stderr
             lines = re.findall(r"^  (trace_\w+ = .*)", advice, re.M)
-            true(len(lines) == 2 and "guesses" in advice and "has these columns" in advice, advice)
+            true(len(lines) == 2 - ("No column looks" in advice) and "guesses" in advice and "has these columns" in advice, advice)
             digest(plan(log, "\n".join(lines)))
     advice = plan("id;epoch;duration_us;bytes\n7;1769853600123;45;512\n", "").stderr
     true(re.search(r"bytes +512\n.*\n  trace_time = epoch \* 1 ms\n  trace_work = duration_us \* 1 us", advice), advice)

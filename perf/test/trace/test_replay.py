@@ -240,7 +240,7 @@ def test_bad_keys_and_files_are_refused():
     with open(f"{folder}/huge.csv", "wb") as file:
         file.truncate((1 << 30) + 1)
     for keys, expected in [
-            ("trace = log.csv", 'a.ini:8: trace_time is "none"'),
+            ("trace = log.csv", 'a.ini:8: a trace needs trace_time'),
             (TRACE.replace(" * 1 ms", ""), "needs its unit"),
             (TRACE.replace("at *", "user *"), 'log.csv:2: column "user": "x" is not a number'),
             (TRACE.replace("log", "absent"), "absent.csv: cannot read the trace: No such file"),

@@ -329,7 +329,7 @@ static void bad_rows_are_counted(void **state)
 	assert_non_null(strstr(parse_numbers("t;work time\n1;9\n2;1.234\n"), "is ambiguous"));
 	bad_rows_ppm--;
 	assert_string_equal(parse_numbers(text),
-	                    "log:3: column \"work time\": \"-1\" is negative. This is the first of "
+	                    "log:3: column \"work time\": \"-1\" is negative. The log has "
 	                    "4 bad rows in 8; trace_bad_rows = 50 % would skip them");
 	bad_rows_ppm = 0;
 	text = "a 1769853600 5\na 1769853601 5a 1769853602 7\na 1769853603 5\n";
