@@ -16,6 +16,8 @@ static void write_panel(const struct periods *periods, size_t panel, struct char
 	chart_page_block(page, "periods", "x,period,labelled,requests,consumers,missed");
 	for (size_t i = 0; i < periods->count; i++) {
 		const struct period *period = &periods->all[i];
+		if (period->hopeless)
+			chart_page_number(page, "hopeless", 1);
 		fprintf(page->data, "%zu,%s,%d,%zu,%.0f,%d\n", i + 1,
 		        periods_name(periods, i, name), (periods->number + (int64_t)i) % *step == 0,
 		        period->end - period->first,

@@ -380,7 +380,8 @@ static void print_estimates(const struct job *job, bool conditions, FILE *out)
 {
 	for (size_t i = 0; i < job->matrix->point_count; i++) {
 		struct findings findings = { .count = 0 };
-		if (job->matrix->points[i].probe.estimate != ESTIMATE_NONE)
+		if (job->matrix->points[i].probe.estimate != ESTIMATE_NONE &&
+		    !job->suite->settings.quick)
 			findings_of_estimate(&findings, job->suite, &job->matrix->points[i],
 			                     conditions);
 		show_notes_findings(&findings, SHOW_LEAD, "", TEXT_TABLE_TEXT, out);

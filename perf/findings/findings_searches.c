@@ -12,6 +12,20 @@
 #include "perf/scenario/trace_rules.h"
 #include "perf/search/search_text.h"
 
+/* Whether many closely spaced rows arrive, or finish, within the same 10 ms of each second. This
+ * finds whole seconds that are mixed with exact times, or that a periodic flush has stamped. */
+static bool crowds_in_seconds(const struct trace *trace, bool at_finish)
+{
+	enum { BINS = 200, BIN_NS = DMONITOR_NS_PER_S / BINS };
+	size_t bins[BINS] = { 0 }, most = 0;
+	for (const struct trace_row *row = trace->rows + 1; row < trace->rows + trace->count; row++)
+		bins[(row->time_ns + (at_finish ? row->work_ns : 0)) / BIN_NS % BINS] +=
+		    row->time_ns - row[-1].time_ns < DMONITOR_NS_PER_S / 10;
+	for (size_t i = 0; i < BINS; i++)
+		most = MAX(most, bins[i] + bins[(i + 1) % BINS]);
+	return most > 20 + trace->count / 8;
+}
+
 /* The step to which the log's times seem to be rounded, or 0 if few rows share a step. */
 static int64_t rounding_ns(const struct trace *trace)
 {
@@ -25,9 +39,12 @@ static int64_t rounding_ns(const struct trace *trace)
 			least_gap_ns = gap_ns;
 	}
 	/* A clock's ticks need not be whole multiples of one step. */
-	return 2 * ties > trace->count      ? MAX(least_gap_ns, trace->source.resolution_ns)
-	       : 200 * close > trace->count ? trace->source.resolution_ns
-	                                    : 0;
+	const int64_t step_ns = MAX(2 * ties > trace->count ? least_gap_ns : 0,
+	                            200 * close > trace->count ? trace->source.resolution_ns : 0);
+	return step_ns < DMONITOR_NS_PER_S / 4 &&
+	               (crowds_in_seconds(trace, false) || crowds_in_seconds(trace, true))
+	           ? DMONITOR_NS_PER_S
+	           : step_ns;
 }
 
 /* The estimate shows whether the rounding matters. Without one, its size must decide. */
@@ -39,7 +56,8 @@ static void add_rounding(struct findings *findings, const struct suite *suite,
 	const double share =
 	    (double)step_ns / (double)(limit_ns > 0 ? limit_ns : DMONITOR_NS_PER_S);
 	char step[UNITS_TEXT_BYTES], other[SEARCH_TEXT_BYTES] = "";
-	if (step_ns <= point->factors.trace_spread_ns || share <= 0.01)
+	if (step_ns <= point->factors.trace_spread_ns || share <= 0.01 ||
+	    search_is_of(point->scenario, "trace_spread"))
 		return;
 	const int64_t rank = estimate_rank(suite, point, step_ns);
 	if (rank < 0 ? share < 0.1
@@ -51,7 +69,7 @@ static void add_rounding(struct findings *findings, const struct suite *suite,
 		search_text_candidate(point, rank, other);
 	units_print_set_time((double)step_ns, step);
 	findings_add(findings, FINDING_CONDITION,
-	             "%sThe log's timestamps are coarse (steps of %s), so the requests of each "
+	             "%sThe log's timestamps look coarse (steps of %s), so the requests of each "
 	             "step are replayed as a burst. "
 	             "If the times were rounded, set trace_spread = %s%s%s.",
 	             *other != '\0' ? name : "", step, step,
@@ -63,10 +81,16 @@ static void add_log(struct findings *findings, const struct suite *suite, const 
 {
 	const struct replay replay = replay_of(&point->factors);
 	const struct trace *trace = replay.trace;
+	if (trace != NULL && trace->missing && point->factors.is_probe)
+		findings_add(findings, FINDING_CONDITION,
+		             "The copy of %s was deleted, so the assumptions about this log cannot "
+		             "be checked; see the original report.",
+		             trace_name(&point->factors));
 	if (trace == NULL || trace->missing)
 		return;
 	const size_t skipped = trace->source.skipped;
 	size_t idle = 0;
+	double least_ns = INFINITY;
 	add_rounding(findings, suite, point, name);
 	if (skipped > 0)
 		findings_add(findings, FINDING_CONDITION,
@@ -74,9 +98,21 @@ static void add_log(struct findings *findings, const struct suite *suite, const 
 		             "requests, the true load is higher; "
 		             "correct them, or raise trace_volume.",
 		             skipped, skipped + trace->count, trace_name(&point->factors));
-	for (size_t i = 0; i < trace->count && replay.has_work; i++)
+	if (trace->source.overlaps)
+		findings_add(findings, FINDING_CONDITION,
+		             "%s has parts that overlap in time. They are replayed together, like "
+		             "the logs of several servers. If they repeat requests or restart the "
+		             "clock, the load is too high; use one part.",
+		             trace_name(&point->factors));
+	for (size_t i = 0; i < trace->count && replay.has_work; i++) {
 		idle += trace->rows[i].work_ns == 0;
-	if (2 * idle > trace->count)
+		least_ns = trace->rows[i].work_ns > 0
+		               ? fmin(least_ns, (double)trace->rows[i].work_ns)
+		               : least_ns;
+	}
+	/* Rounding down loses half a unit per row, which must be 5 % of the work to matter. */
+	if (50 * idle > trace->count &&
+	    10 * least_ns * (double)trace->count > trace_total_work_ns(trace, 0, trace->count))
 		findings_add(findings, FINDING_CONDITION,
 		             "The work is 0 in %zu of the %zu rows of %s. If the durations were "
 		             "rounded down, the true load is higher; "
@@ -84,24 +120,53 @@ static void add_log(struct findings *findings, const struct suite *suite, const 
 		             idle, trace->count, trace_name(&point->factors));
 }
 
-/* Returns whether the mean load exceeds the pool of ${point}, which has met its limits. */
+/* Returns whether the log ends with a load that exceeds the pool of ${point}: as a whole, without
+ * a few early rows, or in its last tenth. */
 static bool add_excess(struct findings *findings, const struct point *point, const char *name)
 {
 	const struct factors *factors = &point->factors;
-	const double window_ns = (double)factors->duration_ns;
-	const double work_ns = trace_rules_work_ns(factors, 0, factors->duration_ns);
-	char span[UNITS_TEXT_BYTES];
-	if (work_ns <= window_ns || factors->trace_rows->missing)
+	const struct replay replay = replay_of(factors);
+	if (replay.trace == NULL || replay.trace->missing)
 		return false;
-	units_print_time(window_ns, span);
-	findings_add(
-	    findings, FINDING_CONDITION,
-	    "%sThis holds only if the traffic stops where the log ends, after %s%s. If it "
-	    "continues, a pool of %" PRId64
-	    " cannot keep up: the mean load needs at least %.0f consumers. Use a longer log.",
-	    name, span, search_is_one_burst(point, window_ns) ? " (shorter than the limit)" : "",
-	    factors->consumers, ceil(work_ns / window_ns * (double)factors->consumers));
-	return true;
+	const int64_t end_ns = factors->duration_ns,
+	              limit_ns = search_limits(point->scenario).longest_ns;
+	const size_t first = replay_rows_before(&replay, 0),
+	             rows = replay_rows_before(&replay, end_ns) - first;
+	const int64_t spans_ns[] = { end_ns, end_ns - replay_time_ns(&replay, first + rows / 100),
+		                     MIN(MAX(end_ns / 10, limit_ns), end_ns) };
+	for (size_t i = 0; i < sizeof(spans_ns) / sizeof(spans_ns[0]); i++) {
+		const double load = trace_rules_work_ns(factors, end_ns - spans_ns[i], end_ns) /
+		                    (double)spans_ns[i];
+		char span[UNITS_TEXT_BYTES];
+		if (load <= 1)
+			continue;
+		units_print_time((double)spans_ns[i], span);
+		findings_add(
+		    findings, FINDING_CONDITION,
+		    "%sThis holds only if the traffic stops where the log ends. If it continues as "
+		    "in the last %s%s, a pool of %" PRId64
+		    " cannot keep up: that load needs at least %.0f consumers. Use a longer log.",
+		    name, span, spans_ns[i] < limit_ns ? " (shorter than the limit)" : "",
+		    factors->consumers, ceil(load * (double)factors->consumers));
+		return true;
+	}
+	return false;
+}
+
+/* For a search in which no value passes. */
+static void add_floor(struct findings *findings, const struct point *point, const char *name)
+{
+	const struct replay replay = replay_of(&point->factors);
+	if (estimate_applies(point) && replay.volume >= 1 && point->factors.trace_spread_ns == 0 &&
+	    search_is_of(point->scenario, "consumers") &&
+	    estimate_serve(point, replay_rows_before(&replay, 0),
+	                   replay_rows_before(&replay, point->factors.duration_ns), NULL, 0)
+	            .ratio > 1)
+		findings_add(
+		    findings, FINDING_CONDITION,
+		    "%sNo number of consumers can help, because the work or the puts alone exceed "
+		    "the limit. Raise the limit or, for slow puts, add producers.",
+		    name);
 }
 
 static void add_conditions(struct findings *findings, const struct search_answer *answer,
@@ -116,10 +181,25 @@ static void add_conditions(struct findings *findings, const struct search_answer
 		             "run before any limit is missed. "
 		             "Raise %s, unless it is a deadline.",
 		             name, failing->cut_by, failing->cut_by);
-	if (passing == NULL)
+	if (passing == NULL) {
+		add_floor(findings, point, name);
 		return;
-	add_excess(findings, point, name);
-	if (passing->overflow > 0)
+	}
+	if (failing != NULL && failing->verdict.passed && point->factors.auto_duration &&
+	    !search_is_one_burst(point, (double)point->factors.duration_ns) &&
+	    trace_rules_overloads(&failing->point->factors))
+		findings_add(
+		    findings, FINDING_CONDITION,
+		    "%sThe mean load decides this answer, which assumes that the traffic "
+		    "continues. If the log is one batch, set duration to the time between batches.",
+		    name);
+	else
+		add_excess(findings, point, name);
+	if (failing != NULL && failing->overflow > 0 && search_is_of(point->scenario, "capacity"))
+		findings_add(findings, FINDING_CAVEAT,
+		             "Items that arrive at the same instant all count as waiting, even if "
+		             "consumers are idle.");
+	if (passing->overflow > (double)point->factors.consumers)
 		findings_add(
 		    findings, FINDING_CONDITION,
 		    "%sUp to %.0f items waited outside the full buffer, because a put blocks. "
@@ -130,7 +210,7 @@ static void add_conditions(struct findings *findings, const struct search_answer
 		             "trace_speed moves bursts closer together, but does not enlarge them. "
 		             "To plan for more requests, use trace_volume.");
 	if (replay_of(&point->factors).volume > 1)
-		findings_add(findings, FINDING_CAVEAT,
+		findings_add(findings, FINDING_CONDITION,
 		             "trace_volume enlarges every burst, including the random ones. For "
 		             "steady traffic, it overstates the consumers that growth needs.");
 }
@@ -139,10 +219,11 @@ static void add_periods(struct findings *findings, const struct periods *periods
 {
 	const struct point *point = periods->answer->passing->point;
 	const struct period *worst = periods->all;
-	size_t missed = 0, hopeless = 0;
+	size_t used = 0, missed = 0, hopeless = 0;
 	char when[PERIODS_NAME_BYTES], cell[UNITS_TEXT_BYTES], value[KEYS_TEXT_BYTES],
 	    text[FINDING_BYTES];
 	for (const struct period *at = periods->all; at < periods->all + periods->count; at++) {
+		used += at->end > at->first;
 		missed += at->actual.ratio > 1;
 		hopeless += at->hopeless;
 		worst = at->actual.ratio > worst->actual.ratio ? at : worst;
@@ -155,9 +236,16 @@ static void add_periods(struct findings *findings, const struct periods *periods
 	else
 		sentence(text, sizeof(text), "meets the limit overall, but misses it in %zu of",
 		         missed);
-	sentence_append(text, sizeof(text), " %zu %ss; the worst is %s, with %s.", periods->count,
-	                periods->unit, periods_name(periods, (size_t)(worst - periods->all), when),
+	sentence_append(text, sizeof(text), " %zu %ss%s; the worst is %s%s, with %s", used,
+	                periods->unit, used < periods->count ? " with requests" : "",
+	                periods_name(periods, (size_t)(worst - periods->all), when),
+	                point->scenario->trace->source.several_zones
+	                    ? " (in the time zone of the log's first row)"
+	                    : "",
 	                value);
+	if (point->scenario->expectations.count > 1)
+		sentence_append(text, sizeof(text), " for %s", worst->actual.limit->column->name);
+	sentence_append(text, sizeof(text), ".");
 	if (hopeless > 0)
 		sentence_append(
 		    text, sizeof(text),
@@ -189,7 +277,7 @@ static void add_replays(struct findings *findings)
 			passed &=
 			    expected->verdicts[k].point != point || expected->verdicts[k].passed;
 		findings_name(results, &results->points[i], name);
-		sentence_append(name, sizeof(name), " meets its limits. ");
+		sentence_append(name, sizeof(name), ": the limits are met. ");
 		said = said || (passed && add_excess(findings, point, name));
 	}
 }
@@ -219,6 +307,13 @@ void findings_add_searches(struct findings *findings)
 		if (periods != NULL) {
 			findings->periods[findings->period_count++] = periods;
 			add_periods(findings, periods, name);
+		} else if (!named && answer->passing != NULL && answer->next < 0 &&
+		           estimate_applies(answer->first) &&
+		           search_is_of(answer->first->scenario, "consumers")) {
+			findings_add(findings, FINDING_CAVEAT,
+			             "Figures per period need a latency limit, a much longer log, "
+			             "and runs that an ideal FIFO queue reproduces (no batches, "
+			             "polling or random work).");
 		}
 		simulated |= answer->first->factors.clock == RUN_CLOCK_VIRTUAL;
 		replayed |= replay_of(&answer->first->factors).has_work;
@@ -251,4 +346,6 @@ void findings_of_estimate(struct findings *findings, const struct suite *suite,
 		add_log(findings, suite, probe, "");
 	if (conditions && passes)
 		add_excess(findings, probe, "");
+	if (conditions && !passes)
+		add_floor(findings, probe, "");
 }

@@ -346,7 +346,7 @@ static const struct key scenario_keys[] = {
 	  .later = true, .random = true, .factor = FACTOR_VOLUME, .title = "volume %",
 	  .heading = "volume", .needs = TRAIT(TRACE),
 	  .help = "`300 %` replays three times the requests in the same time, and `50 %` a random "
-	          "half. A copy has its row's work and size, and arrives between that row's "
+	          "half. A copy has its row's work and size, and arrives among that row's "
 	          "neighbours." },
 	{ "trace_spread", SCENARIO(trace_spread_ns), TIME(0, DISTRIBUTION_MAX_NS),
 	  .sweepable = true, .fallback = "0", .later = true, .random = true, .title = "spread %",

@@ -62,8 +62,10 @@ static struct estimate judge(const struct expectations *limits, const struct his
 
 		                         : (double)histogram_quantile(seen, quantile);
 		if (value / fmax(limit->bound, 1) >= worst.ratio)
-			worst = (struct estimate){ limit, value, value / fmax(limit->bound, 1) };
+			worst = (struct estimate){ limit, value,
+				                   .ratio = value / fmax(limit->bound, 1) };
 	}
+	worst.work_ns = latencies[JOB].sum - latencies[WAIT].sum;
 	return worst;
 }
 

@@ -9,7 +9,8 @@
 struct estimate {
 	const struct expectation *limit; /* NULL without rows, or without a limit on latency */
 	double value_ns;
-	double ratio; /* of the value to the limit; the replay passes up to 1 */
+	double ratio;   /* of the value to the limit; the replay passes up to 1 */
+	double work_ns; /* of all rows */
 };
 
 /* Whether the queue models the runs of ${point}, and one of its limits if it has any. */

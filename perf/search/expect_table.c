@@ -128,6 +128,7 @@ void expect_table_judge(struct expect_table *table, struct expect_verdict *verdi
 		verdict->met += holds && !undecided && !inflated;
 		if (is_worse(cell, undecided, verdict)) {
 			verdict->cell = cell;
+			verdict->row = row;
 			verdict->at_least = ceiling > 0 && cell[0] != '\0';
 			verdict->undecided = undecided;
 		}
@@ -191,10 +192,11 @@ static void print_beside_limit(double value, double limit, char text[UNITS_TEXT_
 	text[length - (text[length - 1] == '.')] = '\0';
 }
 
-/* A search uses one unit throughout. Elsewhere, "6 s" is clearer than "0.00167 h". */
+/* "6 s" is clearer than "0.00167 h", but a search keeps one unit for as long as it can. */
 static bool suits_unit(const struct expect_verdict *verdict, double in_unit)
 {
-	return verdict->point->scenario->search.key != NULL || in_unit == 0 || in_unit >= 0.01;
+	return in_unit == 0 ||
+	       in_unit >= (verdict->point->scenario->search.key != NULL ? 1e-3 : 0.01);
 }
 
 void expect_table_name(const struct expect_verdict *verdict, char *text, size_t room_bytes)

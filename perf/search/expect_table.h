@@ -17,6 +17,7 @@ struct expect_verdict {
 	size_t met;       /* by so many; a run that failed meets nothing */
 	size_t waived;    /* of those: runs without a fairness index, because of fixed quotas */
 	const char *cell; /* the worst there is; NULL without runs */
+	size_t row;       /* of that cell */
 	bool at_least;    /* that cell is a lower bound */
 	bool undecided;   /* that lower bound meets it, but the true value may not */
 	bool inflated;    /* a run reached the operation rate only by filling its buffer */

@@ -16,7 +16,7 @@
 #define DAY_NS    (24 * HOUR_NS)
 
 /* A longer unit replaces one that gives more periods than this, or holds fewer limits. */
-enum { SHORT_PERIODS_MAX = 192, LIMITS_PER_PERIOD_MIN = 4 };
+enum { SHORT_PERIODS_MAX = 192, LIMITS_PER_PERIOD_MIN = 2 };
 
 static bool has_dates(const struct trace *trace)
 {
@@ -28,8 +28,9 @@ static void divide(struct periods *periods, const struct point *point, size_t fi
 {
 	const struct trace *trace = point->factors.trace_rows;
 	const int64_t origin_ns = has_dates(trace) ? trace->source.first_ns : 0;
+	const int64_t span_ns = trace->rows[end - 1].time_ns - trace->rows[first].time_ns;
 	const int64_t least_ns =
-	    MAX((trace->rows[end - 1].time_ns - trace->rows[first].time_ns) / SHORT_PERIODS_MAX,
+	    MAX(span_ns / SHORT_PERIODS_MAX,
 	        LIMITS_PER_PERIOD_MIN * search_limits(point->scenario).longest_ns);
 	const int64_t length_ns = least_ns <= MINUTE_NS ? MINUTE_NS
 	                          : least_ns <= HOUR_NS ? HOUR_NS
@@ -37,7 +38,8 @@ static void divide(struct periods *periods, const struct point *point, size_t fi
 	periods->length_ns = length_ns;
 	periods->unit = length_ns == MINUTE_NS ? "minute" : length_ns == HOUR_NS ? "hour" : "day";
 	periods->number = (origin_ns + trace->rows[first].time_ns) / length_ns;
-	for (size_t row = first; row < end && periods->count < PERIODS_MAX;) {
+	for (size_t row = first;
+	     row < end && span_ns >= length_ns && periods->count < PERIODS_MAX;) {
 		struct period *period = &periods->all[periods->count++];
 		const int64_t end_ns =
 		    (periods->number + (int64_t)periods->count) * length_ns - origin_ns;
@@ -45,6 +47,8 @@ static void divide(struct periods *periods, const struct point *point, size_t fi
 		while (row < end && trace->rows[row].time_ns < end_ns)
 			row++;
 		period->end = row;
+		period->end_ns = (double)(end_ns - point->factors.trace_start_ns) * 1e6 /
+		                 (double)point->factors.trace_speed_ppm;
 		period->hopeless = estimate_serve(point, period->first, row, NULL, 0).ratio > 1;
 	}
 }
@@ -85,6 +89,16 @@ static int compare_times(const void *left, const void *right)
 	return (*a > *b) - (*a < *b);
 }
 
+/* The work that the consumers still have at ${time_ns} of the replay. */
+static double work_left_ns(const struct point *point, const int64_t *free_ns, size_t consumers,
+                           double time_ns)
+{
+	double left_ns = 0;
+	for (size_t i = 0; i < consumers; i++)
+		left_ns += fmax((double)(free_ns[i] - point->factors.warmup_ns) - time_ns, 0);
+	return left_ns;
+}
+
 /* Each period starts with the jobs that the sufficient pool has not finished. A smaller pool
  * consists of the consumers that stay busy the longest, because a job cannot be abandoned. */
 static void find_needs(struct periods *periods, const struct point *point)
@@ -104,7 +118,14 @@ static void find_needs(struct periods *periods, const struct point *point)
 			    estimate_serve(point, at->first, at->end, fewer_ns, fewer).ratio > 1;
 			*(missed ? &low : &at->needed) = fewer;
 		}
-		estimate_serve(point, at->first, at->end, free_ns, all);
+		/* A period must also do its share of the work, or its successor would pay. */
+		const double start_ns = i > 0 ? at[-1].end_ns : 0;
+		double work_ns = work_left_ns(point, free_ns, all, start_ns);
+		work_ns += estimate_serve(point, at->first, at->end, free_ns, all).work_ns;
+		work_ns -= work_left_ns(point, free_ns, all, at->end_ns);
+		at->needed =
+		    (size_t)fmax((double)at->needed,
+		                 fmin(ceil(work_ns / (at->end_ns - start_ns) - 1e-6), (double)all));
 	}
 	free(free_ns);
 	free(fewer_ns);
@@ -142,17 +163,16 @@ struct periods *periods_make(const struct search_table *table, const struct sear
 	    strchr(passing->factors.consume_time, '(') != NULL)
 		return NULL;
 	struct periods *periods = calloc(1, sizeof(*periods));
-	for (int64_t r = 1;
-	     periods != NULL && periods->count == 0 && r <= passing->factors.repetitions; r++) {
-		struct point run = *passing;
-		struct trace *shaped;
+	const char *seed =
+	    csv_read_cell(&table->expected->results->table, answer->passing->verdict.row, "seed");
+	struct point worst_run = *passing;
+	struct trace *shaped = NULL;
+	if (periods != NULL &&
+	    trace_shape(&worst_run.factors, strtoll(seed, NULL, 10), &shaped) == 0) {
 		periods->answer = answer;
-		if (trace_shape(&run.factors,
-		                matrix_seed(table->expected->results->plan, passing, r),
-		                &shaped) == 0)
-			fill(periods, table, &run);
-		free(shaped);
+		fill(periods, table, &worst_run);
 	}
+	free(shaped);
 	if (periods != NULL && periods->count > 1)
 		return periods;
 	free(periods);

@@ -10,9 +10,10 @@ enum { PERIODS_MAX = 400, PERIODS_NAME_BYTES = 48 };
 
 struct period {
 	size_t first, end;      /* the rows that arrive in it */
+	double end_ns;          /* in the replay */
 	struct estimate actual; /* with the consumers of the answer */
 	bool hopeless;          /* no number of consumers meets the limit */
-	size_t needed;          /* 0 without rows, or if it is hopeless */
+	size_t needed;          /* unless it is hopeless */
 };
 
 struct periods {

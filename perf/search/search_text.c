@@ -18,6 +18,8 @@ const char *search_text_value(const struct probe_result *probe, char text[KEYS_T
 	const struct scenario *scenario = probe->point->scenario;
 	const struct key_value value = search_value(scenario, probe->point->probe.rank);
 	keys_print(scenario->search.key, &value, text);
+	if (scenario->search.key->type == KEY_RATE)
+		units_print_set_rate(value.number, text);
 	return text;
 }
 
@@ -72,7 +74,9 @@ static const char *value_of(const struct search_answer *answer, const struct pro
 		return search_text_value(probe, text);
 	sentence(text, KEYS_TEXT_BYTES, "%.7g%s",
 	         number * (double)number_of(probe) / (double)number_of(model), unit);
-	return text;
+	const char *point = strchr(text, '.');
+	return point != NULL && strspn(point + 1, "0123456789") > 4 ? search_text_value(probe, text)
+	                                                            : text;
 }
 
 /* "22 consumers" or "rate = 830/s". */
@@ -94,7 +98,8 @@ static bool blames_generator(const struct search_answer *answer)
 {
 	const char *key = answer->first->scenario->search.key->name;
 	return answer->failing != NULL && answer->failing->generator &&
-	       strcmp(key, "producers") != 0 && strcmp(key, "processes") != 0;
+	       strcmp(key, "producers") != 0 && strcmp(key, "processes") != 0 &&
+	       strcmp(key, "capacity") != 0;
 }
 
 static bool is_complete(const struct search_answer *answer)

@@ -213,7 +213,7 @@ static int exit_code_of(const struct compare_request *request, const struct comp
 	if (comparison->sensitive == 0 && comparison->too_few > 0)
 		return complain_of_few_runs(request, comparison);
 	/* Two searches need not share a probe; their answers are the comparison. */
-	if (comparison->count == 0 && request->paths[1] != NULL &&
+	if (comparison->count == (request->rules.by.key != NULL ? verdicts[VERDICT_MISSING] : 0) &&
 	    search_table_applies(comparison->base.set->plan))
 		return request->strict ? EXIT_CODE_INCONCLUSIVE : EXIT_CODE_GOOD;
 	if (aside == comparison->count)

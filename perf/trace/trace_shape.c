@@ -7,8 +7,8 @@
 
 #include "sim/distribution.h"
 
-/* A gap that is this many times the gap on the row's other side ends a burst. */
-enum { PAUSE_RATIO = 10 };
+/* A gap that is PAUSE_RATIO times the mean gap ends a burst. */
+enum { NEIGHBOURS = 16, PAUSE_RATIO = 10 };
 
 static double draw(struct distribution_random *random)
 {
@@ -23,16 +23,25 @@ static size_t count_instances(size_t row, double volume, double chance)
 	return (size_t)ceil(volume - (volume < 1 ? chance : even));
 }
 
-/* The distance of a copy from ${row}: between its neighbours, but not far into a pause. */
-static double offset_ns(const struct trace *trace, size_t row, double chance)
+/* The time of a copy of ${row}: among its nearest neighbours, but never beyond a pause. */
+static int64_t place_copy(const struct trace *trace, size_t row, double chance)
 {
-	if (row == 0 || row + 1 == trace->count)
-		return 0;
-	const struct trace_row *at = &trace->rows[row];
-	const double before = (double)(at->time_ns - at[-1].time_ns);
-	const double after = (double)(at[1].time_ns - at->time_ns);
-	const double early = fmin(before, PAUSE_RATIO * after);
-	return chance * (early + fmin(after, PAUSE_RATIO * before)) - early;
+	const struct trace_row *first = &trace->rows[row], *last = first;
+	const int64_t own_ns = first->time_ns;
+	for (int64_t gaps = 0; gaps < NEIGHBOURS; gaps++) {
+		const int64_t span_ns = last->time_ns - first->time_ns;
+		const bool earlier =
+		    first > trace->rows &&
+		    (first->time_ns - first[-1].time_ns) * gaps <= PAUSE_RATIO * span_ns;
+		const bool later =
+		    last + 1 < trace->rows + trace->count &&
+		    (last[1].time_ns - last->time_ns) * gaps <= PAUSE_RATIO * span_ns;
+		if (earlier && (!later || own_ns - first[-1].time_ns < last[1].time_ns - own_ns))
+			first--;
+		else if (later)
+			last++;
+	}
+	return first->time_ns + (int64_t)(chance * (double)(last->time_ns - first->time_ns));
 }
 
 int trace_shape(struct factors *factors, int64_t seed, struct trace **shaped)
@@ -57,7 +66,8 @@ int trace_shape(struct factors *factors, int64_t seed, struct trace **shaped)
 		for (size_t i = 0; i < count; i++) {
 			struct trace_row *copy = &made->rows[made->count++];
 			*copy = trace->rows[row];
-			copy->time_ns += i > 0 ? (int64_t)offset_ns(trace, row, draw(&random)) : 0;
+			if (i > 0)
+				copy->time_ns = place_copy(trace, row, draw(&random));
 			copy->time_ns +=
 			    (int64_t)(draw(&random) * (double)factors->trace_spread_ns);
 		}

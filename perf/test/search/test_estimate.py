@@ -86,6 +86,7 @@ def test_the_estimate_is_confirmed_in_two_probes():
         assert estimate(text) == answer() == fewest(passes) == estimate(tool("plan", "a.ini")) and len(read()) == 2, text
         assert not re.search("coarse|holds only|skipped|outside|decides|missing", text), text
     assert "no value passes, not even 64" in run(SIZING + "expect = job_latency_max_ns <= 1 s", code=3) and len(read()) == 1
+    assert "No number of consumers can help" in tool("show")
     assert estimate(run(SIZING + "trace_start = 61 s; warmup_time = 1 min; expect = item_latency_max_ns <= 5 s")) == answer() > 5
     assert "Estimate" not in run(SIZING + "expect = backlog_max <= 9")
 
@@ -125,14 +126,14 @@ def chart():
 
 
 def test_the_periods_are_those_of_an_independent_calculation():
-    for length, name in ((86400, "days; the worst is 2026-01-12,"), (3600, "hours; the worst is 2026-01-05 07:00,")):
+    for length, name in ((86400, "the worst is 2026-01-12,"), (3600, "the worst is 2026-01-05 07:00,")):
         parts = [poisson(300 / seconds, 4, seconds, MONDAY + k * length + 1000) if seconds else []
                  for k, seconds in enumerate((900, 2000, 400, 0, 800, 700, 1500, 250, 600, 999))]
         log(sum(parts, []))
         text = run(SIZING + "expect = item_latency_p99_ns <= 4 s")
         needs = [fewest(lambda n: p99(waits(part, n)) <= 4) if part else 0 for part in parts]
         missed = [need > answer() for need in needs]
-        assert f"misses it in {sum(missed)} of 10 {name}" in text and f"estimated {max(needs)} consumers" in text, (needs, text)
+        assert re.search(f"misses it in {sum(missed)} of 9 .* {name} .* estimated {max(needs)} consumers", text), (needs, text)
         assert [(int(row["consumers"]), row["missed"] == "1") for row in chart()] == list(zip(needs, missed))
     assert "worst is" not in run(SIZING + "batch = 8; expect = item_latency_p99_ns <= 4 s")
 
@@ -144,6 +145,18 @@ def test_a_period_counts_the_jobs_that_are_still_running():
     log([(k, 1) for k in range(40)] + [(70, 20), (130, 1)])
     assert "In 1 of them, even requests that never wait" in run(SIZING + "expect = job_latency_p50_ns <= 2 s")
     assert [row["consumers"] for row in chart()] == ["1", "nan", "1"]
+
+
+def test_a_period_does_not_leave_its_work_to_the_next():
+    log([(k / 10, 0.95) for k in range(1800)])
+    run(SIZING + "expect = item_latency_max_ns <= 25 s")
+    assert [row["consumers"] for row in chart()] == ["10"] * 3
+
+
+def test_exports_that_overlap_are_named():
+    for start, overlaps in ((30, True), (-60, False), (60, False)):
+        log(poisson(5, 1, 60) + poisson(5, 1, 60, start))
+        assert ("overlap in time" in run(SIZING) and "overlap in time" in tool("show")) == overlaps
 
 
 def test_growth_enlarges_the_bursts():
@@ -175,7 +188,10 @@ def test_coarse_timestamps_are_named_with_their_remedy():
     assert "coarse" not in text and 0 <= answer() - true <= 1 and estimate(text) == answer(), text
     assert len({row["item_latency_mean_ns"] for row in read()}) == 6
     assert "coarse" not in run(keys, "expect=item_latency_p99_ns <= 5 s")
-    log([(time, int(work * 20)) for time, work in rows[:200]])
+    for stamp in (lambda k, time: time if k % 3 else int(time), lambda k, time: int(time) + k % 7 / 2000):
+        log([(stamp(k, time), work) for k, (time, work) in enumerate(rows)])
+        assert "set trace_spread = 1 s" in run(keys)
+    log([(100 * time, int(work * 200)) for time, work in rows[:200]])
     assert "durations were rounded down" in run(keys, "expect=item_latency_max_ns <= 1 s")
 
 
@@ -185,7 +201,13 @@ def test_a_short_sample_does_not_hide_an_overload():
     text = run(keys)
     assert answer() == 3 and "shorter than the limit" in text and "needs at least 12 consumers" in text, text
     assert "needs at least 12 consumers" in run(keys, "search=none", "consumers=4")
-    assert estimate(run(keys, "expect=item_latency_p99_ns <= 15 s")) == answer() == 12
+    text = run(keys, "expect=item_latency_p99_ns <= 15 s")
+    assert estimate(text) == answer() == 12 and "If the log is one batch" in text, text
+    assert "one batch" not in run(keys, "expect=item_latency_p99_ns <= 15 s", "duration=1 h") and answer() == 7
+    log([(0, 1)] + [(120 + k / 50, 0.23) for k in range(1000)])
+    assert "needs at least 12 consumers" in run(keys)
+    next(LATEST.glob("trace-*/log.csv")).unlink()
+    assert "cannot be checked" in tool("show")
 
 
 def test_the_lowest_capacity_holds_the_waiting_requests():

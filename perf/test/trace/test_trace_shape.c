@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-enum { ROWS = 2000, BURST = 20, GAP_NS = 1000, PAUSE_NS = 10000000 };
+enum { ROWS = 2000, BURST = 10, GAP_NS = 1000, PAUSE_NS = 10000000 };
 
 static int64_t time_of(int64_t row)
 {
@@ -59,12 +59,12 @@ static void test_every_burst_grows_where_it_is(void **state)
 	size_t sizes[ROWS / BURST] = { 0 }, moved = 0;
 	(void)state;
 	for (const struct trace_row *row = grown->rows; row < grown->rows + grown->count; row++) {
-		assert_in_range(llabs(row->time_ns - time_of(row->work_ns)), 0, 10 * GAP_NS);
+		assert_in_range(row->time_ns - row->work_ns / BURST * PAUSE_NS, 0, BURST * GAP_NS);
 		moved += row->time_ns != time_of(row->work_ns);
 		sizes[row->work_ns / BURST]++;
 	}
 	for (size_t i = 0; i < ROWS / BURST; i++)
-		assert_in_range(sizes[i], 48, 52);
+		assert_in_range(sizes[i], 23, 27);
 	assert_in_range(moved, 2950, 3002);
 	assert_in_range(thinned->count, 440, 560);
 	free(grown);
