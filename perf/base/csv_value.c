@@ -109,10 +109,19 @@ bool csv_value_is_number(const char *cell)
 	       strpbrk(plain, "0123456789") != NULL;
 }
 
+bool csv_value_is_plain(const char *cell)
+{
+	size_t points = 0;
+	for (; (*cell >= '0' && *cell <= '9') || *cell == '.'; cell++)
+		points += *cell == '.';
+	return *cell == '\0' && points <= 1;
+}
+
 void csv_value_learn(const char *cell, struct csv_marks *marks)
 {
 	char plain[CSV_VALUE_BYTES];
-	if (strpbrk(cell, ".,") == NULL || !strip(cell, plain))
+	if (strpbrk(cell, ".,") == NULL || (marks->point && csv_value_is_plain(cell)) ||
+	    !strip(cell, plain))
 		return;
 	const enum mark mark = judge(plain);
 	marks->point |= mark == POINT;

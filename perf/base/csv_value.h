@@ -19,6 +19,9 @@ bool csv_value_is_missing(const char *cell);
 /* Whether ${cell} is a number in any of its forms. */
 bool csv_value_is_number(const char *cell);
 
+/* Whether ${cell} has only digits and at most one point. */
+bool csv_value_is_plain(const char *cell);
+
 /* Add to ${marks} what ${cell}, a number, shows. */
 void csv_value_learn(const char *cell, struct csv_marks *marks);
 

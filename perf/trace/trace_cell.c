@@ -254,7 +254,7 @@ const char *trace_cell_number(const char *cell, const struct csv_marks *marks, i
 	char plain[CSV_VALUE_BYTES];
 	wide product;
 	long exponent;
-	const char *digits = cell[strspn(cell, DIGITS)] == '\0' ? cell : plain;
+	const char *digits = !marks->comma && csv_value_is_plain(cell) ? cell : plain;
 	if ((digits == plain && !csv_value_digits(cell, marks, plain)) ||
 	    !read_decimal(digits, &product, &exponent))
 		return "is not a number";
