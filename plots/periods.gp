@@ -3,9 +3,9 @@
 load "style.gp"
 
 title = "Consumers by period: ".suite
-question = "How many consumers does each period need to meet the limit by itself?"
+question = "How many consumers does each period need to meet the limit?"
 bars = "Estimates from an ideal FIFO queue; in a schedule, add consumers one period early and remove them one period late. "
-bars = bars."Red: the answer misses the limit.".(exists("hopeless") ? " Cross: no number of consumers meets it." : "")
+bars = bars."Dates: time zone of the first row. Red: the answer misses the limit.".(exists("hopeless") ? " Cross: no number of consumers meets it." : "")
 panel_height = 430
 height = head + foot + panels * panel_height
 

@@ -68,12 +68,31 @@ static void add_rounding(struct findings *findings, const struct suite *suite,
 	if (rank >= 0 && rank < search_count(point->scenario))
 		search_text_candidate(point, rank, other);
 	units_print_set_time((double)step_ns, step);
-	findings_add(findings, FINDING_CONDITION,
-	             "%sThe log's timestamps look coarse (steps of %s), so the requests of each "
-	             "step are replayed as a burst. "
-	             "If the times were rounded, set trace_spread = %s%s%s.",
-	             *other != '\0' ? name : "", step, step,
-	             *other != '\0' ? "; the estimate is then " : "", other);
+	findings_add(
+	    findings, FINDING_CONDITION,
+	    "%sThe log's timestamps look coarse (steps of %s), so the requests of each step are "
+	    "replayed as a burst. If the times were rounded, set trace_spread = %s%s%s.",
+	    *other != '\0' ? name : "", step, step, *other != '\0' ? "; the estimate is then " : "",
+	    other);
+}
+
+/* Zeros, or varying whole seconds, suggest rounding. It loses half a unit per row, which matters
+ * from 5 % of the work. */
+static bool has_coarse_work(const struct trace *trace)
+{
+	int64_t least_ns = INT64_MAX;
+	size_t zeros = 0;
+	bool seconds = true;
+	for (const struct trace_row *row = trace->rows; row < trace->rows + trace->count; row++) {
+		zeros += row->work_ns == 0;
+		seconds &= row->work_ns % DMONITOR_NS_PER_S == 0;
+		least_ns = row->work_ns > 0 ? MIN(least_ns, row->work_ns) : least_ns;
+	}
+	const int64_t unit_ns = 50 * zeros > trace->count                  ? least_ns
+	                        : seconds && least_ns < trace->max_work_ns ? DMONITOR_NS_PER_S
+	                                                                   : 0;
+	return 10 * (double)unit_ns * (double)trace->count >
+	       trace_total_work_ns(trace, 0, trace->count);
 }
 
 static void add_log(struct findings *findings, const struct suite *suite, const struct point *point,
@@ -84,89 +103,100 @@ static void add_log(struct findings *findings, const struct suite *suite, const 
 	if (trace != NULL && trace->missing && point->factors.is_probe)
 		findings_add(findings, FINDING_CONDITION,
 		             "The copy of %s was deleted, so the assumptions about this log cannot "
-		             "be checked; see the original report.",
+		             "be checked.",
 		             trace_name(&point->factors));
 	if (trace == NULL || trace->missing)
 		return;
 	const size_t skipped = trace->source.skipped;
-	size_t idle = 0;
-	double least_ns = INFINITY;
+
 	add_rounding(findings, suite, point, name);
 	if (skipped > 0)
-		findings_add(findings, FINDING_CONDITION,
-		             "trace_bad_rows skipped %zu of the %zu rows of %s. If they were "
-		             "requests, the true load is higher; "
-		             "correct them, or raise trace_volume.",
-		             skipped, skipped + trace->count, trace_name(&point->factors));
+		findings_add(
+		    findings, FINDING_CONDITION,
+		    "trace_bad_rows skipped %zu of the %zu rows of %s. If they were requests, the "
+		    "true load is higher; correct them, or raise trace_volume.",
+		    skipped, skipped + trace->count, trace_name(&point->factors));
 	if (trace->source.overlaps)
+		findings_add(
+		    findings, FINDING_CONDITION,
+		    "%s has parts that overlap in time. They are replayed together, like the logs "
+		    "of several servers. If they repeat requests or restart the clock, the load is "
+		    "too high; remove the repeated rows, or use one part.",
+		    trace_name(&point->factors));
+	if (replay.has_work && has_coarse_work(trace))
 		findings_add(findings, FINDING_CONDITION,
-		             "%s has parts that overlap in time. They are replayed together, like "
-		             "the logs of several servers. If they repeat requests or restart the "
-		             "clock, the load is too high; use one part.",
+		             "The work in %s has a coarse unit. If the durations were rounded "
+		             "down, the true load is higher; log them in a finer unit.",
 		             trace_name(&point->factors));
-	for (size_t i = 0; i < trace->count && replay.has_work; i++) {
-		idle += trace->rows[i].work_ns == 0;
-		least_ns = trace->rows[i].work_ns > 0
-		               ? fmin(least_ns, (double)trace->rows[i].work_ns)
-		               : least_ns;
-	}
-	/* Rounding down loses half a unit per row, which must be 5 % of the work to matter. */
-	if (50 * idle > trace->count &&
-	    10 * least_ns * (double)trace->count > trace_total_work_ns(trace, 0, trace->count))
-		findings_add(findings, FINDING_CONDITION,
-		             "The work is 0 in %zu of the %zu rows of %s. If the durations were "
-		             "rounded down, the true load is higher; "
-		             "log them in a finer unit.",
-		             idle, trace->count, trace_name(&point->factors));
 }
 
-/* Returns whether the log ends with a load that exceeds the pool of ${point}: as a whole, without
- * a few early rows, or in its last tenth. */
+/* The length of the overload with which the window ends, or else of the whole window. A late burst
+ * is too short or too small to count. */
+static int64_t final_span_ns(const struct factors *factors, int64_t limit_ns)
+{
+	const struct replay replay = replay_of(factors);
+	const int64_t end_ns = factors->duration_ns;
+	const size_t first = replay_rows_before(&replay, 0),
+	             end = replay_rows_before(&replay, end_ns);
+	double most_ns = (double)limit_ns / 4;
+	int64_t span_ns = end_ns;
+	size_t rows = 0;
+	for (size_t count = 1; count <= end - first; count += 1 + count / 100) {
+		const int64_t from_ns = replay_time_ns(&replay, end - count);
+		const double left_ns =
+		    trace_rules_work_ns(factors, from_ns, end_ns) - (double)(end_ns - from_ns);
+		if (left_ns > most_ns) {
+			most_ns = left_ns;
+			span_ns = end_ns - from_ns;
+			rows = count;
+		}
+	}
+	return 2 * rows > end - first ||
+	               (span_ns >= limit_ns && rows >= 100 + 10 * (size_t)factors->consumers)
+	           ? span_ns
+	           : end_ns;
+}
+
+/* Returns whether the log ends with a load that exceeds the pool of ${point}. */
 static bool add_excess(struct findings *findings, const struct point *point, const char *name)
 {
 	const struct factors *factors = &point->factors;
-	const struct replay replay = replay_of(factors);
-	if (replay.trace == NULL || replay.trace->missing)
+	if (replay_of(factors).trace == NULL || factors->trace_rows->missing)
 		return false;
 	const int64_t end_ns = factors->duration_ns,
 	              limit_ns = search_limits(point->scenario).longest_ns;
-	const size_t first = replay_rows_before(&replay, 0),
-	             rows = replay_rows_before(&replay, end_ns) - first;
-	const int64_t spans_ns[] = { end_ns, end_ns - replay_time_ns(&replay, first + rows / 100),
-		                     MIN(MAX(end_ns / 10, limit_ns), end_ns) };
-	for (size_t i = 0; i < sizeof(spans_ns) / sizeof(spans_ns[0]); i++) {
-		const double load = trace_rules_work_ns(factors, end_ns - spans_ns[i], end_ns) /
-		                    (double)spans_ns[i];
-		char span[UNITS_TEXT_BYTES];
-		if (load <= 1)
-			continue;
-		units_print_time((double)spans_ns[i], span);
-		findings_add(
-		    findings, FINDING_CONDITION,
-		    "%sThis holds only if the traffic stops where the log ends. If it continues as "
-		    "in the last %s%s, a pool of %" PRId64
-		    " cannot keep up: that load needs at least %.0f consumers. Use a longer log.",
-		    name, span, spans_ns[i] < limit_ns ? " (shorter than the limit)" : "",
-		    factors->consumers, ceil(load * (double)factors->consumers));
-		return true;
-	}
-	return false;
+	const int64_t span_ns = final_span_ns(factors, limit_ns);
+	const double load =
+	    trace_rules_work_ns(factors, end_ns - span_ns, end_ns) / (double)span_ns;
+	char span[UNITS_TEXT_BYTES];
+	units_print_time((double)span_ns, span);
+	if (load > 1)
+		findings_add(findings, FINDING_CONDITION,
+		             "%sThis holds only if the traffic stops where the log ends, as a "
+		             "batch does. If it continues as in the last %s%s, a pool of %" PRId64
+		             " cannot keep up: that load needs at least %.0f consumers. Then use a "
+		             "longer log.",
+		             name, span, span_ns < limit_ns ? " (shorter than the limit)" : "",
+		             factors->consumers, ceil(load * (double)factors->consumers));
+	return load > 1;
 }
 
 /* For a search in which no value passes. */
 static void add_floor(struct findings *findings, const struct point *point, const char *name)
 {
 	const struct replay replay = replay_of(&point->factors);
-	if (estimate_applies(point) && replay.volume >= 1 && point->factors.trace_spread_ns == 0 &&
-	    search_is_of(point->scenario, "consumers") &&
+	if (!estimate_applies(point) || replay.volume < 1 || point->factors.trace_spread_ns > 0 ||
+	    !search_is_of(point->scenario, "consumers"))
+		return;
+	const struct estimate best =
 	    estimate_serve(point, replay_rows_before(&replay, 0),
-	                   replay_rows_before(&replay, point->factors.duration_ns), NULL, 0)
-	            .ratio > 1)
-		findings_add(
-		    findings, FINDING_CONDITION,
-		    "%sNo number of consumers can help, because the work or the puts alone exceed "
-		    "the limit. Raise the limit or, for slow puts, add producers.",
-		    name);
+	                   replay_rows_before(&replay, point->factors.duration_ns), NULL, 0);
+	if (best.ratio > 1)
+		findings_add(findings, FINDING_CONDITION,
+		             "%sNo number of consumers can help, because %s.", name,
+		             strstr(best.limit->column->name, "job_") != NULL
+		                 ? "the work and the calls alone exceed the limit"
+		                 : "the puts alone exceed the limit; add producers, or reduce rtt");
 }
 
 static void add_conditions(struct findings *findings, const struct search_answer *answer,
@@ -178,8 +208,7 @@ static void add_conditions(struct findings *findings, const struct search_answer
 	if (failing != NULL && failing->cut_by != NULL)
 		findings_add(findings, FINDING_CONDITION,
 		             "%sThe value of %s decides this answer, because it ends the failing "
-		             "run before any limit is missed. "
-		             "Raise %s, unless it is a deadline.",
+		             "run before any limit is missed. Raise %s, unless it is a deadline.",
 		             name, failing->cut_by, failing->cut_by);
 	if (passing == NULL) {
 		add_floor(findings, point, name);
@@ -202,8 +231,8 @@ static void add_conditions(struct findings *findings, const struct search_answer
 	if (passing->overflow > (double)point->factors.consumers)
 		findings_add(
 		    findings, FINDING_CONDITION,
-		    "%sUp to %.0f items waited outside the full buffer, because a put blocks. "
-		    "If your system rejects them instead, it needs a higher capacity.",
+		    "%sUp to %.0f items waited outside the full buffer, because a put blocks. If "
+		    "your system rejects them instead, it needs a higher capacity.",
 		    name, passing->overflow);
 	if (point->factors.trace_speed_ppm > 100 * UNITS_PPM_PER_PERCENT)
 		findings_add(findings, FINDING_CONDITION,

@@ -52,6 +52,10 @@ static void take_sample(struct sample *sample)
 	trace_table_split(table, row);
 	for (size_t i = 0; i < table->line.count && i < COLUMNS_MAX; sample->count = ++i) {
 		trace_line_cell(&table->line, i, sample->fields[i].value);
+		char *value = sample->fields[i].value, *equals = strchr(value, '=');
+		if (table->layout.numbered && equals != NULL && strpbrk(value, " /") == NULL &&
+		    trace_cell_kind(equals + 1) != TRACE_TEXT)
+			memmove(value, equals + 1, strlen(equals));
 		const bool last =
 		    i > 1 && i + 1 == table->line.count && table->layout.separator == ' ';
 		sentence(sample->fields[i].name, TRACE_CELL_BYTES, "column %d",

@@ -474,6 +474,8 @@ static int choose_terms(struct reader *reader)
 	}
 	for (table->name_count = 0; table->name_count < count; table->name_count++)
 		table->names[table->name_count] = reader->terms[table->name_count]->name;
+	for (size_t i = 1; i < count; i++)
+		table->of_day[i] = reader->terms[i - 1]->takes_time;
 	return trace_table_open(table);
 }
 

@@ -75,33 +75,50 @@ static bool starts_value(const char *cell)
 	return isdigit((unsigned char)cell[cell[0] == '[']);
 }
 
-/* Whether ${word} belongs to a time of day before it. A zone's name cannot be told from GET or PUT,
- * so only the common zones with daylight saving time count. */
-static bool continues_time(const char *word)
+/* Whether the space-separated ${list} has ${word}, in any case. */
+static bool is_among(const char *list, const char *word)
 {
 	char padded[16];
-	sentence(padded, sizeof(padded), " %.8s ", word);
-	return ((*word == '+' || *word == '-') && strspn(word + 1, "0123456789:") >= 4) ||
-	       strcasestr(" AM PM GMT BST CET CEST EET EEST EST EDT CST CDT MST MDT PST PDT ",
-	                  padded) != NULL;
+	sentence(padded, sizeof(padded), " %.12s ", word);
+	return strcasestr(list, padded) != NULL;
 }
 
-/* In a raw log, a value may have a label, as in rt=0.120, and a time of day may span fields. */
-static size_t copy_named(const struct trace_table *table, size_t name, char cell[TRACE_CELL_BYTES])
+/* Append ${word} if it belongs to the time of day in ${cell}. A zone's name cannot be told from GET
+ * or PUT, so only the common zones with daylight saving time count. */
+static bool extend_time(char cell[TRACE_CELL_BYTES], const char *word, bool raw)
+{
+	const size_t sign = starts(word, "GMT") + starts(word, "UTC");
+	const bool offset = raw && (word[sign] == '+' || word[sign] == '-') &&
+	                    strspn(word + sign + 1, "0123456789:") >= (sign > 0         ? 1
+	                                                               : word[1] == '0' ? 2
+	                                                                                : 4);
+	const bool half = is_among(" AM PM AM: PM: AM, PM, a.m. p.m. ", word);
+	if (half)
+		sentence_append(cell, TRACE_CELL_BYTES, " %cM", *word);
+	else if (offset ||
+	         (raw &&
+	          is_among(" GMT BST CET CEST EET EEST EST EDT CST CDT MST MDT PST PDT ", word)))
+		sentence_append(cell, TRACE_CELL_BYTES, " %s", word);
+	return half; /* a zone may follow */
+}
+
+/* A time of day may span fields. In a raw log, the values may share a label, as in rt=0.120. */
+static size_t copy_named(struct trace_table *table, size_t name, char cell[TRACE_CELL_BYTES])
 {
 	const long number = table->layout.indices[name];
+	const bool raw = table->layout.numbered && table->layout.separator == ' ';
 	size_t index = (size_t)(number < 0 ? (long)table->line.count + number : number - 1);
 	const size_t length = trace_line_cell(&table->line, index, cell);
-	char word[TRACE_CELL_BYTES];
-	if (!table->layout.numbered || table->layout.separator != ' ')
-		return length;
-	const char *label_end = isalpha((unsigned char)*cell) ? strchr(cell, '=') : NULL;
-	if (label_end != NULL)
-		memmove(cell, label_end + 1, strlen(label_end));
-	while (cell[strspn(cell, "0123456789")] == ':' &&
-	       trace_line_cell(&table->line, ++index, word) > 0 && continues_time(word))
-		sentence_append(cell, TRACE_CELL_BYTES, " %s", word);
-	return strlen(cell);
+	char word[TRACE_CELL_BYTES], *label = table->labels[name];
+	const char *equals = raw && isalpha((unsigned char)*cell) ? strchr(cell, '=') : NULL;
+	if (equals != NULL && *label == '\0' && starts_value(equals + 1))
+		memcpy(label, cell, (size_t)(equals + 1 - cell));
+	if (equals != NULL && starts(cell, label))
+		memmove(cell, equals + 1, strlen(equals));
+	for (bool more = table->of_day[name]; more;)
+		more = trace_line_cell(&table->line, ++index, word) > 0 &&
+		       !isdigit((unsigned char)*word) && extend_time(cell, word, raw);
+	return raw || table->of_day[name] ? strlen(cell) : length;
 }
 
 /* Programs such as NumPy write their header as a comment. */
@@ -471,17 +488,22 @@ static int try_header(struct trace_table *table, const char *text, size_t number
 	           : ENOENT;
 }
 
-/* Whether the current line is a header with none of the known names: all its fields are words. */
+/* Whether the current line is a header with none of the known names: it has no value, and one of
+ * its words is a usual name for a time. */
 static bool is_foreign_header(const struct trace_table *table)
 {
 	char cell[TRACE_CELL_BYTES];
+	bool timed = false;
 	for (size_t i = 0; i < table->line.count; i++) {
-		if (trace_line_cell(&table->line, i, cell) > 0
-		        ? trace_cell_kind(cell) != TRACE_TEXT || csv_value_is_missing(cell)
-		        : i > 0)
+		if (trace_line_cell(&table->line, i, cell) > 0 &&
+		    trace_cell_kind(cell) != TRACE_TEXT)
 			return false;
+		for (char *rest = cell; rest != NULL;)
+			timed |= is_among(" t ts at time timestamp date datetime epoch when start "
+			                  "started starttime arrival created submit ",
+			                  strsep(&rest, "_.@"));
 	}
-	return table->line.count > 1 && table->rows > 0;
+	return timed && table->line.count > 1 && table->rows > 0;
 }
 
 static const char *find_defect(const struct trace_table *table)
@@ -511,7 +533,9 @@ static int read_row(struct trace_table *table, const char *text)
 	                         !starts_value(line->fields[0].text) &&
 	                         memmem(table->request->text.bytes, table->title_bytes,
 	                                line->fields[0].text, line->fields[0].length) != NULL;
-	const bool foreign = titled && fits && !known_title && is_foreign_header(table);
+	const bool foreign =
+	    titled && (fits || (count > table->layout.fields && table->layout.separator != ' ')) &&
+	    !known_title && is_foreign_header(table);
 	if (titled && (failure = try_header(table, text, number, known_title)) != ENOENT)
 		return failure;
 	if (starts(text, "# ") && (count == 1 || *time == '#'))
@@ -519,7 +543,8 @@ static int read_row(struct trace_table *table, const char *text)
 	if (foreign)
 		return use_header(table, &(struct trace_layout){ .line = number });
 	/* Decoded as UTF-16, a whole UTF-8 file is one long line. */
-	if (!usual && count == 1 && table->request->text.converted && table->at - text > 500)
+	if (!usual && (starts(text, "\xff\xfe") ||
+	               (count == 1 && table->request->text.converted && table->at - text > 500)))
 		return trace_table_fail(
 		    table, number, "another encoding begins here; save each joined file as UTF-8");
 	if (starts(text, "\x1f\x8b"))

@@ -33,11 +33,13 @@ struct trace_table {
 	/* Set by the caller, who also frees ${cells}. */
 	const struct trace_request *request;
 	const char *names[TRACE_NAMES_MAX]; /* the time comes first */
+	bool of_day[TRACE_NAMES_MAX];       /* the column is the time of day of the previous one */
 	size_t name_count;
 	/* A part ends before a header with another layout. */
 	struct trace_layout layout;
-	struct trace_joints headers; /* after the first */
-	bool uneven;                 /* the rows differ in their number of fields */
+	struct trace_joints headers;                    /* after the first */
+	char labels[TRACE_NAMES_MAX][TRACE_CELL_BYTES]; /* of the first values, such as "rt=" */
+	bool uneven; /* the rows differ in their number of fields */
 	const char *at;
 	size_t number;      /* of the line at ${at} */
 	size_t title_bytes; /* before the first header */

@@ -163,7 +163,7 @@ def test_growth_enlarges_the_bursts():
     log([(3600 * hour + job / 1000, 2) for hour in range(6) for job in range(200)])
     keys = REPLAY + "consumers = 8; expect = item_latency_p99_ns <= 59 s; "
     text = run(keys + "trace_volume = 50 % .. 400 % + 5 %; search = highest trace_volume")
-    assert estimate(text) == answer() == 120 and "steady traffic" in text, text
+    assert estimate(text) == answer() == 120 and "steady traffic" in text and "holds only" not in text, text
     assert "use trace_volume" in run(keys + "trace_speed = 100 % .. 400 % + 25 %; search = highest trace_speed")
 
 
@@ -206,6 +206,8 @@ def test_a_short_sample_does_not_hide_an_overload():
     assert "one batch" not in run(keys, "expect=item_latency_p99_ns <= 15 s", "duration=1 h") and answer() == 7
     log([(0, 1)] + [(120 + k / 50, 0.23) for k in range(1000)])
     assert "needs at least 12 consumers" in run(keys)
+    log([(k, 0.23) for k in range(2000)] + [(2000 + k / 50, 0.23) for k in range(1000)])
+    assert "needs at least 12 consumers" in run(keys, "expect=item_latency_p99_ns <= 10 s")
     next(LATEST.glob("trace-*/log.csv")).unlink()
     assert "cannot be checked" in tool("show")
 

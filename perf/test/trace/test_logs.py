@@ -84,6 +84,8 @@ def test_decorations_labels_and_padding_do_not_change_the_rows():
                       ("+--+--+\n|t|w|\n+--+--+\n|0|120|\n|3600|250|\n+--+--+\n2 rows in set (0.00 sec)\n", KEYS),
                       (gzip.compress(b"t,w\n0,120\n3600,250\n") + bytes(512), KEYS),
                       ("2026-01-31 12:30:00 PM rt=0.120\n2026-01-31 1:30:00 PM rt=0.250\n", raw),
+                      ("d,t,half,w\n2026-01-31,12:30:00,p.m.,120\n2026-01-31,1:30:00,p.m.,250\n", KEYS.replace("t * 1 s", "d + t")),
+                      ("t,w\n0,120\nConnection lost, retrying\n3600,250\n", KEYS + "trace_bad_rows = 50 %"),
                       ("2026-10-25 02:30:00 +0200 0.120\n2026-10-25 02:30:00 +0100 0.250\n", raw)]:
         same(digest(plan(log, keys)), expected, log)
 
@@ -92,6 +94,7 @@ def test_other_columns_are_never_read_as_the_work():
     rows, raw = "t,w,bytes\n" + "1,2,300\n" * 200, "trace_time = column 1 * 1 s\ntrace_work = column -1 * 1 s\n"
     for log, keys, cause in [(rows + "time,size,ms\n2,300,2\n", KEYS + "trace_bad_rows = 5 %", "another header"),
                              (rows.encode("utf-16") + rows.encode(), KEYS + "trace_bad_rows = 5 %", "another encoding"),
+                             ("1 rt=0.5\n2 rt=0.5\n3 rt=0.5 uct=0.1\n", raw, '"uct=0.1" is not a number'),
                              ("1 GET 512 2\n2 GET 512 2\n3 GET 512", raw, "last line is incomplete"),
                              ("1 GET 512\n2 GET 512 0.120\n3 GET 512 0.125\n", raw, "a field too few")]:
         done = plan(log, keys)
