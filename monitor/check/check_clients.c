@@ -19,7 +19,7 @@ const char *check_fault(struct check_history *history, const char *format, ...)
 
 const char *check_no_memory(struct check_history *history)
 {
-	history->out_of_memory = true;
+	history->unreadable = true;
 	return check_fault(history, "out of memory while checking the histories");
 }
 
@@ -358,13 +358,6 @@ static void connects(struct check_history *history, struct client *client,
 	}
 }
 
-/* The call that is under way never will: its process was killed. */
-static const char *never_returned(struct check_history *history, struct client *client)
-{
-	history->counts.unsure++;
-	return add_unsure(history, client);
-}
-
 const char *check_said(struct check_history *history, struct client *client,
                        const struct history_line *line)
 {
@@ -372,8 +365,10 @@ const char *check_said(struct check_history *history, struct client *client,
 
 	client->last_ns = line->t_ns;
 	/* A call that never returned: its process was killed, and another has its id. */
-	if (line->op == HISTORY_CONNECT && line->phase == HISTORY_INVOKE && client->calling)
-		fault = never_returned(history, client);
+	if (line->op == HISTORY_CONNECT && line->phase == HISTORY_INVOKE && client->calling) {
+		history->counts.unsure++;
+		fault = add_unsure(history, client);
+	}
 	if (line->op == HISTORY_CONNECT)
 		connects(history, client, line);
 	if (line->phase == HISTORY_INVOKE) {

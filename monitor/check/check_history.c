@@ -15,17 +15,12 @@ enum { UNTIMED_LINES = 4 };
 int check_history_open(const char *const *paths, size_t count, struct check_history **history,
                        const char **failed)
 {
-	struct check_history *made = calloc(1, sizeof(*made));
+	struct check_history *made = calloc(1, sizeof(*made) + count * sizeof(*made->sources));
 	int result;
 
 	*failed = "";
 	if (made == NULL)
 		return ENOMEM;
-	made->sources = calloc(count + 1, sizeof(*made->sources));
-	if (made->sources == NULL) {
-		check_history_close(&made);
-		return ENOMEM;
-	}
 	for (; made->source_count < count; made->source_count++) {
 		*failed = paths[made->source_count];
 		result = history_reader_open(&made->sources[made->source_count].reader, *failed);
@@ -38,26 +33,19 @@ int check_history_open(const char *const *paths, size_t count, struct check_hist
 	return 0;
 }
 
-static void forget_unsure(struct client *client)
-{
-	struct unsure *unsure, *next;
-
-	LL_FOREACH_SAFE (client->unsure, unsure, next)
-		free(unsure);
-	client->unsure = NULL;
-}
-
 void check_history_close(struct check_history **history)
 {
 	struct check_history *closed = *history;
 	struct client *client, *next_client;
 	struct hold *hold, *next_hold;
+	struct unsure *unsure, *next_unsure;
 
 	if (closed == NULL)
 		return;
 	HASH_ITER (hh, closed->clients, client, next_client) {
 		HASH_DEL(closed->clients, client);
-		forget_unsure(client);
+		LL_FOREACH_SAFE (client->unsure, unsure, next_unsure)
+			free(unsure);
 		free(client);
 	}
 	HASH_ITER (hh, closed->holds, hold, next_hold) {
@@ -66,7 +54,6 @@ void check_history_close(struct check_history **history)
 	}
 	for (size_t i = 0; i < closed->source_count; i++)
 		history_reader_close(&closed->sources[i].reader);
-	free(closed->sources);
 	free(closed);
 	*history = NULL;
 }
@@ -332,7 +319,7 @@ const char *check_history_end(struct check_history *history, bool clean)
 
 bool check_history_unreadable(const struct check_history *history)
 {
-	return history->unreadable || history->out_of_memory;
+	return history->unreadable;
 }
 
 const struct check_history_counts *check_history_counts(const struct check_history *history)

@@ -37,20 +37,19 @@ struct source {
 };
 
 struct check_history {
-	struct source *sources;
-	size_t source_count;
 	struct client *clients;
 	struct hold *holds;
 	uint64_t ended_count; /* of holds whose session ended */
 	struct check_history_counts counts;
 	char server[DMONITOR_ID_BYTES + 1];
 	char boot[64];
-	int64_t now_ns; /* of the record's last event */
-	bool unreadable;
+	int64_t now_ns;     /* of the record's last event */
+	bool unreadable;    /* or out of memory */
 	const char *misuse; /* of the last line, where it makes no sense */
-	bool out_of_memory;
 	char detail[768];
 	char sentence[1280];
+	size_t source_count;
+	struct source sources[];
 };
 
 __attribute__((format(printf, 2, 3))) const char *check_fault(struct check_history *history,

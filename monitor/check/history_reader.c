@@ -30,30 +30,20 @@ void history_reader_close(struct history_reader *reader)
 	*reader = (struct history_reader){ .path = reader->path };
 }
 
-/* The index of the string ${value} among ${words}, or -1. */
-static int word_of(struct record_value value, const char *const *words, int count)
-{
-	for (int i = 0; i < count; i++)
-		if (record_is(value, words[i]))
-			return i;
-	return -1;
-}
-
 static const char *read_line(struct record_value object, struct history_line *line)
 {
-	static const char *const phases[] = { "invoke", "ok", "fail", "info" };
-	static const char *const ops[] = { "connect", "disconnect",  "enter",         "exit",
-		                           "wait",    "signal",      "broadcast",     "check",
-		                           "close",   "undo_signal", "undo_broadcast" };
-	const int phase = word_of(record_field(object, "phase"), phases, 4);
-	const int op = word_of(record_field(object, "op"), ops, sizeof(ops) / sizeof(*ops));
+	static const char *const phases[] = { "invoke", "ok", "fail", "info", NULL };
+	static const char *const ops[] = { "connect", "disconnect",  "enter",          "exit",
+		                           "wait",    "signal",      "broadcast",      "check",
+		                           "close",   "undo_signal", "undo_broadcast", NULL };
+	const int phase = record_word(record_field(object, "phase"), phases);
+	const int op = record_word(record_field(object, "op"), ops);
 
 	*line =
 	    (struct history_line){ .phase = (enum history_phase)phase, .op = (enum history_op)op };
 	if (phase < 0 || op < 0 || !record_integer(record_field(object, "t_ns"), &line->t_ns) ||
 	    record_string(record_field(object, "client"), line->client, sizeof(line->client)) < 0)
 		return "invalid history line: t_ns, client, phase and op are required";
-	record_integer(record_field(object, "call"), &line->call);
 	record_integer(record_field(object, "levels"), &line->levels);
 	record_token(record_field(object, "token"), &line->token);
 	if (record_string(record_field(object, "monitor"), line->monitor, sizeof(line->monitor)) <

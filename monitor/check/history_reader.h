@@ -31,7 +31,6 @@ enum history_op {
 struct history_line {
 	int64_t t_ns;
 	char client[DMONITOR_ID_BYTES + 1];
-	int64_t call;
 	enum history_phase phase;
 	enum history_op op;
 	char monitor[DMONITOR_NAME_BYTES + 1];

@@ -263,23 +263,17 @@ static int run(struct check *check)
 
 static int open_all(struct check *check)
 {
-	const char *fault = NULL, *failed;
+	const char *fault = NULL, *failed = check->record_path;
 	int result = record_reader_open(check->record_path, &check->reader, &fault);
 
-	if (result != 0) {
-		fprintf(stderr, "monitor_check: cannot read %s: %s\n", check->record_path,
-		        fault != NULL ? fault : strerror(result));
-		return UNREADABLE;
-	}
-	if (check->history_count == 0)
+	if (result == 0 && check->history_count > 0)
+		result = check_history_open(check->history_paths, check->history_count,
+		                            &check->history, &failed);
+	if (result == 0)
 		return HOLDS;
-	result = check_history_open(check->history_paths, check->history_count, &check->history,
-	                            &failed);
-	if (result != 0) {
-		fprintf(stderr, "monitor_check: cannot read %s: %s\n", failed, strerror(result));
-		return UNREADABLE;
-	}
-	return HOLDS;
+	fprintf(stderr, "monitor_check: cannot read %s: %s\n", failed,
+	        fault != NULL ? fault : strerror(result));
+	return UNREADABLE;
 }
 
 static int add_history(struct option_parser *parser)

@@ -30,6 +30,8 @@ const struct dmonitor_record_option dmonitor_record_options[] = {
 	{ NULL, 0, 0 },
 };
 
+const char *const dmonitor_record_events[] = { "START",  "MESSAGE", "CLOSED",   "TICK", "STALLED",
+	                                       "REVOKE", "GRACE",   "PROGRESS", NULL };
 const char *const dmonitor_record_causes[] = { "unclear", "eof", "local", NULL };
 
 void dmonitor_record_header(struct dmonitor_text *text)
@@ -174,11 +176,8 @@ void dmonitor_record_event(struct dmonitor_text *text, const struct dmonitor_eve
                            const struct dmonitor_envelope *envelope,
                            const struct dmonitor_outbox *said)
 {
-	static const char *const words[] = { "START",   "MESSAGE", "CLOSED", "TICK",
-		                             "STALLED", "REVOKE",  "GRACE",  "PROGRESS" };
-
-	dmonitor_text_print(text, "{\"event\":\"%s\",\"now_ns\":%" PRId64, words[event->kind],
-	                    event->now_ns);
+	dmonitor_text_print(text, "{\"event\":\"%s\",\"now_ns\":%" PRId64,
+	                    dmonitor_record_events[event->kind], event->now_ns);
 	switch (event->kind) {
 	case DMONITOR_EVENT_START:
 		add_start(text, event, options);

@@ -27,6 +27,9 @@ size_t dmonitor_record_values(const struct dmonitor_envelope *envelope);
 /* The end of an event's line, from `"said"` on. */
 void dmonitor_record_said(struct dmonitor_text *text, const struct dmonitor_outbox *said);
 
+/* The values of "event", by enum dmonitor_event_kind; ended by NULL. */
+extern const char *const dmonitor_record_events[];
+
 /* The values of "cause" in a CLOSED event, by enum dmonitor_close; ended by NULL. */
 extern const char *const dmonitor_record_causes[];
 

@@ -143,6 +143,14 @@ bool record_is(struct record_value value, const char *word)
 	       strncmp(value.text + 1, word, value.length - 2) == 0;
 }
 
+int record_word(struct record_value value, const char *const *words)
+{
+	for (int i = 0; words[i] != NULL; i++)
+		if (record_is(value, words[i]))
+			return i;
+	return -1;
+}
+
 /* Four hexadecimal digits, which are known to be there. */
 static unsigned unit_at(const char *at)
 {

@@ -30,6 +30,9 @@ bool record_token(struct record_value value, uint64_t *token);
 bool record_bool(struct record_value value);
 bool record_is(struct record_value value, const char *word); /* that string, without escapes */
 
+/* The index of the string ${value} in the NULL-terminated ${words}, or -1. */
+int record_word(struct record_value value, const char *const *words);
+
 /* A string into ${room} of ${room_bytes}, NUL-terminated; its length, or -1: it is none or too
  * long. No string is longer than its text. */
 long record_string(struct record_value value, char *room, size_t room_bytes);

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "monitor/wire/bytes.h"
 #include "record_fields.h"
 #include "record_legacy.h"
 
@@ -14,11 +15,9 @@ struct record_reader {
 	FILE *file;
 	char *text; /* of the line */
 	size_t text_room;
-	char *envelope; /* of its message */
-	size_t envelope_room;
-	char *values; /* of its message, and of what was said in turn, behind one another */
-	size_t values_room;
-	struct dmonitor_frame *frames; /* as they came */
+	struct dmonitor_bytes envelope; /* of its message */
+	struct dmonitor_bytes values;   /* of its message, and then of each reply */
+	struct dmonitor_frame *frames;  /* as they came */
 	size_t frames_room;
 	char server[DMONITOR_ID_BYTES + 1];
 	char process_id[DMONITOR_ID_BYTES + 1],
@@ -115,8 +114,8 @@ void record_reader_close(struct record_reader **reader)
 	if (closed->file != NULL)
 		fclose(closed->file);
 	free(closed->text);
-	free(closed->envelope);
-	free(closed->values);
+	dmonitor_bytes_forget(&closed->envelope);
+	dmonitor_bytes_forget(&closed->values);
 	free(closed->frames);
 	free(closed);
 	*reader = NULL;
@@ -167,16 +166,10 @@ static long read_envelope(struct record_reader *reader, struct record_value obje
 	const struct record_value hex = record_field(object, "envelope_hex");
 	const size_t room = text.length + hex.length + 8;
 
-	if (room > reader->envelope_room) {
-		char *grown = realloc(reader->envelope, room);
-
-		if (grown == NULL)
-			return -1;
-		reader->envelope = grown;
-		reader->envelope_room = room;
-	}
-	return text.text != NULL ? record_string(text, reader->envelope, reader->envelope_room)
-	                         : record_hex(hex, reader->envelope, reader->envelope_room);
+	if (!dmonitor_bytes_make_room(&reader->envelope, room))
+		return -1;
+	return text.text != NULL ? record_string(text, (char *)reader->envelope.bytes, room)
+	                         : record_hex(hex, reader->envelope.bytes, room);
 }
 
 /* See that the reader has room for ${count} values of ${bytes} together; false: no memory. */
@@ -190,15 +183,8 @@ static bool make_room(struct record_reader *reader, size_t count, size_t bytes)
 		reader->frames = grown;
 		reader->frames_room = count;
 	}
-	if (bytes > reader->values_room) {
-		char *grown = realloc(reader->values, bytes);
-
-		if (grown == NULL)
-			return false;
-		reader->values = grown;
-		reader->values_room = bytes;
-	}
-	return true;
+	reader->values.end = 0;
+	return dmonitor_bytes_make_room(&reader->values, bytes);
 }
 
 /* Read the values of a message, or of what was said, into the reader; their number, or -1. */
@@ -207,23 +193,21 @@ static long read_values(struct record_reader *reader, struct record_value object
 	const struct record_value list = record_field(object, "values");
 	struct record_value element = { NULL, 0 };
 	size_t count = 0;
-	char *to;
 
 	while ((element = record_element(list, element)).text != NULL)
 		count++;
 	if (!make_room(reader, count + 1, list.length + 1))
 		return -1;
-	to = reader->values;
 	for (size_t i = 0; i < count; i++) {
-		const size_t room = reader->values_room - (size_t)(to - reader->values);
+		unsigned char *to = reader->values.bytes + reader->values.end;
 		long size;
 
 		element = record_element(list, element);
-		size = record_hex(element, to, room);
+		size = record_hex(element, to, reader->values.room - reader->values.end);
 		if (size < 0)
 			return -1;
 		reader->frames[i] = (struct dmonitor_frame){ to, (size_t)size };
-		to += size;
+		reader->values.end += (size_t)size;
 	}
 	return (long)count;
 }
@@ -249,9 +233,10 @@ static const char *read_request(struct record_reader *reader, struct record_valu
 	if (size < 0)
 		return "the MESSAGE event has no valid \"envelope\" field";
 	if (size > 0 && bytes <= DMONITOR_LIGHT_BYTES)
-		record_legacy_request(reader->line.version, reader->envelope, (size_t)size);
+		record_legacy_request(reader->line.version, (char *)reader->envelope.bytes,
+		                      (size_t)size);
 	values = read_values(reader, object);
-	envelope.bytes = reader->envelope;
+	envelope.bytes = (const char *)reader->envelope.bytes;
 	envelope.size_bytes = (size_t)size;
 	envelope.values = reader->frames;
 	if (values < 0 ||
@@ -298,12 +283,12 @@ static const char *read_message(struct record_reader *reader, struct record_valu
 
 static const char *read_cause(struct record_line *line, struct record_value cause)
 {
-	for (size_t i = 0; dmonitor_record_causes[i] != NULL; i++)
-		if (record_is(cause, dmonitor_record_causes[i])) {
-			line->event.cause = (enum dmonitor_close)i;
-			return NULL;
-		}
-	return line->version < 6 ? NULL : "the CLOSED event has no valid \"cause\" field";
+	const int index = record_word(cause, dmonitor_record_causes);
+
+	if (index < 0)
+		return line->version < 6 ? NULL : "the CLOSED event has no valid \"cause\" field";
+	line->event.cause = (enum dmonitor_close)index;
+	return NULL;
 }
 
 static const char *read_revoke(struct record_reader *reader, struct record_value object)
@@ -359,18 +344,13 @@ static const char *read_said(struct record_reader *reader, struct record_value s
 
 static const char *read_event(struct record_reader *reader, struct record_value object)
 {
-	static const char *const words[] = { "START",   "MESSAGE", "CLOSED", "TICK",
-		                             "STALLED", "REVOKE",  "GRACE",  "PROGRESS" };
 	struct record_line *line = &reader->line;
-	const struct record_value word = record_field(object, "event");
+	const int kind = record_word(record_field(object, "event"), dmonitor_record_events);
 	const struct record_value said = record_field(object, "said");
 	const char *fault = NULL;
 	int64_t peer = 0, limit = 0;
-	size_t kind = 0;
 
-	while (kind < sizeof(words) / sizeof(words[0]) && !record_is(word, words[kind]))
-		kind++;
-	if (kind == sizeof(words) / sizeof(words[0]))
+	if (kind < 0)
 		return "the line is neither a known event nor the end marker";
 	line->event = (struct dmonitor_event){ .kind = (enum dmonitor_event_kind)kind };
 	if (!record_integer(record_field(object, "now_ns"), &line->event.now_ns))

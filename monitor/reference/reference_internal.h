@@ -165,6 +165,7 @@ struct dmonitor_reference {
 	enum dmonitor_action action;
 	char ended[DMONITOR_ID_BYTES + 1]; /* a client that ended in it */
 	char sentence[1024];
+	char who[300]; /* the client that the sentence names */
 };
 
 /* reference.c: storage. */

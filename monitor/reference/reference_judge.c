@@ -27,8 +27,7 @@ static bool is_grant(const struct dmonitor_reply *reply)
 }
 
 /* Who is meant by a peer, in words; several may use one connection. */
-static const char *name_of(struct dmonitor_reference *reference, dmonitor_peer peer, char *words,
-                           size_t room_bytes)
+static const char *name_of(struct dmonitor_reference *reference, dmonitor_peer peer)
 {
 	const struct reference_client *only = NULL;
 	size_t count = 0;
@@ -39,10 +38,11 @@ static const char *name_of(struct dmonitor_reference *reference, dmonitor_peer p
 			count++;
 		}
 	if (count == 1)
-		snprintf(words, room_bytes, "client %s", only->id);
+		snprintf(reference->who, sizeof(reference->who), "client %s", only->id);
 	else
-		snprintf(words, room_bytes, "the client at peer %llu", (unsigned long long)peer);
-	return words;
+		snprintf(reference->who, sizeof(reference->who), "the client at peer %llu",
+		         (unsigned long long)peer);
+	return reference->who;
 }
 
 static const char *id_of(struct dmonitor_reference *reference, const struct reference_place *place)
@@ -80,9 +80,8 @@ static const char *granted_wrongly(struct dmonitor_reference *reference,
 	const struct reference_place *place = place_at(reference, said->to, name);
 	const bool time_passed =
 	    reference->kind != DMONITOR_EVENT_MESSAGE || reference->action == DMONITOR_ACTION_HELLO;
-	char who[300];
+	const char *who = name_of(reference, said->to);
 
-	name_of(reference, said->to, who, sizeof(who));
 	if (reference->holdoff.due_ns != 0)
 		return sentence(reference, "%s was granted %s (I29: a hold-off has no grants)", who,
 		                name);
@@ -129,9 +128,8 @@ static const char *not_granted(struct dmonitor_reference *reference,
                                const struct dmonitor_delivery *due)
 {
 	const char *name = due->reply.monitor_name;
-	char who[300];
+	const char *who = name_of(reference, due->to);
 
-	name_of(reference, due->to, who, sizeof(who));
 	if (reference->ended[0] != '\0' && reference->action != DMONITOR_ACTION_BYE)
 		return sentence(
 		    reference,
@@ -158,9 +156,8 @@ static const char *wrong_token(struct dmonitor_reference *reference,
 	const unsigned long long told = said->reply.token, right = due->reply.token;
 	const bool is_new = right > reference->token_before;
 	const char *name = said->reply.monitor_name;
-	char who[300];
+	const char *who = name_of(reference, said->to);
 
-	name_of(reference, said->to, who, sizeof(who));
 	if (!is_new)
 		return sentence(reference,
 		                "%s was sent token %llu for %s, which it holds with token %llu "
@@ -189,12 +186,11 @@ static const char *wrong_woken(struct dmonitor_reference *reference,
                                const struct dmonitor_delivery *due)
 {
 	const bool more = said->reply.woken_processes > due->reply.woken_processes;
-	char who[300];
 
 	return sentence(
 	    reference,
 	    "%s was notified that it woke %lld waiters of %s, but the expected number is %lld (%s)",
-	    name_of(reference, said->to, who, sizeof(who)), (long long)said->reply.woken_processes,
+	    name_of(reference, said->to), (long long)said->reply.woken_processes,
 	    said->reply.monitor_name, (long long)due->reply.woken_processes,
 	    more ? "I8: every wakeup has a cause" : "I7: no wakeup is lost");
 }
@@ -250,9 +246,9 @@ static const char *differing(struct dmonitor_reference *reference,
 {
 	const struct difference difference_found =
 	    reference_difference(reference, &said->reply, &due->reply);
-	char who[300], got[80], wanted[80];
+	const char *who = name_of(reference, said->to);
+	char got[80], wanted[80];
 
-	name_of(reference, said->to, who, sizeof(who));
 	if (said->reply.status != due->reply.status || said->reply.code != due->reply.code) {
 		if (is_grant(&said->reply) && said->reply.token > reference->token_before)
 			return granted_wrongly(reference, said);
@@ -273,7 +269,7 @@ static const char *differing(struct dmonitor_reference *reference,
 static const char *missing(struct dmonitor_reference *reference,
                            const struct dmonitor_delivery *due)
 {
-	char who[300], wanted[80];
+	char wanted[80];
 
 	if (is_grant(&due->reply) && due->reply.token > reference->token_before)
 		return not_granted(reference, due);
@@ -282,29 +278,27 @@ static const char *missing(struct dmonitor_reference *reference,
 		return sentence(
 		    reference,
 		    "%s has the oldest pending TAKE, but did not receive the ready items (%s)",
-		    name_of(reference, due->to, who, sizeof(who)), REFERENCE_I28);
+		    name_of(reference, due->to), REFERENCE_I28);
 	return sentence(reference,
 	                "%s did not receive the expected reply %s (I12: each completed request "
 	                "gets exactly one reply)",
-	                name_of(reference, due->to, who, sizeof(who)),
-	                words_of(&due->reply, wanted, sizeof(wanted)));
+	                name_of(reference, due->to), words_of(&due->reply, wanted, sizeof(wanted)));
 }
 
 static const char *surplus(struct dmonitor_reference *reference,
                            const struct dmonitor_delivery *said)
 {
-	char who[300], got[80];
+	char got[80];
 
 	if (is_grant(&said->reply))
 		return granted_wrongly(reference, said);
 	if (said->reply.status == DMONITOR_STATUS_DELIVERED)
 		return sentence(reference, "%s received items although none was ready for it (%s)",
-		                name_of(reference, said->to, who, sizeof(who)), REFERENCE_I26);
+		                name_of(reference, said->to), REFERENCE_I26);
 	return sentence(reference,
 	                "%s received the reply %s without a matching request (I12: each completed "
 	                "request gets exactly one reply)",
-	                name_of(reference, said->to, who, sizeof(who)),
-	                words_of(&said->reply, got, sizeof(got)));
+	                name_of(reference, said->to), words_of(&said->reply, got, sizeof(got)));
 }
 
 static bool same(const struct dmonitor_reference *reference, const struct dmonitor_delivery *a,
