@@ -6,15 +6,6 @@
 #include "monitor/base/clock.h"
 #include "monitor/client/ownership.h"
 
-int64_t access_deadline_of(int64_t timeout_ms)
-{
-	const int64_t now_ns = dmonitor_clock_now_ns();
-
-	if (timeout_ms < 0 || timeout_ms > (INT64_MAX - now_ns) / DMONITOR_NS_PER_MS)
-		return INT64_MAX;
-	return now_ns + timeout_ms * DMONITOR_NS_PER_MS;
-}
-
 int64_t access_left_ms(int64_t deadline_ns)
 {
 	const int64_t left_ns = deadline_ns - dmonitor_clock_now_ns();

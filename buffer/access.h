@@ -21,10 +21,7 @@ struct access {
 	bool owes_a_wake_up;
 };
 
-/* When a call with such a time-out has to end; INT64_MAX: never. */
-int64_t access_deadline_of(int64_t timeout_ms);
-
-/* How many milliseconds that are, of one begun all; -1: no limit. */
+/* Milliseconds until ${deadline_ns}, rounded up; -1: no limit. */
 int64_t access_left_ms(int64_t deadline_ns);
 
 /* Enter, waiting at most ${timeout_ms}, which end at the deadline; what is owed is paid before

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <stdlib.h>
 
+#include "monitor/base/clock.h"
 #include "monitor/client/explain.h"
 
 static int put_one(struct bounded_buffer *buffer, struct bounded_buffer_item *item,
@@ -28,7 +29,7 @@ int bounded_buffer_put_many(bounded_buffer *buffer, struct bounded_buffer_item *
 int bounded_buffer_put_delayed(bounded_buffer *buffer, struct bounded_buffer_item *items,
                                size_t count, int64_t delay_ms, int64_t timeout_ms, size_t *added)
 {
-	const int64_t deadline_ns = access_deadline_of(timeout_ms);
+	const int64_t deadline_ns = dmonitor_deadline_ns(timeout_ms);
 	size_t done = 0;
 	int error = 0;
 

@@ -19,6 +19,7 @@
 
 #include <errno.h>
 
+#include "monitor/base/clock.h"
 #include "monitor/client/explain.h"
 #include "monitor/client/ownership.h"
 #include "explain.h"
@@ -218,8 +219,8 @@ static void set_deadline(const struct bounded_buffer *buffer, int64_t deadline_n
 static int operate(struct bounded_buffer *buffer, struct operation *operation, int64_t timeout_ms)
 {
 	const int64_t entry_ms = entry_ms_of(timeout_ms);
-	const int64_t deadline_ns = access_deadline_of(timeout_ms);
-	const int64_t entry_deadline_ns = access_deadline_of(entry_ms);
+	const int64_t deadline_ns = dmonitor_deadline_ns(timeout_ms);
+	const int64_t entry_deadline_ns = dmonitor_deadline_ns(entry_ms);
 	int error, left;
 
 	set_deadline(buffer, deadline_ns);

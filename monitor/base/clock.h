@@ -32,6 +32,20 @@ int dmonitor_clock_milliseconds_to(int64_t due_ns);
 /* Sleep until dmonitor_clock_now_ns() has reached ${due_ns}, however often signals interrupt. */
 void dmonitor_clock_sleep_until(int64_t due_ns);
 
+/* ${span_ms} after ${start_ns}; INT64_MAX, which is never, if it is negative or too long. */
+static inline int64_t dmonitor_due_ns(int64_t start_ns, int64_t span_ms)
+{
+	if (span_ms < 0 || span_ms > (INT64_MAX - start_ns) / DMONITOR_NS_PER_MS)
+		return INT64_MAX;
+	return start_ns + span_ms * DMONITOR_NS_PER_MS;
+}
+
+/* The same for a timeout that starts now. */
+static inline int64_t dmonitor_deadline_ns(int64_t timeout_ms)
+{
+	return dmonitor_due_ns(dmonitor_clock_now_ns(), timeout_ms);
+}
+
 static inline struct timespec dmonitor_clock_timespec(int64_t time_ns)
 {
 	return (struct timespec){ .tv_sec = (time_t)(time_ns / DMONITOR_NS_PER_S),

@@ -393,9 +393,6 @@ __attribute__((format(printf, 3, 4))) int dmonitor_fail(dmonitor_session *sessio
 /* The errno value for a refusal; its sentence is noted. */
 int dmonitor_refused(dmonitor_session *session, const struct dmonitor_reply *reply);
 
-/* ${span_ms} after ${start_ns}; INT64_MAX for a negative or a very long one. */
-int64_t dmonitor_due_ns(int64_t start_ns, int64_t span_ms);
-
 /* client_lending.c: loans. */
 /* Whether the next ENTER or WAIT of ${monitor} is to ask for one; what the grant says of it; it is
  * over, as EXIT or WAIT is said. */

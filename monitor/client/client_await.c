@@ -80,7 +80,7 @@ void dmonitor_await_sent(dmonitor_session *session)
 
 	if (!dmonitor_link_transfer(session->link).sending)
 		return;
-	const int64_t due_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), PATIENCE_MS);
+	const int64_t due_ns = dmonitor_deadline_ns(PATIENCE_MS);
 
 	while (dmonitor_link_transfer(session->link).sending &&
 	       hear_on(session, due_ns, 0, INT64_MAX) == 0)
@@ -91,7 +91,7 @@ void dmonitor_send_receipt(dmonitor_session *session)
 {
 	enum { PATIENCE_MS = 10 };
 	struct dmonitor_conversation *conversation = &session->conversation;
-	const int64_t due_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), PATIENCE_MS);
+	const int64_t due_ns = dmonitor_deadline_ns(PATIENCE_MS);
 	const sigset_t *let_in = session->let_in;
 
 	dmonitor_conversation_beat_now(conversation, dmonitor_lease_now_ns(session));
@@ -146,8 +146,8 @@ static int await_slice(dmonitor_session *session, const struct limit *limit, int
 		return dmonitor_await(session, due_ns, grace_ms);
 	/* A request that cannot wait behind others is suspended only during a transfer. */
 	do {
-		result = await_until(session, due_ns, grace_ms,
-		                     dmonitor_due_ns(dmonitor_clock_now_ns(), session->slice_ms));
+		result =
+		    await_until(session, due_ns, grace_ms, dmonitor_deadline_ns(session->slice_ms));
 		if (limit->keeps_place || limit->progress_ns != session->progress_ns)
 			return result == EINTR ? EINPROGRESS : result;
 	} while (result == EINPROGRESS);
@@ -184,7 +184,7 @@ int dmonitor_await_or_cancel(dmonitor_session *session, struct limit *limit, int
 	if (!session->conversation.answered)
 		dmonitor_conversation_cancel(&session->conversation);
 	/* An interrupted call does not wait for a transfer. */
-	due_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), grace_ms);
+	due_ns = dmonitor_deadline_ns(grace_ms);
 	do
 		result = dmonitor_await(session, due_ns, 0);
 	while (result == EINTR);

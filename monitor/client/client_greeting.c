@@ -47,7 +47,7 @@ static int64_t outwait_namesake(dmonitor_session *session, const struct dmonitor
 	                            dmonitor_due_ns(dmonitor_lease_now_ns(session), pause_ms));
 	return options->connect_timeout_ms != 0
 	           ? due_ns
-	           : dmonitor_due_ns(dmonitor_clock_now_ns(), pause_ms + DMONITOR_CONNECT_MS);
+	           : dmonitor_deadline_ns(pause_ms + DMONITOR_CONNECT_MS);
 }
 
 static int namesake_remains(dmonitor_session *session, int64_t expiry_ns)
@@ -84,8 +84,7 @@ int dmonitor_greet(dmonitor_session *session, const struct dmonitor_options *opt
 		    dmonitor_hear_next(session, due_ns) == EINTR && session->let_in != NULL;
 		if (conversation->refused && conversation->answer.code == DMONITOR_CODE_ID_IN_USE &&
 		    conversation->answer.retry_ms > 0) {
-			namesake_expiry_ns =
-			    dmonitor_due_ns(dmonitor_clock_now_ns(), conversation->answer.retry_ms);
+			namesake_expiry_ns = dmonitor_deadline_ns(conversation->answer.retry_ms);
 			due_ns = outwait_namesake(session, options, due_ns);
 		}
 		result = connected(session);

@@ -111,7 +111,7 @@ static int poll_until(dmonitor *monitor, struct dmonitor_request *check, int64_t
                       enum dmonitor_status first, enum dmonitor_status second,
                       struct dmonitor_reply *reply)
 {
-	const int64_t end_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), timeout_ms);
+	const int64_t end_ns = dmonitor_deadline_ns(timeout_ms);
 	struct dmonitor_request cancel = request_for(monitor, DMONITOR_ACTION_CANCEL, NULL);
 	bool interrupted = false;
 	int result;

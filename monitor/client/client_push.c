@@ -324,7 +324,7 @@ static int send_wait(dmonitor *monitor, struct dmonitor_request *request, struct
  * EINPROGRESS if a call that ${suspends} is to be suspended. */
 static int await_while_reachable(dmonitor_session *session, int64_t first_ns, bool suspends)
 {
-	const int64_t pause_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), session->slice_ms);
+	const int64_t pause_ns = dmonitor_deadline_ns(session->slice_ms);
 	bool signalled = false;
 
 	for (;;) {

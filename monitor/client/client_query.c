@@ -29,7 +29,7 @@ static int await_reply(dmonitor_session *session, int64_t due_ns)
 
 	if (result != EINTR)
 		return result;
-	due_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), GRACE_MS);
+	due_ns = dmonitor_deadline_ns(GRACE_MS);
 	while (result == EINTR && dmonitor_clock_now_ns() < due_ns)
 		result = dmonitor_await(session, due_ns, 0);
 	return result == ETIMEDOUT ? EINTR : result;
@@ -78,7 +78,7 @@ static int query(dmonitor *monitor, const char *variable, int64_t timeout_ms)
 {
 	dmonitor_session *session = monitor->session;
 	const struct dmonitor_reply *reply = &session->conversation.answer;
-	const int64_t due_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), timeout_ms);
+	const int64_t due_ns = dmonitor_deadline_ns(timeout_ms);
 	bool legacy = !has_queries(session);
 	int result;
 
@@ -134,7 +134,7 @@ int dmonitor_locked(dmonitor *monitor, bool *locked)
 
 int dmonitor_check_token(dmonitor *monitor, uint64_t token, int64_t timeout_ms)
 {
-	const int64_t due_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), timeout_ms);
+	const int64_t due_ns = dmonitor_deadline_ns(timeout_ms);
 	int result = dmonitor_monitor_begin(monitor);
 
 	if (result != 0)

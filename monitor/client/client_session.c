@@ -17,13 +17,6 @@
 /* Of this thread's last call that failed and had no session, or left none. */
 static _Thread_local char error_without_session[DMONITOR_ERROR_BYTES];
 
-int64_t dmonitor_due_ns(int64_t start_ns, int64_t span_ms)
-{
-	if (span_ms < 0 || span_ms > (INT64_MAX - start_ns) / DMONITOR_NS_PER_MS)
-		return INT64_MAX;
-	return start_ns + span_ms * DMONITOR_NS_PER_MS;
-}
-
 int dmonitor_fail(dmonitor_session *session, int result, const char *format, ...)
 {
 	va_list arguments;
@@ -223,7 +216,7 @@ static int64_t connect_timeout_ms(const struct dmonitor_options *options)
 /* Make the first connection and have the server welcome us on it. */
 static int greet(dmonitor_session *session, struct dmonitor_options *wanted)
 {
-	const int64_t due_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), connect_timeout_ms(wanted));
+	const int64_t due_ns = dmonitor_deadline_ns(connect_timeout_ms(wanted));
 	char fault[KEY_FAULT_BYTES];
 	int result = dmonitor_address_open(session->endpoint, &session->where, fault);
 
@@ -392,8 +385,8 @@ static int end_session(dmonitor_session *ended)
 	dmonitor_history_invoke(ended, NULL, "disconnect", NULL, DMONITOR_GOODBYE_MS);
 	result = exit_all(ended);
 	if (result == 0 || result == ENOSPC)
-		goodbye = ended->discipline->disconnect(
-		    ended, dmonitor_due_ns(dmonitor_clock_now_ns(), DMONITOR_GOODBYE_MS));
+		goodbye =
+		    ended->discipline->disconnect(ended, dmonitor_deadline_ns(DMONITOR_GOODBYE_MS));
 	if (goodbye != 0)
 		result = goodbye;
 	else if (result == 0)

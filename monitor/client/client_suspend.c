@@ -40,7 +40,7 @@ int dmonitor_suspend(dmonitor_session *session, const struct limit *limit, const
 
 	suspension->active = true;
 	suspension->limit = *limit;
-	suspension->check_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), session->slice_ms);
+	suspension->check_ns = dmonitor_deadline_ns(session->slice_ms);
 	suspension->handle = handle;
 	strcpy(suspension->name, name);
 	strcpy(suspension->condition, condition);
@@ -78,7 +78,7 @@ void dmonitor_pass_turn_on(dmonitor_session *session)
 
 	if (!suspension->active || dmonitor_clock_now_ns() < suspension->check_ns)
 		return;
-	suspension->check_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), session->slice_ms);
+	suspension->check_ns = dmonitor_deadline_ns(session->slice_ms);
 	if (!conversation->answered ||
 	    !(status == DMONITOR_STATUS_GRANTED || status == DMONITOR_STATUS_DELIVERED ||
 	      (status == DMONITOR_STATUS_GRANTED_AFTER_WAIT && suspension->limit.may_leave)))

@@ -9,6 +9,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "monitor/base/clock.h"
 #include "monitor/dmonitor_sync.h"
 #include "seats.h"
 
@@ -256,7 +257,7 @@ static int explain(const dmonitor_barrier *barrier, int error, int64_t timeout_m
 
 int dmonitor_barrier_wait_for(dmonitor_barrier *barrier, int64_t timeout_ms)
 {
-	const int64_t deadline_ns = shared_deadline(timeout_ms);
+	const int64_t deadline_ns = dmonitor_deadline_ns(timeout_ms);
 	uint64_t present = 0;
 	int error;
 

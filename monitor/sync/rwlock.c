@@ -256,7 +256,7 @@ static int enter(dmonitor_rwlock *lock)
 		return shared_exit(&lock->shared, error);
 	}
 	attempt->entered = true;
-	attempt->skip_ns = shared_deadline(SHARED_LEAST_MS);
+	attempt->skip_ns = dmonitor_deadline_ns(SHARED_LEAST_MS);
 	if (attempt->skip_ns < attempt->deadline_ns)
 		attempt->skip_ns = attempt->deadline_ns;
 	attempt->count = highest_reader(lock, attempt->stored);
@@ -341,7 +341,7 @@ static int use_for(dmonitor_rwlock *lock, enum use use, int64_t timeout_ms)
 	if (is_new)
 		*attempt = (struct attempt){ .use = use,
 			                     .timeout_ms = timeout_ms,
-			                     .deadline_ns = shared_deadline(timeout_ms) };
+			                     .deadline_ns = dmonitor_deadline_ns(timeout_ms) };
 	else if (attempt->use == use)
 		attempt->withdrawn = dmonitor_is_withdrawn(lock->shared.session);
 	else

@@ -13,6 +13,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "monitor/base/clock.h"
 #include "monitor/dmonitor_sync.h"
 #include "seats.h"
 
@@ -248,7 +249,7 @@ static int request(const dmonitor_semaphore *semaphore, unsigned permits, int64_
 int dmonitor_semaphore_acquire_for(dmonitor_semaphore *semaphore, unsigned permits,
                                    int64_t timeout_ms)
 {
-	const int64_t deadline_ns = shared_deadline(timeout_ms);
+	const int64_t deadline_ns = dmonitor_deadline_ns(timeout_ms);
 	struct shared *shared;
 	int error;
 

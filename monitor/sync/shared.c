@@ -33,15 +33,6 @@ int shared_open_numbered(const struct shared *shared, uint64_t number, dmonitor 
 	return dmonitor_open(shared->session, name, 0, monitor);
 }
 
-int64_t shared_deadline(int64_t timeout_ms)
-{
-	const int64_t now_ns = dmonitor_clock_now_ns();
-
-	if (timeout_ms < 0 || timeout_ms > (INT64_MAX - now_ns) / DMONITOR_NS_PER_MS)
-		return INT64_MAX;
-	return now_ns + timeout_ms * DMONITOR_NS_PER_MS;
-}
-
 int64_t shared_left_ms(int64_t deadline_ns)
 {
 	return dmonitor_clock_milliseconds_to(deadline_ns);

@@ -37,10 +37,7 @@ int shared_open(struct shared *shared, dmonitor_session *session, const char *ki
 /* Open another monitor, NAME/NUMBER, which one of those who share this one can own. */
 int shared_open_numbered(const struct shared *shared, uint64_t number, dmonitor **monitor);
 
-/* When a call with such a time-out has to end; INT64_MAX: never. */
-int64_t shared_deadline(int64_t timeout_ms);
-
-/* Milliseconds until then, as time-outs are given: -1 for never. */
+/* Milliseconds until ${deadline_ns}, as time-outs are given: -1 for never. */
 int64_t shared_left_ms(int64_t deadline_ns);
 
 /* Enclose a call that has a timeout, so that it also ends during an outage. See

@@ -282,7 +282,7 @@ static void other_waits_leave_the_eventfd_unread(void **state)
 
 static void *resume_server_after_interruption(void *unused)
 {
-	const int64_t due_ns = dmonitor_due_ns(dmonitor_clock_now_ns(), PATIENCE_MS);
+	const int64_t due_ns = dmonitor_deadline_ns(PATIENCE_MS);
 
 	while (is_pending() && dmonitor_clock_now_ns() < due_ns)
 		sched_yield();
