@@ -233,19 +233,9 @@ const struct storage storage_shared_memory = {
 	.get = storage_ring_get,
 };
 
-static int remove_segment(const char *server_id, const char *buffer_name)
-{
-	char name[SEGMENT_NAME_BYTES];
-	const int error = find_segment(server_id, buffer_name, name);
-
-	if (error != 0)
-		return error;
-	return shm_unlink(name) == 0 ? 0 : errno;
-}
-
 int bounded_buffer_remove(const char *server_id, const char *buffer_name)
 {
-	char mapped[DMONITOR_NAME_BYTES + 1];
+	char mapped[DMONITOR_NAME_BYTES + 1], name[SEGMENT_NAME_BYTES];
 	int error, cancelling;
 
 	if (server_id == NULL || buffer_name == NULL)
@@ -254,7 +244,9 @@ int bounded_buffer_remove(const char *server_id, const char *buffer_name)
 		    "bounded_buffer_remove: the server ID or the buffer name is NULL");
 	buffer_name = dmonitor_name_map(buffer_name, mapped);
 	pthread_setcancelstate(PTHREAD_CANCEL_DISABLE, &cancelling);
-	error = remove_segment(server_id, buffer_name);
+	error = find_segment(server_id, buffer_name, name);
+	if (error == 0 && shm_unlink(name) != 0)
+		error = errno;
 	pthread_setcancelstate(cancelling, NULL);
 	return error == 0
 	           ? 0

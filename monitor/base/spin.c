@@ -2,6 +2,7 @@
 #include "spin.h"
 
 #include <sched.h>
+#include <sys/param.h>
 
 #include "clock.h"
 
@@ -28,16 +29,11 @@ enum {
 	DELAY_SHARE = 100
 };
 
-static int64_t lesser(int64_t a, int64_t b)
-{
-	return a < b ? a : b;
-}
-
 static void charge_delay(struct dmonitor_spin *spin, int64_t now_ns)
 {
 	if (spin->repaid_ns < now_ns)
 		spin->repaid_ns = now_ns;
-	spin->repaid_ns += lesser(now_ns - spin->begin_ns, DELAY_MAX_NS) * DELAY_SHARE;
+	spin->repaid_ns += MIN(now_ns - spin->begin_ns, DELAY_MAX_NS) * DELAY_SHARE;
 }
 
 static void yield_once(struct dmonitor_spin *spin)
@@ -80,7 +76,7 @@ bool dmonitor_spin_begin(struct dmonitor_spin *spin, int64_t due_ns, dmonitor_sp
 
 static void add_to_average(int64_t *average_ns, int64_t sample_ns, int64_t limit_ns)
 {
-	*average_ns += (lesser(sample_ns, limit_ns) - *average_ns) / AVERAGED_WAITS;
+	*average_ns += (MIN(sample_ns, limit_ns) - *average_ns) / AVERAGED_WAITS;
 }
 
 void dmonitor_spin_end(struct dmonitor_spin *spin)

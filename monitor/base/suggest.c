@@ -5,13 +5,9 @@
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 enum { WORD_MAX = 128, PART_MIN = 4 };
-
-static size_t least(size_t a, size_t b)
-{
-	return a < b ? a : b;
-}
 
 size_t suggest_distance(const char *a, const char *b)
 {
@@ -29,9 +25,9 @@ size_t suggest_distance(const char *a, const char *b)
 		row[0] = i;
 		for (size_t j = 1; j <= b_bytes; j++) {
 			size_t replaced = above[j - 1] + (a[i - 1] != b[j - 1] ? 1 : 0);
-			row[j] = least(replaced, least(above[j], row[j - 1]) + 1);
+			row[j] = MIN(replaced, MIN(above[j], row[j - 1]) + 1);
 			if (i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1])
-				row[j] = least(row[j], table[(i - 2) % 3][j - 2] + 1);
+				row[j] = MIN(row[j], table[(i - 2) % 3][j - 2] + 1);
 		}
 	}
 	return table[a_bytes % 3][b_bytes];
@@ -42,7 +38,7 @@ static size_t surplus(const char *a, const char *b)
 {
 	size_t a_bytes = strlen(a);
 	size_t b_bytes = strlen(b);
-	if (least(a_bytes, b_bytes) < PART_MIN || (!strstr(a, b) && !strstr(b, a)))
+	if (MIN(a_bytes, b_bytes) < PART_MIN || (!strstr(a, b) && !strstr(b, a)))
 		return SIZE_MAX;
 	return a_bytes > b_bytes ? a_bytes - b_bytes : b_bytes - a_bytes;
 }
@@ -50,7 +46,7 @@ static size_t surplus(const char *a, const char *b)
 const char *suggest(const char *word, const char *const *words)
 {
 	/* of two letters one is half the word: "on" is not meant to be "no" */
-	size_t nearest = strlen(word) < 3 ? 1 : least(2, (strlen(word) + 2) / 3) + 1;
+	size_t nearest = strlen(word) < 3 ? 1 : MIN(2, (strlen(word) + 2) / 3) + 1;
 	size_t smallest = SIZE_MAX;
 	const char *near = NULL;
 	const char *part = NULL;

@@ -3,7 +3,6 @@
  * at which event? Replays a record, compares the histories of clients with it, and tells in plain
  * words.
  */
-#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>

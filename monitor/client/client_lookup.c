@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <stdatomic.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <strings.h>
@@ -63,15 +62,12 @@ int dmonitor_lookup_now(const char *host, const char *port, struct addrinfo **fo
 static void *look(void *argument)
 {
 	struct dmonitor_lookup *lookup = argument;
-	const uint64_t one = 1;
 
 	lookup->result = dmonitor_lookup_now(lookup->host, lookup->port, &lookup->found);
 	if (lookup->result != 0)
 		lookup->found = NULL;
 	atomic_store(&lookup->done, true);
-	if (write(lookup->wakes, &one, sizeof(one)) < 0) {
-		/* It never blocks: nobody has written before. */
-	}
+	eventfd_write(lookup->wakes, 1); /* never blocks, because this is the only write */
 	leave(lookup);
 	return NULL;
 }

@@ -8,8 +8,6 @@
  */
 #include "client.h"
 
-#include <string.h>
-
 #include "monitor/wire/socket_address.h"
 
 /* The slot that holds ${link}, or a free slot if ${link} is NULL; NULL: there is none. */

@@ -2,8 +2,6 @@
 #include "cpus.h"
 
 #include <errno.h>
-#include <stdbool.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "factors.h"

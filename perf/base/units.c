@@ -130,18 +130,24 @@ void units_print_size(int64_t value_bytes, char text[UNITS_TEXT_BYTES])
 		         sizes[i].name);
 }
 
+/* Remove the trailing zeros of a number that has a decimal point, and append ${unit}. */
+static void end_with_unit(char *text, const char *unit)
+{
+	size_t length = strlen(text);
+	while (text[length - 1] == '0')
+		length--;
+	length -= text[length - 1] == '.';
+	strcpy(text + length, unit);
+}
+
 void units_print_rate(int64_t rate, char text[UNITS_TEXT_BYTES])
 {
 	const struct unit *unit = rates;
 	while (rate % (unit->factor / 1000) != 0)
 		unit++;
 	int thousandths = (int)(rate % unit->factor / (unit->factor / 1000));
-	int length =
-	    snprintf(text, UNITS_TEXT_BYTES, "%" PRId64 ".%03d", rate / unit->factor, thousandths);
-	while (text[length - 1] == '0')
-		length--;
-	length -= text[length - 1] == '.';
-	strcpy(text + length, unit->name);
+	snprintf(text, UNITS_TEXT_BYTES, "%" PRId64 ".%03d", rate / unit->factor, thousandths);
+	end_with_unit(text, unit->name);
 }
 
 void units_print_set_rate(int64_t rate, char text[UNITS_TEXT_BYTES])
@@ -161,17 +167,8 @@ void units_print_percent(int64_t value_ppm, char text[UNITS_TEXT_BYTES])
 {
 	int64_t whole = value_ppm / UNITS_PPM_PER_PERCENT;
 	int rest = (int)(value_ppm % UNITS_PPM_PER_PERCENT);
-	if (value_ppm == 0) {
-		snprintf(text, UNITS_TEXT_BYTES, "0");
-	} else if (rest == 0) {
-		snprintf(text, UNITS_TEXT_BYTES, "%" PRId64 " %%", whole);
-	} else {
-		snprintf(text, UNITS_TEXT_BYTES, "%" PRId64 ".%04d", whole, rest);
-		size_t length = strlen(text);
-		while (text[length - 1] == '0')
-			length--;
-		strcpy(text + length, " %");
-	}
+	snprintf(text, UNITS_TEXT_BYTES, "%" PRId64 ".%04d", whole, rest);
+	end_with_unit(text, value_ppm == 0 ? "" : " %");
 }
 
 static const struct unit times[] = {

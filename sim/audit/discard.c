@@ -1,8 +1,6 @@
 /* discard.c: see discard.h. */
 #include "discard.h"
 
-#include <errno.h>
-
 #include "monitor/base/child.h"
 
 struct remains {
