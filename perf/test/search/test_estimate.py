@@ -51,8 +51,10 @@ def read(name=RESULTS):
 
 def items():
     """The number of items of each run."""
-    return sum((collections.Counter({row["run_id"]: int(row["count"])}) for row in read("histograms") if row["operation"] == "item"),
-               collections.Counter())
+    counts = collections.Counter()
+    for row in read("histograms"):
+        counts[row["run_id"]] += int(row["count"]) * (row["operation"] == "item")
+    return counts
 
 
 def answer():
