@@ -267,7 +267,7 @@ void search_text_sentence(const struct search_answer *answer, bool named,
 	if (answer->next >= 0)
 		sentence_append(text, SEARCH_TEXT_BYTES,
 		                "; the search is incomplete (continue it with run --resume)");
-	else if (undecided != NULL && undecided->error != NULL)
+	if (undecided != NULL && undecided->error != NULL)
 		sentence_append(text, SEARCH_TEXT_BYTES, "; %s is undecided, because a run %s: %s",
 		                value_of(answer, undecided, part),
 		                undecided->unsupported ? "is not supported" : "failed",

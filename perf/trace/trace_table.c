@@ -115,7 +115,7 @@ static size_t copy_named(struct trace_table *table, size_t name, char cell[TRACE
 		memcpy(label, cell, (size_t)(equals + 1 - cell));
 	if (equals != NULL && starts(cell, label))
 		memmove(cell, equals + 1, strlen(equals));
-	for (bool more = table->of_day[name]; more;)
+	for (bool more = table->of_day[name] && !table->layout.json; more;)
 		more = trace_line_cell(&table->line, ++index, word) > 0 &&
 		       !isdigit((unsigned char)*word) && extend_time(cell, word, raw);
 	return raw || table->of_day[name] ? strlen(cell) : length;

@@ -121,6 +121,8 @@ static void a_suite_that_polls_gets_the_charts_that_it_has_data_for(void **state
 	(void)state;
 	snprintf(expected, sizeof(expected),
 	         "search: left out: needs a scenario with a search\n"
+	         "periods: left out: needs a search of consumers on a trace of several periods, "
+	         "whose answer the estimate reproduces\n"
 	         "comparison: left out: the results have no comparison.csv\n"
 	         "jobs: left out: no successful run counted jobs under faults\n"
 	         "engines: left out: no scenario was run on more than one engine\n"

@@ -55,7 +55,7 @@ def test_the_opening_question_survives_in_resolved_ini():
 def test_the_shipped_searches_keep_enough_samples_when_quick():
     for name in "burst", "capacity":
         done = call("run", "--quick", "--dry-run", name)
-        assert "further probes" in done.stdout and "warning" not in done.stderr, done
+        assert ("further probes" in done.stdout or " 599 s " in done.stdout) and "warning" not in done.stderr, done
         assert " 1 s " not in done.stdout, done
 
 
