@@ -42,9 +42,9 @@ PACKAGES_DEB   := $(PACKAGES_BUILD) build-essential debhelper dh-python lintian
 
 WARNINGS   := -Wall -Wextra -Wshadow -Wconversion -Wstrict-prototypes -Wmissing-prototypes \
               -Wformat=2 -Wvla -Wundef -Wcast-qual -Wwrite-strings
-# uthash: an insertion for which memory runs out leaves hh.tbl NULL in the element, and does not end the process.
 # On x86, gcc clears and copies requests and replies with `rep` instructions, which are slower than libc at these sizes.
 TUNING := $(shell $(CC) -Werror -mstringop-strategy=libcall -E -xc /dev/null >/dev/null 2>&1 && echo -mstringop-strategy=libcall)
+# uthash: an insertion for which memory runs out leaves hh.tbl NULL in the element, and does not end the process.
 ALL_CFLAGS := -std=c11 -iquote . -D_GNU_SOURCE -DHASH_NONFATAL_OOM=1 -DPREFIX='"$(PREFIX)"' $(WARNINGS) -fPIC -fvisibility=hidden \
               -pthread -MMD -MP $(if $(CI),-Werror) \
               $(if $(SANITIZE),-fsanitize=$(SANITIZE) -fno-sanitize-recover=all -fno-omit-frame-pointer) $(CPPFLAGS) $(CFLAGS)
