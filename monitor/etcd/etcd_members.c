@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "monitor/base/clock.h"
+#include "monitor/transport/server_log.h"
 
 enum { STALL_MS = 1000, PLACE_BYTES = 300, FAULT_BYTES = 1024 };
 
@@ -122,8 +123,8 @@ static int ask(struct channel *channel, const char *path, const char *request, c
 	if (result == 0)
 		result = etcd_http_ask(http, path, request, answer);
 	if (etcd_http_user_is_ignored(http) && !members->warned_about_user) {
-		fprintf(stderr, "monitor_server: warning: ETCDCTL_USER is ignored because etcd has "
-		                "authentication disabled\n");
+		server_print(LOG_WARNS, "warning: ETCDCTL_USER is ignored because etcd has "
+		                        "authentication disabled");
 		members->warned_about_user = true;
 	}
 	if (result == 0) {

@@ -9,6 +9,7 @@
 #include <sys/random.h>
 
 #include "monitor/base/clock.h"
+#include "monitor/transport/server_log.h"
 
 enum { NEARLY_FULL_PERCENT = 75 };
 
@@ -111,7 +112,7 @@ void store_report(struct store *store, int result)
 	if (result == EACCES)
 		text = "etcd denies access; retrying";
 	if (result == 0)
-		fprintf(stderr, "monitor_server: etcd is available again\n");
+		server_print(LOG_NOTES, "etcd is available again");
 	else
 		fprintf(stderr, "monitor_server: %s: %s\n", text, fault_of(store, result));
 	if (result == EDQUOT)
@@ -380,10 +381,10 @@ static void look_at_quota(struct store *store)
 	const int percent = measure_usage(store);
 
 	if (percent >= NEARLY_FULL_PERCENT && !store->nearly_full)
-		fprintf(stderr,
-		        "monitor_server: etcd has used %d %% of its storage quota; run etcdctl "
-		        "defrag or raise etcd's --quota-backend-bytes\n",
-		        percent);
+		server_print(LOG_WARNS,
+		             "etcd has used %d %% of its storage quota; run etcdctl "
+		             "defrag or raise etcd's --quota-backend-bytes",
+		             percent);
 	store->nearly_full = percent >= NEARLY_FULL_PERCENT;
 }
 
@@ -408,12 +409,12 @@ void store_compact(struct store *store)
 	    result == 0 || result == ERANGE ? 0 : store->failed_compactions + 1;
 	fails = result == EACCES || store->failed_compactions > 1;
 	if (fails && !health->compaction_fails)
-		fprintf(stderr,
-		        "monitor_server: cannot compact etcd, which will fill up unless it runs "
-		        "with --auto-compaction-retention: %s\n",
-		        fault_of(store, result));
+		server_print(LOG_WARNS,
+		             "cannot compact etcd, which will fill up unless it runs "
+		             "with --auto-compaction-retention: %s",
+		             fault_of(store, result));
 	if (!fails && health->compaction_fails)
-		fprintf(stderr, "monitor_server: etcd compaction works again\n");
+		server_print(LOG_NOTES, "etcd compaction works again");
 	health->compaction_fails = fails;
 	look_at_quota(store);
 }

@@ -10,6 +10,7 @@
 #include "monitor/base/clock.h"
 #include "monitor/base/secret.h"
 #include "monitor/base/sentence.h"
+#include "monitor/transport/server_log.h"
 #include "etcd_changes.h"
 #include "etcd_commands.h"
 #include "etcd_http.h"
@@ -75,8 +76,7 @@ static int etcd_environment_check(const char *members, bool encrypted, char *sen
 			continue;
 		reason = why_ignored(name, value, members, encrypted);
 		if (reason != NULL)
-			fprintf(stderr, "monitor_server: warning: %s is ignored because %s\n", name,
-			        reason);
+			server_print(LOG_WARNS, "warning: %s is ignored because %s", name, reason);
 		else if (names_a_file(name) && access(value, R_OK) != 0)
 			return server_say(sentence, EACCES, "cannot read %s file %s: %s", name,
 			                  value, strerror(errno));
@@ -103,10 +103,10 @@ static int acquire(struct journal *journal, char *sentence)
 	int result = etcd_look(leader);
 
 	if (existed && leader->server.revision == 0)
-		fprintf(stderr,
-		        "monitor_server: warning: journal %s has disappeared from etcd; the next "
-		        "active server starts with no monitors, variables or queues\n",
-		        store->place);
+		server_print(LOG_WARNS,
+		             "warning: journal %s has disappeared from etcd; the next "
+		             "active server starts with no monitors, variables or queues",
+		             store->place);
 	/* Without a leader, the claim tests the permission. */
 	if (result == 0 && !store->checked && leader->claim.revision != 0)
 		result = etcd_check_permission(leader);

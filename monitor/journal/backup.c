@@ -11,6 +11,7 @@
 #include <time.h>
 
 #include "monitor/base/clock.h"
+#include "monitor/transport/server_log.h"
 #include "journal_copy.h"
 #include "journal_guard.h"
 #include "journal_recovery.h"
@@ -35,9 +36,8 @@ static int transfer_row(void *context, const struct dmonitor_row *row)
 
 	if (now_ns >= transfer->report_ns) {
 		if (transfer->rows > 0)
-			fprintf(stderr,
-			        "monitor_server: read %" PRId64 " rows (%" PRId64 " MB) so far\n",
-			        transfer->rows, transfer->size_bytes / 1000000);
+			server_print(LOG_NOTES, "read %" PRId64 " rows (%" PRId64 " MB) so far",
+			             transfer->rows, transfer->size_bytes / 1000000);
 		transfer->report_ns = now_ns + PROGRESS_NS;
 	}
 	transfer->rows++;

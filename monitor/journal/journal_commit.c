@@ -15,6 +15,7 @@
 
 #include "monitor/base/clock.h"
 #include "monitor/core/pacing.h"
+#include "monitor/transport/server_log.h"
 
 /* How soon to try again where the disk is full. */
 #define AGAIN_NS (100 * DMONITOR_NS_PER_MS)
@@ -185,7 +186,7 @@ static const char *fold(struct file *file, struct dmonitor_core *core, int64_t r
 	}
 	dmonitor_core_written(core);
 	if (health->state != JOURNAL_AVAILABLE)
-		fprintf(stderr, "monitor_server: journal %s is writable again\n", file->path);
+		server_print(LOG_NOTES, "journal %s is writable again", file->path);
 	health->state = JOURNAL_AVAILABLE;
 	if (spare == MAP_FAILED)
 		spare = mmap(NULL, SPARE_BYTES, PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);

@@ -13,6 +13,7 @@
 
 #include "journal_guard.h"
 #include "monitor/base/descriptors.h"
+#include "monitor/transport/server_log.h"
 
 enum { NAME_BYTES = PATH_MAX + 32 };
 
@@ -134,8 +135,8 @@ int copy_keep_previous(struct copy *copy, bool with_logs, char *sentence)
 	snprintf(name, sizeof(name), "%s", copy->path);
 	if (geteuid() == 0 && (exists || stat(dirname(name), &owner) == 0) &&
 	    fchown(copy->lock, owner.st_uid, owner.st_gid) != 0)
-		fprintf(stderr, "monitor_server: warning: cannot set the owner of %s: %s\n",
-		        copy->path, strerror(errno));
+		server_print(LOG_WARNS, "warning: cannot set the owner of %s: %s", copy->path,
+		             strerror(errno));
 	if (!exists)
 		return 0;
 	do
@@ -147,6 +148,6 @@ int copy_keep_previous(struct copy *copy, bool with_logs, char *sentence)
 	    (link(copy->path, name) != 0 && rename(copy->path, name) != 0))
 		return server_say(sentence, errno, "cannot keep the previous file as %s: %s", name,
 		                  strerror(errno));
-	fprintf(stderr, "monitor_server: kept the previous file as %s\n", name);
+	server_print(LOG_NOTES, "kept the previous file as %s", name);
 	return 0;
 }

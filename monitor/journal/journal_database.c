@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "monitor/wire/wire_text.h"
+#include "monitor/transport/server_log.h"
 #include "journal_guard.h"
 
 /* "dmon", in SQLite's header. */
@@ -329,16 +330,16 @@ void database_migrate(struct database *database)
 	enum { SLOW_PAGES = 5000 };
 
 	if (database_number(database, "PRAGMA page_count") > SLOW_PAGES)
-		fprintf(stderr, "monitor_server: converting journal %s to the current layout\n",
-		        database->path);
+		server_print(LOG_NOTES, "converting journal %s to the current layout",
+		             database->path);
 	if (!database_run(database,
 	                  "BEGIN IMMEDIATE; CREATE TABLE converted " ROW_COLUMNS ";"
 	                  "INSERT INTO converted SELECT key, value, sum FROM rows;"
 	                  "DROP TABLE rows; ALTER TABLE converted RENAME TO rows; COMMIT")) {
-		fprintf(stderr,
-		        "monitor_server: warning: cannot convert journal %s: %s; large values will "
-		        "slow the server until a later start converts it\n",
-		        database->path, sqlite3_errmsg(database->sql));
+		server_print(LOG_WARNS,
+		             "warning: cannot convert journal %s: %s; large values will "
+		             "slow the server until a later start converts it",
+		             database->path, sqlite3_errmsg(database->sql));
 		database_run(database, "ROLLBACK");
 	}
 	database_checkpoint(database, DATABASE_TIMEOUT_MS);

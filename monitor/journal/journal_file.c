@@ -18,6 +18,7 @@
 
 #include "monitor/base/descriptors.h"
 #include "monitor/base/sentence.h"
+#include "monitor/transport/server_log.h"
 #include "journal_copy.h"
 #include "server_identity.h"
 
@@ -240,17 +241,15 @@ static void warn_of_storage(const struct file *file)
 	    !S_ISREG(status.stx_mode))
 		return;
 	if ((status.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0)
-		fprintf(
-		    stderr,
-		    "monitor_server: warning: journal %s is mounted as a single file, so a crash "
-		    "can lose the changes in its -log and -wal files; mount its directory\n",
-		    file->path);
+		server_print(LOG_WARNS,
+		             "warning: journal %s is mounted as a single file, so a crash "
+		             "can lose the changes in its -log and -wal files; mount its directory",
+		             file->path);
 	if (status.stx_size == 0)
-		fprintf(
-		    stderr,
-		    "monitor_server: warning: journal %s is an empty file, so the server starts "
-		    "without any state; if it had some, check the mount or use --restore\n",
-		    file->path);
+		server_print(LOG_WARNS,
+		             "warning: journal %s is an empty file, so the server starts "
+		             "without any state; if it had some, check the mount or use --restore",
+		             file->path);
 }
 
 static int acquire(struct journal *journal, char *sentence)

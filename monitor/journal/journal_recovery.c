@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "server_identity.h"
+#include "monitor/transport/server_log.h"
 
 static bool has_rebooted(struct database *database)
 {
@@ -134,9 +135,8 @@ int recovery_load(struct database *database, bool accept_loss, struct recovery *
 		    "Otherwise restore a backup, or accept the loss: outside any such mount, pass "
 		    "the journal to both --journal and --restore",
 		    database->path, loss);
-	fprintf(stderr,
-	        "monitor_server: warning: %s may lack acknowledged changes, because its %s\n",
-	        database->path, loss);
+	server_print(LOG_WARNS, "warning: %s may lack acknowledged changes, because its %s",
+	             database->path, loss);
 	return 0;
 }
 

@@ -33,11 +33,12 @@ static int read_keys(const struct server_keys *keys, bool reload, struct keys *l
 static void warn_of_open_ipc(const struct server_keys *keys)
 {
 	if (keys->guards_ipc && !keys->list.names_users)
-		fprintf(stderr,
-		        "monitor_server: warning: key file %s has no user or group line, so every "
-		        "process that can open the ipc socket has full access; add a line such as "
-		        "\"user root\" to restrict access\n",
-		        keys->path);
+		server_print(
+		    LOG_WARNS,
+		    "warning: key file %s has no user or group line, so every "
+		    "process that can open the ipc socket has full access; add a line such as "
+		    "\"user root\" to restrict access",
+		    keys->path);
 }
 
 /* Report lines that have no effect on this server. */
@@ -49,22 +50,21 @@ static void warn_of_unused_lines(const struct server_keys *keys)
 		if (at->has_key ? !keys->encrypts : at->has_cert ? !keys->has_tls : !keys->has_ipc)
 			unused = at;
 	if (unused != NULL)
-		fprintf(stderr,
-		        "monitor_server: warning: %s, line %zu: %s lines have no effect without %s "
-		        "endpoint\n",
-		        keys->path, unused->line,
-		        unused->has_key    ? "client"
-		        : unused->has_cert ? "cert"
-		                           : "user and group",
-		        unused->has_key    ? "a curve+tcp://"
-		        : unused->has_cert ? "a tls+tcp://"
-		                           : "an ipc://");
+		server_print(LOG_WARNS,
+		             "warning: %s, line %zu: %s lines have no effect without %s "
+		             "endpoint",
+		             keys->path, unused->line,
+		             unused->has_key    ? "client"
+		             : unused->has_cert ? "cert"
+		                                : "user and group",
+		             unused->has_key    ? "a curve+tcp://"
+		             : unused->has_cert ? "a tls+tcp://"
+		                                : "an ipc://");
 	if (keys->list.server[0] != '\0' && keys->list.clients == NULL)
-		fprintf(
-		    stderr,
-		    "monitor_server: warning: %s is a client's key file and authorises no client; "
-		    "specify the server's\n",
-		    keys->path);
+		server_print(LOG_WARNS,
+		             "warning: %s is a client's key file and authorises no client; "
+		             "specify the server's",
+		             keys->path);
 }
 
 /* Whether ${line} could be ${before} cut short in a way that grants more: without its permissions,
@@ -88,11 +88,11 @@ static int check_last_line(const struct server_keys *keys, const struct key_clie
 	const struct key_client *before = dmonitor_keys_find(&keys->list, last->key);
 
 	if (before == NULL && !last->is_limited)
-		fprintf(stderr,
-		        "monitor_server: warning: %s, line %zu: no permissions and no final "
-		        "newline, so "
-		        "%s gets use=* and see=*; reload again if the file was half-written\n",
-		        keys->path, last->line, last->name);
+		server_print(LOG_WARNS,
+		             "warning: %s, line %zu: no permissions and no final "
+		             "newline, so "
+		             "%s gets use=* and see=*; reload again if the file was half-written",
+		             keys->path, last->line, last->name);
 	if (before == NULL || !looks_truncated(last, before))
 		return 0;
 	snprintf(
@@ -116,10 +116,10 @@ static void reload_key_file(struct server_keys *keys, struct dmonitor_transport 
 	}
 	/* libzmq fixes the key when it binds, and unbinding would close every connection. */
 	if (keys->listening && keys->encrypts && strcmp(read.secret, before.secret) != 0)
-		fprintf(
-		    stderr,
-		    "monitor_server: warning: the server's secret key in %s has changed; restart "
-		    "the server to apply it; until then, clients need the previous server key\n",
+		server_print(
+		    LOG_WARNS,
+		    "warning: the server's secret key in %s has changed; restart "
+		    "the server to apply it; until then, clients need the previous server key",
 		    keys->path);
 	if (keys->listening)
 		memcpy(read.secret, before.secret, sizeof(read.secret));
@@ -140,15 +140,13 @@ static void warn_of_tls_files(const struct dmonitor_tls_context *tls)
 	struct stat status;
 
 	if (untimely != NULL)
-		fprintf(
-		    stderr,
-		    "monitor_server: warning: the certificate %s %s, so clients will reject it\n",
-		    dmonitor_tls_context_path(tls, TLS_CERT), untimely);
+		server_print(LOG_WARNS, "warning: the certificate %s %s, so clients will reject it",
+		             dmonitor_tls_context_path(tls, TLS_CERT), untimely);
 	if (stat(key, &status) == 0 && (status.st_mode & S_IRWXO) != 0)
-		fprintf(stderr,
-		        "monitor_server: warning: the private key %s is accessible to all users; "
-		        "run chmod 600 on it\n",
-		        key);
+		server_print(LOG_WARNS,
+		             "warning: the private key %s is accessible to all users; "
+		             "run chmod 600 on it",
+		             key);
 }
 
 static void reload(struct server_keys *keys, struct dmonitor_transport *transport, bool key_file)
@@ -366,10 +364,10 @@ int endpoints_check(const struct server_options *options, const struct server_ke
 		/* A floating address moves to this machine only with the takeover. */
 		if (result == EADDRNOTAVAIL || result == ENODEV ||
 		    (result == EADDRINUSE && journal_place_is_shared(options->journal_path))) {
-			fprintf(stderr,
-			        "monitor_server: warning: cannot listen on %s: %s; the takeover "
-			        "will fail unless the address is available by then\n",
-			        text, listener_error(text, result));
+			server_print(LOG_WARNS,
+			             "warning: cannot listen on %s: %s; the takeover "
+			             "will fail unless the address is available by then",
+			             text, listener_error(text, result));
 		} else if (result != 0 && result != EADDRINUSE) {
 			fprintf(stderr, "monitor_server: cannot listen on %s: %s\n", text,
 			        listener_error(text, result));

@@ -10,6 +10,7 @@
 #include "monitor/wire/wire_text.h"
 #include "monitor/journal/journal.h"
 #include "monitor/transport/listener.h"
+#include "monitor/transport/server_log.h"
 
 enum { TEXT_BYTES = 512 };
 
@@ -43,7 +44,7 @@ static int start_listening(struct http_port *port, bool is_retry)
 		result = ENOMEM;
 	/* Programs that read stdout expect only client endpoints there. */
 	if (result == 0 && (any_port || is_retry))
-		fprintf(stderr, "monitor_server: serving HTTP at http%s\n", strchr(bound, ':'));
+		server_print(LOG_NOTES, "serving HTTP at http%s", strchr(bound, ':'));
 	return result;
 }
 
@@ -65,10 +66,10 @@ int http_port_init(struct http_port *port, const struct server_options *options,
 	result = start_listening(port, false);
 	if (result == EADDRINUSE && journal[0] != '\0' &&
 	    (options->standby || journal_place_is_shared(journal))) {
-		fprintf(stderr,
-		        "monitor_server: warning: --http %s is already in use; will retry; give "
-		        "each server a separate address to monitor standbys too\n",
-		        address);
+		server_print(LOG_WARNS,
+		             "warning: --http %s is already in use; will retry; give "
+		             "each server a separate address to monitor standbys too",
+		             address);
 		return 0;
 	}
 	if (result != 0)
@@ -108,9 +109,8 @@ void http_port_update(struct http_port *port, bool active)
 	if (!active && (other = open_claim(port, false)) >= 0) {
 		close(other);
 		if (port->http != NULL)
-			fprintf(stderr,
-			        "monitor_server: releasing --http %s to the active server\n",
-			        port->address);
+			server_print(LOG_NOTES, "releasing --http %s to the active server",
+			             port->address);
 		http_free(&port->http);
 	} else if (port->http == NULL) {
 		start_listening(port, true);

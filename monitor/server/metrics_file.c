@@ -12,6 +12,7 @@
 
 #include "monitor/base/clock.h"
 #include "monitor/base/descriptors.h"
+#include "monitor/transport/server_log.h"
 
 /* The usual scrape interval of Prometheus. */
 #define INTERVAL_NS (15 * DMONITOR_NS_PER_S)
@@ -31,8 +32,9 @@ static void report(struct metrics_file *file, int error)
 	else if (error == EBUSY)
 		remedy = "; give each server a separate --metrics file to monitor standbys too";
 	if (error != 0 && error != file->error)
-		fprintf(stderr, "monitor_server: cannot write %s: %s%s; will retry\n", file->path,
-		        error == EBUSY ? "another server is writing it" : strerror(error), remedy);
+		server_print(LOG_WARNS, "cannot write %s: %s%s; will retry", file->path,
+		             error == EBUSY ? "another server is writing it" : strerror(error),
+		             remedy);
 	file->error = error;
 }
 

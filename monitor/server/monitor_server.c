@@ -53,12 +53,11 @@ static void choose(struct server_options *options, int64_t most, int64_t limit)
 		most = *connections - *connections / 5;
 		if (*sessions == 0 && most < usual) {
 			*sessions = most;
-			fprintf(stderr,
-			        "monitor_server: serving at most %" PRId64
-			        " clients instead of %" PRId64
-			        " because the process is limited to %" PRId64
-			        " file descriptors (" HOW_TO_RAISE ")\n",
-			        most, usual, limit);
+			server_print(LOG_WARNS,
+			             "serving at most %" PRId64 " clients instead of %" PRId64
+			             " because the process is limited to %" PRId64
+			             " file descriptors (" HOW_TO_RAISE ")",
+			             most, usual, limit);
 		}
 	}
 	if (*sessions == 0)
@@ -144,11 +143,11 @@ static int read_journal(struct server *server)
 static void warn_of_excess(int64_t size_bytes, int64_t limit_bytes, const char *option)
 {
 	if (size_bytes > limit_bytes)
-		fprintf(stderr,
-		        "monitor_server: warning: the journal holds %" PRId64
-		        " bytes, more than %s %" PRId64
-		        "; clients cannot add data until you raise the limit or they remove some\n",
-		        size_bytes, option, limit_bytes);
+		server_print(
+		    LOG_WARNS,
+		    "warning: the journal holds %" PRId64 " bytes, more than %s %" PRId64
+		    "; clients cannot add data until you raise the limit or they remove some",
+		    size_bytes, option, limit_bytes);
 }
 
 static void warn_of_holdoff(const struct server *server, const char *path, int64_t now_ns)
@@ -157,13 +156,14 @@ static void warn_of_holdoff(const struct server *server, const char *path, int64
 	const int64_t holdoff_ms = dmonitor_core_holdoff_ms(server->core, now_ns);
 
 	if (holdoff_ms != 0)
-		fprintf(stderr,
-		        "monitor_server: warning: journal %s %s; granting no monitor or item for "
-		        "%" PRId64 " ms, until the leases of earlier clients have expired. If none "
-		        "of them is running, you can stop the server and skip the wait with: "
-		        "monitor_server --journal %s --restore %s\n",
-		        path, reason != NULL ? reason : "was stale at an earlier start", holdoff_ms,
-		        path, path);
+		server_print(LOG_WARNS,
+		             "warning: journal %s %s; granting no monitor or item for "
+		             "%" PRId64
+		             " ms, until the leases of earlier clients have expired. If none "
+		             "of them is running, you can stop the server and skip the wait with: "
+		             "monitor_server --journal %s --restore %s",
+		             path, reason != NULL ? reason : "was stale at an earlier start",
+		             holdoff_ms, path, path);
 }
 
 static int start(struct server *server, const struct server_options *options)
@@ -392,6 +392,7 @@ int main(int argc, char **argv)
 	signal(SIGPIPE, SIG_IGN);
 	signal(SIGXFSZ, SIG_IGN);
 	outputs_protect(STDERR_FILENO);
+	server_log_wrap_stderr();
 	status = server_options_read(argc, argv, &options);
 	if (status < 0) {
 		status = options.command == COMMAND_SERVE ? run(&options) : run_command(&options);

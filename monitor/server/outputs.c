@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "monitor/base/clock.h"
+#include "monitor/transport/server_log.h"
 
 enum { BUFFER_BYTES = 256 << 10, LINE_BYTES = 16 << 10, STACK_BYTES = 256 << 10 };
 enum { WAIT_NS = 100000000, WAIT_DIVISOR = 100, EXIT_NS = 500000000 };
@@ -73,9 +74,8 @@ static size_t write_lines(const struct output *output, size_t size_bytes)
 		return 0;
 	}
 	if (output != errors)
-		fprintf(stderr,
-		        "monitor_server: cannot write to stdout: %s; continuing to serve\n%.*s",
-		        strerror(errno), (int)size_bytes, output->bytes);
+		server_print(LOG_WARNS, "cannot write to stdout: %s; continuing to serve\n%.*s",
+		             strerror(errno), (int)size_bytes - 1, output->bytes);
 	return size_bytes;
 }
 
@@ -96,7 +96,8 @@ static void *run_writer(void *context)
 		if (output->used_bytes == 0 && output->unreported > 0)
 			output->used_bytes = (size_t)sprintf(
 			    output->bytes,
-			    "monitor_server: dropped %lld log lines because stderr was blocked\n",
+			    "%smonitor_server: dropped %lld log lines because stderr was blocked\n",
+			    server_log_is_journald() ? "<4>" : "",
 			    (long long)atomic_exchange(&output->unreported, 0));
 		pthread_mutex_unlock(&lock);
 	}
@@ -156,7 +157,7 @@ void outputs_protect(int descriptor)
 		sysv_signal(SIGABRT, before_abort); /* for one delivery */
 	} else {
 		output->running = false;
-		fputs("monitor_server: warning: cannot start a thread; output may block\n", stderr);
+		server_print(LOG_WARNS, "warning: cannot start a thread; output may block");
 	}
 	pthread_attr_destroy(&attributes);
 }

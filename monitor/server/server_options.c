@@ -8,6 +8,7 @@
 #include "monitor/base/options.h"
 #include "monitor/dmonitor.h"
 #include "monitor/journal/journal.h"
+#include "monitor/transport/server_log.h"
 #include "http_port.h"
 
 static char default_endpoint[] = "tcp://127.0.0.1:5555";
@@ -50,7 +51,7 @@ static int read_file(struct option_parser *parser)
 static int read_journal(struct option_parser *parser)
 {
 	if (*(const char **)parser->member != NULL)
-		fprintf(stderr, "monitor_server: warning: only the last --journal has an effect\n");
+		server_print(LOG_WARNS, "warning: only the last --journal has an effect");
 	return read_file(parser);
 }
 
@@ -342,8 +343,8 @@ int server_options_read(int argc, char **argv, struct server_options *options)
 		status = check_command(&parser, options);
 	for (size_t i = 0; status < 0 && rows[i].help != NULL; i++)
 		if (parser.given[i] && why_unused(&rows[i], options) != NULL)
-			fprintf(stderr, "monitor_server: warning: %s has no effect %s\n",
-			        rows[i].name, why_unused(&rows[i], options));
+			server_print(LOG_WARNS, "warning: %s has no effect %s", rows[i].name,
+			             why_unused(&rows[i], options));
 	if (options->journal_path == NULL) /* nobody is to wait for what is gone */
 		options->core.outage_ms = 0;
 	if (options->endpoint_count == 0)

@@ -1,6 +1,7 @@
 /* server_log.c: see server_log.h. */
 #include "server_log.h"
 
+#include <errno.h>
 #include <stdarg.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -15,10 +16,9 @@
 
 enum { LINES_A_SECOND = 10 };
 
-static bool is_wanted, has_journal;
+static bool is_wanted;
 
-/* Whether stderr is journald's socket, which takes the level from the line. */
-static bool is_journal(void)
+bool server_log_is_journald(void)
 {
 	const char *stream = getenv("JOURNAL_STREAM");
 	unsigned long long device, inode;
@@ -28,10 +28,35 @@ static bool is_journal(void)
 	       fstat(2, &status) == 0 && status.st_dev == device && status.st_ino == inode;
 }
 
+/* Start each line with a priority: that of the message to which it belongs, or else "error". */
+static ssize_t add_priorities(void *stream, const char *text, size_t size_bytes)
+{
+	static char level, last = '\n';
+	const bool marked = last == '\n' && size_bytes == 3 && text[0] == '<' && text[2] == '>';
+
+	if (last == '\n')
+		level = (char)(marked ? text[1] : '3');
+	for (size_t i = 0; i < size_bytes; i++) {
+		if (last == '\n' && !marked)
+			fprintf(stream, "<%c>", level);
+		last = text[i];
+		fputc(last, stream);
+	}
+	return (ssize_t)size_bytes;
+}
+
+void server_log_wrap_stderr(void)
+{
+	const cookie_io_functions_t functions = { .write = add_priorities };
+	FILE *stream = server_log_is_journald() ? fopencookie(stderr, "w", functions) : NULL;
+
+	if (stream != NULL && setvbuf(stream, NULL, _IONBF, 0) == 0)
+		stderr = stream;
+}
+
 void server_log_begin(bool wanted)
 {
-	has_journal = is_journal();
-	is_wanted = wanted || has_journal;
+	is_wanted = wanted || server_log_is_journald();
 }
 
 void server_log_notify(const char *message)
@@ -49,17 +74,19 @@ void server_log_notify(const char *message)
 	           sizeof(struct timeval));
 	if (sendto(sender, message, strlen(message), 0, (const struct sockaddr *)&address,
 	           (socklen_t)(sizeof(address.sun_family) + length)) < 0)
-		perror("monitor_server: warning: cannot send to NOTIFY_SOCKET");
+		server_print(LOG_WARNS, "warning: cannot send to NOTIFY_SOCKET: %s",
+		             strerror(errno));
 	close(sender);
 }
 
-/* Count a line against the rate limit. */
-static bool is_suppressed(enum log_level level)
+bool server_log_admits(enum log_level level)
 {
 	static int64_t second_ns;
 	static int lines, left_out;
 	const int64_t now_ns = dmonitor_clock_now_ns();
 
+	if (!is_wanted)
+		return false;
 	if (now_ns - second_ns >= DMONITOR_NS_PER_S) {
 		const int untold = left_out;
 
@@ -68,29 +95,21 @@ static bool is_suppressed(enum log_level level)
 		if (untold > 0)
 			server_log(level, "%d more log messages were suppressed", untold);
 	}
-	if (level != LOG_NOTES && lines++ >= LINES_A_SECOND) {
-		left_out++;
+	if (level == LOG_NOTES || lines++ < LINES_A_SECOND)
 		return true;
-	}
+	left_out++;
 	return false;
 }
 
-/* Locks stderr until the caller has completed the line. */
-static void begin_line(enum log_level level)
-{
-	flockfile(stderr);
-	if (has_journal)
-		fprintf(stderr, "<%d>", level);
-	fputs("monitor_server: ", stderr);
-}
-
-void server_log(enum log_level level, const char *format, ...)
+/* Has no state, because the etcd module links a second copy. */
+void server_print(enum log_level level, const char *format, ...)
 {
 	va_list values;
 
-	if (!is_wanted || is_suppressed(level))
-		return;
-	begin_line(level);
+	flockfile(stderr);
+	if (server_log_is_journald())
+		fprintf(stderr, "<%d>", level);
+	fputs("monitor_server: ", stderr);
 	va_start(values, format);
 	vfprintf(stderr, format, values);
 	va_end(values);
@@ -124,7 +143,7 @@ static void log_end(const struct dmonitor_end *end, const struct dmonitor_origin
 	const bool evicted = end->kind == DMONITOR_END_EVICTED || end->kind == DMONITOR_END_HELD;
 	char more[64] = "", items[64] = "", by[ORIGIN_BYTES] = "", from[ORIGIN_BYTES] = "";
 
-	if (!evicted && ((end->held == 0 && end->reserved == 0) || is_suppressed(LOG_WARNS)))
+	if (!evicted && ((end->held == 0 && end->reserved == 0) || !server_log_admits(LOG_WARNS)))
 		return;
 	if (end->held > 1)
 		snprintf(more, sizeof(more), " and %zu more", end->held - 1);
@@ -137,11 +156,9 @@ static void log_end(const struct dmonitor_end *end, const struct dmonitor_origin
 		snprintf(by, sizeof(by), " by the server because it lost a use= permission");
 	if (evicted)
 		describe("; it connected from", &end->origin, from);
-	begin_line(LOG_WARNS);
-	fprintf(stderr, "%s%s%s %s%s%s%s%s%s%s\n", end->id, end->label[0] == '\0' ? "" : ", ",
-	        end->label, how[end->kind], by, end->held == 0 ? "" : "; it held ",
-	        end->monitor_name, more, items, from);
-	funlockfile(stderr);
+	server_print(LOG_WARNS, "%s%s%s %s%s%s%s%s%s%s", end->id, end->label[0] == '\0' ? "" : ", ",
+	             end->label, how[end->kind], by, end->held == 0 ? "" : "; it held ",
+	             end->monitor_name, more, items, from);
 }
 
 void server_log_ends(const struct dmonitor_outbox *outbox, const struct dmonitor_origin *sender)

@@ -1,5 +1,4 @@
-/* server_log.h: lines for operators on stderr: where they have asked for them, or journald reads
- * them. */
+/* server_log.h: the server's messages on stderr, and their priorities for journald. */
 #ifndef DMONITOR_SERVER_LOG_H
 #define DMONITOR_SERVER_LOG_H
 
@@ -10,13 +9,24 @@
 /* As syslog(3) has them. */
 enum log_level { LOG_WARNS = 4, LOG_NOTES = 5 };
 
+/* Whether stderr is journald's socket, which takes the priority from a prefix such as <4>. */
+bool server_log_is_journald(void);
+
+/* From now on, journald receives all output on stderr as errors, except that of server_print(). */
+void server_log_wrap_stderr(void);
+
+/* Print a line that is not an error, after the program's name. */
+__attribute__((format(printf, 2, 3))) void server_print(enum log_level level, const char *format,
+                                                        ...);
+
 /* Whether there is to be a log where journald does not read it. */
 void server_log_begin(bool wanted);
 
-/* At most ten lines a second; a later line reports how many were suppressed. LOG_NOTES
- * confirms an operator's action and is never suppressed. */
-__attribute__((format(printf, 2, 3))) void server_log(enum log_level level, const char *format,
-                                                      ...);
+/* server_print() if the log is on, for at most ten lines per second; a later line reports how many
+ * were suppressed. LOG_NOTES confirms an operator's action and is never suppressed. */
+#define server_log(level, ...)                                                                     \
+	(server_log_admits(level) ? server_print(level, __VA_ARGS__) : (void)0)
+bool server_log_admits(enum log_level level);
 
 /* Send ${message} to the service manager, if there is one, as sd_notify(3) does. */
 void server_log_notify(const char *message);

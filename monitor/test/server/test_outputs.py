@@ -5,6 +5,7 @@ import re
 import select
 import signal
 import socket
+import subprocess
 import sys
 import termios
 import tty
@@ -15,7 +16,7 @@ sys.dont_write_bytecode = True
 from clients import Polling
 from etcds import Etcd
 from programs import with_programs
-from runner import ROOT, main, same, until
+from runner import BUILD, ROOT, main, same, until
 
 STANDBY = ("--journal", "journal", "--standby")
 
@@ -215,6 +216,23 @@ def test_a_server_is_not_ready_while_etcd_is_unreachable(programs):
         etcd.start_member(0)
         reports(messages, "standby")
         assert "EXTEND_TIMEOUT_USEC=" in reports(messages, "active")
+
+
+def test_every_line_has_a_journald_priority(_):
+    def priorities(*options, stream="{0.st_dev}:{0.st_ino}"):
+        with open("log", "wb") as log:
+            subprocess.run([f"{BUILD}/monitor_server", "--bind", "ipc://absent/socket", *options], stderr=log, timeout=30,
+                           env={**os.environ, "JOURNAL_STREAM": stream.format(os.stat("log"))})
+        return "".join(re.match(r"(<\d>)*", line)[0] or "-" for line in Path("log").read_text().splitlines())
+
+    Path("corrupt").write_text("text" * 1000)
+    Path("two\nlines").touch()
+    same(priorities("--unknown"), "<3><3>")
+    same(priorities("--lease-ms", "soon"), "<3><3>")
+    same(priorities("--journal", "a", "--journal", "corrupt"), "<4><3>")
+    same(priorities("--journal", "a", "--journal", "corrupt", stream="1:1"), "--")
+    same(priorities("--journal", "two\nlines"), "<4><4><3>")
+    same(priorities("--http", "127.0.0.1:*"), "<5><3>")
 
 
 if __name__ == "__main__":
