@@ -16,6 +16,7 @@
 #include "conversation.h"
 #include "queue_call.h"
 #include "monitor/dmonitor.h"
+#include "monitor/wire/wire_actions.h"
 
 /* client_link.c: one connection to one server. */
 struct dmonitor_link;
@@ -291,6 +292,7 @@ struct dmonitor_session {
 	struct dmonitor_link *slow;  /* an attempt that has outlasted its turn */
 	int64_t slow_ns;             /* when that turn ended */
 	bool replied;                /* polling: the link has brought a reply */
+	bool reply_lost;             /* polling: a reply to the last request was lost */
 	struct dmonitor_link *retained[DMONITOR_RETAINED_LINKS]; /* may include link and spare */
 	struct dmonitor_conversation conversation;
 	char process_id[DMONITOR_ID_BYTES + 1];
@@ -324,6 +326,8 @@ int dmonitor_session_begin(dmonitor_session *session);
 void dmonitor_session_end(dmonitor_session *session);
 /* The same for that of ${monitor}, which may be NULL. */
 int dmonitor_monitor_begin(dmonitor *monitor);
+/* Explain ${result}, store it for dmonitor_last_result(), unlock the session, and return it. */
+int dmonitor_monitor_end(dmonitor *monitor, int result);
 /* For a call that a signal handler ends: hold signals back until its end, but while it waits, so
  * that none runs unnoticed. */
 void dmonitor_signals_hold(dmonitor_session *session);
@@ -335,6 +339,28 @@ int dmonitor_not_inside(dmonitor *monitor);
 const char *dmonitor_loss_cause(const dmonitor_session *session);
 /* What a call on ${monitor} is to give back, with its sentence where that is the same for all. */
 int dmonitor_explained(dmonitor *monitor, int result);
+/* 0 if ${reply} has the status ${expected}; otherwise an errno value, with its message. */
+int dmonitor_expect(dmonitor *monitor, const struct dmonitor_reply *reply,
+                    enum dmonitor_status expected);
+/* Set the message of an enter or a wait that ends with EBUSY, ETIMEDOUT or EINTR, and return that
+ * ${result}. ${condition} is NULL for an enter. */
+int dmonitor_ended_early(const dmonitor *monitor, const char *condition, int result);
+
+/* A request on ${monitor}, without a timeout. A grant will carry the variables that have changed.
+ */
+static inline struct dmonitor_request dmonitor_request_for(const dmonitor *monitor,
+                                                           enum dmonitor_action action)
+{
+	return (struct dmonitor_request){ .action = action,
+		                          .monitor_name = monitor->name,
+		                          .timeout_ms = -1,
+		                          .wants_variables =
+		                              dmonitor_action_has(action, ACTION_READS_VALUES),
+		                          .variables_since = monitor->values.token };
+}
+
+/* client_monitor.c: remove ${monitor} from its session, and free it. */
+void dmonitor_monitor_free(dmonitor *monitor);
 
 /* client_keeper.c: the thread that keeps all leases of this process while nobody calls. */
 /* 0; or why there can be no thread or descriptor for it. */
@@ -357,10 +383,9 @@ pid_t dmonitor_process(void);
 void dmonitor_read_boot(char *boot, size_t room_bytes);
 
 /* client_attend.c: keeping up the connection, the lease, and what was said but not heard. */
-/* The time by which the lease is counted; and when, by the monotonic clock, to attend again. */
+/* The time by which the lease is counted. */
 int64_t dmonitor_lease_now_ns(const dmonitor_session *session);
-int64_t dmonitor_look_ns(const dmonitor_session *session);
-/* For the keeper: the same, including the loans; and whether it must wake for a message. */
+/* For the keeper: when to attend again, by the monotonic clock; and whether a message wakes it. */
 int64_t dmonitor_next_look_ns(const dmonitor_session *session);
 bool dmonitor_needs_listener(const dmonitor_session *session);
 /* Open or close the link where that is due, and send what is due; never waits. */

@@ -21,7 +21,7 @@ static int64_t lesser(int64_t a, int64_t b)
 	return a < b ? a : b;
 }
 
-int64_t dmonitor_look_ns(const dmonitor_session *session)
+static int64_t attend_ns(const dmonitor_session *session)
 {
 	const struct dmonitor_conversation *conversation = &session->conversation;
 	int64_t left_ns =
@@ -52,7 +52,7 @@ static bool is_transferring(const dmonitor_session *session)
 
 int64_t dmonitor_next_look_ns(const dmonitor_session *session)
 {
-	const int64_t look_ns = lesser(dmonitor_look_ns(session), dmonitor_loans_look_ns(session));
+	const int64_t look_ns = lesser(attend_ns(session), dmonitor_loans_look_ns(session));
 
 	return is_transferring(session)
 	           ? lesser(look_ns, dmonitor_clock_now_ns() + TRANSFER_LOOK_NS)
@@ -293,15 +293,13 @@ static int receive(dmonitor_session *session, int64_t due_ns)
 
 int dmonitor_hear_next(dmonitor_session *session, int64_t due_ns)
 {
-	int64_t look_ns;
 	int result;
 
 	dmonitor_attend(session);
 	/* Nothing ends a wait for a lost session. */
 	if (session->conversation.lost)
 		return ESTALE;
-	look_ns = dmonitor_look_ns(session);
-	result = receive(session, look_ns < due_ns ? look_ns : due_ns);
+	result = receive(session, lesser(attend_ns(session), due_ns));
 	if (dmonitor_conversation_lost(&session->conversation, dmonitor_lease_now_ns(session)))
 		return ESTALE;
 	return result == EINTR ? EINTR : 0;

@@ -131,6 +131,40 @@ int dmonitor_explained(dmonitor *monitor, int result)
 	return result;
 }
 
+int dmonitor_monitor_end(dmonitor *monitor, int result)
+{
+	monitor->last_result = dmonitor_explained(monitor, result);
+	dmonitor_session_end(monitor->session);
+	return result;
+}
+
+int dmonitor_expect(dmonitor *monitor, const struct dmonitor_reply *reply,
+                    enum dmonitor_status expected)
+{
+	if (reply->status == expected)
+		return 0;
+	if (reply->status == DMONITOR_STATUS_ERROR)
+		return dmonitor_refused(monitor->session, reply);
+	return dmonitor_fail(monitor->session, EPROTO,
+	                     "unexpected reply \"%s\" from the server for monitor %s",
+	                     dmonitor_status_word(reply->status), monitor->name);
+}
+
+int dmonitor_ended_early(const dmonitor *monitor, const char *condition, int result)
+{
+	const char *cause = result == EINTR ? "interrupted by a signal handler while" : "timed out";
+
+	if (result == EBUSY)
+		return dmonitor_fail(monitor->session, EBUSY,
+		                     "monitor %s is held by another client", monitor->name);
+	if (condition != NULL)
+		return dmonitor_fail(monitor->session, result,
+		                     "%s waiting on condition %s of monitor %s", cause, condition,
+		                     monitor->name);
+	return dmonitor_fail(monitor->session, result, "%s %s monitor %s", cause,
+	                     result == EINTR ? "entering" : "waiting to enter", monitor->name);
+}
+
 int dmonitor_not_inside(dmonitor *monitor)
 {
 	dmonitor_session *session = monitor->session;

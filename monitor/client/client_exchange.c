@@ -12,11 +12,6 @@
 /* How long a reply may take before it is taken for lost. */
 #define REPLY_NS (5 * DMONITOR_NS_PER_S)
 
-static int64_t reply_due_ns(void)
-{
-	return dmonitor_clock_now_ns() + REPLY_NS;
-}
-
 /* After a lost reply: a new connection, on which no late reply can be taken for another; to the
  * next address, unless the present one was working. */
 static void reconnect(dmonitor_session *session)
@@ -103,8 +98,7 @@ static int send_by(dmonitor_session *session, const char *text,
 				continue;
 		}
 		if (++failures % dmonitor_address_count(session->where) == 0)
-			dmonitor_clock_sleep_until(now_ns + STEP_NS < due_ns ? now_ns + STEP_NS
-			                                                     : due_ns);
+			dmonitor_clock_sleep_until(MIN(now_ns + STEP_NS, due_ns));
 		reconnect(session);
 		turn_ns = now_ns + TURN_NS / 4;
 	}
@@ -194,8 +188,7 @@ static bool finds_no_memory(const struct dmonitor_request *request, int result)
 }
 
 int dmonitor_ask(dmonitor_session *session, const struct dmonitor_request *request,
-                 enum dmonitor_repeatable repeatable, int64_t due_ns, struct dmonitor_reply *reply,
-                 bool *cut)
+                 enum dmonitor_repeatable repeatable, int64_t due_ns, struct dmonitor_reply *reply)
 {
 	char *text = dmonitor_request_encode(request);
 	int result;
@@ -203,7 +196,7 @@ int dmonitor_ask(dmonitor_session *session, const struct dmonitor_request *reque
 
 	if (text == NULL)
 		return ENOMEM;
-	*cut = false;
+	session->reply_lost = false;
 	do {
 		result = introduce(session, request, due_ns);
 		if (result == 0)
@@ -212,7 +205,7 @@ int dmonitor_ask(dmonitor_session *session, const struct dmonitor_request *reque
 			reconnect(session);
 		else if (result == ECONNRESET)
 			result = ENOTCONN;
-		*cut = *cut || result == ENOTCONN || result == ENOMEM;
+		session->reply_lost |= result == ENOTCONN || result == ENOMEM;
 		again = result == 0 ? comes_too_soon(request, reply)
 		                    : repeatable == DMONITOR_AGAIN &&
 		                          (result == ENOTCONN || finds_no_memory(request, result));
@@ -223,14 +216,15 @@ int dmonitor_ask(dmonitor_session *session, const struct dmonitor_request *reque
 }
 
 int dmonitor_exchange(dmonitor_session *session, struct dmonitor_request *request,
-                      enum dmonitor_repeatable repeatable, struct dmonitor_reply *reply, bool *cut)
+                      enum dmonitor_repeatable repeatable, struct dmonitor_reply *reply)
 {
 	int result;
 
 	if (session->conversation.lost)
 		return ESTALE;
 	request->process_id = session->process_id;
-	result = dmonitor_ask(session, request, repeatable, reply_due_ns(), reply, cut);
+	result =
+	    dmonitor_ask(session, request, repeatable, dmonitor_clock_now_ns() + REPLY_NS, reply);
 	if (result == 0 || result == ENOMEM || result == ENOBUFS)
 		return result;
 	if (result != ENOTCONN)

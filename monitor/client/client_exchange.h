@@ -14,13 +14,13 @@ enum dmonitor_repeatable { DMONITOR_ONCE, DMONITOR_AGAIN };
  * EPROTO; ENOMEM: nothing was said; ENOBUFS: the answer found no memory; EINTR: a handler ended
  * connecting. It is said again while the server has no time for it, or has not noticed that our
  * connection before this one has ended, and so takes us for another client of our id; and, if that
- * may be, where the answer was lost, with the connection or for want of memory: *${cut} tells. */
+ * may be, where the answer was lost, with the connection or for want of memory, which sets
+ * ${session}->reply_lost. */
 int dmonitor_ask(dmonitor_session *session, const struct dmonitor_request *request,
-                 enum dmonitor_repeatable repeatable, int64_t due_ns, struct dmonitor_reply *reply,
-                 bool *cut);
+                 enum dmonitor_repeatable repeatable, int64_t due_ns, struct dmonitor_reply *reply);
 
 /* The same within five seconds: 0, ECONNABORTED, ESTALE, ENOMEM, ENOBUFS, or another error. */
 int dmonitor_exchange(dmonitor_session *session, struct dmonitor_request *request,
-                      enum dmonitor_repeatable repeatable, struct dmonitor_reply *reply, bool *cut);
+                      enum dmonitor_repeatable repeatable, struct dmonitor_reply *reply);
 
 #endif

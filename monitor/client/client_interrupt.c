@@ -16,8 +16,7 @@ void dmonitor_interrupt_on(int eventfd)
 static int poll_until(struct pollfd *fds, unsigned count, int64_t due_ns, const sigset_t *signals)
 {
 	const int64_t left_ns = due_ns - dmonitor_clock_now_ns();
-	const struct timespec limit = { .tv_sec = left_ns > 0 ? left_ns / DMONITOR_NS_PER_S : 0,
-		                        .tv_nsec = left_ns > 0 ? left_ns % DMONITOR_NS_PER_S : 0 };
+	const struct timespec limit = dmonitor_clock_timespec(left_ns > 0 ? left_ns : 0);
 
 	return ppoll(fds, count, due_ns == INT64_MAX ? NULL : &limit, signals);
 }

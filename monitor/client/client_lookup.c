@@ -72,19 +72,10 @@ static void *look(void *argument)
 	return NULL;
 }
 
-static int start(struct dmonitor_lookup *lookup)
-{
-	pthread_t thread;
-	const int result = dmonitor_thread_start(&thread, look, lookup);
-
-	if (result == 0)
-		pthread_detach(thread);
-	return result;
-}
-
 int dmonitor_lookup_begin(const char *host, const char *port, struct dmonitor_lookup **lookup)
 {
 	struct dmonitor_lookup *made = calloc(1, sizeof(*made));
+	pthread_t thread;
 	int result;
 
 	if (made == NULL)
@@ -93,8 +84,9 @@ int dmonitor_lookup_begin(const char *host, const char *port, struct dmonitor_lo
 	snprintf(made->port, sizeof(made->port), "%s", port);
 	atomic_init(&made->holders, 2);
 	made->wakes = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-	result = made->wakes < 0 ? errno : start(made);
+	result = made->wakes < 0 ? errno : dmonitor_thread_start(&thread, look, made);
 	if (result == 0) {
+		pthread_detach(thread);
 		*lookup = made;
 		return 0;
 	}

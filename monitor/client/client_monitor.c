@@ -2,7 +2,6 @@
  * client_monitor.c: the monitor as a program sees it: handles, levels of a recursive enter, and
  * what may be called when. How the server is talked to is the session's discipline.
  */
-#include "client_flags.h"
 #include "client_history.h"
 #include "name_map.h"
 #include "ownership.h"
@@ -98,11 +97,12 @@ int dmonitor_open(dmonitor_session *session, const char *name, unsigned flags, d
 	else if ((flags & ~DMONITOR_ALL_FLAGS) != 0)
 		result = dmonitor_fail(session, EINVAL, "dmonitor_open: unknown flags %#x",
 		                       flags & ~DMONITOR_ALL_FLAGS);
-	else if (dmonitor_session_flag_name(flags) != NULL)
+	else if ((flags & (DMONITOR_LEASE_ONLY | DMONITOR_NO_SPIN)) != 0)
 		result = dmonitor_fail(session, EINVAL,
 		                       "dmonitor_open: %s applies to a whole "
 		                       "session: set it in dmonitor_options.flags",
-		                       dmonitor_session_flag_name(flags));
+		                       flags & DMONITOR_LEASE_ONLY ? "DMONITOR_LEASE_ONLY"
+		                                                   : "DMONITOR_NO_SPIN");
 	if (result != 0)
 		goto end;
 	flags |= session->flags;
@@ -124,6 +124,14 @@ int dmonitor_open(dmonitor_session *session, const char *name, unsigned flags, d
 end:
 	dmonitor_session_end(session);
 	return result;
+}
+
+void dmonitor_monitor_free(dmonitor *monitor)
+{
+	HASH_DEL(monitor->session->monitors, monitor);
+	dmonitor_names_free(monitor);
+	dmonitor_values_forget(&monitor->values);
+	free(monitor);
 }
 
 int dmonitor_close(dmonitor **monitor)
@@ -148,10 +156,7 @@ int dmonitor_close(dmonitor **monitor)
 		given_back = dmonitor_loan_close(closed);
 		result = result != 0 ? result : given_back;
 		dmonitor_history_return(session, closed, dmonitor_explained(closed, result));
-		HASH_DEL(session->monitors, closed);
-		dmonitor_names_free(closed);
-		dmonitor_values_forget(&closed->values);
-		free(closed);
+		dmonitor_monitor_free(closed);
 	} else {
 		dmonitor_history_return(session, closed, 0);
 	}

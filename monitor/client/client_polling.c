@@ -8,6 +8,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "monitor/base/clock.h"
 
@@ -19,33 +20,6 @@ static bool lost(dmonitor_session *session)
 static bool claims(dmonitor_session *session)
 {
 	return !lost(session);
-}
-
-/* For what is not to be said twice. */
-static int exchange_once(dmonitor_session *session, struct dmonitor_request *request,
-                         struct dmonitor_reply *reply)
-{
-	bool cut;
-
-	return dmonitor_exchange(session, request, DMONITOR_ONCE, reply, &cut);
-}
-
-/* For what changes nothing, or nothing more the second time. */
-static int exchange_again(dmonitor_session *session, struct dmonitor_request *request,
-                          struct dmonitor_reply *reply)
-{
-	bool cut;
-
-	return dmonitor_exchange(session, request, DMONITOR_AGAIN, reply, &cut);
-}
-
-static struct dmonitor_request request_for(const dmonitor *monitor, enum dmonitor_action action,
-                                           const char *condition)
-{
-	return (struct dmonitor_request){ .action = action,
-		                          .monitor_name = monitor->name,
-		                          .condition_name = condition,
-		                          .timeout_ms = -1 };
 }
 
 /* What was ours is not any more: the server took us for dead, is another one, or is silent. Should
@@ -62,8 +36,7 @@ static int connect_to_server(dmonitor_session *session, const struct dmonitor_op
 {
 	struct dmonitor_request status = { .action = DMONITOR_ACTION_STATUS, .timeout_ms = -1 };
 	struct dmonitor_reply reply;
-	bool cut;
-	const int result = dmonitor_ask(session, &status, DMONITOR_AGAIN, due_ns, &reply, &cut);
+	const int result = dmonitor_ask(session, &status, DMONITOR_AGAIN, due_ns, &reply);
 
 	(void)options;
 	if (result != 0)
@@ -89,9 +62,7 @@ static int pause_between(dmonitor_session *session, int64_t end_ns)
 {
 	const int64_t now_ns = dmonitor_clock_now_ns();
 	const int64_t apart_ns = llabs(end_ns - now_ns) + DMONITOR_NS_PER_MS;
-	const int64_t span_ns =
-	    apart_ns < session->poll_interval_ns ? apart_ns : session->poll_interval_ns;
-	const int64_t due_ns = now_ns + span_ns;
+	const int64_t due_ns = now_ns + MIN(apart_ns, session->poll_interval_ns);
 
 	if (session->interrupted ||
 	    (dmonitor_link_receive(NULL, due_ns, session->let_in, NULL) == EINTR &&
@@ -112,16 +83,18 @@ static int poll_until(dmonitor *monitor, struct dmonitor_request *check, int64_t
                       struct dmonitor_reply *reply)
 {
 	const int64_t end_ns = dmonitor_deadline_ns(timeout_ms);
-	struct dmonitor_request cancel = request_for(monitor, DMONITOR_ACTION_CANCEL, NULL);
+	struct dmonitor_request cancel = dmonitor_request_for(monitor, DMONITOR_ACTION_CANCEL);
 	bool interrupted = false;
 	int result;
 
 	do {
 		interrupted = pause_between(monitor->session, end_ns) == EINTR || interrupted;
-		result = interrupted ? exchange_again(monitor->session, &cancel, reply) : 0;
+		result = interrupted
+		             ? dmonitor_exchange(monitor->session, &cancel, DMONITOR_AGAIN, reply)
+		             : 0;
 		interrupted = interrupted && result != 0;
 		if (result == 0)
-			result = exchange_again(monitor->session, check, reply);
+			result = dmonitor_exchange(monitor->session, check, DMONITOR_AGAIN, reply);
 		if (result == ENOBUFS)
 			check->wants_variables = false;
 		else if (result != 0 && result != ENOMEM)
@@ -145,35 +118,23 @@ static int granted(dmonitor *monitor, const struct dmonitor_request *check,
 	return 0;
 }
 
-/* Have the grant bring what has changed of the variables. */
-static void ask_values(const dmonitor *monitor, struct dmonitor_request *request)
+static int expect(dmonitor *monitor, struct dmonitor_reply *reply, enum dmonitor_status status)
 {
-	request->wants_variables = true;
-	request->variables_since = monitor->values.token;
-}
-
-static int unexpected(dmonitor *monitor, struct dmonitor_reply *reply)
-{
-	dmonitor_reply_fini(reply);
-	if (reply->status == DMONITOR_STATUS_ERROR)
-		return dmonitor_refused(monitor->session, reply);
-	return dmonitor_fail(monitor->session, EPROTO,
-	                     "unexpected reply \"%s\" from the server for monitor %s",
-	                     dmonitor_status_word(reply->status), monitor->name);
+	if (reply->status != status)
+		dmonitor_reply_fini(reply);
+	return dmonitor_expect(monitor, reply, status);
 }
 
 static int enter(dmonitor *monitor, int64_t timeout_ms)
 {
-	struct dmonitor_request request = request_for(monitor, DMONITOR_ACTION_ENTER, NULL);
-	struct dmonitor_request check = request_for(monitor, DMONITOR_ACTION_CHECK_GRANT, NULL);
+	struct dmonitor_request request = dmonitor_request_for(monitor, DMONITOR_ACTION_ENTER);
+	struct dmonitor_request check = dmonitor_request_for(monitor, DMONITOR_ACTION_CHECK_GRANT);
 	struct dmonitor_reply reply;
 	bool lacks;
 	int result;
 
 	request.timeout_ms = timeout_ms;
-	ask_values(monitor, &request);
-	ask_values(monitor, &check);
-	result = exchange_once(monitor->session, &request, &reply);
+	result = dmonitor_exchange(monitor->session, &request, DMONITOR_ONCE, &reply);
 	lacks = result == ENOBUFS;
 	check.wants_variables = !lacks;
 	/* Inside already: by an ENTER whose reply, or an EXIT whose request, was lost. */
@@ -186,68 +147,59 @@ static int enter(dmonitor *monitor, int64_t timeout_ms)
 	/* The server knows nothing of the ENTER that it had queued; or had refused unheard. */
 	if (reply.code == DMONITOR_CODE_NOT_WAITING)
 		return lacks ? ENOMEM : not_ours(monitor);
-	switch (reply.status) {
-	case DMONITOR_STATUS_GRANTED:
-		return granted(monitor, &check, &reply);
-	case DMONITOR_STATUS_TIMEOUT:
-		if (timeout_ms == 0)
-			return dmonitor_fail(monitor->session, EBUSY,
-			                     "monitor %s is held by another client", monitor->name);
-		return dmonitor_fail(monitor->session, ETIMEDOUT,
-		                     "timed out waiting to enter monitor %s", monitor->name);
-	case DMONITOR_STATUS_CANCELLED:
-		return dmonitor_fail(monitor->session, EINTR,
-		                     "interrupted by a signal handler while entering monitor %s",
-		                     monitor->name);
-	default:
-		return unexpected(monitor, &reply);
-	}
+	if (reply.status == DMONITOR_STATUS_TIMEOUT)
+		return dmonitor_ended_early(monitor, NULL, timeout_ms == 0 ? EBUSY : ETIMEDOUT);
+	if (reply.status == DMONITOR_STATUS_CANCELLED)
+		return dmonitor_ended_early(monitor, NULL, EINTR);
+	result = expect(monitor, &reply, DMONITOR_STATUS_GRANTED);
+	return result != 0 ? result : granted(monitor, &check, &reply);
 }
 
 static int exit_monitor(dmonitor *monitor, bool confirmed)
 {
-	struct dmonitor_request request = request_for(monitor, DMONITOR_ACTION_EXIT, NULL);
+	struct dmonitor_request request = dmonitor_request_for(monitor, DMONITOR_ACTION_EXIT);
 	struct dmonitor_reply reply;
-	bool cut;
 	int result;
 
 	(void)confirmed; /* the original waits for each reply */
 	request.changes = monitor->values.changes;
 	/* What the server has no room for shall not keep us inside. */
 	request.leave = request.changes != NULL;
-	result = dmonitor_exchange(monitor->session, &request, DMONITOR_AGAIN, &reply, &cut);
+	result = dmonitor_exchange(monitor->session, &request, DMONITOR_AGAIN, &reply);
 	if (result != 0 && result != ENOBUFS)
 		return result;
 	/* Left by an EXIT whose reply was lost; or ended before that, and nothing tells. */
-	if (result == ENOBUFS || (cut && reply.code == DMONITOR_CODE_NOT_OWNER))
+	if (result == ENOBUFS ||
+	    (monitor->session->reply_lost && reply.code == DMONITOR_CODE_NOT_OWNER))
 		return dmonitor_fail(
 		    monitor->session, ECONNABORTED,
 		    "the server did not confirm the exit from monitor %s; the outcome is unknown",
 		    monitor->name);
 	if (reply.code == DMONITOR_CODE_NOT_OWNER)
 		return not_ours(monitor);
-	if (reply.status != DMONITOR_STATUS_SUCCESS)
-		return unexpected(monitor, &reply);
+	if ((result = expect(monitor, &reply, DMONITOR_STATUS_SUCCESS)) != 0)
+		return result;
 	dmonitor_values_commit(&monitor->values);
 	return 0;
 }
 
 static int wait_on(dmonitor *monitor, const char *condition, int64_t timeout_ms)
 {
-	struct dmonitor_request request = request_for(monitor, DMONITOR_ACTION_WAIT, condition);
+	struct dmonitor_request request = dmonitor_request_for(monitor, DMONITOR_ACTION_WAIT);
 	struct dmonitor_request check =
-	    request_for(monitor, DMONITOR_ACTION_CHECK_AWAKENED, condition);
+	    dmonitor_request_for(monitor, DMONITOR_ACTION_CHECK_AWAKENED);
 	struct dmonitor_reply reply = { .status = DMONITOR_STATUS_NONE };
 	int result;
 
+	request.condition_name = check.condition_name = condition;
+	request.wants_variables = false; /* only a check reports the grant */
 	request.timeout_ms = timeout_ms;
 	request.changes = monitor->values.changes;
-	ask_values(monitor, &check);
 	/* Whether a WAIT whose reply was lost arrived, the checks tell: it did not if they find us
 	 * inside by the token that we had before. */
 	do {
 		dmonitor_reply_fini(&reply);
-		result = exchange_once(monitor->session, &request, &reply);
+		result = dmonitor_exchange(monitor->session, &request, DMONITOR_ONCE, &reply);
 		if (result == ECONNABORTED || result == ENOBUFS ||
 		    (result == 0 && reply.status != DMONITOR_STATUS_ERROR)) {
 			result = poll_until(monitor, &check, timeout_ms,
@@ -266,47 +218,42 @@ static int wait_on(dmonitor *monitor, const char *condition, int64_t timeout_ms)
 		return result;
 	if (reply.code == DMONITOR_CODE_NOT_OWNER || reply.code == DMONITOR_CODE_NOT_WAITING)
 		return not_ours(monitor);
-	if (reply.status != DMONITOR_STATUS_GRANTED_AFTER_WAIT)
-		return unexpected(monitor, &reply);
+	if ((result = expect(monitor, &reply, DMONITOR_STATUS_GRANTED_AFTER_WAIT)) != 0)
+		return result;
 	dmonitor_values_commit(&monitor->values);
 	granted(monitor, &check, &reply);
 	if (reply.timed_out)
-		return dmonitor_fail(monitor->session, ETIMEDOUT,
-		                     "timed out waiting on condition %s of monitor %s", condition,
-		                     monitor->name);
-	if (reply.cancelled)
-		return dmonitor_fail(
-		    monitor->session, EINTR,
-		    "interrupted by a signal handler while waiting on condition %s of monitor %s",
-		    condition, monitor->name);
-	return 0;
+		return dmonitor_ended_early(monitor, condition, ETIMEDOUT);
+	return reply.cancelled ? dmonitor_ended_early(monitor, condition, EINTR) : 0;
 }
 
 static int signal_condition(dmonitor *monitor, const char *condition, bool all)
 {
-	struct dmonitor_request request = request_for(
-	    monitor, all ? DMONITOR_ACTION_BROADCAST : DMONITOR_ACTION_SIGNAL, condition);
+	struct dmonitor_request request =
+	    dmonitor_request_for(monitor, all ? DMONITOR_ACTION_BROADCAST : DMONITOR_ACTION_SIGNAL);
 	struct dmonitor_reply reply;
-	const int result = exchange_once(monitor->session, &request, &reply);
+	int result;
 
+	request.condition_name = condition;
+	result = dmonitor_exchange(monitor->session, &request, DMONITOR_ONCE, &reply);
 	if (result != 0)
 		return result == ENOBUFS ? ENOMEM : result;
 	if (reply.code == DMONITOR_CODE_NOT_OWNER)
 		return not_ours(monitor);
-	return reply.status == DMONITOR_STATUS_SUCCESS ? 0 : unexpected(monitor, &reply);
+	return expect(monitor, &reply, DMONITOR_STATUS_SUCCESS);
 }
 
 static int check_owner(dmonitor *monitor)
 {
-	struct dmonitor_request request = request_for(monitor, DMONITOR_ACTION_CHECK, NULL);
+	struct dmonitor_request request = dmonitor_request_for(monitor, DMONITOR_ACTION_CHECK);
 	struct dmonitor_reply reply;
 	int result;
 
 	request.token = monitor->token;
-	result = exchange_again(monitor->session, &request, &reply);
+	result = dmonitor_exchange(monitor->session, &request, DMONITOR_AGAIN, &reply);
 	if (result != 0)
 		return result == ENOBUFS ? ENOMEM : result;
-	return reply.status == DMONITOR_STATUS_OWNER ? 0 : unexpected(monitor, &reply);
+	return expect(monitor, &reply, DMONITOR_STATUS_OWNER);
 }
 
 const struct dmonitor_discipline dmonitor_polling = {

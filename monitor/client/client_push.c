@@ -36,8 +36,7 @@ static int64_t reply_due_ns(const dmonitor_session *session)
 
 	return session->unreachable
 	           ? now_ns
-	           : dmonitor_due_ns(session->deadline_ns > now_ns ? session->deadline_ns : now_ns,
-	                             OVERDUE_MS);
+	           : dmonitor_due_ns(MAX(session->deadline_ns, now_ns), OVERDUE_MS);
 }
 
 /* Stop waiting for a reply. The request stays in the conversation. */
@@ -50,9 +49,10 @@ static int stop_awaiting(dmonitor_session *session)
 	return dmonitor_fail(session, ECONNABORTED, "the server did not reply in time");
 }
 
-/* Send ${request} and await its reply, normally for as long as the session lives. */
-static int ask(dmonitor_session *session, struct dmonitor_request *request)
+/* Send ${request} and await the ${expected} reply, normally for as long as the session lives. */
+static int ask(dmonitor *monitor, struct dmonitor_request *request, enum dmonitor_status expected)
 {
+	dmonitor_session *session = monitor->session;
 	const int64_t due_ns = reply_due_ns(session);
 	int result = dmonitor_settle(session, due_ns, OVERDUE_MS);
 
@@ -60,14 +60,9 @@ static int ask(dmonitor_session *session, struct dmonitor_request *request)
 		result = dmonitor_say(session, request);
 	if (result == 0)
 		result = dmonitor_await(session, due_ns, OVERDUE_MS);
+	if (result == 0)
+		return dmonitor_expect(monitor, &session->conversation.answer, expected);
 	return result == ETIMEDOUT ? stop_awaiting(session) : result;
-}
-
-static struct dmonitor_request request_for(const dmonitor *monitor, enum dmonitor_action action)
-{
-	return (struct dmonitor_request){ .action = action,
-		                          .monitor_name = monitor->name,
-		                          .timeout_ms = -1 };
 }
 
 /* Take over what a grant says. */
@@ -81,27 +76,6 @@ static void granted(dmonitor *monitor)
 	if (answer->carried != DMONITOR_CARRIED_NONE)
 		dmonitor_values_take(&monitor->values, answer);
 	dmonitor_loan_begin(monitor, answer);
-}
-
-/* Have the grant bring what has changed of the variables. */
-static void ask_values(const dmonitor *monitor, struct dmonitor_request *request)
-{
-	request->wants_variables = true;
-	request->variables_since = monitor->values.token;
-}
-
-/* The errno value of the awaited answer, where it is not ${good}. */
-static int result_of(dmonitor *monitor, enum dmonitor_status good)
-{
-	const struct dmonitor_reply *answer = &monitor->session->conversation.answer;
-
-	if (answer->status == good)
-		return 0;
-	if (answer->status == DMONITOR_STATUS_ERROR)
-		return dmonitor_refused(monitor->session, answer);
-	return dmonitor_fail(monitor->session, EPROTO,
-	                     "unexpected reply \"%s\" from the server for monitor %s",
-	                     dmonitor_status_word(answer->status), monitor->name);
 }
 
 /* See that all exits have arrived: what is answered now is answered after them. */
@@ -162,17 +136,14 @@ static int not_in_time(const dmonitor *monitor, int result)
 		    monitor->session, ECONNABORTED,
 		    "the server did not reply in time to the request to enter monitor %s",
 		    monitor->name);
-	return result != EINTR
-	           ? result
-	           : dmonitor_fail(monitor->session, EINTR,
-	                           "interrupted by a signal handler while entering monitor %s",
-	                           monitor->name);
+	return result == EINTR ? dmonitor_ended_early(monitor, NULL, EINTR) : result;
 }
 
 static int enter(dmonitor *monitor, int64_t timeout_ms)
 {
 	dmonitor_session *session = monitor->session;
-	struct dmonitor_request request = request_for(monitor, DMONITOR_ACTION_ENTER);
+	const struct dmonitor_reply *answer = &session->conversation.answer;
+	struct dmonitor_request request = dmonitor_request_for(monitor, DMONITOR_ACTION_ENTER);
 	struct limit limit;
 	int result = 0;
 
@@ -185,7 +156,6 @@ static int enter(dmonitor *monitor, int64_t timeout_ms)
 		if (result != 0 || dmonitor_loan_enters(monitor))
 			return result;
 		request.lend = dmonitor_loan_asks(monitor);
-		ask_values(monitor, &request);
 		result = dmonitor_settle(session, limit.due_ns, GRACE_MS);
 		if (result != 0)
 			return not_in_time(monitor, result);
@@ -206,21 +176,17 @@ static int enter(dmonitor *monitor, int64_t timeout_ms)
 	/* Of the exit before we hear only now that it was refused. What this grant brings leads on
 	 * from variables that were never written. */
 	if (monitor->exit_result != 0) {
-		if (session->conversation.answer.status == DMONITOR_STATUS_GRANTED)
+		if (answer->status == DMONITOR_STATUS_GRANTED)
 			dmonitor_conversation_give_back(&session->conversation, monitor->name);
 		dmonitor_attend(session);
 		return dmonitor_tell_exit(monitor);
 	}
-	if (session->conversation.answer.status == DMONITOR_STATUS_TIMEOUT ||
-	    (session->conversation.answer.status == DMONITOR_STATUS_CANCELLED && limit.cancelled))
-		return timeout_ms == 0
-		           ? dmonitor_fail(session, EBUSY, "monitor %s is held by another client",
-		                           monitor->name)
-		           : dmonitor_fail(session, ETIMEDOUT,
-		                           "timed out waiting to enter monitor %s", monitor->name);
-	if (session->conversation.answer.status == DMONITOR_STATUS_CANCELLED)
+	if (answer->status == DMONITOR_STATUS_TIMEOUT ||
+	    (answer->status == DMONITOR_STATUS_CANCELLED && limit.cancelled))
+		return dmonitor_ended_early(monitor, NULL, timeout_ms == 0 ? EBUSY : ETIMEDOUT);
+	if (answer->status == DMONITOR_STATUS_CANCELLED)
 		return not_in_time(monitor, EINTR);
-	result = result_of(monitor, DMONITOR_STATUS_GRANTED);
+	result = dmonitor_expect(monitor, answer, DMONITOR_STATUS_GRANTED);
 	if (result == 0)
 		granted(monitor);
 	return result;
@@ -241,7 +207,8 @@ static int say_with_riders(dmonitor *monitor, struct dmonitor_request *request)
 
 static int say_exit(dmonitor *monitor, bool confirmed)
 {
-	struct dmonitor_request request = request_for(monitor, DMONITOR_ACTION_EXIT);
+	dmonitor_session *session = monitor->session;
+	struct dmonitor_request request = dmonitor_request_for(monitor, DMONITOR_ACTION_EXIT);
 	int result;
 
 	request.unanswered = !confirmed;
@@ -252,30 +219,29 @@ static int say_exit(dmonitor *monitor, bool confirmed)
 	dmonitor_loan_end(monitor);
 	if (!confirmed) {
 		monitor->unconfirmed_seq = request.seq;
-		dmonitor_await_sent(monitor->session);
+		dmonitor_await_sent(session);
 		return 0;
 	}
 	/* Behind an interrupted enter, the server is already known to be silent. */
-	result = monitor->session->deadline_ns != 0 &&
-	                 !dmonitor_conversation_settled(&monitor->session->conversation)
+	result = session->deadline_ns != 0 && !dmonitor_conversation_settled(&session->conversation)
 	             ? ETIMEDOUT
-	             : dmonitor_await(monitor->session, reply_due_ns(monitor->session), OVERDUE_MS);
+	             : dmonitor_await(session, reply_due_ns(session), OVERDUE_MS);
 	if (result == ETIMEDOUT) {
 		monitor->unconfirmed_seq = request.seq;
-		return stop_awaiting(monitor->session);
+		return stop_awaiting(session);
 	}
-	return result != 0 ? result : result_of(monitor, DMONITOR_STATUS_SUCCESS);
+	return result != 0 ? result
+	                   : dmonitor_expect(monitor, &session->conversation.answer,
+	                                     DMONITOR_STATUS_SUCCESS);
 }
 
 /* Have the server write ${changes}, and stay inside. */
 static int write_changes(dmonitor *monitor, struct dmonitor_variable *changes)
 {
-	struct dmonitor_request request = request_for(monitor, DMONITOR_ACTION_WRITE);
-	int result;
+	struct dmonitor_request request = dmonitor_request_for(monitor, DMONITOR_ACTION_WRITE);
 
 	request.changes = changes;
-	result = ask(monitor->session, &request);
-	return result != 0 ? result : result_of(monitor, DMONITOR_STATUS_SUCCESS);
+	return ask(monitor, &request, DMONITOR_STATUS_SUCCESS);
 }
 
 int dmonitor_write_owed(dmonitor *monitor)
@@ -309,7 +275,6 @@ static int send_wait(dmonitor *monitor, struct dmonitor_request *request, struct
 {
 	int result;
 
-	ask_values(monitor, request);
 	request->lend = dmonitor_loan_asks(monitor);
 	/* Even an interrupted wait commits the changes and gets a new token. */
 	while ((result = dmonitor_settle(monitor->session, INT64_MAX, 0)) == EINTR)
@@ -370,7 +335,8 @@ static int pass_deadline(dmonitor *monitor)
 static int wait_on(dmonitor *monitor, const char *condition, int64_t timeout_ms)
 {
 	dmonitor_session *session = monitor->session;
-	struct dmonitor_request request = request_for(monitor, DMONITOR_ACTION_WAIT);
+	const struct dmonitor_reply *answer = &session->conversation.answer;
+	struct dmonitor_request request = dmonitor_request_for(monitor, DMONITOR_ACTION_WAIT);
 	const bool may_leave = monitor->wait_mode != DMONITOR_WAIT_RETURNS;
 	const char *forwarded = monitor->wait_mode == DMONITOR_WAIT_FORWARDS ? condition : "";
 	const int64_t due_ns = reply_due_ns(session);
@@ -402,27 +368,18 @@ static int wait_on(dmonitor *monitor, const char *condition, int64_t timeout_ms)
 		session->conversation.given_up_holds = true;
 		return leave_wait(monitor, ECONNABORTED, "the server did not reply in time");
 	}
-	if (result == 0 && session->conversation.answer.status == DMONITOR_STATUS_CANCELLED &&
-	    may_leave)
+	if (result == 0 && answer->status == DMONITOR_STATUS_CANCELLED && may_leave)
 		return leave_wait(monitor, ECANCELED, "the call was suspended for too long");
 	if (result == 0)
-		result = result_of(monitor, DMONITOR_STATUS_GRANTED_AFTER_WAIT);
+		result = dmonitor_expect(monitor, answer, DMONITOR_STATUS_GRANTED_AFTER_WAIT);
 	if (result != 0)
 		return result;
 	dmonitor_riders_heard(monitor);
 	dmonitor_loan_end(monitor);
 	granted(monitor);
-	if (session->conversation.answer.timed_out ||
-	    (session->conversation.answer.cancelled && limit.cancelled))
-		return dmonitor_fail(session, ETIMEDOUT,
-		                     "timed out waiting on condition %s of monitor %s", condition,
-		                     monitor->name);
-	if (session->conversation.answer.cancelled)
-		return dmonitor_fail(
-		    session, EINTR,
-		    "interrupted by a signal handler while waiting on condition %s of monitor %s",
-		    condition, monitor->name);
-	return 0;
+	if (answer->timed_out || (answer->cancelled && limit.cancelled))
+		return dmonitor_ended_early(monitor, condition, ETIMEDOUT);
+	return answer->cancelled ? dmonitor_ended_early(monitor, condition, EINTR) : 0;
 }
 
 /* So many names of 128 bytes fit into one message with room to spare. */
@@ -431,8 +388,7 @@ enum { RIDERS_MAX = 400 };
 static int signal_condition(dmonitor *monitor, const char *condition, bool all)
 {
 	struct dmonitor_request request =
-	    request_for(monitor, all ? DMONITOR_ACTION_BROADCAST : DMONITOR_ACTION_SIGNAL);
-	int result;
+	    dmonitor_request_for(monitor, all ? DMONITOR_ACTION_BROADCAST : DMONITOR_ACTION_SIGNAL);
 
 	if (lost(monitor->session))
 		return ESTALE;
@@ -450,19 +406,16 @@ static int signal_condition(dmonitor *monitor, const char *condition, bool all)
 		return dmonitor_names_hold(monitor, all ? &monitor->broadcasts : &monitor->signals,
 		                           condition);
 	request.condition_name = condition;
-	result = ask(monitor->session, &request);
-	return result != 0 ? result : result_of(monitor, DMONITOR_STATUS_SUCCESS);
+	return ask(monitor, &request, DMONITOR_STATUS_SUCCESS);
 }
 
 static int check(dmonitor *monitor)
 {
-	struct dmonitor_request request = request_for(monitor, DMONITOR_ACTION_CHECK);
-	int result = dmonitor_write_owed(monitor);
+	struct dmonitor_request request = dmonitor_request_for(monitor, DMONITOR_ACTION_CHECK);
+	const int result = dmonitor_write_owed(monitor);
 
 	request.token = monitor->token;
-	if (result == 0)
-		result = ask(monitor->session, &request);
-	return result != 0 ? result : result_of(monitor, DMONITOR_STATUS_OWNER);
+	return result != 0 ? result : ask(monitor, &request, DMONITOR_STATUS_OWNER);
 }
 
 const struct dmonitor_discipline dmonitor_push = {

@@ -108,13 +108,6 @@ static int query(dmonitor *monitor, const char *variable, int64_t timeout_ms)
 	return dmonitor_refused(session, reply);
 }
 
-static int end(dmonitor *monitor, int result)
-{
-	monitor->last_result = dmonitor_explained(monitor, result);
-	dmonitor_session_end(monitor->session);
-	return result;
-}
-
 int dmonitor_locked(dmonitor *monitor, bool *locked)
 {
 	const struct dmonitor_reply *reply;
@@ -123,13 +116,14 @@ int dmonitor_locked(dmonitor *monitor, bool *locked)
 	if (result != 0)
 		return result;
 	if (locked == NULL)
-		return end(monitor, dmonitor_fail(monitor->session, EINVAL,
-		                                  "dmonitor_locked: the output pointer is NULL"));
+		return dmonitor_monitor_end(
+		    monitor, dmonitor_fail(monitor->session, EINVAL,
+		                           "dmonitor_locked: the output pointer is NULL"));
 	result = query(monitor, NULL, -1);
 	reply = &monitor->session->conversation.answer;
 	if (result == 0)
 		*locked = reply->locked || reply->code == DMONITOR_CODE_STALE_TOKEN;
-	return end(monitor, result);
+	return dmonitor_monitor_end(monitor, result);
 }
 
 int dmonitor_check_token(dmonitor *monitor, uint64_t token, int64_t timeout_ms)
@@ -145,7 +139,7 @@ int dmonitor_check_token(dmonitor *monitor, uint64_t token, int64_t timeout_ms)
 		result = no_reply(monitor);
 	if (result == 0 && monitor->session->conversation.answer.status != DMONITOR_STATUS_OWNER)
 		result = EPERM;
-	return end(monitor, result);
+	return dmonitor_monitor_end(monitor, result);
 }
 
 static int copy_value(dmonitor *monitor, const char *variable, void *value, size_t room_bytes,
@@ -188,12 +182,13 @@ int dmonitor_peek_for(dmonitor *monitor, const char *variable, void *value, size
 	if (result != 0)
 		return result;
 	if (size_bytes == NULL || (value == NULL && room_bytes > 0))
-		return end(monitor, dmonitor_fail(monitor->session, EINVAL,
-		                                  "dmonitor_peek: an output pointer is NULL"));
+		return dmonitor_monitor_end(
+		    monitor, dmonitor_fail(monitor->session, EINVAL,
+		                           "dmonitor_peek: an output pointer is NULL"));
 	result = dmonitor_name_fault(monitor->session, "variable", variable);
 	if (result == 0)
 		result = query(monitor, variable, timeout_ms);
 	if (result == 0)
 		result = copy_value(monitor, variable, value, room_bytes, size_bytes);
-	return end(monitor, result);
+	return dmonitor_monitor_end(monitor, result);
 }

@@ -44,13 +44,6 @@ static void restore(dmonitor *monitor, const struct dmonitor_savepoint *savepoin
 	dmonitor_values_restore(&monitor->values, savepoint);
 }
 
-static int end(dmonitor *monitor, int result)
-{
-	monitor->last_result = dmonitor_explained(monitor, result);
-	dmonitor_session_end(monitor->session);
-	return result;
-}
-
 /* The session stays locked only on success. */
 static int begin(dmonitor *monitor)
 {
@@ -60,7 +53,7 @@ static int begin(dmonitor *monitor)
 		return result;
 	result = dmonitor_not_inside(monitor);
 	if (result != 0)
-		return end(monitor, result);
+		return dmonitor_monitor_end(monitor, result);
 	dmonitor_section_track(monitor);
 	return 0;
 }
@@ -72,7 +65,7 @@ int dmonitor_rollback(dmonitor *monitor)
 	if (result != 0)
 		return result;
 	restore(monitor, NULL);
-	return end(monitor, 0);
+	return dmonitor_monitor_end(monitor, 0);
 }
 
 int dmonitor_savepoint(dmonitor *monitor, unsigned level)
@@ -84,9 +77,9 @@ int dmonitor_savepoint(dmonitor *monitor, unsigned level)
 		return result;
 	savepoint = dmonitor_values_save(&monitor->values, level);
 	if (savepoint == NULL)
-		return end(monitor, ENOMEM);
+		return dmonitor_monitor_end(monitor, ENOMEM);
 	savepoint->deferred = count_deferred(monitor);
-	return end(monitor, 0);
+	return dmonitor_monitor_end(monitor, 0);
 }
 
 int dmonitor_rollback_to(dmonitor *monitor, unsigned level)
@@ -98,5 +91,5 @@ int dmonitor_rollback_to(dmonitor *monitor, unsigned level)
 		return result;
 	LL_SEARCH_SCALAR(monitor->values.savepoints, savepoint, level, level);
 	restore(monitor, savepoint);
-	return end(monitor, 0);
+	return dmonitor_monitor_end(monitor, 0);
 }

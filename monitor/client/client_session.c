@@ -9,7 +9,6 @@
 #include <sys/random.h>
 #include <unistd.h>
 
-#include "client_flags.h"
 #include "client_history.h"
 #include "monitor/base/clock.h"
 #include "monitor/base/secret.h"
@@ -30,31 +29,14 @@ int dmonitor_fail(dmonitor_session *session, int result, const char *format, ...
 
 int dmonitor_refused(dmonitor_session *session, const struct dmonitor_reply *reply)
 {
-	int result = EPROTO;
+	static const int results[DMONITOR_CODE_COUNT] = {
+		[DMONITOR_CODE_SESSION_LOST] = ESTALE,    [DMONITOR_CODE_ID_IN_USE] = EADDRINUSE,
+		[DMONITOR_CODE_NOT_OWNER] = EPERM,        [DMONITOR_CODE_STALE_TOKEN] = EPERM,
+		[DMONITOR_CODE_ALREADY_INSIDE] = EDEADLK, [DMONITOR_CODE_LIMIT] = ENOSPC,
+		[DMONITOR_CODE_FORBIDDEN] = EACCES,
+	};
+	const int result = results[reply->code] != 0 ? results[reply->code] : EPROTO;
 
-	switch (reply->code) {
-	case DMONITOR_CODE_SESSION_LOST:
-		result = ESTALE;
-		break;
-	case DMONITOR_CODE_ID_IN_USE:
-		result = EADDRINUSE;
-		break;
-	case DMONITOR_CODE_NOT_OWNER:
-	case DMONITOR_CODE_STALE_TOKEN:
-		result = EPERM;
-		break;
-	case DMONITOR_CODE_ALREADY_INSIDE:
-		result = EDEADLK;
-		break;
-	case DMONITOR_CODE_LIMIT:
-		result = ENOSPC;
-		break;
-	case DMONITOR_CODE_FORBIDDEN:
-		result = EACCES;
-		break;
-	default:
-		break;
-	}
 	return dmonitor_fail(session, result, "the server rejected the request: %s (%s)",
 	                     reply->message, dmonitor_code_word(reply->code));
 }
@@ -120,6 +102,21 @@ static int check_options(const char *endpoint, const struct dmonitor_options *op
 		return dmonitor_fail(NULL, EINVAL,
 		                     "DMONITOR_LEASE_ONLY cannot be used with poll_interval_ms: a "
 		                     "polling session has no lease");
+	return 0;
+}
+
+/* Add ${flag} to *${flags} if the environment variable ${name} is 1: 0 or EINVAL. */
+static int read_flag(const char *name, unsigned flag, unsigned *flags)
+{
+	const char *value = getenv(name);
+
+	if (value == NULL || value[0] == '\0' || strcmp(value, "0") == 0)
+		return 0;
+	if (strcmp(value, "1") != 0)
+		return dmonitor_fail(NULL, EINVAL,
+		                     "invalid %s \"%.32s\" in the environment: expected 0 or 1",
+		                     name, value);
+	*flags |= flag;
 	return 0;
 }
 
@@ -310,7 +307,9 @@ int dmonitor_connect(const char *endpoint, const struct dmonitor_options *option
 	if (result == 0)
 		result = check_options(endpoint, &wanted);
 	if (result == 0)
-		result = dmonitor_flags_from_environment(&wanted.flags);
+		result = read_flag("DMONITOR_LEASE_ONLY", DMONITOR_LEASE_ONLY, &wanted.flags);
+	if (result == 0)
+		result = read_flag("DMONITOR_NO_SPIN", DMONITOR_NO_SPIN, &wanted.flags);
 	if (result != 0)
 		return result;
 	pthread_setcancelstate(PTHREAD_CANCEL_DISABLE, &cancelling);
@@ -378,7 +377,6 @@ static int explain_end(int result)
 
 static int end_session(dmonitor_session *ended)
 {
-	dmonitor *monitor, *next;
 	int result, goodbye = 0;
 
 	dmonitor_keeper_leave(ended);
@@ -392,12 +390,8 @@ static int end_session(dmonitor_session *ended)
 	else if (result == 0)
 		result = untold_exit(ended);
 	dmonitor_history_return(ended, NULL, result);
-	HASH_ITER (hh, ended->monitors, monitor, next) {
-		HASH_DEL(ended->monitors, monitor);
-		dmonitor_names_free(monitor);
-		dmonitor_values_forget(&monitor->values);
-		free(monitor);
-	}
+	while (ended->monitors != NULL)
+		dmonitor_monitor_free(ended->monitors);
 	session_free(ended);
 	return explain_end(result);
 }

@@ -118,9 +118,7 @@ static bool take_one(struct dmonitor_values *values, const struct dmonitor_varia
 		memcpy(value->bytes, change->bytes, change->size_bytes);
 		return true;
 	}
-	if (!change->unset)
-		bytes = copy(change->bytes, change->size_bytes);
-	if (bytes == NULL && !change->unset) {
+	if (!change->unset && (bytes = copy(change->bytes, change->size_bytes)) == NULL) {
 		drop_if_void(values, value);
 		return false;
 	}
@@ -241,11 +239,10 @@ int dmonitor_values_stage(struct dmonitor_values *values, const struct dmonitor_
 	                      (int64_t)(size_bytes + strlen(name)) > limits->variable_bytes))
 		return limits->variable_bytes == 0 ? ENOSPC : EMSGSIZE;
 	value = make(values, name);
-	if (value != NULL && bytes != NULL)
-		copied = copy(bytes, size_bytes);
-	if (value == NULL || (bytes != NULL && copied == NULL)) {
-		if (value != NULL)
-			drop_if_void(values, value);
+	if (value == NULL)
+		return ENOMEM;
+	if (bytes != NULL && (copied = copy(bytes, size_bytes)) == NULL) {
+		drop_if_void(values, value);
 		return ENOMEM;
 	}
 	change.bytes = copied;

@@ -12,9 +12,7 @@ static int write_polling(dmonitor *monitor)
 		                            .changes = monitor->values.changes,
 		                            .timeout_ms = -1 };
 	struct dmonitor_reply reply;
-	bool cut;
-	const int result =
-	    dmonitor_exchange(monitor->session, &request, DMONITOR_AGAIN, &reply, &cut);
+	const int result = dmonitor_exchange(monitor->session, &request, DMONITOR_AGAIN, &reply);
 
 	if (result != 0)
 		return result == ENOBUFS ? ENOMEM : result;

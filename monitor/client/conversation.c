@@ -285,8 +285,7 @@ void dmonitor_conversation_overtaken(struct dmonitor_conversation *conversation)
 void dmonitor_conversation_progress(struct dmonitor_conversation *conversation, int64_t at_ns)
 {
 	conversation->progress_ns = at_ns;
-	if (at_ns > conversation->flowing_ns)
-		conversation->flowing_ns = at_ns;
+	conversation->flowing_ns = MAX(conversation->flowing_ns, at_ns);
 }
 
 void dmonitor_conversation_delayed(struct dmonitor_conversation *conversation,

@@ -46,10 +46,9 @@ static void resume(struct dmonitor_conversation *conversation, int64_t last_seq)
 
 static bool has_extended_request(const struct dmonitor_conversation *conversation)
 {
-	const struct dmonitor_said *said = conversation->said;
+	const struct dmonitor_said *said;
 
-	while (said != NULL && !said->extended)
-		said = said->next;
+	LL_SEARCH_SCALAR(conversation->said, said, extended, true);
 	return said != NULL;
 }
 
