@@ -88,25 +88,19 @@ static socklen_t get_address(int descriptor, bool of_peer, union address *addres
 	           : 0;
 }
 
+static bool is_ip(const union address *address)
+{
+	return address->any.sa_family == AF_INET || address->any.sa_family == AF_INET6;
+}
+
 static bool write_address(int descriptor, bool of_peer, char text[TEXT_BYTES])
 {
 	union address address;
 	const socklen_t size_bytes = get_address(descriptor, of_peer, &address);
 
-	switch (address.any.sa_family) {
-	case AF_INET:
-	case AF_INET6:
+	if (is_ip(&address))
 		return !write_ip(&address, text) || append_namespace(text);
-	case AF_UNIX:
-		return write_abstract(&address.path, size_bytes, text);
-	default:
-		return false;
-	}
-}
-
-static bool is_ip(const union address *address)
-{
-	return address->any.sa_family == AF_INET || address->any.sa_family == AF_INET6;
+	return address.any.sa_family == AF_UNIX && write_abstract(&address.path, size_bytes, text);
 }
 
 /* Whether this machine has the IP address. If in doubt, it has. */

@@ -148,12 +148,12 @@ enum dmonitor_release {
 	DMONITOR_RELEASE_COUNT
 };
 
-const char *dmonitor_release_word(enum dmonitor_release release);
-const char *dmonitor_action_word(enum dmonitor_action action);
+const char *dmonitor_release_word(unsigned release);
+const char *dmonitor_action_word(unsigned action);
 /* Whether a session numbers it: it has a seq. */
 bool dmonitor_action_is_sequenced(enum dmonitor_action action);
-const char *dmonitor_status_word(enum dmonitor_status status);
-const char *dmonitor_code_word(enum dmonitor_code code);
+const char *dmonitor_status_word(unsigned status);
+const char *dmonitor_code_word(unsigned code);
 const char *dmonitor_code_sentence(enum dmonitor_code code);
 
 /* A list of names, as EXIT and WAIT carry them. */

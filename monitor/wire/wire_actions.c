@@ -43,7 +43,7 @@ const struct action_rule dmonitor_action_rules[DMONITOR_ACTION_COUNT] = {
 	ROW(CONFIGURE, RIGHT_USE, ACTION_TAKES_REF),
 };
 
-const char *dmonitor_action_word(enum dmonitor_action action)
+const char *dmonitor_action_word(unsigned action)
 {
 	const char *word = dmonitor_action_rules[action].word;
 

@@ -2,11 +2,7 @@
  * tables. */
 #include "wire_json.h"
 
-#include <errno.h>
-#include <inttypes.h>
 #include <math.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 /* Append a separator, the ${key} and room for a value. Return that room; NULL: out of memory. */
@@ -125,7 +121,7 @@ bool dmonitor_json_token(const cJSON *item, uint64_t *token)
 	return true;
 }
 
-const char *dmonitor_status_word(enum dmonitor_status status)
+const char *dmonitor_status_word(unsigned status)
 {
 	static const char *const words[] = { "none",
 #define X(name, word) word,
@@ -136,24 +132,18 @@ const char *dmonitor_status_word(enum dmonitor_status status)
 	return words[status];
 }
 
-const char *dmonitor_code_word(enum dmonitor_code code)
-{
-	static const char *const words[] = { "none",
-#define X(name, word, sentence) word,
-		                             DMONITOR_CODES(X)
+#define X(name, word, sentence) { word, sentence },
+static const struct {
+	const char *word, *sentence;
+} codes[] = { { "none", "" }, DMONITOR_CODES(X) };
 #undef X
-	};
 
-	return words[code];
+const char *dmonitor_code_word(unsigned code)
+{
+	return codes[code].word;
 }
 
 const char *dmonitor_code_sentence(enum dmonitor_code code)
 {
-	static const char *const sentences[] = { "",
-#define X(name, word, sentence) sentence,
-		                                 DMONITOR_CODES(X)
-#undef X
-	};
-
-	return sentences[code];
+	return codes[code].sentence;
 }

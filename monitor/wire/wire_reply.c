@@ -115,16 +115,11 @@ static void add_carried(struct dmonitor_text *json, const struct dmonitor_reply 
 	dmonitor_json_add_variables(json, reply->changes, !all);
 }
 
-const char *dmonitor_release_word(enum dmonitor_release release)
+const char *dmonitor_release_word(unsigned release)
 {
 	static const char *const words[DMONITOR_RELEASE_COUNT] = { "grace", "lease", "direct" };
 
 	return words[release];
-}
-
-static const char *release_word(int i)
-{
-	return dmonitor_release_word((enum dmonitor_release)i);
 }
 
 static void add_welcome(struct dmonitor_text *json, const struct dmonitor_reply *reply)
@@ -135,16 +130,6 @@ static void add_welcome(struct dmonitor_text *json, const struct dmonitor_reply 
 	if (reply->release != DMONITOR_RELEASE_GRACE)
 		dmonitor_json_add_text(json, "release", dmonitor_release_word(reply->release));
 	add_limits(json, &reply->limits);
-}
-
-static const char *status_word(int i)
-{
-	return dmonitor_status_word((enum dmonitor_status)i);
-}
-
-static const char *code_word(int i)
-{
-	return dmonitor_code_word((enum dmonitor_code)i);
 }
 
 char *dmonitor_reply_encode(const struct dmonitor_reply *reply)
@@ -184,9 +169,9 @@ char *dmonitor_reply_encode(const struct dmonitor_reply *reply)
 }
 
 /* The index of ${text} among ${count} words; 0, which stands for none, where it is not there. */
-static int word_index(const cJSON *item, int count, const char *(*word)(int))
+static unsigned word_index(const cJSON *item, unsigned count, const char *(*word)(unsigned))
 {
-	for (int i = 1; cJSON_IsString(item) && i < count; i++)
+	for (unsigned i = 1; cJSON_IsString(item) && i < count; i++)
 		if (dmonitor_same_word(word(i), item->valuestring))
 			return i;
 	return 0;
@@ -220,10 +205,18 @@ static bool read_failed(const cJSON *root, struct dmonitor_reply *reply)
 	if (entry == NULL)
 		return true;
 	entry = cJSON_IsArray(entry) ? entry->child : NULL;
-	reply->failed_code = (enum dmonitor_code)word_index(dmonitor_json_item(entry, "code"),
-	                                                    DMONITOR_CODE_COUNT, code_word);
+	reply->failed_code =
+	    word_index(dmonitor_json_item(entry, "code"), DMONITOR_CODE_COUNT, dmonitor_code_word);
 	return dmonitor_json_integer(dmonitor_json_item(entry, "seq"), 1, DMONITOR_INTEGER_MAX,
 	                             &reply->failed_seq);
+}
+
+/* False: ${object} has ${key}, but it is not a valid integer. */
+static bool read_optional(const cJSON *object, const char *key, int64_t *value)
+{
+	const cJSON *item = dmonitor_json_item(object, key);
+
+	return item == NULL || dmonitor_json_integer(item, 0, DMONITOR_INTEGER_MAX, value);
 }
 
 /* Whom an EXIT made owner, and how many signals awakened, where that is told. */
@@ -242,47 +235,30 @@ static bool read_effects(const cJSON *root, struct dmonitor_reply *reply)
 	       dmonitor_json_integer(woken, 0, DMONITOR_INTEGER_MAX, &reply->woken_processes);
 }
 
-static bool read_limit(const cJSON *limits, const char *key, int64_t *limit)
-{
-	const cJSON *item = dmonitor_json_item(limits, key);
-
-	return item == NULL || dmonitor_json_integer(item, 0, DMONITOR_INTEGER_MAX, limit);
-}
-
-/* The limits that a client keeps to by itself. */
-static bool read_limits(const cJSON *root, struct dmonitor_limits *limits)
-{
-	const cJSON *object = dmonitor_json_item(root, "limits");
-
-	return read_limit(object, "variables", &limits->variables) &&
-	       read_limit(object, "variable_bytes", &limits->variable_bytes) &&
-	       read_limit(object, "queue_bytes", &limits->queue_bytes) &&
-	       read_limit(object, "delay_ms", &limits->delay_ms);
-}
-
 /* Read the members that are not in the table of fields. */
 static bool read_others(const cJSON *root, struct dmonitor_reply *reply)
 {
 	const cJSON *message = dmonitor_json_item(root, "message");
-	const cJSON *item;
+	const cJSON *limits = dmonitor_json_item(root, "limits");
+	const cJSON *tenure = dmonitor_json_item(root, "tenure_us");
 
-	reply->code = (enum dmonitor_code)word_index(dmonitor_json_item(root, "code"),
-	                                             DMONITOR_CODE_COUNT, code_word);
+	reply->code =
+	    word_index(dmonitor_json_item(root, "code"), DMONITOR_CODE_COUNT, dmonitor_code_word);
 	if (cJSON_IsString(message))
 		snprintf(reply->message, sizeof(reply->message), "%s", message->valuestring);
 	reply->resumed = cJSON_IsTrue(dmonitor_json_item(root, "resumed"));
-	reply->release = (enum dmonitor_release)word_index(dmonitor_json_item(root, "release"),
-	                                                   DMONITOR_RELEASE_COUNT, release_word);
-	item = dmonitor_json_item(root, "tenure_us");
-	reply->lends = item != NULL;
+	reply->release = word_index(dmonitor_json_item(root, "release"), DMONITOR_RELEASE_COUNT,
+	                            dmonitor_release_word);
+	reply->lends = tenure != NULL;
 	if (reply->lends &&
-	    !dmonitor_json_integer(item, 0, DMONITOR_INTEGER_MAX, &reply->tenure_us))
+	    !dmonitor_json_integer(tenure, 0, DMONITOR_INTEGER_MAX, &reply->tenure_us))
 		return false;
-	item = dmonitor_json_item(root, "last_seq");
-	if (item != NULL && !dmonitor_json_integer(item, 0, DMONITOR_INTEGER_MAX, &reply->last_seq))
-		return false;
-	return read_effects(root, reply) && read_failed(root, reply) &&
-	       read_limits(root, &reply->limits);
+	return read_optional(root, "last_seq", &reply->last_seq) && read_effects(root, reply) &&
+	       read_failed(root, reply) &&
+	       read_optional(limits, "variables", &reply->limits.variables) &&
+	       read_optional(limits, "variable_bytes", &reply->limits.variable_bytes) &&
+	       read_optional(limits, "queue_bytes", &reply->limits.queue_bytes) &&
+	       read_optional(limits, "delay_ms", &reply->limits.delay_ms);
 }
 
 static bool read_reply(const cJSON *root, struct dmonitor_reply *reply)
@@ -290,8 +266,7 @@ static bool read_reply(const cJSON *root, struct dmonitor_reply *reply)
 	const cJSON *status = dmonitor_json_item(root, "status");
 	bool has_others = false;
 
-	reply->status =
-	    (enum dmonitor_status)word_index(status, DMONITOR_STATUS_COUNT, status_word);
+	reply->status = word_index(status, DMONITOR_STATUS_COUNT, dmonitor_status_word);
 	if (reply->status == DMONITOR_STATUS_NONE)
 		return false;
 	for (const cJSON *item = root->child; item != NULL; item = item->next) {

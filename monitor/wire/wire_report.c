@@ -2,28 +2,13 @@
 #include "wire_json.h"
 
 static void add_counters(struct dmonitor_text *json, const char *key, const uint64_t *counters,
-                         int count, const char *(*word)(int))
+                         unsigned count, const char *(*word)(unsigned))
 {
 	dmonitor_json_begin(json, key, "{");
-	for (int i = 0; i < count; i++)
+	for (unsigned i = 0; i < count; i++)
 		if (counters[i] > 0)
 			dmonitor_json_add_integer(json, word(i), (int64_t)counters[i]);
 	dmonitor_json_end(json, "}");
-}
-
-static const char *action_word(int i)
-{
-	return dmonitor_action_word((enum dmonitor_action)i);
-}
-
-static const char *status_word(int i)
-{
-	return dmonitor_status_word((enum dmonitor_status)i);
-}
-
-static const char *code_word(int i)
-{
-	return dmonitor_code_word((enum dmonitor_code)i);
 }
 
 static void add_client(struct dmonitor_text *json, const char *key,
@@ -103,9 +88,10 @@ void dmonitor_json_add_report(struct dmonitor_text *json,
 	dmonitor_json_add_integer(json, "resumed", (int64_t)report->resumed);
 	dmonitor_json_add_integer(json, "loans", (int64_t)report->loans);
 	dmonitor_json_add_integer(json, "recalls", (int64_t)report->recalls);
-	add_counters(json, "received", report->received, DMONITOR_ACTION_COUNT, action_word);
-	add_counters(json, "sent", report->sent, DMONITOR_STATUS_COUNT, status_word);
-	add_counters(json, "errors", report->errors, DMONITOR_CODE_COUNT, code_word);
+	add_counters(json, "received", report->received, DMONITOR_ACTION_COUNT,
+	             dmonitor_action_word);
+	add_counters(json, "sent", report->sent, DMONITOR_STATUS_COUNT, dmonitor_status_word);
+	add_counters(json, "errors", report->errors, DMONITOR_CODE_COUNT, dmonitor_code_word);
 	if (report->queues != 0)
 		add_queue_totals(json, report);
 	if (!report->has_monitor)

@@ -62,17 +62,12 @@ static void read_action(const cJSON *root, struct dmonitor_request *request)
 {
 	const cJSON *item = dmonitor_json_item(root, "action");
 
-	if (item == NULL) {
+	if (item == NULL)
 		dmonitor_request_refuse(request, DMONITOR_CODE_MISSING_FIELD, "Missing action");
-		return;
-	}
-	if (!cJSON_IsString(item)) {
+	else if (!cJSON_IsString(item))
 		dmonitor_request_refuse(request, DMONITOR_CODE_BAD_FIELD,
 		                        "action must be a string");
-		return;
-	}
-	request->action = action_of(item->valuestring);
-	if (request->action == DMONITOR_ACTION_NONE)
+	else if ((request->action = action_of(item->valuestring)) == DMONITOR_ACTION_NONE)
 		dmonitor_request_refuse(
 		    request, DMONITOR_CODE_UNKNOWN_ACTION, "Unknown action%s",
 		    strlen(item->valuestring) < 32 ? "; use upper case, for example ENTER" : "");
@@ -324,13 +319,10 @@ static void add_field(struct dmonitor_text *json, const struct field *field,
 		if (field->always != 0 || *(const uint64_t *)member != 0)
 			dmonitor_json_add_token(json, field->key, *(const uint64_t *)member);
 		break;
-	case INTEGER: {
-		const int64_t value = *(const int64_t *)member;
-
-		if (value >= field->low)
-			dmonitor_json_add_integer(json, field->key, value);
+	case INTEGER:
+		if (*(const int64_t *)member >= field->low)
+			dmonitor_json_add_integer(json, field->key, *(const int64_t *)member);
 		break;
-	}
 	case AMOUNT:
 		if (*(const int64_t *)member != 0)
 			dmonitor_json_add_integer(json, field->key,

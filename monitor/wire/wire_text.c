@@ -106,16 +106,11 @@ void dmonitor_text_quote(struct dmonitor_text *text, const char *bytes, size_t s
 
 	dmonitor_text_add(text, "\"", 1);
 	for (size_t i = 0; i < size_bytes; i++) {
-		char escaped[8];
-
 		if (!needs_escape(bytes[i]))
 			continue;
 		dmonitor_text_add(text, bytes + done, i - done);
-		dmonitor_text_add(
-		    text, escaped,
-		    (size_t)snprintf(escaped, sizeof(escaped),
-		                     (unsigned char)bytes[i] < ' ' ? "\\u%04x" : "\\%c",
-		                     (unsigned)bytes[i]));
+		dmonitor_text_print(text, (unsigned char)bytes[i] < ' ' ? "\\u%04x" : "\\%c",
+		                    (unsigned)bytes[i]);
 		done = i + 1;
 	}
 	dmonitor_text_add(text, bytes + done, size_bytes - done);

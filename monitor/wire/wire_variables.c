@@ -57,12 +57,6 @@ static size_t count_values(const cJSON *root)
 	return cJSON_IsArray(set) ? (size_t)cJSON_GetArraySize(set) : 0;
 }
 
-/* Where the name of a variable to be set or unset stands; NULL: it is none. */
-static const char *name_in(const cJSON *item)
-{
-	return cJSON_IsString(item) ? item->valuestring : NULL;
-}
-
 /* The size that ${entry} of `set` tells, if it is that of ${value}. */
 static bool has_size(const cJSON *entry, const struct dmonitor_frame *value)
 {
@@ -78,6 +72,17 @@ static void link_all(struct dmonitor_variable *variables, size_t count)
 {
 	for (size_t i = 0; i < count; i++)
 		variables[i].next = i + 1 < count ? &variables[i + 1] : NULL;
+}
+
+/* Copy ${size_bytes} to *${to}, which is moved behind them; where they are now. */
+static const void *copy(char **to, const void *bytes, size_t size_bytes)
+{
+	const void *copied = *to;
+
+	if (size_bytes > 0)
+		memcpy(*to, bytes, size_bytes);
+	*to += size_bytes;
+	return copied;
 }
 
 /* ----- Requests ----- */
@@ -115,7 +120,8 @@ static bool read_change(const cJSON *entry, const struct dmonitor_frame *value,
 {
 	const cJSON *item = value == NULL ? entry : dmonitor_json_item(entry, "name");
 
-	*change = (struct dmonitor_variable){ .name = name_in(item), .unset = value == NULL };
+	*change = (struct dmonitor_variable){ .name = cJSON_GetStringValue(item),
+		                              .unset = value == NULL };
 	if (change->name == NULL) {
 		dmonitor_request_refuse(request, DMONITOR_CODE_BAD_FIELD,
 		                        value == NULL ? "unset must be an array of names"
@@ -226,8 +232,7 @@ int dmonitor_json_read_variables(const cJSON *root, const struct dmonitor_frame 
 	/* Frames that are not as they should be are not looked at. */
 	if (request->error != DMONITOR_CODE_NONE)
 		return 0;
-	count = count_values(root);
-	count += unset == NULL ? 0 : (size_t)cJSON_GetArraySize(unset);
+	count = count_values(root) + (size_t)cJSON_GetArraySize(unset);
 	return count == 0 ? 0 : read_changes(set, unset, count, values, request);
 }
 
@@ -246,12 +251,8 @@ int dmonitor_request_keep_values(struct dmonitor_request *request)
 		return ENOMEM;
 	request->values = at;
 	for (struct dmonitor_variable *change = request->changes; change != NULL;
-	     change = change->next) {
-		if (change->size_bytes > 0)
-			memcpy(at, change->bytes, change->size_bytes);
-		change->bytes = at;
-		at += change->size_bytes;
-	}
+	     change = change->next)
+		change->bytes = copy(&at, change->bytes, change->size_bytes);
 	return 0;
 }
 
@@ -266,7 +267,7 @@ static size_t carried_bytes(const cJSON *set, const cJSON *unset,
 	const cJSON *entry;
 
 	cJSON_ArrayForEach (entry, set) {
-		const char *name = name_in(dmonitor_json_item(entry, "name"));
+		const char *name = cJSON_GetStringValue(dmonitor_json_item(entry, "name"));
 
 		if (name == NULL || !dmonitor_name_valid(name) || !has_size(entry, values))
 			return 0;
@@ -274,22 +275,11 @@ static size_t carried_bytes(const cJSON *set, const cJSON *unset,
 		values++;
 	}
 	cJSON_ArrayForEach (entry, unset) {
-		if (name_in(entry) == NULL || !dmonitor_name_valid(name_in(entry)))
+		if (!cJSON_IsString(entry) || !dmonitor_name_valid(entry->valuestring))
 			return 0;
-		bytes += sizeof(struct dmonitor_variable) + strlen(name_in(entry)) + 1;
+		bytes += sizeof(struct dmonitor_variable) + strlen(entry->valuestring) + 1;
 	}
 	return bytes;
-}
-
-/* Copy ${size_bytes} to *${to}, which is moved behind them; where they are now. */
-static const void *copy(char **to, const void *bytes, size_t size_bytes)
-{
-	const void *copied = *to;
-
-	if (size_bytes > 0)
-		memcpy(*to, bytes, size_bytes);
-	*to += size_bytes;
-	return copied;
 }
 
 static int take_carried(const cJSON *set, const cJSON *unset, const struct dmonitor_frame *values,
@@ -309,7 +299,7 @@ static int take_carried(const cJSON *set, const cJSON *unset, const struct dmoni
 		return ENOMEM;
 	texts = (char *)(variables + count);
 	cJSON_ArrayForEach (entry, set) {
-		const char *name = name_in(dmonitor_json_item(entry, "name"));
+		const char *name = cJSON_GetStringValue(dmonitor_json_item(entry, "name"));
 
 		*variable = (struct dmonitor_variable){ .size_bytes = values->size_bytes };
 		variable->name = copy(&texts, name, strlen(name) + 1);
@@ -319,7 +309,7 @@ static int take_carried(const cJSON *set, const cJSON *unset, const struct dmoni
 	}
 	cJSON_ArrayForEach (entry, unset) {
 		*variable = (struct dmonitor_variable){ .unset = true };
-		variable->name = copy(&texts, name_in(entry), strlen(name_in(entry)) + 1);
+		variable->name = copy(&texts, entry->valuestring, strlen(entry->valuestring) + 1);
 		variable++;
 	}
 	link_all(variables, count);
@@ -333,7 +323,7 @@ int dmonitor_json_read_carried(const cJSON *root, const struct dmonitor_frame *v
 	const cJSON *carried = dmonitor_json_item(root, "variables");
 	const cJSON *set = dmonitor_json_item(root, "set");
 	const cJSON *unset = dmonitor_json_item(root, "unset");
-	const char *word = name_in(carried);
+	const char *word = cJSON_GetStringValue(carried);
 	const bool all = word != NULL && strcmp(word, "all") == 0;
 	const bool is_grant = reply->status == DMONITOR_STATUS_GRANTED ||
 	                      reply->status == DMONITOR_STATUS_GRANTED_AFTER_WAIT;
@@ -348,6 +338,6 @@ int dmonitor_json_read_carried(const cJSON *root, const struct dmonitor_frame *v
 	    count_values(root) != count)
 		return EPROTO;
 	reply->carried = all ? DMONITOR_CARRIED_ALL : DMONITOR_CARRIED_CHANGES;
-	count += unset == NULL ? 0 : (size_t)cJSON_GetArraySize(unset);
+	count += (size_t)cJSON_GetArraySize(unset);
 	return take_carried(set, unset, values, count, reply);
 }

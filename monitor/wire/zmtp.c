@@ -107,17 +107,13 @@ struct zmtp_piece zmtp_cut(const unsigned char *bytes, size_t size_bytes, bool g
 		return piece;
 	command = (bytes[0] & COMMAND) != 0;
 	head = (bytes[0] & LONG) != 0 ? ZMTP_HEAD_BYTES : 2;
-	if (bytes[0] > (MORE | LONG | COMMAND) || (command && (bytes[0] & MORE) != 0)) {
-		piece.kind = ZMTP_JUNK;
-		return piece;
-	}
+	if (bytes[0] > (MORE | LONG | COMMAND) || (command && (bytes[0] & MORE) != 0))
+		return (struct zmtp_piece){ .kind = ZMTP_JUNK };
 	if (size_bytes < head)
 		return piece;
 	body_bytes = read_number(bytes + 1, head - 1);
-	if (body_bytes > frame_bytes_max && (!command || body_bytes > ZMTP_COMMAND_BYTES)) {
-		piece.kind = ZMTP_JUNK;
-		return piece;
-	}
+	if (body_bytes > frame_bytes_max && (!command || body_bytes > ZMTP_COMMAND_BYTES))
+		return (struct zmtp_piece){ .kind = ZMTP_JUNK };
 	piece.length = head + (size_t)body_bytes;
 	if (size_bytes < piece.length)
 		return piece;
