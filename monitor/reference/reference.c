@@ -236,7 +236,7 @@ static bool next_due(struct dmonitor_reference *reference)
 	else if (place->state == REFERENCE_INSIDE)
 		reference_hold_over(reference, place);
 	else
-		reference_deadline_over(reference, place);
+		reference_end_early(reference, place, DMONITOR_STATUS_TIMEOUT);
 	return true;
 }
 
@@ -299,12 +299,6 @@ int dmonitor_reference_expect(struct dmonitor_reference *reference,
 	if (reference->monitor_count > reference->counts.monitors_most)
 		reference->counts.monitors_most = reference->monitor_count;
 	return reference->out_of_memory ? ENOMEM : 0;
-}
-
-const char *dmonitor_reference_compare(struct dmonitor_reference *reference,
-                                       const struct dmonitor_outbox *said)
-{
-	return reference_judge(reference, said);
 }
 
 const struct dmonitor_outbox *dmonitor_reference_expected(

@@ -211,19 +211,13 @@ static struct dmonitor_reply cancel_polling(struct dmonitor_reference *reference
                                             struct reference_place *place)
 {
 	const struct dmonitor_request *request = event->request;
-	const struct dmonitor_reply said = reference_reply_to(request, DMONITOR_STATUS_CANCELLED);
 
 	if (place == NULL || place->state == REFERENCE_OUT)
 		return reference_refusal_of(reference, request, DMONITOR_CODE_NOT_WAITING);
 	if (place->state == REFERENCE_INSIDE || place->state == REFERENCE_AWAKENED)
 		return reference_reply_to(request, DMONITOR_STATUS_TOO_LATE);
-	reference_say(reference, event->peer, &said);
-	if (place->state == REFERENCE_IN_LINE) {
-		reference_give_up(reference, place, DMONITOR_STATUS_CANCELLED);
-	} else {
-		place->cancelled = true;
-		reference_awaken_unasked(reference, place);
-	}
+	reference_say_status(reference, event, DMONITOR_STATUS_CANCELLED);
+	reference_end_early(reference, place, DMONITOR_STATUS_CANCELLED);
 	return reference_reply_to(request, DMONITOR_STATUS_NONE);
 }
 

@@ -133,11 +133,6 @@ static bool same_list(const struct dmonitor_reply *a, const struct dmonitor_repl
 	}
 }
 
-static bool same_variables(const struct dmonitor_reply *a, const struct dmonitor_reply *b)
-{
-	return same_list(a, b, false) && same_list(a, b, true);
-}
-
 /* As with a report, a record has no decoded list. */
 static struct difference queues_difference(const struct dmonitor_queue_list *said,
                                            const struct dmonitor_queue_list *due)
@@ -265,7 +260,7 @@ struct difference reference_difference(const struct dmonitor_reference *referenc
 	DIFFERS(locked, "I13: checks report the current state and change nothing");
 	DIFFERS(oversized, "I13: checks report the current state and change nothing");
 	DIFFERS(carried, handed_on);
-	if (!same_variables(said, due))
+	if (!same_list(said, due, false) || !same_list(said, due, true))
 		return due->status == DMONITOR_STATUS_DELIVERED
 		           ? (struct difference){ "the items", REFERENCE_I25 }
 		           : (struct difference){ "set or unset", handed_on };
@@ -279,7 +274,3 @@ struct difference reference_difference(const struct dmonitor_reference *referenc
 		return report_difference(said->report, due->report);
 	return queue_difference(&said->queue, &due->queue, reference_queue_rule(reference->action));
 }
-
-#undef DIFFERS
-#undef BYTES_DIFFER
-#undef READS_OTHERWISE

@@ -1,26 +1,12 @@
 /* reference_hold.c: how long a client may be inside, in the reference. */
 #include "reference_internal.h"
 
-#include <string.h>
-
-static bool is_wanted(const struct dmonitor_reference *reference, const char *name)
-{
-	for (size_t i = 0; i < reference->place_count; i++) {
-		const struct reference_place *place = &reference->places[i];
-
-		if ((place->state == REFERENCE_IN_LINE || place->state == REFERENCE_AWAKENED) &&
-		    strcmp(place->monitor, name) == 0)
-			return true;
-	}
-	return false;
-}
-
 void reference_hold_begins(struct dmonitor_reference *reference, struct reference_place *place)
 {
 	const int64_t most_ms = reference->options.max_hold_ms;
 
 	if (most_ms > 0 && place->deadline.due_ns == 0 &&
-	    (place->tokens == 0 || is_wanted(reference, place->monitor)))
+	    (place->tokens == 0 || reference_count(reference, place->monitor, false) > 0))
 		reference_timer_set(reference, &place->deadline,
 		                    reference_later(reference, most_ms));
 }
@@ -37,7 +23,7 @@ void reference_hold_over(struct dmonitor_reference *reference, struct reference_
 {
 	const int64_t most_ns = reference->options.max_hold_ms * REFERENCE_NS_PER_MS;
 
-	if (place->tokens > 0 && !is_wanted(reference, place->monitor)) {
+	if (place->tokens > 0 && reference_count(reference, place->monitor, false) == 0) {
 		place->deadline.due_ns = 0;
 		return;
 	}

@@ -203,8 +203,6 @@ int64_t reference_signal(struct dmonitor_reference *reference, const char *name,
 /* Those who wait on ${names}, and nobody else, have a turn. */
 void reference_give_turns(struct dmonitor_reference *reference, const char *name,
                           const struct dmonitor_names *names);
-void reference_awaken(struct dmonitor_reference *reference, struct reference_place *place);
-void reference_awaken_unasked(struct dmonitor_reference *reference, struct reference_place *place);
 void reference_give_up(struct dmonitor_reference *reference, struct reference_place *place,
                        enum dmonitor_status outcome);
 /* reference_hold.c: who is inside may stay for as long as the server allows, from the grant, or
@@ -213,7 +211,9 @@ void reference_hold_begins(struct dmonitor_reference *reference, struct referenc
 void reference_hold_wanted(struct dmonitor_reference *reference, const char *name);
 void reference_hold_over(struct dmonitor_reference *reference, struct reference_place *place);
 
-void reference_deadline_over(struct dmonitor_reference *reference, struct reference_place *place);
+/* The queued ENTER or the WAIT of ${place} times out, or is cancelled. */
+void reference_end_early(struct dmonitor_reference *reference, struct reference_place *place,
+                         enum dmonitor_status outcome);
 /* Remove ${client} from the monitor ${name}, or from all monitors if ${name} is NULL. */
 void reference_leave(struct dmonitor_reference *reference, uint64_t client, const char *name,
                      bool died);
@@ -231,6 +231,8 @@ void reference_forget_oldest(struct dmonitor_reference *reference, uint64_t clie
                              const char *name);
 
 /* reference_lending.c: loans. */
+/* The number of clients in the entry queue of ${name}, or ${waiting} on its conditions. */
+size_t reference_count(const struct dmonitor_reference *reference, const char *name, bool waiting);
 /* ${place} owns by a new token: lend it the monitor if it may have that; and tell it with the
  * grant. */
 void reference_lend(struct dmonitor_reference *reference, struct reference_place *place);
@@ -264,9 +266,9 @@ void reference_forget_variables(struct dmonitor_reference *reference, const char
 /* Let ${reply} carry, as copies of its own, what has changed since. */
 void reference_tell(struct dmonitor_reference *reference, const struct reference_place *place,
                     uint64_t since, struct dmonitor_reply *reply);
-/* The same for all variables of ${monitor}, which need not exist. */
-void reference_tell_all(struct dmonitor_reference *reference, const char *monitor,
-                        struct dmonitor_reply *reply);
+/* The same for ${monitor}, which need not exist. With a ${since} of 0, all its variables. */
+void reference_tell_since(struct dmonitor_reference *reference, const char *monitor, uint64_t since,
+                          struct dmonitor_reply *reply);
 /* Spare deletions do not survive a restart. */
 void reference_forget_spares(struct dmonitor_reference *reference);
 /* Reply to a CHECK with `query` or `peek`. */
@@ -396,9 +398,5 @@ const char *reference_queue_rule(enum dmonitor_action action);
 struct difference reference_difference(const struct dmonitor_reference *reference,
                                        const struct dmonitor_reply *said,
                                        const struct dmonitor_reply *due);
-
-/* reference_judge.c: which rule broke, where the two outboxes differ. */
-const char *reference_judge(struct dmonitor_reference *reference,
-                            const struct dmonitor_outbox *said);
 
 #endif

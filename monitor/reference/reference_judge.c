@@ -200,14 +200,10 @@ static const char *rule_of_answer(const struct dmonitor_reference *reference,
                                   const struct dmonitor_reply *said,
                                   const struct dmonitor_reply *due)
 {
-	switch (said->code) {
-	case DMONITOR_CODE_SESSION_LOST:
+	if (said->code == DMONITOR_CODE_SESSION_LOST)
 		return "I15: no session expires early";
-	case DMONITOR_CODE_LIMIT:
+	if (said->code == DMONITOR_CODE_LIMIT)
 		return "I22: a limit rejects a request only when it is reached";
-	default:
-		break;
-	}
 	switch (due->code) {
 	case DMONITOR_CODE_SESSION_LOST:
 		return "I14: a session that has ended is not served";
@@ -321,8 +317,8 @@ static bool is_among(const struct dmonitor_delivery *one, const struct dmonitor_
 	return false;
 }
 
-const char *reference_judge(struct dmonitor_reference *reference,
-                            const struct dmonitor_outbox *said)
+const char *dmonitor_reference_compare(struct dmonitor_reference *reference,
+                                       const struct dmonitor_outbox *said)
 {
 	const struct dmonitor_outbox *due = &reference->expected;
 	size_t at = 0;

@@ -12,8 +12,7 @@ static bool is_in_line(const struct reference_place *place)
 	return place->state == REFERENCE_IN_LINE || place->state == REFERENCE_AWAKENED;
 }
 
-/* Who stand in line, or wait, at ${name}. */
-static size_t count(const struct dmonitor_reference *reference, const char *name, bool waiting)
+size_t reference_count(const struct dmonitor_reference *reference, const char *name, bool waiting)
 {
 	size_t found = 0;
 
@@ -36,8 +35,8 @@ void reference_lend(struct dmonitor_reference *reference, struct reference_place
 	place->tokens = 0;
 	place->recalled = false;
 	if (!place->lend || reference_client(reference, place->client)->session[0] == '\0' ||
-	    tenure_us < 0 || (tenure_us == 0 && count(reference, place->monitor, false) > 0) ||
-	    more <= 0)
+	    tenure_us < 0 ||
+	    (tenure_us == 0 && reference_count(reference, place->monitor, false) > 0) || more <= 0)
 		return;
 	place->tokens = more + 1 < TOKENS_OF_A_LOAN ? (uint64_t)(more + 1) : TOKENS_OF_A_LOAN;
 	reference->token = place->token + place->tokens - 1;
@@ -48,8 +47,8 @@ void reference_tell_loan(struct dmonitor_reference *reference, struct reference_
                          struct dmonitor_reply *reply)
 {
 	reply->tokens = place->tokens;
-	reply->wanted = place->tokens > 0 && count(reference, place->monitor, false) > 0;
-	reply->waiting = place->tokens > 0 && count(reference, place->monitor, true) > 0;
+	reply->wanted = place->tokens > 0 && reference_count(reference, place->monitor, false) > 0;
+	reply->waiting = place->tokens > 0 && reference_count(reference, place->monitor, true) > 0;
 	place->recalled = place->recalled || reply->wanted;
 }
 
@@ -75,7 +74,7 @@ void reference_recall(struct dmonitor_reference *reference, const char *name)
 	struct reference_place *owner = reference_owner(reference, name);
 
 	if (owner != NULL && owner->tokens > 0 && !owner->recalled &&
-	    count(reference, name, false) > 0)
+	    reference_count(reference, name, false) > 0)
 		reference_say_recall(reference, owner);
 }
 
@@ -85,7 +84,7 @@ void reference_recall_again(struct dmonitor_reference *reference, uint64_t clien
 		struct reference_place *place = &reference->places[i];
 
 		if (place->client == client && place->state == REFERENCE_INSIDE &&
-		    place->tokens > 0 && count(reference, place->monitor, false) > 0)
+		    place->tokens > 0 && reference_count(reference, place->monitor, false) > 0)
 			reference_say_recall(reference, place);
 	}
 }
@@ -111,7 +110,8 @@ bool reference_try(struct dmonitor_reference *reference, struct reference_place 
 	struct reference_client *client = reference_client(reference, place->client);
 	struct reference_place *owner = reference_owner(reference, place->monitor);
 
-	if (owner == NULL || owner->tokens == 0 || count(reference, place->monitor, false) > 1 ||
+	if (owner == NULL || owner->tokens == 0 ||
+	    reference_count(reference, place->monitor, false) > 1 ||
 	    (client->session[0] == '\0' && reference_owes_answer(reference, client->peer)))
 		return false;
 	place->tries = true;

@@ -1,7 +1,6 @@
 /* reference_monitor.c: the reference's line, conditions and hand-over. */
 #include "reference_internal.h"
 
-#include <stdio.h>
 #include <string.h>
 
 struct reference_monitor *reference_monitor(struct dmonitor_reference *reference, const char *name)
@@ -287,7 +286,7 @@ void reference_release(struct dmonitor_reference *reference, uint64_t client, co
 	tidy(reference, name);
 }
 
-void reference_awaken(struct dmonitor_reference *reference, struct reference_place *place)
+static void awaken(struct dmonitor_reference *reference, struct reference_place *place)
 {
 	place->state = REFERENCE_AWAKENED;
 	place->has_turn = false;
@@ -297,13 +296,10 @@ void reference_awaken(struct dmonitor_reference *reference, struct reference_pla
 }
 
 /* The same, but not by who is inside, and would know of it. */
-void reference_awaken_unasked(struct dmonitor_reference *reference, struct reference_place *place)
+static void awaken_unasked(struct dmonitor_reference *reference, struct reference_place *place)
 {
-	char name[DMONITOR_NAME_BYTES + 1];
-
-	strcpy(name, place->monitor);
-	reference_awaken(reference, place);
-	reference_recall(reference, name);
+	awaken(reference, place);
+	reference_recall(reference, place->monitor);
 }
 
 void reference_wait(struct dmonitor_reference *reference, uint64_t client,
@@ -351,7 +347,7 @@ int64_t reference_signal(struct dmonitor_reference *reference, const char *name,
 	while ((woken == 0 || all) &&
 	       (place = reference_first_of(reference, name, condition)) != NULL) {
 		place->by_signal = !all;
-		reference_awaken(reference, place);
+		awaken(reference, place);
 		woken++;
 	}
 	reference->counts.broadcasts += all;
@@ -361,15 +357,17 @@ int64_t reference_signal(struct dmonitor_reference *reference, const char *name,
 	return woken;
 }
 
-void reference_deadline_over(struct dmonitor_reference *reference, struct reference_place *place)
+void reference_end_early(struct dmonitor_reference *reference, struct reference_place *place,
+                         enum dmonitor_status outcome)
 {
-	reference->counts.time_outs++;
+	reference->counts.time_outs += outcome == DMONITOR_STATUS_TIMEOUT;
 	if (place->state == REFERENCE_IN_LINE) {
-		reference_give_up(reference, place, DMONITOR_STATUS_TIMEOUT);
+		reference_give_up(reference, place, outcome);
 		return;
 	}
-	place->timed_out = true;
-	reference_awaken_unasked(reference, place);
+	place->timed_out = outcome == DMONITOR_STATUS_TIMEOUT;
+	place->cancelled = outcome == DMONITOR_STATUS_CANCELLED;
+	awaken_unasked(reference, place);
 }
 
 /* A signal that its receiver can no longer use goes to the next who waits on the condition. */
@@ -384,14 +382,13 @@ static void pass_signal(struct dmonitor_reference *reference, const char *name,
 	}
 	reference->counts.signals_passed++;
 	next->by_signal = true;
-	reference_awaken_unasked(reference, next);
+	awaken_unasked(reference, next);
 }
 
 void reference_overtake(struct dmonitor_reference *reference, struct reference_place *place)
 {
-	char name[DMONITOR_NAME_BYTES + 1];
+	const char *name = place->monitor;
 
-	strcpy(name, place->monitor);
 	if (place->state == REFERENCE_AWAKENED) {
 		place->has_turn = false;
 		if (place->by_signal &&

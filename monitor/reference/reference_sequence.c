@@ -98,11 +98,6 @@ void reference_cancel(struct dmonitor_reference *reference, const struct dmonito
 		reference_say_status(reference, event, DMONITOR_STATUS_TOO_LATE);
 	} else {
 		reference_say_status(reference, event, DMONITOR_STATUS_CANCELLED);
-		if (place->state == REFERENCE_IN_LINE) {
-			reference_give_up(reference, place, DMONITOR_STATUS_CANCELLED);
-		} else {
-			place->cancelled = true;
-			reference_awaken_unasked(reference, place);
-		}
+		reference_end_early(reference, place, DMONITOR_STATUS_CANCELLED);
 	}
 }

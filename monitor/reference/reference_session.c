@@ -231,19 +231,15 @@ void reference_say_again(struct dmonitor_reference *reference,
                          const struct reference_client *client)
 {
 	struct dmonitor_reply reply = client->answer;
-	struct reference_place *lent =
+	struct reference_place *place =
 	    reference_place(reference, client->number, reply.monitor_name);
 
 	if (reply.status == DMONITOR_STATUS_DELIVERED &&
 	    !reference_attach_items(reference, client->number, &reply))
 		return;
 	if (reply.tokens > 0)
-		reference_tell_loan(reference, lent, &reply);
-	if (reply.carried != DMONITOR_CARRIED_NONE) {
-		const struct reference_place *place =
-		    reference_place(reference, client->number, reply.monitor_name);
-
+		reference_tell_loan(reference, place, &reply);
+	if (reply.carried != DMONITOR_CARRIED_NONE)
 		reference_tell(reference, place, place->variables_since, &reply);
-	}
 	reference_say(reference, client->peer, &reply);
 }

@@ -118,7 +118,7 @@ struct dmonitor_reply reference_status(struct dmonitor_reference *reference,
 		reply.report = make_report(reference, request->monitor_name);
 	} else {
 		strcpy(reply.monitor_name, request->values_of);
-		reference_tell_all(reference, request->values_of, &reply);
+		reference_tell_since(reference, request->values_of, 0, &reply);
 	}
 	return reply;
 }

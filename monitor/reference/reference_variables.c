@@ -261,8 +261,8 @@ struct dmonitor_variable *reference_copy_changes(struct dmonitor_reference *refe
 	return made;
 }
 
-static void tell(struct dmonitor_reference *reference, const char *monitor, uint64_t since,
-                 struct dmonitor_reply *reply)
+void reference_tell_since(struct dmonitor_reference *reference, const char *monitor, uint64_t since,
+                          struct dmonitor_reply *reply)
 {
 	const bool all = since == 0;
 	struct dmonitor_variable *list;
@@ -298,14 +298,8 @@ void reference_tell(struct dmonitor_reference *reference, const struct reference
 {
 	const uint64_t forgotten = reference_monitor(reference, place->monitor)->forgotten;
 
-	tell(reference, place->monitor, since < forgotten || since > place->token ? 0 : since,
-	     reply);
-}
-
-void reference_tell_all(struct dmonitor_reference *reference, const char *monitor,
-                        struct dmonitor_reply *reply)
-{
-	tell(reference, monitor, 0, reply);
+	reference_tell_since(reference, place->monitor,
+	                     since < forgotten || since > place->token ? 0 : since, reply);
 }
 
 void reference_query(struct dmonitor_reference *reference, const struct dmonitor_event *event)
