@@ -23,9 +23,8 @@ enum { TRIES = 8 };
 
 struct server_state {
 	char *path;
-	char *temporary; /* beside it */
-	char *folder;
-	int lock; /* its descriptor */
+	char temporary[PATH_MAX]; /* beside it */
+	int lock;                 /* its descriptor */
 	uint64_t block;
 	uint64_t first;
 	uint64_t reserved; /* up to this one */
@@ -68,7 +67,9 @@ static int write_temporary(const struct server_state *state, const char *line)
 /* The name is on disk once its folder is. */
 static int sync_folder(const struct server_state *state)
 {
-	const int folder = open(state->folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	char path[PATH_MAX];
+	const int folder =
+	    open(dirname(strcpy(path, state->path)), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	int result = 0;
 
 	if (folder < 0)
@@ -96,6 +97,7 @@ static int reserve(struct server_state *state, uint64_t reserved)
 	if (result != 0)
 		return result;
 	state->reserved = reserved;
+	state->next_try = reserved - state->block / 2;
 	return 0;
 }
 
@@ -162,8 +164,6 @@ static int take_lock(struct server_state *state, char *sentence)
 /* Where links lead, so that two names of one file meet in one lock. */
 static int name_files(struct server_state *state, const char *path, char *sentence)
 {
-	char *copy;
-
 	state->path = realpath(path, NULL);
 	if (state->path == NULL && errno == ENOENT)
 		state->path = strdup(path);
@@ -172,19 +172,8 @@ static int name_files(struct server_state *state, const char *path, char *senten
 		                  strerror(errno));
 	if (strlen(state->path) + strlen(".lock") >= PATH_MAX)
 		return server_say(sentence, ENAMETOOLONG, "the path of the state file is too long");
-	copy = strdup(state->path);
-	state->folder = copy == NULL ? NULL : strdup(dirname(copy));
-	free(copy);
-	if (state->folder == NULL || asprintf(&state->temporary, "%s.new", state->path) < 0) {
-		state->temporary = NULL;
-		return server_say(sentence, ENOMEM, "out of memory");
-	}
+	snprintf(state->temporary, PATH_MAX, "%s.new", state->path);
 	return 0;
-}
-
-static void plan_next_try(struct server_state *state)
-{
-	state->next_try = state->reserved - state->block / 2;
 }
 
 static int begin(struct server_state *state, const char *path, uint64_t fresh, char *sentence)
@@ -209,7 +198,6 @@ static int begin(struct server_state *state, const char *path, uint64_t fresh, c
 		                  "cannot write state file %s: %s; free some disk space or choose "
 		                  "a different --state",
 		                  state->path, strerror(result));
-	plan_next_try(state);
 	return 0;
 }
 
@@ -241,8 +229,6 @@ void server_state_close(struct server_state **state)
 	if (freed->lock >= 0)
 		close(freed->lock);
 	free(freed->path);
-	free(freed->temporary);
-	free(freed->folder);
 	free(freed);
 	*state = NULL;
 }
@@ -264,10 +250,8 @@ int server_state_cover(struct server_state *state, uint64_t token, char *sentenc
 		                  state->path);
 	reserved = (token > state->reserved ? token : state->reserved) + state->block;
 	result = reserve(state, reserved);
-	if (result == 0) {
-		plan_next_try(state);
+	if (result == 0)
 		return 0;
-	}
 	state->next_try = token + state->block / TRIES;
 	if (state->next_try > state->reserved)
 		state->next_try = state->reserved + 1;
