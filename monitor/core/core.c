@@ -155,6 +155,7 @@ static void outbox_clear(struct dmonitor_outbox *outbox)
 		free(outbox->deliveries[i].reply.report);
 		free(outbox->deliveries[i].reply.list);
 		free(outbox->deliveries[i].reply.queues);
+		free(outbox->deliveries[i].reply.memory);
 	}
 	outbox->count = outbox->end_count = 0;
 	outbox->served = 0;

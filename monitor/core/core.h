@@ -187,6 +187,11 @@ typedef int dmonitor_row_function(void *context, const struct dmonitor_row *row)
 enum { DMONITOR_JOURNAL_FORMAT = 3 };
 int dmonitor_core_format(const struct dmonitor_core *core);
 
+/* Give a ${core} without sessions the oldest format that holds its data. Add a line to ${causes}
+ * for everything that prevents an older one. */
+struct dmonitor_text;
+void dmonitor_core_lower_format(struct dmonitor_core *core, struct dmonitor_text *causes);
+
 /* Store with the rows that the wall clock is ${ahead_ns} ahead of the core's clock. */
 void dmonitor_core_note_wall(struct dmonitor_core *core, int64_t ahead_ns);
 /* The time from the last event in the rows that were read to ${wall_ns}; 0 before format 3. */

@@ -83,6 +83,7 @@ void queues_free(struct dmonitor_core *core);
 void queues_sweep(struct dmonitor_core *core, int64_t bytes);
 
 /* core_queue_delay.c */
+int queue_delayed(struct dmonitor_core *core, struct dmonitor_event *event);
 /* When the first delayed item is due; INT64_MAX: there is none. */
 int64_t queues_due_ns(const struct dmonitor_core *core);
 /* Make up to ${max_count} due items ready. */

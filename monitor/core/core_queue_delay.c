@@ -4,6 +4,7 @@
  */
 #include "core_queue_internal.h"
 
+#include <errno.h>
 #include <sys/param.h>
 
 enum { NS_PER_MS = 1000000 };
@@ -67,6 +68,77 @@ void queues_promote(struct dmonitor_core *core, int64_t max_count)
 		queue_schedule(core, queue);
 		queue_mark(core, queue);
 	}
+}
+
+static int list_delayed(const struct dmonitor_core *core, struct queue *queue,
+                        const struct dmonitor_queue_request *request, struct dmonitor_reply *reply)
+{
+	struct item *item = item_from(&queue->delayed, request->due, request->first_id);
+	struct dmonitor_variable *frame;
+	struct dmonitor_run *runs = calloc((size_t)request->count, sizeof(*runs) + sizeof(*frame));
+	size_t bytes = 0;
+
+	if (runs == NULL)
+		return ENOMEM;
+	frame = (void *)(runs + request->count);
+	reply->queue.runs = reply->memory = runs;
+	for (; item != NULL && reply->queue.count < request->count; frame++) {
+		const int64_t left_ns = (int64_t)(item->ready_ns - queue_now_ns(core, queue));
+
+		bytes += item->size_bytes;
+		if (bytes > DMONITOR_BATCH_BYTES)
+			break;
+		runs[reply->queue.run_count++] =
+		    (struct dmonitor_run){ item->id, 1, item->deliveries, item->ready_ns,
+			                   MAX(left_ns, 0) / NS_PER_MS };
+		frame->bytes = item->bytes;
+		frame->size_bytes = item->size_bytes;
+		if (reply->queue.count++ == 0)
+			reply->changes = frame;
+		else
+			frame[-1].next = frame;
+		reply->status = DMONITOR_STATUS_DELIVERED;
+		item = RB_NEXT(item_tree, NULL, item);
+	}
+	return 0;
+}
+
+/* Make the delayed item at ${position} ready, or ${remove} it. False: there is none. */
+static bool end_delay(struct dmonitor_core *core, struct queue *queue, const char *position,
+                      bool remove)
+{
+	const struct dmonitor_run wanted = dmonitor_position_of(position);
+	struct item *item = item_from(&queue->delayed, wanted.due, wanted.id);
+
+	if (item == NULL || item->id != wanted.id || item->ready_ns != wanted.due)
+		return false;
+	if (remove) {
+		item_delete(core, item);
+	} else {
+		item_detach(core, item);
+		item_stamp(core, item);
+		item_attach(core, item, DMONITOR_ITEM_READY, NULL);
+	}
+	queue_schedule(core, queue);
+	queue_mark(core, queue);
+	return true;
+}
+
+int queue_delayed(struct dmonitor_core *core, struct dmonitor_event *event)
+{
+	const struct dmonitor_request *request = event->request;
+	const struct dmonitor_names *positions = &request->positions;
+	struct dmonitor_reply reply = reply_to(request, DMONITOR_STATUS_SUCCESS);
+	struct queue *queue = queue_find(core, request->queue.name);
+
+	for (size_t i = 0; queue != NULL && i < positions->count; i++)
+		reply.queue.count +=
+		    end_delay(core, queue, positions->names[i], request->queue.remove);
+	if (queue != NULL && positions->count == 0 && !request->queue.remove &&
+	    list_delayed(core, queue, &request->queue, &reply) != 0)
+		return ENOMEM;
+	core_emit(core, event->peer, &reply);
+	return 0;
 }
 
 void dmonitor_core_note_wall(struct dmonitor_core *core, int64_t ahead_ns)

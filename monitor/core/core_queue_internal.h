@@ -26,7 +26,7 @@ struct item {
 	unsigned size_bytes : 24;
 	unsigned state : 3;
 	unsigned was_failed : 1; /* its holder took it from the failed items */
-	unsigned delivered : 1;  /* or moved by item_admit(); the journal has a second row for it */
+	unsigned delivered : 1;  /* or moved by item_stamp(); the journal has a second row for it */
 	unsigned timed : 1;      /* ready_ns is not the time of its PUT */
 	unsigned bytes_written : 1, state_written : 1; /* which of its rows the journal has */
 	char bytes[];
@@ -130,12 +130,14 @@ void item_attach(struct dmonitor_core *core, struct item *item, unsigned state,
                  struct handle *holder);
 void item_detach(struct dmonitor_core *core, struct item *item);
 void item_delete(struct dmonitor_core *core, struct item *item);
+/* Order the detached ${item} as if it became due now. */
+void item_stamp(const struct dmonitor_core *core, struct item *item);
 /* Make the blocked ${item} ready. */
 void item_admit(struct dmonitor_core *core, struct item *item);
 /* A delivered ${item} comes back after ${delay_ms}, as in RELEASE. If it is ${unused}, the delivery
  * does not count, and there is no delay. */
 void item_return(struct dmonitor_core *core, struct item *item, bool unused, int64_t delay_ms);
-/* The first item of ${tree} that is not before ${token} and ${id}. */
+/* The first item of ${tree} that is not before ${token}, or that due time, and ${id}. */
 struct item *item_from(struct item_tree *tree, uint64_t token, uint64_t id);
 struct item *item_first_ready(struct queue *queue);
 /* Any ready, delayed or failed item. */

@@ -103,17 +103,21 @@ void item_delete(struct dmonitor_core *core, struct item *item)
 	row_free(&item->row, item);
 }
 
+void item_stamp(const struct dmonitor_core *core, struct item *item)
+{
+	item->ready_ns = queue_now_ns(core, item->queue);
+	item->timed = item->delivered = true;
+	row_changed(&item->row);
+}
+
 void item_admit(struct dmonitor_core *core, struct item *item)
 {
 	const struct item *last = RB_MAX(item_tree, &item->queue->returned);
 
 	item_detach(core, item);
 	/* It must not overtake an item that became due while it was blocked. */
-	if (last != NULL && last->ready_ns > item->ready_ns) {
-		item->ready_ns = queue_now_ns(core, item->queue);
-		item->timed = item->delivered = true;
-		row_changed(&item->row);
-	}
+	if (last != NULL && last->ready_ns > item->ready_ns)
+		item_stamp(core, item);
 	item_attach(core, item, DMONITOR_ITEM_READY, NULL);
 }
 

@@ -7,6 +7,8 @@
 #include <errno.h>
 #include <string.h>
 
+#include "monitor/wire/wire_text.h"
+
 /* Read ${prefix} and an id from *${key}, and advance past them; 0 if they are not there. */
 static uint64_t read_id(const char **key, const char *prefix)
 {
@@ -204,4 +206,58 @@ void queues_restored(struct dmonitor_core *core, int64_t shift_ns, int64_t downt
 		queue_schedule(core, queue);
 	}
 	queues_promote(core, INT64_MAX);
+}
+
+#define NEEDS_FORMAT_3 "a rollback to 0.3.0 is prevented by queue %s, which has "
+
+static void name_timed_items(struct dmonitor_text *causes, const char *name,
+                             struct item_tree *items, const char *kind, const char *option)
+{
+	struct item *item;
+	size_t count = 0;
+
+	RB_FOREACH (item, item_tree, items)
+		count += item->timed;
+	if (count > 0)
+		dmonitor_text_print(causes,
+		                    NEEDS_FORMAT_3
+		                    "%s (%zu); have them processed, or print and delete all items "
+		                    "in that state: dmonitor take %s%s --all\n",
+		                    name, kind, count, name, option);
+}
+
+void dmonitor_core_lower_format(struct dmonitor_core *core, struct dmonitor_text *causes)
+{
+	struct queue_table *table = &core->queues;
+	struct queue *queue;
+
+	queues_sweep(core, INT64_MAX);
+	queues_serve(core);
+	RB_FOREACH (queue, queue_tree, &table->by_id) {
+		const char *name = queue->name;
+		const struct dmonitor_queue_settings *set = &queue->specified;
+
+		if (set->max_bytes > 0 || set->retry_delay_ms > 0 || set->max_retry_delay_ms > 0)
+			dmonitor_text_print(
+			    causes,
+			    NEEDS_FORMAT_3
+			    "newer settings; clear them: dmonitor configure %s%s%s%s\n",
+			    name, name, set->max_bytes > 0 ? " --max-bytes 0" : "",
+			    set->retry_delay_ms > 0 ? " --retry-delay 0" : "",
+			    set->max_retry_delay_ms > 0 ? " --max-retry-delay 0" : "");
+		name_timed_items(causes, name, &queue->delayed, "delayed items", " --delayed");
+		name_timed_items(causes, name, &queue->returned,
+		                 "ready or reserved items that were once delayed", "");
+		name_timed_items(causes, name, &queue->failed,
+		                 "failed items that were once delayed", " --failed");
+	}
+	table->used = !RB_EMPTY(&table->by_id);
+	table->extended = causes->length > 0;
+	if (!table->extended)
+		table->wall_ahead_ns = 0;
+	RB_FOREACH (queue, queue_tree, &table->by_id)
+		dmonitor_text_print(causes,
+		                    "a rollback to 0.2.0 is prevented by queue %s; drain it, and "
+		                    "then run: dmonitor discard %s\n",
+		                    queue->name, queue->name);
 }

@@ -150,7 +150,7 @@ static void add_to_runs(struct dmonitor_run *runs, size_t *count, const struct i
 	    run->deliveries == item->deliveries)
 		run->count++;
 	else
-		runs[(*count)++] = (struct dmonitor_run){ item->id, 1, item->deliveries };
+		runs[(*count)++] = (struct dmonitor_run){ item->id, 1, item->deliveries, 0, 0 };
 }
 
 bool queue_attach_items(const struct session *session, struct dmonitor_reply *reply)

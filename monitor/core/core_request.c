@@ -329,6 +329,7 @@ static const struct action_handler {
 	[DMONITOR_ACTION_RELEASE] = { NULL, queue_settle },
 	[DMONITOR_ACTION_QUEUES] = { queues_list, NULL },
 	[DMONITOR_ACTION_CONFIGURE] = { queue_configure, NULL },
+	[DMONITOR_ACTION_DELAYED] = { queue_delayed, NULL },
 };
 
 /* A request that names a session. */

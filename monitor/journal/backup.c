@@ -12,6 +12,7 @@
 
 #include "monitor/base/clock.h"
 #include "monitor/transport/server_log.h"
+#include "monitor/wire/wire_text.h"
 #include "journal_copy.h"
 #include "journal_guard.h"
 #include "journal_recovery.h"
@@ -183,7 +184,7 @@ static uint64_t last_token_of(struct journal *journal)
 }
 
 static int restore_core(struct journal *journal, struct dmonitor_core *core, const char *path,
-                        char *sentence)
+                        struct dmonitor_text *causes, char *sentence)
 {
 	const uint64_t last = last_token_of(journal),
 	               skipped = dmonitor_core_token(core) + TOKEN_MARGIN;
@@ -191,6 +192,9 @@ static int restore_core(struct journal *journal, struct dmonitor_core *core, con
 
 	if (fault != NULL)
 		return server_say(sentence, EINVAL, "cannot restore %s: %s", path, fault);
+	dmonitor_core_lower_format(core, causes);
+	if (causes->failed)
+		return ENOMEM;
 	dmonitor_core_written(core);
 	dmonitor_core_change_all(core);
 	return journal_replace(journal, core, sentence);
@@ -201,6 +205,7 @@ int backup_restore(struct journal *journal, const char *journal_path, const char
 {
 	struct dmonitor_core_options unlimited = dmonitor_core_defaults;
 	struct transfer transfer = { .take = journal_load_row };
+	struct dmonitor_text causes = { 0 };
 	struct dmonitor_core *core;
 	char date[NOTE_BYTES] = "";
 	int result = ENOMEM;
@@ -217,12 +222,14 @@ int backup_restore(struct journal *journal, const char *journal_path, const char
 		result = load(path, &transfer, date, sentence);
 	}
 	if (result == 0)
-		result = restore_core(journal, core, path, sentence);
+		result = restore_core(journal, core, path, &causes, sentence);
 	dmonitor_core_free(&core);
 	if (result == ENOMEM)
-		return server_say(sentence, result, "out of memory while restoring %s", path);
+		server_say(sentence, result, "out of memory while restoring %s", path);
 	if (result == 0)
-		printf("restored %" PRId64 " rows from %s%s%s\n", transfer.rows, path,
-		       date[0] == '\0' ? "" : ", taken at ", date);
+		printf("restored %" PRId64 " rows from %s%s%s\n%s", transfer.rows, path,
+		       date[0] == '\0' ? "" : ", taken at ", date,
+		       causes.length == 0 ? "" : causes.bytes);
+	dmonitor_text_fini(&causes);
 	return result;
 }

@@ -5,16 +5,16 @@
 #include <string.h>
 
 #include "monitor/base/sentence.h"
-#include "queue_client.h"
+#include "take.h"
 
-/* 0: ${text} is not an item ID. */
-static uint64_t id_of(const char *text)
+uint64_t take_read_id(const char *text)
 {
-	uint64_t id;
-
 	errno = 0;
-	id = strtoull(text, NULL, 10);
-	return errno == 0 && text[strspn(text, "0123456789")] == '\0' ? id : 0;
+	const uint64_t id = strtoull(text, NULL, 10);
+	if (id != 0 && errno == 0 && text[strspn(text, "0123456789")] == '\0')
+		return id;
+	report(0, "invalid item ID \"%s\": expected a positive integer", text);
+	return 0;
 }
 
 static int retry(struct queue_client *client)
@@ -24,7 +24,7 @@ static int retry(struct queue_client *client)
 	int error;
 
 	time_limit_arm(&client->limit, TIME_LIMIT_UNCONFIRMED, EXIT_NO_SERVER);
-	error = bounded_buffer_retry(client->queue, id == NULL ? 0 : id_of(id), &count);
+	error = bounded_buffer_retry(client->queue, id == NULL ? 0 : take_read_id(id), &count);
 	time_limit_disarm();
 	if (error == 0 && id != NULL && count == 0)
 		return report(EXIT_NO,
@@ -38,10 +38,11 @@ static int retry(struct queue_client *client)
 
 int command_retry(const struct command_line *line)
 {
-	if (line->count == 1 || id_of(line->words[1]) != 0)
-		return queue_client_run(line, NULL, retry);
-	return report(EXIT_BAD_USAGE, "invalid item ID \"%s\": expected a positive integer",
-	              line->words[1]);
+	if (line->delayed)
+		return take_delayed(line, line->words[1], false);
+	if (line->count > 1 && take_read_id(line->words[1]) == 0)
+		return EXIT_BAD_USAGE;
+	return queue_client_run(line, NULL, retry);
 }
 
 static int join(struct queue_client *client)

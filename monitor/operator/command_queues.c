@@ -85,6 +85,8 @@ static void print_details(const cJSON *queue, const char *name)
 	print_settings(queue, answer_member(queue, "delayed") != NULL); /* since 0.4.0 */
 	if (answer_number(queue, "failed") > 0)
 		printf("To list the failed items: dmonitor take %s --failed --peek\n", name);
+	if (answer_number(queue, "delayed") > 0)
+		printf("To list the delayed items: dmonitor take %s --delayed --peek\n", name);
 }
 
 /* Numbers in names are compared by value, so that q2 comes before q10. */
@@ -136,14 +138,14 @@ int command_configure(const struct command_line *line)
 	if (memcmp(to, &none, sizeof(none)) == 0)
 		return report(EXIT_BAD_USAGE,
 		              "'configure' needs a setting, such as --retry-delay 1");
-	char *text = dmonitor_request_encode(&(struct dmonitor_request){
-	    .action = DMONITOR_ACTION_CONFIGURE,
-	    .queue.name = line->words[0],
-	    .queue.settings = { to->capacity, to->item_max_bytes, to->max_deliveries, to->max_bytes,
-	                        to->retry_delay_ms, to->max_retry_delay_ms } });
+	const struct dmonitor_request request = {
+		.action = DMONITOR_ACTION_CONFIGURE,
+		.queue.name = line->words[0],
+		.queue.settings = { to->capacity, to->item_max_bytes, to->max_deliveries,
+		                    to->max_bytes, to->retry_delay_ms, to->max_retry_delay_ms }
+	};
 	struct question question = question_open(line);
-	cJSON *request = cJSON_Parse(text);
-	cJSON *answer = question_ask(&question, request);
+	cJSON *answer = question_send(&question, &request);
 	int status = question_close(&question);
 
 	if (status == 0 && line->json)
@@ -153,7 +155,5 @@ int command_configure(const struct command_line *line)
 	else if (status == EXIT_NO_SERVER)
 		fputs("dmonitor: if the request has arrived, it may still take effect\n", stderr);
 	cJSON_Delete(answer);
-	cJSON_Delete(request);
-	free(text);
 	return status;
 }

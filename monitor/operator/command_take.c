@@ -42,6 +42,7 @@ static int take(struct queue_client *client)
 int command_take(const struct command_line *line)
 {
 	const bool executes = line->count > 1;
+	const struct bounded_buffer_settings none = { 0 };
 
 	if (!executes && line->ends_with_dashes)
 		return report(EXIT_BAD_USAGE,
@@ -51,8 +52,15 @@ int command_take(const struct command_line *line)
 	if (line->follow && (line->failed || line->try_only))
 		return report(EXIT_BAD_USAGE,
 		              "--failed and --try never wait; use --all instead of --follow");
-	if (line->peek && !line->failed)
-		return report(EXIT_BAD_USAGE, "--peek requires --failed");
+	if (line->id != NULL && (!line->delayed || line->items > 0 || line->all))
+		return report(EXIT_BAD_USAGE,
+		              "--id requires --delayed, and excludes --count and --all");
+	if (line->delayed && (executes || line->follow || options_given(&line->parser, "--lease") ||
+	                      memcmp(&line->settings, &none, sizeof(none)) != 0))
+		return report(EXIT_BAD_USAGE,
+		              "--delayed excludes a COMMAND, --follow, --lease and settings");
+	if (line->peek && !line->failed && !line->delayed)
+		return report(EXIT_BAD_USAGE, "--peek requires --failed or --delayed");
 	if (executes && (line->peek || line->json || line->lines))
 		return report(EXIT_BAD_USAGE,
 		              "--peek, --json and --lines cannot be combined with a COMMAND");
@@ -63,6 +71,8 @@ int command_take(const struct command_line *line)
 		return EXIT_BAD_USAGE;
 	if (!executes && line->kill_after_s >= 0)
 		fputs("dmonitor: warning: --kill-after has no effect without a COMMAND\n", stderr);
+	if (line->delayed)
+		return take_delayed(line, line->id, true);
 	if (executes)
 		descendants_reserve();
 	return queue_client_run(line, executes ? basename(line->words[1]) : NULL,

@@ -27,7 +27,8 @@ struct command_line {
 	bool replace, revoke;
 	double lease_s;
 	double kill_after_s; /* negative: the default */
-	bool lines, all, follow, failed, peek;
+	bool lines, all, follow, failed, delayed, peek;
+	const char *id;
 	size_t items; /* 0: not given */
 	struct bounded_buffer_settings settings;
 	int64_t delay_ms; /* as in the settings: 0 if not given, BOUNDED_BUFFER_NONE for 0 */

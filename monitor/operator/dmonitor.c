@@ -42,7 +42,8 @@ static const struct command {
 	{ "put", command_put, 1, -1, "QUEUE [ITEM...]", "add items (default: stdin as one item)" },
 	{ "take", command_take, 1, -1, "QUEUE [-- COMMAND...]",
 	  "print an item or pass it to COMMAND, and then remove it" },
-	{ "retry", command_retry, 1, 2, "QUEUE [ID]", "make one or all failed items ready again" },
+	{ "retry", command_retry, 1, 2, "QUEUE [ID]",
+	  "make one or all failed or --delayed items ready" },
 	{ "join", command_join, 1, 1, "QUEUE", "wait until no item is ready, delayed or reserved" },
 	{ "configure", command_configure, 1, 1, "QUEUE", "change the settings of a queue in use" },
 	{ "discard", command_discard, 1, 1, "QUEUE", "delete a queue and its items" },
@@ -161,6 +162,14 @@ static int run(const struct command *command, struct command_line *line)
 		return report(EXIT_BAD_USAGE,
 		              "'discard' deletes the whole queue; to delete only some items, "
 		              "take them, as in 'dmonitor take QUEUE --failed --all'");
+	if (command->does != command_take &&
+	    (line->id != NULL || (line->delayed && command->does != command_retry)))
+		return report(EXIT_BAD_USAGE,
+		              "'%s' does not accept %s; use 'take QUEUE --delayed [--id ID]' or "
+		              "'retry QUEUE --delayed [ID]'",
+		              command->name, line->id != NULL ? "--id" : "--delayed");
+	if (line->delayed && line->failed)
+		return report(EXIT_BAD_USAGE, "use only one of --delayed and --failed");
 	if (line->count >= command->least && (command->most < 0 || line->count <= command->most)) {
 		options_drop_inapplicable(line);
 		return map_name(command, line) ? command->does(line) : EXIT_BAD_USAGE;

@@ -103,8 +103,14 @@ static const struct option_row rows[] = {
 	  .help = "keep waiting for items, as a worker" },
 	{ "--failed", FLAG(failed), .scope = "take",
 	  .help = "take failed items instead of ready ones" },
+	{ "--delayed", FLAG(delayed), .scope = "take, retry",
+	  .help =
+	      "select delayed items, including those that await a retry, in order of due time" },
+	{ "--id", "ID", option_text, MEMBER(id), .scope = "take",
+	  .help = "with --delayed, take only this item" },
 	{ "--peek", FLAG(peek), .scope = "take",
-	  .help = "with --failed, list the items and their IDs without removing them" },
+	  .help =
+	      "with --failed or --delayed, list the items and their IDs without removing them" },
 	{ "--delay", "SECONDS", read_delay, MEMBER(delay_ms), .scope = "put, take",
 	  .help = "time until the items are ready; for take, after COMMAND fails" },
 	{ "--capacity", "N", read_limit, MEMBER(settings.capacity), 0, INT32_MAX, SETTING,
@@ -216,7 +222,7 @@ void options_drop_inapplicable(struct command_line *line)
 		fputs("dmonitor: warning: --busy-status has no effect with --all, --follow or "
 		      "--peek\n",
 		      stderr);
-	else if (options_given(&line->parser, "--busy-status") && !line->failed &&
+	else if (options_given(&line->parser, "--busy-status") && !line->failed && !line->delayed &&
 	         !line->try_only && line->timeout_s < 0)
 		fputs("dmonitor: warning: --busy-status has no effect without --try or --timeout\n",
 		      stderr);

@@ -140,6 +140,8 @@ static void tell_refusal(struct question *question, const cJSON *answer, const c
 		    stderr);
 	else if (strcmp(code, "unknown_action") == 0 && strcmp(action, "CONFIGURE") == 0)
 		fputs("dmonitor: 'configure' needs a server of version 0.4.0 or later\n", stderr);
+	else if (strcmp(code, "unknown_action") == 0 && strcmp(action, "DELAYED") == 0)
+		report(0, "the server is too old for --delayed: upgrade it to 0.5.0 or later");
 	else if (strcmp(code, "unknown_queue") == 0)
 		fprintf(stderr,
 		        "dmonitor: unknown queue %s: the server forgets a queue that has no items "
@@ -205,10 +207,18 @@ cJSON *question_ask_of(struct question *question, const char *action, const char
 	return answer;
 }
 
-bool question_ask_values(struct question *question, const char *monitor,
-                         struct dmonitor_reply *reply)
+cJSON *question_send(struct question *question, const struct dmonitor_request *request)
 {
-	cJSON *answer = question_ask_of(question, "STATUS", "values_of", monitor);
+	char *text = dmonitor_request_encode(request);
+	cJSON *object = cJSON_Parse(text), *answer = question_ask(question, object);
+
+	cJSON_Delete(object);
+	free(text);
+	return answer;
+}
+
+bool question_decode(struct question *question, cJSON *answer, struct dmonitor_reply *reply)
+{
 	int error;
 
 	if (answer == NULL)

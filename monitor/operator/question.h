@@ -37,16 +37,15 @@ cJSON *question_request(const char *action, const char *key, const char *value);
 /* Send ${request}. NULL: no answer, or an error, which has been told on stderr. The answer is the
  * caller's. */
 cJSON *question_ask(struct question *question, const cJSON *request);
+cJSON *question_send(struct question *question, const struct dmonitor_request *request);
 
 /* Both in one call. */
 cJSON *question_ask_of(struct question *question, const char *action, const char *key,
                        const char *value);
 
-/* Request the variables of ${monitor}. False: the request failed, and the error has been printed.
- * Otherwise the caller must pass ${reply} to dmonitor_reply_fini(). The reply of a server older
- * than 0.3.0 has DMONITOR_CARRIED_NONE. */
-bool question_ask_values(struct question *question, const char *monitor,
-                         struct dmonitor_reply *reply);
+/* Free ${answer}, the latest one, and decode it with its values. False: it is NULL or invalid, and
+ * the error has been printed. Otherwise the caller must pass ${reply} to dmonitor_reply_fini(). */
+bool question_decode(struct question *question, cJSON *answer, struct dmonitor_reply *reply);
 
 /* Whether the queue ${name} exists, or any queue if ${name} is NULL. This is only for hints, so a
  * refusal is not printed. */

@@ -5,22 +5,31 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
+#include <time.h>
 #include <unistd.h>
 
+#include "monitor/base/clock.h"
+#include "monitor/base/sentence.h"
 #include "monitor/client/supervision.h"
 #include "monitor/wire/wire_text.h"
+#include "question.h"
 #include "show_text.h"
 
 enum { PREVIEW_BYTES = 200 };
 
 /* IDs and tokens are strings, as in the protocol, because they exceed the precision of a double. */
-static void format_json(struct dmonitor_text *text, const struct bounded_buffer_item *item)
+static void format_json(struct dmonitor_text *text, const struct bounded_buffer_item *item,
+                        const char *due)
 {
 	size_t length;
 
-	dmonitor_text_print(
-	    text, "{\"id\":\"%" PRIu64 "\",\"token\":\"%" PRIu64 "\",\"deliveries\":%" PRIu64,
-	    item->id, item->token, item->deliveries);
+	dmonitor_text_print(text, "{\"id\":\"%" PRIu64 "\",", item->id);
+	if (due != NULL)
+		dmonitor_text_print(text, "\"due\":\"%s\"", due);
+	else
+		dmonitor_text_print(text, "\"token\":\"%" PRIu64 "\"", item->token);
+	dmonitor_text_print(text, ",\"deliveries\":%" PRIu64, item->deliveries);
 	length = text->length;
 	dmonitor_text_print(text, ",\"text\":");
 	if (!dmonitor_text_add_string(text, item->bytes, item->size_bytes)) {
@@ -31,25 +40,26 @@ static void format_json(struct dmonitor_text *text, const struct bounded_buffer_
 	dmonitor_text_add(text, "}", 1);
 }
 
-static void format_preview(struct dmonitor_text *text, const struct bounded_buffer_item *item)
+static void format_preview(struct dmonitor_text *text, const struct bounded_buffer_item *item,
+                           const char *due)
 {
 	const char *bytes = item->bytes;
 	char start[PREVIEW_BYTES + 1] = "", shown[sizeof(start)];
 
 	for (size_t i = 0; i < item->size_bytes && i < PREVIEW_BYTES; i++)
 		start[i] = (char)(bytes[i] == '\0' ? '?' : bytes[i]);
-	dmonitor_text_print(text, "%" PRIu64 "  %s%s", item->id,
-	                    show_text(start, shown, sizeof(shown)),
+	dmonitor_text_print(text, "%" PRIu64 "  %s%s%s%s", item->id, due ? due : "",
+	                    due ? "  " : "", show_text(start, shown, sizeof(shown)),
 	                    item->size_bytes > PREVIEW_BYTES ? "..." : "");
 }
 
 static void format_item(struct dmonitor_text *text, const struct command_line *line,
-                        const struct bounded_buffer_item *item)
+                        const struct bounded_buffer_item *item, const char *due)
 {
 	if (line->json)
-		format_json(text, item);
+		format_json(text, item, due);
 	else if (line->peek)
-		format_preview(text, item);
+		format_preview(text, item, due);
 	else if (item->size_bytes > 0)
 		dmonitor_text_add(text, item->bytes, item->size_bytes);
 	if (line->json || line->peek || line->lines || line->items > 0 || line->all || line->follow)
@@ -84,7 +94,7 @@ int take_print(const struct queue_client *client, const struct bounded_buffer_it
 	int fault, error;
 
 	for (size_t i = 0; i < count; i++) {
-		format_item(&text, client->line, &items[i]);
+		format_item(&text, client->line, &items[i], NULL);
 		ends[i] = text.length;
 	}
 	fault = text.failed ? ENOMEM : write_out(text.bytes, text.length, &written);
@@ -118,7 +128,7 @@ static int peek(const struct queue_client *client, struct dmonitor_text *text, s
 		error =
 		    bounded_buffer_reserve(queue, items, left, BOUNDED_BUFFER_FAILED, -1, &count);
 		for (size_t i = 0; i < count; i++)
-			format_item(text, client->line, &items[i]);
+			format_item(text, client->line, &items[i], NULL);
 	}
 	if (error == ENOSPC)
 		status = peek(client, text, left);
@@ -146,4 +156,132 @@ int take_peek(struct queue_client *client)
 	}
 	dmonitor_text_fini(&text);
 	return status;
+}
+
+/* ----- Delayed items ----- */
+
+/* The selection is complete before any item changes, so none is selected twice if a worker delays
+ * it again. */
+struct selection {
+	struct question question;
+	uint64_t id; /* 0: any */
+	size_t count, max_count;
+	struct dmonitor_text runs; /* an array of struct dmonitor_run */
+	struct dmonitor_text output;
+};
+
+static void format_delayed(struct dmonitor_text *text, const struct command_line *line,
+                           const struct dmonitor_run *run, const struct dmonitor_variable *frame)
+{
+	const time_t due_s = (dmonitor_clock_wall_ns() / DMONITOR_NS_PER_MS + run->delay_ms) / 1000;
+	const struct bounded_buffer_item item = { .id = run->id,
+		                                  .deliveries = (uint64_t)run->deliveries,
+		                                  .bytes = frame->bytes,
+		                                  .size_bytes = frame->size_bytes };
+	char due[32];
+
+	strftime(due, sizeof(due), "%FT%TZ", gmtime(&due_s));
+	format_item(text, line, &item, due);
+}
+
+static void select_delayed(struct selection *selection, const struct command_line *line,
+                           bool prints)
+{
+	struct dmonitor_request request = { .action = DMONITOR_ACTION_DELAYED,
+		                            .queue = { .name = line->words[0],
+		                                       .count = DMONITOR_BATCH_ITEMS } };
+	struct question *question = &selection->question;
+	struct dmonitor_reply reply;
+	bool more = true;
+
+	while (more && question_decode(question, question_send(question, &request), &reply)) {
+		const struct dmonitor_variable *frame = reply.changes;
+
+		more = reply.queue.run_count > 0;
+		for (size_t i = 0; more && i < reply.queue.run_count; i++, frame = frame->next) {
+			const struct dmonitor_run *run = &reply.queue.runs[i];
+
+			request.queue.due = run->due;
+			request.queue.first_id = run->id + 1;
+			if (selection->id != 0 && selection->id != run->id)
+				continue;
+			if (prints)
+				format_delayed(&selection->output, line, run, frame);
+			dmonitor_text_add(&selection->runs, (const char *)run, sizeof(*run));
+			more = ++selection->count < selection->max_count;
+		}
+		dmonitor_reply_fini(&reply);
+	}
+}
+
+/* Remove the selected items, or make them ready. Returns the exit status. */
+static int end_delays(struct selection *selection, const char *name, bool remove)
+{
+	const struct dmonitor_run *runs = (const void *)selection->runs.bytes;
+	size_t done = 0;
+
+	for (size_t i = 0; i < selection->count;) {
+		char texts[DMONITOR_BATCH_ITEMS][2 * SHOWN_NUMBER];
+		const char *names[DMONITOR_BATCH_ITEMS];
+		const struct dmonitor_request request = {
+			.action = DMONITOR_ACTION_DELAYED,
+			.queue = { .name = name, .remove = remove },
+			.positions = { names, MIN(selection->count - i, DMONITOR_BATCH_ITEMS) }
+		};
+
+		for (size_t j = 0; j < request.positions.count; j++, i++) {
+			sprintf(texts[j], "%" PRIu64 ":%" PRIu64, runs[i].due, runs[i].id);
+			names[j] = texts[j];
+		}
+		cJSON *answer = question_send(&selection->question, &request);
+		if (answer == NULL)
+			return report(selection->question.status,
+			              "the server confirmed the change of only %zu of %zu items",
+			              done, selection->count);
+		done += (size_t)answer_number(answer, "count");
+		cJSON_Delete(answer);
+	}
+	if (!remove)
+		printf("Made %zu delayed item%s of %s ready\n", done, sentence_s(done), name);
+	else if (done < selection->count)
+		return report(
+		    EXIT_NO,
+		    "removed only %zu of the %zu printed items; the others were no longer delayed",
+		    done, selection->count);
+	return 0;
+}
+
+int take_delayed(const struct command_line *line, const char *id, bool takes)
+{
+	const char *name = line->words[0];
+	const bool all = id == NULL && (!takes || line->all || line->peek);
+	struct selection selection = { .question = question_open(line),
+		                       .id = id == NULL ? 0 : take_read_id(id),
+		                       .max_count = line->items > 0 ? line->items
+		                                    : all           ? SIZE_MAX
+		                                                    : 1 };
+	int status, fault;
+
+	if (id != NULL && selection.id == 0)
+		return EXIT_BAD_USAGE;
+	select_delayed(&selection, line, takes);
+	status = selection.question.status;
+	if (selection.output.failed || selection.runs.failed)
+		status = report(EXIT_NO, "out of memory; take fewer items with --count");
+	if (status == 0 && id != NULL && selection.count == 0)
+		status = report(
+		    line->busy_status,
+		    "%s has no delayed item %s; 'dmonitor take %s --delayed --peek' lists the IDs",
+		    name, id, name);
+	if (status == 0 && (fault = write_out(selection.output.bytes, selection.output.length,
+	                                      &(size_t){ 0 })) != 0)
+		status = report(EXIT_NO, "cannot write to stdout: %s; all items stay in %s",
+		                strerror(fault), name);
+	if (status == 0 && !line->peek)
+		status = end_delays(&selection, name, takes);
+	question_close(&selection.question);
+	dmonitor_text_fini(&selection.output);
+	dmonitor_text_fini(&selection.runs);
+	return status == 0 && !all && selection.count < selection.max_count ? line->busy_status
+	                                                                    : status;
 }

@@ -106,7 +106,8 @@ int variables_read(const struct command_line *line, struct question *question,
 {
 	struct dmonitor_reply reply;
 
-	if (!question_ask_values(question, line->words[0], &reply))
+	if (!question_decode(
+	        question, question_ask_of(question, "STATUS", "values_of", line->words[0]), &reply))
 		return question->status;
 	if (reply.carried == DMONITOR_CARRIED_NONE)
 		return read_by_entering(line, question->limit, variables);

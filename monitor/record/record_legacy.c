@@ -12,10 +12,10 @@ struct addition {
 };
 
 static const struct addition actions[] = {
-	{ "WRITE", 3 },  { "USING", 3 },     { "LIST", 3 },   { "EVICT", 3 }, { "OPEN", 7 },
-	{ "CLOSE", 7 },  { "DISCARD", 7 },   { "LENGTH", 7 }, { "PUT", 7 },   { "TAKE", 7 },
-	{ "ACK", 7 },    { "RELEASE", 7 },   { "UNDO", 7 },   { "JOIN", 7 },  { "RETRY", 7 },
-	{ "QUEUES", 7 }, { "CONFIGURE", 9 }, { NULL, 0 },
+	{ "WRITE", 3 },  { "USING", 3 },     { "LIST", 3 },     { "EVICT", 3 }, { "OPEN", 7 },
+	{ "CLOSE", 7 },  { "DISCARD", 7 },   { "LENGTH", 7 },   { "PUT", 7 },   { "TAKE", 7 },
+	{ "ACK", 7 },    { "RELEASE", 7 },   { "UNDO", 7 },     { "JOIN", 7 },  { "RETRY", 7 },
+	{ "QUEUES", 7 }, { "CONFIGURE", 9 }, { "DELAYED", 10 }, { NULL, 0 },
 };
 
 static const struct addition fields[] = {

@@ -188,6 +188,8 @@ static struct difference queue_difference(const struct dmonitor_queue_reply *sai
 		DIFFERS(runs[i].id, REFERENCE_I25);
 		DIFFERS(runs[i].count, REFERENCE_I25);
 		DIFFERS(runs[i].deliveries, REFERENCE_I27);
+		DIFFERS(runs[i].due, REFERENCE_I25);
+		DIFFERS(runs[i].delay_ms, REFERENCE_I25);
 	}
 	return (struct difference){ NULL, NULL };
 }

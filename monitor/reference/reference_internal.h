@@ -359,6 +359,8 @@ bool reference_attach_items(struct dmonitor_reference *reference, uint64_t clien
                             struct dmonitor_reply *reply);
 void reference_end_pending(struct dmonitor_reference *reference, struct reference_handle *handle,
                            enum dmonitor_status status);
+struct dmonitor_reply reference_delayed(struct dmonitor_reference *reference,
+                                        const struct dmonitor_request *request);
 struct dmonitor_reply reference_configure(struct dmonitor_reference *reference,
                                           const struct dmonitor_request *request);
 /* ${client} has received its last delivery. */

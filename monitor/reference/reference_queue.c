@@ -131,10 +131,8 @@ static struct reference_item *first_delayed(struct reference_queue *queue)
 	return RB_MIN(reference_schedule, &queue->schedule);
 }
 
-static struct reference_item *unschedule(struct reference_queue *queue)
+static struct reference_item *unschedule(struct reference_queue *queue, struct reference_item *item)
 {
-	struct reference_item *item = first_delayed(queue);
-
 	RB_REMOVE(reference_schedule, &queue->schedule, item);
 	queue->delayed.count--;
 	queue->delayed.bytes -= (int64_t)item->size_bytes + DMONITOR_ITEM_COST;
@@ -154,8 +152,78 @@ void reference_promote(struct dmonitor_reference *reference, int64_t max_count)
 		if (first == NULL ||
 		    first_delayed(first)->ready_ns > reference_queue_time_ns(reference))
 			return;
-		reference_requeue(reference, first, unschedule(first), false);
+		reference_requeue(reference, first, unschedule(first, first_delayed(first)), false);
 	}
+}
+
+static struct reference_item key_of(const struct reference_queue *queue, uint64_t due, uint64_t id)
+{
+	struct reference_item key = { .id = id };
+
+	if (__builtin_sub_overflow(due, queue->origin_ns, &key.ready_ns))
+		key.ready_ns = INT64_MAX;
+	return key;
+}
+
+static void list_delayed(struct dmonitor_reference *reference, struct reference_queue *queue,
+                         const struct dmonitor_queue_request *wanted, struct dmonitor_reply *reply)
+{
+	struct reference_item key = key_of(queue, wanted->due, wanted->first_id);
+	struct reference_item *item = RB_NFIND(reference_schedule, &queue->schedule, &key);
+	struct {
+		struct dmonitor_run runs[DMONITOR_BATCH_ITEMS];
+		struct dmonitor_variable frames[DMONITOR_BATCH_ITEMS];
+	} *page = reply->memory = malloc(sizeof(*page));
+	size_t room = DMONITOR_BATCH_BYTES;
+	int64_t n = 0;
+
+	reference->out_of_memory |= page == NULL;
+	if (page == NULL || item == NULL)
+		return;
+	do {
+		const int64_t left_ns = MAX(item->ready_ns - reference_queue_time_ns(reference), 0);
+
+		page->runs[n] =
+		    (struct dmonitor_run){ item->id, 1, item->deliveries,
+			                   (uint64_t)(item->ready_ns + queue->origin_ns),
+			                   left_ns / REFERENCE_NS_PER_MS };
+		page->frames[n] = (struct dmonitor_variable){ .next = &page->frames[n + 1],
+			                                      .bytes = item->bytes,
+			                                      .size_bytes = item->size_bytes };
+		room -= item->size_bytes;
+		item = RB_NEXT(reference_schedule, NULL, item);
+	} while (++n < wanted->count && item != NULL && item->size_bytes <= room);
+	page->frames[n - 1].next = NULL;
+	reply->status = DMONITOR_STATUS_DELIVERED;
+	reply->changes = page->frames;
+	reply->queue =
+	    (struct dmonitor_queue_reply){ .count = n, .runs = page->runs, .run_count = (size_t)n };
+}
+
+struct dmonitor_reply reference_delayed(struct dmonitor_reference *reference,
+                                        const struct dmonitor_request *request)
+{
+	struct reference_queue *queue = reference_queue(reference, request->queue.name);
+	struct dmonitor_reply reply = reference_reply_to(request, DMONITOR_STATUS_SUCCESS);
+
+	if (queue != NULL && request->positions.count == 0 && !request->queue.remove)
+		list_delayed(reference, queue, &request->queue, &reply);
+	for (size_t i = 0; queue != NULL && i < request->positions.count; i++) {
+		const struct dmonitor_run at = dmonitor_position_of(request->positions.names[i]);
+		struct reference_item key = key_of(queue, at.due, at.id);
+		struct reference_item *item = RB_FIND(reference_schedule, &queue->schedule, &key);
+
+		if (item == NULL)
+			continue;
+		unschedule(queue, item)->ready_ns = reference_queue_time_ns(reference);
+		reply.queue.count++;
+		reference->counts.items_discarded += request->queue.remove;
+		if (request->queue.remove)
+			free(item);
+		else
+			reference_requeue(reference, queue, item, false);
+	}
+	return reply;
 }
 
 int64_t reference_clear_queue(struct reference_queue *queue)
@@ -165,7 +233,7 @@ int64_t reference_clear_queue(struct reference_queue *queue)
 	reference_items_clear(&queue->ready);
 	reference_items_clear(&queue->failed);
 	while (queue->delayed.count > 0)
-		free(unschedule(queue));
+		free(unschedule(queue, first_delayed(queue)));
 	return count;
 }
 

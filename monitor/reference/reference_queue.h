@@ -34,6 +34,8 @@ struct reference_queue {
 	struct reference_queue *prev, *next; /* oldest first */
 	char name[DMONITOR_NAME_BYTES + 1];
 	uint64_t id; /* its first handle */
+	int64_t
+	    origin_ns; /* the model's shift_ns at its creation, which DELAYED adds to due times */
 	struct dmonitor_queue_settings fixed, former_min, former_max;
 	bool discarded;
 	struct reference_items ready, failed; /* ordered by ready_ns and id; by id */

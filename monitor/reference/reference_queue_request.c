@@ -97,6 +97,7 @@ static struct reference_handle *new_handle(struct dmonitor_reference *reference,
 			return NULL;
 		strcpy(queue->name, name);
 		queue->id = id;
+		queue->origin_ns = reference->shift_ns;
 		DL_APPEND(reference->queues, queue);
 		reference->counts.queues++;
 	}

@@ -92,7 +92,8 @@ static size_t list_runs(const struct reference_item *item, struct dmonitor_run *
 	for (; item != NULL; item = item->next) {
 		if (count == 0 || item->id != item->prev->id + 1 ||
 		    item->deliveries != item->prev->deliveries)
-			runs[count++] = (struct dmonitor_run){ item->id, 0, item->deliveries };
+			runs[count++] =
+			    (struct dmonitor_run){ item->id, 0, item->deliveries, 0, 0 };
 		runs[count - 1].count++;
 	}
 	return count;

@@ -339,6 +339,10 @@ void reference_message(struct dmonitor_reference *reference, const struct dmonit
 		reply = reference_list_queues(reference, request);
 		reference_say(reference, event->peer, &reply);
 		break;
+	case DMONITOR_ACTION_DELAYED:
+		reply = reference_delayed(reference, request);
+		reference_say(reference, event->peer, &reply);
+		break;
 	case DMONITOR_ACTION_CONFIGURE:
 		reply = reference_configure(reference, request);
 		reference_say(reference, event->peer, &reply);

@@ -66,6 +66,7 @@ enum dmonitor_action {
 	DMONITOR_ACTION_RETRY,
 	DMONITOR_ACTION_QUEUES,
 	DMONITOR_ACTION_CONFIGURE,
+	DMONITOR_ACTION_DELAYED,
 	DMONITOR_ACTION_COUNT
 };
 
@@ -202,12 +203,13 @@ struct dmonitor_request {
 	/* STATUS: what is returned instead of the counters, and for which client or monitors */
 	const char *view, *client_id;
 	struct dmonitor_names monitor_names;
-	const char *peek;   /* CHECK: a query that also returns this variable */
-	int64_t seq;        /* 0: absent */
-	int64_t cancel_seq; /* 0: absent */
-	int64_t timeout_ms; /* -1: absent */
-	int64_t lease_ms;   /* 0: absent */
-	int64_t protocol;   /* 0: absent */
+	struct dmonitor_names positions; /* of DELAYED */
+	const char *peek;                /* CHECK: a query that also returns this variable */
+	int64_t seq;                     /* 0: absent */
+	int64_t cancel_seq;              /* 0: absent */
+	int64_t timeout_ms;              /* -1: absent */
+	int64_t lease_ms;                /* 0: absent */
+	int64_t protocol;                /* 0: absent */
 	int64_t attempt; /* HELLO: a later connection of its session has a higher one; 0: absent */
 	int64_t from;    /* LIST and views: where the page before has ended; 0: at the beginning */
 	int64_t most;    /* LIST: how many monitors and clients are enough for a page; 0: absent */

@@ -5,12 +5,12 @@
 
 /* A set of actions names each by its own bit, or several by a trait from the action table. */
 #define BIT(action) (UINT64_C(1) << DMONITOR_ACTION_##action)
-#define HAS(trait)  ((uint64_t)ACTION_##trait << 32)
-_Static_assert(DMONITOR_ACTION_COUNT <= 32, "the bits of actions and traits overlap");
+#define HAS(trait)  ((uint64_t)ACTION_##trait << 40)
+_Static_assert(DMONITOR_ACTION_COUNT <= 40, "the bits of actions and traits overlap");
 
 uint64_t dmonitor_action_bits(enum dmonitor_action action)
 {
-	return UINT64_C(1) << action | (uint64_t)dmonitor_action_rules[action].traits << 32;
+	return UINT64_C(1) << action | (uint64_t)dmonitor_action_rules[action].traits << 40;
 }
 
 #define AT(member) offsetof(struct dmonitor_request, member)
@@ -107,8 +107,8 @@ const struct field dmonitor_request_fields[] = {
 	{ .key = "queue_name",
 	  .kind = NAME,
 	  .offset = AT(queue.name),
-	  .actions = HAS(ON_HANDLE) | SETS_UP | BIT(QUEUES),
-	  .always = HAS(ON_HANDLE) | SETS_UP },
+	  .actions = HAS(ON_HANDLE) | SETS_UP | BIT(DELAYED) | BIT(QUEUES),
+	  .always = HAS(ON_HANDLE) | SETS_UP | BIT(DELAYED) },
 	{ .key = "handle",
 	  .kind = TOKEN,
 	  .offset = AT(queue.handle),
@@ -135,7 +135,7 @@ const struct field dmonitor_request_fields[] = {
 	{ .key = "delay_ms", DELAY(queue.delay_ms), .actions = BIT(PUT) | BIT(RELEASE) },
 	{ .key = "count",
 	  POSITIVE(queue.count, DMONITOR_BATCH_ITEMS),
-	  .actions = BIT(PUT) | BIT(TAKE) | BIT(ACK) | BIT(RELEASE) | BIT(RETRY) },
+	  .actions = BIT(PUT) | BIT(TAKE) | BIT(ACK) | BIT(RELEASE) | BIT(RETRY) | BIT(DELAYED) },
 	{ .key = "max_bytes",
 	  .kind = INTEGER,
 	  .offset = AT(queue.max_bytes),
@@ -151,7 +151,10 @@ const struct field dmonitor_request_fields[] = {
 	{ .key = "first_id",
 	  .kind = TOKEN,
 	  .offset = AT(queue.first_id),
-	  .actions = BIT(RETRY) | BIT(QUEUES) },
+	  .actions = BIT(RETRY) | BIT(QUEUES) | BIT(DELAYED) },
 	{ .key = "last_id", .kind = TOKEN, .offset = AT(queue.last_id), .actions = BIT(RETRY) },
+	{ .key = "first_due", .kind = TOKEN, .offset = AT(queue.due), .actions = BIT(DELAYED) },
+	{ .key = "items", .kind = NAMES, .offset = AT(positions), .actions = BIT(DELAYED) },
+	{ .key = "remove", .kind = FLAG, .offset = AT(queue.remove), .actions = BIT(DELAYED) },
 	{ .key = NULL },
 };

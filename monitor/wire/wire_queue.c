@@ -57,6 +57,15 @@ int dmonitor_json_read_put(const struct dmonitor_frame *values, struct dmonitor_
 	return 0;
 }
 
+struct dmonitor_run dmonitor_position_of(const char *text)
+{
+	char *end;
+	const uint64_t due = strtoull(text, &end, 10);
+	const uint64_t id = *end == ':' ? strtoull(end + 1, &end, 10) : 0;
+
+	return (struct dmonitor_run){ .due = due, .id = *end == '\0' ? id : 0 };
+}
+
 void dmonitor_json_add_runs(struct dmonitor_text *json, const struct dmonitor_queue_reply *reply)
 {
 	dmonitor_json_begin(json, "runs", "[");
@@ -65,6 +74,10 @@ void dmonitor_json_add_runs(struct dmonitor_text *json, const struct dmonitor_qu
 		dmonitor_json_add_token(json, "id", reply->runs[i].id);
 		dmonitor_json_add_integer(json, "count", reply->runs[i].count);
 		dmonitor_json_add_integer(json, "deliveries", reply->runs[i].deliveries);
+		if (reply->runs[i].due != 0) {
+			dmonitor_json_add_token(json, "due", reply->runs[i].due);
+			dmonitor_json_add_integer(json, "delay_ms", reply->runs[i].delay_ms);
+		}
 		dmonitor_json_end(json, "}");
 	}
 	dmonitor_json_end(json, "]");
@@ -76,6 +89,10 @@ static bool read_runs(const cJSON *array, int64_t count, struct dmonitor_run *ru
 	const cJSON *entry;
 
 	cJSON_ArrayForEach (entry, array) {
+		*run = (struct dmonitor_run){ .due = 0 };
+		if (dmonitor_json_token(dmonitor_json_item(entry, "due"), &run->due))
+			dmonitor_json_integer(dmonitor_json_item(entry, "delay_ms"), 0,
+			                      DMONITOR_INTEGER_MAX, &run->delay_ms);
 		if (!dmonitor_json_token(dmonitor_json_item(entry, "id"), &run->id) ||
 		    !dmonitor_json_integer(dmonitor_json_item(entry, "count"), 1, count,
 		                           &run->count) ||

@@ -42,10 +42,10 @@ struct dmonitor_queue_request {
 	uint64_t handle;
 	struct dmonitor_queue_settings settings;
 	int64_t count, max_bytes;
-	bool reserve, failed;
+	bool reserve, failed, remove;
 	uint64_t ack_token;
 	int64_t ack_count;
-	uint64_t first_id, last_id;
+	uint64_t first_id, last_id, due;
 	int64_t delay_ms; /* may be DMONITOR_ZERO */
 };
 
@@ -60,7 +60,12 @@ static inline bool dmonitor_queue_request_is_extended(const struct dmonitor_queu
 struct dmonitor_run {
 	uint64_t id;
 	int64_t count, deliveries;
+	uint64_t due;     /* only for DELAYED: the due time on the queue's clock, */
+	int64_t delay_ms; /* and the time until then */
 };
+
+/* The due time and id in ${text}, which is "DUE:ID". The id is 0 if the text is invalid. */
+struct dmonitor_run dmonitor_position_of(const char *text);
 
 /* Delivered items are the reply's changes, without names. The runs live as long as they do. */
 struct dmonitor_queue_reply {

@@ -286,6 +286,7 @@ void dmonitor_request_fini(struct dmonitor_request *request)
 		free(request->signal.names);
 		free(request->broadcast.names);
 		free(request->monitor_names.names);
+		free(request->positions.names);
 		free(request->changes);
 		dmonitor_strings_free(&request->tree);
 	}

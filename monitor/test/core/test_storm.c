@@ -50,6 +50,8 @@ struct storm_client {
 };
 
 struct storm {
+	char position[48]; /* of the delayed item that was listed last */
+	const char *positions[1];
 	uint64_t random;
 	uint64_t seed;
 	int64_t now_ns;
@@ -139,7 +141,11 @@ static void note_replies(struct storm *storm)
 		if (reply->queue.handle != 0 || reply->code == DMONITOR_CODE_NOT_OPEN ||
 		    (reply->code == DMONITOR_CODE_DISCARDED && draw(storm, 2) == 0))
 			client->handles[client->slot] = reply->queue.handle;
-		if (reply->status == DMONITOR_STATUS_DELIVERED)
+		if (reply->queue.run_count > 0 && reply->queue.runs->due != 0)
+			sprintf(storm->position, "%llu:%llu",
+			        (unsigned long long)reply->queue.runs->due,
+			        (unsigned long long)reply->queue.runs->id);
+		else if (reply->status == DMONITOR_STATUS_DELIVERED)
 			client->delivered[client->slot] = reply->token;
 		if (reply->code == DMONITOR_CODE_BUSY) {
 			/* The number was not used; what was pending still is. */
@@ -430,9 +436,10 @@ static enum dmonitor_action draw_queue_action(struct storm *storm,
                                               const struct storm_client *client)
 {
 	static const enum dmonitor_action rare[] = {
-		DMONITOR_ACTION_UNDO,   DMONITOR_ACTION_UNDO,   DMONITOR_ACTION_JOIN,
-		DMONITOR_ACTION_RETRY,  DMONITOR_ACTION_LENGTH, DMONITOR_ACTION_CLOSE,
-		DMONITOR_ACTION_QUEUES, DMONITOR_ACTION_STATUS, DMONITOR_ACTION_CONFIGURE
+		DMONITOR_ACTION_UNDO,    DMONITOR_ACTION_UNDO,   DMONITOR_ACTION_JOIN,
+		DMONITOR_ACTION_RETRY,   DMONITOR_ACTION_LENGTH, DMONITOR_ACTION_CLOSE,
+		DMONITOR_ACTION_QUEUES,  DMONITOR_ACTION_STATUS, DMONITOR_ACTION_CONFIGURE,
+		DMONITOR_ACTION_DELAYED, DMONITOR_ACTION_DELAYED
 	};
 	const uint64_t what = draw(storm, 100);
 
@@ -442,7 +449,7 @@ static enum dmonitor_action draw_queue_action(struct storm *storm,
 		return what % 3 == 0 ? DMONITOR_ACTION_ACK : DMONITOR_ACTION_RELEASE;
 	if (what < 70)
 		return what < 40 ? DMONITOR_ACTION_PUT : DMONITOR_ACTION_TAKE;
-	return what == 70 ? DMONITOR_ACTION_DISCARD : rare[draw(storm, 9)];
+	return what == 70 ? DMONITOR_ACTION_DISCARD : rare[draw(storm, 11)];
 }
 
 /* ${value} once in ${times}, and otherwise 0. */
@@ -497,6 +504,15 @@ static void draw_items(struct storm *storm, struct storm_client *client,
 	}
 }
 
+static void draw_position(struct storm *storm, struct dmonitor_request *request)
+{
+	storm->positions[0] = storm->position;
+	request->positions.names = storm->positions;
+	request->positions.count = storm->position[0] != '\0' && draw(storm, 2) == 0;
+	request->queue.remove = draw(storm, 3) == 0;
+	request->queue.due = draw(storm, 2) * dmonitor_position_of(storm->position).due;
+}
+
 static void use_queue(struct storm *storm, struct storm_client *client)
 {
 	struct dmonitor_request request = { .timeout_ms = -1, .digest = ++storm->digest };
@@ -513,6 +529,8 @@ static void use_queue(struct storm *storm, struct storm_client *client)
 		request.timeout_ms = 10 * (int64_t)draw(storm, 4);
 	if (dmonitor_action_has(request.action, ACTION_NEEDS_SESSION))
 		request.session = client->secret;
+	else if (request.action == DMONITOR_ACTION_DELAYED)
+		draw_position(storm, &request);
 	else if (request.action != DMONITOR_ACTION_CONFIGURE && draw(storm, 4) != 0)
 		request.queue.name = NULL;
 	if (dmonitor_action_is_sequenced(request.action)) {

@@ -5,7 +5,9 @@ import resource
 import signal
 import subprocess
 import sys
+import time
 from concurrent.futures import ThreadPoolExecutor
+from datetime import datetime
 from subprocess import PIPE
 
 sys.dont_write_bytecode = True
@@ -359,6 +361,60 @@ def test_all_of_many_queues_are_listed(server):
         for name in names:
             Queue(client, name)
         same([queue["name"] for queue in json.loads(said(server, "queues", "--json"))], names)
+
+
+def test_delayed_items_are_listed_retried_and_removed(server):
+    begin = time.time()
+    said(server, "put", "q", "again")
+    fails(server, "take q --delay 2000 false", 1)
+    said(server, "put", "q", "--delay", "3000", "c", "d", "e")
+    said(server, "put", "q", "--delay", "1000", "a")
+    said(server, "put", "q", "ready")
+    items = taken(server, "--delayed", "--peek")
+    same([(item["text"], item["deliveries"]) for item in items], [("a", 0), ("again", 1), ("c", 0), ("d", 0), ("e", 0)])
+    for item, delay in zip(items, (1000, 2000, 3000)):
+        assert begin - 2 < datetime.strptime(item["due"], "%Y-%m-%dT%H:%M:%S%z").timestamp() - delay <= time.time(), item
+    same(said(server, "take", "q", "--delayed", "--peek", "--count", "1").split()[::2], [items[0]["id"], "a"])
+    same(said(server, "take", "q", "--delayed", "--id", items[3]["id"]) + said(server, "take", "q", "--delayed"), "da")
+    same(said(server, "retry", "q", "--delayed", items[1]["id"]), "Made 1 delayed item of q ready\n")
+    fails(server, f"retry q --delayed {items[1]['id']}", 1, "no delayed item")
+    same(deliveries(server), [("ready", 1), ("again", 2)])
+    worker = start(server, "take", "q", "--count", "2")
+    reaches(server, consumers=1)
+    said(server, "retry", "q", "--delayed")
+    same(finish(worker)[0], b"c\ne\n")
+    fails(server, "take q --delayed --busy-status 9", 9)
+    same(taken(server, "--delayed"), [])
+
+
+def test_delayed_items_span_pages(server):
+    text = numbers(2500) + ("x" * MIB + "\n\n") * 3
+    said(server, "put", "q", "--lines", "--delay", "1000", input=text)
+    joiner = start(server, "join", "q")
+    reaches(server, joiners=1)
+    same(said(server, "take", "q", "--delayed", "--all") == text, True)
+    finish(joiner)
+
+
+def test_only_printed_delayed_items_are_removed(server):
+    def interfere(data):
+        if b'"remove"' in data:
+            said(server, "retry", "q", "--delayed")
+            fails(server, "take q --delay 2000 false", 1)
+        return data
+
+    said(server, "put", "q", "--delay", "1000", "a")
+    for words in ("discard q", "put q 5 a", "retry q --id 1", "retry q 0", "retry q --failed", "take q --id x", "take q --id 1 --all",
+                  "take q --follow", "take q --capacity 1", "take q true"):
+        fails(server, "--delayed " + words, 2)
+    fails(server, "take q --id 1", 2, "requires --delayed")
+    with open("/dev/full", "wb") as full:
+        finish(start(server, "take", "q", "--delayed", stdout=full), 1)
+    older = Relay(server.tcp, requests=lambda data: data.replace(b'"DELAYED"', b'"UNKNOWN"'))
+    for words in "take q --delayed", "retry q --delayed":
+        fails(older, words, 1, "too old", "0.5.0")
+    fails(Relay(server.tcp, requests=interfere), "take q --delayed --timeout 30", 1, "removed only 0 of the 1")
+    has(queue_status(server, "q"), delayed=1)
 
 
 def test_an_older_server_is_reported(server):

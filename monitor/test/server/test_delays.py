@@ -1,6 +1,7 @@
 """Tests of delayed items and delivery receipts on a real server: clocks, journals, and workers that freeze or crash."""
 import os
 import signal
+import subprocess
 import sys
 import time
 from pathlib import Path
@@ -12,7 +13,7 @@ from clients import Polling, Push, Queue
 from journals import Site, etcd_journal, sql
 from programs import WAYS, clock_shim, with_programs
 from relay import Relay
-from runner import main, same, until
+from runner import BUILD, main, same, until
 from serving import has, queue_status, status
 
 import dmonitor
@@ -59,6 +60,42 @@ def check_downtime(site, replace_server):
 def test_downtime_counts_after_a_restart_and_a_restore(programs):
     site = Site(programs)
     check_downtime(site, lambda meanwhile: (site.kill(), meanwhile(), site.start()))
+
+
+def test_changes_to_delayed_items_survive_a_crash(programs):
+    site = Site(programs).start()
+    put(site, 3, 1, 5)
+    site.cli("take", "q", "--delayed")
+    site.cli("retry", "q", "--delayed", site.cli("take", "q", "--delayed", "--peek").split()[3])
+    site.kill()
+    same((site.start().cli("take", "q", "--all"), site.cli("take", "q", "--delayed", "--all")), ("5\n", "3\n"))
+
+
+def test_a_restore_names_what_prevents_a_rollback(programs):
+    def remedies(release, expected_format):
+        site.follow("Backing up")
+        output = subprocess.check_output([f"{BUILD}/monitor_server", "--journal", release, "--restore", "dmonitor.backup"], text=True)
+        same(int.from_bytes(Path(release).read_bytes()[60:64], "big"), expected_format, "SQLite's user_version")
+        return [line.split(": dmonitor ")[1] for line in output.splitlines() if f"rollback to {release}" in line]
+
+    site = Site(programs).start()
+    put(site, 1, 1)
+    site.cli("retry", "q", "--delayed")
+    put(site, 1)
+    site.cli("put", "set", "--max-bytes", "999", "--retry-delay", "1", "--max-retry-delay", "2", "item")
+    with Push(site.tcp, "worker", lease_ms=60000) as client:
+        Queue(client, "only-open", retry_delay_ms=1)
+        queue = Queue(client, "q", max_deliveries=1)
+        queue.ask("TAKE", reserve=True)
+        queue.ask("CLOSE")
+        commands = remedies("0.3.0", 3)
+        same(commands, ["take q --delayed --all", "take q --all", "take q --failed --all",
+                        "configure set --max-bytes 0 --retry-delay 0 --max-retry-delay 0"])
+        for command in commands:
+            site.cli(*command.split())
+        same(remedies("0.2.0", 2), ["discard set"])
+        site.cli("discard", "set")
+        same(remedies("0", 1), [])
 
 
 def test_downtime_counts_after_a_failover_in_etcd(programs):

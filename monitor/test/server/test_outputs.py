@@ -218,13 +218,14 @@ def test_a_server_is_not_ready_while_etcd_is_unreachable(programs):
         assert "EXTEND_TIMEOUT_USEC=" in reports(messages, "active")
 
 
-def test_every_line_has_a_journald_priority(_):
+def test_every_line_has_a_journald_priority(programs):
     def priorities(*options, stream="{0.st_dev}:{0.st_ino}"):
         with open("log", "wb") as log:
             subprocess.run([f"{BUILD}/monitor_server", "--bind", "ipc://absent/socket", *options], stderr=log, timeout=30,
                            env={**os.environ, "JOURNAL_STREAM": stream.format(os.stat("log"))})
         return "".join(re.match(r"(<\d>)*", line)[0] or "-" for line in Path("log").read_text().splitlines())
 
+    os.chdir(programs.folder)
     Path("corrupt").write_text("text" * 1000)
     Path("two\nlines").touch()
     same(priorities("--unknown"), "<3><3>")

@@ -78,6 +78,8 @@ ROWS = [
     ("UNDO", None, QUEUE, SESSION, ANY),
     ("RETRY", None, QUEUE, SESSION, {"use"}),
     ("CONFIGURE", None, {"queue_name": "m/victim", "capacity": 8}, BOTH, {"use"}),
+    ("DELAYED", None, {"queue_name": "m/victim"}, BOTH, {"use"}),
+    ("DELAYED", None, {"queue_name": "m/victim", "items": ["1:1"], "remove": True}, BOTH, {"use"}),
     ("DISCARD", None, QUEUE, SESSION, {"use"}),
     ("CLOSE", None, QUEUE, SESSION, ANY),
     ("EVICT", None, {"process_id": "victim"}, POLLING, {"evict"}),

@@ -171,6 +171,8 @@ static const struct row rows[] = {
 	REF_ROW(QUEUES),
 	ROW(CONFIGURE, "queue_name", NAME, ALWAYS, 0),
 	REF_ROW(CONFIGURE),
+	ROW(DELAYED, "queue_name", NAME, ALWAYS, 0),
+	REF_ROW(DELAYED),
 };
 
 enum { ROW_COUNT = sizeof(rows) / sizeof(rows[0]) };
