@@ -404,8 +404,8 @@ def test_only_printed_delayed_items_are_removed(server):
         return data
 
     said(server, "put", "q", "--delay", "1000", "a")
-    for words in ("discard q", "put q 5 a", "retry q --id 1", "retry q 0", "retry q --failed", "take q --id x", "take q --id 1 --all",
-                  "take q --follow", "take q --capacity 1", "take q true"):
+    for words in ("discard q", "put q 5 a", "retry q --id 1", "retry q 0", "retry q --failed", "take q --id x",
+                  "take q --id 1 --all", "take q --follow", "take q --capacity 1", "take q true"):
         fails(server, "--delayed " + words, 2)
     fails(server, "take q --id 1", 2, "requires --delayed")
     with open("/dev/full", "wb") as full:

@@ -74,7 +74,8 @@ def test_changes_to_delayed_items_survive_a_crash(programs):
 def test_a_restore_names_what_prevents_a_rollback(programs):
     def remedies(release, expected_format):
         site.follow("Backing up")
-        output = subprocess.check_output([f"{BUILD}/monitor_server", "--journal", release, "--restore", "dmonitor.backup"], text=True)
+        output = subprocess.check_output([f"{BUILD}/monitor_server", "--journal", release, "--restore", "dmonitor.backup"],
+                                         text=True)
         same(int.from_bytes(Path(release).read_bytes()[60:64], "big"), expected_format, "SQLite's user_version")
         return [line.split(": dmonitor ")[1] for line in output.splitlines() if f"rollback to {release}" in line]
 
