@@ -20,9 +20,10 @@ struct dmonitor_address {
 	struct endpoint endpoint;         /* of it */
 	struct keys keys;                 /* where it is encrypted */
 	struct dmonitor_tls_context *tls; /* NULL: not a TLS endpoint */
-	bool tls_used;                    /* a connection has begun since the files were read */
-	bool has_served;                  /* some endpoint of the list has been reached */
-	char tls_fault[KEY_FAULT_BYTES];  /* why TLS failed last; "": it did not */
+	bool tls_retried;                 /* a rejection was followed by another certificate */
+	enum address_limit limit;
+	bool has_served;                 /* some endpoint of the list has been reached */
+	char tls_fault[KEY_FAULT_BYTES]; /* why TLS failed last; "": it did not */
 	char port[8];
 	struct addrinfo path;   /* that of ipc */
 	struct addrinfo *found; /* of tcp */
@@ -226,25 +227,47 @@ const struct keys *dmonitor_address_keys(const struct dmonitor_address *address)
 
 bool dmonitor_address_begin_tls(struct dmonitor_address *address, struct dmonitor_tls **tls)
 {
-	char fault[KEY_FAULT_BYTES];
-
 	if (address->tls == NULL)
 		return true;
-	if (address->tls_used)
-		dmonitor_tls_context_reload(address->tls, fault);
-	address->tls_used = true;
 	*tls = dmonitor_tls_open(address->tls, address->endpoint.host);
 	return *tls != NULL;
 }
 
 /* Anyone can present a bad certificate, so an open session keeps trying until its lease expires. */
-void dmonitor_address_blame_tls(struct dmonitor_address *address, int error, const char *fault)
+void dmonitor_address_blame_tls(struct dmonitor_address *address, struct dmonitor_tls *tls,
+                                int error, const char *fault)
 {
-	if (error == ENOTCONN || error == ENOMEM)
+	if (error == EUSERS)
+		dmonitor_address_note_limit(address, LIMIT_REPORTED);
+	if (error == ENOTCONN || error == ENOMEM || error == EUSERS)
 		return;
+	bool retries = error == EPROTONOSUPPORT && address->has_served;
+
+	if (error == EKEYREJECTED && dmonitor_tls_report(tls, false) && !address->tls_retried)
+		retries = address->tls_retried = true;
 	snprintf(address->tls_fault, sizeof(address->tls_fault), "%s", fault);
-	dmonitor_address_blame(address,
-	                       error == EPROTONOSUPPORT && address->has_served ? EPROTO : error);
+	dmonitor_address_blame(address, retries ? EPROTO : error);
+}
+
+void dmonitor_address_note_limit(struct dmonitor_address *address, enum address_limit limit)
+{
+	address->limit = limit;
+	for (struct dmonitor_address *at = address->next; limit == LIMIT_NONE && at != address;
+	     at = at->next)
+		at->limit = LIMIT_NONE;
+}
+
+const char *dmonitor_address_limit(const struct dmonitor_address *address)
+{
+	for (const struct dmonitor_address *at = address; at != NULL;
+	     at = at->next == address ? NULL : at->next)
+		if (at->limit != LIMIT_NONE)
+			return at->limit == LIMIT_REPORTED
+			           ? "the server is at its connection limit (--max-connections, or "
+			             "its file descriptors)"
+			           : "the server closed the connection without a reply; it may be "
+			             "at its connection limit (--max-connections)";
+	return NULL;
 }
 
 int dmonitor_address_seek(struct dmonitor_address *address)
@@ -298,17 +321,23 @@ static bool is_rejection(int error)
 void dmonitor_address_reached(struct dmonitor_address *address)
 {
 	address->error = 0;
+	address->tls_retried = false;
 	address->refusal[0] = address->tls_fault[0] = '\0';
 	for (; !address->has_served; address = address->next)
 		address->has_served = true;
 }
 
-void dmonitor_address_note_error(struct dmonitor_address *address, const struct zmtp_piece *error)
+void dmonitor_address_note_error(struct dmonitor_address *address, struct dmonitor_tls *tls,
+                                 const struct zmtp_piece *error)
 {
+	char reason[ZMTP_COMMAND_BYTES];
+
 	/* A TLS endpoint is tried again, because the certificate or the key file may change. */
-	_Static_assert(sizeof(address->tls_fault) >= ZMTP_COMMAND_BYTES, "room for a reason");
-	zmtp_read_error(error, address->tls != NULL ? address->tls_fault : address->refusal);
-	dmonitor_address_blame(address, EKEYREJECTED);
+	zmtp_read_error(error, tls != NULL ? reason : address->refusal);
+	if (tls != NULL)
+		dmonitor_address_blame_tls(address, tls, EKEYREJECTED, reason);
+	else
+		dmonitor_address_blame(address, EKEYREJECTED);
 }
 
 const char *dmonitor_address_refusal(const struct dmonitor_address *address)
@@ -326,6 +355,8 @@ void dmonitor_address_blame(struct dmonitor_address *address, int error)
 {
 	const bool several = address->count > 1;
 
+	if (!several && error != ENOKEY)
+		address->limit = LIMIT_NONE;
 	if (several && is_rejection(address->error))
 		return;
 	/* That the machine cannot use one family must not hide what happened in the other. */
@@ -368,8 +399,13 @@ const char *dmonitor_address_tls_fault(const struct dmonitor_address *address,
 static const char *key_fault(const struct dmonitor_address *address)
 {
 	if (!is_rejection(address->error) &&
-	    (address->endpoint.zeromq == NULL || address->error != ENOKEY))
+	    (address->endpoint.zeromq == NULL || address->error != ENOKEY ||
+	     address->limit != LIMIT_NONE))
 		return NULL;
+	if (!address->endpoint.encrypted && address->error == ENOKEY)
+		return "the handshake was cut short: either the server requires a key file "
+		       "(curve+tcp://HOST:PORT?keys=FILE), or it requires TLS, or it is at its "
+		       "connection limit (--max-connections)";
 	if (!address->endpoint.encrypted)
 		return "the server requires a key file; use curve+tcp://HOST:PORT?keys=FILE, or "
 		       "tls+tcp:// if it requires TLS";
@@ -403,6 +439,8 @@ bool dmonitor_address_was_cut(const struct dmonitor_address *address)
 
 const char *dmonitor_address_trouble(const struct dmonitor_address *address)
 {
+	if (dmonitor_address_limit(address) != NULL)
+		return dmonitor_address_limit(address);
 	if (address->error != 0 && address->error != ENOKEY)
 		return strerror(address->error);
 	return address->no_names != 0 ? gai_strerror(address->no_names) : NULL;

@@ -37,7 +37,14 @@ const struct keys *dmonitor_address_keys(const struct dmonitor_address *address)
 bool dmonitor_address_begin_tls(struct dmonitor_address *address, struct dmonitor_tls **tls);
 
 /* Note an ${error} and its ${fault}, as from dmonitor_tls_decrypt(). */
-void dmonitor_address_blame_tls(struct dmonitor_address *address, int error, const char *fault);
+void dmonitor_address_blame_tls(struct dmonitor_address *address, struct dmonitor_tls *tls,
+                                int error, const char *fault);
+
+/* Note whether the server is at its connection limit; and describe that for any endpoint of the
+ * list, or return NULL. */
+enum address_limit { LIMIT_NONE, LIMIT_SUSPECTED, LIMIT_REPORTED };
+void dmonitor_address_note_limit(struct dmonitor_address *address, enum address_limit limit);
+const char *dmonitor_address_limit(const struct dmonitor_address *address);
 
 /* The fault of an endpoint of the list whose last connection failed because of TLS, or NULL. With a
  * fault, ${endpoint}, unless NULL, is set to that endpoint without its options. */
@@ -62,7 +69,8 @@ void dmonitor_address_reached(struct dmonitor_address *address);
 
 /* Note the ZMTP ERROR ${error}, after which this endpoint is not tried again; and return the reason
  * that an endpoint of the list has given, or NULL. */
-void dmonitor_address_note_error(struct dmonitor_address *address, const struct zmtp_piece *error);
+void dmonitor_address_note_error(struct dmonitor_address *address, struct dmonitor_tls *tls,
+                                 const struct zmtp_piece *error);
 const char *dmonitor_address_refusal(const struct dmonitor_address *address);
 
 /* Note that one refused, by an errno value; and tell why the last did, or none was found: NULL: for

@@ -104,6 +104,8 @@ const char *dmonitor_loss_cause(const dmonitor_session *session)
 		return tls_fault;
 	if (dmonitor_address_refuses(session->where))
 		return "the server no longer authorises this client's key";
+	if (dmonitor_address_limit(session->where) != NULL && !session->conversation.ended)
+		return dmonitor_address_limit(session->where);
 	return session->conversation.ended
 	           ? "this client was evicted, exceeded --max-hold-ms, lost a permission or was "
 	             "unreachable for too "

@@ -229,10 +229,15 @@ int dmonitor_exchange(dmonitor_session *session, struct dmonitor_request *reques
 		return result;
 	if (result != ENOTCONN)
 		reconnect(session);
+	const char *cause = dmonitor_address_key_fault(session->where, NULL);
+
+	if (cause == NULL)
+		cause = dmonitor_address_limit(session->where);
 	if (result == EAGAIN || result == ENOTCONN)
 		return dmonitor_fail(session, ECONNABORTED,
-		                     "the server did not reply to the %s request",
-		                     dmonitor_action_word(request->action));
+		                     "the server did not reply to the %s request%s%s",
+		                     dmonitor_action_word(request->action),
+		                     cause == NULL ? "" : ": ", cause == NULL ? "" : cause);
 	return dmonitor_fail(session, result, "cannot parse the server's reply to the %s request",
 	                     dmonitor_action_word(request->action));
 }

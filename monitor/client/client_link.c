@@ -16,10 +16,11 @@ int dmonitor_link_open(struct dmonitor_address *where, unsigned session_flags,
 	    dmonitor_address_of_zeromq(where) == NULL ? &dmonitor_way_plain : &dmonitor_way_zeromq;
 	const int result = way->open(where, link);
 
-	if (result == 0)
-		(*link)->spin.disabled =
-		    way->has_input == NULL || (session_flags & DMONITOR_NO_SPIN) != 0;
-	return result;
+	if (result != 0)
+		return result;
+	(*link)->spin.disabled = way->has_input == NULL || (session_flags & DMONITOR_NO_SPIN) != 0;
+	(*link)->unanswered = where;
+	return 0;
 }
 
 void dmonitor_link_close(struct dmonitor_link **link)
@@ -74,6 +75,7 @@ int dmonitor_link_send(struct dmonitor_link *link, const char *text,
 	if (link->way->send(link, offers ? offer : text, variables) != 0)
 		return EAGAIN;
 	link->offered |= offers;
+	link->has_sent = true;
 	flush(link);
 	return 0;
 }
@@ -234,6 +236,12 @@ int dmonitor_link_receive(struct dmonitor_link *link, int64_t due_ns, const sigs
 		if (link->parts.receiver.ack_due || link->parts.sender.messages > 0)
 			send_parts(link);
 	} while (result == EINPROGRESS && due_ns == 0);
+	/* A server cannot report its limit through libzmq's handshake. */
+	if (link->unanswered != NULL && link->has_sent && (result == 0 || result == ENOTCONN)) {
+		dmonitor_address_note_limit(link->unanswered,
+		                            result == 0 ? LIMIT_NONE : LIMIT_SUSPECTED);
+		link->unanswered = NULL;
+	}
 	return result == EINPROGRESS ? EAGAIN : result;
 }
 

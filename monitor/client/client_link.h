@@ -38,6 +38,8 @@ extern const struct dmonitor_way dmonitor_way_zeromq; /* client_link_zeromq.c */
 /* Each way's own begins with this. */
 struct dmonitor_link {
 	const struct dmonitor_way *way;
+	struct dmonitor_address *unanswered; /* its endpoint; NULL after the first reply */
+	bool has_sent;
 	struct dmonitor_spin spin;
 	struct dmonitor_parts parts;
 	bool offered;                  /* a request has carried DMONITOR_PARTS_OFFER */

@@ -220,8 +220,9 @@ static void write_out(struct plain *plain)
 
 		if (length >= 0)
 			plain->out.at += (size_t)length;
-		else if (errno == EAGAIN)
-			return;
+		else if (errno == EAGAIN ||
+		         (plain->phase == GREETING && (errno == EPIPE || errno == ECONNRESET)))
+			return; /* the cause of a refusal may still be unread */
 		else if (errno != EINTR)
 			plain->ended = true;
 	}
@@ -250,7 +251,7 @@ static void flush(struct dmonitor_link *link)
 
 static void blame_tls(struct plain *plain, int error, const char *fault)
 {
-	dmonitor_address_blame_tls(plain->dial.where, error, fault);
+	dmonitor_address_blame_tls(plain->dial.where, plain->tls, error, fault);
 	plain->ended = plain->blamed = true;
 }
 
@@ -308,6 +309,8 @@ static void open_up(struct plain *plain)
 	plain->news = plain->phase == GREETING;
 	plain->phase = OPEN;
 	dmonitor_address_reached(plain->dial.where);
+	if (plain->tls != NULL)
+		dmonitor_tls_report(plain->tls, true);
 	setsockopt(plain->dial.socket.fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof(limit));
 	fcntl(plain->dial.socket.fd, F_SETFL, 0);
 }
@@ -349,9 +352,11 @@ static int take_reply(struct plain *plain, struct dmonitor_reply *reply)
 		    plain->greeted, DMONITOR_FRAME_BYTES);
 		int result;
 
-		if (piece.kind == ZMTP_ERROR) {
-			dmonitor_address_note_error(plain->dial.where, &piece);
-			plain->ended = true;
+		if (piece.kind == ZMTP_GREETING && bytes[ZMTP_LIMIT_FLAG] == 1)
+			dmonitor_address_note_limit(plain->dial.where, LIMIT_REPORTED);
+		if (piece.kind == ZMTP_ERROR && !plain->blamed) {
+			dmonitor_address_note_error(plain->dial.where, plain->tls, &piece);
+			plain->ended = plain->blamed = true;
 		}
 		if (piece.kind == ZMTP_NONE || piece.kind == ZMTP_ERROR)
 			return EAGAIN;

@@ -12,6 +12,7 @@
 
 #include "monitor/base/clock.h"
 #include "monitor/base/secret.h"
+#include "monitor/tls/tls.h"
 #include "etcd_login.h"
 
 enum { PLACE_BYTES = 512, CONNECT_MS = 5000, POLL_MS = 20, FAULT_BYTES = 1024 };
@@ -22,6 +23,8 @@ enum { PLACE_BYTES = 512, CONNECT_MS = 5000, POLL_MS = 20, FAULT_BYTES = 1024 };
 struct etcd_http {
 	CURL *curl;
 	CURLM *multi;
+	struct dmonitor_tls_context *tls; /* NULL: libcurl reads the files */
+	const void *tls_version; /* NULL unless the present request has opened a connection */
 	char place[PLACE_BYTES]; /* http://HOST:PORT */
 	struct etcd_login own_login, *login;
 	etcd_wait_function *wait;
@@ -130,21 +133,55 @@ const char *etcd_variable(const char *name)
 	return value == NULL || value[0] == '\0' ? NULL : value;
 }
 
-static void set_certificates(CURL *curl)
+static CURLcode apply_certificates(CURL *curl, void *ssl_ctx, void *context)
 {
+	struct etcd_http *http = context;
+	const char *at = strrchr(http->place, '@');
+	const char *from = at != NULL ? at + 1 : http->place + strlen("https://");
+	const bool ipv6 = from[0] == '[';
+	char host[PLACE_BYTES];
+
+	(void)curl;
+	snprintf(host, sizeof(host), "%.*s", (int)strcspn(from + ipv6, ipv6 ? "]" : ":/"),
+	         from + ipv6);
+	http->tls_version = dmonitor_tls_context_apply(http->tls, ssl_ctx, host);
+	return http->tls_version != NULL ? CURLE_OK : CURLE_SSL_CERTPROBLEM;
+}
+
+/* Renew the files and check the host as tls+tcp:// does. libcurl reports files that are unusable
+ * from the start. */
+static void set_certificates(struct etcd_http *http)
+{
+	const char *cert = etcd_variable("ETCDCTL_CERT"), *key = etcd_variable("ETCDCTL_KEY");
+	const char *paths[TLS_FILES] = { etcd_variable("ETCDCTL_CACERT"), cert,
+		                         cert != NULL && key != NULL ? key : cert };
+	const char *const none[TLS_FILES] = { NULL }, *const *for_curl = paths;
+	char fault[KEY_FAULT_BYTES];
+	CURL *curl = http->curl;
+
+	if (dmonitor_tls_is_library(curl_version_info(CURLVERSION_NOW)->ssl_version)) {
+		if (dmonitor_tls_context_of(paths, TLS_CURL, &http->tls, fault) == 0)
+			for_curl = none;
+		else
+			dmonitor_tls_context_of(none, TLS_CURL, &http->tls, fault);
+	}
+	if (http->tls != NULL) {
+		curl_easy_setopt(curl, CURLOPT_SSL_CTX_FUNCTION, apply_certificates);
+		curl_easy_setopt(curl, CURLOPT_SSL_CTX_DATA, http);
+	}
 #if CURL_AT_LEAST_VERSION(7, 87, 0)
 	curl_easy_setopt(curl, CURLOPT_CA_CACHE_TIMEOUT, 0L); /* the files may be replaced */
 #endif
 	curl_easy_setopt(curl, CURLOPT_SSL_SESSIONID_CACHE, 0L);
 	curl_easy_setopt(curl, CURLOPT_KEYPASSWD, ""); /* OpenSSL would prompt for it */
-	if (etcd_variable("ETCDCTL_CACERT") != NULL) {
-		curl_easy_setopt(curl, CURLOPT_CAINFO, etcd_variable("ETCDCTL_CACERT"));
+	if (paths[TLS_CA] != NULL) {
+		curl_easy_setopt(curl, CURLOPT_CAINFO, for_curl[TLS_CA]);
 		curl_easy_setopt(curl, CURLOPT_CAPATH, NULL);
 	} else if (etcd_variable("SSL_CERT_FILE") != NULL) {
 		curl_easy_setopt(curl, CURLOPT_CAINFO, etcd_variable("SSL_CERT_FILE"));
 	}
-	curl_easy_setopt(curl, CURLOPT_SSLCERT, etcd_variable("ETCDCTL_CERT"));
-	curl_easy_setopt(curl, CURLOPT_SSLKEY, etcd_variable("ETCDCTL_KEY"));
+	curl_easy_setopt(curl, CURLOPT_SSLCERT, for_curl[TLS_CERT]);
+	curl_easy_setopt(curl, CURLOPT_SSLKEY, for_curl[TLS_KEY]);
 }
 
 int etcd_http_open(const char *endpoint, struct etcd_http **http)
@@ -163,7 +200,8 @@ int etcd_http_open(const char *endpoint, struct etcd_http **http)
 	         strncmp(endpoint, "https://", 8) == 0 ? "https://" : "http://",
 	         strstr(endpoint, "://") == NULL ? endpoint : strstr(endpoint, "://") + 3);
 	opened->login = &opened->own_login;
-	set_certificates(opened->curl);
+	if (strncmp(endpoint, "https://", 8) == 0)
+		set_certificates(opened);
 	/* HTTP/2 would reuse a connection on which a request has timed out. */
 	curl_easy_setopt(opened->curl, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
 	curl_easy_setopt(opened->curl, CURLOPT_ERRORBUFFER, opened->error);
@@ -186,6 +224,7 @@ void etcd_http_close(struct etcd_http *http)
 	if (http->curl != NULL)
 		curl_easy_cleanup(http->curl);
 	curl_multi_cleanup(http->multi);
+	dmonitor_tls_context_close(&http->tls);
 	free(http->own_login.header);
 	free(http->text);
 	free(http);
@@ -247,6 +286,9 @@ static CURLcode perform(struct etcd_http *http)
 		code = transfer(http);
 		curl_multi_remove_handle(http->multi, http->curl);
 	}
+	if (http->tls_version != NULL && code != CURLE_OPERATION_TIMEDOUT)
+		dmonitor_tls_context_report(http->tls, http->tls_version, code == CURLE_OK);
+	http->tls_version = NULL;
 	curl_slist_free_all(headers);
 	return code;
 }
@@ -283,6 +325,7 @@ static const struct {
 	{ "has expired", "etcd's certificate or its authority has expired: renew it" },
 	{ "not yet valid", "etcd's certificate is not valid yet: check the clocks" },
 	{ "subject name", "wrong host name: use one from etcd's certificate in --journal" },
+	{ "mismatch", "wrong host name: use one from etcd's subjectAltName in --journal" },
 	{ "purpose", "wrong key usage: etcd's certificate needs serverAuth and clientAuth" },
 	{ "certificate problem", "unknown certificate authority: add it to ETCDCTL_CACERT" },
 	{ " alert ", "the client certificate is missing or refused: check ETCDCTL_CERT, its "

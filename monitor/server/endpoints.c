@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -140,8 +141,10 @@ static void warn_of_tls_files(const struct dmonitor_tls_context *tls)
 	struct stat status;
 
 	if (untimely != NULL)
-		server_print(LOG_WARNS, "warning: the certificate %s %s, so clients will reject it",
-		             dmonitor_tls_context_path(tls, TLS_CERT), untimely);
+		server_print(
+		    LOG_WARNS,
+		    "warning: the certificate %s %s (or an authority), so clients cannot connect",
+		    dmonitor_tls_context_path(tls, TLS_CERT), untimely);
 	if (stat(key, &status) == 0 && (status.st_mode & S_IRWXO) != 0)
 		server_print(LOG_WARNS,
 		             "warning: the private key %s is accessible to all users; "
@@ -193,6 +196,15 @@ static int note_endpoint(struct server_keys *keys, char *text)
 	const bool encrypted = endpoint_is_encrypted(text);
 
 	keys->has_ipc = keys->has_ipc || strstr(text, "ipc://") != NULL;
+	const char *option = strpbrk(text, "?&");
+
+	if (option != NULL && strchr(option, '=') != NULL) {
+		fprintf(stderr,
+		        "monitor_server: %s: this endpoint does not support \"%s\"; ipc:// and "
+		        "curve+tcp:// take ?keys=FILE, and certificates need tls+tcp://\n",
+		        text, option);
+		return EINVAL;
+	}
 	/* An empty ?keys=, as from an unset shell variable, must not leave the endpoint open. */
 	if (!encrypted && strlen(text) == length)
 		return 0;
@@ -234,6 +246,8 @@ static int check_tls_keys(const struct server_options *options, const struct ser
 		                       ? keys->path
 		                       : dmonitor_tls_context_path(keys->tls[i], TLS_KEYS);
 
+		if (path == NULL)
+			path = getenv("DMONITOR_KEYS");
 		if (path == NULL || strcmp(path, keys->path) != 0) {
 			fprintf(stderr,
 			        "monitor_server: %s needs the same key file as the other "
@@ -243,6 +257,33 @@ static int check_tls_keys(const struct server_options *options, const struct ser
 		}
 	}
 	return 0;
+}
+
+/* Use DMONITOR_KEYS although no endpoint asks for a key file. A shell may also export it for
+ * clients, and a client's file has no permissions to apply. */
+static int open_default_keys(struct server_keys *keys, struct dmonitor_transport *transport)
+{
+	const char *path = getenv("DMONITOR_KEYS");
+	char fault[KEY_FAULT_BYTES];
+
+	if (path == NULL || path[0] == '\0')
+		return 0;
+	const int result = dmonitor_keys_read_list(path, false, &keys->list, fault);
+
+	if (result != 0) {
+		fprintf(stderr, "monitor_server: DMONITOR_KEYS: %s\n", fault);
+	} else if (keys->list.server[0] == '\0' || keys->list.clients != NULL) {
+		keys->path = path;
+		keys->guards_ipc = keys->has_ipc;
+		dmonitor_transport_set_keys(transport, &keys->list);
+	} else if (keys->has_tls) {
+		server_print(
+		    LOG_WARNS,
+		    "warning: DMONITOR_KEYS names a client's key file, %s, so every trusted "
+		    "certificate gets use=* and see=*; specify the server's with keys=",
+		    path);
+	}
+	return result;
 }
 
 int server_keys_open(const struct server_options *options, struct dmonitor_transport *transport,
@@ -262,7 +303,9 @@ int server_keys_open(const struct server_options *options, struct dmonitor_trans
 		result = endpoint_is_tls(options->endpoints[i])
 		             ? note_tls_endpoint(keys, options->endpoints[i], &keys->tls[i])
 		             : note_endpoint(keys, options->endpoints[i]);
-	if (result != 0 || keys->path == NULL || (result = check_tls_keys(options, keys)) != 0)
+	if (result == 0 && keys->path == NULL)
+		return open_default_keys(keys, transport);
+	if (result != 0 || (result = check_tls_keys(options, keys)) != 0)
 		return result;
 	result = read_keys(keys, false, &keys->list, fault);
 	if (result != 0)
@@ -270,6 +313,16 @@ int server_keys_open(const struct server_options *options, struct dmonitor_trans
 	else
 		dmonitor_transport_set_keys(transport, &keys->list);
 	return result;
+}
+
+int64_t server_keys_expiry_s(const struct server_keys *keys)
+{
+	int64_t expiry_s = INT64_MAX;
+
+	for (size_t i = 0; i < keys->tls_count; i++)
+		if (keys->tls[i] != NULL)
+			expiry_s = MIN(expiry_s, dmonitor_tls_context_expiry_s(keys->tls[i]));
+	return expiry_s;
 }
 
 void server_keys_close(struct server_keys *keys)
@@ -298,7 +351,7 @@ static bool is_left_open(const struct server_keys *keys, const struct server_opt
 
 /* Who takes another server's place has its journal perhaps before all its sockets are closed. */
 static int bind_endpoint(const struct server_options *options, struct dmonitor_transport *transport,
-                         const char *endpoint, const struct dmonitor_tls_context *tls, char *bound,
+                         const char *endpoint, struct dmonitor_tls_context *tls, char *bound,
                          size_t room_bytes)
 {
 	const int64_t end_ns = dmonitor_clock_now_ns() + DMONITOR_NS_PER_S;

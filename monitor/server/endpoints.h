@@ -24,6 +24,9 @@ int server_keys_open(const struct server_options *options, struct dmonitor_trans
 
 void server_keys_close(struct server_keys *keys);
 
+/* The Unix time at which the first TLS endpoint stops working; INT64_MAX without TLS. */
+int64_t server_keys_expiry_s(const struct server_keys *keys);
+
 /* For a standby: report what would make endpoints_listen() fail. Returns 0 or an errno value. */
 int endpoints_check(const struct server_options *options, const struct server_keys *keys);
 

@@ -32,6 +32,7 @@ struct metrics_sample {
 	int64_t role, ready, uptime_ns, loop_delay_ns, dropped_lines, connections, max_connections;
 	int64_t journal_available, journal_full, journal_bytes, journal_quota_bytes,
 	    compaction_fails;
+	int64_t certificate_expiry_s;
 	struct metrics_histogram commits;
 	struct dmonitor_limits limits;
 	struct dmonitor_totals totals;

@@ -314,8 +314,8 @@ static int run(struct server_options *options)
 	if (result == 0)
 		result = server_keys_open(options, server.transport, &server.keys);
 	if (result == 0)
-		result =
-		    telemetry_open(options, &server.health, server.transport, &server.telemetry);
+		result = telemetry_open(options, &server.health, server.transport, &server.keys,
+		                        &server.telemetry);
 	if (result == 0)
 		result = open_journal(&server, options);
 	if (result == 0 && server.journal != NULL)

@@ -37,6 +37,9 @@ static void send_outbox(struct server *server, const struct dmonitor_request *re
 		char *text = is_view ? view_encode(server, request)
 		                     : dmonitor_reply_encode(&delivery->reply);
 
+		if (delivery->reply.code == DMONITOR_CODE_LIMIT && request != NULL &&
+		    request->action == DMONITOR_ACTION_HELLO)
+			server_log(LOG_WARNS, "session refused: %s", delivery->reply.message);
 		/* A reply may not be lost in silence: without memory for it the peer is let go. */
 		if (text == NULL)
 			dmonitor_transport_drop(server->transport, delivery->to);

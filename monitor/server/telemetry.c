@@ -29,6 +29,7 @@
 
 struct telemetry {
 	const struct server_health *health;
+	const struct server_keys *keys;
 	const struct dmonitor_transport *transport;
 	bool has_journal;
 	int64_t start_ns;
@@ -203,7 +204,8 @@ static int start_thread(struct telemetry *telemetry, void *(*run)(void *))
 }
 
 int telemetry_open(const struct server_options *options, const struct server_health *health,
-                   struct dmonitor_transport *transport, struct telemetry **telemetry)
+                   struct dmonitor_transport *transport, const struct server_keys *keys,
+                   struct telemetry **telemetry)
 {
 	struct telemetry *made = malloc(sizeof(*made));
 	const struct http_pages pages = { page_is_stale, print_page, made };
@@ -215,6 +217,7 @@ int telemetry_open(const struct server_options *options, const struct server_hea
 	}
 	*made = (struct telemetry){
 		.health = health,
+		.keys = keys,
 		.transport = transport,
 		.has_journal = options->journal_path != NULL,
 		.start_ns = dmonitor_clock_now_ns(),
@@ -222,6 +225,7 @@ int telemetry_open(const struct server_options *options, const struct server_hea
 		.file_path = options->metrics_path,
 		.port.claim = -1,
 		.current = { .limits = options->core.limits,
+		             .certificate_expiry_s = METRICS_ABSENT,
 		             .max_connections = options->gate.connections },
 		.lock = PTHREAD_MUTEX_INITIALIZER,
 	};
@@ -273,6 +277,8 @@ static bool publish(struct telemetry *telemetry, const struct dmonitor_core *cor
 	struct metrics_sample *sample = &telemetry->current;
 	bool complete = true;
 
+	sample->certificate_expiry_s =
+	    value_if(telemetry->keys->has_tls, server_keys_expiry_s(telemetry->keys));
 	if (core != NULL) {
 		dmonitor_core_totals(core, &sample->totals);
 		complete = dmonitor_core_scan(core, core_now_ns, &telemetry->scan, &sample->gauges);

@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "monitor/journal/journal.h"
+#include "endpoints.h"
 #include "metrics.h"
 #include "server_options.h"
 #include "monitor/transport/transport.h"
@@ -19,7 +20,8 @@ struct telemetry;
 
 /* Returns 0, or an error that has been reported. SIGTERM, SIGINT and SIGHUP are already blocked. */
 int telemetry_open(const struct server_options *options, const struct server_health *health,
-                   struct dmonitor_transport *transport, struct telemetry **telemetry);
+                   struct dmonitor_transport *transport, const struct server_keys *keys,
+                   struct telemetry **telemetry);
 void telemetry_close(struct telemetry **telemetry);
 
 /* When telemetry_update() is due, by the monotonic clock; INT64_MAX: never. */

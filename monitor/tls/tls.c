@@ -9,6 +9,7 @@
 #include <sys/param.h>
 #include <sys/socket.h>
 
+#include "monitor/base/clock.h"
 #include "monitor/wire/zmtp.h"
 
 /* Plaintext per system call; and the largest output buffer that an idle connection keeps. */
@@ -63,41 +64,24 @@ static void make_bio_method(void)
 
 /* ----- Opening and closing ----- */
 
-/* Write the ClientHello. A certificate has neither the zone of an IPv6 address nor a final dot. */
-static bool begin_as_client(struct dmonitor_tls *tls)
-{
-	char host[256];
-	size_t length = strcspn(tls->host, "%");
-
-	length -= length > 1 && tls->host[length - 1] == '.';
-	snprintf(host, sizeof(host), "%.*s", (int)length, tls->host);
-	if (strchr(host, ':') == NULL && host[strspn(host, "0123456789.")] != '\0')
-		openssl.SSL_ctrl(tls->ssl, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name,
-		                 host);
-	openssl.SSL_set_connect_state(tls->ssl);
-	/* To OpenSSL, an empty name means any host, and a leading dot any subdomain. */
-	return host[0] != '\0' && host[0] != '.' && openssl.SSL_set1_host(tls->ssl, host) == 1 &&
-	       openssl.SSL_do_handshake(tls->ssl) < 0 && tls->starved;
-}
-
 static bool begin(struct dmonitor_tls *tls)
 {
 	static pthread_once_t once = PTHREAD_ONCE_INIT;
 	BIO *bio;
 
 	pthread_once(&once, make_bio_method);
-	if (bio_method == NULL || (tls->ssl = openssl.SSL_new(tls->context->loaded)) == NULL ||
+	if (bio_method == NULL || !dmonitor_tls_create_ssl(tls) ||
 	    (bio = openssl.BIO_new(bio_method)) == NULL)
 		return false;
 	openssl.BIO_set_data(bio, tls);
 	openssl.SSL_set_bio(tls->ssl, bio, bio);
 	if (tls->host != NULL)
-		return begin_as_client(tls);
+		return openssl.SSL_connect(tls->ssl) < 0 && tls->starved; /* the ClientHello */
 	openssl.SSL_set_accept_state(tls->ssl);
 	return true;
 }
 
-struct dmonitor_tls *dmonitor_tls_open(const struct dmonitor_tls_context *context, const char *host)
+struct dmonitor_tls *dmonitor_tls_open(struct dmonitor_tls_context *context, const char *host)
 {
 	struct dmonitor_tls *tls = calloc(1, sizeof(*tls));
 	bool begun = false;
@@ -118,6 +102,8 @@ void dmonitor_tls_close(struct dmonitor_tls **tls)
 	if (*tls == NULL)
 		return;
 	if (dmonitor_openssl_enter()) {
+		if ((*tls)->established) /* keeps its ticket valid */
+			openssl.SSL_set_shutdown((*tls)->ssl, SSL_SENT_SHUTDOWN);
 		openssl.SSL_free((*tls)->ssl);
 		dmonitor_openssl_leave();
 	}
@@ -139,6 +125,10 @@ static const char *rejection(const struct dmonitor_tls *tls, int alert)
 	switch (alert) {
 	case SSL_AD_CERTIFICATE_EXPIRED:
 		return dmonitor_openssl_verdict(X509_V_ERR_CERT_HAS_EXPIRED);
+	case SSL_AD_CERTIFICATE_REVOKED:
+		return dmonitor_openssl_verdict(X509_V_ERR_CERT_REVOKED);
+	case SSL_AD_CERTIFICATE_REQUIRED:
+		return "the crypto policy of one side does not permit its type of key";
 	case SSL_AD_UNKNOWN_CA:
 	case SSL_AD_DECRYPT_ERROR: /* another authority of the same name has signed it */
 		return dmonitor_openssl_verdict(X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT);
@@ -146,7 +136,9 @@ static const char *rejection(const struct dmonitor_tls *tls, int alert)
 		return dmonitor_openssl_verdict(X509_V_ERR_INVALID_PURPOSE);
 	case SSL_AD_BAD_CERTIFICATE:
 	case SSL_AD_CERTIFICATE_UNKNOWN:
-		if (dmonitor_openssl_untimely(openssl.SSL_get_SSL_CTX(tls->ssl)) != NULL)
+		if (openssl.ASN1_TIME_cmp_time_t(
+		        openssl.X509_get0_notBefore(openssl.SSL_get_certificate(tls->ssl)),
+		        dmonitor_clock_wall_ns() / DMONITOR_NS_PER_S) > 0)
 			return dmonitor_openssl_verdict(X509_V_ERR_CERT_NOT_YET_VALID);
 		return tls->host == NULL ? "probably a wrong name; it must list the host that "
 		                           "the client connects to"
@@ -239,6 +231,9 @@ int dmonitor_tls_decrypt(struct dmonitor_tls *tls, const unsigned char *bytes, s
 
 	if (!tls->heard && bytes[0] != SSL3_RT_HANDSHAKE && bytes[0] != SSL3_RT_ALERT) {
 		result = refuse_plain(tls, fault);
+	} else if (!tls->heard && tls->host != NULL && size_bytes == sizeof(TLS_LIMIT_ALERT) - 1 &&
+	           memcmp(bytes, TLS_LIMIT_ALERT, size_bytes) == 0) {
+		result = EUSERS;
 	} else if (tls->failed || !dmonitor_openssl_enter()) {
 		result = ENOTCONN;
 	} else {

@@ -1,6 +1,6 @@
 /*
  * tls.h: TLS 1.3 with mutual certificates, for both ends of a tls+tcp:// connection. The caller
- * owns the socket and reads from it. A context or connection is used by one thread at a time.
+ * owns the socket and reads from it. A connection is used by one thread at a time.
  */
 #ifndef DMONITOR_TLS_H
 #define DMONITOR_TLS_H
@@ -14,22 +14,45 @@
 
 struct dmonitor_tls_context;
 
+enum tls_file { TLS_CA, TLS_CERT, TLS_KEY, TLS_KEYS, TLS_FILES };
+enum tls_role { TLS_CLIENT, TLS_SERVER, TLS_CURL };
+
 /* Parse ${query}, as in "ca=FILE&cert=FILE&key=FILE", and load the files. Only a ${server} may add
- * keys=FILE. Returns 0 or, with the cause in ${fault}, EINVAL for the query, EACCES or ENOMEM. */
+ * keys=FILE. A process's clients share one context for the same paths, which outlives them. Returns
+ * 0 or, with the cause in ${fault}, EINVAL for the query, EACCES or ENOMEM. */
 int dmonitor_tls_context_open(const char *query, bool server, struct dmonitor_tls_context **context,
                               char fault[KEY_FAULT_BYTES]);
+/* The same for ${paths}, of which any may be NULL with TLS_CURL. */
+int dmonitor_tls_context_of(const char *const paths[TLS_FILES], enum tls_role role,
+                            struct dmonitor_tls_context **context, char fault[KEY_FAULT_BYTES]);
 void dmonitor_tls_context_close(struct dmonitor_tls_context **context);
 
-/* Load the files again, for new connections. After a failure, the previous ones stay in use. */
+/* Load a server's files again. If they are unfit, the previous ones stay in use. A client does this
+ * for each connection. */
 bool dmonitor_tls_context_reload(struct dmonitor_tls_context *context, char fault[KEY_FAULT_BYTES]);
 
 /* A path from the query; NULL if keys= is absent. */
-enum tls_file { TLS_CA, TLS_CERT, TLS_KEY, TLS_KEYS, TLS_FILES };
 const char *dmonitor_tls_context_path(const struct dmonitor_tls_context *context,
                                       enum tls_file file);
 
-/* "has expired" or "is not yet valid" if that applies to our own certificate, or NULL. */
+/* "has expired" or "is not yet valid" if that applies to a server's chain or to ca=, or NULL. */
 const char *dmonitor_tls_context_untimely(const struct dmonitor_tls_context *context);
+
+/* The Unix time at which they expire. */
+int64_t dmonitor_tls_context_expiry_s(const struct dmonitor_tls_context *context);
+
+/* Whether libcurl's ${ssl_version} names the library that this module has loaded. */
+bool dmonitor_tls_is_library(const char *ssl_version);
+
+/* Make libcurl's ${ssl_ctx} use the files and verify ${host}. Returns a token for the files'
+ * version, or NULL on failure. */
+const void *dmonitor_tls_context_apply(struct dmonitor_tls_context *context, void *ssl_ctx,
+                                       const char *host);
+
+/* Note whether the peer has ${accepted} the certificate of that ${version}. Returns whether the
+ * next connection will present another one. */
+bool dmonitor_tls_context_report(struct dmonitor_tls_context *context, const void *version,
+                                 bool accepted);
 
 /* ----- tls.c: one connection ----- */
 
@@ -37,9 +60,14 @@ struct dmonitor_tls;
 
 /* A client passes the ${host} that the server's certificate must name, and a server NULL. The
  * context must outlive the connection. Returns NULL if out of memory. */
-struct dmonitor_tls *dmonitor_tls_open(const struct dmonitor_tls_context *context,
-                                       const char *host);
+struct dmonitor_tls *dmonitor_tls_open(struct dmonitor_tls_context *context, const char *host);
 void dmonitor_tls_close(struct dmonitor_tls **tls);
+
+/* As dmonitor_tls_context_report(). An accepted client also keeps the session ticket. */
+bool dmonitor_tls_report(struct dmonitor_tls *tls, bool accepted);
+
+/* All that a server sends at its connection limit: the warning user_canceled. */
+#define TLS_LIMIT_ALERT "\x15\3\3\0\2\1\x5a"
 
 /* Whether the handshake has succeeded on this side. In TLS 1.3, the server may still reject the
  * client's certificate. */
@@ -57,6 +85,7 @@ size_t dmonitor_tls_pending(const struct dmonitor_tls *tls);
  *          EPROTONOSUPPORT  we rejected the peer's, or the handshake failed for another reason
  *          EPROTO           a later record was invalid
  *          ENOTCONN         the peer sent close_notify
+ *          EUSERS           the server is at its connection limit
  *          ENOMEM
  * The first three come with a ${fault}, and may leave an alert for dmonitor_tls_send().
  */
@@ -74,8 +103,8 @@ ssize_t dmonitor_tls_send(struct dmonitor_tls *tls, int descriptor, const unsign
 /* ----- tls_identity.c: a server's view of an established connection's client ----- */
 
 /* Find the ${key} under which dmonitor_keys_find() has the client's permissions; ${keys} is NULL
- * without a key file. After a reload, this also verifies the certificate again. Returns false, with
- * a ${fault}, if the client must be refused. */
+ * without a key file. After a reload or resumption, this also verifies the certificate again.
+ * Returns false, with a ${fault}, if the client must be refused. */
 bool dmonitor_tls_identify(struct dmonitor_tls *tls, const struct keys *keys,
                            char key[KEY_TEXT_BYTES], char fault[KEY_FAULT_BYTES]);
 

@@ -1,20 +1,36 @@
-/* tls_context.c: the options of a tls+tcp:// endpoint, and the files that they name. See tls.h. */
+/* tls_context.c: the options of a tls+tcp:// endpoint, and what its connections share. See tls.h.
+ */
 #include "tls_internal.h"
 
+#include <arpa/inet.h>
 #include <errno.h>
-#include <fcntl.h>
-#include <limits.h>
 #include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
-#include "monitor/wire/wire_text.h"
+#include <utlist.h>
 
-enum { LOCATION_BYTES = 2 * PATH_MAX };
+#include "monitor/base/clock.h"
 
-static const char *const options[TLS_FILES] = { "ca=", "cert=", "key=", "keys=" };
+enum { IDLE_CONTEXTS = 64, FALLBACK_S = 5 };
+
+/* Guards the list and the contexts in it. The most recently opened context comes first. */
+static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+static struct dmonitor_tls_context *contexts;
+
+static bool enter(void)
+{
+	return dmonitor_openssl_enter() && pthread_mutex_lock(&lock) == 0;
+}
+
+static void leave(void)
+{
+	pthread_mutex_unlock(&lock);
+	dmonitor_openssl_leave();
+}
+
+/* ----- Opening and closing ----- */
 
 static bool refuse_option(const char *option, const char *cause, bool server,
                           char fault[KEY_FAULT_BYTES])
@@ -27,193 +43,28 @@ static bool refuse_option(const char *option, const char *cause, bool server,
 	return false;
 }
 
-static bool parse(struct dmonitor_tls_context *context, bool server, char fault[KEY_FAULT_BYTES])
+static bool parse(char *rest, const char *paths[TLS_FILES], bool server,
+                  char fault[KEY_FAULT_BYTES])
 {
 	const int count = server ? TLS_FILES : TLS_KEYS;
-	char *rest = context->query;
 
 	for (char *option; (option = strtok_r(rest, "&", &rest)) != NULL;) {
 		int i = 0;
 
-		while (i < count && strncmp(option, options[i], strlen(options[i])) != 0)
+		while (i < count && strncmp(option, tls_options[i], strlen(tls_options[i])) != 0)
 			i++;
 		if (i == count)
 			return refuse_option(option, "is not supported", server, fault);
-		if (context->paths[i] != NULL)
-			return refuse_option(options[i], "is repeated", server, fault);
-		context->paths[i] = option + strlen(options[i]);
-		if (context->paths[i][0] == '\0')
+		if (paths[i] != NULL)
+			return refuse_option(tls_options[i], "is repeated", server, fault);
+		paths[i] = option + strlen(tls_options[i]);
+		if (paths[i][0] == '\0')
 			return refuse_option(option, "names no file", server, fault);
 	}
 	for (int i = 0; i < TLS_KEYS; i++)
-		if (context->paths[i] == NULL)
-			return refuse_option(options[i], "is missing", server, fault);
+		if (paths[i] == NULL)
+			return refuse_option(tls_options[i], "is missing", server, fault);
 	return true;
-}
-
-/* OpenSSL would otherwise ask for the passphrase on the terminal. */
-static int refuse_passphrase(char *passphrase, int room_bytes, int writing, void *asked)
-{
-	(void)writing;
-	memset(passphrase, 0, (size_t)room_bytes);
-	*(bool *)asked = true;
-	return -1;
-}
-
-/* Returns NULL, or what is wrong with the ${file} at ${path}. */
-static const char *load_file(SSL_CTX *loaded, enum tls_file file, const char *path)
-{
-	struct stat status;
-	bool encrypted = false;
-	int result;
-
-	if (stat(path, &status) != 0 || eaccess(path, R_OK) != 0)
-		return strerror(errno);
-	if (!S_ISREG(status.st_mode)) /* a pipe could block, and cannot be read again */
-		return "it is not a regular file";
-	openssl.SSL_CTX_set_default_passwd_cb_userdata(loaded, &encrypted);
-	if (file == TLS_CA)
-		result = openssl.SSL_CTX_load_verify_file(loaded, path);
-	else if (file == TLS_CERT)
-		result = openssl.SSL_CTX_use_certificate_chain_file(loaded, path);
-	else
-		result = openssl.SSL_CTX_use_PrivateKey_file(loaded, path, SSL_FILETYPE_PEM) == 1 &&
-		         openssl.SSL_CTX_check_private_key(loaded) == 1;
-	openssl.SSL_CTX_set_default_passwd_cb_userdata(loaded, NULL);
-	if (result == 1)
-		return NULL;
-	if (encrypted)
-		return "the key is encrypted; remove its passphrase with openssl pkey";
-	result = ERR_GET_LIB(openssl.ERR_peek_error());
-	if (result == ERR_LIB_SYS)
-		return strerror(ERR_GET_REASON(openssl.ERR_peek_error()));
-	if (file == TLS_KEY)
-		return result == ERR_LIB_X509 || result == ERR_LIB_SSL
-		           ? "the key does not match the certificate in cert="
-		           : "it has no private key in PEM format";
-	return result == ERR_LIB_SSL ? dmonitor_openssl_reason()
-	                             : "it has no certificate in PEM format, or a damaged one";
-}
-
-static bool configure(SSL_CTX *loaded)
-{
-	/* Larger groups would let any peer occupy the server for many milliseconds. */
-	static char groups[] = "X25519:P-256";
-
-	openssl.SSL_CTX_set_verify(loaded, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, NULL);
-	openssl.SSL_CTX_set_default_passwd_cb(loaded, refuse_passphrase);
-	openssl.SSL_CTX_set_num_tickets(loaded, 0);
-	openssl.SSL_CTX_ctrl(loaded, SSL_CTRL_SET_SESS_CACHE_MODE, SSL_SESS_CACHE_OFF, NULL);
-	openssl.SSL_CTX_ctrl(loaded, SSL_CTRL_MODE,
-	                     SSL_MODE_RELEASE_BUFFERS | SSL_MODE_NO_AUTO_CHAIN, NULL);
-	/* An intermediate authority in ca= is trusted without its root. */
-	openssl.X509_STORE_set_flags(openssl.SSL_CTX_get_cert_store(loaded),
-	                             X509_V_FLAG_PARTIAL_CHAIN);
-	return openssl.SSL_CTX_ctrl(loaded, SSL_CTRL_SET_MIN_PROTO_VERSION, TLS1_3_VERSION, NULL) &&
-	       openssl.SSL_CTX_ctrl(loaded, SSL_CTRL_SET_GROUPS_LIST, 0, groups) &&
-	       openssl.SSL_CTX_set_ciphersuites(
-	           loaded,
-	           "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256");
-}
-
-static const char *locate(const struct dmonitor_tls_context *context, enum tls_file file,
-                          char room[LOCATION_BYTES])
-{
-	if (context->directory == NULL || context->paths[file][0] == '/')
-		return context->paths[file];
-	snprintf(room, LOCATION_BYTES, "%s/%s", context->directory, context->paths[file]);
-	return room;
-}
-
-/* Returns NULL, with a ${fault}, if the files cannot be used. */
-static SSL_CTX *load_files(const struct dmonitor_tls_context *context, char fault[KEY_FAULT_BYTES])
-{
-	SSL_CTX *loaded = openssl.SSL_CTX_new(openssl.TLS_method());
-	const char *cause = NULL;
-	char room[LOCATION_BYTES];
-
-	if (loaded == NULL || !configure(loaded)) {
-		cause = dmonitor_openssl_reason();
-		snprintf(fault, KEY_FAULT_BYTES, "cannot set up TLS: %s", cause);
-	}
-	for (enum tls_file file = 0; file < TLS_KEYS && cause == NULL; file++)
-		if ((cause = load_file(loaded, file, locate(context, file, room))) != NULL)
-			snprintf(fault, KEY_FAULT_BYTES, "cannot use %s%.300s: %s", options[file],
-			         context->paths[file], cause);
-	if (cause == NULL)
-		return loaded;
-	openssl.SSL_CTX_free(loaded);
-	return NULL;
-}
-
-/* A digest of the files' contents; 0 if one cannot be read. */
-static uint64_t digest_files(const struct dmonitor_tls_context *context)
-{
-	char room[LOCATION_BYTES];
-	uint64_t digest = 0;
-
-	for (enum tls_file file = 0; file < TLS_KEYS; file++) {
-		const char *path = locate(context, file, room);
-		struct stat status;
-		const int descriptor = stat(path, &status) == 0 && S_ISREG(status.st_mode)
-		                           ? open(path, O_RDONLY | O_CLOEXEC)
-		                           : -1;
-		ssize_t length;
-
-		if (descriptor < 0)
-			return 0;
-		while ((length = read(descriptor, room, sizeof(room))) > 0)
-			digest = dmonitor_digest(digest, room, (size_t)length);
-		close(descriptor);
-		explicit_bzero(room, sizeof(room));
-		if (length < 0)
-			return 0;
-	}
-	return digest;
-}
-
-/* Loading costs more than a handshake, so a process's clients share the latest result. */
-static SSL_CTX *load_or_share(const struct dmonitor_tls_context *context,
-                              char fault[KEY_FAULT_BYTES])
-{
-	static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
-	static SSL_CTX *latest;
-	static uint64_t latest_digest;
-	const uint64_t digest = digest_files(context);
-	SSL_CTX *loaded;
-
-	pthread_mutex_lock(&lock);
-	if (digest == 0 || digest != latest_digest) {
-		openssl.SSL_CTX_free(latest);
-		latest = load_files(context, fault);
-		latest_digest = latest == NULL ? 0 : digest;
-	}
-	loaded = latest;
-	if (loaded != NULL)
-		openssl.SSL_CTX_up_ref(loaded);
-	pthread_mutex_unlock(&lock);
-	return loaded;
-}
-
-bool dmonitor_tls_context_reload(struct dmonitor_tls_context *context, char fault[KEY_FAULT_BYTES])
-{
-	const char *failure = dmonitor_openssl_load();
-	SSL_CTX *loaded;
-
-	if (failure != NULL || !dmonitor_openssl_enter()) {
-		snprintf(fault, KEY_FAULT_BYTES, "%s",
-		         failure != NULL ? failure : "OpenSSL has been shut down");
-		return false;
-	}
-	openssl.ERR_clear_error();
-	loaded = context->server ? load_files(context, fault) : load_or_share(context, fault);
-	if (loaded != NULL) {
-		openssl.SSL_CTX_free(context->loaded); /* connections hold references */
-		context->loaded = loaded;
-	}
-	openssl.ERR_clear_error();
-	dmonitor_openssl_leave();
-	return loaded != NULL;
 }
 
 /* A client's program may change its working directory before it reconnects. */
@@ -227,40 +78,124 @@ static char *reachable_directory(void)
 	return NULL;
 }
 
+static void destroy(struct dmonitor_tls_context *context)
+{
+	DL_DELETE(contexts, context);
+	openssl.SSL_CTX_free(context->files.loaded);
+	openssl.SSL_CTX_free(context->accepted);
+	openssl.SSL_SESSION_free(context->ticket);
+	for (int i = 0; i < TLS_FILES; i++)
+		free(context->paths[i]);
+	free(context->directory);
+	free(context);
+}
+
+static bool same_path(const char *a, const char *b)
+{
+	return a == NULL || b == NULL ? a == b : strcmp(a, b) == 0;
+}
+
+static bool can_share(const struct dmonitor_tls_context *a, const struct dmonitor_tls_context *b)
+{
+	for (int i = 0; i < TLS_FILES; i++)
+		if (!same_path(a->paths[i], b->paths[i]))
+			return false;
+	return a->role == b->role && a->role != TLS_SERVER && same_path(a->directory, b->directory);
+}
+
+/* Put the context for ${paths} at the head of the list. */
+static int find_or_load(const char *const paths[TLS_FILES], enum tls_role role,
+                        char fault[KEY_FAULT_BYTES])
+{
+	struct dmonitor_tls_context *made = calloc(1, sizeof(*made)), *found = contexts;
+	int result = 0;
+
+	if (made == NULL)
+		return ENOMEM;
+	made->role = role;
+	for (int i = 0; i < TLS_FILES; i++) {
+		if (paths[i] != NULL && (made->paths[i] = strdup(paths[i])) == NULL)
+			result = ENOMEM;
+		if (paths[i] != NULL && paths[i][0] != '/' && role == TLS_CLIENT &&
+		    made->directory == NULL)
+			made->directory = reachable_directory();
+	}
+	while (found != NULL && !can_share(found, made))
+		found = found->next;
+	if (found != NULL) {
+		DL_DELETE(contexts, found);
+		DL_PREPEND(contexts, found);
+	} else if (result == 0 && !dmonitor_tls_update_files(made, fault)) {
+		result = EACCES;
+	}
+	DL_PREPEND(contexts, made);
+	if (result != 0 || found != NULL)
+		destroy(made);
+	return result;
+}
+
+int dmonitor_tls_context_of(const char *const paths[TLS_FILES], enum tls_role role,
+                            struct dmonitor_tls_context **context, char fault[KEY_FAULT_BYTES])
+{
+	const char *failure = dmonitor_openssl_load();
+
+	if (failure != NULL || !enter()) {
+		snprintf(fault, KEY_FAULT_BYTES, "%s",
+		         failure != NULL ? failure : "OpenSSL has been shut down");
+		return EACCES;
+	}
+	const int result = find_or_load(paths, role, fault);
+
+	if (result == 0) {
+		*context = contexts;
+		contexts->users++;
+	}
+	leave();
+	return result;
+}
+
 int dmonitor_tls_context_open(const char *query, bool server, struct dmonitor_tls_context **context,
                               char fault[KEY_FAULT_BYTES])
 {
-	const size_t query_bytes = strlen(query) + 1;
-	int result = 0;
+	const char *paths[TLS_FILES] = { NULL };
+	char *copy = strdup(query);
+	int result = copy == NULL ? ENOMEM : EINVAL;
 
-	*context = calloc(1, sizeof(**context) + query_bytes);
-	if (*context == NULL) {
+	if (copy != NULL && parse(copy, paths, server, fault))
+		result = dmonitor_tls_context_of(paths, server ? TLS_SERVER : TLS_CLIENT, context,
+		                                 fault);
+	if (result == ENOMEM)
 		snprintf(fault, KEY_FAULT_BYTES, "out of memory");
-		return ENOMEM;
-	}
-	memcpy((*context)->query, query, query_bytes);
-	(*context)->server = server;
-	(*context)->directory = server ? NULL : reachable_directory();
-	if (!parse(*context, server, fault))
-		result = EINVAL;
-	else if (!dmonitor_tls_context_reload(*context, fault))
-		result = EACCES;
-	if (result != 0)
-		dmonitor_tls_context_close(context);
+	free(copy);
 	return result;
 }
 
 void dmonitor_tls_context_close(struct dmonitor_tls_context **context)
 {
-	if (*context == NULL)
-		return;
-	if ((*context)->loaded != NULL && dmonitor_openssl_enter()) {
-		openssl.SSL_CTX_free((*context)->loaded);
-		dmonitor_openssl_leave();
+	struct dmonitor_tls_context *each, *next;
+	unsigned idle = 0;
+
+	if (*context != NULL && enter()) {
+		(*context)->users--;
+		DL_FOREACH_SAFE (contexts, each, next)
+			if (each->users == 0 &&
+			    (each->role != TLS_CLIENT || ++idle > IDLE_CONTEXTS))
+				destroy(each);
+		leave();
 	}
-	free((*context)->directory);
-	free(*context);
 	*context = NULL;
+}
+
+bool dmonitor_tls_context_reload(struct dmonitor_tls_context *context, char fault[KEY_FAULT_BYTES])
+{
+	bool loaded = false;
+
+	strcpy(fault, "OpenSSL has been shut down");
+	if (enter()) {
+		loaded = dmonitor_tls_update_files(context, fault);
+		leave();
+	}
+	return loaded;
 }
 
 const char *dmonitor_tls_context_path(const struct dmonitor_tls_context *context,
@@ -269,24 +204,147 @@ const char *dmonitor_tls_context_path(const struct dmonitor_tls_context *context
 	return context->paths[file];
 }
 
-const char *dmonitor_openssl_untimely(const SSL_CTX *loaded)
-{
-	const X509 *own = openssl.SSL_CTX_get0_certificate(loaded);
+/* ----- New connections ----- */
 
-	if (openssl.X509_cmp_current_time(openssl.X509_get0_notAfter(own)) < 0)
-		return "has expired";
-	return openssl.X509_cmp_current_time(openssl.X509_get0_notBefore(own)) > 0
-	           ? "is not yet valid"
-	           : NULL;
+/* The version whose certificate a client presents. It always trusts the current authorities. */
+static SSL_CTX *choose_version(struct dmonitor_tls_context *context)
+{
+	char unused[KEY_FAULT_BYTES];
+
+	dmonitor_tls_update_files(context, unused);
+	return context->accepted != NULL && dmonitor_clock_now_ns() < context->fallback_ns
+	           ? context->accepted
+	           : context->files.loaded;
 }
 
-const char *dmonitor_tls_context_untimely(const struct dmonitor_tls_context *context)
+/* A certificate has neither the zone of an IPv6 address nor a final dot. ${ssl} may be NULL. */
+static bool expect_host(X509_VERIFY_PARAM *rules, SSL *ssl, const char *given)
 {
-	const char *untimely = NULL;
+	unsigned char address[sizeof(struct in6_addr)];
+	char host[TLS_HOST_BYTES];
+	const bool ipv6 = strchr(given, ':') != NULL;
 
-	if (dmonitor_openssl_enter()) {
-		untimely = dmonitor_openssl_untimely(context->loaded);
-		dmonitor_openssl_leave();
+	snprintf(host, sizeof(host), "%.*s", (int)strcspn(given, ipv6 ? "%" : ""), given);
+	if (inet_pton(ipv6 ? AF_INET6 : AF_INET, host, address) == 1)
+		return openssl.X509_VERIFY_PARAM_set1_ip(rules, address, ipv6 ? 16 : 4) == 1;
+	/* To OpenSSL, an empty name means any host, and a leading dot any subdomain. */
+	if (host[0] == '\0' || host[0] == '.')
+		return false;
+	if (host[strlen(host) - 1] == '.')
+		host[strlen(host) - 1] = '\0';
+	if (ssl != NULL)
+		openssl.SSL_ctrl(ssl, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name,
+		                 host);
+	openssl.X509_VERIFY_PARAM_set_hostflags(rules, TLS_HOST_RULES);
+	return openssl.X509_VERIFY_PARAM_set1_host(rules, host, 0) == 1;
+}
+
+/* A resumed handshake does not verify the server, so the host must match and still be certified. */
+static void offer_ticket(struct dmonitor_tls *tls)
+{
+	const struct dmonitor_tls_context *context = tls->context;
+
+	if (context->ticket == NULL || strcmp(context->ticket_host, tls->host) != 0 ||
+	    dmonitor_clock_wall_ns() / DMONITOR_NS_PER_S >= context->ticket_until_s)
+		return;
+	SSL_SESSION *copy = openssl.SSL_SESSION_dup(context->ticket);
+
+	openssl.SSL_set_session(tls->ssl, copy);
+	openssl.SSL_SESSION_free(copy);
+	tls->until_s = context->ticket_until_s;
+}
+
+bool dmonitor_tls_create_ssl(struct dmonitor_tls *tls)
+{
+	struct dmonitor_tls_context *context = tls->context;
+
+	pthread_mutex_lock(&lock);
+	SSL_CTX *version = tls->host == NULL ? context->files.loaded : choose_version(context);
+	bool created = (tls->ssl = openssl.SSL_new(version)) != NULL;
+
+	if (created && tls->host != NULL) {
+		created = expect_host(openssl.SSL_get0_param(tls->ssl), tls->ssl, tls->host) &&
+		          openssl.SSL_ctrl(tls->ssl, SSL_CTRL_SET_VERIFY_CERT_STORE, 1,
+		                           openssl.SSL_CTX_get_cert_store(context->files.loaded));
+		offer_ticket(tls);
 	}
-	return untimely;
+	pthread_mutex_unlock(&lock);
+	return created;
+}
+
+bool dmonitor_tls_is_library(const char *ssl_version)
+{
+	return ssl_version != NULL && strncmp(ssl_version, "OpenSSL/", 8) == 0 &&
+	       dmonitor_openssl_load() == NULL &&
+	       strtoul(ssl_version + 8, NULL, 10) == openssl.OPENSSL_version_major();
+}
+
+const void *dmonitor_tls_context_apply(struct dmonitor_tls_context *context, void *ssl_ctx,
+                                       const char *host)
+{
+	STACK_OF(X509) *chain = NULL;
+
+	if (!enter())
+		return NULL;
+	SSL_CTX *version = choose_version(context);
+	X509 *own = openssl.SSL_CTX_get0_certificate(version);
+
+	openssl.SSL_CTX_ctrl(version, SSL_CTRL_GET_CHAIN_CERTS, 0, (void *)&chain);
+	if (context->paths[TLS_CA] != NULL) {
+		X509_STORE *store = openssl.SSL_CTX_get_cert_store(context->files.loaded);
+
+		openssl.SSL_CTX_ctrl(ssl_ctx, SSL_CTRL_SET_VERIFY_CERT_STORE, 1, store);
+		openssl.SSL_CTX_ctrl(ssl_ctx, SSL_CTRL_SET_CHAIN_CERT_STORE, 1, store);
+	}
+	if (!expect_host(openssl.SSL_CTX_get0_param(ssl_ctx), NULL, host) ||
+	    (own != NULL && !openssl.SSL_CTX_use_cert_and_key(
+	                        ssl_ctx, own, openssl.SSL_CTX_get0_privatekey(version), chain, 1)))
+		version = NULL;
+	leave();
+	return version;
+}
+
+/* ----- Their outcomes ----- */
+
+bool dmonitor_tls_context_report(struct dmonitor_tls_context *context, const void *version,
+                                 bool accepted)
+{
+	if (!enter())
+		return false;
+	SSL_CTX *current = context->files.loaded;
+	const bool has_other =
+	    version != current || (context->accepted != NULL && context->accepted != current);
+
+	if (!accepted) {
+		context->fallback_ns =
+		    version == current ? dmonitor_clock_now_ns() + FALLBACK_S * DMONITOR_NS_PER_S
+		                       : 0;
+	} else if (version == current && openssl.SSL_CTX_up_ref(current)) {
+		openssl.SSL_CTX_free(context->accepted);
+		context->accepted = current;
+	}
+	leave();
+	return has_other;
+}
+
+bool dmonitor_tls_report(struct dmonitor_tls *tls, bool accepted)
+{
+	struct dmonitor_tls_context *context = tls->context;
+
+	if (!enter())
+		return false;
+	const SSL_CTX *version = openssl.SSL_get_SSL_CTX(tls->ssl);
+
+	if (tls->host != NULL && version == context->files.loaded) {
+		openssl.SSL_SESSION_free(context->ticket);
+		context->ticket =
+		    accepted ? openssl.SSL_SESSION_dup(openssl.SSL_get_session(tls->ssl)) : NULL;
+		context->ticket_until_s =
+		    openssl.SSL_session_reused(tls->ssl)
+		        ? tls->until_s
+		        : dmonitor_tls_period(openssl.SSL_get0_verified_chain(tls->ssl)).until_s;
+		snprintf(context->ticket_host, sizeof(context->ticket_host), "%s", tls->host);
+	}
+	leave();
+	return dmonitor_tls_context_report(context, version, accepted);
 }

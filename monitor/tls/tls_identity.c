@@ -66,24 +66,17 @@ static bool digest_names(const X509_NAME *subject, const GENERAL_NAMES *names,
 	return encoded;
 }
 
-/* The handshake has verified the certificate only against the authorities of that time. */
+/* A full handshake has verified the certificate only against the authorities of that time, and a
+ * resumed one not at all. */
 static int verify_again(const struct dmonitor_tls *tls, X509 *certificate)
 {
-	X509_STORE_CTX *check;
-	int error = X509_V_ERR_OUT_OF_MEM;
+	struct tls_files check = { .loaded = tls->context->files.loaded, .verdict = X509_V_OK };
 
-	if (openssl.SSL_get_SSL_CTX(tls->ssl) == tls->context->loaded)
-		return X509_V_OK;
-	check = openssl.X509_STORE_CTX_new();
-	if (check != NULL &&
-	    openssl.X509_STORE_CTX_init(check, openssl.SSL_CTX_get_cert_store(tls->context->loaded),
-	                                certificate, openssl.SSL_get_peer_cert_chain(tls->ssl)) &&
-	    openssl.X509_STORE_CTX_set_default(check, "ssl_client"))
-		error = openssl.X509_verify_cert(check) == 1
-		            ? X509_V_OK
-		            : MAX(openssl.X509_STORE_CTX_get_error(check), X509_V_ERR_UNSPECIFIED);
-	openssl.X509_STORE_CTX_free(check);
-	return error;
+	if (openssl.SSL_get_SSL_CTX(tls->ssl) != check.loaded ||
+	    openssl.SSL_session_reused(tls->ssl))
+		dmonitor_tls_verify(&check, certificate, openssl.SSL_get_peer_cert_chain(tls->ssl),
+		                    false);
+	return check.verdict;
 }
 
 static bool identify(struct search *search, char key[KEY_TEXT_BYTES], char fault[KEY_FAULT_BYTES])
@@ -132,6 +125,7 @@ bool dmonitor_tls_identify(struct dmonitor_tls *tls, const struct keys *keys,
 		openssl.ERR_clear_error();
 		dmonitor_openssl_leave();
 	}
+	dmonitor_tls_report(tls, true); /* the client has accepted our certificate */
 	return admitted;
 }
 

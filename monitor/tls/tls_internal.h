@@ -11,25 +11,37 @@
 
 /* clang-format off */
 #define OPENSSL_FUNCTIONS(F) \
-	F(ASN1_STRING_to_UTF8) F(BIO_get_data) F(BIO_meth_new) F(BIO_meth_set_ctrl) \
-	F(BIO_meth_set_read) F(BIO_meth_set_write) F(BIO_new) F(BIO_set_data) F(BIO_set_flags) \
-	F(CRYPTO_free) F(ERR_clear_error) F(ERR_peek_error) F(ERR_reason_error_string) \
-	F(GENERAL_NAMES_free) F(OPENSSL_atexit) F(OPENSSL_init_ssl) F(OPENSSL_sk_num) \
-	F(OPENSSL_sk_value) F(SSL_CTX_ctrl) F(SSL_CTX_free) F(SSL_CTX_get0_certificate) \
-	F(SSL_CTX_get_cert_store) F(SSL_CTX_load_verify_file) F(SSL_CTX_new) \
-	F(SSL_CTX_check_private_key) F(SSL_CTX_set_ciphersuites) F(SSL_CTX_set_default_passwd_cb) \
-	F(SSL_CTX_set_default_passwd_cb_userdata) F(SSL_CTX_set_num_tickets) F(SSL_CTX_set_verify) \
-	F(SSL_CTX_use_PrivateKey_file) F(SSL_CTX_use_certificate_chain_file) F(SSL_ctrl) \
-	F(SSL_do_handshake) F(SSL_free) F(SSL_get0_peer_certificate) F(SSL_get_SSL_CTX) \
-	F(SSL_get_peer_cert_chain) F(SSL_get_shutdown) F(SSL_get_verify_result) F(SSL_new) \
-	F(SSL_pending) F(SSL_read_ex) F(SSL_rstate_string) F(SSL_set1_host) F(SSL_set_accept_state) \
-	F(SSL_set_bio) F(SSL_set_connect_state) F(SSL_write_ex) F(TLS_method) \
+	F(ASN1_STRING_get0_data) F(ASN1_STRING_length) F(ASN1_STRING_to_UTF8) \
+	F(ASN1_TIME_cmp_time_t) F(ASN1_TIME_to_tm) F(BIO_get_data) F(BIO_meth_new) \
+	F(BIO_meth_set_ctrl) F(BIO_meth_set_read) F(BIO_meth_set_write) F(BIO_new) F(BIO_s_mem) \
+	F(BIO_set_data) F(BIO_set_flags) F(CRYPTO_free) F(ERR_clear_error) F(ERR_peek_error) \
+	F(ERR_reason_error_string) F(GENERAL_NAMES_free) F(OPENSSL_init_crypto) \
+	F(OPENSSL_init_ssl) F(OPENSSL_sk_free) F(OPENSSL_sk_num) F(OPENSSL_sk_pop) \
+	F(OPENSSL_sk_value) F(OPENSSL_version_major) F(SSL_CTX_check_private_key) F(SSL_CTX_ctrl) \
+	F(SSL_CTX_free) F(SSL_CTX_get0_certificate) F(SSL_CTX_get0_param) \
+	F(SSL_CTX_get0_privatekey) F(SSL_CTX_get_cert_store) F(SSL_CTX_get_security_callback) \
+	F(SSL_CTX_load_verify_file) F(SSL_CTX_new) F(SSL_CTX_set_default_passwd_cb) \
+	F(SSL_CTX_set_default_passwd_cb_userdata) F(SSL_CTX_set_num_tickets) \
+	F(SSL_CTX_set_options) F(SSL_CTX_set_security_callback) F(SSL_CTX_set_session_id_context) \
+	F(SSL_CTX_set_timeout) F(SSL_CTX_set_verify) F(SSL_CTX_up_ref) \
+	F(SSL_CTX_use_PrivateKey_file) F(SSL_CTX_use_cert_and_key) \
+	F(SSL_CTX_use_certificate_chain_file) F(SSL_SESSION_dup) F(SSL_SESSION_free) \
+	F(SSL_connect) F(SSL_ctrl) F(SSL_do_handshake) F(SSL_free) F(SSL_get0_param) \
+	F(SSL_get0_peer_certificate) F(SSL_get0_verified_chain) F(SSL_get_SSL_CTX) \
+	F(SSL_get_certificate) F(SSL_get_error) F(SSL_get_peer_cert_chain) F(SSL_get_session) \
+	F(SSL_get_shutdown) F(SSL_get_verify_result) F(SSL_new) F(SSL_read_ex) \
+	F(SSL_rstate_string) F(SSL_session_reused) F(SSL_set_accept_state) F(SSL_set_bio) \
+	F(SSL_set_session) F(SSL_set_shutdown) F(SSL_write_ex) F(TLS_method) \
 	F(X509_NAME_ENTRY_get_data) F(X509_NAME_get0_der) F(X509_NAME_get_entry) \
-	F(X509_NAME_get_index_by_NID) F(X509_STORE_CTX_free) F(X509_STORE_CTX_get_error) \
-	F(X509_STORE_CTX_init) F(X509_STORE_CTX_new) F(X509_STORE_CTX_set_default) \
-	F(X509_STORE_set_flags) F(X509_cmp_current_time) F(X509_get0_notAfter) \
-	F(X509_get0_notBefore) F(X509_get_ext_d2i) F(X509_get_subject_name) F(X509_verify_cert) \
-	F(X509_verify_cert_error_string) F(i2d_GENERAL_NAMES) F(SSL_CTX_up_ref)
+	F(X509_NAME_get_index_by_NID) F(X509_STORE_CTX_free) F(X509_STORE_CTX_get0_chain) \
+	F(X509_STORE_CTX_get_error) F(X509_STORE_CTX_get_num_untrusted) F(X509_STORE_CTX_init) \
+	F(X509_STORE_CTX_new) F(X509_STORE_CTX_set_default) F(X509_STORE_CTX_set_error) \
+	F(X509_STORE_get1_all_certs) F(X509_STORE_set_flags) F(X509_STORE_set_verify_cb) \
+	F(X509_VERIFY_PARAM_set1_host) F(X509_VERIFY_PARAM_set1_ip) \
+	F(X509_VERIFY_PARAM_set_hostflags) F(X509_check_host) F(X509_check_ip) \
+	F(X509_check_purpose) F(X509_free) F(X509_get0_notAfter) F(X509_get0_notBefore) \
+	F(X509_get_ext_d2i) F(X509_get_subject_name) F(X509_verify_cert) \
+	F(X509_verify_cert_error_string) F(i2d_GENERAL_NAMES)
 /* clang-format on */
 
 extern struct dmonitor_openssl {
@@ -52,20 +64,64 @@ const char *dmonitor_openssl_reason(void);
 /* What the verification ${error} says about a certificate, such as "has expired". */
 const char *dmonitor_openssl_verdict(long error);
 
-/* As dmonitor_tls_context_untimely(). */
-const char *dmonitor_openssl_untimely(const SSL_CTX *loaded);
+/* ----- tls_files.c ----- */
+
+/* A period of validity, in Unix time. */
+struct tls_period {
+	int64_t from_s, until_s;
+};
+
+/* One version of a context's files. */
+struct tls_files {
+	SSL_CTX *loaded;
+	struct tls_period valid; /* of our chain and of ca= */
+	int verdict;             /* on our chain by ca=, which need not contain its authority */
+	int chain_length;        /* without the certificates from ca= */
+};
+
+/* The period in which all certificates of ${chain} are valid. */
+struct tls_period dmonitor_tls_period(const STACK_OF(X509) * chain);
+
+/* Verify a ${server}'s or client's ${certificate} against ${files}->loaded, and describe its chain
+ * in the other members. */
+void dmonitor_tls_verify(struct tls_files *files, X509 *certificate, STACK_OF(X509) * intermediates,
+                         bool server);
+
+/* Replace ${context}->files if the files have changed and are fit for use. */
+bool dmonitor_tls_update_files(struct dmonitor_tls_context *context, char fault[KEY_FAULT_BYTES]);
+
+/* ----- tls_context.c ----- */
+
+/* Set ${tls}->ssl, or return false. */
+bool dmonitor_tls_create_ssl(struct dmonitor_tls *tls);
+
+enum { TLS_HOST_BYTES = 256 };
+enum {
+	TLS_HOST_RULES = X509_CHECK_FLAG_NEVER_CHECK_SUBJECT | X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS
+};
+
+static const char *const tls_options[TLS_FILES] = { "ca=", "cert=", "key=", "keys=" };
 
 struct dmonitor_tls_context {
-	SSL_CTX *loaded;
-	bool server;
+	struct dmonitor_tls_context *prev, *next;
+	unsigned users;
+	enum tls_role role;
+	char *paths[TLS_FILES];
 	char *directory; /* from which relative paths start; NULL: the working directory */
-	const char *paths[TLS_FILES]; /* point into the query */
-	char query[];
+	struct tls_files files;
+	uint64_t digest;     /* of the files that were read last, even if they were unfit */
+	int64_t retry_ns;    /* when to load files with that digest again */
+	SSL_CTX *accepted;   /* the latest version that a peer has accepted, or NULL */
+	int64_t fallback_ns; /* until then, a client presents that version's certificate */
+	SSL_SESSION *ticket; /* resumes a handshake that used the current files, or NULL */
+	char ticket_host[TLS_HOST_BYTES];
+	int64_t ticket_until_s; /* when that host's certificate expires */
 };
 
 struct dmonitor_tls {
 	SSL *ssl;
-	const struct dmonitor_tls_context *context;
+	struct dmonitor_tls_context *context;
+	int64_t until_s;            /* the ticket_until_s of the ticket that it offered */
 	const char *host;           /* NULL on a server */
 	const unsigned char *input; /* during dmonitor_tls_decrypt(): the bytes not yet consumed */
 	size_t input_bytes, pending_bytes;

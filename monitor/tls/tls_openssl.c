@@ -5,8 +5,6 @@
 #include <pthread.h>
 #include <string.h>
 
-#define LIBRARY "libssl.so.3"
-
 struct dmonitor_openssl dmonitor_openssl;
 
 /* Held for reading during calls. A child would otherwise inherit OpenSSL's internal locks from a
@@ -30,7 +28,7 @@ static void in_child(void)
 	calls = (pthread_rwlock_t)PTHREAD_RWLOCK_WRITER_NONRECURSIVE_INITIALIZER_NP;
 }
 
-/* If the program initialised OpenSSL first, exit() frees it while other threads still run. */
+/* If the program initialised OpenSSL 3 first, exit() frees it while other threads still run. */
 static void note_shutdown(void)
 {
 	exclude_calls();
@@ -47,26 +45,59 @@ bool dmonitor_openssl_enter(void)
 	return false;
 }
 
-static bool find_functions(void *library)
-{
 #define OPENSSL_ROW(name) { #name, &openssl.name },
-	static const struct {
-		const char *name;
-		void *pointer;
-	} functions[] = { OPENSSL_FUNCTIONS(OPENSSL_ROW) };
+static const struct {
+	const char *name;
+	void *pointer;
+} functions[] = { OPENSSL_FUNCTIONS(OPENSSL_ROW) };
+enum { FUNCTIONS = sizeof(functions) / sizeof(functions[0]) };
 
-	for (size_t i = 0; i < sizeof(functions) / sizeof(functions[0]); i++) {
-		const void *function = dlsym(library, functions[i].name);
+static bool find(void *library, const char *name, void *pointer)
+{
+	const void *function = dlsym(library, name);
 
-		if (function == NULL)
-			return false;
-		memcpy(functions[i].pointer, (const void *)&function, sizeof(function));
-	}
-	return true;
+	memcpy(pointer, (const void *)&function, sizeof(function));
+	return function != NULL;
+}
+
+/* RTLD_DEEPBIND keeps libssl from calling an OpenSSL that the program exports. It also bypasses an
+ * interposed malloc(), so it is used only then. Sanitizers reject it in dlopen(). */
+static void *open_library(const char *name)
+{
+	bool exported = dlsym(RTLD_DEFAULT, "EVP_MD_CTX_new") != NULL;
+
+	for (size_t i = 0; i < FUNCTIONS && !exported; i++)
+		exported = dlsym(RTLD_DEFAULT, functions[i].name) != NULL;
+	void *library =
+	    exported ? dlmopen(LM_ID_BASE, name, RTLD_NOW | RTLD_DEEPBIND) : dlopen(name, RTLD_NOW);
+
+	for (size_t i = 0; i < FUNCTIONS && library != NULL; i++)
+		if (!find(library, functions[i].name, functions[i].pointer))
+			return NULL;
+	return library;
+}
+
+/* Returns "", or the cause of a failure. */
+static const char *initialise(void *library)
+{
+	int (*at_exit)(void (*)(void));
+
+	openssl.OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, NULL);
+	/* This error arrives in the libcrypto that libssl is bound to. */
+	openssl.SSL_CTX_new(NULL);
+	if (openssl.ERR_peek_error() == 0)
+		return "cannot use TLS: another library has bound libssl to the OpenSSL that this "
+		       "program exports; connect before that library is loaded";
+	openssl.ERR_clear_error();
+	if (!openssl.OPENSSL_init_ssl(0, NULL) ||
+	    (find(library, "OPENSSL_atexit", (void *)&at_exit) && !at_exit(note_shutdown)))
+		return "cannot initialise OpenSSL; check its configuration file";
+	return "";
 }
 
 static void load(void)
 {
+	static const char *const names[] = { "libssl.so.3", "libssl.so.4" };
 	static bool watches_forks; /* a child repeats a load that was under way in its parent */
 	void *library;
 
@@ -74,14 +105,15 @@ static void load(void)
 		pthread_atfork(exclude_calls, dmonitor_openssl_leave, in_child);
 	watches_forks = true;
 	pthread_rwlock_rdlock(&calls);
-	library = dlopen(LIBRARY, RTLD_NOW | RTLD_LOCAL);
-	if (library == NULL || !find_functions(library))
+	library = open_library(names[OPENSSL_VERSION_MAJOR > 3]);
+	if (library == NULL) {
 		snprintf(failure, sizeof(failure),
-		         "tls+tcp:// requires OpenSSL 3 (on Debian, the package libssl3): %s",
+		         "tls+tcp:// requires OpenSSL 3 or 4 (on Debian, the package libssl3): %s",
 		         dlerror());
-	else if (!openssl.OPENSSL_init_ssl(OPENSSL_INIT_NO_ATEXIT, NULL) ||
-	         !openssl.OPENSSL_atexit(note_shutdown))
-		snprintf(failure, sizeof(failure), "cannot initialise OpenSSL");
+		library = open_library(names[OPENSSL_VERSION_MAJOR == 3]);
+	}
+	if (library != NULL)
+		snprintf(failure, sizeof(failure), "%s", initialise(library));
 	dmonitor_openssl_leave();
 }
 
@@ -114,6 +146,8 @@ const char *dmonitor_openssl_verdict(long error)
 	case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
 	case X509_V_ERR_CERT_SIGNATURE_FAILURE:
 		return "unknown authority; its issuer is not in ca=, or an intermediate is missing";
+	case X509_V_ERR_CERT_REVOKED:
+		return "it has been revoked (or the certificate of its authority has)";
 	case X509_V_ERR_INVALID_PURPOSE:
 		return "wrong usage; a server needs serverAuth, and a client clientAuth";
 	default:

@@ -15,14 +15,15 @@
 #include "monitor/base/clock.h"
 #include "monitor/wire/endpoint.h"
 #include "listener.h"
+#include "refusal.h"
 #include "server_log.h"
 
 /* New connections have a fifth of the time, so that who is there is served while others come. Of
  * each it is counted beforehand what its handshake and its end will take. */
 enum { ACCEPTED_AT_ONCE = 32, ACCEPTED_UNTHROTTLED = 1024 };
-/* A TLS handshake takes about 1 ms, and is charged when it happens. */
+/* A TLS handshake takes 1 ms, or 6 ms with RSA-4096, and is charged when it happens. */
 enum { TLS_AT_ONCE = 8 };
-#define CREDIT_NS         (4 * DMONITOR_NS_PER_MS)
+#define CREDIT_NS         (50 * DMONITOR_NS_PER_MS)
 #define CREDIT_SPAN_NS    (5 * DMONITOR_NS_PER_S)
 #define HANDSHAKE_COST_NS INT64_C(50000)
 static const struct budget_terms terms_of_accepting = { .divisor = 5,
@@ -34,8 +35,8 @@ struct listener {
 	bool listening;
 	int error; /* of the last attempt to reopen it */
 	struct listener_address address;
-	const struct dmonitor_tls_context *tls; /* NULL: not a TLS endpoint */
-	char zeromq_name[ZEROMQ_NAME_BYTES];    /* "": libzmq does not own the socket */
+	struct dmonitor_tls_context *tls;    /* NULL: not a TLS endpoint */
+	char zeromq_name[ZEROMQ_NAME_BYTES]; /* "": libzmq does not own the socket */
 	char endpoint[];
 };
 
@@ -56,7 +57,7 @@ static int attach(struct dmonitor_transport *transport, struct listener *listene
 }
 
 int dmonitor_transport_bind(struct dmonitor_transport *transport, const char *endpoint,
-                            const struct dmonitor_tls_context *tls, char *bound, size_t room_bytes)
+                            struct dmonitor_tls_context *tls, char *bound, size_t room_bytes)
 {
 	const size_t endpoint_bytes = strlen(endpoint) + 1;
 	struct listener *made = calloc(1, sizeof(*made) + endpoint_bytes);
@@ -93,14 +94,17 @@ void accepting_free(struct dmonitor_transport *transport)
 /* ----- Accepting ----- */
 
 /* No descriptor is left for who is there: it is let in with the spare one, and out again. */
-static void turn_away(struct dmonitor_transport *transport, int listener)
+static void turn_away(struct dmonitor_transport *transport, const struct listener *listener)
 {
 	int descriptor;
 
 	close(transport->spare);
-	descriptor = listener_accept(listener);
-	if (descriptor >= 0)
+	descriptor = listener_accept(listener->source.descriptor);
+	if (descriptor >= 0) {
+		refusal_log(REFUSAL_DESCRIPTORS, descriptor);
+		refusal_send_limit(descriptor, listener->tls != NULL);
 		close(descriptor);
+	}
 	transport->spare = open("/dev/null", O_RDONLY | O_CLOEXEC);
 }
 
@@ -171,7 +175,7 @@ void accepting_take(struct dmonitor_transport *transport, const struct source *s
 			cost_ns += HANDSHAKE_COST_NS;
 	}
 	if (error == EMFILE || error == ENFILE)
-		turn_away(transport, source->descriptor);
+		turn_away(transport, listener);
 	accepting_charge(transport, dmonitor_clock_cpu_ns(0) - begin_cpu_ns + cost_ns);
 	if (error == ENOMEM || error == ENOBUFS ||
 	    !budget_allows(&transport->accepting, terms_of_accepting, now_ns)) {

@@ -22,6 +22,9 @@
 #define HANDSHAKE_NS (2 * DMONITOR_NS_PER_S)
 #define FAREWELL_NS  (500 * DMONITOR_NS_PER_MS)
 
+/* A peer of libzmq that was never served only needs time to complete its handshake. */
+#define UNSERVED_NS (50 * DMONITOR_NS_PER_MS)
+
 /* How long who makes no sense waits for its end. */
 #define PUT_OFF_NS (400 * DMONITOR_NS_PER_MS)
 
@@ -149,6 +152,8 @@ void peers_let_go(struct dmonitor_transport *transport, struct peer *peer)
 	if (peer->gone)
 		return;
 	peers_leave_turns(transport, peer);
+	if (peer->gate.refused >= transport->gate.limits.refused)
+		refusal_log(REFUSAL_ERRORS, peer->stream.queues);
 	accepting_expect_return(transport, peer);
 	gate_close(&transport->gate, &peer->gate);
 	transport->held_up -= peer->until_ns != 0;
@@ -182,7 +187,10 @@ void peers_say_farewell(struct dmonitor_transport *transport, struct peer *peer)
 	stream_flush(&peer->stream);
 	stream_stop(&peer->stream);
 	shutdown(peer->source.descriptor, SHUT_WR);
-	peer->until_ns = dmonitor_clock_now_ns() + FAREWELL_NS;
+	peer->until_ns =
+	    dmonitor_clock_now_ns() +
+	    (peer->stream.zeromq != NULL && peer->stream.message_bytes == 0 ? UNSERVED_NS
+	                                                                    : FAREWELL_NS);
 	peer->blocked = false;
 	watch_peer(transport, peer);
 	if (transport->look_ns == INT64_MAX)
@@ -201,8 +209,7 @@ void peers_hear_out(struct dmonitor_transport *transport, struct peer *peer)
 /* ----- Coming ----- */
 
 struct peer *peers_add(struct dmonitor_transport *transport, int descriptor,
-                       struct zeromq_link *zeromq, const struct dmonitor_tls_context *tls,
-                       int64_t now_ns)
+                       struct zeromq_link *zeromq, struct dmonitor_tls_context *tls, int64_t now_ns)
 {
 	struct peer *peer = calloc(1, sizeof(*peer));
 	struct gate_entry *surplus;
@@ -225,8 +232,14 @@ struct peer *peers_add(struct dmonitor_transport *transport, int descriptor,
 		goto err1;
 	peers_note_unsent(transport, peer);
 	surplus = gate_open(&transport->gate, &peer->gate, now_ns);
-	if (surplus != NULL)
+	if (surplus == &peer->gate && zeromq == NULL) {
+		dmonitor_bytes_forget(&peer->stream.out); /* the usual greeting */
+		refusal_send_limit(descriptor, tls != NULL);
+	}
+	if (surplus != NULL) {
+		refusal_log(REFUSAL_CONNECTIONS, peer_of(surplus)->stream.queues);
 		peers_let_go(transport, peer_of(surplus));
+	}
 	if (transport->look_ns > now_ns + LOOK_NS)
 		transport->look_ns = now_ns + LOOK_NS;
 	return peer;
@@ -428,7 +441,10 @@ void peers_look(struct dmonitor_transport *transport, int64_t now_ns)
 
 bool peers_keeps_too_much(const struct dmonitor_transport *transport, const struct peer *peer)
 {
-	return stream_kept(&peer->stream) > (size_t)transport->gate.limits.unread_kib * 1024;
+	if (stream_kept(&peer->stream) <= (size_t)transport->gate.limits.unread_kib * 1024)
+		return false;
+	refusal_log(REFUSAL_UNREAD, peer->stream.queues);
+	return true;
 }
 
 /* Too much is kept of messages that are not complete: the one with most goes. */

@@ -112,7 +112,7 @@ void peers_close(struct dmonitor_transport *transport, struct peer *peer);
 
 /* A connection has come, as in stream_open(): NULL: out of memory. */
 struct peer *peers_add(struct dmonitor_transport *transport, int descriptor,
-                       struct zeromq_link *zeromq, const struct dmonitor_tls_context *tls,
+                       struct zeromq_link *zeromq, struct dmonitor_tls_context *tls,
                        int64_t now_ns);
 
 /* Check the certificate of the TLS client ${peer}, and note its key. False: the peer must go. */
@@ -132,7 +132,8 @@ void peers_note_incomplete(struct dmonitor_transport *transport, struct peer *pe
 /* Look at who may have to go, or to go on. */
 void peers_look(struct dmonitor_transport *transport, int64_t now_ns);
 
-/* Whether more is kept of ${peer} than may be; see that not too much is of all together. */
+/* Whether more is kept of ${peer} than may be, which is logged; see that not too much is of all
+ * together. */
 bool peers_keeps_too_much(const struct dmonitor_transport *transport, const struct peer *peer);
 void peers_look_at_kept(struct dmonitor_transport *transport);
 

@@ -6,6 +6,8 @@
 #include "monitor/base/clock.h"
 #include "monitor/wire/endpoint.h"
 #include "monitor/wire/wire_text.h"
+#include "monitor/wire/zmtp.h"
+#include "monitor/tls/tls.h"
 #include "server_log.h"
 
 #define QUIET_NS (10 * DMONITOR_NS_PER_S)
@@ -30,6 +32,11 @@ void refusal_log(enum refusal reason, int descriptor)
 		                      "CURVE, and all others NULL",
 		[REFUSAL_SOCKET_TYPE] = "uses the wrong socket type; use REQ or DEALER",
 		[REFUSAL_TLS] = "uses TLS, which requires a tls+tcp:// endpoint",
+		[REFUSAL_CONNECTIONS] = "exceeds the connection limit; raise --max-connections",
+		[REFUSAL_DESCRIPTORS] =
+		    "exceeds the limit on file descriptors; raise ulimit -n or LimitNOFILE",
+		[REFUSAL_ERRORS] = "has sent too many invalid requests in a row (--max-refused)",
+		[REFUSAL_UNREAD] = "has sent an incomplete message that exceeds --max-unread-kib",
 	};
 	static int64_t next_ns[REFUSALS];
 	const int64_t now_ns = dmonitor_clock_now_ns();
@@ -42,6 +49,16 @@ void refusal_log(enum refusal reason, int descriptor)
 		server_log(LOG_WARNS, "connection refused: the peer at %s %s", peer, texts[reason]);
 	else
 		server_log(LOG_WARNS, "connection refused: a peer %s", texts[reason]);
+}
+
+void refusal_send_limit(int descriptor, bool tls)
+{
+	unsigned char greeting[ZMTP_GREETING_BYTES];
+
+	zmtp_write_greeting(greeting);
+	greeting[ZMTP_LIMIT_FLAG] = 1;
+	send(descriptor, tls ? (const void *)TLS_LIMIT_ALERT : greeting,
+	     tls ? sizeof(TLS_LIMIT_ALERT) - 1 : sizeof(greeting), MSG_NOSIGNAL | MSG_DONTWAIT);
 }
 
 void refusal_log_tls(const char *fault, int descriptor)

@@ -1,8 +1,21 @@
-/* refusal.h: log entries for peers whose ZMTP handshake the server refuses. */
+/* refusal.h: reports why the server refuses a connection. */
 #ifndef DMONITOR_REFUSAL_H
 #define DMONITOR_REFUSAL_H
 
-enum refusal { REFUSAL_VERSION, REFUSAL_MECHANISM, REFUSAL_SOCKET_TYPE, REFUSAL_TLS, REFUSALS };
+#include <stdbool.h>
+
+enum refusal {
+	REFUSAL_VERSION,
+	REFUSAL_MECHANISM,
+	REFUSAL_SOCKET_TYPE,
+	REFUSAL_TLS,
+	REFUSAL_CONNECTIONS,
+	REFUSAL_DESCRIPTORS,
+
+	REFUSAL_ERRORS,
+	REFUSAL_UNREAD,
+	REFUSALS
+};
 
 /* Log why the peer of the socket ${descriptor} is refused; -1: the socket is closed already. Such
  * peers reconnect for ever, so each ${reason} is logged at most once in 10 s. */
@@ -10,5 +23,9 @@ void refusal_log(enum refusal reason, int descriptor);
 
 /* Log the ${fault} of a TLS connection, likewise. */
 void refusal_log_tls(const char *fault, int descriptor);
+
+/* Report the connection limit on a new socket. Clients would take a ZMTP ERROR or a fatal alert as
+ * final, and lose their sessions. */
+void refusal_send_limit(int descriptor, bool tls);
 
 #endif

@@ -85,7 +85,7 @@ const char *dmonitor_transport_address(const struct dmonitor_transport *transpor
 /* Listen at ${endpoint}, as listener_open() does. A CURVE endpoint needs the keys before, and a TLS
  * endpoint a context ${tls} that outlives the transport. */
 int dmonitor_transport_bind(struct dmonitor_transport *transport, const char *endpoint,
-                            const struct dmonitor_tls_context *tls, char *bound, size_t room_bytes);
+                            struct dmonitor_tls_context *tls, char *bound, size_t room_bytes);
 
 /**
  * dmonitor_transport_next(transport, deadline_ns, arrival):

@@ -78,7 +78,7 @@ enum {
 	HANDSHAKE_FAILURES = ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL |
 	                     ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL | ZMQ_EVENT_HANDSHAKE_FAILED_AUTH,
 	WATCHED_EVENTS = ZMQ_EVENT_ACCEPTED | ZMQ_EVENT_DISCONNECTED | ZMQ_EVENT_CONNECT_RETRIED |
-	                 ZMQ_EVENT_CLOSED | HANDSHAKE_FAILURES
+	                 ZMQ_EVENT_CLOSED | ZMQ_EVENT_ACCEPT_FAILED | HANDSHAKE_FAILURES
 };
 
 /* The frames of a ZAP request as a ROUTER receives them. The reply repeats those before ZAP_DOMAIN.
@@ -395,6 +395,9 @@ static void take_events(struct dmonitor_transport *transport)
 			                event.kind == ZMQ_EVENT_ACCEPTED);
 		else if (event.kind == ZMQ_EVENT_CLOSED && (int)event.value == zeromq->unbinding)
 			zeromq->unbinding = -1;
+		else if (event.kind == ZMQ_EVENT_ACCEPT_FAILED &&
+		         (event.value == EMFILE || event.value == ENFILE))
+			refusal_log(REFUSAL_DESCRIPTORS, -1);
 		else if (event.kind == ZMQ_EVENT_CONNECT_RETRIED)
 			zeromq->barrier_passed = true;
 		else if (event.kind == ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL &&

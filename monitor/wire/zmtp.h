@@ -12,6 +12,7 @@
 
 enum {
 	ZMTP_GREETING_BYTES = 64,
+	ZMTP_LIMIT_FLAG = 63,     /* this byte of the greeting is 1 at the connection limit */
 	ZMTP_HEAD_BYTES = 9,      /* of a frame, at most */
 	ZMTP_COMMAND_BYTES = 512, /* room for any command that is written here, or for a reason */
 	ZMTP_PONG_BYTES = 32      /* room for any answer to a PING */

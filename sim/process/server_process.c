@@ -111,7 +111,12 @@ static _Noreturn void be_server(char *const *arguments, int output_fd, int troub
 {
 	int trouble;
 	ssize_t written;
+	bool curve = false;
 
+	for (char *const *word = arguments; *word != NULL; word++)
+		curve |= strstr(*word, "curve+") != NULL;
+	if (!curve) /* the key file of another server would lock the workers out */
+		unsetenv("DMONITOR_KEYS");
 	setsid();
 	/* A stalled server must still act on SIGTERM. It gets SIGCONT when its output's reader
 	 * exits. */

@@ -13,6 +13,7 @@ sys.dont_write_bytecode = True
 
 from clients import Copy, Polling, writing
 from etcds import Etcd, encode, need_etcd
+from relay import Relay
 from runner import main, same, until
 from serving import with_server
 from test_etcd import dmonitor, through
@@ -206,6 +207,38 @@ def test_certificate_errors_are_named_and_replaced_files_are_read(server):
         etcd.serves(0)
         etcd.start(1, environment={"ETCDCTL_CACERT": "trusted"})
         etcd.logs(1, "client certificate is missing or refused")
+
+
+def test_bad_replacements_are_not_used_and_a_common_name_is_not_a_host(server):
+    os.chdir(server.folder)
+    certificate("ca", "/O=ca")
+    certificate("other", "/O=other")
+    for name in "member", "client":
+        issue(name, "ca")
+    shutil.copy("ca", "trusted")
+    credentials = {"ETCDCTL_CACERT": "trusted", "ETCDCTL_CERT": "client", "ETCDCTL_KEY": "client.key"}
+    with Etcd(encrypted=True) as etcd:
+        def restart_member():
+            etcd.members[0].kill()
+            etcd.members[0].wait()
+            etcd.start_member(0)
+
+        etcd.commands[0] += "--cert-file member --key-file member.key --client-cert-auth --trusted-ca-file ca".split()
+        restart_member()
+        relay = Relay(f"etcds://127.0.0.1:{etcd.encrypted}")
+        etcd.journal = relay.endpoint + "/test"
+        etcd.start(0, environment=credentials)
+        etcd.serves(0)
+        for damage in (lambda: shutil.copy("other.key", "client.key"), lambda: issue("client", "ca", days=-1),
+                       lambda: issue("client", "other"), lambda: os.truncate("trusted", 100), lambda: os.remove("client")):
+            damage()
+            relay.reset()
+            dmonitor.WorkQueue(name="q", server=etcd.sockets[0]).put("item", timeout=10)
+        subprocess.run("openssl req -x509 -key member.key -subj /CN=localhost -out member".split(), check=True)
+        restart_member()
+        etcd.journal = f"etcds://localhost:{etcd.encrypted}/test"
+        etcd.start(1, environment={"ETCDCTL_CACERT": "member"})
+        etcd.logs(1, "wrong host name")
 
 
 def test_no_variable_is_ignored_silently(_):

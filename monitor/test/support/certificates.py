@@ -1,4 +1,5 @@
 """Good and bad certificates, a TLS server that uses them, and a client that needs only Python's `ssl` module."""
+import fcntl
 import json
 import os
 import shutil
@@ -9,7 +10,7 @@ import struct
 import subprocess
 
 from programs import with_programs
-from runner import SCRATCH, until
+from runner import SCRATCH, same, until
 
 CONFIG = """[ca]
 default_ca = any
@@ -26,7 +27,7 @@ policy = policy
 commonName = supplied
 """
 HERE = "subjectAltName=DNS:localhost,IP:127.0.0.1,IP:::1"
-AUTHORITY = "basicConstraints=critical,CA:TRUE", "keyUsage=keyCertSign"
+AUTHORITY = "basicConstraints=critical,CA:TRUE", "keyUsage=keyCertSign,cRLSign"
 LONG_URI = "spiffe://example.org/" + "x" * 200
 GREETING = b"\xff" + bytes(8) + b"\x7f\3\1" + b"NULL".ljust(52, b"\0")
 READY = b"\4\x1c\5READY\x0bSocket-Type\0\0\0\6DEALER"
@@ -41,6 +42,17 @@ def issue(file, *extensions, name=None, by="ca", dates=""):
             "request", "-subj", f"/CN={name or file}", *(word for each in extensions for word in ("-addext", each)))
     openssl("ca", "-batch", "-notext", "-config", "config", "-in", "request", "-out", file + ".pem", "-keyfile", by + ".key",
             *(["-selfsign"] if by == file else ["-cert", by + ".pem"]), *dates.split())
+
+
+def issue_now(file, *extensions, **how):
+    """Issue a certificate during a test, into the current directory. Tests take turns with the authority's database."""
+    with open(os.path.join(SCRATCH, "config"), encoding="ascii") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        issue(os.path.abspath(file), *extensions, **{"name": file, **how})
+
+
+def contains(text, *needles):
+    same([needle for needle in needles if needle not in text], [], text)
 
 
 def concatenate(target, *files, folder=SCRATCH):
@@ -132,15 +144,16 @@ def message(request):
 class Client:
     """Follows docs/protocol.md."""
 
-    def __init__(self, server, name, segment_bytes=0):
-        self.socket = context_of(name).wrap_socket(socket.socket(), server_hostname="localhost")
+    def __init__(self, server, name, segment_bytes=0, resumes=None):
+        context, session = (resumes.socket.context, resumes.socket.session) if resumes else (context_of(name), None)
+        self.socket = context.wrap_socket(socket.socket(), server_hostname="localhost", session=session)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_MAXSEG, segment_bytes)
         self.socket.settimeout(20)
         self.socket.connect(server.address)
         self.input = self.socket.makefile("rb")
         self.socket.sendall(GREETING + READY)
         self.input.read(len(GREETING))
-        self.frame()
+        self.command = self.frame()[1]
 
     def frame(self):
         if not (flags := self.input.read(1)):

@@ -13,18 +13,14 @@ import sys
 
 sys.dont_write_bytecode = True
 
-from certificates import (GREETING, LONG_URI, READY, Client, Server, context_of, files, make_certificates, message, permit,
-                          replace, with_certificates)
+from certificates import (GREETING, LONG_URI, READY, Client, Server, contains, context_of, files, issue_now, make_certificates,
+                          message, permit, replace, with_certificates)
 from etcds import free_ports
 from runner import BUILD, ROOT, WRAPPED, Skip, main, process_state, rerun_under, same, true, until
 
 REMOTE = "192.0.2.1"
 ISOLATED = ["unshare", "--net", *(["--map-root-user"] if os.geteuid() != 0 else []), "sh", "-c",
             f'ip link set lo up && ip address add {REMOTE}/32 dev lo && exec "$@"', "sh"]
-
-
-def contains(text, *needles):
-    same([needle for needle in needles if needle not in text], [], text)
 
 
 def refused(programs, endpoint, *needles):
@@ -41,7 +37,6 @@ def test_a_client_needs_only_the_ssl_module(programs):
     same(client.socket.version(), "TLSv1.3")
     session = client.hello()["session"]
     same(client.ask("ENTER", session=session, seq=1, monitor_name="m")["status"], "granted")
-    same(client.socket.session.has_ticket, False)
     contains(server.command("bob", "clients"), " ann ")
     contains(server.command("bob", "evict", "one", status=1), "no permission for EVICT")
     client.socket.sendall(message({"action": "STATUS"}) * 3)
@@ -119,8 +114,76 @@ def test_no_endpoint_is_left_open(programs):
     contains(programs.run("monitor_server", "--bind", tls + "&keys=", status=1), "names no file")
 
 
+def test_the_key_file_in_the_environment_applies(programs):
+    Server(programs).logs("DMONITOR_KEYS names a client's key file")
+    permit("cert ann put=q", f"user {os.geteuid()} see=*")
+    programs.environment["DMONITOR_KEYS"] = "list"
+    for options in [], ["--bind", "ipc://guarded?keys=list"]:
+        server = Server(programs, *options)
+        contains(server.command("ann", "take", "q", "--try", status=1), "no permission")
+        refused(programs, server.at + files("bob"), "matches no cert line")
+    contains(programs.run("dmonitor", "--server", programs.serve("ipc://socket"), "put", "q", "x", status=1), "no permission")
+    contains(programs.run("monitor_server", "--bind", "tcp://*:*", status=1), "pass --allow-plain")
+    programs.environment["DMONITOR_KEYS"] = "missing"
+    contains(programs.run("monitor_server", "--bind", "tls+tcp://127.0.0.1:*" + files("server"), status=1), "DMONITOR_KEYS: missing")
+
+
+def test_an_option_does_not_become_part_of_a_socket_name(programs):
+    for endpoint in "ipc://s?users=keys", "zeromq+ipc://s&keys=keys", "ipc://s" + files("server"), "tcp://127.0.0.1:*?keys=keys":
+        server = programs.start("monitor_server", "--bind", endpoint)
+        contains(server.stdout.readline(), "does not support")
+        programs.finish(server, 1)
+
+
+def test_host_names(programs):
+    programs.environment.update(programs.shim("""#include <dlfcn.h>
+        int getaddrinfo(const char *host, const char *port, const void *hints, void *found) {
+            return ((__typeof__(getaddrinfo) *)dlsym(RTLD_NEXT, "getaddrinfo"))("127.0.0.1", port, hints, found);
+        }"""))
+    for names, good, bad in (("URI:urn:a", "", "a.b.test"), ("IP:127.0.0.1", "127.0.0.1", "a.b.test 127.0.0.1. 127.0.0.1.test"),
+                             ("DNS:*.b.test", "a.b.test A.B.test.", "b.test c.a.b.test"),
+                             ("DNS:a*.b.test,DNS:*.test,DNS:127.0.0.1", "", "ab.b.test b.test 127.0.0.1")):
+        issue_now("named", "subjectAltName=" + names, name="a.b.test")
+        endpoint = Server(programs, name="named").at + files("ann")
+        for host in good.split():
+            programs.run("dmonitor", "--server", endpoint.replace("127.0.0.1", host), "ping")
+        for host in bad.split():
+            refused(programs, endpoint.replace("127.0.0.1", host), "wrong name")
+
+
+def test_limits_are_named_on_every_transport(programs):
+    def fill(endpoint, *options):
+        query = files("chained") * endpoint.startswith("tls")
+        command = "dmonitor", "--server", programs.serve(endpoint + query, *options) + query
+        server, holder = programs.started[-1], programs.start(*command, "run", "m", "--", "sh", "-c", "echo; exec sleep 60")
+        holder.stdout.readline()
+        os.truncate("log", 0)
+        return command, server, holder
+
+    def check(command, error, logged):
+        for client in [programs.start(*command, "--timeout", "0.6", *words) for words in (["list"], ["run", "n", "true"])]:
+            contains(client.communicate()[0], error)
+        contains(programs.log(), logged)
+
+    own = "tcp://127.0.0.1:*", "tls+tcp://127.0.0.1:*", "ipc://socket"
+    for endpoint in *own, "zeromq+" + own[0], "curve+" + own[0]:
+        command, server, holder = fill(endpoint, "--max-connections", "1")
+        patient = programs.start(*command, "--timeout", "60", "run", "n", "true")
+        check(command, "at its connection limit", "raise --max-connections")
+        holder.terminate()
+        programs.finish(patient)
+        programs.end()
+    for endpoint in own:
+        command, server, holder = fill(endpoint)
+        used = {int(name) for name in os.listdir(f"/proc/{server.pid}/fd")}
+        resource.prlimit(server.pid, resource.RLIMIT_NOFILE, (min(set(range(100)) - used),) * 2)
+        check(command, "file descriptors", "raise ulimit -n")
+    contains(programs.start(*fill(own[0], "--max-sessions", "1")[0], "run", "n", "true").communicate()[0], "sessions")
+    until(lambda: "session refused" in programs.log(), programs.log)
+
+
 def test_a_missing_library_is_named(programs):
-    with open("libssl.so.3", "w", encoding="ascii"):
+    with open("libssl.so.3", "wb"), open("libssl.so.4", "wb"):
         programs.environment["LD_LIBRARY_PATH"] = programs.folder
     contains(programs.run("monitor_server", "--bind", "tls+tcp://127.0.0.1:*" + files("server"), status=1), "requires OpenSSL 3")
     programs.run("dmonitor", "--server", programs.serve("tcp://127.0.0.1:*"), "ping")

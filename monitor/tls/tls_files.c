@@ -1,0 +1,395 @@
+/* tls_files.c: loads a context's files, and decides whether they may replace the previous ones. */
+#include "tls_internal.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <string.h>
+#include <sys/param.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "monitor/base/clock.h"
+#include "monitor/wire/wire_text.h"
+
+enum { LOCATION_BYTES = 2 * PATH_MAX, TICKETS = 2048, TICKET_LIFETIME_S = 7 * 24 * 3600 };
+
+/* ----- Settings ----- */
+
+static int (*system_policy)(const SSL *, const SSL_CTX *, int, int, int, void *, void *);
+
+/* These groups would let any peer occupy the server for many milliseconds. */
+static int policy(const SSL *ssl, const SSL_CTX *loaded, int operation, int bits, int nid,
+                  void *other, void *data)
+{
+	return nid != NID_ffdhe4096 && nid != NID_ffdhe6144 && nid != NID_ffdhe8192 &&
+	       system_policy(ssl, loaded, operation, bits, nid, other, data);
+}
+
+/* An authority needs no revocation list, and a list applies whatever its dates are. */
+static int excuse_crl(int valid, X509_STORE_CTX *check)
+{
+	const int error = openssl.X509_STORE_CTX_get_error(check);
+
+	if (error != X509_V_ERR_UNABLE_TO_GET_CRL && error != X509_V_ERR_CRL_HAS_EXPIRED &&
+	    error != X509_V_ERR_CRL_NOT_YET_VALID)
+		return valid;
+	openssl.X509_STORE_CTX_set_error(check, X509_V_OK);
+	return 1;
+}
+
+/* OpenSSL would otherwise ask for the passphrase on the terminal. */
+static int refuse_passphrase(char *passphrase, int room_bytes, int writing, void *asked)
+{
+	(void)writing;
+	memset(passphrase, 0, (size_t)room_bytes);
+	*(bool *)asked = true;
+	return -1;
+}
+
+/* Whether the system's policy leaves enough for a ClientHello. */
+static bool can_greet(SSL_CTX *loaded)
+{
+	SSL *ssl = openssl.SSL_new(loaded);
+
+	if (ssl == NULL)
+		return false;
+	openssl.SSL_set_bio(ssl, openssl.BIO_new(openssl.BIO_s_mem()),
+	                    openssl.BIO_new(openssl.BIO_s_mem()));
+	const bool greeted =
+	    openssl.SSL_get_error(ssl, openssl.SSL_connect(ssl)) == SSL_ERROR_WANT_READ;
+
+	openssl.SSL_free(ssl);
+	return greeted;
+}
+
+static bool configure(SSL_CTX *loaded, enum tls_role role)
+{
+	X509_STORE *store = openssl.SSL_CTX_get_cert_store(loaded);
+
+	openssl.SSL_CTX_set_verify(loaded, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, NULL);
+	openssl.SSL_CTX_set_default_passwd_cb(loaded, refuse_passphrase);
+	openssl.SSL_CTX_ctrl(loaded, SSL_CTRL_MODE,
+	                     SSL_MODE_RELEASE_BUFFERS | SSL_MODE_NO_AUTO_CHAIN, NULL);
+	/* An intermediate authority in ca= is trusted without its root. */
+	openssl.X509_STORE_set_flags(store, X509_V_FLAG_PARTIAL_CHAIN | X509_V_FLAG_CRL_CHECK |
+	                                        X509_V_FLAG_CRL_CHECK_ALL);
+	openssl.X509_STORE_set_verify_cb(store, excuse_crl);
+	openssl.SSL_CTX_set_timeout(loaded, TICKET_LIFETIME_S);
+	if (role == TLS_SERVER) {
+		system_policy = openssl.SSL_CTX_get_security_callback(loaded);
+		openssl.SSL_CTX_set_security_callback(loaded, policy);
+		/* Tickets refer to a cache, which keeps the client's chain for verification. */
+		openssl.SSL_CTX_set_options(loaded, SSL_OP_NO_TICKET);
+		openssl.SSL_CTX_set_num_tickets(loaded, 1);
+		openssl.SSL_CTX_ctrl(loaded, SSL_CTRL_SET_SESS_CACHE_SIZE, TICKETS, NULL);
+		openssl.SSL_CTX_set_session_id_context(loaded, (const unsigned char *)"d", 1);
+	}
+	return role == TLS_CURL || (openssl.SSL_CTX_ctrl(loaded, SSL_CTRL_SET_MIN_PROTO_VERSION,
+	                                                 TLS1_3_VERSION, NULL) &&
+	                            can_greet(loaded));
+}
+
+/* ----- Reading ----- */
+
+/* Returns NULL, or what is wrong with the ${file} at ${path}. */
+static const char *load_file(SSL_CTX *loaded, enum tls_file file, const char *path)
+{
+	struct stat status;
+	bool encrypted = false;
+	int result;
+
+	if (stat(path, &status) != 0 || eaccess(path, R_OK) != 0)
+		return strerror(errno);
+	if (!S_ISREG(status.st_mode)) /* a pipe could block, and cannot be read again */
+		return "it is not a regular file";
+	openssl.SSL_CTX_set_default_passwd_cb_userdata(loaded, &encrypted);
+	if (file == TLS_CA)
+		result = openssl.SSL_CTX_load_verify_file(loaded, path);
+	else if (file == TLS_CERT)
+		result = openssl.SSL_CTX_use_certificate_chain_file(loaded, path);
+	else
+		result = openssl.SSL_CTX_use_PrivateKey_file(loaded, path, SSL_FILETYPE_PEM) == 1 &&
+		         openssl.SSL_CTX_check_private_key(loaded) == 1;
+	openssl.SSL_CTX_set_default_passwd_cb_userdata(loaded, NULL);
+	if (result == 1)
+		return NULL;
+	if (encrypted)
+		return "the key is encrypted; remove its passphrase with openssl pkey";
+	result = ERR_GET_LIB(openssl.ERR_peek_error());
+	if (result == ERR_LIB_SYS)
+		return strerror(ERR_GET_REASON(openssl.ERR_peek_error()));
+	if (file == TLS_KEY)
+		return result == ERR_LIB_X509 || result == ERR_LIB_SSL
+		           ? "the key does not match the certificate in cert="
+		           : "it has no private key in PEM format";
+	return result == ERR_LIB_SSL ? dmonitor_openssl_reason()
+	                             : "it has no certificate in PEM format, or a damaged one";
+}
+
+static const char *locate(const struct dmonitor_tls_context *context, enum tls_file file,
+                          char room[LOCATION_BYTES])
+{
+	if (context->directory == NULL || context->paths[file][0] == '/')
+		return context->paths[file];
+	snprintf(room, LOCATION_BYTES, "%s/%s", context->directory, context->paths[file]);
+	return room;
+}
+
+/* Whether ${text} ends within the first line of a PEM block, which OpenSSL takes for a comment. */
+static bool is_cut(const char *text, size_t length)
+{
+	const char *newline = memrchr(text, '\n', length);
+	const size_t rest = newline == NULL ? 0 : (size_t)(text + length - newline) - 1;
+
+	return rest > 0 && memcmp(newline + 1, "-----BEGIN", MIN(rest, 10)) == 0;
+}
+
+/* A digest of the readable files' contents. Sets ${cut} to the path of a half-written one. */
+static uint64_t digest_files(const struct dmonitor_tls_context *context, const char **cut)
+{
+	char room[LOCATION_BYTES];
+	uint64_t digest = 0;
+
+	for (enum tls_file file = 0; file < TLS_KEYS; file++) {
+		const char *path = context->paths[file] == NULL ? "" : locate(context, file, room);
+		struct stat status;
+		const int descriptor = stat(path, &status) == 0 && S_ISREG(status.st_mode)
+		                           ? open(path, O_RDONLY | O_CLOEXEC)
+		                           : -1;
+		ssize_t length;
+
+		if (descriptor < 0)
+			continue;
+		while ((length = read(descriptor, room, sizeof(room))) > 0)
+			digest = dmonitor_digest(digest, room, (size_t)length);
+		length = pread(descriptor, room, 64, MAX(status.st_size - 64, 0));
+		if (length > 0 && is_cut(room, (size_t)length))
+			*cut = context->paths[file];
+		close(descriptor);
+		explicit_bzero(room, sizeof(room));
+	}
+	return digest;
+}
+
+/* Returns NULL, with a ${fault}, if the files cannot be used. */
+static SSL_CTX *load_files(const struct dmonitor_tls_context *context, char fault[KEY_FAULT_BYTES])
+{
+	SSL_CTX *loaded = openssl.SSL_CTX_new(openssl.TLS_method());
+	const char *cause = NULL;
+	char room[LOCATION_BYTES];
+
+	if (loaded == NULL || !configure(loaded, context->role)) {
+		cause = dmonitor_openssl_reason();
+		snprintf(
+		    fault, KEY_FAULT_BYTES,
+		    "cannot set up TLS 1.3: %s; check the system's crypto policy (openssl.cnf)",
+		    cause);
+	}
+	for (enum tls_file file = 0; file < TLS_KEYS && cause == NULL; file++)
+		if (context->paths[file] != NULL &&
+		    (cause = load_file(loaded, file, locate(context, file, room))) != NULL)
+			snprintf(fault, KEY_FAULT_BYTES, "cannot use %s%.300s: %s",
+			         tls_options[file], context->paths[file], cause);
+	if (cause == NULL)
+		return loaded;
+	openssl.SSL_CTX_free(loaded);
+	return NULL;
+}
+
+/* ----- Validity ----- */
+
+static int64_t unix_time(const ASN1_TIME *when)
+{
+	struct tm fields;
+
+	return openssl.ASN1_TIME_to_tm(when, &fields) ? timegm(&fields) : 0;
+}
+
+static struct tls_period period_of(const X509 *certificate)
+{
+	return (struct tls_period){ unix_time(openssl.X509_get0_notBefore(certificate)),
+		                    unix_time(openssl.X509_get0_notAfter(certificate)) };
+}
+
+static struct tls_period overlap(struct tls_period a, struct tls_period b)
+{
+	return (struct tls_period){ MAX(a.from_s, b.from_s), MIN(a.until_s, b.until_s) };
+}
+
+struct tls_period dmonitor_tls_period(const STACK_OF(X509) * chain)
+{
+	const OPENSSL_STACK *stack = (const OPENSSL_STACK *)chain;
+	struct tls_period all = { 0, INT64_MAX };
+
+	for (int i = 0; i < openssl.OPENSSL_sk_num(stack); i++)
+		all = overlap(all, period_of(openssl.OPENSSL_sk_value(stack, i)));
+	return all;
+}
+
+/* From the first start to the last expiry, because a bundle may contain obsolete authorities. */
+static struct tls_period period_of_authorities(const SSL_CTX *loaded)
+{
+	OPENSSL_STACK *stack = (OPENSSL_STACK *)openssl.X509_STORE_get1_all_certs(
+	    openssl.SSL_CTX_get_cert_store(loaded));
+	struct tls_period any = { INT64_MAX, 0 };
+
+	for (X509 *each; (each = openssl.OPENSSL_sk_pop(stack)) != NULL; openssl.X509_free(each)) {
+		const struct tls_period one = period_of(each);
+
+		any = (struct tls_period){ MIN(any.from_s, one.from_s),
+			                   MAX(any.until_s, one.until_s) };
+	}
+	openssl.OPENSSL_sk_free(stack);
+	return any;
+}
+
+void dmonitor_tls_verify(struct tls_files *files, X509 *certificate, STACK_OF(X509) * intermediates,
+                         bool server)
+{
+	X509_STORE_CTX *check = openssl.X509_STORE_CTX_new();
+
+	files->verdict = X509_V_ERR_OUT_OF_MEM;
+	if (check != NULL &&
+	    openssl.X509_STORE_CTX_init(check, openssl.SSL_CTX_get_cert_store(files->loaded),
+	                                certificate, intermediates) &&
+	    openssl.X509_STORE_CTX_set_default(check, server ? "ssl_server" : "ssl_client")) {
+		files->verdict =
+		    openssl.X509_verify_cert(check) == 1
+		        ? X509_V_OK
+		        : MAX(openssl.X509_STORE_CTX_get_error(check), X509_V_ERR_UNSPECIFIED);
+		files->valid = dmonitor_tls_period(openssl.X509_STORE_CTX_get0_chain(check));
+		files->chain_length = openssl.X509_STORE_CTX_get_num_untrusted(check);
+	}
+	openssl.X509_STORE_CTX_free(check);
+}
+
+static const char *untimely(struct tls_period valid)
+{
+	const int64_t now_s = dmonitor_clock_wall_ns() / DMONITOR_NS_PER_S;
+
+	return now_s >= valid.until_s ? "has expired"
+	       : now_s < valid.from_s ? "is not yet valid"
+	                              : NULL;
+}
+
+const char *dmonitor_tls_context_untimely(const struct dmonitor_tls_context *context)
+{
+	return untimely(context->files.valid);
+}
+
+int64_t dmonitor_tls_context_expiry_s(const struct dmonitor_tls_context *context)
+{
+	return context->files.valid.until_s;
+}
+
+/* ----- Replacement ----- */
+
+/* Whether ${certificate} is valid for a host that ${other} lists. */
+static bool covers_a_host(X509 *certificate, const X509 *other)
+{
+	GENERAL_NAMES *names = openssl.X509_get_ext_d2i(other, NID_subject_alt_name, NULL, NULL);
+	bool covers = false;
+
+	for (int i = 0; i < openssl.OPENSSL_sk_num((OPENSSL_STACK *)names) && !covers; i++) {
+		const GENERAL_NAME *name = openssl.OPENSSL_sk_value((OPENSSL_STACK *)names, i);
+
+		if (name->type != GEN_DNS && name->type != GEN_IPADD)
+			continue;
+		const void *host = openssl.ASN1_STRING_get0_data(name->d.ia5);
+		const size_t length = (size_t)openssl.ASN1_STRING_length(name->d.ia5);
+
+		covers =
+		    (name->type == GEN_DNS
+		         ? openssl.X509_check_host(certificate, host, length, TLS_HOST_RULES, NULL)
+		         : openssl.X509_check_ip(certificate, host, length, 0)) == 1;
+	}
+	openssl.GENERAL_NAMES_free(names);
+	return covers;
+}
+
+/* Why a server's clients would probably reject the new ${files}, or NULL. A client needs no such
+ * guess, because it can fall back after a rejection. */
+static const char *regression(const struct dmonitor_tls_context *context,
+                              const struct tls_files *files)
+{
+	const struct tls_files *old = &context->files;
+	X509 *own = openssl.SSL_CTX_get0_certificate(files->loaded);
+	X509 *previous = openssl.SSL_CTX_get0_certificate(old->loaded);
+
+	if (openssl.X509_check_purpose(own, X509_PURPOSE_SSL_SERVER, 0) != 1)
+		return dmonitor_openssl_verdict(X509_V_ERR_INVALID_PURPOSE);
+	if (files->verdict != X509_V_OK && old->verdict == X509_V_OK)
+		return dmonitor_openssl_verdict(files->verdict);
+	if (files->verdict != X509_V_OK && files->chain_length < old->chain_length)
+		return "its chain is shorter than before, so an intermediate may be missing";
+	if (context->accepted != NULL && covers_a_host(previous, previous) &&
+	    !covers_a_host(own, previous) && !covers_a_host(previous, own))
+		return "wrong name; it lists none of the previous certificate's hosts";
+	return NULL;
+}
+
+/* Complete the description of ${files}, and return whether they may replace the context's. */
+static bool assess(const struct dmonitor_tls_context *context, struct tls_files *files,
+                   char fault[KEY_FAULT_BYTES])
+{
+	X509 *own = openssl.SSL_CTX_get0_certificate(files->loaded);
+	STACK_OF(X509) *chain = NULL;
+	const char *cause;
+
+	openssl.SSL_CTX_ctrl(files->loaded, SSL_CTRL_GET_CHAIN_CERTS, 0, (void *)&chain);
+	if (own != NULL)
+		dmonitor_tls_verify(files, own, chain, context->role == TLS_SERVER);
+	if (context->paths[TLS_CA] != NULL)
+		files->valid = overlap(files->valid, period_of_authorities(files->loaded));
+	if (context->files.loaded == NULL || untimely(context->files.valid) != NULL)
+		return true;
+	cause = untimely(files->valid);
+	if (context->role != TLS_SERVER)
+		return cause == NULL;
+	if (cause != NULL)
+		snprintf(fault, KEY_FAULT_BYTES,
+		         "the certificate %.200s %s (or an authority in it or in %.200s)",
+		         context->paths[TLS_CERT], cause, context->paths[TLS_CA]);
+	else if ((cause = regression(context, files)) != NULL)
+		snprintf(fault, KEY_FAULT_BYTES,
+		         "cannot use cert=%.300s: %s (if this is intended, restart the server)",
+		         context->paths[TLS_CERT], cause);
+	return cause == NULL;
+}
+
+/* Loading costs more than a handshake, so a client skips files that it has seen. It retries unfit
+ * ones each second, because they may become valid. */
+bool dmonitor_tls_update_files(struct dmonitor_tls_context *context, char fault[KEY_FAULT_BYTES])
+{
+	const char *cut = NULL;
+	const uint64_t digest = digest_files(context, &cut);
+	struct tls_files files = { .valid.until_s = INT64_MAX };
+
+	if (context->role != TLS_SERVER && digest == context->digest &&
+	    dmonitor_clock_now_ns() < context->retry_ns)
+		return true;
+	context->digest = digest;
+	context->retry_ns = dmonitor_clock_now_ns() + DMONITOR_NS_PER_S;
+	openssl.ERR_clear_error();
+	files.loaded = load_files(context, fault);
+	bool fit = files.loaded != NULL && assess(context, &files, fault);
+
+	if (fit && context->files.loaded != NULL &&
+	    (digest_files(context, &cut) != digest || cut != NULL)) {
+		snprintf(fault, KEY_FAULT_BYTES, "%.300s is half-written",
+		         cut != NULL ? cut : "a TLS file");
+		fit = false;
+	}
+	openssl.ERR_clear_error();
+	openssl.SSL_CTX_free(fit ? context->files.loaded
+	                         : files.loaded); /* connections hold references */
+	if (!fit)
+		return false;
+	openssl.SSL_SESSION_free(context->ticket);
+	context->ticket = NULL;
+	context->files = files;
+	context->retry_ns = INT64_MAX;
+	context->fallback_ns = 0;
+	return true;
+}
