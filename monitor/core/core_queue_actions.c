@@ -151,8 +151,8 @@ static int do_put(const struct call *call)
 	}
 	if (core->queues.items.bytes + bytes > core->options.limits.queue_bytes)
 		return refuse_limit(call, "bytes in all queues", core->options.limits.queue_bytes);
-	if (call->request->out_of_memory)
-		return refuse_limit(call, "The server is out of memory", -1);
+	if (call->request->shortage != NULL)
+		return refuse_limit(call, call->request->shortage, -1);
 	items = copy_items(queue, call->request->changes);
 	if (items == NULL)
 		return ENOMEM;

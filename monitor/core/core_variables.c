@@ -98,8 +98,8 @@ static int check_limits(struct dmonitor_core *core, const struct monitor *monito
 	    core->variable_bytes - core->unset_bytes + all_more > limits->all_variable_bytes)
 		return core_limit(core, "bytes of variables in all monitors",
 		                  limits->all_variable_bytes);
-	if (all_more > 0 && request->out_of_memory)
-		return core_limit(core, "The server is out of memory", -1);
+	if (all_more > 0 && request->shortage != NULL)
+		return core_limit(core, request->shortage, -1);
 	return 0;
 }
 

@@ -74,7 +74,7 @@ static int measure_usage(struct store *store)
 {
 	const struct etcd_usage usage = etcd_members_usage(store->leader.members);
 
-	store->journal.wishes.health->size_bytes = usage.size_bytes;
+	store->journal.wishes.health->size_bytes = usage.used_bytes;
 	store->journal.wishes.health->quota_bytes = usage.quota_bytes;
 	return usage.quota_bytes > 0 ? (int)(100 * usage.size_bytes / usage.quota_bytes) : 0;
 }

@@ -123,6 +123,12 @@ void journal_write(struct journal *journal, struct dmonitor_core *core, int64_t 
 	journal->commit_ns = 0;
 }
 
+int journal_admit(struct journal *journal, const struct dmonitor_core *core,
+                  const struct dmonitor_request *request)
+{
+	return journal->way->admit == NULL ? 0 : journal->way->admit(journal, core, request);
+}
+
 void journal_check_soon(struct journal *journal)
 {
 	journal->due_ns = 0;

@@ -20,7 +20,7 @@ enum journal_state { JOURNAL_AVAILABLE, JOURNAL_UNAVAILABLE, JOURNAL_FULL };
 /* The journal keeps this current, also while it blocks the main thread. Any thread may read it. */
 struct journal_health {
 	_Atomic enum journal_state state;
-	_Atomic int64_t size_bytes, quota_bytes; /* of the file or of etcd's database; 0: unknown */
+	_Atomic int64_t size_bytes, quota_bytes; /* in use, and its limit; 0: unknown */
 	_Atomic bool compaction_fails;
 };
 
@@ -89,6 +89,11 @@ int64_t journal_record_bytes(const struct journal *journal);
  * written.
  */
 void journal_write(struct journal *journal, struct dmonitor_core *core, int64_t record_bytes);
+
+/* Reserve space for the items or variables in ${request}. Returns 0, ENOSPC, or EAGAIN: call
+ * journal_check_soon() and journal_write(), which measure the space, and then try again. */
+int journal_admit(struct journal *journal, const struct dmonitor_core *core,
+                  const struct dmonitor_request *request);
 
 /* Make the next journal_write() check the journal even if nothing has changed. */
 void journal_check_soon(struct journal *journal);

@@ -5,12 +5,8 @@
 #include "journal_file.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <sys/mman.h>
-#include <sys/param.h>
-#include <sys/resource.h>
-#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include "monitor/base/clock.h"
@@ -24,59 +20,9 @@
 #define IDLE_CHECK_NS DMONITOR_NS_PER_S
 #define BUSY_CHECK_NS DMONITOR_NS_PER_MS
 
-/* The log and the -wal file each get one share of the space that the table leaves on the volume.
- * The next fold and its checkpoint need the rest. An object can change two of SQLite's pages. */
-enum { SHARES = 8, OBJECT_BYTES = 8192 };
-
 /* Memory that is set aside for a commit, because connections free none until it has succeeded. */
 enum { SPARE_BYTES = 4 << 20 };
 static void *spare = MAP_FAILED;
-
-/* ----- Disk space ----- */
-
-/* Copy the -wal file into the main file and empty it, unless a reader prevents that. */
-static bool checkpoint(struct file *file, int timeout_ms)
-{
-	const bool done = database_checkpoint(&file->database, timeout_ms);
-
-	if (done)
-		file->guard.wal.size_bytes = 0;
-	return done;
-}
-
-/* Keep the server's own files from filling the volume. If it is ${full}, free all they can spare.
- */
-static void fit_to_volume(struct file *file, bool full)
-{
-	struct journal_health *health = file->journal.wishes.health;
-	const struct guard *guard = &file->guard;
-	const int64_t growth_bytes = database_number(&file->database, "PRAGMA page_count") *
-	                                 database_number(&file->database, "PRAGMA page_size") -
-	                             (int64_t)guard->main.size_bytes;
-	uint64_t free_bytes = INT64_MAX / 2, share_bytes;
-	struct statvfs disk;
-	struct rlimit size_limit;
-
-	/* A checkpoint that could not extend the main file would never free the -wal file. */
-	if (growth_bytes > 0)
-		fallocate(file->lock, FALLOC_FL_KEEP_SIZE, (off_t)guard->main.size_bytes,
-		          growth_bytes);
-	health->size_bytes =
-	    (int64_t)(guard->main.size_bytes + guard->wal.size_bytes + file->log.size_bytes);
-	if (fstatvfs(file->lock, &disk) == 0 && disk.f_blocks > 0) {
-		free_bytes = (uint64_t)disk.f_bavail * disk.f_frsize;
-		health->quota_bytes = health->size_bytes + (int64_t)free_bytes;
-	}
-	share_bytes = (free_bytes + guard->wal.size_bytes + 2 * file->log.size_bytes) / SHARES;
-	if (getrlimit(RLIMIT_FSIZE, &size_limit) == 0)
-		share_bytes = MIN(share_bytes, size_limit.rlim_cur / (SHARES / 2));
-	file->log.max_bytes = MIN(share_bytes, LOG_MAX_BYTES);
-	file->max_unfolded = MIN(share_bytes / OBJECT_BYTES, DMONITOR_MAX_UNFOLDED);
-	if (full || file->log.size_bytes > 2 * share_bytes)
-		log_trim(&file->log);
-	if (full || guard->wal.size_bytes > share_bytes)
-		checkpoint(file, 0);
-}
 
 /* ----- Checks ----- */
 
@@ -104,6 +50,17 @@ static const char *find_damage(struct file *file)
 
 /* ----- Folds ----- */
 
+static void sync_log(const struct file *file)
+{
+	if (file->journal.wishes.sync && fdatasync(file->log.descriptor) != 0) {
+		fprintf(stderr,
+		        "monitor_server: cannot sync %s: %s; exiting; the last changes were not "
+		        "acknowledged to any client\n",
+		        file->log.path, strerror(errno));
+		_exit(1);
+	}
+}
+
 /* 0; or, with nothing written, ENOMEM, EIO for an error of SQLite, or ESTALE if the last fold is no
  * longer in the file. */
 static int try_to_fold(struct file *file, const struct dmonitor_core *core, int64_t record_bytes)
@@ -116,6 +73,8 @@ static int try_to_fold(struct file *file, const struct dmonitor_core *core, int6
 		return result;
 	if (read_sum(file) != file->committed_sum)
 		return ESTALE;
+	if (log_is_empty(&file->log)) /* its header on disk must not fall two folds behind */
+		sync_log(file);
 	if (!database_set_number(database, "generation", file->log.generation + 1) ||
 	    (record_bytes != file->journal.record_bytes &&
 	     !database_set_number(database, "record", (uint64_t)record_bytes)) ||
@@ -138,7 +97,7 @@ static int try_to_fold(struct file *file, const struct dmonitor_core *core, int6
 }
 
 /* Prepare for another attempt after a failed fold, or exit if it cannot succeed. */
-static void await_retry(struct file *file, int result, bool first)
+static void await_retry(struct file *file, const struct dmonitor_core *core, int result, bool first)
 {
 	struct journal_health *health = file->journal.wishes.health;
 	const int error = sqlite3_errcode(file->database.sql) & 0xff;
@@ -158,7 +117,7 @@ static void await_retry(struct file *file, int result, bool first)
 		            : "exiting; the unwritten changes were not acknowledged to any client");
 	database_run(&file->database, "ROLLBACK");
 	if (full)
-		fit_to_volume(file, true);
+		space_fit(file, core, true);
 	if (!waits)
 		return;
 	health->state = full ? JOURNAL_FULL : JOURNAL_UNAVAILABLE;
@@ -182,7 +141,7 @@ static const char *fold(struct file *file, struct dmonitor_core *core, int64_t r
 			return damage != NULL ? damage : "was overwritten";
 		if (result == 0)
 			break;
-		await_retry(file, result, first);
+		await_retry(file, core, result, first);
 	}
 	dmonitor_core_written(core);
 	if (health->state != JOURNAL_AVAILABLE)
@@ -190,7 +149,7 @@ static const char *fold(struct file *file, struct dmonitor_core *core, int64_t r
 	health->state = JOURNAL_AVAILABLE;
 	if (spare == MAP_FAILED)
 		spare = mmap(NULL, SPARE_BYTES, PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
-	fit_to_volume(file, false);
+	space_fit(file, core, false);
 	return NULL;
 }
 
@@ -212,13 +171,7 @@ static bool append(struct file *file, struct dmonitor_core *core, int64_t record
 	}
 	if (!log_append(&file->log, core, record_bytes))
 		return false;
-	if (file->journal.wishes.sync && fdatasync(file->log.descriptor) != 0) {
-		fprintf(stderr,
-		        "monitor_server: cannot sync %s: %s; exiting; the last changes were not "
-		        "acknowledged to any client\n",
-		        file->log.path, strerror(errno));
-		_exit(1);
-	}
+	sync_log(file);
 	dmonitor_core_logged(core);
 	if (file->journal.due_ns > now_ns + FOLD_NS)
 		file->journal.due_ns = now_ns + FOLD_NS;
@@ -263,7 +216,7 @@ int commit_open(struct file *file, char *sentence)
 	    !prepare(file, "COMMIT", &file->commit) ||
 	    !prepare(file, "SELECT sum FROM rows WHERE key = 'core'", &file->read_sum))
 		return database_explain(database, sentence);
-	checkpoint(file, DATABASE_TIMEOUT_MS);
+	space_checkpoint(file, DATABASE_TIMEOUT_MS);
 	/* Checkpoints are the only syncs in this mode, so they are made rare: one per 40 MB. */
 	if (!file->journal.wishes.sync &&
 	    !database_run(database,
@@ -272,7 +225,6 @@ int commit_open(struct file *file, char *sentence)
 	file->committed_sum = read_sum(file);
 	file->check_ns = 0;
 	guard_init(&file->guard, file->path, file->lock);
-	fit_to_volume(file, false);
 	return 0;
 }
 
@@ -285,7 +237,7 @@ void commit_close(struct file *file, bool tidy)
 		if (log_is_empty(&file->log) &&
 		    database_run(database, "PRAGMA synchronous = FULL; PRAGMA user_version = %d",
 		                 database->format) &&
-		    checkpoint(file, 0))
+		    space_checkpoint(file, 0))
 			unlink(file->log.path);
 	}
 	sqlite3_finalize(file->begin);

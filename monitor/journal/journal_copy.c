@@ -22,16 +22,17 @@ static int fail(const struct copy *copy, char *sentence)
 	return server_say(sentence, errno, "cannot write %s: %s", copy->path, strerror(errno));
 }
 
-/* Delete the file of an interrupted run, unless that run is still writing it. */
-static void remove_leftover(const struct copy *copy)
+void copy_remove_leftover(const char *real_path)
 {
-	const int leftover = open(copy->partial, O_RDWR | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	char partial[NAME_BYTES];
+	int leftover;
 
+	snprintf(partial, sizeof(partial), "%s.partial", real_path);
+	leftover = open(partial, O_RDWR | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
 	if (leftover < 0)
 		return;
-	if (flock(leftover, LOCK_EX | LOCK_NB) == 0 &&
-	    descriptors_is_same_file(copy->partial, leftover))
-		unlink(copy->partial);
+	if (flock(leftover, LOCK_EX | LOCK_NB) == 0 && descriptors_is_same_file(partial, leftover))
+		unlink(partial);
 	close(leftover);
 }
 
@@ -43,7 +44,7 @@ int copy_open(struct copy *copy, const char *path, char *sentence)
 	if (realpath(path, copy->path) == NULL)
 		snprintf(copy->path, sizeof(copy->path), "%s", path);
 	snprintf(copy->partial, sizeof(copy->partial), "%s.partial", copy->path);
-	remove_leftover(copy);
+	copy_remove_leftover(copy->path);
 	copy->lock = open(copy->partial, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
 	if (copy->lock < 0 && errno != EEXIST)
 		return fail(copy, sentence);

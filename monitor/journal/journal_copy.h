@@ -16,6 +16,9 @@ struct copy {
 	int lock; /* of the new file, which keeps servers out; -1: none */
 };
 
+/* Delete the partial file of an interrupted copy, unless a process is still writing it. */
+void copy_remove_leftover(const char *real_path);
+
 /* Call copy_close() even after an error. It deletes a file that was not published. */
 int copy_open(struct copy *copy, const char *path, char *sentence);
 void copy_close(struct copy *copy);

@@ -24,18 +24,31 @@
 
 /* ----- Opening ----- */
 
-/* Whether memory that is mapped there is another one on each machine. */
-static bool is_remote(int file)
-{
-	static const unsigned long kinds[] = { 0x6969, 0x517b, 0xff534d42, 0xfe534d42 };
-	struct statfs status;
+/* File systems whose locks may not reach another mount. On the refused ones, SQLite's shared memory
+ * is also separate on each machine. */
+static const struct file_system {
+	const char *name;
+	uint32_t magic;
+	bool refused;
+} file_systems[] = { { "NFS", 0x6969, true },
+	             { "SMB", 0x517b, true },
+	             { "SMB", 0xff534d42, true },
+	             { "SMB", 0xfe534d42, true },
+	             { "FUSE", 0x65735546, false },
+	             { "9p", 0x01021997, false },
+	             { "vboxsf", 0x786f4256, false },
+	             { "Lustre", 0x0bd00bd0, false },
+	             { NULL, 0, false } };
 
-	if (fstatfs(file, &status) != 0)
-		return false;
-	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++)
-		if (((unsigned long)status.f_type & 0xffffffff) == kinds[i])
-			return true;
-	return false;
+static const struct file_system *file_system_of(int descriptor)
+{
+	const struct file_system *system = file_systems;
+	struct statfs status = { .f_type = 0 };
+
+	fstatfs(descriptor, &status);
+	while (system->name != NULL && system->magic != (uint32_t)status.f_type)
+		system++;
+	return system;
 }
 
 static void interrupt(int signal_number)
@@ -95,7 +108,7 @@ static int journal_lock(const char *path, bool wait, int *descriptor, char *sent
 			                  "cannot write journal %s: %s; its directory must exist, "
 			                  "and this user needs write access to both",
 			                  path, strerror(errno));
-		if (is_remote(*descriptor))
+		if (file_system_of(*descriptor)->refused)
 			return server_say(sentence, EINVAL,
 			                  "journal %s is on a network file system, where two "
 			                  "servers could write to it at once; use a local file",
@@ -115,7 +128,7 @@ static int journal_lock(const char *path, bool wait, int *descriptor, char *sent
 }
 
 /* Why the file may lack changes that clients have seen; NULL: it has all. */
-static const char *find_stale_reason(struct file *file)
+static const char *find_stale_reason(struct file *file, const struct recovery *recovery)
 {
 	struct database *database = &file->database;
 	char note[NOTE_BYTES];
@@ -126,6 +139,8 @@ static const char *find_stale_reason(struct file *file)
 		return "was overwritten with a copy";
 	if (recovery_follows_reboot(database))
 		return "was written with --sync process before a reboot";
+	if (recovery->lost_writes)
+		return "was written with --sync process, and its -log file is outdated";
 	return database_note(database, "stale", note)[0] != '\0' ? "was stale at the last start"
 	                                                         : NULL;
 }
@@ -136,7 +151,7 @@ static bool recover(struct file *file, const struct recovery *recovery)
 	struct database *database = &file->database;
 	char boot[NOTE_BYTES], stale[NOTE_BYTES];
 	const bool restored = strcmp(database_note(database, "stale", stale), "restored") == 0;
-	const char *reason = database->format == 0 ? NULL : find_stale_reason(file);
+	const char *reason = database->format == 0 ? NULL : find_stale_reason(file, recovery);
 	uint64_t random;
 
 	server_boot(boot, sizeof(boot));
@@ -169,7 +184,7 @@ static bool recover(struct file *file, const struct recovery *recovery)
 	                    database->format);
 }
 
-static int open_database(struct file *file, char *sentence)
+static int open_database(struct file *file, bool starts, char *sentence)
 {
 	struct database *database = &file->database;
 	struct recovery recovery;
@@ -181,9 +196,11 @@ static int open_database(struct file *file, char *sentence)
 	if (result != 0)
 		return server_say(sentence, result, "cannot read %s: %s", file->path,
 		                  strerror(result));
-	if (!guard_is_stamped(&file->guard) && !database_has_old_layout(database))
+	if (starts && !guard_is_stamped(&file->guard) && !database_has_old_layout(database))
 		fchmod(file->lock, 0600); /* another program may have created the file */
 	result = recovery_load(database, false, &recovery, sentence);
+	if (result == 0 && guard_is_stamped(&file->guard))
+		copy_remove_leftover(file->guard.real_path);
 	if (result == 0 && !recover(file, &recovery))
 		result = database_explain(database, sentence);
 	dmonitor_kept_forget(&recovery.rows);
@@ -252,17 +269,40 @@ static void warn_of_storage(const struct file *file)
 		             file->path);
 }
 
+static void warn_of_weak_lock(const struct file *file)
+{
+	const char *system = file_system_of(file->lock)->name;
+
+	if (system != NULL)
+		fprintf(
+		    stderr,
+		    "monitor_server: warning: journal %s is on a %s file system, whose locks may "
+		    "not exclude a server on another mount or machine; make sure that no other "
+		    "server uses it, or use a local file system\n",
+		    file->path, system);
+}
+
 static int acquire(struct journal *journal, char *sentence)
 {
 	struct file *file = (struct file *)journal;
 	const bool waiting = file->lock >= 0;
 	const bool existed = access(file->path, F_OK) == 0;
 	const int result = journal_lock(file->path, waiting, &file->lock, sentence);
+	const char *system = file_system_of(file->lock)->name;
 
+	if ((result == 0 || result == EBUSY) && journal->wishes.standby && system != NULL)
+		return server_say(
+		    sentence, EINVAL,
+		    "--standby cannot use journal %s: on a %s file system, it could become "
+		    "active beside the running server; use a local file system, or an etcd "
+		    "journal for several machines",
+		    file->path, system);
+	if (result == 0)
+		warn_of_weak_lock(file);
 	if (result == 0 && existed)
 		warn_of_storage(file);
 	if (result != EBUSY)
-		return result != 0 ? result : open_database(file, sentence);
+		return result != 0 ? result : open_database(file, true, sentence);
 	if (journal->wishes.standby && file->lock >= 0)
 		return waiting || peek(file, sentence) == 0 ? EAGAIN : EINVAL;
 	return server_say(
@@ -302,6 +342,7 @@ static int dump(struct journal *journal, dmonitor_row_function *take, void *cont
                 char *sentence)
 {
 	const struct file *file = (struct file *)journal;
+	const uint64_t inode = guard_status(file->path).inode;
 	struct database database;
 	int lock = -1, result = database_open(&database, file->path, DATABASE_READ, sentence);
 
@@ -313,6 +354,12 @@ static int dump(struct journal *journal, dmonitor_row_function *take, void *cont
 	}
 	if (result == 0)
 		result = recovery_read(&database, false, take, context, sentence);
+	if (guard_status(file->path).inode != inode)
+		result =
+		    server_say(sentence, ESTALE,
+		               "journal %s was replaced during the backup; run it again, and give "
+		               "the volume more free space if this recurs",
+		               file->path);
 	*format = database.format;
 	database_close(&database);
 	if (lock >= 0)
@@ -320,11 +367,25 @@ static int dump(struct journal *journal, dmonitor_row_function *take, void *cont
 	return result;
 }
 
+/* Free the space of a deleted file that another program still has open. */
+static void truncate_if_deleted(int descriptor)
+{
+	struct stat status;
+
+	if (fstat(descriptor, &status) == 0 && status.st_nlink == 0 &&
+	    ftruncate(descriptor, 0) != 0)
+		fprintf(stderr, "monitor_server: warning: cannot free the previous journal: %s\n",
+		        strerror(errno));
+}
+
+enum replacement { FOR_RESTORE, FOR_DAMAGE, FOR_READER };
+
 /* Replace the file with a new one that holds the changes of ${core}, and keep the new one locked.
  */
-static int install(struct file *file, const struct dmonitor_core *core, bool restores,
+static int install(struct file *file, const struct dmonitor_core *core, enum replacement reason,
                    char *sentence)
 {
+	const bool restores = reason == FOR_RESTORE;
 	struct copy copy;
 	int result = copy_open(&copy, file->path, sentence);
 
@@ -339,13 +400,19 @@ static int install(struct file *file, const struct dmonitor_core *core, bool res
 	}
 	if (result == 0)
 		result = copy_finish(&copy, dmonitor_core_format(core), sentence);
-	if (result == 0)
+	if (result == 0 && reason != FOR_READER)
 		result = copy_keep_previous(&copy, restores, sentence);
+	/* No other program may open the new file while the old -wal file is still next to it. */
+	fcntl(copy.lock, F_SETLK, &(struct flock){ .l_type = F_WRLCK });
 	if (result == 0)
 		result = copy_publish(&copy, sentence);
 	if (result == 0) {
 		const int previous = file->lock;
 
+		if (reason == FOR_READER) {
+			guard_copy_owner(previous, copy.lock);
+			truncate_if_deleted(previous);
+		}
 		file->lock = copy.lock;
 		copy.lock = previous;
 	}
@@ -366,12 +433,35 @@ static int replace(struct journal *journal, const struct dmonitor_core *core, ch
 		                  file->path);
 	if (result != 0)
 		return result;
+	warn_of_weak_lock(file);
 	result = peek(file, sentence);
 	if (result == 0 || result == ENOTSUP)
-		result = install(file, core, true, sentence);
+		result = install(file, core, FOR_RESTORE, sentence);
 	if (result != 0 && !existed)
 		unlink(file->path);
 	return result;
+}
+
+/* Continue with the new file, or exit if install() has returned an error as its ${result}. */
+static void reopen(struct file *file, int result, char *sentence)
+{
+	if (result == 0 && open_database(file, false, sentence) == 0)
+		return;
+	fprintf(stderr, "monitor_server: cannot rewrite the journal; exiting: %s\n", sentence);
+	_exit(1);
+}
+
+/* Where the lock is unreliable, a new log reveals that a second server has started. */
+static bool has_rival(const struct file *file)
+{
+	uint64_t generation = 0;
+	int log;
+	const int result = log_open(file->log.path, &log, &generation);
+
+	if (log >= 0)
+		close(log);
+	return result == 0 && file->log.generation - generation > UINT32_MAX &&
+	       file_system_of(file->lock)->name != NULL;
 }
 
 /* Only the server's memory still has the whole state. Exiting would lose it, and a restarted server
@@ -380,6 +470,14 @@ static void rewrite(struct file *file, struct dmonitor_core *core, const char *d
 {
 	char sentence[SERVER_SENTENCE_BYTES];
 	int other = -1, result = 0;
+
+	if (has_rival(file)) {
+		fprintf(stderr,
+		        "monitor_server: another server has opened journal %s through a different "
+		        "mount; exiting\n",
+		        file->path);
+		_exit(1);
+	}
 
 	fprintf(stderr,
 	        "monitor_server: journal %s %s while in use; rewriting it from memory. To restore "
@@ -391,27 +489,49 @@ static void rewrite(struct file *file, struct dmonitor_core *core, const char *d
 	    journal_lock(file->path, true, &other, sentence) == EBUSY)
 		result = server_say(sentence, EBUSY, "another process has locked the new file");
 	if (result == 0)
-		result = install(file, core, false, sentence);
+		result = install(file, core, FOR_DAMAGE, sentence);
 	if (other >= 0)
 		close(other);
-	if (result == 0)
-		result = open_database(file, sentence);
-	if (result != 0) {
-		fprintf(stderr, "monitor_server: cannot rewrite the journal; exiting: %s\n",
+	reopen(file, result, sentence);
+	dmonitor_core_written(core);
+}
+
+/* SQLite cannot end another program's transaction, so leave the old files to that program. */
+static void leave_reader(struct file *file, struct dmonitor_core *core)
+{
+	const int wal = open(file->guard.wal_path, O_WRONLY | O_CLOEXEC);
+	char sentence[SERVER_SENTENCE_BYTES];
+
+	dmonitor_core_change_all(core);
+	if (install(file, core, FOR_READER, sentence) == 0) {
+		commit_close(file, false);
+		truncate_if_deleted(wal);
+		file->space.reader_ns = 0;
+		reopen(file, 0, sentence);
+	} else {
+		fprintf(stderr,
+		        "monitor_server: warning: cannot move the journal: %s; end the reading "
+		        "program\n",
 		        sentence);
-		_exit(1);
 	}
+	if (wal >= 0)
+		close(wal);
 	dmonitor_core_written(core);
 }
 
 static void write_changes(struct journal *journal, struct dmonitor_core *core, int64_t record_bytes)
 {
 	struct file *file = (struct file *)journal;
-	const char *damage;
 
-	while ((damage = commit_write(file, core, record_bytes)) != NULL) {
-		rewrite(file, core, damage);
-		journal_check_soon(journal);
+	for (;; journal_check_soon(journal)) {
+		const char *damage = commit_write(file, core, record_bytes);
+
+		if (damage != NULL)
+			rewrite(file, core, damage);
+		else if (space_is_held_by_reader(file))
+			leave_reader(file, core);
+		else
+			return;
 	}
 }
 
@@ -421,5 +541,6 @@ const struct journal_way journal_file_way = { .open = open_file,
 	                                      .identity = identify,
 	                                      .read = read_rows,
 	                                      .write = write_changes,
+	                                      .admit = space_admit,
 	                                      .dump = dump,
 	                                      .replace = replace };

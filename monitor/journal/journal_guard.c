@@ -41,6 +41,15 @@ int guard_sync_directory(const char *path, int descriptor)
 	return result;
 }
 
+void guard_copy_owner(int from, int to)
+{
+	struct stat owner;
+
+	if (fstat(from, &owner) == 0 &&
+	    fchown(to, geteuid() == 0 ? owner.st_uid : (uid_t)-1, owner.st_gid) == 0)
+		fchmod(to, owner.st_mode & 0666);
+}
+
 static uint32_t version_of(int descriptor)
 {
 	enum { MODE_OFFSET = 18, WAL_MODE = 2, VERSION_OFFSET = 40 };

@@ -22,6 +22,9 @@ struct file_status guard_status(const char *path);
 /* Put the directory entry of the open file ${path} on disk. Returns 0 or an errno value. */
 int guard_sync_directory(const char *path, int descriptor);
 
+/* Copy the owner and mode between open files where this user may, as SQLite does for its own. */
+void guard_copy_owner(int from, int to);
+
 /* A journal's files as they were last seen. */
 struct guard {
 	const char *path;

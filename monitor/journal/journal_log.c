@@ -208,7 +208,6 @@ int log_create(struct log *log, const char *path, int journal, uint64_t generati
 {
 	int earlier;
 	const int found = log_open(path, &earlier, &log->generation);
-	struct stat owner;
 
 	if (earlier >= 0)
 		close(earlier);
@@ -217,11 +216,9 @@ int log_create(struct log *log, const char *path, int journal, uint64_t generati
 	unlink(path); /* a replaced journal may have a link to the earlier log */
 	log->path = path;
 	log->descriptor = open(path, O_RDWR | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0600);
-	if (log->descriptor < 0 || fstat(journal, &owner) != 0)
+	if (log->descriptor < 0)
 		return errno;
-	/* As SQLite does for its own files, and likewise only where this user may. */
-	if (fchown(log->descriptor, geteuid() == 0 ? owner.st_uid : (uid_t)-1, owner.st_gid) == 0)
-		fchmod(log->descriptor, owner.st_mode & 0666);
+	guard_copy_owner(journal, log->descriptor);
 	log->inode = guard_status(path).inode;
 	log->size_bytes = sizeof(struct header);
 	if (!write_header(log, generation) || fsync(log->descriptor) != 0)

@@ -17,18 +17,28 @@ static bool has_rebooted(struct database *database)
 	return strcmp(database_note(database, "boot", note), boot) != 0;
 }
 
-bool recovery_follows_reboot(struct database *database)
+static bool was_synced(struct database *database)
 {
 	char note[NOTE_BYTES];
 
-	return database_note(database, "sync", note)[0] != 'f' && has_rebooted(database);
+	return database_note(database, "sync", note)[0] == 'f';
 }
 
-/* NULL, or why a log with this ${header} cannot continue the table's ${generation}. A crash can
- * leave the header one fold behind, and a power failure several. */
-static const char *find_mismatch(struct database *database, uint64_t header, uint64_t generation)
+bool recovery_follows_reboot(struct database *database)
 {
-	if (generation - header <= (has_rebooted(database) ? UINT32_MAX : 1))
+	return !was_synced(database) && has_rebooted(database);
+}
+
+/* NULL, or why a log with this ${header} cannot continue the table. A crash can leave the header
+ * one fold behind, and a failure of the machine or the volume several, unless it was synced. */
+static const char *find_mismatch(struct database *database, uint64_t header,
+                                 struct recovery *recovery)
+{
+	const uint64_t generation = recovery->generation;
+
+	recovery->lost_writes = generation - header > 1 && !was_synced(database);
+	if (generation - header <=
+	    (recovery->lost_writes || has_rebooted(database) ? UINT32_MAX : 1))
 		return NULL;
 	return header - generation <= UINT32_MAX ? "-wal file is missing or incomplete"
 	                                         : "-log file is outdated or not its own";
@@ -71,7 +81,7 @@ static int replay(struct database *database, struct recovery *recovery, const ch
 	else if (result == ENOENT || result == EEXIST)
 		*loss = "-log file is missing or is not a log";
 	else if (result == 0)
-		*loss = find_mismatch(database, header, recovery->generation);
+		*loss = find_mismatch(database, header, recovery);
 	if (result == 0 && *loss == NULL)
 		result = log_replay(descriptor, recovery->generation, take_change, recovery,
 		                    &recovery->record_bytes);

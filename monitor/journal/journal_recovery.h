@@ -11,6 +11,7 @@ struct recovery {
 	struct dmonitor_kept_row *rows; /* the caller frees them, even after an error */
 	uint64_t generation, changes;
 	int64_t record_bytes;
+	bool lost_writes; /* the volume has dropped writes that were not synced */
 };
 
 /* Whether the machine has restarted since a server with --sync process used the file. */

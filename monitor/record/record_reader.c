@@ -250,7 +250,8 @@ static const char *read_request(struct record_reader *reader, struct record_valu
 	if (result == 0 &&
 	    record_string(record_field(object, "forbidden"), forbidden, sizeof(forbidden)) >= 0)
 		dmonitor_request_refuse(request, DMONITOR_CODE_FORBIDDEN, "%s", forbidden);
-	request->out_of_memory = record_bool(record_field(object, "out_of_memory"));
+	if (record_bool(record_field(object, "out_of_memory")))
+		request->shortage = "The server is out of memory or disk space";
 	/* What was said in turn is read into the same room. */
 	if (result == 0)
 		result = dmonitor_request_keep_values(request);

@@ -197,8 +197,8 @@ static struct dmonitor_reply put(struct dmonitor_reference *reference,
 	}
 	if (dmonitor_reference_items(reference).bytes + bytes > limit)
 		return at_limit(reference, request, limit, "bytes in all queues");
-	if (request->out_of_memory)
-		return at_limit(reference, request, -1, "The server is out of memory");
+	if (request->shortage != NULL)
+		return at_limit(reference, request, -1, request->shortage);
 	DL_FOREACH (request->changes, frame) {
 		struct reference_item *item = calloc(1, sizeof(*item) + frame->size_bytes);
 

@@ -107,8 +107,8 @@ bool reference_variables_at_limit(struct dmonitor_reference *reference,
 	                     "bytes of variables in all monitors");
 	if (cost_of(everywhere) + cost_of(more) > limits->all_variable_bytes)
 		return cost_of(more) > 0;
-	reference_note_limit(reference, -1, "The server is out of memory");
-	return cost_of(more) > 0 && request->out_of_memory;
+	reference_note_limit(reference, -1, request->shortage);
+	return cost_of(more) > 0 && request->shortage != NULL;
 }
 
 static void write_one(struct dmonitor_reference *reference, const char *monitor, uint64_t version,

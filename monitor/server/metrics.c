@@ -114,9 +114,10 @@ static const struct metric {
 	{ "journal_full", GAUGE, AT(journal_full), NULL,
 	  "1 if the disk or etcd's database is full" },
 	{ "journal_size_bytes", GAUGE, AT(journal_bytes), NULL,
-	  "Size of the journal file or of etcd's database" },
+	  "Space in use in etcd's database, or in the journal file, counting 320 extra bytes per "
+	  "item" },
 	{ "journal_quota_bytes", GAUGE, AT(journal_quota_bytes), NULL,
-	  "Quota of etcd's database, or the journal file's size plus the free disk space" },
+	  "Quota of etcd's database, or the size at which a journal file refuses puts" },
 	{ "journal_compaction_failing", GAUGE, AT(compaction_fails), NULL,
 	  "1 if the last compaction of etcd failed" },
 	{ "journal_commit_duration_seconds", HISTOGRAM, AT(commits), NULL,

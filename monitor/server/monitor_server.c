@@ -90,7 +90,7 @@ static int server_descriptors_share(struct server_options *options)
 	return 0;
 }
 
-static void write_journal(void *context, bool sending)
+void server_write_journal(void *context, bool sending)
 {
 	struct server *server = context;
 	const int64_t begin_ns = dmonitor_clock_now_ns();
@@ -213,7 +213,7 @@ static int start(struct server *server, const struct server_options *options)
 	}
 	warn_of_holdoff(server, options->journal_path, event.now_ns);
 	if (result == 0)
-		dmonitor_transport_before_sending(server->transport, write_journal, server);
+		dmonitor_transport_before_sending(server->transport, server_write_journal, server);
 	return result;
 }
 

@@ -34,4 +34,7 @@ int server_step(void *server, struct dmonitor_event *event);
 /* Serve clients until a shutdown (0) or a fatal error, which has been reported. */
 int server_serve(struct server *server);
 
+/* Commit the changes of the server ${context} if it is ${sending} replies, or if that is due. */
+void server_write_journal(void *context, bool sending);
+
 #endif

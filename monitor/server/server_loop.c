@@ -120,6 +120,24 @@ static uint64_t principal_of(const struct server *server, const struct dmonitor_
 	return matters ? dmonitor_digest(0, arrival->key, strlen(arrival->key)) : 0;
 }
 
+/* Mark a request whose items or variables do not fit. This can take as long as a commit. */
+static void admit(struct server *server, struct dmonitor_arrival *arrival)
+{
+	struct dmonitor_request *request = &arrival->request;
+	int result = 0;
+
+	while (server->journal != NULL &&
+	       (result = journal_admit(server->journal, server->core, request)) == EAGAIN) {
+		journal_check_soon(server->journal);
+		server_write_journal(server, true);
+	}
+	if (result != 0)
+		request->shortage = "The server is out of disk space for its journal";
+	else if (!headroom_admits(server->core, request->changes))
+		request->shortage = "The server is out of memory";
+	arrival->envelope.out_of_memory = request->shortage != NULL;
+}
+
 static void serve_message(struct server *server, struct dmonitor_arrival *arrival)
 {
 	struct dmonitor_event event = { .kind = DMONITOR_EVENT_MESSAGE,
@@ -139,9 +157,6 @@ static void serve_message(struct server *server, struct dmonitor_arrival *arriva
 		arrival->envelope.forbidden = forbidden;
 		server_log(LOG_WARNS, "request refused: %s", forbidden);
 	}
-	if (arrival->request.changes != NULL)
-		arrival->envelope.out_of_memory = arrival->request.out_of_memory =
-		    !headroom_admits(server->core, arrival->request.changes);
 	server->asker = arrival->key;
 	if (arrival->request.action == DMONITOR_ACTION_HELLO)
 		getrandom(event.random, sizeof(event.random), 0);
@@ -234,6 +249,8 @@ int server_serve(struct server *server)
 		/* What found no memory is over; time goes on. */
 		if (dmonitor_transport_next(server->transport, next_look_ns(server), &arrival) != 0)
 			arrival.kind = DMONITOR_ARRIVAL_NONE;
+		if (arrival.kind == DMONITOR_ARRIVAL_MESSAGE && arrival.request.changes != NULL)
+			admit(server, &arrival);
 		notice_standstill(server);
 		switch (arrival.kind) {
 		case DMONITOR_ARRIVAL_MESSAGE:

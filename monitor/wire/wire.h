@@ -228,7 +228,7 @@ struct dmonitor_request {
 	struct dmonitor_names broadcast;
 	struct dmonitor_queue_request queue;
 	bool wants_variables; /* variables_since is there */
-	bool out_of_memory;   /* not on the wire: the server cannot store more data */
+	const char *shortage; /* not on the wire: NULL, or why the server cannot store more data */
 	uint64_t variables_since;
 	struct dmonitor_variable
 	    *changes;    /* set and unset; their bytes live as long as the frames */

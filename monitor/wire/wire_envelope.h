@@ -11,7 +11,7 @@ struct dmonitor_envelope {
 	size_t frames;                       /* behind the delimiter; 0: there was none */
 	const struct dmonitor_frame *values; /* the further ones, DMONITOR_FRAMES at most */
 	bool over_budget;                    /* refused for what it costs */
-	bool out_of_memory;                  /* as in its request */
+	bool out_of_memory;                  /* its request has a shortage */
 	const char *forbidden;               /* why its sender may not ask for that; NULL: it may */
 };
 

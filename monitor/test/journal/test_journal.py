@@ -283,7 +283,7 @@ def test_a_journal_of_the_first_format_goes_on(_):
 
 def test_a_full_disk_is_waited_for(_):
     wrapper = ["unshare", "--user", "--map-root-user", "--mount", "sh", "-ec",
-               'mount -t tmpfs -o size=700k tmpfs "$0"\nexec "$@"']
+               'mount -t tmpfs -o size=1m tmpfs "$0"\nexec "$@"']
     folder = tempfile.mkdtemp(prefix="monitor-full-")
     if subprocess.run([*wrapper, folder, "true"], stderr=subprocess.DEVNULL, check=False).returncode != 0:
         os.rmdir(folder)
@@ -295,7 +295,7 @@ def test_a_full_disk_is_waited_for(_):
         ballast = f"/proc/{server.process.pid}/root{folder}/ballast"
         monitor = dmonitor.DistributedMonitor("stock", server.ipc)
         with monitor:
-            monitor.variables["items"] = 1
+            monitor.variables["items"] = "y" * 300000  # the server cannot refuse another value of this size
         with open(ballast, "wb", buffering=0) as file:
             try:
                 while True:

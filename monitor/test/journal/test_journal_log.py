@@ -288,6 +288,19 @@ def test_an_earlier_copy_of_the_log_is_refused(programs):
     site.refuses("-log file is outdated")
 
 
+def test_an_outdated_log_only_makes_an_unsynced_journal_stale(programs):
+    site = Site(programs).start("--sync", "process", "--lease-ms", "200")
+    earlier = Path("journal-log").read_bytes()
+    for item in "ab":
+        site.cli("put", "q", item)
+        site.await_fold()
+    site.kill()
+    Path("journal-log").write_bytes(earlier)
+    with site.logs("-log file is outdated"):
+        site.start("--lease-ms", "200")
+    same(site.cli("take", "q", "--count", "2").split(), ["a", "b"])
+
+
 def test_a_limit_on_file_sizes_is_respected_and_named(programs):
     site = Site(programs)
     server = programs.start("/bin/sh", "-c", f"ulimit -f 2000; exec '{BUILD}/monitor_server' --bind {site.tcp} --journal journal")
@@ -295,10 +308,9 @@ def test_a_limit_on_file_sizes_is_respected_and_named(programs):
     for _ in range(60):
         site.use("m", v=os.urandom(100000))
     Path("value").write_bytes(bytes(1040000))
-    writer = programs.start("/bin/sh", "-c", f"exec '{BUILD}/dmonitor' --server {site.tcp} set large v <value")
-    output = programs.finish(server, 1)
-    writer.kill()  # it would wait for the end of the outage
-    assert "File too large" in output, output
+    output = programs.run("/bin/sh", "-c", f"exec '{BUILD}/dmonitor' --server {site.tcp} set large v <value", status=1)
+    assert "out of disk space" in output, output
+    site.stop()
 
 
 def test_a_single_mounted_file_and_an_empty_file_draw_warnings(programs):
@@ -330,77 +342,6 @@ def test_items_that_leave_before_a_fold_never_reach_the_table(programs):
     site.await_fold()
     wal = Path("journal-wal").read_bytes()
     assert sum(b"transient%03d" % number in wal for number in range(200)) < 150
-
-
-class Volume(Site):
-    """A journal on a small file system of its own."""
-
-    def __init__(self, programs, size):
-        super().__init__(programs)
-        os.makedirs("volume", exist_ok=True)
-        holder = programs.start(shutil.which("env"), *mounted(f"mount -t tmpfs -o size={size} tmpfs volume; echo"), "sleep", "600")
-        holder.stdout.readline()
-        self.enter = [shutil.which("nsenter"), "--target", str(holder.pid), "--user", "--mount", "--wd", "--preserve-credentials"]
-        self.path = f"/proc/{holder.pid}/cwd/volume"
-
-    def launch(self, *options):
-        with open("log", "a") as log:
-            return self.programs.start(*self.enter, BUILD + "/monitor_server", "--bind", self.tcp, "--journal", "volume/journal",
-                                       *options, stderr=log)
-
-    def fill(self):
-        self.programs.run("/bin/sh", "-c", f"cat /dev/zero >>{self.path}/ballast", status=1)
-
-
-def test_the_server_does_not_fill_a_small_volume_with_its_own_files(programs):
-    for sync, size, value_bytes in ("process", "16m", 300000), ("process", "1m", 100000), ("full", "400k", 10000):
-        site = Volume(programs, size).start("--sync", sync)
-        for number in range(120):
-            site.use("m", v=(value := os.urandom(value_bytes)))
-            if number % 50 == 49:
-                site.kill()
-                site.start("--sync", sync)
-        assert site.use("m")["found"] == {"v": value} and "cannot write" not in programs.log(), programs.log()
-        site.stop()
-
-
-def test_scattered_changes_do_not_outgrow_the_volume(programs):
-    """Each small value is on another page, so a fold of their changes is far larger than its log."""
-    site = Volume(programs, "2m").start("--sync", "process")
-    with Push(site.tcp, "client") as client:
-        for number in range(350):
-            client.enter(f"m{number // 10}")
-            client.exit(f"m{number // 10}", **writing({f"large{number}": bytes(3000), f"small{number}": b"0"}))
-        for number in range(35):
-            client.enter(f"m{number}")
-            client.exit(f"m{number}", **writing({f"small{number * 10 + each}": b"1" for each in range(10)}))
-    site.stop()
-    assert "cannot write" not in programs.log()
-
-
-def test_the_server_continues_when_another_program_fills_the_volume(programs):
-    """Its own files have enough space to spare for a state that does not grow."""
-    site = Volume(programs, "16m").start("--sync", "process")
-    for number in range(60):
-        site.use("m", v=os.urandom(50000))
-        if number == 20:
-            site.fill()
-    site.stop()
-
-
-def test_a_reader_that_fills_the_volume_delays_the_server_only_until_it_ends(programs):
-    site = Volume(programs, "2m").start("--sync", "process")
-    site.use("m", v=b"")
-    reader = programs.start(*site.enter, sys.executable, "-uc",
-                            "import sqlite3, time; journal = sqlite3.connect('volume/journal'); "
-                            "journal.executescript('BEGIN; SELECT * FROM server'); print(); time.sleep(600)")
-    same(reader.stdout.readline(), "\n")
-    with site.logs("cannot write"):
-        writer = programs.start("/bin/sh", "-ec", "until [ -e stop ]; do head -c $((100000 + (i += 1) * 1000)) /dev/urandom | "
-                                f"'{BUILD}/dmonitor' --server {site.tcp} set m v; done")
-    Path("stop").touch()
-    reader.kill()
-    programs.finish(writer)
 
 
 if __name__ == "__main__":

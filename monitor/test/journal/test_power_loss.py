@@ -6,6 +6,7 @@ could leave, and starts a server on them. ROUNDS in the environment multiplies t
 import io
 import os
 import random
+import resource
 import shutil
 import subprocess
 import sys
@@ -84,9 +85,6 @@ def read_trace():
 def run_traced(programs, sync):
     """Returns the successive states, and for each the index of the event that acknowledges it."""
     site, states, acknowledged = Site(programs, programs.folder + "/disk/journal"), [({}, [])], [0]
-    os.mkdir("disk")
-    Path("trace").touch()
-    programs.environment.update(DISK=programs.folder + "/disk", TRACE=programs.folder + "/trace")
 
     def confirm(values, items):
         states.append((values, items))
@@ -128,11 +126,19 @@ def recover(programs, image):
             [value for key, value in rows.items() if key.split("\t")[2::2] == ["item"] and key + "\tdelivery" not in rows])
 
 
-def check_power_failures(programs, sync):
+def preload_tracer(programs):
     library = programs.folder + "/disk.so"
     subprocess.run(["cc", "-D_GNU_SOURCE", "-shared", "-fPIC", "-o", library, ROOT / "monitor/test/support/tracer/disk.c"],
                    check=True)
     programs.environment["LD_PRELOAD"] = library
+    os.chdir(programs.folder)
+    os.mkdir("disk")
+    Path("trace").touch()
+    programs.environment.update(DISK=programs.folder + "/disk", TRACE=programs.folder + "/trace")
+
+
+def check_power_failures(programs, sync):
+    preload_tracer(programs)
     states, acknowledged = run_traced(programs, sync)
     Path("boot").write_text("another")
     programs.environment["BOOT"] = programs.folder + "/boot"
@@ -159,6 +165,22 @@ def test_acknowledged_changes_survive_with_sync_full(programs):
 
 def test_an_earlier_state_survives_with_sync_process(programs):
     check_power_failures(programs, "process")
+
+
+def test_a_volume_can_fail_after_consecutive_folds_without_a_reboot(programs):
+    preload_tracer(programs)
+    site = Site(programs, programs.folder + "/disk/journal").start("--state", "state")
+    resource.prlimit(site.active.pid, resource.RLIMIT_FSIZE, (4 << 20, 4 << 20))  # a batch is then too large for the log
+    with Push(site.tcp, "client") as client:
+        queue = Queue(client, "q")
+        for _ in range(4):
+            queue.ask("PUT", *[b"item"] * 200)
+        site.kill()
+    del programs.environment["DISK"]
+    disk = Disk()
+    for event in read_trace():
+        disk.apply(*event)
+    assert recover(programs, [(name, file.synced) for name, file in disk.synced.items()]) == ({}, [b"item"] * 800)
 
 
 if __name__ == "__main__":

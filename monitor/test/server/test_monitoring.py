@@ -272,14 +272,17 @@ def test_a_full_disk_is_reported(programs):
     ballast = Path(f"/proc/{server.process.pid}/cwd/disk/ballast")
     file = ballast.with_name("m.prom")
     until(lambda: values_in(file).get("ready"), "the file")
+    write = f"head -c 300000 /dev/urandom | exec '{BUILD}/dmonitor' --server {server.endpoint} set m x"
+    programs.run("/bin/sh", "-c", write)  # the server cannot refuse another value of this size
     with contextlib.suppress(OSError):
         ballast.write_bytes(bytes(1 << 20))
-    programs.start("dmonitor", "--server", server.endpoint, "set", "m", "x", "x" * 100000)
+    writer = programs.start("/bin/sh", "-c", write)
     server.expect("active: journal full", 200, 503)
     server.metrics(ready=0, journal_available=0, journal_full=1)
     until(lambda: not values_in(file).get("ready"), "the file no longer reports readiness")
     ballast.unlink()
     until(lambda: values_in(file).get("ready"), "the file is written again")
+    programs.finish(writer)
     server.expect("active", 200, 200)
 
 

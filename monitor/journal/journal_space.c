@@ -1,0 +1,190 @@
+/*
+ * journal_space.c: divides a volume between a journal's rows, its log and its -wal file, so that
+ * clients can always drain the server. See "Disk space" in DESIGN.md.
+ */
+#include "journal_file.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <sys/param.h>
+#include <sys/resource.h>
+#include <sys/statvfs.h>
+
+#include "monitor/base/clock.h"
+#include "monitor/core/core_gauges.h"
+
+/* The log and the -wal file each get one share of the spare space. The next fold and its checkpoint
+ * need the rest. An object can change two of SQLite's pages. */
+enum { SHARES = 8, PAGE_BYTES = 4096, OBJECT_BYTES = 2 * PAGE_BYTES };
+
+/* A row with its key and index entry, but without a client's data. A delivery adds one per item. */
+enum { ROW_BYTES = 320 };
+
+/* The longest request takes this much in the -wal file, the main file and a copy together. */
+enum { REQUEST_BYTES = 4 << 20 };
+
+enum { MAX_VACUUM_BYTES = 8 << 20, LARGE_WAL_BYTES = 1 << 30 };
+
+/* The minimum time between two warnings, and before a slow step that has failed is retried. */
+#define REPEAT_NS (60 * DMONITOR_NS_PER_S)
+
+static bool is_due(int64_t *due_ns)
+{
+	const int64_t now_ns = dmonitor_clock_now_ns();
+
+	if (now_ns < *due_ns)
+		return false;
+	*due_ns = now_ns + REPEAT_NS;
+	return true;
+}
+
+bool space_checkpoint(struct file *file, int timeout_ms)
+{
+	const bool done = database_checkpoint(&file->database, timeout_ms);
+
+	if (done)
+		file->guard.wal.size_bytes = 0;
+	return done;
+}
+
+/* In bytes. */
+struct usage {
+	int64_t main, used; /* the main file after a checkpoint, and its pages that hold rows */
+	int64_t available;  /* free, or in the log and the -wal file */
+	int64_t max_file;
+};
+
+static struct usage measure(struct file *file)
+{
+	struct database *database = &file->database;
+	const int64_t page_bytes = database_number(database, "PRAGMA page_size");
+	const off_t size_bytes = (off_t)file->guard.main.size_bytes;
+	struct usage usage = { .main = database_number(database, "PRAGMA page_count") * page_bytes,
+		               .available = INT64_MAX / 8 };
+	struct statvfs disk;
+	struct rlimit limit;
+
+	usage.used = usage.main - database_number(database, "PRAGMA freelist_count") * page_bytes;
+	/* A checkpoint that could not extend the main file would never free the -wal file. */
+	if (usage.main > size_bytes)
+		fallocate(file->lock, FALLOC_FL_KEEP_SIZE, size_bytes, usage.main - size_bytes);
+	if (fstatvfs(file->lock, &disk) == 0 && disk.f_blocks > 0)
+		usage.available = (int64_t)(disk.f_bavail * disk.f_frsize +
+		                            file->guard.wal.size_bytes + 2 * file->log.size_bytes);
+	getrlimit(RLIMIT_FSIZE, &limit);
+	usage.max_file = (int64_t)MIN(limit.rlim_cur, INT64_MAX);
+	return usage;
+}
+
+/* Return the free pages of a drained journal to a volume that needs them. */
+static void shrink(struct file *file, struct usage *usage)
+{
+	if (usage->used > MIN(usage->main / 8, MAX_VACUUM_BYTES) ||
+	    usage->main < usage->available / 4 || !space_checkpoint(file, 0) ||
+	    !is_due(&file->space.vacuum_ns) ||
+	    !database_run(&file->database, "PRAGMA temp_store = MEMORY; VACUUM"))
+		return;
+	file->space.vacuum_ns = 0;
+	guard_note_commit(&file->guard);
+	space_checkpoint(file, 0);
+	*usage = measure(file);
+}
+
+void space_fit(struct file *file, const struct dmonitor_core *core, bool full)
+{
+	struct journal_health *health = file->journal.wishes.health;
+	struct space *space = &file->space;
+	struct usage usage = measure(file);
+	struct dmonitor_totals totals;
+	int64_t items = 0;
+
+	shrink(file, &usage);
+	dmonitor_core_totals(core, &totals);
+	for (int state = 0; state < DMONITOR_ITEM_STATES; state++)
+		items += totals.items.counts[state];
+	health->size_bytes = usage.used + items * ROW_BYTES;
+	space->quota_bytes = MIN((usage.main + usage.available) / 5 * 2,
+	                         MIN(usage.available, usage.max_file) / 3 * 2) +
+	                     1;
+	health->quota_bytes = space->quota_bytes < INT64_MAX / 32 ? space->quota_bytes : 0;
+	space->stored_bytes = totals.items.bytes + totals.variable_bytes;
+	space->admitted_bytes = 0;
+
+	const int64_t spare =
+	    MIN(MAX(usage.available - health->size_bytes, usage.available / 8), usage.max_file);
+
+	if (full || (int64_t)file->guard.wal.size_bytes > spare / SHARES)
+		space_checkpoint(file, 0);
+	const int64_t wal = (int64_t)file->guard.wal.size_bytes;
+	const size_t share_bytes = (size_t)MAX(spare - wal, spare / 4) / SHARES;
+
+	space->share_bytes = (int64_t)share_bytes;
+	space->copy_fits = usage.available - wal > usage.used;
+	space->wal_is_too_large = wal > MAX(spare / SHARES, spare / 4 * 3 - REQUEST_BYTES) ||
+	                          wal > LARGE_WAL_BYTES + 4 * usage.used;
+	file->log.max_bytes = MIN(share_bytes, LOG_MAX_BYTES);
+	file->max_unfolded = MIN(share_bytes / OBJECT_BYTES, DMONITOR_MAX_UNFOLDED);
+	if (full || space->wal_is_too_large || file->log.size_bytes > 2 * share_bytes)
+		log_trim(&file->log);
+}
+
+bool space_is_held_by_reader(struct file *file)
+{
+	struct space *space = &file->space;
+	const bool too_large = space->wal_is_too_large;
+
+	space->wal_is_too_large = false;
+	if (!too_large || !is_due(&space->reader_ns))
+		return false;
+	if (space_checkpoint(file, DATABASE_TIMEOUT_MS) ||
+	    sqlite3_errcode(file->database.sql) != SQLITE_OK) {
+		space->reader_ns = 0;
+		return false;
+	}
+	fprintf(stderr,
+	        "monitor_server: warning: a program that is reading journal %s, such as a paused "
+	        "sqlite3 query, makes the -wal file grow; %s\n",
+	        file->path,
+	        space->copy_fits ? "moving the journal to a new file, so that read will fail"
+	                         : "end that program before the volume is full");
+	return space->copy_fits;
+}
+
+int space_admit(struct journal *journal, const struct dmonitor_core *core,
+                const struct dmonitor_request *request)
+{
+	struct file *file = (struct file *)journal;
+	struct space *space = &file->space;
+	const int64_t size_bytes = journal->wishes.health->size_bytes;
+	int64_t room_bytes = space->quota_bytes - size_bytes, cost_bytes = 0;
+	struct dmonitor_totals totals;
+
+	/* A value can leave the rest of its last page unused. */
+	for (const struct dmonitor_variable *change = request->changes; change != NULL;
+	     change = change->next)
+		cost_bytes += (int64_t)(change->size_bytes + MIN(change->size_bytes, PAGE_BYTES)) +
+		              (int64_t)2 * ROW_BYTES;
+	/* Semaphores, barriers and read-write locks keep their state in small variables. */
+	if (request->action != DMONITOR_ACTION_PUT && cost_bytes <= OBJECT_BYTES)
+		room_bytes += space->quota_bytes / 8;
+	if (space->admitted_bytes > 0 &&
+	    space->admitted_bytes + cost_bytes > MIN(room_bytes, space->share_bytes))
+		return EAGAIN;
+	if (cost_bytes <= room_bytes) {
+		space->admitted_bytes += cost_bytes;
+		return 0;
+	}
+	dmonitor_core_totals(core, &totals);
+	if (space->quota_bytes == 0 ||
+	    totals.items.bytes + totals.variable_bytes != space->stored_bytes)
+		return EAGAIN;
+	if (is_due(&space->warning_ns))
+		fprintf(
+		    stderr,
+		    "monitor_server: warning: journal %s uses %.1f of the %.1f MB that its volume "
+		    "allows; refusing items and variables that do not fit, until clients remove "
+		    "data or the volume has more free space\n",
+		    file->path, (double)size_bytes / 1e6, (double)space->quota_bytes / 1e6);
+	return ENOSPC;
+}

@@ -1,0 +1,246 @@
+"""Tests of a journal file on a small volume, and on a file system whose locks do not reach other mounts."""
+import errno
+import os
+import re
+import shutil
+import signal
+import sys
+import urllib.request
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+from pathlib import Path
+
+sys.dont_write_bytecode = True
+
+from clients import Push, Queue, writing
+from journals import Site
+from programs import mounted, with_programs
+from runner import BUILD, main, same, until
+
+sys.path.insert(0, BUILD + "/python")
+import dmonitor
+
+MOVES = "moving the journal to a new file"
+READER = """
+import signal, sqlite3
+signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGUSR1])
+journal = sqlite3.connect("volume/journal")
+rows = journal.execute("SELECT * FROM rows")
+print()
+signal.sigwait([signal.SIGUSR1])
+try:
+    rows.fetchall()
+finally:
+    journal.close()
+"""
+
+# Each process behaves as if it had its own FUSE mount.
+FUSE_SHIM = """
+#include <sys/vfs.h>
+int fstatfs(int file, struct statfs *status) { status->f_type = 0x65735546; return 0; }
+int flock(int file, int operation) { return 0; }
+"""
+
+
+class Volume(Site):
+    """A journal on a small file system of its own."""
+
+    def __init__(self, programs, size):
+        super().__init__(programs)
+        os.makedirs("volume", exist_ok=True)
+        holder = programs.start(shutil.which("env"), *mounted(f"mount -t tmpfs -o size={size} tmpfs volume; echo"), "sleep", "600")
+        holder.stdout.readline()
+        self.enter = [shutil.which("nsenter"), "--target", str(holder.pid), "--user", "--mount", "--wd", "--preserve-credentials"]
+        self.path = f"/proc/{holder.pid}/cwd/volume"
+
+    def launch(self, *options):
+        with open("log", "a") as log:
+            return self.programs.start(*self.enter, BUILD + "/monitor_server", "--bind", self.tcp, "--journal", "volume/journal",
+                                       "--http", "127.0.0.1:*", *options, stderr=log)
+
+    def restart(self, *options):
+        self.kill()
+        self.start(*options)
+
+    def usage(self):
+        """The ratio that the manual's alert watches."""
+        address = re.findall(r"127.0.0.1:\d+", self.programs.log())[-1]
+        with urllib.request.urlopen(f"http://{address}/metrics", timeout=30) as reply:
+            found = dict(re.findall(r"^dmonitor_journal_(\w+)_bytes (.*)", reply.read().decode(), re.M))
+        return float(found["size"]) / float(found["quota"])
+
+    def queue(self, **settings):
+        return closing(dmonitor.WorkQueue(name="q", server=self.tcp, serializer=None, **settings))
+
+    def pause_reader(self):
+        reader = self.programs.start(*self.enter, sys.executable, "-uc", READER)
+        same(reader.stdout.readline(), "\n")
+        return reader
+
+    def fill(self):
+        self.programs.run("/bin/sh", "-c", f"cat /dev/zero >>{self.path}/ballast", status=1)
+
+
+def test_the_server_does_not_fill_a_small_volume_with_its_own_files(programs):
+    for sync, size, value_bytes in ("process", "16m", 300000), ("process", "1m", 100000), ("full", "400k", 10000):
+        site = Volume(programs, size).start("--sync", sync)
+        for number in range(120):
+            site.use("m", v=(value := os.urandom(value_bytes)))
+            if number % 50 == 49:
+                site.restart("--sync", sync)
+        assert site.use("m")["found"] == {"v": value} and "cannot write" not in programs.log(), programs.log()
+        site.stop()
+
+
+def test_scattered_changes_do_not_outgrow_the_volume(programs):
+    """Each small value is on another page, so a fold of their changes is far larger than its log."""
+    site = Volume(programs, "4m").start("--sync", "process")
+    with Push(site.tcp, "client") as client:
+        for number in range(350):
+            client.enter(f"m{number // 10}")
+            client.exit(f"m{number // 10}", **writing({f"large{number}": bytes(3000), f"small{number}": b"0"}))
+        Path(site.path, "ballast").write_bytes(bytes(shutil.disk_usage(site.path).free * 3 // 4))
+        until(lambda: site.usage() > 1, "the server notices the other file")
+        for number in range(35):
+            client.enter(f"m{number}")
+            client.exit(f"m{number}", **writing({f"small{number * 10 + each}": b"1" for each in range(10)}))
+    site.stop()
+    assert "cannot write" not in programs.log()
+
+
+def test_the_server_continues_when_another_program_fills_the_volume(programs):
+    """Its own files have enough space to spare for a state that does not grow."""
+    site = Volume(programs, "16m").start("--sync", "process")
+    for number in range(60):
+        site.use("m", v=os.urandom(50000))
+        if number == 20:
+            site.fill()
+    site.stop()
+
+
+def put_until_refused(queue, size):
+    items = []
+    while True:
+        batch = [os.urandom(size) for _ in range(min(1000, max(1, 200000 // size)))]
+        try:
+            queue.put_many(batch, timeout=20)
+        except dmonitor.Error as error:
+            assert error.errno == errno.ENOSPC and "out of disk space" in str(error), error
+            return items + batch[:error.added]
+        items += batch
+
+
+def take(queue, count):
+    items = []
+    while len(items) < count:
+        items += queue.get_many(min(1000, count - len(items)), timeout=20)
+    return items
+
+
+def test_a_backlog_that_fills_the_volume_is_drained_across_restarts(programs):
+    for mebibytes, size, sync in ((1, 1, "full"), (1, 20000, "process"), (4, 2100, "full"), (4, 1000000, "process"),
+                                  (24, 8, "process"), (24, 20000, "full"), (64, 4100, "process"), (64, 1000000, "full")):
+        site = Volume(programs, f"{mebibytes}m").start("--sync", sync)
+        with site.queue() as queue:
+            items = put_until_refused(queue, size)
+            assert len(items) * (size + 600) > (mebibytes << 20) / 5, f"{len(items)} items of {size} bytes"
+            until(lambda: site.usage() > 0.8 or len(items) == 1, "the alert fires")
+            site.restart("--sync", sync)
+            site.use("door", counter=b"1")
+            taken = take(queue, len(items) // 2)
+            site.stop()
+            site.start("--sync", sync)
+            assert taken + take(queue, len(items) - len(taken)) == items
+        until(lambda: site.usage() < 0.1 and os.path.getsize(site.path + "/journal") < 200000 * mebibytes, "the space is free")
+        with site.queue() as queue:
+            assert len(put_until_refused(queue, size)) > 0.9 * len(items)
+        site.cli("discard", "q")
+        until(lambda: site.usage() < 0.1, "the alert ends")
+        site.stop()
+        assert "cannot write" not in programs.log() and "rewriting" not in programs.log(), programs.log()
+
+
+def test_every_item_of_a_full_volume_can_be_reserved_and_fail_at_once(programs):
+    site = Volume(programs, "8m").start()
+    with site.queue(max_deliveries=1) as queue:
+        count = len(put_until_refused(queue, 1))
+    with Push(site.tcp, "worker") as client:
+        handle = Queue(client, "q")
+        for _ in range(0, count, 1000):
+            handle.ask("TAKE", count=1000, reserve=True)
+        site.cli("evict", "worker")
+    site.restart()
+    assert str(count) in site.cli("retry", "q")
+    with site.queue() as queue:
+        take(queue, count)
+    assert "cannot write" not in programs.log()
+
+
+def test_simultaneous_large_puts_do_not_overshoot(programs):
+    def produce(_):
+        with site.queue() as queue:
+            return put_until_refused(queue, 500000)
+
+    site = Volume(programs, "8m").start()
+    with ThreadPoolExecutor(20) as pool:
+        items = sum(pool.map(produce, range(20)), [])
+    with site.queue() as queue:
+        assert items and sorted(take(queue, len(items))) == sorted(items)
+    assert "cannot write" not in programs.log()
+
+
+def test_a_forgotten_reader_does_not_stop_even_a_full_server(programs):
+    for size in 100, 20000:
+        site = Volume(programs, "6m").start()
+        os.chmod(site.path + "/journal", 0o640)
+        with site.queue() as queue, dmonitor.Lock(name="door", server=site.tcp):
+            items = put_until_refused(queue, size)
+            reader, moves = site.pause_reader(), programs.log().count(MOVES)
+            while programs.log().count(MOVES) == moves:
+                half = len(items) // 2
+                assert take(queue, half) == items[:half]
+                items = items[half:] + put_until_refused(queue, size)
+            queue.qsize()
+            files = sum(file.stat().st_blocks * 512 for file in Path(site.path).iterdir())
+            assert shutil.disk_usage(site.path).used < files + 1000000, "the reader keeps the old files' space"
+            reader.send_signal(signal.SIGUSR1)
+            assert "sqlite3." in programs.finish(reader, 1)
+            Path(site.path, "journal.partial").write_text("as after a crash during the move")
+            site.restart()
+            assert take(queue, len(items)) == items
+        site.stop()
+        same(os.stat(site.path + "/journal").st_mode & 0o777, 0o640)
+        same(sorted(os.listdir(site.path)), ["journal", "journal.tokens", "journal.tokens.lock"])
+    assert "cannot write" not in programs.log() and "rewriting" not in programs.log(), programs.log()
+
+
+def test_a_reader_is_left_alone_while_there_is_room(programs):
+    site = Volume(programs, "64m").start()
+    with site.queue() as queue:
+        queue.put_many([bytes(1000)] * 100)
+        until(lambda: site.usage() > 0.004, "the fold")
+        reader = site.pause_reader()
+        queue.put_many([bytes(20000)] * 500)
+    reader.send_signal(signal.SIGUSR1)
+    programs.finish(reader)
+
+
+def test_without_reliable_locks_only_one_server_stays_active(programs):
+    site = Site(programs)
+    programs.environment.update(programs.shim(FUSE_SHIM))
+    with site.logs("is on a FUSE file system"):
+        first = site.start().active
+    site.refuses("--standby cannot use journal journal: on a FUSE file system", "--standby")
+    site.use("m", v=b"kept")
+    site.await_fold()
+    first.send_signal(signal.SIGSTOP)
+    site.tcp += "2"
+    site.start()
+    with site.logs("another server has opened"):
+        first.send_signal(signal.SIGCONT)
+    programs.finish(first, 1)
+    same(site.use("m")["found"], {"v": b"kept"})
+
+
+if __name__ == "__main__":
+    main(with_programs)
