@@ -59,7 +59,7 @@ bool dmonitor_spin_begin(struct dmonitor_spin *spin, int64_t due_ns, dmonitor_sp
 	if (spin->repaid_ns - now_ns >= DELAY_ALLOWANCE_NS * DELAY_SHARE)
 		return false;
 	if (spin->mean_ns >= SHORT_WAIT_NS) {
-		if (spin->period_ns < BUSY_PERIOD_NS)
+		if (spin->period_ns < BUSY_PERIOD_NS && !spin->sleeps_promptly)
 			yield_once(spin);
 		return false;
 	}

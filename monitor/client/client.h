@@ -45,6 +45,8 @@ struct dmonitor_transfer dmonitor_link_transfer(const struct dmonitor_link *link
  * NULL: as it is. */
 int dmonitor_link_receive(struct dmonitor_link *link, int64_t due_ns, const sigset_t *signals,
                           struct dmonitor_reply *reply);
+/* See sleeps_promptly in spin.h. */
+void dmonitor_link_sleep_promptly(struct dmonitor_link *link, bool promptly);
 /* Whether the server has greeted on it: so both ends live, and all that lies between. */
 bool dmonitor_link_is_open(const struct dmonitor_link *link);
 /* Whether its socket is waiting for TCP's handshake. False if libzmq owns the socket. */

@@ -210,6 +210,10 @@ int dmonitor_say(dmonitor_session *session, struct dmonitor_request *request)
 
 	if (result == 0)
 		dmonitor_attend(session);
+	/* Clients of a queue do not take turns, so the others can starve one that has yielded. */
+	if (session->link != NULL)
+		dmonitor_link_sleep_promptly(
+		    session->link, dmonitor_action_has(request->action, ACTION_ON_HANDLE));
 	return result;
 }
 

@@ -220,6 +220,11 @@ int dmonitor_link_note_incomplete(struct dmonitor_link *link, size_t size_bytes)
 	return EINPROGRESS;
 }
 
+void dmonitor_link_sleep_promptly(struct dmonitor_link *link, bool promptly)
+{
+	link->spin.sleeps_promptly = promptly;
+}
+
 int dmonitor_link_receive(struct dmonitor_link *link, int64_t due_ns, const sigset_t *signals,
                           struct dmonitor_reply *reply)
 {

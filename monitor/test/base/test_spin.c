@@ -94,6 +94,15 @@ static void a_busy_thread_with_longer_waits_yields_once(void **state)
 	assert_in_range(spun_ns(50000, 200 * US), 3 * MS, 110 * MS); /* of 10 s */
 }
 
+static void a_queue_client_spins_or_sleeps_but_does_not_yield_once(void **state)
+{
+	(void)state;
+	spin.sleeps_promptly = true;
+	assert_int_equal(spun_ns(100, 20 * US), 2000 * US);
+	spun_ns(30, 200 * US);
+	assert_int_equal(spun_ns(1000, 200 * US), 0);
+}
+
 static void useful_yields_make_up_for_an_occasional_delay(void **state)
 {
 	(void)state;
@@ -128,6 +137,8 @@ static void spinning_does_not_pass_a_deadline(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup(a_queue_client_spins_or_sleeps_but_does_not_yield_once,
+		                       reset),
 		cmocka_unit_test_setup(a_single_pause_costs_one_spin_and_does_not_end_spinning,
 		                       reset),
 		cmocka_unit_test_setup(spinning_stops_on_a_slow_link_and_resumes_on_a_fast_one,
