@@ -40,13 +40,15 @@ PACKAGES_BUILD := $(PACKAGES_LIB) $(PACKAGES_CLIENTS) libcsv-dev libbsd-dev libg
                   libmicrohttpd-dev zlib1g-dev gnuplot-nox openssl
 PACKAGES_DEB   := $(PACKAGES_BUILD) build-essential debhelper dh-python lintian
 
+accepted    = $(shell $(CC) -Werror $(1) -E -xc /dev/null >/dev/null 2>&1 && echo $(1))
+# Integer constants are enumerators here. Recent clang warns about every use of one with a floating-point number.
 WARNINGS   := -Wall -Wextra -Wshadow -Wconversion -Wstrict-prototypes -Wmissing-prototypes \
-              -Wformat=2 -Wvla -Wundef -Wcast-qual -Wwrite-strings
+              -Wformat=2 -Wvla -Wundef -Wcast-qual -Wwrite-strings $(patsubst -W%,-Wno-%,$(call accepted,-Wenum-float-conversion))
 # On x86, gcc clears and copies requests and replies with `rep` instructions, which are slower than libc at these sizes.
-TUNING := $(shell $(CC) -Werror -mstringop-strategy=libcall -E -xc /dev/null >/dev/null 2>&1 && echo -mstringop-strategy=libcall)
+TUNING := $(call accepted,-mstringop-strategy=libcall)
 # uthash: an insertion for which memory runs out leaves hh.tbl NULL in the element, and does not end the process.
 ALL_CFLAGS := -std=c11 -iquote . -D_GNU_SOURCE -DHASH_NONFATAL_OOM=1 -DPREFIX='"$(PREFIX)"' $(WARNINGS) -fPIC -fvisibility=hidden \
-              -pthread -MMD -MP $(if $(CI),-Werror) \
+              -pthread -MMD -MP $(if $(filter 1,$(WERROR)),-Werror) \
               $(if $(SANITIZE),-fsanitize=$(SANITIZE) -fno-sanitize-recover=all -fno-omit-frame-pointer) $(CPPFLAGS) $(CFLAGS)
 ALL_LDFLAGS  = -pthread $(if $(SANITIZE),-fsanitize=$(SANITIZE)) $(LDFLAGS)
 
@@ -141,6 +143,8 @@ $(B)/monitor_server $(B)/monitor_check: $(SERVER_ARCHIVES)
 $(B)/monitor_server $(B)/monitor_check $(B)/engines/journal_etcd.so: LIBS := $(LIBS_SERVER)
 $(B)/producer_consumer: $(SIM_ARCHIVES)
 $(B)/performance_test $(B)/microbenchmark $(B)/recovery $(B)/echo_server $(B)/simulator: $(ARCHIVES)
+# pip sets PYTHON_LDFLAGS to what a program needs to embed its Python.
+$(B)/performance_test: LIBS += $(PYTHON_LDFLAGS)
 $(B)/microbenchmark: $(call object,$(wildcard perf/bench/microbenchmark*.c))
 $(B)/recovery: $(call object,$(wildcard perf/bench/recovery*.c))
 # Linked as objects, these replace the clock, the connections and the background thread of libdmonitor.a.
@@ -347,7 +351,8 @@ help: ## print this list
 	@echo
 	@echo "Variables: V=1 (show commands), CONFIG (scenario files), B (build directory),"
 	@echo "PREFIX (default /usr/local), DESTDIR, SUITE (Debian release, such as trixie),"
-	@echo "CC, CFLAGS, SANITIZE, SECONDS, OPTIONS (of make partitions; try --help),"
+	@echo "CC, CFLAGS, WERROR=1 (treat warnings as errors), SANITIZE, SECONDS,"
+	@echo "OPTIONS (of make partitions; try --help),"
 	@echo "STEPS (of make reference; default: all), TESTS (of make check and its variants:"
 	@echo "a directory such as monitor/core, a test such as test_list, or TEST:CASE)"
 

@@ -103,9 +103,10 @@ mutants: packages-test ## check that the tests detect each deliberately injected
 	@.ci/mutants
 
 # -Xclang passes the files to one compiler process, because starting it costs more than checking a file.
-check-clang: packages-gate ## check all C files for clang's warnings
+check-clang: packages-gate ## check all C files for clang's warnings, with _FORTIFY_SOURCE
 	@git ls-files '*.c' ':!*/tracer/*' ':!*/killer/*' | sed 's/^/-Xclang /' | xargs -n 80 -P $$(nproc) \
-		clang -fsyntax-only -Werror -Imonitor -Iperf/engines $(filter-out -MMD -MP,$(ALL_CFLAGS)) $(ENGINE_CFLAGS) monitor/base/clock.c
+		clang -fsyntax-only -Werror -Imonitor -Iperf/engines $(filter-out -MMD -MP,$(ALL_CFLAGS)) $(ENGINE_CFLAGS) \
+		-Wno-enum-float-conversion -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=3 monitor/base/clock.c
 
 # clang builds the fuzzers, and all code that they can reach, with instrumentation.
 FUZZ_NAMES := $(patsubst fuzz_%.c,%,$(notdir $(FUZZ_SRC)))

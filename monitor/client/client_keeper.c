@@ -369,7 +369,7 @@ void dmonitor_keeper_stand_back(dmonitor_session *session)
 
 bool dmonitor_keeper_listens(const dmonitor_session *session)
 {
-	return session->kept.keeper != NULL && (session->kept.events & EPOLLIN) != 0;
+	return session->kept.keeper != NULL && ((unsigned)session->kept.events & EPOLLIN) != 0;
 }
 
 void dmonitor_keeper_follow(dmonitor_session *session, bool lacks)

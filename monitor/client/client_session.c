@@ -132,7 +132,8 @@ void dmonitor_set_process_id(dmonitor_session *session, const char *given)
 	gethostname(host, sizeof(host) - 1);
 	if (!dmonitor_id_valid(host))
 		strcpy(host, "host");
-	getrandom(&random, sizeof(random), 0);
+	if (getrandom(&random, sizeof(random), 0) < 0)
+		random = (uint64_t)dmonitor_clock_now_ns();
 	snprintf(session->process_id, sizeof(session->process_id), "%s-%ld-%016llx", host,
 	         (long)getpid(), (unsigned long long)random);
 }

@@ -346,7 +346,8 @@ int store_write_format(struct store *store, int format)
 	int result;
 
 	if (store->number[0] == '\0') {
-		getrandom(&random, sizeof(random), 0);
+		if (getrandom(&random, sizeof(random), 0) < 0)
+			random = (uint64_t)dmonitor_clock_now_ns();
 		snprintf(store->number, sizeof(store->number), "%016" PRIx64, random);
 	}
 	snprintf(server, sizeof(server), "%d %s", format, store->number);

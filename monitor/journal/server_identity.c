@@ -9,6 +9,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "monitor/base/clock.h"
+
 /* The first line of ${path}, or "unknown". */
 static void read_line(const char *path, char *line, size_t room_bytes)
 {
@@ -55,7 +57,8 @@ void server_identity(char *text, size_t room_bytes)
 
 	gethostname(host, sizeof(host) - 1);
 	server_boot(boot, sizeof(boot));
-	getrandom(&random, sizeof(random), 0);
+	if (getrandom(&random, sizeof(random), 0) < 0)
+		random = (uint64_t)dmonitor_clock_now_ns();
 	snprintf(text, room_bytes, "%s/%s/%ld/%llu-%llu-%llu/%016llx", host, boot, (long)getpid(),
 	         start_time(), namespace_at("/proc/self/ns/pid"),
 	         namespace_at("/proc/self/ns/time"), (unsigned long long)random);

@@ -158,10 +158,10 @@ static void serve_message(struct server *server, struct dmonitor_arrival *arriva
 		server_log(LOG_WARNS, "request refused: %s", forbidden);
 	}
 	server->asker = arrival->key;
-	if (arrival->request.action == DMONITOR_ACTION_HELLO)
-		getrandom(event.random, sizeof(event.random), 0);
+	const bool no_secret = arrival->request.action == DMONITOR_ACTION_HELLO &&
+	                       getrandom(event.random, sizeof(event.random), 0) < 0;
 	/* Without memory the request has had no effect, and the client must not wait for it. */
-	if (result != 0 || step_with(server, &event, &arrival->envelope) != 0)
+	if (result != 0 || no_secret || step_with(server, &event, &arrival->envelope) != 0)
 		dmonitor_transport_drop(server->transport, arrival->peer);
 	else
 		revocation_after_message(&server->revocation, arrival->key, &event);

@@ -251,7 +251,7 @@ static void dropped_messages_are_dropped_whole(void **state)
 static void duplicated_messages_come_twice_and_in_order(void **state)
 {
 	struct fixture fixture;
-	uint32_t got = 0, number, last = 0, twice = 0;
+	uint32_t number, last = 0, twice = 0;
 
 	(void)state;
 	set_up(&fixture, false);
@@ -263,7 +263,6 @@ static void duplicated_messages_come_twice_and_in_order(void **state)
 		assert_true(number == last || number == last + 1);
 		twice += number == last;
 		last = number;
-		got++;
 	} while (number != MESSAGES);
 	assert_in_range(twice, MESSAGES / 4, 3 * MESSAGES / 4);
 	assert_true(proxy_counts(fixture.proxy)->duplicated >= twice);
