@@ -39,17 +39,42 @@ def _lines(fields: dict[str, str]) -> bytes:
     return "".join(f"{name}: {value}\n" for name, value in fields.items()).encode()
 
 
-def _embed_this_python(build: Path) -> None:
-    """Make pkg-config, and so the Makefile, choose this Python for engines instead of the system's."""
+def _links_and_starts(build: Path, flags: list[str]) -> bool:
+    """Whether a program that uses libzmq, and so the system's C++ library, works with these linker flags."""
+    (build / "probe.c").write_text("int main(void) { return 0; }\n")
+    compiler = shlex.split(f"{os.environ.get('CC') or 'gcc'} {os.environ.get('LDFLAGS', '')}")
+    link = [*compiler, "-o", f"{build}/probe", f"{build}/probe.c", "-Wl,--no-as-needed", "-lzmq", *flags]
+    return all(subprocess.run(command).returncode == 0 for command in (link, [f"{build}/probe"]))
+
+
+def _embed_this_python(build: Path) -> list[str]:
+    """Make pkg-config, and so the Makefile, choose this Python for engines. Return the harness's additional linker flags."""
     config = sysconfig.get_config_vars()
-    library = Path(config["LIBDIR"], f"libpython{config['LDVERSION']}.so")
-    if not library.exists() or not Path(config["INCLUDEPY"], "Python.h").exists():
-        print(f"{sys.executable} has no Python.h or no {library}, so engines can only use the system's Python", flush=True)
-        return
+    version = config["LDVERSION"]  # 3.14t if it is free-threaded
+    # The configuration of a relocated Python has the paths of its build.
+    libraries = Path(config["LIBDIR"] if os.path.isdir(config["LIBDIR"]) else f"{sys.base_exec_prefix}/lib")
+    headers = sysconfig.get_path("include")
+    shared, archive = libraries / f"libpython{version}.so", Path(config["LIBPL"], config["LIBRARY"])
+    flags = []
+    if not shared.exists():  # An archive is not position-independent, so it must be part of the program.
+        flags = ["-no-pie", "-rdynamic", "-Wl,--whole-archive", str(archive), "-Wl,--no-whole-archive", f"-L{libraries}",
+                 *re.findall(r"(?<!\S)-[lL]\S+", "{LIBS} {MODLIBS} {SYSLIBS}".format_map(config))]
+    if not Path(headers, "Python.h").exists() or (flags and not _links_and_starts(build, flags)):
+        print(f"{sys.executable} has no Python.h or no usable libpython, so engines can only use the system's Python", flush=True)
+        return []
     (build / "python3-embed.pc").write_text(
-        f"exec_prefix={sys.base_exec_prefix}\nName: Python\nDescription: Python\nVersion: {sysconfig.get_python_version()}\n"
-        f'Cflags: -I"{config["INCLUDEPY"]}"\nLibs: "{library}" -Wl,-rpath,"{library.parent}"\n')
+        f'exec_prefix={sys.base_exec_prefix}\nName: Python\nDescription: Python\nVersion: {version}\nCflags: -I"{headers}"\n'
+        + (f'Libs: "{shared}" -Wl,-rpath,"{libraries}"\n' if shared.exists() else ""))
     os.environ["PKG_CONFIG_PATH"] = f"{build}:{os.environ.get('PKG_CONFIG_PATH', '')}"
+    if sys.base_exec_prefix == "/usr":
+        return flags
+    # A process has one library of each name, so the harness must load the versions that this Python's modules need, such as
+    # conda's libstdc++. Unlike DT_RUNPATH, DT_RPATH also applies to indirect dependencies.
+    search = ["-Wl,--disable-new-dtags", "-Xlinker", f"-rpath={libraries}"]
+    if _links_and_starts(build, search):
+        return flags + search
+    print(f"The libraries in {libraries} do not work with libzmq, so the harness uses the system's", flush=True)
+    return flags
 
 
 def _set_interpreters(engines: Path) -> None:
@@ -81,7 +106,7 @@ def _build(build: Path, root: Path, data: Path) -> None:
     missing = {name: subprocess.check_output([*make, "-s", f"missing-{name}"], text=True).split() for name in PROGRAMS}
     buildable = [name for name in PROGRAMS if not missing[name]]
     if "performance_test" in buildable:
-        _embed_this_python(build)
+        make.append("PYTHON_LDFLAGS=" + shlex.join(_embed_this_python(build)).replace("$", "$$"))
     print("Building the library", *buildable, sep=", ", flush=True)
     # PREFIX is compiled into the programs, so it must not be the temporary directory.
     run(f"{build}/python", "install-docs", *(f"install-{name}" for name in buildable), "PREFIX=/usr/local", f"INSTALLED={prefix}")

@@ -75,12 +75,39 @@ with()
 	(export "${1?}" && shift && "$@")
 }
 
+werror()
+{
+	env -u WERROR "$1" make -n B="$folder/b" "$folder/b/obj/monitor/base/clock.o" | grep -c -e ' -Werror '
+}
+check "WERROR=1 turns warnings into errors, and CI=true does not" [ "$(werror WERROR=1)$(werror WERROR=0)$(werror CI=true)" = 100 ]
 check "pip names what the library needs" fails 1 "sudo apt install libzmq3-dev$" with ABSENT=zmq pip install "$folder/source"
 check "a compile error fails the installation" \
 	fails 1 "access.c: error" with BROKEN=monitor/server/access.c pip install "$folder/source"
 check "pip installs without GSL" with ABSENT=gsl pip install --no-compile --target "$folder/no gsl" "$folder/source"
 check "pip installs without SQLite" with ABSENT=sqlite3 pip install --no-compile --target "$folder/no sqlite" "$folder/source"
 check "pip builds a wheel" pip wheel -w "$folder" "git+file://$folder/source"
+
+# The system's Python poses as one that has its own C++ library, like conda's, and only a static libpython.
+other="$folder/other python"
+mkdir -p "$other/lib"
+ln -s /usr/bin "$other/bin"
+ln -s /usr/lib/python3.* "$other/lib"
+cp "$(gcc -print-file-name=libstdc++.so.6)" "$other/lib"
+install_for_other()
+{
+	env -C "$folder/source" PYTHONPATH=monitor/python /usr/bin/python3 -B -c 'import sys, sysconfig, wheel_of_make
+sysconfig.get_config_vars()["LIBDIR"] = sys.argv[1] + "/lib"
+sys.base_exec_prefix = sys.argv[1]
+wheel_of_make.build_wheel(sys.argv[1])' "$other" && pip install --no-compile --target "$1" "$other"/*.whl
+}
+printf '%s\n' 'maps = open("/proc/self/maps").read()' \
+	'raise Exception(("other python/lib/libstdc++" in maps, "libpython" in maps))' >"$folder/maps.py"
+printf '%s\n' '[engine e]' 'file = maps.py' 'features = serverless' '[scenario s]' 'engine = e' 'repetitions = 1' >"$folder/maps.ini"
+check "pip installs for a Python with its own libraries" install_for_other "$folder/own"
+check "an engine uses them, and the static libpython" \
+	fails 1 "(True, False)" "$folder/own/bin/performance_test" run --no-plots -o "$folder/results" "$folder/maps.ini"
+gcc -shared -xc /dev/null -o "$other/lib/libstdc++.so.6"
+check "pip installs although that C++ library is too old for libzmq" fails 0 "do not work with libzmq" install_for_other "$folder/old"
 rm -rf "$folder/source"
 wheel=$(echo "$folder"/dmonitor-*.whl)
 

@@ -15,8 +15,8 @@ import traceback
 from types import ModuleType, SimpleNamespace, TracebackType
 from typing import Any, Callable
 
-VERSION = "%d.%d" % sys.version_info[:2]
-loaded = SimpleNamespace(path="", hint="")  # the engine's file, and the likely cause of an ImportError
+VERSION = "%d.%d" % sys.version_info[:2] + ("t" if "t" in sys.abiflags else "")  # t: free-threaded
+loaded = SimpleNamespace(path="", hint="", library_hint="")  # the engine's file; remedies for a missing and an unloadable module
 
 
 def prefer(packages: str) -> None:
@@ -28,15 +28,19 @@ def prefer(packages: str) -> None:
 
 
 def use_active_environment() -> None:
-    root = os.environ.get("VIRTUAL_ENV", "")
+    root = os.environ.get("VIRTUAL_ENV") or os.environ.get("CONDA_PREFIX") or ""
     packages = os.path.join(root, "lib", f"python{VERSION}", "site-packages")
     if root and os.path.isdir(packages):
         prefer(packages)
         sys.executable = os.path.join(root, "bin", "python")  # for the engine's child processes
+        loaded.hint = f"; install it in {root}"
+        if os.path.isdir(os.path.join(root, "conda-meta")):
+            loaded.library_hint = f"; to use the libraries of {root}, install dmonitor there with pip"
     elif root:
-        versions = [os.path.basename(path)[len("python"):] for path in glob.glob(glob.escape(root) + "/lib/python3.*")]
-        loaded.hint = (f"; engines run in Python {VERSION}, but the virtual environment {root} is for "
-                       f"Python {' and '.join(versions) or 'of an unknown version'}; create one with {sys.executable} -m venv")
+        versions = [path.rpartition("python")[2] for path in glob.glob(glob.escape(root) + "/lib/python3.*")
+                    if not os.path.islink(path)]
+        loaded.hint = (f"; engines run in Python {VERSION}, but the environment {root} is for "
+                       f"Python {' and '.join(versions) or 'of an unknown version'}; install dmonitor there with pip")
 
 
 def use_own_environment() -> None:
@@ -49,12 +53,12 @@ def use_own_environment() -> None:
 
     if usable := has_dmonitor(f"lib*/python{VERSION}/*-packages") or has_dmonitor(""):  # the latter with pip --target
         prefer(min(usable))
-        loaded.hint = f"; install it in {min(usable)}"
+        loaded.hint, loaded.library_hint = f"; install it in {min(usable)}", ""
         if os.path.exists(os.path.join(root, "pyvenv.cfg")):
             sys.executable = os.path.join(root, "bin", "python")
     elif other := has_dmonitor("lib*/python3*/*-packages"):
         loaded.hint = (f"; engines run in Python {VERSION} and cannot use {min(other)}; "
-                       "rebuild dmonitor with that Python, which needs its headers and a shared libpython")
+                       "rebuild dmonitor with that Python, which needs its headers and libpython")
 
 
 def load(path: str) -> ModuleType:
@@ -102,7 +106,7 @@ def describe(error: BaseException, trace: TracebackType | None) -> str:
     if isinstance(error, SyntaxError) and error.filename == loaded.path:
         lines, text = [error.lineno or 1], error.msg
     place = f"{os.path.basename(loaded.path)}:{lines[-1]}: " if lines else ""
-    hint = loaded.hint if isinstance(error, ModuleNotFoundError) else ""
+    hint = loaded.hint if isinstance(error, ModuleNotFoundError) else loaded.library_hint if isinstance(error, ImportError) else ""
     whole = f"{place}{type(error).__name__}{': ' if text else ''}{text}{hint}"
     return " ".join(whole.split()).encode(errors="replace").decode()
 
