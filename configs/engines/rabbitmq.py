@@ -6,8 +6,11 @@ Options      prefetch: the number of unacknowledged messages per consumer (defau
 Environment  RABBITMQ_USER and RABBITMQ_PASSWORD (default guest), RABBITMQ_VHOST (default /)
 """
 import collections
+import contextlib
 import os
 import pathlib
+import re
+import shutil
 import socket
 import subprocess
 from typing import IO, Any, Callable
@@ -80,7 +83,11 @@ def launch(place: Any, log: IO[bytes]) -> tuple[subprocess.Popen[bytes], str, Ca
                 "MNESIA_BASE": folder / "data", "CONFIG_FILE": folder / "rabbitmq.conf", "CONF_ENV_FILE": folder / "none",
                 "ADVANCED_CONFIG_FILE": folder / "none.config", "ENABLED_PLUGINS_FILE": folder / "plugins",
                 "DEFAULT_USER": USER, "DEFAULT_PASS": PASSWORD, "DEFAULT_VHOST": VHOST}
-    environment = {"PATH": "/usr/lib/rabbitmq/bin:" + os.environ["PATH"],  # Debian's wrapper would use the system's directories
+    path = os.environ["PATH"]
+    found = shutil.which("rabbitmq-server")
+    if not found or os.path.realpath(os.path.dirname(found)) in ("/usr/sbin", "/usr/bin"):
+        path = "/usr/lib/rabbitmq/bin:" + path  # the distribution's wrapper would use the system's directories
+    environment = {"PATH": path,
                    "LANG": "C.UTF-8",
                    "HOME": place.folder,  # Erlang creates a random cookie there
                    "ERL_EPMD_ADDRESS": "127.0.0.1", "ERL_EPMD_PORT": str(epmd_port),  # Erlang starts a private epmd
@@ -89,7 +96,11 @@ def launch(place: Any, log: IO[bytes]) -> tuple[subprocess.Popen[bytes], str, Ca
     server = subprocess.Popen(["rabbitmq-server"], env=environment, cwd=folder, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
 
     def ready() -> bool:
-        with socket.socket(socket.AF_INET6 if ":" in place.host else socket.AF_INET) as probe:
-            return probe.connect_ex((place.host, place.port)) == 0
+        with contextlib.suppress(OSError), socket.create_connection((place.host, place.port), timeout=5) as probe:
+            probe.sendall(b"AMQP\0\0\x09\x01")  # the reply lists the server's properties
+            if version := re.search(rb"\x07versionS\0\0\0.([\w.+-]+)", probe.recv(4096), re.DOTALL):
+                place.version = "RabbitMQ " + version[1].decode()
+            return True
+        return False
 
     return server, f"tcp://{place.host}:{place.port}", ready

@@ -10,6 +10,7 @@ import glob
 import os
 import pwd
 import select
+import shutil
 import subprocess
 from typing import IO, Any, Callable
 
@@ -63,8 +64,10 @@ class Client:
 # The rest of this file is needed only for server = spawn.
 
 def launch(place: Any, log: IO[bytes]) -> tuple[subprocess.Popen[bytes], str, Callable[[], bool]]:
-    # Debian keeps the server's programs out of the PATH.
-    programs = max(glob.glob("/usr/lib/postgresql/*/bin/"), default="")
+    # Debian keeps the server's programs out of PATH.
+    packaged = max(glob.glob("/usr/lib/postgresql/*/bin/postgres"), default="postgres")
+    postgres = shutil.which("postgres") or packaged
+    programs = os.path.dirname(os.path.realpath(postgres)) + "/"
     data = os.path.join(place.folder, "data")
     options: dict[str, Any] = {"cwd": place.folder, "stdout": log, "stderr": log}
     if os.geteuid() == 0:  # PostgreSQL refuses to run as root
@@ -72,6 +75,7 @@ def launch(place: Any, log: IO[bytes]) -> tuple[subprocess.Popen[bytes], str, Ca
         os.chown(place.folder, nobody.pw_uid, nobody.pw_gid)
         options |= {"user": nobody.pw_uid, "group": nobody.pw_gid, "extra_groups": []}
     if not os.path.exists(data):  # else this is a restart
+        place.version = "PostgreSQL " + subprocess.check_output([postgres, "--version"], text=True).split()[2]
         subprocess.run([programs + "initdb", "-D", data, "-U", USER, "--auth=trust", "--no-sync", "--no-locale"],
                        check=True, **options)
         if DATABASE != "postgres":

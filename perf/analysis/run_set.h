@@ -59,7 +59,7 @@ struct run_set_scope {
 struct run_set_point {
 	const char *id, *build, *commit;
 	const char *suite, *scenario;
-	const char *machine, *schema;
+	const char *machine, *schema, *server;
 	const char *mixed; /* a column that ought to be alike in all its runs and is not, or NULL */
 	const size_t *rows; /* of the table: its good runs, in their order, then the others */
 	size_t count, all;  /* good ones, and others too */
@@ -279,6 +279,10 @@ void run_set_keys_free(struct run_set *set);
 int run_set_scopes(struct run_set *set);
 int run_set_titles(struct run_set *set);
 int run_set_factors(struct run_set *set, char error[RUN_SET_ERROR_BYTES]);
+
+/* Write the distinct values of server_version, separated by commas. Returns whether there are any.
+ */
+bool run_set_servers(const struct run_set *set, char *text, size_t room_bytes);
 
 /* Whether ${engine} is the name of one of dmonitor's own engines. */
 bool run_set_is_dmonitor(const char *engine);

@@ -102,6 +102,7 @@ static void describe(struct run_set *set, bool with_suspect, size_t *rows, size_
 	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
 		*texts[i].text = csv_read_cell(table, rows[0], texts[i].column);
 	point->mixed = find_mixed(table, rows, count);
+	point->server = "";
 	point->rows = rows;
 	point->all = count;
 	point->first = rows[0];
@@ -111,6 +112,10 @@ static void describe(struct run_set *set, bool with_suspect, size_t *rows, size_
 		const size_t row = rows[i];
 		if (!set->run[row].good)
 			continue;
+		const char *server = csv_read_cell(table, row, "server_version");
+		if (point->count > 0 && strcmp(server, point->server) != 0)
+			point->mixed = "server_version";
+		point->server = server;
 		rows[i] = rows[point->count];
 		rows[point->count++] = row;
 	}

@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <math.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "monitor/base/sentence.h"
 #include "perf/results/stored_quality.h"
@@ -128,4 +129,19 @@ size_t run_set_runs_with(const struct run_set *set, const struct run_set_point *
 bool run_set_unsteady(const struct run_set *set, const struct run_set_point *point)
 {
 	return run_set_runs_with(set, point, QUALITY_ANY_BACKLOG) > 0;
+}
+
+bool run_set_servers(const struct run_set *set, char *text, size_t room_bytes)
+{
+	const int column = csv_read_column(&set->table, "server_version");
+	text[0] = '\0';
+	for (size_t row = 0; row < set->table.rows; row++) {
+		const char *server = csv_read_text(&set->table, row, column);
+		size_t first = 0;
+		while (strcmp(csv_read_text(&set->table, first, column), server) != 0)
+			first++;
+		if (first == row && *server != '\0')
+			sentence_append(text, room_bytes, "%s%s", *text ? ", " : "", server);
+	}
+	return text[0] != '\0';
 }

@@ -25,8 +25,10 @@ DEATHS = int(sys.argv[2]) if len(sys.argv) > 2 else 10
 sys.dont_write_bytecode = True
 sys.path[:0] = [os.path.join(BUILD, "python"),
                 os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../monitor/test/support")]
+sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "../engines/servers"))
 import etcds
 import samples
+from zookeeper import command as zookeeper_command
 
 MEMBERS = 3
 
@@ -89,8 +91,8 @@ def zookeeper_commands(folder: str, ports: list[int]) -> list[list[str]]:
                        "initLimit=10\nsyncLimit=5\nadmin.enableServer=false\n4lw.commands.whitelist=srvr\n")
             for i in range(MEMBERS):
                 file.write(f"server.{i + 1}=127.0.0.1:{others[2 * i]}:{others[2 * i + 1]}\n")
-    return [["java", "-Xmx256m", "-XX:-UsePerfData", "-cp", "/usr/share/java/zookeeper.jar",
-             "org.apache.zookeeper.server.quorum.QuorumPeerMain", f"{folder}/{number}.cfg"] for number in range(MEMBERS)]
+    return [zookeeper_command(f"{folder}/{number}.cfg", ["-Xmx256m", "-XX:-UsePerfData"], "quorum.QuorumPeerMain")
+            for number in range(MEMBERS)]
 
 
 def zookeeper_leader(ports: list[int]) -> int | None:

@@ -13,6 +13,7 @@ import http.client
 import json
 import os
 import re
+import shutil
 import socket
 import statistics
 import subprocess
@@ -96,7 +97,7 @@ def pgbench(endpoint, folder):
     path = os.path.join(folder, "lock.pgbench")
     with open(path, "w", encoding="utf-8") as file:
         file.write("SELECT pg_advisory_lock(1);\nSELECT pg_advisory_unlock(1);\n")
-    tool = max(glob.glob("/usr/lib/postgresql/*/bin/pgbench"))
+    tool = shutil.which("pgbench") or max(glob.glob("/usr/lib/postgresql/*/bin/pgbench"))
     said = output(tool, "-n", "-M", "prepared", "-c", "1", "-T", str(SECONDS), "-f", path, "-h", host, "-p", port,
                   "-U", os.environ.get("PGUSER", "postgres"), "postgres")
     return float(re.search(r"tps = ([\d.]+)", said)[1])
@@ -106,7 +107,7 @@ def zkcli(endpoint, _folder):
     """A node is made and deleted; an enter looks who is before it, besides."""
     def seconds(pairs):
         begin = time.monotonic()
-        output("/usr/share/zookeeper/bin/zkCli.sh", "-server", "%s:%s" % host_and_port(endpoint),
+        output(shutil.which("zkCli.sh") or "/usr/share/zookeeper/bin/zkCli.sh", "-server", "%s:%s" % host_and_port(endpoint),
                text="create -e /own-tool x\ndelete /own-tool\n" * pairs + "quit\n")
         return time.monotonic() - begin
     return 3000 / (seconds(3010) - seconds(10))  # less what its start takes

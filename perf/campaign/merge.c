@@ -63,20 +63,22 @@ static int check_common(const struct csv_table *first, const struct csv_table *o
 	return 0;
 }
 
-/* Runs of two versions of an external engine would be pooled in one point. */
-static int check_engines(const struct csv_table *one, const struct csv_table *other,
-                         char error[MERGE_ERROR_BYTES])
+/* Runs of two versions of an external engine, or of a server, would be pooled in one point. */
+static int check_versions(const struct csv_table *one, const struct csv_table *other,
+                          const char *column, char error[MERGE_ERROR_BYTES])
 {
 	for (size_t i = 0; i < one->rows; i++) {
-		const char *digest = csv_read_cell(one, i, "engine_digest");
-		for (size_t j = 0; j < other->rows && digest[0] != '\0'; j++) {
-			if (strcmp(csv_read_cell(one, i, "engine"),
-			           csv_read_cell(other, j, "engine")) == 0 &&
-			    strcmp(digest, csv_read_cell(other, j, "engine_digest")) != 0)
-				return sentence(
-				    error, MERGE_ERROR_BYTES,
-				    "%s and %s have different versions of the engine %s", one->path,
-				    other->path, csv_read_cell(one, i, "engine"));
+		const char *engine = csv_read_cell(one, i, "engine");
+		const char *ours = csv_read_cell(one, i, column);
+		for (size_t j = 0; j < other->rows && *ours != '\0'; j++) {
+			const char *theirs = csv_read_cell(other, j, column);
+			if (*theirs != '\0' && strcmp(ours, theirs) != 0 &&
+			    strcmp(engine, csv_read_cell(other, j, "engine")) == 0)
+				return sentence(error, MERGE_ERROR_BYTES,
+				                "%s and %s have different versions of the engine "
+				                "%s: %s is %s and %s",
+				                one->path, other->path, engine, column, ours,
+				                theirs);
 		}
 	}
 	return 0;
@@ -173,7 +175,9 @@ static int merge_check(const struct csv_table *results, size_t count, const stru
 		if (failure == 0)
 			failure = check_builds(&results[i], first, error);
 		for (size_t j = 0; j < i && failure == 0; j++)
-			failure = check_engines(&results[j], &results[i], error);
+			failure = check_versions(&results[j], &results[i], "engine_digest", error);
+		for (size_t j = 0; j < i && failure == 0; j++)
+			failure = check_versions(&results[j], &results[i], "server_version", error);
 	}
 	if (failure == 0)
 		failure = check_runs(results, count, false, error);

@@ -78,10 +78,11 @@ static int start_other(struct run *run, const char *system, const char *name, co
 	const char *durability = keys_durabilities[run->factors->durability];
 	char clients[32];
 	sentence(clients, sizeof(clients), "%zu", workload_workers(run->factors));
-	const char *arguments[7] = { "--durability", durability, "--clients", clients };
+	const char *arguments[8] = { "--durability", durability, "--clients", clients,
+		                     "--report-version" };
 	if (declared_of(run->factors->engine) != NULL) {
-		arguments[4] = "--file";
-		arguments[5] = declared_of(run->factors->engine)->file;
+		arguments[5] = "--file";
+		arguments[6] = declared_of(run->factors->engine)->file;
 	}
 	char program[PATH_MAX];
 	struct server_process_options options = { .program = program,
@@ -286,6 +287,8 @@ void run_once(const struct run_request *request, struct run_result *result)
 	if ((!apart || start_server(&host) == 0) && begin_recording(&run) == 0 &&
 	    begin_journal(&run) == 0 && find_server(&run) == 0 && open_route(&run) == 0) {
 		enum run_kind kind = workload_run_kind(request->factors);
+		sentence(result->server_version, sizeof(result->server_version), "%s",
+		         server_process_version(run.etcd != NULL ? run.etcd : run.server));
 		if (request->factors->workers == WORKERS_JOINED)
 			run_joined(&run, apart ? &host : &run);
 		else if (kind == RUN_WITH_FAULTS)

@@ -150,6 +150,12 @@ void comparison_pairs_check(struct pair *pair, bool cross_machine)
 		refuse_empty("base", pair->base, pair);
 		refuse_empty("new", pair->new, pair);
 	}
+	if (*pair->base->server && *pair->new->server &&
+	    strcmp(pair->base->server, pair->new->server) != 0 &&
+	    strcmp(pair->base->id, pair->new->id) == 0)
+		sentence_append(pair->remark, sizeof(pair->remark),
+		                "%sdifferent servers: %s in base, %s in new",
+		                *pair->remark ? "; " : "", pair->base->server, pair->new->server);
 	if (strcmp(pair->base->machine, pair->new->machine) == 0)
 		return;
 	if (cross_machine)

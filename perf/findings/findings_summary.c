@@ -189,6 +189,10 @@ void findings_add_caveats(struct findings *findings)
 		lacking += results->points[i].runs == 0;
 		if (*why != '\0' && first == i)
 			findings_add(findings, FINDING_CAVEAT, "Not supported: %s", why);
+		if (results->points[i].mixed != NULL)
+			findings_add(findings, FINDING_CAVEAT,
+			             "The figures combine runs that differ in %s.",
+			             results->points[i].mixed);
 	}
 	if (lacking > 0 && results->runs > 0)
 		findings_add(

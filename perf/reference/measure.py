@@ -24,6 +24,8 @@ BENCHMARKS = "/usr/bin/python3 perf/bench"
 PACKAGES = {"Redis": "redis-server", "PostgreSQL": "postgresql", "ZooKeeper": "zookeeper", "etcd": "etcd-server",
             "NATS": "nats-server", "beanstalkd": "beanstalkd", "RabbitMQ": "rabbitmq-server", "Python": "python3",
             "redis-py": "python3-redis", "libzmq": "libzmq5", "OpenSSL": "openssl", "glibc": "libc6"}
+VERSION_COMMANDS = {"Redis": "redis-server --version", "Valkey": "valkey-server --version", "PostgreSQL": "postgres --version",
+                    "etcd": "etcd --version", "NATS": "nats-server --version", "beanstalkd": "beanstalkd -v"}
 
 
 class Step(NamedTuple):
@@ -76,7 +78,8 @@ def describe_machine() -> str:
 
 def describe_software() -> str:
     versions = {name: output("dpkg-query", "-W", "-f=${Version}", package) for name, package in PACKAGES.items()}
-    versions["Valkey"] = search(r"v=(\S+)", output("valkey-server", "--version"))
+    for name, command in VERSION_COMMANDS.items():  # the harness prefers a server on PATH to the package
+        versions[name] = search(r"(\d+\.[\d.]+)", output(*command.split())) or versions.get(name, "")
     return ", ".join(f"{name} {search(r'^(?:[0-9]+:)?([0-9.]+)', version)}" for name, version in versions.items() if version)
 
 

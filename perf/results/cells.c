@@ -188,6 +188,7 @@ void cells_text(const struct column *column, const struct row *row, char *cell)
 		{ "quality_reasons", measured(row) ? result->quality.reasons : "" },
 		{ "quality_codes", measured(row) ? codes : "" },
 		{ "engine_digest", declaration != NULL ? declaration->digest : "" },
+		{ "server_version", result->server_version },
 	};
 	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
 		if (strcmp(texts[i].column, column->name) == 0)

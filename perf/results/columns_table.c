@@ -494,6 +494,9 @@ static const struct column columns[] = {
 	  .print = cells_text },
 	{ "trace_volume_percent", COLUMN_REAL, "%", SAME_KEY, KEY("trace_volume") },
 	{ "trace_spread_ns", COLUMN_INTEGER, "ns", SAME_KEY, KEY("trace_spread") },
+	{ "server_version", COLUMN_TEXT, "",
+	  "name and version of another system's server, if the harness started it",
+	  .print = cells_text },
 };
 
 const struct column *columns_all(size_t *count)

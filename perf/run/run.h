@@ -5,6 +5,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "sim/process/server_process.h"
 #include "sim/audit/audit.h"
 #include "perf/engines/engine.h"
 #include "perf/statistics/histogram.h"
@@ -69,6 +70,7 @@ struct run_result {
 	int64_t start_skew_ns; /* from the common start to the last worker's start */
 	struct histogram latency[OPERATIONS][OPERATION_CLOCKS];
 	uint64_t extra_items[OPERATIONS]; /* of those calls, beyond one per call */
+	char server_version[SERVER_VERSION_BYTES];
 	int64_t server_cpu_ns;
 	double server_busy_ratio; /* NAN unless the run was simulated */
 	int64_t workers_cpu_ns;

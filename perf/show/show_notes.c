@@ -131,6 +131,9 @@ void show_notes_settings(const struct run_set *results, factor_set shown,
 		if (*list != '\0')
 			show_notes_paragraph(line, format, out);
 	}
+	char servers[FINDING_BYTES] = "Servers: ";
+	if (run_set_servers(results, servers + strlen(servers), sizeof(servers) - strlen(servers)))
+		show_notes_paragraph(servers, format, out);
 }
 
 /* Each starts with its mark. */

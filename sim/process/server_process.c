@@ -38,6 +38,7 @@ struct server_process {
 	char endpoint[ENDPOINT_BYTES];
 	char
 	    tls_files[ENDPOINT_BYTES]; /* "?ca=..." of a TLS server, which does not announce them */
+	char version[SERVER_VERSION_BYTES];
 	bool is_script;
 	int64_t timeout_ns;        /* of a start */
 	char bind[ENDPOINT_BYTES]; /* after the first start, the endpoint with its real port */
@@ -281,6 +282,11 @@ static int read_endpoint(struct server_process *server)
 		return ENOPKG;
 	if (take_rest(server, line, FAILS))
 		return ESRCH;
+	char *tab = server->is_script ? strrchr(line, '\t') : NULL;
+	if (tab != NULL) {
+		*tab = '\0';
+		sentence(server->version, sizeof(server->version), "%s", tab + 1);
+	}
 	return take_rest(server, line, ANNOUNCES) ? 0 : EPROTO;
 }
 
@@ -396,6 +402,11 @@ int server_process_restart(struct server_process *server, char *text, size_t roo
 const char *server_process_endpoint(const struct server_process *server)
 {
 	return server->endpoint;
+}
+
+const char *server_process_version(const struct server_process *server)
+{
+	return server != NULL ? server->version : "";
 }
 
 pid_t server_process_pid(const struct server_process *server)

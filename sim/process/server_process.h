@@ -9,6 +9,8 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+enum { SERVER_VERSION_BYTES = 64 };
+
 struct server_process;
 
 /* What to start. Zero means the default, for every field. */
@@ -59,6 +61,9 @@ int server_process_start(const struct server_process_options *options,
 
 /* Where it listens, with the real port and any TLS files. Valid until server_process_stop(). */
 const char *server_process_endpoint(const struct server_process *server);
+
+/* The name and version that a script has printed after a tab, or "". ${server} may be NULL. */
+const char *server_process_version(const struct server_process *server);
 
 /* Of the server itself, also where another program has started it. */
 pid_t server_process_pid(const struct server_process *server);

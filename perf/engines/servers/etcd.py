@@ -29,6 +29,7 @@ def launch(place, log):
     if place.unsynced and knows("--unsafe-no-fsync"):
         command += ["--unsafe-no-fsync"]
     health = b"GET /health HTTP/1.0\r\n\r\n"
+    serve.note_version(place, "etcd")
     server = serve.start(command, log)
     return server, place.endpoint, lambda: serve.answers(place, health, b'"health":"true"')
 

@@ -21,6 +21,7 @@ def launch(place: serve.Place, log: IO[bytes]) -> tuple[Popen[bytes], str, Calla
         file.write(CONFIGURATION.format(address=place.address(place.port), folder=place.path("data"), sync=sync))
     if sync and run(["nats-server", "-t", "-c", file.name], stdout=log, stderr=log, check=False).returncode != 0:
         serve.refuse("durability = strict requires nats-server 2.10 or later, which has the option sync_interval")
+    serve.note_version(place, "nats-server")
     server = serve.start(["nats-server", "-c", place.path("nats.conf")], log)
     return server, place.endpoint, lambda: serve.answers(place, b"PING\r\n", b"INFO")
 

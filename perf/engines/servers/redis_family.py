@@ -19,6 +19,7 @@ def run(program: str) -> None:
             command += ["--save", ""]
         if place.durability in ("process", "strict"):
             command += ["--appendonly", "yes", "--appendfsync", "always" if place.durability == "strict" else "everysec"]
+        serve.note_version(place, program)
         server = serve.start(command, log, stop_signal=signal.SIGTERM)
         return server, endpoint, lambda: serve.answers(place, b"PING\r\n", b"+PONG")
 

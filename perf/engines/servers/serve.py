@@ -27,6 +27,7 @@ PR_SET_CHILD_SUBREAPER = 36
 READY_S = 55  # on a busy machine; the harness waits for 60 s
 STOP_S = 1.5
 LINE_BYTES = 500  # the longest line that the harness reads
+VERSION_BYTES = 63  # the longest version that the harness stores
 ENDINGS = {signal.SIGTERM, signal.SIGINT, signal.SIGHUP}
 
 
@@ -42,6 +43,7 @@ class Place:
         self.unsynced = durability in ("relaxed", "process")
         self.clients = clients  # that come at once
         self.port = free_port(self.host)
+        self.version = ""  # the server's name and version, for the results
 
     def path(self, name):
         return os.path.join(self.folder, name)
@@ -71,15 +73,23 @@ def free_port(host="127.0.0.1"):
 
 
 def answers(place, request=b"", expected=b""):
-    """Whether the server at ${place} takes a connection and, if asked something, answers as expected."""
+    """Whether the server at ${place} takes a connection and, if asked something, answers as expected: then its reply."""
     try:
         with socket.create_connection((place.host, place.port), timeout=1) as probe:
             if request:
                 probe.sendall(request)
-                return expected in probe.recv(4096)
+                return expected in (reply := probe.recv(4096)) and reply
             return True
     except OSError:
         return False
+
+
+def note_version(place, program, option="--version"):
+    """Record a name and number such as "Redis 7.0.15". A restart skips this, because its duration is measured."""
+    if not place.version:
+        output = subprocess.run([program, option], stdin=subprocess.DEVNULL, capture_output=True, errors="replace").stdout
+        found = re.search(r"([\w-]+)\)?:? (?:server |Version: )?v?=?(\d[\w.+-]*)", output)
+        place.version = " ".join(found.groups()) if found else f"{os.path.basename(program)} (unknown version)"
 
 
 def unprivileged(name):
@@ -233,7 +243,7 @@ def supervise(launch, place, log, stop_signal, report):
             if first_endpoint not in (None, endpoint):
                 raise Failure("launch() returned another endpoint after a restart; use place.host and place.port")
             first_endpoint = endpoint
-            report(f"listening {endpoint}")
+            report(f"listening {endpoint}", " ".join(str(place.version).split()))
             while signal.SIGUSR1 not in os.read(signals, 4096):
                 check_running(server, "during the run")
             kill_descendants()
@@ -263,12 +273,15 @@ def run(launch, needs=None, package=None, stop_signal=None):
                               "process: data survives a server crash; strict: also a power failure")
     options.add_argument("--clients", type=int, default=1, help="number of concurrent clients")
     options.add_argument("--file", help="for external.py: the engine's file")
+    options.add_argument("--report-version", action="store_true", help="print a tab and the server's version after the endpoint")
     chosen = options.parse_args()
     harness = os.dup(1)
     os.dup2(2, 1)  # the output of launch() and of its children must not reach the harness
     sys.stdout = sys.stderr
 
-    def report(line):
+    def report(line, version=None):
+        if version is not None and chosen.report_version:
+            line += "\t" + version.encode(errors="replace")[:VERSION_BYTES].decode(errors="ignore")
         with contextlib.suppress(BrokenPipeError):
             os.write(harness, " ".join(line.splitlines()).encode(errors="replace")[:LINE_BYTES] + b"\n")
 

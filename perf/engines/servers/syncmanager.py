@@ -38,6 +38,7 @@ def launch(place, log):
         serve.refuse(f"durability = {place.durability}: a SyncManager keeps its data only in memory")
     if not os.environ.get("SYNCMANAGER_AUTHKEY"):  # a manager unpickles what it receives, so a client can run any code
         serve.refuse("set SYNCMANAGER_AUTHKEY to a secret key")
+    serve.note_version(place, sys.executable)
     server = serve.start([sys.executable, __file__], log, env={**os.environ, ENDPOINT: place.endpoint})
     # It speaks first, and then refuses who knows no key.
     return server, place.endpoint, lambda: serve.answers(place, b"\0\0\0\0", b"#CHALLENGE#")

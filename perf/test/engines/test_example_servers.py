@@ -1,6 +1,7 @@
 """The example engines for RabbitMQ and PostgreSQL, with their private servers and credentials from the environment."""
 import importlib.util
 import os
+import re
 
 from checking import in_folder
 from external_runs import cells, run
@@ -18,6 +19,7 @@ def keeps_its_jobs(file, module, directory, options, **environment):
                f"[scenario typo]; {JOBS}; engine_options = typo=1", "ack", ROOT / "configs/engines" / file, status=1, **environment)
     same(cells(rows, "status", "jobs_lost"), [("ok", "0")] * 5 + [("failed", "")], str(cells(rows, "status_reason")))
     same(cells(rows[:2], "items"), [("100",)] * 2)
+    true(all(re.fullmatch(r"(RabbitMQ|PostgreSQL) \d\S+", row["server_version"]) for row in rows), cells(rows, "server_version"))
     for row, kind in zip(rows[2:-1], ("kill", "cut", "server"), strict=True):
         true(int(row[f"faults_{kind}"]) > 0 and int(row["items"]) > 0, f"no {kind} fault or no load: {row}")
     true("cannot use typo" in rows[-1]["status_reason"], rows[-1]["status_reason"])
