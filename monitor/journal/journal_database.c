@@ -141,8 +141,11 @@ int database_explain(const struct database *database, char *sentence)
 		    "%s is corrupt or is not a monitor_server journal; check the path, or "
 		    "use --restore with an intact, uncompressed backup",
 		    database->path);
-	return server_say(sentence, EIO, "cannot use %s: %s", database->path,
-	                  database_error(database));
+	return server_say(sentence, EIO, "cannot use %s: %s%s", database->path,
+	                  database_error(database),
+	                  error == SQLITE_FULL ? "; free some space, or use a larger volume "
+	                                         "(--backup and --restore move a journal)"
+	                                       : "");
 }
 
 /* ----- Opening ----- */

@@ -274,11 +274,11 @@ static void warn_of_weak_lock(const struct file *file)
 	const char *system = file_system_of(file->lock)->name;
 
 	if (system != NULL)
-		fprintf(
-		    stderr,
-		    "monitor_server: warning: journal %s is on a %s file system, whose locks may "
+		server_print(
+		    LOG_WARNS,
+		    "warning: journal %s is on a %s file system, whose locks may "
 		    "not exclude a server on another mount or machine; make sure that no other "
-		    "server uses it, or use a local file system\n",
+		    "server uses it, or use a local file system",
 		    file->path, system);
 }
 
@@ -374,8 +374,8 @@ static void truncate_if_deleted(int descriptor)
 
 	if (fstat(descriptor, &status) == 0 && status.st_nlink == 0 &&
 	    ftruncate(descriptor, 0) != 0)
-		fprintf(stderr, "monitor_server: warning: cannot free the previous journal: %s\n",
-		        strerror(errno));
+		server_print(LOG_WARNS, "warning: cannot free the previous journal: %s",
+		             strerror(errno));
 }
 
 enum replacement { FOR_RESTORE, FOR_DAMAGE, FOR_READER };
@@ -509,10 +509,10 @@ static void leave_reader(struct file *file, struct dmonitor_core *core)
 		file->space.reader_ns = 0;
 		reopen(file, 0, sentence);
 	} else {
-		fprintf(stderr,
-		        "monitor_server: warning: cannot move the journal: %s; end the reading "
-		        "program\n",
-		        sentence);
+		server_print(LOG_WARNS,
+		             "warning: cannot move the journal: %s; end the reading "
+		             "program",
+		             sentence);
 	}
 	if (wal >= 0)
 		close(wal);

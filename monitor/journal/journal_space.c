@@ -6,13 +6,13 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <stdio.h>
 #include <sys/param.h>
 #include <sys/resource.h>
 #include <sys/statvfs.h>
 
 #include "monitor/base/clock.h"
 #include "monitor/core/core_gauges.h"
+#include "monitor/transport/server_log.h"
 
 /* The log and the -wal file each get one share of the spare space. The next fold and its checkpoint
  * need the rest. An object can change two of SQLite's pages. */
@@ -142,12 +142,12 @@ bool space_is_held_by_reader(struct file *file)
 		space->reader_ns = 0;
 		return false;
 	}
-	fprintf(stderr,
-	        "monitor_server: warning: a program that is reading journal %s, such as a paused "
-	        "sqlite3 query, makes the -wal file grow; %s\n",
-	        file->path,
-	        space->copy_fits ? "moving the journal to a new file, so that read will fail"
-	                         : "end that program before the volume is full");
+	server_print(LOG_WARNS,
+	             "warning: a program that is reading journal %s, such as a paused "
+	             "sqlite3 query, makes the -wal file grow; %s",
+	             file->path,
+	             space->copy_fits ? "moving the journal to a new file, so that read will fail"
+	                              : "end that program before the volume is full");
 	return space->copy_fits;
 }
 
@@ -180,11 +180,11 @@ int space_admit(struct journal *journal, const struct dmonitor_core *core,
 	    totals.items.bytes + totals.variable_bytes != space->stored_bytes)
 		return EAGAIN;
 	if (is_due(&space->warning_ns))
-		fprintf(
-		    stderr,
-		    "monitor_server: warning: journal %s uses %.1f of the %.1f MB that its volume "
+		server_print(
+		    LOG_WARNS,
+		    "warning: journal %s uses %.1f of the %.1f MB that its volume "
 		    "allows; refusing items and variables that do not fit, until clients remove "
-		    "data or the volume has more free space\n",
+		    "data or the volume has more free space",
 		    file->path, (double)size_bytes / 1e6, (double)space->quota_bytes / 1e6);
 	return ENOSPC;
 }
