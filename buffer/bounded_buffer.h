@@ -118,8 +118,9 @@ DMONITOR_API int bounded_buffer_open(dmonitor_session *session, const char *name
  * the last live process to close the buffer removes the items. If all processes that had the buffer
  * open were killed, the items remain until later users have all closed it, or until any buffer is
  * opened by a process that can tell that the server has exited. Closing a queue releases the
- * reserved items of the handle, and takes one round trip. During an outage it waits until the
- * session resumes or is lost.
+ * reserved items of the handle, and takes one round trip. If the server is silent for 0.25 s, the
+ * call returns 0 and the close continues in the background. It waits for the server only if the
+ * handle may have reserved items and an earlier call of the session is still without a reply.
  *
  * Blocks   like dmonitor_close(), so rarely. If the handle still has to pass on a wakeup (see
  *          ENOSPC under bounded_buffer_put()), the call blocks until it has entered the monitor.

@@ -28,6 +28,7 @@ struct bounded_buffer {
 	uint64_t handle;                       /* of a queue, in the server */
 	uint64_t reserved_token;               /* of the first item of the last reserve; 0: none */
 	size_t reserved_count;
+	int64_t unsettled; /* an upper bound of its reserved items */
 };
 
 /* One store, and not before what the program did earlier: a process killed in between leaves what

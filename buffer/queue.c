@@ -69,7 +69,8 @@ int queue_check_delay(const struct bounded_buffer *buffer, int64_t delay_ms)
 
 int queue_ask(struct bounded_buffer *buffer, enum dmonitor_action action, size_t *count)
 {
-	struct dmonitor_request request = { .action = action, .timeout_ms = -1 };
+	const bool drops = action == DMONITOR_ACTION_CLOSE && buffer->unsettled == 0;
+	struct dmonitor_request request = { .action = action, .timeout_ms = drops ? 0 : -1 };
 	struct dmonitor_queue_outcome outcome;
 	const int error = call(buffer, &request, &outcome);
 
@@ -165,6 +166,7 @@ int queue_take(struct bounded_buffer *buffer, const struct dmonitor_queue_reques
 			items->id = outcome.queue.runs[run].id + (uint64_t)i;
 			items->deliveries = (uint64_t)outcome.queue.runs[run].deliveries;
 		}
+	buffer->unsettled += take->reserve ? (int64_t)taken : 0;
 	*count = taken;
 	return 0;
 }
@@ -189,6 +191,7 @@ static int settle(struct bounded_buffer *buffer, enum dmonitor_action action,
 			length++;
 		request.queue.count = (int64_t)length;
 		error = call(buffer, &request, &outcome);
+		buffer->unsettled -= outcome.queue.count;
 		if (error == ESTALE && first > 0)
 			error = ECONNABORTED;
 		if (!outcome.resent)

@@ -103,7 +103,8 @@ DMONITOR_API int dmonitor_semaphore_release(dmonitor_semaphore *semaphore, unsig
  * Release all permits of this handle, free the handle and set *${semaphore} to NULL. *${semaphore}
  * may already be NULL.
  *
- * Blocks   until the call has entered the semaphore's monitor.
+ * Blocks   until the call has entered the semaphore's monitor. A handle without permits waits at
+ *          most about a second for a silent server.
  * Errors   the errors of dmonitor_enter() and dmonitor_exit(); the handle is freed in any case
  */
 DMONITOR_API int dmonitor_semaphore_close(dmonitor_semaphore **semaphore);

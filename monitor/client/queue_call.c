@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "monitor/base/clock.h"
 #include "monitor/wire/wire_actions.h"
 #include "client_await.h"
 #include "client_write.h"
@@ -20,7 +21,6 @@ static bool outlasts_session(const struct dmonitor_request *request)
 {
 	switch (request->action) {
 	case DMONITOR_ACTION_OPEN:
-	case DMONITOR_ACTION_CLOSE:
 	case DMONITOR_ACTION_LENGTH:
 	case DMONITOR_ACTION_JOIN:
 		return false;
@@ -183,6 +183,24 @@ static int exchange(dmonitor_session *session, struct dmonitor_request *request,
 	return result == 0 ? 0 : explain_no_reply(session, request, result, true);
 }
 
+/* A CLOSE stays in flight if the server is silent. It must not overtake the UNDO of a call that has
+ * given up: with a timeout of 0, the server's handle then lasts as long as the session. */
+static int close_handle(dmonitor_session *session, struct dmonitor_request *request)
+{
+	const int64_t due_ns = dmonitor_deadline_ns(session->unreachable ? 0 : GRACE_MS / 4);
+	int result = dmonitor_settle(session, request->timeout_ms == 0 ? due_ns : INT64_MAX, 0);
+
+	request->timeout_ms = -1;
+	if (result == 0 && (result = dmonitor_say(session, request)) == 0) {
+		result = dmonitor_await(session, due_ns + session->rtt.min_ns, 0);
+		session->conversation.awaited_seq = 0;
+	}
+	session->unreachable = result == ETIMEDOUT;
+	if (result == 0)
+		return result_of(session, request, false);
+	return result == ETIMEDOUT ? 0 : explain_no_reply(session, request, result, false);
+}
+
 int dmonitor_push_queue_call(dmonitor_session *session, struct dmonitor_request *request,
                              struct dmonitor_queue_outcome *outcome)
 {
@@ -193,6 +211,9 @@ int dmonitor_push_queue_call(dmonitor_session *session, struct dmonitor_request 
 	    session->extra_reply_ms < 0 ? -1 : GRACE_MS + session->extra_reply_ms);
 	int result;
 
+	if (request->action == DMONITOR_ACTION_CLOSE)
+		return close_handle(session, request);
+	session->unreachable = false;
 	if (!dmonitor_conversation_settled(&session->conversation) ||
 	    request->timeout_ms > DRIFT_FREE_MS)
 		limit.links = 0; /* the server's timer may be late, as after a reconnect */
@@ -243,7 +264,6 @@ int dmonitor_queue_call(dmonitor_session *session, struct dmonitor_request *requ
 	*outcome = (struct dmonitor_queue_outcome){ .memory = NULL };
 	if (result != 0)
 		return result;
-	session->unreachable = false;
 	if (request->timeout_ms < 0 || request->timeout_ms > DMONITOR_INTEGER_MAX)
 		request->timeout_ms = -1;
 	if (request->action == DMONITOR_ACTION_OPEN)

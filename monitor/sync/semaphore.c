@@ -311,10 +311,17 @@ int dmonitor_semaphore_close(dmonitor_semaphore **address)
 	*address = NULL;
 	if (semaphore == NULL)
 		return 0;
-	error = shared_return(&semaphore->seats.shared);
+	struct shared *shared = &semaphore->seats.shared;
+
+	/* An idle handle does not wait for a silent server: other clients remove its seat later. */
+	shared_begin(shared, semaphore->held == 0 ? dmonitor_clock_now_ns() : 0);
+	error = semaphore->held == 0 ? shared_enter(shared, shared->deadline_ns) : EBUSY;
+	if (error != 0 && !shared_has_given_up(shared))
+		error = shared_return(shared);
 	if (error == 0)
-		error = shared_exit(&semaphore->seats.shared, stand_up(semaphore));
-	error = seats_close(&semaphore->seats, error);
+		error = shared_exit(shared, stand_up(semaphore));
+	error = seats_close(&semaphore->seats, shared_has_given_up(shared) ? 0 : error);
+	shared_end(shared);
 	free(semaphore);
 	return error;
 }

@@ -264,6 +264,25 @@ static void a_killed_server_ends_waiting_and_later_calls(void **state)
 	recover();
 }
 
+/* A close that outlasted the outage would lose its session. */
+static void idle_handles_close_during_an_outage(void **state)
+{
+	struct call *queue = &calls[CALLS - 1];
+
+	prepare(*state, 0);
+	assert_int_equal(perform(READ, &calls[READ].caller, 1), ETIMEDOUT);
+	signal_server(SIGSTOP);
+	assert_int_equal(perform(GET, &queue->caller, 1), ECONNABORTED);
+	for (int i = 0; i < CALLS; i++) {
+		OK(bounded_buffer_close(&calls[i].caller.buffer));
+		OK(dmonitor_semaphore_close(&calls[i].caller.semaphore));
+		OK(dmonitor_close(&calls[i].caller.monitor));
+	}
+	OK(dmonitor_rwlock_close(&calls[READ].caller.lock));
+	OK(kill(live_server(), SIGCONT));
+	recover();
+}
+
 /* The linker sends the library's exits here. */
 static _Thread_local bool stops_at_exit;
 
@@ -352,6 +371,8 @@ static int stop_with_journal(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup_teardown(idle_handles_close_during_an_outage, live_start_tcp,
+		                                live_stop),
 		cmocka_unit_test_setup_teardown(an_unconfirmed_exit_ends_a_call, live_start_tcp,
 		                                live_stop),
 		cmocka_unit_test_setup_teardown(a_stopped_server_ends_waiting_calls, live_start_tcp,
