@@ -5,7 +5,7 @@ import sys
 from collections.abc import Callable, Generator
 from contextlib import suppress
 from functools import partial
-from inspect import CO_ASYNC_GENERATOR, CO_COROUTINE, CO_GENERATOR
+from inspect import CO_COROUTINE
 from types import FrameType
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
@@ -14,15 +14,15 @@ from ._caller import Caller, Hold, current
 from ._interruption import complete
 from ._library import Error
 from ._monitor import Monitor
-from ._tasks import attach, pool_task
+from ._origin import GENERATOR, Origin
+from ._tasks import attach
 from ._visit import Visit
 from ._workers import Job, NativeRLock, thread
 
 T = TypeVar("T")
 
 EXPLICIT_MAX = 1000  # the number of calls of __enter__() that an object remembers while they have no matching __exit__()
-_GENERATOR = CO_GENERATOR | CO_ASYNC_GENERATOR
-_SUSPENDS = _GENERATOR | CO_COROUTINE
+_SUSPENDS = GENERATOR | CO_COROUTINE
 
 
 def announce(block: object, frame: FrameType) -> Hold:
@@ -31,7 +31,7 @@ def announce(block: object, frame: FrameType) -> Hold:
     hold.block = id(block)
     if flags := frame.f_code.co_flags & _SUSPENDS:
         hold.movable = True
-        if flags & _GENERATOR:
+        if flags & GENERATOR:
             hold.frame = id(frame)
             hold.streams = frame.f_back is None or frame.f_back.f_globals.get("__name__") != "contextlib"
     return hold
@@ -161,8 +161,8 @@ class Block(Generic[T]):
             if hold.movable:
                 if visit and not visit.holds:
                     visit.guard = NativeRLock()  # this thread can use the monitor while another one ends the block
-                if "anyio" in sys.modules:
-                    attach(hold, pool_task())
+                hold.origin = Origin()
+                attach(hold, hold.origin.request and hold.origin.request())
                 record_entry(hold, self._monitor)
                 if not hold.explicit:
                     caller.process.holds[hold] = None

@@ -29,6 +29,9 @@ class Process:
         self.pools: dict[str, Any] = {}
         self.visits: defaultdict[Hashable, dict[Any, None]] = defaultdict(dict)
         self.kept_items: dict[Hashable, list[bytes]] = {}
+        self.permits: dict[Hashable, dict[Any, None]] = {}  # the unreleased ones of each plain semaphore, oldest first
+        self.closing: dict[Job, str] = {}  # disconnects in the background, with the names of their queues
+        self.silent: set[str] = set()  # servers that have not replied while the process exits
         self.turns: dict[Hashable, list[Any]] = {}
         self.holds: dict[Hold, Any] = {}  # open blocks whose frames can be garbage-collected; asyncio adds object and loop
 
@@ -49,6 +52,7 @@ class Hold:
     streams = False  # that generator is not a context manager
     task: Any = None  # a weak reference to the task for which the block was entered; see _tasks.py
     on_task_end: Any = None
+    origin: Any = None  # the job that entered it; see _origin.py
     keeps: object = None  # it ends the block if the frame is garbage-collected
     explicit = False  # __enter__() was called without a `with` statement
     match: "Hold | None" = None  # the entry that an explicit __exit__() ends
@@ -98,7 +102,7 @@ class Caller:
         self.process = process
         self.identity = object()  # unlike threading.get_ident(), it is never reused
         self.groups: dict[str, Any] = {}  # its latest session group for each server
-        self.permits: dict[Hashable, Any] = {}  # of plain semaphores
+        self.permits: dict[Hashable, int] = {}  # for each plain semaphore, its acquisitions minus its releases
 
     @property
     def holder(self) -> "Caller":

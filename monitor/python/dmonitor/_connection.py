@@ -4,35 +4,45 @@ A session has one pending request, so each call and each reservation borrows a w
 pool: the open handles keep the queue's settings on the server, and closing them needs no other thread's session.
 """
 
-import atexit
 import errno
 import logging
-import sys
 import weakref
 from collections.abc import Callable
 from contextlib import suppress
 from ctypes import byref, c_int64, c_size_t, c_void_p
+from functools import cache, partial
+from multiprocessing import util
 from typing import Any
 
 from . import _caller, _session
-from ._arguments import after_interruption, deadline_of, encode, final, milliseconds
+from ._arguments import after_interruption, deadline_of, encode, final, milliseconds, time_left
 from ._caller import releasing
 from ._library import Error, NotConfirmed, failure, library, unpack_items
 from ._workers import Job, checkpoint, thread
 
+CLOSING_SECONDS = 60  # a disconnect takes more than two seconds only while a transfer makes progress
+
 
 def _disconnect(session: _session.Session, handle: c_void_p) -> None:
-    def disconnect() -> None:
+    if session.process is _caller.process:
         library.bounded_buffer_close(byref(handle))
         session.end()
 
-    if session.process is not _caller.process:
-        return
-    running_loop = getattr(sys.modules.get("asyncio"), "_get_running_loop", None)  # the import may be in progress
-    if _caller.hub() is not None or (running_loop and running_loop()):
-        Job(disconnect, releases=True).start()  # garbage collection must not block an event loop
-    else:
-        disconnect()
+
+def _disconnect_later(session: _session.Session, handle: c_void_p, name: str) -> None:
+    """Garbage collection must not wait for the server."""
+    if session.process is _caller.process and session.pointer:
+        job, closing = Job(partial(_disconnect, session, handle), releases=True), session.process.closing
+        job.then(partial(closing.pop, job, None))
+        closing[job] = name
+        job.start()
+
+
+def _await_disconnects(name: str | None, seconds: float) -> None:
+    deadline = deadline_of(seconds)
+    for job, queue in _caller.process.closing.copy().items():
+        if job.started and name in (None, queue):
+            job.join(time_left(deadline) or 0)
 
 
 class Connection:
@@ -45,7 +55,7 @@ class Connection:
 
     def __init__(self, name: str, server: str, capacity: int = 0, *others: int) -> None:
         self._name, self._server, self._settings = name, server, (c_int64 * 6)(capacity, 0, *others)  # bounded_buffer_settings
-        self._finalizer: Callable[[], object] | None = None
+        self._finalizer: weakref.finalize | None = None
         self.handle = c_void_p()
         self.count = c_size_t()  # the number of items in the latest transfer
         self.count_pointer = byref(self.count)
@@ -53,18 +63,21 @@ class Connection:
         connections[id(self)] = self
 
     def close(self) -> None:
-        finalizer, self._finalizer, self.handle = self._finalizer, None, c_void_p()
+        finalizer, handle, self._finalizer, self.handle = self._finalizer, self.handle, None, c_void_p()
         if finalizer is not None:
-            finalizer()
+            _disconnect(self.session, handle)
+            finalizer.detach()
 
     def open(self) -> int:
         """Replace the handle with one that has the queue's current settings; return an errno value."""
         if self._finalizer is None:
             self.session = _session.Session(self._server)
-            finalizer = weakref.finalize(self, _disconnect, self.session, self.handle)
+            finalizer = weakref.finalize(self, _disconnect_later, self.session, self.handle, self._name)
             finalizer.atexit = False  # a daemon thread may be in a call
             self._finalizer = finalizer
             self.identity = library.dmonitor_server_id(self.session.pointer), self._name
+            _end_at_exit(self.session.process)
+        _await_disconnects(self._name, 1)  # the handles of dropped objects keep the queue's old settings
         self.session.prepare_wait(False)
         old, name = c_void_p(self.handle.value), encode(self._name)
         error: int = library.bounded_buffer_open_queue_with(self.session.pointer, name, self._settings, byref(self.handle))
@@ -183,12 +196,14 @@ connections: weakref.WeakValueDictionary[int, Connection] = weakref.WeakValueDic
 _pools: weakref.WeakValueDictionary[int, Pool] = weakref.WeakValueDictionary()
 
 
-@atexit.register
+@cache
+def _end_at_exit(process: _caller.Process) -> None:
+    util.Finalize(None, _end_all, exitpriority=-3)  # unlike atexit, this also runs in the children of multiprocessing
+
+
 def _end_all() -> None:
-    """Disconnect without closing the handles, which could wait a long time for an unreachable server."""
     for reference in _pools.valuerefs():
         while (pool := reference()) and (connection := pool.pop()):
-            if connection.handle:
-                connection.handle.value = None
-                if connection.session.end() == errno.ETIMEDOUT:
-                    return
+            if connection._finalizer and connection._finalizer.detach():
+                connection.session.end_at_exit()
+    _await_disconnects(None, CLOSING_SECONDS)

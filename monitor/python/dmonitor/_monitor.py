@@ -12,6 +12,7 @@ from ._arguments import OVERDUE_SECONDS, after_interruption, deadline_of, defaul
 from ._caller import Caller, Hold, blocking, current, is_running, releasing
 from ._interruption import complete
 from ._library import AlreadyInside, Error, NotInside, failure, library
+from ._origin import Origin
 from ._session import Use
 from ._visit import Visit
 from ._workers import checkpoint
@@ -108,10 +109,21 @@ class Monitor:
         """The visit that the caller's calls refer to, which may be lost. If that is ambiguous, a lost visit is preferred
         to its successor, so that the monitor is never released too early."""
         if own := self.own(caller):
-            return own[-1]
+            visit = own[-1]
+            # A later job must be able to finish what acquire() began, and the tasks of a loop share variables, as in aio.
+            if visit.holds and visit.exclusive and not self._any_thread:
+                if any(origin is not visit.origin and not origin.in_loop for origin in visit.other_jobs()):
+                    raise NotInside(errno.EPERM, self._held_by_other_job())
+            return visit
         if self._any_thread and (others := handed_over(self.releasable())):
             return others[0]
         raise NotInside(errno.EPERM, f"this thread does not hold monitor {self.name}")
+
+    def _held_by_other_job(self) -> str:
+        return (
+            f"another job or task of this thread still holds {self.name}: finish its block or release it within that job,"
+            " or use dmonitor.Lock or dmonitor.aio, which do not belong to a thread"
+        )
 
     def inside(self) -> bool:
         """Whether the caller holds the monitor, and has not been notified of a loss."""
@@ -133,7 +145,7 @@ class Monitor:
                 continue
             if visit.loss:
                 nested = visit.stays_lost or (visit.is_block and caller.hold)
-                if recursive and nested and not (leaving or visit.belongs_elsewhere()):
+                if recursive and nested and not (leaving or visit.other_jobs()):
                     raise copy.copy(visit.loss)
                 visit.pinned = True  # the caller may never release it
             elif leaving:
@@ -141,6 +153,8 @@ class Monitor:
                     visit.leave()  # a signal handler has interrupted the release
             elif visit.holds and not visit.waiting and visit.belongs_elsewhere():
                 continue
+            elif recursive and visit.exclusive and not visit.waiting and visit.other_jobs():
+                raise AlreadyInside(errno.EDEADLK, self._held_by_other_job())
             elif recursive or visit.waiting:  # only a signal handler can call during its thread's wait
                 if self._enter_again(visit, on_lost):
                     return True
@@ -187,8 +201,10 @@ class Monitor:
             return visit.enter(deadline)
 
         visit.key, visit.source, hold = self.key, self, visit.caller.hold
-        if hold is not None and hold.movable and hold.monitor is self:
-            visit.movable = True
+        if hold is not None and hold.monitor is self:
+            visit.movable = hold.movable
+        elif not self._any_thread:
+            visit.origin = Origin(is_block=False)
         try:
             if not blocking(enter, visit.key, deadline):
                 visit.close()

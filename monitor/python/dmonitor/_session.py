@@ -24,6 +24,7 @@ IDLE_MAX = 64  # idle sessions per server
 HANDLES_MAX = 256  # cached handles per session
 MOVABLE_MAX = 16  # up to this many of a caller's blocks get a dedicated session because another thread may end them
 RETRY_SECONDS = 0.01
+EXIT_CONNECT_MS = 1000
 
 # Python runs signal handlers in the main thread, between C calls. The C library therefore suspends a waiting call of that
 # thread after each signal, and at this interval for signals that arrive in another thread or just before the call.
@@ -53,13 +54,13 @@ class Session:
         if group is None:
             self.connect(None)
 
-    def connect(self, group: "Group | None") -> None:
+    def connect(self, group: "Group | None", timeout_ms: int = 0) -> None:
         label = _printable(os.path.basename("".join(sys.argv[:1]))) or None
         flags = INTERRUPTIBLE | (NO_SPIN if thread.job else 0)  # a spinning worker would compete with its event loop
 
         def attempt(pointer: c_void_p) -> bool:
             checkpoint()
-            options = Options(process_id=group and group.next_id(), label=label, flags=flags)
+            options = Options(process_id=group and group.next_id(), label=label, connect_timeout_ms=timeout_ms, flags=flags)
             if (error := library.dmonitor_connect(self.server.encode(), byref(options), byref(pointer))) not in (0, errno.EINTR):
                 raise failure(None, error)
             return not error
@@ -139,6 +140,20 @@ class Session:
         library.dmonitor_rwlock_close(byref(self._rwlock))
         return int(library.dmonitor_disconnect(byref(self.pointer)))
 
+    def end_at_exit(self) -> None:
+        if self.server not in self.process.silent and self.end() == errno.ETIMEDOUT:
+            self.process.silent.add(self.server)
+
+
+def replies_at_exit(server: str) -> bool:
+    if server not in (silent := _caller.process.silent):
+        try:
+            (session := Session(server, Group())).connect(None, EXIT_CONNECT_MS)
+            session.end_at_exit()
+        except Error:
+            silent.add(server)
+    return server not in silent
+
 
 class Group:
     """Sessions that one caller uses at a time."""
@@ -166,20 +181,19 @@ class Pool:
         self.idle_sessions = 0
         util.Finalize(None, self._end, exitpriority=-2)  # unlike atexit, this also runs in the children of multiprocessing
 
-    def replace_spare(self, new: Session | None) -> None:
+    def replace_spare(self, new: Session | None, end: Callable[[Session], object] = Session.end) -> None:
         with _caller.process.lock:
             old = self.spare if self.spare is not None and not self.spare.uses else None
             self.spare, self.spare_is_stale = new, False
         if old is not None:
-            old.end()
+            end(old)
 
     def _end(self) -> None:
         with _caller.process.lock:
             groups, self.groups = self.groups, []
-        self.replace_spare(None)
+        self.replace_spare(None, Session.end_at_exit)
         for session in [session for group in groups for session in group.idle]:
-            if session.end() == errno.ETIMEDOUT:
-                break
+            session.end_at_exit()
 
 
 class Use:

@@ -1,7 +1,6 @@
 """The asyncio task on whose behalf a generator has entered a block, and what happens if the block outlives that task."""
 
 import gc
-import sys
 import time
 import weakref
 from functools import partial
@@ -13,13 +12,6 @@ ORPHAN_SECONDS = 0.5  # a block may outlive its task for this long before a coll
 COLLECTION_SHARE = 0.01  # of the time, at most
 
 _last_collection = _next_collection = 0.0
-
-
-def pool_task() -> Any:
-    """The task for which this thread of anyio's pool works, as under FastAPI, or None. anyio has no public interface for this."""
-    threadlocals = getattr(sys.modules.get("anyio._core._eventloop"), "threadlocals", None)
-    task = getattr(getattr(threadlocals, "current_cancel_scope", None), "_host_task", None)
-    return task if hasattr(task, "get_loop") else None
 
 
 def attach(hold: Hold, task: Any) -> None:

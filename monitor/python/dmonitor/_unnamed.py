@@ -18,6 +18,7 @@ from ._arguments import new_name
 from ._library import Error
 from ._monitor import Monitor
 from ._operation import Operation
+from ._session import replies_at_exit
 from ._visit import Visit
 
 UNSETS_MAX = 400  # this many of the longest names fit into one message
@@ -124,8 +125,11 @@ def _remove_left(reading: int, writing: int) -> None:
     with suppress(BlockingIOError, Error):  # a child lives; the server does not
         if posix.read(reading, 1):
             return
-        for name in list(_left):
-            _remove(name)
+        servers = {name: server for name, (server, _) in _left.copy().items()}
+        reachable = set(filter(replies_at_exit, set(servers.values())))
+        for name, server in servers.items():
+            if server in reachable:
+                _remove(name)
 
 
 def _count_fork() -> None:

@@ -15,8 +15,8 @@ from ._arguments import after_interruption, encode, final, milliseconds, time_le
 from ._caller import Caller, Hold, blocking, is_running
 from ._interruption import start_thread
 from ._library import Bytes, SessionLost, failure, library
+from ._origin import Origin
 from ._session import Session, Use
-from ._tasks import pool_task
 
 SIGNALS_MAX = 400  # one message carries this many signals; more become a broadcast
 WATCH_SECONDS = 0.05  # the interval at which on_lost looks at the lease
@@ -40,6 +40,8 @@ class Visit(Use):
     again = 0  # further acquisitions by recursion or nested transactions
     pinned = False  # no other thread is expected to release it
     is_block = False  # a `with` statement acquired it, and will release it
+    origin: Origin | None = None  # otherwise, the job that acquired it
+    exclusive = True
     stays_lost = False  # after a loss, even an explicit acquisition fails until the release
     waiting = False  # other threads must not regard it as held
     reentered = False  # by a signal handler, during a wait
@@ -259,11 +261,14 @@ class Visit(Use):
             raise self._failure(error)
         return None if name is None else name.decode()
 
+    def other_jobs(self) -> list[Origin]:
+        """The origins of the open acquisitions that other jobs or tasks have made in the calling thread."""
+        origins = [origin for origin in (self.origin, *[hold.origin for hold in self.holds if hold.caller]) if origin]
+        return origins and Origin().foreign(origins)
+
     def belongs_elsewhere(self) -> bool:
-        """Whether only blocks of other requests, which a thread pool has started in the calling thread, hold the monitor."""
-        task = pool_task()
-        others = [hold for hold in self.holds if hold.caller and hold.task and (task is None or hold.task() is not task)]
-        return len(others) > self.again and not is_running(others)
+        """Whether only blocks of other requests hold the monitor. Any thread can end those, so the caller can wait."""
+        return sum(bool(origin.request) for origin in self.other_jobs() if origin is not self.origin) > self.again
 
     def begin_transaction(self, hold: Hold) -> None:
         with self.guard:

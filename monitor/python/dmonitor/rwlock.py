@@ -15,12 +15,11 @@ from .locks import timed_out
 
 
 class _Visit(Visit):
-    writes = False
     stays_lost = True
     _exit_function = library.dmonitor_rwlock_unlock
 
     def _request(self, session: Session, timeout_ms: int) -> None:
-        function = library.dmonitor_rwlock_write_for if self.writes else library.dmonitor_rwlock_read_for
+        function = library.dmonitor_rwlock_write_for if self.exclusive else library.dmonitor_rwlock_read_for
         self.handle = session.rwlock(self.name)
         (self.entry,) = map(function, [self.handle], [timeout_ms])
         if self.entry == errno.EINPROGRESS:
@@ -88,13 +87,13 @@ class ReadWriteLock:
         deadline = None if seconds is None else deadline_of(seconds)
         monitor, caller = self._monitor, current()
         if monitor.key in caller.process.visits:
-            reading = [own for own in monitor.own() if isinstance(own, _Visit) and not own.writes and not own.loss]
+            reading = [own for own in monitor.own() if not own.exclusive and not own.loss]
             if writes and not all(own.belongs_elsewhere() for own in reading):
                 raise AlreadyInside(errno.EDEADLK, f"this thread holds {self.name} for reading: release it before writing")
             if monitor.reenter(caller, recursive=True):
                 return True
         visit = _Visit(monitor.name, monitor.server, caller, dedicated=True)
-        visit.writes = writes
+        visit.exclusive = writes
         return monitor.acquire(visit, deadline)
 
     def release(self) -> None:

@@ -5,7 +5,7 @@ import itertools
 from collections.abc import Iterable
 from contextlib import ExitStack, suppress
 from operator import attrgetter
-from typing import Any, NamedTuple
+from typing import Any
 
 from ._arguments import Name, deadline_of, seconds_to_wait, sooner, time_left
 from ._block import Block
@@ -17,22 +17,17 @@ from ._operation import Operation, Section
 from ._shared import LOOK_EVERY, Shared
 from ._visit import Visit
 
-RECORDS_MAX = 1000  # the number of plain semaphores whose unreleased permits a thread remembers
+RECORDS_MAX = 10_000  # the number of plain semaphores whose unreleased permits a process remembers
 LOOK_PERMITS, LOOK_SECONDS = 64, 0.05  # the limits of one look for crashed holders by a waiter
 
 
-class _Record(NamedTuple):
-    """A thread's unreleased permits of a plain semaphore. It acquired `valid` of them from the storage `storage_id`."""
+class _Permit:
+    """An unreleased permit of a plain semaphore."""
 
-    held: int = 0
-    valid: int = 0
-    storage_id: bytes = b""
+    release: object = None  # the call that is releasing it
 
-    def valid_in(self, section: Section) -> int:
-        return self.valid if self.storage_id == section.storage_id else 0
-
-
-_NO_PERMITS = _Record()
+    def __init__(self, section: Section) -> None:
+        self.owner, self.storage_id = section.caller.holder.identity, section.storage_id
 
 
 class Semaphore(Shared, Block[bool]):
@@ -72,25 +67,24 @@ class Semaphore(Shared, Block[bool]):
         return self._acquire(deadline_of(seconds_to_wait(blocking, timeout)))
 
     def _acquire(self, deadline: float | None) -> bool:
-        def take(section: Section) -> _Record | None:
+        def take(section: Section) -> tuple[int, list[_Permit]] | None:
             while (value := section.read("value", self._initial)) == 0:
                 if time_left(deadline) == 0:
                     return None
                 section.wait("released", deadline)
             section.provide_spare()
             self._change(section, value - 1)
-            record = self._record(section.caller)
-            return _Record(record.held + 1, record.valid_in(section) + 1, section.storage_id)
+            return self._depth(section.caller) + 1, [_Permit(section)]
 
         operation = Operation(self._monitor, take, deadline, self._is_available)
         try:
             if operation.run() is None:
                 return False
-            self._remember(operation.value)
+            self._remember(*operation.value)
             return True
         except BaseException:
             if operation.committed and operation.value is not None:
-                self._remember(operation.value)
+                self._remember(*operation.value)
                 with suppress(Error):
                     self._release(1, [])
             raise
@@ -110,21 +104,36 @@ class Semaphore(Shared, Block[bool]):
             raise ValueError("n must be one or more")
 
     def _release(self, n: int, progress: list[Any]) -> None:
-        def add(section: Section) -> tuple[int, _Record]:
+        def add(section: Section) -> tuple[int, int, list[_Permit]]:
+            def rank(permit: _Permit) -> int:
+                """Among other callers' permits the lost ones go first, so that the counter never rises too early."""
+                return 1 if permit.storage_id != section.storage_id else 0 if permit.owner is owner else 2
+
+            unmark()  # the operation may have restarted
+            owner = section.caller.holder.identity
+            chosen = sorted((permit for permit in self._unreleased() if permit.release is None), key=rank)[:n]
+            for permit in chosen:  # the monitor excludes other releases
+                permit.release = progress
             # A restart without a journal has reset the counter, which has already returned the earlier permits.
-            record = self._record(section.caller)
-            valid = record.valid_in(section)
-            lost = max(0, min(n, record.held, self._initial) - valid)
+            lost = sum(permit.storage_id != section.storage_id for permit in chosen)
             self._change(section, section.read("value", self._initial) + n - lost)
             section.signal("released", n - lost)
-            held = min(record.held, self._initial) if lost else record.held
-            return lost, _Record(held - n, max(0, valid - n), section.storage_id)
+            return lost, self._depth(section.caller) - n, chosen
+
+        def unmark() -> None:
+            for permit in self._unreleased():
+                if permit.release is progress:
+                    permit.release = None
 
         if not progress:
             self._claim(n, current(), progress)
             progress += [Operation(self._monitor, add, releases=True)]
-        lost, record = progress[0].run()
-        self._remember(record)
+        try:
+            lost, depth, released = progress[0].run()
+        except Error:
+            unmark()
+            raise
+        self._remember(depth, [], released)
         if lost:
             raise SessionLost(errno.ESTALE, f"a permit of semaphore {self._monitor.name} was lost: the server has restarted")
 
@@ -135,23 +144,45 @@ class Semaphore(Shared, Block[bool]):
         section.write("value", value, self._initial)
         self._seen = value
 
-    def _record(self, caller: Caller) -> _Record:
-        return caller.holder.permits.get((self._monitor.server, self._monitor.name), _NO_PERMITS)
+    @property
+    def _key(self) -> tuple[str, str]:
+        return self._monitor.server, self._monitor.name
 
-    def _remember(self, record: _Record) -> None:
-        records, key = current().holder.permits, (self._monitor.server, self._monitor.name)
-        records.pop(key, None)
-        if record.held > 0:
-            records[key] = record
-        if len(records) > RECORDS_MAX:
-            del records[next(iter(records))]
+    def _unreleased(self) -> list[_Permit]:
+        return [*current().process.permits.get(self._key, ())]
+
+    def _remember(self, depth: int, acquired: list[_Permit], released: Iterable[_Permit] = ()) -> None:
+        """This method is idempotent."""
+        caller, key = current().holder, self._key
+        records, added = caller.process.permits, dict.fromkeys(acquired)
+        for new in acquired:  # a restart returns at most the initial number of permits
+            alike = [old for old in self._unreleased() if old.storage_id == new.storage_id and not old.release and old is not new]
+            released = [*alike, new][:1] if len(alike) >= self._initial else []
+        with caller.process.lock:
+            records[key] = records[key] | added if key in records else added
+        for permit in released:
+            with caller.process.lock:
+                if key in records and permit in records[key]:
+                    del records[key][permit]
+        with caller.process.lock:
+            if key in records and not records[key]:
+                del records[key]
+        if depth > 0:
+            caller.permits[key] = depth
+        else:
+            caller.permits.pop(key, None)
+        tables: list[dict[Any, Any]] = [records, caller.permits]
+        for table in tables:
+            if len(table) > RECORDS_MAX:
+                for oldest in [*table][:RECORDS_MAX // 10]:
+                    table.pop(oldest, None)
 
     def _discard_some(self, section: Section) -> bool:
         section.broadcast("released")
         return super()._discard_some(section)
 
     def _depth(self, caller: Caller) -> int:
-        return self._record(caller).held
+        return caller.holder.permits.get(self._key, 0)
 
     def _latest(self, caller: Caller) -> Visit | None:
         return None
@@ -199,7 +230,7 @@ class BoundedSemaphore(Semaphore):
     def _acquire(self, deadline: float | None) -> bool:
         attempt: list[Visit] = []  # the permit that was requested last
         try:
-            if not blocking(lambda: self._obtain(attempt, deadline), (self._monitor.server, self._monitor.name), deadline):
+            if not blocking(lambda: self._obtain(attempt, deadline), self._key, deadline):
                 return False
             attempt[0].waiting = False
             return True

@@ -56,7 +56,9 @@ def _add_note(error: BaseException, note: str) -> None:
 
 def _discard(name: str, server: str) -> bool:
     connection = Connection(name, server)  # without settings, which might conflict with the queue's
-    return connection.call(lambda *_: library.bounded_buffer_discard(connection.handle))
+    discarded = connection.call(lambda *_: library.bounded_buffer_discard(connection.handle))
+    connection.close()
+    return discarded
 
 
 class WorkQueue(QueueBase[T]):

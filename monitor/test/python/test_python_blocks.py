@@ -361,10 +361,9 @@ def test_a_resumed_generator_enters_again(server):
 def test_requests_in_the_thread_pool_of_anyio(server):
     """FastAPI runs dependencies, endpoints and streamed replies there. One request at a time reuses the same thread."""
     try:
-        from anyio.from_thread import check_cancelled  # noqa: F401
         from anyio.to_thread import run_sync
     except ImportError:
-        raise Skip("anyio 4.1 or later is not installed")
+        raise Skip("anyio is not installed")
 
     def endpoint(block):
         with block:
@@ -433,7 +432,7 @@ def test_undoing_a_finished_transaction_is_logged(server):
 
 
 def test_overlapping_transactions_write_no_half(server):
-    """A thread pool can start two generators in one thread, and the second then enters as a nested transaction."""
+    """A consumer can start two generators in one thread, and the second then enters as a nested transaction."""
     def transfer(name):
         with bank.transaction():
             for step in "123":

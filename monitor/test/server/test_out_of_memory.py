@@ -1,5 +1,4 @@
 """A server that runs out of memory refuses new data, and still serves the clients that remove some."""
-import gc
 import itertools
 import os
 import queue
@@ -98,7 +97,6 @@ def fill_and_drain(server, size, count=1):
     assert fill([server.queue()], size, count) > stored / 2
     server.queue().discard()
     server.queue().put(b"x" * size)
-    gc.collect()  # without a server, closing a queue would wait for the end of the outage
 
 
 def test_tiny_items_under_an_address_space_limit(programs):
