@@ -242,7 +242,7 @@ static bool expect_host(X509_VERIFY_PARAM *rules, SSL *ssl, const char *given)
 /* A resumed handshake does not verify the server, so the host must match and still be certified. */
 static void offer_ticket(struct dmonitor_tls *tls)
 {
-	const struct dmonitor_tls_context *context = tls->context;
+	struct dmonitor_tls_context *context = tls->context;
 
 	if (context->ticket == NULL || strcmp(context->ticket_host, tls->host) != 0 ||
 	    dmonitor_clock_wall_ns() / DMONITOR_NS_PER_S >= context->ticket_until_s)
@@ -251,6 +251,9 @@ static void offer_ticket(struct dmonitor_tls *tls)
 
 	openssl.SSL_set_session(tls->ssl, copy);
 	openssl.SSL_SESSION_free(copy);
+	if (context->files.group_count > 0)
+		openssl.SSL_ctrl(tls->ssl, SSL_CTRL_SET_GROUPS, context->files.group_count,
+		                 context->files.groups);
 	tls->until_s = context->ticket_until_s;
 }
 

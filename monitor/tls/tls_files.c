@@ -18,12 +18,40 @@ enum { LOCATION_BYTES = 2 * PATH_MAX, TICKETS = 2048, TICKET_LIFETIME_S = 7 * 24
 
 static int (*system_policy)(const SSL *, const SSL_CTX *, int, int, int, void *, void *);
 
-/* These groups would let any peer occupy the server for many milliseconds. */
+/* Collects the permitted groups if ${data} is set. Large finite-field groups would let any peer
+ * occupy the server for many milliseconds. */
 static int policy(const SSL *ssl, const SSL_CTX *loaded, int operation, int bits, int nid,
                   void *other, void *data)
 {
-	return nid != NID_ffdhe4096 && nid != NID_ffdhe6144 && nid != NID_ffdhe8192 &&
-	       system_policy(ssl, loaded, operation, bits, nid, other, data);
+	struct tls_files *files = data;
+	int i = 0;
+
+	if (nid == NID_ffdhe4096 || nid == NID_ffdhe6144 || nid == NID_ffdhe8192 ||
+	    !system_policy(ssl, loaded, operation, bits, nid, other, NULL))
+		return 0;
+	if (files == NULL || operation != SSL_SECOP_CURVE_SUPPORTED)
+		return 1;
+	while (i < files->group_count && files->groups[i] != nid)
+		i++;
+	if (i == files->group_count && i < TLS_GROUPS)
+		files->groups[files->group_count++] = nid;
+	return 1;
+}
+
+/* P-384 and P-521 cost as much as RSA-4096. If the policy prefers one of them, a client with a
+ * ticket starts with a faster group that the policy also permits. */
+static void order_groups(struct tls_files *files)
+{
+	const int first = files->groups[0];
+
+	for (int i = 1;
+	     i < files->group_count && (first == NID_secp384r1 || first == NID_secp521r1); i++)
+		if (files->groups[i] == NID_X25519 || files->groups[i] == NID_X9_62_prime256v1) {
+			files->groups[0] = files->groups[i];
+			files->groups[i] = first;
+			return;
+		}
+	files->group_count = 0;
 }
 
 /* An authority needs no revocation list, and a list applies whatever its dates are. */
@@ -48,22 +76,24 @@ static int refuse_passphrase(char *passphrase, int room_bytes, int writing, void
 }
 
 /* Whether the system's policy leaves enough for a ClientHello. */
-static bool can_greet(SSL_CTX *loaded)
+static bool can_greet(SSL_CTX *loaded, struct tls_files *files)
 {
 	SSL *ssl = openssl.SSL_new(loaded);
 
 	if (ssl == NULL)
 		return false;
+	openssl.SSL_set0_security_ex_data(ssl, files);
 	openssl.SSL_set_bio(ssl, openssl.BIO_new(openssl.BIO_s_mem()),
 	                    openssl.BIO_new(openssl.BIO_s_mem()));
 	const bool greeted =
 	    openssl.SSL_get_error(ssl, openssl.SSL_connect(ssl)) == SSL_ERROR_WANT_READ;
 
 	openssl.SSL_free(ssl);
+	order_groups(files);
 	return greeted;
 }
 
-static bool configure(SSL_CTX *loaded, enum tls_role role)
+static bool configure(SSL_CTX *loaded, enum tls_role role, struct tls_files *files)
 {
 	X509_STORE *store = openssl.SSL_CTX_get_cert_store(loaded);
 
@@ -76,9 +106,10 @@ static bool configure(SSL_CTX *loaded, enum tls_role role)
 	                                        X509_V_FLAG_CRL_CHECK_ALL);
 	openssl.X509_STORE_set_verify_cb(store, excuse_crl);
 	openssl.SSL_CTX_set_timeout(loaded, TICKET_LIFETIME_S);
-	if (role == TLS_SERVER) {
+	if (system_policy == NULL)
 		system_policy = openssl.SSL_CTX_get_security_callback(loaded);
-		openssl.SSL_CTX_set_security_callback(loaded, policy);
+	openssl.SSL_CTX_set_security_callback(loaded, policy);
+	if (role == TLS_SERVER) {
 		/* Tickets refer to a cache, which keeps the client's chain for verification. */
 		openssl.SSL_CTX_set_options(loaded, SSL_OP_NO_TICKET);
 		openssl.SSL_CTX_set_num_tickets(loaded, 1);
@@ -87,7 +118,7 @@ static bool configure(SSL_CTX *loaded, enum tls_role role)
 	}
 	return role == TLS_CURL || (openssl.SSL_CTX_ctrl(loaded, SSL_CTRL_SET_MIN_PROTO_VERSION,
 	                                                 TLS1_3_VERSION, NULL) &&
-	                            can_greet(loaded));
+	                            can_greet(loaded, files));
 }
 
 /* ----- Reading ----- */
@@ -173,13 +204,14 @@ static uint64_t digest_files(const struct dmonitor_tls_context *context, const c
 }
 
 /* Returns NULL, with a ${fault}, if the files cannot be used. */
-static SSL_CTX *load_files(const struct dmonitor_tls_context *context, char fault[KEY_FAULT_BYTES])
+static SSL_CTX *load_files(const struct dmonitor_tls_context *context, struct tls_files *files,
+                           char fault[KEY_FAULT_BYTES])
 {
 	SSL_CTX *loaded = openssl.SSL_CTX_new(openssl.TLS_method());
 	const char *cause = NULL;
 	char room[LOCATION_BYTES];
 
-	if (loaded == NULL || !configure(loaded, context->role)) {
+	if (loaded == NULL || !configure(loaded, context->role, files)) {
 		cause = dmonitor_openssl_reason();
 		snprintf(
 		    fault, KEY_FAULT_BYTES,
@@ -372,7 +404,7 @@ bool dmonitor_tls_update_files(struct dmonitor_tls_context *context, char fault[
 	context->digest = digest;
 	context->retry_ns = dmonitor_clock_now_ns() + DMONITOR_NS_PER_S;
 	openssl.ERR_clear_error();
-	files.loaded = load_files(context, fault);
+	files.loaded = load_files(context, &files, fault);
 	bool fit = files.loaded != NULL && assess(context, &files, fault);
 
 	if (fit && context->files.loaded != NULL &&

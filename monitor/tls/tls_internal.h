@@ -30,17 +30,17 @@
 	F(SSL_get0_peer_certificate) F(SSL_get0_verified_chain) F(SSL_get_SSL_CTX) \
 	F(SSL_get_certificate) F(SSL_get_error) F(SSL_get_peer_cert_chain) F(SSL_get_session) \
 	F(SSL_get_shutdown) F(SSL_get_verify_result) F(SSL_new) F(SSL_read_ex) \
-	F(SSL_rstate_string) F(SSL_session_reused) F(SSL_set_accept_state) F(SSL_set_bio) \
-	F(SSL_set_session) F(SSL_set_shutdown) F(SSL_write_ex) F(TLS_method) \
-	F(X509_NAME_ENTRY_get_data) F(X509_NAME_get0_der) F(X509_NAME_get_entry) \
-	F(X509_NAME_get_index_by_NID) F(X509_STORE_CTX_free) F(X509_STORE_CTX_get0_chain) \
-	F(X509_STORE_CTX_get_error) F(X509_STORE_CTX_get_num_untrusted) F(X509_STORE_CTX_init) \
-	F(X509_STORE_CTX_new) F(X509_STORE_CTX_set_default) F(X509_STORE_CTX_set_error) \
-	F(X509_STORE_get1_all_certs) F(X509_STORE_set_flags) F(X509_STORE_set_verify_cb) \
-	F(X509_VERIFY_PARAM_set1_host) F(X509_VERIFY_PARAM_set1_ip) \
-	F(X509_VERIFY_PARAM_set_hostflags) F(X509_check_host) F(X509_check_ip) \
-	F(X509_check_purpose) F(X509_free) F(X509_get0_notAfter) F(X509_get0_notBefore) \
-	F(X509_get_ext_d2i) F(X509_get_subject_name) F(X509_verify_cert) \
+	F(SSL_rstate_string) F(SSL_session_reused) F(SSL_set0_security_ex_data) \
+	F(SSL_set_accept_state) F(SSL_set_bio) F(SSL_set_session) F(SSL_set_shutdown) \
+	F(SSL_write_ex) F(TLS_method) F(X509_NAME_ENTRY_get_data) F(X509_NAME_get0_der) \
+	F(X509_NAME_get_entry) F(X509_NAME_get_index_by_NID) F(X509_STORE_CTX_free) \
+	F(X509_STORE_CTX_get0_chain) F(X509_STORE_CTX_get_error) \
+	F(X509_STORE_CTX_get_num_untrusted) F(X509_STORE_CTX_init) F(X509_STORE_CTX_new) \
+	F(X509_STORE_CTX_set_default) F(X509_STORE_CTX_set_error) F(X509_STORE_get1_all_certs) \
+	F(X509_STORE_set_flags) F(X509_STORE_set_verify_cb) F(X509_VERIFY_PARAM_set1_host) \
+	F(X509_VERIFY_PARAM_set1_ip) F(X509_VERIFY_PARAM_set_hostflags) F(X509_check_host) \
+	F(X509_check_ip) F(X509_check_purpose) F(X509_free) F(X509_get0_notAfter) \
+	F(X509_get0_notBefore) F(X509_get_ext_d2i) F(X509_get_subject_name) F(X509_verify_cert) \
 	F(X509_verify_cert_error_string) F(i2d_GENERAL_NAMES)
 /* clang-format on */
 
@@ -71,12 +71,15 @@ struct tls_period {
 	int64_t from_s, until_s;
 };
 
+enum { TLS_GROUPS = 32 };
+
 /* One version of a context's files. */
 struct tls_files {
 	SSL_CTX *loaded;
 	struct tls_period valid; /* of our chain and of ca= */
 	int verdict;             /* on our chain by ca=, which need not contain its authority */
 	int chain_length;        /* without the certificates from ca= */
+	int groups[TLS_GROUPS], group_count; /* for resumption; 0: as the policy orders them */
 };
 
 /* The period in which all certificates of ${chain} are valid. */

@@ -7,7 +7,8 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 
 from certificates import Client, Server, contains, files, make_certificates, with_certificates
-from runner import main, same
+from relay import Relay
+from runner import main, same, until
 
 LIBRARY = next(word for word in Path("/proc/self/maps").read_text().split() if "/libssl.so" in word)
 FOREIGN = """#include <stdlib.h>
@@ -38,6 +39,26 @@ def test_the_policy_selects_groups_and_ciphers(programs):
     usual.command("ann", "ping")
     set_policy(programs, "Groups=P-256")
     contains(strict.command("ann", "ping", status=1), "TLS 1.3 with the server failed")
+
+
+def test_reconnection_uses_a_fast_group_only_if_the_policy_permits_it(programs):
+    shares, offered = {"P-256": b"\0\x17\0\x41\4", "P-384": b"\0\x18\0\x61\4"}, []
+
+    def note(data):
+        offered.extend(group for group, share in shares.items() if share in data)
+        return data
+
+    relay = Relay(Server(programs).at, requests=note)
+    for groups, second in ("P-384:P-256", "P-256"), ("P-384:P-521", "P-384"):
+        set_policy(programs, "Groups=" + groups)
+        offered.clear()
+        holder = programs.start("dmonitor", "--server", relay.endpoint + files("ann"), "run", "m", "--", "sh", "-c", "echo; exec sleep 60")
+        holder.stdout.readline()
+        relay.reset()
+        until(lambda: len(offered) > 1, "the client reconnects")
+        same(offered[:2], ["P-384", second])
+        holder.terminate()
+        holder.wait()
 
 
 def test_a_policy_without_tls_1_3_is_named(programs):
