@@ -82,15 +82,10 @@ static int explain_error(dmonitor_session *session, const struct dmonitor_reques
 		                     "release some first",
 		                     DMONITOR_RESERVATIONS, name);
 	if (reply->code == DMONITOR_CODE_LIMIT && request->action == DMONITOR_ACTION_PUT)
-		return dmonitor_fail(
-		    session, ENOSPC,
-		    "cannot put into queue %s: %s; consume items, delete failed ones, %s", name,
-		    reply->message,
-		    strstr(reply->message, "max_bytes") != NULL
-		        ? "or raise the limit with dmonitor configure"
-		    : strstr(reply->message, "memory") != NULL
-		        ? "close idle consumers, or raise the server's memory limit"
-		        : "or raise the server's --max-queue-bytes");
+		return dmonitor_fail(session, ENOSPC,
+		                     "cannot put into queue %s: %s. To make room, consume items, "
+		                     "or delete failed or delayed ones",
+		                     name, reply->message);
 	return dmonitor_refused(session, reply);
 }
 

@@ -146,11 +146,14 @@ static int do_put(const struct call *call)
 	if (settings.max_bytes != 0 && queue->items.bytes + bytes > settings.max_bytes) {
 		refuse(call, DMONITOR_CODE_LIMIT);
 		snprintf(call->reply->message, sizeof(call->reply->message),
-		         "The queue would exceed its max_bytes of %" PRId64, settings.max_bytes);
+		         "The queue would exceed its max_bytes of %" PRId64
+		         "; dmonitor configure can raise it",
+		         settings.max_bytes);
 		return 0;
 	}
 	if (core->queues.items.bytes + bytes > core->options.limits.queue_bytes)
-		return refuse_limit(call, "bytes in all queues", core->options.limits.queue_bytes);
+		return refuse_limit(call, "bytes in all queues (--max-queue-bytes)",
+		                    core->options.limits.queue_bytes);
 	if (call->request->shortage != NULL)
 		return refuse_limit(call, call->request->shortage, -1);
 	items = copy_items(queue, call->request->changes);

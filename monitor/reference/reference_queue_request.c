@@ -191,12 +191,15 @@ static struct dmonitor_reply put(struct dmonitor_reference *reference,
 	reference_add_totals(handle->queue, &own);
 	if (max_bytes > 0 && own.bytes + bytes > max_bytes) {
 		reply = reference_queue_error(DMONITOR_CODE_LIMIT);
-		snprintf(reply.message, sizeof(reply.message),
-		         "The queue would exceed its max_bytes of %lld", (long long)max_bytes);
+		snprintf(
+		    reply.message, sizeof(reply.message),
+		    "The queue would exceed its max_bytes of %lld; dmonitor configure can raise it",
+		    (long long)max_bytes);
 		return reply;
 	}
 	if (dmonitor_reference_items(reference).bytes + bytes > limit)
-		return at_limit(reference, request, limit, "bytes in all queues");
+		return at_limit(reference, request, limit,
+		                "bytes in all queues (--max-queue-bytes)");
 	if (request->shortage != NULL)
 		return at_limit(reference, request, -1, request->shortage);
 	DL_FOREACH (request->changes, frame) {

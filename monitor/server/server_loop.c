@@ -132,9 +132,11 @@ static void admit(struct server *server, struct dmonitor_arrival *arrival)
 		server_write_journal(server, true);
 	}
 	if (result != 0)
-		request->shortage = "The server is out of disk space for its journal";
+		request->shortage =
+		    "The server is out of disk space for its journal; enlarge its volume";
 	else if (!headroom_admits(server->core, request->changes))
-		request->shortage = "The server is out of memory";
+		request->shortage =
+		    "The server is out of memory; close idle consumers, or raise its memory limit";
 	arrival->envelope.out_of_memory = request->shortage != NULL;
 }
 

@@ -126,6 +126,7 @@ def put_until_refused(queue, size):
             queue.put_many(batch, timeout=20)
         except dmonitor.Error as error:
             assert error.errno == errno.ENOSPC and "out of disk space" in str(error), error
+            assert "enlarge its volume" in str(error) and "--max-queue-bytes" not in str(error), error
             return items + batch[:error.added]
         items += batch
 
