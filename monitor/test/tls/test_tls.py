@@ -125,7 +125,8 @@ def test_the_key_file_in_the_environment_applies(programs):
     contains(programs.run("dmonitor", "--server", programs.serve("ipc://socket"), "put", "q", "x", status=1), "no permission")
     contains(programs.run("monitor_server", "--bind", "tcp://*:*", status=1), "pass --allow-plain")
     programs.environment["DMONITOR_KEYS"] = "missing"
-    contains(programs.run("monitor_server", "--bind", "tls+tcp://127.0.0.1:*" + files("server"), status=1), "DMONITOR_KEYS: missing")
+    contains(programs.run("monitor_server", "--bind", "tls+tcp://127.0.0.1:*" + files("server"), status=1),
+             "DMONITOR_KEYS: missing")
 
 
 def test_an_option_does_not_become_part_of_a_socket_name(programs):

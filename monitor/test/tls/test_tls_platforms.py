@@ -10,7 +10,6 @@ from certificates import Client, Server, contains, files, make_certificates, wit
 from relay import Relay
 from runner import main, same, until
 
-LIBRARY = next(word for word in Path("/proc/self/maps").read_text().split() if "/libssl.so" in word)
 FOREIGN = """#include <stdlib.h>
 void EVP_MD_CTX_new(void) { abort(); }
 void ERR_new(void) {}
@@ -19,14 +18,18 @@ void ERR_set_error(void) {}
 """
 
 
+def library_of(pid):
+    return next(word for word in Path(f"/proc/{pid}/maps").read_text().split() if "/libssl.so" in word)
+
+
 def set_policy(programs, *lines):
     Path("policy").write_text("\n".join(["openssl_conf=a", "[a]", "ssl_conf=b", "[b]", "system_default=c", "[c]", *lines, ""]))
     programs.environment["OPENSSL_CONF"] = os.path.abspath("policy")
 
 
 def accepts(server, group):
-    return subprocess.run(f"openssl s_client -connect 127.0.0.1:{server.address[1]} -cert ann.pem -key ann.key -groups {group}".split(),
-                          input=b"", capture_output=True).returncode == 0
+    command = f"openssl s_client -connect 127.0.0.1:{server.address[1]} -cert ann.pem -key ann.key -groups {group}"
+    return subprocess.run(command.split(), input=b"", capture_output=True).returncode == 0
 
 
 def test_the_policy_selects_groups_and_ciphers(programs):
@@ -52,7 +55,8 @@ def test_reconnection_uses_a_fast_group_only_if_the_policy_permits_it(programs):
     for groups, second in ("P-384:P-256", "P-256"), ("P-384:P-521", "P-384"):
         set_policy(programs, "Groups=" + groups)
         offered.clear()
-        holder = programs.start("dmonitor", "--server", relay.endpoint + files("ann"), "run", "m", "--", "sh", "-c", "echo; exec sleep 60")
+        holder = programs.start("dmonitor", "--server", relay.endpoint + files("ann"), "run", "m", "--",
+                                "sh", "-c", "echo; exec sleep 60")
         holder.stdout.readline()
         relay.reset()
         until(lambda: len(offered) > 1, "the client reconnects")
@@ -72,7 +76,7 @@ def test_a_policy_without_tls_1_3_is_named(programs):
 def test_either_version_of_the_library_is_found(programs):
     for present, absent in "34", "43":
         os.mkdir(present)
-        os.symlink(LIBRARY, f"{present}/libssl.so.{present}")
+        os.symlink(library_of("self"), f"{present}/libssl.so.{present}")
         Path(f"{present}/libssl.so.{absent}").touch()
         programs.environment["LD_LIBRARY_PATH"] = os.path.abspath(present)
         Server(programs).command("ann", "ping")
@@ -82,7 +86,7 @@ def test_a_program_may_export_another_openssl(programs):
     server = Server(programs)
     programs.environment.update(programs.shim(FOREIGN))
     server.command("ann", "ping")
-    programs.environment["LD_PRELOAD"] += " " + LIBRARY
+    programs.environment["LD_PRELOAD"] += " " + library_of(server.process.pid)
     contains(server.command("ann", "ping", status=1), "another library has bound libssl")
 
 

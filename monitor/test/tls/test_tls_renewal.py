@@ -8,8 +8,8 @@ from pathlib import Path
 
 sys.dont_write_bytecode = True
 
-from certificates import (AUTHORITY, HERE, Client, Server, concatenate, contains, files, issue, issue_now, make_certificates, openssl,
-                          permit, replace, with_certificates)
+from certificates import (AUTHORITY, HERE, Client, Server, concatenate, contains, files, issue, issue_now, make_certificates,
+                          openssl, permit, replace, with_certificates)
 from relay import Relay
 from runner import main, same, true, until
 
