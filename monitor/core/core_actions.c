@@ -10,14 +10,6 @@
 #include <errno.h>
 #include <string.h>
 
-/* Tell of an ownership, with the variables that ${request} wants. */
-static void tell_grant(struct dmonitor_reply *reply, struct place *place,
-                       const struct dmonitor_request *request)
-{
-	place_want(place, request);
-	place_tell(place, reply);
-}
-
 static int enter_anew(struct dmonitor_core *core, struct session *session,
                       const struct dmonitor_request *request, struct dmonitor_reply *reply)
 {
@@ -214,7 +206,8 @@ static int do_check_grant(struct dmonitor_core *core, struct session *session,
 		place_reported(core, place);
 	} else if (place->state == PLACE_INSIDE) {
 		reply->status = DMONITOR_STATUS_GRANTED;
-		tell_grant(reply, place, request);
+		place_want(place, request);
+		place_tell(place, reply);
 	} else {
 		reply->status = DMONITOR_STATUS_QUEUED;
 	}
@@ -239,7 +232,8 @@ static int do_check_awakened(struct dmonitor_core *core, struct session *session
 		reply->status = DMONITOR_STATUS_STILL_WAITING_ON_CONDITION;
 	} else if (place->state == PLACE_INSIDE) {
 		reply->status = DMONITOR_STATUS_GRANTED_AFTER_WAIT;
-		tell_grant(reply, place, request);
+		place_want(place, request);
+		place_tell(place, reply);
 	} else {
 		reply->status = DMONITOR_STATUS_QUEUED_AFTER_SIGNAL;
 	}
@@ -276,25 +270,8 @@ void action_cancel(struct dmonitor_core *core, const struct dmonitor_event *even
 	}
 }
 
-void action_cancel_of_session(struct dmonitor_core *core, const struct dmonitor_event *event,
-                              const struct session *session)
-{
-	const struct dmonitor_request *request = event->request;
-	struct dmonitor_reply reply = reply_to(request, DMONITOR_STATUS_TOO_LATE);
-	const bool last = request->cancel_seq == session->seq;
-
-	if (last && session->pending != NULL) {
-		action_cancel(core, event, session->pending);
-		return;
-	}
-	if (!last || (session->reply.status != DMONITOR_STATUS_GRANTED &&
-	              session->reply.status != DMONITOR_STATUS_GRANTED_AFTER_WAIT))
-		reply_refuse(&reply, request, DMONITOR_CODE_NOT_WAITING);
-	core_emit(core, event->peer, &reply);
-}
-
-void action_check(struct dmonitor_core *core, const struct dmonitor_event *event,
-                  const struct session *session)
+int action_check(struct dmonitor_core *core, const struct dmonitor_event *event,
+                 struct session *session)
 {
 	const struct dmonitor_request *request = event->request;
 	struct dmonitor_reply reply = reply_to(request, DMONITOR_STATUS_OWNER);
@@ -309,4 +286,5 @@ void action_check(struct dmonitor_core *core, const struct dmonitor_event *event
 	else if (!loan_covers(monitor->owner, request->token))
 		reply_refuse(&reply, request, DMONITOR_CODE_STALE_TOKEN);
 	core_emit(core, event->peer, &reply);
+	return 0;
 }

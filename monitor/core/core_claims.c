@@ -47,19 +47,11 @@ static bool describe_queue(const struct session *session, struct dmonitor_claim 
 	return true;
 }
 
-static const struct connection *connection_of(const struct dmonitor_core *core, dmonitor_peer peer)
-{
-	const struct connection *connection;
-
-	HASH_FIND(hh, core->connections, &peer, sizeof(peer), connection);
-	return connection;
-}
-
 void dmonitor_core_claims(const struct dmonitor_core *core, dmonitor_peer peer,
                           void (*visit)(void *context, const struct dmonitor_claim *claim),
                           void *context)
 {
-	const struct connection *connection = connection_of(core, peer);
+	const struct connection *connection = connection_find(core, peer);
 	const struct session *session;
 	struct dmonitor_claim claim;
 
@@ -83,11 +75,8 @@ static const struct session *client_of(const struct dmonitor_core *core,
 {
 	const struct session *session = NULL;
 
-	if (request->session != NULL) {
-		HASH_FIND(hh_secret, core->by_secret, request->session, strlen(request->session),
-		          session);
-		return session;
-	}
+	if (request->session != NULL)
+		return session_of_secret(core, request->session);
 	if (request->process_id != NULL)
 		HASH_FIND_STR(core->sessions, request->process_id, session);
 	return session != NULL && polls(session) ? session : NULL;
@@ -169,7 +158,7 @@ bool dmonitor_core_polls_outside(const struct dmonitor_core *core,
 const struct dmonitor_request *dmonitor_core_deferred(const struct dmonitor_core *core,
                                                       dmonitor_peer peer)
 {
-	const struct connection *connection = connection_of(core, peer);
+	const struct connection *connection = connection_find(core, peer);
 
 	return connection == NULL || connection->held == NULL ? NULL : &connection->held->request;
 }

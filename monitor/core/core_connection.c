@@ -6,9 +6,8 @@
 
 #include <errno.h>
 #include <stdlib.h>
-#include <string.h>
 
-struct connection *connection_find(struct dmonitor_core *core, dmonitor_peer peer)
+struct connection *connection_find(const struct dmonitor_core *core, dmonitor_peer peer)
 {
 	struct connection *connection;
 

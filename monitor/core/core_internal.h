@@ -351,7 +351,7 @@ int session_of_polling(struct dmonitor_core *core, struct dmonitor_event *event,
  */
 struct session *session_new(struct dmonitor_core *core, const char *id);
 int session_know_secret(struct dmonitor_core *core, struct session *session);
-struct session *session_of_secret(struct dmonitor_core *core, const struct dmonitor_event *event);
+struct session *session_of_secret(const struct dmonitor_core *core, const char *secret);
 int session_hello(struct dmonitor_core *core, struct dmonitor_event *event);
 void session_detach(struct dmonitor_core *core, struct session *session);
 void session_end(struct dmonitor_core *core, struct session *session, bool abandon);
@@ -377,7 +377,7 @@ int session_life_due(struct dmonitor_core *core, struct session *session);
 void session_stalled(struct dmonitor_core *core);
 
 /* core_connection.c */
-struct connection *connection_find(struct dmonitor_core *core, dmonitor_peer peer);
+struct connection *connection_find(const struct dmonitor_core *core, dmonitor_peer peer);
 struct connection *connection_make(struct dmonitor_core *core,
                                    dmonitor_peer peer); /* NULL: memory */
 void connection_closed(struct dmonitor_core *core, dmonitor_peer peer, enum dmonitor_close cause);
@@ -418,11 +418,9 @@ extern action_function *const action_functions[DMONITOR_ACTION_COUNT]; /* NULL: 
  * of CANCEL itself goes out first. */
 void action_cancel(struct dmonitor_core *core, const struct dmonitor_event *event,
                    struct place *place);
-void action_cancel_of_session(struct dmonitor_core *core, const struct dmonitor_event *event,
-                              const struct session *session);
 /* Whether the token is the present owner's; with a ${session}, whether that is the owner. */
-void action_check(struct dmonitor_core *core, const struct dmonitor_event *event,
-                  const struct session *session);
+int action_check(struct dmonitor_core *core, const struct dmonitor_event *event,
+                 struct session *session);
 
 /* core_claims.c: the REVOKE event; returns 0 or ENOMEM. */
 int claim_revoke(struct dmonitor_core *core, const struct dmonitor_event *event);

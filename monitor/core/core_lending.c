@@ -163,12 +163,14 @@ bool loan_fail_try(struct dmonitor_core *core, struct place *place)
 	return true;
 }
 
-void loan_in_use(struct dmonitor_core *core, const struct session *session,
-                 const struct dmonitor_request *request)
+int loan_in_use(struct dmonitor_core *core, const struct dmonitor_event *event,
+                struct session *session)
 {
+	const struct dmonitor_request *request = event->request;
 	const struct place *place = place_find(session, request->monitor_name);
 
 	if (place != NULL && place->tokens > 0 && place->token == request->token &&
 	    place->monitor->trying != NULL)
 		place_give_up(core, place->monitor->trying, DMONITOR_STATUS_TIMEOUT);
+	return 0;
 }

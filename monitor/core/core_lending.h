@@ -24,8 +24,8 @@ bool loan_try(struct dmonitor_core *core, struct place *place,
               const struct dmonitor_request *request);
 void loan_answer_try(struct dmonitor_core *core, struct place *place, enum dmonitor_status status);
 /* USING: the monitor is. */
-void loan_in_use(struct dmonitor_core *core, const struct session *session,
-                 const struct dmonitor_request *request);
+int loan_in_use(struct dmonitor_core *core, const struct dmonitor_event *event,
+                struct session *session);
 /* If ${place} is a polling client's pending try-lock, fail it with `timeout` and return true. */
 bool loan_fail_try(struct dmonitor_core *core, struct place *place);
 

@@ -8,7 +8,6 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 struct dmonitor_reply reply_to(const struct dmonitor_request *request, enum dmonitor_status status)
@@ -200,29 +199,22 @@ static int answer_beat(struct dmonitor_core *core, const struct dmonitor_event *
 	return 0;
 }
 
-static int check_of_session(struct dmonitor_core *core, const struct dmonitor_event *event,
-                            struct session *session)
-{
-	action_check(core, event, session);
-	return 0;
-}
-
 static int cancel_of_session(struct dmonitor_core *core, const struct dmonitor_event *event,
                              struct session *session)
 {
-	if (queue_awaited(session) != NULL && event->request->cancel_seq == session->seq) {
+	const bool last = event->request->cancel_seq == session->seq;
+
+	if (last && queue_awaited(session) != NULL) {
 		answer_plainly(core, event, DMONITOR_STATUS_CANCELLED);
 		queue_wait_end(core, session, DMONITOR_STATUS_CANCELLED);
+	} else if (last && session->pending != NULL) {
+		action_cancel(core, event, session->pending);
+	} else if (last && (session->reply.status == DMONITOR_STATUS_GRANTED ||
+	                    session->reply.status == DMONITOR_STATUS_GRANTED_AFTER_WAIT)) {
+		answer_plainly(core, event, DMONITOR_STATUS_TOO_LATE);
 	} else {
-		action_cancel_of_session(core, event, session);
+		request_refuse(core, event, DMONITOR_CODE_NOT_WAITING);
 	}
-	return 0;
-}
-
-static int note_using(struct dmonitor_core *core, const struct dmonitor_event *event,
-                      struct session *session)
-{
-	loan_in_use(core, session, event->request);
 	return 0;
 }
 
@@ -296,8 +288,7 @@ static int obey_stop(struct dmonitor_core *core, struct dmonitor_event *event)
 
 static int obey_check(struct dmonitor_core *core, struct dmonitor_event *event)
 {
-	action_check(core, event, NULL);
-	return 0;
+	return action_check(core, event, NULL);
 }
 
 /* The handlers of each action; a NULL handler refuses it. A session's sequenced requests go to
@@ -318,11 +309,11 @@ static const struct action_handler {
 	[DMONITOR_ACTION_HELLO] = { session_hello, NULL },
 	[DMONITOR_ACTION_CANCEL] = { obey_polling, cancel_of_session },
 	[DMONITOR_ACTION_BEAT] = { NULL, answer_beat },
-	[DMONITOR_ACTION_CHECK] = { obey_check, check_of_session },
+	[DMONITOR_ACTION_CHECK] = { obey_check, action_check },
 	[DMONITOR_ACTION_STATUS] = { obey_status, NULL },
 	[DMONITOR_ACTION_BYE] = { NULL, bye },
 	[DMONITOR_ACTION_WRITE] = { obey_polling, NULL },
-	[DMONITOR_ACTION_USING] = { NULL, note_using },
+	[DMONITOR_ACTION_USING] = { NULL, loan_in_use },
 	[DMONITOR_ACTION_LIST] = { obey_list, NULL },
 	[DMONITOR_ACTION_EVICT] = { obey_evict, NULL },
 	[DMONITOR_ACTION_ACK] = { NULL, queue_settle },
@@ -336,7 +327,7 @@ static const struct action_handler {
 static int obey_session(struct dmonitor_core *core, struct dmonitor_event *event)
 {
 	const struct dmonitor_request *request = event->request;
-	struct session *session = session_of_secret(core, event);
+	struct session *session = session_of_secret(core, request->session);
 
 	if (session == NULL || session->peer != event->peer ||
 	    (request->process_id != NULL && strcmp(request->process_id, session->id) != 0))

@@ -51,12 +51,11 @@ static bool read_field(const struct core_field *field, const char *text, void *o
 }
 
 /* What a row tells besides fields: 0, ENOMEM, or EINVAL if that is no such thing. */
-typedef int special_function(struct dmonitor_core *core, void *object, const char *name,
-                             const char *text);
+typedef int special_function(void *object, const char *name, const char *text);
 
 /* Read the fields between the tabs of ${text} into ${object}: 0, ENOMEM or EINVAL. */
-static int read_fields(struct dmonitor_core *core, char *text, const struct core_field *fields,
-                       void *object, special_function *special)
+static int read_fields(char *text, const struct core_field *fields, void *object,
+                       special_function *special)
 {
 	char *rest, *entry;
 
@@ -74,7 +73,7 @@ static int read_fields(struct dmonitor_core *core, char *text, const struct core
 		if (field->name != NULL)
 			result = read_field(field, value, object) ? 0 : EINVAL;
 		else if (special != NULL)
-			result = special(core, object, entry, value);
+			result = special(object, entry, value);
 		if (result != 0)
 			return result;
 	}
@@ -83,17 +82,16 @@ static int read_fields(struct dmonitor_core *core, char *text, const struct core
 
 int core_read_fields(char *text, const struct core_field *fields, void *object)
 {
-	return read_fields(NULL, text, fields, object, NULL);
+	return read_fields(text, fields, object, NULL);
 }
 
 /* ----- Rows ----- */
 
-static int read_answer(struct dmonitor_core *core, void *object, const char *name, const char *text)
+static int read_answer(void *object, const char *name, const char *text)
 {
 	struct session *session = object;
 	int result;
 
-	(void)core;
 	if (strcmp(name, "answer") != 0)
 		return EINVAL;
 	result = dmonitor_reply_decode(text, strlen(text), NULL, 0, &session->reply);
@@ -116,17 +114,16 @@ static int read_client(struct dmonitor_core *core, const char *id, char *text)
 	session = session_new(core, id);
 	if (session == NULL)
 		return ENOMEM;
-	result = read_fields(core, text, core_client_fields, session, read_answer);
+	result = read_fields(text, core_client_fields, session, read_answer);
 	return result != 0 || session->secret[0] == '\0' ? result
 	                                                 : session_know_secret(core, session);
 }
 
-static int read_turn(struct dmonitor_core *core, void *object, const char *name, const char *text)
+static int read_turn(void *object, const char *name, const char *text)
 {
 	const char *condition_name = strchr(text, ' ');
 	struct condition *condition;
 
-	(void)core;
 	if (strcmp(name, "turns") != 0 || condition_name == NULL ||
 	    strlen(condition_name + 1) > DMONITOR_NAME_BYTES)
 		return EINVAL;
@@ -147,14 +144,13 @@ static int read_monitor(struct dmonitor_core *core, const char *name, char *text
 	if (monitor == NULL)
 		return ENOMEM;
 	monitor->forgotten = 0; /* unless it is told otherwise */
-	return read_fields(core, text, core_monitor_fields, monitor, read_turn);
+	return read_fields(text, core_monitor_fields, monitor, read_turn);
 }
 
-static int read_role(struct dmonitor_core *core, void *object, const char *name, const char *text)
+static int read_role(void *object, const char *name, const char *text)
 {
 	struct place *place = object;
 
-	(void)core;
 	(void)text;
 	if (strcmp(name, "pending") == 0)
 		place->session->pending = place;
@@ -203,7 +199,6 @@ static int read_place(struct dmonitor_core *core, char *id, char *text)
 	struct session *session;
 	struct monitor *monitor;
 	struct place *place;
-	int64_t due_ns;
 	int result;
 
 	if (name == NULL || strlen(name + 1) > DMONITOR_NAME_BYTES)
@@ -217,22 +212,20 @@ static int read_place(struct dmonitor_core *core, char *id, char *text)
 	if (place == NULL)
 		return ENOMEM;
 	place->monitor = monitor;
-	result = read_fields(core, text, core_place_fields, place, read_role);
+	result = read_fields(text, core_place_fields, place, read_role);
 	if (result == 0 && monitor == NULL && place->state != PLACE_OUT)
 		result = EINVAL;
 	if (result != 0)
 		return result;
-	due_ns = place->deadline.due_ns;
-	place->deadline.due_ns = 0;
-	if (due_ns != 0)
-		core_timer_put(core, &place->deadline, due_ns, place->deadline.serial);
+	if (place->deadline.due_ns != 0)
+		core_timer_put(core, &place->deadline, place->deadline.due_ns,
+		               place->deadline.serial);
 	result = place_restored(place);
 	return result != 0 ? result : put_place(place);
 }
 
-static int read_unset(struct dmonitor_core *core, void *object, const char *name, const char *text)
+static int read_unset(void *object, const char *name, const char *text)
 {
-	(void)core;
 	(void)text;
 	((struct variable *)object)->change.unset = strcmp(name, "unset") == 0;
 	return strcmp(name, "unset") == 0 ? 0 : EINVAL;
@@ -249,8 +242,7 @@ static int read_variable(struct dmonitor_core *core, char *monitor_name, char *t
 		return EINVAL;
 	*name++ = *value++ = '\0';
 	HASH_FIND_STR(core->monitors, monitor_name, monitor);
-	if (monitor == NULL ||
-	    read_fields(core, text, core_variable_fields, &read, read_unset) != 0 ||
+	if (monitor == NULL || read_fields(text, core_variable_fields, &read, read_unset) != 0 ||
 	    read.version == 0)
 		return EINVAL;
 	read.change.name = name;
@@ -259,44 +251,38 @@ static int read_variable(struct dmonitor_core *core, char *monitor_name, char *t
 	return variables_restore(core, monitor, &read);
 }
 
-/* Join the optional fields to the others. */
-static char *all_fields(char *text, size_t size_bytes)
+static int read_row(struct dmonitor_core *core, char *key, char *text, size_t size_bytes)
 {
-	if (strlen(text) < size_bytes)
+	char *of = key + strcspn(key, "\t");
+
+	if (*of != '\0')
+		*of++ = '\0';
+	if (strcmp(key, "variable") == 0)
+		return read_variable(core, of, text, size_bytes);
+	/* Join the optional fields to the others. A queue's handles and items have none. */
+	if (strlen(text) < size_bytes && (strcmp(key, "queue") != 0 || strchr(of, '\t') == NULL))
 		text[strlen(text)] = '\t';
-	return text;
+	if (strcmp(key, "core") == 0)
+		return core_read_fields(text, core_core_fields, core);
+	if (strcmp(key, "client") == 0)
+		return read_client(core, of, text);
+	if (strcmp(key, "monitor") == 0)
+		return read_monitor(core, of, text);
+	if (strcmp(key, "place") == 0)
+		return read_place(core, of, text);
+	return strcmp(key, "queue") == 0 ? queue_read_row(core, of, text, size_bytes) : EINVAL;
 }
 
 int dmonitor_core_read(struct dmonitor_core *core, const struct dmonitor_row *row)
 {
-	char *key = strdup(row->key), *text = malloc(row->value_bytes + 1), *of = NULL;
+	char *key = strdup(row->key), *text = malloc(row->value_bytes + 1);
 	int result = ENOMEM;
 
 	if (key != NULL && text != NULL) {
 		if (row->value_bytes > 0)
 			memcpy(text, row->value, row->value_bytes);
 		text[row->value_bytes] = '\0';
-		of = key + strcspn(key, "\t");
-		if (*of != '\0')
-			*of++ = '\0';
-		if (strcmp(key, "core") == 0)
-			result = core_read_fields(all_fields(text, row->value_bytes),
-			                          core_core_fields, core);
-		else if (strcmp(key, "client") == 0)
-			result = read_client(core, of, all_fields(text, row->value_bytes));
-		else if (strcmp(key, "monitor") == 0)
-			result = read_monitor(core, of, all_fields(text, row->value_bytes));
-		else if (strcmp(key, "place") == 0)
-			result = read_place(core, of, all_fields(text, row->value_bytes));
-		else if (strcmp(key, "queue") == 0)
-			result = queue_read_row(
-			    core, of,
-			    strchr(of, '\t') == NULL ? all_fields(text, row->value_bytes) : text,
-			    row->value_bytes);
-		else if (strcmp(key, "variable") == 0)
-			result = read_variable(core, of, text, row->value_bytes);
-		else
-			result = EINVAL;
+		result = read_row(core, key, text, row->value_bytes);
 	}
 	free(key);
 	free(text);

@@ -331,29 +331,17 @@ int dmonitor_core_changes(const struct dmonitor_core *core, dmonitor_row_functio
 
 static void free_object(struct row *row)
 {
-	switch (row->kind) {
-	case ROW_CLIENT:
-		free(OBJECT(row, session));
-		break;
-	case ROW_MONITOR:
-		free(OBJECT(row, monitor));
-		break;
-	case ROW_PLACE:
-		free(OBJECT(row, place));
-		break;
-	case ROW_VARIABLE:
-		free(OBJECT(row, variable));
-		break;
-	case ROW_QUEUE:
-		free(OBJECT(row, queue));
-		break;
-	case ROW_HANDLE:
-		free(OBJECT(row, handle));
-		break;
-	case ROW_ITEM:
-		free(OBJECT(row, item));
-		break;
-	}
+	static const size_t offsets[] = {
+		[ROW_CLIENT] = offsetof(struct session, row),
+		[ROW_MONITOR] = offsetof(struct monitor, row),
+		[ROW_PLACE] = offsetof(struct place, row),
+		[ROW_VARIABLE] = offsetof(struct variable, row),
+		[ROW_QUEUE] = offsetof(struct queue, row),
+		[ROW_HANDLE] = offsetof(struct handle, row),
+		[ROW_ITEM] = offsetof(struct item, row),
+	};
+
+	free((char *)row - offsets[row->kind]);
 }
 
 enum { FOLDED_ROW = 1, FOLDED_BYTES = 2, FOLDED_STATE = 4 };

@@ -188,12 +188,11 @@ void session_answer(struct dmonitor_core *core, struct session *session,
 		session_emit_answer(core, session);
 }
 
-struct session *session_of_secret(struct dmonitor_core *core, const struct dmonitor_event *event)
+struct session *session_of_secret(const struct dmonitor_core *core, const char *secret)
 {
 	struct session *session;
 
-	HASH_FIND(hh_secret, core->by_secret, event->request->session,
-	          strlen(event->request->session), session);
+	HASH_FIND(hh_secret, core->by_secret, secret, strlen(secret), session);
 	return session;
 }
 
@@ -302,7 +301,7 @@ static int go_on_here(struct dmonitor_core *core, struct dmonitor_event *event,
 /* The right secret takes the session over, whether or not its old connection seems alive. */
 static int resume(struct dmonitor_core *core, struct dmonitor_event *event)
 {
-	struct session *session = session_of_secret(core, event);
+	struct session *session = session_of_secret(core, event->request->session);
 
 	if (session == NULL || strcmp(session->id, event->request->process_id) != 0 ||
 	    (session->principal != 0 && session->principal != event->principal))

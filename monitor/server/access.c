@@ -142,11 +142,6 @@ bool access_may(const struct keys *keys, const char *key, enum key_right right, 
 	return client != NULL && dmonitor_key_client_may(client, right, monitor);
 }
 
-bool access_may_use(const struct keys *keys, const char *key, const char *monitor)
-{
-	return access_may(keys, key, KEY_USE, monitor);
-}
-
 static bool may_see(const struct key_client *client, const char *name)
 {
 	return client != NULL && dmonitor_key_client_may(client, KEY_SEE, name);
@@ -162,7 +157,7 @@ void access_trim(const struct keys *keys, const char *key, const struct dmonitor
 
 	/* The library would inspect the monitor, and each refusal would be logged. */
 	if (reply->namesake && request != NULL && request->action == DMONITOR_ACTION_OPEN)
-		reply->namesake = access_may_use(keys, key, request->queue.name);
+		reply->namesake = access_may(keys, key, KEY_USE, request->queue.name);
 	if ((list == NULL && queues == NULL) || !dmonitor_keys_concern(keys, key))
 		return;
 	client = dmonitor_keys_find(keys, key);

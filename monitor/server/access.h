@@ -17,7 +17,6 @@ const char *access_fault(const struct keys *keys, const char *key,
  */
 bool access_may(const struct keys *keys, const char *key, enum key_right right,
                 const char *monitor);
-bool access_may_use(const struct keys *keys, const char *key, const char *monitor);
 
 /* Remove the monitors or queues that the client with ${key} may not see from the ${reply} to its
  * ${request}, which may be NULL. */

@@ -283,12 +283,10 @@ static int open_record(struct server *server, const struct server_options *optio
 
 static int open_core(struct server *server, const struct server_options *options)
 {
-	int result = 0;
+	int result = ENOMEM;
 
 	server->core = dmonitor_core_new(&options->core);
-	if (server->core == NULL)
-		result = ENOMEM;
-	if (result == 0)
+	if (server->core != NULL)
 		result =
 		    dmonitor_transport_new(&options->gate, !options->no_spin, &server->transport);
 	server->revocation = (struct revocation){ .keys = &server->keys.list,
@@ -296,9 +294,8 @@ static int open_core(struct server *server, const struct server_options *options
 		                                  .transport = server->transport,
 		                                  .step = server_step,
 		                                  .context = server };
-	if (result == 0)
-		return 0;
-	fprintf(stderr, "monitor_server: cannot start: %s\n", strerror(result));
+	if (result != 0)
+		fprintf(stderr, "monitor_server: cannot start: %s\n", strerror(result));
 	return result;
 }
 

@@ -26,7 +26,7 @@ struct search {
 static bool is_permitted(const struct keys *keys, const char *key,
                          const struct dmonitor_claim *claim)
 {
-	return access_may_use(keys, key, claim->monitor_name) ||
+	return access_may(keys, key, KEY_USE, claim->monitor_name) ||
 	       (claim->is_put && access_may(keys, key, KEY_PUT, claim->monitor_name));
 }
 
@@ -90,7 +90,7 @@ static void check_connection(void *context, uint64_t peer, const char *key)
 
 	/* The core would execute this request later, without another check. */
 	if (deferred != NULL && deferred->monitor_name != NULL &&
-	    !access_may_use(revocation->keys, key, deferred->monitor_name))
+	    !access_may(revocation->keys, key, KEY_USE, deferred->monitor_name))
 		dmonitor_transport_drop(revocation->transport, peer);
 	search->peer = peer;
 	search->key = key;

@@ -173,15 +173,6 @@ static void serve_message(struct server *server, struct dmonitor_arrival *arriva
 	dmonitor_request_fini(&arrival->request);
 }
 
-static void serve_closed(struct server *server, const struct dmonitor_arrival *arrival)
-{
-	struct dmonitor_event event = { .kind = DMONITOR_EVENT_CLOSED,
-		                        .peer = arrival->peer,
-		                        .cause = arrival->cause };
-
-	server_step(server, &event);
-}
-
 /* Extend the grace period if necessary. Returns whether the server has kept clients waiting. */
 static bool sample_grace(struct server *server, int64_t now_ns)
 {
@@ -264,7 +255,9 @@ int server_serve(struct server *server)
 			                                      .peer = arrival.peer });
 			break;
 		case DMONITOR_ARRIVAL_CLOSED:
-			serve_closed(server, &arrival);
+			server_step(server, &(struct dmonitor_event){ .kind = DMONITOR_EVENT_CLOSED,
+			                                              .peer = arrival.peer,
+			                                              .cause = arrival.cause });
 			break;
 		case DMONITOR_ARRIVAL_HANGUP:
 			server_keys_read_again(&server->keys, server->transport);
