@@ -3,15 +3,15 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <poll.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/resource.h>
 #include <sys/socket.h>
 #include <unistd.h>
+
+#include "monitor/base/descriptors.h"
 
 enum { ROOM = 1 << 18, GREETING_BYTES = 64 };
 
@@ -20,6 +20,9 @@ enum { ROOM = 1 << 18, GREETING_BYTES = 64 };
 static const char greeting[GREETING_BYTES] = "\xff\0\0\0\0\0\0\0\0\x7f\x03\0NULL";
 static const char ready[] = "\x04\x1c\x05READY\x0bSocket-Type\0\0\0\x06"
                             "DEALER";
+
+/* Varies the payloads. A process runs only one attack. */
+static uint64_t payload_count;
 
 static size_t put_frame(char *to, const char *body, size_t size, bool more)
 {
@@ -46,53 +49,50 @@ static size_t put_text(char *to, const char *text)
 }
 
 /* ${text} as often as there is room for, at most ${most} times. */
-static size_t repeat_text(char *bytes, size_t room, const char *text, size_t most)
+static size_t repeat_text(char *bytes, const char *text, size_t most)
 {
 	size_t size = 0;
 
-	for (size_t i = 0; i < most && size + strlen(text) + 16 < room; i++)
+	for (size_t i = 0; i < most && size + strlen(text) + 16 < ROOM; i++)
 		size += put_text(bytes + size, text);
 	return size;
 }
 
-static size_t random_bytes(char *bytes, size_t room, uint64_t round)
+static size_t random_bytes(char *bytes)
 {
-	uint64_t state = round * 2862933555777941757u + 3037000493u;
+	uint64_t state = payload_count * 2862933555777941757u + 3037000493u;
 
-	for (size_t i = 0; i < 4096 && i < room; i++) {
+	for (size_t i = 0; i < 4096; i++) {
 		state = state * 6364136223846793005u + 1442695040888963407u;
 		bytes[i] = (char)(state >> 56);
 	}
 	return 4096;
 }
 
-static size_t http(char *bytes, size_t room, uint64_t round)
+static size_t http(char *bytes)
 {
-	(void)round;
-	return (size_t)snprintf(bytes, room,
+	return (size_t)snprintf(bytes, ROOM,
 	                        "GET / HTTP/1.1\r\nHost: localhost\r\nUser-Agent: curl/7.88\r\n"
 	                        "Accept: */*\r\n\r\n");
 }
 
 /* Frames with more to come, for ever: the message never ends. */
-static size_t endless(char *bytes, size_t room, uint64_t round)
+static size_t endless(char *bytes)
 {
 	char body[200];
 	size_t size = 0;
 
-	(void)round;
 	memset(body, 'e', sizeof(body));
-	while (size + 256 < room)
+	while (size + 256 < ROOM)
 		size += put_frame(bytes + size, body, sizeof(body), true);
 	return size;
 }
 
-static size_t endless_of_empty(char *bytes, size_t room, uint64_t round)
+static size_t endless_of_empty(char *bytes)
 {
 	size_t size = 0;
 
-	(void)round;
-	while (size + 2 < room)
+	while (size + 2 < ROOM)
 		size += put_frame(bytes + size, "", 0, true);
 	return size;
 }
@@ -112,33 +112,30 @@ static size_t long_message(char *bytes, const char *begin, const char *unit, con
 	return put_message(bytes, body, size + strlen(end));
 }
 
-static size_t deep(char *bytes, size_t room, uint64_t round)
+static size_t deep(char *bytes)
 {
-	(void)room, (void)round;
 	return long_message(bytes, "{\"action\":", "[", "");
 }
 
-static size_t duplicate_keys(char *bytes, size_t room, uint64_t round)
+static size_t duplicate_keys(char *bytes)
 {
-	(void)room, (void)round;
 	return long_message(bytes, "{\"action\":\"STATUS\"", ",\"action\":\"STATUS\"", "}");
 }
 
-static size_t long_array(char *bytes, size_t room, uint64_t round)
+static size_t long_array(char *bytes)
 {
-	(void)room, (void)round;
 	return long_message(bytes,
 	                    "{\"action\":\"CHECK\",\"monitor_name\":\"m\",\"token\":\"1\",\"x\":[0",
 	                    ",0", "]}");
 }
 
 /* The ids of the honest, and sessions that somebody might have. */
-static size_t others_ids(char *bytes, size_t room, uint64_t round)
+static size_t others_ids(char *bytes)
 {
 	char text[256];
 	size_t size = 0;
 
-	for (unsigned i = 0; i < 200 && size + sizeof(text) < room; i++) {
+	for (unsigned i = 0; i < 200 && size + sizeof(text) < ROOM; i++) {
 		if (i % 2 == 0)
 			snprintf(text, sizeof(text),
 			         "{\"action\":\"%s\",\"protocol\":2,\"process_id\":\"honest-%u\","
@@ -148,7 +145,8 @@ static size_t others_ids(char *bytes, size_t room, uint64_t round)
 			snprintf(text, sizeof(text),
 			         "{\"action\":\"EXIT\",\"session\":\"%016llx%016llx\",\"seq\":2,"
 			         "\"monitor_name\":\"honest-0\"}",
-			         (unsigned long long)round * 7919, (unsigned long long)i * 104729);
+			         (unsigned long long)payload_count * 7919,
+			         (unsigned long long)i * 104729);
 		size += put_text(bytes + size, text);
 	}
 	return size;
@@ -157,70 +155,58 @@ static size_t others_ids(char *bytes, size_t room, uint64_t round)
 /* Of the process: what the last welcome said. */
 static char session[40];
 
-static size_t hello(char *bytes, size_t room)
+static size_t hello(char *bytes)
 {
 	char text[128];
 
-	(void)room;
 	snprintf(text, sizeof(text), "{\"action\":\"HELLO\",\"protocol\":2,\"process_id\":\"b%d\"}",
 	         getpid());
 	return put_text(bytes, text);
 }
 
-static size_t beats(char *bytes, size_t room, uint64_t round)
+static size_t beats(char *bytes)
 {
 	char text[128];
 
-	(void)round;
 	snprintf(text, sizeof(text), "{\"action\":\"BEAT\",\"session\":\"%s\"}", session);
-	return session[0] == '\0' ? 0 : repeat_text(bytes, room, text, 100);
+	return session[0] == '\0' ? 0 : repeat_text(bytes, text, 100);
 }
 
 /* Refused: it is not the owner's token. */
-static size_t checks(char *bytes, size_t room, uint64_t round)
+static size_t checks(char *bytes)
 {
-	(void)round;
-	return repeat_text(bytes, room,
-	                   "{\"action\":\"CHECK\",\"monitor_name\":\"honest-0\",\"token\":\"1\"}",
-	                   100);
+	return repeat_text(
+	    bytes, "{\"action\":\"CHECK\",\"monitor_name\":\"honest-0\",\"token\":\"1\"}", 100);
 }
 
-static size_t new_monitors(char *bytes, size_t room, uint64_t round)
+static size_t new_monitors(char *bytes)
 {
 	char text[128];
 	size_t size = 0;
 
-	for (unsigned i = 0; i < 100 && size + sizeof(text) < room; i++) {
+	for (unsigned i = 0; i < 100 && size + sizeof(text) < ROOM; i++) {
 		snprintf(text, sizeof(text),
 		         "{\"action\":\"ENTER\",\"monitor_name\":\"new-%llu-%u\",\"process_id\":"
 		         "\"f%d\"}",
-		         (unsigned long long)round, i, getpid());
+		         (unsigned long long)payload_count, i, getpid());
 		size += put_text(bytes + size, text);
 	}
 	return size;
 }
 
-static size_t status(char *bytes, size_t room, uint64_t round)
+static size_t status(char *bytes)
 {
-	(void)round;
-	return repeat_text(bytes, room, "{\"action\":\"STATUS\"}", 100);
+	return repeat_text(bytes, "{\"action\":\"STATUS\"}", 100);
 }
 
-static size_t status_once(char *bytes, size_t room)
+static size_t status_once(char *bytes)
 {
-	return repeat_text(bytes, room, "{\"action\":\"STATUS\"}", 1);
+	return put_text(bytes, "{\"action\":\"STATUS\"}");
 }
 
-static size_t one_status(char *bytes, size_t room, uint64_t round)
+static size_t status_of_crowd(char *bytes)
 {
-	(void)round;
-	return status_once(bytes, room);
-}
-
-static size_t status_of_crowd(char *bytes, size_t room, uint64_t round)
-{
-	(void)round;
-	return repeat_text(bytes, room, "{\"action\":\"STATUS\",\"monitor_name\":\"crowd\"}", 100);
+	return repeat_text(bytes, "{\"action\":\"STATUS\",\"monitor_name\":\"crowd\"}", 100);
 }
 
 const struct attack attacks[] = {
@@ -246,7 +232,7 @@ const struct attack attacks[] = {
 	  .payload = status_of_crowd,
 	  .wants_crowd = true },
 	{ .name = "never reads", .connections = 1, .payload = status, .deaf = true },
-	{ .name = "connects and leaves", .connections = 8, .payload = one_status, .churns = true },
+	{ .name = "connects and leaves", .connections = 8, .payload = status_once, .churns = true },
 };
 const size_t attack_count = sizeof(attacks) / sizeof(attacks[0]);
 
@@ -270,7 +256,6 @@ struct assault {
 	size_t count;
 	char *payload;
 	size_t payload_bytes;
-	uint64_t round;
 	char opening[256]; /* READY, and what is sent once */
 	size_t opening_bytes;
 	char *room;
@@ -327,7 +312,8 @@ static bool send_on(struct assault *assault, size_t i, const char *bytes, size_t
 
 static void next_payload(struct assault *assault)
 {
-	assault->payload_bytes = assault->attack->payload(assault->payload, ROOM, assault->round++);
+	assault->payload_bytes = assault->attack->payload(assault->payload);
+	payload_count++;
 }
 
 /* What is next to be sent, by how far the connection is. */
@@ -390,7 +376,6 @@ static void readable(struct assault *assault, size_t i)
 	if (assault->payload_bytes == 0 && assault->attack->payload != NULL)
 		note_session(assault, (size_t)got);
 	rest = (size_t)got;
-	atomic_fetch_add(&assault->record->bytes_read, rest);
 	if (connection->greeting_left > 0) {
 		const size_t taken =
 		    rest < connection->greeting_left ? rest : connection->greeting_left;
@@ -406,20 +391,11 @@ static void readable(struct assault *assault, size_t i)
 		assault->sockets[i].events |= POLLOUT;
 }
 
-static size_t descriptors_to_use(void)
-{
-	struct rlimit limit;
-
-	getrlimit(RLIMIT_NOFILE, &limit);
-	limit.rlim_cur = limit.rlim_max;
-	setrlimit(RLIMIT_NOFILE, &limit);
-	return limit.rlim_cur < 10100 ? limit.rlim_cur - 100 : 10000;
-}
-
 static void begin(struct assault *assault, const struct attack *attack, uint16_t port,
                   struct attack_record *record)
 {
-	const size_t most = descriptors_to_use();
+	const int64_t limit = descriptors_raise();
+	const size_t most = limit < 10100 ? (size_t)limit - 100 : 10000;
 
 	assault->attack = attack;
 	assault->record = record;
@@ -437,8 +413,7 @@ static void begin(struct assault *assault, const struct attack *attack, uint16_t
 	memcpy(assault->opening, ready, sizeof(ready) - 1);
 	assault->opening_bytes = sizeof(ready) - 1;
 	if (attack->opening != NULL)
-		assault->opening_bytes += attack->opening(assault->opening + sizeof(ready) - 1,
-		                                          sizeof(assault->opening) - sizeof(ready));
+		assault->opening_bytes += attack->opening(assault->opening + sizeof(ready) - 1);
 	for (size_t i = 0; i < assault->count; i++)
 		assault->sockets[i].fd = -1;
 	if (attack->payload != NULL)

@@ -12,7 +12,6 @@
 /* Seen by the attacker and by who measures it. */
 struct attack_record {
 	atomic_uint_fast64_t bytes_sent;
-	atomic_uint_fast64_t bytes_read;
 	atomic_uint_fast64_t cut;  /* connections that the server closed */
 	atomic_uint_fast64_t open; /* connections that stand now */
 };
@@ -20,11 +19,10 @@ struct attack_record {
 struct attack {
 	const char *name;
 	size_t connections; /* of one process; 0: as many as it may have descriptors */
-	/* Write what is sent over and over, at most ${room_bytes}; its length. ${round} counts from
-	 * 0. NULL: nothing is sent. */
-	size_t (*payload)(char *bytes, size_t room_bytes, uint64_t round);
+	/* Write what is sent repeatedly, and return its length. NULL: nothing is sent. */
+	size_t (*payload)(char *bytes);
 	/* Sent once on each connection; NULL: nothing. */
-	size_t (*opening)(char *bytes, size_t room_bytes);
+	size_t (*opening)(char *bytes);
 	_Bool plain;  /* no ZMTP: bytes from the first one on */
 	_Bool deaf;   /* reads nothing */
 	_Bool churns; /* closes each connection once its payload is sent and something is read */

@@ -4,9 +4,10 @@
  */
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "monitor/base/clock.h"
+#include "perf/machine/process_usage.h"
+#include "perf/statistics/statistics.h"
 #include "sim/process/server_process.h"
 #include "buffer/bounded_buffer.h"
 
@@ -46,12 +47,6 @@ static double microseconds_per_call(bounded_buffer *queue, size_t batch)
 	return (double)(dmonitor_clock_now_ns() - start_ns) / CALLS / 1000;
 }
 
-static int ascending(const void *a, const void *b)
-{
-	return (*(const double *)a > *(const double *)b) -
-	       (*(const double *)a < *(const double *)b);
-}
-
 static void compare(bounded_buffer *queues[2], size_t batch)
 {
 	double times[2][ROUNDS];
@@ -59,27 +54,11 @@ static void compare(bounded_buffer *queues[2], size_t batch)
 	for (int i = 0; i < 2 * ROUNDS; i++)
 		times[i % 2][i / 2] = microseconds_per_call(queues[i % 2], batch);
 	for (int i = 0; i < 2; i++) {
-		qsort(times[i], ROUNDS, sizeof(double), ascending);
+		statistics_sort(times[i], ROUNDS);
 		printf("batch %3zu, backlog %7d: median %.1f us per call (%.1f to %.1f)\n", batch,
 		       i == 0 ? 10 : LONG_BACKLOG, times[i][ROUNDS / 2], times[i][0],
 		       times[i][ROUNDS - 1]);
 	}
-}
-
-static void print_memory(pid_t pid)
-{
-	char line[256];
-	FILE *status;
-
-	snprintf(line, sizeof(line), "/proc/%d/status", (int)pid);
-	status = fopen(line, "re");
-	if (status == NULL)
-		return;
-	while (fgets(line, sizeof(line), status) != NULL)
-		if (strncmp(line, "VmHWM:", 6) == 0)
-			printf("peak memory of the server: %.0f MB\n",
-			       strtod(line + 6, NULL) * 1024 / 1e6);
-	fclose(status);
 }
 
 int main(int argc, char **argv)
@@ -107,7 +86,8 @@ int main(int argc, char **argv)
 	queues[1] = fill("long", LONG_BACKLOG / BOUNDED_BUFFER_BATCH_MAX, BOUNDED_BUFFER_BATCH_MAX);
 	compare(queues, 1);
 	compare(queues, 100);
-	print_memory(server_process_pid(server));
+	printf("peak memory of the server: %.0f MB\n",
+	       (double)process_usage_max_rss_kib(server_process_pid(server)) * 1024 / 1e6);
 	must(bounded_buffer_close(&queues[0]));
 	must(bounded_buffer_close(&queues[1]));
 	must(dmonitor_disconnect(&session));

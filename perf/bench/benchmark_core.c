@@ -4,12 +4,10 @@
  * alone; but of what grants carry also the envelope, which could name too much.
  */
 #include <setjmp.h>
-#include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "monitor/base/clock.h"
 #include "monitor/core/core.h"
@@ -20,9 +18,10 @@ struct bench {
 	struct dmonitor_core *core;
 	struct dmonitor_outbox outbox;
 	int64_t now_ns;
-	int64_t steps;
-	char (*ids)[24];
+	int64_t begin_ns, steps; /* of the timed part */
 };
+
+static char ids[CLIENTS_MAX][24], names[MONITORS_MAX][24];
 
 static const struct dmonitor_reply *step(struct bench *bench, struct dmonitor_event *event)
 {
@@ -38,7 +37,7 @@ static enum dmonitor_status ask(struct bench *bench, size_t client, enum dmonito
                                 const char *monitor)
 {
 	struct dmonitor_request request = { .action = action,
-		                            .process_id = bench->ids[client],
+		                            .process_id = ids[client],
 		                            .monitor_name = monitor,
 		                            .condition_name = "c",
 		                            .timeout_ms = -1 };
@@ -49,105 +48,54 @@ static enum dmonitor_status ask(struct bench *bench, size_t client, enum dmonito
 	return step(bench, &event)->status;
 }
 
-static void begin(struct bench *bench)
+static void start_timing(struct bench *bench)
 {
-	struct dmonitor_event start = { .kind = DMONITOR_EVENT_START, .server = "benchmark" };
-	struct dmonitor_core_options options = dmonitor_core_defaults;
-
-	bench->core = dmonitor_core_new(&options);
-	bench->ids = calloc(CLIENTS_MAX, sizeof(*bench->ids));
-	if (bench->core == NULL || bench->ids == NULL)
-		abort();
-	for (size_t i = 0; i < CLIENTS_MAX; i++)
-		snprintf(bench->ids[i], sizeof(bench->ids[i]), "id%zu", i);
-	step(bench, &start);
-}
-
-static void end(struct bench *bench)
-{
-	dmonitor_outbox_fini(&bench->outbox);
-	dmonitor_core_free(&bench->core);
-	free(bench->ids);
-}
-
-static double nanoseconds_a_step(struct bench *bench, int64_t begin_ns, int64_t steps_before)
-{
-	return (double)(dmonitor_clock_now_ns() - begin_ns) / (double)(bench->steps - steps_before);
+	bench->steps = 0;
+	bench->begin_ns = dmonitor_clock_now_ns();
 }
 
 /* ${count} clients wait on one condition; each round signals one, who waits again behind all. */
-static double among_waiters(size_t count)
+static void among_waiters(struct bench *bench, size_t count)
 {
-	struct bench bench = { .now_ns = 0 };
-	int64_t begin_ns, steps;
-	double cost;
-
-	begin(&bench);
 	for (size_t i = 1; i <= count; i++) {
-		ask(&bench, i, DMONITOR_ACTION_ENTER, "m");
-		ask(&bench, i, DMONITOR_ACTION_WAIT, "m");
+		ask(bench, i, DMONITOR_ACTION_ENTER, "m");
+		ask(bench, i, DMONITOR_ACTION_WAIT, "m");
 	}
-	begin_ns = dmonitor_clock_now_ns();
-	steps = bench.steps;
+	start_timing(bench);
 	for (size_t i = 0; i < ROUNDS; i++) {
-		ask(&bench, 0, DMONITOR_ACTION_ENTER, "m");
-		ask(&bench, 0, DMONITOR_ACTION_SIGNAL, "m");
-		ask(&bench, 0, DMONITOR_ACTION_EXIT, "m");
-		ask(&bench, 1 + i % count, DMONITOR_ACTION_WAIT, "m");
+		ask(bench, 0, DMONITOR_ACTION_ENTER, "m");
+		ask(bench, 0, DMONITOR_ACTION_SIGNAL, "m");
+		ask(bench, 0, DMONITOR_ACTION_EXIT, "m");
+		ask(bench, 1 + i % count, DMONITOR_ACTION_WAIT, "m");
 	}
-	cost = nanoseconds_a_step(&bench, begin_ns, steps);
-	end(&bench);
-	return cost;
 }
 
 /* ${count} clients stand in line; each round the owner goes to its end. */
-static double in_line(size_t count)
+static void in_line(struct bench *bench, size_t count)
 {
-	struct bench bench = { .now_ns = 0 };
-	int64_t begin_ns, steps;
-	double cost;
-
-	begin(&bench);
 	for (size_t i = 0; i <= count; i++)
-		ask(&bench, i, DMONITOR_ACTION_ENTER, "m");
-	begin_ns = dmonitor_clock_now_ns();
-	steps = bench.steps;
+		ask(bench, i, DMONITOR_ACTION_ENTER, "m");
+	start_timing(bench);
 	for (size_t i = 0; i < ROUNDS; i++) {
-		ask(&bench, i % (count + 1), DMONITOR_ACTION_EXIT, "m");
-		ask(&bench, i % (count + 1), DMONITOR_ACTION_ENTER, "m");
+		ask(bench, i % (count + 1), DMONITOR_ACTION_EXIT, "m");
+		ask(bench, i % (count + 1), DMONITOR_ACTION_ENTER, "m");
 	}
-	cost = nanoseconds_a_step(&bench, begin_ns, steps);
-	end(&bench);
-	return cost;
 }
 
 /* ${count} monitors are owned, by ten clients; each round one of them is used by another. */
-static double among_monitors(size_t count)
+static void among_monitors(struct bench *bench, size_t count)
 {
-	struct bench bench = { .now_ns = 0 };
-	char(*names)[24] = calloc(count, sizeof(*names));
-	int64_t begin_ns, steps;
-	double cost;
-
-	if (names == NULL)
-		abort();
-	begin(&bench);
 	for (size_t i = 0; i < count; i++) {
 		snprintf(names[i], sizeof(names[i]), "m%zu", i);
-		ask(&bench, 1 + i * 10 / count, DMONITOR_ACTION_ENTER, names[i]);
+		ask(bench, 1 + i * 10 / count, DMONITOR_ACTION_ENTER, names[i]);
 	}
-	begin_ns = dmonitor_clock_now_ns();
-	steps = bench.steps;
+	start_timing(bench);
 	for (size_t i = 0; i < ROUNDS; i++) {
 		const char *name = names[i * 7919 % count];
 
-		ask(&bench, 0, DMONITOR_ACTION_ENTER, name);
-		ask(&bench, 0, DMONITOR_ACTION_CANCEL, name);
+		ask(bench, 0, DMONITOR_ACTION_ENTER, name);
+		ask(bench, 0, DMONITOR_ACTION_CANCEL, name);
 	}
-	cost = nanoseconds_a_step(&bench, begin_ns, steps);
-	end(&bench);
-	free(names);
-	return cost;
 }
 
 /* Enter, set a variable and leave; the grant carries
@@ -156,7 +104,7 @@ static void use_variable(struct bench *bench, size_t client, const char *name, u
 {
 	struct dmonitor_variable change = { .name = name, .bytes = "12345678", .size_bytes = 8 };
 	struct dmonitor_request request = { .action = DMONITOR_ACTION_ENTER,
-		                            .process_id = bench->ids[client],
+		                            .process_id = ids[client],
 		                            .monitor_name = "m",
 		                            .wants_variables = true,
 		                            .variables_since = *since,
@@ -177,42 +125,49 @@ static void use_variable(struct bench *bench, size_t client, const char *name, u
 }
 
 /* Two clients set one of ${count} variables in turn. */
-static double among_variables(size_t count)
+static void among_variables(struct bench *bench, size_t count)
 {
-	struct bench bench = { .now_ns = 0 };
-	char(*names)[24] = calloc(count, sizeof(*names));
 	uint64_t since[2] = { 0, 0 };
-	int64_t begin_ns, steps;
-	double cost;
 
-	if (names == NULL)
-		abort();
-	begin(&bench);
 	for (size_t i = 0; i < count; i++) {
 		snprintf(names[i], sizeof(names[i]), "v%zu", i);
-		use_variable(&bench, 1, names[i], &since[1]);
+		use_variable(bench, 1, names[i], &since[1]);
 	}
-	use_variable(&bench, 0, names[0], &since[0]);
-	begin_ns = dmonitor_clock_now_ns();
-	steps = bench.steps;
+	use_variable(bench, 0, names[0], &since[0]);
+	start_timing(bench);
 	for (size_t i = 0; i < ROUNDS; i++)
-		use_variable(&bench, i % 2, names[i * 7919 % count], &since[i % 2]);
-	cost = nanoseconds_a_step(&bench, begin_ns, steps);
-	end(&bench);
-	free(names);
-	return cost;
+		use_variable(bench, i % 2, names[i * 7919 % count], &since[i % 2]);
 }
 
-static void print_row(const char *what, double (*cost)(size_t), size_t most)
+typedef void workload(struct bench *bench, size_t count);
+
+static double ns_per_step(workload *run, size_t count)
+{
+	struct bench bench = { .core = dmonitor_core_new(&dmonitor_core_defaults) };
+	struct dmonitor_event start = { .kind = DMONITOR_EVENT_START, .server = "benchmark" };
+
+	if (bench.core == NULL)
+		abort();
+	step(&bench, &start);
+	run(&bench, count);
+	const int64_t elapsed_ns = dmonitor_clock_now_ns() - bench.begin_ns;
+	dmonitor_outbox_fini(&bench.outbox);
+	dmonitor_core_free(&bench.core);
+	return (double)elapsed_ns / (double)bench.steps;
+}
+
+static void print_row(const char *what, workload *run, size_t most)
 {
 	printf("%-28s", what);
 	for (size_t count = 10; count <= most; count *= 10)
-		printf("  %6zu: %4.0f ns", count, cost(count));
+		printf("  %6zu: %4.0f ns", count, ns_per_step(run, count));
 	printf("\n");
 }
 
 int main(void)
 {
+	for (size_t i = 0; i < CLIENTS_MAX; i++)
+		snprintf(ids[i], sizeof(ids[i]), "id%zu", i);
 	printf("time per step of the server state machine, by the number of:\n");
 	print_row("waiters on the condition", among_waiters, CLIENTS_MAX - 1);
 	print_row("clients in the entry queue", in_line, CLIENTS_MAX - 1);

@@ -8,18 +8,15 @@
  *
  *     benchmark_hostile [--rounds N] [--window-ms N] [ATTACK]...   (part of a name)
  */
-#include <errno.h>
-#include <signal.h>
 #include <stdatomic.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
-#include <sys/prctl.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
+#include "monitor/base/child.h"
+#include "monitor/base/kernel_files.h"
 #include "perf/statistics/statistics.h"
 #include "sim/process/server_process.h"
 #include "monitor/base/clock.h"
@@ -48,23 +45,11 @@ static void fail(const char *sentence)
 /* In the child: die with the benchmark. */
 static pid_t fork_child(void)
 {
-	const pid_t parent = getpid();
-	const pid_t child = fork();
+	const pid_t child = child_fork(0);
 
 	if (child < 0)
 		fail("cannot fork");
-	if (child == 0) {
-		prctl(PR_SET_PDEATHSIG, SIGKILL);
-		if (getppid() != parent)
-			_exit(1);
-	}
 	return child;
-}
-
-static void end_child(pid_t child)
-{
-	kill(child, SIGKILL);
-	waitpid(child, NULL, 0);
 }
 
 /* An honest client: it connects again whenever its session is lost, and counts that. */
@@ -109,16 +94,9 @@ static void burn(double share)
 static double resident_mib(pid_t process)
 {
 	char path[64];
-	long pages = 0;
-	FILE *file;
 
-	snprintf(path, sizeof(path), "/proc/%d/statm", process);
-	file = fopen(path, "r");
-	if (file == NULL || fscanf(file, "%*d %ld", &pages) != 1)
-		pages = 0;
-	if (file != NULL)
-		fclose(file);
-	return (double)pages * (double)sysconf(_SC_PAGESIZE) / (1 << 20);
+	snprintf(path, sizeof(path), "/proc/%d/status", process);
+	return (double)kernel_files_number("", path, "VmRSS") / 1024;
 }
 
 /* Pairs a second over one window; the most memory that ${server} had in it goes to ${mib}. */
@@ -184,7 +162,7 @@ static void play_round(const struct attack *attack, const struct server_process 
 	outcome->cpu[round] = (double)(dmonitor_clock_cpu_ns(child) - cpu_ns) /
 	                      (double)(window_ms * DMONITOR_NS_PER_MS);
 	outcome->open = atomic_load(&shared->record.open);
-	end_child(child);
+	child_stop(child);
 	sleep_ms(window_ms / 2);
 	child = fork_child();
 	if (child == 0)
@@ -192,7 +170,7 @@ static void play_round(const struct attack *attack, const struct server_process 
 	sleep_ms(window_ms / 10);
 	outcome->fair[round] = attacked / measure(pid, &unused);
 	outcome->attacked[round] = attacked / outcome->quiet[round];
-	end_child(child);
+	child_stop(child);
 	sleep_ms(window_ms / 10);
 }
 
@@ -247,9 +225,9 @@ static void play(const struct attack *attack)
 	outcome.cut = atomic_load(&shared->record.cut);
 	outcome.sent_mib = (double)atomic_load(&shared->record.bytes_sent) / (1 << 20);
 	for (int i = 0; i < HONEST; i++)
-		end_child(honest[i]);
+		child_stop(honest[i]);
 	if (crowd != 0)
-		end_child(crowd);
+		child_stop(crowd);
 	if (server_process_stop(&server, sentence, sizeof(sentence)) != 0)
 		printf("%s: %s\n", attack->name, sentence);
 	print_outcome(attack, &outcome);

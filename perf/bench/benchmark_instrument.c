@@ -3,9 +3,7 @@
  * that its runs take is the harness: two readings of the clock, which are in each latency; the
  * histogram, the log, and making or verifying the pattern of an item, which are not.
  */
-#include <inttypes.h>
 #include <setjmp.h>
-#include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>

@@ -156,16 +156,6 @@ static int take(struct board *board, const struct measure *measure, const struct
 	return result;
 }
 
-static bool is_better_less(const struct measure *measure)
-{
-	return measure->kind == PER_OPERATION || measure->kind == RATIO;
-}
-
-static bool is_reached(const struct measure *measure, double figure)
-{
-	return is_better_less(measure) ? figure <= measure->bar : figure >= measure->bar;
-}
-
 /* The median and the extremes, for which they are sorted. */
 static double print_figures(const struct measure *measure, double *values, size_t count)
 {
@@ -187,6 +177,7 @@ static void print_ways(size_t first, bool has_bars, size_t repetitions)
 	       ways[first].name, ways[first + 1].name);
 	for (int m = 0; m < MEASURES; m++) {
 		const struct measure *measure = &measures[m];
+		const bool less = measure->kind == PER_OPERATION || measure->kind == RATIO;
 		double median;
 
 		printf("%-26s %-6s", measure->name, m == 0 ? "us" : units[measure->kind]);
@@ -194,8 +185,9 @@ static void print_ways(size_t first, bool has_bars, size_t repetitions)
 		printf("%*s", 2, "");
 		print_figures(measure, figures[first + 1][m], repetitions);
 		if (has_bars && measure->bar != 0)
-			printf("  %s %.2f %s", is_better_less(measure) ? "<=" : ">=", measure->bar,
-			       is_reached(measure, median) ? "reached" : "MISSED");
+			printf("  %s %.2f %s", less ? "<=" : ">=", measure->bar,
+			       (less ? median <= measure->bar : median >= measure->bar) ? "reached"
+			                                                                : "MISSED");
 		printf("\n");
 	}
 }

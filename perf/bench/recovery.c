@@ -10,7 +10,6 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -88,13 +87,6 @@ static bool recovery_cell_kept(const struct recovery_cell *cell)
 	       cell->early == 0 && cell->unnoticed == 0 && cell->disturbed == 0;
 }
 
-/* A table for people; a row sorts its cell. */
-static void recovery_print_head(FILE *file)
-{
-	fprintf(file, "%-25s %-13s %5s %11s %11s %11s %6s %8s %5s %8s\n", "fault", "system",
-	        "tries", "min ms", "median ms", "max ms", "never", "signals", "lost", "blocked");
-}
-
 static const char *verdict(enum recovery_fault fault, const struct recovery_cell *cell,
                            double median_ms, double worst_ms)
 {
@@ -132,14 +124,6 @@ static void recovery_print_row(FILE *file, const struct recovery_system *system,
 		        "  takeovers before the lease expired: %zu; late exits without ESTALE: "
 		        "%zu; next owner disturbed: %zu\n",
 		        cell->early, cell->unnoticed, cell->disturbed);
-}
-
-/* A file with a row for each attempt. */
-static void recovery_csv_head(FILE *file)
-{
-	fputs("fault,system,attempt,first_progress_ns,signals,lost_signals,signaller_blocked,"
-	      "before_lease,late_exit_unnoticed,next_owner_disturbed\n",
-	      file);
 }
 
 static void recovery_csv_row(FILE *file, const struct recovery_system *system,
@@ -205,7 +189,9 @@ static int open_all(struct campaign *campaign)
 		fprintf(stderr, "recovery: %s: %s\n", campaign->options->csv, strerror(errno));
 		return 2;
 	}
-	recovery_csv_head(campaign->csv);
+	fputs("fault,system,attempt,first_progress_ns,signals,lost_signals,signaller_blocked,"
+	      "before_lease,late_exit_unnoticed,next_owner_disturbed\n",
+	      campaign->csv);
 	return 0;
 }
 
@@ -274,7 +260,8 @@ static bool print_all(struct campaign *campaign)
 {
 	bool kept = true;
 
-	recovery_print_head(stdout);
+	printf("%-25s %-13s %5s %11s %11s %11s %6s %8s %5s %8s\n", "fault", "system", "tries",
+	       "min ms", "median ms", "max ms", "never", "signals", "lost", "blocked");
 	for (enum recovery_fault fault = 0; fault < RECOVERY_FAULTS; fault++)
 		for (size_t s = 0; s < SYSTEMS; s++) {
 			if (!applies(&systems[s], fault))
