@@ -1,6 +1,5 @@
 /* run_set_factors.c: what points were run with, and which of it tells them apart. */
 #include <errno.h>
-#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 

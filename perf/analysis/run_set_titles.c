@@ -1,7 +1,6 @@
 /* run_set_titles.c: what points were run with, as far as columns say: by it summaries and
  * comparisons tell them apart. */
 #include <errno.h>
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -36,9 +36,7 @@ int cpus_read(const char *text, cpu_set_t *cpus)
 			return 0;
 		if (*text != ',')
 			return EINVAL;
-		text++;
-		while (*text == ' ')
-			text++;
+		text += 1 + strspn(text + 1, " ");
 	}
 }
 

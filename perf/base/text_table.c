@@ -1,6 +1,7 @@
 /* text_table.c: see text_table.h. */
 #include "text_table.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -185,21 +186,13 @@ static bool is_number(const char *text)
 	if (whole == 0 || (*at == '0' && whole > 1))
 		return false;
 	at += whole;
-	if (*at == '.') {
-		size_t digits = strspn(at + 1, "0123456789");
-
-		if (digits == 0)
-			return false;
-		at += 1 + digits;
-	}
+	if (*at == '.' && isdigit((unsigned char)at[1]))
+		at += 1 + strspn(at + 1, "0123456789");
 	if (*at == 'e' || *at == 'E') {
-		size_t digits;
-
 		at += 1 + (at[1] == '+' || at[1] == '-');
-		digits = strspn(at, "0123456789");
-		if (digits == 0)
+		if (!isdigit((unsigned char)*at))
 			return false;
-		at += digits;
+		at += strspn(at, "0123456789");
 	}
 	return *at == '\0';
 }

@@ -1,6 +1,7 @@
 /* units.c: decimal numbers with units, in integers throughout. */
 #include "units.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <math.h>
@@ -36,20 +37,17 @@ struct decimal {
 	int decimals;
 };
 
-static bool is_digit(char c)
-{
-	return c >= '0' && c <= '9';
-}
-
 /* Read a decimal off the front of *${text}. */
 static int read_decimal(const char **text, struct decimal *number)
 {
 	const char *at = *text;
 	bool point = false;
 	*number = (struct decimal){ 0, 0 };
-	if (!is_digit(*at))
+	if (!isdigit((unsigned char)*at))
 		return EINVAL;
-	for (; is_digit(*at) || (*at == '.' && !point && is_digit(at[1])); at++) {
+	for (;
+	     isdigit((unsigned char)*at) || (*at == '.' && !point && isdigit((unsigned char)at[1]));
+	     at++) {
 		if (*at == '.') {
 			point = true;
 			continue;
@@ -94,8 +92,7 @@ static int read_with_unit(const char *text, const struct unit *units, size_t cou
 		return EINVAL;
 	if (*text == '\0' && number.digits == 0)
 		return scale(number, 0, value);
-	while (*text == ' ' || *text == '\t')
-		text++;
+	text += strspn(text, " \t");
 	for (size_t i = 0; i < count; i++) {
 		if (strcmp(units[i].name, text) == 0)
 			return scale(number, units[i].factor, value);

@@ -21,7 +21,6 @@
 #include "perf/results/stored_quality.h"
 #include "perf/results/columns.h"
 #include "perf/results/csv_read.h"
-#include "perf/engines/engine.h"
 #include "perf/results/report.h"
 #include "monitor/base/sentence.h"
 #include "perf/scenario/profile.h"

@@ -2,7 +2,6 @@
 #include "calibration.h"
 
 #include <math.h>
-#include <stdlib.h>
 
 #include "monitor/base/clock.h"
 #include "monitor/base/sentence.h"

@@ -2,7 +2,6 @@
  * silenced. */
 #include "campaign_internal.h"
 
-#include <inttypes.h>
 #include <math.h>
 #include <unistd.h>
 

@@ -9,7 +9,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "buffer/bounded_buffer.h"
 #include "monitor/base/clock.h"
 #include "monitor/base/own_file.h"
 #include "sim/process/own_folder.h"

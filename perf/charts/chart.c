@@ -187,7 +187,7 @@ static void set_common(const struct drawing *drawing, struct chart_page *page)
 
 	chart_files_write_heading(page->variables, page->name);
 	chart_page_text(page, "name", page->name);
-	chart_page_text(page, "alert", findings_alert(drawing->findings));
+	chart_page_text(page, "alert", drawing->findings->alert);
 	chart_page_text(page, "formats", formats_of(drawing));
 	chart_page_number(page, "on_paper", drawing->choice->print);
 	chart_page_number(page, "bare", drawing->visit != NULL);

@@ -1,7 +1,6 @@
 /* verb_show.c: show: results that are there as tables, and as charts in a terminal. */
 #include "verbs.h"
 
-#include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <unistd.h>

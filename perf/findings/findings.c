@@ -64,11 +64,6 @@ void findings_rank(struct findings *findings, enum finding_kind kind, double siz
 	set_alert(findings);
 }
 
-const char *findings_alert(const struct findings *findings)
-{
-	return findings->alert;
-}
-
 const char *findings_label(const struct findings *findings, size_t index)
 {
 	const enum finding_kind kind = findings->all[index].kind;

@@ -42,6 +42,7 @@ struct findings {
 	struct finding *all;
 	size_t count;
 	char question[FINDING_BYTES];
+	/* The worst problem in one short line, "FAIL: 2 of 12 runs failed"; "" if there is none. */
 	char alert[FINDINGS_ALERT_BYTES];
 	bool no_memory;
 };
@@ -73,8 +74,5 @@ const char *findings_label(const struct findings *findings, size_t index);
 bool findings_leads(const struct findings *findings, size_t index);
 
 void findings_free(struct findings *findings);
-
-/* The worst problem in one short line, "FAIL: 2 of 12 runs failed"; "" if there is none. */
-const char *findings_alert(const struct findings *findings);
 
 #endif

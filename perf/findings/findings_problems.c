@@ -2,12 +2,10 @@
 #include "findings_internal.h"
 
 #include <math.h>
-#include <string.h>
 
 #include "perf/analysis/job_grid.h"
 #include "perf/compare/failures.h"
 #include "perf/results/quota.h"
-#include "perf/results/columns.h"
 
 static void add_failed_runs(struct findings *findings)
 {

@@ -2,7 +2,6 @@
 #include "process_usage.h"
 
 #include <dirent.h>
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "monitor/base/kernel_files.h"

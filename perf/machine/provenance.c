@@ -2,11 +2,8 @@
  * compiler, other flags or a change that nobody has committed. */
 #include "provenance.h"
 
-#include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>

@@ -1,7 +1,6 @@
 /* timer.c: a histogram is exact below 128 ns, where clocks should be. */
 #include "timer.h"
 
-#include <stdlib.h>
 #include <sys/prctl.h>
 
 #include "monitor/base/clock.h"

@@ -138,9 +138,8 @@ static size_t judge_monitor(const struct check_facts *facts, struct check_result
 		{ facts->load.name, 100 * facts->load.spread, "% between runs", 25, 100, false,
 		  "detecting a difference smaller than this variation needs many repetitions" },
 	};
-	judge_number(&limits[0], &results[0]);
-	judge_number(&limits[1], &results[1]);
-	judge_number(&limits[2], &results[2]);
+	for (size_t i = 0; i < 3; i++)
+		judge_number(&limits[i], &results[i]);
 	for (size_t i = 0; i < 2 && facts->round_trip.failure[0] != '\0'; i++) {
 		sentence(results[i].found, CHECK_TEXT_BYTES, "%s", facts->round_trip.failure);
 		results[i].verdict = CHECK_FAIL;

@@ -62,18 +62,6 @@ static void note_first(struct attempt *attempt, int64_t struck_ns)
 
 static int direct_holder(struct attempt *attempt)
 {
-	int result;
-
-	attempt->board->cues[VICTIM] = true;
-	recovery_await(&attempt->board->inside);
-	result = bring(attempt, SURVIVOR, RECOVERY_IN_LINE);
-	if (result == 0)
-		note_first(attempt, strike(attempt, SIGKILL));
-	return result;
-}
-
-static int direct_stopped(struct attempt *attempt)
-{
 	struct board *board = attempt->board;
 	int result;
 
@@ -82,6 +70,10 @@ static int direct_stopped(struct attempt *attempt)
 	result = bring(attempt, SURVIVOR, RECOVERY_IN_LINE);
 	if (result != 0)
 		return result;
+	if (attempt->fault == RECOVERY_HOLDER_KILLED) {
+		note_first(attempt, strike(attempt, SIGKILL));
+		return 0;
+	}
 	board->speaks = true;
 	recovery_await(&board->spoke);
 	note_first(attempt, strike(attempt, SIGSTOP));
@@ -189,14 +181,8 @@ static int direct_waiters(struct attempt *attempt)
 
 int recovery_direct(struct attempt *attempt)
 {
-	static int (*const directions[RECOVERY_FAULTS])(struct attempt *) = {
-		[RECOVERY_HOLDER_KILLED] = direct_holder,
-		[RECOVERY_QUEUED_KILLED] = direct_queued,
-		[RECOVERY_WAITER_KILLED] = direct_waiters,
-		[RECOVERY_WAITER_KILLED_ALL] = direct_waiters,
-		[RECOVERY_SIGNALLED_KILLED] = direct_waiters,
-		[RECOVERY_HOLDER_STOPPED] = direct_stopped,
-	};
-
-	return directions[attempt->fault](attempt);
+	if (attempt->fault == RECOVERY_HOLDER_KILLED || attempt->fault == RECOVERY_HOLDER_STOPPED)
+		return direct_holder(attempt);
+	return attempt->fault == RECOVERY_QUEUED_KILLED ? direct_queued(attempt)
+	                                                : direct_waiters(attempt);
 }

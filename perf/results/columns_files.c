@@ -1,6 +1,5 @@
 /* columns_files.c: the tables of columns of the other files of numbers: each is the header of its
  * file, and its part of the dictionary. Who writes a file writes its cells in this order. */
-#include <string.h>
 
 #include "columns.h"
 #include "lower_bounds.h"

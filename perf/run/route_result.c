@@ -8,14 +8,6 @@
 #define LOADED_ERROR  0.1
 #define PROXY_CPU_MAX 0.8
 
-void route_result_init(struct route_result *result)
-{
-	*result = (struct route_result){ .proxy_rtt_ns = -1,
-		                         .rtt_measured_ns = -1,
-		                         .proxy_lag_ns = -1,
-		                         .proxy_cpu_ratio = NAN };
-}
-
 void route_result_judge(const struct route_result *result, const struct factors *factors,
                         struct quality *quality)
 {

@@ -13,8 +13,6 @@ struct route_result {
 	double proxy_cpu_ratio;  /* of one CPU, while there was traffic */
 };
 
-void route_result_init(struct route_result *result);
-
 /* Mark the run as suspect if its network was not the requested one. */
 void route_result_judge(const struct route_result *result, const struct factors *factors,
                         struct quality *quality);

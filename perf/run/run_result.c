@@ -39,8 +39,11 @@ void run_result_init(struct run_result *result)
 		             .gone_on_median_ns = -1,
 		             .stuck = -1,
 		             .signals_lost = -1 },
+		.route = { .proxy_rtt_ns = -1,
+		           .rtt_measured_ns = -1,
+		           .proxy_lag_ns = -1,
+		           .proxy_cpu_ratio = NAN },
 	};
-	route_result_init(&result->route);
 	resources_init(&result->resources);
 	for (enum operation operation = 0; operation < OPERATIONS; operation++) {
 		for (enum operation_clock clock = 0; clock < OPERATION_CLOCKS; clock++)

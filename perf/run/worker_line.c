@@ -44,13 +44,15 @@ size_t worker_line_hosts(const struct worker_line *lines, size_t count)
 	return hosts;
 }
 
+static const struct fairness unknown = {
+	.jain_index = NAN, .operations_min = -1, .operations_max = -1, .longest_wait_ns = -1
+};
+
 /* (sum x)^2 / (n * sum x^2), of those of ${role}; and the least and the most of them. */
 static struct fairness of_role(const struct worker_line *lines, size_t count,
                                enum workload_role role)
 {
-	struct fairness fairness = { .jain_index = NAN,
-		                     .operations_min = -1,
-		                     .operations_max = -1 };
+	struct fairness fairness = unknown;
 	double sum = 0, squares = 0;
 	size_t workers = 0;
 	for (size_t i = 0; i < count; i++) {
@@ -72,9 +74,7 @@ static struct fairness of_role(const struct worker_line *lines, size_t count,
 
 void worker_line_fairness(const struct worker_line *lines, size_t count, struct fairness *fairness)
 {
-	*fairness = (struct fairness){
-		.jain_index = NAN, .operations_min = -1, .operations_max = -1, .longest_wait_ns = -1
-	};
+	*fairness = unknown;
 	for (enum workload_role role = 0; role < WORKLOAD_ROLES; role++) {
 		struct fairness own = of_role(lines, count, role);
 		if (role == ROLE_HOLDER || isnan(own.jain_index) ||
@@ -82,7 +82,6 @@ void worker_line_fairness(const struct worker_line *lines, size_t count, struct 
 			continue;
 		*fairness = own;
 	}
-	fairness->longest_wait_ns = -1;
 	for (size_t i = 0; i < count; i++) {
 		if (lines[i].longest_wait_ns <= fairness->longest_wait_ns)
 			continue;

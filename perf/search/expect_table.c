@@ -36,16 +36,10 @@ static bool is_worse(const char *a, bool undecided, const struct expect_verdict 
 		return b[0] != '\0' && a[0] == '\0';
 	if (decimal_read(b, &second) != 0)
 		return false;
-	switch (expectation->relation) {
-	case EXPECT_LE:
-	case EXPECT_LT:
+	if (expectation->relation == EXPECT_LE || expectation->relation == EXPECT_LT)
 		return first > second;
-	case EXPECT_GE:
-	case EXPECT_GT:
-		return first < second;
-	default:
-		return false;
-	}
+	return (expectation->relation == EXPECT_GE || expectation->relation == EXPECT_GT) &&
+	       first < second;
 }
 
 /* Whether a value up to ${ceiling} could break an ${expectation} that the lower bound meets. */
@@ -245,18 +239,6 @@ const char *expect_table_why_empty(const struct expect_verdict *verdict,
 	return quantile > 0 && quantile < 1 ? statistics_need(quantile, text) : "not measured";
 }
 
-/* The worst of ${count} verdicts on one expectation. */
-static const struct expect_verdict *find_worst(const struct expect_verdict *verdicts, size_t count)
-{
-	const struct expect_verdict *worst = &verdicts[0];
-	for (size_t i = 1; i < count; i++) {
-		if (verdicts[i].cell != NULL &&
-		    is_worse(verdicts[i].cell, verdicts[i].undecided, worst))
-			worst = &verdicts[i];
-	}
-	return worst;
-}
-
 bool expect_table_next(const struct expect_table *table, struct expect_group *group)
 {
 	const struct expect_verdict *end = table->verdicts + table->count;
@@ -264,15 +246,17 @@ bool expect_table_next(const struct expect_table *table, struct expect_group *gr
 	    group->verdicts == NULL ? table->verdicts : group->verdicts + group->count;
 	if (first == end)
 		return false;
-	*group = (struct expect_group){ .verdicts = first };
+	*group = (struct expect_group){ .verdicts = first, .worst = first };
 	for (const struct expect_verdict *verdict = first;
 	     verdict < end && verdict->expectation == first->expectation; verdict++) {
 		group->count++;
 		group->passed += verdict->passed;
 		group->failed += verdict->met < verdict->runs;
 		group->waived += verdict->waived > 0;
+		if (verdict->cell != NULL &&
+		    is_worse(verdict->cell, verdict->undecided, group->worst))
+			group->worst = verdict;
 	}
-	group->worst = find_worst(first, group->count);
 	return true;
 }
 

@@ -1,5 +1,4 @@
 /* html_charts.c: the charts of a report's page: inline SVG, with its words as text around it. */
-#include <errno.h>
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>

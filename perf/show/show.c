@@ -4,8 +4,6 @@
 #include <errno.h>
 #include <locale.h>
 #include <stdbool.h>
-#include <stdlib.h>
-#include <string.h>
 
 #include "perf/charts/chart.h"
 #include "perf/analysis/point_name.h"

@@ -1,7 +1,6 @@
 /* show_by.c: one metric as a table by one factor: a row for each point of the other factors. */
 #include <errno.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "monitor/base/sentence.h"
 #include "perf/results/lower_bounds.h"

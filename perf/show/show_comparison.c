@@ -3,7 +3,6 @@
 
 #include <limits.h>
 #include <math.h>
-#include <stdio.h>
 
 #include "perf/analysis/point_name.h"
 #include "perf/analysis/metrics.h"

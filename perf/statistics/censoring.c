@@ -10,11 +10,6 @@
 static const double leftover_share_max = 0.1;
 static const double leftover_age_max = 2;
 
-bool censoring_any(const struct censoring *censoring)
-{
-	return censoring->counted + censoring->omitted > 0;
-}
-
 void censoring_merge(struct censoring *censoring, const struct censoring *other)
 {
 	if (other->counted > 0) {
@@ -42,7 +37,7 @@ static double bucket_end_ns(const struct histogram *histogram, double rank)
 double censoring_ceiling_ns(const struct censoring *censoring, const struct histogram *histogram,
                             double quantile)
 {
-	if (!censoring_any(censoring))
+	if (!(censoring->counted + censoring->omitted > 0))
 		return 0;
 	if (histogram == NULL || histogram->count == 0)
 		return INFINITY;

@@ -18,8 +18,6 @@ struct censoring {
 	bool leftovers;     /* the counted ones are the oldest items of a closed loop at its end */
 };
 
-bool censoring_any(const struct censoring *censoring);
-
 /* Add those of another run. */
 void censoring_merge(struct censoring *censoring, const struct censoring *other);
 

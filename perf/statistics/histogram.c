@@ -1,7 +1,6 @@
 /* histogram.c: the arithmetic of log-linear buckets. */
 #include "histogram.h"
 
-#include <math.h>
 #include <string.h>
 
 #include "statistics.h"

@@ -87,9 +87,7 @@ int statistics_median_interval(const double *sorted, size_t count, double level,
 
 static int compare_places(const void *left, const void *right)
 {
-	const double *const *a = left;
-	const double *const *b = right;
-	return compare(*a, *b);
+	return compare(*(const double *const *)left, *(const double *const *)right);
 }
 
 /* The least of m values is multiplied by m, the next one by m - 1, and so on; none is less than the
