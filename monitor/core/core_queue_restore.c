@@ -219,11 +219,12 @@ static void name_timed_items(struct dmonitor_text *causes, const char *name,
 	RB_FOREACH (item, item_tree, items)
 		count += item->timed;
 	if (count > 0)
-		dmonitor_text_print(causes,
-		                    NEEDS_FORMAT_3
-		                    "%s (%zu); have them processed, or print and delete all items "
-		                    "in that state: dmonitor take %s%s --all\n",
-		                    name, kind, count, name, option);
+		dmonitor_text_print(
+		    causes,
+		    NEEDS_FORMAT_3
+		    "%s (%zu); have them processed, or print and delete them "
+		    "together with every other item in the same state: dmonitor take %s%s --all\n",
+		    name, kind, count, name, option);
 }
 
 void dmonitor_core_lower_format(struct dmonitor_core *core, struct dmonitor_text *causes)

@@ -4,16 +4,11 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
-#include <limits.h>
-#include <signal.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
-#include <sys/time.h>
-#include <sys/vfs.h>
 #include <unistd.h>
 
 #include "monitor/base/descriptors.h"
@@ -23,109 +18,6 @@
 #include "server_identity.h"
 
 /* ----- Opening ----- */
-
-/* File systems whose locks may not reach another mount. On the refused ones, SQLite's shared memory
- * is also separate on each machine. */
-static const struct file_system {
-	const char *name;
-	uint32_t magic;
-	bool refused;
-} file_systems[] = { { "NFS", 0x6969, true },
-	             { "SMB", 0x517b, true },
-	             { "SMB", 0xff534d42, true },
-	             { "SMB", 0xfe534d42, true },
-	             { "FUSE", 0x65735546, false },
-	             { "9p", 0x01021997, false },
-	             { "vboxsf", 0x786f4256, false },
-	             { "Lustre", 0x0bd00bd0, false },
-	             { NULL, 0, false } };
-
-static const struct file_system *file_system_of(int descriptor)
-{
-	const struct file_system *system = file_systems;
-	struct statfs status = { .f_type = 0 };
-
-	fstatfs(descriptor, &status);
-	while (system->name != NULL && system->magic != (uint32_t)status.f_type)
-		system++;
-	return system;
-}
-
-static void interrupt(int signal_number)
-{
-	(void)signal_number;
-}
-
-/* flock(2) has no timeout, and polling would delay the takeover. */
-static int lock_with_timeout(int descriptor)
-{
-	const struct itimerval repeating = { { .tv_usec = 100000 }, { .tv_usec = 100000 } };
-	const struct itimerval off = { .it_value.tv_usec = 0 };
-	struct sigaction action = { .sa_handler = interrupt };
-	int result;
-
-	sigaddset(&action.sa_mask, SIGALRM);
-	sigaction(SIGALRM, &action, NULL);
-	pthread_sigmask(SIG_UNBLOCK, &action.sa_mask, NULL);
-	setitimer(ITIMER_REAL, &repeating, NULL);
-	result = flock(descriptor, LOCK_EX);
-	setitimer(ITIMER_REAL, &off, NULL);
-	return result;
-}
-
-/* Whether a server has not yet noticed that its journal was deleted. It will rewrite the file. */
-static bool is_deleted_but_open(const char *path)
-{
-	struct flock query = { .l_type = F_WRLCK };
-	char name[PATH_MAX];
-	bool locked;
-	int shared;
-
-	snprintf(name, sizeof(name), "%s-shm", path);
-	if (access(path, F_OK) == 0 || (shared = open(name, O_RDONLY | O_CLOEXEC)) < 0)
-		return false;
-	locked = fcntl(shared, F_GETLK, &query) == 0 && query.l_type != F_UNLCK;
-	close(shared);
-	return locked;
-}
-
-/**
- * journal_lock(path, wait, descriptor, sentence):
- * Lock the file, and create it if necessary. *${descriptor} is -1 or the result of an earlier call,
- * and the caller closes it even after an error. With ${wait}, the call blocks for up to 0.1 s.
- * Errors   EBUSY   another process has the lock
- *          others  with a ${sentence}
- */
-static int journal_lock(const char *path, bool wait, int *descriptor, char *sentence)
-{
-	if (!wait && is_deleted_but_open(path))
-		return EBUSY;
-	for (;;) {
-		if (*descriptor < 0)
-			*descriptor = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-		if (*descriptor < 0)
-			return server_say(sentence, errno,
-			                  "cannot write journal %s: %s; its directory must exist, "
-			                  "and this user needs write access to both",
-			                  path, strerror(errno));
-		if (file_system_of(*descriptor)->refused)
-			return server_say(sentence, EINVAL,
-			                  "journal %s is on a network file system, where two "
-			                  "servers could write to it at once; use a local file",
-			                  path);
-		if ((wait ? lock_with_timeout(*descriptor)
-		          : flock(*descriptor, LOCK_EX | LOCK_NB)) != 0)
-			return errno == EINTR || errno == EWOULDBLOCK
-			           ? EBUSY
-			           : server_say(sentence, errno, "cannot lock journal %s: %s", path,
-			                        strerror(errno));
-		/* The previous holder may have replaced the file. */
-		if (descriptors_is_same_file(path, *descriptor))
-			return 0;
-		close(*descriptor);
-		*descriptor = -1;
-	}
-}
 
 /* Why the file may lack changes that clients have seen; NULL: it has all. */
 static const char *find_stale_reason(struct file *file, const struct recovery *recovery)
@@ -269,36 +161,15 @@ static void warn_of_storage(const struct file *file)
 		             file->path);
 }
 
-static void warn_of_weak_lock(const struct file *file)
-{
-	const char *system = file_system_of(file->lock)->name;
-
-	if (system != NULL)
-		server_print(
-		    LOG_WARNS,
-		    "warning: journal %s is on a %s file system, whose locks may "
-		    "not exclude a server on another mount or machine; make sure that no other "
-		    "server uses it, or use a local file system",
-		    file->path, system);
-}
-
 static int acquire(struct journal *journal, char *sentence)
 {
 	struct file *file = (struct file *)journal;
 	const bool waiting = file->lock >= 0;
 	const bool existed = access(file->path, F_OK) == 0;
 	const int result = journal_lock(file->path, waiting, &file->lock, sentence);
-	const char *system = file_system_of(file->lock)->name;
 
-	if ((result == 0 || result == EBUSY) && journal->wishes.standby && system != NULL)
-		return server_say(
-		    sentence, EINVAL,
-		    "--standby cannot use journal %s: on a %s file system, it could become "
-		    "active beside the running server; use a local file system, or an etcd "
-		    "journal for several machines",
-		    file->path, system);
-	if (result == 0)
-		warn_of_weak_lock(file);
+	if (!waiting && (result == 0 || result == EBUSY) && !journal_check_lock(file, sentence))
+		return EINVAL;
 	if (result == 0 && existed)
 		warn_of_storage(file);
 	if (result != EBUSY)
@@ -433,7 +304,7 @@ static int replace(struct journal *journal, const struct dmonitor_core *core, ch
 		                  file->path);
 	if (result != 0)
 		return result;
-	warn_of_weak_lock(file);
+	journal_check_lock(file, sentence);
 	result = peek(file, sentence);
 	if (result == 0 || result == ENOTSUP)
 		result = install(file, core, FOR_RESTORE, sentence);
@@ -451,19 +322,6 @@ static void reopen(struct file *file, int result, char *sentence)
 	_exit(1);
 }
 
-/* Where the lock is unreliable, a new log reveals that a second server has started. */
-static bool has_rival(const struct file *file)
-{
-	uint64_t generation = 0;
-	int log;
-	const int result = log_open(file->log.path, &log, &generation);
-
-	if (log >= 0)
-		close(log);
-	return result == 0 && file->log.generation - generation > UINT32_MAX &&
-	       file_system_of(file->lock)->name != NULL;
-}
-
 /* Only the server's memory still has the whole state. Exiting would lose it, and a restarted server
  * or a standby would serve whatever file is there now. */
 static void rewrite(struct file *file, struct dmonitor_core *core, const char *damage)
@@ -471,7 +329,7 @@ static void rewrite(struct file *file, struct dmonitor_core *core, const char *d
 	char sentence[SERVER_SENTENCE_BYTES];
 	int other = -1, result = 0;
 
-	if (has_rival(file)) {
+	if (journal_has_rival(file)) {
 		fprintf(stderr,
 		        "monitor_server: another server has opened journal %s through a different "
 		        "mount; exiting\n",
@@ -506,7 +364,7 @@ static void leave_reader(struct file *file, struct dmonitor_core *core)
 	if (install(file, core, FOR_READER, sentence) == 0) {
 		commit_close(file, false);
 		truncate_if_deleted(wal);
-		file->space.reader_ns = 0;
+		file->space.move_ns = 0;
 		reopen(file, 0, sentence);
 	} else {
 		server_print(LOG_WARNS,

@@ -9,10 +9,11 @@
 /* The disk space at the last fold. Start with all members zero. */
 struct space {
 	int64_t quota_bytes, share_bytes;
-	int64_t stored_bytes;   /* of the core's items and variables */
-	int64_t admitted_bytes; /* since then */
+	int64_t item_bytes, variable_bytes; /* as the core counts them */
+	int64_t admitted_bytes;             /* since then */
 	bool wal_is_too_large, copy_fits;
-	int64_t warning_ns, vacuum_ns, reader_ns; /* the earliest times of the next attempts */
+	int64_t refusal_ns, reader_ns; /* the earliest times of the next warnings */
+	int64_t vacuum_ns, move_ns;    /* and of the next attempts */
 };
 
 struct file {
@@ -30,6 +31,21 @@ struct file {
 	bool stale; /* the file is marked as old until a commit has terminated its sessions */
 	char path[];
 };
+
+/**
+ * journal_lock(path, wait, descriptor, sentence):
+ * Lock the file, and create it if necessary. *${descriptor} is -1 or the result of an earlier call,
+ * and the caller closes it even after an error. With ${wait}, the call blocks for up to 0.1 s.
+ * Errors   EBUSY   another process has the lock
+ *          others  with a ${sentence}
+ */
+int journal_lock(const char *path, bool wait, int *descriptor, char *sentence);
+
+/* If the lock is unreliable, print a warning, or refuse a standby: false, with a ${sentence}. */
+bool journal_check_lock(const struct file *file, char *sentence);
+
+/* Whether a new log reveals that a second server has started despite such a lock. */
+bool journal_has_rival(const struct file *file);
 
 /* Create the log, mark the file as having one, and prepare for commit_write(). */
 int commit_open(struct file *file, char *sentence);

@@ -97,18 +97,19 @@ void space_fit(struct file *file, const struct dmonitor_core *core, bool full)
 	struct space *space = &file->space;
 	struct usage usage = measure(file);
 	struct dmonitor_totals totals;
-	int64_t items = 0;
+	const int64_t *items = totals.items.counts;
 
 	shrink(file, &usage);
 	dmonitor_core_totals(core, &totals);
-	for (int state = 0; state < DMONITOR_ITEM_STATES; state++)
-		items += totals.items.counts[state];
-	health->size_bytes = usage.used + items * ROW_BYTES;
+	health->size_bytes =
+	    usage.used + ROW_BYTES * (items[DMONITOR_ITEM_BLOCKED] + items[DMONITOR_ITEM_READY] +
+	                              items[DMONITOR_ITEM_DELAYED]);
 	space->quota_bytes = MIN((usage.main + usage.available) / 5 * 2,
 	                         MIN(usage.available, usage.max_file) / 3 * 2) +
 	                     1;
 	health->quota_bytes = space->quota_bytes < INT64_MAX / 32 ? space->quota_bytes : 0;
-	space->stored_bytes = totals.items.bytes + totals.variable_bytes;
+	space->item_bytes = totals.items.bytes;
+	space->variable_bytes = totals.variable_bytes;
 	space->admitted_bytes = 0;
 
 	const int64_t spare =
@@ -133,13 +134,14 @@ bool space_is_held_by_reader(struct file *file)
 {
 	struct space *space = &file->space;
 	const bool too_large = space->wal_is_too_large;
+	int64_t *due_ns = space->copy_fits ? &space->move_ns : &space->reader_ns;
 
 	space->wal_is_too_large = false;
-	if (!too_large || !is_due(&space->reader_ns))
+	if (!too_large || !is_due(due_ns))
 		return false;
 	if (space_checkpoint(file, DATABASE_TIMEOUT_MS) ||
 	    sqlite3_errcode(file->database.sql) != SQLITE_OK) {
-		space->reader_ns = 0;
+		*due_ns = 0;
 		return false;
 	}
 	server_print(LOG_WARNS,
@@ -165,9 +167,10 @@ int space_admit(struct journal *journal, const struct dmonitor_core *core,
 	     change = change->next)
 		cost_bytes += (int64_t)(change->size_bytes + MIN(change->size_bytes, PAGE_BYTES)) +
 		              (int64_t)2 * ROW_BYTES;
-	/* Semaphores, barriers and read-write locks keep their state in small variables. */
-	if (request->action != DMONITOR_ACTION_PUT && cost_bytes <= OBJECT_BYTES)
-		room_bytes += space->quota_bytes / 8;
+	/* Semaphores, barriers and read-write locks keep their state in small variables, which
+	 * items must not displace. */
+	if (request->action != DMONITOR_ACTION_PUT && cost_bytes <= PAGE_BYTES)
+		room_bytes = space->quota_bytes / 8 + MAX(room_bytes, -space->variable_bytes);
 	if (space->admitted_bytes > 0 &&
 	    space->admitted_bytes + cost_bytes > MIN(room_bytes, space->share_bytes))
 		return EAGAIN;
@@ -176,10 +179,10 @@ int space_admit(struct journal *journal, const struct dmonitor_core *core,
 		return 0;
 	}
 	dmonitor_core_totals(core, &totals);
-	if (space->quota_bytes == 0 ||
-	    totals.items.bytes + totals.variable_bytes != space->stored_bytes)
+	if (space->quota_bytes == 0 || totals.items.bytes != space->item_bytes ||
+	    totals.variable_bytes != space->variable_bytes)
 		return EAGAIN;
-	if (is_due(&space->warning_ns))
+	if (is_due(&space->refusal_ns))
 		server_print(
 		    LOG_WARNS,
 		    "warning: journal %s uses %.1f of the %.1f MB that its volume "

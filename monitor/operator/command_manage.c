@@ -29,7 +29,7 @@ static int retry(struct queue_client *client)
 	if (error == 0 && id != NULL && count == 0)
 		return report(EXIT_NO,
 		              "%s has no failed item %s; 'dmonitor take %s --failed --peek' "
-		              "lists the IDs",
+		              "lists the IDs; for a delayed item, add --delayed",
 		              name, id, name);
 	if (error == 0 || count > 0)
 		printf("Made %zu failed item%s of %s ready\n", count, sentence_s(count), name);

@@ -61,7 +61,7 @@ static void warn_of_unused_lines(const struct server_keys *keys)
 		             unused->has_key    ? "a curve+tcp://"
 		             : unused->has_cert ? "a tls+tcp://"
 		                                : "an ipc://");
-	if (keys->list.server[0] != '\0' && keys->list.clients == NULL)
+	if (keys->path != NULL && keys->list.server[0] != '\0' && keys->list.clients == NULL)
 		server_print(LOG_WARNS,
 		             "warning: %s is a client's key file and authorises no client; "
 		             "specify the server's",

@@ -115,7 +115,7 @@ static const struct metric {
 	  "1 if the disk or etcd's database is full" },
 	{ "journal_size_bytes", GAUGE, AT(journal_bytes), NULL,
 	  "Space in use in etcd's database, or in the journal file, counting 320 extra bytes per "
-	  "item" },
+	  "waiting item" },
 	{ "journal_quota_bytes", GAUGE, AT(journal_quota_bytes), NULL,
 	  "Quota of etcd's database, or the size at which a journal file refuses puts" },
 	{ "journal_compaction_failing", GAUGE, AT(compaction_fails), NULL,

@@ -133,7 +133,7 @@ static void admit(struct server *server, struct dmonitor_arrival *arrival)
 	}
 	if (result != 0)
 		request->shortage =
-		    "The server is out of disk space for its journal; enlarge its volume";
+		    "The server's journal has reached its quota of disk space; enlarge its volume";
 	else if (!headroom_admits(server->core, request->changes))
 		request->shortage =
 		    "The server is out of memory; close idle consumers, or raise its memory limit";

@@ -309,7 +309,7 @@ def test_a_limit_on_file_sizes_is_respected_and_named(programs):
         site.use("m", v=os.urandom(100000))
     Path("value").write_bytes(bytes(1040000))
     output = programs.run("/bin/sh", "-c", f"exec '{BUILD}/dmonitor' --server {site.tcp} set large v <value", status=1)
-    assert "out of disk space" in output, output
+    assert "quota of disk space" in output, output
     site.stop()
 
 

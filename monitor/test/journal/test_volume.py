@@ -125,7 +125,7 @@ def put_until_refused(queue, size):
         try:
             queue.put_many(batch, timeout=20)
         except dmonitor.Error as error:
-            assert error.errno == errno.ENOSPC and "out of disk space" in str(error), error
+            assert error.errno == errno.ENOSPC and "quota of disk space" in str(error), error
             assert "enlarge its volume" in str(error) and "--max-queue-bytes" not in str(error), error
             return items + batch[:error.added]
         items += batch
@@ -172,6 +172,8 @@ def test_every_item_of_a_full_volume_can_be_reserved_and_fail_at_once(programs):
         site.cli("evict", "worker")
     site.restart()
     assert str(count) in site.cli("retry", "q")
+    until(lambda: site.usage() > 9 / 8, "the deliveries count")
+    site.use("semaphore", counter=b"1")
     with site.queue() as queue:
         take(queue, count)
     assert "cannot write" not in programs.log()
@@ -231,7 +233,9 @@ def test_without_reliable_locks_only_one_server_stays_active(programs):
     programs.environment.update(programs.shim(FUSE_SHIM))
     with site.logs("is on a FUSE file system"):
         first = site.start().active
-    site.refuses("--standby cannot use journal journal: on a FUSE file system", "--standby")
+    site.refuses("--standby is refused", "--standby")
+    underlying = shutil.which("env"), "-u", "LD_PRELOAD", BUILD + "/monitor_server", "--bind", site.tcp + "3"
+    assert "also used through FUSE" in programs.run(*underlying, "--journal", "journal", "--standby", status=1)
     site.use("m", v=b"kept")
     site.await_fold()
     first.send_signal(signal.SIGSTOP)
