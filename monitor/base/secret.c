@@ -49,9 +49,10 @@ static size_t credentials_bytes(const char *text, const char *at)
 		return userinfo_bytes(at, at - text >= 6 && strncmp(at - 6, "ipc:", 4) == 0);
 	while (name < at && name > text && strchr("?&= ", name[-1]) == NULL)
 		name--;
-	/* The key= of a TLS endpoint is a path, also if the scheme is mistyped. */
+	/* The key= of a TLS endpoint is a path, also if the scheme is mistyped or is ipc. */
 	if (at - name == 4 && strncmp(name, "key=", 4) == 0 &&
 	    (memmem(text, (size_t)(name - text), "tls+tcp://", 10) != NULL ||
+	     memmem(text, (size_t)(name - text), "ipc://", 6) != NULL ||
 	     strstr(text, "cert=") != NULL))
 		return 0;
 	const bool secret =

@@ -51,6 +51,8 @@ void dmonitor_link_sleep_promptly(struct dmonitor_link *link, bool promptly);
 bool dmonitor_link_is_open(const struct dmonitor_link *link);
 /* Whether its socket is waiting for TCP's handshake. False if libzmq owns the socket. */
 bool dmonitor_link_is_connecting(const struct dmonitor_link *link);
+/* See dmonitor_tls_has_answered(); false without TLS. */
+bool dmonitor_link_has_answered(const struct dmonitor_link *link);
 /* Whether the peer or the network has ended the connection. */
 bool dmonitor_link_has_ended(struct dmonitor_link *link);
 /* Get the addresses of the open ${link} for HELLO. */

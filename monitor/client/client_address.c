@@ -229,11 +229,12 @@ bool dmonitor_address_begin_tls(struct dmonitor_address *address, struct dmonito
 {
 	if (address->tls == NULL)
 		return true;
-	*tls = dmonitor_tls_open(address->tls, address->endpoint.host);
+	*tls = dmonitor_tls_open(address->tls, address->endpoint.host, address->has_served);
 	return *tls != NULL;
 }
 
-/* Anyone can present a bad certificate, so an open session keeps trying until its lease expires. */
+/* Anyone can present a bad certificate, so an open session keeps trying until its lease expires.
+ * It also does so while its own files are unfit, because a renewal may be under way. */
 void dmonitor_address_blame_tls(struct dmonitor_address *address, struct dmonitor_tls *tls,
                                 int error, const char *fault)
 {
@@ -241,9 +242,12 @@ void dmonitor_address_blame_tls(struct dmonitor_address *address, struct dmonito
 		dmonitor_address_note_limit(address, LIMIT_REPORTED);
 	if (error == ENOTCONN || error == ENOMEM || error == EUSERS)
 		return;
-	bool retries = error == EPROTONOSUPPORT && address->has_served;
+	const bool rejected = error == EKEYREJECTED;
+	bool retries =
+	    address->has_served &&
+	    (rejected ? dmonitor_tls_context_is_stale(address->tls) : error == EPROTONOSUPPORT);
 
-	if (error == EKEYREJECTED && dmonitor_tls_report(tls, false) && !address->tls_retried)
+	if (rejected && dmonitor_tls_report(tls, false) && !retries && !address->tls_retried)
 		retries = address->tls_retried = true;
 	snprintf(address->tls_fault, sizeof(address->tls_fault), "%s", fault);
 	dmonitor_address_blame(address, retries ? EPROTO : error);

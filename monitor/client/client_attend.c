@@ -182,6 +182,9 @@ void dmonitor_attend(dmonitor_session *session)
 	if (conversation->first_redial && session->link != NULL &&
 	    !dmonitor_link_is_connecting(session->link))
 		dmonitor_conversation_link_connected(conversation);
+	if (conversation->hello_sent_ns == 0 && session->link != NULL &&
+	    dmonitor_link_has_answered(session->link))
+		dmonitor_conversation_link_answered(conversation);
 	if (dmonitor_conversation_wants_link(conversation, now_ns))
 		change_link(session, now_ns);
 	attend_spare(session, now_ns);

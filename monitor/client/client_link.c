@@ -267,6 +267,11 @@ bool dmonitor_link_is_connecting(const struct dmonitor_link *link)
 	       errno == ENOTCONN;
 }
 
+bool dmonitor_link_has_answered(const struct dmonitor_link *link)
+{
+	return link->answered;
+}
+
 bool dmonitor_link_has_ended(struct dmonitor_link *link)
 {
 	return link->way->has_ended(link);

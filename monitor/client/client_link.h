@@ -50,6 +50,7 @@ struct dmonitor_link {
 	/* If set, each reply is appended here instead of being decoded: for each frame, its size as
 	 * a size_t and then its bytes. */
 	struct dmonitor_bytes *raw;
+	bool answered; /* see dmonitor_tls_has_answered() */
 };
 
 /* Decode a received message with ${count} ${values}: 0, EPROTO, ENOMEM, or EINPROGRESS if it is a

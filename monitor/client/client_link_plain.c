@@ -260,6 +260,7 @@ static void decrypt(struct plain *plain, const unsigned char *records, size_t si
 	char fault[KEY_FAULT_BYTES];
 	const int result = dmonitor_tls_decrypt(plain->tls, records, size_bytes, &plain->in, fault);
 
+	plain->link.answered = dmonitor_tls_has_answered(plain->tls);
 	if (result == 0)
 		return;
 	dmonitor_tls_send(plain->tls, plain->dial.socket.fd, NULL, 0); /* the alert */

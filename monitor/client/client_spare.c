@@ -3,7 +3,7 @@
 
 #include <errno.h>
 
-/* How long a slow attempt continues: longer than any handshake that a server allows. */
+/* How long a slow attempt continues. */
 #define SLOW_NS (4 * DMONITOR_NS_PER_S)
 
 /* Advance *${link} and discard its replies. Returns whether it still exists. */

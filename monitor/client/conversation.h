@@ -142,6 +142,9 @@ void dmonitor_conversation_link_opened(struct dmonitor_conversation *conversatio
 /* The first redial is not waiting for TCP's handshake, so it gets the usual time limit. */
 void dmonitor_conversation_link_connected(struct dmonitor_conversation *conversation);
 
+/* Allow more time for a TLS handshake that is nearly done: repeating it would add load. */
+void dmonitor_conversation_link_answered(struct dmonitor_conversation *conversation);
+
 /* Such another one takes the place of the first, which is kept until the server has welcomed us,
  * and was good as far as anybody knows; or has ended meanwhile after all. */
 void dmonitor_conversation_link_moved(struct dmonitor_conversation *conversation, int64_t now_ns);

@@ -105,6 +105,12 @@ void dmonitor_conversation_link_connected(struct dmonitor_conversation *conversa
 	conversation->turn_ns = conversation->opened_ns + dialling_ns(conversation);
 }
 
+void dmonitor_conversation_link_answered(struct dmonitor_conversation *conversation)
+{
+	if (conversation->linked == DMONITOR_GREETING && dialling_ns(conversation) != INT64_MAX)
+		conversation->turn_ns = conversation->opened_ns + 3 * dialling_ns(conversation);
+}
+
 void dmonitor_conversation_set_endpoints(struct dmonitor_conversation *conversation, unsigned count,
                                          int64_t now_ns)
 {

@@ -145,6 +145,10 @@ static void warn_of_tls_files(const struct dmonitor_tls_context *tls)
 		    LOG_WARNS,
 		    "warning: the certificate %s %s (or an authority), so clients cannot connect",
 		    dmonitor_tls_context_path(tls, TLS_CERT), untimely);
+	if (dmonitor_tls_context_warning(tls) != NULL)
+		server_print(LOG_WARNS, "warning: cert=%s: %s",
+		             dmonitor_tls_context_path(tls, TLS_CERT),
+		             dmonitor_tls_context_warning(tls));
 	if (stat(key, &status) == 0 && (status.st_mode & S_IRWXO) != 0)
 		server_print(LOG_WARNS,
 		             "warning: the private key %s is accessible to all users; "
@@ -162,7 +166,9 @@ static void reload(struct server_keys *keys, struct dmonitor_transport *transpor
 		if (keys->tls[i] == NULL)
 			continue;
 		if (!dmonitor_tls_context_reload(keys->tls[i], fault)) {
-			fprintf(stderr, "monitor_server: %s; keeping the previous certificates\n",
+			fprintf(stderr,
+			        "monitor_server: %s; keeping the previous certificates, key and "
+			        "ca= (with its CRLs)\n",
 			        fault);
 			continue;
 		}
@@ -270,6 +276,10 @@ static int open_default_keys(struct server_keys *keys, struct dmonitor_transport
 		return 0;
 	const int result = dmonitor_keys_read_list(path, false, &keys->list, fault);
 
+	if (result != 0 && !keys->has_tls && !keys->has_ipc) {
+		server_print(LOG_WARNS, "warning: ignoring DMONITOR_KEYS: %s", fault);
+		return 0;
+	}
 	if (result != 0) {
 		fprintf(stderr, "monitor_server: DMONITOR_KEYS: %s\n", fault);
 	} else if (keys->list.server[0] == '\0' || keys->list.clients != NULL) {
@@ -277,11 +287,12 @@ static int open_default_keys(struct server_keys *keys, struct dmonitor_transport
 		keys->guards_ipc = keys->has_ipc;
 		dmonitor_transport_set_keys(transport, &keys->list);
 	} else if (keys->has_tls) {
-		server_print(
-		    LOG_WARNS,
-		    "warning: DMONITOR_KEYS names a client's key file, %s, so every trusted "
-		    "certificate gets use=* and see=*; specify the server's with keys=",
-		    path);
+		fprintf(stderr,
+		        "monitor_server: DMONITOR_KEYS names a client's key file, %s; specify the "
+		        "server's with keys=, or unset the variable to admit every trusted "
+		        "certificate\n",
+		        path);
+		return EINVAL;
 	}
 	return result;
 }

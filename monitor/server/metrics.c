@@ -108,7 +108,7 @@ static const struct metric {
 	{ "max_queue_bytes", GAUGE, AT(limits.queue_bytes), NULL,
 	  "Limit set by --max-queue-bytes" },
 	{ "certificate_expiry_timestamp_seconds", GAUGE, AT(certificate_expiry_s), NULL,
-	  "Unix time at which the first loaded TLS certificate or its authority expires" },
+	  "Earliest expiry of the loaded TLS certificates and their authorities, in Unix time" },
 	{ "journal_available", GAUGE, AT(journal_available), NULL,
 	  "1 if the journal is reachable and has space" },
 	{ "journal_full", GAUGE, AT(journal_full), NULL,

@@ -81,13 +81,16 @@ static bool begin(struct dmonitor_tls *tls)
 	return true;
 }
 
-struct dmonitor_tls *dmonitor_tls_open(struct dmonitor_tls_context *context, const char *host)
+struct dmonitor_tls *dmonitor_tls_open(struct dmonitor_tls_context *context, const char *host,
+                                       bool reconnects)
 {
 	struct dmonitor_tls *tls = calloc(1, sizeof(*tls));
 	bool begun = false;
 
 	if (tls != NULL && dmonitor_openssl_enter()) {
-		*tls = (struct dmonitor_tls){ .context = context, .host = host };
+		*tls = (struct dmonitor_tls){ .context = context,
+			                      .host = host,
+			                      .old_ticket = reconnects };
 		begun = begin(tls);
 		openssl.ERR_clear_error();
 		dmonitor_openssl_leave();
@@ -115,6 +118,11 @@ void dmonitor_tls_close(struct dmonitor_tls **tls)
 bool dmonitor_tls_is_established(const struct dmonitor_tls *tls)
 {
 	return tls->established;
+}
+
+bool dmonitor_tls_has_answered(const struct dmonitor_tls *tls)
+{
+	return tls->answered;
 }
 
 /* ----- Failures ----- */
@@ -173,8 +181,9 @@ static int explain(const struct dmonitor_tls *tls, char fault[KEY_FAULT_BYTES])
 	else if (reason == SSL_R_PEER_DID_NOT_RETURN_A_CERTIFICATE)
 		snprintf(fault, KEY_FAULT_BYTES, "the client sent no certificate");
 	else
-		snprintf(fault, KEY_FAULT_BYTES, "TLS 1.3 with the %s failed: %s", peer,
-		         dmonitor_openssl_reason());
+		snprintf(fault, KEY_FAULT_BYTES, "TLS 1.3 with the %s failed: %s%s", peer,
+		         dmonitor_openssl_reason(),
+		         tls->established ? "" : TLS_SEE_POLICY " on both sides");
 	return tls->established ? EPROTO : EPROTONOSUPPORT;
 }
 
@@ -241,6 +250,7 @@ int dmonitor_tls_decrypt(struct dmonitor_tls *tls, const unsigned char *bytes, s
 		tls->input_bytes = size_bytes;
 		tls->starved = false;
 		result = read_records(tls, plain, fault);
+		tls->answered |= result == 0 && dmonitor_bytes_size(&tls->sealed) > 0;
 		tls->input_bytes = 0;
 		if (result != 0)
 			openssl.ERR_clear_error();

@@ -31,6 +31,9 @@ void dmonitor_tls_context_close(struct dmonitor_tls_context **context);
  * for each connection. */
 bool dmonitor_tls_context_reload(struct dmonitor_tls_context *context, char fault[KEY_FAULT_BYTES]);
 
+/* Whether the files were unfit when last read, so that previous ones are in use. */
+bool dmonitor_tls_context_is_stale(const struct dmonitor_tls_context *context);
+
 /* A path from the query; NULL if keys= is absent. */
 const char *dmonitor_tls_context_path(const struct dmonitor_tls_context *context,
                                       enum tls_file file);
@@ -40,6 +43,9 @@ const char *dmonitor_tls_context_untimely(const struct dmonitor_tls_context *con
 
 /* The Unix time at which they expire. */
 int64_t dmonitor_tls_context_expiry_s(const struct dmonitor_tls_context *context);
+
+/* Another reason for clients to reject a server's certificate, or NULL. */
+const char *dmonitor_tls_context_warning(const struct dmonitor_tls_context *context);
 
 /* Whether libcurl's ${ssl_version} names the library that this module has loaded. */
 bool dmonitor_tls_is_library(const char *ssl_version);
@@ -58,9 +64,11 @@ bool dmonitor_tls_context_report(struct dmonitor_tls_context *context, const voi
 
 struct dmonitor_tls;
 
-/* A client passes the ${host} that the server's certificate must name, and a server NULL. The
- * context must outlive the connection. Returns NULL if out of memory. */
-struct dmonitor_tls *dmonitor_tls_open(struct dmonitor_tls_context *context, const char *host);
+/* A client passes the ${host} that the server's certificate must name, and a server NULL. A
+ * client that ${reconnects} may resume with its previous certificate. The context must outlive the
+ * connection. Returns NULL if out of memory. */
+struct dmonitor_tls *dmonitor_tls_open(struct dmonitor_tls_context *context, const char *host,
+                                       bool reconnects);
 void dmonitor_tls_close(struct dmonitor_tls **tls);
 
 /* As dmonitor_tls_context_report(). An accepted client also keeps the session ticket. */
@@ -72,6 +80,9 @@ bool dmonitor_tls_report(struct dmonitor_tls *tls, bool accepted);
 /* Whether the handshake has succeeded on this side. In TLS 1.3, the server may still reject the
  * client's certificate. */
 bool dmonitor_tls_is_established(const struct dmonitor_tls *tls);
+
+/* Whether this side has answered the peer's hello, which is the costly part of a handshake. */
+bool dmonitor_tls_has_answered(const struct dmonitor_tls *tls);
 
 /* The number of received bytes that belong to an incomplete record. */
 size_t dmonitor_tls_pending(const struct dmonitor_tls *tls);

@@ -81,6 +81,7 @@ static char *reachable_directory(void)
 static void destroy(struct dmonitor_tls_context *context)
 {
 	DL_DELETE(contexts, context);
+	openssl.SSL_CTX_free(context->cache);
 	openssl.SSL_CTX_free(context->files.loaded);
 	openssl.SSL_CTX_free(context->accepted);
 	openssl.SSL_SESSION_free(context->ticket);
@@ -198,6 +199,11 @@ bool dmonitor_tls_context_reload(struct dmonitor_tls_context *context, char faul
 	return loaded;
 }
 
+bool dmonitor_tls_context_is_stale(const struct dmonitor_tls_context *context)
+{
+	return context->retry_ns != INT64_MAX;
+}
+
 const char *dmonitor_tls_context_path(const struct dmonitor_tls_context *context,
                                       enum tls_file file)
 {
@@ -244,7 +250,9 @@ static void offer_ticket(struct dmonitor_tls *tls)
 {
 	struct dmonitor_tls_context *context = tls->context;
 
-	if (context->ticket == NULL || strcmp(context->ticket_host, tls->host) != 0 ||
+	tls->old_ticket &= context->ticket_is_old;
+	if (context->ticket == NULL || tls->old_ticket != context->ticket_is_old ||
+	    strcmp(context->ticket_host, tls->host) != 0 ||
 	    dmonitor_clock_wall_ns() / DMONITOR_NS_PER_S >= context->ticket_until_s)
 		return;
 	SSL_SESSION *copy = openssl.SSL_SESSION_dup(context->ticket);
@@ -263,7 +271,11 @@ bool dmonitor_tls_create_ssl(struct dmonitor_tls *tls)
 
 	pthread_mutex_lock(&lock);
 	SSL_CTX *version = tls->host == NULL ? context->files.loaded : choose_version(context);
-	bool created = (tls->ssl = openssl.SSL_new(version)) != NULL;
+
+	if (tls->host == NULL && context->cache == NULL && openssl.SSL_CTX_up_ref(version))
+		context->cache = version;
+	tls->ssl = openssl.SSL_new(context->cache != NULL ? context->cache : version);
+	bool created = tls->ssl != NULL && openssl.SSL_set_SSL_CTX(tls->ssl, version) != NULL;
 
 	if (created && tls->host != NULL) {
 		created = expect_host(openssl.SSL_get0_param(tls->ssl), tls->ssl, tls->host) &&
@@ -337,8 +349,11 @@ bool dmonitor_tls_report(struct dmonitor_tls *tls, bool accepted)
 	if (!enter())
 		return false;
 	const SSL_CTX *version = openssl.SSL_get_SSL_CTX(tls->ssl);
+	/* Such a handshake says nothing about the current certificate. */
+	const bool old = tls->old_ticket && openssl.SSL_session_reused(tls->ssl);
 
-	if (tls->host != NULL && version == context->files.loaded) {
+	if (tls->host != NULL && version == context->files.loaded && !(old && accepted)) {
+		context->ticket_is_old = false;
 		openssl.SSL_SESSION_free(context->ticket);
 		context->ticket =
 		    accepted ? openssl.SSL_SESSION_dup(openssl.SSL_get_session(tls->ssl)) : NULL;
@@ -349,5 +364,5 @@ bool dmonitor_tls_report(struct dmonitor_tls *tls, bool accepted)
 		snprintf(context->ticket_host, sizeof(context->ticket_host), "%s", tls->host);
 	}
 	leave();
-	return dmonitor_tls_context_report(context, version, accepted);
+	return old || dmonitor_tls_context_report(context, version, accepted);
 }

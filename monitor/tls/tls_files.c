@@ -54,16 +54,30 @@ static void order_groups(struct tls_files *files)
 	files->group_count = 0;
 }
 
-/* An authority needs no revocation list, and a list applies whatever its dates are. */
-static int excuse_crl(int valid, X509_STORE_CTX *check)
+/* Whether any CRL in ca= lists ${certificate} or one of up to ${depth} authorities above it, since
+ * a chain ends at the first trusted one. ca= is trusted, so a CRL needs no verification. */
+static bool is_revoked(X509_STORE_CTX *check, X509 *certificate, int depth)
 {
-	const int error = openssl.X509_STORE_CTX_get_error(check);
+	OPENSSL_STACK *lists = (OPENSSL_STACK *)openssl.X509_STORE_CTX_get1_crls(
+	    check, openssl.X509_get_issuer_name(certificate));
+	X509 *issuer = NULL;
+	bool revoked = false;
 
-	if (error != X509_V_ERR_UNABLE_TO_GET_CRL && error != X509_V_ERR_CRL_HAS_EXPIRED &&
-	    error != X509_V_ERR_CRL_NOT_YET_VALID)
+	for (X509_CRL *list; (list = openssl.OPENSSL_sk_pop(lists)); openssl.X509_CRL_free(list))
+		revoked |= openssl.X509_CRL_get0_by_cert(list, NULL, certificate) == 1;
+	openssl.OPENSSL_sk_free(lists);
+	if (depth > 0 && openssl.X509_STORE_CTX_get1_issuer(&issuer, check, certificate) == 1)
+		revoked |= issuer != certificate && is_revoked(check, issuer, depth - 1);
+	openssl.X509_free(issuer);
+	return revoked;
+}
+
+static int check_revocation(int valid, X509_STORE_CTX *check)
+{
+	if (!valid || !is_revoked(check, openssl.X509_STORE_CTX_get_current_cert(check), 8))
 		return valid;
-	openssl.X509_STORE_CTX_set_error(check, X509_V_OK);
-	return 1;
+	openssl.X509_STORE_CTX_set_error(check, X509_V_ERR_CERT_REVOKED);
+	return 0;
 }
 
 /* OpenSSL would otherwise ask for the passphrase on the terminal. */
@@ -75,22 +89,28 @@ static int refuse_passphrase(char *passphrase, int room_bytes, int writing, void
 	return -1;
 }
 
-/* Whether the system's policy leaves enough for a ClientHello. */
+/* Whether the system's policy leaves enough for a ClientHello. Either collects the groups in
+ * ${files} or, if that is NULL, also tries to answer with the loaded certificate. */
 static bool can_greet(SSL_CTX *loaded, struct tls_files *files)
 {
-	SSL *ssl = openssl.SSL_new(loaded);
+	SSL *client = openssl.SSL_new(loaded), *server = openssl.SSL_new(loaded);
+	BIO *near, *far;
+	bool works =
+	    client != NULL && server != NULL && openssl.BIO_new_bio_pair(&near, 0, &far, 0);
 
-	if (ssl == NULL)
-		return false;
-	openssl.SSL_set0_security_ex_data(ssl, files);
-	openssl.SSL_set_bio(ssl, openssl.BIO_new(openssl.BIO_s_mem()),
-	                    openssl.BIO_new(openssl.BIO_s_mem()));
-	const bool greeted =
-	    openssl.SSL_get_error(ssl, openssl.SSL_connect(ssl)) == SSL_ERROR_WANT_READ;
-
-	openssl.SSL_free(ssl);
-	order_groups(files);
-	return greeted;
+	if (works) {
+		openssl.ERR_clear_error();
+		openssl.SSL_set0_security_ex_data(client, files);
+		openssl.SSL_set_bio(client, near, near);
+		openssl.SSL_set_bio(server, far, far);
+		works = openssl.SSL_get_error(client, openssl.SSL_connect(client)) ==
+		            SSL_ERROR_WANT_READ &&
+		        (files != NULL || openssl.SSL_get_error(
+		                              server, openssl.SSL_accept(server)) != SSL_ERROR_SSL);
+	}
+	openssl.SSL_free(client);
+	openssl.SSL_free(server);
+	return works;
 }
 
 static bool configure(SSL_CTX *loaded, enum tls_role role, struct tls_files *files)
@@ -102,9 +122,8 @@ static bool configure(SSL_CTX *loaded, enum tls_role role, struct tls_files *fil
 	openssl.SSL_CTX_ctrl(loaded, SSL_CTRL_MODE,
 	                     SSL_MODE_RELEASE_BUFFERS | SSL_MODE_NO_AUTO_CHAIN, NULL);
 	/* An intermediate authority in ca= is trusted without its root. */
-	openssl.X509_STORE_set_flags(store, X509_V_FLAG_PARTIAL_CHAIN | X509_V_FLAG_CRL_CHECK |
-	                                        X509_V_FLAG_CRL_CHECK_ALL);
-	openssl.X509_STORE_set_verify_cb(store, excuse_crl);
+	openssl.X509_STORE_set_flags(store, X509_V_FLAG_PARTIAL_CHAIN);
+	openssl.X509_STORE_set_verify_cb(store, check_revocation);
 	openssl.SSL_CTX_set_timeout(loaded, TICKET_LIFETIME_S);
 	if (system_policy == NULL)
 		system_policy = openssl.SSL_CTX_get_security_callback(loaded);
@@ -154,8 +173,9 @@ static const char *load_file(SSL_CTX *loaded, enum tls_file file, const char *pa
 		return result == ERR_LIB_X509 || result == ERR_LIB_SSL
 		           ? "the key does not match the certificate in cert="
 		           : "it has no private key in PEM format";
-	return result == ERR_LIB_SSL ? dmonitor_openssl_reason()
-	                             : "it has no certificate in PEM format, or a damaged one";
+	return result == ERR_LIB_SSL
+	           ? "its key or signature is too weak or unsupported" TLS_SEE_POLICY
+	           : "it has no certificate in PEM format, or a damaged one";
 }
 
 static const char *locate(const struct dmonitor_tls_context *context, enum tls_file file,
@@ -176,13 +196,14 @@ static bool is_cut(const char *text, size_t length)
 	return rest > 0 && memcmp(newline + 1, "-----BEGIN", MIN(rest, 10)) == 0;
 }
 
-/* A digest of the readable files' contents. Sets ${cut} to the path of a half-written one. */
-static uint64_t digest_files(const struct dmonitor_tls_context *context, const char **cut)
+/* A digest of the readable files before ${end}. Sets ${cut} to a half-written one's path. */
+static uint64_t digest_files(const struct dmonitor_tls_context *context, enum tls_file end,
+                             const char **cut)
 {
 	char room[LOCATION_BYTES];
 	uint64_t digest = 0;
 
-	for (enum tls_file file = 0; file < TLS_KEYS; file++) {
+	for (enum tls_file file = 0; file < end; file++) {
 		const char *path = context->paths[file] == NULL ? "" : locate(context, file, room);
 		struct stat status;
 		const int descriptor = stat(path, &status) == 0 && S_ISREG(status.st_mode)
@@ -213,16 +234,14 @@ static SSL_CTX *load_files(const struct dmonitor_tls_context *context, struct tl
 
 	if (loaded == NULL || !configure(loaded, context->role, files)) {
 		cause = dmonitor_openssl_reason();
-		snprintf(
-		    fault, KEY_FAULT_BYTES,
-		    "cannot set up TLS 1.3: %s; check the system's crypto policy (openssl.cnf)",
-		    cause);
+		snprintf(fault, KEY_FAULT_BYTES, "cannot set up TLS 1.3: %s" TLS_SEE_POLICY, cause);
 	}
 	for (enum tls_file file = 0; file < TLS_KEYS && cause == NULL; file++)
 		if (context->paths[file] != NULL &&
 		    (cause = load_file(loaded, file, locate(context, file, room))) != NULL)
 			snprintf(fault, KEY_FAULT_BYTES, "cannot use %s%.300s: %s",
 			         tls_options[file], context->paths[file], cause);
+	order_groups(files);
 	if (cause == NULL)
 		return loaded;
 	openssl.SSL_CTX_free(loaded);
@@ -310,6 +329,11 @@ const char *dmonitor_tls_context_untimely(const struct dmonitor_tls_context *con
 	return untimely(context->files.valid);
 }
 
+const char *dmonitor_tls_context_warning(const struct dmonitor_tls_context *context)
+{
+	return context->files.warning;
+}
+
 int64_t dmonitor_tls_context_expiry_s(const struct dmonitor_tls_context *context)
 {
 	return context->files.valid.until_s;
@@ -317,13 +341,13 @@ int64_t dmonitor_tls_context_expiry_s(const struct dmonitor_tls_context *context
 
 /* ----- Replacement ----- */
 
-/* Whether ${certificate} is valid for a host that ${other} lists. */
-static bool covers_a_host(X509 *certificate, const X509 *other)
+/* The number of hosts in ${other} for which ${certificate} is valid. */
+static int count_hosts(X509 *certificate, const X509 *other)
 {
 	GENERAL_NAMES *names = openssl.X509_get_ext_d2i(other, NID_subject_alt_name, NULL, NULL);
-	bool covers = false;
+	int count = 0;
 
-	for (int i = 0; i < openssl.OPENSSL_sk_num((OPENSSL_STACK *)names) && !covers; i++) {
+	for (int i = 0; i < openssl.OPENSSL_sk_num((OPENSSL_STACK *)names); i++) {
 		const GENERAL_NAME *name = openssl.OPENSSL_sk_value((OPENSSL_STACK *)names, i);
 
 		if (name->type != GEN_DNS && name->type != GEN_IPADD)
@@ -331,32 +355,45 @@ static bool covers_a_host(X509 *certificate, const X509 *other)
 		const void *host = openssl.ASN1_STRING_get0_data(name->d.ia5);
 		const size_t length = (size_t)openssl.ASN1_STRING_length(name->d.ia5);
 
-		covers =
+		count +=
 		    (name->type == GEN_DNS
 		         ? openssl.X509_check_host(certificate, host, length, TLS_HOST_RULES, NULL)
 		         : openssl.X509_check_ip(certificate, host, length, 0)) == 1;
 	}
 	openssl.GENERAL_NAMES_free(names);
-	return covers;
+	return count;
+}
+
+/* Why no client can accept a server's ${own} certificate, or NULL. */
+static const char *flaw(SSL_CTX *loaded, X509 *own)
+{
+	if (openssl.X509_check_purpose(own, X509_PURPOSE_SSL_SERVER, 0) != 1)
+		return dmonitor_openssl_verdict(X509_V_ERR_INVALID_PURPOSE);
+	if (!can_greet(loaded, NULL))
+		return "its type of key cannot sign a TLS 1.3 handshake" TLS_SEE_POLICY;
+	return count_hosts(own, own) > 0 ? NULL : "it needs a DNS or IP alternative name";
 }
 
 /* Why a server's clients would probably reject the new ${files}, or NULL. A client needs no such
  * guess, because it can fall back after a rejection. */
-static const char *regression(const struct dmonitor_tls_context *context,
-                              const struct tls_files *files)
+static const char *regression(const struct dmonitor_tls_context *context, struct tls_files *files)
 {
 	const struct tls_files *old = &context->files;
 	X509 *own = openssl.SSL_CTX_get0_certificate(files->loaded);
 	X509 *previous = openssl.SSL_CTX_get0_certificate(old->loaded);
 
-	if (openssl.X509_check_purpose(own, X509_PURPOSE_SSL_SERVER, 0) != 1)
-		return dmonitor_openssl_verdict(X509_V_ERR_INVALID_PURPOSE);
+	if (files->warning != NULL && files->warning != old->warning)
+		return files->warning;
 	if (files->verdict != X509_V_OK && old->verdict == X509_V_OK)
 		return dmonitor_openssl_verdict(files->verdict);
 	if (files->verdict != X509_V_OK && files->chain_length < old->chain_length)
 		return "its chain is shorter than before, so an intermediate may be missing";
-	if (context->accepted != NULL && covers_a_host(previous, previous) &&
-	    !covers_a_host(own, previous) && !covers_a_host(previous, own))
+	if (count_hosts(own, previous) >= count_hosts(previous, previous))
+		return NULL;
+	files->warning =
+	    "it lacks a host of the previous certificate; clients of that host will fail";
+	if (context->accepted != NULL &&
+	    count_hosts(own, previous) + count_hosts(previous, own) == 0)
 		return "wrong name; it lists none of the previous certificate's hosts";
 	return NULL;
 }
@@ -374,6 +411,8 @@ static bool assess(const struct dmonitor_tls_context *context, struct tls_files 
 		dmonitor_tls_verify(files, own, chain, context->role == TLS_SERVER);
 	if (context->paths[TLS_CA] != NULL)
 		files->valid = overlap(files->valid, period_of_authorities(files->loaded));
+	if (context->role == TLS_SERVER)
+		files->warning = flaw(files->loaded, own);
 	if (context->files.loaded == NULL || untimely(context->files.valid) != NULL)
 		return true;
 	cause = untimely(files->valid);
@@ -395,7 +434,7 @@ static bool assess(const struct dmonitor_tls_context *context, struct tls_files 
 bool dmonitor_tls_update_files(struct dmonitor_tls_context *context, char fault[KEY_FAULT_BYTES])
 {
 	const char *cut = NULL;
-	const uint64_t digest = digest_files(context, &cut);
+	const uint64_t digest = digest_files(context, TLS_KEYS, &cut);
 	struct tls_files files = { .valid.until_s = INT64_MAX };
 
 	if (context->role != TLS_SERVER && digest == context->digest &&
@@ -404,11 +443,12 @@ bool dmonitor_tls_update_files(struct dmonitor_tls_context *context, char fault[
 	context->digest = digest;
 	context->retry_ns = dmonitor_clock_now_ns() + DMONITOR_NS_PER_S;
 	openssl.ERR_clear_error();
+	files.ca_digest = digest_files(context, TLS_CERT, &cut);
 	files.loaded = load_files(context, &files, fault);
 	bool fit = files.loaded != NULL && assess(context, &files, fault);
 
 	if (fit && context->files.loaded != NULL &&
-	    (digest_files(context, &cut) != digest || cut != NULL)) {
+	    (digest_files(context, TLS_KEYS, &cut) != digest || cut != NULL)) {
 		snprintf(fault, KEY_FAULT_BYTES, "%.300s is half-written",
 		         cut != NULL ? cut : "a TLS file");
 		fit = false;
@@ -418,8 +458,9 @@ bool dmonitor_tls_update_files(struct dmonitor_tls_context *context, char fault[
 	                         : files.loaded); /* connections hold references */
 	if (!fit)
 		return false;
-	openssl.SSL_SESSION_free(context->ticket);
-	context->ticket = NULL;
+	if (files.ca_digest != context->files.ca_digest)
+		context->ticket_until_s = 0;
+	context->ticket_is_old = true;
 	context->files = files;
 	context->retry_ns = INT64_MAX;
 	context->fallback_ns = 0;

@@ -13,9 +13,9 @@
 #define OPENSSL_FUNCTIONS(F) \
 	F(ASN1_STRING_get0_data) F(ASN1_STRING_length) F(ASN1_STRING_to_UTF8) \
 	F(ASN1_TIME_cmp_time_t) F(ASN1_TIME_to_tm) F(BIO_get_data) F(BIO_meth_new) \
-	F(BIO_meth_set_ctrl) F(BIO_meth_set_read) F(BIO_meth_set_write) F(BIO_new) F(BIO_s_mem) \
-	F(BIO_set_data) F(BIO_set_flags) F(CRYPTO_free) F(ERR_clear_error) F(ERR_peek_error) \
-	F(ERR_reason_error_string) F(GENERAL_NAMES_free) F(OPENSSL_init_crypto) \
+	F(BIO_meth_set_ctrl) F(BIO_meth_set_read) F(BIO_meth_set_write) F(BIO_new) \
+	F(BIO_new_bio_pair) F(BIO_set_data) F(BIO_set_flags) F(CRYPTO_free) F(ERR_clear_error) \
+	F(ERR_peek_error) F(ERR_reason_error_string) F(GENERAL_NAMES_free) F(OPENSSL_init_crypto) \
 	F(OPENSSL_init_ssl) F(OPENSSL_sk_free) F(OPENSSL_sk_num) F(OPENSSL_sk_pop) \
 	F(OPENSSL_sk_value) F(OPENSSL_version_major) F(SSL_CTX_check_private_key) F(SSL_CTX_ctrl) \
 	F(SSL_CTX_free) F(SSL_CTX_get0_certificate) F(SSL_CTX_get0_param) \
@@ -25,23 +25,26 @@
 	F(SSL_CTX_set_options) F(SSL_CTX_set_security_callback) F(SSL_CTX_set_session_id_context) \
 	F(SSL_CTX_set_timeout) F(SSL_CTX_set_verify) F(SSL_CTX_up_ref) \
 	F(SSL_CTX_use_PrivateKey_file) F(SSL_CTX_use_cert_and_key) \
-	F(SSL_CTX_use_certificate_chain_file) F(SSL_SESSION_dup) F(SSL_SESSION_free) \
+	F(SSL_CTX_use_certificate_chain_file) F(SSL_SESSION_dup) F(SSL_SESSION_free) F(SSL_accept) \
 	F(SSL_connect) F(SSL_ctrl) F(SSL_do_handshake) F(SSL_free) F(SSL_get0_param) \
 	F(SSL_get0_peer_certificate) F(SSL_get0_verified_chain) F(SSL_get_SSL_CTX) \
 	F(SSL_get_certificate) F(SSL_get_error) F(SSL_get_peer_cert_chain) F(SSL_get_session) \
 	F(SSL_get_shutdown) F(SSL_get_verify_result) F(SSL_new) F(SSL_read_ex) \
-	F(SSL_rstate_string) F(SSL_session_reused) F(SSL_set0_security_ex_data) \
+	F(SSL_rstate_string) F(SSL_session_reused) F(SSL_set0_security_ex_data) F(SSL_set_SSL_CTX) \
 	F(SSL_set_accept_state) F(SSL_set_bio) F(SSL_set_session) F(SSL_set_shutdown) \
-	F(SSL_write_ex) F(TLS_method) F(X509_NAME_ENTRY_get_data) F(X509_NAME_get0_der) \
-	F(X509_NAME_get_entry) F(X509_NAME_get_index_by_NID) F(X509_STORE_CTX_free) \
-	F(X509_STORE_CTX_get0_chain) F(X509_STORE_CTX_get_error) \
+	F(SSL_write_ex) F(TLS_method) F(X509_CRL_free) F(X509_CRL_get0_by_cert) \
+	F(X509_NAME_ENTRY_get_data) F(X509_NAME_get0_der) F(X509_NAME_get_entry) \
+	F(X509_NAME_get_index_by_NID) F(X509_STORE_CTX_free) F(X509_STORE_CTX_get0_chain) \
+	F(X509_STORE_CTX_get1_crls) F(X509_STORE_CTX_get1_issuer) \
+	F(X509_STORE_CTX_get_current_cert) F(X509_STORE_CTX_get_error) \
 	F(X509_STORE_CTX_get_num_untrusted) F(X509_STORE_CTX_init) F(X509_STORE_CTX_new) \
 	F(X509_STORE_CTX_set_default) F(X509_STORE_CTX_set_error) F(X509_STORE_get1_all_certs) \
 	F(X509_STORE_set_flags) F(X509_STORE_set_verify_cb) F(X509_VERIFY_PARAM_set1_host) \
 	F(X509_VERIFY_PARAM_set1_ip) F(X509_VERIFY_PARAM_set_hostflags) F(X509_check_host) \
 	F(X509_check_ip) F(X509_check_purpose) F(X509_free) F(X509_get0_notAfter) \
-	F(X509_get0_notBefore) F(X509_get_ext_d2i) F(X509_get_subject_name) F(X509_verify_cert) \
-	F(X509_verify_cert_error_string) F(i2d_GENERAL_NAMES)
+	F(X509_get0_notBefore) F(X509_get_ext_d2i) F(X509_get_issuer_name) \
+	F(X509_get_subject_name) F(X509_verify_cert) F(X509_verify_cert_error_string) \
+	F(i2d_GENERAL_NAMES)
 /* clang-format on */
 
 extern struct dmonitor_openssl {
@@ -57,6 +60,8 @@ const char *dmonitor_openssl_load(void);
  * no second, once an exiting process has shut OpenSSL down. */
 bool dmonitor_openssl_enter(void);
 void dmonitor_openssl_leave(void);
+
+#define TLS_SEE_POLICY "; check the system's crypto policy (openssl.cnf)"
 
 /* The text of the thread's first queued error. */
 const char *dmonitor_openssl_reason(void);
@@ -79,6 +84,8 @@ struct tls_files {
 	struct tls_period valid; /* of our chain and of ca= */
 	int verdict;             /* on our chain by ca=, which need not contain its authority */
 	int chain_length;        /* without the certificates from ca= */
+	uint64_t ca_digest;
+	const char *warning;                 /* about a server's certificate, or NULL */
 	int groups[TLS_GROUPS], group_count; /* for resumption; 0: as the policy orders them */
 };
 
@@ -112,11 +119,13 @@ struct dmonitor_tls_context {
 	char *paths[TLS_FILES];
 	char *directory; /* from which relative paths start; NULL: the working directory */
 	struct tls_files files;
-	uint64_t digest;     /* of the files that were read last, even if they were unfit */
-	int64_t retry_ns;    /* when to load files with that digest again */
-	SSL_CTX *accepted;   /* the latest version that a peer has accepted, or NULL */
-	int64_t fallback_ns; /* until then, a client presents that version's certificate */
-	SSL_SESSION *ticket; /* resumes a handshake that used the current files, or NULL */
+	uint64_t digest;          /* of the files that were read last, even if they were unfit */
+	_Atomic int64_t retry_ns; /* when to load files with that digest again */
+	SSL_CTX *cache;           /* a server's first version, which holds all tickets */
+	SSL_CTX *accepted;        /* the latest version that a peer has accepted, or NULL */
+	int64_t fallback_ns;      /* until then, a client presents that version's certificate */
+	SSL_SESSION *ticket;      /* resumes a handshake that used the current ca=, or NULL */
+	bool ticket_is_old;       /* it stands for a previous certificate of ours */
 	char ticket_host[TLS_HOST_BYTES];
 	int64_t ticket_until_s; /* when that host's certificate expires */
 };
@@ -132,7 +141,8 @@ struct dmonitor_tls {
 	size_t sealed_plain_bytes;    /* the size of the plaintext in them */
 	bool heard;                   /* the peer has sent something */
 	bool starved;                 /* OpenSSL's last read found no input */
-	bool established, failed;
+	bool old_ticket;              /* it may offer, and then has offered, an old ticket */
+	bool answered, established, failed;
 	char name[KEY_NAME_BYTES];
 };
 

@@ -146,6 +146,10 @@ const char *dmonitor_openssl_verdict(long error)
 	case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
 	case X509_V_ERR_CERT_SIGNATURE_FAILURE:
 		return "unknown authority; its issuer is not in ca=, or an intermediate is missing";
+	case X509_V_ERR_EE_KEY_TOO_SMALL:
+	case X509_V_ERR_CA_KEY_TOO_SMALL:
+	case X509_V_ERR_CA_MD_TOO_WEAK:
+		return "a key or signature in its chain is too weak" TLS_SEE_POLICY;
 	case X509_V_ERR_CERT_REVOKED:
 		return "it has been revoked (or the certificate of its authority has)";
 	case X509_V_ERR_INVALID_PURPOSE:

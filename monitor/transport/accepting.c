@@ -24,7 +24,7 @@ enum { ACCEPTED_AT_ONCE = 32, ACCEPTED_UNTHROTTLED = 1024 };
 /* A TLS handshake takes 1 ms, or 6 ms with RSA-4096, and is charged when it happens. */
 enum { TLS_AT_ONCE = 8 };
 #define CREDIT_NS         (50 * DMONITOR_NS_PER_MS)
-#define CREDIT_SPAN_NS    (5 * DMONITOR_NS_PER_S)
+#define CREDIT_SPAN_NS    (20 * DMONITOR_NS_PER_S)
 #define HANDSHAKE_COST_NS INT64_C(50000)
 static const struct budget_terms terms_of_accepting = { .divisor = 5,
 	                                                .burst_ns = 20 * DMONITOR_NS_PER_MS };

@@ -22,6 +22,9 @@
 #define HANDSHAKE_NS (2 * DMONITOR_NS_PER_S)
 #define FAREWELL_NS  (500 * DMONITOR_NS_PER_MS)
 
+/* Repeating a TLS handshake that the server has signed would add load to a busy client. */
+#define ANSWERED_NS (5 * DMONITOR_NS_PER_S)
+
 /* A peer of libzmq that was never served only needs time to complete its handshake. */
 #define UNSERVED_NS (50 * DMONITOR_NS_PER_MS)
 
@@ -227,7 +230,8 @@ struct peer *peers_add(struct dmonitor_transport *transport, int descriptor,
 	if (zeromq != NULL)
 		stream_open_zeromq(&peer->stream, descriptor, zeromq);
 	else if (stream_open(&peer->stream, descriptor) != 0 ||
-	         (tls != NULL && (peer->stream.tls = dmonitor_tls_open(tls, NULL)) == NULL) ||
+	         (tls != NULL &&
+	          (peer->stream.tls = dmonitor_tls_open(tls, NULL, false)) == NULL) ||
 	         peers_watch(transport, &peer->source, EPOLL_CTL_ADD, EPOLLIN) != 0)
 		goto err1;
 	peers_note_unsent(transport, peer);
@@ -347,13 +351,17 @@ static void look_at_silent(struct dmonitor_transport *transport, int64_t now_ns)
 	for (entry = transport->gate.silent;
 	     entry != NULL && now_ns - entry->since_ns >= HANDSHAKE_NS; entry = next) {
 		struct peer *peer = peer_of(entry);
+		const bool answered =
+		    peer->stream.tls != NULL && dmonitor_tls_has_answered(peer->stream.tls);
 
 		next = entry->next;
 		/* The handshake may be waiting for the server. */
-		if (peer->stream.ready || peer->unsent || stream_waiting(&peer->stream) != 0)
+		if (peer->stream.ready || peer->unsent || stream_waiting(&peer->stream) != 0 ||
+		    (answered && now_ns - entry->since_ns < ANSWERED_NS))
 			continue;
 		if (peer->stream.tls != NULL && !peer->put_off)
-			refusal_log_tls("the handshake did not finish within 2 s",
+			refusal_log_tls(answered ? "the handshake did not finish within 5 s"
+			                         : "the handshake did not finish within 2 s",
 			                peer->stream.descriptor);
 		peers_let_go(transport, peer);
 	}

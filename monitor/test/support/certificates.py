@@ -37,8 +37,8 @@ def openssl(*words):
     subprocess.run(["openssl", *words], cwd=SCRATCH, check=True, capture_output=True)
 
 
-def issue(file, *extensions, name=None, by="ca", dates=""):
-    openssl("req", "-new", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-noenc", "-keyout", file + ".key", "-out",
+def issue(file, *extensions, name=None, by="ca", dates="", curve="P-256"):
+    openssl("req", "-new", "-newkey", "ec", "-pkeyopt", f"ec_paramgen_curve:{curve}", "-noenc", "-keyout", file + ".key", "-out",
             "request", "-subj", f"/CN={name or file}", *(word for each in extensions for word in ("-addext", each)))
     openssl("ca", "-batch", "-notext", "-config", "config", "-in", "request", "-out", file + ".pem", "-keyfile", by + ".key",
             *(["-selfsign"] if by == file else ["-cert", by + ".pem"]), *dates.split())
@@ -95,6 +95,7 @@ def with_certificates(test):
         shutil.copytree(SCRATCH, programs.folder, dirs_exist_ok=True,
                         ignore=lambda _, names: [name for name in names if not name.endswith((".pem", ".key"))])
         os.chdir(programs.folder)
+        del programs.environment["DMONITOR_KEYS"]
         test(programs)
 
     with_programs(prepare)

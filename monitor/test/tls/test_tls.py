@@ -81,7 +81,7 @@ def test_peers_without_tls(programs):
     server = Server(programs)
     contains(programs.run("dmonitor", "--server", server.at.removeprefix("tls+"), "run", "m", "true", status=1), "requires TLS")
     server.logs("the client does not use TLS")
-    curve = server.at.replace("tls+", "curve+")
+    curve = server.at.replace("tls+", "curve+") + "?keys=ann.keys"
     contains(programs.run("dmonitor", "--server", curve, "run", "m", "true", status=1), "requires TLS")
     for way in "", "curve+":
         endpoint = programs.serve(way + "tcp://127.0.0.1:*").removeprefix(way)
@@ -114,8 +114,21 @@ def test_no_endpoint_is_left_open(programs):
     contains(programs.run("monitor_server", "--bind", tls + "&keys=", status=1), "names no file")
 
 
+def test_a_clients_key_file_does_not_open_a_tls_server(programs):
+    programs.environment["DMONITOR_KEYS"] = "ann.keys"
+    server = programs.start("monitor_server", "--bind", "tls+tcp://127.0.0.1:*" + files("server"))
+    contains(server.stdout.readline(), "names a client's key file", "unset the variable")
+    programs.finish(server, 1)
+
+
+def test_plain_tcp_needs_no_readable_key_file(programs):
+    programs.environment["DMONITOR_KEYS"] = "missing"
+    programs.run("dmonitor", "--server", programs.serve("tcp://127.0.0.1:*"), "ping")
+    contains(programs.log(), "warning: ignoring DMONITOR_KEYS")
+    programs.run("monitor_server", "--bind", "ipc://socket", status=1)
+
+
 def test_the_key_file_in_the_environment_applies(programs):
-    Server(programs).logs("DMONITOR_KEYS names a client's key file")
     permit("cert ann put=q", f"user {os.geteuid()} see=*")
     programs.environment["DMONITOR_KEYS"] = "list"
     for options in [], ["--bind", "ipc://guarded?keys=list"]:
@@ -130,7 +143,8 @@ def test_the_key_file_in_the_environment_applies(programs):
 
 
 def test_an_option_does_not_become_part_of_a_socket_name(programs):
-    for endpoint in "ipc://s?users=keys", "zeromq+ipc://s&keys=keys", "ipc://s" + files("server"), "tcp://127.0.0.1:*?keys=keys":
+    for endpoint in ("ipc://s?users=keys", "ipc://s?key=keys", "zeromq+ipc://s&keys=keys", "ipc://s" + files("server"),
+                     "tcp://127.0.0.1:*?keys=keys"):
         server = programs.start("monitor_server", "--bind", endpoint)
         contains(server.stdout.readline(), "does not support")
         programs.finish(server, 1)
@@ -155,7 +169,7 @@ def test_host_names(programs):
 def test_limits_are_named_on_every_transport(programs):
     def fill(endpoint, *options):
         query = files("chained") * endpoint.startswith("tls")
-        command = "dmonitor", "--server", programs.serve(endpoint + query, *options) + query
+        command = "dmonitor", "--server", programs.serve(endpoint + query, *options) + query + "?keys=ann.keys" * ("curve" in endpoint)
         server, holder = programs.started[-1], programs.start(*command, "run", "m", "--", "sh", "-c", "echo; exec sleep 60")
         holder.stdout.readline()
         os.truncate("log", 0)
@@ -231,7 +245,7 @@ def test_reload(programs):
     ann, bob, chained, renewed = (Client(server, name) for name in ("ann", "bob", "chained", "renewed"))
     shutil.copy("bob.key", "server.key")
     permit("cert ann", "cert chained")
-    server.reload("does not match the certificate in cert=; keeping the previous certificates")
+    server.reload("does not match the certificate in cert=; keeping the previous certificates, key and ca=")
     true(bob.is_closed(), "a removed line applies although the key is bad")
     server.command("renewed", "ping")
     replace("server", "chained")

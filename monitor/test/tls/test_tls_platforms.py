@@ -41,7 +41,15 @@ def test_the_policy_selects_groups_and_ciphers(programs):
     same(Client(strict, "ann").socket.cipher()[0], "TLS_AES_128_GCM_SHA256")
     usual.command("ann", "ping")
     set_policy(programs, "Groups=P-256")
-    contains(strict.command("ann", "ping", status=1), "TLS 1.3 with the server failed")
+    contains(strict.command("ann", "ping", status=1), "TLS 1.3 with the server failed", "crypto policy")
+
+
+def test_a_key_that_the_policy_excludes_is_reported(programs):
+    set_policy(programs, "SignatureAlgorithms=rsa_pss_rsae_sha256")
+    server = Server(programs)
+    contains(programs.log(), "cannot sign", "crypto policy")
+    set_policy(programs, "CipherString=DEFAULT@SECLEVEL=4")
+    contains(server.command("ann", "ping", status=1), "too weak", "crypto policy")
 
 
 def test_reconnection_uses_a_fast_group_only_if_the_policy_permits_it(programs):

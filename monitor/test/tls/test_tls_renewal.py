@@ -11,7 +11,7 @@ sys.dont_write_bytecode = True
 from certificates import (AUTHORITY, HERE, Client, Server, concatenate, contains, files, issue, issue_now, make_certificates,
                           openssl, permit, replace, with_certificates)
 from relay import Relay
-from runner import main, same, true, until
+from runner import SCRATCH, main, same, true, until
 
 import dmonitor
 from dmonitor._library import library
@@ -139,6 +139,96 @@ def test_a_revocation_list_applies(programs):
     server.command("renewed", "ping")
 
 
+def test_every_revocation_list_applies_to_the_whole_chain(programs):
+    for trusted, name, revoked in (("middle no-middle", "chained", True), ("no-middle", "chained", True),
+                                   ("middle lower no-middle", "deep", True), ("middle empty", "chained", False),
+                                   ("empty crl no-middle", "namesake", True), ("no-middle crl empty", "namesake", True)):
+        concatenate("trusted.pem", "ca.pem", *(each + ".pem" for each in trusted.split()), folder=".")
+        error = connect(Server(programs, ca="trusted").at + files(name))
+        true("revoked" in error if revoked else error == "", f"{trusted}: {error}")
+
+
+def test_a_ticket_outlives_a_reload_but_not_a_revocation(programs):
+    restore()
+    server = Server(programs, name="own", ca="trusted")
+    valid, revoked = Client(server, "chained"), Client(server, "namesake")
+    replace("own", "server")
+    concatenate("trusted.pem", "both.pem", "crl.pem", folder=".")
+    server.reload()
+    valid = Client(server, "chained", resumes=valid)
+    true(valid.socket.session_reused and b"READY" in valid.command, "it has resumed")
+    contains(Client(server, "namesake", resumes=revoked).command, b"ERROR", b"revoked")
+
+
+def test_a_renewed_client_resumes_until_its_old_certificate_is_revoked(programs):
+    restore()
+    replace("own", "namesake")
+    permit("cert ann")
+    server = Server(programs, "--lease-ms", "60000", name="large", ca="trusted", keys=True)
+    relay = Relay(server.at)
+    lock = dmonitor.Lock("m", relay.endpoint + files("own"))
+    with lock:
+        replace("own", "ann")
+        before = sum(relay.carried)
+        relay.reset()
+    true(sum(relay.carried) - before < 10_000, "the handshake carries no certificates")
+    with lock:
+        concatenate("trusted.pem", "both.pem", "crl.pem", folder=".")
+        server.reload()
+
+
+def test_resumption_accepts_no_distrusted_server(programs):
+    restore()
+    relay = Relay((server := Server(programs)).at)
+    with dmonitor.Lock("m", relay.endpoint + files("own", "trusted")):
+        concatenate("trusted.pem", "other.pem", folder=".")
+        relay.reset()
+        server.logs("the client rejected the certificate")
+        restore()
+
+
+def test_a_slow_handshake_is_not_repeated(programs):
+    hellos = []
+
+    def delay(data):
+        if data.startswith(b"\x16\3\1"):
+            hellos.append(data)
+        elif data.startswith(b"\x14\3\3") and len(hellos) == 2:
+            time.sleep(2.2)  # the client's last handshake message
+        return data
+
+    relay = Relay(Server(programs, "--lease-ms", "60000").at, requests=delay)
+    with dmonitor.Lock("m", relay.endpoint + files("ann")):
+        relay.reset()
+    same(len(hellos), 2)
+
+
+def test_a_useless_server_certificate_is_reported(programs):
+    restore()
+    server = Server(programs, name="own")
+    for name, cause in ("secp256k1", "its type of key"), ("P-224", "its type of key"), ("bare", "it needs"), ("ann", "wrong usage"):
+        Server(programs, name=name)
+        contains(programs.log(), f"warning: cert={name}.pem: {cause}")
+        replace("own", name)
+        server.reload(f"cannot use cert=own.pem: {cause}")
+    replace("own", "large")
+    server.reload("warning: cert=own.pem: it lacks a host")
+    server.command("ann", "ping")
+
+
+def test_a_rejected_client_waits_for_its_half_written_files(programs):
+    server, hellos = Server(programs, "--lease-ms", "60000"), []
+    relay = Relay(server.at, requests=lambda data: hellos.append(data.startswith(b"\x16\3\1")) or data)
+    expiry = time.time() + 4
+    issue_now("own", HERE, name="ann", dates=time.strftime("-enddate %Y%m%d%H%M%SZ", time.gmtime(expiry)))
+    with dmonitor.Lock("m", relay.endpoint + files("own")):
+        Path("own.pem").write_text("")
+        until(lambda: "it has expired" in connect(server.at + files("own")), "a new session fails at once")
+        relay.reset()
+        until(lambda: sum(hellos) > 4, "the client keeps trying")
+        replace("own", "ann")
+
+
 def test_the_expiry_metric_follows_the_loaded_files(programs):
     restore()
     server = Server(programs, name="own")
@@ -155,8 +245,17 @@ def set_up():
     issue("stranger", HERE, by="stranger")
     issue("obsolete", *AUTHORITY, by="obsolete", dates="-startdate 20200101000000Z -enddate 20200102000000Z")
     issue("large", "subjectAltName=IP:127.0.0.1,URI:urn:" + os.urandom(12_000).hex())
-    for words in "-revoke namesake.pem", "-gencrl -crldays 1 -out crl.pem":
-        openssl(*f"ca -config config -cert ca.pem -keyfile ca.key {words}".split())
+    issue("bare")
+    issue("lower", *AUTHORITY, by="middle")
+    issue("deep", HERE, by="lower")
+    for curve in "secp256k1", "P-224":
+        issue(curve, HERE, curve=curve)
+    authority = "ca -config config -cert ca.pem -keyfile ca.key".split()
+    for crl, name in ("empty", None), ("crl", "namesake"), ("no-middle", "middle"):
+        Path(SCRATCH, "index").write_text("")
+        if name:
+            openssl(*authority, "-revoke", name + ".pem")
+        openssl(*authority, "-gencrl", "-crldays", "1", "-out", crl + ".pem")
 
 
 if __name__ == "__main__":
