@@ -169,7 +169,8 @@ def test_host_names(programs):
 def test_limits_are_named_on_every_transport(programs):
     def fill(endpoint, *options):
         query = files("chained") * endpoint.startswith("tls")
-        command = "dmonitor", "--server", programs.serve(endpoint + query, *options) + query + "?keys=ann.keys" * ("curve" in endpoint)
+        keys = "?keys=ann.keys" * ("curve" in endpoint)
+        command = "dmonitor", "--server", programs.serve(endpoint + query, *options) + query + keys
         server, holder = programs.started[-1], programs.start(*command, "run", "m", "--", "sh", "-c", "echo; exec sleep 60")
         holder.stdout.readline()
         os.truncate("log", 0)
