@@ -5,7 +5,6 @@ import sys
 from collections.abc import Callable, Generator
 from contextlib import suppress
 from functools import partial
-from inspect import CO_COROUTINE
 from types import FrameType
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
@@ -14,7 +13,7 @@ from ._caller import Caller, Hold, current
 from ._interruption import complete
 from ._library import Error
 from ._monitor import Monitor
-from ._origin import GENERATOR, Origin
+from ._origin import GENERATOR, SUSPENDS, Origin
 from ._tasks import attach
 from ._visit import Visit
 from ._workers import Job, NativeRLock, thread
@@ -22,14 +21,13 @@ from ._workers import Job, NativeRLock, thread
 T = TypeVar("T")
 
 EXPLICIT_MAX = 1000  # the number of calls of __enter__() that an object remembers while they have no matching __exit__()
-_SUSPENDS = GENERATOR | CO_COROUTINE
 
 
 def announce(block: object, frame: FrameType) -> Hold:
     """A `with` statement looks up __exit__ just before it calls __enter__, which is how both get the same hold."""
     hold = thread.announced = Hold()
     hold.block = id(block)
-    if flags := frame.f_code.co_flags & _SUSPENDS:
+    if flags := frame.f_code.co_flags & SUSPENDS:
         hold.movable = True
         if flags & GENERATOR:
             hold.frame = id(frame)
@@ -161,7 +159,7 @@ class Block(Generic[T]):
             if hold.movable:
                 if visit and not visit.holds:
                     visit.guard = NativeRLock()  # this thread can use the monitor while another one ends the block
-                hold.origin = Origin()
+                hold.origin = Origin(acquires=True)
                 attach(hold, hold.origin.request and hold.origin.request())
                 record_entry(hold, self._monitor)
                 if not hold.explicit:

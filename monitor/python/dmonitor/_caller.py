@@ -61,7 +61,8 @@ class Hold:
     # Of a transaction:
     level = 0  # its savepoint
     nested = False  # it did not enter the monitor
-    guest = False  # it began while the generator of the enclosing transaction was suspended
+    guest = False  # it began while the generator or task of the enclosing transaction was suspended
+    joined = False  # a nested transaction has succeeded
     inherited = False  # it includes the changes of a transaction that has ended
     aborted = False  # another block has undone its changes
 

@@ -105,19 +105,26 @@ class Monitor:
             if not (visit.commit or visit.waiting or (visit.pinned and (visit.loss or visit.source is not self)))
         ]
 
-    def visit(self, caller: Caller | None = None) -> Visit:
+    def visit(self, caller: Caller | None = None, releases: bool = False) -> Visit:
         """The visit that the caller's calls refer to, which may be lost. If that is ambiguous, a lost visit is preferred
         to its successor, so that the monitor is never released too early."""
         if own := self.own(caller):
             visit = own[-1]
-            # A later job must be able to finish what acquire() began, and the tasks of a loop share variables, as in aio.
-            if visit.holds and visit.exclusive and not self._any_thread:
-                if any(origin is not visit.origin and not origin.in_loop for origin in visit.other_jobs()):
+            if visit.holds and visit.exclusive and not self._any_thread and (jobs := visit.other_jobs(entering=False)):
+                # The tasks of a loop share the variables outside transactions, and a protocol's callbacks always do.
+                private = any(hold.origin in jobs and hold.origin.task for hold in visit.transactions)
+                if private or (releases and len(jobs) > visit.again) or not all(job.in_loop for job in jobs):
                     raise NotInside(errno.EPERM, self._held_by_other_job())
+                for hold in visit.transactions:
+                    hold.inherited |= hold.origin in jobs
             return visit
         if self._any_thread and (others := handed_over(self.releasable())):
             return others[0]
         raise NotInside(errno.EPERM, f"this thread does not hold monitor {self.name}")
+
+    def is_busy(self) -> bool:
+        """Whether another job or task of this thread excludes the caller."""
+        return any(visit.exclusive and not visit.loss and visit.other_jobs() for visit in self.own())
 
     def _held_by_other_job(self) -> str:
         return (
@@ -143,17 +150,18 @@ class Monitor:
             leaving = visit.commit  # exit() sets `caller` first
             if visit.caller is not caller and (self._any_thread or leaving or not is_running(visit.holds)):
                 continue
+            others = [] if leaving or visit.waiting else visit.other_jobs()
             if visit.loss:
                 nested = visit.stays_lost or (visit.is_block and caller.hold)
-                if recursive and nested and not (leaving or visit.other_jobs()):
+                if recursive and nested and not (leaving or others):
                     raise copy.copy(visit.loss)
                 visit.pinned = True  # the caller may never release it
             elif leaving:
                 if not self._any_thread:
                     visit.leave()  # a signal handler has interrupted the release
-            elif visit.holds and not visit.waiting and visit.belongs_elsewhere():
+            elif visit.belongs_elsewhere(others):
                 continue
-            elif recursive and visit.exclusive and not visit.waiting and visit.other_jobs():
+            elif recursive and visit.exclusive and others:
                 raise AlreadyInside(errno.EDEADLK, self._held_by_other_job())
             elif recursive or visit.waiting:  # only a signal handler can call during its thread's wait
                 if self._enter_again(visit, on_lost):
@@ -184,8 +192,11 @@ class Monitor:
 
     def enter(self, timeout: float | None = None, recursive: bool = False, on_lost: Callable[[], object] | None = None) -> bool:
         caller, deadline = current(), None if timeout is None else deadline_of(timeout)
-        if self.key in caller.process.visits and self.reenter(caller, recursive, on_lost):
-            return True
+        if self.key in caller.process.visits:
+            if recursive and timeout == 0 and self.is_busy():
+                return False
+            if self.reenter(caller, recursive, on_lost):
+                return True
         visit = Visit(self.name, self.server, caller, self._any_thread or on_lost is not None)
         return self.acquire(visit, deadline, on_lost)
 
@@ -204,7 +215,7 @@ class Monitor:
         if hold is not None and hold.monitor is self:
             visit.movable = hold.movable
         elif not self._any_thread:
-            visit.origin = Origin(is_block=False)
+            visit.origin = Origin(acquires=True)
         try:
             if not blocking(enter, visit.key, deadline):
                 visit.close()
@@ -229,7 +240,7 @@ class Monitor:
             caller = current()
             visit = chosen or (caller.hold.visit if caller.hold else None)
             if visit is None or visit.commit or (visit.source is not self and visit.key != self.key):
-                visit = self.visit(caller)
+                visit = self.visit(caller, releases=True)
             with visit.process.lock:
                 if visit.again:
                     visit.again -= 1
@@ -250,7 +261,7 @@ class Monitor:
 
     def wait(self, condition: str, timeout: float | None) -> bool:
         """Return False on timeout."""
-        visit, caller, deadline = self.visit(), current(), deadline_of(timeout)
+        visit, caller, deadline = self.visit(releases=True), current(), deadline_of(timeout)
         try:
             visit.caller, visit.waiting, visit.reentered, visit.wakeup = caller, True, False, None
             return blocking(lambda: visit.wait(condition, deadline)) is not False

@@ -2,25 +2,22 @@
 
 No pool has a public interface that identifies its jobs, so this module reads the stack."""
 
-import dis
 import sys
 import time
 import weakref
-from bisect import bisect
-from collections.abc import Iterable
-from functools import lru_cache
-from inspect import CO_ASYNC_GENERATOR, CO_GENERATOR
+from contextvars import ContextVar
+from inspect import CO_ASYNC_GENERATOR, CO_COROUTINE, CO_GENERATOR
+from itertools import islice, pairwise
+from traceback import walk_tb
 from types import CodeType, FrameType
 from typing import Any
 
-from ._caller import current
-from ._workers import get_ident, thread
-
 GENERATOR = CO_GENERATOR | CO_ASYNC_GENERATOR
+SUSPENDS = GENERATOR | CO_COROUTINE
 AWAIT_SECONDS = 5  # the limit for a task to await the job that it has just submitted
-_FIXTURE_RUNNERS = "_pytest.fixtures", "pytest_asyncio.plugin"
-_JUMPS = {*dis.hasjrel, *dis.hasjabs}
-_NO_SUCCESSOR = "JUMP_FORWARD", "JUMP_BACKWARD", "JUMP_ABSOLUTE", "RETURN_VALUE", "RETURN_CONST", "RAISE", "RERAISE"
+_CALL_BYTES = {(3, 11): 12, (3, 12): 6}.get(sys.version_info[:2], 0)  # in these versions, one call has several offsets
+_RUNNERS = {"run", "_run", "worker", "call_fixture_func", "_inlineCallbacks"}
+_inherited: ContextVar[tuple["weakref.ref[Origin]", ...]] = ContextVar("dmonitor", default=())
 
 
 def _local(frame: FrameType, name: str) -> Any:
@@ -39,66 +36,53 @@ def _awaiting_task(future: Any) -> Any:
     return next((owner for owner in owners if hasattr(owner, "get_coro")), None)
 
 
-@lru_cache
-def _compare_calls(code: CodeType, before: int, now: int) -> tuple[bool, bool, bool]:
-    """For the calls at two offsets: whether they are the same, whether one loop contains both, and whether the second can
-    follow the first within one iteration."""
-    def reachable(start: int) -> set[int]:
-        found, pending = set(), [start]
-        while pending:
-            if (index := pending.pop()) not in found and index < len(names):
-                found.add(index)
-                pending += [jumps[index]] if index in jumps and not (jumps[index] < index and jumps[index] in loops) else []
-                pending += [] if names[index].startswith(_NO_SUCCESSOR) else [index + 1]
-        return found
+def _is_one_call(code: Any, first: int, last: int) -> bool:
+    return last - first <= _CALL_BYTES and len({*islice(code.co_positions(), first // 2, last // 2 + 1)}) == 1
 
-    steps = [*dis.get_instructions(code)]
-    names, offsets = [step.opname for step in steps], [step.offset for step in steps]
-    jumps = {index: bisect(offsets, step.argval) - 1 for index, step in enumerate(steps) if step.opcode in _JUMPS}
-    before, now = bisect(offsets, before) - 1, bisect(offsets, now) - 1
-    before, now = before + (names[before] == "PRECALL"), now + (names[now] == "PRECALL")  # Python 3.11 calls in either
-    loops: set[int] = set()
-    normal = reachable(0)  # without exception handlers
-    loops = {start for end, start in jumps.items() if end in normal and start < min(before, now) and max(before, now) < end}
-    repeats = (bool(loops) and not code.co_flags & GENERATOR) or code.co_name in ("mapstar", "starmapstar")
-    return before == now, repeats, now not in normal or now in reachable(before)
+
+def _is_resumed(code: CodeType) -> bool:
+    return bool(code.co_flags & SUSPENDS) or code.co_name == "__next__"
 
 
 class Origin:
     """Where the calling code runs. It refers to no frame, because that could keep a generator and its lock alive."""
 
     request: Any = None  # a weak reference to the task for which a thread of anyio's pool works, as under FastAPI
-    _exit_stack = 0
+    task = 0  # the id() of the task's outermost frame
+    in_loop = False  # it is a task or a callback
     _fixture = False  # pytest's fixtures hold their locks for the tests
 
-    def __init__(self, is_block: bool = True) -> None:
-        tasks: Any = sys.modules.get("asyncio.tasks")
-        loop = hasattr(tasks, "current_task") and tasks.events._get_running_loop()  # the import may be in progress
-        task, caller = loop and tasks.current_task(), current()
-        self.in_loop = bool(loop)
-        self._jobs: list[object] = [weakref.ref(task or loop)] if loop else []  # innermost first
-        self._generators: set[tuple[int, CodeType]] = set()  # within the innermost job
+    def __init__(self, acquires: bool = False) -> None:
+        self._jobs: list[object] = []  # innermost first
         self._calls: list[tuple[CodeType, int]] = []  # likewise
-        is_main = get_ident() == caller.process.main_thread and caller is thread.caller
-        frame = sys._getframe(1) if loop or not is_main or "asgiref" in sys.modules else None
-        in_job, top = bool(task or not loop), task and getattr(task.get_coro(), "cr_frame", None)
-        records_calls = is_block and not is_main and not loop
+        self._generators: dict[tuple[int, CodeType], int] = {}  # those of the innermost job or task, with their depths
+        frame: FrameType | None = sys._getframe(1)
+        calls, task_depth = self._calls, 0
         while frame is not None:
-            code, outer = frame.f_code, frame.f_back
-            if code.co_name in ("run", "worker", "enter_context"):
+            calls.append((code := frame.f_code, frame.f_lasti))
+            if code.co_flags & SUSPENDS:
+                if not (self._jobs or self.in_loop) and (not self.task or task_depth == len(calls) - 1):
+                    task_depth = len(calls)
+                    if code.co_flags & CO_COROUTINE:
+                        self.task = id(frame)
+                    elif not (self.task and code.co_flags & CO_GENERATOR):  # Trio's scheduler is a generator
+                        self._generators[id(frame), code] = task_depth
+            elif code.co_name in _RUNNERS:
                 self._inspect(frame)
-            if in_job := in_job and frame is not top and len(self._jobs) == self.in_loop:
-                if code.co_flags & GENERATOR:
-                    self._generators.add((id(frame), code))
-                    self._fixture |= outer is not None and outer.f_globals.get("__name__") in _FIXTURE_RUNNERS
-                if records_calls and frame.f_globals.get("__package__") != __package__:
-                    self._calls.append((code, frame.f_lasti))
-            frame = outer
+            frame = frame.f_back
+        running_loop = getattr(sys.modules.get("asyncio"), "_get_running_loop", None)  # the import may be in progress
+        self.in_loop = bool(self.task or (running_loop and running_loop()))
+        if acquires and self.in_loop:
+            _inherited.set((*[other for other in _inherited.get() if other()], weakref.ref(self)))
 
     def _inspect(self, frame: FrameType) -> None:
         module = frame.f_globals.get("__name__")
-        if module == "contextlib":
-            self._exit_stack = id(_local(frame, "self"))
+        if module == "_pytest.fixtures":
+            self._fixture = True
+        elif module == "asyncio.events":
+            self.in_loop = True
+        elif module == "twisted.internet.defer":
+            self.task = self.task or id(_local(frame, "gen"))
         elif module in ("concurrent.futures.thread", "asgiref.current_thread_executor"):
             if future := getattr(_local(frame, "self"), "future", None):
                 self._jobs.append(weakref.ref(future))
@@ -107,27 +91,39 @@ class Origin:
         elif module == "anyio._backends._asyncio" and (future := _local(frame, "future")):
             task = _awaiting_task(future)
             self._jobs.append(weakref.ref(task or future))
-            self.request = self._jobs[0] if task and not self.in_loop else None
+            self.request = self._jobs[0] if task and not self.task else None
 
-    def _continues(self, earlier: "Origin") -> bool:
-        if earlier._jobs and self._jobs and earlier._jobs[0] not in self._jobs:
+    def is_other_job(self, earlier: "Origin") -> bool:
+        """A generator keeps its monitor, whichever job resumes it. A task shares it with the tasks that it then creates."""
+        if earlier._fixture or not self._generators.keys().isdisjoint(earlier._generators):
             return False
-        if self._exit_stack and self._exit_stack == earlier._exit_stack:
-            return True
-        # Any other pool is a loop whose next iteration runs the next job. A block's owner continues after the entry instead.
-        repeats = False
-        for (code, before), (other, now) in zip(reversed(earlier._calls), reversed(self._calls)):
-            if code is not other:
-                break
-            same, in_loop, follows = _compare_calls(code, before, now)
-            repeats |= in_loop
-            if not same:
-                return follows or not repeats
-        return not repeats
+        if earlier.in_loop and self.in_loop:
+            return weakref.ref(earlier) not in _inherited.get()
+        return bool(earlier._jobs and self._jobs) and earlier._jobs[0] not in self._jobs
 
-    def foreign(self, origins: Iterable["Origin"]) -> list["Origin"]:
-        """Those of a monitor's `origins` that belong to other jobs. A generator keeps the monitor, whichever job resumes it."""
-        others = [origin for origin in origins if not origin._fixture]
-        if any(origin._generators & self._generators for origin in others):
-            return []
-        return [origin for origin in others if not self._continues(origin)]
+    def is_dispatched_after(self, earlier: "Origin", is_transaction: bool) -> bool:
+        """Whether a call that left the earlier block open now runs a different function, as `job()` does in any pool."""
+        if earlier._fixture or earlier.request or not (is_transaction or earlier._generators):
+            return False
+        if self.task and earlier.task and self.task != earlier.task:
+            return False
+        shared = ((earlier._generators[key], depth) for key, depth in self._generators.items() if key in earlier._generators)
+        old_depth, depth = next(shared, (None, None))
+        before = earlier._calls[:old_depth][::-1]
+        for index, ((old, old_offset), (new, offset)) in enumerate(zip(before, self._calls[:depth][::-1])):
+            if old is not new:
+                streams = any(
+                    code.co_flags & GENERATOR and outer.co_name not in ("__enter__", "__aenter__")
+                    for (outer, _), (code, _) in pairwise(before[index:])
+                )
+                # These are not pools: the interactive prompt, ExitStack, zip() of generators, and map() over a generator.
+                is_job = index > 0 and new.co_name not in ("<module>", "__enter__") and not _is_resumed(new)
+                return is_job and (is_transaction or (streams and not _is_resumed(old)))
+            if offset != old_offset and not _is_one_call(new, *sorted((offset, old_offset))):
+                break
+        return False
+
+    def has_failed(self) -> bool:
+        """Whether the current exception has reached a function that led to this block, as with ordinary nesting."""
+        failed = {frame.f_code for frame, _ in walk_tb(sys.exc_info()[2])}
+        return self._fixture or any(code in failed and not code.co_flags & GENERATOR for code, _ in self._calls)

@@ -261,14 +261,23 @@ class Visit(Use):
             raise self._failure(error)
         return None if name is None else name.decode()
 
-    def other_jobs(self) -> list[Origin]:
-        """The origins of the open acquisitions that other jobs or tasks have made in the calling thread."""
-        origins = [origin for origin in (self.origin, *[hold.origin for hold in self.holds if hold.caller]) if origin]
-        return origins and Origin().foreign(origins)
+    def other_jobs(self, entering: bool = True) -> list[Origin]:
+        """The origins of the open blocks of other jobs or tasks. For `entering`, acquire() and unknown pools also count."""
+        holds, explicit = [hold for hold in self.holds if hold.caller and hold.origin], entering and self.origin
+        if not holds and not explicit:
+            return []
+        now = Origin()
+        others = [
+            hold.origin for hold in holds
+            if now.is_other_job(hold.origin) or (entering and now.is_dispatched_after(hold.origin, hold in self.transactions))
+        ]
+        if explicit and now.is_other_job(explicit):
+            others.append(explicit)
+        return [] if others and is_running(holds) else others
 
-    def belongs_elsewhere(self) -> bool:
+    def belongs_elsewhere(self, others: list[Origin]) -> bool:
         """Whether only blocks of other requests hold the monitor. Any thread can end those, so the caller can wait."""
-        return sum(bool(origin.request) for origin in self.other_jobs() if origin is not self.origin) > self.again
+        return self.movable and bool(others) and all(origin.request for origin in others)
 
     def begin_transaction(self, hold: Hold) -> None:
         with self.guard:
@@ -279,6 +288,8 @@ class Visit(Use):
             elif hold.nested:
                 hold.level = outer.level + 1 if outer else 1
                 self.call(library.dmonitor_savepoint, hold.level)
+            if outer and outer.origin and outer.origin.task and not outer.streams:
+                hold.guest = outer.origin.task != Origin().task
             self.transactions += (hold,)
 
     def end_transaction(self, hold: Hold, failed: bool) -> None:
@@ -293,13 +304,14 @@ class Visit(Use):
             for other in self.transactions:
                 if other is not hold:
                     others += (other,)
+                    other.joined |= not undo
                     other.inherited |= not undo and (hold.guest or other.level >= hold.level)
                     if other.level >= hold.level:
                         other.level, other.aborted = hold.level, other.aborted or undo
             self.transactions = others
-        if undo and hold.inherited:
-            logging.getLogger("dmonitor").warning(
-                "a transaction on monitor %s failed, which also undid an overlapping one that had already ended", self.name
+        if undo and (hold.inherited or (hold.joined and hold.origin and not hold.streams and not hold.origin.has_failed())):
+            logging.getLogger("dmonitor").error(
+                "a transaction on monitor %s failed, which also undid any changes that other code had completed in it", self.name
             )
 
     def remaining_elsewhere(self) -> float:

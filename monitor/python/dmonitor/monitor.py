@@ -269,7 +269,7 @@ class _Transaction(Block[DistributedMonitor]):
             hold.nested = False
             self._monitor.enter()
         if hold.nested or hold.movable:  # otherwise it is the last one to end, and needs no savepoint
-            (hold.visit or self._monitor.visit()).begin_transaction(hold)
+            (hold.visit or self._latest(caller) or self._monitor.visit()).begin_transaction(hold)
         return self._owner
 
     def _leave(self, failed: bool) -> None:

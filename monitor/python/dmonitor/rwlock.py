@@ -87,8 +87,10 @@ class ReadWriteLock:
         deadline = None if seconds is None else deadline_of(seconds)
         monitor, caller = self._monitor, current()
         if monitor.key in caller.process.visits:
+            if seconds == 0 and monitor.is_busy():
+                return False
             reading = [own for own in monitor.own() if not own.exclusive and not own.loss]
-            if writes and not all(own.belongs_elsewhere() for own in reading):
+            if writes and not all(own.belongs_elsewhere(own.other_jobs()) for own in reading):
                 raise AlreadyInside(errno.EDEADLK, f"this thread holds {self.name} for reading: release it before writing")
             if monitor.reenter(caller, recursive=True):
                 return True

@@ -7,6 +7,7 @@ import multiprocessing
 import queue
 import sys
 import threading
+import unittest
 from concurrent.futures import Future, ThreadPoolExecutor
 from functools import partial
 from multiprocessing.pool import ThreadPool
@@ -44,7 +45,7 @@ def handwritten(start=lambda serve: threading.Thread(target=serve, daemon=True).
         while True:
             future, function, arguments = jobs.get()
             try:
-                future.set_result(function(*arguments) if arguments else function())
+                future.set_result(function(*arguments))
             except Exception as error:
                 future.set_exception(error)
 
@@ -88,10 +89,45 @@ def check_refusal(server, run):
 
 def test_the_next_job_cannot_continue_a_block(server):
     use(server)
-    for pool in POOLS:
+    for pool in executor, thread_pool, to_thread:
         check_refusal(server, pool())
-    subject = Subject(server, dmonitor, "RLock")
-    raises(AlreadyInside, ThreadPool(1).map, next, [subject.steps(), subject.steps()], 2)
+
+
+def test_any_dispatcher_separates_its_jobs(server):
+    def loop(jobs):
+        for job in jobs:
+            job()
+
+    def pool(jobs):
+        list(map(handwritten(), jobs))
+
+    use(server)
+    dispatchers = (loop, pool, lambda jobs: list(map(here, jobs)), lambda jobs: list(job() for job in jobs),
+                   lambda jobs: ThreadPool(1).map(here, jobs, 2))
+    for run, dispatch, kind in itertools.product((here, in_new_thread), dispatchers, REENTRANT):
+        subject, stack = Subject(server, dmonitor, kind), contextlib.ExitStack()
+        first, second = subject.steps(), subject.steps()
+        ways = [(lambda: next(first), first)]
+        if kind == "transaction":
+            ways += [(partial(next, second), second), (partial(stack.enter_context, subject.block()), stack)]
+        for begin, opened in ways:
+            with contextlib.closing(opened):
+                raises(AlreadyInside, run, dispatch, [begin, partial(enter, subject)])
+
+
+def test_undoing_a_commit_of_an_unknown_owner_is_logged(server):
+    def fail(block):
+        with block:
+            enter(subject)
+            raise KeyError
+
+    use(server)
+    subject, stack = Subject(server, dmonitor, "transaction"), contextlib.ExitStack()
+    stack.enter_context(subject.block())
+    with unittest.TestCase().assertLogs("dmonitor", "ERROR"):
+        raises(KeyError, fail, stack)
+    with unittest.TestCase().assertNoLogs("dmonitor"):
+        raises(KeyError, fail, manager(subject))
 
 
 def test_the_next_job_of_asgiref_cannot_continue_a_block(server):
@@ -114,6 +150,7 @@ def test_the_next_job_can_only_finish_an_explicit_acquisition(server):
     for run in executor(), thread_pool(), to_thread():
         run(lock.acquire), run(bank.enter)
         raises(AlreadyInside, run, lock.acquire)
+        same(run(lock.acquire, False), False)
         raises(AlreadyInside, run, bank.transaction().__enter__)
         run(bank.variables.clear), run(bank.exit), run(lock.release)
 
@@ -130,6 +167,78 @@ def test_another_task_cannot_continue_a_block(server):
     use(server)
     for kind in REENTRANT:
         same(list(map(type, asyncio.run(requests(Subject(server, dmonitor, kind))))), [type(None), AlreadyInside])
+
+
+def test_a_task_shares_its_block_only_with_its_children(server):
+    async def child():
+        enter(subject), subject.write("child")
+
+    async def sibling():
+        if kind == "transaction":
+            raises(NotInside, subject.write, "sibling")
+        else:
+            raises(NotInside, subject.object.release)
+            same(getattr(subject.object, "acquire_write" if kind == "write" else "acquire")(False), False)
+
+    async def holder():
+        earlier = asyncio.create_task(sibling())
+        with subject.block():
+            await asyncio.gather(earlier, child(), asyncio.wait_for(child(), 30))
+
+    class Case(unittest.IsolatedAsyncioTestCase):
+        async def asyncSetUp(self):
+            self.addCleanup((stack := contextlib.ExitStack()).close)
+            stack.enter_context(subject.block())
+
+        async def runTest(self):
+            await child()
+
+    use(server)
+    for kind in REENTRANT:
+        subject = Subject(server, dmonitor, kind)
+        asyncio.run(holder())
+        same(Case().run().errors, [])
+
+
+def test_another_callback_cannot_continue_a_transaction(server):
+    use(server)
+    subject, stack, errors = Subject(server, dmonitor, "transaction"), contextlib.ExitStack(), []
+    with contextlib.closing(asyncio.new_event_loop()) as loop, unittest.TestCase().assertLogs("dmonitor", "ERROR"):
+        loop.set_exception_handler(lambda _, context: errors.append(type(context["exception"])))
+        for _ in range(2):
+            loop.call_soon(stack.enter_context, subject.block())
+        loop.call_soon(subject.write, "a")
+        loop.call_soon(stack.__exit__, EOFError, EOFError(), None)
+        loop.run_until_complete(asyncio.sleep(0))
+    same(errors, [AlreadyInside])
+
+
+def test_a_request_waits_while_a_stream_enters_again_in_another_thread(server):
+    try:
+        from anyio.to_thread import run_sync
+    except ImportError:
+        raise Skip("anyio is not installed")
+
+    def stream():
+        with subject.block():
+            yield
+            nested()
+
+    def nested():
+        with subject.block():
+            inside.set()
+            queued(server, subject.name)
+
+    async def requests():
+        await run_sync(next, steps := stream())
+        rest = background(list, steps)
+        assert inside.wait(30)
+        await asyncio.create_task(run_sync(enter, subject))
+        rest.result(30)
+
+    use(server)
+    subject, inside = Subject(server, dmonitor, "transaction"), threading.Event()
+    asyncio.run(requests())
 
 
 def test_requests_of_one_task_group_wait_for_each_other(server):
@@ -169,6 +278,15 @@ def test_the_owner_enters_again(server):
                 for _ in range(2):
                     stack.enter_context(subject.block())
                     enter(subject)
+        with contextlib.ExitStack() as stack:
+            for block in subject.block(), manager(subject), None:
+                stack.enter_context(block) if block else enter(subject)
+        streams = [subject.steps(), subject.steps()]
+        for steps in streams * 2:
+            here(next, steps, None)
+            enter(subject)
+        if subject.kind != "transaction":
+            list(map(lambda _: enter(subject), subject.steps()))
         with manager(subject):
             asyncio.run(in_task(subject))
 

@@ -299,7 +299,7 @@ print(kept.name)
     name = start(server, code, stderr=subprocess.STDOUT).communicate()[0].strip()
     WorkQueue(server=server.ipc).put(1)
     WorkQueue(server=server.ipc).qsize()
-    same([queue["name"] for queue in queues(server)], [name])
+    until(lambda: [queue["name"] for queue in queues(server)] == [name], "the dropped queues are removed")
 
 
 def test_ctrl_c_ends_every_wait(server):
