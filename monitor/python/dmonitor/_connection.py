@@ -71,6 +71,7 @@ class Connection:
     def open(self) -> int:
         """Replace the handle with one that has the queue's current settings; return an errno value."""
         if self._finalizer is None:
+            self.handle = c_void_p()  # an interrupted attempt may have left a finalizer, which must not close this handle too
             self.session = _session.Session(self._server)
             finalizer = weakref.finalize(self, _disconnect_later, self.session, self.handle, self._name)
             finalizer.atexit = False  # a daemon thread may be in a call
