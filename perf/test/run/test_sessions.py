@@ -23,7 +23,8 @@ def descendants(pid):
 def find(harness, name):
     for pid in descendants(harness.pid):
         with contextlib.suppress(OSError):
-            if pathlib.Path(f"/proc/{pid}/comm").read_text().strip() == name:
+            command, words = (pathlib.Path(f"/proc/{pid}", file).read_text() for file in ("comm", "cmdline"))
+            if command.strip() == name and words and "--version" not in words:
                 return pid
     return None
 
