@@ -11,7 +11,7 @@ from pathlib import Path
 
 sys.dont_write_bytecode = True
 
-from clients import Push, Queue, writing
+from clients import Push, Queue
 from journals import Site, sql
 from programs import mounted, with_programs
 from runner import BUILD, Skip, main, same

@@ -163,7 +163,8 @@ def test_zookeeper():
 
 
 def test_postgresql():
-    programs, user, port = os.path.dirname(os.path.realpath(postgresql.program("postgres"))), postgresql.someone(), serve.free_port()
+    programs = os.path.dirname(os.path.realpath(postgresql.program("postgres")))
+    user, port = postgresql.someone(), serve.free_port()
     need("postgresql", f"{programs}/postgres")
     home = tempfile.mkdtemp(dir="/tmp")  # unlike TMPDIR, the server's user can reach it
     login = {"PGUSER": "ann", "PGPASSWORD": PASSWORD, "PGDATABASE": "shop"}
