@@ -81,21 +81,48 @@ int copy_finish(struct copy *copy, int format, char *sentence)
 	return fsync(copy->lock) == 0 ? 0 : fail(copy, sentence);
 }
 
-/* A crash after the rename leaves a -wal file that servers recognise as foreign. In the opposite
- * order, they would serve the previous journal without its latest changes. */
-int copy_publish(struct copy *copy, char *sentence)
+static int remove_auxiliary(const char *real_path, char *sentence)
 {
 	static const char *const suffixes[] = { "-wal", "-shm" };
 	char name[NAME_BYTES];
 
-	if (rename(copy->partial, copy->path) != 0)
-		return fail(copy, sentence);
 	for (size_t i = 0; i < sizeof(suffixes) / sizeof(*suffixes); i++) {
-		snprintf(name, sizeof(name), "%s%s", copy->path, suffixes[i]);
+		snprintf(name, sizeof(name), "%s%s", real_path, suffixes[i]);
 		if (unlink(name) != 0 && errno != ENOENT)
 			return server_say(sentence, errno, "cannot delete %s: %s", name,
 			                  strerror(errno));
 	}
+	return 0;
+}
+
+int copy_complete_rewrite(const char *path, char *sentence)
+{
+	char note[NOTE_BYTES];
+	struct database database;
+	struct guard files;
+	int result = guard_init(&files, path, -1);
+
+	if (result == EIO)
+		return server_say(sentence, result, "cannot read %s: %s", path, strerror(result));
+	if (result != 0 || files.version != 0)
+		return 0; /* opening the journal explains other errors */
+	if (database_open(&database, path, DATABASE_READ_MAIN, sentence) == 0 &&
+	    strcmp(database_note(&database, "stale", note), "rewritten") == 0)
+		result = remove_auxiliary(files.real_path, sentence);
+	database_close(&database);
+	return result;
+}
+
+/* A crash after the rename leaves a -wal file that servers recognise as foreign. In the opposite
+ * order, they would serve the previous journal without its latest changes. */
+int copy_publish(struct copy *copy, char *sentence)
+{
+	const int result = rename(copy->partial, copy->path) != 0
+	                       ? fail(copy, sentence)
+	                       : remove_auxiliary(copy->path, sentence);
+
+	if (result != 0)
+		return result;
 	errno = guard_sync_directory(copy->path, copy->lock);
 	return errno == 0 ? 0 : fail(copy, sentence);
 }

@@ -30,6 +30,9 @@ int copy_finish(struct copy *copy, int format, char *sentence);
  * replaces. */
 int copy_publish(struct copy *copy, char *sentence);
 
+/* Finish the copy_publish() of a server that has crashed while it rewrote its own journal. */
+int copy_complete_rewrite(const char *path, char *sentence);
+
 /* Create a second name for the journal that the copy will replace, if it is not empty, and report
  * that name on stderr. The new file gets that journal's owner. */
 int copy_keep_previous(struct copy *copy, bool with_logs, char *sentence);

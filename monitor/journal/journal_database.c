@@ -208,6 +208,7 @@ int database_open(struct database *database, const char *path, enum database_mod
 		[DATABASE_WRITE] = "mode=rw",
 		[DATABASE_WRITE_ALONE] = "nolock=1",
 		[DATABASE_READ] = "mode=ro",
+		[DATABASE_READ_MAIN] = "mode=ro&immutable=1",
 		[DATABASE_READ_ALONE] =
 		    files.wal.size_bytes > 0 ? "mode=ro&vfs=unix-none" : "mode=ro&immutable=1",
 		[DATABASE_READ_IDLE] = files.wal.size_bytes > 0 ? "mode=ro" : "mode=ro&immutable=1",
@@ -223,7 +224,7 @@ int database_open(struct database *database, const char *path, enum database_mod
 	    (mode == DATABASE_READ_ALONE &&
 	     !database_run(database, "PRAGMA locking_mode = EXCLUSIVE")))
 		return database_explain(database, sentence);
-	if (guard_has_foreign_wal(&files, database))
+	if (mode != DATABASE_READ_MAIN && guard_has_foreign_wal(&files, database))
 		return server_say(
 		    sentence, EINVAL,
 		    "%s was deleted, replaced, truncated or corrupted, and %s is left over from "

@@ -31,6 +31,7 @@ enum database_mode {
 	DATABASE_WRITE,
 	DATABASE_WRITE_ALONE, /* without SQLite's locks, which conflict with flock(2) on NFS */
 	DATABASE_READ,
+	DATABASE_READ_MAIN,  /* ignore the -wal file */
 	DATABASE_READ_ALONE, /* the caller excludes servers, so the -wal file is indexed in memory
 	                      */
 	DATABASE_READ_IDLE /* nothing writes to the file, so no -wal or -shm file need be created */

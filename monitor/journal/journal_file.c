@@ -172,6 +172,8 @@ static int acquire(struct journal *journal, char *sentence)
 		return EINVAL;
 	if (result == 0 && existed)
 		warn_of_storage(file);
+	if (result == 0 && copy_complete_rewrite(file->path, sentence) != 0)
+		return EIO;
 	if (result != EBUSY)
 		return result != 0 ? result : open_database(file, true, sentence);
 	if (journal->wishes.standby && file->lock >= 0)
@@ -266,7 +268,8 @@ static int install(struct file *file, const struct dmonitor_core *core, enum rep
 			server_say(sentence, result, "out of memory");
 		else if (result != 0 ||
 		         !database_set_note(&copy.database, "number", file->number) ||
-		         !database_set_note(&copy.database, "stale", restores ? "restored" : "yes"))
+		         !database_set_note(&copy.database, "stale",
+		                            restores ? "restored" : "rewritten"))
 			result = database_explain(&copy.database, sentence);
 	}
 	if (result == 0)

@@ -34,6 +34,19 @@ finally:
     journal.close()
 """
 
+# Kills the server before it deletes the previous journal's file with the suffix $CRASH.
+CRASH_SHIM = """
+#include <fcntl.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+int unlink(const char *path) {
+    if (strstr(path, getenv("CRASH")) && unlinkat(AT_FDCWD, "armed", 0) == 0) raise(SIGKILL);
+    return unlinkat(AT_FDCWD, path, 0);
+}
+"""
+
 # Each process behaves as if it had its own FUSE mount.
 FUSE_SHIM = """
 #include <sys/vfs.h>
@@ -215,6 +228,22 @@ def test_a_forgotten_reader_does_not_stop_even_a_full_server(programs):
         same(os.stat(site.path + "/journal").st_mode & 0o777, 0o640)
         same(sorted(os.listdir(site.path)), ["journal", "journal.tokens", "journal.tokens.lock"])
     assert "cannot write" not in programs.log() and "rewriting" not in programs.log(), programs.log()
+
+
+def test_a_crash_during_the_move_loses_no_item(programs):
+    for suffix in "journal-wal", "journal-shm":
+        programs.environment.update(programs.shim(CRASH_SHIM), CRASH=suffix)
+        site = Volume(programs, "4m").start()
+        site.cli("put", "q", "a", "b", "c")
+        site.restart()
+        site.pause_reader()
+        Path("armed").touch()
+        writer = programs.start("/bin/sh", "-c", f"head -c 900000 /dev/zero | '{BUILD}/dmonitor' --server {site.tcp} put q")
+        programs.finish(site.active, -signal.SIGKILL)
+        os.killpg(writer.pid, signal.SIGKILL)
+        with site.start().queue() as queue:
+            same(queue.qsize(), 4)
+        site.stop()
 
 
 def test_a_reader_is_left_alone_while_there_is_room(programs):
