@@ -376,15 +376,20 @@ static const char *flaw(SSL_CTX *loaded, X509 *own)
 
 /* Why a server's clients would probably reject the new ${files}, or NULL. A client needs no such
  * guess, because it can fall back after a rejection. */
-static const char *regression(const struct dmonitor_tls_context *context, struct tls_files *files)
+static const char *regression(const struct dmonitor_tls_context *context, struct tls_files *files,
+                              STACK_OF(X509) * chain)
 {
 	const struct tls_files *old = &context->files;
+	struct tls_files by_old_ca = { .loaded = old->loaded };
 	X509 *own = openssl.SSL_CTX_get0_certificate(files->loaded);
 	X509 *previous = openssl.SSL_CTX_get0_certificate(old->loaded);
 
 	if (files->warning != NULL && files->warning != old->warning)
 		return files->warning;
-	if (files->verdict != X509_V_OK && old->verdict == X509_V_OK)
+	/* The removal or revocation of an authority must apply, even if it has issued our chain. */
+	dmonitor_tls_verify(&by_old_ca, own, chain, true);
+	if (files->verdict != X509_V_OK && by_old_ca.verdict != X509_V_OK &&
+	    old->verdict == X509_V_OK)
 		return dmonitor_openssl_verdict(files->verdict);
 	if (files->verdict != X509_V_OK && files->chain_length < old->chain_length)
 		return "its chain is shorter than before, so an intermediate may be missing";
@@ -422,7 +427,7 @@ static bool assess(const struct dmonitor_tls_context *context, struct tls_files 
 		snprintf(fault, KEY_FAULT_BYTES,
 		         "the certificate %.200s %s (or an authority in it or in %.200s)",
 		         context->paths[TLS_CERT], cause, context->paths[TLS_CA]);
-	else if ((cause = regression(context, files)) != NULL)
+	else if ((cause = regression(context, files, chain)) != NULL)
 		snprintf(fault, KEY_FAULT_BYTES,
 		         "cannot use cert=%.300s: %s (if this is intended, restart the server)",
 		         context->paths[TLS_CERT], cause);

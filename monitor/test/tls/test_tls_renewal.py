@@ -60,6 +60,14 @@ def test_the_server_keeps_working_files(programs):
     server.reload()
 
 
+def test_the_server_can_stop_trusting_its_own_authority(programs):
+    restore()
+    server = Server(programs, ca="trusted")
+    concatenate("trusted.pem", "other.pem", folder=".")
+    server.reload()
+    contains(connect(server.at + files("ann")), "unknown authority")
+
+
 def test_a_cut_chain_is_noticed_without_its_root(programs):
     server = Server(programs, name="chained", ca="other")
     os.truncate("chained.pem", Path("chained.pem").read_text().rindex("-----BEGIN"))
