@@ -112,7 +112,7 @@ check-clang: packages-gate ## check all C files for clang's warnings, with _FORT
 FUZZ_NAMES := $(patsubst fuzz_%.c,%,$(notdir $(FUZZ_SRC)))
 fuzz_source = $(filter %/fuzz_$(1).c,$(FUZZ_SRC))
 fuzz_corpus = $(subst /fuzz/fuzz_$(1).c,/corpus/$(1),$(call fuzz_source,$(1)))
-UNFUZZED := $(addprefix monitor/,record transport server check) sim/demo sim/rendezvous sim/classics \
+UNFUZZED := $(addprefix monitor/,record server check) sim/demo sim/rendezvous sim/classics \
             $(addprefix perf/,worker faults recovery analysis charts compare show campaign cli)
 fuzzers: packages-ci
 	@$(MAKE) $(PARALLEL) B=build-fuzz OMITTED='$(UNFUZZED)' CC=clang CFLAGS="-g1 -O1 -DDMONITOR_LIBFUZZER" \

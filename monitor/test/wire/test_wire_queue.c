@@ -153,7 +153,7 @@ static void the_runs_and_frames_of_a_delivery_match_its_count(void **state)
 {
 	static const char valid[] =
 	    "[{'id':'4','count':1,'deliveries':2},{'id':'8','count':2,'deliveries':1}]";
-	static const struct dmonitor_run runs[] = { { 4, 1, 2 }, { 8, 2, 1 } };
+	static const struct dmonitor_run runs[] = { { 4, 1, 2, 0, 0 }, { 8, 2, 1, 0, 0 } };
 	static const char *const invalid[] = {
 		"[]",
 		"3",
