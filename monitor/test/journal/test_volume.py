@@ -253,6 +253,9 @@ def test_a_reader_is_left_alone_while_there_is_room(programs):
         until(lambda: site.usage() > 0.004, "the fold")
         reader = site.pause_reader()
         queue.put_many([bytes(20000)] * 500)
+        until(lambda: site.usage() > 0.37, "the fold of these items")
+        queue.qsize()
+    assert MOVES not in programs.log()
     reader.send_signal(signal.SIGUSR1)
     programs.finish(reader)
 
