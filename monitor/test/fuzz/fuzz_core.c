@@ -8,6 +8,7 @@
  * byte limits and receipts.
  */
 #include <errno.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -813,6 +814,40 @@ static void side_fini(struct side *side)
 	dmonitor_reference_free(&side->reference);
 }
 
+/* List the delayed items of the queue ${name}, and ${remove} the first or make it ready. */
+static void end_a_delay(struct game *game, const char *name, bool remove)
+{
+	const dmonitor_peer peer = ++game->last_peer;
+	char text[200];
+	const int start = sprintf(text, "{\"action\":\"DELAYED\",\"queue_name\":\"%s\",", name);
+
+	sprintf(text + start, "\"count\":%d}", VALUES_MAX);
+	arrive(game, peer, text, true);
+	for (size_t i = 0; i < game->rich.outbox.count; i++) {
+		const struct dmonitor_delivery *list = &game->rich.outbox.deliveries[i];
+
+		if (list->to == peer && list->reply.queue.run_count > 0)
+			sprintf(text + start,
+			        "\"items\":[\"%" PRIu64 ":%" PRIu64 "\"],\"remove\":%s}",
+			        list->reply.queue.runs->due, list->reply.queue.runs->id,
+			        remove ? "true" : "false");
+	}
+	arrive(game, peer, text, true);
+	arrive(game, peer, text, true); /* a repetition finds nothing */
+	close_peer(game, peer);
+}
+
+/* As --restore does. Only a named cause may keep the format above 1. */
+static void check_rollback(struct game *game)
+{
+	struct dmonitor_text causes = { .length = 0 };
+
+	restart(game, true);
+	dmonitor_core_lower_format(game->poor.core, &causes);
+	MUST((dmonitor_core_format(game->poor.core) > 1) == (causes.length > 0));
+	dmonitor_text_fini(&causes);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 {
 	/* cJSON is a shared library, so it must be told whom to ask. */
@@ -857,9 +892,13 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 	step(&game, &start, NULL);
 	for (int i = 0; i < EVENTS_MAX && game.size_bytes > 0; i++)
 		play_event(&game);
+	for (int i = 0; i < 4 && game.uses_delays; i++)
+		end_a_delay(&game, i < 2 ? "m" : "n", i % 2 == 1);
 	/* Or the server stops amidst it all. */
 	if (!(rules & 4))
 		all_leave(&game);
+	else if (game.uses_queues)
+		check_rollback(&game);
 	for (struct client *client = game.clients; client < game.clients + CLIENTS; client++)
 		free(client->last);
 	side_fini(&game.rich);
