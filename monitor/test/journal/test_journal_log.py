@@ -277,25 +277,24 @@ def test_a_lost_wal_file_is_noticed_even_if_the_log_is_empty(programs):
     site.refuses(LOSS)
 
 
-def test_an_earlier_copy_of_the_log_is_refused(programs):
-    site = Site(programs).start()
+def outdate_log(site):
     earlier = Path("journal-log").read_bytes()
     for item in "ab":
         site.cli("put", "q", item)
         site.await_fold()
     site.kill()
     Path("journal-log").write_bytes(earlier)
+
+
+def test_an_earlier_copy_of_the_log_is_refused(programs):
+    site = Site(programs).start()
+    outdate_log(site)
     site.refuses("-log file is outdated")
 
 
 def test_an_outdated_log_only_makes_an_unsynced_journal_stale(programs):
     site = Site(programs).start("--sync", "process", "--lease-ms", "200")
-    earlier = Path("journal-log").read_bytes()
-    for item in "ab":
-        site.cli("put", "q", item)
-        site.await_fold()
-    site.kill()
-    Path("journal-log").write_bytes(earlier)
+    outdate_log(site)
     with site.logs("-log file is outdated"):
         site.start("--lease-ms", "200")
     same(site.cli("take", "q", "--count", "2").split(), ["a", "b"])

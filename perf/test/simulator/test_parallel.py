@@ -12,6 +12,9 @@ from joining import Program, no_program_left, until
 from runner import Skip, main
 from test_virtual import ENDLESS, read
 
+# The sanitizer's quarantine of freed memory would take any long simulation over the memory limits below.
+os.environ["ASAN_OPTIONS"] = os.environ.get("ASAN_OPTIONS", "") + ":quarantine_size_mb=1"
+
 CPUS = sorted(os.sched_getaffinity(0))
 SHORT = "items = 20"
 # It sends more progress reports than a socket holds.
