@@ -15,7 +15,7 @@
 #include "sim/process/server_process.h"
 #include "perf/base/cpus.h"
 #include "monitor/base/sentence.h"
-#include "perf/engines/declared.h"
+#include "perf/engines/external/declared.h"
 #include "perf/engines/monitor_keys.h"
 #include "perf/recovery/kills.h"
 #include "perf/worker/joined.h"

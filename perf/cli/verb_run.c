@@ -29,7 +29,7 @@
 #include "perf/campaign/resume.h"
 #include "perf/results/suite_file.h"
 #include "monitor/base/standard_output.h"
-#include "perf/engines/declared.h"
+#include "perf/engines/external/declared.h"
 #include "perf/scenario/workload.h"
 #include "perf/statistics/statistics.h"
 

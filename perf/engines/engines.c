@@ -14,7 +14,7 @@
 #include "monitor/base/paragraph.h"
 #include "monitor/base/sentence.h"
 #include "monitor/base/own_file.h"
-#include "declared.h"
+#include "perf/engines/external/declared.h"
 
 const char *engine_names[ENGINE_KINDS + DECLARED_MAX + 1] = {
 	[ENGINE_MONITOR] = "monitor",

@@ -11,7 +11,7 @@
 #include "stored_quality.h"
 #include "perf/scenario/profile.h"
 #include "perf/base/units.h"
-#include "perf/engines/declared.h"
+#include "perf/engines/external/declared.h"
 #include "perf/statistics/statistics.h"
 #include "perf/scenario/server_key.h"
 #include "perf/scenario/workload.h"

@@ -8,7 +8,7 @@
 #include "monitor/keys/keys.h"
 #include "sim/rendezvous/gathering.h"
 #include "sim/process/shell_word.h"
-#include "perf/engines/declared.h"
+#include "perf/engines/external/declared.h"
 #include "perf/engines/monitor_keys.h"
 #include "monitor/base/sentence.h"
 #include "perf/scenario/server_key.h"

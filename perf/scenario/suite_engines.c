@@ -7,7 +7,7 @@
 
 #include "monitor/base/sentence.h"
 #include "monitor/base/utf8.h"
-#include "perf/engines/declared.h"
+#include "perf/engines/external/declared.h"
 
 /* Results store an absolute path, so that --resume finds the file. */
 static void find_file(const char *scenario_file, const char *name, char path[PATH_MAX])

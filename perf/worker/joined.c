@@ -10,7 +10,7 @@
 #include "joined_internal.h"
 #include "window_shared.h"
 #include "monitor/base/sentence.h"
-#include "perf/engines/declared.h"
+#include "perf/engines/external/declared.h"
 #include "perf/scenario/profile.h"
 
 /* Released workers refuse keys that they do not know, so newer keys are sent only if they are

@@ -16,7 +16,7 @@
 #include "perf/scenario/server_key.h"
 #include "monitor/base/secret.h"
 #include "monitor/base/sentence.h"
-#include "perf/engines/declared.h"
+#include "perf/engines/external/declared.h"
 #include "perf/run/route.h"
 
 struct task {

@@ -17,7 +17,7 @@
 #include "monitor/base/own_file.h"
 #include "sim/process/server_process.h"
 #include "perf/engines/engine.h"
-#include "perf/engines/external/text_link.h"
+#include "perf/engines/systems/text_link.h"
 
 enum { CAPACITY = 6, BATCH = 4 };
 

@@ -9,7 +9,7 @@
 
 #include "monitor/base/child.h"
 #include "monitor/base/sentence.h"
-#include "dial.h"
+#include "perf/engines/dial.h"
 #include "refusal.h"
 #include "statistic.h"
 

@@ -4,7 +4,7 @@
  * function call lies between the harness and the operation. What is called is in
  * servers/syncmanager_client.py.
  */
-#include "python.h"
+#include "perf/engines/external/python.h"
 
 #include "perf/engines/engines.h"
 

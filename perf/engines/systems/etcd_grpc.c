@@ -12,7 +12,7 @@
 #include <nghttp2/nghttp2.h>
 
 #include "monitor/base/sentence.h"
-#include "dial.h"
+#include "perf/engines/dial.h"
 #include "etcd_protobuf.h"
 
 enum { PREFIX_BYTES = 5, READ_BYTES = 65536, WINDOW_BYTES = 1 << 24, PLACE_BYTES = 512 };

@@ -13,7 +13,7 @@
 
 #include "monitor/base/clock.h"
 #include "monitor/base/sentence.h"
-#include "dial.h"
+#include "perf/engines/dial.h"
 #include "zookeeper_internal.h"
 
 static int zookeeper_disconnect(void *connection)

@@ -10,7 +10,7 @@
 #include <sys/time.h>
 #include <unistd.h>
 
-#include "dial.h"
+#include "perf/engines/dial.h"
 #include "monitor/wire/bytes.h"
 
 enum { READ_BYTES = 32768, BODY_MAX_BYTES = 1 << 30, CRLF_BYTES = 2 };

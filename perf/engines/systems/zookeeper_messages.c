@@ -7,7 +7,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "dial.h"
+#include "perf/engines/dial.h"
 
 #define WORD "srvr"
 
