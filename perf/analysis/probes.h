@@ -3,7 +3,7 @@
 #define PERF_PROBES_H
 
 #include "perf/results/csv_read.h"
-#include "perf/scenario/matrix.h"
+#include "perf/scenario/matrix/matrix.h"
 
 /* Append to ${matrix} every probe of its searches that has a row in ${results}. ENOMEM. With
  * ${only_stored}, they replace the first probe, which an estimate may have moved. */

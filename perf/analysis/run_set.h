@@ -11,7 +11,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "perf/scenario/matrix.h"
+#include "perf/scenario/matrix/matrix.h"
 #include "perf/results/csv_index.h"
 #include "ceilings.h"
 #include "factor.h"

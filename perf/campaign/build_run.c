@@ -24,7 +24,7 @@
 #include "perf/results/report.h"
 #include "monitor/base/sentence.h"
 #include "perf/scenario/profile.h"
-#include "perf/scenario/suite_trace.h"
+#include "perf/scenario/syntax/suite_trace.h"
 #include "perf/scenario/trace_rules.h"
 #include "perf/scenario/traits.h"
 

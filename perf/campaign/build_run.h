@@ -6,7 +6,7 @@
 #ifndef PERF_BUILD_RUN_H
 #define PERF_BUILD_RUN_H
 
-#include "perf/scenario/matrix.h"
+#include "perf/scenario/matrix/matrix.h"
 #include "perf/run/run.h"
 
 struct build_run_request {

@@ -6,7 +6,7 @@
 
 #include "perf/base/exit_code.h"
 #include "perf/run/invitation.h"
-#include "perf/scenario/matrix.h"
+#include "perf/scenario/matrix/matrix.h"
 #include "progress.h"
 
 struct campaign_options {

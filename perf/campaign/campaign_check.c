@@ -2,8 +2,8 @@
 #include "campaign.h"
 
 #include "perf/machine/machine.h"
-#include "perf/scenario/obstacle.h"
-#include "perf/scenario/plan.h"
+#include "perf/scenario/rules/obstacle.h"
+#include "perf/scenario/matrix/plan.h"
 #include "perf/scenario/simulated.h"
 #include "perf/search/search_table.h"
 #include "schedule.h"

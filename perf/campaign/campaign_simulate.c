@@ -4,7 +4,7 @@
 #include <math.h>
 
 #include "perf/machine/machine.h"
-#include "perf/scenario/obstacle.h"
+#include "perf/scenario/rules/obstacle.h"
 #include "perf/scenario/simulated.h"
 
 /* A finished simulator waits for its turn. This limits the work that an interrupt discards. */

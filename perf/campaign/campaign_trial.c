@@ -15,7 +15,7 @@
 #include "sim/process/interrupt.h"
 #include "perf/results/csv_edit.h"
 #include "perf/results/samples_file.h"
-#include "perf/scenario/obstacle.h"
+#include "perf/scenario/rules/obstacle.h"
 #include "perf/trace/trace_shape.h"
 #include "one_run.h"
 #include "run_folder.h"

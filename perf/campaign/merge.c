@@ -17,7 +17,7 @@
 #include "perf/results/report.h"
 #include "perf/results/samples_file.h"
 #include "perf/results/suite_file.h"
-#include "perf/scenario/suite_trace.h"
+#include "perf/scenario/syntax/suite_trace.h"
 #include "run_folder.h"
 #include "monitor/base/sentence.h"
 

@@ -22,7 +22,7 @@
 #include "perf/run/recording.h"
 #include "perf/run/run_internal.h"
 #include "perf/run/simulator.h"
-#include "perf/scenario/obstacle.h"
+#include "perf/scenario/rules/obstacle.h"
 #include "perf/scenario/server_key.h"
 #include "perf/scenario/workload.h"
 #include "perf/faults/torture.h"

@@ -12,7 +12,7 @@
 
 #include "monitor/base/clock.h"
 #include "perf/results/columns.h"
-#include "perf/scenario/plan.h"
+#include "perf/scenario/matrix/plan.h"
 #include "perf/scenario/workload.h"
 #include "monitor/base/sentence.h"
 #include "perf/base/units.h"

@@ -9,7 +9,7 @@
 #include "monitor/base/files.h"
 #include "perf/analysis/probes.h"
 #include "perf/results/csv_read.h"
-#include "perf/scenario/ini.h"
+#include "perf/scenario/syntax/ini.h"
 #include "perf/results/report.h"
 #include "monitor/base/sentence.h"
 

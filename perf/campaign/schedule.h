@@ -9,7 +9,7 @@
 #include <stddef.h>
 
 #include "perf/run/simulator.h"
-#include "perf/scenario/matrix.h"
+#include "perf/scenario/matrix/matrix.h"
 
 /* So many runs carry a 95 % interval of their median. */
 enum { SCHEDULE_RUNS_MIN = 6 };

@@ -12,7 +12,7 @@
 #include <stdio.h>
 
 #include "perf/scenario/column.h"
-#include "perf/scenario/matrix.h"
+#include "perf/scenario/matrix/matrix.h"
 #include "perf/machine/provenance.h"
 #include "perf/run/run.h"
 

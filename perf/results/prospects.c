@@ -7,10 +7,10 @@
 #include <string.h>
 
 #include "monitor/base/sentence.h"
-#include "perf/scenario/obstacle.h"
+#include "perf/scenario/rules/obstacle.h"
 #include "perf/scenario/profile.h"
 #include "perf/scenario/traits.h"
-#include "perf/scenario/warning.h"
+#include "perf/scenario/matrix/warning.h"
 #include "perf/scenario/workload.h"
 #include "perf/statistics/statistics.h"
 #include "cells.h"

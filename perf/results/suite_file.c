@@ -9,7 +9,7 @@
 #include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
 #include "perf/base/cpus.h"
-#include "perf/scenario/suite_trace.h"
+#include "perf/scenario/syntax/suite_trace.h"
 #include "columns.h"
 
 enum { FILE_BYTES_MAX = 1 << 20 };

@@ -2,7 +2,7 @@
 #ifndef PERF_SUITE_FILE_H
 #define PERF_SUITE_FILE_H
 
-#include "perf/scenario/suite.h"
+#include "perf/scenario/syntax/suite.h"
 
 /* As suite_parse_from() for a text that includes nothing, with ${NAME} from ${environment}. */
 int suite_parse(const char *file, const char *text, size_t length, expand_environment *environment,

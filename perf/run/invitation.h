@@ -7,7 +7,7 @@
 
 #include <stdio.h>
 
-#include "perf/scenario/matrix.h"
+#include "perf/scenario/matrix/matrix.h"
 
 enum { INVITATION_ENDPOINT_BYTES = 256 };
 

@@ -3,7 +3,7 @@
 #ifndef PERF_ESTIMATE_H
 #define PERF_ESTIMATE_H
 
-#include "perf/scenario/matrix.h"
+#include "perf/scenario/matrix/matrix.h"
 
 /* The limit that a replay comes closest to, or exceeds the most. */
 struct estimate {

@@ -6,7 +6,7 @@
 #include <stddef.h>
 
 #include "perf/analysis/run_set.h"
-#include "perf/scenario/expect.h"
+#include "perf/scenario/syntax/expect.h"
 #include "perf/statistics/statistics.h"
 
 /* One expectation at one point. */

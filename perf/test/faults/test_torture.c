@@ -20,7 +20,7 @@
 #include <cmocka.h>
 
 #include "monitor/base/clock.h"
-#include "perf/scenario/matrix.h"
+#include "perf/scenario/matrix/matrix.h"
 #include "perf/campaign/one_run.h"
 #include "perf/faults/torture.h"
 #include "perf/faults/torture_faults.h"

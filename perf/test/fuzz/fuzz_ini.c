@@ -9,7 +9,7 @@
 
 #include "monitor/test/fuzz/replay.h"
 #include "perf/results/columns.h"
-#include "perf/scenario/suite.h"
+#include "perf/scenario/syntax/suite.h"
 
 static const char *environment(const char *name)
 {

@@ -14,7 +14,7 @@
 #include <cmocka.h>
 
 #include "sim/process/server_process.h"
-#include "perf/scenario/matrix.h"
+#include "perf/scenario/matrix/matrix.h"
 #include "perf/campaign/one_run.h"
 #include "perf/worker/window_shared.h"
 #include "perf/test/support/runs.h"

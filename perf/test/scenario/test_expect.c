@@ -10,7 +10,7 @@
 #include <cmocka.h>
 
 #include "perf/results/columns.h"
-#include "perf/scenario/expect.h"
+#include "perf/scenario/syntax/expect.h"
 #include "perf/findings/findings.h"
 #include "perf/results/suite_file.h"
 #include "perf/test/support/support.h"

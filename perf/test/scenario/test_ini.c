@@ -12,10 +12,10 @@
 #include <cmocka.h>
 
 #include "perf/results/columns.h"
-#include "perf/scenario/heed.h"
-#include "perf/scenario/ini.h"
-#include "perf/scenario/matrix.h"
-#include "perf/scenario/suite.h"
+#include "perf/scenario/matrix/heed.h"
+#include "perf/scenario/syntax/ini.h"
+#include "perf/scenario/matrix/matrix.h"
+#include "perf/scenario/syntax/suite.h"
 #include "monitor/base/utf8.h"
 #include "perf/test/support/support.h"
 

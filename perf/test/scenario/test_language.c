@@ -12,8 +12,8 @@
 #include <cmocka.h>
 
 #include "perf/results/columns.h"
-#include "perf/scenario/matrix.h"
-#include "perf/scenario/plan.h"
+#include "perf/scenario/matrix/matrix.h"
+#include "perf/scenario/matrix/plan.h"
 #include "perf/results/suite_file.h"
 
 static const char *no_variables(const char *name)

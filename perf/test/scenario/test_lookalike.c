@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "perf/scenario/lookalike.h"
+#include "perf/scenario/syntax/lookalike.h"
 #include "perf/results/suite_file.h"
 
 static const char *no_variables(const char *name)

@@ -12,7 +12,7 @@
 
 #include "buffer/bounded_buffer.h"
 #include "perf/engines/engine.h"
-#include "perf/scenario/matrix.h"
+#include "perf/scenario/matrix/matrix.h"
 #include "monitor/base/suggest.h"
 #include "perf/results/suite_file.h"
 #include "perf/base/units.h"

@@ -12,7 +12,7 @@
 
 #include "perf/results/suite_file.h"
 #include "perf/results/columns.h"
-#include "perf/scenario/matrix.h"
+#include "perf/scenario/matrix/matrix.h"
 #include "perf/analysis/metrics.h"
 #include "perf/show/show.h"
 #include "perf/test/support/support.h"

@@ -22,7 +22,7 @@
 
 #include "monitor/base/clock.h"
 #include "monitor/base/child.h"
-#include "perf/scenario/matrix.h"
+#include "perf/scenario/matrix/matrix.h"
 
 enum { PATIENCE_S = 60, PATHS = 8 };
 

@@ -1,13 +1,13 @@
 /* keys_help.c: all that one needs to know to write a scenario file: the language, then the table.
  */
-#include "keys.h"
+#include "perf/scenario/keys.h"
 
 #include <string.h>
 
 #include "monitor/base/paragraph.h"
 #include "monitor/base/sentence.h"
 #include "range.h"
-#include "traits.h"
+#include "perf/scenario/traits.h"
 
 enum { HELP_INDENT = 6 };
 

@@ -10,7 +10,7 @@
 
 #include "expand.h"
 #include "include.h"
-#include "keys.h"
+#include "perf/scenario/keys.h"
 #include "scenario.h"
 
 /* What suite_print() leaves in the folder of a run. */

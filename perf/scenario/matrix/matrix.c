@@ -12,12 +12,12 @@
 #include "perf/engines/engine.h"
 #include "monitor/base/sentence.h"
 #include "perf/base/units.h"
-#include "profile.h"
-#include "server_key.h"
-#include "simulated.h"
-#include "trace_rules.h"
-#include "traits.h"
-#include "workload.h"
+#include "perf/scenario/profile.h"
+#include "perf/scenario/server_key.h"
+#include "perf/scenario/simulated.h"
+#include "perf/scenario/trace_rules.h"
+#include "perf/scenario/traits.h"
+#include "perf/scenario/workload.h"
 
 /* The value of a later key that the ID leaves out. A scenario that lists the former default, as an
  * old resolved.ini does, keeps its released IDs. */

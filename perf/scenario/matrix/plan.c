@@ -10,12 +10,12 @@
 #include "monitor/base/clock.h"
 #include "perf/engines/engine.h"
 #include "monitor/base/sentence.h"
-#include "network.h"
-#include "obstacle.h"
-#include "profile.h"
-#include "simulated.h"
-#include "trace_rules.h"
-#include "workload.h"
+#include "perf/scenario/network.h"
+#include "perf/scenario/rules/obstacle.h"
+#include "perf/scenario/profile.h"
+#include "perf/scenario/simulated.h"
+#include "perf/scenario/trace_rules.h"
+#include "perf/scenario/workload.h"
 
 /* Server and workers start and meet; the audit, the row, the end. */
 #define START_NS (DMONITOR_NS_PER_S / 10)

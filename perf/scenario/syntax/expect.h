@@ -9,8 +9,8 @@
 #include <stddef.h>
 #include <stdio.h>
 
-#include "column.h"
-#include "keys.h"
+#include "perf/scenario/column.h"
+#include "perf/scenario/keys.h"
 #include "place.h"
 
 enum { EXPECT_TEXT_BYTES = 64, EXPECT_PRINT_BYTES = 192 };

@@ -11,13 +11,13 @@
 #include "monitor/base/sentence.h"
 #include "perf/base/units.h"
 #include "perf/engines/engine.h"
-#include "obstacle.h"
+#include "perf/scenario/rules/obstacle.h"
 #include "plan.h"
-#include "profile.h"
-#include "simulated.h"
-#include "server_key.h"
-#include "traits.h"
-#include "workload.h"
+#include "perf/scenario/profile.h"
+#include "perf/scenario/simulated.h"
+#include "perf/scenario/server_key.h"
+#include "perf/scenario/traits.h"
+#include "perf/scenario/workload.h"
 
 /* As in monitor/client/client_tenure.c. */
 enum { RTT_PER_TENURE = 4 };

@@ -7,8 +7,8 @@
 
 #include "monitor/base/sentence.h"
 #include "sim/distribution.h"
-#include "matrix.h"
-#include "workload.h"
+#include "perf/scenario/matrix/matrix.h"
+#include "perf/scenario/workload.h"
 
 int search_read(const char *text, struct search *search, char wrong[KEYS_SENTENCE_BYTES])
 {

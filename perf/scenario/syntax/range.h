@@ -8,7 +8,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "keys.h"
+#include "perf/scenario/keys.h"
 
 #define RANGE_NCPUS "ncpus"
 

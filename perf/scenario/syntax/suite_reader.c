@@ -10,7 +10,7 @@
 #include "separator.h"
 #include "monitor/base/secret.h"
 #include "monitor/base/sentence.h"
-#include "suite_name.h"
+#include "perf/scenario/suite_name.h"
 
 int suite_complain(const struct suite_reader *reader, struct place place, const char *format, ...)
 {

@@ -3,7 +3,7 @@
 #ifndef PERF_OBSTACLE_H
 #define PERF_OBSTACLE_H
 
-#include "keys.h"
+#include "perf/scenario/keys.h"
 
 enum obstacle_kind {
 	OBSTACLE_NONE,

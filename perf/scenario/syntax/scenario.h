@@ -7,7 +7,7 @@
 #include "perf/trace/trace.h"
 #include "axis.h"
 #include "expect.h"
-#include "keys.h"
+#include "perf/scenario/keys.h"
 #include "search.h"
 #include "skip.h"
 

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "perf/base/list.h"
-#include "profile.h"
+#include "perf/scenario/profile.h"
 #include "sim/distribution.h"
 #include "monitor/base/sentence.h"
 

@@ -5,8 +5,8 @@
 
 #include "monitor/base/clock.h"
 #include "perf/base/units.h"
-#include "profile.h"
-#include "suite_name.h"
+#include "perf/scenario/profile.h"
+#include "perf/scenario/suite_name.h"
 #include "perf/trace/trace.h"
 
 #define SUFFIX "-quick"

@@ -7,7 +7,7 @@
 
 #include <stdbool.h>
 
-#include "keys.h"
+#include "perf/scenario/keys.h"
 
 /* Whether ${text}, a good value of ${key}, may be meant otherwise than it was read, or go on in the
  * ${comment} behind it, which may be NULL: then ${doubt} tells how it was read, and how to write

@@ -8,7 +8,7 @@
 #include "perf/base/list.h"
 #include "range.h"
 #include "monitor/base/sentence.h"
-#include "profile.h"
+#include "perf/scenario/profile.h"
 
 static bool is_blank(char c)
 {

@@ -4,7 +4,7 @@
 
 #include <stddef.h>
 
-#include "keys.h"
+#include "perf/scenario/keys.h"
 
 enum { EXPAND_BYTES = 65536 };
 

@@ -4,7 +4,7 @@
 
 #include <stdio.h>
 
-#include "suite.h"
+#include "perf/scenario/syntax/suite.h"
 
 struct warnings {
 	const struct suite *suite;

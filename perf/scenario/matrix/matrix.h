@@ -5,7 +5,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "suite.h"
+#include "perf/scenario/syntax/suite.h"
 
 enum {
 	MATRIX_POINT_ID_BYTES = 17,

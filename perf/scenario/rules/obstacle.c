@@ -10,11 +10,11 @@
 #include "monitor/base/sentence.h"
 #include "perf/engines/engine.h"
 #include "perf/base/units.h"
-#include "network.h"
-#include "server_key.h"
-#include "simulated.h"
-#include "traits.h"
-#include "workload.h"
+#include "perf/scenario/network.h"
+#include "perf/scenario/server_key.h"
+#include "perf/scenario/simulated.h"
+#include "perf/scenario/traits.h"
+#include "perf/scenario/workload.h"
 
 static bool has_cpus(const char *text)
 {

@@ -6,7 +6,7 @@
 #include <stddef.h>
 #include <stdio.h>
 
-#include "keys.h"
+#include "perf/scenario/keys.h"
 #include "place.h"
 
 enum { SKIP_CONDITIONS_MAX = 8 };

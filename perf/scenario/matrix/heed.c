@@ -5,9 +5,9 @@
 #include <string.h>
 
 #include "monitor/base/sentence.h"
-#include "quick.h"
-#include "traits.h"
-#include "workload.h"
+#include "perf/scenario/syntax/quick.h"
+#include "perf/scenario/traits.h"
+#include "perf/scenario/workload.h"
 
 /* What the runs of one scenario make of one key. */
 struct use {

@@ -5,7 +5,7 @@
 #include <stddef.h>
 #include <stdio.h>
 
-#include "keys.h"
+#include "perf/scenario/keys.h"
 #include "place.h"
 #include "range.h"
 
