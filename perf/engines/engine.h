@@ -41,11 +41,22 @@ enum engine_kind {
 
 /* The call of an external engine that a worker is making, so that the harness can name a hang. */
 struct engine_call {
-	const char *name; /* NULL: none */
+	enum engine_call_kind {
+		ENGINE_CALL_NONE,
+		ENGINE_CALL_LOAD,
+		ENGINE_CALL_OPEN,
+		ENGINE_CALL_PUT,
+		ENGINE_CALL_GET,
+		ENGINE_CALL_ACK,
+		ENGINE_CALL_LOCK,
+		ENGINE_CALL_UNLOCK,
+		ENGINE_CALL_REMOVE,
+		ENGINE_CALL_CLOSE
+	} kind;
 	uint64_t number;
 };
 
-#define ENGINE_CALL_GET "get"
+extern const char *const engine_call_names[]; /* indexed by enum engine_call_kind */
 
 enum { ENGINE_GET_TIMEOUT_MS = 100 }; /* of an external engine */
 

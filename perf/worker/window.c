@@ -77,22 +77,23 @@ static bool hangs(void *context, bool overdue, char text[KEYS_TEXT_BYTES])
 	bool found = false;
 	for (size_t i = 0; i < window->workers; i++) {
 		struct window_worker *own = &window->own[i];
-		const char *name = __atomic_load_n(&own->call.name, __ATOMIC_RELAXED);
+		const enum engine_call_kind call =
+		    __atomic_load_n(&own->call.kind, __ATOMIC_RELAXED);
 		const uint64_t number = __atomic_load_n(&own->call.number, __ATOMIC_RELAXED);
 		char worker[KEYS_NAME_BYTES];
-		if (name == NULL || number != own->call_seen) {
+		if (call == ENGINE_CALL_NONE || number != own->call_seen) {
 			own->call_seen = number;
 			own->call_seen_ns = now_ns;
 			continue;
 		}
 		const int64_t age_ns = now_ns - own->call_seen_ns;
-		const bool gets = strcmp(name, ENGINE_CALL_GET) == 0;
+		const bool gets = call == ENGINE_CALL_GET;
 		if (!(overdue ? age_ns > HANG_NS : gets && age_ns > GET_HANG_NS) ||
-		    (found && (strcmp(name, "put") == 0 || strcmp(name, "lock") == 0)))
+		    (found && (call == ENGINE_CALL_PUT || call == ENGINE_CALL_LOCK)))
 			continue;
 		window_worker_name(context, i, worker, sizeof(worker));
 		sentence(text, KEYS_TEXT_BYTES, "%s: %s has not returned for %.1f s%s", worker,
-		         name, (double)age_ns / 1e9,
+		         engine_call_names[call], (double)age_ns / 1e9,
 		         gets ? "; it must return after its timeout if there is no item" : "");
 		found = true;
 	}
