@@ -45,7 +45,7 @@ struct dmonitor {
 	struct error : std::system_error {
 		error(int code, const std::string &why) : std::system_error(code, std::generic_category()), sentence(why) {}
 		const char *what() const noexcept override { return sentence.what(); }
-		std::runtime_error sentence; /* can be copied without fail */
+		std::runtime_error sentence; /* can be copied without throwing */
 	};
 
 	/* A client's session with a server. */
@@ -244,7 +244,7 @@ struct dmonitor {
 				check(code);
 			return code == 0;
 		}
-		/* Rounded up; what is over is 0, as a negative one has no limit. */
+		/* Convert ${time} to a C timeout, rounding up. A negative time becomes 0, because -1 means no limit. */
 		template <class Duration> static std::int64_t milliseconds(const Duration &time) {
 			const double ms = std::ceil(std::chrono::duration<double, std::milli>(time).count());
 			return ms <= 0 ? 0 : ms < 1e15 ? static_cast<std::int64_t>(ms) : -1;

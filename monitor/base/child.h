@@ -10,7 +10,7 @@
 #include <sys/types.h>
 
 enum {
-	CHILD_NULL = -1,        /* instead of a descriptor: /dev/null */
+	CHILD_NULL = -1,        /* use /dev/null in place of a descriptor */
 	CHILD_NOT_STARTED = 127 /* the exit status if the program could not be executed */
 };
 
@@ -32,11 +32,11 @@ pid_t child_start(const struct child_program *program, int input, int output, in
 /* Wait for ${child} to exit. Returns its wait status, or -1 with errno. */
 int child_wait(pid_t child);
 
-/* Kill ${child} if it is still running, and then as child_wait(). */
+/* Kill ${child} if it is still running, and return the result of child_wait(). */
 int child_stop(pid_t child);
 
-/* Run ${program} without input, and collect its standard output, ${with_errors} or without.
- * Returns its wait status, and the caller frees *${output}; or -1 with errno and NULL. */
+/* Run ${program} without input, and collect its stdout and, if ${with_errors}, its stderr. Returns
+ * its wait status, and the caller frees *${output}; or -1 with errno, and *${output} is NULL. */
 int child_capture(const struct child_program *program, bool with_errors, char **output);
 
 /* Run a program and store the first line of its standard output, truncated to fit. Returns 0,

@@ -1,21 +1,21 @@
-/* descriptors.h: file descriptors: the standard three, and how many more a program may have. */
+/* descriptors.h: the standard file descriptors, and the limit on open files. */
 #ifndef DMONITOR_DESCRIPTORS_H
 #define DMONITOR_DESCRIPTORS_H
 
 #include <stdbool.h>
 #include <stdint.h>
 
-/* See to it that no file or socket opened later becomes standard input, output or error, where
- * these were closed when the program started: to use them stays the error that it was. */
+/* If stdin, stdout or stderr is closed, occupy its descriptor so that no file or socket opened
+ * later takes that number. Using the stream still fails with EBADF. */
 void descriptors_keep_standard(void);
 
-/* Raise the limit of descriptors as far as this process may; what it is then. */
+/* Raise the soft limit on open files to the hard limit, and return the limit now in effect. */
 int64_t descriptors_raise(void);
 
-/* How many a server of so many connections takes. */
+/* The number of descriptors that a server needs for the given number of ${connections}. */
 int64_t descriptors_needed(int64_t connections);
 
-/* The most connections of a server that may have ${limit} descriptors; 0: not one. */
+/* The maximum number of connections that a server can have with ${limit} descriptors; may be 0. */
 int64_t descriptors_connections(int64_t limit);
 
 /* Whether ${path} still names the file ${descriptor}. */

@@ -9,9 +9,9 @@
 
 #include "sentence.h"
 
-const char *files_path(const char *folder, const char *name, char path[PATH_MAX])
+const char *files_path(const char *directory, const char *name, char path[PATH_MAX])
 {
-	if (snprintf(path, PATH_MAX, "%s/%s", folder, name) >= PATH_MAX)
+	if (snprintf(path, PATH_MAX, "%s/%s", directory, name) >= PATH_MAX)
 		path[0] = '\0';
 	return path;
 }
@@ -23,10 +23,11 @@ int files_explain(int failure, const char *path, char *error, size_t room)
 	return failure;
 }
 
-int files_create(const char *folder, const char *name, const char *text, char *error, size_t room)
+int files_create(const char *directory, const char *name, const char *text, char *error,
+                 size_t room)
 {
 	char path[PATH_MAX];
-	FILE *file = fopen(files_path(folder, name, path), "wxe");
+	FILE *file = fopen(files_path(directory, name, path), "wxe");
 	if (file == NULL)
 		return files_explain(errno, path, error, room);
 	const int failure = fputs(text, file) < 0 ? errno : 0;

@@ -1,27 +1,28 @@
 /* files.h: reading and replacing whole files, and creating directories with their parents. */
-#ifndef PERF_FILES_H
-#define PERF_FILES_H
+#ifndef DMONITOR_FILES_H
+#define DMONITOR_FILES_H
 
 #include <limits.h>
 #include <stdio.h>
 
-/* Write "${folder}/${name}" to ${path}, and return it. A path that is too long becomes "", so that
- * it cannot name another file. */
-const char *files_path(const char *folder, const char *name, char path[PATH_MAX]);
+/* Write "${directory}/${name}" to ${path}, and return it. A path that is too long becomes "", so
+ * that it cannot name another file. */
+const char *files_path(const char *directory, const char *name, char path[PATH_MAX]);
 
-/* Describe the errno value ${failure} of ${path} in ${error}, unless it is 0. Returns it. */
+/* If the errno value ${failure} is not 0, write "PATH: REASON" to ${error}. Returns ${failure}. */
 int files_explain(int failure, const char *path, char *error, size_t room);
 
-/* Write ${text} to the new file ${name} in ${folder}. Returns as files_explain(). */
-int files_create(const char *folder, const char *name, const char *text, char *error, size_t room);
+/* Write ${text} to the new file ${name} in ${directory}. Returns 0, or an errno and ${error}. */
+int files_create(const char *directory, const char *name, const char *text, char *error,
+                 size_t room);
 
-/* The whole text of ${path}, to be freed; NULL with errno set, EPROTO of a file without any. */
+/* Read a text file into a string that the caller frees. NULL with errno set; EPROTO if empty. */
 char *files_read(const char *path);
 
-/* Make the folder ${path} and those above it that are missing. Returns 0 or an errno value. */
+/* Create the directory ${path} and any missing parents. Returns 0 or an errno value. */
 int files_make_folder(const char *path);
 
-/* Flush ${file} to the disk; and also close it. Return 0, or an errno value if any write failed. */
+/* Flush ${file} to disk; files_close() also closes it. Return 0, or an errno if a write failed. */
 int files_sync(FILE *file);
 int files_close(FILE *file);
 

@@ -23,15 +23,15 @@ typedef int option_reader(struct option_parser *parser);
 
 /* A row without a name is text that the help prints as it is. A row without help ends the table. */
 struct option_row {
-	const char *name;          /* "--lease-ms" */
-	const char *argument;      /* "N"; NULL: the option takes no value */
+	const char *name;          /* such as "--lease-ms" */
+	const char *argument;      /* the value's name in the help; NULL: there is no value */
 	option_reader *read;       /* NULL: the row appears only in the help */
-	size_t offset, size_bytes; /* of the member: OPTION_MEMBER() */
-	uint64_t min, max;         /* of an integer; the help shows them if max < INT32_MAX */
+	size_t offset, size_bytes; /* where the value is stored: use OPTION_MEMBER() */
+	uint64_t min, max;         /* an integer's range; the help shows it if max < INT32_MAX */
 	const char *const *words;  /* the choices of option_word, ended by NULL */
 	char letter;               /* the short option, if any */
 	const char *initial;       /* the default, which is read before the command line */
-	const char *default_help;  /* or a description of a default that the program computes */
+	const char *default_help;  /* describes a default that the program computes */
 	const char *scope;         /* when the option applies; precedes the help */
 	const char *help;
 };
@@ -49,13 +49,13 @@ struct option_parser {
 	 * arguments are not parsed, and are left in ${operands}. */
 	bool (*take_operand)(void *target, char *operand);
 
-	/* Set for a reader: */
+	/* Set by the parser before it calls an option_reader: */
 	const struct option_row *row;
 	char *value; /* NULL if the option takes none; writable unless the row has ${initial} */
 	void *member;
 
 	/* Results: */
-	bool given[OPTIONS_ROWS_MAX]; /* by row */
+	bool given[OPTIONS_ROWS_MAX]; /* whether each row's option was on the command line */
 	char **operands;
 	int operand_count;
 };

@@ -1,6 +1,6 @@
 /* paragraph.h: text that is wrapped to fit a terminal. */
-#ifndef PERF_PARAGRAPH_H
-#define PERF_PARAGRAPH_H
+#ifndef DMONITOR_PARAGRAPH_H
+#define DMONITOR_PARAGRAPH_H
 
 #include <stdio.h>
 

@@ -16,7 +16,7 @@ bool dmonitor_secret_name(const char *name, size_t length);
 /* Whether ${text} has a URL with credentials: //USER:PASSWORD@, //TOKEN@ or ?password=. */
 bool dmonitor_secret_in_url(const char *text);
 
-/* The same for a text that is meant to be an endpoint, even if its scheme is missing. */
+/* Whether the endpoint ${text} contains credentials, even if its scheme is missing. */
 bool dmonitor_secret_in_endpoint(const char *text);
 
 /* Replace with asterisks the credentials of URLs, and the values of the environment variables

@@ -8,17 +8,17 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-enum { DMONITOR_SPIN_NS = 50000 }; /* the maximum for one wait */
+enum { DMONITOR_SPIN_NS = 50000 }; /* the maximum spinning time per wait */
 
 /* The history of one thread's or connection's waits. Start with all members zero. */
 struct dmonitor_spin {
 	bool disabled;
 	bool sleeps_promptly; /* do not yield before a wait that is too long for spinning */
-	int64_t begin_ns;     /* of the current wait; 0: it is not measured */
+	int64_t begin_ns;     /* when the current wait began; 0: it is not measured */
 	int64_t mean_ns;      /* a moving average of the waits' durations */
-	int64_t end_ns;       /* of the previous wait */
+	int64_t end_ns;       /* when the previous wait ended */
 	int64_t period_ns;    /* a moving average of the time between the ends of two waits */
-	int64_t repaid_ns;    /* when the time lost to other threads will have been made up for */
+	int64_t repaid_ns;    /* slow yields advance this time; if far ahead, it stops spinning */
 };
 
 /* Check for input without blocking. */

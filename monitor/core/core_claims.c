@@ -215,6 +215,6 @@ int claim_revoke(struct dmonitor_core *core, const struct dmonitor_event *event)
 	if (place->state != PLACE_INSIDE || event->release)
 		remove_place(core, place);
 	else if (place->tokens > 0)
-		loan_say_recall(core, place);
+		loan_send_recall(core, place);
 	return 0;
 }

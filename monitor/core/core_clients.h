@@ -33,16 +33,16 @@ struct dmonitor_use {
 	enum dmonitor_use_kind kind;
 	const char *name;
 	bool is_queue;
-	/* Of a monitor: */
+	/* Only for a monitor: */
 	bool lent;
 	int64_t since_ms;
 	const char *condition_name; /* NULL unless the client waits on a condition */
-	/* Of a queue: */
+	/* Only for a queue: */
 	int64_t reserved;            /* HOLD: the number of items */
 	enum dmonitor_action action; /* WAIT: the pending request */
 };
 
-/* Returns whether to stop. */
+/* Returns true to stop the iteration. */
 typedef bool dmonitor_use_function(void *context, const struct dmonitor_use *use);
 
 /* Visit the uses of the client ${id}, monitors first. Returns whether ${visit} stopped it. */

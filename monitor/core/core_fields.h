@@ -1,5 +1,5 @@
-/* core_fields.h: what a row tells of an object; for core_rows.c, which writes it, and
- * core_restore.c, which reads it. */
+/* core_fields.h: the tables that map the members of the core's objects to fields of journal rows.
+ * core_rows.c writes the fields, and core_restore.c reads them. */
 #ifndef DMONITOR_CORE_FIELDS_H
 #define DMONITOR_CORE_FIELDS_H
 
@@ -13,12 +13,12 @@ struct core_field {
 	enum core_field_kind kind;
 	bool optional; /* stored after a NUL byte, where release 0.2.0 stops reading */
 	size_t offset;
-	size_t room_bytes;        /* of a TEXT */
-	const char *(*word)(int); /* of a WORD, an enumeration: */
-	int words;                /* there are so many */
+	size_t room_bytes;        /* CORE_TEXT: the size of the member */
+	const char *(*word)(int); /* CORE_WORD: returns the name of an enum value */
+	int words;                /* CORE_WORD: the number of enum values */
 };
 
-/* The names and words are those of released journals: they stay. */
+/* Released journals contain these field names and enum names, so they must not change. */
 extern const struct core_field core_core_fields[], core_client_fields[], core_monitor_fields[],
     core_place_fields[], core_variable_fields[], core_queue_fields[], core_item_fields[],
     core_delivery_fields[];
@@ -34,7 +34,7 @@ struct item_row {
 struct delivery_row {
 	int state;
 	uint64_t holder, token, deliveries;
-	uint64_t ready_ns; /* 0: it is not timed */
+	uint64_t ready_ns; /* 0 unless the item's `timed` flag is set */
 	bool was_failed;
 };
 

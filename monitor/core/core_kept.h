@@ -1,4 +1,4 @@
-/* core_kept.h: copies of rows, by their keys, for who writes or reads them later. */
+/* core_kept.h: a hash table of copied journal rows, for code that writes or loads them later. */
 #ifndef DMONITOR_CORE_KEPT_H
 #define DMONITOR_CORE_KEPT_H
 
@@ -8,20 +8,20 @@
 
 struct dmonitor_kept_row {
 	UT_hash_handle hh;
-	void *value; /* NULL: there is none any more */
+	void *value; /* NULL: the row has been deleted */
 	size_t value_bytes;
 	char key[];
 };
 
-/* Keep ${row} in the table *${context}, in the place of what it had by that key. 0, ENOMEM. */
+/* Copy ${row} into the table *${context}, replacing any row with its key. Returns 0 or ENOMEM. */
 int dmonitor_kept_take(void *context, const struct dmonitor_row *row);
 void dmonitor_kept_forget(struct dmonitor_kept_row **rows);
 
-void dmonitor_kept_sort(struct dmonitor_kept_row **rows); /* by key */
+void dmonitor_kept_sort(struct dmonitor_kept_row **rows); /* sorts by key */
 int dmonitor_kept_give(const struct dmonitor_kept_row *kept, dmonitor_row_function *take,
                        void *context);
 
-/* Have ${core} read all that are there. As dmonitor_core_read(). */
+/* Load the undeleted ${rows} into ${core}. Returns 0 or an error of dmonitor_core_read(). */
 int dmonitor_kept_read(struct dmonitor_kept_row **rows, struct dmonitor_core *core);
 
 #endif

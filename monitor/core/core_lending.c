@@ -62,7 +62,7 @@ void loan_tell(struct place *place, struct dmonitor_reply *reply)
 	place->recalled = place->recalled || reply->wanted;
 }
 
-void loan_say_recall(struct dmonitor_core *core, struct place *owner)
+void loan_send_recall(struct dmonitor_core *core, struct place *owner)
 {
 	struct dmonitor_reply reply = { .status = DMONITOR_STATUS_RECALL,
 		                        .token = owner->token,
@@ -82,7 +82,7 @@ void loan_recall(struct dmonitor_core *core, struct monitor *monitor)
 	struct place *owner = monitor->owner;
 
 	if (owner->tokens > 0 && !owner->recalled && monitor->line_length > 0)
-		loan_say_recall(core, owner);
+		loan_send_recall(core, owner);
 }
 
 /* Whether ${place} is lent and others want it. */
@@ -104,7 +104,7 @@ void loan_recall_again(struct dmonitor_core *core, struct session *session)
 {
 	for (struct place *place = session->places; place != NULL; place = place->hh.next)
 		if (is_due(place))
-			loan_say_recall(core, place);
+			loan_send_recall(core, place);
 }
 
 bool loan_try(struct dmonitor_core *core, struct place *place,
@@ -128,7 +128,7 @@ bool loan_try(struct dmonitor_core *core, struct place *place,
 	row_changed(&place->row);
 	monitor->trying = place;
 	core_timer_set(core, &place->deadline, core_later(core->now_ns, TRY_MS));
-	loan_say_recall(core, monitor->owner);
+	loan_send_recall(core, monitor->owner);
 	return true;
 }
 

@@ -26,10 +26,10 @@ struct queue_wait {
 	struct queue_wait *prev, *next;
 	struct timer deadline;
 	int64_t count;        /* PUT: the items admitted so far. TAKE: the maximum number */
-	uint64_t first_id;    /* PUT */
-	struct item *blocked; /* PUT */
-	int64_t max_bytes;    /* TAKE */
-	bool reserve;         /* TAKE */
+	uint64_t first_id;    /* PUT: the id of the first item */
+	struct item *blocked; /* PUT: the items that wait for capacity */
+	int64_t max_bytes;    /* TAKE: the limit on the items' total size */
+	bool reserve;         /* TAKE: reserve the items instead of removing them */
 };
 
 /* What a session's last TAKE delivered; all zero if nothing. */
@@ -45,7 +45,7 @@ struct last_take {
 struct queue_client {
 	struct handle *handles;
 	int64_t handle_count;
-	bool receipts; /* as in its last HELLO */
+	bool receipts; /* the client's last HELLO offered to confirm deliveries */
 	struct queue_wait wait;
 	struct last_take last;
 	/* Space for the reply to a TAKE, allocated on its arrival so that a delivery cannot fail.
@@ -58,19 +58,19 @@ struct queue_client {
 RB_HEAD(queue_tree, queue);
 
 struct queue_table {
-	struct queue *by_name;      /* without the discarded ones */
-	struct queue_tree by_id;    /* all */
-	struct handle *handles;     /* by id */
-	struct queue *marked;       /* to be served at the end of this step */
+	struct queue *by_name;      /* the queues that have not been discarded */
+	struct queue_tree by_id;    /* all queues */
+	struct handle *handles;     /* a hash table of all handles, by id */
+	struct queue *marked;       /* the queues to serve at the end of this step */
 	struct queue *garbage;      /* discarded queues whose items have not all been freed */
-	int64_t swept_ns;           /* the next sweep is due 1 ms later */
-	struct queue_wait *arrived; /* in this step, */
-	int64_t timeout_ms;         /* with this timeout */
+	int64_t swept_ns;           /* the time of the last sweep; the next is 1 ms later */
+	struct queue_wait *arrived; /* the request that arrived in this step */
+	int64_t timeout_ms;         /* the timeout of the arrived request */
 	struct timers delays;       /* one timer for each queue with delayed items */
 	int64_t wall_ahead_ns;      /* see dmonitor_core_note_wall() */
 	size_t waits;
 	struct dmonitor_item_totals items;
-	bool used;     /* a queue has existed */
+	bool used;     /* at least one queue has been created */
 	bool extended; /* a delay or byte limit has been used, or was in the journal */
 };
 
@@ -79,7 +79,7 @@ bool queue_exists(const struct dmonitor_core *core, const char *name);
 void queues_session_ended(struct dmonitor_core *core, struct session *session);
 void queues_free(struct dmonitor_core *core);
 
-/* core_queue_items.c: free a bounded number of discarded items, and at least ${bytes}. */
+/* core_queue_items.c: free a batch of discarded items, and continue until ${bytes} are freed. */
 void queues_sweep(struct dmonitor_core *core, int64_t bytes);
 
 /* core_queue_delay.c */
@@ -102,7 +102,7 @@ void queue_wait_fail(struct dmonitor_core *core, struct session *session, enum d
 /* Attach the items of the last TAKE to ${reply}; false if the session no longer has them all. */
 bool queue_attach_items(const struct session *session, struct dmonitor_reply *reply);
 
-/* core_queue_actions.c: the sequenced requests, as an action_function; ACK and RELEASE. */
+/* core_queue_actions.c: queue_action() runs sequenced requests, queue_settle() ACK and RELEASE. */
 int queue_action(struct dmonitor_core *core, struct session *session,
                  const struct dmonitor_request *request, struct dmonitor_reply *reply);
 int queue_settle(struct dmonitor_core *core, const struct dmonitor_event *event,
@@ -115,7 +115,7 @@ void queues_report(const struct dmonitor_core *core, struct dmonitor_status_repo
 const char *queue_awaited(const struct session *session);
 int64_t queues_reserved_by(const struct session *session);
 
-/* core_queue_check.c: as dmonitor_core_check(). */
+/* core_queue_check.c: describe the first violated queue invariant, or return NULL. */
 const char *queues_check(const struct dmonitor_core *core);
 
 #endif

@@ -20,13 +20,13 @@ struct item {
 	struct handle
 	    *holder; /* its producer while blocked; its consumer while reserved or removed */
 	uint64_t id;
-	uint64_t token;    /* while it is reserved or removed, and otherwise 0 */
+	uint64_t token;    /* the delivery's token; 0 unless the item is reserved or removed */
 	uint64_t ready_ns; /* on the queue's clock: the time of its PUT, or its latest due time */
 	uint32_t deliveries;
 	unsigned size_bytes : 24;
 	unsigned state : 3;
 	unsigned was_failed : 1; /* its holder took it from the failed items */
-	unsigned delivered : 1;  /* or moved by item_stamp(); the journal has a second row for it */
+	unsigned delivered : 1;  /* it was delivered or restamped, so it has a second journal row */
 	unsigned timed : 1;      /* ready_ns is not the time of its PUT */
 	unsigned bytes_written : 1, state_written : 1; /* which of its rows the journal has */
 	char bytes[];
@@ -41,11 +41,11 @@ RB_PROTOTYPE(item_tree, item, node, item_order)
 
 struct handle {
 	struct row row;
-	UT_hash_handle hh; /* in the core, by id */
+	UT_hash_handle hh; /* links the core's table of handles */
 	uint64_t id;
 	struct session *session;
 	struct queue *queue;
-	struct handle *prev, *next; /* in its queue, oldest first */
+	struct handle *prev, *next; /* the queue's handles, oldest first */
 	struct handle *session_prev, *session_next;
 	struct item_tree reserved;
 	int64_t reserved_count;
@@ -55,7 +55,7 @@ struct queue {
 	struct row row;
 	UT_hash_handle hh;
 	RB_ENTRY(queue) node;
-	uint64_t id; /* that of its first handle */
+	uint64_t id; /* equals the id of the queue's first handle */
 	char name[DMONITOR_NAME_BYTES + 1];
 	struct dmonitor_queue_settings specified;
 	/* The range of the values that CONFIGURE has replaced, which OPEN still accepts. */
@@ -68,10 +68,10 @@ struct queue {
 	struct item *backlog;                 /* ready items that were never delivered or delayed */
 	struct item_tree returned;            /* the other ready items */
 	struct item_tree failed, delayed;
-	struct timer due;                  /* of the first delayed item */
-	struct dmonitor_item_totals items; /* after a discard, only the reserved ones */
+	struct timer due;                  /* expires when the first delayed item is due */
+	struct dmonitor_item_totals items; /* a discarded queue counts only reserved items */
 	int64_t reserved_bytes;
-	struct item *last_loaded; /* while the journal is read */
+	struct item *last_loaded; /* used only while the journal is loaded */
 };
 
 RB_PROTOTYPE(queue_tree, queue, node, queue_order)
@@ -97,7 +97,7 @@ static inline uint64_t queue_now_ns(const struct dmonitor_core *core, const stru
 }
 
 /* core_queue_settings.c */
-/* The settings in effect. */
+/* The settings in effect: the specified values, with defaults for the others. */
 struct dmonitor_queue_settings queue_settings(const struct queue *queue);
 /* Add the settings of the OPEN ${request} to ${specified}, unless they conflict with those of
  * ${queue}. In that case put the error in ${reply} and return false. */
@@ -134,10 +134,10 @@ void item_delete(struct dmonitor_core *core, struct item *item);
 void item_stamp(const struct dmonitor_core *core, struct item *item);
 /* Make the blocked ${item} ready. */
 void item_admit(struct dmonitor_core *core, struct item *item);
-/* A delivered ${item} comes back after ${delay_ms}, as in RELEASE. If it is ${unused}, the delivery
- * does not count, and there is no delay. */
+/* Return a delivered ${item} to its queue after ${delay_ms}, as RELEASE does. If it is ${unused},
+ * the delivery does not count, and there is no delay. */
 void item_return(struct dmonitor_core *core, struct item *item, bool unused, int64_t delay_ms);
-/* The first item of ${tree} that is not before ${token}, or that due time, and ${id}. */
+/* The first item at or after (${token}, ${id}). In a tree ordered by time, ${token} is a time. */
 struct item *item_from(struct item_tree *tree, uint64_t token, uint64_t id);
 struct item *item_first_ready(struct queue *queue);
 /* Any ready, delayed or failed item. */

@@ -1,8 +1,6 @@
-/*
- * core_rows.h: the state as rows, each a key and a text, for who keeps it over a restart. What
- * changes is linked into a list; what is freed stays there until that is written. So neither needs
- * memory. For core*.c alone; core.h has what others use.
- */
+/* core_rows.h: tracks which objects the journal must write. The journal stores each object as a
+ * row: a key and a text. A changed object is linked into a list, and a deleted object stays there
+ * until its deletion is written, so tracking never allocates. Private to the core; see core.h. */
 #ifndef DMONITOR_CORE_ROWS_H
 #define DMONITOR_CORE_ROWS_H
 
@@ -13,24 +11,24 @@
 
 enum row_kind { ROW_CLIENT, ROW_MONITOR, ROW_PLACE, ROW_VARIABLE, ROW_QUEUE, ROW_HANDLE, ROW_ITEM };
 
-/* What is kept of an object, and part of it. */
+/* The journal state of an object. Each persistent object embeds one. */
 struct row {
-	struct rows *rows; /* NULL: nothing is */
-	struct row *next;  /* among those that have changed */
+	struct rows *rows; /* NULL: changes are not tracked */
+	struct row *next;  /* links the list of changed rows */
 	enum row_kind kind : 8;
 	unsigned slot : 16;  /* 1 + its index in rows->logged; 0: it is not there */
-	unsigned folded : 8; /* with a slot: which of its rows were written before it was logged */
-	bool changed;        /* since it was written */
-	bool written;        /* ever */
-	bool gone;           /* freed, but for this */
+	unsigned folded : 8; /* FOLDED_* bits: which of the object's rows the journal's table has */
+	bool changed;        /* the object has changed since the last write */
+	bool written;        /* the journal has this row */
+	bool gone;           /* the object is deleted, and is freed once that is written */
 	bool omitted;        /* the object exists only in memory, and its row is deleted */
 };
 
 struct rows {
 	struct row *changed;
 	size_t count, logged_count;
-	size_t retained_bytes; /* of the deleted items among the logged objects */
-	struct row *logged[DMONITOR_MAX_UNFOLDED]; /* for the next fold */
+	size_t retained_bytes; /* the size of the deleted items among the logged objects */
+	struct row *logged[DMONITOR_MAX_UNFOLDED]; /* in the log, but not yet in the table */
 	bool core_changed; /* the row "core" needs a commit even if no other row does */
 };
 
@@ -44,14 +42,14 @@ static inline void row_changed(struct row *row)
 	row->rows->count++;
 }
 
-/* An object has come. ${rows} may be NULL. */
+/* Start tracking a new object. ${rows} is NULL if there is no journal. */
 static inline void row_init(struct row *row, struct rows *rows, enum row_kind kind)
 {
 	*row = (struct row){ .rows = rows, .kind = kind };
 	row_changed(row);
 }
 
-/* Free ${object}, at once or when it is written that it has gone. */
+/* Free ${object}: immediately without a journal, and otherwise after its deletion is written. */
 static inline void row_free(struct row *row, void *object)
 {
 	if (row->rows == NULL) {

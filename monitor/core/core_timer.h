@@ -6,13 +6,12 @@
 
 #include <bsd/sys/tree.h>
 
-/* What becomes due by itself. */
 enum timer_kind {
-	TIMER_DEADLINE, /* of a place: its ENTER or WAIT runs out, or it has been inside too long */
-	TIMER_LIFE,     /* of a session: its lease or its probation ends */
-	TIMER_QUEUE,    /* of a session: its pending request on a queue times out */
-	TIMER_HOLDOFF,  /* of the core: the hold-off ends */
-	TIMER_HELD      /* of a held request: its id must be free by now */
+	TIMER_DEADLINE, /* a place's ENTER or WAIT times out, or its maximum hold time ends */
+	TIMER_LIFE,     /* a session's lease or reconnect grace period ends */
+	TIMER_QUEUE,    /* a session's pending queue request times out */
+	TIMER_HOLDOFF,  /* the hold-off ends, so the server may grant monitors again */
+	TIMER_HELD      /* a request that waited for its process_id is retried */
 };
 
 struct timer {

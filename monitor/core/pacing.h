@@ -4,10 +4,11 @@
 
 #include "monitor/base/clock.h"
 
-/* Answers that a peer may leave unread. */
+/* The maximum number of replies that a peer may leave unread. */
 enum { UNREAD_ANSWERS = 1000 };
 
-/* After so many messages in a row, or so late, what is due is done though more are there. */
+/* Under continuous input, the server checks its timers every MESSAGES_BEFORE_LOOK messages. It
+ * serves them after MESSAGES_BEFORE_TIME messages, or when they are LATE_NS overdue. */
 enum { MESSAGES_BEFORE_TIME = 1000, MESSAGES_BEFORE_LOOK = 64 };
 #define LATE_NS (100 * DMONITOR_NS_PER_MS)
 
@@ -15,7 +16,7 @@ enum { MESSAGES_BEFORE_TIME = 1000, MESSAGES_BEFORE_LOOK = 64 };
  * and they must stay well below the limits on a peer's unread replies. */
 enum { BATCH_ARRIVALS = UNREAD_ANSWERS / 2, BATCH_PEER_BYTES = 64 << 10 };
 
-/* The changed objects that end a group commit. One batch of items can change this many. */
+/* A group commit ends at this number of changed objects. One batch of items can reach it. */
 enum { COMMIT_CHANGES = 1000 };
 
 /* A change without a reply, such as an asynchronous exit, waits this long to share a commit. */

@@ -34,14 +34,14 @@ struct virtual_path {
 struct virtual_client {
 	struct fiber *fiber;
 	struct virtual_timer wakeup;
-	struct virtual_timer keeper; /* stands for the library's background thread */
-	dmonitor_session *session;   /* that the keeper attends to */
-	struct virtual_link *links;  /* that the client has not closed, newest first */
+	struct virtual_timer keeper; /* simulates the library's background thread */
+	dmonitor_session *session;   /* the session that the keeper timer maintains */
+	struct virtual_link *links;  /* the client's open connections, newest first */
 	bool receiving;              /* the fiber waits for a message */
 	bool crashed;
-	int64_t busy_until_ns;     /* sending its earlier messages */
-	struct virtual_path *path; /* of new connections, or NULL; the owner may set it */
-	/* Faults, which the owner may set. */
+	int64_t busy_until_ns;     /* when the client will have sent its earlier messages */
+	struct virtual_path *path; /* the bottleneck for new connections, or NULL */
+	/* The simulation may set these members, and ${path}, to inject faults. */
 	int64_t drift_ppm;
 	int64_t slept_ns; /* suspended time, which only the boot clock counts */
 	int64_t stopped_until_ns;
@@ -51,39 +51,39 @@ struct virtual_client {
 /* A connection. It stays allocated until virtual_end(). */
 struct virtual_link {
 	struct dmonitor_link base; /* first, because the library passes its address */
-	struct virtual_link *next; /* of its client */
+	struct virtual_link *next; /* the next connection of the same client */
 	struct virtual_client *client;
 	dmonitor_peer peer;
-	bool accepted;    /* the server has it open */
+	bool accepted;    /* the server's end is open */
 	bool connected;   /* the client has completed the handshake */
-	bool announced;   /* and a receive has reported that */
-	bool ended;       /* the client knows that it is broken */
-	bool closed;      /* by the client */
-	bool close_sent;  /* to the server */
+	bool announced;   /* a receive call has reported the handshake */
+	bool ended;       /* the client knows that the connection is broken */
+	bool closed;      /* the client has closed the connection */
+	bool close_sent;  /* the close has been sent to the server */
 	bool proxied;     /* the server sees an address other than the client's */
 	bool black_holed; /* every message is lost */
 	enum dmonitor_close cause;
 	int64_t last_arrival_ns[VIRTUAL_DIRECTIONS];
-	struct virtual_packet *inbox; /* of the client */
+	struct virtual_packet *inbox; /* packets that the client has not read */
 	struct virtual_path *path;
-	struct dmonitor_bytes partial; /* on a path: the incomplete message at the client */
-	struct stream *stream;         /* on a path: the server's end, while it is accepted */
+	struct dmonitor_bytes partial; /* with a path: the client's incomplete message */
+	struct stream *stream;         /* with a path: the server's end, while it is open */
 };
 
-/* How long the work takes. Everything else takes no time. */
+/* The virtual time that each kind of work takes. All other work takes no time. */
 struct virtual_costs {
-	int64_t server_message_ns; /* received or sent */
+	int64_t server_message_ns; /* per message received or sent */
 	int64_t server_kib_ns;
 	int64_t client_message_ns;
 	int64_t commit_ns;
 	int64_t commit_change_ns; /* for each object in a commit */
 };
 
-/* The environment. Only delay_ns is required. */
+/* The simulated network and machines. Of the callbacks, only delay_ns is required. */
 struct virtual_model {
 	struct virtual_costs costs;
 	int64_t (*delay_ns)(const struct virtual_link *link, enum virtual_packet_kind kind);
-	/* How often ${message} is delivered; 0: it is lost. On a path it has all its frames. */
+	/* The number of copies to deliver; 0: it is lost. On a path, ${message} has all frames. */
 	unsigned (*copies)(struct virtual_link *link, struct dmonitor_frame message);
 	void (*opened)(struct virtual_link *link);
 	void (*closing)(const struct virtual_link *link);

@@ -13,12 +13,12 @@
 /* One allocation, which includes the text and the values. On a path, the text is a segment. */
 struct virtual_packet {
 	struct virtual_timer arrival;
-	struct virtual_packet *prev, *next; /* in a queue at either end */
+	struct virtual_packet *prev, *next; /* links the queue of the sender or the receiver */
 	struct virtual_link *link;
 	enum virtual_packet_kind kind;
 	const char *text;
 	size_t text_bytes;
-	size_t bytes; /* with the values */
+	size_t bytes; /* the size of the text and the values */
 	size_t count;
 	struct dmonitor_frame values[];
 };
@@ -42,7 +42,7 @@ void virtual_links_forget(void);
 void virtual_message_queue(struct virtual_packet **queue, struct virtual_link *link,
                            const char *text, const struct dmonitor_variable *variables);
 
-/* The same for the ${messages} of a link on a path, which are removed from that buffer. */
+/* For a link on a path: split ${messages} into segments, append them to ${queue}, and free it. */
 void virtual_frames_queue(struct virtual_packet **queue, struct virtual_link *link,
                           struct dmonitor_bytes *messages);
 
@@ -53,7 +53,7 @@ void virtual_packet_read(const struct virtual_packet *packet, struct dmonitor_by
 struct virtual_packet *virtual_packet_take(struct virtual_packet **queue);
 void virtual_packets_free(struct virtual_packet **queue);
 
-/* Take over ${packet}, which leaves its sender at ${departure_ns}. */
+/* Send ${packet}, which leaves its sender at ${departure_ns}. The network takes ownership. */
 void virtual_packet_send(struct virtual_packet *packet, enum virtual_direction direction,
                          int64_t departure_ns);
 
@@ -64,7 +64,7 @@ void virtual_link_notify(struct virtual_link *link, enum virtual_packet_kind kin
 /* Notify the server, once, that ${link} has ended. */
 void virtual_link_hang_up(struct virtual_link *link, enum dmonitor_close cause);
 
-/* ----- The receivers, which take over the packet ----- */
+/* ----- The receivers, which take ownership of the packet ----- */
 
 void virtual_link_receive(void *packet);
 void virtual_server_receive(void *packet);
@@ -79,10 +79,10 @@ int64_t virtual_client_time_ns(const struct virtual_client *client, int64_t due_
 
 /* ----- virtual_keeper.c ----- */
 
-/* The function of a client's keeper timer. */
+/* The timer callback that does the work of the library's background thread for ${client}. */
 void virtual_keeper_attend(void *client);
 
-/* Wake the keeper of ${client} if the real one would wake for the state of its connection. */
+/* Wake the background timer of ${client} if its connection would wake the real thread. */
 void virtual_keeper_poll(struct virtual_client *client);
 
 #endif

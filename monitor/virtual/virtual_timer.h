@@ -20,7 +20,7 @@ int64_t virtual_now_ns(void);
 /* Set or move ${timer}. A time in the past means now, and INT64_MAX clears the timer. */
 void virtual_timer_set(struct virtual_timer *timer, int64_t due_ns);
 
-/* The same, unless it is already set for that time or earlier. */
+/* Set ${timer} for ${due_ns}, unless it is already set for that time or earlier. */
 void virtual_timer_advance(struct virtual_timer *timer, int64_t due_ns);
 
 /* Fire the first timer. If none is due by ${until_ns}, move the clock there and return false. */

@@ -1,8 +1,6 @@
-/*
- * endpoint.h: where one listens or connects: tcp://HOST:PORT, ipc://PATH, or ipc://@NAME, which has
- * no file; tls+tcp://; and, over libzmq, zeromq+tcp://, zeromq+ipc:// and curve+tcp://. An IPv6
- * address is written in brackets, with an optional zone: [fe80::1%eth0]. No sockets are used here.
- */
+/* endpoint.h: parsing of endpoints: tcp://HOST:PORT, ipc://PATH, or ipc://@NAME, which has no file;
+ * tls+tcp://; and, over libzmq, zeromq+tcp://, zeromq+ipc:// and curve+tcp://. An IPv6 address is
+ * written in brackets, with an optional zone: [fe80::1%eth0]. No sockets are used here. */
 #ifndef DMONITOR_ENDPOINT_H
 #define DMONITOR_ENDPOINT_H
 
@@ -12,19 +10,19 @@
 #include <sys/un.h>
 
 struct endpoint {
-	const char *zeromq; /* what libzmq is to be told; NULL: it is not asked */
-	bool encrypted;     /* with CURVE */
+	const char *zeromq; /* the address to pass to libzmq; NULL: libzmq is not used */
+	bool encrypted;     /* the endpoint uses CURVE */
 	bool tls;
-	char host[256]; /* of tcp, without the brackets of IPv6; "" for ipc */
-	uint16_t port;  /* 0 where one listens: any */
+	char host[256]; /* the TCP host, without IPv6 brackets; "" for ipc */
+	uint16_t port;  /* 0: a listener takes any free port */
 	struct sockaddr_un path;
 	socklen_t path_bytes;
 };
 
-/* What libzmq is to be told where ${text} is to go over it; else NULL. */
+/* The address to pass to libzmq, or NULL if the endpoint ${text} does not use libzmq. */
 const char *endpoint_over_zeromq(const char *text);
 
-/* Whether ${text} begins with curve+; with tls+. */
+/* Whether ${text} begins with "curve+" and "tls+", respectively. */
 bool endpoint_is_encrypted(const char *text);
 bool endpoint_is_tls(const char *text);
 
@@ -32,19 +30,18 @@ bool endpoint_is_tls(const char *text);
  * of the last endpoint of ${list}, which may be NULL, or else "". */
 const char *endpoint_cut_tls(char *text, const char *list);
 
-/* Cut off the file of keys that an encrypted endpoint or one of ipc names. "": it is encrypted, and
- * names none; NULL: it needs none. */
+/* Cut "?keys=FILE" off a CURVE or ipc endpoint, and return FILE. Returns "" for a CURVE endpoint
+ * without a key file, and NULL for an endpoint that needs none. */
 const char *endpoint_cut_keys(char *text);
 
-/* Cut the next endpoint off a list of them, between commas; NULL: there are no more. A path may
- * have commas, too: the next one begins with a way, as tcp:// is. */
+/* Remove and return the first endpoint of a comma-separated ${list}; NULL at its end. A path may
+ * contain commas, so a comma separates only if a scheme such as tcp:// follows. */
 char *endpoint_cut(char **list);
 
-/* The file of keys that the last one of a list names, for those that name none; NULL: it does not.
- */
+/* The key file of the last endpoint in ${list}, which is the default for the others; or NULL. */
 const char *endpoint_shared_keys(const char *list);
 
-/* Read ${text}: NULL, or why it is no endpoint where one ${listens}, or else connects. */
+/* Parse ${text} as an address to connect to, or to bind if ${listens}. Returns NULL or an error. */
 const char *endpoint_read(const char *text, bool listens, struct endpoint *endpoint);
 
 enum { ENDPOINT_TCP_BYTES = 80 };

@@ -21,22 +21,22 @@
 enum {
 	OFFER_BYTES =
 	    2048, /* space for an envelope with the offer; a longer one does not carry it */
-	FLUSH_BYTES = 32 << 10, /* a part of this size is worth a write, while it is in the cache */
+	FLUSH_BYTES = 32 << 10, /* a part of this size is written at once, while it is cached */
 	WHOLE_BYTES = 2048      /* a message up to this size needs no parts */
 };
 
 /* Offsets count the bytes of all parts in one direction. */
 struct dmonitor_parts_sender {
 	struct dmonitor_bytes queue; /* messages, as ZMTP frames */
-	size_t messages;             /* in the queue */
-	size_t left_bytes;           /* of the first one; 0: it has not begun */
+	size_t messages;             /* the number of queued messages */
+	size_t left_bytes;           /* unsent bytes of the first message; 0: not started */
 	uint64_t sent, asked, acked; /* asked: where an acknowledgement was last requested */
 	uint64_t assumed;            /* the receiver has had time to get everything before this */
 	size_t window_bytes;         /* the limit on bytes in transit */
-	int64_t sent_ns;             /* of the last part */
+	int64_t sent_ns;             /* when the last part was sent */
 	uint64_t probe;              /* the offset whose acknowledgement is timed; 0: none */
 	int64_t probe_ns;
-	int64_t base_ns; /* the round-trip time without a queue of our own; 0: unknown */
+	int64_t base_ns; /* the round-trip time without our own queueing delay; 0: unknown */
 	uint64_t round;  /* the offset and time at which the current rate measurement began */
 	int64_t round_ns;
 	uint64_t resumed;  /* the offset after the last pause */
@@ -47,17 +47,17 @@ struct dmonitor_parts_receiver {
 	struct dmonitor_bytes message;
 	uint64_t received;
 	bool incomplete;  /* more parts will follow */
-	bool marked;      /* the last part was empty, as the one before an overtaking message is */
+	bool marked;      /* the last part was empty, which announces an overtaking message */
 	bool overflow;    /* there was no memory for this message */
 	bool ack_due;     /* dmonitor_parts_next() returns an acknowledgement */
-	int64_t noted_ns; /* of the message's first part, or of the last PARTS_SLOW */
+	int64_t noted_ns; /* when the message began, or PARTS_SLOW was last returned */
 };
 
-/* All zero at first. */
+/* The state of one end of a connection. Initialise it to all zero. */
 struct dmonitor_parts {
 	bool enabled;        /* the other end accepts parts */
 	int64_t progress_ns; /* when a part last arrived at either end; 0: never */
-	unsigned useless; /* parts and acknowledgements without news; any other message resets it */
+	unsigned useless;    /* counts redundant parts and acknowledgements since another message */
 	struct dmonitor_parts_sender sender;
 	struct dmonitor_parts_receiver receiver;
 };
@@ -65,14 +65,14 @@ struct dmonitor_parts {
 /* A part or an acknowledgement, to be sent like an envelope and its values. */
 struct dmonitor_part {
 	char text[48];
-	const struct dmonitor_variable *values; /* NULL, or the next member */
+	const struct dmonitor_variable *values; /* NULL, or a pointer to body */
 	struct dmonitor_variable body;
 };
 
 enum dmonitor_parts_result {
 	PARTS_OTHER,     /* an ordinary message */
 	PARTS_TAKEN,     /* a part or an acknowledgement */
-	PARTS_SLOW,      /* a part of a message that takes time; at most every 20 ms */
+	PARTS_SLOW,      /* a part of a slowly arriving message; at most every 20 ms */
 	PARTS_COMPLETE,  /* receiver.message holds a well-formed message until the next call */
 	PARTS_NO_MEMORY, /* a message has ended that could not be stored */
 	PARTS_BROKEN     /* a part is missing or invalid: the connection must be closed */
@@ -80,7 +80,7 @@ enum dmonitor_parts_result {
 
 /* The maximum size of the frames of ${text} and the values of ${variables}, with a delimiter. */
 size_t dmonitor_message_bytes(const char *text, const struct dmonitor_variable *variables);
-/* Append those frames, without the delimiter, to ${to}, which must have the space. */
+/* Append a message's frames, without the delimiter, to ${to}, which must have the space. */
 void dmonitor_message_put(struct dmonitor_bytes *to, const char *text,
                           const struct dmonitor_variable *variables);
 /* The size of the message at the start of ${bytes}; 0: it is incomplete or invalid. */
@@ -97,7 +97,7 @@ bool dmonitor_parts_offer(const char *text, char *to, size_t room_bytes);
 
 /* Whether a message of ${size_bytes} may have to be queued: it is long, or a long one is ahead. */
 bool dmonitor_parts_needed(const struct dmonitor_parts *parts, size_t size_bytes);
-/* Whether it can be sent whole after all, because the link is fast. The caller then does so. */
+/* Whether the link is fast enough to send a long message whole. If so, the caller must send it. */
 bool dmonitor_parts_bypass(struct dmonitor_parts *parts, size_t size_bytes, int64_t now_ns);
 /* Whether ${reply} is caused by a heartbeat, so that it need not wait for earlier replies. */
 bool dmonitor_parts_may_overtake(const struct dmonitor_request *request,

@@ -16,7 +16,7 @@
 enum { DMONITOR_PEER_NAME_BYTES = 56 };
 
 struct dmonitor_ends {
-	char client[DMONITOR_NAME_BYTES + 1];  /* or DMONITOR_NO_ADDRESS */
+	char client[DMONITOR_NAME_BYTES + 1];  /* the local address, or DMONITOR_NO_ADDRESS */
 	char server[DMONITOR_PEER_NAME_BYTES]; /* "": not on this machine, or not TCP */
 };
 

@@ -1,18 +1,18 @@
-/* wire_envelope.h: a message as it came, before it is read. */
+/* wire_envelope.h: a received message that has not been parsed yet. */
 #ifndef DMONITOR_WIRE_ENVELOPE_H
 #define DMONITOR_WIRE_ENVELOPE_H
 
 #include "wire.h"
 
-/* A view. */
+/* The structure points into the receiver's buffers, and owns no memory. */
 struct dmonitor_envelope {
 	const char *bytes;
 	size_t size_bytes;
-	size_t frames;                       /* behind the delimiter; 0: there was none */
-	const struct dmonitor_frame *values; /* the further ones, DMONITOR_FRAMES at most */
-	bool over_budget;                    /* refused for what it costs */
-	bool out_of_memory;                  /* its request has a shortage */
-	const char *forbidden;               /* why its sender may not ask for that; NULL: it may */
+	size_t frames;                       /* the frame count after the delimiter, or 0 */
+	const struct dmonitor_frame *values; /* the value frames, at most DMONITOR_FRAMES */
+	bool over_budget;                    /* the sender has exceeded a rate limit */
+	bool out_of_memory;                  /* the server is short of memory for this request */
+	const char *forbidden;               /* why the request is not permitted; NULL: it is */
 };
 
 /* What the end of a connection shows about the process at the other end. */
@@ -22,11 +22,11 @@ enum dmonitor_close {
 	DMONITOR_CLOSE_LOCAL    /* on loopback or ipc: a reset, or any close over libzmq */
 };
 
-/* A longer message costs much: to read one of 64 KiB takes a millisecond and more. */
+/* Longer messages count as expensive: parsing 64 KiB takes a millisecond or more. */
 enum { DMONITOR_LIGHT_BYTES = 4096 };
 
-/* As dmonitor_request_decode(), for a message that is beyond a budget: it becomes one to be refused
- * with LIMIT. A long one is not read. */
+/* Like dmonitor_request_decode(), for a message that exceeds a rate limit: mark ${request} to be
+ * refused with LIMIT. A long message is not parsed. */
 int dmonitor_envelope_refuse(const struct dmonitor_envelope *envelope,
                              struct dmonitor_request *request);
 

@@ -5,22 +5,21 @@
 
 #include "wire.h"
 
-/* DENIAL is a flag that stands for false. An AMOUNT is an INTEGER that stores 0 as DMONITOR_ZERO.
- */
+/* A DENIAL is a FLAG that is stored negated. An AMOUNT is an INTEGER with 0 as DMONITOR_ZERO. */
 enum kind { NAME, ID, SHORT_TEXT, INTEGER, AMOUNT, TOKEN, FLAG, DENIAL, NAMES };
 
 struct field {
 	const char *key;
 	enum kind kind;
 	size_t offset;
-	uint64_t actions;  /* where it means something */
-	uint64_t always;   /* where it must be */
-	uint64_t push;     /* where it must be besides, when there is a session */
-	uint64_t polling;  /* where it must be besides, when there is none */
-	int64_t low, high; /* of an INTEGER */
+	uint64_t actions;  /* the actions that accept the field */
+	uint64_t always;   /* the actions that always require the field */
+	uint64_t push;     /* the actions that require the field in a session */
+	uint64_t polling;  /* the actions that require the field without a session */
+	int64_t low, high; /* the range of an INTEGER or AMOUNT */
 };
 
-/* Ended by a NULL key. */
+/* The table of all request fields. A NULL key ends it. */
 extern const struct field dmonitor_request_fields[];
 
 /* The bits that select ${action} in a field's sets of actions. */

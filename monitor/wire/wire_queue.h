@@ -10,11 +10,11 @@
 enum {
 	DMONITOR_BATCH_ITEMS = 1000,
 	DMONITOR_BATCH_BYTES = 1 << 20,
-	DMONITOR_SETTING_MAX = INT32_MAX, /* of the capacity and the delivery limit */
+	DMONITOR_SETTING_MAX = INT32_MAX, /* the maximum capacity and delivery limit */
 	DMONITOR_DELIVERIES = 5,          /* the default delivery limit */
-	DMONITOR_RESERVATIONS = 10000,    /* per handle */
+	DMONITOR_RESERVATIONS = 10000,    /* the maximum of reserved items per handle */
 	DMONITOR_ITEM_COST = 128, /* the bytes that an item counts in addition to its size */
-	DMONITOR_MAX_RETRY_DELAY_MS = 3600000, /* the default */
+	DMONITOR_MAX_RETRY_DELAY_MS = 3600000, /* the default of max_retry_delay_ms */
 	DMONITOR_ZERO = -1 /* an explicit 0 in a field in which 0 means absent */
 };
 
@@ -29,7 +29,7 @@ enum dmonitor_item_state {
 	DMONITOR_ITEM_STATES
 };
 
-/* 0: not specified. The second three may be DMONITOR_ZERO, except in the settings in effect. */
+/* 0 means unspecified. In specified settings, the last three use DMONITOR_ZERO for a real 0. */
 struct dmonitor_queue_settings {
 	int64_t capacity, item_max_bytes, max_deliveries;
 	int64_t max_bytes, retry_delay_ms, max_retry_delay_ms;
@@ -60,14 +60,14 @@ static inline bool dmonitor_queue_request_is_extended(const struct dmonitor_queu
 struct dmonitor_run {
 	uint64_t id;
 	int64_t count, deliveries;
-	uint64_t due;     /* only for DELAYED: the due time on the queue's clock, */
-	int64_t delay_ms; /* and the time until then */
+	uint64_t due;     /* DELAYED only: the due time on the queue's clock */
+	int64_t delay_ms; /* DELAYED only: the time until the item is due */
 };
 
 /* The due time and id in ${text}, which is "DUE:ID". The id is 0 if the text is invalid. */
 struct dmonitor_run dmonitor_position_of(const char *text);
 
-/* Delivered items are the reply's changes, without names. The runs live as long as they do. */
+/* The delivered items are in the reply's `changes`, without names. ${runs} has their lifetime. */
 struct dmonitor_queue_reply {
 	uint64_t handle, id;
 	struct dmonitor_queue_settings settings;
@@ -79,7 +79,7 @@ struct dmonitor_queue_reply {
 
 struct dmonitor_item_totals {
 	int64_t counts[DMONITOR_ITEM_STATES];
-	int64_t bytes; /* with DMONITOR_ITEM_COST for each item */
+	int64_t bytes; /* includes DMONITOR_ITEM_COST for each item */
 };
 
 struct dmonitor_holder {

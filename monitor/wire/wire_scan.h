@@ -21,7 +21,7 @@ struct dmonitor_strings;
 struct dmonitor_document {
 	const cJSON *root; /* prev and valueint of the nodes may be unset */
 	struct dmonitor_strings *strings;
-	const char *fault; /* as in dmonitor_json_fault() */
+	const char *fault; /* describes the syntax error, if any */
 	size_t fault_at;
 	cJSON nodes[DMONITOR_SCANNED_NODES];
 };
