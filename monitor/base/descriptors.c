@@ -1,4 +1,4 @@
-/* descriptors.c: file descriptors: the standard three, and how many more a program may have. */
+/* descriptors.c: see descriptors.h. */
 #include "descriptors.h"
 
 #include <errno.h>
@@ -7,13 +7,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* Besides connections: a server's own, and those that are accepted before one is cut for them, of
- * which there are fewer where there are few connections. */
+/* A server needs OWN descriptors for itself, and spare ones to accept new connections before it
+ * closes others to make room. The sum grows with the connection limit, up to RESERVE. */
 enum { OWN = 32, RESERVE = 256 };
 
 void descriptors_keep_standard(void)
 {
-	/* Each is opened for what nobody does with it. */
+	/* Open /dev/null in the wrong direction, so that using the stream still fails. */
 	for (int i = STDIN_FILENO; i <= STDERR_FILENO; i++)
 		if (fcntl(i, F_GETFD) == -1 && errno == EBADF)
 			open("/dev/null", i == STDIN_FILENO ? O_WRONLY : O_RDONLY);
@@ -41,9 +41,9 @@ int64_t descriptors_needed(int64_t connections)
 int64_t descriptors_connections(int64_t limit)
 {
 	const int64_t few = (limit - OWN) * 2 / 3, many = limit - RESERVE;
-	const int64_t most = few > many ? few : many;
+	const int64_t max = few > many ? few : many;
 
-	return most > 0 ? most : 0;
+	return max > 0 ? max : 0;
 }
 
 bool descriptors_is_same_file(const char *path, int descriptor)

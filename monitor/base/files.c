@@ -41,7 +41,7 @@ char *files_read(const char *path)
 	FILE *file = fopen(path, "re");
 	if (file == NULL)
 		return NULL;
-	const ssize_t length = getdelim(&text, &room, '\0', file); /* there is none in a text */
+	const ssize_t length = getdelim(&text, &room, '\0', file); /* a text file has no NUL */
 	fclose(file);
 	if (length > 0)
 		return text;

@@ -50,7 +50,7 @@ int options_expect(const struct option_parser *parser, const char *expected)
 
 int options_store(const struct option_parser *parser, uint64_t value)
 {
-	if (parser->row->size_bytes == sizeof(uint8_t)) /* or a bool, whose values are 0 and 1 */
+	if (parser->row->size_bytes == sizeof(uint8_t)) /* this case includes bool */
 		*(uint8_t *)parser->member = (uint8_t)value;
 	else if (parser->row->size_bytes == sizeof(uint16_t))
 		*(uint16_t *)parser->member = (uint16_t)value;
@@ -139,7 +139,7 @@ void options_set_defaults(struct option_parser *parser)
 	for (const struct option_row *row = parser->rows; row->help != NULL; row++)
 		if (row->initial != NULL &&
 		    read_row(parser, row, (char *)(uintptr_t)row->initial) != OPTIONS_CONTINUE)
-			abort(); /* the table is wrong */
+			abort(); /* the table has an invalid default */
 }
 
 /* Translate the table for getopt_long(). */

@@ -5,7 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { MASK_BYTES = 3, VALUE_BYTES_MIN = 4 }; /* shorter values occur in any text */
+enum { MASK_BYTES = 3, VALUE_BYTES_MIN = 4 }; /* shorter secrets would match ordinary text */
 
 bool dmonitor_secret_name(const char *name, size_t length)
 {

@@ -1,4 +1,4 @@
-/* standard_output.c: stdio keeps that something could not be written, but not why. */
+/* standard_output.c: see standard_output.h. */
 #include "standard_output.h"
 
 #include <errno.h>
@@ -8,9 +8,9 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
-/* Why somebody before us could not write, as far as that still shows: a device and a closed output
- * refuse nothing, too; a pipe tells that nobody reads, and a disk that it is full. */
-static int look_again(void)
+/* Find out why an earlier write failed, which stdio does not record. An empty write reveals a
+ * closed descriptor or failing device, poll() a broken pipe, and fstatvfs() a full disk. */
+static int diagnose_failure(void)
 {
 	struct pollfd output = { .fd = STDOUT_FILENO, .events = POLLOUT };
 	struct statvfs disk;
@@ -37,6 +37,6 @@ int standard_output_flush(void)
 		return failure;
 	errno = 0;
 	if (fflush(stdout) != 0 || ferror(stdout))
-		failure = errno != 0 ? errno : look_again();
+		failure = errno != 0 ? errno : diagnose_failure();
 	return failure;
 }

@@ -20,16 +20,16 @@ static bool repeats_grant(const struct session *session)
 	        session->reply.status == DMONITOR_STATUS_GRANTED_AFTER_WAIT);
 }
 
-static void describe(const struct place *place, bool unheard, struct dmonitor_claim *claim)
+static void describe(const struct place *place, bool undelivered, struct dmonitor_claim *claim)
 {
 	claim->is_put = false;
 	strcpy(claim->process_id, place->session->id);
 	strcpy(claim->monitor_name, place->name);
 	claim->state = place->state != PLACE_INSIDE ? DMONITOR_CLAIM_PENDING
-	               : unheard                    ? DMONITOR_CLAIM_GRANTED
+	               : undelivered                ? DMONITOR_CLAIM_GRANTED
 	               : place->tokens > 0          ? DMONITOR_CLAIM_LENT
 	                                            : DMONITOR_CLAIM_HELD;
-	claim->session_waits = (place->state != PLACE_INSIDE || unheard) &&
+	claim->session_waits = (place->state != PLACE_INSIDE || undelivered) &&
 	                       !polls(place->session) && place->condition_name[0] != '\0';
 }
 

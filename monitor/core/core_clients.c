@@ -3,7 +3,7 @@
 
 #include "core_queue_internal.h"
 
-/* Clients, their monitors and their queues per page. */
+/* The size of a page, which counts clients, their monitors and their queue handles. */
 enum { PAGE = 1000 };
 
 void session_find_origin(const struct dmonitor_core *core, struct session *session)

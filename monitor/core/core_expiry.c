@@ -102,8 +102,8 @@ size_t dmonitor_core_disconnected(const struct dmonitor_core *core)
 	return count;
 }
 
-/* Who may come back for longer than that, after a restart, still may. */
-static void extend_probation(struct dmonitor_core *core, struct session *session)
+/* Restart the reconnect grace period, but keep a longer one that a server restart has granted. */
+static void extend_grace_period(struct dmonitor_core *core, struct session *session)
 {
 	const int64_t due_ns = core_later(core->now_ns, core->options.resume_ms);
 
@@ -111,7 +111,7 @@ static void extend_probation(struct dmonitor_core *core, struct session *session
 		core_timer_set(core, &session->life, due_ns);
 }
 
-/* Nobody is to blame for the time in which the server did not run. */
+/* Restart all leases and grace periods: a server stall must not make clients expire. */
 void session_stalled(struct dmonitor_core *core)
 {
 	struct session *session, *next;
@@ -121,7 +121,7 @@ void session_stalled(struct dmonitor_core *core)
 		if (session->absence != ABSENCE_NONE)
 			session->lease_end_ns = core->now_ns + session->lease_ns;
 		else if (session->peer == 0)
-			extend_probation(core, session);
+			extend_grace_period(core, session);
 		else
 			session_renew(core, session);
 	}

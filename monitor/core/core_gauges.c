@@ -6,7 +6,7 @@
 
 #include "core_queue_internal.h"
 
-/* In units of the cost of an empty hash bucket. */
+/* The work of a scan is measured in units of one empty hash bucket. */
 enum { OBJECT_COST = 32, SLICE_COST = 1000 * OBJECT_COST };
 
 void dmonitor_core_totals(const struct dmonitor_core *core, struct dmonitor_totals *totals)

@@ -1,56 +1,55 @@
-/* core_kept.c: see core_kept.h; and a core made of another one's rows, for who follows a server
- * over its restarts. */
+/* core_kept.c: see core_kept.h. Also copies a core through its rows, to replay a restart. */
 #include "core_kept.h"
 
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
-/* The place for ${key}; NULL: out of memory. */
-static struct dmonitor_kept_row *place_for(struct dmonitor_kept_row **rows, const char *key)
+/* Find or create the entry for ${key}. NULL: out of memory. */
+static struct dmonitor_kept_row *find_or_add(struct dmonitor_kept_row **rows, const char *key)
 {
-	struct dmonitor_kept_row *kept;
+	struct dmonitor_kept_row *entry;
 
-	HASH_FIND_STR(*rows, key, kept);
-	if (kept != NULL)
-		return kept;
-	kept = calloc(1, sizeof(*kept) + strlen(key) + 1);
-	if (kept == NULL)
+	HASH_FIND_STR(*rows, key, entry);
+	if (entry != NULL)
+		return entry;
+	entry = calloc(1, sizeof(*entry) + strlen(key) + 1);
+	if (entry == NULL)
 		return NULL;
-	strcpy(kept->key, key);
-	HASH_ADD_STR(*rows, key, kept);
-	if (kept->hh.tbl == NULL) {
-		free(kept);
+	strcpy(entry->key, key);
+	HASH_ADD_STR(*rows, key, entry);
+	if (entry->hh.tbl == NULL) {
+		free(entry);
 		return NULL;
 	}
-	return kept;
+	return entry;
 }
 
 int dmonitor_kept_take(void *context, const struct dmonitor_row *row)
 {
-	struct dmonitor_kept_row *kept = place_for(context, row->key);
+	struct dmonitor_kept_row *entry = find_or_add(context, row->key);
 	void *value = row->value == NULL ? NULL : malloc(row->value_bytes + 1);
 
-	if (kept == NULL || (value == NULL && row->value != NULL)) {
+	if (entry == NULL || (value == NULL && row->value != NULL)) {
 		free(value);
 		return ENOMEM;
 	}
 	if (value != NULL)
 		memcpy(value, row->value, row->value_bytes);
-	free(kept->value);
-	kept->value = value;
-	kept->value_bytes = row->value_bytes;
+	free(entry->value);
+	entry->value = value;
+	entry->value_bytes = row->value_bytes;
 	return 0;
 }
 
 void dmonitor_kept_forget(struct dmonitor_kept_row **rows)
 {
-	struct dmonitor_kept_row *kept, *next;
+	struct dmonitor_kept_row *entry, *next;
 
-	HASH_ITER (hh, *rows, kept, next) {
-		HASH_DEL(*rows, kept);
-		free(kept->value);
-		free(kept);
+	HASH_ITER (hh, *rows, entry, next) {
+		HASH_DEL(*rows, entry);
+		free(entry->value);
+		free(entry);
 	}
 }
 
@@ -64,10 +63,11 @@ void dmonitor_kept_sort(struct dmonitor_kept_row **rows)
 	HASH_SORT(*rows, by_key);
 }
 
-int dmonitor_kept_give(const struct dmonitor_kept_row *kept, dmonitor_row_function *take,
+int dmonitor_kept_give(const struct dmonitor_kept_row *entry, dmonitor_row_function *take,
                        void *context)
 {
-	return take(context, &(struct dmonitor_row){ kept->key, kept->value, kept->value_bytes });
+	return take(context,
+	            &(struct dmonitor_row){ entry->key, entry->value, entry->value_bytes });
 }
 
 int dmonitor_kept_read(struct dmonitor_kept_row **rows, struct dmonitor_core *core)
@@ -75,11 +75,11 @@ int dmonitor_kept_read(struct dmonitor_kept_row **rows, struct dmonitor_core *co
 	int result = 0;
 
 	dmonitor_kept_sort(rows);
-	for (const struct dmonitor_kept_row *kept = *rows; kept != NULL && result == 0;
-	     kept = kept->hh.next) {
-		const struct dmonitor_row row = { kept->key, kept->value, kept->value_bytes };
+	for (const struct dmonitor_kept_row *entry = *rows; entry != NULL && result == 0;
+	     entry = entry->hh.next) {
+		const struct dmonitor_row row = { entry->key, entry->value, entry->value_bytes };
 
-		if (kept->value != NULL)
+		if (entry->value != NULL)
 			result = dmonitor_core_read(core, &row);
 	}
 	return result;

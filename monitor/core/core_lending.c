@@ -1,20 +1,18 @@
-/*
- * core_lending.c: loans. Who asked for one keeps the monitor when it leaves, and enters it again
- * without a word. To the server it is inside all the time, until it gives the monitor back. That it
- * is asked for as soon as others want the monitor: the recall.
- */
+/* core_lending.c: loans, or client-side lock caching. A client with a loan keeps the monitor when
+ * it exits, and re-enters without a message. The server treats it as the owner until it returns the
+ * monitor, and sends it a recall as soon as another client wants the monitor. */
 #include "core_lending.h"
 
 #include <string.h>
 
-/* Tokens of a loan, one for each use: so many, or a share of those that there are, so that the next
- * loans have some too. */
+/* A loan includes one fencing token for each critical section: at most LOAN_TOKENS, and at most
+ * 1/LOANS_AHEAD of the available tokens, so that later loans get some too. */
 enum { LOAN_TOKENS = 1000000, LOANS_AHEAD = 8 };
 
-/* How long a try stands in line until it is known whether a lent monitor is in use. */
+/* How long a try-lock waits to learn whether a lent monitor is in use. */
 enum { TRY_MS = 50 };
 
-/* Tokens begin at the wall clock, and are to stay behind it: else they might fall at a restart. */
+/* Tokens start at the wall-clock time and must not overtake it, or a restart could lower them. */
 static uint64_t tokens_left(const struct dmonitor_core *core)
 {
 	const uint64_t end = core->first_token + (uint64_t)(core->now_ns - core->start_ns);
@@ -118,7 +116,7 @@ bool loan_try(struct dmonitor_core *core, struct place *place,
 	if (session->secret[0] == '\0') {
 		struct connection *connection = connection_find(core, session->peer);
 
-		/* One answer at a time is owed there. This one may have been until now. */
+		/* A connection may have only one deferred reply, which can be this request's. */
 		if ((connection->held != NULL && &connection->held->request != request) ||
 		    connection->try_ticket != 0)
 			return false;

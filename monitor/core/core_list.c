@@ -1,10 +1,6 @@
-/*
- * core_list.c: what LIST tells: all monitors, in pages.
- *
- * They come as they lie in their hash table: nothing more is kept, and no page looks at what others
- * have told. The table only grows, by halving its buckets: whoever goes on from a bucket may be
- * told of a monitor again, but misses none that is there all the time.
- */
+/* core_list.c: the reply to LIST, which reports all monitors in pages. The cursor is a bucket of
+ * the hash table, so paging needs no state. The table only grows, by splitting buckets. A client
+ * may therefore see a monitor twice, but misses none that exists throughout the listing. */
 #include "core_internal.h"
 
 #include <stdlib.h>
@@ -33,15 +29,15 @@ static size_t count_clients(const struct monitor *monitor)
 	       status_most(monitor->waiters_length);
 }
 
-/* Where a page that begins in bucket ${from} ends, what is on it, and how many clients these have.
- */
-static size_t measure(const struct monitor *monitors, size_t from, size_t most, size_t *count,
+/* Count the monitors and clients on the page that starts at bucket ${from}. Returns the first
+ * bucket of the next page, or 0 if this is the last page. */
+static size_t measure(const struct monitor *monitors, size_t from, size_t page_size, size_t *count,
                       size_t *clients)
 {
 	const size_t buckets = monitors->hh.tbl->num_buckets;
 
 	*count = *clients = 0;
-	while (from < buckets && *count + *clients < most) {
+	while (from < buckets && *count + *clients < page_size) {
 		for (const struct monitor *at = first_in(monitors, from++); at != NULL;
 		     at = next_in(at)) {
 			++*count;
@@ -51,7 +47,8 @@ static size_t measure(const struct monitor *monitors, size_t from, size_t most, 
 	return from < buckets ? from : 0;
 }
 
-/* Returns the end of what it has written into ${clients}. */
+/* Describe ${monitor} in ${listed} and ${clients}. Returns the next unused element of
+ * ${clients}. */
 static struct dmonitor_report_client *describe(const struct dmonitor_core *core,
                                                struct monitor *monitor,
                                                struct dmonitor_listed *listed,
@@ -71,7 +68,7 @@ static struct dmonitor_report_client *describe(const struct dmonitor_core *core,
 	return clients + status_clients(core, monitor, clients);
 }
 
-/* The clients follow the monitors. */
+/* Allocate a list in one block, with the array of clients after the monitors. */
 static struct dmonitor_list *list_new(size_t count, size_t client_count)
 {
 	return calloc(1, sizeof(struct dmonitor_list) + count * sizeof(struct dmonitor_listed) +
@@ -95,13 +92,13 @@ struct dmonitor_list *dmonitor_core_list_one(const struct dmonitor_core *core, c
 struct dmonitor_list *list_page(const struct dmonitor_core *core,
                                 const struct dmonitor_request *request)
 {
-	const size_t most = request->most == 0 ? PAGE : status_most((size_t)request->most);
+	const size_t page_size = request->most == 0 ? PAGE : status_most((size_t)request->most);
 	size_t bucket = (size_t)request->from, next = 0, count = 0, client_count = 0;
 	struct dmonitor_report_client *clients;
 	struct dmonitor_list *list;
 
 	if (core->monitors != NULL)
-		next = measure(core->monitors, bucket, most, &count, &client_count);
+		next = measure(core->monitors, bucket, page_size, &count, &client_count);
 	list = list_new(count, client_count);
 	if (list == NULL)
 		return NULL;

@@ -1,5 +1,5 @@
-/* core_place.c: clients at monitors: how a place comes and goes, its monitor with it, and what it
- * is told. */
+/* core_place.c: creates and removes monitors and places, and builds the replies for a place. A
+ * place is the state of one client in one monitor. */
 #include "core_internal.h"
 #include "core_lending.h"
 
@@ -8,7 +8,7 @@
 #include <string.h>
 
 /* A polling client can ask again for this many of the outcomes that it has already been sent. */
-enum { REPORTED_KEPT = 64 };
+enum { REPORTED_MAX = 64 };
 
 static int remnant_order(const struct monitor *a, const struct monitor *b)
 {
@@ -45,7 +45,7 @@ struct monitor *monitor_make(struct dmonitor_core *core, const char *name)
 	return monitor;
 }
 
-/* Inside, in line and waiting. Only ENTER makes them more. */
+/* Count the owner, the queued clients and the waiters. Only ENTER increases this number. */
 static int64_t monitor_clients(const struct monitor *monitor)
 {
 	return (int64_t)(monitor->line_length + monitor->waiters_length) + (monitor->owner != NULL);
@@ -132,13 +132,13 @@ static void reported_remove(struct place *place)
 	place->reported = false;
 }
 
-/* Discard the oldest remnants and reported outcomes. Without this, a program that uses each name
- * once would accumulate them for ever. */
+/* Discard the oldest remnants (unused monitors with an abandoned flag) and reported outcomes.
+ * Without this, a program that uses each name once would accumulate them for ever. */
 static void forget_oldest(struct dmonitor_core *core, struct session *session)
 {
 	while (core->remnant_count > core->options.limits.monitors)
 		monitor_drop(core, RB_MIN(remnants, &core->remnants));
-	while (session->reported_count > REPORTED_KEPT)
+	while (session->reported_count > REPORTED_MAX)
 		place_drop(core, RB_MIN(line, &session->reported));
 }
 

@@ -147,7 +147,7 @@ void queues_free(struct dmonitor_core *core)
 		next = RB_NEXT(queue_tree, NULL, queue);
 		while ((item = item_any(queue)) != NULL)
 			item_delete(core, item);
-		queue->specified.max_bytes = 0; /* unpin it */
+		queue->specified.max_bytes = 0; /* a byte limit would keep the queue alive */
 		queue_drop_if_unused(core, queue);
 	}
 }

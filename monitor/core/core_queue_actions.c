@@ -289,7 +289,7 @@ static const struct {
 	[DMONITOR_ACTION_DISCARD] = { do_discard, false },
 	[DMONITOR_ACTION_LENGTH] = { do_length, false },
 	[DMONITOR_ACTION_PUT] = { do_put, false },
-	[DMONITOR_ACTION_TAKE] = { do_take, true }, /* for its acknowledgement */
+	[DMONITOR_ACTION_TAKE] = { do_take, true }, /* it may carry an acknowledgement */
 	[DMONITOR_ACTION_ACK] = { do_settle, true },
 	[DMONITOR_ACTION_RELEASE] = { do_settle, true },
 	[DMONITOR_ACTION_UNDO] = { do_undo, true },

@@ -6,8 +6,8 @@
 /* The items found so far. */
 struct census {
 	struct dmonitor_item_totals queue, all;
-	uint64_t token;   /* the core's */
-	uint64_t last_id; /* of the queue's backlog and blocked items */
+	uint64_t token;   /* the highest token that the core has issued */
+	uint64_t last_id; /* the last id seen among the backlog and the blocked items */
 	uint64_t now_ns;  /* on the queue's clock */
 	size_t waits;
 	bool faulty;

@@ -52,7 +52,7 @@ static void count(struct dmonitor_core *core, const struct item *item, int64_t s
 	core->queues.items.bytes += bytes;
 }
 
-/* NULL: the item belongs in a tree. */
+/* The list in which ${item} belongs, or NULL if it belongs in a tree. */
 static struct item **list_of(const struct item *item)
 {
 	if (item->state == DMONITOR_ITEM_BLOCKED)
@@ -115,7 +115,7 @@ void item_admit(struct dmonitor_core *core, struct item *item)
 	const struct item *last = RB_MAX(item_tree, &item->queue->returned);
 
 	item_detach(core, item);
-	/* It must not overtake an item that became due while it was blocked. */
+	/* The item must not overtake an item that became due while it was blocked. */
 	if (last != NULL && last->ready_ns > item->ready_ns)
 		item_stamp(core, item);
 	item_attach(core, item, DMONITOR_ITEM_READY, NULL);

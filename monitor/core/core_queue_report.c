@@ -3,7 +3,7 @@
 
 #include <errno.h>
 
-/* Queues and holders per page. */
+/* The size of a page, which counts queues and their holders. */
 enum { PAGE = 100 };
 
 static struct queue *skip_discarded(struct queue *queue)

@@ -67,7 +67,7 @@ static int read_handle(struct dmonitor_core *core, struct queue *queue, uint64_t
 	return 0;
 }
 
-/* queues_restored() makes the items that are due ready. */
+/* Attach an item with a due time as delayed; queues_restored() makes it ready if it is due. */
 static void attach(struct dmonitor_core *core, struct item *item, int state, struct handle *holder)
 {
 	core->queues.extended |= item->timed;

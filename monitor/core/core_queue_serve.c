@@ -203,7 +203,7 @@ static void admit(struct dmonitor_core *core, struct queue *queue)
 	}
 }
 
-/* A disconnected client may have crashed, and would keep the items until its lease expired. */
+/* The next TAKE to serve. Skip disconnected clients: a crashed one would hold the items up. */
 static struct queue_wait *next_take(const struct queue *queue)
 {
 	struct queue_wait *take =

@@ -1,7 +1,6 @@
-/*
- * core_restore.c: rows to objects, and what a start does to those. Rows come in the order of their
- * keys: clients, core, monitors, places, queues, variables; so each finds what it belongs to.
- */
+/* core_restore.c: rebuilds the core from journal rows, and resumes it at a server start. Rows
+ * arrive in key order (clients, core, monitors, places, queues, variables), so the objects that a
+ * row refers to are already loaded. */
 #include "core_fields.h"
 
 #include <errno.h>
@@ -50,10 +49,11 @@ static bool read_field(const struct core_field *field, const char *text, void *o
 	return false;
 }
 
-/* What a row tells besides fields: 0, ENOMEM, or EINVAL if that is no such thing. */
+/* Parse a field that is not in the object's table. Returns 0, ENOMEM, or EINVAL if it is
+ * unknown. */
 typedef int special_function(void *object, const char *name, const char *text);
 
-/* Read the fields between the tabs of ${text} into ${object}: 0, ENOMEM or EINVAL. */
+/* Read the tab-separated fields of ${text} into ${object}. Returns 0, ENOMEM or EINVAL. */
 static int read_fields(char *text, const struct core_field *fields, void *object,
                        special_function *special)
 {
@@ -87,7 +87,7 @@ int core_read_fields(char *text, const struct core_field *fields, void *object)
 
 /* ----- Rows ----- */
 
-static int read_answer(void *object, const char *name, const char *text)
+static int read_reply(void *object, const char *name, const char *text)
 {
 	struct session *session = object;
 	int result;
@@ -114,7 +114,7 @@ static int read_client(struct dmonitor_core *core, const char *id, char *text)
 	session = session_new(core, id);
 	if (session == NULL)
 		return ENOMEM;
-	result = read_fields(text, core_client_fields, session, read_answer);
+	result = read_fields(text, core_client_fields, session, read_reply);
 	return result != 0 || session->secret[0] == '\0' ? result
 	                                                 : session_know_secret(core, session);
 }
@@ -143,7 +143,7 @@ static int read_monitor(struct dmonitor_core *core, const char *name, char *text
 	monitor = monitor_make(core, name);
 	if (monitor == NULL)
 		return ENOMEM;
-	monitor->forgotten = 0; /* unless it is told otherwise */
+	monitor->forgotten = 0; /* the row omits this field if it is 0 */
 	return read_fields(text, core_monitor_fields, monitor, read_turn);
 }
 
@@ -161,7 +161,7 @@ static int read_role(void *object, const char *name, const char *text)
 	return 0;
 }
 
-/* Let ${place} stand where its state says. */
+/* Link ${place} into its monitor as owner, waiter or queued client, according to its state. */
 static int put_place(struct place *place)
 {
 	struct monitor *monitor = place->monitor;
@@ -289,7 +289,7 @@ int dmonitor_core_read(struct dmonitor_core *core, const struct dmonitor_row *ro
 	return result;
 }
 
-/* ----- A start ----- */
+/* ----- Server start ----- */
 
 static int by_ticket(const struct place *a, const struct place *b)
 {
@@ -304,7 +304,7 @@ static void sort(struct dmonitor_core *core)
 	for (monitor = core->monitors; monitor != NULL; monitor = monitor->hh.next) {
 		HASH_ITER (hh, monitor->conditions, condition, next) {
 			DL_SORT(condition->waiters, by_ticket);
-			/* The monitor's row told of turns, and no place has any. */
+			/* A "turns" field created this condition, but it has no waiters. */
 			if (condition->users == 0) {
 				HASH_DEL(monitor->conditions, condition);
 				free(condition);
@@ -325,7 +325,7 @@ static bool owns(const struct session *session)
 	return place != NULL;
 }
 
-/* No time has passed while no server ran. */
+/* Move the places' times to the new clock, so that the downtime does not count towards timeouts. */
 static void shift_time(struct dmonitor_core *core, int64_t shift_ns)
 {
 	for (struct session *session = core->sessions; session != NULL; session = session->hh.next)
@@ -350,7 +350,7 @@ static void apply_hold_limit(struct dmonitor_core *core)
 	}
 }
 
-/* Clients may know more than this state does: their claims end, and what they hold is void. */
+/* The state may be older than what clients have seen: end all sessions, and void their caches. */
 static void end_all(struct dmonitor_core *core)
 {
 	struct session *session, *next;
@@ -371,14 +371,14 @@ void core_go_on(struct dmonitor_core *core, const struct dmonitor_event *start, 
 	if (core->sessions == NULL && core->monitors == NULL && !core->queues.used)
 		return;
 	sort(core);
-	/* So far all are as they were written. */
+	/* Loading marked every object as changed, but all still match the journal. */
 	dmonitor_core_written(core);
 	if (shift_ns != 0)
 		shift_time(core, shift_ns);
 	queues_restored(core, shift_ns, start->downtime_ns);
 	apply_hold_limit(core);
 	core->stalled_ns = core->now_ns;
-	/* Who owns nothing ends first, so that no dead client is granted anything. */
+	/* Sessions that hold no monitor expire first, so that no failed client gets a grant. */
 	for (int owning = 0; owning < 2; owning++)
 		for (struct session *session = core->sessions; session != NULL;
 		     session = session->hh.next)

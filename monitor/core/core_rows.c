@@ -1,7 +1,6 @@
-/*
- * core_rows.c: objects to rows. A row's key is its kind and names, its value fields as name=value,
- * all between tabs, which no name has. What is 0 or empty is left out.
- */
+/* core_rows.c: serialises objects as journal rows. A key consists of the object's kind and names,
+ * and a value of name=value fields. Tabs, which no name contains, separate the parts of both.
+ * Fields that are 0 or empty are omitted. */
 #include "core_fields.h"
 
 #include <errno.h>
@@ -63,7 +62,7 @@ static void add_fields(struct dmonitor_text *text, const struct core_field *fiel
 			add_field(text, fields, object);
 }
 
-/* These end the row. */
+/* Append the optional fields, if any, after a NUL byte. They must be last in the row. */
 static void add_optional_fields(struct dmonitor_text *text, const struct core_field *fields,
                                 const void *object)
 {
@@ -81,20 +80,20 @@ static void add_optional_fields(struct dmonitor_text *text, const struct core_fi
 
 static void write_client(struct dmonitor_text *text, const struct session *session)
 {
-	char *answer;
+	char *reply;
 
 	add_fields(text, core_client_fields, session);
 	if (session->reply.status == DMONITOR_STATUS_NONE)
 		return;
-	answer = dmonitor_reply_encode(&session->reply);
-	if (answer == NULL)
+	reply = dmonitor_reply_encode(&session->reply);
+	if (reply == NULL)
 		text->failed = true;
 	else
-		add_text(text, "answer", answer);
-	free(answer);
+		add_text(text, "answer", reply);
+	free(reply);
 }
 
-/* With the conditions that have turns. */
+/* A monitor's row also lists the conditions that have a pending `in_turn` broadcast. */
 static void write_monitor(struct dmonitor_text *text, const struct monitor *monitor)
 {
 	struct monitor stored = *monitor;
@@ -116,7 +115,7 @@ static void write_place(struct dmonitor_text *text, const struct place *place)
 	add_number(text, "turn", place->monitor != NULL && place->monitor->turn == place);
 }
 
-/* Behind the fields stands the value itself, of any bytes. */
+/* The variable's raw bytes follow the fields, after a newline. */
 static void write_variable(struct dmonitor_text *text, const struct variable *variable)
 {
 	add_fields(text, core_variable_fields, variable);
@@ -231,64 +230,63 @@ static void write_value(struct dmonitor_text *text, struct row *row)
 	}
 }
 
-struct taker {
+struct sink {
 	dmonitor_row_function *take;
 	void *context;
 	struct dmonitor_text key, value;
 };
 
-static int give(struct taker *taker, bool gone)
+static int emit(struct sink *sink, bool gone)
 {
-	const struct dmonitor_row row = { .key = taker->key.bytes,
-		                          .value = gone ? NULL : taker->value.bytes,
-		                          .value_bytes = gone ? 0 : taker->value.length };
+	const struct dmonitor_row row = { .key = sink->key.bytes,
+		                          .value = gone ? NULL : sink->value.bytes,
+		                          .value_bytes = gone ? 0 : sink->value.length };
 
-	return taker->key.failed || taker->value.failed ? ENOMEM
-	                                                : taker->take(taker->context, &row);
+	return sink->key.failed || sink->value.failed ? ENOMEM : sink->take(sink->context, &row);
 }
 
-/* The key of ${item} is in ${taker}. */
-static int give_delivery(struct taker *taker, const struct item *item)
+/* Emit the second row of ${item}, if it has one. ${sink} must hold the key of the first row. */
+static int emit_delivery(struct sink *sink, const struct item *item)
 {
 	const bool gone = item->row.gone;
 
 	if (gone ? !item->state_written : !item->delivered)
 		return 0;
-	add_name(&taker->key, "\t", "delivery");
-	taker->value.length = 0;
+	add_name(&sink->key, "\t", "delivery");
+	sink->value.length = 0;
 	if (!gone)
-		write_delivery(&taker->value, item);
-	return give(taker, gone);
+		write_delivery(&sink->value, item);
+	return emit(sink, gone);
 }
 
-/* Of those that have ${gone}, or of the others. */
-static int give_rows(const struct dmonitor_core *core, struct taker *taker, bool gone)
+/* Emit the rows of the deleted objects if ${gone}, and otherwise those of the changed objects. */
+static int emit_rows(const struct dmonitor_core *core, struct sink *sink, bool gone)
 {
 	int result = 0;
 
 	for (struct row *row = core->rows.changed; row != NULL && result == 0; row = row->next) {
 		if ((row->gone || row->omitted) != gone || (gone && !row->written))
 			continue;
-		write_key(&taker->key, row);
+		write_key(&sink->key, row);
 		if (gone) {
-			result = give(taker, true);
+			result = emit(sink, true);
 		} else if (row->kind != ROW_ITEM || !OBJECT(row, item)->bytes_written) {
-			write_value(&taker->value, row);
-			result = give(taker, false);
+			write_value(&sink->value, row);
+			result = emit(sink, false);
 		}
 		if (result == 0 && row->kind == ROW_ITEM)
-			result = give_delivery(taker, OBJECT(row, item));
+			result = emit_delivery(sink, OBJECT(row, item));
 	}
 	return result;
 }
 
-static int give_core(const struct dmonitor_core *core, struct taker *taker)
+static int emit_core(const struct dmonitor_core *core, struct sink *sink)
 {
-	taker->key.length = taker->value.length = 0;
-	dmonitor_text_add(&taker->key, "core", 4);
-	add_fields(&taker->value, core_core_fields, core);
-	add_optional_fields(&taker->value, core_core_fields, core);
-	return give(taker, false);
+	sink->key.length = sink->value.length = 0;
+	dmonitor_text_add(&sink->key, "core", 4);
+	add_fields(&sink->value, core_core_fields, core);
+	add_optional_fields(&sink->value, core_core_fields, core);
+	return emit(sink, false);
 }
 
 int dmonitor_core_format(const struct dmonitor_core *core)
@@ -316,16 +314,16 @@ size_t dmonitor_core_change_count(const struct dmonitor_core *core)
 int dmonitor_core_changes(const struct dmonitor_core *core, dmonitor_row_function *take,
                           void *context)
 {
-	struct taker taker = { .take = take, .context = context };
-	/* First what has gone: what has come since may have its key. */
-	int result = give_rows(core, &taker, true);
+	struct sink sink = { .take = take, .context = context };
+	/* Deletions come first, because a newer object may have the same key. */
+	int result = emit_rows(core, &sink, true);
 
 	if (result == 0)
-		result = give_rows(core, &taker, false);
+		result = emit_rows(core, &sink, false);
 	if (result == 0)
-		result = give_core(core, &taker);
-	dmonitor_text_fini(&taker.key);
-	dmonitor_text_fini(&taker.value);
+		result = emit_core(core, &sink);
+	dmonitor_text_fini(&sink.key);
+	dmonitor_text_fini(&sink.value);
 	return result;
 }
 
@@ -346,7 +344,8 @@ static void free_object(struct row *row)
 
 enum { FOLDED_ROW = 1, FOLDED_BYTES = 2, FOLDED_STATE = 4 };
 
-/* Keep ${row} for the next fold, unless its object was created and deleted since the last one. */
+/* Keep ${row} for the next fold of the log into the table, unless its object was created and
+ * deleted since the last one. */
 static void note_logged(struct rows *rows, struct row *row)
 {
 	if (row->slot == 0) {

@@ -8,7 +8,7 @@
 
 struct addition {
 	const char *text; /* NULL ends a table */
-	int version;      /* of the first records that have it */
+	int version;      /* the first record version that has this addition */
 };
 
 static const struct addition actions[] = {
@@ -41,7 +41,7 @@ static const struct addition fields[] = {
 	{ NULL, 0 },
 };
 
-/* These cannot match inside a JSON string, where quotes are escaped. */
+/* Newer reply fields. They cannot match inside a JSON string, where quotes are escaped. */
 static const struct addition reported[] = {
 	{ ",\"loans\":0,\"recalls\":0", 3 },
 	{ ",\"max_bytes\":0,\"retry_delay_ms\":0,\"max_retry_delay_ms\":3600000", 9 },

@@ -1,4 +1,4 @@
-/* reference.c: the reference's door: events in, what is to be said out; time; storage. */
+/* reference.c: the reference model's entry points, timers and storage. */
 #include "reference_internal.h"
 
 #include <errno.h>
@@ -27,7 +27,7 @@ void dmonitor_reference_allow_rewording(struct dmonitor_reference *reference)
 	reference->allows_rewording = true;
 }
 
-static void forget_said(struct dmonitor_reference *reference)
+static void clear_expected(struct dmonitor_reference *reference)
 {
 	for (size_t i = 0; i < reference->expected.count; i++) {
 		free(reference->expected.deliveries[i].reply.report);
@@ -43,10 +43,10 @@ void dmonitor_reference_free(struct dmonitor_reference **reference)
 
 	if (freed == NULL)
 		return;
-	forget_said(freed);
+	clear_expected(freed);
 	reference_free_queues(freed);
-	while (freed->held_count > 0)
-		reference_held_remove(freed, 0);
+	while (freed->deferred_count > 0)
+		reference_remove_deferred(freed, 0);
 	free(freed->expected.deliveries);
 	free(freed->clients);
 	free(freed->places);
@@ -54,7 +54,7 @@ void dmonitor_reference_free(struct dmonitor_reference **reference)
 		reference_forget_variables(freed, freed->monitors[--freed->monitor_count].name);
 	free(freed->variables);
 	free(freed->monitors);
-	free(freed->held);
+	free(freed->deferred);
 	free(freed->effects);
 	free(freed);
 	*reference = NULL;
@@ -98,7 +98,7 @@ void reference_effect(struct dmonitor_reference *reference, enum dmonitor_effect
 void reference_timer_set(struct dmonitor_reference *reference, struct reference_timer *timer,
                          int64_t due_ns)
 {
-	/* What would be due at the end of time never is. */
+	/* A due time of INT64_MAX means never, and clears the timer. */
 	timer->due_ns = due_ns == INT64_MAX ? 0 : due_ns > 0 ? due_ns : 1;
 	timer->serial = ++reference->serial;
 }
@@ -113,21 +113,21 @@ int64_t reference_later(const struct dmonitor_reference *reference, int64_t span
 void reference_say(struct dmonitor_reference *reference, dmonitor_peer to,
                    const struct dmonitor_reply *reply)
 {
-	struct dmonitor_outbox *said = &reference->expected;
+	struct dmonitor_outbox *outbox = &reference->expected;
 
-	if (!reference_grow(reference, (void **)&said->deliveries, said->count, &said->room,
-	                    sizeof(*said->deliveries))) {
+	if (!reference_grow(reference, (void **)&outbox->deliveries, outbox->count, &outbox->room,
+	                    sizeof(*outbox->deliveries))) {
 		free(reply->report);
 		free(reply->memory);
 		return;
 	}
-	said->deliveries[said->count++] = (struct dmonitor_delivery){ to, *reply };
+	outbox->deliveries[outbox->count++] = (struct dmonitor_delivery){ to, *reply };
 	if (reply->status == DMONITOR_STATUS_GRANTED)
-		said->deliveries[said->count - 1].reply.namesake =
+		outbox->deliveries[outbox->count - 1].reply.namesake =
 		    reference_has_queue(reference, reply->monitor_name);
 	if (reference->holdoff.due_ns != 0 &&
 	    (reply->status == DMONITOR_STATUS_TIMEOUT || reply->status == DMONITOR_STATUS_OK))
-		said->deliveries[said->count - 1].reply.holdoff_ms =
+		outbox->deliveries[outbox->count - 1].reply.holdoff_ms =
 		    MAX(1, (reference->holdoff.due_ns - reference->now_ns) / REFERENCE_NS_PER_MS);
 	reference->sent[reply->status]++;
 	if (reply->code != DMONITOR_CODE_NONE) {
@@ -145,17 +145,17 @@ static bool is_sooner(const struct reference_timer *timer, const struct referenc
 	return timer->serial < than->serial;
 }
 
-static void held_due(struct dmonitor_reference *reference, size_t index)
+static void retry_deferred(struct dmonitor_reference *reference, size_t index)
 {
-	struct reference_held held = reference->held[index];
+	struct reference_deferred deferred = reference->deferred[index];
 
-	/* Out of the way while it is tried, so that it does not stand in its own. */
-	memmove(&reference->held[index], &reference->held[index + 1],
-	        (--reference->held_count - index) * sizeof(held));
-	held.event.request = &held.request;
-	reference_message(reference, &held.event, true);
-	free(held.request.changes);
-	free(held.texts);
+	/* Remove the request before retrying it, or it would conflict with itself. */
+	memmove(&reference->deferred[index], &reference->deferred[index + 1],
+	        (--reference->deferred_count - index) * sizeof(deferred));
+	deferred.event.request = &deferred.request;
+	reference_message(reference, &deferred.event, true);
+	free(deferred.request.changes);
+	free(deferred.texts);
 }
 
 /* A restart continues a hold-off, a restore cancels it, and a stale journal extends it. */
@@ -190,14 +190,14 @@ static void end_holdoff(struct dmonitor_reference *reference)
 		reference_hand_over(reference, reference->monitors[i].name);
 }
 
-/* Let the first thing happen that is due; false: nothing is. */
+/* Fire the earliest timer that is due. Returns false if none can fire in this step. */
 static bool next_due(struct dmonitor_reference *reference)
 {
 	const struct reference_timer *first =
 	    is_sooner(&reference->holdoff, NULL) ? &reference->holdoff : NULL;
 	struct reference_place *place = NULL;
 	struct reference_client *client = NULL;
-	size_t held = 0;
+	size_t deferred = 0;
 
 	for (size_t i = 0; i < reference->place_count; i++)
 		if (is_sooner(&reference->places[i].deadline, first)) {
@@ -205,35 +205,35 @@ static bool next_due(struct dmonitor_reference *reference)
 			first = &place->deadline;
 		}
 	for (size_t i = 0; i < reference->client_count; i++)
-		if (is_sooner(&reference->clients[i].life, first)) {
+		if (is_sooner(&reference->clients[i].expiry, first)) {
 			client = &reference->clients[i];
-			first = &client->life;
+			first = &client->expiry;
 		}
 	for (size_t i = 0; i < reference->client_count; i++)
 		if (is_sooner(&reference->clients[i].deadline, first)) {
 			client = &reference->clients[i];
 			first = &client->deadline;
 		}
-	for (size_t i = 0; i < reference->held_count; i++)
-		if (is_sooner(&reference->held[i].timer, first)) {
-			held = i;
-			first = &reference->held[i].timer;
+	for (size_t i = 0; i < reference->deferred_count; i++)
+		if (is_sooner(&reference->deferred[i].timer, first)) {
+			deferred = i;
+			first = &reference->deferred[i].timer;
 		}
 	if (first == NULL || first->due_ns > reference->now_ns)
 		return false;
-	/* What has waited is obeyed in a tick in which nothing has been said yet. */
-	if (reference->held_count > 0 && first == &reference->held[held].timer &&
+	/* A deferred request is retried only in a step that has produced no reply yet. */
+	if (reference->deferred_count > 0 && first == &reference->deferred[deferred].timer &&
 	    reference->expected.count > 0)
 		return false;
-	if (reference->held_count > 0 && first == &reference->held[held].timer)
-		held_due(reference, held);
+	if (reference->deferred_count > 0 && first == &reference->deferred[deferred].timer)
+		retry_deferred(reference, deferred);
 	else if (first == &reference->holdoff)
 		end_holdoff(reference);
-	else if (client != NULL && first == &client->life)
-		reference_life_due(reference, client);
+	else if (client != NULL && first == &client->expiry)
+		reference_check_expiry(reference, client);
 	else if (client != NULL)
 		reference_end_pending(reference, client->awaits, DMONITOR_STATUS_TIMEOUT);
-	else if (place->state == REFERENCE_INSIDE)
+	else if (place->state == REFERENCE_OWNER)
 		reference_hold_over(reference, place);
 	else
 		reference_end_early(reference, place, DMONITOR_STATUS_TIMEOUT);
@@ -254,7 +254,7 @@ int dmonitor_reference_expect(struct dmonitor_reference *reference,
 {
 	const int64_t before_ns = reference->now_ns;
 
-	forget_said(reference);
+	clear_expected(reference);
 	reference->effect_count = 0;
 	reference->now_ns = event->now_ns;
 	reference->kind = event->kind;

@@ -1,13 +1,11 @@
-/*
- * reference_actions.c: what a client's request does at a monitor, by the state table of
- * docs/protocol.md; for polling clients also how that is answered, at once and always.
- */
+/* reference_actions.c: the effect of each request on a monitor, following the state table in
+ * docs/protocol.md, and the replies to polling clients. */
 #include "reference_internal.h"
 
 #include <stdio.h>
 #include <string.h>
 
-/* What every reply to ${request} repeats of it. */
+/* Build a reply with the fields that every reply copies from its ${request}. */
 struct dmonitor_reply reference_reply_to(const struct dmonitor_request *request,
                                          enum dmonitor_status status)
 {
@@ -42,9 +40,9 @@ struct dmonitor_reply reference_refusal_of(const struct dmonitor_reference *refe
 	return reply;
 }
 
-/* The signals that an EXIT or WAIT carries, which come before anything else it does. */
-static void give_riders(struct dmonitor_reference *reference,
-                        const struct dmonitor_request *request, struct dmonitor_reply *reply)
+/* Apply the signals that are piggybacked on an EXIT or WAIT. They precede the release. */
+static void apply_signals(struct dmonitor_reference *reference,
+                          const struct dmonitor_request *request, struct dmonitor_reply *reply)
 {
 	reply->tells_woken = request->signal.count + request->broadcast.count > 0;
 	for (size_t i = 0; i < request->signal.count; i++)
@@ -57,8 +55,8 @@ static void give_riders(struct dmonitor_reference *reference,
 		                                           request->broadcast.names[i], true);
 }
 
-static void tell_next(struct dmonitor_reference *reference, const char *name,
-                      struct dmonitor_reply *reply)
+static void add_next_owner(struct dmonitor_reference *reference, const char *name,
+                           struct dmonitor_reply *reply)
 {
 	const struct reference_place *owner = reference_owner(reference, name);
 
@@ -70,14 +68,14 @@ static void tell_next(struct dmonitor_reference *reference, const char *name,
 static void leave(struct dmonitor_reference *reference, uint64_t client,
                   const struct dmonitor_request *request, enum dmonitor_effect_kind how)
 {
-	reference_monitor(reference, request->monitor_name)->owes_abandoned =
+	reference_monitor(reference, request->monitor_name)->abandoned =
 	    request->abandoned &&
 	    reference_place(reference, client, request->monitor_name)->abandoned;
 	reference_release(reference, client, request->monitor_name, how);
 }
 
-/* The refusal of ENTER, EXIT, WAIT, SIGNAL or BROADCAST, and the one thing that it may do: to leave
- * without what cannot be kept. */
+/* Build the error reply to a monitor request. A refused request has no effect, except that an EXIT
+ * with `leave` whose variables exceed a limit releases the monitor without writing them. */
 struct dmonitor_reply reference_refuse(struct dmonitor_reference *reference, uint64_t client,
                                        const struct dmonitor_request *request,
                                        enum dmonitor_code code)
@@ -90,7 +88,7 @@ struct dmonitor_reply reference_refuse(struct dmonitor_reference *reference, uin
 	return reply;
 }
 
-/* EXIT, SIGNAL and BROADCAST of an owner; WAIT of one, whose reply a session does not get. */
+/* Execute the owner's request. Only a polling client is sent the reply returned for a WAIT. */
 struct dmonitor_reply reference_act_as_owner(struct dmonitor_reference *reference, uint64_t client,
                                              const struct dmonitor_request *request)
 {
@@ -104,13 +102,13 @@ struct dmonitor_reply reference_act_as_owner(struct dmonitor_reference *referenc
 		                request->changes);
 	switch (request->action) {
 	case DMONITOR_ACTION_EXIT:
-		give_riders(reference, request, &reply);
+		apply_signals(reference, request, &reply);
 		leave(reference, client, request, DMONITOR_EFFECT_EXITED);
-		tell_next(reference, request->monitor_name, &reply);
+		add_next_owner(reference, request->monitor_name, &reply);
 		break;
 	case DMONITOR_ACTION_WAIT:
 		reply.status = DMONITOR_STATUS_WAITING_ON_CONDITION;
-		give_riders(reference, request, &reply);
+		apply_signals(reference, request, &reply);
 		reference_wait(reference, client, request, &reply);
 		break;
 	case DMONITOR_ACTION_WRITE:
@@ -125,7 +123,7 @@ struct dmonitor_reply reference_act_as_owner(struct dmonitor_reference *referenc
 	return reply;
 }
 
-/* Why ENTER, EXIT, WAIT, SIGNAL or BROADCAST cannot be; NONE: it can. */
+/* The error code with which a monitor request must be refused, or NONE if it is allowed. */
 enum dmonitor_code reference_fault_of(struct dmonitor_reference *reference, uint64_t client,
                                       const struct dmonitor_request *request)
 {
@@ -134,7 +132,7 @@ enum dmonitor_code reference_fault_of(struct dmonitor_reference *reference, uint
 	const enum reference_state state = place == NULL ? REFERENCE_OUT : place->state;
 
 	if (request->action != DMONITOR_ACTION_ENTER) {
-		if (state != REFERENCE_INSIDE)
+		if (state != REFERENCE_OWNER)
 			return DMONITOR_CODE_NOT_OWNER;
 		if (reference_variables_at_limit(reference, request))
 			return DMONITOR_CODE_LIMIT;
@@ -144,19 +142,20 @@ enum dmonitor_code reference_fault_of(struct dmonitor_reference *reference, uint
 			return DMONITOR_CODE_LIMIT;
 		return DMONITOR_CODE_NONE;
 	}
-	if (state == REFERENCE_INSIDE)
+	if (state == REFERENCE_OWNER)
 		return DMONITOR_CODE_ALREADY_INSIDE;
-	if (state == REFERENCE_WAITING || state == REFERENCE_AWAKENED)
+	if (state == REFERENCE_WAITING || state == REFERENCE_WOKEN)
 		return DMONITOR_CODE_WAITING;
 	if (state == REFERENCE_OUT && reference_at_limit(reference, client, request->monitor_name))
 		return DMONITOR_CODE_LIMIT;
 	return DMONITOR_CODE_NONE;
 }
 
-/* Polling. Every request is answered at once. */
+/* ----- Polling clients ----- */
 
-static void tell_grant(struct dmonitor_reference *reference, const struct dmonitor_request *request,
-                       const struct reference_place *place, struct dmonitor_reply *reply)
+static void describe_grant(struct dmonitor_reference *reference,
+                           const struct dmonitor_request *request,
+                           const struct reference_place *place, struct dmonitor_reply *reply)
 {
 	reply->token = place->token;
 	reply->abandoned = place->abandoned;
@@ -176,9 +175,9 @@ static struct dmonitor_reply check_grant(struct dmonitor_reference *reference,
 		reply.status = place->outcome;
 		place->reported = reference->options.forgets;
 	}
-	if (place->state == REFERENCE_INSIDE) {
+	if (place->state == REFERENCE_OWNER) {
 		reply.status = DMONITOR_STATUS_GRANTED;
-		tell_grant(reference, request, place, &reply);
+		describe_grant(reference, request, place, &reply);
 	}
 	return reply;
 }
@@ -197,15 +196,15 @@ static struct dmonitor_reply check_awakened(struct dmonitor_reference *reference
 		return reference_reply_to(request, DMONITOR_STATUS_STILL_WAITING_ON_CONDITION);
 	reply.timed_out = place->timed_out;
 	reply.cancelled = place->cancelled;
-	if (place->state == REFERENCE_INSIDE) {
+	if (place->state == REFERENCE_OWNER) {
 		reply.status = DMONITOR_STATUS_GRANTED_AFTER_WAIT;
-		tell_grant(reference, request, place, &reply);
+		describe_grant(reference, request, place, &reply);
 	}
 	return reply;
 }
 
-/* What the cancelled one hears, and others, comes after this answer: then there is none to return.
- */
+/* On success, send the reply here and return status NONE, because the reply must precede the
+ * messages that the cancellation causes. */
 static struct dmonitor_reply cancel_polling(struct dmonitor_reference *reference,
                                             const struct dmonitor_event *event,
                                             struct reference_place *place)
@@ -214,9 +213,9 @@ static struct dmonitor_reply cancel_polling(struct dmonitor_reference *reference
 
 	if (place == NULL || place->state == REFERENCE_OUT)
 		return reference_refusal_of(reference, request, DMONITOR_CODE_NOT_WAITING);
-	if (place->state == REFERENCE_INSIDE || place->state == REFERENCE_AWAKENED)
+	if (place->state == REFERENCE_OWNER || place->state == REFERENCE_WOKEN)
 		return reference_reply_to(request, DMONITOR_STATUS_TOO_LATE);
-	reference_say_status(reference, event, DMONITOR_STATUS_CANCELLED);
+	reference_send_status(reference, event, DMONITOR_STATUS_CANCELLED);
 	reference_end_early(reference, place, DMONITOR_STATUS_CANCELLED);
 	return reference_reply_to(request, DMONITOR_STATUS_NONE);
 }
@@ -228,12 +227,12 @@ static struct dmonitor_reply enter_polling(struct dmonitor_reference *reference,
 	    reference_place(reference, client, request->monitor_name);
 	struct dmonitor_reply reply;
 
-	if (place != NULL && place->state == REFERENCE_IN_LINE)
+	if (place != NULL && place->state == REFERENCE_QUEUED)
 		return reference_reply_to(request, DMONITOR_STATUS_QUEUED);
 	reply = reference_reply_to(request, reference_enter(reference, client, request));
 	place = reference_owner(reference, request->monitor_name);
 	if (reply.status == DMONITOR_STATUS_GRANTED) {
-		tell_grant(reference, request, place, &reply);
+		describe_grant(reference, request, place, &reply);
 	}
 	return reply;
 }

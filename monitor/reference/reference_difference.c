@@ -1,23 +1,23 @@
-/* reference_difference.c: in which field two replies differ first, and which rule is about it. */
+/* reference_difference.c: compares a reply with the expected one, and names the violated rule. */
 #include "reference_internal.h"
 
 #include <string.h>
 
 #define DIFFERS(member, text)                                                                      \
 	do {                                                                                       \
-		if (said->member != due->member)                                                   \
+		if (actual->member != expected->member)                                            \
 			return (struct difference){ #member, text };                               \
 	} while (0)
 
-#define READS_OTHERWISE(member, text)                                                              \
+#define TEXT_DIFFERS(member, text)                                                                 \
 	do {                                                                                       \
-		if (strcmp(said->member, due->member) != 0)                                        \
+		if (strcmp(actual->member, expected->member) != 0)                                 \
 			return (struct difference){ #member, text };                               \
 	} while (0)
 
 #define BYTES_DIFFER(member, text)                                                                 \
 	do {                                                                                       \
-		if (memcmp(&said->member, &due->member, sizeof(due->member)) != 0)                 \
+		if (memcmp(&actual->member, &expected->member, sizeof(expected->member)) != 0)     \
 			return (struct difference){ #member, text };                               \
 	} while (0)
 
@@ -39,35 +39,35 @@ static bool same_client(const struct dmonitor_report_client *a,
 	       strcmp(a->condition_name, b->condition_name) == 0;
 }
 
-/* Whether ${said} lists the groups of waiters in ${due}, in any order. Only its last group may be
- * truncated. ${due} holds all waiters, even beyond its client_count. */
-static bool same_waiters(const struct dmonitor_status_report *said,
-                         const struct dmonitor_status_report *due)
+/* Whether ${actual} lists the groups of waiters in ${expected}, in any order. Only its last group
+ * may be truncated. ${expected} holds all waiters, even beyond its client_count. */
+static bool same_waiters(const struct dmonitor_status_report *actual,
+                         const struct dmonitor_status_report *expected)
 {
-	const size_t end = due->line_count + due->waiters_length;
+	const size_t end = expected->line_count + expected->waiters_length;
 
-	for (size_t i = said->line_count; i < said->client_count;) {
-		const char *condition = said->clients[i].condition_name;
-		size_t j = first_waiter(due, end, condition);
+	for (size_t i = actual->line_count; i < actual->client_count;) {
+		const char *condition = actual->clients[i].condition_name;
+		size_t j = first_waiter(expected, end, condition);
 
-		if (j == end || first_waiter(said, i, condition) != i)
+		if (j == end || first_waiter(actual, i, condition) != i)
 			return false;
-		while (i < said->client_count && j < end &&
-		       strcmp(due->clients[j].condition_name, condition) == 0)
-			if (!same_client(&said->clients[i++], &due->clients[j++]))
+		while (i < actual->client_count && j < end &&
+		       strcmp(expected->clients[j].condition_name, condition) == 0)
+			if (!same_client(&actual->clients[i++], &expected->clients[j++]))
 				return false;
 	}
 	return true;
 }
 
-/* A report is not decoded, so from a record it is absent; ages of places are the core's own. */
-static struct difference report_difference(const struct dmonitor_status_report *said,
-                                           const struct dmonitor_status_report *due)
+/* Compare STATUS reports, except for the clients' ages. A reply from a record has no report. */
+static struct difference report_difference(const struct dmonitor_status_report *actual,
+                                           const struct dmonitor_status_report *expected)
 {
 	static const char *const rule = "I22: STATUS reports accurate counts";
 	static const char *const lent = "I24: a monitor is lent only on request";
 
-	if (said == NULL)
+	if (actual == NULL)
 		return (struct difference){ NULL, NULL };
 	DIFFERS(uptime_ms, rule);
 	DIFFERS(grants, rule);
@@ -88,63 +88,64 @@ static struct difference report_difference(const struct dmonitor_status_report *
 	BYTES_DIFFER(received, rule);
 	BYTES_DIFFER(sent, rule);
 	BYTES_DIFFER(errors, rule);
-	READS_OTHERWISE(owner.id, "I14: STATUS reports only the current owner");
+	TEXT_DIFFERS(owner.id, "I14: STATUS reports only the current owner");
 	DIFFERS(owner.lent, lent);
 	DIFFERS(owner.release, rule);
 	DIFFERS(owner.disconnected, rule);
-	for (size_t i = 0; i < due->line_count; i++) {
-		READS_OTHERWISE(clients[i].id, "I5: the entry queue is FIFO");
-		READS_OTHERWISE(clients[i].label, "I5: the entry queue is FIFO");
-		READS_OTHERWISE(clients[i].condition_name,
-		                "I14: each waiter is listed under its condition");
+	for (size_t i = 0; i < expected->line_count; i++) {
+		TEXT_DIFFERS(clients[i].id, "I5: the entry queue is FIFO");
+		TEXT_DIFFERS(clients[i].label, "I5: the entry queue is FIFO");
+		TEXT_DIFFERS(clients[i].condition_name,
+		             "I14: each waiter is listed under its condition");
 	}
-	if (!same_waiters(said, due))
+	if (!same_waiters(actual, expected))
 		return (struct difference){
 			"waiters", "I14: each waiter is listed under its condition, in FIFO order"
 		};
 	return (struct difference){ NULL, NULL };
 }
 
-/* The first from ${variable} on that ${reply} tells of. */
-static const struct dmonitor_variable *told(const struct dmonitor_reply *reply,
-                                            const struct dmonitor_variable *variable)
+/* The first variable, from ${variable} on, that ${reply} includes. A full set omits deletions. */
+static const struct dmonitor_variable *next_included(const struct dmonitor_reply *reply,
+                                                     const struct dmonitor_variable *variable)
 {
 	return reply->carried == DMONITOR_CARRIED_ALL ? dmonitor_variable_set(variable) : variable;
 }
 
-/* Whether both set the same, in the same order, or else unset. */
+/* Whether both replies set (or ${unset}) the same variables, with the same values and order. */
 static bool same_list(const struct dmonitor_reply *a, const struct dmonitor_reply *b, bool unset)
 {
-	const struct dmonitor_variable *one = told(a, a->changes), *other = told(b, b->changes);
+	const struct dmonitor_variable *one = next_included(a, a->changes),
+	                               *other = next_included(b, b->changes);
 
 	for (;;) {
 		while (one != NULL && one->unset != unset)
-			one = told(a, one->next);
+			one = next_included(a, one->next);
 		while (other != NULL && other->unset != unset)
-			other = told(b, other->next);
+			other = next_included(b, other->next);
 		if (one == NULL || other == NULL)
 			return one == other;
 		if ((other->name != NULL && strcmp(one->name, other->name) != 0) ||
 		    one->size_bytes != other->size_bytes ||
 		    (one->size_bytes > 0 && memcmp(one->bytes, other->bytes, one->size_bytes) != 0))
 			return false;
-		one = told(a, one->next);
-		other = told(b, other->next);
+		one = next_included(a, one->next);
+		other = next_included(b, other->next);
 	}
 }
 
-/* As with a report, a record has no decoded list. */
-static struct difference queues_difference(const struct dmonitor_queue_list *said,
-                                           const struct dmonitor_queue_list *due)
+/* Compare the replies to QUEUES. A reply from a record has no decoded list, and always matches. */
+static struct difference queues_difference(const struct dmonitor_queue_list *actual,
+                                           const struct dmonitor_queue_list *expected)
 {
 	static const char *const rule = "I22: QUEUES reports accurate counts";
 
-	if (said == NULL)
+	if (actual == NULL)
 		return (struct difference){ NULL, NULL };
 	DIFFERS(count, rule);
 	DIFFERS(next_id, rule);
-	for (size_t i = 0; i < due->count; i++) {
-		READS_OTHERWISE(queues[i].name, rule);
+	for (size_t i = 0; i < expected->count; i++) {
+		TEXT_DIFFERS(queues[i].name, rule);
 		BYTES_DIFFER(queues[i].settings, rule);
 		BYTES_DIFFER(queues[i].items, rule);
 		DIFFERS(queues[i].oldest_ms, rule);
@@ -153,9 +154,9 @@ static struct difference queues_difference(const struct dmonitor_queue_list *sai
 		DIFFERS(queues[i].consumers, rule);
 		DIFFERS(queues[i].joiners, rule);
 		DIFFERS(queues[i].holder_count, rule);
-		for (size_t j = 0; j < due->queues[i].holder_count; j++) {
-			READS_OTHERWISE(queues[i].holders[j].id, rule);
-			READS_OTHERWISE(queues[i].holders[j].label, rule);
+		for (size_t j = 0; j < expected->queues[i].holder_count; j++) {
+			TEXT_DIFFERS(queues[i].holders[j].id, rule);
+			TEXT_DIFFERS(queues[i].holders[j].label, rule);
 			DIFFERS(queues[i].holders[j].reserved, rule);
 			DIFFERS(queues[i].holders[j].disconnected, rule);
 		}
@@ -175,8 +176,9 @@ const char *reference_queue_rule(enum dmonitor_action action)
 	return rules[action];
 }
 
-static struct difference queue_difference(const struct dmonitor_queue_reply *said,
-                                          const struct dmonitor_queue_reply *due, const char *rule)
+static struct difference queue_difference(const struct dmonitor_queue_reply *actual,
+                                          const struct dmonitor_queue_reply *expected,
+                                          const char *rule)
 {
 	DIFFERS(handle, "I4: tokens increase monotonically");
 	BYTES_DIFFER(settings, "see OPEN in docs/protocol.md");
@@ -184,7 +186,7 @@ static struct difference queue_difference(const struct dmonitor_queue_reply *sai
 	DIFFERS(id, REFERENCE_I25);
 	DIFFERS(receipt, REFERENCE_I27);
 	DIFFERS(run_count, REFERENCE_I25);
-	for (size_t i = 0; i < due->run_count; i++) {
+	for (size_t i = 0; i < expected->run_count; i++) {
 		DIFFERS(runs[i].id, REFERENCE_I25);
 		DIFFERS(runs[i].count, REFERENCE_I25);
 		DIFFERS(runs[i].deliveries, REFERENCE_I27);
@@ -202,18 +204,18 @@ static const char *const fixed_messages[] = {
 	"Missing condition_name for WAIT",
 };
 
-bool dmonitor_reference_is_rewording(const struct dmonitor_reply *said,
-                                     const struct dmonitor_reply *due)
+bool dmonitor_reference_is_rewording(const struct dmonitor_reply *actual,
+                                     const struct dmonitor_reply *expected)
 {
 	for (size_t i = 0; i < sizeof(fixed_messages) / sizeof(*fixed_messages); i++)
-		if (strcmp(due->message, fixed_messages[i]) == 0)
+		if (strcmp(expected->message, fixed_messages[i]) == 0)
 			return false;
-	return said->message[0] != '\0' && due->message[0] != '\0';
+	return actual->message[0] != '\0' && expected->message[0] != '\0';
 }
 
 struct difference reference_difference(const struct dmonitor_reference *reference,
-                                       const struct dmonitor_reply *said,
-                                       const struct dmonitor_reply *due)
+                                       const struct dmonitor_reply *actual,
+                                       const struct dmonitor_reply *expected)
 {
 	static const char *const once =
 	    "I12: each request is executed once, and replies are in sequence";
@@ -225,11 +227,11 @@ struct difference reference_difference(const struct dmonitor_reference *referenc
 
 	DIFFERS(status, "see the state table in docs/protocol.md");
 	DIFFERS(code, "see the state table in docs/protocol.md");
-	READS_OTHERWISE(monitor_name, apart);
-	READS_OTHERWISE(condition_name, apart);
+	TEXT_DIFFERS(monitor_name, apart);
+	TEXT_DIFFERS(condition_name, apart);
 	DIFFERS(seq, once);
 	DIFFERS(cancel_seq, once);
-	READS_OTHERWISE(ref, once);
+	TEXT_DIFFERS(ref, once);
 	DIFFERS(tokens, loan);
 	DIFFERS(wanted, loan);
 	DIFFERS(waiting, loan);
@@ -237,15 +239,14 @@ struct difference reference_difference(const struct dmonitor_reference *referenc
 	DIFFERS(lends, loan);
 	DIFFERS(tenure_us, loan);
 	DIFFERS(outage_ms, once);
-	if (due->status != DMONITOR_STATUS_OK) /* in STATUS, the flag belongs to the report */
+	if (expected->status != DMONITOR_STATUS_OK) /* in STATUS, the flag belongs to the report */
 		DIFFERS(abandoned, "I16: the next owner, and no later one, is notified that the "
 		                   "monitor was abandoned");
 	DIFFERS(timed_out, "I8: each return from WAIT reports its actual cause");
 	DIFFERS(cancelled, "I8: each return from WAIT reports its actual cause");
 	DIFFERS(tells_woken, "I7: the reply to a signal reports how many waiters it woke");
 	DIFFERS(tells_next, "I5: the reply to a release names the next owner");
-	READS_OTHERWISE(next_granted_to,
-	                "I5: the client that has waited longest is the next owner");
+	TEXT_DIFFERS(next_granted_to, "I5: the client that has waited longest is the next owner");
 	DIFFERS(failed_seq, once);
 	DIFFERS(failed_code, once);
 	DIFFERS(protocol, "the protocol version is fixed");
@@ -255,24 +256,25 @@ struct difference reference_difference(const struct dmonitor_reference *referenc
 	DIFFERS(last_seq, once);
 	DIFFERS(resumed, once);
 	DIFFERS(pending, once);
-	READS_OTHERWISE(session, "I10: a session is identified by its secret");
-	READS_OTHERWISE(server, "the server ID does not change");
-	if (!reference->allows_rewording || !dmonitor_reference_is_rewording(said, due))
-		READS_OTHERWISE(message, "see the error replies in docs/protocol.md");
+	TEXT_DIFFERS(session, "I10: a session is identified by its secret");
+	TEXT_DIFFERS(server, "the server ID does not change");
+	if (!reference->allows_rewording || !dmonitor_reference_is_rewording(actual, expected))
+		TEXT_DIFFERS(message, "see the error replies in docs/protocol.md");
 	DIFFERS(locked, "I13: checks report the current state and change nothing");
 	DIFFERS(oversized, "I13: checks report the current state and change nothing");
 	DIFFERS(carried, handed_on);
-	if (!same_list(said, due, false) || !same_list(said, due, true))
-		return due->status == DMONITOR_STATUS_DELIVERED
+	if (!same_list(actual, expected, false) || !same_list(actual, expected, true))
+		return expected->status == DMONITOR_STATUS_DELIVERED
 		           ? (struct difference){ "the items", REFERENCE_I25 }
 		           : (struct difference){ "set or unset", handed_on };
 	DIFFERS(holdoff_ms, "I29: a hold-off outlasts every known lease");
 	DIFFERS(namesake, "see namesake in docs/protocol.md");
-	if (due->queue.count != 0)
+	if (expected->queue.count != 0)
 		DIFFERS(token, "I4: tokens increase monotonically");
-	if (due->queues != NULL)
-		return queues_difference(said->queues, due->queues);
-	if (due->report != NULL)
-		return report_difference(said->report, due->report);
-	return queue_difference(&said->queue, &due->queue, reference_queue_rule(reference->action));
+	if (expected->queues != NULL)
+		return queues_difference(actual->queues, expected->queues);
+	if (expected->report != NULL)
+		return report_difference(actual->report, expected->report);
+	return queue_difference(&actual->queue, &expected->queue,
+	                        reference_queue_rule(reference->action));
 }

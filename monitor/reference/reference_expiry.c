@@ -23,13 +23,13 @@ struct reference_place *reference_pending_place(struct dmonitor_reference *refer
 {
 	for (size_t i = 0; i < reference->place_count; i++)
 		if (reference->places[i].client == client->number &&
-		    reference->places[i].state != REFERENCE_INSIDE &&
+		    reference->places[i].state != REFERENCE_OWNER &&
 		    reference->places[i].state != REFERENCE_OUT)
 			return &reference->places[i];
 	return NULL;
 }
 
-/* Who has used ${peer} for longest. */
+/* The client that has been on the connection ${peer} the longest, or NULL. */
 static struct reference_client *first_on(struct dmonitor_reference *reference, dmonitor_peer peer)
 {
 	struct reference_client *first = NULL;
@@ -58,7 +58,7 @@ static void disconnect(struct dmonitor_reference *reference, struct reference_cl
 		due_ns = reference_later(reference, OVERTAKE_MS);
 		due_ns = client->lease_end_ns < due_ns ? client->lease_end_ns : due_ns;
 	}
-	reference_timer_set(reference, &client->life, due_ns);
+	reference_timer_set(reference, &client->expiry, due_ns);
 }
 
 void reference_closed(struct dmonitor_reference *reference, dmonitor_peer peer,
@@ -66,9 +66,9 @@ void reference_closed(struct dmonitor_reference *reference, dmonitor_peer peer,
 {
 	struct reference_client *client;
 
-	for (size_t i = reference->held_count; i-- > 0;)
-		if (reference->held[i].event.peer == peer)
-			reference_held_remove(reference, i);
+	for (size_t i = reference->deferred_count; i-- > 0;)
+		if (reference->deferred[i].event.peer == peer)
+			reference_remove_deferred(reference, i);
 	while ((client = first_on(reference, peer)) != NULL)
 		disconnect(reference, client, cause);
 }
@@ -92,11 +92,11 @@ static int by_monitor(const void *a, const void *b)
 	              ((const struct reference_place *)b)->monitor);
 }
 
-static bool is_inside(const struct dmonitor_reference *reference, uint64_t client)
+static bool holds_any(const struct dmonitor_reference *reference, uint64_t client)
 {
 	for (size_t i = 0; i < reference->place_count; i++)
 		if (reference->places[i].client == client &&
-		    reference->places[i].state == REFERENCE_INSIDE)
+		    reference->places[i].state == REFERENCE_OWNER)
 			return true;
 	return false;
 }
@@ -113,10 +113,10 @@ static void restore(struct dmonitor_reference *reference, struct reference_clien
 	client->lease_end_ns = reference_later(reference, client->lease_ms);
 	if (!client->absent && start->whole_leases && client->lease_ms > grace_ms)
 		grace_ms = client->lease_ms;
-	reference_timer_set(reference, &client->life, reference_later(reference, grace_ms));
+	reference_timer_set(reference, &client->expiry, reference_later(reference, grace_ms));
 }
 
-/* What was kept comes in the order of its names. Who is inside somewhere ends last. */
+/* A journal is loaded in key order, hence the sorting. Clients that hold a monitor expire last. */
 void reference_restarted(struct dmonitor_reference *reference, const struct dmonitor_event *start,
                          int64_t shift_ns)
 {
@@ -128,8 +128,8 @@ void reference_restarted(struct dmonitor_reference *reference, const struct dmon
 	reference->shift_ns += shift_ns - start->downtime_ns;
 	reference_promote(reference, INT64_MAX);
 	reference->earlier_grants = reference->counts.grants;
-	while (reference->held_count > 0)
-		reference_held_remove(reference, 0);
+	while (reference->deferred_count > 0)
+		reference_remove_deferred(reference, 0);
 	if (reference->client_count == 0 && reference->monitor_count == 0)
 		return;
 	for (size_t i = 0; i < reference->place_count; i++) {
@@ -141,7 +141,7 @@ void reference_restarted(struct dmonitor_reference *reference, const struct dmon
 		reference->clients[i].peer = 0;
 		reference->clients[i].attempt = 0;
 		reference_confirm(reference, reference->clients[i].number);
-		reference->clients[i].life.due_ns = 0;
+		reference->clients[i].expiry.due_ns = 0;
 		if (reference->clients[i].deadline.due_ns != 0)
 			reference->clients[i].deadline.due_ns += shift_ns;
 	}
@@ -154,14 +154,14 @@ void reference_restarted(struct dmonitor_reference *reference, const struct dmon
 	for (size_t i = 0; i < reference->place_count; i++) {
 		struct reference_place *place = &reference->places[i];
 
-		if (place->state == REFERENCE_INSIDE && reference->options.max_hold_ms == 0)
+		if (place->state == REFERENCE_OWNER && reference->options.max_hold_ms == 0)
 			place->deadline.due_ns = 0;
-		else if (place->state == REFERENCE_INSIDE)
+		else if (place->state == REFERENCE_OWNER)
 			reference_hold_begins(reference, place);
 	}
 	for (int inside = 0; inside < 2; inside++)
 		for (size_t i = 0; i < reference->client_count; i++)
-			if (is_inside(reference, reference->clients[i].number) == inside)
+			if (holds_any(reference, reference->clients[i].number) == inside)
 				restore(reference, &reference->clients[i], start);
 	for (size_t i = 0; i < reference->place_count; i++)
 		reference_hand_over(reference, reference->places[i].monitor);
@@ -172,7 +172,7 @@ void reference_restarted(struct dmonitor_reference *reference, const struct dmon
 		reference->monitors[i].forgotten = reference->token;
 }
 
-/* The server had stood still: every life is counted anew from now, and none gets shorter. */
+/* After a server stall, restart every lease and grace period, without shortening any. */
 void reference_stalled(struct dmonitor_reference *reference)
 {
 	reference->stalled_ns = reference->now_ns;
@@ -184,21 +184,22 @@ void reference_stalled(struct dmonitor_reference *reference)
 			const int64_t due_ns =
 			    reference_later(reference, reference->options.resume_ms);
 
-			if (due_ns >= reference->clients[i].life.due_ns)
-				reference_timer_set(reference, &reference->clients[i].life, due_ns);
+			if (due_ns >= reference->clients[i].expiry.due_ns)
+				reference_timer_set(reference, &reference->clients[i].expiry,
+				                    due_ns);
 		} else if (reference->clients[i].session[0] != '\0')
 			reference_renew(reference, &reference->clients[i]);
 }
 
-void reference_life_due(struct dmonitor_reference *reference, struct reference_client *client)
+void reference_check_expiry(struct dmonitor_reference *reference, struct reference_client *client)
 {
-	if (client->peer == 0 && client->life.due_ns < reference->grace_ns &&
+	if (client->peer == 0 && client->expiry.due_ns < reference->grace_ns &&
 	    (client->absent || reference_rule(reference, client) != DMONITOR_RELEASE_DIRECT)) {
-		reference_timer_set(reference, &client->life, reference->grace_ns);
+		reference_timer_set(reference, &client->expiry, reference->grace_ns);
 		return;
 	}
-	if ((client->peer != 0 || client->absent) && client->lease_end_ns > client->life.due_ns) {
-		reference_timer_set(reference, &client->life, client->lease_end_ns);
+	if ((client->peer != 0 || client->absent) && client->lease_end_ns > client->expiry.due_ns) {
+		reference_timer_set(reference, &client->expiry, client->lease_end_ns);
 		if (client->absent && !client->overtaken) {
 			client->overtaken = true;
 			if (client->pending && client->awaits == NULL)
@@ -207,8 +208,8 @@ void reference_life_due(struct dmonitor_reference *reference, struct reference_c
 		}
 		return;
 	}
-	if (reference->now_ns - client->life.due_ns > reference->counts.late_ns)
-		reference->counts.late_ns = reference->now_ns - client->life.due_ns;
+	if (reference->now_ns - client->expiry.due_ns > reference->counts.late_ns)
+		reference->counts.late_ns = reference->now_ns - client->expiry.due_ns;
 	reference->counts.ended_lease += client->peer != 0 || client->absent;
 	reference->counts.ended_probation += client->peer == 0 && !client->absent;
 	reference_end(reference, client->number, true);

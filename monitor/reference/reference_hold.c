@@ -1,14 +1,14 @@
-/* reference_hold.c: how long a client may be inside, in the reference. */
+/* reference_defer.c: the reference model of the maximum hold time (--max-hold-ms). */
 #include "reference_internal.h"
 
 void reference_hold_begins(struct dmonitor_reference *reference, struct reference_place *place)
 {
-	const int64_t most_ms = reference->options.max_hold_ms;
+	const int64_t max_ms = reference->options.max_hold_ms;
 
-	if (most_ms > 0 && place->deadline.due_ns == 0 &&
+	if (max_ms > 0 && place->deadline.due_ns == 0 &&
 	    (place->tokens == 0 || reference_count(reference, place->monitor, false) > 0))
 		reference_timer_set(reference, &place->deadline,
-		                    reference_later(reference, most_ms));
+		                    reference_later(reference, max_ms));
 }
 
 void reference_hold_wanted(struct dmonitor_reference *reference, const char *name)
@@ -21,15 +21,14 @@ void reference_hold_wanted(struct dmonitor_reference *reference, const char *nam
 
 void reference_hold_over(struct dmonitor_reference *reference, struct reference_place *place)
 {
-	const int64_t most_ns = reference->options.max_hold_ms * REFERENCE_NS_PER_MS;
+	const int64_t max_ns = reference->options.max_hold_ms * REFERENCE_NS_PER_MS;
 
 	if (place->tokens > 0 && reference_count(reference, place->monitor, false) == 0) {
 		place->deadline.due_ns = 0;
 		return;
 	}
-	if (reference->stalled_ns != 0 &&
-	    reference->stalled_ns + most_ns > place->deadline.due_ns) {
-		reference_timer_set(reference, &place->deadline, reference->stalled_ns + most_ns);
+	if (reference->stalled_ns != 0 && reference->stalled_ns + max_ns > place->deadline.due_ns) {
+		reference_timer_set(reference, &place->deadline, reference->stalled_ns + max_ns);
 		return;
 	}
 	reference->counts.ended_hold++;

@@ -1,9 +1,6 @@
-/*
- * reference_internal.h: what the reference is made of. Everything stands in arrays in the order in
- * which it came, and is found by looking at each; nothing points at anything, places name their
- * client by number and their monitor by name. Queues differ: see reference_queue.h. For
- * reference*.c alone.
- */
+/* reference_internal.h: the state of the reference model. For simplicity, objects are stored in
+ * arrays in order of creation, and found by linear search. They refer to clients by number and to
+ * monitors by name, not by pointer. Queues differ: see reference_queue.h. For reference*.c only. */
 #ifndef DMONITOR_REFERENCE_INTERNAL_H
 #define DMONITOR_REFERENCE_INTERNAL_H
 
@@ -13,67 +10,67 @@
 
 enum reference_state {
 	REFERENCE_OUT,
-	REFERENCE_IN_LINE,
-	REFERENCE_INSIDE,
+	REFERENCE_QUEUED,
+	REFERENCE_OWNER,
 	REFERENCE_WAITING,
-	REFERENCE_AWAKENED
+	REFERENCE_WOKEN
 };
 
-/* When something falls due. What does at the same instant happens in the order of the serials. */
+/* Timers that are due at the same time fire in the order of their serial numbers. */
 struct reference_timer {
-	int64_t due_ns; /* 0: never */
+	int64_t due_ns; /* 0: the timer is not set */
 	uint64_t serial;
 };
 
 struct reference_client {
-	uint64_t number; /* of all clients that ever came */
+	uint64_t number; /* identifies the client, and is never reused */
 	char id[DMONITOR_ID_BYTES + 1];
 	char label[DMONITOR_ID_BYTES + 1];
-	char session[DMONITOR_SECRET_BYTES + 1]; /* empty: it polls */
-	dmonitor_peer peer;                      /* 0: on probation */
-	uint64_t attached;                       /* when it came to that peer, as a serial */
-	int64_t attempt;                         /* of its HELLO there */
-	uint64_t principal;         /* the key or certificate that created it; 0: none */
-	enum dmonitor_release rule; /* by its last HELLO, before the server's options apply */
+	char session[DMONITOR_SECRET_BYTES + 1]; /* the session's secret; "" for a polling client */
+	dmonitor_peer peer;                      /* the connection; 0: disconnected */
+	uint64_t attached;                       /* a serial number, taken on joining the peer */
+	int64_t attempt;                         /* the attempt number in the latest HELLO */
+	uint64_t principal;         /* the key or certificate that created the client; 0: none */
+	enum dmonitor_release rule; /* the release rule from HELLO, before server options apply */
 	bool absent;                /* disconnected, and kept until its lease expires */
 	bool overtaken;             /* absent for so long that other clients go first */
 	int64_t lease_ms;
 	int64_t lease_end_ns;
-	struct reference_timer life; /* looked at then: a lease may have been renewed meanwhile */
+	struct reference_timer expiry; /* when to check whether the client has expired */
 	int64_t last_seq;
 	uint64_t last_digest;
-	bool pending;                 /* the last request is to be answered */
-	struct dmonitor_reply answer; /* to the last request; status NONE: there is none */
-	int64_t failed_seq;           /* a refused `reply: false` not yet told again; 0: none */
+	bool pending;                /* the last request has no reply yet */
+	struct dmonitor_reply reply; /* the cached reply to the last request, or status NONE */
+	int64_t failed_seq;          /* a refused asynchronous request to report again; 0: none */
 	enum dmonitor_code failed_code;
-	uint64_t try_ticket; /* of its latest try-lock on its current connection; 0: none */
-	bool receipts;       /* as in its last HELLO */
+	uint64_t try_ticket; /* the ticket of the latest try-lock on this connection; 0: none */
+	bool receipts;       /* the client's last HELLO offered to confirm deliveries */
 	struct reference_handle *awaits; /* the handle of its pending PUT, TAKE or JOIN */
-	struct reference_timer deadline; /* of that request */
+	struct reference_timer deadline; /* the timeout of that pending request */
 };
 
-/* A client at a monitor. */
+/* The state of one client in one monitor. */
 struct reference_place {
 	uint64_t client;
 	char monitor[DMONITOR_NAME_BYTES + 1];
 	enum reference_state state;
 	uint64_t ticket;
-	bool waited; /* there was a WAIT since the last ENTER, on condition */
+	bool waited; /* the client has waited on ${condition} since its last ENTER */
 	char condition[DMONITOR_NAME_BYTES + 1];
 	bool timed_out;
 	bool cancelled;
-	bool by_signal;   /* awakened by SIGNAL, which is not yet used */
-	bool has_turn;    /* to be awakened in turn, or awakened so */
-	bool tells_woken; /* its WAIT carried signals, which awakened so many */
+	bool by_signal;   /* a SIGNAL woke the client, which has not become the owner yet */
+	bool has_turn;    /* an `in_turn` broadcast will wake the client, or has woken it */
+	bool tells_woken; /* the WAIT carried signals, so its reply reports ${woken} */
 	int64_t woken;
 	struct reference_timer deadline;
 	uint64_t token;
-	uint64_t tokens; /* of a loan; 0: it is none */
+	uint64_t tokens; /* the number of fencing tokens in the loan; 0: not lent */
 	bool recalled;   /* its client knows that others want the monitor */
 	bool abandoned;
 	bool lend;            /* its ENTER or WAIT asked for a loan */
-	bool tries;           /* it stands in line until it is known whether a loan is in use */
-	bool wants_variables; /* its ENTER or WAIT did, since so and so */
+	bool tries;           /* a try-lock waits to learn whether the lent monitor is in use */
+	bool wants_variables; /* the grant must carry the changes after ${variables_since} */
 	uint64_t variables_since;
 	int64_t since_ns;
 	enum dmonitor_status outcome; /* OUT: how the last ENTER of a polling client ended */
@@ -82,34 +79,34 @@ struct reference_place {
 
 struct reference_monitor {
 	char name[DMONITOR_NAME_BYTES + 1];
-	bool owes_abandoned;
-	bool is_remnant;        /* nothing but owes_abandoned keeps it, */
-	uint64_t remnant_since; /* since this token */
-	uint64_t forgotten;     /* what was unset by this token, or before, may be unknown */
-	uint64_t spare_version; /* of the latest deletion that became spare */
+	bool abandoned;
+	bool is_remnant;        /* the monitor is unused, and exists only for its abandoned flag */
+	uint64_t remnant_since; /* the current token when the monitor became unused */
+	uint64_t forgotten;     /* deletions up to this token may have been forgotten */
+	uint64_t spare_version; /* the version of the latest deletion that became spare */
 };
 
-/* A variable of a monitor, or that there is none any more. */
+/* A variable of a monitor or, with ${unset}, the record of its deletion. */
 struct reference_variable {
 	char monitor[DMONITOR_NAME_BYTES + 1];
 	char name[DMONITOR_NAME_BYTES + 1];
-	uint64_t version; /* the token by which it was written */
+	uint64_t version; /* the fencing token of the last writer */
 	uint64_t spare;   /* the order in which deletions became spare; 0: this is not one */
 	bool unset;
 	void *bytes;
 	size_t size_bytes;
 };
 
-/* Variables, and the bytes of their names and values. */
+/* A number of variables, and the total size of their names and values. */
 struct reference_sum {
 	int64_t count;
 	int64_t bytes;
 };
 
-/* A message that waits for the end of the one whose id it uses. */
-struct reference_held {
+/* A request that is deferred until the client that uses its process_id has ended. */
+struct reference_deferred {
 	struct dmonitor_event event;
-	struct dmonitor_request request; /* its strings are copies, in texts; its changes too */
+	struct dmonitor_request request; /* a deep copy, whose strings are in ${texts} */
 	char *texts;
 	struct reference_timer timer;
 };
@@ -121,18 +118,18 @@ struct dmonitor_reference {
 	int64_t start_ns;
 	int64_t now_ns;
 	int64_t grace_ns;   /* the end of the last GRACE event's period */
-	int64_t stalled_ns; /* when the server went on last; 0: it has not stood still */
+	int64_t stalled_ns; /* when the server last resumed after a stall or restart; 0: never */
 	int64_t shift_ns;   /* the sum of the clock's jumps at server starts, without downtime_ns */
 	struct reference_timer holdoff; /* nothing is granted or delivered while it is set */
 	uint64_t token;
 	uint64_t first_token;
-	uint64_t token_before; /* the step: the highest ever given */
+	uint64_t token_before; /* the highest token issued before the current step */
 	uint64_t ticket;
 	uint64_t serial;
-	uint64_t clients_ever;
+	uint64_t last_client_number;
 	bool out_of_memory;
 	bool allows_rewording;
-	int64_t limit; /* noted last, and what it limits */
+	int64_t limit; /* the limit that was last reached; ${limit_of} describes it */
 	const char *limit_of;
 
 	struct reference_client *clients;
@@ -144,28 +141,28 @@ struct dmonitor_reference {
 	struct reference_variable *variables;
 	size_t variable_count, variable_room;
 	uint64_t last_spare;
-	struct reference_held *held;
-	size_t held_count, held_room;
+	struct reference_deferred *deferred;
+	size_t deferred_count, deferred_room;
 	struct reference_queue *queues;
 
-	/* What STATUS tells. */
+	/* The counters that STATUS reports. */
 	uint64_t received[DMONITOR_ACTION_COUNT];
 	uint64_t sent[DMONITOR_STATUS_COUNT];
 	uint64_t errors[DMONITOR_CODE_COUNT];
 	uint64_t ignored;
 	uint64_t loans;
 	uint64_t recalls;
-	uint64_t earlier_grants; /* of the servers before this one */
+	uint64_t earlier_grants; /* the grants before the last restart */
 
-	/* The step that is expected: what is to be said, and what it is about. */
+	/* The current step: its expected replies and effects, and the event that caused it. */
 	struct dmonitor_outbox expected;
 	struct dmonitor_effect *effects;
 	size_t effect_count, effect_room;
 	enum dmonitor_event_kind kind;
 	enum dmonitor_action action;
-	char ended[DMONITOR_ID_BYTES + 1]; /* a client that ended in it */
+	char ended[DMONITOR_ID_BYTES + 1]; /* the id of a client that ended in this step */
 	char sentence[1024];
-	char who[300]; /* the client that the sentence names */
+	char who[300]; /* the client that the error message names */
 };
 
 /* reference.c: storage. */
@@ -178,8 +175,8 @@ int64_t reference_later(const struct dmonitor_reference *reference, int64_t span
 void reference_effect(struct dmonitor_reference *reference, enum dmonitor_effect_kind kind,
                       const struct reference_place *place, const char *condition);
 
-/* reference_monitor.c: the line, the conditions, the hand-over. Pointers into the arrays are good
- * until something comes or goes. */
+/* reference_monitor.c: the entry queue, conditions and handoff. A returned pointer is valid until
+ * an element is added to its array or removed from it. */
 struct reference_monitor *reference_monitor(struct dmonitor_reference *reference, const char *name);
 struct reference_place *reference_place(struct dmonitor_reference *reference, uint64_t client,
                                         const char *name);
@@ -190,23 +187,23 @@ struct reference_place *reference_first_of(struct dmonitor_reference *reference,
                                            const char *condition);
 /* Grant a free monitor to the first queued client, unless that client is absent. */
 void reference_hand_over(struct dmonitor_reference *reference, const char *name);
-/* The client of the waiting ${place} has just become overtaken. */
+/* The waiter ${place} has been disconnected for too long: let other clients go first. */
 void reference_overtake(struct dmonitor_reference *reference, struct reference_place *place);
 enum dmonitor_status reference_enter(struct dmonitor_reference *reference, uint64_t client,
                                      const struct dmonitor_request *request);
 void reference_release(struct dmonitor_reference *reference, uint64_t client, const char *name,
                        enum dmonitor_effect_kind how);
 void reference_wait(struct dmonitor_reference *reference, uint64_t client,
-                    const struct dmonitor_request *request, const struct dmonitor_reply *riders);
+                    const struct dmonitor_request *request, const struct dmonitor_reply *signals);
 int64_t reference_signal(struct dmonitor_reference *reference, const char *name,
                          const char *condition, bool all);
-/* Those who wait on ${names}, and nobody else, have a turn. */
+/* Mark exactly the waiters on the conditions ${names} to be woken one at a time (`in_turn`). */
 void reference_give_turns(struct dmonitor_reference *reference, const char *name,
                           const struct dmonitor_names *names);
-void reference_give_up(struct dmonitor_reference *reference, struct reference_place *place,
-                       enum dmonitor_status outcome);
-/* reference_hold.c: who is inside may stay for as long as the server allows, from the grant, or
- * from when the server went on; and who has a loan from when others want it. */
+void reference_fail_enter(struct dmonitor_reference *reference, struct reference_place *place,
+                          enum dmonitor_status outcome);
+/* reference_defer.c: the maximum hold time. It counts from the grant or from the end of a server
+ * stall. For a lent monitor, it counts from when another client wants the monitor. */
 void reference_hold_begins(struct dmonitor_reference *reference, struct reference_place *place);
 void reference_hold_wanted(struct dmonitor_reference *reference, const char *name);
 void reference_hold_over(struct dmonitor_reference *reference, struct reference_place *place);
@@ -219,36 +216,35 @@ void reference_leave(struct dmonitor_reference *reference, uint64_t client, cons
                      bool died);
 
 /* reference_limits.c */
-/* Which limit stands against something, for the refusal to tell. */
+/* Record which limit was reached, for the error message. */
 void reference_note_limit(struct dmonitor_reference *reference, int64_t limit, const char *of);
 bool reference_at_limit(struct dmonitor_reference *reference, uint64_t client, const char *name);
 bool reference_condition_at_limit(struct dmonitor_reference *reference, const char *name,
                                   const char *condition);
 void reference_drop_monitor(struct dmonitor_reference *reference,
                             struct reference_monitor *monitor);
-/* Discard the oldest ones before ${client} enters ${name}. */
+/* Discard excess unused monitors and reported outcomes, before ${client} enters ${name}. */
 void reference_forget_oldest(struct dmonitor_reference *reference, uint64_t client,
                              const char *name);
 
 /* reference_lending.c: loans. */
 /* The number of clients in the entry queue of ${name}, or ${waiting} on its conditions. */
 size_t reference_count(const struct dmonitor_reference *reference, const char *name, bool waiting);
-/* ${place} owns by a new token: lend it the monitor if it may have that; and tell it with the
- * grant. */
+/* Turn the new grant of ${place} into a loan if it qualifies; describe that loan in ${reply}. */
 void reference_lend(struct dmonitor_reference *reference, struct reference_place *place);
-void reference_tell_loan(struct dmonitor_reference *reference, struct reference_place *place,
-                         struct dmonitor_reply *reply);
-/* Tell who has ${name} as a loan that others want it, if it does not know; or once more all that
- * ${client} has. */
+void reference_describe_loan(struct dmonitor_reference *reference, struct reference_place *place,
+                             struct dmonitor_reply *reply);
+/* Recall the lent monitor ${name} if other clients want it and its holder does not know yet.
+ * reference_recall_again() resends all recalls of ${client}. */
 void reference_recall(struct dmonitor_reference *reference, const char *name);
 void reference_recall_again(struct dmonitor_reference *reference, uint64_t client);
-void reference_say_recall(struct dmonitor_reference *reference, struct reference_place *owner);
-/* Whether one that polls over ${peer} is still to be answered: then no other has to wait there. */
-bool reference_owes_answer(struct dmonitor_reference *reference, dmonitor_peer peer);
-/* Whether a try may stand in line for a while; answer that of one that polls; end it, as the
- * monitor is in use. */
+void reference_send_recall(struct dmonitor_reference *reference, struct reference_place *owner);
+/* Whether a deferred request or polling try-lock on ${peer} awaits its reply. Only one may. */
+bool reference_reply_pending(struct dmonitor_reference *reference, dmonitor_peer peer);
+/* Start a try-lock on a lent monitor. True: ${place} stays queued until the holder responds.
+ * reference_finish_try() sends the outcome to a polling client. */
 bool reference_try(struct dmonitor_reference *reference, struct reference_place *place);
-void reference_answer_try(struct dmonitor_reference *reference, struct reference_place *place,
+void reference_finish_try(struct dmonitor_reference *reference, struct reference_place *place,
                           struct dmonitor_reply *reply);
 /* A connected polling client that is being terminated receives `timeout` for its try-lock. */
 void reference_fail_tries(struct dmonitor_reference *reference,
@@ -256,28 +252,28 @@ void reference_fail_tries(struct dmonitor_reference *reference,
 void reference_in_use(struct dmonitor_reference *reference, uint64_t client,
                       const struct dmonitor_request *request);
 
-/* reference_variables.c: what owners leave for the next. */
+/* reference_variables.c: the monitors' variables. */
 bool reference_has_variables(const struct dmonitor_reference *reference, const char *monitor);
 bool reference_variables_at_limit(struct dmonitor_reference *reference,
                                   const struct dmonitor_request *request);
 void reference_write(struct dmonitor_reference *reference, const char *monitor, uint64_t version,
                      const struct dmonitor_variable *changes);
 void reference_forget_variables(struct dmonitor_reference *reference, const char *monitor);
-/* Let ${reply} carry, as copies of its own, what has changed since. */
+/* Attach to ${reply} copies of the variables that have changed after the token ${since}. */
 void reference_tell(struct dmonitor_reference *reference, const struct reference_place *place,
                     uint64_t since, struct dmonitor_reply *reply);
-/* The same for ${monitor}, which need not exist. With a ${since} of 0, all its variables. */
+/* Like reference_tell(), for a ${monitor} that need not exist. A ${since} of 0 selects all. */
 void reference_tell_since(struct dmonitor_reference *reference, const char *monitor, uint64_t since,
                           struct dmonitor_reply *reply);
-/* Spare deletions do not survive a restart. */
+/* Drop the spare records of deleted variables, which do not survive a restart. */
 void reference_forget_spares(struct dmonitor_reference *reference);
 /* Reply to a CHECK with `query` or `peek`. */
 void reference_query(struct dmonitor_reference *reference, const struct dmonitor_event *event);
-/* A copy in one block; NULL also of none. */
+/* Copy the list ${from} into one allocation. NULL: the list is empty, or memory ran out. */
 struct dmonitor_variable *reference_copy_changes(struct dmonitor_reference *reference,
                                                  const struct dmonitor_variable *from);
 
-/* reference_session.c: identities, leases, ends, and answers in a session's sequence. */
+/* reference_session.c: clients, their leases, and replies to sequenced requests. */
 struct reference_client *reference_client(struct dmonitor_reference *reference, uint64_t number);
 struct reference_client *reference_client_by_id(struct dmonitor_reference *reference,
                                                 const char *id);
@@ -288,15 +284,15 @@ void reference_renew(struct dmonitor_reference *reference, struct reference_clie
 void reference_end(struct dmonitor_reference *reference, uint64_t number, bool died);
 void reference_attach(struct dmonitor_reference *reference, struct reference_client *client,
                       dmonitor_peer peer);
-/* May move the clients. */
+/* Whether ${peer} can take another client. The call may invalidate pointers to clients. */
 bool reference_has_room(struct dmonitor_reference *reference, dmonitor_peer peer);
 bool reference_forget_idle(struct dmonitor_reference *reference, uint64_t number);
-void reference_hold(struct dmonitor_reference *reference, const struct dmonitor_event *event);
-void reference_held_remove(struct dmonitor_reference *reference, size_t index);
-void reference_answer(struct dmonitor_reference *reference, struct reference_client *client,
-                      const struct dmonitor_reply *reply);
-void reference_say_again(struct dmonitor_reference *reference,
-                         const struct reference_client *client);
+void reference_defer(struct dmonitor_reference *reference, const struct dmonitor_event *event);
+void reference_remove_deferred(struct dmonitor_reference *reference, size_t index);
+void reference_complete(struct dmonitor_reference *reference, struct reference_client *client,
+                        const struct dmonitor_reply *reply);
+void reference_send_cached(struct dmonitor_reference *reference,
+                           const struct reference_client *client);
 
 /* reference_expiry.c */
 enum dmonitor_release reference_rule(const struct dmonitor_reference *reference,
@@ -307,12 +303,12 @@ void reference_closed(struct dmonitor_reference *reference, dmonitor_peer peer,
                       enum dmonitor_close cause);
 void reference_progress(struct dmonitor_reference *reference, dmonitor_peer peer);
 void reference_stalled(struct dmonitor_reference *reference);
-/* Another server goes on, with nobody connected, ${shift_ns} later by the clock. */
+/* A new server has loaded the state. No client is connected; the clock jumped by ${shift_ns}. */
 void reference_restarted(struct dmonitor_reference *reference, const struct dmonitor_event *start,
                          int64_t shift_ns);
-void reference_life_due(struct dmonitor_reference *reference, struct reference_client *client);
+void reference_check_expiry(struct dmonitor_reference *reference, struct reference_client *client);
 
-/* reference_actions.c: what is asked at a monitor, and replies; NONE: nothing is wrong with it. */
+/* reference_actions.c: requests on monitors, and the construction of replies. */
 struct dmonitor_reply reference_reply_to(const struct dmonitor_request *request,
                                          enum dmonitor_status status);
 struct dmonitor_reply reference_refusal_of(const struct dmonitor_reference *reference,
@@ -328,17 +324,16 @@ struct dmonitor_reply reference_act_as_owner(struct dmonitor_reference *referenc
 void reference_polling(struct dmonitor_reference *reference, const struct dmonitor_event *event,
                        uint64_t client);
 
-/* reference_request.c: what a message does; ${was_held}: it had to wait for the end of its id's
- * owner.
- */
+/* reference_request.c: message dispatch. ${was_deferred}: the message has already waited for its
+ * process_id. The other three functions add a reply to the step's expected output. */
 void reference_message(struct dmonitor_reference *reference, const struct dmonitor_event *event,
-                       bool was_held);
+                       bool was_deferred);
 void reference_say(struct dmonitor_reference *reference, dmonitor_peer to,
                    const struct dmonitor_reply *reply);
-void reference_say_error(struct dmonitor_reference *reference, const struct dmonitor_event *event,
-                         enum dmonitor_code code);
-void reference_say_status(struct dmonitor_reference *reference, const struct dmonitor_event *event,
-                          enum dmonitor_status status);
+void reference_send_error(struct dmonitor_reference *reference, const struct dmonitor_event *event,
+                          enum dmonitor_code code);
+void reference_send_status(struct dmonitor_reference *reference, const struct dmonitor_event *event,
+                           enum dmonitor_status status);
 
 /* reference_sequence.c */
 void reference_sequenced(struct dmonitor_reference *reference, const struct dmonitor_event *event,
@@ -382,7 +377,7 @@ struct dmonitor_reply reference_status(struct dmonitor_reference *reference,
                                        const struct dmonitor_request *request);
 
 /* reference_difference.c */
-/* The rules about a field, where only that differs: its name, and what it means. */
+/* The name of a reply field that differs, and the rule that this difference violates. */
 struct difference {
 	const char *field;
 	const char *rule;
@@ -393,12 +388,12 @@ struct difference {
 #define REFERENCE_I27 "I27: an item that comes back is delivered again, up to the delivery limit"
 #define REFERENCE_I28 "I28: a queue serves requests in FIFO order, as its items and capacity allow"
 
-/* The rule that the reply to a queue request shows; NULL for other requests. */
+/* The rule that a wrong reply to the queue request ${action} violates; NULL for other actions. */
 const char *reference_queue_rule(enum dmonitor_action action);
 
-/* What differs first; without a field: nothing. */
+/* Find the first field in which the replies differ. The result's field is NULL if they match. */
 struct difference reference_difference(const struct dmonitor_reference *reference,
-                                       const struct dmonitor_reply *said,
-                                       const struct dmonitor_reply *due);
+                                       const struct dmonitor_reply *actual,
+                                       const struct dmonitor_reply *expected);
 
 #endif

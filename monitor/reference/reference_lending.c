@@ -1,15 +1,14 @@
-/* reference_lending.c: loans in the reference: who gets one, and when it is told that others want
- * the monitor. */
+/* reference_lending.c: the reference model of loans, recalls, and try-locks on lent monitors. */
 #include "reference_internal.h"
 
 #include <string.h>
 
-/* As docs/protocol.md has them. */
-enum { TOKENS_OF_A_LOAN = 1000000, SHARE = 8, TRY_MS = 50 };
+/* docs/protocol.md specifies these values. */
+enum { LOAN_TOKENS = 1000000, SHARE = 8, TRY_MS = 50 };
 
-static bool is_in_line(const struct reference_place *place)
+static bool is_queued(const struct reference_place *place)
 {
-	return place->state == REFERENCE_IN_LINE || place->state == REFERENCE_AWAKENED;
+	return place->state == REFERENCE_QUEUED || place->state == REFERENCE_WOKEN;
 }
 
 size_t reference_count(const struct dmonitor_reference *reference, const char *name, bool waiting)
@@ -20,7 +19,7 @@ size_t reference_count(const struct dmonitor_reference *reference, const char *n
 		const struct reference_place *place = &reference->places[i];
 
 		found += strcmp(place->monitor, name) == 0 &&
-		         (waiting ? place->state == REFERENCE_WAITING : is_in_line(place));
+		         (waiting ? place->state == REFERENCE_WAITING : is_queued(place));
 	}
 	return found;
 }
@@ -38,13 +37,13 @@ void reference_lend(struct dmonitor_reference *reference, struct reference_place
 	    tenure_us < 0 ||
 	    (tenure_us == 0 && reference_count(reference, place->monitor, false) > 0) || more <= 0)
 		return;
-	place->tokens = more + 1 < TOKENS_OF_A_LOAN ? (uint64_t)(more + 1) : TOKENS_OF_A_LOAN;
+	place->tokens = more + 1 < LOAN_TOKENS ? (uint64_t)(more + 1) : LOAN_TOKENS;
 	reference->token = place->token + place->tokens - 1;
 	reference->loans++;
 }
 
-void reference_tell_loan(struct dmonitor_reference *reference, struct reference_place *place,
-                         struct dmonitor_reply *reply)
+void reference_describe_loan(struct dmonitor_reference *reference, struct reference_place *place,
+                             struct dmonitor_reply *reply)
 {
 	reply->tokens = place->tokens;
 	reply->wanted = place->tokens > 0 && reference_count(reference, place->monitor, false) > 0;
@@ -52,7 +51,7 @@ void reference_tell_loan(struct dmonitor_reference *reference, struct reference_
 	place->recalled = place->recalled || reply->wanted;
 }
 
-void reference_say_recall(struct dmonitor_reference *reference, struct reference_place *owner)
+void reference_send_recall(struct dmonitor_reference *reference, struct reference_place *owner)
 {
 	const struct reference_client *client = reference_client(reference, owner->client);
 	struct dmonitor_reply reply = { .status = DMONITOR_STATUS_RECALL, .token = owner->token };
@@ -75,7 +74,7 @@ void reference_recall(struct dmonitor_reference *reference, const char *name)
 
 	if (owner != NULL && owner->tokens > 0 && !owner->recalled &&
 	    reference_count(reference, name, false) > 0)
-		reference_say_recall(reference, owner);
+		reference_send_recall(reference, owner);
 }
 
 void reference_recall_again(struct dmonitor_reference *reference, uint64_t client)
@@ -83,16 +82,16 @@ void reference_recall_again(struct dmonitor_reference *reference, uint64_t clien
 	for (size_t i = 0; i < reference->place_count; i++) {
 		struct reference_place *place = &reference->places[i];
 
-		if (place->client == client && place->state == REFERENCE_INSIDE &&
+		if (place->client == client && place->state == REFERENCE_OWNER &&
 		    place->tokens > 0 && reference_count(reference, place->monitor, false) > 0)
-			reference_say_recall(reference, place);
+			reference_send_recall(reference, place);
 	}
 }
 
-bool reference_owes_answer(struct dmonitor_reference *reference, dmonitor_peer peer)
+bool reference_reply_pending(struct dmonitor_reference *reference, dmonitor_peer peer)
 {
-	for (size_t i = 0; i < reference->held_count; i++)
-		if (reference->held[i].event.peer == peer)
+	for (size_t i = 0; i < reference->deferred_count; i++)
+		if (reference->deferred[i].event.peer == peer)
 			return true;
 	for (size_t i = 0; i < reference->place_count; i++) {
 		const struct reference_client *client =
@@ -112,16 +111,16 @@ bool reference_try(struct dmonitor_reference *reference, struct reference_place 
 
 	if (owner == NULL || owner->tokens == 0 ||
 	    reference_count(reference, place->monitor, false) > 1 ||
-	    (client->session[0] == '\0' && reference_owes_answer(reference, client->peer)))
+	    (client->session[0] == '\0' && reference_reply_pending(reference, client->peer)))
 		return false;
 	place->tries = true;
 	client->try_ticket = place->ticket;
 	reference_timer_set(reference, &place->deadline, reference_later(reference, TRY_MS));
-	reference_say_recall(reference, owner);
+	reference_send_recall(reference, owner);
 	return true;
 }
 
-void reference_answer_try(struct dmonitor_reference *reference, struct reference_place *place,
+void reference_finish_try(struct dmonitor_reference *reference, struct reference_place *place,
                           struct dmonitor_reply *reply)
 {
 	const struct reference_client *client = reference_client(reference, place->client);
@@ -146,8 +145,8 @@ void reference_fail_tries(struct dmonitor_reference *reference,
 		return;
 	for (size_t i = 0; i < reference->place_count; i++)
 		if (reference->places[i].client == client->number && reference->places[i].tries)
-			reference_give_up(reference, &reference->places[i],
-			                  DMONITOR_STATUS_TIMEOUT);
+			reference_fail_enter(reference, &reference->places[i],
+			                     DMONITOR_STATUS_TIMEOUT);
 }
 
 void reference_in_use(struct dmonitor_reference *reference, uint64_t client,
@@ -156,14 +155,14 @@ void reference_in_use(struct dmonitor_reference *reference, uint64_t client,
 	const struct reference_place *owner =
 	    reference_place(reference, client, request->monitor_name);
 
-	if (owner == NULL || owner->state != REFERENCE_INSIDE || owner->tokens == 0 ||
+	if (owner == NULL || owner->state != REFERENCE_OWNER || owner->tokens == 0 ||
 	    owner->token != request->token)
 		return;
 	for (size_t i = 0; i < reference->place_count; i++)
 		if (reference->places[i].tries &&
 		    strcmp(reference->places[i].monitor, request->monitor_name) == 0) {
-			reference_give_up(reference, &reference->places[i],
-			                  DMONITOR_STATUS_TIMEOUT);
+			reference_fail_enter(reference, &reference->places[i],
+			                     DMONITOR_STATUS_TIMEOUT);
 			return;
 		}
 }

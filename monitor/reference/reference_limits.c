@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-enum { REPORTED_KEPT = 64 };
+enum { REPORTED_MAX = 64 };
 
 void reference_drop_monitor(struct dmonitor_reference *reference, struct reference_monitor *monitor)
 {
@@ -82,7 +82,7 @@ static bool is_older(const struct reference_monitor *a, const struct reference_m
 	                                            : strcmp(a->name, b->name) < 0;
 }
 
-/* Discard the oldest remnant if there are too many, and return whether there were. */
+/* If too many monitors exist only for their abandoned flag, discard the oldest and return true. */
 static bool forget_remnant(struct dmonitor_reference *reference)
 {
 	struct reference_monitor *oldest = NULL;
@@ -100,7 +100,7 @@ static bool forget_remnant(struct dmonitor_reference *reference)
 	return oldest != NULL;
 }
 
-/* The same for the reported outcomes of ${client}. */
+/* If ${client} has too many reported outcomes, discard the oldest and return true. */
 static bool forget_outcome(struct dmonitor_reference *reference, uint64_t client)
 {
 	struct reference_place *places = reference->places;
@@ -110,7 +110,7 @@ static bool forget_outcome(struct dmonitor_reference *reference, uint64_t client
 		if (places[i].client == client && places[i].reported &&
 		    (count++ == 0 || places[i].ticket < places[oldest].ticket))
 			oldest = i;
-	if (count <= REPORTED_KEPT)
+	if (count <= REPORTED_MAX)
 		return false;
 	memmove(&places[oldest], &places[oldest + 1],
 	        (--reference->place_count - oldest) * sizeof(places[0]));

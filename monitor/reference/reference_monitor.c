@@ -1,4 +1,4 @@
-/* reference_monitor.c: the reference's line, conditions and hand-over. */
+/* reference_monitor.c: the reference model of the entry queue, conditions and handoff. */
 #include "reference_internal.h"
 
 #include <string.h>
@@ -24,7 +24,7 @@ struct reference_place *reference_place(struct dmonitor_reference *reference, ui
 struct reference_place *reference_owner(struct dmonitor_reference *reference, const char *name)
 {
 	for (size_t i = 0; i < reference->place_count; i++)
-		if (reference->places[i].state == REFERENCE_INSIDE &&
+		if (reference->places[i].state == REFERENCE_OWNER &&
 		    strcmp(reference->places[i].monitor, name) == 0)
 			return &reference->places[i];
 	return NULL;
@@ -50,8 +50,8 @@ struct reference_place *reference_first_of(struct dmonitor_reference *reference,
 
 	for (size_t i = 0; i < reference->place_count; i++) {
 		struct reference_place *place = &reference->places[i];
-		const bool fits = condition == NULL ? place->state == REFERENCE_IN_LINE ||
-		                                          place->state == REFERENCE_AWAKENED
+		const bool fits = condition == NULL ? place->state == REFERENCE_QUEUED ||
+		                                          place->state == REFERENCE_WOKEN
 		                                    : place->state == REFERENCE_WAITING &&
 		                                          strcmp(place->condition, condition) == 0;
 
@@ -73,15 +73,15 @@ static bool is_used(struct dmonitor_reference *reference, const struct reference
 	return false;
 }
 
-/* A place that is out and has nothing to tell goes, and a monitor without use. */
-static void tidy(struct dmonitor_reference *reference, const char *name)
+/* Remove the monitor ${name} if it is unused, and all idle places with no outcome to report. */
+static void remove_unused(struct dmonitor_reference *reference, const char *name)
 {
 	struct reference_monitor *monitor = reference_monitor(reference, name);
 
 	if (monitor != NULL && !monitor->is_remnant && !is_used(reference, monitor)) {
 		monitor->is_remnant = true;
 		monitor->remnant_since = reference->options.forgets ? reference->token : 0;
-		if (!monitor->owes_abandoned)
+		if (!monitor->abandoned)
 			reference_drop_monitor(reference, monitor);
 	}
 	for (size_t i = reference->place_count; i-- > 0;)
@@ -91,8 +91,8 @@ static void tidy(struct dmonitor_reference *reference, const char *name)
 			        (--reference->place_count - i) * sizeof(reference->places[0]));
 }
 
-/* What the new owner is told; a polling client asks for it. */
-static void tell_grant(struct dmonitor_reference *reference, struct reference_place *place)
+/* Send the grant to the new owner. A polling client must poll for it, except after a try-lock. */
+static void send_grant(struct dmonitor_reference *reference, struct reference_place *place)
 {
 	struct reference_client *client = reference_client(reference, place->client);
 	struct dmonitor_reply reply = { .status = DMONITOR_STATUS_GRANTED,
@@ -100,10 +100,10 @@ static void tell_grant(struct dmonitor_reference *reference, struct reference_pl
 		                        .abandoned = place->abandoned };
 
 	strcpy(reply.monitor_name, place->monitor);
-	reference_answer_try(reference, place, &reply);
+	reference_finish_try(reference, place, &reply);
 	if (client->session[0] == '\0')
 		return;
-	reference_tell_loan(reference, place, &reply);
+	reference_describe_loan(reference, place, &reply);
 	if (place->waited) {
 		reply.status = DMONITOR_STATUS_GRANTED_AFTER_WAIT;
 		strcpy(reply.condition_name, place->condition);
@@ -113,8 +113,8 @@ static void tell_grant(struct dmonitor_reference *reference, struct reference_pl
 		reply.woken_processes = place->woken;
 	}
 	if (place->wants_variables)
-		reply.carried = DMONITOR_CARRIED_CHANGES; /* which, is told with each answer */
-	reference_answer(reference, client, &reply);
+		reply.carried = DMONITOR_CARRIED_CHANGES; /* each send attaches the values */
+	reference_complete(reference, client, &reply);
 }
 
 static void grant(struct dmonitor_reference *reference, struct reference_place *place)
@@ -123,22 +123,21 @@ static void grant(struct dmonitor_reference *reference, struct reference_place *
 
 	reference->counts.grants++;
 	reference->counts.signals_used += place->by_signal;
-	place->state = REFERENCE_INSIDE;
+	place->state = REFERENCE_OWNER;
 	place->token = ++reference->token;
 	reference_lend(reference, place);
-	place->abandoned = monitor->owes_abandoned;
+	place->abandoned = monitor->abandoned;
 	place->by_signal = false;
 	place->deadline.due_ns = 0;
 	place->since_ns = reference->now_ns;
-	monitor->owes_abandoned = false;
+	monitor->abandoned = false;
 	reference_effect(reference, DMONITOR_EFFECT_GRANTED, place, "");
-	tell_grant(reference, place);
+	send_grant(reference, place);
 	reference_hold_begins(reference, place);
 }
 
-/* The owner leaves: who has waited longest of those with a turn is awakened, unless one that was
- * awakened so is still in line. True: the woken client is overtaken, so the next turn is due too.
- */
+/* On a release, wake the oldest waiter of an `in_turn` broadcast, unless the previous one is still
+ * queued. Returns true if the woken client is overtaken, so that the next must be woken too. */
 static bool take_turn(struct dmonitor_reference *reference, const char *name)
 {
 	struct reference_place *next = NULL;
@@ -148,7 +147,7 @@ static bool take_turn(struct dmonitor_reference *reference, const char *name)
 
 		if (!place->has_turn || strcmp(place->monitor, name) != 0)
 			continue;
-		if (place->state == REFERENCE_AWAKENED)
+		if (place->state == REFERENCE_WOKEN)
 			return false;
 		if (place->state == REFERENCE_WAITING &&
 		    (next == NULL || place->ticket < next->ticket))
@@ -156,7 +155,7 @@ static bool take_turn(struct dmonitor_reference *reference, const char *name)
 	}
 	if (next == NULL)
 		return false;
-	next->state = REFERENCE_AWAKENED;
+	next->state = REFERENCE_WOKEN;
 	next->deadline.due_ns = 0;
 	next->has_turn = !is_overtaken(reference, next);
 	return !next->has_turn;
@@ -204,7 +203,7 @@ enum dmonitor_status reference_enter(struct dmonitor_reference *reference, uint6
 		place = &reference->places[reference->place_count++];
 	}
 	*place = (struct reference_place){ .client = client,
-		                           .state = REFERENCE_IN_LINE,
+		                           .state = REFERENCE_QUEUED,
 		                           .wants_variables = request->wants_variables,
 		                           .variables_since = request->variables_since,
 		                           .lend = request->lend,
@@ -222,7 +221,7 @@ enum dmonitor_status reference_enter(struct dmonitor_reference *reference, uint6
 		           : DMONITOR_STATUS_QUEUED;
 	if (timeout_ms == 0) {
 		place->reported = reference->options.forgets;
-		reference_give_up(reference, place, DMONITOR_STATUS_TIMEOUT);
+		reference_fail_enter(reference, place, DMONITOR_STATUS_TIMEOUT);
 		return DMONITOR_STATUS_TIMEOUT;
 	}
 	if (timeout_ms > 0)
@@ -232,9 +231,9 @@ enum dmonitor_status reference_enter(struct dmonitor_reference *reference, uint6
 	return DMONITOR_STATUS_QUEUED;
 }
 
-/* An ENTER that came to nothing. Who polls asks for the outcome, others are told. */
-void reference_give_up(struct dmonitor_reference *reference, struct reference_place *place,
-                       enum dmonitor_status outcome)
+/* End an ENTER without a grant. A session is sent the ${outcome}; a polling client polls for it. */
+void reference_fail_enter(struct dmonitor_reference *reference, struct reference_place *place,
+                          enum dmonitor_status outcome)
 {
 	struct reference_client *client = reference_client(reference, place->client);
 	struct dmonitor_reply reply = { .status = outcome };
@@ -245,11 +244,11 @@ void reference_give_up(struct dmonitor_reference *reference, struct reference_pl
 	place->outcome = client->session[0] == '\0' ? outcome : DMONITOR_STATUS_NONE;
 	if (outcome == DMONITOR_STATUS_CANCELLED || place->tries)
 		place->reported = reference->options.forgets;
-	reference_answer_try(reference, place, &reply);
+	reference_finish_try(reference, place, &reply);
 	reference_hand_over(reference, reply.monitor_name);
-	tidy(reference, reply.monitor_name);
+	remove_unused(reference, reply.monitor_name);
 	if (client->session[0] != '\0')
-		reference_answer(reference, client, &reply);
+		reference_complete(reference, client, &reply);
 }
 
 void reference_give_turns(struct dmonitor_reference *reference, const char *name,
@@ -283,27 +282,27 @@ void reference_release(struct dmonitor_reference *reference, uint64_t client, co
 	place->state = REFERENCE_OUT;
 	place->deadline.due_ns = 0;
 	reference_hand_over(reference, name);
-	tidy(reference, name);
+	remove_unused(reference, name);
 }
 
-static void awaken(struct dmonitor_reference *reference, struct reference_place *place)
+static void wake(struct dmonitor_reference *reference, struct reference_place *place)
 {
-	place->state = REFERENCE_AWAKENED;
+	place->state = REFERENCE_WOKEN;
 	place->has_turn = false;
 	place->deadline.due_ns = 0;
 	reference_hold_wanted(reference, place->monitor);
 	reference_hand_over(reference, place->monitor);
 }
 
-/* The same, but not by who is inside, and would know of it. */
-static void awaken_unasked(struct dmonitor_reference *reference, struct reference_place *place)
+/* Wake a waiter without the owner's involvement. A lent monitor must then be recalled. */
+static void wake_and_recall(struct dmonitor_reference *reference, struct reference_place *place)
 {
-	awaken(reference, place);
+	wake(reference, place);
 	reference_recall(reference, place->monitor);
 }
 
 void reference_wait(struct dmonitor_reference *reference, uint64_t client,
-                    const struct dmonitor_request *request, const struct dmonitor_reply *riders)
+                    const struct dmonitor_request *request, const struct dmonitor_reply *signals)
 {
 	const char *name = request->monitor_name, *condition = request->condition_name;
 	const int64_t timeout_ms = request->timeout_ms;
@@ -317,8 +316,8 @@ void reference_wait(struct dmonitor_reference *reference, uint64_t client,
 	place->ticket = ++reference->ticket;
 	place->waited = true;
 	place->timed_out = place->cancelled = place->by_signal = false;
-	place->tells_woken = riders->tells_woken;
-	place->woken = riders->woken_processes;
+	place->tells_woken = signals->tells_woken;
+	place->woken = signals->woken_processes;
 	place->wants_variables = request->wants_variables;
 	place->variables_since = request->variables_since;
 	place->lend = request->lend;
@@ -327,7 +326,7 @@ void reference_wait(struct dmonitor_reference *reference, uint64_t client,
 	if (timeout_ms == 0) {
 		reference->counts.time_outs++;
 		place->timed_out = true;
-		place->state = REFERENCE_AWAKENED;
+		place->state = REFERENCE_WOKEN;
 	} else if (timeout_ms > 0) {
 		reference_timer_set(reference, &place->deadline,
 		                    reference_later(reference, timeout_ms));
@@ -335,7 +334,7 @@ void reference_wait(struct dmonitor_reference *reference, uint64_t client,
 	reference_hand_over(reference, name);
 }
 
-/* How many were awakened. The caller is inside, so nobody is granted anything. */
+/* Returns the number of waiters woken. The signaller holds the monitor, so no grant results. */
 int64_t reference_signal(struct dmonitor_reference *reference, const char *name,
                          const char *condition, bool all)
 {
@@ -347,7 +346,7 @@ int64_t reference_signal(struct dmonitor_reference *reference, const char *name,
 	while ((woken == 0 || all) &&
 	       (place = reference_first_of(reference, name, condition)) != NULL) {
 		place->by_signal = !all;
-		awaken(reference, place);
+		wake(reference, place);
 		woken++;
 	}
 	reference->counts.broadcasts += all;
@@ -361,16 +360,16 @@ void reference_end_early(struct dmonitor_reference *reference, struct reference_
                          enum dmonitor_status outcome)
 {
 	reference->counts.time_outs += outcome == DMONITOR_STATUS_TIMEOUT;
-	if (place->state == REFERENCE_IN_LINE) {
-		reference_give_up(reference, place, outcome);
+	if (place->state == REFERENCE_QUEUED) {
+		reference_fail_enter(reference, place, outcome);
 		return;
 	}
 	place->timed_out = outcome == DMONITOR_STATUS_TIMEOUT;
 	place->cancelled = outcome == DMONITOR_STATUS_CANCELLED;
-	awaken_unasked(reference, place);
+	wake_and_recall(reference, place);
 }
 
-/* A signal that its receiver can no longer use goes to the next who waits on the condition. */
+/* Pass a signal that its receiver can no longer use to the next waiter on ${condition}. */
 static void pass_signal(struct dmonitor_reference *reference, const char *name,
                         const char *condition)
 {
@@ -382,14 +381,14 @@ static void pass_signal(struct dmonitor_reference *reference, const char *name,
 	}
 	reference->counts.signals_passed++;
 	next->by_signal = true;
-	awaken_unasked(reference, next);
+	wake_and_recall(reference, next);
 }
 
 void reference_overtake(struct dmonitor_reference *reference, struct reference_place *place)
 {
 	const char *name = place->monitor;
 
-	if (place->state == REFERENCE_AWAKENED) {
+	if (place->state == REFERENCE_WOKEN) {
 		place->has_turn = false;
 		if (place->by_signal &&
 		    reference_first_of(reference, name, place->condition) != NULL) {
@@ -409,11 +408,11 @@ static void end_ownership(struct dmonitor_reference *reference, const struct ref
 	for (size_t i = 0; i < reference->place_count; i++)
 		if (reference->places[i].state == REFERENCE_WAITING &&
 		    strcmp(reference->places[i].monitor, name) == 0) {
-			reference->places[i].state = REFERENCE_AWAKENED;
+			reference->places[i].state = REFERENCE_WOKEN;
 			reference->places[i].has_turn = false;
 			reference->places[i].deadline.due_ns = 0;
 		}
-	reference_monitor(reference, name)->owes_abandoned = died;
+	reference_monitor(reference, name)->abandoned = died;
 	reference->counts.abandonments += died;
 }
 
@@ -429,11 +428,11 @@ void reference_leave(struct dmonitor_reference *reference, uint64_t client, cons
 		}
 		memmove(&reference->places[i], &reference->places[i + 1],
 		        (--reference->place_count - i) * sizeof(left));
-		if (left.state == REFERENCE_INSIDE)
+		if (left.state == REFERENCE_OWNER)
 			end_ownership(reference, &left, died);
-		else if (left.state == REFERENCE_AWAKENED && left.by_signal)
+		else if (left.state == REFERENCE_WOKEN && left.by_signal)
 			pass_signal(reference, left.monitor, left.condition);
 		reference_hand_over(reference, left.monitor);
-		tidy(reference, left.monitor);
+		remove_unused(reference, left.monitor);
 	}
 }

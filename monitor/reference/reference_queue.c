@@ -237,8 +237,8 @@ int64_t reference_clear_queue(struct reference_queue *queue)
 	return count;
 }
 
-static void come_back(struct dmonitor_reference *reference, struct reference_queue *queue,
-                      struct reference_item *item, int64_t delay_ms)
+static void return_item(struct dmonitor_reference *reference, struct reference_queue *queue,
+                        struct reference_item *item, int64_t delay_ms)
 {
 	const struct dmonitor_queue_settings settings = reference_queue_settings(queue);
 	const bool fails = item->was_failed || item->deliveries >= settings.max_deliveries;
@@ -272,7 +272,7 @@ int64_t reference_settle(struct dmonitor_reference *reference, struct reference_
 			reference->counts.items_acknowledged++;
 			free(item);
 		} else if (action == DMONITOR_ACTION_RELEASE) {
-			come_back(reference, handle->queue, item, delay_ms);
+			return_item(reference, handle->queue, item, delay_ms);
 		} else {
 			item->deliveries -= !item->was_failed;
 			reference->counts.redeliveries -= !item->was_failed && item->deliveries > 0;
@@ -290,7 +290,7 @@ void reference_close_handle(struct dmonitor_reference *reference, struct referen
 		reference_settle(reference, handle, DMONITOR_ACTION_UNDO, handle->last_take.token,
 		                 handle->last_take.count, 0);
 	DL_FOREACH_SAFE (handle->reserved.first, item, next)
-		come_back(reference, handle->queue, item, 0);
+		return_item(reference, handle->queue, item, 0);
 	reference_items_clear(&handle->pending.blocked);
 	reference_items_clear(&handle->last_take.removed);
 	DL_DELETE(handle->queue->handles, handle);

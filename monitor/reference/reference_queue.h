@@ -12,9 +12,9 @@
 
 struct reference_item {
 	struct reference_item *prev, *next;
-	RB_ENTRY(reference_item) node; /* while it is delayed */
+	RB_ENTRY(reference_item) node; /* links the schedule while the item is delayed */
 	uint64_t id;
-	uint64_t token; /* of its latest delivery */
+	uint64_t token; /* the token of the latest delivery */
 	int64_t deliveries;
 	int64_t ready_ns; /* when it joined or will join the queue: see reference_queue_time_ns() */
 	bool was_failed;  /* its latest TAKE had `failed: true` */
@@ -25,7 +25,7 @@ struct reference_item {
 struct reference_items {
 	struct reference_item *first;
 	int64_t count;
-	int64_t bytes; /* as queue_bytes counts them */
+	int64_t bytes; /* includes DMONITOR_ITEM_COST for each item */
 };
 
 RB_HEAD(reference_schedule, reference_item);
@@ -33,12 +33,12 @@ RB_HEAD(reference_schedule, reference_item);
 struct reference_queue {
 	struct reference_queue *prev, *next; /* oldest first */
 	char name[DMONITOR_NAME_BYTES + 1];
-	uint64_t id; /* its first handle */
+	uint64_t id; /* the id of the queue's first handle */
 	int64_t
 	    origin_ns; /* the model's shift_ns at its creation, which DELAYED adds to due times */
 	struct dmonitor_queue_settings fixed, former_min, former_max;
 	bool discarded;
-	struct reference_items ready, failed; /* ordered by ready_ns and id; by id */
+	struct reference_items ready, failed; /* sorted by (ready_ns, id) and by id, respectively */
 	struct reference_items delayed;       /* only the totals: the items are in the schedule */
 	struct reference_schedule schedule;
 	struct reference_handle *handles; /* oldest first */
@@ -54,8 +54,8 @@ struct reference_handle {
 		enum dmonitor_action action; /* PUT, TAKE, JOIN or NONE */
 		struct dmonitor_queue_request request;
 		uint64_t arrival;
-		bool impatient;    /* timeout_ms is 0 */
-		uint64_t first_id; /* of a PUT */
+		bool nonblocking;  /* timeout_ms is 0 */
+		uint64_t first_id; /* PUT: the id of the first item */
 		struct reference_items blocked;
 	} pending;
 

@@ -157,7 +157,7 @@ static struct dmonitor_reply leave_pending(struct dmonitor_reference *reference,
 	handle->pending.request = request->queue;
 	handle->pending.request.name = NULL;
 	handle->pending.arrival = ++reference->serial;
-	handle->pending.impatient = request->timeout_ms == 0;
+	handle->pending.nonblocking = request->timeout_ms == 0;
 	if (request->timeout_ms > 0)
 		reference_timer_set(reference, &client->deadline,
 		                    reference_later(reference, request->timeout_ms));

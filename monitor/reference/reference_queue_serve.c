@@ -28,7 +28,7 @@ static void complete(struct dmonitor_reference *reference, struct reference_hand
 	memset(&handle->pending, 0, sizeof(handle->pending));
 	client->awaits = NULL;
 	client->deadline.due_ns = 0;
-	reference_answer(reference, client, &reply);
+	reference_complete(reference, client, &reply);
 }
 
 void reference_end_pending(struct dmonitor_reference *reference, struct reference_handle *handle,
@@ -84,7 +84,7 @@ struct dmonitor_reply reference_deliver(struct dmonitor_reference *reference,
 	return reply.queue.count > 0 ? reply : reference_queue_error(DMONITOR_CODE_ITEM_TOO_LARGE);
 }
 
-/* Return the number of runs in the list from ${item}. */
+/* Group the items from ${item} on into ${runs} of consecutive ids. Returns the number of runs. */
 static size_t list_runs(const struct reference_item *item, struct dmonitor_run *runs)
 {
 	size_t count = 0;
@@ -134,7 +134,7 @@ bool reference_attach_items(struct dmonitor_reference *reference, uint64_t clien
 	return true;
 }
 
-/* The handle with the oldest pending ${action}, if necessary of a ${connected} session. */
+/* The handle with the oldest pending ${action}. With ${connected}, skip disconnected sessions. */
 static struct reference_handle *oldest(struct dmonitor_reference *reference,
                                        const struct reference_queue *queue,
                                        enum dmonitor_action action, bool connected)
@@ -202,7 +202,7 @@ static void serve(struct dmonitor_reference *reference, struct reference_queue *
 	       is_idle(queue))
 		reference_end_pending(reference, handle, DMONITOR_STATUS_SUCCESS);
 	DL_FOREACH (queue->handles, handle)
-		if (handle->pending.impatient)
+		if (handle->pending.nonblocking)
 			reference_end_pending(reference, handle, DMONITOR_STATUS_TIMEOUT);
 }
 

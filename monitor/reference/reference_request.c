@@ -1,14 +1,12 @@
-/*
- * reference_request.c: what a message does in the reference: whose it is, sessions, and
- * what concerns no monitor, as docs/protocol.md has it.
- */
+/* reference_request.c: the reference model's message dispatch. It identifies the sender, and
+ * handles sessions and the other requests that change no monitor, as in docs/protocol.md. */
 #include "reference_internal.h"
 
 #include <stdio.h>
 #include <string.h>
 
-void reference_say_error(struct dmonitor_reference *reference, const struct dmonitor_event *event,
-                         enum dmonitor_code code)
+void reference_send_error(struct dmonitor_reference *reference, const struct dmonitor_event *event,
+                          enum dmonitor_code code)
 {
 	struct dmonitor_reply reply = reference_refusal_of(reference, event->request, code);
 
@@ -17,8 +15,8 @@ void reference_say_error(struct dmonitor_reference *reference, const struct dmon
 	reference_say(reference, event->peer, &reply);
 }
 
-void reference_say_status(struct dmonitor_reference *reference, const struct dmonitor_event *event,
-                          enum dmonitor_status status)
+void reference_send_status(struct dmonitor_reference *reference, const struct dmonitor_event *event,
+                           enum dmonitor_status status)
 {
 	const struct dmonitor_reply reply = reference_reply_to(event->request, status);
 
@@ -60,7 +58,7 @@ static void set_lease(const struct dmonitor_reference *reference, struct referen
 	client->lease_ms = lease_ms < 200 ? 200 : lease_ms > 3600000 ? 3600000 : lease_ms;
 }
 
-/* Whether one more client may begin on ${peer}. */
+/* Whether the limits allow a new client on the connection ${peer}. */
 static bool may_begin(struct dmonitor_reference *reference, dmonitor_peer peer)
 {
 	const int64_t limit = reference->options.limits.sessions;
@@ -77,7 +75,7 @@ static void begin_session(struct dmonitor_reference *reference, const struct dmo
 	struct reference_client *client;
 
 	if (!may_begin(reference, event->peer)) {
-		reference_say_error(reference, event, DMONITOR_CODE_LIMIT);
+		reference_send_error(reference, event, DMONITOR_CODE_LIMIT);
 		return;
 	}
 	client = reference_client_new(reference, request->process_id);
@@ -99,15 +97,15 @@ static void resume(struct dmonitor_reference *reference, const struct dmonitor_e
 
 	if (client == NULL || strcmp(client->id, event->request->process_id) != 0 ||
 	    (client->principal != 0 && client->principal != event->principal)) {
-		reference_say_error(reference, event, DMONITOR_CODE_SESSION_LOST);
+		reference_send_error(reference, event, DMONITOR_CODE_SESSION_LOST);
 		return;
 	}
 	if (client->attempt > event->request->attempt) {
-		reference_say_error(reference, event, DMONITOR_CODE_ID_IN_USE);
+		reference_send_error(reference, event, DMONITOR_CODE_ID_IN_USE);
 		return;
 	}
 	if (client->peer != event->peer && !reference_has_room(reference, event->peer)) {
-		reference_say_error(reference, event, DMONITOR_CODE_LIMIT);
+		reference_send_error(reference, event, DMONITOR_CODE_LIMIT);
 		return;
 	}
 	client = reference_client_by_session(reference, event->request->session);
@@ -118,8 +116,8 @@ static void resume(struct dmonitor_reference *reference, const struct dmonitor_e
 	welcome(reference, event, client, true);
 }
 
-static void beat(struct dmonitor_reference *reference, const struct dmonitor_event *event,
-                 const struct reference_client *client)
+static void heartbeat(struct dmonitor_reference *reference, const struct dmonitor_event *event,
+                      const struct reference_client *client)
 {
 	struct dmonitor_reply reply = reference_reply_to(event->request, DMONITOR_STATUS_ALIVE);
 
@@ -131,7 +129,7 @@ static void beat(struct dmonitor_reference *reference, const struct dmonitor_eve
 	reference_recall_again(reference, client->number);
 }
 
-/* CHECK, of a session or of anybody: ${client} may be NULL. */
+/* Handle CHECK. ${client} is NULL if the request names no session. */
 static void check(struct dmonitor_reference *reference, const struct dmonitor_event *event,
                   const struct reference_client *client)
 {
@@ -141,16 +139,17 @@ static void check(struct dmonitor_reference *reference, const struct dmonitor_ev
 	if (event->request->query || event->request->peek != NULL)
 		reference_query(reference, event);
 	else if (owner == NULL || (client != NULL && owner->client != client->number))
-		reference_say_error(reference, event, DMONITOR_CODE_NOT_OWNER);
+		reference_send_error(reference, event, DMONITOR_CODE_NOT_OWNER);
 	else if (event->request->token < owner->token ||
 	         event->request->token > owner->token + (owner->tokens > 0 ? owner->tokens - 1 : 0))
-		reference_say_error(reference, event, DMONITOR_CODE_STALE_TOKEN);
+		reference_send_error(reference, event, DMONITOR_CODE_STALE_TOKEN);
 	else
-		reference_say_status(reference, event, DMONITOR_STATUS_OWNER);
+		reference_send_status(reference, event, DMONITOR_STATUS_OWNER);
 }
 
-/* A message with `session`, which must be of this connection; any renews the lease. */
-static void of_session(struct dmonitor_reference *reference, const struct dmonitor_event *event)
+/* Handle a message with a `session`, which must be on this connection. It renews the lease. */
+static void session_message(struct dmonitor_reference *reference,
+                            const struct dmonitor_event *event)
 {
 	const struct dmonitor_request *request = event->request;
 	struct reference_client *client = reference_client_by_session(reference, request->session);
@@ -158,7 +157,7 @@ static void of_session(struct dmonitor_reference *reference, const struct dmonit
 
 	if (client == NULL || client->peer != event->peer ||
 	    (request->process_id != NULL && strcmp(request->process_id, client->id) != 0)) {
-		reference_say_error(reference, event, DMONITOR_CODE_SESSION_LOST);
+		reference_send_error(reference, event, DMONITOR_CODE_SESSION_LOST);
 		return;
 	}
 	reference_renew(reference, client);
@@ -167,7 +166,7 @@ static void of_session(struct dmonitor_reference *reference, const struct dmonit
 		return;
 	}
 	if (request->error != DMONITOR_CODE_NONE) {
-		reference_say_error(reference, event, request->error);
+		reference_send_error(reference, event, request->error);
 		return;
 	}
 	switch (request->action) {
@@ -175,7 +174,7 @@ static void of_session(struct dmonitor_reference *reference, const struct dmonit
 		reference_cancel(reference, event, client);
 		break;
 	case DMONITOR_ACTION_BEAT:
-		beat(reference, event, client);
+		heartbeat(reference, event, client);
 		break;
 	case DMONITOR_ACTION_CHECK:
 		check(reference, event, client);
@@ -190,76 +189,80 @@ static void of_session(struct dmonitor_reference *reference, const struct dmonit
 		break;
 	default:
 		reference->counts.ended_goodbye++;
-		reference_say_status(reference, event, DMONITOR_STATUS_BYE);
+		reference_send_status(reference, event, DMONITOR_STATUS_BYE);
 		reference_end(reference, client->number, event->request->abandoned);
 	}
 }
 
-/* A message whose id is another's waits for that one's end, once, and once on a connection. */
-static void meet_owner(struct dmonitor_reference *reference, const struct dmonitor_event *event,
-                       const struct reference_client *owner, bool was_held)
+/* Another client, ${owner}, has the message's process_id. Defer the message in case that client
+ * ends; refuse it if the client is still connected then, or the connection already awaits a
+ * reply. */
+static void id_conflict(struct dmonitor_reference *reference, const struct dmonitor_event *event,
+                        const struct reference_client *owner, bool was_deferred)
 {
-	if (reference_owes_answer(reference, event->peer) || (was_held && owner->peer != 0)) {
-		reference_say_error(reference, event, DMONITOR_CODE_ID_IN_USE);
+	if (reference_reply_pending(reference, event->peer) || (was_deferred && owner->peer != 0)) {
+		reference_send_error(reference, event, DMONITOR_CODE_ID_IN_USE);
 		return;
 	}
-	if (was_held && owner->absent && event->request->address != NULL) {
+	if (was_deferred && owner->absent && event->request->address != NULL) {
 		struct dmonitor_reply reply =
 		    reference_refusal_of(reference, event->request, DMONITOR_CODE_ID_IN_USE);
 		int64_t left_ns = owner->lease_end_ns - reference->now_ns;
 
-		if (owner->life.due_ns - reference->now_ns > left_ns)
-			left_ns = owner->life.due_ns - reference->now_ns;
+		if (owner->expiry.due_ns - reference->now_ns > left_ns)
+			left_ns = owner->expiry.due_ns - reference->now_ns;
 		reply.retry_ms = 1 + (left_ns > 0 ? left_ns / REFERENCE_NS_PER_MS : 0);
 		reference_say(reference, event->peer, &reply);
 		return;
 	}
-	reference_hold(reference, event);
-	/* One that is on probation is seen to its end. */
-	if (was_held && reference->held_count > 0)
-		reference->held[reference->held_count - 1].timer.due_ns = owner->life.due_ns;
+	reference_defer(reference, event);
+	/* The owner is disconnected, so wait until its grace period ends. */
+	if (was_deferred && reference->deferred_count > 0)
+		reference->deferred[reference->deferred_count - 1].timer.due_ns =
+		    owner->expiry.due_ns;
 }
 
 static void hello(struct dmonitor_reference *reference, const struct dmonitor_event *event,
-                  bool was_held)
+                  bool was_deferred)
 {
 	const struct reference_client *owner =
 	    reference_client_by_id(reference, event->request->process_id);
 
 	if (event->request->protocol != DMONITOR_PROTOCOL) {
-		reference_say_error(reference, event, DMONITOR_CODE_BAD_PROTOCOL);
+		reference_send_error(reference, event, DMONITOR_CODE_BAD_PROTOCOL);
 		return;
 	}
 	if (event->request->session != NULL) {
 		resume(reference, event);
 		return;
 	}
-	/* Who polled on this connection, and is at no monitor, may go over to a session. */
+	/* An idle polling client on this connection may switch to a session. */
 	if (owner != NULL && owner->session[0] == '\0' && owner->peer == event->peer &&
 	    reference_forget_idle(reference, owner->number))
 		owner = NULL;
 	if (owner != NULL)
-		meet_owner(reference, event, owner, was_held);
+		id_conflict(reference, event, owner, was_deferred);
 	else
 		begin_session(reference, event);
 }
 
-/* To the others this is the client's death. */
+/* Handle EVICT. Other clients see the eviction as a crash. */
 static void evict(struct dmonitor_reference *reference, const struct dmonitor_event *event)
 {
 	const struct reference_client *client =
 	    reference_client_by_id(reference, event->request->process_id);
 
 	if (client == NULL) {
-		reference_say_error(reference, event, DMONITOR_CODE_UNKNOWN_CLIENT);
+		reference_send_error(reference, event, DMONITOR_CODE_UNKNOWN_CLIENT);
 		return;
 	}
 	reference->counts.ended_evicted++;
-	reference_say_status(reference, event, DMONITOR_STATUS_SUCCESS);
+	reference_send_status(reference, event, DMONITOR_STATUS_SUCCESS);
 	reference_end(reference, client->number, true);
 }
 
-static void miss_session(struct dmonitor_reference *reference, const struct dmonitor_event *event)
+static void refuse_without_session(struct dmonitor_reference *reference,
+                                   const struct dmonitor_event *event)
 {
 	struct dmonitor_reply reply =
 	    reference_refusal_of(reference, event->request, DMONITOR_CODE_MISSING_FIELD);
@@ -269,26 +272,26 @@ static void miss_session(struct dmonitor_reference *reference, const struct dmon
 	reference_say(reference, event->peer, &reply);
 }
 
-static void of_id(struct dmonitor_reference *reference, const struct dmonitor_event *event,
-                  bool was_held)
+static void polling_message(struct dmonitor_reference *reference,
+                            const struct dmonitor_event *event, bool was_deferred)
 {
 	struct reference_client *client =
 	    reference_client_by_id(reference, event->request->process_id);
 
 	if (client != NULL && client->session[0] != '\0' && client->peer == event->peer) {
-		miss_session(reference, event);
+		refuse_without_session(reference, event);
 		return;
 	}
 	if (client != NULL &&
 	    (client->session[0] != '\0' || (client->peer != 0 && client->peer != event->peer) ||
 	     (client->peer == 0 && client->principal != 0 &&
 	      client->principal != event->principal))) {
-		meet_owner(reference, event, client, was_held);
+		id_conflict(reference, event, client, was_deferred);
 		return;
 	}
 	if (client == NULL) {
 		if (!may_begin(reference, event->peer)) {
-			reference_say_error(reference, event, DMONITOR_CODE_LIMIT);
+			reference_send_error(reference, event, DMONITOR_CODE_LIMIT);
 			return;
 		}
 		client = reference_client_new(reference, event->request->process_id);
@@ -298,7 +301,7 @@ static void of_id(struct dmonitor_reference *reference, const struct dmonitor_ev
 	}
 	if (client->peer != event->peer) {
 		if (!reference_has_room(reference, event->peer)) {
-			reference_say_error(reference, event, DMONITOR_CODE_LIMIT);
+			reference_send_error(reference, event, DMONITOR_CODE_LIMIT);
 			return;
 		}
 		client = reference_client_by_id(reference, event->request->process_id);
@@ -308,22 +311,22 @@ static void of_id(struct dmonitor_reference *reference, const struct dmonitor_ev
 }
 
 void reference_message(struct dmonitor_reference *reference, const struct dmonitor_event *event,
-                       bool was_held)
+                       bool was_deferred)
 {
 	const struct dmonitor_request *request = event->request;
 	struct dmonitor_reply reply;
 
 	if (request->session != NULL && request->action != DMONITOR_ACTION_HELLO) {
-		of_session(reference, event);
+		session_message(reference, event);
 		return;
 	}
 	if (request->error != DMONITOR_CODE_NONE) {
-		reference_say_error(reference, event, request->error);
+		reference_send_error(reference, event, request->error);
 		return;
 	}
 	switch (request->action) {
 	case DMONITOR_ACTION_HELLO:
-		hello(reference, event, was_held);
+		hello(reference, event, was_deferred);
 		break;
 	case DMONITOR_ACTION_CHECK:
 		check(reference, event, NULL);
@@ -332,8 +335,8 @@ void reference_message(struct dmonitor_reference *reference, const struct dmonit
 		reply = reference_status(reference, request);
 		reference_say(reference, event->peer, &reply);
 		break;
-	case DMONITOR_ACTION_LIST: /* what it tells is no rule's business */
-		reference_say_status(reference, event, DMONITOR_STATUS_OK);
+	case DMONITOR_ACTION_LIST: /* the model does not check the contents of the list */
+		reference_send_status(reference, event, DMONITOR_STATUS_OK);
 		break;
 	case DMONITOR_ACTION_QUEUES:
 		reply = reference_list_queues(reference, request);
@@ -353,11 +356,11 @@ void reference_message(struct dmonitor_reference *reference, const struct dmonit
 	case DMONITOR_ACTION_STOP_SERVER:
 		reference->expected.stop = event->local || reference->options.allow_stop;
 		if (reference->expected.stop)
-			reference_say_status(reference, event, DMONITOR_STATUS_STOPPING);
+			reference_send_status(reference, event, DMONITOR_STATUS_STOPPING);
 		else
-			reference_say_error(reference, event, DMONITOR_CODE_FORBIDDEN);
+			reference_send_error(reference, event, DMONITOR_CODE_FORBIDDEN);
 		break;
 	default:
-		of_id(reference, event, was_held);
+		polling_message(reference, event, was_deferred);
 	}
 }

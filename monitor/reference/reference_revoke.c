@@ -3,10 +3,10 @@
 
 #include <string.h>
 
-static void take_away(struct dmonitor_reference *reference, struct reference_client *client,
-                      const struct reference_place *place, const char *name)
+static void revoke_place(struct dmonitor_reference *reference, struct reference_client *client,
+                         const struct reference_place *place, const char *name)
 {
-	const enum dmonitor_status last = client->answer.status;
+	const enum dmonitor_status last = client->reply.status;
 	struct dmonitor_reply reply = { .status = DMONITOR_STATUS_ERROR,
 		                        .code = place->waited ? DMONITOR_CODE_SESSION_LOST
 		                                              : DMONITOR_CODE_FORBIDDEN,
@@ -14,11 +14,11 @@ static void take_away(struct dmonitor_reference *reference, struct reference_cli
 		                        .seq = client->last_seq };
 
 	strcpy(reply.monitor_name, name);
-	if (client->session[0] != '\0' && place->state != REFERENCE_INSIDE)
-		reference_answer(reference, client, &reply);
+	if (client->session[0] != '\0' && place->state != REFERENCE_OWNER)
+		reference_complete(reference, client, &reply);
 	else if ((last == DMONITOR_STATUS_GRANTED || last == DMONITOR_STATUS_GRANTED_AFTER_WAIT) &&
-	         strcmp(client->answer.monitor_name, name) == 0)
-		client->answer = reply;
+	         strcmp(client->reply.monitor_name, name) == 0)
+		client->reply = reply;
 	reference_leave(reference, client->number, name, true);
 }
 
@@ -39,12 +39,12 @@ void reference_revoke(struct dmonitor_reference *reference, const struct dmonito
 	place = reference_place(reference, client->number, event->monitor_name);
 	if (place == NULL || place->state == REFERENCE_OUT)
 		return;
-	if (place->state == REFERENCE_INSIDE && !event->release) {
+	if (place->state == REFERENCE_OWNER && !event->release) {
 		if (place->tokens > 0)
-			reference_say_recall(reference, place);
+			reference_send_recall(reference, place);
 	} else if (client->session[0] == '\0' && place->tries) {
-		reference_give_up(reference, place, DMONITOR_STATUS_TIMEOUT);
+		reference_fail_enter(reference, place, DMONITOR_STATUS_TIMEOUT);
 	} else {
-		take_away(reference, client, place, event->monitor_name);
+		revoke_place(reference, client, place, event->monitor_name);
 	}
 }

@@ -1,24 +1,24 @@
 /* reference_sequence.c: the reference model of a session's sequenced requests, and of CANCEL. */
 #include "reference_internal.h"
 
-/* An answer in the session's sequence; `reply: false` is answered only where it is refused, and
- * that is told once more. */
-static void answer(struct dmonitor_reference *reference, struct reference_client *client,
-                   const struct dmonitor_request *request, const struct dmonitor_reply *reply)
+/* Reply to a sequenced request. An asynchronous request (`reply: false`) gets a reply only if it is
+ * refused, and the session's next reply then repeats the error. */
+static void send_reply(struct dmonitor_reference *reference, struct reference_client *client,
+                       const struct dmonitor_request *request, const struct dmonitor_reply *reply)
 {
 	if (request->unanswered && reply->code == DMONITOR_CODE_NONE) {
 		client->pending = false;
 		return;
 	}
-	reference_answer(reference, client, reply);
+	reference_complete(reference, client, reply);
 	if (request->unanswered) {
 		client->failed_seq = request->seq;
 		client->failed_code = reply->code;
 	}
 }
 
-static void obey(struct dmonitor_reference *reference, struct reference_client *client,
-                 const struct dmonitor_request *request)
+static void execute(struct dmonitor_reference *reference, struct reference_client *client,
+                    const struct dmonitor_request *request)
 {
 	const uint64_t number = client->number;
 	enum dmonitor_code code = request->error;
@@ -27,19 +27,19 @@ static void obey(struct dmonitor_reference *reference, struct reference_client *
 	reference_confirm(reference, client->number);
 	client->last_seq = request->seq;
 	client->last_digest = request->digest;
-	client->answer.status = DMONITOR_STATUS_NONE;
+	client->reply.status = DMONITOR_STATUS_NONE;
 	if (code == DMONITOR_CODE_NONE && request->queue.name != NULL) {
 		client->pending = true;
 		reply = reference_queue_request(reference, number, request);
 		if (reply.status != DMONITOR_STATUS_NONE)
-			answer(reference, client, request, &reply);
+			send_reply(reference, client, request, &reply);
 		return;
 	}
 	if (code == DMONITOR_CODE_NONE)
 		code = reference_fault_of(reference, number, request);
 	if (code != DMONITOR_CODE_NONE) {
 		reply = reference_refuse(reference, number, request, code);
-		answer(reference, reference_client(reference, number), request, &reply);
+		send_reply(reference, reference_client(reference, number), request, &reply);
 		return;
 	}
 	client->pending = true;
@@ -49,7 +49,7 @@ static void obey(struct dmonitor_reference *reference, struct reference_client *
 	}
 	reply = reference_act_as_owner(reference, number, request);
 	if (request->action != DMONITOR_ACTION_WAIT)
-		answer(reference, client, request, &reply);
+		send_reply(reference, client, request, &reply);
 }
 
 void reference_sequenced(struct dmonitor_reference *reference, const struct dmonitor_event *event,
@@ -60,21 +60,21 @@ void reference_sequenced(struct dmonitor_reference *reference, const struct dmon
 	if (request->seq < client->last_seq)
 		reference->ignored++;
 	else if (request->seq == client->last_seq && request->digest != client->last_digest)
-		reference_say_error(reference, event, DMONITOR_CODE_SEQ_REUSED);
+		reference_send_error(reference, event, DMONITOR_CODE_SEQ_REUSED);
 	else if (request->seq == client->last_seq && client->pending)
-		return; /* the outcome will be told */
+		return; /* a duplicate of the pending request, whose reply will follow */
 	else if (request->seq == client->last_seq && request->error == DMONITOR_CODE_LIMIT)
-		reference->ignored++; /* it takes no answers, and gets none once more */
-	else if (request->seq == client->last_seq && client->answer.status == DMONITOR_STATUS_NONE)
-		return; /* a `reply: false` that was obeyed */
+		reference->ignored++; /* a rate-limited duplicate gets no second reply */
+	else if (request->seq == client->last_seq && client->reply.status == DMONITOR_STATUS_NONE)
+		return; /* a duplicate of a successful asynchronous request */
 	else if (request->seq == client->last_seq)
-		reference_say_again(reference, client);
+		reference_send_cached(reference, client);
 	else if (client->pending)
-		reference_say_error(reference, event, DMONITOR_CODE_BUSY);
+		reference_send_error(reference, event, DMONITOR_CODE_BUSY);
 	else if (request->seq > client->last_seq + 1)
-		reference_say_error(reference, event, DMONITOR_CODE_SEQ_GAP);
+		reference_send_error(reference, event, DMONITOR_CODE_SEQ_GAP);
 	else
-		obey(reference, client, request);
+		execute(reference, client, request);
 }
 
 void reference_cancel(struct dmonitor_reference *reference, const struct dmonitor_event *event,
@@ -82,22 +82,22 @@ void reference_cancel(struct dmonitor_reference *reference, const struct dmonito
 {
 	struct reference_place *place =
 	    client->pending ? reference_pending_place(reference, client) : NULL;
-	const enum dmonitor_status last = client->answer.status;
+	const enum dmonitor_status last = client->reply.status;
 
 	if (event->request->cancel_seq != client->last_seq) {
-		reference_say_error(reference, event, DMONITOR_CODE_NOT_WAITING);
+		reference_send_error(reference, event, DMONITOR_CODE_NOT_WAITING);
 	} else if (client->awaits != NULL) {
-		reference_say_status(reference, event, DMONITOR_STATUS_CANCELLED);
+		reference_send_status(reference, event, DMONITOR_STATUS_CANCELLED);
 		reference_end_pending(reference, client->awaits, DMONITOR_STATUS_CANCELLED);
 	} else if (place == NULL) {
 		if (last == DMONITOR_STATUS_GRANTED || last == DMONITOR_STATUS_GRANTED_AFTER_WAIT)
-			reference_say_status(reference, event, DMONITOR_STATUS_TOO_LATE);
+			reference_send_status(reference, event, DMONITOR_STATUS_TOO_LATE);
 		else
-			reference_say_error(reference, event, DMONITOR_CODE_NOT_WAITING);
-	} else if (place->state == REFERENCE_AWAKENED) {
-		reference_say_status(reference, event, DMONITOR_STATUS_TOO_LATE);
+			reference_send_error(reference, event, DMONITOR_CODE_NOT_WAITING);
+	} else if (place->state == REFERENCE_WOKEN) {
+		reference_send_status(reference, event, DMONITOR_STATUS_TOO_LATE);
 	} else {
-		reference_say_status(reference, event, DMONITOR_STATUS_CANCELLED);
+		reference_send_status(reference, event, DMONITOR_STATUS_CANCELLED);
 		reference_end_early(reference, place, DMONITOR_STATUS_CANCELLED);
 	}
 }

@@ -1,5 +1,4 @@
-/* reference_session.c: the reference's clients: identities, ends; answers in
- * order. */
+/* reference_session.c: the reference model's clients, deferred requests and cached replies. */
 #include "reference_internal.h"
 
 #include <stdio.h>
@@ -41,7 +40,7 @@ struct reference_client *reference_client_new(struct dmonitor_reference *referen
 	                    &reference->client_room, sizeof(reference->clients[0])))
 		return NULL;
 	client = &reference->clients[reference->client_count++];
-	*client = (struct reference_client){ .number = ++reference->clients_ever };
+	*client = (struct reference_client){ .number = ++reference->last_client_number };
 	snprintf(client->id, sizeof(client->id), "%s", id);
 	reference->counts.clients++;
 	return client;
@@ -50,11 +49,11 @@ struct reference_client *reference_client_new(struct dmonitor_reference *referen
 void reference_renew(struct dmonitor_reference *reference, struct reference_client *client)
 {
 	client->lease_end_ns = reference_later(reference, client->lease_ms);
-	if (client->life.due_ns == 0)
-		reference_timer_set(reference, &client->life, client->lease_end_ns);
+	if (client->expiry.due_ns == 0)
+		reference_timer_set(reference, &client->expiry, client->lease_end_ns);
 }
 
-/* The others stay in the order in which they came. */
+/* Remove ${client} from the array, keeping the order of the other clients. */
 static void forget(struct dmonitor_reference *reference, struct reference_client *client)
 {
 	const size_t index = (size_t)(client - reference->clients);
@@ -73,7 +72,7 @@ void reference_end(struct dmonitor_reference *reference, uint64_t number, bool d
 	reference_close_handles(reference, number);
 }
 
-static bool is_nowhere(const struct dmonitor_reference *reference, uint64_t number)
+static bool is_idle(const struct dmonitor_reference *reference, uint64_t number)
 {
 	for (size_t i = 0; i < reference->place_count; i++)
 		if (reference->places[i].client == number)
@@ -81,17 +80,17 @@ static bool is_nowhere(const struct dmonitor_reference *reference, uint64_t numb
 	return true;
 }
 
-/* Forget a polling client that is at no monitor and has nothing to be told; false: it is. */
+/* Remove a polling client if it has no state in any monitor. Returns whether it was removed. */
 bool reference_forget_idle(struct dmonitor_reference *reference, uint64_t number)
 {
-	if (!is_nowhere(reference, number))
+	if (!is_idle(reference, number))
 		return false;
 	forget(reference, reference_client(reference, number));
 	return true;
 }
 
-/* Whether one more client may be on ${peer}: there are fewer than may be, or one that polls and is
- * nowhere, which is forgotten for it. */
+/* At the limit of clients per connection, the oldest idle polling client is removed to make
+ * room. */
 bool reference_has_room(struct dmonitor_reference *reference, dmonitor_peer peer)
 {
 	const int64_t limit = reference->options.limits.ids;
@@ -104,7 +103,7 @@ bool reference_has_room(struct dmonitor_reference *reference, dmonitor_peer peer
 		if (client->peer != peer)
 			continue;
 		count++;
-		if (client->session[0] == '\0' && is_nowhere(reference, client->number) &&
+		if (client->session[0] == '\0' && is_idle(reference, client->number) &&
 		    (idle == NULL || client->attached < idle->attached))
 			idle = client;
 	}
@@ -114,14 +113,14 @@ bool reference_has_room(struct dmonitor_reference *reference, dmonitor_peer peer
 	return count < limit || idle != NULL;
 }
 
-/* Let ${client} use ${peer} from now on. */
+/* Move ${client} to the connection ${peer}. */
 void reference_attach(struct dmonitor_reference *reference, struct reference_client *client,
                       dmonitor_peer peer)
 {
 	client->peer = peer;
 	client->try_ticket = 0;
 	client->attached = ++reference->serial;
-	client->life.due_ns = 0;
+	client->expiry.due_ns = 0;
 	if (client->session[0] != '\0')
 		reference_renew(reference, client);
 }
@@ -137,7 +136,7 @@ static const char *copy(char **to, const char *text)
 	return copied;
 }
 
-/* Copy what a message says behind one another; NULL: out of memory. Lists go with it. */
+/* Copy a request. Returns the allocation that holds its strings and name lists, or NULL. */
 static char *copy_request(const struct dmonitor_request *from, struct dmonitor_request *to)
 {
 	const char *const texts[] = { from->process_id, from->monitor_name, from->condition_name,
@@ -177,60 +176,60 @@ static char *copy_request(const struct dmonitor_request *from, struct dmonitor_r
 	return made;
 }
 
-void reference_hold(struct dmonitor_reference *reference, const struct dmonitor_event *event)
+void reference_defer(struct dmonitor_reference *reference, const struct dmonitor_event *event)
 {
-	struct reference_held *held;
+	struct reference_deferred *deferred;
 	char *texts;
 
-	if (!reference_grow(reference, (void **)&reference->held, reference->held_count,
-	                    &reference->held_room, sizeof(reference->held[0])))
+	if (!reference_grow(reference, (void **)&reference->deferred, reference->deferred_count,
+	                    &reference->deferred_room, sizeof(reference->deferred[0])))
 		return;
-	held = &reference->held[reference->held_count];
-	texts = copy_request(event->request, &held->request);
+	deferred = &reference->deferred[reference->deferred_count];
+	texts = copy_request(event->request, &deferred->request);
 	if (texts == NULL) {
 		reference->out_of_memory = true;
 		return;
 	}
-	held->event = *event;
-	held->texts = texts;
-	held->request.changes = reference_copy_changes(reference, event->request->changes);
-	reference_timer_set(reference, &held->timer,
+	deferred->event = *event;
+	deferred->texts = texts;
+	deferred->request.changes = reference_copy_changes(reference, event->request->changes);
+	reference_timer_set(reference, &deferred->timer,
 	                    reference_later(reference, reference->options.resume_ms));
-	reference->held_count++;
+	reference->deferred_count++;
 }
 
-void reference_held_remove(struct dmonitor_reference *reference, size_t index)
+void reference_remove_deferred(struct dmonitor_reference *reference, size_t index)
 {
-	free(reference->held[index].request.changes);
-	free(reference->held[index].texts);
-	memmove(&reference->held[index], &reference->held[index + 1],
-	        (--reference->held_count - index) * sizeof(reference->held[0]));
+	free(reference->deferred[index].request.changes);
+	free(reference->deferred[index].texts);
+	memmove(&reference->deferred[index], &reference->deferred[index + 1],
+	        (--reference->deferred_count - index) * sizeof(reference->deferred[0]));
 }
 
-/* Answer ${client}'s last request, unless nobody is there to hear it; a repetition is answered
- * alike. A refusal of an earlier `reply: false` rides on it. */
-void reference_answer(struct dmonitor_reference *reference, struct reference_client *client,
-                      const struct dmonitor_reply *reply)
+/* Cache the reply to the client's last request for duplicates, and send it if the client is
+ * connected. The reply also reports an earlier asynchronous request that was refused. */
+void reference_complete(struct dmonitor_reference *reference, struct reference_client *client,
+                        const struct dmonitor_reply *reply)
 {
 	client->pending = false;
-	client->answer = *reply;
-	client->answer.seq = client->last_seq;
-	client->answer.failed_seq = client->failed_seq;
-	client->answer.failed_code = client->failed_code;
+	client->reply = *reply;
+	client->reply.seq = client->last_seq;
+	client->reply.failed_seq = client->failed_seq;
+	client->reply.failed_code = client->failed_code;
 	client->failed_seq = 0;
 	client->failed_code = DMONITOR_CODE_NONE;
-	/* What it carries is told anew each time. */
-	client->answer.memory = NULL;
-	client->answer.changes = NULL;
+	/* Variables and items are not cached; each send attaches them again. */
+	client->reply.memory = NULL;
+	client->reply.changes = NULL;
 	free(reply->memory);
 	if (client->peer != 0)
-		reference_say_again(reference, client);
+		reference_send_cached(reference, client);
 }
 
-void reference_say_again(struct dmonitor_reference *reference,
-                         const struct reference_client *client)
+void reference_send_cached(struct dmonitor_reference *reference,
+                           const struct reference_client *client)
 {
-	struct dmonitor_reply reply = client->answer;
+	struct dmonitor_reply reply = client->reply;
 	struct reference_place *place =
 	    reference_place(reference, client->number, reply.monitor_name);
 
@@ -238,7 +237,7 @@ void reference_say_again(struct dmonitor_reference *reference,
 	    !reference_attach_items(reference, client->number, &reply))
 		return;
 	if (reply.tokens > 0)
-		reference_tell_loan(reference, place, &reply);
+		reference_describe_loan(reference, place, &reply);
 	if (reply.carried != DMONITOR_CARRIED_NONE)
 		reference_tell(reference, place, place->variables_since, &reply);
 	reference_say(reference, client->peer, &reply);

@@ -1,4 +1,4 @@
-/* reference_status.c: what the reference expects STATUS to tell. */
+/* reference_status.c: the expected reply to STATUS. */
 #include "reference_internal.h"
 
 #include <stdlib.h>
@@ -27,7 +27,7 @@ static void describe(struct dmonitor_reference *reference, const struct referenc
 	strcpy(to->id, client->id);
 	strcpy(to->label, client->label);
 	to->since_ms = (reference->now_ns - place->since_ns) / REFERENCE_NS_PER_MS;
-	to->lent = place->state == REFERENCE_INSIDE && place->tokens > 0;
+	to->lent = place->state == REFERENCE_OWNER && place->tokens > 0;
 	to->release = reference_rule(reference, client);
 	to->disconnected = client->absent;
 	if (place->state == REFERENCE_WAITING)
@@ -44,9 +44,8 @@ static size_t list(struct dmonitor_reference *reference, const char *name, bool 
 		const struct reference_place *place = &reference->places[i];
 
 		if (strcmp(place->monitor, name) == 0 &&
-		    (waiting
-		         ? place->state == REFERENCE_WAITING
-		         : place->state == REFERENCE_IN_LINE || place->state == REFERENCE_AWAKENED))
+		    (waiting ? place->state == REFERENCE_WAITING
+		             : place->state == REFERENCE_QUEUED || place->state == REFERENCE_WOKEN))
 			places[count++] = place;
 	}
 	qsort(places, count, sizeof(places[0]), waiting ? by_condition : by_ticket);
@@ -61,7 +60,7 @@ static void describe_monitor(struct dmonitor_reference *reference, const char *n
 	const struct reference_monitor *monitor = reference_monitor(reference, name);
 
 	report->has_monitor = true;
-	report->abandoned = monitor != NULL && monitor->owes_abandoned;
+	report->abandoned = monitor != NULL && monitor->abandoned;
 	report->has_owner = owner != NULL;
 	if (owner != NULL)
 		describe(reference, owner, &report->owner);

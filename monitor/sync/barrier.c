@@ -1,9 +1,9 @@
 /*
- * barrier.c: parties that meet, again and again.
+ * barrier.c: a reusable barrier.
  *
- * Each round has a number. Who comes writes it on its own seat, so that who comes twice, not
- * knowing whether it had been heard, counts once. A round ends when all have come, or when somebody
- * resets the barrier; "met" is the latest one that all have come to.
+ * Rounds are numbered. A party arrives by writing the round's number into its own slot, so an
+ * arrival that is repeated after a lost reply counts once. A round ends when all parties have
+ * arrived, or when a client resets the barrier.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -11,176 +11,177 @@
 
 #include "monitor/base/clock.h"
 #include "monitor/dmonitor_sync.h"
-#include "seats.h"
+#include "slots.h"
 
 enum { PARTIES_MAX = 1000 };
 
-/* The numbers of a seat. */
-enum { CAME = SEAT_TAKEN + 1, LENGTH };
+/* The fields of a slot. ARRIVED is the number of the round in which the party last arrived. */
+enum { ARRIVED = SLOT_TAKEN + 1, LENGTH };
 
-/* Those of the variable "round". */
-enum { ROUND, MET, BROKEN, ROUND_LENGTH };
+/* The fields of the variable "round": the current round, the last completed round, and a flag. */
+enum { ROUND, COMPLETED, BROKEN, ROUND_LENGTH };
 
 struct dmonitor_barrier {
-	struct seats seats;
+	struct slots slots;
 	uint64_t parties;
-	uint64_t unsure; /* the round of a wait that ended with ECONNABORTED; otherwise 0 */
+	uint64_t unconfirmed; /* the round of a wait that ended with ECONNABORTED; otherwise 0 */
 };
 
 static int get_round(const dmonitor_barrier *barrier, uint64_t *round)
 {
-	return shared_get(&barrier->seats.shared, "round", round, ROUND_LENGTH);
+	return shared_get(&barrier->slots.shared, "round", round, ROUND_LENGTH);
 }
 
-/* Change it, and have all who wait look at it. */
+/* Store ${round}, and wake all waiters. */
 static int set_round(const dmonitor_barrier *barrier, const uint64_t *round)
 {
-	const int error = dmonitor_broadcast(barrier->seats.shared.monitor, "round");
+	const int error = dmonitor_broadcast(barrier->slots.shared.monitor, "round");
 
 	return error != 0 ? error
-	                  : shared_set(&barrier->seats.shared, "round", round, ROUND_LENGTH);
+	                  : shared_set(&barrier->slots.shared, "round", round, ROUND_LENGTH);
 }
 
-/* Say that our party has come to the round ${number}; 0: that it has not. */
-static int come(const dmonitor_barrier *barrier, uint64_t number)
+/* Record that this party has arrived in round ${number}. The number 0 withdraws the arrival. */
+static int set_arrival(const dmonitor_barrier *barrier, uint64_t number)
 {
-	const uint64_t seat[LENGTH] = { [SEAT_TAKEN] = 1, [CAME] = number };
+	const uint64_t slot[LENGTH] = { [SLOT_TAKEN] = 1, [ARRIVED] = number };
 
-	return seats_set(&barrier->seats, barrier->seats.number, seat);
+	return slots_set(&barrier->slots, barrier->slots.number, slot);
 }
 
-/* How many have come to the round ${number}. */
-static int count_come(const dmonitor_barrier *barrier, uint64_t number, uint64_t *come)
+/* Count the parties that have arrived in round ${number}. */
+static int count_arrived(const dmonitor_barrier *barrier, uint64_t number, uint64_t *arrived)
 {
-	uint64_t seat[LENGTH], count;
-	int error = seats_count(&barrier->seats, &count);
+	uint64_t slot[LENGTH], count;
+	int error = slots_count(&barrier->slots, &count);
 
-	*come = 0;
+	*arrived = 0;
 	for (uint64_t i = 1; error == 0 && i <= count; i++)
-		if ((error = seats_get(&barrier->seats, i, seat)) == 0)
-			*come += seat[CAME] == number;
+		if ((error = slots_get(&barrier->slots, i, slot)) == 0)
+			*arrived += slot[ARRIVED] == number;
 	return error;
 }
 
-/* Break the barrier if a party has died. Its place is free from then on. */
-static int look_for_deaths(const dmonitor_barrier *barrier)
+/* If a party has failed, break the barrier and free that party's slot. */
+static int remove_failed(const dmonitor_barrier *barrier)
 {
-	static const uint64_t nobody[LENGTH];
-	uint64_t seat[LENGTH], round[ROUND_LENGTH], count;
-	int error = seats_count(&barrier->seats, &count);
+	static const uint64_t free_slot[LENGTH];
+	uint64_t slot[LENGTH], round[ROUND_LENGTH], count;
+	int error = slots_count(&barrier->slots, &count);
 
 	for (uint64_t i = 1; error == 0 && i <= count; i++) {
-		error = seats_get(&barrier->seats, i, seat);
-		if (error != 0 || seat[SEAT_TAKEN] == 0 || !seats_died(&barrier->seats, i))
+		error = slots_get(&barrier->slots, i, slot);
+		if (error != 0 || slot[SLOT_TAKEN] == 0 || !slots_has_failed(&barrier->slots, i))
 			continue;
 		if ((error = get_round(barrier, round)) != 0)
 			break;
 		round[BROKEN] = 1;
 		if ((error = set_round(barrier, round)) == 0)
-			error = seats_set(&barrier->seats, i, nobody);
+			error = slots_set(&barrier->slots, i, free_slot);
 	}
 	return error;
 }
 
 /* Wait until the round ${number} is over, or the barrier is broken. */
-static int await(const dmonitor_barrier *barrier, uint64_t number, uint64_t place,
+static int await(const dmonitor_barrier *barrier, uint64_t number, uint64_t position,
                  int64_t deadline_ns)
 {
-	const int64_t look_ms = seats_patience_ms(barrier->parties, place);
-	bool looked = false;
+	const int64_t interval_ms = slots_check_interval_ms(barrier->parties, position);
+	bool checked = false;
 
 	for (;;) {
 		const int64_t left_ms = shared_left_ms(deadline_ns);
 		uint64_t round[ROUND_LENGTH];
 		int error = get_round(barrier, round);
 
-		if (error != 0 || round[MET] == number)
+		if (error != 0 || round[COMPLETED] == number)
 			return error;
 		if (round[BROKEN])
 			return EOWNERDEAD;
 		if (round[ROUND] != number)
 			return ECANCELED;
-		if (looked && left_ms == 0)
+		if (checked && left_ms == 0)
 			return ETIMEDOUT;
-		error =
-		    left_ms == 0
-		        ? ETIMEDOUT
-		        : dmonitor_wait_for(barrier->seats.shared.monitor, "round",
-		                            left_ms > 0 && left_ms < look_ms ? left_ms : look_ms);
-		looked = error == ETIMEDOUT;
-		if (looked)
-			error = look_for_deaths(barrier);
+		error = left_ms == 0
+		            ? ETIMEDOUT
+		            : dmonitor_wait_for(barrier->slots.shared.monitor, "round",
+		                                left_ms > 0 && left_ms < interval_ms ? left_ms
+		                                                                     : interval_ms);
+		checked = error == ETIMEDOUT;
+		if (checked)
+			error = remove_failed(barrier);
 		if (error != 0)
 			return error;
 	}
 }
 
-/* Come, and wait for the others, inside. Where they are late, *${present} is how many have come. */
-static int meet(dmonitor_barrier *barrier, int64_t deadline_ns, uint64_t *present)
+/* Arrive and wait for the other parties. The caller holds the shared monitor. After a timeout,
+ * *${present} is the number of parties that had arrived. */
+static int arrive_and_wait(dmonitor_barrier *barrier, int64_t deadline_ns, uint64_t *present)
 {
-	uint64_t round[ROUND_LENGTH], number, place;
+	uint64_t round[ROUND_LENGTH], number, position;
 	int error = get_round(barrier, round);
 
 	if (error != 0)
 		return error;
-	if (barrier->unsure != 0 && barrier->unsure == round[MET])
+	if (barrier->unconfirmed != 0 && barrier->unconfirmed == round[COMPLETED])
 		return 0;
 	if (round[BROKEN])
 		return EOWNERDEAD;
-	number = barrier->unsure = round[ROUND];
-	if ((error = come(barrier, number)) != 0 ||
-	    (error = count_come(barrier, number, &place)) != 0)
+	number = barrier->unconfirmed = round[ROUND];
+	if ((error = set_arrival(barrier, number)) != 0 ||
+	    (error = count_arrived(barrier, number, &position)) != 0)
 		return error;
-	if (place == barrier->parties) {
-		round[MET] = round[ROUND]++;
+	if (position == barrier->parties) {
+		round[COMPLETED] = round[ROUND]++;
 		return set_round(barrier, round);
 	}
-	error = await(barrier, number, place, deadline_ns);
+	error = await(barrier, number, position, deadline_ns);
 	if (error == ETIMEDOUT)
-		count_come(barrier, number, present);
+		count_arrived(barrier, number, present);
 	if (error != 0)
-		come(barrier, 0);
+		set_arrival(barrier, 0);
 	return error;
 }
 
-/* Whether the first party on the list has died: of those who were killed together, and whose name
- * is used again, that is so. */
-static bool looks_forsaken(const dmonitor_barrier *barrier)
+/* Whether the party in the first used slot has failed. This cheaply detects a barrier whose parties
+ * were all killed, and whose name is now used again. */
+static bool first_party_failed(const dmonitor_barrier *barrier)
 {
-	uint64_t seat[LENGTH], count;
+	uint64_t slot[LENGTH], count;
 
-	if (seats_count(&barrier->seats, &count) != 0)
+	if (slots_count(&barrier->slots, &count) != 0)
 		return false;
 	for (uint64_t i = 1; i <= count; i++)
-		if (seats_get(&barrier->seats, i, seat) == 0 && seat[SEAT_TAKEN] != 0)
-			return seats_died(&barrier->seats, i);
+		if (slots_get(&barrier->slots, i, slot) == 0 && slot[SLOT_TAKEN] != 0)
+			return slots_has_failed(&barrier->slots, i);
 	return false;
 }
 
-/* Take a place among the parties. Where all who had one are dead, the barrier begins anew. */
-static int sit_down(dmonitor_barrier *barrier)
+/* Take a slot as a new party. If no live party remains, the barrier restarts at round 1. */
+static int join(dmonitor_barrier *barrier)
 {
 	static const uint64_t first_round[ROUND_LENGTH] = { [ROUND] = 1 };
-	struct seats *seats = &barrier->seats;
+	struct slots *slots = &barrier->slots;
 	uint64_t number, taken;
-	int error = seats_find_free(seats, &number);
+	int error = slots_find_free(slots, &number);
 
-	if (error == 0 && (number > barrier->parties || looks_forsaken(barrier)))
-		error = look_for_deaths(barrier);
+	if (error == 0 && (number > barrier->parties || first_party_failed(barrier)))
+		error = remove_failed(barrier);
 	if (error == 0)
-		error = seats_agree(seats, "parties", barrier->parties);
-	if (error == EEXIST && (error = look_for_deaths(barrier)) == 0)
-		error = seats_agree(seats, "parties", barrier->parties);
-	if (error != 0 || (error = seats_count_taken(seats, &taken)) != 0 ||
-	    (error = seats_find_free(seats, &number)) != 0)
+		error = slots_check_setting(slots, "parties", barrier->parties);
+	if (error == EEXIST && (error = remove_failed(barrier)) == 0)
+		error = slots_check_setting(slots, "parties", barrier->parties);
+	if (error != 0 || (error = slots_count_taken(slots, &taken)) != 0 ||
+	    (error = slots_find_free(slots, &number)) != 0)
 		return error;
 	if (taken == barrier->parties)
-		return dmonitor_explain(seats->shared.session, EBUSY,
+		return dmonitor_explain(slots->shared.session, EBUSY,
 		                        "%s already has all of its %" PRIu64 " parties",
-		                        seats->shared.name, taken);
+		                        slots->shared.name, taken);
 	if (taken == 0)
-		error = shared_set(&seats->shared, "round", first_round, ROUND_LENGTH);
-	return error != 0 ? error : seats_take(seats, number);
+		error = shared_set(&slots->shared, "round", first_round, ROUND_LENGTH);
+	return error != 0 ? error : seats_take(slots, number);
 }
 
 int dmonitor_barrier_open(dmonitor_session *session, const char *name, unsigned parties,
@@ -200,29 +201,29 @@ int dmonitor_barrier_open(dmonitor_session *session, const char *name, unsigned 
 	if (barrier == NULL)
 		return dmonitor_explain(session, ENOMEM, "out of memory while opening a barrier");
 	barrier->parties = parties;
-	barrier->seats.length = LENGTH;
-	error = seats_open(&barrier->seats, session, "barrier", name);
+	barrier->slots.length = LENGTH;
+	error = slots_open(&barrier->slots, session, "barrier", name);
 	if (error == 0) {
-		if ((error = sit_down(barrier)) != 0 && barrier->seats.number != 0)
-			seats_leave(&barrier->seats);
-		error = shared_exit(&barrier->seats.shared, error);
+		if ((error = join(barrier)) != 0 && barrier->slots.number != 0)
+			slots_leave(&barrier->slots);
+		error = shared_exit(&barrier->slots.shared, error);
 	}
 	if (error == 0) {
 		*result = barrier;
 		return 0;
 	}
-	seats_close(&barrier->seats, error);
+	slots_close(&barrier->slots, error);
 	free(barrier);
 	return error;
 }
 
-/* Say that only ${present} parties have come. */
-static int explain_late(const dmonitor_barrier *barrier, int64_t timeout_ms, uint64_t present)
+/* Report a timeout at which only ${present} parties had arrived. */
+static int explain_timeout(const dmonitor_barrier *barrier, int64_t timeout_ms, uint64_t present)
 {
-	const struct shared *shared = &barrier->seats.shared;
+	const struct shared *shared = &barrier->slots.shared;
 
-	if (present == 0) /* not even we: others were inside all the time */
-		return shared_late(shared, timeout_ms);
+	if (present == 0) /* the caller never got the shared monitor */
+		return shared_explain_timeout(shared, timeout_ms);
 	if (timeout_ms == 0)
 		return dmonitor_explain(shared->session, EBUSY,
 		                        "only %" PRIu64 " of %" PRIu64
@@ -234,10 +235,10 @@ static int explain_late(const dmonitor_barrier *barrier, int64_t timeout_ms, uin
 	                        present, barrier->parties, shared->name, (long long)timeout_ms);
 }
 
-/* Say why the parties have not met. */
+/* Set the error message for a wait that ended with ${error}, and return the call's result. */
 static int explain(const dmonitor_barrier *barrier, int error, int64_t timeout_ms, uint64_t present)
 {
-	const struct shared *shared = &barrier->seats.shared;
+	const struct shared *shared = &barrier->slots.shared;
 
 	switch (error) {
 	case EOWNERDEAD:
@@ -249,7 +250,7 @@ static int explain(const dmonitor_barrier *barrier, int error, int64_t timeout_m
 		return dmonitor_explain(shared->session, error, "%s was reset during the wait",
 		                        shared->name);
 	case ETIMEDOUT:
-		return explain_late(barrier, timeout_ms, present);
+		return explain_timeout(barrier, timeout_ms, present);
 	default:
 		return error;
 	}
@@ -263,14 +264,15 @@ int dmonitor_barrier_wait_for(dmonitor_barrier *barrier, int64_t timeout_ms)
 
 	if (barrier == NULL)
 		return dmonitor_explain(NULL, EINVAL, "the barrier argument is NULL");
-	shared_begin(&barrier->seats.shared, deadline_ns);
-	error = shared_enter(&barrier->seats.shared, deadline_ns);
+	shared_begin(&barrier->slots.shared, deadline_ns);
+	error = shared_enter(&barrier->slots.shared, deadline_ns);
 	if (error == 0) {
-		error = shared_exit(&barrier->seats.shared, meet(barrier, deadline_ns, &present));
+		error = shared_exit(&barrier->slots.shared,
+		                    arrive_and_wait(barrier, deadline_ns, &present));
 		if (error != ECONNABORTED)
-			barrier->unsure = 0;
+			barrier->unconfirmed = 0;
 	}
-	shared_end(&barrier->seats.shared);
+	shared_end(&barrier->slots.shared);
 	return explain(barrier, error, timeout_ms, present);
 }
 
@@ -286,15 +288,15 @@ int dmonitor_barrier_reset(dmonitor_barrier *barrier)
 
 	if (barrier == NULL)
 		return dmonitor_explain(NULL, EINVAL, "the barrier argument is NULL");
-	if ((error = shared_return(&barrier->seats.shared)) != 0)
+	if ((error = shared_enter_uninterruptible(&barrier->slots.shared)) != 0)
 		return error;
-	/* Whoever died by now is forgotten with it. */
-	if ((error = look_for_deaths(barrier)) == 0 && (error = get_round(barrier, round)) == 0) {
+	/* Remove failed parties first, so that they cannot break the new round. */
+	if ((error = remove_failed(barrier)) == 0 && (error = get_round(barrier, round)) == 0) {
 		round[ROUND]++;
 		round[BROKEN] = 0;
 		error = set_round(barrier, round);
 	}
-	return shared_exit(&barrier->seats.shared, error);
+	return shared_exit(&barrier->slots.shared, error);
 }
 
 int dmonitor_barrier_close(dmonitor_barrier **address)
@@ -308,10 +310,10 @@ int dmonitor_barrier_close(dmonitor_barrier **address)
 	*address = NULL;
 	if (barrier == NULL)
 		return 0;
-	error = shared_return(&barrier->seats.shared);
+	error = shared_enter_uninterruptible(&barrier->slots.shared);
 	if (error == 0)
-		error = shared_exit(&barrier->seats.shared, seats_leave(&barrier->seats));
-	error = seats_close(&barrier->seats, error);
+		error = shared_exit(&barrier->slots.shared, slots_leave(&barrier->slots));
+	error = slots_close(&barrier->slots, error);
 	free(barrier);
 	return error;
 }

@@ -1,21 +1,21 @@
 /*
- * rwlock.c: many read, or one writes.
+ * rwlock.c: a read-write lock.
  *
- * Who writes owns the shared monitor for as long. Who reads enters it too, so that all go in one
- * line, but leaves it at once, owning a monitor of its own, NAME/NUMBER, while it reads. Who is to
- * write then enters each of these once: so it waits for all who read, and for nobody who has died.
- * Meanwhile it is inside, and who comes later waits behind it.
+ * A writer holds the shared monitor while it writes. A reader enters the shared monitor too, so
+ * that all clients use one FIFO queue, but exits as soon as it holds a dedicated monitor,
+ * NAME/NUMBER. Before it writes, a writer enters each numbered monitor once. It thus waits for all
+ * live readers and for no failed one, while later clients queue behind it.
  *
- * The variable "readers" tells up to which number there may be readers, and whether somebody is
- * still to be told that a writer died. It keeps the monitor on the server, so a handle that closes
- * removes it if the lock is idle. It exists whenever the lock is held: a client of 0.2.0 that has
- * to create it overlooks that a writer died.
+ * The variable "readers" holds the highest number that may have a reader, and whether the next
+ * holder must be notified that a writer died. It keeps the monitor on the server, so a handle that
+ * closes removes it if the lock is idle. It exists whenever the lock is held: a client of 0.2.0
+ * that has to create it overlooks that a writer died.
  *
- * NAME/NUMBER is also the shared monitor of the lock of that name, here called a row. The names
+ * NAME/NUMBER is also the shared monitor of the lock of that name, here called a sublock. The names
  * cannot change, because released programs rely on them. A reader therefore skips a number that is
- * busy or has "readers". A writer may skip a number only if no reader holds it, and a released
- * reader can hold any number. So a row's writer stores its fencing token in the variable "writer":
- * while that token is current, the owner is not a reader.
+ * busy or has "readers". A writer may skip a number only if no reader holds it, and a reader of an
+ * older release can hold any number. So a sublock's writer stores its fencing token in the variable
+ * "writer": while that token is current, the owner is not a reader.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -26,7 +26,7 @@
 #include "monitor/dmonitor_sync.h"
 #include "shared.h"
 
-/* The numbers of "readers". */
+/* The fields of the variable "readers". */
 enum { COUNT, WRITER_DIED, LENGTH };
 
 /* How long a query waits for its reply after the deadline. */
@@ -36,33 +36,33 @@ enum use { NONE, READING, WRITING };
 
 /* An acquisition in progress. It outlives a call that is suspended. */
 struct attempt {
-	enum use use; /* NONE: there is none */
+	enum use use; /* NONE: no attempt is in progress */
 	int64_t timeout_ms, deadline_ns;
-	bool withdrawn; /* it may start no further wait */
-	bool entered;   /* it holds the shared monitor */
-	bool met_row;
-	int64_t skip_ns; /* it may skip rows until then */
+	bool withdrawn; /* the call was cancelled, and must start no further wait */
+	bool entered;   /* the attempt holds the shared monitor */
+	bool met_sublock;
+	int64_t skip_ns; /* the deadline for skipping sublocks */
 	uint64_t stored[LENGTH], count;
 	dmonitor *awaited; /* the monitor of the reader that a suspended writer waits for */
 };
 
 struct dmonitor_rwlock {
 	struct shared shared;
-	dmonitor *reader; /* ours while we read, and tried first the next time */
-	uint64_t number;  /* its number; 0: we have not read yet */
+	dmonitor *reader; /* the monitor held while reading; the next read tries it first */
+	uint64_t number;  /* the NUMBER of that monitor; 0: the handle has not read yet */
 	enum use use;
 	bool abandoned;
-	bool is_row;    /* its name ends in a slash and a number */
-	bool marked;    /* this handle has set "writer" */
-	bool requested; /* the lock, at least once: closing must clean up */
+	bool is_sublock; /* the lock's name has the form NAME/NUMBER */
+	bool marked;     /* this handle has set "writer" */
+	bool requested;  /* the handle has requested the lock, so closing must clean up */
 	struct attempt attempt;
 };
 
-/* If the caller is about to write a row, set "writer", and return whether this call has done so.
- * Entering a lent monitor again must stay free of messages. */
+/* If the caller is about to write a sublock, set "writer", and return whether this call has done
+ * so. Entering a lent monitor again must stay free of messages. */
 static bool mark(dmonitor_rwlock *lock)
 {
-	if (!lock->is_row || lock->attempt.use != WRITING || lock->marked)
+	if (!lock->is_sublock || lock->attempt.use != WRITING || lock->marked)
 		return false;
 	const uint64_t token = dmonitor_token(lock->shared.monitor);
 
@@ -78,7 +78,7 @@ static void unmark(dmonitor_rwlock *lock)
 	lock->marked = false;
 }
 
-/* Read "readers", and create it if it is missing. shared_write() is the last resort, because other
+/* Read "readers", and create it if it is missing. shared_commit() is the last resort, because other
  * clients can overtake the caller during it. */
 static int get_readers(dmonitor_rwlock *lock, uint64_t *readers)
 {
@@ -91,9 +91,9 @@ static int get_readers(dmonitor_rwlock *lock, uint64_t *readers)
 
 		if ((error = shared_set(shared, "readers", first, LENGTH)) != 0)
 			break;
-		mark(lock); /* in the same message */
+		mark(lock); /* "writer" is sent in the same message as "readers" */
 		if ((error = dmonitor_write_now(shared->monitor)) == ENOTSUP)
-			error = shared_write(shared);
+			error = shared_commit(shared);
 		if (error != 0)
 			break;
 	}
@@ -103,8 +103,8 @@ static int get_readers(dmonitor_rwlock *lock, uint64_t *readers)
 	return error == ENOSPC || error == ENOTSUP ? 0 : error;
 }
 
-/* Whether ${monitor}, which the caller holds, belongs to a row. */
-static bool is_row(dmonitor *monitor)
+/* Whether the held ${monitor} is the shared monitor of another lock, named NAME/NUMBER. */
+static bool is_sublock(dmonitor *monitor)
 {
 	const void *value;
 	size_t size_bytes;
@@ -112,19 +112,20 @@ static bool is_row(dmonitor *monitor)
 	return dmonitor_get(monitor, "readers", &value, &size_bytes) == 0;
 }
 
-/* Exit a numbered monitor. A row's next holder must still learn that its writer died. */
-static int pass(dmonitor_rwlock *lock, dmonitor *monitor)
+/* Exit a numbered monitor. A sublock's next holder must still learn that its writer died. */
+static int exit_numbered(dmonitor_rwlock *lock, dmonitor *monitor)
 {
-	const bool row = is_row(monitor), kept = dmonitor_keep_abandoned(monitor, row);
+	const bool sublock = is_sublock(monitor),
+	           previous = dmonitor_keep_abandoned(monitor, sublock);
 	const int error = shared_leave(monitor);
 
-	dmonitor_keep_abandoned(monitor, kept);
-	lock->attempt.met_row |= row;
+	dmonitor_keep_abandoned(monitor, previous);
+	lock->attempt.met_sublock |= sublock;
 	return error;
 }
 
-/* 0 if a row's writer holds ${monitor}, and EBUSY if a reader may hold it. */
-static int check_row_writer(dmonitor_rwlock *lock, dmonitor *monitor, int64_t deadline_ns)
+/* 0 if a sublock's writer holds ${monitor}, and EBUSY if a reader may hold it. */
+static int check_sublock_writer(dmonitor_rwlock *lock, dmonitor *monitor, int64_t deadline_ns)
 {
 	const int64_t left_ms = shared_left_ms(deadline_ns);
 	const int64_t timeout_ms = left_ms < 0 ? -1 : left_ms + QUERY_GRACE_MS;
@@ -135,15 +136,15 @@ static int check_row_writer(dmonitor_rwlock *lock, dmonitor *monitor, int64_t de
 
 	if (error == 0)
 		error = dmonitor_check_token(monitor, shared_number(token), timeout_ms);
-	lock->attempt.met_row |= error == 0;
+	lock->attempt.met_sublock |= error == 0;
 	return error == 0 || error == EINTR || error == ECONNABORTED || error == ESTALE ? error
 	                                                                                : EBUSY;
 }
 
-/* Skipping takes time too, and a table can have any number of rows. */
+/* Whether the time for skipping sublocks has run out. There can be any number of them. */
 static bool is_late(const dmonitor_rwlock *lock)
 {
-	return lock->attempt.met_row && dmonitor_clock_now_ns() > lock->attempt.skip_ns;
+	return lock->attempt.met_sublock && dmonitor_clock_now_ns() > lock->attempt.skip_ns;
 }
 
 /* The highest reader's monitor that may exist. A client that crashed in the shared monitor may have
@@ -153,9 +154,9 @@ static uint64_t highest_reader(const dmonitor_rwlock *lock, const uint64_t *read
 	return readers[COUNT] + dmonitor_abandoned(lock->shared.monitor);
 }
 
-/* Become the owner of the reader's monitor ${number}. EBUSY: somebody else reads by it, or another
- * handle of this session, or it belongs to a row. */
-static int read_by(dmonitor_rwlock *lock, uint64_t number)
+/* Try to enter the reader's monitor ${number}. EBUSY: another client or another handle of this
+ * session holds it, or it belongs to a sublock. */
+static int try_reader_monitor(dmonitor_rwlock *lock, uint64_t number)
 {
 	int error = 0;
 
@@ -167,12 +168,13 @@ static int read_by(dmonitor_rwlock *lock, uint64_t number)
 		return error;
 	lock->number = number;
 	error = dmonitor_enter_for(lock->reader, 0);
-	if (error == 0 && is_row(lock->reader) && (error = pass(lock, lock->reader)) == 0)
+	if (error == 0 && is_sublock(lock->reader) &&
+	    (error = exit_numbered(lock, lock->reader)) == 0)
 		return EBUSY;
 	return error == EDEADLK ? EBUSY : error;
 }
 
-/* Read by a monitor of its own. Numbers of those who have ended are used again. */
+/* Enter a free reader's monitor. Try to reuse one existing number before adding new ones. */
 static int begin_to_read(dmonitor_rwlock *lock, uint64_t *count)
 {
 	uint64_t number = lock->number;
@@ -181,17 +183,17 @@ static int begin_to_read(dmonitor_rwlock *lock, uint64_t *count)
 	if (number == 0 && *count > 0)
 		number = 1 + dmonitor_token(lock->shared.monitor) % *count;
 	if (number > 0 && number <= *count)
-		error = read_by(lock, number);
+		error = try_reader_monitor(lock, number);
 	while (error == EBUSY && !is_late(lock)) {
-		error = read_by(lock, ++*count);
-		lock->attempt.met_row = true; /* no reader has a new number */
+		error = try_reader_monitor(lock, ++*count);
+		lock->attempt.met_sublock = true; /* only a sublock can make a new number busy */
 	}
 	return error;
 }
 
-/* See that this session has not entered ${monitor}: it would wait for itself. Outside, a check
- * gives EPERM and asks nobody. */
-static int check_outside(const dmonitor_rwlock *lock, dmonitor *monitor)
+/* Return EDEADLK if this session holds ${monitor}, because it would wait for itself. Otherwise
+ * dmonitor_check() returns EPERM without contacting the server. */
+static int check_not_held(const dmonitor_rwlock *lock, dmonitor *monitor)
 {
 	const int error = dmonitor_check(monitor);
 
@@ -205,18 +207,18 @@ static int check_outside(const dmonitor_rwlock *lock, dmonitor *monitor)
 /* 0 if no reader holds the numbered ${monitor}, otherwise EBUSY or EDEADLK. */
 static int probe(dmonitor_rwlock *lock, dmonitor *monitor, int64_t deadline_ns)
 {
-	int error = check_outside(lock, monitor);
+	int error = check_not_held(lock, monitor);
 
 	if (error != 0)
-		return error == EDEADLK && is_row(monitor) ? 0 : error;
+		return error == EDEADLK && is_sublock(monitor) ? 0 : error;
 	error = dmonitor_enter_for(monitor, 0);
 	if (error == EBUSY)
-		return check_row_writer(lock, monitor, deadline_ns);
-	return error != 0 ? error : pass(lock, monitor);
+		return check_sublock_writer(lock, monitor, deadline_ns);
+	return error != 0 ? error : exit_numbered(lock, monitor);
 }
 
-/* Wait until nobody reads by the monitor ${number}. */
-static int outlast(dmonitor_rwlock *lock, uint64_t number, int64_t deadline_ns)
+/* Wait until no reader holds the monitor ${number}. */
+static int await_reader(dmonitor_rwlock *lock, uint64_t number, int64_t deadline_ns)
 {
 	dmonitor **reader = &lock->attempt.awaited;
 	const bool resumes = *reader != NULL;
@@ -226,18 +228,18 @@ static int outlast(dmonitor_rwlock *lock, uint64_t number, int64_t deadline_ns)
 		error = probe(lock, *reader, deadline_ns);
 	if (error == EBUSY && (resumes || shared_left_ms(deadline_ns) != 0) &&
 	    (error = dmonitor_enter_for(*reader, shared_left_ms(deadline_ns))) == 0)
-		error = pass(lock, *reader);
+		error = exit_numbered(lock, *reader);
 	if (error != EINPROGRESS)
 		dmonitor_close(reader);
 	return error;
 }
 
-/* Wait until nobody reads any more. */
+/* Wait for all readers to finish, counting *${count} down to 0. */
 static int begin_to_write(dmonitor_rwlock *lock, uint64_t *count, int64_t deadline_ns)
 {
 	int error = 0;
 
-	while (*count > 0 && (error = outlast(lock, *count, deadline_ns)) == 0)
+	while (*count > 0 && (error = await_reader(lock, *count, deadline_ns)) == 0)
 		if (--*count > 0 && is_late(lock))
 			return EBUSY;
 	return error;
@@ -256,7 +258,7 @@ static int enter(dmonitor_rwlock *lock)
 		return shared_exit(&lock->shared, error);
 	}
 	attempt->entered = true;
-	attempt->skip_ns = dmonitor_deadline_ns(SHARED_LEAST_MS);
+	attempt->skip_ns = dmonitor_deadline_ns(SHARED_MIN_WAIT_MS);
 	if (attempt->skip_ns < attempt->deadline_ns)
 		attempt->skip_ns = attempt->deadline_ns;
 	attempt->count = highest_reader(lock, attempt->stored);
@@ -306,7 +308,7 @@ static int advance(dmonitor_rwlock *lock)
 static int check_unused(const dmonitor_rwlock *lock)
 {
 	dmonitor *held = dmonitor_rwlock_monitor(lock);
-	const int error = check_outside(lock, held != NULL ? held : lock->shared.monitor);
+	const int error = check_not_held(lock, held != NULL ? held : lock->shared.monitor);
 
 	if (error != 0 || held == NULL)
 		return error;
@@ -331,7 +333,7 @@ static int run(dmonitor_rwlock *lock, bool is_new)
 	return error;
 }
 
-static int use_for(dmonitor_rwlock *lock, enum use use, int64_t timeout_ms)
+static int acquire(dmonitor_rwlock *lock, enum use use, int64_t timeout_ms)
 {
 	if (lock == NULL)
 		return dmonitor_explain(NULL, EINVAL, "the read-write lock argument is NULL");
@@ -360,7 +362,7 @@ static int use_for(dmonitor_rwlock *lock, enum use use, int64_t timeout_ms)
 		                        "interrupted by a signal handler while waiting for %s",
 		                        lock->shared.name);
 	return error == EBUSY || error == ETIMEDOUT
-	           ? shared_late(&lock->shared, attempt->timeout_ms)
+	           ? shared_explain_timeout(&lock->shared, attempt->timeout_ms)
 	           : error;
 }
 
@@ -385,7 +387,7 @@ int dmonitor_rwlock_open(dmonitor_session *session, const char *name, dmonitor_r
 		return dmonitor_explain(session, ENOMEM,
 		                        "out of memory while opening a read-write lock");
 	error = shared_open(&lock->shared, session, "rwlock", name);
-	lock->is_row = ends_in_number(lock->shared.name);
+	lock->is_sublock = ends_in_number(lock->shared.name);
 	if (error != 0)
 		free(lock);
 	else
@@ -395,22 +397,22 @@ int dmonitor_rwlock_open(dmonitor_session *session, const char *name, dmonitor_r
 
 int dmonitor_rwlock_read_for(dmonitor_rwlock *lock, int64_t timeout_ms)
 {
-	return use_for(lock, READING, timeout_ms);
+	return acquire(lock, READING, timeout_ms);
 }
 
 int dmonitor_rwlock_read(dmonitor_rwlock *lock)
 {
-	return use_for(lock, READING, -1);
+	return acquire(lock, READING, -1);
 }
 
 int dmonitor_rwlock_write_for(dmonitor_rwlock *lock, int64_t timeout_ms)
 {
-	return use_for(lock, WRITING, timeout_ms);
+	return acquire(lock, WRITING, timeout_ms);
 }
 
 int dmonitor_rwlock_write(dmonitor_rwlock *lock)
 {
-	return use_for(lock, WRITING, -1);
+	return acquire(lock, WRITING, -1);
 }
 
 bool dmonitor_rwlock_abandoned(const dmonitor_rwlock *lock)
@@ -442,9 +444,9 @@ int dmonitor_rwlock_unlock(dmonitor_rwlock *lock)
 	return error;
 }
 
-/* Inside the shared monitor, drop the readers that have finished or crashed, and remove "readers"
- * if it has nothing left to report. Returns the number of a reader that still holds the lock, or 0.
- */
+/* With the shared monitor held, drop the readers that have finished or crashed, and remove
+ * "readers" if it has nothing left to report. Returns the number of a reader that still holds the
+ * lock, or 0. */
 static uint64_t drop_readers(dmonitor_rwlock *lock)
 {
 	const struct shared *shared = &lock->shared;
@@ -460,8 +462,8 @@ static uint64_t drop_readers(dmonitor_rwlock *lock)
 	while (error == EINTR);
 	/* Remove a crashed writer's mark. On a loan, the removal of this session's own mark must
 	 * reach the server before a reader of the session can take this number. */
-	if (lock->is_row && (dmonitor_unset(shared->monitor, "writer") != 0 ||
-	                     dmonitor_confirm(shared->monitor) != 0))
+	if (lock->is_sublock && (dmonitor_unset(shared->monitor, "writer") != 0 ||
+	                         dmonitor_confirm(shared->monitor) != 0))
 		return 0;
 	if (readers[COUNT] == 0 && readers[WRITER_DIED] == 0)
 		dmonitor_unset(shared->monitor, "readers");
@@ -471,14 +473,14 @@ static uint64_t drop_readers(dmonitor_rwlock *lock)
 }
 
 /* Remove an idle lock from the server, without queuing. If a monitor is busy, its owner cleans up
- * when it closes. A reader that closed while this handle was inside has relied on that rule, so
- * the reader is checked again afterwards. */
+ * when it closes. A reader that closed while this handle held the shared monitor has relied on that
+ * rule, so the reader is checked again afterwards. */
 static void clean_up(dmonitor_rwlock *lock)
 {
 	uint64_t reader;
 	int error;
 
-	if (check_outside(lock, lock->shared.monitor) != 0)
+	if (check_not_held(lock, lock->shared.monitor) != 0)
 		return;
 	lock->attempt.skip_ns = INT64_MAX;
 	do {
@@ -489,7 +491,7 @@ static void clean_up(dmonitor_rwlock *lock)
 			return;
 		reader = drop_readers(lock);
 	} while (shared_leave(lock->shared.monitor) == 0 && reader != 0 &&
-	         outlast(lock, reader, 0) == 0);
+	         await_reader(lock, reader, 0) == 0);
 }
 
 int dmonitor_rwlock_close(dmonitor_rwlock **address)
@@ -505,7 +507,7 @@ int dmonitor_rwlock_close(dmonitor_rwlock **address)
 		return 0;
 	if (lock->attempt.use != NONE) {
 		dmonitor_withdraw(lock->shared.session);
-		use_for(lock, lock->attempt.use, 0);
+		acquire(lock, lock->attempt.use, 0);
 	}
 	error = lock->use == NONE ? 0 : dmonitor_rwlock_unlock(lock);
 	dmonitor_close(&lock->reader);
@@ -513,6 +515,6 @@ int dmonitor_rwlock_close(dmonitor_rwlock **address)
 		clean_up(lock);
 	dmonitor_close(&lock->shared.monitor);
 	free(lock);
-	/* Only a handle that was inherited by fork() gives that. */
+	/* EINVAL means that the handle was inherited through fork(); closing it succeeds. */
 	return error == EINVAL ? 0 : error;
 }

@@ -1,12 +1,12 @@
 /*
- * semaphore.c: permits that belong to who has taken them.
+ * semaphore.c: a semaphore whose permits belong to the handle that acquired them.
  *
- * How many are free is nowhere written: it is what those who have a seat do not hold. So to take,
- * to give and to give back is to write one seat each, and nothing can be lost in between. Whoever
- * gives permits back hands them to those who have asked, in their order.
+ * The number of free permits is not stored, but computed from the participants' slots. Each
+ * request, grant or release therefore writes one slot, and cannot lose permits halfway. A client
+ * that releases permits grants them to the waiters in FIFO order.
  *
- * What a handle writes of its seat comes from what it knows itself. So where it was not told
- * whether the server had written something, its next call puts that right.
+ * A handle writes its slot from its local state. If the outcome of one write is unknown, the
+ * handle's next call therefore corrects the slot.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -15,184 +15,186 @@
 
 #include "monitor/base/clock.h"
 #include "monitor/dmonitor_sync.h"
-#include "seats.h"
+#include "slots.h"
 
-/* The numbers of a seat. */
-enum { HELD = SEAT_TAKEN + 1, ASKED, TICKET, LENGTH };
+/* The fields of a slot: the permits held and requested, and the request's rank in FIFO order. */
+enum { HELD = SLOT_TAKEN + 1, REQUESTED, TICKET, LENGTH };
 
 enum { CONDITION_ROOM = sizeof("given/") + SHARED_NUMBER_ROOM };
 
 struct dmonitor_semaphore {
-	struct seats seats;
-	uint64_t permits; /* that there are */
-	uint64_t held;    /* by this handle */
+	struct slots slots;
+	uint64_t permits; /* the semaphore's total */
+	uint64_t held;    /* the permits that this handle holds */
 };
 
-/* Those who ask. */
-struct line {
+/* A summary of the pending requests, computed from all slots. */
+struct queue {
 	uint64_t length;
-	uint64_t first; /* the seat of who has asked first */
-	uint64_t last;  /* the highest ticket */
-	uint64_t place; /* from 1, of who has ${ticket} */
-	uint64_t free;  /* permits */
-	uint64_t seats; /* those of who asks for nothing, too */
+	uint64_t first;    /* the slot of the oldest request */
+	uint64_t last;     /* the highest ticket */
+	uint64_t position; /* the queue position of the given ticket, from 1 */
+	uint64_t free;     /* the number of free permits */
+	uint64_t slots;    /* the number of slots, with or without a request */
 };
 
-static int look_at_line(const dmonitor_semaphore *semaphore, uint64_t ticket, struct line *line)
+static int scan_queue(const dmonitor_semaphore *semaphore, uint64_t ticket, struct queue *queue)
 {
-	const struct seats *seats = &semaphore->seats;
-	uint64_t seat[LENGTH], first_ticket = UINT64_MAX;
+	const struct slots *slots = &semaphore->slots;
+	uint64_t slot[LENGTH], first_ticket = UINT64_MAX;
 	int error;
 
-	*line = (struct line){ .free = semaphore->permits, .place = 1 };
-	error = seats_count(seats, &line->seats);
-	for (uint64_t i = 1; error == 0 && i <= line->seats; i++) {
-		if ((error = seats_get(seats, i, seat)) != 0)
+	*queue = (struct queue){ .free = semaphore->permits, .position = 1 };
+	error = slots_count(slots, &queue->slots);
+	for (uint64_t i = 1; error == 0 && i <= queue->slots; i++) {
+		if ((error = slots_get(slots, i, slot)) != 0)
 			break;
-		line->free -= seat[HELD] < line->free ? seat[HELD] : line->free;
-		if (seat[ASKED] == 0)
+		queue->free -= slot[HELD] < queue->free ? slot[HELD] : queue->free;
+		if (slot[REQUESTED] == 0)
 			continue;
-		line->length++;
-		line->last = seat[TICKET] > line->last ? seat[TICKET] : line->last;
-		line->place += seat[TICKET] < ticket;
-		if (seat[TICKET] < first_ticket) {
-			first_ticket = seat[TICKET];
-			line->first = i;
+		queue->length++;
+		queue->last = slot[TICKET] > queue->last ? slot[TICKET] : queue->last;
+		queue->position += slot[TICKET] < ticket;
+		if (slot[TICKET] < first_ticket) {
+			first_ticket = slot[TICKET];
+			queue->first = i;
 		}
 	}
 	return error;
 }
 
-static const char *given_to(uint64_t number, char condition[CONDITION_ROOM])
+static const char *condition_of(uint64_t number, char condition[CONDITION_ROOM])
 {
 	snprintf(condition, CONDITION_ROOM, "given/%" PRIu64, number);
 	return condition;
 }
 
-/* Give what is free to those who ask, as long as there is enough for the first. Where that fails,
- * who waits does it when it loses patience. */
-static void hand_out(const dmonitor_semaphore *semaphore)
+/* Grant free permits in FIFO order, while there are enough for the oldest request. Errors are
+ * ignored, because the waiters call this function again at their next liveness check. */
+static void grant_permits(const dmonitor_semaphore *semaphore)
 {
-	const struct seats *seats = &semaphore->seats;
+	const struct slots *slots = &semaphore->slots;
 	char condition[CONDITION_ROOM];
-	uint64_t seat[LENGTH];
-	struct line line;
+	uint64_t slot[LENGTH];
+	struct queue queue;
 
 	do {
-		if (look_at_line(semaphore, 0, &line) != 0 || line.length == 0 ||
-		    seats_get(seats, line.first, seat) != 0 || seat[ASKED] > line.free)
+		if (scan_queue(semaphore, 0, &queue) != 0 || queue.length == 0 ||
+		    slots_get(slots, queue.first, slot) != 0 || slot[REQUESTED] > queue.free)
 			return;
-		seat[HELD] += seat[ASKED];
-		seat[ASKED] = 0;
-		if ((line.first != seats->number &&
-		     dmonitor_signal(seats->shared.monitor, given_to(line.first, condition)) !=
+		slot[HELD] += slot[REQUESTED];
+		slot[REQUESTED] = 0;
+		if ((queue.first != slots->number &&
+		     dmonitor_signal(slots->shared.monitor, condition_of(queue.first, condition)) !=
 		         0) ||
-		    seats_set(seats, line.first, seat) != 0)
+		    slots_set(slots, queue.first, slot) != 0)
 			return;
-	} while (line.length > 1);
+	} while (queue.length > 1);
 }
 
-/* Have ${held} permits, and ask for ${asked} more. */
-static int be(const dmonitor_semaphore *semaphore, uint64_t held, uint64_t asked)
+/* Record that this handle has ${held} permits and wants ${requested} more; then grant permits. */
+static int set_own_slot(const dmonitor_semaphore *semaphore, uint64_t held, uint64_t requested)
 {
-	uint64_t seat[LENGTH] = { [SEAT_TAKEN] = 1, [HELD] = held, [ASKED] = asked };
-	struct line line = { .last = 0 };
-	int error = asked == 0 ? 0 : look_at_line(semaphore, 0, &line);
+	uint64_t slot[LENGTH] = { [SLOT_TAKEN] = 1, [HELD] = held, [REQUESTED] = requested };
+	struct queue queue = { .last = 0 };
+	int error = requested == 0 ? 0 : scan_queue(semaphore, 0, &queue);
 
-	seat[TICKET] = line.last + 1;
+	slot[TICKET] = queue.last + 1;
 	if (error == 0)
-		error = seats_set(&semaphore->seats, semaphore->seats.number, seat);
-	/* After a wait without a reply, the other seats are out of date. */
-	if (error == 0 && !dmonitor_unreachable(semaphore->seats.shared.session))
-		hand_out(semaphore);
+		error = slots_set(&semaphore->slots, semaphore->slots.number, slot);
+	/* After a wait without a reply, the other slots are out of date. */
+	if (error == 0 && !dmonitor_unreachable(semaphore->slots.shared.session))
+		grant_permits(semaphore);
 	return error;
 }
 
-/* Give back what the dead have among the seats ${from} to ${to}; ${idle}: also look at those who
- * neither have permits nor ask for any. */
-static int bury(const dmonitor_semaphore *semaphore, uint64_t from, uint64_t to, bool idle)
+/* Free the slots of failed participants, and thus their permits, in the range ${from} to ${to}.
+ * Participants that neither hold nor request permits are checked only if ${idle} is set. */
+static int remove_failed(const dmonitor_semaphore *semaphore, uint64_t from, uint64_t to, bool idle)
 {
-	static const uint64_t nobody[LENGTH];
-	uint64_t seat[LENGTH];
+	static const uint64_t free_slot[LENGTH];
+	uint64_t slot[LENGTH];
 	int error = 0;
 
 	for (uint64_t i = from; error == 0 && i <= to; i++) {
-		error = seats_get(&semaphore->seats, i, seat);
-		if (error == 0 && seat[SEAT_TAKEN] != 0 &&
-		    (idle || seat[HELD] > 0 || seat[ASKED] > 0) && seats_died(&semaphore->seats, i))
-			error = seats_set(&semaphore->seats, i, nobody);
+		error = slots_get(&semaphore->slots, i, slot);
+		if (error == 0 && slot[SLOT_TAKEN] != 0 &&
+		    (idle || slot[HELD] > 0 || slot[REQUESTED] > 0) &&
+		    slots_has_failed(&semaphore->slots, i))
+			error = slots_set(&semaphore->slots, i, free_slot);
 	}
 	return error;
 }
 
-/* Wait until we have what we have asked for. */
+/* Wait until this handle's request has been granted. */
 static int await(const dmonitor_semaphore *semaphore, int64_t deadline_ns)
 {
-	const struct seats *seats = &semaphore->seats;
+	const struct slots *slots = &semaphore->slots;
 	char condition[CONDITION_ROOM];
-	bool looked = false;
+	bool checked = false;
 
-	given_to(seats->number, condition);
+	condition_of(slots->number, condition);
 	for (;;) {
 		const int64_t left_ms = shared_left_ms(deadline_ns);
-		int64_t patience_ms;
+		int64_t interval_ms;
 		uint64_t own[LENGTH];
-		struct line line;
-		int error = seats_get(seats, seats->number, own);
+		struct queue queue;
+		int error = slots_get(slots, slots->number, own);
 
-		if (error != 0 || own[ASKED] == 0 ||
-		    (error = look_at_line(semaphore, own[TICKET], &line)) != 0)
+		if (error != 0 || own[REQUESTED] == 0 ||
+		    (error = scan_queue(semaphore, own[TICKET], &queue)) != 0)
 			return error;
-		if (looked && left_ms == 0)
+		if (checked && left_ms == 0)
 			return ETIMEDOUT;
-		patience_ms = seats_patience_ms(line.seats, line.place);
-		if (left_ms >= 0 && left_ms < patience_ms)
-			patience_ms = left_ms;
+		interval_ms = slots_check_interval_ms(queue.slots, queue.position);
+		if (left_ms >= 0 && left_ms < interval_ms)
+			interval_ms = left_ms;
 		error = left_ms == 0
 		            ? ETIMEDOUT
-		            : dmonitor_wait_for(seats->shared.monitor, condition, patience_ms);
-		looked = error == ETIMEDOUT;
-		if (looked && (error = bury(semaphore, 1, line.seats, false)) == 0)
-			hand_out(semaphore);
+		            : dmonitor_wait_for(slots->shared.monitor, condition, interval_ms);
+		checked = error == ETIMEDOUT;
+		if (checked && (error = remove_failed(semaphore, 1, queue.slots, false)) == 0)
+			grant_permits(semaphore);
 		if (error != 0)
 			return error;
 	}
 }
 
-/* Take a seat. Idle ones may have died without being missed: who would have a new seat made looks
- * at two first, so that there are never many more than have been in use at once. */
-static int sit_down(dmonitor_semaphore *semaphore)
+/* Take a slot. Idle participants can fail unnoticed, so check two existing slots before adding one.
+ * This keeps the number of slots close to the peak number of participants. */
+static int join(dmonitor_semaphore *semaphore)
 {
-	struct seats *seats = &semaphore->seats;
+	struct slots *slots = &semaphore->slots;
 	uint64_t number, count;
-	int error = seats_count(seats, &count);
+	int error = slots_count(slots, &count);
 
 	if (error != 0)
 		return error;
-	error = seats_agree(seats, "permits", semaphore->permits);
-	if (error == EEXIST && (error = bury(semaphore, 1, count, true)) == 0)
-		error = seats_agree(seats, "permits", semaphore->permits);
-	if (error != 0 || (error = seats_find_free(seats, &number)) != 0)
+	error = slots_check_setting(slots, "permits", semaphore->permits);
+	if (error == EEXIST && (error = remove_failed(semaphore, 1, count, true)) == 0)
+		error = slots_check_setting(slots, "permits", semaphore->permits);
+	if (error != 0 || (error = slots_find_free(slots, &number)) != 0)
 		return error;
 	if (number > 1 && number > count) {
-		const uint64_t some = 1 + dmonitor_token(seats->shared.monitor) % count;
+		const uint64_t sample = 1 + dmonitor_token(slots->shared.monitor) % count;
 
-		error = bury(semaphore, some, some < count ? some + 1 : some, true);
+		error =
+		    remove_failed(semaphore, sample, sample < count ? sample + 1 : sample, true);
 		if (error == 0)
-			error = seats_find_free(seats, &number);
+			error = slots_find_free(slots, &number);
 	}
 	if (error == 0)
-		error = seats_take(seats, number);
+		error = seats_take(slots, number);
 	if (error == 0)
-		hand_out(semaphore);
+		grant_permits(semaphore);
 	return error;
 }
 
-static int stand_up(dmonitor_semaphore *semaphore)
+static int leave(dmonitor_semaphore *semaphore)
 {
-	const int error = seats_leave(&semaphore->seats);
+	const int error = slots_leave(&semaphore->slots);
 
-	hand_out(semaphore);
+	grant_permits(semaphore);
 	return error;
 }
 
@@ -210,18 +212,18 @@ int dmonitor_semaphore_open(dmonitor_session *session, const char *name, unsigne
 	if (semaphore == NULL)
 		return dmonitor_explain(session, ENOMEM, "out of memory while opening a semaphore");
 	semaphore->permits = permits;
-	semaphore->seats.length = LENGTH;
-	error = seats_open(&semaphore->seats, session, "semaphore", name);
+	semaphore->slots.length = LENGTH;
+	error = slots_open(&semaphore->slots, session, "semaphore", name);
 	if (error == 0) {
-		if ((error = sit_down(semaphore)) != 0 && semaphore->seats.number != 0)
-			stand_up(semaphore);
-		error = shared_exit(&semaphore->seats.shared, error);
+		if ((error = join(semaphore)) != 0 && semaphore->slots.number != 0)
+			leave(semaphore);
+		error = shared_exit(&semaphore->slots.shared, error);
 	}
 	if (error == 0) {
 		*result = semaphore;
 		return 0;
 	}
-	seats_close(&semaphore->seats, error);
+	slots_close(&semaphore->slots, error);
 	free(semaphore);
 	return error;
 }
@@ -229,19 +231,19 @@ int dmonitor_semaphore_open(dmonitor_session *session, const char *name, unsigne
 /* Request ${permits}, wait for them, and exit the shared monitor. */
 static int request(const dmonitor_semaphore *semaphore, unsigned permits, int64_t deadline_ns)
 {
-	const struct seats *seats = &semaphore->seats;
-	int error = be(semaphore, semaphore->held, permits);
+	const struct slots *slots = &semaphore->slots;
+	int error = set_own_slot(semaphore, semaphore->held, permits);
 
 	if (error == 0)
 		error = await(semaphore, deadline_ns);
 	if (error != 0) {
-		be(semaphore, semaphore->held, 0);
-		return shared_exit(&seats->shared, error);
+		set_own_slot(semaphore, semaphore->held, 0);
+		return shared_exit(&slots->shared, error);
 	}
-	error = shared_exit(&seats->shared, 0);
+	error = shared_exit(&slots->shared, 0);
 	/* An exit that is still in flight cannot be taken back, and the lease protects the permits.
 	 */
-	return shared_has_given_up(&seats->shared) && dmonitor_remaining_ms(seats->monitor) > 0
+	return shared_has_given_up(&slots->shared) && dmonitor_remaining_ms(slots->monitor) > 0
 	           ? 0
 	           : error;
 }
@@ -255,7 +257,7 @@ int dmonitor_semaphore_acquire_for(dmonitor_semaphore *semaphore, unsigned permi
 
 	if (semaphore == NULL)
 		return dmonitor_explain(NULL, EINVAL, "the semaphore argument is NULL");
-	shared = &semaphore->seats.shared;
+	shared = &semaphore->slots.shared;
 	if (permits == 0 || permits > semaphore->permits)
 		return dmonitor_explain(shared->session, EINVAL,
 		                        "cannot acquire %u permits of %s: expected 1 to %" PRIu64,
@@ -272,7 +274,7 @@ int dmonitor_semaphore_acquire_for(dmonitor_semaphore *semaphore, unsigned permi
 	shared_end(shared);
 	if (error == 0)
 		semaphore->held += permits;
-	return error == ETIMEDOUT ? shared_late(shared, timeout_ms) : error;
+	return error == ETIMEDOUT ? shared_explain_timeout(shared, timeout_ms) : error;
 }
 
 int dmonitor_semaphore_acquire(dmonitor_semaphore *semaphore, unsigned permits)
@@ -287,15 +289,15 @@ int dmonitor_semaphore_release(dmonitor_semaphore *semaphore, unsigned permits)
 
 	if (semaphore == NULL)
 		return dmonitor_explain(NULL, EINVAL, "the semaphore argument is NULL");
-	shared = &semaphore->seats.shared;
+	shared = &semaphore->slots.shared;
 	if (permits > semaphore->held)
 		return dmonitor_explain(
 		    shared->session, EPERM,
 		    "cannot release %u permits of %s: this handle holds %" PRIu64, permits,
 		    shared->name, semaphore->held);
-	if ((error = shared_return(shared)) != 0)
+	if ((error = shared_enter_uninterruptible(shared)) != 0)
 		return error;
-	if ((error = be(semaphore, semaphore->held - permits, 0)) == 0)
+	if ((error = set_own_slot(semaphore, semaphore->held - permits, 0)) == 0)
 		semaphore->held -= permits;
 	return shared_exit(shared, error);
 }
@@ -311,16 +313,16 @@ int dmonitor_semaphore_close(dmonitor_semaphore **address)
 	*address = NULL;
 	if (semaphore == NULL)
 		return 0;
-	struct shared *shared = &semaphore->seats.shared;
+	struct shared *shared = &semaphore->slots.shared;
 
-	/* An idle handle does not wait for a silent server: other clients remove its seat later. */
+	/* An idle handle does not wait for a silent server: other clients remove its slot later. */
 	shared_begin(shared, semaphore->held == 0 ? dmonitor_clock_now_ns() : 0);
 	error = semaphore->held == 0 ? shared_enter(shared, shared->deadline_ns) : EBUSY;
 	if (error != 0 && !shared_has_given_up(shared))
-		error = shared_return(shared);
+		error = shared_enter_uninterruptible(shared);
 	if (error == 0)
-		error = shared_exit(shared, stand_up(semaphore));
-	error = seats_close(&semaphore->seats, shared_has_given_up(shared) ? 0 : error);
+		error = shared_exit(shared, leave(semaphore));
+	error = slots_close(&semaphore->slots, shared_has_given_up(shared) ? 0 : error);
 	shared_end(shared);
 	free(semaphore);
 	return error;

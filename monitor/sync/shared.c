@@ -58,11 +58,12 @@ int shared_enter(const struct shared *shared, int64_t deadline_ns)
 {
 	const int64_t left_ms = shared_left_ms(deadline_ns);
 
-	return dmonitor_enter_for(
-	    shared->monitor, left_ms >= 0 && left_ms < SHARED_LEAST_MS ? SHARED_LEAST_MS : left_ms);
+	return dmonitor_enter_for(shared->monitor, left_ms >= 0 && left_ms < SHARED_MIN_WAIT_MS
+	                                               ? SHARED_MIN_WAIT_MS
+	                                               : left_ms);
 }
 
-int shared_return(const struct shared *shared)
+int shared_enter_uninterruptible(const struct shared *shared)
 {
 	int error;
 
@@ -125,7 +126,7 @@ int shared_set(const struct shared *shared, const char *name, const uint64_t *nu
 	return dmonitor_set(shared->monitor, name, bytes, count * NUMBER_BYTES);
 }
 
-int shared_write(const struct shared *shared)
+int shared_commit(const struct shared *shared)
 {
 	int error;
 
@@ -135,7 +136,7 @@ int shared_write(const struct shared *shared)
 	return error == ETIMEDOUT ? 0 : error;
 }
 
-int shared_late(const struct shared *shared, int64_t timeout_ms)
+int shared_explain_timeout(const struct shared *shared, int64_t timeout_ms)
 {
 	return timeout_ms == 0
 	           ? dmonitor_explain(shared->session, EBUSY, "%s is not available without waiting",

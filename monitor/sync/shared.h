@@ -1,10 +1,9 @@
 /*
- * shared.h: the monitor that all who use a semaphore, a barrier or a read-write lock share, and
- * what stands in its variables.
+ * shared.h: the monitor that all users of a semaphore, barrier or read-write lock share.
  *
- * Each variable is a row of whole numbers, of eight bytes each, the lowest first, so that machines
- * of different kinds read the same. What one step changes is one variable: should memory run out
- * between two, what has been written is right.
+ * Each of its variables is an array of 64-bit little-endian integers, so that all architectures
+ * read the same values. Each state change writes only one variable, so the state stays consistent
+ * if memory runs out between two writes.
  */
 #ifndef DMONITOR_SYNC_SHARED_H
 #define DMONITOR_SYNC_SHARED_H
@@ -20,24 +19,24 @@ enum {
 	SHARED_NAME_BYTES = DMONITOR_SYNC_NAME_BYTES + sizeof("semaphore"),
 	SHARED_NUMBER_ROOM = sizeof("18446744073709551615"),
 	SHARED_NUMBERS_MAX = 4,
-	SHARED_LEAST_MS = 100
+	SHARED_MIN_WAIT_MS = 100
 };
 
 struct shared {
 	dmonitor_session *session;
 	dmonitor *monitor;
-	char name[SHARED_NAME_BYTES + 1]; /* the monitor's: "semaphore:jobs" */
-	int64_t deadline_ns;              /* see shared_begin(); otherwise 0 */
+	char name[SHARED_NAME_BYTES + 1]; /* the monitor's name, such as "semaphore:jobs" */
+	int64_t deadline_ns;              /* set by shared_begin(); 0 outside a call */
 };
 
-/* Open the monitor of the ${kind} ${name}; all else is dmonitor_open()'s. */
+/* Open the monitor KIND:NAME. The errors are those of dmonitor_open(). */
 int shared_open(struct shared *shared, dmonitor_session *session, const char *kind,
                 const char *name);
 
-/* Open another monitor, NAME/NUMBER, which one of those who share this one can own. */
+/* Open the monitor KIND:NAME/NUMBER, which a single participant holds. */
 int shared_open_numbered(const struct shared *shared, uint64_t number, dmonitor **monitor);
 
-/* Milliseconds until ${deadline_ns}, as time-outs are given: -1 for never. */
+/* The timeout in milliseconds until ${deadline_ns}; -1 if there is no deadline. */
 int64_t shared_left_ms(int64_t deadline_ns);
 
 /* Enclose a call that has a timeout, so that it also ends during an outage. See
@@ -45,37 +44,36 @@ int64_t shared_left_ms(int64_t deadline_ns);
 void shared_begin(struct shared *shared, int64_t deadline_ns);
 void shared_end(struct shared *shared);
 
-/* Whether that call has run out of time while the server is silent. */
+/* Whether the deadline of shared_begin() has passed while the server is unreachable. */
 bool shared_has_given_up(const struct shared *shared);
 
-/* Enter by the deadline, but wait 100 ms at least: others are inside for a moment only. */
+/* Enter the monitor by the deadline, but allow at least 100 ms: other clients hold it briefly. */
 int shared_enter(const struct shared *shared, int64_t deadline_ns);
 
-/* Enter, whatever interrupts it, to give something back. Fails when the session is lost, or
- * inherited by fork(). */
-int shared_return(const struct shared *shared);
+/* Enter the monitor despite signals and outages, as a release must. The call fails if the session
+ * is lost or was inherited through fork(). */
+int shared_enter_uninterruptible(const struct shared *shared);
 
-/* As dmonitor_exit(), but once more where memory runs out: that leaves us inside, and everybody
- * else outside. */
+/* Like dmonitor_exit(), but retry once after ENOMEM, which would leave the monitor held. */
 int shared_leave(dmonitor *monitor);
 
-/* Leave the shared monitor, and return ${error}, or, where that is 0, how it went. */
+/* Exit the shared monitor. Returns ${error} if it is not 0, and otherwise the exit's result. */
 int shared_exit(const struct shared *shared, int error);
 
 /* Decode one number of a variable. */
 uint64_t shared_number(const unsigned char *bytes);
 
-/* Read and write the variable ${name}, inside. Errors are those of dmonitor_get() and
- * dmonitor_set(), and EPROTO: it is something else. */
+/* Read or write the variable ${name}, with the monitor held. The errors are those of dmonitor_get()
+ * and dmonitor_set(), and EPROTO if the variable has an unexpected size. */
 int shared_get(const struct shared *shared, const char *name, uint64_t *numbers, size_t count);
 int shared_set(const struct shared *shared, const char *name, const uint64_t *numbers,
                size_t count);
 
-/* Have the server write what was set, and say whether it has room for it. For what is longer than
- * before: an exit may not wait for the answer. Others may have been inside meanwhile. */
-int shared_write(const struct shared *shared);
+/* Commit the changed variables, and report whether the server had space. Use this if they grow,
+ * because an exit may not wait for the reply. Other clients may hold the monitor meanwhile. */
+int shared_commit(const struct shared *shared);
 
-/* Explain that something was not to be had in ${timeout_ms}: EBUSY for a try, else ETIMEDOUT. */
-int shared_late(const struct shared *shared, int64_t timeout_ms);
+/* Set the error message for a timeout. Returns EBUSY if ${timeout_ms} is 0, or else ETIMEDOUT. */
+int shared_explain_timeout(const struct shared *shared, int64_t timeout_ms);
 
 #endif

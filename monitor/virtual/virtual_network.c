@@ -8,11 +8,11 @@
 
 #include <utlist.h>
 
-enum { SEGMENT_BYTES = 1448 }; /* as TCP over Ethernet */
+enum { SEGMENT_BYTES = 1448 }; /* the payload of a TCP segment over Ethernet */
 
 const struct virtual_model *virtual_model;
 
-static struct virtual_link **links; /* by peer, from 1 */
+static struct virtual_link **links; /* indexed by peer - 1 */
 static size_t link_count, link_room;
 
 void *virtual_need(void *memory)

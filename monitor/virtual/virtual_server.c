@@ -21,7 +21,7 @@ static struct virtual_server {
 	bool journal;
 	unsigned batch;        /* packets since the last flush */
 	unsigned in_row;       /* packets since the last tick */
-	int64_t commit_due_ns; /* of changes that have no reply; INT64_MAX: there are none */
+	int64_t commit_due_ns; /* when to commit changes that have no reply; INT64_MAX: none */
 	int64_t busy_until_ns, stalled_until_ns;
 	int64_t busy_ns;
 } server;
@@ -188,7 +188,7 @@ static void flush(void)
 	}
 }
 
-/* Messages come before timers, within limits. */
+/* Whether to serve the timers now. Messages have priority, within the limits of pacing.h. */
 static bool tick_is_due(void)
 {
 	if (server.inbox != NULL &&

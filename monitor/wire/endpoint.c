@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* A port, or `*` where one listens. */
+/* Parse a port number. Only a listener may use 0 or `*`, which mean any free port. */
 static bool read_port(const char *text, bool listens, uint16_t *port)
 {
 	char *end;
@@ -45,7 +45,7 @@ static const char *read_tcp(const char *text, bool listens, struct endpoint *end
 	return NULL;
 }
 
-/* An abstract name begins with a zero instead of its `@`, and ends with its last letter. */
+/* In an abstract socket name, a NUL byte replaces the `@`, and there is no terminating NUL. */
 static const char *read_ipc(const char *text, struct endpoint *endpoint)
 {
 	const size_t length = strlen(text);
@@ -65,29 +65,29 @@ static const char *read_ipc(const char *text, struct endpoint *endpoint)
 	return NULL;
 }
 
-static const char zeromq_way[] = "zeromq+", curve_way[] = "curve+", tls_way[] = "tls+";
+static const char zeromq_prefix[] = "zeromq+", curve_prefix[] = "curve+", tls_prefix[] = "tls+";
 
-/* What stands behind ${way} in ${text}; NULL: it does not begin so. */
-static const char *behind(const char *way, const char *text)
+/* The rest of ${text} after ${prefix}, or NULL if ${text} does not start with ${prefix}. */
+static const char *after_prefix(const char *prefix, const char *text)
 {
-	return strncmp(text, way, strlen(way)) == 0 ? text + strlen(way) : NULL;
+	return strncmp(text, prefix, strlen(prefix)) == 0 ? text + strlen(prefix) : NULL;
 }
 
 const char *endpoint_over_zeromq(const char *text)
 {
-	const char *encrypted = behind(curve_way, text);
+	const char *encrypted = after_prefix(curve_prefix, text);
 
-	return encrypted != NULL ? encrypted : behind(zeromq_way, text);
+	return encrypted != NULL ? encrypted : after_prefix(zeromq_prefix, text);
 }
 
 bool endpoint_is_encrypted(const char *text)
 {
-	return behind(curve_way, text) != NULL;
+	return after_prefix(curve_prefix, text) != NULL;
 }
 
 bool endpoint_is_tls(const char *text)
 {
-	return behind(tls_way, text) != NULL;
+	return after_prefix(tls_prefix, text) != NULL;
 }
 
 static const char query[] = "?keys=";
@@ -96,7 +96,7 @@ const char *endpoint_cut_keys(char *text)
 {
 	char *keys = strstr(text, query);
 
-	if (behind(curve_way, text) == NULL && strstr(text, "ipc://") == NULL)
+	if (after_prefix(curve_prefix, text) == NULL && strstr(text, "ipc://") == NULL)
 		return NULL;
 	if (keys == NULL)
 		return endpoint_is_encrypted(text) ? "" : NULL;
@@ -155,10 +155,10 @@ const char *endpoint_cut_tls(char *text, const char *list)
 const char *endpoint_read(const char *text, bool listens, struct endpoint *endpoint)
 {
 	*endpoint = (struct endpoint){ .zeromq = endpoint_over_zeromq(text),
-		                       .encrypted = behind(curve_way, text) != NULL,
+		                       .encrypted = after_prefix(curve_prefix, text) != NULL,
 		                       .tls = endpoint_is_tls(text) };
 	if (endpoint->tls)
-		text += strlen(tls_way);
+		text += strlen(tls_prefix);
 	if (endpoint->zeromq != NULL)
 		text = endpoint->zeromq;
 	if (strncmp(text, "tcp://", 6) == 0)

@@ -65,7 +65,7 @@ static bool write_ip(const union address *address, char text[DMONITOR_PEER_NAME_
 	return IN6_IS_ADDR_LOOPBACK(ip);
 }
 
-/* Only an abstract name, such as autobind assigns. */
+/* Format an abstract socket name, such as autobind assigns. False for any other address. */
 static bool write_abstract(const struct sockaddr_un *address, socklen_t size_bytes,
                            char text[TEXT_BYTES])
 {
@@ -103,7 +103,7 @@ static bool write_address(int descriptor, bool of_peer, char text[TEXT_BYTES])
 	return address.any.sa_family == AF_UNIX && write_abstract(&address.path, size_bytes, text);
 }
 
-/* Whether this machine has the IP address. If in doubt, it has. */
+/* Whether the IP address belongs to this machine. Returns true if the test is inconclusive. */
 static bool is_local(union address address)
 {
 	const int probe = socket(address.any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);

@@ -19,7 +19,7 @@ uint64_t dmonitor_action_bits(enum dmonitor_action action)
 #define POSITIVE(member, max) .kind = INTEGER, .offset = AT(member), .low = 1, .high = (max)
 #define DELAY(member)         .kind = AMOUNT, .offset = AT(member), .high = DMONITOR_DELAY_MAX_MS
 
-/* What is needed to answer in the sender's sequence comes first. */
+/* The fields that identify a request come first, because an error reply needs them too. */
 const struct field dmonitor_request_fields[] = {
 	{ .key = "session",
 	  .kind = SHORT_TEXT,

@@ -116,7 +116,7 @@ void dmonitor_json_add_listed(struct dmonitor_text *json, const struct dmonitor_
 	dmonitor_json_begin(json, NULL, "{");
 	dmonitor_json_add_text(json, "name", monitor->name);
 	add_owner(json, monitor->has_owner ? monitor->clients : NULL);
-	/* Most have neither, and there may be many. */
+	/* Omit empty lists: most monitors have no waiters, and a page has many monitors. */
 	if (monitor->line_count > 0)
 		add_clients(json, "line", line, monitor->line_count);
 	if (waiters > 0)

@@ -1,7 +1,5 @@
-/*
- * zmtp.c: RFC 37 (ZMTP 3.1). A frame is a byte of flags, its size in one byte or in eight, big end
- * first, and so many bytes. That of a command begins with its name, and the name with its length.
- */
+/* zmtp.c: RFC 37 (ZMTP 3.1). A frame consists of a flags byte, a big-endian size of 1 or 8 bytes,
+ * and a body. The body of a command starts with a length byte and the command's name. */
 #include "zmtp.h"
 
 #include <string.h>
@@ -9,8 +7,8 @@
 
 enum { MORE = 1, LONG = 2, COMMAND = 4 };
 
-/* A greeting is a signature (FF, eight bytes, 7F), a version of two bytes, a mechanism of twenty,
- * and who is the server of it. */
+/* A greeting consists of a signature (FF, 8 bytes, 7F), a 2-byte version, a 20-byte mechanism name,
+ * an as-server flag and padding. */
 enum { SIGNATURE_BYTES = 10, VERSION = 3, MECHANISM = 12, MECHANISM_BYTES = 20 };
 
 /* A PING is a time to live in tenths of a second, and a context that the PONG repeats. */
@@ -18,7 +16,7 @@ enum { TTL_BYTES = 2, TTL_UNIT_NS = 100000000, CONTEXT_BYTES_MAX = 16 };
 
 static const char null_mechanism[MECHANISM_BYTES] = "NULL";
 
-/* ZMTP 1 and 2 never send all of it, so their version is looked at as soon as it is there. */
+/* ZMTP 1 and 2 never send a full greeting, so check each byte as soon as it has arrived. */
 bool zmtp_version_fits(const unsigned char *bytes, size_t size_bytes)
 {
 	return (size_bytes == 0 || bytes[0] == 0xff) &&
@@ -63,7 +61,7 @@ size_t zmtp_write_tls_greeting(unsigned char to[ZMTP_GREETING_BYTES])
 	return ZMTP_GREETING_BYTES;
 }
 
-/* Put ${piece}'s body behind its name, and see which command it is. */
+/* Identify the command in ${piece}, and advance its body past the command's name. */
 static enum zmtp_kind name_command(struct zmtp_piece *piece)
 {
 	static const struct {
@@ -124,7 +122,7 @@ struct zmtp_piece zmtp_cut(const unsigned char *bytes, size_t size_bytes, bool g
 	return piece;
 }
 
-/* Properties are a name with its length in a byte, and a value with its length in four. */
+/* Each property is a name with a 1-byte length, followed by a value with a 4-byte length. */
 bool zmtp_is_socket(const struct zmtp_piece *ready, const char *type)
 {
 	static const char wanted[] = "Socket-Type";
@@ -156,7 +154,7 @@ int64_t zmtp_ping_ttl_ns(const struct zmtp_piece *ping)
 	           : (int64_t)read_number(ping->body, TTL_BYTES) * TTL_UNIT_NS;
 }
 
-/* The reason has its length in one byte before it. */
+/* The body is a length byte followed by the reason. */
 void zmtp_read_error(const struct zmtp_piece *error, char reason[ZMTP_COMMAND_BYTES])
 {
 	static const char none[] = "no reason given";
@@ -183,7 +181,7 @@ size_t zmtp_write_greeting(unsigned char to[ZMTP_GREETING_BYTES])
 	return ZMTP_GREETING_BYTES;
 }
 
-/* Text with its length before it, in ${length_bytes}, big end first. */
+/* Write ${text} after a big-endian length of ${length_bytes}. Returns the end of the output. */
 static unsigned char *write_text(unsigned char *to, size_t length_bytes, const char *text)
 {
 	const size_t size_bytes = strlen(text);
@@ -194,7 +192,7 @@ static unsigned char *write_text(unsigned char *to, size_t length_bytes, const c
 	return to + size_bytes;
 }
 
-/* The head of a short command, whose body ends at ${end}. */
+/* Fill in the header of a short command whose body ends at ${end}. Returns the total size. */
 static size_t end_command(unsigned char *to, const unsigned char *end)
 {
 	to[0] = COMMAND;
@@ -217,8 +215,8 @@ size_t zmtp_write_error(unsigned char to[ZMTP_COMMAND_BYTES], const char *reason
 
 size_t zmtp_write_pong(unsigned char to[ZMTP_PONG_BYTES], const struct zmtp_piece *ping)
 {
-	const size_t there = ping->body_bytes > TTL_BYTES ? ping->body_bytes - TTL_BYTES : 0;
-	const size_t context_bytes = there < CONTEXT_BYTES_MAX ? there : CONTEXT_BYTES_MAX;
+	const size_t available = ping->body_bytes > TTL_BYTES ? ping->body_bytes - TTL_BYTES : 0;
+	const size_t context_bytes = available < CONTEXT_BYTES_MAX ? available : CONTEXT_BYTES_MAX;
 	unsigned char *at = write_text(to + 2, 1, "PONG");
 
 	if (context_bytes > 0)
