@@ -73,12 +73,14 @@ int option_off(struct option_parser *parser)
 
 int option_text(struct option_parser *parser)
 {
-	const char *argument = parser->row->argument;
-
-	if (argument != NULL && strcmp(argument, "DIR") == 0 && strcmp(parser->value, "-") == 0)
-		return options_expect(parser, "a directory");
 	*(const char **)parser->member = parser->value;
 	return OPTIONS_CONTINUE;
+}
+
+int option_directory(struct option_parser *parser)
+{
+	return strcmp(parser->value, "-") == 0 ? options_expect(parser, "a directory")
+	                                       : option_text(parser);
 }
 
 int option_integer(struct option_parser *parser)
@@ -125,8 +127,7 @@ int option_help(struct option_parser *parser)
 
 static int read_row(struct option_parser *parser, const struct option_row *row, char *value)
 {
-	if (row->argument != NULL && strcmp(row->argument, "ENDPOINT") == 0 &&
-	    dmonitor_secret_in_endpoint(value))
+	if (row->is_endpoint && dmonitor_secret_in_endpoint(value))
 		return options_refuse(parser, "%s " SECRET_REFUSAL, row->name);
 	parser->row = row;
 	parser->value = value;
@@ -175,6 +176,24 @@ static int read_option(struct option_parser *parser, int found)
 	return suggest_help(parser);
 }
 
+/* Whether ${word} is the value of an option that accepts credentials in such a URL. The option is
+ * in the same word, before "=", or in the ${previous} one, where it may be abbreviated. */
+static bool may_have_login(const struct option_row *row, const char *previous, const char *word)
+{
+	for (; row->help != NULL; row++) {
+		if (row->login_scheme == NULL)
+			continue;
+		const size_t length = strlen(row->name);
+		if (strncmp(word, row->name, length) == 0 && word[length] == '=')
+			word += length + 1;
+		else if (strlen(previous) <= 2 ||
+		         strncmp(previous, row->name, strlen(previous)) != 0)
+			continue;
+		return strncmp(word, row->login_scheme, strlen(row->login_scheme)) == 0;
+	}
+	return false;
+}
+
 int options_read(struct option_parser *parser, int argc, char **argv)
 {
 	struct option longs[OPTIONS_ROWS_MAX + 1] = { { .name = NULL } };
@@ -183,12 +202,10 @@ int options_read(struct option_parser *parser, int argc, char **argv)
 
 	if (parser->program == NULL)
 		parser->program = argv[0];
-	/* Messages and manifests quote arguments. Only take_operand accepts arbitrary data, and an
-	 * etcd journal may have HTTP credentials, which its messages mask. */
+	/* Messages and manifests quote arguments. Only take_operand accepts arbitrary data. */
 	for (int i = 1; i < argc && parser->take_operand == NULL; i++)
 		if (dmonitor_secret_in_url(argv[i]) &&
-		    !((strncmp(argv[i - 1], "--j", 3) == 0 && strncmp(argv[i], "etcd", 4) == 0) ||
-		      strncmp(argv[i], "--journal=etcd", 14) == 0))
+		    !may_have_login(parser->rows, argv[i - 1], argv[i]))
 			return options_refuse(parser, "the URL in argument %d " SECRET_REFUSAL, i);
 	list_options(parser->rows, longs, shorts);
 	options_set_defaults(parser);

@@ -34,6 +34,8 @@ struct option_row {
 	const char *default_help;  /* describes a default that the program computes */
 	const char *scope;         /* when the option applies; precedes the help */
 	const char *help;
+	bool is_endpoint;         /* the value is refused if it contains credentials */
+	const char *login_scheme; /* URLs with this prefix may have credentials; mask them */
 };
 
 #define OPTION_MEMBER(type, member) offsetof(type, member), sizeof(((type *)NULL)->member)
@@ -61,7 +63,8 @@ struct option_parser {
 };
 
 option_reader option_on, option_off; /* set a bool */
-option_reader option_text;           /* sets a const char *; refuses "-" for a DIR */
+option_reader option_text;           /* sets a const char * */
+option_reader option_directory;      /* like option_text, but refuses "-" */
 option_reader option_integer;        /* decimal, from min to max; sets any integer member */
 option_reader option_word;           /* sets an integer, enum or bool to the index in words */
 option_reader option_help;           /* prints the help, and returns 0 */

@@ -16,39 +16,43 @@
 static const struct command {
 	const char *name;
 	command_function *does;
-	int least, most; /* words behind it; -1: any number */
+	int least, most;    /* words behind it; -1: any number */
+	const char *object; /* the kind of object that the first operand names, or NULL */
 	const char *words, *help;
 } commands[] = {
-	{ "ping", command_ping, 0, 0, "", "check that the server responds, and how fast" },
-	{ "list", command_list, 0, -1, "[PATTERN...]", "list monitors and their owners" },
-	{ "show", command_show, 1, 1, "MONITOR",
+	{ "ping", command_ping, 0, 0, NULL, "", "check that the server responds, and how fast" },
+	{ "list", command_list, 0, -1, NULL, "[PATTERN...]", "list monitors and their owners" },
+	{ "show", command_show, 1, 1, "monitor", "MONITOR",
 	  "show the owner, waiters and variables; exit status 1 if the monitor is not in use" },
-	{ "clients", command_clients, 0, 1, "[ID]",
+	{ "clients", command_clients, 0, 1, NULL, "[ID]",
 	  "list clients, their addresses and key names, and what they hold and wait for" },
-	{ "top", command_top, 0, 0, "", "show the longest holds and waits, every second" },
-	{ "deadlocks", command_deadlocks, 0, 0, "",
+	{ "top", command_top, 0, 0, NULL, "", "show the longest holds and waits, every second" },
+	{ "deadlocks", command_deadlocks, 0, 0, NULL, "",
 	  "list deadlocked clients; exit status 1 if there are any" },
-	{ "evict", command_evict, 1, -1, "ID...",
+	{ "evict", command_evict, 1, -1, NULL, "ID...",
 	  "terminate client sessions and release their monitors, as after a client crash" },
-	{ "run", command_run, 2, -1, "MONITOR -- COMMAND...",
+	{ "run", command_run, 2, -1, "monitor", "MONITOR -- COMMAND...",
 	  "run COMMAND while holding the monitor" },
-	{ "get", command_get, 1, 2, "MONITOR [VARIABLE]",
+	{ "get", command_get, 1, 2, "monitor", "MONITOR [VARIABLE]",
 	  "print a variable's value, or list all names" },
-	{ "set", command_set, 2, 3, "MONITOR VARIABLE [VALUE]",
+	{ "set", command_set, 2, 3, "monitor", "MONITOR VARIABLE [VALUE]",
 	  "set a variable to VALUE (default: read stdin)" },
-	{ "unset", command_unset, 2, -1, "MONITOR VARIABLE...", "delete variables" },
-	{ "queues", command_queues, 0, 1, "[QUEUE]",
+	{ "unset", command_unset, 2, -1, "monitor", "MONITOR VARIABLE...", "delete variables" },
+	{ "queues", command_queues, 0, 1, "queue", "[QUEUE]",
 	  "list queues, or show one in detail; exit status 1 if QUEUE is not in use" },
-	{ "put", command_put, 1, -1, "QUEUE [ITEM...]", "add items (default: stdin as one item)" },
-	{ "take", command_take, 1, -1, "QUEUE [-- COMMAND...]",
+	{ "put", command_put, 1, -1, "queue", "QUEUE [ITEM...]",
+	  "add items (default: stdin as one item)" },
+	{ "take", command_take, 1, -1, "queue", "QUEUE [-- COMMAND...]",
 	  "print an item or pass it to COMMAND, and then remove it" },
-	{ "retry", command_retry, 1, 2, "QUEUE [ID]",
+	{ "retry", command_retry, 1, 2, "queue", "QUEUE [ID]",
 	  "make one or all failed or --delayed items ready" },
-	{ "join", command_join, 1, 1, "QUEUE", "wait until no item is ready, delayed or reserved" },
-	{ "configure", command_configure, 1, 1, "QUEUE", "change the settings of a queue in use" },
-	{ "discard", command_discard, 1, 1, "QUEUE", "delete a queue and its items" },
-	{ "metrics", command_metrics, 0, 0, "", "print the server's metrics for Prometheus" },
-	{ "keygen", command_keygen, 1, -1, "FILE [NAME [PERM...]]",
+	{ "join", command_join, 1, 1, "queue", "QUEUE",
+	  "wait until no item is ready, delayed or reserved" },
+	{ "configure", command_configure, 1, 1, "queue", "QUEUE",
+	  "change the settings of a queue in use" },
+	{ "discard", command_discard, 1, 1, "queue", "QUEUE", "delete a queue and its items" },
+	{ "metrics", command_metrics, 0, 0, NULL, "", "print the server's metrics for Prometheus" },
+	{ "keygen", command_keygen, 1, -1, NULL, "FILE [NAME [PERM...]]",
 	  "create the server's key file; with NAME, create and authorise a client key, saved in "
 	  "NAME.keys" },
 };
@@ -136,25 +140,6 @@ int report(int status, const char *format, ...)
 	return status;
 }
 
-/* If the first argument names a monitor or queue, replace it with its wire name. False: the error
- * has been printed. */
-static bool map_name(const struct command *command, struct command_line *line)
-{
-	static char mapped[DMONITOR_NAME_BYTES + 1];
-	const bool is_queue = strstr(command->words, "QUEUE") != NULL;
-
-	if (line->count == 0 || (!is_queue && strstr(command->words, "MONITOR") == NULL))
-		return true;
-	if (line->words[0][0] == '\0') {
-		fprintf(stderr, "dmonitor: invalid %s name \"\": it must not be empty\n",
-		        is_queue ? "queue" : "monitor");
-		return false;
-	}
-	if (dmonitor_name_map(line->words[0], mapped) == mapped)
-		line->words[0] = mapped;
-	return true;
-}
-
 static int run(const struct command *command, struct command_line *line)
 {
 	/* After a mere warning, this would delete more than the user intended. */
@@ -170,13 +155,22 @@ static int run(const struct command *command, struct command_line *line)
 		              command->name, line->id != NULL ? "--id" : "--delayed");
 	if (line->delayed && line->failed)
 		return report(EXIT_BAD_USAGE, "use only one of --delayed and --failed");
-	if (line->count >= command->least && (command->most < 0 || line->count <= command->most)) {
-		options_drop_inapplicable(line);
-		return map_name(command, line) ? command->does(line) : EXIT_BAD_USAGE;
+	if (line->count < command->least || (command->most >= 0 && line->count > command->most)) {
+		fprintf(stderr, "usage: dmonitor %s%s%s\n", command->name,
+		        command->words[0] == '\0' ? "" : " ", command->words);
+		return EXIT_BAD_USAGE;
 	}
-	fprintf(stderr, "usage: dmonitor %s%s%s\n", command->name,
-	        command->words[0] == '\0' ? "" : " ", command->words);
-	return EXIT_BAD_USAGE;
+	options_drop_inapplicable(line);
+	if (command->object != NULL && line->count > 0) {
+		static char wire_name[DMONITOR_NAME_BYTES + 1];
+
+		if (line->words[0][0] == '\0')
+			return report(EXIT_BAD_USAGE, "invalid %s name \"\": it must not be empty",
+			              command->object);
+		if (dmonitor_name_map(line->words[0], wire_name) == wire_name)
+			line->words[0] = wire_name;
+	}
+	return command->does(line);
 }
 
 static int run_words(int argc, char **argv)

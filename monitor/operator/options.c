@@ -73,6 +73,7 @@ static int print_version(struct option_parser *parser)
 
 static const struct option_row rows[] = {
 	{ "--server", "ENDPOINT", option_text, MEMBER(server), .scope = ALL_BUT "keygen",
+	  .is_endpoint = true,
 	  .help =
 	      "server address (default: $DMONITOR_SERVER if set, otherwise tcp://127.0.0.1:5555)" },
 	{ "--json", FLAG(json),

@@ -86,7 +86,7 @@ static const struct option_row rows[] = {
 	          "Serves named monitors (locks with condition variables and shared data) to\n"
 	          "clients until it receives SIGTERM or SIGINT. Prints 'listening ENDPOINT' for\n"
 	          "each endpoint when it is ready to accept connections.\n\n" },
-	{ "--bind", "ENDPOINT", add_endpoint, .default_help = default_endpoint,
+	{ "--bind", "ENDPOINT", add_endpoint, .default_help = default_endpoint, .is_endpoint = true,
 	  .help = "listen on ENDPOINT; may be repeated" },
 	{ "--allow-plain", NULL, option_on, MEMBER(allow_plain),
 	  .help = "let a server that uses a key file or TLS also listen on unauthenticated, "
@@ -145,7 +145,7 @@ static const struct option_row rows[] = {
 	      "by user and group. The keys= file lists the clients and their permissions. All\n"
 	      "files are reloaded on SIGHUP.\n\n"
 	      "Persistence and failover:\n" },
-	{ "--journal", "FILE", read_journal, MEMBER(journal_path),
+	{ "--journal", "FILE", read_journal, MEMBER(journal_path), .login_scheme = "etcd",
 	  .help = "persist the state in FILE, which is created on first start and contains session "
 	          "secrets. After a crash or shutdown the restarted server recovers the state, and "
 	          "clients see only a pause. Fencing tokens are reserved in FILE.tokens unless "

@@ -89,22 +89,23 @@ static int start_other(struct run *run, const char *system, const char *name, co
 		                                  .arguments = arguments,
 		                                  .timeout_ns = OTHER_SERVER_NS,
 		                                  .is_script = strstr(name, ".py") != NULL };
-	uint64_t key[2];
-	char key_text[40];
-	if (run->factors->engine ==
-	    ENGINE_SYNCMANAGER) { /* the server and the workers inherit it */
-		arc4random_buf(key, sizeof(key));
-		sentence(key_text, sizeof(key_text), "%016" PRIx64 "%016" PRIx64, key[0], key[1]);
-		setenv("SYNCMANAGER_AUTHKEY", key_text, 0);
-	}
-	int failure = own_file_of_engine(name, program, sizeof(program));
-	if (failure != 0)
+	if (own_file_of_engine(name, program, sizeof(program)) != 0)
 		return sentence(
 		    error, KEYS_SENTENCE_BYTES,
 		    "%s, which starts the server of %s, was not found next to this program "
 		    "or in the installation directory",
 		    name, system);
 	return server_process_start(&options, server, error, KEYS_SENTENCE_BYTES);
+}
+
+/* Set ${variable} to a random key unless it is set. The server and the workers inherit it. */
+static void generate_secret(const char *variable)
+{
+	uint64_t key[2];
+	char text[40];
+	arc4random_buf(key, sizeof(key));
+	sentence(text, sizeof(text), "%016" PRIx64 "%016" PRIx64, key[0], key[1]);
+	setenv(variable, text, 0);
 }
 
 static int start_server(struct run *run)
@@ -134,6 +135,8 @@ static int start_server(struct run *run)
 	sentence(way, sizeof(way), "%s%s", server_key_prefix(factors->link), bind);
 	if (factors->link == LINK_TLS && monitor_keys_certify(way, sizeof(way), error) != 0)
 		return run_fail(run, "%s", error);
+	if (run->engine->secret_variable != NULL)
+		generate_secret(run->engine->secret_variable);
 	cpu_set_t before;
 	if (cpus_stay_on(factors->server_cpu, &before) != 0)
 		return run_fail(run, "this machine has no CPU %s for the server",

@@ -60,7 +60,7 @@ const struct option_row verb_merge_options[] = {
 	          "Combine the runs of several run directories into a new run directory. All DIRs\n"
 	          "must have the same suite, machine, programs and columns. If they do not, merge\n"
 	          "reports the difference and creates nothing.\n\n" },
-	{ "--output", "DIR", option_text, MEMBER(parent), .letter = 'o', .initial = "results",
+	{ "--output", "DIR", option_directory, MEMBER(parent), .letter = 'o', .initial = "results",
 	  .help = "create the new directory in DIR" },
 	{ "--no-plots", NULL, option_off, MEMBER(plots), .help = "do not draw charts" },
 	{ VERB_HELP_OPTION },

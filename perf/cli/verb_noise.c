@@ -59,7 +59,7 @@ const struct option_row verb_noise_options[] = {
 	      "does not report a smaller change as a regression or an improvement.\n\n" },
 	{ "--pairs", "N", option_integer, MEMBER(pairs), PAIRS_MIN, PAIRS_MAX, .initial = "10",
 	  .help = "runs per half; each point runs 2*N times, regardless of ci_target" },
-	{ "--output", "DIR", option_text, MEMBER(parent), .letter = 'o', .initial = "results",
+	{ "--output", "DIR", option_directory, MEMBER(parent), .letter = 'o', .initial = "results",
 	  .help = "write " NOISE_NAME " to DIR and create the run directory in DIR/" NOISE_FOLDER
 	          "; DIR/latest is not changed" },
 	{ "--scenario", "NAME", forward_option, .letter = 's', .help = AS_FOR_RUN },

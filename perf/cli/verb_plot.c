@@ -18,7 +18,7 @@ const struct option_row verb_plot_options[] = {
 	{ .help = "Usage: performance_test plot [OPTION]... [RESULTS]\n"
 	          "Draw charts from RESULTS, a run directory or a CSV file "
 	          "(default:\n" RUN_FOLDER_LATEST ").\n\n" },
-	{ "--output", "DIR", option_text, MEMBER(output), .letter = 'o',
+	{ "--output", "DIR", option_directory, MEMBER(output), .letter = 'o',
 	  .help = "write the charts to DIR (default: charts/ in the directory of the CSV file)" },
 	{ "--chart", "LIST", option_text, MEMBER(choice.charts),
 	  .help =

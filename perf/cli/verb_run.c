@@ -111,7 +111,7 @@ const struct option_row verb_run_options[] = {
 	{ SCENARIO_OPTION },
 	{ SET_OPTION },
 	{ REPETITIONS_OPTION },
-	{ "--output", "DIR", option_text, MEMBER(campaign.parent), .letter = 'o',
+	{ "--output", "DIR", option_directory, MEMBER(campaign.parent), .letter = 'o',
 	  .help = "create the run directories in DIR (default: results)" },
 	{ "--csv", "FILE", option_text, MEMBER(campaign.csv),
 	  .help = "also append all rows to FILE; its columns must match. With -, the rows go to "
@@ -133,7 +133,7 @@ const struct option_row verb_run_options[] = {
 	  .help = "ignore the max_total time limit" },
 	{ "--fail-fast", NULL, option_on, MEMBER(campaign.fail_fast),
 	  .help = "stop after the first failed run" },
-	{ "--resume", "DIR", option_text, MEMBER(campaign.resume),
+	{ "--resume", "DIR", option_directory, MEMBER(campaign.resume),
 	  .help = "do the missing runs of run directory DIR and repeat the failed ones. FILE is "
 	          "optional. The scenario, the programs and the machine must be unchanged" },
 	{ "--baseline-build", "PATH", find_baseline,
@@ -142,7 +142,7 @@ const struct option_row verb_run_options[] = {
 	      "do every run, alternating which goes first; see performance_test compare --help" },
 	{ "--server-program", "FILE", option_text, MEMBER(campaign.server_program),
 	  .help = "the monitor_server to start" },
-	{ "--bind", "ENDPOINT", option_text, MEMBER(campaign.invitation.bind),
+	{ "--bind", "ENDPOINT", option_text, MEMBER(campaign.invitation.bind), .is_endpoint = true,
 	  .help = "where the spawned servers listen. Remote workers (workers = joined) must be "
 	          "able to reach it; for them, all runs reuse the first run's port, even if it was "
 	          "chosen automatically (tcp://ADDRESS:*). With link = curve, "

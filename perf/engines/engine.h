@@ -140,8 +140,9 @@ struct engine {
 	                */
 	bool audited; /* items really pass from producers to consumers, so the audit means something
 	               */
-	unsigned traits;      /* of enum engine_trait */
-	int64_t capacity_max; /* of its buffer; 0: that of the key */
+	unsigned traits;             /* of enum engine_trait */
+	int64_t capacity_max;        /* of its buffer; 0: that of the key */
+	const char *secret_variable; /* names the environment variable with its server's key */
 	struct engine_promises promises;
 	/* Get ready, one verified round trip to the server included. ENOTSUP, with the cause in the
 	 * setup's error, makes the run "not supported": it exceeds a limit of the system. After a

@@ -47,7 +47,7 @@ static int read_run(struct option_parser *parser)
 static const struct option_row common_rows[] = {
 	{ "--pace", "TIME", read_pace, MEMBER(pace_ns), .initial = "1 ms",
 	  .help = "maximum duration of each step outside the monitor" },
-	{ "--server", "ENDPOINT", option_text, MEMBER(server),
+	{ "--server", "ENDPOINT", option_text, MEMBER(server), .is_endpoint = true,
 	  .help = "use this running server (default: start a private server)" },
 	{ "--part", "PARTICIPANT", option_text, MEMBER(part),
 	  .help = "run only this participant, or \"witness\", the process that prints the final "

@@ -72,7 +72,7 @@ static const struct option_row rows[] = {
 	          "milliseconds, such as \"300 ms\"" },
 	{ "--seed", INTEGER(seed, 0, UINT64_MAX),
 	  .help = "seed for the random delays (default: random; it is printed)" },
-	{ "--server", "ENDPOINT", option_text, MEMBER(server),
+	{ "--server", "ENDPOINT", option_text, MEMBER(server), .is_endpoint = true,
 	  .help =
 	      "use this running server (default: start a private server, and stop it at the end)" },
 	{ "--server-program", "PATH", option_text, MEMBER(server_program),
@@ -80,13 +80,13 @@ static const struct option_row rows[] = {
 	          "program's directory)" },
 	{ "--transport", "tcp|ipc", option_text, MEMBER(transport),
 	  .help = "transport to the private server (default: tcp)" },
-	{ "--bind", "ENDPOINT", option_text, MEMBER(bind),
+	{ "--bind", "ENDPOINT", option_text, MEMBER(bind), .is_endpoint = true,
 	  .help = "listen address of the private server (default: tcp://127.0.0.1:*)" },
 	{ "--gather", NULL, option_on, MEMBER(gather),
 	  .help =
 	      "act as the coordinator: start no local workers, and wait for all workers to join "
 	      "from any machine; implies --storage variables, unless the storage is server" },
-	{ "--join", "ENDPOINT", option_text, MEMBER(join),
+	{ "--join", "ENDPOINT", option_text, MEMBER(join), .is_endpoint = true,
 	  .help = "run as one worker for the coordinator that uses the server at ENDPOINT" },
 	{ "--role", "ROLE", option_text, MEMBER(role),
 	  .help = "role of the joining worker: producer or consumer" },

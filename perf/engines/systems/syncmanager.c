@@ -215,6 +215,7 @@ const struct engine engine_syncmanager = {
 	        "(which SyncManager does not set by default)",
 	.needs_server = true,
 	.server = "syncmanager.py",
+	.secret_variable = "SYNCMANAGER_AUTHKEY",
 	.audited = true,
 	.traits = ENGINE_TCP_ONLY,
 	.promises = { .machines = true },
