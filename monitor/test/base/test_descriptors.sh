@@ -1,6 +1,6 @@
 #!/bin/sh
-# test_descriptors.sh BUILD: the programs where there are few file descriptors, where standard
-# output or error is closed, full, or read by nobody, and where SIGCHLD is ignored.
+# test_descriptors.sh BUILD: the programs cope with a low limit on file descriptors, with a closed, full or unread standard output
+# or error, and with an ignored SIGCHLD.
 # shellcheck disable=SC3045 # both dash and bash know hard and soft limits
 set -u
 
@@ -9,7 +9,7 @@ build=$1
 any='tcp://127.0.0.1:*'
 printf '[suite]\nrepetitions = 1\n[scenario few]\nitems = 20\n' >"$folder/few.ini"
 
-# within SOFT HARD COMMAND...: the command, where a process may have so many descriptors.
+# within SOFT HARD COMMAND...: run COMMAND with these limits on file descriptors.
 within()
 {
 	soft=$1 hard=$2
@@ -17,28 +17,28 @@ within()
 	(ulimit -Sn "$soft" && ulimit -Hn "$hard" && "$@")
 }
 
-# serves TEXT ARGUMENTS...: a server starts, says something with TEXT in it, and ends as it is asked to.
+# serves TEXT ARGUMENTS...: the server starts, prints TEXT, and exits cleanly on SIGTERM.
 serves()
 {
 	text=$1
 	shift
-	: >"$folder/said"
-	"$build/monitor_server" --bind "$any" "$@" >"$folder/said" 2>&1 &
+	: >"$folder/output"
+	"$build/monitor_server" --bind "$any" "$@" >"$folder/output" 2>&1 &
 	server=$!
-	until grep -q '^listening' "$folder/said"; do kill -0 $server || break; done
-	cat "$folder/said"
-	kill $server && wait $server && grep -qF -e "$text" "$folder/said"
+	until grep -q '^listening' "$folder/output"; do kill -0 $server || break; done
+	cat "$folder/output"
+	kill $server && wait $server && grep -qF -e "$text" "$folder/output"
 }
 
-# refuses TEXT ARGUMENTS...: it does not start, and says TEXT.
+# refuses TEXT ARGUMENTS...: the server refuses to start, and prints TEXT.
 refuses()
 {
 	text=$1
 	shift
-	timeout 20 "$build/monitor_server" --bind "$any" "$@" >"$folder/said" 2>&1
+	timeout 20 "$build/monitor_server" --bind "$any" "$@" >"$folder/output" 2>&1
 	status=$?
-	cat "$folder/said"
-	[ $status -eq 1 ] && grep -qF -e "$text" "$folder/said"
+	cat "$folder/output"
+	[ $status -eq 1 ] && grep -qF -e "$text" "$folder/output"
 }
 
 if [ "$(ulimit -Hn)" != unlimited ] && [ "$(ulimit -Hn)" -lt 4096 ]; then
@@ -47,26 +47,26 @@ if [ "$(ulimit -Hn)" != unlimited ] && [ "$(ulimit -Hn)" -lt 4096 ]; then
 	exit 0
 fi
 
-check "fewer clients, and it says so" within 1024 4096 serves \
+check "the server lowers its client limit and reports that" within 1024 4096 serves \
 	"serving at most 3072 clients instead of 10000 because the process is limited to 4096 file descriptors (ulimit -n, LimitNOFILE=)"
 for limit in 1024 256 64; do
-	check "it serves with $limit descriptors" within $limit $limit serves "the process is limited to $limit file"
+	check "the server runs with $limit descriptors" within $limit $limit serves "the process is limited to $limit file"
 done
-check "with so few it does not start" within 32 32 refuses "too low for even one client; raise the limit (ulimit -n"
-check "a number that was asked for is kept" within 64 64 serves listening --max-sessions 21
-check "or refused, with one that can be had" within 64 64 refuses \
+check "the server does not start with 32 descriptors" within 32 32 refuses "too low for even one client; raise the limit (ulimit -n"
+check "an explicit --max-sessions is accepted" within 64 64 serves listening --max-sessions 21
+check "an excessive --max-sessions is refused" within 64 64 refuses \
 	"22 connections need 65 file descriptors, but the process limit is 64; raise the limit (ulimit -n, LimitNOFILE=), or lower --max-sessions to 21" \
 	--max-sessions 22
-check "so are connections" within 1000 1000 refuses "or lower --max-connections to 744" --max-connections 745
-check "the greatest that is named can be had" within 1000 1000 serves listening --max-connections 744
+check "an excessive --max-connections is refused" within 1000 1000 refuses "or lower --max-connections to 744" --max-connections 745
+check "the suggested maximum is accepted" within 1000 1000 serves listening --max-connections 744
 
-# quiet COMMAND...: it succeeds, and nothing is said of descriptors, which suffice.
+# quiet COMMAND...: COMMAND succeeds without a warning about descriptors.
 quiet()
 {
-	timeout 60 "$@" >"$folder/said" 2>&1
+	timeout 60 "$@" >"$folder/output" 2>&1
 	status=$?
-	cat "$folder/said"
-	[ $status -eq 0 ] && ! grep -q descriptors "$folder/said"
+	cat "$folder/output"
+	[ $status -eq 0 ] && ! grep -q descriptors "$folder/output"
 }
 
 for limits in "1024 4096" "48 64"; do
@@ -74,20 +74,20 @@ for limits in "1024 4096" "48 64"; do
 	{
 		check "the demo runs within $limits" within $limits quiet \
 			"$build/producer_consumer" --items 2 --produce-time 0 --consume-time 0
-		check "so does the harness" within $limits quiet "$build/performance_test" run --no-plots \
+		check "the harness runs within $limits" within $limits quiet "$build/performance_test" run --no-plots \
 			--progress never -o "$folder/results" "$folder/few.ini"
 	}
 done
-check "the soft limit is no obstacle for many workers" within 32 256 quiet "$build/producer_consumer" \
+check "the soft limit is raised for many workers" within 32 256 quiet "$build/producer_consumer" \
 	--producers 30 --consumers 30 --items 1 --produce-time 0 --consume-time 0
 
-# too_many: the demo says what to do.
+# too_many: the demo refuses to start 60 workers, and names the remedy.
 too_many()
 {
-	timeout 60 "$build/producer_consumer" --producers 30 --consumers 30 >"$folder/said" 2>&1
+	timeout 60 "$build/producer_consumer" --producers 30 --consumers 30 >"$folder/output" 2>&1
 	status=$?
-	cat "$folder/said"
-	[ $status -eq 1 ] && grep -q "raise the limit (ulimit -n) or use fewer workers" "$folder/said"
+	cat "$folder/output"
+	[ $status -eq 1 ] && grep -q "raise the limit (ulimit -n) or use fewer workers" "$folder/output"
 }
 check "too many workers are refused" within 64 64 too_many
 
@@ -96,38 +96,37 @@ client()
 	timeout 20 "$build/producer_consumer" --server "$1" --items 2 --produce-time 0 --consume-time 0
 }
 
-# unheard HOW: a server that nobody can hear saying where it listens serves all the same, and says on
-# standard error what is wrong.
-unheard()
+# broken_stdout closed|full|unread: a server that cannot print its endpoint still serves, and reports the problem on stderr.
+broken_stdout()
 {
 	endpoint="ipc://$folder/deaf"
-	: >"$folder/said"
+	: >"$folder/output"
 	case $1 in
-	closed) "$build/monitor_server" --bind "$endpoint" >&- 2>"$folder/said" & ;;
-	full) "$build/monitor_server" --bind "$endpoint" >/dev/full 2>"$folder/said" & ;;
+	closed) "$build/monitor_server" --bind "$endpoint" >&- 2>"$folder/output" & ;;
+	full) "$build/monitor_server" --bind "$endpoint" >/dev/full 2>"$folder/output" & ;;
 	unread)
 		mkfifo "$folder/pipe"
 		{
 			until [ -e "$folder/gone" ]; do :; done
 			exec "$build/monitor_server" --bind "$endpoint"
-		} >"$folder/pipe" 2>"$folder/said" &
+		} >"$folder/pipe" 2>"$folder/output" &
 		: <"$folder/pipe"
 		: >"$folder/gone"
 		;;
 	esac
 	server=$!
-	until grep -q "^listening $endpoint" "$folder/said"; do kill -0 $server || break; done
-	cat "$folder/said"
+	until grep -q "^listening $endpoint" "$folder/output"; do kill -0 $server || break; done
+	cat "$folder/output"
 	client "$endpoint"
 	served=$?
 	kill $server && wait $server && [ $served -eq 0 ] &&
-		grep -q "stdout: .*; continuing to serve" "$folder/said"
+		grep -q "stdout: .*; continuing to serve" "$folder/output"
 }
-check "standard output closed" unheard closed
-check "standard output full" unheard full
-check "who read standard output has gone" unheard unread
+check "standard output closed" broken_stdout closed
+check "standard output full" broken_stdout full
+check "standard output has no reader" broken_stdout unread
 
-# Nothing that is opened later may become one of the standard three.
+# If descriptors 0 to 2 are closed at start-up, the server must not reuse them for its files or sockets.
 closed()
 {
 	"$build/monitor_server" --bind "ipc://$folder/closed" <&- >&- 2>&- &
@@ -141,28 +140,28 @@ closed()
 	done
 	kill $server && wait $server && [ $served -eq 0 ]
 }
-check "the standard three closed" closed
+check "descriptors 0 to 2 closed" closed
 check "the harness without standard input and error" sh -c \
 	"timeout 20 '$build/performance_test' run --no-plots --progress never -o '$folder/closed-results' '$folder/few.ini' <&- 2>&-"
 
-# childless COMMAND...: who has started it ignores that children end, and so does it unless it sees to that.
-childless()
+# without_sigchld COMMAND...: run COMMAND with SIGCHLD ignored, so it must reset that signal to wait for its children.
+without_sigchld()
 {
-	timeout 60 sh -c 'trap "" CHLD; exec "$@"' childless "$@"
+	timeout 60 sh -c 'trap "" CHLD; exec "$@"' without_sigchld "$@"
 }
-check "the demo where SIGCHLD is ignored" childless \
+check "the demo with SIGCHLD ignored" without_sigchld \
 	"$build/producer_consumer" --items 2 --produce-time 0 --consume-time 0
-check "the harness, too" childless "$build/performance_test" run --no-plots --progress never \
-	-o "$folder/childless-results" "$folder/few.ini"
-check "and a classic" childless "$build/classics/countdown_latch"
+check "the harness with SIGCHLD ignored" without_sigchld "$build/performance_test" run --no-plots --progress never \
+	-o "$folder/without_sigchld-results" "$folder/few.ini"
+check "a classic problem with SIGCHLD ignored" without_sigchld "$build/classics/countdown_latch"
 
-# full PROGRAM...: what could not be printed is no success.
+# full PROGRAM...: PROGRAM fails if it cannot write its output.
 full()
 {
-	timeout 20 "$@" >/dev/full 2>"$folder/said"
+	timeout 20 "$@" >/dev/full 2>"$folder/output"
 	status=$?
-	cat "$folder/said"
-	[ $status -ne 0 ] && grep -q "stdout: No space left on device" "$folder/said"
+	cat "$folder/output"
+	[ $status -ne 0 ] && grep -q "stdout: No space left on device" "$folder/output"
 }
 for program in monitor_server monitor_check dmonitor; do
 	check "$program --help on a full disk" full "$build/$program" --help

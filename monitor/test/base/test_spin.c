@@ -82,7 +82,7 @@ static void a_cpu_bound_neighbour_gets_few_time_slices_from_yields(void **state)
 {
 	(void)state;
 	yield_ns = 3 * MS;
-	assert_in_range(spun_ns(500000, 20 * US), 3 * MS, 110 * MS); /* of 10 s */
+	assert_in_range(spun_ns(500000, 20 * US), 3 * MS, 110 * MS); /* the waits total 10 s */
 }
 
 static void a_busy_thread_with_longer_waits_yields_once(void **state)
@@ -91,7 +91,7 @@ static void a_busy_thread_with_longer_waits_yields_once(void **state)
 	spun_ns(30, 200 * US);
 	assert_int_equal(spun_ns(1000, 200 * US), 1000 * yield_ns);
 	yield_ns = 3 * MS;
-	assert_in_range(spun_ns(50000, 200 * US), 3 * MS, 110 * MS); /* of 10 s */
+	assert_in_range(spun_ns(50000, 200 * US), 3 * MS, 110 * MS); /* the waits total 10 s */
 }
 
 static void a_queue_client_spins_or_sleeps_but_does_not_yield_once(void **state)

@@ -17,7 +17,7 @@
 
 #define OK(call) assert_int_equal(call, 0)
 
-enum { PATIENCE_MS = 10000, LENT = DMONITOR_LEND | DMONITOR_ASYNC_EXIT };
+enum { TIMEOUT_MS = 10000, LENT = DMONITOR_LEND | DMONITOR_ASYNC_EXIT };
 
 static dmonitor_session *session, *other;
 static int event;
@@ -240,12 +240,12 @@ static void an_eventfd_interrupts_each_kind_of_wait(void **state)
 		dmonitor *monitor = hold(*state, ways[i], DMONITOR_INTERRUPTIBLE);
 		dmonitor *busy = live_open(session, "busy", DMONITOR_INTERRUPTIBLE);
 
-		INTERRUPTED(dmonitor_enter_for(busy, PATIENCE_MS));
-		INTERRUPTED(dmonitor_wait_for(monitor, "c", PATIENCE_MS));
+		INTERRUPTED(dmonitor_enter_for(busy, TIMEOUT_MS));
+		INTERRUPTED(dmonitor_wait_for(monitor, "c", TIMEOUT_MS));
 		exits(monitor);
 	}
 	OK(bounded_buffer_open_queue(other, "q", 1, 1, 0, &queue));
-	INTERRUPTED(bounded_buffer_get_for(queue, text, 1, &size_bytes, PATIENCE_MS));
+	INTERRUPTED(bounded_buffer_get_for(queue, text, 1, &size_bytes, TIMEOUT_MS));
 	OK(bounded_buffer_close(&queue));
 }
 
@@ -282,7 +282,7 @@ static void other_waits_leave_the_eventfd_unread(void **state)
 
 static void *resume_server_after_interruption(void *unused)
 {
-	const int64_t due_ns = dmonitor_deadline_ns(PATIENCE_MS);
+	const int64_t due_ns = dmonitor_deadline_ns(TIMEOUT_MS);
 
 	while (is_pending() && dmonitor_clock_now_ns() < due_ns)
 		sched_yield();
@@ -306,14 +306,15 @@ static void a_wait_behind_an_abandoned_request_is_interrupted(void **state)
 	assert_int_equal(dmonitor_enter_for(live_open(session, "late", 0), 0), ECONNABORTED);
 	OK(eventfd_write(event, 1));
 	OK(pthread_create(&thread, NULL, resume_server_after_interruption, NULL));
-	assert_int_equal(dmonitor_wait_for(monitor, "c", PATIENCE_MS), EINTR);
+	assert_int_equal(dmonitor_wait_for(monitor, "c", TIMEOUT_MS), EINTR);
 	OK(pthread_join(thread, NULL));
 	assert_true(dmonitor_latest_token(monitor) > token);
 }
 
 /* ----- Suspended calls ----- */
 
-/* With a long slice, only the eventfd suspends a call, and its turn is never passed on. */
+/* Assert that the eventfd suspends ${call}. A long time slice rules out other causes, and keeps the
+ * library from passing the call's grant to the next waiter. */
 #define SUSPENDS(call)                                                                             \
 	do {                                                                                       \
 		OK(eventfd_write(event, 1));                                                       \
@@ -333,7 +334,7 @@ static dmonitor *connect_both(const char *endpoint, int64_t slice_ms)
 
 static void a_suspended_enter_keeps_its_place_until_it_withdraws(void **state)
 {
-	dmonitor *theirs = connect_both(*state, PATIENCE_MS), *mine = live_open(session, "m", 0);
+	dmonitor *theirs = connect_both(*state, TIMEOUT_MS), *mine = live_open(session, "m", 0);
 	dmonitor *held = live_open(session, "held", 0);
 
 	enters(held);
@@ -377,7 +378,7 @@ static void a_long_suspension_passes_a_grant_on(void **state)
 	assert_int_equal(dmonitor_enter(mine), EINPROGRESS);
 	live_await_line(*state, "m", 1);
 	exits(theirs);
-	OK(dmonitor_enter_for(theirs, PATIENCE_MS));
+	OK(dmonitor_enter_for(theirs, TIMEOUT_MS));
 	assert_false(dmonitor_abandoned(theirs));
 	assert_int_equal(dmonitor_enter(mine), EINTR);
 	assert_false(dmonitor_entered(mine));
@@ -393,7 +394,7 @@ static void a_long_suspension_passes_a_wakeup_on(void **state)
 	assert_int_equal(dmonitor_wait_or_leave(mine, "c", -1, true), EINPROGRESS);
 	enters(theirs);
 	OK(dmonitor_signal(theirs, "c"));
-	OK(dmonitor_wait_for(theirs, "c", PATIENCE_MS));
+	OK(dmonitor_wait_for(theirs, "c", TIMEOUT_MS));
 	holds(theirs, "v", "written");
 	assert_int_equal(dmonitor_wait_or_leave(mine, "c", -1, true), ECANCELED);
 	assert_false(dmonitor_entered(mine));
@@ -418,7 +419,7 @@ static void a_long_suspension_returns_an_item(void **state)
 	while (live_received(*state, "TAKE") == 0)
 		sched_yield();
 	OK(bounded_buffer_put(theirs, "a", 1));
-	OK(bounded_buffer_reserve(theirs, &item, 1, 0, PATIENCE_MS, &count));
+	OK(bounded_buffer_reserve(theirs, &item, 1, 0, TIMEOUT_MS, &count));
 	assert_int_equal(item.deliveries, 1);
 	assert_int_equal(bounded_buffer_reserve(mine, &item, 1, 0, -1, &count), EINTR);
 	OK(bounded_buffer_close(&mine));
@@ -432,7 +433,7 @@ static void a_suspended_batch_adds_each_item_once(void **state)
 	size_t added, size_bytes;
 	char got[4] = "";
 
-	connect_both(*state, PATIENCE_MS);
+	connect_both(*state, TIMEOUT_MS);
 	open_queues(&mine, &theirs);
 	for (int i = 0; i < 5; i++)
 		items[i] = (struct bounded_buffer_item){ .bytes = &"abcde"[i], .size_bytes = 1 };
@@ -469,8 +470,8 @@ static void a_silent_server_delays_no_wait_exit_or_peek(void **state)
 	assert_int_equal(dmonitor_wait_or_leave(mine, "c", 1, false), ECONNABORTED);
 	assert_int_equal(dmonitor_latest_token(mine), 0);
 	kill(live_server(), SIGCONT);
-	OK(dmonitor_peek_for(held, "v", NULL, 0, &size_bytes, PATIENCE_MS));
-	OK(dmonitor_enter_for(theirs, PATIENCE_MS));
+	OK(dmonitor_peek_for(held, "v", NULL, 0, &size_bytes, TIMEOUT_MS));
+	OK(dmonitor_enter_for(theirs, TIMEOUT_MS));
 	assert_false(dmonitor_abandoned(theirs));
 }
 
@@ -485,7 +486,7 @@ static void a_wait_that_is_refused_after_an_outage_leaves_the_monitor(void **sta
 	stop_server();
 	assert_int_equal(dmonitor_wait_or_leave(mine, "c", 1, false), ECONNABORTED);
 	kill(live_server(), SIGCONT);
-	OK(dmonitor_enter_for(mine, PATIENCE_MS));
+	OK(dmonitor_enter_for(mine, TIMEOUT_MS));
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, start, stop)

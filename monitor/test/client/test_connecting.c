@@ -1,7 +1,6 @@
 /*
- * test_connecting.c: how a session finds its server: names with several addresses, some of which
- * are slow or refuse; and what it takes of the process: one socket each, and one thread for all.
- * The resolver is played here.
+ * test_connecting.c: connecting to a host with several addresses, some of which are slow or refuse
+ * connections, and the sockets and threads that sessions use. The DNS resolver is a mock.
  */
 #include <arpa/inet.h>
 #include <dirent.h>
@@ -32,14 +31,14 @@
 
 /* ----- The resolver ----- */
 
-/* The addresses of the host "several", in turn; of "slow" nobody learns them while it is held. */
+/* The host "several" has these addresses. Lookups of "slow" block while the mutex is held. */
 static const char *several[3];
 static pthread_mutex_t slow = PTHREAD_MUTEX_INITIALIZER;
 
 typedef int resolver(const char *host, const char *port, const struct addrinfo *hints,
                      struct addrinfo **found);
 
-/* In the place of the C library's. */
+/* This mock overrides the C library's getaddrinfo(). */
 int getaddrinfo(const char *host, const char *port, const struct addrinfo *hints,
                 struct addrinfo **found)
 {
@@ -97,7 +96,7 @@ static void a_name_leads_to_the_server(void **state)
 	assert_int_equal(connect_by_name("localhost", port_of(*state), 0), 0);
 }
 
-static void an_unknown_name_is_told(void **state)
+static void an_unknown_name_is_reported(void **state)
 {
 	(void)state;
 	several[0] = NULL;
@@ -105,7 +104,7 @@ static void an_unknown_name_is_told(void **state)
 	assert_non_null(strstr(dmonitor_error(NULL), "no-such-host.invalid:1: "));
 }
 
-static void an_address_that_refuses_is_passed_over(void **state)
+static void an_address_that_refuses_is_skipped(void **state)
 {
 	several[0] = "127.0.0.2";
 	several[1] = "127.0.0.1";
@@ -113,7 +112,7 @@ static void an_address_that_refuses_is_passed_over(void **state)
 	assert_int_equal(connect_by_name("several", port_of(*state), 0), 0);
 }
 
-/* A socket of 127.0.0.3 at ${port} whose queue is full: it does not even refuse. */
+/* Listen on 127.0.0.3:${port} and fill the backlog, so that further SYNs get no reply. */
 static int open_full(const char *port, int clients[2])
 {
 	const struct sockaddr_in address = { .sin_family = AF_INET,
@@ -131,7 +130,7 @@ static int open_full(const char *port, int clients[2])
 	return server;
 }
 
-static void an_address_that_is_silent_is_passed_over(void **state)
+static void a_silent_address_is_skipped(void **state)
 {
 	int clients[2];
 	const int server = open_full(port_of(*state), clients);
@@ -140,7 +139,7 @@ static void an_address_that_is_silent_is_passed_over(void **state)
 	several[1] = "127.0.0.1";
 	several[2] = NULL;
 	assert_int_equal(connect_by_name("several", port_of(*state), 60000), 0);
-	/* Also in the next round. */
+	/* If no address works, the call fails after trying them repeatedly. */
 	several[1] = "127.0.0.2";
 	assert_int_equal(connect_by_name("several", port_of(*state), 1000), EHOSTUNREACH);
 	close(clients[0]);
@@ -171,7 +170,7 @@ static void a_link_is_connecting_until_its_syn_is_answered(void **state)
 	close(server);
 }
 
-/* One that accepts connections and says nothing, as a server does that is stopped. */
+/* Listen on 127.0.0.4:${port} but never reply, like a server that got SIGSTOP. */
 static int open_mute(const char *port)
 {
 	const struct sockaddr_in address = { .sin_family = AF_INET,
@@ -184,7 +183,7 @@ static int open_mute(const char *port)
 	return server;
 }
 
-static void of_several_servers_the_one_that_serves_is_found(void **state)
+static void the_active_server_is_found_among_several(void **state)
 {
 	const char *port = port_of(*state);
 	int clients[2];
@@ -217,7 +216,7 @@ static void round_robin_dns_leads_past_a_mute_address(void **state)
 	close(mute);
 }
 
-static void a_slow_name_holds_up_nobody(void **state)
+static void a_slow_lookup_blocks_no_other_session(void **state)
 {
 	dmonitor_session *session = live_connect(*state, NULL);
 	dmonitor *monitor = live_open(session, "m", 0);
@@ -229,7 +228,7 @@ static void a_slow_name_holds_up_nobody(void **state)
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
-/* ----- What it takes ----- */
+/* ----- Sockets and threads ----- */
 
 static int count_in(const char *path)
 {
@@ -247,7 +246,7 @@ static int threads(void)
 	return count_in("/proc/self/task");
 }
 
-static void a_session_is_one_socket_and_all_have_one_thread(void **state)
+static void sessions_use_one_socket_each_and_share_a_thread(void **state)
 {
 	enum { SESSIONS = 100 };
 	dmonitor_session *sessions[SESSIONS];
@@ -259,7 +258,7 @@ static void a_session_is_one_socket_and_all_have_one_thread(void **state)
 	assert_true(count_in("/proc/self/fd") <= before + SESSIONS + 2);
 	for (int i = 0; i < SESSIONS; i++)
 		assert_int_equal(dmonitor_disconnect(&sessions[i]), 0);
-	/* A thread that was joined may be seen for a moment yet. */
+	/* A joined thread may stay visible in /proc for a moment. */
 	while (threads() > threads_before)
 		sched_yield();
 	assert_int_equal(count_in("/proc/self/fd"), before);
@@ -271,7 +270,7 @@ static void the_server_starts_no_zeromq_thread(void **state)
 	char tasks[64];
 
 	snprintf(tasks, sizeof(tasks), "/proc/%d/task", live_server());
-	/* With ".", "..", the writers of stdout and stderr, and TSan's. libzmq would add two. */
+	/* The count includes ".", "..", 2 log writers and TSan's thread. libzmq would add 2. */
 	assert_in_range(count_in(tasks), 5, 6);
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
@@ -297,7 +296,7 @@ int __wrap_dmonitor_thread_start(pthread_t *thread, void *(*run)(void *), void *
 	return threads_run_out ? EAGAIN : __real_dmonitor_thread_start(thread, run, argument);
 }
 
-static void a_lack_of_threads_is_told(void **state)
+static void a_lack_of_threads_is_reported(void **state)
 {
 	dmonitor_session *session = NULL;
 
@@ -310,8 +309,8 @@ static void a_lack_of_threads_is_told(void **state)
 	assert_int_equal(connect_by_name("localhost", port_of(*state), 0), 0);
 }
 
-/* One that the process may not have is passed over. */
-static int connect_as_scheduled(const char *endpoint, void *argument)
+/* Connect under each scheduling policy that this process is permitted to set. */
+static int connect_under_each_policy(const char *endpoint, void *argument)
 {
 	static const int policies[] = { SCHED_BATCH, SCHED_IDLE, SCHED_FIFO, SCHED_RR };
 
@@ -333,11 +332,11 @@ static int connect_as_scheduled(const char *endpoint, void *argument)
 
 static void a_process_connects_however_it_is_scheduled(void **state)
 {
-	live_join(live_fork(*state, connect_as_scheduled, NULL));
+	live_join(live_fork(*state, connect_under_each_policy, NULL));
 }
 
-/* Some server's, at which one may not write. */
-static void what_is_not_allowed_is_told(void **state)
+/* The client has no write permission for the server's Unix socket. */
+static void a_denied_socket_is_reported(void **state)
 {
 	struct sockaddr_un address = { .sun_family = AF_UNIX };
 	const int server = socket(AF_UNIX, SOCK_STREAM, 0);
@@ -363,7 +362,7 @@ static void what_is_not_allowed_is_told(void **state)
 /* ----- Forks ----- */
 
 struct family {
-	atomic_bool has_child, goes;
+	atomic_bool has_child, may_exit;
 };
 
 static int outlive(const char *endpoint, void *argument)
@@ -371,12 +370,12 @@ static int outlive(const char *endpoint, void *argument)
 	struct family *family = argument;
 
 	(void)endpoint;
-	while (!family->goes)
+	while (!family->may_exit)
 		usleep(1000);
 	return 0;
 }
 
-/* Enter, leave a child behind, and die. No lease ends before the test does. */
+/* Enter the monitor, fork a child that stays alive, and crash. The lease outlasts the test. */
 static int enter_and_die(const char *endpoint, void *argument)
 {
 	struct family *family = argument;
@@ -394,7 +393,7 @@ static int enter_and_die(const char *endpoint, void *argument)
 	return raise(SIGKILL);
 }
 
-static void a_child_keeps_nothing_of_its_dead_parent(void **state)
+static void a_child_does_not_keep_its_crashed_parents_lock(void **state)
 {
 	struct family *family = live_shared(sizeof(*family));
 	const pid_t parent = live_fork(*state, enter_and_die, family);
@@ -406,7 +405,7 @@ static void a_child_keeps_nothing_of_its_dead_parent(void **state)
 	session = live_connect(*state, NULL);
 	assert_int_equal(dmonitor_enter(live_open(session, "m", 0)), 0);
 	assert_true(dmonitor_abandoned(live_open(session, "m", 0)));
-	family->goes = true;
+	family->may_exit = true;
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
@@ -415,32 +414,33 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(a_name_leads_to_the_server, live_start_tcp,
 		                                live_stop),
-		cmocka_unit_test_setup_teardown(an_unknown_name_is_told, live_start_tcp, live_stop),
-		cmocka_unit_test_setup_teardown(an_address_that_refuses_is_passed_over,
-		                                live_start_tcp, live_stop),
-		cmocka_unit_test_setup_teardown(an_address_that_is_silent_is_passed_over,
-		                                live_start_tcp, live_stop),
+		cmocka_unit_test_setup_teardown(an_unknown_name_is_reported, live_start_tcp,
+		                                live_stop),
+		cmocka_unit_test_setup_teardown(an_address_that_refuses_is_skipped, live_start_tcp,
+		                                live_stop),
+		cmocka_unit_test_setup_teardown(a_silent_address_is_skipped, live_start_tcp,
+		                                live_stop),
 		cmocka_unit_test_setup_teardown(a_link_is_connecting_until_its_syn_is_answered,
 		                                live_start_tcp, live_stop),
-		cmocka_unit_test_setup_teardown(of_several_servers_the_one_that_serves_is_found,
+		cmocka_unit_test_setup_teardown(the_active_server_is_found_among_several,
 		                                live_start_tcp, live_stop),
 		cmocka_unit_test_setup_teardown(round_robin_dns_leads_past_a_mute_address,
 		                                live_start_tcp, live_stop),
-		cmocka_unit_test_setup_teardown(a_slow_name_holds_up_nobody, live_start_tcp,
-		                                live_stop),
-		cmocka_unit_test_setup_teardown(a_session_is_one_socket_and_all_have_one_thread,
+		cmocka_unit_test_setup_teardown(a_slow_lookup_blocks_no_other_session,
+		                                live_start_tcp, live_stop),
+		cmocka_unit_test_setup_teardown(sessions_use_one_socket_each_and_share_a_thread,
 		                                live_start_tcp, live_stop),
 		cmocka_unit_test_setup_teardown(the_server_starts_no_zeromq_thread, live_start_tcp,
 		                                live_stop),
 		cmocka_unit_test_setup_teardown(a_polling_session_has_no_thread, live_start_tcp,
 		                                live_stop),
-		cmocka_unit_test_setup_teardown(a_lack_of_threads_is_told, live_start_tcp,
+		cmocka_unit_test_setup_teardown(a_lack_of_threads_is_reported, live_start_tcp,
 		                                live_stop),
 		cmocka_unit_test_setup_teardown(a_process_connects_however_it_is_scheduled,
 		                                live_start_tcp, live_stop),
-		cmocka_unit_test_setup_teardown(what_is_not_allowed_is_told, live_start_tcp,
+		cmocka_unit_test_setup_teardown(a_denied_socket_is_reported, live_start_tcp,
 		                                live_stop),
-		cmocka_unit_test_setup_teardown(a_child_keeps_nothing_of_its_dead_parent,
+		cmocka_unit_test_setup_teardown(a_child_does_not_keep_its_crashed_parents_lock,
 		                                live_start_tcp, live_stop),
 	};
 

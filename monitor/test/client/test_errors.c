@@ -1,4 +1,4 @@
-/* test_errors.c: each call that fails leaves a sentence of its own, and no older one. */
+/* test_errors.c: each failed call sets its own error message, which replaces the previous one. */
 #include <errno.h>
 #include <setjmp.h>
 #include <signal.h>
@@ -13,11 +13,11 @@
 
 #include "monitor/test/support/live.h"
 
-/* The two ways to talk to the server. */
-static const struct dmonitor_options ways[] = { { .lease_ms = 60000 }, { .poll_interval_ms = 1 } };
-enum { WAYS = sizeof(ways) / sizeof(ways[0]) };
+/* The options of a push session and of a polling session. */
+static const struct dmonitor_options kinds[] = { { .lease_ms = 60000 }, { .poll_interval_ms = 1 } };
+enum { KINDS = sizeof(kinds) / sizeof(kinds[0]) };
 
-/* ${result} is ${expected}, and ${session} explains it by ${words}. */
+/* Assert that ${result} is ${expected}, and that the session's error message contains ${words}. */
 static void explained(const dmonitor_session *session, int result, int expected, const char *words)
 {
 	const char *text = dmonitor_error(session);
@@ -73,7 +73,7 @@ static void misuse_is_explained(dmonitor_session *session)
 	assert_int_equal(dmonitor_exit(door), 0);
 }
 
-static void who_is_late_is_told_so(const char *endpoint, dmonitor_session *session)
+static void contention_is_explained(const char *endpoint, dmonitor_session *session)
 {
 	dmonitor_session *owner = live_connect(endpoint, NULL);
 	dmonitor *taken = live_open(owner, "door", 0), *door = live_open(session, "door", 0);
@@ -85,14 +85,14 @@ static void who_is_late_is_told_so(const char *endpoint, dmonitor_session *sessi
 	assert_int_equal(dmonitor_disconnect(&owner), 0);
 }
 
-static void each_failure_has_a_sentence(void **state)
+static void each_failure_has_a_message(void **state)
 {
-	for (size_t i = 0; i < WAYS; i++) {
-		dmonitor_session *session = live_connect(*state, &ways[i]);
+	for (size_t i = 0; i < KINDS; i++) {
+		dmonitor_session *session = live_connect(*state, &kinds[i]);
 
 		refused_names_are_explained(session);
 		misuse_is_explained(session);
-		who_is_late_is_told_so(*state, session);
+		contention_is_explained(*state, session);
 		assert_int_equal(dmonitor_disconnect(&session), 0);
 	}
 }
@@ -115,7 +115,7 @@ static void calls_without_a_session_are_explained(void **state)
 	explained(NULL, dmonitor_close(NULL), EINVAL, "monitor argument is NULL");
 }
 
-/* However few are left: the program goes on, and is told what it lacks. */
+/* At any limit on descriptors, connecting either succeeds or reports the shortage. */
 static void missing_descriptors_are_explained(void **state)
 {
 	struct rlimit limit, few;
@@ -137,7 +137,7 @@ static void missing_descriptors_are_explained(void **state)
 	assert_int_equal(setrlimit(RLIMIT_NOFILE, &limit), 0);
 }
 
-static int use_what_was_inherited(const char *endpoint, void *argument)
+static int use_inherited_session(const char *endpoint, void *argument)
 {
 	dmonitor_session *session = argument;
 	dmonitor *door;
@@ -147,16 +147,16 @@ static int use_what_was_inherited(const char *endpoint, void *argument)
 	       strstr(dmonitor_error(session), "parent") == NULL;
 }
 
-static void a_child_is_told_whose_session_it_has(void **state)
+static void an_inherited_session_is_explained(void **state)
 {
 	dmonitor_session *session = live_connect(*state, NULL);
-	const pid_t child = live_fork_beside_threads(*state, use_what_was_inherited, session);
+	const pid_t child = live_fork_beside_threads(*state, use_inherited_session, session);
 
 	live_join(child);
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
-/* Last: the server does not survive it. */
+/* This case must run last, because it kills the server. */
 static void the_loss_of_a_session_is_explained(void **state)
 {
 	const struct dmonitor_options options = { .lease_ms = 1000 };
@@ -175,10 +175,10 @@ static void the_loss_of_a_session_is_explained(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(each_failure_has_a_sentence),
+		cmocka_unit_test(each_failure_has_a_message),
 		cmocka_unit_test(calls_without_a_session_are_explained),
 		cmocka_unit_test(missing_descriptors_are_explained),
-		cmocka_unit_test(a_child_is_told_whose_session_it_has),
+		cmocka_unit_test(an_inherited_session_is_explained),
 		cmocka_unit_test(the_loss_of_a_session_is_explained),
 	};
 

@@ -1,5 +1,5 @@
-/* test_loans.c: DMONITOR_LEND, as programs see it: what is kept costs nothing, and is there for
- * whoever wants it. */
+/* test_loans.c: client-side lock caching (DMONITOR_LEND). A client reuses a lent monitor without
+ * messages, and returns it when another client requests it. */
 #include <errno.h>
 #include <setjmp.h>
 #include <signal.h>
@@ -26,7 +26,7 @@ static void use(dmonitor *monitor)
 	assert_int_equal(dmonitor_exit(monitor), 0);
 }
 
-/* A try gives up if a busy machine delays the reply. */
+/* Repeat the try-lock if it gives up because a busy machine has delayed the reply. */
 static int try_enter(dmonitor *monitor)
 {
 	int result;
@@ -59,14 +59,14 @@ static void lock_with_loan(dmonitor_session *session, dmonitor *monitor)
 	}
 }
 
-/* Use ${monitor} until it is kept: then another use costs no message. */
+/* Use ${monitor} until the client has cached it, so that the next use sends no message. */
 static void borrow(dmonitor *monitor)
 {
 	lock_with_loan(monitor->session, monitor);
 	pthread_mutex_unlock(&monitor->session->lock);
 }
 
-static void what_is_kept_costs_no_messages(void **state)
+static void a_cached_lock_costs_no_messages(void **state)
 {
 	dmonitor_session *session = live_connect(*state, NULL);
 	dmonitor *monitor = live_open(session, "m", DMONITOR_LEND);
@@ -78,12 +78,12 @@ static void what_is_kept_costs_no_messages(void **state)
 		assert_true(dmonitor_entered(monitor));
 		assert_true(dmonitor_token(monitor) > token);
 		token = dmonitor_token(monitor);
-		/* Nobody waits for that. */
+		/* The condition has no waiters, so this signal needs no message. */
 		assert_int_equal(dmonitor_signal(monitor, "c"), 0);
 		assert_int_equal(dmonitor_exit(monitor), 0);
 		assert_false(dmonitor_entered(monitor));
 	}
-	/* It goes back where this process is held up for long. */
+	/* The bound is loose, because the client returns the loan if this process is delayed. */
 	enters = live_received(*state, "ENTER");
 	assert_true(enters < TIMES / 2);
 	assert_int_equal(dmonitor_disconnect(&session), 0);
@@ -95,8 +95,8 @@ static void *use_once(void *monitor)
 	return NULL;
 }
 
-/* A thread uses it while another one has the lock that all other calls take. */
-static void what_is_kept_takes_no_lock(void **state)
+/* One thread uses the cached monitor while another holds the session's mutex. */
+static void a_cached_lock_needs_no_mutex(void **state)
 {
 	dmonitor_session *session = live_connect(*state, NULL);
 	dmonitor *monitor = live_open(session, "m", DMONITOR_LEND);
@@ -105,7 +105,7 @@ static void what_is_kept_takes_no_lock(void **state)
 	int result;
 
 	lock_with_loan(session, monitor);
-	/* Nor has it to look now whether the server says something. */
+	/* Disable the periodic check of the session, which would take the mutex. */
 	session->sound_ns = INT64_MAX;
 	assert_int_equal(pthread_create(&user, NULL, use_once, monitor), 0);
 	clock_gettime(CLOCK_REALTIME, &limit);
@@ -132,7 +132,7 @@ static void a_cached_lock_is_not_used_once_the_session_check_is_stale(void **sta
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
-static void each_use_has_a_token_and_all_have_that_of_the_loan(void **state)
+static void each_use_has_a_new_token_within_one_loan(void **state)
 {
 	dmonitor_session *session = live_connect(*state, NULL);
 	dmonitor *monitor = live_open(session, "m", DMONITOR_LEND);
@@ -144,14 +144,14 @@ static void each_use_has_a_token_and_all_have_that_of_the_loan(void **state)
 	assert_true(first > 0 && dmonitor_loan(monitor) == first);
 	assert_int_equal(dmonitor_exit(monitor), 0);
 	assert_int_equal(dmonitor_enter(monitor), 0);
-	/* Unless the monitor went back between, as nobody used it for a while. */
+	/* The loan is the same, unless the client has returned the idle monitor in between. */
 	assert_true(dmonitor_token(monitor) > first);
 	assert_true(dmonitor_loan(monitor) == first ||
 	            dmonitor_loan(monitor) == dmonitor_token(monitor));
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
-static void without_the_flag_nothing_is_kept(void **state)
+static void without_the_flag_nothing_is_cached(void **state)
 {
 	dmonitor_session *session = live_connect(*state, NULL);
 	dmonitor *monitor = live_open(session, "m", DMONITOR_ASYNC_EXIT);
@@ -162,7 +162,7 @@ static void without_the_flag_nothing_is_kept(void **state)
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
-static void another_gets_what_is_kept(void **state)
+static void another_client_gets_a_cached_lock(void **state)
 {
 	dmonitor_session *session = live_connect(*state, NULL), *other = live_connect(*state, NULL);
 	dmonitor *monitor = live_open(session, "m", DMONITOR_LEND);
@@ -179,7 +179,7 @@ static void another_gets_what_is_kept(void **state)
 	assert_int_equal(dmonitor_disconnect(&other), 0);
 }
 
-static void a_try_gets_what_is_kept_and_not_what_is_in_use(void **state)
+static void a_try_lock_gets_a_cached_lock_only_if_it_is_idle(void **state)
 {
 	dmonitor_session *session = live_connect(*state, NULL), *other = live_connect(*state, NULL);
 	dmonitor *monitor = live_open(session, "m", DMONITOR_LEND);
@@ -187,7 +187,7 @@ static void a_try_gets_what_is_kept_and_not_what_is_in_use(void **state)
 
 	borrow(monitor);
 	while (dmonitor_enter_for(wanted, 0) != 0)
-		continue; /* it may take longer than a try does where this process is held up */
+		continue; /* on a busy machine, the recall may outlast the try-lock */
 	assert_int_equal(dmonitor_exit(wanted), 0);
 	borrow(monitor);
 	assert_int_equal(dmonitor_enter(monitor), 0);
@@ -197,7 +197,7 @@ static void a_try_gets_what_is_kept_and_not_what_is_in_use(void **state)
 	assert_int_equal(dmonitor_disconnect(&other), 0);
 }
 
-/* Each keeps one monitor, and enters the other's. */
+/* Alternate between two lent monitors. The other process uses the opposite order. */
 static int cross(const char *endpoint, void *argument)
 {
 	const char *const *names = argument;
@@ -212,7 +212,7 @@ static int cross(const char *endpoint, void *argument)
 	return dmonitor_disconnect(&session);
 }
 
-static void two_who_want_each_others_do_not_wait_for_ever(void **state)
+static void crossed_loans_do_not_deadlock(void **state)
 {
 	static const char *const names[] = { "m", "n", "m" };
 	const pid_t one = live_fork(*state, cross, (void *)(uintptr_t)names);
@@ -244,7 +244,7 @@ static int count_up(const char *endpoint, void *argument)
 	return dmonitor_disconnect(&session);
 }
 
-static void one_is_inside_at_a_time(void **state)
+static void loans_preserve_mutual_exclusion(void **state)
 {
 	struct counted *counted = live_shared(sizeof(*counted));
 
@@ -253,7 +253,7 @@ static void one_is_inside_at_a_time(void **state)
 	assert_int_equal(counted->uses, 6 * 20 * TIMES);
 }
 
-static void who_waits_is_awakened_by_a_borrower(void **state)
+static void a_borrower_wakes_a_waiter(void **state)
 {
 	static const unsigned flags[] = { DMONITOR_LEND, DMONITOR_LEND | DMONITOR_ASYNC_EXIT };
 
@@ -274,7 +274,7 @@ static void who_waits_is_awakened_by_a_borrower(void **state)
 	}
 }
 
-static void who_disconnects_abandons_nothing_that_it_keeps(void **state)
+static void a_disconnect_does_not_abandon_a_cached_lock(void **state)
 {
 	dmonitor_session *session, *other = live_connect(*state, NULL);
 	dmonitor *wanted = live_open(other, "m", 0);
@@ -290,7 +290,7 @@ static void who_disconnects_abandons_nothing_that_it_keeps(void **state)
 	assert_int_equal(dmonitor_disconnect(&other), 0);
 }
 
-static int keep_and_be_idle(const char *endpoint, void *argument)
+static int borrow_and_idle(const char *endpoint, void *argument)
 {
 	dmonitor_session *session = live_connect(endpoint, NULL);
 
@@ -301,11 +301,11 @@ static int keep_and_be_idle(const char *endpoint, void *argument)
 	return 0;
 }
 
-/* What is not used goes back by itself, so that its borrower may stop or die unnoticed. */
-static void an_idle_borrower_keeps_nobody_out(void **state)
+/* The client returns an idle loan by itself, so stopping it afterwards blocks no other client. */
+static void an_idle_borrower_blocks_no_client(void **state)
 {
 	volatile bool *kept = live_shared(sizeof(*kept));
-	const pid_t process = live_fork(*state, keep_and_be_idle, (void *)(uintptr_t)kept);
+	const pid_t process = live_fork(*state, borrow_and_idle, (void *)(uintptr_t)kept);
 	dmonitor_session *session;
 	dmonitor *monitor;
 
@@ -322,7 +322,7 @@ static void an_idle_borrower_keeps_nobody_out(void **state)
 	assert_int_equal(waitpid(process, NULL, 0), process);
 }
 
-static int keep_and_end(const char *endpoint, void *argument)
+static int borrow_and_raise(const char *endpoint, void *argument)
 {
 	const int *signal = argument;
 	const struct dmonitor_options options = { .lease_ms = *signal == SIGSTOP ? 300 : 3600000 };
@@ -339,13 +339,13 @@ static int keep_and_end(const char *endpoint, void *argument)
 	return raise(*signal);
 }
 
-static int64_t not_given_back(const char *endpoint)
+static int64_t unreturned_grants(const char *endpoint)
 {
 	return live_received(endpoint, "ENTER") - live_received(endpoint, "EXIT");
 }
 
-/* Who is killed is out at once, whatever its lease; who is stopped when that is over. */
-static void who_ends_with_what_it_keeps_keeps_nobody_out(void **state)
+/* A killed borrower loses the monitor at once, and a stopped one when its lease expires. */
+static void a_killed_or_stopped_borrower_loses_its_loan(void **state)
 {
 	static int signals[] = { SIGKILL, SIGSTOP };
 	dmonitor_session *session;
@@ -354,13 +354,13 @@ static void who_ends_with_what_it_keeps_keeps_nobody_out(void **state)
 	bool kept;
 
 	for (size_t i = 0; i < 2; i++) {
-		/* It may have been held up, and have given the monitor back. */
+		/* Retry if the borrower was delayed and had already returned the monitor. */
 		do {
-			before = not_given_back(*state);
-			const pid_t process = live_fork(*state, keep_and_end, &signals[i]);
+			before = unreturned_grants(*state);
+			const pid_t process = live_fork(*state, borrow_and_raise, &signals[i]);
 
 			assert_int_equal(waitpid(process, NULL, WUNTRACED), process);
-			kept = not_given_back(*state) > before;
+			kept = unreturned_grants(*state) > before;
 			session = live_connect(*state, NULL);
 			monitor = live_open(session, "m", 0);
 			assert_int_equal(dmonitor_enter_for(monitor, 60000), 0);
@@ -374,7 +374,7 @@ static void who_ends_with_what_it_keeps_keeps_nobody_out(void **state)
 	}
 }
 
-/* The number that ${variable} is; 0: it has no value. */
+/* Return the integer in ${variable}, or 0 if it is unset. */
 static int number(dmonitor *monitor, const char *variable)
 {
 	const void *value;
@@ -391,7 +391,7 @@ static int set(dmonitor *monitor, const char *variable, int value)
 	return dmonitor_set(monitor, variable, &value, sizeof(value));
 }
 
-static void what_was_written_is_there_for_the_next(void **state)
+static void the_next_owner_sees_a_borrowers_writes(void **state)
 {
 	static const unsigned flags[] = { DMONITOR_LEND, DMONITOR_LEND | DMONITOR_ASYNC_EXIT };
 	dmonitor_session *other = live_connect(*state, NULL);
@@ -405,7 +405,7 @@ static void what_was_written_is_there_for_the_next(void **state)
 		assert_int_equal(dmonitor_enter(monitor), 0);
 		assert_int_equal(set(monitor, "x", i), 0);
 		assert_int_equal(dmonitor_exit(monitor), 0);
-		/* Half of them are gone, and have said goodbye. */
+		/* In half of the rounds, the writer disconnects before the reader enters. */
 		if (i % 4 < 2)
 			assert_int_equal(dmonitor_disconnect(&session), 0);
 		assert_int_equal(dmonitor_enter(wanted), 0);
@@ -428,9 +428,9 @@ static int write_pairs(const char *endpoint, void *argument)
 	return 1;
 }
 
-/* What many uses have written goes with the monitor, or is lost with the process: of each use all
- * or nothing. */
-static void each_use_is_whole(void **state)
+/* A borrower's writes reach the next owner, or are lost if it is killed. In both cases, each
+ * critical section takes effect completely or not at all. */
+static void each_critical_section_is_atomic(void **state)
 {
 	int last = 0;
 
@@ -455,7 +455,7 @@ static void each_use_is_whole(void **state)
 	}
 }
 
-/* Die as soon as it is confirmed that x is 1. */
+/* Crash as soon as the server has confirmed that x is 1. */
 static int write_and_die(const char *endpoint, void *argument)
 {
 	const unsigned *flags = argument;
@@ -473,7 +473,7 @@ static int write_and_die(const char *endpoint, void *argument)
 	return raise(SIGKILL);
 }
 
-static void what_was_confirmed_outlives_its_writer(void **state)
+static void confirmed_writes_survive_a_crash(void **state)
 {
 	unsigned flags[] = { 0, DMONITOR_ASYNC_EXIT };
 
@@ -492,7 +492,7 @@ static void what_was_confirmed_outlives_its_writer(void **state)
 	}
 }
 
-static void who_writes_alone_need_not_enter_again(void **state)
+static void an_uncontended_writer_keeps_its_loan(void **state)
 {
 	dmonitor_session *session = live_connect(*state, NULL);
 	dmonitor *monitor = live_open(session, "m", DMONITOR_LEND);
@@ -507,7 +507,7 @@ static void who_writes_alone_need_not_enter_again(void **state)
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
-/* A use may write as much as without a loan, whatever the one before has written. */
+/* Unsent writes of the previous critical section do not reduce how much the next one may write. */
 static void many_names_fit_use_after_use(void **state)
 {
 	dmonitor_session *session = live_connect(*state, NULL);
@@ -540,8 +540,8 @@ static int start_with_a_long_tenure(void **state)
 	return live_start_with(state, arguments);
 }
 
-/* The keeper has a timer for what is kept though others wait. Calls must not wake by that. */
-static void who_awaits_a_silent_server_uses_no_processor(void **state)
+/* The background thread's timer for a contended loan must not keep waking a blocked call. */
+static void waiting_for_a_silent_server_uses_no_cpu(void **state)
 {
 	const pid_t waiter = live_fork(*state, live_wait, NULL);
 	dmonitor_session *session;
@@ -566,8 +566,8 @@ static void who_awaits_a_silent_server_uses_no_processor(void **state)
 	live_join(waiter);
 }
 
-/* It asks nobody, but does not go on for longer than it would without a loan. */
-static void who_keeps_a_monitor_loses_it_with_the_session(void **state)
+/* Cached enters do not contact the server, but must still fail once the lease has expired. */
+static void a_cached_lock_is_lost_with_the_session(void **state)
 {
 	dmonitor_session *session = live_connect(*state, NULL);
 	dmonitor *monitor = live_open(session, "m", DMONITOR_LEND);
@@ -575,7 +575,7 @@ static void who_keeps_a_monitor_loses_it_with_the_session(void **state)
 
 	borrow(monitor);
 	stop_server(session, 300);
-	/* Not so often that the loan has no more tokens before. */
+	/* Sleep between uses, so that the lease expires before the loan runs out of tokens. */
 	while ((result = dmonitor_enter(monitor)) == 0) {
 		(void)dmonitor_exit(monitor);
 		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + DMONITOR_NS_PER_MS);
@@ -628,7 +628,8 @@ static void the_limits_of_a_loan_grow_with_the_round_trip_time(void **state)
 	}
 }
 
-/* A turn at a contended monitor can take seconds there, so an average would adapt too slowly. */
+/* On a slow network, waiting for a contended monitor can take seconds, so an average of the time
+ * between uses would adapt too slowly. */
 static void on_a_slow_network_one_quick_reentry_restores_lending(void **state)
 {
 	static dmonitor_session session = { .rtt.min_ns = 20 * DMONITOR_NS_PER_MS,
@@ -686,27 +687,27 @@ static void a_contended_loan_measures_the_round_trip_time(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		LIVE(what_is_kept_costs_no_messages),
-		LIVE(what_is_kept_takes_no_lock),
+		LIVE(a_cached_lock_costs_no_messages),
+		LIVE(a_cached_lock_needs_no_mutex),
 		LIVE(a_cached_lock_is_not_used_once_the_session_check_is_stale),
-		LIVE(each_use_has_a_token_and_all_have_that_of_the_loan),
-		LIVE(without_the_flag_nothing_is_kept),
-		LIVE(another_gets_what_is_kept),
-		LIVE(a_try_gets_what_is_kept_and_not_what_is_in_use),
-		LIVE(two_who_want_each_others_do_not_wait_for_ever),
-		LIVE(one_is_inside_at_a_time),
-		LIVE(who_waits_is_awakened_by_a_borrower),
-		LIVE(who_disconnects_abandons_nothing_that_it_keeps),
-		LIVE(an_idle_borrower_keeps_nobody_out),
-		LIVE(who_ends_with_what_it_keeps_keeps_nobody_out),
-		LIVE(what_was_written_is_there_for_the_next),
-		LIVE(each_use_is_whole),
-		LIVE(what_was_confirmed_outlives_its_writer),
-		LIVE(who_writes_alone_need_not_enter_again),
+		LIVE(each_use_has_a_new_token_within_one_loan),
+		LIVE(without_the_flag_nothing_is_cached),
+		LIVE(another_client_gets_a_cached_lock),
+		LIVE(a_try_lock_gets_a_cached_lock_only_if_it_is_idle),
+		LIVE(crossed_loans_do_not_deadlock),
+		LIVE(loans_preserve_mutual_exclusion),
+		LIVE(a_borrower_wakes_a_waiter),
+		LIVE(a_disconnect_does_not_abandon_a_cached_lock),
+		LIVE(an_idle_borrower_blocks_no_client),
+		LIVE(a_killed_or_stopped_borrower_loses_its_loan),
+		LIVE(the_next_owner_sees_a_borrowers_writes),
+		LIVE(each_critical_section_is_atomic),
+		LIVE(confirmed_writes_survive_a_crash),
+		LIVE(an_uncontended_writer_keeps_its_loan),
 		LIVE(many_names_fit_use_after_use),
-		cmocka_unit_test_setup_teardown(who_awaits_a_silent_server_uses_no_processor,
+		cmocka_unit_test_setup_teardown(waiting_for_a_silent_server_uses_no_cpu,
 		                                start_with_a_long_tenure, live_stop),
-		LIVE(who_keeps_a_monitor_loses_it_with_the_session),
+		LIVE(a_cached_lock_is_lost_with_the_session),
 		LIVE(a_child_has_none_of_its_parents_loans),
 		cmocka_unit_test(the_limits_of_a_loan_grow_with_the_round_trip_time),
 		cmocka_unit_test(on_a_slow_network_one_quick_reentry_restores_lending),

@@ -93,7 +93,7 @@ static void the_life_of_one_session_touches_few_others(void **state)
 	for (int i = 0; i < SESSIONS; i++)
 		mapped[i] = live_connect(*state, &idle);
 	mapping = false;
-	/* An attempt that makes a hash table grow touches all of them. */
+	/* Retry, because an attempt that makes a hash table grow accesses every session. */
 	for (int attempt = 0; attempt < 5 && accessed > SESSIONS / 4; attempt++) {
 		for (int i = 0; i < SESSIONS; i++)
 			madvise(mapped[i], sizeof(dmonitor_session), MADV_DONTNEED);

@@ -30,7 +30,7 @@ from dmonitor._library import Options, library
 ASYNC_EXIT, INTERRUPTIBLE, LEND, LEASE_ONLY, NO_SPIN = 2, 4, 8, 16, 32
 CLONE_NEWNET = 0x40000000
 HOUR_MS = 3600000
-PATIENCE_MS = 20000
+TIMEOUT_MS = 20000
 BEYOND_GRACE_MS = 150  # three times the grace period of clients that send no address
 library.dmonitor_remaining_ms.restype = ctypes.c_int64
 
@@ -60,7 +60,7 @@ class Client:
 
 def holding(endpoint, name="m", **options):
     client = Client(endpoint, name, **options)
-    same(client.enter_for(PATIENCE_MS), 0)
+    same(client.enter_for(TIMEOUT_MS), 0)
     return client
 
 
@@ -131,7 +131,7 @@ def test_a_holder_survives_resets_at_any_distance(server):
     def losses(endpoint, rtt_ms):
         relay = Relay(endpoint, rtt_ms)
         with ThreadPoolExecutor(10) as pool:
-            holders = list(pool.map(lambda i: holding(relay.endpoint, f"m-{rtt_ms}-{i}", connect_timeout_ms=PATIENCE_MS),
+            holders = list(pool.map(lambda i: holding(relay.endpoint, f"m-{rtt_ms}-{i}", connect_timeout_ms=TIMEOUT_MS),
                                     range(10)))
             accepted = relay.accepted
             relay.reset()
@@ -151,7 +151,7 @@ def survives_a_restart(relay, server):
     same(rival.enter_for(BEYOND_GRACE_MS), errno.ETIMEDOUT)
     relay.start()
     same((holder.check(), holder.token(), holder.exit()), (0, token, 0))
-    same((rival.enter_for(PATIENCE_MS), rival.abandoned(), rival.exit()), (0, False, 0))
+    same((rival.enter_for(TIMEOUT_MS), rival.abandoned(), rival.exit()), (0, False, 0))
 
 
 def test_a_holder_survives_a_proxy_restart(server):
@@ -159,15 +159,15 @@ def test_a_holder_survives_a_proxy_restart(server):
 
 
 def test_a_local_proxy_may_get_the_same_source_port_as_the_client(server):
-    """Linux allows that, because the destinations differ. The relay imitates it by writing its own port into HELLO."""
+    """Linux allows equal source ports if the destinations differ. To imitate that, the relay writes its port into HELLO."""
     def with_own_port(data):
         port = min({writer.get_extra_info("sockname")[1] for writer in relay.writers} - {relay.port})
         data, count = re.subn(rb'(?<="address":"127.0.0.1:)\d+', b"%d" % port, data)
         edits.append(count)
         return data
 
-    for way in "", "zeromq+":
-        relay, edits = Relay(way + server.tcp, requests=with_own_port), []
+    for prefix in "", "zeromq+":
+        relay, edits = Relay(prefix + server.tcp, requests=with_own_port), []
         survives_a_restart(relay, server)
         assert any(edits)
 
@@ -176,7 +176,7 @@ def test_a_local_proxy_may_get_the_same_source_port_as_the_client(server):
 def test_hello_names_the_destination_only_if_it_is_local(_):
     """NAT can change a remote destination of a direct connection."""
     def hello_to(server):
-        connecting = in_background(Client, server.endpoint, connect_timeout_ms=PATIENCE_MS)
+        connecting = in_background(Client, server.endpoint, connect_timeout_ms=TIMEOUT_MS)
         connection, hello = server.hello()
         server.welcome(connection, False, HOUR_MS)
         connecting.result()
@@ -227,7 +227,7 @@ def test_a_reset_between_namespaces_keeps_the_lock_and_a_crash_releases_it(_):
             same(holder.check(), 0)
         finally:
             holder.kill()
-        same((rival.enter_for(PATIENCE_MS), rival.abandoned()), (0, True))
+        same((rival.enter_for(TIMEOUT_MS), rival.abandoned()), (0, True))
 
 
 def test_a_restart_with_a_journal_keeps_a_long_lease(_):
@@ -240,7 +240,7 @@ def test_a_restart_with_a_journal_keeps_a_long_lease(_):
         holder.resume()
         same(holder.check(), 0)
         holder.kill()
-        same(rival.enter_for(PATIENCE_MS), 0)
+        same(rival.enter_for(TIMEOUT_MS), 0)
 
 
 # ----- A crash releases it -----
@@ -252,11 +252,11 @@ def test_a_crash_on_a_direct_connection_does_not_wait_for_the_lease(server):
         for i, (endpoint, holder) in enumerate(zip(endpoints, holders)):
             holder.kill()
             rival = Client(endpoint, f"m{i}")
-            same((rival.enter_for(PATIENCE_MS), rival.abandoned()), (0, True), endpoint)
+            same((rival.enter_for(TIMEOUT_MS), rival.abandoned()), (0, True), endpoint)
 
 
 def test_a_crash_with_unread_data_does_not_wait_for_the_lease(server):
-    """The kernel then resets the connection. The unread data is the grant of a second monitor."""
+    """Unread data, here the grant of a second monitor, makes the kernel reset the connection of a crashed process."""
     holders = {name: Holder(endpoint, name, lease_ms=HOUR_MS) for name, endpoint in (("tcp", server.tcp), ("ipc", server.ipc))}
     for name, holder in holders.items():
         other = holding(server.tcp, "other")
@@ -292,7 +292,7 @@ def test_lease_only_is_rejected_where_it_would_have_no_effect(server):
 # ----- The library's own close -----
 
 class Scripted:
-    """A server that the test plays itself, one connection at a time."""
+    """A mock server that the test drives step by step, one connection at a time."""
 
     def __init__(self, host="127.0.0.1"):
         self.listener = socket.create_server((host, 0))
@@ -350,7 +350,7 @@ def test_connections_that_carried_an_address_stay_open_until_the_next_welcome(_)
 
 
 def test_an_unreadable_reply_does_not_close_the_connection(_):
-    """The program may still be working inside its lease."""
+    """Closing the connection would release locks that the program may still use until its lease expires."""
     server = Scripted()
     connecting = in_background(Client, server.endpoint)
     connection, _ = server.hello()

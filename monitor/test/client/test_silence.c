@@ -1,7 +1,6 @@
 /*
- * test_silence.c: how calls end while the server stands still: in their time, or by a signal
- * handler; and what is settled when it goes on. That a call was in time shows in that it ended
- * before.
+ * test_silence.c: while the server is stopped, a timeout or a signal handler ends each call, and
+ * the session recovers afterwards. The server resumes only after the call has returned.
  */
 #include <errno.h>
 #include <setjmp.h>
@@ -15,12 +14,12 @@
 
 #include "monitor/test/support/live.h"
 
-static void stand_still(void)
+static void stop_server(void)
 {
 	kill(live_server(), SIGSTOP);
 }
 
-static void go_on(void)
+static void resume_server(void)
 {
 	kill(live_server(), SIGCONT);
 }
@@ -30,7 +29,7 @@ static void handle(int signal)
 	(void)signal;
 }
 
-/* Until it is ended, a signal comes every 10 ms. */
+/* Raise SIGALRM every 10 ms until end_signals(). */
 static void begin_signals(void)
 {
 	const struct sigaction action = { .sa_handler = handle, .sa_flags = SA_RESTART };
@@ -47,16 +46,16 @@ static void end_signals(void)
 	setitimer(ITIMER_REAL, &never, NULL);
 }
 
-static void one_time_out_after_the_other_holds(void **state)
+static void consecutive_calls_each_time_out(void **state)
 {
 	dmonitor_session *session = live_connect(*state, NULL);
 	dmonitor *a = live_open(session, "a", 0), *b = live_open(session, "b", 0);
 
-	stand_still();
+	stop_server();
 	assert_int_equal(dmonitor_enter_for(a, 10), ECONNABORTED);
 	assert_int_equal(dmonitor_enter_for(b, 10), ECONNABORTED);
 	assert_int_equal(dmonitor_enter_for(a, 0), ECONNABORTED);
-	go_on();
+	resume_server();
 	assert_int_equal(dmonitor_enter(b), 0);
 	assert_int_equal(dmonitor_check(b), 0);
 	assert_int_equal(dmonitor_enter(a), 0);
@@ -73,11 +72,11 @@ static void an_asynchronous_exit_never_waits(void **state)
 
 	assert_int_equal(dmonitor_enter(held), 0);
 	assert_int_equal(dmonitor_set(held, "v", "left", 5), 0);
-	stand_still();
+	stop_server();
 	assert_int_equal(dmonitor_enter_for(free, 10), ECONNABORTED);
 	assert_int_equal(dmonitor_exit(held), 0);
-	go_on();
-	/* It is carried out, though this session does nothing more. */
+	resume_server();
+	/* The exit takes effect although its session makes no further call. */
 	assert_int_equal(dmonitor_enter(next), 0);
 	assert_false(dmonitor_abandoned(next));
 	assert_int_equal(dmonitor_disconnect(&other), 0);
@@ -91,10 +90,10 @@ static void a_disconnect_ends_in_time(void **state)
 	dmonitor *next = live_open(other, "held", 0);
 
 	assert_int_equal(dmonitor_enter(held), 0);
-	stand_still();
+	stop_server();
 	assert_int_equal(dmonitor_enter_for(asked, 10), ECONNABORTED);
 	assert_int_equal(dmonitor_disconnect(&session), ETIMEDOUT);
-	go_on();
+	resume_server();
 	assert_int_equal(dmonitor_enter(next), 0);
 	assert_int_equal(dmonitor_disconnect(&other), 0);
 }
@@ -105,13 +104,13 @@ static void a_handler_ends_an_enter(void **state)
 	dmonitor_session *session = live_connect(*state, &options);
 	dmonitor *monitor = live_open(session, "m", 0);
 
-	stand_still();
+	stop_server();
 	begin_signals();
 	assert_int_equal(dmonitor_enter(monitor), EINTR);
 	assert_int_equal(dmonitor_enter(monitor), EINTR);
 	end_signals();
-	go_on();
-	/* What may have been granted all the same has been given back. */
+	resume_server();
+	/* If the server granted an interrupted request, the library has released that grant. */
 	assert_int_equal(dmonitor_enter(monitor), 0);
 	assert_int_equal(dmonitor_check(monitor), 0);
 	assert_int_equal(dmonitor_disconnect(&session), 0);
@@ -127,11 +126,11 @@ static void a_handler_ends_connecting(void **state)
 			                                  .poll_interval_ms = intervals_ms[i] };
 		dmonitor_session *session = NULL;
 
-		stand_still();
+		stop_server();
 		begin_signals();
 		assert_int_equal(dmonitor_connect(*state, &options, &session), EINTR);
 		end_signals();
-		go_on();
+		resume_server();
 		assert_null(session);
 	}
 }
@@ -139,7 +138,7 @@ static void a_handler_ends_connecting(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test_setup_teardown(one_time_out_after_the_other_holds, live_start_tcp,
+		cmocka_unit_test_setup_teardown(consecutive_calls_each_time_out, live_start_tcp,
 		                                live_stop),
 		cmocka_unit_test_setup_teardown(an_asynchronous_exit_never_waits, live_start_ipc,
 		                                live_stop),

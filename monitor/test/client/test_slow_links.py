@@ -17,7 +17,7 @@ import time
 sys.dont_write_bytecode = True
 
 from clients import Polling, Push
-from programs import WAYS, with_programs
+from programs import PREFIXES, with_programs
 from relay import DOWN, UP, Relay
 from runner import BUILD, main, same, true, until
 
@@ -25,7 +25,7 @@ LIBRARY = ctypes.CDLL(os.path.join(BUILD, "libdmonitor.so"))
 ASYNC_EXIT = 2
 MBIT = 125_000  # bytes per second
 MIB = 1 << 20
-LEASE_MS, PATIENCE_MS = 3_600_000, 60_000
+LEASE_MS, TIMEOUT_MS = 3_600_000, 60_000
 OFFER = b',"parts":true}'
 MEDIUM = os.urandom(200_000)
 I64, SIZE = ctypes.c_int64, ctypes.c_size_t
@@ -41,7 +41,7 @@ class Item(ctypes.Structure):
 
 
 def call(name, *arguments):
-    """None, or the name of the error."""
+    """Call a function of the C library. Returns None, or the name of the error."""
     return errno.errorcode.get(getattr(LIBRARY, name)(*arguments))
 
 
@@ -50,9 +50,9 @@ class Client:
 
     def __init__(self, endpoint, name="x", flags=0):
         self.session, self.monitor, self.queue = ctypes.c_void_p(), ctypes.c_void_p(), ctypes.c_void_p()
-        options = Options(connect_timeout_ms=PATIENCE_MS, lease_ms=LEASE_MS)
+        options = Options(connect_timeout_ms=TIMEOUT_MS, lease_ms=LEASE_MS)
         same(call("dmonitor_connect", endpoint.encode(), ctypes.byref(options), ctypes.byref(self.session)), None)
-        LIBRARY.bounded_buffer_extend_reply_timeout(self.session, I64(PATIENCE_MS))
+        LIBRARY.bounded_buffer_extend_reply_timeout(self.session, I64(TIMEOUT_MS))
         same(call("dmonitor_open", self.session, b"m" + name.encode(), flags, ctypes.byref(self.monitor)), None)
         same(call("bounded_buffer_open_queue", self.session, name.encode(), SIZE(10), SIZE(0), SIZE(0), ctypes.byref(self.queue)),
              None)
@@ -73,16 +73,16 @@ class Client:
 
     def read(self):
         found, size = ctypes.c_void_p(), SIZE()
-        same(call("dmonitor_enter_for", self.monitor, I64(PATIENCE_MS)), None)
+        same(call("dmonitor_enter_for", self.monitor, I64(TIMEOUT_MS)), None)
         same(call("dmonitor_get", self.monitor, b"v", ctypes.byref(found), ctypes.byref(size)), None)
         value = ctypes.string_at(found, size.value)
         same(call("dmonitor_exit", self.monitor), None)
         return value
 
 
-def serve(programs, *options, way=""):
+def serve(programs, *options, prefix=""):
     os.environ["DMONITOR_KEYS"] = programs.environment["DMONITOR_KEYS"]
-    return programs.serve(way + "tcp://127.0.0.1:*", *options)
+    return programs.serve(prefix + "tcp://127.0.0.1:*", *options)
 
 
 def together(*functions):
@@ -90,8 +90,8 @@ def together(*functions):
         return [future.result() for future in [pool.submit(function) for function in functions]]
 
 
-def the_largest_item_crosses_once(way, programs):
-    server, item = serve(programs, "--journal", "journal", "--record", "record", way=way), os.urandom(MIB)
+def the_largest_item_crosses_once(prefix, programs):
+    server, item = serve(programs, "--journal", "journal", "--record", "record", prefix=prefix), os.urandom(MIB)
     process, relay = programs.started[-1], Relay(server, bytes_per_second=16 * MBIT)
     client = Client(relay.endpoint)
     connections = relay.accepted
@@ -106,34 +106,34 @@ def the_largest_item_crosses_once(way, programs):
     programs.run("monitor_check", "record")
 
 
-def an_asynchronous_exit_continues_in_the_background(way, programs):
-    server = serve(programs, way=way)
+def an_asynchronous_exit_continues_in_the_background(prefix, programs):
+    server = serve(programs, prefix=prefix)
     Client(Relay(server, bytes_per_second=4 * MBIT).endpoint, flags=ASYNC_EXIT).write(MEDIUM)
     true(Client(server).read() == MEDIUM, "the variable has arrived")
 
 
-CASES = {f"{case.__name__}_over_{way.rstrip('+') or 'tcp'}": functools.partial(case, way)
-         for case in (the_largest_item_crosses_once, an_asynchronous_exit_continues_in_the_background) for way in WAYS}
+CASES = {f"{case.__name__}_over_{prefix.rstrip('+') or 'tcp'}": functools.partial(case, prefix)
+         for case in (the_largest_item_crosses_once, an_asynchronous_exit_continues_in_the_background) for prefix in PREFIXES}
 
 
 def test_commands_wait_for_transfers(programs):
     """Each transfer takes longer than the timeout. A busy machine can also exceed the timeout before the transfer begins, so a
     command may need another attempt."""
-    def completes(verb):
-        name = f"{verb}{next(attempts)}"
-        client, writes = Client(server, name), verb in ("set", "put")
+    def completes(action):
+        name = f"{action}{next(attempts)}"
+        client, writes = Client(server, name), action in ("set", "put")
         if not writes:
-            (client.write if verb == "get" else client.put)(value)
-        words = ("m" + name, "v") if verb in ("set", "get") else (name,)
-        result = subprocess.run([BUILD + "/dmonitor", verb, "--server", Relay(server, bytes_per_second=MBIT).endpoint,
+            (client.write if action == "get" else client.put)(value)
+        words = ("m" + name, "v") if action in ("set", "get") else (name,)
+        result = subprocess.run([BUILD + "/dmonitor", action, "--server", Relay(server, bytes_per_second=MBIT).endpoint,
                                  "--timeout", "1", *words], input=value * writes, stdout=subprocess.PIPE)
         if result.returncode == 0:
-            true({"set": client.read, "put": client.get}.get(verb, lambda: result.stdout)() == value, f"{verb} moved the value")
+            true({"set": client.read, "put": client.get}.get(action, lambda: result.stdout)() == value, f"{action} moved the value")
         return result.returncode == 0
 
     server, attempts, value = serve(programs), itertools.count(), os.urandom(300_000)
-    together(*(functools.partial(until, functools.partial(completes, verb), verb + " succeeds", 30)
-               for verb in ("set", "get", "put", "take")))
+    together(*(functools.partial(until, functools.partial(completes, action), action + " succeeds", 30)
+               for action in ("set", "get", "put", "take")))
 
 
 def hide_offer(data):
@@ -170,7 +170,7 @@ def test_the_reply_to_a_heartbeat_overtakes_parts(programs):
         reader.start("ENTER", "mx", variables_since="0")
         reader.beat()
         received = 0
-        while (frames := reader.receive(PATIENCE_MS / 1000))[1].startswith(b"PART "):
+        while (frames := reader.receive(TIMEOUT_MS / 1000))[1].startswith(b"PART "):
             received += len(frames[2])
             reader.send(b"GOT %d" % received)
         true(received > 0 and frames[1].startswith(b'{"status":"alive"'), f"{frames[1]} after {received} bytes")

@@ -1,5 +1,5 @@
-/* test_surroundings.c: what a program does around the library leaves it alone: a memory of its own
- * for cJSON, threads that it cancels, options of the length that they had when it was built. */
+/* test_surroundings.c: the library works in programs that set their own cJSON allocator, cancel
+ * threads, or were compiled with a struct dmonitor_options of another size. */
 #include <errno.h>
 #include <pthread.h>
 #include <setjmp.h>
@@ -16,19 +16,19 @@
 
 #include "monitor/test/support/live.h"
 
-/* ----- Memory of the program's own for cJSON ----- */
+/* ----- A custom allocator for cJSON ----- */
 
 enum { HEADER_BYTES = 64 };
 
-/* What free(3) does not know. */
-static void *allocate_apart(size_t size_bytes)
+/* Return an offset pointer, which would make a plain free(3) fail. */
+static void *custom_malloc(size_t size_bytes)
 {
 	char *block = malloc(size_bytes + HEADER_BYTES);
 
 	return block == NULL ? NULL : block + HEADER_BYTES;
 }
 
-static void free_apart(void *block)
+static void custom_free(void *block)
 {
 	if (block != NULL)
 		free((char *)block - HEADER_BYTES);
@@ -43,15 +43,15 @@ static void use_a_monitor(const char *endpoint, int64_t poll_interval_ms)
 	assert_int_equal(dmonitor_enter(monitor), 0);
 	assert_int_equal(dmonitor_set(monitor, "v", "value", 5), 0);
 	assert_int_equal(dmonitor_wait_for(monitor, "c", 1), ETIMEDOUT);
-	/* The program may change its mind in between. */
+	/* A program may change the allocator between two calls. */
 	cJSON_InitHooks(NULL);
 	assert_int_equal(dmonitor_exit(monitor), 0);
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
-static void the_hooks_of_cjson_are_the_programs(void **state)
+static void a_program_may_set_cjson_hooks(void **state)
 {
-	cJSON_Hooks hooks = { .malloc_fn = allocate_apart, .free_fn = free_apart };
+	cJSON_Hooks hooks = { .malloc_fn = custom_malloc, .free_fn = custom_free };
 
 	for (int64_t poll_interval_ms = 0; poll_interval_ms < 2; poll_interval_ms++) {
 		cJSON_InitHooks(&hooks);
@@ -63,7 +63,7 @@ static void the_hooks_of_cjson_are_the_programs(void **state)
 
 struct worker {
 	dmonitor *monitor;
-	bool waits; /* on a condition, else for the monitor */
+	bool waits; /* call dmonitor_wait() instead of dmonitor_enter() */
 	int result;
 };
 
@@ -77,7 +77,7 @@ static void *stay_in_a_call(void *argument)
 	return NULL;
 }
 
-/* A thread is cancelled while its call waits for what ${other}, which is inside, gives. */
+/* Cancel a thread that is blocked in a call, then let ${other}, the monitor's owner, unblock it. */
 static void cancel_in_a_call(const char *endpoint, struct worker *worker, dmonitor *other)
 {
 	pthread_t thread;
@@ -100,7 +100,7 @@ static void cancel_in_a_call(const char *endpoint, struct worker *worker, dmonit
 	assert_int_equal(dmonitor_exit(other), 0);
 	assert_int_equal(pthread_join(thread, &ended), 0);
 	assert_ptr_equal(ended, PTHREAD_CANCELED);
-	/* The call went on to its end, and the session is as it leaves it. */
+	/* The call has completed despite the cancellation, and the session is still usable. */
 	assert_int_equal(worker->result, 0);
 	assert_true(dmonitor_entered(worker->monitor));
 	assert_int_equal(dmonitor_exit(worker->monitor), 0);
@@ -125,9 +125,9 @@ static void a_cancelled_thread_ends_after_its_call(void **state)
 	}
 }
 
-/* ----- Options of another length ----- */
+/* ----- Option structs of other sizes ----- */
 
-/* The options of the first release, whose programs tell no length. */
+/* struct dmonitor_options of the first release, whose programs do not pass its size. */
 struct released_options {
 	const char *process_id;
 	const char *label;
@@ -141,8 +141,8 @@ struct released_options {
 _Static_assert(DMONITOR_RECURSIVE == 1 && DMONITOR_ASYNC_EXIT == 2 && DMONITOR_INTERRUPTIBLE == 4,
                "released programs have these numbers in them");
 
-/* A copy of ${bytes} behind which nothing can be read. */
-static void *at_the_end_of_memory(const void *bytes, size_t size_bytes)
+/* Copy ${bytes} to just before an unreadable page, so that reading past their end crashes. */
+static void *before_guard_page(const void *bytes, size_t size_bytes)
 {
 	const size_t page_bytes = (size_t)sysconf(_SC_PAGESIZE);
 	char *pages =
@@ -157,7 +157,7 @@ static void *at_the_end_of_memory(const void *bytes, size_t size_bytes)
 static int (*volatile connect_released)(const char *, const struct dmonitor_options *,
                                         dmonitor_session **) = dmonitor_connect;
 
-/* What a program does whose options are ${size_bytes} long. */
+/* Connect like a program whose struct dmonitor_options has ${size_bytes}. */
 static int connect_with(const char *endpoint, const void *options, size_t size_bytes,
                         dmonitor_session **session)
 {
@@ -165,7 +165,7 @@ static int connect_with(const char *endpoint, const void *options, size_t size_b
 	return connect_released(endpoint, options, session);
 }
 
-static void options_may_be_those_of_another_header(void **state)
+static void options_may_come_from_another_release(void **state)
 {
 	const struct released_options released = { .process_id = "released", .lease_ms = 1 };
 	const size_t cut_bytes = offsetof(struct released_options, lease_ms);
@@ -175,16 +175,15 @@ static void options_may_be_those_of_another_header(void **state)
 	} newer = { .known = { .lease_ms = 1000 } };
 	dmonitor_session *session;
 
-	/* All of it is read, and nothing behind it. */
+	/* The library reads the whole struct, and nothing beyond it. */
 	assert_int_equal(
-	    connect_released(*state, at_the_end_of_memory(&released, sizeof(released)), &session),
+	    connect_released(*state, before_guard_page(&released, sizeof(released)), &session),
 	    EINVAL);
 	assert_non_null(strstr(dmonitor_error(NULL), "lease_ms"));
 	assert_int_equal(
-	    connect_with(*state, at_the_end_of_memory(&released, cut_bytes), cut_bytes, &session),
-	    0);
+	    connect_with(*state, before_guard_page(&released, cut_bytes), cut_bytes, &session), 0);
 	assert_int_equal(dmonitor_disconnect(&session), 0);
-	/* A field that this library does not know is good as long as it asks for nothing. */
+	/* The library accepts an unknown field only if it is zero. */
 	assert_int_equal(connect_with(*state, &newer, sizeof(newer), &session), 0);
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 	newer.unknown = 1;
@@ -195,9 +194,9 @@ static void options_may_be_those_of_another_header(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(the_hooks_of_cjson_are_the_programs),
+		cmocka_unit_test(a_program_may_set_cjson_hooks),
 		cmocka_unit_test(a_cancelled_thread_ends_after_its_call),
-		cmocka_unit_test(options_may_be_those_of_another_header),
+		cmocka_unit_test(options_may_come_from_another_release),
 	};
 
 	return cmocka_run_group_tests(tests, live_start_tcp, live_stop);

@@ -18,7 +18,7 @@ sys.dont_write_bytecode = True
 
 import etcds
 from clients import Polling, Push
-from programs import WAYS, at, need_ipv6, with_programs
+from programs import PREFIXES, at, need_ipv6, with_programs
 from relay import Relay
 from runner import BUILD, main, same, until
 from serving import has
@@ -98,7 +98,7 @@ def test_a_delay_after_a_restart_extends_the_grace_period(programs):
 
 def test_a_name_leads_past_a_paused_server(programs):
     need_ipv6()
-    first, targets = serve(programs, [way + "tcp://127.0.0.1:*" for way in WAYS], *JOURNAL, "journal")
+    first, targets = serve(programs, [prefix + "tcp://127.0.0.1:*" for prefix in PREFIXES], *JOURNAL, "journal")
     relays = [Relay(each) for each in targets]
     endpoints = [relay.endpoint for relay in relays]
     kinds = [(at(each, "localhost"), options) for each in endpoints for options in ({"lease_ms": 3000}, {"poll_interval_ms": 1})]
@@ -144,7 +144,7 @@ def test_a_suspended_server_refuses_connections_and_keeps_sessions(programs):
         return programs.start(shutil.which("etcd"), *words, stdout=subprocess.DEVNULL)
 
     etcd, journal = start_etcd(), f"etcd://127.0.0.1:{ports[0]}/"
-    server, endpoints = serve(programs, [*(way + "tcp://127.0.0.1:*" for way in WAYS), f"ipc://{path}", f"ipc://@{path}",
+    server, endpoints = serve(programs, [*(prefix + "tcp://127.0.0.1:*" for prefix in PREFIXES), f"ipc://{path}", f"ipc://@{path}",
                                          f"zeromq+ipc://{path}2"], "--journal", journal + "a")
     polled = programs.serve("curve+tcp://127.0.0.1:*", "--journal", journal + "b")
     os.chmod(path, 0o710)

@@ -132,7 +132,7 @@ static void reported_outcomes_do_not_accumulate(void **state)
 		if (row % 100 == 50)
 			start();
 	}
-	/* The others are the core's row, two clients, and the outcome after the last ENTER. */
+	/* The 4 further rows are the core's own, two clients, and the last ENTER's outcome. */
 	assert_int_equal(rows(), OUTCOMES_KEPT + 4);
 	for (int row = NAMES - OUTCOMES_KEPT; row < NAMES; row++)
 		assert_int_equal(ask("bob", DMONITOR_ACTION_CHECK_GRANT, row, -1)->status,
@@ -172,7 +172,7 @@ static void only_newer_abandoned_flags_displace_older_ones(void **state)
 		if (row % 100 == 95)
 			start();
 	}
-	/* The flags leave the whole limit to the monitors in use. */
+	/* Monitors that only store an abandoned flag do not count towards the limit. */
 	for (int row = NAMES; row < NAMES + LIMIT; row++)
 		EXPECT("cat", ENTER, row, -1, GRANTED);
 	assert_int_equal(ask("cat", DMONITOR_ACTION_ENTER, 0, -1)->code, DMONITOR_CODE_LIMIT);

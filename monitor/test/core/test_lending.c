@@ -1,4 +1,4 @@
-/* test_lending.c: loans, told as stories in virtual time. */
+/* test_lending.c: scripted tests of loans (client-side lock caching), in virtual time. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -25,7 +25,7 @@ static void a_loan_is_recalled_once_another_wants_it(void **state)
 	                               "[   32] b granted m #1000001\n");
 }
 
-static void who_comes_while_others_wait_knows_that_with_its_grant(void **state)
+static void a_grant_reports_queued_clients_and_waiters(void **state)
 {
 	(void)state;
 	world_story("0 a,b HELLO\n"
@@ -43,7 +43,7 @@ static void who_comes_while_others_wait_knows_that_with_its_grant(void **state)
 	                               "[   32] ~d success m next=a\n");
 }
 
-static void nothing_is_lent_unasked_nor_to_who_polls(void **state)
+static void only_push_clients_that_request_a_loan_get_one(void **state)
 {
 	(void)state;
 	world_story("0 a HELLO\n"
@@ -64,7 +64,7 @@ static void a_server_may_lend_nothing(void **state)
 	                     "[   12] a granted m #1\n");
 }
 
-static void without_a_tenure_who_waits_keeps_others_from_loans(void **state)
+static void without_a_tenure_a_contended_monitor_is_not_lent(void **state)
 {
 	(void)state;
 	world_story_of_loans(0,
@@ -82,7 +82,7 @@ static void without_a_tenure_who_waits_keeps_others_from_loans(void **state)
 	                                        "[   42] c granted m #1000002 lent\n");
 }
 
-static void a_try_gets_what_is_lent_and_not_in_use(void **state)
+static void a_try_lock_gets_an_idle_lent_monitor(void **state)
 {
 	(void)state;
 	world_story("0 a,b HELLO\n"
@@ -94,7 +94,7 @@ static void a_try_gets_what_is_lent_and_not_in_use(void **state)
 	                               "[   32] b granted m #1000001\n");
 }
 
-static void a_try_is_over_once_the_monitor_is_known_to_be_in_use(void **state)
+static void a_try_lock_fails_once_the_borrower_reports_use(void **state)
 {
 	(void)state;
 	world_story("0 a,b HELLO\n"
@@ -119,7 +119,7 @@ static void a_try_does_not_wait_for_a_client_that_is_silent(void **state)
 	                               "[   72] b timeout m\n");
 }
 
-static void a_try_behind_others_is_over_at_once(void **state)
+static void a_try_lock_behind_queued_clients_fails_at_once(void **state)
 {
 	(void)state;
 	world_story("0 a,b HELLO\n"
@@ -133,7 +133,7 @@ static void a_try_behind_others_is_over_at_once(void **state)
 	                               "[   23] c timeout m\n");
 }
 
-static void who_polls_may_try_too(void **state)
+static void a_polling_try_lock_recalls_a_loan(void **state)
 {
 	(void)state;
 	world_story("0 a HELLO\n"
@@ -276,8 +276,8 @@ static void try_locks_in_old_records_replay_as_they_ran(void **state)
 	                 "[   42] ~b timeout m\n");
 }
 
-/* Held, as its id was that of a session whose lease ends meanwhile. */
-static void a_try_that_was_held_is_one_all_the_same(void **state)
+/* The server defers the request until an earlier session with the same client ID has expired. */
+static void a_deferred_try_lock_still_recalls_a_loan(void **state)
 {
 	(void)state;
 	world_story("0 a HELLO\n"
@@ -314,7 +314,7 @@ static void a_waiter_that_times_out_or_is_cancelled_wants_the_monitor(void **sta
 	                               "[   82] b granted_after_wait m c #2000003 cancelled\n");
 }
 
-static void a_recall_is_said_again_on_a_new_connection_and_after_a_beat(void **state)
+static void a_recall_is_resent_after_a_reconnect_or_a_heartbeat(void **state)
 {
 	(void)state;
 	world_story("0 a,b HELLO\n"
@@ -329,7 +329,7 @@ static void a_recall_is_said_again_on_a_new_connection_and_after_a_beat(void **s
 	                               "[   42] a recall m #1\n");
 }
 
-static void a_repeated_enter_is_told_who_waits_now(void **state)
+static void a_repeated_enter_reports_current_contention(void **state)
 {
 	(void)state;
 	world_story("0 a,b HELLO\n"
@@ -341,7 +341,7 @@ static void a_repeated_enter_is_told_who_waits_now(void **state)
 	                               "[   32] a granted m #1 lent wanted\n");
 }
 
-static void what_is_written_is_there_though_nobody_has_left(void **state)
+static void a_write_takes_effect_without_an_exit(void **state)
 {
 	(void)state;
 	world_story("0 a,b HELLO\n"
@@ -358,7 +358,7 @@ static void what_is_written_is_there_though_nobody_has_left(void **state)
 	                               "[  102] b not_owner n\n");
 }
 
-static void each_token_of_a_loan_is_its_owners(void **state)
+static void check_accepts_every_token_of_a_loan(void **state)
 {
 	(void)state;
 	world_story("0 a HELLO\n"
@@ -377,7 +377,7 @@ static void each_token_of_a_loan_is_its_owners(void **state)
 	            "[   22] ~b owner m\n");
 }
 
-/* They begin at the wall clock, and a server that is started anew begins there again. */
+/* A restarted server takes its first token from the wall clock, so tokens must stay below it. */
 static void tokens_do_not_overtake_the_clock(void **state)
 {
 	(void)state;
@@ -399,27 +399,27 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_loan_is_recalled_once_another_wants_it),
-		cmocka_unit_test(who_comes_while_others_wait_knows_that_with_its_grant),
-		cmocka_unit_test(nothing_is_lent_unasked_nor_to_who_polls),
+		cmocka_unit_test(a_grant_reports_queued_clients_and_waiters),
+		cmocka_unit_test(only_push_clients_that_request_a_loan_get_one),
 		cmocka_unit_test(a_server_may_lend_nothing),
-		cmocka_unit_test(without_a_tenure_who_waits_keeps_others_from_loans),
-		cmocka_unit_test(a_try_gets_what_is_lent_and_not_in_use),
-		cmocka_unit_test(a_try_is_over_once_the_monitor_is_known_to_be_in_use),
+		cmocka_unit_test(without_a_tenure_a_contended_monitor_is_not_lent),
+		cmocka_unit_test(a_try_lock_gets_an_idle_lent_monitor),
+		cmocka_unit_test(a_try_lock_fails_once_the_borrower_reports_use),
 		cmocka_unit_test(a_try_does_not_wait_for_a_client_that_is_silent),
-		cmocka_unit_test(a_try_behind_others_is_over_at_once),
-		cmocka_unit_test(who_polls_may_try_too),
+		cmocka_unit_test(a_try_lock_behind_queued_clients_fails_at_once),
+		cmocka_unit_test(a_polling_try_lock_recalls_a_loan),
 		cmocka_unit_test(eviction_answers_a_polling_try_lock),
 		cmocka_unit_test(the_hold_limit_answers_a_polling_try_lock),
 		cmocka_unit_test(a_shared_connection_can_try_again_after_an_eviction),
 		cmocka_unit_test(a_try_lock_is_not_answered_on_a_later_connection),
 		cmocka_unit_test(each_connection_has_its_own_pending_try_lock),
 		cmocka_unit_test(try_locks_in_old_records_replay_as_they_ran),
-		cmocka_unit_test(a_try_that_was_held_is_one_all_the_same),
+		cmocka_unit_test(a_deferred_try_lock_still_recalls_a_loan),
 		cmocka_unit_test(a_waiter_that_times_out_or_is_cancelled_wants_the_monitor),
-		cmocka_unit_test(a_recall_is_said_again_on_a_new_connection_and_after_a_beat),
-		cmocka_unit_test(a_repeated_enter_is_told_who_waits_now),
-		cmocka_unit_test(what_is_written_is_there_though_nobody_has_left),
-		cmocka_unit_test(each_token_of_a_loan_is_its_owners),
+		cmocka_unit_test(a_recall_is_resent_after_a_reconnect_or_a_heartbeat),
+		cmocka_unit_test(a_repeated_enter_reports_current_contention),
+		cmocka_unit_test(a_write_takes_effect_without_an_exit),
+		cmocka_unit_test(check_accepts_every_token_of_a_loan),
 		cmocka_unit_test(tokens_do_not_overtake_the_clock),
 	};
 

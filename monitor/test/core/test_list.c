@@ -1,5 +1,5 @@
-/* test_list.c: LIST tells of all monitors and their clients, in pages, whatever happens between
- * them. */
+/* test_list.c: LIST reports all monitors and their clients, even if the state changes between two
+ * pages. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -62,9 +62,9 @@ static void name_monitor(int number, char name[16])
 	snprintf(name, 16, "m%d", number);
 }
 
-static void who_is_there_all_the_time_is_told(void **state)
+static void a_monitor_that_exists_throughout_is_listed(void **state)
 {
-	static bool told[FIRST];
+	static bool seen[FIRST];
 	int monitors = FIRST, pages = 0;
 	int64_t next = 0;
 	char name[16];
@@ -86,9 +86,9 @@ static void who_is_there_all_the_time_is_told(void **state)
 
 			assert_int_equal(sscanf(list->monitors[i].name, "m%d", &number), 1);
 			if (number < FIRST)
-				told[number] = true;
+				seen[number] = true;
 		}
-		/* A page is full with 100 monitors and their owners, and ends a bucket later. */
+		/* A page has 100 monitors and owners, plus the rest of a hash bucket. */
 		assert_in_range(list->count, 1, 100);
 		next = list->next;
 		pages++;
@@ -99,10 +99,10 @@ static void who_is_there_all_the_time_is_told(void **state)
 	} while (next != 0);
 	assert_in_range(pages, 20, 200);
 	for (int i = 0; i < FIRST; i++)
-		assert_true(told[i]);
+		assert_true(seen[i]);
 }
 
-static void each_has_its_clients_in_their_order(void **state)
+static void the_clients_of_a_monitor_are_listed_in_order(void **state)
 {
 	struct dmonitor_request wait = { .action = DMONITOR_ACTION_WAIT,
 		                         .monitor_name = "m",
@@ -206,8 +206,8 @@ static void the_last_group_of_waiters_may_be_truncated(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		TEST(who_is_there_all_the_time_is_told),
-		TEST(each_has_its_clients_in_their_order),
+		TEST(a_monitor_that_exists_throughout_is_listed),
+		TEST(the_clients_of_a_monitor_are_listed_in_order),
 		TEST(waiters_are_grouped_by_condition_in_fifo_order),
 		TEST(the_last_group_of_waiters_may_be_truncated),
 		TEST(an_empty_server_has_an_empty_page),

@@ -29,9 +29,9 @@ enum { ITEM_BYTES = 1 + DMONITOR_ITEM_COST, NO_WAIT = -1 };
 static const char *const ids[CLIENTS] = { "a", "b", "c", "d" };
 
 struct client {
-	dmonitor_peer peer; /* modulo CLIENTS, the client's index */
+	dmonitor_peer peer; /* peer % CLIENTS is the client's index */
 	char secret[DMONITOR_SECRET_BYTES + 1];
-	uint64_t handle, token; /* of its last OPEN, and of its last delivery */
+	uint64_t handle, token; /* from the client's last OPEN and last delivery */
 	struct dmonitor_request last;
 	bool receipts;
 };

@@ -1,4 +1,4 @@
-/* test_turns.c: broadcasts that awaken one waiter after the other, told as stories. */
+/* test_turns.c: scripted tests of broadcasts in turns, which wake one waiter at a time. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -8,59 +8,59 @@
 
 #include "monitor/test/support/world.h"
 
-/* b, c and d wait on `go`, in that order, and a is inside. */
+/* Clients b, c and d wait on the condition `go`, in that order, and client a holds the monitor. */
 #define THREE_WAIT                                                                                 \
 	"0 a,b,c,d HELLO\n"                                                                        \
 	"10 b ENTER m\n11 b WAIT m go\n"                                                           \
 	"12 c ENTER m\n13 c WAIT m go\n"                                                           \
 	"14 d ENTER m\n15 d WAIT m go\n"                                                           \
 	"16 a ENTER m\n"
-#define SO                                                                                         \
+#define SETUP_TRACE                                                                                \
 	"[    2] a welcome\n[    2] b welcome\n[    2] c welcome\n[    2] d welcome\n"             \
 	"[   12] b granted m #1\n[   14] c granted m #2\n[   16] d granted m #3\n"                 \
 	"[   18] a granted m #4\n"
 
-static void each_is_awakened_when_the_one_before_has_left(void **state)
+static void each_waiter_wakes_when_the_previous_one_exits(void **state)
 {
 	(void)state;
 	world_story(THREE_WAIT "20 a EXIT m broadcast=go turns\n"
 	                       "30 b EXIT m\n"
 	                       "40 c EXIT m\n",
-	            SO "[   22] b granted_after_wait m go #5\n"
-	               "[   22] a success m next=b woken=0\n"
-	               "[   32] c granted_after_wait m go #6\n"
-	               "[   32] b success m next=c\n"
-	               "[   42] d granted_after_wait m go #7\n"
-	               "[   42] c success m next=d\n");
+	            SETUP_TRACE "[   22] b granted_after_wait m go #5\n"
+	                        "[   22] a success m next=b woken=0\n"
+	                        "[   32] c granted_after_wait m go #6\n"
+	                        "[   32] b success m next=c\n"
+	                        "[   42] d granted_after_wait m go #7\n"
+	                        "[   42] c success m next=d\n");
 }
 
-static void a_later_word_takes_the_turns_back(void **state)
+static void a_later_broadcast_cancels_the_remaining_turns(void **state)
 {
 	(void)state;
 	world_story(THREE_WAIT "20 a EXIT m broadcast=go turns\n"
 	                       "30 b WAIT m other broadcast=other turns\n"
 	                       "40 a ENTER m\n",
-	            SO "[   22] b granted_after_wait m go #5\n"
-	               "[   22] a success m next=b woken=0\n"
-	               "[   42] a granted m #6\n");
+	            SETUP_TRACE "[   22] b granted_after_wait m go #5\n"
+	                        "[   22] a success m next=b woken=0\n"
+	                        "[   42] a granted m #6\n");
 }
 
-static void who_waits_later_has_no_turn(void **state)
+static void a_later_waiter_gets_no_turn(void **state)
 {
 	(void)state;
 	world_story(THREE_WAIT "20 a EXIT m broadcast=go turns\n"
 	                       "30 b WAIT m go\n"
 	                       "40 c EXIT m\n"
 	                       "50 d EXIT m\n",
-	            SO "[   22] b granted_after_wait m go #5\n"
-	               "[   22] a success m next=b woken=0\n"
-	               "[   32] c granted_after_wait m go #6\n"
-	               "[   42] d granted_after_wait m go #7\n"
-	               "[   42] c success m next=d\n"
-	               "[   52] d success m next=-\n");
+	            SETUP_TRACE "[   22] b granted_after_wait m go #5\n"
+	                        "[   22] a success m next=b woken=0\n"
+	                        "[   32] c granted_after_wait m go #6\n"
+	                        "[   42] d granted_after_wait m go #7\n"
+	                        "[   42] c success m next=d\n"
+	                        "[   52] d success m next=-\n");
 }
 
-static void the_next_has_the_turn_after_one_who_died_in_line(void **state)
+static void the_turn_passes_on_when_a_queued_client_leaves(void **state)
 {
 	(void)state;
 	world_story("0 a,b,c,d HELLO\n"
@@ -71,14 +71,14 @@ static void the_next_has_the_turn_after_one_who_died_in_line(void **state)
 	            "20 a EXIT m broadcast=left,right turns\n"
 	            "30 c BYE\n"
 	            "40 b EXIT m\n",
-	            SO "[   22] b granted_after_wait m left #5\n"
-	               "[   22] a success m next=b woken=0\n"
-	               "[   32] c bye\n"
-	               "[   42] d granted_after_wait m right #6\n"
-	               "[   42] b success m next=d\n");
+	            SETUP_TRACE "[   22] b granted_after_wait m left #5\n"
+	                        "[   22] a success m next=b woken=0\n"
+	                        "[   32] c bye\n"
+	                        "[   42] d granted_after_wait m right #6\n"
+	                        "[   42] b success m next=d\n");
 }
 
-static void nobody_is_awakened_while_one_with_a_turn_is_in_line(void **state)
+static void no_waiter_wakes_while_the_previous_one_is_queued(void **state)
 {
 	(void)state;
 	world_story("0 a,b,d HELLO\n"
@@ -108,11 +108,11 @@ static void nobody_is_awakened_while_one_with_a_turn_is_in_line(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(each_is_awakened_when_the_one_before_has_left),
-		cmocka_unit_test(a_later_word_takes_the_turns_back),
-		cmocka_unit_test(who_waits_later_has_no_turn),
-		cmocka_unit_test(nobody_is_awakened_while_one_with_a_turn_is_in_line),
-		cmocka_unit_test(the_next_has_the_turn_after_one_who_died_in_line),
+		cmocka_unit_test(each_waiter_wakes_when_the_previous_one_exits),
+		cmocka_unit_test(a_later_broadcast_cancels_the_remaining_turns),
+		cmocka_unit_test(a_later_waiter_gets_no_turn),
+		cmocka_unit_test(no_waiter_wakes_while_the_previous_one_is_queued),
+		cmocka_unit_test(the_turn_passes_on_when_a_queued_client_leaves),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

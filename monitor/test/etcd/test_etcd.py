@@ -1,4 +1,4 @@
-"""Tests of monitor_server --journal etcd://...: when the server that leads ends, hangs or is cut off, another one goes on."""
+"""Tests of monitor_server --journal etcd://...: a standby takes over when the leader exits, hangs or is disconnected."""
 import base64
 import http.client
 import http.server
@@ -23,14 +23,14 @@ from serving import has, with_server
 import dmonitor
 
 
-def line_of(place, monitor):
-    """How many stand in line."""
-    with Polling(place, "observer") as observer:
+def queue_length(endpoint, monitor):
+    """Return the length of the monitor's entry queue."""
+    with Polling(endpoint, "observer") as observer:
         return observer.do("STATUS", monitor)["line_length"]
 
 
 def test_another_server_takes_over(_):
-    """Killed, ended, or stopped: owners, lines and variables are as they were, and tokens rise."""
+    """After SIGKILL, SIGTERM or SIGSTOP of the leader, owners, entry queues and variables are intact, and tokens increase."""
     with Etcd() as etcd:
         etcd.start(0)
         etcd.serves(0)
@@ -44,7 +44,7 @@ def test_another_server_takes_over(_):
 
         line = threading.Thread(target=enter)
         line.start()
-        until(lambda: line_of(etcd.sockets[0], "door") == 1, "the other one stands in line")
+        until(lambda: queue_length(etcd.sockets[0], "door") == 1, "the other one stands in line")
         leader = 0
         for how in signal.SIGKILL, signal.SIGTERM, signal.SIGSTOP:
             places = etcd.ask("kv/range", key="rows/place", range_end="rows/placf")["kvs"]
@@ -59,9 +59,9 @@ def test_another_server_takes_over(_):
             door.check()
             same(entered, [])
             same(etcd.ask("kv/range", key="rows/place", range_end="rows/placf")["kvs"], places, "nothing is written anew")
-        # The one that was stopped hears that it leads no more, and says nothing else.
-        status, said = etcd.end(1 - leader, signal.SIGCONT)
-        same((status, "lost leadership in etcd" in said), (1, True), said)
+        # When the stopped server resumes, it finds that it has lost the leadership, and exits.
+        status, log = etcd.end(1 - leader, signal.SIGCONT)
+        same((status, "lost leadership in etcd" in log), (1, True), log)
         door.variables["seen"] = 1
         door.exit()
         line.join(20)
@@ -71,8 +71,8 @@ def test_another_server_takes_over(_):
 WAITERS = 300
 
 
-def test_a_turn_may_be_larger_than_a_transaction(_):
-    """A broadcast to many, with a large value, is there after a death; or who comes next finishes it."""
+def test_a_commit_may_be_larger_than_a_transaction(_):
+    """A broadcast to many waiters with a large value survives a crash, and the next server completes a half-applied commit."""
     with Etcd(servers=1) as etcd:
         etcd.start(0, "--restart-grace-ms", "300")
         etcd.serves(0)
@@ -88,7 +88,7 @@ def test_a_turn_may_be_larger_than_a_transaction(_):
             same(bob.exit("door", broadcast=["go"], **writing({"large": large}))["woken_processes"], WAITERS)
             same(etcd.turns() - turns >= 6, True, "two pieces put, counted, put where they belong, and cleared")
             etcd.end(0)
-        # What the dead one had committed, and not yet put where it belongs.
+        # Imitate a server that crashed after committing these rows, but before copying them to their final keys.
         rows = {"monitor\tnew": "", "variable\tnew\ta": "version=1\torder=1\t\n1", "variable\tnew\tb": "version=1\torder=2\t\n2"}
         piece = ",".join(json.dumps({"request_put": {"key": encode(f"test/rows/{key}"), "value": encode(value)}})
                          for key, value in rows.items())
@@ -109,7 +109,7 @@ def test_a_turn_may_be_larger_than_a_transaction(_):
 
 
 def test_a_piece_of_many_rows_fits_a_transaction(_):
-    """What stands around each row counts too."""
+    """The size of a transaction includes the encoding overhead of each row."""
     with Etcd(servers=1) as etcd:
         etcd.start(0)
         etcd.serves(0)
@@ -128,7 +128,7 @@ def test_a_piece_of_many_rows_fits_a_transaction(_):
 
 
 def test_a_full_etcd_costs_a_pause(_):
-    """The server warns before. It leads on for longer than its lease, and writes once there is room."""
+    """The server warns in advance, stays the leader for longer than its lease, and resumes writing when etcd has space."""
     with Etcd(servers=1, options=["--quota-backend-bytes", "8000000", "--backend-batch-limit", "1"]) as etcd:
         def fill(size_bytes):
             return etcd.ask("kv/put", key=f"ballast/{time.monotonic_ns()}", value="x" * size_bytes)
@@ -143,7 +143,7 @@ def test_a_full_etcd_costs_a_pause(_):
         until(lambda: not fill(500000), "it is full")
 
         def make_room():
-            said.append(etcd.servers[0].stderr.readline())
+            log.append(etcd.servers[0].stderr.readline())
             until(lambda: etcd.post("lease/timetolive", lease).get("TTL") == "-1", "a longer lease than the server's is over")
             emptied = etcd.ask("kv/deleterange", key="ballast/", range_end="ballast0")
             etcd.post("kv/compaction", {"revision": emptied["header"]["revision"], "physical": True})
@@ -151,18 +151,18 @@ def test_a_full_etcd_costs_a_pause(_):
             for alarm in etcd.post("maintenance/alarm", {})["alarms"]:
                 etcd.post("maintenance/alarm", {**alarm, "action": "DEACTIVATE"})
 
-        said = []
+        log = []
         threading.Thread(target=make_room).start()
         door.variables["seen"] = 1
         door.exit()
         with dmonitor.DistributedMonitor("door", etcd.sockets[0]) as other:
             same((other.variables["seen"], other.abandoned), (1, False))
-        same("etcd is full" in said[0], True, said)
+        same("etcd is full" in log[0], True, log)
         same(etcd.end(0, signal.SIGTERM), (0, "monitor_server: etcd is available again\n"))
 
 
-def test_without_etcd_nobody_is_answered(_):
-    """The server says why, and goes on once it is there again."""
+def test_without_etcd_no_client_gets_a_reply(_):
+    """The server logs the cause, and resumes when etcd is reachable again."""
     with Etcd(servers=1) as etcd:
         etcd.start(0)
         etcd.serves(0)
@@ -179,9 +179,9 @@ def test_without_etcd_nobody_is_answered(_):
 
 
 def test_only_the_leader_writes(_):
-    """However its lease stands: another one's claim is enough."""
+    """A server stops writing once another has taken the leader key, even if its own lease is still valid."""
     with Etcd(servers=1) as etcd:
-        etcd.start(0, environment={"ETCDCTL_USER": "ann:secret"})  # whom this etcd does not ask for
+        etcd.start(0, environment={"ETCDCTL_USER": "ann:secret"})  # this etcd requires no authentication
         etcd.serves(0)
         etcd.ask("kv/deleterange", key="leader")
         etcd.ask("kv/put", key="leader", value="another")
@@ -209,7 +209,7 @@ def test_etcd_may_be_encrypted_and_want_a_password(_):
         etcd.end(0)
         etcd.start(0, environment={**known, **user})
         etcd.serves(0)
-        # Now it forgets whom it has let in, as it does after some idle minutes, and may at a restart.
+        # Invalidate etcd's authentication tokens, as happens after some idle minutes and sometimes at a restart.
         token = etcd.post("auth/authenticate", root)["token"]
         etcd.post("auth/disable", {}, Authorization=token)
         etcd.post("auth/enable", {})
@@ -220,19 +220,19 @@ def test_etcd_may_be_encrypted_and_want_a_password(_):
 
 
 class Silent(http.server.BaseHTTPRequestHandler):
-    """Knows no request, and prints nothing."""
+    """An HTTP handler that rejects every request and logs nothing."""
 
     def log_message(self, *_):
         pass
 
 
-def test_what_cannot_be_a_journal_is_refused(_):
+def test_invalid_journals_are_refused(_):
     with Etcd(servers=1) as etcd:
         def refused(status, needle, *options):
             etcd.start(0, *options)
             same(etcd.servers[0].wait(20), status)
-            said = etcd.servers[0].communicate()[1]
-            assert needle in said, said
+            log = etcd.servers[0].communicate()[1]
+            assert needle in log, log
 
         refused(2, "--record cannot be used with an etcd journal", "--record", etcd.folder + "/record")
         refused(1, "invalid journal address", "--journal", "etcd://127.0.0.1:1")
@@ -268,7 +268,7 @@ def through(answer):
 
 
 def test_a_claim_that_comes_late_does_not_count(_):
-    """It stands under a lease that nobody renews: another server would lead while this one trusts its own."""
+    """A delayed claim to leadership has a lease that is never renewed, so accepting it could lead to two leaders."""
     with Etcd(servers=1) as etcd:
         claims, renewed = [], []
 
@@ -287,15 +287,15 @@ def test_a_claim_that_comes_late_does_not_count(_):
         same(etcd.ask("kv/range", key="leader")["kvs"][0]["lease"], until(lambda: renewed, "it renews a lease")[-1])
 
 
-def test_a_turn_is_taken_once(_):
-    """Though its answer is lost, and though it comes again behind later ones."""
+def test_a_commit_is_applied_once(_):
+    """Each transaction takes effect once, even if its reply is lost or it is replayed after later ones."""
     with Etcd(servers=1) as etcd:
         seen = []
 
         def answer(path, fields):
-            told = etcd.post(path, fields)
+            reply = etcd.post(path, fields)
             if "failure" not in fields or fields in seen:
-                return told
+                return reply
             seen.append(fields)
             return None
 
@@ -310,7 +310,7 @@ def test_a_turn_is_taken_once(_):
 
 
 def test_a_server_leads_while_it_reads_slowly(_):
-    """A page that takes too long is made smaller, after more than a lease."""
+    """When reading a page of rows takes longer than the lease, the server stays the leader and retries with a smaller page."""
     with Etcd(servers=1) as etcd:
         def answer(path, fields):
             page = fields.get("success", [{}])[0].get("request_range", {})
@@ -322,15 +322,15 @@ def test_a_server_leads_while_it_reads_slowly(_):
         etcd.serves(0)
 
 
-def test_a_refused_renewal_is_told_in_etcds_words(_):
+def test_a_refused_renewal_is_logged_with_etcds_message(_):
     with Etcd(servers=1) as etcd:
         refusal = {"error": {"grpc_code": 14, "http_code": 503, "message": "etcdserver: no leader"}}
         etcd.start(0, *through(lambda path, fields: refusal if path == "lease/keepalive" else etcd.post(path, fields)))
         same(etcd.servers[0].stderr.readline().endswith("etcdserver: no leader\n"), True)
 
 
-def test_nothing_is_lost_by_what_can_happen(_):
-    """Three members and three servers. Each item comes once, in order, and tokens rise, whoever ends, hangs or is cut off."""
+def test_crashes_and_partitions_lose_nothing(_):
+    """Three etcd members and three servers suffer crashes and a partition. Items arrive once and in order; tokens increase."""
     with Etcd(members=3, servers=3) as etcd:
         relay = Relay(f"tcp://127.0.0.1:{etcd.ports[1]}")
         etcd.start(0, "--journal", f"etcd://127.0.0.1:{relay.port}/test")
@@ -357,27 +357,27 @@ def test_nothing_is_lost_by_what_can_happen(_):
         for thread in threads:
             thread.start()
 
-        def goes_on():
+        def await_progress():
             before = len(got)
             until(lambda: len(got) > before + 20, "others go on", 30)
 
         def leader():
-            """Which server says that it listens; None: none does."""
-            says = select.select([server.stdout for server in etcd.servers if server.poll() is None], [], [], 0)[0]
-            return next((number for number, server in enumerate(etcd.servers) if server.stdout in says), None)
+            """Return the index of the server that has printed its "listening" line, or None."""
+            readable = select.select([server.stdout for server in etcd.servers if server.poll() is None], [], [], 0)[0]
+            return next((number for number, server in enumerate(etcd.servers) if server.stdout in readable), None)
 
-        goes_on()
+        await_progress()
         relay.silent = True
         same("clients get no replies" in etcd.servers[0].stderr.readline(), True)
-        goes_on()
+        await_progress()
         relay.silent = False
         same(etcd.servers[0].wait(20), 1, "who was cut off leads no more")
         etcd.start(0)
         until(lambda: leader() is not None, "one leads")
         etcd.end(leader())
-        goes_on()
+        await_progress()
         etcd.members[0].kill()
-        goes_on()
+        await_progress()
         ended.set()
         for thread in threads:
             thread.join(30)

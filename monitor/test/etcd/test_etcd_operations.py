@@ -22,7 +22,7 @@ from test_etcd import dmonitor, through
 from test_etcd_client import enable_authentication, fails, read, refused, write
 
 PAGE = (ROOT / "docs/failover.md").read_text()
-TRUSTED_S = 1.9  # a server may reply for this long after it has sent a successful turn
+TRUSTED_S = 1.9  # a server may reply to clients for this long after it has sent a successful commit to etcd
 MANY = {f"v{i}": b"new" for i in range(1300)}  # more rows than one transaction takes
 
 
@@ -129,7 +129,7 @@ def test_nested_names_are_separate_journals(_):
 
 
 def test_a_backup_is_consistent_at_each_step_of_a_large_commit(_):
-    """Replays the turns of a server one by one, and compacts etcd after each request of the backup."""
+    """Replays a server's transactions one by one, and compacts etcd after each request of the backup."""
     turns, counts = [], []
     with Etcd() as etcd:
         def compacting(path, fields):
@@ -306,7 +306,7 @@ def test_a_server_without_a_standby_does_not_step_down(_):
 
 
 def test_a_restarted_server_yields_to_its_successor(_):
-    """It takes over again only because this successor never does."""
+    """The restarted server becomes the leader again only because the named successor never takes over."""
     with Etcd() as etcd:
         etcd.start(0)
         etcd.serves(0)

@@ -34,7 +34,8 @@ static struct dmonitor_text replay_log(const struct dmonitor_text *log, uint64_t
 	return rows;
 }
 
-/* A record that cannot be sealed loses its generation, so that no change of one bit repairs it. */
+/* Give each record a valid generation and checksum. Where that is impossible, erase the generation,
+ * so that flipping one bit cannot make the record valid. */
 static void seal(const struct dmonitor_text *log)
 {
 	const uint64_t generation = GENERATION;

@@ -1,6 +1,6 @@
 /*
- * fuzz_rows.c: any bytes as the rows of a state that was kept: key, newline, value, between NULs.
- * A row is read, or refused, and does no harm.
+ * fuzz_rows.c: parse arbitrary bytes as journal rows (key, newline, value), separated by NULs. The
+ * core must accept each row or reject it with EINVAL.
  */
 #include <errno.h>
 #include <string.h>

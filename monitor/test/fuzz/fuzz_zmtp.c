@@ -1,7 +1,7 @@
 /*
- * fuzz_zmtp.c: any bytes as what the other end of a connection says, with its greeting and behind
- * it. A piece lies within them, is no other one when less has come, and reads the same when it is
- * written.
+ * fuzz_zmtp.c: parse arbitrary bytes as ZMTP input, with and without a greeting. Each parsed piece
+ * must lie within the input and be incomplete without its last byte. A frame must survive
+ * re-encoding.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -63,7 +63,7 @@ static void check_piece(const struct zmtp_piece *piece, const unsigned char *byt
 		check_error(piece);
 }
 
-static void hear(const unsigned char *bytes, size_t size_bytes, bool greeted)
+static void parse_all(const unsigned char *bytes, size_t size_bytes, bool greeted)
 {
 	for (;;) {
 		const struct zmtp_piece piece = zmtp_cut(bytes, size_bytes, greeted, FRAME_MAX);
@@ -78,14 +78,14 @@ static void hear(const unsigned char *bytes, size_t size_bytes, bool greeted)
 	}
 }
 
-static void hear_what_is_written(void)
+static void parse_own_output(void)
 {
 	unsigned char bytes[ZMTP_GREETING_BYTES + 2 * ZMTP_COMMAND_BYTES];
 	size_t size_bytes = zmtp_write_greeting(bytes);
 
 	size_bytes += zmtp_write_ready(bytes + size_bytes, "DEALER");
 	size_bytes += zmtp_write_error(bytes + size_bytes, "no");
-	hear(bytes, size_bytes, false);
+	parse_all(bytes, size_bytes, false);
 }
 
 /* Treat the input as texts and bodies of parts and acknowledgements, each ended by a newline, which
@@ -133,11 +133,11 @@ static void check_encryption(const unsigned char *bytes, size_t size_bytes)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 {
 	if (size_bytes == 0)
-		hear_what_is_written();
+		parse_own_output();
 	else
 		take_parts(data, size_bytes);
-	hear(data, size_bytes, false);
-	hear(data, size_bytes, true);
+	parse_all(data, size_bytes, false);
+	parse_all(data, size_bytes, true);
 	check_encryption(data, size_bytes);
 	return 0;
 }

@@ -1,4 +1,4 @@
-"""Tests of monitor_server --journal FILE: started again, however it ended, the server goes on where it was."""
+"""Tests of monitor_server --journal FILE: after a crash or a shutdown, the restarted server recovers its state."""
 import os
 import shutil
 import signal
@@ -25,8 +25,8 @@ from dmonitor._session import Session
 ASYNC_EXIT = 2  # DMONITOR_ASYNC_EXIT
 
 
-def test_whatever_there_is_goes_on(_):
-    """An owner, one in line, a waiter, a variable; and who was told something finds that it is so."""
+def test_all_state_survives_a_restart(_):
+    """An owner, a queued client, a waiter and a variable survive restarts, and every earlier reply remains true."""
     with Kept() as server:
         monitor = dmonitor.DistributedMonitor("stock", server.ipc)
         with monitor:
@@ -63,7 +63,7 @@ def test_whatever_there_is_goes_on(_):
         same(sorted(happened), [("entered",), ("woken", [1, 2, token])])
 
 
-def test_a_server_that_is_away_for_longer_than_a_lease_is_waited_for(_):
+def test_clients_outlast_an_outage_longer_than_a_lease(_):
     with Kept("--lease-ms", "300") as server:
         door = dmonitor.DistributedMonitor("door", server.ipc)
         door.enter()
@@ -103,7 +103,7 @@ def test_a_standby_takes_over(_):
 
 
 def test_a_standby_may_have_an_endpoint_of_its_own(_):
-    """Who names both goes on at the other one."""
+    """A client that lists both endpoints reconnects to whichever is active."""
     with Kept() as server:
         places = [server.ipc, server.ipc + "2"]
         with dmonitor.DistributedMonitor("door", ",".join(places)) as door:
@@ -120,8 +120,8 @@ def waits_for_lock(pid):
         return any("->" in line and f" {pid} " in line for line in locks)
 
 
-class Swallow:
-    """A way to a server that kills it when it says goodbye, and does not tell."""
+class ByeDropper:
+    """A proxy that drops the server's reply to BYE, and kills and restarts the server at that moment."""
 
     def __init__(self, server):
         self.server, self.path = server, server.ipc.removeprefix(WAY).removeprefix("ipc://")
@@ -129,7 +129,7 @@ class Swallow:
         self.socket.bind(self.path + "-way")
         self.socket.listen()
         self.place = f"{server.ipc}-way"
-        self.swallowed = 0
+        self.dropped = 0
         threading.Thread(target=self.accept, daemon=True).start()
 
     def accept(self):
@@ -139,10 +139,10 @@ class Swallow:
             threading.Thread(target=self.forward, args=(near, far), daemon=True).start()
             threading.Thread(target=self.forward, args=(far, near), daemon=True).start()
 
-    def forward(self, come_from, to):
-        while data := come_from.recv(65536):
+    def forward(self, source, to):
+        while data := source.recv(65536):
             if b'"bye"' in data:
-                self.swallowed += 1
+                self.dropped += 1
                 self.server.restart()
                 break
             to.sendall(data)
@@ -150,17 +150,17 @@ class Swallow:
 
 
 @own_sockets
-def test_a_goodbye_may_be_lost_with_the_server(_):
-    """All exits are confirmed before it, so nothing is left to be told."""
+def test_the_reply_to_bye_may_be_lost_in_a_crash(_):
+    """The server confirms all exits before BYE, so a disconnect succeeds even if the reply to BYE is lost."""
     with Kept() as server:
-        way = Swallow(server)
-        session, door = Session(way.place), c_void_p()
+        proxy = ByeDropper(server)
+        session, door = Session(proxy.place), c_void_p()
         library.dmonitor_open(session.pointer, b"door", ASYNC_EXIT, byref(door))
-        same([library.dmonitor_enter(door), library.dmonitor_exit(door), session.end(), way.swallowed], [0, 0, 0, 1])
+        same([library.dmonitor_enter(door), library.dmonitor_exit(door), session.end(), proxy.dropped], [0, 0, 0, 1])
 
 
-def test_who_does_not_come_back_is_dead(_):
-    """The next in line is told so; who died there too is granted nothing."""
+def test_a_client_that_does_not_reconnect_expires(_):
+    """The next owner sees the abandoned flag, and a queued client that has also crashed gets no grant."""
     code = "from dmonitor import *\nimport sys\nlock = Lock('door')\n%sprint(flush=True)\n%sEvent().wait()"
     with Kept("--restart-grace-ms", "300", "--resume-ms", "50") as server:
         environment = {**os.environ, "PYTHONPATH": os.path.join(BUILD, "python"), "DMONITOR_SERVER": server.ipc}
@@ -179,7 +179,7 @@ def test_who_does_not_come_back_is_dead(_):
             same(status(server)["grants"], 1, "the dead were granted something")
 
 
-def test_polling_clients_go_on(_):
+def test_polling_clients_survive_a_restart(_):
     with Kept() as server:
         with Polling(server.ipc.removeprefix(WAY), "ann") as ann:
             token = ann.enter("door")["token"]
@@ -189,16 +189,16 @@ def test_polling_clients_go_on(_):
             same(int(ann.enter("door")["token"]) > int(token), True, "tokens rise")
 
 
-def test_an_old_state_ends_all_clients(_):
-    """The machine has ended before all was on disk, or the file is a copy that was brought back."""
+def test_a_stale_journal_closes_all_sessions(_):
+    """A journal is stale if the machine has rebooted before it was synced, or if the file is a restored copy."""
     def boot(server):
         server.change("UPDATE server SET value = 'another' WHERE name = 'boot'")
 
-    def bring_back(server):
+    def restore_copy(server):
         shutil.copy(server.journal, server.journal + ".copy")
         os.rename(server.journal + ".copy", server.journal)
 
-    for options, age, lost in ((["--sync", "process"], boot, True), ([], boot, False), ([], bring_back, True)):
+    for options, age, lost in ((["--sync", "process"], boot, True), ([], boot, False), ([], restore_copy, True)):
         with Kept("--lease-ms", "1000", *options) as server:
             monitor = dmonitor.DistributedMonitor("stock", server.ipc)
             with monitor:
@@ -221,7 +221,7 @@ def test_an_old_state_ends_all_clients(_):
             same("granting no monitor or item for 1000 ms" in server.said, lost, server.said)
 
 
-def test_files_that_are_no_journal_are_left_alone(_):
+def test_invalid_journal_files_are_refused(_):
     with Kept() as server:
         with dmonitor.DistributedMonitor("stock", server.ipc) as monitor:
             monitor.variables["items"] = "x" * 100
@@ -258,8 +258,8 @@ def test_files_that_are_no_journal_are_left_alone(_):
         server.refused("cannot write journal /none/x: No such file")
 
 
-def test_a_journal_of_the_first_format_goes_on(_):
-    """ann is inside, bob in line, cid waits, and dan, who polls, is elsewhere; as a released server has written it."""
+def test_a_journal_of_the_first_format_is_recovered(_):
+    """In this journal from a released server, ann holds "stock", bob is queued, cid waits, and dan polls and holds "door"."""
     with Kept("--restart-grace-ms", "2000") as server:
         server.kill(signal.SIGTERM)
         os.remove(server.journal)
@@ -295,7 +295,7 @@ def test_a_full_disk_is_waited_for(_):
         ballast = f"/proc/{server.process.pid}/root{folder}/ballast"
         monitor = dmonitor.DistributedMonitor("stock", server.ipc)
         with monitor:
-            monitor.variables["items"] = "y" * 300000  # the server cannot refuse another value of this size
+            monitor.variables["items"] = "y" * 300000  # overwriting it needs no more space, so the server accepts that
         with open(ballast, "wb", buffering=0) as file:
             try:
                 while True:
@@ -320,8 +320,8 @@ def test_a_full_disk_is_waited_for(_):
     os.rmdir(folder)
 
 
-def test_a_record_goes_on_too(_):
-    """And the rules hold over all of it: who was told something finds that it is so."""
+def test_a_record_continues_across_restarts(_):
+    """The --record file spans all restarts, and monitor_check finds no violation in it."""
     with Kept("--record", "RECORD") as server:
         lock = dmonitor.Lock("door", server.ipc)
         for _ in range(4):
@@ -342,7 +342,7 @@ def test_a_record_goes_on_too(_):
 
 
 def test_a_server_that_is_killed_again_and_again_loses_nothing(_):
-    """Each item of a queue comes once, in order, though the server dies in between."""
+    """Each item arrives exactly once and in order, although the server keeps crashing."""
     with Kept() as server:
         sent, got, stop = [], [], threading.Event()
         queue = dmonitor.Queue(5, name="items", server=server.ipc)

@@ -37,7 +37,7 @@ def test_a_journal_that_is_damaged_while_in_use_loses_nothing(programs):
         site.cli("put", "q", "item")
         with Push(site.tcp, "owner", lease_ms=60000) as owner:
             owner.enter("held")
-            if damage == ": >$J-wal":  # the file is empty until then
+            if damage == ": >$J-wal":  # the -wal file is empty until the log is folded into the database
                 site.await_fold()
             with site.logs(REWRITES):
                 shell(site, damage)

@@ -94,7 +94,7 @@ def suspended(programs, journal):
         if b"\nlast" not in Path(journal + "-wal").read_bytes():
             return site
         site.kill()
-        for name in glob.glob(journal + "*"):  # the fold came before the signal
+        for name in glob.glob(journal + "*"):  # the server had already folded its log into the database
             os.remove(name)
     raise AssertionError("commits do not go to the log")
 

@@ -145,7 +145,7 @@ def check_power_failures(programs, sync):
     events, disk, recovered = read_trace(), Disk(), {}
     for index, event in enumerate(events):
         disk.apply(*event)
-        if event[3] == bytes(4096):  # the log grows by many of these
+        if event[3] == bytes(4096):  # skip the many zero blocks that only extend the log
             continue
         latest = sum(at <= index for at in acknowledged) - 1
         for round_number in range(2 * int(os.environ.get("ROUNDS", 1))):

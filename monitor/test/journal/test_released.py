@@ -32,7 +32,7 @@ WITH_QUEUE = VERSIONS[VERSIONS.index("0.3.0"):]
 WITH_STUDIES = WITH_DELAYS = VERSIONS[VERSIONS.index("0.4.0"):]
 WITH_RECORD = [*VERSIONS, "record-6", "record-8"]
 WITH_RESULTS = [*VERSIONS, "schema-9"]
-WITH_FAULTS = {"schema-9": ["real"], **dict.fromkeys(WITH_QUEUE, ["real", "simulated"])}  # the further suites of each
+WITH_FAULTS = {"schema-9": ["real"], **dict.fromkeys(WITH_QUEUE, ["real", "simulated"])}  # each version's fault suites
 RESULTS = "results/performance_results_distributed.csv"
 LIBRARY = ctypes.CDLL(f"{BUILD}/libdmonitor.so")
 
@@ -323,7 +323,7 @@ def test_results_are_shown_reported_and_extended(server):
 
 
 def test_merge_reproduces_every_file_of_the_results(server):
-    """It copies the rows of the runs, and calculates summary.csv again from their values."""
+    """`merge` copies the rows of the runs, and recalculates summary.csv from their values."""
     for version in unpacked(server, WITH_FAULTS):
         for suite in map(pathlib.Path, ("results", *WITH_FAULTS[version])):
             output("performance_test", "merge", "--no-plots", "-o", "merged", suite)

@@ -122,7 +122,7 @@ def test_scattered_changes_do_not_outgrow_the_volume(programs):
 
 
 def test_the_server_continues_when_another_program_fills_the_volume(programs):
-    """Its own files have enough space to spare for a state that does not grow."""
+    """The journal's files already have enough spare space, as long as the state does not grow."""
     site = Volume(programs, "16m").start("--sync", "process")
     for number in range(60):
         site.use("m", v=os.urandom(50000))

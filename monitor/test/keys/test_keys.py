@@ -1,4 +1,4 @@
-"""Tests of encrypted endpoints: who has no key, or one that is not on the list, is told why; rights; a list that changes."""
+"""Tests of encrypted endpoints: errors for missing or unauthorised keys, permissions, and changes to the key file."""
 import errno
 import grp
 import os
@@ -21,7 +21,7 @@ import dmonitor
 
 
 class Guarded:
-    """A server with an encrypted endpoint, in a folder with the keys of those who are named."""
+    """A server with an encrypted endpoint, and a temporary directory with a key file for each of `clients`."""
 
     def __init__(self, *clients, options=()):
         self.folder = tempfile.TemporaryDirectory(prefix="monitor-keys-")
@@ -54,7 +54,7 @@ class Guarded:
 
     def __exit__(self, *_):
         self.process.terminate()
-        self.said = self.process.communicate(timeout=10)[1]
+        self.log = self.process.communicate(timeout=10)[1]
         self.folder.cleanup()
 
 
@@ -67,14 +67,14 @@ def refused(function, *needles):
         raise AssertionError("nobody was refused")
 
 
-def test_who_has_a_key_gets_in(_):
+def test_a_client_with_a_key_is_admitted(_):
     with Guarded("ann") as server:
         with dmonitor.DistributedMonitor("door", server.of("ann")) as door:
             door.variables["secret"] = "x" * 5000
         same(server.command("ann", "get", "door").stdout, "secret\n")
 
 
-def test_who_has_none_is_told_so(_):
+def test_a_client_without_a_valid_key_gets_an_error(_):
     with Guarded("ann") as server:
         plain = server.at.removeprefix("curve+")
         refused(dmonitor.Lock("m", plain).acquire, "authentication failed")
@@ -87,7 +87,7 @@ def test_who_has_none_is_told_so(_):
         refused(dmonitor.Lock("m", server.of("ann")).acquire, "chmod 600")
 
 
-def test_who_is_taken_off_the_list_is_cut_off(_):
+def test_a_revoked_client_is_disconnected(_):
     with Guarded("ann", "bob") as server:
         held = dmonitor.DistributedMonitor("m", server.of("bob"))
         held.enter()
@@ -109,7 +109,7 @@ def test_who_is_taken_off_the_list_is_cut_off(_):
         until(lambda: server.command("cid", "ping").returncode == 0, "a new client is let in")
 
 
-def test_a_list_that_is_wrong_changes_nothing(_):
+def test_an_invalid_key_file_changes_nothing(_):
     with Guarded("ann") as server:
         with open(server.list, "a", encoding="utf-8") as file:
             file.write("clent nonsense\n")
@@ -120,7 +120,7 @@ def test_a_list_that_is_wrong_changes_nothing(_):
         same(server.command("ann", "ping").returncode, 0)
 
 
-def test_rights_are_by_pattern(_):
+def test_permissions_match_patterns(_):
     with Guarded("ann evict=stock/*", "bob use=stock/* see=stock/*,door", "cid stop", "dan put=door") as server:
         same([server.command("dan", *words.split()).returncode for words in ("put door a", "put gate a", "discard door", "queues")],
              [0, 1, 1, 1])
@@ -144,7 +144,7 @@ def test_reading_variables_needs_use_and_not_see(_):
             same((done.returncode, done.stdout, "requires use=" in done.stderr), (1, "", True), done.stderr)
 
 
-def test_whether_there_is_a_server_may_be_asked_by_all(_):
+def test_ping_needs_no_permission(_):
     with Guarded("ann use=a") as server:
         same(server.command("ann", "ping").returncode, 0)
         same(server.command("ann", "list").returncode, 1)
@@ -166,8 +166,8 @@ def test_over_ipc_the_user_and_the_group_count(_):
             server.process.send_signal(signal.SIGHUP)
             same(any("reloaded key file" in line for line in server.process.stderr), True)
 
-        for way in "", "zeromq+":
-            path = f"{way}ipc://{server.folder.name}/socket?keys={server.list}"
+        for variant in "", "zeromq+":
+            path = f"{variant}ipc://{server.folder.name}/socket?keys={server.list}"
             at = path.partition("?")[0]
             server.process.terminate()
             server.process.communicate()
@@ -200,13 +200,13 @@ def test_a_list_of_users_needs_no_keys(_):
         refused(dmonitor.Lock("stock", server.at).acquire, "has no permission for")
         server.process.send_signal(signal.SIGHUP)
         same(any("reloaded key file" in line for line in server.process.stderr), True)
-        for way in (), ("--bind", f"ipc://{server.folder.name}/other?keys={server.list}"):
-            done = subprocess.run([os.path.join(BUILD, "monitor_server"), *way, "--bind",
+        for variant in (), ("--bind", f"ipc://{server.folder.name}/other?keys={server.list}"):
+            done = subprocess.run([os.path.join(BUILD, "monitor_server"), *variant, "--bind",
                                    f"curve+tcp://127.0.0.1:*?keys={server.list}"], capture_output=True, text=True, timeout=20)
             same((done.returncode, "has no secret key" in done.stderr), (1, True), done.stderr)
 
 
-def test_who_gets_no_keys_is_not_put_on_the_list(_):
+def test_a_failed_keygen_authorises_no_client(_):
     with Guarded("ann") as server:
         with open(server.list, encoding="utf-8") as file:
             before = file.read()
@@ -219,7 +219,7 @@ def test_who_gets_no_keys_is_not_put_on_the_list(_):
         same(os.path.exists(server.keys("bob")), False)
 
 
-def test_who_is_inside_gets_out_whatever_the_list_says(_):
+def test_an_owner_can_exit_after_losing_its_permission(_):
     with Guarded("ann use=a,b see=*") as server:
         with dmonitor.Lock("a", server.of("ann")):
             with open(server.list, encoding="utf-8") as file:
@@ -231,7 +231,7 @@ def test_who_is_inside_gets_out_whatever_the_list_says(_):
         refused(dmonitor.Lock("a", server.of("ann")).acquire, "ann has no permission for ENTER on a")
 
 
-def test_a_record_tells_of_refusals(_):
+def test_a_record_with_refusals_passes_the_check(_):
     with tempfile.TemporaryDirectory() as folder:
         record = os.path.join(folder, "record")
         with Guarded("ann use=a see=a", options=("--record", record)) as server:
@@ -273,14 +273,14 @@ def failed(done, *needles):
 
 
 def reload(server):
-    """What the server prints up to the outcome of a reload."""
+    """Make the server reload its key file, and return its log up to the outcome."""
     server.process.send_signal(signal.SIGHUP)
-    said = ""
+    log = ""
     for line in server.process.stderr:
-        said += line
+        log += line
         if "reloaded key file" in line or "keeping the previous keys" in line:
             break
-    return said
+    return log
 
 
 def restart(server, *endpoints):
@@ -374,7 +374,7 @@ def test_bad_files_are_refused_with_line_and_cause(plain):
             refused(dmonitor.Lock("m", endpoint).acquire, *needles)
 
 
-def test_what_is_not_a_key_file_is_refused(_):
+def test_unusable_key_files_are_refused(_):
     with Guarded("ann") as server:
         folder = server.folder.name
         os.symlink("gone", f"{folder}/link")
@@ -424,13 +424,13 @@ def test_a_half_written_file_grants_nothing(_):
         text = read(server.list)
         for end in 0, text.rindex(b"secret ") + 20, text.rindex(b" ann") + 2, text.rindex(b" use="), text.rindex(b"/own"):
             write(server.list, text[:end])
-            said = reload(server)
-            same(server.list in said and "keeping the previous keys" in said, True, said)
+            log = reload(server)
+            same(server.list in log and "keeping the previous keys" in log, True, log)
             same([may_use(server.of("ann"), monitor) for monitor in ("a/own", "a")], [True, False], end)
         write(server.list, text + f"user {me()[0]}".encode())
-        said = reload(server)
-        same(["line 4: no permissions and no final newline" in said, "line 4: user and group lines have no effect" in said],
-             [True, True], said)
+        log = reload(server)
+        same(["line 4: no permissions and no final newline" in log, "line 4: user and group lines have no effect" in log],
+             [True, True], log)
 
 
 def test_a_new_server_key_needs_a_restart(_):

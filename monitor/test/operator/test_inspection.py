@@ -15,7 +15,7 @@ from guarded import ALL, USER, Guarded, reply_to
 from relay import Relay
 from runner import BUILD, main, same, until
 from serving import has, with_server
-from test_operator import command, numbers, said
+from test_operator import command, numbers, stdout
 
 ADDRESS = r"127\.0\.0\.1:\d+"
 PATIENT = "--resume-ms", "60000"
@@ -30,11 +30,11 @@ def plain(server):
 
 
 def clients(endpoint, *words):
-    return {client["id"]: client for client in json.loads(said(endpoint, "clients", "--json", *words))}
+    return {client["id"]: client for client in json.loads(stdout(endpoint, "clients", "--json", *words))}
 
 
 def table(endpoint):
-    return [re.split("  +", re.sub(ADDRESS, "TCP", line)) for line in said(endpoint, "clients").splitlines()]
+    return [re.split("  +", re.sub(ADDRESS, "TCP", line)) for line in stdout(endpoint, "clients").splitlines()]
 
 
 def enter_all(server, pairs):
@@ -116,8 +116,8 @@ def test_views_show_only_what_see_permits(_):
         idle.greet()
         same([[row[0], *row[5:]] for row in table(guarded(server))[1:]], [[both.id, "m/1", "-"], [worker.id, "-", "-"]])
         same(command(guarded(server), "clients", "--json", hidden.id).stdout, "[]\n")
-        same([entry["name"] for entry in json.loads(said(guarded(server), "list", "--json", "m/1", "x/1"))], ["m/1"])
-        same("x/2" in said(guarded(server), "show", "m/1") + said(guarded(server), "metrics"), False)
+        same([entry["name"] for entry in json.loads(stdout(guarded(server), "list", "--json", "m/1", "x/1"))], ["m/1"])
+        same("x/2" in stdout(guarded(server), "show", "m/1") + stdout(guarded(server), "metrics"), False)
         server.change("reload", "use=*")
         done = command(guarded(server), "clients")
         same((done.returncode, done.stdout, "requires see=" in done.stderr), (1, "", True))
@@ -136,30 +136,30 @@ def test_invalid_views_are_refused(_):
 def test_long_views_come_in_pages(server):
     connections = enter_all(server, [(number, f"m{number % 3}") for number in range(1600)] +
                             [(0, f"own/{number}") for number in range(1000)])
-    listed = json.loads(said(server, "clients", "--json"))
+    listed = json.loads(stdout(server, "clients", "--json"))
     same([client["id"] for client in listed], [f"c{number:04}" for number in range(1600)])
     same((len(listed[0]["holds"]), listed[0]["holds_length"]), (1000, 1001))
-    same([entry["line_length"] for entry in json.loads(said(server, "list", "--json", "m2", "m1", "m0", "m1"))], [533, 532, 532])
+    same([entry["line_length"] for entry in json.loads(stdout(server, "list", "--json", "m2", "m1", "m0", "m1"))], [533, 532, 532])
     for view in "clients", "monitors":
         until(lambda: "next" in connections[0].ask("STATUS", view=view, monitor_names=["m0", "m1", "m2"]), "a second page")
 
 
 def test_one_monitor_is_inspected_without_listing_all(server):
-    seats = range(1, 1001)
-    connections = enter_all(server, [(0, f"semaphore:s/{seat}") for seat in seats] + [(1, "a"), (2, "b"), (1, "b"), (2, "c")])
+    slots = range(1, 1001)
+    connections = enter_all(server, [(0, f"semaphore:s/{slot}") for slot in slots] + [(1, "a"), (2, "b"), (1, "b"), (2, "c")])
     client = connections[0]
     client.process_id = "c0002"
     client.do("WAIT", "c", "ready")
     client.enter("semaphore:s")
     client.exit("semaphore:s", **writing({"permits": numbers(3), "seats": numbers(1000), "1000": numbers(1, 2)}))
     strict = Relay(server.tcp, requests=lambda data: data.replace(b'"LIST"', b'"LOST"'))
-    same(re.findall("which is waiting (.*)", said(strict, "show", "a")), ["for b, held by c0002", "on condition ready of c"])
-    same("holds 2, waits for 0  c0000" in said(strict, "show", "semaphore:s"), True)
-    same(said(strict, "show", "unused", exit_status=1), "Monitor unused is not in use.\n")
-    named, matched = said(strict, "list", "--json", "b", "a", "unused", "no name"), said(server, "list", "--json", "[ab]")
+    same(re.findall("which is waiting (.*)", stdout(strict, "show", "a")), ["for b, held by c0002", "on condition ready of c"])
+    same("holds 2, waits for 0  c0000" in stdout(strict, "show", "semaphore:s"), True)
+    same(stdout(strict, "show", "unused", exit_status=1), "Monitor unused is not in use.\n")
+    named, matched = stdout(strict, "list", "--json", "b", "a", "unused", "no name"), stdout(server, "list", "--json", "[ab]")
     same(*(re.sub(r'"since_ms":\d+', "", text) for text in (named, matched)))
     for words in ["get", "a"], ["ping"], ["clients", "c0001"], ["evict", "c0001"]:
-        said(strict, *words)
+        stdout(strict, *words)
 
 
 def test_a_server_without_views(server):
@@ -167,32 +167,32 @@ def test_a_server_without_views(server):
     old = Relay(server.tcp, requests=lambda data: data.replace(b'"view"', b'"vie_"'))
     done = command(old, "clients")
     same((done.returncode, done.stdout, "upgrade it to 0.3.0" in done.stderr), (1, "", True))
-    same("which is waiting for b, held by c0002" in said(old, "show", "a"), True)
-    same([entry["name"] for entry in json.loads(said(old, "list", "--json", "a"))], ["a"])
-    counters, full = (set(re.findall(r"# TYPE (\w+)", said(each, "metrics"))) for each in (old, server))
+    same("which is waiting for b, held by c0002" in stdout(old, "show", "a"), True)
+    same([entry["name"] for entry in json.loads(stdout(old, "list", "--json", "a"))], ["a"])
+    counters, full = (set(re.findall(r"# TYPE (\w+)", stdout(each, "metrics"))) for each in (old, server))
     same(set() < counters < full, True, f"{counters} and {full}")
     connections[0].close()
 
 
 def test_every_eviction_is_logged_with_both_parties(_):
-    for way, who in ("curve", ADDRESS + r" \(key ann\)"), ("ipc", rf"pid:\d+ \(user {USER}\)"):
-        with Guarded(way, ALL, *PATIENT) as server:
+    for transport, identity in ("curve", ADDRESS + r" \(key ann\)"), ("ipc", rf"pid:\d+ \(user {USER}\)"):
+        with Guarded(transport, ALL, *PATIENT) as server:
             idle, waiter, revoked = server.other(), server.client(), server.client()
             ids = [f"idle-{number}" for number in range(40)]
             for each in ids:
                 idle.ask("HELLO", protocol=2, process_id=each)
             address = clients(plain(server))[ids[0]]["address"]
-            said(guarded(server), "evict", *ids)
-            same(re.findall(rf"(\S+) was evicted by {who}; it connected from {address}\n", server.log()), ids)
+            stdout(guarded(server), "evict", *ids)
+            same(re.findall(rf"(\S+) was evicted by {identity}; it connected from {address}\n", server.log()), ids)
             waiter.ask("ENTER", "m")
             waiter.begin("WAIT", "m", condition_name="c")
             revoked.ask("ENTER", "own")
             server.change("reload", "use=own")
             server.change("reload", None)
-            said(plain(server), "evict", revoked.id)
+            stdout(plain(server), "evict", revoked.id)
             for line in (f"{waiter.id} was evicted by the server because it lost a use= permission",
                          f"{revoked.id} was evicted by {ADDRESS}; it held own"):
-                same(bool(re.search(f"{line}; it connected from {who}\n", server.log())), True, server.log())
+                same(bool(re.search(f"{line}; it connected from {identity}\n", server.log())), True, server.log())
 
 
 def test_queues_are_sorted_by_name(_):
@@ -200,8 +200,8 @@ def test_queues_are_sorted_by_name(_):
         client, names = server.client(), [f"q{number}" for number in range(120)]
         for name in reversed(names):
             client.open(name)
-        same([line.split()[0] for line in said(plain(server), "queues").splitlines()[1:]], names)
-        same([queue["name"] for queue in json.loads(said(plain(server), "queues", "--json"))], names)
+        same([line.split()[0] for line in stdout(plain(server), "queues").splitlines()[1:]], names)
+        same([queue["name"] for queue in json.loads(stdout(plain(server), "queues", "--json"))], names)
 
 
 def test_bash_completes_client_ids_as_text(server):

@@ -1,4 +1,4 @@
-"""Tests of the program dmonitor: what operators see, and whom they can free; a lock for shell scripts."""
+"""Tests of the dmonitor command: inspecting monitors, evicting clients, and reading and writing variables."""
 import ctypes
 import hashlib
 import json
@@ -25,35 +25,35 @@ def command(server, *words, **how):
                           timeout=30, **how)
 
 
-def said(server, *words, exit_status=0, **how):
+def stdout(server, *words, exit_status=0, **how):
     done = command(server, *words, **how)
     same((done.returncode, done.stderr), (exit_status, ""), " ".join(words))
     return done.stdout
 
 
 def python(server, code):
-    """A program that tells a line and goes on."""
+    """Start a Python client that runs `code`, and return its process."""
     environment = {**os.environ, "PYTHONPATH": os.path.join(BUILD, "python"), "DMONITOR_SERVER": server.ipc}
     process = subprocess.Popen([sys.executable, "-c", "from dmonitor import *\n" + code], stdout=subprocess.PIPE, text=True,
                                env=environment)
     return process
 
 
-def in_line(server, monitor, count=1):
+def await_queued(server, monitor, count=1):
     until(lambda: status(server, monitor)["line_length"] == count, f"{count} in line for {monitor}")
 
 
-def test_who_hangs_is_found_explained_and_freed(server):
+def test_a_hung_owner_is_found_explained_and_evicted(server):
     hung = python(server, "Lock('stock').acquire()\nprint(flush=True)\nwhile True: pass")
     hung.stdout.readline()
     waiting = python(server, "with Lock('stock') as lock: print('free', flush=True)")
-    in_line(server, "stock")
-    listed = said(server, "list", "--held").splitlines()
+    await_queued(server, "stock")
+    listed = stdout(server, "list", "--held").splitlines()
     same((len(listed), listed[1].split()[0]), (2, "stock"), listed)
-    shown = said(server, "show", "stock")
+    shown = stdout(server, "show", "stock")
     same("it is busy or hung" in shown, True, shown)
     freeing = shown.splitlines()[-1].removeprefix("To release the monitor: dmonitor ").split()
-    said(server, *freeing)
+    stdout(server, *freeing)
     same(waiting.stdout.readline(), "free\n")
     for process in hung, waiting:
         process.kill()
@@ -68,12 +68,12 @@ assert library.dmonitor_connect(os.environ["DMONITOR_SERVER"].encode(), None, ct
 """
 
 
-def test_who_has_permits_and_who_is_missing_is_told(server):
+def test_show_names_permit_holders_and_missing_parties(server):
     def start(code):
         return python(server, SHARED + code + "\nprint(flush=True)\nEvent().wait()")
 
     def shows(name, *wanted):
-        """As soon as it shows all of that, and everybody by name; gives who is shown by the first."""
+        """Wait until `show` prints all `wanted` texts and names every client. Returns the client ID after the first text."""
         def shown():
             text = command(server, "show", name).stdout
             return text if all(words in text for words in wanted) and "unknown client" not in text else None
@@ -96,7 +96,7 @@ assert library.dmonitor_semaphore_acquire(shared, 2) == 0"""
 
 
 def wire_name(text, limit=128):
-    """The mapping in docs/protocol.md."""
+    """Map any text to a name on the wire, as docs/protocol.md specifies."""
     data = os.fsencode(text)
     readable = re.sub(rb"[^A-Za-z0-9._:/@-]+", b"_", data)
     if readable == data and len(data) <= limit:
@@ -122,7 +122,7 @@ def c_session(server):
 
 
 def listed_names(server, *patterns):
-    return [monitor["name"] for monitor in json.loads(said(server, "list", "--json", *patterns))]
+    return [monitor["name"] for monitor in json.loads(stdout(server, "list", "--json", *patterns))]
 
 
 def test_any_text_names_the_same_monitor_in_c_and_the_shell(server):
@@ -136,13 +136,13 @@ def test_any_text_names_the_same_monitor_in_c_and_the_shell(server):
                 same(LIBRARY.dmonitor_enter(monitor), 0)
         for text in texts:
             same(listed_names(server, text), [wire_name(text)])
-            said(server, "show", text)
+            stdout(server, "show", text)
         same(listed_names(server, "*/my f*.txt"), [wire_name(texts[0])])
         same(listed_names(server, "app/my,file.txt", "none*"), [])
-    said(server, "set", "a, b", "x", "1")
-    same((said(server, "get", "a, b", "x"), said(server, "get", wire_name("a, b"), "x")), ("1", "1"))
+    stdout(server, "set", "a, b", "x", "1")
+    same((stdout(server, "get", "a, b", "x"), stdout(server, "get", wire_name("a, b"), "x")), ("1", "1"))
     nested = ["--", os.path.join(BUILD, "dmonitor"), "--server", server.tcp, "unset"]
-    said(server, "run", "a, b", *nested, "b", "x")
+    stdout(server, "run", "a, b", *nested, "b", "x")
     for name in "a, b", wire_name("a, b"):
         same("already holds" in command(server, "run", "a, b", *nested, name, "x").stderr, True)
 
@@ -161,11 +161,11 @@ def test_any_text_names_a_condition(server):
 
 
 def test_any_text_names_a_queue(server):
-    said(server, "put", "my jobs", "1", "2")
-    same(json.loads(said(server, "queues", "--json", "my jobs"))["name"], wire_name("my jobs"))
-    same(said(server, "take", "my jobs").strip(), "1")
+    stdout(server, "put", "my jobs", "1", "2")
+    same(json.loads(stdout(server, "queues", "--json", "my jobs"))["name"], wire_name("my jobs"))
+    same(stdout(server, "take", "my jobs").strip(), "1")
     for subcommand in "discard", "join":
-        said(server, subcommand, "my jobs")
+        stdout(server, subcommand, "my jobs")
 
 
 def test_any_text_names_a_semaphore_barrier_or_rwlock(server):
@@ -176,18 +176,18 @@ def test_any_text_names_a_semaphore_barrier_or_rwlock(server):
             same(LIBRARY.dmonitor_rwlock_write(opened(LIBRARY.dmonitor_rwlock_open, text)), 0)
             for kind, shown in ("semaphore:", "3 of 3 permits"), ("barrier:", "0 of 3 parties"), ("rwlock:", "held by"):
                 same(listed_names(server, kind + text), [kind + wire_name(text, 96)])
-                same(shown in said(server, "show", kind + text), True)
+                same(shown in stdout(server, "show", kind + text), True)
 
 
-def test_an_unused_monitor_is_told_from_a_free_one(server):
+def test_show_reports_an_unused_monitor(server):
     with dmonitor.Lock("stock", server.ipc):
-        same(said(server, "show", "stcok", exit_status=1), "Monitor stcok is not in use.\nSimilar names: stock\n")
-        same("To release the monitor: dmonitor evict " in said(server, "show", "stock"), True)
-    same(said(server, "show", "stock", exit_status=1), "Monitor stock is not in use.\n")
-    same(json.loads(said(server, "--json", "show", "stock", exit_status=1))["owner"], None)
+        same(stdout(server, "show", "stcok", exit_status=1), "Monitor stcok is not in use.\nSimilar names: stock\n")
+        same("To release the monitor: dmonitor evict " in stdout(server, "show", "stock"), True)
+    same(stdout(server, "show", "stock", exit_status=1), "Monitor stock is not in use.\n")
+    same(json.loads(stdout(server, "--json", "show", "stock", exit_status=1))["owner"], None)
 
 
-def test_who_cannot_be_evicted_is_named(server):
+def test_evict_names_an_unknown_client(server):
     with Polling(server.tcp, "a") as a:
         same(a.ask("ENTER", "m")["status"], "granted")
         done = command(server, "evict", "a", "m")
@@ -204,7 +204,7 @@ with mine:
     sys.stdin.readline()
     with next: pass
 """
-    same(said(server, "deadlocks"), "No deadlocks found.\n")
+    same(stdout(server, "deadlocks"), "No deadlocks found.\n")
     philosophers = []
     for number in range(3):
         environment = {**os.environ, "PYTHONPATH": os.path.join(BUILD, "python"), "DMONITOR_SERVER": server.ipc}
@@ -215,20 +215,20 @@ with mine:
     for number, philosopher in enumerate(philosophers):
         philosopher.stdin.write("\n")
         philosopher.stdin.flush()
-        in_line(server, f"fork{(number + 1) % 3}")
-    named = said(server, "deadlocks", exit_status=1)
+        await_queued(server, f"fork{(number + 1) % 3}")
+    named = stdout(server, "deadlocks", exit_status=1)
     ids = [status(server, f"fork{number}")["owner"]["id"] for number in range(3)]
     for number, name in enumerate(ids):
         same(f"{name} (-c) holds fork{number} and waits for fork{(number + 1) % 3}" in named, True, named)
-    same("deadlock: these clients are waiting for each other" in said(server, "show", "fork1"), True)
-    circles = json.loads(said(server, "--json", "deadlocks", exit_status=1))
-    same([[monitor["owner"]["id"] for monitor in circle] for circle in circles], [ids])
-    said(server, "evict", ids[0])
+    same("deadlock: these clients are waiting for each other" in stdout(server, "show", "fork1"), True)
+    cycles = json.loads(stdout(server, "--json", "deadlocks", exit_status=1))
+    same([[monitor["owner"]["id"] for monitor in cycle] for cycle in cycles], [ids])
+    stdout(server, "evict", ids[0])
     for philosopher in philosophers[1:]:
         philosopher.communicate()
         same(philosopher.returncode, 0)
     philosophers[0].communicate()
-    same(said(server, "deadlocks"), "No deadlocks found.\n")
+    same(stdout(server, "deadlocks"), "No deadlocks found.\n")
 
 
 def test_the_sessions_of_one_thread_are_one_actor(server):
@@ -243,36 +243,36 @@ def test_the_sessions_of_one_thread_are_one_actor(server):
         with Polling(server.tcp, ids[0]) as a, Polling(server.tcp, ids[1]) as b, Polling(server.tcp, ids[2]) as other:
             for client, monitor in (a, "1"), (other, "2"), (b, "2"), (other, "1"):
                 client.ask("ENTER", monitor)
-            same(f"  {ids[0]} " in said(server, "deadlocks", exit_status=int(deadlocked)), deadlocked, ids)
-            same("deadlock: " in said(server, "show", "1"), deadlocked, ids)
-            said(server, "evict", *ids)
+            same(f"  {ids[0]} " in stdout(server, "deadlocks", exit_status=int(deadlocked)), deadlocked, ids)
+            same("deadlock: " in stdout(server, "show", "1"), deadlocked, ids)
+            stdout(server, "evict", *ids)
 
 
-def test_who_stands_in_several_lines_is_followed_in_all(server):
-    """Polling clients can."""
+def test_deadlock_detection_follows_all_entry_queues_of_a_client(server):
+    """A polling client can be in several entry queues at once."""
     with Polling(server.tcp, "a") as a, Polling(server.tcp, "b") as b, Polling(server.tcp, "c") as c:
         for client, monitor in (a, "1"), (b, "2"), (c, "3"), (c, "4"):
             same(client.ask("ENTER", monitor)["status"], "granted")
         for client, monitor in (a, "4"), (a, "2"), (a, "3"), (b, "1"), (b, "4"):
             same(client.ask("ENTER", monitor)["status"], "queued")
-        circles = json.loads(said(server, "--json", "deadlocks", exit_status=1))
-        same([[monitor["name"] for monitor in circle] for circle in circles], [["1", "2"]])
+        cycles = json.loads(stdout(server, "--json", "deadlocks", exit_status=1))
+        same([[monitor["name"] for monitor in cycle] for cycle in cycles], [["1", "2"]])
         same(c.ask("ENTER", "1")["status"], "queued")
-        circles = json.loads(said(server, "--json", "deadlocks", exit_status=1))
-        same({monitor["name"] for circle in circles for monitor in circle}, {"1", "2", "3", "4"})
+        cycles = json.loads(stdout(server, "--json", "deadlocks", exit_status=1))
+        same({monitor["name"] for cycle in cycles for monitor in cycle}, {"1", "2", "3", "4"})
 
 
 def test_variables_are_read_and_written(server):
-    said(server, "set", "m", "name", "a value")
+    stdout(server, "set", "m", "name", "a value")
     value = bytes(range(256))
     program = [os.path.join(BUILD, "dmonitor"), "--server", server.tcp]
     subprocess.run([*program, "set", "m", "bytes"], input=value, check=True, timeout=20)
-    same(said(server, "get", "m"), "name\nbytes\n")
-    same(said(server, "get", "m", "name"), "a value")
+    same(stdout(server, "get", "m"), "name\nbytes\n")
+    same(stdout(server, "get", "m", "name"), "a value")
     same(subprocess.run([*program, "get", "m", "bytes"], capture_output=True, check=True, timeout=20).stdout, value)
-    same("variables  name  7 B\n           bytes  256 B\n" in said(server, "show", "m"), True)
-    said(server, "unset", "m", "name", "bytes")
-    same(said(server, "get", "m"), "")
+    same("variables  name  7 B\n           bytes  256 B\n" in stdout(server, "show", "m"), True)
+    stdout(server, "unset", "m", "name", "bytes")
+    same(stdout(server, "get", "m"), "")
     none = command(server, "get", "m", "none")
     same((none.returncode, none.stderr), (1, "dmonitor: m has no variable none\n"))
 
@@ -300,13 +300,13 @@ BARRIER = {"parties": numbers(2), "seats": numbers(1), "round": numbers(7), "1":
 
 
 def inspect_all(server):
-    same(said(server, "get", "m"), "x\n")
-    same(said(server, "get", "m", "x"), "1")
-    same(said(server, "get", "unused"), "")
-    same("1 of 3 permits are free" in said(server, "show", "semaphore:s"), True)
-    same("1 of 2 parties have arrived" in said(server, "show", "barrier:b"), True)
+    same(stdout(server, "get", "m"), "x\n")
+    same(stdout(server, "get", "m", "x"), "1")
+    same(stdout(server, "get", "unused"), "")
+    same("1 of 3 permits are free" in stdout(server, "show", "semaphore:s"), True)
+    same("1 of 2 parties have arrived" in stdout(server, "show", "barrier:b"), True)
     for words in ["show", "m"], ["list"], ["list", "m"], ["clients"], ["deadlocks"], ["metrics"], ["ping"]:
-        said(server, *words)
+        stdout(server, *words)
 
 
 INSPECTED = {"m": {"x": b"1"}, "semaphore:s": SEMAPHORE, "barrier:b": BARRIER}
@@ -341,16 +341,16 @@ def test_show_names_the_client_that_blocks_a_semaphore(server):
         hung.enter("semaphore:s")
         hung.do("WRITE", "semaphore:s", **writing({**SEMAPHORE, "seats": numbers(2 ** 64 - 1)}))
         until(lambda: status(server, "semaphore:s")["owner"]["since_ms"] >= 1000, "a long hold")
-        shown = said(server, "show", "semaphore:s")
+        shown = stdout(server, "show", "semaphore:s")
     same(("1 of 3 permits are free" in shown, "dmonitor evict hung" in shown), (True, True), shown)
 
 
 def test_get_prints_only_committed_values(server):
-    said(server, "set", "m", "x", "old")
+    stdout(server, "set", "m", "x", "old")
     with dmonitor.DistributedMonitor("m", server.ipc) as monitor:
         monitor.raw["x"] = b"new"
-        same(said(server, "get", "m", "x"), "old")
-    same(said(server, "get", "m", "x"), "new")
+        same(stdout(server, "get", "m", "x"), "old")
+    same(stdout(server, "get", "m", "x"), "new")
 
 
 def test_get_reads_a_monitor_at_its_limits(server):
@@ -359,11 +359,11 @@ def test_get_reads_a_monitor_at_its_limits(server):
         writer.enter("many")
         for first in range(0, len(names), 100):
             writer.do("WRITE", "many", **writing({name: name.encode() for name in names[first:first + 100]}))
-        same(said(server, "get", "many").split(), names)
-        same(said(server, "get", "many", names[-1]), names[-1])
+        same(stdout(server, "get", "many").split(), names)
+        same(stdout(server, "get", "many", names[-1]), names[-1])
     value = "v" * (2 ** 20 - 1)
-    said(server, "set", "large", "x", input=value)
-    same(said(server, "get", "large", "x") == value, True)
+    stdout(server, "set", "large", "x", input=value)
+    same(stdout(server, "get", "large", "x") == value, True)
 
 
 def release_rules(server):
@@ -371,14 +371,14 @@ def release_rules(server):
     with dmonitor.Lock("a", server.tcp), Push(server.tcp, "b", address="none") as hidden, Push(server.tcp, "c") as old:
         hidden.enter("b")
         old.enter("c")
-        return [re.search(r"^release +(\w+):", said(server, "show", monitor), re.MULTILINE)[1] for monitor in "abc"]
+        return [re.search(r"^release +(\w+):", stdout(server, "show", monitor), re.MULTILINE)[1] for monitor in "abc"]
 
 
 def test_show_reports_the_release_rule_and_a_disconnection(server):
     same(release_rules(server), ["direct", "lease", "grace"])
     with Push(server.tcp, "gone", lease_ms=3600000, address="none") as client:
         client.enter("m")
-    until(lambda: "disconnected: " in said(server, "show", "m"), "the server sees the close")
+    until(lambda: "disconnected: " in stdout(server, "show", "m"), "the server sees the close")
 
 
 @options("--lease-only")
@@ -405,12 +405,12 @@ def test_show_reports_a_pending_abandoned_flag(server):
 
 def test_set_and_unset_leave_abandoned_for_the_next_owner(server):
     abandon(server, "m", {"x": b"1"})
-    said(server, "set", "m", "y", "2")
-    said(server, "unset", "m", "x")
+    stdout(server, "set", "m", "y", "2")
+    stdout(server, "unset", "m", "x")
     done = command(server, "set", "m", "y", input="v" * 2 ** 21)
     same((done.returncode, "the value (2097152 bytes) exceeds the server's limit" in done.stderr), (1, True), done.stderr)
-    same((said(server, "get", "m"), is_abandoned(server, "m")), ("y\n", True))
-    said(server, "set", "m", "y", "3")
+    same((stdout(server, "get", "m"), is_abandoned(server, "m")), ("y\n", True))
+    stdout(server, "set", "m", "y", "3")
     same(is_abandoned(server, "m"), False)
 
 
@@ -425,8 +425,8 @@ def test_variables_are_read_from_an_older_server(server):
         done = command(older, "get", "--try", "m")
         same((done.returncode, "upgrade the server" in done.stderr), (1, True), done.stderr)
         with ThreadPoolExecutor() as pool:
-            value = pool.submit(said, older, "get", "--timeout", "20", "m", "x")
-            in_line(server, "m")
+            value = pool.submit(stdout, older, "get", "--timeout", "20", "m", "x")
+            await_queued(server, "m")
             owner.exit("m", **writing({"x": b"2"}))
             same(value.result(), "2")
 
@@ -440,7 +440,7 @@ def test_set_and_unset_give_up_on_a_held_monitor(server):
                 same((done.returncode, "monitor m" in done.stderr), (exit_status, True), done.stderr)
         same(command(server, "set", "m", "no name", "1").returncode, 2)
         has(status(server, "m"), line_length=0)
-    said(server, "set", "--timeout", "0", "free", "x", "1")
+    stdout(server, "set", "--timeout", "0", "free", "x", "1")
 
 
 @options("--lease-ms", "60000")
@@ -492,21 +492,21 @@ def test_all_of_many_monitors_are_listed(server):
     with link, session:
         for lock in held:
             lock.acquire()
-        listed = json.loads(said(server, "--json", "list", "many/*"))
+        listed = json.loads(stdout(server, "--json", "list", "many/*"))
         same([monitor["name"] for monitor in listed], sorted(lock.name for lock in held))
-        same(len(said(server, "list", "--sort", "held").splitlines()), 3003)
+        same(len(stdout(server, "list", "--sort", "held").splitlines()), 3003)
 
 
-def test_counters_are_as_prometheus_reads_them(server):
+def test_metrics_have_the_prometheus_format(server):
     with dmonitor.Lock("m", server.ipc):
-        text = said(server, "metrics")
+        text = stdout(server, "metrics")
     same("\ndmonitor_monitors 1\n" in text, True, text)
     same('\ndmonitor_received_total{action="ENTER"} 1\n' in text, True, text)
     for line in text.splitlines():
         same(line.startswith("# ") or len(line.split(" ")) == 2, True, line)
 
 
-def test_who_holds_and_waits_longest_is_shown_live(server):
+def test_top_shows_the_longest_holds_and_waits(server):
     with Polling(server.tcp, "ann") as ann, Polling(server.tcp, "bob") as bob:
         same([client.ask("ENTER", "door")["status"] for client in (ann, bob)], ["granted", "queued"])
         with subprocess.Popen([os.path.join(BUILD, "dmonitor"), "--server", server.tcp, "top"], stdout=subprocess.PIPE,
@@ -517,7 +517,7 @@ def test_who_holds_and_waits_longest_is_shown_live(server):
             top.terminate()
 
 
-def test_counters_are_kept_in_a_file(server):
+def test_metrics_are_written_to_a_file(server):
     path = os.path.join(os.path.dirname(server.path), "dmonitor.prom")
     with subprocess.Popen([server.program, "--bind", f"ipc://{server.path}2", "--metrics", path],
                           stdout=subprocess.DEVNULL) as other:
@@ -526,37 +526,37 @@ def test_counters_are_kept_in_a_file(server):
             written = file.read()
         other.terminate()
     same([line for line in written.splitlines() if line.startswith("#")],
-         [line for line in said(server, "metrics").splitlines() if line.startswith("#")])
+         [line for line in stdout(server, "metrics").splitlines() if line.startswith("#")])
     same(os.path.exists(path), False, "what has ended counts nothing")
 
 
-def test_what_a_server_says_tells_a_terminal_nothing(server):
-    """One that lies: names of a real server cannot have such characters."""
+def test_control_characters_from_a_server_are_not_printed(server):
+    """The server is a mock, because a real one accepts no names with control characters."""
     import zmq
 
-    with zmq.Context() as context, context.socket(zmq.REP) as liar:
-        port = liar.bind_to_random_port("tcp://127.0.0.1")
+    with zmq.Context() as context, context.socket(zmq.REP) as mock:
+        port = mock.bind_to_random_port("tcp://127.0.0.1")
         process = subprocess.Popen([os.path.join(BUILD, "dmonitor"), "--server", f"tcp://127.0.0.1:{port}", "list"],
                                    stdout=subprocess.PIPE)
-        liar.recv()
+        mock.recv()
         owner = {"id": "\x1b]0;title\x07", "label": "\u009b2J", "since_ms": 5}
-        liar.send_json({"status": "ok", "monitors": [{"name": "\x1b[2J", "owner": owner}]})
-        liar.recv()
-        liar.send_json({"status": "ok", "queues": []})
+        mock.send_json({"status": "ok", "monitors": [{"name": "\x1b[2J", "owner": owner}]})
+        mock.recv()
+        mock.send_json({"status": "ok", "queues": []})
         shown = process.communicate(timeout=20)[0]
     same((process.returncode, b"]0;title" in shown, b"[2J" in shown), (0, True, True), shown)
     same([byte for byte in shown if byte < 32 and byte != 10 or byte == 0x9b], [], shown)
 
 
-def logged(server, sentence):
+def logged(server, message):
     def found():
         with open(server.errors.name, encoding="utf-8") as log:
-            return [line for line in log if sentence in line]
-    return until(found, sentence)[0]
+            return [line for line in log if message in line]
+    return until(found, message)[0]
 
 
 @options("--log")
-def test_the_log_names_who_has_died(server):
+def test_the_log_names_a_crashed_client(server):
     killed = python(server, "Lock('a').acquire()\nRLock('b').acquire()\nprint(flush=True)\nEvent().wait()")
     killed.stdout.readline()
     killed.kill()
@@ -566,7 +566,7 @@ def test_the_log_names_who_has_died(server):
 
 
 @options("--max-hold-ms", "300", "--log")
-def test_the_log_names_who_did_not_leave(server):
+def test_the_log_names_a_client_that_exceeds_the_hold_limit(server):
     hung = dmonitor.Lock("c", server.ipc)
     hung.acquire()
     with Push(server.tcp, "next") as successor:  # never exits, because the limit applies to it too
@@ -583,7 +583,7 @@ def test_the_log_names_who_did_not_leave(server):
 def test_a_hangup_does_not_end_the_server(server):
     with dmonitor.Lock("m", server.ipc):
         os.kill(server.pid, signal.SIGHUP)
-        same("replied in" in said(server, "ping"), True)
+        same("replied in" in stdout(server, "ping"), True)
 
 
 def test_bash_completes_its_words(server):
@@ -599,7 +599,7 @@ complete_last dmonitor get --timeout ""
 complete_last dmonitor get --try st
 complete_last dmonitor take st
 """ % BUILD
-    said(server, "put", "steps", "1")
+    stdout(server, "put", "steps", "1")
     with dmonitor.Lock("stock", server.ipc):
         done = subprocess.run(["bash", "-c", script], capture_output=True, text=True,
                               env={**os.environ, "DMONITOR_SERVER": server.tcp})

@@ -16,7 +16,7 @@ from clients import Push, Queue
 from relay import Relay
 from runner import BUILD, main, same, until
 from serving import has, options, queue_status, status, with_server
-from test_operator import command, logged, said
+from test_operator import command, logged, stdout
 
 MIB = 1 << 20
 
@@ -43,7 +43,7 @@ def reaches(server, **fields):
 
 
 def taken(server, *words):
-    return [json.loads(line) for line in said(server, "take", "q", "--all", "--json", *words).splitlines()]
+    return [json.loads(line) for line in stdout(server, "take", "q", "--all", "--json", *words).splitlines()]
 
 
 def deliveries(server):
@@ -60,11 +60,11 @@ def test_items_keep_their_bytes_and_order(server):
     for item in b"", b"a\n\n", bytes(range(256)) * 4096:
         finish(start(server, "put", "q", stdin=PIPE), stdin=item)
         same(finish(start(server, "take", "q"))[0] == item, True)
-    said(server, "put", "q", "--", "-1", "two words", "3")
+    stdout(server, "put", "q", "--", "-1", "two words", "3")
     text = numbers(2500) + "x" * MIB + "\n\nlast"
-    said(server, "put", "q", "--lines", input=text)
-    same(said(server, "take", "q", "--count", "2") + said(server, "take", "q", "--lines"), "-1\ntwo words\n3\n")
-    same(said(server, "take", "q", "--all") == text + "\n", True)
+    stdout(server, "put", "q", "--lines", input=text)
+    same(stdout(server, "take", "q", "--count", "2") + stdout(server, "take", "q", "--lines"), "-1\ntwo words\n3\n")
+    same(stdout(server, "take", "q", "--all") == text + "\n", True)
     same((status(server)["received"]["PUT"] < 30, queue_status(server, "q")), (True, {}))
 
 
@@ -93,10 +93,10 @@ def test_a_failed_put_reports_what_it_added(server):
     fails(server, "put q --try --busy-status 9 b c d", 9, "is still full", "added 2 items")
     producer = start(server, "put", "q", "d", "e")
     reaches(server, blocked=2)
-    same(said(server, "take", "q"), "a")
+    same(stdout(server, "take", "q"), "a")
     producer.terminate()
     same(finish(producer, -signal.SIGTERM)[1], b"dmonitor: added 1 item to q\n")
-    same(said(server, "take", "q", "--count", "4", "--try", "--busy-status", "9", exit_status=9), "b\nc\nd\n")
+    same(stdout(server, "take", "q", "--count", "4", "--try", "--busy-status", "9", exit_status=9), "b\nc\nd\n")
 
 
 def test_output_that_fails_loses_nothing(server):
@@ -104,7 +104,7 @@ def test_output_that_fails_loses_nothing(server):
         signal.signal(signal.SIGXFSZ, signal.SIG_IGN)
         resource.setrlimit(resource.RLIMIT_FSIZE, (25, 25))
 
-    said(server, "put", "q", "--lines", "--max-deliveries", "1", input=numbers(5))
+    stdout(server, "put", "q", "--lines", "--max-deliveries", "1", input=numbers(5))
     reading, writing = os.pipe()
     os.close(reading)
     finish(start(server, "take", "q", "--all", stdout=writing), 1)
@@ -112,11 +112,11 @@ def test_output_that_fails_loses_nothing(server):
     with open("/dev/full", "wb") as full, open(server.folder + "/out", "wb") as file:
         same(b"No space left" in finish(start(server, "take", "q", stdout=full), 1)[1], True)
         finish(start(server, "take", "q", "--all", stdout=file, preexec_fn=small_disk), 1)
-    same(said(server, "take", "q", "--all"), numbers(2, 5))
+    same(stdout(server, "take", "q", "--all"), numbers(2, 5))
 
 
 def test_a_signal_ends_a_blocked_write(server):
-    said(server, "put", "q", input="x" * MIB)
+    stdout(server, "put", "q", input="x" * MIB)
     consumer = start(server, "take", "q", "--lines")
     reaches(server, reserved=1)
     consumer.terminate()
@@ -125,19 +125,19 @@ def test_a_signal_ends_a_blocked_write(server):
 
 @options("--max-queue-bytes", str(3 * 129))
 def test_a_full_server_refuses_puts_and_can_be_drained(server):
-    said(server, "put", "q", "a", "b")
+    stdout(server, "put", "q", "a", "b")
     fails(server, "put q c d", 1, "--max-queue-bytes", "added 1 item ")
     fails(server, "put other d", 1, "--max-queue-bytes")
     fails(server, "take q false", 1, "delivery 1")
-    same(said(server, "take", "q", "--all"), "a\nb\nc\n")
-    said(server, "put", "other", "d", "e", "f")
+    same(stdout(server, "take", "q", "--all"), "a\nb\nc\n")
+    stdout(server, "put", "other", "d", "e", "f")
 
 
 # ----- Workers -----
 
 def working(server, *words, script="", **how):
     """A worker whose command has started on the first of two items, and exits when the file `done` exists."""
-    said(server, "put", "q", "a", "b")
+    stdout(server, "put", "q", "a", "b")
     worker = start(server, "take", "q", *words, "--", "sh", "-c", script + "echo; until [ -e done ]; do sleep 0.02; done", **how)
     same(worker.stdout.readline(), b"\n")
     return worker
@@ -148,7 +148,7 @@ def let_finish(server):
 
 
 def test_a_command_gets_the_item_and_decides_its_fate(server):
-    said(server, "put", "q", "--max-deliveries", "2", "0", "7", "0")
+    stdout(server, "put", "q", "--max-deliveries", "2", "0", "7", "0")
     done = command(server, "take", "q", "--all", "sh", "-c",
                    "echo $DMONITOR_ITEM_ID $DMONITOR_TOKEN $DMONITOR_DELIVERIES; exit $(cat)")
     ids, tokens, counts = zip(*(map(int, line.split()) for line in done.stdout.splitlines()))
@@ -156,15 +156,15 @@ def test_a_command_gets_the_item_and_decides_its_fate(server):
     same(list(tokens), sorted(set(tokens)))
     same(done.stderr.splitlines()[1], f"dmonitor: sh failed with status 7 on item {ids[1]} (delivery 2)")
     fails(server, "take q --failed --all false", 1)
-    same(said(server, "take", "q", "--failed", "cat"), "7")
-    said(server, "put", "q", input="x" * MIB)
-    same(said(server, "take", "q", "wc", "-c", preexec_fn=lambda: signal.signal(signal.SIGCHLD, signal.SIG_IGN)), f"{MIB}\n")
+    same(stdout(server, "take", "q", "--failed", "cat"), "7")
+    stdout(server, "put", "q", input="x" * MIB)
+    same(stdout(server, "take", "q", "wc", "-c", preexec_fn=lambda: signal.signal(signal.SIGCHLD, signal.SIG_IGN)), f"{MIB}\n")
     same(queue_status(server, "q"), {})
 
 
 @options("--log")
 def test_the_log_names_a_worker_that_crashed(server):
-    said(server, "put", "q", input="x" * MIB)
+    stdout(server, "put", "q", input="x" * MIB)
     consumer = start(server, "take", "q", "--lines")
     reaches(server, reserved=1)
     consumer.kill()
@@ -173,7 +173,7 @@ def test_the_log_names_a_worker_that_crashed(server):
 
 
 def test_a_command_that_cannot_start_uses_no_delivery(server):
-    said(server, "put", "q", "a")
+    stdout(server, "put", "q", "a")
     fails(server, "take q --follow ./missing", 127, "./missing: No such file")
     fails(server, "take q --follow /dev/null", 126)
     same(deliveries(server), [("a", 1)])
@@ -201,7 +201,7 @@ def test_a_killed_worker_loses_its_item_and_its_command(server):
 
 def test_an_evicted_worker_terminates_its_command(server):
     worker = working(server, "--follow")
-    said(server, "evict", queue_status(server, "q")["holders"][0]["id"])
+    stdout(server, "evict", queue_status(server, "q")["holders"][0]["id"])
     same(b"session lost" in finish(worker, 3)[1], True)
     same(deliveries(server), [("a", 2), ("b", 1)])
 
@@ -232,24 +232,24 @@ def alone():
 
 
 def test_the_signals_of_a_job_use_up_its_delivery(server):
-    """A stopped worker looks for the sender only after the sender has exited."""
+    """The worker is stopped, so it looks up the signal's sender only after that process has exited."""
     for script in ("kill 0", "trap 'kill 0' EXIT", "kill -INT 0", "kill -HUP 0", "kill -QUIT 0", "kill -9 0", "kill $PPID",
                    "kill -9 $PPID", "kill -9 $worker", "kill -HUP $worker; kill $worker; sleep 50", "env kill 0",
                    "(kill 0; sleep 50) & wait", "kill -STOP $worker; trap '' TERM; kill 0",
                    "kill -STOP $worker; env kill $worker", "kill -STOP $worker; trap '' INT; sh -c '(kill -INT 0); :'",
                    "kill -STOP $worker; (env kill $worker &) | cat"):
-        said(server, "put", "q", "a")
+        stdout(server, "put", "q", "a")
         worker = start(server, "take", "q", "--", "sh", "-c",
                        f"ulimit -c 0; read -r _ _ _ worker _ </proc/$PPID/stat; {script}; echo; exit 1", preexec_fn=alone)
         worker.stdout.readline()
         worker.send_signal(signal.SIGCONT)
         worker.communicate(timeout=30)
-        same(json.loads(said(server, "take", "q", "--json"))["deliveries"], 2, script)
+        same(json.loads(stdout(server, "take", "q", "--json"))["deliveries"], 2, script)
 
 
 def test_a_sender_that_has_exited_is_not_taken_for_the_job(server):
     for target, script in ("", "env true; cat $0; exit 1"), ("-", "exec cat $0"):
-        said(server, "put", "q", "a")
+        stdout(server, "put", "q", "a")
         os.mkfifo(fifo := f"{server.folder}/fifo{target}")
         worker = start(server, "take", "q", "--", "sh", "-c", script, fifo, preexec_fn=alone)
         with open(fifo, "w"):
@@ -275,79 +275,79 @@ def test_the_first_signal_decides_unless_the_starter_is_killed(server):
 # ----- Delays and settings -----
 
 def test_a_delayed_item_is_listed_and_awaited(server):
-    said(server, "put", "q", "--delay", "1000", "a", "b")
-    said(server, "put", "q", "--delay", "0.0001", "c")
-    same((said(server, "take", "q"), taken(server)), ("c", []))
-    same(dict(zip(*map(str.split, said(server, "queues").splitlines())))["DELAYED"], "2")
-    same("\ndelayed    2\n" in said(server, "queues", "q"), True)
+    stdout(server, "put", "q", "--delay", "1000", "a", "b")
+    stdout(server, "put", "q", "--delay", "0.0001", "c")
+    same((stdout(server, "take", "q"), taken(server)), ("c", []))
+    same(dict(zip(*map(str.split, stdout(server, "queues").splitlines())))["DELAYED"], "2")
+    same("\ndelayed    2\n" in stdout(server, "queues", "q"), True)
     fails(server, "join q --try", 1, "unfinished items")
 
 
 def test_the_delay_of_take_overrides_the_retry_delay(server):
     for words, delayed in ("--retry-delay 1000", 1), ("--delay 1000", 1), ("--retry-delay 1000 --delay 0", 0):
-        said(server, "put", "q", "a")
+        stdout(server, "put", "q", "a")
         fails(server, f"take q {words} false", 1)
         has(queue_status(server, "q"), delayed=delayed, ready=1 - delayed)
-        said(server, "discard", "q")
+        stdout(server, "discard", "q")
 
 
 def test_configure_changes_and_removes_settings(server):
     fails(server, "configure q --capacity 1", 1, "unknown queue q", "'put' or 'take'")
-    said(server, *"put q --max-bytes 200 --retry-delay 0 a".split())
+    stdout(server, *"put q --max-bytes 200 --retry-delay 0 a".split())
     fails(server, "put q b", 1, "max_bytes")
     fails(server, "put q --retry-delay 1 b", 1, "dmonitor configure q")
-    changed = said(server, *"configure q --capacity 1 --item-max-bytes 2 --max-deliveries 3 --max-bytes 999999999999999 "
-                            "--retry-delay 0.07 --max-retry-delay 1.0001".split())
+    changed = stdout(server, *"configure q --capacity 1 --item-max-bytes 2 --max-deliveries 3 --max-bytes 999999999999999 "
+                              "--retry-delay 0.07 --max-retry-delay 1.0001".split())
     same(changed.split()[2::2], ["1", "2", "3", "999999999999999", "0.07", "1.001"])
-    same(said(server, "queues", "q").endswith(changed), True)
-    has(json.loads(said(server, *"configure q --json --capacity 0 --max-bytes 0 --retry-delay 0".split())), max_deliveries=3)
+    same(stdout(server, "queues", "q").endswith(changed), True)
+    has(json.loads(stdout(server, *"configure q --json --capacity 0 --max-bytes 0 --retry-delay 0".split())), max_deliveries=3)
     has(queue_status(server, "q"), capacity=2**31 - 1, max_bytes=0, retry_delay_ms=0, max_retry_delay_ms=1001)
 
 
 # ----- Managing and inspecting -----
 
 def test_failed_items_are_listed_retried_and_removed(server):
-    """There are more than one handle can reserve."""
-    said(server, "put", "q", "--lines", "--max-deliveries", "1", input="\x1b\0" + "x" * 300 + "\n" + numbers(10001))
+    """The queue has more failed items than one handle can reserve."""
+    stdout(server, "put", "q", "--lines", "--max-deliveries", "1", input="\x1b\0" + "x" * 300 + "\n" + numbers(10001))
     with Push(server.tcp, "failing", lease_ms=60000) as client:
         queue = Queue(client, "q")
         for _ in range(11):
             queue.ask("RELEASE", token=queue.ask("TAKE", count=1000, reserve=True)["token"], count=1000)
     lister = start(server, "take", "q", "--failed", "--peek", bufsize=0)
     first, preview = lister.stdout.readline().decode().split()
-    same(said(server, "retry", "q", first), "Made 1 failed item of q ready\n")
+    same(stdout(server, "retry", "q", first), "Made 1 failed item of q ready\n")
     same((preview, finish(lister)[0].decode().split()[1::2]), ("??" + "x" * 198 + "...", numbers(10001).split()))
     fails(server, "retry q " + first, 1, "no failed item " + first)
-    same(said(server, "take", "q", "--failed", "--count", "2"), numbers(2))
-    has(json.loads(said(server, "take", "q", "--failed", "--peek", "--json", "--count", "1")), text="000000002")
-    same(said(server, "retry", "q"), "Made 9999 failed items of q ready\n")
+    same(stdout(server, "take", "q", "--failed", "--count", "2"), numbers(2))
+    has(json.loads(stdout(server, "take", "q", "--failed", "--peek", "--json", "--count", "1")), text="000000002")
+    same(stdout(server, "retry", "q"), "Made 9999 failed items of q ready\n")
     has(queue_status(server, "q"), ready=10000, failed=0)
 
 
 def test_join_and_discard(server):
-    said(server, "put", "q", "a")
+    stdout(server, "put", "q", "a")
     fails(server, "join q --try --busy-status 9", 9, "unfinished items")
     for words, output, exit_status in ("take", "a", 0), ("discard", "Discarded q, which had 1 ready item\n", 1):
         joiner = start(server, "join", "q")
         reaches(server, joiners=1)
-        same(said(server, words, "q"), output)
+        same(stdout(server, words, "q"), output)
         finish(joiner, exit_status)
-        same(said(server, "queues", "q", exit_status=1), "Queue q has no items and no clients.\n")
-        said(server, "put", "q", "a")
+        same(stdout(server, "queues", "q", exit_status=1), "Queue q has no items and no clients.\n")
+        stdout(server, "put", "q", "a")
 
 
 def test_queues_and_metrics_show_every_state(server):
-    same("\ndmonitor_queues 0\n" in said(server, "metrics"), True)
+    same("\ndmonitor_queues 0\n" in stdout(server, "metrics"), True)
     with Push(server.tcp, "ann", lease_ms=60000, label="packer") as client:
         queue = Queue(client, "q", capacity=3, max_deliveries=1)
         queue.ask("PUT", b"a", b"b", b"c")
         queue.ask("RELEASE", token=queue.ask("TAKE", count=3, reserve=True)["token"])
         queue.start("PUT", *[b"d"] * 7)
         reaches(server, blocked=4)
-        row = said(server, "queues").splitlines()[1].split()
+        row = stdout(server, "queues").splitlines()[1].split()
         same(row[:4] + row[6:], ["q", "3", "2", "1", "1", "0", "ann"])
-        has(json.loads(said(server, "queues", "q", "--json")), name="q", ready=3)
-        shown = said(server, "queues", "q") + said(server, "metrics") + said(server, "show", "q", exit_status=1)
+        has(json.loads(stdout(server, "queues", "q", "--json")), name="q", ready=3)
+        shown = stdout(server, "queues", "q") + stdout(server, "metrics") + stdout(server, "show", "q", exit_status=1)
         for line in ("2 by ann  packer", "1 to put, 0 to take, 0 to join", "--max-deliveries 1", "dmonitor queues q",
                      "dmonitor_queues 1", "dmonitor_queue_bytes 1290", "dmonitor_items_blocked 4", "dmonitor_items_ready 3",
                      "dmonitor_items_reserved 2", "dmonitor_items_failed 1", 'dmonitor_received_total{action="PUT"} 2'):
@@ -360,28 +360,28 @@ def test_all_of_many_queues_are_listed(server):
     with Push(server.tcp, "ann", lease_ms=60000) as client:
         for name in names:
             Queue(client, name)
-        same([queue["name"] for queue in json.loads(said(server, "queues", "--json"))], names)
+        same([queue["name"] for queue in json.loads(stdout(server, "queues", "--json"))], names)
 
 
 def test_delayed_items_are_listed_retried_and_removed(server):
     begin = time.time()
-    said(server, "put", "q", "again")
+    stdout(server, "put", "q", "again")
     fails(server, "take q --delay 2000 false", 1)
-    said(server, "put", "q", "--delay", "3000", "c", "d", "e")
-    said(server, "put", "q", "--delay", "1000", "a")
-    said(server, "put", "q", "ready")
+    stdout(server, "put", "q", "--delay", "3000", "c", "d", "e")
+    stdout(server, "put", "q", "--delay", "1000", "a")
+    stdout(server, "put", "q", "ready")
     items = taken(server, "--delayed", "--peek")
     same([(item["text"], item["deliveries"]) for item in items], [("a", 0), ("again", 1), ("c", 0), ("d", 0), ("e", 0)])
     for item, delay in zip(items, (1000, 2000, 3000)):
         assert begin - 2 < datetime.strptime(item["due"], "%Y-%m-%dT%H:%M:%S%z").timestamp() - delay <= time.time(), item
-    same(said(server, "take", "q", "--delayed", "--peek", "--count", "1").split()[::2], [items[0]["id"], "a"])
-    same(said(server, "take", "q", "--delayed", "--id", items[3]["id"]) + said(server, "take", "q", "--delayed"), "da")
-    same(said(server, "retry", "q", "--delayed", items[1]["id"]), "Made 1 delayed item of q ready\n")
+    same(stdout(server, "take", "q", "--delayed", "--peek", "--count", "1").split()[::2], [items[0]["id"], "a"])
+    same(stdout(server, "take", "q", "--delayed", "--id", items[3]["id"]) + stdout(server, "take", "q", "--delayed"), "da")
+    same(stdout(server, "retry", "q", "--delayed", items[1]["id"]), "Made 1 delayed item of q ready\n")
     fails(server, f"retry q --delayed {items[1]['id']}", 1, "no delayed item")
     same(deliveries(server), [("ready", 1), ("again", 2)])
     worker = start(server, "take", "q", "--count", "2")
     reaches(server, consumers=1)
-    said(server, "retry", "q", "--delayed")
+    stdout(server, "retry", "q", "--delayed")
     same(finish(worker)[0], b"c\ne\n")
     fails(server, "take q --delayed --busy-status 9", 9)
     same(taken(server, "--delayed"), [])
@@ -389,21 +389,21 @@ def test_delayed_items_are_listed_retried_and_removed(server):
 
 def test_delayed_items_span_pages(server):
     text = numbers(2500) + ("x" * MIB + "\n\n") * 3
-    said(server, "put", "q", "--lines", "--delay", "1000", input=text)
+    stdout(server, "put", "q", "--lines", "--delay", "1000", input=text)
     joiner = start(server, "join", "q")
     reaches(server, joiners=1)
-    same(said(server, "take", "q", "--delayed", "--all") == text, True)
+    same(stdout(server, "take", "q", "--delayed", "--all") == text, True)
     finish(joiner)
 
 
 def test_only_printed_delayed_items_are_removed(server):
     def interfere(data):
         if b'"remove"' in data:
-            said(server, "retry", "q", "--delayed")
+            stdout(server, "retry", "q", "--delayed")
             fails(server, "take q --delay 2000 false", 1)
         return data
 
-    said(server, "put", "q", "--delay", "1000", "a")
+    stdout(server, "put", "q", "--delay", "1000", "a")
     for words in ("discard q", "put q 5 a", "retry q --id 1", "retry q 0", "retry q --failed", "take q --id x",
                   "take q --id 1 --all", "take q --follow", "take q --capacity 1", "take q true"):
         fails(server, "--delayed " + words, 2)
@@ -420,14 +420,14 @@ def test_only_printed_delayed_items_are_removed(server):
 def test_an_older_server_is_reported(server):
     older = Relay(server.tcp, requests=lambda data: data.replace(b'"QUEUES"', b'"ABSENT"'))
     fails(older, "queues", 1, "does not support queues")
-    said(older, "list")
-    said(server, "put", "q", "a")
+    stdout(older, "list")
+    stdout(server, "put", "q", "a")
     older = Relay(server.tcp, requests=lambda data: data.replace(b'"CONFIGURE"', b'"CONFIGURX"'),
                   replies=lambda data: data.replace(b'"delay', b'"other'))
     for words in ("put q --delay 1 b", "put q --max-bytes 999 b", "take q --retry-delay 1", "take q --delay 1 true",
                   "configure q --capacity 1"):
         fails(older, words, 1, "0.4.0 or later")
-    same(("--retry-delay" in said(older, "queues", "q"), deliveries(server)), (False, [("a", 1)]))
+    same(("--retry-delay" in stdout(older, "queues", "q"), deliveries(server)), (False, [("a", 1)]))
 
 
 def test_timeout_limits_every_wait(server):

@@ -24,13 +24,13 @@ def command(server, *words, **how):
     return subprocess.run([TOOL, "--server", server.tcp, *words], capture_output=True, text=True, timeout=30, **how)
 
 
-def said(server, *words, exit_status=0, **how):
+def stdout(server, *words, exit_status=0, **how):
     done = command(server, *words, **how)
     same((done.returncode, done.stderr), (exit_status, ""), " ".join(words))
     return done.stdout
 
 
-def in_line(server, monitor, count=1):
+def await_queued(server, monitor, count=1):
     until(lambda: status(server, monitor)["line_length"] == count, f"{count} in line for {monitor}")
 
 
@@ -72,7 +72,7 @@ def stubborn(server, name, *words, via=None):
 def successor(server, name, *words):
     """Wait for the monitor; return what the next command finds."""
     script = 'flock -n "$0" true || echo overlap; echo "${DMONITOR_ABANDONED-clean}"'
-    return said(server, "run", *words, name, "sh", "-c", script, os.path.join(server.folder, name)).split()
+    return stdout(server, "run", *words, name, "sh", "-c", script, os.path.join(server.folder, name)).split()
 
 
 def side_by_side(scenario, cases):
@@ -139,7 +139,7 @@ def test_a_run_that_is_stopped_in_the_entry_queue_passes_the_monitor_on(server):
         with subprocess.Popen([TOOL, "--server", server.tcp, "run", "--lease", "3600", "m", "echo", "ran"], text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, start_new_session=True) as process:
             try:
-                in_line(server, "m")
+                await_queued(server, "m")
                 holder = int(status(server, "m")["line"][0]["id"].split("-")[-2])
                 with open(f"/proc/{holder}/task/{holder}/children") as children:
                     starter = int(children.read())
@@ -190,7 +190,7 @@ def test_a_short_outage_disturbs_neither_the_command_nor_its_release(server):
     relay.down = True
     relay.disconnect()
     until(lambda: relay.refused >= 3, "dmonitor tries to reconnect")
-    same(said(server, "run", "--try", "m", "true", exit_status=1), "")
+    same(stdout(server, "run", "--try", "m", "true", exit_status=1), "")
     print("alive", file=job.process.stdin, flush=True)
     same(job.line(), "alive")
     until(lambda: not os.path.exists(f"/proc/{job.starter}"), "the command has exited")
@@ -244,15 +244,15 @@ def test_a_crash_is_reported_under_the_grace_rule(server):
         job.finish()
 
 
-def test_only_the_next_command_that_runs_is_told_of_a_crash(server):
+def test_only_the_next_command_that_runs_learns_of_a_crash(server):
     show = ["sh", "-c", 'echo "${DMONITOR_ABANDONED-clean}"']
-    said(server, "run", "m", "false", exit_status=1)
+    stdout(server, "run", "m", "false", exit_status=1)
     same(command(server, "run", "m", "/no/such/program").returncode, 127)
     same(successor(server, "m"), ["clean"])
-    said(server, "run", "m", "sh", "-c", "kill -9 $$", exit_status=128 + 9)
+    stdout(server, "run", "m", "sh", "-c", "kill -9 $$", exit_status=128 + 9)
     same(command(server, "run", "m", "/no/such/program").returncode, 127)
-    same(said(server, "run", "m", "sh", "-c", 'echo $DMONITOR_ABANDONED; "$@"', "-", TOOL, "--server", server.tcp, "run",
-              "inner", *show), "1\nclean\n")
+    same(stdout(server, "run", "m", "sh", "-c", 'echo $DMONITOR_ABANDONED; "$@"', "-", TOOL, "--server", server.tcp, "run",
+                "inner", *show), "1\nclean\n")
     same(successor(server, "m"), ["clean"])
 
 
@@ -312,15 +312,15 @@ def test_inherited_signal_state_is_passed_on_and_does_not_disturb_run(server):
 
     show = ["grep", "^Sig[BI]", "/proc/self/status"]
     for prepare in ignore, block:
-        same(said(server, "run", "m", *show, preexec_fn=prepare), subprocess.check_output(show, text=True, preexec_fn=prepare))
-        said(server, "run", "m", "sh", "-c", "exit 7", exit_status=7, preexec_fn=prepare)
+        same(stdout(server, "run", "m", *show, preexec_fn=prepare), subprocess.check_output(show, text=True, preexec_fn=prepare))
+        stdout(server, "run", "m", "sh", "-c", "exit 7", exit_status=7, preexec_fn=prepare)
         job = listener(server, "m", preexec_fn=prepare)
         job.send(signal.SIGUSR1, "guard")
         receives_once(job, signal.SIGUSR1)
         end_listener(job)
     with dmonitor.Lock("m", server.ipc):
         process = subprocess.Popen([TOOL, "--server", server.tcp, "run", "m", "true"], preexec_fn=ignore)
-        in_line(server, "m")
+        await_queued(server, "m")
         process.send_signal(signal.SIGHUP)
     same(process.wait(20), 0, "nohup in the entry queue")
 
@@ -334,28 +334,28 @@ def test_invalid_times_are_refused(server):
 
 
 def test_run_is_a_lock_for_scripts(server):
-    same(said(server, "run", "m", "--", "sh", "-c", "echo $DMONITOR_TOKEN").strip().isdigit(), True)
+    same(stdout(server, "run", "m", "--", "sh", "-c", "echo $DMONITOR_TOKEN").strip().isdigit(), True)
     same(command(server, "run", "m", "--", "sh", "-c", "exit 7").returncode, 7)
     same(command(server, "run", "m", "--", "sh", "-c", "kill -9 $$").returncode, 128 + 9)
     same(command(server, "run", "m", "--", "/no/such/program").returncode, 127)
     with dmonitor.Lock("m", server.ipc):
-        same(said(server, "run", "--try", "m", "--", "echo", "no", exit_status=1), "")
-        same(said(server, "run", "--timeout", "0.1", "--busy-status", "9", "m", "--", "echo", "no", exit_status=9), "")
-    same(said(server, "run", "--try", "m", "--", "echo", "yes"), "yes\n")
+        same(stdout(server, "run", "--try", "m", "--", "echo", "no", exit_status=1), "")
+        same(stdout(server, "run", "--timeout", "0.1", "--busy-status", "9", "m", "--", "echo", "no", exit_status=9), "")
+    same(stdout(server, "run", "--try", "m", "--", "echo", "yes"), "yes\n")
 
 
-def test_a_command_that_has_lost_its_monitor_is_ended(server):
+def test_a_command_that_has_lost_its_monitor_is_terminated(server):
     process = subprocess.Popen([TOOL, "--server", server.tcp, "run", "m", "--", "sleep", "50"],
                                stderr=subprocess.PIPE, text=True)
     owner = until(lambda: status(server, "m")["owner"], "it runs")
-    said(server, "evict", owner["id"])
-    said_last = process.communicate(timeout=20)[1]
-    same((said_last.startswith("dmonitor: lost monitor m; terminating the command (this client was evicted"), process.returncode),
-         (True, 1), said_last)
+    stdout(server, "evict", owner["id"])
+    errors = process.communicate(timeout=20)[1]
+    same((errors.startswith("dmonitor: lost monitor m; terminating the command (this client was evicted"), process.returncode),
+         (True, 1), errors)
 
 
-def test_who_ends_run_ends_all_that_its_command_has_started(server):
-    """Each of them has the pipe. The monitor is free only after they are gone."""
+def test_killing_run_terminates_all_descendants(server):
+    """Every descendant inherits stdout, so EOF shows that all have exited. The monitor must stay held until then."""
     script = """
 (trap 'dmonitor run --try m true; echo "busy: $?"; exit' TERM; echo ready; while :; do sleep 0.01; done) &
 sleep 50
@@ -379,10 +379,10 @@ echo "the script goes on"
     same(end(subprocess.Popen.terminate), 128 + signal.SIGTERM)
     same(end(subprocess.Popen.kill), -signal.SIGKILL)
     same(end(kill_holder), -signal.SIGKILL)
-    same(said(server, "run", "m", "echo", "free"), "free\n")
+    same(stdout(server, "run", "m", "echo", "free"), "free\n")
 
 
-def test_what_a_command_leaves_behind_goes_on(server):
+def test_background_processes_outlive_a_finished_command(server):
     script = "exec 3<&0; (read line <&3; echo $line) & exit 5"
     with subprocess.Popen([TOOL, "--server", server.tcp, "run", "m", "sh", "-c", script],
                           stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, start_new_session=True) as process:
@@ -391,39 +391,39 @@ def test_what_a_command_leaves_behind_goes_on(server):
 
 
 def test_at_a_terminal_a_command_reads_and_is_interrupted_with_the_script_around_it(server):
-    signal.signal(signal.SIGINT, signal.SIG_DFL)  # who started us may have it ignored
+    signal.signal(signal.SIGINT, signal.SIG_DFL)  # the parent process may have ignored SIGINT
     child, terminal = pty.fork()
     if child == 0:
         os.execvpe("bash", ["bash", "-c", "dmonitor run m -- sh -c 'cat; echo on'; echo on"],
                    {**os.environ, "PATH": BUILD + ":" + os.environ["PATH"], "DMONITOR_SERVER": server.tcp})
     os.write(terminal, b"typed\n")
-    told = b""
-    while told.count(b"typed") < 2:  # the terminal's echo, and cat's
-        told += os.read(terminal, 100)
+    output = b""
+    while output.count(b"typed") < 2:  # the terminal's echo, and cat's
+        output += os.read(terminal, 100)
     os.write(terminal, b"\x03")
     try:
         while True:
-            told += os.read(terminal, 100)
-    except OSError:  # nobody has it open any more
+            output += os.read(terminal, 100)
+    except OSError:  # all processes have closed the terminal
         pass
-    same((b"on" in told, os.waitpid(child, 0)[1]), (False, signal.SIGINT), told)
+    same((b"on" in output, os.waitpid(child, 0)[1]), (False, signal.SIGINT), output)
 
 
-def test_who_stands_in_line_can_be_interrupted(server):
+def test_a_queued_run_can_be_interrupted(server):
     signal.signal(signal.SIGINT, signal.SIG_DFL)
     with dmonitor.Lock("m", server.ipc):
         process = subprocess.Popen([TOOL, "--server", server.tcp, "run", "m", "true"])
-        in_line(server, "m")
+        await_queued(server, "m")
         process.send_signal(signal.SIGINT)
         same(process.wait(20), -signal.SIGINT)
-        in_line(server, "m", 0)
+        await_queued(server, "m", 0)
 
 
 def test_run_does_not_wait_for_itself(server):
     program = [TOOL, "--server", server.tcp, "run"]
     done = command(server, "run", "a", "--", *program, "b", "--", *program, "a", "--", "echo", "no")
     same((done.returncode, done.stdout, "waiting for it would deadlock" in done.stderr), (1, "", True), done.stderr)
-    same(said(server, "run", "a", "--", *program, "aa", "--", "echo", "yes"), "yes\n")
+    same(stdout(server, "run", "a", "--", *program, "aa", "--", "echo", "yes"), "yes\n")
 
 
 def test_set_and_unset_do_not_wait_for_an_enclosing_run(server):
@@ -432,11 +432,11 @@ def test_set_and_unset_do_not_wait_for_an_enclosing_run(server):
             done = command(server, "run", "a", "timeout", "10", TOOL, "--server", endpoint, *words)
             same((done.returncode, done.stderr),
                  (1, "dmonitor: an enclosing 'dmonitor run' already holds a; waiting for it would deadlock\n"))
-    said(server, "run", "a", TOOL, "--server", server.tcp, "set", "b", "v", "1")
+    stdout(server, "run", "a", TOOL, "--server", server.tcp, "set", "b", "v", "1")
 
 
 def test_run_is_known_by_its_command(server):
-    same("  sh, for " in said(server, "run", "m", "sh", "-c", f"{BUILD}/dmonitor --server {server.tcp} show m; true"), True)
+    same("  sh, for " in stdout(server, "run", "m", "sh", "-c", f"{BUILD}/dmonitor --server {server.tcp} show m; true"), True)
 
 
 if __name__ == "__main__":

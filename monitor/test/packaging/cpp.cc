@@ -1,4 +1,4 @@
-// cpp.cc ENDPOINT: each promise of the C++ headers, on a server. For test_install.sh, which builds it by several compilers.
+// cpp.cc ENDPOINT: tests of the C++ headers against a server. test_install.sh builds this file with several compilers.
 #include <dmonitor.hpp>
 
 #include <dmonitor_queue.hpp>
@@ -218,7 +218,7 @@ static void times(const char *endpoint)
 	CHECK(std::unique_lock<monitor>(theirs, std::chrono::hours::max()).owns_lock());
 }
 
-// Whatever goes first, the session ends last.
+// The session stays open until the last object that uses it is destroyed.
 static void lifetimes(const char *endpoint)
 {
 	std::unique_ptr<monitor> door;
@@ -303,7 +303,7 @@ static void delays(const char *endpoint)
 
 enum { ROUNDS = 300 };
 
-// Two take turns, each locking both monitors in an order of its own.
+// Two threads run this function in alternation, and lock the two monitors in opposite orders.
 static void take_turns(const char *endpoint, bool second)
 {
 	dmonitor::session session(endpoint);

@@ -1,17 +1,17 @@
 #!/bin/sh
-# test_builds.sh BUILD: projects of others build the library along, or find the installed one, as docs/using.md says:
-# with CMake, meson and make, from a git URL and as a submodule. The URL is that of a copy of this folder.
+# test_builds.sh BUILD: other projects can build the library as a dependency, or find the installed one, as in docs/using.md: with
+# CMake, meson and make, from a git URL and as a submodule. The URL points to a copy of this source tree.
 set -u
 
 build=$1
 . "$(dirname "$0")/../support/check.sh"
-export MAKEFLAGS= # not those of the `make check` around this
-# Where a hook of git's runs the tests, these lead every git to the repository around.
+export MAKEFLAGS= # do not inherit the flags of the enclosing `make check`
+# In a git hook, these variables would point every git command at the enclosing repository.
 # shellcheck disable=SC2046 # names are words
 unset $(git rev-parse --local-env-vars)
 skipped=0
 
-# have PROGRAM...: whether all are here; what is not, is named.
+# have PROGRAM...: succeed if all programs are installed, and report a skip otherwise.
 have()
 {
 	for program in "$@"; do
@@ -22,20 +22,20 @@ have()
 	done
 }
 
-# What git is told here alone. It takes submodules from URLs of files only if asked to.
+# Run git with settings for this test. By default, git refuses submodules with file:// URLs.
 git()
 {
 	command git -c user.name=test -c user.email=test@localhost -c init.defaultBranch=main -c protocol.file.allow=always "$@"
 }
 
-# snippet LANGUAGE: what docs/using.md has in it, with the URL of the copy.
+# snippet LANGUAGE: print the code blocks of docs/using.md in LANGUAGE, with the URL of the copied source tree.
 snippet()
 {
 	awk -v begin="\`\`\`$1" '$0 == begin { on = 1; next } /^```$/ { on = 0 } on' docs/using.md |
 		sed "s|https://example.org/dmonitor.git|file://$folder/dmonitor|"
 }
 
-# project NAME: a folder with a program, the README's first. make takes no spaces in names; people do.
+# project NAME: create a directory with the README's first program. Its path has spaces, which make handles badly.
 project()
 {
 	project="$folder/projects of mine/$1"
@@ -43,7 +43,7 @@ project()
 	cp "$folder/program.c" "$project"
 }
 
-# with_cmake LINES [OPTION...]: configure and build $project, in whose CMakeLists.txt are LINES.
+# with_cmake LINES [OPTION...]: configure and build $project, with LINES in its CMakeLists.txt.
 with_cmake()
 {
 	printf 'cmake_minimum_required(VERSION 3.21)\nproject(program C)\n%s\n' "$1" >"$project/CMakeLists.txt"
@@ -64,7 +64,7 @@ until grep -q listening "$folder/listening"; do kill -0 "$server" || exit 1; don
 awk '/^```c$/ { on = 1; next } /^```$/ { if (on) exit } on' README.md |
 	sed "s|tcp://127.0.0.1:5555|ipc://@builds-$$|" >"$folder/program.c"
 
-# What is not committed yet is tested, too.
+# Copy the working tree, so that uncommitted changes are tested too.
 mkdir "$folder/dmonitor"
 tar -c --exclude='./build*' --exclude=./results --exclude=./plots --exclude=./.git . |
 	tar --no-same-owner -xC "$folder/dmonitor"
@@ -74,18 +74,18 @@ tar -c --exclude='./build*' --exclude=./results --exclude=./plots --exclude=./.g
 	git -C "$folder/dmonitor" commit -qm "as it is"
 }
 
-# Where Debian has libraries: further from the headers. DESTDIR takes all from the place that it was told.
+# Use Debian's multiarch directory, which is one level deeper than the headers. DESTDIR moves all files away from PREFIX.
 libdir=lib/$(cc -dumpmachine)
 check "make installs the library" make B="$build" install-lib DESTDIR="$folder/make" PREFIX=/opt/dm LIBDIR="$libdir"
 
-# installed BY: the files are those that make installs.
+# installed TOOL: TOOL has installed the same files as make.
 installed()
 {
 	(cd "$folder/make" && find . | sort) >"$folder/wanted"
 	(cd "$folder/$1" && find . | sort) | diff "$folder/wanted" -
 }
 
-# The library by itself: SOURCE in BUILD, where much of it is built already.
+# cmake_installs SOURCE BUILD: build and install the library alone, reusing the objects in BUILD.
 cmake_installs()
 {
 	cmake -S "$1" -B "$2" -DCMAKE_C_FLAGS=-O0 -DCMAKE_INSTALL_PREFIX=/opt/dm -DCMAKE_INSTALL_LIBDIR="$libdir" &&
@@ -99,16 +99,16 @@ meson_installs()
 
 if have cmake ninja; then
 	project fetched
-	check "CMake fetches the library and builds it along" with_cmake "$(snippet cmake)" -G Ninja
+	check "CMake fetches the library and builds it as a dependency" with_cmake "$(snippet cmake)" -G Ninja
 	check "the program runs" runs "$project/build/program"
 	echo 'int dmonitor_is_new = 1;' >>"$project/build/_deps/dmonitor-src/monitor/base/clock.c"
 	check "the library's source has changed" cmake --build "$project/build"
-	check "and with it the program" grep -q dmonitor_is_new "$project/build/program"
+	check "the program is rebuilt" grep -q dmonitor_is_new "$project/build/program"
 	check "CMake installs the library as make does" \
 		cmake_installs "$project/build/_deps/dmonitor-src" "$project/build/_deps/dmonitor-build"
 	for library in dmonitor static; do
 		project "installed $library"
-		check "CMake finds what is installed: $library" \
+		check "CMake finds the installed library: $library" \
 			with_cmake "$(snippet cmake | sed "1,/MakeAvailable/c find_package(dmonitor 0.1 REQUIRED)
 				s/::dmonitor/::$library/")" -DCMAKE_PREFIX_PATH="$folder/cmake/opt/dm"
 		check "the program runs" runs "$project/build/program"
@@ -119,12 +119,12 @@ project submodule
 git -C "$project" init -q
 check "the library is a submodule" git -C "$project" submodule add -q "file://$folder/dmonitor"
 if have cmake; then
-	check "CMake builds the submodule along" \
+	check "CMake builds the submodule" \
 		with_cmake "$(snippet cmake | sed '1,/MakeAvailable/c add_subdirectory(dmonitor)')" -G "Unix Makefiles"
 	check "the program runs" runs "$project/build/program"
 fi
 snippet make >"$project/Makefile"
-check "make builds it along" make -C "$project" CFLAGS=-O0
+check "make builds it as a dependency" make -C "$project" CFLAGS=-O0
 check "the program runs" runs "$project/program"
 
 if have meson ninja; then
@@ -137,24 +137,24 @@ if have meson ninja; then
 	} >"$project/meson.build"
 	check "meson fetches the library" \
 		meson setup -Dc_args=-O0 --force-fallback-for=dmonitor "$project/build" "$project"
-	check "and builds it along" ninja -C "$project/build"
+	check "meson builds it as a dependency" ninja -C "$project/build"
 	check "the program runs" runs "$project/build/program"
 	check "meson installs the library as make does" \
 		meson_installs "$project/subprojects/dmonitor" "$project/build/subprojects/dmonitor"
 fi
 
-# Without the system's folders nothing is found that the library needs.
+# -nostdinc hides the system's headers, so all dependencies appear to be missing.
 missing()
 {
-	make headers B="$folder/missing" CFLAGS=-nostdinc 2>&1 | tee "$folder/said"
-	grep -q 'sudo apt install libzmq3-dev libcjson-dev uthash-dev' "$folder/said"
+	make headers B="$folder/missing" CFLAGS=-nostdinc 2>&1 | tee "$folder/output"
+	grep -q 'sudo apt install libzmq3-dev libcjson-dev uthash-dev' "$folder/output"
 }
-check "what is missing is named, and how to get it" missing
+check "make names the missing packages" missing
 
 tilde_is_refused()
 {
 	# shellcheck disable=SC2088 # the tilde must reach make unexpanded
-	! make -n install-python PREFIX='~/local' >"$folder/said" 2>&1 && grep -q 'did not expand the ~' "$folder/said"
+	! make -n install-python PREFIX='~/local' >"$folder/output" 2>&1 && grep -q 'did not expand the ~' "$folder/output"
 }
 check "a PREFIX with an unexpanded ~ is refused" tilde_is_refused
 

@@ -16,7 +16,7 @@ if ! "$python" -c 'import ensurepip' 2>/dev/null; then
 	exit 0
 fi
 
-# A repository of the files as they are, changed or not.
+# Create a repository from the working tree, including uncommitted changes.
 mkdir "$folder/source"
 git ls-files -z --cached --others --exclude-standard -- ':!results' ':!*/test/*' | tar --null -T - -c | tar -xC "$folder/source"
 git -C "$folder/source" init -q
@@ -58,7 +58,7 @@ pip()
 	pip_of "$env/bin/python" "$@"
 }
 
-# fails STATUS TEXT COMMAND...
+# fails STATUS TEXT COMMAND...: COMMAND exits with STATUS and prints TEXT.
 fails()
 {
 	status=$1 text=$2
@@ -69,7 +69,7 @@ fails()
 	[ "$1" -eq "$status" ] && grep -q "$text" "$folder/output"
 }
 
-# with NAME=VALUE FUNCTION...
+# with NAME=VALUE FUNCTION...: call FUNCTION with this environment variable.
 with()
 {
 	(export "${1?}" && shift && "$@")

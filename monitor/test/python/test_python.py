@@ -1,5 +1,5 @@
-"""Tests of the package dmonitor for Python: what its own faces promise, and what happens when processes die, are
-interrupted, or lose the server. What threads and processes do with them otherwise is in test_python_suites.py."""
+"""Tests of the Python package: its own interfaces, and what happens when processes crash, are interrupted, or lose the server.
+test_python_suites.py tests the behaviour that it shares with the standard library."""
 import contextlib
 import errno
 import gc
@@ -24,7 +24,7 @@ from dmonitor import DistributedMonitor
 
 
 def start(server, code, **how):
-    """A Python program that has `at`, the server's address, and all of the package. It tells a line when it is ready."""
+    """Start a Python process that runs `code`, with the whole package imported and the server's endpoint in `at`."""
     environment = {**os.environ, "PYTHONPATH": PACKAGE, "PYTHONDONTWRITEBYTECODE": "1", "DMONITOR_SERVER": server.ipc}
     code = f"from dmonitor import *\nat = {server.ipc!r}\n" + code
     return subprocess.Popen([sys.executable, "-c", code], stdout=subprocess.PIPE, env=environment, text=True, **how)
@@ -32,7 +32,7 @@ def start(server, code, **how):
 
 @contextlib.contextmanager
 def killed(process):
-    """Kill it once it has told a line, and go on."""
+    """Wait until the process prints a line, kill it, and then run the block."""
     assert process.stdout.readline(), "the process exited before it was ready"
     process.kill()
     same(process.wait(), -signal.SIGKILL)
@@ -41,7 +41,7 @@ def killed(process):
 
 
 def waits(server, name, count=1):
-    """Until so many wait on conditions of the monitor."""
+    """Wait until the monitor's conditions have `count` waiters."""
     until(lambda: status(server, name)["waiters_length"] == count, f"{count} wait on {name}")
 
 
@@ -53,8 +53,8 @@ def raises(kind, function, *arguments, **more):
     raise AssertionError(f"no {kind.__name__}")
 
 
-def test_programs_of_the_original_go_on(server):
-    """A buffer between processes, written for the original's client: only the import is another one."""
+def test_programs_for_the_original_client_still_work(server):
+    """A bounded buffer that was written for the original Python client works with only its import changed."""
     code = """
 def work(number):
     monitor = DistributedMonitor("buffer", server_address=at)
@@ -77,18 +77,18 @@ print([worker.exitcode for worker in workers], repr(open("PATH").read()))
     same(start(server, code).communicate(timeout=50)[0], "[0, 0, 0, 0] ''\n")
 
 
-def test_programs_of_the_manual_say_what_it_says(server):
+def test_the_manuals_programs_print_what_it_shows(server):
     with open("docs/python.md", encoding="utf-8") as page:
         programs = re.findall(r"```python\n(.*?)```\n\n```\n(.*?)```", page.read(), re.DOTALL)
     same(len(programs), 9)
-    for program, said in programs:
+    for program, output in programs:
         path = os.path.join(server.folder, "program.py")
         with open(path, "w", encoding="utf-8") as file:
             file.write(program)
         environment = {**os.environ, "PYTHONPATH": PACKAGE, "DMONITOR_SERVER": server.ipc}
         # Python 3.14's default start method leaves a fork server that outlives the program.
         code = f"import multiprocessing as m, runpy; m.set_start_method('fork'); runpy.run_path({path!r}, None, '__main__')"
-        same(subprocess.check_output([sys.executable, "-c", code], env=environment, text=True, timeout=40), said)
+        same(subprocess.check_output([sys.executable, "-c", code], env=environment, text=True, timeout=40), output)
 
 
 def test_variables_are_a_mapping(server):
@@ -109,7 +109,7 @@ def test_variables_are_a_mapping(server):
         same(list(ann.variables), [])
 
 
-def test_faults_say_what_happened(server):
+def test_errors_name_their_cause(server):
     door = DistributedMonitor("door", server.tcp)
     same(raises(RuntimeError, door.exit), "[Errno 1] this thread does not hold monitor door")
     with door:
@@ -135,7 +135,7 @@ def test_a_thread_has_one_session_and_gives_it_back(server):
     same(status(server)["sessions"], 1)
 
 
-def test_the_next_owner_is_told_of_a_death(server):
+def test_the_next_owner_learns_of_a_crash(server):
     door = DistributedMonitor("door", server.ipc)
     code = """
 door = DistributedMonitor("door")
@@ -150,14 +150,14 @@ Event().wait()
         same((door.abandoned, dict(door.variables)), (True, {"done": 1}))
 
 
-def test_who_is_evicted_is_told_so(server):
+def test_an_evicted_client_gets_session_lost(server):
     door = DistributedMonitor("door", server.ipc)
     door.enter()
     evict(server, "door")
     same("this client was evicted" in raises(dmonitor.SessionLost, door.exit), True)
 
 
-def test_permits_of_the_dead_come_back(server):
+def test_a_crash_releases_permits(server):
     permits = dmonitor.BoundedSemaphore(3, name="permits", server=server.ipc)
     code = "permits = BoundedSemaphore(3, name='permits')\npermits.acquire()\npermits.acquire()\nprint(flush=True)\ninput()"
     same(permits.acquire(), True)
@@ -183,7 +183,7 @@ def test_a_barrier_breaks_when_a_party_dies_there(server):
     same((barrier.broken, barrier.n_waiting), (False, 0))
 
 
-def test_what_is_at_rest_leaves_nothing_on_the_server(server):
+def test_idle_objects_leave_nothing_on_the_server(server):
     at = {"server": server.tcp}
     event, queue = dmonitor.Event(**at), dmonitor.Queue(**at)
     semaphore, barrier = dmonitor.Semaphore(2, **at), dmonitor.Barrier(1, **at)
@@ -202,7 +202,7 @@ def test_what_is_at_rest_leaves_nothing_on_the_server(server):
     same((status(server)["monitors"], queue.qsize()), (0, 0))
 
 
-def test_what_has_no_name_goes_with_its_programs(server):
+def test_unnamed_objects_are_removed_at_exit(server):
     code = """
 import multiprocessing
 jobs, done, permits = Queue(), Event(), Semaphore()
@@ -220,8 +220,8 @@ done.wait()
     same(status(server)["monitors"], 0)
 
 
-def test_what_others_can_name_stays(server):
-    """Whoever has it: a child that outlives who made it, or somebody who was told its name or given it, by either."""
+def test_an_unnamed_object_survives_once_it_is_shared(server):
+    """An unnamed queue survives if a child outlives its creator, or if either process has read its name or pickled it."""
     begin = "import os, pickle, sys\nqueue = Queue()\nqueue.put('kept')\n"
     code = "if os.fork() == 0:\n    input()\n    print(queue.get(), os.getpid(), flush=True)"
     process = start(server, begin + code, stdin=subprocess.PIPE)
@@ -231,11 +231,11 @@ def test_what_others_can_name_stays(server):
     item, child = process.stdout.readline().split()
     same(item, "kept")
     until(lambda: not os.path.exists(f"/proc/{child}"), "the child's end")
-    for who in "True", "os.fork() == 0":
-        tell = f"if {who}:\n    print(queue.name if %s else pickle.dumps(queue).hex(), flush=True)\nelse:\n    os.wait()"
-        name = start(server, begin + tell % True).communicate(timeout=20)[0]
+    for condition in "True", "os.fork() == 0":
+        share = f"if {condition}:\n    print(queue.name if %s else pickle.dumps(queue).hex(), flush=True)\nelse:\n    os.wait()"
+        name = start(server, begin + share % True).communicate(timeout=20)[0]
         same(dmonitor.Queue(name=name.strip(), server=server.ipc).get_nowait(), "kept")
-        given = start(server, begin + tell % False).communicate(timeout=20)[0]
+        given = start(server, begin + share % False).communicate(timeout=20)[0]
         same(pickle.loads(bytes.fromhex(given)).get_nowait(), "kept")
 
 
@@ -260,7 +260,7 @@ def test_a_queue_waits_for_room(server):
     same(queue.qsize(), 0)
 
 
-# What blocks, after how many have entered, and how one sees that it does.
+# Each blocking call, and the list in the STATUS reply in which its client appears.
 BLOCKING = {
     "DistributedMonitor('m').enter()": "line",
     "Lock(name='m').acquire()": "line",
@@ -274,7 +274,7 @@ BLOCKING = {
 
 
 def test_an_interrupt_ends_every_call(server):
-    """As Ctrl-C does; the other threads run meanwhile, and nothing stays behind."""
+    """SIGINT interrupts each blocking call, and leaves no request on the server. Other threads run while the call blocks."""
     for call, where in BLOCKING.items():
         door = DistributedMonitor("m", server.ipc)
         if where == "line":
@@ -298,8 +298,8 @@ except KeyboardInterrupt:
         for _ in range(100):
             process.stdout.readline()
         process.send_signal(signal.SIGINT)
-        said = process.communicate(timeout=20)[0]
-        same((process.returncode, "interrupted" in said), (0, True), call)
+        output = process.communicate(timeout=20)[0]
+        same((process.returncode, "interrupted" in output), (0, True), call)
         if where == "line":
             door.exit()
         same((status(server, "m")["line_length"], status(server, "m")["waiters_length"]), (0, 0), call)
@@ -315,7 +315,7 @@ def test_a_lock_that_is_forgotten_stays_locked(server):
         same(kind(kind.__name__, server.ipc).acquire(blocking=False), False)
 
 
-def test_a_child_has_nothing_of_its_parents(server):
+def test_a_child_inherits_no_lock(server):
     lock = dmonitor.Lock(name="lock", server=server.tcp)
     lock.acquire()
     reading, writing = os.pipe()
@@ -329,7 +329,7 @@ def test_a_child_has_nothing_of_its_parents(server):
     same(lock.locked(), False)
 
 
-def test_a_restart_is_noticed_by_who_was_inside_alone(server):
+def test_only_an_owner_notices_a_restart(server):
     idle, held = dmonitor.Lock(name="idle", server=server.ipc), DistributedMonitor("held", server.ipc)
     with idle, held:
         pass
@@ -348,7 +348,7 @@ def test_a_restart_is_noticed_by_who_was_inside_alone(server):
         again.wait()
 
 
-test_a_restart_is_noticed_by_who_was_inside_alone.ends_the_server = True
+test_only_an_owner_notices_a_restart.ends_the_server = True
 
 
 def evict(server, name):
@@ -429,14 +429,14 @@ def test_another_thread_can_release_a_lock_on_purpose(server):
         same(held(server), True)
         lock.release()
         same(held(server), False)
-    # A with block releases its own acquisition, so the new one is meant.
+    # A with block releases its own acquisition, so release() applies to the second thread's.
     first(lock.__enter__)
     evict(server, "m")
     second(lock.acquire)
     lock.release()
     same(held(server), False)
     raises(dmonitor.SessionLost, first, lock.__exit__, None, None, None)
-    # A thread that was told of its loss may acquire the lock again without releasing it.
+    # A thread that has received SessionLost may acquire the lock again without releasing it.
     first(lock.acquire)
     evict(server, "m")
     raises(dmonitor.SessionLost, first, dmonitor.Condition(lock).wait)
@@ -539,7 +539,7 @@ def test_an_unnamed_object_that_a_child_may_use_survives_garbage_collection(serv
 
 
 def test_a_party_that_looks_for_crashes_does_not_break_a_finished_round(server):
-    """The action lasts until both waiters are due to look."""
+    """The barrier's action lasts until both waiters wake up to check for crashed parties."""
     def action():
         until(lambda: status(server, "m")["line_length"] == 2, "the waits time out")
 
@@ -583,7 +583,7 @@ def test_remaining_time_and_lease_only(server):
         same(owner["release"], "lease")
 
 
-def test_an_empty_address_is_none(server):
+def test_an_empty_address_selects_the_default(server):
     environment = {"PYTHONPATH": PACKAGE, "DMONITOR_SERVER": ""}
     code = "import dmonitor; print(dmonitor.DistributedMonitor('m').server_address)"
     same(subprocess.check_output([sys.executable, "-c", code], env=environment, text=True), "tcp://localhost:5555\n")

@@ -157,7 +157,7 @@ async def test_timeouts(server):
     with dmonitor.Lock("m"):
         assert lock.locked()
         first = spawn(lock.acquire(timeout=-1))
-        for _ in range(2):  # on the server, and then behind the first task
+        for _ in range(2):  # time out first on the server, and then locally behind the task `first`
             with raises(dmonitor.Timeout):
                 await hold(lock)
     assert await first and lock.token > 0

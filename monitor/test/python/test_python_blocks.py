@@ -55,9 +55,9 @@ class Subject:
         name = {"BoundedSemaphore": "{}/0", "read": "rwlock:{}/1", "write": "rwlock:{}"}.get(self.kind, "{}").format(self.name)
         return not dmonitor.Lock(name).locked()
 
-    def check(self, way, written):
+    def check(self, ending, written):
         """`written` is what a plain monitor has afterwards. The block has succeeded if that is both variables."""
-        about = f"{self.module.__name__} {self.kind}, {way.__name__}"
+        about = f"{self.module.__name__} {self.kind}, {ending.__name__}"
         until(self.is_free, f"{about}: it is released")
         if self.kind == "reserve":
             same(dmonitor.WorkQueue(name=self.name).qsize(), int(written != "ab"), about)
@@ -263,11 +263,11 @@ def in_a_later_loop(subject):
     return "ab"
 
 
-WAYS = (normally, by_an_exception, in_another_thread, by_an_exception_in_another_thread, while_the_first_thread_waits,
-        by_an_exit_stack_in_another_thread, by_collection, by_collection_of_a_cycle, by_collection_inside_the_package)
-ASYNC_WAYS = (normally_in_another_task, by_an_exception_in_another_task, by_cancellation, by_an_exit_stack_in_another_task,
-              in_the_loop_of_another_thread, by_collection_of_its_generator, by_collection_of_its_task, by_closing_its_loop,
-              by_a_task_that_leaves_its_generator_in_a_cycle, by_collection_after_its_loop, in_a_later_loop)
+ENDINGS = (normally, by_an_exception, in_another_thread, by_an_exception_in_another_thread, while_the_first_thread_waits,
+           by_an_exit_stack_in_another_thread, by_collection, by_collection_of_a_cycle, by_collection_inside_the_package)
+ASYNC_ENDINGS = (normally_in_another_task, by_an_exception_in_another_task, by_cancellation, by_an_exit_stack_in_another_task,
+                 in_the_loop_of_another_thread, by_collection_of_its_generator, by_collection_of_its_task, by_closing_its_loop,
+                 by_a_task_that_leaves_its_generator_in_a_cycle, by_collection_after_its_loop, in_a_later_loop)
 
 
 async def use_again(subject):
@@ -279,8 +279,8 @@ async def use_again(subject):
         await asyncio.wait_for(enter(), 30)
 
 
-async def and_again(way, subject):
-    written = await way(subject)
+async def and_again(ending, subject):
+    written = await ending(subject)
     await use_again(subject)
     return written
 
@@ -304,9 +304,9 @@ def test_each_block_ends_in_each_way(server):
     use(server)
     gc.freeze()  # makes the collections cheap
     sys.unraisablehook = (ignored := []).append
-    for way, kind in itertools.product(WAYS, KINDS):
+    for ending, kind in itertools.product(ENDINGS, KINDS):
         subject = Subject(server, dmonitor, kind)
-        subject.check(way, way(subject))
+        subject.check(ending, ending(subject))
     after_a_lost_session(server, dmonitor, KINDS, begun, next)
     same(ignored, [])
 
@@ -317,9 +317,9 @@ def test_each_asynchronous_block_ends_in_each_way(server):
     gc.freeze()
     dmonitor._tasks.ORPHAN_SECONDS = 0.01
     sys.unraisablehook = (ignored := []).append
-    for way, kind in itertools.product(ASYNC_WAYS, COMMON):
+    for ending, kind in itertools.product(ASYNC_ENDINGS, COMMON):
         subject = Subject(server, aio, kind)
-        subject.check(way, asyncio.run(and_again(way, subject)) if asyncio.iscoroutinefunction(way) else way(subject))
+        subject.check(ending, asyncio.run(and_again(ending, subject)) if asyncio.iscoroutinefunction(ending) else ending(subject))
         asyncio.run(use_again(subject))
     with new_loop() as run:
         after_a_lost_session(server, aio, COMMON, lambda subject: run(async_begun(subject)), lambda steps: run(anext(steps)))
@@ -359,7 +359,7 @@ def test_a_resumed_generator_enters_again(server):
 
 
 def test_requests_in_the_thread_pool_of_anyio(server):
-    """FastAPI runs dependencies, endpoints and streamed replies there. One request at a time reuses the same thread."""
+    """FastAPI runs dependencies, endpoints and streamed replies in this pool. Sequential requests reuse the same thread."""
     try:
         from anyio.to_thread import run_sync
     except ImportError:

@@ -108,7 +108,7 @@ async def test_delays_with_asyncio(server):
     has(queues(server)[0], delayed=1, max_retry_delay_ms=2 * HOUR * 1000, max_bytes=9999)
     producers = [spawn(tasks.put(number)) for number in range(9)]
     await in_thread(reaches, server, producers=8)
-    await tasks.put("later", delay=HOUR)  # not behind the waiting producers
+    await tasks.put("later", delay=HOUR)  # a delayed put does not queue behind blocked producers
     for _ in producers:
         await hold(tasks.reserve())
     has(queues(server)[0], delayed=2)

@@ -27,7 +27,7 @@ class Runs:
 
 
 class Kills:
-    """Its signal is handled only after pickle.loads() has returned."""
+    """An item whose deserialisation sends a signal, which is handled only after pickle.loads() has returned."""
 
     def __reduce__(self):
         return os.kill, (os.getpid(), signal.SIGTERM)

@@ -116,7 +116,7 @@ def workloads(server):
 
 
 def at_point(number, work, handler):
-    """Call the handler at the given one of the points where CPython runs signal handlers. False: there are fewer."""
+    """Call `handler` at the given point of `work` where CPython handles signals. Returns False if there are fewer points."""
     def profile(frame, event, _):
         nonlocal number
         # Unlike a signal, an exception from a profiler bypasses the `try` of a resumed generator.
@@ -302,7 +302,7 @@ def test_a_waiter_keeps_its_place_through_signals(server):
             wake()
         second.result(30)
 
-    dmonitor._session.SLICE_MS = 20000  # a slow machine does not make a handler long
+    dmonitor._session.SLICE_MS = 20000  # so that no handler exceeds the time slice on a slow machine
     for wait, count, wakes, query in waiters(server):
         order, handled = [], []
         signal.signal(signal.SIGUSR1, lambda *_: handled.append(query()))

@@ -370,7 +370,7 @@ def test_a_lost_read_write_lock_is_not_acquired_again(server):
     for acquire, monitor in (lock.acquire_write, "rwlock:m"), (lock.acquire_read, "rwlock:m/1"):
         assert acquire() and acquire()
         evict(server, monitor)
-        same(library.dmonitor_check(lock._monitor.visit()._usable()), errno.ESTALE)  # as the next heartbeat would find
+        same(library.dmonitor_check(lock._monitor.visit()._usable()), errno.ESTALE)  # detect the loss now
         raises(dmonitor.SessionLost, acquire)
         raises(dmonitor.SessionLost, acquire)
         lock.release()

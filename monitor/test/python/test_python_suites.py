@@ -1,7 +1,6 @@
 #!/usr/bin/python3
-"""The tests that CPython has for the locks, conditions, semaphores, events, barriers and
-queues of threads and of processes, with those of the package dmonitor in their place. Where Debian has split them off,
-they are in libpython3.N-testsuite."""
+"""Runs CPython's tests of locks, conditions, semaphores, events, barriers and queues, for threads and for processes, on the classes
+of dmonitor. Debian ships those tests in libpython3.N-testsuite."""
 
 import functools
 import multiprocessing.resource_tracker
@@ -25,7 +24,7 @@ try:
 except ImportError:
     cpython.skip_all("fork.*", "spawn.*")
 
-# What these tests want that cannot hold, or is not meant to.
+# The tests that do not apply to dmonitor, each with its reason.
 EXCEPT = {
     "test_at_fork_reinit": "private: how threading repairs locks after a fork; a lock of the parent's is no lock of the child's",
     "test__is_owned": "private",
@@ -35,7 +34,7 @@ EXCEPT = {
     "test_queue_feeder_donot_stop_onexc": "there is no such thread: put() itself throws the exception",
 }
 
-# The conditions under test are given locks by the name of threading.Lock.
+# CPython's tests create the locks for their conditions with threading.Lock, so substitute dmonitor's classes.
 lock_tests.threading = types.ModuleType("threading")
 lock_tests.threading.__dict__.update(threading.__dict__, Lock=dmonitor.Lock, RLock=dmonitor.RLock)
 
@@ -77,7 +76,7 @@ class FailingQueue(queue_tests.FailingQueueTest, unittest.TestCase):
 
 
 class Ours(processes.ProcessesMixin):
-    """Processes, and what they share: ours, wherever we have it."""
+    """CPython's fixture for multiprocessing, with dmonitor's classes wherever it has an equivalent."""
 
 
 for name in ("Barrier", "BoundedSemaphore", "Condition", "Event", "Lock", "Queue", "RLock", "Semaphore"):
@@ -95,7 +94,7 @@ class Semaphores(processes._TestSemaphore, Ours, unittest.TestCase):
 
 class Conditions(processes._TestCondition, Ours, unittest.TestCase):
     def check_invariant(self, cond):
-        """Looks into multiprocessing's own semaphores."""
+        """Do nothing, because the inherited check reads multiprocessing's private semaphores."""
 
 
 class Events(processes._TestEvent, Ours, unittest.TestCase):
@@ -115,7 +114,7 @@ def run(method, test, server):
     try:
         cpython.run(test, server)
     finally:
-        # What the interpreter does at a normal exit.
+        # Run the clean-up that the interpreter does at a normal exit.
         multiprocessing.util._exit_function()
         multiprocessing.resource_tracker._resource_tracker._stop()
 

@@ -87,7 +87,7 @@ def test_it_works_like_a_standard_queue(server):
     queue.put_nowait(None)
     raises(Full, queue.put_nowait, 3)
     began = time.monotonic()
-    raises(Full, queue.put, 3, timeout=0.6)  # more than one slice
+    raises(Full, queue.put, 3, timeout=0.6)  # longer than one time slice of a blocking call
     assert time.monotonic() - began > 0.59
     same((queue.qsize(), queue.empty(), queue.full(), queue.join(0.01)), (2, False, True, False))
     same([queue.get(), queue.get_nowait()], [{"a": 1}, None])

@@ -246,16 +246,16 @@ def test_tokens_start_above_every_source(programs):
 
     serve("a", 5, backup="copy")
     Site(programs, "b").command("--restore", "copy")
-    serve("b", 6)  # the margin above the backup
+    serve("b", 6)  # the source is the backup, plus a safety margin
     serve("c", 4)
-    serve("a", 3)  # the clock, although there is a state file
+    serve("a", 3)  # the source is the clock, although there is a state file
     os.remove("a.tokens")
     Site(programs, "a").command("--restore", "copy")
-    serve("a", 6)  # the replaced journal
+    serve("a", 6)  # the source is the replaced journal
     for name in "a", "a-wal":
         os.remove(name)
-    serve("a", 6, "--state", "state")  # a.tokens
-    serve("b", 6, "--state", "state")  # the state file
+    serve("a", 6, "--state", "state")  # the source is the file a.tokens
+    serve("b", 6, "--state", "state")  # the source is the state file
 
 
 if __name__ == "__main__":

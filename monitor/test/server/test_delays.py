@@ -11,7 +11,7 @@ sys.dont_write_bytecode = True
 
 from clients import Polling, Push, Queue
 from journals import Site, etcd_journal, sql
-from programs import WAYS, clock_shim, with_programs
+from programs import PREFIXES, clock_shim, with_programs
 from relay import Relay
 from runner import BUILD, main, same, until
 from serving import has, queue_status, status
@@ -174,9 +174,9 @@ def test_an_open_handle_learns_of_a_larger_item_size(programs):
 class Workers:
     """A queue whose items fail after one delivery."""
 
-    def __init__(self, programs, way=""):
-        self.programs, self.tcp = programs, f"ipc://{programs.folder}/{way}socket"
-        self.endpoint = programs.serve(f"{way}tcp://127.0.0.1:*", "--bind", self.tcp)
+    def __init__(self, programs, prefix=""):
+        self.programs, self.tcp = programs, f"ipc://{programs.folder}/{prefix}socket"
+        self.endpoint = programs.serve(f"{prefix}tcp://127.0.0.1:*", "--bind", self.tcp)
         self.queue = Queue(Push(self.tcp, "producer", lease_ms=60000), "q", max_deliveries=1)
 
     def start(self, count, endpoint=None):
@@ -212,8 +212,8 @@ def test_a_worker_that_can_only_send_uses_up_no_delivery(programs):
     relay = Relay(workers.endpoint, replies=drop_from_the_delivery_on)
     worker, = workers.start(1, relay.endpoint)
     workers.queue.ask("PUT", b"0")
-    beats = status(workers)["received"].get("BEAT", 0)
-    until(lambda: status(workers)["received"].get("BEAT", 0) > beats, "the worker sends a heartbeat")
+    heartbeats = status(workers)["received"].get("BEAT", 0)
+    until(lambda: status(workers)["received"].get("BEAT", 0) > heartbeats, "the worker sends a heartbeat")
     until(lambda: seen.delivery, "the relay drops the delivery")
     worker.send_signal(signal.SIGSTOP)
     with Polling(workers.tcp, "operator") as operator:
@@ -223,15 +223,15 @@ def test_a_worker_that_can_only_send_uses_up_no_delivery(programs):
 
 
 def test_a_job_that_kills_or_freezes_its_idle_worker_at_once_counts(programs):
-    for way in WAYS:
-        workers = Workers(programs, way)
+    for prefix in PREFIXES:
+        workers = Workers(programs, prefix)
         for failed, number in enumerate((signal.SIGKILL, signal.SIGSTOP), 1):
             worker, = workers.start(1)
             workers.queue.ask("PUT", b"%d" % number)
             os.waitid(os.P_PID, worker.pid, os.WEXITED | os.WSTOPPED | os.WNOWAIT)
             worker.kill()
             workers.await_state(reserved=0)
-            has(queue_status(workers, "q"), way, ready=0, failed=failed)
+            has(queue_status(workers, "q"), prefix, ready=0, failed=failed)
 
 
 if __name__ == "__main__":

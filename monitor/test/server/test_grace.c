@@ -11,7 +11,7 @@
 
 enum { MS = 1000000, CLIENTS = 10000, ALWAYS = 1000000 };
 
-/* Each condition lasts from the start until its time. */
+/* Each condition holds from time 0 until the time in its field. */
 struct conditions {
 	int64_t blocked_ms, backlog_ms;
 	int64_t returning_ms; /* one client returns every 100 ms */

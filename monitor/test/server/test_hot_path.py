@@ -36,7 +36,7 @@ class Trace:
 
 
 class Server:
-    """Listens on a Unix socket, where data is readable as soon as it has been sent."""
+    """The server listens on a Unix socket, where data is readable as soon as it has been sent."""
 
     def __init__(self, programs, *options):
         self.path = programs.folder + "/socket"
@@ -54,7 +54,7 @@ class Server:
 
 
 class Client:
-    """Unlike libzmq, it controls which requests share a write."""
+    """A raw client that, unlike libzmq, controls which requests share one write()."""
 
     def __init__(self, server, name):
         self.socket = socket.socket(socket.AF_UNIX)
@@ -185,7 +185,7 @@ def test_an_asynchronous_exit_shares_the_next_commit(programs):
     owner = owner_of(server, "m")
 
     def shares_a_commit():
-        """It does not if this process is delayed between the requests."""
+        """Whether the EXIT and the ENTER share a commit. They do not if this process is delayed between them."""
         trace.clear()
         owner.send(owner.request("EXIT", "m", reply=False))
         while process_state(server.process.pid) in "RD":

@@ -1,4 +1,4 @@
-"""Tests of permissions: every action against every right, and clients that lose use= while they use a monitor."""
+"""Tests of permissions: every action against every permission, and clients that lose use= while they use a monitor."""
 import concurrent.futures
 import ctypes
 import errno
@@ -25,13 +25,13 @@ def refused(reply, code="forbidden", about=""):
     same((reply.get("code"), {"token", "set", "values"} & set(reply)), (code, set()), f"{about}: {reply}")
 
 
-# ----- Every action against every right -----
+# ----- Every action against every permission -----
 
 BOTH, SESSION, POLLING = (False, True), (False,), (True,)
 ANY = {"use", "put", "see", "evict", "stop", "elsewhere"}
 CONDITION = {"condition_name": "c"}
 QUEUE = {"queue_name": "m/q", "handle": "1"}
-SETTINGS = {"capacity": 2**31 - 1, "item_max_bytes": 1 << 20, "max_deliveries": 5,  # even a default would be fixed
+SETTINGS = {"capacity": 2**31 - 1, "item_max_bytes": 1 << 20, "max_deliveries": 5,  # OPEN stores even a default value
             "max_bytes": 0, "retry_delay_ms": 0, "max_retry_delay_ms": 3600000}
 
 # Action, monitor, other fields, the clients that send it, and the rights of which it needs one. The rows run in this order.
@@ -97,8 +97,8 @@ def test_every_action_has_a_row(_):
     same({row[0] for row in ROWS}, actions, "ROWS must cover each action of wire.h")
 
 
-def try_every_action(way, how, line, before=ALL):
-    with Guarded(way, line if how == "start" else before) as server:
+def try_every_action(transport, how, line, before=ALL):
+    with Guarded(transport, line if how == "start" else before) as server:
         has(server.other().ask("ENTER", "m/victim", process_id="victim"), status="granted")
         clients = {polls: server.client(polls) for polls in BOTH}
 
@@ -112,7 +112,7 @@ def try_every_action(way, how, line, before=ALL):
             server.change(how, line)
         for action, monitor, fields, senders, needed in ROWS:
             for polls in senders:
-                about = f"{way}, {how}, {line!r}, polls={polls}: {action} {monitor} {fields}"
+                about = f"{transport}, {how}, {line!r}, polls={polls}: {action} {monitor} {fields}"
                 reply = reply_to(clients[polls], action, own(polls, monitor), {**fields, **queue} if "handle" in fields else fields)
                 if not needed & LINES[line]:
                     refused(reply, about=about)
@@ -125,8 +125,8 @@ def try_every_action(way, how, line, before=ALL):
 
 
 def try_every_right(how):
-    for way, line in itertools.product(("curve", "ipc"), LINES):
-        try_every_action(way, how, line)
+    for transport, line in itertools.product(("curve", "ipc"), LINES):
+        try_every_action(transport, how, line)
 
 
 def test_every_action_and_right_at_start(_):
@@ -201,8 +201,8 @@ def test_evict_needs_every_monitor_that_the_client_waits_for(_):
 
 def withdrawals():
     """Each kind of client and change, with a server on which the client is about to lose use= for all but `kept`."""
-    for way, (how, polls) in zip(("curve", "ipc", "ipc", "curve"), itertools.product(CHANGES, BOTH)):
-        with Guarded(way, ALL) as server:
+    for transport, (how, polls) in zip(("curve", "ipc", "ipc", "curve"), itertools.product(CHANGES, BOTH)):
+        with Guarded(transport, ALL) as server:
             yield server, server.client(polls), lambda server=server, how=how: server.change(how, "use=kept")
 
 
@@ -216,7 +216,7 @@ def test_a_queued_client_gets_no_grant_and_keeps_its_other_monitors(_):
         has(holder.ask("EXIT", "m", **writing({"v": b"secret"})), status="success")
         refused(client.outcome("CHECK_GRANT", "m"))
         client.send("SIGNAL", "kept", **CONDITION)
-        until(lambda: client.hear()["status"] == "success", "the client still holds its other monitor")
+        until(lambda: client.receive()["status"] == "success", "the client still holds its other monitor")
         has(holder.ask("ENTER", "m", timeout_ms=0), status="granted")
 
 
@@ -273,7 +273,7 @@ def test_one_revoked_client_does_not_pass_a_monitor_to_another(_):
         first.begin("WAIT", "b", **CONDITION)
         second.begin("ENTER", "a", **VALUES)
         server.change("reload", "use=kept")
-        refused(second.hear())
+        refused(second.receive())
         has(server.other().ask("ENTER", "a", timeout_ms=0), status="granted", abandoned=True)
 
 
@@ -292,7 +292,7 @@ def test_an_owner_keeps_the_monitor_until_it_exits_but_changes_nothing(_):
                 refused(client.outcome("CHECK_AWAKENED", monitor))
             else:  # a request that is out of sequence has no effect
                 client.transmit({"action": "EXIT", "session": client.session, "seq": 99, "monitor_name": monitor, "signal": ["c"]})
-                refused(client.hear(), "seq_gap")
+                refused(client.receive(), "seq_gap")
             has(other.ask("ENTER", monitor, timeout_ms=0), status="timeout")
             same(client.ask("EXIT", monitor, **fields).get("code"), "forbidden" if fields else None)
             grant = other.ask("ENTER", monitor, timeout_ms=0, **VALUES)
@@ -364,8 +364,8 @@ def test_evict_needs_every_queue_that_the_client_works_on(_):
 
 
 def test_a_withdrawal_ends_pending_requests_but_not_reservations(_):
-    for way, how in itertools.product(("curve", "ipc"), CHANGES):
-        with Guarded(way, ALL) as server:
+    for transport, how in itertools.product(("curve", "ipc"), CHANGES):
+        with Guarded(transport, ALL) as server:
             other, worker, producer, consumer, joiner = server.other(polls=False), *(server.client() for _ in range(4))
             full, empty, working = other.open("full", capacity=1), other.open("empty"), worker.open("full")
             producer.begin("PUT", **producer.open("full"), count=3, frames=[b"a", b"b", b"c"])
@@ -384,8 +384,8 @@ def test_a_withdrawal_ends_pending_requests_but_not_reservations(_):
 
 
 def test_a_downgrade_to_put_ends_every_pending_request_but_a_put(_):
-    for way, how in itertools.product(("curve", "ipc"), CHANGES):
-        with Guarded(way, ALL) as server:
+    for transport, how in itertools.product(("curve", "ipc"), CHANGES):
+        with Guarded(transport, ALL) as server:
             other, producer, loser, consumer, joiner = server.other(polls=False), *(server.client() for _ in range(4))
             full = other.open("full", capacity=1)
             same("tokens" in producer.ask("ENTER", "full", lend=True), True)
@@ -421,8 +421,8 @@ def test_put_cannot_fix_a_setting(_):
 
 def test_a_producer_needs_only_put_even_if_a_lock_has_the_name(_):
     script = "import dmonitor, sys; dmonitor.WorkQueue(name='q', server=sys.argv[1], serializer=None).put(b'python')"
-    for way in "curve", "ipc":
-        with Guarded(way, "put=q") as server:
+    for transport in "curve", "ipc":
+        with Guarded(transport, "put=q") as server:
             other = server.other(polls=False)
             other.ask("ENTER", "q")
             subprocess.run([os.path.join(BUILD, "dmonitor"), "--server", server.for_library, "put", "q", "shell"], check=True)
@@ -540,7 +540,7 @@ def test_a_disconnected_waiter_is_not_granted_the_monitor_when_it_resumes(_):
         grant = server.other().ask("ENTER", "m")
         same((grant["status"], "abandoned" in grant), ("granted", False))
         waiter.transmit(*waiter.last)
-        refused(waiter.hear())
+        refused(waiter.receive())
 
 
 if __name__ == "__main__":

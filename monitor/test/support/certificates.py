@@ -143,7 +143,7 @@ def message(request):
 
 
 class Client:
-    """Follows docs/protocol.md."""
+    """A TLS client that uses only the `ssl` module and follows docs/protocol.md."""
 
     def __init__(self, server, name, segment_bytes=0, resumes=None):
         context, session = (resumes.socket.context, resumes.socket.session) if resumes else (context_of(name), None)
@@ -168,12 +168,12 @@ class Client:
             frames.append(frame)
         return frames
 
-    def hear(self):
+    def receive(self):
         return json.loads(self.frames()[1])
 
     def ask(self, action, **fields):
         self.socket.sendall(message({"action": action, **fields}))
-        return self.hear()
+        return self.receive()
 
     def hello(self, **fields):
         return self.ask("HELLO", protocol=2, process_id="one", **fields)

@@ -1,4 +1,4 @@
-"""An etcd of several members on this machine, and servers that keep their journal in it."""
+"""A local etcd cluster, and monitor servers that store their journal in it."""
 import base64
 import http.client
 import json
@@ -22,14 +22,14 @@ def free_ports(count):
 
 
 def commands(folder, ports, *options, also=""):
-    """One for each of the ports, where clients come; `also` is where else they may."""
-    def place(port):
+    """Return the command line of one etcd member for each client port. `also` is appended to its client URLs."""
+    def url(port):
         return f"http://127.0.0.1:{port}"
     peers = free_ports(len(ports))
-    cluster = ",".join(f"m{number}={place(peer)}" for number, peer in enumerate(peers))
+    cluster = ",".join(f"m{number}={url(peer)}" for number, peer in enumerate(peers))
     return [["etcd", "--name", f"m{number}", "--data-dir", f"{folder}/m{number}", "--initial-cluster", cluster,
-             "--listen-client-urls", place(port) + also, "--advertise-client-urls", place(port) + also,
-             "--listen-peer-urls", place(peer), "--initial-advertise-peer-urls", place(peer), *options]
+             "--listen-client-urls", url(port) + also, "--advertise-client-urls", url(port) + also,
+             "--listen-peer-urls", url(peer), "--initial-advertise-peer-urls", url(peer), *options]
             for number, (port, peer) in enumerate(zip(ports, peers))]
 
 
@@ -43,7 +43,7 @@ def encode(text):
 
 
 class Etcd:
-    """An etcd of so many members, and servers that have their journal there, each with a socket of its own."""
+    """An etcd cluster, and monitor servers that store their journal in it. Each server has its own Unix socket."""
 
     def __init__(self, members=1, servers=2, encrypted=False, options=()):
         need_etcd()
@@ -57,8 +57,8 @@ class Etcd:
             subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=localhost", "-addext",
                             "subjectAltName=DNS:localhost", "-keyout", key, "-out", certificate], check=True, capture_output=True)
             also, secrets = f",https://127.0.0.1:{self.encrypted}", ["--cert-file", certificate, "--key-file", key]
-        # A busy disk would cost leases; and no machine ends here.
-        if members == 1:  # elects itself sooner
+        # etcd runs without fsync, because a busy disk would make leases expire and no test cuts the power.
+        if members == 1:  # shorter timeouts let a single member elect itself sooner
             options = "--heartbeat-interval", "10", "--election-timeout", "100", *options
         self.commands = commands(self.folder, self.ports, "--unsafe-no-fsync", *options, *secrets, also=also)
         for number in range(members):
@@ -73,19 +73,19 @@ class Etcd:
             self.members[number] = subprocess.Popen(self.commands[number], stdout=log, stderr=log)
 
     def ask(self, path, **fields):
-        """What etcd answers; keys and values are given as texts. None: it does not."""
+        """Send a request whose keys and values are plain text. Returns etcd's reply, or None if the request fails."""
         return self.post(path, {name: encode(value if name == "value" else f"test/{value}") for name, value in fields.items()})
 
     def post(self, path, fields, **headers):
-        answer = self.forward(path, fields, **headers)
-        return None if answer is None or "code" in answer else answer
+        reply = self.forward(path, fields, **headers)
+        return None if reply is None or "code" in reply else reply
 
     def forward(self, path, fields, **headers):
         """Like post(), but returns etcd's errors too."""
         request = urllib.request.Request(f"http://127.0.0.1:{self.ports[0]}/v3/{path}", json.dumps(fields).encode(), headers)
         try:
-            with urllib.request.urlopen(request, timeout=10) as answer:
-                return json.load(answer)
+            with urllib.request.urlopen(request, timeout=10) as reply:
+                return json.load(reply)
         except urllib.error.HTTPError as error:
             return json.load(error) if error.headers.get_content_type() == "application/json" else None
         except (OSError, http.client.HTTPException):
@@ -122,11 +122,11 @@ class Etcd:
         same(line, f"listening {self.sockets[number]}\n", line or self.servers[number].stderr.read())
 
     def end(self, number, how=signal.SIGKILL):
-        """Its exit status, and what it has said."""
+        """Send a signal to a server, wait for it to exit, and return its exit status and stderr."""
         server = self.servers[number]
         server.send_signal(how)
-        said = server.communicate(timeout=20)[1]
-        return server.returncode, said
+        log = server.communicate(timeout=20)[1]
+        return server.returncode, log
 
     def __enter__(self):
         return self

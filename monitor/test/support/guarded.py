@@ -22,9 +22,9 @@ class Guarded:
     """A server whose key file gives one client `rights`, over "curve" or "ipc". A plain endpoint serves the other clients.
     On exit, the server's record is replayed against the reference model."""
 
-    def __init__(self, way, rights, *options):
+    def __init__(self, transport, rights, *options):
         self.folder = tempfile.TemporaryDirectory(prefix="monitor-permissions-")
-        self.way, self.options, self.clients = way, options, []
+        self.transport, self.options, self.clients = transport, options, []
         self.server_keys, self.client_keys = zmq.curve_keypair(), zmq.curve_keypair()
         self.write("client.keys", f"secret {self.client_keys[1].decode()}\nserver {self.server_keys[0].decode()}\n")
         self.permit(rights)
@@ -38,11 +38,11 @@ class Guarded:
             file.write(text)
 
     def permit(self, rights):
-        who = f"client {self.client_keys[0].decode()} ann" if self.way == "curve" else f"user {USER}"
-        self.write("keys", f"secret {self.server_keys[1].decode()}\n" + ("" if rights is UNLISTED else f"{who} {rights}\n"))
+        identity = f"client {self.client_keys[0].decode()} ann" if self.transport == "curve" else f"user {USER}"
+        self.write("keys", f"secret {self.server_keys[1].decode()}\n" + ("" if rights is UNLISTED else f"{identity} {rights}\n"))
 
     def start(self):
-        guarded = "curve+tcp://127.0.0.1:*" if self.way == "curve" else f"{WAY}ipc://{self.path('socket')}"
+        guarded = "curve+tcp://127.0.0.1:*" if self.transport == "curve" else f"{WAY}ipc://{self.path('socket')}"
         with open(self.path("log"), "w", encoding="utf-8") as log:
             self.process = subprocess.Popen(
                 [os.path.join(BUILD, "monitor_server"), "--log", "--bind", guarded + "?keys=keys", "--bind", "tcp://127.0.0.1:*",
@@ -50,7 +50,7 @@ class Guarded:
                  "--restart-grace-ms", "60000", *self.options], cwd=self.folder.name, stdout=subprocess.PIPE, stderr=log, text=True)
         with self.process.stdout as lines:
             self.guarded, self.plain = (lines.readline().split()[1] for _ in range(2))
-        self.for_library = self.guarded + (f"?keys={self.path('client.keys')}" if self.way == "curve" else "")
+        self.for_library = self.guarded + (f"?keys={self.path('client.keys')}" if self.transport == "curve" else "")
 
     def log(self):
         with open(self.path("log"), encoding="utf-8") as log:
@@ -112,7 +112,7 @@ class Client:
             self.socket.close()
         self.socket = zmq.Context.instance().socket(zmq.DEALER)
         self.socket.linger, self.socket.rcvtimeo = 0, 20000
-        if self.guarded and self.server.way == "curve":
+        if self.guarded and self.server.transport == "curve":
             self.socket.curve_serverkey = self.server.server_keys[0]
             self.socket.curve_publickey, self.socket.curve_secretkey = self.server.client_keys
         self.socket.connect((self.server.guarded if self.guarded else self.server.plain).split("+", 1)[-1])
@@ -123,7 +123,7 @@ class Client:
             self.greeted = True
             self.transmit({"action": "HELLO", "protocol": 2, "process_id": self.id,
                            **({"session": self.session} if self.session else {})})
-            self.session = self.hear().get("session", self.session or "none")
+            self.session = self.receive().get("session", self.session or "none")
 
     def transmit(self, message, frames=()):
         self.socket.send_multipart([b"", encode(message), *frames])
@@ -139,14 +139,14 @@ class Client:
         self.last = {**message, **fields}, frames
         self.transmit(*self.last)
 
-    def hear(self):
+    def receive(self):
         while (reply := decode(self.socket.recv_multipart()))["status"] == "recall":
             self.recalls.append(reply["monitor_name"])
         return reply
 
     def ask(self, *words, **fields):
         self.send(*words, **fields)
-        return self.hear()
+        return self.receive()
 
     def open(self, name, **settings):
         """Open a queue, and return the fields of a request on it. After a refusal the handle is invalid."""
@@ -157,7 +157,7 @@ class Client:
         self.send(*words, **fields)
         if not self.polls:
             self.transmit({"action": "BEAT", "session": self.session})
-        same(self.hear()["status"] in ("alive", "queued", "waiting_on_condition"), True)
+        same(self.receive()["status"] in ("alive", "queued", "waiting_on_condition"), True)
 
     def outcome(self, check, monitor):
         """The result of the request of begin(). After a reconnection a session repeats the request, as the protocol requires."""
@@ -166,15 +166,15 @@ class Client:
         if not self.greeted:
             self.greet()
             self.transmit(*self.last)
-        return self.hear()
+        return self.receive()
 
 
 def reply_to(client, action, monitor, fields):
     def attempt():
         client.send(action, monitor, **fields)
-        if action == "USING":  # it has a reply only if it is refused
+        if action == "USING":  # the server replies to USING only if it refuses it
             client.send("BEAT")
-        reply = client.hear()
+        reply = client.receive()
         return None if reply.get("code") == "limit" else reply
 
     return until(attempt, "the rate limit admits the request")

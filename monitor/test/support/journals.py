@@ -35,7 +35,7 @@ def await_fold(journal):
 def etcd_journal(programs):
     need_etcd()
     port, = free_ports(1)
-    options = "--unsafe-no-fsync", "--heartbeat-interval", "10", "--election-timeout", "100"  # it elects itself sooner
+    options = "--unsafe-no-fsync", "--heartbeat-interval", "10", "--election-timeout", "100"  # for a faster start
     programs.start("/usr/bin/env", *commands(programs.folder, [port], *options)[0], stdout=subprocess.DEVNULL)
 
     def is_healthy():

@@ -8,7 +8,7 @@ import tempfile
 
 from runner import BUILD, Skip
 
-WAYS = "", "zeromq+", "curve+"
+PREFIXES = "", "zeromq+", "curve+"
 CLOCK_SHIM = r"""
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -104,7 +104,7 @@ def with_programs(test):
 
 
 def mounted(what):
-    """A command that mounts a small file system of its own and becomes what follows."""
+    """A command prefix that mounts a small private file system and then executes its arguments."""
     wrapper = ["unshare", "--user", "--map-root-user", "--mount", "sh", "-ec", what + '\nexec "$@"', "sh"]
     if subprocess.run([*wrapper, "true"], capture_output=True).returncode == 0:
         return wrapper

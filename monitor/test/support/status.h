@@ -21,7 +21,7 @@ static inline cJSON *ask_status(const char *endpoint, const char *monitor)
 	void *socket = zmq_socket(context, ZMQ_REQ);
 	const int linger = 0, limit_ms = 10000;
 	char request[256];
-	zmq_msg_t answer;
+	zmq_msg_t reply;
 	cJSON *decoded;
 	sigset_t alarm, before;
 
@@ -37,10 +37,10 @@ static inline cJSON *ask_status(const char *endpoint, const char *monitor)
 	zmq_setsockopt(socket, ZMQ_RCVTIMEO, &limit_ms, sizeof(limit_ms));
 	assert_int_equal(zmq_connect(socket, endpoint), 0);
 	assert_true(zmq_send(socket, request, strlen(request), 0) > 0);
-	zmq_msg_init(&answer);
-	assert_true(zmq_msg_recv(&answer, socket, 0) > 0);
-	decoded = cJSON_ParseWithLength(zmq_msg_data(&answer), zmq_msg_size(&answer));
-	zmq_msg_close(&answer);
+	zmq_msg_init(&reply);
+	assert_true(zmq_msg_recv(&reply, socket, 0) > 0);
+	decoded = cJSON_ParseWithLength(zmq_msg_data(&reply), zmq_msg_size(&reply));
+	zmq_msg_close(&reply);
 	zmq_close(socket);
 	zmq_ctx_term(context);
 	pthread_sigmask(SIG_SETMASK, &before, NULL);
@@ -48,7 +48,8 @@ static inline cJSON *ask_status(const char *endpoint, const char *monitor)
 	return decoded;
 }
 
-/* The counter ${word} of ${group}. If ${word} is NULL, the sum of all but two counters. */
+/* Return the counter ${word} of ${group}. If ${word} is NULL, return the sum of all counters except
+ * ${left_out} and ${and_out}. */
 static inline int64_t counted(const char *endpoint, const char *group, const char *word,
                               const char *left_out, const char *and_out)
 {

@@ -1,6 +1,6 @@
 /*
- * test_barrier.c: each promise of the barrier in dmonitor_sync.h, with processes on a real server,
- * some of which are killed. What is awaited are conditions.
+ * test_barrier.c: the guarantees of the barrier in dmonitor_sync.h, with a real server and client
+ * processes, some of which are killed. The tests wait for conditions instead of sleeping.
  */
 #include <errno.h>
 #include <sched.h>
@@ -23,8 +23,8 @@
 
 enum { PARTIES = 3, CROWD = 6, ROUNDS = 300 };
 
-/* What a party is told to do, and how it went. */
-enum order { DONE, COME, RESET, LEAVE };
+/* The commands that the test gives to a party's process, which sets DONE after each. */
+enum order { DONE, ARRIVE, RESET, LEAVE };
 
 struct party {
 	volatile enum order order;
@@ -41,7 +41,7 @@ static dmonitor_barrier *open_b(dmonitor_session *session, unsigned parties)
 	return barrier;
 }
 
-static int obey(const char *endpoint, void *argument)
+static int run_party(const char *endpoint, void *argument)
 {
 	struct party *party = argument;
 	dmonitor_session *session = live_connect(endpoint, NULL);
@@ -54,8 +54,8 @@ static int obey(const char *endpoint, void *argument)
 		if (party->order == LEAVE)
 			return dmonitor_barrier_close(&barrier) != 0 ||
 			       dmonitor_disconnect(&session) != 0;
-		party->result = party->order == COME ? dmonitor_barrier_wait(barrier)
-		                                     : dmonitor_barrier_reset(barrier);
+		party->result = party->order == ARRIVE ? dmonitor_barrier_wait(barrier)
+		                                       : dmonitor_barrier_reset(barrier);
 	}
 }
 
@@ -68,8 +68,8 @@ static void await(const struct party *party, int result)
 
 static void start(const char *endpoint, struct party *party)
 {
-	party->order = COME;
-	party->process = live_fork(endpoint, obey, party);
+	party->order = ARRIVE;
+	party->process = live_fork(endpoint, run_party, party);
 	await(party, party->result);
 }
 
@@ -81,7 +81,7 @@ static void leave(struct party *party)
 
 static struct party *start_all(const char *endpoint)
 {
-	/* And room for another one. */
+	/* The extra element is for a replacement party. */
 	struct party *parties = live_shared((PARTIES + 1) * sizeof(*parties));
 
 	for (int i = 0; i < PARTIES; i++)
@@ -89,32 +89,32 @@ static struct party *start_all(const char *endpoint)
 	return parties;
 }
 
-/* All come, and go on. */
+/* Make all parties arrive at the barrier, and assert that they pass it. */
 static void meet(struct party *const *parties)
 {
 	for (int i = 0; i < PARTIES; i++)
-		parties[i]->order = COME;
+		parties[i]->order = ARRIVE;
 	for (int i = 0; i < PARTIES; i++)
 		await(parties[i], 0);
 }
 
-/* A party dies, on its way or waiting: who waits and who comes are told, until it is reset. Another
- * one takes its place. */
-static void break_and_mend(const char *endpoint, bool waiting)
+/* Kill a party before it arrives or while it is ${waiting}. Current and later waits fail with
+ * EOWNERDEAD until the barrier is reset. A new party then replaces the killed one. */
+static void break_and_reset(const char *endpoint, bool waiting)
 {
 	struct party *parties = start_all(endpoint), *victim = &parties[1], *heir = &parties[3];
 
 	meet((struct party *[]){ &parties[0], victim, &parties[2] });
-	parties[0].order = COME;
+	parties[0].order = ARRIVE;
 	if (waiting)
-		victim->order = COME;
+		victim->order = ARRIVE;
 	live_await_waiters(endpoint, MONITOR, waiting ? 2 : 1);
 	live_kill(victim->process);
 	await(&parties[0], EOWNERDEAD);
-	parties[2].order = COME;
+	parties[2].order = ARRIVE;
 	await(&parties[2], EOWNERDEAD);
 	start(endpoint, heir);
-	heir->order = COME;
+	heir->order = ARRIVE;
 	await(heir, EOWNERDEAD);
 	parties[2].order = RESET;
 	await(&parties[2], 0);
@@ -124,22 +124,22 @@ static void break_and_mend(const char *endpoint, bool waiting)
 	leave(heir);
 }
 
-static void who_dies_on_its_way_breaks_it(void **state)
+static void a_crash_before_arrival_breaks_the_barrier(void **state)
 {
-	break_and_mend(*state, false);
+	break_and_reset(*state, false);
 }
 
-static void who_dies_waiting_breaks_it(void **state)
+static void a_crash_while_waiting_breaks_the_barrier(void **state)
 {
-	break_and_mend(*state, true);
+	break_and_reset(*state, true);
 }
 
-static void who_waits_is_told_of_a_reset(void **state)
+static void a_reset_cancels_the_waiters(void **state)
 {
 	struct party *parties = start_all(*state);
 
-	parties[0].order = COME;
-	parties[1].order = COME;
+	parties[0].order = ARRIVE;
+	parties[1].order = ARRIVE;
 	live_await_waiters(*state, MONITOR, 2);
 	parties[2].order = RESET;
 	await(&parties[0], ECANCELED);
@@ -150,12 +150,12 @@ static void who_waits_is_told_of_a_reset(void **state)
 		leave(&parties[i]);
 }
 
-/* Who closes leaves its place, and breaks nothing. */
-static void places_can_be_handed_on(void **state)
+/* A party that closes the barrier frees its slot without breaking the barrier. */
+static void a_new_party_can_replace_one_that_left(void **state)
 {
 	struct party *parties = start_all(*state);
 
-	parties[0].order = COME;
+	parties[0].order = ARRIVE;
 	live_await_waiters(*state, MONITOR, 1);
 	leave(&parties[1]);
 	start(*state, &parties[3]);
@@ -166,14 +166,14 @@ static void places_can_be_handed_on(void **state)
 }
 
 /* A name whose whole group was killed can be used again at once. */
-static void a_new_group_begins_anew(void **state)
+static void a_new_group_can_reuse_the_name(void **state)
 {
 	struct party *parties = start_all(*state);
 	dmonitor_session *session;
 	dmonitor_barrier *barrier = NULL;
 	int error;
 
-	parties[0].order = COME;
+	parties[0].order = ARRIVE;
 	live_await_waiters(*state, MONITOR, 1);
 	for (int i = 0; i < PARTIES; i++)
 		live_kill(parties[i].process);
@@ -186,7 +186,7 @@ static void a_new_group_begins_anew(void **state)
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
-static void times_and_tries(void **state)
+static void timeouts_and_tries(void **state)
 {
 	dmonitor_session *sessions[2];
 	dmonitor_barrier *barriers[2];
@@ -195,7 +195,7 @@ static void times_and_tries(void **state)
 		sessions[i] = live_connect(*state, NULL);
 		barriers[i] = open_b(sessions[i], 2);
 	}
-	/* Who gave up has not come, however often. */
+	/* A party that has timed out does not count as arrived, however often it tries. */
 	for (int i = 0; i < 2; i++) {
 		assert_int_equal(dmonitor_barrier_wait_for(barriers[i], 0), EBUSY);
 		assert_int_equal(dmonitor_barrier_wait_for(barriers[i], 0), EBUSY);
@@ -231,13 +231,13 @@ static void wrong_uses_are_explained(void **state)
 	assert_int_equal(dmonitor_barrier_close(NULL), EINVAL);
 	assert_int_equal(dmonitor_barrier_close(&other), 0);
 	assert_int_equal(dmonitor_barrier_close(&barrier), 0);
-	/* Where nobody takes part any more, it is another one. */
+	/* Once all parties have closed the barrier, it can be opened with another party count. */
 	barrier = open_b(session, 2);
 	assert_int_equal(dmonitor_barrier_close(&barrier), 0);
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
-/* Sessions of all kinds together. */
+/* Each process uses a different kind of session. */
 static const struct dmonitor_options kinds[CROWD] = {
 	{ .flags = 0 },
 	{ .flags = DMONITOR_ASYNC_EXIT },
@@ -248,14 +248,14 @@ static const struct dmonitor_options kinds[CROWD] = {
 };
 
 struct crowd {
-	atomic_int comers;
+	atomic_int started;
 	atomic_int done[CROWD];
 };
 
-static int come_often(const char *endpoint, void *argument)
+static int wait_repeatedly(const char *endpoint, void *argument)
 {
 	struct crowd *crowd = argument;
-	const int self = atomic_fetch_add(&crowd->comers, 1);
+	const int self = atomic_fetch_add(&crowd->started, 1);
 	dmonitor_session *session = live_connect(endpoint, &kinds[self]);
 	dmonitor_barrier *barrier = open_b(session, CROWD);
 
@@ -270,16 +270,16 @@ static int come_often(const char *endpoint, void *argument)
 	return dmonitor_barrier_close(&barrier) != 0 || dmonitor_disconnect(&session) != 0;
 }
 
-static void nobody_passes_before_all_have_come(void **state)
+static void no_party_passes_before_all_have_arrived(void **state)
 {
-	live_run(*state, come_often, live_shared(sizeof(struct crowd)), CROWD);
+	live_run(*state, wait_repeatedly, live_shared(sizeof(struct crowd)), CROWD);
 }
 
-/* Come until the barrier breaks. A signal ends the first in the midst of whatever it does. */
-static int come_until_a_death(const char *endpoint, void *argument)
+/* Wait at the barrier until it breaks. SIGALRM kills the first party at an arbitrary point. */
+static int wait_until_broken(const char *endpoint, void *argument)
 {
 	struct crowd *crowd = argument;
-	const int self = atomic_fetch_add(&crowd->comers, 1) % CROWD;
+	const int self = atomic_fetch_add(&crowd->started, 1) % CROWD;
 	dmonitor_session *session = live_connect(endpoint, &kinds[self]);
 	dmonitor_barrier *barrier = open_b(session, CROWD);
 	int error = 0;
@@ -287,14 +287,14 @@ static int come_until_a_death(const char *endpoint, void *argument)
 	crowd->done[self] = getpid();
 	for (int round = 0; error == 0; round++) {
 		if (self == 0 && round == 3)
-			ualarm(1 + 997 * (unsigned)crowd->comers % 5000, 0);
+			ualarm(1 + 997 * (unsigned)crowd->started % 5000, 0);
 		error = dmonitor_barrier_wait(barrier);
 	}
 	return error != EOWNERDEAD || dmonitor_barrier_close(&barrier) != 0 ||
 	       dmonitor_disconnect(&session) != 0;
 }
 
-static void whoever_dies_the_others_are_told(void **state)
+static void a_crash_at_any_point_is_reported(void **state)
 {
 	struct crowd *crowd = live_shared(sizeof(*crowd));
 
@@ -303,7 +303,7 @@ static void whoever_dies_the_others_are_told(void **state)
 		int status;
 
 		for (int j = 0; j < CROWD; j++)
-			processes[j] = live_fork(*state, come_until_a_death, crowd);
+			processes[j] = live_fork(*state, wait_until_broken, crowd);
 		for (int j = 0; j < CROWD; j++) {
 			assert_int_equal(waitpid(processes[j], &status, 0), processes[j]);
 			if (processes[j] == crowd->done[0])
@@ -331,15 +331,15 @@ static void the_last_party_removes_what_a_crash_left(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		TEST(who_dies_on_its_way_breaks_it),
-		TEST(who_dies_waiting_breaks_it),
-		TEST(who_waits_is_told_of_a_reset),
-		TEST(places_can_be_handed_on),
-		TEST(a_new_group_begins_anew),
-		TEST(times_and_tries),
+		TEST(a_crash_before_arrival_breaks_the_barrier),
+		TEST(a_crash_while_waiting_breaks_the_barrier),
+		TEST(a_reset_cancels_the_waiters),
+		TEST(a_new_party_can_replace_one_that_left),
+		TEST(a_new_group_can_reuse_the_name),
+		TEST(timeouts_and_tries),
 		TEST(wrong_uses_are_explained),
-		TEST(nobody_passes_before_all_have_come),
-		TEST(whoever_dies_the_others_are_told),
+		TEST(no_party_passes_before_all_have_arrived),
+		TEST(a_crash_at_any_point_is_reported),
 		TEST(the_last_party_removes_what_a_crash_left),
 	};
 

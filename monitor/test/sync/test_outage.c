@@ -26,7 +26,7 @@
 
 #define OK(call) assert_int_equal(call, 0)
 
-enum { TIMEOUT_MS = 300, PATIENCE_MS = 20000 };
+enum { TIMEOUT_MS = 300, LONG_WAIT_MS = 20000 };
 
 /* The kinds up to GET are repeated for each storage. */
 enum kind { PUT, GET, ENTER, ACQUIRE, MEET, READ, WRITE, NESTED, KINDS };
@@ -42,7 +42,7 @@ struct objects {
 	bounded_buffer *buffer;
 };
 
-/* The caller's call cannot succeed until its peer gives way. */
+/* One blocking call. It cannot succeed until the peer session unblocks it. */
 static struct call {
 	enum kind kind;
 	enum bounded_buffer_storage storage;
@@ -58,7 +58,7 @@ static atomic_bool outage;
 static void open_objects(const char *endpoint, const struct call *call, struct objects *objects,
                          unsigned flags)
 {
-	const struct dmonitor_options options = { .lease_ms = PATIENCE_MS, .flags = flags };
+	const struct dmonitor_options options = { .lease_ms = LONG_WAIT_MS, .flags = flags };
 	dmonitor_session *session = objects->session = live_connect(endpoint, &options);
 
 	if (call->kind <= GET)
@@ -174,9 +174,9 @@ static void expect_no_effect(struct call *call)
 {
 	const struct objects *peer = &call->peer;
 
-	/* An item, a permit or a turn would go to a request that had stayed. */
+	/* A leftover request would take the item, permit or lock that the peer now frees. */
 	if (call->kind <= GET)
-		OK(perform(call->kind == PUT ? GET : PUT, peer, PATIENCE_MS));
+		OK(perform(call->kind == PUT ? GET : PUT, peer, LONG_WAIT_MS));
 	else if (call->kind == ENTER)
 		OK(dmonitor_exit(peer->monitor));
 	else if (call->kind == ACQUIRE)
@@ -186,7 +186,7 @@ static void expect_no_effect(struct call *call)
 	if (call->kind == MEET)
 		assert_int_equal(perform(MEET, peer, 1), ETIMEDOUT);
 	else
-		OK(perform(call->kind, peer, PATIENCE_MS));
+		OK(perform(call->kind, peer, LONG_WAIT_MS));
 }
 
 static void signal_server(int number)
@@ -198,7 +198,7 @@ static void signal_server(int number)
 	outage = true;
 }
 
-/* The reply follows a reconnect, and all that a failed call has left in flight. */
+/* Make a round trip, so that the session has reconnected and finished all earlier requests. */
 static void await_reply(dmonitor_session *session)
 {
 	dmonitor *other = live_open(session, "other", 0);
@@ -283,7 +283,7 @@ static void idle_handles_close_during_an_outage(void **state)
 	recover();
 }
 
-/* The linker sends the library's exits here. */
+/* The linker's --wrap option redirects the library's calls of dmonitor_exit() to this file. */
 static _Thread_local bool stops_at_exit;
 
 int __real_dmonitor_exit(dmonitor *monitor);
@@ -326,7 +326,7 @@ static void an_unconfirmed_exit_ends_a_call(void **state)
 
 	OK(dmonitor_rwlock_unlock(reader->peer.lock));
 	assert_int_equal(perform_unconfirmed(reader), ECONNABORTED);
-	OK(perform(WRITE, &reader->peer, PATIENCE_MS));
+	OK(perform(WRITE, &reader->peer, LONG_WAIT_MS));
 
 	/* The party has completed the round without knowing it. */
 	OK(pthread_create(&party->thread, NULL, meet_peer, party));

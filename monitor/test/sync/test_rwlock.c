@@ -1,6 +1,6 @@
 /*
- * test_rwlock.c: each promise of the read-write lock in dmonitor_sync.h, with processes on a real
- * server, some of which are killed. What is awaited are conditions.
+ * test_rwlock.c: the guarantees of the read-write lock in dmonitor_sync.h, with a real server and
+ * client processes, some of which are killed. The tests wait for conditions instead of sleeping.
  */
 #include <errno.h>
 #include <sched.h>
@@ -26,9 +26,9 @@
 
 #define OK(call) assert_int_equal(call, 0)
 
-enum { USERS = 6, ROUNDS = 600, ROWS = 50, PATIENCE_MS = 10000 };
+enum { USERS = 6, ROUNDS = 600, ROWS = 50, TIMEOUT_MS = 10000 };
 
-/* A process that reads or writes until it may end. */
+/* A process that holds the read or write lock until the test sets may_end. */
 struct user {
 	bool writes;
 	volatile bool begun, abandoned, may_end;
@@ -84,8 +84,8 @@ static void end(struct user *user)
 	live_join(user->process);
 }
 
-/* All in the order of asking; those who read one after the other do it together. */
-static void nobody_is_overtaken(void **state)
+/* The lock is granted in FIFO order, and consecutive readers share it. */
+static void the_lock_is_granted_in_fifo_order(void **state)
 {
 	struct user *users = live_shared(5 * sizeof(*users));
 
@@ -93,7 +93,7 @@ static void nobody_is_overtaken(void **state)
 	await(&users[0]);
 	start(*state, &users[1], false);
 	await(&users[1]);
-	/* It is inside, waiting for the two. */
+	/* The writer holds the lock's monitor while it waits for the two readers. */
 	start(*state, &users[2], true);
 	live_await_line(*state, MONITOR "/2", 1);
 	start(*state, &users[3], false);
@@ -112,7 +112,7 @@ static void nobody_is_overtaken(void **state)
 	end(&users[4]);
 }
 
-static void who_dies_reading_is_over_with_it(void **state)
+static void a_crashed_reader_releases_the_lock(void **state)
 {
 	struct user *users = live_shared(2 * sizeof(*users));
 
@@ -126,8 +126,8 @@ static void who_dies_reading_is_over_with_it(void **state)
 	end(&users[1]);
 }
 
-/* Who comes next is told, and nobody after it. */
-static void the_death_of_a_writer_is_told_once(void **state)
+/* Only the next holder sees the abandoned flag. */
+static void a_writers_crash_is_reported_once(void **state)
 {
 	for (int writes = 0; writes < 2; writes++) {
 		struct user *users = live_shared(3 * sizeof(*users));
@@ -147,8 +147,8 @@ static void the_death_of_a_writer_is_told_once(void **state)
 	}
 }
 
-/* Who was told, but then gave up, leaves it to the next. */
-static void who_gives_up_was_not_told(void **state)
+/* A failed try-lock leaves the abandoned flag for the next successful acquisition. */
+static void a_failed_try_lock_keeps_the_abandoned_flag(void **state)
 {
 	struct user *users = live_shared(2 * sizeof(*users));
 	dmonitor_session *session;
@@ -156,7 +156,7 @@ static void who_gives_up_was_not_told(void **state)
 
 	start(*state, &users[0], false);
 	await(&users[0]);
-	/* It waits for who reads. */
+	/* This writer is killed while it waits for the reader. */
 	start(*state, &users[1], true);
 	live_await_line(*state, MONITOR "/1", 1);
 	live_kill(users[1].process);
@@ -176,7 +176,7 @@ static void who_gives_up_was_not_told(void **state)
 	end(&users[0]);
 }
 
-static void times_and_tries(void **state)
+static void timeouts_and_tries(void **state)
 {
 	dmonitor_session *sessions[] = { live_connect(*state, NULL), live_connect(*state, NULL) };
 	dmonitor_rwlock *first = open_l(sessions[0]), *second = open_l(sessions[1]);
@@ -192,7 +192,7 @@ static void times_and_tries(void **state)
 	assert_int_equal(dmonitor_rwlock_read_for(first, 0), EBUSY);
 	assert_int_equal(dmonitor_rwlock_read_for(first, 1), ETIMEDOUT);
 	assert_int_equal(dmonitor_rwlock_write_for(first, 0), EBUSY);
-	/* To close it unlocks. */
+	/* Closing the handle releases the lock. */
 	assert_int_equal(dmonitor_rwlock_close(&second), 0);
 	assert_int_equal(dmonitor_rwlock_write_for(first, 0), 0);
 	assert_int_equal(dmonitor_rwlock_close(&first), 0);
@@ -200,7 +200,7 @@ static void times_and_tries(void **state)
 		assert_int_equal(dmonitor_disconnect(&sessions[i]), 0);
 }
 
-/* Whether entering twice is allowed makes no difference. */
+/* The errors are the same with and without DMONITOR_RECURSIVE. */
 static void wrong_uses_are_explained(void **state)
 {
 	for (unsigned flags = 0; flags <= DMONITOR_RECURSIVE; flags += DMONITOR_RECURSIVE) {
@@ -238,8 +238,8 @@ static int64_t messages(const char *endpoint)
 	return live_received(endpoint, NULL) + live_sent(endpoint, NULL);
 }
 
-/* The header says what it costs; and readers that come and go cost a writer no more than one. */
-static void costs_are_as_said(void **state)
+/* Message counts match dmonitor_sync.h, and do not grow with the number of former readers. */
+static void message_counts_are_as_documented(void **state)
 {
 	dmonitor_session *session = live_connect(*state, NULL), *other;
 	dmonitor_rwlock *lock = open_l(session), *reader;
@@ -286,7 +286,7 @@ static int use_inherited(const char *endpoint, void *argument)
 	       dmonitor_rwlock_read(lock) != EINVAL || dmonitor_rwlock_close(&lock) != 0;
 }
 
-static void a_child_has_nothing_of_its_parents(void **state)
+static void a_child_inherits_no_lock(void **state)
 {
 	dmonitor_session *session = live_connect(*state, NULL);
 	dmonitor_rwlock *lock = open_l(session);
@@ -298,7 +298,7 @@ static void a_child_has_nothing_of_its_parents(void **state)
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
-/* Sessions of all kinds together. */
+/* Each process uses a different kind of session. */
 static const struct dmonitor_options kinds[USERS] = {
 	{ .flags = 0 },
 	{ .flags = DMONITOR_ASYNC_EXIT },
@@ -309,14 +309,14 @@ static const struct dmonitor_options kinds[USERS] = {
 };
 
 struct crowd {
-	atomic_int comers, readers, most_readers;
-	volatile int left, right; /* the same, but while somebody writes */
+	atomic_int started, readers, max_readers;
+	volatile int left, right; /* equal, except while a writer holds the lock */
 };
 
 static int use_often(const char *endpoint, void *argument)
 {
 	struct crowd *crowd = argument;
-	const int self = atomic_fetch_add(&crowd->comers, 1);
+	const int self = atomic_fetch_add(&crowd->started, 1);
 	dmonitor_session *session = live_connect(endpoint, &kinds[self]);
 	dmonitor_rwlock *lock = open_l(session);
 
@@ -333,8 +333,8 @@ static int use_often(const char *endpoint, void *argument)
 			const int left = crowd->left,
 			          readers = atomic_fetch_add(&crowd->readers, 1) + 1;
 
-			if (readers > crowd->most_readers)
-				crowd->most_readers = readers;
+			if (readers > crowd->max_readers)
+				crowd->max_readers = readers;
 			sched_yield();
 			if (crowd->right != left || crowd->left != left)
 				return 2;
@@ -351,22 +351,22 @@ static int use_often(const char *endpoint, void *argument)
 	return dmonitor_rwlock_close(&lock) != 0 || dmonitor_disconnect(&session) != 0;
 }
 
-static void who_writes_is_alone(void **state)
+static void a_writer_excludes_all_others(void **state)
 {
 	struct crowd *crowd = live_shared(sizeof(*crowd));
 
 	live_run(*state, use_often, crowd, USERS);
 	assert_int_equal(crowd->left, USERS * ROUNDS / 4);
 	assert_int_equal(crowd->right, USERS * ROUNDS / 4);
-	assert_true(crowd->most_readers > 1);
+	assert_true(crowd->max_readers > 1);
 	assert_int_equal(monitors(*state), 0);
 }
 
-/* A signal ends it in the midst of whatever it does. */
-static int use_until_death(const char *endpoint, void *argument)
+/* Use the lock until SIGALRM kills this process at an arbitrary point. */
+static int use_until_killed(const char *endpoint, void *argument)
 {
 	struct crowd *crowd = argument;
-	const int self = atomic_fetch_add(&crowd->comers, 1);
+	const int self = atomic_fetch_add(&crowd->started, 1);
 	dmonitor_session *session = live_connect(endpoint, &kinds[self % USERS]);
 	dmonitor_rwlock *lock = open_l(session);
 
@@ -377,7 +377,7 @@ static int use_until_death(const char *endpoint, void *argument)
 			return 1;
 }
 
-static void whoever_dies_the_others_go_on(void **state)
+static void the_lock_survives_crashes_at_any_point(void **state)
 {
 	struct crowd *crowd = live_shared(sizeof(*crowd));
 	struct user *user = live_shared(sizeof(*user));
@@ -387,7 +387,7 @@ static void whoever_dies_the_others_go_on(void **state)
 		int status;
 
 		for (int j = 0; j < USERS; j++)
-			processes[j] = live_fork(*state, use_until_death, crowd);
+			processes[j] = live_fork(*state, use_until_killed, crowd);
 		for (int j = 0; j < USERS; j++) {
 			assert_int_equal(waitpid(processes[j], &status, 0), processes[j]);
 			assert_true(WIFSIGNALED(status) && WTERMSIG(status) == SIGALRM);
@@ -473,7 +473,7 @@ static int fail_to_read_and_close_later(const char *endpoint, void *argument)
 	return dmonitor_rwlock_close(&lock) != 0 || dmonitor_disconnect(&session) != 0;
 }
 
-static void closing_does_not_hide_the_death_of_a_writer(void **state)
+static void closing_does_not_hide_a_writers_crash(void **state)
 {
 	struct user *users = live_shared(2 * sizeof(*users));
 
@@ -568,7 +568,7 @@ static void a_table_does_not_wait_for_its_rows(void **state)
 				OK(i % 4 == 1 ? dmonitor_rwlock_write(rows[i])
 				              : dmonitor_rwlock_read(rows[i]));
 		}
-		OK(dmonitor_rwlock_read_for(table, PATIENCE_MS));
+		OK(dmonitor_rwlock_read_for(table, TIMEOUT_MS));
 		for (int i = 0; i < ROWS; i++) {
 			if (i % 4 != 3)
 				OK(dmonitor_rwlock_unlock(rows[i]));
@@ -576,7 +576,7 @@ static void a_table_does_not_wait_for_its_rows(void **state)
 			              : dmonitor_rwlock_write_for(rows[i], 0));
 		}
 		OK(dmonitor_rwlock_unlock(table));
-		OK(dmonitor_rwlock_write_for(table, PATIENCE_MS));
+		OK(dmonitor_rwlock_write_for(table, TIMEOUT_MS));
 		OK(dmonitor_rwlock_close(&table));
 		for (int i = 0; i < ROWS; i++)
 			OK(dmonitor_rwlock_close(&rows[i]));
@@ -660,8 +660,8 @@ static void a_lost_lock_is_not_acquired_again(void **state)
 	}
 }
 
-/* A writer waits for the shared monitor, or for a reader. The slice is long, and an eventfd
- * suspends the call, so that its turn is never passed on. */
+/* A writer waits for the shared monitor, or for a reader. An eventfd suspends the call. The time
+ * slice is long, so the library never passes the writer's grant to the next waiter. */
 static void a_suspended_writer_keeps_its_place_until_it_withdraws(void **state)
 {
 	const struct dmonitor_options options = { .flags = DMONITOR_INTERRUPTIBLE };
@@ -682,7 +682,7 @@ static void a_suspended_writer_keeps_its_place_until_it_withdraws(void **state)
 		while (live_length(*state, awaited, "line_length") != 1);
 		const int64_t requests = live_received(*state, "ENTER");
 
-		dmonitor_suspend_after(session, PATIENCE_MS);
+		dmonitor_suspend_after(session, TIMEOUT_MS);
 		dmonitor_interrupt_on(event);
 		OK(eventfd_write(event, 1));
 		assert_int_equal(dmonitor_rwlock_write(lock), EINPROGRESS);
@@ -715,19 +715,19 @@ static void a_suspended_writer_keeps_its_place_until_it_withdraws(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		TEST(nobody_is_overtaken),
-		TEST(who_dies_reading_is_over_with_it),
-		TEST(the_death_of_a_writer_is_told_once),
-		TEST(who_gives_up_was_not_told),
-		TEST(times_and_tries),
+		TEST(the_lock_is_granted_in_fifo_order),
+		TEST(a_crashed_reader_releases_the_lock),
+		TEST(a_writers_crash_is_reported_once),
+		TEST(a_failed_try_lock_keeps_the_abandoned_flag),
+		TEST(timeouts_and_tries),
 		TEST(wrong_uses_are_explained),
-		TEST(costs_are_as_said),
-		TEST(a_child_has_nothing_of_its_parents),
-		TEST(who_writes_is_alone),
-		TEST(whoever_dies_the_others_go_on),
+		TEST(message_counts_are_as_documented),
+		TEST(a_child_inherits_no_lock),
+		TEST(a_writer_excludes_all_others),
+		TEST(the_lock_survives_crashes_at_any_point),
 		TEST(one_lock_per_row_leaves_nothing),
 		TEST(the_next_user_removes_what_a_crash_left),
-		TEST(closing_does_not_hide_the_death_of_a_writer),
+		TEST(closing_does_not_hide_a_writers_crash),
 		TEST(the_first_users_keep_their_order),
 		TEST(a_table_does_not_wait_for_its_rows),
 		TEST(a_new_row_times_out_behind_a_reader_of_its_table),

@@ -1,6 +1,6 @@
 /*
- * test_semaphore.c: each promise of the semaphore in dmonitor_sync.h, with processes on a real
- * server, some of which are killed. What is awaited are conditions.
+ * test_semaphore.c: the guarantees of the semaphore in dmonitor_sync.h, with a real server and
+ * client processes, some of which are killed. The tests wait for conditions instead of sleeping.
  */
 #include <errno.h>
 #include <pthread.h>
@@ -26,10 +26,10 @@
 
 enum { PERMITS = 3, TAKERS = 6, ROUNDS = 500 };
 
-/* A process that takes permits and keeps them until it may give them back. */
+/* A process that acquires permits and holds them until the test sets may_release. */
 struct taker {
 	unsigned permits;
-	volatile bool has_them, may_release;
+	volatile bool acquired, may_release;
 };
 
 static dmonitor_semaphore *open_s(dmonitor_session *session, unsigned permits)
@@ -49,7 +49,7 @@ static int take(const char *endpoint, void *argument)
 
 	if (dmonitor_semaphore_acquire(semaphore, taker->permits) != 0)
 		return 1;
-	taker->has_them = true;
+	taker->acquired = true;
 	while (!taker->may_release)
 		sched_yield();
 	return dmonitor_semaphore_release(semaphore, taker->permits) != 0 ||
@@ -64,7 +64,7 @@ static pid_t start(const char *endpoint, struct taker *taker, unsigned permits)
 
 static void await_permits(const struct taker *taker)
 {
-	while (!taker->has_them)
+	while (!taker->acquired)
 		sched_yield();
 }
 
@@ -74,8 +74,8 @@ static void end(struct taker *taker, pid_t process)
 	live_join(process);
 }
 
-/* Who asks for many goes before who asks later for few. */
-static void they_are_given_in_the_order_of_asking(void **state)
+/* A request for many permits is served before a later request for few. */
+static void permits_are_granted_in_fifo_order(void **state)
 {
 	struct taker *takers = live_shared(4 * sizeof(*takers));
 	pid_t processes[4];
@@ -88,11 +88,11 @@ static void they_are_given_in_the_order_of_asking(void **state)
 	live_await_waiters(*state, MONITOR, 2);
 	processes[3] = start(*state, &takers[3], 2);
 	live_await_waiters(*state, MONITOR, 3);
-	assert_false(takers[2].has_them);
+	assert_false(takers[2].acquired);
 	end(&takers[0], processes[0]);
 	await_permits(&takers[1]);
 	live_await_waiters(*state, MONITOR, 2);
-	assert_false(takers[2].has_them || takers[3].has_them);
+	assert_false(takers[2].acquired || takers[3].acquired);
 	end(&takers[1], processes[1]);
 	await_permits(&takers[2]);
 	await_permits(&takers[3]);
@@ -100,7 +100,7 @@ static void they_are_given_in_the_order_of_asking(void **state)
 	end(&takers[3], processes[3]);
 }
 
-static void the_killed_give_back(void **state)
+static void a_killed_holder_loses_its_permits(void **state)
 {
 	struct taker *takers = live_shared(3 * sizeof(*takers));
 	const pid_t holder = start(*state, &takers[0], 3);
@@ -111,7 +111,7 @@ static void the_killed_give_back(void **state)
 	live_await_waiters(*state, MONITOR, 1);
 	second = start(*state, &takers[2], 1);
 	live_await_waiters(*state, MONITOR, 2);
-	/* Neither who has them nor who is first in line keeps the next one waiting. */
+	/* Once killed, neither the holder nor the first waiter blocks the second waiter. */
 	live_kill(first);
 	live_kill(holder);
 	await_permits(&takers[2]);
@@ -128,15 +128,15 @@ static int take_and_be_stopped(const char *endpoint, void *argument)
 
 	if (dmonitor_semaphore_acquire(semaphore, PERMITS) != 0)
 		return 1;
-	taker->has_them = true;
+	taker->acquired = true;
 	raise(SIGSTOP);
 	error = dmonitor_semaphore_release(semaphore, PERMITS);
 	return error != ESTALE || dmonitor_semaphore_close(&semaphore) != ESTALE ||
 	       dmonitor_disconnect(&session) != ESTALE;
 }
 
-/* And are told when they go on. */
-static void the_stopped_give_back(void **state)
+/* The stopped holder's lease expires, and its calls return ESTALE when it resumes. */
+static void a_stopped_holder_loses_its_permits(void **state)
 {
 	struct taker *takers = live_shared(2 * sizeof(*takers));
 	const pid_t stopped = live_fork(*state, take_and_be_stopped, &takers[0]);
@@ -150,8 +150,8 @@ static void the_stopped_give_back(void **state)
 	end(&takers[1], other);
 }
 
-/* A try, too, finds what the dead have, and so does who opens it with another number. */
-static void tries_find_what_the_killed_had(void **state)
+/* Even an acquisition with a timeout of 0 reclaims the permits of a crashed holder. */
+static void a_try_reclaims_the_permits_of_a_killed_holder(void **state)
 {
 	struct taker *taker = live_shared(sizeof(*taker));
 	const pid_t holder = start(*state, taker, 3);
@@ -180,9 +180,9 @@ static int open_another(const char *endpoint, void *argument)
 	       dmonitor_semaphore_close(&semaphore) != 0 || dmonitor_disconnect(&session) != 0;
 }
 
-static int take_and_end(const char *endpoint, void *argument)
+static int take_and_exit(const char *endpoint, void *argument)
 {
-	static dmonitor_semaphore *volatile semaphore; /* stays known, or it would be a leak */
+	static dmonitor_semaphore *volatile semaphore; /* static, so that no leak is reported */
 	dmonitor_session *session = live_connect(endpoint, NULL);
 
 	(void)argument;
@@ -190,21 +190,21 @@ static int take_and_end(const char *endpoint, void *argument)
 	return dmonitor_semaphore_acquire(semaphore, 2) != 0 || dmonitor_disconnect(&session) != 0;
 }
 
-static void who_ends_without_closing_gives_back(void **state)
+static void a_disconnect_without_a_close_releases_permits(void **state)
 {
 	struct taker *taker = live_shared(sizeof(*taker));
 	pid_t process;
 
-	live_run(*state, take_and_end, NULL, 2);
+	live_run(*state, take_and_exit, NULL, 2);
 	process = start(*state, taker, 3);
 	await_permits(taker);
 	end(taker, process);
-	/* Who all have ended without closing has no say in how many there are. */
-	live_run(*state, take_and_end, NULL, 1);
+	/* Clients that exited without closing do not prevent an open with another permit count. */
+	live_run(*state, take_and_exit, NULL, 1);
 	live_run(*state, open_another, NULL, 1);
 }
 
-static void times_and_tries(void **state)
+static void timeouts_and_tries(void **state)
 {
 	dmonitor_session *sessions[] = { live_connect(*state, NULL), live_connect(*state, NULL) };
 	dmonitor_semaphore *first = open_s(sessions[0], PERMITS);
@@ -215,11 +215,11 @@ static void times_and_tries(void **state)
 	assert_non_null(strstr(dmonitor_error(sessions[1]), "s is not available"));
 	assert_int_equal(dmonitor_semaphore_acquire_for(second, 2, 1), ETIMEDOUT);
 	assert_int_equal(dmonitor_semaphore_acquire_for(second, 2, 150), ETIMEDOUT);
-	/* Who gave up is in no line, and has nothing. */
+	/* A client that has timed out is no longer queued, and holds no permits. */
 	assert_int_equal(dmonitor_semaphore_acquire_for(first, 1, 0), 0);
 	assert_int_equal(dmonitor_semaphore_release(first, 2), 0);
 	assert_int_equal(dmonitor_semaphore_acquire_for(second, 2, 0), 0);
-	/* To close gives back, too. */
+	/* Closing a handle releases its permits. */
 	assert_int_equal(dmonitor_semaphore_close(&first), 0);
 	assert_int_equal(dmonitor_semaphore_acquire_for(second, 1, 0), 0);
 	assert_int_equal(dmonitor_semaphore_close(&second), 0);
@@ -249,7 +249,7 @@ static void wrong_uses_are_explained(void **state)
 	assert_int_equal(dmonitor_semaphore_release(NULL, 1), EINVAL);
 	assert_int_equal(dmonitor_semaphore_close(NULL), EINVAL);
 	assert_int_equal(dmonitor_semaphore_close(&other), 0);
-	/* Where nobody has it open any more, it is another one. */
+	/* Once all handles are closed, the semaphore can be opened with another permit count. */
 	assert_int_equal(dmonitor_semaphore_close(&semaphore), 0);
 	semaphore = open_s(session, 4);
 	assert_int_equal(dmonitor_semaphore_acquire(semaphore, 4), 0);
@@ -257,7 +257,7 @@ static void wrong_uses_are_explained(void **state)
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
-static void nothing_is_left_of_it(void **state)
+static void the_last_close_removes_all_variables(void **state)
 {
 	dmonitor_session *session = live_connect(*state, NULL);
 	dmonitor_semaphore *semaphores[] = { open_s(session, 1), open_s(session, 1) };
@@ -274,8 +274,8 @@ static void nothing_is_left_of_it(void **state)
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
-/* The header says what it costs. */
-static void to_take_and_to_give_cost_four_messages_each(void **state)
+/* dmonitor_sync.h documents these message counts. */
+static void acquire_and_release_cost_four_messages_each(void **state)
 {
 	dmonitor_session *session = live_connect(*state, NULL);
 	dmonitor_semaphore *semaphore = open_s(session, PERMITS);
@@ -298,7 +298,7 @@ static int start_small(void **state)
 	return live_start_with(state, arguments);
 }
 
-/* Where exits do not wait for their answer, too. Who has it open needs no more room. */
+/* The open fails even with asynchronous exits. Open handles need no more space, and still work. */
 static void a_full_server_refuses_to_open_it(void **state)
 {
 	const struct dmonitor_options options = { .flags = DMONITOR_ASYNC_EXIT };
@@ -319,7 +319,7 @@ static void a_full_server_refuses_to_open_it(void **state)
 		assert_int_equal(dmonitor_disconnect(&sessions[i]), 0);
 }
 
-/* One does not take the other for dead, and both have permits of their own. */
+/* Each handle has its own permits, and does not mistake the other for a crashed client. */
 static void a_session_may_have_two_handles(void **state)
 {
 	const struct dmonitor_options options = { .flags = DMONITOR_RECURSIVE };
@@ -335,8 +335,8 @@ static void a_session_may_have_two_handles(void **state)
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
-/* Nobody waits, so nobody looks for them; their places are used again all the same. */
-static void the_dead_do_not_pile_up(void **state)
+/* The slots of exited clients are reused, even if no waiter ever checks for crashes. */
+static void the_slots_of_exited_clients_are_reused(void **state)
 {
 	static const unsigned char one[8] = { 1 };
 	dmonitor_session *session;
@@ -345,7 +345,7 @@ static void the_dead_do_not_pile_up(void **state)
 	size_t size_bytes;
 
 	for (int i = 0; i < 10; i++)
-		live_run(*state, take_and_end, NULL, 1);
+		live_run(*state, take_and_exit, NULL, 1);
 	session = live_connect(*state, NULL);
 	monitor = live_open(session, MONITOR, 0);
 	assert_int_equal(dmonitor_enter(monitor), 0);
@@ -360,7 +360,7 @@ static void do_nothing(int number)
 	(void)number;
 }
 
-static int ask_in_vain(const char *endpoint, void *argument)
+static int acquire_until_interrupted(const char *endpoint, void *argument)
 {
 	const struct dmonitor_options options = { .flags = DMONITOR_INTERRUPTIBLE };
 	dmonitor_session *session = live_connect(endpoint, &options);
@@ -370,29 +370,29 @@ static int ask_in_vain(const char *endpoint, void *argument)
 	signal(SIGUSR1, do_nothing);
 	if (dmonitor_semaphore_acquire(semaphore, 2) != EINTR)
 		return 1;
-	taker->has_them = true;
+	taker->acquired = true;
 	while (!taker->may_release)
 		sched_yield();
 	return dmonitor_semaphore_close(&semaphore) != 0 || dmonitor_disconnect(&session) != 0;
 }
 
-static void a_signal_handler_ends_asking(void **state)
+static void a_signal_handler_interrupts_an_acquisition(void **state)
 {
 	struct taker *takers = live_shared(2 * sizeof(*takers));
 	const pid_t holder = start(*state, &takers[0], 2);
-	pid_t asker, other;
+	pid_t waiter, other;
 
 	await_permits(&takers[0]);
-	asker = live_fork(*state, ask_in_vain, &takers[1]);
+	waiter = live_fork(*state, acquire_until_interrupted, &takers[1]);
 	live_await_waiters(*state, MONITOR, 1);
-	kill(asker, SIGUSR1);
+	kill(waiter, SIGUSR1);
 	await_permits(&takers[1]);
 	end(&takers[0], holder);
-	takers[0].may_release = takers[0].has_them = false;
+	takers[0].may_release = takers[0].acquired = false;
 	other = start(*state, &takers[0], 3);
 	await_permits(&takers[0]);
 	end(&takers[0], other);
-	end(&takers[1], asker);
+	end(&takers[1], waiter);
 }
 
 static void *exit_when_awaited(void *argument)
@@ -439,7 +439,7 @@ static int use_inherited(const char *endpoint, void *argument)
 	       dmonitor_semaphore_close(&semaphore) != 0 || semaphore != NULL;
 }
 
-static void a_child_has_nothing_of_its_parents(void **state)
+static void a_child_inherits_no_permit(void **state)
 {
 	dmonitor_session *session = live_connect(*state, NULL);
 	dmonitor_semaphore *semaphore = open_s(session, PERMITS);
@@ -451,7 +451,7 @@ static void a_child_has_nothing_of_its_parents(void **state)
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
-/* The linker sends the library's exits here. */
+/* While this is set, the wrapper of dmonitor_exit() reports each exit as unconfirmed. */
 static bool unconfirmed;
 int __real_dmonitor_exit(dmonitor *monitor);
 int __wrap_dmonitor_exit(dmonitor *monitor);
@@ -463,8 +463,8 @@ int __wrap_dmonitor_exit(dmonitor *monitor)
 	return unconfirmed ? ECONNABORTED : error;
 }
 
-/* Who was not told that it got them has them until its next call. */
-static void what_was_not_confirmed_is_put_right(void **state)
+/* After an unconfirmed acquisition, the client holds the permits only until its next call. */
+static void the_next_call_undoes_an_unconfirmed_acquisition(void **state)
 {
 	dmonitor_session *sessions[] = { live_connect(*state, NULL), live_connect(*state, NULL) };
 	dmonitor_semaphore *first = open_s(sessions[0], PERMITS);
@@ -487,7 +487,7 @@ static void what_was_not_confirmed_is_put_right(void **state)
 		assert_int_equal(dmonitor_disconnect(&sessions[i]), 0);
 }
 
-static void a_lost_session_is_told(void **state)
+static void a_lost_session_is_reported(void **state)
 {
 	const struct dmonitor_options options = { .lease_ms = 1000 };
 	dmonitor_session *session = live_connect(*state, &options);
@@ -503,7 +503,7 @@ static void a_lost_session_is_told(void **state)
 	assert_int_equal(dmonitor_disconnect(&session), ESTALE);
 }
 
-/* Sessions of all kinds together. */
+/* Each process uses a different kind of session. */
 static const struct dmonitor_options kinds[TAKERS] = {
 	{ .flags = 0 },
 	{ .flags = DMONITOR_ASYNC_EXIT },
@@ -514,25 +514,26 @@ static const struct dmonitor_options kinds[TAKERS] = {
 };
 
 struct crowd {
-	atomic_int comers, held, most;
+	atomic_int started, held, max_held;
 };
 
 static int use_often(const char *endpoint, void *argument)
 {
 	struct crowd *crowd = argument;
-	const int self = atomic_fetch_add(&crowd->comers, 1);
+	const int self = atomic_fetch_add(&crowd->started, 1);
 	dmonitor_session *session = live_connect(endpoint, &kinds[self % TAKERS]);
 	dmonitor_semaphore *semaphore = open_s(session, PERMITS);
 
 	for (int i = 0; i < ROUNDS; i++) {
 		const int permits = 1 + (self + i) % PERMITS;
-		int held, most;
+		int held, max_held;
 
 		if (dmonitor_semaphore_acquire(semaphore, (unsigned)permits) != 0)
 			return 1;
 		held = atomic_fetch_add(&crowd->held, permits) + permits;
-		most = atomic_load(&crowd->most);
-		while (held > most && !atomic_compare_exchange_weak(&crowd->most, &most, held))
+		max_held = atomic_load(&crowd->max_held);
+		while (held > max_held &&
+		       !atomic_compare_exchange_weak(&crowd->max_held, &max_held, held))
 			;
 		atomic_fetch_sub(&crowd->held, permits);
 		if (dmonitor_semaphore_release(semaphore, (unsigned)permits) != 0)
@@ -541,19 +542,19 @@ static int use_often(const char *endpoint, void *argument)
 	return dmonitor_semaphore_close(&semaphore) != 0 || dmonitor_disconnect(&session) != 0;
 }
 
-static void never_more_are_held_than_there_are(void **state)
+static void the_permit_count_is_never_exceeded(void **state)
 {
 	struct crowd *crowd = live_shared(sizeof(*crowd));
 
 	live_run(*state, use_often, crowd, TAKERS);
-	assert_in_range(crowd->most, 1, PERMITS);
+	assert_in_range(crowd->max_held, 1, PERMITS);
 }
 
-/* A signal ends it in the midst of whatever it does. */
-static int use_until_death(const char *endpoint, void *argument)
+/* Use the semaphore until SIGALRM kills this process at an arbitrary point. */
+static int use_until_killed(const char *endpoint, void *argument)
 {
-	atomic_int *comers = argument;
-	const int self = atomic_fetch_add(comers, 1);
+	atomic_int *started = argument;
+	const int self = atomic_fetch_add(started, 1);
 	dmonitor_session *session = live_connect(endpoint, &kinds[self % TAKERS]);
 	dmonitor_semaphore *semaphore = open_s(session, PERMITS);
 
@@ -564,9 +565,9 @@ static int use_until_death(const char *endpoint, void *argument)
 			return 1;
 }
 
-static void whoever_dies_all_come_back(void **state)
+static void crashes_at_any_point_lose_no_permit(void **state)
 {
-	atomic_int *comers = live_shared(sizeof(*comers));
+	atomic_int *started = live_shared(sizeof(*started));
 	dmonitor_session *session;
 	dmonitor_semaphore *semaphore;
 
@@ -575,7 +576,7 @@ static void whoever_dies_all_come_back(void **state)
 		int status;
 
 		for (int j = 0; j < TAKERS; j++)
-			processes[j] = live_fork(*state, use_until_death, comers);
+			processes[j] = live_fork(*state, use_until_killed, started);
 		for (int j = 0; j < TAKERS; j++) {
 			assert_int_equal(waitpid(processes[j], &status, 0), processes[j]);
 			assert_true(WIFSIGNALED(status) && WTERMSIG(status) == SIGALRM);
@@ -632,26 +633,26 @@ static void a_refused_open_leaves_nothing(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		TEST(they_are_given_in_the_order_of_asking),
-		TEST(the_killed_give_back),
-		TEST(the_stopped_give_back),
-		TEST(tries_find_what_the_killed_had),
-		TEST(who_ends_without_closing_gives_back),
-		TEST(times_and_tries),
+		TEST(permits_are_granted_in_fifo_order),
+		TEST(a_killed_holder_loses_its_permits),
+		TEST(a_stopped_holder_loses_its_permits),
+		TEST(a_try_reclaims_the_permits_of_a_killed_holder),
+		TEST(a_disconnect_without_a_close_releases_permits),
+		TEST(timeouts_and_tries),
 		TEST(wrong_uses_are_explained),
-		TEST(nothing_is_left_of_it),
-		TEST(to_take_and_to_give_cost_four_messages_each),
+		TEST(the_last_close_removes_all_variables),
+		TEST(acquire_and_release_cost_four_messages_each),
 		cmocka_unit_test_setup_teardown(a_full_server_refuses_to_open_it, start_small,
 		                                live_stop),
 		TEST(a_session_may_have_two_handles),
-		TEST(the_dead_do_not_pile_up),
-		TEST(a_signal_handler_ends_asking),
+		TEST(the_slots_of_exited_clients_are_reused),
+		TEST(a_signal_handler_interrupts_an_acquisition),
 		TEST(a_signal_does_not_cost_a_release_its_place),
-		TEST(a_child_has_nothing_of_its_parents),
-		TEST(what_was_not_confirmed_is_put_right),
-		TEST(a_lost_session_is_told),
-		TEST(never_more_are_held_than_there_are),
-		TEST(whoever_dies_all_come_back),
+		TEST(a_child_inherits_no_permit),
+		TEST(the_next_call_undoes_an_unconfirmed_acquisition),
+		TEST(a_lost_session_is_reported),
+		TEST(the_permit_count_is_never_exceeded),
+		TEST(crashes_at_any_point_lose_no_permit),
 		TEST(the_last_user_removes_what_crashes_left),
 		cmocka_unit_test_setup_teardown(a_refused_open_leaves_nothing,
 		                                start_with_one_monitor, live_stop),

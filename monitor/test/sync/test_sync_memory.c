@@ -1,9 +1,7 @@
 /*
- * test_sync_memory.c: every allocation of every call of dmonitor_sync.h fails once. The call then
- * says ENOMEM, and has done nothing, or has managed without: others can use what it does not have,
- * and the next call works.
- *
- * The linker sends malloc and its kin here (--wrap).
+ * test_sync_memory.c: fail each allocation in each call of dmonitor_sync.h in turn. The call must
+ * succeed, or return ENOMEM without any effect: other clients are not blocked, and the next call
+ * works. The linker's --wrap option injects the failures.
  */
 #include <errno.h>
 #include <setjmp.h>
@@ -19,7 +17,7 @@
 
 enum { PERMITS = 3, SWEEP_MAX = 200 };
 
-/* Who makes the calls, and somebody else. */
+/* One client's session and handles. */
 struct user {
 	dmonitor_session *session;
 	dmonitor_semaphore *semaphore;
@@ -94,19 +92,19 @@ static int unlock(struct user *user)
 	return dmonitor_rwlock_unlock(user->lock);
 }
 
-/* Make the call with each allocation failing in turn. ${undo} sets right what it has done, after
- * success, and ${other} can then do the same, as it can after a failure. */
+/* Run ${call} with each allocation failing in turn, and run ${undo} after each success. Whatever
+ * the result, ${other} must then be able to make the same call. */
 static void sweep(struct user *user, call_function *call, call_function *undo, struct user *other)
 {
-	bool met = true;
+	bool injected = true;
 
-	for (int nth = 0; met; nth++) {
+	for (int nth = 0; injected; nth++) {
 		int error;
 
 		assert_true(nth < SWEEP_MAX);
 		until_failure = nth;
 		error = call(user);
-		met = until_failure < 0;
+		injected = until_failure < 0;
 		until_failure = -1;
 		if (error != 0)
 			assert_int_equal(error, ENOMEM);
@@ -119,28 +117,28 @@ static void sweep(struct user *user, call_function *call, call_function *undo, s
 	}
 }
 
-/* To give something up needs no memory, or can be done again, or is done for one who has closed. */
-static void sweep_back(struct user *user, call_function *call, call_function *back,
+/* Fail each allocation of ${undo} in turn. After at most one retry, it must have undone ${call}. */
+static void sweep_undo(struct user *user, call_function *call, call_function *undo,
                        struct user *other)
 {
-	bool met = true;
+	bool injected = true;
 
-	for (int nth = 0; met; nth++) {
+	for (int nth = 0; injected; nth++) {
 		int error;
 
 		assert_true(nth < SWEEP_MAX);
 		assert_int_equal(call(user), 0);
 		until_failure = nth;
-		error = back(user);
-		met = until_failure < 0;
+		error = undo(user);
+		injected = until_failure < 0;
 		until_failure = -1;
 		if (error != 0) {
 			assert_int_equal(error, ENOMEM);
-			back(user);
+			undo(user);
 		}
 		if (other != NULL) {
 			assert_int_equal(call(other), 0);
-			assert_int_equal(back(other), 0);
+			assert_int_equal(undo(other), 0);
 		}
 	}
 }
@@ -151,11 +149,11 @@ static void semaphores(void **state)
 	struct user other = { .session = live_connect(*state, NULL) };
 
 	sweep(&user, open_semaphore, close_semaphore, &other);
-	sweep_back(&user, open_semaphore, close_semaphore, &other);
+	sweep_undo(&user, open_semaphore, close_semaphore, &other);
 	assert_int_equal(open_semaphore(&user), 0);
 	assert_int_equal(open_semaphore(&other), 0);
 	sweep(&user, acquire, release, &other);
-	sweep_back(&user, acquire, release, &other);
+	sweep_undo(&user, acquire, release, &other);
 	assert_int_equal(close_semaphore(&user), 0);
 	assert_int_equal(close_semaphore(&other), 0);
 	assert_int_equal(dmonitor_disconnect(&user.session), 0);
@@ -168,7 +166,7 @@ static void barriers(void **state)
 	struct user other = { .session = live_connect(*state, NULL) };
 
 	sweep(&user, open_barrier, close_barrier, &other);
-	sweep_back(&user, open_barrier, close_barrier, &other);
+	sweep_undo(&user, open_barrier, close_barrier, &other);
 	assert_int_equal(open_barrier(&user), 0);
 	sweep(&user, meet, NULL, NULL);
 	sweep(&user, reset, NULL, NULL);
@@ -189,8 +187,8 @@ static void locks(void **state)
 	sweep(&user, write_for, unlock, &other);
 	sweep(&user, read_for, unlock, &other);
 	sweep(&user, write_for, unlock, &other);
-	sweep_back(&user, read_for, unlock, &other);
-	sweep_back(&user, write_for, unlock, &other);
+	sweep_undo(&user, read_for, unlock, &other);
+	sweep_undo(&user, write_for, unlock, &other);
 	assert_int_equal(close_lock(&user), 0);
 	assert_int_equal(close_lock(&other), 0);
 	assert_int_equal(dmonitor_disconnect(&user.session), 0);

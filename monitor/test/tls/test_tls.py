@@ -40,7 +40,7 @@ def test_a_client_needs_only_the_ssl_module(programs):
     contains(server.command("bob", "clients"), " ann ")
     contains(server.command("bob", "evict", "one", status=1), "no permission for EVICT")
     client.socket.sendall(message({"action": "STATUS"}) * 3)
-    same([client.hear()["status"] for _ in range(3)], ["ok"] * 3, "all messages of one record are served")
+    same([client.receive()["status"] for _ in range(3)], ["ok"] * 3, "all messages of one record are served")
 
 
 def test_bad_client_certificates(programs):
@@ -83,8 +83,8 @@ def test_peers_without_tls(programs):
     server.logs("the client does not use TLS")
     curve = server.at.replace("tls+", "curve+") + "?keys=ann.keys"
     contains(programs.run("dmonitor", "--server", curve, "run", "m", "true", status=1), "requires TLS")
-    for way in "", "curve+":
-        endpoint = programs.serve(way + "tcp://127.0.0.1:*").removeprefix(way)
+    for prefix in "", "curve+":
+        endpoint = programs.serve(prefix + "tcp://127.0.0.1:*").removeprefix(prefix)
         refused(programs, "tls+" + endpoint + files("ann"), "the server does not use TLS")
     server.logs("uses TLS, which requires a tls+tcp:// endpoint")
 
@@ -354,7 +354,7 @@ def test_a_close_is_not_authenticated(programs):
 
 
 def test_a_remote_client_keeps_its_lease(programs):
-    """Its address is not a loopback address, so even a matching HELLO must not select the release rule `direct`."""
+    """The client's address is not a loopback address, so even a matching HELLO must not select the release rule `direct`."""
     if WRAPPED not in os.environ:
         raise Skip("cannot create a network namespace")
     server = Server(programs, at=f"tls+tcp://{REMOTE}:*")

@@ -118,7 +118,7 @@ def test_sessions_survive_a_failover_and_reread_their_files(programs):
         same(monitor.variables["v"], 1, "the previous files serve while the new ones are invalid")
 
 
-def test_a_revoked_client_is_told_why(programs):
+def test_a_revoked_client_learns_the_cause(programs):
     permit("cert ann")
     server = Server(programs, keys=True)
     lock = dmonitor.Lock("m", server.at + files("ann"))

@@ -13,7 +13,7 @@ import sys
 
 sys.dont_write_bytecode = True
 
-from programs import WAYS, at, need_ipv6, with_programs
+from programs import PREFIXES, at, need_ipv6, with_programs
 from runner import BUILD, SCRATCH, WRAPPED, Skip, main, rerun_under
 
 HOSTS = "::1 six\n::1 both\n127.0.0.1 both\n2001:db8::9 absent-first\n127.0.0.1 absent-first\n"
@@ -27,7 +27,7 @@ def need_namespaces():
 
 
 def reaches(programs, endpoint):
-    """`run` uses the library, and `list` a libzmq socket of its own."""
+    """Check that the endpoint works with `dmonitor run`, which uses the library, and `dmonitor list`, which uses libzmq."""
     programs.run("dmonitor", "--server", endpoint, "run", "job", "true")
     programs.run("dmonitor", "--server", endpoint, "list")
 
@@ -46,8 +46,8 @@ def statuses(programs):
 
 def test_every_transport(programs):
     need_ipv6()
-    for way in WAYS:
-        endpoint = programs.serve(way + "tcp://[::1]:*")
+    for prefix in PREFIXES:
+        endpoint = programs.serve(prefix + "tcp://[::1]:*")
         reaches(programs, endpoint)
         reaches(programs, at(endpoint, "localhost"))
         reaches(programs, at(endpoint, "127.0.0.1") + "," + endpoint)
@@ -61,18 +61,18 @@ def test_python_finds_localhost_on_ipv6(programs):
 
 def test_names_lead_to_either_family(programs):
     need_namespaces()
-    for way in "", "curve+":
-        endpoint = programs.serve(way + "tcp://six:*")
+    for prefix in "", "curve+":
+        endpoint = programs.serve(prefix + "tcp://six:*")
         reaches(programs, at(endpoint, "six"))
         reaches(programs, at(endpoint, "both"))
-        reaches(programs, at(programs.serve(way + "tcp://absent-first:*"), "both"))
+        reaches(programs, at(programs.serve(prefix + "tcp://absent-first:*"), "both"))
 
 
 def test_wildcard_serves_both_families_whatever_the_default(programs):
     need_namespaces()
     with open("/proc/sys/net/ipv6/bindv6only", "w") as default:
         default.write("1")
-    endpoints = [programs.serve(way + "tcp://[::]:*") for way in ("", "curve+")]
+    endpoints = [programs.serve(prefix + "tcp://[::]:*") for prefix in ("", "curve+")]
     with open("/proc/sys/net/ipv6/bindv6only", "w") as default:
         default.write("0")
     for endpoint in endpoints:

@@ -27,7 +27,7 @@ static struct client open_client(const struct dmonitor_options *options)
 	return client;
 }
 
-/* The test's state is the body of its clients. */
+/* Run a simulation in which each client executes the function in ${state}. */
 static void play(void **state)
 {
 	simulation_body *const *body = *state;

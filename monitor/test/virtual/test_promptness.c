@@ -1,6 +1,6 @@
 /*
- * test_promptness.c: how soon others hear what uses of a loan have told, in virtual time: a look at
- * the real clock would prove nothing on a busy machine.
+ * test_promptness.c: how soon a client that caches a lock sends its signals and writes. The tests
+ * use virtual time, because real durations would prove nothing on a busy machine.
  */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -13,7 +13,7 @@
 #define US INT64_C(1000)
 #define MS INT64_C(1000000)
 
-static int64_t told_ns, heard_ns;
+static int64_t signalled_ns, woken_ns;
 
 static dmonitor *open_monitor(int client, dmonitor_session **session)
 {
@@ -46,8 +46,8 @@ static void play(simulation_body *body)
 	simulation_free(&simulation);
 }
 
-/* The borrower signals, keeps the monitor, and turns to something else. */
-static void signal_and_go(struct simulation *simulation, int client)
+/* The borrower signals a waiter, and then sleeps with the monitor still cached. */
+static void signal_and_sleep(struct simulation *simulation, int client)
 {
 	dmonitor_session *session;
 	dmonitor *monitor;
@@ -58,7 +58,7 @@ static void signal_and_go(struct simulation *simulation, int client)
 	if (client == 1) {
 		assert_int_equal(dmonitor_enter(monitor), 0);
 		assert_int_equal(dmonitor_wait(monitor, "c"), 0);
-		heard_ns = simulation_now_ns(simulation);
+		woken_ns = simulation_now_ns(simulation);
 		assert_int_equal(dmonitor_exit(monitor), 0);
 	} else {
 		simulation_sleep(simulation, 100 * MS);
@@ -67,22 +67,22 @@ static void signal_and_go(struct simulation *simulation, int client)
 		assert_int_equal(dmonitor_enter(monitor), 0);
 		assert_int_equal(dmonitor_signal(monitor, "c"), 0);
 		assert_int_equal(dmonitor_exit(monitor), 0);
-		told_ns = simulation_now_ns(simulation);
+		signalled_ns = simulation_now_ns(simulation);
 		simulation_sleep(simulation, 1000 * MS);
 	}
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
-/* Within one and a half tenures, and two messages of up to 2 ms. */
-static void a_signal_is_heard_soon(void **state)
+/* The limit is 1.5 tenures (a loan's time slice, 100 us), plus two messages of up to 2 ms. */
+static void a_signal_is_delivered_soon(void **state)
 {
 	(void)state;
-	play(signal_and_go);
-	assert_true(heard_ns > told_ns);
-	assert_true(heard_ns - told_ns <= 150 * US + 2 * 2 * MS);
+	play(signal_and_sleep);
+	assert_true(woken_ns > signalled_ns);
+	assert_true(woken_ns - signalled_ns <= 150 * US + 2 * 2 * MS);
 }
 
-static void write_on(struct simulation *simulation, int client)
+static void keep_writing(struct simulation *simulation, int client)
 {
 	int64_t since_ns = 0;
 	dmonitor_session *session;
@@ -92,12 +92,12 @@ static void write_on(struct simulation *simulation, int client)
 		return;
 	monitor = open_monitor(client, &session);
 	for (int i = 1; i <= 40000; i++) {
-		const bool owed = simulation_owes(monitor);
+		const bool was_dirty = simulation_owes(monitor);
 
 		use(monitor);
-		if (!owed)
+		if (!was_dirty)
 			since_ns = simulation_now_ns(simulation);
-		/* By the first use after 10 ms, or by the keeper, which looks every 5. */
+		/* The first use after 10 ms sends the writes, or the background thread does. */
 		if (simulation_owes(monitor))
 			assert_true(simulation_now_ns(simulation) - since_ns < 11 * MS);
 		simulation_sleep(simulation, i % 1900 == 0 ? 11 * MS : 5 * US);
@@ -106,18 +106,18 @@ static void write_on(struct simulation *simulation, int client)
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
-/* Though nobody else wants the monitor, and whether or not the program goes on. */
-static void what_is_written_is_told_within_20_ms(void **state)
+/* The limit holds even without contention, whether the program is busy or idle. */
+static void writes_are_sent_within_20_ms(void **state)
 {
 	(void)state;
-	play(write_on);
+	play(keep_writing);
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(a_signal_is_heard_soon),
-		cmocka_unit_test(what_is_written_is_told_within_20_ms),
+		cmocka_unit_test(a_signal_is_delivered_soon),
+		cmocka_unit_test(writes_are_sent_within_20_ms),
 	};
 
 	return cmocka_run_group_tests_name("promptness", tests, NULL, NULL);

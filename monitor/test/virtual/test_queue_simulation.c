@@ -24,12 +24,12 @@ struct client {
 	bounded_buffer *queue;
 };
 
-/* What the clients were told about one item. */
+/* What the clients' calls have reported about one item. */
 struct job {
 	enum { UNKNOWN, CONFIRMED, REFUSED } put;
 	uint64_t id;
-	uint64_t last_token;  /* of any delivery */
-	uint64_t final_token; /* of the delivery that certainly removed it */
+	uint64_t last_token;  /* the highest token of any delivery */
+	uint64_t final_token; /* the token of the delivery that certainly removed the item */
 	bool maybe_removed;
 };
 
@@ -75,7 +75,7 @@ static int64_t draw_timeout(struct simulation *simulation)
 	return (int64_t)simulation_draw(simulation, 4) * 15;
 }
 
-/* An item repeats its number. */
+/* Return an item's length in words. Each word holds the item's number. */
 static size_t words_of(uint32_t number)
 {
 	return game.long_items && number % 3 == 0 ? 1 + number * 997 % (LONG_BYTES / sizeof(number))

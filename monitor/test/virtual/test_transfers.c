@@ -29,8 +29,8 @@ enum {
 	MIB = 1 << 20,
 	LEASE_MS = 2000,
 	LONG_LEASE_MS = 30000,
-	GRACE_MS = 1000, /* for a reconnect */
-	MEDIUM = 400000, /* takes longer than the lease, and than a push session's reply timeout */
+	GRACE_MS = 1000,      /* the reconnect grace period */
+	MEDIUM = 400000,      /* bytes whose transfer outlasts the lease and the reply timeout */
 	EARLY_BYTES = 100000, /* the point of a transfer at which faults strike */
 	CLIENTS_MAX = 20
 };
@@ -55,15 +55,15 @@ static struct world {
 	struct client clients[CLIENTS_MAX];
 	size_t client_count;
 	int64_t delay_ns;
-	unsigned connections; /* on the slow path */
+	unsigned connections; /* the number opened on the slow path */
 	bool loses_heartbeats;
-	const char *loses_once; /* the next message that contains this text */
+	const char *loses_once; /* drop the next message that contains this text */
 	/* This strikes once, when fault_bytes have been sent in fault_direction. */
 	void (*fault)(struct virtual_link *link);
 	enum virtual_direction fault_direction;
 	size_t fault_bytes;
 	int64_t fault_ns;
-	int64_t heard_ns; /* when the core last got a message or progress from the slow path */
+	int64_t received_ns; /* when the core last got a message or progress from the slow path */
 } world;
 
 static unsigned char data[MIB];
@@ -118,7 +118,7 @@ static int checked_step(struct dmonitor_core *core, struct dmonitor_event *event
 	const char *fault;
 
 	if (link != NULL && link->path == &world.slow)
-		world.heard_ns = event->now_ns;
+		world.received_ns = event->now_ns;
 	assert_int_equal(dmonitor_reference_expect(world.reference, event), 0);
 	assert_int_equal(dmonitor_core_step(core, event, outbox), 0);
 	fault = dmonitor_reference_compare(world.reference, outbox);
@@ -272,7 +272,7 @@ static void get_items(struct client *client)
 	assert_int_equal(get(client, 0), ETIMEDOUT);
 }
 
-/* The most variables need long names to fill a monitor. */
+/* The names are long, so that the maximum number of variables fills a monitor. */
 static const char *variable_name(size_t number)
 {
 	static char name[64];
@@ -418,7 +418,7 @@ static void write_in_the_background(struct client *client)
 
 	assert_int_equal(dmonitor_exit(client->monitor), 0);
 	assert_int_equal(ms_since(begin_ns), 20);
-	/* Only the keeper can continue the transfer, and confirm the lease meanwhile. */
+	/* Only the background thread can continue the transfer and confirm the lease. */
 	for (; ms_since(begin_ns) < 3400; sleep_ms(1))
 		assert_true(dmonitor_remaining_ms(other) > LEASE_MS / 2);
 	assert_crossed_once(UP, MEDIUM);
@@ -741,7 +741,7 @@ static void inherit(struct client *client)
 	sleep_ms(100);
 	assert_int_equal(dmonitor_enter(client->monitor), 0);
 	assert_true(dmonitor_abandoned(client->monitor));
-	assert_int_equal(ms_since(world.heard_ns), LEASE_MS);
+	assert_int_equal(ms_since(world.received_ns), LEASE_MS);
 }
 
 static void write_until_stopped(struct client *client)
@@ -758,7 +758,7 @@ static void a_stopped_client_is_noticed_before_the_transfer_would_end(void **sta
 	(void)state;
 	strike_early(UP, stop_client);
 	finish(start(&world.fast, inherit));
-	assert_little_in_transit(UP, world.heard_ns);
+	assert_little_in_transit(UP, world.received_ns);
 	finish(stopped);
 }
 
@@ -823,7 +823,7 @@ static void send_parts_by_hand(struct client *client)
 			last_bytes_ns = world.slow.busy_until_ns[UP] + world.delay_ns;
 		sleep_ms(PERIOD_MS);
 	}
-	assert_int_equal(world.heard_ns, last_bytes_ns);
+	assert_int_equal(world.received_ns, last_bytes_ns);
 	assert_true(fiber_ended(world.clients[0].process.fiber));
 	pthread_mutex_unlock(&client->session->lock);
 }

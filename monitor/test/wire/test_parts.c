@@ -29,9 +29,9 @@ struct wire {
 
 static struct net {
 	struct dmonitor_parts ends[2];
-	struct wire wires[2]; /* from each end */
+	struct wire wires[2]; /* one for each direction */
 	int64_t now_ns, bytes_per_s, rtt_ns;
-	int64_t longest_wait_ns; /* in a buffer */
+	int64_t longest_wait_ns; /* the longest time that data has spent in a wire's buffer */
 } net;
 
 static void transmit(int from)
@@ -195,7 +195,7 @@ static void invalid_parts_break_the_connection(void **state)
 		size_t body_bytes;
 		enum dmonitor_parts_result result;
 	} cases[] = {
-		/* Each follows a part that holds the delimiter. */
+		/* Each case is received after a first part that holds the empty delimiter frame. */
 		{ "LAST 2 ACK", "\0\2{}", 4, PARTS_COMPLETE },
 		{ "PART 0", "\1\0", 2, PARTS_TAKEN },
 		{ "GOT 0", NULL, 0, PARTS_TAKEN },

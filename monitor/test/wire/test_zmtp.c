@@ -1,4 +1,4 @@
-/* test_zmtp.c: ZMTP as bytes, and with libzmq at the other end. */
+/* test_zmtp.c: encoding and decoding of ZMTP, and interoperability with libzmq. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -124,13 +124,13 @@ struct end {
 	bool greeted;
 };
 
-static void say(const struct end *end, const void *bytes, size_t size_bytes)
+static void send_bytes(const struct end *end, const void *bytes, size_t size_bytes)
 {
 	assert_int_equal(send(end->socket, bytes, size_bytes, MSG_NOSIGNAL), size_bytes);
 }
 
-/* The next piece, which stays at the beginning of the bytes until drop(). */
-static struct zmtp_piece hear(struct end *end)
+/* Receive the next greeting, command or frame. It stays in the buffer until drop(). */
+static struct zmtp_piece receive(struct end *end)
 {
 	struct zmtp_piece piece;
 
@@ -152,16 +152,16 @@ static void drop(struct end *end, const struct zmtp_piece *piece)
 	memmove(end->bytes, end->bytes + piece->length, end->size_bytes);
 }
 
-/* The next frame of a message, with an answer to each PING before it. */
+/* Assert that the next frame contains ${text}, and reply to each PING that precedes it. */
 static void expect_frame(struct end *end, const char *text, bool more)
 {
 	struct zmtp_piece piece;
 
-	while ((piece = hear(end)).kind != ZMTP_FRAME) {
+	while ((piece = receive(end)).kind != ZMTP_FRAME) {
 		unsigned char pong[ZMTP_PONG_BYTES];
 
 		if (piece.kind == ZMTP_PING)
-			say(end, pong, zmtp_write_pong(pong, &piece));
+			send_bytes(end, pong, zmtp_write_pong(pong, &piece));
 		drop(end, &piece);
 	}
 	assert_int_equal(piece.body_bytes, strlen(text));
@@ -170,27 +170,27 @@ static void expect_frame(struct end *end, const char *text, bool more)
 	drop(end, &piece);
 }
 
-static void say_frame(const struct end *end, const char *text, bool more)
+static void send_frame(const struct end *end, const char *text, bool more)
 {
 	unsigned char head[ZMTP_HEAD_BYTES];
 
-	say(end, head, zmtp_write_head(head, strlen(text), more));
-	say(end, text, strlen(text));
+	send_bytes(end, head, zmtp_write_head(head, strlen(text), more));
+	send_bytes(end, text, strlen(text));
 }
 
-/* Both greet and say what they are. */
+/* Exchange greetings, and READY commands with the socket types ${ours} and ${theirs}. */
 static void shake_hands(struct end *end, const char *ours, const char *theirs)
 {
 	unsigned char bytes[ZMTP_COMMAND_BYTES];
 	struct zmtp_piece piece;
 
-	say(end, bytes, zmtp_write_greeting(bytes));
-	piece = hear(end);
+	send_bytes(end, bytes, zmtp_write_greeting(bytes));
+	piece = receive(end);
 	assert_int_equal(piece.kind, ZMTP_GREETING);
 	drop(end, &piece);
 	end->greeted = true;
-	say(end, bytes, zmtp_write_ready(bytes, ours));
-	piece = hear(end);
+	send_bytes(end, bytes, zmtp_write_ready(bytes, ours));
+	piece = receive(end);
 	assert_int_equal(piece.kind, ZMTP_READY);
 	assert_true(zmtp_is_socket(&piece, theirs));
 	drop(end, &piece);
@@ -217,15 +217,15 @@ static void expect_zmq(void *socket, const char *text, bool more)
 
 static void *zmq_end(void *context, int type)
 {
-	const int patience_ms = 10000, no_time = 0, beat_ms = 5;
+	const int timeout_ms = 10000, linger_ms = 0, heartbeat_ms = 5;
 	void *socket = zmq_socket(context, type);
 
 	assert_non_null(socket);
-	zmq_setsockopt(socket, ZMQ_RCVTIMEO, &patience_ms, sizeof(patience_ms));
-	zmq_setsockopt(socket, ZMQ_LINGER, &no_time, sizeof(no_time));
-	zmq_setsockopt(socket, ZMQ_HEARTBEAT_IVL, &beat_ms, sizeof(beat_ms));
+	zmq_setsockopt(socket, ZMQ_RCVTIMEO, &timeout_ms, sizeof(timeout_ms));
+	zmq_setsockopt(socket, ZMQ_LINGER, &linger_ms, sizeof(linger_ms));
+	zmq_setsockopt(socket, ZMQ_HEARTBEAT_IVL, &heartbeat_ms, sizeof(heartbeat_ms));
 	/* By default libzmq disconnects if the reply takes longer than one interval. */
-	zmq_setsockopt(socket, ZMQ_HEARTBEAT_TIMEOUT, &patience_ms, sizeof(patience_ms));
+	zmq_setsockopt(socket, ZMQ_HEARTBEAT_TIMEOUT, &timeout_ms, sizeof(timeout_ms));
 	return socket;
 }
 
@@ -235,7 +235,7 @@ static const char long_text[] =
     "a frame whose length does not fit into one byte, as it is said again: "
     "a frame whose length does not fit into one byte, as it is said again.";
 
-/* A client of ours at a ROUTER of libzmq's, which beats. */
+/* Our ZMTP code acts as the client of a libzmq ROUTER socket that sends heartbeats. */
 static void a_router_takes_us_for_a_dealer(void **state)
 {
 	void *context = zmq_ctx_new(), *router = zmq_end(context, ZMQ_ROUTER);
@@ -251,14 +251,14 @@ static void a_router_takes_us_for_a_dealer(void **state)
 	address = loopback(atoi(strrchr(endpoint, ':') + 1));
 	assert_int_equal(connect(end.socket, (struct sockaddr *)&address, sizeof(address)), 0);
 	shake_hands(&end, "DEALER", "ROUTER");
-	say_frame(&end, "", true);
-	say_frame(&end, long_text, false);
+	send_frame(&end, "", true);
+	send_frame(&end, long_text, false);
 	id_bytes = zmq_recv(router, id, sizeof(id), 0);
 	assert_true(id_bytes > 0);
 	expect_zmq(router, "", true);
 	expect_zmq(router, long_text, false);
-	/* Its beats come first, and are answered. */
-	assert_int_equal(hear(&end).kind, ZMTP_PING);
+	/* Wait for a PING before the reply is sent. expect_frame() responds to it. */
+	assert_int_equal(receive(&end).kind, ZMTP_PING);
 	zmq_send(router, id, (size_t)id_bytes, ZMQ_SNDMORE);
 	zmq_send(router, "", 0, ZMQ_SNDMORE);
 	zmq_send(router, long_text, strlen(long_text), 0);
@@ -269,7 +269,7 @@ static void a_router_takes_us_for_a_dealer(void **state)
 	zmq_ctx_term(context);
 }
 
-/* A client of libzmq's at a server of ours. */
+/* Our ZMTP code acts as the server for a libzmq socket of ${type}. */
 static void serve(int type, const char *name)
 {
 	void *context = zmq_ctx_new(), *client = zmq_end(context, type);
@@ -291,8 +291,8 @@ static void serve(int type, const char *name)
 	zmq_send(client, long_text, strlen(long_text), 0);
 	expect_frame(&end, "", true);
 	expect_frame(&end, long_text, false);
-	say_frame(&end, "", true);
-	say_frame(&end, "an answer", false);
+	send_frame(&end, "", true);
+	send_frame(&end, "an answer", false);
 	if (type == ZMQ_DEALER)
 		expect_zmq(client, "", true);
 	expect_zmq(client, "an answer", false);
