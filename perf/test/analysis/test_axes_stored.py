@@ -43,10 +43,10 @@ def has(text, part):
 
 
 def test_a_new_run_keeps_the_columns_and_waives_fairness():
-    said = succeed("run", "-o", "new", "--no-plots", OLD / "resolved.ini")
-    has(said, "warning: expect: jain_index is not reported at 2 points of scenario a")
-    has(said, "PASS 12 of 12 runs")
-    has(said, "jain_index >= 0.9 was not checked at 2 points")
+    output = succeed("run", "-o", "new", "--no-plots", OLD / "resolved.ini")
+    has(output, "warning: expect: jain_index is not reported at 2 points of scenario a")
+    has(output, "PASS 12 of 12 runs")
+    has(output, "jain_index >= 0.9 was not checked at 2 points")
     header, *rows = read(os.path.join(folder, "new/latest", RESULTS))
     same(header[:178], read(OLD / RESULTS)[0], "the released columns")
     same({row[header.index("jain_index")] for row in rows}, {""})

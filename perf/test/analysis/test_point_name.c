@@ -1,4 +1,4 @@
-/* test_point_name.c: whatever two points differ in, their names do, in charts and in summaries. */
+/* test_point_name.c: different points always get different names in charts and summaries. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -22,7 +22,7 @@ static FILE *create(const char *name)
 	return fopen(path, "w");
 }
 
-/* A run of each point that ${scenario} comes to, in a table that has no column for its keys. */
+/* Write one run for each point of ${scenario}, to a CSV file without a produce_time column. */
 static void write_runs(const char *scenario)
 {
 	char path[256];
@@ -74,7 +74,7 @@ static void a_key_without_a_column_tells_points_apart(void **state)
 	check_names(labels, names, 2);
 }
 
-static void it_is_named_only_where_it_is_needed(void **state)
+static void a_key_without_a_column_is_named_only_if_needed(void **state)
 {
 	static const char *const names[] = { "capacity 4", "capacity 8" };
 	static const char *const titles[] = { "capacity 4, produce_time=1 ms",
@@ -85,8 +85,8 @@ static void it_is_named_only_where_it_is_needed(void **state)
 	check_names(names, titles, 2);
 }
 
-/* Without resolved.ini nobody knows what it was. */
-static void else_the_id_does(void **state)
+/* Without resolved.ini, the key in which the points differ is unknown. */
+static void the_point_id_is_the_fallback(void **state)
 {
 	char path[256];
 	char error[RUN_SET_ERROR_BYTES];
@@ -124,8 +124,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_key_without_a_column_tells_points_apart),
-		cmocka_unit_test(it_is_named_only_where_it_is_needed),
-		cmocka_unit_test(else_the_id_does),
+		cmocka_unit_test(a_key_without_a_column_is_named_only_if_needed),
+		cmocka_unit_test(the_point_id_is_the_fallback),
 	};
 	return cmocka_run_group_tests(tests, make_folder, remove_folder);
 }

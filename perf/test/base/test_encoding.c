@@ -1,4 +1,4 @@
-/* test_encoding.c: one scenario, saved in all the ways that people's editors have, is one suite. */
+/* test_encoding.c: a scenario file gives the same suite with any encoding and line ending. */
 #include <errno.h>
 #include <iconv.h>
 #include <setjmp.h>
@@ -14,7 +14,7 @@
 #include "perf/base/encoding.h"
 #include "perf/results/suite_file.h"
 
-/* With 上, which has the byte of a line feed in UTF-16, and 一, which has a zero. */
+/* In UTF-16, 上 contains the byte of a line feed, and 一 contains a zero byte. */
 static const char scenario[] = "; 上一\n[suite]\ndescription = größe 上一 €, 5 µs\n"
                                "[scenario a]\nitems = 20 ; ж\nhold = 5 µs\n";
 
@@ -24,8 +24,8 @@ static const char *no_variables(const char *name)
 	return NULL;
 }
 
-/* The suite of ${text} with all that it says, to be freed. */
-static char *understood(const char *text, size_t length)
+/* Parse ${text}, and return the suite as suite_print() formats it. The caller frees the result. */
+static char *parse_and_print(const char *text, size_t length)
 {
 	struct suite *suite = NULL;
 	char error[SUITE_ERROR_BYTES];
@@ -40,7 +40,7 @@ static char *understood(const char *text, size_t length)
 	return printed;
 }
 
-/* ${text} behind ${mark} in ${encoding}; returns its bytes. */
+/* Store the byte order ${mark} and ${text} in ${encoding} in ${saved}. Returns the size. */
 static size_t save(const char *text, const char *mark, size_t mark_bytes, const char *encoding,
                    char saved[1024])
 {
@@ -73,7 +73,7 @@ static void a_scenario_is_the_same_in_each_encoding(void **state)
 		{ "\xFF\xFE\0\0", 4, "UTF-32LE" },
 		{ "\0\0\xFE\xFF", 4, "UTF-32BE" },
 	};
-	char *expected = understood(scenario, strlen(scenario));
+	char *expected = parse_and_print(scenario, strlen(scenario));
 	assert_non_null(strstr(expected, "description = größe 上一 €, 5 µs\n"));
 	assert_non_null(strstr(expected, "items = 20\n"));
 	assert_non_null(strstr(expected, "hold = 5 us\n"));
@@ -81,14 +81,14 @@ static void a_scenario_is_the_same_in_each_encoding(void **state)
 		char saved[1024];
 		size_t length =
 		    save(scenario, cases[i].mark, cases[i].mark_bytes, cases[i].encoding, saved);
-		char *printed = understood(saved, length);
+		char *printed = parse_and_print(saved, length);
 		assert_string_equal(printed, expected);
 		free(printed);
 	}
 	free(expected);
 }
 
-/* CR alone, and an end of the last line that is missing, too. */
+/* The cases include CR alone, and a missing final newline. */
 static void a_scenario_is_the_same_with_each_end_of_line(void **state)
 {
 	(void)state;
@@ -97,30 +97,30 @@ static void a_scenario_is_the_same_with_each_end_of_line(void **state)
 		"[scenario a]\r\nitems = 20\r\n\r\ncapacity = 5",
 		"[scenario a]\ritems = 20\r\rcapacity = 5\r",
 	};
-	char *expected = understood(texts[0], strlen(texts[0]));
+	char *expected = parse_and_print(texts[0], strlen(texts[0]));
 	assert_non_null(strstr(expected, "items = 20\n"));
 	assert_non_null(strstr(expected, "capacity = 5\n"));
 	for (size_t i = 1; i < sizeof(texts) / sizeof(texts[0]); i++) {
-		char *printed = understood(texts[i], strlen(texts[i]));
+		char *printed = parse_and_print(texts[i], strlen(texts[i]));
 		assert_string_equal(printed, expected);
 		free(printed);
 	}
 	free(expected);
 }
 
-/* A code page is not known from its bytes; but µs is a unit, and has one byte in most. */
+/* A code page cannot be detected, but most have the byte 0xB5 for the µ of the unit µs. */
 static void the_micro_sign_of_a_code_page_is_understood(void **state)
 {
 	(void)state;
 	static const char text[] = "; caf\xE9\n[suite]\ndescription = 5 \xB5s\n"
 	                           "[scenario a]\nhold = 5\xB5s\n";
-	char *printed = understood(text, strlen(text));
+	char *printed = parse_and_print(text, strlen(text));
 	assert_non_null(strstr(printed, "description = 5 µs\n"));
 	assert_non_null(strstr(printed, "hold = 5 us\n"));
 	free(printed);
 }
 
-static void what_is_no_text_stays_as_it_is_or_is_refused(void **state)
+static void invalid_text_is_unchanged_or_refused(void **state)
 {
 	(void)state;
 	static const struct {
@@ -134,7 +134,7 @@ static void what_is_no_text_stays_as_it_is_or_is_refused(void **state)
 		{ "\0[scenario a]\n", 14, 0 },
 		{ "caf\xE9", 4, 0 },
 		{ "\xFF\xFE[\0s", 5, EILSEQ },      /* half a character */
-		{ "\xFF\xFE\0\xD8[\0", 6, EILSEQ }, /* half a pair */
+		{ "\xFF\xFE\0\xD8[\0", 6, EILSEQ }, /* half a surrogate pair */
 	};
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		char *text = NULL;
@@ -155,7 +155,7 @@ int main(void)
 		cmocka_unit_test(a_scenario_is_the_same_in_each_encoding),
 		cmocka_unit_test(a_scenario_is_the_same_with_each_end_of_line),
 		cmocka_unit_test(the_micro_sign_of_a_code_page_is_understood),
-		cmocka_unit_test(what_is_no_text_stays_as_it_is_or_is_refused),
+		cmocka_unit_test(invalid_text_is_unchanged_or_refused),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

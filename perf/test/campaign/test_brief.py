@@ -33,12 +33,12 @@ def second_file(place, text):
 def test_progress_then_tables_then_paths():
     with Place(CROWDED) as place:
         other = second_file(place, CROWDED + "expect = operations >= 1\n")
-        said = place.run(0, options=(other, "--brief")).said
+        printed = place.run(0, options=(other, "--brief")).said
         steps = (r"left  {0}: 1 of 6 runs.*\n{0}: 6 of 6 runs\n.*\nPASS  6 of 6 runs.*{1}.*  ops/s .*"
                  r"\n\* more than two workers per CPU.*\nresults  \S+/{0}-.*")
-        assert re.search(steps.format("a", "") + steps.format("b", "operations >= 1 is met"), said, re.DOTALL), said
-        assert "oversubscription" not in said and said.count("  ops/s ") == 2 and "items/s" not in said, said
-        assert len(re.findall(r"[ab]: \d+ of 6 runs", said)) < 12 and " rep " not in said, said
+        assert re.search(steps.format("a", "") + steps.format("b", "operations >= 1 is met"), printed, re.DOTALL), printed
+        assert "oversubscription" not in printed and printed.count("  ops/s ") == 2 and "items/s" not in printed, printed
+        assert len(re.findall(r"[ab]: \d+ of 6 runs", printed)) < 12 and " rep " not in printed, printed
 
 
 def shown(place):
@@ -50,9 +50,9 @@ def shown(place):
 def test_make_bench_prints_at_most_35_lines():
     """The machine decides only the caveats and the number of progress lines, so both are replaced by those of a busy one."""
     with Place("") as place:
-        said = subprocess.run([PROGRAM, "run", "--brief", "--repetitions", "1", "-o", place.results, "configs/original.ini"],
-                              cwd=ROOT, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=True).stdout
-        before, paths = said.split(shown(place))
+        printed = subprocess.run([PROGRAM, "run", "--brief", "--repetitions", "1", "-o", place.results, "configs/original.ini"],
+                                 cwd=ROOT, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=True).stdout
+        before, paths = printed.split(shown(place))
         rows = place.rows()
         with open(os.path.join(place.latest(), RESULTS), "w", newline="") as file:
             csv.writer(file).writerows([rows[0], *((row | NOISE).values() for row in rows)])
@@ -70,9 +70,9 @@ def test_make_bench_prints_at_most_35_lines():
 
 def test_progress_in_place_is_brief_and_leaves_its_last_line():
     with Place("[suite]\nrepetitions = 2\n[scenario x]\nitems = 2\nproduce_time = 200 ms\n") as place:
-        said = place.run(0, options=("--brief", "--progress", "always")).said
-        assert re.search(r"left  a: [12] of 2 runs", said), said
-        assert "a: 2 of 2 runs\n" in said and " rep " not in said, said
+        printed = place.run(0, options=("--brief", "--progress", "always")).said
+        assert re.search(r"left  a: [12] of 2 runs", printed), printed
+        assert "a: 2 of 2 runs\n" in printed and " rep " not in printed, printed
 
 
 def test_no_report_without_plots():

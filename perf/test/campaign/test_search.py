@@ -48,7 +48,7 @@ def answers(directory=LATEST):
 
 
 def lead(text):
-    """The findings between the question and the table."""
+    """Return the paragraph of findings that the output has between the suite's question and its table."""
     return unwrapped(text.split("\n\n")[1])
 
 
@@ -103,7 +103,7 @@ def test_without_expect_the_load_must_be_sustained():
     run(STEADY.replace("10 ms", "exp(10 ms)") + "arrival = poisson; drain = 1 min; rate = 70/s, 101/s", "--set", "duration=1 s")
     assert answers() == [("70", "101")] and "backlog: grew" not in read()[-1]["quality_reasons"]
     run(BURST.replace("expect = item_latency_max_ns <= 500 ms", ""))
-    assert int(answers()[0][0]) <= 4  # at the burst's own rate, it would be 16
+    assert int(answers()[0][0]) <= 4  # the burst's own rate would need 16 consumers
     run("clock = virtual; mode = open; workload = lock; processes = 4; hold = 10 ms; duration = 10 s; drain = 1 min; "
         "rate = 55/s .. 155/s + 10/s; search = highest rate")
     assert answers() == [("95", "105")]
@@ -206,7 +206,7 @@ def test_the_real_clock():
     assert answers() == [("10", "400")]
 
 
-def test_what_makes_no_sense_is_refused():
+def test_invalid_searches_are_refused():
     for keys, options, message in (
             (STEADY, (), "a.ini:10: search: in scenario a, rate has only one value"),
             (BURST, ("--set", "search=lowest consumer"), "did you mean consumers?"),

@@ -86,7 +86,7 @@ def test_an_open_loop_shows_item_latency_in_one_unit():
         for chart in charts.split(","):
             text = words(chart)
             true(re.search(r"item(:|$|\slatency)", text, re.M) and not re.search(r"^get\b|, get$", text, re.M), text)
-            if chart != "network":  # its x axis is another time
+            if chart != "network":  # that chart's x axis is the round-trip time, which may have another unit
                 same(len(set(re.findall(r"(?:\[|max >?[\d.]+ )([nµum]?s)\b", re.sub("(time since|poll).*", "", text)))), 1, text)
 
 
@@ -98,13 +98,13 @@ def test_the_free_metric_is_the_median_of_the_runs():
     medians = sorted(sorted(values)[1] for values in runs.values())
     for chart, blocks, name in ("items", (1, 3), "value"), ("load", (3, 12), "latency"), ("heatmap", (1,), "text"):
         drawn = sorted(value for block in blocks for value in column(chart, block, name))
-        same([f"{value:.2e}"[:4] for value in drawn], [f"{value:.2e}"[:4] for value in medians], chart)  # in any unit
+        same([f"{value:.2e}"[:4] for value in drawn], [f"{value:.2e}"[:4] for value in medians], chart)  # ignores the unit
         true("median of the runs" in words(chart), chart)
 
 
 def test_runs_without_a_percentile_get_the_mean_or_a_reason():
-    said = plot(results("short"), "items,engines,load,heatmap")
-    true(re.search("load: left out: .*20 arrivals", said) and re.search("heatmap: left out: .*median latency", said), said)
+    output = plot(results("short"), "items,engines,load,heatmap")
+    true(re.search("load: left out: .*20 arrivals", output) and re.search("heatmap: left out: .*median latency", output), output)
     for chart, name in ("items", "value"), ("engines", "median"):
         true(re.search("mean (item )?latency", words(chart)) and column(chart, 0, name)[0] > 0, chart)
 

@@ -1,5 +1,4 @@
-/* test_chart_fit.c: what is left out of a name that is too long, and that no two names become one
- * by it. */
+/* test_chart_fit.c: how long names are shortened for charts, and that they stay distinct. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -41,7 +40,7 @@ static void a_name_that_fits_stays(void **state)
 	assert_string_equal(fitted[1], "größe-größe-größe, 1x1");
 }
 
-static void an_end_on_which_nothing_hangs_goes(void **state)
+static void a_common_suffix_is_dropped(void **state)
 {
 	static const char *const names[] = { "producers-and-consumers-of-small-items",
 		                             "consumers-and-producers-of-small-items" };
@@ -52,7 +51,7 @@ static void an_end_on_which_nothing_hangs_goes(void **state)
 	assert_string_equal(fitted[1], "consumers-and..., 16x16");
 }
 
-static void an_end_that_makes_the_difference_stays(void **state)
+static void a_distinguishing_suffix_is_kept(void **state)
 {
 	static const char *const names[] = { "producer-consumer-buffer-payload-small",
 		                             "producer-consumer-buffer-payload-large", "pairs" };
@@ -63,7 +62,7 @@ static void an_end_that_makes_the_difference_stays(void **state)
 	assert_string_equal(fitted[1], "producer-consumer-buffer...large, 1x1");
 }
 
-static void so_does_a_middle(void **state)
+static void a_distinguishing_middle_is_kept(void **state)
 {
 	static const char *const names[] = { "producers-and-consumers-of-ONE-item-in-a-buffer",
 		                             "producers-and-consumers-of-TWO-item-in-a-buffer" };
@@ -71,7 +70,7 @@ static void so_does_a_middle(void **state)
 	(void)state;
 	fit_all(names, 2, "", 30);
 	assert_string_equal(fitted[0], "produce...ONE-item-in-a-buffer");
-	fit_all(names, 2, "", 10); /* which takes more room than there is */
+	fit_all(names, 2, "", 10); /* the names must exceed this limit to stay distinct */
 }
 
 static void factors_stay_whole(void **state)
@@ -84,7 +83,7 @@ static void factors_stay_whole(void **state)
 	assert_string_equal(fitted[0], "prod...small, every 10 ms, hold 200 us, think 1 s");
 }
 
-static void what_was_set_is_written_to_its_last_digit(void **state)
+static void a_configured_time_is_printed_exactly(void **state)
 {
 	char text[UNITS_TEXT_BYTES];
 
@@ -111,8 +110,8 @@ static void characters_are_never_cut_in_two(void **state)
 	}
 }
 
-/* Such names come only from files that others have written. */
-static void names_beyond_all_bounds_come_to_an_end(void **state)
+/* Only result files from other programs can contain such long names. */
+static void oversized_names_are_truncated(void **state)
 {
 	char names[2][4 * POINT_NAME_BYTES];
 	struct run_set_point points[2] = { { .scenario = names[0] }, { .scenario = names[1] } };
@@ -149,13 +148,13 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_name_that_fits_stays),
-		cmocka_unit_test(an_end_on_which_nothing_hangs_goes),
-		cmocka_unit_test(an_end_that_makes_the_difference_stays),
-		cmocka_unit_test(so_does_a_middle),
+		cmocka_unit_test(a_common_suffix_is_dropped),
+		cmocka_unit_test(a_distinguishing_suffix_is_kept),
+		cmocka_unit_test(a_distinguishing_middle_is_kept),
 		cmocka_unit_test(factors_stay_whole),
-		cmocka_unit_test(what_was_set_is_written_to_its_last_digit),
+		cmocka_unit_test(a_configured_time_is_printed_exactly),
 		cmocka_unit_test(characters_are_never_cut_in_two),
-		cmocka_unit_test(names_beyond_all_bounds_come_to_an_end),
+		cmocka_unit_test(oversized_names_are_truncated),
 		cmocka_unit_test(names_that_differ_anywhere_stay_apart),
 	};
 

@@ -1,5 +1,5 @@
-"""Tests of what programs say where: results on standard output, which one can pipe, and all else on standard error; and
-of what they do when standard output takes nothing, or nobody reads it."""
+"""Tests that the programs print results to stdout and everything else to stderr, and of their behaviour when stdout is full,
+closed, or a pipe without a reader."""
 import csv
 import glob
 import os
@@ -21,7 +21,7 @@ def execute(folder, *words, **options):
                           cwd=folder, stdin=subprocess.DEVNULL, **options)
 
 
-def test_who_pipes_a_verb_gets_no_complaint_of_it():
+def test_errors_go_only_to_stderr():
     files = {"bad.ini": "[scenario a]\nitems = x\n", "odd.csv": "a,b\n1,2\n", "cut.csv": '"a', "empty.csv": ""}
     wrong = [
         "show nowhere", "show empty.csv", "show odd.csv", "show cut.csv", "show .", "show --format json nowhere",
@@ -40,28 +40,28 @@ def test_who_pipes_a_verb_gets_no_complaint_of_it():
             with open(os.path.join(folder, name), "w") as file:
                 file.write(text)
         for words in wrong:
-            ended = execute(folder, "performance_test", *words.split())
-            assert ended.returncode in (1, 2), (words, ended)
-            assert ended.stdout == "" and ended.stderr != "", (words, ended)
-        # What can be shown is, and what cannot is told beside it.
-        ended = execute(folder, "performance_test", "show", "--format", "csv", RESULTS, "nowhere")
-        assert ended.returncode == 1 and ended.stdout.startswith('"suite"') and "nowhere" not in ended.stdout, ended
-        assert ended.stderr == "nowhere: cannot read the file: No such file or directory\n", ended
+            result = execute(folder, "performance_test", *words.split())
+            assert result.returncode in (1, 2), (words, result)
+            assert result.stdout == "" and result.stderr != "", (words, result)
+        # The readable results go to stdout, and the error about the missing file goes to stderr.
+        result = execute(folder, "performance_test", "show", "--format", "csv", RESULTS, "nowhere")
+        assert result.returncode == 1 and result.stdout.startswith('"suite"') and "nowhere" not in result.stdout, result
+        assert result.stderr == "nowhere: cannot read the file: No such file or directory\n", result
 
 
-def say_into(output, folder, words, **options):
-    """Status and standard error of a program with that standard output."""
-    ended = subprocess.run([os.path.join(BUILD, words[0]), *words[1:]], stdout=output, stderr=subprocess.PIPE, text=True,
-                           check=False, cwd=folder, stdin=subprocess.DEVNULL, **options)
-    return ended.returncode, ended.stderr
+def run_into(output, folder, words, **options):
+    """Run a program with `output` as its stdout. Returns its exit status and stderr."""
+    result = subprocess.run([os.path.join(BUILD, words[0]), *words[1:]], stdout=output, stderr=subprocess.PIPE, text=True,
+                            check=False, cwd=folder, stdin=subprocess.DEVNULL, **options)
+    return result.returncode, result.stderr
 
 
-def say_to_nobody(folder, *words):
-    """Into a pipe whose reader has had enough."""
+def run_unread(folder, *words):
+    """Run a program whose stdout is a pipe without a reader."""
     reader, writer = os.pipe()
     os.close(reader)
     try:
-        return say_into(writer, folder, words)
+        return run_into(writer, folder, words)
     finally:
         os.close(writer)
 
@@ -73,7 +73,7 @@ def write_suites(folder, *names):
 
 
 def whole_results(folder):
-    """Of each run folder: how many good runs its table has, and whether its manifest was finished."""
+    """For each results directory: its initial, its number of successful runs, and whether its manifest and summary are done."""
     found = []
     for entry in sorted(os.scandir(os.path.join(folder, "results")), key=lambda entry: entry.name):
         if entry.name == "latest":
@@ -92,48 +92,48 @@ PRINTING = [
 ]
 
 
-def test_an_output_that_takes_nothing_is_told_with_its_cause():
+def test_a_full_stdout_is_reported_with_its_cause():
     with tempfile.TemporaryDirectory() as folder, open("/dev/full", "w") as full:
         write_suites(folder, "a")
         run_a = ("performance_test", "run", "--no-plots", "a.ini")
         for words in [*PRINTING, run_a, ("monitor_check", "--help")]:
-            status, said = say_into(full, folder, words)
-            assert status in (1, 2) and "stdout: No space left on device\n" in said, (words, status, said)
+            status, errors = run_into(full, folder, words)
+            assert status in (1, 2) and "stdout: No space left on device\n" in errors, (words, status, errors)
         assert whole_results(folder) == [("a", 2, True, True)], whole_results(folder)
 
 
-def test_who_only_prints_ends_quietly_when_nobody_reads():
+def test_a_printing_command_exits_quietly_on_a_broken_pipe():
     with tempfile.TemporaryDirectory() as folder:
         write_suites(folder, "a")
         for words in PRINTING:
-            status, said = say_to_nobody(folder, *words)
-            assert status in (-signal.SIGPIPE, 128 + signal.SIGPIPE) and said == "", (words, status, said)
+            status, errors = run_unread(folder, *words)
+            assert status in (-signal.SIGPIPE, 128 + signal.SIGPIPE) and errors == "", (words, status, errors)
 
 
-def test_who_measures_goes_on_when_nobody_reads():
+def test_a_measurement_continues_on_a_broken_pipe():
     with tempfile.TemporaryDirectory() as folder:
         write_suites(folder, "a", "b")
-        status, said = say_to_nobody(folder, "performance_test", "run", "a.ini", "b.ini")
-        assert status == 0 and "stdout" not in said, (status, said)
+        status, errors = run_unread(folder, "performance_test", "run", "a.ini", "b.ini")
+        assert status == 0 and "stdout" not in errors, (status, errors)
         assert len(glob.glob(f"{folder}/results/[ab]-*/charts/throughput.svg")) == 2
         assert whole_results(folder) == [("a", 2, True, True), ("b", 2, True, True)], whole_results(folder)
-        status, said = say_to_nobody(folder, "performance_test", "compare", "--no-plots", "-o", "c.csv", RESULTS, RESULTS)
-        assert os.path.exists(os.path.join(folder, "c.csv")) and "stdout" not in said, (status, said)
+        status, errors = run_unread(folder, "performance_test", "compare", "--no-plots", "-o", "c.csv", RESULTS, RESULTS)
+        assert os.path.exists(os.path.join(folder, "c.csv")) and "stdout" not in errors, (status, errors)
 
 
 def test_no_file_takes_the_place_of_a_closed_output():
     with tempfile.TemporaryDirectory() as folder:
         write_suites(folder, "a")
-        status, said = say_into(None, folder, ("performance_test", "run", "--no-plots", "a.ini"),
-                                preexec_fn=lambda: os.close(1))
-        assert status == 0 and "stdout" not in said, (status, said)
+        status, errors = run_into(None, folder, ("performance_test", "run", "--no-plots", "a.ini"),
+                                  preexec_fn=lambda: os.close(1))
+        assert status == 0 and "stdout" not in errors, (status, errors)
         assert whole_results(folder) == [("a", 2, True, True)], whole_results(folder)
         for name in os.listdir(os.path.join(folder, "results", "latest")):
             with open(os.path.join(folder, "results", "latest", name)) as file:
                 assert "min..max" not in file.read(), name
         for words in (("performance_test", "show", RESULTS), ("producer_consumer", "--items", "1")):
-            status, said = say_into(None, folder, words, preexec_fn=lambda: os.close(1))
-            assert status == 1 and said == words[0] + ": cannot write to stdout: Bad file descriptor\n", (status, said)
+            status, errors = run_into(None, folder, words, preexec_fn=lambda: os.close(1))
+            assert status == 1 and errors == words[0] + ": cannot write to stdout: Bad file descriptor\n", (status, errors)
 
 
 if __name__ == "__main__":

@@ -31,7 +31,7 @@ enum where { ONE_TEST, ONE_POINT, ONE_METRIC, EVERYWHERE };
 struct experiment {
 	size_t points, runs;
 	enum noise noise;
-	double factor; /* by which the new side is slower */
+	double factor; /* the slowdown of the new side */
 	enum where where;
 	double stall; /* if not 0, the factor by which the first round of the base is slower */
 };

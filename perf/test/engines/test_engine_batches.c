@@ -257,7 +257,7 @@ static void check_lost_and_surplus_slots(void)
 
 static void check_engine(void **state)
 {
-	/* With process, Redis may delay its writes. */
+	/* With --durability process, Redis may delay its writes. */
 	const char *const arguments[] = { "--durability",
 		                          *(int *)*state == ENGINE_NATS ? "process" : "strict",
 		                          NULL };

@@ -86,8 +86,8 @@ def test_settings_that_do_not_apply_are_reported():
         ({"items": 1000, "batch": 100, "expect": "put_p99_ns > 0"}, "at most 20."),
         ({"batch": 1001}, "1000"),
     ):
-        said = execute("plan", scenario(**keys)).stderr
-        true(text in " ".join(said.split()), f"{keys}: {said}")
+        errors = execute("plan", scenario(**keys)).stderr
+        true(text in " ".join(errors.split()), f"{keys}: {errors}")
     same(execute("plan", "--repetitions=6", scenario(workload="mixed", duration="1 s", lend="yes", exit="async")).stderr, "")
 
 

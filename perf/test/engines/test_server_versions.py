@@ -69,7 +69,7 @@ def test_results_and_comparisons_name_the_versions():
     prints("servers: Toy <1>", "compare", old, new)
     prints("different servers: Toy <1> in base, Toy 2 in new", "show", f"{new}/comparison.csv")
     prints("server_version is Toy <1> and Toy 2", "merge", "-o", "merged", old, new)
-    # As after an upgrade between a run and its resumption
+    # Imitate a server upgrade between a run and its resumption.
     table = pathlib.Path(new, "performance_results_distributed.csv")
     table.write_text(table.read_text().replace("Toy 2", "Toy 3", 1))
     prints("differ in server_version", "show", new)

@@ -130,7 +130,7 @@ def test_redis_keeps_only_its_own_keys():
             with interrupted(engine, port, workload="broadcast", monitors=2, processes=4, think="10 ms"):
                 index = until(lambda: re.search(r"\S+\.1\.index", redis(port, "RANDOMKEY")))[0]
                 until(lambda: ".slots.go" in redis(port, f"HKEYS {index}"))
-                # Like a signal for a killed waiter.
+                # Imitate the wake-up signal that a killed waiter would leave behind.
                 redis(port, f"HSET {index} {index}.signal 1\r\nRPUSH {index}.signal 1")
         with interrupted("redis", port, batch=3, capacity=3):
             until(lambda: ".waiting" in redis(port, "RANDOMKEY"))
@@ -243,7 +243,7 @@ def test_durability_and_lease_are_not_ignored():
     path = pathlib.Path(folder, "keys.ini")
     for keys in "engine = redis\nack = yes", "engine = nats", "engine = beanstalkd":
         path.write_text(f"[scenario a]\n{keys}\nduration = 1 s\nfaults = kill\nlease = 1 s\ndurability = process\n")
-        true("ignored" not in (said := execute("plan", path).stderr), said)
+        true("ignored" not in (message := execute("plan", path).stderr), message)
     check("syncmanager", 0, "not supported", "only in memory", server="spawn", durability="strict")
 
 

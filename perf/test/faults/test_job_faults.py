@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Faults on engines other than dmonitor: lost and repeated jobs, compared with the engine's own diary."""
+"""Faults on engines other than dmonitor: lost and repeated jobs, compared with the toy engine's event log (its diary)."""
 import os
 import pathlib
 import re

@@ -70,7 +70,7 @@ def plant(keys, speed=lambda row: 1, runs=8, noise=0.03, seed=1, name="new", edi
 
 
 def lead(place):
-    """The paragraph below the question."""
+    """Return the paragraph of findings that the output has below the suite's question."""
     done = execute("show", place)
     same(done.returncode, 0, done.stderr)
     return " ".join(done.stdout.split("\n\n")[1].split())

@@ -88,7 +88,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 			check(trace);
 		free(trace);
 	}
-	if (size_bytes % 7 == 0) /* it is slow */
+	if (size_bytes % 7 == 0) /* this check is slow, so only some inputs get it */
 		trace_file_advise(&(struct trace_request){ .text = text }, advice, sizeof(advice));
 	require(strpbrk(advice, "\r\033") == NULL, "unprintable advice");
 	free(text.bytes);

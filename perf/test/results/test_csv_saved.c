@@ -1,5 +1,5 @@
-/* test_csv_saved.c: results that other programs and people have saved again are read as they were,
- * or refused with what has happened to them. */
+/* test_csv_saved.c: a results file that a spreadsheet or another program has saved again is either
+ * read with its original values, or refused with an error that names the damage. */
 #include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -16,7 +16,7 @@
 #include "perf/analysis/superseded.h"
 #include "perf/test/support/support.h"
 
-/* As this program writes them; a scenario may well be called NA. */
+/* The results as performance_test writes them. NA is a valid scenario name. */
 static const char original[] =
     "\"producers\",\"total_duration_s\",\"ops_per_second\",\"scenario\",\"point_id\",\"run_id\","
     "\"engine\",\"operations\",\"durability\"\n"
@@ -123,7 +123,7 @@ static bool is_fraction(const struct csv_table *table, size_t column)
 	return strcmp(name, "total_duration_s") == 0 || strcmp(name, "ops_per_second") == 0;
 }
 
-/* Fractions are the same number, all else the same text. */
+/* Compare the fractional columns as numbers, and all others as text. */
 static void assert_same_row(const struct csv_table *a, const struct csv_table *b, size_t row)
 {
 	char error[512];
@@ -141,7 +141,7 @@ static void assert_same_row(const struct csv_table *a, const struct csv_table *b
 	}
 }
 
-static void what_was_saved_again_is_read_as_it_was(void **state)
+static void a_resaved_file_has_the_original_values(void **state)
 {
 	(void)state;
 	struct csv_table first;
@@ -165,7 +165,7 @@ static void what_was_saved_again_is_read_as_it_was(void **state)
 	csv_read_free(&first);
 }
 
-/* Merged folders hold the cells of their parts. */
+/* `merge` copies cells as text, so reading must not reformat them. */
 static void the_digits_of_a_measurement_stay(void **state)
 {
 	(void)state;
@@ -179,7 +179,7 @@ static void the_digits_of_a_measurement_stay(void **state)
 }
 
 static const struct {
-	const char *text, *sentence;
+	const char *text, *message;
 } refused[] = {
 	{ "producers,run_id,operations\n1,r1,5\nTotal,,5\n",
 	  "x.csv:3: column \"run_id\" is empty; if this line contains totals or units, delete it" },
@@ -192,7 +192,7 @@ static const struct {
 	  "import all columns as text, or use an English locale" },
 	{ "PK\3\4",
 	  "x.csv:1: the file is a workbook or ZIP archive; save it as CSV or extract it first" },
-	/* no names of rows, but fractions */
+	/* the extra field comes from a decimal comma, and is not a row name */
 	{ "producers,operations,total_duration_s\n1,200,0,5\n4,200,1,5\n",
 	  "x.csv:2: the line has 4 fields, but the header has 3 columns; a field that contains the "
 	  "separator, such as 0,5, must be quoted" },
@@ -207,19 +207,19 @@ static const struct {
 	  "x.csv:3: the last line is truncated: the file does not end with a newline" },
 };
 
-static void what_has_lost_its_meaning_is_refused_with_the_cause(void **state)
+static void a_damaged_file_is_refused_with_the_cause(void **state)
 {
 	(void)state;
 	for (size_t i = 0; i < sizeof(refused) / sizeof(refused[0]); i++) {
 		struct csv_table table;
 		char error[512];
 		write_and_read(refused[i].text, &table, EINVAL, error);
-		assert_string_equal(strstr(error, "x.csv"), refused[i].sentence);
+		assert_string_equal(strstr(error, "x.csv"), refused[i].message);
 	}
 }
 
-/* A cell that nobody asks for does no harm. */
-static void a_cell_that_is_no_number_is_refused_when_it_is_asked_for(void **state)
+/* An invalid cell causes no error until it is read as a number. */
+static void an_invalid_number_is_refused_when_it_is_read(void **state)
 {
 	(void)state;
 	static const struct {
@@ -254,8 +254,8 @@ static void a_cell_that_is_no_number_is_refused_when_it_is_asked_for(void **stat
 	}
 }
 
-/* It writes rows in blocks of 16 lines, and no separators behind the last cell that is filled in
- * any of a block. */
+/* Excel writes rows in blocks of 16, and omits the trailing columns that are empty throughout a
+ * block. */
 static void rows_that_excel_has_cut_short_are_whole(void **state)
 {
 	(void)state;
@@ -277,8 +277,8 @@ static void rows_that_excel_has_cut_short_are_whole(void **state)
 	                    "x.csv:20: the line has 2 fields, but the header has 4 columns");
 }
 
-/* Somebody has sorted the runs by their rate. */
-static void a_run_that_was_done_again_is_known_in_any_order(void **state)
+/* The rows are not in chronological order, as if a user had sorted them by throughput. */
+static void a_superseded_run_is_detected_in_any_order(void **state)
 {
 	(void)state;
 	char error[512];
@@ -297,12 +297,12 @@ static void a_run_that_was_done_again_is_known_in_any_order(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(what_was_saved_again_is_read_as_it_was),
+		cmocka_unit_test(a_resaved_file_has_the_original_values),
 		cmocka_unit_test(the_digits_of_a_measurement_stay),
-		cmocka_unit_test(what_has_lost_its_meaning_is_refused_with_the_cause),
-		cmocka_unit_test(a_cell_that_is_no_number_is_refused_when_it_is_asked_for),
+		cmocka_unit_test(a_damaged_file_is_refused_with_the_cause),
+		cmocka_unit_test(an_invalid_number_is_refused_when_it_is_read),
 		cmocka_unit_test(rows_that_excel_has_cut_short_are_whole),
-		cmocka_unit_test(a_run_that_was_done_again_is_known_in_any_order),
+		cmocka_unit_test(a_superseded_run_is_detected_in_any_order),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

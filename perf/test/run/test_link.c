@@ -1,4 +1,4 @@
-/* test_link.c: what is between the workers of a run and its server: sockets, and loans. */
+/* test_link.c: the keys `link` and `lend` take effect in a run. */
 #include <dirent.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -10,7 +10,7 @@
 #include "perf/campaign/one_run.h"
 #include "perf/test/support/support.h"
 
-/* Of the server, during the run. libzmq has some of its own. */
+/* The server's thread count during the run. libzmq, if it is used, adds threads. */
 static int threads;
 
 static void count_threads(void *watcher, const struct run_view *view)
@@ -23,7 +23,7 @@ static void count_threads(void *watcher, const struct run_view *view)
 	folder = opendir(path);
 	if (folder == NULL)
 		return;
-	threads = -2; /* . and .. */
+	threads = -2; /* do not count "." and ".." */
 	while (readdir(folder) != NULL)
 		threads++;
 	closedir(folder);
@@ -43,17 +43,17 @@ static int threads_with(const char *keys)
 	return threads;
 }
 
-/* Long enough to be watched. */
+/* These keys make the run last long enough for count_threads() to be called. */
 #define KEYS "items = 20\nproduce_time = 20 ms\n"
 
-static void both_ends_of_a_run_have_the_link_s_sockets(void **state)
+static void the_link_selects_the_servers_transport(void **state)
 {
 	(void)state;
-	assert_int_equal(threads_with(KEYS), 3); /* two write stdout and stderr */
+	assert_int_equal(threads_with(KEYS), 3); /* main, and the stdout and stderr writers */
 	assert_true(threads_with(KEYS "link = zeromq\n") > 3);
 }
 
-static void a_run_tells_what_was_lent(void **state)
+static void a_run_reports_its_loans(void **state)
 {
 	(void)state;
 	struct factors factors = support_factors("items = 1000\nlend = yes\ntenure = 1 ms\n");
@@ -63,7 +63,7 @@ static void a_run_tells_what_was_lent(void **state)
 	assert_int_equal(result.status, RUN_OK);
 	assert_int_equal(result.audit, RUN_AUDIT_OK);
 	assert_true(result.loans > 0 && result.recalls >= 0);
-	/* Without loans each operation takes three. */
+	/* Without loans, each operation takes three messages. */
 	assert_true(result.server_messages < 3 * (int64_t)result.operations);
 	run_result_fini(&result);
 	factors.lend = LEND_NO;
@@ -75,8 +75,8 @@ static void a_run_tells_what_was_lent(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(both_ends_of_a_run_have_the_link_s_sockets),
-		cmocka_unit_test(a_run_tells_what_was_lent),
+		cmocka_unit_test(the_link_selects_the_servers_transport),
+		cmocka_unit_test(a_run_reports_its_loans),
 	};
 	return cmocka_run_group_tests_name("link", tests, NULL, NULL);
 }

@@ -60,7 +60,7 @@ hold = 3 min
 QUEUE = "[scenario a]\nmode = open\narrival = poisson\nrate = 50/s\nconsume_time = exp(10 ms)\nstorage = server\ncapacity = 99, 100"
 
 
-def said(*arguments, status=0):
+def stdout(*arguments, status=0):
     done = execute(*map(str, arguments))
     same(done.returncode, status, done.stdout + done.stderr)
     return done.stdout
@@ -72,7 +72,7 @@ def run(name, text, repetitions=1, status=0):
         text = "[defaults]\nduration = 12 s\n" + text
     text = text.replace("[defaults]", "[defaults]\nclock = virtual\nwarmup_time = 0")
     pathlib.Path(folder, f"{name}.ini").write_text(f"[suite]\nrepetitions = {repetitions}\n{text}\n")
-    output = said("run", "-o", name, "--no-plots", f"{name}.ini", status=status)
+    output = stdout("run", "-o", name, "--no-plots", f"{name}.ini", status=status)
     return pathlib.Path(folder, name, "latest"), output
 
 
@@ -104,7 +104,7 @@ def edited(path, name, changes):
 
 
 def verdicts(base, new, *options, status=0):
-    said("compare", "--no-plots", *options, base, new, status=status)
+    stdout("compare", "--no-plots", *options, base, new, status=status)
     return read(new / "comparison.csv")
 
 
@@ -122,8 +122,8 @@ def test_what_overflowed_in_an_earlier_release_is_a_lower_bound():
 
     path = edited(run("night", NIGHT)[0], "released",
                   {RESULTS: as_released, "histograms.csv": lambda row: int(row["low_ns"]) < OLD_END_NS and row})
-    same(said("show", "--format", "md", path).count("| >73.3 min |"), 2, "the medians of the item and the response")
-    rows = json.loads(said("show", "--format", "json", "--metric", "item_latency_p50_ns,put_p50_ns", path))
+    same(stdout("show", "--format", "md", path).count("| >73.3 min |"), 2, "the medians of the item and the response")
+    rows = json.loads(stdout("show", "--format", "json", "--metric", "item_latency_p50_ns,put_p50_ns", path))
     same([row["lower_bounds"] for row in rows[:2]], ["median minimum maximum", None])
 
 
@@ -157,15 +157,15 @@ def test_upper_limits_fail_on_what_could_be_hidden_and_lower_limits_pass():
 def test_tables_and_charts_mark_them():
     path, closing = overloaded()
     metric = ("--metric", "enter_response_p99_ns")
-    for text in (closing, said("show", path), said("show", *metric, path), said("show", "--format", "md", *metric, path),
-                 said("show", "--by", "rate", *metric, path), said("show", *metric, path / RESULTS)):
+    for text in (closing, stdout("show", path), stdout("show", *metric, path), stdout("show", "--format", "md", *metric, path),
+                 stdout("show", "--by", "rate", *metric, path), stdout("show", *metric, path / RESULTS)):
         true(">6." in text and "> a lower bound" in text, text)
-    rows = json.loads(said("show", "--format", "json", "--by", "rate", *metric, path))
+    rows = json.loads(stdout("show", "--format", "json", "--by", "rate", *metric, path))
     same([row["lower_bounds"] for row in rows], [None, None, "200/s", None])
-    said("plot", "--chart", "percentiles,histogram,breakdown", "--format", "svg", path)
+    stdout("plot", "--chart", "percentiles,histogram,breakdown", "--format", "svg", path)
     for chart, mark in ("percentiles", "A ring marks a lower bound"), ("histogram", "max &gt;6"), ("breakdown", "&gt;"):
-        picture = (path / f"charts/{chart}.svg").read_text().replace(">>", ">&gt;").replace("max >", "max &gt;")
-        true(mark in picture and "bounds." in picture, chart)
+        svg = (path / f"charts/{chart}.svg").read_text().replace(">>", ">&gt;").replace("max >", "max &gt;")
+        true(mark in svg and "bounds." in svg, chart)
 
 
 def test_compare_does_not_judge_what_lower_bounds_hide():

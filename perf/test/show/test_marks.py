@@ -57,7 +57,7 @@ def edited(slow, **cells):
     return path
 
 
-def said(*arguments, status=0):
+def output(*arguments, status=0):
     done = execute(*map(str, arguments))
     same(done.returncode, status, done.stdout + done.stderr)
     return done.stdout + done.stderr
@@ -76,7 +76,7 @@ def test_a_limit_fails_only_if_unfinished_items_could_break_it():
         (1, {"items_unfinished": 1, "mode": "closed"}, "PASS PASS FAIL PASS"),
         (0, {"items_unfinished": 400, "mode": "closed"}, "PASS FAIL FAIL PASS"),
     ):
-        text = said("run", "--no-plots", "--resume", edited(slow, **cells), status=3 if "FAIL" in verdicts else 0)
+        text = output("run", "--no-plots", "--resume", edited(slow, **cells), status=3 if "FAIL" in verdicts else 0)
         same(expectation_verdicts(text, LIMITS), verdicts, text)
         same("worst: at least 1.05 ms" in unwrapped(text), "FAIL" in verdicts, text)
 
@@ -86,17 +86,17 @@ def test_tables_mark_lower_bounds_and_unsustainable_rates():
     for options, parts in (((), ("  item p99  ", " >1.05 ms ", "load was not sustained")),
                            (("--format", "md"), (">1.05 ms", *rate)),
                            (("--metric", "item_latency_p99_ns,ops_per_second"), (">1.05ms", *rate))):
-        text = said("show", *options, edited(0, items_unfinished=400, ops_per_second=777, **GREW))
+        text = output("show", *options, edited(0, items_unfinished=400, ops_per_second=777, **GREW))
         for part in ("lower bound", *parts):
             true(part in text, f"{part} is missing from {text}")
-        text = said("show", *options, edited(0, items_unfinished=5))
+        text = output("show", *options, edited(0, items_unfinished=5))
         true(">" not in text.replace("_ns > 1 us", "") and "!" not in text, text)
 
 
 def test_charts_mark_a_growing_backlog():
     for cells in ({}, GREW):
         path = edited(0, **cells)
-        text = said("plot", "--chart", "load,throughput", "--format", "svg", path)
+        text = output("plot", "--chart", "load,throughput", "--format", "svg", path)
         true("failed" not in text and "warning" not in text, text)
         same("# not sustained" in (path / "charts/throughput.dat").read_text(), bool(cells))
         blocks = (path / "charts/load.dat").read_text().split("\n\n\n")
@@ -105,21 +105,21 @@ def test_charts_mark_a_growing_backlog():
 
 def test_crash_workloads_show_recovery_time_under_the_name_of_the_key():
     path = run("crash", "workload = killed_holder\nkills = 1\njournal = none, process")
-    text = said("show", "--by", "journal", path)
+    text = output("show", "--by", "journal", path)
     for part in ("gone_on_median_ns by journal", "journal=none", "journal=process"):
         true(part in text, f"{part} is missing from {text}")
-    true("durability" not in said("show", path), "the column is not named after the swept key")
+    true("durability" not in output("show", path), "the column is not named after the swept key")
 
 
 def test_a_swept_key_has_a_column_although_it_implies_another():
     path = run("faults", "workload = lock\nduration = 50 ms\nwarmup_time = 0\nfaults = cut, server")
-    true(" faults " in said("show", path).split("\n\n")[2].splitlines()[0], said("show", path))
+    true(" faults " in output("show", path).split("\n\n")[2].splitlines()[0], output("show", path))
 
 
 def test_one_rtt_gives_no_network_chart_and_unused_settings_are_omitted():
     path = run("rtt", "workload = lock\nduration = 30 ms\nwarmup_time = 0\nengine = monitor, local\nrtt = 1 ms")
-    true("network: left out" in said("plot", "--chart", "network", path, status=1), "a chart without a curve")
-    true(" 0 ns" not in said("show", path), said("show", path))
+    true("network: left out" in output("plot", "--chart", "network", path, status=1), "a chart without a curve")
+    true(" 0 ns" not in output("show", path), output("show", path))
 
 
 if __name__ == "__main__":

@@ -52,17 +52,17 @@ def test_advice_names_the_saturated_part():
 
 
 def test_a_slow_run_is_described_in_hours():
-    said, _ = run({"a": "mode = open; rate = 30/h; duration = 12 h; lease = 1 h; storage = server; capacity = 1000; "
-                        "consume_time = 3 min"}, "--no-plots")
-    assert "30/h 12 h" in said and "30 items/h arrived and 20 items/h" in said and not re.search(r"\de[+-]\d", said), said
+    output, _ = run({"a": "mode = open; rate = 30/h; duration = 12 h; lease = 1 h; storage = server; capacity = 1000; "
+                          "consume_time = 3 min"}, "--no-plots")
+    assert "30/h 12 h" in output and "30 items/h arrived and 20 items/h" in output and not re.search(r"\de[+-]\d", output), output
     assert {"time since the measurement began [h]", "throughput [operations/h]", "12"} <= set(labels("timeline"))
     assert "latency of delivered items [min]" in labels("backlog")  # its latencies span microseconds to hours
     assert "maximum item latency [h, log scale]" in labels("items")
 
 
 def test_the_report_is_written_whatever_happens_to_the_charts():
-    said, _ = run({"a": "items = 5"}, PATH="/nonexistent")
-    assert "gnuplot cannot be started" in (LATEST / "report.html").read_text() and said.count("gnuplot cannot") == 1, said
+    output, _ = run({"a": "items = 5"}, PATH="/nonexistent")
+    assert "gnuplot cannot be started" in (LATEST / "report.html").read_text() and output.count("gnuplot cannot") == 1, output
     run({"a": "mode = open; duration = 1 s; rate = 1/h; arrival = poisson"}, code=1)
     assert "no operation arrived" in (LATEST / "report.html").read_text()
 

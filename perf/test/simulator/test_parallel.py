@@ -17,7 +17,7 @@ os.environ["ASAN_OPTIONS"] = os.environ.get("ASAN_OPTIONS", "") + ":quarantine_s
 
 CPUS = sorted(os.sched_getaffinity(0))
 SHORT = "items = 20"
-# It sends more progress reports than a socket holds.
+# This scenario sends more progress reports than a socket's buffer holds.
 TALKATIVE = "workload = lock; think = 10 s; duration = 1 h; interval = 1 min"
 
 
@@ -49,7 +49,7 @@ def about(pid, name):
 
 
 def simulators(program, count):
-    """Their process IDs, once there are so many and the harness has had several chances to start more."""
+    """Wait for `count` simulators, check that the harness starts no more, and return their process IDs."""
     def find():
         return [pid for pid in program.children() if about(pid, "comm") == "simulator\n"]
     until(lambda: len(find()) == count, lambda: f"{count} simulators: {program.ending}")
@@ -136,7 +136,7 @@ def test_max_total_discards_later_runs():
         simulators(program, 2)
         program.signal(signal.SIGINT)
         program.ends(130)
-        resumed = start("--resume", folder, folder.parent / "a.ini")  # which does not check the estimated time
+        resumed = start("--resume", folder, folder.parent / "a.ini")  # --resume does not check the estimated time
         os.kill(simulators(resumed, 2)[0], signal.SIGKILL)
         resumed.ends(1, "stopping because max_total")
         assert statuses(folder) == ["interrupted", "failed"]

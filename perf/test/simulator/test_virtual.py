@@ -142,8 +142,8 @@ def test_plan_reports_what_is_not_supported():
     for setting in ("engine = local", "workload = killed_holder", "workers = joined; storage = server", "link = curve",
                     "server = tcp://127.0.0.1:1", "transport = ipc", "faults = kill+pause", "journal = etcd", "record = yes"):
         with scenario("duration = 1 s; clock = real, virtual; " + setting) as file:
-            said = tool("plan", file)
-        assert said.count(f"(not supported): clock = virtual supports only {setting.split()[0]} = ") == 1, said
+            output = tool("plan", file)
+        assert output.count(f"(not supported): clock = virtual supports only {setting.split()[0]} = ") == 1, output
     with scenario("clock = real, virtual; producers = 1025; items = 1") as file:
         assert [row["status"] for row in read(results_of(file))] == ["not supported", "ok"]
     with scenario("clock = real; producers = 1, 1025") as file:
@@ -277,8 +277,8 @@ def test_the_memory_estimate_counts_the_whole_trace():
     with scenario("storage = server; trace = log.csv; trace_time = t * 1 s; duration = 10 s") as file:
         file.with_name("log.csv").write_text("t\n" + "".join(f"{second}\n" for second in range(62500)))
         for volume, megabytes in (100, 34 + 2), (300, 34 + 2 + 12):
-            said = tool("plan", "--set", f"trace_volume={volume} %", file, code=2, within=("prlimit", "--rss=1000000"))
-            assert f"needs about {megabytes} MB" in said, said
+            output = tool("plan", "--set", f"trace_volume={volume} %", file, code=2, within=("prlimit", "--rss=1000000"))
+            assert f"needs about {megabytes} MB" in output, output
 
 
 def test_calibrate_writes_a_file_to_include():

@@ -2,7 +2,7 @@
 
 drop, repeat, corrupt=N   do that to every item whose number is a multiple of N
 prefetch=N                the consumer fetches up to N items at once, and hands them out in reverse
-late=SECONDS              the server delivers each item so much later
+late=SECONDS              the server delivers each item after this delay
 CALL=raise, crash, hang   that call fails in this way
 diary=FILE                append a line for each confirmed put, delivery, acknowledgement and removal
 """
@@ -30,9 +30,9 @@ class Handler(socketserver.StreamRequestHandler):
             for line in self.rfile:
                 if not line.endswith(b"\n"):
                     break
-                verb, *arguments = line.decode().split()
+                command, *arguments = line.decode().split()
                 with changed:
-                    reply = getattr(self, verb)(*arguments) or ""
+                    reply = getattr(self, command)(*arguments) or ""
                     changed.notify_all()
                 self.wfile.write(reply.encode() + b"\n")
         except OSError:

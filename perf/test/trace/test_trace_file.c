@@ -21,7 +21,7 @@
 #define MS           DMONITOR_NS_PER_MS
 
 static int64_t bad_rows_ppm;
-static struct trace_source source; /* of the latest trace */
+static struct trace_source source; /* describes the most recently parsed trace */
 
 /* The rows of ${bytes} as "TIME/WORK ..." in ms, or the error. */
 static const char *parse(const char *bytes, size_t length, const char *time, const char *work)

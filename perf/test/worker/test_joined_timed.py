@@ -103,7 +103,7 @@ def test_several_buffers_end_and_leave_nothing_on_the_server():
 
 
 def test_the_window_starts_with_the_items_of_the_warm_up():
-    """If it started empty, filling the buffer would count as throughput."""
+    """If the buffer were empty at the start of the window, filling it would count as throughput."""
     keys = "duration = 200 ms\nwarmup_time = 300 ms\ndrain = 10 s\ncapacity = 200\nconsume_time = 1 min\n"
     with Harness(keys, "--no-plots") as harness:
         workers = join_all(harness.program.endpoint(), 1)
@@ -127,7 +127,7 @@ def test_a_run_of_items_has_a_task_that_released_workers_accept():
 
 
 def test_a_worker_of_0_3_0_makes_the_load_pause_after_the_warm_up():
-    """The relay hides the word with which a later worker offers to continue without a pause."""
+    """To imitate 0.3.0, the relay replaces "steady", by which a newer worker offers to continue without a pause."""
     def hide(data):
         return data.replace(b"wsteady", b"wready\0")
     for old in False, True:
@@ -141,7 +141,7 @@ def test_a_worker_of_0_3_0_makes_the_load_pause_after_the_warm_up():
 
 
 def misdirect(endpoint, number):
-    """A relay through which a locker enters another monitor than it asks for, as if the lock excluded nobody."""
+    """A relay that redirects a locker to another monitor, so that the lock provides no mutual exclusion."""
     def rename(data):
         return data.replace(b"/monitor.0", b"/monitor.%d" % number)
     return Relay(endpoint, requests=rename, replies=rename)

@@ -50,14 +50,14 @@ def rows_match_results(directory, runs):
 
 
 def test_all_samples_give_the_reported_percentiles():
-    directory, said = run("all", f"""[defaults]\nsamples = all
+    directory, messages = run("all", f"""[defaults]\nsamples = all
         [scenario items]\nproducers = 2\nconsumers = 3\nitems = 600\nwarmup = 20\nprefill = half\nengine = local
         [scenario mixed]\n{TIMED}workload = mixed\nprocesses = 1\nmode = open\nrate = 1000/s
         [scenario ping]\n{TIMED}workload = ping_pong
         [scenario broadcast]\n{TIMED}workload = broadcast
         [scenario overload]\nduration = 300 ms\nwarmup_time = 0\ndrain = 0\nworkload = lock\nprocesses = 1
         engine = local\nhold = 2 ms\nmode = open\nrate = 2000/s\n""")
-    true("warning" not in said, said)
+    true("warning" not in messages, messages)
     rows_match_results(directory, 5)
     samples = read(directory, "samples.csv")
     times = collections.defaultdict(list)
@@ -101,10 +101,10 @@ def test_a_number_samples_the_whole_run_and_changes_no_identity():
 
 
 def test_the_limit_is_reported():
-    directory, said = run("limit", "[scenario a]\nengine = null\nitems = 500010\nsamples = all\n")
+    directory, messages = run("limit", "[scenario a]\nengine = null\nitems = 500010\nsamples = all\n")
     row = read(directory, RESULTS)[0]
     same((row["samples_written"], row["samples_dropped"]), ("1000000", "20"))
-    true("warning: run " in said and "1000000 rows instead of 1000020" in said, said)
+    true("warning: run " in messages and "1000000 rows instead of 1000020" in messages, messages)
     os.unlink(os.path.join(directory, "samples.csv"))
 
 
@@ -148,9 +148,9 @@ def test_two_builds_and_merge_keep_the_samples():
 
 def test_a_run_follows_its_profile():
     profile = "100/s for 100 ms then 0/s to 2000/s over 100 ms then 0/s"
-    directory, said = run("profile", f"""[scenario a]\nengine = local\nmode = open\nproducers = 2\nsamples = 1000
+    directory, messages = run("profile", f"""[scenario a]\nengine = local\nmode = open\nproducers = 2\nsamples = 1000
         duration = 300 ms\nwarmup_time = 200 ms\nrate_profile = {profile}\n""")
-    true("warning" not in said, said)
+    true("warning" not in messages, messages)
     row = read(directory, RESULTS)[0]
     same([row[name] for name in ("rate_profile", "rate_target_per_s", "rate_offered_peak_per_s", "operations")],
          [profile, "", "2000", "220"])
@@ -165,19 +165,19 @@ def test_a_run_follows_its_profile():
 
 def test_plans_expand_shorten_and_warn():
     timed = "mode = open\nduration = 20 s\n"
-    rows, said = plan(timed + "rate = 6/min, 0.25/s .. 1/s * 2, 2/s .. 3/s + 30/min\n")
-    same(([row["rate"] for row in rows], said), (["0.1/s", "0.25/s", "0.5/s", "1/s", "2/s", "2.5/s", "3/s"], ""))
+    rows, messages = plan(timed + "rate = 6/min, 0.25/s .. 1/s * 2, 2/s .. 3/s + 30/min\n")
+    same(([row["rate"] for row in rows], messages), (["0.1/s", "0.25/s", "0.5/s", "1/s", "2/s", "2.5/s", "3/s"], ""))
     same(rows[3]["point_id"], "235e89a6bd15b43a", "the identity that earlier versions gave this point")
     profiles = "rate_profile = none, 20/s for 15 s then ${BURST:-900/s} for 5 s\nrate = 6/min\n"
-    rows, said = plan(timed + profiles, "quick = yes\n")
-    same(([row["rate_profile"] for row in rows], said), (["none", "20/s for 750 ms then 900/s for 250 ms"], ""))
+    rows, messages = plan(timed + profiles, "quick = yes\n")
+    same(([row["rate_profile"] for row in rows], messages), (["none", "20/s for 750 ms then 900/s for 250 ms"], ""))
     same(rows[0]["rate"], "10/s")
     for keys, warning in (("rate_profile = 9/s for 1 min\n", "rate_profile lasts 60 s, but duration is 20 s"),
                           ("rate_profile = 9/s for 1 s, 90/s for 1 s\n", "a comma starts another profile"),
                           ("rate = 1/min\n", "only 0.33 arrivals"),
                           ("rate = 5/s\nrate_profile = 9/s for 1 s then 1/s\n", "rate is ignored")):
-        said = plan(timed + keys)[1]
-        true(warning in said, said)
+        messages = plan(timed + keys)[1]
+        true(warning in messages, messages)
 
 
 if __name__ == "__main__":

@@ -21,7 +21,7 @@
 
 #define MS DMONITOR_NS_PER_MS
 
-enum { PATIENCE_MS = 30000 };
+enum { TIMEOUT_MS = 30000 };
 
 /* One connection through a proxy. */
 struct fixture {
@@ -34,7 +34,7 @@ static void await(int fd)
 {
 	struct pollfd polled = { .fd = fd, .events = POLLIN };
 
-	assert_int_equal(poll(&polled, 1, PATIENCE_MS), 1);
+	assert_int_equal(poll(&polled, 1, TIMEOUT_MS), 1);
 }
 
 /* The next byte, or -1 at the end of the stream. */
@@ -88,9 +88,9 @@ static void tear_down(struct fixture *fixture)
 	proxy_stop(&fixture->proxy);
 }
 
-static void assert_took(struct fixture *fixture, int64_t least_ns)
+static void assert_took(struct fixture *fixture, int64_t min_ns)
 {
-	assert_true(dmonitor_clock_now_ns() - fixture->start_ns >= least_ns);
+	assert_true(dmonitor_clock_now_ns() - fixture->start_ns >= min_ns);
 	fixture->start_ns = dmonitor_clock_now_ns();
 }
 
@@ -177,7 +177,7 @@ static void jitter_is_uniform_around_the_delay(void **state)
 	}
 }
 
-/* The clock stands still, so nothing is ever due while the flow reads. */
+/* The clock does not advance, so no delayed data becomes due while the proxy reads. */
 static void only_a_slow_receiver_limits_the_bandwidth(void **state)
 {
 	static const char block[32768];
@@ -222,7 +222,7 @@ static void message_faults_break_an_opaque_stream(void **state)
 				break;
 		}
 		assert_int_equal(got, -1);
-		assert_true(passed >= 8); /* the handshake is spared */
+		assert_true(passed >= 8); /* the faults do not affect the handshake */
 		assert_int_equal(get(fixture.client), -1);
 		assert_int_equal(counts->dropped + counts->duplicated, 1);
 		tear_down(&fixture);

@@ -1,13 +1,13 @@
 #!/bin/sh
-# test_launchers.sh BUILD: what docs/launching.md says is typed, with mpirun, ssh and GNU parallel. The hosts b and c are
-# this machine. ssh reaches them through a pipe to an sshd of the test's own, which therefore listens nowhere.
+# test_launchers.sh BUILD: run the commands of docs/launching.md, with mpirun, ssh and GNU parallel. The hosts b and c are this
+# machine. ssh reaches them through a pipe to a private sshd, which therefore opens no port.
 set -u
 
 build=$(realpath "$1")
 . "$(dirname "$0")/../../../monitor/test/support/check.sh"
 skipped=0
 
-# The first block of ${1} below the heading ${2}.
+# block LANGUAGE HEADING: print the first code block in LANGUAGE below HEADING.
 block()
 {
 	awk -v kind="\`\`\`$1" -v heading="## $2" '$0 == heading { here = 1; next } here && $0 == kind { on = 1; next }
@@ -20,9 +20,9 @@ block c "A program of your own" >"$folder/pieces.c"
 check "the page's program compiles without a warning" cc -Wall -Wextra -Werror -Imonitor -o "$folder/bin/pieces" \
 	"$folder/pieces.c" -L"$build" -ldmonitor -Wl,-rpath,"$build"
 
-# No setting of this user's is read, and nothing is written where they are.
+# Use temporary keys and configuration files, so that the user's SSH settings are neither read nor changed.
 for key in host user; do ssh-keygen -q -t ed25519 -N '' -f "$folder/$key"; done
-# Each host has a TMPDIR of its own: Open MPI's daemons fail if two make the same folder at once.
+# Each host has its own TMPDIR, because Open MPI's daemons fail if two create the same directory at once.
 for host in b c; do
 	mkdir "$folder/$host"
 	cat >"$folder/$host/sshd_config" <<-END
@@ -48,49 +48,49 @@ END
 printf '#!/bin/sh\nexec %s -F %s "$@"\n' "$(command -v ssh)" "$folder/ssh_config" >"$folder/bin/ssh"
 chmod +x "$folder/bin/worker" "$folder/bin/ssh"
 export PATH="$folder/bin:$build:$PATH" PARALLEL_HOME="$folder"
-# Open MPI's own messages stay on this machine, too. It wants to be asked twice by root.
+# Keep Open MPI's own traffic on loopback. It runs as root only if both ALLOW variables are set.
 export OMPI_MCA_oob_tcp_if_include=lo OMPI_MCA_btl=self OMPI_ALLOW_RUN_AS_ROOT=1 OMPI_ALLOW_RUN_AS_ROOT_CONFIRM=1
-# Root's sshd wants this folder, which is there where the system has started one.
+# As root, sshd needs /run/sshd, which exists only if the system has started an sshd.
 made=
 [ "$(id -u)" != 0 ] || [ -d /run/sshd ] || { mkdir /run/sshd && made=/run/sshd; }
 
-# typed HEADING SERVER: the page's command, for that server.
+# typed HEADING SERVER: run the page's command below HEADING, with SERVER as its endpoint.
 typed()
 {
 	block sh "$1" | sed "s|tcp://10.0.0.1:5555|$2|g" >"$folder/typed"
 	[ -s "$folder/typed" ] && timeout 30 sh "$folder/typed"
 }
 
-# demo HEADING: the demo with the workers that the page's command starts.
+# demo HEADING: run the demo with the workers that the command below HEADING starts.
 demo()
 {
-	: >"$folder/organiser"
+	: >"$folder/coordinator"
 	timeout 30 producer_consumer --gather --producers 2 --consumers 2 --produce-time 0 --consume-time 0 \
-		>"$folder/organiser" 2>&1 &
+		>"$folder/coordinator" 2>&1 &
 	pids=$!
-	until grep -q "role consumer" "$folder/organiser"; do kill -0 "$pids" || return 1; done
-	typed "$1" "$(sed -n 's/.*--join \([^ ]*\) --role consumer/\1/p' "$folder/organiser")"
+	until grep -q "role consumer" "$folder/coordinator"; do kill -0 "$pids" || return 1; done
+	typed "$1" "$(sed -n 's/.*--join \([^ ]*\) --role consumer/\1/p' "$folder/coordinator")"
 	wait "$pids"
 	status=$?
 	pids=
-	cat "$folder/organiser"
+	cat "$folder/coordinator"
 	return $status
 }
 
-# all_pieces: each is done once, by whichever rank.
+# all_pieces: the page's program processes each piece of work exactly once, on any MPI rank.
 all_pieces()
 {
 	: >"$folder/server"
 	monitor_server --bind 'tcp://127.0.0.1:*' >"$folder/server" &
 	pids=$!
 	until grep -q listening "$folder/server"; do kill -0 "$pids" || return 1; done
-	typed "A program of your own" "$(sed 's/listening //' "$folder/server")" >"$folder/said"
+	typed "A program of your own" "$(sed 's/listening //' "$folder/server")" >"$folder/output"
 	kill "$pids"
 	wait "$pids"
 	pids=
-	cat "$folder/said"
+	cat "$folder/output"
 	seq 20 >"$folder/wanted"
-	sed -n 's/^rank [0-3] does piece //p' "$folder/said" | sort -n | diff "$folder/wanted" -
+	sed -n 's/^rank [0-3] does piece //p' "$folder/output" | sort -n | diff "$folder/wanted" -
 }
 
 if ! ssh b true >"$folder/log" 2>&1; then

@@ -1,5 +1,5 @@
-"""Tests of the commands that performance_test prints for people to paste into a shell: they go on with all that the first
-one was told, and whatever stands in a path stays one word."""
+"""Tests of the commands that performance_test prints for pasting into a shell: they keep all options of the original command, and
+quote every path correctly."""
 import csv
 import os
 import re
@@ -12,12 +12,12 @@ from joining import Program, no_program_left, until
 from runner import BUILD, main
 from test_campaign import SLOW, Place, complete, rows_so_far
 
-# As unlike a word of a shell as a name can be.
+# A file name that is full of shell metacharacters.
 ODD = "-it's $HOME `id` \"é\" \\ *;#"
 
 
 class OddPlace(Place):
-    """Everything in a folder with such a name."""
+    """A scratch directory whose results directory is named ODD."""
 
     def __init__(self, text):
         super().__init__(text)
@@ -25,7 +25,7 @@ class OddPlace(Place):
 
 
 def paste(line):
-    """What a shell makes of it."""
+    """Run the command line in a shell."""
     return Program("/bin/sh", "-c", f'PATH={BUILD}:$PATH\n{line}')
 
 
@@ -42,12 +42,12 @@ def interrupted(place, *options, rows=2):
 
 
 def good_rows(path):
-    """Of a file whose header, too, may be half written."""
+    """Return the IDs of the successful runs in a CSV file. Even its header may be only half written."""
     with open(path, newline="") as file:
         return [row["run_id"] for row in csv.DictReader(file.readlines()) if row.get("status") == "ok"]
 
 
-def test_the_printed_command_goes_on_with_all_that_was_told():
+def test_the_resume_command_keeps_all_options():
     with OddPlace("[suite]\nrepetitions = 3\nmax_total = 1 min\n" + SLOW + "[scenario a]\nproducers = 1, 2, 3\n") as place:
         all_rows = os.path.join(place.folder.name, ODD + ".csv")
         program = interrupted(place, "--csv", all_rows, "--progress", "never", "--yes", "--fail-fast")
@@ -61,7 +61,7 @@ def test_the_printed_command_goes_on_with_all_that_was_told():
         assert not os.path.exists(os.path.join(place.latest(), "charts"))
 
 
-def test_the_servers_of_the_first_command_are_those_of_the_next():
+def test_the_resume_command_keeps_the_server_options():
     with OddPlace("[suite]\nrepetitions = 3\n[scenario a]\nitems = 20\nproduce_time = 10 ms\nproducers = 1, 2, 3\n") as place:
         server = os.path.join(place.folder.name, ODD + "server")
         os.symlink(os.path.join(BUILD, "monitor_server"), server)
@@ -72,7 +72,7 @@ def test_the_servers_of_the_first_command_are_those_of_the_next():
         complete(place, 3, 3)
 
 
-def test_files_that_were_not_begun_are_told():
+def test_files_that_were_not_started_get_a_command():
     with OddPlace("[suite]\nrepetitions = 9\n" + SLOW + "[scenario a]\n") as place:
         others = [os.path.join(place.folder.name, name + ".ini") for name in ("b", ODD)]
         for other in others:
@@ -95,10 +95,10 @@ def test_noise_that_was_interrupted_can_still_be_measured():
         program.ends(130, "compute the noise floor with: performance_test noise ")
         paste(printed(program, "performance_test run --resume ")).ends(0)
         paste(printed(program, "performance_test noise --output ")).ends(0, " floors from ")
-        assert len(good_rows(latest)) == 12  # beside which the interrupted one may have a row
+        assert len(good_rows(latest)) == 12  # the interrupted run may have an additional row
 
 
-def test_who_is_invited_can_paste_the_endpoint():
+def test_the_join_command_quotes_the_endpoint():
     with OddPlace("") as place:
         socket = "ipc://" + os.path.join(place.folder.name, "it's 1")
         program = Program("producer_consumer", "--gather", "--producers", "1", "--consumers", "1", "--items", "2",

@@ -1,5 +1,5 @@
-"""Tests of what is told where shared memory or a disk has no room. Each is a small file system in a namespace of the
-test's own; where there cannot be one, they are skipped."""
+"""Tests of the error messages when shared memory or a disk is full. The tests mount small file systems in a private namespace, and
+are skipped if they cannot create one."""
 import contextlib
 import csv
 import os
@@ -21,7 +21,7 @@ WINDOW = "duration = 100 ms\nwarmup_time = 0\n"
 
 @contextlib.contextmanager
 def small(size, folder=None):
-    """A file system of ${size}, at ${folder} or at a new one."""
+    """Mount a tmpfs of `size` at `folder` or at a temporary directory, and yield its path."""
     with tempfile.TemporaryDirectory() as place:
         where = folder or place
         subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={size}", "tmpfs", where], check=True)
@@ -43,34 +43,34 @@ def good_rows(path):
         return [row["run_id"] for row in csv.DictReader(file) if row["status"] == "ok"]
 
 
-def test_a_small_shared_memory_is_no_full_disk():
+def test_full_shared_memory_is_not_reported_as_a_full_disk():
     scenarios = {"items": "", "window": WINDOW, "alone": "engine = local\n", "alone_in_time": "engine = local\n" + WINDOW}
     text = "[suite]\nrepetitions = 1\n" + LARGE + "".join(f"[scenario {name}]\n{keys}" for name, keys in scenarios.items())
-    ip("link", "set", "lo", "up")  # for the servers
+    ip("link", "set", "lo", "up")  # the servers need the loopback interface
     with tempfile.TemporaryDirectory() as folder, small("64k", "/dev/shm"):
         program = Program("performance_test", "run", "--no-plots", "-o", folder + "/results", write(folder, text))
         program.ends(1, "4 runs failed")
-        told = re.findall(r"rep 1/1  failed: .*: /dev/shm is too small: (6\.\d+ MiB) needed, \d+ KiB of 64 KiB "
-                          r"free; enlarge it \(in a container: docker run --shm-size=64m\) ", program.said)
-        assert len(told) == 4 and FULL not in program.said, program.said
+        messages = re.findall(r"rep 1/1  failed: .*: /dev/shm is too small: (6\.\d+ MiB) needed, \d+ KiB of 64 KiB "
+                              r"free; enlarge it \(in a container: docker run --shm-size=64m\) ", program.said)
+        assert len(messages) == 4 and FULL not in program.said, program.said
         program = Program("producer_consumer", "--capacity", "9", "--item-bytes", "100000")
         program.ends(1, "cannot open the buffer: /dev/shm is too small: 879 KiB needed, ")
         assert FULL not in program.said, program.said
-        # Who was killed while it made a buffer has left an empty one, until somebody opens another.
+        # A process that is killed while creating a buffer leaves an empty file, which the next open of any buffer removes.
         Program("producer_consumer", "--capacity", "9").ends(0)
         assert not os.listdir("/dev/shm"), os.listdir("/dev/shm")
 
 
 def fill(folder, left_kib):
-    """Leave so much of what is free there."""
+    """Fill the file system until only `left_kib` KiB are free."""
     disk = os.statvfs(folder)
     with open(os.path.join(folder, "ballast"), "wb") as file:
         file.write(bytes(disk.f_bavail * disk.f_bsize - left_kib * 1024))
 
 
-def test_a_full_disk_is_told_with_the_path_and_takes_no_run_that_was_kept():
+def test_a_full_disk_is_reported_with_the_path_and_loses_no_stored_run():
     text = "[suite]\nrepetitions = 30\n[scenario a]\nengine = null\n"
-    complaint = re.compile(r"performance_test: (/\S+): " + FULL)
+    disk_error = re.compile(r"performance_test: (/\S+): " + FULL)
     ends, resumed = set(), 0
     with tempfile.TemporaryDirectory() as place:
         file = write(place, text)
@@ -80,12 +80,12 @@ def test_a_full_disk_is_told_with_the_path_and_takes_no_run_that_was_kept():
                 rows = disk + "/all.csv"
                 program = Program("performance_test", "run", "--no-plots", "-o", disk + "/results", "--csv", rows, file)
                 program.ends(1)
-                assert complaint.search(program.said), (left_kib, program.said)
+                assert disk_error.search(program.said), (left_kib, program.said)
                 assert not re.search("out of memory|Input/output|is truncated", program.said), (left_kib, program.said)
-                ends.add(os.path.basename(complaint.search(program.said).group(1)))
+                ends.add(os.path.basename(disk_error.search(program.said).group(1)))
                 if "to resume: " not in program.said:
                     continue
-                # What was kept is whole; and with more room the rest follows.
+                # The stored runs are complete, and --resume adds the others once there is space.
                 kept = good_rows(disk + "/results/latest/" + RESULTS)
                 assert f"{30 - len(kept)} run" in program.said and good_rows(rows) == kept, (left_kib, program.said)
                 os.unlink(disk + "/ballast")
@@ -95,7 +95,7 @@ def test_a_full_disk_is_told_with_the_path_and_takes_no_run_that_was_kept():
     assert {"resolved.ini", "manifest.json", "all.csv", RESULTS} <= ends and resumed > 0, (ends, resumed)
 
 
-def test_charts_tell_of_a_full_disk_once():
+def test_charts_report_a_full_disk_once():
     results = f"{ROOT}/perf/test/corpus/csv/original"
     for left_kib in (0, 8, 40):
         with small("1m") as disk:
