@@ -19,7 +19,7 @@ struct ceilings_reader {
 	const struct csv_table *results;
 	const char *folder; /* NULL once histograms.csv has been tried */
 	struct histogram_rows buckets;
-	struct csv_index by_run; /* has no rows if that file is unusable */
+	struct csv_index by_run; /* has no rows if histograms.csv is unusable */
 	struct histogram histogram;
 };
 
@@ -75,7 +75,7 @@ static bool fill_row(struct ceilings_reader *reader, size_t row, const struct lo
 	const struct column *all = columns_all(&count);
 	double longest_ns = 0;
 	bool any = false;
-	/* Backwards, because the column of a maximum follows those of its percentiles. */
+	/* Iterate backwards, to read each maximum before the percentiles of the same latency. */
 	while (count-- > 0) {
 		const struct column *column = &all[count];
 		enum operation_clock clock;
@@ -90,7 +90,7 @@ static bool fill_row(struct ceilings_reader *reader, size_t row, const struct lo
 			    read_histogram(reader, row, source, clock);
 			const struct censoring censoring =
 			    lower_bounds_censoring(losses, source, clock, histogram);
-			/* Without a histogram, the row's own list still tells what is exact. */
+			/* Without a histogram, rely on the row's lower_bounds cell. */
 			if (histogram != NULL || listed[0] == '\0' ||
 			    lower_bounds_lists(listed, column->name))
 				ceilings[index] =
@@ -127,7 +127,7 @@ int ceilings_read(const struct csv_table *results, const char *folder, struct ce
 	return ceilings->rows != NULL ? 0 : ENOMEM;
 }
 
-/* Another ${statistic} of the latency of ${column}. */
+/* Read the stored ${statistic}, such as "max", of the latency whose percentile is ${column}. */
 static double stored_ns(const struct csv_table *results, size_t row, const struct column *column,
                         const char *statistic)
 {

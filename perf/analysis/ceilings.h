@@ -1,5 +1,5 @@
-/* ceilings.h: the ceiling (see censoring.h) of every cell of a results file, and the
- * percentiles that have no cell. Both come from the histograms of single runs. */
+/* ceilings.h: uses each run's histograms to compute percentiles that are not stored, and the
+ * ceiling of each cell: the highest value that a lower bound could have (see censoring.h). */
 #ifndef PERF_CEILINGS_H
 #define PERF_CEILINGS_H
 
@@ -18,8 +18,8 @@ struct ceilings {
  */
 int ceilings_read(const struct csv_table *results, const char *folder, struct ceilings *ceilings);
 
-/* ${column} may be -1. An empty cell has a ceiling if its percentile is beyond the histogram of an
- * earlier release, and so at least HISTOGRAM_ROWS_OLD_END_NS. */
+/* Return the ceiling of a cell, or 0 if it is exact or ${column} is -1. An empty cell has a ceiling
+ * if its percentile exceeded HISTOGRAM_ROWS_OLD_END_NS, an earlier release's limit. */
 double ceilings_get(const struct ceilings *ceilings, size_t row, int column);
 
 /* Compute the value (NAN: none) and the ceiling in ${row} of a percentile that is not stored.

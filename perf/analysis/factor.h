@@ -28,8 +28,8 @@ factor_set factor_parts(enum factor factor);
 /* The compound of which ${factor} is a part; otherwise ${factor} itself. */
 enum factor factor_whole(enum factor factor);
 
-/* The factors of the keys that name no factor. Scenarios differ in many of these (warm-up, drain,
- * lease and so on), so they appear in labels only if a scenario varies them. */
+/* The automatically assigned factors of minor keys. Scenarios differ in many of these (warm-up,
+ * drain, lease and so on), so they appear in labels only if a scenario varies them. */
 factor_set factor_minor(void);
 
 /* The factors that describe a point apart from ${except}. A compound that loses a part is replaced

@@ -20,7 +20,7 @@ static size_t runs_with(const struct run_set *set, const struct run_set_point *p
 	return run_set_column(set, point, column).count;
 }
 
-/* The first latency that a point has measured applies. A very short run has only the mean. */
+/* Latency columns in order of preference. A very short run has only the mean. */
 static const char *const latencies[][3] = {
 	{ "item_latency_p50_ns", "item_latency_p99_ns", "item_latency_mean_ns" },
 	{ "put_response_p50_ns", "put_response_p99_ns", "put_response_mean_ns" },

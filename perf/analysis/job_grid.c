@@ -94,7 +94,7 @@ void job_grid_name(const struct job_grid *grid, size_t row, char name[POINT_NAME
 		}
 	}
 	if (!run_set_is_dmonitor(first->factors[FACTOR_ENGINE].text))
-		shown &= ~FACTOR_BIT(FACTOR_EXIT); /* other systems have no such choice */
+		shown &= ~FACTOR_BIT(FACTOR_EXIT); /* only dmonitor has an exit mode */
 	if (named && !(first->scope->varying & FACTOR_BIT(FACTOR_ENGINE)) &&
 	    strstr(first->scenario, first->factors[FACTOR_ENGINE].text) != NULL)
 		shown &= ~FACTOR_BIT(FACTOR_ENGINE);

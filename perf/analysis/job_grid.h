@@ -9,7 +9,7 @@
 
 struct job_grid {
 	const struct run_set *results;
-	const struct run_set_point **columns, **rows; /* the first point of each */
+	const struct run_set_point **columns, **rows; /* the first point of each column or row */
 	const struct run_set_point **cells;           /* row by row; NULL: not run */
 	size_t column_count, row_count;
 	size_t counted; /* cells with a count of lost jobs */
@@ -18,7 +18,7 @@ struct job_grid {
 /* Sums over the successful runs of a point; NaN if there is none, or if one lacks the value. */
 struct job_counts {
 	double lost, repeated, faults;
-	size_t failed;    /* runs */
+	size_t failed;    /* the number of failed runs */
 	char outcome[64]; /* "7 / 0", "failed", "not supported" or "not counted" */
 };
 

@@ -9,7 +9,7 @@
 #include "monitor/base/suggest.h"
 #include "perf/base/units.h"
 
-/* Put ${value} in the place of the % in a title. */
+/* Replace the % in ${title} with ${value}. For the value 1, drop the title's plural ending. */
 static void fill(const char *title, const char *value, char text[POINT_NAME_BYTES])
 {
 	const char *place = strchr(title, '%');
@@ -28,7 +28,6 @@ void point_name_key(const struct key *key, const char *value, char text[POINT_NA
 		sentence(text, POINT_NAME_BYTES, "%s=%s", key->name, value);
 }
 
-/* Whether a factor's value is its number. */
 static bool is_number(const struct key *key)
 {
 	return keys_is_quantity(key) || key->type == KEY_DISTRIBUTION;
@@ -55,7 +54,7 @@ static void name_processes(const struct run_set_point *point, char text[POINT_NA
 
 static void name_workers(const struct run_set_point *point, char text[POINT_NAME_BYTES])
 {
-	if (point->producers >= 0 && point->processes > 0) /* that do something else */
+	if (point->producers >= 0 && point->processes > 0) /* a mixed workload */
 		sentence(text, POINT_NAME_BYTES, "%lldx%lld + %lld", point->producers,
 		         point->consumers, point->processes);
 	else if (point->producers >= 0)
@@ -64,7 +63,7 @@ static void name_workers(const struct run_set_point *point, char text[POINT_NAME
 		name_processes(point, text);
 }
 
-/* The factor as words; "" where the point has no value for it. */
+/* Write the label for the value of ${factor} at ${point}, or "" if there is no value. */
 static void name_factor(const struct run_set_point *point, enum factor factor,
                         char text[POINT_NAME_BYTES])
 {
@@ -190,15 +189,15 @@ void point_name_value(const struct run_set_point *point, enum factor factor,
 		sentence(text, POINT_NAME_BYTES, "none");
 }
 
-/* The words for factors that are more than a key. */
+/* The arguments of --by that do not correspond to a single key. */
 static const struct {
 	const char *name;
 	enum factor factor;
-} own_names[] = { { "workers", FACTOR_WORKERS }, { "build", FACTOR_BUILD } };
+} extra_axes[] = { { "workers", FACTOR_WORKERS }, { "build", FACTOR_BUILD } };
 
-enum { OWN_NAMES = sizeof(own_names) / sizeof(own_names[0]) };
+enum { EXTRA_AXES = sizeof(extra_axes) / sizeof(extra_axes[0]) };
 
-/* What --by calls ${key}. "workers" alone means the numbers of workers. */
+/* The name of ${key} for --by, where "workers" already means the worker counts. */
 static const char *axis_name(const struct key *key)
 {
 	return strcmp(key->name, "workers") == 0 ? "workers_kind" : key->name;
@@ -206,14 +205,14 @@ static const char *axis_name(const struct key *key)
 
 enum factor point_name_find(const char *name, char error[RUN_SET_ERROR_BYTES])
 {
-	const char *names[SCENARIO_KEYS_MAX + OWN_NAMES + 1] = { NULL };
+	const char *names[SCENARIO_KEYS_MAX + EXTRA_AXES + 1] = { NULL };
 	size_t count;
 	size_t known = 0;
 	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
-	for (size_t i = 0; i < OWN_NAMES; i++) {
-		if (strcmp(own_names[i].name, name) == 0)
-			return own_names[i].factor;
-		names[known++] = own_names[i].name;
+	for (size_t i = 0; i < EXTRA_AXES; i++) {
+		if (strcmp(extra_axes[i].name, name) == 0)
+			return extra_axes[i].factor;
+		names[known++] = extra_axes[i].name;
 	}
 	for (size_t i = 0; i < count; i++) {
 		if (!keys[i].sweepable)
@@ -238,9 +237,9 @@ enum factor point_name_find(const char *name, char error[RUN_SET_ERROR_BYTES])
 
 const char *point_name_axis(enum factor factor)
 {
-	for (size_t i = 0; i < OWN_NAMES; i++) {
-		if (own_names[i].factor == factor)
-			return own_names[i].name;
+	for (size_t i = 0; i < EXTRA_AXES; i++) {
+		if (extra_axes[i].factor == factor)
+			return extra_axes[i].name;
 	}
 	const struct key *key = factor_key(factor);
 	return key != NULL ? axis_name(key) : "";

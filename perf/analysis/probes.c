@@ -1,4 +1,4 @@
-/* probes.c: a row's cell gives the candidate, and its point_id tells which search it is of. */
+/* probes.c: rebuilds a probe from a row's value of the searched key, and matches it by point_id. */
 #include "probes.h"
 
 #include <math.h>

@@ -5,8 +5,8 @@
 #include "perf/results/csv_read.h"
 #include "perf/scenario/matrix/matrix.h"
 
-/* Append to ${matrix} every probe of its searches that has a row in ${results}. ENOMEM. With
- * ${only_stored}, they replace the first probe, which an estimate may have moved. */
+/* Append to ${matrix} each search probe that has a row in ${results}. With ${only_stored}, drop the
+ * default first probe, because an estimate may have chosen another. Errors: ENOMEM. */
 int probes_add(struct matrix *matrix, const struct csv_table *results, bool only_stored);
 
 #endif

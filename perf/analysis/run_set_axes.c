@@ -40,14 +40,14 @@ static enum factor widest_part(const struct run_set *set, const struct run_set_s
                                enum factor factor)
 {
 	enum factor best = factor;
-	size_t most = 0;
+	size_t max_count = 0;
 	for (enum factor part = FACTOR_OF_KEYS; part < FACTORS; part++) {
 		if (!(factor_parts(factor) & FACTOR_BIT(part)))
 			continue;
 		const size_t count = count_values(set, scope, part);
-		if (count > most) {
+		if (count > max_count) {
 			best = part;
-			most = count;
+			max_count = count;
 		}
 	}
 	return best;
@@ -59,8 +59,8 @@ enum factor run_set_narrow(const struct run_set *set, const struct run_set_scope
 	return factor == FACTOR_WORKERS ? factor : widest_part(set, scope, factor);
 }
 
-/* The number of values decides; among equals, the workers come first, and then other numbers. The
- * engine makes a better series than axis. */
+/* Score ${factor} as an x axis. More values score higher; ties favour the workers, and then other
+ * numeric factors. The engine scores lowest, because it is better shown as separate series. */
 static size_t rank(const struct run_set *set, const struct run_set_scope *scope, enum factor factor)
 {
 	if (factor == FACTOR_WORKERS)

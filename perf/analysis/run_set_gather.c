@@ -1,4 +1,4 @@
-/* run_set_gather.c: rows are sorted by point, so that the runs of each lie side by side. */
+/* run_set_gather.c: groups the rows of a results file into points by sorting them. */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -7,8 +7,8 @@
 #include "run_set.h"
 #include "superseded.h"
 
-/* Two builds that were measured in turn are two points. Where no column names points, they are what
- * was run. */
+/* Choose the columns that identify a point: point_id and build_id, so that each build has separate
+ * points. In a file without point_id, use the columns of all scenario keys. */
 static struct csv_index identity_of(const struct run_set *set)
 {
 	struct csv_index index = { .table = &set->table,
@@ -23,8 +23,7 @@ static struct csv_index identity_of(const struct run_set *set)
 	return index;
 }
 
-/* In which of two columns runs of one point differ, whose numbers then are of two things; or NULL.
- */
+/* Return the name of a column in which the runs differ so that they are not comparable, or NULL. */
 static const char *find_mixed(const struct csv_table *table, const size_t *rows, size_t count)
 {
 	const int machine = csv_read_column(table, "machine_id");
@@ -40,7 +39,7 @@ static const char *find_mixed(const struct csv_table *table, const size_t *rows,
 	return NULL;
 }
 
-/* The worse of two audits; "" is of a file that knows none. */
+/* Return the worse of two audit results. They are "" if the file has no audit column. */
 static const char *worse_audit(const char *a, const char *b)
 {
 	static const char *const worst_first[] = { "violated", "unchecked", "ok" };
@@ -87,7 +86,7 @@ static int by_repetition(const void *left, const void *right, void *table)
 	return difference < 0 ? -1 : difference > 0 ? 1 : (a > b) - (a < b);
 }
 
-/* Make a point of ${count} rows. Those that count come first; then ${rows} tells how many. */
+/* Build ${point} from ${count} rows. Moves the usable runs to the front of ${rows}. */
 static void describe(struct run_set *set, bool with_suspect, size_t *rows, size_t count,
                      struct run_set_point *point)
 {

@@ -21,16 +21,16 @@ struct run_set_text {
 };
 
 /* Store a copy of ${text}, which ${set} owns, in *${cell}. Returns 0 or ENOMEM. */
-static int keep(struct run_set *set, const char *text, const char **cell)
+static int store(struct run_set *set, const char *text, const char **cell)
 {
 	const size_t bytes = strlen(text) + 1;
-	struct run_set_text *kept = malloc(sizeof(*kept) + bytes);
-	if (kept == NULL)
+	struct run_set_text *stored = malloc(sizeof(*stored) + bytes);
+	if (stored == NULL)
 		return ENOMEM;
-	memcpy(kept->text, text, bytes);
-	kept->next = set->texts;
-	set->texts = kept;
-	*cell = kept->text;
+	memcpy(stored->text, text, bytes);
+	stored->next = set->texts;
+	set->texts = stored;
+	*cell = stored->text;
 	return 0;
 }
 
@@ -43,8 +43,8 @@ void run_set_keys_free(struct run_set *set)
 	}
 }
 
-/* The entry of ${set}->told for ${key}, or SIZE_MAX. A distribution may also have a column for its
- * ${mean}. */
+/* Return the index in ${set}->told of the column for ${key}, or SIZE_MAX. With ${mean}, find the
+ * column that holds the mean of a distribution instead. */
 static size_t find_column(const struct run_set *set, const struct key *key, bool mean)
 {
 	for (size_t i = 0; i < set->told_count; i++) {
@@ -73,7 +73,7 @@ static int read_cell(struct run_set *set, const struct run_set_point *point, siz
 	if (point->planned != NULL && told != SIZE_MAX) {
 		const struct row row = { set->plan, point->planned, .result = &no_result };
 		columns_print(set->told[told].column, &row, text);
-		return keep(set, text, cell);
+		return store(set, text, cell);
 	}
 	if (index_of(set, mean) < 0)
 		return 0;
@@ -81,7 +81,7 @@ static int read_cell(struct run_set *set, const struct run_set_point *point, siz
 	    csv_read_value(&set->table, point->first, set->told[mean].column->name);
 	if (!isnan(mean_ns))
 		units_print_set_time(mean_ns, text);
-	return keep(set, text, cell);
+	return store(set, text, cell);
 }
 
 /* A cell is empty for a value such as `none`, and older versions left the cells of some keys empty
@@ -101,7 +101,7 @@ static int read_swept(struct run_set *set, const struct point *planned, const st
 	keys_print(key, &value, text);
 	if ((key->type == KEY_TIME || key->type == KEY_SIZE) && text[0] >= '0' && text[0] <= '9')
 		sentence(text, sizeof(text), "%" PRId64, value.number);
-	return keep(set, text, cell);
+	return store(set, text, cell);
 }
 
 /* Replace a profile that is too long for tables and charts by its name. */
@@ -114,7 +114,7 @@ static int name_profile(struct run_set *set, const char **cell)
 	    profile_parse(*cell, &profile, name, ignored) != 0)
 		return 0;
 	const int failure = profile_name(*cell, &profile, name);
-	return failure != 0 ? failure : keep(set, name, cell);
+	return failure != 0 ? failure : store(set, name, cell);
 }
 
 /* The transport column also names the link, as in "zeromq+tcp". */
@@ -134,7 +134,7 @@ static int split_transport(struct run_set *set, struct run_set_point *point)
 		sentence(text, sizeof(text), "%s", **transport != '\0' ? link->fallback : "");
 	point->transport = *transport;
 	*transport = plus != NULL ? plus + 1 : *transport;
-	return point->cells[link - keys] == NULL ? keep(set, text, &point->cells[link - keys]) : 0;
+	return point->cells[link - keys] == NULL ? store(set, text, &point->cells[link - keys]) : 0;
 }
 
 int run_set_keys(struct run_set *set)

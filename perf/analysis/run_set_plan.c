@@ -1,7 +1,6 @@
 /*
- * run_set_plan.c: resolved.ini lies beside the results of a campaign and knows all keys of their
- * points, those without a column too. And their order: runs may have been done in any, and that of
- * their points is to tell nothing of it.
+ * run_set_plan.c: matches results with the resolved.ini in their directory. That file supplies the
+ * keys that have no column, and an order of points that is independent of the order of the runs.
  */
 #include <errno.h>
 #include <stdint.h>
@@ -17,7 +16,7 @@ bool run_set_is_probe(const struct run_set_point *point)
 	return point->planned != NULL && point->planned->scenario->search.key != NULL;
 }
 
-/* A search overloads some of its probes on purpose. */
+/* A search overloads some probes on purpose, so do not count those runs as suspect. */
 static void excuse_overload(struct run_set *set, struct run_set_point *probe)
 {
 	for (size_t i = 0; i < probe->count; i++) {
@@ -30,7 +29,7 @@ static void excuse_overload(struct run_set *set, struct run_set_point *probe)
 	}
 }
 
-/* A file that is not there, or of another time, is no failure: then less is known. */
+/* A missing or incompatible resolved.ini is not an error; the points then have no plan. */
 int run_set_plan(struct run_set *set)
 {
 	char error[SUITE_ERROR_BYTES];
@@ -56,7 +55,7 @@ int run_set_plan(struct run_set *set)
 	return 0;
 }
 
-/* Points that are not planned stand behind the others. The probes of a search stay together, in
+/* Points that resolved.ini lacks sort last. The probes of a search stay together, in
  * ascending order. */
 static int compare_plans(const void *left, const void *right)
 {

@@ -1,5 +1,4 @@
-/* run_set_titles.c: what points were run with, as far as columns say: by it summaries and
- * comparisons tell them apart. */
+/* run_set_titles.c: builds the titles that distinguish points in summaries and comparisons. */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -17,7 +16,7 @@ static const char *cell_of(const struct run_set_point *point, const struct key *
 	return cell != NULL ? cell : "";
 }
 
-/* A factor as one would write it in a scenario: cells have no units. */
+/* Format ${cell}, which has no unit, as the value would appear in a scenario file. */
 static void print_value(const struct key *key, const char *cell, char text[KEYS_TEXT_BYTES])
 {
 	double number;
@@ -31,7 +30,7 @@ static void print_value(const struct key *key, const char *cell, char text[KEYS_
 		keys_print(key, &(struct key_value){ .number = (int64_t)number }, text);
 }
 
-/* The key of a column of ${set}->told; NULL if it is not sweepable or has an earlier column. */
+/* The key of ${set}->told[${told}], or NULL if it is not sweepable or an earlier column has it. */
 static const struct key *new_key(const struct run_set *set, size_t told)
 {
 	for (size_t i = 0; i < told; i++) {
@@ -48,7 +47,7 @@ static void add(struct run_set_point *point, const char *text)
 		                *point->title ? ", " : "", text);
 }
 
-/* Tell the points of ${scope} apart by a column, if they differ in it. */
+/* If the points of ${scope} differ in ${key}, append its value to their titles. */
 static void add_column(struct run_set *set, const struct run_set_scope *scope,
                        const struct key *key)
 {
@@ -57,7 +56,7 @@ static void add_column(struct run_set *set, const struct run_set_scope *scope,
 	size_t differing = 0;
 	for (size_t i = 0; i < scope->count && differing == 0; i++) {
 		const struct run_set_point *point = &set->points[members[i]];
-		/* That a real run has no costs is not a further difference. */
+		/* Simulation keys do not apply to real runs, so ignore their empty cells. */
 		if ((key->needs & TRAIT(VIRTUAL)) && !point->simulated)
 			continue;
 		first = first != NULL ? first : cell_of(point, key);
@@ -84,9 +83,9 @@ static int by_title(const void *left, const void *right, void *context)
 	return order != 0 ? order : (a > b) - (a < b);
 }
 
-/* Points of one title that are not one point are told by what has no column; and, if nobody knows
- * that, all but the first by their ids. */
-static void tell_namesakes(struct run_set *set, size_t *members, size_t count, bool by_id)
+/* Extend the titles that several points share: with the keys that have no column or, if ${by_id} is
+ * set, with the ID of each point but the first. */
+static void disambiguate(struct run_set *set, size_t *members, size_t count, bool by_id)
 {
 	qsort_r(members, count, sizeof(*members), by_title, set->points);
 	for (size_t first = 0, next; first < count; first = next) {
@@ -127,8 +126,8 @@ int run_set_titles(struct run_set *set)
 				add_column(set, scope, key);
 		}
 		memcpy(members, set->members + scope->first, scope->count * sizeof(*members));
-		tell_namesakes(set, members, scope->count, false);
-		tell_namesakes(set, members, scope->count, true);
+		disambiguate(set, members, scope->count, false);
+		disambiguate(set, members, scope->count, true);
 	}
 	free(members);
 	return 0;

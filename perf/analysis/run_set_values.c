@@ -1,4 +1,4 @@
-/* run_set_values.c: what the good runs of a point have measured. */
+/* run_set_values.c: reads and summarises the measurements of a point's successful runs. */
 #include <errno.h>
 #include <math.h>
 #include <stdlib.h>
@@ -58,7 +58,7 @@ static struct spread spread_of(double *values, size_t count)
 {
 	struct spread spread = { .count = count, .variation = statistics_variation(values, count) };
 	spread.median = statistics_median(values, count);
-	spread.low = spread.bar_low = count > 0 ? values[0] : NAN; /* the median has sorted them */
+	spread.low = spread.bar_low = count > 0 ? values[0] : NAN; /* the values are now sorted */
 	spread.high = spread.bar_high = count > 0 ? values[count - 1] : NAN;
 	spread.interval = statistics_median_interval(values, count, STATISTICS_LEVEL,
 	                                             &spread.bar_low, &spread.bar_high) == 0;
@@ -81,12 +81,13 @@ int run_set_spread(const struct run_set *set, const struct run_set_point *point,
 	if (failure == 0) {
 		*spread = spread_of(values, count);
 		(void)read_values(set, point, metric, true, values, &count, error);
-		const struct spread most = spread_of(values, count);
-		spread->ceiling = (struct spread_ceilings){
-			if_above(most.median, spread->median), if_above(most.low, spread->low),
-			if_above(most.high, spread->high), if_above(most.bar_low, spread->bar_low),
-			if_above(most.bar_high, spread->bar_high)
-		};
+		const struct spread upper = spread_of(values, count);
+		spread->ceiling =
+		    (struct spread_ceilings){ if_above(upper.median, spread->median),
+			                      if_above(upper.low, spread->low),
+			                      if_above(upper.high, spread->high),
+			                      if_above(upper.bar_low, spread->bar_low),
+			                      if_above(upper.bar_high, spread->bar_high) };
 	}
 	free(values);
 	return failure;

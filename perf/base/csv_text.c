@@ -10,11 +10,11 @@
 
 enum { FIRST_BYTES = 1 << 16 };
 
-static int read_bytes(FILE *file, size_t most_bytes, struct csv_text *text)
+static int read_bytes(FILE *file, size_t max_bytes, struct csv_text *text)
 {
 	size_t room = 0;
 	size_t got = 1;
-	while (got > 0 && text->length < most_bytes) {
+	while (got > 0 && text->length < max_bytes) {
 		if (text->length == room) {
 			room = room > 0 ? 2 * room : FIRST_BYTES;
 			char *larger = realloc(text->bytes, room + 1);
@@ -35,11 +35,11 @@ int csv_text_decode(struct csv_text *text)
 	struct csv_text made = { .cut = text->cut };
 	if (strnlen(text->bytes, 2) == 2 && (unsigned char)text->bytes[0] < 0x80 &&
 	    memchr(text->bytes, 0xb5, text->length) == NULL)
-		return 0; /* no mark, no UTF-16 and no micro sign, so a copy would be the same */
+		return 0; /* no byte order mark, UTF-16 or micro sign: nothing to convert */
 	const int failure = encoding_to_utf8(text->bytes, text->length, &made.bytes, &made.length);
 	if (failure != 0)
 		return failure;
-	/* All but a mark at the front is as it was, or nothing is. */
+	/* Removing only a byte order mark does not count as a conversion. */
 	made.converted =
 	    made.length > text->length ||
 	    memcmp(text->bytes + text->length - made.length, made.bytes, made.length) != 0;
@@ -48,13 +48,13 @@ int csv_text_decode(struct csv_text *text)
 	return 0;
 }
 
-int csv_text_read(const char *path, size_t most_bytes, struct csv_text *text)
+int csv_text_read(const char *path, size_t max_bytes, struct csv_text *text)
 {
 	struct csv_text read = { .bytes = NULL };
 	FILE *file = fopen(path, "re");
 	if (file == NULL)
 		return errno;
-	int failure = read_bytes(file, most_bytes, &read);
+	int failure = read_bytes(file, max_bytes, &read);
 	fclose(file);
 	if (failure == 0 && (failure = csv_text_decode(&read)) == 0)
 		*text = read;

@@ -1,4 +1,4 @@
-/* csv_text.h: what a file says, as UTF-8 whatever its encoding was. */
+/* csv_text.h: reads a text file into memory and converts it to UTF-8. */
 #ifndef PERF_CSV_TEXT_H
 #define PERF_CSV_TEXT_H
 
@@ -6,26 +6,25 @@
 #include <stddef.h>
 
 struct csv_text {
-	char *bytes; /* without the mark, and with a '\0' behind them */
+	char *bytes; /* NUL-terminated, without a byte order mark */
 	size_t length;
-	bool cut;       /* the file has more than the bytes that were wanted */
+	bool cut;       /* reading stopped before the end of the file */
 	bool converted; /* the file itself is not UTF-8 */
 };
 
 /**
- * csv_text_read(path, most_bytes, text):
- * Read ${path}, of which ${most_bytes} at most are wanted. Older code pages stay as they are.
+ * csv_text_read(path, max_bytes, text):
+ * Read ${path}, and stop once ${max_bytes} are read. Legacy code pages are not converted.
  *
  * Owns     on 0 the caller frees ${text}->bytes.
- * Errors   EILSEQ  it is broken UTF-16 or UTF-32; any other errno value: it could not be read
+ * Errors   EILSEQ  invalid UTF-16 or UTF-32; any other errno value: the read failed
  */
-int csv_text_read(const char *path, size_t most_bytes, struct csv_text *text);
+int csv_text_read(const char *path, size_t max_bytes, struct csv_text *text);
 
-/* Replace a file's bytes in ${text} by UTF-8. Errors: EILSEQ; ENOMEM. */
+/* Convert the raw bytes in ${text} to UTF-8. Errors: EILSEQ; ENOMEM. */
 int csv_text_decode(struct csv_text *text);
 
-/* What ${text} is if it has the signature of another format, such as "compressed with gzip";
- * otherwise NULL. */
+/* Name the file's format from its signature, such as "compressed with gzip", or return NULL. */
 const char *csv_text_other_format(const char *text);
 
 #endif

@@ -1,5 +1,5 @@
-/* csv_value.c: a number is first stripped to digits, points, commas and an exponent; their places
- * tell thousands from fractions. */
+/* csv_value.c: first strips a number to digits, points, commas and an exponent. The positions of
+ * the points and commas then distinguish thousands separators from the decimal separator. */
 #include "csv_value.h"
 
 #include <ctype.h>
@@ -9,10 +9,10 @@
 #include "decimal.h"
 #include "monitor/base/sentence.h"
 
-/* What the last point or comma of a number is. */
+/* The decimal separator that a number's notation implies. */
 enum mark { NO_MARK, POINT, COMMA, POINT_OR_THOUSANDS, COMMA_OR_THOUSANDS, NO_NUMBER };
 
-/* Between groups of digits: a space, the two that do not break, and Switzerland's apostrophes. */
+/* Separators of digit groups: a space, two no-break spaces, and the Swiss apostrophes. */
 static const char *const group_spaces[] = { " ", "\xc2\xa0", "\xe2\x80\xaf", "'", "\xe2\x80\x99" };
 
 bool csv_value_is_missing(const char *cell)
@@ -26,7 +26,7 @@ bool csv_value_is_missing(const char *cell)
 	return false;
 }
 
-/* How many bytes at ${text} separate groups of digits. */
+/* The length of the digit group separator at ${text}, or 0 if there is none. */
 static size_t group_space(const char *text)
 {
 	if (*text >= '+' && *text <= '9')
@@ -79,8 +79,8 @@ static bool is_grouped(const char *digits, const char *end, char separator)
 	return digits == end;
 }
 
-/* What the marks of ${plain}, a number once stripped, are. */
-static enum mark judge(const char *plain)
+/* Determine the decimal separator of ${plain}, a result of strip(). */
+static enum mark find_mark(const char *plain)
 {
 	const char *digits = plain + strspn(plain, "+-");
 	const char *end = digits + strspn(digits, "0123456789.,");
@@ -92,9 +92,9 @@ static enum mark judge(const char *plain)
 	while (*last != '.' && *last != ',')
 		last--;
 	const char first = point == NULL || (comma != NULL && comma < point) ? ',' : '.';
-	if (*last != first) /* 1.234,5 */
+	if (*last != first) /* both separators occur, as in 1.234,5 */
 		return !is_grouped(digits, last, first) ? NO_NUMBER : *last == '.' ? POINT : COMMA;
-	if (last != (first == '.' ? point : comma)) /* 1.234.567 */
+	if (last != (first == '.' ? point : comma)) /* one repeats, as in 1.234.567 */
 		return !is_grouped(digits, end, first) ? NO_NUMBER : first == '.' ? COMMA : POINT;
 	if (*end == '\0' && is_grouped(digits, end, first))
 		return first == '.' ? POINT_OR_THOUSANDS : COMMA_OR_THOUSANDS;
@@ -104,7 +104,7 @@ static enum mark judge(const char *plain)
 bool csv_value_is_number(const char *cell)
 {
 	char plain[CSV_VALUE_BYTES];
-	return strip(cell, plain) && judge(plain) != NO_NUMBER &&
+	return strip(cell, plain) && find_mark(plain) != NO_NUMBER &&
 	       strpbrk(plain, "0123456789") != NULL;
 }
 
@@ -122,12 +122,12 @@ void csv_value_learn(const char *cell, struct csv_marks *marks)
 	if (strpbrk(cell, ".,") == NULL || (marks->point && csv_value_is_plain(cell)) ||
 	    !strip(cell, plain))
 		return;
-	const enum mark mark = judge(plain);
+	const enum mark mark = find_mark(plain);
 	marks->point |= mark == POINT;
 	marks->comma |= mark == COMMA;
 }
 
-/* As this program would have written it: 100.0 and 1e+02 are 100. */
+/* Normalise a number to the harness's notation: 100.0 and 1e+02 become 100. */
 static void shorten(char plain[CSV_VALUE_BYTES])
 {
 	double value;
@@ -146,8 +146,8 @@ bool csv_value_digits(const char *cell, const struct csv_marks *marks, char plai
 {
 	if (!strip(cell, plain))
 		return false;
-	enum mark mark = judge(plain);
-	/* This program writes points: they are thousands only where all fractions have commas. */
+	enum mark mark = find_mark(plain);
+	/* The harness writes decimal points, so assume one unless the file uses only commas. */
 	if (mark == POINT_OR_THOUSANDS)
 		mark = marks->comma && !marks->point ? COMMA : POINT;
 	if (mark == COMMA_OR_THOUSANDS && marks->comma != marks->point)
@@ -200,10 +200,10 @@ static bool is_date(const char *cell)
 const char *csv_value_hint(const char *cell)
 {
 	char plain[CSV_VALUE_BYTES];
-	if (strip(cell, plain) && judge(plain) == COMMA_OR_THOUSANDS)
+	if (strip(cell, plain) && find_mark(plain) == COMMA_OR_THOUSANDS)
 		return "; the comma could be a decimal or a thousands separator, so save numbers "
 		       "without thousands separators";
-	if (cell[0] == '#') /* or an error, as #DIV/0! */
+	if (cell[0] == '#') /* "####", or a formula error such as #DIV/0! */
 		return cell[strspn(cell, "#")] != '\0'
 		           ? ""
 		           : "; if the spreadsheet column was too narrow for the value, widen it "

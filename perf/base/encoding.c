@@ -1,4 +1,4 @@
-/* encoding.c: iconv(3) converts; this file finds out from what. */
+/* encoding.c: detects the encoding, and leaves the conversion to iconv(3). */
 #include "encoding.h"
 
 #include <errno.h>
@@ -10,7 +10,7 @@
 
 #include "monitor/base/utf8.h"
 
-/* The longer marks first: UTF-32's begins as UTF-16's. */
+/* Byte order marks, longest first, because the mark of UTF-16LE is a prefix of UTF-32LE's. */
 static const struct mark {
 	const char *bytes;
 	size_t length;
@@ -21,8 +21,8 @@ static const struct mark {
 	{ "\xFE\xFF", 2, "UTF-16BE" },
 };
 
-/* Whether ${bytes} without a mark are UTF-16 with the zero of an ASCII character at offset ${zero}:
- * the first is one, another too, and one in eight at least. A stray zero does not look so. */
+/* Whether ${bytes} look like UTF-16 whose high bytes are at offset ${zero}. To rule out stray NUL
+ * bytes, the first character, one more, and at least one in eight must be ASCII. */
 static bool is_utf16(const char *bytes, size_t length, size_t zero)
 {
 	size_t ascii = 0;
@@ -42,7 +42,7 @@ static int convert(const char *encoding, const char *bytes, size_t length, char 
 	iconv_t conversion = iconv_open("UTF-8", encoding);
 	if (conversion == (iconv_t)-1)
 		return errno == ENOMEM ? ENOMEM : EILSEQ;
-	char *from = (char *)(uintptr_t)bytes; /* iconv() changes the pointer only */
+	char *from = (char *)(uintptr_t)bytes; /* iconv() does not modify the input */
 	char *to = text;
 	size_t left = room;
 	size_t result = iconv(conversion, &from, &length, &to, &left);
@@ -51,7 +51,7 @@ static int convert(const char *encoding, const char *bytes, size_t length, char 
 	return result == (size_t)-1 ? EILSEQ : 0;
 }
 
-/* Latin-1 and most code pages of Windows have the micro sign at B5, which is no UTF-8 by itself. */
+/* Convert "µs" from Latin-1 or a Windows code page, where the micro sign is the single byte B5. */
 static size_t copy_with_micro_signs(const char *bytes, size_t length, char *text)
 {
 	size_t used = 0;
@@ -88,7 +88,7 @@ int encoding_to_utf8(const char *bytes, size_t length, char **text, size_t *text
 	} else if (is_utf16(bytes, length, 0)) {
 		encoding = "UTF-16BE";
 	}
-	size_t room = length / 2 * 3 + 1; /* two bytes become three at most */
+	size_t room = length / 2 * 3 + 1; /* two input bytes give at most three output bytes */
 	char *result = malloc(room + 1);
 	if (result == NULL)
 		return ENOMEM;

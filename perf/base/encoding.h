@@ -1,6 +1,6 @@
 /*
- * encoding.h: text as other programs save it, made UTF-8: Notepad's "Unicode", which Windows
- * PowerShell writes too, is UTF-16, and its UTF-8 begins with a byte order mark.
+ * encoding.h: converts text to UTF-8. Notepad and Windows PowerShell write UTF-16, or UTF-8 with a
+ * byte order mark.
  */
 #ifndef PERF_ENCODING_H
 #define PERF_ENCODING_H
@@ -9,9 +9,9 @@
 
 /**
  * encoding_to_utf8(bytes, length, text, text_bytes):
- * Copy ${length} ${bytes} to *${text}, with a NUL behind its *${text_bytes}: from UTF-16 or UTF-32,
- * told by a byte order mark or by their zeros, or as they are. A mark is left out. What is neither
- * those nor UTF-8 is some older code page, of which only the sign in its unit µs becomes UTF-8.
+ * Convert ${bytes} to a NUL-terminated *${text} of *${text_bytes}, without a byte order mark.
+ * UTF-16 and UTF-32 are detected by that mark, and UTF-16 also by its zero bytes. Other text is
+ * copied unchanged, except that the unit µs of a legacy code page is converted.
  *
  * Owns     on 0 the caller frees *${text}.
  * Errors   EILSEQ  UTF-16 or UTF-32 that is broken, or that this system cannot convert

@@ -1,5 +1,4 @@
-/* factors.h: what makes one run what it is, for those who do it. What each is called in a scenario
- * file, and what it may be, stands in scenario/keys_table.c. */
+/* factors.h: the parameters of one run. keys_table.c defines their names and valid values. */
 #ifndef PERF_FACTORS_H
 #define PERF_FACTORS_H
 
@@ -7,9 +6,9 @@
 #include <stdint.h>
 
 enum {
-	KEYS_TEXT_BYTES = 256,     /* room for any value, as text */
-	KEYS_SENTENCE_BYTES = 512, /* room for what is wrong with one */
-	KEYS_NAME_BYTES = 64       /* of scenarios, the end included */
+	KEYS_TEXT_BYTES = 256,     /* the buffer size for a value as text */
+	KEYS_SENTENCE_BYTES = 512, /* the buffer size for an error message */
+	KEYS_NAME_BYTES = 64       /* the buffer size for a scenario name */
 };
 
 /* The cost model of a simulated run. */
@@ -29,7 +28,7 @@ struct factors {
 	int64_t engine; /* enum engine_kind */
 	int64_t producers;
 	int64_t consumers;
-	int64_t items; /* of each producer */
+	int64_t items; /* per producer */
 	int64_t capacity;
 	int64_t payload_bytes;
 	int64_t exit_mode; /* enum exit_mode */
@@ -45,18 +44,18 @@ struct factors {
 	int64_t durability; /* enum durability */
 	int64_t journal;    /* enum journal */
 	int64_t poll_interval_ns;
-	int64_t warmup;  /* items of each producer before the measured ones */
+	int64_t warmup;  /* unmeasured items per producer */
 	int64_t prefill; /* enum prefill */
 	int64_t repetitions;
-	int64_t max_repetitions; /* while ci_target is missed; fewer than repetitions: no more */
+	int64_t max_repetitions; /* the limit for repeating until ci_target is met */
 	int64_t ci_target_ppm;   /* parts per million; 0: none */
 	int64_t cooldown_ns;
 	int64_t timeout_ns;
-	int64_t duration_ns; /* 0: until all items are through */
+	int64_t duration_ns; /* 0: run until all items are consumed */
 	int64_t lease_ns;
 	int64_t resume_ns;
 	int64_t fault_interval_ns;
-	int64_t overlap; /* of faults: enum overlap */
+	int64_t overlap; /* enum overlap: whether faults may overlap */
 	int64_t record;  /* enum record */
 	int64_t holders;
 	int64_t workers;  /* enum workers_kind */
@@ -66,7 +65,7 @@ struct factors {
 	int64_t kills;
 	int64_t mode;    /* enum load_mode */
 	int64_t arrival; /* enum arrival */
-	int64_t rate;    /* of all arrivals together; UNITS_RATE_PER_S is one per second */
+	int64_t rate;    /* the total arrival rate; UNITS_RATE_PER_S is one per second */
 	int64_t max_lag_ns;
 	int64_t samples; /* rows of samples.csv per run; 0: none; or SAMPLES_ALL */
 	int64_t warmup_ns;
@@ -77,22 +76,22 @@ struct factors {
 	int64_t trace_speed_ppm;
 	int64_t trace_volume_ppm;
 	int64_t trace_spread_ns;
-	const struct trace *trace_rows; /* no key: what the trace keys select; or NULL */
-	bool auto_duration, auto_drain; /* no keys: the trace has set those values */
+	const struct trace *trace_rows; /* not a key: the loaded trace, or NULL */
+	bool auto_duration, auto_drain; /* not keys: the value was derived from the trace */
 	int64_t clock;                  /* enum run_clock */
 	struct costs costs;
-	bool is_probe; /* no key: in a search, items keep their work times across probes */
-	char produce_time[KEYS_TEXT_BYTES]; /* as distribution.h reads them */
+	bool is_probe; /* not a key: the run is a search probe; all probes share the work times */
+	char produce_time[KEYS_TEXT_BYTES]; /* distribution.h defines the syntax */
 	char consume_time[KEYS_TEXT_BYTES];
 	char hold_time[KEYS_TEXT_BYTES];
 	char hold[KEYS_TEXT_BYTES];
 	char think[KEYS_TEXT_BYTES];
-	char rate_profile[KEYS_TEXT_BYTES]; /* as profile.h reads it */
+	char rate_profile[KEYS_TEXT_BYTES]; /* profile.h defines the syntax */
 	char trace[KEYS_TEXT_BYTES];
 	char trace_time[KEYS_TEXT_BYTES];
 	char trace_work[KEYS_TEXT_BYTES];
 	char trace_size[KEYS_TEXT_BYTES];
-	char faults[KEYS_TEXT_BYTES]; /* as fault.h reads them */
+	char faults[KEYS_TEXT_BYTES]; /* fault.h defines the syntax */
 	char server[KEYS_TEXT_BYTES]; /* KEYS_SPAWN or an endpoint */
 	char engine_options[KEYS_TEXT_BYTES];
 	char server_cpu[KEYS_TEXT_BYTES];
@@ -114,12 +113,12 @@ enum ack { ACK_NO, ACK_YES };
 enum load_mode { MODE_CLOSED, MODE_OPEN };
 enum arrival { ARRIVAL_CONSTANT, ARRIVAL_POISSON };
 
-#define KEYS_NONE   (-1) /* the value `none` of a number whose key allows it */
-#define KEYS_AUTO   (-2) /* likewise `auto` */
+#define KEYS_NONE   (-1) /* represents the value `none` of a numeric key */
+#define KEYS_AUTO   (-2) /* represents the value `auto` of a numeric key */
 #define SAMPLES_ALL INT64_MAX
 #define SAMPLES_MAX 1000000 /* rows per run */
 
-#define KEYS_SPAWN   "spawn" /* server: one of its own for each run */
-#define KEYS_ANY_CPU "any"   /* server_cpu, worker_cpus: as the system likes */
+#define KEYS_SPAWN   "spawn" /* server: start a dedicated server for each run */
+#define KEYS_ANY_CPU "any"   /* server_cpu, worker_cpus: do not pin to CPUs */
 
 #endif

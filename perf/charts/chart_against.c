@@ -8,8 +8,8 @@
 #include "chart_series.h"
 #include "chart_metric.h"
 
-/* Along the axis: by number, then by the place of the value, then as the results have it. */
-static int by_place(const void *left, const void *right)
+/* Order marks by x, then by their tie-breaker, and then by their order in the results. */
+static int by_position(const void *left, const void *right)
 {
 	const struct chart_mark *a = left, *b = right;
 
@@ -26,7 +26,7 @@ static bool has_suite_series(const struct chart_against *chart)
 	return chart->axis == FACTOR_WORKERS;
 }
 
-/* ${across} is run_set_across() of the scenario of ${b}. */
+/* Whether ${a} and ${b} are on one line. ${across} has the factors that distinguish the series. */
 static bool are_joined(const struct chart_against *chart, const struct run_set_point *a,
                        const struct run_set_point *b, factor_set across)
 {
@@ -37,8 +37,8 @@ static bool are_joined(const struct chart_against *chart, const struct run_set_p
 	                               : run_set_alike(a, b, FACTOR_BIT(chart->axis)));
 }
 
-/* Set the line and the value of ${mark} to the indices of the first marks that share them. Along
- * the workers, lines have the order of their series, and values that of their producers. */
+/* Set the line and the value of ${mark} to the indices of the first marks that share them. If the
+ * axis is the workers, order the lines by series and the values by producer count. */
 static void classify(const struct chart_against *chart, struct chart_mark *mark, factor_set across)
 {
 	const struct run_set_point *point = mark->point;
@@ -108,7 +108,7 @@ struct chart_against chart_against_find(struct chart_page *page, const struct ch
 		classify(&chart, &marks[i], across);
 	}
 	keep_lines(&chart, lines);
-	qsort(marks, chart.count, sizeof(*marks), by_place);
+	qsort(marks, chart.count, sizeof(*marks), by_position);
 	return chart;
 }
 
@@ -158,7 +158,7 @@ void chart_against_block(const struct chart_against *chart, size_t line, size_t 
 		if (mark->line != line || y->count == 0)
 			continue;
 		if (apart)
-			fputc('\n', chart->page->data); /* interrupts the line */
+			fputc('\n', chart->page->data); /* a blank line makes a gap in gnuplot */
 		apart = chart_axis_is_apart(chart, mark);
 		chart_page_row(chart->page, 10,
 		               (double[]){ mark->x + mark->aside, y->median / unit,

@@ -1,7 +1,6 @@
 /*
- * chart_against.h: what charts of a metric against a factor share: the points that have both, as
- * marks along an axis, and which of them make one line. What each such chart is stands in a row of
- * its file.
+ * chart_against.h: shared code for charts of a metric against a factor. It turns points into marks
+ * along the x axis, and groups the marks into lines. A struct chart_kind describes each chart.
  */
 #ifndef PERF_CHART_AGAINST_H
 #define PERF_CHART_AGAINST_H
@@ -13,10 +12,10 @@ enum { CHART_LINES_MAX = 48, CHART_MEASURES_MAX = 3 };
 
 struct chart_mark {
 	const struct run_set_point *point;
-	size_t line;  /* from 0 */
-	double x;     /* the factor's number */
-	double aside; /* from x, where the mark is drawn */
-	size_t value; /* orders the values of the factor that have the same number */
+	size_t line;  /* the index of the mark's line, from 0 */
+	double x;     /* the numeric value of the factor */
+	double aside; /* an offset from x that keeps marks from overlapping */
+	size_t value; /* a tie-breaker for different values with the same x */
 	struct spread y[CHART_MEASURES_MAX]; /* the count is 0 if a measure is unknown */
 };
 
@@ -24,9 +23,9 @@ struct chart_against {
 	const struct run_set *results;
 	struct chart_page *page;
 	const struct chart_kind *kind;
-	struct chart_mark *marks; /* along the axis */
+	struct chart_mark *marks; /* sorted along the x axis */
 	size_t count, lines;
-	enum factor axis; /* the kind's or, if that has none, the page's */
+	enum factor axis; /* kind->axis, or page->axis if that is FACTOR_NONE */
 };
 
 struct chart_kind {
@@ -36,20 +35,20 @@ struct chart_kind {
 	/* Set the measures of ${point} in ${y}. Returns whether the point is shown. */
 	bool (*measure)(const struct run_set *results, const struct run_set_point *point,
 	                struct spread *y);
-	/* Whether a line joins two points. NULL: it does if they are of one scenario, and differ in
-	 * nothing but the axis. */
+	/* Whether a line joins two points. If this is NULL, a line joins the points of one scenario
+	 * that differ only in the axis. */
 	bool (*joined)(const struct run_set_point *a, const struct run_set_point *b);
 	void (*write)(struct chart_against *chart);
-	const char *nothing; /* why there is no such chart without marks */
+	const char *nothing; /* the reason to report if there is nothing to draw */
 };
 
 extern const struct chart_kind chart_throughput, chart_polling, chart_load, chart_loans;
 extern const struct chart_kind chart_network, chart_items;
 
-/* Draw a chart of ${kind}. Returns as a chart_writer. */
+/* Write the data for a chart of ${kind}. Returns false if the chart is skipped. */
 bool chart_against(struct chart_page *page, const struct chart_kind *kind);
 
-/* Only find the marks and lines, for a page with several axes. */
+/* Find the marks and lines without writing them, for a page with several axes. */
 struct chart_against chart_against_find(struct chart_page *page, const struct chart_kind *kind);
 
 /* The range of the error bars of the measures ${first} to ${last}. */
@@ -61,8 +60,7 @@ struct chart_range chart_against_range(const struct chart_against *chart, size_t
 void chart_against_block(const struct chart_against *chart, size_t line, size_t measure,
                          double unit, const char *title, const char *header);
 
-/* Lay out the x axis with ticks at the numbers that were run and nowhere else: from the lowest,
- * divided by ${margin}, to the highest times that. */
+/* Put x ticks only at the measured values, and extend the axis by the factor ${margin} each way. */
 void chart_against_ticks(const struct chart_against *chart, double margin);
 
 /* Distribute the lines, each of which is a series, over panels and write their legends. The names
@@ -74,7 +72,7 @@ bool chart_against_legends(const struct chart_against *chart, bool with_scenario
 void chart_against_name(const struct chart_against *chart, size_t line, bool with_scenario,
                         char text[POINT_NAME_BYTES]);
 
-/* How many marks are of an open loop. */
+/* Count the marks of open-loop points. */
 size_t chart_against_open(const struct chart_against *chart);
 
 /* The first point of ${line}. */

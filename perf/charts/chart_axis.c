@@ -80,8 +80,8 @@ static bool is_one_sided(const struct chart_against *chart)
 	return producers || consumers;
 }
 
-/* Numbers of workers have an order only if all points have as many consumers as producers, if all
- * have only processes, or if one role is constant. Returns whether they have. */
+/* Position the marks by worker count, and return whether the counts are ordered: all points have as
+ * many consumers as producers, all have only processes, or one role is constant. */
 static bool place_workers(const struct chart_against *chart)
 {
 	bool ordered = true, paired = true, alone = true;
@@ -127,7 +127,7 @@ bool chart_axis_is_apart(const struct chart_against *chart, const struct chart_m
 	       mark->point->factors[chart->axis].number < 0;
 }
 
-/* The marks that have a place on a scale, and how well the scale separates them. */
+/* A candidate scale: the marks that it can show, and how evenly it spaces them. */
 struct scale {
 	bool logarithmic;
 	size_t first, values;
@@ -163,7 +163,7 @@ static struct scale try_scale(const struct chart_against *chart, bool logarithmi
 	return scale;
 }
 
-/* Returns what the axis label must say about the scale. */
+/* Position the marks on a linear or logarithmic scale. Returns the suffix for the axis label. */
 static const char *place_numbers(const struct chart_against *chart)
 {
 	const struct scale linear = try_scale(chart, false), logarithmic = try_scale(chart, true);
@@ -190,7 +190,7 @@ static void place_categories(const struct chart_against *chart)
 		chart->marks[i].x = i == 0 ? 0 : chart->marks[i - 1].x + begins_tick(chart, i);
 }
 
-/* "20000 processes" becomes "20k". The axis says what they are. */
+/* Shorten a tick label such as "20000 processes" to "20k". The axis label has the noun. */
 static void shorten_workers(char *name)
 {
 	name[strcspn(name, " ")] = '\0';
@@ -239,8 +239,8 @@ static void write_ticks(const struct chart_against *chart, bool upright, size_t 
 	chart_page_number(chart->page, "x_high", high);
 }
 
-/* How far to set a mark aside, so that bars at one place of a panel do not cover each other: by all
- * together not so far that they seem to belong to the next tick. */
+/* Return the x offset of a mark, so that error bars at the same position do not overlap. The total
+ * width is limited, so that no mark appears to belong to the next tick. */
 static double aside(const struct chart_against *chart, size_t index)
 {
 	const size_t per_panel = chart_page_per_panel(chart->lines);

@@ -15,8 +15,8 @@ enum factor chart_axis_main(const struct run_set *results);
 enum factor chart_axis_of(const struct run_set *results, const struct run_set_scope *scope,
                           enum factor main);
 
-/* The axes other than ${main} that scenarios have. Each gets a page NAME-KEY. So does ${main}
- * if only other scenarios sweep the workers, because that file name is released. */
+/* The scenarios' x axes other than ${main}; each gets a page NAME-KEY. ${main} is included if only
+ * other scenarios sweep the workers, because earlier releases wrote that file. */
 factor_set chart_axis_further(const struct run_set *results, enum factor main);
 
 /**

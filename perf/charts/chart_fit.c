@@ -10,7 +10,7 @@
 
 #define GAP "..."
 
-enum { GAP_BYTES = sizeof(GAP) - 1, NAME_LEAST = 12 };
+enum { GAP_BYTES = sizeof(GAP) - 1, NAME_MIN = 12 };
 
 static bool is_inside_character(char byte)
 {
@@ -22,7 +22,7 @@ static bool is_between_words(char byte)
 	return strchr("._- ", byte) != NULL;
 }
 
-/* Where the last ${bytes} of ${name} begin, or the word that they are in if that has ${room}. */
+/* The offset of the last ${bytes} of ${name}, extended to a whole word if that fits in ${room}. */
 static size_t tail_of(const char *name, size_t bytes, size_t room)
 {
 	size_t length = strlen(name), tail = length - bytes, word = tail;
@@ -52,7 +52,7 @@ static size_t head_of(const char *name, size_t bytes)
 	return bytes;
 }
 
-/* Cut ${name} to ${room}, so that at least its last ${bytes} stay. */
+/* Shorten ${name} to ${room} characters, keeping at least its last ${bytes}. */
 static void cut(const char *name, size_t bytes, size_t room, char text[POINT_NAME_BYTES])
 {
 	size_t tail, head;
@@ -67,8 +67,8 @@ static void cut(const char *name, size_t bytes, size_t room, char text[POINT_NAM
 }
 
 /* Whether no other scenario looks like ${text} when it is cut in the same way. */
-static bool is_told_apart(const struct run_set *results, const char *name, size_t bytes,
-                          size_t room, const char *text)
+static bool is_unique(const struct run_set *results, const char *name, size_t bytes, size_t room,
+                      const char *text)
 {
 	for (size_t i = 0; i < results->count; i++) {
 		const char *other = results->points[i].scenario;
@@ -87,13 +87,13 @@ void chart_fit(const struct run_set *results, const char *scenario, const char *
                size_t characters, char text[POINT_NAME_BYTES])
 {
 	const size_t taken = *factors ? utf8_width(factors) + strlen(", ") : 0;
-	size_t room = characters > taken + NAME_LEAST ? characters - taken : NAME_LEAST;
+	size_t room = characters > taken + NAME_MIN ? characters - taken : NAME_MIN;
 	size_t bytes = 0;
 	char name[POINT_NAME_BYTES];
 
 	cut(scenario, bytes, room, name);
-	while (room < POINT_NAME_BYTES && !is_told_apart(results, scenario, bytes, room, name)) {
-		if (++bytes > room - GAP_BYTES) { /* it differs in the middle */
+	while (room < POINT_NAME_BYTES && !is_unique(results, scenario, bytes, room, name)) {
+		if (++bytes > room - GAP_BYTES) { /* the names differ only in the middle */
 			bytes = 0;
 			room += 4;
 		}

@@ -1,6 +1,6 @@
 /*
- * chart_loans.c: the data of plots/loans.gp: the longest wait against the number of workers, of
- * scenarios that compare tenures. What differs in anything but the workers is a line of its own.
+ * chart_loans.c: the data of plots/loans.gp: the longest wait against the number of workers, for
+ * scenarios that vary the tenure (the time slice of client-side lock caching).
  */
 #include "chart_against.h"
 
@@ -16,7 +16,7 @@ static bool compares_tenures(const struct run_set *results, const struct run_set
 		const size_t point = results->members[scope->first + i];
 		const double tenure_ns = results->points[point].factors[FACTOR_TENURE].number;
 
-		/* -1: nothing was lent. */
+		/* The tenure is -1 if lending is off. */
 		if (tenure_ns >= 0) {
 			low_ns = fmin(low_ns, tenure_ns);
 			high_ns = fmax(high_ns, tenure_ns);
@@ -38,7 +38,7 @@ static void write_chart(struct chart_against *chart)
 	    chart_page_time_axis(chart->page, "y", chart_against_range(chart, 0, 0));
 	const struct run_set_scope *scope = chart->marks[0].point->scope;
 	char name[POINT_NAME_BYTES];
-	bool several = false; /* scenarios */
+	bool several = false; /* the marks come from several scenarios */
 
 	for (size_t i = 0; i < chart->count; i++)
 		several |= chart->marks[i].point->scope != scope;

@@ -33,7 +33,7 @@ static void write_chart(const struct chart_against *chart, const char *left, dou
 	}
 }
 
-/* An engine without a server has no rtt, which is not a second value to draw a curve to. */
+/* Whether the scenario has several rtt values for this engine. Serverless engines have no rtt. */
 static bool varies_rtt(const struct run_set *results, const struct run_set_point *point)
 {
 	const struct run_set_scope *scope = point->scope;
@@ -104,7 +104,7 @@ static void write_items(struct chart_against *chart)
 		chart->marks[i].y[1] = chart->marks[i].y[2];
 	chart_page_time_ticks(chart->page, "y1", chart_against_range(chart, 0, 1), 1e6, false);
 	chart_page_time_ticks(chart->page, "y2", chart_against_range(chart, 0, 1), 1e6, false);
-	/* The load chart shows the same by rate. A larger buffer trades latency for throughput. */
+	/* Feature this chart for an open loop or a capacity sweep; the load chart covers rates. */
 	chart->page->answers = chart->count > 1 && chart->axis != FACTOR_RATE &&
 	                       (chart_against_open(chart) > 0 || chart->axis == FACTOR_CAPACITY);
 	write_chart(chart, has_p50 ? "p50 item latency" : "mean item latency", 1e6,

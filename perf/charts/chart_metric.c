@@ -132,7 +132,7 @@ static void rank_scenario(const struct run_set_point *points, size_t *members, s
 	while (count > 0 && isinf(keys[members[count - 1]]))
 		count--;
 	for (size_t i = 0; i < count; i++) {
-		size_t best = 0; /* of the same engine */
+		size_t best = 0; /* the index of the best point with the same engine */
 
 		while (!run_set_same(&points[members[best]], &points[members[i]], FACTOR_ENGINE))
 			best++;

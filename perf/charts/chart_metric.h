@@ -11,8 +11,8 @@ struct spread chart_metric_throughput(const struct run_set *results,
 /* Whether every run achieved 95 % of the offered rate, with a steady backlog. */
 bool chart_metric_keeps_up(const struct run_set *results, const struct run_set_point *point);
 
-/* In an open loop, the item latency or else the response time: a get is idle time there. In a
- * closed loop, the kind of operation with the highest p99. NULL without a histogram. */
+/* Choose the latency to plot, or NULL without a histogram. An open loop uses the item latency or
+ * the response time, as its gets mostly idle. A closed loop uses the operation with the top p99. */
 const struct pooled_operation *chart_metric_latency(const struct run_set_point *point);
 
 /* A quantile of ${latency}, which may be NULL, as the table gives it: the median of the runs in an

@@ -14,7 +14,7 @@ static factor_set varying_within(const struct run_set_point *point)
 	       (~point->scope->telling & (FACTOR_BIT(FACTOR_ITEMS) | tied));
 }
 
-/* Number the series of one scenario, starting at *${count}, and advance that. */
+/* Number the series of one scenario, incrementing *${count} for each. */
 static void number_scenario(const struct run_set *results, const struct run_set_scope *scope,
                             size_t *series, size_t *count)
 {

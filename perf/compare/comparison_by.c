@@ -26,13 +26,13 @@ struct settings {
 	bool planned; /* the values come from resolved.ini */
 };
 
-/* How well a reference point matches. In another scenario, each differing key adds one. */
+/* How well a reference matches; lower is better. Each differing key adds to MATCH_ELSEWHERE. */
 enum { MATCH_SCENARIO, MATCH_GUESSED_TIE, MATCH_ELSEWHERE, MATCH_NONE = 1000 };
 
 struct pairing {
 	struct settings settings;
 	size_t axis;
-	const struct settings_point **points; /* those to which the axis applies */
+	const struct settings_point **points; /* the points to which the compared key applies */
 	size_t count;
 	struct pair *pairs;
 	size_t pair_count, room;
@@ -184,7 +184,7 @@ static bool share_scenario(const struct settings_point *a, const struct settings
 	return strcmp(a->point->scenario, b->point->scenario) == 0;
 }
 
-/* Take the points that could have another of the values that ${key} has in the results. */
+/* Make ${key} the axis, and select the points for which it could take another measured value. */
 static void choose_axis(struct pairing *pairing, size_t key)
 {
 	const struct settings *settings = &pairing->settings;
@@ -302,7 +302,7 @@ static bool is_fixed(const struct pairing *pairing, const struct settings_point 
 	       settings_is_fixed(&pairing->settings, new, key, base);
 }
 
-/* Another key may differ only as a consequence of the axis. */
+/* Rate ${base} as the reference for ${new}. Other keys may differ only because the axis does. */
 static size_t match(const struct pairing *pairing, const struct settings_point *base,
                     const struct settings_point *new)
 {
@@ -405,7 +405,7 @@ static struct pair *add_pair(struct pairing *pairing, const struct settings_poin
 	return pair;
 }
 
-/* Say that ${new} has no reference point, and how the nearest candidate differs. */
+/* Report that ${new} has no reference point, and how the nearest candidate differs. */
 static int add_unmatched(struct pairing *pairing, const struct settings_point *new,
                          const char *reference)
 {
@@ -421,7 +421,7 @@ static int add_unmatched(struct pairing *pairing, const struct settings_point *n
 		for (size_t key = 0; key < settings->key_count; key++) {
 			if (key == pairing->axis || !differ(base, new, key))
 				continue;
-			differences++; /* consequences of other keys only break ties */
+			differences++; /* a dependent key counts only as a tie-breaker */
 			if (is_fixed(pairing, base, new, key) || is_tied(pairing, base, new, key))
 				continue;
 			append(names, sizeof(names), settings->keys[key].name);

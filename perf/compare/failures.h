@@ -5,21 +5,21 @@
 
 #include "perf/analysis/run_set.h"
 
-/* Runs that were interrupted, not supported or repeated by --resume count for nothing. */
+/* Runs that were interrupted, not supported or repeated by --resume are not counted. */
 struct failures {
-	size_t runs;        /* that succeeded or failed */
-	size_t failed;      /* including those that violated the audit */
-	size_t violated;    /* the audit */
+	size_t runs;        /* all runs that succeeded or failed */
+	size_t failed;      /* failed runs, including audit violations */
+	size_t violated;    /* runs that violated the audit */
 	const char *reason; /* status_reason of the first failed run, or "" */
 };
 
-/* Count them for ${point} of ${set}. A NULL ${point} has no runs. */
+/* Count the failed runs of ${point}. A NULL ${point} has no runs. */
 struct failures failures_count(const struct run_set *set, const struct run_set_point *point);
 
 /* Whether a larger share of the runs failed, or violated the audit, in ${new} than in ${base}. */
 bool failures_increased(const struct failures *base, const struct failures *new);
 
-/* Describe both in ${text}, and call the base ${base_name}. */
+/* Describe the failures of both sides in ${text}, with ${base_name} as the label of ${base}. */
 void failures_describe(const struct failures *base, const struct failures *new,
                        const char *base_name, char *text, size_t room_bytes);
 

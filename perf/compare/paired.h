@@ -8,13 +8,13 @@
 
 #include "comparison.h"
 
-/* Reorder copies of a pair's points, and reduce them to the runs that have a counterpart. Returns
+/* Reduce ${base} and ${new}, which must be copies, to the runs with matching seeds. Returns
  * false, and leaves them as they are, unless both are simulated and all runs of one side have a
  * counterpart. ${rows} has room for the runs of both. */
 bool paired_match(const struct comparison *comparison, struct run_set_point *base,
                   struct run_set_point *new, size_t *rows);
 
-/* Whether the matched runs agree in every metric. Then they also agree in what was not measured. */
+/* Whether the matched runs agree in every stored metric, and so can be treated as identical. */
 bool paired_identical(const struct comparison *comparison, const struct run_set_point *base,
                       const struct run_set_point *new);
 

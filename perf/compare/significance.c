@@ -12,7 +12,7 @@
  * next run will: the t test assumes that runs vary by at least 5 %. */
 static const double deviation_min = 0.05;
 
-/* Trimming hides part of the noise, so that test assumes more. */
+/* Dropping the extreme runs hides some noise, so the trimmed test assumes at least 8 %. */
 static const double trimmed_deviation_min = 0.08;
 
 /* A machine can be 15 % slower in another invocation, at all points alike. The test of all points
@@ -61,14 +61,14 @@ static double typical_deviation(const struct significance_row *rows, size_t coun
 	return statistics_median(scratch, found);
 }
 
-/* The probability that all runs but one of a side of ${row} are strays. A stray is at least half
- * of the row's change away from the median of its side; all points show how common that is. */
-static double stray_chance(const struct significance_row *rows, size_t count,
-                           const struct significance_row *row)
+/* The probability that all runs but one on a side of ${row} are outliers: at least half of the
+ * row's change away from their median. The outlier rate is estimated from all points. */
+static double outlier_chance(const struct significance_row *rows, size_t count,
+                             const struct significance_row *row)
 {
 	const double factor = exp(fabs(row->evidence->trimmed.mean) / 2);
 	const unsigned side_n = (unsigned)MIN(row->evidence->base_n, row->evidence->new_n);
-	double strays = 0;
+	double outliers = 0;
 	double runs = 0;
 	for (size_t i = 0; i < 2 * count; i++) {
 		const struct evidence *evidence = rows[i / 2].evidence;
@@ -77,11 +77,11 @@ static double stray_chance(const struct significance_row *rows, size_t count,
 		if (rows[i / 2].metric != row->metric)
 			continue;
 		for (size_t k = 0; k < EVIDENCE_ROUNDS && !isnan(values[k]); k++) {
-			strays += values[k] > median * factor || values[k] < median / factor;
+			outliers += values[k] > median * factor || values[k] < median / factor;
 			runs++;
 		}
 	}
-	return 2 * gsl_cdf_binomial_Q(side_n - 2, strays / runs, side_n);
+	return 2 * gsl_cdf_binomial_Q(side_n - 2, outliers / runs, side_n);
 }
 
 int significance_correct(const struct significance_row *rows, size_t count)
@@ -114,8 +114,8 @@ int significance_correct(const struct significance_row *rows, size_t count)
 			    typical_deviation(rows, count, metric, true, scratch);
 			const double p = statistics_shift_test(
 			    &evidence->trimmed, fmax(typical, trimmed_deviation_min));
-			evidence->p_trimmed =
-			    fmin(1.0, fmax(p, stray_chance(rows, count, &rows[i])) * (double)count);
+			evidence->p_trimmed = fmin(
+			    1.0, fmax(p, outlier_chance(rows, count, &rows[i])) * (double)count);
 		}
 	}
 	free(scratch);
@@ -166,7 +166,7 @@ static void test_suite(const struct suite_points *suite, size_t metrics)
 	}
 }
 
-/* The points of the metric of row ${first}; none if an earlier row has that metric. */
+/* Collect the points that share the metric of row ${first}; none if an earlier row has it. */
 static void gather(const struct significance_row *rows, size_t count, size_t first,
                    struct suite_points *suite)
 {

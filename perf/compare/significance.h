@@ -36,8 +36,8 @@ int significance_correct(const struct significance_row *rows, size_t count);
  */
 int significance_pool(const struct significance_row *rows, size_t count);
 
-/* A stray run can stretch the interval across the threshold. If only the tests that ignore such a
- * run are significant, the interval ignores it too. */
+/* An outlier can stretch the confidence interval across the threshold. If only the tests that
+ * ignore outliers are significant, recompute the interval without the extreme runs. */
 void significance_trim_interval(struct evidence *evidence, const struct verdict_rules *rules);
 
 /* Whether any change at all could be significant at ${alpha} in one of ${tests} rows. */

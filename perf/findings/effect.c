@@ -21,7 +21,7 @@ static bool belong_together(const struct comparison_row *row, const struct compa
 	       row->pair->base->scope == model->pair->base->scope;
 }
 
-/* The index of the value of ${row}; value_count if it is new. */
+/* The index in ${effect}->means of the key value of ${row}, or value_count if it is absent. */
 static size_t index_of(const struct effect *effect, const struct comparison_row *row)
 {
 	size_t index = 0;
@@ -31,13 +31,13 @@ static size_t index_of(const struct effect *effect, const struct comparison_row 
 	return index;
 }
 
-/* As in significance.c, close agreement of a few runs does not prove that they vary by less. */
+/* Assume that runs vary by at least 5 %, because a few runs may agree closely by chance. */
 static const double deviation_min = 0.05;
 
 /* Ratios within this factor of each other count as alike, however precise they are. */
 static const double alike_factor = 1.25;
 
-/* The shift between two samples; without their extreme runs if those cause most of the variance. */
+/* Compare two samples on a log scale. Drop their extremes if those cause most of the variance. */
 static struct statistics_shift robust_shift(const double *base, const double *new, size_t runs)
 {
 	double sorted[2][EVIDENCE_ROUNDS];
@@ -51,8 +51,7 @@ static struct statistics_shift robust_shift(const double *base, const double *ne
 	return trimmed.deviation < whole.deviation / 2 ? trimmed : whole;
 }
 
-/* The confidence interval of ${shift} as relative changes, widened to include ${evidence}->change.
- */
+/* Set the confidence interval of ${evidence}, widened to include the observed change. */
 static void set_interval(struct evidence *evidence)
 {
 	double low, high;
@@ -67,8 +66,8 @@ static bool has_value(const struct comparison_row *row, const struct comparison_
 	return mean == NULL || strcmp(row->pair->new_value, mean->pair->new_value) == 0;
 }
 
-/* Turn ${mean}, a copy of the first row of a value, into the mean of its rows. That reveals an
- * effect which is too small for a verdict at any single setting. */
+/* Replace ${mean}, initially the first row of one key value, with the geometric mean of all rows of
+ * that value. Averaging reveals an effect that is not significant in any single row. */
 static void average(const struct effect *effect, struct comparison_row *mean)
 {
 	const struct comparison *comparison = effect->comparison;
@@ -110,7 +109,7 @@ static void average(const struct effect *effect, struct comparison_row *mean)
 	                                    tests, mean->reason);
 }
 
-/* Returns false if ${first} is not the first row of an effect. */
+/* Collect the rows that belong with ${first}. Returns false if an earlier row belongs with it. */
 static bool gather(struct effect *effect, const struct comparison_row *first)
 {
 	const struct comparison *comparison = effect->comparison;
@@ -217,7 +216,7 @@ const struct comparison_row *effect_strongest(const struct effect *effect, enum 
 	return strongest;
 }
 
-/* The change from the value of one row to that of another with the same reference. */
+/* Compare the key values of two rows with each other. Both rows must have the same reference. */
 static struct evidence step_between(const struct comparison_row *from,
                                     const struct comparison_row *to)
 {
@@ -230,7 +229,7 @@ static struct evidence step_between(const struct comparison_row *from,
 	return step;
 }
 
-/* Whether that change is no gain by more than ${factor}. A clear decline is noted in ${plateau}. */
+/* Whether ${to} improves on ${from} by at most ${factor}. Records a clear decline in ${plateau}. */
 static bool is_level(const struct comparison_row *from, const struct comparison_row *to,
                      double factor, struct effect_plateau *plateau)
 {
@@ -245,7 +244,7 @@ static bool is_level(const struct comparison_row *from, const struct comparison_
 	return !isnan(step.low) && !(better && (clear || size > log(factor * alike_factor)));
 }
 
-/* The means must stay within the threshold, and no single setting may gain much. */
+/* Whether gains stop at ${from}: no later value is much better, on average or at any setting. */
 static bool is_plateau(const struct effect *effect, const struct comparison_row *from,
                        struct effect_plateau *plateau)
 {
@@ -269,7 +268,7 @@ static bool is_plateau(const struct effect *effect, const struct comparison_row 
 	return level && !isnan(plateau->low);
 }
 
-/* Whether the values rise, and each was run with as many settings of the other keys. */
+/* Whether the key's values ascend, and all have the same number of rows. */
 static bool is_series(const struct effect *effect)
 {
 	const struct key *key = effect->comparison->options->by.key;

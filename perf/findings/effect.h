@@ -1,10 +1,10 @@
-/* effect.h: the rows of a comparison by a key that describe its effect in one scenario. Pure. */
+/* effect.h: groups the rows of `compare --by KEY` into the key's effect in each scenario. Pure. */
 #ifndef PERF_EFFECT_H
 #define PERF_EFFECT_H
 
 #include "perf/compare/comparison.h"
 
-/* All rows have the same free metric and the same reference value. There is at least one. */
+/* One or more comparison rows that share their scenario, metric and reference value. */
 struct effect {
 	const struct comparison *comparison;
 	const struct comparison_row **rows;
@@ -21,32 +21,32 @@ struct effect {
 int effect_visit(const struct comparison *comparison,
                  void (*visit)(const struct effect *effect, void *context), void *context);
 
-/* Whether the verdict of ${row} is a cost or a gain. */
+/* Whether ${row} shows a significant improvement or regression. */
 bool effect_is_clear(const struct comparison_row *row);
 
 struct effect_range {
-	const struct comparison_row *lowest, *highest; /* by their ratios */
+	const struct comparison_row *lowest, *highest; /* the rows with the extreme ratios */
 	double low, high;                /* the relative changes that enclose all intervals */
-	size_t count, clear, equivalent; /* rows */
+	size_t count, clear, equivalent; /* row counts: total and by verdict */
 	bool alike; /* the ratios differ no more than noise explains, so a mean describes them */
-	bool few_runs, lower_bounds; /* in any row */
+	bool few_runs, lower_bounds; /* whether any row has this weakness */
 };
 
-/* Summarise the rows behind ${mean}, or all rows if it is NULL. */
+/* Summarise the rows that were averaged into ${mean}, or all rows if ${mean} is NULL. */
 struct effect_range effect_range(const struct effect *effect, const struct comparison_row *mean);
 
-/* Summarise ${mean} itself, or all means. */
+/* Summarise only the row ${mean}, or all of ${effect}->means if ${mean} is NULL. */
 struct effect_range effect_range_of_means(const struct effect *effect,
                                           const struct comparison_row *mean);
 
-/* The mean of the value that has the largest change with ${verdict}, or NULL. */
+/* Find the key value with the largest change of ${verdict}. Returns its mean row, or NULL. */
 const struct comparison_row *effect_strongest(const struct effect *effect, enum verdict verdict);
 
 struct effect_plateau {
 	const struct comparison_row *mean;
 	const char *worst; /* the later value with the largest clear decline, or NULL */
 	double decline;
-	double low, high; /* enclose the intervals of the changes from it to all later values */
+	double low, high; /* the range of plausible changes from the plateau to later values */
 };
 
 /* Find the first value that is a gain, and on which no later value clearly improves. Returns false

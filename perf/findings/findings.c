@@ -1,4 +1,4 @@
-/* findings.c: the list of findings, and the wording that its sources share. Pure. */
+/* findings.c: maintains the sorted list of findings, and formats names and values. Pure. */
 #include "findings_internal.h"
 
 #include <math.h>
@@ -74,7 +74,7 @@ bool findings_leads(const struct findings *findings, size_t index)
 {
 	const enum finding_kind kind = findings->all[index].kind;
 	size_t first = 0;
-	/* The figures only take the room that the answers leave. */
+	/* Answers and figures share one limit, and the answers come first. */
 	while (findings->all[first].kind < (kind == FINDING_FIGURE ? FINDING_ANSWER : kind))
 		first++;
 	return kind < FINDING_CAVEAT && index - first < LEADING_MAX;

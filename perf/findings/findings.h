@@ -11,9 +11,9 @@
 
 /* The kinds before FINDING_PASS are problems. */
 enum finding_kind {
-	FINDING_FAIL,      /* a run, an audit, an expectation or a search */
-	FINDING_REGRESSED, /* compared with a base */
-	FINDING_LOST,      /* jobs */
+	FINDING_FAIL,      /* a run, an audit, an expectation or a search failed */
+	FINDING_REGRESSED, /* a metric is worse than in the baseline */
+	FINDING_LOST,      /* jobs were lost */
 	FINDING_UNDECIDED, /* runs are missing, or a comparison could not be made */
 	FINDING_PASS,
 	FINDING_ANSWER,
@@ -33,7 +33,7 @@ struct finding {
 
 struct comparison;
 
-/* Its members point to each other, so it must not be moved. */
+/* The members point to each other, so this struct must not be moved or copied. */
 struct findings {
 	struct run_set results;
 	struct search_table searches; /* includes the expectations */
@@ -52,13 +52,13 @@ struct findings {
  * be freed. */
 int findings_load(const char *path, struct findings *findings, FILE *errors);
 
-/* Add the effects of the swept keys, which take time and are never problems. */
+/* Add how each swept key affects the results. This is slow, and never adds a problem finding. */
 void findings_add_effects(struct findings *findings);
 
-/* For `compare`, whose new side is the loaded ${findings}->results: conclude from ${comparison}. */
+/* Add the findings of `compare`. ${findings}->results must hold the new side of ${comparison}. */
 void findings_of_comparison(struct findings *findings, const struct comparison *comparison);
 
-/* Before the runs: add the estimate that chose ${probe}, and optionally its ${conditions}. */
+/* Add the estimated answer of a search before it runs; with ${conditions}, add its assumptions. */
 void findings_of_estimate(struct findings *findings, const struct suite *suite,
                           const struct point *probe, bool conditions);
 
@@ -70,7 +70,7 @@ void findings_add(struct findings *findings, enum finding_kind kind, const char 
 /* The word that introduces finding ${index}, such as "FAIL", or "". No "PASS" follows a problem. */
 const char *findings_label(const struct findings *findings, size_t index);
 
-/* Whether finding ${index} belongs above the evidence. Long lists continue below it. */
+/* Whether finding ${index} is printed above the tables. Long lists continue below them. */
 bool findings_leads(const struct findings *findings, size_t index);
 
 void findings_free(struct findings *findings);

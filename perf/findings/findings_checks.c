@@ -4,7 +4,7 @@
 #include <math.h>
 #include <string.h>
 
-/* A change in the direction that is bad for the metric of ${check} is positive. */
+/* Return ${change} with its sign chosen so that a positive value means worse. */
 static double badness(const struct check *check, double change)
 {
 	return check->metric != NULL && check->metric->better == METRIC_MORE ? -change : change;
@@ -26,7 +26,7 @@ static bool is_reported(const struct check *check, enum verdict verdict)
 	        fmin(badness(check, check->low), badness(check, check->high)) > check->threshold);
 }
 
-/* "2x2: throughput 15.4k -> 7.7k ops/s, -50 % [-58, -42]" */
+/* Format a check, such as "2x2: throughput 15.4k -> 7.7k ops/s, -50 % [-58, -42]". */
 static void describe(const struct check *check, char text[FINDING_BYTES])
 {
 	char medians[2][POINT_NAME_BYTES];
@@ -44,8 +44,7 @@ static void describe(const struct check *check, char text[FINDING_BYTES])
 		sentence_append(text, FINDING_BYTES, " (%s)", check->reason);
 }
 
-/* One finding for each point that has checks with ${verdict}. Returns the number of those checks.
- */
+/* Add a finding for each point that has checks with ${verdict}, and return the number of checks. */
 static size_t add_points(struct findings *findings, const struct check *checks, size_t count,
                          enum verdict verdict, const char *prefix)
 {
@@ -97,8 +96,7 @@ static bool share_reason(const struct check *check, const struct check *model)
 	return is_unchecked(check) && strcmp(check->reason, model->reason) == 0;
 }
 
-/* One finding for each reason why checks could not be made. One that looks worse rules out a PASS.
- */
+/* Add a finding for each reason that prevented checks. A worse median makes it UNDECIDED. */
 static void add_unchecked(struct findings *findings, const struct check *checks, size_t count,
                           enum finding_kind kind)
 {
@@ -136,7 +134,7 @@ static void add_unchecked(struct findings *findings, const struct check *checks,
 void findings_add_checks(struct findings *findings, const struct check *checks, size_t count)
 {
 	const size_t regressed = add_points(findings, checks, count, VERDICT_REGRESSED, "");
-	const struct check *weakest[2] = { NULL, NULL }; /* by enum metric_better */
+	const struct check *weakest[2] = { NULL, NULL }; /* indexed by enum metric_better */
 	char missed[FINDING_BYTES] = "";
 	size_t passed = 0;
 	for (const struct check *check = checks; check < checks + count; check++) {

@@ -1,6 +1,6 @@
 /*
  * findings_effects.c: one sentence on the effect of each swept key in each scenario. The ratios,
- * intervals and verdicts are those of `compare --by`, for the metric that the load leaves free.
+ * intervals and verdicts are those of `compare --by`, for the metric of free_metric.h.
  * Pure.
  */
 #include "findings_internal.h"
@@ -14,8 +14,7 @@
 /* Pairing the points takes quadratic time. */
 enum { POINTS_MAX = 400 };
 
-/* A sentence names every value of a key that is not numeric, or has this many besides the
- * reference. */
+/* A finding lists all values of a numeric key only up to this many, not counting the reference. */
 enum { LISTED_MAX = 2 };
 
 static void add_ratio(char text[FINDING_BYTES], const char *before, double change,
@@ -25,7 +24,7 @@ static void add_ratio(char text[FINDING_BYTES], const char *before, double chang
 	                1 + change, after);
 }
 
-/* "33.7x [18.6, 71.3]" */
+/* Append the ratio and its confidence interval, such as "33.7x [18.6, 71.3]". */
 static void add_estimate(char text[FINDING_BYTES], const struct comparison_row *row)
 {
 	const bool base = row->spreads[0].ceiling.median > 0,
@@ -41,7 +40,7 @@ static void add_estimate(char text[FINDING_BYTES], const struct comparison_row *
 	add_ratio(text, ", ", row->evidence.high, "]");
 }
 
-/* The settings of the other keys. The verdict line already says that the runs are simulated. */
+/* Extract the other keys' settings from the title of ${pair}, without the word "simulated". */
 static const char *context_of(const struct pair *pair, char text[POINT_NAME_BYTES])
 {
 	sentence(text, POINT_NAME_BYTES, "%.*s", pair->context_end - pair->context_start,
@@ -49,7 +48,7 @@ static const char *context_of(const struct pair *pair, char text[POINT_NAME_BYTE
 	return text + strspn(text, ", ");
 }
 
-/* " (p=4, inconclusive)" */
+/* Append the other settings and an unclear verdict, such as " (p=4, inconclusive)". */
 static void add_qualifiers(char text[FINDING_BYTES], const struct comparison_row *row, bool context)
 {
 	char settings[POINT_NAME_BYTES], all[POINT_NAME_BYTES];
@@ -62,8 +61,7 @@ static void add_qualifiers(char text[FINDING_BYTES], const struct comparison_row
 		sentence_append(text, FINDING_BYTES, " (%s)", all);
 }
 
-/* "capacity = 16", or "producers = consumers = 4" if the scenario ties a second key to the first.
- */
+/* Append "capacity = 16", or "producers = consumers = 4" if the scenario ties two keys. */
 static void add_setting(char text[FINDING_BYTES], const struct effect *effect, const char *value)
 {
 	const struct key *key = effect->comparison->options->by.key;
@@ -79,8 +77,8 @@ static void add_setting(char text[FINDING_BYTES], const struct effect *effect, c
 	sentence_append(text, FINDING_BYTES, "%s", value);
 }
 
-/* "engine = local is 33.7x [18.6, 71.3] as fast as monitor", and then "; redis is 1.32x [...]". If
- * the ratio depends on other keys, the lowest and the highest one replace their mean. */
+/* Append "engine = local is 33.7x [18.6, 71.3] as fast as monitor" for the ${first} value, and ";
+ * redis is 1.32x [...]" for others. If the ratio depends on other keys, give its extremes. */
 static void add_value(char text[FINDING_BYTES], const struct effect *effect,
                       const struct comparison_row *mean, bool first)
 {
@@ -120,8 +118,8 @@ static bool lists_values(const struct effect *effect)
 	return !effect->numeric || effect->value_count <= LISTED_MAX;
 }
 
-/* Of many numbers, name the one at which the gain levels off, or else the largest gain; and the
- * largest cost. Returns false if there is neither. */
+/* Describe the significant changes, or return false if there are none. For a long numeric sweep,
+ * name only the worst value and the value at which the gain levels off (or else the best value). */
 static bool add_clear(char text[FINDING_BYTES], const struct effect *effect)
 {
 	struct effect_plateau plateau;
@@ -153,8 +151,7 @@ static bool add_clear(char text[FINDING_BYTES], const struct effect *effect)
 	return true;
 }
 
-/* "1.2x (p=1) to 1.9x (p=4) with ipc". The settings of the ends appear only if these are not means.
- */
+/* Append a range such as "1.2x (p=1) to 1.9x (p=4) with ipc". Averages have no settings in it. */
 static void add_observed(char text[FINDING_BYTES], const struct effect_range *range, bool averaged)
 {
 	const struct comparison_row *const ends[] = { range->lowest, range->highest };
@@ -172,8 +169,8 @@ static void add_observed(char text[FINDING_BYTES], const struct effect_range *ra
 		sentence_append(text, FINDING_BYTES, " with %s", ends[0]->pair->new_value);
 }
 
-/* Without a cost or a gain: what was observed, what the data exclude, and how many runs would
- * decide. */
+/* Describe an effect that is not significant: the observed ratios, their confidence interval, and
+ * the number of runs that a verdict would need. */
 static void add_unclear(char text[FINDING_BYTES], const struct effect *effect)
 {
 
@@ -237,12 +234,11 @@ static void add_effect(const struct effect *effect, void *context)
 	const struct effect_range all = effect_range(effect, NULL);
 	const struct pair *pair = all.highest->pair;
 	char text[FINDING_BYTES] = "";
-	/* A suite with faults asks about lost jobs, and seldom has runs enough for timings. */
+	/* A suite with faults is about lost jobs, and seldom has enough runs to compare timings. */
 	if (all.few_runs && all.clear == 0 &&
 	    run_set_column(&findings->results, pair->new, "faults_done").high > 0)
 		return;
-	/* Separate scenarios often ask separate questions, unless they name the systems to compare.
-	 */
+	/* Separate scenarios are often unrelated, so compare them only by engine. */
 	if (pair->base->scope != pair->new->scope && by->effects_only &&
 	    by->key->factor != FACTOR_ENGINE)
 		return;
@@ -265,13 +261,13 @@ void findings_add_effects_of(struct findings *findings, const struct comparison 
 	findings->no_memory |= effect_visit(comparison, add_effect, findings) != 0;
 }
 
-/* How prominent ${key} is: 0 unless it is swept. The engine comes first, also if it differs only
- * between scenarios; then the key with the most values. */
+/* Rank ${key} for the order of the findings; 0 if it is not swept. The engine comes first, also if
+ * it differs only between scenarios; then the key with the most values. */
 static size_t prominence(const struct run_set *results, const struct key *key)
 {
 	const struct run_set_point *values[POINTS_MAX];
 	const enum factor factor = factor_of_key(key);
-	size_t most = 0;
+	size_t max = 0;
 	if (factor == FACTOR_ENGINE)
 		return results->all.varying & FACTOR_BIT(factor) ? SIZE_MAX : 0;
 	for (size_t i = 0; i < results->scope_count && factor != FACTOR_NONE; i++) {
@@ -282,10 +278,10 @@ static size_t prominence(const struct run_set *results, const struct key *key)
 		    point->planned != NULL
 		        ? scenario_axis(point->planned->scenario, key->name)->value_count
 		        : run_set_axis(results, scope, factor, values, POINTS_MAX);
-		most = count > 1 && count > most && !run_set_is_probe(point) ? count : most;
+		max = count > 1 && count > max && !run_set_is_probe(point) ? count : max;
 	}
-	/* With as many values, the worker counts are seldom what a suite asks about. */
-	return most > 0 ? 2 * most + (key->factor != FACTOR_WORKERS) : 0;
+	/* In a tie, the worker counts rank lower, because they are seldom a suite's subject. */
+	return max > 0 ? 2 * max + (key->factor != FACTOR_WORKERS) : 0;
 }
 
 void findings_add_effects(struct findings *findings)

@@ -1,4 +1,4 @@
-/* findings_internal.h: the sources of findings, and the helpers that they share. */
+/* findings_internal.h: the functions that produce findings, and the helpers that they share. */
 #ifndef PERF_FINDINGS_INTERNAL_H
 #define PERF_FINDINGS_INTERNAL_H
 
@@ -7,7 +7,7 @@
 #include "perf/analysis/point_name.h"
 #include "perf/compare/comparison.h"
 
-/* Give the latest problem of ${kind} its ${size}, and move it before those that are smaller. */
+/* Set the ${size} of the newest finding of ${kind}, and move that finding before smaller ones. */
 void findings_rank(struct findings *findings, enum finding_kind kind, double size);
 
 /* A list of points that names only the first few. */
@@ -29,13 +29,13 @@ const char *findings_name(const struct run_set *results, const struct run_set_po
 void findings_print_pair(const struct metric *metric, const double values[2],
                          const bool at_least[2], char texts[2][POINT_NAME_BYTES]);
 
-/* Failed and missing runs, expectations, searches and lost jobs; then, unless the
- * command is `compare`, the verdict on the runs and their main figures; and the caveats. */
+/* Problems are failed or missing runs, unmet expectations, failed searches and lost jobs. The
+ * summary, which `compare` omits, is the overall verdict and the main figures. */
 void findings_add_problems(struct findings *findings);
 void findings_add_summary(struct findings *findings);
 void findings_add_caveats(struct findings *findings);
 
-/* The part of findings_add_problems() on searches and replays. */
+/* Add the findings on searches and trace replays. findings_add_problems() calls this. */
 void findings_add_searches(struct findings *findings);
 
 /* A row of a comparison of two builds, whether it was just made or read from comparison.csv. */

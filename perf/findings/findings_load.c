@@ -1,4 +1,4 @@
-/* findings_load.c: reads the inputs of the findings, and calls their sources. */
+/* findings_load.c: loads results and stored comparisons, and collects the findings on them. */
 #include "findings_internal.h"
 
 #include <stdlib.h>

@@ -37,7 +37,7 @@ static void add_failed_runs(struct findings *findings)
 	}
 }
 
-/* If resolved.ini describes other results, its expectations must not seem to be met. */
+/* Report expectations that have no runs, so that they do not appear to be met. */
 static void add_unjudged(struct findings *findings)
 {
 	struct expect_group group = { .verdicts = NULL };
@@ -131,7 +131,7 @@ static void add_jobs(struct findings *findings)
 	const struct run_set *results = &findings->results;
 	const struct run_set_point *repeater = NULL;
 	size_t losing = 0, repeating = 0, safe = 0;
-	double faults = 0, most = 0;
+	double faults = 0, max = 0;
 	char name[POINT_NAME_BYTES];
 	for (size_t i = 0; i < results->count; i++) {
 		const struct job_counts jobs = job_grid_counts(results, &results->points[i]);
@@ -147,8 +147,8 @@ static void add_jobs(struct findings *findings)
 			safe++;
 		}
 		repeating += jobs.repeated > 0;
-		repeater = jobs.repeated > most ? &results->points[i] : repeater;
-		most = fmax(most, jobs.repeated);
+		repeater = jobs.repeated > max ? &results->points[i] : repeater;
+		max = fmax(max, jobs.repeated);
 	}
 	if (safe > 0)
 		findings_add(findings, FINDING_ANSWER,
@@ -158,7 +158,7 @@ static void add_jobs(struct findings *findings)
 	if (repeater != NULL)
 		findings_add(findings, FINDING_ANSWER,
 		             "Jobs were repeated at %zu point%s; the highest count is %.0f (%s).",
-		             repeating, sentence_s(repeating), most,
+		             repeating, sentence_s(repeating), max,
 		             findings_name(results, repeater, name));
 }
 

@@ -17,29 +17,29 @@
 static bool crowds_in_seconds(const struct trace *trace, bool at_finish)
 {
 	enum { BINS = 200, BIN_NS = DMONITOR_NS_PER_S / BINS };
-	size_t bins[BINS] = { 0 }, most = 0;
+	size_t bins[BINS] = { 0 }, peak = 0;
 	for (const struct trace_row *row = trace->rows + 1; row < trace->rows + trace->count; row++)
 		bins[(row->time_ns + (at_finish ? row->work_ns : 0)) / BIN_NS % BINS] +=
 		    row->time_ns - row[-1].time_ns < DMONITOR_NS_PER_S / 10;
 	for (size_t i = 0; i < BINS; i++)
-		most = MAX(most, bins[i] + bins[(i + 1) % BINS]);
-	return most > 20 + trace->count / 8;
+		peak = MAX(peak, bins[i] + bins[(i + 1) % BINS]);
+	return peak > 20 + trace->count / 8;
 }
 
 /* The step to which the log's times seem to be rounded, or 0 if few rows share a step. */
 static int64_t rounding_ns(const struct trace *trace)
 {
-	int64_t least_gap_ns = 0;
+	int64_t min_gap_ns = 0;
 	size_t ties = 0, close = 0;
 	for (size_t i = 1; i < trace->count; i++) {
 		const int64_t gap_ns = trace->rows[i].time_ns - trace->rows[i - 1].time_ns;
 		ties += gap_ns == 0;
 		close += gap_ns < trace->source.resolution_ns / 2;
-		if (gap_ns > 0 && (least_gap_ns == 0 || gap_ns < least_gap_ns))
-			least_gap_ns = gap_ns;
+		if (gap_ns > 0 && (min_gap_ns == 0 || gap_ns < min_gap_ns))
+			min_gap_ns = gap_ns;
 	}
-	/* A clock's ticks need not be whole multiples of one step. */
-	const int64_t step_ns = MAX(2 * ties > trace->count ? least_gap_ns : 0,
+	/* If most rows tie, use the smallest gap, because a clock's ticks may be irregular. */
+	const int64_t step_ns = MAX(2 * ties > trace->count ? min_gap_ns : 0,
 	                            200 * close > trace->count ? trace->source.resolution_ns : 0);
 	return step_ns < DMONITOR_NS_PER_S / 4 &&
 	               (crowds_in_seconds(trace, false) || crowds_in_seconds(trace, true))
@@ -47,7 +47,7 @@ static int64_t rounding_ns(const struct trace *trace)
 	           : step_ns;
 }
 
-/* The estimate shows whether the rounding matters. Without one, its size must decide. */
+/* Warn if rounded timestamps change the estimate or, without an estimate, are very coarse. */
 static void add_rounding(struct findings *findings, const struct suite *suite,
                          const struct point *point, const char *name)
 {
@@ -76,21 +76,21 @@ static void add_rounding(struct findings *findings, const struct suite *suite,
 	    other);
 }
 
-/* Zeros, or varying whole seconds, suggest rounding. It loses half a unit per row, which matters
- * from 5 % of the work. */
+/* Whether the work times look rounded (many zeros, or varying whole seconds) so coarsely that
+ * losing half a unit per row would hide more than 5 % of the work. */
 static bool has_coarse_work(const struct trace *trace)
 {
-	int64_t least_ns = INT64_MAX;
+	int64_t min_ns = INT64_MAX;
 	size_t zeros = 0;
 	bool seconds = true;
 	for (const struct trace_row *row = trace->rows; row < trace->rows + trace->count; row++) {
 		zeros += row->work_ns == 0;
 		seconds &= row->work_ns % DMONITOR_NS_PER_S == 0;
-		least_ns = row->work_ns > 0 ? MIN(least_ns, row->work_ns) : least_ns;
+		min_ns = row->work_ns > 0 ? MIN(min_ns, row->work_ns) : min_ns;
 	}
-	const int64_t unit_ns = 50 * zeros > trace->count                  ? least_ns
-	                        : seconds && least_ns < trace->max_work_ns ? DMONITOR_NS_PER_S
-	                                                                   : 0;
+	const int64_t unit_ns = 50 * zeros > trace->count                ? min_ns
+	                        : seconds && min_ns < trace->max_work_ns ? DMONITOR_NS_PER_S
+	                                                                 : 0;
 	return 10 * (double)unit_ns * (double)trace->count >
 	       trace_total_work_ns(trace, 0, trace->count);
 }
@@ -130,23 +130,23 @@ static void add_log(struct findings *findings, const struct suite *suite, const 
 		             trace_name(&point->factors));
 }
 
-/* The length of the overload with which the window ends, or else of the whole window. A late burst
- * is too short or too small to count. */
+/* Return the length of the overload at the end of the measured window, or the whole window's length
+ * if there is none. A short or small final burst does not count as an overload. */
 static int64_t final_span_ns(const struct factors *factors, int64_t limit_ns)
 {
 	const struct replay replay = replay_of(factors);
 	const int64_t end_ns = factors->duration_ns;
 	const size_t first = replay_rows_before(&replay, 0),
 	             end = replay_rows_before(&replay, end_ns);
-	double most_ns = (double)limit_ns / 4;
+	double max_left_ns = (double)limit_ns / 4;
 	int64_t span_ns = end_ns;
 	size_t rows = 0;
 	for (size_t count = 1; count <= end - first; count += 1 + count / 100) {
 		const int64_t from_ns = replay_time_ns(&replay, end - count);
 		const double left_ns =
 		    trace_rules_work_ns(factors, from_ns, end_ns) - (double)(end_ns - from_ns);
-		if (left_ns > most_ns) {
-			most_ns = left_ns;
+		if (left_ns > max_left_ns) {
+			max_left_ns = left_ns;
 			span_ns = end_ns - from_ns;
 			rows = count;
 		}
@@ -157,7 +157,7 @@ static int64_t final_span_ns(const struct factors *factors, int64_t limit_ns)
 	           : end_ns;
 }
 
-/* Returns whether the log ends with a load that exceeds the pool of ${point}. */
+/* Warn, and return true, if the log ends with more load than the consumers can sustain. */
 static bool add_excess(struct findings *findings, const struct point *point, const char *name)
 {
 	const struct factors *factors = &point->factors;
@@ -181,7 +181,7 @@ static bool add_excess(struct findings *findings, const struct point *point, con
 	return load > 1;
 }
 
-/* For a search in which no value passes. */
+/* For a search in which no value passes, report if even unlimited consumers would fail. */
 static void add_floor(struct findings *findings, const struct point *point, const char *name)
 {
 	const struct replay replay = replay_of(&point->factors);
@@ -288,13 +288,13 @@ static void add_periods(struct findings *findings, const struct periods *periods
 	             point->factors.consumers, text);
 }
 
-/* A replay outside a search depends on its log in the same ways. */
+/* Add the warnings about the log for the trace replays that are not part of a search. */
 static void add_replays(struct findings *findings)
 {
 	const struct run_set *results = &findings->results;
 	const struct expect_table *expected = findings->searches.expected;
 	char name[POINT_NAME_BYTES];
-	bool said = false;
+	bool reported = false;
 	for (size_t i = 0; i < results->count; i++) {
 		const struct point *point = results->points[i].planned;
 		if (point == NULL || point->scenario->trace == NULL ||
@@ -307,7 +307,7 @@ static void add_replays(struct findings *findings)
 			    expected->verdicts[k].point != point || expected->verdicts[k].passed;
 		findings_name(results, &results->points[i], name);
 		sentence_append(name, sizeof(name), ": the limits are met. ");
-		said = said || (passed && add_excess(findings, point, name));
+		reported = reported || (passed && add_excess(findings, point, name));
 	}
 }
 

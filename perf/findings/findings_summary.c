@@ -1,5 +1,4 @@
-/* findings_summary.c: the question, the verdict on the runs, the main figures and the caveats.
- * Pure. */
+/* findings_summary.c: the report's title, overall verdict, main figures and caveats. Pure. */
 #include "findings_internal.h"
 
 #include <ctype.h>
@@ -14,7 +13,7 @@ static void add_verdict(struct findings *findings)
 	const struct run_set *results = &findings->results;
 	size_t audited = 0;
 	bool in_order =
-	    true; /* the audit allows repeats under faults, and any order in other systems */
+	    true; /* the audit checks order and repeats only for dmonitor without faults */
 	for (size_t i = 0; i < results->count; i++) {
 		const struct run_set_point *point = &results->points[i];
 		if (point->count == 0)
@@ -37,7 +36,7 @@ static void add_verdict(struct findings *findings)
 		             audit);
 }
 
-/* "Throughput ranges from 15.4k (2x2) to 16.8k ops/s (1x1)." */
+/* Add a finding such as "Throughput ranges from 15.4k (2x2) to 16.8k ops/s (1x1)." */
 static void add_range(struct findings *findings, const struct metric *metric)
 {
 	const struct run_set *results = &findings->results;
@@ -134,8 +133,8 @@ void findings_add_summary(struct findings *findings)
 		add_range(findings, &metrics[i]);
 }
 
-/* A reason that affects few runs of each point hardly moves a median. The table has a footnote for
- * oversubscription, which the scenario asks for. */
+/* Report the runs with the quality warning ${code}. It is a mere detail if too few runs have it to
+ * move a median. Oversubscription is skipped, because the table has a footnote for it. */
 static void add_suspects(struct findings *findings, enum quality_code code)
 {
 	const struct run_set *results = &findings->results;

@@ -1,4 +1,4 @@
-/* csv_check.c: only columns that are there are looked at; users may drop others. */
+/* csv_check.c: checks only the columns that are present, because users may delete columns. */
 #include "csv_check.h"
 
 #include <string.h>
@@ -6,8 +6,7 @@
 #include "perf/base/decimal.h"
 #include "perf/base/csv_value.h"
 
-/* A row without one of them is of no run. The first may be empty in all rows: it only joins files.
- */
+/* Each row needs these IDs. run_id only links files, so it may be empty if it is in all rows. */
 static const char *const identities[] = { "run_id", "point_id" };
 
 /* ${quotient} = ${dividend} / ${divisor} */
@@ -41,7 +40,7 @@ static int check_identity(const struct csv_table *table, const char *name,
 			                    "column \"%s\" is empty; if this line contains totals "
 			                    "or units, delete it",
 			                    name);
-		/* Of the digits 12345678e1234567 spreadsheets make 1,23E+15. */
+		/* Spreadsheets read an ID such as 12345678e1234567 as a number. */
 		if (strchr(cell, '+') != NULL && csv_value_is_number(cell))
 			return csv_complain(complaint, table->lines[row + 1],
 			                    "column \"%s\": a spreadsheet converted the identifier "
@@ -51,8 +50,8 @@ static int check_identity(const struct csv_table *table, const char *name,
 	return 0;
 }
 
-/* Whether ${value} is 1000, 1000000 or 1000000000 times ${expected}, about. */
-static bool lost_its_point(double value, double expected)
+/* Whether ${value} is about 1000, 1000000 or 1000000000 times ${expected}. */
+static bool lost_decimal_point(double value, double expected)
 {
 	for (double thousands = 1e3; thousands < 1e10; thousands *= 1e3) {
 		const double ratio = value / (expected * thousands);
@@ -62,7 +61,7 @@ static bool lost_its_point(double value, double expected)
 	return false;
 }
 
-/* Where fractions have commas, spreadsheets read 7264.153 as 7264153, and 7264.1534 as a text. */
+/* In a locale with decimal commas, spreadsheets read 7264.153 as 7264153, and 7264.1534 as text. */
 static int check_ratio(const struct csv_table *table, const struct ratio *ratio,
                        const struct csv_complaint *complaint)
 {
@@ -77,7 +76,7 @@ static int check_ratio(const struct csv_table *table, const struct ratio *ratio,
 		if (strchr(cell, '.') != NULL || decimal_read(cell, &value) != 0 ||
 		    decimal_read(csv_read_text(table, row, dividend), &above) != 0 ||
 		    decimal_read(csv_read_text(table, row, divisor), &below) != 0 || below <= 0 ||
-		    !lost_its_point(value, above / below))
+		    !lost_decimal_point(value, above / below))
 			continue;
 		return csv_complain(complaint, table->lines[row + 1],
 		                    "column \"%s\": %s does not equal %s / %s because a "

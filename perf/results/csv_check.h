@@ -1,6 +1,6 @@
 /*
- * csv_check.h: what a table of ours never says: a row of no run, numbers that do not agree. A
- * spreadsheet or a person has made them, and every result would be wrong without a word.
+ * csv_check.h: detects edits that would silently falsify results, such as a row of totals or
+ * numbers that a spreadsheet has misread.
  */
 #ifndef PERF_CSV_CHECK_H
 #define PERF_CSV_CHECK_H
@@ -8,10 +8,7 @@
 #include "csv_read.h"
 #include "csv_split.h"
 
-/**
- * csv_check(table, complaint):
- * Returns 0, or EINVAL if there is such a thing; then a sentence is in ${complaint}->error.
- */
+/* Return 0, or EINVAL with a message in ${complaint}->error if ${table} has such damage. */
 int csv_check(const struct csv_table *table, const struct csv_complaint *complaint);
 
 #endif

@@ -1,13 +1,12 @@
-/* csv_dialect.c: a line is cut into words at whatever may separate them; two that name columns of
- * ours make a header. */
+/* csv_dialect.c: splits lines at all possible separators. A header has two known column names. */
 #include "csv_dialect.h"
 
 #include <string.h>
 
 #include "columns.h"
 
-/* Titles, "sep=;" and the like may take so many lines above the header. */
-enum { LINES_LOOKED_AT = 40, COLUMNS_THAT_TELL = 2, SEPARATORS_MOST = 4 };
+/* The header need not be the first line: titles or Excel's "sep=;" may precede it. */
+enum { HEADER_LINE_MAX = 40, COLUMNS_MIN = 2, SEPARATORS_MAX = 4 };
 
 struct words {
 	size_t all, columns, numbers;
@@ -39,11 +38,11 @@ static struct words count_words(const char *line, const char *end)
 	return words;
 }
 
-/* Which of ${separators} is most frequent in a header, within quotation marks or outside; '\0' if
- * none is there. */
+/* Return the most frequent of ${separators} in a line, or '\0' if none occurs. Count only those
+ * inside quotation marks if ${within} is set, and otherwise only those outside. */
 static char most_frequent(const char *line, const char *end, const char *separators, bool within)
 {
-	size_t counts[SEPARATORS_MOST + 1] = { 0 };
+	size_t counts[SEPARATORS_MAX + 1] = { 0 };
 	const size_t none = strlen(separators);
 	size_t best = none;
 	bool quoted = false;
@@ -70,25 +69,24 @@ struct csv_dialect csv_dialect_find(const char *text, size_t length)
 	const char *end = text + length;
 	struct csv_dialect dialect = { .separator = ',', .line_end = '\n' };
 	const char *header = end;
-	size_t filled_line = 0; /* above the header, the first with a row of values */
+	size_t data_line = 0; /* the first line of data above the header */
 	if (memchr(text, '\n', length) == NULL && memchr(text, '\r', length) != NULL)
 		dialect.line_end = '\r';
 	size_t number = 1;
-	for (const char *line = text; line < end && number <= LINES_LOOKED_AT; number++) {
+	for (const char *line = text; line < end && number <= HEADER_LINE_MAX; number++) {
 		const char *next = csv_dialect_line_end(&dialect, line, end);
 		const struct words words = count_words(line, next);
-		const bool is_header = words.columns >= COLUMNS_THAT_TELL;
+		const bool is_header = words.columns >= COLUMNS_MIN;
 		if (is_header || (words.all > 0 && dialect.header_line == 0)) {
 			header = line;
 			dialect.header_line = number;
 		}
 		if (is_header) {
-			dialect.early_line = filled_line;
+			dialect.early_line = data_line;
 			break;
 		}
-		if (filled_line == 0 && words.numbers >= COLUMNS_THAT_TELL &&
-		    2 * words.numbers > words.all)
-			filled_line = number;
+		if (data_line == 0 && words.numbers >= COLUMNS_MIN && 2 * words.numbers > words.all)
+			data_line = number;
 		line = next;
 	}
 	if (header == end)
@@ -96,7 +94,7 @@ struct csv_dialect csv_dialect_find(const char *text, size_t length)
 	end = csv_dialect_line_end(&dialect, header, end);
 	char outside = most_frequent(header, end, ",;\t|", false);
 	char within = most_frequent(header, end, ",;\t|", true);
-	if (outside == '\0') /* R's write.table() */
+	if (outside == '\0') /* R's write.table() separates by spaces */
 		outside = most_frequent(header, end, " ", false);
 	dialect.wrapped = outside == '\0' && within != '\0';
 	if (outside != '\0' || within != '\0')

@@ -1,7 +1,7 @@
 /*
- * csv_dialect.h: in which of its many ways a CSV file is written: people's spreadsheets separate by
- * semicolons or tabs, end lines by CR, put titles above the names of the columns, or a whole line
- * into one cell. Pure; the names of our columns show where a file's header is.
+ * csv_dialect.h: detects the separator, the line ending and the header line of a CSV file.
+ * Spreadsheets may use semicolons, tabs or CR, put titles above the header, or store a whole line
+ * in one cell. The header is recognised by the harness's column names. Pure.
  */
 #ifndef PERF_CSV_DIALECT_H
 #define PERF_CSV_DIALECT_H
@@ -12,19 +12,19 @@
 struct csv_dialect {
 	char separator;
 	char line_end;
-	bool wrapped;       /* each line is one quoted field, which holds the true ones */
-	size_t header_line; /* from 1; 0: all lines are blank */
-	size_t early_line;  /* one above it that holds a row of values, or 0 */
+	bool wrapped;       /* each line is one quoted field that contains the real fields */
+	size_t header_line; /* counted from 1; 0 if all lines are blank */
+	size_t early_line;  /* the first line of data above the header, or 0 */
 };
 
 /* The dialect of ${length} bytes of UTF-8. */
 struct csv_dialect csv_dialect_find(const char *text, size_t length);
 
-/* The end of the line that begins at ${line}: behind its last byte. */
+/* Return a pointer just past the line that begins at ${line}. */
 const char *csv_dialect_line_end(const struct csv_dialect *dialect, const char *line,
                                  const char *end);
 
-/* Undo the wrapping of ${line}, of *${length} bytes with its end, in its place. */
+/* Unquote a wrapped ${line} in place, and update *${length}, which includes the line ending. */
 void csv_dialect_unwrap(char *line, size_t *length);
 
 #endif

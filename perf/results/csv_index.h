@@ -1,5 +1,4 @@
-/* csv_index.h: the rows of a table in the order of some of its columns, to be found without looking
- * at all of them. */
+/* csv_index.h: an index that sorts the rows of a table by some columns, for binary search. */
 #ifndef PERF_CSV_INDEX_H
 #define PERF_CSV_INDEX_H
 
@@ -9,18 +8,18 @@ enum { CSV_INDEX_COLUMNS_MAX = 72 };
 
 struct csv_index {
 	const struct csv_table *table;
-	int columns[CSV_INDEX_COLUMNS_MAX]; /* the first one decides before the second */
-	size_t count;                       /* 0: all columns of the table */
-	size_t *rows; /* all there are, as the file has them where the columns agree */
+	int columns[CSV_INDEX_COLUMNS_MAX]; /* the sort keys, most significant first */
+	size_t count;                       /* the number of keys; 0: use all columns */
+	size_t *rows; /* the sorted row numbers; ties keep the order of the file */
 };
 
-/* Sort the rows by the columns that ${index} names; free(${index}->rows) releases them. ENOMEM. */
+/* Sort the rows by the keys of ${index}. The caller frees ${index}->rows. Errors: ENOMEM. */
 int csv_index_make(struct csv_index *index);
 
-/* Whether both rows agree in all columns. */
+/* Whether rows ${a} and ${b} have equal sort keys. */
 bool csv_index_same(const struct csv_index *index, size_t a, size_t b);
 
-/* The rows that have ${text} in the first column. Returns how many, ${rows} gets them. */
+/* Point *${rows} to the rows whose first sort key is ${text}, and return their number. */
 size_t csv_index_find(const struct csv_index *index, const char *text, size_t **rows);
 
 #endif

@@ -1,5 +1,5 @@
-/* csv_restore.c: what a cell can say depends on its column. Columns that are none of ours, and the
- * names that people give, are left alone. */
+/* csv_restore.c: converts each cell according to its column's type. Unknown columns and names that
+ * the user chose stay unchanged. */
 #include "csv_restore.h"
 
 #include <ctype.h>
@@ -10,14 +10,14 @@
 #include "perf/base/decimal.h"
 #include "perf/base/csv_value.h"
 
-/* Texts of people's own: a scenario may be called NA. */
-static const char *const own_texts[] = { "suite", "scenario", "point", NULL };
+/* These columns hold names that the user chose, so "NA" is not a missing value there. */
+static const char *const name_columns[] = { "suite", "scenario", "point", NULL };
 
-/* Texts that are words of this program, all in small letters. */
-static const char *const words[] = { "status",  "audit",     "engine",    "transport",
-	                             "storage", "exit_mode", "quality",   "workload",
-	                             "mode",    "arrival",   "operation", "clock",
-	                             "verdict", "metric",    "unit",      NULL };
+/* These columns hold the harness's keywords, which are all lower case. */
+static const char *const keyword_columns[] = { "status",  "audit",     "engine",    "transport",
+	                                       "storage", "exit_mode", "quality",   "workload",
+	                                       "mode",    "arrival",   "operation", "clock",
+	                                       "verdict", "metric",    "unit",      NULL };
 
 static bool is_one_of(const char *column, const char *const *names)
 {
@@ -40,37 +40,37 @@ static struct csv_marks learn_marks(const struct csv_shape *shape)
 	return marks;
 }
 
-/* What ${cell} of a column of ours says, in ${made} if that was written otherwise. What is no
- * number is left as it is: it may never be asked for. */
+/* Return ${cell} in the harness's format, using ${buffer} as the buffer if the text changes. An
+ * invalid number is not an error yet, because its column may never be read. */
 static const char *restore(const struct column *type, const char *cell,
-                           const struct csv_marks *marks, char made[CSV_VALUE_BYTES])
+                           const struct csv_marks *marks, char buffer[CSV_VALUE_BYTES])
 {
 	if (csv_shape_is_numeric(type)) {
 		double value;
 		if (cell[strspn(cell, "0123456789")] == '\0')
 			return cell;
-		/* Measured to so many digits; put together, files keep them. */
+		/* Keep the digits as written, so that merging files does not change them. */
 		if (type->type == COLUMN_REAL && !marks->comma && decimal_read(cell, &value) == 0)
 			return cell;
 		if (csv_value_is_missing(cell))
 			return "";
-		return csv_value_number(cell, marks, made) ? made : cell;
+		return csv_value_number(cell, marks, buffer) ? buffer : cell;
 	}
-	if (is_one_of(type->name, own_texts))
+	if (is_one_of(type->name, name_columns))
 		return cell;
-	/* Each run has an engine, and pandas takes the word null for a missing one. */
+	/* Every run has an engine, but pandas reads the name "null" as a missing value. */
 	if (csv_value_is_missing(cell))
 		return strcmp(type->name, "engine") == 0 ? "null" : "";
 	const size_t length = strlen(cell);
-	if (length >= CSV_VALUE_BYTES || !is_one_of(type->name, words))
+	if (length >= CSV_VALUE_BYTES || !is_one_of(type->name, keyword_columns))
 		return cell;
 	for (size_t i = 0; i <= length; i++)
-		made[i] = (char)tolower((unsigned char)cell[i]);
-	return strcmp(made, cell) != 0 ? made : cell;
+		buffer[i] = (char)tolower((unsigned char)cell[i]);
+	return strcmp(buffer, cell) != 0 ? buffer : cell;
 }
 
 /* The name of an external engine is the user's own text, so it keeps its capitals. */
-static bool is_own_engine(const struct csv_shape *shape, size_t row, const struct column *type)
+static bool is_external_engine(const struct csv_shape *shape, size_t row, const struct column *type)
 {
 	for (size_t k = 0; strcmp(type->name, "engine") == 0 && k < shape->chosen_column_count;
 	     k++) {
@@ -89,9 +89,9 @@ static int add_cell(const struct csv_shape *shape, size_t row, size_t column,
 	struct csv_rows *rows = shape->rows;
 	const struct column *type = shape->types[column];
 	const char *cell = csv_shape_cell(shape, row, column);
-	char made[CSV_VALUE_BYTES];
-	const char *restored = type != NULL && !is_own_engine(shape, row, type)
-	                           ? restore(type, cell, marks, made)
+	char buffer[CSV_VALUE_BYTES];
+	const char *restored = type != NULL && !is_external_engine(shape, row, type)
+	                           ? restore(type, cell, marks, buffer)
 	                           : cell;
 	if (restored != cell || *cell == '\0')
 		return csv_split_add_text(rows, restored, strlen(restored), at);

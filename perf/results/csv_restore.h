@@ -1,12 +1,12 @@
-/* csv_restore.h: the cells of a table as this program writes them, whoever has saved it since. */
+/* csv_restore.h: converts cells that another program has saved back to the harness's format. */
 #ifndef PERF_CSV_RESTORE_H
 #define PERF_CSV_RESTORE_H
 
 #include "csv_read.h"
 #include "csv_shape.h"
 
-/* Fill ${table}, all of it but its path, with what ${shape} has chosen. It takes the text of the
- * rows. Returns 0 or ENOMEM; then ${table} needs no release. */
+/* Fill ${table}, except for its path, with the rows and columns that ${shape} has chosen. The table
+ * takes ownership of their text. Returns 0, or ENOMEM with nothing to free. */
 int csv_restore(const struct csv_shape *shape, struct csv_table *table);
 
 #endif

@@ -1,4 +1,4 @@
-/* csv_shape.c: the header's columns are known first; then rows, and then columns, are dropped. */
+/* csv_shape.c: identifies the header's columns, then selects the rows, and then the columns. */
 #include "csv_shape.h"
 
 #include <ctype.h>
@@ -10,7 +10,7 @@
 #include "monitor/base/sentence.h"
 #include "perf/base/csv_value.h"
 
-/* Excel writes no separators behind the last cell that is filled in any of so many lines. */
+/* Excel omits trailing columns that are empty throughout a block of this many lines. */
 enum { EXCEL_BLOCK_LINES = 16 };
 
 static const char *header_cell(const struct csv_shape *shape, size_t column)
@@ -32,7 +32,7 @@ bool csv_shape_is_numeric(const struct column *type)
 	return type != NULL && (type->type == COLUMN_INTEGER || type->type == COLUMN_REAL);
 }
 
-/* Give the columns of ours the names that they have here, whatever the case of their letters. */
+/* Look up the type of each column, ignoring case, and normalise the spelling of known names. */
 static int name_columns(struct csv_shape *shape, const struct csv_complaint *complaint)
 {
 	const struct csv_rows *rows = shape->rows;
@@ -51,7 +51,7 @@ static int name_columns(struct csv_shape *shape, const struct csv_complaint *com
 	                    "expected a header line with the column names, but found data");
 }
 
-/* Take the spaces off that R's format() pads the cells of columns with, and people's tabs. */
+/* Strip spaces and tabs around the cells. R's format() pads its cells, for example. */
 static void trim_cells(struct csv_shape *shape)
 {
 	const struct csv_rows *rows = shape->rows;
@@ -64,7 +64,7 @@ static void trim_cells(struct csv_shape *shape)
 	}
 }
 
-/* Whether the cells of ${row}, from ${shift} on, are of their columns' types. */
+/* Whether all numeric columns of ${row} are valid if its first ${shift} cells are skipped. */
 static bool fits(const struct csv_shape *shape, size_t row, size_t shift)
 {
 	struct csv_shape shifted = *shape;
@@ -78,9 +78,9 @@ static bool fits(const struct csv_shape *shape, size_t row, size_t shift)
 	return true;
 }
 
-/* R's write.table() puts names before its rows, and nothing before the header. But a row is longer
- * also by a fraction whose comma is not quoted, or by a separator at its end: where all columns
- * hold numbers, names are known by being 1, 2, 3. */
+/* R's write.table() starts each row with a name, for which the header has no cell. An unquoted
+ * decimal comma or a trailing separator also adds a cell. If the column types cannot distinguish
+ * these cases, accept only the row names 1, 2, 3 and so on. */
 static void find_row_names(struct csv_shape *shape)
 {
 	const struct csv_rows *rows = shape->rows;
@@ -97,7 +97,7 @@ static void find_row_names(struct csv_shape *shape)
 		shape->shift = 1;
 }
 
-/* Whether the row holds nothing, but for what stands in a column without a name. */
+/* Whether the row has no value in any named column. */
 static bool is_empty(const struct csv_shape *shape, size_t row)
 {
 	for (size_t i = 0; i < shape->columns; i++) {
@@ -108,7 +108,7 @@ static bool is_empty(const struct csv_shape *shape, size_t row)
 	return true;
 }
 
-/* Whether the row names the columns again; *${same}: as the header does. */
+/* Whether the row is another header. Sets *${same} to whether it equals the first header. */
 static bool is_header(const struct csv_shape *shape, size_t row, bool *same)
 {
 	size_t names = 0;
@@ -123,7 +123,7 @@ static bool is_header(const struct csv_shape *shape, size_t row, bool *same)
 	return names > 0;
 }
 
-/* Whether the row is as long as the longest of its block, which Excel has cut short. */
+/* Whether Excel may have shortened the row: no other row of its block is longer. */
 static bool is_cut_by_excel(const struct csv_rows *rows, size_t row)
 {
 	const size_t block = (rows->rows[row].line - 1) / EXCEL_BLOCK_LINES;
@@ -161,7 +161,7 @@ static int check_length(const struct csv_shape *shape, size_t row,
 	        : "");
 }
 
-/* Choose the rows that hold something, each of the right length. */
+/* Select the rows that hold data, and check their lengths. */
 static int choose_rows(struct csv_shape *shape, const struct csv_complaint *complaint)
 {
 	for (size_t i = 1; i < shape->rows->count; i++) {
@@ -185,7 +185,7 @@ static int choose_rows(struct csv_shape *shape, const struct csv_complaint *comp
 
 /* Whether a column without a name can be left out: it is empty, or the first one, where R and
  * pandas number their rows. */
-static bool is_no_column(const struct csv_shape *shape, size_t column)
+static bool can_drop_column(const struct csv_shape *shape, size_t column)
 {
 	for (size_t i = 0; i < shape->chosen_row_count && column > 0; i++) {
 		if (*csv_shape_cell(shape, shape->chosen_rows[i], column) != '\0')
@@ -199,7 +199,7 @@ static int choose_columns(struct csv_shape *shape, const struct csv_complaint *c
 	const size_t line = shape->rows->rows[0].line;
 	for (size_t i = 0; i < shape->columns; i++) {
 		const char *name = header_cell(shape, i);
-		if (*name == '\0' && is_no_column(shape, i))
+		if (*name == '\0' && can_drop_column(shape, i))
 			continue;
 		if (*name == '\0')
 			return csv_complain(complaint, line, "column %zu has no name", i + 1);

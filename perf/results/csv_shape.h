@@ -1,6 +1,7 @@
 /*
- * csv_shape.h: which rows and columns of a CSV file are its table, and not what spreadsheets, R and
- * pandas add: numbers of rows, emptied rows and columns, the header again where files were joined.
+ * csv_shape.h: selects the rows and columns of a CSV file that hold data. It drops what
+ * spreadsheets, R and pandas add (row numbers, empty rows and columns), and the repeated headers of
+ * concatenated files.
  */
 #ifndef PERF_CSV_SHAPE_H
 #define PERF_CSV_SHAPE_H
@@ -13,29 +14,22 @@
 
 struct csv_shape {
 	struct csv_rows *rows;
-	size_t columns;              /* of the header */
-	size_t shift;                /* cells of each row before the first column */
-	const struct column **types; /* of each column of the header; NULL: none of ours */
-	size_t known;                /* columns of ours */
+	size_t columns;              /* the number of cells in the header */
+	size_t shift;                /* 1 if each data row starts with a row name */
+	const struct column **types; /* one per column; NULL for an unknown column */
+	size_t known;                /* the number of known columns */
 	size_t *chosen_columns, chosen_column_count;
-	size_t *chosen_rows, chosen_row_count; /* the header apart */
+	size_t *chosen_rows, chosen_row_count; /* excluding the header */
 };
 
-/**
- * csv_shape_find(rows, shape, complaint):
- * Find the table in ${rows}, which have a header at least. csv_shape_free(${shape}) releases it,
- * after an error too.
- *
- * Errors   EINVAL  there is none; a sentence is in ${complaint}->error
- *          ENOMEM  likewise, without a sentence
- */
+/* Find the table in ${rows}, which must include a header. Call csv_shape_free() even on failure.
+ * Errors: EINVAL, with a message in ${complaint}->error; ENOMEM, without a message. */
 int csv_shape_find(struct csv_rows *rows, struct csv_shape *shape,
                    const struct csv_complaint *complaint);
 
 void csv_shape_free(struct csv_shape *shape);
 
-/* What stands in a column of the header in ${row}, which is not the header; "" where it ends
- * before. */
+/* Return the cell of the data row ${row} in ${column}, or "" if the row is too short. */
 const char *csv_shape_cell(const struct csv_shape *shape, size_t row, size_t column);
 
 bool csv_shape_is_numeric(const struct column *type);

@@ -1,5 +1,5 @@
-/* csv_split.c: libcsv is fed line by line, so that every complaint can name one; what it lets pass
- * is looked after here. */
+/* csv_split.c: feeds libcsv one line at a time, so that errors have line numbers. It also checks
+ * for NUL bytes and invalid UTF-8, which libcsv accepts. */
 #include "csv_split.h"
 
 #include <csv.h>
@@ -17,10 +17,10 @@ enum { SHOWN_BYTES = 40 };
 struct splitting {
 	struct csv_rows *rows;
 	const struct csv_complaint *complaint;
-	struct csv_row row; /* being read */
-	bool wrapped;       /* each row in one cell */
-	bool between;       /* no row has begun */
-	int failure;        /* the first; all callbacks do nothing from then on */
+	struct csv_row row; /* the row that is being read */
+	bool wrapped;       /* each row is stored in one quoted cell */
+	bool between;       /* the parser is between two rows */
+	int failure;        /* the first error, which disables the callbacks */
 };
 
 int csv_complain(const struct csv_complaint *complaint, size_t line, const char *format, ...)
@@ -34,7 +34,7 @@ int csv_complain(const struct csv_complaint *complaint, size_t line, const char 
 	return EINVAL;
 }
 
-/* Make room in ${array} for ${need} elements of ${size} bytes; NULL if there is none. */
+/* Grow ${array} to hold ${need} elements of ${size} bytes. Returns NULL if memory runs out. */
 static void *grown(void *array, size_t *room, size_t need, size_t size)
 {
 	size_t wanted = *room > 0 ? *room : 256;
@@ -100,7 +100,7 @@ static void on_row(int terminator, void *data)
 	splitting->between = true;
 }
 
-/* The field around the byte ${bad}, which is no UTF-8, with a question mark for each like it. */
+/* Copy the field that contains offset ${bad} to ${shown}, with "?" for each non-ASCII byte. */
 static void show_field(const char *line, size_t length, size_t bad, char shown[SHOWN_BYTES])
 {
 	size_t begin = bad;
@@ -114,7 +114,7 @@ static void show_field(const char *line, size_t length, size_t bad, char shown[S
 	shown[used] = '\0';
 }
 
-/* What can be said of line ${number} before it is split. */
+/* Reject a line that contains a NUL byte or invalid UTF-8. */
 static int check_line(const struct csv_complaint *complaint, const char *line, size_t length,
                       size_t number)
 {
@@ -144,7 +144,7 @@ static int feed(struct splitting *splitting, struct csv_parser *parser, const ch
 	                          "and quote the whole field");
 }
 
-/* What the end of the file, in line ${number}, says of its last row. */
+/* Report an error if the file ends inside a row. ${number} is the file's last line. */
 static int check_end(const struct splitting *splitting, size_t number, bool newline)
 {
 	if (splitting->between)
@@ -172,7 +172,7 @@ static int split_lines(struct splitting *splitting, struct csv_parser *parser,
 		if (++number < dialect->header_line)
 			continue;
 		if (splitting->between && length > 3 && memcmp(line, "\xef\xbb\xbf", 3) == 0) {
-			line += 3; /* another file begins, put behind the first */
+			line += 3; /* skip the byte order mark of a concatenated file */
 			length -= 3;
 		}
 		if (extent == CSV_HEADER && rows->count == 1)
@@ -182,7 +182,7 @@ static int split_lines(struct splitting *splitting, struct csv_parser *parser,
 			return 0;
 		failure = check_line(splitting->complaint, line, length, number);
 		if (splitting->between && strspn(line, " \t\r\n") >= length)
-			continue; /* libcsv takes no notice of an empty line */
+			continue; /* libcsv would not report an empty line as a row */
 		if (splitting->between)
 			splitting->row.line = number;
 		splitting->between = false;

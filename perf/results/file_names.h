@@ -1,4 +1,4 @@
-/* file_names.h: what the files of numbers are called. */
+/* file_names.h: the names of the CSV result files. */
 #ifndef PERF_FILE_NAMES_H
 #define PERF_FILE_NAMES_H
 

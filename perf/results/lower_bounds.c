@@ -7,10 +7,10 @@
 #include "monitor/base/sentence.h"
 #include "cells.h"
 
-/* Sources without a histogram in the files. */
-#define LAG     "lag"     /* lacks every operation that was skipped or did not finish */
-#define CALLS   "calls"   /* all operations that started */
-#define BACKLOG "backlog" /* skipped items leave it early */
+/* Measurements that have no histogram in histograms.csv. */
+#define LAG     "lag"     /* start delays, which omit skipped and unfinished operations */
+#define CALLS   "calls"   /* the latencies of all operations that started */
+#define BACKLOG "backlog" /* the number of waiting items, which skipping reduces */
 
 static bool is(const char *text, const char *other)
 {
@@ -80,8 +80,8 @@ static double released_puts(const struct losses *losses)
 
 /* Only the call that a worker has in progress at the end of the drain is cut short. In a closed
  * loop it has lasted for the whole drain. An exit is never cut short. */
-static struct censoring of_calls(const struct losses *losses, const char *operation,
-                                 const struct histogram *histogram)
+static struct censoring censored_calls(const struct losses *losses, const char *operation,
+                                       const struct histogram *histogram)
 {
 	const double youngest_ns = losses->open ? 0 : fmax(losses->drain_ns, 0);
 	const double workers = is(operation, "put")   ? losses->producers
@@ -107,7 +107,7 @@ struct censoring lower_bounds_censoring(const struct losses *losses, const char 
 	const double unfinished = fmax(losses->unfinished, 0) + released_puts(losses);
 	const double drain_ns = fmax(losses->drain_ns, 0);
 	if (clock == OPERATION_SERVICE)
-		return of_calls(losses, source, histogram);
+		return censored_calls(losses, source, histogram);
 	if (is(source, ITEM_RESULT_NAME) || is(source, ITEM_RESULT_JOB_NAME))
 		return (struct censoring){
 			.counted = fmax(losses->items_unfinished, 0),

@@ -1,5 +1,5 @@
-/* lower_bounds.h: which figures of a run its skipped and unfinished operations and items affect.
- * Writing results and reading them follow the same rules, so older results get them too. Pure. */
+/* lower_bounds.h: decides which figures of a run are only lower bounds, because operations or items
+ * were skipped or unfinished. The rules also apply when older results are read. Pure. */
 #ifndef PERF_LOWER_BOUNDS_H
 #define PERF_LOWER_BOUNDS_H
 
@@ -10,7 +10,7 @@
 /* In every file that has it, this column names the cells of its row that are lower bounds. */
 #define LOWER_BOUNDS_COLUMN "lower_bounds"
 
-/* What a run did not complete. A number that the run lacks is negative or NAN. */
+/* The work that a run left undone, and related settings. Unknown values are negative or NAN. */
 struct losses {
 	bool open;
 	double skipped, unfinished, items_unfinished, jobs_lost;
@@ -30,11 +30,11 @@ struct censoring lower_bounds_censoring(const struct losses *losses, const char 
                                         enum operation_clock clock,
                                         const struct histogram *histogram);
 
-/* Append ${name} to a cell of LOWER_BOUNDS_COLUMN; and whether it is listed there. */
+/* Add ${name} to the list in a cell of LOWER_BOUNDS_COLUMN, or test whether the list has it. */
 void lower_bounds_add(char cell[COLUMNS_CELL_BYTES], const char *name);
 bool lower_bounds_lists(const char *cell, const char *name);
 
-/* The cell of the main results file. */
+/* Print the LOWER_BOUNDS_COLUMN cell of the main results file. */
 column_print lower_bounds_print;
 
 #endif

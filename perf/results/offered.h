@@ -1,4 +1,4 @@
-/* offered.h: the load that an open-loop run was to offer, for the result files. */
+/* offered.h: computes the offered (scheduled) load of an open-loop run for the result files. */
 #ifndef PERF_OFFERED_H
 #define PERF_OFFERED_H
 
@@ -11,8 +11,8 @@ column_print offered_trace_cell;
 column_print offered_trace_digest_cell;
 column_print offered_sizes_cut_cell;
 
-/* The mean rate that ${profile}, the result of profile_of(${factors}), offers of the operation of
- * ${interval} during it; NAN in closed-loop mode. */
+/* Return the mean offered rate of ${interval}'s operation during that interval, or NAN in
+ * closed-loop mode. ${profile} must come from profile_of(${factors}). */
 double offered_per_s(const struct factors *factors, const struct profile *profile,
                      const struct window_interval *interval);
 

@@ -10,7 +10,7 @@ unsigned quota_free_roles(const struct factors *factors, bool overloaded)
 		[ROLE_PRODUCER] = unscheduled,
 		[ROLE_CONSUMER] = true,
 		[ROLE_LOCKER] = unscheduled,
-		[ROLE_PLAYER] = factors->processes > 2, /* the two of a pair take turns */
+		[ROLE_PLAYER] = factors->processes > 2, /* a single pair alternates strictly */
 		[ROLE_BROADCASTER] = unscheduled,
 		[ROLE_LISTENER] = unscheduled && factors->monitors > 1, /* a broadcast wakes all */
 	};

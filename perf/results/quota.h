@@ -1,6 +1,6 @@
 /*
- * quota.h: where Jain's fairness index means something. The index compares operation counts, so it
- * says nothing about a role whose counts the scenario fixes in advance. Pure.
+ * quota.h: decides to which workers Jain's fairness index applies. The index compares operation
+ * counts, so it is meaningless if the scenario gives each worker a fixed count (a quota). Pure.
  */
 #ifndef PERF_QUOTA_H
 #define PERF_QUOTA_H
@@ -15,7 +15,7 @@
  * follow a schedule do so only if the run was ${overloaded}: it did not complete every arrival. */
 unsigned quota_free_roles(const struct factors *factors, bool overloaded);
 
-/* The same for a row of stored results. All roles, if the columns do not describe the run. */
+/* Like quota_free_roles(), for a stored run. Returns all roles if columns are missing. */
 unsigned quota_free_roles_of_row(const struct csv_table *results, size_t row);
 
 /* Empty the meaningless indices that earlier versions stored in ${results}. */

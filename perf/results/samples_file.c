@@ -44,12 +44,12 @@ void samples_file_write(FILE *file, const struct row *row)
 		write_time(file, scheduled, sample->end_ns - sample->scheduled_ns);
 		fprintf(file, ",\"%s\"\n", outcomes[sample->outcome]);
 	}
-	/* A failed write empties the buffer. With this byte, the caller's flush finds the cause. */
+	/* A failed write empties the buffer. Add a byte, so that the caller's flush sets errno. */
 	if (ferror(file))
 		fputc('\n', file);
 }
 
-/* Counted from the histograms, so that no cause of a missing row goes unreported. */
+/* The expected count comes from the histograms, so every missing row is detected. */
 int64_t samples_file_dropped(const struct factors *factors, const struct run_result *result)
 {
 	uint64_t timed = 0;
@@ -72,9 +72,9 @@ void samples_file_requested_cell(const struct column *column, const struct row *
 
 bool samples_file_is(const char *path)
 {
-	char ours[HEADER_BYTES] = "";
-	char theirs[HEADER_BYTES] = "";
-	FILE *file = fmemopen(ours, sizeof(ours), "w");
+	char expected[HEADER_BYTES] = "";
+	char actual[HEADER_BYTES] = "";
+	FILE *file = fmemopen(expected, sizeof(expected), "w");
 	if (file == NULL)
 		return false;
 	columns_write_header(REPORT_SAMPLES_NAME, file);
@@ -82,12 +82,12 @@ bool samples_file_is(const char *path)
 	file = fopen(path, "re");
 	if (file == NULL)
 		return false;
-	bool same = fgets(theirs, sizeof(theirs), file) != NULL && strcmp(ours, theirs) == 0;
+	bool same = fgets(actual, sizeof(actual), file) != NULL && strcmp(expected, actual) == 0;
 	fclose(file);
 	return same;
 }
 
-static int complain(const char *path, char *error, size_t room)
+static int file_error(const char *path, char *error, size_t room)
 {
 	return files_explain(errno != 0 ? errno : EIO, path, error, room);
 }
@@ -95,11 +95,11 @@ static int complain(const char *path, char *error, size_t room)
 /* One pass over a file. */
 struct pass {
 	const char *path;
-	samples_file_keep *keep; /* NULL: all runs */
+	samples_file_keep *keep; /* NULL keeps all runs */
 	const void *context;
-	bool header;      /* is copied too */
-	off_t kept_bytes; /* of the header and the rows that are kept */
-	bool gap;         /* a row that is kept follows one that is not */
+	bool header;      /* copy the header too */
+	off_t kept_bytes; /* the size of the header and the retained rows */
+	bool gap;         /* a retained row follows a dropped row */
 	bool dropped;
 };
 
@@ -121,7 +121,7 @@ static int copy_rows(FILE *out, void *context, char *error, size_t room)
 	struct pass *pass = context;
 	FILE *in = fopen(pass->path, "re");
 	if (in == NULL)
-		return complain(pass->path, error, room);
+		return file_error(pass->path, error, room);
 	char *line = NULL;
 	size_t line_room = 0;
 	ssize_t length;
@@ -135,7 +135,7 @@ static int copy_rows(FILE *out, void *context, char *error, size_t room)
 		if (out != NULL && (!first || pass->header))
 			fputs(line, out);
 	}
-	int failure = feof(in) ? 0 : complain(pass->path, error, room);
+	int failure = feof(in) ? 0 : file_error(pass->path, error, room);
 	free(line);
 	fclose(in);
 	return failure;
@@ -145,7 +145,7 @@ int samples_file_append(const char *from, const char *to, char error[CSV_EDIT_ER
 {
 	FILE *out = fopen(to, "ae");
 	if (out == NULL)
-		return complain(to, error, CSV_EDIT_ERROR_BYTES);
+		return file_error(to, error, CSV_EDIT_ERROR_BYTES);
 	int failure = copy_rows(out, &(struct pass){ .path = from }, error, CSV_EDIT_ERROR_BYTES);
 	int close_failure = csv_write_close(out, to, error, CSV_EDIT_ERROR_BYTES);
 	return close_failure != 0 ? close_failure : failure;
@@ -162,5 +162,5 @@ int samples_file_keep_runs(const char *path, samples_file_keep *keep, const void
 		return csv_write_whole(path, copy_rows, &pass, error, CSV_EDIT_ERROR_BYTES);
 	/* A crash damages only the end. Truncating needs no disk space for a copy. */
 	return truncate(path, pass.kept_bytes) == 0 ? 0
-	                                            : complain(path, error, CSV_EDIT_ERROR_BYTES);
+	                                            : file_error(path, error, CSV_EDIT_ERROR_BYTES);
 }

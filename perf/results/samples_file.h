@@ -17,7 +17,7 @@ int64_t samples_file_dropped(const struct factors *factors, const struct run_res
 column_print samples_file_requested_cell;
 
 /* Whether ${path} begins with exactly the header that this version writes. The functions below
- * require that. Their errors are those of csv_edit_append(). */
+ * require such a file. Their errors are those of csv_edit_append(). */
 bool samples_file_is(const char *path);
 
 /* Append the complete rows of ${from} to ${to}. */

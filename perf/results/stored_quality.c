@@ -37,8 +37,8 @@ static enum quality_code code_named(const char *text)
 	return QUALITY_OTHER;
 }
 
-/* Up to schema 11, rows have no codes. These are the words of those releases, so they must not
- * follow later changes to the messages. Adds the bottleneck to *${codes}. */
+/* Derive the code from a message of schema 11 or earlier, which stored no codes. These texts must
+ * stay as those releases wrote them. Also adds the bottleneck's code to *${codes}. */
 static enum quality_code parse_old(const char *message, uint32_t *codes)
 {
 	static const char *const starts[QUALITY_CODES] = {

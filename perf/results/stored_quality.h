@@ -1,4 +1,4 @@
-/* stored_quality.h: the column quality_codes, and the reasons of a stored run of any schema. */
+/* stored_quality.h: writes and reads the quality warnings of a run in the results file. */
 #ifndef PERF_STORED_QUALITY_H
 #define PERF_STORED_QUALITY_H
 

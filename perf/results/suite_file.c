@@ -19,7 +19,7 @@ static const char *process_environment(const char *name)
 	return getenv(name);
 }
 
-/* The whole of ${file}, which the caller frees; *${length} gets its bytes. NULL with errno set. */
+/* Return the contents of ${file}, which the caller frees, or NULL with errno set. */
 static char *read_file(const char *file, size_t *length)
 {
 	FILE *in = fopen(file, "rbe");

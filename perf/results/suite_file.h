@@ -1,14 +1,14 @@
-/* suite_file.h: a scenario file read on this machine, for results of these columns. */
+/* suite_file.h: parses scenario files with this machine's CPU count and the result columns. */
 #ifndef PERF_SUITE_FILE_H
 #define PERF_SUITE_FILE_H
 
 #include "perf/scenario/syntax/suite.h"
 
-/* As suite_parse_from() for a text that includes nothing, with ${NAME} from ${environment}. */
+/* Like suite_parse_from(), for a text without includes. ${environment} resolves its variables. */
 int suite_parse(const char *file, const char *text, size_t length, expand_environment *environment,
                 struct suite **suite, char error[SUITE_ERROR_BYTES]);
 
-/* The same for the file ${file}; other errno values where it cannot be read. */
+/* Read and parse ${file}. Errors: those of suite_parse(), or the errno value of a failed read. */
 int suite_read(const char *file, struct suite **suite, char error[SUITE_ERROR_BYTES]);
 
 /* The factors of the first point of the built-in scenario ${text}. Errors: as suite_parse(). */

@@ -111,7 +111,7 @@ int64_t *estimate_warm_up(const struct point *point, size_t consumers)
 	return free_ns;
 }
 
-/* One repetition of a search. Its probes share their rows, unless the search changes them. */
+/* One repetition of a search. Its probes share one shaped trace if only the consumers vary. */
 struct repetition {
 	int64_t seed, spread_ns;
 	struct trace *shaped;
@@ -123,7 +123,7 @@ static bool passes(struct repetition *repetition, struct point *probe)
 	struct factors *factors = &probe->factors;
 	const size_t consumers = (size_t)factors->consumers;
 	factors->trace_spread_ns = MAX(factors->trace_spread_ns, repetition->spread_ns);
-	trace_rules_unsettle(factors); /* the spread extends the window */
+	trace_rules_unsettle(factors); /* recompute the duration, which trace_spread extends */
 	trace_rules_settle(factors);
 	if (repetition->shaped != NULL && search_is_of(probe->scenario, "consumers")) {
 		factors->trace_rows = repetition->shaped;
@@ -163,7 +163,7 @@ int64_t estimate_rank(const struct suite *suite, const struct point *probe, int6
 		struct repetition repetition = { matrix_seed(suite, probe, r),
 			                         .spread_ns = spread_ns };
 		struct point next;
-		/* A later repetition usually passes at the rank that the earlier ones need. */
+		/* First try the answer of the earlier repetitions, which usually passes again. */
 		bool again =
 		    r > 1 && high < search_count(scenario) && matrix_probe(probe, high, &next);
 		high = search_count(scenario);

@@ -9,23 +9,23 @@
 struct estimate {
 	const struct expectation *limit; /* NULL without rows, or without a limit on latency */
 	double value_ns;
-	double ratio;   /* of the value to the limit; the replay passes up to 1 */
-	double work_ns; /* of all rows */
+	double ratio;   /* value / limit; the replay passes if this is at most 1 */
+	double work_ns; /* the total work time of the rows */
 };
 
-/* Whether the queue models the runs of ${point}, and one of its limits if it has any. */
+/* Whether the ideal queue can model ${point}, and at least one of its limits if it has any. */
 bool estimate_applies(const struct point *point);
 
-/* Serve the rows from ${first} to before ${end} of the shaped trace of ${point}. ${free_ns} is a
+/* Simulate the rows [${first}, ${end}) of the trace of ${point}. ${free_ns} is a
  * min-heap of the times at which the ${consumers} become free; 0 consumers means unlimited. */
 struct estimate estimate_serve(const struct point *point, size_t first, size_t end,
                                int64_t *free_ns, size_t consumers);
 
-/* A heap of ${consumers} after the warm-up, which the caller frees; NULL without memory. */
+/* Simulate the warm-up. Returns a heap for estimate_serve(), which the caller frees, or NULL. */
 int64_t *estimate_warm_up(const struct point *point, size_t consumers);
 
-/* The best rank that should pass in the search of ${probe}, with a trace_spread of at least
- * ${spread_ns}. Returns the number of candidates if none should, and -1 without an estimate. */
+/* Estimate the index (rank) of the first passing candidate in the search of ${probe}, with
+ * trace_spread >= ${spread_ns}. Returns the candidate count if none passes, or -1 if unknown. */
 int64_t estimate_rank(const struct suite *suite, const struct point *probe, int64_t spread_ns);
 
 /* Start each search with its estimate and the neighbour that should fail. Errors: ENOMEM. */

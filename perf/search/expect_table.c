@@ -1,4 +1,4 @@
-/* expect_table.c: resolved.ini says what is expected of which points, the CSV what came of it. */
+/* expect_table.c: takes the expectations from resolved.ini, and the values from the results. */
 #include "expect_table.h"
 
 #include <errno.h>
@@ -20,7 +20,7 @@ struct expect_cell {
 	char text[UNITS_TEXT_BYTES];
 };
 
-/* Whether cell ${a} is further from what is wanted than the cell of ${than}, or that has none. */
+/* Whether cell ${a} is worse than the worst cell so far in ${than}, or ${than} has no cell yet. */
 static bool is_worse(const char *a, bool undecided, const struct expect_verdict *than)
 {
 	const struct expectation *expectation = than->expectation;
@@ -66,7 +66,7 @@ static bool only_fills(const struct csv_table *results, size_t row,
 	       (stored_quality_codes(results, row) & QUALITY_ANY_BACKLOG);
 }
 
-/* The cell of a percentile that is not stored. It lives as long as ${table}. */
+/* Compute a percentile that has no column. The returned text lives as long as ${table}. */
 static const char *compute_cell(struct expect_table *table, size_t row,
                                 struct expect_verdict *verdict, double *ceiling)
 {
@@ -133,10 +133,10 @@ void expect_table_judge(struct expect_table *table, struct expect_verdict *verdi
 static int judge_all(struct expect_table *table)
 {
 	const struct matrix *matrix = table->results->matrix;
-	size_t most = 0;
+	size_t capacity = 0;
 	for (size_t i = 0; i < matrix->point_count; i++)
-		most += matrix->points[i].scenario->expectations.count;
-	table->verdicts = calloc(most + 1, sizeof(*table->verdicts));
+		capacity += matrix->points[i].scenario->expectations.count;
+	table->verdicts = calloc(capacity + 1, sizeof(*table->verdicts));
 	table->by_point =
 	    (struct csv_index){ .table = &table->results->table,
 		                .columns = { csv_read_column(&table->results->table, "point_id") },
@@ -156,7 +156,7 @@ static int judge_all(struct expect_table *table)
 					                     .expectation =
 					                         &scenario->expectations.all[e] };
 				expect_table_judge(table, verdict);
-				/* Nothing is expected of what an engine does not have. */
+				/* Drop the verdict if the engine does not support the point. */
 				table->count -= verdict->lacking;
 				table->failed += !verdict->passed && !verdict->lacking;
 			}
@@ -175,7 +175,7 @@ int expect_table_make(const struct run_set *results, struct expect_table **table
 }
 
 /* Three significant digits, or as many as distinguish ${value} from ${limit}. */
-static void print_beside_limit(double value, double limit, char text[UNITS_TEXT_BYTES])
+static void print_against_limit(double value, double limit, char text[UNITS_TEXT_BYTES])
 {
 	const double size = value != limit ? fmin(fabs(value) / 100, fabs(value - limit)) : 1e-6;
 	const int decimals = value != 0 ? (int)fmin(fmax(ceil(-log10(size)), 0), 12) : 0;
@@ -186,7 +186,7 @@ static void print_beside_limit(double value, double limit, char text[UNITS_TEXT_
 	text[length - (text[length - 1] == '.')] = '\0';
 }
 
-/* "6 s" is clearer than "0.00167 h", but a search keeps one unit for as long as it can. */
+/* Whether to print a value in its limit's unit: "6 s" is clearer than "0.00167 h". */
 static bool suits_unit(const struct expect_verdict *verdict, double in_unit)
 {
 	return in_unit == 0 ||
@@ -209,7 +209,7 @@ void expect_table_name(const struct expect_verdict *verdict, char *text, size_t 
 		sentence(text, room_bytes, "%s", verdict->cell);
 	} else if (limit > 0 && *unit != '\0' &&
 	           suits_unit(verdict, value / verdict->expectation->bound * limit)) {
-		print_beside_limit(value / verdict->expectation->bound * limit, limit, time);
+		print_against_limit(value / verdict->expectation->bound * limit, limit, time);
 		sentence(text, room_bytes, "%s%s%s", at_least, time, unit);
 	} else if (strcmp(column->unit, "ns") == 0) {
 		units_print_time(value, time);

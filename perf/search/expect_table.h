@@ -1,4 +1,4 @@
-/* expect_table.h: whether the runs of a folder met what their scenarios expect, point by point. */
+/* expect_table.h: checks stored runs against the `expect` conditions of their scenarios. */
 #ifndef PERF_EXPECT_TABLE_H
 #define PERF_EXPECT_TABLE_H
 
@@ -13,16 +13,16 @@
 struct expect_verdict {
 	const struct point *point;
 	const struct expectation *expectation;
-	size_t runs;      /* that were to meet it; those that were interrupted are not */
-	size_t met;       /* by so many; a run that failed meets nothing */
-	size_t waived;    /* of those: runs without a fairness index, because of fixed quotas */
-	const char *cell; /* the worst there is; NULL without runs */
-	size_t row;       /* of that cell */
-	bool at_least;    /* that cell is a lower bound */
-	bool undecided;   /* that lower bound meets it, but the true value may not */
-	bool inflated;    /* a run reached the operation rate only by filling its buffer */
-	bool passed;      /* there are runs, and all met it */
-	bool lacking;     /* the engine does not have what was to be run */
+	size_t runs;            /* the runs that were checked, excluding interrupted runs */
+	size_t met;             /* the successful runs that met the expectation */
+	size_t waived;          /* runs counted as met because the fairness index does not apply */
+	const char *cell;       /* the worst value of any run; NULL without runs */
+	size_t row;             /* the row that has the worst value */
+	bool at_least;          /* the worst value is only a lower bound */
+	bool undecided;         /* the lower bound passes, but the true value may not */
+	bool inflated;          /* a run reached the operation rate only by filling its buffer */
+	bool passed;            /* there are runs, and all met the expectation */
+	bool lacking;           /* the engine does not support this point */
 	const char *unreadable; /* why a percentile could not be computed, or NULL */
 };
 
@@ -31,7 +31,7 @@ struct expect_table {
 	struct csv_index by_point;       /* the runs of all builds */
 	struct expect_verdict *verdicts; /* in the order of scenarios, expectations, points */
 	size_t count;
-	size_t failed;             /* of the verdicts */
+	size_t failed;             /* the number of failed verdicts */
 	struct expect_cell *cells; /* the computed percentiles */
 };
 
@@ -47,15 +47,15 @@ void expect_table_judge(struct expect_table *table, struct expect_verdict *verdi
 struct expect_group {
 	const struct expect_verdict *verdicts;
 	size_t count;
-	size_t passed, failed; /* the others have no runs */
+	size_t passed, failed; /* numbers of points; points without runs count as neither */
 	size_t waived;         /* points that have waived runs */
 	const struct expect_verdict *worst;
 };
 
-/* The group after ${group}, the first one after one that is all zero. Returns whether there is. */
+/* Advance ${group}, which starts zeroed, to the next group. Returns false after the last one. */
 bool expect_table_next(const struct expect_table *table, struct expect_group *group);
 
-/* "61.2 ms", in the unit in which the limit was written; "no value" of an empty cell. */
+/* Format the worst value in the unit of the limit: "61.2 ms", or "no value" for an empty cell. */
 void expect_table_name(const struct expect_verdict *verdict, char *text, size_t room_bytes);
 
 /* Why the cell of ${verdict} is empty. The result is ${text} or a constant. */

@@ -15,7 +15,7 @@
 #define HOUR_NS   (60 * MINUTE_NS)
 #define DAY_NS    (24 * HOUR_NS)
 
-/* A longer unit replaces one that gives more periods than this, or holds fewer limits. */
+/* Use a longer unit if periods would be too many, or shorter than twice the latency limit. */
 enum { SHORT_PERIODS_MAX = 192, LIMITS_PER_PERIOD_MIN = 2 };
 
 static bool has_dates(const struct trace *trace)
@@ -23,18 +23,18 @@ static bool has_dates(const struct trace *trace)
 	return trace->source.has_dates && trace->source.first_ns >= 0;
 }
 
-/* Divide the rows from ${first} to before ${end} at the full minutes, hours or days. */
+/* Split the trace rows [${first}, ${end}) into calendar minutes, hours or days. */
 static void divide(struct periods *periods, const struct point *point, size_t first, size_t end)
 {
 	const struct trace *trace = point->factors.trace_rows;
 	const int64_t origin_ns = has_dates(trace) ? trace->source.first_ns : 0;
 	const int64_t span_ns = trace->rows[end - 1].time_ns - trace->rows[first].time_ns;
-	const int64_t least_ns =
+	const int64_t min_ns =
 	    MAX(span_ns / SHORT_PERIODS_MAX,
 	        LIMITS_PER_PERIOD_MIN * search_limits(point->scenario).longest_ns);
-	const int64_t length_ns = least_ns <= MINUTE_NS ? MINUTE_NS
-	                          : least_ns <= HOUR_NS ? HOUR_NS
-	                                                : DAY_NS;
+	const int64_t length_ns = min_ns <= MINUTE_NS ? MINUTE_NS
+	                          : min_ns <= HOUR_NS ? HOUR_NS
+	                                              : DAY_NS;
 	periods->length_ns = length_ns;
 	periods->unit = length_ns == MINUTE_NS ? "minute" : length_ns == HOUR_NS ? "hour" : "day";
 	periods->number = (origin_ns + trace->rows[first].time_ns) / length_ns;
@@ -99,8 +99,8 @@ static double work_left_ns(const struct point *point, const int64_t *free_ns, si
 	return left_ns;
 }
 
-/* Each period starts with the jobs that the sufficient pool has not finished. A smaller pool
- * consists of the consumers that stay busy the longest, because a job cannot be abandoned. */
+/* Find the fewest consumers for each period. A period inherits the unfinished jobs of the constant
+ * pool. Jobs cannot be abandoned, so a smaller pool keeps the consumers that stay busy longest. */
 static void find_needs(struct periods *periods, const struct point *point)
 {
 	const size_t all = periods->sufficient;
@@ -118,7 +118,7 @@ static void find_needs(struct periods *periods, const struct point *point)
 			    estimate_serve(point, at->first, at->end, fewer_ns, fewer).ratio > 1;
 			*(missed ? &low : &at->needed) = fewer;
 		}
-		/* A period must also do its share of the work, or its successor would pay. */
+		/* Require enough consumers that no extra work is deferred to the next period. */
 		const double start_ns = i > 0 ? at[-1].end_ns : 0;
 		double work_ns = work_left_ns(point, free_ns, all, start_ns);
 		work_ns += estimate_serve(point, at->first, at->end, free_ns, all).work_ns;
@@ -131,7 +131,7 @@ static void find_needs(struct periods *periods, const struct point *point)
 	free(fewer_ns);
 }
 
-/* Fill in ${periods}, if the estimate is within a tenth of the limit of what ${point} measured. */
+/* Fill in ${periods}, unless estimate and measurement differ by over 10 % of the limit. */
 static void fill(struct periods *periods, const struct search_table *table,
                  const struct point *point)
 {

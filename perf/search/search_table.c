@@ -14,10 +14,10 @@
 #include "perf/scenario/traits.h"
 #include "perf/scenario/workload.h"
 
-/* With this many undecided probes in its interval, a search no longer looks behind them. */
+/* A search gives up once its remaining interval contains this many undecided probes. */
 enum { UNDECIDED_MAX = 3 };
 
-/* Operations without a buffer have no backlog column: theirs is what was due but not completed. */
+/* Whether the backlog grows in a workload without a buffer, judged by its achieved rate. */
 static bool falls_behind(const struct csv_table *results, size_t row)
 {
 	const double achieved = csv_read_value(results, row, "rate_achieved_ratio");
@@ -38,8 +38,8 @@ static bool exceeds_consumers(const struct factors *factors)
 	       busy > (double)factors->consumers + margin;
 }
 
-/* How the run in ${row} did not sustain its load, or NULL. A closed loop fills its buffer, and
- * leaves items in it, at any capacity. */
+/* Return why the run in ${row} did not sustain its load, or NULL. Leftover items do not count in a
+ * closed loop, which fills its buffer at any capacity. */
 static const char *find_overload(const struct csv_table *results, size_t row,
                                  struct probe_result *probe)
 {
@@ -62,8 +62,8 @@ static const char *find_overload(const struct csv_table *results, size_t row,
 	return NULL;
 }
 
-/* Items wait just as long outside a full buffer, so only a limit on the producers can judge its
- * capacity. Without one, a search of the capacity requires that all waiting items fit. */
+/* Whether a search requires all waiting items to fit into the buffer. Capacity does not affect item
+ * latency, so a capacity search needs this rule unless it limits put latency or lag. */
 static bool must_fit(const struct scenario *scenario)
 {
 	for (size_t i = 0; i < scenario->expectations.count; i++) {
@@ -74,7 +74,7 @@ static bool must_fit(const struct scenario *scenario)
 	return search_is_of(scenario, "capacity");
 }
 
-/* Whether arrivals queued up before the workers that issue them, although the system had room. */
+/* Whether the load generator was the bottleneck, and not the system under test. */
 static bool is_generator_limited(const struct csv_table *results, size_t row,
                                  const struct factors *factors)
 {
@@ -96,7 +96,7 @@ static bool is_generator_limited(const struct csv_table *results, size_t row,
 	return response_ns - put_ns > fmax(stay_ns, put_ns) && stay_ns < refill_ns / 2;
 }
 
-/* Look at the runs of ${probe}. Returns the number of successful ones. */
+/* Record the overloads and errors in the runs of ${probe}, and count the successful runs. */
 static int64_t judge_runs(const struct expect_table *expected, struct probe_result *probe)
 {
 	const struct csv_table *results = &expected->results->table;
@@ -177,8 +177,8 @@ static double miss_of(struct expect_table *expected, const struct probe_result *
 	                              : 1 + fabs(value - bound);
 }
 
-/* When even the last candidate has failed, a limit may oppose the search, as a minimum utilisation
- * opposes a maximum wait. It does so if another probe comes clearly closer to meeting it. */
+/* Mark the probes that fail because they go too far, as too many consumers miss a minimum
+ * utilisation. This applies if the last candidate fails a limit to which another comes closer. */
 static void find_overshoots(struct expect_table *expected, struct probe_result *probes,
                             size_t count)
 {
@@ -192,21 +192,21 @@ static void find_overshoots(struct expect_table *expected, struct probe_result *
 	for (size_t i = 0; i < count; i++)
 		probes[i].overshoots = probes[i].outcome == PROBE_FAILED;
 	for (size_t limit = 0; limit <= scenario->expectations.count; limit++) {
-		double least = miss_of(expected, last, limit) * 0.9;
+		double min_miss = miss_of(expected, last, limit) * 0.9;
 		size_t best = count;
-		if (isnan(least)) /* an overload hides the value */
-			least = INFINITY;
+		if (isnan(min_miss)) /* an overload hides the value */
+			min_miss = INFINITY;
 		for (size_t i = 0; i + 1 < count; i++) {
 			const double miss = miss_of(expected, &probes[i], limit);
-			best = miss < least ? i : best;
-			least = fmin(least, miss);
+			best = miss < min_miss ? i : best;
+			min_miss = fmin(min_miss, miss);
 		}
 		for (size_t i = 0; i < best; i++)
 			probes[i].overshoots &= !(miss_of(expected, &probes[i], limit) > 0);
 	}
 }
 
-/* Narrow the interval. Results that are not monotonic give the more cautious answer. */
+/* Find the probes on either side of the answer. If results are not monotonic, be conservative. */
 static void find_interval(struct search_answer *answer)
 {
 	for (size_t i = answer->count; i-- > 0 && answer->failing == NULL;) {
@@ -222,9 +222,8 @@ static void find_interval(struct search_answer *answer)
 	}
 }
 
-/* Two probes that refute an estimate are still near the answer. So a step towards an end of the
- * axis is at most twice the distance between the outermost probes, which never restricts a
- * bisection. */
+/* Choose a probe between ${low} and ${high}. Even a wrong estimate is usually close, so step
+ * outwards by at most twice the span of the earlier probes. This never restricts a bisection. */
 static bool find_probe(const struct search_answer *answer, int64_t low, int64_t high,
                        struct point *next)
 {
@@ -291,7 +290,7 @@ bool search_table_is_unmet(const struct search_answer *answer)
 	return answer->passing == NULL && !(answer->failing == NULL && answer->probes->unsupported);
 }
 
-/* An answer compares its two neighbours by the limit that the failing one breaks. */
+/* For comparison, make the passing probe report the limit that the failing probe breaks. */
 static void align_verdicts(struct search_table *table, const struct search_answer *answer)
 {
 	if (answer->passing == NULL || answer->failing == NULL ||

@@ -1,11 +1,12 @@
-/* search_table.h: the state of each search, derived from the results in a run directory. */
+/* search_table.h: derives the state of each search from stored results. A probe tests one candidate
+ * value of the searched key. Its rank is that value's index; higher ranks pass more easily. */
 #ifndef PERF_SEARCH_TABLE_H
 #define PERF_SEARCH_TABLE_H
 
 #include "expect_table.h"
 
 enum probe_outcome {
-	PROBE_PENDING, /* it lacks runs */
+	PROBE_PENDING, /* some of the probe's runs are still missing */
 	PROBE_PASSED,
 	PROBE_FAILED,
 	PROBE_UNDECIDED /* a run failed or lacks a value, which is no evidence about capacity */
@@ -14,14 +15,14 @@ enum probe_outcome {
 struct probe_result {
 	const struct point *point;
 	enum probe_outcome outcome;
-	const char *overload; /* how a run did not sustain the load, or NULL */
+	const char *overload; /* why the load was not sustained, or NULL */
 	bool generator;       /* the workers could not offer the load */
 	const char *cut_by;   /* "drain" or "max_lag", if only that key makes the probe fail */
-	double overflow;      /* the most items that did not fit into the buffers */
-	bool overshoots;      /* it fails only on limits that a lower rank meets more easily */
+	double overflow;      /* the peak number of items that did not fit into the buffers */
+	bool overshoots;      /* the probe fails only on limits that favour lower ranks */
 	const char *error;    /* why the probe is undecided */
 	bool unsupported;
-	/* On the first unmet expectation; else on the one that decides the search, or the first. */
+	/* The verdict on the first unmet expectation, or else on the deciding or first one. */
 	struct expect_verdict verdict;
 };
 
@@ -30,12 +31,12 @@ struct search_answer {
 	const struct point *first;
 	const struct probe_result *probes;
 	size_t count;
-	/* The narrowest interval that contains the limit; NULL at an end of the axis. */
+	/* The closest probes on either side of the answer; NULL if a side has none. */
 	const struct probe_result *failing, *passing;
-	const struct probe_result *undecided;    /* within it, and nearest to `passing`; or NULL */
-	const struct probe_result *overshooting; /* the first above `failing`; or NULL */
+	const struct probe_result *undecided;    /* between those two, nearest `passing`; or NULL */
+	const struct probe_result *overshooting; /* the first probe that overshoots, or NULL */
 	int64_t next;        /* the rank to probe next; -1: the search has ended */
-	int64_t probes_left; /* at most, if bisection continues */
+	int64_t probes_left; /* the maximum number of further probes */
 };
 
 struct search_table {

@@ -62,7 +62,7 @@ static bool is_plural(const struct probe_result *probe)
 	       number_of(probe) != 1;
 }
 
-/* The candidate of ${probe}, in the unit of the answer. */
+/* Format the value that ${probe} tests, in the same unit as the answer if that is readable. */
 static const char *value_of(const struct search_answer *answer, const struct probe_result *probe,
                             char text[KEYS_TEXT_BYTES])
 {
@@ -79,7 +79,7 @@ static const char *value_of(const struct search_answer *answer, const struct pro
 	                                                            : text;
 }
 
-/* "22 consumers" or "rate = 830/s". */
+/* Format the key and value that ${probe} tests, such as "22 consumers" or "rate = 830/s". */
 static const char *setting_of(const struct search_answer *answer, const struct probe_result *probe,
                               char text[SEARCH_TEXT_BYTES])
 {
@@ -93,7 +93,7 @@ static const char *setting_of(const struct search_answer *answer, const struct p
 	return text;
 }
 
-/* More producers or processes are the remedy for a slow generator, so they may be searched. */
+/* Whether the load generator limited the search, and the searched key cannot remedy that. */
 static bool blames_generator(const struct search_answer *answer)
 {
 	const char *key = answer->first->scenario->search.key->name;
@@ -170,7 +170,7 @@ static bool is_too_close(const struct probe_result *probe)
 	       histogram_bucket((int64_t)measured) == histogram_bucket((int64_t)limit);
 }
 
-/* "99 % of the requests wait at most 0.768 s (limit 1 s", with the parenthesis left open. */
+/* Append, say, "99 % of the requests wait at most 0.768 s (limit 1 s". The caller adds the ")". */
 static void add_measurement(const struct expect_verdict *verdict, char text[SEARCH_TEXT_BYTES])
 {
 	const struct expectation *limit = verdict->expectation;
@@ -192,7 +192,7 @@ static void add_measurement(const struct expect_verdict *verdict, char text[SEAR
 		                metric != NULL ? metric->label : limit->column->name, measured);
 	const bool bare = isdigit((unsigned char)limit->text[strlen(limit->text) - 1]);
 	sentence(measured, sizeof(measured), "%s", limit->text);
-	if (bare) /* a limit without a unit is written like a cell */
+	if (bare) /* format a limit without a unit like a measured value */
 		expect_table_name(
 		    &(struct expect_verdict){ .expectation = limit, .cell = limit->text }, measured,
 		    sizeof(measured));

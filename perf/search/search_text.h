@@ -7,19 +7,19 @@
 
 enum { SEARCH_TEXT_BYTES = 2048 };
 
-/* The answer alone: "sizing, rate = 500/s: you need 22 consumers". */
+/* Format only the answer, such as "sizing, rate = 500/s: you need 22 consumers". */
 void search_text_answer(const struct search_answer *answer, char text[SEARCH_TEXT_BYTES]);
 
-/* The same with the evidence, as one sentence; unless ${named}, without the name of the search. */
+/* Format the answer and its evidence. With ${named}, start with the name of the search. */
 void search_text_sentence(const struct search_answer *answer, bool named,
                           char text[SEARCH_TEXT_BYTES]);
 
-/* The candidate of ${probe}: "830/s". Returns ${text}. */
+/* Format the value that ${probe} tests, such as "830/s". Returns ${text}. */
 const char *search_text_value(const struct probe_result *probe, char text[KEYS_TEXT_BYTES]);
 
 const char *search_text_outcome(const struct probe_result *probe);
 
-/* The search of ${probe}, "sizing, rate = 500/s", and its candidate of ${rank}, "22 consumers". */
+/* Format the name of a search ("sizing, rate = 500/s"), or one of its values ("22 consumers"). */
 void search_text_name(const struct point *probe, char text[SEARCH_TEXT_BYTES]);
 void search_text_candidate(const struct point *probe, int64_t rank, char text[SEARCH_TEXT_BYTES]);
 

@@ -31,7 +31,7 @@ bool show_faults(const struct run_set *results, bool for_people, struct text_tab
 	struct job_grid grid;
 	char name[POINT_NAME_BYTES];
 	table->failed = job_grid_init(&grid, results) != 0;
-	table->keys = grid.column_count > 3; /* kill, cut and server stay side by side */
+	table->keys = grid.column_count > 3; /* never split a table of up to three faults */
 	table->roomy = true;
 	text_table_heading(table, "configuration", true);
 	for (size_t i = 0; for_people && i < grid.column_count; i++)

@@ -10,8 +10,8 @@
 	"runs. " JOB_GRID_CAVEATS
 
 /* Fill ${table} with the grid or, unless ${for_people}, with a row of numbers per cell. Returns
- * whether it adds to the table of points: jobs were counted, and not only in an assortment of
- * dmonitor's stress tests, which leaves most cells empty. */
+ * whether the table is worth showing: jobs were counted, and the grid either compares several
+ * engines or is at least one third full. */
 bool show_faults(const struct run_set *results, bool for_people, struct text_table *table);
 
 #endif

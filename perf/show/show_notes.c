@@ -95,7 +95,7 @@ static void print_setting(const struct run_set *results, const struct run_set_sc
 	}
 }
 
-/* Add the settings of ${scope} that all scenarios share, or else those that they do not. */
+/* Append the settings of ${scope} that all scenarios share or, unless ${shared}, the other ones. */
 static void list_settings(const struct run_set *results, const struct run_set_scope *scope,
                           bool shared, factor_set shown, char text[FINDING_BYTES])
 {
@@ -136,7 +136,7 @@ void show_notes_settings(const struct run_set *results, factor_set shown,
 		show_notes_paragraph(servers, format, out);
 }
 
-/* Each starts with its mark. */
+/* The first character of each footnote is the mark that refers to it in a table. */
 static const char *const footnotes[] = {
 	"* more than two workers per CPU, so latency includes waiting for a CPU",
 	"> a lower bound: operations were skipped, unfinished or lost",

@@ -6,7 +6,7 @@
 #include "statistics.h"
 
 /* A closed loop ends with items in its buffer, and a few of them may happen to be older than any
- * delivered item. More or much older leftovers were held up. */
+ * delivered item. Beyond this share of all items, or this age ratio, they indicate a stall. */
 static const double leftover_share_max = 0.1;
 static const double leftover_age_max = 2;
 

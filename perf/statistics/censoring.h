@@ -1,6 +1,6 @@
 /*
- * censoring.h: how much censored values can hide. A value is censored if its operation or item was
- * skipped or did not finish, so that only a lower bound on it is known. Pure.
+ * censoring.h: bounds the error that censored values cause. A value is censored if its operation or
+ * item was skipped or did not finish, so that only a lower bound on it is known. Pure.
  *
  * A figure is either exact or a lower bound. Its ceiling says which: 0 if it is exact, and
  * otherwise the highest value that it could have, which may be INFINITY.
@@ -12,13 +12,13 @@
 
 /* The censored values of one histogram. All zero: there are none. */
 struct censoring {
-	double counted; /* at most so many are in the histogram, with the age that they reached */
-	double omitted; /* at most so many are not in it */
-	double youngest_ns; /* no counted one has a lower age */
-	bool leftovers;     /* the counted ones are the oldest items of a closed loop at its end */
+	double counted;     /* the maximum number that are in the histogram, at their last age */
+	double omitted;     /* the maximum number that are missing from the histogram */
+	double youngest_ns; /* the minimum age of the counted values */
+	bool leftovers;     /* the counted values are items left in a closed loop's buffer */
 };
 
-/* Add those of another run. */
+/* Add the censored values of another run to ${censoring}. */
 void censoring_merge(struct censoring *censoring, const struct censoring *other);
 
 /* The ceiling of a ${quantile} of ${histogram}, which is NULL if it is unknown. A quantile of 1 or

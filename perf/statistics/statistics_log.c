@@ -60,7 +60,7 @@ static double standard_error(const struct statistics_shift *shift, double min_de
 	       sqrt(1.0 / (double)shift->base_count + 1.0 / (double)shift->new_count);
 }
 
-/* Those of the smaller side twice over, which is safer if the sides differ in size and spread. */
+/* Count the smaller sample twice, which is safer if the samples differ in size and variance. */
 static double degrees_of_freedom(const struct statistics_shift *shift)
 {
 	return 2.0 * (fmin((double)shift->base_count, (double)shift->new_count) - 1.0);

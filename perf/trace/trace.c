@@ -11,7 +11,7 @@
 
 __extension__ typedef __int128 wide;
 
-/* Outside every run, but far from an overflow. */
+/* A time that is beyond the end of any run, but safe from overflow. */
 #define FAR_NS (INT64_MAX / 4)
 
 size_t trace_bytes(size_t count)
@@ -105,15 +105,15 @@ double replay_peak_per_s(const struct replay *replay, int64_t duration_ns)
 {
 	const int64_t period_ns = duration_ns < DMONITOR_NS_PER_S ? duration_ns : DMONITOR_NS_PER_S;
 	const size_t end = replay_rows_before(replay, duration_ns);
-	size_t most = 0;
-	for (size_t first = replay_rows_before(replay, 0); first + most < end;) {
-		if (replay_time_ns(replay, first + most) - replay_time_ns(replay, first) <
+	size_t peak = 0;
+	for (size_t first = replay_rows_before(replay, 0); first + peak < end;) {
+		if (replay_time_ns(replay, first + peak) - replay_time_ns(replay, first) <
 		    period_ns)
-			most++;
+			peak++;
 		else
 			first++;
 	}
-	return (double)most * (double)DMONITOR_NS_PER_S / (double)period_ns;
+	return (double)peak * (double)DMONITOR_NS_PER_S / (double)period_ns;
 }
 
 size_t replay_sizes_cut(const struct factors *factors)

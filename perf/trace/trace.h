@@ -13,11 +13,11 @@
 enum trace_role { TRACE_TIME, TRACE_WORK, TRACE_SIZE, TRACE_ROLES };
 
 struct trace_row {
-	int64_t time_ns; /* after the first row */
+	int64_t time_ns; /* the arrival time, relative to the first row */
 	int64_t work_ns;
-	double earlier_work_ns; /* of all rows before it */
+	double earlier_work_ns; /* the total work of all earlier rows */
 	uint32_t size_bytes;
-	uint32_t line; /* in the file */
+	uint32_t line; /* the line number in the log */
 };
 
 /* What the reader knows of the log besides its rows. The digest does not depend on it. */
@@ -25,21 +25,21 @@ struct trace_source {
 	bool has_dates;   /* the times are dates or epoch times */
 	int64_t first_ns; /* the first row's time on the log's own clock; dates count from 1970 */
 	int64_t resolution_ns; /* the greatest common divisor of the gaps in the timestamp column */
-	size_t skipped;        /* bad rows */
-	bool overlaps;         /* it was joined from files that cover the same time */
-	bool several_zones;    /* its offset from UTC changes */
+	size_t skipped;        /* the number of invalid rows that were skipped */
+	bool overlaps;         /* the log was concatenated from files that overlap in time */
+	bool several_zones;    /* the log's UTC offset changes */
 };
 
 /* One block of trace_bytes() without pointers, so that it can be sent to the simulator. */
 struct trace {
 	size_t count; /* at least 1 */
 	bool has_work, has_size;
-	bool missing; /* results were shared without it, so only the digest is real */
-	bool shaped;  /* trace_shape() made it; the digest is still that of the log */
+	bool missing; /* the results lack their copy of the log; only the digest is valid */
+	bool shaped;  /* made by trace_shape(); the digest is still the original log's */
 	int64_t max_work_ns;
 	int64_t max_size_bytes;
 	struct trace_source source;
-	uint64_t digest;         /* of the times, work and sizes */
+	uint64_t digest;         /* a hash of the times, work and sizes */
 	struct trace_row rows[]; /* sorted by time, and then by line */
 };
 
@@ -48,7 +48,7 @@ size_t trace_bytes(size_t count);
 /* Sort the rows by time, keeping the order of ties, and sum their work. Errors: ENOMEM. */
 int trace_sort(struct trace *trace);
 
-/* The work of the rows from ${first} to before ${end}. */
+/* The total work time of the rows [${first}, ${end}). */
 double trace_total_work_ns(const struct trace *trace, size_t first, size_t end);
 
 /* The name of a run's trace file, without its directory. */
@@ -59,8 +59,8 @@ struct replay {
 	const struct trace *trace; /* NULL if the run has none */
 	int64_t start_ns;          /* the time in the trace at which the window starts */
 	int64_t speed_ppm;
-	bool has_work, has_size; /* the run uses them */
-	double volume; /* the arrivals that each row stands for; 1 once the trace is shaped */
+	bool has_work, has_size; /* the run takes work times or item sizes from the trace */
+	double volume; /* arrivals per row; 1 after trace_shape() has applied trace_volume */
 };
 
 struct replay replay_of(const struct factors *factors);
@@ -71,10 +71,10 @@ int64_t replay_time_ns(const struct replay *replay, size_t row);
 /* The number of rows that arrive before ${time_ns}, which is also the index of the next one. */
 size_t replay_rows_before(const struct replay *replay, int64_t time_ns);
 
-/* The most arrivals in any second of a window of ${duration_ns}, or the rate of a shorter one. */
+/* The peak number of arrivals in one second; the mean rate if ${duration_ns} is under a second. */
 double replay_peak_per_s(const struct replay *replay, int64_t duration_ns);
 
-/* The number of items in the window of a run whose size exceeds its payload. */
+/* The number of measured items that are truncated because they exceed the run's payload size. */
 size_t replay_sizes_cut(const struct factors *factors);
 
 #endif

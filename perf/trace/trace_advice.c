@@ -14,7 +14,7 @@ struct sample {
 	struct field {
 		char name[TRACE_CELL_BYTES], value[TRACE_CELL_BYTES];
 		char term[TERM_BYTES];
-		int as_time, as_work; /* how likely each is; 0: impossible */
+		int as_time, as_work; /* scores as trace_time and trace_work; 0: impossible */
 	} fields[COLUMNS_MAX + 1];
 	struct trace_table table;
 };
@@ -171,7 +171,7 @@ void trace_file_advise(const struct trace_request *request, char *advice, size_t
 		trace_table_clean(field[1].name);
 		rate(field, i > 0 && trace_cell_kind(field[-1].value) == TRACE_DATE &&
 		                trace_cell_kind(field->value) == TRACE_DURATION);
-		/* An unnamed whole number is more often a status, or the size after it. */
+		/* In an access log, an integer is usually the HTTP status or the response size. */
 		if (field->as_work == 1 && sample->table.layout.numbered && sample->count > 5 &&
 		    (i + 1 < sample->count ||
 		     matches(field[-1].value, "^(20[0-6]|30[1-8]|40[0-4]|50[0-4])$")))

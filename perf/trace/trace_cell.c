@@ -18,19 +18,19 @@ __extension__ typedef __int128 wide;
 #define USE_ISO   "; write times as in 2026-01-31T14:05:59.25Z"
 #define TOO_LARGE "is too large; check the unit"
 
-/* Further digits of a number do not change its product with a unit by a whole nanosecond. */
+/* Digits beyond this many change the result by less than a nanosecond. */
 enum { SIGNIFICANT_DIGITS = 21 };
 
 struct moment {
 	int year, month, day, hour, minute, second, offset_hours, offset_minutes;
 };
 
-static bool read_digits(const char **at, size_t least, size_t most, int *value)
+static bool read_digits(const char **at, size_t min, size_t max, int *value)
 {
 	size_t count = 0;
-	for (*value = 0; count < most && isdigit((unsigned char)**at); count++)
+	for (*value = 0; count < max && isdigit((unsigned char)**at); count++)
 		*value = *value * 10 + (*(*at)++ - '0');
-	return count >= least;
+	return count >= min;
 }
 
 static bool read_month_name(const char **at, int *month)
@@ -62,9 +62,9 @@ static bool match(const char **text, const char *pattern, struct moment *moment)
 	};
 	for (bool good = true; *pattern != '\0'; pattern++) {
 		const size_t field = numbers[(unsigned char)*pattern];
-		const size_t most = *pattern == 'Y' ? 4 : 2;
+		const size_t max = *pattern == 'Y' ? 4 : 2;
 		if (field > 0)
-			good = read_digits(&at, *pattern < 'Y' ? 1 : most, most, fields[field - 1]);
+			good = read_digits(&at, *pattern < 'Y' ? 1 : max, max, fields[field - 1]);
 		else
 			good =
 			    *pattern == 'b' ? read_month_name(&at, &read.month) : *at++ == *pattern;
@@ -151,7 +151,7 @@ static int64_t days_since_1970(const struct moment *moment)
 	       moment->day - days_to_1970;
 }
 
-/* Both are matched as if the month came first. */
+/* Date patterns in which the day may come first. read_date() swaps the fields if it does. */
 static const char *const unordered_dates[] = { "M/D/Y", "M-D-Y", NULL };
 
 bool trace_cell_has_order(const char *cell, int numbers[2])

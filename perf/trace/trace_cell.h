@@ -15,22 +15,22 @@ struct trace_zone {
 	int64_t offset_ns;
 };
 
-/* Of a date such as 03/04/2026. */
+/* The order of day and month in a date such as 03/04/2026. */
 enum trace_order { TRACE_MONTH_FIRST, TRACE_DAY_FIRST, TRACE_ORDER_UNKNOWN };
 
-/* Whether ${cell} begins with such a date; ${numbers} then gets its first two numbers. */
+/* Whether ${cell} starts with a date like 03/04/2026. ${numbers} receives the 3 and the 4. */
 bool trace_cell_has_order(const char *cell, int numbers[2]);
 
 enum trace_kind { TRACE_TEXT, TRACE_NUMBER, TRACE_DURATION, TRACE_DATE, TRACE_TIMESTAMP };
 enum trace_kind trace_cell_kind(const char *cell);
 
-/* The others return NULL, or the end of a message that begins with the cell: "is negative". */
+/* The functions below return NULL, or an error text to print after the cell: "is negative". */
 
 /* Read a date and time as nanoseconds since 1970, in UTC if the cell has an offset. */
 const char *trace_cell_timestamp(const char *cell, enum trace_order order, int64_t *time_ns,
                                  struct trace_zone *zone);
 
-/* Read a number, multiply it by ${unit}, and round it. ${marks} says how the file writes them. */
+/* Read a number with the decimal separator in ${marks}, multiply it by ${unit}, and round it. */
 const char *trace_cell_number(const char *cell, const struct csv_marks *marks, int64_t unit,
                               int64_t *value);
 

@@ -1,5 +1,5 @@
-/* trace_file.c: a first pass over the cells of a part finds out how it writes its numbers and
- * dates; a second pass converts them. */
+/* trace_file.c: reads each part of a log (a range of rows with one layout) in two passes. The first
+ * pass detects the number and date formats, and the second converts the cells. */
 #include "trace_file.h"
 
 #include <endian.h>
@@ -54,7 +54,7 @@ static bool read_term(enum trace_role role, const char *text, size_t length,
 	return length > 0;
 }
 
-/* Returns the number of terms, or 0. There may be two, besides the times of their dates. */
+/* Split at " + " and " - "; return the count, or 0. Allows two operands; DATE + TIME is one. */
 static size_t read_terms(enum trace_role role, const char *text, struct trace_term *terms)
 {
 	size_t count = 0, times = 0;
@@ -102,26 +102,26 @@ int trace_column_read(enum trace_role role, const char *text, struct trace_colum
 struct style {
 	struct csv_marks marks[TRACE_NAMES_MAX];
 	bool has_whole[TRACE_NAMES_MAX];      /* a number has neither point nor comma */
-	bool assumes_points[TRACE_NAMES_MAX]; /* 1.234 is a fraction, although no number shows it */
+	bool assumes_points[TRACE_NAMES_MAX]; /* without evidence, read 1.234 as a fraction */
 	bool has_padded[TRACE_NAMES_MAX];     /* a number has fixed decimals, as in 0.120 */
-	uint32_t order_lines[2]; /* the first on which a number above 12 shows each order */
+	uint32_t order_lines[2]; /* for each enum trace_order, the first line that proves it */
 	int first_date[2];
 	bool several_dates;
 };
 
 struct reader {
-	const struct trace_term *terms[TRACE_NAMES_MAX]; /* of the table's names */
+	const struct trace_term *terms[TRACE_NAMES_MAX]; /* one for each of table.names */
 	size_t starts[TRACE_ROLES + 1];                  /* each role's first term */
-	const char *cells[TRACE_NAMES_MAX];              /* of the current row */
+	const char *cells[TRACE_NAMES_MAX];              /* the cells of the current row */
 	char joined[2 * TRACE_CELL_BYTES];               /* a date and its time */
 	uint32_t line;
 	struct style style;
-	bool doubtful; /* a cell may be a valid request, so its row must not be skipped */
+	bool doubtful; /* an ambiguous cell was found, whose row must not be skipped */
 	bool has_zone;
-	struct trace_zone zone;      /* of the latest timestamp */
-	int64_t stamp_ns, offset_ns; /* of the current row's timestamp */
+	struct trace_zone zone;      /* the time zone of the latest timestamp */
+	int64_t stamp_ns, offset_ns; /* the current row's timestamp and UTC offset */
 	int64_t first_stamp_ns, earliest_ns, previous_stamp_ns;
-	struct trace_joints rises, falls; /* of the timestamps, in the order of the file */
+	struct trace_joints rises, falls; /* the lines at which the timestamp rises or falls */
 	struct trace *trace;
 	struct trace_table table;
 };
@@ -238,7 +238,7 @@ static const char *read_timestamp(struct reader *reader, const char *cell, int64
 	return NULL;
 }
 
-/* Read term *${i}, and advance to its time of day if it has one. */
+/* Read term *${i}. If it is a date and the next term is its time, read both and advance *${i}. */
 static const char *read_value(struct reader *reader, enum trace_role role, size_t *i,
                               int64_t *value)
 {
@@ -313,7 +313,7 @@ static void note_time(struct reader *reader, int64_t stamp_ns, int64_t arrival_n
 	source->resolution_ns = (int64_t)gap;
 }
 
-/* A stored copy describes its log in a comment. */
+/* Parse the comment in which trace_file_write() describes the original log, if ${text} has one. */
 static void read_source(const char *text, struct trace_source *source)
 {
 	int64_t numbers[6];
@@ -368,8 +368,8 @@ static uint64_t digest_number(uint64_t digest, int64_t number)
 	return digest_bytes(digest, &bytes, sizeof(bytes));
 }
 
-/* Whether the sorted rows alternate between joined files. Without headers, a file begins where an
- * otherwise ordered log jumps in the other direction. */
+/* Whether concatenated files overlap in time, so that their sorted rows interleave. Without
+ * headers, a new file is assumed wherever the timestamps jump against their usual direction. */
 static bool parts_overlap(const struct reader *reader)
 {
 	const struct trace *trace = reader->trace;

@@ -12,15 +12,15 @@ enum { TRACE_ERROR_BYTES = 1024 };
 
 struct trace_term {
 	char name[KEYS_TEXT_BYTES];
-	int64_t unit; /* in ns or bytes; 0 for dates, times and durations as text */
+	int64_t unit; /* ns or bytes per unit; 0 if the cells are dates or durations as text */
 	bool subtracted;
-	bool takes_time; /* it may be a date whose time of day is the next term */
+	bool takes_time; /* the column may be a date whose time of day is the next term */
 };
 
 struct trace_column {
-	struct trace_term whole; /* the value as one term, which wins if the log has that name */
+	struct trace_term whole; /* the unsplit expression, used if a column has that name */
 	struct trace_term terms[TRACE_TERMS_MAX];
-	size_t count; /* 0 if the value is valid only as a whole, or is "none" */
+	size_t count; /* the number of terms; 0 for "none", or if only ${whole} is valid */
 };
 
 struct trace_request {
@@ -28,16 +28,16 @@ struct trace_request {
 	struct csv_text text; /* from trace_input_read() */
 	struct trace_column columns[TRACE_ROLES];
 	int64_t bad_rows_ppm;
-	char *error;   /* TRACE_ERROR_BYTES */
+	char *error;   /* a buffer of TRACE_ERROR_BYTES */
 	bool keys_fit; /* set if most rows could be read, so that an error needs no advice on the
 	                  keys */
 };
 
-/* The scenario key of each role, and its value for a file of trace_file_write(). */
+/* For each role: its scenario key, and the value that reads a file from trace_file_write(). */
 extern const char *const trace_keys[TRACE_ROLES];
 extern const char *const trace_written_columns[TRACE_ROLES];
 
-/* Read the value of a role's key. Errors: EINVAL, with a message in ${wrong}. */
+/* Parse a column expression such as "end - start". Errors: EINVAL, with a message in ${wrong}. */
 int trace_column_read(enum trace_role role, const char *text, struct trace_column *column,
                       char wrong[KEYS_SENTENCE_BYTES]);
 

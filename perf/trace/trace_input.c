@@ -17,7 +17,7 @@ struct input {
 	size_t room, line_bytes;
 };
 
-/* Without memory, the bytes are still counted, because an exceeded limit is the better cause. */
+/* Keep counting after an allocation fails, because "too large" is the more useful error. */
 static const char *append(struct input *input, const unsigned char *chunk, size_t length)
 {
 	struct csv_text *text = &input->text;
@@ -39,7 +39,7 @@ static const char *append(struct input *input, const unsigned char *chunk, size_
 	return text->length > TEXT_BYTES_MAX ? TOO_LARGE : NULL;
 }
 
-/* ${packed} has the first ${length} bytes of ${file}. */
+/* Decompress ${file}, whose first ${length} bytes have already been read into ${packed}. */
 static const char *unpack(FILE *file, unsigned char *packed, size_t length, struct input *input)
 {
 	unsigned char chunk[CHUNK_BYTES];
@@ -54,7 +54,7 @@ static const char *unpack(FILE *file, unsigned char *packed, size_t length, stru
 		cause = append(input, chunk, CHUNK_BYTES - stream.avail_out);
 		for (; status == Z_STREAM_END && stream.avail_in > 0 && *stream.next_in == 0;
 		     stream.avail_in--)
-			stream.next_in++; /* padding */
+			stream.next_in++; /* skip zero padding after a gzip member */
 		if (stream.avail_in == 0)
 			stream.avail_in =
 			    (uInt)fread(stream.next_in = packed, 1, CHUNK_BYTES, file);

@@ -6,8 +6,8 @@
 
 #include "perf/base/csv_text.h"
 
-/* Returns NULL, and the caller then frees ${text}->bytes; or the cause of the failure. Null bytes
- * become question marks. */
+/* Read ${file}, replacing NUL bytes with "?". Returns an error message, or NULL on success, in
+ * which case the caller frees ${text}->bytes. */
 const char *trace_input_read(FILE *file, struct csv_text *text);
 
 #endif

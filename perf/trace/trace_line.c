@@ -9,9 +9,8 @@ enum { JSON_DEPTH_MAX = 100 };
 static struct trace_field fields[TRACE_FIELDS_MAX];
 static char json[3 * TRACE_JSON_BYTES_MAX + 1];
 
-/* The mark that closes the field which opens at ${at}, or NULL. A stray quotation mark within a
- * line is harmless. One that joins lines would hide rows, so the rest of such a row must be valid.
- */
+/* Find the quote or bracket that closes the field at ${at}, or return NULL. Stray quotes are
+ * tolerated within a line, but not in a row that spans lines, where they could hide other rows. */
 static const char *find_close(const char *at, const char *ends, const char *blanks,
                               enum trace_quoting quoting, bool *joined)
 {
@@ -110,8 +109,8 @@ static bool is_unused(const char *key, size_t length, const char *const *paths, 
 	return count > 0 && memchr(key, '\\', length) == NULL;
 }
 
-/* Copy one object for cJSON, which would round epoch nanoseconds unless numbers are quoted, and
- * would spend most of its time on unused members. A joined file may continue on the same line. */
+/* Copy one object to json[], quoting numbers (cJSON would round epoch nanoseconds) and dropping
+ * unused members (for speed). Stop at its end: a concatenated file may follow on the same line. */
 static const char *prepare(struct trace_line *line, const char *text, const char *const *paths,
                            size_t count)
 {

@@ -8,7 +8,7 @@
 enum { TRACE_CELL_BYTES = 256, TRACE_FIELDS_MAX = 1 << 16, TRACE_JSON_BYTES_MAX = 1 << 20 };
 
 enum trace_quoting {
-	TRACE_ONE_LINE,   /* as in CSV */
+	TRACE_ONE_LINE,   /* CSV quoting, within one line */
 	TRACE_MANY_LINES, /* a quoted field may also contain line ends */
 	TRACE_LOG         /* a backslash escapes, and [...] is one field */
 };
@@ -16,7 +16,7 @@ enum trace_quoting {
 struct trace_line {
 	const char *end;
 	const char *defect;   /* why the row cannot be read, or NULL */
-	size_t count, filled; /* the fields with and without empty ones at the end */
+	size_t count, filled; /* field counts, with and without trailing empty fields */
 	struct trace_field {
 		const char *text;
 		size_t length;
@@ -30,8 +30,8 @@ void trace_line_split(struct trace_line *line, const char *text, char separator,
  * Fractions are cut after 29 digits; a cell that is still too long ends in "...". */
 size_t trace_line_cell(const struct trace_line *line, size_t index, char cell[TRACE_CELL_BYTES]);
 
-/* Parse an object, whose numbers become strings. With ${paths}, other members may be left out. The
- * caller deletes it. NULL comes with a defect. */
+/* Parse one JSON object, with its numbers as strings; the caller deletes it. Members outside
+ * ${paths} may be omitted. On failure, returns NULL and sets ${line}->defect. */
 cJSON *trace_line_json(struct trace_line *line, const char *text, const char *const *paths,
                        size_t count);
 

@@ -15,15 +15,15 @@ static double draw(struct distribution_random *random)
 	return (double)(distribution_next(random) >> 11) * 0x1p-53;
 }
 
-/* Random thinning keeps Poisson arrivals Poisson. Copies follow the golden ratio instead, so that
- * every burst grows by the same share. */
+/* How often ${row} is replayed. Rows are dropped at random, which preserves a Poisson process.
+ * Duplicates follow the evenly spread golden ratio sequence, so that all bursts grow equally. */
 static size_t count_instances(size_t row, double volume, double chance)
 {
 	const double even = (double)(row * UINT64_C(0x9e3779b97f4a7c15) >> 11) * 0x1p-53;
 	return (size_t)ceil(volume - (volume < 1 ? chance : even));
 }
 
-/* The time of a copy of ${row}: among its nearest neighbours, but never beyond a pause. */
+/* Choose a time for a duplicate of ${row} among the nearest rows of the same burst. */
 static int64_t place_copy(const struct trace *trace, size_t row, double chance)
 {
 	const struct trace_row *first = &trace->rows[row], *last = first;
@@ -57,7 +57,7 @@ int trace_shape(struct factors *factors, int64_t seed, struct trace **shaped)
 	*made = *trace;
 	made->shaped = true;
 	made->count = 0;
-	const size_t kept = replay_rows_before(&replay, 0); /* so that the window is never empty */
+	const size_t kept = replay_rows_before(&replay, 0); /* never dropped, so a run has a row */
 	for (size_t row = 0; row < trace->count; row++) {
 		struct distribution_random random;
 		distribution_seed(&random, ~(uint64_t)seed, row);

@@ -8,8 +8,8 @@ enum { TRACE_SHAPED_ROWS_MAX = 100000000 };
 
 /**
  * trace_shape(factors, seed, shaped):
- * Thin, copy and move the rows, and point ${factors} to the result. With the same ${seed}, a higher
- * volume contains every row of a lower one.
+ * Drop or duplicate rows for trace_volume, delay them for trace_spread, and point ${factors} to the
+ * result. With the same ${seed}, a higher volume contains every row of a lower one.
  *
  * Owns     the caller frees *${shaped}, which is NULL if the rows need no change.
  * Errors   ENOMEM

@@ -83,8 +83,8 @@ static bool is_among(const char *list, const char *word)
 	return strcasestr(list, padded) != NULL;
 }
 
-/* Append ${word} if it belongs to the time of day in ${cell}. A zone's name cannot be told from GET
- * or PUT, so only the common zones with daylight saving time count. */
+/* Append ${word} to the time in ${cell} if it is AM, PM or a time zone. Zone names look like GET or
+ * PUT, so only the common zones with daylight saving time are recognised. */
 static bool extend_time(char cell[TRACE_CELL_BYTES], const char *word, bool raw)
 {
 	const size_t sign = starts(word, "GMT") + starts(word, "UTC");
@@ -99,10 +99,10 @@ static bool extend_time(char cell[TRACE_CELL_BYTES], const char *word, bool raw)
 	         (raw &&
 	          is_among(" GMT BST CET CEST EET EEST EST EDT CST CDT MST MDT PST PDT ", word)))
 		sentence_append(cell, TRACE_CELL_BYTES, " %s", word);
-	return half; /* a zone may follow */
+	return half; /* a time zone may still follow AM or PM */
 }
 
-/* A time of day may span fields. In a raw log, the values may share a label, as in rt=0.120. */
+/* Copy the cell of column ${name}. Strip a label such as "rt=", and rejoin a split time. */
 static size_t copy_named(struct trace_table *table, size_t name, char cell[TRACE_CELL_BYTES])
 {
 	const long number = table->layout.indices[name];
@@ -156,15 +156,15 @@ static struct trace_layout read_header(struct trace_table *table, const char *te
 	}
 	for (size_t i = 0; i < table->name_count; i++)
 		layout.repeated = twice[i] == matches[i] ? table->names[i] : layout.repeated;
-	/* Tabs may separate the rows although spaces separate these names. */
+	/* A "#Fields:" header uses spaces even if the rows use tabs. */
 	if (separator == ' ' && starts(text, FIELDS) &&
 	    next_line(text)[strcspn(next_line(text), "\t\n")] == '\t')
 		layout.separator = '\t';
 	return layout;
 }
 
-/* The first of the lines ${first} to ${last} with the most names. A file with one column gets the
- * tab, which leaves its decimal commas alone. Spaces come last, because they split titles too. */
+/* Find the line and separator that match the most column names. Tabs are tried first, to keep the
+ * decimal commas of a one-column file. Spaces come last, because they also split title lines. */
 static struct trace_layout find_header(struct trace_table *table, const char *text, size_t first,
                                        size_t last)
 {
@@ -233,7 +233,7 @@ void trace_table_split(struct trace_table *table, const char *text)
 	                                                              : TRACE_MANY_LINES);
 }
 
-/* The rulers and the row count that psql, mysql and sacct print. */
+/* Whether the line is a ruler or a row count, as psql, mysql and sacct print them. */
 static bool is_decoration(const char *text)
 {
 	const char *after = text + strspn(text, "(0123456789");
@@ -255,7 +255,7 @@ static bool is_comment(const struct trace_layout *layout, const char *text)
 	return layout->numbered && layout->separator == ' ' && text[strspn(text, " \t")] == ';';
 }
 
-/* How well the separator isolates values. A timestamp outweighs a list of numbers. */
+/* Score how well the current separator splits a line into values. A timestamp counts most. */
 static size_t rate_line(struct trace_table *table, const char *text)
 {
 	char cell[TRACE_CELL_BYTES];
@@ -272,8 +272,8 @@ static size_t rate_line(struct trace_table *table, const char *text)
 	       (bytes > 0 && table->line.count > 1 && table->layout.separator != ' ');
 }
 
-/* Rate the first lines. The header is the first line with as many fields as the typical row, if it
- * has no value. */
+/* Score the separator on the first lines. The header is the first line with as many fields as the
+ * typical row, unless it holds data. */
 static size_t rate_layout(struct trace_table *table, const char **typical)
 {
 	struct trace_layout *layout = &table->layout;
@@ -376,7 +376,7 @@ int trace_table_open(struct trace_table *table)
 	return 0;
 }
 
-/* The start of the time in ${line} if, with its quotation marks ignored, it has all fields. */
+/* Find the time field of ${line}, ignoring quotes. Returns NULL if the line has too few fields. */
 static const char *find_time(const struct trace_layout *layout, const char *line)
 {
 	const char *time = line;
@@ -388,8 +388,7 @@ static const char *find_time(const struct trace_layout *layout, const char *line
 	return (size_t)field >= layout->named_fields ? time : NULL;
 }
 
-/* Move past the row at ${text}. If it has several lines, the last must not look like another row.
- */
+/* Move past the row at ${text}. Fail if a stray quote seems to have merged several rows into it. */
 static int advance(struct trace_table *table, const char *text)
 {
 	const char ends[] = { table->layout.separator, '\r', '\n', '\0' };
@@ -422,7 +421,7 @@ static bool has_all_fields(const struct trace_table *table)
 	                                          line->filled <= table->layout.fields);
 }
 
-/* Whether a line without a header has the fields of two rows, and a time in each half. */
+/* Whether a line of a headerless log is two rows run together, with a similar time in each half. */
 static bool is_two_rows(const struct trace_table *table)
 {
 	const size_t half = table->layout.fields - 1, time = (size_t)table->layout.indices[0] - 1;
@@ -433,8 +432,8 @@ static bool is_two_rows(const struct trace_table *table)
 	              fields[time].text + fields[time].length / 8, 5) != NULL;
 }
 
-/* Append the row to the cells, without counting it. Returns its end; ${usual} tells whether it is
- * certainly not a header. */
+/* Copy the row after the stored cells, without advancing ${table}->used, and return the end of the
+ * copy. Clears *${usual} if the row could be a header. */
 static char *copy_row(struct trace_table *table, const char *text, bool *usual)
 {
 	struct trace_line *line = &table->line;
@@ -462,7 +461,7 @@ static char *copy_row(struct trace_table *table, const char *text, bool *usual)
 	return cell;
 }
 
-/* Returns ENOENT unless the line is the header of a joined file. */
+/* If the line is the header of a concatenated file, switch to its layout; else return ENOENT. */
 static int try_header(struct trace_table *table, const char *text, size_t number, bool known_title)
 {
 	const struct trace_layout *old = &table->layout,
@@ -480,7 +479,7 @@ static int try_header(struct trace_table *table, const char *text, size_t number
 		return ENOENT;
 	if (next.has_value && !next.after_value &&
 	    (!complete || (next.found == 1 && !old->has_value)))
-		return ENOENT; /* a row that mentions a name */
+		return ENOENT; /* a data row that happens to contain a column name */
 	if (!next.after_value || (complete && old->after_value && next.fields == old->fields))
 		return use_header(table, &next);
 	return next.fields > old->fields || next.separator != old->separator

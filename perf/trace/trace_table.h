@@ -10,18 +10,18 @@ enum { TRACE_NAMES_MAX = TRACE_ROLES * TRACE_TERMS_MAX, TRACE_TITLE_LINES_MAX = 
 
 struct trace_layout {
 	char separator;
-	bool json, numbered; /* either has no header */
+	bool json, numbered; /* no header: JSON lines, or columns chosen by number */
 	bool ragged;         /* rows may differ in their number of fields */
 	const char *header;
-	size_t line;                   /* of the header */
-	size_t fields, named_fields;   /* with and without unnamed ones at the end */
-	long indices[TRACE_NAMES_MAX]; /* from 1, or from -1 at the end; 0: absent */
-	size_t found;                  /* of the names */
+	size_t line;                   /* the line number of the header */
+	size_t fields, named_fields;   /* field counts, with and without trailing unnamed ones */
+	long indices[TRACE_NAMES_MAX]; /* each name's column number (-1: last; 0: absent) */
+	size_t found;                  /* how many of the wanted names the header has */
 	const char *repeated;          /* a name that two columns have */
-	bool has_value, after_value;   /* the line has a number or date; one precedes the names */
+	bool has_value, after_value;   /* a number or date is in the line; is before the names */
 };
 
-/* Lines on which a joined file may begin. Only the first few are kept. */
+/* Line numbers at which a concatenated file may begin. Only the first few are stored. */
 enum { TRACE_JOINTS_MAX = 64 };
 struct trace_joints {
 	size_t count, lines[TRACE_JOINTS_MAX];
@@ -32,23 +32,23 @@ void trace_joints_add(struct trace_joints *joints, size_t line);
 struct trace_table {
 	/* Set by the caller, who also frees ${cells}. */
 	const struct trace_request *request;
-	const char *names[TRACE_NAMES_MAX]; /* the time comes first */
-	bool of_day[TRACE_NAMES_MAX];       /* the column is the time of day of the previous one */
+	const char *names[TRACE_NAMES_MAX]; /* the wanted columns, starting with the time */
+	bool of_day[TRACE_NAMES_MAX];       /* the column is the preceding date's time of day */
 	size_t name_count;
-	/* A part ends before a header with another layout. */
+	/* The layout of the current part of the log. A header with another layout ends a part. */
 	struct trace_layout layout;
-	struct trace_joints headers;                    /* after the first */
-	char labels[TRACE_NAMES_MAX][TRACE_CELL_BYTES]; /* of the first values, such as "rt=" */
+	struct trace_joints headers;                    /* the lines of all headers but the first */
+	char labels[TRACE_NAMES_MAX][TRACE_CELL_BYTES]; /* value prefixes, such as "rt=" */
 	bool uneven; /* the rows differ in their number of fields */
 	const char *at;
-	size_t number;      /* of the line at ${at} */
-	size_t title_bytes; /* before the first header */
+	size_t number;      /* the line number of ${at} */
+	size_t title_bytes; /* the size of the text before the first header */
 	char line_end;
 	char *cells; /* for each row of the part, a uint32_t line and a string per name */
 	size_t used, room;
-	size_t first_line, first_fields; /* of the first row after a header */
+	size_t first_line, first_fields; /* line and field count of the first row after a header */
 	size_t rows, bad_rows, first_bad_line;
-	size_t titles; /* the latest bad rows, which are titles if a header follows */
+	size_t titles; /* the number of recent bad rows that are titles if a header follows */
 	struct trace_line line;
 };
 
@@ -59,7 +59,7 @@ void trace_table_clean(char *text);
 int trace_table_fail(const struct trace_table *table, size_t line, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
-/* Count a bad row. True if it is the earliest, which the caller then describes in the error. */
+/* Count a bad row. Returns true for the earliest one, for which the caller writes the error. */
 bool trace_table_reject(struct trace_table *table, size_t line);
 
 /* Whether the header or an early JSON object has ${name}. */
@@ -71,10 +71,10 @@ const char *trace_table_guess(struct trace_table *table);
 /* Split a line as the layout requires. */
 void trace_table_split(struct trace_table *table, const char *text);
 
-/* Find the layout in which the log has the names. Errors: EINVAL. */
+/* Detect the log's layout, and find the columns in ${table}->names. Errors: EINVAL. */
 int trace_table_open(struct trace_table *table);
 
-/* Replace the cells by those of the next part. Errors: EINVAL; ENOMEM. */
+/* Read the rows up to the next change of layout into ${table}->cells. Errors: EINVAL; ENOMEM. */
 int trace_table_read_part(struct trace_table *table);
 
 #endif
