@@ -1,13 +1,13 @@
-# The library, for projects that use meson (docs/using.md). What it is made of, and how, stands in the Makefile alone.
+# Builds the library for projects that use meson (docs/using.md). The Makefile defines the sources and does the work.
 project('dmonitor', 'c', meson_version: '>=1.0', license: 'MIT',
   version: run_command('awk', '/define DMONITOR_VERSION/ { gsub(/"/, ""); print $3 }', 'monitor/dmonitor.h',
     check: true).stdout().strip())
 
-# make takes no spaces in names. Those in the names of folders around both are left out of the way from one to the other.
+# make cannot handle spaces in paths. A relative path avoids any spaces in the common parent directories.
 source = meson.current_source_dir()
 build = run_command('realpath', '--relative-to', source, meson.current_build_dir(), check: true).stdout().strip()
 
-# -w: warnings are for those who change the library. MAKEFLAGS: variables of a make around this are not meant for it.
+# -w hides warnings, which concern only dmonitor's developers. MAKEFLAGS is unset to ignore an enclosing make's variables.
 flags = '-O2 -g ' + ' '.join(get_option('c_args')) + ' -w'
 configure_file(output: 'flags', configuration: {'flags': flags})
 make = [find_program('env'), '-u', 'MAKEFLAGS', find_program('make'), '-s', '-j4', '-C', source, 'B=' + build,
@@ -18,7 +18,7 @@ if headers.returncode() != 0
   error(headers.stderr())
 endif
 
-# Programs of the project around contain the library. Only by itself is it installed, and shared.
+# A parent project links the library statically. Only a standalone build creates the shared library and installs it.
 libraries = ['libdmonitor.a']
 wanted = [build / 'libdmonitor.a']
 if not meson.is_subproject()

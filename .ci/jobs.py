@@ -33,13 +33,13 @@ class Job:
     name: str
     command: list[str]
     lane: Lane = Lane.SHARED
-    after: Iterable["Job"] = ()  # these must succeed first
+    after: Iterable["Job"] = ()  # jobs that must succeed before this one starts
     environment: dict[str, str] = dataclasses.field(default_factory=dict)
     limit_seconds: int = 2700
-    waits_for: Iterable["Job"] = ()  # these must finish first, but may fail
-    nice: int = 10  # of a background job, while a job of another lane runs
-    silent_cases: int = 1  # how many cases pass if it succeeds without reporting any
-    has_cases: bool = False  # it must report at least one
+    waits_for: Iterable["Job"] = ()  # jobs that must finish before this one starts, but may fail
+    nice: int = 10  # the nice value of a background job while a job of another lane runs
+    silent_cases: int = 1  # the number of passed cases to count if the job succeeds without reporting any
+    has_cases: bool = False  # the job fails unless it reports at least one case
     exclusive: bool = False  # while it runs, other shared jobs start only if a CPU is idle
 
 
@@ -190,7 +190,7 @@ def report(job: Job, result: Result) -> None:
     print(report_line(job.name, result))
     if result.failed:
         lines = [line for line in result.output.splitlines() if not PASSED_CASE.match(line) and not line.startswith("skipped: ")]
-        # Indented, so that its counts are not mistaken for ours.
+        # Indent the job's output, so that its totals are not mistaken for those of this run.
         print(f"--- status {result.status}; its output ends:", *("  " + line for line in lines[-SHOWN_LINES:]), "---", sep="\n")
     for reason in sorted(set(re.findall(r"^(?:\[  SKIPPED \] (?=\w+$)|skipped: )(.*)$", result.output, re.M))):
         print("skipped:", reason)
@@ -217,7 +217,7 @@ def run(jobs: list[Job]) -> dict[Job, Result]:
                 results[job] = Result(1, "", failed=1)
                 continue
             if job.lane is Lane.PATIENT and any(other.lane is Lane.ALONE for other in running):
-                # If it outlasts the jobs that run alone, shared jobs must not starve it.
+                # If this job outlasts the ALONE jobs, shared jobs must not starve it.
                 job.lane, job.exclusive, job.limit_seconds = Lane.BACKGROUND, True, Job.limit_seconds
             running[job] = Process(job, finished)
         # Background jobs yield to our other jobs, but not to the other programs of a busy machine.

@@ -14,11 +14,11 @@ import jobs
 import suite
 from jobs import Job, Lane, Result
 
-SHORT_TESTS = 200  # start after the mutants, and use the time in which mutants hang
+SHORT_TESTS = 200  # this many short tests start after the mutants, to use the CPU while mutants hang
 
 
 def make(name: str, *words: str, after: list[Job]) -> Job:
-    """These jobs have their own directory, so that make never reads the dependency files of a running build."""
+    """Return a job that builds in build-ci, so that make never reads the dependency files of another running build."""
     return suite.make(name, "B=build-ci", *words, after=after)
 
 
@@ -47,7 +47,7 @@ def full(bare: Job) -> list[Job]:
     fuzzers = make("fuzzers: build", "fuzzers", after=[packages])
     fuzzing = [make(f"fuzzers: {Path(source).stem}", "fuzz-" + Path(source).stem.removeprefix("fuzz_"), after=[fuzzers])
                for source in sorted(glob.glob("*/test/fuzz/fuzz_*.c"))]
-    # The bare system leaves little CPU time idle, unlike the tests that run alone after it. A fuzzer's limit is wall time.
+    # Fuzzers run for a fixed wall time, so they wait for the bare-system test, which leaves little CPU time idle.
     for job in fuzzing:
         job.waits_for = [bare]
     for job in tests:
@@ -95,7 +95,7 @@ def main() -> int:
     queue = {"gate": gate, "full": full}[tier](bare)
     for job in queue:
         if job.lane is Lane.BACKGROUND:
-            job.nice = 19  # below the builds in the bare system, which the other tests wait for
+            job.nice = 19  # yield to the bare system's build, which the other tests wait for
     results = jobs.run(queue)
     results |= jobs.run([Job("a clean tree", ["sh", "-c", "! git status --short | grep ."])])
     record_times(results, time.monotonic() - began)

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from jobs import CPUS, Job, Lane
 
-TEST_LIMIT_SECONDS = 400  # the slowest test needs half of that, beside others
+TEST_LIMIT_SECONDS = 400  # about twice the time of the slowest test on a busy machine
 LANES = {"alone": Lane.ALONE, "patient": Lane.PATIENT, "computes": Lane.BACKGROUND}
 BUILD = os.environ.get("B", "build")
 
@@ -29,7 +29,7 @@ class Test:
         return self.source.startswith("monitor/") and self.source.endswith(".c") and "/record/" not in self.source
 
     def program(self, build: str) -> str:
-        """The program of a C test; its path has no component."""
+        """Return the path of a C test's executable, which omits the source's component directory."""
         return f"{build}/{self.source.split('/')[0]}/test/{Path(self.source).stem}"
 
     def command(self, build: str) -> list[str]:
@@ -73,13 +73,13 @@ class Configuration:
     build: str = BUILD
     environment: dict[str, str] = dataclasses.field(default_factory=dict)
     wrapper: str = ""
-    targets: tuple[str, ...] = ()  # for make
-    flags: str = ""  # replace the default CFLAGS
+    targets: tuple[str, ...] = ()  # additional make targets
+    flags: str = ""  # if not empty, these replace the default CFLAGS
 
 
 LOCALES = {"LOCPATH": os.path.abspath(f"{BUILD}/locale")}
 POLISH = Configuration(environment=LOCALES | {"LC_ALL": "pl_PL.UTF-8"}, targets=("locale",))
-# Each name is a tag in tests.txt. The address sanitizer gets no LOCPATH, because it takes the C library's copy for a leak.
+# Each name is a tag in tests.txt. The address sanitizer gets no LOCPATH, because it reports glibc's copy of it as a leak.
 CONFIGURATIONS = {
     "check": Configuration(environment=LOCALES, targets=("optional-locale",)),
     "quick": Configuration(),
@@ -103,7 +103,7 @@ def make(name: str, *words: str, after: list[Job]) -> Job:
 
 
 def build_jobs(configuration: Configuration, targets: list[str], tests: list[Test], after: list[Job]) -> tuple[Job, Job]:
-    """The builds of the programs and of these tests. Python tests that run alone need only the first, and overlap the second."""
+    """Return the jobs that build the programs and the C tests. ALONE Python tests can start after the first job."""
     build = configuration.build
     settings = {"B": build, "SANITIZE": configuration.sanitizer, "CFLAGS": configuration.flags}
     variables = [f"{name}={value}" for name, value in settings.items() if value]

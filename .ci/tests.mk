@@ -1,4 +1,4 @@
-# The targets that test. Included by the Makefile.
+# The test targets. The Makefile includes this file.
 
 SECONDS ?= 30
 TESTS   :=
@@ -54,7 +54,7 @@ packages-ci:
 	@.ci/install-packages lib$$(py3versions -d)-testsuite
 	@command -v promtool >/dev/null || .ci/install-packages $$(apt-cache pkgnames promtool | grep -x promtool || echo prometheus)
 
-# A locale with a decimal comma.
+# Generate a locale that has a decimal comma.
 locale:
 	@.ci/make-locale $(B)/locale || { echo "cannot generate the locale pl_PL.UTF-8; install the package locales"; exit 1; }
 optional-locale:
@@ -125,7 +125,7 @@ $(FUZZ_NAMES:%=fuzz-%): fuzz-%: fuzzers
 		$(addprefix -dict=,$(wildcard $(patsubst %.c,%.dict,$(call fuzz_source,$*)))) \
 		-max_total_time=$(SECONDS) -artifact_prefix=$(B)/ $(B)/fuzz/$* $(call fuzz_corpus,$*)
 
-# The lines of wire and core that the stored corpora and the findings of `make fuzz` reach. endpoint.c,
+# Measure which lines of wire/ and core/ the stored and the newly fuzzed inputs reach. endpoint.c,
 # socket_address.c and bytes.c do not parse what a peer sends, and most of parts.c is the sender. Without NDEBUG,
 # utlist.h's assertions would hide lines.
 COVERED  := $(filter-out %/endpoint.c %/socket_address.c %/bytes.c %/parts.c,$(wildcard monitor/wire/*.c monitor/core/*.c))

@@ -29,7 +29,7 @@ lower(text) = !break_at(text) ? "" : text[break_at(text) + 1 + (text[break_at(te
 
 array meaning[4] = ["jobs lost", "only repeated", "neither", "no evidence"]
 shades = on_paper ? "#909090 #c8c8c8 #ffffff #f0f0f0" : "#ee9a63 #f9e3a8 #bfe1f6 #ececec"
-# Without a fault or without a count, a zero shows nothing.
+# Choose a cell's colour. Zero losses are evidence only if faults were injected and jobs were counted.
 shade(lost, repeated, faults) = lost > 0 ? 1 : repeated > 0 ? 2 : lost == 0 && repeated == 0 && faults > 0 ? 3 : 4
 counted(count, noun) = sprintf("%.0f %s%s", count, noun, count == 1 ? "" : "s")
 basis(faults, failed) = faults < 0 ? "" : counted(faults, "fault").(failed > 0 ? ", ".counted(failed, "run")." failed" : "")

@@ -1,6 +1,6 @@
-# header.awk: the manual page of a C header, from its declarations and the comments over them. Its first comment says
+# header.awk: generate a man page from a C header's declarations and comments. The first comment says
 # what the page is about; each further one explains the types, functions and macros that follow without a blank line, or
-# opens a part of the page. Names that end with _ are the header's own.
+# starts a subsection. Names that end with _ are private, and are omitted.
 #
 #     awk -v page=NAME -v date=DATE -v also="PAGE.SECTION..." -f mdoc.awk -f header.awk HEADER [FILE]...
 #
@@ -12,7 +12,7 @@ function trim(text)
 	return text
 }
 
-# Lists in lists: "Errors" and its like, and in them each error.
+# Close the open lists down to ${depth}. The outer list has labels such as "Errors", and the inner one the error codes.
 function end_lists(depth)
 {
 	paragraph()
@@ -28,19 +28,19 @@ function item(depth, head, width)
 	if (listed < depth)
 		print ".Bl -tag -width " width " -compact"
 	listed = depth
-	parted = 0
+	after_blank = 0
 	print ".It " plain(head)
 }
 
-# A comment's text. Two blanks or more divide a word from what is said of it, which goes on below itself, in ${column}.
-# There, words may be explained in the same way: one list is in the other, or has no words around it.
+# Format a comment. Two or more spaces separate a label from its description, which continues on lines indented to ${column}. A
+# description, or an indented block without a label, may contain another such list.
 function layout(text,    line, count, i, indent, column, inner, from)
 {
 	count = split(text, line, "\n")
 	for (i = 1; i <= count; i++) {
 		if (line[i] == "") {
 			paragraph()
-			parted = 1
+			after_blank = 1
 			continue
 		}
 		match(line[i], /^ */)
@@ -54,7 +54,7 @@ function layout(text,    line, count, i, indent, column, inner, from)
 			inner = 1
 		} else if (column && indent < column) {
 			end_lists(0)
-			parted = 1
+			after_blank = 1
 			column = 0
 		}
 		line[i] = substr(line[i], indent + 1)
@@ -66,13 +66,13 @@ function layout(text,    line, count, i, indent, column, inner, from)
 				end_lists(inner - 1)
 			line[i] = substr(line[i], from)
 		}
-		say(line[i])
+		add_text(line[i])
 	}
 	end_lists(0)
-	parted = 0
+	after_blank = 0
 }
 
-# The functions that ${code} declares go into kind[], name[] and arguments[]; returns how many.
+# Store the functions that ${code} declares in kind[], name[] and arguments[], and return their number.
 function functions(code,    part, count, i, found)
 {
 	gsub(/\/\*[^*]*\*\/|__attribute__[^;]*/, "", code)
@@ -112,7 +112,7 @@ function synopsis(    i, j, k, found, count, argument)
 	}
 }
 
-# What is in an enum or a struct, or a few typedefs: each with the comment before it, or behind it on its line.
+# List the members of an enum or struct, or several typedefs, each with its preceding or trailing comment.
 function members(code, separator,    at, before, text, part, count, i, pending)
 {
 	sub(/}[^}]*$/, "", code)
@@ -126,7 +126,7 @@ function members(code, separator,    at, before, text, part, count, i, pending)
 				continue
 			sub(/^[ \n]*typedef .* /, "", part[i])
 			item(1, trim(part[i]), "Blocks")
-			say(pending)
+			add_text(pending)
 			pending = ""
 		}
 		at = index(code, "*/")
@@ -134,7 +134,7 @@ function members(code, separator,    at, before, text, part, count, i, pending)
 		code = at ? substr(code, at + 2) : ""
 		gsub(/[ \t]*\n[ \t]*\*?[ \t]*/, " ", text)
 		if (before ~ /[^ \t\n][^\n]*$/)
-			say(trim(text))
+			add_text(trim(text))
 		else
 			pending = trim(text)
 	}
@@ -143,7 +143,7 @@ function members(code, separator,    at, before, text, part, count, i, pending)
 
 function describe(comment, code,    found, i, heading, names)
 {
-	if (code == "" && match(comment, /^[^:.]*: /)) { # "The semaphore: ...", over several functions
+	if (code == "" && match(comment, /^[^:.]*: /)) { # a comment such as "The semaphore: ..." starts a subsection
 		begun = 0
 		print ".Ss " substr(comment, 1, RLENGTH - 2)
 		comment = substr(comment, RLENGTH + 1)
@@ -153,13 +153,13 @@ function describe(comment, code,    found, i, heading, names)
 	found = comment == "" ? 0 : functions(code)
 	for (i = 1; i <= found; i++) {
 		names = arguments[i]
-		gsub(/[^,]*[ *]/, " ", names) # without their types
+		gsub(/[^,]*[ *]/, " ", names) # remove the argument types
 		heading = heading (i > 1 ? ", " : "") name[i] "(" trim(names) ")"
 	}
 	if (found) {
 		begun = 0
 		print ".Ss " heading
-		while (match(comment, /^[a-z_]+\([^)]*\)[,:][ \n]*/)) # which says the same
+		while (match(comment, /^[a-z_]+\([^)]*\)[,:][ \n]*/)) # this prototype repeats the heading
 			comment = substr(comment, RLENGTH + 1)
 		layout(comment)
 	} else if (code ~ /^typedef/) {
@@ -175,7 +175,7 @@ function describe(comment, code,    found, i, heading, names)
 	}
 }
 
-# The header: comments at the beginning of a line, and the code below each.
+# Read the header: collect each unindented comment and the code below it.
 FNR == NR {
 	if (FNR == 1) {
 		header = FILENAME

@@ -3,7 +3,7 @@
 #
 #     PROGRAM --help | awk -f mdoc.awk -f help.awk - PAGE
 
-# "--bind ENDPOINT" as macros.
+# Convert text such as "--bind ENDPOINT" to mdoc macros.
 function words(text,    word, count, i, macros)
 {
 	count = split(text, word, " ")
@@ -14,7 +14,7 @@ function words(text,    word, count, i, macros)
 	return macros
 }
 
-# "usage: monitor_check RECORD [--history FILE]..."
+# Print the SYNOPSIS section from a line such as "usage: monitor_check RECORD [--history FILE]...".
 function synopsis(usage)
 {
 	print ".Sh SYNOPSIS\n.Nm"
@@ -30,7 +30,7 @@ function synopsis(usage)
 	}
 }
 
-# "Exit status: 0 all is right, 1 it is not; 129, 130 or 143 interrupted."
+# Print the EXIT STATUS section from text such as "Exit status: 0 success, 1 failure; 129, 130 or 143 interrupted."
 function exit_status(text)
 {
 	print ".Sh EXIT STATUS\n.Bl -tag -width Ds -compact"
@@ -40,7 +40,7 @@ function exit_status(text)
 		print ".It " substr(text, 1, RLENGTH)
 		text = substr(text, RLENGTH + 2)
 		end = match(text, /[,;] [0-9]/) ? RSTART : length(text) + 1
-		say(substr(text, 1, end - 1))
+		add_text(substr(text, 1, end - 1))
 		paragraph()
 		text = substr(text, end + 2)
 	}
@@ -55,14 +55,14 @@ function end_list()
 	listing = 0
 }
 
-# "  --bind ENDPOINT   text" or "  show MONITOR   text". Two spaces end the label.
+# Start a list item from a line such as "  --bind ENDPOINT   text". Two spaces end the label.
 function item(line,    label)
 {
 	paragraph()
-	parted = 0
+	after_blank = 0
 	sub(/^ +/, "", line)
 	label = match(line, /  /) ? substr(line, 1, RSTART - 1) : line
-	say(substr(line, length(label) + 1))
+	add_text(substr(line, length(label) + 1))
 	if (!listing)
 		print ".Bl -tag -width Ds"
 	listing = 1
@@ -84,28 +84,28 @@ function body(i, is_program,    has_options)
 			item(help[i])
 		} else if (help[i] == "") {
 			paragraph()
-			parted = 1
+			after_blank = 1
 		} else {
 			if (listing && help[i] !~ /^ /) {
 				end_list()
-				parted = 1
+				after_blank = 1
 			}
-			say(help[i])
+			add_text(help[i])
 		}
 	}
 	end_list()
-	parted = 0
+	after_blank = 0
 	return i
 }
 
-# "Usage: performance_test run [OPTION]... FILE...", further forms of it, and the description.
+# Print the usage lines and the description of the subcommand whose help starts at line ${i}.
 function subcommand(i,    word, first)
 {
 	split(help[i], word, " ")
 	print ".Ss " word[3]
 	for (first = i; i == first || help[i] ~ /^ /; i++)
 		print (i == first ? "" : ".br\n") ".Li " substr(help[i], length("Usage: ") + 1)
-	parted = 1
+	after_blank = 1
 	return body(i, 0)
 }
 

@@ -1,8 +1,8 @@
-# mdoc.awk: text as a manual page wants it, for help.awk and header.awk.
+# mdoc.awk: formats text as mdoc, for help.awk and header.awk.
 #
-# In awk, so that building needs no package more: those that the library needs are few.
+# These scripts use awk so that the man pages add no build dependency.
 
-# Without what a manual page would take for something else. ${name} is an argument's, here and in the headers.
+# Escape the characters that roff would interpret, and set argument names, written as ${name}, in italics.
 function plain(text)
 {
 	gsub(/\\/, "\\e", text)
@@ -17,25 +17,25 @@ function plain(text)
 	return text
 }
 
-# Text is gathered line by line, and printed when its paragraph ends: ${parted} if a blank line was before it, and
-# ${begun} then.
-function say(line)
+# Append a line to the current paragraph, which paragraph() prints. Callers set ${after_blank} to request a paragraph break before
+# it; ${begun} records that text has been printed.
+function add_text(line)
 {
 	sub(/^ +/, "", line)
-	said = said (said == "" ? "" : " ") line
+	buffered = buffered (buffered == "" ? "" : " ") line
 }
 
-# Each sentence begins a line, so that all are spaced alike. \% keeps names from being hyphenated.
+# Print the buffered paragraph with one sentence per line, for even spacing. \% keeps names from being hyphenated.
 function paragraph(    word, count, i, text)
 {
-	if (said == "")
+	if (buffered == "")
 		return
-	count = split(plain(said), word, " ")
+	count = split(plain(buffered), word, " ")
 	for (i = 1; i <= count; i++)
 		text = text (word[i] ~ /_|[A-Z][A-Z]|^[.]/ ? "\\%" : "") word[i] \
 			(i == count || word[i] ~ /[A-Za-z0-9)"][.]$/ ? "\n" : " ")
-	printf "%s%s", parted ? ".Pp\n" : "", text
-	said = ""
-	parted = 0
+	printf "%s%s", after_blank ? ".Pp\n" : "", text
+	buffered = ""
+	after_blank = 0
 	begun = 1
 }

@@ -21,7 +21,7 @@ function markdown(text,    word, count, i, result, rest)
 	return result
 }
 
-# The text ends with "(MIN to MAX; default: VALUE)", a part of that, or neither.
+# Print one option. Its text may end with "(MIN to MAX; default: VALUE)", or with either part of that.
 function print_row(    initial, range)
 {
 	if (match(text, / \(([0-9]+ to [0-9]+|default: )[^()]*\)$/)) {

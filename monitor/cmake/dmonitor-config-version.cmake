@@ -1,4 +1,4 @@
-# find_package(dmonitor 0.1) takes this version or a later one: programs built earlier go on.
+# Releases are backward compatible, so find_package() accepts the requested version or any later one.
 set(PACKAGE_VERSION "@VERSION@")
 if(PACKAGE_FIND_VERSION VERSION_EQUAL PACKAGE_VERSION)
 	set(PACKAGE_VERSION_EXACT TRUE)

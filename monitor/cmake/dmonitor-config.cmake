@@ -1,9 +1,9 @@
-# What find_package(dmonitor) finds: dmonitor::dmonitor, the shared library, and dmonitor::static.
+# Defines the targets of find_package(dmonitor): dmonitor::dmonitor (the shared library) and dmonitor::static.
 if(TARGET dmonitor::dmonitor)
 	return()
 endif()
 
-# REALPATH: where /lib is a link to /usr/lib, the headers are not beside the link.
+# REALPATH is needed if /lib is a link to /usr/lib, because the headers are located relative to the real directory.
 get_filename_component(dmonitor_LIBRARIES "${CMAKE_CURRENT_LIST_DIR}/../.." REALPATH)
 get_filename_component(dmonitor_HEADERS "${dmonitor_LIBRARIES}/@HEADERS@" ABSOLUTE)
 

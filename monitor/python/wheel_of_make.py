@@ -1,7 +1,8 @@
-"""Makes the wheel that pip installs: the Python package, and what `make install` installs of the programs.
+"""The build back end for pip. The wheel contains the Python package and the programs of `make install`.
 
-The programs go to the environment's bin/ and their files to its share/, where they look for them after any installation.
-The usual tools would have to be downloaded for this, and would know nothing of make."""
+The programs go to the environment's bin/, and their data files to its share/. A standard back end would have to be downloaded, and
+could not use the Makefile.
+"""
 
 import base64
 import hashlib
@@ -16,7 +17,7 @@ import tempfile
 import zipfile
 from pathlib import Path
 
-# Each has a target install-NAME in the Makefile, which installs these programs.
+# Each key has a target install-KEY in the Makefile, which installs the listed programs.
 PROGRAMS = {"monitor_server": ("monitor_server", "monitor_check"), "dmonitor": ("dmonitor",),
             "performance_test": ("performance_test", "producer_consumer")}
 
@@ -50,7 +51,7 @@ def _links_and_starts(build: Path, flags: list[str]) -> bool:
 def _embed_this_python(build: Path) -> list[str]:
     """Make pkg-config, and so the Makefile, choose this Python for engines. Return the harness's additional linker flags."""
     config = sysconfig.get_config_vars()
-    version = config["LDVERSION"]  # 3.14t if it is free-threaded
+    version = config["LDVERSION"]  # for example 3.14t for a free-threaded Python
     # The configuration of a relocated Python has the paths of its build.
     libraries = Path(config["LIBDIR"] if os.path.isdir(config["LIBDIR"]) else f"{sys.base_exec_prefix}/lib")
     headers = sysconfig.get_path("include")
@@ -79,20 +80,20 @@ def _embed_this_python(build: Path) -> list[str]:
 
 def _set_interpreters(engines: Path) -> None:
     """external.py must run in the Python that the workers embed. No script may leave bytecode, which pip would not remove."""
-    def ask(option: str) -> str:
+    def query(option: str) -> str:
         return subprocess.check_output(["pkg-config", option, "python3-embed"], text=True).strip()
 
     for script in engines.glob("*.py"):
         python = "python3"
         if script.name == "external.py" and (engines / "python.so").exists():
-            python = f"{ask('--variable=exec_prefix')}/bin/python{ask('--modversion')}"
+            python = f"{query('--variable=exec_prefix')}/bin/python{query('--modversion')}"
         first, rest = script.read_bytes().split(b"\n", 1)
         if first.startswith(b"#!"):
             script.write_bytes(os.fsencode(f"#!/usr/bin/env -S PYTHONDONTWRITEBYTECODE=1 {shlex.quote(python)}\n") + rest)
 
 
 def _build(build: Path, root: Path, data: Path) -> None:
-    """Fill `root` with the wheel's files. `data` is the directory in it that pip spreads over the environment."""
+    """Fill `root` with the wheel's files. `data` is the directory in it that pip copies into the environment."""
     if not shutil.which("make") or not shutil.which(shlex.split(os.environ.get("CC") or "gcc")[0]):
         raise SystemExit("Cannot build libdmonitor without make and a C compiler. On Debian: sudo apt install make gcc libc6-dev")
     prefix = data / "data"
@@ -137,7 +138,7 @@ def prepare_metadata_for_build_wheel(metadata_directory: str, config_settings: o
 
 
 def build_wheel(wheel_directory: str, config_settings: object = None, metadata_directory: object = None) -> str:
-    """What pip calls; see PEP 517."""
+    """Build the wheel and return its file name. pip calls this hook; see PEP 517."""
     metadata = _metadata()
     stem = f"{metadata['Name']}-{metadata['Version']}"
     tag = "py3-none-" + re.sub(r"\W", "_", sysconfig.get_platform())

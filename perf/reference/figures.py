@@ -10,7 +10,7 @@ from measure import PROVENANCE, RUNS, SAMPLES
 
 Row = dict[str, str]
 RATE = "operations/s"
-SCALES = {"ns": 1, "µs": 1e-3, "ms": 1e-6, "s": 1e-9}  # from a column whose name ends in _ns
+SCALES = {"ns": 1, "µs": 1e-3, "ms": 1e-6, "s": 1e-9}  # the factors that convert nanoseconds to each unit
 # The columns that describe the mode of a run.
 SETTINGS = ("engine", "workload", "processes", "producers", "consumers", "storage", "capacity", "payload_bytes", "batch", "ack",
             "exit_mode", "lend", "tenure_ns", "lease_ns", "journal", "transport", "link", "rtt_ns", "durability", "clock")
@@ -32,7 +32,7 @@ class Figure:
     step: str
     file: str
     column: str
-    lines: tuple[int, ...]  # of the file, from 1
+    lines: tuple[int, ...]  # the line numbers of the source rows, counted from 1
     unit: str = field(compare=False)
     settings: str = field(compare=False)
     values: tuple[float, ...] = field(compare=False)
@@ -88,7 +88,7 @@ class Step:
         return sum(int(row[column] or 0) for row in self.select(**where).values())
 
     def figure(self, column: str, unit: str, scale: float = 1, /, **where: object) -> Figure | str:
-        """Return the figure, or the text of a cell that has none."""
+        """Return the figure, or a placeholder text if the selected rows have no value."""
         selected = self.select(**where)
         first = next(iter(selected.values()))
         rows = {line: row for line, row in selected.items() if row[column]}

@@ -43,7 +43,7 @@ class Publication:
         self.program = program
         self.steps = {name: Step(REFERENCE, name, "validation.csv" if name == "validation" else "") for name in STEPS}
         self.tables = all_tables(REFERENCE)
-        self.lines: dict[Figure, int] = {}  # in figures.csv
+        self.lines: dict[Figure, int] = {}  # the line number of each figure in figures.csv
         for table in self.tables.values():
             for label, heading, figure in cells(table):
                 if figure in self.lines:

@@ -24,7 +24,7 @@ NETWORKS = {f"RTT {rtt} ms": {"rtt_ns": rtt * MS} for rtt in RTTS_MS}
 
 class Table(NamedTuple):
     name: str
-    headings: Sequence[str]  # the first is that of the row labels
+    headings: Sequence[str]  # the first heading is above the row labels
     rows: Mapping[str, Sequence[Cell]]
 
 

@@ -78,4 +78,4 @@ __all__ = [
 
 for _each in map(globals().__getitem__, __all__):
     if _each.__module__.startswith(__name__):
-        _each.__module__ = __name__  # as people import them, and as messages are to name them
+        _each.__module__ = __name__  # so that tracebacks and repr() show the public module name

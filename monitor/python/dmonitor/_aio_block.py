@@ -53,13 +53,13 @@ def _end_if_closed(hold: Hold) -> None:
 
 
 def _collected(hold: Hold, _: object) -> None:
-    """asyncio closes a garbage-collected generator only if its loop is open."""
+    """Handle a garbage-collected generator. asyncio closes it only if its loop is still open."""
     hold.keeps = None
     _end_if_closed(hold)
 
 
 def _end_blocks() -> None:
-    """Another loop can still resume a generator that is alive."""
+    """End the blocks of closed loops, except those in live generators, which another loop can still resume."""
     for hold in [*_caller.process.holds]:
         if hold.keeps is None:
             _end_if_closed(hold)

@@ -1,4 +1,4 @@
-"""How asyncio tasks use one name: they queue in the event loop, and worker threads make the calls of the first ones."""
+"""Runs blocking calls for asyncio. Tasks queue per name in the event loop, and worker threads serve those at the front."""
 
 import asyncio
 import contextvars
@@ -26,7 +26,7 @@ T = TypeVar("T")
 WIDTH = 8  # concurrent requests of one kind on one name, where the server can overlap them
 CLEANUP_SECONDS = 1  # a cancelled call waits this long for its clean-up, which then continues in the background
 EXIT_SECONDS = 6  # a process that exits waits this long for background jobs
-GRACE_SECONDS, STALL_SECONDS = 0.25, 1  # a call gives up behind earlier changes when it is this late, and they are this slow
+GRACE_SECONDS, STALL_SECONDS = 0.25, 1  # a call fails if it is GRACE overdue and earlier changes have stalled for STALL
 SHARED_MAX = 256  # the number of overdue calls that one failed attempt can end
 
 _callers: "WeakKeyDictionary[asyncio.Task[Any], Caller]" = WeakKeyDictionary()
@@ -54,12 +54,12 @@ class _JobCaller(Caller):
 
 
 def task_caller(owner: Caller | None = None) -> Caller:
-    """The caller for a job of the current task, or of `owner`. A task can have several jobs, and each needs its own."""
+    """Create a Caller for one job of the current task, or of `owner`. Concurrent jobs of a task must not share one."""
     return _JobCaller(owner or task_owner())
 
 
 def in_loop(function: Callable[[], object], if_closed: Callable[[], object] = bool) -> Callable[[], None]:
-    """A function for any thread, which has the running loop call `function`."""
+    """Return a thread-safe callback that schedules `function` in the current loop, or calls `if_closed` if that is closed."""
     def schedule() -> None:
         try:
             loop.call_soon_threadsafe(function)
@@ -137,14 +137,14 @@ def _abandon(job: Job) -> Job:
 
 
 def _watch(loop: asyncio.AbstractEventLoop) -> None:
-    """A loop has no hook for close(), but it then drops its readers. A timer would slow down each iteration."""
+    """Detect when `loop` closes. It has no hook for that, but it drops its readers. A timer would slow down each iteration."""
     def never() -> None:
         pass
 
     if loop not in _watched:
         if not _never_readable:
             _never_readable.append(new_eventfd())
-        contextvars.Context().run(loop.add_reader, _never_readable[0], never)  # keeps no variable of the task alive
+        contextvars.Context().run(loop.add_reader, _never_readable[0], never)  # do not retain the task's context
         _watched.add(loop)
         finalize(never, _clean_up_after_loops).atexit = False
 
@@ -183,7 +183,7 @@ async def _linger(job: Job) -> None:
 
 
 async def finish(job: Job) -> None:
-    """Await a background job, even for a moment after a cancellation."""
+    """Await a background job. After a cancellation, wait up to CLEANUP_SECONDS for the job before raising."""
     try:
         await outcome(job)
     except asyncio.CancelledError:
@@ -211,7 +211,7 @@ class Done:
 
 
 def optional(job: Job) -> Awaitable[Any]:
-    """The result of a method that need not be awaited. Outside a loop, the method blocks instead."""
+    """Return an awaitable for `job` that the user may ignore. Outside an event loop, block until the job is done."""
     if asyncio._get_running_loop():
         return outcome(job)
     job.join()
@@ -248,13 +248,13 @@ class Gate:
         self.free += 1
 
     def share_failure(self, error: BaseException) -> None:
-        """Spare each waiter its own attempt to reach a server that is down."""
+        """Fail all waiters with `error`, so that each need not try to reach a server that is down."""
         for future in self.waiters:
             resolve(future, error=copy.copy(error))
 
 
 class Channel:
-    """What all objects of one class and name share within a thread."""
+    """The call queues that all objects of the same class and name share within a thread."""
 
     width = 1
     key: Hashable = None
@@ -274,7 +274,7 @@ class Channel:
                 self.loop = loop
 
     def forget_closed_loop(self) -> None:
-        """Its pending tasks will never give up their turns."""
+        """Reset the queues if the loop has been closed, because its pending tasks would block them for ever."""
         if self.loop is not None and self.loop.is_closed():
             self.loop = None
             self._forget_tasks()
@@ -296,7 +296,7 @@ class Channel:
     def start(self, function: Callable[[], Any]) -> Job:
         return start(function, self._latest)
 
-    def ask(self, function: Callable[[], T]) -> T:
+    def query_blocking(self, function: Callable[[], T]) -> T:
         """Make a query that asyncio defines as synchronous. It blocks the loop."""
         if self._latest is not None:
             self._latest.join()

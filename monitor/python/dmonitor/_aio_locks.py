@@ -24,7 +24,7 @@ from ._workers import Cancelled, Job
 from .locks import check_on_lost, timed_out
 from .monitor import Ownership, variables_of
 
-CLOSING_ITERATIONS = 10  # two for each generator in a chain
+CLOSING_ITERATIONS = 10  # the event loop needs two iterations to close each nested generator
 
 _held: "set[_LockChannel]" = set()  # a lock stays held even if its objects are garbage-collected
 _callbacks: "set[asyncio.Future[Any]]" = set()
@@ -41,7 +41,7 @@ class _Waiters:
         self.futures: "OrderedDict[asyncio.Future[bool], None]" = OrderedDict()
         self._table, self._condition, self._visit = channel.conditions, condition, visit
         self._table[condition] = self
-        self._open = {self: True}  # pop() lets only one thread end it
+        self._open = {self: True}  # pop() is atomic, so only one thread runs end()
         visit.commit = True  # on_lost no longer applies
         self._job = channel.start(lambda: visit.wait(condition, None))
         self._job.then(in_loop(self._woken, self.end))
@@ -70,7 +70,7 @@ class _Waiters:
             self.closing = start_in_background(self._close, self._job)
 
     def _close(self) -> None:
-        """Pass `abandoned` on, and also a signal that no task has received. A wait that never began must still write."""
+        """Exit the monitor, passing on `abandoned` and any unused signal. If the wait never began, write the variables now."""
         self._visit.commit = isinstance(self._job.error, Cancelled)
         if isinstance(self._job.error, Error):
             self._visit.error = self._job.error  # for a waiter that has already timed out
@@ -100,7 +100,7 @@ class _LockChannel(Channel):
             return gate.leave()
         self._vacated.append(gate)
         if loop is not None:
-            with suppress(RuntimeError):  # it is closed
+            with suppress(RuntimeError):  # the loop is closed
                 loop.call_soon_threadsafe(self.attach)
 
     def send_exit(self, visit: Visit, collecting: bool = False) -> Job:
@@ -131,7 +131,7 @@ class _Lockable(Named, Ownership):
         return NotInside(errno.EPERM, f"no task holds monitor {self._monitor.name}")
 
     async def _is_own(self) -> bool:
-        """After `break`, the loop needs a few iterations to close the generator, whose block then no longer counts."""
+        """Whether this task holds the lock. First let the loop close any generator that the task has left with `break`."""
         for _ in range(CLOSING_ITERATIONS):
             visit = self._channel.visit
             if visit is None or not owned([visit], task_owner()):
@@ -192,7 +192,7 @@ class _Lockable(Named, Ownership):
         hold.channel, hold.visit = channel, channel.visit
 
     def _is_taken(self, visit: Visit, hold: Hold) -> bool:
-        """Whether `visit` is not for this block to end, after its own was released or lost."""
+        """Whether `visit` belongs to another block or task. This block's own acquisition was released or lost earlier."""
         if hold.caller is None:
             return self._has_lost()
         return any(other.caller for other in visit.holds) or (hold.waiting and visit.caller.identity is not hold.caller.identity)
@@ -241,7 +241,7 @@ class _Lockable(Named, Ownership):
         """As in asyncio, even a cancelled wait ends with the lock. Return the cancellation that was postponed."""
         async def reacquire() -> None:
             if closing is not None:
-                await outcome(closing)  # it records whether the variables were written
+                await outcome(closing)  # this job records whether the variables were written
             await self._acquire(None)
             visit = self._visit()
             visit.caller, visit.holds, visit.transactions = held.caller, held.holds, held.transactions
@@ -313,7 +313,7 @@ class Lock(_Lockable, AsyncBlock[None]):
         channel = self._channel
         if channel.visit is not None and channel.visit.entered():
             return True
-        return channel.ask(self._monitor.locked)
+        return channel.query_blocking(self._monitor.locked)
 
     async def _enter(self, hold: Hold) -> None:
         if not await self.acquire():

@@ -56,13 +56,13 @@ class _EventChannel(Channel):
     """One job waits on the server for all waiting tasks."""
 
     watcher: Job | None = None
-    unset = False  # the watcher has seen that
-    just_set = False  # in this iteration of the loop
+    unset = False  # the watcher has seen that the event is not set
+    just_set = False  # set() was called in this iteration of the loop
     clearing: Job | None = None  # the latest clear()
 
     def __init__(self) -> None:
         super().__init__()
-        self.waiters: "dict[asyncio.Future[bool], Job | None]" = {}  # each with the clear() that preceded it
+        self.waiters: "dict[asyncio.Future[bool], Job | None]" = {}  # maps each waiter to the preceding clear()
 
     def _forget_tasks(self) -> None:
         super()._forget_tasks()
@@ -108,7 +108,7 @@ class Event(_Wrapper[events.Event]):
 
     def is_set(self) -> bool:
         """Return whether the flag is true. This blocks the loop for one round trip; `await wait(0)` does not."""
-        return self._channel.ask(self._blocking.is_set)
+        return self._channel.query_blocking(self._blocking.is_set)
 
     def set(self) -> Awaitable[Any]:
         """Set the flag in the background, and wake all waiters. Await the result to get the confirmation."""
@@ -146,7 +146,7 @@ class Event(_Wrapper[events.Event]):
                     del channel.waiters[future]
                     if not channel.waiters:
                         channel.watch(self._blocking)
-        return await channel.query(lambda: self._blocking._look(deadline), deadline)
+        return await channel.query(lambda: self._blocking._poll(deadline), deadline)
 
     def __repr__(self) -> str:
         return self._text("set" if self._blocking._seen else "unset")
@@ -187,7 +187,7 @@ class Semaphore(_Wrapper[semaphores.Semaphore], AsyncBlock[None]):
 
     def locked(self) -> bool:
         """Return whether no permit is available. This blocks the loop while it asks the server."""
-        return not self._channel.ask(self._blocking._is_available)
+        return not self._channel.query_blocking(self._blocking._is_available)
 
     async def _enter(self, hold: Hold) -> None:
         await self.acquire()
@@ -215,7 +215,7 @@ class _QueueChannel(Channel):
 
     def __init__(self) -> None:
         super().__init__()
-        self.pools: dict[tuple[int, ...], Pool] = {}  # by settings
+        self.pools: dict[tuple[int, ...], Pool] = {}  # one pool for each combination of queue settings
 
 
 class WorkQueue(_Wrapper[work_queue.WorkQueue[T]]):
@@ -297,7 +297,7 @@ class WorkQueue(_Wrapper[work_queue.WorkQueue[T]]):
         try:
             return self._blocking._decode(connection)
         except BaseException as error:
-            with suppress(*[] if isinstance(error, Exception) else [asyncio.CancelledError]):  # it must not replace an exit
+            with suppress(*[] if isinstance(error, Exception) else [asyncio.CancelledError]):  # do not mask SystemExit
                 await finish(start_in_background(partial(undo, error)))
             raise
 
@@ -352,7 +352,7 @@ class Reservation(AsyncBlock[T]):
 
     async def _enter(self, hold: Hold) -> T:
         self._blocking._check_unused()
-        held = copy.copy(self._blocking)  # its clean-up may outlast this call
+        held = copy.copy(self._blocking)  # use a copy, because the clean-up may outlast this call
         held._item = Item()
         kind, deadline = "failed" if held._flags else "get", deadline_of(held._timeout)
         if not (connection := await self._queue._channel.take_turn(kind, held._receive, deadline, lambda _: held._undo())):

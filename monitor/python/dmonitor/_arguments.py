@@ -43,7 +43,7 @@ def default_server() -> str:
 
 
 def seconds_to_wait(blocking: bool, timeout: float | None) -> float | None:
-    """The arguments of acquire(), with the meaning that they have in threading. None means no limit."""
+    """Convert the arguments of acquire() to a timeout, following the module threading. None means no limit."""
     if not blocking and timeout not in (None, -1):
         raise ValueError("can't specify a timeout for a non-blocking call")
     if timeout is not None and not timeout >= 0 and timeout != -1:
@@ -52,7 +52,7 @@ def seconds_to_wait(blocking: bool, timeout: float | None) -> float | None:
 
 
 def time_limit(block: bool, timeout: float | None) -> float | None:
-    """The arguments of put() and get(), with the meaning that they have in queue."""
+    """Convert the arguments of put() and get() to a timeout, following the module queue."""
     if block and timeout is not None and timeout < 0:
         raise ValueError("'timeout' must be a non-negative number")
     return timeout if block else 0
@@ -99,7 +99,7 @@ def sooner(deadline: float | None, seconds: float) -> float:
 
 
 def after_interruption(deadline: float | None, last_chance: float | None) -> float | None:
-    """Call this before repeating an interrupted request, with its previous result. Signals must not postpone a timeout for ever."""
+    """Limit the retries of an interrupted request, so that signals cannot defer a timeout. Pass the previous return value."""
     if time_left(last_chance) == 0:
         raise NotConfirmed(errno.ECONNABORTED, "the server did not reply in time; the call had no effect")
     return last_chance or (deadline_of(OVERDUE_SECONDS) if time_left(final(deadline)) == 0 else None)

@@ -44,7 +44,7 @@ def hold_to_enter(block: object) -> Hold:
 
 
 def record_entry(hold: Hold, monitor: Monitor) -> None:
-    """Record a movable block."""
+    """Record a block that another thread or an explicit __exit__() may end."""
     if visit := hold.visit:
         visit.holds = (*[other for other in visit.holds if other.caller], hold) if visit.holds else (hold,)
     if hold.explicit:
@@ -86,7 +86,7 @@ def _exits(block: "Block[Any]", hold: Hold) -> Generator[int, object, None]:
             yield 0
             yield 0
             if kind is GeneratorExit and (thread.job or process.lock._is_owned()):
-                # Garbage collection has interrupted this package.
+                # The garbage collector has interrupted this package's own code, so release in another thread.
                 Job(partial(block._end, hold, True, process), releases=True).start()
             else:
                 block._end(hold, kind is not None, process)
@@ -115,7 +115,7 @@ class _Exit:
         exits = _exits(block, hold)
         next(exits)
         if hold.movable:
-            hold.keeps = exits  # the garbage collector must not finalise it before the block's own generator
+            hold.keeps = exits  # otherwise the garbage collector could finalise `exits` before the user's generator
         return partial(max, None, key=exits.send)
 
 
@@ -131,7 +131,7 @@ class Block(Generic[T]):
         depth = 0
         if self._monitor.key in caller.process.visits:
             for visit in self._monitor.own(caller):
-                depth += 1 + visit.again
+                depth += 1 + visit.recursions
         return depth
 
     def _latest(self, caller: Caller) -> Visit | None:
@@ -175,7 +175,7 @@ class Block(Generic[T]):
             caller.hold = outer
 
     def _end(self, hold: Hold, failed: bool, process: _caller.Process) -> None:
-        """If an exception interrupts this method, a second call releases unless the first one has."""
+        """Leave the block. After an interruption, it is safe to call this again: the release happens only once."""
         caller = current()
         outer, entry, first = caller.hold, hold, hold.depth is None
         if hold.caller is None:
@@ -186,11 +186,11 @@ class Block(Generic[T]):
             first, entry.caller, entry.visit = False, None, None
             hold.depth = hold.depth or self._depth(caller)
         visit = entry.visit
-        if first and visit and visit.commit:  # released inside the block
+        if first and visit and visit.commit:  # the user has already released this acquisition inside the block
             visit = entry.visit = self._latest(entry.caller or caller)
         try:
             caller.hold = entry
-            depth = self._depth(caller) if visit is None else 0 if visit.commit else 1 + visit.again
+            depth = self._depth(caller) if visit is None else 0 if visit.commit else 1 + visit.recursions
             if first:
                 hold.depth = depth
             if first or 0 < depth == hold.depth:

@@ -28,12 +28,12 @@ class Process:
         self.main_thread = main_thread
         self.pools: dict[str, Any] = {}
         self.visits: defaultdict[Hashable, dict[Any, None]] = defaultdict(dict)
-        self.kept_items: dict[Hashable, list[bytes]] = {}
-        self.permits: dict[Hashable, dict[Any, None]] = {}  # the unreleased ones of each plain semaphore, oldest first
+        self.unreturned_items: dict[Hashable, list[bytes]] = {}
+        self.permits: dict[Hashable, dict[Any, None]] = {}  # each plain semaphore's unreleased permits, oldest first
         self.closing: dict[Job, str] = {}  # disconnects in the background, with the names of their queues
         self.silent: set[str] = set()  # servers that have not replied while the process exits
         self.turns: dict[Hashable, list[Any]] = {}
-        self.holds: dict[Hold, Any] = {}  # open blocks whose frames can be garbage-collected; asyncio adds object and loop
+        self.holds: dict[Hold, Any] = {}  # open blocks that garbage collection may end; asyncio stores (object, loop)
 
 
 # gevent replaces the ID of the main thread with that of a greenlet.
@@ -44,32 +44,32 @@ class Hold:
     """One execution of a `with` statement, and what it has acquired."""
 
     block: int | None = None  # the id() of the context manager
-    caller: "Caller | None" = None  # it entered the block, which is still open
-    monitor: object = None  # while it is entered: Monitor.acquire() on this one sets `visit`
+    caller: "Caller | None" = None  # the caller that entered the block; None once the block has ended
+    monitor: object = None  # during __enter__(), the Monitor whose acquire() must set `visit`
     visit: Any = None
     movable = False  # another thread may end the block
     frame = 0  # the id() of the generator frame that contains the statement
-    streams = False  # that generator is not a context manager
+    streams = False  # the block is in an ordinary generator, not in a @contextmanager function
     task: Any = None  # a weak reference to the task for which the block was entered; see _tasks.py
     on_task_end: Any = None
-    origin: Any = None  # the job that entered it; see _origin.py
-    keeps: object = None  # it ends the block if the frame is garbage-collected
+    origin: Any = None  # the thread pool job or task that entered the block; see _origin.py
+    keeps: object = None  # keeps alive the object that ends the block if its frame is garbage-collected
     explicit = False  # __enter__() was called without a `with` statement
     match: "Hold | None" = None  # the entry that an explicit __exit__() ends
-    depth: int | None = None  # when the block began to end
+    depth: int | None = None  # the recursion depth when __exit__() began
 
-    # Of a transaction:
-    level = 0  # its savepoint
-    nested = False  # it did not enter the monitor
-    guest = False  # it began while the generator or task of the enclosing transaction was suspended
+    # These attributes apply only to transactions.
+    level = 0  # the number of the transaction's savepoint
+    nested = False  # the caller already held the monitor when the transaction began
+    guest = False  # the transaction began while the generator or task of the enclosing transaction was suspended
     joined = False  # a nested transaction has succeeded
-    inherited = False  # it includes the changes of a transaction that has ended
-    aborted = False  # another block has undone its changes
+    inherited = False  # the transaction includes changes that other code has completed
+    aborted = False  # another block has rolled this transaction back
 
-    # With asyncio:
+    # These attributes apply only to `async with`.
     channel: Any = None
     waiting = False  # a wait on a condition has released the lock
-    loop_closed = False  # that has ended the block
+    loop_closed = False  # the block was ended because its event loop was closed
 
     def close(self) -> None:
         self.depth = -1
@@ -94,20 +94,20 @@ def is_running(holds: Iterable[Hold]) -> bool:
 
 
 class Caller:
-    hold: Hold | None = None  # of the block that it is entering or leaving
-    section: Any = None  # the visit of the operation in progress
+    hold: Hold | None = None  # the `with` block that this caller is entering or leaving
+    section: Any = None  # the Section of the Operation in progress
     shares_sessions = True
-    delegating = False  # a worker thread is acting for it
+    delegating = False  # a worker thread is making a call for this greenlet
 
     def __init__(self) -> None:
         self.process = process
         self.identity = object()  # unlike threading.get_ident(), it is never reused
-        self.groups: dict[str, Any] = {}  # its latest session group for each server
+        self.groups: dict[str, Any] = {}  # the most recently used session group for each server
         self.permits: dict[Hashable, int] = {}  # for each plain semaphore, its acquisitions minus its releases
 
     @property
     def holder(self) -> "Caller":
-        """The caller that entered the block that this one is leaving, or else this one."""
+        """The caller that entered the current block, which may differ from the one that leaves it. Defaults to self."""
         return self.hold and self.hold.caller or self
 
 
@@ -148,7 +148,7 @@ def blocking(function: Callable[[], T], kind: Hashable = None, deadline: float |
             if turn.ready() and turn.value is not True:
                 raise copy.copy(turn.value)
             return _delegate(function, releases)
-    except (NoServer, NotConfirmed) as error:  # spare each waiter its own attempt to reach the server
+    except (NoServer, NotConfirmed) as error:  # fail the waiters too, so that each need not try to reach the server
         overdue = isinstance(kind, tuple) and kind[-1] is _OVERDUE
         if (overdue or isinstance(error, NoServer)) and (not turn.ready() or turn.value is True):
             for waiter in turns[GREENLETS_PER_CALL:]:

@@ -30,7 +30,7 @@ def _disconnect(session: _session.Session, handle: c_void_p) -> None:
 
 
 def _disconnect_later(session: _session.Session, handle: c_void_p, name: str) -> None:
-    """Garbage collection must not wait for the server."""
+    """Disconnect in a worker thread, because garbage collection must not wait for the server."""
     if session.process is _caller.process and session.pointer:
         job, closing = Job(partial(_disconnect, session, handle), releases=True), session.process.closing
         job.then(partial(closing.pop, job, None))
@@ -49,7 +49,7 @@ class Connection:
     """A session with one handle to a queue. It connects on first use, and disconnects when it is garbage-collected."""
 
     session: _session.Session
-    identity: tuple[bytes, str]  # of the queue, whichever endpoint leads to its server
+    identity: tuple[bytes, str]  # the server's ID and the queue's name, which do not depend on the endpoint
     batch: Any  # the Item array of the latest get, or the Item of a reservation
     started: bytes | None = None  # the last item in `batch` whose deserialisation has begun
 
@@ -100,7 +100,7 @@ class Connection:
                 if library.dmonitor_unreachable(self.session.pointer):
                     raise NotConfirmed(errno.ECONNABORTED, f"the server of queue {self._name} is unreachable; nothing was changed")
                 return False
-            if error == errno.ENOENT and reconnect:  # discarded
+            if error == errno.ENOENT and reconnect:  # the queue was discarded, so open it again
                 library.bounded_buffer_close(byref(self.handle))
             elif error == errno.ESTALE and reconnect:
                 self.close()
@@ -150,8 +150,8 @@ class Connection:
         return int(error)
 
     def count_delivery(self, data: bytes) -> None:
-        """Count the delivery of one item of an undone get, by reserving and releasing it. If a waiting consumer has received
-        the item meanwhile, wait briefly, because it may interrupt that consumer too. A get does not report ids."""
+        """Increase the delivery count of an item that was put back, by reserving and releasing it. A get reports no IDs, so find
+        the item by its data. Wait briefly, because another consumer may have taken the item and may put it back too."""
         batch, count = self.batch, self.count_pointer
         with suppress(Error):
             self.call(lambda _, ms: library.bounded_buffer_reserve(self.handle, batch, len(batch), 0, ms, count), deadline_of(1))

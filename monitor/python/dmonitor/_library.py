@@ -1,6 +1,6 @@
-"""libdmonitor's functions, and what its error numbers mean in Python.
+"""Declares libdmonitor's functions, and maps its error numbers to exceptions.
 
-ctypes calls them: it comes with Python, lets other threads run during a call, and leaves nothing to be compiled.
+The binding uses ctypes, which ships with Python, releases the GIL during a call, and needs no compiler.
 """
 
 import ctypes
@@ -14,7 +14,7 @@ from typing import Any
 
 INTERRUPTIBLE = 1 << 2  # DMONITOR_INTERRUPTIBLE
 NO_SPIN = 1 << 5  # DMONITOR_NO_SPIN
-Bytes = POINTER(c_char)  # a slice of it is a copy
+Bytes = POINTER(c_char)  # slicing this pointer copies the bytes
 
 
 class Error(OSError):
@@ -116,10 +116,10 @@ class Options(ctypes.Structure):
 
 
 def _load() -> ctypes.CDLL:
-    """The library beside this file, where pip has put it there, or else the system's."""
-    beside = Path(__file__).with_name("libdmonitor.so.0")
+    """Load the library that pip installed in this package's directory, or else the system's library."""
+    bundled = Path(__file__).with_name("libdmonitor.so.0")
     try:
-        return ctypes.CDLL(str(beside) if beside.exists() else beside.name)
+        return ctypes.CDLL(str(bundled) if bundled.exists() else bundled.name)
     except OSError as error:
         raise ImportError(
             f"cannot load libdmonitor: install the package libdmonitor0, or run"
@@ -208,7 +208,7 @@ _KINDS = {
 
 
 def failure(session: c_void_p | None, number: int) -> Exception:
-    """The exception for what the last call on ${session} returned."""
+    """Return the exception for the error `number` of the latest call on `session`."""
     text = library.dmonitor_error(session).decode(errors="replace") or os.strerror(number)
     if number in (errno.EINVAL, errno.ENAMETOOLONG):
         return ValueError(text)

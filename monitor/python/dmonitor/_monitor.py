@@ -1,4 +1,4 @@
-"""A name on a server, and which callers in this process hold it. All objects of one name share their visits."""
+"""Tracks which callers in this process hold a named monitor. All objects of one name share their acquisitions (visits)."""
 
 import copy
 import errno
@@ -22,16 +22,16 @@ T = TypeVar("T")
 # The maximum number of reported losses that are remembered, per name, for threads that may never release them.
 LOSSES_MAX = 1000
 PEEK_BYTES = 128
-_REPEAT = errno.EINTR, errno.ESTALE, errno.EALREADY  # these results of a query
+_REPEAT = errno.EINTR, errno.ESTALE, errno.EALREADY  # a query is retried after these errors
 
 
 def handed_over(visits: Iterable[Visit]) -> list[Visit]:
-    """The order in which a thread without a visit of its own releases `visits`: unpinned ones first."""
+    """Sort other threads' acquisitions for release, starting with those that their owners are not expected to release."""
     return sorted(visits, key=lambda visit: visit.pinned)
 
 
 def owned(visits: Iterable[Visit], caller: Caller) -> list[Visit]:
-    """The granted ones of `visits` that the caller has not begun to release. That of a block that it is leaving comes last."""
+    """Return the granted, unreleased visits of `caller`. If the caller is leaving a block, that block's visit comes last."""
     own, last, ending = [], None, caller.hold and caller.hold.visit
     for visit in visits:
         if visit.entry == 0 and not visit.commit:
@@ -53,7 +53,7 @@ class lazy(Generic[T]):
 
 
 class Monitor:
-    """With `any_thread`, a thread may release what another one has acquired. Pickles contain the constructor's arguments."""
+    """A named monitor. With `any_thread`, a thread may release what another thread has acquired."""
 
     def __init__(self, name: str, server: str | None, any_thread: bool = False) -> None:
         if server is not None and not isinstance(server, str):
@@ -80,14 +80,14 @@ class Monitor:
 
     @property
     def endpoint(self) -> str:
-        """`server`, without counting as a use."""
+        """The server's endpoint. Unlike `server`, reading it does not fix the value."""
         return default_server() if self._server is None else self._server
 
     def before_use(self) -> None:
-        """A hook for unnamed objects."""
+        """Called before each operation. The subclass Unnamed overrides this."""
 
     def before_commit(self, visit: Visit) -> None:
-        """A hook for unnamed objects."""
+        """Called before an operation commits. The subclass Unnamed overrides this."""
 
     def granted(self) -> list[Visit]:
         """The granted visits, oldest request first, including those that are lost or are being released."""
@@ -113,7 +113,7 @@ class Monitor:
             if visit.holds and visit.exclusive and not self._any_thread and (jobs := visit.other_jobs(entering=False)):
                 # The tasks of a loop share the variables outside transactions, and a protocol's callbacks always do.
                 private = any(hold.origin in jobs and hold.origin.task for hold in visit.transactions)
-                if private or (releases and len(jobs) > visit.again) or not all(job.in_loop for job in jobs):
+                if private or (releases and len(jobs) > visit.recursions) or not all(job.in_loop for job in jobs):
                     raise NotInside(errno.EPERM, self._held_by_other_job())
                 for hold in visit.transactions:
                     hold.inherited |= hold.origin in jobs
@@ -142,12 +142,12 @@ class Monitor:
         return Visit(self.name, self.server, current(), self._any_thread)
 
     def reenter(self, caller: Caller, recursive: bool, on_lost: Callable[[], object] | None = None) -> bool:
-        """Take the caller's earlier visits into account. Return True if it already holds the monitor and may go ahead."""
+        """Handle an acquisition by a caller that may already hold the monitor. Return True if it has entered recursively."""
         visits = self.granted()
         if len(visits) > LOSSES_MAX and visits[0].loss:
             visits[0].close()
         for visit in visits:
-            leaving = visit.commit  # exit() sets `caller` first
+            leaving = visit.commit  # read this before visit.caller, which exit() sets first
             if visit.caller is not caller and (self._any_thread or leaving or not is_running(visit.holds)):
                 continue
             others = [] if leaving or visit.waiting else visit.other_jobs()
@@ -155,7 +155,7 @@ class Monitor:
                 nested = visit.stays_lost or (visit.is_block and caller.hold)
                 if recursive and nested and not (leaving or others):
                     raise copy.copy(visit.loss)
-                visit.pinned = True  # the caller may never release it
+                visit.pinned = True  # stop other threads from releasing this lost acquisition
             elif leaving:
                 if not self._any_thread:
                     visit.leave()  # a signal handler has interrupted the release
@@ -178,7 +178,7 @@ class Monitor:
             with visit.process.lock:
                 if visit.commit:
                     return False
-                visit.again, visit.reentered, entered = visit.again + 1, True, True
+                visit.recursions, visit.reentered, entered = visit.recursions + 1, True, True
             if not visit.entered():
                 blocking(visit.check)  # waits for a reconnect, or reports the loss
             if on_lost is not None and on_lost != visit.on_lost:
@@ -235,15 +235,15 @@ class Monitor:
             raise
 
     def exit(self, claimed: list[Visit | None], chosen: Visit | None = None) -> None:
-        """Release the caller's latest acquisition, or `chosen`. This is a step for complete(), which starts with an empty list."""
+        """Release the caller's latest acquisition, or `chosen`. `claimed` starts empty, and makes a repeated call harmless."""
         while not claimed:
             caller = current()
             visit = chosen or (caller.hold.visit if caller.hold else None)
             if visit is None or visit.commit or (visit.source is not self and visit.key != self.key):
                 visit = self.visit(caller, releases=True)
             with visit.process.lock:
-                if visit.again:
-                    visit.again -= 1
+                if visit.recursions:
+                    visit.recursions -= 1
                     claimed += [None]
                 elif not visit.commit and (visit.caller is caller or not visit.waiting):
                     visit.caller, visit.commit = caller, True
@@ -254,7 +254,7 @@ class Monitor:
     def unwind(self) -> bool:
         """Whether a `with` block that an exception ends must still exit. A loss is not reported a second time."""
         own = self.own()
-        if own and own[-1].loss is not None and own[-1].again == 0:
+        if own and own[-1].loss is not None and own[-1].recursions == 0:
             own[-1].close()
             return False
         return bool(own)
@@ -288,7 +288,7 @@ class Monitor:
 
     def _query(self, function: Callable[[object], int], deadline: float | None = None) -> int:
         """Call a function that does not enter the monitor. Return 0, ENOENT or ENOTSUP."""
-        def ask() -> int:
+        def query() -> int:
             last_chance = None
             while True:
                 use = Use(self.name, self.server)
@@ -308,16 +308,17 @@ class Monitor:
                 if error == errno.EINTR:
                     last_chance = after_interruption(deadline, last_chance)
 
-        return blocking(ask, (self.server, self.name, "query"), deadline)
+        return blocking(query, (self.server, self.name, "query"), deadline)
 
     def locked(self) -> bool:
         locked = c_bool()
         return not self.probe() if self._query(lambda handle: library.dmonitor_locked(handle, locked)) else locked.value
 
     def peek(self, variable: str, deadline: float | None = None) -> bytes | None:
-        """The written value of a small variable. Raise NotImplementedError if the server is too old.
+        """Read the committed value of a small variable without entering. Raise NotImplementedError if the server is too old.
 
-        `deadline` is that of the whole call, and has passed."""
+        A `deadline` must already have passed; the reply may then take OVERDUE_SECONDS.
+        """
         value, size = create_string_buffer(PEEK_BYTES), c_size_t()
         name, timeout_ms = variable.encode(), -1 if deadline is None else OVERDUE_SECONDS * 1000
         error = self._query(lambda handle: library.dmonitor_peek_for(handle, name, value, PEEK_BYTES, size, timeout_ms), deadline)

@@ -17,8 +17,8 @@ from ._monitor import Monitor
 from ._session import Session
 from ._visit import WAIT_RESULTS, Visit
 
-# An operation waits at least this long for the monitor before it asks whether waiting longer would be of any use.
-PATIENCE = 0.1
+# An operation waits at least this long for the monitor before it checks whether it could succeed at all.
+ENTER_SECONDS_MIN = 0.1
 # After its deadline, an operation that can succeed waits this much longer for the monitor.
 CONGESTION_MAX = 60
 
@@ -26,13 +26,13 @@ _to_json = json.JSONEncoder(separators=(",", ":"), check_circular=False).encode
 
 
 class _Restart(BaseException):
-    """The monitor was released for a signal handler, or because the server is silent."""
+    """Restarts an operation whose monitor was released for a signal handler, or because the server did not reply."""
 
 
 class Section(Visit):
     """One attempt of an operation. Variables hold JSON, and are absent while they have their default value."""
 
-    hosting = False  # it runs the user's code, whose operations on the same object become part of it
+    hosting = False  # user code (a barrier's action) is running; its operations on the same object join this section
     storage_id = b""
     _written = False
 
@@ -144,7 +144,7 @@ class Operation:
 
     def _enter(self, section: Section) -> bool:
         deadline = self._deadline
-        if section.enter(None if deadline is None else step(deadline, max(deadline, time.monotonic() + PATIENCE))):
+        if section.enter(None if deadline is None else step(deadline, max(deadline, time.monotonic() + ENTER_SECONDS_MIN))):
             return True
         if not self._possible():
             return False

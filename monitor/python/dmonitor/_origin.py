@@ -1,6 +1,7 @@
-"""Which job of a thread has made an acquisition that can outlast the job. Its thread's next job must not continue it.
+"""Identifies the thread pool job or task that acquired a lock, so that the thread's next job does not inherit the lock.
 
-No pool has a public interface that identifies its jobs, so this module reads the stack."""
+No pool has a public interface that identifies its jobs, so this module reads the stack.
+"""
 
 import sys
 import time
@@ -23,7 +24,7 @@ _inherited: ContextVar[tuple["weakref.ref[Origin]", ...]] = ContextVar("dmonitor
 def _local(frame: FrameType, name: str) -> Any:
     variables = frame.f_locals
     value = variables.get(name)
-    if isinstance(variables, dict):  # before Python 3.13: a copy, which would keep the job's arguments alive
+    if isinstance(variables, dict):  # before Python 3.13, f_locals is a copy that would keep the job's arguments alive
         variables.clear()
     return value
 
@@ -45,17 +46,17 @@ def _is_resumed(code: CodeType) -> bool:
 
 
 class Origin:
-    """Where the calling code runs. It refers to no frame, because that could keep a generator and its lock alive."""
+    """Identifies the calling job or task. It stores no frame, because that could keep a generator and its lock alive."""
 
     request: Any = None  # a weak reference to the task for which a thread of anyio's pool works, as under FastAPI
     task = 0  # the id() of the task's outermost frame
-    in_loop = False  # it is a task or a callback
+    in_loop = False  # the code runs in a task or callback of an event loop
     _fixture = False  # pytest's fixtures hold their locks for the tests
 
     def __init__(self, acquires: bool = False) -> None:
-        self._jobs: list[object] = []  # innermost first
-        self._calls: list[tuple[CodeType, int]] = []  # likewise
-        self._generators: dict[tuple[int, CodeType], int] = {}  # those of the innermost job or task, with their depths
+        self._jobs: list[object] = []  # the enclosing thread pool jobs, innermost first
+        self._calls: list[tuple[CodeType, int]] = []  # each frame's code and instruction offset, innermost first
+        self._generators: dict[tuple[int, CodeType], int] = {}  # the stack depth of each generator in the innermost job or task
         frame: FrameType | None = sys._getframe(1)
         calls, task_depth = self._calls, 0
         while frame is not None:
@@ -94,7 +95,7 @@ class Origin:
             self.request = self._jobs[0] if task and not self.task else None
 
     def is_other_job(self, earlier: "Origin") -> bool:
-        """A generator keeps its monitor, whichever job resumes it. A task shares it with the tasks that it then creates."""
+        """Whether this code is unrelated to `earlier`. A resumed generator is related, and so is a task that `earlier` created."""
         if earlier._fixture or not self._generators.keys().isdisjoint(earlier._generators):
             return False
         if earlier.in_loop and self.in_loop:
@@ -102,7 +103,7 @@ class Origin:
         return bool(earlier._jobs and self._jobs) and earlier._jobs[0] not in self._jobs
 
     def is_dispatched_after(self, earlier: "Origin", is_transaction: bool) -> bool:
-        """Whether a call that left the earlier block open now runs a different function, as `job()` does in any pool."""
+        """Detect an unknown pool: whether the call site that led to the open block `earlier` now calls a different function."""
         if earlier._fixture or earlier.request or not (is_transaction or earlier._generators):
             return False
         if self.task and earlier.task and self.task != earlier.task:

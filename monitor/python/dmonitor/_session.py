@@ -70,7 +70,7 @@ class Session:
                 self._connect_in_worker(attempt)
 
     def _connect_in_worker(self, attempt: Callable[[c_void_p], bool]) -> None:
-        """A frequent signal would interrupt every attempt of this thread."""
+        """Connect in a worker thread, because frequent signals could interrupt every attempt in this thread."""
         def block_signals_and_connect() -> None:
             mask = signal.pthread_sigmask(signal.SIG_BLOCK, signal.valid_signals())
             try:
@@ -108,7 +108,7 @@ class Session:
             time.sleep(RETRY_SECONDS)
 
     def handle(self, name: str) -> c_void_p:
-        """The monitor `name`. The handle caches its variables, so that a grant carries only the changes."""
+        """Return a cached handle for the monitor `name`. It retains the variables, so that a grant carries only the changes."""
         handle = self._handles.get(name)
         if not handle:
             if len(self._handles) >= HANDLES_MAX:
@@ -156,7 +156,7 @@ def replies_at_exit(server: str) -> bool:
 
 
 class Group:
-    """Sessions that one caller uses at a time."""
+    """A set of sessions that belongs to one caller at a time."""
 
     owner: object = None
     shared: Session | None = None
@@ -173,11 +173,11 @@ class Group:
 
 
 class Pool:
-    spare: Session | None = None  # for releases that cannot connect
-    spare_is_stale = False  # another session was lost since it connected
+    spare: Session | None = None  # a reserve session for releases that cannot open a new connection
+    spare_is_stale = False  # another session was lost after the spare connected
 
     def __init__(self) -> None:
-        self.groups: list[Group] = []  # without an owner, oldest first
+        self.groups: list[Group] = []  # the groups without an owner, oldest first
         self.idle_sessions = 0
         util.Finalize(None, self._end, exitpriority=-2)  # unlike atexit, this also runs in the children of multiprocessing
 
@@ -197,11 +197,11 @@ class Pool:
 
 
 class Use:
-    """One use of a session, for the monitor `name`. give_back() is idempotent, and is correct wherever borrow() stopped."""
+    """Borrows a pooled session for the monitor `name`. give_back() is idempotent, and is safe after an interrupted borrow()."""
 
     session: Session | None = None
     movable = False  # another thread may have to use the session while the caller waits for something else
-    releases = False  # it may use the spare session
+    releases = False  # the call releases something, so it may use the spare session
     _group: Group | None = None
     _surplus: tuple[Session, ...] = ()
 
@@ -277,12 +277,12 @@ class Use:
         return self.session is not None
 
     def give_back(self) -> None:
-        """Each branch tests first and then changes the state without a jump."""
+        """Return the session to the pool. Each update is free of calls and jumps, so that no signal handler can split it."""
         pool = self._pool
         with self.process.lock:
             session, group = self.session, self._group
             if session is not None and group is not None:
-                if pool.idle_sessions >= IDLE_MAX and pool.groups:  # the oldest group makes room
+                if pool.idle_sessions >= IDLE_MAX and pool.groups:  # evict the oldest group
                     while pool.groups[0].idle:
                         self._surplus += (pool.groups[0].idle[0],)
                         del pool.groups[0].idle[0]

@@ -10,7 +10,7 @@ from ._monitor import Monitor
 from ._operation import Operation, Section
 from ._unnamed import Unnamed, clear_some
 
-# The interval, in seconds, at which a waiter looks for crashed permit holders or parties.
+# The interval, in seconds, at which a waiter checks for crashed permit holders or parties.
 LOOK_EVERY = 0.25
 
 
@@ -27,7 +27,7 @@ class Shared:
         creator exits, so call discard() when all processes have finished using
         the object.
         """
-        return self._monitor.tell() if isinstance(self._monitor, Unnamed) else self._monitor.name
+        return self._monitor.publish() if isinstance(self._monitor, Unnamed) else self._monitor.name
 
     def discard(self) -> None:
         """Remove this object's state from the server.

@@ -8,8 +8,8 @@ from typing import Any
 
 from ._caller import Hold
 
-ORPHAN_SECONDS = 0.5  # a block may outlive its task for this long before a collection
-COLLECTION_SHARE = 0.01  # of the time, at most
+ORPHAN_SECONDS = 0.5  # a block may outlive its task for this long before garbage collection is forced
+COLLECTION_SHARE = 0.01  # the maximum share of time spent on forced garbage collection
 
 _last_collection = _next_collection = 0.0
 
@@ -30,7 +30,7 @@ def _task_ended(hold: Hold, task: Any) -> None:
 
 
 def _collect(loop: Any, hold: Hold, since: float) -> None:
-    """A handler that has failed often leaves its generator in a reference cycle, which an idle process never collects."""
+    """Force garbage collection. A failed request handler often leaves its generator in a cycle that an idle process keeps."""
     global _last_collection, _next_collection
     if hold.caller is None or _last_collection > since:
         return

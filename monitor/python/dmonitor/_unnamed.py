@@ -1,11 +1,12 @@
-"""What was made without a name is to be gone from the server when nobody can name it any more.
+"""Removes unnamed objects from the server once no process can refer to them.
 
-Who made it removes it at its own end, if it is alone with it then: all children have ended that were forked meanwhile,
-and nobody has told the name. A pipe says so. Each child has its writing end for as long as it lives, and writes to it
-before it tells a name.
+The creator removes an object at exit, provided that its forked children have exited and no process has published the generated name
+by reading or pickling it. A pipe shows both conditions: each child holds the write end open while it lives, and writes a byte
+before it publishes a name.
 
-An object that is garbage-collected before any fork, and whose name was never told, is removed earlier: by the next
-operation on an unnamed object of the same server. A finaliser cannot safely use a session itself."""
+An object that is garbage-collected before any fork, and whose name was never published, is removed earlier: by the next operation
+on an unnamed object of the same server. A finaliser cannot safely use a session itself.
+"""
 
 import os
 import posix
@@ -25,26 +26,26 @@ UNSETS_MAX = 400  # this many of the longest names fit into one message
 
 Remover = Callable[[str, str], bool]  # removes an object, given its name and server; returns whether it succeeded
 
-_left: dict[str, tuple[str, Remover]] = {}  # this process's objects that have state on a server, by name
-_collected: dict[str, list[str]] = {}  # for each server, those of these names that no object has any more
+_stored: dict[str, tuple[str, Remover]] = {}  # this process's objects that have state on a server, by name
+_collected: dict[str, list[str]] = {}  # for each server, the names in _left whose objects were garbage-collected
 _forks = 0
 _pipe: tuple[int, int] | None = None
 _pipes_of_ancestors: list[tuple[int, int]] = []
 
 
 class Unnamed(Monitor):
-    """A monitor of which others know by being handed it."""
+    """A monitor with a generated name, which other processes receive through fork or pickle."""
 
     _forks = -1
 
     def __init__(self, server: str | None) -> None:
         super().__init__(new_name(), server)
-        self._maker: object = _caller.process
+        self._creator: object = _caller.process
         self._forks = _forks
         _open_pipe()
 
     def __del__(self) -> None:
-        if self._forks == _forks and self.name in _left:
+        if self._forks == _forks and self.name in _stored:
             _collected.setdefault(self.server, []).append(self.name)
 
     def before_use(self) -> None:
@@ -56,20 +57,20 @@ class Unnamed(Monitor):
     def remove_with(self, remover: Remover | None) -> None:
         """Record how to remove the object's state from the server, or that it has none."""
         if remover is None:
-            _left.pop(self.name, None)
-        elif self._maker is _caller.process:
-            _left[self.name] = self.server, remover
+            _stored.pop(self.name, None)
+        elif self._creator is _caller.process:
+            _stored[self.name] = self.server, remover
 
-    def tell(self) -> str:
-        """Its name, for whoever may use it later."""
-        if self._maker not in (None, _caller.process):
-            _tell_ancestors()
-        self._maker = None
-        _left.pop(self.name, None)
+    def publish(self) -> str:
+        """Return the name, and disable automatic removal, because any process may now use the object."""
+        if self._creator not in (None, _caller.process):
+            _notify_ancestors()
+        self._creator = None
+        _stored.pop(self.name, None)
         return self.name
 
     def __reduce__(self) -> tuple[type[Monitor], tuple[str, str]]:
-        return Monitor, (self.tell(), self.server)
+        return Monitor, (self.publish(), self.server)
 
 
 def _open_pipe() -> None:
@@ -78,14 +79,14 @@ def _open_pipe() -> None:
         _pipe = os.pipe()
         for end in _pipe:
             os.set_blocking(end, False)
-        # After multiprocessing has waited for the children that it has started.
-        util.Finalize(None, _remove_left, args=_pipe, exitpriority=-1)
+        # A negative priority runs after multiprocessing has joined its child processes.
+        util.Finalize(None, _remove_at_exit, args=_pipe, exitpriority=-1)
 
 
-def _tell_ancestors() -> None:
+def _notify_ancestors() -> None:
     while _pipes_of_ancestors:
         reading, writing = _pipes_of_ancestors.pop()
-        with suppress(BlockingIOError):  # it is full: enough was said
+        with suppress(BlockingIOError):  # a full pipe already carries the notification
             os.write(writing, b".")
         os.close(writing)
         os.close(reading)
@@ -108,24 +109,24 @@ def _clear(name: str, server: str) -> bool:
 
 
 def _remove(name: str) -> None:
-    if entry := _left.get(name):
+    if entry := _stored.get(name):
         server, remover = entry
         if remover(name, server):
-            _left.pop(name, None)
+            _stored.pop(name, None)
 
 
 def remove_collected(server: str) -> None:
-    with suppress(IndexError, Error):  # another thread took the last one; what fails is tried again at exit
+    with suppress(IndexError, Error):  # another thread may empty the list; failed removals are retried at exit
         while collected := _collected.get(server):
             _remove(collected.pop())
 
 
-def _remove_left(reading: int, writing: int) -> None:
+def _remove_at_exit(reading: int, writing: int) -> None:
     posix.close(writing)  # gevent's os.close() would defer this
-    with suppress(BlockingIOError, Error):  # a child lives; the server does not
+    with suppress(BlockingIOError, Error):  # a child is still running, or the server is unreachable
         if posix.read(reading, 1):
             return
-        servers = {name: server for name, (server, _) in _left.copy().items()}
+        servers = {name: server for name, (server, _) in _stored.copy().items()}
         reachable = set(filter(replies_at_exit, set(servers.values())))
         for name, server in servers.items():
             if server in reachable:
@@ -137,14 +138,14 @@ def _count_fork() -> None:
     _forks += 1
 
 
-def _begin_anew() -> None:
-    """In a child. It keeps both ends: to write where nobody reads would end it."""
+def _after_fork() -> None:
+    """Reset the state in a forked child. It keeps the pipe's read end open too, so that a write cannot raise SIGPIPE."""
     global _pipe
-    _left.clear()
+    _stored.clear()
     _collected.clear()
     if _pipe is not None:
         _pipes_of_ancestors.append(_pipe)
         _pipe = None
 
 
-os.register_at_fork(before=_count_fork, after_in_child=_begin_anew)
+os.register_at_fork(before=_count_fork, after_in_child=_after_fork)

@@ -19,41 +19,41 @@ from ._origin import Origin
 from ._session import Session, Use
 
 SIGNALS_MAX = 400  # one message carries this many signals; more become a broadcast
-WATCH_SECONDS = 0.05  # the interval at which on_lost looks at the lease
-WATCH_MARGIN = 0.02  # it reports a lease that has less time than this left
-WAIT_RESULTS = 0, errno.ETIMEDOUT, errno.EINTR  # the variables were written, and the caller holds the monitor again
+WATCH_SECONDS = 0.05  # the interval at which the lease is polled for on_lost
+WATCH_MARGIN = 0.02  # on_lost is called when the lease has fewer seconds than this left
+WAIT_RESULTS = 0, errno.ETIMEDOUT, errno.EINTR  # after these, the variables are written and the monitor is held again
 
-UNFINISHED = None, errno.EINPROGRESS, errno.EALREADY  # a wait must make its call, or repeat it
+UNFINISHED = None, errno.EINPROGRESS, errno.EALREADY  # after these results, the C wait function must be called (again)
 _order = itertools.count()
 
 
 class Visit(Use):
-    """It lasts until its own release, even if the monitor is lost earlier: otherwise that release would apply to the next
-    holder. close() is correct wherever another method was interrupted."""
+    """One acquisition of a monitor. It lasts until its own release, even if the monitor is lost earlier: otherwise that release
+    would apply to the next holder. close() is correct wherever another method was interrupted."""
 
     handle: c_void_p
-    key: Hashable = None  # in Process.visits
-    source: Any = None  # the Monitor object that made it
-    entry: int | None = None  # the results of the C functions: enter,
-    wakeup: int | None = None  # the latest wait,
-    result: int | None = None  # and exit
-    again = 0  # further acquisitions by recursion or nested transactions
-    pinned = False  # no other thread is expected to release it
-    is_block = False  # a `with` statement acquired it, and will release it
-    origin: Origin | None = None  # otherwise, the job that acquired it
+    key: Hashable = None  # the key under which Process.visits lists this visit
+    source: Any = None  # the Monitor object that created this visit
+    entry: int | None = None  # the errno result of the C call that enters the monitor
+    wakeup: int | None = None  # the errno result of the latest wait
+    result: int | None = None  # the errno result of the exit
+    recursions = 0  # further acquisitions by recursion or nested transactions
+    pinned = False  # only the acquiring caller is expected to release this visit
+    is_block = False  # a `with` statement acquired the monitor, and will release it
+    origin: Origin | None = None  # the job that acquired the monitor, if no `with` statement did
     exclusive = True
     stays_lost = False  # after a loss, even an explicit acquisition fails until the release
-    waiting = False  # other threads must not regard it as held
-    reentered = False  # by a signal handler, during a wait
-    commit = False  # it is being released; otherwise close() rolls back
+    waiting = False  # the owner is still acquiring or waiting, so other threads must not release this visit
+    reentered = False  # a signal handler entered the monitor during a wait
+    commit = False  # a release has begun; without this flag, close() rolls back
     committed = False
     relay: str | None = None  # a condition whose signal must be passed on if it is not acted upon
     loss: Exception | None = None  # the reported loss, after which the session and the handle are no longer used
-    error: Exception | None = None  # what the release must report
-    on_lost: object = None  # of the outermost acquisition
+    error: Exception | None = None  # the error that release() must raise
+    on_lost: object = None  # the on_lost callback of the outermost acquisition
     holds: tuple[Hold, ...] = ()  # blocks that another thread may continue or end
-    transactions: tuple[Hold, ...] = ()  # the open ones, outermost first
-    guard: AbstractContextManager[object] = nullcontext()  # with `holds`, a lock for the variables and `transactions`
+    transactions: tuple[Hold, ...] = ()  # the open transactions, outermost first
+    guard: AbstractContextManager[object] = nullcontext()  # locks the variables and `transactions` if there are `holds`
     _condition = b""
     _keeps_abandoned = False
     _exit_function = library.dmonitor_exit
@@ -94,7 +94,7 @@ class Visit(Use):
         return self.entry == errno.EINPROGRESS or self.wakeup == errno.EINPROGRESS
 
     def withdraw(self) -> None:
-        """End a suspended call. An enter then holds nothing and starts again. A wait returns, with the monitor."""
+        """Cancel a suspended call. An enter then holds nothing and is retried. A wait returns with the monitor held."""
         while self.session is not None and self.suspended:
             library.dmonitor_withdraw(self.session.pointer)
             if self.wakeup == errno.EINPROGRESS:
@@ -242,7 +242,7 @@ class Visit(Use):
     def get(self, variable: str) -> bytes | None:
         value, size = Bytes(), c_size_t()
         (error,) = map(library.dmonitor_get, [self._usable()], [encode(variable)], [value], [size])
-        data = value[:size.value]  # before a signal handler can invalidate the pointer
+        data = value[:size.value]  # copy the value before a signal handler can invalidate the pointer
         if error not in (0, errno.ENOENT):
             raise self._failure(error)
         return None if error else cast(bytes, data)
@@ -276,7 +276,7 @@ class Visit(Use):
         return [] if others and is_running(holds) else others
 
     def belongs_elsewhere(self, others: list[Origin]) -> bool:
-        """Whether only blocks of other requests hold the monitor. Any thread can end those, so the caller can wait."""
+        """Whether only blocks of other anyio tasks hold the monitor. Any thread can end those, so waiting cannot deadlock."""
         return self.movable and bool(others) and all(origin.request for origin in others)
 
     def begin_transaction(self, hold: Hold) -> None:
@@ -293,7 +293,7 @@ class Visit(Use):
             self.transactions += (hold,)
 
     def end_transaction(self, hold: Hold, failed: bool) -> None:
-        """A transaction that began later may still be open. A failure of either then undoes both."""
+        """Commit or roll back `hold`. If a later transaction is still open, a failure of either one undoes both."""
         with self.guard:
             if hold.nested and hold not in self.transactions:  # an exception has interrupted its beginning or its end
                 return
@@ -315,7 +315,7 @@ class Visit(Use):
             )
 
     def remaining_elsewhere(self) -> float:
-        """`remaining`, for a thread other than the holder, which may close the visit at any time."""
+        """Read `remaining` safely from another thread, although the holder may close the visit at any time."""
         use = Use(self.name, self.server)
         try:
             return self.remaining if use.share(self) else 0
@@ -327,11 +327,11 @@ class Visit(Use):
         def run() -> None:
             while (seconds := blocking(self.remaining_elsewhere) - WATCH_MARGIN) > 0:
                 time.sleep(min(seconds, WATCH_SECONDS))
-                if self.again < level:
+                if self.recursions < level:
                     return
             if self.loss or (self.result is None and not self.commit and not self._keeps_abandoned):
                 self.error = SessionLost(errno.ESTALE, f"lock {self.name} was lost: its session ended or its lease expired")
                 threading.Thread(target=on_lost, name=f"on_lost of {self.name}", daemon=True).start()
 
-        level, self.on_lost = self.again, self.on_lost if self.again else on_lost
+        level, self.on_lost = self.recursions, self.on_lost if self.recursions else on_lost
         start_thread(run)

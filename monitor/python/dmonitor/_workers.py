@@ -79,7 +79,7 @@ class Job:
                 _start_new_thread(_serve_in_reserve, (jobs := SimpleQueue(),))
                 _reserve.append(jobs)
             worker = _take_idle() or _Worker()
-        except (OSError, RuntimeError) as error:  # no file descriptor or no thread
+        except (OSError, RuntimeError) as error:  # the process is out of file descriptors or threads
             if self._releases and _reserve:
                 self.started = True
                 _reserve[0].put(self)
@@ -174,7 +174,7 @@ class _Worker:
         job = self.job
         del self.job
         job._run(self)
-        _idle[self] = True  # first, so that the caller's next job needs no new thread
+        _idle[self] = True  # become idle before reporting, so that the caller's next job can reuse this thread
         job._finish()
 
 

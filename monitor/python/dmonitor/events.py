@@ -14,7 +14,7 @@ from ._operation import Operation, Section
 from ._shared import LOOK_EVERY, Shared
 from ._visit import Visit
 
-# With more waiters than this at a barrier, each one looks for crashes less often, so that the total rate stays the same.
+# With more waiters than this at a barrier, each one checks for crashes less often, so that the total rate stays the same.
 LOOKERS_MAX = 16
 
 
@@ -33,11 +33,11 @@ class Event(Shared):
 
     def is_set(self) -> bool:
         """Return whether the flag is true."""
-        return self._look(None)
+        return self._poll(None)
 
     isSet = is_set
 
-    def _look(self, deadline: float | None) -> bool:
+    def _poll(self, deadline: float | None) -> bool:
         self._seen = self._peek("set", False, deadline)
         return self._seen
 
@@ -70,7 +70,7 @@ class Event(Shared):
         """
         deadline = deadline_of(timeout)
         if time_left(deadline) == 0:
-            return self._look(deadline)
+            return self._poll(deadline)
         return self._wait(deadline) is not None
 
     def _wait(self, deadline: float | None) -> int | None:
@@ -96,7 +96,7 @@ class Event(Shared):
 class _Party:
     """The progress of one call of Barrier.wait(), which survives a restart of its operation."""
 
-    round = place = 0
+    round = index = 0
     arrival: Section | None = None
     presence: Visit | None = None
 
@@ -104,7 +104,7 @@ class _Party:
         return self.arrival is not None and (self.arrival.written or self.arrival.hosting)
 
     def occupy(self, monitor: Monitor) -> bool:
-        """Return False if the monitor's last owner crashed."""
+        """Enter the monitor that shows that this party is alive. Return False if its last owner crashed."""
         presence = self.presence = monitor.new_visit()
         presence.commit = True
         return blocking(lambda: presence.enter(None)) and not presence.abandoned
@@ -149,8 +149,8 @@ class Barrier(Shared):
         self._timeout = timeout
         self._note(0)
 
-    # The variables: "round" has the token of who came first, and how many have come; "reset" the round that was reset
-    # last; "broken". Who is awakened goes before all who come later: so it sees how its round has ended.
+    # Variables: "round" is [the first party's fencing token, the number of arrivals], "reset" is the latest round that was reset,
+    # and "broken" is a flag. Woken parties enter before new arrivals, so they see how their own round ended.
 
     def wait(self, timeout: float | None = None) -> int:
         """Wait until all parties have arrived, and return the arrival index.
@@ -173,38 +173,38 @@ class Barrier(Shared):
             raise
         if not passed:
             raise BrokenBarrierError(f"the barrier {self._monitor.name} is broken")
-        return party.place
+        return party.index
 
     def _take_part(self, section: Section, party: _Party, deadline: float | None) -> bool:
         if not party.has_arrived():
             party.leave()
-            party.round, party.place = section.read("round", [section.token, 0])
+            party.round, party.index = section.read("round", [section.token, 0])
             party.arrival = section
             if section.read("broken", False):
                 return False
-            if party.place + 1 >= self._parties:
+            if party.index + 1 >= self._parties:
                 opened = self._open(section, party)
                 party.leave()
                 return opened
-            section.write("round", [party.round, party.place + 1], None)
-            self._note(party.place + 1)
-            party.occupy(self._presence(party.round, party.place))
+            section.write("round", [party.round, party.index + 1], None)
+            self._note(party.index + 1)
+            party.occupy(self._presence(party.round, party.index))
         self._await(section, party, deadline)
         passed = section.read("round", [0])[0] != party.round and section.read("reset", 0) != party.round
         party.leave()
         return bool(passed)
 
     def _note(self, waiters: int) -> None:
-        """What repr() tells: how this process has left the barrier."""
+        """Remember the latest known state for repr()."""
         self._seen = f"waiters={waiters}/{self._parties}"
 
-    def _presence(self, current: int, place: int) -> Monitor:
-        """A monitor that is owned by who waits at ${place}, for as long as it lives."""
-        return Monitor(f"{self._monitor.name}/{current}/{place}", self._monitor.server)
+    def _presence(self, current: int, index: int) -> Monitor:
+        """Return the monitor that the party with this arrival index holds while it waits. It is free if the party crashed."""
+        return Monitor(f"{self._monitor.name}/{current}/{index}", self._monitor.server)
 
     def _absences(self, current: int, arrived: int) -> list[bool]:
-        """Probe every place, because that also removes those of crashed parties from the server."""
-        return [self._presence(current, place).probe() for place in range(arrived)]
+        """Return whether each party is gone. Probe all, because that also removes crashed parties' monitors from the server."""
+        return [self._presence(current, index).probe() for index in range(arrived)]
 
     def _is_filling(self, section: Section, party: _Party) -> bool:
         return not section.read("broken", False) and section.read("round", [0])[0] == party.round
@@ -214,18 +214,18 @@ class Barrier(Shared):
             self._break(section)
 
     def _await(self, section: Section, party: _Party, deadline: float | None) -> None:
-        look = False
+        poll = False
         while self._is_filling(section, party):
             arrived = section.read("round", None)[1]
-            if time_left(deadline) == 0 or (look and self._presence(party.round, (party.place + 1) % arrived).probe()):
+            if time_left(deadline) == 0 or (poll and self._presence(party.round, (party.index + 1) % arrived).probe()):
                 return self._break(section)
             if section.abandoned and self._action_has_crashed(party.round):
                 return self._break(section)
             until = sooner(deadline, LOOK_EVERY * max(1, arrived / LOOKERS_MAX))
-            look = not blocking(lambda: section.wait("open", until, relay=False))
+            poll = not blocking(lambda: section.wait("open", until, relay=False))
 
     def _action_has_crashed(self, current: int) -> bool:
-        """The last party occupies its place while it runs the action."""
+        """Whether the last party crashed in the action, during which it holds its presence monitor."""
         last = _Party()
         try:
             return not last.occupy(self._presence(current, self._parties - 1))
@@ -233,8 +233,8 @@ class Barrier(Shared):
             last.leave()
 
     def _open(self, section: Section, party: _Party) -> bool:
-        place = self._presence(party.round, party.place)
-        if any(self._absences(party.round, party.place)) or (self._action and not party.occupy(place)):
+        presence = self._presence(party.round, party.index)
+        if any(self._absences(party.round, party.index)) or (self._action and not party.occupy(presence)):
             self._break(section)
             return False
         if self._action:
@@ -284,7 +284,7 @@ class Barrier(Shared):
         current, arrived = Operation(self._monitor, reset).run()
         self._note(0)
         if arrived:
-            complete(Operation(self._monitor, forget).run)  # the woken parties go first
+            complete(Operation(self._monitor, forget).run)  # FIFO order lets the woken parties read "reset" first
 
     def _discard(self) -> None:
         self.reset()
@@ -293,7 +293,7 @@ class Barrier(Shared):
         """The number of waiters, or None if the barrier is broken or one of them has crashed."""
         while not self._peek("broken", False):
             current, arrived = self._peek("round", [0, 0])
-            if all(self._presence(current, place).locked() for place in range(arrived)):
+            if all(self._presence(current, index).locked() for index in range(arrived)):
                 return int(arrived)
             if self._peek("round", [0])[0] == current:
                 break

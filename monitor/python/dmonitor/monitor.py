@@ -90,7 +90,7 @@ def _to_bytes(value: Any) -> bytes:
 
 
 def variables_of(visit: Callable[[], Visit]) -> tuple[MutableMapping[str, Any], MutableMapping[str, bytes]]:
-    """The attributes `variables` and `raw`."""
+    """Return the mappings for the attributes `variables` and `raw`."""
     return _Variables(visit, _to_json, _from_json), _Variables(visit, _to_bytes, bytes)
 
 
@@ -268,7 +268,7 @@ class _Transaction(Block[DistributedMonitor]):
         if not (hold.nested and self._monitor.reenter(caller, recursive=True)):
             hold.nested = False
             self._monitor.enter()
-        if hold.nested or hold.movable:  # otherwise it is the last one to end, and needs no savepoint
+        if hold.nested or hold.movable:  # otherwise this is the outermost transaction, which needs no savepoint
             (hold.visit or self._latest(caller) or self._monitor.visit()).begin_transaction(hold)
         return self._owner
 

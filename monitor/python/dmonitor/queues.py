@@ -19,7 +19,7 @@ from ._shared import Shared
 from ._unnamed import UNSETS_MAX
 
 T = TypeVar("T")
-INTERRUPTIONS_MAX = 5  # of one item's deserialisation; a Queue counts those of its first item in the variable "interrupted"
+INTERRUPTIONS_MAX = 5  # get() drops an item after this many interrupted deserialisations; see the variable "interrupted"
 
 # Python 3.13 has added this exception.
 ShutDown: type[Exception] = getattr(queue, "ShutDown", None) or type(
@@ -69,8 +69,8 @@ class QueueBase(Shared, Generic[T]):
         ]
 
     def _is_readable(self, data: bytes, plain: bool = False) -> bool:
-        """Whether `data` can be deserialised. With `plain`, that must run no application code, which could send a signal or
-        fail only once. Only such an item certainly did not cause an earlier exception."""
+        """Whether `data` can be deserialised. With `plain`, return False if that would run application code, which might send a
+        signal or fail only once. True then proves that the item did not cause an earlier exception."""
         with suppress(Exception):
             if plain and self._loads is pickle.loads:
                 _PlainUnpickler(io.BytesIO(data)).load()
@@ -120,7 +120,7 @@ class Queue(QueueBase[T]):
     not trust all clients, use serializer=json, or None for raw bytes.
     """
 
-    # "queue" has the numbers of the first item and of the next one to come, and how many are unfinished.
+    # The variable "queue" is [the first item's number, the next free number, the count of unfinished tasks].
 
     def _state(self, section: Section) -> list[int]:
         state: list[int] = section.read("queue", [0, 0, 0])
@@ -202,7 +202,7 @@ class Queue(QueueBase[T]):
         Empty; None means no limit. With block=False, ignore `timeout` and do
         not wait for an item.
         """
-        kept, data, interruptions, started = self._kept(), None, 0, False
+        unreturned, data, interruptions, started = self._unreturned(), None, 0, False
 
         def take(section: Section) -> bytes | None:
             nonlocal interruptions
@@ -221,9 +221,9 @@ class Queue(QueueBase[T]):
         operation = Operation(self._monitor, take, deadline, lambda: self.qsize() or self.is_shutdown)
         try:
             with _caller.process.lock:
-                if kept:
-                    data = kept[0]
-                    del kept[0]
+                if unreturned:
+                    data = unreturned[0]
+                    del unreturned[0]
             if data is None:
                 data = operation.run()
             if data is not None:
@@ -239,9 +239,9 @@ class Queue(QueueBase[T]):
             raise
         raise Empty
 
-    def _kept(self) -> list[bytes]:
+    def _unreturned(self) -> list[bytes]:
         """The items of interrupted gets that the server could not take back."""
-        return _caller.process.kept_items.get((self._monitor.server, self._monitor.name), [])
+        return _caller.process.unreturned_items.get((self._monitor.server, self._monitor.name), [])
 
     def _put_back(self, data: bytes, interruptions: int) -> None:
         def prepend(section: Section) -> None:
@@ -254,7 +254,7 @@ class Queue(QueueBase[T]):
         try:
             Operation(self._monitor, prepend).run()
         except Error:
-            _caller.process.kept_items.setdefault((self._monitor.server, self._monitor.name), []).append(data)
+            _caller.process.unreturned_items.setdefault((self._monitor.server, self._monitor.name), []).append(data)
 
     def task_done(self) -> None:
         """Report that an item returned by get() has been processed.
@@ -319,7 +319,7 @@ class Queue(QueueBase[T]):
         return count == following - first
 
     def _discard_some(self, section: Section) -> bool:
-        self._kept().clear()
+        self._unreturned().clear()
         if not (self._drop_some(section) and super()._discard_some(section)):
             return False
         section.broadcast("not_full")
@@ -334,7 +334,7 @@ class Queue(QueueBase[T]):
     def qsize(self) -> int:
         """Return the number of items; other clients may change it at any time."""
         first, following, _ = self._peek("queue", [0, 0, 0])
-        return int(following - first) + len(self._kept())
+        return int(following - first) + len(self._unreturned())
 
     def full(self) -> bool:
         """Return whether the queue currently has `maxsize` items or more.

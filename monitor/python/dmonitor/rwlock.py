@@ -26,14 +26,14 @@ class _Visit(Visit):
             session.waiter = self
 
     def _usable(self) -> c_void_p:
-        """The monitor by which the lock is held."""
+        """Return the handle of the underlying monitor through which the lock is held."""
         return c_void_p(library.dmonitor_rwlock_monitor(super()._usable()))
 
     def entered(self) -> bool:
         return bool(library.dmonitor_entered(self._usable()))
 
     def _roll_back(self) -> None:
-        """The holder has no variables."""
+        """Do nothing, because a read-write lock has no variables."""
 
 
 class _Monitor(Monitor):

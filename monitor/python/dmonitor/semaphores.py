@@ -18,13 +18,13 @@ from ._shared import LOOK_EVERY, Shared
 from ._visit import Visit
 
 RECORDS_MAX = 10_000  # the number of plain semaphores whose unreleased permits a process remembers
-LOOK_PERMITS, LOOK_SECONDS = 64, 0.05  # the limits of one look for crashed holders by a waiter
+LOOK_PERMITS, LOOK_SECONDS = 64, 0.05  # a waiter's check for crashed holders ends at either of these limits
 
 
 class _Permit:
     """An unreleased permit of a plain semaphore."""
 
-    release: object = None  # the call that is releasing it
+    release: object = None  # identifies the release() call that has claimed this permit
 
     def __init__(self, section: Section) -> None:
         self.owner, self.storage_id = section.caller.holder.identity, section.storage_id
@@ -53,7 +53,7 @@ class Semaphore(Shared, Block[bool]):
             raise ValueError("semaphore initial value must be >= 0")
         super().__init__(name, server)
         self._initial = value
-        self._seen = value  # when this process has last changed it
+        self._seen = value  # the counter after this process's latest change, for repr()
 
     def acquire(self, blocking: bool = True, timeout: float | None = None) -> bool:
         """Acquire one permit, and return True on success.
@@ -99,14 +99,14 @@ class Semaphore(Shared, Block[bool]):
         complete(self._release, n, [])
 
     def _claim(self, n: int, caller: Caller, progress: list[Any]) -> None:
-        """The part of a release that needs no message."""
+        """Do the local part of a release, which needs no request to the server."""
         if n < 1:
             raise ValueError("n must be one or more")
 
     def _release(self, n: int, progress: list[Any]) -> None:
         def add(section: Section) -> tuple[int, int, list[_Permit]]:
             def rank(permit: _Permit) -> int:
-                """Among other callers' permits the lost ones go first, so that the counter never rises too early."""
+                """Release own permits first, then lost ones, then other callers', so that the counter never rises too early."""
                 return 1 if permit.storage_id != section.storage_id else 0 if permit.owner is owner else 2
 
             unmark()  # the operation may have restarted
@@ -152,7 +152,7 @@ class Semaphore(Shared, Block[bool]):
         return [*current().process.permits.get(self._key, ())]
 
     def _remember(self, depth: int, acquired: list[_Permit], released: Iterable[_Permit] = ()) -> None:
-        """This method is idempotent."""
+        """Update this process's record of unreleased permits. This method is idempotent."""
         caller, key = current().holder, self._key
         records, added = caller.process.permits, dict.fromkeys(acquired)
         for new in acquired:  # a restart returns at most the initial number of permits
@@ -225,7 +225,7 @@ class BoundedSemaphore(Semaphore):
         return Monitor(f"{self._monitor.name}/{number}", self._monitor.server, any_thread=number >= 0)
 
     def __getstate__(self) -> dict[str, Any]:
-        return {**vars(self), "_permits": self._permits}  # version 0.2 needs them
+        return {**vars(self), "_permits": self._permits}  # version 0.2 expects _permits in a pickle
 
     def _acquire(self, deadline: float | None) -> bool:
         attempt: list[Visit] = []  # the permit that was requested last
@@ -249,13 +249,13 @@ class BoundedSemaphore(Semaphore):
         if time_left(deadline) == 0:
             return bool(crashed := self._find_free(numbers)) and self._take(attempt, crashed, sooner(deadline, 0))
         # Only the first waiter watches the permits. The others queue for the monitor NAME/-1, which costs no messages.
-        rotation, line = itertools.cycle(numbers), self._numbered(-1)
-        interrupts_first = any(visit.caller is current() for visit in line.granted())  # as a signal handler
+        rotation, entry_queue = itertools.cycle(numbers), self._numbered(-1)
+        interrupts_first = any(visit.caller is current() for visit in entry_queue.granted())  # true only in a signal handler
         while True:
-            first, session = line.new_visit(), None
+            first, session = entry_queue.new_visit(), None
             first.commit = True
             try:
-                if not interrupts_first and not line.acquire(first, deadline):
+                if not interrupts_first and not entry_queue.acquire(first, deadline):
                     return self._take(attempt, [], 0)
                 session, crashed = first.session, []
                 while not (taken := self._take(attempt, crashed, sooner(deadline, LOOK_EVERY))):
@@ -270,11 +270,11 @@ class BoundedSemaphore(Semaphore):
                 if session is None or session.uses:
                     raise
             finally:
-                first._exit_function = library.dmonitor_exit_async  # an exception does not wait for a silent server
+                first._exit_function = library.dmonitor_exit_async  # so that an exception need not wait for the server
                 first.close()
 
     def _find_free(self, numbers: Iterable[int], deadline: float | None = None) -> list[int]:
-        """The first of these permits that has no owner, if there is one."""
+        """Return a list with the first of these permits that has no owner, or an empty list."""
         for number in numbers:
             if self._is_candidate(number) and not self._permits[number].locked():
                 return [number]
@@ -283,7 +283,7 @@ class BoundedSemaphore(Semaphore):
         return []
 
     def _is_candidate(self, number: int) -> bool:
-        """A lost permit counts against its object until it is released."""
+        """Whether this object may request the permit. It must first release an earlier acquisition, even a lost one."""
         return not any(visit.source is self._permits[number] for visit in self._permits[number].granted())
 
     def _is_available(self) -> bool:
@@ -322,7 +322,7 @@ class BoundedSemaphore(Semaphore):
         return next(iter(self._own(caller)), None)
 
     def _claim(self, n: int, caller: Caller, progress: list[Any]) -> None:
-        """Among other threads' permits the lost ones go first, so that a thread that is still working keeps a valid one."""
+        """Choose `n` permits to release: own ones first, then lost ones, so that a thread that is working keeps a valid one."""
         super()._claim(n, caller, progress)
         while missing := n - len(progress):
             chosen = self._own(caller)

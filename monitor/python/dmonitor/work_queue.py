@@ -93,7 +93,7 @@ class WorkQueue(QueueBase[T]):
         limit = 0 if max_bytes is None else positive("max_bytes", max_bytes, 2**53 - 1, minimum=0) or NONE
         first = 0 if retry_delay is None else delay_ms("retry_delay", retry_delay) or NONE
         last = 0 if max_retry_delay is None else delay_ms("max_retry_delay", max_retry_delay) or NONE
-        self._settings = (capacity, deliveries, limit, first, last)[:5 if limit or first or last else 2]  # 0.3.0 unpickles two
+        self._settings = (capacity, deliveries, limit, first, last)[:5 if limit or first or last else 2]  # 0.3.0 expects only two
         self._pool: Pool | None = None
 
     def __getstate__(self) -> dict[str, Any]:
@@ -171,7 +171,7 @@ class WorkQueue(QueueBase[T]):
             raise
 
     def _send(self, delay: int, payloads: list[bytes], added: list[int], deadline: float | None) -> bool:
-        """Add the items from the index added[0] on, after `delay` ms, and count them there. Return False at the deadline."""
+        """Put payloads[added[0]:] with a delay of `delay` ms, and advance added[0]. Return False at the deadline."""
         def send(connection: Connection, timeout_ms: int) -> int:
             if added[0] not in message:  # a suspended call repeats its message
                 message.clear()
@@ -205,7 +205,7 @@ class WorkQueue(QueueBase[T]):
         BadItem, which holds its bytes.
         """
         borrowed: Borrowed = []
-        try:  # not in a common function: Python 3.10 runs signal handlers when that returns
+        try:  # not shared with get_many(): Python 3.10 could run a signal handler when a helper returns, and lose the item
             item = self._get(borrowed, 1, block, timeout)[0]
             borrowed[0][0].idle += [borrowed[0][1]]
             return item
@@ -382,7 +382,7 @@ class Reservation(Block[T]):
             raise AlreadyInside(errno.EDEADLK, "this reservation already holds an item: call reserve() again")
 
     def __enter__(self) -> T:
-        """The object holds the state of its block, so only a movable block needs a hold."""
+        """Skip the Hold unless another thread may end the block, because this object stores the block's state itself."""
         if thread.announced is not None and thread.announced.movable:
             return super().__enter__()
         self._check_unused()
