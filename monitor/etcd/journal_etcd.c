@@ -254,7 +254,7 @@ static void write_changes(struct journal *journal, struct dmonitor_core *core, i
 	fprintf(stderr, "monitor_server: %s; exiting\n", sentence);
 	if (result == 0)
 		etcd_lead_no_more(&store->leader);
-	_exit(1);
+	journal_exit(journal);
 }
 
 /* ----- Opening and closing ----- */

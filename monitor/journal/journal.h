@@ -28,6 +28,8 @@ struct journal_wishes {
 	bool sync;    /* what is written survives the machine's end too, else only the server's */
 	bool standby; /* where another server has it, wait for its end; in etcd all do */
 	struct journal_health *health; /* must outlive the journal */
+	/* Called before the journal terminates the process with _exit(), which flushes no log. */
+	void (*on_fatal_error)(void);
 	/* Called when this server can no longer confirm that it is the active one, and when it can
 	 * again. NULL for the commands that serve no clients. */
 	void (*suspend)(void *context, bool suspended);

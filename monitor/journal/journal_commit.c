@@ -57,7 +57,7 @@ static void sync_log(const struct file *file)
 		        "monitor_server: cannot sync %s: %s; exiting; the last changes were not "
 		        "acknowledged to any client\n",
 		        file->log.path, strerror(errno));
-		_exit(1);
+		journal_exit(&file->journal);
 	}
 }
 
@@ -122,7 +122,7 @@ static void await_retry(struct file *file, const struct dmonitor_core *core, int
 		return;
 	health->state = full ? JOURNAL_FULL : JOURNAL_UNAVAILABLE;
 	if (!passes || journal_is_to_end())
-		_exit(1);
+		journal_exit(&file->journal);
 	dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + AGAIN_NS);
 }
 

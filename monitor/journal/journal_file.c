@@ -322,7 +322,7 @@ static void reopen(struct file *file, int result, char *sentence)
 	if (result == 0 && open_database(file, false, sentence) == 0)
 		return;
 	fprintf(stderr, "monitor_server: cannot rewrite the journal; exiting: %s\n", sentence);
-	_exit(1);
+	journal_exit(&file->journal);
 }
 
 /* Only the server's memory still has the whole state. Exiting would lose it, and a restarted server
@@ -337,7 +337,7 @@ static void rewrite(struct file *file, struct dmonitor_core *core, const char *d
 		        "monitor_server: another server has opened journal %s through a different "
 		        "mount; exiting\n",
 		        file->path);
-		_exit(1);
+		journal_exit(&file->journal);
 	}
 
 	fprintf(stderr,

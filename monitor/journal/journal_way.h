@@ -5,6 +5,8 @@
 #ifndef DMONITOR_JOURNAL_WAY_H
 #define DMONITOR_JOURNAL_WAY_H
 
+#include <unistd.h>
+
 #include "journal.h"
 
 /* Each as its function in journal.h. */
@@ -37,5 +39,12 @@ struct journal {
 	bool is_old;
 	bool is_shared;
 };
+
+/* Exit after a fatal error. A normal shutdown would send the replies to unwritten changes. */
+static inline _Noreturn void journal_exit(const struct journal *journal)
+{
+	journal->wishes.on_fatal_error();
+	_exit(1);
+}
 
 #endif

@@ -4,7 +4,6 @@
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 #include "monitor/base/clock.h"
@@ -245,6 +244,7 @@ static int open_journal(struct server *server, const struct server_options *opti
 	const struct journal_wishes wishes = { .sync = !options->unsynced,
 		                               .standby = options->standby,
 		                               .health = &server->health.journal,
+		                               .on_fatal_error = outputs_finish,
 		                               .suspend = suspend,
 		                               .context = server };
 	char sentence[SERVER_SENTENCE_BYTES];
@@ -353,7 +353,9 @@ static int run(struct server_options *options)
 static int run_command(const struct server_options *options)
 {
 	struct journal_health health = { .state = JOURNAL_AVAILABLE };
-	const struct journal_wishes wishes = { .sync = true, .health = &health };
+	const struct journal_wishes wishes = { .sync = true,
+		                               .health = &health,
+		                               .on_fatal_error = outputs_finish };
 	char sentence[SERVER_SENTENCE_BYTES];
 	struct journal *journal = NULL;
 	int result = journal_open(options->journal_path, &wishes, &journal, sentence);
@@ -369,14 +371,6 @@ static int run_command(const struct server_options *options)
 	if (result != 0)
 		fprintf(stderr, "monitor_server: %s\n", sentence);
 	return result == 0 ? 0 : 1;
-}
-
-/* Replaces libc's function, also in the etcd module, so that the last message is written. */
-__attribute__((visibility("default"))) void _exit(int status)
-{
-	outputs_finish();
-	for (;;)
-		syscall(SYS_exit_group, status);
 }
 
 int main(int argc, char **argv)

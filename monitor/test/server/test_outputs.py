@@ -21,6 +21,7 @@ from runner import BUILD, ROOT, main, same, until
 STANDBY = ("--journal", "journal", "--standby")
 
 # Once the file "hang" exists, the call named by $HANG never returns for a metrics file. $SLOW delays the log.
+# $STOP names the function that ends the server when it listens. Syncs fail once the file "broken" exists.
 SHIM = r"""
 #include <dlfcn.h>
 #include <fcntl.h>
@@ -47,12 +48,15 @@ ssize_t write(int file, const void *bytes, size_t size) {
     if (file == 2 && getenv("SLOW")) usleep(150000);
     return ((ssize_t (*)(int, const void *, size_t))dlsym(RTLD_NEXT, "write"))(file, bytes, size);
 }
+int fdatasync(int file) {
+    return fsync(access("broken", F_OK) ? file : -1);
+}
 int listen(int socket, int backlog) {
-    if (getenv("SLOW")) {
+    if (getenv("STOP")) {
         fprintf(stderr, "last words\n");
         fprintf(stderr, "very last words\n");
-        if (!strcmp(getenv("SLOW"), "abort")) abort();
-        (!strcmp(getenv("SLOW"), "exit") ? exit : _exit)(1);
+        if (!strcmp(getenv("STOP"), "abort")) abort();
+        exit(1);
     }
     return ((int (*)(int, int))dlsym(RTLD_NEXT, "listen"))(socket, backlog);
 }
@@ -139,9 +143,33 @@ def metric(programs, name):
 
 def test_a_slow_log_gets_the_last_message(programs):
     preload(programs)
-    for how, status in ("exit", 1), ("_exit", 1), ("abort", -signal.SIGABRT):
-        programs.environment["SLOW"] = how
+    for how, status in ("exit", 1), ("abort", -signal.SIGABRT):
+        programs.environment.update(SLOW="1", STOP=how)
         same(programs.finish(start(programs), status), "last words\nvery last words\n")
+
+
+def test_a_slow_log_gets_the_fatal_error_of_a_journal_file(programs):
+    preload(programs)
+    programs.environment["SLOW"] = "1"
+    server = start(programs, "--journal", "journal")
+    server.stdout.readline()
+    serves(programs)
+    Path(programs.folder, "broken").touch()
+    programs.start("dmonitor", "put", "jobs", "item")
+    assert programs.finish(server, 1).endswith("were not acknowledged to any client\n")
+
+
+def test_a_slow_log_gets_the_fatal_error_of_an_etcd_journal(programs):
+    preload(programs)
+    with Etcd() as etcd:
+        etcd.start(0, environment={**programs.environment, "SLOW": "1"})
+        etcd.serves(0)
+        etcd.servers[0].send_signal(signal.SIGSTOP)
+        etcd.start(1)
+        etcd.serves(1)
+        etcd.servers[0].send_signal(signal.SIGCONT)
+        same(etcd.servers[0].wait(20), 1)
+        etcd.logs(0, "may have taken over; exiting")
 
 
 def test_a_hung_metrics_file_blocks_nothing(programs):
