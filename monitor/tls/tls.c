@@ -17,6 +17,22 @@ enum { SEAL_BYTES = 256 << 10, KEPT_BYTES = 512 };
 
 /* ----- The BIO ----- */
 
+/* Follow the record boundaries in the input. A header ends with the length of the body. */
+static void track_records(struct dmonitor_tls *tls, size_t size_bytes)
+{
+	for (size_t at = 0; at < size_bytes;) {
+		while (at < size_bytes && tls->header_bytes < sizeof(tls->header))
+			tls->header[tls->header_bytes++] = tls->input[at++];
+		const size_t length = (size_t)tls->header[3] << 8 | tls->header[4];
+		const size_t step = MIN(size_bytes - at, length - tls->body_bytes);
+
+		at += step;
+		tls->body_bytes += step;
+		if (tls->header_bytes == sizeof(tls->header) && tls->body_bytes == length)
+			tls->header_bytes = tls->body_bytes = 0;
+	}
+}
+
 static int bio_read(BIO *bio, char *to, int room_bytes)
 {
 	struct dmonitor_tls *tls = openssl.BIO_get_data(bio);
@@ -28,9 +44,9 @@ static int bio_read(BIO *bio, char *to, int room_bytes)
 		return -1;
 	}
 	memcpy(to, tls->input, size_bytes);
+	track_records(tls, size_bytes);
 	tls->input += size_bytes;
 	tls->input_bytes -= size_bytes;
-	tls->pending_bytes += size_bytes;
 	return (int)size_bytes;
 }
 
@@ -202,7 +218,7 @@ static int refuse_plain(struct dmonitor_tls *tls, char fault[KEY_FAULT_BYTES])
 
 size_t dmonitor_tls_pending(const struct dmonitor_tls *tls)
 {
-	return tls->pending_bytes;
+	return tls->header_bytes == sizeof(tls->header) ? tls->header_bytes + tls->body_bytes : 0;
 }
 
 /* Plaintext is shorter than its records. Each read therefore has room for a whole record, and never
@@ -214,7 +230,7 @@ static int read_records(struct dmonitor_tls *tls, struct dmonitor_bytes *plain,
 
 	if (!tls->established)
 		succeeded = tls->established = openssl.SSL_do_handshake(tls->ssl) == 1;
-	if (succeeded && !dmonitor_bytes_make_room(plain, tls->pending_bytes + tls->input_bytes))
+	if (succeeded && !dmonitor_bytes_make_room(plain, tls->body_bytes + tls->input_bytes))
 		return ENOMEM;
 	while (succeeded && tls->input_bytes > 0) {
 		size_t size_bytes = 0;
@@ -222,15 +238,8 @@ static int read_records(struct dmonitor_tls *tls, struct dmonitor_bytes *plain,
 		succeeded = openssl.SSL_read_ex(tls->ssl, plain->bytes + plain->end,
 		                                plain->room - plain->end, &size_bytes) == 1;
 		plain->end += size_bytes;
-		if (succeeded)
-			tls->pending_bytes = 0;
 	}
-	if (!succeeded && !tls->starved)
-		return explain(tls, fault);
-	/* "RH": OpenSSL awaits a record's header. */
-	if (succeeded || strcmp(openssl.SSL_rstate_string(tls->ssl), "RH") == 0)
-		tls->pending_bytes = 0;
-	return 0;
+	return succeeded || tls->starved ? 0 : explain(tls, fault);
 }
 
 int dmonitor_tls_decrypt(struct dmonitor_tls *tls, const unsigned char *bytes, size_t size_bytes,

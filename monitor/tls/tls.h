@@ -84,7 +84,7 @@ bool dmonitor_tls_is_established(const struct dmonitor_tls *tls);
 /* Whether this side has answered the peer's hello, which is the costly part of a handshake. */
 bool dmonitor_tls_has_answered(const struct dmonitor_tls *tls);
 
-/* The number of received bytes that belong to an incomplete record. */
+/* The number of received bytes of an incomplete record; 0 until its header is complete. */
 size_t dmonitor_tls_pending(const struct dmonitor_tls *tls);
 
 /**

@@ -30,7 +30,7 @@
 	F(SSL_get0_peer_certificate) F(SSL_get0_verified_chain) F(SSL_get_SSL_CTX) \
 	F(SSL_get_certificate) F(SSL_get_error) F(SSL_get_peer_cert_chain) F(SSL_get_session) \
 	F(SSL_get_shutdown) F(SSL_get_verify_result) F(SSL_new) F(SSL_read_ex) \
-	F(SSL_rstate_string) F(SSL_session_reused) F(SSL_set0_security_ex_data) F(SSL_set_SSL_CTX) \
+	F(SSL_session_reused) F(SSL_set0_security_ex_data) F(SSL_set_SSL_CTX) \
 	F(SSL_set_accept_state) F(SSL_set_bio) F(SSL_set_session) F(SSL_set_shutdown) \
 	F(SSL_write_ex) F(TLS_method) F(X509_CRL_free) F(X509_CRL_get0_by_cert) \
 	F(X509_NAME_ENTRY_get_data) F(X509_NAME_get0_der) F(X509_NAME_get_entry) \
@@ -136,12 +136,14 @@ struct dmonitor_tls {
 	int64_t until_s;            /* the ticket_until_s of the ticket that it offered */
 	const char *host;           /* NULL on a server */
 	const unsigned char *input; /* during dmonitor_tls_decrypt(): the bytes not yet consumed */
-	size_t input_bytes, pending_bytes;
-	struct dmonitor_bytes sealed; /* records that the socket has not taken yet */
-	size_t sealed_plain_bytes;    /* the size of the plaintext in them */
-	bool heard;                   /* the peer has sent something */
-	bool starved;                 /* OpenSSL's last read found no input */
-	bool old_ticket;              /* it may offer, and then has offered, an old ticket */
+	size_t input_bytes;
+	unsigned char header[SSL3_RT_HEADER_LENGTH];
+	size_t header_bytes, body_bytes; /* how much of the current record has arrived */
+	struct dmonitor_bytes sealed;    /* records that the socket has not taken yet */
+	size_t sealed_plain_bytes;       /* the size of the plaintext in them */
+	bool heard;                      /* the peer has sent something */
+	bool starved;                    /* OpenSSL's last read found no input */
+	bool old_ticket;                 /* it may offer, and then has offered, an old ticket */
 	bool answered, established, failed;
 	char name[KEY_NAME_BYTES];
 };
