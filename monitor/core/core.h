@@ -58,11 +58,12 @@ enum dmonitor_event_kind {
 /* One thing that happened. */
 struct dmonitor_event {
 	enum dmonitor_event_kind kind;
-	int64_t now_ns;     /* monotonic; never earlier than the last event's */
-	dmonitor_peer peer; /* of MESSAGE, CLOSED and PROGRESS */
-	bool local;         /* MESSAGE: the peer is on the server's own machine */
-	bool direct;        /* HELLO: the connection's end will be evidence about the client */
-	uint64_t principal; /* of a polling client's key, or of a HELLO's certificate; 0: none */
+	int64_t now_ns;       /* monotonic; never earlier than the last event's */
+	dmonitor_peer peer;   /* of MESSAGE, CLOSED and PROGRESS */
+	bool local;           /* MESSAGE: the peer is on the server's own machine */
+	bool direct;          /* HELLO: the connection's end will be evidence about the client */
+	uint64_t principal;   /* of a polling client's key, or of a HELLO's certificate; 0: none */
+	uint64_t fingerprint; /* truncated SHA-256 of a TLS principal's names; 0: none */
 	enum dmonitor_close cause; /* CLOSED */
 	/* MESSAGE: lent for the call; the core may take what it holds and leave it empty. */
 	struct dmonitor_request *request;

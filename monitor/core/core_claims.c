@@ -86,10 +86,9 @@ static const struct session *client_of(const struct dmonitor_core *core,
  * its key identifies it. */
 static bool is_sender(const struct session *session, const struct dmonitor_event *event)
 {
-	return session != NULL &&
-	       (session->peer == event->peer ||
-	        (session->peer == 0 && polls(session) && session->principal != 0 &&
-	         session->principal == event->principal));
+	return session != NULL && (session->peer == event->peer ||
+	                           (session->peer == 0 && polls(session) &&
+	                            session->principal != 0 && session_admits(session, event)));
 }
 
 bool dmonitor_core_claim_of(const struct dmonitor_core *core, const struct dmonitor_event *event,
@@ -102,7 +101,7 @@ bool dmonitor_core_claim_of(const struct dmonitor_core *core, const struct dmoni
 	bool repeats;
 
 	if (request->action == DMONITOR_ACTION_HELLO && session != NULL &&
-	    session->principal != 0 && session->principal != event->principal)
+	    !session_admits(session, event))
 		return false;
 	/* The HELLO could otherwise make a queued session the owner. */
 	if (request->action == DMONITOR_ACTION_HELLO && session != NULL &&

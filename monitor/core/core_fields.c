@@ -49,15 +49,16 @@ const struct core_field core_core_fields[] = {
 	{ "written", NUMBER(dmonitor_core, written) },
 	{ "timer", NUMBER(dmonitor_core, timer_serial) },
 	{ "wall_ahead_ns", NUMBER(dmonitor_core, queues.wall_ahead_ns) },
-	{ "holdoff_due_ns", NUMBER(dmonitor_core, holdoff.due_ns), .optional = true },
+	{ "holdoff_due_ns", NUMBER(dmonitor_core, holdoff.due_ns), .section = 1 },
 	{ .name = NULL },
 };
 
 const struct core_field core_client_fields[] = {
 	{ "label", TEXT(session, label) },
 	{ "secret", TEXT(session, secret) },
-	{ "principal", NUMBER(session, principal), .optional = true },
-	{ "addressed", FLAG(session, addressed), .optional = true },
+	{ "principal", NUMBER(session, principal), .section = 1 },
+	{ "fingerprint", NUMBER(session, fingerprint), .section = 2 },
+	{ "addressed", FLAG(session, addressed), .section = 1 },
 	{ "lease_ns", NUMBER(session, lease_ns) },
 	{ "seq", NUMBER(session, seq) },
 	{ "digest", NUMBER(session, digest) },
@@ -81,7 +82,7 @@ const struct core_field core_client_fields[] = {
 const struct core_field core_monitor_fields[] = {
 	{ "abandoned", FLAG(monitor, abandoned) },
 	{ "forgotten", NUMBER(monitor, forgotten) },
-	{ "remnant_since", NUMBER(monitor, remnant_since), .optional = true },
+	{ "remnant_since", NUMBER(monitor, remnant_since), .section = 1 },
 	{ "has_turns", FLAG(monitor, has_turns) },
 	{ .name = NULL },
 };
@@ -89,7 +90,7 @@ const struct core_field core_monitor_fields[] = {
 const struct core_field core_place_fields[] = {
 	{ "state", WORD(place, state, state_word, PLACE_STATES) },
 	{ "outcome", WORD(place, outcome, status_word, DMONITOR_STATUS_COUNT) },
-	{ "reported", FLAG(place, reported), .optional = true },
+	{ "reported", FLAG(place, reported), .section = 1 },
 	{ "ticket", NUMBER(place, ticket) },
 	{ "since_ns", NUMBER(place, since_ns) },
 	{ "due_ns", NUMBER(place, deadline.due_ns) },
@@ -118,9 +119,9 @@ const struct core_field core_variable_fields[] = {
 };
 
 #define FORMER(setting)                                                                            \
-	{ "former_min_" #setting, NUMBER(queue, former_min.setting), .optional = true },           \
+	{ "former_min_" #setting, NUMBER(queue, former_min.setting), .section = 1 },               \
 	{                                                                                          \
-		"former_max_" #setting, NUMBER(queue, former_max.setting), .optional = true        \
+		"former_max_" #setting, NUMBER(queue, former_max.setting), .section = 1            \
 	}
 
 const struct core_field core_queue_fields[] = {
@@ -128,9 +129,9 @@ const struct core_field core_queue_fields[] = {
 	{ "capacity", NUMBER(queue, specified.capacity) },
 	{ "item_max_bytes", NUMBER(queue, specified.item_max_bytes) },
 	{ "max_deliveries", NUMBER(queue, specified.max_deliveries) },
-	{ "max_bytes", NUMBER(queue, specified.max_bytes), .optional = true },
-	{ "retry_delay_ms", NUMBER(queue, specified.retry_delay_ms), .optional = true },
-	{ "max_retry_delay_ms", NUMBER(queue, specified.max_retry_delay_ms), .optional = true },
+	{ "max_bytes", NUMBER(queue, specified.max_bytes), .section = 1 },
+	{ "retry_delay_ms", NUMBER(queue, specified.retry_delay_ms), .section = 1 },
+	{ "max_retry_delay_ms", NUMBER(queue, specified.max_retry_delay_ms), .section = 1 },
 	FORMER(capacity),
 	FORMER(item_max_bytes),
 	FORMER(max_deliveries),

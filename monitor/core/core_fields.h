@@ -8,10 +8,14 @@
 
 enum core_field_kind { CORE_TEXT, CORE_NUMBER, CORE_FLAG, CORE_WORD };
 
+/* A release rejects unknown fields, but ignores later sections: 0.2.0 reads only section 0, and
+ * 0.3.0 and 0.4.0 also section 1. */
+enum { CORE_SECTIONS = 3 };
+
 struct core_field {
 	const char *name; /* NULL ends a table */
 	enum core_field_kind kind;
-	bool optional; /* stored after a NUL byte, where release 0.2.0 stops reading */
+	int section; /* the number of NUL bytes before the field in its row */
 	size_t offset;
 	size_t room_bytes;        /* CORE_TEXT: the size of the member */
 	const char *(*word)(int); /* CORE_WORD: returns the name of an enum value */

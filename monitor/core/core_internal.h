@@ -138,9 +138,10 @@ struct session {
 	dmonitor_peer peer;                     /* its connection; 0: disconnected */
 	int64_t attempt;                        /* which of its connections that is, as it says */
 	struct session *prev, *next;            /* among those of its connection */
-	uint64_t principal; /* only the same key or certificate may resume it; 0: any */
-	bool addressed;     /* its last HELLO had an address, */
-	bool direct;        /* and that matched the connection */
+	uint64_t principal;   /* only the same key or certificate may resume it; 0: any */
+	uint64_t fingerprint; /* must match too; 0: no TLS, or stored by 0.4.0 */
+	bool addressed;       /* its last HELLO had an address, */
+	bool direct;          /* and that matched the connection */
 	enum absence absence;
 	int64_t lease_ns;
 	int64_t lease_end_ns; /* the timer may be earlier and then looks again */
@@ -446,5 +447,12 @@ size_t status_clients(const struct dmonitor_core *core, struct monitor *monitor,
 /* core_list.c: a page of monitors; NULL: out of memory. */
 struct dmonitor_list *list_page(const struct dmonitor_core *core,
                                 const struct dmonitor_request *request);
+
+/* Whether ${event} comes from the key or certificate that ${session} is bound to, if any. */
+static inline bool session_admits(const struct session *session, const struct dmonitor_event *event)
+{
+	return (session->principal == 0 || session->principal == event->principal) &&
+	       (session->fingerprint == 0 || session->fingerprint == event->fingerprint);
+}
 
 #endif

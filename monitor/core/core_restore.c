@@ -260,8 +260,9 @@ static int read_row(struct dmonitor_core *core, char *key, char *text, size_t si
 	if (strcmp(key, "variable") == 0)
 		return read_variable(core, of, text, size_bytes);
 	/* Join the optional fields to the others. A queue's handles and items have none. */
-	if (strlen(text) < size_bytes && (strcmp(key, "queue") != 0 || strchr(of, '\t') == NULL))
-		text[strlen(text)] = '\t';
+	if (strcmp(key, "queue") != 0 || strchr(of, '\t') == NULL)
+		for (int i = 1; i < CORE_SECTIONS && strlen(text) < size_bytes; i++)
+			text[strlen(text)] = '\t';
 	if (strcmp(key, "core") == 0)
 		return core_read_fields(text, core_core_fields, core);
 	if (strcmp(key, "client") == 0)

@@ -58,7 +58,7 @@ static void add_fields(struct dmonitor_text *text, const struct core_field *fiel
                        const void *object)
 {
 	for (; fields->name != NULL; fields++)
-		if (!fields->optional)
+		if (fields->section == 0)
 			add_field(text, fields, object);
 }
 
@@ -68,12 +68,14 @@ static void add_optional_fields(struct dmonitor_text *text, const struct core_fi
 {
 	const size_t length = text->length;
 
-	dmonitor_text_add(text, "", 1);
-	for (; fields->name != NULL; fields++)
-		if (fields->optional)
-			add_field(text, fields, object);
-	if (text->length == length + 1)
-		text->length = length;
+	for (int section = 1; section < CORE_SECTIONS; section++) {
+		dmonitor_text_add(text, "", 1);
+		for (const struct core_field *field = fields; field->name != NULL; field++)
+			if (field->section == section)
+				add_field(text, field, object);
+	}
+	while (text->length > length && text->bytes[text->length - 1] == '\0')
+		text->length--;
 }
 
 /* ----- Values ----- */

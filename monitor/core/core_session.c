@@ -226,8 +226,8 @@ int session_of_polling(struct dmonitor_core *core, struct dmonitor_event *event,
 		*session = owner;
 		return 0;
 	}
-	if (owner != NULL && (owner->peer != 0 || owner->secret[0] != '\0' ||
-	                      (owner->principal != 0 && owner->principal != event->principal)))
+	if (owner != NULL &&
+	    (owner->peer != 0 || owner->secret[0] != '\0' || !session_admits(owner, event)))
 		return held_begin(core, event, owner);
 	connection = connection_make(core, event->peer);
 	if (connection == NULL)
@@ -241,8 +241,10 @@ int session_of_polling(struct dmonitor_core *core, struct dmonitor_event *event,
 		return refuse_errno(core, event, result);
 	}
 	result = session_make(core, event->request->process_id, connection, session);
-	if (result == 0)
+	if (result == 0) {
 		(*session)->principal = event->principal;
+		(*session)->fingerprint = event->fingerprint;
+	}
 	connection_forget_if_idle(core, event->peer);
 	return refuse_errno(core, event, result);
 }
@@ -304,7 +306,7 @@ static int resume(struct dmonitor_core *core, struct dmonitor_event *event)
 	struct session *session = session_of_secret(core, event->request->session);
 
 	if (session == NULL || strcmp(session->id, event->request->process_id) != 0 ||
-	    (session->principal != 0 && session->principal != event->principal))
+	    !session_admits(session, event))
 		return request_refuse(core, event, DMONITOR_CODE_SESSION_LOST);
 	/* A HELLO that was overtaken: its connection is given up, and its end would be taken for
 	 * the session's. */
@@ -354,6 +356,7 @@ static int session_welcome_new(struct dmonitor_core *core, struct dmonitor_event
 		return ENOMEM;
 	}
 	session->principal = event->principal;
+	session->fingerprint = event->fingerprint;
 	strcpy(session->label, request->label == NULL ? "" : request->label);
 	session->lease_ns = lease_of(core, request) * 1000000;
 	session_renew(core, session);

@@ -106,6 +106,8 @@ static void add_message(struct dmonitor_text *text, const struct dmonitor_event 
 		dmonitor_text_print(text, ",\"direct\":true");
 	if (event->principal != 0)
 		dmonitor_text_print(text, ",\"principal\":\"%" PRIu64 "\"", event->principal);
+	if (event->fingerprint != 0)
+		dmonitor_text_print(text, ",\"fingerprint\":\"%" PRIu64 "\"", event->fingerprint);
 	if (envelope->over_budget)
 		dmonitor_text_print(text, ",\"over_budget\":%zu", envelope->size_bytes);
 	if (envelope->out_of_memory)

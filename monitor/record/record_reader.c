@@ -268,6 +268,7 @@ static const char *read_message(struct record_reader *reader, struct record_valu
 	line->event.local = record_bool(record_field(object, "local"));
 	line->event.direct = record_bool(record_field(object, "direct"));
 	record_token(record_field(object, "principal"), &line->event.principal);
+	record_token(record_field(object, "fingerprint"), &line->event.fingerprint);
 	if (!record_integer(record_field(object, "frames"), &frames) || frames < 0)
 		return "the MESSAGE event has no valid \"frames\" field";
 	if (random.text != NULL &&
@@ -278,7 +279,7 @@ static const char *read_message(struct record_reader *reader, struct record_valu
 	fault = read_request(reader, object, frames);
 	/* Earlier servers recorded the key of a HELLO, but did not bind the session to it. */
 	if (line->version < 9 && line->request.action == DMONITOR_ACTION_HELLO)
-		line->event.principal = 0;
+		line->event.principal = line->event.fingerprint = 0;
 	return fault;
 }
 

@@ -31,6 +31,7 @@ struct reference_client {
 	uint64_t attached;                       /* a serial number, taken on joining the peer */
 	int64_t attempt;                         /* the attempt number in the latest HELLO */
 	uint64_t principal;         /* the key or certificate that created the client; 0: none */
+	uint64_t fingerprint;       /* must match too; 0: the client does not use TLS */
 	enum dmonitor_release rule; /* the release rule from HELLO, before server options apply */
 	bool absent;                /* disconnected, and kept until its lease expires */
 	bool overtaken;             /* absent for so long that other clients go first */

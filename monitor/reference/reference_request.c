@@ -86,6 +86,7 @@ static void begin_session(struct dmonitor_reference *reference, const struct dmo
 	for (size_t i = 0; i < sizeof(event->random); i++)
 		snprintf(client->session + 2 * i, 3, "%02x", event->random[i]);
 	client->principal = event->principal;
+	client->fingerprint = event->fingerprint;
 	set_lease(reference, client, request->lease_ms);
 	welcome(reference, event, client, false);
 }
@@ -96,7 +97,9 @@ static void resume(struct dmonitor_reference *reference, const struct dmonitor_e
 	    reference_client_by_session(reference, event->request->session);
 
 	if (client == NULL || strcmp(client->id, event->request->process_id) != 0 ||
-	    (client->principal != 0 && client->principal != event->principal)) {
+	    (client->principal != 0 &&
+	     (client->principal != event->principal ||
+	      (client->fingerprint != 0 && client->fingerprint != event->fingerprint)))) {
 		reference_send_error(reference, event, DMONITOR_CODE_SESSION_LOST);
 		return;
 	}
@@ -285,7 +288,8 @@ static void polling_message(struct dmonitor_reference *reference,
 	if (client != NULL &&
 	    (client->session[0] != '\0' || (client->peer != 0 && client->peer != event->peer) ||
 	     (client->peer == 0 && client->principal != 0 &&
-	      client->principal != event->principal))) {
+	      (client->principal != event->principal ||
+	       (client->fingerprint != 0 && client->fingerprint != event->fingerprint))))) {
 		id_conflict(reference, event, client, was_deferred);
 		return;
 	}
@@ -298,6 +302,7 @@ static void polling_message(struct dmonitor_reference *reference,
 		if (client == NULL)
 			return;
 		client->principal = event->principal;
+		client->fingerprint = event->fingerprint;
 	}
 	if (client->peer != event->peer) {
 		if (!reference_has_room(reference, event->peer)) {

@@ -142,11 +142,13 @@ static void admit(struct server *server, struct dmonitor_arrival *arrival)
 
 static void serve_message(struct server *server, struct dmonitor_arrival *arrival)
 {
+	const uint64_t principal = principal_of(server, arrival);
 	struct dmonitor_event event = { .kind = DMONITOR_EVENT_MESSAGE,
 		                        .peer = arrival->peer,
 		                        .local = arrival->local,
 		                        .direct = arrival->direct,
-		                        .principal = principal_of(server, arrival),
+		                        .principal = principal,
+		                        .fingerprint = principal == 0 ? 0 : arrival->fingerprint,
 		                        .request = &arrival->request };
 	char room[ACCESS_FAULT_BYTES];
 	const int result = revocation_before_message(&server->revocation, arrival->key, &event);

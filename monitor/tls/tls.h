@@ -113,11 +113,17 @@ ssize_t dmonitor_tls_send(struct dmonitor_tls *tls, int descriptor, const unsign
 
 /* ----- tls_identity.c: a server's view of an established connection's client ----- */
 
-/* Find the ${key} under which dmonitor_keys_find() has the client's permissions; ${keys} is NULL
- * without a key file. After a reload or resumption, this also verifies the certificate again.
- * Returns false, with a ${fault}, if the client must be refused. */
-bool dmonitor_tls_identify(struct dmonitor_tls *tls, const struct keys *keys,
-                           char key[KEY_TEXT_BYTES], char fault[KEY_FAULT_BYTES]);
+struct tls_identity {
+	char name[KEY_NAME_BYTES];
+	char key[KEY_TEXT_BYTES]; /* dmonitor_keys_find() has the permissions under this key */
+	uint64_t fingerprint;     /* 64 bits of the SHA-256 digest of the identifying names */
+};
+
+/* Identify the client by its line in ${keys} or, if that is NULL, by all names in its certificate.
+ * After a reload or resumption, this also verifies the certificate again. Returns NULL, with a
+ * ${fault}, if the client must be refused. */
+const struct tls_identity *dmonitor_tls_identify(struct dmonitor_tls *tls, const struct keys *keys,
+                                                 char fault[KEY_FAULT_BYTES]);
 
 /* The first name in the client's certificate, in printable ASCII, for operators; "" if unknown. */
 const char *dmonitor_tls_name(const struct dmonitor_tls *tls);

@@ -15,7 +15,7 @@ struct search {
 
 static void match(struct search *search, const ASN1_STRING *string)
 {
-	char *first = search->tls->name;
+	char *first = search->tls->identity.name;
 	unsigned char *name = NULL;
 	const int length = openssl.ASN1_STRING_to_UTF8(&name, string);
 	const struct key_client *line = NULL;
@@ -47,23 +47,38 @@ static void match_all(struct search *search, const X509_NAME *subject, const GEN
 	}
 }
 
-static bool digest_names(const X509_NAME *subject, const GENERAL_NAMES *names,
-                         char key[KEY_TEXT_BYTES])
+static bool set_fingerprint(struct tls_identity *identity, const void *bytes, size_t size_bytes)
 {
-	const unsigned char *subject_der;
-	unsigned char *names_der = NULL;
-	size_t subject_bytes;
-	const int names_bytes = names == NULL ? 0 : openssl.i2d_GENERAL_NAMES(names, &names_der);
-	const bool encoded =
-	    names_bytes >= 0 && openssl.X509_NAME_get0_der(subject, &subject_der, &subject_bytes);
+	uint64_t digest[4];
 
-	if (encoded)
+	if (!openssl.EVP_Q_digest(NULL, "SHA256", NULL, bytes, size_bytes, (unsigned char *)digest,
+	                          NULL))
+		return false;
+	identity->fingerprint = be64toh(digest[0]);
+	return true;
+}
+
+/* The key's weak digest remains because release 0.4.0 binds stored sessions to it. */
+static bool digest_names(const X509_NAME *subject, const GENERAL_NAMES *names,
+                         struct tls_identity *identity)
+{
+	const int subject_bytes = openssl.i2d_X509_NAME(subject, NULL);
+	const int names_bytes = names == NULL ? 0 : openssl.i2d_GENERAL_NAMES(names, NULL);
+
+	if (subject_bytes <= 0 || names_bytes < 0)
+		return false;
+	unsigned char *der = malloc((size_t)subject_bytes + (size_t)names_bytes), *end = der;
+	const bool done = der != NULL && openssl.i2d_X509_NAME(subject, &end) > 0 &&
+	                  (names == NULL || openssl.i2d_GENERAL_NAMES(names, &end) > 0) &&
+	                  set_fingerprint(identity, der, (size_t)(end - der));
+
+	if (done)
 		dmonitor_keys_of_subject(
-		    dmonitor_digest(dmonitor_digest(0, subject_der, subject_bytes),
-		                    names == NULL ? subject_der : names_der, (size_t)names_bytes),
-		    key);
-	openssl.CRYPTO_free(names_der, __FILE__, __LINE__);
-	return encoded;
+		    dmonitor_digest(dmonitor_digest(0, der, (size_t)subject_bytes),
+		                    der + subject_bytes, (size_t)names_bytes),
+		    identity->key);
+	free(der);
+	return done;
 }
 
 /* A full handshake has verified the certificate only against the authorities of that time, and a
@@ -79,12 +94,13 @@ static int verify_again(const struct dmonitor_tls *tls, X509 *certificate)
 	return check.verdict;
 }
 
-static bool identify(struct search *search, char key[KEY_TEXT_BYTES], char fault[KEY_FAULT_BYTES])
+static bool identify(struct search *search, char fault[KEY_FAULT_BYTES])
 {
 	X509 *certificate = openssl.SSL_get0_peer_certificate(search->tls->ssl);
 	const X509_NAME *subject = openssl.X509_get_subject_name(certificate);
 	const int error = verify_again(search->tls, certificate);
-	const char *name = search->tls->name;
+	struct tls_identity *identity = &search->tls->identity;
+	const char *name = identity->name;
 	int found;
 	GENERAL_NAMES *names =
 	    openssl.X509_get_ext_d2i(certificate, NID_subject_alt_name, &found, NULL);
@@ -94,7 +110,10 @@ static bool identify(struct search *search, char key[KEY_TEXT_BYTES], char fault
 	if (error != X509_V_OK)
 		snprintf(fault, KEY_FAULT_BYTES, "the certificate of \"%s\" is no longer valid: %s",
 		         name, dmonitor_openssl_verdict(error));
-	else if ((names == NULL && found != -1) || !digest_names(subject, names, key))
+	else if ((names == NULL && found != -1) ||
+	         !(search->line == NULL
+	               ? digest_names(subject, names, identity)
+	               : set_fingerprint(identity, search->line->name, strlen(search->line->name))))
 		snprintf(fault, KEY_FAULT_BYTES,
 		         "cannot read the names in the client's certificate");
 	else if (search->other != NULL)
@@ -105,7 +124,7 @@ static bool identify(struct search *search, char key[KEY_TEXT_BYTES], char fault
 		    name, MIN(search->line->line, search->other->line),
 		    MAX(search->line->line, search->other->line));
 	else if (search->line != NULL)
-		strcpy(key, search->line->key);
+		strcpy(identity->key, search->line->key);
 	else if (search->keys != NULL)
 		snprintf(fault, KEY_FAULT_BYTES,
 		         "the certificate of \"%s\" matches no cert line of the server's key file",
@@ -114,22 +133,22 @@ static bool identify(struct search *search, char key[KEY_TEXT_BYTES], char fault
 	return fault[0] == '\0';
 }
 
-bool dmonitor_tls_identify(struct dmonitor_tls *tls, const struct keys *keys,
-                           char key[KEY_TEXT_BYTES], char fault[KEY_FAULT_BYTES])
+const struct tls_identity *dmonitor_tls_identify(struct dmonitor_tls *tls, const struct keys *keys,
+                                                 char fault[KEY_FAULT_BYTES])
 {
 	bool admitted = false;
 
 	strcpy(fault, "OpenSSL has been shut down");
 	if (dmonitor_openssl_enter()) {
-		admitted = identify(&(struct search){ .tls = tls, .keys = keys }, key, fault);
+		admitted = identify(&(struct search){ .tls = tls, .keys = keys }, fault);
 		openssl.ERR_clear_error();
 		dmonitor_openssl_leave();
 	}
 	dmonitor_tls_report(tls, true); /* the client has accepted our certificate */
-	return admitted;
+	return admitted ? &tls->identity : NULL;
 }
 
 const char *dmonitor_tls_name(const struct dmonitor_tls *tls)
 {
-	return tls->name;
+	return tls->identity.name;
 }

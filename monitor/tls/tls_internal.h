@@ -33,7 +33,7 @@
 	F(SSL_session_reused) F(SSL_set0_security_ex_data) F(SSL_set_SSL_CTX) \
 	F(SSL_set_accept_state) F(SSL_set_bio) F(SSL_set_session) F(SSL_set_shutdown) \
 	F(SSL_write_ex) F(TLS_method) F(X509_CRL_free) F(X509_CRL_get0_by_cert) \
-	F(X509_NAME_ENTRY_get_data) F(X509_NAME_get0_der) F(X509_NAME_get_entry) \
+	F(X509_NAME_ENTRY_get_data) F(X509_NAME_get_entry) \
 	F(X509_NAME_get_index_by_NID) F(X509_STORE_CTX_free) F(X509_STORE_CTX_get0_chain) \
 	F(X509_STORE_CTX_get1_crls) F(X509_STORE_CTX_get1_issuer) \
 	F(X509_STORE_CTX_get_current_cert) F(X509_STORE_CTX_get_error) \
@@ -44,7 +44,7 @@
 	F(X509_check_ip) F(X509_check_purpose) F(X509_free) F(X509_get0_notAfter) \
 	F(X509_get0_notBefore) F(X509_get_ext_d2i) F(X509_get_issuer_name) \
 	F(X509_get_subject_name) F(X509_verify_cert) F(X509_verify_cert_error_string) \
-	F(i2d_GENERAL_NAMES)
+	F(i2d_GENERAL_NAMES) F(i2d_X509_NAME) F(EVP_Q_digest)
 /* clang-format on */
 
 extern struct dmonitor_openssl {
@@ -145,7 +145,7 @@ struct dmonitor_tls {
 	bool starved;                    /* OpenSSL's last read found no input */
 	bool old_ticket;                 /* it may offer, and then has offered, an old ticket */
 	bool answered, established, failed;
-	char name[KEY_NAME_BYTES];
+	struct tls_identity identity; /* only a server sets this */
 };
 
 #endif

@@ -258,18 +258,22 @@ err0:
 
 bool peers_identify(struct dmonitor_transport *transport, struct peer *peer)
 {
-	char key[KEY_TEXT_BYTES], fault[KEY_FAULT_BYTES];
+	char fault[KEY_FAULT_BYTES];
+	const struct tls_identity *identity =
+	    dmonitor_tls_identify(peer->stream.tls, transport->keys, fault);
 	const bool first = peer->key[0] == '\0';
 
-	if (!dmonitor_tls_identify(peer->stream.tls, transport->keys, key, fault)) {
+	if (identity == NULL) {
 		refusal_log_tls(fault, peer->stream.descriptor);
 		if (first)
 			stream_refuse(&peer->stream, fault);
 		return false;
 	}
-	if (first)
-		strcpy(peer->key, key);
-	return strcmp(peer->key, key) == 0;
+	if (first) {
+		strcpy(peer->key, identity->key);
+		peer->fingerprint = identity->fingerprint;
+	}
+	return peer->fingerprint == identity->fingerprint;
 }
 
 /* ----- Looking after them ----- */

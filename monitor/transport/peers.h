@@ -48,6 +48,7 @@ struct peer {
 	struct gate_entry gate;
 	struct budget heavy;
 	char key[KEY_TEXT_BYTES]; /* by which it was let in; "": it needed none */
+	uint64_t fingerprint;     /* see struct tls_identity; 0 without TLS */
 	char address[DMONITOR_PEER_NAME_BYTES];
 };
 

@@ -278,6 +278,7 @@ static int serve(struct dmonitor_transport *transport, struct peer *peer,
 	arrival->local = peer->local;
 	arrival->direct = is_direct(peer, &arrival->request);
 	arrival->key = peer->key;
+	arrival->fingerprint = peer->fingerprint;
 	arrival->heavy = intake_is_heavy(&transport->intake);
 	return 0;
 }

@@ -33,6 +33,7 @@ struct dmonitor_arrival {
 	bool heavy;  /* it may cost much: dmonitor_transport_charge() is wanted once it is served */
 	bool direct; /* of a HELLO: no proxy hides how the client's own connection ends */
 	enum dmonitor_close cause; /* of CLOSED */
+	uint64_t fingerprint;      /* see struct tls_identity; 0 without TLS */
 	struct dmonitor_request request;
 	struct dmonitor_envelope envelope; /* of MESSAGE; lent until the next arrival */
 };

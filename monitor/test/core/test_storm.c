@@ -290,7 +290,8 @@ static void send_request(struct storm *storm, struct storm_client *client,
 		                        .request = &request };
 
 	event.direct = request.address != NULL && draw(storm, 2) == 0;
-	event.principal = draw(storm, 30) == 0 ? draw(storm, 3) : 1;
+	event.fingerprint = draw(storm, 30) == 0 ? draw(storm, 4) : 1;
+	event.principal = event.fingerprint == 3 ? 1 : event.fingerprint; /* 3 collides with 1 */
 	for (size_t i = 0; i < sizeof(event.random); i++)
 		event.random[i] = (uint8_t)draw(storm, 256);
 	step(storm, &event);

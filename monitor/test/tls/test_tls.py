@@ -1,5 +1,7 @@
 """Tests of tls+tcp:// in the server and the `dmonitor` command."""
 import contextlib
+import gzip
+import hashlib
 import json
 import os
 import re
@@ -7,9 +9,11 @@ import resource
 import shutil
 import signal
 import socket
+import sqlite3
 import ssl
 import subprocess
 import sys
+from pathlib import Path
 
 sys.dont_write_bytecode = True
 
@@ -237,6 +241,32 @@ def test_a_session_resumes_only_under_its_name(programs):
             programs.finish(server.process)
             programs.run("monitor_check", f"record{keys}")
             server = Server(programs, *options, ca="both", keys=keys)
+
+
+def test_sessions_survive_an_upgrade_from_0_4_0_and_a_rollback(programs):
+    """Each fixture is the journal of a 0.4.0 server that was stopped after one HELLO from ann."""
+    def stored(field, section):
+        """0.4.0 reads sections 0 and 1 of a row, and would reject an unknown field there."""
+        with contextlib.closing(sqlite3.connect(journal)) as database:
+            rows = [(value + b"\0\0").split(b"\0")[section] for value, in database.execute("SELECT value FROM rows")]
+        return re.findall(rf"{field}=(\w+)", b"".join(rows).decode())
+
+    permit("cert ann", "cert bob")
+    for journal, keys, stranger in ("tls-subject", False, "namesake"), ("tls-cert", True, "bob"):
+        Path(journal).write_bytes(gzip.decompress((ROOT / f"monitor/test/released/0.4.0/{journal}.gz").read_bytes()))
+        with contextlib.closing(sqlite3.connect(journal)) as database, database:  # a copy would lose its sessions
+            database.execute("REPLACE INTO server VALUES ('file', ?)", ["{0.st_dev}:{0.st_ino}".format(os.stat(journal))])
+        [session], [principal] = stored("secret", 0), stored("principal", 1)
+        server = Server(programs, "--journal", journal, "--restart-grace-ms", "60000", keys=keys)
+        same(Client(server, stranger).hello(session=session).get("code"), "session_lost")
+        owner = Client(server, "ann")
+        same(owner.hello(session=session, address="none").get("resumed"), True)
+        owner.ask("HELLO", protocol=2, process_id="two", lease_ms=60000)
+        server.process.terminate()
+        programs.finish(server.process)
+        same(stored("principal", 1), [principal] * 2, "0.4.0 can resume the new session too")
+        [fingerprint] = stored("fingerprint", 2)
+    same(f"{int(fingerprint):016x}", hashlib.sha256(b"ann").hexdigest()[:16])
 
 
 def test_reload(programs):
