@@ -13,9 +13,6 @@
 #include "monitor/client/ownership.h"
 #include "explain.h"
 
-/* Who tries the buffer with a monitor of its own need not have it. */
-#pragma weak dmonitor_confirm
-
 static const struct storage *const storages[] = { [BOUNDED_BUFFER_SHARED_MEMORY] =
 	                                              &storage_shared_memory,
 	                                          [BOUNDED_BUFFER_VARIABLES] = &storage_variables };
@@ -58,8 +55,7 @@ static int check_elsewhere(const struct storage *storage, const struct storage_p
 			return explain_open(storages[i], place, error);
 	}
 	/* If this buffer exists too, the queue is the one whose open fails. */
-	if (dmonitor_has_namesake != NULL && dmonitor_has_namesake(place->monitor) &&
-	    storage->find(place) == ENOENT)
+	if (dmonitor_has_namesake(place->monitor) && storage->find(place) == ENOENT)
 		return handle_exists_elsewhere(place, "server");
 	return 0;
 }
@@ -205,7 +201,7 @@ int bounded_buffer_length(bounded_buffer *buffer, size_t *length)
 	if ((error = access_enter(&buffer->access, -1, INT64_MAX)) != 0)
 		return error;
 	/* To enter a lent monitor confirms nothing. */
-	error = dmonitor_confirm == NULL ? 0 : dmonitor_confirm(buffer->access.monitor);
+	error = dmonitor_confirm(buffer->access.monitor);
 	if (error == 0)
 		error = handle_look(buffer, buffer->capacity, &found);
 	left = access_leave(&buffer->access);

@@ -24,10 +24,6 @@
 #include "monitor/client/ownership.h"
 #include "explain.h"
 
-/* Who tries the buffer with a monitor of its own need not have it. */
-#pragma weak dmonitor_give_turns
-#pragma weak dmonitor_set_deadline
-
 /* How long a put or get waits for the monitor at least, if it must. */
 enum { ENTRY_MS_MIN = 100 };
 
@@ -75,9 +71,7 @@ static int awaken_others(struct bounded_buffer *buffer, size_t length, const cha
 		names[count++] = NOT_EMPTY;
 	if (length < buffer->capacity)
 		names[count++] = NOT_FULL;
-	error = dmonitor_give_turns == NULL
-	            ? ENOTSUP
-	            : dmonitor_give_turns(buffer->access.monitor, names, count);
+	error = dmonitor_give_turns(buffer->access.monitor, names, count);
 	if (error != ENOTSUP)
 		return error;
 	return condition == NULL ? 0 : dmonitor_signal(buffer->access.monitor, condition);
@@ -209,12 +203,6 @@ static int outcome(struct bounded_buffer *buffer, struct operation *operation, i
 	                        dmonitor_error(buffer->session));
 }
 
-static void set_deadline(const struct bounded_buffer *buffer, int64_t deadline_ns)
-{
-	if (dmonitor_set_deadline != NULL)
-		dmonitor_set_deadline(buffer->session, deadline_ns);
-}
-
 /* All of a put or get. */
 static int operate(struct bounded_buffer *buffer, struct operation *operation, int64_t timeout_ms)
 {
@@ -223,7 +211,7 @@ static int operate(struct bounded_buffer *buffer, struct operation *operation, i
 	const int64_t entry_deadline_ns = dmonitor_deadline_ns(entry_ms);
 	int error, left;
 
-	set_deadline(buffer, deadline_ns);
+	dmonitor_set_deadline(buffer->session, deadline_ns);
 	tell(&buffer->watch->phase, BOUNDED_BUFFER_ENTERING);
 	if ((error = access_enter(&buffer->access, entry_ms, entry_deadline_ns)) != 0)
 		return not_entered(error, timeout_ms);
@@ -235,7 +223,7 @@ static int operate(struct bounded_buffer *buffer, struct operation *operation, i
 		dmonitor_signal(buffer->access.monitor, awaited_by(operation));
 	/* A transfer waits for its confirmation: giving up would make its outcome unknown. */
 	if (operation->done)
-		set_deadline(buffer, 0);
+		dmonitor_set_deadline(buffer->session, 0);
 	left = access_leave(&buffer->access);
 	return operation->done ? outcome(buffer, operation, left, entry_deadline_ns)
 	                       : nothing_moved(error);
@@ -245,7 +233,7 @@ static int perform(struct bounded_buffer *buffer, struct operation *operation, i
 {
 	const int error = operate(buffer, operation, timeout_ms);
 
-	set_deadline(buffer, 0);
+	dmonitor_set_deadline(buffer->session, 0);
 	tell(&buffer->watch->phase, BOUNDED_BUFFER_OUTSIDE);
 	return error;
 }

@@ -5,12 +5,6 @@
 #include "monitor/client/queue_call.h"
 #include "handle.h"
 
-/* A test that substitutes its own monitor need not define these. */
-#pragma weak dmonitor_queue_call
-#pragma weak dmonitor_has_namesake
-#pragma weak dmonitor_peek_by_name
-#pragma weak dmonitor_write_if_async
-
 static inline bool is_queue(const struct bounded_buffer *buffer)
 {
 	return buffer->storage == NULL;

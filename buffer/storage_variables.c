@@ -241,7 +241,7 @@ static int storage_open(const struct storage_place *place, void **state)
 		header.taken = dmonitor_latest_token(place->monitor);
 		error = write_header(place->monitor, &header);
 		/* A queue that is opened next must see the new buffer. */
-		if (error == 0 && dmonitor_write_if_async != NULL)
+		if (error == 0)
 			error = dmonitor_write_if_async(place->monitor);
 	}
 	if (error != 0) {

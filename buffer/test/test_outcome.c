@@ -245,6 +245,38 @@ int dmonitor_unset(dmonitor *of, const char *name)
 	return 0;
 }
 
+/* The scripted monitor is never lent, confirms every exit and ignores deadlines. */
+int dmonitor_give_turns(dmonitor *of, const char *const *names, size_t count)
+{
+	(void)of, (void)names, (void)count;
+	return ENOTSUP;
+}
+
+int dmonitor_confirm(dmonitor *of)
+{
+	(void)of;
+	return 0;
+}
+
+int dmonitor_write_if_async(dmonitor *of)
+{
+	(void)of;
+	return 0;
+}
+
+void dmonitor_set_deadline(dmonitor_session *of, int64_t deadline_ns)
+{
+	(void)of, (void)deadline_ns;
+}
+
+int dmonitor_peek_by_name(dmonitor_session *of, const char *name, const char *variable, void *value,
+                          size_t room_bytes, size_t *size_bytes)
+{
+	(void)of, (void)name, (void)variable, (void)value, (void)room_bytes, (void)size_bytes;
+	fail_msg("a buffer in a monitor read a variable without entering");
+	return ENOTSUP;
+}
+
 bool dmonitor_has_namesake(const dmonitor *of)
 {
 	(void)of;
