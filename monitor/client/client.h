@@ -268,7 +268,7 @@ struct dmonitor_suspension {
 /* A sentence with an endpoint or two names in it. */
 enum { DMONITOR_ERROR_BYTES = 512 };
 
-/* The maximum number of connections that client_retained.c keeps open for a session. */
+/* The maximum number of connections that client_connection.c keeps open for a session. */
 enum { DMONITOR_RETAINED_LINKS = 4 };
 
 struct dmonitor_session {
@@ -290,14 +290,12 @@ struct dmonitor_session {
 	const struct dmonitor_discipline *discipline;
 	char *endpoint;
 	struct dmonitor_address *where;
-	struct dmonitor_link *link;
-	struct dmonitor_link *spare; /* made beside one that brings no answers; or that one */
-	int64_t spare_ns;            /* when it was made */
-	struct dmonitor_link *slow;  /* an attempt that has outlasted its turn */
-	int64_t slow_ns;             /* when that turn ended */
-	bool replied;                /* polling: the link has brought a reply */
-	bool reply_lost;             /* polling: a reply to the last request was lost */
-	struct dmonitor_link *retained[DMONITOR_RETAINED_LINKS]; /* may include link and spare */
+	struct dmonitor_link *link; /* only client_connection.c changes this pointer */
+	/* Private to client_connection.c, whose header explains the roles. */
+	struct dmonitor_link *spare, *slow, *retained[DMONITOR_RETAINED_LINKS];
+	int64_t spare_ns, slow_ns; /* when the spare and the slow connection got their roles */
+	bool replied;              /* polling: the link has brought a reply */
+	bool reply_lost;           /* polling: a reply to the last request was lost */
 	struct dmonitor_conversation conversation;
 	char process_id[DMONITOR_ID_BYTES + 1];
 	unsigned flags;
@@ -399,17 +397,6 @@ void dmonitor_attend(dmonitor_session *session);
 int dmonitor_hear_next(dmonitor_session *session, int64_t due_ns);
 /* The same, for all replies that have come, without waiting. */
 void dmonitor_hear_all(dmonitor_session *session);
-
-/* client_retained.c: keeping the library's own close from looking like a crash. */
-/* Before HELLO is sent on the current connection: retain it, and set the address for HELLO. */
-void dmonitor_retain_link(dmonitor_session *session);
-/* Stop using *${link}, the session's link, spare or slow one, and close it unless it is retained.
- */
-void dmonitor_drop_link(dmonitor_session *session, struct dmonitor_link **link);
-/* After a welcome: close the retained connections that the current one replaces. */
-void dmonitor_close_earlier_links(dmonitor_session *session);
-/* Close every connection. The server may then end the session as after a crash. */
-void dmonitor_close_all_links(dmonitor_session *session);
 
 /* Tell, once, why the last exit from ${monitor} was refused; 0: it was not. */
 int dmonitor_tell_exit(dmonitor *monitor);

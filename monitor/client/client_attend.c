@@ -7,7 +7,7 @@
 #include <errno.h>
 
 #include "monitor/base/clock.h"
-#include "client_spare.h"
+#include "client_connection.h"
 #include "supervision.h"
 
 int64_t dmonitor_lease_now_ns(const dmonitor_session *session)
@@ -32,8 +32,7 @@ static int64_t attend_ns(const dmonitor_session *session)
 	/* What was given up is settled soon, though not every connection tells of data. */
 	if (!dmonitor_conversation_settled(conversation))
 		left_ns = lesser(left_ns, conversation->lease_ns / 12);
-	if (session->spare != NULL || session->slow != NULL ||
-	    conversation->linked == DMONITOR_GREETING)
+	if (dmonitor_connection_is_pending(session))
 		left_ns = lesser(left_ns, DMONITOR_MAKING_NS);
 	if (session->suspension.active)
 		left_ns = lesser(left_ns, session->suspension.check_ns - dmonitor_clock_now_ns());
@@ -65,94 +64,6 @@ bool dmonitor_needs_listener(const dmonitor_session *session)
 	       dmonitor_loans_await_recall(session) || is_transferring(session);
 }
 
-static bool has_carried_parts(const dmonitor_session *session)
-{
-	return dmonitor_link_transfer(session->link).progress_ns != 0;
-}
-
-/* Where nobody has welcomed us, it is the next endpoint's turn. Before the first welcome, a session
- * that HELLO has created on the server is useless and should end. */
-static void close_link(dmonitor_session *session, int64_t now_ns)
-{
-	session->conversation.restarts += has_carried_parts(session);
-	dmonitor_drop_link(session, &session->link);
-	if (session->conversation.session[0] == '\0')
-		dmonitor_close_earlier_links(session);
-	if (session->conversation.linked != DMONITOR_LINKED)
-		dmonitor_address_turn(&session->where);
-	dmonitor_conversation_link_closed(&session->conversation, now_ns);
-}
-
-/* The connection that is wanted, instead of the present one. */
-static void change_link(dmonitor_session *session, int64_t now_ns)
-{
-	if (session->link != NULL) {
-		if (session->conversation.endpoints > 1 && session->conversation.hello_sent_ns == 0)
-			dmonitor_slow_keep(session, &session->link, now_ns);
-		close_link(session, now_ns);
-	}
-	if (!dmonitor_conversation_wants_link(&session->conversation, now_ns))
-		return;
-	/* Where not even that can be done, it counts as an attempt. */
-	dmonitor_conversation_link_opened(&session->conversation, now_ns);
-	if (dmonitor_link_open(session->where, session->flags, &session->link) != 0)
-		close_link(session, now_ns);
-}
-
-/* One of several endpoints has so long to greet. */
-#define SPARE_NS (250 * DMONITOR_NS_PER_MS)
-
-/* The connection brings no answers: make another beside it, and go over to that one once the server
- * has greeted on it. Should the server just be slow, its answers come on the first, and end this.
- */
-static void attend_spare(dmonitor_session *session, int64_t now_ns)
-{
-	struct dmonitor_link *first = session->link;
-
-	if (session->conversation.moving) {
-		if (!dmonitor_spare_exists(session))
-			dmonitor_conversation_link_left(&session->conversation);
-		return;
-	}
-	if (!dmonitor_conversation_doubts(&session->conversation, now_ns)) {
-		dmonitor_drop_link(session, &session->spare);
-		return;
-	}
-	if (!dmonitor_spare_greets(session, now_ns, SPARE_NS))
-		return;
-	session->conversation.restarts += has_carried_parts(session);
-	session->link = session->spare;
-	session->spare = first;
-	dmonitor_conversation_link_moved(&session->conversation, now_ns);
-}
-
-/* Use a slow attempt that has succeeded after all, unless a later one has come further. */
-static void attend_slow(dmonitor_session *session, int64_t now_ns)
-{
-	struct dmonitor_conversation *conversation = &session->conversation;
-
-	if (conversation->linked == DMONITOR_LINKED) {
-		if (!dmonitor_conversation_doubts(conversation, now_ns))
-			dmonitor_drop_link(session, &session->slow);
-	} else if ((session->link == NULL || conversation->hello_sent_ns == 0) &&
-	           dmonitor_slow_take(session, &session->link, now_ns)) {
-		dmonitor_conversation_link_opened(conversation, now_ns);
-	}
-}
-
-/* Whether there is a connection to send on. HELLO waits until the socket's address is known. */
-static bool prepare_to_send(dmonitor_session *session)
-{
-	struct dmonitor_conversation *conversation = &session->conversation;
-
-	if (conversation->linked != DMONITOR_GREETING || conversation->hello_sent_ns != 0)
-		return session->link != NULL;
-	if (!dmonitor_link_is_open(session->link))
-		return false;
-	dmonitor_retain_link(session);
-	return true;
-}
-
 static int send_next(dmonitor_session *session, const char *text)
 {
 	struct dmonitor_conversation *conversation = &session->conversation;
@@ -175,20 +86,8 @@ void dmonitor_attend(dmonitor_session *session)
 		conversation->lost = true;
 	if (dmonitor_conversation_lost(conversation, now_ns))
 		return;
-	dmonitor_conversation_set_endpoints(conversation, dmonitor_address_count(session->where),
-	                                    now_ns);
-	if (session->slow != NULL)
-		attend_slow(session, now_ns);
-	if (conversation->first_redial && session->link != NULL &&
-	    !dmonitor_link_is_connecting(session->link))
-		dmonitor_conversation_link_connected(conversation);
-	if (conversation->hello_sent_ns == 0 && session->link != NULL &&
-	    dmonitor_link_has_answered(session->link))
-		dmonitor_conversation_link_answered(conversation);
-	if (dmonitor_conversation_wants_link(conversation, now_ns))
-		change_link(session, now_ns);
-	attend_spare(session, now_ns);
-	while (prepare_to_send(session) &&
+	dmonitor_connection_maintain(session, now_ns);
+	while (dmonitor_connection_prepare(session) &&
 	       (text = dmonitor_conversation_next(conversation, now_ns)) != NULL &&
 	       send_next(session, text) == 0)
 		dmonitor_conversation_sent(conversation, now_ns);
@@ -234,7 +133,7 @@ static void hear(dmonitor_session *session, struct dmonitor_reply *reply)
 	if (heard == DMONITOR_HEARD_ANSWER)
 		session->transferring = false;
 	if (greeting && session->conversation.linked == DMONITOR_LINKED)
-		dmonitor_close_earlier_links(session);
+		dmonitor_connection_release_earlier(session);
 	if (session->conversation.confirmed_ns != confirmed_ns)
 		dmonitor_tenure_measure(session, session->conversation.confirmed_ns, greeting);
 	if (reply->failed_seq != 0)
@@ -289,7 +188,7 @@ static int receive(dmonitor_session *session, int64_t due_ns)
 		session->conversation.lost = true;
 	} else if (result == ENOTCONN || result == ENOMEM) {
 		/* What was lost with the connection is said again on the next one. */
-		close_link(session, dmonitor_lease_now_ns(session));
+		dmonitor_connection_drop(session, dmonitor_lease_now_ns(session));
 	}
 	return result;
 }

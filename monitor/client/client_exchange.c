@@ -7,21 +7,10 @@
 
 #include "monitor/base/clock.h"
 #include "monitor/wire/parts.h"
-#include "client_spare.h"
+#include "client_connection.h"
 
 /* How long a reply may take before it is taken for lost. */
 #define REPLY_NS (5 * DMONITOR_NS_PER_S)
-
-/* After a lost reply: a new connection, on which no late reply can be taken for another; to the
- * next address, unless the present one was working. */
-static void reconnect(dmonitor_session *session)
-{
-	dmonitor_link_close(&session->link);
-	if (!session->replied)
-		dmonitor_address_turn(&session->where);
-	session->replied = false;
-	(void)dmonitor_link_open(session->where, session->flags, &session->link);
-}
 
 /* How soon a connection that could not be made is tried again. */
 #define STEP_NS (20 * DMONITOR_NS_PER_MS)
@@ -61,15 +50,8 @@ static int receive_or_move(dmonitor_session *session, int64_t turn_ns, int64_t d
 
 	if (result != EAGAIN || !several || now_ns < turn_ns)
 		return result;
-	if (session->spare_ns < turn_ns && session->spare == NULL)
-		dmonitor_address_turn(&session->where);
-	if (!dmonitor_spare_greets(session, now_ns, TURN_NS))
-		return EAGAIN;
-	dmonitor_link_close(&session->link);
-	session->link = session->spare;
-	session->spare = NULL;
-	session->replied = false;
-	return ECONNRESET;
+	return dmonitor_connection_fail_over(session, turn_ns, now_ns, TURN_NS) ? ECONNRESET
+	                                                                        : EAGAIN;
 }
 
 /* Send ${text} and the values of ${variables}, by ${due_ns}, waiting for a connection if there is
@@ -99,7 +81,7 @@ static int send_by(dmonitor_session *session, const char *text,
 		}
 		if (++failures % dmonitor_address_count(session->where) == 0)
 			dmonitor_clock_sleep_until(MIN(now_ns + STEP_NS, due_ns));
-		reconnect(session);
+		dmonitor_connection_reopen(session);
 		turn_ns = now_ns + TURN_NS / 4;
 	}
 	return 0;
@@ -123,7 +105,7 @@ static int say(dmonitor_session *session, const char *text,
 	const int64_t turn_ns =
 	    repeatable == DMONITOR_AGAIN ? dmonitor_clock_now_ns() + TURN_NS : INT64_MAX;
 
-	dmonitor_spare_close(session);
+	dmonitor_connection_stop_search(session);
 	if (result != 0)
 		return result;
 	do
@@ -132,7 +114,7 @@ static int say(dmonitor_session *session, const char *text,
 	while (
 	    (result == EINTR && !gives_up(session)) ||
 	    (result == EAGAIN && dmonitor_clock_now_ns() < extended_ns(session, due_ns, REPLY_NS)));
-	dmonitor_spare_close(session);
+	dmonitor_connection_stop_search(session);
 	session->replied |= result == 0;
 	return result;
 }
@@ -202,7 +184,7 @@ int dmonitor_ask(dmonitor_session *session, const struct dmonitor_request *reque
 		if (result == 0)
 			result = say(session, text, request->changes, repeatable, due_ns, reply);
 		if (result == ENOTCONN)
-			reconnect(session);
+			dmonitor_connection_reopen(session);
 		else if (result == ECONNRESET)
 			result = ENOTCONN;
 		session->reply_lost |= result == ENOTCONN || result == ENOMEM;
@@ -228,7 +210,7 @@ int dmonitor_exchange(dmonitor_session *session, struct dmonitor_request *reques
 	if (result == 0 || result == ENOMEM || result == ENOBUFS)
 		return result;
 	if (result != ENOTCONN)
-		reconnect(session);
+		dmonitor_connection_reopen(session);
 	const char *cause = dmonitor_address_key_fault(session->where, NULL);
 
 	if (cause == NULL)

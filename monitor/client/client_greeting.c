@@ -1,5 +1,5 @@
 /* client_greeting.c: opening a session that has a lease: from the first HELLO to the welcome. */
-#include "client.h"
+#include "client_connection.h"
 
 #include <errno.h>
 #include <string.h>
@@ -42,7 +42,7 @@ static int64_t outwait_namesake(dmonitor_session *session, const struct dmonitor
 		dmonitor_set_process_id(session, NULL);
 		pause_ms = 0;
 	}
-	dmonitor_close_all_links(session);
+	dmonitor_connection_close_all(session);
 	dmonitor_conversation_retry(&session->conversation, session->process_id,
 	                            dmonitor_due_ns(dmonitor_lease_now_ns(session), pause_ms));
 	return options->connect_timeout_ms != 0
@@ -76,7 +76,7 @@ int dmonitor_greet(dmonitor_session *session, const struct dmonitor_options *opt
 	do {
 		/* A process that was stopped meanwhile may have lost what it had just got. */
 		if (conversation->lost) {
-			dmonitor_close_all_links(session);
+			dmonitor_connection_close_all(session);
 			dmonitor_conversation_fini(conversation);
 			begin(session, options);
 		}

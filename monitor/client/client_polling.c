@@ -11,6 +11,7 @@
 #include <sys/param.h>
 
 #include "monitor/base/clock.h"
+#include "client_connection.h"
 
 static bool lost(dmonitor_session *session)
 {
@@ -27,7 +28,7 @@ static bool claims(dmonitor_session *session)
 static int not_ours(dmonitor *monitor)
 {
 	monitor->session->conversation.lost = true;
-	dmonitor_link_close(&monitor->session->link);
+	dmonitor_connection_close_all(monitor->session);
 	return ESTALE;
 }
 

@@ -1,5 +1,5 @@
 /* client_session.c: sessions: connecting, disconnecting, and what went wrong in words. */
-#include "client.h"
+#include "client_connection.h"
 
 #include <errno.h>
 #include <stdarg.h>
@@ -162,7 +162,7 @@ static dmonitor_session *session_new(const char *endpoint, const struct dmonitor
 
 static void session_free(dmonitor_session *session)
 {
-	dmonitor_close_all_links(session);
+	dmonitor_connection_close_all(session);
 	dmonitor_address_close(&session->where);
 	dmonitor_conversation_fini(&session->conversation);
 	dmonitor_history_close(&session->history);
@@ -221,7 +221,7 @@ static int greet(dmonitor_session *session, struct dmonitor_options *wanted)
 	if (result == EACCES || (result == EINVAL && fault[0] != '\0'))
 		return dmonitor_fail(session, result, "%s", fault);
 	if (result == 0)
-		result = dmonitor_link_open(session->where, session->flags, &session->link);
+		result = dmonitor_connection_open(session);
 	if (result != 0)
 		return no_session(session, result);
 	if ((wanted->flags & DMONITOR_INTERRUPTIBLE) != 0)
