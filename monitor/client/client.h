@@ -14,7 +14,6 @@
 #include "client_schedule.h"
 #include "client_socket.h"
 #include "conversation.h"
-#include "queue_call.h"
 #include "monitor/dmonitor.h"
 #include "monitor/wire/wire_actions.h"
 
@@ -74,9 +73,6 @@ void dmonitor_set_process_id(dmonitor_session *session, const char *given);
 int dmonitor_greet(dmonitor_session *session, const struct dmonitor_options *options,
                    int64_t due_ns);
 
-/* What it means that the first ask of a session failed so; the sentence is noted. */
-int dmonitor_no_server(dmonitor_session *session, int result);
-
 #define DMONITOR_ALL_FLAGS                                                                         \
 	((unsigned)(DMONITOR_RECURSIVE | DMONITOR_ASYNC_EXIT | DMONITOR_INTERRUPTIBLE |            \
 	            DMONITOR_LEND | DMONITOR_LEASE_ONLY | DMONITOR_NO_SPIN))
@@ -95,14 +91,7 @@ struct dmonitor_discipline {
 	int (*check)(dmonitor *monitor);
 	bool (*lost)(dmonitor_session *session);
 	bool (*claims)(dmonitor_session *session); /* whether to believe in what it owns, now */
-	/* NULL: the discipline has no queues. */
-	int (*queue_call)(dmonitor_session *session, struct dmonitor_request *request,
-	                  struct dmonitor_queue_outcome *outcome);
 };
-
-/* queue_call.c */
-int dmonitor_push_queue_call(dmonitor_session *session, struct dmonitor_request *request,
-                             struct dmonitor_queue_outcome *outcome);
 
 extern const struct dmonitor_discipline dmonitor_push;    /* client_push.c */
 extern const struct dmonitor_discipline dmonitor_polling; /* client_polling.c */
@@ -333,20 +322,10 @@ int dmonitor_monitor_end(dmonitor *monitor, int result);
 /* For a call that a signal handler ends: hold signals back until its end, but while it waits, so
  * that none runs unnoticed. */
 void dmonitor_signals_hold(dmonitor_session *session);
-/* Why ${name} can be that of no ${kind}; 0: it can. */
-int dmonitor_name_fault(dmonitor_session *session, const char *kind, const char *name);
 /* Why a call that needs ownership cannot be: ESTALE comes before EPERM. 0: it can. */
 int dmonitor_not_inside(dmonitor *monitor);
-/* Why a session is lost, as far as the library knows. */
-const char *dmonitor_loss_cause(const dmonitor_session *session);
 /* What a call on ${monitor} is to give back, with its sentence where that is the same for all. */
 int dmonitor_explained(dmonitor *monitor, int result);
-/* 0 if ${reply} has the status ${expected}; otherwise an errno value, with its message. */
-int dmonitor_expect(dmonitor *monitor, const struct dmonitor_reply *reply,
-                    enum dmonitor_status expected);
-/* Set the message of an enter or a wait that ends with EBUSY, ETIMEDOUT or EINTR, and return that
- * ${result}. ${condition} is NULL for an enter. */
-int dmonitor_ended_early(const dmonitor *monitor, const char *condition, int result);
 
 /* A request on ${monitor}, without a timeout. A grant will carry the variables that have changed.
  */
@@ -397,6 +376,25 @@ void dmonitor_attend(dmonitor_session *session);
 int dmonitor_hear_next(dmonitor_session *session, int64_t due_ns);
 /* The same, for all replies that have come, without waiting. */
 void dmonitor_hear_all(dmonitor_session *session);
+
+/* client_error.c: error messages. */
+
+/* What it means that the first ask of a session failed so; the sentence is noted. */
+int dmonitor_no_server(dmonitor_session *session, int result);
+
+/* Why ${name} can be that of no ${kind}; 0: it can. */
+int dmonitor_name_fault(dmonitor_session *session, const char *kind, const char *name);
+
+/* Why a session is lost, as far as the library knows. */
+const char *dmonitor_loss_cause(const dmonitor_session *session);
+
+/* 0 if ${reply} has the status ${expected}; otherwise an errno value, with its message. */
+int dmonitor_expect(dmonitor *monitor, const struct dmonitor_reply *reply,
+                    enum dmonitor_status expected);
+
+/* Set the message of an enter or a wait that ends with EBUSY, ETIMEDOUT or EINTR, and return that
+ * ${result}. ${condition} is NULL for an enter. */
+int dmonitor_ended_early(const dmonitor *monitor, const char *condition, int result);
 
 /* Tell, once, why the last exit from ${monitor} was refused; 0: it was not. */
 int dmonitor_tell_exit(dmonitor *monitor);

@@ -2,13 +2,13 @@
  * client_attend.c: keeping up a session that is told of outcomes: its connection, its lease, and
  * what was said but not heard. What is wanted the conversation knows; here it is done.
  */
-#include "client_await.h"
+#include "client.h"
 
 #include <errno.h>
+#include <string.h>
 
 #include "monitor/base/clock.h"
 #include "client_connection.h"
-#include "supervision.h"
 
 int64_t dmonitor_lease_now_ns(const dmonitor_session *session)
 {
@@ -161,14 +161,6 @@ static void note_progress(dmonitor_session *session, int64_t at_ns)
 		session->on_progress();
 }
 
-void dmonitor_on_progress(dmonitor_session *session, void (*callback)(void))
-{
-	if (dmonitor_session_begin(session) != 0)
-		return;
-	session->on_progress = callback;
-	dmonitor_session_end(session);
-}
-
 /* Receive by ${due_ns} and see what that means for the session; as dmonitor_link_receive(). */
 static int receive(dmonitor_session *session, int64_t due_ns)
 {
@@ -205,6 +197,28 @@ int dmonitor_hear_next(dmonitor_session *session, int64_t due_ns)
 	if (dmonitor_conversation_lost(&session->conversation, dmonitor_lease_now_ns(session)))
 		return ESTALE;
 	return result == EINTR ? EINTR : 0;
+}
+
+/* Give back what a call has been granted, if it has been suspended for too long. */
+static void dmonitor_pass_turn_on(dmonitor_session *session)
+{
+	struct dmonitor_suspension *suspension = &session->suspension;
+	struct dmonitor_conversation *conversation = &session->conversation;
+	const enum dmonitor_status status = conversation->answer.status;
+
+	if (!suspension->active || dmonitor_clock_now_ns() < suspension->check_ns)
+		return;
+	suspension->check_ns = dmonitor_deadline_ns(session->slice_ms);
+	if (!conversation->answered ||
+	    !(status == DMONITOR_STATUS_GRANTED || status == DMONITOR_STATUS_DELIVERED ||
+	      (status == DMONITOR_STATUS_GRANTED_AFTER_WAIT && suspension->limit.may_leave)))
+		return;
+	dmonitor_conversation_give_back(conversation, suspension->name);
+	conversation->given_up_handle = suspension->handle;
+	if (!conversation->answer.timed_out)
+		strcpy(conversation->given_up_condition, suspension->condition);
+	dmonitor_reply_fini(&conversation->answer);
+	conversation->answer = (struct dmonitor_reply){ .status = DMONITOR_STATUS_CANCELLED };
 }
 
 /* First what has come: it may say that no beat is needed. */

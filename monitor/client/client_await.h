@@ -43,7 +43,4 @@ int dmonitor_suspend(dmonitor_session *session, const struct limit *limit, const
 bool dmonitor_resume(dmonitor_session *session, const char *name, struct limit *limit);
 /* 0, or EALREADY. */
 int dmonitor_check_not_suspended(dmonitor_session *session);
-/* Give back what a call has been granted, if it has been suspended for too long. */
-void dmonitor_pass_turn_on(dmonitor_session *session);
-
 #endif

@@ -7,25 +7,8 @@
 #include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
-#include <string.h>
 
 #include "explain.h"
-
-int dmonitor_name_fault(dmonitor_session *session, const char *kind, const char *name)
-{
-	bool shown;
-
-	if (name == NULL || name[0] == '\0')
-		return dmonitor_fail(session, EINVAL, "invalid %s name: it is NULL or empty", kind);
-	if (dmonitor_name_valid(name))
-		return 0;
-	shown = dmonitor_id_valid(name);
-	return dmonitor_fail(
-	    session, strlen(name) <= DMONITOR_NAME_BYTES ? EINVAL : ENAMETOOLONG,
-	    "invalid %s name %s%s%s: expected 1 to %d characters from A-Z a-z 0-9 . _ : / @ -",
-	    kind, shown ? "\"" : "", shown ? name : "(too long or unprintable)", shown ? "\"" : "",
-	    DMONITOR_NAME_BYTES);
-}
 
 int dmonitor_session_begin(dmonitor_session *session)
 {
@@ -96,23 +79,6 @@ int dmonitor_monitor_begin(dmonitor *monitor)
 	                       : dmonitor_session_begin(monitor->session);
 }
 
-const char *dmonitor_loss_cause(const dmonitor_session *session)
-{
-	const char *tls_fault = dmonitor_address_tls_fault(session->where, NULL);
-
-	if (tls_fault != NULL)
-		return tls_fault;
-	if (dmonitor_address_refuses(session->where))
-		return "the server no longer authorises this client's key";
-	if (dmonitor_address_limit(session->where) != NULL && !session->conversation.ended)
-		return dmonitor_address_limit(session->where);
-	return session->conversation.ended
-	           ? "this client was evicted, exceeded --max-hold-ms, lost a permission or was "
-	             "unreachable for too "
-	             "long, or the server was restarted"
-	           : "the server closed the session or did not reply before the lease expired";
-}
-
 /* A call gives ESTALE: nothing is ours any more. */
 static void lose(dmonitor *monitor)
 {
@@ -138,33 +104,6 @@ int dmonitor_monitor_end(dmonitor *monitor, int result)
 	monitor->last_result = dmonitor_explained(monitor, result);
 	dmonitor_session_end(monitor->session);
 	return result;
-}
-
-int dmonitor_expect(dmonitor *monitor, const struct dmonitor_reply *reply,
-                    enum dmonitor_status expected)
-{
-	if (reply->status == expected)
-		return 0;
-	if (reply->status == DMONITOR_STATUS_ERROR)
-		return dmonitor_refused(monitor->session, reply);
-	return dmonitor_fail(monitor->session, EPROTO,
-	                     "unexpected reply \"%s\" from the server for monitor %s",
-	                     dmonitor_status_word(reply->status), monitor->name);
-}
-
-int dmonitor_ended_early(const dmonitor *monitor, const char *condition, int result)
-{
-	const char *cause = result == EINTR ? "interrupted by a signal handler while" : "timed out";
-
-	if (result == EBUSY)
-		return dmonitor_fail(monitor->session, EBUSY,
-		                     "monitor %s is held by another client", monitor->name);
-	if (condition != NULL)
-		return dmonitor_fail(monitor->session, result,
-		                     "%s waiting on condition %s of monitor %s", cause, condition,
-		                     monitor->name);
-	return dmonitor_fail(monitor->session, result, "%s %s monitor %s", cause,
-	                     result == EINTR ? "entering" : "waiting to enter", monitor->name);
 }
 
 int dmonitor_not_inside(dmonitor *monitor)

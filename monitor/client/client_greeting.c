@@ -2,13 +2,34 @@
 #include "client_connection.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <string.h>
+#include <sys/random.h>
+#include <unistd.h>
 
 #include "monitor/base/clock.h"
 
 /* How often to ask again for a process_id that a disconnected session still has. That session may
  * resume, or be evicted, long before its lease expires. */
 enum { NAMESAKE_RETRY_MS = 1000 };
+
+void dmonitor_set_process_id(dmonitor_session *session, const char *given)
+{
+	char host[64] = "host";
+	uint64_t random = 0;
+
+	if (given != NULL) {
+		strcpy(session->process_id, given);
+		return;
+	}
+	gethostname(host, sizeof(host) - 1);
+	if (!dmonitor_id_valid(host))
+		strcpy(host, "host");
+	if (getrandom(&random, sizeof(random), 0) < 0)
+		random = (uint64_t)dmonitor_clock_now_ns();
+	snprintf(session->process_id, sizeof(session->process_id), "%s-%ld-%016llx", host,
+	         (long)getpid(), (unsigned long long)random);
+}
 
 static void begin(dmonitor_session *session, const struct dmonitor_options *options)
 {

@@ -150,6 +150,6 @@ void dmonitor_history_return(dmonitor_session *session, const dmonitor *monitor,
 		add_text(&history->line, "result",
 		         strerrorname_np(result) != NULL ? strerrorname_np(result) : "unknown");
 	if (monitor == NULL)
-		add_text(&history->line, "server", dmonitor_server_id(session));
+		add_text(&history->line, "server", session->conversation.server);
 	end_line(history);
 }

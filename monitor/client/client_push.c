@@ -428,5 +428,4 @@ const struct dmonitor_discipline dmonitor_push = {
 	.check = check,
 	.lost = lost,
 	.claims = claims,
-	.queue_call = dmonitor_push_queue_call,
 };

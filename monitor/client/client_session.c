@@ -1,83 +1,13 @@
-/* client_session.c: sessions: connecting, disconnecting, and what went wrong in words. */
+/* client_session.c: sessions: connecting and disconnecting. */
 #include "client_connection.h"
 
 #include <errno.h>
-#include <stdarg.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/random.h>
-#include <unistd.h>
 
 #include "client_history.h"
 #include "monitor/base/clock.h"
 #include "monitor/base/secret.h"
-
-/* Of this thread's last call that failed and had no session, or left none. */
-static _Thread_local char error_without_session[DMONITOR_ERROR_BYTES];
-
-int dmonitor_fail(dmonitor_session *session, int result, const char *format, ...)
-{
-	va_list arguments;
-
-	va_start(arguments, format);
-	vsnprintf(session == NULL ? error_without_session : session->error, DMONITOR_ERROR_BYTES,
-	          format, arguments);
-	va_end(arguments);
-	return result;
-}
-
-int dmonitor_refused(dmonitor_session *session, const struct dmonitor_reply *reply)
-{
-	static const int results[DMONITOR_CODE_COUNT] = {
-		[DMONITOR_CODE_SESSION_LOST] = ESTALE,    [DMONITOR_CODE_ID_IN_USE] = EADDRINUSE,
-		[DMONITOR_CODE_NOT_OWNER] = EPERM,        [DMONITOR_CODE_STALE_TOKEN] = EPERM,
-		[DMONITOR_CODE_ALREADY_INSIDE] = EDEADLK, [DMONITOR_CODE_LIMIT] = ENOSPC,
-		[DMONITOR_CODE_FORBIDDEN] = EACCES,
-	};
-	const int result = results[reply->code] != 0 ? results[reply->code] : EPROTO;
-
-	return dmonitor_fail(session, result, "the server rejected the request: %s (%s)",
-	                     reply->message, dmonitor_code_word(reply->code));
-}
-
-int dmonitor_tell_exit(dmonitor *monitor)
-{
-	const int result = monitor->exit_result;
-
-	monitor->exit_result = 0;
-	return result == 0 ? 0
-	                   : dmonitor_fail(monitor->session, result,
-	                                   "the server rejected the previous exit from monitor %s, "
-	                                   "so its variables were not written",
-	                                   monitor->name);
-}
-
-int dmonitor_no_server(dmonitor_session *session, int result)
-{
-	const char *trouble = dmonitor_address_trouble(session->where);
-	const char *endpoint = session->endpoint;
-	const char *key_fault = dmonitor_address_key_fault(session->where, &endpoint);
-
-	if (result == ENOMEM)
-		return dmonitor_fail(session, ENOMEM, "out of memory while opening a session");
-	if (result == EINTR)
-		return dmonitor_fail(session, EINTR,
-		                     "interrupted by a signal handler while connecting to %s",
-		                     session->endpoint);
-	if (dmonitor_address_refusal(session->where) != NULL)
-		return dmonitor_fail(session, EACCES, "the server at %s refused the handshake: %s",
-		                     session->endpoint, dmonitor_address_refusal(session->where));
-	if (key_fault != NULL)
-		return dmonitor_fail(session, EACCES, "authentication failed at %s: %s", endpoint,
-		                     key_fault);
-	if (result == EAGAIN || result == ENOTCONN)
-		return dmonitor_fail(session, EHOSTUNREACH, "cannot reach a server at %s%s%s",
-		                     session->endpoint, trouble == NULL ? "" : ": ",
-		                     trouble == NULL ? "" : trouble);
-	return dmonitor_fail(session, result, "the peer at %s is not a dmonitor server",
-	                     session->endpoint);
-}
 
 static int check_options(const char *endpoint, const struct dmonitor_options *options)
 {
@@ -118,24 +48,6 @@ static int read_flag(const char *name, unsigned flag, unsigned *flags)
 		                     name, value);
 	*flags |= flag;
 	return 0;
-}
-
-void dmonitor_set_process_id(dmonitor_session *session, const char *given)
-{
-	char host[64] = "host";
-	uint64_t random = 0;
-
-	if (given != NULL) {
-		strcpy(session->process_id, given);
-		return;
-	}
-	gethostname(host, sizeof(host) - 1);
-	if (!dmonitor_id_valid(host))
-		strcpy(host, "host");
-	if (getrandom(&random, sizeof(random), 0) < 0)
-		random = (uint64_t)dmonitor_clock_now_ns();
-	snprintf(session->process_id, sizeof(session->process_id), "%s-%ld-%016llx", host,
-	         (long)getpid(), (unsigned long long)random);
 }
 
 /* A session that is not connected yet; NULL: out of memory. */
@@ -414,11 +326,6 @@ int dmonitor_disconnect(dmonitor_session **session)
 	result = end_session(ended);
 	pthread_setcancelstate(cancelling, NULL);
 	return result;
-}
-
-const char *dmonitor_error(const dmonitor_session *session)
-{
-	return session == NULL ? error_without_session : session->error;
 }
 
 const char *dmonitor_server_id(const dmonitor_session *session)

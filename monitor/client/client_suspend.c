@@ -69,24 +69,3 @@ int dmonitor_check_not_suspended(dmonitor_session *session)
 	                           session->suspension.name)
 	           : 0;
 }
-
-void dmonitor_pass_turn_on(dmonitor_session *session)
-{
-	struct dmonitor_suspension *suspension = &session->suspension;
-	struct dmonitor_conversation *conversation = &session->conversation;
-	const enum dmonitor_status status = conversation->answer.status;
-
-	if (!suspension->active || dmonitor_clock_now_ns() < suspension->check_ns)
-		return;
-	suspension->check_ns = dmonitor_deadline_ns(session->slice_ms);
-	if (!conversation->answered ||
-	    !(status == DMONITOR_STATUS_GRANTED || status == DMONITOR_STATUS_DELIVERED ||
-	      (status == DMONITOR_STATUS_GRANTED_AFTER_WAIT && suspension->limit.may_leave)))
-		return;
-	dmonitor_conversation_give_back(conversation, suspension->name);
-	conversation->given_up_handle = suspension->handle;
-	if (!conversation->answer.timed_out)
-		strcpy(conversation->given_up_condition, suspension->condition);
-	dmonitor_reply_fini(&conversation->answer);
-	conversation->answer = (struct dmonitor_reply){ .status = DMONITOR_STATUS_CANCELLED };
-}

@@ -7,7 +7,7 @@
 #include "monitor/base/clock.h"
 #include "monitor/wire/wire_actions.h"
 #include "client_await.h"
-#include "client_write.h"
+#include "ownership.h"
 
 /* How long to wait for the reply after a timeout or a signal. Giving up makes the outcome unknown,
  * so this is longer than for a monitor. */
@@ -196,8 +196,8 @@ static int close_handle(dmonitor_session *session, struct dmonitor_request *requ
 	return result == ETIMEDOUT ? 0 : explain_no_reply(session, request, result, false);
 }
 
-int dmonitor_push_queue_call(dmonitor_session *session, struct dmonitor_request *request,
-                             struct dmonitor_queue_outcome *outcome)
+static int call_locked(dmonitor_session *session, struct dmonitor_request *request,
+                       struct dmonitor_queue_outcome *outcome)
 {
 	struct dmonitor_reply *reply = &session->conversation.answer;
 	const uint64_t repeats = session->conversation.repeats;
@@ -240,7 +240,7 @@ int dmonitor_push_queue_call(dmonitor_session *session, struct dmonitor_request 
 
 static int check_open(dmonitor_session *session, const char *name)
 {
-	if (session->discipline->queue_call == NULL)
+	if (session->discipline != &dmonitor_push)
 		return dmonitor_fail(
 		    session, ENOTSUP,
 		    "a polling session cannot use queues: set poll_interval_ms to 0");
@@ -264,7 +264,7 @@ int dmonitor_queue_call(dmonitor_session *session, struct dmonitor_request *requ
 	if (request->action == DMONITOR_ACTION_OPEN)
 		result = check_open(session, request->queue.name);
 	if (result == 0)
-		result = session->discipline->queue_call(session, request, outcome);
+		result = call_locked(session, request, outcome);
 	dmonitor_session_end(session);
 	return result;
 }

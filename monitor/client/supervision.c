@@ -31,3 +31,11 @@ void dmonitor_abandon(dmonitor_session **session)
 	dmonitor_session_end(ended);
 	dmonitor_disconnect(session);
 }
+
+void dmonitor_on_progress(dmonitor_session *session, void (*callback)(void))
+{
+	if (dmonitor_session_begin(session) != 0)
+		return;
+	session->on_progress = callback;
+	dmonitor_session_end(session);
+}

@@ -22,7 +22,7 @@
 #include <string.h>
 
 #include "monitor/base/clock.h"
-#include "monitor/client/client_write.h"
+#include "monitor/client/ownership.h"
 #include "monitor/dmonitor_sync.h"
 #include "shared.h"
 

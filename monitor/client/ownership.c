@@ -1,7 +1,8 @@
-/* client_write.c: see client_write.h. */
-#include "client_write.h"
+/* ownership.c: early writes and chained wakeups, for the buffer and sync/. See ownership.h. */
+#include "ownership.h"
 
 #include <errno.h>
+#include <string.h>
 
 #include "client_exchange.h"
 
@@ -46,6 +47,41 @@ int dmonitor_write_now(dmonitor *monitor)
 		             ? write_polling(monitor)
 		             : write_in_session(monitor);
 	result = dmonitor_explained(monitor, result);
+	dmonitor_session_end(monitor->session);
+	return result;
+}
+
+/* Hold back ${names} in the place of all that is held back: 0, or ENOMEM and nothing has changed.
+ */
+static int replace(dmonitor *monitor, const char *const *names, size_t count)
+{
+	struct dmonitor_held_names *held = &monitor->broadcasts;
+	const size_t before = held->count;
+
+	for (size_t i = 0; i < count; i++)
+		if (dmonitor_names_hold(monitor, held, names[i]) != 0) {
+			held->count = before;
+			return ENOMEM;
+		}
+	memmove(held->names, held->names + before, count * sizeof(*held->names));
+	held->count = count;
+	monitor->signals.count = 0;
+	monitor->in_turn = true;
+	return 0;
+}
+
+int dmonitor_give_turns(dmonitor *monitor, const char *const *names, size_t count)
+{
+	int result = dmonitor_monitor_begin(monitor);
+
+	if (result != 0)
+		return result;
+	/* In a history each signal is a call. */
+	if (monitor->loan.tokens == 0 || monitor->session->history != NULL)
+		result = ENOTSUP;
+	else if (monitor->loan.waiting)
+		result = replace(monitor, names, count);
+	monitor->session->quiet = true;
 	dmonitor_session_end(monitor->session);
 	return result;
 }
