@@ -11,7 +11,6 @@
 #include "monitor/client/explain.h"
 #include "monitor/client/name_map.h"
 #include "monitor/client/ownership.h"
-#include "explain.h"
 
 static const struct storage *const storages[] = { [BOUNDED_BUFFER_SHARED_MEMORY] =
 	                                              &storage_shared_memory,

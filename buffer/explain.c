@@ -1,5 +1,5 @@
-/* explain.c: see explain.h. */
-#include "explain.h"
+/* explain.c: error messages for the failures of a storage. */
+#include "handle.h"
 
 #include <errno.h>
 #include <string.h>

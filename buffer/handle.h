@@ -50,4 +50,9 @@ int handle_incomplete(const struct bounded_buffer *buffer);
 /* How many items there are, of which ${enough} need to be looked for. */
 int handle_look(struct bounded_buffer *buffer, size_t enough, size_t *length);
 
+/* explain.c: set the message for a storage's ${result} from an open or a later operation, and
+ * return ${result}. If a call on the monitor caused the error, its message is kept. */
+int explain_open(const struct storage *storage, const struct storage_place *place, int result);
+int explain_use(dmonitor_session *session, const char *name, int result);
+
 #endif

@@ -22,9 +22,9 @@
 #include "monitor/base/clock.h"
 #include "monitor/client/explain.h"
 #include "monitor/client/ownership.h"
-#include "explain.h"
 
-/* How long a put or get waits for the monitor at least, if it must. */
+/* Even a call with a shorter timeout waits this long for the monitor, because a busy monitor does
+ * not mean that the buffer is full or empty. */
 enum { ENTRY_MS_MIN = 100 };
 
 /* One put or get: what it is about, and how it goes. */
@@ -37,14 +37,6 @@ struct operation {
 	size_t length; /* of the buffer, before it moves, as far as that was looked for */
 	bool done;     /* the item has moved */
 };
-
-/* Wait on ${condition}, until the deadline at most. */
-static int wait_until(dmonitor *monitor, const char *condition, int64_t deadline_ns)
-{
-	const int64_t left_ms = access_left_ms(deadline_ns);
-
-	return left_ms == 0 ? ETIMEDOUT : dmonitor_wait_for(monitor, condition, left_ms);
-}
 
 /* The monitor is ours. What we did in an earlier ownership is confirmed by that. */
 static void tell_inside(struct bounded_buffer *buffer)
@@ -103,23 +95,16 @@ static int await_turn(struct bounded_buffer *buffer, struct operation *operation
 		if ((error = awaken_others(buffer, operation->length, NULL)) != 0)
 			return error;
 		tell(&watch->phase, BOUNDED_BUFFER_WAITING);
-		waited = wait_until(buffer->access.monitor, awaited_by(operation), deadline_ns);
+		const int64_t left_ms = access_left_ms(deadline_ns);
+		waited = left_ms == 0 ? ETIMEDOUT
+		                      : dmonitor_wait_for(buffer->access.monitor,
+		                                          awaited_by(operation), left_ms);
 		if (waited != 0 && waited != ETIMEDOUT)
 			return waited;
 		tell_inside(buffer);
 		if ((woken = waited == 0))
 			tell(&watch->waits, watch->waits + 1);
 	}
-}
-
-static void tell_moved(struct bounded_buffer *buffer)
-{
-	tell(&buffer->watch->moved, buffer->watch->moved + 1);
-}
-
-static void tell_not_begun(struct bounded_buffer *buffer)
-{
-	tell(&buffer->watch->begun, buffer->watch->begun - 1);
 }
 
 /* Move the item. The other side is signalled before: that takes effect only when we leave, and if
@@ -143,11 +128,11 @@ static int move(struct bounded_buffer *buffer, struct operation *operation)
 		error = buffer->storage->get(buffer->state, operation->room, operation->room_bytes,
 		                             &operation->size_bytes);
 	if (error != 0) {
-		tell_not_begun(buffer);
+		tell(&watch->begun, watch->begun - 1);
 		return explain_use(buffer->session, buffer->name, error);
 	}
 	if (!buffer->storage->with_exit)
-		tell_moved(buffer);
+		tell(&watch->moved, watch->moved + 1);
 	operation->done = true;
 	buffer->token = token;
 	return 0;
@@ -159,43 +144,25 @@ static int nothing_moved(int error)
 	return error == ECONNABORTED ? ETIMEDOUT : error;
 }
 
-/* Who tries, or has little time, waits for the monitor all the same: that somebody is inside for a
- * moment says nothing of room or items. */
-static int64_t entry_ms_of(int64_t timeout_ms)
-{
-	return timeout_ms >= 0 && timeout_ms < ENTRY_MS_MIN ? ENTRY_MS_MIN : timeout_ms;
-}
-
-static int not_entered(int error, int64_t timeout_ms)
-{
-	if (error == EBUSY || error == ETIMEDOUT)
-		return timeout_ms == 0 ? EBUSY : ETIMEDOUT;
-	return nothing_moved(error);
-}
-
-/* The exit was to write the item, and the server has no room for it: it has taken the monitor back,
- * and no signal was given. */
-static int nothing_written(struct bounded_buffer *buffer, struct operation *operation,
-                           int64_t deadline_ns)
-{
-	operation->done = false;
-	tell_not_begun(buffer);
-	access_refused(&buffer->access, deadline_ns);
-	return ENOSPC;
-}
-
 /* How the operation has ended, if the exit ended with ${left}. The item has moved while we took
  * ourselves for the owner. If the server does not confirm that we were, all that can be said is
  * that we do not know. */
 static int outcome(struct bounded_buffer *buffer, struct operation *operation, int left,
                    int64_t deadline_ns)
 {
-	if (left == ENOSPC)
-		return nothing_written(buffer, operation, deadline_ns);
+	struct bounded_buffer_watch *watch = buffer->watch;
+
+	/* The server has released the monitor without storing the change or sending the signal. */
+	if (left == ENOSPC) {
+		operation->done = false;
+		tell(&watch->begun, watch->begun - 1);
+		access_refused(&buffer->access, deadline_ns);
+		return ENOSPC;
+	}
 	if (buffer->storage->with_exit && left == 0)
-		tell_moved(buffer);
+		tell(&watch->moved, watch->moved + 1);
 	else if (buffer->storage->with_exit)
-		tell(&buffer->watch->unknown, buffer->watch->unknown + 1);
+		tell(&watch->unknown, watch->unknown + 1);
 	if (left == 0)
 		return 0;
 	return dmonitor_explain(buffer->session, ECONNABORTED,
@@ -206,15 +173,19 @@ static int outcome(struct bounded_buffer *buffer, struct operation *operation, i
 /* All of a put or get. */
 static int operate(struct bounded_buffer *buffer, struct operation *operation, int64_t timeout_ms)
 {
-	const int64_t entry_ms = entry_ms_of(timeout_ms);
+	const int64_t entry_ms =
+	    timeout_ms >= 0 && timeout_ms < ENTRY_MS_MIN ? ENTRY_MS_MIN : timeout_ms;
 	const int64_t deadline_ns = dmonitor_deadline_ns(timeout_ms);
 	const int64_t entry_deadline_ns = dmonitor_deadline_ns(entry_ms);
 	int error, left;
 
 	dmonitor_set_deadline(buffer->session, deadline_ns);
 	tell(&buffer->watch->phase, BOUNDED_BUFFER_ENTERING);
-	if ((error = access_enter(&buffer->access, entry_ms, entry_deadline_ns)) != 0)
-		return not_entered(error, timeout_ms);
+	error = access_enter(&buffer->access, entry_ms, entry_deadline_ns);
+	if (error == EBUSY || error == ETIMEDOUT)
+		return timeout_ms == 0 ? EBUSY : ETIMEDOUT;
+	if (error != 0)
+		return nothing_moved(error);
 	tell_inside(buffer);
 	if ((error = await_turn(buffer, operation, deadline_ns)) == 0)
 		error = move(buffer, operation);

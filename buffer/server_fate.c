@@ -39,19 +39,6 @@ static bool read_text(const char *path, char *text, size_t room_bytes)
 	return true;
 }
 
-/* Copy the part of ${*text} up to the next slash, and move it behind that. */
-static bool read_part(const char **text, char *part, size_t room_bytes)
-{
-	const size_t length = strcspn(*text, "/");
-
-	if (length == 0 || length >= room_bytes || (*text)[length] != '/')
-		return false;
-	memcpy(part, *text, length);
-	part[length] = '\0';
-	*text += length + 1;
-	return true;
-}
-
 /* Read a number, and move ${*text} behind the ${end} that must follow it. */
 static bool read_number(const char **text, char end, uint64_t *number)
 {
@@ -137,13 +124,14 @@ bool server_is_gone(const char *id)
 	char host[HOST_NAME_MAX + 1], boot[BOOT_ID_LENGTH + 1];
 	char our_host[HOST_NAME_MAX + 1] = "", our_boot[BOOT_ID_LENGTH + 1];
 	struct process process;
+	int length = 0;
 
-	if (!read_part(&id, host, sizeof(host)) || !read_part(&id, boot, sizeof(boot)) ||
+	if (sscanf(id, "%64[^/]/%36[^/]/%n", host, boot, &length) != 2 || length == 0 ||
 	    strlen(boot) != BOOT_ID_LENGTH || gethostname(our_host, sizeof(our_host) - 1) != 0 ||
 	    strcmp(host, our_host) != 0 ||
 	    !read_text("/proc/sys/kernel/random/boot_id", our_boot, sizeof(our_boot)))
 		return false;
 	if (strcmp(boot, our_boot) != 0)
 		return true;
-	return read_process(id, &process) && has_ended(&process);
+	return read_process(id + length, &process) && has_ended(&process);
 }

@@ -7,6 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <utlist.h>
+
 #include "monitor/wire/endpoint.h"
 #include "monitor/wire/zmtp.h"
 #include "client_lookup.h"
@@ -15,7 +17,7 @@
 enum { FIRST_LOOKUP_MS = 20 };
 
 struct dmonitor_address {
-	struct dmonitor_address *next; /* of the same list, in a ring */
+	struct dmonitor_address *prev, *next; /* the endpoints of a list form a ring */
 	char *text;
 	struct endpoint endpoint;         /* of it */
 	struct keys keys;                 /* where it is encrypted */
@@ -61,7 +63,7 @@ static int read_keys(struct dmonitor_address *address, const char *list,
 	return result == 0 || result == ENOMEM ? result : EACCES;
 }
 
-/* One endpoint, in a ring of its own. */
+/* Append the endpoint ${text} of ${list} to the ring *${address}, even if it is invalid. */
 static int open_one(const char *text, const char *list, struct dmonitor_address **address,
                     char fault[KEY_FAULT_BYTES])
 {
@@ -72,7 +74,7 @@ static int open_one(const char *text, const char *list, struct dmonitor_address 
 
 	if (made == NULL)
 		return ENOMEM;
-	*address = made->next = made;
+	CDL_APPEND(*address, made);
 	made->text = strdup(text);
 	result = made->text == NULL ? ENOMEM : read_keys(made, list, fault);
 	if (result == 0 && endpoint_read(made->text, false, &made->endpoint) != NULL)
@@ -96,22 +98,13 @@ int dmonitor_address_open(const char *text, struct dmonitor_address **address,
                           char fault[KEY_FAULT_BYTES])
 {
 	char *list = strdup(text), *rest = list, *one;
-	struct dmonitor_address *last = NULL;
 	int result = list == NULL ? ENOMEM : 0;
 
 	fault[0] = '\0';
-	while (result == 0 && (one = endpoint_cut(&rest)) != NULL) {
-		struct dmonitor_address *made = NULL;
-
-		result = open_one(one, text, &made, fault);
-		if (made != NULL && last != NULL) {
-			made->next = last->next;
-			last->next = made;
-		}
-		last = made == NULL ? last : made;
-	}
+	*address = NULL;
+	while (result == 0 && (one = endpoint_cut(&rest)) != NULL)
+		result = open_one(one, text, address, fault);
 	free(list);
-	*address = last == NULL ? NULL : last->next;
 	if (result != 0)
 		dmonitor_address_close(address);
 	return result;
@@ -119,12 +112,11 @@ int dmonitor_address_open(const char *text, struct dmonitor_address **address,
 
 unsigned dmonitor_address_count(const struct dmonitor_address *address)
 {
-	const struct dmonitor_address *at = address;
+	const struct dmonitor_address *at;
 	unsigned count = 0;
 
-	do
+	CDL_FOREACH (address, at)
 		count += at->count > 1 ? at->count : 1;
-	while ((at = at->next) != address);
 	return count;
 }
 
@@ -188,30 +180,20 @@ static void end_lookup(struct dmonitor_address *address)
 		address->index = 0;
 }
 
-static void close_one(struct dmonitor_address *closed)
-{
-	if (closed->lookup != NULL)
-		end_lookup(closed);
-	if (closed->found != NULL)
-		freeaddrinfo(closed->found);
-	free(closed->text);
-	dmonitor_keys_fini(&closed->keys);
-	dmonitor_tls_context_close(&closed->tls);
-	free(closed);
-}
-
 void dmonitor_address_close(struct dmonitor_address **address)
 {
-	struct dmonitor_address *closed = *address, *next;
+	while (*address != NULL) {
+		struct dmonitor_address *closed = *address;
 
-	*address = NULL;
-	if (closed == NULL)
-		return;
-	next = closed->next;
-	closed->next = NULL;
-	for (closed = next; closed != NULL; closed = next) {
-		next = closed->next;
-		close_one(closed);
+		CDL_DELETE(*address, closed);
+		if (closed->lookup != NULL)
+			end_lookup(closed);
+		if (closed->found != NULL)
+			freeaddrinfo(closed->found);
+		free(closed->text);
+		dmonitor_keys_fini(&closed->keys);
+		dmonitor_tls_context_close(&closed->tls);
+		free(closed);
 	}
 }
 
@@ -263,8 +245,9 @@ void dmonitor_address_note_limit(struct dmonitor_address *address, enum address_
 
 const char *dmonitor_address_limit(const struct dmonitor_address *address)
 {
-	for (const struct dmonitor_address *at = address; at != NULL;
-	     at = at->next == address ? NULL : at->next)
+	const struct dmonitor_address *at;
+
+	CDL_FOREACH (address, at)
 		if (at->limit != LIMIT_NONE)
 			return at->limit == LIMIT_REPORTED
 			           ? "the server is at its connection limit (--max-connections, or "
@@ -346,13 +329,12 @@ void dmonitor_address_note_error(struct dmonitor_address *address, struct dmonit
 
 const char *dmonitor_address_refusal(const struct dmonitor_address *address)
 {
-	const struct dmonitor_address *at = address;
+	const struct dmonitor_address *at;
 
-	if (address == NULL)
-		return NULL;
-	while (at->refusal[0] == '\0' && at->next != address)
-		at = at->next;
-	return at->refusal[0] == '\0' ? NULL : at->refusal;
+	CDL_FOREACH (address, at)
+		if (at->refusal[0] != '\0')
+			return at->refusal;
+	return NULL;
 }
 
 void dmonitor_address_blame(struct dmonitor_address *address, int error)
@@ -371,27 +353,22 @@ void dmonitor_address_blame(struct dmonitor_address *address, int error)
 	address->untried = several ? address->count : 0;
 }
 
-static bool refuses(const struct dmonitor_address *address)
-{
-	return is_rejection(address->error) && address->untried == 0;
-}
-
 bool dmonitor_address_refuses(const struct dmonitor_address *address)
 {
-	const struct dmonitor_address *at = address;
+	const struct dmonitor_address *at;
 
-	if (address == NULL)
-		return false;
-	while (refuses(at) && at->next != address)
-		at = at->next;
-	return refuses(at);
+	CDL_FOREACH (address, at)
+		if (!is_rejection(at->error) || at->untried > 0)
+			return false;
+	return address != NULL;
 }
 
 const char *dmonitor_address_tls_fault(const struct dmonitor_address *address,
                                        const char **endpoint)
 {
-	for (const struct dmonitor_address *at = address; at != NULL;
-	     at = at->next == address ? NULL : at->next)
+	const struct dmonitor_address *at;
+
+	CDL_FOREACH (address, at)
 		if (at->tls_fault[0] != '\0' && (is_rejection(at->error) || at->error == EPROTO)) {
 			if (endpoint != NULL)
 				*endpoint = at->text;
@@ -426,14 +403,13 @@ static const char *key_fault(const struct dmonitor_address *address)
 const char *dmonitor_address_key_fault(const struct dmonitor_address *address,
                                        const char **endpoint)
 {
-	const struct dmonitor_address *at = address;
-	const char *tls_fault = dmonitor_address_tls_fault(address, endpoint);
+	const struct dmonitor_address *at;
+	const char *fault = dmonitor_address_tls_fault(address, endpoint);
 
-	if (address == NULL || tls_fault != NULL)
-		return tls_fault;
-	while (key_fault(at) == NULL && at->next != address)
-		at = at->next;
-	return key_fault(at);
+	CDL_FOREACH (address, at)
+		if (fault == NULL)
+			fault = key_fault(at);
+	return fault;
 }
 
 bool dmonitor_address_was_cut(const struct dmonitor_address *address)

@@ -79,23 +79,18 @@ int dmonitor_monitor_begin(dmonitor *monitor)
 	                       : dmonitor_session_begin(monitor->session);
 }
 
-/* A call gives ESTALE: nothing is ours any more. */
-static void lose(dmonitor *monitor)
-{
-	monitor->levels = 0;
-	dmonitor_loan_end(monitor);
-	dmonitor_values_forget(&monitor->values);
-	dmonitor_fail(monitor->session, ESTALE, "session lost while using monitor %s: %s",
-	              monitor->name, dmonitor_loss_cause(monitor->session));
-}
-
 int dmonitor_explained(dmonitor *monitor, int result)
 {
 	if (result == ENOMEM)
 		dmonitor_fail(monitor->session, ENOMEM, "out of memory while using monitor %s",
 		              monitor->name);
-	if (result == ESTALE)
-		lose(monitor);
+	if (result == ESTALE) {
+		monitor->levels = 0;
+		dmonitor_loan_end(monitor);
+		dmonitor_values_forget(&monitor->values);
+		dmonitor_fail(monitor->session, ESTALE, "session lost while using monitor %s: %s",
+		              monitor->name, dmonitor_loss_cause(monitor->session));
+	}
 	return result;
 }
 

@@ -18,26 +18,15 @@
 /* How long one of several addresses may be silent before the others are tried. */
 #define TURN_NS DMONITOR_NS_PER_S
 
-/* As dmonitor_link_receive(). That a signal handler is to end the call is noted: what was asked for
- * is cancelled between two questions. */
-static int receive(dmonitor_session *session, int64_t due_ns, struct dmonitor_reply *reply)
-{
-	const int result = dmonitor_link_receive(session->link, due_ns, session->let_in, reply);
-
-	if (result == EINTR && session->let_in != NULL)
-		session->interrupted = true;
-	return result;
-}
-
 /* Only connecting ends at once. */
 static bool gives_up(const dmonitor_session *session)
 {
 	return session->interrupted && session->conversation.server[0] == '\0';
 }
 
-/* As receive(), but EAGAIN may come early. From ${turn_ns} on, look for a server at the other
- * addresses. The session depends on its connection, so that is replaced only once a server has
- * greeted; the result is then ECONNRESET. */
+/* As dmonitor_link_receive(), but EAGAIN may come early. From ${turn_ns} on, look for a server at
+ * the other addresses. The session depends on its connection, so that is replaced only once a
+ * server has greeted; the result is then ECONNRESET. */
 static int receive_or_move(dmonitor_session *session, int64_t turn_ns, int64_t due_ns,
                            struct dmonitor_reply *reply)
 {
@@ -46,8 +35,12 @@ static int receive_or_move(dmonitor_session *session, int64_t turn_ns, int64_t d
 	const int64_t look_ns = now_ns < turn_ns ? turn_ns : now_ns + DMONITOR_MAKING_NS;
 	/* Until the link is open, a lookup may still find several. */
 	const bool looks = look_ns < due_ns && (several || !dmonitor_link_is_open(session->link));
-	const int result = receive(session, looks ? look_ns : due_ns, reply);
+	const int result =
+	    dmonitor_link_receive(session->link, looks ? look_ns : due_ns, session->let_in, reply);
 
+	/* An interrupted call cancels its request later, between two polls. */
+	if (result == EINTR && session->let_in != NULL)
+		session->interrupted = true;
 	if (result != EAGAIN || !several || now_ns < turn_ns)
 		return result;
 	return dmonitor_connection_fail_over(session, turn_ns, now_ns, TURN_NS) ? ECONNRESET
@@ -150,23 +143,21 @@ static bool is_put_off(const struct dmonitor_request *request, const struct dmon
 	       reply->monitor_name[0] == '\0';
 }
 
-/* Whether ${reply} only says that ${request} is to be said again, perhaps a little later. */
-static bool comes_too_soon(const struct dmonitor_request *request,
-                           const struct dmonitor_reply *reply)
+/* Whether to resend ${request} after an attempt that returned ${result}. Pause first if either side
+ * lacked resources. A reply with variables may never fit into memory, so the caller handles that.
+ */
+static bool should_resend(const struct dmonitor_request *request,
+                          enum dmonitor_repeatable repeatable, int result,
+                          const struct dmonitor_reply *reply)
 {
-	if (is_put_off(request, reply))
-		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + STEP_NS);
-	return reply->code == DMONITOR_CODE_ID_IN_USE || is_put_off(request, reply);
-}
-
-/* Whether the answer to ${request} found no memory, and is worth asking for as it is: one that
- * brings values may need much, and is to be had without them. */
-static bool finds_no_memory(const struct dmonitor_request *request, int result)
-{
-	if (result != ENOMEM || request->wants_variables)
+	if (result != 0 && repeatable == DMONITOR_ONCE)
 		return false;
-	dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + STEP_NS);
-	return true;
+	if ((result == 0 && is_put_off(request, reply)) ||
+	    (result == ENOMEM && !request->wants_variables)) {
+		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + STEP_NS);
+		return true;
+	}
+	return result == 0 ? reply->code == DMONITOR_CODE_ID_IN_USE : result == ENOTCONN;
 }
 
 int dmonitor_ask(dmonitor_session *session, const struct dmonitor_request *request,
@@ -174,7 +165,6 @@ int dmonitor_ask(dmonitor_session *session, const struct dmonitor_request *reque
 {
 	char *text = dmonitor_request_encode(request);
 	int result;
-	bool again;
 
 	if (text == NULL)
 		return ENOMEM;
@@ -188,11 +178,8 @@ int dmonitor_ask(dmonitor_session *session, const struct dmonitor_request *reque
 		else if (result == ECONNRESET)
 			result = ENOTCONN;
 		session->reply_lost |= result == ENOTCONN || result == ENOMEM;
-		again = result == 0 ? comes_too_soon(request, reply)
-		                    : repeatable == DMONITOR_AGAIN &&
-		                          (result == ENOTCONN || finds_no_memory(request, result));
-	} while (again && dmonitor_clock_now_ns() < due_ns &&
-	         !dmonitor_address_refuses(session->where));
+	} while (should_resend(request, repeatable, result, reply) &&
+	         dmonitor_clock_now_ns() < due_ns && !dmonitor_address_refuses(session->where));
 	free(text);
 	return result == ENOMEM ? ENOBUFS : result;
 }

@@ -8,6 +8,7 @@
 #include "client.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include <utlist.h>
 
@@ -188,13 +189,6 @@ void dmonitor_loan_left(dmonitor *monitor)
 		monitor->loan.seen_ns = dmonitor_clock_now_ns();
 }
 
-/* Others had to ask for what was of no use. */
-static void grow_shy(struct dmonitor_loan *loan)
-{
-	loan->shyness = loan->shyness < SHYNESS_MAX / 2 ? loan->shyness * 2 + 1 : SHYNESS_MAX;
-	loan->shy_for = loan->shyness;
-}
-
 /* Take what is kept away from the program, if that has not entered it again. */
 static bool take_away(dmonitor *monitor)
 {
@@ -221,8 +215,11 @@ static int give_back(dmonitor *monitor)
 	}
 	dmonitor_riders_heard(monitor);
 	monitor->unconfirmed_seq = request.seq;
-	if (word / DMONITOR_LOAN_USE == 1)
-		grow_shy(&monitor->loan);
+	/* A loan that was used only once has delayed others for nothing, so back off. */
+	if (word / DMONITOR_LOAN_USE == 1) {
+		monitor->loan.shyness = MIN(monitor->loan.shyness * 2 + 1, SHYNESS_MAX);
+		monitor->loan.shy_for = monitor->loan.shyness;
+	}
 	dmonitor_loan_end(monitor);
 	return 0;
 }

@@ -17,23 +17,14 @@
 #include "monitor/wire/bytes.h"
 #include "monitor/wire/socket_address.h"
 #include "monitor/wire/zmtp.h"
-#include "client_address.h"
-#include "client_socket.h"
 
-enum dial_state { DIAL_LOOKS_UP, DIAL_CONNECTS, DIAL_CONNECTED, DIAL_FAILED };
-
-struct dial {
-	enum dial_state state;
-	struct dmonitor_address *where;
-	struct dmonitor_socket socket;
-};
-
-enum phase { DIALLING, GREETING, OPEN };
+enum phase { RESOLVING, CONNECTING, GREETING, OPEN };
 
 struct plain {
 	struct dmonitor_link link;
 	enum phase phase;
-	struct dial dial;         /* whose socket is the connection's */
+	struct dmonitor_address *where;
+	struct dmonitor_socket socket;
 	struct dmonitor_tls *tls; /* NULL: the connection does not use TLS */
 	bool greeted;
 	bool careful;       /* it has not said all of its greeting until then */
@@ -60,84 +51,21 @@ enum { WAIT_S = 1 };
  * end has greeted. */
 enum { VERSION_BYTES = 11 };
 
-/* A port of this machine at which nobody listens may be the one that the socket itself got. */
-static bool is_with_itself(int fd)
+/* Return the outcome of a non-blocking connect(2). A socket that connects to an unused local port
+ * can be assigned that port and connect to itself, which counts as a refusal. */
+static int connect_error(int fd)
 {
 	struct sockaddr_storage near = { .ss_family = AF_UNSPEC }, far = { .ss_family = AF_UNSPEC };
 	socklen_t near_bytes = sizeof(near), far_bytes = sizeof(far);
-
-	return getsockname(fd, (struct sockaddr *)&near, &near_bytes) == 0 &&
-	       getpeername(fd, (struct sockaddr *)&far, &far_bytes) == 0 &&
-	       near.ss_family != AF_UNIX && near_bytes == far_bytes &&
-	       memcmp(&near, &far, near_bytes) == 0;
-}
-
-/* Begin to connect to ${address}: 0; or why that cannot be, and could not be a moment later. */
-static int connect_to(struct dial *dial, const struct addrinfo *address)
-{
-	static const int one = 1;
-	int result = dmonitor_socket_open(&dial->socket, address->ai_family);
-
-	dial->state = DIAL_FAILED;
-	if (result != 0)
-		return result;
-	if (address->ai_family != AF_UNIX) {
-		setsockopt(dial->socket.fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof(one));
-		setsockopt(dial->socket.fd, SOL_SOCKET, SO_KEEPALIVE, &one, sizeof(one));
-	} else {
-		dmonitor_socket_autobind(dial->socket.fd);
-	}
-	if (connect(dial->socket.fd, address->ai_addr, address->ai_addrlen) == 0) {
-		dial->state = DIAL_CONNECTED;
-		return 0;
-	}
-	result = errno;
-	if (result == EINPROGRESS) {
-		dial->state = DIAL_CONNECTS;
-		return 0;
-	}
-	dmonitor_socket_close(&dial->socket);
-	dmonitor_address_blame(dial->where, result);
-	return result == EACCES || result == EPERM ? result : 0;
-}
-
-/* 0; or why there can be no connection: no descriptor, no thread, no permission. */
-static int dial_begin(struct dial *dial, struct dmonitor_address *where)
-{
-	const int result = dmonitor_address_seek(where);
-	const struct addrinfo *address = dmonitor_address_found(where);
-
-	*dial = (struct dial){ .state = DIAL_LOOKS_UP, .where = where, .socket.fd = -1 };
-	return result == 0 && address != NULL ? connect_to(dial, address) : result;
-}
-
-/* The descriptor and events to poll. Call dial_go_on() when the descriptor is ready. */
-static int dial_fd(const struct dial *dial, short *events)
-{
-	*events = dial->state == DIAL_LOOKS_UP ? POLLIN : POLLOUT;
-	return dial->state == DIAL_LOOKS_UP ? dmonitor_address_fd(dial->where) : dial->socket.fd;
-}
-
-static void dial_go_on(struct dial *dial)
-{
 	int error = 0;
-	socklen_t size_bytes = sizeof(error);
 
-	if (dial->state == DIAL_LOOKS_UP) {
-		const struct addrinfo *address = dmonitor_address_found(dial->where);
-
-		if (address == NULL || connect_to(dial, address) != 0)
-			dial->state = DIAL_FAILED;
-		return;
-	}
-	getsockopt(dial->socket.fd, SOL_SOCKET, SO_ERROR, &error, &size_bytes);
-	if (error == 0 && is_with_itself(dial->socket.fd))
-		error = ECONNREFUSED;
-	dial->state = error == 0 ? DIAL_CONNECTED : DIAL_FAILED;
-	if (error == 0)
-		return;
-	dmonitor_address_blame(dial->where, error);
-	dmonitor_socket_close(&dial->socket);
+	getsockopt(fd, SOL_SOCKET, SO_ERROR, &error, &(socklen_t){ sizeof(error) });
+	if (error == 0 && getsockname(fd, (struct sockaddr *)&near, &near_bytes) == 0 &&
+	    getpeername(fd, (struct sockaddr *)&far, &far_bytes) == 0 &&
+	    near.ss_family != AF_UNIX && near_bytes == far_bytes &&
+	    memcmp(&near, &far, near_bytes) == 0)
+		return ECONNREFUSED;
+	return error;
 }
 
 /* Say the greeting's bytes from ${from} to ${to}, and what we are if that is its end. */
@@ -154,16 +82,39 @@ static void greet(struct plain *plain, size_t from, size_t to)
 		dmonitor_bytes_put(&plain->out, hello + from, to - from);
 }
 
-/* Dialling has come this far. */
-static void note_dialled(struct plain *plain)
+/* Handle the outcome of connect(2): record its ${error}, or start the handshake. */
+static void finish_connect(struct plain *plain, int error)
 {
-	if (plain->dial.state == DIAL_CONNECTED) {
-		plain->ended = !dmonitor_address_begin_tls(plain->dial.where, &plain->tls);
-		plain->careful = plain->tls == NULL && dmonitor_address_was_cut(plain->dial.where);
-		greet(plain, 0, plain->careful ? VERSION_BYTES : ZMTP_GREETING_BYTES);
-	} else {
-		plain->ended = plain->dial.state == DIAL_FAILED;
+	if (error != 0) {
+		dmonitor_address_blame(plain->where, error);
+		dmonitor_socket_close(&plain->socket);
+		plain->ended = true;
+		return;
 	}
+	plain->ended = !dmonitor_address_begin_tls(plain->where, &plain->tls);
+	plain->careful = plain->tls == NULL && dmonitor_address_was_cut(plain->where);
+	greet(plain, 0, plain->careful ? VERSION_BYTES : ZMTP_GREETING_BYTES);
+}
+
+/* Start to connect to ${address}. Return an error only if a retry would also fail. */
+static int connect_to(struct plain *plain, const struct addrinfo *address)
+{
+	static const int one = 1;
+	int result = dmonitor_socket_open(&plain->socket, address->ai_family);
+
+	if (result != 0)
+		return result;
+	if (address->ai_family != AF_UNIX) {
+		setsockopt(plain->socket.fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof(one));
+		setsockopt(plain->socket.fd, SOL_SOCKET, SO_KEEPALIVE, &one, sizeof(one));
+	} else {
+		dmonitor_socket_autobind(plain->socket.fd);
+	}
+	plain->phase = CONNECTING;
+	result = connect(plain->socket.fd, address->ai_addr, address->ai_addrlen) == 0 ? 0 : errno;
+	if (result != EINPROGRESS)
+		finish_connect(plain, result);
+	return result == EACCES || result == EPERM ? result : 0;
 }
 
 static void close_plain(struct dmonitor_link *link)
@@ -171,8 +122,8 @@ static void close_plain(struct dmonitor_link *link)
 	struct plain *plain = (struct plain *)link;
 
 	if (plain->ended && !plain->greeted && plain->phase == GREETING && !plain->blamed)
-		dmonitor_address_blame(plain->dial.where, ENOKEY);
-	dmonitor_socket_close(&plain->dial.socket);
+		dmonitor_address_blame(plain->where, ENOKEY);
+	dmonitor_socket_close(&plain->socket);
 	dmonitor_tls_close(&plain->tls);
 	dmonitor_bytes_forget(&plain->in);
 	dmonitor_bytes_forget(&plain->out);
@@ -188,12 +139,16 @@ static int open_plain(struct dmonitor_address *where, struct dmonitor_link **lin
 		return ENOMEM;
 	made->link.way = &dmonitor_way_plain;
 	made->alive_ns = dmonitor_clock_now_ns();
-	result = dial_begin(&made->dial, where);
+	made->where = where;
+	made->socket.fd = -1;
+	result = dmonitor_address_seek(where);
+	const struct addrinfo *address = dmonitor_address_found(where);
+	if (result == 0 && address != NULL)
+		result = connect_to(made, address);
 	if (result != 0) {
 		close_plain(&made->link);
 		return result;
 	}
-	note_dialled(made);
 	*link = &made->link;
 	return 0;
 }
@@ -208,12 +163,14 @@ static bool can_write(const struct plain *plain)
 	                          : dmonitor_tls_has_output(plain->tls, size_bytes);
 }
 
-static void write_out(struct plain *plain)
+static void flush(struct dmonitor_link *link)
 {
+	struct plain *plain = (struct plain *)link;
+
 	while (!plain->ended && can_write(plain)) {
 		const unsigned char *bytes = plain->out.bytes + plain->out.at;
 		const size_t size_bytes = dmonitor_bytes_size(&plain->out);
-		const int fd = plain->dial.socket.fd;
+		const int fd = plain->socket.fd;
 		const ssize_t length =
 		    plain->tls == NULL ? send(fd, bytes, size_bytes, MSG_NOSIGNAL | MSG_DONTWAIT)
 		                       : dmonitor_tls_send(plain->tls, fd, bytes, size_bytes);
@@ -242,16 +199,11 @@ static int send_plain(struct dmonitor_link *link, const char *text,
 	return 0;
 }
 
-static void flush(struct dmonitor_link *link)
-{
-	write_out((struct plain *)link);
-}
-
 /* ----- Receiving ----- */
 
 static void blame_tls(struct plain *plain, int error, const char *fault)
 {
-	dmonitor_address_blame_tls(plain->dial.where, plain->tls, error, fault);
+	dmonitor_address_blame_tls(plain->where, plain->tls, error, fault);
 	plain->ended = plain->blamed = true;
 }
 
@@ -263,7 +215,7 @@ static void decrypt(struct plain *plain, const unsigned char *records, size_t si
 	plain->link.answered = dmonitor_tls_has_answered(plain->tls);
 	if (result == 0)
 		return;
-	dmonitor_tls_send(plain->tls, plain->dial.socket.fd, NULL, 0); /* the alert */
+	dmonitor_tls_send(plain->tls, plain->socket.fd, NULL, 0); /* the alert */
 	blame_tls(plain, result, fault);
 }
 
@@ -287,8 +239,7 @@ static bool read_in(struct plain *plain, int flags)
 		return true;
 	}
 	room = plain->in.bytes + plain->in.end + gap_bytes;
-	length =
-	    recv(plain->dial.socket.fd, room, plain->in.room - plain->in.end - gap_bytes, flags);
+	length = recv(plain->socket.fd, room, plain->in.room - plain->in.end - gap_bytes, flags);
 	if (length > 0) {
 		if (plain->tls == NULL)
 			plain->in.end += (size_t)length;
@@ -309,11 +260,11 @@ static void open_up(struct plain *plain)
 
 	plain->news = plain->phase == GREETING;
 	plain->phase = OPEN;
-	dmonitor_address_reached(plain->dial.where);
+	dmonitor_address_reached(plain->where);
 	if (plain->tls != NULL)
 		dmonitor_tls_report(plain->tls, true);
-	setsockopt(plain->dial.socket.fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof(limit));
-	fcntl(plain->dial.socket.fd, F_SETFL, 0);
+	setsockopt(plain->socket.fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof(limit));
+	fcntl(plain->socket.fd, F_SETFL, 0);
 }
 
 /* What is no frame of a reply; false: it is not what a server says. */
@@ -354,16 +305,16 @@ static int take_reply(struct plain *plain, struct dmonitor_reply *reply)
 		int result;
 
 		if (piece.kind == ZMTP_GREETING && bytes[ZMTP_LIMIT_FLAG] == 1)
-			dmonitor_address_note_limit(plain->dial.where, LIMIT_REPORTED);
+			dmonitor_address_note_limit(plain->where, LIMIT_REPORTED);
 		if (piece.kind == ZMTP_ERROR && !plain->blamed) {
-			dmonitor_address_note_error(plain->dial.where, plain->tls, &piece);
+			dmonitor_address_note_error(plain->where, plain->tls, &piece);
 			plain->ended = plain->blamed = true;
 		}
 		if (piece.kind == ZMTP_NONE || piece.kind == ZMTP_ERROR)
 			return EAGAIN;
 		if (piece.kind == ZMTP_JUNK && !plain->greeted &&
 		    zmtp_wants_keys(bytes, dmonitor_bytes_size(&plain->in)))
-			dmonitor_address_blame(plain->dial.where, EKEYREJECTED);
+			dmonitor_address_blame(plain->where, EKEYREJECTED);
 		if (piece.kind == ZMTP_JUNK && !plain->greeted &&
 		    zmtp_is_tls(bytes, dmonitor_bytes_size(&plain->in))) {
 			blame_tls(plain, EPROTONOSUPPORT,
@@ -400,15 +351,14 @@ static bool is_open(const struct dmonitor_link *link)
 /* Ask the kernel: ->ended is also set when memory runs out, and the socket is then still open. */
 static bool has_ended(struct dmonitor_link *link)
 {
-	struct pollfd polled = { .fd = ((struct plain *)link)->dial.socket.fd,
-		                 .events = POLLRDHUP };
+	struct pollfd polled = { .fd = ((struct plain *)link)->socket.fd, .events = POLLRDHUP };
 
 	return poll(&polled, 1, 0) > 0;
 }
 
 static void address(struct dmonitor_link *link, struct dmonitor_ends *ends)
 {
-	dmonitor_socket_ends(((struct plain *)link)->dial.socket.fd, ends);
+	dmonitor_socket_ends(((struct plain *)link)->socket.fd, ends);
 }
 
 static int event_fd(const struct dmonitor_link *link, short *events)
@@ -417,14 +367,16 @@ static int event_fd(const struct dmonitor_link *link, short *events)
 
 	if (plain->ended)
 		return -1;
-	if (plain->phase == DIALLING)
-		return dial_fd(&plain->dial, events);
-	*events = POLLRDHUP;
+	if (plain->phase == RESOLVING) {
+		*events = POLLIN;
+		return dmonitor_address_fd(plain->where);
+	}
+	*events = plain->phase == CONNECTING ? POLLOUT : POLLRDHUP;
 	if (plain->phase == GREETING)
 		*events |= POLLIN;
 	if (can_write(plain))
 		*events |= POLLOUT;
-	return plain->dial.socket.fd;
+	return plain->socket.fd;
 }
 
 /* Whether the connection is known to be good, or was a moment ago. */
@@ -458,16 +410,19 @@ static int take_news(struct plain *plain, struct dmonitor_reply *reply)
 /* Handle ${events}. Without any, a PING has timed out. */
 static void go_on(struct plain *plain, short events)
 {
-	if (plain->phase == DIALLING) {
-		dial_go_on(&plain->dial);
-		note_dialled(plain);
+	if (plain->phase == RESOLVING) {
+		const struct addrinfo *found = dmonitor_address_found(plain->where);
+
+		if (found == NULL || connect_to(plain, found) != 0)
+			plain->ended = true;
+	} else if (plain->phase == CONNECTING) {
+		finish_connect(plain, connect_error(plain->socket.fd));
 	} else if (events == 0) {
 		plain->ended = true;
 	} else if ((events & ~POLLOUT) != 0) {
 		read_in(plain, MSG_DONTWAIT);
 	}
-	if (plain->phase != DIALLING)
-		write_out(plain);
+	flush(&plain->link);
 	if ((events & (POLLRDHUP | POLLHUP | POLLERR)) == 0)
 		plain->alive_ns = dmonitor_clock_now_ns();
 }

@@ -68,7 +68,7 @@ enum {
 	         ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL | ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL
 };
 
-static int open_events(struct zeromq *zeromq, void *context, uint64_t number)
+static int open_events(struct zeromq *zeromq, uint64_t number)
 {
 	char endpoint[64];
 	const int linger = 0;
@@ -76,7 +76,7 @@ static int open_events(struct zeromq *zeromq, void *context, uint64_t number)
 	snprintf(endpoint, sizeof(endpoint), "inproc://dmonitor-link-%" PRIu64, number);
 	if (zmq_socket_monitor(zeromq->socket, endpoint, EVENTS) != 0)
 		return zmq_errno();
-	zeromq->events = zmq_socket(context, ZMQ_PAIR);
+	zeromq->events = zmq_socket(zeromq->context, ZMQ_PAIR);
 	if (zeromq->events == NULL ||
 	    zmq_setsockopt(zeromq->events, ZMQ_LINGER, &linger, sizeof(linger)) != 0 ||
 	    zmq_connect(zeromq->events, endpoint) != 0)
@@ -113,38 +113,26 @@ static void look_at_events(struct zeromq *zeromq)
 	zmq_msg_t frame;
 
 	zeromq->looked_ns = dmonitor_clock_now_ns();
-	for (;;) {
-		zmq_msg_init(&frame);
-		if (zmq_msg_recv(&frame, zeromq->events, ZMQ_DONTWAIT) < 0)
-			break;
+	zmq_msg_init(&frame);
+	while (zmq_msg_recv(&frame, zeromq->events, ZMQ_DONTWAIT) >= 0) {
 		/* The first of an event's two frames holds its type and its value. */
 		if (zmq_msg_more(&frame) && zmq_msg_size(&frame) >= sizeof(event) + sizeof(value)) {
 			memcpy(&event, zmq_msg_data(&frame), sizeof(event));
 			memcpy(&value, (char *)zmq_msg_data(&frame) + sizeof(event), sizeof(value));
 			note_event(zeromq, event, value);
 		}
-		zmq_msg_close(&frame);
 	}
 	zmq_msg_close(&frame);
-}
-
-static int descriptor_of(void *socket)
-{
-	int descriptor = -1;
-	size_t size = sizeof(descriptor);
-
-	zmq_getsockopt(socket, ZMQ_FD, &descriptor, &size);
-	return descriptor;
 }
 
 static void close_zeromq(struct dmonitor_link *link)
 {
 	struct zeromq *zeromq = (struct zeromq *)link;
 
-	/* First of all: libzmq's thread would wait for somebody to take an event. */
+	/* Stop the monitor first, or libzmq's thread would block on an unread event. These calls
+	 * fail harmlessly with ENOTSOCK if a socket was not created. */
 	zmq_socket_monitor(zeromq->socket, NULL, 0);
-	if (zeromq->events != NULL)
-		zmq_close(zeromq->events);
+	zmq_close(zeromq->events);
 	zmq_close(zeromq->socket);
 	dmonitor_context_give_back(zeromq->context);
 	free(zeromq->values);
@@ -156,27 +144,23 @@ static int open_zeromq(struct dmonitor_address *where, struct dmonitor_link **li
 {
 	struct zeromq *made = calloc(1, sizeof(*made));
 	uint64_t number;
-	void *context;
 	int result;
 
 	if (made == NULL)
 		return ENOMEM;
 	made->link.way = &dmonitor_way_zeromq;
 	made->where = where;
-	made->connection_fd = -1;
-	if ((result = dmonitor_context_take(&context, &number)) != 0)
-		goto err0;
-	made->context = context;
-	made->socket = zmq_socket(context, ZMQ_DEALER);
-	if (made->socket == NULL) {
-		result = zmq_errno();
-		goto err1;
+	made->connection_fd = made->socket_fd = made->events_fd = -1;
+	if ((result = dmonitor_context_take(&made->context, &number)) != 0) {
+		free(made);
+		return result;
 	}
-	result = set_options(made->socket);
+	made->socket = zmq_socket(made->context, ZMQ_DEALER);
+	result = made->socket == NULL ? zmq_errno() : set_options(made->socket);
 	if (result == 0)
 		result = dmonitor_zeromq_set_keys(made->socket, dmonitor_address_keys(where));
 	if (result == 0)
-		result = open_events(made, context, number);
+		result = open_events(made, number);
 	if (result == 0)
 		result = dmonitor_zeromq_connect_one(made->socket, where);
 	made->ended = result == EAGAIN;
@@ -184,16 +168,11 @@ static int open_zeromq(struct dmonitor_address *where, struct dmonitor_link **li
 		close_zeromq(&made->link);
 		return result;
 	}
-	made->socket_fd = descriptor_of(made->socket);
-	made->events_fd = descriptor_of(made->events);
+	zmq_getsockopt(made->socket, ZMQ_FD, &made->socket_fd, &(size_t){ sizeof(int) });
+	zmq_getsockopt(made->events, ZMQ_FD, &made->events_fd, &(size_t){ sizeof(int) });
 	look_at_events(made);
 	*link = &made->link;
 	return 0;
-err1:
-	dmonitor_context_give_back(context);
-err0:
-	free(made);
-	return result;
 }
 
 static bool is_open(const struct dmonitor_link *link)
@@ -306,22 +285,18 @@ static int take_values(struct zeromq *zeromq, bool more, size_t *count)
 /* The next reply that is there: EAGAIN, or as dmonitor_link_decode(). */
 static int take_reply(struct zeromq *zeromq, struct dmonitor_reply *reply)
 {
-	zmq_msg_t delimiter, envelope;
+	zmq_msg_t envelope;
 	size_t count = 0;
 	int result;
 
-	zmq_msg_init(&delimiter);
-	if (zmq_msg_recv(&delimiter, zeromq->socket, ZMQ_DONTWAIT) < 0)
-		return EAGAIN;
-	if (!zmq_msg_more(&delimiter)) {
-		zmq_msg_close(&delimiter);
-		return EPROTO;
-	}
-	zmq_msg_close(&delimiter);
+	/* The first frame is the delimiter. Receiving the envelope releases it. */
 	zmq_msg_init(&envelope);
 	if (zmq_msg_recv(&envelope, zeromq->socket, ZMQ_DONTWAIT) < 0)
-		return EPROTO;
-	result = take_values(zeromq, zmq_msg_more(&envelope), &count);
+		return EAGAIN;
+	if (!zmq_msg_more(&envelope) || zmq_msg_recv(&envelope, zeromq->socket, ZMQ_DONTWAIT) < 0)
+		result = EPROTO;
+	else
+		result = take_values(zeromq, zmq_msg_more(&envelope), &count);
 	/* Only now do they stay where they are. */
 	for (size_t i = 0; i < count; i++)
 		zeromq->frames[i] = (struct dmonitor_frame){ zmq_msg_data(&zeromq->values[i]),
@@ -356,13 +331,10 @@ static int receive(struct dmonitor_link *link, int64_t due_ns, const sigset_t *s
 		const int result = take_reply(zeromq, reply);
 		int ready;
 
-		if (result != EAGAIN) {
-			if (is_good(zeromq))
-				return result;
-			if (result == 0)
-				dmonitor_reply_fini(reply);
-			return ENOTCONN;
-		}
+		if (result != EAGAIN && is_good(zeromq))
+			return result;
+		if (result == 0)
+			dmonitor_reply_fini(reply);
 		if (zeromq->ended)
 			return ENOTCONN;
 		if (zeromq->news) {

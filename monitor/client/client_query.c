@@ -9,12 +9,6 @@
 
 enum { GRACE_MS = 250 };
 
-/* Queries and queues both appeared in 0.3.0. */
-static bool has_queries(const dmonitor_session *session)
-{
-	return session->conversation.limits.queue_bytes != 0;
-}
-
 /* An older server treats a query as a CHECK of token 0, which no owner has. */
 static bool is_legacy_reply(const struct dmonitor_reply *reply)
 {
@@ -79,7 +73,8 @@ static int query(dmonitor *monitor, const char *variable, int64_t timeout_ms)
 	dmonitor_session *session = monitor->session;
 	const struct dmonitor_reply *reply = &session->conversation.answer;
 	const int64_t due_ns = dmonitor_deadline_ns(timeout_ms);
-	bool legacy = !has_queries(session);
+	/* Queries and queues both appeared in 0.3.0. */
+	bool legacy = session->conversation.limits.queue_bytes == 0;
 	int result;
 
 	if (session->discipline != &dmonitor_push)

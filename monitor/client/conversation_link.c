@@ -3,6 +3,7 @@
 #include "conversation_internal.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #define MS INT64_C(1000000)
 
@@ -46,12 +47,10 @@ static int64_t step_ns(struct dmonitor_conversation *conversation, int64_t now_n
 
 	for (unsigned i = 1; i < rounds(conversation) && step < LAST_STEP_MS * MS; i++)
 		step *= 2;
-	if (step > LAST_STEP_MS * MS)
-		step = LAST_STEP_MS * MS;
+	step = MIN(step, LAST_STEP_MS * MS);
 	if (conversation_welcomed(conversation) &&
-	    now_ns < dmonitor_conversation_lease_end_ns(conversation) &&
-	    step > conversation->lease_ns / STEPS_PER_LEASE)
-		step = conversation->lease_ns / STEPS_PER_LEASE;
+	    now_ns < dmonitor_conversation_lease_end_ns(conversation))
+		step = MIN(step, conversation->lease_ns / STEPS_PER_LEASE);
 	return step / 2 + (int64_t)draw(conversation, (uint64_t)step);
 }
 
