@@ -191,24 +191,6 @@ static void close_route(struct run *run)
 	route_close(&run->route);
 }
 
-/* Run with remote workers, which meet at the server of ${host}. */
-static void run_joined(struct run *run, const struct run *host)
-{
-	const struct run_request *request = run->request;
-	struct gathering_plan plan;
-	run->host = host;
-	int failure = joined_plan(run, &plan);
-	if (failure != 0) {
-		run_fail(run, "cannot prepare the rendezvous with the workers: %s",
-		         strerror(failure));
-		return;
-	}
-	run->gathering = &plan;
-	request->invite(request->watcher, host->endpoint);
-	window_run(run);
-	free(plan.task);
-}
-
 static int begin_recording(struct run *run)
 {
 	if (run->request->factors->record == RECORD_NO)
@@ -292,7 +274,7 @@ void run_once(const struct run_request *request, struct run_result *result)
 		sentence(result->server_version, sizeof(result->server_version), "%s",
 		         server_process_version(run.etcd != NULL ? run.etcd : run.server));
 		if (request->factors->workers == WORKERS_JOINED)
-			run_joined(&run, apart ? &host : &run);
+			joined_run(&run, apart ? &host : &run);
 		else if (kind == RUN_WITH_FAULTS)
 			torture_run(&run);
 		else if (kind == RUN_OF_KILLS)

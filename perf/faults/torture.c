@@ -10,15 +10,12 @@
 #include "monitor/base/clock.h"
 #include "perf/engines/server_status.h"
 #include "perf/scenario/simulated.h"
-#include "perf/scenario/traits.h"
 #include "perf/worker/window.h"
 #include "perf/worker/window_collect.h"
 #include "torture_faults.h"
 #include "torture_log.h"
 
 #define LOOK_NS (100 * DMONITOR_NS_PER_MS)
-/* How long healing may take beyond two leases: a worker may be in the midst of connecting. */
-#define HEALING_NS (30 * DMONITOR_NS_PER_S)
 
 /* The shared series of a simulated run get the intervals that this many workers would. */
 enum { SIMULATED_SERIES = 16 };
@@ -43,90 +40,6 @@ static int await_rest(struct torment *torment, int64_t limit_ns, const char *wha
 			return torment_stuck(torment, what);
 	}
 	return failure == 0 ? 0 : run_fail_by_worker(torment->run);
-}
-
-static bool is_idle(const struct torment *torment, size_t index)
-{
-	const struct window *window = torment->window;
-	const struct workload_seat seat = workload_seat(window->factors, index);
-	const size_t buffer = seat.number % workload_monitors(window->factors, seat.role);
-	if (seat.role == ROLE_CONSUMER)
-		return torment_place_of(torment, index) == FAULT_WAITING;
-	return window_rest(window, buffer, seat.role, false).producers ==
-	       window_members(window, seat.role, buffer);
-}
-
-/* Whether each consumer of an external engine has started a call after ${since_ns}. One that hangs
- * in its get would otherwise pass for idle, and its jobs for lost. */
-static bool keep_polling(const struct torment *torment, int64_t since_ns)
-{
-	if (torment->run->cast.hangs == NULL)
-		return true;
-	for (size_t i = (size_t)torment->run->factors->producers; i < torment->window->workers;
-	     i++) {
-		if (torment->window->own[i].call_seen_ns <= since_ns)
-			return false;
-	}
-	return true;
-}
-
-/* Whether the last calls of worker ${index} have failed although no fault can explain that. */
-static bool keeps_failing(const struct torment *torment, size_t index)
-{
-	enum { EXPLAINED_FAILURES = 10 };
-	const struct window *window = torment->window;
-	return window->own[index].rounds.failures > EXPLAINED_FAILURES &&
-	       MAX(torment->bouts[index].until_ns, torment->bouts[window->workers].until_ns) <
-	           window->rounds->end_ns - DMONITOR_NS_PER_S;
-}
-
-/* On another system, wait until the producers have finished and no consumer has received anything
- * for `drain`, and for the redelivery timeout if that is known. Then kill all workers. */
-static int await_quiet(struct torment *torment)
-{
-	const struct window *window = torment->window;
-	const struct factors *factors = torment->run->factors;
-	const bool redelivers = traits_of(factors) & TRAIT(LEASED);
-	const int64_t quiet_ns = factors->drain_ns + (redelivers ? factors->lease_ns : 0);
-	int64_t now_ns = dmonitor_clock_now_ns(), active_ns = now_ns, logged_ns = now_ns;
-	int64_t idle_ns = 0;
-	size_t before = 0;
-	do {
-		const int64_t looked_ns = now_ns;
-		size_t logged = 0, puts = 0;
-		dmonitor_clock_sleep_until(now_ns + LOOK_NS / 2);
-		if (torment_look(torment) != 0)
-			return ECANCELED;
-		now_ns = dmonitor_clock_now_ns();
-		for (size_t i = 0; i < window->workers; i++) {
-			logged += __atomic_load_n(&window->own[i].log.count, __ATOMIC_RELAXED);
-			puts = i < (size_t)factors->producers ? logged : puts;
-			active_ns = is_idle(torment, i) ? active_ns : now_ns;
-		}
-		if (logged != before) {
-			active_ns = now_ns;
-			/* A system may deliver a job again for ever, which is no progress. */
-			logged_ns = logged <= 2 * puts ? now_ns : logged_ns;
-			torment->idle_ns = idle_ns;
-		}
-		idle_ns += active_ns < now_ns ? now_ns - looked_ns : 0;
-		before = logged;
-		if (now_ns > MAX(logged_ns, atomic_load(&window->rounds->busy_ns)) + 2 * quiet_ns +
-		                 HEALING_NS)
-			return torment_stuck(torment,
-			                     logged > 2 * puts
-			                         ? "timeout while jobs were still being repeated"
-			                         : "timeout while waiting for the last jobs");
-	} while (now_ns <= active_ns + quiet_ns || !keep_polling(torment, active_ns));
-	for (size_t i = 0; i < window->workers; i++) {
-		torment_count_cpu(torment, i);
-		if (workers_end(torment->run->workers, i) != 0 || keeps_failing(torment, i))
-			return run_fail_by_worker(torment->run);
-	}
-	if (!rounds_is_last(window->rounds))
-		quality_suspect(&torment->run->result->quality, QUALITY_AUDIT_FULL,
-		                "the audit log was full, so the run ended early (reduce duration)");
-	return 0;
 }
 
 static int audit_round(struct torment *torment)
@@ -173,10 +86,15 @@ static int64_t drain_ns(const struct window *window, const struct factors *facto
 }
 
 /* One round, from all at rest to all at rest again. The run has ${left_ns} to go. */
-static int play_round(struct torment *torment, int64_t left_ns)
+static int play_round(struct torment *torment, int64_t left_ns, int (*await_end)(struct torment *))
 {
 	struct rounds *rounds = torment->window->rounds;
 	struct run_result *result = torment->run->result;
+	rounds->start_ns = dmonitor_clock_now_ns() + RUN_START_LEAD_NS;
+	if (rounds->first_start_ns == 0)
+		rounds->first_start_ns = rounds->start_ns;
+	else
+		rounds->paused_ns += rounds->start_ns - rounds->end_ns;
 	window_begin(torment->window);
 	rounds->planned_end_ns = rounds->start_ns + left_ns;
 	rounds->limit_ns =
@@ -191,10 +109,7 @@ static int play_round(struct torment *torment, int64_t left_ns)
 	rounds->end_ns = atomic_load(&rounds->full) != 0 ? atomic_load(&rounds->full_ns)
 	                                                 : dmonitor_clock_now_ns();
 	atomic_store(&rounds->phase, ROUNDS_REST);
-	failure = workload_of_jobs(torment->run->factors)
-	              ? await_quiet(torment)
-	              : await_rest(torment, 2 * torment->run->factors->lease_ns + HEALING_NS,
-	                           "timeout while waiting for the round to finish");
+	failure = await_end(torment);
 	if (failure != 0)
 		return failure;
 	/* At a low arrival rate, the last operation may end long before the round does. The next
@@ -216,77 +131,16 @@ static int play_round(struct torment *torment, int64_t left_ns)
 	return failure;
 }
 
-static int play(struct torment *torment)
+static int await_round_end(struct torment *torment)
 {
-	struct rounds *rounds = torment->window->rounds;
-	int64_t left_ns = torment->run->factors->duration_ns;
-	int failure =
-	    await_rest(torment, HEALING_NS, "timeout while waiting for all workers to connect");
-	while (failure == 0 && left_ns > 0) {
-		rounds->start_ns = dmonitor_clock_now_ns() + RUN_START_LEAD_NS;
-		if (rounds->first_start_ns == 0)
-			rounds->first_start_ns = rounds->start_ns;
-		else
-			rounds->paused_ns += rounds->start_ns - rounds->end_ns;
-		failure = play_round(torment, left_ns);
-		if (failure == 0 && workload_of_jobs(torment->run->factors))
-			return 0;
-		/* A real closed loop has no schedule, and takes its pauses out of its duration. */
-		const bool hurries =
-		    torment->run->simulation == NULL && torment->run->factors->mode == MODE_CLOSED;
-		left_ns -= (hurries ? dmonitor_clock_now_ns() : rounds->end_ns) - rounds->start_ns;
-	}
-	for (size_t i = 0; i < torment->window->workers; i++)
-		torment_count_cpu(torment, i);
-	if (failure != 0)
-		return failure;
-	atomic_store(&rounds->phase, ROUNDS_END);
-	run_go(torment->run, 0);
-	failure = workers_await_end(torment->run->workers, HEALING_NS);
-	return failure == 0 ? 0 : run_fail_by_worker(torment->run);
+	return await_rest(torment, 2 * torment->run->factors->lease_ns + HEALING_NS,
+	                  "timeout while waiting for the round to finish");
 }
 
-/* Collect the results as for a window from the first start to the last operation, and then correct
- * what differs under faults. ${timed} is the window's factors. No worker is running. */
-static void collect(const struct window *window, struct factors *timed, struct run_result *result)
+static void count_cpu(const struct torment *torment)
 {
-	struct torture_result *sums = &result->torture;
-	const struct rounds *rounds = window->rounds;
-	int64_t duration_ns = result->duration_ns;
-	int64_t end_ns = rounds->end_ns > rounds->start_ns ? rounds->end_ns : rounds->start_ns;
-	if (rounds->first_start_ns == 0)
-		return;
-	if (last_end(window) > end_ns)
-		end_ns = last_end(window);
-	sums->sessions_lost = 0;
-	for (size_t i = 0; i < window->workers; i++) {
-		struct window_worker *own = &window->own[i];
-		if (window->pools == NULL) /* a simulated kill interrupts no update */
-			torture_mend(&own->tally);
-		/* The log includes operations that a killed worker could not time. That of a queue
-		 * also includes puts that never happened. */
-		if (i < window_loggers(window) && !workload_has_queue(timed) &&
-		    !workload_of_jobs(timed))
-			own->tally.done = own->rounds.earlier + own->log.count;
-		own->waits_of_window = own->watch.waits;
-		own->futile_of_window = own->watch.futile;
-		sums->sessions_lost += (int64_t)own->rounds.sessions_lost;
-	}
-	/* Whole intervals, because a very short last one would show as a spike. */
-	timed->duration_ns =
-	    ((end_ns - rounds->first_start_ns) / timed->interval_ns + 1) * timed->interval_ns;
-	timed->drain_ns = 0;
-	window_collect(window, rounds->first_start_ns, result);
-	result->duration_ns = duration_ns;      /* without the pauses between rounds */
-	result->window.unfinished = -1;         /* waits have no limit */
-	result->window.littles_law_ratio = NAN; /* a killed worker's time is not accounted for */
-	sums->unknown = (int64_t)result->audited.unknown;
-	if (!workload_of_jobs(timed)) {
-		sums->taken = (int64_t)result->audited.taken;
-		sums->stale = (int64_t)result->audited.stale;
-	}
-	if (timed->ack == ACK_YES)
-		sums->redeliveries = (int64_t)result->audited.redelivered;
+	for (size_t i = 0; i < torment->window->workers; i++)
+		torment_count_cpu(torment, i);
 }
 
 /* What the server tells; somebody else's has more to tell than is ours. */
@@ -307,6 +161,75 @@ static void ask_server(struct run *run)
 	run->result->torture.passed_on = events.passed_on;
 	run->result->torture.abandonments = events.abandonments;
 	run->result->torture.sessions_resumed = events.resumed;
+}
+
+/* Run rounds until the duration is used up, and then let the workers exit. */
+static int play_rounds(struct torment *torment)
+{
+	struct run *run = torment->run;
+	struct rounds *rounds = torment->window->rounds;
+	/* A real closed loop has no schedule, and takes its pauses out of its duration. */
+	const bool hurries = run->simulation == NULL && run->factors->mode == MODE_CLOSED;
+	for (int64_t left_ns = run->factors->duration_ns; left_ns > 0;) {
+		const int failure = play_round(torment, left_ns, await_round_end);
+		if (failure != 0)
+			return failure;
+		left_ns -= (hurries ? dmonitor_clock_now_ns() : rounds->end_ns) - rounds->start_ns;
+	}
+	count_cpu(torment);
+	atomic_store(&rounds->phase, ROUNDS_END);
+	run_go(run, 0);
+	if (workers_await_end(run->workers, HEALING_NS) != 0)
+		run_fail_by_worker(run);
+	else
+		ask_server(run);
+	return 0;
+}
+
+static void play(struct torment *torment)
+{
+	int failure =
+	    await_rest(torment, HEALING_NS, "timeout while waiting for all workers to connect");
+	if (failure == 0)
+		failure =
+		    torment->window->plan.jobs_only
+		        ? play_round(torment, torment->run->factors->duration_ns, job_drain_await)
+		        : play_rounds(torment);
+	if (failure != 0)
+		count_cpu(torment);
+}
+
+/* Complete the counts of killed workers, and collect the results. No worker is running. */
+static void collect(const struct window *window, struct run_result *result)
+{
+	struct torture_result *sums = &result->torture;
+	const struct rounds *rounds = window->rounds;
+	int64_t end_ns = rounds->end_ns > rounds->start_ns ? rounds->end_ns : rounds->start_ns;
+	if (rounds->first_start_ns == 0)
+		return;
+	if (last_end(window) > end_ns)
+		end_ns = last_end(window);
+	sums->sessions_lost = 0;
+	for (size_t i = 0; i < window->workers; i++) {
+		struct window_worker *own = &window->own[i];
+		if (window->pools == NULL) /* a simulated kill interrupts no update */
+			torture_mend(&own->tally);
+		/* The log includes operations that a killed worker could not time. That of a queue
+		 * also includes puts that never happened. */
+		if (i < window_loggers(window) && !window->plan.batch_calls)
+			own->tally.done = own->rounds.earlier + own->log.count;
+		own->waits_of_window = own->watch.waits;
+		own->futile_of_window = own->watch.futile;
+		sums->sessions_lost += (int64_t)own->rounds.sessions_lost;
+	}
+	window_collect_rounds(window, end_ns, result);
+	sums->unknown = (int64_t)result->audited.unknown;
+	if (!window->plan.jobs_only) {
+		sums->taken = (int64_t)result->audited.taken;
+		sums->stale = (int64_t)result->audited.stale;
+	}
+	if (window->factors->ack == ACK_YES)
+		sums->redeliveries = (int64_t)result->audited.redelivered;
 }
 
 void torture_time(const struct factors *factors, struct factors *timed)
@@ -341,15 +264,10 @@ void torture_run(struct run *run)
 	run->result->torture.rounds = run->result->torture.fault_total = 0;
 	if (window_open(run, &timed, &window) != 0)
 		return;
-	int failure = torment_init(&torment);
-	if (failure == 0)
-		failure = run_start_workers(run);
-	if (failure == 0)
-		failure = play(&torment);
-	if (failure == 0 && !workload_of_jobs(run->factors))
-		ask_server(run);
+	if (torment_init(&torment) == 0 && run_start_workers(run) == 0)
+		play(&torment);
 	torment_fini(&torment);
-	collect(&window, &timed, run->result);
+	collect(&window, run->result);
 	resources_end(&run->resources, &run->result->resources);
 	if (run->server != NULL && cpu_before >= 0 &&
 	    run->result->torture.by_kind[FAULT_SERVER] == 0)

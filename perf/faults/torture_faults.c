@@ -17,7 +17,6 @@
 #include "perf/run/route.h"
 #include "perf/scenario/simulated.h"
 #include "perf/worker/window_worker.h"
-#include "torture_holder.h"
 
 #define LOOK_NS   (100 * DMONITOR_NS_PER_MS)
 #define GLANCE_NS (100 * DMONITOR_NS_PER_US)
@@ -63,7 +62,6 @@ int torment_init(struct torment *torment)
 	                factors->lease_ns);
 	if (torment->plan.kind_count > 0)
 		fault_next(&torment->plan, &torment->next);
-	rounds->hold = torture_hold_and_rest;
 	rounds->news_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
 	if (rounds->news_fd != -1)
 		torment->bouts =
@@ -252,7 +250,7 @@ static bool may_end_round(const struct window *window, uint64_t operations)
 		logged += count;
 		under_way += i < workload_count(factors, ROLE_PRODUCER) ? count : -count;
 	}
-	return !workload_of_jobs(factors) && under_way * spacing <= logged &&
+	return !window->plan.jobs_only && under_way * spacing <= logged &&
 	       (int64_t)window->workers * spacing <= (int64_t)operations &&
 	       atomic_load(&window->rounds->busy_ns) < dmonitor_clock_now_ns();
 }

@@ -10,6 +10,8 @@
 
 /* How often a round may end by choice. Its end reveals lost wakeups, and empties the logs. */
 #define ROUND_NS (10 * DMONITOR_NS_PER_S)
+/* How long healing may take beyond two leases: a worker may be in the midst of connecting. */
+#define HEALING_NS (30 * DMONITOR_NS_PER_S)
 
 /* What still goes on at one worker. */
 struct bout {
@@ -62,5 +64,9 @@ enum fault_place torment_place_of(const struct torment *torment, size_t index);
 
 /* Fail by ${what}, and say where everybody is. */
 int torment_stuck(struct torment *torment, const char *what);
+
+/* Wait until the producers have finished and no consumer has received a job for `drain`, plus the
+ * redelivery timeout if that is known. Then kill all workers. Errors: ECANCELED. */
+int job_drain_await(struct torment *torment);
 
 #endif

@@ -82,8 +82,7 @@ int torture_settle(const struct window *window, size_t index)
 		settle_work(window, index);
 	if (index >= window_loggers(window))
 		settle_due(window, index);
-	if (index >= window_loggers(window) || workload_has_queue(window->factors) ||
-	    workload_of_jobs(window->factors))
+	if (index >= window_loggers(window) || window->plan.batch_calls)
 		return 0;
 	if (watch->moved + watch->unknown > own->rounds.earlier + own->log.count + own->log.marks)
 		failure = settle_ended(window, index);

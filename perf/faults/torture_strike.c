@@ -157,7 +157,7 @@ static int restart(struct torment *torment)
 		return run_fail(torment->run, "%s", error);
 	torment->bouts[server_of(torment)].until_ns = dmonitor_clock_now_ns();
 	/* A script takes a moment to kill its server, and a call in that time is no recovery. */
-	if (workload_of_jobs(torment->run->factors))
+	if (torment->window->plan.jobs_only)
 		atomic_store(&torment->window->rounds->gone_on_ns, 0);
 	return 0;
 }

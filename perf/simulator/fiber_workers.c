@@ -55,9 +55,9 @@ static void work(void *context)
 {
 	struct fiber_worker *worker = context;
 	struct workers *all = worker->all;
-	const struct window_line line = { .ready = ready, .context = worker };
+	const struct player_barrier barrier = { ready, worker };
 	const int failure =
-	    window_worker_at(all->plan.context, (size_t)(worker - all->each), &line);
+	    window_worker_at(all->plan.context, (size_t)(worker - all->each), barrier);
 	if (failure != 0)
 		sentence(all->error, sizeof(all->error), "a worker failed: %s", strerror(failure));
 	set_state(worker, failure == 0 ? ENDED : FAILED);

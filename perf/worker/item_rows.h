@@ -6,7 +6,7 @@
 #ifndef PERF_ITEM_ROWS_H
 #define PERF_ITEM_ROWS_H
 
-#include "window_worker.h"
+#include "player.h"
 
 /* The size of the window's `rows`; 0 if its items take neither work nor size from a trace. */
 size_t item_rows_bytes(const struct window *window);

@@ -10,7 +10,7 @@
 /* Producers and consumers have the first indices. */
 static size_t count_traced(const struct window *window)
 {
-	const bool traced = window->engine->audited && window->factors->workers != WORKERS_JOINED;
+	const bool traced = window->engine->audited && !window->plan.remote;
 	return traced ? window_loggers(window) : 0;
 }
 

@@ -12,7 +12,7 @@ struct window;
 
 /* One producer's or consumer's. */
 struct item_trace {
-	_Alignas(64) uint64_t gate; /* see item_gate.h */
+	_Alignas(64) uint64_t gate; /* see ending_gate.c */
 	uint64_t total;             /* of the closed gates of its role at its buffer */
 	uint64_t replayed; /* the arrivals of earlier rounds, which `schedules` has passed */
 	int64_t *stamps, *finishes; /* see struct item_flow_worker */

@@ -8,7 +8,9 @@
 #include <string.h>
 
 #include "joined_internal.h"
-#include "window_shared.h"
+#include "joined_audit.h"
+#include "window.h"
+#include "window_collect.h"
 #include "monitor/base/sentence.h"
 #include "perf/engines/external/declared.h"
 #include "perf/scenario/profile.h"
@@ -55,7 +57,8 @@ static char *write_task(const struct run *run)
 	return NULL;
 }
 
-int joined_plan(const struct run *run, struct gathering_plan *plan)
+/* Plan the rendezvous of ${run}. On success the caller frees ${plan}->task. */
+static int joined_plan(const struct run *run, struct gathering_plan *plan)
 {
 	const struct factors *factors = run->factors;
 	const char *name = run->request->gathering;
@@ -83,7 +86,8 @@ int joined_plan(const struct run *run, struct gathering_plan *plan)
 	return 0;
 }
 
-void joined_sweep(struct run *run)
+/* Once the stand-ins have exited, wait until the workers have left, and delete the rendezvous. */
+static void joined_sweep(struct run *run)
 {
 	/* A private server disappears anyway, but after a failure the workers must first learn that
 	 * it was not the cause. */
@@ -96,7 +100,7 @@ void joined_sweep(struct run *run)
 		         strerror(failure));
 }
 
-bool joined_missing(const void *context, char text[KEYS_TEXT_BYTES])
+static bool joined_missing(const void *context, char text[KEYS_TEXT_BYTES])
 {
 	const struct window *window = context;
 	size_t present[WORKLOAD_ROLES] = { 0 };
@@ -117,4 +121,75 @@ bool joined_missing(const void *context, char text[KEYS_TEXT_BYTES])
 	sentence_append(text, KEYS_TEXT_BYTES, " have joined");
 	return present[ROLE_PRODUCER] + present[ROLE_CONSUMER] + present[ROLE_LOCKER] <
 	       window->workers;
+}
+
+/* Run the timed warm-up and the window, which starts at *${start_ns}. */
+static int measure(struct run *run, struct window *window, int64_t *start_ns)
+{
+	const int64_t warmup_ns = run->factors->warmup_ns;
+	if (joined_pauses(window)) {
+		quality_suspect(&run->result->quality, QUALITY_WARMUP,
+		                "warm-up: a remote worker of release 0.3.0 made the load pause "
+		                "before the window (upgrade it)");
+		const int failure = window_warm_up(run, window);
+		return failure != 0 ? failure
+		                    : run_measure(run, 0, joined_lead_ns(window), start_ns);
+	}
+	const int failure = run_measure(run, warmup_ns, joined_lead_ns(window), start_ns);
+	/* The stand-ins read the first common start from the clock. */
+	if (!window_of_items(window))
+		*start_ns = window->own[0].joined.first_start_ns + warmup_ns;
+	return failure;
+}
+
+static void verify(struct run *run, const struct window *window)
+{
+	/* These violations belong to no single worker, so the first worker's count takes them. */
+	const int failure = joined_audit(window, &window->own[0].intrusions);
+	if (failure != 0) {
+		run_fail(run, "cannot audit the run: %s", strerror(failure));
+		return;
+	}
+	window_verify(run, window);
+	/* Without items or fencing tokens, too little is known to confirm mutual exclusion. */
+	if (run->result->audit == RUN_AUDIT_OK && !window->engine->promises.fencing &&
+	    window_loggers(window) == 0)
+		run->result->audit = RUN_AUDIT_UNCHECKED;
+}
+
+static void run_with_stand_ins(struct run *run)
+{
+	struct window window;
+	int64_t start_ns;
+	if (window_open(run, run->factors, &window) != 0)
+		return;
+	run->cast.work = joined_stand_in;
+	run->cast.missing = joined_missing;
+	/* Remote workers send their results only when they finish. */
+	if (window_prepare(run, &window) == 0 && measure(run, &window, &start_ns) == 0 &&
+	    window_finish(run) == 0) {
+		window_collect(&window, start_ns, run->result);
+		verify(run, &window);
+	}
+	/* Remote workers that are still running would recreate what window_close() removes. */
+	workers_free(&run->workers);
+	joined_sweep(run);
+	window_close(run, &window);
+}
+
+void joined_run(struct run *run, const struct run *host)
+{
+	const struct run_request *request = run->request;
+	struct gathering_plan plan;
+	run->host = host;
+	int failure = joined_plan(run, &plan);
+	if (failure != 0) {
+		run_fail(run, "cannot prepare the rendezvous with the workers: %s",
+		         strerror(failure));
+		return;
+	}
+	run->gathering = &plan;
+	request->invite(request->watcher, host->endpoint);
+	run_with_stand_ins(run);
+	free(plan.task);
 }

@@ -15,17 +15,8 @@
 /* Where harness and workers meet unless they are told otherwise. */
 #define JOINED_GATHERING "performance_test"
 
-/**
- * joined_plan(run, plan):
- * Plan the rendezvous of ${run} on the server of its host. The plan borrows its strings.
- *
- * Owns     on 0 the caller owns ${plan}->task, to be freed.
- * Errors   ENOMEM, EIO, ENAMETOOLONG
- */
-int joined_plan(const struct run *run, struct gathering_plan *plan);
-
-/* Once the stand-ins have exited, wait until the workers have left, and delete the rendezvous. */
-void joined_sweep(struct run *run);
+/* Like window_run(), with remote workers that meet at the server of ${host}. */
+void joined_run(struct run *run, const struct run *host);
 
 struct window;
 
@@ -36,10 +27,7 @@ int64_t joined_lead_ns(const struct window *window);
  * workers must have joined. */
 bool joined_pauses(const struct window *window);
 
-/* For struct run_cast, with a struct window as context: how many have joined. */
-bool joined_missing(const void *context, char text[KEYS_TEXT_BYTES]);
-
-/* Likewise: stand in for a worker; ready as often as a remote window_worker_at(). */
+/* For struct run_cast: stand in for a worker; ready as often as a remote window_worker_at(). */
 workers_run_function joined_stand_in;
 
 /* Let joined_work() use the external engine in ${file}. Errors: ENOMEM, or it is not readable. */

@@ -90,7 +90,7 @@ static bool has_asked(const struct stand_in *stand_in)
 {
 	return has_heard(stand_in, JOINED_RESTING) || has_heard(stand_in, JOINED_PEEK) ||
 	       (has_heard(stand_in, JOINED_ITEMS) &&
-	        stand_in->heard.size_bytes == sizeof(struct window_count));
+	        stand_in->heard.size_bytes == sizeof(struct item_totals));
 }
 
 static int send_counts(struct stand_in *stand_in)
@@ -98,17 +98,17 @@ static int send_counts(struct stand_in *stand_in)
 	const struct window *window = stand_in->window;
 	const struct workload_seat seat = workload_seat(window->factors, stand_in->place.index);
 	const size_t buffer = seat.number % workload_monitors(window->factors, ROLE_PRODUCER);
-	struct window_count count;
+	struct item_totals count;
 	if (!has_heard(stand_in, JOINED_ITEMS)) {
-		const struct joined_resting resting =
-		    window_rest(window, buffer, seat.role, has_heard(stand_in, JOINED_RESTING));
+		const struct worker_counts resting =
+		    window_finished(window, buffer, seat.role, has_heard(stand_in, JOINED_RESTING));
 		return say_number(stand_in, JOINED_COUNT,
 		                  resting.producers + resting.consumers * JOINED_CONSUMER_UNIT);
 	}
 	memcpy(&count, stand_in->heard.bytes, sizeof(count));
 	count =
 	    window_count(window, buffer,
-	                 (struct window_count){ be64toh(count.produced), be64toh(count.balance) });
+	                 (struct item_totals){ be64toh(count.produced), be64toh(count.balance) });
 	const uint64_t packed[] = { htobe64(count.produced), htobe64(count.balance) };
 	const struct turn said = { .word = JOINED_COUNT,
 		                   .bytes = packed,
@@ -199,6 +199,7 @@ int joined_stand_in(void *context, size_t index, struct worker *self)
 	struct window_worker *own = &window->own[index];
 	struct stand_in stand_in = { .window = window, .own = own };
 	tally_clear(&own->tally);
+	own->lateness_ns = -1; /* unknown without a shared clock */
 	int failure = gathering_offer(window->gathering, index, &stand_in.place, stand_in.error);
 	stand_in.place.greeting = own->joined.greeting;
 	if (joined_is_timed(window->factors))

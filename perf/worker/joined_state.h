@@ -19,22 +19,4 @@ struct joined_state {
 	int64_t elapsed_ns;     /* from then until this worker finished its last round */
 };
 
-/* The workers of one buffer that have finished the current phase. */
-struct joined_resting {
-	uint32_t producers;
-	uint32_t consumers;
-};
-
-struct window_count;
-
-/* In a remote worker: access to the harness's shared memory, through the stand-in. */
-struct joined_remote {
-	/* Read the counts of this worker's buffer; if ${finished}, add this worker first. */
-	int (*rest)(void *context, bool finished, struct joined_resting *resting);
-	/* Like window_count(): add *${count} to the counts of that buffer, and store them there. */
-	int (*count)(void *context, struct window_count *count);
-	void *context;
-	bool pauses; /* as joined_pauses(); known after the first common start */
-};
-
 #endif

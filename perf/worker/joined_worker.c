@@ -1,13 +1,12 @@
 /* joined_worker.c: a worker of a run that is somewhere else: what it is told to do it does as a
  * worker of this machine would; then it tells what it has measured. */
-#include <endian.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "monitor/base/clock.h"
+#include "coordination_remote.h"
 #include "joined.h"
 #include "joined_internal.h"
 #include "joined_result.h"
@@ -129,78 +128,8 @@ static int read_task(const char *sent, struct task *task)
 	return failure == 0 && !agrees ? EPROTO : failure;
 }
 
-/* Where a joined worker waits for the common starts. */
-struct line {
-	struct gathering_place *place;
-	char *error;
-	bool failed;
-	bool timed;
-	bool warms_up; /* for a time */
-	struct joined_remote remote;
-	int64_t start_ns;          /* the latest common start, on this machine's clock */
-	int64_t measured_start_ns; /* the one before it; the last one is for closing */
-};
-
-/* Send ${word} with the first ${sent} of ${numbers}, which the reply replaces. That has as many, or
- * else one in a timed run. */
-static int ask(struct line *line, const char *word, uint64_t *numbers, size_t sent)
-{
-	uint64_t packed[2] = { 0, 0 };
-	const size_t count = sent > 0 ? sent : 1;
-	struct turn said = { .bytes = packed, .size_bytes = sent * sizeof(*packed) };
-	struct turn heard = { .size_bytes = 0 };
-	sentence(said.word, sizeof(said.word), "%s", word);
-	for (size_t i = 0; i < sent; i++)
-		packed[i] = htobe64(numbers[i]);
-	int failure = gathering_await_reply(line->place, &said, &heard, line->error);
-	if (failure == 0 && heard.size_bytes == count * sizeof(*packed)) {
-		memcpy(packed, heard.bytes, heard.size_bytes);
-	} else if (failure == 0 && line->timed) {
-		sentence(line->error, GATHERING_ERROR_BYTES,
-		         "the coordinator sent a malformed reply");
-		failure = EPROTO;
-	}
-	if (strcmp(word, JOINED_STEADY) == 0)
-		line->remote.pauses = strcmp(heard.word, JOINED_STEADY) != 0;
-	for (size_t i = 0; i < count; i++)
-		numbers[i] = be64toh(packed[i]);
-	line->failed = failure != 0;
-	return failure;
-}
-
-static int ready(void *context, int64_t *start_ns)
-{
-	struct line *line = context;
-	int64_t delay_ns;
-	int failure =
-	    ask(line, line->warms_up && line->start_ns == 0 ? JOINED_STEADY : JOINED_READY,
-	        (uint64_t *)&delay_ns, 0);
-	line->measured_start_ns = line->start_ns;
-	*start_ns = line->start_ns = dmonitor_clock_now_ns() + delay_ns;
-	if (delay_ns > 0)
-		dmonitor_clock_sleep_until(*start_ns);
-	return failure;
-}
-
-static int rest(void *context, bool finished, struct joined_resting *resting)
-{
-	uint64_t count;
-	int failure = ask(context, finished ? JOINED_RESTING : JOINED_PEEK, &count, 0);
-	*resting = (struct joined_resting){ .producers = (uint32_t)count % JOINED_CONSUMER_UNIT,
-		                            .consumers = (uint32_t)count / JOINED_CONSUMER_UNIT };
-	return failure;
-}
-
-static int count_items(void *context, struct window_count *count)
-{
-	uint64_t numbers[] = { count->produced, count->balance };
-	const int failure = ask(context, JOINED_ITEMS, numbers, 2);
-	*count = (struct window_count){ numbers[0], numbers[1] };
-	return failure;
-}
-
 /* In messages that stay within the server's limits, however long the run was. */
-static int send_result(struct window_worker *own, const struct line *line)
+static int send_result(struct window_worker *own, const struct remote_link *line)
 {
 	size_t size = line->timed ? joined_timed_write(own, 0, NULL) : JOINED_RESULT_BYTES_MAX;
 	unsigned char *bytes = malloc(size);
@@ -219,7 +148,7 @@ static int send_result(struct window_worker *own, const struct line *line)
 	return failure;
 }
 
-static int tell(const struct window *window, const struct line *line)
+static int tell(const struct window *window, const struct remote_link *line)
 {
 	struct window_worker *own = &window->own[line->place->index];
 	uint64_t told = 0;
@@ -256,14 +185,14 @@ static int find_endpoint(const char *joined, const struct factors *factors,
 
 /* Describe why the work has failed. A worker that cannot connect to another system still waits for
  * the start, and so fails the run with the cause: a replacement would hardly fare better. */
-static void explain(const struct window *window, struct line *line, int failure)
+static void explain(const struct window *window, struct remote_link *line, int failure)
 {
 	char *why = window->own[line->place->index].error;
 	int64_t ignored_ns;
 	dmonitor_secret_scrub(why); /* the coordinator does not know this worker's passwords */
 	if (!workload_meets_apart(window->factors))
 		sentence(line->error, GATHERING_ERROR_BYTES, "%s", why);
-	else if (line->place->begun || ready(line, &ignored_ns) == 0)
+	else if (line->place->begun || remote_link_wait(line, &ignored_ns) == 0)
 		sentence(line->error, GATHERING_ERROR_BYTES, "%s (%s)", why, line->place->who);
 	line->place->unsupported = failure == ENOTSUP && workload_meets_apart(window->factors);
 }
@@ -272,11 +201,9 @@ int joined_work(struct gathering_place *place, const struct gathering_plan *plan
 {
 	struct task task = { .seed = 0 };
 	const struct factors *factors = &task.factors;
-	struct line line = { .place = place,
-		             .error = error,
-		             .remote = { .rest = rest, .count = count_items, .context = &line } };
-	const struct window_line at = { .ready = ready, .context = &line };
-	struct window window = { .factors = factors, .name = plan->buffer, .remote = &line.remote };
+	struct remote_link line = { .place = place, .error = error };
+	const struct player_barrier at = { remote_link_wait, &line };
+	struct window window = { .factors = factors, .name = plan->buffer };
 	int failure = read_task(plan->task, &task);
 	if (failure != 0 || place->index >= workload_workers(factors)) {
 		sentence(error, GATHERING_ERROR_BYTES, "%s",
@@ -305,7 +232,7 @@ int joined_work(struct gathering_place *place, const struct gathering_plan *plan
 		         strerror(failure));
 		return failure;
 	}
-	failure = window_worker_at(&window, place->index, &at);
+	failure = window_worker_at(&window, place->index, at);
 	if (failure != 0 && !line.failed)
 		explain(&window, &line, failure);
 	if (failure == 0)

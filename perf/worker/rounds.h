@@ -27,7 +27,9 @@
 struct factors;
 struct player;
 struct window;
-struct window_line;
+
+/* Work that is shorter than this cannot be mistaken for a stall. */
+#define ROUNDS_LONG_WORK_NS (500 * DMONITOR_NS_PER_MS)
 
 enum {
 	ROUNDS_LOG_ENTRIES = 1 << 17, /* of one worker in one round, at least */
@@ -56,12 +58,11 @@ struct rounds_worker {
 
 /* The state that the director and all workers share. */
 struct rounds {
-	int (*hold)(struct player *); /* the role of the lock holders */
-	int news_fd;                  /* an eventfd that reports recovery to the director */
-	int64_t first_start_ns;       /* of the first round: the origin of the run's time */
-	int64_t start_ns;             /* of this round */
-	int64_t paused_ns;            /* between all rounds so far */
-	int64_t planned_end_ns;       /* of the run, if this round is its last one */
+	int news_fd;             /* an eventfd that reports recovery to the director */
+	int64_t first_start_ns;  /* of the first round: the origin of the run's time */
+	int64_t start_ns;        /* of this round */
+	int64_t paused_ns;       /* between all rounds so far */
+	int64_t planned_end_ns;  /* of the run, if this round is its last one */
 	int64_t limit_ns;        /* from then on, consumers skip their work and no arrival starts */
 	int64_t end_ns;          /* of this round, once the phase is ROUNDS_REST */
 	_Atomic int64_t full_ns; /* when `full` was set */
@@ -75,9 +76,6 @@ struct rounds {
 	_Atomic uint32_t overlap_count; /* those beyond ROUNDS_OVERLAPS are dropped */
 	struct audit_overlap overlaps[ROUNDS_OVERLAPS]; /* by index among all workers */
 };
-
-/* Connect, play all rounds and disconnect. On failure the worker's error has a message. */
-int rounds_live(struct player *player, const struct window_line *line);
 
 /* Whether this round, which has ended, is the last one. */
 bool rounds_is_last(const struct rounds *rounds);
@@ -97,7 +95,11 @@ double rounds_refill_share(const struct factors *factors);
 int64_t rounds_idle_ns(const struct factors *factors);
 
 /* Wait until ${due_ns}. Returns false if the operation at that time is not part of this round. */
-bool rounds_await_arrival(const struct window *window, int64_t due_ns);
+bool rounds_await_arrival(struct player *player, int64_t due_ns, int64_t now_ns);
+
+/* Record a call of ${count} operations before it starts. If the worker is killed during the call,
+ * the harness completes its log entry, or has the replacement repeat the arrival. */
+void rounds_note_call(struct player *player, size_t count, int64_t due_ns);
 
 /* A worker works, or holds a monitor, for that period. The director must not take it for stuck.
  * ${rounds} may be NULL. */

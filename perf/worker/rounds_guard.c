@@ -10,11 +10,14 @@
 #include "monitor/base/sentence.h"
 #include "window_court.h"
 
-/* How long to try for a new session: longer than any server or proxy refuses one. */
-#define PATIENCE_S 30
-/* Another system's server may need a minute to restart, and is slowed by frequent attempts. */
-#define JOBS_PATIENCE_S 90
-#define JOBS_RETRY_NS   (20 * DMONITOR_NS_PER_MS)
+struct guard_policy {
+	/* The wrappers. They are not `audited`, because the lockers' own exclusion check assumes
+	 * that no owner dies. */
+	struct engine engine;
+	int connect_timeout_s; /* longer than a fault can make the server refuse connections */
+	int64_t retry_ns;      /* the delay between two attempts to connect */
+	bool third_party;      /* the client library is not dmonitor's */
+};
 
 int guard_fail(struct player *player, int failure, const char *what)
 {
@@ -30,26 +33,26 @@ static void set_phase(const struct guard *guard, enum bounded_buffer_phase phase
 	__atomic_store_n(&guard->player->own->watch.phase, phase, __ATOMIC_RELEASE);
 }
 
-static int connect_patiently(struct guard *guard)
+static int connect_with_retries(struct guard *guard)
 {
 	struct window_worker *own = guard->player->own;
-	const bool jobs = workload_of_jobs(guard->player->window->factors);
-	const int patience_s = jobs ? JOBS_PATIENCE_S : PATIENCE_S;
-	int64_t deadline_ns = dmonitor_clock_now_ns() + patience_s * DMONITOR_NS_PER_S;
+	const struct guard_policy *policy = guard->player->plan->guard;
+	const int64_t deadline_ns =
+	    dmonitor_clock_now_ns() + policy->connect_timeout_s * DMONITOR_NS_PER_S;
 	char why[KEYS_SENTENCE_BYTES];
 	int failure;
 	while ((failure = player_open(guard->player, &guard->connection)) != 0 &&
 	       dmonitor_clock_now_ns() < deadline_ns) {
-		if (jobs && !atomic_load(&guard->player->window->rounds->struck))
+		if (policy->third_party && !atomic_load(&guard->player->window->rounds->struck))
 			return failure;
-		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() +
-		                           (jobs ? JOBS_RETRY_NS : DMONITOR_NS_PER_MS));
+		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + policy->retry_ns);
 	}
 	memcpy(why, own->error, sizeof(why));
 	own->error[0] = '\0';
 	if (failure != 0)
 		sentence(own->error, sizeof(own->error),
-		         "cannot open a session after retrying for %d s: %s", patience_s, why);
+		         "cannot open a session after retrying for %d s: %s",
+		         policy->connect_timeout_s, why);
 	return failure;
 }
 
@@ -68,7 +71,7 @@ static int reconnect(struct guard *guard)
 	rounds_log_lost(player->window, player->index);
 	guard->connection = NULL;
 	set_phase(guard, BOUNDED_BUFFER_OUTSIDE);
-	int failure = connect_patiently(guard);
+	int failure = connect_with_retries(guard);
 	(void)engine_close(guard->real, &lost);
 	return failure;
 }
@@ -271,6 +274,23 @@ static int guard_check(void *context, size_t monitor)
 	return guard->real->check(guard->connection, monitor);
 }
 
+const struct guard_policy guard_of_dmonitor = {
+	.engine = { .put = guard_put,
+	            .get = guard_get,
+	            .put_many = guard_put_many,
+	            .get_many = guard_get_many,
+	            .ack = guard_ack,
+	            .join = guard_join,
+	            .length = guard_length,
+	            .token = guard_token,
+	            .enter = guard_enter,
+	            .exit = guard_exit,
+	            .signal = guard_signal,
+	            .check = guard_check },
+	.connect_timeout_s = 30,
+	.retry_ns = DMONITOR_NS_PER_MS,
+};
+
 /* On another system, any error after a fault leaves the outcome of the call unknown. The worker
  * then reconnects, and never repeats the call. */
 static int end_job_call(struct guard *guard, int failure, const char *what)
@@ -292,8 +312,8 @@ static int end_job_call(struct guard *guard, int failure, const char *what)
 	own->rounds.sessions_lost++;
 	set_phase(guard, BOUNDED_BUFFER_OUTSIDE);
 	(void)engine_close(guard->real, &guard->connection);
-	dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + JOBS_RETRY_NS);
-	if (connect_patiently(guard) != 0)
+	dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + guard_of_jobs.retry_ns);
+	if (connect_with_retries(guard) != 0)
 		return ENOTCONN;
 	/* The director shows it if no call succeeds any more. */
 	memcpy(own->error, cause, sizeof(cause));
@@ -341,31 +361,21 @@ static int job_get(void *context, struct bounded_buffer_item *items, size_t max_
 	return end_job_call(guard, failure, "get failed");
 }
 
+/* Another system's server may need a minute to restart, and frequent attempts slow it down. */
+const struct guard_policy guard_of_jobs = {
+	.engine = { .put_many = job_put, .get_many = job_get, .ack = guard_ack },
+	.connect_timeout_s = 90,
+	.retry_ns = 20 * DMONITOR_NS_PER_MS,
+	.third_party = true,
+};
+
 int guard_open(struct guard *guard, struct player *player)
 {
-	/* Not "audited": the roles' own checks and marks assume that no worker fails. */
-	*guard = (struct guard){ .engine = { .name = player->engine->name,
-		                             .put = guard_put,
-		                             .get = guard_get,
-		                             .put_many = guard_put_many,
-		                             .get_many = guard_get_many,
-		                             .ack = guard_ack,
-		                             .join = guard_join,
-		                             .length = guard_length,
-		                             .token = guard_token,
-		                             .enter = guard_enter,
-		                             .exit = guard_exit,
-		                             .signal = guard_signal,
-		                             .check = guard_check },
-		                 .real = player->engine,
-		                 .player = player };
-	if (workload_of_jobs(player->window->factors)) {
-		guard->engine.put_many = job_put;
-		guard->engine.get_many = job_get;
+	*guard = (struct guard){ .real = player->engine, .player = player };
+	if (player->plan->guard->third_party)
 		(void)signal(SIGPIPE, SIG_IGN);
-	}
-	player_use(player, &guard->engine, guard);
-	return connect_patiently(guard);
+	player_use(player, &player->plan->guard->engine, guard);
+	return connect_with_retries(guard);
 }
 
 void guard_close(struct guard *guard)

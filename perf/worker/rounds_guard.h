@@ -6,10 +6,11 @@
 #ifndef PERF_ROUNDS_GUARD_H
 #define PERF_ROUNDS_GUARD_H
 
-#include "window_worker.h"
+#include "player.h"
+
+extern const struct guard_policy guard_of_dmonitor, guard_of_jobs;
 
 struct guard {
-	struct engine engine; /* what the player calls */
 	const struct engine *real;
 	void *connection; /* of the real engine */
 	struct player *player;

@@ -7,8 +7,6 @@
 
 #include "monitor/base/clock.h"
 #include "monitor/base/sentence.h"
-#include "joined.h"
-#include "joined_audit.h"
 #include "window_collect.h"
 #include "window_worker.h"
 
@@ -100,46 +98,40 @@ static bool hangs(void *context, bool overdue, char text[KEYS_TEXT_BYTES])
 	return found;
 }
 
-static int play(struct run *run, struct window *window)
+int window_warm_up(struct run *run, struct window *window)
 {
-	int64_t start_ns;
-	int failure = run_await(run, workers_await_ready, "connecting");
+	run_go(run, RUN_START_LEAD_NS);
+	const int failure = run_await(run, workers_await_ready, "warming up");
+	for (size_t i = 0; window->pools != NULL && i < WORKLOAD_ROLES; i++)
+		tally_clear(&window->pools[i].tally);
 	window_begin(window);
-	const bool pauses = failure == 0 && window->gathering != NULL && joined_pauses(window);
-	if (pauses)
-		quality_suspect(&run->result->quality, QUALITY_WARMUP,
-		                "warm-up: a remote worker of release 0.3.0 made the load pause "
-		                "before the window (upgrade it)");
-	if (failure == 0 && (pauses || window_has_warmup_items(window))) {
-		run_go(run, RUN_START_LEAD_NS);
-		failure = run_await(run, workers_await_ready, "warming up");
-		for (size_t i = 0; window->pools != NULL && i < WORKLOAD_ROLES; i++)
-			tally_clear(&window->pools[i].tally);
-		window_begin(window);
-	}
+	return failure;
+}
+
+int window_prepare(struct run *run, struct window *window)
+{
+	int failure = run_start_workers(run);
+	if (failure == 0)
+		failure = run_await(run, workers_await_ready, "connecting");
+	window_begin(window);
+	if (failure == 0 && window_has_warmup_items(window))
+		failure = window_warm_up(run, window);
 	static const char *const fills[] = { "filling the buffer", "inspecting the buffer" };
 	for (int i = 0; window->factors->prefill == PREFILL_HALF && failure == 0 && i < 2; i++) {
 		run_go(run, 0);
 		failure = run_await(run, workers_await_ready, fills[i]);
 	}
-	if (failure == 0)
-		failure =
-		    run_measure(run, pauses ? 0 : window->factors->warmup_ns,
-		                window->gathering != NULL ? joined_lead_ns(window) : 0, &start_ns);
+	return failure;
+}
+
+int window_finish(struct run *run)
+{
+	run_go(run, 0);
+	const int failure = run_await(run, workers_await_ready, "draining the buffer");
 	if (failure != 0)
 		return failure;
-	/* The stand-ins read the first common start from the clock. */
-	if (window->gathering != NULL && !window_of_items(window) && !pauses)
-		start_ns = window->own[0].joined.first_start_ns + window->factors->warmup_ns;
 	run_go(run, 0);
-	if ((failure = run_await(run, workers_await_ready, "draining the buffer")) == 0)
-		run_go(run, 0);
-	if (failure == 0)
-		failure = run_await(run, workers_await_end, "closing");
-	/* Who has joined tells what it has measured only now. */
-	if (failure == 0 || window->gathering == NULL)
-		window_collect(window, start_ns, run->result);
-	return failure;
+	return run_await(run, workers_await_end, "closing");
 }
 
 void window_describe(const struct audit_result *audited, const struct window_result *seen,
@@ -166,8 +158,6 @@ static void audit(struct run *run, const struct window *window)
 		return;
 	}
 	int failure = window_audit(window, &result->audited, &intrusions, &unsignalled);
-	if (failure == 0 && window->gathering != NULL)
-		failure = joined_audit(window, &intrusions);
 	if (failure != 0) {
 		run_fail(run, "cannot audit the run: %s", strerror(failure));
 		return;
@@ -178,9 +168,6 @@ static void audit(struct run *run, const struct window *window)
 	}
 	bool good = audit_ok(&result->audited) && intrusions + unsignalled == 0;
 	result->audit = good ? RUN_AUDIT_OK : RUN_AUDIT_VIOLATED;
-	if (good && window->gathering != NULL && !window->engine->promises.fencing &&
-	    window_loggers(window) == 0)
-		result->audit = RUN_AUDIT_UNCHECKED;
 	if (good)
 		return;
 	window_describe(&result->audited, &result->window, what);
@@ -207,6 +194,12 @@ static void check(struct run *run)
 	if (result->operations == 0)
 		run_fail(run, "no operation that started in the measurement window completed; "
 		              "raise duration or drain");
+}
+
+void window_verify(struct run *run, const struct window *window)
+{
+	audit(run, window);
+	check(run);
 }
 
 /* By which an engine finds what the dead have left: what any worker has told. */
@@ -266,31 +259,26 @@ int window_open(struct run *run, const struct factors *factors, struct window *w
 		                   .name = run->buffer_name,
 		                   .seed = run->request->seed,
 		                   .gathering = run->gathering };
-	bool joins = run->gathering != NULL;
 	int failure = window_init(window);
 	if (failure != 0)
 		return run_fail(run, "cannot allocate shared memory for the workers: %s",
 		                strerror(failure));
 	run->cast =
 	    (struct run_cast){ .count = window->workers,
-		               .work = joins ? joined_stand_in : window_worker,
+		               .work = window_worker,
 		               .name = window_worker_name,
 		               .context = window,
 		               .error = error_of,
 		               .done = done,
 		               .warmup_done = warmup_done,
 		               .p99_ns = window_of_items(window) ? NULL : p99_ns,
-		               .hangs = window->engine->traits & ENGINE_EXTERNAL ? hangs : NULL,
-		               .missing = joins ? joined_missing : NULL };
+		               .hangs = window->engine->traits & ENGINE_EXTERNAL ? hangs : NULL };
 	return 0;
 }
 
 void window_close(struct run *run, struct window *window)
 {
 	workers_free(&run->workers);
-	/* Remote workers that are still running would create the data again. */
-	if (run->gathering != NULL)
-		joined_sweep(run);
 	clean_up(run, window);
 	window_fini(window);
 }
@@ -300,9 +288,13 @@ void window_run(struct run *run)
 	struct window window;
 	if (window_open(run, run->factors, &window) != 0)
 		return;
-	if (run_start_workers(run) == 0 && play(run, &window) == 0) {
-		audit(run, &window);
-		check(run);
+	int64_t start_ns;
+	if (window_prepare(run, &window) == 0 &&
+	    run_measure(run, run->factors->warmup_ns, 0, &start_ns) == 0) {
+		const int failure = window_finish(run);
+		window_collect(&window, start_ns, run->result);
+		if (failure == 0)
+			window_verify(run, &window);
 	}
 	window_close(run, &window);
 }

@@ -22,6 +22,18 @@ void window_run(struct run *run);
 int window_open(struct run *run, const struct factors *factors, struct window *window);
 void window_close(struct run *run, struct window *window);
 
+/* Start the workers, and release the barriers that they reach in phases_prepare(). */
+int window_prepare(struct run *run, struct window *window);
+
+/* Run a warm-up as a separate phase, and reset the shared state for the next phase. */
+int window_warm_up(struct run *run, struct window *window);
+
+/* After the measurement, let the workers empty the buffers, disconnect and exit. */
+int window_finish(struct run *run);
+
+/* Fail the run if the audit finds a violation, or if the collected result is unusable. */
+void window_verify(struct run *run, const struct window *window);
+
 /* Describe the violation that the audit of the items, or else of the monitors, has found. */
 void window_describe(const struct audit_result *audited, const struct window_result *seen,
                      char text[KEYS_TEXT_BYTES]);

@@ -41,7 +41,7 @@ static int audit_buffer(const struct window *window, size_t number, struct audit
 {
 	struct audit_result result;
 	struct audit_input input = { .unordered = window->engine->traits & ENGINE_UNORDERED,
-		                     .jobs = workload_of_jobs(window->factors),
+		                     .jobs = window->plan.jobs_only,
 		                     .queue = workload_has_queue(window->factors),
 		                     .ack = window->factors->ack == ACK_YES,
 		                     .batch = (size_t)window->factors->batch,

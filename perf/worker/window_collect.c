@@ -10,6 +10,9 @@
 
 /* What many workers' tallies come to. */
 struct sums {
+	int64_t duration_ns;
+	int64_t wakeups, futile_wakeups;
+	int64_t late, skipped, unfinished;
 	uint64_t arrived;
 	uint64_t in_time;
 	double busy_ns; /* thousands of workers for weeks would overflow an integer */
@@ -29,38 +32,23 @@ static void add_worker(const struct window_worker *own, enum workload_role role,
                        struct run_result *result, struct sums *sums)
 {
 	const struct tally *tally = &own->tally;
-	struct window_result *window = &result->window;
 	result->extra_items[workload_operation(role)] += tally->extra_items;
-	result->wakeups += (int64_t)own->waits_of_window;
-	result->futile_wakeups += (int64_t)own->futile_of_window;
+	sums->wakeups += (int64_t)own->waits_of_window;
+	sums->futile_wakeups += (int64_t)own->futile_of_window;
 	result->workers_cpu_ns += own->cpu_ns;
 	if (own->lateness_ns > result->start_skew_ns)
 		result->start_skew_ns = own->lateness_ns;
 	if (!workload_counts(role))
 		return;
 	result->operations += tally->done;
-	if (tally->last_end_ns - start_ns > result->duration_ns)
-		result->duration_ns = tally->last_end_ns - start_ns;
-	window->late += (int64_t)tally->late;
-	window->skipped += (int64_t)tally->skipped;
-	window->unfinished += (int64_t)tally->unfinished;
+	if (tally->last_end_ns - start_ns > sums->duration_ns)
+		sums->duration_ns = tally->last_end_ns - start_ns;
+	sums->late += (int64_t)tally->late;
+	sums->skipped += (int64_t)tally->skipped;
+	sums->unfinished += (int64_t)tally->unfinished;
 	sums->arrived += tally->arrived;
 	sums->in_time += tally->open ? tally->in_time : 0;
 	sums->busy_ns += (double)tally->busy_ns;
-}
-
-static void add_ratios(const struct window *window, const struct sums *sums,
-                       struct run_result *result)
-{
-	double population = (double)workload_population(window->factors);
-	if (window->factors->mode == MODE_OPEN && sums->arrived > 0)
-		result->window.rate_achieved_ratio =
-		    fmin(1, (double)sums->in_time / (double)sums->arrived);
-	if (window->factors->mode == MODE_CLOSED && result->duration_ns > 0)
-		result->window.littles_law_ratio =
-		    sums->busy_ns / (population * (double)result->duration_ns);
-	if (window->factors->mode == MODE_CLOSED)
-		result->window.late = result->window.skipped = -1;
 }
 
 static void write_lines(const struct window *window, struct run_result *result)
@@ -78,12 +66,17 @@ static void write_lines(const struct window *window, struct run_result *result)
 		lines[i].longest_wait_ns =
 		    window_of_items(window) ? lines[i].max_ns : own->tally.longest_ns;
 		lines[i].cpu_ns = own->cpu_ns;
-		lines[i].lateness_ns = window->gathering != NULL ? -1 : own->lateness_ns;
-		worker_line_locate(&lines[i], window->gathering != NULL ? own->joined.host : host);
+		lines[i].lateness_ns = own->lateness_ns;
+		worker_line_locate(&lines[i], window->plan.remote ? own->joined.host : host);
 	}
 	result->lines = lines;
 	result->line_count = window->workers;
 }
+
+/* The period that the time series covers after the warm-up. */
+struct span {
+	int64_t start_ns, duration_ns, drain_ns;
+};
 
 /* One series of all who do an operation. */
 struct strand {
@@ -122,12 +115,12 @@ static bool merge_interval(const struct window *window, const struct strand *str
 
 /* Append the intervals of ${strand}, as far as there are some. */
 static void append_strand(const struct window *window, const struct strand *strand,
-                          int64_t start_ns, struct window_result *result)
+                          const struct span *span, struct window_result *result)
 {
 	struct series_interval merged;
 	const struct series *series = NULL;
-	int64_t end_ns = strand->warmup ? window->factors->warmup_ns : window->factors->duration_ns;
-	int64_t last_ns = end_ns + (strand->warmup ? 0 : window->factors->drain_ns);
+	int64_t end_ns = strand->warmup ? window->factors->warmup_ns : span->duration_ns;
+	int64_t last_ns = end_ns + (strand->warmup ? 0 : span->drain_ns);
 	for (size_t number = 0; merge_interval(window, strand, number, &merged, &series);
 	     number++) {
 		int64_t at_ns = (int64_t)number * series->interval_ns;
@@ -141,7 +134,7 @@ static void append_strand(const struct window *window, const struct strand *stra
 			.phase = strand->warmup ? PHASE_WARMUP
 			         : drains       ? PHASE_DRAIN
 			                        : PHASE_MEASURED,
-			.start_ns = series->start_ns + at_ns - start_ns,
+			.start_ns = series->start_ns + at_ns - span->start_ns,
 			.length_ns = length_ns,
 			.operation = strand->operation,
 			.clock = strand->clock,
@@ -161,7 +154,7 @@ static bool has_strand(const struct window *window, const struct strand *strand)
 	        strand->operation != OPERATION_WAKE);
 }
 
-static void write_intervals(const struct window *window, int64_t start_ns,
+static void write_intervals(const struct window *window, const struct span *span,
                             struct window_result *result)
 {
 	size_t most = (size_t)OPERATIONS * window->intervals_each;
@@ -173,18 +166,18 @@ static void write_intervals(const struct window *window, int64_t start_ns,
 			for (enum operation_clock clock = 0; clock < OPERATION_CLOCKS; clock++) {
 				struct strand strand = { operation, clock, warmup == 1 };
 				if (has_strand(window, &strand))
-					append_strand(window, &strand, start_ns, result);
+					append_strand(window, &strand, span, result);
 			}
 		}
 	}
 }
 
-void window_collect(const struct window *window, int64_t start_ns, struct run_result *result)
+/* Fill in the results that every kind of run has. */
+static struct sums collect_workers(const struct window *window, int64_t start_ns,
+                                   struct run_result *result)
 {
 	struct sums sums = { 0 };
-	result->duration_ns = result->start_skew_ns = result->workers_cpu_ns = 0;
-	result->wakeups = result->futile_wakeups = 0;
-	result->window.late = result->window.skipped = result->window.unfinished = 0;
+	result->workers_cpu_ns = 0;
 	for (size_t i = 0; i < window->workers; i++) {
 		enum workload_role role = workload_seat(window->factors, i).role;
 		add_worker(&window->own[i], role, start_ns, result, &sums);
@@ -196,21 +189,53 @@ void window_collect(const struct window *window, int64_t start_ns, struct run_re
 			add_latencies(&recorder->tally, role, result);
 	}
 	write_lines(window, result);
-	if (window->rounds == NULL)
-		item_traces_collect(window, start_ns,
-		                    window_of_items(window) ? result->duration_ns
-		                                            : window->factors->duration_ns,
-		                    window->factors->drain_ns, &result->items);
 	window_samples_collect(window, &result->samples);
-	if (window->gathering != NULL)
-		result->start_skew_ns = -1; /* no clock is shared */
-	if (window_of_items(window)) {
-		/* Nothing was watched, and nothing ends too late. */
-		result->wakeups = result->futile_wakeups = -1;
-		result->window.late = result->window.skipped = result->window.unfinished = -1;
+	return sums;
+}
+
+/* Fill in the results that every run with a duration has. */
+static void collect_timed(const struct window *window, const struct sums *sums,
+                          const struct span *span, struct run_result *result)
+{
+	result->wakeups = sums->wakeups;
+	result->futile_wakeups = sums->futile_wakeups;
+	write_intervals(window, span, &result->window);
+	if (window->factors->mode != MODE_OPEN)
 		return;
-	}
-	add_ratios(window, &sums, result);
-	write_intervals(window, start_ns, &result->window);
+	result->window.late = sums->late;
+	result->window.skipped = sums->skipped;
+	if (sums->arrived > 0)
+		result->window.rate_achieved_ratio =
+		    fmin(1, (double)sums->in_time / (double)sums->arrived);
+}
+
+void window_collect(const struct window *window, int64_t start_ns, struct run_result *result)
+{
+	const struct factors *factors = window->factors;
+	const struct sums sums = collect_workers(window, start_ns, result);
+	const bool timed = !window_of_items(window);
+	const struct span span = { start_ns, timed ? factors->duration_ns : sums.duration_ns,
+		                   factors->drain_ns };
+	result->duration_ns = sums.duration_ns;
+	item_traces_collect(window, start_ns, span.duration_ns, span.drain_ns, &result->items);
+	if (!timed)
+		return;
+	collect_timed(window, &sums, &span, result);
+	result->window.unfinished = sums.unfinished;
+	if (factors->mode == MODE_CLOSED && sums.duration_ns > 0)
+		result->window.littles_law_ratio =
+		    sums.busy_ns /
+		    ((double)workload_population(factors) * (double)sums.duration_ns);
 	item_traces_estimate(window, &result->window, &result->items);
+}
+
+void window_collect_rounds(const struct window *window, int64_t end_ns, struct run_result *result)
+{
+	const int64_t start_ns = window->rounds->first_start_ns;
+	const int64_t interval_ns = window->factors->interval_ns;
+	const struct sums sums = collect_workers(window, start_ns, result);
+	/* Use whole intervals, because a very short last one would show as a spike. */
+	const struct span span = { start_ns, ((end_ns - start_ns) / interval_ns + 1) * interval_ns,
+		                   0 };
+	collect_timed(window, &sums, &span, result);
 }

@@ -9,4 +9,9 @@
  * has no intervals, or no lines on workers. */
 void window_collect(const struct window *window, int64_t start_ns, struct run_result *result);
 
+/* Collect a run with faults whose last operation ended at ${end_ns}. Each round has already added
+ * its duration and items. No operation is unfinished, because waits have no limit, and Little's law
+ * is not checked, because the time of killed workers is lost. */
+void window_collect_rounds(const struct window *window, int64_t end_ns, struct run_result *result);
+
 #endif

@@ -23,8 +23,7 @@ void court_take(struct player *player, size_t at)
 	player->own->entries++;
 	court->token = token;
 	court->entries++;
-	if (player->window->remote != NULL && player->monitors == 1 &&
-	    player->engine->promises.fencing)
+	if (player->plan->remote && player->monitors == 1 && player->engine->promises.fencing)
 		joined_audit_note(&player->own->log, token);
 }
 

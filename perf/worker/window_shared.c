@@ -7,8 +7,6 @@
 #include <sys/param.h>
 
 #include "monitor/base/clock.h"
-#include "sim/audit/actor.h"
-#include "monitor/base/sentence.h"
 #include "item_rows.h"
 #include "window_samples.h"
 
@@ -28,19 +26,6 @@ static bool is_simulated(const struct window *window)
 	return window->factors->clock == RUN_CLOCK_VIRTUAL;
 }
 
-size_t window_recorders(const struct window *window)
-{
-	return is_simulated(window) ? WORKLOAD_ROLES : window->workers;
-}
-
-struct window_worker *window_recorder(const struct window *window, size_t index,
-                                      enum workload_role *role)
-{
-	*role = is_simulated(window) ? (enum workload_role)index
-	                             : workload_seat(window->factors, index).role;
-	return is_simulated(window) ? &window->pools[index] : &window->own[index];
-}
-
 static size_t ceiling(int64_t duration_ns, int64_t part_ns)
 {
 	return part_ns > 0 ? (size_t)((duration_ns + part_ns - 1) / part_ns) : 0;
@@ -57,7 +42,7 @@ static size_t window_intervals(const struct window *window)
 {
 	const struct factors *factors = window->factors;
 	/* The results of remote workers have room for a longer warm-up too, as in release 0.3.0. */
-	const int64_t least_ns = factors->workers == WORKERS_JOINED ? factors->warmup_ns : 0;
+	const int64_t least_ns = window->plan.remote ? factors->warmup_ns : 0;
 	return ceiling(MAX(factors->duration_ns + factors->drain_ns, least_ns),
 	               factors->interval_ns);
 }
@@ -119,88 +104,6 @@ static void *take(struct window *window, size_t bytes)
 	return memory != NULL ? memory + at : NULL;
 }
 
-bool window_of_items(const struct window *window)
-{
-	return window->factors->duration_ns == 0;
-}
-
-bool window_has_warmup_items(const struct window *window)
-{
-	return window_of_items(window) && window->factors->warmup > 0;
-}
-
-void window_arrivals(const struct window *window, size_t index, bool warmup, int64_t start_ns,
-                     struct arrivals *arrivals)
-{
-	const struct factors *factors = window->factors;
-	const struct workload_seat seat = workload_seat(factors, index);
-	const size_t producers = workload_count(factors, ROLE_PRODUCER);
-	const size_t sharers = producers + workload_count(factors, ROLE_LOCKER) +
-	                       workload_count(factors, ROLE_BROADCASTER);
-	const uint64_t phase_number = !warmup && factors->warmup_ns > 0 ? 2 : 1;
-	arrivals_init(arrivals, factors, &window->load, sharers,
-	              seat.number + (seat.role == ROLE_PRODUCER ? 0 : producers),
-	              (uint64_t)window->seed + phase_number, start_ns);
-	if (warmup) {
-		arrivals_hold(arrivals, factors->duration_ns);
-		arrivals_rewind(arrivals, factors->warmup_ns);
-	}
-}
-
-static uint64_t share(const struct window *window, uint64_t items, size_t index)
-{
-	struct workload_seat seat = workload_seat(window->factors, index);
-	return actor_share(items, workload_count(window->factors, seat.role), seat.number);
-}
-
-uint64_t window_share(const struct window *window, int64_t items, size_t index)
-{
-	return share(window, (uint64_t)(items * window->factors->producers), index);
-}
-
-uint64_t window_prefill(const struct window *window, size_t index)
-{
-	bool half = window->factors->prefill == PREFILL_HALF;
-	return half ? share(window, (uint64_t)window->factors->capacity / 2, index) : 0;
-}
-
-size_t window_loggers(const struct window *window)
-{
-	return workload_count(window->factors, ROLE_PRODUCER) +
-	       workload_count(window->factors, ROLE_CONSUMER);
-}
-
-size_t window_members(const struct window *window, enum workload_role role, size_t number)
-{
-	size_t monitors = workload_monitors(window->factors, role);
-	return (workload_count(window->factors, role) + monitors - 1 - number) / monitors;
-}
-
-bool window_at_buffer(const struct window *window, enum workload_role role)
-{
-	return role == ROLE_PRODUCER || role == ROLE_CONSUMER ||
-	       (role == ROLE_HOLDER && window_loggers(window) > 0);
-}
-
-bool window_share_monitor(const struct window *window, size_t one, size_t other)
-{
-	struct workload_seat a = workload_seat(window->factors, one);
-	struct workload_seat b = workload_seat(window->factors, other);
-	size_t monitors = workload_monitors(window->factors, a.role);
-	return window_at_buffer(window, a.role) == window_at_buffer(window, b.role) &&
-	       a.number % monitors == b.number % monitors;
-}
-
-unsigned char *window_item(const struct window *window, size_t index)
-{
-	return window->payloads + index * (size_t)window->factors->payload_bytes;
-}
-
-static bool has_rounds(const struct window *window)
-{
-	return workload_run_kind(window->factors) == RUN_WITH_FAULTS;
-}
-
 /* How many entries the log of worker ${index} can have. */
 static size_t log_room(const struct window *window, size_t index)
 {
@@ -215,20 +118,21 @@ static size_t log_room(const struct window *window, size_t index)
 		                window_share(window, factors->items, index) +
 		                window_prefill(window, index));
 	size_t logs = window_loggers(window);
-	if (factors->workers == WORKERS_JOINED)
+	if (window->plan.remote)
 		logs = window->workers; /* lockers log their fencing tokens */
 	if (!window->engine->audited || index >= logs)
 		return 0;
 	const size_t peers = workload_count(factors, workload_seat(factors, index).role);
-	const size_t of_round =
-	    has_rounds(window) ? rounds_log_room(factors, LOG_ENTRIES_MOST / 2 / peers) : SIZE_MAX;
+	const size_t of_round = window->plan.guard != NULL
+	                            ? rounds_log_room(factors, LOG_ENTRIES_MOST / 2 / peers)
+	                            : SIZE_MAX;
 	if (is_simulated(window))
 		return MIN(of_round, LOG_ENTRIES_SIMULATED / peers);
-	if (external || workload_of_jobs(factors)) /* of unknown speed, or in a single round */
+	if (external || window->plan.jobs_only) /* of unknown speed, or in a single round */
 		return MAX(LOG_ENTRIES_MOST / logs, window->load.replay.trace != NULL
 		                                        ? 2 * window->load.replay.trace->count
 		                                        : 0);
-	if (has_rounds(window))
+	if (window->plan.guard != NULL)
 		return of_round;
 	if (window->load.replay.trace != NULL)
 		return window->load.replay.trace->count + 1;
@@ -271,7 +175,7 @@ static void lay_out(struct window *window)
 	window->courts = take(window, (window->monitors + 1) * sizeof(*window->courts));
 	window->pairs = take(window, workers / 2 * sizeof(*window->pairs));
 	window->groups = take(window, window->monitors * sizeof(*window->groups));
-	window->resting = take(window, window->monitors * sizeof(*window->resting));
+	window->finished = take(window, window->monitors * sizeof(*window->finished));
 	window->counts = take(window, window->monitors * sizeof(*window->counts));
 	window->intervals = take(window, window_recorders(window) * window->intervals_each *
 	                                     sizeof(*window->intervals));
@@ -279,7 +183,7 @@ static void lay_out(struct window *window)
 	window->entries = take(window, entries * sizeof(*window->entries));
 	window->rows = take(window, item_rows_bytes(window));
 	window->traces = take(window, item_traces_bytes(window, entries));
-	if (!has_rounds(window))
+	if (window->plan.guard == NULL)
 		return;
 	window->rounds = take(window, sizeof(*window->rounds));
 	window->doubts = take(window, entries * sizeof(*window->doubts));
@@ -291,6 +195,7 @@ static void lay_out(struct window *window)
 int window_init(struct window *window)
 {
 	const struct factors *factors = window->factors;
+	window->plan = run_plan_choose(factors, window->engine);
 	window->workers = workload_workers(factors);
 	window->monitors = (size_t)factors->monitors;
 	window->clocks = factors->mode == MODE_OPEN ? OPERATION_CLOCKS : 1;
@@ -327,34 +232,7 @@ void window_begin(struct window *window)
 	size_t listeners = workload_count(factors, ROLE_LISTENER);
 	memset(window->pairs, 0, window->workers / 2 * sizeof(*window->pairs));
 	memset(window->groups, 0, window->monitors * sizeof(*window->groups));
-	memset(window->resting, 0, window->monitors * sizeof(*window->resting));
+	memset(window->finished, 0, window->monitors * sizeof(*window->finished));
 	for (size_t i = 0; i < listeners; i++)
 		window->groups[i % window->monitors].listeners++;
-}
-
-struct joined_resting window_rest(const struct window *window, size_t buffer,
-                                  enum workload_role role, bool finished)
-{
-	const uint64_t unit = role == ROLE_PRODUCER ? 1 : UINT64_C(1) << 32;
-	const uint64_t count =
-	    __atomic_add_fetch(&window->resting[buffer], finished ? unit : 0, __ATOMIC_ACQ_REL);
-	return (struct joined_resting){ (uint32_t)count, (uint32_t)(count >> 32) };
-}
-
-struct window_count window_count(const struct window *window, size_t buffer,
-                                 struct window_count change)
-{
-	struct window_count *count = &window->counts[buffer];
-	return (struct window_count){
-		__atomic_add_fetch(&count->produced, change.produced, __ATOMIC_ACQ_REL),
-		__atomic_add_fetch(&count->balance, change.balance, __ATOMIC_ACQ_REL)
-	};
-}
-
-void window_buffer_name(const struct window *window, size_t number, char text[KEYS_TEXT_BYTES])
-{
-	if (workload_monitors(window->factors, ROLE_PRODUCER) == 1)
-		sentence(text, KEYS_TEXT_BYTES, "%s", window->name);
-	else
-		sentence(text, KEYS_TEXT_BYTES, "%s.%zu", window->name, number);
 }

@@ -15,6 +15,7 @@
 #include "perf/engines/engine.h"
 #include "perf/scenario/keys.h"
 #include "rounds.h"
+#include "run_plan.h"
 #include "item_trace.h"
 #include "joined_state.h"
 #include "tally.h"
@@ -51,12 +52,6 @@ struct window_worker {
 	_Alignas(64) struct tally tally;
 };
 
-/* The items of one buffer, or a change to them; see item_count.h. */
-struct window_count {
-	uint64_t produced;
-	uint64_t balance;
-};
-
 /* What a monitor guards. */
 struct window_court {
 	_Alignas(64) uint64_t token; /* of the latest owner */
@@ -91,9 +86,9 @@ struct window {
 	const struct recording *recording; /* where workers record their calls; or NULL */
 	const char *name; /* of this run alone: buffers and monitors have it, with numbers */
 	int64_t seed;
-	struct profile load;                /* that the workers' arrivals share */
-	struct gathering_plan *gathering;   /* the workers join (joined.h); NULL: they are forked */
-	const struct joined_remote *remote; /* NULL unless this process is a remote worker */
+	struct profile load;              /* that the workers' arrivals share */
+	struct gathering_plan *gathering; /* the workers join (joined.h); NULL: they are forked */
+	struct run_plan plan;
 	size_t workers;
 	size_t monitors; /* how many courts there are */
 	struct window_worker *own;
@@ -103,8 +98,8 @@ struct window {
 	struct window_court *courts;
 	struct window_pair *pairs;
 	struct window_group *groups;
-	uint64_t *resting;           /* for each buffer; see window_rest() */
-	struct window_count *counts; /* for each buffer */
+	uint64_t *finished;         /* for each buffer; see window_finished() */
+	struct item_totals *counts; /* for each buffer */
 	struct series_interval *intervals;
 	size_t clocks; /* by which intervals are kept */
 	size_t intervals_each;
@@ -135,12 +130,12 @@ struct window_worker *window_recorder(const struct window *window, size_t index,
 
 /* Count the workers of ${buffer} that have finished the phase; if ${finished}, add one of ${role}.
  */
-struct joined_resting window_rest(const struct window *window, size_t buffer,
-                                  enum workload_role role, bool finished);
+struct worker_counts window_finished(const struct window *window, size_t buffer,
+                                     enum workload_role role, bool finished);
 
 /* Add ${change} to the counts of ${buffer}, and return them. */
-struct window_count window_count(const struct window *window, size_t buffer,
-                                 struct window_count change);
+struct item_totals window_count(const struct window *window, size_t buffer,
+                                struct item_totals change);
 
 /* The open-loop arrivals of worker ${index} in the warm-up or the window that begins at
  * ${start_ns}. The harness replays them to find the items that were never put. */
@@ -175,6 +170,9 @@ void window_begin(struct window *window);
 /* "NAME.3": the buffer of monitor ${number}, or "NAME" where there is one; the monitors of who only
  * enters have such names too, behind another name. */
 void window_buffer_name(const struct window *window, size_t number, char text[KEYS_TEXT_BYTES]);
+
+/* Format the name of worker ${index}, such as "producer 3". */
+void window_format_worker(const struct window *window, size_t index, char *text, size_t room_bytes);
 
 /**
  * window_audit(window, result, intrusions, unsignalled):

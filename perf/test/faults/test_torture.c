@@ -24,7 +24,8 @@
 #include "perf/campaign/one_run.h"
 #include "perf/faults/torture.h"
 #include "perf/faults/torture_faults.h"
-#include "perf/faults/torture_holder.h"
+#include "perf/worker/roles.h"
+#include "perf/worker/torture_holder.h"
 #include "perf/faults/torture_log.h"
 #include "perf/worker/rounds_guard.h"
 #include "perf/test/support/support.h"
@@ -780,6 +781,8 @@ static void the_mark_of_every_round_stops_a_consumer(void **state)
 		unsigned char bytes[8];
 		int number = round;
 		struct player player = { .window = &window,
+			                 .plan = &window.plan,
+			                 .seat = { ROLE_CONSUMER, 0 },
 			                 .engine = window.engine,
 			                 .index = 1,
 			                 .own = &window.own[1],
@@ -791,7 +794,7 @@ static void the_mark_of_every_round_stops_a_consumer(void **state)
 			                     .bytes = bytes,
 			                     .item_bytes = sizeof(bytes),
 			                     .log = &window.own[1].log } };
-		assert_int_equal(player_consume(&player), 0);
+		assert_int_equal(roles_run(&player), 0);
 	}
 	window_fini(&window);
 }
@@ -924,6 +927,7 @@ static void lock_holder_that_reconnects_is_not_a_second_owner(void **state)
 	fixture.window.route = route;
 	fixture.window.name = "held";
 	struct player self = { .window = &fixture.window,
+		               .plan = &fixture.window.plan,
 		               .engine = fixture.window.engine,
 		               .index = 2,
 		               .seat = { ROLE_HOLDER, 0 },

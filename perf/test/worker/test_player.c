@@ -16,7 +16,7 @@
 #include "sim/audit/item.h"
 #include "perf/run/run.h"
 #include "perf/worker/window_collect.h"
-#include "perf/worker/window_worker.h"
+#include "perf/worker/phases.h"
 #include "perf/test/support/support.h"
 
 #define MS DMONITOR_NS_PER_MS
@@ -133,6 +133,7 @@ static struct player player_of(const struct window *window, size_t index)
 {
 	static unsigned char item[4096];
 	return (struct player){ .window = window,
+		                .plan = &window->plan,
 		                .engine = window->engine,
 		                .index = index,
 		                .seat = workload_seat(window->factors, index),
@@ -149,7 +150,7 @@ static struct player player_of(const struct window *window, size_t index)
 static int play(struct player *player, int64_t duration_ns)
 {
 	tally_clear(player->tally);
-	return player_run(player, dmonitor_clock_now_ns(), duration_ns);
+	return phases_run_load(player, dmonitor_clock_now_ns(), 0, duration_ns);
 }
 
 static void nothing_is_allocated_while_it_is_timed(void **state)

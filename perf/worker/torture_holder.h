@@ -3,7 +3,7 @@
 #ifndef PERF_TORTURE_HOLDER_H
 #define PERF_TORTURE_HOLDER_H
 
-#include "perf/worker/window_worker.h"
+#include "player.h"
 
 /* Hold the monitor and pause, in turn, until the round ends. */
 int torture_hold_and_rest(struct player *player);

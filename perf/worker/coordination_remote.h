@@ -1,0 +1,21 @@
+/* coordination_remote.h: the link from a remote worker to its stand-in process in the harness. */
+#ifndef PERF_COORDINATION_REMOTE_H
+#define PERF_COORDINATION_REMOTE_H
+
+#include "sim/rendezvous/gathering.h"
+
+struct remote_link {
+	struct gathering_place *place;
+	char *error;
+	bool failed;      /* the latest request failed, and `error` has the reason */
+	bool timed;       /* the run uses the messages of JOINED_TIMED_TASK */
+	bool warms_up;    /* the run has a timed warm-up */
+	bool pauses;      /* the load pauses after that warm-up; known after the first barrier */
+	int64_t start_ns; /* the latest common start, on this machine's clock */
+	int64_t measured_start_ns; /* the previous common start, which at the end is the window's */
+};
+
+/* The wait function of a remote worker's barrier, whose context is a struct remote_link. */
+int remote_link_wait(void *context, int64_t *start_ns);
+
+#endif

@@ -1,0 +1,77 @@
+/*
+ * ending_round.c: ends a round of a run with faults. A mark can be lost with its session, so
+ * producers may put too many. Each mark carries the number of its round, and consumers ignore older
+ * marks.
+ */
+#include "monitor/base/clock.h"
+#include "rounds_guard.h"
+
+/* Put end marks until one is certain to be in the buffer. */
+static int put_mark(struct player *player)
+{
+	struct window_worker *own = player->own;
+	actor_make_mark(&player->actor, player->actor.end_mark);
+	for (;;) {
+		uint64_t unknown = own->watch.unknown;
+		bool lost = false;
+		int failure = actor_put(&player->actor);
+		if (failure == 0 && player->window->factors->storage == BOUNDED_BUFFER_VARIABLES)
+			failure = guard_confirm(player, &lost);
+		if (failure != 0 || (!lost && own->watch.unknown == unknown))
+			return failure;
+	}
+}
+
+/* The last producer of a buffer to finish puts an end mark for each consumer. */
+static int put_end_marks(struct player *player)
+{
+	struct worker_counts active;
+	bool lost;
+	int failure = guard_confirm(player, &lost);
+	if (failure == 0)
+		failure = player_count_active(player, true, &active);
+	if (failure != 0 || active.producers > 0)
+		return failure;
+	for (size_t i = 0; failure == 0 && i < player_peers(player, ROLE_CONSUMER); i++)
+		failure = put_mark(player);
+	return failure;
+}
+
+const struct ending ending_round = { .finish_producer = put_end_marks };
+
+static int report_finished(struct player *player)
+{
+	struct worker_counts active;
+	return player_count_active(player, true, &active);
+}
+
+/* The last producer of a server queue waits until the items of failed consumers have been
+ * redelivered and acknowledged. It then puts end marks until all consumers have finished. */
+static int finish_queue(struct player *player)
+{
+	struct worker_counts active;
+	int failure = player_count_active(player, true, &active);
+	if (failure != 0 || active.producers > 0)
+		return failure;
+	failure = player->engine->join(player->connection);
+	while (failure == 0 && active.consumers > 0) {
+		size_t length = 0;
+		failure = player->engine->length(player->connection, &length);
+		if (failure == 0 && length == 0)
+			failure = player_put_marks(player, 1, player->actor.end_mark);
+		const int64_t now_ns = dmonitor_clock_now_ns();
+		const bool slow =
+		    length > 0 && now_ns < atomic_load(&player->window->rounds->busy_ns);
+		dmonitor_clock_sleep_until(now_ns +
+		                           (slow ? ROUNDS_LONG_WORK_NS : DMONITOR_NS_PER_MS));
+		(void)player_count_active(player, false, &active);
+	}
+	return failure;
+}
+
+const struct ending ending_round_of_queue = { .finish_producer = finish_queue,
+	                                      .finish_consumer = report_finished };
+
+/* Another system may redeliver a job after any mark, so its consumers get no marks. They continue
+ * until the harness finds them idle and kills them (perf/faults/job_drain.c). */
+const struct ending ending_round_of_jobs = { .finish_producer = report_finished };

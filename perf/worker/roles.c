@@ -1,0 +1,176 @@
+/*
+ * roles.c: the loops of producers, consumers and lockers. They do not allocate, print or lock, so
+ * that only the engine's calls are measured.
+ */
+#include "roles.h"
+
+#include <sys/param.h>
+
+#include "monitor/base/clock.h"
+#include "item_rows.h"
+#include "torture_holder.h"
+#include "window_court.h"
+
+static int produce(struct player *player)
+{
+	const struct ending *ending = player->plan->ending;
+	struct actor *actor = &player->actor;
+	for (;;) {
+		const size_t first = actor->log->count;
+		const size_t count = (size_t)MIN(player->plan->put_items, player->left);
+		int64_t due_ns, begin_ns;
+		actor_make_many(actor, count);
+		if (!player_next(player, count, &due_ns, &begin_ns))
+			return 0;
+		if (ending->may_put != NULL && !ending->may_put(player, begin_ns))
+			return 0;
+		if (player->warming_up) /* consumers read this count in seed_work() */
+			__atomic_store_n(&player->own->warmup_items,
+			                 (uint32_t)(first + actor->count), __ATOMIC_RELAXED);
+		const int failure = actor_put(actor);
+		if (failure != 0)
+			return failure;
+		player_stamp(player, first, count, due_ns);
+		player_end(player, due_ns, begin_ns, actor->end_ns, actor->count);
+	}
+}
+
+/* Give ${item} its own random stream, so that its work time is the same in all runs of a search,
+ * whichever consumer gets it. Items are numbered from the start of the window. */
+static void seed_work(struct player *player, const struct audit_entry *item)
+{
+	const struct window *window = player->window;
+	const uint64_t producer =
+	    item->producer * workload_monitors(window->factors, ROLE_PRODUCER) + player->monitor;
+	if (producer >= window->workers) /* a corrupt item, which the audit reports */
+		return;
+	const uint32_t early =
+	    __atomic_load_n(&window->own[producer].warmup_items, __ATOMIC_RELAXED);
+	const uint32_t number = item->number < early ? ~item->number : item->number - early;
+	distribution_seed(&player->random, ~(uint64_t)window->seed, producer << 32 | number);
+}
+
+/* How long a consumer works on ${item}, which is NULL if the engine transfers no items. */
+static int64_t work_ns(struct player *player, const struct audit_entry *item)
+{
+	if (player->window->load.replay.has_work && item != NULL)
+		return item_rows_work_ns(player->window, player->monitor,
+		                         (struct item){ item->producer, item->number });
+	if (player->window->factors->is_probe && item != NULL)
+		seed_work(player, item);
+	return distribution_draw(&player->think, &player->random);
+}
+
+/* Sleep for the work time of each item of the latest get. After work_limit_ns the consumer no
+ * longer sleeps, and only records when it would have started and finished each item. */
+static void work(struct player *player)
+{
+	const struct audit_log *log = player->actor.log;
+	const struct item_trace *traces = player->window->traces;
+	struct rounds *rounds = player->window->rounds;
+	const int64_t end_ns = player->work_limit_ns;
+	int64_t start_ns = player->actor.end_ns, until_ns = 0;
+	for (size_t k = log->count - player->actor.count; k != log->count; k++) {
+		const int64_t length_ns = work_ns(player, k < log->room ? &log->entries[k] : NULL);
+		if (length_ns <= 0) {
+			player_stamp(player, k, 1, start_ns);
+			continue;
+		}
+		/* Deadlines add up, so that late wakeups do not accumulate over a batch. */
+		const int64_t from_ns = until_ns > 0 ? until_ns : dmonitor_clock_now_ns();
+		until_ns = MIN(from_ns + length_ns, 2 * PLAYER_ENDLESS_NS);
+		int64_t ignored_ns, *finish = traces != NULL && k < log->room
+		                                  ? &traces[player->index].finishes[k]
+		                                  : &ignored_ns;
+		/* The finish time stays negative until the work is done, so that a killed consumer
+		 * never appears to have finished. */
+		__atomic_store_n(finish, -until_ns, __ATOMIC_SEQ_CST);
+		player_stamp(player, k, 1, start_ns);
+		if (from_ns < end_ns) {
+			rounds_note_busy(rounds, player->actor.end_ns, MIN(until_ns, end_ns));
+			dmonitor_clock_sleep_until(MIN(until_ns, end_ns));
+			tally_spend(player->tally, from_ns, MIN(until_ns, end_ns));
+		}
+		*finish = start_ns = until_ns > end_ns ? until_ns : dmonitor_clock_now_ns();
+	}
+	if (player->actor.count > 0)
+		player->free_ns = start_ns;
+}
+
+/* Whether a get that starts at ${begin_ns} is measured. Producers that have fallen behind extend
+ * the run beyond its window, so gets count until they have finished. A remote consumer cannot see
+ * that, and counts all its gets until the end of the drain. */
+static bool is_measured(const struct player *player, int64_t begin_ns)
+{
+	return begin_ns < player->end_ns ||
+	       window_finished(player->window, player->monitor, ROLE_CONSUMER, false).producers <
+	           player_peers(player, ROLE_PRODUCER);
+}
+
+static int consume(struct player *player)
+{
+	const struct ending *ending = player->plan->ending;
+	const uint64_t batch = (uint64_t)player->window->factors->batch;
+	struct actor *actor = &player->actor;
+	actor->ends = 0; /* counts the end marks that the latest get received */
+	while (player->left > 0 && actor->ends == 0) {
+		const int64_t begin_ns = dmonitor_clock_now_ns();
+		if (ending->may_get != NULL && !ending->may_get(player, begin_ns))
+			break;
+		const bool measured = is_measured(player, begin_ns);
+		const int failure = ending->get != NULL
+		                        ? ending->get(player)
+		                        : actor_get_many(actor, (size_t)MIN(batch, player->left));
+		if (failure != 0)
+			return failure;
+		if (measured)
+			player_end(player, begin_ns, begin_ns, actor->end_ns, actor->count);
+		else
+			player->own->operations += actor->count;
+		work(player);
+		player->left -= actor->count;
+	}
+	return actor_ack(actor);
+}
+
+/* The court_ functions check that no other locker holds the monitor at the same time. */
+static int lock(struct player *player)
+{
+	const struct engine *engine = player->engine;
+	size_t at = 0;
+	int64_t due_ns, begin_ns;
+	while (player_next(player, 1, &due_ns, &begin_ns)) {
+		int failure = engine->enter(player->connection, at);
+		if (failure != 0)
+			return failure;
+		int64_t entered_ns = dmonitor_clock_now_ns();
+		int64_t leaving_ns = entered_ns;
+		court_take(player, at);
+		court_hold(player, &leaving_ns);
+		court_leave(player, at);
+		failure = engine->exit(player->connection, at);
+		if (failure != 0)
+			return failure;
+		int64_t left_ns = dmonitor_clock_now_ns();
+		player->own->rounds.due_ns = 0; /* a kill no longer interrupts this operation */
+		player_end(player, due_ns, begin_ns, entered_ns, 1);
+		tally_end_second(player->tally, due_ns, leaving_ns, left_ns);
+		tally_spend(player->tally, entered_ns, leaving_ns);
+		at = at + 1 < player->monitors ? at + 1 : 0;
+	}
+	return 0;
+}
+
+int roles_run(struct player *player)
+{
+	static int (*const loops[WORKLOAD_ROLES])(struct player *) = {
+		[ROLE_PRODUCER] = produce,
+		[ROLE_CONSUMER] = consume,
+		[ROLE_LOCKER] = lock,
+		[ROLE_PLAYER] = player_pass_ball,
+		[ROLE_BROADCASTER] = player_broadcast,
+		[ROLE_LISTENER] = player_listen,
+		[ROLE_HOLDER] = torture_hold_and_rest,
+	};
+	return loops[player->seat.role](player);
+}

@@ -1,0 +1,47 @@
+/* source_closed.c: a closed loop, in which each call follows the previous one after a think time.
+ */
+#include <sys/param.h>
+
+#include "monitor/base/clock.h"
+#include "player.h"
+
+/* When ${count} random think times that start at ${from_ns} end. */
+static int64_t draw_think_end(struct player *player, size_t count, int64_t from_ns)
+{
+	if (distribution_mean_ns(&player->think) <= 0)
+		return from_ns;
+	for (size_t i = 0; i < count && from_ns < PLAYER_ENDLESS_NS; i++)
+		from_ns += distribution_draw(&player->think, &player->random);
+	return from_ns;
+}
+
+bool source_closed(struct player *player, size_t count, int64_t *due_ns, int64_t *begin_ns)
+{
+	int64_t now_ns = dmonitor_clock_now_ns();
+	int64_t until_ns = draw_think_end(player, count, now_ns);
+	until_ns = MIN(until_ns, player->end_ns);
+	if (until_ns > now_ns) {
+		dmonitor_clock_sleep_until(until_ns);
+		tally_spend(player->tally, now_ns, until_ns);
+		now_ns = dmonitor_clock_now_ns();
+	}
+	*due_ns = *begin_ns = now_ns;
+	return now_ns < player->end_ns;
+}
+
+/* The end of the think time is in shared memory, so that the next round, or the replacement of a
+ * killed worker, waits only for the remainder. */
+bool source_closed_in_rounds(struct player *player, size_t count, int64_t *due_ns,
+                             int64_t *begin_ns)
+{
+	const int64_t now_ns = dmonitor_clock_now_ns();
+	int64_t *resume_ns = &player->own->rounds.resume_ns;
+	if (*resume_ns == 0)
+		*resume_ns = draw_think_end(player, count, now_ns) - player->paused_ns;
+	if (!rounds_await_arrival(player, MAX(*resume_ns + player->paused_ns, now_ns), now_ns))
+		return false;
+	*resume_ns = 0;
+	*due_ns = *begin_ns = dmonitor_clock_now_ns();
+	rounds_note_call(player, count, *due_ns);
+	return true;
+}
