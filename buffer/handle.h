@@ -1,4 +1,4 @@
-/* handle.h: what a process knows of a buffer that it has open. */
+/* handle.h: a process's handle to an open buffer. */
 #ifndef BUFFER_HANDLE_H
 #define BUFFER_HANDLE_H
 
@@ -16,24 +16,23 @@ struct bounded_buffer {
 	dmonitor_session *session;
 	char name[DMONITOR_NAME_BYTES + 1];
 	struct access access;
-	const struct storage *storage; /* NULL: it is a queue */
-	void *state;                   /* the storage's */
+	const struct storage *storage; /* NULL for a server queue */
+	void *state;                   /* private to the storage */
 	size_t capacity;
 	size_t item_max_bytes;
-	uint64_t token; /* of the last put or get */
+	uint64_t token; /* the fencing token of the last put or get */
 	struct bounded_buffer_watch *watch;
-	struct bounded_buffer_watch unwatched; /* where watch points if nobody wants to see */
-	pid_t process;                         /* that opened it */
+	struct bounded_buffer_watch unwatched; /* the default target of watch */
+	pid_t process;                         /* the process that opened the handle */
 	void *batch;                           /* the bytes of the last batch that was received */
-	uint64_t handle;                       /* of a queue, in the server */
-	uint64_t reserved_token;               /* of the first item of the last reserve; 0: none */
+	uint64_t handle;                       /* the server's ID of a queue handle */
+	uint64_t reserved_token;               /* the first token of the last reservation, or 0 */
 	size_t reserved_count;
-	int64_t unsettled; /* an upper bound of its reserved items */
+	int64_t unsettled; /* an upper bound on the number of items that this handle has reserved */
 };
 
-/* One store, and not before what the program did earlier: a process killed in between leaves what
- * is true. */
-static inline void tell(uint64_t *field, uint64_t value)
+/* Update a field of the watch with a release store, so that it is accurate even after a crash. */
+static inline void publish(uint64_t *field, uint64_t value)
 {
 	__atomic_store_n(field, value, __ATOMIC_RELEASE);
 }
@@ -44,10 +43,10 @@ int handle_check_item(struct bounded_buffer *buffer, const void *item, size_t si
 /* Report that the buffer exists in another ${storage}, and return EEXIST. */
 int handle_exists_elsewhere(const struct storage_place *place, const char *storage);
 
-/* Say what a call lacks, of which ${buffer} or something else is NULL: returns EINVAL. */
+/* Report that ${buffer} or another argument is NULL, and return EINVAL. */
 int handle_incomplete(const struct bounded_buffer *buffer);
 
-/* How many items there are, of which ${enough} need to be looked for. */
+/* Count the buffer's items. The storage may stop counting at ${enough}. */
 int handle_look(struct bounded_buffer *buffer, size_t enough, size_t *length);
 
 /* explain.c: set the message for a storage's ${result} from an open or a later operation, and

@@ -1,19 +1,15 @@
 /*
- * put_get.c: put and get over the two conditions of a monitor. Where the items lie is the
- * storage's business.
+ * put_get.c: put and get with the two conditions of a monitor. A storage holds the items.
  *
- * No wake-up is lost. Whoever is awakened on a condition either does its operation, which uses the
- * wake-up, or finds that an earlier one in the line was faster, and then there is nothing left to
- * be awakened for; or it leaves for another reason, such as an item too large for its room, and
- * then passes the wake-up on before it leaves. Where the server refuses to write what the operation
- * has done, it is owed to the others, and is given in an ownership of its own. That a waiter is
- * killed is seen to by the server, which passes on what was not used, and awakens all if an owner
- * dies.
+ * No wakeup is lost. A woken client either performs its operation, or finds that another client has
+ * already used the item or slot. If it exits for another reason, such as an item that is too large
+ * for its destination, it first passes the wakeup on. If the server rejects the operation's write,
+ * the client enters again to wake the others. If a waiter crashes, the server forwards its unused
+ * signal, and if an owner crashes, the server wakes all waiters.
  *
- * A wait that says ETIMEDOUT has used no wake-up: who was signalled before its deadline counts as
- * signalled, and gets 0. So to leave after a time-out with the buffer still full (or empty) robs
- * nobody. But the buffer is looked at once more: the time it took to come back inside may have
- * changed it, and who holds the monitor and can go on should.
+ * A wait that returns ETIMEDOUT has consumed no wakeup, because a waiter that was signalled before
+ * its deadline gets 0. The client still checks the buffer once more, because the buffer may have
+ * changed while the client was reacquiring the monitor.
  */
 #include "queue.h"
 
@@ -27,22 +23,22 @@
  * not mean that the buffer is full or empty. */
 enum { ENTRY_MS_MIN = 100 };
 
-/* One put or get: what it is about, and how it goes. */
+/* The arguments and progress of one put or get. */
 struct operation {
-	bool put;          /* else get */
-	const void *given; /* the item to put, of size_bytes */
-	void *room;        /* for the item to get, whose size goes to size_bytes */
+	bool put;          /* false for a get */
+	const void *given; /* the item of a put, with size_bytes bytes */
+	void *room;        /* the destination of a get, which sets size_bytes */
 	size_t room_bytes;
 	size_t size_bytes;
-	size_t length; /* of the buffer, before it moves, as far as that was looked for */
-	bool done;     /* the item has moved */
+	size_t length; /* the item count before the transfer; may be capped */
+	bool done;     /* the item has been transferred */
 };
 
-/* The monitor is ours. What we did in an earlier ownership is confirmed by that. */
-static void tell_inside(struct bounded_buffer *buffer)
+/* Record a grant in the watch. A new grant confirms the earlier critical sections. */
+static void publish_inside(struct bounded_buffer *buffer)
 {
-	tell(&buffer->watch->owned, dmonitor_latest_token(buffer->access.monitor));
-	tell(&buffer->watch->phase, BOUNDED_BUFFER_INSIDE);
+	publish(&buffer->watch->owned, dmonitor_latest_token(buffer->access.monitor));
+	publish(&buffer->watch->phase, BOUNDED_BUFFER_INSIDE);
 }
 
 static const char *awaited_by(const struct operation *operation)
@@ -50,10 +46,10 @@ static const char *awaited_by(const struct operation *operation)
 	return operation->put ? NOT_FULL : NOT_EMPTY;
 }
 
-/* Awaken others, who will find ${length} items. While the monitor is ours as a loan, that waits
- * until we give it back: all have their turns then, as far as there is something to do. Else there
- * is a signal on ${condition} for the one item that moved; NULL: none did. */
-static int awaken_others(struct bounded_buffer *buffer, size_t length, const char *condition)
+/* Wake other clients, which will find ${length} items. With a lent monitor, defer this until it is
+ * returned, and then wake the waiters that can make progress. Otherwise signal ${condition}, which
+ * is NULL if no item was transferred. */
+static int wake_others(struct bounded_buffer *buffer, size_t length, const char *condition)
 {
 	const char *names[2];
 	size_t count = 0;
@@ -69,10 +65,9 @@ static int awaken_others(struct bounded_buffer *buffer, size_t length, const cha
 	return condition == NULL ? 0 : dmonitor_signal(buffer->access.monitor, condition);
 }
 
-/* Wait until there is room for the operation's item, or an item for its room. Returns ETIMEDOUT
- * only if there still is none. */
-static int await_turn(struct bounded_buffer *buffer, struct operation *operation,
-                      int64_t deadline_ns)
+/* Wait for a free slot (put) or an item (get). Return ETIMEDOUT only if there still is none. */
+static int await_ready(struct bounded_buffer *buffer, struct operation *operation,
+                       int64_t deadline_ns)
 {
 	struct bounded_buffer_watch *watch = buffer->watch;
 	const size_t enough = operation->put ? buffer->capacity : 2;
@@ -91,36 +86,36 @@ static int await_turn(struct bounded_buffer *buffer, struct operation *operation
 			                        "timed out: buffer %s is still %s", buffer->name,
 			                        operation->put ? "full" : "empty");
 		if (woken)
-			tell(&watch->futile, watch->futile + 1);
-		if ((error = awaken_others(buffer, operation->length, NULL)) != 0)
+			publish(&watch->futile, watch->futile + 1);
+		if ((error = wake_others(buffer, operation->length, NULL)) != 0)
 			return error;
-		tell(&watch->phase, BOUNDED_BUFFER_WAITING);
+		publish(&watch->phase, BOUNDED_BUFFER_WAITING);
 		const int64_t left_ms = access_left_ms(deadline_ns);
 		waited = left_ms == 0 ? ETIMEDOUT
 		                      : dmonitor_wait_for(buffer->access.monitor,
 		                                          awaited_by(operation), left_ms);
 		if (waited != 0 && waited != ETIMEDOUT)
 			return waited;
-		tell_inside(buffer);
+		publish_inside(buffer);
 		if ((woken = waited == 0))
-			tell(&watch->waits, watch->waits + 1);
+			publish(&watch->waits, watch->waits + 1);
 	}
 }
 
-/* Move the item. The other side is signalled before: that takes effect only when we leave, and if
- * there is no memory for it, nothing has happened yet. */
-static int move(struct bounded_buffer *buffer, struct operation *operation)
+/* Transfer the item. Signal first: the signal takes effect only at the exit, and if it fails for
+ * lack of memory, the buffer is still unchanged. */
+static int transfer(struct bounded_buffer *buffer, struct operation *operation)
 {
 	struct bounded_buffer_watch *watch = buffer->watch;
 	const uint64_t token = dmonitor_latest_token(buffer->access.monitor);
 	int error;
 
-	error = operation->put ? awaken_others(buffer, operation->length + 1, NOT_EMPTY)
-	                       : awaken_others(buffer, operation->length - 1, NOT_FULL);
+	error = operation->put ? wake_others(buffer, operation->length + 1, NOT_EMPTY)
+	                       : wake_others(buffer, operation->length - 1, NOT_FULL);
 	if (error != 0)
 		return error;
-	tell(&watch->token, token);
-	tell(&watch->begun, watch->begun + 1);
+	publish(&watch->token, token);
+	publish(&watch->begun, watch->begun + 1);
 	if (operation->put)
 		error =
 		    buffer->storage->put(buffer->state, operation->given, operation->size_bytes);
@@ -128,76 +123,75 @@ static int move(struct bounded_buffer *buffer, struct operation *operation)
 		error = buffer->storage->get(buffer->state, operation->room, operation->room_bytes,
 		                             &operation->size_bytes);
 	if (error != 0) {
-		tell(&watch->begun, watch->begun - 1);
+		publish(&watch->begun, watch->begun - 1);
 		return explain_use(buffer->session, buffer->name, error);
 	}
 	if (!buffer->storage->with_exit)
-		tell(&watch->moved, watch->moved + 1);
+		publish(&watch->moved, watch->moved + 1);
 	operation->done = true;
 	buffer->token = token;
 	return 0;
 }
 
-/* That the server does not answer in time is, as long as no item has moved, no unknown outcome. */
-static int nothing_moved(int error)
+/* Before the transfer, a missing reply is a plain timeout, because the call has had no effect. */
+static int error_before_transfer(int error)
 {
 	return error == ECONNABORTED ? ETIMEDOUT : error;
 }
 
-/* How the operation has ended, if the exit ended with ${left}. The item has moved while we took
- * ourselves for the owner. If the server does not confirm that we were, all that can be said is
- * that we do not know. */
-static int outcome(struct bounded_buffer *buffer, struct operation *operation, int left,
+/* Return the result of an operation that has transferred its item. Unless the exit confirms that
+ * this client still owned the monitor, the outcome is unknown. */
+static int outcome(struct bounded_buffer *buffer, struct operation *operation, int exit_error,
                    int64_t deadline_ns)
 {
 	struct bounded_buffer_watch *watch = buffer->watch;
 
 	/* The server has released the monitor without storing the change or sending the signal. */
-	if (left == ENOSPC) {
+	if (exit_error == ENOSPC) {
 		operation->done = false;
-		tell(&watch->begun, watch->begun - 1);
+		publish(&watch->begun, watch->begun - 1);
 		access_refused(&buffer->access, deadline_ns);
 		return ENOSPC;
 	}
-	if (buffer->storage->with_exit && left == 0)
-		tell(&watch->moved, watch->moved + 1);
+	if (buffer->storage->with_exit && exit_error == 0)
+		publish(&watch->moved, watch->moved + 1);
 	else if (buffer->storage->with_exit)
-		tell(&watch->unknown, watch->unknown + 1);
-	if (left == 0)
+		publish(&watch->unknown, watch->unknown + 1);
+	if (exit_error == 0)
 		return 0;
 	return dmonitor_explain(buffer->session, ECONNABORTED,
 	                        "%.400s; the item may or may not have been transferred",
 	                        dmonitor_error(buffer->session));
 }
 
-/* All of a put or get. */
+/* Enter the monitor, wait, transfer the item and exit. */
 static int operate(struct bounded_buffer *buffer, struct operation *operation, int64_t timeout_ms)
 {
 	const int64_t entry_ms =
 	    timeout_ms >= 0 && timeout_ms < ENTRY_MS_MIN ? ENTRY_MS_MIN : timeout_ms;
 	const int64_t deadline_ns = dmonitor_deadline_ns(timeout_ms);
 	const int64_t entry_deadline_ns = dmonitor_deadline_ns(entry_ms);
-	int error, left;
+	int error, exit_error;
 
 	dmonitor_set_deadline(buffer->session, deadline_ns);
-	tell(&buffer->watch->phase, BOUNDED_BUFFER_ENTERING);
+	publish(&buffer->watch->phase, BOUNDED_BUFFER_ENTERING);
 	error = access_enter(&buffer->access, entry_ms, entry_deadline_ns);
 	if (error == EBUSY || error == ETIMEDOUT)
 		return timeout_ms == 0 ? EBUSY : ETIMEDOUT;
 	if (error != 0)
-		return nothing_moved(error);
-	tell_inside(buffer);
-	if ((error = await_turn(buffer, operation, deadline_ns)) == 0)
-		error = move(buffer, operation);
-	/* Whatever awakened us may still be good for somebody else. */
+		return error_before_transfer(error);
+	publish_inside(buffer);
+	if ((error = await_ready(buffer, operation, deadline_ns)) == 0)
+		error = transfer(buffer, operation);
+	/* Pass on the wakeup that this call may have consumed. */
 	if (error != 0 && error != ETIMEDOUT)
 		dmonitor_signal(buffer->access.monitor, awaited_by(operation));
 	/* A transfer waits for its confirmation: giving up would make its outcome unknown. */
 	if (operation->done)
 		dmonitor_set_deadline(buffer->session, 0);
-	left = access_leave(&buffer->access);
-	return operation->done ? outcome(buffer, operation, left, entry_deadline_ns)
-	                       : nothing_moved(error);
+	exit_error = access_leave(&buffer->access);
+	return operation->done ? outcome(buffer, operation, exit_error, entry_deadline_ns)
+	                       : error_before_transfer(error);
 }
 
 static int perform(struct bounded_buffer *buffer, struct operation *operation, int64_t timeout_ms)
@@ -205,7 +199,7 @@ static int perform(struct bounded_buffer *buffer, struct operation *operation, i
 	const int error = operate(buffer, operation, timeout_ms);
 
 	dmonitor_set_deadline(buffer->session, 0);
-	tell(&buffer->watch->phase, BOUNDED_BUFFER_OUTSIDE);
+	publish(&buffer->watch->phase, BOUNDED_BUFFER_OUTSIDE);
 	return error;
 }
 

@@ -23,22 +23,22 @@ static int transfer(struct bounded_buffer *buffer, struct dmonitor_request *requ
 	struct bounded_buffer_watch *watch = buffer->watch;
 	int error;
 
-	tell(&watch->phase, BOUNDED_BUFFER_WAITING);
-	tell(&watch->begun, watch->begun + 1);
+	publish(&watch->phase, BOUNDED_BUFFER_WAITING);
+	publish(&watch->begun, watch->begun + 1);
 	error = call(buffer, request, outcome);
 	if (outcome->queue.count > 0) {
 		buffer->token = outcome->token;
 		if (request->action == DMONITOR_ACTION_TAKE)
 			buffer->token += (uint64_t)outcome->queue.count - 1;
-		tell(&watch->owned, buffer->token);
-		tell(&watch->token, buffer->token);
-		tell(&watch->moved, watch->moved + 1);
+		publish(&watch->owned, buffer->token);
+		publish(&watch->token, buffer->token);
+		publish(&watch->moved, watch->moved + 1);
 	} else if (error == ECONNABORTED) {
-		tell(&watch->unknown, watch->unknown + 1);
+		publish(&watch->unknown, watch->unknown + 1);
 	} else {
-		tell(&watch->begun, watch->begun - 1);
+		publish(&watch->begun, watch->begun - 1);
 	}
-	tell(&watch->phase, BOUNDED_BUFFER_OUTSIDE);
+	publish(&watch->phase, BOUNDED_BUFFER_OUTSIDE);
 	return error;
 }
 

@@ -11,8 +11,8 @@
 #include "monitor/client/explain.h"
 #include "monitor/client/name_map.h"
 
-/* The queue exists by now, so a buffer whose open begins later sees it. An earlier buffer in
- * variables has a monitor, the ${namesake}, but that may also be an unrelated lock. */
+/* Fail if another storage has a buffer of this name. A buffer that is opened later sees the queue.
+ * ${namesake} means that a monitor has the name: a buffer in variables, or an unrelated lock. */
 static int check_name(struct bounded_buffer *buffer, bool namesake)
 {
 	const struct storage_place place = { .session = buffer->session,

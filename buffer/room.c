@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <sys/statvfs.h>
 
-#define FOLDER "/dev/shm"
+#define SHM_PATH "/dev/shm"
 
 enum { SIZE_BYTES = 32 };
 
@@ -22,10 +22,10 @@ void room_describe(size_t needed_bytes, char text[ROOM_TEXT_BYTES])
 {
 	struct statvfs status = { .f_blocks = 0 };
 	char needed[SIZE_BYTES], all[SIZE_BYTES], left[SIZE_BYTES];
-	unsigned long long wanted_mib = 64; /* what containers have unless told otherwise */
+	unsigned long long wanted_mib = 64; /* Docker's default size */
 	double all_bytes, used_bytes;
 
-	statvfs(FOLDER, &status);
+	statvfs(SHM_PATH, &status);
 	all_bytes = (double)status.f_blocks * (double)status.f_frsize;
 	used_bytes = (double)(status.f_blocks - status.f_bavail) * (double)status.f_frsize;
 	while ((double)wanted_mib * 1048576 < used_bytes + 1.1 * (double)needed_bytes)
@@ -34,7 +34,7 @@ void room_describe(size_t needed_bytes, char text[ROOM_TEXT_BYTES])
 	print_size(all_bytes, all);
 	print_size(all_bytes - used_bytes, left);
 	snprintf(text, ROOM_TEXT_BYTES,
-	         FOLDER " is too small: %s needed, %s of %s free; enlarge it (in a container: "
-	                "docker run --shm-size=%llum) or use a smaller buffer",
+	         SHM_PATH " is too small: %s needed, %s of %s free; enlarge it (in a container: "
+	                  "docker run --shm-size=%llum) or use a smaller buffer",
 	         needed, left, all, wanted_mib);
 }

@@ -1,7 +1,4 @@
-/*
- * room.h: what to do where /dev/shm is too small. The errno value is that of a full disk, which
- * misleads.
- */
+/* room.h: the error message for a full /dev/shm. ENOSPC alone would suggest a full disk. */
 #ifndef BUFFER_ROOM_H
 #define BUFFER_ROOM_H
 
@@ -9,7 +6,7 @@
 
 enum { ROOM_TEXT_BYTES = 256 };
 
-/* Shared memory of ${needed_bytes} has found no room there. */
+/* Write a message that ${needed_bytes} do not fit into /dev/shm, with advice on enlarging it. */
 void room_describe(size_t needed_bytes, char text[ROOM_TEXT_BYTES]);
 
 #endif

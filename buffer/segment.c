@@ -15,7 +15,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "server_fate.h"
+#include "server_liveness.h"
 
 #define SEGMENT_FOLDER "/dev/shm"
 #define SEGMENT_PREFIX "bounded_buffer-"

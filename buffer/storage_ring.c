@@ -12,15 +12,15 @@ int storage_ring_length(void *state, size_t enough, size_t *length)
 	int error;
 
 	(void)enough;
-	/* Who has found nothing to do and waits has to keep out former owners too: their signals
-	 * would never come. */
+	/* Fence off former owners even if the caller will only wait. They could otherwise change
+	 * the ring, and their signals would never arrive. */
 	if ((error = ring_enter(&memory->ring, dmonitor_latest_token(memory->monitor))) != 0)
 		return error;
 	return ring_length(&memory->ring, length);
 }
 
-/* Full or empty, where the owner had found it not so: somebody else is at it, and we are not the
- * owner any more. */
+/* The caller has checked the length. A full or empty ring therefore means that another client has
+ * changed it, and that the caller has lost the monitor. */
 static int as_owner(int error)
 {
 	return error == EAGAIN ? ESTALE : error;
@@ -42,7 +42,7 @@ int storage_ring_get(void *state, void *item, size_t room_bytes, size_t *size_by
 	return as_owner(ring_get(&memory->ring, token, item, room_bytes, size_bytes));
 }
 
-/* What this machine has no memory for is seen when the segment is made. */
+/* A lack of memory is detected later, when the segment is created. */
 size_t storage_ring_capacity_max(size_t item_max_bytes)
 {
 	(void)item_max_bytes;

@@ -1,5 +1,4 @@
-/* test_calls.c: a buffer's call that fails says why, and one in a cancelled thread is done whole.
- */
+/* test_calls.c: the buffer's error messages, and calls in a cancelled thread. */
 #include <errno.h>
 #include <pthread.h>
 #include <setjmp.h>
@@ -16,7 +15,7 @@
 #include "buffer/bounded_buffer.h"
 #include "buffer/test/support/live.h"
 
-/* ${result} is ${expected}, and ${session} explains it by ${words}. */
+/* Assert that ${result} is ${expected}, and that the error message contains ${words}. */
 static void explained(const dmonitor_session *session, int result, int expected, const char *words)
 {
 	const char *text = dmonitor_error(session);
@@ -75,7 +74,7 @@ static void refused_opens_are_explained(void **state)
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
-/* Why this machine's memory cannot be looked at, wherever the items are to be. */
+/* An open checks shared memory for the name, so it needs a descriptor with either storage. */
 static void missing_descriptors_are_explained(void **state)
 {
 	dmonitor_session *session = live_connect();
@@ -117,7 +116,7 @@ static void another_users_buffer_is_explained(void **state)
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
-static void what_is_no_buffer_is_explained(void **state)
+static void invalid_stored_data_is_explained(void **state)
 {
 	dmonitor_session *session = live_connect();
 	bounded_buffer *queue;
@@ -157,7 +156,7 @@ static void refused_items_are_explained(void **state)
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
-/* What a thread does that was cancelled before. */
+/* Use a buffer while a cancellation of this thread is pending. */
 static void *use_when_cancelled(void *session)
 {
 	static int failures;
@@ -220,7 +219,7 @@ int main(void)
 		TEST(missing_descriptors_are_explained, memory),
 		TEST(missing_descriptors_are_explained, variables),
 		TEST(another_users_buffer_is_explained, memory),
-		TEST(what_is_no_buffer_is_explained, variables),
+		TEST(invalid_stored_data_is_explained, variables),
 		TEST(refused_items_are_explained, memory),
 		TEST(refused_items_are_explained, variables),
 		TEST(a_cancelled_thread_ends_after_its_call, memory),

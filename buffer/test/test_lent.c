@@ -1,4 +1,4 @@
-/* test_lent.c: buffers whose monitor is lent to some who use them, and not to others. */
+/* test_lent.c: buffers that are shared by clients with and without DMONITOR_LEND. */
 #include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -19,8 +19,8 @@ enum { PRODUCERS = 3, WORKERS = 2 * PRODUCERS, ITEMS = 500 };
 
 static const int64_t long_ns = 30 * DMONITOR_NS_PER_S;
 
-/* What workers tell their test: times that each item was got. */
-static int *got;
+/* How often each item was received, in memory that the workers share with the test. */
+static int *deliveries;
 
 struct user {
 	dmonitor_session *session;
@@ -55,7 +55,7 @@ static void run(size_t count, workers_run_function *work, void *context)
 	};
 	struct workers *workers;
 
-	memset(got, 0, PRODUCERS * ITEMS * sizeof(*got));
+	memset(deliveries, 0, PRODUCERS * ITEMS * sizeof(*deliveries));
 	assert_int_equal(workers_start(&plan, &workers), 0);
 	if (workers_await_ready(workers, long_ns) != 0)
 		fail_msg("%s", workers_error(workers));
@@ -65,8 +65,7 @@ static void run(size_t count, workers_run_function *work, void *context)
 	workers_free(&workers);
 }
 
-/* One of each role has loans and asynchronous exits, one has loans, and one is as all used to be.
- */
+/* In each role, one worker uses lending and asynchronous exits, one lending, and one neither. */
 static int put_or_get(void *context, size_t index, struct worker *self)
 {
 	static const unsigned flags[PRODUCERS] = { DMONITOR_LEND | DMONITOR_ASYNC_EXIT,
@@ -86,13 +85,13 @@ static int put_or_get(void *context, size_t index, struct worker *self)
 		} else {
 			error = bounded_buffer_get(user.buffer, &item, sizeof(item), &size);
 			if (error == 0)
-				__atomic_fetch_add(&got[item], 1, __ATOMIC_RELAXED);
+				__atomic_fetch_add(&deliveries[item], 1, __ATOMIC_RELAXED);
 		}
 	}
 	return error != 0 ? error : close_as(&user);
 }
 
-static void each_item_is_got_once_whoever_borrows(void **state)
+static void each_item_is_delivered_once_with_mixed_lending(void **state)
 {
 	size_t capacities[] = { 1, 3, 10 };
 
@@ -100,12 +99,12 @@ static void each_item_is_got_once_whoever_borrows(void **state)
 	for (size_t i = 0; i < sizeof(capacities) / sizeof(capacities[0]); i++) {
 		run(WORKERS, put_or_get, &capacities[i]);
 		for (int item = 0; item < PRODUCERS * ITEMS; item++)
-			assert_int_equal(got[item], 1);
+			assert_int_equal(deliveries[item], 1);
 	}
 }
 
-/* Worker 0 puts an item for each of the others, who wait and never heard of loans. It stays until
- * they are served. */
+/* Worker 0 uses lending, and puts an item for each of the other workers, which wait without
+ * lending. It stays connected until they have received their items. */
 static int serve_or_wait(void *context, size_t index, struct worker *self)
 {
 	struct user user;
@@ -117,25 +116,26 @@ static int serve_or_wait(void *context, size_t index, struct worker *self)
 	worker_ready(self);
 	if (error == 0 && index > 0) {
 		error = bounded_buffer_get(user.buffer, &item, sizeof(item), &size);
-		__atomic_fetch_add(&got[0], 1, __ATOMIC_RELAXED);
+		__atomic_fetch_add(&deliveries[0], 1, __ATOMIC_RELAXED);
 	} else if (error == 0) {
 		live_await_waiters("lent-6", WORKERS - 1);
 		for (int i = 1; error == 0 && i < WORKERS; i++)
 			error = bounded_buffer_put(user.buffer, &item, sizeof(item));
-		while (error == 0 && __atomic_load_n(&got[0], __ATOMIC_RELAXED) < WORKERS - 1)
+		while (error == 0 &&
+		       __atomic_load_n(&deliveries[0], __ATOMIC_RELAXED) < WORKERS - 1)
 			dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + DMONITOR_NS_PER_MS);
 	}
 	return error != 0 ? error : close_as(&user);
 }
 
-static void all_who_wait_for_a_borrowers_items_get_them(void **state)
+static void all_waiters_receive_a_borrowers_items(void **state)
 {
 	(void)state;
 	run(WORKERS, serve_or_wait, NULL);
-	assert_int_equal(got[0], WORKERS - 1);
+	assert_int_equal(deliveries[0], WORKERS - 1);
 }
 
-/* To enter a lent monitor confirms nothing, but to ask for the length does. */
+/* Entering a lent monitor does not contact the server, but bounded_buffer_length() must. */
 static void the_length_is_that_of_the_server(void **state)
 {
 	struct user user;
@@ -154,9 +154,9 @@ static void the_length_is_that_of_the_server(void **state)
 
 static int start(void **state)
 {
-	got = mmap(NULL, PRODUCERS * ITEMS * sizeof(*got), PROT_READ | PROT_WRITE,
-	           MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-	if (got == MAP_FAILED)
+	deliveries = mmap(NULL, PRODUCERS * ITEMS * sizeof(*deliveries), PROT_READ | PROT_WRITE,
+	                  MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	if (deliveries == MAP_FAILED)
 		return errno;
 	live_start(*state);
 	return 0;
@@ -166,7 +166,7 @@ static int stop(void **state)
 {
 	(void)state;
 	live_stop();
-	return munmap(got, PRODUCERS * ITEMS * sizeof(*got));
+	return munmap(deliveries, PRODUCERS * ITEMS * sizeof(*deliveries));
 }
 
 int main(void)
@@ -180,11 +180,11 @@ int main(void)
 #test " in " #place, test, start, stop, &(place)                                   \
 	}
 	const struct CMUnitTest tests[] = {
-		IN(memory, each_item_is_got_once_whoever_borrows),
-		IN(variables, each_item_is_got_once_whoever_borrows),
+		IN(memory, each_item_is_delivered_once_with_mixed_lending),
+		IN(variables, each_item_is_delivered_once_with_mixed_lending),
 		IN(memory, the_length_is_that_of_the_server),
-		IN(memory, all_who_wait_for_a_borrowers_items_get_them),
-		IN(variables, all_who_wait_for_a_borrowers_items_get_them),
+		IN(memory, all_waiters_receive_a_borrowers_items),
+		IN(variables, all_waiters_receive_a_borrowers_items),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

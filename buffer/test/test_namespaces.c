@@ -1,7 +1,7 @@
 /*
- * test_namespaces.c: buffers in shared memory whose users cannot see the server's process, or see
- * another one in its place, as in containers that share /dev/shm and the host's name: what somebody
- * has left in one stays until the server is gone. What this system does not allow is skipped.
+ * test_namespaces.c: items in shared memory survive until the server exits, even if clients cannot
+ * see its process or see another one with its PID. This happens in containers that share /dev/shm
+ * and the host name. Cases are skipped if the system does not permit their namespaces.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -29,17 +29,17 @@
 
 enum { CAPACITY = 2, ITEM_MAX = 8, NOBODY = 65534, NOT_ALLOWED = 100 };
 
-/* How a process is set apart from others. */
+/* The isolation of a test process. */
 struct container {
 	int namespaces;           /* for unshare(2) */
-	const char *proc_options; /* of a /proc of its own; NULL: it keeps the one that is there */
-	const char *clock;        /* how far its time is shifted; may be NULL */
-	uid_t user;               /* and its group; 0: who we are */
+	const char *proc_options; /* mount options for a new /proc; NULL: keep the old one */
+	const char *clock;        /* the text for timens_offsets; may be NULL */
+	uid_t user;               /* the user and group ID; 0: unchanged */
 };
 
 static const struct container here = { .namespaces = 0 };
 
-/* Where the users find the server; inherited by fork(). */
+/* The server's endpoint, which the clients inherit through fork(). */
 static char endpoint[128];
 
 static int shift_clock(const char *shift)
@@ -51,8 +51,8 @@ static int shift_clock(const char *shift)
 	return written == (ssize_t)strlen(shift) ? 0 : -1;
 }
 
-/* In the process that is to be set apart, whose child is it then. */
-static bool is_set_apart(const struct container *container)
+/* Create the namespaces. Only the caller's children join a new PID or time namespace. */
+static bool unshare_namespaces(const struct container *container)
 {
 	const int user = geteuid() == 0 ? 0 : CLONE_NEWUSER;
 
@@ -62,22 +62,22 @@ static bool is_set_apart(const struct container *container)
 }
 
 /* A /proc that hides processes still shows them to the group root. */
-static bool becomes(uid_t user)
+static bool switch_user(uid_t user)
 {
 	return user == 0 || (setgroups(0, NULL) == 0 && setresgid(user, user, user) == 0 &&
 	                     setresuid(user, user, user) == 0);
 }
 
-/* In that child. */
-static bool is_furnished(const struct container *container)
+/* Mount /proc and switch the user. Call this inside the new namespaces. */
+static bool set_up_container(const struct container *container)
 {
 	return (container->proc_options == NULL ||
 	        (mount("none", "/", NULL, MS_REC | MS_PRIVATE, NULL) == 0 &&
 	         mount("proc", "/proc", "proc", 0, container->proc_options) == 0)) &&
-	       becomes(container->user);
+	       switch_user(container->user);
 }
 
-/* The status with which a child ends that ends with ours. */
+/* Wait for ${child}, and return its exit status, or -1 if it did not exit normally. */
 static int status_of(pid_t child)
 {
 	int wait_status;
@@ -87,8 +87,8 @@ static int status_of(pid_t child)
 	return WEXITSTATUS(wait_status);
 }
 
-/* Do ${act} in a process in ${container}, which ends without closing anything, and return what it
- * returns: below NOT_ALLOWED; that if there can be no such container. */
+/* Run ${act} in a process in ${container}, which exits without closing anything. Return the result
+ * of ${act}, or NOT_ALLOWED if the container cannot be created. */
 static int run(const struct container *container, int (*act)(void))
 {
 	const pid_t outer = fork();
@@ -97,12 +97,12 @@ static int run(const struct container *container, int (*act)(void))
 	if (outer != 0)
 		return status_of(outer);
 	prctl(PR_SET_PDEATHSIG, SIGKILL);
-	if (!is_set_apart(container))
+	if (!unshare_namespaces(container))
 		_exit(NOT_ALLOWED);
 	if ((inner = fork()) != 0)
 		_exit(status_of(inner));
 	prctl(PR_SET_PDEATHSIG, SIGKILL);
-	_exit(is_furnished(container) ? act() : NOT_ALLOWED);
+	_exit(set_up_container(container) ? act() : NOT_ALLOWED);
 }
 
 static int open_buffer(dmonitor_session **session, bounded_buffer **buffer)
@@ -134,15 +134,15 @@ static int take_the_item(void)
 	return error != 0 ? error : bounded_buffer_get_for(buffer, item, sizeof(item), &size, 0);
 }
 
-/* As who opens a buffer of another server. */
+/* Remove stale segments, as a client of another server does when it opens a buffer. */
 static int clean(void)
 {
 	segment_clean("");
 	return 0;
 }
 
-/* With the server outside of ${container}: what one user leaves there or here is found by the next,
- * whoever cleans up in between. */
+/* Assert that items pass between clients inside and outside ${container}, although a cleanup runs
+ * in the container in between. The server runs outside. */
 static void assert_items_stay(const struct container *container)
 {
 	const struct container outside = { .user = container->user };
@@ -189,7 +189,7 @@ static void items_stay_where_the_server_started_at_another_time(void **state)
 	assert_items_stay(&container);
 }
 
-/* As in a container that was given no shared memory. */
+/* Open a buffer in a container that has no /dev/shm. */
 static int open_without_shared_memory(void)
 {
 	dmonitor_session *session;
@@ -202,7 +202,7 @@ static int open_without_shared_memory(void)
 	return error == ENOENT && strstr(dmonitor_error(session), "no /dev/shm") != NULL ? 0 : 1;
 }
 
-static void missing_shared_memory_is_told(void **state)
+static void missing_shared_memory_is_reported(void **state)
 {
 	const struct container container = { .namespaces = CLONE_NEWPID | CLONE_NEWNS,
 		                             .proc_options = "" };
@@ -214,9 +214,8 @@ static void missing_shared_memory_is_told(void **state)
 	assert_int_equal(result, 0);
 }
 
-/* Server and users in a PID namespace whose /proc is that of an outer one: there is no server under
- * its number. */
-static int use_a_server_of_ones_own(void)
+/* Run the server and clients with an outer PID namespace's /proc, where their PIDs do not apply. */
+static int use_private_server(void)
 {
 	const struct server_process_options options = { .program = getenv("MONITOR_SERVER") };
 	struct server_process *server;
@@ -235,7 +234,7 @@ static int use_a_server_of_ones_own(void)
 	dmonitor_disconnect(&session);
 	if (!live_has_segment(id, "items"))
 		return ENOENT;
-	/* Once it has ended, that is known here. */
+	/* The cleanup must still detect that the server has exited. */
 	server_process_stop(&server, sentence, sizeof(sentence));
 	for (int i = 0; i < 10000 && live_has_segment(id, "items"); i++)
 		segment_clean("");
@@ -245,7 +244,7 @@ static int use_a_server_of_ones_own(void)
 static void segments_go_with_a_server_of_the_same_pid_namespace(void **state)
 {
 	const struct container container = { .namespaces = CLONE_NEWPID };
-	const int result = run(&container, use_a_server_of_ones_own);
+	const int result = run(&container, use_private_server);
 
 	(void)state;
 	if (result == NOT_ALLOWED)
@@ -279,7 +278,7 @@ int main(void)
 		TEST(items_stay_in_another_pid_namespace),
 		TEST(items_stay_where_proc_hides_the_server),
 		TEST(items_stay_where_the_server_started_at_another_time),
-		TEST(missing_shared_memory_is_told),
+		TEST(missing_shared_memory_is_reported),
 		cmocka_unit_test(segments_go_with_a_server_of_the_same_pid_namespace),
 	};
 

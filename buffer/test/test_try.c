@@ -1,6 +1,6 @@
 /*
- * test_try.c: calls that have no time, or hardly any, while somebody else is inside the monitor:
- * they fail for want of room or of an item, not for that.
+ * test_try.c: a put or get with a zero or short timeout fails if the buffer is full or empty, but
+ * not because another client briefly holds the monitor.
  */
 #include <errno.h>
 #include <pthread.h>
@@ -22,7 +22,7 @@
 struct attempt {
 	dmonitor_session *session;
 	bounded_buffer *buffer;
-	bool put; /* else get */
+	bool put; /* false for a get */
 	int64_t timeout_ms;
 	int result;
 	atomic_bool done;
@@ -57,8 +57,8 @@ static void *make_attempt(void *context)
 	return NULL;
 }
 
-/* Have it made while we are inside, and leave as soon as it is in line. */
-static void make_it_meet_us(struct attempt *attempt, dmonitor *monitor)
+/* Start ${attempt} while holding ${monitor}, and exit as soon as the attempt is queued. */
+static void attempt_while_held(struct attempt *attempt, dmonitor *monitor)
 {
 	pthread_t thread;
 
@@ -71,20 +71,20 @@ static void make_it_meet_us(struct attempt *attempt, dmonitor *monitor)
 	assert_int_equal(pthread_join(thread, NULL), 0);
 }
 
-/* On a busy machine we may be inside for longer than it waits, but not each time. */
+/* Retry, because on a busy machine the test may hold the monitor longer than the attempt waits. */
 static void assert_succeeds(struct attempt *attempt, dmonitor *monitor)
 {
 	size_t length;
 
-	make_it_meet_us(attempt, monitor);
+	attempt_while_held(attempt, monitor);
 	for (int i = 0; i < 50 && attempt->result != 0; i++)
-		make_it_meet_us(attempt, monitor);
+		attempt_while_held(attempt, monitor);
 	assert_int_equal(attempt->result, 0);
 	assert_int_equal(bounded_buffer_length(attempt->buffer, &length), 0);
 	assert_int_equal(length, attempt->put ? 1 : 0);
 }
 
-static void who_is_inside_for_a_moment_is_waited_for(void **state)
+static void a_try_waits_for_a_briefly_held_monitor(void **state)
 {
 	dmonitor_session *session = live_connect();
 	dmonitor *monitor;
@@ -106,8 +106,8 @@ static void who_is_inside_for_a_moment_is_waited_for(void **state)
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
-/* Whose session asks the server once in an hour does not stay in line for so long. */
-static void polling_try_ends_before_the_next_question(void **state)
+/* A try must return promptly even if its session polls only once per hour. */
+static void polling_try_ends_before_the_next_poll(void **state)
 {
 	dmonitor_session *session = live_connect();
 	dmonitor *monitor;
@@ -138,8 +138,8 @@ static int stop_server(void **state)
 #define TEST(name, place)                                                                          \
 	cmocka_unit_test_prestate_setup_teardown(name, start_server, stop_server, &place)
 #define TESTS(place)                                                                               \
-	TEST(who_is_inside_for_a_moment_is_waited_for, place),                                     \
-	    TEST(polling_try_ends_before_the_next_question, place)
+	TEST(a_try_waits_for_a_briefly_held_monitor, place),                                       \
+	    TEST(polling_try_ends_before_the_next_poll, place)
 
 int main(void)
 {

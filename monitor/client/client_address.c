@@ -19,28 +19,28 @@ enum { FIRST_LOOKUP_MS = 20 };
 struct dmonitor_address {
 	struct dmonitor_address *prev, *next; /* the endpoints of a list form a ring */
 	char *text;
-	struct endpoint endpoint;         /* of it */
-	struct keys keys;                 /* where it is encrypted */
+	struct endpoint endpoint;         /* parsed from text */
+	struct keys keys;                 /* only for a CURVE endpoint */
 	struct dmonitor_tls_context *tls; /* NULL: not a TLS endpoint */
 	bool tls_retried;                 /* a rejection was followed by another certificate */
 	enum address_limit limit;
 	bool has_served;                 /* some endpoint of the list has been reached */
-	char tls_fault[KEY_FAULT_BYTES]; /* why TLS failed last; "": it did not */
+	char tls_fault[KEY_FAULT_BYTES]; /* the last TLS error message, or "" */
 	char port[8];
-	struct addrinfo path;   /* that of ipc */
-	struct addrinfo *found; /* of tcp */
+	struct addrinfo path;   /* the address of an ipc endpoint */
+	struct addrinfo *found; /* the addresses of a TCP endpoint */
 	struct dmonitor_lookup *lookup;
 	bool is_name;
-	int error;        /* of the last connection; 0: none */
-	int no_names;     /* of the last lookup; 0: none */
+	int error;        /* the errno value of the last connection attempt, or 0 */
+	int lookup_error; /* the result of the last getaddrinfo() */
 	bool cut;         /* see dmonitor_address_was_cut() */
-	unsigned count;   /* of the addresses found */
-	unsigned index;   /* of the present one */
-	unsigned untried; /* turns until a rejection by one address counts for all */
-	char refusal[ZMTP_COMMAND_BYTES]; /* the reason of an ERROR; "": none has come */
+	unsigned count;   /* the number of addresses in found */
+	unsigned index;   /* the position of the current address */
+	unsigned untried; /* attempts left until one address's rejection counts for all */
+	char refusal[ZMTP_COMMAND_BYTES]; /* the reason in a ZMTP ERROR, or "" */
 };
 
-/* Cut the keys' file off the text, which was in ${list}, and read it, where that is encrypted. */
+/* Strip the options from an endpoint of ${list}, and load its keys or certificates, if any. */
 static int read_keys(struct dmonitor_address *address, const char *list,
                      char fault[KEY_FAULT_BYTES])
 {
@@ -120,18 +120,18 @@ unsigned dmonitor_address_count(const struct dmonitor_address *address)
 	return count;
 }
 
-void dmonitor_address_turn(struct dmonitor_address **address)
+void dmonitor_address_advance(struct dmonitor_address **address)
 {
-	struct dmonitor_address *present = *address;
+	struct dmonitor_address *current = *address;
 
-	present->untried -= present->untried > 0;
-	if (++present->index < present->count)
+	current->untried -= current->untried > 0;
+	if (++current->index < current->count)
 		return;
-	present->index = 0;
-	*address = present->next;
+	current->index = 0;
+	*address = current->next;
 }
 
-/* The address at ${index}, or NULL. Over libzmq, those of IPv4 are counted first. */
+/* Return the address at ${index}, or NULL. For libzmq, IPv4 addresses come first. */
 static const struct addrinfo *address_at(const struct dmonitor_address *address, unsigned index)
 {
 	for (int later = 0; later < 2; later++)
@@ -158,14 +158,14 @@ static bool is_subset(const struct addrinfo *some, const struct addrinfo *all)
 	return true;
 }
 
-/* Take the outcome of a lookup that is done, or give it up. A mere change of order is ignored,
- * because round-robin DNS could otherwise make every turn select the same address. */
+/* Store the result of a finished lookup, or abandon an unfinished one. Ignore a mere change of
+ * order, because round-robin DNS could otherwise make every attempt select the same address. */
 static void end_lookup(struct dmonitor_address *address)
 {
 	struct addrinfo *found = NULL;
 
-	address->no_names = dmonitor_lookup_end(&address->lookup, &found);
-	if (address->no_names != 0)
+	address->lookup_error = dmonitor_lookup_end(&address->lookup, &found);
+	if (address->lookup_error != 0)
 		return;
 	if (is_subset(found, address->found) && is_subset(address->found, found)) {
 		freeaddrinfo(found);
@@ -215,10 +215,10 @@ bool dmonitor_address_begin_tls(struct dmonitor_address *address, struct dmonito
 	return *tls != NULL;
 }
 
-/* Anyone can present a bad certificate, so an open session keeps trying until its lease expires.
- * It also does so while its own files are unfit, because a renewal may be under way. */
-void dmonitor_address_blame_tls(struct dmonitor_address *address, struct dmonitor_tls *tls,
-                                int error, const char *fault)
+/* Anyone can present a bad certificate, so an open session keeps trying until its lease expires. It
+ * also retries while its own TLS files are invalid, because a renewal may be in progress. */
+void dmonitor_address_tls_failed(struct dmonitor_address *address, struct dmonitor_tls *tls,
+                                 int error, const char *fault)
 {
 	if (error == EUSERS)
 		dmonitor_address_note_limit(address, LIMIT_REPORTED);
@@ -232,7 +232,7 @@ void dmonitor_address_blame_tls(struct dmonitor_address *address, struct dmonito
 	if (rejected && dmonitor_tls_report(tls, false) && !retries && !address->tls_retried)
 		retries = address->tls_retried = true;
 	snprintf(address->tls_fault, sizeof(address->tls_fault), "%s", fault);
-	dmonitor_address_blame(address, retries ? EPROTO : error);
+	dmonitor_address_failed(address, retries ? EPROTO : error);
 }
 
 void dmonitor_address_note_limit(struct dmonitor_address *address, enum address_limit limit)
@@ -257,7 +257,7 @@ const char *dmonitor_address_limit(const struct dmonitor_address *address)
 	return NULL;
 }
 
-int dmonitor_address_seek(struct dmonitor_address *address)
+int dmonitor_address_refresh(struct dmonitor_address *address)
 {
 	int result;
 
@@ -271,7 +271,7 @@ int dmonitor_address_seek(struct dmonitor_address *address)
 	return address->found != NULL ? 0 : result;
 }
 
-const struct addrinfo *dmonitor_address_found(struct dmonitor_address *address)
+const struct addrinfo *dmonitor_address_current(struct dmonitor_address *address)
 {
 	if (address->endpoint.host[0] == '\0')
 		return &address->path;
@@ -289,15 +289,15 @@ int dmonitor_address_fd(const struct dmonitor_address *address)
 const struct addrinfo *dmonitor_address_resolve(struct dmonitor_address *address)
 {
 	const bool first =
-	    address->found == NULL && address->lookup == NULL && address->no_names == 0;
-	const int result = dmonitor_address_seek(address);
+	    address->found == NULL && address->lookup == NULL && address->lookup_error == 0;
+	const int result = dmonitor_address_refresh(address);
 
 	if (result != 0)
-		dmonitor_address_blame(address, result);
+		dmonitor_address_failed(address, result);
 	else if (first)
 		poll(&(struct pollfd){ .fd = dmonitor_address_fd(address), .events = POLLIN }, 1,
 		     FIRST_LOOKUP_MS);
-	return dmonitor_address_found(address);
+	return dmonitor_address_current(address);
 }
 
 static bool is_rejection(int error)
@@ -322,9 +322,9 @@ void dmonitor_address_note_error(struct dmonitor_address *address, struct dmonit
 	/* A TLS endpoint is tried again, because the certificate or the key file may change. */
 	zmtp_read_error(error, tls != NULL ? reason : address->refusal);
 	if (tls != NULL)
-		dmonitor_address_blame_tls(address, tls, EKEYREJECTED, reason);
+		dmonitor_address_tls_failed(address, tls, EKEYREJECTED, reason);
 	else
-		dmonitor_address_blame(address, EKEYREJECTED);
+		dmonitor_address_failed(address, EKEYREJECTED);
 }
 
 const char *dmonitor_address_refusal(const struct dmonitor_address *address)
@@ -337,7 +337,7 @@ const char *dmonitor_address_refusal(const struct dmonitor_address *address)
 	return NULL;
 }
 
-void dmonitor_address_blame(struct dmonitor_address *address, int error)
+void dmonitor_address_failed(struct dmonitor_address *address, int error)
 {
 	const bool several = address->count > 1;
 
@@ -345,7 +345,7 @@ void dmonitor_address_blame(struct dmonitor_address *address, int error)
 		address->limit = LIMIT_NONE;
 	if (several && is_rejection(address->error))
 		return;
-	/* That the machine cannot use one family must not hide what happened in the other. */
+	/* An unusable address family must not hide the error from the other family. */
 	if (several && address->error != 0 && (error == EADDRNOTAVAIL || error == ENETUNREACH))
 		return;
 	address->cut = error == ENOKEY || (several && address->cut);
@@ -417,11 +417,11 @@ bool dmonitor_address_was_cut(const struct dmonitor_address *address)
 	return address->cut;
 }
 
-const char *dmonitor_address_trouble(const struct dmonitor_address *address)
+const char *dmonitor_address_failure(const struct dmonitor_address *address)
 {
 	if (dmonitor_address_limit(address) != NULL)
 		return dmonitor_address_limit(address);
 	if (address->error != 0 && address->error != ENOKEY)
 		return strerror(address->error);
-	return address->no_names != 0 ? gai_strerror(address->no_names) : NULL;
+	return address->lookup_error != 0 ? gai_strerror(address->lookup_error) : NULL;
 }

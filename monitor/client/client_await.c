@@ -13,7 +13,7 @@ int64_t dmonitor_stall_end_ns(const dmonitor_session *session)
 	return session->transferring ? dmonitor_due_ns(session->progress_ns, DMONITOR_STALL_MS) : 0;
 }
 
-/* ${due_ns}, or if that is later, the time at which a transfer counts as stuck. */
+/* Return the later of ${due_ns} and the time at which the current transfer counts as stalled. */
 static int64_t extended_ns(const dmonitor_session *session, int64_t due_ns, int64_t grace_ms)
 {
 	if (session->progress_ns == 0 || grace_ms == 0)
@@ -22,9 +22,10 @@ static int64_t extended_ns(const dmonitor_session *session, int64_t due_ns, int6
 	return MAX(due_ns, dmonitor_stall_end_ns(session));
 }
 
-/* Receive once: 0; ETIMEDOUT at the extended ${due_ns}; EINPROGRESS at an earlier ${pause_ns};
- * EINTR: a signal handler ends the call. */
-static int hear_on(dmonitor_session *session, int64_t due_ns, int64_t grace_ms, int64_t pause_ns)
+/* Receive at most one reply. Return 0, ESTALE, ETIMEDOUT at the extended ${due_ns}, EINPROGRESS at
+ * an earlier ${pause_ns}, or EINTR if a signal handler ends the call. */
+static int receive_once(dmonitor_session *session, int64_t due_ns, int64_t grace_ms,
+                        int64_t pause_ns)
 {
 	const int64_t until_ns = extended_ns(session, due_ns, grace_ms);
 	const int result = dmonitor_hear_next(session, MIN(until_ns, pause_ns));
@@ -38,8 +39,8 @@ static int hear_on(dmonitor_session *session, int64_t due_ns, int64_t grace_ms, 
 	return now_ns >= pause_ns ? EINPROGRESS : 0;
 }
 
-/* If the lease has lapsed behind a transfer, the reply may grant what the server has already taken
- * back. It counts only once a heartbeat has confirmed the session: 0 or ESTALE. */
+/* If the lease ran out during a long transfer, the server may already have revoked the grant in the
+ * reply. Wait until a heartbeat has confirmed the session, and return 0 or ESTALE. */
 static int await_confirmation(dmonitor_session *session)
 {
 	struct dmonitor_conversation *conversation = &session->conversation;
@@ -62,7 +63,7 @@ static int await_until(dmonitor_session *session, int64_t due_ns, int64_t grace_
 	int result = 0;
 
 	while (result == 0 && !session->conversation.answered)
-		result = hear_on(session, due_ns, grace_ms, pause_ns);
+		result = receive_once(session, due_ns, grace_ms, pause_ns);
 	return session->conversation.answered && result != ESTALE ? await_confirmation(session)
 	                                                          : result;
 }
@@ -76,22 +77,22 @@ int dmonitor_await(dmonitor_session *session, int64_t due_ns, int64_t grace_ms)
  * process exits next. */
 void dmonitor_await_sent(dmonitor_session *session)
 {
-	enum { PATIENCE_MS = 20 };
+	enum { TIMEOUT_MS = 20 };
 
 	if (!dmonitor_link_transfer(session->link).sending)
 		return;
-	const int64_t due_ns = dmonitor_deadline_ns(PATIENCE_MS);
+	const int64_t due_ns = dmonitor_deadline_ns(TIMEOUT_MS);
 
 	while (dmonitor_link_transfer(session->link).sending &&
-	       hear_on(session, due_ns, 0, INT64_MAX) == 0)
+	       receive_once(session, due_ns, 0, INT64_MAX) == 0)
 		continue;
 }
 
 void dmonitor_send_receipt(dmonitor_session *session)
 {
-	enum { PATIENCE_MS = 10 };
+	enum { TIMEOUT_MS = 10 };
 	struct dmonitor_conversation *conversation = &session->conversation;
-	const int64_t due_ns = dmonitor_deadline_ns(PATIENCE_MS);
+	const int64_t due_ns = dmonitor_deadline_ns(TIMEOUT_MS);
 	const sigset_t *let_in = session->let_in;
 
 	dmonitor_conversation_beat_now(conversation, dmonitor_lease_now_ns(session));
@@ -101,7 +102,7 @@ void dmonitor_send_receipt(dmonitor_session *session)
 	session->let_in = NULL;
 	while (dmonitor_address_of_zeromq(session->where) != NULL &&
 	       conversation->confirmed_ns < conversation->beat_sent_ns &&
-	       hear_on(session, due_ns, 0, INT64_MAX) == 0)
+	       receive_once(session, due_ns, 0, INT64_MAX) == 0)
 		continue;
 	session->let_in = let_in;
 }
@@ -172,7 +173,7 @@ int dmonitor_await_or_cancel(dmonitor_session *session, struct limit *limit, int
 		limit->cancelled = result == ETIMEDOUT && is_delayed(session, limit);
 		if (limit->cancelled)
 			dmonitor_conversation_cancel(&session->conversation);
-		/* The call may have been suspended for all of its grace. */
+		/* The grace period may have elapsed while the call was suspended. */
 		if (limit->cancelled && session->slice_ms > 0)
 			limit->due_ns = MAX(limit->due_ns, dmonitor_due_ns(dmonitor_clock_now_ns(),
 			                                                   limit->grace_ms));
@@ -197,7 +198,7 @@ int dmonitor_settle(dmonitor_session *session, int64_t due_ns, int64_t grace_ms)
 	    session->discipline->lost(session) ? ESTALE : dmonitor_check_not_suspended(session);
 
 	while (result == 0 && !dmonitor_conversation_settled(&session->conversation))
-		result = hear_on(session, due_ns, grace_ms, INT64_MAX);
+		result = receive_once(session, due_ns, grace_ms, INT64_MAX);
 	return result;
 }
 
@@ -210,7 +211,7 @@ int dmonitor_say(dmonitor_session *session, struct dmonitor_request *request)
 
 	if (result == 0)
 		dmonitor_attend(session);
-	/* Clients of a queue do not take turns, so the others can starve one that has yielded. */
+	/* Other clients of a queue keep running, and can starve a thread that yields the CPU. */
 	if (session->link != NULL)
 		dmonitor_link_sleep_promptly(
 		    session->link, dmonitor_action_has(request->action, ACTION_ON_HANDLE));
@@ -222,6 +223,6 @@ int dmonitor_await_link(dmonitor_session *session, int64_t due_ns)
 	int result = 0;
 
 	while (result == 0 && current_link(session) == 0)
-		result = hear_on(session, due_ns, 0, INT64_MAX);
+		result = receive_once(session, due_ns, 0, INT64_MAX);
 	return result;
 }

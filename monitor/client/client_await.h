@@ -4,11 +4,11 @@
 
 #include "client.h"
 
-/* The limit of ${request}, whose reply has ${grace_ms} after its timeout; negative: any time. */
+/* Compute the deadlines of ${request}. Its reply may be ${grace_ms} late; negative: no limit. */
 struct limit dmonitor_limit_of(const dmonitor_session *session,
                                const struct dmonitor_request *request, int64_t grace_ms);
 
-/* Until when an unanswered transfer counts as moving; 0: there is none. */
+/* Return the time at which the current transfer counts as stalled, or 0 without a transfer. */
 int64_t dmonitor_stall_end_ns(const dmonitor_session *session);
 
 /* Send ${request} as soon as possible: 0, ESTALE or ENOMEM. */
@@ -18,7 +18,7 @@ int dmonitor_say(dmonitor_session *session, struct dmonitor_request *request);
  * is in transit, they time out no earlier than ${grace_ms} after its last progress, or than
  * dmonitor_stall_end_ns(). With a ${grace_ms} of 0, they ignore the transfer. */
 
-/* Wait until an abandoned request is resolved. No reply in the sequence can be awaited before. */
+/* Wait until any abandoned request is resolved, which must happen before the next request. */
 int dmonitor_settle(dmonitor_session *session, int64_t due_ns, int64_t grace_ms);
 /* Wait until the session is connected. */
 int dmonitor_await_link(dmonitor_session *session, int64_t due_ns);
@@ -28,19 +28,19 @@ void dmonitor_await_sent(dmonitor_session *session);
 
 /* Confirm a delivery with a heartbeat. */
 void dmonitor_send_receipt(dmonitor_session *session);
-/* Wait for the reply to a request that a signal handler or ${limit} can cancel. After a handler,
- * the reply has ${grace_ms}. EINPROGRESS: the caller must call dmonitor_suspend(). */
+/* Wait for the reply to a request that a signal handler or ${limit} can cancel. After a signal,
+ * wait for another ${grace_ms}. On EINPROGRESS, the caller must call dmonitor_suspend(). */
 int dmonitor_await_or_cancel(dmonitor_session *session, struct limit *limit, int64_t grace_ms);
 
 /* client_suspend.c */
 
-/* Leave the awaited request on the monitor or queue ${name} pending, and return EINPROGRESS. If the
- * turn is passed on, a delivery to ${handle} is undone, or ${condition} is signalled unless it is
- * empty. The reply then reads as "cancelled". */
+/* Leave the request on the monitor or queue ${name} pending, and return EINPROGRESS. If it succeeds
+ * but the call stays suspended, the library gives back the grant or the delivery to ${handle},
+ * signals ${condition} unless it is empty, and changes the reply to "cancelled". */
 int dmonitor_suspend(dmonitor_session *session, const struct limit *limit, const char *name,
                      uint64_t handle, const char *condition);
 /* If the request of *${limit} on ${name} is suspended, continue it with its original limit. */
 bool dmonitor_resume(dmonitor_session *session, const char *name, struct limit *limit);
-/* 0, or EALREADY. */
+/* Return EALREADY if the session has a suspended call, and 0 otherwise. */
 int dmonitor_check_not_suspended(dmonitor_session *session);
 #endif

@@ -1,7 +1,4 @@
-/*
- * client_call.c: what each call of the library begins and ends with: whose session it is, the lock,
- * and why it fails where that is the same for all.
- */
+/* client_call.c: the start and end of each library call: fork check, locking and signal mask. */
 #include "client.h"
 
 #include <errno.h>
@@ -50,7 +47,7 @@ int dmonitor_explain(dmonitor_session *session, int result, const char *format, 
 	va_start(arguments, format);
 	vsnprintf(text, sizeof(text), format, arguments);
 	va_end(arguments);
-	/* In a process that has inherited the session that is the reason, and is told. */
+	/* After fork(), keep the message that the session belongs to the parent. */
 	if (session != NULL && dmonitor_session_begin(session) != 0)
 		return result;
 	dmonitor_fail(session, result, "%s", text);
@@ -61,7 +58,7 @@ int dmonitor_explain(dmonitor_session *session, int result, const char *format, 
 
 void dmonitor_signals_hold(dmonitor_session *session)
 {
-	/* These tell of the thread's own fault, and cannot wait. */
+	/* The thread's own faults raise these signals, so they must not be blocked. */
 	static const int faults[] = { SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGTRAP, SIGSYS, SIGABRT };
 	sigset_t held;
 

@@ -107,7 +107,7 @@ static bool connect_spare(dmonitor_session *session, int64_t now_ns, int64_t tim
 	if (dmonitor_address_count(session->where) > 1 &&
 	    (session->spare == NULL || now_ns - session->spare_ns > timeout_ns)) {
 		demote_to_slow(session, &session->spare, now_ns);
-		dmonitor_address_turn(&session->where);
+		dmonitor_address_advance(&session->where);
 	}
 	return false;
 }
@@ -141,7 +141,7 @@ void dmonitor_connection_drop(dmonitor_session *session, int64_t now_ns)
 	if (session->conversation.session[0] == '\0')
 		dmonitor_connection_release_earlier(session);
 	if (session->conversation.linked != DMONITOR_LINKED)
-		dmonitor_address_turn(&session->where);
+		dmonitor_address_advance(&session->where);
 	dmonitor_conversation_link_closed(&session->conversation, now_ns);
 }
 
@@ -246,7 +246,7 @@ void dmonitor_connection_reopen(dmonitor_session *session)
 {
 	dmonitor_link_close(&session->link);
 	if (!session->replied)
-		dmonitor_address_turn(&session->where);
+		dmonitor_address_advance(&session->where);
 	session->replied = false;
 	(void)dmonitor_connection_open(session);
 }
@@ -255,7 +255,7 @@ bool dmonitor_connection_fail_over(dmonitor_session *session, int64_t start_ns, 
                                    int64_t timeout_ns)
 {
 	if (session->spare_ns < start_ns && session->spare == NULL)
-		dmonitor_address_turn(&session->where);
+		dmonitor_address_advance(&session->where);
 	if (!connect_spare(session, now_ns, timeout_ns))
 		return false;
 	dmonitor_link_close(&session->link);

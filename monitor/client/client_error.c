@@ -53,7 +53,7 @@ int dmonitor_tell_exit(dmonitor *monitor)
 
 int dmonitor_no_server(dmonitor_session *session, int result)
 {
-	const char *trouble = dmonitor_address_trouble(session->where);
+	const char *trouble = dmonitor_address_failure(session->where);
 	const char *endpoint = session->endpoint;
 	const char *key_fault = dmonitor_address_key_fault(session->where, &endpoint);
 

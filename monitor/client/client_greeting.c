@@ -11,7 +11,7 @@
 
 /* How often to ask again for a process_id that a disconnected session still has. That session may
  * resume, or be evicted, long before its lease expires. */
-enum { NAMESAKE_RETRY_MS = 1000 };
+enum { ID_RETRY_MS = 1000 };
 
 void dmonitor_set_process_id(dmonitor_session *session, const char *given)
 {
@@ -37,8 +37,8 @@ static void begin(dmonitor_session *session, const struct dmonitor_options *opti
 	                           options->lease_ms);
 }
 
-/* How connecting stands: 0, EAGAIN for not yet, or why it failed. */
-static int connected(dmonitor_session *session)
+/* Return 0 if the session is open, EAGAIN if it is still connecting, or the reason for failure. */
+static int connect_result(dmonitor_session *session)
 {
 	const struct dmonitor_conversation *conversation = &session->conversation;
 
@@ -51,14 +51,14 @@ static int connected(dmonitor_session *session)
 
 /* A disconnected session has our process_id: arrange the next HELLO, and return the new deadline.
  * The default timeout starts again with each retry. */
-static int64_t outwait_namesake(dmonitor_session *session, const struct dmonitor_options *options,
-                                int64_t due_ns)
+static int64_t retry_id_in_use(dmonitor_session *session, const struct dmonitor_options *options,
+                               int64_t due_ns)
 {
 	const int64_t retry_ms = session->conversation.answer.retry_ms;
-	int64_t pause_ms = retry_ms < NAMESAKE_RETRY_MS ? retry_ms : NAMESAKE_RETRY_MS;
+	int64_t pause_ms = retry_ms < ID_RETRY_MS ? retry_ms : ID_RETRY_MS;
 
-	/* With a generated ID, the namesake stems from our own HELLO, whose welcome was lost. A
-	 * history file already names that ID. */
+	/* A generated ID can only be in use by our own earlier HELLO, whose reply was lost.
+	 * Generate another ID, unless a history file already contains this one. */
 	if (options->process_id == NULL && session->history == NULL) {
 		dmonitor_set_process_id(session, NULL);
 		pause_ms = 0;
@@ -71,7 +71,7 @@ static int64_t outwait_namesake(dmonitor_session *session, const struct dmonitor
 	           : dmonitor_deadline_ns(pause_ms + DMONITOR_CONNECT_MS);
 }
 
-static int namesake_remains(dmonitor_session *session, int64_t expiry_ns)
+static int report_id_in_use(dmonitor_session *session, int64_t expiry_ns)
 {
 	const int64_t left_ns = expiry_ns - dmonitor_clock_now_ns();
 
@@ -87,7 +87,7 @@ int dmonitor_greet(dmonitor_session *session, const struct dmonitor_options *opt
                    int64_t due_ns)
 {
 	struct dmonitor_conversation *conversation = &session->conversation;
-	int64_t namesake_expiry_ns = 0;
+	int64_t id_expiry_ns = 0;
 	char boot[64];
 	int result;
 	bool interrupted;
@@ -95,7 +95,7 @@ int dmonitor_greet(dmonitor_session *session, const struct dmonitor_options *opt
 	begin(session, options);
 	dmonitor_conversation_link_opened(conversation, dmonitor_lease_now_ns(session));
 	do {
-		/* A process that was stopped meanwhile may have lost what it had just got. */
+		/* If the process was suspended, its new session may already have expired. */
 		if (conversation->lost) {
 			dmonitor_connection_close_all(session);
 			dmonitor_conversation_fini(conversation);
@@ -105,15 +105,15 @@ int dmonitor_greet(dmonitor_session *session, const struct dmonitor_options *opt
 		    dmonitor_hear_next(session, due_ns) == EINTR && session->let_in != NULL;
 		if (conversation->refused && conversation->answer.code == DMONITOR_CODE_ID_IN_USE &&
 		    conversation->answer.retry_ms > 0) {
-			namesake_expiry_ns = dmonitor_deadline_ns(conversation->answer.retry_ms);
-			due_ns = outwait_namesake(session, options, due_ns);
+			id_expiry_ns = dmonitor_deadline_ns(conversation->answer.retry_ms);
+			due_ns = retry_id_in_use(session, options, due_ns);
 		}
-		result = connected(session);
+		result = connect_result(session);
 	} while (result == EAGAIN && !interrupted && dmonitor_clock_now_ns() < due_ns &&
 	         !dmonitor_address_refuses(session->where));
-	if (result == EAGAIN && !interrupted && namesake_expiry_ns != 0 &&
-	    options->process_id != NULL && options->connect_timeout_ms != 0)
-		return namesake_remains(session, namesake_expiry_ns);
+	if (result == EAGAIN && !interrupted && id_expiry_ns != 0 && options->process_id != NULL &&
+	    options->connect_timeout_ms != 0)
+		return report_id_in_use(session, id_expiry_ns);
 	if (result == EAGAIN)
 		return dmonitor_no_server(session, interrupted ? EINTR : EAGAIN);
 	dmonitor_read_boot(boot, sizeof(boot));

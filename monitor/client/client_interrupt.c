@@ -21,7 +21,7 @@ static int poll_until(struct pollfd *fds, unsigned count, int64_t due_ns, const 
 	return ppoll(fds, count, due_ns == INT64_MAX ? NULL : &limit, signals);
 }
 
-/* Another reader may have been faster. A broken descriptor is dropped, to avoid a busy loop. */
+/* Consume an interrupt, unless another reader was faster. Drop a broken eventfd to avoid a spin. */
 static bool read_interrupt(void)
 {
 	eventfd_t value;

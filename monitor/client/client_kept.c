@@ -1,14 +1,13 @@
 /*
- * client_kept.c: entering and leaving a monitor that is lent, without a lock and without a word to
- * anybody. The program that does it and the keeper that may have to give the monitor back meet in
- * one atomic word: how often the loan was used, whether others want it, and a state.
+ * client_kept.c: lock-free entry to and exit from a lent monitor. The program and the background
+ * thread share one atomic word, with a use count, a flag for contention, and one of these states:
  *
- *   AWAY     not ours, or about to go back
- *   INSIDE   the program is inside, and the keeper leaves the monitor alone
- *   KEPT     the program has left; it may enter again, or the keeper take the monitor away
+ *   AWAY     the monitor is not lent, or is being returned
+ *   INSIDE   the program holds the monitor, and the background thread leaves it alone
+ *   KEPT     the monitor is cached: the program may re-enter, or the thread may return it
  *
- * Each leaves KEPT by compare-and-swap, so one of them gets it. All else of a loan is the
- * program's while it is inside, and else that of who has the session's lock.
+ * Both leave KEPT by compare-and-swap, so only one succeeds. The loan's other fields belong to the
+ * program in the state INSIDE, and are otherwise protected by the session's lock.
  */
 #include "client.h"
 
@@ -26,7 +25,7 @@ bool dmonitor_kept_enter(dmonitor *monitor)
 	    !atomic_compare_exchange_strong_explicit(&loan->word, &word, word + DMONITOR_LOAN_ENTER,
 	                                             memory_order_acquire, memory_order_relaxed))
 		return false;
-	/* Not before: this process may have been stopped for longer than its lease until now. */
+	/* Read the clock after the swap: the process may have been suspended beyond its lease. */
 	now_ns = dmonitor_clock_now_ns();
 	if (now_ns >= atomic_load_explicit(&session->sound_ns, memory_order_relaxed) ||
 	    ((word & DMONITOR_LOAN_WANTED) != 0 && !dmonitor_loan_is_young(monitor, now_ns))) {
@@ -39,8 +38,8 @@ bool dmonitor_kept_enter(dmonitor *monitor)
 	return true;
 }
 
-/* Whether the keeper is told already all that it has to know when the program leaves now. */
-static bool has_told_keeper(const dmonitor *monitor, uint64_t word)
+/* Whether the program can exit without giving the background thread a new timer or event. */
+static bool can_skip_keeper(const dmonitor *monitor, uint64_t word)
 {
 	const bool signals = monitor->signals.count + monitor->broadcasts.count > 0;
 
@@ -60,7 +59,7 @@ bool dmonitor_kept_exit(dmonitor *monitor)
 
 	if ((word & DMONITOR_LOAN_STATE) != DMONITOR_LOAN_INSIDE || monitor->levels != 1 ||
 	    monitor->session->history != NULL || monitor->session->process != dmonitor_process() ||
-	    word / DMONITOR_LOAN_USE >= loan->tokens || !has_told_keeper(monitor, word) ||
+	    word / DMONITOR_LOAN_USE >= loan->tokens || !can_skip_keeper(monitor, word) ||
 	    !atomic_compare_exchange_strong_explicit(
 	        &loan->word, &word, word - DMONITOR_LOAN_INSIDE + DMONITOR_LOAN_KEPT,
 	        memory_order_release, memory_order_relaxed))

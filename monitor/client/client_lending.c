@@ -1,9 +1,9 @@
 /*
- * client_lending.c: loans. A monitor that was lent stays with the session when the program leaves
- * it, and is entered again without a word, until others want it, or the program does no longer.
+ * client_lending.c: client-side lock caching. A lent monitor stays with the session after an exit,
+ * so the program can re-enter it without a message until it is idle or other clients want it.
  *
- * What is kept goes back before an ENTER or WAIT is said: else two sessions might wait for each
- * other's for ever.
+ * The library returns such monitors before it sends an ENTER or a WAIT, because two sessions could
+ * otherwise deadlock on each other's cached monitors.
  */
 #include "client.h"
 
@@ -14,23 +14,23 @@
 
 #include "monitor/base/clock.h"
 
-/* A session is believed in for so long without a look at what the server says. */
-#define LOOK_NS INT64_C(100000)
+/* The interval at which a program that re-enters a lent monitor polls its connection. */
+#define POLL_NS INT64_C(100000)
 
-/* What is not used for so long goes back unasked: who dies with it would be taken to have died
- * inside, and who is stopped would keep others out. */
+/* A lent monitor is returned after this idle time. During a loan, a crash would mark the monitor as
+ * abandoned, and a suspended process would block the other clients. */
 #define IDLE_NS (5 * DMONITOR_NS_PER_MS)
 
-/* Who had a loan so long ago will have one again: the keeper need not be told of each. */
-#define USUAL_NS (50 * DMONITOR_NS_PER_MS)
+/* For this long after a loan, the background thread polls, so new loans need not wake it. */
+#define RECENT_NS (50 * DMONITOR_NS_PER_MS)
 
-/* What is written goes with the monitor when that is given back, but no later, and not more of it
- * than leaves the next use room for its own. */
-#define OWING_NS (10 * DMONITOR_NS_PER_MS)
-enum { OWED_BYTES = 4096 };
+/* Asynchronous exits defer their writes until the monitor is returned, within these limits. The
+ * size limit leaves room in the message for the changes of the next critical section. */
+#define DEFER_NS (10 * DMONITOR_NS_PER_MS)
+enum { DEFERRED_BYTES = 4096 };
 
-/* After loans that were of no use, so many enters at most ask for none. */
-enum { SHYNESS_MAX = 128 };
+/* The maximum number of enters that request no loan after loans have proved useless. */
+enum { BACKOFF_MAX = 128 };
 
 static bool reenters_soon(const struct dmonitor_loan *loan)
 {
@@ -64,7 +64,7 @@ static bool is_kept(const dmonitor *monitor)
 	return (word_of(monitor) & DMONITOR_LOAN_STATE) == DMONITOR_LOAN_KEPT;
 }
 
-/* Whether others want it, or will once they hear of our signals. */
+/* Whether other clients want ${monitor}, or will when the deferred signals wake them. */
 static bool is_wanted(const dmonitor *monitor)
 {
 	return (word_of(monitor) & DMONITOR_LOAN_WANTED) != 0;
@@ -106,8 +106,8 @@ void dmonitor_loan_end(dmonitor *monitor)
 	set_word(monitor, DMONITOR_LOAN_AWAY);
 }
 
-/* Whether something may be said now: the server keeps only the last answer for who asks again. */
-static bool may_say(const dmonitor_session *session)
+/* Whether no request is outstanding. The server can repeat only its latest reply. */
+static bool may_send(const dmonitor_session *session)
 {
 	return session->conversation.awaited_seq == 0 &&
 	       dmonitor_conversation_settled(&session->conversation);
@@ -126,11 +126,12 @@ bool dmonitor_loan_is_worth_keeping(const dmonitor *monitor, int64_t now_ns)
 bool dmonitor_loan_lasts(const dmonitor *monitor)
 {
 	return word_of(monitor) / DMONITOR_LOAN_USE < monitor->loan.tokens && !is_wanted(monitor) &&
-	       monitor->signals.count + monitor->broadcasts.count == 0 && may_say(monitor->session);
+	       monitor->signals.count + monitor->broadcasts.count == 0 &&
+	       may_send(monitor->session);
 }
 
-/* What this use has to tell can wait, with what earlier ones had: let it. */
-static bool owes_it(dmonitor *monitor, int64_t now_ns)
+/* Defer this critical section's writes and signals. Return false if they must be sent now. */
+static bool defer_changes(dmonitor *monitor, int64_t now_ns)
 {
 	struct dmonitor_values *values = &monitor->values;
 
@@ -139,14 +140,15 @@ static bool owes_it(dmonitor *monitor, int64_t now_ns)
 	if (values->owed == NULL)
 		monitor->loan.owes_ns = now_ns;
 	if ((monitor->flags & DMONITOR_ASYNC_EXIT) == 0 ||
-	    now_ns - monitor->loan.owes_ns > OWING_NS ||
-	    values->changes_bytes + values->owed_bytes + dmonitor_names_bytes(monitor) > OWED_BYTES)
+	    now_ns - monitor->loan.owes_ns > DEFER_NS ||
+	    values->changes_bytes + values->owed_bytes + dmonitor_names_bytes(monitor) >
+	        DEFERRED_BYTES)
 		return false;
 	dmonitor_values_owe(values);
 	return true;
 }
 
-/* When the keeper is to give back what is due, unless the program has. */
+/* The time at which the background thread returns a contended monitor, if the program has not. */
 static int64_t end_ns(const dmonitor *monitor)
 {
 	return monitor->loan.begin_ns + monitor->loan.tenure_ns * 3 / 2;
@@ -159,7 +161,7 @@ bool dmonitor_loan_keeps(dmonitor *monitor)
 	uint64_t word = word_of(monitor);
 	int64_t now_ns;
 
-	/* Only a new grant brings variables for which there was no memory. */
+	/* If there was no memory for the variables, only a new grant can reload them. */
 	if (word / DMONITOR_LOAN_USE >= loan->tokens || session->conversation.lost ||
 	    monitor->values.fault != 0)
 		return false;
@@ -169,7 +171,7 @@ bool dmonitor_loan_keeps(dmonitor *monitor)
 		now_ns = dmonitor_clock_now_ns();
 		if (((word & DMONITOR_LOAN_WANTED) != 0 &&
 		     !dmonitor_loan_is_worth_keeping(monitor, now_ns)) ||
-		    !owes_it(monitor, now_ns))
+		    !defer_changes(monitor, now_ns))
 			return false;
 	}
 	loan->guard = DMONITOR_GUARD_RECALLS;
@@ -189,8 +191,8 @@ void dmonitor_loan_left(dmonitor *monitor)
 		monitor->loan.seen_ns = dmonitor_clock_now_ns();
 }
 
-/* Take what is kept away from the program, if that has not entered it again. */
-static bool take_away(dmonitor *monitor)
+/* Atomically claim a cached monitor in order to return it. Fail if the program has re-entered. */
+static bool claim(dmonitor *monitor)
 {
 	uint64_t word = word_of(monitor);
 
@@ -199,7 +201,7 @@ static bool take_away(dmonitor *monitor)
 	                                      word - DMONITOR_LOAN_KEPT + DMONITOR_LOAN_AWAY);
 }
 
-/* Give back what was taken away: 0; ENOMEM: it is kept as before. */
+/* Return a claimed monitor to the server. On ENOMEM, the monitor stays cached. */
 static int give_back(dmonitor *monitor)
 {
 	struct dmonitor_request request = { .action = DMONITOR_ACTION_EXIT,
@@ -217,7 +219,7 @@ static int give_back(dmonitor *monitor)
 	monitor->unconfirmed_seq = request.seq;
 	/* A loan that was used only once has delayed others for nothing, so back off. */
 	if (word / DMONITOR_LOAN_USE == 1) {
-		monitor->loan.shyness = MIN(monitor->loan.shyness * 2 + 1, SHYNESS_MAX);
+		monitor->loan.shyness = MIN(monitor->loan.shyness * 2 + 1, BACKOFF_MAX);
 		monitor->loan.shy_for = monitor->loan.shyness;
 	}
 	dmonitor_loan_end(monitor);
@@ -228,7 +230,7 @@ int dmonitor_loan_close(dmonitor *monitor)
 {
 	int result = 0;
 
-	if (take_away(monitor)) {
+	if (claim(monitor)) {
 		result = give_back(monitor);
 		dmonitor_attend(monitor->session);
 	}
@@ -236,21 +238,22 @@ int dmonitor_loan_close(dmonitor *monitor)
 	return result;
 }
 
-int dmonitor_loans_return(dmonitor_session *session, bool untold)
+int dmonitor_loans_return(dmonitor_session *session, bool only_unsent)
 {
 	dmonitor *monitor, *next;
 	int result = 0;
 
 	DL_FOREACH_SAFE2 (session->lent_monitors, monitor, next, loan.next) {
 		monitor->loan.guard = DMONITOR_GUARD_NONE;
-		if (result == 0 && (!untold || dmonitor_riders_wait(monitor)) && take_away(monitor))
+		if (result == 0 && (!only_unsent || dmonitor_riders_wait(monitor)) &&
+		    claim(monitor))
 			result = give_back(monitor);
 	}
 	dmonitor_keeper_stand_back(session);
 	return result;
 }
 
-/* Whether the program has not used it since long ago. */
+/* Whether the loan's count of ${uses} has not changed for IDLE_NS. */
 static bool is_idle(struct dmonitor_loan *loan, uint64_t uses, int64_t now_ns)
 {
 	if (uses != loan->uses_seen) {
@@ -266,7 +269,7 @@ void dmonitor_loans_look(dmonitor_session *session)
 	int64_t again_ns = 0;
 	dmonitor *monitor, *next;
 
-	if (session->lent_monitors == NULL || !may_say(session)) {
+	if (session->lent_monitors == NULL || !may_send(session)) {
 		dmonitor_keeper_set_timer(session, 0);
 		return;
 	}
@@ -276,7 +279,7 @@ void dmonitor_loans_look(dmonitor_session *session)
 		const bool idle = is_idle(&monitor->loan, word / DMONITOR_LOAN_USE, now_ns);
 
 		if (idle || (wanted && !dmonitor_loan_is_worth_keeping(monitor, now_ns))) {
-			if (take_away(monitor))
+			if (claim(monitor))
 				(void)give_back(monitor);
 		} else if (wanted && (again_ns == 0 || end_ns(monitor) < again_ns)) {
 			again_ns = end_ns(monitor);
@@ -299,7 +302,7 @@ bool dmonitor_loans_await_recall(const dmonitor_session *session)
 bool dmonitor_loans_are_usual(const dmonitor_session *session)
 {
 	return session->borrowed_ns != 0 &&
-	       dmonitor_clock_now_ns() - session->borrowed_ns < USUAL_NS;
+	       dmonitor_clock_now_ns() - session->borrowed_ns < RECENT_NS;
 }
 
 int64_t dmonitor_loans_look_ns(const dmonitor_session *session)
@@ -321,8 +324,8 @@ void dmonitor_loan_recalled(dmonitor_session *session, const struct dmonitor_rep
 		dmonitor_conversation_use(&session->conversation, monitor->name, recall->token);
 }
 
-/* Whether nothing speaks against the session: a look at it is good for a while. */
-static bool is_sound(dmonitor_session *session, int64_t now_ns)
+/* Whether the session still owns its monitors. A positive result is cached for POLL_NS. */
+static bool session_is_valid(dmonitor_session *session, int64_t now_ns)
 {
 	if (now_ns < session->sound_ns)
 		return true;
@@ -330,12 +333,12 @@ static bool is_sound(dmonitor_session *session, int64_t now_ns)
 	dmonitor_loans_look(session);
 	if (!session->discipline->claims(session))
 		return false;
-	session->sound_ns = now_ns + LOOK_NS;
+	session->sound_ns = now_ns + POLL_NS;
 	return true;
 }
 
-/* The program has been away for so long since it entered last. One pause is soon forgotten. */
-static void note_period(struct dmonitor_loan *loan, int64_t now_ns)
+/* Update the moving average of the time between enters. A cap limits the effect of one pause. */
+static void update_period(struct dmonitor_loan *loan, int64_t now_ns)
 {
 	const int64_t seen_ns = atomic_load_explicit(&loan->seen_ns, memory_order_relaxed);
 	const int64_t mean_ns = atomic_load_explicit(&loan->period_ns, memory_order_relaxed);
@@ -351,7 +354,7 @@ static void note_period(struct dmonitor_loan *loan, int64_t now_ns)
 
 void dmonitor_loan_used(dmonitor *monitor, int64_t now_ns)
 {
-	note_period(&monitor->loan, now_ns);
+	update_period(&monitor->loan, now_ns);
 	monitor->token++;
 	monitor->abandoned = false;
 }
@@ -364,9 +367,9 @@ bool dmonitor_loan_enters(dmonitor *monitor)
 	if ((monitor->flags & DMONITOR_LEND) == 0)
 		return false;
 	now_ns = dmonitor_clock_now_ns();
-	if (!is_kept(monitor) || !is_sound(session, now_ns) || !is_kept(monitor) ||
+	if (!is_kept(monitor) || !session_is_valid(session, now_ns) || !is_kept(monitor) ||
 	    (is_wanted(monitor) && !dmonitor_loan_is_young(monitor, now_ns))) {
-		note_period(&monitor->loan, now_ns);
+		update_period(&monitor->loan, now_ns);
 		return false;
 	}
 	set_word(monitor, word_of(monitor) + DMONITOR_LOAN_ENTER);

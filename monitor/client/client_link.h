@@ -1,7 +1,6 @@
 /*
- * client_link.h: what a connection does, whichever way it goes: over a plain socket of the
- * session's, or, where its endpoint asks for that, over libzmq. For client_link*.c; all others call
- * client.h.
+ * client_link.h: the interface between client_link.c and its transports, a plain socket and libzmq.
+ * The functions for the users of a connection are declared in client.h.
  */
 #ifndef DMONITOR_CLIENT_LINK_H
 #define DMONITOR_CLIENT_LINK_H
@@ -13,13 +12,13 @@
 #include "monitor/wire/parts.h"
 #include "client.h"
 
-/* Each as its function in client.h. */
+/* A transport. Each member implements the dmonitor_link_*() function of that name in client.h. */
 struct dmonitor_way {
 	int (*open)(struct dmonitor_address *where, struct dmonitor_link **link);
 	void (*close)(struct dmonitor_link *link);
 	int (*send)(struct dmonitor_link *link, const char *text,
 	            const struct dmonitor_variable *variables);
-	/* Write what send has collected. NULL: send does that itself. */
+	/* Write the output that send has buffered. NULL if the transport does not buffer. */
 	void (*flush)(struct dmonitor_link *link);
 	/* Also returns the EINPROGRESS of dmonitor_link_decode(). */
 	int (*receive)(struct dmonitor_link *link, int64_t due_ns, const sigset_t *signals,
@@ -35,7 +34,7 @@ struct dmonitor_way {
 extern const struct dmonitor_way dmonitor_way_plain;  /* client_link_plain.c */
 extern const struct dmonitor_way dmonitor_way_zeromq; /* client_link_zeromq.c */
 
-/* Each way's own begins with this. */
+/* The common state of a connection. It is the first member of each transport's structure. */
 struct dmonitor_link {
 	const struct dmonitor_way *way;
 	struct dmonitor_address *unanswered; /* its endpoint; NULL after the first reply */
@@ -58,22 +57,21 @@ struct dmonitor_link {
 int dmonitor_link_decode(struct dmonitor_link *link, struct dmonitor_frame envelope,
                          const struct dmonitor_frame *values, size_t count,
                          struct dmonitor_reply *reply);
-/* The same for the ZMTP frames of one complete message. */
+/* Like dmonitor_link_decode(), for the ZMTP frames of one complete message. */
 int dmonitor_link_decode_frames(struct dmonitor_link *link, const unsigned char *bytes,
                                 size_t size_bytes, struct dmonitor_reply *reply);
 /* An incomplete message has grown to ${size_bytes}: EINPROGRESS if that is progress, or EAGAIN. */
 int dmonitor_link_note_incomplete(struct dmonitor_link *link, size_t size_bytes);
 
-/* A reply is not to be believed if the connection that brought it has ended so long ago that the
- * session may have ended too, and this process stood still meanwhile. */
+/* Before accepting a reply, check the connection unless it was alive within this time. A suspended
+ * process could otherwise act on an old reply after its session has ended. */
 #define DMONITOR_TRUSTED_NS (10 * DMONITOR_NS_PER_MS)
 
-/* client_link_context.c: reserve room for one link in a ZeroMQ ${context}, and give it a ${number}
- * that no other link of this process has. Return 0, ENOMEM, or why there are too few descriptors.
- */
-int dmonitor_context_take(void **context, uint64_t *number);
-/* Release that room, after closing the link's sockets. The last link terminates the context. */
-void dmonitor_context_give_back(void *context);
+/* client_link_context.c: reserve room for one link in a ZeroMQ ${context}, and assign the link a
+ * ${number} that is unique in this process. Return 0, ENOMEM, EMFILE or ENFILE. */
+int dmonitor_context_acquire(void **context, uint64_t *number);
+/* Release ${context} after closing the link's sockets. The last link terminates the context. */
+void dmonitor_context_release(void *context);
 
 enum { DMONITOR_POLL_FDS = 2 };
 

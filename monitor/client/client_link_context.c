@@ -32,10 +32,10 @@ static struct {
 	struct context *contexts;
 } shared = { .lock = PTHREAD_MUTEX_INITIALIZER };
 
-/* File descriptors of a link, and of the first one with its context. */
+/* The file descriptors that a link needs, without and with a new context. */
 enum { LINK_DESCRIPTORS = 4, FIRST_DESCRIPTORS = 10 };
 
-/* Whether so many can be had: 0, or why not. Where libzmq runs out of them it ends the program. */
+/* Return 0 if ${wanted} descriptors are available. libzmq aborts if it runs out of them. */
 static int check_descriptors(int wanted)
 {
 	int taken[FIRST_DESCRIPTORS], count = 0, result = 0;
@@ -67,7 +67,7 @@ static struct context *context_new(void)
 	return context;
 }
 
-int dmonitor_context_take(void **context, uint64_t *number)
+int dmonitor_context_acquire(void **context, uint64_t *number)
 {
 	struct context *found;
 	int result;
@@ -92,7 +92,7 @@ int dmonitor_context_take(void **context, uint64_t *number)
 	return result;
 }
 
-void dmonitor_context_give_back(void *context)
+void dmonitor_context_release(void *context)
 {
 	struct context *found;
 

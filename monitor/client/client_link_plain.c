@@ -1,6 +1,6 @@
 /*
- * client_link_plain.c: a connection over a socket, with or without TLS, that speaks ZMTP as a
- * DEALER does, and is used by whoever has the session. It connects once.
+ * client_link_plain.c: a ZMTP DEALER connection over a socket, with or without TLS. The thread that
+ * holds the session's lock performs the I/O. A link never reconnects.
  */
 #include "client_link.h"
 
@@ -27,28 +27,28 @@ struct plain {
 	struct dmonitor_socket socket;
 	struct dmonitor_tls *tls; /* NULL: the connection does not use TLS */
 	bool greeted;
-	bool careful;       /* it has not said all of its greeting until then */
-	bool news;          /* the connection has been made: what could not be sent now can */
-	bool grown;         /* bytes have been read since the last search for a reply */
-	bool blamed;        /* the cause of its end has been noted */
-	bool ended;         /* it is gone, or could not be made */
-	int64_t alive_ns;   /* when it was last known not to be */
-	int64_t expires_ns; /* the last thing received was a PING that lives until then; or 0 */
+	bool splits_greeting; /* see VERSION_BYTES */
+	bool just_opened;     /* receive() has yet to report that sending is possible */
+	bool grown;           /* bytes have been read since the last search for a reply */
+	bool error_recorded;  /* the cause of the failure is stored in where */
+	bool ended;           /* the connection has closed or failed */
+	int64_t alive_ns;     /* when the connection was last known to be alive */
+	int64_t expires_ns;   /* if the last input was a PING, when it times out; otherwise 0 */
 	struct dmonitor_bytes in, out;
-	size_t scanned; /* bytes of a reply that is not complete */
+	size_t scanned; /* the bytes of an incomplete reply that have been parsed */
 };
 
-/* Read at a time; and while parts are arriving. */
+/* The minimum read size: normally, and while a long message is arriving in parts. */
 enum { READ_BYTES = 4096, PARTS_READ_BYTES = 128 << 10 };
 
-/* How long recv(2) itself waits. */
+/* The timeout of a blocking recv(2). */
 enum { WAIT_S = 1 };
 
 /* ----- Connecting ----- */
 
-/* Who wants keys ends at once when it hears of none, and what it had said may be lost with that. So
- * where a connection has ended so, the next one says only which version it speaks until the other
- * end has greeted. */
+/* A CURVE server closes the connection as soon as it sees an unencrypted greeting, and its own
+ * greeting may then be lost. After such a close, the next connection sends only these first bytes
+ * until the server's greeting has arrived, so that the library can report the cause. */
 enum { VERSION_BYTES = 11 };
 
 /* Return the outcome of a non-blocking connect(2). A socket that connects to an unused local port
@@ -68,8 +68,8 @@ static int connect_error(int fd)
 	return error;
 }
 
-/* Say the greeting's bytes from ${from} to ${to}, and what we are if that is its end. */
-static void greet(struct plain *plain, size_t from, size_t to)
+/* Queue the greeting's bytes ${from} to ${to}. Append READY if they complete the greeting. */
+static void queue_greeting(struct plain *plain, size_t from, size_t to)
 {
 	unsigned char hello[ZMTP_GREETING_BYTES + ZMTP_COMMAND_BYTES];
 	size_t size_bytes = zmtp_write_greeting(hello);
@@ -86,14 +86,14 @@ static void greet(struct plain *plain, size_t from, size_t to)
 static void finish_connect(struct plain *plain, int error)
 {
 	if (error != 0) {
-		dmonitor_address_blame(plain->where, error);
+		dmonitor_address_failed(plain->where, error);
 		dmonitor_socket_close(&plain->socket);
 		plain->ended = true;
 		return;
 	}
 	plain->ended = !dmonitor_address_begin_tls(plain->where, &plain->tls);
-	plain->careful = plain->tls == NULL && dmonitor_address_was_cut(plain->where);
-	greet(plain, 0, plain->careful ? VERSION_BYTES : ZMTP_GREETING_BYTES);
+	plain->splits_greeting = plain->tls == NULL && dmonitor_address_was_cut(plain->where);
+	queue_greeting(plain, 0, plain->splits_greeting ? VERSION_BYTES : ZMTP_GREETING_BYTES);
 }
 
 /* Start to connect to ${address}. Return an error only if a retry would also fail. */
@@ -121,8 +121,8 @@ static void close_plain(struct dmonitor_link *link)
 {
 	struct plain *plain = (struct plain *)link;
 
-	if (plain->ended && !plain->greeted && plain->phase == GREETING && !plain->blamed)
-		dmonitor_address_blame(plain->where, ENOKEY);
+	if (plain->ended && !plain->greeted && plain->phase == GREETING && !plain->error_recorded)
+		dmonitor_address_failed(plain->where, ENOKEY);
 	dmonitor_socket_close(&plain->socket);
 	dmonitor_tls_close(&plain->tls);
 	dmonitor_bytes_forget(&plain->in);
@@ -141,8 +141,8 @@ static int open_plain(struct dmonitor_address *where, struct dmonitor_link **lin
 	made->alive_ns = dmonitor_clock_now_ns();
 	made->where = where;
 	made->socket.fd = -1;
-	result = dmonitor_address_seek(where);
-	const struct addrinfo *address = dmonitor_address_found(where);
+	result = dmonitor_address_refresh(where);
+	const struct addrinfo *address = dmonitor_address_current(where);
 	if (result == 0 && address != NULL)
 		result = connect_to(made, address);
 	if (result != 0) {
@@ -201,10 +201,10 @@ static int send_plain(struct dmonitor_link *link, const char *text,
 
 /* ----- Receiving ----- */
 
-static void blame_tls(struct plain *plain, int error, const char *fault)
+static void fail_tls(struct plain *plain, int error, const char *fault)
 {
-	dmonitor_address_blame_tls(plain->where, plain->tls, error, fault);
-	plain->ended = plain->blamed = true;
+	dmonitor_address_tls_failed(plain->where, plain->tls, error, fault);
+	plain->ended = plain->error_recorded = true;
 }
 
 static void decrypt(struct plain *plain, const unsigned char *records, size_t size_bytes)
@@ -215,8 +215,8 @@ static void decrypt(struct plain *plain, const unsigned char *records, size_t si
 	plain->link.answered = dmonitor_tls_has_answered(plain->tls);
 	if (result == 0)
 		return;
-	dmonitor_tls_send(plain->tls, plain->socket.fd, NULL, 0); /* the alert */
-	blame_tls(plain, result, fault);
+	dmonitor_tls_send(plain->tls, plain->socket.fd, NULL, 0); /* send the TLS alert */
+	fail_tls(plain, result, fault);
 }
 
 /* The bytes of an incomplete TLS record. Their plaintext needs room in front of further input. */
@@ -225,7 +225,7 @@ static size_t undecrypted_bytes(const struct plain *plain)
 	return plain->tls == NULL ? 0 : dmonitor_tls_pending(plain->tls);
 }
 
-/* As recv(2) with ${flags}; false: a signal handler has interrupted it. */
+/* Read into the input buffer with the ${flags} of recv(2). Return false on EINTR. */
 static bool read_in(struct plain *plain, int flags)
 {
 	const size_t gap_bytes = undecrypted_bytes(plain);
@@ -235,7 +235,7 @@ static bool read_in(struct plain *plain, int flags)
 	if (plain->link.parts.receiver.incomplete)
 		(void)dmonitor_bytes_make_room(&plain->in, PARTS_READ_BYTES);
 	if (!dmonitor_bytes_make_room(&plain->in, gap_bytes + READ_BYTES)) {
-		plain->ended = true; /* what is lost is said again on the next connection */
+		plain->ended = true; /* the next connection resends the lost messages */
 		return true;
 	}
 	room = plain->in.bytes + plain->in.end + gap_bytes;
@@ -253,12 +253,12 @@ static bool read_in(struct plain *plain, int flags)
 	return length >= 0 || errno != EINTR;
 }
 
-/* From now on recv(2) may wait. */
-static void open_up(struct plain *plain)
+/* Mark the link as open, and switch its socket to blocking mode. */
+static void finish_handshake(struct plain *plain)
 {
 	static const struct timeval limit = { .tv_sec = WAIT_S };
 
-	plain->news = plain->phase == GREETING;
+	plain->just_opened = plain->phase == GREETING;
 	plain->phase = OPEN;
 	dmonitor_address_reached(plain->where);
 	if (plain->tls != NULL)
@@ -267,19 +267,19 @@ static void open_up(struct plain *plain)
 	fcntl(plain->socket.fd, F_SETFL, 0);
 }
 
-/* What is no frame of a reply; false: it is not what a server says. */
-static bool obey(struct plain *plain, const struct zmtp_piece *piece)
+/* Handle a ZMTP greeting or command. Return false if it is invalid or memory runs out. */
+static bool handle_command(struct plain *plain, const struct zmtp_piece *piece)
 {
 	unsigned char pong[ZMTP_PONG_BYTES];
 
 	switch (piece->kind) {
 	case ZMTP_GREETING:
 		plain->greeted = true;
-		if (plain->careful)
-			greet(plain, VERSION_BYTES, ZMTP_GREETING_BYTES);
+		if (plain->splits_greeting)
+			queue_greeting(plain, VERSION_BYTES, ZMTP_GREETING_BYTES);
 		return true;
 	case ZMTP_READY:
-		open_up(plain);
+		finish_handshake(plain);
 		return zmtp_is_socket(piece, "ROUTER");
 	case ZMTP_PING:
 		if (zmtp_ping_ttl_ns(piece) > 0 &&
@@ -294,7 +294,7 @@ static bool obey(struct plain *plain, const struct zmtp_piece *piece)
 	}
 }
 
-/* The next reply of what has been read: EAGAIN, or as dmonitor_link_decode(). */
+/* Parse the next buffered reply. Return EAGAIN, or the result of dmonitor_link_decode(). */
 static int take_reply(struct plain *plain, struct dmonitor_reply *reply)
 {
 	for (;;) {
@@ -306,30 +306,30 @@ static int take_reply(struct plain *plain, struct dmonitor_reply *reply)
 
 		if (piece.kind == ZMTP_GREETING && bytes[ZMTP_LIMIT_FLAG] == 1)
 			dmonitor_address_note_limit(plain->where, LIMIT_REPORTED);
-		if (piece.kind == ZMTP_ERROR && !plain->blamed) {
+		if (piece.kind == ZMTP_ERROR && !plain->error_recorded) {
 			dmonitor_address_note_error(plain->where, plain->tls, &piece);
-			plain->ended = plain->blamed = true;
+			plain->ended = plain->error_recorded = true;
 		}
 		if (piece.kind == ZMTP_NONE || piece.kind == ZMTP_ERROR)
 			return EAGAIN;
 		if (piece.kind == ZMTP_JUNK && !plain->greeted &&
 		    zmtp_wants_keys(bytes, dmonitor_bytes_size(&plain->in)))
-			dmonitor_address_blame(plain->where, EKEYREJECTED);
+			dmonitor_address_failed(plain->where, EKEYREJECTED);
 		if (piece.kind == ZMTP_JUNK && !plain->greeted &&
 		    zmtp_is_tls(bytes, dmonitor_bytes_size(&plain->in))) {
-			blame_tls(plain, EPROTONOSUPPORT,
-			          "the server requires TLS; use "
-			          "tls+tcp://HOST:PORT?ca=FILE&cert=FILE&key=FILE");
+			fail_tls(plain, EPROTONOSUPPORT,
+			         "the server requires TLS; use "
+			         "tls+tcp://HOST:PORT?ca=FILE&cert=FILE&key=FILE");
 			return EAGAIN;
 		}
 		if (piece.kind == ZMTP_JUNK || (piece.kind == ZMTP_FRAME && plain->phase != OPEN) ||
-		    (piece.kind != ZMTP_FRAME && !obey(plain, &piece)))
+		    (piece.kind != ZMTP_FRAME && !handle_command(plain, &piece)))
 			return EPROTO;
 		plain->scanned += piece.length;
 		if (piece.kind == ZMTP_FRAME && piece.more)
 			continue;
 		if (piece.kind != ZMTP_FRAME && plain->scanned > piece.length)
-			continue; /* between the frames of a reply */
+			continue; /* the command arrived between the frames of a reply */
 		result =
 		    piece.kind == ZMTP_FRAME
 		        ? dmonitor_link_decode_frames(&plain->link, bytes, plain->scanned, reply)
@@ -379,8 +379,8 @@ static int event_fd(const struct dmonitor_link *link, short *events)
 	return plain->socket.fd;
 }
 
-/* Whether the connection is known to be good, or was a moment ago. */
-static bool is_good(struct plain *plain)
+/* Whether the connection was alive within the last DMONITOR_TRUSTED_NS. */
+static bool is_alive(struct plain *plain)
 {
 	const int64_t now_ns = dmonitor_clock_now_ns();
 
@@ -391,8 +391,8 @@ static bool is_good(struct plain *plain)
 	return !plain->ended;
 }
 
-/* What there is without waiting: 0, and a reply; EAGAIN: nothing; or what is wrong. */
-static int take_news(struct plain *plain, struct dmonitor_reply *reply)
+/* Like take_reply(), but also report progress, and return ENOTCONN if the connection has ended. */
+static int take_buffered(struct plain *plain, struct dmonitor_reply *reply)
 {
 	int result = take_reply(plain, reply);
 
@@ -400,7 +400,7 @@ static int take_news(struct plain *plain, struct dmonitor_reply *reply)
 		result = dmonitor_link_note_incomplete(
 		    &plain->link, dmonitor_bytes_size(&plain->in) + undecrypted_bytes(plain));
 	plain->grown = false;
-	if (result != EAGAIN && is_good(plain))
+	if (result != EAGAIN && is_alive(plain))
 		return result;
 	if (result == 0)
 		dmonitor_reply_fini(reply);
@@ -408,10 +408,10 @@ static int take_news(struct plain *plain, struct dmonitor_reply *reply)
 }
 
 /* Handle ${events}. Without any, a PING has timed out. */
-static void go_on(struct plain *plain, short events)
+static void handle_events(struct plain *plain, short events)
 {
 	if (plain->phase == RESOLVING) {
-		const struct addrinfo *found = dmonitor_address_found(plain->where);
+		const struct addrinfo *found = dmonitor_address_current(plain->where);
 
 		if (found == NULL || connect_to(plain, found) != 0)
 			plain->ended = true;
@@ -427,9 +427,8 @@ static void go_on(struct plain *plain, short events)
 		plain->alive_ns = dmonitor_clock_now_ns();
 }
 
-/* Whether only bytes can end the waiting soon: then recv(2) can wait for them, which spares a call
- * for each answer. */
-static bool awaits_bytes(const struct plain *plain, int64_t due_ns, const sigset_t *signals)
+/* Whether only input can end the wait within WAIT_S. A blocking recv(2) then saves a poll(2). */
+static bool can_block_in_recv(const struct plain *plain, int64_t due_ns, const sigset_t *signals)
 {
 	return plain->phase == OPEN && signals == NULL && dmonitor_bytes_size(&plain->out) == 0 &&
 	       plain->expires_ns == 0 &&
@@ -440,7 +439,7 @@ static bool has_input(void *link)
 {
 	struct plain *plain = link;
 
-	if (!is_open(link) || plain->news || dmonitor_bytes_size(&plain->in) > 0 ||
+	if (!is_open(link) || plain->just_opened || dmonitor_bytes_size(&plain->in) > 0 ||
 	    dmonitor_bytes_size(&plain->out) > 0)
 		return true;
 	read_in(plain, MSG_DONTWAIT);
@@ -453,31 +452,31 @@ static int receive(struct dmonitor_link *link, int64_t due_ns, const sigset_t *s
 	struct plain *plain = (struct plain *)link;
 
 	for (;;) {
-		const int result = take_news(plain, reply);
-		const int64_t turn_ns = plain->expires_ns != 0 ? plain->expires_ns : INT64_MAX;
+		const int result = take_buffered(plain, reply);
+		const int64_t expiry_ns = plain->expires_ns != 0 ? plain->expires_ns : INT64_MAX;
 		struct pollfd polled = { .events = 0 };
 		int ready;
 
 		if (result != EAGAIN)
 			return result;
-		if (plain->news) {
-			plain->news = false;
+		if (plain->just_opened) {
+			plain->just_opened = false;
 			return EAGAIN;
 		}
-		if (awaits_bytes(plain, due_ns, signals)) {
+		if (can_block_in_recv(plain, due_ns, signals)) {
 			if (!read_in(plain, 0))
 				return EINTR;
 			continue;
 		}
 		polled.fd = event_fd(link, &polled.events);
 		polled.events |= plain->phase == OPEN ? POLLIN : 0;
-		ready =
-		    dmonitor_poll_until(&polled, 1, turn_ns < due_ns ? turn_ns : due_ns, signals);
+		ready = dmonitor_poll_until(&polled, 1, expiry_ns < due_ns ? expiry_ns : due_ns,
+		                            signals);
 		if (ready < 0)
 			return EINTR;
-		if (ready == 0 && dmonitor_clock_now_ns() < turn_ns)
+		if (ready == 0 && dmonitor_clock_now_ns() < expiry_ns)
 			return EAGAIN;
-		go_on(plain, polled.revents);
+		handle_events(plain, polled.revents);
 	}
 }
 

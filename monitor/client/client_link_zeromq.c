@@ -1,6 +1,6 @@
 /*
- * client_link_zeromq.c: a connection over libzmq: a DEALER socket that connects once, and a socket
- * monitor that tells what becomes of it.
+ * client_link_zeromq.c: a connection over libzmq: a DEALER socket that never reconnects, and a
+ * socket monitor that reports the state of the connection.
  */
 #include "client_link.h"
 
@@ -23,22 +23,22 @@ struct zeromq {
 	struct dmonitor_address *where;
 	void *context;
 	void *socket;
-	void *events; /* of the socket monitor */
+	void *events; /* receives the socket monitor's events */
 	int socket_fd;
 	int events_fd;
-	int connection_fd; /* libzmq's; it closes the descriptor when the connection ends */
-	int64_t looked_ns; /* at the events, last */
-	bool made;         /* the connection has been */
-	bool news;         /* just now: what could not be sent now can */
-	bool ended;        /* it is gone, or could not be made */
-	zmq_msg_t *values; /* of the reply that is being taken */
-	struct dmonitor_frame *frames; /* the same as views */
+	int connection_fd;             /* libzmq closes this descriptor when the connection ends */
+	int64_t checked_ns;            /* when the events were last read */
+	bool opened;                   /* the handshake has succeeded */
+	bool just_opened;              /* receive() has yet to report that sending is possible */
+	bool ended;                    /* the connection has closed or failed */
+	zmq_msg_t *values;             /* the value frames of the current reply */
+	struct dmonitor_frame *frames; /* pointers into values, for the decoder */
 	size_t value_room;
 };
 
-/* ZMQ_IMMEDIATE: nothing is queued for a server that is not there. No reconnecting: what a new
- * connection must begin with, we say. No limit to what waits to be sent: what the session owns is
- * one. */
+/* ZMQ_IMMEDIATE prevents queueing for an unreachable server. libzmq must not reconnect, because the
+ * library chooses each connection's first message. The send queue needs no limit, because the
+ * number of monitors that the session owns bounds it. */
 static int set_options(void *socket)
 {
 	static const struct {
@@ -84,42 +84,41 @@ static int open_events(struct zeromq *zeromq, uint64_t number)
 	return 0;
 }
 
-static void note_event(struct zeromq *zeromq, uint16_t event, uint32_t value)
+static void handle_event(struct zeromq *zeromq, uint16_t event, uint32_t value)
 {
 	if (event == ZMQ_EVENT_CONNECTED) {
 		zeromq->connection_fd = (int)value;
 		return;
 	}
-	/* A server that ends the handshake may take another mechanism, but may just end, too. */
+	/* A handshake that fails without detail may mean a security mismatch or a server exit. */
 	if (event == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH)
-		dmonitor_address_blame(zeromq->where, EKEYREJECTED);
+		dmonitor_address_failed(zeromq->where, EKEYREJECTED);
 	else if (event == ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL)
-		dmonitor_address_blame(zeromq->where, EPROTONOSUPPORT);
+		dmonitor_address_failed(zeromq->where, EPROTONOSUPPORT);
 	else if (event == ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL)
-		dmonitor_address_blame(zeromq->where, ENOKEY);
+		dmonitor_address_failed(zeromq->where, ENOKEY);
 	else if (event == ZMQ_EVENT_HANDSHAKE_SUCCEEDED)
 		dmonitor_address_reached(zeromq->where);
-	zeromq->news = event == ZMQ_EVENT_HANDSHAKE_SUCCEEDED;
-	zeromq->made = zeromq->made || zeromq->news;
-	zeromq->ended = zeromq->ended || !zeromq->news;
+	zeromq->just_opened = event == ZMQ_EVENT_HANDSHAKE_SUCCEEDED;
+	zeromq->opened = zeromq->opened || zeromq->just_opened;
+	zeromq->ended = zeromq->ended || !zeromq->just_opened;
 }
 
-/* Take note of what has become of the connection. A PAIR must be read to its end, or its descriptor
- * does not signal again. */
-static void look_at_events(struct zeromq *zeromq)
+/* Handle all pending events. The PAIR must be drained, or its descriptor does not signal again. */
+static void read_events(struct zeromq *zeromq)
 {
 	uint16_t event;
 	uint32_t value;
 	zmq_msg_t frame;
 
-	zeromq->looked_ns = dmonitor_clock_now_ns();
+	zeromq->checked_ns = dmonitor_clock_now_ns();
 	zmq_msg_init(&frame);
 	while (zmq_msg_recv(&frame, zeromq->events, ZMQ_DONTWAIT) >= 0) {
 		/* The first of an event's two frames holds its type and its value. */
 		if (zmq_msg_more(&frame) && zmq_msg_size(&frame) >= sizeof(event) + sizeof(value)) {
 			memcpy(&event, zmq_msg_data(&frame), sizeof(event));
 			memcpy(&value, (char *)zmq_msg_data(&frame) + sizeof(event), sizeof(value));
-			note_event(zeromq, event, value);
+			handle_event(zeromq, event, value);
 		}
 	}
 	zmq_msg_close(&frame);
@@ -134,7 +133,7 @@ static void close_zeromq(struct dmonitor_link *link)
 	zmq_socket_monitor(zeromq->socket, NULL, 0);
 	zmq_close(zeromq->events);
 	zmq_close(zeromq->socket);
-	dmonitor_context_give_back(zeromq->context);
+	dmonitor_context_release(zeromq->context);
 	free(zeromq->values);
 	free(zeromq->frames);
 	free(zeromq);
@@ -151,7 +150,7 @@ static int open_zeromq(struct dmonitor_address *where, struct dmonitor_link **li
 	made->link.way = &dmonitor_way_zeromq;
 	made->where = where;
 	made->connection_fd = made->socket_fd = made->events_fd = -1;
-	if ((result = dmonitor_context_take(&made->context, &number)) != 0) {
+	if ((result = dmonitor_context_acquire(&made->context, &number)) != 0) {
 		free(made);
 		return result;
 	}
@@ -170,7 +169,7 @@ static int open_zeromq(struct dmonitor_address *where, struct dmonitor_link **li
 	}
 	zmq_getsockopt(made->socket, ZMQ_FD, &made->socket_fd, &(size_t){ sizeof(int) });
 	zmq_getsockopt(made->events, ZMQ_FD, &made->events_fd, &(size_t){ sizeof(int) });
-	look_at_events(made);
+	read_events(made);
 	*link = &made->link;
 	return 0;
 }
@@ -179,12 +178,12 @@ static bool is_open(const struct dmonitor_link *link)
 {
 	const struct zeromq *zeromq = (const struct zeromq *)link;
 
-	return zeromq->made && !zeromq->ended;
+	return zeromq->opened && !zeromq->ended;
 }
 
 static bool has_ended(struct dmonitor_link *link)
 {
-	look_at_events((struct zeromq *)link);
+	read_events((struct zeromq *)link);
 	return ((struct zeromq *)link)->ended;
 }
 
@@ -233,7 +232,7 @@ static int send_zeromq(struct dmonitor_link *link, const char *text,
 	return 0;
 }
 
-/* Room for one more value; false: out of memory. */
+/* Make room for one value after the first ${count}. Return false if memory runs out. */
 static bool make_room(struct zeromq *zeromq, size_t count)
 {
 	const size_t room = zeromq->value_room * 2 + 4;
@@ -259,7 +258,7 @@ static bool make_room(struct zeromq *zeromq, size_t count)
 	return true;
 }
 
-/* Receive the values behind an envelope, ${count} of them: 0, or ENOMEM, where they are lost. */
+/* Receive the value frames after an envelope, and ${count} them. On ENOMEM, discard the rest. */
 static int take_values(struct zeromq *zeromq, bool more, size_t *count)
 {
 	zmq_msg_t frame;
@@ -267,7 +266,7 @@ static int take_values(struct zeromq *zeromq, bool more, size_t *count)
 
 	while (more) {
 		zmq_msg_init(&frame);
-		/* The rest of a message is there when its first frame is. */
+		/* libzmq delivers all frames of a message together. */
 		if (zmq_msg_recv(&frame, zeromq->socket, ZMQ_DONTWAIT) < 0)
 			return EPROTO;
 		more = zmq_msg_more(&frame);
@@ -282,7 +281,7 @@ static int take_values(struct zeromq *zeromq, bool more, size_t *count)
 	return result;
 }
 
-/* The next reply that is there: EAGAIN, or as dmonitor_link_decode(). */
+/* Receive a reply without waiting. Return EAGAIN, or the result of dmonitor_link_decode(). */
 static int take_reply(struct zeromq *zeromq, struct dmonitor_reply *reply)
 {
 	zmq_msg_t envelope;
@@ -297,7 +296,7 @@ static int take_reply(struct zeromq *zeromq, struct dmonitor_reply *reply)
 		result = EPROTO;
 	else
 		result = take_values(zeromq, zmq_msg_more(&envelope), &count);
-	/* Only now do they stay where they are. */
+	/* Take the pointers only now, because make_room() moves the values. */
 	for (size_t i = 0; i < count; i++)
 		zeromq->frames[i] = (struct dmonitor_frame){ zmq_msg_data(&zeromq->values[i]),
 			                                     zmq_msg_size(&zeromq->values[i]) };
@@ -312,11 +311,11 @@ static int take_reply(struct zeromq *zeromq, struct dmonitor_reply *reply)
 	return result;
 }
 
-/* Whether the connection is known to be good, or was a moment ago. */
-static bool is_good(struct zeromq *zeromq)
+/* Whether the connection was alive within the last DMONITOR_TRUSTED_NS. */
+static bool is_alive(struct zeromq *zeromq)
 {
-	if (dmonitor_clock_now_ns() - zeromq->looked_ns > DMONITOR_TRUSTED_NS)
-		look_at_events(zeromq);
+	if (dmonitor_clock_now_ns() - zeromq->checked_ns > DMONITOR_TRUSTED_NS)
+		read_events(zeromq);
 	return !zeromq->ended;
 }
 
@@ -331,21 +330,21 @@ static int receive(struct dmonitor_link *link, int64_t due_ns, const sigset_t *s
 		const int result = take_reply(zeromq, reply);
 		int ready;
 
-		if (result != EAGAIN && is_good(zeromq))
+		if (result != EAGAIN && is_alive(zeromq))
 			return result;
 		if (result == 0)
 			dmonitor_reply_fini(reply);
 		if (zeromq->ended)
 			return ENOTCONN;
-		if (zeromq->news) {
-			zeromq->news = false;
+		if (zeromq->just_opened) {
+			zeromq->just_opened = false;
 			return EAGAIN;
 		}
 		ready = dmonitor_poll_until(fds, 2, due_ns, signals);
 		if (ready < 0)
 			return EINTR;
 		if (fds[1].revents != 0)
-			look_at_events(zeromq);
+			read_events(zeromq);
 		else if (ready == 0)
 			return EAGAIN;
 	}

@@ -1,4 +1,4 @@
-/* client_lookup.c: see client_lookup.h. The last to leave, thread or asker, frees it. */
+/* client_lookup.c: see client_lookup.h. The thread and the caller each hold a reference. */
 #include "client_lookup.h"
 
 #include <errno.h>
@@ -14,20 +14,20 @@
 struct dmonitor_lookup {
 	char host[256];
 	char port[8];
-	int wakes; /* an eventfd */
+	int done_fd; /* an eventfd */
 	atomic_bool done;
 	int result;
 	struct addrinfo *found;
-	atomic_int holders;
+	atomic_int references;
 };
 
-static void leave(struct dmonitor_lookup *lookup)
+static void release(struct dmonitor_lookup *lookup)
 {
-	if (atomic_fetch_sub(&lookup->holders, 1) != 1)
+	if (atomic_fetch_sub(&lookup->references, 1) != 1)
 		return;
 	if (lookup->found != NULL)
 		freeaddrinfo(lookup->found);
-	close(lookup->wakes);
+	close(lookup->done_fd);
 	free(lookup);
 }
 
@@ -59,7 +59,7 @@ int dmonitor_lookup_now(const char *host, const char *port, struct addrinfo **fo
 	return result;
 }
 
-static void *look(void *argument)
+static void *run_lookup(void *argument)
 {
 	struct dmonitor_lookup *lookup = argument;
 
@@ -67,8 +67,8 @@ static void *look(void *argument)
 	if (lookup->result != 0)
 		lookup->found = NULL;
 	atomic_store(&lookup->done, true);
-	eventfd_write(lookup->wakes, 1); /* never blocks, because this is the only write */
-	leave(lookup);
+	eventfd_write(lookup->done_fd, 1); /* never blocks, because this is the only write */
+	release(lookup);
 	return NULL;
 }
 
@@ -82,16 +82,16 @@ int dmonitor_lookup_begin(const char *host, const char *port, struct dmonitor_lo
 		return ENOMEM;
 	snprintf(made->host, sizeof(made->host), "%s", host);
 	snprintf(made->port, sizeof(made->port), "%s", port);
-	atomic_init(&made->holders, 2);
-	made->wakes = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-	result = made->wakes < 0 ? errno : dmonitor_thread_start(&thread, look, made);
+	atomic_init(&made->references, 2);
+	made->done_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+	result = made->done_fd < 0 ? errno : dmonitor_thread_start(&thread, run_lookup, made);
 	if (result == 0) {
 		pthread_detach(thread);
 		*lookup = made;
 		return 0;
 	}
-	if (made->wakes >= 0)
-		close(made->wakes);
+	if (made->done_fd >= 0)
+		close(made->done_fd);
 	free(made);
 	return result;
 }
@@ -103,7 +103,7 @@ bool dmonitor_lookup_done(const struct dmonitor_lookup *lookup)
 
 int dmonitor_lookup_fd(const struct dmonitor_lookup *lookup)
 {
-	return lookup->wakes;
+	return lookup->done_fd;
 }
 
 int dmonitor_lookup_end(struct dmonitor_lookup **lookup, struct addrinfo **found)
@@ -117,6 +117,6 @@ int dmonitor_lookup_end(struct dmonitor_lookup **lookup, struct addrinfo **found
 		*found = ended->found;
 		ended->found = NULL;
 	}
-	leave(ended);
+	release(ended);
 	return result;
 }

@@ -1,6 +1,6 @@
 /*
- * client_lookup.h: the addresses of a host's name. The C library may take a minute to find them, so
- * a thread of its own asks, and nobody who holds a lock waits for it.
+ * client_lookup.h: host name resolution. getaddrinfo() can block for a minute, so a separate thread
+ * calls it, and no thread waits for it while holding a lock.
  */
 #ifndef DMONITOR_CLIENT_LOOKUP_H
 #define DMONITOR_CLIENT_LOOKUP_H
@@ -14,16 +14,15 @@ struct dmonitor_lookup;
  * localhost is both loopback addresses, even on a system without /etc/hosts. */
 int dmonitor_lookup_now(const char *host, const char *port, struct addrinfo **found);
 
-/* Begin to look for ${host} with ${port}. 0; ENOMEM; EAGAIN, EMFILE or ENFILE where a thread or a
- * descriptor cannot be had. */
+/* Start to resolve ${host} with ${port}. Return 0, ENOMEM, EAGAIN, EMFILE or ENFILE. */
 int dmonitor_lookup_begin(const char *host, const char *port, struct dmonitor_lookup **lookup);
 
-/* Whether it is done; and the descriptor that becomes readable then. */
+/* Whether ${lookup} has finished, and a descriptor that becomes readable when it does. */
 bool dmonitor_lookup_done(const struct dmonitor_lookup *lookup);
 int dmonitor_lookup_fd(const struct dmonitor_lookup *lookup);
 
-/* Give ${lookup} up, done or not, and null it. 0: ${found} are the addresses, for freeaddrinfo();
- * or why there are none, for gai_strerror(): EAI_AGAIN where it is not done. */
+/* Release *${lookup} and set it to NULL. Return the result of getaddrinfo(), or EAI_AGAIN if the
+ * lookup has not finished. On success, the caller passes *${found} to freeaddrinfo(). */
 int dmonitor_lookup_end(struct dmonitor_lookup **lookup, struct addrinfo **found);
 
 #endif

@@ -15,8 +15,8 @@ static bool is_legacy_reply(const struct dmonitor_reply *reply)
 	return reply->code == DMONITOR_CODE_NOT_OWNER || reply->code == DMONITOR_CODE_STALE_TOKEN;
 }
 
-/* After a signal, the reply still has a moment. Otherwise a frequent signal, such as a profiler's,
- * would end every query on a slow network. */
+/* After a signal, wait GRACE_MS longer for the reply. Otherwise a frequent signal, such as a
+ * profiler's, would end every query on a slow network. */
 static int await_reply(dmonitor_session *session, int64_t due_ns)
 {
 	int result = dmonitor_await(session, due_ns, GRACE_MS);
@@ -66,8 +66,8 @@ static int no_reply(const dmonitor *monitor)
 	                     monitor->name);
 }
 
-/* On 0, the conversation has the reply. An older server reports on other owners only if the request
- * has no session. A failover can lead to such a server during the call. */
+/* On success, the reply is in conversation.answer. An older server reports on other owners only if
+ * the request has no session. A failover can lead to such a server during the call. */
 static int query(dmonitor *monitor, const char *variable, int64_t timeout_ms)
 {
 	dmonitor_session *session = monitor->session;

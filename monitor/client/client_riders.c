@@ -1,4 +1,4 @@
-/* client_riders.c: what goes with an EXIT or a WAIT: signals that are held back, and variables. */
+/* client_riders.c: the signals and changed variables that are piggybacked on an EXIT or a WAIT. */
 #include "client.h"
 
 #include "ownership.h"
@@ -15,7 +15,7 @@ int dmonitor_riders_say(dmonitor *monitor, struct dmonitor_request *request)
 	request->broadcast.count = monitor->broadcasts.count;
 	request->in_turn = monitor->in_turn;
 	request->abandoned = monitor->keeps_abandoned;
-	/* What the server has no room for shall not keep us inside. */
+	/* An EXIT must release the monitor even if the variables exceed a server limit. */
 	request->leave = request->action == DMONITOR_ACTION_EXIT && request->changes != NULL;
 	result = dmonitor_conversation_say(&session->conversation, request,
 	                                   dmonitor_lease_now_ns(session));
@@ -25,10 +25,10 @@ int dmonitor_riders_say(dmonitor *monitor, struct dmonitor_request *request)
 
 bool dmonitor_keep_abandoned(dmonitor *monitor, bool keep)
 {
-	const bool kept = monitor->keeps_abandoned;
+	const bool previous = monitor->keeps_abandoned;
 
 	monitor->keeps_abandoned = keep;
-	return kept;
+	return previous;
 }
 
 void dmonitor_riders_heard(dmonitor *monitor)

@@ -11,7 +11,7 @@
 
 struct dmonitor_appointment {
 	_Atomic int64_t due_ns; /* may be read without the lock; INT64_MAX: never */
-	size_t index;           /* in the heap */
+	size_t index;           /* the position in the heap */
 };
 
 /* A zeroed schedule is empty. */

@@ -11,29 +11,29 @@
 #include <utlist.h>
 
 static struct {
-	pthread_mutex_t lock; /* held while one is made or closed, and during fork() */
+	pthread_mutex_t lock; /* held during fork(), and to open or close a descriptor */
 	struct dmonitor_socket *sockets;
-} ours = { .lock = PTHREAD_MUTEX_INITIALIZER };
+} registry = { .lock = PTHREAD_MUTEX_INITIALIZER };
 
 static void before_fork(void)
 {
-	pthread_mutex_lock(&ours.lock);
+	pthread_mutex_lock(&registry.lock);
 }
 
 static void after_fork(void)
 {
-	pthread_mutex_unlock(&ours.lock);
+	pthread_mutex_unlock(&registry.lock);
 }
 
-/* Without shutdown(), which would end the parent's connection. */
+/* Close the child's copies. Do not call shutdown(), which would end the parent's connections. */
 static void in_child(void)
 {
 	const struct dmonitor_socket *socket;
 
-	DL_FOREACH (ours.sockets, socket)
+	DL_FOREACH (registry.sockets, socket)
 		close(socket->fd);
-	ours.sockets = NULL;
-	pthread_mutex_unlock(&ours.lock);
+	registry.sockets = NULL;
+	pthread_mutex_unlock(&registry.lock);
 }
 
 static void watch_forks(void)
@@ -46,7 +46,7 @@ static void begin(void)
 	static pthread_once_t once = PTHREAD_ONCE_INIT;
 
 	pthread_once(&once, watch_forks);
-	pthread_mutex_lock(&ours.lock);
+	pthread_mutex_lock(&registry.lock);
 }
 
 static int end(struct dmonitor_socket *made)
@@ -54,8 +54,8 @@ static int end(struct dmonitor_socket *made)
 	const int result = made->fd < 0 ? errno : 0;
 
 	if (result == 0)
-		DL_APPEND(ours.sockets, made);
-	pthread_mutex_unlock(&ours.lock);
+		DL_APPEND(registry.sockets, made);
+	pthread_mutex_unlock(&registry.lock);
 	return result;
 }
 
@@ -85,9 +85,9 @@ void dmonitor_socket_close(struct dmonitor_socket *socket)
 	if (socket->fd < 0)
 		return;
 	shutdown(socket->fd, SHUT_RDWR);
-	pthread_mutex_lock(&ours.lock);
-	DL_DELETE(ours.sockets, socket);
+	pthread_mutex_lock(&registry.lock);
+	DL_DELETE(registry.sockets, socket);
 	close(socket->fd);
 	socket->fd = -1;
-	pthread_mutex_unlock(&ours.lock);
+	pthread_mutex_unlock(&registry.lock);
 }

@@ -12,7 +12,7 @@ void dmonitor_suspend_after(dmonitor_session *session, int64_t slice_ms)
 {
 	if (dmonitor_session_begin(session) != 0)
 		return;
-	/* A history has no line for a call that is continued. */
+	/* The history format cannot represent a suspended call. */
 	session->slice_ms = session->history == NULL ? slice_ms : 0;
 	dmonitor_session_end(session);
 }

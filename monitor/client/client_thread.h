@@ -1,10 +1,10 @@
-/* client_thread.h: threads of the library's own. */
+/* client_thread.h: starting the library's internal threads. */
 #ifndef DMONITOR_CLIENT_THREAD_H
 #define DMONITOR_CLIENT_THREAD_H
 
 #include <pthread.h>
 
-/* As pthread_create(3), with all signals blocked: the program's are for the program's threads. */
+/* Like pthread_create(3), but block all signals so that the program's own threads receive them. */
 int dmonitor_thread_start(pthread_t *thread, void *(*run)(void *), void *argument);
 
 #endif

@@ -1,15 +1,12 @@
-/*
- * client_variables.c: a monitor's variables as a program sees them: what may be read and written
- * when. The copy that they are read from is in client_values.c.
- */
+/* client_variables.c: the public calls on a monitor's variables. client_values.c caches them. */
 #include "client.h"
 
 #include <errno.h>
 #include <string.h>
 
-/* Why ${variable} cannot be used now; 0: it can. Calls on variables say nothing to the server, and
- * are in no history. */
-static int variable_fault(dmonitor *monitor, const char *variable)
+/* Return 0 if the caller may use ${variable} now, or an errno value. Calls on variables work on the
+ * local cache, and are not recorded in the history. */
+static int check_access(dmonitor *monitor, const char *variable)
 {
 	int result = dmonitor_name_fault(monitor->session, "variable", variable);
 
@@ -40,7 +37,7 @@ static int write_variable(dmonitor *monitor, const char *variable, const void *v
 	int result = dmonitor_values_stage(&monitor->values, limits, names_bytes, variable, value,
 	                                   size_bytes);
 
-	/* There may be room for it without what earlier uses wrote. */
+	/* The value may fit into a message once the deferred writes have been sent. */
 	if (result == EMSGSIZE && monitor->values.owed != NULL) {
 		result = dmonitor_write_owed(monitor);
 		if (result != 0)
@@ -73,7 +70,7 @@ int dmonitor_set(dmonitor *monitor, const char *variable, const void *value, siz
 
 	if (result != 0)
 		return result;
-	result = variable_fault(monitor, variable);
+	result = check_access(monitor, variable);
 	if (value == NULL && size_bytes > 0)
 		result = dmonitor_fail(monitor->session, EINVAL,
 		                       "dmonitor_set: the value is NULL but its size is not 0");
@@ -82,7 +79,7 @@ int dmonitor_set(dmonitor *monitor, const char *variable, const void *value, siz
 	return end_variable(monitor, result);
 }
 
-/* To ask for what is not there is no fault and is done often, so this formats nothing. */
+/* Programs often read missing variables, so build the message without the cost of printf(). */
 static int no_variable(const dmonitor *monitor, const char *variable)
 {
 	static const char has_none[] = " has no variable ";
@@ -103,7 +100,7 @@ int dmonitor_get(dmonitor *monitor, const char *variable, const void **value, si
 
 	if (result != 0)
 		return result;
-	result = variable_fault(monitor, variable);
+	result = check_access(monitor, variable);
 	if (value == NULL || size_bytes == NULL)
 		result = dmonitor_fail(monitor->session, EINVAL,
 		                       "dmonitor_get: an output pointer is NULL");
@@ -124,7 +121,7 @@ int dmonitor_next(dmonitor *monitor, const char *variable, const char **next)
 
 	if (result != 0)
 		return result;
-	result = variable_fault(monitor, variable == NULL ? "any" : variable);
+	result = check_access(monitor, variable == NULL ? "any" : variable);
 	if (next == NULL)
 		result = dmonitor_fail(monitor->session, EINVAL,
 		                       "dmonitor_next: the output pointer is NULL");
@@ -147,7 +144,7 @@ int dmonitor_unset(dmonitor *monitor, const char *variable)
 
 	if (result != 0)
 		return result;
-	result = variable_fault(monitor, variable);
+	result = check_access(monitor, variable);
 	if (result == 0)
 		result = write_variable(monitor, variable, NULL, 0);
 	return end_variable(monitor, result);

@@ -1,5 +1,4 @@
-/* conversation_link.c: the client's side of a session: when to open a connection, and when to give
- * one up. */
+/* conversation_link.c: the timeouts and the backoff of a session's connection attempts. */
 #include "conversation_internal.h"
 
 #include <string.h>
@@ -7,25 +6,24 @@
 
 #define MS INT64_C(1000000)
 
-/* Between attempts to connect, doubled from the one to the other; drawn from half to one and a
- * half of it, so that clients that lost their connections together do not come back together. */
-enum { FIRST_STEP_MS = 10, LAST_STEP_MS = 1000 };
+/* The delay between connection attempts doubles within this range. It has a jitter of 50%, so that
+ * clients that were disconnected together do not all reconnect at the same time. */
+enum { BACKOFF_MIN_MS = 10, BACKOFF_MAX_MS = 1000 };
 
-/* While the lease runs, a step is at most this fraction of it, so that the session can resume
+/* While the lease runs, the delay is at most this fraction of it, so that the session can resume
  * after an interruption that lasts for most of the remaining lease. */
-enum { STEPS_PER_LEASE = 20 };
+enum { RETRIES_PER_LEASE = 20 };
 
-/* So long the welcome may take before another connection is tried; each time twice as long, up to
- * 32 times, as the server may be far away. */
-enum { GREETING_MS = 1000, DOUBLINGS = 5 };
+/* The timeout for the reply to HELLO. It doubles with each round, as the server may be distant. */
+enum { HELLO_MS = 1000, DOUBLINGS = 5 };
 
 /* A dying server closes its connections just before its listener, and Linux drops a SYN silently
- * while the listener is closing. TCP would retransmit only after a second, so the first redial's
- * TCP handshake gets this time plus twice that of the previous connection. If that expires, the
- * attempt does not count. */
-enum { FIRST_REDIAL_MS = 50 };
+ * while the listener is closing. TCP would retransmit only after a second, so the first reconnect
+ * times out after this time plus twice the previous connection's set-up time. Such a timeout does
+ * not count as an attempt. */
+enum { FIRST_RECONNECT_MS = 50 };
 
-static uint64_t draw(struct dmonitor_conversation *conversation, uint64_t below)
+static uint64_t random_below(struct dmonitor_conversation *conversation, uint64_t below)
 {
 	conversation->random ^= conversation->random << 13;
 	conversation->random ^= conversation->random >> 7;
@@ -33,7 +31,7 @@ static uint64_t draw(struct dmonitor_conversation *conversation, uint64_t below)
 	return conversation->random % below;
 }
 
-/* How often all endpoints have been tried, the last time perhaps not yet all. */
+/* The number of rounds of attempts over all endpoints, including an incomplete round. */
 static unsigned rounds(const struct dmonitor_conversation *conversation)
 {
 	const unsigned endpoints = conversation->endpoints > 1 ? conversation->endpoints : 1;
@@ -41,17 +39,17 @@ static unsigned rounds(const struct dmonitor_conversation *conversation)
 	return (conversation->attempts + endpoints - 1) / endpoints;
 }
 
-static int64_t step_ns(struct dmonitor_conversation *conversation, int64_t now_ns)
+static int64_t backoff_ns(struct dmonitor_conversation *conversation, int64_t now_ns)
 {
-	int64_t step = FIRST_STEP_MS * MS;
+	int64_t delay = BACKOFF_MIN_MS * MS;
 
-	for (unsigned i = 1; i < rounds(conversation) && step < LAST_STEP_MS * MS; i++)
-		step *= 2;
-	step = MIN(step, LAST_STEP_MS * MS);
+	for (unsigned i = 1; i < rounds(conversation) && delay < BACKOFF_MAX_MS * MS; i++)
+		delay *= 2;
+	delay = MIN(delay, BACKOFF_MAX_MS * MS);
 	if (conversation_welcomed(conversation) &&
 	    now_ns < dmonitor_conversation_lease_end_ns(conversation))
-		step = MIN(step, conversation->lease_ns / STEPS_PER_LEASE);
-	return step / 2 + (int64_t)draw(conversation, (uint64_t)step);
+		delay = MIN(delay, conversation->lease_ns / RETRIES_PER_LEASE);
+	return delay / 2 + (int64_t)random_below(conversation, (uint64_t)delay);
 }
 
 bool dmonitor_conversation_wants_link(const struct dmonitor_conversation *conversation,
@@ -61,28 +59,28 @@ bool dmonitor_conversation_wants_link(const struct dmonitor_conversation *conver
 	       conversation->linked != DMONITOR_LINKED && now_ns >= conversation->turn_ns;
 }
 
-static int64_t greeting_ns(const struct dmonitor_conversation *conversation)
+static int64_t hello_timeout_ns(const struct dmonitor_conversation *conversation)
 {
 	const unsigned before = rounds(conversation) - 1;
-	int64_t span_ns = GREETING_MS * MS;
+	int64_t span_ns = HELLO_MS * MS;
 
-	/* What is lost in silence must be tried again within the lease. */
+	/* A silently dropped HELLO must be retried before the lease expires. */
 	if (conversation_welcomed(conversation) && conversation->lease_ns / 4 < span_ns)
 		span_ns = conversation->lease_ns / 4;
 	return span_ns << (before < DOUBLINGS ? before : DOUBLINGS);
 }
 
-/* How long until HELLO is said on it. One of several endpoints keeps the others waiting no longer
- * than a distant one needs; the first connection to the only one has all the caller's time. */
-static int64_t dialling_ns(const struct dmonitor_conversation *conversation)
+/* The timeout for establishing a connection. With several endpoints it is short, so that one does
+ * not delay the others. The first connection to a single endpoint has only the caller's timeout. */
+static int64_t connect_timeout_ns(const struct dmonitor_conversation *conversation)
 {
-	const int64_t span_ns = greeting_ns(conversation);
-	const int64_t redial_ns = FIRST_REDIAL_MS * MS + 2 * conversation->connect_ns;
+	const int64_t span_ns = hello_timeout_ns(conversation);
+	const int64_t reconnect_ns = FIRST_RECONNECT_MS * MS + 2 * conversation->connect_ns;
 
-	if (conversation->first_redial && redial_ns < span_ns)
-		return redial_ns;
+	if (conversation->first_redial && reconnect_ns < span_ns)
+		return reconnect_ns;
 	if (conversation->endpoints > 1)
-		return span_ns / 4 < GREETING_MS * MS ? span_ns / 4 : GREETING_MS * MS;
+		return span_ns / 4 < HELLO_MS * MS ? span_ns / 4 : HELLO_MS * MS;
 	return conversation_welcomed(conversation) ? span_ns : INT64_MAX;
 }
 
@@ -93,7 +91,7 @@ void dmonitor_conversation_link_opened(struct dmonitor_conversation *conversatio
 	conversation->opened_ns = now_ns;
 	conversation->attempts++;
 	conversation->links++;
-	conversation->turn_ns = dialling_ns(conversation);
+	conversation->turn_ns = connect_timeout_ns(conversation);
 	if (conversation->turn_ns != INT64_MAX)
 		conversation->turn_ns += now_ns;
 }
@@ -101,13 +99,15 @@ void dmonitor_conversation_link_opened(struct dmonitor_conversation *conversatio
 void dmonitor_conversation_link_connected(struct dmonitor_conversation *conversation)
 {
 	conversation->first_redial = false;
-	conversation->turn_ns = conversation->opened_ns + dialling_ns(conversation);
+	conversation->turn_ns = conversation->opened_ns + connect_timeout_ns(conversation);
 }
 
 void dmonitor_conversation_link_answered(struct dmonitor_conversation *conversation)
 {
-	if (conversation->linked == DMONITOR_GREETING && dialling_ns(conversation) != INT64_MAX)
-		conversation->turn_ns = conversation->opened_ns + 3 * dialling_ns(conversation);
+	if (conversation->linked == DMONITOR_GREETING &&
+	    connect_timeout_ns(conversation) != INT64_MAX)
+		conversation->turn_ns =
+		    conversation->opened_ns + 3 * connect_timeout_ns(conversation);
 }
 
 void dmonitor_conversation_set_endpoints(struct dmonitor_conversation *conversation, unsigned count,
@@ -115,7 +115,7 @@ void dmonitor_conversation_set_endpoints(struct dmonitor_conversation *conversat
 {
 	conversation->endpoints = count;
 	if (count > 1 && conversation->turn_ns == INT64_MAX)
-		conversation->turn_ns = now_ns + dialling_ns(conversation);
+		conversation->turn_ns = now_ns + connect_timeout_ns(conversation);
 }
 
 void conversation_hello_sent(struct dmonitor_conversation *conversation, int64_t now_ns)
@@ -123,7 +123,7 @@ void conversation_hello_sent(struct dmonitor_conversation *conversation, int64_t
 	conversation->hello_sent_ns = now_ns;
 	conversation->connect_ns = now_ns - conversation->opened_ns;
 	conversation->first_redial = false;
-	conversation->turn_ns = now_ns + greeting_ns(conversation);
+	conversation->turn_ns = now_ns + hello_timeout_ns(conversation);
 }
 
 void dmonitor_conversation_link_moved(struct dmonitor_conversation *conversation, int64_t now_ns)
@@ -138,20 +138,21 @@ void dmonitor_conversation_link_left(struct dmonitor_conversation *conversation)
 	conversation->moving = false;
 }
 
-/* One that was good is tried again at once, and so is the next endpoint; all again after a step. */
+/* Retry at once if the connection was working or the round has endpoints left; else back off. */
 void dmonitor_conversation_link_closed(struct dmonitor_conversation *conversation, int64_t now_ns)
 {
-	const bool was_good = conversation->linked == DMONITOR_LINKED;
-	bool at_once = was_good || (conversation->first_redial && now_ns >= conversation->turn_ns);
+	const bool was_linked = conversation->linked == DMONITOR_LINKED;
+	bool at_once =
+	    was_linked || (conversation->first_redial && now_ns >= conversation->turn_ns);
 
-	conversation->first_redial = was_good && conversation->endpoints <= 1;
+	conversation->first_redial = was_linked && conversation->endpoints <= 1;
 	if (at_once)
 		conversation->attempts = 0;
 	else if (conversation->endpoints > 1)
 		at_once = conversation->attempts % conversation->endpoints != 0;
 	conversation->linked = DMONITOR_APART;
 	conversation->moving = false;
-	conversation->turn_ns = at_once ? now_ns : now_ns + step_ns(conversation, now_ns);
+	conversation->turn_ns = at_once ? now_ns : now_ns + backoff_ns(conversation, now_ns);
 }
 
 void dmonitor_conversation_retry(struct dmonitor_conversation *conversation, const char *process_id,

@@ -25,8 +25,8 @@ static int write_polling(dmonitor *monitor)
 	return 0;
 }
 
-/* A session gets no usable reply to an unknown action. WRITE was introduced together with lending,
- * so a tenure shows that the server supports it. */
+/* A push session gets no usable reply to an unknown action. WRITE was introduced together with
+ * lending, so a server that has announced tenure_ns supports it. */
 static int write_in_session(dmonitor *monitor)
 {
 	if (monitor->session->conversation.tenure_ns == 0)
@@ -51,8 +51,7 @@ int dmonitor_write_now(dmonitor *monitor)
 	return result;
 }
 
-/* Hold back ${names} in the place of all that is held back: 0, or ENOMEM and nothing has changed.
- */
+/* Replace all deferred signals with broadcasts on ${names}. On ENOMEM, nothing has changed. */
 static int replace(dmonitor *monitor, const char *const *names, size_t count)
 {
 	struct dmonitor_held_names *held = &monitor->broadcasts;
@@ -76,7 +75,7 @@ int dmonitor_give_turns(dmonitor *monitor, const char *const *names, size_t coun
 
 	if (result != 0)
 		return result;
-	/* In a history each signal is a call. */
+	/* A history must record each signal as a separate call. */
 	if (monitor->loan.tokens == 0 || monitor->session->history != NULL)
 		result = ENOTSUP;
 	else if (monitor->loan.waiting)

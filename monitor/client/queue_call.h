@@ -10,7 +10,7 @@ struct dmonitor_queue_outcome {
 	struct dmonitor_queue_reply queue;
 	uint64_t token;
 	const struct dmonitor_variable *items;
-	void *memory; /* of the items and runs; the caller frees it */
+	void *memory; /* holds the items and queue.runs; the caller frees it */
 	bool namesake;
 	bool resent; /* the server may have executed an ACK or RELEASE twice */
 };

@@ -120,7 +120,7 @@ static int64_t arrival_ns(int descriptor)
 	           : 0;
 }
 
-/* The same for all connections of libzmq, which hides an incomplete message. */
+/* The latest arrival_ns() of libzmq's connections. libzmq does not report incomplete messages. */
 static int64_t last_data_ns(struct requester *requester)
 {
 	const size_t room = sizeof(requester->connections) / sizeof(requester->connections[0]);
@@ -129,7 +129,8 @@ static int64_t last_data_ns(struct requester *requester)
 
 	while (requester->events != NULL &&
 	       zmq_recv(requester->events, event, sizeof(event), ZMQ_DONTWAIT) >= 0) {
-		zmq_recv(requester->events, NULL, 0, ZMQ_DONTWAIT); /* the endpoint */
+		zmq_recv(requester->events, NULL, 0,
+		         ZMQ_DONTWAIT); /* skip the event's second frame */
 		memcpy(&requester->connections[requester->connected++ % room],
 		       event + sizeof(uint16_t), sizeof(int));
 	}
@@ -162,7 +163,7 @@ static int exchange(struct requester *requester, const char *request, int64_t du
 
 /* ----- With TLS, which libzmq lacks ----- */
 
-/* Try the present address until ${due_ns}, and return whether a server has greeted. */
+/* Try the current address until ${due_ns}, and return whether the handshake has succeeded. */
 static bool try_address(struct requester *requester, int64_t due_ns)
 {
 	struct dmonitor_reply unused;
@@ -170,7 +171,7 @@ static bool try_address(struct requester *requester, int64_t due_ns)
 	if (dmonitor_link_open(requester->where, DMONITOR_NO_SPIN, &requester->link) != 0)
 		return false;
 	requester->link->raw = &requester->frames;
-	requester->link->offered = true; /* an offer of parts would show in the reply */
+	requester->link->offered = true; /* do not offer parts, which would alter the reply */
 	while (!dmonitor_link_is_open(requester->link)) {
 		const int result = dmonitor_link_receive(requester->link, due_ns, NULL, &unused);
 
@@ -184,7 +185,7 @@ static bool try_address(struct requester *requester, int64_t due_ns)
 
 static int open_link(struct requester *requester, int64_t due_ns)
 {
-	int64_t turn_ns = 250 * DMONITOR_NS_PER_MS;
+	int64_t timeout_ns = 250 * DMONITOR_NS_PER_MS;
 	const int result =
 	    dmonitor_address_open(requester->endpoints, &requester->where, requester->fault);
 
@@ -195,7 +196,7 @@ static int open_link(struct requester *requester, int64_t due_ns)
 	if (result != 0)
 		return result == EACCES ? ENOKEY : result;
 	for (unsigned attempts = 1;; attempts++) {
-		const int64_t end_ns = dmonitor_clock_now_ns() + turn_ns;
+		const int64_t end_ns = dmonitor_clock_now_ns() + timeout_ns;
 
 		if (try_address(requester, MIN(due_ns, end_ns)))
 			return 0;
@@ -204,11 +205,11 @@ static int open_link(struct requester *requester, int64_t due_ns)
 		if (dmonitor_clock_now_ns() >= due_ns)
 			return ETIMEDOUT;
 		if (dmonitor_clock_now_ns() >= end_ns)
-			turn_ns *= 2;
+			timeout_ns *= 2;
 		else if (attempts % dmonitor_address_count(requester->where) == 0)
 			dmonitor_clock_sleep_until(dmonitor_clock_now_ns() +
 			                           20 * DMONITOR_NS_PER_MS);
-		dmonitor_address_turn(&requester->where);
+		dmonitor_address_advance(&requester->where);
 	}
 	const char *endpoint = requester->endpoints;
 	const char *cause = dmonitor_address_key_fault(requester->where, &endpoint);
@@ -218,8 +219,8 @@ static int open_link(struct requester *requester, int64_t due_ns)
 	return ENOKEY;
 }
 
-static int ask_link(struct requester *requester, const char *request, int64_t due_ns,
-                    zmq_msg_t *reply)
+static int exchange_over_link(struct requester *requester, const char *request, int64_t due_ns,
+                              zmq_msg_t *reply)
 {
 	const int64_t span_ns = due_ns - dmonitor_clock_now_ns();
 	struct dmonitor_reply unused;
@@ -250,7 +251,7 @@ static int ask_link(struct requester *requester, const char *request, int64_t du
 	return requester_next(requester, reply);
 }
 
-/* ----- Both ----- */
+/* ----- With either transport ----- */
 
 int requester_next(struct requester *requester, zmq_msg_t *frame)
 {
@@ -280,7 +281,7 @@ int requester_ask(struct requester *requester, const char *request, int64_t due_
 	int error;
 
 	if (strstr(requester->endpoints, "tls+tcp://") != NULL)
-		error = ask_link(requester, request, due_ns, reply);
+		error = exchange_over_link(requester, request, due_ns, reply);
 	else if ((error = requester->socket == NULL ? open_socket(requester) : 0) == 0)
 		error = exchange(requester, request, due_ns, reply);
 	/* A REQ socket cannot send again after a lost reply. */

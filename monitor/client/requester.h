@@ -19,12 +19,12 @@ struct requester {
 	int reconnect_ms;      /* interval between connection attempts; 0: libzmq's default */
 	void *context;
 	void *socket;
-	void *events;                   /* of the socket's monitor; NULL: there is none */
+	void *events;                   /* receives the socket monitor's events; may be NULL */
 	int connections[8];             /* libzmq's descriptors of the latest connections */
 	size_t connected;               /* the number of connections so far */
 	struct dmonitor_address *where; /* with TLS, instead of the socket */
 	struct dmonitor_link *link;
-	struct dmonitor_bytes frames; /* the rest of its last reply */
+	struct dmonitor_bytes frames; /* the unread frames of the link's last reply */
 	char fault[2 * KEY_FAULT_BYTES];
 };
 
@@ -36,7 +36,7 @@ struct requester {
  *
  * Errors   ETIMEDOUT  no reply by ${due_ns}; the next call reconnects
  *          EINVAL     an endpoint is invalid, as described in ${requester}->fault
- *          ENOKEY     an endpoint has no usable key file, or TLS authentication failed, likewise
+ *          ENOKEY     an endpoint has no usable key file, or TLS authentication failed; see fault
  *          ENOMEM
  */
 int requester_ask(struct requester *requester, const char *request, int64_t due_ns,

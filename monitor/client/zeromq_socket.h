@@ -12,8 +12,8 @@ struct keys;
 /* Encrypt the connections that ${socket} makes from now on; NULL ${keys}: do nothing. */
 int dmonitor_zeromq_set_keys(void *socket, const struct keys *keys);
 
-/* Connect to the present address of ${where}, without waiting for a slow resolver. EAGAIN: no
- * address is known yet. */
+/* Connect to the current address of ${where}, without waiting for a slow resolver. Return EAGAIN if
+ * no address is known yet. */
 int dmonitor_zeromq_connect_one(void *socket, struct dmonitor_address *where);
 
 /* Resolve ${endpoint}, which has no prefix such as curve+, and connect to all its addresses.

@@ -1,5 +1,5 @@
-/* server_fate.c: see server_fate.h. */
-#include "server_fate.h"
+/* server_liveness.c: see server_liveness.h. */
+#include "server_liveness.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -15,7 +15,7 @@
 
 enum { BOOT_ID_LENGTH = 36 };
 
-/* A server's process, as its id tells. Its namespaces are inode numbers; 0: not known. */
+/* The process that a server ID names. Namespaces are inode numbers, or 0 if unknown. */
 struct process {
 	uint64_t number;
 	uint64_t start_ticks;
@@ -39,20 +39,20 @@ static bool read_text(const char *path, char *text, size_t room_bytes)
 	return true;
 }
 
-/* Read a number, and move ${*text} behind the ${end} that must follow it. */
+/* Parse a number that is followed by ${end}, and advance *${text} past both. */
 static bool read_number(const char **text, char end, uint64_t *number)
 {
-	char *behind;
+	char *rest;
 
 	if (**text < '0' || **text > '9')
 		return false;
 	errno = 0;
-	*number = strtoull(*text, &behind, 10);
-	*text = behind + 1;
-	return errno == 0 && *behind == end;
+	*number = strtoull(*text, &rest, 10);
+	*text = rest + 1;
+	return errno == 0 && *rest == end;
 }
 
-/* False also for an older server, which does not tell its namespaces. */
+/* Parse the process's part of a server ID. This fails for older IDs, which have no namespaces. */
 static bool read_process(const char *text, struct process *process)
 {
 	return read_number(&text, '/', &process->number) &&
@@ -70,8 +70,7 @@ static uint64_t namespace_at(const char *path)
 	return stat(path, &status) == 0 ? status.st_ino : 0;
 }
 
-/* Whether /proc numbers the processes as we do. That of an outer PID namespace has several numbers
- * for us. */
+/* Whether /proc belongs to our PID namespace. An outer namespace's /proc lists several NSpids. */
 static bool proc_is_ours(void)
 {
 	char status[4096];
@@ -83,9 +82,9 @@ static bool proc_is_ours(void)
 	       sscanf(numbers, "\nNSpid: %*d %d", &second) == 0;
 }
 
-/* Whether what has the number of ${process} is another one, or dead. In its stat line the name,
- * which may hold anything, ends with the last parenthesis; the state follows as field 3. */
-static bool is_succeeded(const struct process *process)
+/* Whether ${process} is a zombie, or its PID has been reused. In /proc/PID/stat, the name may
+ * contain any character and ends at the last parenthesis. The state follows as field 3. */
+static bool is_dead_or_replaced(const struct process *process)
 {
 	char path[64], stat[1024];
 	const char *at;
@@ -100,25 +99,25 @@ static bool is_succeeded(const struct process *process)
 	           " %" SCNu64,
 	           &state, &start_ticks) != 2)
 		return false;
-	/* Another time namespace may tell another time for the same start. */
+	/* Start times are comparable only within one time namespace. */
 	return state == 'Z' || state == 'X' ||
 	       (start_ticks != process->start_ticks &&
 	        process->time_namespace == namespace_at("/proc/self/ns/time"));
 }
 
-/* A PID namespace's inode number is given to another one only when all its processes have ended. So
- * where ours is that of ${process}, its number counts here, or it has ended anyway. */
+/* A PID namespace's inode number is reused only after all its processes have exited. If the numbers
+ * match, the PID of ${process} is therefore valid here, or the process has exited anyway. */
 static bool has_ended(const struct process *process)
 {
 	if (process->pid_namespace == 0 ||
 	    process->pid_namespace != namespace_at("/proc/self/ns/pid"))
 		return false;
-	/* Unlike /proc, kill() knows also of those that are hidden from us. */
-	return (kill((pid_t)process->number, 0) != 0 && errno == ESRCH) || is_succeeded(process);
+	/* Unlike /proc, kill() also finds processes that hidepid conceals. */
+	return (kill((pid_t)process->number, 0) != 0 && errno == ESRCH) ||
+	       is_dead_or_replaced(process);
 }
 
-/* The id is HOST/BOOTID/PID/STARTTIME/RANDOM. A server that could not learn its boot's id has a
- * shorter word there. */
+/* The ID is HOST/BOOTID/PID/STARTTIME/RANDOM. BOOTID is shorter if the server could not read it. */
 bool server_is_gone(const char *id)
 {
 	char host[HOST_NAME_MAX + 1], boot[BOOT_ID_LENGTH + 1];
