@@ -1,4 +1,4 @@
-/* torture_log.c: logs that survive their writers. */
+/* torture_log.c: repairs a killed worker's log from the progress counters in shared memory. */
 #include "torture_log.h"
 
 #include <errno.h>
@@ -9,7 +9,7 @@
 #include "sim/audit/item.h"
 #include "perf/worker/item_rows.h"
 
-/* The next entry of a producer; of a consumer nothing is known but the token. */
+/* The entry that the worker would have logged next. For a consumer, only the token is valid. */
 static struct audit_entry next_entry(const struct window *window, size_t index)
 {
 	const struct window_worker *own = &window->own[index];
@@ -18,12 +18,13 @@ static struct audit_entry next_entry(const struct window *window, size_t index)
 		                     own->log.first_number + (uint32_t)own->log.count };
 }
 
-/* The item that worker ${index} has moved, or may have moved, without logging it. */
+/* Log the item that worker ${index} moved, or may have moved, just before it was killed. */
 static int settle_ended(const struct window *window, size_t index)
 {
 	struct window_worker *own = &window->own[index];
 	struct audit_entry entry = next_entry(window, index);
-	/* In shared memory the watch counts a move before the exit, so it confirms nothing. */
+	/* With shared memory, a move is counted before the exit, so the count is no confirmation.
+	 */
 	bool confirmed = window->factors->storage == BOUNDED_BUFFER_VARIABLES &&
 	                 own->watch.unknown == own->rounds.unknown;
 	if (workload_seat(window->factors, index).role == ROLE_CONSUMER) {
@@ -45,8 +46,8 @@ static int settle_ended(const struct window *window, size_t index)
 	                     confirmed ? AUDIT_CERTAIN : rounds_unconfirmed(window));
 }
 
-/* A killed producer's latest put is either in its log, perhaps without a timestamp, or had no
- * effect. In that case its replacement repeats the arrival, as that of a locker does. */
+/* If a killed producer's latest put is in its log, give it its timestamp. Otherwise the call had no
+ * effect, so return its arrival to the schedule for the replacement to repeat. */
 static void settle_due(const struct window *window, size_t index)
 {
 	struct window_worker *own = &window->own[index];
@@ -64,7 +65,7 @@ static void settle_due(const struct window *window, size_t index)
 	}
 }
 
-/* A killed consumer's work ends now. Until it is finished, its planned end is stored negated. */
+/* Cut a killed consumer's unfinished work off at the current time. Such end times are negated. */
 static void settle_work(const struct window *window, size_t index)
 {
 	const size_t count = window->own[index].log.count;

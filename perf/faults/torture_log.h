@@ -4,15 +4,16 @@
 
 #include "perf/worker/window_shared.h"
 
-/* Complete the log of worker ${index}, which was killed: an item that it moved and did not log, one
- * whose moving it had begun, and an exit that nobody has confirmed. EPROTO: what it got is no item.
+/* Complete the log of the killed worker ${index} with any put or get that it had started or
+ * finished, and mark an unconfirmed exit as doubtful. Errors: EPROTO if its last item is corrupt.
  */
 int torture_settle(const struct window *window, size_t index);
 
-/* Begin the next round with empty logs. All workers rest. */
+/* Empty the logs for the next round. All workers must be waiting at the barrier. */
 void torture_empty_logs(const struct window *window);
 
-/* Make the counts in ${tally} agree with its buckets, which a kill may have separated. */
+/* Recompute the counts in ${tally} from its buckets, because a kill may have interrupted an update.
+ */
 void torture_mend(struct tally *tally);
 
 #endif

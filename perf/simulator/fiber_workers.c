@@ -28,7 +28,8 @@ struct fiber_worker {
 struct workers {
 	struct workers_plan plan;
 	size_t in_state[STATES];
-	struct virtual_timer start, started; /* before and after the workers wake for a phase */
+	struct virtual_timer start,
+	    started; /* fire just before and after the workers start a phase */
 	bool closing;
 	int64_t start_ns;
 	char error[KEYS_TEXT_BYTES];
@@ -63,7 +64,7 @@ static void work(void *context)
 	set_state(worker, failure == 0 ? ENDED : FAILED);
 }
 
-/* The workers have set the times of the phase in their tallies. */
+/* Pass the times of the phase, which the workers have just set, to the cost model. */
 static void follow_phase(void *context)
 {
 	struct workers *workers = context;
@@ -127,7 +128,7 @@ int workers_await_ready(struct workers *workers, int64_t timeout_ns)
 {
 	const struct window *window = workers->plan.context;
 	const int64_t deadline_ns = virtual_now_ns() + timeout_ns;
-	if (window->rounds != NULL) /* the director waits only between rounds */
+	if (window->rounds != NULL) /* the harness waits only between rounds */
 		model_end_phase();
 	while (workers->in_state[WORKING] > 0 && workers_check(workers) == 0) {
 		if (!virtual_step(deadline_ns))
@@ -141,7 +142,7 @@ int workers_await_end(struct workers *workers, int64_t timeout_ns)
 	workers->closing = true;
 	model_charge_until(0);
 	const int failure = workers_await_ready(workers, timeout_ns);
-	/* The audit can use the memory of the stacks. */
+	/* Free the workers' stacks, so that the audit has more memory. */
 	for (size_t i = 0; failure == 0 && i < workers->plan.count; i++)
 		virtual_client_kill(&workers->each[i].client);
 	return failure;

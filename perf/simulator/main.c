@@ -13,7 +13,7 @@
 #include "perf/worker/window.h"
 #include "model.h"
 
-/* A report is dropped while the socket is full. It is too short to be sent in part. */
+/* The report is dropped if the socket is full. It is short enough never to be sent partially. */
 static void report_progress(void *unused, const struct run_view *view)
 {
 	static struct simulator_progress progress;
@@ -27,7 +27,7 @@ static void report_progress(void *unused, const struct run_view *view)
 	(void)send(STDIN_FILENO, &progress, sizeof(progress), MSG_DONTWAIT);
 }
 
-/* The workers have filled in some values that only real processes have. */
+/* Clear the CPU times, start skew and host names, which have no meaning in a simulation. */
 static void clear_real_values(struct run_result *result)
 {
 	result->workers_cpu_ns = result->start_skew_ns = -1;
@@ -92,5 +92,5 @@ int main(void)
 	struct simulator_progress last = { .round = "" };
 	const bool sent = simulator_transfer(STDIN_FILENO, SIMULATOR_SEND, &last, sizeof(last)) &&
 	                  simulator_transfer_result(STDIN_FILENO, SIMULATOR_SEND, &result);
-	_exit(sent ? EXIT_SUCCESS : EXIT_FAILURE); /* which frees the simulation */
+	_exit(sent ? EXIT_SUCCESS : EXIT_FAILURE); /* the simulation is not freed piece by piece */
 }

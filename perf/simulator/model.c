@@ -8,7 +8,7 @@
 #include "monitor/virtual/virtual.h"
 #include "perf/scenario/network.h"
 
-/* TCP and ZMTP each need a round trip. */
+/* One-way trips to connect: the TCP and ZMTP handshakes each take a round trip. */
 enum { HANDSHAKE_HOPS = 4 };
 
 /* A real server derives its first token from the time, and the digits count in message sizes. */
@@ -25,7 +25,7 @@ static struct virtual_timer charge_end;
 static struct {
 	struct virtual_timer end;
 	bool running;
-	int64_t start_ns, busy_before_ns; /* of the current phase */
+	int64_t start_ns, busy_before_ns; /* the time and the busy time when the phase started */
 	int64_t span_ns, busy_ns;
 } load;
 
@@ -58,7 +58,7 @@ void model_begin(const struct run *run)
 		options.resume_ms = route_grace_ns(factors) / DMONITOR_NS_PER_MS;
 	if (factors->lend == LEND_YES)
 		options.tenure_us = factors->tenure_ns / DMONITOR_NS_PER_US;
-	/* No worker has this stream. */
+	/* Use a random stream that no worker uses. */
 	distribution_seed(&jitter, (uint64_t)run->request->seed, UINT64_MAX);
 	model.delay_ns = delay_ns;
 	virtual_begin(&model);

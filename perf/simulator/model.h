@@ -4,7 +4,7 @@
 
 #include "perf/run/run_internal.h"
 
-/* Start the server. Nothing takes time until model_charge_until(). ${run} is borrowed. */
+/* Start the simulated server. Operations are free until model_charge_until(). Borrows ${run}. */
 void model_begin(const struct run *run);
 
 /* Apply costs and delays from now until ${until_ns}. What is not measured is free: thousands of
@@ -12,7 +12,7 @@ void model_begin(const struct run *run);
  * the drain would take a quadratic number of heartbeats. */
 void model_charge_until(int64_t until_ns);
 
-/* A phase of the run starts now. Its load ends by ${end_ns}. */
+/* Measure the server's utilisation from now until ${end_ns} or model_end_phase(). */
 void model_start_phase(int64_t end_ns);
 void model_end_phase(void);
 

@@ -9,13 +9,13 @@
 /* A skipped item is in the backlog from when it is due until it can no longer be put. */
 enum source { PUTS, SKIPS_DUE, SKIPS_DROPPED, GETS };
 
-/* The events of one kind of one worker, in order of time. */
+/* Iterates over one kind of event of one worker, in order of time. */
 struct stream {
 	enum source source;
 	const struct item_flow_worker *worker;
 	size_t next;
 	struct item_skips skips;
-	int64_t at_ns; /* of the current event */
+	int64_t at_ns; /* the time of the current event */
 };
 
 struct sweep {
@@ -23,7 +23,7 @@ struct sweep {
 	struct item_result *result;
 	struct item_interval *interval, *intervals_end;
 	int64_t now_ns, backlog, peak;
-	int64_t first_low, last_low; /* in the first and in the last period of the window */
+	int64_t first_low, last_low; /* the minimum backlog in the load's first and last period */
 };
 
 static int64_t lower(int64_t a, int64_t b)
@@ -58,7 +58,7 @@ static int64_t next_event(const struct item_flow *flow, struct stream *stream)
 	              stream->skips.postponed ? lower(dropped_ns, flow->window_ns) : dropped_ns);
 }
 
-/* Restore the order of a binary heap in which the stream at ${at} may be too late. */
+/* Sift the stream at index ${at} down a binary min-heap that is ordered by event time. */
 static void sift(struct stream **heap, size_t count, size_t at)
 {
 	for (size_t child; (child = 2 * at + 1) < count; at = child) {
@@ -77,7 +77,8 @@ static void hold_in_window(struct sweep *sweep, int64_t until_ns)
 	const int64_t window_ns = sweep->flow->window_ns;
 	const int64_t period_ns = sweep->flow->period_ns;
 	const int64_t from_ns = higher(sweep->now_ns, 0);
-	/* The next round starts with an empty buffer, so this one counts the wait in its drain. */
+	/* The next round starts with an empty buffer, so this round also counts the backlog of its
+	 * drain. */
 	const int64_t to_ns = lower(until_ns, window_ns + sweep->flow->later_ns);
 	if (to_ns <= from_ns)
 		return;
@@ -101,7 +102,7 @@ static void hold_in_window(struct sweep *sweep, int64_t until_ns)
 	result->backlog_last = sweep->backlog;
 }
 
-/* The backlog is constant from now until ${until_ns}. */
+/* Advance the sweep to ${until_ns}. The backlog is constant until then. */
 static void hold(struct sweep *sweep, int64_t until_ns)
 {
 	hold_in_window(sweep, until_ns);
@@ -193,9 +194,9 @@ void item_backlog_estimate(const struct item_flow *flow, const struct window_res
 int item_backlog_add(const struct item_flow *flow, struct item_interval *intervals, size_t count,
                      struct item_result *result)
 {
-	const size_t most = 3 * flow->producers + flow->consumers;
-	struct stream *streams = calloc(most, sizeof(*streams));
-	struct stream **heap = calloc(most, sizeof(struct stream *));
+	const size_t max_streams = 3 * flow->producers + flow->consumers;
+	struct stream *streams = calloc(max_streams, sizeof(*streams));
+	struct stream **heap = calloc(max_streams, sizeof(struct stream *));
 	struct sweep sweep = { .flow = flow,
 		               .result = result,
 		               .interval = intervals,

@@ -13,16 +13,16 @@
 struct latencies {
 	const struct item_flow *flow;
 	struct item_result *result;
-	struct series series[ITEM_PHASES]; /* by the time of delivery */
-	int64_t longest_ns;                /* of the items delivered in the window */
+	struct series series[ITEM_PHASES]; /* latencies, grouped by the time of delivery */
+	int64_t longest_ns; /* the highest latency of an item delivered in the window */
 };
 
-/* ${got_ns} is ITEM_UNTIMED for an item that was only removed to empty the buffer. In a log with
- * doubts, an untimed get is excluded instead. */
+/* Called for each get. ${got_ns} is ITEM_UNTIMED if the item was only removed to empty the buffer.
+ * A run with faults omits such gets. */
 typedef void item_visitor(struct latencies *latencies, int64_t due_ns, int64_t got_ns,
                           int64_t work_ns);
 
-/* Negative if the consumer was killed during the work. */
+/* The work time of log entry ${k}; negative if the consumer was killed during the work. */
 static int64_t work_of(const struct item_flow_worker *consumer, size_t k)
 {
 	const int64_t finish_ns = consumer->finishes[k];
@@ -69,7 +69,7 @@ static void visit_gets(struct latencies *latencies, item_visitor *visit)
 	}
 }
 
-/* Of several gets of an item, the first kind counts. */
+/* If an item was delivered several times, the get whose kind comes first in this list counts. */
 enum get_kind { GET_CERTAIN, GET_DOUBTFUL, GET_KILLED, GET_KINDS };
 
 static enum get_kind kind_of(const struct item_flow_worker *consumer, size_t k)
@@ -79,7 +79,8 @@ static enum get_kind kind_of(const struct item_flow_worker *consumer, size_t k)
 	return consumer->log->doubts[k] == AUDIT_CERTAIN ? GET_CERTAIN : GET_DOUBTFUL;
 }
 
-/* Include the item of each timed get of that ${kind}. Exclude repeated gets. */
+/* For each timed get of that ${kind}, include its item in the results by making the put's timestamp
+ * positive again. If the item is already included, exclude this get as a repetition. */
 static void include_items(const struct item_flow *flow, enum get_kind kind,
                           struct item_result *result)
 {
@@ -189,7 +190,7 @@ static void add_skipped(struct latencies *latencies)
 	}
 }
 
-/* Only an open loop has a drain that says something about the load. */
+/* Only an open loop extends its time series into the drain. */
 static int64_t phase_end_ns(const struct item_flow *flow, enum item_phase phase)
 {
 	return phase == ITEM_WARMUP ? 0 : flow->window_ns + (flow->open ? flow->drain_ns : 0);
@@ -227,7 +228,8 @@ static void lay_out(const struct latencies *latencies, struct item_interval *int
 	}
 }
 
-/* Complete the ${count} intervals that follow those of the result, and append those of interest. */
+/* Fill in the latencies of the ${count} new intervals behind the result's existing ones, and add
+ * them to the result. Drain intervals without a backlog are omitted. */
 static void append_intervals(const struct item_flow *flow, const struct series_interval *delivered,
                              size_t count, struct item_result *result)
 {
@@ -245,8 +247,8 @@ static void append_intervals(const struct item_flow *flow, const struct series_i
 	}
 }
 
-/* Consumers get the prefilled items first and leave as many measured ones behind. In a short run,
- * the latency then only reflects the length of the run. */
+/* Discard the latencies of a prefilled run if they violate Little's law. Consumers get the
+ * prefilled items first, so the latency of a short run only reflects the length of the run. */
 static void discard_artefact(struct item_result *result)
 {
 	const double implied_ns = (double)result->delivered * histogram_mean(&result->latency);

@@ -29,43 +29,41 @@ struct item_flow_worker {
 	/* For each log entry: when the put was due, or when the consumer started on the item.
 	 * 0: not timed. Negated for a put that is excluded from the results. */
 	int64_t *stamps;
-	/* Of a consumer: when it finished the item; 0 if that took no work. Negated if the
-	 * consumer was killed at that time instead. */
+	/* For each log entry of a consumer: when it finished the item, or 0 if the item needed no
+	 * work. A negated time is when the consumer was killed during the work. */
 	const int64_t *finishes;
-	/* Of an open-loop producer: its arrivals as each phase began. Otherwise NULL. */
+	/* An open-loop producer's schedule of arrivals for each phase; otherwise NULL. */
 	const struct arrivals *schedules[ITEM_PHASES];
-	uint64_t arrivals; /* in a round: how many of the window's schedule it has dealt with */
+	uint64_t arrivals; /* the arrivals that it started or dropped in this round */
 };
 
 struct item_flow {
 	const struct item_flow_worker *workers; /* producers, then consumers */
 	size_t producers, consumers, buffers;
 	bool open, prefilled;
-	bool round;        /* of a run with faults: items that were due before start_ns count too */
-	int64_t paused_ns; /* by which the schedules are postponed */
-	int64_t later_ns;  /* the rest of the run after this round, which overlaps its drain */
-	int64_t warmup_ns; /* of a timed warm-up, which ends at start_ns */
+	bool round; /* this is a round with faults, in which items due before start_ns also count */
+	int64_t paused_ns; /* the pauses between rounds, which postpone the schedules */
+	int64_t later_ns;  /* how long the run continues after this round */
+	int64_t warmup_ns; /* the length of the warm-up, which ends at start_ns */
 	int64_t start_ns, window_ns, drain_ns;
 	int64_t max_lag_ns;
-	int64_t period_ns;   /* of a load that repeats; otherwise 0 */
+	int64_t period_ns;   /* the period of a repeating rate profile; otherwise 0 */
 	int64_t interval_ns; /* 0: no time series */
-	int64_t offset_ns;   /* of start_ns on the axis of the time series */
+	int64_t offset_ns;   /* the position of start_ns in the run's time series */
 };
 
-/* After faults, count the lost and repeated jobs, and change the stamps so that each item has one
- * timed get or is excluded: its put may have had no effect, or its consumer may have been killed.
- * Of several gets, a certain one counts.
- */
+/* After faults, count the lost and repeated jobs. Also change the timestamps so that each item
+ * either has exactly one timed get or is excluded, for example because its put had no effect. */
 void item_flow_exclude_doubtful(const struct item_flow *flow, struct item_result *result);
 
-/* Add the consumers' work in one window to ${result}, including that on doubtful items. */
+/* Add the consumers' work time in one window to ${result}, including repeated and killed jobs. */
 void item_flow_add_work(const struct item_flow *flow, struct item_result *result);
 
 /* Add one window to ${result}. Errors: ENOMEM, with the numbers of ${result} unchanged. */
 int item_flow_add(const struct item_flow *flow, struct item_result *result);
 
-/* Without timestamps: estimate how the backlog changed, from the puts and gets in each interval of
- * ${window}. Uses only the times in ${flow}, and leaves ${result} untraced. */
+/* Estimate the change of the backlog from the numbers of puts and gets in each interval of
+ * ${window}, for runs without item timestamps. This produces no item latencies. */
 void item_backlog_estimate(const struct item_flow *flow, const struct window_result *window,
                            struct item_result *result);
 

@@ -1,9 +1,9 @@
-/* item_rows.c: see item_rows.h. */
+/* item_rows.c: a shared table from item numbers to trace rows. */
 #include "item_rows.h"
 
 #include <sys/param.h>
 
-/* Kills use up item numbers, so the table is a ring with room to spare. */
+/* A killed producer can waste item numbers, so the table has spare slots and wraps around. */
 static size_t count_slots(const struct window *window)
 {
 	const struct replay *replay = &window->load.replay;

@@ -1,8 +1,6 @@
-/*
- * item_rows.h: which row of the trace each item came from. An item's number does not tell, because
- * skipped arrivals shift it, and the item itself may be too small for more than its identity. So
- * the producer notes the row in shared memory before its put.
- */
+/* item_rows.h: finds the trace row that an item came from. Skipped arrivals shift the item numbers
+ * against the rows, and a small item has no space for a row number. The producer therefore stores
+ * the row in shared memory before its put. */
 #ifndef PERF_ITEM_ROWS_H
 #define PERF_ITEM_ROWS_H
 
@@ -17,7 +15,7 @@ void item_rows_note(const struct player *player, size_t offset);
 /* The work time of ${item} of ${buffer}. The trace must have work times. */
 int64_t item_rows_work_ns(const struct window *window, size_t buffer, struct item item);
 
-/* The size of ${item} of ${buffer}, which may be a mark, in any run. */
+/* The size of ${item} of ${buffer}: the size in the trace, or else the scenario's payload. */
 size_t item_rows_size_bytes(const struct window *window, size_t buffer, struct item item);
 
 #endif

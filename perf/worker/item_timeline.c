@@ -1,4 +1,4 @@
-/* item_timeline.c: see item_timeline.h. */
+/* item_timeline.c: relative times, and the search for skipped arrivals. */
 #include "item_timeline.h"
 
 #include <stdlib.h>

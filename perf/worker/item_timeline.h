@@ -9,7 +9,7 @@
 
 #define ITEM_UNTIMED INT64_MIN
 
-/* Convert a timestamp. ITEM_UNTIMED if it precedes both the timed warm-up and the window. */
+/* Make a timestamp relative to the window. Returns ITEM_UNTIMED if it precedes the warm-up. */
 int64_t item_timeline_at(const struct item_flow *flow, int64_t stamp_ns);
 
 /* Finds the arrivals that a producer never put, by replaying its schedule against its stamps. */

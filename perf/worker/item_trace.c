@@ -1,4 +1,4 @@
-/* item_trace.c: see item_trace.h. */
+/* item_trace.c: lays out the item timestamps, and passes them to item_flow.c after a window. */
 #include "item_trace.h"
 
 #include <stdlib.h>
@@ -42,7 +42,7 @@ void item_traces_clear(const struct window *window, size_t index, size_t count)
 		memset(window->traces[index].finishes, 0, count * sizeof(int64_t));
 }
 
-/* The arrivals of producer ${index} from ${start_ns} on. Rounds continue one schedule. */
+/* The arrivals of producer ${index} from ${start_ns} on. All rounds share one schedule. */
 static const struct arrivals *replay(const struct window *window, size_t index,
                                      enum item_phase phase, int64_t start_ns)
 {

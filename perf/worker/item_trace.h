@@ -10,21 +10,20 @@
 
 struct window;
 
-/* One producer's or consumer's. */
+/* The item timestamps and counters of one producer or consumer. */
 struct item_trace {
-	_Alignas(64) uint64_t gate; /* see ending_gate.c */
-	uint64_t total;             /* of the closed gates of its role at its buffer */
-	uint64_t replayed; /* the arrivals of earlier rounds, which `schedules` has passed */
+	_Alignas(64) uint64_t gate; /* the calls that it has started; see ending_gate.c */
+	uint64_t total;             /* caches the sum of the closed gates of its role and buffer */
+	uint64_t replayed;          /* the number of arrivals in earlier rounds */
 	int64_t *stamps, *finishes; /* see struct item_flow_worker */
-	struct arrivals
-	    schedules[ITEM_PHASES]; /* the harness's copies, for an open-loop producer */
+	struct arrivals schedules[ITEM_PHASES]; /* lets the harness replay a producer's arrivals */
 };
 
 /* The size of the traces if all logs together have ${entries} entries. Items are traced if the
  * workers share memory and a clock, and the engine transfers items. */
 size_t item_traces_bytes(const struct window *window, size_t entries);
 
-/* Divide that memory among the workers, whose logs have their sizes. */
+/* Divide the traces' memory among the workers. The sizes of their logs must already be set. */
 void item_traces_deal(struct window *window);
 
 /* Set the first ${count} stamps of worker ${index} to 0, which also avoids page faults later. */

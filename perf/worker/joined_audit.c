@@ -1,4 +1,4 @@
-/* joined_audit.c: see joined_audit.h. */
+/* joined_audit.c: compares the fencing tokens and hold times of remote lockers. */
 #include "joined_audit.h"
 
 #include <errno.h>
@@ -29,7 +29,7 @@ static int by_token(const void *left, const void *right)
 static uint64_t count_repeats(struct audit_entry *spans, size_t count)
 {
 	uint64_t repeats = 0;
-	uint64_t unused = 1; /* the lowest token above all so far; 0 is not a token */
+	uint64_t unused = 1; /* one more than the highest token so far */
 	qsort(spans, count, sizeof(*spans), by_token);
 	for (size_t i = 0; i < count; i++) {
 		const uint64_t end = spans[i].token + spans[i].number;
@@ -75,8 +75,7 @@ int joined_audit(const struct window *window, uint64_t *violations)
 {
 	const size_t lockers = workload_count(window->factors, ROLE_LOCKER);
 	int failure = 0;
-	/* Lockers are the last workers. They share a monitor only if they outnumber the monitors.
-	 */
+	/* Lockers have the last indices. They share monitors only if they outnumber them. */
 	for (size_t i = 0; failure == 0 && lockers > window->monitors && i < window->monitors; i++)
 		failure = audit_monitor(window, window->workers - lockers + i, violations);
 	return failure;

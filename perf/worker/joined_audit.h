@@ -14,8 +14,8 @@
 
 #include "window_shared.h"
 
-/* Log the token of one critical section. An entry stands for `number` consecutive tokens, so a
- * whole loan needs one entry. If the log is full, its `marks` counts the section instead. */
+/* Log the token of one critical section. One entry represents `number` consecutive tokens, which
+ * keeps the log small with lock caching. If the log is full, this increments its `marks`. */
 void joined_audit_note(struct audit_log *log, uint64_t token);
 
 /* Add the number of violations in ${window} to *${violations}. Errors: ENOMEM. */

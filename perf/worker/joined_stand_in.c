@@ -18,27 +18,27 @@ struct stand_in {
 	const struct window *window;
 	struct window_worker *own;
 	struct gathering_place place;
-	struct turn heard;
-	int64_t measured_start_ns; /* the common start before the last one, which is for closing */
-	unsigned char *parts;      /* of a timed result, so far */
+	struct turn received;
+	int64_t measured_start_ns; /* when the latest completed phase started */
+	unsigned char *parts;      /* the result's bytes that have arrived so far */
 	size_t parts_bytes;
 	char error[GATHERING_ERROR_BYTES];
 };
 
-static bool has_heard(const struct stand_in *stand_in, const char *word)
+static bool has_received(const struct stand_in *stand_in, const char *word)
 {
-	return strcmp(stand_in->heard.word, word) == 0;
+	return strcmp(stand_in->received.word, word) == 0;
 }
 
-static int say_number(struct stand_in *stand_in, const char *word, int64_t number)
+static int send_number(struct stand_in *stand_in, const char *word, int64_t number)
 {
 	const uint64_t packed = htobe64((uint64_t)number);
-	struct turn said = { .bytes = &packed, .size_bytes = sizeof(packed) };
-	sentence(said.word, sizeof(said.word), "%s", word);
-	return gathering_say(&stand_in->place, &said, &stand_in->heard, stand_in->error);
+	struct turn message = { .bytes = &packed, .size_bytes = sizeof(packed) };
+	sentence(message.word, sizeof(message.word), "%s", word);
+	return gathering_say(&stand_in->place, &message, &stand_in->received, stand_in->error);
 }
 
-/* The first common start has just come. All stand-ins use the time that the first of them reads. */
+/* The time of the first common start. All stand-ins use the earliest caller's clock reading. */
 static int64_t agree_on_first_start(const struct window *window)
 {
 	int64_t agreed_ns = 0;
@@ -49,8 +49,8 @@ static int64_t agree_on_first_start(const struct window *window)
 	           : agreed_ns;
 }
 
-/* The most distant stand-in may have to finish one turn before it can send the start, which then
- * takes half a round trip. */
+/* The lead allows for the most distant worker: its stand-in may have to finish one exchange, and
+ * the start message then takes half a round trip. */
 int64_t joined_lead_ns(const struct window *window)
 {
 	int64_t longest_ns = 0;
@@ -71,26 +71,27 @@ bool joined_pauses(const struct window *window)
 	return false;
 }
 
-/* Start the worker's next round. Near and distant workers of a timed run start together. */
-static int start_round(struct stand_in *stand_in, int64_t start_ns)
+/* Start the worker's next phase. In a timed run, the message has a delay that compensates for the
+ * worker's network latency, so that all workers start together. */
+static int start_phase(struct stand_in *stand_in, int64_t start_ns)
 {
 	const struct window *window = stand_in->window;
 	if (!joined_is_timed(window->factors))
-		return gathering_ask(&stand_in->place, JOINED_GO, &stand_in->heard,
+		return gathering_ask(&stand_in->place, JOINED_GO, &stand_in->received,
 		                     stand_in->error);
 	const int64_t arrival_ns =
 	    dmonitor_clock_now_ns() + stand_in->own->joined.round_trip_ns / 2;
 	const bool steady = window->factors->warmup_ns > 0 && !joined_pauses(window);
-	return say_number(stand_in, steady ? JOINED_STEADY : JOINED_GO,
-	                  start_ns + joined_lead_ns(window) - arrival_ns);
+	return send_number(stand_in, steady ? JOINED_STEADY : JOINED_GO,
+	                   start_ns + joined_lead_ns(window) - arrival_ns);
 }
 
 /* Whether the worker has asked for counts of its buffer. */
-static bool has_asked(const struct stand_in *stand_in)
+static bool has_query(const struct stand_in *stand_in)
 {
-	return has_heard(stand_in, JOINED_RESTING) || has_heard(stand_in, JOINED_PEEK) ||
-	       (has_heard(stand_in, JOINED_ITEMS) &&
-	        stand_in->heard.size_bytes == sizeof(struct item_totals));
+	return has_received(stand_in, JOINED_RESTING) || has_received(stand_in, JOINED_PEEK) ||
+	       (has_received(stand_in, JOINED_ITEMS) &&
+	        stand_in->received.size_bytes == sizeof(struct item_totals));
 }
 
 static int send_counts(struct stand_in *stand_in)
@@ -99,35 +100,35 @@ static int send_counts(struct stand_in *stand_in)
 	const struct workload_seat seat = workload_seat(window->factors, stand_in->place.index);
 	const size_t buffer = seat.number % workload_monitors(window->factors, ROLE_PRODUCER);
 	struct item_totals count;
-	if (!has_heard(stand_in, JOINED_ITEMS)) {
-		const struct worker_counts resting =
-		    window_finished(window, buffer, seat.role, has_heard(stand_in, JOINED_RESTING));
-		return say_number(stand_in, JOINED_COUNT,
-		                  resting.producers + resting.consumers * JOINED_CONSUMER_UNIT);
+	if (!has_received(stand_in, JOINED_ITEMS)) {
+		const struct worker_counts resting = window_finished(
+		    window, buffer, seat.role, has_received(stand_in, JOINED_RESTING));
+		return send_number(stand_in, JOINED_COUNT,
+		                   resting.producers + resting.consumers * JOINED_CONSUMER_UNIT);
 	}
-	memcpy(&count, stand_in->heard.bytes, sizeof(count));
+	memcpy(&count, stand_in->received.bytes, sizeof(count));
 	count =
 	    window_count(window, buffer,
 	                 (struct item_totals){ be64toh(count.produced), be64toh(count.balance) });
 	const uint64_t packed[] = { htobe64(count.produced), htobe64(count.balance) };
-	const struct turn said = { .word = JOINED_COUNT,
-		                   .bytes = packed,
-		                   .size_bytes = sizeof(packed) };
-	return gathering_say(&stand_in->place, &said, &stand_in->heard, stand_in->error);
+	const struct turn message = { .word = JOINED_COUNT,
+		                      .bytes = packed,
+		                      .size_bytes = sizeof(packed) };
+	return gathering_say(&stand_in->place, &message, &stand_in->received, stand_in->error);
 }
 
-/* From the first common start, which has come, until the worker begins to send its results. */
-static int relay_rounds(struct stand_in *stand_in, struct worker *self)
+/* Relay the start of each phase, and reply to queries, until the worker sends its results. */
+static int relay_phases(struct stand_in *stand_in, struct worker *self)
 {
 	struct window_worker *own = stand_in->own;
 	const int64_t first_start_ns = agree_on_first_start(stand_in->window);
 	for (int64_t start_ns = first_start_ns;; start_ns = worker_ready(self)) {
-		int failure = start_round(stand_in, start_ns);
-		while (failure == 0 && has_asked(stand_in))
+		int failure = start_phase(stand_in, start_ns);
+		while (failure == 0 && has_query(stand_in))
 			failure = send_counts(stand_in);
-		if (failure != 0 || !has_heard(stand_in, JOINED_READY))
+		if (failure != 0 || !has_received(stand_in, JOINED_READY))
 			return failure;
-		/* A timed result replaces this with the time that the worker measured. */
+		/* In a timed run, the worker's result later overwrites this estimate. */
 		own->tally.last_end_ns = dmonitor_clock_now_ns();
 		own->joined.elapsed_ns = own->tally.last_end_ns - first_start_ns;
 		stand_in->measured_start_ns = start_ns;
@@ -136,28 +137,29 @@ static int relay_rounds(struct stand_in *stand_in, struct worker *self)
 
 static int take_part(struct stand_in *stand_in)
 {
-	/* The encoding takes at most 16 bytes for a bucket of 4. */
-	const size_t most_bytes = 4 * stand_in->window->bytes;
-	const struct turn *heard = &stand_in->heard;
-	if (heard->size_bytes == 0 || heard->size_bytes > most_bytes - stand_in->parts_bytes)
+	/* A 4-byte histogram bucket takes at most 16 bytes when it is encoded. */
+	const size_t max_bytes = 4 * stand_in->window->bytes;
+	const struct turn *received = &stand_in->received;
+	if (received->size_bytes == 0 || received->size_bytes > max_bytes - stand_in->parts_bytes)
 		return EPROTO;
-	unsigned char *parts = realloc(stand_in->parts, stand_in->parts_bytes + heard->size_bytes);
+	unsigned char *parts =
+	    realloc(stand_in->parts, stand_in->parts_bytes + received->size_bytes);
 	if (parts == NULL)
 		return ENOMEM;
-	memcpy(parts + stand_in->parts_bytes, heard->bytes, heard->size_bytes);
+	memcpy(parts + stand_in->parts_bytes, received->bytes, received->size_bytes);
 	stand_in->parts = parts;
-	stand_in->parts_bytes += heard->size_bytes;
+	stand_in->parts_bytes += received->size_bytes;
 	return 0;
 }
 
 static int take_message(struct stand_in *stand_in)
 {
-	const struct turn *heard = &stand_in->heard;
-	if (has_heard(stand_in, JOINED_RESULT))
-		return joined_result_read(heard->bytes, heard->size_bytes, stand_in->own);
-	if (has_heard(stand_in, JOINED_LOG))
-		return logbook_read(heard->bytes, heard->size_bytes, &stand_in->own->log);
-	return has_heard(stand_in, JOINED_PART) ? take_part(stand_in) : EPROTO;
+	const struct turn *received = &stand_in->received;
+	if (has_received(stand_in, JOINED_RESULT))
+		return joined_result_read(received->bytes, received->size_bytes, stand_in->own);
+	if (has_received(stand_in, JOINED_LOG))
+		return logbook_read(received->bytes, received->size_bytes, &stand_in->own->log);
+	return has_received(stand_in, JOINED_PART) ? take_part(stand_in) : EPROTO;
 }
 
 static int refuse_results(struct stand_in *stand_in, int failure)
@@ -173,11 +175,11 @@ static int take_results(struct stand_in *stand_in)
 {
 	struct window_worker *own = stand_in->own;
 	int failure = 0;
-	while (!has_heard(stand_in, JOINED_DONE)) {
+	while (!has_received(stand_in, JOINED_DONE)) {
 		if ((failure = take_message(stand_in)) != 0)
 			return refuse_results(stand_in, failure);
 		failure =
-		    gathering_ask(&stand_in->place, "more", &stand_in->heard, stand_in->error);
+		    gathering_ask(&stand_in->place, "more", &stand_in->received, stand_in->error);
 		if (failure != 0)
 			return failure;
 	}
@@ -208,7 +210,7 @@ int joined_stand_in(void *context, size_t index, struct worker *self)
 		failure = gathering_start(&stand_in.place, self, &own->present, stand_in.error);
 	if (failure == 0) {
 		sentence(own->joined.host, sizeof(own->joined.host), "%s", stand_in.place.host);
-		failure = relay_rounds(&stand_in, self);
+		failure = relay_phases(&stand_in, self);
 	}
 	if (failure == 0)
 		failure = take_results(&stand_in);

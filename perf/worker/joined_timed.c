@@ -11,7 +11,7 @@ struct codec {
 	bool malformed;
 	const unsigned char *in;
 	unsigned char *out; /* NULL: count the bytes only */
-	size_t size_bytes;  /* of ${in} */
+	size_t size_bytes;  /* the size of the input */
 	size_t at;
 	int64_t start_ns;
 };
@@ -37,7 +37,7 @@ static void transfer_duration(struct codec *codec, int64_t *duration_ns)
 	transfer_count(codec, (uint64_t *)duration_ns);
 }
 
-/* A reading of the worker's clock. */
+/* Transfer a clock reading as its distance from the common start. */
 static void transfer_instant(struct codec *codec, int64_t *instant_ns)
 {
 	uint64_t distance = (uint64_t)*instant_ns - (uint64_t)codec->start_ns;
@@ -131,7 +131,7 @@ static void transfer_tally(struct codec *codec, struct tally *tally)
 		transfer_series(codec, &tally->series[clock]);
 }
 
-/* Far beyond any run, and small enough that sums and differences cannot overflow. */
+/* The limit on received times and counts. No run reaches it, and sums cannot overflow. */
 #define PLAUSIBLE_MAX (INT64_C(1) << 52)
 
 static bool is_plausible(const struct samples *samples, const struct sample *row)
@@ -147,7 +147,7 @@ static void transfer_samples(struct codec *codec, struct samples *samples)
 {
 	transfer_count(codec, &samples->seen);
 	codec->malformed = codec->malformed || samples->seen > PLAUSIBLE_MAX;
-	for (uint64_t i = 0; i < samples_kept(samples) && !codec->malformed; i++) {
+	for (uint64_t i = 0; i < samples_stored(samples) && !codec->malformed; i++) {
 		struct sample *row = &samples->rows[i];
 		uint64_t kind = (uint64_t)row->operation << 16 | row->outcome;
 		transfer_duration(codec, &row->scheduled_ns);
@@ -185,7 +185,7 @@ static void transfer_worker(struct codec *codec, struct window_worker *own)
 		transfer_samples(codec, own->tally.samples);
 	if (own->joined.external)
 		transfer_count(codec, &own->log.corrupt);
-	/* Released workers do not send the rest, and refuse a task with batches. */
+	/* Only runs with batches have the remaining fields, which older workers do not know. */
 	if (!own->joined.batches)
 		return;
 	transfer_count(codec, &own->tally.extra_items);

@@ -15,22 +15,23 @@ bool rounds_is_last(const struct rounds *rounds)
 	return rounds->end_ns >= rounds->planned_end_ns;
 }
 
-/* A closed loop starts each round with an empty buffer, so its first items are faster. The pause of
- * an open loop changes no item latency, but moves the arrivals on the time axis. */
+/* Rounds must be long, because each pause distorts the load: a closed loop restarts with an empty
+ * buffer, and the arrivals of an open loop are shifted in time. */
 uint64_t rounds_spacing(const struct factors *factors)
 {
 	return factors->mode == MODE_OPEN ? 1000 : 50;
 }
 
-size_t rounds_log_room(const struct factors *factors, size_t most)
+size_t rounds_log_room(const struct factors *factors, size_t max_entries)
 {
-	const size_t under_way =
+	const size_t in_progress =
 	    (size_t)factors->capacity * workload_monitors(factors, ROLE_PRODUCER) +
 	    (size_t)factors->batch * workload_workers(factors);
-	const size_t wanted = MIN(rounds_spacing(factors) * under_way, most);
+	const size_t wanted = MIN(rounds_spacing(factors) * in_progress, max_entries);
 	if (!workload_has_queue(factors))
 		return MAX(ROUNDS_LOG_ENTRIES, wanted);
-	/* Batches fill a log faster, and its second half must hold the backlog. */
+	/* Batches fill a log faster. The round ends when a log is half full, and the other half
+	 * must hold the items that are still in the queue. */
 	const int64_t speedup = factors->batch < 16 ? factors->batch : 16;
 	return MAX((size_t)(speedup * ROUNDS_LOG_ENTRIES + 2 * factors->capacity), wanted);
 }
@@ -87,7 +88,8 @@ void rounds_log_lost(const struct window *window, size_t index)
 		doubt_latest(&window->own[index].log, AUDIT_LATE);
 }
 
-/* Only the last round starts its overdue arrivals after its end; the others pass them on. */
+/* Whether an arrival may start. The last round also starts overdue arrivals after its end; earlier
+ * rounds leave them to the next round. */
 static bool admits(const struct rounds *rounds, int64_t due_ns, int64_t now_ns)
 {
 	return atomic_load(&rounds->full) == 0 &&
@@ -113,7 +115,7 @@ bool rounds_await_arrival(struct player *player, int64_t due_ns, int64_t now_ns)
 {
 	const struct window *window = player->window;
 	const struct rounds *rounds = window->rounds;
-	/* A round rarely ends early, so very many workers check for that less often. */
+	/* A round rarely ends early, so the polling interval grows with the number of workers. */
 	const int64_t rare_ns = MAX(POLL_NS * (int64_t)(window->workers / POLLING_WORKERS),
 	                            rounds_idle_ns(window->factors));
 	for (;; now_ns = dmonitor_clock_now_ns()) {

@@ -1,14 +1,14 @@
 /*
- * rounds.h: the workers' side of a run with faults. The workers play their usual roles, in rounds,
+ * rounds.h: the workers' side of a run with faults. The workers run their usual roles, in rounds,
  * through a guard that survives lost sessions. Waits have no timeout: if a wakeup is lost, no
- * worker makes progress, and the director (torture/) notices.
+ * worker makes progress, and the harness (perf/faults/) notices.
  *
  * The load's clock stops between two rounds. Each worker keeps its pending arrivals and the rest of
  * its think time. Consumers empty the buffer at their usual pace, and start the next round busy
  * until that backlog has returned, so later items wait as if there had been no pause.
  *
  * A run on another system (workload_of_jobs()) has one round and no marks. Its consumers continue
- * until the director kills them.
+ * until the harness kills them.
  *
  * A worker may be killed between any two stores, and its replacement continues with what it finds
  * in the shared memory. An operation is logged by one store, and the buffer's watch shows how far
@@ -32,7 +32,7 @@ struct window;
 #define ROUNDS_LONG_WORK_NS (500 * DMONITOR_NS_PER_MS)
 
 enum {
-	ROUNDS_LOG_ENTRIES = 1 << 17, /* of one worker in one round, at least */
+	ROUNDS_LOG_ENTRIES = 1 << 17, /* the minimum capacity of a worker's log */
 	ROUNDS_OVERLAPS = 64
 };
 
@@ -45,50 +45,51 @@ enum rounds_phase {
 /* The state of one worker that outlives its process. */
 struct rounds_worker {
 	uint64_t earlier;       /* log entries of earlier rounds */
-	uint64_t unknown;       /* the watch's count when the current operation started */
-	uint64_t replaced;      /* times that it was killed */
-	uint64_t sessions_lost; /* and replaced by a new session */
-	uint64_t failures;      /* of consecutive calls on another system */
-	uint64_t arrivals;      /* the number that it has dealt with */
-	int64_t due_ns;         /* of its latest put; 0: the director has dealt with that */
-	int64_t resume_ns; /* the end of its think time or carried work, without pauses; or 0 */
+	uint64_t unknown;       /* watch.unknown when the current operation started */
+	uint64_t replaced;      /* how often the worker was killed and replaced */
+	uint64_t sessions_lost; /* how often it had to open a new session */
+	uint64_t failures;      /* consecutive failed calls on another system */
+	uint64_t arrivals;      /* the open-loop arrivals that it has started or dropped */
+	int64_t due_ns;         /* when its latest call was due; 0 if no call needs repeating */
+	int64_t resume_ns;      /* when its think time or work ends, less the pauses; or 0 */
 	/* After a fault, an operation under a higher token than this counts as recovery. */
 	_Atomic uint64_t awaited_token;
 };
 
-/* The state that the director and all workers share. */
+/* The state that the harness and all workers share. */
 struct rounds {
-	int news_fd;             /* an eventfd that reports recovery to the director */
-	int64_t first_start_ns;  /* of the first round: the origin of the run's time */
-	int64_t start_ns;        /* of this round */
-	int64_t paused_ns;       /* between all rounds so far */
-	int64_t planned_end_ns;  /* of the run, if this round is its last one */
-	int64_t limit_ns;        /* from then on, consumers skip their work and no arrival starts */
-	int64_t end_ns;          /* of this round, once the phase is ROUNDS_REST */
+	int news_fd;            /* an eventfd that reports recovery to the harness */
+	int64_t first_start_ns; /* the start of the first round, and of the run's time axis */
+	int64_t start_ns;       /* the start of this round */
+	int64_t paused_ns;      /* the sum of all pauses between rounds so far */
+	int64_t planned_end_ns; /* the end of the run, if no further pause occurs */
+	int64_t limit_ns; /* after this time, consumers skip their work and no arrival starts */
+	int64_t end_ns;   /* the end of this round; set before ROUNDS_REST */
 	_Atomic int64_t full_ns; /* when `full` was set */
-	_Atomic int64_t busy_ns; /* the latest end of long work or a long hold */
+	_Atomic int64_t busy_ns; /* a worker has announced long work or a long hold until then */
 	_Atomic uint32_t phase;  /* enum rounds_phase */
 	_Atomic uint32_t round;
 	_Atomic uint32_t full;          /* a log is half full, so the round ends early */
 	_Atomic uint32_t struck;        /* a fault has been injected */
-	_Atomic uint32_t armed;         /* the fault whose recovery is timed, from 1; 0: none */
-	_Atomic int64_t gone_on_ns;     /* the time of that recovery; 0: not yet */
-	_Atomic uint32_t overlap_count; /* those beyond ROUNDS_OVERLAPS are dropped */
-	struct audit_overlap overlaps[ROUNDS_OVERLAPS]; /* by index among all workers */
+	_Atomic uint32_t armed;         /* the number of the fault whose recovery is timed, or 0 */
+	_Atomic int64_t gone_on_ns;     /* when a worker recovered from that fault, or 0 */
+	_Atomic uint32_t overlap_count; /* may exceed the size of `overlaps` */
+	struct audit_overlap overlaps[ROUNDS_OVERLAPS]; /* items moved during another's hold */
 };
 
 /* Whether this round, which has ended, is the last one. */
 bool rounds_is_last(const struct rounds *rounds);
 
-/* A round ends by choice only after this many operations for each one that is under way. */
+/* The harness may pause the load once a round has completed this many operations for each operation
+ * that is in progress. */
 uint64_t rounds_spacing(const struct factors *factors);
 
-/* The number of entries in the log of a producer or consumer. ${most} limits the part that only
- * makes rounds longer. */
-size_t rounds_log_room(const struct factors *factors, size_t most);
+/* The capacity of a producer's or consumer's log. Capacity that is only wanted for longer rounds is
+ * limited to ${max_entries}. */
+size_t rounds_log_room(const struct factors *factors, size_t max_entries);
 
-/* The share of the time for a backlog that the next round's consumers wait for it to return. In a
- * closed loop, producers that are faster than the consumers restore it sooner. */
+/* The fraction of a round's drain time for which consumers stay busy at the start of the next
+ * round, so that the backlog builds up again. Fast closed-loop producers need less than 1. */
 double rounds_refill_share(const struct factors *factors);
 
 /* How long an idle process of a long simulation may sleep before it checks on the round. */
@@ -101,22 +102,22 @@ bool rounds_await_arrival(struct player *player, int64_t due_ns, int64_t now_ns)
  * the harness completes its log entry, or has the replacement repeat the arrival. */
 void rounds_note_call(struct player *player, size_t count, int64_t due_ns);
 
-/* A worker works, or holds a monitor, for that period. The director must not take it for stuck.
- * ${rounds} may be NULL. */
+/* Announce that a worker works or holds a monitor for that period, so that the harness does not
+ * report a stall. ${rounds} may be NULL. */
 void rounds_note_busy(struct rounds *rounds, int64_t from_ns, int64_t until_ns);
 
-/* Worker ${index} has logged all its operations so far. */
+/* Called when the log of worker ${index} is up to date. Ends the round if the log is half full. */
 void rounds_logged(const struct window *window, size_t index);
 
-/* How to log an operation whose exit was not confirmed. In shared memory, a worker that has lost
- * the monitor can still move an item, late. In variables, only the owner's exit moves an item. */
+/* The audit status of an operation whose exit was not confirmed. With shared memory, a worker can
+ * still move an item after it has lost the monitor. With variables, only the owner can. */
 enum audit_doubt rounds_unconfirmed(const struct window *window);
 
 /* Mark the latest entry of worker ${index} as unconfirmed if its exit was asynchronous and the
  * worker has not been granted the monitor since. */
 void rounds_doubt_open_exit(const struct window *window, size_t index);
 
-/* Worker ${index} has lost its session, perhaps before its latest logged operation. */
+/* Mark the latest log entry of worker ${index} as doubtful, because its session was lost. */
 void rounds_log_lost(const struct window *window, size_t index);
 
 #endif

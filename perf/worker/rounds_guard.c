@@ -1,4 +1,5 @@
-/* rounds_guard.c: see rounds_guard.h. */
+/* rounds_guard.c: the wrappers around dmonitor's calls, and then those around other systems' calls.
+ */
 #include "rounds_guard.h"
 
 #include <errno.h>
@@ -14,7 +15,7 @@ struct guard_policy {
 	/* The wrappers. They are not `audited`, because the lockers' own exclusion check assumes
 	 * that no owner dies. */
 	struct engine engine;
-	int connect_timeout_s; /* longer than a fault can make the server refuse connections */
+	int connect_timeout_s; /* must exceed the longest outage that a fault causes */
 	int64_t retry_ns;      /* the delay between two attempts to connect */
 	bool third_party;      /* the client library is not dmonitor's */
 };
@@ -27,7 +28,7 @@ int guard_fail(struct player *player, int failure, const char *what)
 	return failure;
 }
 
-/* Publish the worker's state, by which the director chooses victims. */
+/* Publish the worker's state, by which the harness chooses victims. */
 static void set_phase(const struct guard *guard, enum bounded_buffer_phase phase)
 {
 	__atomic_store_n(&guard->player->own->watch.phase, phase, __ATOMIC_RELEASE);
@@ -81,8 +82,8 @@ static void note_start(struct guard *guard)
 	guard->fault = atomic_load(&guard->player->window->rounds->armed);
 }
 
-/* An operation has ended under ${token}. Report that if the director waits for it. An operation
- * that started before the fault shows nothing, because its grant may already have been in transit.
+/* Report recovery to the harness if it is waiting for an operation with this ${token}. An operation
+ * that started before the fault does not count, because its grant may already have been in transit.
  */
 static void note_progress(const struct guard *guard, uint64_t token)
 {
@@ -94,7 +95,7 @@ static void note_progress(const struct guard *guard, uint64_t token)
 	const uint64_t one = 1;
 	if (atomic_compare_exchange_strong(&rounds->gone_on_ns, &none, dmonitor_clock_now_ns()) &&
 	    write(rounds->news_fd, &one, sizeof(one)) < 0)
-		return; /* the counter is full, so the director wakes anyway */
+		return; /* the counter is full, so the harness wakes anyway */
 }
 
 /* Whether the call that returned *${failure} had no effect and must be repeated. */
@@ -155,7 +156,8 @@ static int guard_put_many(void *context, struct bounded_buffer_item *items, size
 	return end_transfer(guard, failure, "put failed");
 }
 
-/* Returns ESTALE after replacing a lost session, because the actor has lost its reservations. */
+/* Returns ESTALE after replacing a lost session, so that the caller knows that its unacknowledged
+ * items will be redelivered. */
 static int guard_get_many(void *context, struct bounded_buffer_item *items, size_t max_count,
                           size_t *count)
 {
@@ -169,7 +171,7 @@ static int guard_get_many(void *context, struct bounded_buffer_item *items, size
 	return failure == ETIMEDOUT ? 0 : end_transfer(guard, failure, "get failed");
 }
 
-/* The next get deals with a lost session. */
+/* If the session is lost, the next get reconnects. */
 static int guard_ack(void *context, const struct bounded_buffer_item *items, size_t count)
 {
 	const struct guard *guard = context;
@@ -262,7 +264,7 @@ static int guard_signal(void *context, size_t monitor, const char *condition)
 {
 	struct guard *guard = context;
 	int failure = guard->real->signal(guard->connection, monitor, condition);
-	/* The exit that follows deals with a lost session. */
+	/* If the session is lost, the exit that follows reconnects. */
 	return failure == 0 || failure == ESTALE || failure == ECONNABORTED
 	           ? 0
 	           : guard_fail(guard->player, failure, "signal failed");
@@ -315,7 +317,7 @@ static int end_job_call(struct guard *guard, int failure, const char *what)
 	dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + guard_of_jobs.retry_ns);
 	if (connect_with_retries(guard) != 0)
 		return ENOTCONN;
-	/* The director shows it if no call succeeds any more. */
+	/* Keep the error message, which the harness reports if all later calls fail too. */
 	memcpy(own->error, cause, sizeof(cause));
 	return ECONNABORTED;
 }

@@ -1,7 +1,7 @@
 /*
  * rounds_guard.h: an engine that wraps the real one in a run with faults, so that the roles need
  * not know about faults. It repeats calls that had no effect, replaces lost sessions, reports
- * recovery to the director, and checks mutual exclusion in a way that tolerates dead owners.
+ * recovery to the harness, and checks mutual exclusion in a way that tolerates dead owners.
  */
 #ifndef PERF_ROUNDS_GUARD_H
 #define PERF_ROUNDS_GUARD_H
@@ -12,9 +12,9 @@ extern const struct guard_policy guard_of_dmonitor, guard_of_jobs;
 
 struct guard {
 	const struct engine *real;
-	void *connection; /* of the real engine */
+	void *connection; /* the real engine's connection */
 	struct player *player;
-	uint64_t token; /* of the current critical section; 0: unknown */
+	uint64_t token; /* the current fencing token, or 0 if it is unknown */
 	uint32_t fault; /* the value of rounds.armed when the current operation started */
 };
 

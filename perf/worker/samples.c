@@ -5,11 +5,12 @@
 
 __extension__ typedef unsigned __int128 wide;
 
-/* Work times, arrivals and faults use streams with small numbers. */
+/* Random stream numbers that cannot collide with the small ones of work times, arrivals and faults.
+ */
 #define STREAM_OF_CHOICE (UINT64_C(0x5a) << 56)
 #define STREAM_OF_WORKER (STREAM_OF_CHOICE + 1)
 
-enum { PAGE_BYTES_LEAST = 4096 };
+enum { PAGE_BYTES_MIN = 4096 };
 
 /* A random number below ${bound}. */
 static uint64_t draw_below(struct distribution_random *random, uint64_t bound)
@@ -36,7 +37,7 @@ void samples_touch(struct samples *samples)
 		return;
 	unsigned char *bytes = (unsigned char *)samples;
 	size_t size_bytes = samples_bytes(samples->room);
-	for (size_t at = 0; at < size_bytes + PAGE_BYTES_LEAST; at += PAGE_BYTES_LEAST) {
+	for (size_t at = 0; at < size_bytes + PAGE_BYTES_MIN; at += PAGE_BYTES_MIN) {
 		volatile unsigned char *byte = &bytes[at < size_bytes ? at : size_bytes - 1];
 		unsigned char value = *byte;
 		*byte = value;
@@ -63,11 +64,11 @@ void samples_add(struct samples *samples, struct sample sample)
 		sample.worker = samples->worker;
 		samples->rows[place] = sample;
 	}
-	/* Last, so that a worker that is killed leaves no empty row. */
+	/* Update the count last, so that a killed worker leaves no empty row. */
 	__atomic_store_n(&samples->seen, seen + 1, __ATOMIC_RELEASE);
 }
 
-uint64_t samples_kept(const struct samples *samples)
+uint64_t samples_stored(const struct samples *samples)
 {
 	return samples->seen < samples->room ? samples->seen : samples->room;
 }
@@ -76,9 +77,9 @@ uint64_t samples_kept(const struct samples *samples)
 static void pick(const struct samples *samples, uint64_t wanted, struct distribution_random *random,
                  struct sample *rows)
 {
-	uint64_t kept = samples_kept(samples);
+	uint64_t stored = samples_stored(samples);
 	for (uint64_t i = 0; wanted > 0; i++) {
-		if (draw_below(random, kept - i) < wanted)
+		if (draw_below(random, stored - i) < wanted)
 			rows[--wanted] = samples->rows[i];
 	}
 }
@@ -94,7 +95,7 @@ static int by_start(const void *left, const void *right)
 	return (a->scheduled_ns > b->scheduled_ns) - (a->scheduled_ns < b->scheduled_ns);
 }
 
-size_t samples_choose(const struct samples *const *blocks, size_t count, uint64_t most,
+size_t samples_choose(const struct samples *const *blocks, size_t count, uint64_t max_rows,
                       uint64_t seed, struct sample *rows)
 {
 	uint64_t seen = 0;
@@ -102,13 +103,13 @@ size_t samples_choose(const struct samples *const *blocks, size_t count, uint64_
 		seen += blocks[i]->seen;
 	if (seen == 0)
 		return 0;
-	/* Every worker contributes the same fraction, so the smallest kept fraction limits it. */
-	uint64_t total = most;
+	/* Every worker contributes the same fraction, so the smallest stored fraction limits it. */
+	uint64_t total = max_rows;
 	for (size_t i = 0; i < count; i++) {
 		if (blocks[i]->seen == 0)
 			continue;
 		uint64_t possible =
-		    (uint64_t)((wide)samples_kept(blocks[i]) * seen / blocks[i]->seen);
+		    (uint64_t)((wide)samples_stored(blocks[i]) * seen / blocks[i]->seen);
 		total = possible < total ? possible : total;
 	}
 	/* A random offset rounds the shares without bias, and their sum stays exact. */

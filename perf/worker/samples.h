@@ -15,10 +15,10 @@
 
 struct samples {
 	uint64_t room;
-	uint64_t seen;     /* operations so far; the first samples_kept() rows are valid */
+	uint64_t seen;     /* operations so far; the first samples_stored() rows are valid */
 	int64_t origin_ns; /* the start of the first window since the last reset; 0: none yet */
 	uint32_t worker;
-	uint32_t operation; /* the worker's main one */
+	uint32_t operation; /* the operation of the worker's role */
 	struct distribution_random random;
 	struct sample rows[];
 };
@@ -37,18 +37,18 @@ void samples_touch(struct samples *samples);
 /* Forget all operations, such as those of the warm-up. */
 void samples_reset(struct samples *samples);
 
-/* Offer an operation. Its times are readings of the clock; its worker is filled in. */
+/* Offer an operation to the reservoir. Its times are clock readings; this sets its worker. */
 void samples_add(struct samples *samples, struct sample sample);
 
-uint64_t samples_kept(const struct samples *samples);
+uint64_t samples_stored(const struct samples *samples);
 
 /**
- * samples_choose(blocks, count, most, seed, rows):
- * Copy up to ${most} rows of ${count} blocks to ${rows}, ordered by start, so that every operation
- * that any block has seen is equally likely to be among them. Returns their number, which is less
- * than ${most} if there were fewer operations, or if a block had no room for its share.
+ * samples_choose(blocks, count, max_rows, seed, rows):
+ * Copy up to ${max_rows} rows of ${count} blocks to ${rows}, ordered by start, so that every
+ * operation that any block has seen is equally likely to be among them. Returns their number, which
+ * is less than ${max_rows} if there were fewer operations, or if a block had no room for its share.
  */
-size_t samples_choose(const struct samples *const *blocks, size_t count, uint64_t most,
+size_t samples_choose(const struct samples *const *blocks, size_t count, uint64_t max_rows,
                       uint64_t seed, struct sample *rows);
 
 #endif

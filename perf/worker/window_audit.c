@@ -4,9 +4,9 @@
 #include <errno.h>
 #include <stdlib.h>
 
-/* The logs of those of ${role} that belong to buffer ${number}; how many there are. */
-static size_t gather(const struct window *window, enum workload_role role, size_t number,
-                     struct audit_log *logs)
+/* Copy the logs of the workers of ${role} at buffer ${number}, and return their count. */
+static size_t copy_logs(const struct window *window, enum workload_role role, size_t number,
+                        struct audit_log *logs)
 {
 	size_t buffers = workload_monitors(window->factors, role);
 	size_t count = workload_count(window->factors, role);
@@ -17,9 +17,10 @@ static size_t gather(const struct window *window, enum workload_role role, size_
 	return found;
 }
 
-/* The overlaps that lock holders saw at buffer ${number}, with workers numbered as in its logs. */
-static size_t gather_overlaps(const struct window *window, size_t number,
-                              struct audit_overlap overlaps[ROUNDS_OVERLAPS])
+/* Copy the cases in which a worker moved an item of buffer ${number} while a lock holder owned its
+ * monitor. Workers are renumbered to match the order of that buffer's logs. */
+static size_t copy_overlaps(const struct window *window, size_t number,
+                            struct audit_overlap overlaps[ROUNDS_OVERLAPS])
 {
 	size_t buffers = workload_monitors(window->factors, ROLE_PRODUCER);
 	size_t count = atomic_load(&window->rounds->overlap_count);
@@ -46,15 +47,15 @@ static int audit_buffer(const struct window *window, size_t number, struct audit
 		                     .ack = window->factors->ack == ACK_YES,
 		                     .batch = (size_t)window->factors->batch,
 		                     .capacity = (size_t)window->factors->capacity };
-	input.producers = gather(window, ROLE_PRODUCER, number, logs);
+	input.producers = copy_logs(window, ROLE_PRODUCER, number, logs);
 	input.puts = logs;
 	input.gets = logs + input.producers;
-	input.consumers = gather(window, ROLE_CONSUMER, number, logs + input.producers);
+	input.consumers = copy_logs(window, ROLE_CONSUMER, number, logs + input.producers);
 	struct audit_overlap overlaps[ROUNDS_OVERLAPS];
 	if (window->rounds != NULL) {
 		input.strict = window->factors->storage == BOUNDED_BUFFER_VARIABLES;
 		input.overlaps = overlaps;
-		input.overlap_count = gather_overlaps(window, number, overlaps);
+		input.overlap_count = copy_overlaps(window, number, overlaps);
 	}
 	int failure = audit_run(&input, &result);
 	if (failure == 0)

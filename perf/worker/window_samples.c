@@ -1,11 +1,11 @@
-/* window_samples.c: see window_samples.h. */
+/* window_samples.c: sizes and merges the workers' reservoirs of samples. */
 #include "window_samples.h"
 
 #include <stdlib.h>
 
-/* Of all workers together: 128 MB. It exceeds the rows of a run, because nothing tells in advance
- * how the operations will be distributed among the workers. */
-#define ROOM_OF_ALL (UINT64_C(4) * SAMPLES_MAX)
+/* The samples that all workers together can store, in 128 MB. This exceeds the limit for a run,
+ * because the distribution of the operations among the workers is not known in advance. */
+#define TOTAL_ROOM (UINT64_C(4) * SAMPLES_MAX)
 
 enum { CACHE_LINE_BYTES = 64 };
 
@@ -14,7 +14,7 @@ static uint64_t least(uint64_t a, uint64_t b)
 	return a < b ? a : b;
 }
 
-static uint64_t most_rows(const struct window *window)
+static uint64_t max_rows(const struct window *window)
 {
 	return least((uint64_t)window->factors->samples, SAMPLES_MAX);
 }
@@ -30,10 +30,10 @@ static uint64_t room_of(const struct window *window, size_t index)
 {
 	const struct factors *factors = window->factors;
 	if (!window_of_items(window))
-		return least(most_rows(window), ROOM_OF_ALL / count_sampled(window));
+		return least(max_rows(window), TOTAL_ROOM / count_sampled(window));
 	/* The distribution is known: each role does half of the operations, in equal shares. */
 	uint64_t peers = workload_count(factors, workload_seat(factors, index).role);
-	return least(window_share(window, factors->items, index), most_rows(window) / peers + 1);
+	return least(window_share(window, factors->items, index), max_rows(window) / peers + 1);
 }
 
 static size_t bytes_of(const struct window *window, size_t index)
@@ -67,11 +67,11 @@ void window_samples_collect(const struct window *window, struct samples_result *
 	if (window->factors->samples == 0)
 		return;
 	const struct samples **blocks = calloc(window->workers, sizeof(const struct samples *));
-	result->rows = calloc((size_t)most_rows(window), sizeof(*result->rows));
+	result->rows = calloc((size_t)max_rows(window), sizeof(*result->rows));
 	if (blocks != NULL && result->rows != NULL) {
 		for (size_t i = 0; i < window->workers; i++)
 			blocks[i] = window->own[i].tally.samples;
-		result->count = samples_choose(blocks, count_sampled(window), most_rows(window),
+		result->count = samples_choose(blocks, count_sampled(window), max_rows(window),
 		                               (uint64_t)window->seed, result->rows);
 	}
 	free(blocks);

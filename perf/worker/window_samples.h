@@ -11,7 +11,7 @@ size_t window_samples_bytes(const struct window *window);
 /* Give each worker's tally its block in window->samples. */
 void window_samples_deal(struct window *window);
 
-/* Choose the run's rows while no worker runs. Without memory there are none. */
+/* Choose the run's samples while no worker runs. If memory runs out, the result has none. */
 void window_samples_collect(const struct window *window, struct samples_result *result);
 
 #endif

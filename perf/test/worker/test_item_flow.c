@@ -1,5 +1,5 @@
-/* test_item_flow.c: item latency, backlog and the rules on them, for histories with known results.
- */
+/* test_item_flow.c: item latency, backlog and their quality checks, on histories with known
+ * results. */
 #include <math.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -74,9 +74,9 @@ static const struct item_result *finish(void)
 }
 
 /* An open loop with a consumer that needs ${work_ms} for an item and stalls from 300 to 300 +
- * ${stall_ms}. Arrivals beyond the first ${most} are skipped. */
+ * ${stall_ms}. Arrivals beyond the first ${max_puts} are skipped. */
 static const struct item_result *simulate(const char *keys, uint64_t seed, int64_t work_ms,
-                                          int64_t stall_ms, size_t most)
+                                          int64_t stall_ms, size_t max_puts)
 {
 	static struct arrivals schedule;
 	const struct factors factors = support_factors(keys);
@@ -90,8 +90,8 @@ static const struct item_result *simulate(const char *keys, uint64_t seed, int64
 	run.flow.max_lag_ns = factors.max_lag_ns;
 	run.flow.period_ns = load.length_ns;
 	run.workers[0].schedules[ITEM_WINDOW] = &schedule;
-	for (int64_t due_ns;
-	     run.logs[0].count < most && (due_ns = arrivals_next(&arrivals)) < START + 1000 * MS;) {
+	for (int64_t due_ns; run.logs[0].count < max_puts &&
+	                     (due_ns = arrivals_next(&arrivals)) < START + 1000 * MS;) {
 		int64_t got_ns = (due_ns > free_ns ? due_ns : free_ns) + work_ms * MS;
 		if (got_ns >= START + 300 * MS && got_ns < START + (300 + stall_ms) * MS)
 			got_ns = START + (300 + stall_ms) * MS;

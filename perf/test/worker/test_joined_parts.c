@@ -40,7 +40,7 @@ static struct window open_window(void)
 	return window;
 }
 
-/* The same work on a clock that reads ${start_ns} at the common start. */
+/* Record a fixed set of operations, on a clock that reads ${start_ns} at the common start. */
 static void work(struct window_worker *own, int64_t start_ns)
 {
 	struct tally *tally = &own->tally;
@@ -130,7 +130,7 @@ static void a_result_is_independent_of_the_workers_clock(void **state)
 	assert_int_equal(joined_timed_read(bytes, size + 8, 0, spare), EPROTO);
 	for (size_t cut = 0; cut < size; cut += 7)
 		assert_int_equal(joined_timed_read(bytes, cut, 0, spare), EPROTO);
-	/* No damaged number may lead outside a histogram; the sanitizers would notice. */
+	/* Corrupt input must not cause an access outside a histogram; the sanitizers check that. */
 	size_t refused = 0;
 	for (size_t at = 0; at < size; at += 8) {
 		bytes[at] ^= 0x40;
@@ -138,7 +138,7 @@ static void a_result_is_independent_of_the_workers_clock(void **state)
 		bytes[at] ^= 0x40;
 	}
 	assert_true(refused > 0);
-	/* The last row's start, end, operation and outcome. */
+	/* Offsets from the end to the last sample's start, end, operation and outcome. */
 	static const size_t from_end[] = { 22, 16, 3, 1 };
 	for (size_t i = 0; i < COUNT(from_end); i++) {
 		bytes[size - from_end[i]] ^= 0x40;
@@ -154,7 +154,7 @@ static void two_owners_are_noticed_without_shared_memory(void **state)
 	(void)state;
 	/* Lockers 0 and 2 share one monitor, and 1 and 3 the other. The run took 100 ms. */
 	static const struct {
-		uint64_t tokens[4][4]; /* up to the first 0 */
+		uint64_t tokens[4][4]; /* each locker's tokens, terminated by 0 */
 		int64_t held_ms[4];
 		uint64_t unlogged, violations;
 	} cases[] = {

@@ -15,8 +15,8 @@
 
 enum { WORKERS = 3, OPERATION_COUNT = 60, TRIALS = 4000 };
 
-/* Workers with 40, 17 and 3 operations, which start at 0 to 59. */
-static size_t choose(uint64_t room, uint64_t most, uint64_t seed, struct sample *rows)
+/* Sample from three workers with 40, 17 and 3 operations, whose start times are 0 to 59. */
+static size_t choose(uint64_t room, uint64_t max_rows, uint64_t seed, struct sample *rows)
 {
 	static const int64_t ends[WORKERS] = { 40, 57, OPERATION_COUNT };
 	struct samples *blocks[WORKERS];
@@ -28,7 +28,7 @@ static size_t choose(uint64_t room, uint64_t most, uint64_t seed, struct sample 
 			samples_add(blocks[i], (struct sample){ .start_ns = start_ns });
 	}
 	const struct samples *const all[] = { blocks[0], blocks[1], blocks[2] };
-	size_t count = samples_choose(all, WORKERS, most, seed, rows);
+	size_t count = samples_choose(all, WORKERS, max_rows, seed, rows);
 	for (size_t i = 0; i < WORKERS; i++)
 		test_free(blocks[i]);
 	return count;
@@ -37,7 +37,7 @@ static size_t choose(uint64_t room, uint64_t most, uint64_t seed, struct sample 
 static void every_operation_is_equally_likely(void **state)
 {
 	static const struct {
-		uint64_t room, most, rows;
+		uint64_t room, max_rows, rows;
 	} cases[] = {
 		{ 40, 100, 60 }, { 40, 10, 10 }, { 10, 10, 10 }, { 1, 1, 1 }, { 10, 50, 15 }
 	};
@@ -46,7 +46,7 @@ static void every_operation_is_equally_likely(void **state)
 		struct sample rows[OPERATION_COUNT];
 		double chosen[OPERATION_COUNT] = { 0 };
 		for (uint64_t seed = 0; seed < TRIALS; seed++) {
-			assert_int_equal(choose(cases[i].room, cases[i].most, seed, rows),
+			assert_int_equal(choose(cases[i].room, cases[i].max_rows, seed, rows),
 			                 cases[i].rows);
 			for (size_t k = 0; k < cases[i].rows; k++) {
 				assert_true(k == 0 || rows[k].start_ns > rows[k - 1].start_ns);

@@ -18,7 +18,8 @@ static struct run_result *run(const char *keys)
 	return run_with(all, NULL);
 }
 
-/* To the end of the last that began in it; and who waits longest goes first, so none does less. */
+/* The window lasts until its last operation ends. The lock is FIFO, so the workers' shares are
+ * equal. */
 static bool is_a_window_of_a_second(const struct run_result *result)
 {
 	struct fairness fairness;
@@ -43,7 +44,7 @@ static void a_lock_is_measured_for_a_time(void **state)
 	assert_true(isnan(result->window.rate_achieved_ratio));
 	assert_int_equal(result->window.late, -1);
 	assert_int_equal(result->window.unfinished, 0);
-	/* a line a worker, together all there is */
+	/* Each worker has one line, and the lines add up to all operations. */
 	struct fairness fairness;
 	uint64_t operations = 0;
 	assert_int_equal(result->line_count, 3);
@@ -62,7 +63,7 @@ static bool keeps_littles_law(const struct run_result *result)
 	return fabs(result->window.littles_law_ratio - 1) <= 0.002;
 }
 
-/* Closed loop: what operations, holding and thinking take is all that there is. */
+/* In a closed loop, operations, hold times and think times account for all of the time. */
 static void littles_law_holds(void **state)
 {
 	static const char *const loads[] = {
@@ -87,7 +88,7 @@ static void littles_law_holds(void **state)
 
 static bool had_to_wait(const struct run_result *result)
 {
-	/* the warm-up's are audited too, and no numbers */
+	/* The warm-up's items are audited, but not measured. */
 	return result->wakeups > 0 &&
 	       result->audited.produced > service(result, OPERATION_PUT)->count;
 }
@@ -133,7 +134,7 @@ static void each_wake_up_is_timed_from_its_signal(void **state)
 	assert_int_equal(service(result, OPERATION_WAKE)->count, result->operations);
 	assert_true(result->wakeups >= (int64_t)result->operations);
 	assert_int_equal(result->futile_wakeups, 0);
-	/* a signal goes to the server and comes back as a grant: less than this there cannot be */
+	/* A wakeup takes at least the trip to the server and back. */
 	assert_true(service(result, OPERATION_WAKE)->minimum > 1000);
 	free_result(result);
 }
@@ -143,8 +144,8 @@ static bool wakes_quickly(const struct run_result *result)
 	return quantile(service(result, OPERATION_WAKE), 1) < MS / 10;
 }
 
-/* A player holds the ball for a while: that is in no wake-up, and in the pace. */
-static void holding_the_ball_is_no_waking(void **state)
+/* In ping_pong, the hold time lowers the throughput, but is not part of the wakeup latency. */
+static void hold_time_is_not_wakeup_latency(void **state)
 {
 	(void)state;
 	struct run_result *result = run("workload = ping_pong\nprocesses = 2\nhold = 20 ms\n"
@@ -195,19 +196,19 @@ static void buffer_and_locks_can_be_mixed(void **state)
 	free_result(result);
 }
 
-/* Each goes round its own, so nobody meets anybody. */
-static void many_monitors_are_no_contention(void **state)
+/* Each locker rotates through its own monitors, so there is no contention. */
+static void separate_monitors_have_no_contention(void **state)
 {
 	(void)state;
 	struct run_result *result = run("workload = lock\nprocesses = 2\nmonitors = 1001\n"
 	                                "duration = 500 ms\nwarmup_time = 0\n");
 	assert_ok(result);
-	/* an enter and its answer, and the exit */
+	/* Three messages for each operation: the enter, its reply and the exit. */
 	assert_int_equal(result->server_messages, 3 * (int64_t)result->operations);
 	free_result(result);
 }
 
-/* Intervals hold all that ended, empty ones included, and nothing twice. */
+/* The time series counts each completed operation once, and includes empty intervals. */
 static void intervals_hold_every_operation(void **state)
 {
 	(void)state;
@@ -276,7 +277,7 @@ static void open_arrivals_keep_their_rate(void **state)
 }
 
 /* A tenth of the arrivals can be served. */
-static void a_rate_that_is_not_reached_is_told(void **state)
+static void a_rate_that_is_not_reached_is_reported(void **state)
 {
 	(void)state;
 	struct run_result *result =
@@ -285,7 +286,7 @@ static void a_rate_that_is_not_reached_is_told(void **state)
 	assert_ok(result);
 	assert_true(fabs(result->window.rate_achieved_ratio - 0.1) < 0.002);
 	assert_int_equal(result->window.unfinished, 850);
-	/* the age of what never began is in the response times */
+	/* Operations that never started count in the response times with their age. */
 	assert_int_equal(response(result, OPERATION_ENTER)->count, 1000);
 	assert_true(quantile(response(result, OPERATION_ENTER), 0.5) > 500 * MS);
 	free_result(result);
@@ -373,13 +374,13 @@ int main(void)
 		cmocka_unit_test(littles_law_holds),
 		cmocka_unit_test(items_pass_for_a_time_and_are_audited),
 		cmocka_unit_test(each_wake_up_is_timed_from_its_signal),
-		cmocka_unit_test(holding_the_ball_is_no_waking),
+		cmocka_unit_test(hold_time_is_not_wakeup_latency),
 		cmocka_unit_test(a_broadcast_is_over_when_the_last_one_is_awake),
 		cmocka_unit_test(buffer_and_locks_can_be_mixed),
-		cmocka_unit_test(many_monitors_are_no_contention),
+		cmocka_unit_test(separate_monitors_have_no_contention),
 		cmocka_unit_test(intervals_hold_every_operation),
 		cmocka_unit_test(open_arrivals_keep_their_rate),
-		cmocka_unit_test(a_rate_that_is_not_reached_is_told),
+		cmocka_unit_test(a_rate_that_is_not_reached_is_reported),
 		cmocka_unit_test(each_item_of_a_batch_counts_from_its_own_arrival),
 		cmocka_unit_test(each_item_of_a_batch_has_its_produce_time),
 		cmocka_unit_test(a_window_lasts_beyond_its_last_arrival),
