@@ -1,6 +1,7 @@
 /* item_backlog.c: the backlog over time, from a merge of all arrivals and departures. */
 #include <errno.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "item_timeline.h"
 
@@ -26,16 +27,6 @@ struct sweep {
 	int64_t first_low, last_low; /* the minimum backlog in the load's first and last period */
 };
 
-static int64_t lower(int64_t a, int64_t b)
-{
-	return a < b ? a : b;
-}
-
-static int64_t higher(int64_t a, int64_t b)
-{
-	return a > b ? a : b;
-}
-
 static int64_t next_event(const struct item_flow *flow, struct stream *stream)
 {
 	const struct item_flow_worker *worker = stream->worker;
@@ -45,7 +36,7 @@ static int64_t next_event(const struct item_flow *flow, struct stream *stream)
 			int64_t stamp_ns = worker->stamps[stream->next++];
 			/* Untimed puts precede the window, and untimed gets follow it. */
 			if (stamp_ns > 0 || (stamp_ns == 0 && stream->source == PUTS))
-				return higher(stream->at_ns, item_timeline_at(flow, stamp_ns));
+				return MAX(stream->at_ns, item_timeline_at(flow, stamp_ns));
 		}
 		return NEVER;
 	}
@@ -54,8 +45,8 @@ static int64_t next_event(const struct item_flow *flow, struct stream *stream)
 	if (stream->source == SKIPS_DUE)
 		return due_ns;
 	const int64_t dropped_ns = item_skips_dropped_ns(flow, due_ns);
-	return higher(stream->at_ns,
-	              stream->skips.postponed ? lower(dropped_ns, flow->window_ns) : dropped_ns);
+	return MAX(stream->at_ns,
+	           stream->skips.postponed ? MIN(dropped_ns, flow->window_ns) : dropped_ns);
 }
 
 /* Sift the stream at index ${at} down a binary min-heap that is ordered by event time. */
@@ -76,26 +67,26 @@ static void hold_in_window(struct sweep *sweep, int64_t until_ns)
 	struct item_result *result = sweep->result;
 	const int64_t window_ns = sweep->flow->window_ns;
 	const int64_t period_ns = sweep->flow->period_ns;
-	const int64_t from_ns = higher(sweep->now_ns, 0);
+	const int64_t from_ns = MAX(sweep->now_ns, 0);
 	/* The next round starts with an empty buffer, so this round also counts the backlog of its
 	 * drain. */
-	const int64_t to_ns = lower(until_ns, window_ns + sweep->flow->later_ns);
+	const int64_t to_ns = MIN(until_ns, window_ns + sweep->flow->later_ns);
 	if (to_ns <= from_ns)
 		return;
 	result->backlog_ns += (double)sweep->backlog * (double)(to_ns - from_ns);
 	if (from_ns >= window_ns)
 		return;
-	result->backlog_max = higher(result->backlog_max, sweep->backlog);
-	sweep->peak = higher(sweep->peak, sweep->backlog);
-	result->backlog_fall = higher(result->backlog_fall, sweep->peak - sweep->backlog);
+	result->backlog_max = MAX(result->backlog_max, sweep->backlog);
+	sweep->peak = MAX(sweep->peak, sweep->backlog);
+	result->backlog_fall = MAX(result->backlog_fall, sweep->peak - sweep->backlog);
 	if (from_ns == 0)
 		sweep->first_low = sweep->backlog;
 	if (from_ns == 0 && result->window_ns == 0)
 		result->backlog_first = sweep->backlog;
 	if (from_ns < period_ns)
-		sweep->first_low = lower(sweep->first_low, sweep->backlog);
+		sweep->first_low = MIN(sweep->first_low, sweep->backlog);
 	sweep->last_low = from_ns <= window_ns - period_ns ? sweep->backlog
-	                                                   : lower(sweep->last_low, sweep->backlog);
+	                                                   : MIN(sweep->last_low, sweep->backlog);
 	const int64_t run_ns = result->window_ns + window_ns + sweep->flow->later_ns;
 	if (result->window_ns + from_ns <= run_ns / 2)
 		result->backlog_middle = sweep->backlog;
@@ -110,13 +101,13 @@ static void hold(struct sweep *sweep, int64_t until_ns)
 		struct item_interval *interval = sweep->interval;
 		const struct window_interval *span = &interval->latency;
 		const int64_t end_ns = span->start_ns + span->length_ns;
-		const int64_t from_ns = higher(sweep->now_ns, span->start_ns);
-		const int64_t to_ns = lower(until_ns, end_ns);
+		const int64_t from_ns = MAX(sweep->now_ns, span->start_ns);
+		const int64_t to_ns = MIN(until_ns, end_ns);
 		if (to_ns > from_ns) {
 			interval->backlog_mean += (double)sweep->backlog *
 			                          (double)(to_ns - from_ns) /
 			                          (double)span->length_ns;
-			interval->backlog_max = higher(interval->backlog_max, sweep->backlog);
+			interval->backlog_max = MAX(interval->backlog_max, sweep->backlog);
 		}
 		if (until_ns < end_ns)
 			break;
@@ -180,7 +171,7 @@ void item_backlog_estimate(const struct item_flow *flow, const struct window_res
 	size_t get = find_interval(window, OPERATION_GET, 0);
 	while (put < window->interval_count && get < window->interval_count) {
 		const struct window_interval *puts = &window->intervals[put];
-		hold(&sweep, lower(puts->start_ns + puts->length_ns, flow->window_ns) - 1);
+		hold(&sweep, MIN(puts->start_ns + puts->length_ns, flow->window_ns) - 1);
 		result->arrived += (int64_t)puts->count;
 		result->delivered += (int64_t)window->intervals[get].count;
 		sweep.backlog = result->arrived - result->delivered;

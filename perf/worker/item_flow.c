@@ -155,8 +155,7 @@ static void add_delivery(struct latencies *latencies, int64_t due_ns, int64_t go
 		add_latency(latencies, (finished ? got_ns : limit_ns) - due_ns, work_ns, finished);
 	} else if (!flow->open && got_ns >= 0 && got_ns <= flow->window_ns) {
 		add_latency(latencies, got_ns - due_ns, work_ns, true);
-		if (got_ns - due_ns > latencies->longest_ns)
-			latencies->longest_ns = got_ns - due_ns;
+		latencies->longest_ns = MAX(latencies->longest_ns, got_ns - due_ns);
 	}
 }
 
@@ -219,9 +218,7 @@ static void lay_out(const struct latencies *latencies, struct item_interval *int
 				                      : at_ns < flow->window_ns ? PHASE_MEASURED
 				                                                : PHASE_DRAIN,
 				             .start_ns = at_ns,
-				             .length_ns = left_ns < series->interval_ns
-				                              ? left_ns
-				                              : series->interval_ns,
+				             .length_ns = MIN(left_ns, series->interval_ns),
 				             .clock = OPERATION_RESPONSE }
 			};
 		}

@@ -162,10 +162,9 @@ static int guard_get_many(void *context, struct bounded_buffer_item *items, size
                           size_t *count)
 {
 	struct guard *guard = context;
-	int failure;
 	rounds_logged(guard->player->window, guard->player->index);
 	note_start(guard);
-	failure = guard->real->get_many(guard->connection, items, max_count, count);
+	const int failure = guard->real->get_many(guard->connection, items, max_count, count);
 	if (failure == ESTALE)
 		return reconnect(guard) == 0 ? ESTALE : ENOTCONN;
 	return failure == ETIMEDOUT ? 0 : end_transfer(guard, failure, "get failed");

@@ -2,6 +2,7 @@
 #include "window_samples.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 /* The samples that all workers together can store, in 128 MB. This exceeds the limit for a run,
  * because the distribution of the operations among the workers is not known in advance. */
@@ -9,14 +10,9 @@
 
 enum { CACHE_LINE_BYTES = 64 };
 
-static uint64_t least(uint64_t a, uint64_t b)
-{
-	return a < b ? a : b;
-}
-
 static uint64_t max_rows(const struct window *window)
 {
-	return least((uint64_t)window->factors->samples, SAMPLES_MAX);
+	return MIN((uint64_t)window->factors->samples, SAMPLES_MAX);
 }
 
 /* Lock holders, which are the last workers, count in no histogram and so have no samples. */
@@ -30,10 +26,10 @@ static uint64_t room_of(const struct window *window, size_t index)
 {
 	const struct factors *factors = window->factors;
 	if (!window_of_items(window))
-		return least(max_rows(window), TOTAL_ROOM / count_sampled(window));
+		return MIN(max_rows(window), TOTAL_ROOM / count_sampled(window));
 	/* The distribution is known: each role does half of the operations, in equal shares. */
 	uint64_t peers = workload_count(factors, workload_seat(factors, index).role);
-	return least(window_share(window, factors->items, index), max_rows(window) / peers + 1);
+	return MIN(window_share(window, factors->items, index), max_rows(window) / peers + 1);
 }
 
 static size_t bytes_of(const struct window *window, size_t index)
