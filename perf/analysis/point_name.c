@@ -189,14 +189,6 @@ void point_name_value(const struct run_set_point *point, enum factor factor,
 		sentence(text, POINT_NAME_BYTES, "none");
 }
 
-/* The arguments of --by that do not correspond to a single key. */
-static const struct {
-	const char *name;
-	enum factor factor;
-} extra_axes[] = { { "workers", FACTOR_WORKERS }, { "build", FACTOR_BUILD } };
-
-enum { EXTRA_AXES = sizeof(extra_axes) / sizeof(extra_axes[0]) };
-
 /* The name of ${key} for --by, where "workers" already means the worker counts. */
 static const char *axis_name(const struct key *key)
 {
@@ -205,15 +197,14 @@ static const char *axis_name(const struct key *key)
 
 enum factor point_name_find(const char *name, char error[RUN_SET_ERROR_BYTES])
 {
-	const char *names[SCENARIO_KEYS_MAX + EXTRA_AXES + 1] = { NULL };
+	const char *names[SCENARIO_KEYS_MAX + 3] = { "workers", "build" };
 	size_t count;
-	size_t known = 0;
+	size_t known = 2;
 	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
-	for (size_t i = 0; i < EXTRA_AXES; i++) {
-		if (strcmp(extra_axes[i].name, name) == 0)
-			return extra_axes[i].factor;
-		names[known++] = extra_axes[i].name;
-	}
+	if (strcmp(name, "workers") == 0)
+		return FACTOR_WORKERS;
+	if (strcmp(name, "build") == 0)
+		return FACTOR_BUILD;
 	for (size_t i = 0; i < count; i++) {
 		if (!keys[i].sweepable)
 			continue;
@@ -237,10 +228,8 @@ enum factor point_name_find(const char *name, char error[RUN_SET_ERROR_BYTES])
 
 const char *point_name_axis(enum factor factor)
 {
-	for (size_t i = 0; i < EXTRA_AXES; i++) {
-		if (extra_axes[i].factor == factor)
-			return extra_axes[i].name;
-	}
+	if (factor == FACTOR_WORKERS || factor == FACTOR_BUILD)
+		return factor == FACTOR_WORKERS ? "workers" : "build";
 	const struct key *key = factor_key(factor);
 	return key != NULL ? axis_name(key) : "";
 }

@@ -91,15 +91,13 @@ static void describe(struct run_set *set, bool with_suspect, size_t *rows, size_
                      struct run_set_point *point)
 {
 	const struct csv_table *table = &set->table;
-	const struct {
-		const char *column;
-		const char **text;
-	} texts[] = { { "point_id", &point->id },          { "build_id", &point->build },
-		      { "git_commit", &point->commit },    { "suite", &point->suite },
-		      { "scenario", &point->scenario },    { "machine_id", &point->machine },
-		      { "schema_version", &point->schema } };
-	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
-		*texts[i].text = csv_read_cell(table, rows[0], texts[i].column);
+	point->id = csv_read_cell(table, rows[0], "point_id");
+	point->build = csv_read_cell(table, rows[0], "build_id");
+	point->commit = csv_read_cell(table, rows[0], "git_commit");
+	point->suite = csv_read_cell(table, rows[0], "suite");
+	point->scenario = csv_read_cell(table, rows[0], "scenario");
+	point->machine = csv_read_cell(table, rows[0], "machine_id");
+	point->schema = csv_read_cell(table, rows[0], "schema_version");
 	point->mixed = find_mixed(table, rows, count);
 	point->server = "";
 	point->rows = rows;

@@ -26,13 +26,12 @@ static int read_bytes(FILE *file, size_t max_bytes, struct csv_text *text)
 		text->length += got;
 	}
 	text->bytes[text->length] = '\0';
-	text->cut = got > 0 && fgetc(file) != EOF;
 	return ferror(file) ? errno : 0;
 }
 
 int csv_text_decode(struct csv_text *text)
 {
-	struct csv_text made = { .cut = text->cut };
+	struct csv_text made = { .bytes = NULL };
 	if (strnlen(text->bytes, 2) == 2 && (unsigned char)text->bytes[0] < 0x80 &&
 	    memchr(text->bytes, 0xb5, text->length) == NULL)
 		return 0; /* no byte order mark, UTF-16 or micro sign: nothing to convert */

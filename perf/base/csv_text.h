@@ -8,7 +8,6 @@
 struct csv_text {
 	char *bytes; /* NUL-terminated, without a byte order mark */
 	size_t length;
-	bool cut;       /* reading stopped before the end of the file */
 	bool converted; /* the file itself is not UTF-8 */
 };
 

@@ -156,12 +156,10 @@ bool csv_value_digits(const char *cell, const struct csv_marks *marks, char plai
 		return false;
 	size_t used = 0;
 	for (const char *at = plain; *at != '\0'; at++) {
-		if (*at == '.' || *at == ',') {
-			if (*at == (mark == COMMA ? ',' : '.'))
-				plain[used++] = '.';
-		} else {
+		if (*at != '.' && *at != ',')
 			plain[used++] = *at;
-		}
+		else if (*at == (mark == COMMA ? ',' : '.'))
+			plain[used++] = '.';
 	}
 	plain[used] = '\0';
 	return used > 0;

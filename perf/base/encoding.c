@@ -18,7 +18,7 @@ static const struct mark {
 } marks[] = {
 	{ "\xFF\xFE\0\0", 4, "UTF-32LE" }, { "\0\0\xFE\xFF", 4, "UTF-32BE" },
 	{ "\xEF\xBB\xBF", 3, NULL },       { "\xFF\xFE", 2, "UTF-16LE" },
-	{ "\xFE\xFF", 2, "UTF-16BE" },
+	{ "\xFE\xFF", 2, "UTF-16BE" },     { "", 0, NULL }, /* matches any text */
 };
 
 /* Whether ${bytes} look like UTF-16 whose high bytes are at offset ${zero}. To rule out stray NUL
@@ -73,21 +73,16 @@ static size_t copy_with_micro_signs(const char *bytes, size_t length, char *text
 
 int encoding_to_utf8(const char *bytes, size_t length, char **text, size_t *text_bytes)
 {
-	const char *encoding = NULL;
-	size_t mark = 0;
-	while (mark < sizeof(marks) / sizeof(marks[0]) &&
-	       (length < marks[mark].length ||
-	        memcmp(bytes, marks[mark].bytes, marks[mark].length) != 0))
+	const struct mark *mark = marks;
+	while (length < mark->length || memcmp(bytes, mark->bytes, mark->length) != 0)
 		mark++;
-	if (mark < sizeof(marks) / sizeof(marks[0])) {
-		encoding = marks[mark].encoding;
-		bytes += marks[mark].length;
-		length -= marks[mark].length;
-	} else if (is_utf16(bytes, length, 1)) {
-		encoding = "UTF-16LE";
-	} else if (is_utf16(bytes, length, 0)) {
-		encoding = "UTF-16BE";
-	}
+	const char *encoding = mark->length > 0             ? mark->encoding
+	                       : is_utf16(bytes, length, 1) ? "UTF-16LE"
+	                       : is_utf16(bytes, length, 0) ? "UTF-16BE"
+	                                                    : NULL;
+	bytes += mark->length;
+	length -= mark->length;
+
 	size_t room = length / 2 * 3 + 1; /* two input bytes give at most three output bytes */
 	char *result = malloc(room + 1);
 	if (result == NULL)

@@ -126,7 +126,6 @@ static void settings_free(struct settings *settings)
 			free(settings->points[i].values[key]);
 	}
 	free(settings->points);
-	*settings = (struct settings){ .points = NULL };
 }
 
 /* Whether ${point} could not have the value that ${other} has for ${key}: the key does not apply to
@@ -156,17 +155,6 @@ static bool settings_is_fixed(const struct settings *settings, const struct sett
 	                     !traits_apply(row, &point->factors);
 	return !keys_equal(row, &wanted, &settled) &&
 	       (empty || derived || keys_equal(row, &own, &settled));
-}
-
-/* Whether resolved.ini ties two keys of ${point}, as in `consumers = @producers`. */
-static bool settings_are_tied(const struct settings *settings, const struct settings_point *point,
-                              size_t key, size_t other_key)
-{
-	if (!settings->planned)
-		return false;
-	const struct scenario *scenario = point->point->planned->scenario;
-	return scenario_values(scenario, &settings->keys[key]) ==
-	       scenario_values(scenario, &settings->keys[other_key]);
 }
 
 static bool differ(const struct settings_point *a, const struct settings_point *b, size_t key)
@@ -280,19 +268,20 @@ static bool is_automatic(const struct settings *settings, const struct settings_
 static bool is_tied(const struct pairing *pairing, const struct settings_point *base,
                     const struct settings_point *new, size_t key)
 {
+	const struct key *axis = &pairing->settings.keys[pairing->axis];
+	const struct key *other = &pairing->settings.keys[key];
 	/* Two systems cannot share a server. */
-	if (pairing->settings.keys[pairing->axis].factor == FACTOR_ENGINE &&
-	    pairing->settings.keys[key].type == KEY_SERVER)
+	if (axis->factor == FACTOR_ENGINE && other->type == KEY_SERVER)
 		return !run_set_is_dmonitor(base->values[pairing->axis]) ||
 		       !run_set_is_dmonitor(new->values[pairing->axis]);
 	if (share_scenario(base, new) && is_automatic(&pairing->settings, new, key))
 		return true;
 	if (pairing->settings.planned && share_scenario(base, new))
-		return settings_are_tied(&pairing->settings, new, key, pairing->axis);
+		return scenario_values(new->point->planned->scenario, other) ==
+		       scenario_values(new->point->planned->scenario, axis);
 	return strcmp(base->values[key], base->values[pairing->axis]) == 0 &&
 	       strcmp(new->values[key], new->values[pairing->axis]) == 0 &&
-	       pairing->settings.keys[key].type == pairing->settings.keys[pairing->axis].type &&
-	       pairing->settings.keys[key].type != KEY_WORD;
+	       other->type == axis->type && other->type != KEY_WORD;
 }
 
 static bool is_fixed(const struct pairing *pairing, const struct settings_point *base,

@@ -155,7 +155,7 @@ bool effect_is_clear(const struct comparison_row *row)
 	return row->verdict == VERDICT_IMPROVED || row->verdict == VERDICT_REGRESSED;
 }
 
-static struct effect_range summarise(const struct effect *effect, const struct comparison_row *mean,
+struct effect_range effect_summarise(const struct effect *effect, const struct comparison_row *mean,
                                      bool of_means)
 {
 	struct effect_range range = { .low = NAN, .high = NAN };
@@ -191,13 +191,7 @@ static struct effect_range summarise(const struct effect *effect, const struct c
 
 struct effect_range effect_range(const struct effect *effect, const struct comparison_row *mean)
 {
-	return summarise(effect, mean, false);
-}
-
-struct effect_range effect_range_of_means(const struct effect *effect,
-                                          const struct comparison_row *mean)
-{
-	return summarise(effect, mean, true);
+	return effect_summarise(effect, mean, false);
 }
 
 const struct comparison_row *effect_strongest(const struct effect *effect, enum verdict verdict)

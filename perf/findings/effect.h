@@ -35,9 +35,9 @@ struct effect_range {
 /* Summarise the rows that were averaged into ${mean}, or all rows if ${mean} is NULL. */
 struct effect_range effect_range(const struct effect *effect, const struct comparison_row *mean);
 
-/* Summarise only the row ${mean}, or all of ${effect}->means if ${mean} is NULL. */
-struct effect_range effect_range_of_means(const struct effect *effect,
-                                          const struct comparison_row *mean);
+/* Like effect_range(), but with ${of_means} summarise the averaged rows themselves. */
+struct effect_range effect_summarise(const struct effect *effect, const struct comparison_row *mean,
+                                     bool of_means);
 
 /* Find the key value with the largest change of ${verdict}. Returns its mean row, or NULL. */
 const struct comparison_row *effect_strongest(const struct effect *effect, enum verdict verdict);

@@ -177,8 +177,7 @@ static void add_unclear(char text[FINDING_BYTES], const struct effect *effect)
 	bool averaged = effect->count > effect->value_count;
 	for (size_t i = 0; i < effect->value_count; i++)
 		averaged &= effect_range(effect, &effect->means[i]).alike;
-	const struct effect_range all =
-	    (averaged ? effect_range_of_means : effect_range)(effect, NULL);
+	const struct effect_range all = effect_summarise(effect, NULL, averaged);
 	const char *how = averaged ? " on average" : "";
 	const struct comparison_row *largest = effect->means;
 	sentence_append(text, FINDING_BYTES, "%s with ", *text ? "compared" : "Compared");
@@ -193,7 +192,7 @@ static void add_unclear(char text[FINDING_BYTES], const struct effect *effect)
 	sentence_append(text, FINDING_BYTES, ", the observed %s is%s", largest->metric->label, how);
 	for (size_t i = 0; i < effect->value_count; i++) {
 		const struct effect_range range =
-		    (averaged ? effect_range_of_means : effect_range)(effect, &effect->means[i]);
+		    effect_summarise(effect, &effect->means[i], averaged);
 		if (fabs(log1p(effect->means[i].evidence.change)) >
 		    fabs(log1p(largest->evidence.change)))
 			largest = &effect->means[i];
@@ -272,8 +271,7 @@ static size_t prominence(const struct run_set *results, const struct key *key)
 		return results->all.varying & FACTOR_BIT(factor) ? SIZE_MAX : 0;
 	for (size_t i = 0; i < results->scope_count && factor != FACTOR_NONE; i++) {
 		const struct run_set_scope *scope = &results->scopes[i];
-		const struct run_set_point *point =
-		    &results->points[results->members[scope->first]];
+		const struct run_set_point *point = run_set_member(results, scope, 0);
 		const size_t count =
 		    point->planned != NULL
 		        ? scenario_axis(point->planned->scenario, key->name)->value_count

@@ -3,7 +3,6 @@
 
 #include <string.h>
 
-#include "perf/base/decimal.h"
 #include "perf/base/csv_value.h"
 
 /* Each row needs these IDs. run_id only links files, so it may be empty if it is in all rows. */
@@ -66,17 +65,12 @@ static int check_ratio(const struct csv_table *table, const struct ratio *ratio,
                        const struct csv_complaint *complaint)
 {
 	const int quotient = csv_read_column(table, ratio->quotient);
-	const int dividend = csv_read_column(table, ratio->dividend);
-	const int divisor = csv_read_column(table, ratio->divisor);
 	for (size_t row = 0; row < table->rows && quotient >= 0; row++) {
 		const char *cell = csv_read_text(table, row, quotient);
-		double value;
-		double above;
-		double below;
-		if (strchr(cell, '.') != NULL || decimal_read(cell, &value) != 0 ||
-		    decimal_read(csv_read_text(table, row, dividend), &above) != 0 ||
-		    decimal_read(csv_read_text(table, row, divisor), &below) != 0 || below <= 0 ||
-		    !lost_decimal_point(value, above / below))
+		const double divisor = csv_read_value(table, row, ratio->divisor);
+		if (strchr(cell, '.') != NULL || divisor <= 0 ||
+		    !lost_decimal_point(csv_read_value(table, row, ratio->quotient),
+		                        csv_read_value(table, row, ratio->dividend) / divisor))
 			continue;
 		return csv_complain(complaint, table->lines[row + 1],
 		                    "column \"%s\": %s does not equal %s / %s because a "

@@ -104,29 +104,25 @@ int csv_restore(const struct csv_shape *shape, struct csv_table *table)
 	struct csv_rows *rows = shape->rows;
 	const struct csv_marks marks = learn_marks(shape);
 	const size_t columns = shape->chosen_column_count;
-	size_t *cells = calloc((shape->chosen_row_count + 1) * columns + 1, sizeof(*cells));
-	size_t *lines = calloc(shape->chosen_row_count + 1, sizeof(*lines));
-	int failure = cells != NULL && lines != NULL ? 0 : ENOMEM;
-	for (size_t k = 0; k < columns && failure == 0; k++)
-		cells[k] = rows->cells[rows->rows[0].first + shape->chosen_columns[k]];
-	if (failure == 0)
-		lines[0] = rows->rows[0].line;
-	for (size_t i = 0; i < shape->chosen_row_count && failure == 0; i++) {
-		const size_t row = shape->chosen_rows[i];
-		lines[i + 1] = rows->rows[row].line;
-		for (size_t k = 0; k < columns && failure == 0; k++)
-			failure = add_cell(shape, row, shape->chosen_columns[k], &marks,
-			                   &cells[(i + 1) * columns + k]);
-	}
-	if (failure != 0) {
-		free(cells);
-		free(lines);
-		return failure;
-	}
 	table->columns = columns;
 	table->rows = shape->chosen_row_count;
-	table->cells = cells;
-	table->lines = lines;
+	table->cells = calloc((table->rows + 1) * columns + 1, sizeof(*table->cells));
+	table->lines = calloc(table->rows + 1, sizeof(*table->lines));
+	if (table->cells == NULL || table->lines == NULL)
+		return ENOMEM;
+
+	for (size_t k = 0; k < columns; k++)
+		table->cells[k] = rows->cells[rows->rows[0].first + shape->chosen_columns[k]];
+	table->lines[0] = rows->rows[0].line;
+	for (size_t i = 0; i < table->rows; i++) {
+		const size_t row = shape->chosen_rows[i];
+		table->lines[i + 1] = rows->rows[row].line;
+		for (size_t k = 0; k < columns; k++) {
+			if (add_cell(shape, row, shape->chosen_columns[k], &marks,
+			             &table->cells[(i + 1) * columns + k]) != 0)
+				return ENOMEM;
+		}
+	}
 	table->text = rows->text;
 	rows->text = NULL;
 	return 0;

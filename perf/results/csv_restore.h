@@ -6,7 +6,7 @@
 #include "csv_shape.h"
 
 /* Fill ${table}, except for its path, with the rows and columns that ${shape} has chosen. The table
- * takes ownership of their text. Returns 0, or ENOMEM with nothing to free. */
+ * takes ownership of their text. Returns 0 or ENOMEM; call csv_read_free() in either case. */
 int csv_restore(const struct csv_shape *shape, struct csv_table *table);
 
 #endif

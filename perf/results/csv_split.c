@@ -144,19 +144,6 @@ static int feed(struct splitting *splitting, struct csv_parser *parser, const ch
 	                          "and quote the whole field");
 }
 
-/* Report an error if the file ends inside a row. ${number} is the file's last line. */
-static int check_end(const struct splitting *splitting, size_t number, bool newline)
-{
-	if (splitting->between)
-		return 0;
-	if (!newline)
-		return csv_complain(
-		    splitting->complaint, number,
-		    "the last line is truncated: the file does not end with a newline");
-	return csv_complain(splitting->complaint, splitting->row.line,
-	                    "a quoted field has no closing quotation mark");
-}
-
 static int split_lines(struct splitting *splitting, struct csv_parser *parser,
                        const struct csv_text *text, const struct csv_dialect *dialect,
                        enum csv_extent extent)
@@ -195,8 +182,14 @@ static int split_lines(struct splitting *splitting, struct csv_parser *parser,
 	}
 	const bool newline = !rows->cut;
 	rows->cut = !newline || !splitting->between;
-	return failure != 0 || extent == CSV_WHOLE_ROWS ? failure
-	                                                : check_end(splitting, number, newline);
+	if (failure != 0 || extent == CSV_WHOLE_ROWS || splitting->between)
+		return failure;
+	if (!newline)
+		return csv_complain(
+		    splitting->complaint, number,
+		    "the last line is truncated: the file does not end with a newline");
+	return csv_complain(splitting->complaint, splitting->row.line,
+	                    "a quoted field has no closing quotation mark");
 }
 
 int csv_split(const struct csv_text *text, const struct csv_dialect *dialect,

@@ -74,8 +74,7 @@ static void print_setting(const struct run_set *results, const struct run_set_sc
 	for (size_t i = 0; i < scope->count && *text == '\0' &&
 	                   (factor != FACTOR_NONE || strcmp(key->name, "trace") == 0);
 	     i++) {
-		const struct run_set_point *point =
-		    &results->points[results->members[scope->first + i]];
+		const struct run_set_point *point = run_set_member(results, scope, i);
 		const char *cell = run_set_cell(point, key);
 		if (point->planned != NULL) {
 			const struct axis *axis = scenario_values(point->planned->scenario, key);
