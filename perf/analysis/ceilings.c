@@ -63,7 +63,7 @@ static const struct histogram *read_histogram(struct ceilings_reader *reader, si
 	return reader->histogram.count > 0 ? &reader->histogram : NULL;
 }
 
-/* Returns whether any cell is a lower bound. */
+/* Compute the ceiling of each cell in ${row}. Returns whether any cell is a lower bound. */
 static bool fill_row(struct ceilings_reader *reader, size_t row, const struct losses *losses,
                      double *ceilings)
 {

@@ -110,7 +110,7 @@ static bool place_workers(const struct chart_against *chart)
 	return ordered || is_one_sided(chart);
 }
 
-/* A distribution is a number only if it is a constant. */
+/* Whether the axis has only numbers. A distribution counts as one only if it is a constant. */
 static bool is_numeric(const struct chart_against *chart)
 {
 	for (size_t i = 0; i < chart->count; i++) {

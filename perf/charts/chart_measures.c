@@ -15,7 +15,7 @@ static struct spread positive(struct spread y)
 	return y.median > 0 ? y : (struct spread){ 0 };
 }
 
-/* The data has times in ms. The right panel always shows a time. */
+/* Write both panels. The right one always shows a time; times are written in ms. */
 static void write_chart(const struct chart_against *chart, const char *left, double left_unit,
                         const char *right)
 {

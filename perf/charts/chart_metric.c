@@ -113,7 +113,7 @@ static int by_key(const void *left, const void *right, void *context)
 	return keys[a] != keys[b] ? (keys[a] > keys[b]) - (keys[a] < keys[b]) : (a > b) - (a < b);
 }
 
-/* Lower is better. */
+/* The value by which ${point} is ranked; lower is better. */
 static double cost_of(const struct run_set *results, const struct run_set_point *point)
 {
 	const struct metric *metric = point->free_metric;

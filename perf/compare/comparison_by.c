@@ -263,8 +263,8 @@ static bool is_automatic(const struct settings *settings, const struct settings_
 	return row->or_auto && axis->value_count == 1 && axis->values->number == KEYS_AUTO;
 }
 
-/* Whether ${key} changes with the axis. Within a scenario resolved.ini says so; otherwise it is
- * inferred from equal values. */
+/* Whether ${key} changes with the axis, as with `consumers = @producers`. Within a scenario,
+ * resolved.ini records this; otherwise it is inferred from equal values. */
 static bool is_tied(const struct pairing *pairing, const struct settings_point *base,
                     const struct settings_point *new, size_t key)
 {

@@ -43,7 +43,7 @@ struct check {
 	char point[POINT_NAME_BYTES];
 	const struct metric *metric; /* NULL: the row is about the whole point */
 	enum verdict verdict;
-	double medians[2]; /* base and new */
+	double medians[2]; /* the baseline's median, then the new one */
 	bool at_least[2];
 	double change, low, high, threshold; /* relative: 0.05 is 5 % more */
 	const char *reason;

@@ -83,8 +83,7 @@ static void add_range(struct findings *findings, const struct metric *metric)
 		             findings_name(results, ends[1], names[1]));
 }
 
-/* A latency or a recovery time says little about a point that did not keep up or did not recover.
- */
+/* Report overloaded and stuck points, whose latency or recovery time would be misleading. */
 static void add_breakdowns(struct findings *findings)
 {
 	const struct run_set *results = &findings->results;

@@ -69,8 +69,8 @@ const char *lower_bounds_source(const struct column *column, enum operation_cloc
 	return column->print == cells_avg_latency ? CALLS : NULL;
 }
 
-/* At the end of a closed loop, consumers stop working and empty the buffer. If they had stalled,
- * that releases the blocked puts early. */
+/* Count the puts that were unblocked early. This happens when stalled consumers stop working and
+ * empty the buffer at the end of a closed loop. */
 static double released_puts(const struct losses *losses)
 {
 	const bool stalled =
@@ -78,8 +78,8 @@ static double released_puts(const struct losses *losses)
 	return stalled ? losses->producers : 0;
 }
 
-/* Only the call that a worker has in progress at the end of the drain is cut short. In a closed
- * loop it has lasted for the whole drain. An exit is never cut short. */
+/* Count the calls that the end of the drain cut short: at most one per worker, and never an exit.
+ * In a closed loop, such a call has lasted for the whole drain. */
 static struct censoring censored_calls(const struct losses *losses, const char *operation,
                                        const struct histogram *histogram)
 {

@@ -107,7 +107,7 @@ static bool is_complete(const struct search_answer *answer)
 	return answer->next < 0 && answer->undecided == NULL;
 }
 
-/* "You need" claims that the next lower value fails, so that value must have been tried. */
+/* Append the answer. Write "You need N" only if N - 1 was tried and has failed. */
 static void add_answer(const struct search_answer *answer, bool capital,
                        char text[SEARCH_TEXT_BYTES])
 {

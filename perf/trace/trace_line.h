@@ -20,7 +20,7 @@ struct trace_line {
 	struct trace_field {
 		const char *text;
 		size_t length;
-	} * fields; /* shared by all lines, and valid until the next one is read */
+	} * fields; /* a static array, valid until the next line is read */
 };
 
 void trace_line_split(struct trace_line *line, const char *text, char separator,

@@ -243,7 +243,7 @@ static bool is_decoration(const char *text)
 	       strchr("\r\n", text[strspn(text, "-+| ")]) != NULL;
 }
 
-/* A spreadsheet's #N/A is not a comment. */
+/* Whether the line is a comment or a table ruler. A spreadsheet's #N/A is not a comment. */
 static bool is_comment(const struct trace_layout *layout, const char *text)
 {
 	if (is_decoration(text))
@@ -411,7 +411,7 @@ static int advance(struct trace_table *table, const char *text)
 	    table->number);
 }
 
-/* An unquoted decimal comma adds a field, which an empty last column would otherwise hide. */
+/* Check the row's field count. It must match the other rows, to catch unquoted decimal commas. */
 static bool has_all_fields(const struct trace_table *table)
 {
 	const struct trace_line *line = &table->line;
