@@ -113,7 +113,7 @@ struct reader {
 	const struct trace_term *terms[TRACE_NAMES_MAX]; /* one for each of table.names */
 	size_t starts[TRACE_ROLES + 1];                  /* each role's first term */
 	const char *cells[TRACE_NAMES_MAX];              /* the cells of the current row */
-	char joined[2 * TRACE_CELL_BYTES]; /* the buffer in which a date and its time are joined */
+	char joined[2 * TRACE_CELL_BYTES];               /* a date cell joined with its time cell */
 	uint32_t line;
 	struct style style;
 	bool doubtful; /* an ambiguous cell was found, whose row must not be skipped */
