@@ -86,7 +86,6 @@ static int remove_failed(const dmonitor_barrier *barrier)
 static int await(const dmonitor_barrier *barrier, uint64_t number, uint64_t position,
                  int64_t deadline_ns)
 {
-	const int64_t interval_ms = slots_check_interval_ms(barrier->parties, position);
 	bool checked = false;
 
 	for (;;) {
@@ -102,11 +101,7 @@ static int await(const dmonitor_barrier *barrier, uint64_t number, uint64_t posi
 			return ECANCELED;
 		if (checked && left_ms == 0)
 			return ETIMEDOUT;
-		error = left_ms == 0
-		            ? ETIMEDOUT
-		            : dmonitor_wait_for(barrier->slots.shared.monitor, "round",
-		                                left_ms > 0 && left_ms < interval_ms ? left_ms
-		                                                                     : interval_ms);
+		error = slots_wait(&barrier->slots, "round", barrier->parties, position, left_ms);
 		checked = error == ETIMEDOUT;
 		if (checked)
 			error = remove_failed(barrier);

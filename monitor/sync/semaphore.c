@@ -136,7 +136,6 @@ static int await(const dmonitor_semaphore *semaphore, int64_t deadline_ns)
 	condition_of(slots->number, condition);
 	for (;;) {
 		const int64_t left_ms = shared_left_ms(deadline_ns);
-		int64_t interval_ms;
 		uint64_t own[LENGTH];
 		struct queue queue;
 		int error = slots_get(slots, slots->number, own);
@@ -146,12 +145,7 @@ static int await(const dmonitor_semaphore *semaphore, int64_t deadline_ns)
 			return error;
 		if (checked && left_ms == 0)
 			return ETIMEDOUT;
-		interval_ms = slots_check_interval_ms(queue.slots, queue.position);
-		if (left_ms >= 0 && left_ms < interval_ms)
-			interval_ms = left_ms;
-		error = left_ms == 0
-		            ? ETIMEDOUT
-		            : dmonitor_wait_for(slots->shared.monitor, condition, interval_ms);
+		error = slots_wait(slots, condition, queue.slots, queue.position, left_ms);
 		checked = error == ETIMEDOUT;
 		if (checked && (error = remove_failed(semaphore, 1, queue.slots, false)) == 0)
 			grant_permits(semaphore);

@@ -213,7 +213,13 @@ bool slots_has_failed(const struct slots *slots, uint64_t number)
 	return failed;
 }
 
-int64_t slots_check_interval_ms(uint64_t count, uint64_t position)
+int slots_wait(const struct slots *slots, const char *condition, uint64_t count, uint64_t position,
+               int64_t left_ms)
 {
-	return (int64_t)((CHECK_INTERVAL_MS + count) * position);
+	const int64_t interval_ms = (int64_t)((CHECK_INTERVAL_MS + count) * position);
+
+	if (left_ms == 0)
+		return ETIMEDOUT;
+	return dmonitor_wait_for(slots->shared.monitor, condition,
+	                         left_ms > 0 && left_ms < interval_ms ? left_ms : interval_ms);
 }

@@ -59,8 +59,10 @@ int slots_close(struct slots *slots, int error);
 /* Whether the participant in slot ${number} has failed. Checking a live one costs two messages. */
 bool slots_has_failed(const struct slots *slots, uint64_t number);
 
-/* The interval at which the waiter at queue ${position}, from 1, checks for failed participants. A
- * check costs more with a higher slot ${count}, and only the first waiter needs to check often. */
-int64_t slots_check_interval_ms(uint64_t count, uint64_t position);
+/* Wait on ${condition} until ${left_ms} have passed or it is time to check for failed participants;
+ * both give ETIMEDOUT. Checks are rarer with a higher slot ${count}, which makes them costlier, and
+ * at a later queue ${position} (from 1), because only the first waiter needs to check often. */
+int slots_wait(const struct slots *slots, const char *condition, uint64_t count, uint64_t position,
+               int64_t left_ms);
 
 #endif
