@@ -1,5 +1,5 @@
 /* reference.c: the reference model's entry points, timers and storage. */
-#include "reference_internal.h"
+#include "reference_queue.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -124,7 +124,7 @@ void reference_say(struct dmonitor_reference *reference, dmonitor_peer to,
 	outbox->deliveries[outbox->count++] = (struct dmonitor_delivery){ to, *reply };
 	if (reply->status == DMONITOR_STATUS_GRANTED)
 		outbox->deliveries[outbox->count - 1].reply.namesake =
-		    reference_has_queue(reference, reply->monitor_name);
+		    reference_queue(reference, reply->monitor_name) != NULL;
 	if (reference->holdoff.due_ns != 0 &&
 	    (reply->status == DMONITOR_STATUS_TIMEOUT || reply->status == DMONITOR_STATUS_OK))
 		outbox->deliveries[outbox->count - 1].reply.holdoff_ms =
@@ -197,7 +197,7 @@ static bool next_due(struct dmonitor_reference *reference)
 	    is_sooner(&reference->holdoff, NULL) ? &reference->holdoff : NULL;
 	struct reference_place *place = NULL;
 	struct reference_client *client = NULL;
-	size_t deferred = 0;
+	size_t deferred = SIZE_MAX;
 
 	for (size_t i = 0; i < reference->place_count; i++)
 		if (is_sooner(&reference->places[i].deadline, first)) {
@@ -222,10 +222,9 @@ static bool next_due(struct dmonitor_reference *reference)
 	if (first == NULL || first->due_ns > reference->now_ns)
 		return false;
 	/* A deferred request is retried only in a step that has produced no reply yet. */
-	if (reference->deferred_count > 0 && first == &reference->deferred[deferred].timer &&
-	    reference->expected.count > 0)
+	if (deferred != SIZE_MAX && reference->expected.count > 0)
 		return false;
-	if (reference->deferred_count > 0 && first == &reference->deferred[deferred].timer)
+	if (deferred != SIZE_MAX)
 		retry_deferred(reference, deferred);
 	else if (first == &reference->holdoff)
 		end_holdoff(reference);

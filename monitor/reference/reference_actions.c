@@ -231,9 +231,8 @@ static struct dmonitor_reply enter_polling(struct dmonitor_reference *reference,
 		return reference_reply_to(request, DMONITOR_STATUS_QUEUED);
 	reply = reference_reply_to(request, reference_enter(reference, client, request));
 	place = reference_owner(reference, request->monitor_name);
-	if (reply.status == DMONITOR_STATUS_GRANTED) {
+	if (reply.status == DMONITOR_STATUS_GRANTED)
 		describe_grant(reference, request, place, &reply);
-	}
 	return reply;
 }
 

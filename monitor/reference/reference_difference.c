@@ -3,23 +3,19 @@
 
 #include <string.h>
 
-#define DIFFERS(member, text)                                                                      \
+#define RETURN_IF(differs, member, text)                                                           \
 	do {                                                                                       \
-		if (actual->member != expected->member)                                            \
+		if (differs)                                                                       \
 			return (struct difference){ #member, text };                               \
 	} while (0)
 
+/* Return from the calling function if a member differs between `actual` and `expected`. */
+#define DIFFERS(member, text) RETURN_IF(actual->member != expected->member, member, text)
 #define TEXT_DIFFERS(member, text)                                                                 \
-	do {                                                                                       \
-		if (strcmp(actual->member, expected->member) != 0)                                 \
-			return (struct difference){ #member, text };                               \
-	} while (0)
-
+	RETURN_IF(strcmp(actual->member, expected->member) != 0, member, text)
 #define BYTES_DIFFER(member, text)                                                                 \
-	do {                                                                                       \
-		if (memcmp(&actual->member, &expected->member, sizeof(expected->member)) != 0)     \
-			return (struct difference){ #member, text };                               \
-	} while (0)
+	RETURN_IF(memcmp(&actual->member, &expected->member, sizeof(actual->member)) != 0, member, \
+	          text)
 
 /* The index of the first waiter on ${condition} before ${end}, or ${end} if there is none. */
 static size_t first_waiter(const struct dmonitor_status_report *report, size_t end,
@@ -105,32 +101,31 @@ static struct difference report_difference(const struct dmonitor_status_report *
 	return (struct difference){ NULL, NULL };
 }
 
-/* The first variable, from ${variable} on, that ${reply} includes. A full set omits deletions. */
+/* Skip to the next variable that ${reply} sets or, with ${unset}, deletes. A reply that carries all
+ * variables includes no deletions. */
 static const struct dmonitor_variable *next_included(const struct dmonitor_reply *reply,
-                                                     const struct dmonitor_variable *variable)
+                                                     const struct dmonitor_variable *variable,
+                                                     bool unset)
 {
-	return reply->carried == DMONITOR_CARRIED_ALL ? dmonitor_variable_set(variable) : variable;
+	while (variable != NULL && variable->unset != unset)
+		variable = variable->next;
+	return unset && reply->carried == DMONITOR_CARRIED_ALL ? NULL : variable;
 }
 
 /* Whether both replies set (or ${unset}) the same variables, with the same values and order. */
 static bool same_list(const struct dmonitor_reply *a, const struct dmonitor_reply *b, bool unset)
 {
-	const struct dmonitor_variable *one = next_included(a, a->changes),
-	                               *other = next_included(b, b->changes);
+	const struct dmonitor_variable *one = a->changes, *other = b->changes;
 
-	for (;;) {
-		while (one != NULL && one->unset != unset)
-			one = next_included(a, one->next);
-		while (other != NULL && other->unset != unset)
-			other = next_included(b, other->next);
+	for (;; one = one->next, other = other->next) {
+		one = next_included(a, one, unset);
+		other = next_included(b, other, unset);
 		if (one == NULL || other == NULL)
 			return one == other;
 		if ((other->name != NULL && strcmp(one->name, other->name) != 0) ||
 		    one->size_bytes != other->size_bytes ||
 		    (one->size_bytes > 0 && memcmp(one->bytes, other->bytes, one->size_bytes) != 0))
 			return false;
-		one = next_included(a, one->next);
-		other = next_included(b, other->next);
 	}
 }
 

@@ -182,6 +182,8 @@ struct reference_monitor *reference_monitor(struct dmonitor_reference *reference
 struct reference_place *reference_place(struct dmonitor_reference *reference, uint64_t client,
                                         const char *name);
 struct reference_place *reference_owner(struct dmonitor_reference *reference, const char *name);
+/* Whether ${place} is in the entry queue of ${name} or, if ${waiting}, on one of its conditions. */
+bool reference_is_blocked(const struct reference_place *place, const char *name, bool waiting);
 /* The first client in the entry queue of ${name}, or the first waiter on ${condition}: by ticket,
  * with overtaken clients last. */
 struct reference_place *reference_first_of(struct dmonitor_reference *reference, const char *name,
@@ -343,7 +345,6 @@ void reference_cancel(struct dmonitor_reference *reference, const struct dmonito
                       struct reference_client *client);
 
 /* reference_queue*.c */
-bool reference_has_queue(const struct dmonitor_reference *reference, const char *name);
 int64_t reference_queue_count(const struct dmonitor_reference *reference);
 /* The reply has no status if the request is now pending. */
 struct dmonitor_reply reference_queue_request(struct dmonitor_reference *reference, uint64_t client,

@@ -6,21 +6,12 @@
 /* docs/protocol.md specifies these values. */
 enum { LOAN_TOKENS = 1000000, SHARE = 8, TRY_MS = 50 };
 
-static bool is_queued(const struct reference_place *place)
-{
-	return place->state == REFERENCE_QUEUED || place->state == REFERENCE_WOKEN;
-}
-
 size_t reference_count(const struct dmonitor_reference *reference, const char *name, bool waiting)
 {
 	size_t found = 0;
 
-	for (size_t i = 0; i < reference->place_count; i++) {
-		const struct reference_place *place = &reference->places[i];
-
-		found += strcmp(place->monitor, name) == 0 &&
-		         (waiting ? place->state == REFERENCE_WAITING : is_queued(place));
-	}
+	for (size_t i = 0; i < reference->place_count; i++)
+		found += reference_is_blocked(&reference->places[i], name, waiting);
 	return found;
 }
 

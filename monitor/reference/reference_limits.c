@@ -68,8 +68,7 @@ bool reference_condition_at_limit(struct dmonitor_reference *reference, const ch
 	for (size_t i = 0; i < reference->place_count; i++) {
 		const struct reference_place *place = &reference->places[i];
 
-		conditions += place->state == REFERENCE_WAITING &&
-		              strcmp(place->monitor, name) == 0 &&
+		conditions += reference_is_blocked(place, name, true) &&
 		              reference_first_of(reference, name, place->condition) == place;
 	}
 	return reached(reference, conditions, reference->options.limits.conditions,

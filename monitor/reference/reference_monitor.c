@@ -30,6 +30,14 @@ struct reference_place *reference_owner(struct dmonitor_reference *reference, co
 	return NULL;
 }
 
+bool reference_is_blocked(const struct reference_place *place, const char *name, bool waiting)
+{
+	const bool queued = place->state == REFERENCE_QUEUED || place->state == REFERENCE_WOKEN;
+
+	return (waiting ? place->state == REFERENCE_WAITING : queued) &&
+	       strcmp(place->monitor, name) == 0;
+}
+
 static bool is_overtaken(struct dmonitor_reference *reference, const struct reference_place *place)
 {
 	return reference_client(reference, place->client)->overtaken;
@@ -50,12 +58,9 @@ struct reference_place *reference_first_of(struct dmonitor_reference *reference,
 
 	for (size_t i = 0; i < reference->place_count; i++) {
 		struct reference_place *place = &reference->places[i];
-		const bool fits = condition == NULL ? place->state == REFERENCE_QUEUED ||
-		                                          place->state == REFERENCE_WOKEN
-		                                    : place->state == REFERENCE_WAITING &&
-		                                          strcmp(place->condition, condition) == 0;
 
-		if (fits && strcmp(place->monitor, name) == 0 &&
+		if (reference_is_blocked(place, name, condition != NULL) &&
+		    (condition == NULL || strcmp(place->condition, condition) == 0) &&
 		    (first == NULL || is_before(reference, place, first)))
 			first = place;
 	}
@@ -254,22 +259,17 @@ void reference_fail_enter(struct dmonitor_reference *reference, struct reference
 void reference_give_turns(struct dmonitor_reference *reference, const char *name,
                           const struct dmonitor_names *names)
 {
-	struct reference_place *place;
-
-	for (size_t i = 0; i < reference->place_count; i++)
-		if (reference->places[i].state == REFERENCE_WAITING &&
-		    strcmp(reference->places[i].monitor, name) == 0)
-			reference->places[i].has_turn = false;
-	for (size_t i = 0; i < names->count; i++) {
+	for (size_t i = 0; i < names->count; i++)
 		reference_effect(reference, DMONITOR_EFFECT_BROADCAST,
 		                 reference_owner(reference, name), names->names[i]);
-		for (size_t j = 0; j < reference->place_count; j++) {
-			place = &reference->places[j];
-			if (place->state == REFERENCE_WAITING &&
-			    strcmp(place->monitor, name) == 0 &&
-			    strcmp(place->condition, names->names[i]) == 0)
-				place->has_turn = true;
-		}
+	for (size_t i = 0; i < reference->place_count; i++) {
+		struct reference_place *place = &reference->places[i];
+
+		if (!reference_is_blocked(place, name, true))
+			continue;
+		place->has_turn = false;
+		for (size_t j = 0; j < names->count; j++)
+			place->has_turn |= strcmp(place->condition, names->names[j]) == 0;
 	}
 }
 
@@ -406,8 +406,7 @@ static void end_ownership(struct dmonitor_reference *reference, const struct ref
 
 	reference_effect(reference, DMONITOR_EFFECT_ENDED, left, "");
 	for (size_t i = 0; i < reference->place_count; i++)
-		if (reference->places[i].state == REFERENCE_WAITING &&
-		    strcmp(reference->places[i].monitor, name) == 0) {
+		if (reference_is_blocked(&reference->places[i], name, true)) {
 			reference->places[i].state = REFERENCE_WOKEN;
 			reference->places[i].has_turn = false;
 			reference->places[i].deadline.due_ns = 0;

@@ -26,11 +26,6 @@ struct reference_queue *reference_queue(const struct dmonitor_reference *referen
 	return queue;
 }
 
-bool reference_has_queue(const struct dmonitor_reference *reference, const char *name)
-{
-	return reference_queue(reference, name) != NULL;
-}
-
 struct dmonitor_queue_settings reference_queue_settings(const struct reference_queue *queue)
 {
 	const struct dmonitor_queue_settings *fixed = &queue->fixed;

@@ -139,14 +139,6 @@ static struct dmonitor_reply open_queue(struct dmonitor_reference *reference, ui
 	return reply;
 }
 
-static struct dmonitor_reply discard(struct dmonitor_reference *reference,
-                                     struct reference_queue *queue)
-{
-	queue->discarded = true;
-	reference->counts.items_discarded += (uint64_t)reference_clear_queue(queue);
-	return success(0);
-}
-
 static struct dmonitor_reply leave_pending(struct dmonitor_reference *reference,
                                            struct reference_handle *handle,
                                            const struct dmonitor_request *request)
@@ -324,7 +316,9 @@ static struct dmonitor_reply execute(struct dmonitor_reference *reference,
 		return reference_queue_error(DMONITOR_CODE_DISCARDED);
 	switch (request->action) {
 	case DMONITOR_ACTION_DISCARD:
-		return discard(reference, handle->queue);
+		handle->queue->discarded = true;
+		reference->counts.items_discarded += (uint64_t)reference_clear_queue(handle->queue);
+		return success(0);
 	case DMONITOR_ACTION_PUT:
 		return put(reference, handle, request);
 	case DMONITOR_ACTION_JOIN:

@@ -4,6 +4,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 void reference_send_error(struct dmonitor_reference *reference, const struct dmonitor_event *event,
                           enum dmonitor_code code)
@@ -50,14 +51,6 @@ static void welcome(struct dmonitor_reference *reference, const struct dmonitor_
 	reference_recall_again(reference, client->number);
 }
 
-static void set_lease(const struct dmonitor_reference *reference, struct reference_client *client,
-                      int64_t wanted_ms)
-{
-	const int64_t lease_ms = wanted_ms == 0 ? reference->options.lease_ms : wanted_ms;
-
-	client->lease_ms = lease_ms < 200 ? 200 : lease_ms > 3600000 ? 3600000 : lease_ms;
-}
-
 /* Whether the limits allow a new client on the connection ${peer}. */
 static bool may_begin(struct dmonitor_reference *reference, dmonitor_peer peer)
 {
@@ -87,7 +80,8 @@ static void begin_session(struct dmonitor_reference *reference, const struct dmo
 		snprintf(client->session + 2 * i, 3, "%02x", event->random[i]);
 	client->principal = event->principal;
 	client->fingerprint = event->fingerprint;
-	set_lease(reference, client, request->lease_ms);
+	client->lease_ms = request->lease_ms == 0 ? reference->options.lease_ms : request->lease_ms;
+	client->lease_ms = MIN(MAX(client->lease_ms, 200), 3600000);
 	welcome(reference, event, client, false);
 }
 
@@ -210,11 +204,9 @@ static void id_conflict(struct dmonitor_reference *reference, const struct dmoni
 	if (was_deferred && owner->absent && event->request->address != NULL) {
 		struct dmonitor_reply reply =
 		    reference_refusal_of(reference, event->request, DMONITOR_CODE_ID_IN_USE);
-		int64_t left_ns = owner->lease_end_ns - reference->now_ns;
+		const int64_t end_ns = MAX(owner->lease_end_ns, owner->expiry.due_ns);
 
-		if (owner->expiry.due_ns - reference->now_ns > left_ns)
-			left_ns = owner->expiry.due_ns - reference->now_ns;
-		reply.retry_ms = 1 + (left_ns > 0 ? left_ns / REFERENCE_NS_PER_MS : 0);
+		reply.retry_ms = 1 + MAX(end_ns - reference->now_ns, 0) / REFERENCE_NS_PER_MS;
 		reference_say(reference, event->peer, &reply);
 		return;
 	}
@@ -319,7 +311,7 @@ void reference_message(struct dmonitor_reference *reference, const struct dmonit
                        bool was_deferred)
 {
 	const struct dmonitor_request *request = event->request;
-	struct dmonitor_reply reply;
+	struct dmonitor_reply reply = { .status = DMONITOR_STATUS_NONE };
 
 	if (request->session != NULL && request->action != DMONITOR_ACTION_HELLO) {
 		session_message(reference, event);
@@ -338,22 +330,18 @@ void reference_message(struct dmonitor_reference *reference, const struct dmonit
 		break;
 	case DMONITOR_ACTION_STATUS:
 		reply = reference_status(reference, request);
-		reference_say(reference, event->peer, &reply);
 		break;
 	case DMONITOR_ACTION_LIST: /* the model does not check the contents of the list */
 		reference_send_status(reference, event, DMONITOR_STATUS_OK);
 		break;
 	case DMONITOR_ACTION_QUEUES:
 		reply = reference_list_queues(reference, request);
-		reference_say(reference, event->peer, &reply);
 		break;
 	case DMONITOR_ACTION_DELAYED:
 		reply = reference_delayed(reference, request);
-		reference_say(reference, event->peer, &reply);
 		break;
 	case DMONITOR_ACTION_CONFIGURE:
 		reply = reference_configure(reference, request);
-		reference_say(reference, event->peer, &reply);
 		break;
 	case DMONITOR_ACTION_EVICT:
 		evict(reference, event);
@@ -368,4 +356,6 @@ void reference_message(struct dmonitor_reference *reference, const struct dmonit
 	default:
 		polling_message(reference, event, was_deferred);
 	}
+	if (reply.status != DMONITOR_STATUS_NONE)
+		reference_say(reference, event->peer, &reply);
 }

@@ -89,12 +89,10 @@ void reference_cancel(struct dmonitor_reference *reference, const struct dmonito
 	} else if (client->awaits != NULL) {
 		reference_send_status(reference, event, DMONITOR_STATUS_CANCELLED);
 		reference_end_pending(reference, client->awaits, DMONITOR_STATUS_CANCELLED);
-	} else if (place == NULL) {
-		if (last == DMONITOR_STATUS_GRANTED || last == DMONITOR_STATUS_GRANTED_AFTER_WAIT)
-			reference_send_status(reference, event, DMONITOR_STATUS_TOO_LATE);
-		else
-			reference_send_error(reference, event, DMONITOR_CODE_NOT_WAITING);
-	} else if (place->state == REFERENCE_WOKEN) {
+	} else if (place == NULL && last != DMONITOR_STATUS_GRANTED &&
+	           last != DMONITOR_STATUS_GRANTED_AFTER_WAIT) {
+		reference_send_error(reference, event, DMONITOR_CODE_NOT_WAITING);
+	} else if (place == NULL || place->state == REFERENCE_WOKEN) {
 		reference_send_status(reference, event, DMONITOR_STATUS_TOO_LATE);
 	} else {
 		reference_send_status(reference, event, DMONITOR_STATUS_CANCELLED);

@@ -179,19 +179,17 @@ static char *copy_request(const struct dmonitor_request *from, struct dmonitor_r
 void reference_defer(struct dmonitor_reference *reference, const struct dmonitor_event *event)
 {
 	struct reference_deferred *deferred;
-	char *texts;
 
 	if (!reference_grow(reference, (void **)&reference->deferred, reference->deferred_count,
 	                    &reference->deferred_room, sizeof(reference->deferred[0])))
 		return;
 	deferred = &reference->deferred[reference->deferred_count];
-	texts = copy_request(event->request, &deferred->request);
-	if (texts == NULL) {
+	deferred->texts = copy_request(event->request, &deferred->request);
+	if (deferred->texts == NULL) {
 		reference->out_of_memory = true;
 		return;
 	}
 	deferred->event = *event;
-	deferred->texts = texts;
 	deferred->request.changes = reference_copy_changes(reference, event->request->changes);
 	reference_timer_set(reference, &deferred->timer,
 	                    reference_later(reference, reference->options.resume_ms));

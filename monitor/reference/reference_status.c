@@ -40,14 +40,9 @@ static size_t list(struct dmonitor_reference *reference, const char *name, bool 
 {
 	size_t count = 0;
 
-	for (size_t i = 0; i < reference->place_count; i++) {
-		const struct reference_place *place = &reference->places[i];
-
-		if (strcmp(place->monitor, name) == 0 &&
-		    (waiting ? place->state == REFERENCE_WAITING
-		             : place->state == REFERENCE_QUEUED || place->state == REFERENCE_WOKEN))
-			places[count++] = place;
-	}
+	for (size_t i = 0; i < reference->place_count; i++)
+		if (reference_is_blocked(&reference->places[i], name, waiting))
+			places[count++] = &reference->places[i];
 	qsort(places, count, sizeof(places[0]), waiting ? by_condition : by_ticket);
 	return count;
 }
