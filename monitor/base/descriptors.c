@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <sys/param.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -33,17 +34,14 @@ int64_t descriptors_raise(void)
 
 int64_t descriptors_needed(int64_t connections)
 {
-	const int64_t reserve = OWN + connections / 2;
-
-	return connections + (reserve < RESERVE ? reserve : RESERVE);
+	return connections + MIN(OWN + connections / 2, RESERVE);
 }
 
 int64_t descriptors_connections(int64_t limit)
 {
 	const int64_t few = (limit - OWN) * 2 / 3, many = limit - RESERVE;
-	const int64_t max = few > many ? few : many;
 
-	return max > 0 ? max : 0;
+	return MAX(MAX(few, many), 0);
 }
 
 bool descriptors_is_same_file(const char *path, int descriptor)

@@ -100,18 +100,17 @@ bool dmonitor_core_claim_of(const struct dmonitor_core *core, const struct dmoni
 	const char *name;
 	bool repeats;
 
-	if (request->action == DMONITOR_ACTION_HELLO && session != NULL &&
-	    !session_admits(session, event))
-		return false;
-	/* The HELLO could otherwise make a queued session the owner. */
-	if (request->action == DMONITOR_ACTION_HELLO && session != NULL &&
-	    session->pending != NULL) {
-		describe(session->pending, false, claim);
-		return true;
+	if (request->action == DMONITOR_ACTION_HELLO && session != NULL) {
+		if (!session_admits(session, event))
+			return false;
+		/* The HELLO could otherwise make a queued session the owner. */
+		if (session->pending != NULL) {
+			describe(session->pending, false, claim);
+			return true;
+		}
+		if (describe_queue(session, claim))
+			return true;
 	}
-	if (request->action == DMONITOR_ACTION_HELLO && session != NULL &&
-	    describe_queue(session, claim))
-		return true;
 	if (!is_sender(session, event))
 		return false;
 	/* A client repeats a request only if it has not received the reply. */

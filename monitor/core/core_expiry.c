@@ -102,27 +102,19 @@ size_t dmonitor_core_disconnected(const struct dmonitor_core *core)
 	return count;
 }
 
-/* Restart the reconnect grace period, but keep a longer one that a server restart has granted. */
-static void extend_grace_period(struct dmonitor_core *core, struct session *session)
-{
-	const int64_t due_ns = core_later(core->now_ns, core->options.resume_ms);
-
-	if (due_ns >= session->life.due_ns)
-		core_timer_set(core, &session->life, due_ns);
-}
-
 /* Restart all leases and grace periods: a server stall must not make clients expire. */
 void session_stalled(struct dmonitor_core *core)
 {
+	const int64_t grace_end_ns = core_later(core->now_ns, core->options.resume_ms);
 	struct session *session, *next;
 
 	core->stalled_ns = core->now_ns;
 	HASH_ITER (hh, core->sessions, session, next) {
 		if (session->absence != ABSENCE_NONE)
 			session->lease_end_ns = core->now_ns + session->lease_ns;
-		else if (session->peer == 0)
-			extend_grace_period(core, session);
-		else
+		else if (session->peer != 0)
 			session_renew(core, session);
+		else if (grace_end_ns >= session->life.due_ns) /* a restart may have granted more */
+			core_timer_set(core, &session->life, grace_end_ns);
 	}
 }

@@ -8,21 +8,6 @@
 
 enum { PAGE = 250 };
 
-static struct monitor *first_in(const struct monitor *monitors, size_t bucket)
-{
-	const UT_hash_table *table = monitors->hh.tbl;
-	UT_hash_handle *head = table->buckets[bucket].hh_head;
-
-	return head == NULL ? NULL : ELMT_FROM_HH(table, head);
-}
-
-static struct monitor *next_in(const struct monitor *monitor)
-{
-	UT_hash_handle *next = monitor->hh.hh_next;
-
-	return next == NULL ? NULL : ELMT_FROM_HH(monitor->hh.tbl, next);
-}
-
 static size_t count_clients(const struct monitor *monitor)
 {
 	return (monitor->owner != NULL) + status_most(monitor->line_length) +
@@ -31,17 +16,17 @@ static size_t count_clients(const struct monitor *monitor)
 
 /* Count the monitors and clients on the page that starts at bucket ${from}. Returns the first
  * bucket of the next page, or 0 if this is the last page. */
-static size_t measure(const struct monitor *monitors, size_t from, size_t page_size, size_t *count,
+static size_t measure(const UT_hash_table *table, size_t from, size_t page_size, size_t *count,
                       size_t *clients)
 {
-	const size_t buckets = monitors->hh.tbl->num_buckets;
+	const size_t buckets = table->num_buckets;
 
 	*count = *clients = 0;
 	while (from < buckets && *count + *clients < page_size) {
-		for (const struct monitor *at = first_in(monitors, from++); at != NULL;
-		     at = next_in(at)) {
+		for (UT_hash_handle *at = table->buckets[from++].hh_head; at != NULL;
+		     at = at->hh_next) {
 			++*count;
-			*clients += count_clients(at);
+			*clients += count_clients(ELMT_FROM_HH(table, at));
 		}
 	}
 	return from < buckets ? from : 0;
@@ -93,20 +78,22 @@ struct dmonitor_list *list_page(const struct dmonitor_core *core,
                                 const struct dmonitor_request *request)
 {
 	const size_t page_size = request->most == 0 ? PAGE : status_most((size_t)request->most);
-	size_t bucket = (size_t)request->from, next = 0, count = 0, client_count = 0;
+	size_t bucket = (size_t)request->from, next, count, client_count;
 	struct dmonitor_report_client *clients;
 	struct dmonitor_list *list;
 
-	if (core->monitors != NULL)
-		next = measure(core->monitors, bucket, page_size, &count, &client_count);
+	if (core->monitors == NULL)
+		return list_new(0, 0);
+	next = measure(core->monitors->hh.tbl, bucket, page_size, &count, &client_count);
 	list = list_new(count, client_count);
 	if (list == NULL)
 		return NULL;
 	list->next = (int64_t)next;
 	clients = (struct dmonitor_report_client *)(void *)&list->monitors[count];
 	while (list->count < count)
-		for (struct monitor *at = first_in(core->monitors, bucket++); at != NULL;
-		     at = next_in(at))
-			clients = describe(core, at, &list->monitors[list->count++], clients);
+		for (UT_hash_handle *at = core->monitors->hh.tbl->buckets[bucket++].hh_head;
+		     at != NULL; at = at->hh_next)
+			clients = describe(core, ELMT_FROM_HH(at->tbl, at),
+			                   &list->monitors[list->count++], clients);
 	return list;
 }

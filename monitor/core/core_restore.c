@@ -19,7 +19,7 @@ static bool read_number(const char *text, uint64_t *number)
 
 static bool read_word(const struct core_field *field, const char *text, void *member)
 {
-	int word = 0;
+	unsigned word = 0;
 
 	while (word < field->words && strcmp(field->word(word), text) != 0)
 		word++;
@@ -107,8 +107,7 @@ static int read_client(struct dmonitor_core *core, const char *id, char *text)
 	struct session *session = NULL;
 	int result;
 
-	if (strlen(id) < sizeof(session->id))
-		HASH_FIND_STR(core->sessions, id, session);
+	HASH_FIND_STR(core->sessions, id, session);
 	if (strlen(id) >= sizeof(session->id) || session != NULL)
 		return EINVAL;
 	session = session_new(core, id);

@@ -14,6 +14,10 @@ static void add_counters(struct dmonitor_text *json, const char *key, const uint
 static void add_client(struct dmonitor_text *json, const char *key,
                        const struct dmonitor_report_client *client)
 {
+	if (client == NULL) {
+		dmonitor_json_add_null(json, key);
+		return;
+	}
 	dmonitor_json_begin(json, key, "{");
 	dmonitor_json_add_text(json, "id", client->id);
 	dmonitor_json_add_text(json, "label", client->label);
@@ -27,14 +31,6 @@ static void add_client(struct dmonitor_text *json, const char *key,
 	if (client->condition_name[0] != '\0')
 		dmonitor_json_add_text(json, "condition_name", client->condition_name);
 	dmonitor_json_end(json, "}");
-}
-
-static void add_owner(struct dmonitor_text *json, const struct dmonitor_report_client *owner)
-{
-	if (owner != NULL)
-		add_client(json, "owner", owner);
-	else
-		dmonitor_json_add_null(json, "owner");
 }
 
 static void add_clients(struct dmonitor_text *json, const char *key,
@@ -98,7 +94,7 @@ void dmonitor_json_add_report(struct dmonitor_text *json,
 		return;
 	if (report->abandoned)
 		dmonitor_json_add_bool(json, "abandoned", true);
-	add_owner(json, report->has_owner ? &report->owner : NULL);
+	add_client(json, "owner", report->has_owner ? &report->owner : NULL);
 	add_clients(json, "line", report->clients, report->line_count);
 	add_clients(json, "waiters", report->clients + report->line_count,
 	            report->client_count - report->line_count);
@@ -115,7 +111,7 @@ void dmonitor_json_add_listed(struct dmonitor_text *json, const struct dmonitor_
 
 	dmonitor_json_begin(json, NULL, "{");
 	dmonitor_json_add_text(json, "name", monitor->name);
-	add_owner(json, monitor->has_owner ? monitor->clients : NULL);
+	add_client(json, "owner", monitor->has_owner ? monitor->clients : NULL);
 	/* Omit empty lists: most monitors have no waiters, and a page has many monitors. */
 	if (monitor->line_count > 0)
 		add_clients(json, "line", line, monitor->line_count);

@@ -15,6 +15,7 @@ enum { SIGNATURE_BYTES = 10, VERSION = 3, MECHANISM = 12, MECHANISM_BYTES = 20 }
 enum { TTL_BYTES = 2, TTL_UNIT_NS = 100000000, CONTEXT_BYTES_MAX = 16 };
 
 static const char null_mechanism[MECHANISM_BYTES] = "NULL";
+static const char tls_mechanism[MECHANISM_BYTES] = "TLS";
 
 /* ZMTP 1 and 2 never send a full greeting, so check each byte as soon as it has arrived. */
 bool zmtp_version_fits(const unsigned char *bytes, size_t size_bytes)
@@ -42,8 +43,6 @@ bool zmtp_wants_keys(const unsigned char *bytes, size_t size_bytes)
 	return size_bytes >= MECHANISM + MECHANISM_BYTES && bytes[0] == 0xff &&
 	       memcmp(bytes + MECHANISM, curve_mechanism, MECHANISM_BYTES) == 0;
 }
-
-static const char tls_mechanism[MECHANISM_BYTES] = "TLS";
 
 bool zmtp_is_tls(const unsigned char *bytes, size_t size_bytes)
 {
