@@ -2,7 +2,7 @@
 #include "campaign.h"
 
 #include "perf/machine/machine.h"
-#include "perf/scenario/rules/obstacle.h"
+#include "perf/scenario/rules/rules.h"
 #include "perf/scenario/matrix/plan.h"
 #include "perf/scenario/simulated.h"
 #include "perf/search/search_table.h"
@@ -79,9 +79,8 @@ static int check_memory(const struct suite *suite, const struct matrix *matrix,
 	const double available = (double)machine_available_bytes("");
 	for (size_t i = 0; i < matrix->point_count; i++) {
 		const struct factors *factors = &matrix->points[i].factors;
-		struct obstacle obstacle;
 		if (factors->clock == RUN_CLOCK_VIRTUAL &&
-		    obstacle_find(factors, &obstacle) != OBSTACLE_UNSUPPORTED &&
+		    !(rules_check_run(factors, NULL) & (RULE_NO_FEATURE | RULE_UNSUPPORTED)) &&
 		    simulated_memory_bytes(factors) > available)
 			return sentence(
 			    error, SUITE_ERROR_BYTES,

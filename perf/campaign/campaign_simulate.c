@@ -4,7 +4,7 @@
 #include <math.h>
 
 #include "perf/machine/machine.h"
-#include "perf/scenario/rules/obstacle.h"
+#include "perf/scenario/rules/rules.h"
 #include "perf/scenario/simulated.h"
 
 /* A finished simulator waits for its turn. This limits the work that an interrupt discards. */
@@ -18,7 +18,6 @@ static bool admit(const struct campaign *campaign, struct trial *trial, double f
 	const struct point *point = &campaign->matrix->points[run->point];
 	const struct factors *factors = &point->factors;
 	const pid_t child = trial->simulator.child;
-	struct obstacle obstacle;
 	if (factors->clock == RUN_CLOCK_REAL || factors->cooldown_ns > 0)
 		return false;
 	trial->memory_bytes =
@@ -26,7 +25,7 @@ static bool admit(const struct campaign *campaign, struct trial *trial, double f
 	                                         : simulated_memory_bytes(factors));
 	if (trial->memory_bytes > free_bytes)
 		return false;
-	return child != 0 || (has_cpu && obstacle_find(factors, &obstacle) == OBSTACLE_NONE &&
+	return child != 0 || (has_cpu && rules_check_run(factors, NULL) == 0 &&
 	                      simulator_start(&trial->simulator, factors,
 	                                      matrix_seed(campaign->suite, point, run->repetition),
 	                                      campaign->available_bytes) == 0);

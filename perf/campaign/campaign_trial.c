@@ -15,7 +15,7 @@
 #include "sim/process/interrupt.h"
 #include "perf/results/csv_edit.h"
 #include "perf/results/samples_file.h"
-#include "perf/scenario/rules/obstacle.h"
+#include "perf/scenario/rules/rules.h"
 #include "perf/trace/trace_shape.h"
 #include "one_run.h"
 #include "run_folder.h"
@@ -58,11 +58,10 @@ static bool invites_again(const struct schedule *schedule)
 	for (const struct trial *trial = schedule_next(schedule) + 1; trial < end; trial++) {
 		const struct factors *factors =
 		    &matrix->points[matrix->runs[trial->run].point].factors;
-		struct obstacle obstacle;
 		if (trial->state != TRIAL_TO_DO || factors->workers != WORKERS_JOINED)
 			continue;
-		const enum obstacle_kind kind = obstacle_find(factors, &obstacle);
-		if (kind == OBSTACLE_NONE || kind == OBSTACLE_TIMEOUT)
+		const unsigned kind = rules_check_run(factors, NULL);
+		if (kind == 0 || kind == RULE_TIMES_OUT)
 			return true;
 	}
 	return false;

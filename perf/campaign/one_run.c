@@ -22,7 +22,7 @@
 #include "perf/run/recording.h"
 #include "perf/run/run_internal.h"
 #include "perf/run/simulator.h"
-#include "perf/scenario/rules/obstacle.h"
+#include "perf/scenario/rules/rules.h"
 #include "perf/scenario/server_key.h"
 #include "perf/scenario/workload.h"
 #include "perf/faults/torture.h"
@@ -236,12 +236,12 @@ static void end_recording(struct run *run, bool spawned)
 /* End the run if `plan` reports that it cannot start. */
 static bool is_prevented(struct run *run)
 {
-	struct obstacle obstacle;
-	const enum obstacle_kind kind = obstacle_find(run->factors, &obstacle);
-	if (kind == OBSTACLE_ABSENT || kind == OBSTACLE_UNSUPPORTED)
-		run_refuse(run, obstacle.why);
-	else if (kind == OBSTACLE_FAILS || declared_check(run->factors->engine, obstacle.why) != 0)
-		run_fail(run, "%s", obstacle.why);
+	struct violation violation;
+	const unsigned kind = rules_check_run(run->factors, &violation);
+	if (kind & RULES_NOT_SUPPORTED)
+		run_refuse(run, violation.message);
+	else if (kind == RULE_FAILS || declared_check(run->factors->engine, violation.message) != 0)
+		run_fail(run, "%s", violation.message);
 	return run->result->status != RUN_OK;
 }
 

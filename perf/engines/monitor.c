@@ -292,7 +292,7 @@ const struct engine engine_monitor = {
 	        "the monitor. With storage = server, the buffer is a queue, and a put or get is "
 	        "one round trip",
 	.traits = ENGINE_LINKS | ENGINE_STORES | ENGINE_LENDS | ENGINE_EXITS | ENGINE_LEASES |
-	          ENGINE_QUEUES | ENGINE_BATCHES | ENGINE_ACKS,
+	          ENGINE_FAULT_AUDIT | ENGINE_QUEUES | ENGINE_BATCHES | ENGINE_ACKS,
 	.check = monitor_check,
 	.ack = monitor_ack,
 	.join = monitor_join,

@@ -215,7 +215,8 @@ static void add_conditions(struct findings *findings, const struct search_answer
 		return;
 	}
 	if (failing != NULL && failing->verdict.passed && point->factors.auto_duration &&
-	    !search_is_one_burst(point, (double)point->factors.duration_ns) &&
+	    !search_is_one_burst(point->scenario, &point->factors,
+	                         (double)point->factors.duration_ns) &&
 	    trace_rules_overloads(&failing->point->factors))
 		findings_add(
 		    findings, FINDING_CONDITION,

@@ -2,17 +2,13 @@
 #include "prospects.h"
 
 #include <fnmatch.h>
-#include <inttypes.h>
-#include <math.h>
 #include <string.h>
 
 #include "monitor/base/sentence.h"
-#include "perf/scenario/rules/obstacle.h"
-#include "perf/scenario/profile.h"
+#include "perf/scenario/rules/rules.h"
 #include "perf/scenario/traits.h"
 #include "perf/scenario/matrix/warning.h"
 #include "perf/scenario/workload.h"
-#include "perf/statistics/statistics.h"
 #include "cells.h"
 #include "quota.h"
 
@@ -84,76 +80,24 @@ static uint64_t needs_of(const struct column *column)
 	return needs;
 }
 
-static bool is_performed(enum operation operation, const struct factors *factors)
+static bool is_always_empty(const struct column *column, const struct point *point,
+                            struct violation *violation)
 {
-	for (enum workload_role role = 0; role < WORKLOAD_ROLES; role++) {
-		if (workload_operation(role) == operation && workload_count(factors, role) > 0)
-			return true;
-	}
-	return operation == OPERATION_EXIT; /* it is part of other operations */
-}
-
-/* The most operations of one kind that a run can time; INT64_MAX if that depends on its speed. */
-static int64_t most_operations(const struct column *column, const struct factors *factors)
-{
-	const enum operation operation = column->operation;
-	const int64_t batch =
-	    column->print == cells_latency && operation == OPERATION_PUT ? factors->batch : 1;
-	struct profile profile;
-	if (workload_run_kind(factors) == RUN_OF_ITEMS)
-		return (factors->items + batch - 1) / batch * factors->producers;
-	profile_of(factors, &profile);
-	if (profile.count == 0 || operation == OPERATION_WAKE || operation == OPERATION_EXIT)
-		return INT64_MAX;
-	const double arrivals = profile_arrivals(&profile, factors->duration_ns);
-	const double spread = factors->arrival == ARRIVAL_POISSON ? 4 * sqrt(arrivals) : 0;
-	return (int64_t)ceil(arrivals + spread);
-}
-
-static bool lacks_latency(const struct column *column, const struct factors *factors,
-                          char why[KEYS_SENTENCE_BYTES])
-{
-	const int64_t most = most_operations(column, factors);
-	char need[STATISTICS_NEED_BYTES];
-	if (!is_performed(column->operation, factors))
-		sentence(why, KEYS_SENTENCE_BYTES, "workload = %s does not time this operation",
-		         workload_names[factors->workload]);
-	else if (most < INT64_MAX && column->quantile < 1 &&
-	         !statistics_quantile_known((uint64_t)most, column->quantile))
-		sentence(why, KEYS_SENTENCE_BYTES, "%s, and a run has at most %" PRId64,
-		         statistics_need(column->quantile, need), most);
-	else
-		return false;
-	return true;
-}
-
-bool prospects_empty(const struct column *column, const struct point *point,
-                     char why[KEYS_SENTENCE_BYTES])
-{
-	const uint64_t traits = traits_of(&point->factors);
-	const uint64_t needs = needs_of(column);
-	if (column->key != NULL && cells_has_key(column, point))
-		return false;
-	if ((needs & ~traits) != 0) {
-		sentence(why, KEYS_SENTENCE_BYTES, "it requires %s", traits_name(needs & ~traits));
-		return true;
-	}
-	if (workload_of_jobs(&point->factors) &&
-	    (column->print == cells_audited || strcmp(column->name, "abandonments") == 0 ||
-	     strcmp(column->name, "sessions_resumed") == 0)) {
-		sentence(why, KEYS_SENTENCE_BYTES,
-		         "with faults, other systems have jobs_lost and jobs_repeated instead");
-		return true;
-	}
-	if ((column->print == cells_torture || column->print == cells_gone_on ||
-	     strcmp(column->name, "faults_done") == 0) &&
-	    (traits & TRAIT(NO_FAULT_RUN))) {
-		sentence(why, KEYS_SENTENCE_BYTES, "the runs inject no faults");
-		return true;
-	}
-	return (column->print == cells_latency || column->print == cells_item_latency ||
-	        column->print == cells_job_latency) &&
-	       lacks_latency(column, &point->factors, why);
+	column_print *const print = column->print;
+	const struct rule_input input = {
+		.factors = &point->factors,
+		.column = column,
+		.column_needs = needs_of(column),
+		.is_call_latency = print == cells_latency,
+		.is_item_latency = print == cells_item_latency || print == cells_job_latency,
+		.is_dmonitor_audit = print == cells_audited ||
+		                     strcmp(column->name, "abandonments") == 0 ||
+		                     strcmp(column->name, "sessions_resumed") == 0,
+		.is_fault_result = print == cells_torture || print == cells_gone_on ||
+		                   strcmp(column->name, "faults_done") == 0,
+	};
+	return (column->key == NULL || !cells_has_key(column, point)) &&
+	       rules_find(RULE_EMPTY_COLUMN, &input, 0, violation);
 }
 
 static void warn_of_expectation(struct warnings *warnings, const struct matrix *matrix,
@@ -161,18 +105,17 @@ static void warn_of_expectation(struct warnings *warnings, const struct matrix *
 {
 	for (size_t i = 0; i < matrix->point_count; i++) {
 		const struct point *point = &matrix->points[i];
-		struct obstacle obstacle;
-		char why[KEYS_SENTENCE_BYTES];
+		struct violation violation;
 		char title[MATRIX_TITLE_BYTES];
 		char advice[2 * KEYS_SENTENCE_BYTES];
-		if (point->scenario != scenario || !prospects_empty(column, point, why) ||
-		    obstacle_find(&point->factors, &obstacle) != OBSTACLE_NONE)
+		if (point->scenario != scenario || !is_always_empty(column, point, &violation) ||
+		    rules_check_run(&point->factors, NULL) != 0)
 			continue;
 		matrix_title(point, title);
 		sentence(advice, sizeof(advice),
 		         "The column is empty for \"%s\": %s. Change the scenario, or remove the "
 		         "condition.",
-		         title, why);
+		         title, violation.message);
 		warning_print(warnings, scenario->expectations.place, advice,
 		              "expect can never be met: %s is empty in scenario %s", column->name,
 		              scenario->name);

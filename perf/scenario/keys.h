@@ -129,7 +129,6 @@ struct key {
 	 * ignores the key: the value is reset (a later key to its fallback, others to their idle
 	 * value or 0), its cell is empty, and a setting that no run uses draws a warning. */
 	uint64_t needs;
-	uint64_t refused_without; /* a run that lacks one of these refuses all but the idle value */
 	/* Released point_ids include some ignored values, which must therefore not be reset: */
 	uint64_t kept_without; /* needed traits whose absence does not reset the value */
 	uint64_t kept_in;      /* traits that prevent a reset */

@@ -265,8 +265,7 @@ static const struct key scenario_keys[] = {
 	          "has one broadcaster)." },
 	{ "monitors", SCENARIO(monitors), COUNT(1, SIMULATED_MAX), .sweepable = true,
 	  .fallback = "1", .factor = FACTOR_MONITORS, .label = "% monitors",
-	  .needs = TRAIT(LOAD) | TRAIT(TIMED), .kept_without = TRAIT(TIMED),
-	  .refused_without = TRAIT(TIMED), .idle = "1",
+	  .needs = TRAIT(LOAD) | TRAIT(TIMED), .kept_without = TRAIT(TIMED), .idle = "1",
 	  .help = "Number of monitors, among which the processes are distributed. If the workload "
 	          "`lock` has more monitors than processes, each process cycles through its own "
 	          "share." },
@@ -282,8 +281,7 @@ static const struct key scenario_keys[] = {
 	  .needs = TRAIT(KILLS),
 	  .help = "Number of processes that a run kills or stops, one after another." },
 	{ "mode", SCENARIO(mode), WORD(modes), .sweepable = true, .fallback = "closed",
-	  .factor = FACTOR_MODE, .needs = TRAIT(LOAD) | TRAIT(TIMED),
-	  .refused_without = TRAIT(TIMED), .idle = "closed",
+	  .factor = FACTOR_MODE, .needs = TRAIT(LOAD) | TRAIT(TIMED), .idle = "closed",
 	  .help = "`closed` loop: each worker starts an operation when its previous one completes. "
 	          "`open` loop: operations arrive at `rate` regardless, and response times are "
 	          "measured from the scheduled arrival." },

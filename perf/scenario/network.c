@@ -3,22 +3,12 @@
 
 #include <math.h>
 
-#include "monitor/base/clock.h"
 #include "sim/proxy/proxy_probe.h"
-#include "monitor/base/sentence.h"
 #include "perf/engines/engine.h"
-#include "server_key.h"
 #include "workload.h"
 
 /* Round trips for connecting and closing, and for one attempt of a crash recovery run. */
 enum { SESSION_TRIPS = 10, ATTEMPT_TRIPS = 15 };
-
-/* The shortest lease, in round trips. A client that reconnects needs a reply within a quarter of
- * its lease; the fifth round trip is the margin for scheduling. */
-enum { LEASE_TRIPS = 5 };
-
-/* A client allows 1 s for the reply to HELLO, and the server 2 s for an encrypted handshake. */
-enum { RTT_MAX_MS = 800, ENCRYPTED_RTT_MAX_MS = 600 };
 
 bool network_simulated(const struct factors *factors)
 {
@@ -63,7 +53,7 @@ static double item_trips(const struct factors *factors)
 	}
 }
 
-double network_least_ns(const struct factors *factors)
+double network_min_ns(const struct factors *factors)
 {
 	const struct proxy_delay delay = network_delay(factors);
 	const double items =
@@ -87,34 +77,4 @@ double network_estimate_ns(const struct factors *factors)
 	else if (kind == RUN_OF_KILLS)
 		trips = ATTEMPT_TRIPS * (double)factors->kills;
 	return (double)proxy_probe_ns(&delay) + trips * (double)delay.rtt_ns;
-}
-
-const char *network_obstacle(const struct factors *factors, char why[KEYS_SENTENCE_BYTES])
-{
-	const int limit_ms =
-	    server_key_encryption(factors->link) != LINK_PLAIN ? ENCRYPTED_RTT_MAX_MS : RTT_MAX_MS;
-	const int64_t lease_ns = network_trips_ns(factors, LEASE_TRIPS);
-	if (network_simulated(factors) && factors->workers == WORKERS_JOINED) {
-		sentence(
-		    why, KEYS_SENTENCE_BYTES,
-		    "rtt cannot be used with workers = joined, because remote workers use their "
-		    "real network; set rtt = none or workers = forked");
-		return "rtt";
-	}
-	if ((engine_of(factors->engine)->traits & ENGINE_LINKS) &&
-	    network_trips_ns(factors, 1) > limit_ms * DMONITOR_NS_PER_MS) {
-		sentence(why, KEYS_SENTENCE_BYTES,
-		         "rtt plus jitter must not exceed %d ms for this engine and link, because "
-		         "dmonitor's handshake would time out",
-		         limit_ms);
-		return "rtt";
-	}
-	if (factors->engine == ENGINE_MONITOR && factors->lease_ns < lease_ns) {
-		sentence(why, KEYS_SENTENCE_BYTES,
-		         "sessions would expire between heartbeats at this rtt; raise lease to at "
-		         "least %.0f ms",
-		         ceil((double)lease_ns / 1e6));
-		return "lease";
-	}
-	return NULL;
 }

@@ -1,4 +1,4 @@
-/* network.h: what the keys `rtt` and `jitter` mean for time limits, estimates and validity. */
+/* network.h: what the keys `rtt` and `jitter` mean for time limits and estimates. */
 #ifndef PERF_NETWORK_H
 #define PERF_NETWORK_H
 
@@ -20,12 +20,9 @@ struct proxy_delay network_delay(const struct factors *factors);
 int64_t network_trips_ns(const struct factors *factors, int64_t trips);
 
 /* A lower bound on the time that a run with a fixed number of items spends in round trips. */
-double network_least_ns(const struct factors *factors);
+double network_min_ns(const struct factors *factors);
 
 /* About how much longer the run takes than without an `rtt`. */
 double network_estimate_ns(const struct factors *factors);
-
-/* NULL if the run can have its `rtt`; otherwise the key to change, with the reason in ${why}. */
-const char *network_obstacle(const struct factors *factors, char why[KEYS_SENTENCE_BYTES]);
 
 #endif

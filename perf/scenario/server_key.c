@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "monitor/wire/endpoint.h"
-#include "perf/engines/engine.h"
 
 static bool copy_list(const char *list, char copy[SERVER_KEY_LINKED_BYTES])
 {
@@ -62,28 +61,15 @@ int64_t server_key_link_in_effect(const char *endpoint, int64_t link)
 	return prefixed == LINK_PLAIN && link == LINK_ZEROMQ ? LINK_ZEROMQ : prefixed;
 }
 
-const char *server_key_obstacle(const struct factors *factors)
+bool server_key_mixes_links(const struct factors *factors)
 {
 	char copy[SERVER_KEY_LINKED_BYTES];
-	if (strcmp(factors->server, KEYS_SPAWN) == 0)
-		return NULL;
-	const bool other = !(engine_of(factors->engine)->traits & ENGINE_LINKS);
-	const char *extras = factors->engine == ENGINE_ZOOKEEPER ? "?" : "/?"; /* it has a chroot */
-	if (other && strncmp(factors->server, "tcp://", strlen("tcp://")) == 0 &&
-	    strpbrk(factors->server + strlen("tcp://"), extras) != NULL)
-		return factors->engine == ENGINE_POSTGRESQL
-		           ? "use tcp://HOST:PORT, and set PGDATABASE or another variable of libpq"
-		           : "an endpoint cannot select a database or options; use tcp://HOST:PORT";
-	if (other)
-		return server_key_link(factors->server) != LINK_PLAIN
-		           ? "only the dmonitor engines accept a link prefix"
-		           : NULL;
 	(void)copy_list(factors->server, copy);
 	for (char *rest = copy; rest != NULL;) {
 		if (server_key_link_in_effect(endpoint_cut(&rest), factors->link) != factors->link)
-			return "the list mixes links; give all endpoints the same prefix";
+			return true;
 	}
-	return server_key_fault(factors->server);
+	return false;
 }
 
 void server_key_settle(struct factors *factors)

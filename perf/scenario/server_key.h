@@ -31,8 +31,8 @@ static inline int64_t server_key_encryption(int64_t link)
  * precedence, and an existing server is encrypted only if it has the prefix. */
 int64_t server_key_link_in_effect(const char *endpoint, int64_t link);
 
-/* NULL if the engine of the settled ${factors} can use their server; otherwise the reason. */
-const char *server_key_obstacle(const struct factors *factors);
+/* Whether an endpoint of `server` selects a link other than that of the settled ${factors}. */
+bool server_key_mixes_links(const struct factors *factors);
 
 /* Set `link` and `transport` to what an existing server's endpoint selects. */
 void server_key_settle(struct factors *factors);

@@ -2,17 +2,12 @@
 #include "simulated.h"
 
 #include <math.h>
-#include <string.h>
 
 #include "monitor/base/clock.h"
-#include "sim/fault.h"
-#include "monitor/base/sentence.h"
 #include "perf/engines/engine.h"
 #include "network.h"
 #include "profile.h"
 #include "workload.h"
-
-enum { REAL_WORKERS_MAX = 1024, REAL_MONITORS_MAX = 65536 };
 
 /* Two turns in each of connecting, the warm-up, the window and the drain. */
 enum { SLACK_TURNS = 8 };
@@ -30,63 +25,6 @@ enum {
 	MONITOR_BYTES = 1024,
 	ENTRY_BYTES = 64
 };
-
-const char *simulated_only(const struct factors *factors)
-{
-	if (factors->producers > REAL_WORKERS_MAX)
-		return "producers";
-	if (factors->consumers > REAL_WORKERS_MAX)
-		return "consumers";
-	if (factors->processes > REAL_WORKERS_MAX)
-		return "processes";
-	return factors->monitors > REAL_MONITORS_MAX ? "monitors" : NULL;
-}
-
-static bool has_other_faults(const struct factors *factors)
-{
-	const fault_set simulated = 1U << FAULT_CONTROL | 1U << FAULT_KILL | 1U << FAULT_CUT;
-	return (workload_faults(factors) & ~simulated) != 0;
-}
-
-const char *simulated_obstacle(const struct factors *factors, char why[KEYS_SENTENCE_BYTES])
-{
-	if (factors->clock == RUN_CLOCK_REAL) {
-		const char *key = simulated_only(factors);
-		if (key != NULL)
-			sentence(
-			    why, KEYS_SENTENCE_BYTES,
-			    "a real run supports at most %d %s; reduce %s, or set clock = virtual",
-			    strcmp(key, "monitors") == 0 ? REAL_MONITORS_MAX : REAL_WORKERS_MAX,
-			    key, key);
-		return key;
-	}
-	const struct {
-		const char *key;
-		bool unsupported;
-		const char *values;
-	} rules[] = {
-		{ "engine",
-		  factors->engine != ENGINE_MONITOR && factors->engine != ENGINE_MONITOR_POLL,
-		  "monitor or monitor-poll" },
-		{ "workload", workload_run_kind(factors) == RUN_OF_KILLS,
-		  "producer_consumer, lock, ping_pong, broadcast or mixed" },
-		{ "workers", factors->workers != WORKERS_FORKED, "forked" },
-		{ "server", strcmp(factors->server, KEYS_SPAWN) != 0, KEYS_SPAWN },
-		{ "link", factors->link != LINK_PLAIN, "plain" },
-		{ "transport", factors->transport != TRANSPORT_TCP, "tcp" },
-		{ "faults", has_other_faults(factors), "none, control, kill or cut" },
-		{ "journal", factors->journal == JOURNAL_ETCD, "none, process or full" },
-		{ "record", factors->record == RECORD_YES, "no" },
-	};
-	for (size_t i = 0; i < sizeof(rules) / sizeof(rules[0]); i++) {
-		if (!rules[i].unsupported)
-			continue;
-		sentence(why, KEYS_SENTENCE_BYTES, "clock = virtual supports only %s = %s",
-		         rules[i].key, rules[i].values);
-		return rules[i].key;
-	}
-	return NULL;
-}
 
 double simulated_request_ns(const struct factors *factors)
 {
@@ -109,12 +47,17 @@ int64_t simulated_slack_ns(const struct factors *factors)
 	return (int64_t)fmin(SLACK_TURNS * queued * turn_ns, YEAR_NS);
 }
 
+bool simulated_is_long(const struct factors *factors)
+{
+	return factors->clock == RUN_CLOCK_VIRTUAL && workload_run_kind(factors) == RUN_OF_TIME &&
+	       (factors->duration_ns > 24 * HOUR_NS || replay_of(factors).trace != NULL);
+}
+
 int64_t simulated_lease_ns(const struct factors *factors)
 {
-	const bool is_long =
-	    factors->clock == RUN_CLOCK_VIRTUAL && workload_run_kind(factors) == RUN_OF_TIME &&
-	    (factors->duration_ns > 24 * HOUR_NS || replay_of(factors).trace != NULL);
-	return is_long && factors->lease_ns == DEFAULT_LEASE_NS ? HOUR_NS : factors->lease_ns;
+	return simulated_is_long(factors) && factors->lease_ns == DEFAULT_LEASE_NS
+	           ? HOUR_NS
+	           : factors->lease_ns;
 }
 
 /* The operations of a run, if each call takes ${call_ns} and occupies the server for ${server_ns}.

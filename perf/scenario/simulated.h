@@ -1,4 +1,4 @@
-/* simulated.h: which runs can be simulated (clock = virtual), and what the simulation needs. */
+/* simulated.h: time limits and resource estimates for simulated runs (clock = virtual). */
 #ifndef PERF_SIMULATED_H
 #define PERF_SIMULATED_H
 
@@ -7,12 +7,6 @@
 /* The limit on the workers of each role, and on the monitors. */
 enum { SIMULATED_MAX = 1000000 };
 
-/* The key whose value is too large for real processes, or NULL. */
-const char *simulated_only(const struct factors *factors);
-
-/* The key whose value the run's clock does not support, with the reason in ${why}; or NULL. */
-const char *simulated_obstacle(const struct factors *factors, char why[KEYS_SENTENCE_BYTES]);
-
 /* The approximate simulated time of one uncontended request and its reply. */
 double simulated_request_ns(const struct factors *factors);
 
@@ -20,7 +14,9 @@ double simulated_request_ns(const struct factors *factors);
  * worker has had its turn, which takes long if thousands share a monitor. */
 int64_t simulated_slack_ns(const struct factors *factors);
 
-/* The lease that a run uses. Simulating days of the default lease's heartbeats takes minutes. */
+/* A run that simulates a trace or more than a day replaces the default lease with a longer one,
+ * because simulating days of heartbeats takes minutes. */
+bool simulated_is_long(const struct factors *factors);
 int64_t simulated_lease_ns(const struct factors *factors);
 
 /* Rough estimates of the simulator's real time, of the part of it that heartbeats and polls take,

@@ -4,10 +4,8 @@
 #include <math.h>
 
 #include "monitor/base/clock.h"
-#include "monitor/base/sentence.h"
 #include "sim/distribution.h"
-#include "perf/base/units.h"
-#include "perf/trace/trace_shape.h"
+#include "perf/trace/trace.h"
 #include "traits.h"
 #include "workload.h"
 
@@ -105,50 +103,4 @@ void trace_rules_unsettle(struct factors *factors)
 {
 	factors->duration_ns = factors->auto_duration ? 0 : factors->duration_ns;
 	factors->drain_ns = factors->auto_drain ? KEYS_AUTO : factors->drain_ns;
-}
-
-const char *trace_rules_check(const struct factors *factors, char wrong[KEYS_SENTENCE_BYTES])
-{
-	const struct replay replay = replay_of(factors);
-	char span[UNITS_TEXT_BYTES];
-	char next[UNITS_TEXT_BYTES];
-	if (replay.trace == NULL || replay.trace->missing)
-		return NULL;
-	const struct trace_row *rows = replay.trace->rows;
-	const size_t first = replay_rows_before(&replay, 0);
-	units_print_time((double)rows[replay.trace->count - 1].time_ns, span);
-	if (factors->workers == WORKERS_JOINED) {
-		sentence(wrong, KEYS_SENTENCE_BYTES,
-		         "remote workers cannot replay a trace; set workers = forked");
-		return "workers";
-	}
-	if (factors->duration_ns > DISTRIBUTION_MAX_NS) {
-		sentence(
-		    wrong, KEYS_SENTENCE_BYTES,
-		    "the trace spans %s, and its replay would exceed 31 days; check the unit of "
-		    "trace_time, raise trace_speed, or select a part with trace_start and duration",
-		    span);
-		return "trace";
-	}
-	if ((double)replay.trace->count * replay.volume > TRACE_SHAPED_ROWS_MAX) {
-		sentence(
-		    wrong, KEYS_SENTENCE_BYTES,
-		    "trace_volume gives more than 100,000,000 rows; reduce it, or shorten the log");
-		return "trace_volume";
-	}
-	if (count_rows(&replay, 0, factors->duration_ns) > 0)
-		return NULL;
-	if (first == replay.trace->count) {
-		sentence(wrong, KEYS_SENTENCE_BYTES,
-		         "trace_start is after the last row, which is at %s; reduce trace_start",
-		         span);
-	} else {
-		units_print_time((double)rows[first].time_ns, next);
-		sentence(
-		    wrong, KEYS_SENTENCE_BYTES,
-		    "no row arrives within duration; the next one is at %s; change trace_start, "
-		    "or raise duration",
-		    next);
-	}
-	return "trace_start";
 }

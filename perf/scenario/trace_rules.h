@@ -1,4 +1,4 @@
-/* trace_rules.h: the keys of a run that follow from its trace, and what a trace rules out. Pure. */
+/* trace_rules.h: the duration, drain time and load that follow from the trace of a run. Pure. */
 #ifndef PERF_TRACE_RULES_H
 #define PERF_TRACE_RULES_H
 
@@ -9,9 +9,6 @@ void trace_rules_settle(struct factors *factors);
 
 /* Undo that for the values that depend on the rows, so that a point_id does not. */
 void trace_rules_unsettle(struct factors *factors);
-
-/* After trace_rules_settle(): NULL, or the key that prevents the replay, with a message. */
-const char *trace_rules_check(const struct factors *factors, char wrong[KEYS_SENTENCE_BYTES]);
 
 /* The work that the average consumer gets from the rows between these times; 0 without a trace. */
 double trace_rules_work_ns(const struct factors *factors, int64_t from_ns, int64_t until_ns);

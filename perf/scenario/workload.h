@@ -62,6 +62,12 @@ bool workload_of_jobs(const struct factors *factors);
 /* The kinds of fault that the run injects. */
 fault_set workload_faults(const struct factors *factors);
 
+/* The kinds of fault that the run's engine and server allow. */
+fault_set workload_possible_faults(const struct factors *factors);
+
+/* The kinds of fault in a valid value of the key `faults`. */
+fault_set workload_parse_faults(const char *text);
+
 /* Workers are numbered through all roles, in the order of enum workload_role. */
 struct workload_seat {
 	enum workload_role role;
@@ -89,19 +95,14 @@ size_t workload_population(const struct factors *factors);
  * modulo this. */
 size_t workload_monitors(const struct factors *factors, enum workload_role role);
 
-/**
- * workload_lacks(factors, why):
- * Whether the engine has no such thing, or is not in this build; ${why} then says so.
- */
-bool workload_lacks(const struct factors *factors, char why[KEYS_SENTENCE_BYTES]);
+enum { REAL_WORKERS_MAX = 1024, REAL_MONITORS_MAX = 65536 };
 
-/**
- * workload_check(factors, key, wrong):
- * Whether there can be such a run. Returns 0, or EINVAL with the key to blame in *${key} and what
- * is wrong in ${wrong}.
- */
-int workload_check(const struct factors *factors, const char **key,
-                   char wrong[KEYS_SENTENCE_BYTES]);
+/* The key whose value exceeds these limits of `clock = real`, or NULL. */
+const char *workload_oversized_key(const struct factors *factors);
+
+/* The number of intervals in the run's time series, and whether there is memory for them. */
+int64_t workload_intervals(const struct factors *factors, int64_t interval_ns);
+bool workload_intervals_fit(const struct factors *factors, int64_t interval_ns);
 
 /* The value of `interval = auto`: 100 ms if the time series has room for that, or else a round time
  * that fits. It depends on the workers, warmup_time, duration and drain. */

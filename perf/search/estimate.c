@@ -132,8 +132,9 @@ static bool passes(struct repetition *repetition, struct point *probe)
 		repetition->no_memory |=
 		    trace_shape(factors, repetition->seed, &repetition->shaped) != 0;
 	}
-	if (repetition->no_memory || (trace_rules_overloads(factors) &&
-	                              !search_is_one_burst(probe, (double)factors->duration_ns)))
+	if (repetition->no_memory ||
+	    (trace_rules_overloads(factors) &&
+	     !search_is_one_burst(probe->scenario, &probe->factors, (double)factors->duration_ns)))
 		return false;
 	const struct replay replay = replay_of(factors);
 	int64_t *free_ns = estimate_warm_up(probe, consumers);

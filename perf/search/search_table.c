@@ -46,7 +46,9 @@ static const char *find_overload(const struct csv_table *results, size_t row,
 	const struct point *point = probe->point;
 	const struct factors *factors = &point->factors;
 	const bool open = factors->mode == MODE_OPEN;
-	if (open && !search_is_one_burst(point, csv_read_value(results, row, "duration_ns")) &&
+	if (open &&
+	    !search_is_one_burst(point->scenario, &point->factors,
+	                         csv_read_value(results, row, "duration_ns")) &&
 	    ((stored_quality_codes(results, row) & QUALITY_BIT(QUALITY_BACKLOG_GROWTH)) ||
 	     (factors->processes > 0 ? falls_behind(results, row) : exceeds_consumers(factors))))
 		return "the backlog keeps growing";

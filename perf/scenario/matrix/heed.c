@@ -6,8 +6,9 @@
 
 #include "monitor/base/sentence.h"
 #include "perf/scenario/syntax/quick.h"
+#include "perf/scenario/syntax/setting.h"
+#include "perf/scenario/rules/rules.h"
 #include "perf/scenario/traits.h"
-#include "perf/scenario/workload.h"
 
 /* What the runs of one scenario make of one key. */
 struct use {
@@ -23,46 +24,6 @@ struct survey {
 	bool skips;  /* its skip omits a combination */
 	bool random; /* a run draws random numbers */
 };
-
-static bool is_complete(const struct scenario *scenario)
-{
-	/* The keys of the oldest resolved.ini that can be read; later ones only add to them. */
-	static const char *const names[] = {
-		"engine",         "producers",    "consumers",   "items",       "capacity",
-		"payload",        "exit",         "transport",   "storage",     "poll_interval",
-		"produce_time",   "consume_time", "warmup",      "repetitions", "server",
-		"timeout",        "server_cpu",   "worker_cpus", "duration",    "faults",
-		"fault_interval", "overlap",      "lease",       "resume",      "record",
-		"holders",        "hold_time"
-	};
-	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-		const struct axis *axis = scenario_axis(scenario, names[i]);
-		if (!axis->own && !axis->place.overridden)
-			return false;
-	}
-	return true;
-}
-
-static bool is_only(const struct key *key, const struct axis *axis, const char *text)
-{
-	struct key_value value;
-	char wrong[KEYS_SENTENCE_BYTES];
-	return text != NULL && axis->tied_to == NULL && axis->value_count == 1 &&
-	       keys_read(key, text, &value, wrong) == 0 && keys_equal(key, axis->values, &value);
-}
-
-static bool has_default(const struct key *key, const struct axis *axis)
-{
-	return is_only(key, axis, key->fallback) || is_only(key, axis, key->former);
-}
-
-bool heed_is_asked(const struct scenario *scenario, const char *name)
-{
-	const struct axis *axis = scenario_axis(scenario, name);
-	return axis->place.overridden ||
-	       (axis->place.line > 0 &&
-	        !(is_complete(scenario) && has_default(keys_find(KEY_OF_SCENARIO, name), axis)));
-}
 
 static bool has_same_values(const struct key *key, const struct axis *a, const struct axis *b)
 {
@@ -80,8 +41,10 @@ static void survey_run(const struct scenario *scenario, const struct factors *sa
 	struct factors settled = *said;
 	matrix_settle(&settled);
 	/* A run that is not supported ignores nothing; it is reported with its own reason. */
-	char why[KEYS_SENTENCE_BYTES];
-	const uint64_t traits = workload_lacks(&settled, why) ? UINT64_MAX : traits_of(&settled);
+	const struct rule_input input = { .factors = &settled };
+	const uint64_t traits = rules_find(RULE_NO_ENGINE | RULE_NO_FEATURE, &input, 0, NULL)
+	                            ? UINT64_MAX
+	                            : traits_of(&settled);
 	survey->has_runs = true;
 	survey->random |= traits_is_random(said, traits);
 	for (size_t i = 0; i < count; i++) {
@@ -110,7 +73,7 @@ static void survey_run(const struct scenario *scenario, const struct factors *sa
 static void survey_scenario(const struct scenario *scenario, struct survey *survey)
 {
 	struct factors said = { 0 };
-	survey->complete = is_complete(scenario);
+	survey->complete = setting_all_listed(scenario);
 	for (size_t i = 0; i < MATRIX_COMBINATIONS_MAX && matrix_choose(scenario, i, &said); i++) {
 		if (skip_matches(&scenario->skips, &said))
 			survey->skips = true;
@@ -152,8 +115,8 @@ static void warn_of_key(struct warnings *warnings, struct survey *surveys, size_
 		return;
 	const bool needs_duration =
 	    traits_first(lacking) == TRAIT(OPEN) &&
-	    has_default(keys_find(KEY_OF_SCENARIO, "duration"),
-	                scenario_axis(&suite->scenarios[first], "duration"));
+	    setting_is_default(keys_find(KEY_OF_SCENARIO, "duration"),
+	                       scenario_axis(&suite->scenarios[first], "duration"));
 	char advice[KEYS_SENTENCE_BYTES];
 	sentence(advice, sizeof(advice), "It requires %s%s. Change the scenario, or remove `%s`.",
 	         traits_name(lacking), needs_duration ? " and a `duration`" : "", key->name);
@@ -174,9 +137,9 @@ static void warn_of_keys(struct warnings *warnings, struct survey *surveys)
 			if (shortened && quick_caps(&keys[k]) &&
 			    !warnings->suite->scenarios[i].axes[k].place.overridden)
 				continue;
-			/* heed_points() is stricter about faults. */
+			/* rules_table.h is stricter about faults. */
 			if (surveys[i].keys[k].ignored && keys[k].type != KEY_FAULTS &&
-			    heed_is_asked(&warnings->suite->scenarios[i], keys[k].name))
+			    setting_is_explicit(&warnings->suite->scenarios[i], keys[k].name))
 				warn_of_key(warnings, surveys, i, k);
 		}
 	}
@@ -306,6 +269,7 @@ size_t heed_warn(const struct suite *suite, const struct matrix *matrix, FILE *o
 	warn_of_skip(&warnings, surveys);
 	warn_of_keys(&warnings, surveys);
 	free(surveys);
-	heed_points(&warnings, matrix);
+	for (size_t i = 0; i < suite->scenario_count; i++)
+		warning_print_rules(&warnings, matrix, &suite->scenarios[i]);
 	return warnings.count;
 }

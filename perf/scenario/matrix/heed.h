@@ -10,18 +10,11 @@
 /**
  * heed_warn(suite, matrix, out):
  * Print the remarks of ${suite}, a warning for each setting that no run uses, and those of
- * heed_points(). A setting is one line of a file or one --set; it is used if it applies to at least
+ * rules_table.h. A setting is one line of a file or one --set; it is used if it applies to at least
  * one point of a scenario that has or inherits it. In a scenario that lists every key, as
  * resolved.ini does, only values other than the default are settings.
  * Returns the number of warnings.
  */
 size_t heed_warn(const struct suite *suite, const struct matrix *matrix, FILE *out);
-
-/* Whether the user chose the value of the key ${name}. A default in resolved.ini does not count. */
-bool heed_is_asked(const struct scenario *scenario, const char *name);
-
-/* Warn about each scenario with a point that cannot run, or that would not get the faults, link or
- * load that it asks for, even if other points do. */
-void heed_points(struct warnings *warnings, const struct matrix *matrix);
 
 #endif

@@ -6,7 +6,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "buffer/bounded_buffer.h"
 #include "sim/fault.h"
 #include "perf/base/digest.h"
 #include "perf/engines/engine.h"
@@ -14,7 +13,7 @@
 #include "perf/base/units.h"
 #include "perf/scenario/profile.h"
 #include "perf/scenario/server_key.h"
-#include "perf/scenario/simulated.h"
+#include "perf/scenario/rules/rules.h"
 #include "perf/scenario/trace_rules.h"
 #include "perf/scenario/traits.h"
 #include "perf/scenario/workload.h"
@@ -62,14 +61,6 @@ static void identify(struct point *point)
 	digest_print(hash, point->id);
 }
 
-static bool kills_server(const struct factors *factors)
-{
-	char ignored[KEYS_TEXT_BYTES];
-	fault_set faults = 0;
-	return fault_parse(factors->faults, &faults, ignored, sizeof(ignored)) == 0 &&
-	       (faults >> FAULT_SERVER & 1) != 0;
-}
-
 void matrix_settle(struct factors *factors)
 {
 	trace_rules_settle(factors);
@@ -79,7 +70,8 @@ void matrix_settle(struct factors *factors)
 	if (traits & TRAIT(KILLS))
 		factors->processes = 2; /* the victim and the survivor */
 	server_key_settle(factors);
-	if (factors->journal == JOURNAL_NONE && kills_server(factors) &&
+	if (factors->journal == JOURNAL_NONE &&
+	    (workload_parse_faults(factors->faults) >> FAULT_SERVER & 1) &&
 	    traits_apply(keys_find(KEY_OF_SCENARIO, "journal"), factors))
 		factors->journal = JOURNAL_PROCESS;
 	if (factors->interval_ns == KEYS_AUTO)
@@ -143,78 +135,6 @@ static bool make_room(struct matrix *matrix)
 	return true;
 }
 
-/* Whether the items of ${point} can lie where it says: 0, or EINVAL with why they cannot. */
-static int check_storage(const struct point *point, char wrong[KEYS_SENTENCE_BYTES])
-{
-	const struct factors *factors = &point->factors;
-	const struct engine *engine = engine_of(factors->engine);
-	size_t most = bounded_buffer_capacity_max((size_t)factors->payload_bytes,
-	                                          (enum bounded_buffer_storage)factors->storage);
-	if (factors->storage != BOUNDED_BUFFER_VARIABLES)
-		return 0;
-	if (!(engine->traits & ENGINE_STORES) || (size_t)factors->capacity <= most)
-		return 0;
-	struct key_value payload = { .number = factors->payload_bytes };
-	char size[KEYS_TEXT_BYTES];
-	keys_print(keys_find(KEY_OF_SCENARIO, "payload"), &payload, size);
-	return sentence(wrong, KEYS_SENTENCE_BYTES,
-	                "storage = variables cannot hold %" PRId64
-	                " items of %s; the maximum is %zu (the limits are 16,383 items and 1 MiB "
-	                "minus 30 bytes, with 20 bytes of overhead per item); reduce capacity or "
-	                "payload, or use storage = shared_memory",
-	                factors->capacity, size, most);
-}
-
-/* Whether workers can join for ${point}, if they are to: 0, or EINVAL with why they cannot. */
-static int check_workers(const struct point *point, char wrong[KEYS_SENTENCE_BYTES])
-{
-	const struct factors *factors = &point->factors;
-	const char *reason = NULL;
-	if (factors->workers != WORKERS_JOINED)
-		return 0;
-	if (workload_run_kind(factors) == RUN_WITH_FAULTS)
-		reason = "faults, holders and record need processes on this machine; set workers = "
-		         "forked";
-	else if (factors->workload == WORKLOAD_PING_PONG || factors->workload == WORKLOAD_BROADCAST)
-		reason = "ping_pong and broadcast time a wakeup from one worker to another, which "
-		         "needs a shared clock; set workers = forked";
-	else if (!engine_of(factors->engine)->needs_server)
-		reason = "this engine has no server for remote workers to connect to";
-	else if (!workload_meets_apart(factors) && factors->workload != WORKLOAD_LOCK &&
-	         factors->storage == BOUNDED_BUFFER_SHARED_MEMORY)
-		reason =
-		    "remote workers cannot use shared memory; set storage = variables or server";
-	if (reason == NULL)
-		return 0;
-	return sentence(wrong, KEYS_SENTENCE_BYTES, "workers = joined: %s", reason);
-}
-
-/* Whether it can be told what a killed worker has done: 0, or EINVAL with why it cannot. */
-static int check_lend(const struct point *point, char wrong[KEYS_SENTENCE_BYTES])
-{
-	const struct factors *factors = &point->factors;
-	if (factors->lend == LEND_NO || strcmp(factors->faults, "none") == 0 ||
-	    factors->workload == WORKLOAD_LOCK || factors->storage != BOUNDED_BUFFER_VARIABLES ||
-	    factors->exit_mode != EXIT_ASYNC)
-		return 0;
-	return sentence(wrong, KEYS_SENTENCE_BYTES,
-	                "lend = yes cannot be combined with faults, storage = variables and exit = "
-	                "async: a killed worker may lose several operations, but the audit allows "
-	                "for only the last one; set exit = confirmed");
-}
-
-/* Whether a point that misses its ci_target can get as many runs as one that meets it. */
-static int check_repetitions(const struct point *point, char wrong[KEYS_SENTENCE_BYTES])
-{
-	const struct factors *factors = &point->factors;
-	if (factors->ci_target_ppm == 0 || factors->max_repetitions == 0 ||
-	    factors->max_repetitions >= factors->repetitions)
-		return 0;
-	return sentence(wrong, KEYS_SENTENCE_BYTES,
-	                "max_repetitions = %" PRId64 " is less than repetitions = %" PRId64,
-	                factors->max_repetitions, factors->repetitions);
-}
-
 /* Report ${wrong} at "file:line", or at the file alone if the command line is the cause. */
 static int complain(const struct suite *suite, struct place place, const char *wrong,
                     char error[SUITE_ERROR_BYTES])
@@ -229,20 +149,13 @@ static int complain(const struct suite *suite, struct place place, const char *w
  * with a message in ${wrong}. */
 static const char *complete(struct point *point, char wrong[KEYS_SENTENCE_BYTES])
 {
-	const char *blamed = check_workers(point, wrong) != 0       ? "workers"
-	                     : check_storage(point, wrong) != 0     ? "storage"
-	                     : check_lend(point, wrong) != 0        ? "lend"
-	                     : check_repetitions(point, wrong) != 0 ? "max_repetitions"
-	                                                            : NULL;
-	/* With both clocks, a point that is too large to be real is merely not supported. */
-	if (blamed == NULL && point->factors.clock == RUN_CLOCK_REAL &&
-	    scenario_axis(point->scenario, "clock")->value_count == 1)
-		blamed = simulated_obstacle(&point->factors, wrong);
+	const struct rule_input input = { .factors = &point->factors, .scenario = point->scenario };
+	struct violation violation;
 	trace_rules_settle(&point->factors);
-	if (blamed == NULL)
-		blamed = trace_rules_check(&point->factors, wrong);
-	if (blamed != NULL || workload_check(&point->factors, &blamed, wrong) != 0)
-		return blamed;
+	if (rules_find(RULE_INVALID, &input, 0, &violation)) {
+		sentence(wrong, KEYS_SENTENCE_BYTES, "%s", violation.message);
+		return violation.key;
+	}
 	matrix_settle(&point->factors);
 	identify(point);
 	/* Released point_ids include a `link = curve` that an existing server ignores. */
@@ -398,12 +311,6 @@ size_t matrix_runs_ahead(const struct matrix *matrix)
 		runs += matrix->points[i].probe.ahead *
 		        matrix_most_repetitions(&matrix->points[i].factors);
 	return (size_t)runs;
-}
-
-int64_t matrix_most_repetitions(const struct factors *factors)
-{
-	bool more = factors->ci_target_ppm > 0 && factors->max_repetitions > factors->repetitions;
-	return more ? factors->max_repetitions : factors->repetitions;
 }
 
 int matrix_expand(const struct suite *suite, struct matrix **matrix, char error[SUITE_ERROR_BYTES])

@@ -68,3 +68,9 @@ int matrix_order(const struct suite *suite, struct matrix *matrix)
 		             suite->settings.order == ORDER_RANDOM ? &suite->settings.seed : NULL);
 	return 0;
 }
+
+int64_t matrix_most_repetitions(const struct factors *factors)
+{
+	bool more = factors->ci_target_ppm > 0 && factors->max_repetitions > factors->repetitions;
+	return more ? factors->max_repetitions : factors->repetitions;
+}

@@ -11,7 +11,7 @@
 #include "perf/engines/engine.h"
 #include "monitor/base/sentence.h"
 #include "perf/scenario/network.h"
-#include "perf/scenario/rules/obstacle.h"
+#include "perf/scenario/rules/rules.h"
 #include "perf/scenario/profile.h"
 #include "perf/scenario/simulated.h"
 #include "perf/scenario/trace_rules.h"
@@ -163,12 +163,12 @@ void plan_print(const struct suite *suite, const struct matrix *matrix, FILE *ou
 			        " probes for the %s %s among %" PRId64 " candidates\n",
 			        point->probe.ahead + 1, search_direction(search), search->key->name,
 			        search_count(point->scenario));
-		struct obstacle obstacle;
-		const enum obstacle_kind kind = obstacle_find(&point->factors, &obstacle);
-		if (kind != OBSTACLE_NONE)
+		struct violation violation;
+		const unsigned kind = rules_check_run(&point->factors, &violation);
+		if (kind != 0)
 			fprintf(out, "      cannot run%s: %s\n",
-			        kind <= OBSTACLE_UNSUPPORTED ? " (not supported)" : "",
-			        obstacle.why);
+			        kind & RULES_NOT_SUPPORTED ? " (not supported)" : "",
+			        violation.message);
 		else if (plan_times_out(&point->factors))
 			fputs("      the time shown is the timeout; the run may need longer\n",
 			      out);
@@ -177,9 +177,8 @@ void plan_print(const struct suite *suite, const struct matrix *matrix, FILE *ou
 
 bool plan_measures(const struct matrix *matrix)
 {
-	struct obstacle obstacle;
 	for (size_t i = 0; i < matrix->point_count; i++) {
-		if (obstacle_find(&matrix->points[i].factors, &obstacle) == OBSTACLE_NONE)
+		if (rules_check_run(&matrix->points[i].factors, NULL) == 0)
 			return true;
 	}
 	return false;
@@ -237,9 +236,9 @@ void plan_print_csv(const struct suite *suite, const struct matrix *matrix, bool
 			keys_print(&keys[j], &value, text);
 			write_cell(out, false, profile_text(text));
 		}
-		struct obstacle obstacle;
-		const bool runs = obstacle_find(&point->factors, &obstacle) == OBSTACLE_NONE;
-		write_cell(out, false, runs ? "" : obstacle.why);
+		struct violation violation;
+		const bool runs = rules_check_run(&point->factors, &violation) == 0;
+		write_cell(out, false, runs ? "" : violation.message);
 		fputc('\n', out);
 	}
 }

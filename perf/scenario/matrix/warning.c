@@ -1,11 +1,15 @@
 /* warning.c: see warning.h. */
 #include "warning.h"
 
+#include <math.h>
 #include <stdarg.h>
+#include <string.h>
 
 #include "monitor/base/paragraph.h"
+#include "perf/scenario/rules/rules.h"
+#include "plan.h"
 
-enum { ADVICE_INDENT = 4 };
+enum { ADVICE_INDENT = 4, VIOLATIONS_MAX = 64 };
 
 void warning_print(struct warnings *warnings, struct place place, const char *advice,
                    const char *format, ...)
@@ -21,4 +25,55 @@ void warning_print(struct warnings *warnings, struct place place, const char *ad
 	fputc('\n', warnings->out);
 	paragraph_print(warnings->out, "", ADVICE_INDENT, "%s", advice);
 	warnings->count++;
+}
+
+/* The most severe violation of each rule and key, in the order of the table. */
+struct violations {
+	struct violation all[VIOLATIONS_MAX];
+	size_t count;
+};
+
+static void add_violation(struct violations *list, const struct violation *added)
+{
+	struct violation *at = list->all, *end = at + list->count;
+	for (; at < end && at->row <= added->row; at++) {
+		if (at->row == added->row && strcmp(at->key, added->key) == 0) {
+			if (added->severity > at->severity)
+				*at = *added;
+			return;
+		}
+	}
+	if (list->count < VIOLATIONS_MAX) {
+		memmove(at + 1, at, (size_t)(end - at) * sizeof(*at));
+		*at = *added;
+		list->count++;
+	}
+}
+
+static void check_point(const struct point *point, struct violations *list)
+{
+	char title[MATRIX_TITLE_BYTES];
+	struct rule_input input = { &point->factors, point->scenario, title,
+		                    .estimate_ns = plan_needed_ns(&point->factors) };
+	struct violation violation = { .row = 0 };
+	matrix_title(point, title);
+	plan_print_time((int64_t)fmin(input.estimate_ns, 1e18), input.estimate);
+	while (rules_find(RULE_WARNING, &input, violation.row, &violation))
+		add_violation(list, &violation);
+}
+
+void warning_print_rules(struct warnings *warnings, const struct matrix *matrix,
+                         const struct scenario *scenario)
+{
+	struct violations list = { .count = 0 };
+	for (size_t i = 0; i < matrix->point_count; i++) {
+		if (matrix->points[i].scenario == scenario)
+			check_point(&matrix->points[i], &list);
+	}
+	for (const struct violation *at = list.all; at < list.all + list.count; at++) {
+		struct place place = scenario_axis(scenario, at->key)->place;
+		if (place.line == 0 && !place.overridden)
+			place = (struct place){ .line = scenario->line };
+		warning_print(warnings, place, at->advice, "%s", at->message);
+	}
 }

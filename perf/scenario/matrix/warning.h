@@ -4,7 +4,7 @@
 
 #include <stdio.h>
 
-#include "perf/scenario/syntax/suite.h"
+#include "matrix.h"
 
 struct warnings {
 	const struct suite *suite;
@@ -16,5 +16,9 @@ struct warnings {
  * ${advice} as an indented paragraph. */
 void warning_print(struct warnings *warnings, struct place place, const char *advice,
                    const char *format, ...) __attribute__((format(printf, 4, 5)));
+
+/* Print the warnings of rules_table.h for the points of ${scenario}: one for each rule and key. */
+void warning_print_rules(struct warnings *warnings, const struct matrix *matrix,
+                         const struct scenario *scenario);
 
 #endif

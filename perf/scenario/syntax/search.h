@@ -9,7 +9,6 @@
 #include "axis.h"
 
 struct scenario;
-struct point;
 
 struct search {
 	const struct key *key; /* NULL: the scenario has no search */
@@ -37,7 +36,8 @@ struct search_limits {
 struct search_limits search_limits(const struct scenario *scenario);
 
 /* A limit that lets items wait for longer than their whole trace lasts treats it as one burst. */
-bool search_is_one_burst(const struct point *point, double duration_ns);
+bool search_is_one_burst(const struct scenario *scenario, const struct factors *factors,
+                         double duration_ns);
 
 /* In a search without a trace, raise the defaults of drain and max_lag above the limits. */
 void search_raise_defaults(struct scenario *scenario);

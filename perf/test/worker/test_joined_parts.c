@@ -247,8 +247,7 @@ static void the_results_name_the_link_of_the_endpoint(void **state)
 		assert_null(server_key_fault(factors.server));
 		server_key_settle(&factors);
 		factors.link = server_key_link_in_effect(factors.server, factors.link);
-		assert_int_equal(server_key_obstacle(&factors) != NULL,
-		                 cases[i].settled == REFUSED);
+		assert_int_equal(server_key_mixes_links(&factors), cases[i].settled == REFUSED);
 		if (cases[i].settled == REFUSED)
 			continue;
 		assert_int_equal(factors.link, cases[i].settled);
@@ -256,8 +255,6 @@ static void the_results_name_the_link_of_the_endpoint(void **state)
 	}
 	for (size_t i = 0; i < COUNT(invalid); i++)
 		assert_non_null(server_key_fault(invalid[i]));
-	const struct factors other = { .engine = ENGINE_ZEROMQ, .server = "zeromq+tcp://a:1" };
-	assert_non_null(server_key_obstacle(&other));
 	assert_int_equal(server_key_with_link("tcp://a:1,zeromq+ipc://b", LINK_ZEROMQ, linked), 0);
 	assert_string_equal(linked, "zeromq+tcp://a:1,zeromq+ipc://b");
 	assert_int_equal(server_key_with_link("curve+tcp://a:1", LINK_PLAIN, linked), EINVAL);
