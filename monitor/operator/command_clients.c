@@ -99,19 +99,6 @@ static void print_table(const struct listing *clients)
 		print_row(describe(clients->entries[i]), widths);
 }
 
-static int print(const struct listing *clients, const char *id, bool json)
-{
-	int status = 0;
-
-	if (json)
-		status = listing_print(clients);
-	else if (id == NULL || clients->count > 0)
-		print_table(clients);
-	if (id == NULL || clients->count > 0)
-		return status;
-	return report(EXIT_NO, "unknown client %s; 'dmonitor clients' lists the IDs", id);
-}
-
 int command_clients(const struct command_line *line)
 {
 	struct question question = question_open(line);
@@ -125,7 +112,16 @@ int command_clients(const struct command_line *line)
 		                "the server cannot list its clients: upgrade it to 0.3.0 or later; "
 		                "'dmonitor list --held' shows the owners of monitors");
 	} else if (error == 0) {
-		status = print(&clients, line->words[0], line->json);
+		const bool unknown = line->count > 0 && clients.count == 0;
+
+		if (line->json)
+			status = listing_print(&clients);
+		else if (!unknown)
+			print_table(&clients);
+		if (unknown)
+			status =
+			    report(EXIT_NO, "unknown client %s; 'dmonitor clients' lists the IDs",
+			           line->words[0]);
 	}
 	listing_fini(&clients);
 	return status;

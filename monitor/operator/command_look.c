@@ -7,6 +7,7 @@
 
 #include "monitor/client/name_map.h"
 #include "monitor/base/clock.h"
+#include "monitor/server/metrics.h"
 #include "commands.h"
 #include "scene.h"
 #include "show_text.h"
@@ -37,6 +38,23 @@ int command_ping(const struct command_line *line)
 	return 0;
 }
 
+int command_metrics(const struct command_line *line)
+{
+	struct question question = question_open(line);
+	cJSON *answer = question_ask_of(&question, "STATUS", "view", "metrics");
+	const int status = question_close(&question);
+
+	if (answer == NULL)
+		return status;
+	/* A server older than 0.3.0 ignores the view and sends its counters. */
+	if (answer_member(answer, "metrics") != NULL)
+		fputs(answer_text(answer, "metrics"), stdout);
+	else
+		metrics_print(stdout, answer);
+	cJSON_Delete(answer);
+	return 0;
+}
+
 /* ----- list ----- */
 
 static int64_t line_length(const cJSON *monitor)
@@ -49,23 +67,19 @@ static int64_t waiters_length(const cJSON *monitor)
 	return answer_number(monitor, "waiters_length");
 }
 
-static const struct order {
-	const char *name;
-	int64_t (*value)(const cJSON *monitor);
-} orders[] = { { "held", scene_held_ms }, { "line", line_length }, { "waiting", waiters_length } };
-
-/* By name they are already. */
-static bool sort(const struct scene *scene, const char *by)
+/* Returns the exit status. The monitors are already sorted by name. */
+static int sort(const struct scene *scene, const char *by)
 {
-	if (by == NULL || strcmp(by, "name") == 0)
-		return true;
-	for (size_t i = 0; i < sizeof(orders) / sizeof(*orders); i++)
-		if (strcmp(by, orders[i].name) == 0) {
-			scene_sort(scene, orders[i].value);
-			return true;
-		}
-	fprintf(stderr, "dmonitor: --sort must be name, held, line or waiting, not \"%s\"\n", by);
-	return false;
+	if (strcmp(by, "held") == 0)
+		scene_sort(scene, scene_held_ms);
+	else if (strcmp(by, "line") == 0)
+		scene_sort(scene, line_length);
+	else if (strcmp(by, "waiting") == 0)
+		scene_sort(scene, waiters_length);
+	else if (strcmp(by, "name") != 0)
+		return report(EXIT_BAD_USAGE,
+		              "--sort must be name, held, line or waiting, not \"%s\"", by);
+	return 0;
 }
 
 static bool has_wildcards(const char *word)
@@ -138,23 +152,20 @@ int command_list(const struct command_line *line)
 {
 	struct question question = question_open(line);
 	struct scene scene;
-	size_t width = strlen("MONITOR");
-	int status = 0;
 
-	if (!(has_only_names(line)
-	          ? scene_look_at(&question, line->words, (size_t)line->count, &scene)
-	          : scene_look(&question, &scene)))
+	if (!scene_look_at(&question, line->words, has_only_names(line) ? (size_t)line->count : 0,
+	                   &scene))
 		return question_close(&question);
 	keep_wanted(line, &scene.monitors);
 	if (!line->json && !line->held && question_finds_queue(&question, NULL))
-		fputs("dmonitor: the server also has queues; 'dmonitor queues' lists them\n",
-		      stderr);
+		report(0, "the server also has queues; 'dmonitor queues' lists them");
 	question_close(&question);
-	if (!sort(&scene, line->sort)) {
-		status = EXIT_BAD_USAGE;
-	} else if (line->json) {
+	int status = line->sort == NULL ? 0 : sort(&scene, line->sort);
+	if (status == 0 && line->json) {
 		status = listing_print(&scene.monitors);
-	} else {
+	} else if (status == 0) {
+		size_t width = strlen("MONITOR");
+
 		for (size_t i = 0; i < scene.monitors.count; i++)
 			if (strlen(answer_text(scene.monitors.entries[i], "name")) > width)
 				width = strlen(answer_text(scene.monitors.entries[i], "name"));
@@ -169,61 +180,43 @@ int command_list(const struct command_line *line)
 
 /* ----- deadlocks ----- */
 
-static void tell_circle(const cJSON *const *circle, size_t count)
+static void print_cycle(const cJSON *cycle)
 {
-	puts("Deadlock: these clients are waiting for each other:");
-	for (size_t i = 0; i < count; i++) {
-		const cJSON *owner = scene_owner(circle[i]);
+	const cJSON *monitor;
 
-		printf("  %s (%s) holds %s and waits for %s\n", SHOW_FIELD(owner, "id", 256),
-		       SHOW_FIELD(owner, "label", 64), SHOW_FIELD(circle[i], "name", 129),
-		       SHOW_FIELD(circle[(i + 1) % count], "name", 129));
+	puts("Deadlock: these clients are waiting for each other:");
+	cJSON_ArrayForEach (monitor, cycle) {
+		const cJSON *owner = scene_owner(monitor);
+
+		printf(
+		    "  %s (%s) holds %s and waits for %s\n", SHOW_FIELD(owner, "id", 256),
+		    SHOW_FIELD(owner, "label", 64), SHOW_FIELD(monitor, "name", 129),
+		    SHOW_FIELD(monitor->next != NULL ? monitor->next : cycle->child, "name", 129));
 	}
 	puts("To break the deadlock, evict one of them: dmonitor evict ID");
-}
-
-static int find_circles(const struct command_line *line, const struct scene *scene)
-{
-	struct scene_search search;
-	const cJSON **circle = calloc(scene->monitors.count + 1, sizeof(*circle));
-	cJSON *all = cJSON_CreateArray();
-	size_t count, found = 0;
-
-	if (circle == NULL || all == NULL || scene_search_begin(scene, &search) != 0) {
-		fprintf(stderr, "dmonitor: %s\n", strerror(ENOMEM));
-		free(circle);
-		cJSON_Delete(all);
-		return EXIT_NO;
-	}
-	for (; (count = scene_search_next(scene, &search, circle)) > 0; found++) {
-		cJSON *one = cJSON_CreateArray();
-
-		for (size_t i = 0; i < count; i++)
-			cJSON_AddItemReferenceToArray(one, (cJSON *)(uintptr_t)circle[i]);
-		cJSON_AddItemToArray(all, one);
-		if (!line->json)
-			tell_circle(circle, count);
-	}
-	if (line->json)
-		answer_print(all);
-	else if (found == 0)
-		puts("No deadlocks found.");
-	scene_search_end(&search);
-	free(circle);
-	cJSON_Delete(all);
-	return found == 0 ? 0 : EXIT_NO;
 }
 
 int command_deadlocks(const struct command_line *line)
 {
 	struct question question = question_open(line);
 	struct scene scene;
-	int status;
 
-	if (!scene_look(&question, &scene))
+	if (!scene_look_at(&question, NULL, 0, &scene))
 		return question_close(&question);
 	question_close(&question);
-	status = find_circles(line, &scene);
+	cJSON *cycles = scene_deadlocks(&scene), *cycle;
+	const int status = cycles != NULL && cycles->child == NULL ? 0 : EXIT_NO;
+
+	if (cycles == NULL)
+		report(0, "%s", strerror(ENOMEM));
+	else if (line->json)
+		answer_print(cycles);
+	else if (status == 0)
+		puts("No deadlocks found.");
+	else
+		cJSON_ArrayForEach (cycle, cycles)
+			print_cycle(cycle);
+	cJSON_Delete(cycles);
 	scene_fini(&scene);
 	return status;
 }

@@ -66,8 +66,7 @@ static void read_input(struct batch *batch, bool lines)
 	       (got = read(STDIN_FILENO, input + size_bytes, sizeof(input) - size_bytes)) != 0) {
 		if (got < 0) {
 			if (errno != EINTR)
-				fprintf(stderr, "dmonitor: cannot read stdin: %s\n",
-				        strerror(errno));
+				report(0, "cannot read stdin: %s", strerror(errno));
 			batch->error = EINTR;
 			return;
 		}
@@ -75,10 +74,10 @@ static void read_input(struct batch *batch, bool lines)
 		if (lines)
 			size_bytes = send_lines(batch, input, size_bytes);
 		if (size_bytes == sizeof(input)) {
-			fprintf(stderr,
-			        "dmonitor: %s exceeds the maximum item size of 1 MiB; store the "
-			        "data elsewhere and put its name\n",
-			        lines ? "the next line" : "stdin");
+			report(0,
+			       "%s exceeds the maximum item size of 1 MiB; store the data "
+			       "elsewhere and put its name",
+			       lines ? "the next line" : "stdin");
 			batch->error = EINTR;
 		}
 	}
@@ -100,9 +99,9 @@ static int put(struct queue_client *client)
 	send_batch(&batch);
 	status = queue_client_status(client, batch.error);
 	if (batch.error != 0)
-		fprintf(stderr, "dmonitor: added %s%zu item%s to %s\n",
-		        batch.error == ECONNABORTED ? "at least " : "", batch.added,
-		        sentence_s(batch.added), line->words[0]);
+		report(0, "added %s%zu item%s to %s",
+		       batch.error == ECONNABORTED ? "at least " : "", batch.added,
+		       sentence_s(batch.added), line->words[0]);
 	return status;
 }
 

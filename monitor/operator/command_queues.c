@@ -153,7 +153,7 @@ int command_configure(const struct command_line *line)
 	else if (status == 0)
 		print_settings(answer, true);
 	else if (status == EXIT_NO_SERVER)
-		fputs("dmonitor: if the request has arrived, it may still take effect\n", stderr);
+		report(0, "if the request has arrived, it may still take effect");
 	cJSON_Delete(answer);
 	return status;
 }

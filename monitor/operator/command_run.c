@@ -17,11 +17,10 @@ static void set_times(struct run_job *job, const struct command_line *line)
 	job->notice_ns =
 	    job->kill_after_ns < job->lease_ns / 2 ? job->kill_after_ns : job->lease_ns / 2;
 	if (line->kill_after_s >= 0 && job->notice_ns < job->kill_after_ns)
-		fprintf(
-		    stderr,
-		    "dmonitor: warning: if the lease runs out, SIGKILL follows SIGTERM after %g "
-		    "s; --kill-after %g needs a --lease of at least %g\n",
-		    line->lease_s / 2, line->kill_after_s, line->kill_after_s * 2);
+		report(0,
+		       "warning: if the lease runs out, SIGKILL follows SIGTERM after %g s; "
+		       "--kill-after %g needs a --lease of at least %g",
+		       line->lease_s / 2, line->kill_after_s, line->kill_after_s * 2);
 }
 
 static int end_by(int number)
@@ -53,9 +52,9 @@ static int guard(struct run_job *job)
 	pid_t holder;
 
 	if (!descendants_are_visible())
-		fputs("dmonitor: warning: /proc is missing or belongs to another PID namespace, so "
-		      "dmonitor can terminate the command but not its descendants; mount /proc\n",
-		      stderr);
+		report(0,
+		       "warning: /proc is missing or belongs to another PID namespace, so dmonitor "
+		       "can terminate the command but not its descendants; mount /proc");
 	run_take_signals(job);
 	descendants_adopt();
 	descendants_reserve();

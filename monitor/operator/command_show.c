@@ -185,7 +185,7 @@ static void explain(struct scene *scene, const cJSON *owner, bool may_search)
 	for (size_t i = 0; i < CHAIN; i++) {
 		char condition[DMONITOR_NAME_BYTES + 1];
 		const cJSON *monitor = scene_wait(scene, met[i], condition);
-		char name[129], of[129];
+		char shown[129];
 
 		if (monitor == NULL && may_search && scene_is_thread(met[i]) &&
 		    scene->question->status != EXIT_NO_SERVER && scene_add_all(scene))
@@ -197,10 +197,10 @@ static void explain(struct scene *scene, const cJSON *owner, bool may_search)
 			puts("which is not waiting for any monitor: it is busy or hung");
 			return;
 		}
-		show_text(answer_text(monitor, "name"), name, sizeof(name));
+		const char *name = SHOW_FIELD(monitor, "name", 129);
 		if (condition[0] != '\0') {
 			printf("which is waiting on condition %s of %s\n",
-			       show_text(condition, of, sizeof(of)), name);
+			       show_text(condition, shown, sizeof(shown)), name);
 			return;
 		}
 		owner = scene_owner(monitor);
@@ -222,13 +222,10 @@ static void print_clients(const char *title, const cJSON *clients, int64_t lengt
 	int64_t told = 0;
 
 	cJSON_ArrayForEach (client, clients) {
-		const char *condition = answer_text(client, "condition_name");
-		char name[129];
-
 		print_client(told++ == 0 ? title : "           ", client);
-		if (condition[0] != '\0')
+		if (answer_text(client, "condition_name")[0] != '\0')
 			printf("           on condition %s\n",
-			       show_text(condition, name, sizeof(name)));
+			       SHOW_FIELD(client, "condition_name", 129));
 	}
 	if (told < length)
 		printf("           and %lld more\n", (long long)(length - told));

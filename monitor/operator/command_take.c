@@ -70,7 +70,7 @@ int command_take(const struct command_line *line)
 	if (!run_has_valid_lease(line))
 		return EXIT_BAD_USAGE;
 	if (!executes && line->kill_after_s >= 0)
-		fputs("dmonitor: warning: --kill-after has no effect without a COMMAND\n", stderr);
+		report(0, "warning: --kill-after has no effect without a COMMAND");
 	if (line->delayed)
 		return take_delayed(line, line->id, true);
 	if (executes)

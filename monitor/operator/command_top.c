@@ -69,12 +69,10 @@ int command_top(const struct command_line *line)
 		const int64_t told = answer_number(status, "grants");
 		struct scene scene;
 
-		if (status == NULL || !scene_look(&question, &scene)) {
+		if (status == NULL || !scene_look_at(&question, NULL, 0, &scene)) {
 			cJSON_Delete(status);
 			break;
 		}
-		if (grants < 0)
-			then_ns = now_ns - LOOK_MS * DMONITOR_NS_PER_MS;
 		print_all(line, status,
 		          grants < 0 ? 0 : (told - grants) * DMONITOR_NS_PER_S / (now_ns - then_ns),
 		          &scene);

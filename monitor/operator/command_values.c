@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "monitor/wire/wire_text.h"
 #include "show_text.h"
 #include "variables.h"
 
@@ -31,11 +32,11 @@ static bool has_valid_names(const struct command_line *line, int count)
 
 	for (int i = 1; i < count; i++)
 		if (!dmonitor_name_valid(line->words[i])) {
-			fprintf(stderr,
-			        "dmonitor: invalid variable name \"%s\": expected 1 to %d "
-			        "characters from A-Z a-z 0-9 . _ : / @ -\n",
-			        show_text(line->words[i], shown, sizeof(shown)),
-			        DMONITOR_NAME_BYTES);
+			report(0,
+			       "invalid variable name \"%s\": expected 1 to %d characters from A-Z "
+			       "a-z 0-9 . _ : / @ -",
+			       show_text(line->words[i], shown, sizeof(shown)),
+			       DMONITOR_NAME_BYTES);
 			return false;
 		}
 	return true;
@@ -58,29 +59,12 @@ int command_get(const struct command_line *line)
 	return status;
 }
 
-/* All of stdin; NULL: it cannot be read, or not be kept. */
-static char *read_input(size_t *size)
-{
-	char *bytes = NULL, part[4096];
-	FILE *kept = open_memstream(&bytes, size);
-	size_t length;
-
-	if (kept == NULL)
-		return NULL;
-	while ((length = fread(part, 1, sizeof(part), stdin)) > 0)
-		fwrite(part, 1, length, kept);
-	if (fclose(kept) != 0 || ferror(stdin)) {
-		free(bytes);
-		return NULL;
-	}
-	return bytes;
-}
-
 /* The input is read before the monitor is entered, so that no client waits for a typist. */
 int command_set(const struct command_line *line)
 {
 	struct dmonitor_variable change = { .name = line->words[1] };
-	char *input = NULL;
+	struct dmonitor_text input = { 0 };
+	char part[4096];
 	int status;
 
 	if (!has_valid_names(line, 2))
@@ -89,12 +73,15 @@ int command_set(const struct command_line *line)
 		change.bytes = line->words[2];
 		change.size_bytes = strlen(line->words[2]);
 	} else {
-		change.bytes = input = read_input(&change.size_bytes);
-		if (input == NULL)
-			return report(EXIT_NO, "cannot read stdin: %s", strerror(errno));
+		while (!feof(stdin) && !ferror(stdin))
+			dmonitor_text_add(&input, part, fread(part, 1, sizeof(part), stdin));
+		change.bytes = input.length > 0 ? input.bytes : "";
+		change.size_bytes = input.length;
 	}
-	status = variables_write(line, &change, 1);
-	free(input);
+	status = input.failed || ferror(stdin)
+	             ? report(EXIT_NO, "cannot read stdin: %s", strerror(errno))
+	             : variables_write(line, &change, 1);
+	dmonitor_text_fini(&input);
 	return status;
 }
 

@@ -197,6 +197,6 @@ int main(int argc, char **argv)
 	status = run_words(argc, argv);
 	fault = standard_output_flush();
 	if (fault != 0 && fault != EPIPE)
-		fprintf(stderr, "dmonitor: cannot write to stdout: %s\n", strerror(fault));
+		report(0, "cannot write to stdout: %s", strerror(fault));
 	return fault != 0 && status == 0 ? EXIT_NO : status;
 }

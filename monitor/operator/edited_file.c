@@ -39,14 +39,7 @@ int edited_file_open(struct edited_file *file, const char *path, int flags)
 
 static int write_all(int descriptor, const char *text)
 {
-	while (*text != '\0') {
-		const ssize_t count = write(descriptor, text, strlen(text));
-
-		if (count < 0)
-			return errno;
-		text += count;
-	}
-	return fsync(descriptor) == 0 ? 0 : errno;
+	return dprintf(descriptor, "%s", text) >= 0 && fsync(descriptor) == 0 ? 0 : errno;
 }
 
 int edited_file_append(struct edited_file *file, const char *text)

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "commands.h"
 #include "descendants.h"
 
 const char *nesting_held(void)
@@ -28,9 +29,9 @@ bool nesting_refuse(const dmonitor_session *session, const char *name)
 	}
 	free(wanted);
 	if (found)
-		fprintf(stderr,
-		        "dmonitor: an enclosing 'dmonitor run' already holds %s; waiting for it "
-		        "would deadlock\n",
-		        name);
+		report(
+		    0,
+		    "an enclosing 'dmonitor run' already holds %s; waiting for it would deadlock",
+		    name);
 	return found;
 }

@@ -220,15 +220,10 @@ void options_drop_inapplicable(struct command_line *line)
 	}
 	if (options_given(&line->parser, "--busy-status") &&
 	    (line->all || line->follow || line->peek))
-		fputs("dmonitor: warning: --busy-status has no effect with --all, --follow or "
-		      "--peek\n",
-		      stderr);
+		report(0, "warning: --busy-status has no effect with --all, --follow or --peek");
 	else if (options_given(&line->parser, "--busy-status") && !line->failed && !line->delayed &&
 	         !line->try_only && line->timeout_s < 0)
-		fputs("dmonitor: warning: --busy-status has no effect without --try or --timeout\n",
-		      stderr);
+		report(0, "warning: --busy-status has no effect without --try or --timeout");
 	if (line->try_only && line->timeout_s > 0)
-		fputs("dmonitor: warning: with --try, --timeout limits only the wait for the "
-		      "server\n",
-		      stderr);
+		report(0, "warning: with --try, --timeout limits only the wait for the server");
 }

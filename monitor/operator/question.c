@@ -41,13 +41,12 @@ static void explain(struct question *question)
 	const int error = dmonitor_connect(question->requester.endpoints, &options, &session);
 
 	if (error != 0) {
-		fprintf(stderr, "dmonitor: %s\n", dmonitor_error(NULL));
-		question->status = exit_status_of(error);
+		question->status = report(exit_status_of(error), "%s", dmonitor_error(NULL));
 		return;
 	}
 	dmonitor_disconnect(&session);
-	fprintf(stderr, "dmonitor: %s did not reply within %g s\n", question->requester.endpoints,
-	        (double)time_limit_server_ms(&question->limit) / 1000);
+	report(0, "%s did not reply within %g s", question->requester.endpoints,
+	       (double)time_limit_server_ms(&question->limit) / 1000);
 }
 
 /* Returns 0, ENOMEM, or EPROTO if the reply has more frames than a server ever sends. */
@@ -90,11 +89,10 @@ void question_fail(struct question *question, int error)
 	if (error == ETIMEDOUT)
 		explain(question);
 	else if (error == ENOMEM)
-		fprintf(stderr, "dmonitor: %s\n", strerror(error));
+		report(0, "%s", strerror(error));
 	else
-		fprintf(stderr,
-		        "dmonitor: invalid reply from %s; the endpoint is not a monitor_server\n",
-		        question->requester.endpoints);
+		report(0, "invalid reply from %s; the endpoint is not a monitor_server",
+		       question->requester.endpoints);
 }
 
 static cJSON *ask_once(struct question *question, const cJSON *request, int64_t due_ns)
@@ -107,19 +105,12 @@ static cJSON *ask_once(struct question *question, const cJSON *request, int64_t 
 
 	free(envelope);
 	if (error == EINVAL || error == ENOKEY) {
-		fprintf(stderr, "dmonitor: %s\n", question->requester.fault);
+		report(0, "%s", question->requester.fault);
 		question->status = error == EINVAL ? EXIT_BAD_USAGE : EXIT_NO;
 	} else if (answer == NULL) {
 		question_fail(question, error != 0 ? error : EPROTO);
 	}
 	return answer;
-}
-
-/* Who asks much has to wait now and then: the server has its time for others. */
-static bool is_to_wait(const cJSON *answer, int64_t due_ns)
-{
-	return strcmp(answer_text(answer, "code"), "limit") == 0 &&
-	       time_limit_ms_until(due_ns) > 2 * AGAIN_MS;
 }
 
 /* Tell why the server has refused it. */
@@ -130,48 +121,43 @@ static void tell_refusal(struct question *question, const cJSON *answer, const c
 
 	question->status = strcmp(code, "bad_name") == 0 ? EXIT_BAD_USAGE : EXIT_NO;
 	if (strcmp(code, "unknown_client") == 0)
-		fprintf(
-		    stderr,
-		    "dmonitor: unknown client %s; 'dmonitor list --held' shows the owners' IDs\n",
-		    SHOW_FIELD(asked, "process_id", 256));
+		report(0, "unknown client %s; 'dmonitor list --held' shows the owners' IDs",
+		       SHOW_FIELD(asked, "process_id", 256));
 	else if (strcmp(code, "unknown_action") == 0 && strcmp(action, "QUEUES") == 0)
-		fputs(
-		    "dmonitor: the server does not support queues: upgrade it to 0.3.0 or later\n",
-		    stderr);
+		report(0, "the server does not support queues: upgrade it to 0.3.0 or later");
 	else if (strcmp(code, "unknown_action") == 0 && strcmp(action, "CONFIGURE") == 0)
-		fputs("dmonitor: 'configure' needs a server of version 0.4.0 or later\n", stderr);
+		report(0, "'configure' needs a server of version 0.4.0 or later");
 	else if (strcmp(code, "unknown_action") == 0 && strcmp(action, "DELAYED") == 0)
 		report(0, "the server is too old for --delayed: upgrade it to 0.5.0 or later");
 	else if (strcmp(code, "unknown_queue") == 0)
-		fprintf(stderr,
-		        "dmonitor: unknown queue %s: the server forgets a queue that has no items "
-		        "and no clients; pass the settings to 'put' or 'take'\n",
-		        answer_text(asked, "queue_name"));
+		report(0,
+		       "unknown queue %s: the server forgets a queue that has no items and no "
+		       "clients; pass the settings to 'put' or 'take'",
+		       answer_text(asked, "queue_name"));
 	else if (strcmp(code, "forbidden") == 0 && monitor[0] != '\0')
-		fprintf(stderr, "dmonitor: %s; reading the variables of %s requires use=\n",
-		        SHOW_FIELD(answer, "message", 256), monitor);
+		report(0, "%s; reading the variables of %s requires use=",
+		       SHOW_FIELD(answer, "message", 256), monitor);
 	else
-		fprintf(stderr, "dmonitor: %s\n", SHOW_FIELD(answer, "message", 256));
+		report(0, "%s", SHOW_FIELD(answer, "message", 256));
 }
 
 cJSON *question_ask(struct question *question, const cJSON *request)
 {
 	const int64_t due_ns = time_limit_reply_due_ns(&question->limit);
-	cJSON *answer = NULL;
+	cJSON *answer;
 
 	/* Report an unreachable server only once. */
 	if (question->status == EXIT_NO_SERVER)
 		return NULL;
-	do {
-		if (answer != NULL) {
-			cJSON_Delete(answer);
-			dmonitor_clock_sleep_until(dmonitor_clock_now_ns() +
-			                           AGAIN_MS * DMONITOR_NS_PER_MS);
-		}
-		answer = ask_once(question, request, due_ns);
-		if (answer == NULL)
-			return NULL;
-	} while (is_to_wait(answer, due_ns));
+	/* The server limits the rate of inspection requests, so retry until the deadline. */
+	while ((answer = ask_once(question, request, due_ns)) != NULL &&
+	       strcmp(answer_text(answer, "code"), "limit") == 0 &&
+	       time_limit_ms_until(due_ns) > 2 * AGAIN_MS) {
+		cJSON_Delete(answer);
+		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + AGAIN_MS * DMONITOR_NS_PER_MS);
+	}
+	if (answer == NULL)
+		return NULL;
 	if (answer_number(answer, "holdoff_ms") != 0 && !question->reported_holdoff) {
 		fprintf(stderr, "dmonitor: " DMONITOR_HOLDOFF_FORMAT "\n",
 		        (double)answer_number(answer, "holdoff_ms") / 1000);

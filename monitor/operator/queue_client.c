@@ -73,8 +73,7 @@ int queue_client_status(const struct queue_client *client, int error)
 	if (error == 0)
 		return 0;
 	if (error != EINTR)
-		fprintf(stderr, "dmonitor: %s\n",
-		        show_text(dmonitor_error(client->session), text, sizeof(text)));
+		report(0, "%s", show_text(dmonitor_error(client->session), text, sizeof(text)));
 	if (queue_client_is_busy(client, error))
 		return client->line->busy_status;
 	return error == ETIMEDOUT ? EXIT_NO_SERVER : exit_status_of(error);

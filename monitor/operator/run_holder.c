@@ -89,8 +89,7 @@ static int acquire(const struct run_job *job, dmonitor_session **session, dmonit
 		return -1;
 	if (error == EBUSY || error == ETIMEDOUT)
 		return line->busy_status;
-	fprintf(stderr, "dmonitor: %s\n", dmonitor_error(*session));
-	return exit_status_of(error);
+	return report(exit_status_of(error), "%s", dmonitor_error(*session));
 }
 
 /* As acquire(). A stopped run could not start its command, so it passes the monitor on, with the
@@ -201,14 +200,13 @@ static bool report_cause(const struct holder *holder)
 	const char *effect = job->started ? "terminating the command" : "not starting the command";
 
 	if (cause == RUN_LOST)
-		fprintf(stderr, "dmonitor: lost monitor %s; %s (%s)\n", job->line->words[0], effect,
-		        holder->loss);
+		report(0, "lost monitor %s; %s (%s)", job->line->words[0], effect, holder->loss);
 	if (cause == RUN_EXPIRING)
-		fprintf(stderr,
-		        "dmonitor: lost monitor %s; %s (the lease of %g s is running out because "
-		        "the server is unreachable, dmonitor was stopped, or the lease is shorter "
-		        "than 15 round trips; a longer --lease tolerates longer delays)\n",
-		        job->line->words[0], effect, job->line->lease_s);
+		report(0,
+		       "lost monitor %s; %s (the lease of %g s is running out because the server "
+		       "is unreachable, dmonitor was stopped, or the lease is shorter than 15 "
+		       "round trips; a longer --lease tolerates longer delays)",
+		       job->line->words[0], effect, job->line->lease_s);
 	return cause != RUN_NO_CAUSE;
 }
 
@@ -271,10 +269,10 @@ static void release(struct holder *holder)
 			due_ns = run_now_ns(job) + GOODBYE_MS * DMONITOR_NS_PER_MS;
 	}
 	if (!leaves_abandoned(job) && !holder->released)
-		fprintf(stderr,
-		        "dmonitor: warning: the server did not confirm the release of %s; unless "
-		        "the release arrived, the next owner will see a crash\n",
-		        job->line->words[0]);
+		report(0,
+		       "warning: the server did not confirm the release of %s; unless the release "
+		       "arrived, the next owner will see a crash",
+		       job->line->words[0]);
 }
 
 int run_holder(struct run_job *job)

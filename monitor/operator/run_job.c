@@ -24,8 +24,7 @@ bool run_has_valid_lease(const struct command_line *line)
 {
 	if (line->lease_s >= 0.2 && line->lease_s <= 3600)
 		return true;
-	fprintf(stderr, "dmonitor: --lease must be from 0.2 to 3600 seconds, not %g\n",
-	        line->lease_s);
+	report(0, "--lease must be from 0.2 to 3600 seconds, not %g", line->lease_s);
 	return false;
 }
 
@@ -36,7 +35,7 @@ struct run_job *run_job_new(const struct command_line *line)
 	    mmap(NULL, sizeof(*job), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 
 	if (job == MAP_FAILED) {
-		fprintf(stderr, "dmonitor: cannot allocate shared memory: %s\n", strerror(errno));
+		report(0, "cannot allocate shared memory: %s", strerror(errno));
 		return NULL;
 	}
 	job->line = line;

@@ -58,7 +58,7 @@ static _Noreturn void execute(struct run_job *job)
 	execvp(words[0], words);
 	error = errno;
 	job->started = false;
-	fprintf(stderr, "dmonitor: %s: %s\n", words[0], strerror(error));
+	report(0, "%s: %s", words[0], strerror(error));
 	_exit(error == ENOENT ? 127 : 126);
 }
 
@@ -68,7 +68,7 @@ static bool start(struct starter *starter)
 	if (starter->command == 0)
 		execute(starter->job);
 	if (starter->command < 0)
-		fprintf(stderr, "dmonitor: cannot create a process: %s\n", strerror(errno));
+		report(0, "cannot create a process: %s", strerror(errno));
 	return starter->command > 0;
 }
 

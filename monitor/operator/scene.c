@@ -62,11 +62,6 @@ bool scene_look_at(struct question *question, char *const *names, size_t count, 
 	return false;
 }
 
-bool scene_look(struct question *question, struct scene *scene)
-{
-	return scene_look_at(question, NULL, 0, scene);
-}
-
 void scene_fini(struct scene *scene)
 {
 	listing_fini(&scene->monitors);
@@ -180,121 +175,93 @@ const cJSON *scene_wait(struct scene *scene, const char *id,
 	return monitor;
 }
 
-/* A client in line, and for which monitor. */
-struct scene_edge {
+/* ----- Deadlocks ----- */
+
+/* The client ${id} is in the entry queue of the monitor with this index. */
+struct edge {
 	const char *id;
 	size_t monitor;
 };
 
-static int by_id(const void *left, const void *right)
-{
-	return scene_compare_actors(((const struct scene_edge *)left)->id,
-	                            ((const struct scene_edge *)right)->id);
-}
-
-/* A monitor on the way, and which of its owner's lines are still to be followed. */
-struct scene_step {
-	size_t monitor;
-	size_t edge;
+/* The state of one monitor in the depth-first search. */
+struct node {
+	enum { UNSEEN, ON_PATH, DONE } state;
+	size_t edge, edge_end; /* the edges of its owner that remain to be followed */
+	size_t previous, next; /* its neighbours on the current path */
 };
 
-enum { UNSEEN, ON_THE_WAY, DONE };
-
-int scene_search_begin(const struct scene *scene, struct scene_search *search)
+static int by_id(const void *left, const void *right)
 {
-	size_t room = 1;
-
-	for (size_t i = 0; i < scene->monitors.count; i++)
-		room +=
-		    (size_t)cJSON_GetArraySize(answer_member(scene->monitors.entries[i], "line"));
-	*search =
-	    (struct scene_search){ .edges = calloc(room, sizeof(*search->edges)),
-		                   .seen = calloc(scene->monitors.count + 1, 1),
-		                   .way = calloc(scene->monitors.count + 1, sizeof(*search->way)) };
-	if (search->edges == NULL || search->seen == NULL || search->way == NULL) {
-		scene_search_end(search);
-		return ENOMEM;
-	}
-	for (size_t i = 0; i < scene->monitors.count; i++) {
-		const cJSON *client;
-
-		cJSON_ArrayForEach (client, answer_member(scene->monitors.entries[i], "line"))
-			search->edges[search->edge_count++] =
-			    (struct scene_edge){ answer_text(client, "id"), i };
-	}
-	qsort(search->edges, search->edge_count, sizeof(*search->edges), by_id);
-	return 0;
+	return scene_compare_actors(((const struct edge *)left)->id,
+	                            ((const struct edge *)right)->id);
 }
 
-void scene_search_end(struct scene_search *search)
+/* Give ${node} the range of the sorted ${edges} that belongs to its ${owner}. */
+static void find_edges(struct node *node, const char *owner, const struct edge *edges, size_t count)
 {
-	free(search->edges);
-	free(search->seen);
-	free(search->way);
+	const struct edge key = { .id = owner };
+	const struct edge *found = bsearch(&key, edges, count, sizeof(key), by_id);
+
+	if (found == NULL)
+		return;
+	node->edge = node->edge_end = (size_t)(found - edges);
+	while (node->edge > 0 && by_id(&edges[node->edge - 1], &key) == 0)
+		node->edge--;
+	while (node->edge_end < count && by_id(&edges[node->edge_end], &key) == 0)
+		node->edge_end++;
 }
 
-static const char *owner_of(const struct scene *scene, size_t monitor)
+/* Add the cycles that are reachable from ${root}. A path can be too long for recursion. */
+static void search(cJSON **monitors, const struct edge *edges, struct node *nodes, size_t root,
+                   cJSON *cycles)
 {
-	return answer_text(scene_owner(scene->monitors.entries[monitor]), "id");
-}
+	for (size_t at = root; nodes[root].state != DONE;) {
+		struct node *node = &nodes[at];
 
-/* Go on to ${monitor}, and find the first line that its owner stands in. */
-static void go_to(const struct scene *scene, struct scene_search *search, size_t monitor)
-{
-	const char *owner = owner_of(scene, monitor);
-	size_t low = 0, high = search->edge_count;
-
-	while (low < high) {
-		const size_t middle = low + (high - low) / 2;
-
-		if (scene_compare_actors(search->edges[middle].id, owner) < 0)
-			low = middle + 1;
-		else
-			high = middle;
-	}
-	search->seen[monitor] = ON_THE_WAY;
-	search->way[search->length++] = (struct scene_step){ monitor, low };
-}
-
-/* The next monitor that the owner of the last one on the way stands in line for;
- * scene->monitors.count: there is none. */
-static size_t follow(const struct scene *scene, struct scene_search *search)
-{
-	struct scene_step *last = &search->way[search->length - 1];
-
-	if (last->edge == search->edge_count ||
-	    scene_compare_actors(search->edges[last->edge].id, owner_of(scene, last->monitor)) != 0)
-		return scene->monitors.count;
-	return search->edges[last->edge++].monitor;
-}
-
-size_t scene_search_next(const struct scene *scene, struct scene_search *search,
-                         const cJSON **circle)
-{
-	for (;;) {
-		size_t next, count = 0;
-
-		if (search->length == 0) {
-			while (search->from < scene->monitors.count &&
-			       search->seen[search->from] != UNSEEN)
-				search->from++;
-			if (search->from == scene->monitors.count)
-				return 0;
-			go_to(scene, search, search->from);
+		node->state = node->edge < node->edge_end ? ON_PATH : DONE;
+		if (node->state == DONE) {
+			at = node->previous;
+			continue;
 		}
-		next = follow(scene, search);
-		if (next == scene->monitors.count) {
-			search->seen[search->way[--search->length].monitor] = DONE;
-		} else if (search->seen[next] == UNSEEN) {
-			go_to(scene, search, next);
-		} else if (search->seen[next] == ON_THE_WAY) {
-			size_t i = 0;
+		node->next = edges[node->edge++].monitor;
+		if (nodes[node->next].state == UNSEEN) {
+			nodes[node->next].previous = at;
+			at = node->next;
+		} else if (nodes[node->next].state == ON_PATH) {
+			cJSON *cycle = cJSON_CreateArray();
 
-			while (search->way[i].monitor != next)
-				i++;
-			for (; i < search->length; i++)
-				circle[count++] = scene->monitors.entries[search->way[i].monitor];
-			return count;
+			for (size_t i = node->next; i != at; i = nodes[i].next)
+				cJSON_AddItemReferenceToArray(cycle, monitors[i]);
+			cJSON_AddItemReferenceToArray(cycle, monitors[at]);
+			cJSON_AddItemToArray(cycles, cycle);
 		}
 	}
+}
+
+cJSON *scene_deadlocks(const struct scene *scene)
+{
+	cJSON **monitors = scene->monitors.entries, *client;
+	const size_t count = scene->monitors.count;
+	size_t room = 1, edge_count = 0;
+
+	for (size_t i = 0; i < count; i++)
+		room += (size_t)cJSON_GetArraySize(answer_member(monitors[i], "line"));
+	struct edge *edges = calloc(room, sizeof(*edges));
+	struct node *nodes = calloc(count + 1, sizeof(*nodes));
+	cJSON *cycles = edges != NULL && nodes != NULL ? cJSON_CreateArray() : NULL;
+
+	if (cycles != NULL) {
+		for (size_t i = 0; i < count; i++)
+			cJSON_ArrayForEach (client, answer_member(monitors[i], "line"))
+				edges[edge_count++] = (struct edge){ answer_text(client, "id"), i };
+		qsort(edges, edge_count, sizeof(*edges), by_id);
+		for (size_t i = 0; i < count; i++)
+			find_edges(&nodes[i], answer_text(scene_owner(monitors[i]), "id"), edges,
+			           edge_count);
+		for (size_t i = 0; i < count; i++)
+			search(monitors, edges, nodes, i, cycles);
+	}
+	free(nodes);
+	free(edges);
+	return cycles;
 }

@@ -10,9 +10,8 @@ struct scene {
 	bool complete;           /* it has all of them */
 };
 
-/* Start a scene with all monitors, or with those of the ${count} ${names} that are in use. False:
- * the error has been printed, and there is nothing to free. */
-bool scene_look(struct question *question, struct scene *scene);
+/* Fetch those of the ${count} monitors in ${names} that are in use, or all monitors if ${count} is
+ * 0. Returns false after printing an error, and then there is nothing to free. */
 bool scene_look_at(struct question *question, char *const *names, size_t count,
                    struct scene *scene);
 void scene_fini(struct scene *scene);
@@ -43,20 +42,8 @@ int scene_compare_actors(const char *left_id, const char *right_id);
 const cJSON *scene_wait(struct scene *scene, const char *id,
                         char condition[DMONITOR_NAME_BYTES + 1]);
 
-/* A search for monitors that wait for each other: each one's owner stands in line for the next.
- * Begin: 0 or ENOMEM. Next: how many there are in the next such circle, and these in ${circle},
- * which has room for all; 0: there is none. */
-struct scene_search {
-	struct scene_edge *edges; /* who stands in line for what */
-	size_t edge_count;
-	unsigned char *seen;    /* of each monitor */
-	struct scene_step *way; /* to where the search is, */
-	size_t length;
-	size_t from; /* which began here */
-};
-int scene_search_begin(const struct scene *scene, struct scene_search *search);
-size_t scene_search_next(const struct scene *scene, struct scene_search *search,
-                         const cJSON **circle);
-void scene_search_end(struct scene_search *search);
+/* Return a new array of cycles, or NULL if memory is short. A cycle is an array of references to
+ * monitors, each of whose owners is queued for the next one. */
+cJSON *scene_deadlocks(const struct scene *scene);
 
 #endif

@@ -75,9 +75,8 @@ static bool supervise(const struct queue_client *client, struct run_job *job)
 			continue;
 		if (stop_signal_count() > 0 && !announced) {
 			from_outside = is_stopped_from_outside(job); /* before the sender exits */
-			fputs("dmonitor: stopping when the command exits; send the signal again to "
-			      "terminate it\n",
-			      stderr);
+			report(0, "stopping when the command exits; send the signal again to "
+			          "terminate it");
 			announced = true;
 		}
 		if (stop_signal_count() > 1)
@@ -137,7 +136,7 @@ int take_execute(const struct queue_client *client, const struct bounded_buffer_
 	if (starter == 0)
 		_exit(start(job, item));
 	if (starter < 0) {
-		fprintf(stderr, "dmonitor: cannot create a process: %s\n", strerror(errno));
+		report(0, "cannot create a process: %s", strerror(errno));
 	} else {
 		job->starter = job->processes[RUN_STARTER] = starter;
 		stopped = supervise(client, job);

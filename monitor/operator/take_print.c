@@ -102,9 +102,8 @@ int take_print(const struct queue_client *client, const struct bounded_buffer_it
 	while (done < count && (fault == 0 || (written > 0 && ends[done] <= written)))
 		done++;
 	if (fault != 0 && fault != EPIPE && fault != EINTR)
-		fprintf(stderr,
-		        "dmonitor: cannot write to stdout: %s; the unwritten items stay in %s\n",
-		        strerror(fault), client->line->words[0]);
+		report(0, "cannot write to stdout: %s; the unwritten items stay in %s",
+		       strerror(fault), client->line->words[0]);
 	error = bounded_buffer_ack(client->queue, items, done);
 	if (error == 0 && done < count)
 		error = bounded_buffer_unget(client->queue);

@@ -90,13 +90,12 @@ static int read_by_entering(const struct command_line *line, struct time_limit l
 	if (error == 0)
 		error = copy_all(monitor, variables);
 	if (is_busy(error))
-		fprintf(stderr,
-		        "dmonitor: cannot read the variables of %s while another client holds it; "
-		        "use a longer --timeout, or upgrade the server to 0.3.0 or later\n",
-		        line->words[0]);
+		report(0,
+		       "cannot read the variables of %s while another client holds it; use a "
+		       "longer --timeout, or upgrade the server to 0.3.0 or later",
+		       line->words[0]);
 	else if (error != 0)
-		fprintf(stderr, "dmonitor: %s\n",
-		        error == ENOMEM ? strerror(error) : dmonitor_error(session));
+		report(0, "%s", error == ENOMEM ? strerror(error) : dmonitor_error(session));
 	dmonitor_disconnect(&session);
 	return error == 0 ? 0 : exit_status_of(error);
 }
@@ -131,16 +130,6 @@ const struct dmonitor_variable *variables_find(const struct variables *variables
 
 /* ----- Writing ----- */
 
-static int exit_in_time(dmonitor *monitor, const struct time_limit *limit)
-{
-	int error;
-
-	time_limit_arm(limit, TIME_LIMIT_UNCONFIRMED, EXIT_NO_SERVER);
-	error = dmonitor_exit(monitor);
-	time_limit_disarm();
-	return error;
-}
-
 int variables_write(const struct command_line *line, const struct dmonitor_variable *changes,
                     size_t count)
 {
@@ -153,15 +142,18 @@ int variables_write(const struct command_line *line, const struct dmonitor_varia
 		error = changes[i].unset ? dmonitor_unset(monitor, changes[i].name)
 		                         : dmonitor_set(monitor, changes[i].name, changes[i].bytes,
 		                                        changes[i].size_bytes);
-	if (error == 0)
-		error = exit_in_time(monitor, &limit);
+	if (error == 0) {
+		time_limit_arm(&limit, TIME_LIMIT_UNCONFIRMED, EXIT_NO_SERVER);
+		error = dmonitor_exit(monitor);
+		time_limit_disarm();
+	}
 	if (error == EMSGSIZE && !changes->unset)
-		fprintf(stderr,
-		        "dmonitor: cannot set variable %s of %s: the value (%zu bytes) exceeds the "
-		        "server's limit, --max-variable-bytes (at most 1 MiB, including names)\n",
-		        changes->name, line->words[0], changes->size_bytes);
+		report(0,
+		       "cannot set variable %s of %s: the value (%zu bytes) exceeds the server's "
+		       "limit, --max-variable-bytes (at most 1 MiB, including names)",
+		       changes->name, line->words[0], changes->size_bytes);
 	else if (error != 0 && error != EDEADLK)
-		fprintf(stderr, "dmonitor: %s\n", dmonitor_error(session));
+		report(0, "%s", dmonitor_error(session));
 	dmonitor_disconnect(&session);
 	if (error == 0)
 		return 0;

@@ -6,46 +6,29 @@
 #include "sim/process/shell_word.h"
 #include "monitor/base/sentence.h"
 
-static void print_values(const struct campaign_options *options, FILE *out)
+static void print_option(const char *name, const char *value, FILE *out)
 {
-	const struct {
-		const char *name, *value;
-	} values[] = { { "--csv", options->rows != NULL ? "-" : options->csv },
-		       { "--baseline-build", options->baseline },
-		       { "--server-program", options->server_program },
-		       { "--bind", options->invitation.bind },
-		       { "--gathering", options->invitation.gathering } };
-	for (size_t i = 0; i < sizeof(values) / sizeof(values[0]); i++) {
-		if (values[i].value == NULL)
-			continue;
-		fprintf(out, " %s ", values[i].name);
-		shell_word_print(out, values[i].value);
-	}
-}
-
-static void print_flags(const struct campaign_options *options, FILE *out)
-{
-	const struct {
-		const char *text;
-		bool given;
-	} flags[] = { { "--no-plots", !options->plots },
-		      { "--progress always", options->progress == PROGRESS_ALWAYS },
-		      { "--progress never", options->progress == PROGRESS_NEVER },
-		      { "--brief", options->brief },
-		      { "--yes", options->yes },
-		      { "--fail-fast", options->fail_fast } };
-	for (size_t i = 0; i < sizeof(flags) / sizeof(flags[0]); i++) {
-		if (flags[i].given)
-			fprintf(out, " %s", flags[i].text);
-	}
+	if (value == NULL)
+		return;
+	fprintf(out, " %s ", name);
+	shell_word_print(out, value);
 }
 
 void go_on_print(const struct campaign_options *options, const char *folder, FILE *out)
 {
-	fputs("performance_test run --resume ", out);
-	shell_word_print(out, folder);
-	print_values(options, out);
-	print_flags(options, out);
+	fputs("performance_test run", out);
+	print_option("--resume", folder, out);
+	print_option("--csv", options->rows != NULL ? "-" : options->csv, out);
+	print_option("--baseline-build", options->baseline, out);
+	print_option("--server-program", options->server_program, out);
+	print_option("--bind", options->invitation.bind, out);
+	print_option("--gathering", options->invitation.gathering, out);
+	fputs(options->plots ? "" : " --no-plots", out);
+	fputs(options->progress == PROGRESS_ALWAYS ? " --progress always" : "", out);
+	fputs(options->progress == PROGRESS_NEVER ? " --progress never" : "", out);
+	fputs(options->brief ? " --brief" : "", out);
+	fputs(options->yes ? " --yes" : "", out);
+	fputs(options->fail_fast ? " --fail-fast" : "", out);
 	fputc('\n', out);
 }
 

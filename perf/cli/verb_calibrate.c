@@ -94,11 +94,6 @@ static void print_costs(const struct calibration *calibration, FILE *out)
 	}
 }
 
-static int cannot_write(const char *path, int failure, char error[KEYS_SENTENCE_BYTES])
-{
-	return sentence(error, KEYS_SENTENCE_BYTES, "cannot write %s: %s", path, strerror(failure));
-}
-
 /* The file is opened first, so that a wrong path costs no time, and is renamed when it is whole. */
 static int calibrate(struct calibration *calibration, const char *path,
                      char error[KEYS_SENTENCE_BYTES])
@@ -111,16 +106,17 @@ static int calibrate(struct calibration *calibration, const char *path,
 		return measure(calibration, stop_fd, error);
 	sentence(suffix, sizeof(suffix), ".%ld", (long)getpid());
 	int failure = files_open_draft(&draft, path, suffix, "wxe");
-	if (failure != 0)
-		return cannot_write(path, failure, error);
-	failure = measure(calibration, stop_fd, error);
-	if (failure != 0) {
-		files_discard_draft(&draft);
-		return failure;
+	if (failure == 0) {
+		if (measure(calibration, stop_fd, error) != 0) {
+			files_discard_draft(&draft);
+			return EINVAL;
+		}
+		print_costs(calibration, draft.file);
+		failure = files_commit_draft(&draft);
 	}
-	print_costs(calibration, draft.file);
-	failure = files_commit_draft(&draft);
-	return failure == 0 ? 0 : cannot_write(path, failure, error);
+	if (failure == 0)
+		return 0;
+	return sentence(error, KEYS_SENTENCE_BYTES, "cannot write %s: %s", path, strerror(failure));
 }
 
 struct request {

@@ -61,14 +61,6 @@ static int operate(int semaphores, struct sembuf *operations, size_t count)
 	return 0;
 }
 
-static int enter(struct sysv_monitor *monitor)
-{
-	int failure = OPERATE(monitor->semaphores, BORROW(LOCK, -1));
-	if (failure == 0)
-		monitor->token = ++monitor->site->token;
-	return failure;
-}
-
 static int leave(struct sysv_monitor *monitor)
 {
 	return OPERATE(monitor->semaphores, BORROW(LOCK, 1));
@@ -202,9 +194,13 @@ static int sysv_get(void *connection, void *item, size_t room_bytes, size_t *siz
 	return end(buffer, ITEMS, ROOM);
 }
 
-static int sysv_enter(void *connection, size_t monitor)
+static int sysv_enter(void *connection, size_t index)
 {
-	return enter(&((struct sysv_connection *)connection)->monitors[monitor]);
+	struct sysv_monitor *monitor = &((struct sysv_connection *)connection)->monitors[index];
+	int failure = OPERATE(monitor->semaphores, BORROW(LOCK, -1));
+	if (failure == 0)
+		monitor->token = ++monitor->site->token;
+	return failure;
 }
 
 static int sysv_exit(void *connection, size_t monitor)

@@ -128,19 +128,6 @@ void observer_parse(const char *reply, size_t reply_bytes, struct snapshot *snap
 	cJSON_Delete(status);
 }
 
-/* Failures are not reported: the workers report a bad endpoint, and the snapshot stays unknown. */
-static void request_status(struct requester *requester, const char *request,
-                           struct snapshot *snapshot)
-{
-	zmq_msg_t reply;
-
-	zmq_msg_init(&reply);
-	requester_ask(requester, request, dmonitor_clock_now_ns() + REPLY_MS * DMONITOR_NS_PER_MS,
-	              &reply);
-	observer_parse(zmq_msg_data(&reply), zmq_msg_size(&reply), snapshot);
-	zmq_msg_close(&reply);
-}
-
 static int run_child(void *argument, size_t index, struct worker *self)
 {
 	const struct observer *observer = argument;
@@ -162,7 +149,13 @@ static int run_child(void *argument, size_t index, struct worker *self)
 		/* The parent has given up on all but its latest request. */
 		while (recv(fd, &response.request, sizeof(response.request), MSG_DONTWAIT) > 0)
 			continue;
-		request_status(&requester, request, &response.snapshot);
+		/* After a failure the snapshot is unknown. The workers report a bad endpoint. */
+		zmq_msg_t reply;
+		zmq_msg_init(&reply);
+		requester_ask(&requester, request,
+		              dmonitor_clock_now_ns() + REPLY_MS * DMONITOR_NS_PER_MS, &reply);
+		observer_parse(zmq_msg_data(&reply), zmq_msg_size(&reply), &response.snapshot);
+		zmq_msg_close(&reply);
 		send(fd, &response, sizeof(response), MSG_NOSIGNAL);
 	}
 	return 0;
@@ -178,9 +171,7 @@ int observer_start(const char *endpoint, const char *name, bool queue, struct ob
 
 	if (observer == NULL)
 		return ENOMEM;
-	observer->endpoint = endpoint;
-	observer->name = name;
-	observer->queue = queue;
+	*observer = (struct observer){ .endpoint = endpoint, .name = name, .queue = queue };
 	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, observer->fds) != 0) {
 		error = errno;
 		free(observer);

@@ -5,24 +5,12 @@
 #include <limits.h>
 #include <linux/futex.h>
 #include <stdatomic.h>
+#include <sys/eventfd.h>
 #include <sys/syscall.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "monitor/base/clock.h"
-
-/* Be ready for the next start: the one waited for before, unless that has come. */
-static void arrive(struct worker *self)
-{
-	struct gate *gate = self->gate;
-	const uint64_t one = 1;
-	ssize_t written;
-
-	atomic_store(&gate->arrived[self->index], self->waited_for);
-	/* That the counter is full (EAGAIN) would do as well: the parent has news to read. */
-	written = write(self->news_fd, &one, sizeof(one));
-	(void)written;
-}
 
 /* Wait for the start. False: it has not come in time. */
 static bool await_start(const struct worker *self, int64_t timeout_ns)
@@ -43,7 +31,8 @@ bool worker_ready_for(struct worker *self, int64_t timeout_ns)
 	if (!self->patient)
 		self->waited_for = atomic_load(&self->gate->round) + 1;
 	self->patient = true;
-	arrive(self);
+	atomic_store(&self->gate->arrived[self->index], self->waited_for);
+	(void)eventfd_write(self->news_fd, 1); /* a full counter also wakes the parent */
 	if (!await_start(self, timeout_ns))
 		return false;
 	self->patient = false;

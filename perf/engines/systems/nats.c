@@ -40,13 +40,6 @@ struct nats_message {
 	size_t size_bytes;
 };
 
-struct nats_link {
-	struct engine_setup setup; /* for its messages */
-	struct text_link *text;
-	char inboxes[NATS_INBOXES][32];
-	char line[TEXT_LINK_LINE_BYTES]; /* the last one received */
-};
-
 enum { REQUEST_BYTES = 1024 + KEYS_TEXT_BYTES, SPARE_REQUESTS = 512 /* of failed consumers */ };
 
 #define FULL "maximum messages exceeded" /* a refusal of JetStream */
@@ -72,9 +65,11 @@ struct receipt {
 };
 
 struct nats_buffer {
-	struct nats_link server;
-	const struct factors *factors;
-	char name[KEYS_TEXT_BYTES]; /* of the stream, and of its only subject */
+	struct engine_setup setup;
+	struct text_link *link;
+	char inboxes[NATS_INBOXES][32];
+	char line[TEXT_LINK_LINE_BYTES]; /* the last line received */
+	char name[KEYS_TEXT_BYTES];      /* of the stream, and of its only subject */
 	char next[KEYS_TEXT_BYTES + 64];
 	char info[KEYS_TEXT_BYTES + 64];
 	int64_t published; /* the sequence number of this worker's last item */
@@ -86,7 +81,7 @@ struct nats_buffer {
 };
 
 /* Explain an error line, a status, or a reply of JetStream that contains an error. */
-static int refuse(const struct nats_link *link, const char *reply)
+static int refuse(const struct nats_buffer *buffer, const char *reply)
 {
 	char text[KEYS_TEXT_BYTES];
 	const char *field = strstr(reply, "\"description\":\"");
@@ -94,15 +89,15 @@ static int refuse(const struct nats_link *link, const char *reply)
 		reply = field + strlen("\"description\":\"");
 	sentence(text, sizeof(text), "%.*s", (int)strcspn(reply, field != NULL ? "\"" : "\r"),
 	         reply);
-	return refusal_explain(&link->setup, refusals, text);
+	return refusal_explain(&buffer->setup, refusals, text);
 }
 
 /* MSG SUBJECT INBOX [ANSWER] BYTES, followed by the body. A status is an HMSG, which has the size
  * of its header in place of the answer. */
-static int take_message(struct nats_link *link, struct nats_message *message)
+static int take_message(struct nats_buffer *buffer, struct nats_message *message)
 {
-	const bool status = link->line[0] == 'H';
-	char *rest = link->line + status + strlen("MSG ");
+	const bool status = buffer->line[0] == 'H';
+	char *rest = buffer->line + status + strlen("MSG ");
 	strsep(&rest, " ");
 	const char *inbox = strsep(&rest, " ");
 	if (rest == NULL)
@@ -110,46 +105,45 @@ static int take_message(struct nats_link *link, struct nats_message *message)
 	message->inbox = (enum nats_inbox)strtol(inbox, NULL, 10);
 	message->answer = strchr(rest, ' ') != NULL ? strsep(&rest, " ") : "";
 	message->size_bytes = strtoul(rest, NULL, 10);
-	const int failure = text_link_read_body(link->text, message->size_bytes, &message->text);
+	const int failure = text_link_read_body(buffer->link, message->size_bytes, &message->text);
 	if (failure != 0 || !status)
 		return failure;
 	message->answer = "";
-	return refuse(link, message->text);
+	return refuse(buffer, message->text);
 }
 
-static int nats_link_receive(struct nats_link *link, struct nats_message *message)
+static int receive(struct nats_buffer *buffer, struct nats_message *message)
 {
 	for (;;) {
-		int failure = text_link_read_line(link->text, link->line);
-		if (failure != 0 || strncmp(link->line, "-ERR", 4) == 0)
-			return failure != 0 ? failure : refuse(link, link->line);
-		if (strncmp(link->line, "MSG ", 4) == 0 || strncmp(link->line, "HMSG ", 5) == 0)
-			return take_message(link, message);
-		if (strcmp(link->line, "PING") == 0)
-			text_link_print(link->text, "PONG");
+		int failure = text_link_read_line(buffer->link, buffer->line);
+		if (failure != 0 || strncmp(buffer->line, "-ERR", 4) == 0)
+			return failure != 0 ? failure : refuse(buffer, buffer->line);
+		if (strncmp(buffer->line, "MSG ", 4) == 0 || strncmp(buffer->line, "HMSG ", 5) == 0)
+			return take_message(buffer, message);
+		if (strcmp(buffer->line, "PING") == 0)
+			text_link_print(buffer->link, "PONG");
 	}
 }
 
-/* The two halves of nats_link_ask(). Published messages are sent together by the next receive. */
-static void nats_link_publish(struct nats_link *link, const char *subject, const void *text,
-                              size_t size_bytes, enum nats_inbox inbox)
+/* The two halves of send_request(). Published messages are sent together by the next receive. */
+static void publish(struct nats_buffer *buffer, const char *subject, const void *text,
+                    size_t size_bytes, enum nats_inbox inbox)
 {
-	text_link_print(link->text, "PUB %s %s %zu", subject, link->inboxes[inbox], size_bytes);
-	text_link_write(link->text, text, size_bytes);
+	text_link_print(buffer->link, "PUB %s %s %zu", subject, buffer->inboxes[inbox], size_bytes);
+	text_link_write(buffer->link, text, size_bytes);
 }
 
 /* Publish ${text} under ${subject}; and wait for the answer, unless ${message} is NULL. Errors:
  * ECONNRESET, EPROTO, ENOMEM, those of send(2) and recv(2). */
-static int nats_link_ask(struct nats_link *link, const char *subject, const void *text,
-                         size_t size_bytes, struct nats_message *message)
+static int send_request(struct nats_buffer *buffer, const char *subject, const void *text,
+                        size_t size_bytes, struct nats_message *message)
 {
-	nats_link_publish(link, subject, text, size_bytes,
-	                  message != NULL ? NATS_MAIN : NATS_NO_REPLY);
-	return message != NULL ? nats_link_receive(link, message) : text_link_flush(link->text);
+	publish(buffer, subject, text, size_bytes, message != NULL ? NATS_MAIN : NATS_NO_REPLY);
+	return message != NULL ? receive(buffer, message) : text_link_flush(buffer->link);
 }
 
 /* As in the nats command, NATS_USER may also be a token. */
-static int log_in(struct nats_link *link)
+static int log_in(struct nats_buffer *buffer)
 {
 	const char *const fields[][2] = {
 		{ "user", "NATS_USER" },
@@ -165,7 +159,7 @@ static int log_in(struct nats_link *link)
 	const bool fits =
 	    cJSON_PrintPreallocated(options, line + used, (int)(sizeof(line) - used), false);
 	cJSON_Delete(options);
-	text_link_write(link->text, line, strlen(line));
+	text_link_write(buffer->link, line, strlen(line));
 	return fits ? 0 : E2BIG;
 }
 
@@ -190,26 +184,30 @@ static int check_server(const struct engine_setup *setup, const char *info)
 	return ENOTSUP;
 }
 
-/* The caller closes ${link}->text, even after a failure. */
-static int nats_link_open(const struct engine_setup *setup, struct nats_link *link)
+/* The caller closes ${buffer}->link, even after a failure. */
+static int connect_buffer(struct nats_buffer *buffer)
 {
+	const struct engine_setup *setup = &buffer->setup;
 	uint64_t number;
 	if (getrandom(&number, sizeof(number), 0) != (ssize_t)sizeof(number))
 		return EIO;
-	link->setup = *setup;
-	int failure = text_link_open(setup->endpoint, &link->text);
+	sentence(buffer->name, sizeof(buffer->name), "%s", setup->buffer_name);
+	/* These characters are special in stream names. */
+	for (char *at = buffer->name; (at = strpbrk(at, "./ *>")) != NULL;)
+		*at = '-';
+	int failure = text_link_open(setup->endpoint, &buffer->link);
 	if (failure == 0)
-		failure = text_link_read_line(link->text, link->line); /* who the server is */
+		failure = text_link_read_line(buffer->link, buffer->line); /* who the server is */
 	if (failure == 0)
-		failure = check_server(setup, link->line);
+		failure = check_server(setup, buffer->line);
 	if (failure == 0)
-		failure = log_in(link);
+		failure = log_in(buffer);
 	if (failure != 0)
 		return failure;
 	for (int i = NATS_MAIN; i < NATS_INBOXES; i++) {
-		sentence(link->inboxes[i], sizeof(link->inboxes[i]), "_INBOX.%016" PRIx64 "%d",
+		sentence(buffer->inboxes[i], sizeof(buffer->inboxes[i]), "_INBOX.%016" PRIx64 "%d",
 		         number, i);
-		text_link_print(link->text, "SUB %s %d", link->inboxes[i], i);
+		text_link_print(buffer->link, "SUB %s %d", buffer->inboxes[i], i);
 	}
 	return 0;
 }
@@ -219,17 +217,16 @@ static int nats_link_open(const struct engine_setup *setup, struct nats_link *li
 static int ask_api(struct nats_buffer *buffer, const char *subject, const char *request,
                    struct nats_message *answer)
 {
-	const struct engine_setup setup = buffer->server.setup;
 	int failure = 0;
 	for (long seconds = 2; failure == 0; seconds *= 2) {
-		text_link_set_timeout(buffer->server.text, seconds);
-		failure = nats_link_ask(&buffer->server, subject, request, strlen(request), answer);
-		text_link_set_timeout(buffer->server.text, 0);
+		text_link_set_timeout(buffer->link, seconds);
+		failure = send_request(buffer, subject, request, strlen(request), answer);
+		text_link_set_timeout(buffer->link, 0);
 		if (failure != EAGAIN)
 			break;
-		text_link_close(buffer->server.text);
-		buffer->server.text = NULL;
-		failure = nats_link_open(&setup, &buffer->server);
+		text_link_close(buffer->link);
+		buffer->link = NULL;
+		failure = connect_buffer(buffer);
 	}
 	return failure;
 }
@@ -248,7 +245,7 @@ static int manage(struct nats_buffer *buffer, const char *what, const char *requ
 	const long code = field != NULL ? strtol(strchr(field, ':') + 1, NULL, 10) : 0;
 	if (code == NO_CONSUMER || code == NAME_IN_USE || code == NO_STREAM || code == OVERLAP)
 		return EAGAIN;
-	return refuse(&buffer->server, answer.text);
+	return refuse(buffer, answer.text);
 }
 
 static bool has_limit(const struct factors *factors)
@@ -282,7 +279,7 @@ static int open_stream(struct nats_buffer *buffer, const struct factors *factors
 	         "\"discard\":\"new\",\"max_msgs\":%lld,\"storage\":\"%s\",\"description\":\"%s\"}",
 	         buffer->name, buffer->name, has_limit(factors) ? limit : -1,
 	         factors->durability == DURABILITY_RELAXED ? "memory" : "file",
-	         buffer->server.inboxes[NATS_MAIN]);
+	         buffer->inboxes[NATS_MAIN]);
 	sentence(subject, sizeof(subject), "STREAM.CREATE.%s", buffer->name);
 	int failure = manage(buffer, subject, request);
 	if (failure == EAGAIN && (failure = await_consumer(buffer)) == 0)
@@ -302,31 +299,21 @@ static int open_stream(struct nats_buffer *buffer, const struct factors *factors
 static int nats_close(void *connection)
 {
 	struct nats_buffer *buffer = connection;
-	text_link_close(buffer->server.text);
+	text_link_close(buffer->link);
 	free(buffer);
 	return 0;
-}
-
-/* Name the buffer's stream, and connect to its server. */
-static int connect_buffer(const struct engine_setup *setup, struct nats_buffer *buffer)
-{
-	sentence(buffer->name, sizeof(buffer->name), "%s", setup->buffer_name);
-	/* These have a meaning in names of streams. */
-	for (char *at = buffer->name; (at = strpbrk(at, "./ *>")) != NULL;)
-		*at = '-';
-	return nats_link_open(setup, &buffer->server);
 }
 
 /* The consumer is deleted with its stream. */
 static int nats_remove(const struct engine_setup *setup)
 {
-	struct nats_buffer buffer = { 0 };
+	struct nats_buffer buffer = { .setup = *setup };
 	char subject[KEYS_TEXT_BYTES + 64];
-	int failure = connect_buffer(setup, &buffer);
+	int failure = connect_buffer(&buffer);
 	sentence(subject, sizeof(subject), "STREAM.DELETE.%s", buffer.name);
 	if (failure == 0)
 		failure = manage(&buffer, subject, "");
-	text_link_close(buffer.server.text);
+	text_link_close(buffer.link);
 	return failure == EAGAIN ? 0 : failure;
 }
 
@@ -338,9 +325,9 @@ static int nats_open(const struct engine_setup *setup, void **connection)
 	*connection = buffer;
 	if (buffer == NULL)
 		return ENOMEM;
-	buffer->factors = setup->factors;
+	buffer->setup = *setup;
 	buffer->bodies = (char *)(buffer->receipts + batch);
-	int failure = connect_buffer(setup, buffer);
+	int failure = connect_buffer(buffer);
 	sentence(buffer->next, sizeof(buffer->next), "$JS.API.CONSUMER.MSG.NEXT.%s.all",
 	         buffer->name);
 	sentence(buffer->info, sizeof(buffer->info), "$JS.API.CONSUMER.INFO.%s.all", buffer->name);
@@ -351,19 +338,19 @@ static int nats_open(const struct engine_setup *setup, void **connection)
 
 static void await_poll(const struct nats_buffer *buffer)
 {
-	dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + buffer->factors->poll_interval_ns);
+	dmonitor_clock_sleep_until(dmonitor_clock_now_ns() +
+	                           buffer->setup.factors->poll_interval_ns);
 }
 
 static int offer(struct nats_buffer *buffer, const void *item, size_t size_bytes)
 {
 	for (;;) {
 		struct nats_message answer;
-		int failure =
-		    nats_link_ask(&buffer->server, buffer->name, item, size_bytes, &answer);
+		int failure = send_request(buffer, buffer->name, item, size_bytes, &answer);
 		if (failure != 0 || strstr(answer.text, "\"error\"") == NULL)
 			return failure;
 		if (strstr(answer.text, FULL) == NULL)
-			return refuse(&buffer->server, answer.text);
+			return refuse(buffer, answer.text);
 		await_poll(buffer);
 	}
 }
@@ -373,15 +360,15 @@ static int nats_get(void *connection, void *item, size_t room_bytes, size_t *siz
 	struct nats_buffer *buffer = connection;
 	struct nats_message got;
 	struct nats_message confirmed;
-	int failure = nats_link_ask(&buffer->server, buffer->next, "1", 1, &got);
+	int failure = send_request(buffer, buffer->next, "1", 1, &got);
 	if (failure != 0)
 		return failure;
 	*size_bytes = got.size_bytes;
 	if (got.size_bytes > room_bytes)
 		return EMSGSIZE;
 	memcpy(item, got.text, got.size_bytes);
-	return nats_link_ask(&buffer->server, got.answer, "+ACK", 4,
-	                     buffer->factors->exit_mode == EXIT_CONFIRMED ? &confirmed : NULL);
+	return send_request(buffer, got.answer, "+ACK", 4,
+	                    buffer->setup.factors->exit_mode == EXIT_CONFIRMED ? &confirmed : NULL);
 }
 
 /* Read ${count} replies to published items and to requests for the consumer's state. */
@@ -389,7 +376,7 @@ static int read_progress(struct nats_buffer *buffer, size_t count)
 {
 	for (; count > 0; count--) {
 		struct nats_message reply;
-		int failure = nats_link_receive(&buffer->server, &reply);
+		int failure = receive(buffer, &reply);
 		if (failure != 0)
 			return failure;
 		const bool state = reply.inbox == NATS_SIDE;
@@ -397,7 +384,7 @@ static int read_progress(struct nats_buffer *buffer, size_t count)
 		const char *object = state ? strstr(reply.text, "\"delivered\":") : reply.text;
 		const char *found = object != NULL ? strstr(object, key) : NULL;
 		if (found == NULL || strstr(reply.text, "\"error\"") != NULL)
-			return refuse(&buffer->server, reply.text);
+			return refuse(buffer, reply.text);
 		*(state ? &buffer->delivered : &buffer->published) =
 		    strtoll(found + strlen(key), NULL, 10);
 	}
@@ -407,19 +394,18 @@ static int read_progress(struct nats_buffer *buffer, size_t count)
 static int put_pipelined(struct nats_buffer *buffer, const struct bounded_buffer_item *items,
                          size_t count)
 {
-	const int64_t capacity = buffer->factors->capacity, known = buffer->delivered;
+	const int64_t capacity = buffer->setup.factors->capacity, known = buffer->delivered;
 	for (size_t i = 0; i < count; i++)
-		nats_link_publish(&buffer->server, buffer->name, items[i].bytes,
-		                  items[i].size_bytes, NATS_MAIN);
+		publish(buffer, buffer->name, items[i].bytes, items[i].size_bytes, NATS_MAIN);
 	if (buffer->near_full)
-		nats_link_publish(&buffer->server, buffer->info, "", 0, NATS_SIDE);
+		publish(buffer, buffer->info, "", 0, NATS_SIDE);
 	int failure = read_progress(buffer, count + buffer->near_full);
 	buffer->near_full = buffer->published - known > capacity;
 	for (bool again = false; failure == 0 && buffer->published - buffer->delivered > capacity;
 	     again = true) {
 		if (again)
 			await_poll(buffer);
-		nats_link_publish(&buffer->server, buffer->info, "", 0, NATS_SIDE);
+		publish(buffer, buffer->info, "", 0, NATS_SIDE);
 		failure = read_progress(buffer, 1);
 	}
 	return failure;
@@ -429,8 +415,9 @@ static int nats_put_many(void *connection, struct bounded_buffer_item *items, si
                          size_t *added)
 {
 	struct nats_buffer *buffer = connection;
-	int failure = has_limit(buffer->factors) ? offer(buffer, items->bytes, items->size_bytes)
-	                                         : put_pipelined(buffer, items, count);
+	int failure = has_limit(buffer->setup.factors)
+	                  ? offer(buffer, items->bytes, items->size_bytes)
+	                  : put_pipelined(buffer, items, count);
 	*added = failure == 0 ? count : 0;
 	return failure;
 }
@@ -448,8 +435,8 @@ static bool acknowledge(struct nats_buffer *buffer)
 {
 	const size_t count = buffer->reserved;
 	for (size_t i = 0; i < count; i++)
-		nats_link_publish(&buffer->server, buffer->receipts[i].subject, "+ACK", 4,
-		                  i + 1 == count ? NATS_SIDE : NATS_NO_REPLY);
+		publish(buffer, buffer->receipts[i].subject, "+ACK", 4,
+		        i + 1 == count ? NATS_SIDE : NATS_NO_REPLY);
 	buffer->reserved = 0;
 	return count > 0;
 }
@@ -463,13 +450,13 @@ static void request_items(struct nats_buffer *buffer, size_t max_count)
 		snprintf(request, sizeof(request),
 		         "{\"batch\":%zu,\"no_wait\":true,\"expires\":%lld}", max_count,
 		         (long long)ENGINE_RESERVATION_S * DMONITOR_NS_PER_S);
-	nats_link_publish(&buffer->server, buffer->next, request, strlen(request), NATS_MAIN);
+	publish(buffer, buffer->next, request, strlen(request), NATS_MAIN);
 }
 
 static int keep(struct nats_buffer *buffer, const struct nats_message *got,
                 struct bounded_buffer_item *items)
 {
-	const size_t item_bytes = (size_t)buffer->factors->payload_bytes;
+	const size_t item_bytes = (size_t)buffer->setup.factors->payload_bytes;
 	struct receipt *receipt = &buffer->receipts[buffer->reserved];
 	if (got->size_bytes > item_bytes)
 		return EMSGSIZE;
@@ -487,7 +474,7 @@ static int fetch(struct nats_buffer *buffer, struct bounded_buffer_item *items, 
 	request_items(buffer, max_count);
 	while (unconfirmed || buffer->reserved < max_count) {
 		struct nats_message got;
-		int failure = nats_link_receive(&buffer->server, &got);
+		int failure = receive(buffer, &got);
 		if (failure != 0)
 			return failure;
 		if (got.inbox == NATS_SIDE)
@@ -521,7 +508,7 @@ static int nats_ack(void *connection, const struct bounded_buffer_item *items, s
 	struct nats_message confirmation;
 	(void)items;
 	(void)count;
-	return acknowledge(buffer) ? nats_link_receive(&buffer->server, &confirmation) : 0;
+	return acknowledge(buffer) ? receive(buffer, &confirmation) : 0;
 }
 
 const struct engine engine_nats = {

@@ -43,9 +43,7 @@ int pulse_start(int64_t interval_ns, void (*beat)(void *context), void *context,
 	struct pulse *started = calloc(1, sizeof(*started));
 	if (started == NULL)
 		return ENOMEM;
-	started->interval_ns = interval_ns;
-	started->beat = beat;
-	started->context = context;
+	*started = (struct pulse){ .interval_ns = interval_ns, .beat = beat, .context = context };
 	sem_init(&started->ending, 0, 0);
 	int failure = dmonitor_thread_start(&started->thread, keep_beating, started);
 	if (failure == 0)

@@ -41,7 +41,8 @@ int redis_lease_open(const struct engine_setup *setup, struct redis_lease *lease
 	pthread_mutex_init(&lease->mutex, NULL);
 	int failure = getrandom(lease->random, sizeof(lease->random), 0) < 0 ? errno : 0;
 	if (failure == 0)
-		failure = pulse_start(duration_ns / 3, renew, lease, &lease->pulse);
+		failure =
+		    pulse_start(duration_ns / REDIS_LEASE_RENEWALS, renew, lease, &lease->pulse);
 	return failure;
 }
 

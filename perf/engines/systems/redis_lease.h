@@ -8,6 +8,8 @@
 #include "perf/engines/engine.h"
 #include "redis_place.h"
 
+enum { REDIS_LEASE_RENEWALS = 3 }; /* per lease duration */
+
 /* Starts as all zero. */
 struct redis_lease {
 	struct engine_setup setup; /* without room for a message */

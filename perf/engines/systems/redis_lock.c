@@ -99,7 +99,8 @@ int redis_poll_exit(void *connection, size_t monitor)
 	return failure == 0 && released == 0 ? ESTALE : failure;
 }
 
-/* Line up the two commands of an enter. Who gets no token in time tries without one. */
+/* Append the two commands of an enter. A client that gets no token in time tries to lock without
+ * one. Its first timeout is the interval at which a live owner renews the lock. */
 static void line_up(struct redis_connection *redis, const struct redis_place *lock,
                     int64_t patience_ms)
 {
@@ -131,17 +132,11 @@ static int await_lock(struct redis_connection *redis, struct place *lock)
 	}
 }
 
-/* A live owner renews its lock so often, so that this is how long nobody need look. */
-static int64_t first_patience_ms(const struct redis_connection *redis)
-{
-	return redis->lease.duration_ms / 3;
-}
-
 int redis_lease_enter(void *connection, size_t monitor)
 {
 	struct redis_connection *redis = connection;
 	struct place *lock = &redis->places[monitor];
-	line_up(redis, &lock->names, first_patience_ms(redis));
+	line_up(redis, &lock->names, redis->lease.duration_ms / REDIS_LEASE_RENEWALS);
 	int failure = redis_take_unread(redis);
 	return failure == 0 ? await_lock(redis, lock) : failure;
 }
@@ -176,7 +171,7 @@ int redis_lease_wait(void *connection, size_t monitor, const char *condition)
 	SILENTLY(redis, "EVALSHA %s 4 %s %s %s %s.%s %s", redis->scripts[REDIS_WAIT], lock->lock,
 	         lock->slots, lock->waiting, lock->slots, condition, value);
 	redisAppendCommand(redis->link, "BLPOP %s.%s %s 0", lock->slots, condition, value);
-	line_up(redis, lock, first_patience_ms(redis));
+	line_up(redis, lock, redis->lease.duration_ms / REDIS_LEASE_RENEWALS);
 	int failure = redis_take_unread(redis);
 	if (failure == 0)
 		failure = redis_link_take_popped(redis->link, &awakened);

@@ -73,30 +73,30 @@ int redis_token_wait(void *connection, size_t monitor, const char *condition)
 	return take_token(redis, lock);
 }
 
-/* It leaves with the exit or the wait that follows. */
-int redis_token_signal(void *connection, size_t monitor, const char *condition)
+/* Returns whether there was a waiter. The command is sent with the next exit or wait. */
+static bool wake_one(struct redis_connection *redis, size_t monitor, const char *condition)
 {
-	struct redis_connection *redis = connection;
 	char name[KEYS_TEXT_BYTES];
 	sentence(name, sizeof(name), " %s;", condition);
 	char *found = strstr(redis->waiting, name);
 	if (found == NULL)
-		return 0;
+		return false;
 	memmove(found, found + strlen(name), strlen(found + strlen(name)) + 1);
 	redisAppendCommand(redis->link, "RPUSH %s.%s 1", redis->places[monitor].names.slots,
 	                   condition);
 	redis->unread++;
+	return true;
+}
+
+int redis_token_signal(void *connection, size_t monitor, const char *condition)
+{
+	(void)wake_one(connection, monitor, condition);
 	return 0;
 }
 
 int redis_token_broadcast(void *connection, size_t monitor, const char *condition)
 {
-	struct redis_connection *redis = connection;
-	size_t before;
-	int failure;
-	do {
-		before = redis->unread;
-		failure = redis_token_signal(connection, monitor, condition);
-	} while (failure == 0 && redis->unread > before);
-	return failure;
+	while (wake_one(connection, monitor, condition))
+		continue;
+	return 0;
 }
