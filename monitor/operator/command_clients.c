@@ -25,16 +25,16 @@ static void describe_uses(const cJSON *uses, int64_t length, char cell[CELL_BYTE
 	int shown = 0;
 
 	cJSON_ArrayForEach (use, uses) {
-		APPEND(cell, "%s%s%s", shown == 0 ? "" : ", ", answer_text(use, "monitor_name"),
-		       answer_text(use, "queue_name"));
-		if (answer_flag(use, "lent"))
+		APPEND(cell, "%s%s%s", shown == 0 ? "" : ", ", reply_text(use, "monitor_name"),
+		       reply_text(use, "queue_name"));
+		if (reply_flag(use, "lent"))
 			APPEND(cell, " (lent)");
-		else if (answer_member(use, "condition_name") != NULL)
-			APPEND(cell, " (condition %s)", answer_text(use, "condition_name"));
-		else if (answer_member(use, "reserved") != NULL)
-			APPEND(cell, " (%" PRId64 " reserved)", answer_number(use, "reserved"));
-		else if (answer_member(use, "action") != NULL)
-			APPEND(cell, " (%s)", answer_text(use, "action"));
+		else if (reply_member(use, "condition_name") != NULL)
+			APPEND(cell, " (condition %s)", reply_text(use, "condition_name"));
+		else if (reply_member(use, "reserved") != NULL)
+			APPEND(cell, " (%" PRId64 " reserved)", reply_number(use, "reserved"));
+		else if (reply_member(use, "action") != NULL)
+			APPEND(cell, " (%s)", reply_text(use, "action"));
 		if (++shown == SHOWN_USES)
 			break;
 	}
@@ -48,13 +48,13 @@ static struct row describe(const cJSON *client)
 	struct row row = { 0 };
 
 	for (int i = ID; i <= KEY; i++)
-		APPEND(row.cells[i], "%s", answer_text(client, fields[i]));
-	if (answer_text(client, "user")[0] != '\0')
-		APPEND(row.cells[KEY], "user:%s", answer_text(client, "user"));
-	APPEND(row.cells[CONNECTED], "%s", answer_flag(client, "connected") ? "yes" : "no");
-	describe_uses(answer_member(client, "holds"), answer_number(client, "holds_length"),
+		APPEND(row.cells[i], "%s", reply_text(client, fields[i]));
+	if (reply_text(client, "user")[0] != '\0')
+		APPEND(row.cells[KEY], "user:%s", reply_text(client, "user"));
+	APPEND(row.cells[CONNECTED], "%s", reply_flag(client, "connected") ? "yes" : "no");
+	describe_uses(reply_member(client, "holds"), reply_number(client, "holds_length"),
 	              row.cells[HOLDS]);
-	describe_uses(answer_member(client, "waits"), answer_number(client, "waits_length"),
+	describe_uses(reply_member(client, "waits"), reply_number(client, "waits_length"),
 	              row.cells[WAITS]);
 	for (int i = 0; i < COLUMNS; i++)
 		if (row.cells[i][0] == '\0')
@@ -101,12 +101,12 @@ static void print_table(const struct listing *clients)
 
 int command_clients(const struct command_line *line)
 {
-	struct question question = question_open(line);
+	struct query query = query_open(line);
 	struct listing clients;
 	int error, status;
 
-	error = listing_of_clients(&clients, &question, line->words[0]);
-	status = question_close(&question);
+	error = listing_of_clients(&clients, &query, line->words[0]);
+	status = query_close(&query);
 	if (error == ENOTSUP) {
 		status = report(EXIT_NO,
 		                "the server cannot list its clients: upgrade it to 0.3.0 or later; "

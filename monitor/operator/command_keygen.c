@@ -29,7 +29,7 @@ struct client {
 	const char *name;
 	char public_key[KEY_TEXT_BYTES], secret[KEY_TEXT_BYTES];
 	char path[KEY_NAME_BYTES + sizeof(".keys")];
-	char *rights; /* each with a space before it */
+	char *rights; /* the permissions, each preceded by a space */
 };
 
 static int fail(const char *path, int error)
@@ -272,7 +272,7 @@ static int revoke_keys(struct list *list, char *const *words, int count)
 	return 0;
 }
 
-/* Whether ${path} can be overwritten: it does not exist, or it holds the key ${old}. */
+/* Return 0 if ${path} may be overwritten: it does not exist, or it holds the key ${old}. */
 static int check_own_file(const char *path, const char *old)
 {
 	char fault[KEY_FAULT_BYTES], public_key[KEY_TEXT_BYTES] = "";

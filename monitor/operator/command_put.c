@@ -12,7 +12,7 @@ struct batch {
 	const struct queue_client *client;
 	struct bounded_buffer_item items[BOUNDED_BUFFER_BATCH_MAX];
 	size_t count;
-	size_t added; /* by all earlier batches */
+	size_t added; /* the number of items that earlier batches have added */
 	int error;    /* nothing is sent after a failure; EINTR needs no further message */
 };
 

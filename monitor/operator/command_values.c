@@ -1,4 +1,4 @@
-/* command_values.c: a monitor's variables, read and written. */
+/* command_values.c: the subcommands get, set and unset, which access a monitor's variables. */
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -44,14 +44,14 @@ static bool has_valid_names(const struct command_line *line, int count)
 
 int command_get(const struct command_line *line)
 {
-	struct question question = question_open(line);
+	struct query query = query_open(line);
 	struct variables variables;
 	int status;
 
 	if (!has_valid_names(line, line->count))
 		return EXIT_BAD_USAGE;
-	status = variables_read(line, &question, &variables);
-	question_close(&question);
+	status = variables_read(line, &query, &variables);
+	query_close(&query);
 	if (status != 0)
 		return status;
 	status = print(&variables, line);

@@ -1,5 +1,4 @@
-/* commands.h: what dmonitor can do. Each takes the words behind its name, options first, and gives
- * the exit status. */
+/* commands.h: the subcommands of dmonitor. Each returns the program's exit status. */
 #ifndef DMONITOR_COMMANDS_H
 #define DMONITOR_COMMANDS_H
 
@@ -18,7 +17,7 @@ struct command_line {
 	bool ends_with_dashes;  /* the last argument is -- */
 	const char *server;
 	bool json;
-	/* Of some commands: */
+	/* Options that only some subcommands use: */
 	const char *sort;
 	bool held;
 	bool try_only;
@@ -32,11 +31,11 @@ struct command_line {
 	size_t items; /* 0: not given */
 	struct bounded_buffer_settings settings;
 	int64_t delay_ms; /* as in the settings: 0 if not given, BOUNDED_BUFFER_NONE for 0 */
-	int count;        /* words that are no options */
+	int count;        /* the number of operands in ${words} */
 	char **words;
 };
 
-/* The exit status for what a call of the library has returned, which is not 0. */
+/* The exit status for a nonzero ${error} from the library. */
 int exit_status_of(int error);
 
 /* Print a line on stderr after the program's name, and return ${status}. */

@@ -10,7 +10,7 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
-/* Placeholders for /proc and for one of its files. */
+/* Descriptors that are held in reserve, so that /proc and one of its files can be opened. */
 static int reserved[2] = { -1, -1 };
 
 void descendants_reserve(void)
@@ -52,7 +52,7 @@ bool descendants_are_visible(void)
 struct process_facts descendants_inspect(pid_t process)
 {
 	char path[32], text[256] = "", parent[16] = "", child_faults = '0';
-	const char *behind_name;
+	const char *after_name;
 	FILE *file;
 
 	snprintf(path, sizeof(path), "/proc/%d/stat", (int)process);
@@ -61,9 +61,9 @@ struct process_facts descendants_inspect(pid_t process)
 		return (struct process_facts){ .id = process };
 	text[fread(text, 1, sizeof(text) - 1, file)] = '\0';
 	fclose(file);
-	behind_name = strrchr(text, ')'); /* which may have others in it */
-	if (behind_name != NULL)
-		sscanf(behind_name, ") %*s %15s %*s %*s %*s %*s %*s %*s %c", parent, &child_faults);
+	after_name = strrchr(text, ')'); /* the name itself may contain ')' */
+	if (after_name != NULL)
+		sscanf(after_name, ") %*s %15s %*s %*s %*s %*s %*s %*s %c", parent, &child_faults);
 	return (struct process_facts){ process, (pid_t)strtol(parent, NULL, 10),
 		                       child_faults != '0' };
 }
@@ -75,7 +75,7 @@ static bool is_below(pid_t process, pid_t ancestor)
 	return process > 0;
 }
 
-bool descendants_have_us(pid_t ancestor)
+bool descendants_contain_self(pid_t ancestor)
 {
 	if (!descendants_are_visible())
 		return ancestor > 0 && kill(ancestor, 0) == 0;
@@ -112,7 +112,7 @@ static bool is_among(pid_t process, const pid_t *processes, size_t count)
 	return false;
 }
 
-/* Listing them first spares the processes that a signal handler starts in order to clean up. */
+/* Listing the targets first spares any process that a signal handler starts for cleaning up. */
 void descendants_signal(int number, pid_t first, const pid_t *spared, size_t spared_count)
 {
 	enum { BATCH = 4096 };

@@ -1,4 +1,4 @@
-/* descendants.h: the processes that a process has started, and those that these have. */
+/* descendants.h: finds and signals the descendants of this process. */
 #ifndef DMONITOR_DESCENDANTS_H
 #define DMONITOR_DESCENDANTS_H
 
@@ -17,7 +17,7 @@ struct process_facts descendants_inspect(pid_t process);
  * left /proc. For any other process that has left it, the result is an estimate. */
 bool descendants_include(pid_t process, const struct process_facts reaped[REAPED_MAX]);
 
-/* Have orphans among them become this process's own children: so none gets away. */
+/* Become the parent of orphaned descendants, so that none can escape. */
 void descendants_adopt(void);
 
 /* Set aside the descriptors that descendants_signal() needs. A child that shares its parent's
@@ -27,8 +27,8 @@ void descendants_reserve(void);
 /* Whether /proc exists and shows this process's PID namespace. */
 bool descendants_are_visible(void);
 
-/* Whether this process is one of ${ancestor}'s. Without /proc: whether ${ancestor} exists. */
-bool descendants_have_us(pid_t ancestor);
+/* Whether this process descends from ${ancestor}. Without /proc: whether ${ancestor} exists. */
+bool descendants_contain_self(pid_t ancestor);
 
 /* Send the signal ${number} to ${first} unless that is 0, and then to all other visible descendants
  * of this process, except those in ${spared}. */

@@ -1,5 +1,4 @@
-/* dmonitor.c: the program for operators and scripts: who holds what, who waits, and a lock for
- * shell scripts. */
+/* dmonitor.c: the main function, subcommand table and help of the dmonitor command. */
 #include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -15,8 +14,8 @@
 
 static const struct command {
 	const char *name;
-	command_function *does;
-	int least, most;    /* words behind it; -1: any number */
+	command_function *handler;
+	int min_operands, max_operands; /* a maximum of -1 means no limit */
 	const char *object; /* the kind of object that the first operand names, or NULL */
 	const char *words, *help;
 } commands[] = {
@@ -142,20 +141,21 @@ int report(int status, const char *format, ...)
 
 static int run(const struct command *command, struct command_line *line)
 {
-	/* After a mere warning, this would delete more than the user intended. */
-	if (command->does == command_discard && (line->failed || line->items > 0))
+	/* If these options were only ignored, discard would delete more than intended. */
+	if (command->handler == command_discard && (line->failed || line->items > 0))
 		return report(EXIT_BAD_USAGE,
 		              "'discard' deletes the whole queue; to delete only some items, "
 		              "take them, as in 'dmonitor take QUEUE --failed --all'");
-	if (command->does != command_take &&
-	    (line->id != NULL || (line->delayed && command->does != command_retry)))
+	if (command->handler != command_take &&
+	    (line->id != NULL || (line->delayed && command->handler != command_retry)))
 		return report(EXIT_BAD_USAGE,
 		              "'%s' does not accept %s; use 'take QUEUE --delayed [--id ID]' or "
 		              "'retry QUEUE --delayed [ID]'",
 		              command->name, line->id != NULL ? "--id" : "--delayed");
 	if (line->delayed && line->failed)
 		return report(EXIT_BAD_USAGE, "use only one of --delayed and --failed");
-	if (line->count < command->least || (command->most >= 0 && line->count > command->most)) {
+	if (line->count < command->min_operands ||
+	    (command->max_operands >= 0 && line->count > command->max_operands)) {
 		fprintf(stderr, "usage: dmonitor %s%s%s\n", command->name,
 		        command->words[0] == '\0' ? "" : " ", command->words);
 		return EXIT_BAD_USAGE;
@@ -170,7 +170,7 @@ static int run(const struct command *command, struct command_line *line)
 		if (dmonitor_name_map(line->words[0], wire_name) == wire_name)
 			line->words[0] = wire_name;
 	}
-	return command->does(line);
+	return command->handler(line);
 }
 
 static int run_words(int argc, char **argv)

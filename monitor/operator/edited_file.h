@@ -8,8 +8,8 @@
 struct edited_file {
 	char *path;      /* with symbolic links resolved */
 	int descriptor;  /* holds the lock */
-	bool created;    /* by edited_file_open(); the file is removed again if it stays empty */
-	char *next_path; /* of the prepared replacement, until it is committed */
+	bool created;    /* the file is new, and is removed again if it stays empty */
+	char *next_path; /* the temporary replacement file, until it is committed */
 	int next;
 };
 

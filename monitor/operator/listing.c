@@ -24,7 +24,7 @@ static bool sort(struct listing *listing)
 	cJSON *page, *entry;
 
 	cJSON_ArrayForEach (page, listing->pages)
-		room += (size_t)cJSON_GetArraySize(answer_member(page, listing->array));
+		room += (size_t)cJSON_GetArraySize(reply_member(page, listing->array));
 	free(listing->entries);
 	listing->count = 0;
 	listing->entries = calloc(room, sizeof(cJSON *));
@@ -32,8 +32,8 @@ static bool sort(struct listing *listing)
 	if (all == NULL)
 		return false;
 	cJSON_ArrayForEach (page, listing->pages)
-		cJSON_ArrayForEach (entry, answer_member(page, listing->array))
-			all[count++] = (struct keyed){ answer_text(entry, listing->key), entry };
+		cJSON_ArrayForEach (entry, reply_member(page, listing->array))
+			all[count++] = (struct keyed){ reply_text(entry, listing->key), entry };
 	qsort(all, count, sizeof(*all), by_key);
 	for (size_t i = 0; i < count; i++)
 		if (i == 0 || by_key(&all[i - 1], &all[i]) != 0)
@@ -42,22 +42,22 @@ static bool sort(struct listing *listing)
 	return true;
 }
 
-static int add_pages(struct listing *listing, struct question *question, cJSON *request)
+static int add_pages(struct listing *listing, struct query *query, cJSON *request)
 {
 	const bool of_queues = strcmp(listing->array, "queues") == 0;
-	const char *view = answer_text(request, "view");
+	const char *view = reply_text(request, "view");
 	const char *from = view[0] != '\0' ? "cursor" : of_queues ? "first_id" : "from";
 
 	if (listing->pages == NULL && (listing->pages = cJSON_CreateArray()) == NULL)
 		return ENOMEM;
 	for (;;) {
-		cJSON *page = question_ask(question, request);
-		cJSON *next = answer_member(page, of_queues ? "next_id" : "next");
+		cJSON *page = query_send_json(query, request);
+		cJSON *next = reply_member(page, of_queues ? "next_id" : "next");
 
 		if (page == NULL)
 			return EIO;
 		cJSON_AddItemToArray(listing->pages, page);
-		if (strcmp(answer_text(page, "view"), view) != 0)
+		if (strcmp(reply_text(page, "view"), view) != 0)
 			return ENOTSUP;
 		if (next == NULL)
 			return sort(listing) ? 0 : ENOMEM;
@@ -67,14 +67,14 @@ static int add_pages(struct listing *listing, struct question *question, cJSON *
 	}
 }
 
-int listing_add(struct listing *listing, struct question *question, cJSON *request)
+int listing_add(struct listing *listing, struct query *query, cJSON *request)
 {
-	const int error = add_pages(listing, question, request);
+	const int error = add_pages(listing, query, request);
 
 	cJSON_Delete(request);
 	if (error != ENOMEM)
 		return error;
-	question_fail(question, error);
+	query_fail(query, error);
 	return EIO;
 }
 
@@ -84,20 +84,20 @@ void listing_fini(struct listing *listing)
 	free(listing->entries);
 }
 
-int listing_of_clients(struct listing *listing, struct question *question, const char *id)
+int listing_of_clients(struct listing *listing, struct query *query, const char *id)
 {
-	cJSON *request = question_request("STATUS", "client_id", id);
+	cJSON *request = query_request("STATUS", "client_id", id);
 
 	cJSON_AddStringToObject(request, "view", "clients");
 	*listing = (struct listing){ .array = "clients", .key = "id" };
-	return listing_add(listing, question, request);
+	return listing_add(listing, query, request);
 }
 
 static int compare_field(const void *field_and_value, const void *entry)
 {
 	const char *const *wanted = field_and_value;
 
-	return strcmp(wanted[1], answer_text(*(cJSON *const *)entry, wanted[0]));
+	return strcmp(wanted[1], reply_text(*(cJSON *const *)entry, wanted[0]));
 }
 
 const cJSON *listing_find(const struct listing *listing, const char *key)
@@ -118,7 +118,7 @@ int listing_print(const struct listing *listing)
 
 	for (size_t i = 0; i < listing->count; i++)
 		cJSON_AddItemReferenceToArray(array, listing->entries[i]);
-	status = answer_print(array);
+	status = reply_print(array);
 	cJSON_Delete(array);
 	return status;
 }

@@ -2,7 +2,7 @@
 #ifndef DMONITOR_LISTING_H
 #define DMONITOR_LISTING_H
 
-#include "question.h"
+#include "query.h"
 
 struct listing {
 	const char *array; /* the field of a reply that has the entries */
@@ -14,13 +14,13 @@ struct listing {
 
 /* Add the entries of all pages of ${request}, which is freed. Returns 0, ENOTSUP if the server is
  * too old for the request's view, or EIO for an error that has been printed. */
-int listing_add(struct listing *listing, struct question *question, cJSON *request);
+int listing_add(struct listing *listing, struct query *query, cJSON *request);
 void listing_fini(struct listing *listing);
 
-/* Add the client ${id}, or all clients if it is NULL, to a new ${listing}. Returns as above. */
-int listing_of_clients(struct listing *listing, struct question *question, const char *id);
+/* Like listing_add(), but start a new listing of the client ${id}, or of all if it is NULL. */
+int listing_of_clients(struct listing *listing, struct query *query, const char *id);
 
-/* NULL: no entry has this ${key}. */
+/* Returns NULL if no entry has this ${key}. */
 const cJSON *listing_find(const struct listing *listing, const char *key);
 
 /* Print the entries as a JSON array, and return the exit status. */

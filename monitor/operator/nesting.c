@@ -25,7 +25,7 @@ bool nesting_refuse(const dmonitor_session *session, const char *name)
 		return false;
 	while (!found && (at = strstr(at, wanted)) != NULL) {
 		at += strlen(wanted);
-		found = descendants_have_us((pid_t)strtol(at, NULL, 10));
+		found = descendants_contain_self((pid_t)strtol(at, NULL, 10));
 	}
 	free(wanted);
 	if (found)

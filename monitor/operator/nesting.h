@@ -8,7 +8,7 @@
  * holder's process ID. */
 #define NESTING_VARIABLE "DMONITOR_HELD"
 
-/* The value of that variable, or "". */
+/* The value of NESTING_VARIABLE, or "" if it is unset. */
 const char *nesting_held(void);
 
 /* If an enclosing run holds the monitor ${name}, print an error and return true. A background

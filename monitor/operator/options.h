@@ -10,7 +10,7 @@ int options_read_line(int argc, char **argv, struct command_line *line);
 /* Warn about each option that has no effect on the subcommand, and restore its default. */
 void options_drop_inapplicable(struct command_line *line);
 
-/* The reader of --help, in dmonitor.c. */
+/* Handles --help. It is defined in dmonitor.c. */
 option_reader print_help;
 
 #endif

@@ -17,7 +17,7 @@ struct queue_client {
 int queue_client_run(const struct command_line *line, const char *label,
                      int (*use)(struct queue_client *client));
 
-/* The time limit for one wait. A stream has many, so --timeout applies to each. */
+/* The timeout for one wait. put and take may wait many times, and --timeout applies to each. */
 int64_t queue_client_wait_ms(const struct queue_client *client);
 
 /* Whether ${error} means that the server timed out a wait, rather than that it is unreachable. */

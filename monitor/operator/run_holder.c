@@ -20,10 +20,10 @@
 #include "time_limit.h"
 
 enum {
-	CHECK_MS = 500,   /* between checks for an eviction; at most a tenth of the lease */
-	MARGIN_MS = 100,  /* for SIGKILL to take effect; at most a tenth of the lease */
-	STOPPED_MS = 100, /* between checks whether a stopped run was continued */
-	GOODBYE_MS = 1000 /* the server has at least so long to confirm the release */
+	CHECK_MS = 500,   /* interval of eviction checks; at most a tenth of the lease */
+	MARGIN_MS = 100,  /* time for SIGKILL to act; at most a tenth of the lease */
+	STOPPED_MS = 100, /* polling interval while the run is stopped */
+	RELEASE_MS = 1000 /* minimum wait for the server to confirm the release */
 };
 
 struct holder {
@@ -33,7 +33,7 @@ struct holder {
 	char loss[256];       /* the cause; written before `lost` */
 	atomic_bool released; /* the server has confirmed a clean release */
 	atomic_bool done;     /* the session has ended, or could not get the monitor */
-	atomic_int failure;   /* the exit status in the latter case; otherwise -1 */
+	atomic_int failure;   /* the exit status if the monitor was not acquired, or -1 */
 };
 
 static int64_t within_lease_ns(const struct run_job *job, int64_t span_ms)
@@ -43,7 +43,7 @@ static int64_t within_lease_ns(const struct run_job *job, int64_t span_ms)
 	return span_ns < job->lease_ns / 10 ? span_ns : job->lease_ns / 10;
 }
 
-/* Whether the next owner is to be told of a crash. A command that never ran repaired nothing. */
+/* Whether the next owner must see `abandoned`. A command that never ran preserves that flag. */
 static bool leaves_abandoned(const struct run_job *job)
 {
 	if (!job->started)
@@ -92,8 +92,8 @@ static int acquire(const struct run_job *job, dmonitor_session **session, dmonit
 	return report(exit_status_of(error), "%s", dmonitor_error(*session));
 }
 
-/* As acquire(). A stopped run could not start its command, so it passes the monitor on, with the
- * flag that it got, and queues again when it is continued. */
+/* Like acquire(). A stopped run cannot start its command, so it releases the monitor, preserving
+ * `abandoned`, and queues again when it is continued. */
 static int acquire_while_running(const struct run_job *job, dmonitor_session **session,
                                  dmonitor **monitor)
 {
@@ -181,7 +181,7 @@ static void *use_session(void *argument)
 		hold(holder, session, monitor);
 		if (leaves_abandoned(job))
 			dmonitor_abandon(&session);
-		else /* unlike a disconnect, an exit outlasts an outage */
+		else /* unlike a disconnect, an exit is retried during an outage */
 			holder->released = dmonitor_exit(monitor) == 0;
 	}
 	dmonitor_disconnect(&session);
@@ -210,7 +210,7 @@ static bool report_cause(const struct holder *holder)
 	return cause != RUN_NO_CAUSE;
 }
 
-/* Reap children, and return whether the command is gone, with all that has to go with it. */
+/* Reap children. Returns whether the command has exited, and if terminated, its descendants too. */
 static bool reap(struct run_job *job)
 {
 	const pid_t starter = job->starter;
@@ -255,7 +255,7 @@ static void supervise(struct holder *holder)
 static void release(struct holder *holder)
 {
 	const struct run_job *job = holder->job;
-	int64_t due_ns = run_now_ns(job) + GOODBYE_MS * DMONITOR_NS_PER_MS;
+	int64_t due_ns = run_now_ns(job) + RELEASE_MS * DMONITOR_NS_PER_MS;
 
 	if (!leaves_abandoned(job) && job->deadline_ns > due_ns)
 		due_ns = job->deadline_ns;
@@ -265,8 +265,8 @@ static void release(struct holder *holder)
 
 		/* A late copy of the signal that ended the command must not cut this short. */
 		if (number != 0 && sigismember(&job->ignored, number) == 0 &&
-		    due_ns > run_now_ns(job) + GOODBYE_MS * DMONITOR_NS_PER_MS)
-			due_ns = run_now_ns(job) + GOODBYE_MS * DMONITOR_NS_PER_MS;
+		    due_ns > run_now_ns(job) + RELEASE_MS * DMONITOR_NS_PER_MS)
+			due_ns = run_now_ns(job) + RELEASE_MS * DMONITOR_NS_PER_MS;
 	}
 	if (!leaves_abandoned(job) && !holder->released)
 		report(0,

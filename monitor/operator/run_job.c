@@ -15,8 +15,8 @@
 #include "monitor/base/clock.h"
 #include "descendants.h"
 
-/* The period of the timer, and of SIGKILL: a process may have forked just before it. */
-enum { AGAIN_MS = 20 };
+/* The timer and SIGKILL repeat at this interval, because a process may fork just before a kill. */
+enum { RETRY_MS = 20 };
 
 enum { KILL_AFTER_S = 5 };
 
@@ -163,7 +163,7 @@ int64_t run_now_ns(const struct run_job *job)
 }
 
 /* Have a timer end run_wait() at ${due_ns}. Unlike a timeout, it can count a suspend, and its
- * SIGCONT resumes a stopped holder. It repeats, so that there is no moment without it. */
+ * SIGCONT resumes a stopped holder. It repeats, so that a missed expiry does no harm. */
 static void set_timer(const struct run_job *job, enum run_role role, int64_t due_ns)
 {
 	static struct {
@@ -173,7 +173,7 @@ static void set_timer(const struct run_job *job, enum run_role role, int64_t due
 	const bool boot = job->counts_suspend;
 	const struct itimerspec due = { .it_value = dmonitor_clock_timespec(due_ns),
 		                        .it_interval = dmonitor_clock_timespec(
-		                            AGAIN_MS * DMONITOR_NS_PER_MS) };
+		                            RETRY_MS * DMONITOR_NS_PER_MS) };
 	struct sigevent event = { .sigev_notify = SIGEV_SIGNAL,
 		                  .sigev_signo = role == RUN_HOLDER ? SIGCONT : SIGCHLD };
 
@@ -271,5 +271,5 @@ int64_t run_enforce(struct run_job *job, enum run_role role)
 	if (now_ns < kill_ns)
 		return kill_ns;
 	signal_command(job, SIGKILL);
-	return run_now_ns(job) + AGAIN_MS * DMONITOR_NS_PER_MS;
+	return run_now_ns(job) + RETRY_MS * DMONITOR_NS_PER_MS;
 }

@@ -32,8 +32,8 @@ enum run_cause { RUN_NO_CAUSE, RUN_KILLED, RUN_LOST, RUN_EXPIRING };
 struct run_job {
 	const struct command_line *line;
 	int64_t lease_ns, kill_after_ns;
-	int64_t notice_ns;      /* from SIGTERM to the deadline */
-	sigset_t mask, ignored; /* as inherited; the command gets them back */
+	int64_t notice_ns;      /* how long before the deadline SIGTERM is sent */
+	sigset_t mask, ignored; /* the inherited signal state, restored for the command */
 	pid_t processes[RUN_ROLES];
 	bool shares_descriptors;
 	bool for_item; /* `take`: no guard, no grant, and no forwarding of signals */
@@ -49,9 +49,9 @@ struct run_job {
 	_Atomic enum run_cause cause;
 	_Atomic int64_t kill_ns; /* when --kill-after ends; 0: not terminating */
 
-	atomic_bool started;   /* the command was executed */
-	atomic_int status;     /* the command's, as from waitpid(); -1: it has not ended */
-	atomic_int end_signal; /* if not 0, the guard ends by this signal */
+	atomic_bool started;                     /* the command was executed */
+	atomic_int status;                       /* the command's wait status; -1 until it exits */
+	atomic_int end_signal;                   /* if not 0, the guard ends by this signal */
 	struct process_facts reaped[REAPED_MAX]; /* `take`: the command, then orphans */
 };
 

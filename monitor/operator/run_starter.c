@@ -13,8 +13,9 @@
 #include "monitor/base/clock.h"
 #include "nesting.h"
 
-/* One kill(1) or pkill(1) can reach several of our processes, and the starter waits so long for the
- * other copies. It waits longer after its own copy, which precedes the relayed ones. */
+/* One kill(1) or pkill(1) can signal several of our processes. The starter waits COLLECT_MS for
+ * further copies of a signal, or AWAIT_RELAY_MS after its own copy, which precedes the relayed
+ * ones. */
 enum { COLLECT_MS = 20, AWAIT_RELAY_MS = 1000 };
 
 struct starter {
@@ -23,7 +24,7 @@ struct starter {
 	bool interrupted; /* the command was asked to end */
 	struct arrival {
 		bool at[RUN_ROLES];
-		int64_t due_ns; /* 0: none has arrived */
+		int64_t due_ns; /* when to forward the signal; 0 if it is not pending */
 	} arrivals[NSIG];
 };
 

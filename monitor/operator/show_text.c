@@ -10,7 +10,7 @@ const char *show_text(const char *text, char *room, size_t room_bytes)
 
 	for (; text[at] != '\0' && at + 1 < room_bytes; at++) {
 		const unsigned char byte = (unsigned char)text[at];
-		/* In UTF-8 the controls from U+0080 on are 0xC2 and a byte below 0xA0. */
+		/* UTF-8 encodes the C1 control characters as 0xC2 and a byte below 0xA0. */
 		const int after_c2 = at > 0 && (unsigned char)text[at - 1] == 0xc2 && byte < 0xa0;
 
 		room[at] = (char)(byte < ' ' || byte == 0x7f || after_c2 ? '?' : byte);

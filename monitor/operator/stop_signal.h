@@ -9,7 +9,7 @@ void stop_signal_catch(void);
 /* The number of stop signals received. */
 int stop_signal_count(void);
 
-/* The ID of the process that sent the first one; 0 for a terminal or an outer PID namespace. */
+/* The PID that sent the first stop signal; 0 for a terminal or an outer PID namespace. */
 int stop_signal_sender(void);
 
 /* End the process by the last stop signal. If there was none, return ${status}. */

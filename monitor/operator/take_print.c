@@ -13,7 +13,7 @@
 #include "monitor/base/sentence.h"
 #include "monitor/client/supervision.h"
 #include "monitor/wire/wire_text.h"
-#include "question.h"
+#include "query.h"
 #include "show_text.h"
 
 enum { PREVIEW_BYTES = 200 };
@@ -137,7 +137,7 @@ static int peek(const struct queue_client *client, struct dmonitor_text *text, s
 	return status;
 }
 
-/* The items are back before the output starts, so that its reader can retry them. */
+/* The items are released before they are printed, so that a script can retry them at once. */
 int take_peek(struct queue_client *client)
 {
 	struct dmonitor_text text = { 0 };
@@ -162,8 +162,8 @@ int take_peek(struct queue_client *client)
 /* The selection is complete before any item changes, so none is selected twice if a worker delays
  * it again. */
 struct selection {
-	struct question question;
-	uint64_t id; /* 0: any */
+	struct query query;
+	uint64_t id; /* the ID of the wanted item; 0 selects any */
 	size_t count, max_count;
 	struct dmonitor_text runs; /* an array of struct dmonitor_run */
 	struct dmonitor_text output;
@@ -189,11 +189,11 @@ static void select_delayed(struct selection *selection, const struct command_lin
 	struct dmonitor_request request = { .action = DMONITOR_ACTION_DELAYED,
 		                            .queue = { .name = line->words[0],
 		                                       .count = DMONITOR_BATCH_ITEMS } };
-	struct question *question = &selection->question;
+	struct query *query = &selection->query;
 	struct dmonitor_reply reply;
 	bool more = true;
 
-	while (more && question_decode(question, question_send(question, &request), &reply)) {
+	while (more && query_decode(query, query_send(query, &request), &reply)) {
 		const struct dmonitor_variable *frame = reply.changes;
 
 		more = reply.queue.run_count > 0;
@@ -232,13 +232,13 @@ static int end_delays(struct selection *selection, const char *name, bool remove
 			sprintf(texts[j], "%" PRIu64 ":%" PRIu64, runs[i].due, runs[i].id);
 			names[j] = texts[j];
 		}
-		cJSON *answer = question_send(&selection->question, &request);
-		if (answer == NULL)
-			return report(selection->question.status,
+		cJSON *reply = query_send(&selection->query, &request);
+		if (reply == NULL)
+			return report(selection->query.status,
 			              "the server confirmed the change of only %zu of %zu items",
 			              done, selection->count);
-		done += (size_t)answer_number(answer, "count");
-		cJSON_Delete(answer);
+		done += (size_t)reply_number(reply, "count");
+		cJSON_Delete(reply);
 	}
 	if (!remove)
 		printf("Made %zu delayed item%s of %s ready\n", done, sentence_s(done), name);
@@ -254,7 +254,7 @@ int take_delayed(const struct command_line *line, const char *id, bool takes)
 {
 	const char *name = line->words[0];
 	const bool all = id == NULL && (!takes || line->all || line->peek);
-	struct selection selection = { .question = question_open(line),
+	struct selection selection = { .query = query_open(line),
 		                       .id = id == NULL ? 0 : take_read_id(id),
 		                       .max_count = line->items > 0 ? line->items
 		                                    : all           ? SIZE_MAX
@@ -264,7 +264,7 @@ int take_delayed(const struct command_line *line, const char *id, bool takes)
 	if (id != NULL && selection.id == 0)
 		return EXIT_BAD_USAGE;
 	select_delayed(&selection, line, takes);
-	status = selection.question.status;
+	status = selection.query.status;
 	if (selection.output.failed || selection.runs.failed)
 		status = report(EXIT_NO, "out of memory; take fewer items with --count");
 	if (status == 0 && id != NULL && selection.count == 0)
@@ -278,7 +278,7 @@ int take_delayed(const struct command_line *line, const char *id, bool takes)
 		                strerror(fault), name);
 	if (status == 0 && !line->peek)
 		status = end_delays(&selection, name, takes);
-	question_close(&selection.question);
+	query_close(&selection.query);
 	dmonitor_text_fini(&selection.output);
 	dmonitor_text_fini(&selection.runs);
 	return status == 0 && !all && selection.count < selection.max_count ? line->busy_status

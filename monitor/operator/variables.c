@@ -37,7 +37,7 @@ static bool is_busy(int error)
 
 /* ----- Reading ----- */
 
-/* Copy the variables of ${monitor}, which is held, into one block: 0, or an errno value. */
+/* Copy the variables of the held ${monitor} into one allocation. Returns 0 or an errno value. */
 static int copy_all(dmonitor *monitor, struct variables *variables)
 {
 	struct dmonitor_variable *copies;
@@ -100,16 +100,16 @@ static int read_by_entering(const struct command_line *line, struct time_limit l
 	return error == 0 ? 0 : exit_status_of(error);
 }
 
-int variables_read(const struct command_line *line, struct question *question,
+int variables_read(const struct command_line *line, struct query *query,
                    struct variables *variables)
 {
 	struct dmonitor_reply reply;
 
-	if (!question_decode(
-	        question, question_ask_of(question, "STATUS", "values_of", line->words[0]), &reply))
-		return question->status;
+	if (!query_decode(query, query_send_action(query, "STATUS", "values_of", line->words[0]),
+	                  &reply))
+		return query->status;
 	if (reply.carried == DMONITOR_CARRIED_NONE)
-		return read_by_entering(line, question->limit, variables);
+		return read_by_entering(line, query->limit, variables);
 	*variables = (struct variables){ .first = reply.changes, .memory = reply.memory };
 	return 0;
 }

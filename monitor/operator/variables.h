@@ -3,7 +3,7 @@
 #ifndef DMONITOR_OPERATOR_VARIABLES_H
 #define DMONITOR_OPERATOR_VARIABLES_H
 
-#include "question.h"
+#include "query.h"
 
 struct variables {
 	const struct dmonitor_variable *first; /* least recently written first */
@@ -12,11 +12,11 @@ struct variables {
 
 /* Copy the committed variables, without entering the monitor unless the server is older than
  * 0.3.0. Returns 0, or an exit status after printing the error. */
-int variables_read(const struct command_line *line, struct question *question,
+int variables_read(const struct command_line *line, struct query *query,
                    struct variables *variables);
 void variables_fini(struct variables *variables);
 
-/* NULL: there is no such variable. */
+/* Returns NULL if there is no such variable. */
 const struct dmonitor_variable *variables_find(const struct variables *variables, const char *name);
 
 /* Enter the monitor and apply the ${count} ${changes}. Returns as variables_read(). */

@@ -21,7 +21,7 @@ import urllib.request
 from typing import Callable, Iterator
 
 BUILD = os.path.abspath(sys.argv[1] if len(sys.argv) > 1 else "build")
-DEATHS = int(sys.argv[2]) if len(sys.argv) > 2 else 10
+KILLS = int(sys.argv[2]) if len(sys.argv) > 2 else 10
 sys.dont_write_bytecode = True
 sys.path[:0] = [os.path.join(BUILD, "python"),
                 os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../monitor/test/support")]
@@ -34,7 +34,7 @@ MEMBERS = 3
 
 
 class Group:
-    """Servers that are killed and started again; their folder."""
+    """The servers of one system, which can be killed and restarted."""
 
     def __init__(self, folder: str, commands: list[list[str]]):
         self.folder, self.commands = folder, commands
@@ -67,14 +67,14 @@ def group(make: Callable[[str], list[list[str]]]) -> Iterator[Group]:
         shutil.rmtree(folder)
 
 
-# ----- The systems: servers, who leads, a write -----
+# ----- For each system: starting it, finding its leader, and writing -----
 
 def etcd_leader(ports: list[int]) -> int | None:
     for number, port in enumerate(ports):
         with contextlib.suppress(OSError):
             request = urllib.request.Request(f"http://127.0.0.1:{port}/v3/maintenance/status", b"{}")
-            with urllib.request.urlopen(request, timeout=1) as answer:
-                status = json.load(answer)
+            with urllib.request.urlopen(request, timeout=1) as reply:
+                status = json.load(reply)
             if status.get("leader") == status["header"]["member_id"]:
                 return number
     return None
@@ -106,7 +106,7 @@ def zookeeper_leader(ports: list[int]) -> int | None:
 
 
 def own_leader(ports: list[int]) -> int | None:
-    """Only who leads listens."""
+    """Only the active server listens."""
     for number, port in enumerate(ports):
         with contextlib.suppress(OSError):
             with socket.create_connection(("127.0.0.1", port), 1):
@@ -125,9 +125,9 @@ def own_write(ports: list[int]) -> Callable[[], None]:
 
 
 def etcd_write(ports: list[int]) -> Callable[[], None]:
-    """By itself etcdctl gives up after 5 s."""
-    places = ",".join(f"127.0.0.1:{port}" for port in ports)
-    command = ["etcdctl", "--command-timeout", "500ms", "--endpoints", places, "put", "failover", "x"]
+    """etcdctl's default timeout of 5 s would inflate the outage."""
+    endpoints = ",".join(f"127.0.0.1:{port}" for port in ports)
+    command = ["etcdctl", "--command-timeout", "500ms", "--endpoints", endpoints, "put", "failover", "x"]
 
     def write() -> None:
         subprocess.run(command, env={**os.environ, "ETCDCTL_API": "3"}, check=True, capture_output=True)
@@ -146,10 +146,10 @@ def zookeeper_write(ports: list[int]) -> Callable[[], None]:
     return write
 
 
-# ----- Deaths -----
+# ----- Killing the leader -----
 
 class Writer(threading.Thread):
-    """Notes when writes succeed."""
+    """Writes continuously, and records the longest gap between successful writes."""
 
     def __init__(self, write: Callable[[], None]):
         super().__init__(daemon=True)
@@ -164,8 +164,8 @@ class Writer(threading.Thread):
                 self.longest, self.done = max(self.longest, now - self.done), now
 
 
-def until(true: Callable[[], bool]) -> None:
-    while not true():
+def until(condition: Callable[[], bool]) -> None:
+    while not condition():
         time.sleep(0.01)
 
 
@@ -175,8 +175,8 @@ def measure(name: str, servers: Group, ports: list[int], leader: Callable[[list[
     writer = Writer(make_write(ports))
     writer.start()
     pauses = []
-    for _ in range(DEATHS):
-        time.sleep(3)  # all are there again, and the client has forgotten its last trouble
+    for _ in range(KILLS):
+        time.sleep(3)  # let all servers and the client recover from the previous kill
         until(lambda: leader(ports) is not None)
         number = leader(ports)
         assert number is not None
@@ -198,7 +198,7 @@ def measure(name: str, servers: Group, ports: list[int], leader: Callable[[list[
 def main() -> None:
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
     server = os.path.join(BUILD, "monitor_server")
-    print(f"Time without a successful write after the leader is killed ({DEATHS} kills):\n\n"
+    print(f"Time without a successful write after the leader is killed ({KILLS} kills):\n\n"
           "| system | median (s) | min .. max (s) |\n| --- | ---: | ---: |",
           flush=True)
     ports, members = etcds.free_ports(1), etcds.free_ports(MEMBERS)
@@ -206,9 +206,9 @@ def main() -> None:
         rows = measure("dmonitor, one server, restarted", one, ports, own_leader, own_write)
     with group(lambda folder: etcds.commands(folder, members)) as etcd:
         rows += measure("etcd", etcd, members, etcd_leader, etcd_write)
-    keepers = etcds.free_ports(MEMBERS)
-    with group(lambda folder: zookeeper_commands(folder, keepers)) as zookeeper:
-        rows += measure("ZooKeeper", zookeeper, keepers, zookeeper_leader, zookeeper_write)
+    zookeeper_ports = etcds.free_ports(MEMBERS)
+    with group(lambda folder: zookeeper_commands(folder, zookeeper_ports)) as zookeeper:
+        rows += measure("ZooKeeper", zookeeper, zookeeper_ports, zookeeper_leader, zookeeper_write)
     samples.write(sys.argv[3] if sys.argv[3:] else None, rows)
 
 

@@ -163,7 +163,7 @@ def run(cluster: Cluster, names: list[str], csv_path: str | None) -> bool:
     except (Failure, subprocess.TimeoutExpired) as error:
         print(f"{''.join(cluster.messages[-30:])}FAILED {error}")
         verdicts.append(False)
-        checks = [check for check in CHECKS if check is not queue]  # which needs an empty queue
+        checks = [check for check in CHECKS if check is not queue]  # that check needs an empty queue
     print_table(results)
     samples.write(csv_path, [{"fault": name, "description": FAULTS[name].description, **trial._asdict()}
                              for name, trials in results.items() for trial in trials])
@@ -199,7 +199,7 @@ def parse_options() -> argparse.Namespace:
     return options
 
 
-def obstacle(build: pathlib.Path) -> str | None:
+def missing_prerequisite(build: pathlib.Path) -> str | None:
     """Return the reason why the run is impossible here, if there is one."""
     for name in "monitor_server", "dmonitor", "python", "engines/journal_etcd.so":
         if not (build / name).exists():
@@ -209,7 +209,7 @@ def obstacle(build: pathlib.Path) -> str | None:
 
 def main() -> None:
     options = parse_options()
-    if reason := obstacle(options.build):
+    if reason := missing_prerequisite(options.build):
         sys.exit(f"partitions: {reason}")
     isolate()
     version = subprocess.check_output(["etcd", "--version"], text=True).split()[2]

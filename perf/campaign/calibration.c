@@ -8,9 +8,9 @@
 #include "perf/results/suite_file.h"
 #include "one_run.h"
 
-/* An operation is then two requests and two replies. */
+/* With these settings, an operation is two requests and two replies. */
 #define LOCK "workload = lock\nexit = confirmed\n"
-/* An operation is then one changed item. */
+/* With these settings, an operation changes one item. */
 #define BATCHES "storage = server\nproducers = 4\nconsumers = 4\ncapacity = 1000\nbatch = 100\n"
 
 static const char *const scenarios[PROBES] = {
@@ -29,7 +29,7 @@ static const char *const scenarios[PROBES] = {
 enum {
 	ITEM_KIB = 32,
 	RTT_NS = 2000000,
-	CHANGES = 3 /* per request: the session, the monitor and the session's place in it */
+	CHANGES = 3 /* journal records per request: session, monitor and queue position */
 };
 
 int calibration_probe(enum probe probe, int stop_fd, struct probe_times *times,
@@ -66,7 +66,7 @@ struct costs calibration_solve(const struct probe_times times[PROBES])
 	const double client_ns = times[PROBE_SATURATED].workers_ns / 4;
 	const double request_ns = 2 * (server_ns + client_ns);
 	/* The journal adds little, so each probe is compared with the same work without it. These
-	 * differences include the folds. */
+	 * differences include journal compaction. */
 	const double alone_ns =
 	    (times[PROBE_COMMIT].elapsed_ns - times[PROBE_ALONE].elapsed_ns) / 2;
 	const double change_ns =

@@ -7,10 +7,10 @@
 #include "perf/scenario/rules/rules.h"
 #include "perf/scenario/simulated.h"
 
-/* A finished simulator waits for its turn. This limits the work that an interrupt discards. */
+/* Results are recorded in order. This limits the finished runs that an interrupt discards. */
 enum { TRIALS_PER_CPU = 4 };
 
-/* Returns whether ${trial} has a simulator now. ${free_bytes} of memory are left for it. */
+/* Start or keep the simulator of ${trial} if it fits in ${free_bytes}. False: it has none. */
 static bool admit(const struct campaign *campaign, struct trial *trial, double free_bytes,
                   bool has_cpu)
 {

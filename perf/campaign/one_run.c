@@ -1,5 +1,4 @@
-/* one_run.c: which kind of run it is, and what each of them has around it: a server, and a record
- * of all if one is wanted. */
+/* one_run.c: sets up a run's server, journal, route and recording, and starts its kind of run. */
 #include "one_run.h"
 
 #include <errno.h>
@@ -69,8 +68,7 @@ static int start_own(struct run *run, const char *bind, char error[KEYS_SENTENCE
 	return server_process_start(&options, &run->server, error, KEYS_SENTENCE_BYTES);
 }
 
-/* Start the server of ${system}, which the program ${name} does. It may have to make a database
- * first. */
+/* Start the server of ${system} with the program ${name}, which may first create a database. */
 static int start_other(struct run *run, const char *system, const char *name, const char *bind,
                        struct server_process **server, char error[KEYS_SENTENCE_BYTES])
 {
@@ -111,13 +109,14 @@ static void generate_secret(const char *variable)
 static int start_server(struct run *run)
 {
 	const struct factors *factors = run->factors;
-	char bind[KEYS_TEXT_BYTES], way[KEYS_TEXT_BYTES + 8];
+	char bind[KEYS_TEXT_BYTES], endpoint[KEYS_TEXT_BYTES + 8];
 	char error[KEYS_SENTENCE_BYTES];
 	run->endpoint = "";
 	if (!run->engine->needs_server)
 		return 0;
 	run->endpoint = factors->server;
-	if (run->engine->traits & ENGINE_LINKS) /* else the keys may be those of the rendezvous */
+	/* With another system, the generated keys may still be in use for the rendezvous. */
+	if (run->engine->traits & ENGINE_LINKS)
 		monitor_keys_restore();
 	if (strcmp(factors->server, KEYS_SPAWN) != 0)
 		return 0;
@@ -132,8 +131,9 @@ static int start_server(struct run *run)
 		                strerror(failure));
 	if (factors->link == LINK_CURVE && (failure = monitor_keys_make()) != 0)
 		return run_fail(run, "cannot create keys: %s", strerror(failure));
-	sentence(way, sizeof(way), "%s%s", server_key_prefix(factors->link), bind);
-	if (factors->link == LINK_TLS && monitor_keys_certify(way, sizeof(way), error) != 0)
+	sentence(endpoint, sizeof(endpoint), "%s%s", server_key_prefix(factors->link), bind);
+	if (factors->link == LINK_TLS &&
+	    monitor_keys_certify(endpoint, sizeof(endpoint), error) != 0)
 		return run_fail(run, "%s", error);
 	if (run->engine->secret_variable != NULL)
 		generate_secret(run->engine->secret_variable);
@@ -144,7 +144,7 @@ static int start_server(struct run *run)
 	failure = run->engine->server != NULL
 	              ? start_other(run, run->engine->name, run->engine->server, bind, &run->server,
 	                            error)
-	              : start_own(run, way, error);
+	              : start_own(run, endpoint, error);
 	cpus_go_back(&before);
 	if (failure == ENOPKG)
 		return run_refuse(run, error);
@@ -152,14 +152,14 @@ static int start_server(struct run *run)
 		return run_fail(run, "%s", error);
 	/* A slow start must not use up the run's timeout. */
 	run->deadline_ns = dmonitor_clock_now_ns() + run_limit_ns(factors);
-	/* STATUS needs no prefix. The route adds it for the workers. */
+	/* The harness's STATUS requests need no link prefix. The route adds it for workers. */
 	run->endpoint = server_process_endpoint(run->server);
 	if (factors->link == LINK_ZEROMQ)
 		run->endpoint = server_key_bare(run->endpoint);
 	return 0;
 }
 
-/* A fresh server, or one that has been kept because it is warm. */
+/* Reuse a warmed-up server, or start a new one. */
 static int find_server(struct run *run)
 {
 	struct warm_servers *warm = run->request->warm;
@@ -213,7 +213,7 @@ static int begin_journal(struct run *run)
 		       : refusal != 0    ? run_fail(run, "%s", error)
 		                         : 0;
 	}
-	/* On a disk, as for who has one. */
+	/* /var/tmp is on a disk, as a real journal would be. */
 	int failure =
 	    own_folder_make("/var/tmp", "dmonitor-journal", run->journal, sizeof(run->journal));
 	return failure == 0 ? 0
@@ -221,7 +221,7 @@ static int begin_journal(struct run *run)
 	                               strerror(failure));
 }
 
-/* The record is looked at whatever the audit says; it stays if a rule is broken. */
+/* Check the recording, whatever the audit has found. Its files are kept if the check fails. */
 static void end_recording(struct run *run, bool spawned)
 {
 	char wrong[KEYS_SENTENCE_BYTES];
@@ -254,14 +254,14 @@ void run_once(const struct run_request *request, struct run_result *result)
 	         (long)getpid(), (long long)dmonitor_clock_now_ns());
 	run.deadline_ns = dmonitor_clock_now_ns() + run_limit_ns(request->factors);
 	run_result_init(result);
-	char lacks[KEYS_SENTENCE_BYTES];
+	char ignored[KEYS_SENTENCE_BYTES];
 	if (is_prevented(&run))
 		return;
 	if (run.factors->clock == RUN_CLOCK_VIRTUAL) {
 		simulator_run(&run);
 		return;
 	}
-	/* Another system cannot host the rendezvous. That server starts first, so that remote
+	/* Only a monitor_server can host the rendezvous. It starts first, so that remote
 	 * workers wait there while a slow system starts. */
 	const bool apart = workload_meets_apart(request->factors);
 	struct run host = { .request = request,
@@ -290,6 +290,6 @@ void run_once(const struct run_request *request, struct run_result *result)
 	run_stop_server(&run);
 	end_recording(&run, spawned);
 	if (run.etcd != NULL)
-		server_process_stop(&run.etcd, lacks, sizeof(lacks));
+		server_process_stop(&run.etcd, ignored, sizeof(ignored));
 	own_folder_remove(run.journal);
 }

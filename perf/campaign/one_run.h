@@ -1,17 +1,14 @@
-/* one_run.h: one run, of whatever kind, from the start of its server to the end. */
+/* one_run.h: executes one run of any kind, including the start and shutdown of its server. */
 #ifndef PERF_ONE_RUN_H
 #define PERF_ONE_RUN_H
 
 #include "perf/run/run.h"
 
-/**
- * run_once(request, result):
- * Do one run and fill in *${result}, whatever comes. When it returns no process that it started is
- * left, and it must be called before this process has any ZeroMQ context. *${result} is to be given
- * to run_result_fini().
- *
- * Blocks   at most the factors' timeout, or their duration and what healing takes, and some seconds
- *          for the server to stop.
+/*
+ * Execute one run, and fill in *${result} even if it fails. The caller must not have a ZeroMQ
+ * context, and must pass the result to run_result_fini(). No child process remains, except a cached
+ * server. Blocks for at most the run's timeout, or its duration plus the recovery from faults, and
+ * a few seconds for the server's shutdown.
  */
 void run_once(const struct run_request *request, struct run_result *result);
 

@@ -11,7 +11,7 @@
 
 enum { PROCESSES = 8 };
 
-/* What servers differ in. */
+/* Write the cache key: the settings that a run must share with a server to reuse it. */
 static void describe(const struct run *run, char text[KEYS_TEXT_BYTES])
 {
 	const struct factors *factors = run->factors;
@@ -40,8 +40,8 @@ bool warm_server_find(struct warm_servers *warm, struct run *run)
 	return false;
 }
 
-/* Locks, by some processes: of what a server does for a buffer they need most, too. */
-static void work(struct run *run)
+/* Warm the server up with a lock workload, which also exercises most of what a buffer needs. */
+static void warm_up(struct run *run)
 {
 	struct factors factors = *run->factors;
 	struct run_result result;
@@ -87,7 +87,7 @@ int warm_server_add(struct warm_servers *warm, struct run *run)
 		describe(run, warm->servers[i].settings);
 	}
 	if (!external)
-		work(run);
+		warm_up(run);
 	return run->result->status == RUN_OK ? 0 : ECANCELED;
 }
 
@@ -99,14 +99,14 @@ void warm_server_leave(struct warm_servers *warm, struct run *run)
 		if (run->result->status == RUN_OK)
 			run->server = NULL;
 		else
-			warm->servers[i].server = NULL; /* the run ends it */
+			warm->servers[i].server = NULL; /* the failed run stops its server */
 	}
 }
 
 void warm_servers_stop(struct warm_servers *warm)
 {
 	char ignored[KEYS_SENTENCE_BYTES];
-	/* All runs are over and noted. */
+	/* All results are already recorded, so errors do not matter. */
 	for (size_t i = 0; i < WARM_SERVERS; i++)
 		(void)server_process_stop(&warm->servers[i].server, ignored, sizeof(ignored));
 }

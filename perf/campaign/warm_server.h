@@ -7,27 +7,26 @@
 
 #include "perf/run/run_internal.h"
 
-enum { WARM_SERVERS = 8 }; /* further servers are not kept */
+enum { WARM_SERVERS = 8 }; /* further servers are not cached */
 
-/* Those that are kept, by what they were started with. Begins with zeros. */
+/* The cached servers, keyed by their settings. Initialise it with zeros. */
 struct warm_servers {
 	struct warm_server {
-		struct server_process *server; /* NULL: there is none */
+		struct server_process *server; /* NULL: this entry is free */
 		char settings[KEYS_TEXT_BYTES];
-		size_t clients; /* the number that it was started for */
+		size_t clients; /* the number of clients that the server was configured for */
 	} servers[WARM_SERVERS];
 };
 
-/* Give ${run} the server that is kept for such runs; whether there is one. Stop a server that
- * has exited, or that was started for fewer clients. */
+/* Give ${run} a cached server with matching settings, and return whether there is one. A server
+ * that has exited, or that was started for fewer clients, is discarded. */
 bool warm_server_find(struct warm_servers *warm, struct run *run);
 
-/* Let the new server of ${run} work for as long as its engine says, if at all, and keep it.
- * ECANCELED: that went wrong, and the run has failed. */
+/* Warm up and cache the new server of ${run}, if its engine requires that. Returns ECANCELED if the
+ * warm-up has failed, which also fails the run. */
 int warm_server_add(struct warm_servers *warm, struct run *run);
 
-/* The run is over: take its server from it if that is to be kept. One with which a run has failed
- * is not. */
+/* Take a cached server back from the finished ${run}. After a failure, evict it instead. */
 void warm_server_leave(struct warm_servers *warm, struct run *run);
 
 void warm_servers_stop(struct warm_servers *warm);

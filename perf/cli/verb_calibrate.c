@@ -24,7 +24,7 @@ enum { ROUNDS = 7 };
 
 struct calibration {
 	size_t count;
-	struct factors rounds[ROUNDS]; /* only their costs */
+	struct factors rounds[ROUNDS]; /* only the member costs is used */
 };
 
 static bool may_replace(const char *path)

@@ -21,9 +21,9 @@ extern "C" {
 
 /* The arguments of open. The structure and its strings stay valid until close returns. */
 struct dmonitor_engine_setup {
-	const char *host;    /* of the server; "" with the feature serverless */
+	const char *host;    /* the server's host; "" with the feature serverless */
 	int port;            /* 0 with the feature serverless */
-	const char *name;    /* of the queue or lock, unique to the run: letters, digits and _ */
+	const char *name;    /* queue or lock name, unique to the run: letters, digits and _ */
 	const char *role;    /* "producer", "consumer" or "locker" */
 	const char *options; /* the key engine_options: NAME=VALUE pairs, separated by spaces */
 	int ack;             /* nonzero: the consumer calls ack for each item */

@@ -1,5 +1,4 @@
-/* monitor_keys.c: see monitor_keys.h. One pair is the server's and the workers': they trust each
- * other. */
+/* monitor_keys.c: see monitor_keys.h. The server and the workers share one key pair. */
 #include "monitor_keys.h"
 
 #include <errno.h>
@@ -21,7 +20,7 @@
 enum { PATH_BYTES = 64 };
 
 static char public_key[KEY_TEXT_BYTES], secret[KEY_TEXT_BYTES];
-static char own_path[PATH_BYTES]; /* of the file that holds them; "": there is none yet */
+static char own_path[PATH_BYTES]; /* the generated key file; "" until it exists */
 static char *users_path; /* the value of VARIABLE that own_path replaces; NULL: it was unset */
 static bool replaced;
 
@@ -35,7 +34,7 @@ static int create_private(char path[PATH_BYTES])
 	return descriptor;
 }
 
-/* The key file holds ${text}, and lets the harness connect with the server's own pair. */
+/* Create the key file from ${text}, and authorise the server's own key pair as a client. */
 static int write_keys(const char *text)
 {
 	const int descriptor = create_private(own_path);

@@ -1,4 +1,4 @@
-/* monitor_keys.h: keys for a server and its workers, where what they say is to be encrypted. */
+/* monitor_keys.h: keys and certificates for encrypted connections between workers and a server. */
 #ifndef PERF_ENGINES_MONITOR_KEYS_H
 #define PERF_ENGINES_MONITOR_KEYS_H
 
@@ -6,8 +6,8 @@
 
 #include "perf/base/factors.h"
 
-/* Let the library, and each server that is started from now on, find keys by themselves: 0 or an
- * errno value. They last as long as this process. */
+/* Create a key file that lasts as long as this process, and point DMONITOR_KEYS to it, for the
+ * library and for servers that start later. Returns 0 or an errno value. */
 int monitor_keys_make(void);
 
 /* Use the secret key and the clients of the server's key file ${path} instead of new keys. Call it

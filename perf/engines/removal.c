@@ -47,7 +47,7 @@ static int remove_places(void *context)
 		alarm(limit_s(removal));
 		attempt->failure = removal->engine->remove(&setup);
 	}
-	process_tree_signal_descendants(getpid(), SIGKILL); /* those of an external engine */
+	process_tree_signal_descendants(getpid(), SIGKILL); /* an external engine may fork */
 	return 0;
 }
 

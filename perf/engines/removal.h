@@ -9,7 +9,7 @@ struct removal {
 	const struct factors *factors;
 	const char *endpoint;
 	bool unreached;    /* no worker had connected, so the attempt is brief */
-	const char *trace; /* as a worker has set it in its engine_setup; "" */
+	const char *trace; /* the trace that a worker has left in its engine_setup, or "" */
 	bool orderly;      /* no worker was killed */
 	/* Describe the ${index}th buffer or set of monitors. Returns false after the last one. */
 	bool (*place)(const void *context, size_t index, char name[KEYS_TEXT_BYTES],
@@ -17,8 +17,8 @@ struct removal {
 	const void *context;
 };
 
-/* Call the engine's remove for each place, in a child process. All workers must have exited.
- * Returns 0, or an errno value with a message in ${error}. A call that hangs is stopped. */
+/* Call the engine's remove for each of the run's objects, in a child process. All workers must have
+ * exited. Returns 0, or an errno value with a message in ${error}. A call that hangs is stopped. */
 int removal_run(const struct removal *removal, char error[KEYS_SENTENCE_BYTES]);
 
 #endif

@@ -1,8 +1,8 @@
 /*
- * sysv.c: System V semaphores and shared memory, as semop(2) has them: what processes of one
- * machine can have without a server and without losing anything to the dead, whose changes the
- * kernel takes back (SEM_UNDO). One call changes several semaphores at once, or none, so that a
- * process takes the lock together with what it waits for.
+ * sysv.c: an engine of System V semaphores and shared memory. It needs no server, and the kernel
+ * undoes the semaphore operations of a crashed process (SEM_UNDO). semop(2) changes several
+ * semaphores atomically, so a process acquires the lock together with the free slot or the item
+ * that it waits for.
  */
 #include "engines.h"
 
@@ -22,11 +22,11 @@ enum { SEMAPHORE_MAX = 32767 };
 /* The semaphores of a monitor. */
 enum { LOCK, USERS, ROOM, ITEMS, SEMAPHORES };
 
-/* What its processes share. The kernel has filled it with zeros. */
-struct site {
+/* A monitor's shared memory segment, which the kernel initialises with zeros. */
+struct segment {
 	char name[KEYS_TEXT_BYTES];
-	uint64_t token; /* from here on: of whoever has the lock */
-	uint64_t taken; /* items got so far, and put so far */
+	uint64_t token; /* the lock protects this member and the following ones */
+	uint64_t taken; /* the total numbers of items removed and added */
 	uint64_t put;
 	char ring[];
 };
@@ -34,8 +34,8 @@ struct site {
 struct sysv_monitor {
 	int semaphores;
 	int memory;
-	struct site *site;
-	uint64_t token; /* of this worker's last ownership */
+	struct segment *segment;
+	uint64_t token; /* the fencing token of this worker's last acquisition */
 };
 
 struct sysv_connection {
@@ -45,13 +45,13 @@ struct sysv_connection {
 	struct sysv_monitor monitors[];
 };
 
-#define CHANGE(number, by) ((struct sembuf){ (unsigned short)(number), (short)(by), 0 })
-#define BORROW(number, by) ((struct sembuf){ (unsigned short)(number), (short)(by), SEM_UNDO })
+#define CHANGE(number, by)   ((struct sembuf){ (unsigned short)(number), (short)(by), 0 })
+#define UNDOABLE(number, by) ((struct sembuf){ (unsigned short)(number), (short)(by), SEM_UNDO })
 #define OPERATE(set, ...)                                                                          \
 	operate(set, (struct sembuf[]){ __VA_ARGS__ },                                             \
 	        sizeof((struct sembuf[]){ __VA_ARGS__ }) / sizeof(struct sembuf))
 
-/* Do all at once, as soon as that can be. */
+/* Wait until all ${operations} are possible, and apply them atomically. */
 static int operate(int semaphores, struct sembuf *operations, size_t count)
 {
 	while (semop(semaphores, operations, count) != 0) {
@@ -63,19 +63,19 @@ static int operate(int semaphores, struct sembuf *operations, size_t count)
 
 static int leave(struct sysv_monitor *monitor)
 {
-	return OPERATE(monitor->semaphores, BORROW(LOCK, 1));
+	return OPERATE(monitor->semaphores, UNDOABLE(LOCK, 1));
 }
 
-static int part(struct sysv_monitor *monitor)
+static int detach(struct sysv_monitor *monitor)
 {
-	int failure = OPERATE(monitor->semaphores, BORROW(LOCK, -1), BORROW(USERS, -1));
+	int failure = OPERATE(monitor->semaphores, UNDOABLE(LOCK, -1), UNDOABLE(USERS, -1));
 	if (failure == 0 && semctl(monitor->semaphores, USERS, GETVAL) == 0) {
 		shmctl(monitor->memory, IPC_RMID, NULL);
 		semctl(monitor->semaphores, 0, IPC_RMID);
 	} else if (failure == 0) {
 		failure = leave(monitor);
 	}
-	shmdt(monitor->site);
+	shmdt(monitor->segment);
 	return failure;
 }
 
@@ -84,18 +84,19 @@ static int sysv_close(void *connection)
 	struct sysv_connection *sysv = connection;
 	int failure = 0;
 	for (size_t i = 0; i < sysv->count; i++) {
-		int part_failure = part(&sysv->monitors[i]);
-		failure = failure != 0 ? failure : part_failure;
+		int detach_failure = detach(&sysv->monitors[i]);
+		failure = failure != 0 ? failure : detach_failure;
 	}
 	free(sysv);
 	return failure;
 }
 
-/* The first one gives the semaphores their values, and thereby lets the others in. */
-static int join(const struct sysv_connection *sysv, const char *name, struct sysv_monitor *monitor)
+/* The first process to attach initialises the semaphores, which unblocks the others. */
+static int attach(const struct sysv_connection *sysv, const char *name,
+                  struct sysv_monitor *monitor)
 {
 	key_t key = (key_t)digest_text(DIGEST_START, name);
-	size_t bytes = sizeof(struct site) + sysv->capacity * sysv->item_bytes;
+	size_t bytes = sizeof(struct segment) + sysv->capacity * sysv->item_bytes;
 	int failure = 0;
 	monitor->semaphores = semget(key, SEMAPHORES, IPC_CREAT | IPC_EXCL | 0600);
 	if (monitor->semaphores != -1)
@@ -109,11 +110,11 @@ static int join(const struct sysv_connection *sysv, const char *name, struct sys
 	void *memory = monitor->memory != -1 ? shmat(monitor->memory, NULL, 0) : (void *)-1;
 	if (memory == (void *)-1)
 		return errno;
-	monitor->site = memory;
-	failure = OPERATE(monitor->semaphores, BORROW(USERS, 1), BORROW(LOCK, -1));
+	monitor->segment = memory;
+	failure = OPERATE(monitor->semaphores, UNDOABLE(USERS, 1), UNDOABLE(LOCK, -1));
 	if (failure != 0)
 		return failure;
-	sentence(monitor->site->name, sizeof(monitor->site->name), "%s", name);
+	sentence(monitor->segment->name, sizeof(monitor->segment->name), "%s", name);
 	return leave(monitor);
 }
 
@@ -135,7 +136,7 @@ static int sysv_open(const struct engine_setup *setup, void **connection)
 	for (size_t i = 0; i < count && failure == 0; i++) {
 		char name[KEYS_TEXT_BYTES];
 		engine_place_name(setup, i, name);
-		failure = join(sysv, name, &sysv->monitors[i]);
+		failure = attach(sysv, name, &sysv->monitors[i]);
 		sysv->count += failure == 0;
 	}
 	if (failure == 0)
@@ -149,24 +150,23 @@ static int sysv_open(const struct engine_setup *setup, void **connection)
 
 static char *slot(const struct sysv_connection *sysv, uint64_t number)
 {
-	return sysv->monitors[0].site->ring + number % sysv->capacity * sysv->item_bytes;
+	return sysv->monitors[0].segment->ring + number % sysv->capacity * sysv->item_bytes;
 }
 
-/* Take the lock as soon as ${wanted} is above 0, which is one less from then on, and another's
- * again if this process dies inside. */
+/* Atomically take the lock and decrement the semaphore ${wanted}. A crash undoes both. */
 static int begin(struct sysv_monitor *monitor, int wanted)
 {
-	int failure = OPERATE(monitor->semaphores, BORROW(wanted, -1), BORROW(LOCK, -1));
+	int failure = OPERATE(monitor->semaphores, UNDOABLE(wanted, -1), UNDOABLE(LOCK, -1));
 	if (failure == 0)
-		monitor->token = ++monitor->site->token;
+		monitor->token = ++monitor->segment->token;
 	return failure;
 }
 
-/* Leave it, and let one more have ${made}. What was taken is no longer taken back. */
+/* Release the lock, increment ${made}, and make the decrement of ${taken} permanent. */
 static int end(struct sysv_monitor *monitor, int taken, int made)
 {
-	return OPERATE(monitor->semaphores, BORROW(taken, 1), CHANGE(taken, -1), CHANGE(made, 1),
-	               BORROW(LOCK, 1));
+	return OPERATE(monitor->semaphores, UNDOABLE(taken, 1), CHANGE(taken, -1), CHANGE(made, 1),
+	               UNDOABLE(LOCK, 1));
 }
 
 static int sysv_put(void *connection, const void *item, size_t size_bytes)
@@ -176,8 +176,8 @@ static int sysv_put(void *connection, const void *item, size_t size_bytes)
 	int failure = size_bytes == sysv->item_bytes ? begin(buffer, ROOM) : EINVAL;
 	if (failure != 0)
 		return failure;
-	memcpy(slot(sysv, buffer->site->put), item, size_bytes);
-	buffer->site->put++;
+	memcpy(slot(sysv, buffer->segment->put), item, size_bytes);
+	buffer->segment->put++;
 	return end(buffer, ROOM, ITEMS);
 }
 
@@ -189,17 +189,17 @@ static int sysv_get(void *connection, void *item, size_t room_bytes, size_t *siz
 	if (failure != 0)
 		return failure;
 	*size_bytes = sysv->item_bytes;
-	memcpy(item, slot(sysv, buffer->site->taken), sysv->item_bytes);
-	buffer->site->taken++;
+	memcpy(item, slot(sysv, buffer->segment->taken), sysv->item_bytes);
+	buffer->segment->taken++;
 	return end(buffer, ITEMS, ROOM);
 }
 
 static int sysv_enter(void *connection, size_t index)
 {
 	struct sysv_monitor *monitor = &((struct sysv_connection *)connection)->monitors[index];
-	int failure = OPERATE(monitor->semaphores, BORROW(LOCK, -1));
+	int failure = OPERATE(monitor->semaphores, UNDOABLE(LOCK, -1));
 	if (failure == 0)
-		monitor->token = ++monitor->site->token;
+		monitor->token = ++monitor->segment->token;
 	return failure;
 }
 
@@ -218,17 +218,17 @@ static uint64_t sysv_token(void *connection)
 	return sysv_owner_token(connection, 0);
 }
 
-/* Remove the monitor in the memory ${id}, if its name begins with ${name}. */
-static void remove_site(int id, key_t key, const char *name)
+/* Remove the monitor in the segment ${id}, if its name begins with ${name}. */
+static void remove_segment(int id, key_t key, const char *name)
 {
-	const struct site *site = shmat(id, NULL, SHM_RDONLY);
-	if (site == (void *)-1)
+	const struct segment *segment = shmat(id, NULL, SHM_RDONLY);
+	if (segment == (void *)-1)
 		return;
-	if (strncmp(site->name, name, strlen(name)) == 0) {
+	if (strncmp(segment->name, name, strlen(name)) == 0) {
 		shmctl(id, IPC_RMID, NULL);
 		semctl(semget(key, 0, 0600), 0, IPC_RMID);
 	}
-	shmdt(site);
+	shmdt(segment);
 }
 
 static int sysv_remove(const struct engine_setup *setup)
@@ -239,8 +239,8 @@ static int sysv_remove(const struct engine_setup *setup)
 	for (int i = 0; i <= last; i++) {
 		int id = shmctl(i, SHM_STAT, &memory);
 		if (id != -1 && memory.shm_perm.cuid == geteuid() &&
-		    memory.shm_segsz >= sizeof(struct site))
-			remove_site(id, memory.shm_perm.__key, setup->buffer_name);
+		    memory.shm_segsz >= sizeof(struct segment))
+			remove_segment(id, memory.shm_perm.__key, setup->buffer_name);
 	}
 	return 0;
 }

@@ -11,11 +11,11 @@
 
 /* The `operation` of item latencies in histograms.csv and timeseries.csv. */
 #define ITEM_RESULT_NAME "item"
-/* That of job latencies in histograms.csv. */
+/* The `operation` of job latencies in histograms.csv. */
 #define ITEM_RESULT_JOB_NAME "job"
 
 struct item_interval {
-	struct window_interval latency; /* of the items delivered in it; `operation` is unused */
+	struct window_interval latency; /* items delivered in the interval; `operation` is unused */
 	double backlog_mean;
 	int64_t backlog_max;
 };
@@ -28,8 +28,8 @@ struct item_result {
 	struct histogram latency, job_latency;
 	int64_t unfinished; /* values in each histogram that are lower bounds */
 	int64_t jobs_lost;  /* confirmed puts whose work no consumer finished, because of a fault */
-	int64_t jobs_repeated; /* finishes of a job after the first one, likewise */
-	double work_ns;        /* of the average consumer in the window */
+	int64_t jobs_repeated; /* completions of a job after its first, because of a fault */
+	double work_ns;        /* the mean working time per consumer in the window */
 	double backlog_ns;     /* integral of the backlog over the window */
 	int64_t backlog_max;
 	int64_t backlog_fall; /* the largest decrease from an earlier peak */

@@ -17,7 +17,7 @@
 #define DEFAULT_RESUME_NS (50 * DMONITOR_NS_PER_MS)
 
 enum {
-	RECOVERY_PROCESSES = 3, /* the victim, the survivor and the director */
+	RECOVERY_PROCESSES = 3, /* the victim, the survivor and the fault injector */
 	RECONNECT_TRIPS = 5     /* a reconnection with a CURVE handshake takes up to 4 */
 };
 

@@ -33,7 +33,7 @@ int route_open_direct(const struct factors *factors, const char *server, struct 
  * ${route} is NULL. */
 const char *route_endpoint(const struct route *route, size_t worker);
 
-/* NULL if the route has no proxy. */
+/* Returns NULL if the route has no proxy. */
 struct proxy *route_proxy(const struct route *route);
 
 /* Report the measurements. Errors: the proxy has exited, with a message in ${error}. */

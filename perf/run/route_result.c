@@ -3,7 +3,7 @@
 
 #include <math.h>
 
-#define ALLOWANCE_NS  300e3 /* for the proxy's own hops */
+#define ALLOWANCE_NS  300e3 /* tolerance for the proxy's own overhead */
 #define IDLE_ERROR    0.02
 #define LOADED_ERROR  0.1
 #define PROXY_CPU_MAX 0.8

@@ -8,9 +8,9 @@
 /* -1 or NAN where a value is not known. */
 struct route_result {
 	int64_t proxy_rtt_ns;    /* the median round trip through the idle proxy */
-	int64_t rtt_measured_ns; /* the same, plus the round trip to an existing server */
+	int64_t rtt_measured_ns; /* proxy_rtt_ns plus the round trip to an existing server */
 	int64_t proxy_lag_ns;    /* how late the proxy forwarded data, on average */
-	double proxy_cpu_ratio;  /* of one CPU, while there was traffic */
+	double proxy_cpu_ratio;  /* the proxy's share of one CPU while there was traffic */
 };
 
 /* Mark the run as suspect if its network was not the requested one. */

@@ -8,13 +8,13 @@
 enum sample_outcome {
 	SAMPLE_COMPLETED,
 	SAMPLE_UNFINISHED,  /* still in progress at the end of the drain, which is its end_ns */
-	SAMPLE_NOT_STARTED, /* still waiting for its worker at that time */
+	SAMPLE_NOT_STARTED, /* still waiting for its worker at the end of the drain */
 	SAMPLE_OUTCOMES
 };
 
 /* Times are relative to the common start of the measurement. */
 struct sample {
-	int64_t scheduled_ns; /* -1: it had no schedule */
+	int64_t scheduled_ns; /* the intended start time; -1 if there was none */
 	int64_t start_ns;
 	int64_t end_ns;
 	uint32_t worker;    /* index among all workers */
@@ -23,7 +23,7 @@ struct sample {
 };
 
 struct samples_result {
-	struct sample *rows; /* by start; struct run_result owns them */
+	struct sample *rows; /* sorted by start time; struct run_result owns them */
 	size_t count;
 	int64_t dropped; /* rows that were requested but are missing */
 };

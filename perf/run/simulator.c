@@ -21,7 +21,7 @@
 
 #define PROGRAM "simulator"
 
-enum { LOOK_MS = 50 };
+enum { POLL_MS = 50 };
 
 bool simulator_transfer(int socket, enum simulator_direction direction, void *data, size_t bytes)
 {
@@ -140,14 +140,14 @@ static int follow(struct run *run, struct simulator *simulator)
 {
 	const struct run_request *request = run->request;
 	const struct simulator_progress *last = &simulator->progress;
-	for (int64_t look_ns = 0; simulator_is_busy(simulator);) {
+	for (int64_t next_poll_ns = 0; simulator_is_busy(simulator);) {
 		struct pollfd fds[] = { { .fd = request->stop_fd, .events = POLLIN },
 			                { .fd = simulator->socket, .events = POLLIN } };
-		if (poll(fds, 2, LOOK_MS) > 0 && fds[0].revents != 0)
+		if (poll(fds, 2, POLL_MS) > 0 && fds[0].revents != 0)
 			return EINTR;
-		if (dmonitor_clock_now_ns() < look_ns)
+		if (dmonitor_clock_now_ns() < next_poll_ns)
 			continue;
-		look_ns = dmonitor_clock_now_ns() + LOOK_MS * DMONITOR_NS_PER_MS;
+		next_poll_ns = dmonitor_clock_now_ns() + POLL_MS * DMONITOR_NS_PER_MS;
 		struct run_view view = { last->round, last->done, last->p99_ns, last->virtual_ns };
 		if (request->watch != NULL)
 			request->watch(request->watcher, &view);

@@ -15,13 +15,13 @@ struct simulator_job {
 	uint64_t layout; /* SIMULATOR_LAYOUT */
 	int64_t seed;
 	struct factors factors;
-	char profile[PROFILE_TEXT_BYTES]; /* the factors may have only its name */
+	char profile[PROFILE_TEXT_BYTES]; /* the rate profile's text; factors may only name it */
 };
 
 #define SIMULATOR_LAYOUT (sizeof(struct simulator_job) + sizeof(struct run_result))
 #define SIMULATOR_REMEDY "reduce the number of workers, duration, trace, payload or batch"
 
-/* As struct run_view. */
+/* A progress report, with the members of struct run_view. */
 struct simulator_progress {
 	char round[32]; /* "": the result follows */
 	uint64_t done;
@@ -34,7 +34,7 @@ struct simulator {
 	pid_t child; /* 0: there is no process */
 	int socket;
 	int64_t started_at_ns;              /* wall clock */
-	int64_t limit_bytes;                /* of its memory */
+	int64_t limit_bytes;                /* the memory limit of the process */
 	struct simulator_progress progress; /* the latest report */
 };
 
@@ -43,11 +43,11 @@ enum simulator_direction { SIMULATOR_SEND, SIMULATOR_RECEIVE };
 /* Transfer all of ${data}. Returns false if the other process has gone. */
 bool simulator_transfer(int socket, enum simulator_direction direction, void *data, size_t bytes);
 
-/* The same for a result and its arrays. The receiver owes run_result_fini() even on failure. */
+/* Transfer a result and its arrays. The receiver must call run_result_fini() even on failure. */
 bool simulator_transfer_result(int socket, enum simulator_direction direction,
                                struct run_result *result);
 
-/* The same for the trace of ${factors}, if they have one. The receiver never frees it. */
+/* Transfer the trace of ${factors}, if they have one. The receiver never frees it. */
 bool simulator_transfer_trace(int socket, enum simulator_direction direction,
                               struct factors *factors);
 

@@ -9,10 +9,10 @@
  *     consumer failed before an acknowledgement was confirmed;
  *   - every confirmed put is delivered, and so is every item that a failed consumer had reserved.
  *
- * An open get may have received one batch that is in no log. With acknowledgements this explains
- * gaps in the delivery counts, and without them it explains missing items. The server does not
- * count a delivery whose receipt never arrives, so an open get also explains a first delivery that
- * is late, and a count that is repeated.
+ * An open (interrupted) get may have received one batch that is in no log. With acknowledgements
+ * this explains gaps in the delivery counts, and without them it explains missing items. The server
+ * does not count a delivery whose receipt never arrives, so an open get also explains a first
+ * delivery that is late, and a count that is repeated.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -29,17 +29,17 @@ struct span {
 
 /* The latest delivery of an item. */
 struct fate {
-	uint32_t deliveries; /* 0: there was none */
+	uint32_t deliveries; /* 0: the item was never delivered */
 	enum audit_doubt doubt;
 };
 
 struct replay {
 	struct audit *audit;
-	struct fate *fates; /* by item, as audit.first numbers them */
+	struct fate *fates; /* indexed by audit.first[producer] plus the item's offset */
 	uint32_t *numbers;  /* by producer: its latest item that had a first delivery */
 	uint64_t *firsts;   /* the tokens of the first deliveries */
 	size_t first_count;
-	uint64_t get_token, put_token; /* the highest so far */
+	uint64_t get_token, put_token; /* the highest tokens replayed so far */
 	uint64_t unlogged; /* the number of deliveries that open gets can still explain */
 };
 
@@ -70,7 +70,7 @@ static size_t list_spans(struct audit *audit, struct span *spans)
 	return count;
 }
 
-/* Attribute ${count} deliveries to open gets, if there are enough. */
+/* Attribute ${count} unlogged deliveries to interrupted gets, if enough of those remain. */
 static bool explain(struct replay *replay, uint64_t count)
 {
 	if (count > replay->unlogged)

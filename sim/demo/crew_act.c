@@ -52,7 +52,7 @@ static void consume(struct shift *shift)
 {
 	const struct actor *actor = &shift->actor;
 	struct board *board = shift->board;
-	/* The log has room for twice the share. */
+	/* Redeliveries must fit in the log, which has twice as many entries as the share. */
 	bool killable =
 	    shift->plan->consumers_die && board->forfeited + actor->count <= shift->share;
 
@@ -66,7 +66,7 @@ static void consume(struct shift *shift)
 		actor_work(&shift->plan->consume, &shift->random);
 	if (killable && __atomic_exchange_n(&board->killable_at, 0, __ATOMIC_ACQ_REL) == 0)
 		for (;;)
-			pause(); /* it has been chosen, and SIGKILL follows */
+			pause(); /* the parent has chosen this worker, and will kill it */
 }
 
 bool crew_choose_victim(struct crew *crew, struct picture_kill *victim)

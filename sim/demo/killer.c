@@ -34,7 +34,7 @@ int killer_strike(struct killer *killer, struct workers *workers, struct crew *c
 		if (server_process_restart(killer->server, killer->trouble,
 		                           sizeof(killer->trouble)) != 0)
 			return EHOSTDOWN;
-		/* Only now, because a slow start would use up the interval. */
+		/* The next interval starts after the restart, which may be slow. */
 		count_kill(&killer->of_server);
 	}
 	if (!is_due(&killer->of_consumers) || !crew_choose_victim(crew, &victim))

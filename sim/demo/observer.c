@@ -28,7 +28,7 @@ struct observer {
 	bool queue;
 	struct workers *child;
 	int fds[2];
-	uint64_t requests; /* sent so far */
+	uint64_t requests; /* the number of requests sent */
 };
 
 /* The child's response. The number tells the parent whether it is a late one. */

@@ -38,7 +38,7 @@ struct snapshot {
 	/* A queue has these too. Its waiters are in no particular order, and may have no names. */
 	size_t ready;
 	size_t reserved;
-	struct snapshot_queue holders; /* of the reserved items */
+	struct snapshot_queue holders; /* the consumers that have reserved items */
 };
 
 #endif

@@ -8,11 +8,11 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-int own_folder_make(const char *otherwise, const char *name, char *path, size_t room_bytes)
+int own_folder_make(const char *fallback, const char *name, char *path, size_t room_bytes)
 {
-	const char *below = getenv("TMPDIR");
+	const char *parent = getenv("TMPDIR");
 	const int length = snprintf(path, room_bytes, "%s/%s-XXXXXX",
-	                            below == NULL || below[0] == '\0' ? otherwise : below, name);
+	                            parent == NULL || parent[0] == '\0' ? fallback : parent, name);
 
 	if (length < 0 || (size_t)length >= room_bytes)
 		return ENAMETOOLONG;
@@ -27,7 +27,7 @@ void own_folder_remove(const char *path)
 	if (files == NULL)
 		return;
 	while ((file = readdir(files)) != NULL)
-		unlinkat(dirfd(files), file->d_name, 0); /* not . and .., which are folders */
+		unlinkat(dirfd(files), file->d_name, 0); /* fails harmlessly for . and .. */
 	closedir(files);
 	rmdir(path);
 }

@@ -1,4 +1,4 @@
-/* shell_word.c: in single quotes a shell takes everything as it is but the single quote. */
+/* shell_word.c: see shell_word.h. Within single quotes, only the quote itself needs escaping. */
 #include "shell_word.h"
 
 #include <string.h>

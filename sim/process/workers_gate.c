@@ -12,7 +12,7 @@
 
 #include "monitor/base/clock.h"
 
-/* Wait for the start. False: it has not come in time. */
+/* Wait for the common start. Returns false on timeout. */
 static bool await_start(const struct worker *self, int64_t timeout_ns)
 {
 	const struct timespec timeout = dmonitor_clock_timespec(timeout_ns);
@@ -28,14 +28,14 @@ static bool await_start(const struct worker *self, int64_t timeout_ns)
 
 bool worker_ready_for(struct worker *self, int64_t timeout_ns)
 {
-	if (!self->patient)
+	if (!self->waiting)
 		self->waited_for = atomic_load(&self->gate->round) + 1;
-	self->patient = true;
+	self->waiting = true;
 	atomic_store(&self->gate->arrived[self->index], self->waited_for);
 	(void)eventfd_write(self->news_fd, 1); /* a full counter also wakes the parent */
 	if (!await_start(self, timeout_ns))
 		return false;
-	self->patient = false;
+	self->waiting = false;
 	dmonitor_clock_sleep_until(atomic_load(&self->gate->start_ns));
 	return true;
 }

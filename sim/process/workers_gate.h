@@ -7,16 +7,16 @@
 /* Shared by the parent and all workers. */
 struct gate {
 	_Atomic uint32_t round;     /* common starts so far; workers wait for it to change */
-	_Atomic int64_t start_ns;   /* of the latest one */
-	_Atomic uint32_t arrived[]; /* for each worker, how often it has become ready */
+	_Atomic int64_t start_ns;   /* the time of the latest common start */
+	_Atomic uint32_t arrived[]; /* the start for which each worker is ready; 0: none */
 };
 
 struct worker {
 	struct gate *gate;
 	size_t index;
-	int news_fd;         /* tells the parent to look at arrived[] */
-	uint32_t waited_for; /* the start that it is, or was, ready for, counted from 1 */
-	bool patient;        /* it has not come yet, by worker_ready_for() */
+	int news_fd;         /* an eventfd that notifies the parent of a change in arrived[] */
+	uint32_t waited_for; /* the number of the start that this worker last awaited, from 1 */
+	bool waiting;        /* worker_ready_for() has not seen that start yet */
 };
 
 /* Let the waiting workers start at ${start_ns}. */

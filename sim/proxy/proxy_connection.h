@@ -12,9 +12,9 @@ enum proxy_side { PROXY_CLIENT, PROXY_SERVER, PROXY_SIDES };
 
 struct proxy_connection {
 	int fds[PROXY_SIDES];                 /* -1: not open */
-	struct proxy_flow flows[PROXY_SIDES]; /* by the side that they read from */
+	struct proxy_flow flows[PROXY_SIDES]; /* indexed by the side that a flow reads from */
 	const struct proxy_server *server;
-	size_t tried;       /* addresses of the server */
+	size_t tried;       /* the number of server addresses tried */
 	int64_t connect_ns; /* when to try the next address; INT64_MAX: no need */
 	bool connecting;    /* waiting for the outcome of connect(2) */
 };

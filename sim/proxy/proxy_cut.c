@@ -7,15 +7,16 @@ static enum proxy_piece cut_greeting(struct proxy_stream *stream, const unsigned
                                      size_t size_bytes, size_t *length)
 {
 	const size_t wanted = ZMTP_GREETING_BYTES - stream->greeting_bytes;
-	const size_t there = size_bytes < wanted ? size_bytes : wanted;
+	const size_t available = size_bytes < wanted ? size_bytes : wanted;
 
-	if (there == 0)
+	if (available == 0)
 		return PROXY_NONE;
-	memcpy(stream->greeting + stream->greeting_bytes, bytes, there);
-	if (zmtp_cut(stream->greeting, stream->greeting_bytes + there, false, 0).kind == ZMTP_JUNK)
+	memcpy(stream->greeting + stream->greeting_bytes, bytes, available);
+	if (zmtp_cut(stream->greeting, stream->greeting_bytes + available, false, 0).kind ==
+	    ZMTP_JUNK)
 		return PROXY_JUNK;
-	stream->greeting_bytes += there;
-	*length = there;
+	stream->greeting_bytes += available;
+	*length = available;
 	return PROXY_GREETING;
 }
 

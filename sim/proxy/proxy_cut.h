@@ -1,6 +1,6 @@
 /*
- * proxy_cut.h: what the proxy sends on, delays or drops at a time: of a stream of ZMTP its
- * greeting, commands, and messages with all their frames. Pure.
+ * proxy_cut.h: splits a ZMTP stream into the pieces that the proxy forwards, delays or drops: the
+ * greeting, commands, and whole messages. Pure.
  */
 #ifndef SIM_PROXY_CUT_H
 #define SIM_PROXY_CUT_H
@@ -11,22 +11,22 @@
 
 enum proxy_piece {
 	PROXY_NONE,     /* the next piece is not complete */
-	PROXY_GREETING, /* of it what is there: each end waits for the other's first bytes */
-	PROXY_COMMAND,  /* of the handshake, or a heartbeat */
-	PROXY_MESSAGE,  /* with all its frames, and the heartbeats between them */
-	PROXY_JUNK      /* this is no ZMTP 3, or larger than anything here should be */
+	PROXY_GREETING, /* possibly partial, because each peer awaits the other's first bytes */
+	PROXY_COMMAND,  /* a handshake command or a heartbeat */
+	PROXY_MESSAGE,  /* all frames of a message, and any heartbeats between them */
+	PROXY_JUNK      /* not ZMTP 3, or larger than PROXY_PIECE_BYTES_MAX */
 };
 
 enum { PROXY_PIECE_BYTES_MAX = 4 << 20 };
 
-/* One direction of a connection. All zero at its beginning. */
+/* The parser's state for one direction of a connection. Initialise it with zeros. */
 struct proxy_stream {
 	unsigned char greeting[ZMTP_GREETING_BYTES];
-	size_t greeting_bytes; /* that were cut off */
+	size_t greeting_bytes; /* how much of the greeting has been consumed */
 };
 
-/* What ${bytes}, all of the stream that has come and was not cut off yet, begin with; its length
- * goes to *${length} unless it is NONE or JUNK. The next call is to begin behind it. */
+/* Classify the first piece of ${bytes}, the unconsumed input. Unless the result is PROXY_NONE or
+ * PROXY_JUNK, store the piece's *${length}. The next call must start after that piece. */
 enum proxy_piece proxy_cut(struct proxy_stream *stream, const unsigned char *bytes,
                            size_t size_bytes, size_t *length);
 

@@ -8,7 +8,7 @@ enum {
 	READ_BYTES = 256 << 10,
 	/* A slow receiver slows the sender down, as it would without a proxy. */
 	BLOCKED_BYTES_MAX = 1 << 20,
-	/* Data that only waits for its delay must not, so this limit merely protects memory. */
+	/* Delayed data must not slow the sender, so this limit only protects memory. */
 	QUEUE_BYTES_MAX = 256 << 20,
 	/* Faults spare the first reads of an opaque stream, which contain its handshake. */
 	HANDSHAKE_READS = 8

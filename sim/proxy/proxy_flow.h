@@ -20,7 +20,7 @@ struct proxy_network {
 	int64_t now_ns;
 };
 
-/* A link's latest order. */
+/* The fault that was last requested for a link. */
 struct proxy_fault {
 	enum proxy_order order;
 	int64_t until_ns;
@@ -38,10 +38,10 @@ struct proxy_flow {
 	bool done;                   /* the end was delivered, or the receiver is gone */
 };
 
-/* When something that enters the network now arrives. */
+/* The arrival time of data that enters the network now. */
 int64_t proxy_network_due_ns(struct proxy_network *network);
 
-/* The order that is in force now; PROXY_HEAL if there is none. */
+/* The fault that is active now, or PROXY_HEAL if there is none. */
 enum proxy_order proxy_fault_order(const struct proxy_fault *fault, int64_t now_ns);
 
 void proxy_flow_init(struct proxy_flow *flow);

@@ -17,7 +17,7 @@
 enum { PROBES = 31, LANES_MAX = 16 };
 
 #define LANE_GAP_NS (2 * DMONITOR_NS_PER_MS)
-#define PATIENCE_NS (10 * DMONITOR_NS_PER_S)
+#define TIMEOUT_NS  (10 * DMONITOR_NS_PER_S)
 
 struct probing {
 	struct pollfd ends[2 * LANES_MAX]; /* the clients, then the echoing ends */
@@ -137,7 +137,7 @@ int proxy_probe(uint16_t port, int listener, const struct proxy_delay *delay, in
 	struct probing probing = {
 		.lanes = lanes_for(delay),
 		.timeout_ms =
-		    (int)((PATIENCE_NS + delay->rtt_ns + delay->jitter_ns) / DMONITOR_NS_PER_MS),
+		    (int)((TIMEOUT_NS + delay->rtt_ns + delay->jitter_ns) / DMONITOR_NS_PER_MS),
 	};
 	int error = open_lanes(&probing, port, listener);
 

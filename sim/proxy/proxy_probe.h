@@ -8,7 +8,7 @@
  * median. Errors: ETIMEDOUT, EPIPE, and those of socket(2). */
 int proxy_probe(uint16_t port, int listener, const struct proxy_delay *delay, int64_t *median_ns);
 
-/* About how long that takes. */
+/* The approximate duration of proxy_probe(). */
 int64_t proxy_probe_ns(const struct proxy_delay *delay);
 
 #endif

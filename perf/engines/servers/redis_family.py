@@ -23,5 +23,5 @@ def run(program: str) -> None:
         server = serve.start(command, log, stop_signal=signal.SIGTERM)
         return server, endpoint, lambda: serve.answers(place, b"PING\r\n", b"+PONG")
 
-    # its child that writes a snapshot would outlive it if it were killed
+    # Stop the server with SIGTERM. After SIGKILL, a child that is writing a snapshot would keep running.
     serve.run(launch, program, program, signal.SIGTERM)

@@ -19,21 +19,21 @@
 
 static const struct refusal refusals[] = {
 	{ "TIMED_OUT", 0, "" },     /* no job is ready */
-	{ "DEADLINE_SOON", 0, "" }, /* likewise, and a reserved job expires within 1 s */
+	{ "DEADLINE_SOON", 0, "" }, /* no job is ready, and a reserved one expires in 1 s */
 	{ "NOT_FOUND", 0, "" },     /* the job has expired, and another consumer has it */
 	{ "OUT_OF_MEMORY", ENOTSUP, "; reduce the backlog or the payload" },
 	{ "", EPROTO, "" },
 };
 
 struct tube {
-	struct engine_setup setup; /* for its messages and factors */
+	struct engine_setup setup;
 	struct text_link *server;
 	char name[KEYS_TEXT_BYTES];
-	char reply[TEXT_LINK_LINE_BYTES]; /* the last one */
+	char reply[TEXT_LINK_LINE_BYTES]; /* the last line received */
 	size_t reserved;                  /* the number of jobs in ids and bodies */
 	uint64_t ids[BOUNDED_BUFFER_BATCH_MAX];
 	size_t item_bytes;
-	bool removing; /* a get does not wait */
+	bool removing; /* the tube is being emptied, so gets must not block */
 	int64_t ttr_s; /* a job's time to run, after which it is delivered again */
 	char bodies[];
 };
@@ -220,7 +220,7 @@ static int tube_remove(const struct engine_setup *setup)
 	struct engine_setup own = *setup;
 	char command[KEYS_TEXT_BYTES + 16];
 	void *opened = NULL;
-	if (engine_is_private(setup)) /* it is about to be stopped */
+	if (engine_is_private(setup)) /* a private server is about to be stopped */
 		return 0;
 	factors.batch = MIN(BOUNDED_BUFFER_BATCH_MAX, 1 + (1 << 22) / factors.payload_bytes);
 	own.factors = &factors;

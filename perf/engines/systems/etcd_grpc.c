@@ -1,5 +1,5 @@
-/* etcd_grpc.c: see etcd_grpc.h. HTTP/2 is nghttp2's; here is what gRPC has inside: messages with
- * their length before them, and a status behind the last one. */
+/* etcd_grpc.c: see etcd_grpc.h. nghttp2 implements HTTP/2. This file adds gRPC's framing:
+ * length-prefixed messages, followed by a status. */
 #include "etcd_grpc.h"
 
 #include <errno.h>
@@ -15,56 +15,56 @@
 #include "perf/engines/dial.h"
 #include "etcd_protobuf.h"
 
-enum { PREFIX_BYTES = 5, READ_BYTES = 65536, WINDOW_BYTES = 1 << 24, PLACE_BYTES = 512 };
+enum { PREFIX_BYTES = 5, READ_BYTES = 65536, WINDOW_BYTES = 1 << 24, TEXT_BYTES = 512 };
 
 struct etcd_grpc {
 	struct etcd_http *http; /* has the authentication token, and gets error messages */
 	int socket;
 	nghttp2_session *session;
-	char place[PLACE_BYTES]; /* HOST:PORT */
+	char authority[TEXT_BYTES]; /* HOST:PORT */
 	const struct etcd_method *method;
-	int32_t stream;              /* of the present call */
-	bool stays;                  /* further messages of ours may follow */
-	bool ended;                  /* the server has said its last word */
-	int status;                  /* and this, by gRPC's numbers */
-	char message[PLACE_BYTES];   /* that explains the status */
-	struct dmonitor_bytes going; /* and how much of it has gone */
-	size_t gone;
-	struct dmonitor_bytes come;
+	int32_t stream;           /* the HTTP/2 stream of the current call */
+	bool streaming;           /* the client may send further messages */
+	bool ended;               /* the server has closed the stream */
+	int status;               /* the gRPC status code; -1 until it arrives */
+	char message[TEXT_BYTES]; /* the server's explanation of the status */
+	struct dmonitor_bytes output;
+	size_t sent_bytes;
+	struct dmonitor_bytes input;
 };
 
-static ssize_t give(nghttp2_session *session, int32_t stream, uint8_t *to, size_t room,
-                    uint32_t *flags, nghttp2_data_source *source, void *context)
+static ssize_t provide_data(nghttp2_session *session, int32_t stream, uint8_t *to, size_t room,
+                            uint32_t *flags, nghttp2_data_source *source, void *context)
 {
 	struct etcd_grpc *grpc = context;
-	size_t left = grpc->going.end - grpc->gone;
+	size_t left = grpc->output.end - grpc->sent_bytes;
 	size_t given = left < room ? left : room;
 	(void)session, (void)stream, (void)source;
-	if (given == 0 && grpc->stays)
+	if (given == 0 && grpc->streaming)
 		return NGHTTP2_ERR_DEFERRED;
-	memcpy(to, grpc->going.bytes + grpc->gone, given);
-	grpc->gone += given;
-	if (given == left && !grpc->stays)
+	memcpy(to, grpc->output.bytes + grpc->sent_bytes, given);
+	grpc->sent_bytes += given;
+	if (given == left && !grpc->streaming)
 		*flags |= NGHTTP2_DATA_FLAG_EOF;
 	return (ssize_t)given;
 }
 
-static int take(nghttp2_session *session, uint8_t flags, int32_t stream, const uint8_t *bytes,
-                size_t size_bytes, void *context)
+static int on_data(nghttp2_session *session, uint8_t flags, int32_t stream, const uint8_t *bytes,
+                   size_t size_bytes, void *context)
 {
 	struct etcd_grpc *grpc = context;
 	(void)session, (void)flags;
 	if (stream != grpc->stream)
 		return 0;
-	if (!dmonitor_bytes_make_room(&grpc->come, size_bytes))
+	if (!dmonitor_bytes_make_room(&grpc->input, size_bytes))
 		return NGHTTP2_ERR_CALLBACK_FAILURE;
-	dmonitor_bytes_put(&grpc->come, bytes, size_bytes);
+	dmonitor_bytes_put(&grpc->input, bytes, size_bytes);
 	return 0;
 }
 
-static int take_header(nghttp2_session *session, const nghttp2_frame *frame, const uint8_t *name,
-                       size_t name_bytes, const uint8_t *value, size_t value_bytes, uint8_t flags,
-                       void *context)
+static int on_header(nghttp2_session *session, const nghttp2_frame *frame, const uint8_t *name,
+                     size_t name_bytes, const uint8_t *value, size_t value_bytes, uint8_t flags,
+                     void *context)
 {
 	struct etcd_grpc *grpc = context;
 	(void)session, (void)frame, (void)name_bytes, (void)value_bytes, (void)flags;
@@ -75,7 +75,7 @@ static int take_header(nghttp2_session *session, const nghttp2_frame *frame, con
 	return 0;
 }
 
-static int end_stream(nghttp2_session *session, int32_t stream, uint32_t code, void *context)
+static int on_stream_close(nghttp2_session *session, int32_t stream, uint32_t code, void *context)
 {
 	struct etcd_grpc *grpc = context;
 	(void)session, (void)code;
@@ -83,7 +83,7 @@ static int end_stream(nghttp2_session *session, int32_t stream, uint32_t code, v
 	return 0;
 }
 
-/* Errors: ENOMEM. */
+/* Returns 0 or ENOMEM. */
 static int begin_session(struct etcd_grpc *grpc)
 {
 	const nghttp2_settings_entry settings[] = {
@@ -93,9 +93,9 @@ static int begin_session(struct etcd_grpc *grpc)
 	nghttp2_session_callbacks *callbacks;
 	if (nghttp2_session_callbacks_new(&callbacks) != 0)
 		return ENOMEM;
-	nghttp2_session_callbacks_set_on_data_chunk_recv_callback(callbacks, take);
-	nghttp2_session_callbacks_set_on_header_callback(callbacks, take_header);
-	nghttp2_session_callbacks_set_on_stream_close_callback(callbacks, end_stream);
+	nghttp2_session_callbacks_set_on_data_chunk_recv_callback(callbacks, on_data);
+	nghttp2_session_callbacks_set_on_header_callback(callbacks, on_header);
+	nghttp2_session_callbacks_set_on_stream_close_callback(callbacks, on_stream_close);
 	int failure = nghttp2_session_client_new(&grpc->session, callbacks, grpc);
 	nghttp2_session_callbacks_del(callbacks);
 	if (failure == 0)
@@ -108,11 +108,11 @@ static int begin_session(struct etcd_grpc *grpc)
 
 int etcd_grpc_open(const char *endpoint, struct etcd_http *http, struct etcd_grpc **grpc)
 {
-	const char *place = strstr(endpoint, "://");
+	const char *authority = strstr(endpoint, "://");
 	struct etcd_grpc *opened = calloc(1, sizeof(*opened));
 	if (opened == NULL)
 		return ENOMEM;
-	sentence(opened->place, PLACE_BYTES, "%s", place != NULL ? place + 3 : endpoint);
+	sentence(opened->authority, TEXT_BYTES, "%s", authority != NULL ? authority + 3 : endpoint);
 	opened->socket = -1;
 	opened->http = http;
 	int failure = dial(endpoint, &opened->socket);
@@ -132,12 +132,12 @@ void etcd_grpc_close(struct etcd_grpc *grpc)
 	nghttp2_session_del(grpc->session);
 	if (grpc->socket != -1)
 		close(grpc->socket);
-	free(grpc->going.bytes);
-	free(grpc->come.bytes);
+	free(grpc->output.bytes);
+	free(grpc->input.bytes);
 	free(grpc);
 }
 
-/* Send what the session wants to be sent. */
+/* Send the pending output of the HTTP/2 session. */
 static int flush(struct etcd_grpc *grpc)
 {
 	const uint8_t *bytes;
@@ -154,7 +154,7 @@ static int flush(struct etcd_grpc *grpc)
 	return length == 0 ? 0 : ECONNABORTED;
 }
 
-/* Send, and wait until something has come. */
+/* Flush the output, then wait for input and process it. */
 static int exchange(struct etcd_grpc *grpc)
 {
 	unsigned char bytes[READ_BYTES];
@@ -169,26 +169,26 @@ static int exchange(struct etcd_grpc *grpc)
 	           : ECONNABORTED;
 }
 
-/* Append a message to what goes. */
-static int line_up(struct etcd_grpc *grpc, const char *request)
+/* Encode the JSON ${request} as a gRPC message, and append it to the output. */
+static int append_message(struct etcd_grpc *grpc, const char *request)
 {
-	if (grpc->gone == grpc->going.end)
-		grpc->gone = grpc->going.end = 0;
-	size_t begin = grpc->going.end;
-	if (!dmonitor_bytes_make_room(&grpc->going, PREFIX_BYTES))
+	if (grpc->sent_bytes == grpc->output.end)
+		grpc->sent_bytes = grpc->output.end = 0;
+	size_t begin = grpc->output.end;
+	if (!dmonitor_bytes_make_room(&grpc->output, PREFIX_BYTES))
 		return ENOMEM;
-	grpc->going.end += PREFIX_BYTES;
+	grpc->output.end += PREFIX_BYTES;
 	cJSON *object = cJSON_Parse(request);
 	int failure = object == NULL
 	                  ? EPROTO
-	                  : etcd_protobuf_encode(grpc->method->request, object, &grpc->going);
+	                  : etcd_protobuf_encode(grpc->method->request, object, &grpc->output);
 	cJSON_Delete(object);
 	if (failure != 0)
 		return failure;
-	size_t size = grpc->going.end - begin - PREFIX_BYTES;
-	grpc->going.bytes[begin] = 0; /* it is not compressed */
+	size_t size = grpc->output.end - begin - PREFIX_BYTES;
+	grpc->output.bytes[begin] = 0; /* the compression flag */
 	for (size_t i = 0; i < 4; i++)
-		grpc->going.bytes[begin + 1 + i] = (unsigned char)(size >> (24 - 8 * i));
+		grpc->output.bytes[begin + 1 + i] = (unsigned char)(size >> (24 - 8 * i));
 	return 0;
 }
 
@@ -198,8 +198,8 @@ static int line_up(struct etcd_grpc *grpc, const char *request)
 		    strlen(value), NGHTTP2_NV_FLAG_NO_COPY_NAME                                    \
 	}
 
-/* Begin a call. What is lined up goes with it. */
-static int call(struct etcd_grpc *grpc, const struct etcd_method *method, bool stays)
+/* Start a call. The messages in the output buffer become its body. */
+static int call(struct etcd_grpc *grpc, const struct etcd_method *method, bool streaming)
 {
 	const char *token;
 	const int failure = etcd_http_token(grpc->http, false, &token);
@@ -208,43 +208,43 @@ static int call(struct etcd_grpc *grpc, const struct etcd_method *method, bool s
 	const nghttp2_nv headers[] = { HEADER(":method", "POST"),
 		                       HEADER(":scheme", "http"),
 		                       HEADER(":path", method->method),
-		                       HEADER(":authority", grpc->place),
+		                       HEADER(":authority", grpc->authority),
 		                       HEADER("content-type", "application/grpc"),
 		                       HEADER("te", "trailers"),
 		                       HEADER("token", token != NULL ? token : "") };
-	const nghttp2_data_provider provider = { .read_callback = give };
-	grpc->stays = stays;
+	const nghttp2_data_provider provider = { .read_callback = provide_data };
+	grpc->streaming = streaming;
 	grpc->ended = false;
 	grpc->status = -1;
-	grpc->come.end = 0;
+	grpc->input.end = 0;
 	grpc->stream = nghttp2_submit_request(
 	    grpc->session, NULL, headers, sizeof(headers) / sizeof(headers[0]) - (token == NULL),
 	    &provider, NULL);
 	return grpc->stream > 0 ? 0 : ECONNABORTED;
 }
 
-/* The first message that has come, to be deleted; NULL: it is not whole yet. */
+/* Decode the next message, which the caller must free. It is NULL if it is still incomplete. */
 static int take_message(struct etcd_grpc *grpc, cJSON **message)
 {
-	const unsigned char *bytes = grpc->come.bytes;
+	const unsigned char *bytes = grpc->input.bytes;
 	size_t size = 0;
 	*message = NULL;
-	if (grpc->come.end < PREFIX_BYTES)
+	if (grpc->input.end < PREFIX_BYTES)
 		return 0;
 	for (size_t i = 1; i < PREFIX_BYTES; i++)
 		size = size << 8 | bytes[i];
-	if (grpc->come.end - PREFIX_BYTES < size)
+	if (grpc->input.end - PREFIX_BYTES < size)
 		return 0;
-	*message = etcd_protobuf_decode(grpc->method->answer, bytes + PREFIX_BYTES, size);
-	grpc->come.end -= PREFIX_BYTES + size;
-	memmove(grpc->come.bytes, bytes + PREFIX_BYTES + size, grpc->come.end);
+	*message = etcd_protobuf_decode(grpc->method->reply, bytes + PREFIX_BYTES, size);
+	grpc->input.end -= PREFIX_BYTES + size;
+	memmove(grpc->input.bytes, bytes + PREFIX_BYTES + size, grpc->input.end);
 	return *message != NULL ? 0 : EPROTO;
 }
 
-int etcd_grpc_ask(struct etcd_grpc *grpc, const char *path, const char *request, cJSON **answer)
+int etcd_grpc_ask(struct etcd_grpc *grpc, const char *path, const char *request, cJSON **reply)
 {
 	grpc->method = etcd_method(path);
-	int failure = grpc->method != NULL ? line_up(grpc, request) : EINVAL;
+	int failure = grpc->method != NULL ? append_message(grpc, request) : EINVAL;
 	if (failure == 0)
 		failure = call(grpc, grpc->method, false);
 	while (failure == 0 && !grpc->ended)
@@ -252,8 +252,8 @@ int etcd_grpc_ask(struct etcd_grpc *grpc, const char *path, const char *request,
 	if (failure == 0 && grpc->status != 0)
 		failure = etcd_http_refusal(grpc->http, grpc->status, grpc->message);
 	if (failure == 0)
-		failure = take_message(grpc, answer);
-	return failure == 0 && *answer == NULL ? EPROTO : failure;
+		failure = take_message(grpc, reply);
+	return failure == 0 && *reply == NULL ? EPROTO : failure;
 }
 
 int etcd_grpc_begin(struct etcd_grpc *grpc, const char *path)
@@ -265,8 +265,8 @@ int etcd_grpc_begin(struct etcd_grpc *grpc, const char *path)
 
 int etcd_grpc_send(struct etcd_grpc *grpc, const char *request)
 {
-	int failure = line_up(grpc, request);
-	/* It may not be waiting for more, which is no failure. */
+	int failure = append_message(grpc, request);
+	/* This fails harmlessly if the stream is not waiting for data. */
 	if (failure == 0)
 		(void)nghttp2_session_resume_data(grpc->session, grpc->stream);
 	return failure == 0 ? flush(grpc) : failure;

@@ -1,4 +1,4 @@
-/* etcd_protobuf.c: see etcd_protobuf.h. Of etcd's messages only what the engine uses is here. */
+/* etcd_protobuf.c: see etcd_protobuf.h. Only the fields that the engine uses are defined. */
 #include "etcd_protobuf.h"
 
 #include <errno.h>
@@ -12,13 +12,13 @@
 #include "etcd_gateway.h"
 
 /* How a field is written in JSON. */
-enum kind { A_NUMBER, A_TRUTH, A_WORD, SOME_BYTES, A_MESSAGE };
+enum kind { KIND_NUMBER, KIND_BOOL, KIND_ENUM, KIND_BYTES, KIND_MESSAGE };
 
 enum { FIELDS_MAX = 8, WORDS_MAX = 4, VARINT_BYTES = 10 };
 
 struct etcd_message {
 	struct field {
-		const char *name; /* NULL: there are no more */
+		const char *name; /* NULL ends the list of fields */
 		unsigned number;
 		enum kind kind;
 		bool repeated;
@@ -27,36 +27,35 @@ struct etcd_message {
 	} fields[FIELDS_MAX];
 };
 
-#define FIELD(text, place, ...)                                                                    \
+#define FIELD(text, id, ...)                                                                       \
 	{                                                                                          \
-		.name = (text), .number = (place), .kind = __VA_ARGS__                             \
+		.name = (text), .number = (id), .kind = __VA_ARGS__                                \
 	}
-#define NUMBER(text, place)    FIELD(text, place, A_NUMBER)
-#define TRUTH(text, place)     FIELD(text, place, A_TRUTH)
-#define BYTES(text, place)     FIELD(text, place, SOME_BYTES)
-#define WORD(text, place, ...) FIELD(text, place, A_WORD, .words = { __VA_ARGS__ })
-#define WORDS(text, place, ...)                                                                    \
-	FIELD(text, place, A_WORD, .repeated = true, .words = { __VA_ARGS__ })
-#define ONE(text, place, type)  FIELD(text, place, A_MESSAGE, .message = &(type))
-#define MANY(text, place, type) FIELD(text, place, A_MESSAGE, .repeated = true, .message = &(type))
-#define MESSAGE(name, ...)      static const struct etcd_message name = { { __VA_ARGS__ } }
+#define NUMBER(text, id)     FIELD(text, id, KIND_NUMBER)
+#define BOOL(text, id)       FIELD(text, id, KIND_BOOL)
+#define BYTES(text, id)      FIELD(text, id, KIND_BYTES)
+#define ENUM(text, id, ...)  FIELD(text, id, KIND_ENUM, .words = { __VA_ARGS__ })
+#define ENUMS(text, id, ...) FIELD(text, id, KIND_ENUM, .repeated = true, .words = { __VA_ARGS__ })
+#define ONE(text, id, type)  FIELD(text, id, KIND_MESSAGE, .message = &(type))
+#define MANY(text, id, type) FIELD(text, id, KIND_MESSAGE, .repeated = true, .message = &(type))
+#define MESSAGE(name, ...)   static const struct etcd_message name = { { __VA_ARGS__ } }
 
 MESSAGE(header, NUMBER("revision", 3));
 MESSAGE(key_value, BYTES("key", 1), NUMBER("create_revision", 2), NUMBER("mod_revision", 3),
         NUMBER("version", 4), BYTES("value", 5), NUMBER("lease", 6));
 
 MESSAGE(range, BYTES("key", 1), BYTES("range_end", 2), NUMBER("limit", 3),
-        WORD("sort_order", 5, "NONE", "ASCEND", "DESCEND"),
-        WORD("sort_target", 6, "KEY", "VERSION", "CREATE", "MOD"), TRUTH("keys_only", 8),
+        ENUM("sort_order", 5, "NONE", "ASCEND", "DESCEND"),
+        ENUM("sort_target", 6, "KEY", "VERSION", "CREATE", "MOD"), BOOL("keys_only", 8),
         NUMBER("max_create_revision", 13));
 MESSAGE(ranged, ONE("header", 1, header), MANY("kvs", 2, key_value));
 MESSAGE(put, BYTES("key", 1), BYTES("value", 2), NUMBER("lease", 3));
 MESSAGE(done, ONE("header", 1, header));
-MESSAGE(delete_range, BYTES("key", 1), BYTES("range_end", 2), TRUTH("prev_kv", 3));
+MESSAGE(delete_range, BYTES("key", 1), BYTES("range_end", 2), BOOL("prev_kv", 3));
 MESSAGE(deleted, ONE("header", 1, header), NUMBER("deleted", 2), MANY("prev_kvs", 3, key_value));
 
-MESSAGE(comparison, WORD("result", 1, "EQUAL", "GREATER", "LESS", "NOT_EQUAL"),
-        WORD("target", 2, "VERSION", "CREATE", "MOD", "VALUE"), BYTES("key", 3),
+MESSAGE(comparison, ENUM("result", 1, "EQUAL", "GREATER", "LESS", "NOT_EQUAL"),
+        ENUM("target", 2, "VERSION", "CREATE", "MOD", "VALUE"), BYTES("key", 3),
         NUMBER("version", 4), NUMBER("create_revision", 5), BYTES("range_end", 64));
 static const struct etcd_message transaction;
 MESSAGE(operation, ONE("request_range", 1, range), ONE("request_put", 2, put),
@@ -66,18 +65,18 @@ MESSAGE(transaction, MANY("compare", 1, comparison), MANY("success", 2, operatio
 static const struct etcd_message transacted;
 MESSAGE(outcome, ONE("response_range", 1, ranged), ONE("response_put", 2, done),
         ONE("response_delete_range", 3, deleted), ONE("response_txn", 4, transacted));
-MESSAGE(transacted, ONE("header", 1, header), TRUTH("succeeded", 2), MANY("responses", 3, outcome));
+MESSAGE(transacted, ONE("header", 1, header), BOOL("succeeded", 2), MANY("responses", 3, outcome));
 
 MESSAGE(grant, NUMBER("TTL", 1), NUMBER("ID", 2));
 MESSAGE(granted, NUMBER("ID", 2), NUMBER("TTL", 3));
 MESSAGE(lease, NUMBER("ID", 1));
 
-MESSAGE(watch_begin, BYTES("key", 1), WORDS("filters", 5, "NOPUT", "NODELETE"),
+MESSAGE(watch_begin, BYTES("key", 1), ENUMS("filters", 5, "NOPUT", "NODELETE"),
         NUMBER("watch_id", 7));
 MESSAGE(watch_end, NUMBER("watch_id", 1));
 MESSAGE(watch, ONE("create_request", 1, watch_begin), ONE("cancel_request", 2, watch_end));
 MESSAGE(event, ONE("kv", 2, key_value));
-MESSAGE(watched, ONE("header", 1, header), NUMBER("watch_id", 2), TRUTH("canceled", 4),
+MESSAGE(watched, ONE("header", 1, header), NUMBER("watch_id", 2), BOOL("canceled", 4),
         MANY("events", 11, event));
 
 MESSAGE(lock, BYTES("name", 1), NUMBER("lease", 2));
@@ -105,7 +104,7 @@ const struct etcd_method *etcd_method(const char *path)
 	return NULL;
 }
 
-/* Seven bits a byte, the lowest first; there is room. */
+/* Write seven bits per byte, least significant first. ${to} must have VARINT_BYTES. */
 static size_t print_varint(uint64_t value, unsigned char *to)
 {
 	size_t length = 0;
@@ -120,7 +119,7 @@ static void append_varint(struct dmonitor_bytes *bytes, uint64_t value)
 	bytes->end += print_varint(value, bytes->bytes + bytes->end);
 }
 
-/* Put the length before what stands there since ${begin}. */
+/* Insert a length prefix before the bytes that were appended from offset ${begin}. */
 static void insert_length(struct dmonitor_bytes *bytes, size_t begin)
 {
 	unsigned char length[VARINT_BYTES];
@@ -131,14 +130,14 @@ static void insert_length(struct dmonitor_bytes *bytes, size_t begin)
 	bytes->end += count;
 }
 
-/* What a field that is a number in protobuf has in JSON, where large ones are texts. */
+/* Convert a JSON ${value} to a protobuf integer. JSON has enums and large integers as strings. */
 static int read_number(const struct field *field, const cJSON *value, uint64_t *number)
 {
 	const char *text = cJSON_GetStringValue(value);
 	*number = text != NULL          ? (uint64_t)strtoll(text, NULL, 10)
 	          : cJSON_IsBool(value) ? (uint64_t)cJSON_IsTrue(value)
 	                                : (uint64_t)(int64_t)cJSON_GetNumberValue(value);
-	if (field->kind != A_WORD)
+	if (field->kind != KIND_ENUM)
 		return 0;
 	for (*number = 0; *number < WORDS_MAX && field->words[*number] != NULL; ++*number) {
 		if (text != NULL && strcmp(field->words[*number], text) == 0)
@@ -150,24 +149,24 @@ static int read_number(const struct field *field, const cJSON *value, uint64_t *
 static int encode_value(const struct field *field, const cJSON *value, struct dmonitor_bytes *bytes)
 {
 	const char *text = cJSON_GetStringValue(value);
-	size_t most = field->kind == SOME_BYTES && text != NULL ? strlen(text) : 0;
+	size_t max_bytes = field->kind == KIND_BYTES && text != NULL ? strlen(text) : 0;
 	uint64_t number;
 	size_t size;
 	int failure;
-	if (!dmonitor_bytes_make_room(bytes, most + 3 * VARINT_BYTES))
+	if (!dmonitor_bytes_make_room(bytes, max_bytes + 3 * VARINT_BYTES))
 		return ENOMEM;
-	append_varint(bytes, field->number << 3 | (field->kind >= SOME_BYTES ? 2 : 0));
+	append_varint(bytes, field->number << 3 | (field->kind >= KIND_BYTES ? 2 : 0));
 	size_t begin = bytes->end;
 	switch (field->kind) {
-	case A_MESSAGE:
+	case KIND_MESSAGE:
 		failure = etcd_protobuf_encode(field->message, value, bytes);
 		if (failure == 0 && !dmonitor_bytes_make_room(bytes, VARINT_BYTES))
 			failure = ENOMEM;
 		if (failure == 0)
 			insert_length(bytes, begin);
 		return failure;
-	case SOME_BYTES:
-		if (text == NULL || etcd_decode(text, bytes->bytes + begin, most, &size) != 0)
+	case KIND_BYTES:
+		if (text == NULL || etcd_decode(text, bytes->bytes + begin, max_bytes, &size) != 0)
 			return EPROTO;
 		bytes->end += size;
 		insert_length(bytes, begin);
@@ -197,7 +196,7 @@ int etcd_protobuf_encode(const struct etcd_message *message, const cJSON *object
 	return failure;
 }
 
-/* Where a message is read. */
+/* The unread part of a message. */
 struct cursor {
 	const unsigned char *at;
 	const unsigned char *end;
@@ -215,16 +214,16 @@ static bool read_varint(struct cursor *cursor, uint64_t *value)
 	return false;
 }
 
-/* As the gateway writes them: 64-bit numbers and bytes are texts. */
+/* Like etcd's gateway, represent 64-bit integers and bytes as JSON strings. */
 static cJSON *decode_value(const struct field *field, uint64_t number, const unsigned char *bytes)
 {
 	char text[32];
 	switch (field->kind) {
-	case A_MESSAGE:
+	case KIND_MESSAGE:
 		return etcd_protobuf_decode(field->message, bytes, number);
-	case A_TRUTH:
+	case KIND_BOOL:
 		return cJSON_CreateBool(number != 0);
-	case SOME_BYTES: {
+	case KIND_BYTES: {
 		char *base64 = malloc(ETCD_BASE64_BYTES(number));
 		if (base64 == NULL)
 			return NULL;
@@ -250,11 +249,11 @@ static bool add_value(cJSON *object, const struct field *field, cJSON *value)
 	return cJSON_AddItemToArray(cJSON_GetObjectItem(object, field->name), value);
 }
 
-/* The next field, into ${object} if it is one that we know. */
+/* Decode the next field into ${object}. An unknown field is skipped. */
 static bool decode_field(const struct etcd_message *message, struct cursor *cursor, cJSON *object)
 {
 	uint64_t tag;
-	uint64_t number; /* or the length of what follows */
+	uint64_t number; /* the value, or the length of a length-delimited field */
 	if (!read_varint(cursor, &tag) || !read_varint(cursor, &number) ||
 	    ((tag & 7) != 0 && (tag & 7) != 2))
 		return false;
@@ -269,7 +268,7 @@ static bool decode_field(const struct etcd_message *message, struct cursor *curs
 		field++;
 	if (field->name == NULL)
 		return true;
-	return (field->kind >= SOME_BYTES) == ((tag & 7) == 2) &&
+	return (field->kind >= KIND_BYTES) == ((tag & 7) == 2) &&
 	       add_value(object, field, decode_value(field, number, bytes));
 }
 

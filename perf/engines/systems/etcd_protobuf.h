@@ -1,6 +1,6 @@
 /*
- * etcd_protobuf.h: what etcd's JSON gateway does, done here: requests in JSON become protobuf, and
- * answers in protobuf become JSON. So both ways to an etcd are used by the same code.
+ * etcd_protobuf.h: converts JSON requests to protobuf, and protobuf replies to JSON, as etcd's
+ * gateway does. The engine can therefore use the same code with gRPC and with the gateway.
  */
 #ifndef PERF_ENGINES_ETCD_PROTOBUF_H
 #define PERF_ENGINES_ETCD_PROTOBUF_H
@@ -13,22 +13,22 @@
 
 struct etcd_message;
 
-/* What a path of the gateway stands for. */
+/* The gRPC method that corresponds to a path of the JSON gateway. */
 struct etcd_method {
 	const char *path;   /* "kv/txn" */
 	const char *method; /* "/etcdserverpb.KV/Txn" */
 	const struct etcd_message *request;
-	const struct etcd_message *answer;
+	const struct etcd_message *reply;
 };
 
-/* NULL: there is none of that path. */
+/* Returns NULL if ${path} is unknown. */
 const struct etcd_method *etcd_method(const char *path);
 
-/* Append ${object}; ${bytes}->at must be 0. Errors: ENOMEM; EPROTO: it is no such message. */
+/* Append ${object} to ${bytes}, whose `at` must be 0. Errors: ENOMEM; EPROTO if it is invalid. */
 int etcd_protobuf_encode(const struct etcd_message *message, const cJSON *object,
                          struct dmonitor_bytes *bytes);
 
-/* NULL: it is no such message, or there is no memory. */
+/* Returns NULL if the input is invalid or memory is short. */
 cJSON *etcd_protobuf_decode(const struct etcd_message *message, const unsigned char *bytes,
                             size_t size_bytes);
 

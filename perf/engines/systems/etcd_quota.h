@@ -11,8 +11,8 @@
 struct etcd_quota {
 	struct etcd_http *http; /* NULL: the server is private, and compacts itself */
 	double writers;
-	double share_bytes;  /* that the worker may send before it reads the size again */
-	double recent_bytes; /* sent since recent_ns, which the size may not include yet */
+	double share_bytes;  /* how much the worker may send before it reads the size again */
+	double recent_bytes; /* bytes sent since recent_ns; the size may not include them yet */
 	int64_t recent_ns;
 };
 

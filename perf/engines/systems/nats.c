@@ -1,8 +1,8 @@
 /*
- * nats.c: a bounded buffer as a stream of NATS JetStream: a work queue, from which an item is gone
- * when who got it has acknowledged that, and which refuses more items than the buffer holds.
+ * nats.c: a bounded buffer as a stream of NATS JetStream: a work queue that deletes an item when
+ * its consumer acknowledges it, and that refuses items beyond the capacity.
  *
- * NATS tells nobody when there is room, so who finds none offers its item every poll_interval.
+ * NATS does not announce free space, so a refused producer retries every poll_interval.
  * A full stream could reject one item of a pipelined batch and accept the next, which would reorder
  * them. With batches the stream therefore has no limit, and a producer instead polls until its
  * items are within the capacity. The same holds in a run with faults, because a restarted server
@@ -32,17 +32,17 @@
  * pipeline uses a separate inbox for each kind. */
 enum nats_inbox { NATS_NO_REPLY, NATS_MAIN, NATS_SIDE, NATS_INBOXES };
 
-/* What has come; valid until the next call. */
+/* A received message. It is valid until the next receive. */
 struct nats_message {
 	enum nats_inbox inbox;
-	const char *answer; /* where the sender awaits an answer; "" */
-	const char *text;   /* ended by a 0 */
+	const char *reply_to; /* the subject to reply to, or "" */
+	const char *text;     /* NUL-terminated */
 	size_t size_bytes;
 };
 
-enum { REQUEST_BYTES = 1024 + KEYS_TEXT_BYTES, SPARE_REQUESTS = 512 /* of failed consumers */ };
+enum { REQUEST_BYTES = 1024 + KEYS_TEXT_BYTES, SPARE_REQUESTS = 512 /* left by crashes */ };
 
-#define FULL "maximum messages exceeded" /* a refusal of JetStream */
+#define FULL "maximum messages exceeded" /* JetStream's error for a full stream */
 
 static const struct refusal refusals[] = {
 	{ "NATS/1.0 404", 0, "" }, /* these two end an incomplete batch */
@@ -69,7 +69,7 @@ struct nats_buffer {
 	struct text_link *link;
 	char inboxes[NATS_INBOXES][32];
 	char line[TEXT_LINK_LINE_BYTES]; /* the last line received */
-	char name[KEYS_TEXT_BYTES];      /* of the stream, and of its only subject */
+	char name[KEYS_TEXT_BYTES];      /* names both the stream and its only subject */
 	char next[KEYS_TEXT_BYTES + 64];
 	char info[KEYS_TEXT_BYTES + 64];
 	int64_t published; /* the sequence number of this worker's last item */
@@ -92,8 +92,8 @@ static int refuse(const struct nats_buffer *buffer, const char *reply)
 	return refusal_explain(&buffer->setup, refusals, text);
 }
 
-/* MSG SUBJECT INBOX [ANSWER] BYTES, followed by the body. A status is an HMSG, which has the size
- * of its header in place of the answer. */
+/* MSG SUBJECT INBOX [REPLY-TO] BYTES, followed by the body. A status is an HMSG, which has the size
+ * of its header in place of REPLY-TO. */
 static int take_message(struct nats_buffer *buffer, struct nats_message *message)
 {
 	const bool status = buffer->line[0] == 'H';
@@ -103,12 +103,12 @@ static int take_message(struct nats_buffer *buffer, struct nats_message *message
 	if (rest == NULL)
 		return EPROTO;
 	message->inbox = (enum nats_inbox)strtol(inbox, NULL, 10);
-	message->answer = strchr(rest, ' ') != NULL ? strsep(&rest, " ") : "";
+	message->reply_to = strchr(rest, ' ') != NULL ? strsep(&rest, " ") : "";
 	message->size_bytes = strtoul(rest, NULL, 10);
 	const int failure = text_link_read_body(buffer->link, message->size_bytes, &message->text);
 	if (failure != 0 || !status)
 		return failure;
-	message->answer = "";
+	message->reply_to = "";
 	return refuse(buffer, message->text);
 }
 
@@ -125,7 +125,7 @@ static int receive(struct nats_buffer *buffer, struct nats_message *message)
 	}
 }
 
-/* The two halves of send_request(). Published messages are sent together by the next receive. */
+/* Buffer a message. The next receive sends all buffered messages together. */
 static void publish(struct nats_buffer *buffer, const char *subject, const void *text,
                     size_t size_bytes, enum nats_inbox inbox)
 {
@@ -133,7 +133,7 @@ static void publish(struct nats_buffer *buffer, const char *subject, const void 
 	text_link_write(buffer->link, text, size_bytes);
 }
 
-/* Publish ${text} under ${subject}; and wait for the answer, unless ${message} is NULL. Errors:
+/* Publish ${text} under ${subject}, and wait for the reply unless ${message} is NULL. Errors:
  * ECONNRESET, EPROTO, ENOMEM, those of send(2) and recv(2). */
 static int send_request(struct nats_buffer *buffer, const char *subject, const void *text,
                         size_t size_bytes, struct nats_message *message)
@@ -197,7 +197,7 @@ static int connect_buffer(struct nats_buffer *buffer)
 		*at = '-';
 	int failure = text_link_open(setup->endpoint, &buffer->link);
 	if (failure == 0)
-		failure = text_link_read_line(buffer->link, buffer->line); /* who the server is */
+		failure = text_link_read_line(buffer->link, buffer->line); /* INFO */
 	if (failure == 0)
 		failure = check_server(setup, buffer->line);
 	if (failure == 0)
@@ -214,13 +214,13 @@ static int connect_buffer(struct nats_buffer *buffer)
 
 /* NATS 2.9 occasionally does not reply to one of several concurrent requests to its API. Repeat the
  * request on a new connection, where a late reply cannot arrive. */
-static int ask_api(struct nats_buffer *buffer, const char *subject, const char *request,
-                   struct nats_message *answer)
+static int call_api(struct nats_buffer *buffer, const char *subject, const char *request,
+                    struct nats_message *reply)
 {
 	int failure = 0;
 	for (long seconds = 2; failure == 0; seconds *= 2) {
 		text_link_set_timeout(buffer->link, seconds);
-		failure = send_request(buffer, subject, request, strlen(request), answer);
+		failure = send_request(buffer, subject, request, strlen(request), reply);
 		text_link_set_timeout(buffer->link, 0);
 		if (failure != EAGAIN)
 			break;
@@ -231,21 +231,21 @@ static int ask_api(struct nats_buffer *buffer, const char *subject, const char *
 	return failure;
 }
 
-/* Ask JetStream to do ${what}. EAGAIN: the stream or consumer exists already, or is absent. */
+/* Call JetStream's API ${what}. EAGAIN: the stream or consumer exists already, or is absent. */
 static int manage(struct nats_buffer *buffer, const char *what, const char *request)
 {
 	enum { NO_CONSUMER = 10014, NAME_IN_USE = 10058, NO_STREAM = 10059, OVERLAP = 10065 };
 	char subject[KEYS_TEXT_BYTES + 64];
-	struct nats_message answer;
+	struct nats_message reply;
 	sentence(subject, sizeof(subject), "$JS.API.%s", what);
-	int failure = ask_api(buffer, subject, request, &answer);
-	if (failure != 0 || strstr(answer.text, "\"error\"") == NULL)
+	int failure = call_api(buffer, subject, request, &reply);
+	if (failure != 0 || strstr(reply.text, "\"error\"") == NULL)
 		return failure;
-	const char *field = strstr(answer.text, "\"err_code\":");
+	const char *field = strstr(reply.text, "\"err_code\":");
 	const long code = field != NULL ? strtol(strchr(field, ':') + 1, NULL, 10) : 0;
 	if (code == NO_CONSUMER || code == NAME_IN_USE || code == NO_STREAM || code == OVERLAP)
 		return EAGAIN;
-	return refuse(buffer, answer.text);
+	return refuse(buffer, reply.text);
 }
 
 static bool has_limit(const struct factors *factors)
@@ -342,15 +342,15 @@ static void await_poll(const struct nats_buffer *buffer)
 	                           buffer->setup.factors->poll_interval_ns);
 }
 
-static int offer(struct nats_buffer *buffer, const void *item, size_t size_bytes)
+static int put_with_retry(struct nats_buffer *buffer, const void *item, size_t size_bytes)
 {
 	for (;;) {
-		struct nats_message answer;
-		int failure = send_request(buffer, buffer->name, item, size_bytes, &answer);
-		if (failure != 0 || strstr(answer.text, "\"error\"") == NULL)
+		struct nats_message reply;
+		int failure = send_request(buffer, buffer->name, item, size_bytes, &reply);
+		if (failure != 0 || strstr(reply.text, "\"error\"") == NULL)
 			return failure;
-		if (strstr(answer.text, FULL) == NULL)
-			return refuse(buffer, answer.text);
+		if (strstr(reply.text, FULL) == NULL)
+			return refuse(buffer, reply.text);
 		await_poll(buffer);
 	}
 }
@@ -367,7 +367,7 @@ static int nats_get(void *connection, void *item, size_t room_bytes, size_t *siz
 	if (got.size_bytes > room_bytes)
 		return EMSGSIZE;
 	memcpy(item, got.text, got.size_bytes);
-	return send_request(buffer, got.answer, "+ACK", 4,
+	return send_request(buffer, got.reply_to, "+ACK", 4,
 	                    buffer->setup.factors->exit_mode == EXIT_CONFIRMED ? &confirmed : NULL);
 }
 
@@ -416,7 +416,7 @@ static int nats_put_many(void *connection, struct bounded_buffer_item *items, si
 {
 	struct nats_buffer *buffer = connection;
 	int failure = has_limit(buffer->setup.factors)
-	                  ? offer(buffer, items->bytes, items->size_bytes)
+	                  ? put_with_retry(buffer, items->bytes, items->size_bytes)
 	                  : put_pipelined(buffer, items, count);
 	*added = failure == 0 ? count : 0;
 	return failure;
@@ -453,14 +453,14 @@ static void request_items(struct nats_buffer *buffer, size_t max_count)
 	publish(buffer, buffer->next, request, strlen(request), NATS_MAIN);
 }
 
-static int keep(struct nats_buffer *buffer, const struct nats_message *got,
-                struct bounded_buffer_item *items)
+static int store_item(struct nats_buffer *buffer, const struct nats_message *got,
+                      struct bounded_buffer_item *items)
 {
 	const size_t item_bytes = (size_t)buffer->setup.factors->payload_bytes;
 	struct receipt *receipt = &buffer->receipts[buffer->reserved];
 	if (got->size_bytes > item_bytes)
 		return EMSGSIZE;
-	sentence(receipt->subject, sizeof(receipt->subject), "%s", got->answer);
+	sentence(receipt->subject, sizeof(receipt->subject), "%s", got->reply_to);
 	char *copy =
 	    memcpy(buffer->bodies + buffer->reserved * item_bytes, got->text, got->size_bytes);
 	items[buffer->reserved++] =
@@ -479,10 +479,11 @@ static int fetch(struct nats_buffer *buffer, struct bounded_buffer_item *items, 
 			return failure;
 		if (got.inbox == NATS_SIDE)
 			unconfirmed = false;
-		else if (got.answer[0] == '\0')
+		else if (got.reply_to[0] == '\0')
 			max_count = buffer->reserved;
 		else
-			failure = buffer->reserved < max_count ? keep(buffer, &got, items) : EPROTO;
+			failure =
+			    buffer->reserved < max_count ? store_item(buffer, &got, items) : EPROTO;
 		if (failure != 0)
 			return failure;
 	}

@@ -12,40 +12,41 @@
 
 struct pulse {
 	int64_t interval_ns;
-	void (*beat)(void *context);
+	void (*callback)(void *context);
 	void *context;
 	pthread_t thread;
-	sem_t ending;
+	sem_t stop;
 };
 
-/* Whether the pulse is to end before the next beat is due. */
-static bool ends_before_next(struct pulse *pulse)
+/* Sleep for one interval. Returns true at once if pulse_stop() is called. */
+static bool wait_for_stop(struct pulse *pulse)
 {
 	int64_t due_ns = dmonitor_clock_now_ns() + pulse->interval_ns;
 	struct timespec due = dmonitor_clock_timespec(due_ns);
-	while (sem_clockwait(&pulse->ending, CLOCK_MONOTONIC, &due) != 0)
+	while (sem_clockwait(&pulse->stop, CLOCK_MONOTONIC, &due) != 0)
 		if (errno == ETIMEDOUT)
 			return false;
 	return true;
 }
 
-static void *keep_beating(void *context)
+static void *run_thread(void *context)
 {
 	struct pulse *pulse = context;
-	while (!ends_before_next(pulse))
-		pulse->beat(pulse->context);
+	while (!wait_for_stop(pulse))
+		pulse->callback(pulse->context);
 	return NULL;
 }
 
-int pulse_start(int64_t interval_ns, void (*beat)(void *context), void *context,
+int pulse_start(int64_t interval_ns, void (*callback)(void *context), void *context,
                 struct pulse **pulse)
 {
 	struct pulse *started = calloc(1, sizeof(*started));
 	if (started == NULL)
 		return ENOMEM;
-	*started = (struct pulse){ .interval_ns = interval_ns, .beat = beat, .context = context };
-	sem_init(&started->ending, 0, 0);
-	int failure = dmonitor_thread_start(&started->thread, keep_beating, started);
+	*started =
+	    (struct pulse){ .interval_ns = interval_ns, .callback = callback, .context = context };
+	sem_init(&started->stop, 0, 0);
+	int failure = dmonitor_thread_start(&started->thread, run_thread, started);
 	if (failure == 0)
 		*pulse = started;
 	else
@@ -59,8 +60,8 @@ void pulse_stop(struct pulse **pulse)
 	*pulse = NULL;
 	if (stopped == NULL)
 		return;
-	sem_post(&stopped->ending);
+	sem_post(&stopped->stop);
 	pthread_join(stopped->thread, NULL);
-	sem_destroy(&stopped->ending);
+	sem_destroy(&stopped->stop);
 	free(stopped);
 }

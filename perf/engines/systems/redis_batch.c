@@ -46,20 +46,20 @@
 	"redis.call('XINFO', 'STREAM', KEYS[1])[12] - "                                            \
 	"#redis.call('XRANGE', KEYS[1], '(' .. last, '+'))"
 
-enum { CLAIMS = 4 }; /* attempts per lease */
+enum { CLAIMS = 4 }; /* XAUTOCLAIM attempts per lease */
 enum { TRIM_ITEMS = 1000, TRIM_BYTES = 1 << 20, WORDS_MAX = 3 + BOUNDED_BUFFER_BATCH_MAX };
 
 struct redis_batch {
 	redisContext *link;
 	const struct redis_place *names;
 	const struct factors *factors;
-	char client[32]; /* names its gate and its consumer; unique across server restarts */
+	char client[32]; /* names this worker's gate and consumer; unique across restarts */
 	bool gated;
-	long long idle_ms;   /* after which a pending entry is claimed; 0: never */
-	int64_t claim_at_ns; /* the next attempt */
+	long long idle_ms;   /* the idle time after which a pending entry is claimed; 0: never */
+	int64_t claim_at_ns; /* the time of the next XAUTOCLAIM */
 	char admit[REDIS_LINK_SCRIPT_BYTES];
 	redisReply *fetched;        /* owns the items of the last get */
-	const redisReply *reserved; /* the stream entries in it, until they are acknowledged */
+	const redisReply *reserved; /* the unacknowledged stream entries in ${fetched} */
 	size_t untrimmed;           /* the number of entries acknowledged since the last TRIM */
 	size_t unread;              /* the number of replies that are outstanding */
 	/* The command that is being assembled. */
@@ -288,7 +288,7 @@ int redis_batch_open(struct redis_connection *redis)
 		        batch->names->items);
 	if (batch->idle_ms > 0)
 		COMMAND(batch, "EVAL %s 1 %s", RESTORE_LAG, batch->names->items);
-	admit(batch); /* a consumer may have failed before it did */
+	admit(batch); /* a consumer may have crashed before it could open the gates */
 	return read_replies(batch, NULL);
 }
 

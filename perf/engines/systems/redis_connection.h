@@ -8,11 +8,11 @@
 /* A buffer or a lock. */
 struct place {
 	struct redis_place names;
-	uint64_t token;                /* of this worker's last ownership; 0 for who polls */
+	uint64_t token; /* the fencing token of the last acquisition; 0 with redis-poll */
 	char indexed[KEYS_NAME_BYTES]; /* the last suffix given to redis_index() */
 };
 
-/* What is done with locks that expire. */
+/* The Lua scripts for locks that expire. */
 enum redis_script {
 	REDIS_CLAIM,
 	REDIS_RELEASE_ALONE,
@@ -25,34 +25,33 @@ enum redis_script {
 enum { WAITING_BYTES = 16384 };
 
 struct redis_connection {
-	struct engine_setup setup; /* for the link */
+	struct engine_setup setup;
 	redisContext *link;
-	size_t unread; /* answers that nobody has waited for yet */
+	size_t unread; /* the number of replies that have not been read yet */
 	const struct factors *factors;
 	struct redis_lease lease;  /* open only if its locks expire */
 	struct redis_batch *batch; /* NULL: it uses neither batches nor acknowledgements */
 	char scripts[REDIS_SCRIPTS][REDIS_LINK_SCRIPT_BYTES];
-	char waiting[WAITING_BYTES]; /* on which conditions of the lock that is a token */
+	char waiting[WAITING_BYTES]; /* the waiters' conditions, from the token (redis_token.c) */
 	size_t count;
 	struct place places[];
 };
 
-/* Read the answers for which nobody has waited, all numbers. Errors: redis_link_take()'s; ESTALE: a
- * lock had ended before its owner left it. */
+/* Read the outstanding replies, which are all integers. Errors: those of redis_link_take(), and
+ * ESTALE if a lock expired before its owner released it. */
 int redis_take_unread(struct redis_connection *redis);
 
 /* Add the key SLOTS.${suffix} to the place's index, so that it is removed after the run. The reply
  * stays unread. */
 void redis_index(struct redis_connection *redis, struct place *place, const char *suffix);
 
-/* Leave a lock by the command that is in line; its answer is waited for where the scenario wants
- * that. */
+/* Send the buffered unlock command, and wait for its reply if exits are confirmed. */
 int redis_leave(struct redis_connection *redis);
 
 /* redis_batch.c: put_many, get_many and ack of engine.h. The first function sets redis->batch,
  * which the caller must free even after a failure. */
 int redis_batch_open(struct redis_connection *redis);
-bool redis_batch_is_gated(const struct factors *factors); /* and so has no list of slots */
+bool redis_batch_is_gated(const struct factors *factors); /* if so, no list of slots exists */
 void redis_batch_free(struct redis_batch *batch);
 int redis_batch_put(void *connection, struct bounded_buffer_item *items, size_t count,
                     size_t *added);
@@ -60,15 +59,15 @@ int redis_batch_get(void *connection, struct bounded_buffer_item *items, size_t 
                     size_t *count);
 int redis_batch_ack(void *connection, const struct bounded_buffer_item *items, size_t count);
 
-/* redis_token.c: locks that are tokens, as engine.h has them. */
+/* redis_token.c: the lock calls of engine.h, for a lock that is a token in a list. */
 int redis_token_enter(void *connection, size_t monitor);
 int redis_token_exit(void *connection, size_t monitor);
 int redis_token_wait(void *connection, size_t monitor, const char *condition);
 int redis_token_signal(void *connection, size_t monitor, const char *condition);
 int redis_token_broadcast(void *connection, size_t monitor, const char *condition);
 
-/* redis_lock.c: locks that expire, as engine.h has them. The first makes the connection ready for
- * them. */
+/* redis_lock.c: the lock calls of engine.h, for locks that expire. redis_lock_open() prepares the
+ * connection for them. */
 int redis_lock_open(struct redis_connection *redis);
 int redis_poll_enter(void *connection, size_t monitor);
 int redis_poll_exit(void *connection, size_t monitor);

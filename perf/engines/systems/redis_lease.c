@@ -13,8 +13,8 @@
 	"if redis.call('GET', KEYS[1]) == ARGV[1] then "                                           \
 	"redis.call('PEXPIRE', KEYS[1], ARGV[2]) end return 1"
 
-/* Whoever leaves meanwhile waits, so that no lock is renewed after its end. EVAL, because requests
- * that keep something alive are not counted. */
+/* The mutex delays a concurrent unlock, so that no lock is renewed after its release. This uses
+ * EVAL instead of EVALSHA, which keeps renewals out of the message count. */
 static void renew(void *context)
 {
 	struct redis_lease *lease = context;

@@ -1,4 +1,4 @@
-/* redis_lease.h: who has a lock that expires, and what keeps it from that while its owner works. */
+/* redis_lease.h: identifies the owner of an expiring Redis lock, and renews the lock. */
 #ifndef PERF_ENGINES_REDIS_LEASE_H
 #define PERF_ENGINES_REDIS_LEASE_H
 
@@ -10,28 +10,27 @@
 
 enum { REDIS_LEASE_RENEWALS = 3 }; /* per lease duration */
 
-/* Starts as all zero. */
+/* Initialise it with zeros. */
 struct redis_lease {
-	struct engine_setup setup; /* without room for a message */
+	struct engine_setup setup; /* has no buffer for error messages */
 	int64_t duration_ms;
-	uint64_t random[2]; /* tells this worker's locks from all others' */
-	uint64_t locks;     /* so far */
+	uint64_t random[2]; /* distinguishes this worker's locks from all others */
+	uint64_t locks;     /* the number of lock values generated */
 	struct pulse *pulse;
-	redisContext *link; /* the pulse's; NULL: no lock has been held for so long */
+	redisContext *link; /* the renewal thread's connection; NULL until it is needed */
 	pthread_mutex_t mutex;
-	char value[64];                   /* of the present lock */
-	char key[REDIS_PLACE_NAME_BYTES]; /* of the lock that is renewed; "": none */
+	char value[64];                   /* the value stored in the current lock */
+	char key[REDIS_PLACE_NAME_BYTES]; /* the lock that is being renewed, or "" */
 };
 
 /* Errors: ENOMEM, those of getrandom(2) and pulse_start(). */
 int redis_lease_open(const struct engine_setup *setup, struct redis_lease *lease);
 
-/* What the next lock that this worker takes is to hold: no other has it, at any time. Valid until
- * the next call. */
+/* Generate a globally unique value for the next lock. It is valid until the next call. */
 const char *redis_lease_next(struct redis_lease *lease);
 
-/* Renew the lock at ${key} three times in each duration from now on, or none where it is NULL.
- * Nobody learns what becomes of that: who has lost the lock is told when it leaves. */
+/* Start renewing the lock at ${key}, or stop if ${key} is NULL. A failed renewal is not reported:
+ * the owner learns of the loss when it unlocks. */
 void redis_lease_renew(struct redis_lease *lease, const char *key);
 
 /* Does nothing if ${lease} is not open. */

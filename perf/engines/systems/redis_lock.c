@@ -1,16 +1,15 @@
 /*
- * redis_lock.c: the locks that expire, so that others go on when an owner is dead: the one that
- * Redis documents, for which one asks again and again; and the same with all that is usually added
- * to it: whoever must wait is awakened, each owner has a higher number than the one before, and
- * there are conditions.
+ * redis_lock.c: two locks that expire, so that clients recover from an owner's crash. redis-poll is
+ * the polling lock of the Redis manual. redis-lease adds the usual extensions: blocking waits,
+ * fencing tokens and condition variables.
  *
- * The second has a token beside it: a list of one element, from which the server lets whoever must
- * wait pop in turn. Who has popped it, or has waited for so long that the owner may be dead, tries
- * to take the lock, which alone decides. Both commands leave together, because the server keeps the
- * second back while the first is blocked: an enter is one round trip.
+ * redis-lease has a wake-up token: a list of one element, which waiters pop in FIFO order. A client
+ * tries to lock when it has popped the token, or has waited so long that the owner may have
+ * crashed. Only the lock decides ownership. Both commands are pipelined, because the server delays
+ * the second while the first blocks, so an enter takes one round trip.
  *
- * Who waits on a condition is counted and pops from the condition's own list. A signal appends one
- * element there, if anybody is counted. It is lost with whoever pops it and dies.
+ * A condition's waiter increments a count and pops from the condition's list. A signal pushes one
+ * element if the count is positive. The signal is lost if its receiver crashes.
  */
 #include "redis_connection.h"
 
@@ -21,26 +20,26 @@
 
 #include "monitor/base/clock.h"
 
-/* Each is sent once by a worker, and called by its hash from then on. Returns 0 where the caller's
- * lock has ended. Commands that engines send by themselves are not called, as they are counted. */
+/* A worker loads each script once, and then calls it by its hash. A script returns 0 if the
+ * caller's lock has expired. Scripts avoid the commands that are counted as client requests. */
 static const char *const scripts[REDIS_SCRIPTS] = {
-	/* KEYS: the lock, the last token; ARGV: who wants it, for how long. Returns the new token,
-	 * or how long the present owner's lease lasts at most, below 0. */
+	/* KEYS: the lock, the last fencing token. ARGV: the owner's value, the lease. Returns the
+	   new token or, if the lock is held, its remaining lease as a negative number. */
 	[REDIS_CLAIM] = "if redis.call('EXISTS', KEYS[1]) == 1 then "
 	                "return math.min(-1, -redis.call('PTTL', KEYS[1])) end "
 	                "redis.call('PSETEX', KEYS[1], ARGV[2], ARGV[1]) "
 	                "return redis.call('INCR', KEYS[2])",
-	/* The lock; who leaves. Its owner's lock may have ended, and the one that is there be
-	 * another's. */
+	/* KEYS: the lock. ARGV: the owner's value, which is compared because the lock may have
+	   expired and passed to another client. */
 	[REDIS_RELEASE_ALONE] = "if redis.call('GET', KEYS[1]) == ARGV[1] then "
 	                        "return redis.call('DEL', KEYS[1]) else return 0 end",
-	/* Besides: its token. */
+	/* KEYS: the lock, the list of its wake-up token. ARGV: the owner's value. */
 	[REDIS_RELEASE] = "if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end "
 	                  "redis.call('DEL', KEYS[1]) "
 	                  "if redis.call('LLEN', KEYS[2]) == 0 then "
 	                  "redis.call('LPUSH', KEYS[2], 1) end return 1",
-	/* Besides: the counts of those who wait, and the condition. Who was no owner any more finds
-	 * an element in a list of its own. */
+	/* KEYS: those of REDIS_RELEASE, the waiter counts, the condition. A caller that has lost
+	   the lock is woken through a private list. */
 	[REDIS_WAIT] =
 	    "if redis.call('GET', KEYS[1]) ~= ARGV[1] then "
 	    "redis.call('LPUSH', ARGV[1], 1) redis.call('EXPIRE', ARGV[1], 60) return 0 end "
@@ -49,7 +48,7 @@ static const char *const scripts[REDIS_SCRIPTS] = {
 	    "redis.call('DEL', KEYS[1]) "
 	    "if redis.call('LLEN', KEYS[2]) == 0 then "
 	    "redis.call('LPUSH', KEYS[2], 1) end return 1",
-	/* The counts, the condition; how many to awaken at most. */
+	/* KEYS: the waiter counts, the condition. ARGV: the maximum number to wake. */
 	[REDIS_SIGNAL] = "local waiting = tonumber(redis.call('HGET', KEYS[1], KEYS[2]) or 0) "
 	                 "local awakened = math.min(waiting, tonumber(ARGV[1])) "
 	                 "redis.call('HSET', KEYS[1], KEYS[2], waiting - awakened) "
@@ -101,16 +100,16 @@ int redis_poll_exit(void *connection, size_t monitor)
 
 /* Append the two commands of an enter. A client that gets no token in time tries to lock without
  * one. Its first timeout is the interval at which a live owner renews the lock. */
-static void line_up(struct redis_connection *redis, const struct redis_place *lock,
-                    int64_t patience_ms)
+static void append_enter(struct redis_connection *redis, const struct redis_place *lock,
+                         int64_t timeout_ms)
 {
-	redisAppendCommand(redis->link, "BLPOP %s %.3f", lock->slots, (double)patience_ms / 1000);
+	redisAppendCommand(redis->link, "BLPOP %s %.3f", lock->slots, (double)timeout_ms / 1000);
 	redisAppendCommand(redis->link, "EVALSHA %s 2 %s %s %s %lld", redis->scripts[REDIS_CLAIM],
 	                   lock->lock, lock->owners, redis_lease_next(&redis->lease),
 	                   (long long)redis->lease.duration_ms);
 }
 
-/* Read their answers, and try again until the lock is taken. */
+/* Read the replies to append_enter(), and retry until the lock is acquired. */
 static int await_lock(struct redis_connection *redis, struct place *lock)
 {
 	for (;;) {
@@ -128,7 +127,7 @@ static int await_lock(struct redis_connection *redis, struct place *lock)
 			redis_lease_renew(&redis->lease, lock->names.lock);
 			return 0;
 		}
-		line_up(redis, &lock->names, -claimed);
+		append_enter(redis, &lock->names, -claimed);
 	}
 }
 
@@ -136,7 +135,7 @@ int redis_lease_enter(void *connection, size_t monitor)
 {
 	struct redis_connection *redis = connection;
 	struct place *lock = &redis->places[monitor];
-	line_up(redis, &lock->names, redis->lease.duration_ms / REDIS_LEASE_RENEWALS);
+	append_enter(redis, &lock->names, redis->lease.duration_ms / REDIS_LEASE_RENEWALS);
 	int failure = redis_take_unread(redis);
 	return failure == 0 ? await_lock(redis, lock) : failure;
 }
@@ -151,34 +150,34 @@ int redis_lease_exit(void *connection, size_t monitor)
 	return redis_leave(redis);
 }
 
-/* Line up a script whose answer nobody needs: it would awaken this worker for nothing. */
+/* Append a command and suppress its reply, which would wake this worker needlessly. */
 #define SILENTLY(redis, ...)                                                                       \
 	do {                                                                                       \
 		redisAppendCommand((redis)->link, "CLIENT REPLY SKIP");                            \
 		redisAppendCommand((redis)->link, __VA_ARGS__);                                    \
 	} while (false)
 
-/* Leave, wait to be awakened, and enter again: one round trip, however long it takes. */
+/* Unlock, wait for a signal and lock again, all in one round trip. */
 int redis_lease_wait(void *connection, size_t monitor, const char *condition)
 {
 	struct redis_connection *redis = connection;
 	struct place *place = &redis->places[monitor];
 	const struct redis_place *lock = &place->names;
 	const char *value = redis->lease.value;
-	redisReply *awakened;
+	redisReply *wakeup;
 	redis_lease_renew(&redis->lease, NULL);
 	redis_index(redis, place, condition);
 	SILENTLY(redis, "EVALSHA %s 4 %s %s %s %s.%s %s", redis->scripts[REDIS_WAIT], lock->lock,
 	         lock->slots, lock->waiting, lock->slots, condition, value);
 	redisAppendCommand(redis->link, "BLPOP %s.%s %s 0", lock->slots, condition, value);
-	line_up(redis, lock, redis->lease.duration_ms / REDIS_LEASE_RENEWALS);
+	append_enter(redis, lock, redis->lease.duration_ms / REDIS_LEASE_RENEWALS);
 	int failure = redis_take_unread(redis);
 	if (failure == 0)
-		failure = redis_link_take_popped(redis->link, &awakened);
+		failure = redis_link_take_popped(redis->link, &wakeup);
 	if (failure != 0)
 		return failure;
-	bool lost = strncmp(awakened->element[0]->str, lock->slots, strlen(lock->slots)) != 0;
-	freeReplyObject(awakened);
+	bool lost = strncmp(wakeup->element[0]->str, lock->slots, strlen(lock->slots)) != 0;
+	freeReplyObject(wakeup);
 	failure = await_lock(redis, place);
 	if (failure != 0 || !lost)
 		return failure;
@@ -186,22 +185,22 @@ int redis_lease_wait(void *connection, size_t monitor, const char *condition)
 	return failure != 0 ? failure : ESTALE;
 }
 
-/* It leaves with the exit or the wait that follows. */
-static int awaken(void *connection, size_t monitor, const char *condition, int most)
+/* The command is only buffered. It is sent with the next exit or wait. */
+static int wake(void *connection, size_t monitor, const char *condition, int max_count)
 {
 	struct redis_connection *redis = connection;
 	const struct redis_place *lock = &redis->places[monitor].names;
 	SILENTLY(redis, "EVALSHA %s 2 %s %s.%s %d", redis->scripts[REDIS_SIGNAL], lock->waiting,
-	         lock->slots, condition, most);
+	         lock->slots, condition, max_count);
 	return 0;
 }
 
 int redis_lease_signal(void *connection, size_t monitor, const char *condition)
 {
-	return awaken(connection, monitor, condition, 1);
+	return wake(connection, monitor, condition, 1);
 }
 
 int redis_lease_broadcast(void *connection, size_t monitor, const char *condition)
 {
-	return awaken(connection, monitor, condition, INT_MAX);
+	return wake(connection, monitor, condition, INT_MAX);
 }

@@ -1,9 +1,9 @@
 /*
- * redis_token.c: a lock that is a list of one element, which its owner has popped; and conditions
- * for it. All of it is plain list commands, and the token is lost with an owner that dies.
+ * redis_token.c: a lock with condition variables, built from plain list commands. The lock is a
+ * list of one element, the token, which the owner has popped. It is lost if the owner crashes.
  *
- * What belongs to the lock is in the token: how many owners there have been, and on which
- * conditions somebody waits, each named as often as there are such.
+ * The token carries the lock's state: the number of acquisitions so far, and one condition name for
+ * each waiter.
  */
 #include "redis_connection.h"
 
@@ -27,7 +27,7 @@ static int take_token(struct redis_connection *redis, struct place *lock)
 	return 0;
 }
 
-static void line_up_token(struct redis_connection *redis, const struct place *lock)
+static void append_release(struct redis_connection *redis, const struct place *lock)
 {
 	redisAppendCommand(redis->link, "RPUSH %s %llu%s", lock->names.slots,
 	                   (unsigned long long)lock->token + 1, redis->waiting);
@@ -45,31 +45,31 @@ int redis_token_enter(void *connection, size_t monitor)
 int redis_token_exit(void *connection, size_t monitor)
 {
 	struct redis_connection *redis = connection;
-	line_up_token(redis, &redis->places[monitor]);
+	append_release(redis, &redis->places[monitor]);
 	return redis_leave(redis);
 }
 
-/* Leave, wait to be awakened, and enter again: one round trip, however long it takes. */
+/* Unlock, wait for a signal and lock again, all in one round trip. */
 int redis_token_wait(void *connection, size_t monitor, const char *condition)
 {
 	struct redis_connection *redis = connection;
 	struct place *lock = &redis->places[monitor];
 	size_t used = strlen(redis->waiting);
-	redisReply *awakened;
+	redisReply *wakeup;
 	if (used + strlen(condition) + 3 > sizeof(redis->waiting))
 		return ENOSPC;
 	snprintf(redis->waiting + used, sizeof(redis->waiting) - used, " %s;", condition);
 	redis_index(redis, lock, condition);
-	line_up_token(redis, lock);
+	append_release(redis, lock);
 	redis->unread++;
 	redisAppendCommand(redis->link, "BLPOP %s.%s 0", lock->names.slots, condition);
 	redisAppendCommand(redis->link, "BLPOP %s 0", lock->names.slots);
 	int failure = redis_take_unread(redis);
 	if (failure == 0)
-		failure = redis_link_take_popped(redis->link, &awakened);
+		failure = redis_link_take_popped(redis->link, &wakeup);
 	if (failure != 0)
 		return failure;
-	freeReplyObject(awakened);
+	freeReplyObject(wakeup);
 	return take_token(redis, lock);
 }
 

@@ -7,7 +7,7 @@
 struct refusal {
 	const char *text;   /* a part of the reply; "" matches any, and ends a table */
 	int failure;        /* 0: the reply is harmless */
-	const char *remedy; /* is appended to the reply */
+	const char *remedy; /* advice that is appended to the error message */
 };
 
 /* Write ${reply} to the setup's error, and return the failure of the first row that matches. */

@@ -17,7 +17,7 @@ enum { READ_BYTES = 32768, BODY_MAX_BYTES = 1 << 30, CRLF_BYTES = 2 };
 
 struct text_link {
 	int socket;
-	int failure; /* of the output; it is permanent */
+	int failure; /* the first output error, which is permanent */
 	struct dmonitor_bytes in;
 	struct dmonitor_bytes out;
 };

@@ -15,7 +15,7 @@ enum { TEXT_LINK_LINE_BYTES = 1024 }; /* longer lines are truncated */
 struct text_link;
 
 int text_link_open(const char *endpoint, struct text_link **link);
-void text_link_close(struct text_link *link); /* may be NULL */
+void text_link_close(struct text_link *link); /* accepts NULL */
 
 /* Append a line or a body to the output, and add the CRLF. */
 __attribute__((format(printf, 2, 3))) void text_link_print(struct text_link *link,

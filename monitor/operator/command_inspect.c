@@ -1,4 +1,4 @@
-/* command_look.c: what there is and who has it: ping, list, deadlocks; and evict. */
+/* command_inspect.c: the subcommands ping, metrics, list, deadlocks and evict. */
 #include <errno.h>
 #include <fnmatch.h>
 #include <stdio.h>
@@ -9,49 +9,49 @@
 #include "monitor/base/clock.h"
 #include "monitor/server/metrics.h"
 #include "commands.h"
-#include "scene.h"
+#include "snapshot.h"
 #include "show_text.h"
 
 int command_ping(const struct command_line *line)
 {
-	struct question question = question_open(line);
+	struct query query = query_open(line);
 	int64_t begin_ns;
-	cJSON *answer = question_ask_of(&question, "STATUS", "", NULL);
+	cJSON *reply = query_send_action(&query, "STATUS", "", NULL);
 	int status;
 
-	if (answer == NULL)
-		return question_close(&question);
-	cJSON_Delete(answer);
+	if (reply == NULL)
+		return query_close(&query);
+	cJSON_Delete(reply);
 	begin_ns = dmonitor_clock_now_ns();
-	answer = question_ask_of(&question, "STATUS", "", NULL);
+	reply = query_send_action(&query, "STATUS", "", NULL);
 	begin_ns = dmonitor_clock_now_ns() - begin_ns;
-	status = question_close(&question);
-	if (answer == NULL)
+	status = query_close(&query);
+	if (reply == NULL)
 		return status;
-	cJSON_AddNumberToObject(answer, "round_trip_us", (double)begin_ns / 1000);
+	cJSON_AddNumberToObject(reply, "round_trip_us", (double)begin_ns / 1000);
 	if (line->json)
-		answer_print(answer);
+		reply_print(reply);
 	else
 		printf("%s replied in %.0f us: %s\n", line->server, (double)begin_ns / 1000,
-		       SHOW_FIELD(answer, "server", 256));
-	cJSON_Delete(answer);
+		       SHOW_FIELD(reply, "server", 256));
+	cJSON_Delete(reply);
 	return 0;
 }
 
 int command_metrics(const struct command_line *line)
 {
-	struct question question = question_open(line);
-	cJSON *answer = question_ask_of(&question, "STATUS", "view", "metrics");
-	const int status = question_close(&question);
+	struct query query = query_open(line);
+	cJSON *reply = query_send_action(&query, "STATUS", "view", "metrics");
+	const int status = query_close(&query);
 
-	if (answer == NULL)
+	if (reply == NULL)
 		return status;
 	/* A server older than 0.3.0 ignores the view and sends its counters. */
-	if (answer_member(answer, "metrics") != NULL)
-		fputs(answer_text(answer, "metrics"), stdout);
+	if (reply_member(reply, "metrics") != NULL)
+		fputs(reply_text(reply, "metrics"), stdout);
 	else
-		metrics_print(stdout, answer);
-	cJSON_Delete(answer);
+		metrics_print(stdout, reply);
+	cJSON_Delete(reply);
 	return 0;
 }
 
@@ -59,23 +59,23 @@ int command_metrics(const struct command_line *line)
 
 static int64_t line_length(const cJSON *monitor)
 {
-	return answer_number(monitor, "line_length");
+	return reply_number(monitor, "line_length");
 }
 
 static int64_t waiters_length(const cJSON *monitor)
 {
-	return answer_number(monitor, "waiters_length");
+	return reply_number(monitor, "waiters_length");
 }
 
 /* Returns the exit status. The monitors are already sorted by name. */
-static int sort(const struct scene *scene, const char *by)
+static int sort(const struct snapshot *snapshot, const char *by)
 {
 	if (strcmp(by, "held") == 0)
-		scene_sort(scene, scene_held_ms);
+		snapshot_sort(snapshot, snapshot_held_ms);
 	else if (strcmp(by, "line") == 0)
-		scene_sort(scene, line_length);
+		snapshot_sort(snapshot, line_length);
 	else if (strcmp(by, "waiting") == 0)
-		scene_sort(scene, waiters_length);
+		snapshot_sort(snapshot, waiters_length);
 	else if (strcmp(by, "name") != 0)
 		return report(EXIT_BAD_USAGE,
 		              "--sort must be name, held, line or waiting, not \"%s\"", by);
@@ -87,7 +87,8 @@ static bool has_wildcards(const char *word)
 	return strpbrk(word, "*?[\\") != NULL;
 }
 
-/* A mapped ${name} also matches its original text, and patterns for its readable part. */
+/* A ${name} that dmonitor_name_map() has encoded also matches its original text, and patterns for
+ * the part before its digest. */
 static bool matches(const char *word, const char *name)
 {
 	const int length = (int)strlen(name) - DMONITOR_NAME_SUFFIX_BYTES;
@@ -109,10 +110,10 @@ static bool matches(const char *word, const char *name)
 
 static bool is_wanted(const struct command_line *line, const cJSON *monitor)
 {
-	if (line->held && !cJSON_IsObject(scene_owner(monitor)))
+	if (line->held && !cJSON_IsObject(snapshot_owner(monitor)))
 		return false;
 	for (int i = 0; i < line->count; i++)
-		if (matches(line->words[i], answer_text(monitor, "name")))
+		if (matches(line->words[i], reply_text(monitor, "name")))
 			return true;
 	return line->count == 0;
 }
@@ -137,44 +138,44 @@ static void keep_wanted(const struct command_line *line, struct listing *monitor
 
 static void list_one(const cJSON *monitor, int width)
 {
-	const cJSON *owner = scene_owner(monitor);
+	const cJSON *owner = snapshot_owner(monitor);
 	char span[SHOWN_NUMBER] = "-";
 
 	if (cJSON_IsObject(owner))
-		show_span(answer_number(owner, "since_ms"), span);
+		show_span(reply_number(owner, "since_ms"), span);
 	printf("%-*s  %8s  %7lld  %7lld  %9lld  %-16s  %s\n", width,
 	       SHOW_FIELD(monitor, "name", 129), span, (long long)line_length(monitor),
-	       (long long)waiters_length(monitor), (long long)answer_number(monitor, "variables"),
+	       (long long)waiters_length(monitor), (long long)reply_number(monitor, "variables"),
 	       SHOW_FIELD(owner, "label", 32), SHOW_FIELD(owner, "id", 256));
 }
 
 int command_list(const struct command_line *line)
 {
-	struct question question = question_open(line);
-	struct scene scene;
+	struct query query = query_open(line);
+	struct snapshot snapshot;
 
-	if (!scene_look_at(&question, line->words, has_only_names(line) ? (size_t)line->count : 0,
-	                   &scene))
-		return question_close(&question);
-	keep_wanted(line, &scene.monitors);
-	if (!line->json && !line->held && question_finds_queue(&question, NULL))
+	if (!snapshot_fetch(&query, line->words, has_only_names(line) ? (size_t)line->count : 0,
+	                    &snapshot))
+		return query_close(&query);
+	keep_wanted(line, &snapshot.monitors);
+	if (!line->json && !line->held && query_finds_queue(&query, NULL))
 		report(0, "the server also has queues; 'dmonitor queues' lists them");
-	question_close(&question);
-	int status = line->sort == NULL ? 0 : sort(&scene, line->sort);
+	query_close(&query);
+	int status = line->sort == NULL ? 0 : sort(&snapshot, line->sort);
 	if (status == 0 && line->json) {
-		status = listing_print(&scene.monitors);
+		status = listing_print(&snapshot.monitors);
 	} else if (status == 0) {
 		size_t width = strlen("MONITOR");
 
-		for (size_t i = 0; i < scene.monitors.count; i++)
-			if (strlen(answer_text(scene.monitors.entries[i], "name")) > width)
-				width = strlen(answer_text(scene.monitors.entries[i], "name"));
+		for (size_t i = 0; i < snapshot.monitors.count; i++)
+			if (strlen(reply_text(snapshot.monitors.entries[i], "name")) > width)
+				width = strlen(reply_text(snapshot.monitors.entries[i], "name"));
 		printf("%-*s  %8s  %7s  %7s  %9s  %-16s  %s\n", (int)width, "MONITOR", "HELD FOR",
 		       "IN LINE", "WAITING", "VARIABLES", "BY", "ID");
-		for (size_t i = 0; i < scene.monitors.count; i++)
-			list_one(scene.monitors.entries[i], (int)width);
+		for (size_t i = 0; i < snapshot.monitors.count; i++)
+			list_one(snapshot.monitors.entries[i], (int)width);
 	}
-	scene_fini(&scene);
+	snapshot_fini(&snapshot);
 	return status;
 }
 
@@ -186,7 +187,7 @@ static void print_cycle(const cJSON *cycle)
 
 	puts("Deadlock: these clients are waiting for each other:");
 	cJSON_ArrayForEach (monitor, cycle) {
-		const cJSON *owner = scene_owner(monitor);
+		const cJSON *owner = snapshot_owner(monitor);
 
 		printf(
 		    "  %s (%s) holds %s and waits for %s\n", SHOW_FIELD(owner, "id", 256),
@@ -198,26 +199,26 @@ static void print_cycle(const cJSON *cycle)
 
 int command_deadlocks(const struct command_line *line)
 {
-	struct question question = question_open(line);
-	struct scene scene;
+	struct query query = query_open(line);
+	struct snapshot snapshot;
 
-	if (!scene_look_at(&question, NULL, 0, &scene))
-		return question_close(&question);
-	question_close(&question);
-	cJSON *cycles = scene_deadlocks(&scene), *cycle;
+	if (!snapshot_fetch(&query, NULL, 0, &snapshot))
+		return query_close(&query);
+	query_close(&query);
+	cJSON *cycles = snapshot_deadlocks(&snapshot), *cycle;
 	const int status = cycles != NULL && cycles->child == NULL ? 0 : EXIT_NO;
 
 	if (cycles == NULL)
 		report(0, "%s", strerror(ENOMEM));
 	else if (line->json)
-		answer_print(cycles);
+		reply_print(cycles);
 	else if (status == 0)
 		puts("No deadlocks found.");
 	else
 		cJSON_ArrayForEach (cycle, cycles)
 			print_cycle(cycle);
 	cJSON_Delete(cycles);
-	scene_fini(&scene);
+	snapshot_fini(&snapshot);
 	return status;
 }
 
@@ -225,20 +226,20 @@ int command_deadlocks(const struct command_line *line)
 
 int command_evict(const struct command_line *line)
 {
-	struct question question = question_open(line);
+	struct query query = query_open(line);
 	int status = 0, last;
 
 	for (int i = 0; i < line->count; i++) {
-		cJSON *answer = question_ask_of(&question, "EVICT", "process_id", line->words[i]);
+		cJSON *reply = query_send_action(&query, "EVICT", "process_id", line->words[i]);
 
-		if (answer == NULL)
+		if (reply == NULL)
 			status = EXIT_NO;
 		else
 			printf("Evicted %s and released its monitors\n", line->words[i]);
-		cJSON_Delete(answer);
-		if (question.status == EXIT_NO_SERVER)
+		cJSON_Delete(reply);
+		if (query.status == EXIT_NO_SERVER)
 			break;
 	}
-	last = question_close(&question);
+	last = query_close(&query);
 	return last != 0 ? last : status;
 }

@@ -1,5 +1,5 @@
-/* scene.c: see scene.h. */
-#include "scene.h"
+/* snapshot.c: see snapshot.h. */
+#include "snapshot.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -13,16 +13,16 @@ enum { NAMES_PER_REQUEST = 200 };
 
 enum { THREAD_DIGITS = 16 };
 
-bool scene_add_all(struct scene *scene)
+bool snapshot_add_all(struct snapshot *snapshot)
 {
 	cJSON *request;
 
-	if (scene->complete)
+	if (snapshot->complete)
 		return true;
-	request = question_request("LIST", NULL, NULL);
+	request = query_request("LIST", NULL, NULL);
 	cJSON_AddNumberToObject(request, "most", DMONITOR_REPORT_CLIENTS);
-	scene->complete = listing_add(&scene->monitors, scene->question, request) == 0;
-	return scene->complete;
+	snapshot->complete = listing_add(&snapshot->monitors, snapshot->query, request) == 0;
+	return snapshot->complete;
 }
 
 static void add_wire_names(cJSON *array, const char *text)
@@ -37,54 +37,55 @@ static void add_wire_names(cJSON *array, const char *text)
 		cJSON_AddItemToArray(array, cJSON_CreateString(mapped));
 }
 
-bool scene_add(struct scene *scene, char *const *names, size_t count)
+bool snapshot_add(struct snapshot *snapshot, char *const *names, size_t count)
 {
 	int error = 0;
 
-	for (size_t i = 0; i < count && error == 0 && !scene->complete;) {
-		cJSON *request = question_request("STATUS", "view", "monitors");
+	for (size_t i = 0; i < count && error == 0 && !snapshot->complete;) {
+		cJSON *request = query_request("STATUS", "view", "monitors");
 		cJSON *array = cJSON_AddArrayToObject(request, "monitor_names");
 
 		for (const size_t end = i + NAMES_PER_REQUEST; i < count && i < end; i++)
 			add_wire_names(array, names[i]);
-		error = listing_add(&scene->monitors, scene->question, request);
+		error = listing_add(&snapshot->monitors, snapshot->query, request);
 	}
-	return error == ENOTSUP ? scene_add_all(scene) : error == 0;
+	return error == ENOTSUP ? snapshot_add_all(snapshot) : error == 0;
 }
 
-bool scene_look_at(struct question *question, char *const *names, size_t count, struct scene *scene)
+bool snapshot_fetch(struct query *query, char *const *names, size_t count,
+                    struct snapshot *snapshot)
 {
-	*scene = (struct scene){ .question = question,
-		                 .monitors = { .array = "monitors", .key = "name" } };
-	if (count == 0 ? scene_add_all(scene) : scene_add(scene, names, count))
+	*snapshot =
+	    (struct snapshot){ .query = query, .monitors = { .array = "monitors", .key = "name" } };
+	if (count == 0 ? snapshot_add_all(snapshot) : snapshot_add(snapshot, names, count))
 		return true;
-	scene_fini(scene);
+	snapshot_fini(snapshot);
 	return false;
 }
 
-void scene_fini(struct scene *scene)
+void snapshot_fini(struct snapshot *snapshot)
 {
-	listing_fini(&scene->monitors);
+	listing_fini(&snapshot->monitors);
 }
 
-const cJSON *scene_find(const struct scene *scene, const char *name)
+const cJSON *snapshot_find(const struct snapshot *snapshot, const char *name)
 {
-	return listing_find(&scene->monitors, name);
+	return listing_find(&snapshot->monitors, name);
 }
 
-const cJSON *scene_owner(const cJSON *monitor)
+const cJSON *snapshot_owner(const cJSON *monitor)
 {
-	return answer_member(monitor, "owner");
+	return reply_member(monitor, "owner");
 }
 
-int64_t scene_held_ms(const cJSON *monitor)
+int64_t snapshot_held_ms(const cJSON *monitor)
 {
-	const cJSON *owner = scene_owner(monitor);
+	const cJSON *owner = snapshot_owner(monitor);
 
-	return cJSON_IsObject(owner) ? answer_number(owner, "since_ms") : -1;
+	return cJSON_IsObject(owner) ? reply_number(owner, "since_ms") : -1;
 }
 
-static int64_t (*value_of)(const cJSON *monitor); /* during scene_sort() */
+static int64_t (*value_of)(const cJSON *monitor); /* the sort key during snapshot_sort() */
 
 static int by_value(const void *left, const void *right)
 {
@@ -93,10 +94,10 @@ static int by_value(const void *left, const void *right)
 	return (a < b) - (a > b);
 }
 
-void scene_sort(const struct scene *scene, int64_t (*value)(const cJSON *monitor))
+void snapshot_sort(const struct snapshot *snapshot, int64_t (*value)(const cJSON *monitor))
 {
 	value_of = value;
-	qsort(scene->monitors.entries, scene->monitors.count, sizeof(cJSON *), by_value);
+	qsort(snapshot->monitors.entries, snapshot->monitors.count, sizeof(cJSON *), by_value);
 }
 
 /* The length of a thread's ${id} without any +N; 0 if the ID has another form. */
@@ -112,7 +113,7 @@ static size_t thread_length(const char *id)
 	return end[digits == 0 ? 0 : 1 + digits] == '\0' ? (size_t)(end - id) : 0;
 }
 
-bool scene_is_thread(const char *id)
+bool snapshot_is_thread(const char *id)
 {
 	return thread_length(id) > 0;
 }
@@ -124,7 +125,7 @@ static size_t actor_length(const char *id)
 	return length > 0 ? length : strlen(id);
 }
 
-int scene_compare_actors(const char *left_id, const char *right_id)
+int snapshot_compare_actors(const char *left_id, const char *right_id)
 {
 	const size_t a = actor_length(left_id), b = actor_length(right_id);
 
@@ -135,17 +136,17 @@ static const cJSON *find_client(const cJSON *monitor, const char *list, const ch
 {
 	const cJSON *client;
 
-	cJSON_ArrayForEach (client, answer_member(monitor, list))
-		if (scene_compare_actors(answer_text(client, "id"), id) == 0)
+	cJSON_ArrayForEach (client, reply_member(monitor, list))
+		if (snapshot_compare_actors(reply_text(client, "id"), id) == 0)
 			return client;
 	return NULL;
 }
 
-/* Search a complete scene. */
-static const cJSON *find_wait(const struct scene *scene, const char *id, const cJSON **waiter)
+/* Find a monitor for which ${id} waits. The snapshot must have all monitors. */
+static const cJSON *find_wait(const struct snapshot *snapshot, const char *id, const cJSON **waiter)
 {
-	for (size_t i = 0; i < scene->monitors.count; i++) {
-		const cJSON *monitor = scene->monitors.entries[i];
+	for (size_t i = 0; i < snapshot->monitors.count; i++) {
+		const cJSON *monitor = snapshot->monitors.entries[i];
 
 		*waiter = find_client(monitor, "waiters", id);
 		if (*waiter != NULL || find_client(monitor, "line", id) != NULL)
@@ -154,23 +155,23 @@ static const cJSON *find_wait(const struct scene *scene, const char *id, const c
 	return NULL;
 }
 
-const cJSON *scene_wait(struct scene *scene, const char *id,
-                        char condition[DMONITOR_NAME_BYTES + 1])
+const cJSON *snapshot_wait(struct snapshot *snapshot, const char *id,
+                           char condition[DMONITOR_NAME_BYTES + 1])
 {
 	struct listing clients = { .count = 0 };
 	const cJSON *monitor = NULL, *wait = NULL;
 
-	if (scene->complete) {
-		monitor = find_wait(scene, id, &wait);
-	} else if (listing_of_clients(&clients, scene->question, id) == 0) {
+	if (snapshot->complete) {
+		monitor = find_wait(snapshot, id, &wait);
+	} else if (listing_of_clients(&clients, snapshot->query, id) == 0) {
 		char *name;
 
-		wait = cJSON_GetArrayItem(answer_member(listing_find(&clients, id), "waits"), 0);
-		name = cJSON_GetStringValue(answer_member(wait, "monitor_name"));
-		if (name != NULL && scene_add(scene, &name, 1))
-			monitor = scene_find(scene, name);
+		wait = cJSON_GetArrayItem(reply_member(listing_find(&clients, id), "waits"), 0);
+		name = cJSON_GetStringValue(reply_member(wait, "monitor_name"));
+		if (name != NULL && snapshot_add(snapshot, &name, 1))
+			monitor = snapshot_find(snapshot, name);
 	}
-	snprintf(condition, DMONITOR_NAME_BYTES + 1, "%s", answer_text(wait, "condition_name"));
+	snprintf(condition, DMONITOR_NAME_BYTES + 1, "%s", reply_text(wait, "condition_name"));
 	listing_fini(&clients);
 	return monitor;
 }
@@ -192,8 +193,8 @@ struct node {
 
 static int by_id(const void *left, const void *right)
 {
-	return scene_compare_actors(((const struct edge *)left)->id,
-	                            ((const struct edge *)right)->id);
+	return snapshot_compare_actors(((const struct edge *)left)->id,
+	                               ((const struct edge *)right)->id);
 }
 
 /* Give ${node} the range of the sorted ${edges} that belongs to its ${owner}. */
@@ -238,25 +239,25 @@ static void search(cJSON **monitors, const struct edge *edges, struct node *node
 	}
 }
 
-cJSON *scene_deadlocks(const struct scene *scene)
+cJSON *snapshot_deadlocks(const struct snapshot *snapshot)
 {
-	cJSON **monitors = scene->monitors.entries, *client;
-	const size_t count = scene->monitors.count;
+	cJSON **monitors = snapshot->monitors.entries, *client;
+	const size_t count = snapshot->monitors.count;
 	size_t room = 1, edge_count = 0;
 
 	for (size_t i = 0; i < count; i++)
-		room += (size_t)cJSON_GetArraySize(answer_member(monitors[i], "line"));
+		room += (size_t)cJSON_GetArraySize(reply_member(monitors[i], "line"));
 	struct edge *edges = calloc(room, sizeof(*edges));
 	struct node *nodes = calloc(count + 1, sizeof(*nodes));
 	cJSON *cycles = edges != NULL && nodes != NULL ? cJSON_CreateArray() : NULL;
 
 	if (cycles != NULL) {
 		for (size_t i = 0; i < count; i++)
-			cJSON_ArrayForEach (client, answer_member(monitors[i], "line"))
-				edges[edge_count++] = (struct edge){ answer_text(client, "id"), i };
+			cJSON_ArrayForEach (client, reply_member(monitors[i], "line"))
+				edges[edge_count++] = (struct edge){ reply_text(client, "id"), i };
 		qsort(edges, edge_count, sizeof(*edges), by_id);
 		for (size_t i = 0; i < count; i++)
-			find_edges(&nodes[i], answer_text(scene_owner(monitors[i]), "id"), edges,
+			find_edges(&nodes[i], reply_text(snapshot_owner(monitors[i]), "id"), edges,
 			           edge_count);
 		for (size_t i = 0; i < count; i++)
 			search(monitors, edges, nodes, i, cycles);
