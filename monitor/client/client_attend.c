@@ -87,7 +87,7 @@ void dmonitor_attend(dmonitor_session *session)
 	if (dmonitor_conversation_lost(conversation, now_ns))
 		return;
 	dmonitor_connection_maintain(session, now_ns);
-	while (dmonitor_connection_prepare(session) &&
+	while ((conversation->linked == DMONITOR_LINKED || dmonitor_connection_prepare(session)) &&
 	       (text = dmonitor_conversation_next(conversation, now_ns)) != NULL &&
 	       send_next(session, text) == 0)
 		dmonitor_conversation_sent(conversation, now_ns);

@@ -209,14 +209,9 @@ void dmonitor_connection_maintain(dmonitor_session *session, int64_t now_ns)
 	                                    dmonitor_address_count(session->where), now_ns);
 	if (session->slow != NULL)
 		maintain_slow(session, now_ns);
-	maintain_link(session, now_ns);
+	if (session->conversation.linked != DMONITOR_LINKED)
+		maintain_link(session, now_ns);
 	maintain_spare(session, now_ns);
-}
-
-bool dmonitor_connection_is_pending(const dmonitor_session *session)
-{
-	return session->spare != NULL || session->slow != NULL ||
-	       session->conversation.linked == DMONITOR_GREETING;
 }
 
 bool dmonitor_connection_prepare(dmonitor_session *session)

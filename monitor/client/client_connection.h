@@ -32,7 +32,11 @@ void dmonitor_connection_close_all(dmonitor_session *session);
 void dmonitor_connection_maintain(dmonitor_session *session, int64_t now_ns);
 
 /* Whether a connection attempt is in progress, so that the session needs frequent maintenance. */
-bool dmonitor_connection_is_pending(const dmonitor_session *session);
+static inline bool dmonitor_connection_is_pending(const dmonitor_session *session)
+{
+	return session->spare != NULL || session->slow != NULL ||
+	       session->conversation.linked == DMONITOR_GREETING;
+}
 
 /* Return whether the link can take the next message. If that is HELLO, retain the link. */
 bool dmonitor_connection_prepare(dmonitor_session *session);
