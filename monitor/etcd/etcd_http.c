@@ -35,6 +35,7 @@ struct etcd_http {
 	size_t room, max_bytes;
 	bool sent; /* the present request */
 	char fault[FAULT_BYTES];
+	const char *remedy;
 };
 
 static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
@@ -221,8 +222,7 @@ void etcd_http_close(struct etcd_http *http)
 {
 	if (http == NULL)
 		return;
-	if (http->curl != NULL)
-		curl_easy_cleanup(http->curl);
+	curl_easy_cleanup(http->curl);
 	curl_multi_cleanup(http->multi);
 	dmonitor_tls_context_close(&http->tls);
 	free(http->own_login.header);
@@ -297,6 +297,7 @@ static int fail(struct etcd_http *http, int result, const char *message, const c
 {
 	snprintf(http->fault, sizeof(http->fault), "%s: %.300s%s%s", http->place, message,
 	         remedy[0] == '\0' ? "" : "; ", remedy);
+	http->remedy = remedy;
 	if (dmonitor_secret_in_url(http->place))
 		dmonitor_secret_scrub(http->fault);
 	return result;
@@ -540,4 +541,9 @@ int etcd_http_ask(struct etcd_http *http, const char *path, const char *request,
 const char *etcd_http_fault(const struct etcd_http *http)
 {
 	return http->fault;
+}
+
+const char *etcd_http_remedy(const struct etcd_http *http)
+{
+	return http->remedy;
 }

@@ -69,8 +69,9 @@ int etcd_http_get(struct etcd_http *http, const char *path, const char **text);
 /* Let ${path}, such as kv/txn, answer ${request}. *${answer} is to be deleted. */
 int etcd_http_ask(struct etcd_http *http, const char *path, const char *request, cJSON **answer);
 
-/* Why the last request failed, in words. */
+/* The message of the last failure; and the advice in it, as a static string, "" or NULL. */
 const char *etcd_http_fault(const struct etcd_http *http);
+const char *etcd_http_remedy(const struct etcd_http *http);
 
 /* Fail with ENOMEM if a response exceeds ${max_bytes}; 0: no limit. */
 void etcd_http_limit(struct etcd_http *http, size_t max_bytes);

@@ -10,7 +10,7 @@
 #include "monitor/base/clock.h"
 #include "monitor/transport/server_log.h"
 
-enum { STALL_MS = 1000, PLACE_BYTES = 300, FAULT_BYTES = 1024 };
+enum { STALL_MS = 1000, PLACE_BYTES = 300 };
 
 /* A proxy can buffer a whole request, which hides its progress. Assume at least this speed. */
 enum { SLOWEST_BYTES_PER_MS = 50 };
@@ -29,7 +29,7 @@ struct etcd_members {
 	void (*meanwhile)(void *context);
 	void *context;
 	bool warned_about_user;
-	char fault[FAULT_BYTES];
+	struct etcd_fault fault;
 };
 
 static bool keep_waiting(void *context, int64_t stalled_ns)
@@ -132,7 +132,8 @@ static int ask(struct channel *channel, const char *path, const char *request, c
 			channel->timeouts = 0;
 		return 0;
 	}
-	snprintf(members->fault, sizeof(members->fault), "%s", etcd_http_fault(http));
+	members->fault.remedy = etcd_http_remedy(http);
+	snprintf(members->fault.text, sizeof(members->fault.text), "%s", etcd_http_fault(http));
 	channel->timeouts += result == ETIMEDOUT;
 	if (members->present == member && !is_cluster_wide(result))
 		members->present = (member + 1) % members->count;
@@ -190,7 +191,7 @@ struct etcd_usage etcd_members_usage(struct etcd_members *members)
 	};
 }
 
-const char *etcd_members_fault(const struct etcd_members *members)
+const struct etcd_fault *etcd_members_fault(const struct etcd_members *members)
 {
-	return members->fault;
+	return &members->fault;
 }

@@ -29,8 +29,13 @@ struct etcd_usage {
 
 struct etcd_usage etcd_members_usage(struct etcd_members *members);
 
-/* Why the last request failed, in words. */
-const char *etcd_members_fault(const struct etcd_members *members);
+/* The last failure, from etcd_http_fault() and etcd_http_remedy(). */
+struct etcd_fault {
+	char text[1024];
+	const char *remedy;
+};
+
+const struct etcd_fault *etcd_members_fault(const struct etcd_members *members);
 
 /* As etcd_http_limit(), for etcd_members_ask(). */
 void etcd_members_limit(struct etcd_members *members, size_t max_bytes);

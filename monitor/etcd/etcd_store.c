@@ -39,10 +39,15 @@ static bool is_command(const struct store *store)
 	return store->journal.wishes.suspend == NULL;
 }
 
-static const char *fault_of(const struct store *store, int result)
+static const struct etcd_fault *fault_of(const struct store *store, int result)
 {
-	return result == ENOMEM  ? "monitor_server is out of memory; raise its memory limit"
-	       : result == ETIME ? "writes take longer than the lease"
+	static const struct etcd_fault slow = { "writes take longer than the lease", NULL };
+	static const struct etcd_fault memory = {
+		"monitor_server is out of memory; raise its memory limit", "raise its memory limit"
+	};
+
+	return result == ENOMEM  ? &memory
+	       : result == ETIME ? &slow
 	                         : etcd_members_fault(store->leader.members);
 }
 
@@ -58,7 +63,7 @@ int store_explain(const struct store *store, int result, char *sentence)
 		return server_say(sentence, result,
 		                  "etcd is full; free space (etcdctl compact, defrag, alarm "
 		                  "disarm) and try again: %s",
-		                  fault_of(store, result));
+		                  fault_of(store, result)->text);
 	if (result == EBADMSG)
 		return server_say(
 		    sentence, EINVAL,
@@ -66,7 +71,7 @@ int store_explain(const struct store *store, int result, char *sentence)
 		    store->place);
 	return result == 0 ? 0
 	                   : server_say(sentence, result, "cannot use etcd for journal %s: %s",
-	                                store->place, fault_of(store, result));
+	                                store->place, fault_of(store, result)->text);
 }
 
 /* Update the journal's health, and return the percentage of etcd's quota that is taken. */
@@ -86,7 +91,7 @@ void store_report(struct store *store, int result)
 	                       ? "etcd is not responding; clients get no replies until it recovers"
 	                       : "cannot reach etcd; retrying";
 	/* An outage may begin with a refused connection and last because of a bad certificate. */
-	const char *remedy = result == 0 ? NULL : strrchr(fault_of(store, result), ';');
+	const char *remedy = result == 0 ? NULL : fault_of(store, result)->remedy;
 	const bool is_known = remedy == NULL || strstr(store->remedies, remedy) != NULL;
 	const size_t kept = result == 0 ? 0 : strlen(store->remedies);
 
@@ -114,7 +119,7 @@ void store_report(struct store *store, int result)
 	if (result == 0)
 		server_print(LOG_NOTES, "etcd is available again");
 	else
-		fprintf(stderr, "monitor_server: %s: %s\n", text, fault_of(store, result));
+		fprintf(stderr, "monitor_server: %s: %s\n", text, fault_of(store, result)->text);
 	if (result == EDQUOT)
 		measure_usage(store);
 }
@@ -413,7 +418,7 @@ void store_compact(struct store *store)
 		server_print(LOG_WARNS,
 		             "cannot compact etcd, which will fill up unless it runs "
 		             "with --auto-compaction-retention: %s",
-		             fault_of(store, result));
+		             fault_of(store, result)->text);
 	if (!fails && health->compaction_fails)
 		server_print(LOG_NOTES, "etcd compaction works again");
 	health->compaction_fails = fails;

@@ -271,53 +271,40 @@ static void close_store(struct journal *journal)
 	free(store);
 }
 
-/* Cut etcd://LIST/NAME, or etcds://: the members, and the name. */
-static int read_place(struct store *store, const char *place, char *sentence)
+/* ${place} is etcd://MEMBERS/NAME or etcds://MEMBERS/NAME. */
+static int open_store(const char *place, const struct journal_wishes *wishes,
+                      struct journal **journal, char *sentence)
 {
-	char *list = strdup(strstr(place, "://") + 3),
-	     *slash = list == NULL ? NULL : strchr(list, '/');
+	const char *address = strstr(place, "://") + 3, *slash = strchrnul(address, '/');
 	const bool encrypted = strncmp(place, "etcds", 5) == 0;
-	int result = 0;
+	struct store *store = calloc(1, sizeof(*store));
+	int result;
 
+	if (store == NULL)
+		return server_say(sentence, ENOMEM, "out of memory");
+	char *list = strndup(address, (size_t)(slash - address));
+
+	store->journal =
+	    (struct journal){ .way = &journal_etcd_way, .wishes = *wishes, .is_shared = true };
+	store->leader.name = store->name = strdup(slash + (*slash == '/'));
 	store->place = strdup(place);
 	if (store->place != NULL && dmonitor_secret_in_url(place))
 		dmonitor_secret_scrub(store->place);
-	if (slash != NULL)
-		*slash++ = '\0';
-	store->name = strdup(slash == NULL ? "" : slash);
-	if (list == NULL || store->place == NULL || store->name == NULL)
+	if (list == NULL || store->place == NULL || store->name == NULL ||
+	    etcd_members_open(list, encrypted, store_renew, store, &store->leader.members) != 0)
 		result = server_say(sentence, ENOMEM, "out of memory");
 	else if (list[0] == '\0' || store->name[0] == '\0')
 		result = server_say(
 		    sentence, EINVAL,
 		    "invalid journal address %s: expected etcd://HOST:PORT[,HOST:PORT...]/NAME",
 		    store->place);
-	else if (etcd_members_open(list, encrypted, store_renew, store, &store->leader.members) !=
-	         0)
-		result = server_say(sentence, ENOMEM, "out of memory");
 	else
 		result = etcd_environment_check(list, encrypted, sentence);
 	free(list);
-	return result;
-}
-
-static int open_store(const char *place, const struct journal_wishes *wishes,
-                      struct journal **journal, char *sentence)
-{
-	struct store *made = calloc(1, sizeof(*made));
-	int result;
-
-	if (made == NULL)
-		return server_say(sentence, ENOMEM, "out of memory");
-	made->journal.way = &journal_etcd_way;
-	made->journal.wishes = *wishes;
-	made->journal.is_shared = true;
-	result = read_place(made, place, sentence);
-	made->leader.name = made->name;
 	if (result == 0)
-		*journal = &made->journal;
+		*journal = &store->journal;
 	else
-		close_store(&made->journal);
+		close_store(&store->journal);
 	return result;
 }
 

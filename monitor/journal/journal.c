@@ -25,34 +25,26 @@ bool journal_place_is_shared(const char *place)
 }
 
 /* The way into etcd is a library of its own, so that who keeps a file needs no libcurl. */
-static const struct journal_way *load_etcd(char *sentence)
-{
-	const struct journal_way *way = NULL;
-	char path[PATH_MAX];
-	void *library;
-
-	if (own_file_of_engine("journal_etcd.so", path, sizeof(path)) != 0) {
-		server_say(sentence, ENOENT,
-		           "this build does not support etcd journals; install the libcurl "
-		           "development files and rebuild");
-		return NULL;
-	}
-	library = dlopen(path, RTLD_NOW | RTLD_LOCAL);
-	if (library != NULL)
-		way = dlsym(library, "journal_etcd_way");
-	if (way == NULL)
-		server_say(sentence, ENOENT,
-		           "cannot load the etcd journal module: %s; install libcurl4", dlerror());
-	return way;
-}
-
 int journal_open(const char *place, const struct journal_wishes *wishes, struct journal **journal,
                  char *sentence)
 {
-	const struct journal_way *way =
-	    journal_place_is_shared(place) ? load_etcd(sentence) : &journal_file_way;
+	char path[PATH_MAX];
 
-	return way == NULL ? ENOENT : way->open(place, wishes, journal, sentence);
+	if (!journal_place_is_shared(place))
+		return journal_file_way.open(place, wishes, journal, sentence);
+	if (own_file_of_engine("journal_etcd.so", path, sizeof(path)) != 0)
+		return server_say(sentence, ENOENT,
+		                  "this build does not support etcd journals; install the libcurl "
+		                  "development files and rebuild");
+	void *library = dlopen(path, RTLD_NOW | RTLD_LOCAL);
+	const struct journal_way *etcd =
+	    library == NULL ? NULL : dlsym(library, "journal_etcd_way");
+
+	if (etcd == NULL)
+		return server_say(sentence, ENOENT,
+		                  "cannot load the etcd journal module: %s; install libcurl4",
+		                  dlerror());
+	return etcd->open(place, wishes, journal, sentence);
 }
 
 void journal_close(struct journal **journal)

@@ -10,6 +10,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "monitor/wire/bytes.h"
+
 enum { MAX_MIB = 64, WRITER_MS = 3000 };
 
 static int fail(int error, const char *path, char fault[KEY_FAULT_BYTES])
@@ -43,30 +45,19 @@ static int check_status(const struct stat *status, const char *path, char fault[
 	return EACCES;
 }
 
-/* The caller frees *${text}, also on failure. */
-static int read_all(int descriptor, char **text, size_t *size_bytes)
+/* The caller frees ${text}, also on failure. */
+static int read_all(int descriptor, struct dmonitor_bytes *text)
 {
-	size_t room_bytes = 0;
-	ssize_t count;
-
-	do {
-		if (*size_bytes == room_bytes) {
-			char *larger;
-
-			if (room_bytes >= (size_t)MAX_MIB << 20)
-				return EFBIG;
-			room_bytes = room_bytes == 0 ? 4096 : 2 * room_bytes;
-			larger = realloc(*text, room_bytes);
-			if (larger == NULL)
-				return ENOMEM;
-			*text = larger;
-		}
-		count = read(descriptor, *text + *size_bytes, room_bytes - *size_bytes);
+	for (ssize_t count = 1; count != 0; text->end += count > 0 ? (size_t)count : 0) {
+		if (text->end >= (size_t)MAX_MIB << 20)
+			return EFBIG;
+		if (!dmonitor_bytes_make_room(text, 4096))
+			return ENOMEM;
+		count = read(descriptor, text->bytes + text->end, text->room - text->end);
 		if (count < 0 && errno != EINTR)
 			return errno;
-		*size_bytes += count > 0 ? (size_t)count : 0;
-	} while (count != 0);
-	(*text)[*size_bytes] = '\0';
+	}
+	text->bytes[text->end] = '\0';
 	return 0;
 }
 
@@ -83,8 +74,7 @@ int dmonitor_keys_load(int descriptor, const char *path, char **text, size_t *si
                        char fault[KEY_FAULT_BYTES])
 {
 	struct stat status;
-	char *all = NULL;
-	size_t size = 0;
+	struct dmonitor_bytes all = { .bytes = NULL };
 	int result = fstat(descriptor, &status) == 0 ? check_status(&status, path, fault)
 	                                             : fail(errno, path, fault);
 
@@ -96,10 +86,10 @@ int dmonitor_keys_load(int descriptor, const char *path, char **text, size_t *si
 		       errno == EINTR)
 			continue;
 	fcntl(descriptor, F_SETFL, fcntl(descriptor, F_GETFL) & ~O_NONBLOCK);
-	result = read_all(descriptor, &all, &size);
+	result = read_all(descriptor, &all);
 	if (result != 0)
 		fail(result, path, fault);
-	else if (S_ISFIFO(status.st_mode) && size == 0)
+	else if (S_ISFIFO(status.st_mode) && all.end == 0)
 		result = refuse(path,
 		                "is an empty pipe: no process writes to it, or it has already been "
 		                "read; use a regular file",
@@ -107,11 +97,11 @@ int dmonitor_keys_load(int descriptor, const char *path, char **text, size_t *si
 	else if (S_ISREG(status.st_mode) && has_changed(descriptor, &status))
 		result = refuse(path, "changed while it was being read; try again", fault);
 	if (result != 0) {
-		free(all);
+		free(all.bytes);
 		return result;
 	}
-	*text = all;
-	*size_bytes = size;
+	*text = (char *)all.bytes;
+	*size_bytes = all.end;
 	return 0;
 }
 

@@ -103,32 +103,27 @@ const char *access_fault(const struct keys *keys, const char *key,
 	client = dmonitor_keys_find(keys, key);
 	if (client == NULL && strchr(key, ' ') == NULL)
 		return "The client's key has been removed from the server's key file";
-	if (client == NULL) {
+	if (client != NULL && may(client, event, core))
+		return NULL;
+	if (client == NULL)
 		snprintf(fault, ACCESS_FAULT_BYTES,
 		         "The server's key file lists neither %.*s nor %s", (int)strcspn(key, " "),
 		         key, strchr(key, ' ') + 1);
-		return fault;
-	}
-	if (may(client, event, core))
-		return NULL;
-	if (is_listing(request)) {
+	else if (is_listing(request))
 		snprintf(fault, ACCESS_FAULT_BYTES,
 		         "Client %.63s has no permission to list %s, which requires see=",
 		         client->name, request->view);
-		return fault;
-	}
-	if (request->action == DMONITOR_ACTION_OPEN &&
-	    dmonitor_key_client_may(client, KEY_PUT, request->queue.name)) {
+	else if (request->action == DMONITOR_ACTION_OPEN &&
+	         dmonitor_key_client_may(client, KEY_PUT, request->queue.name))
 		snprintf(fault, ACCESS_FAULT_BYTES,
 		         "Client %.32s may only put into %.64s; omit the queue's settings, or set "
 		         "them first with a use= key",
 		         client->name, request->queue.name);
-		return fault;
-	}
-	snprintf(fault, ACCESS_FAULT_BYTES, "Client %.63s has no permission for %s%s%.64s",
-	         client->name, dmonitor_action_word(request->action),
-	         name_of(request) == NULL ? "" : " on ",
-	         name_of(request) == NULL ? "" : name_of(request));
+	else
+		snprintf(fault, ACCESS_FAULT_BYTES, "Client %.63s has no permission for %s%s%.64s",
+		         client->name, dmonitor_action_word(request->action),
+		         name_of(request) == NULL ? "" : " on ",
+		         name_of(request) == NULL ? "" : name_of(request));
 	return fault;
 }
 

@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <libgen.h>
-#include <netinet/in.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,6 +12,7 @@
 
 #include "monitor/base/clock.h"
 #include "monitor/wire/endpoint.h"
+#include "monitor/wire/wire_text.h"
 #include "monitor/tls/tls.h"
 #include "monitor/journal/journal.h"
 #include "monitor/transport/listener.h"
@@ -31,8 +31,11 @@ static int read_keys(const struct server_keys *keys, bool reload, struct keys *l
 	return EINVAL;
 }
 
-static void warn_of_open_ipc(const struct server_keys *keys)
+/* Warn about an unprotected ipc endpoint, and about lines that have no effect on this server. */
+static void warn_of_key_file(const struct server_keys *keys)
 {
+	const struct key_client *unused = NULL;
+
 	if (keys->guards_ipc && !keys->list.names_users)
 		server_print(
 		    LOG_WARNS,
@@ -40,13 +43,6 @@ static void warn_of_open_ipc(const struct server_keys *keys)
 		    "process that can open the ipc socket has full access; add a line such as "
 		    "\"user root\" to restrict access",
 		    keys->path);
-}
-
-/* Report lines that have no effect on this server. */
-static void warn_of_unused_lines(const struct server_keys *keys)
-{
-	const struct key_client *unused = NULL;
-
 	for (const struct key_client *at = keys->list.clients; at != NULL; at = at->next)
 		if (at->has_key ? !keys->encrypts : at->has_cert ? !keys->has_tls : !keys->has_ipc)
 			unused = at;
@@ -91,8 +87,8 @@ static int check_last_line(const struct server_keys *keys, const struct key_clie
 	if (before == NULL && !last->is_limited)
 		server_print(LOG_WARNS,
 		             "warning: %s, line %zu: no permissions and no final "
-		             "newline, so "
-		             "%s gets use=* and see=*; reload again if the file was half-written",
+		             "newline, so %s gets use=* and see=*; reload again if the file was "
+		             "half-written",
 		             keys->path, last->line, last->name);
 	if (before == NULL || !looks_truncated(last, before))
 		return 0;
@@ -129,31 +125,26 @@ static void reload_key_file(struct server_keys *keys, struct dmonitor_transport 
 	keys->list = read;
 	dmonitor_transport_set_keys(transport, &keys->list);
 	dmonitor_keys_fini(&before);
-	warn_of_open_ipc(keys);
-	warn_of_unused_lines(keys);
+	warn_of_key_file(keys);
 	server_log(LOG_NOTES, "reloaded key file %s", keys->path);
 }
 
-static void warn_of_tls_files(const struct dmonitor_tls_context *tls)
+static void warn_of_tls_files(struct tls_status tls)
 {
-	const char *untimely = dmonitor_tls_context_untimely(tls);
-	const char *key = dmonitor_tls_context_path(tls, TLS_KEY);
 	struct stat status;
 
-	if (untimely != NULL)
+	if (tls.untimely != NULL)
 		server_print(
 		    LOG_WARNS,
 		    "warning: the certificate %s %s (or an authority), so clients cannot connect",
-		    dmonitor_tls_context_path(tls, TLS_CERT), untimely);
-	if (dmonitor_tls_context_warning(tls) != NULL)
-		server_print(LOG_WARNS, "warning: cert=%s: %s",
-		             dmonitor_tls_context_path(tls, TLS_CERT),
-		             dmonitor_tls_context_warning(tls));
-	if (stat(key, &status) == 0 && (status.st_mode & S_IRWXO) != 0)
-		server_print(LOG_WARNS,
-		             "warning: the private key %s is accessible to all users; "
-		             "run chmod 600 on it",
-		             key);
+		    tls.paths[TLS_CERT], tls.untimely);
+	if (tls.warning != NULL)
+		server_print(LOG_WARNS, "warning: cert=%s: %s", tls.paths[TLS_CERT], tls.warning);
+	if (stat(tls.paths[TLS_KEY], &status) == 0 && (status.st_mode & S_IRWXO) != 0)
+		server_print(
+		    LOG_WARNS,
+		    "warning: the private key %s is accessible to all users; run chmod 600 on it",
+		    tls.paths[TLS_KEY]);
 }
 
 static void reload(struct server_keys *keys, struct dmonitor_transport *transport, bool key_file)
@@ -172,10 +163,11 @@ static void reload(struct server_keys *keys, struct dmonitor_transport *transpor
 			        fault);
 			continue;
 		}
-		warn_of_tls_files(keys->tls[i]);
+		const struct tls_status tls = dmonitor_tls_context_status(keys->tls[i]);
+
+		warn_of_tls_files(tls);
 		server_log(LOG_NOTES, "reloaded certificate %s, its key and the authorities in %s",
-		           dmonitor_tls_context_path(keys->tls[i], TLS_CERT),
-		           dmonitor_tls_context_path(keys->tls[i], TLS_CA));
+		           tls.paths[TLS_CERT], tls.paths[TLS_CA]);
 	}
 	dmonitor_transport_check_certificates(transport);
 }
@@ -204,23 +196,19 @@ static int note_endpoint(struct server_keys *keys, char *text)
 	keys->has_ipc = keys->has_ipc || strstr(text, "ipc://") != NULL;
 	const char *option = strpbrk(text, "?&");
 
-	if (option != NULL && strchr(option, '=') != NULL) {
-		fprintf(stderr,
-		        "monitor_server: %s: this endpoint does not support \"%s\"; ipc:// and "
-		        "curve+tcp:// take ?keys=FILE, and certificates need tls+tcp://\n",
-		        text, option);
-		return EINVAL;
-	}
+	if (option != NULL && strchr(option, '=') != NULL)
+		return server_fail(EINVAL,
+		                   "%s: this endpoint does not support \"%s\"; ipc:// and "
+		                   "curve+tcp:// take ?keys=FILE, and certificates need tls+tcp://",
+		                   text, option);
 	/* An empty ?keys=, as from an unset shell variable, must not leave the endpoint open. */
 	if (!encrypted && strlen(text) == length)
 		return 0;
-	if (path == NULL || (keys->path != NULL && strcmp(path, keys->path) != 0)) {
-		fprintf(stderr,
-		        "monitor_server: %s needs a key file, and all endpoints must use the same "
-		        "one; append ?keys=FILE or set DMONITOR_KEYS\n",
-		        text);
-		return EINVAL;
-	}
+	if (path == NULL || (keys->path != NULL && strcmp(path, keys->path) != 0))
+		return server_fail(EINVAL,
+		                   "%s needs a key file, and all endpoints must use the same "
+		                   "one; append ?keys=FILE or set DMONITOR_KEYS",
+		                   text);
 	keys->path = path;
 	keys->encrypts = keys->encrypts || encrypted;
 	keys->guards_ipc = keys->guards_ipc || !encrypted;
@@ -233,14 +221,12 @@ static int note_tls_endpoint(struct server_keys *keys, char *text,
 {
 	char fault[KEY_FAULT_BYTES];
 
-	if (dmonitor_tls_context_open(endpoint_cut_tls(text, NULL), true, tls, fault) != 0) {
-		fprintf(stderr, "monitor_server: %s: %s\n", text, fault);
-		return EINVAL;
-	}
-	warn_of_tls_files(*tls);
+	if (dmonitor_tls_context_open(endpoint_cut_tls(text, NULL), true, tls, fault) != 0)
+		return server_fail(EINVAL, "%s: %s", text, fault);
+	warn_of_tls_files(dmonitor_tls_context_status(*tls));
 	keys->has_tls = true;
 	if (keys->path == NULL)
-		keys->path = dmonitor_tls_context_path(*tls, TLS_KEYS);
+		keys->path = dmonitor_tls_context_status(*tls).paths[TLS_KEYS];
 	return 0;
 }
 
@@ -250,17 +236,15 @@ static int check_tls_keys(const struct server_options *options, const struct ser
 	for (size_t i = 0; i < keys->tls_count; i++) {
 		const char *path = keys->tls[i] == NULL
 		                       ? keys->path
-		                       : dmonitor_tls_context_path(keys->tls[i], TLS_KEYS);
+		                       : dmonitor_tls_context_status(keys->tls[i]).paths[TLS_KEYS];
 
 		if (path == NULL)
 			path = getenv("DMONITOR_KEYS");
-		if (path == NULL || strcmp(path, keys->path) != 0) {
-			fprintf(stderr,
-			        "monitor_server: %s needs the same key file as the other "
-			        "endpoints; specify keys=%s\n",
-			        options->endpoints[i], keys->path);
-			return EINVAL;
-		}
+		if (path == NULL || strcmp(path, keys->path) != 0)
+			return server_fail(EINVAL,
+			                   "%s needs the same key file as the other "
+			                   "endpoints; specify keys=%s",
+			                   options->endpoints[i], keys->path);
 	}
 	return 0;
 }
@@ -280,21 +264,20 @@ static int open_default_keys(struct server_keys *keys, struct dmonitor_transport
 		server_print(LOG_WARNS, "warning: ignoring DMONITOR_KEYS: %s", fault);
 		return 0;
 	}
-	if (result != 0) {
-		fprintf(stderr, "monitor_server: DMONITOR_KEYS: %s\n", fault);
-	} else if (keys->list.server[0] == '\0' || keys->list.clients != NULL) {
+	if (result != 0)
+		return server_fail(result, "DMONITOR_KEYS: %s", fault);
+	if (keys->list.server[0] == '\0' || keys->list.clients != NULL) {
 		keys->path = path;
 		keys->guards_ipc = keys->has_ipc;
 		dmonitor_transport_set_keys(transport, &keys->list);
 	} else if (keys->has_tls) {
-		fprintf(stderr,
-		        "monitor_server: DMONITOR_KEYS names a client's key file, %s; specify the "
-		        "server's with keys=, or unset the variable to admit every trusted "
-		        "certificate\n",
-		        path);
-		return EINVAL;
+		return server_fail(
+		    EINVAL,
+		    "DMONITOR_KEYS names a client's key file, %s; specify the server's with keys=, "
+		    "or unset the variable to admit every trusted certificate",
+		    path);
 	}
-	return result;
+	return 0;
 }
 
 int server_keys_open(const struct server_options *options, struct dmonitor_transport *transport,
@@ -305,10 +288,8 @@ int server_keys_open(const struct server_options *options, struct dmonitor_trans
 
 	keys->tls =
 	    (struct dmonitor_tls_context **)calloc(options->endpoint_count, sizeof(*keys->tls));
-	if (keys->tls == NULL) {
-		fprintf(stderr, "monitor_server: cannot start: %s\n", strerror(ENOMEM));
-		return ENOMEM;
-	}
+	if (keys->tls == NULL)
+		return server_fail(ENOMEM, "cannot start: %s", strerror(ENOMEM));
 	keys->tls_count = options->endpoint_count;
 	for (size_t i = 0; i < options->endpoint_count && result == 0; i++)
 		result = endpoint_is_tls(options->endpoints[i])
@@ -320,10 +301,9 @@ int server_keys_open(const struct server_options *options, struct dmonitor_trans
 		return result;
 	result = read_keys(keys, false, &keys->list, fault);
 	if (result != 0)
-		fprintf(stderr, "monitor_server: %s\n", fault);
-	else
-		dmonitor_transport_set_keys(transport, &keys->list);
-	return result;
+		return server_fail(result, "%s", fault);
+	dmonitor_transport_set_keys(transport, &keys->list);
+	return 0;
 }
 
 int64_t server_keys_expiry_s(const struct server_keys *keys)
@@ -332,7 +312,8 @@ int64_t server_keys_expiry_s(const struct server_keys *keys)
 
 	for (size_t i = 0; i < keys->tls_count; i++)
 		if (keys->tls[i] != NULL)
-			expiry_s = MIN(expiry_s, dmonitor_tls_context_expiry_s(keys->tls[i]));
+			expiry_s =
+			    MIN(expiry_s, dmonitor_tls_context_status(keys->tls[i]).expiry_s);
 	return expiry_s;
 }
 
@@ -392,7 +373,7 @@ static int try_tcp(const struct endpoint *endpoint, const char *text, char *boun
 	close(probe);
 	snprintf(strrchr(bound, ':'), sizeof(":65535"), "%s", strrchr(text, ':'));
 	/* IPv4 and IPv6 have the port at the same offset. */
-	((struct sockaddr_in *)&address.storage)->sin_port = htons(endpoint->port);
+	address.v4.sin_port = htons(endpoint->port);
 	probe = listener_reserve(&address);
 	if (probe < 0)
 		return errno;
@@ -427,31 +408,27 @@ int endpoints_check(const struct server_options *options, const struct server_ke
 			             : try_tcp(&endpoint, text, bound, sizeof(bound));
 		/* A floating address moves to this machine only with the takeover. */
 		if (result == EADDRNOTAVAIL || result == ENODEV ||
-		    (result == EADDRINUSE && journal_place_is_shared(options->journal_path))) {
+		    (result == EADDRINUSE && journal_place_is_shared(options->journal_path)))
 			server_print(LOG_WARNS,
 			             "warning: cannot listen on %s: %s; the takeover "
 			             "will fail unless the address is available by then",
 			             text, listener_error(text, result));
-		} else if (result != 0 && result != EADDRINUSE) {
-			fprintf(stderr, "monitor_server: cannot listen on %s: %s\n", text,
-			        listener_error(text, result));
-			return result;
-		}
+		else if (result != 0 && result != EADDRINUSE)
+			return server_fail(result, "cannot listen on %s: %s", text,
+			                   listener_error(text, result));
 		if (is_left_open(keys, options, bound))
 			return EACCES;
 	}
-	warn_of_open_ipc(keys);
-	warn_of_unused_lines(keys);
+	warn_of_key_file(keys);
 	return 0;
 }
 
 int endpoints_listen(const struct server_options *options, struct dmonitor_transport *transport,
                      struct server_keys *keys)
 {
-	char bound[512], *lines = NULL;
-	size_t size;
-	FILE *told = open_memstream(&lines, &size);
-	int result = told == NULL ? ENOMEM : 0;
+	struct dmonitor_text lines = { .length = 0 };
+	char bound[512];
+	int result = 0;
 
 	for (size_t i = 0; i < options->endpoint_count && result == 0; i++) {
 		result = bind_endpoint(options, transport, options->endpoints[i], keys->tls[i],
@@ -463,17 +440,16 @@ int endpoints_listen(const struct server_options *options, struct dmonitor_trans
 		else if (is_left_open(keys, options, bound))
 			result = EACCES;
 		else
-			fprintf(told, "listening %s\n", bound);
+			dmonitor_text_print(&lines, "listening %s\n", bound);
 	}
-	if (told != NULL && fclose(told) != 0 && result == 0)
+	if (lines.failed && result == 0)
 		result = ENOMEM;
 	if (result == 0) {
-		warn_of_open_ipc(keys);
-		warn_of_unused_lines(keys);
+		warn_of_key_file(keys);
 		keys->listening = true;
-		fputs(lines, stdout);
+		fputs(lines.bytes, stdout);
 		fflush(stdout);
 	}
-	free(lines);
+	dmonitor_text_fini(&lines);
 	return result;
 }

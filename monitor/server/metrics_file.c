@@ -111,25 +111,19 @@ static int replace(struct metrics_file *file, const struct metrics_sample *sampl
 	fchmod(descriptor, 0644);
 	flock(descriptor, LOCK_EX | LOCK_NB);
 	stream = fdopen(descriptor, "w");
-	if (stream == NULL) {
+	if (stream != NULL)
+		metrics_print_sample(stream, sample);
+	if (stream == NULL || fflush(stream) != 0 || ferror(stream) ||
+	    rename(name, file->path) != 0) {
 		result = errno;
-		close(descriptor);
-		goto err0;
-	}
-	metrics_print_sample(stream, sample);
-	if (fflush(stream) != 0 || ferror(stream) || rename(name, file->path) != 0) {
-		result = errno;
-		fclose(stream);
-		goto err0;
+		(void)(stream == NULL ? close(descriptor) : fclose(stream));
+		unlink(name);
+		return result;
 	}
 	if (file->written != NULL)
 		fclose(file->written);
 	file->written = stream;
 	return 0;
-
-err0:
-	unlink(name);
-	return result;
 }
 
 void metrics_file_update(struct metrics_file *file, const struct metrics_sample *sample)

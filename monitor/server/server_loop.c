@@ -5,7 +5,6 @@
 #include "server.h"
 
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
@@ -54,18 +53,6 @@ static void send_outbox(struct server *server, const struct dmonitor_request *re
 	}
 }
 
-/* Whether the tokens of the last step may leave the server. */
-static bool tokens_are_reserved(struct server *server)
-{
-	char sentence[SERVER_SENTENCE_BYTES];
-
-	if (server->state == NULL ||
-	    server_state_cover(server->state, dmonitor_core_token(server->core), sentence) == 0)
-		return true;
-	fprintf(stderr, "monitor_server: %s\n", sentence);
-	return false;
-}
-
 static int64_t core_now_ns(const struct server *server)
 {
 	return dmonitor_clock_now_ns() + server->ahead_ns;
@@ -82,14 +69,17 @@ static void log_ends(struct server *server, const struct dmonitor_event *event)
 static int step_with(struct server *server, struct dmonitor_event *event,
                      const struct dmonitor_envelope *envelope)
 {
+	char sentence[SERVER_SENTENCE_BYTES];
 	int result;
 
 	if (event->now_ns == 0)
 		event->now_ns = core_now_ns(server);
 	result = dmonitor_core_step(server->core, event, &server->outbox);
-	if (!tokens_are_reserved(server)) {
+	/* No reply may carry a token that the state file has not reserved. */
+	if (server->state != NULL &&
+	    server_state_cover(server->state, dmonitor_core_token(server->core), sentence) != 0) {
 		server->tokens_ended = true;
-		return result;
+		return server_fail(result, "%s", sentence);
 	}
 	/* First recorded, then sent: whatever a client has heard is in the record. */
 	recorder_note(server->recorder, event, envelope, result, &server->outbox);

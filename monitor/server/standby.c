@@ -97,9 +97,7 @@ static int check(struct server *server, const struct server_options *options)
 		result = check_record(server, options->record, sentence);
 	if (result == 0)
 		result = check_limits(server, options, sentence);
-	if (result != 0)
-		fprintf(stderr, "monitor_server: %s\n", sentence);
-	return result;
+	return result == 0 ? 0 : server_fail(result, "%s", sentence);
 }
 
 static bool take_hangup(void)
@@ -150,7 +148,5 @@ int standby_await_takeover(struct server *server, const struct server_options *o
 	}
 	if (result == 0 && journal_is_shared(server->journal))
 		server_log_notify(LOADING);
-	if (result != 0)
-		fprintf(stderr, "monitor_server: %s\n", sentence);
-	return result;
+	return result == 0 ? 0 : server_fail(result, "%s", sentence);
 }

@@ -15,6 +15,7 @@
 
 #include "monitor/client/client_thread.h"
 #include "monitor/base/clock.h"
+#include "monitor/transport/server_log.h"
 #include "http_port.h"
 #include "metrics_file.h"
 #include "outputs.h"
@@ -211,10 +212,8 @@ int telemetry_open(const struct server_options *options, const struct server_hea
 	const struct http_pages pages = { page_is_stale, print_page, made };
 	int result = 0;
 
-	if (made == NULL) {
-		fprintf(stderr, "monitor_server: cannot start: %s\n", strerror(ENOMEM));
-		return ENOMEM;
-	}
+	if (made == NULL)
+		return server_fail(ENOMEM, "cannot start: %s", strerror(ENOMEM));
 	*made = (struct telemetry){
 		.health = health,
 		.keys = keys,
@@ -310,8 +309,8 @@ void telemetry_note_commit(struct telemetry *telemetry, int64_t duration_ns)
 	metrics_observe(&telemetry->current.commits, duration_ns);
 }
 
-int telemetry_print(struct telemetry *telemetry, const struct dmonitor_core *core,
-                    int64_t core_now_ns, FILE *file)
+void telemetry_print(struct telemetry *telemetry, const struct dmonitor_core *core,
+                     int64_t core_now_ns, FILE *file)
 {
 	const bool on_demand = telemetry->thread_count == 0;
 
@@ -325,5 +324,4 @@ int telemetry_print(struct telemetry *telemetry, const struct dmonitor_core *cor
 	}
 	add_health(telemetry, &telemetry->current);
 	metrics_print_sample(file, &telemetry->current);
-	return ferror(file) ? ENOMEM : 0;
 }

@@ -127,9 +127,8 @@ static bool add_metrics(struct view *view)
 
 	if (file == NULL)
 		return false;
-	printed = telemetry_print(view->server->telemetry, core, dmonitor_core_time_ns(core),
-	                          file) == 0 &&
-	          !ferror(file);
+	telemetry_print(view->server->telemetry, core, dmonitor_core_time_ns(core), file);
+	printed = !ferror(file);
 	printed = fclose(file) == 0 && printed && text != NULL;
 	if (printed)
 		dmonitor_json_add_text(&view->json, "metrics", text);

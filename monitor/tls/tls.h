@@ -34,18 +34,15 @@ bool dmonitor_tls_context_reload(struct dmonitor_tls_context *context, char faul
 /* Whether the files were unfit when last read, so that previous ones are in use. */
 bool dmonitor_tls_context_is_stale(const struct dmonitor_tls_context *context);
 
-/* A path from the query; NULL if keys= is absent. */
-const char *dmonitor_tls_context_path(const struct dmonitor_tls_context *context,
-                                      enum tls_file file);
+/* The files that a server is using. */
+struct tls_status {
+	char *const *paths;   /* indexed by enum tls_file; NULL if keys= is absent */
+	int64_t expiry_s;     /* when the certificate chain or ca= expires, in Unix time */
+	const char *untimely; /* "has expired", "is not yet valid" or NULL */
+	const char *warning;  /* another reason for clients to reject the certificate, or NULL */
+};
 
-/* "has expired" or "is not yet valid" if that applies to a server's chain or to ca=, or NULL. */
-const char *dmonitor_tls_context_untimely(const struct dmonitor_tls_context *context);
-
-/* The Unix time at which they expire. */
-int64_t dmonitor_tls_context_expiry_s(const struct dmonitor_tls_context *context);
-
-/* Another reason for clients to reject a server's certificate, or NULL. */
-const char *dmonitor_tls_context_warning(const struct dmonitor_tls_context *context);
+struct tls_status dmonitor_tls_context_status(const struct dmonitor_tls_context *context);
 
 /* Whether libcurl's ${ssl_version} names the library that this module has loaded. */
 bool dmonitor_tls_is_library(const char *ssl_version);

@@ -204,12 +204,6 @@ bool dmonitor_tls_context_is_stale(const struct dmonitor_tls_context *context)
 	return context->retry_ns != INT64_MAX;
 }
 
-const char *dmonitor_tls_context_path(const struct dmonitor_tls_context *context,
-                                      enum tls_file file)
-{
-	return context->paths[file];
-}
-
 /* ----- New connections ----- */
 
 /* The version whose certificate a client presents. It always trusts the current authorities. */

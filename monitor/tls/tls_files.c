@@ -224,28 +224,25 @@ static uint64_t digest_files(const struct dmonitor_tls_context *context, enum tl
 	return digest;
 }
 
-/* Returns NULL, with a ${fault}, if the files cannot be used. */
-static SSL_CTX *load_files(const struct dmonitor_tls_context *context, struct tls_files *files,
-                           char fault[KEY_FAULT_BYTES])
+/* Set ${files}->loaded, which the caller frees even if the result is false. */
+static bool load_files(const struct dmonitor_tls_context *context, struct tls_files *files,
+                       char fault[KEY_FAULT_BYTES])
 {
-	SSL_CTX *loaded = openssl.SSL_CTX_new(openssl.TLS_method());
 	const char *cause = NULL;
 	char room[LOCATION_BYTES];
 
-	if (loaded == NULL || !configure(loaded, context->role, files)) {
+	files->loaded = openssl.SSL_CTX_new(openssl.TLS_method());
+	if (files->loaded == NULL || !configure(files->loaded, context->role, files)) {
 		cause = dmonitor_openssl_reason();
 		snprintf(fault, KEY_FAULT_BYTES, "cannot set up TLS 1.3: %s" TLS_SEE_POLICY, cause);
 	}
 	for (enum tls_file file = 0; file < TLS_KEYS && cause == NULL; file++)
 		if (context->paths[file] != NULL &&
-		    (cause = load_file(loaded, file, locate(context, file, room))) != NULL)
+		    (cause = load_file(files->loaded, file, locate(context, file, room))) != NULL)
 			snprintf(fault, KEY_FAULT_BYTES, "cannot use %s%.300s: %s",
 			         tls_options[file], context->paths[file], cause);
 	order_groups(files);
-	if (cause == NULL)
-		return loaded;
-	openssl.SSL_CTX_free(loaded);
-	return NULL;
+	return cause == NULL;
 }
 
 /* ----- Validity ----- */
@@ -324,19 +321,10 @@ static const char *untimely(struct tls_period valid)
 	                              : NULL;
 }
 
-const char *dmonitor_tls_context_untimely(const struct dmonitor_tls_context *context)
+struct tls_status dmonitor_tls_context_status(const struct dmonitor_tls_context *context)
 {
-	return untimely(context->files.valid);
-}
-
-const char *dmonitor_tls_context_warning(const struct dmonitor_tls_context *context)
-{
-	return context->files.warning;
-}
-
-int64_t dmonitor_tls_context_expiry_s(const struct dmonitor_tls_context *context)
-{
-	return context->files.valid.until_s;
+	return (struct tls_status){ context->paths, context->files.valid.until_s,
+		                    untimely(context->files.valid), context->files.warning };
 }
 
 /* ----- Replacement ----- */
@@ -449,8 +437,7 @@ bool dmonitor_tls_update_files(struct dmonitor_tls_context *context, char fault[
 	context->retry_ns = dmonitor_clock_now_ns() + DMONITOR_NS_PER_S;
 	openssl.ERR_clear_error();
 	files.ca_digest = digest_files(context, TLS_CERT, &cut);
-	files.loaded = load_files(context, &files, fault);
-	bool fit = files.loaded != NULL && assess(context, &files, fault);
+	bool fit = load_files(context, &files, fault) && assess(context, &files, fault);
 
 	if (fit && context->files.loaded != NULL &&
 	    (digest_files(context, TLS_KEYS, &cut) != digest || cut != NULL)) {

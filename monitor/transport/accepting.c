@@ -96,10 +96,9 @@ void accepting_free(struct dmonitor_transport *transport)
 /* No descriptor is left for who is there: it is let in with the spare one, and out again. */
 static void turn_away(struct dmonitor_transport *transport, const struct listener *listener)
 {
-	int descriptor;
-
 	close(transport->spare);
-	descriptor = listener_accept(listener->source.descriptor);
+	const int descriptor = accept4(listener->source.descriptor, NULL, NULL, SOCK_CLOEXEC);
+
 	if (descriptor >= 0) {
 		refusal_log(REFUSAL_DESCRIPTORS, descriptor);
 		refusal_send_limit(descriptor, listener->tls != NULL);
@@ -140,10 +139,9 @@ void accepting_expect_return(struct dmonitor_transport *transport, const struct 
 	transport->credit_end_ns = now_ns + CREDIT_SPAN_NS;
 }
 
-/* A handshake with a client that has given up in the backlog would only delay the others. */
-static bool has_left(int descriptor)
+static bool has_event(int descriptor, short event)
 {
-	return poll(&(struct pollfd){ .fd = descriptor, .events = POLLRDHUP }, 1, 0) > 0;
+	return poll(&(struct pollfd){ .fd = descriptor, .events = event }, 1, 0) > 0;
 }
 
 static int batch_size(const struct dmonitor_transport *transport, const struct listener *listener,
@@ -164,11 +162,13 @@ void accepting_take(struct dmonitor_transport *transport, const struct source *s
 	int error = 0;
 
 	for (int i = 0; i < limit && error == 0; i++) {
-		const int descriptor = listener_accept(source->descriptor);
+		const int descriptor =
+		    accept4(source->descriptor, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
 
+		/* A handshake with a client that has left would only delay the others. */
 		if (descriptor < 0)
 			error = errno;
-		else if ((listener->tls != NULL && has_left(descriptor)) ||
+		else if ((listener->tls != NULL && has_event(descriptor, POLLRDHUP)) ||
 		         peers_add(transport, descriptor, NULL, listener->tls, now_ns) == NULL)
 			close(descriptor);
 		else
@@ -192,9 +192,7 @@ void dmonitor_transport_throttle(struct dmonitor_transport *transport, bool thro
 bool dmonitor_transport_has_backlog(const struct dmonitor_transport *transport)
 {
 	for (const struct listener *at = transport->listeners; at != NULL; at = at->next)
-		if (!at->listening ||
-		    poll(&(struct pollfd){ .fd = at->source.descriptor, .events = POLLIN }, 1, 0) >
-		        0)
+		if (!at->listening || has_event(at->source.descriptor, POLLIN))
 			return true;
 	return false;
 }

@@ -8,7 +8,6 @@
 #include <linux/filter.h>
 #include <net/if.h>
 #include <netdb.h>
-#include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <stdio.h>
 #include <string.h>
@@ -124,26 +123,6 @@ static int listen_at_host(struct endpoint *endpoint, int *descriptor)
 	return result;
 }
 
-static int listen_tcp(struct endpoint *endpoint, int *descriptor, char *bound, size_t room_bytes)
-{
-	struct sockaddr_storage address = { .ss_family = AF_UNSPEC };
-	socklen_t size_bytes = sizeof(address);
-	char text[ENDPOINT_TCP_BYTES] = "";
-	const int result = listen_at_host(endpoint, descriptor);
-
-	if (result != 0)
-		return result;
-	getsockname(*descriptor, (struct sockaddr *)&address, &size_bytes);
-	endpoint_write_tcp((struct sockaddr *)&address, size_bytes, text);
-	snprintf(bound, room_bytes, "%s%s",
-	         endpoint->encrypted        ? "curve+"
-	         : endpoint->tls            ? "tls+"
-	         : endpoint->zeromq != NULL ? "zeromq+"
-	                                    : "",
-	         text);
-	return 0;
-}
-
 /* Make way at the path of ${address} if what is there is a socket at which nobody listens. */
 static int clear_path(const struct sockaddr_un *address, socklen_t size_bytes)
 {
@@ -171,19 +150,27 @@ static int clear_path(const struct sockaddr_un *address, socklen_t size_bytes)
 int listener_open(const char *text, int *descriptor, char *bound, size_t room_bytes)
 {
 	struct endpoint endpoint;
+	char tcp[ENDPOINT_TCP_BYTES];
 	int result;
 
 	if (endpoint_read(text, true, &endpoint) != NULL)
 		return EINVAL;
 	if (endpoint.host[0] != '\0')
-		return listen_tcp(&endpoint, descriptor, bound, room_bytes);
-	result = clear_path(&endpoint.path, endpoint.path_bytes);
-	if (result == 0)
+		result = listen_at_host(&endpoint, descriptor);
+	else if ((result = clear_path(&endpoint.path, endpoint.path_bytes)) == 0)
 		result = listen_at((const struct sockaddr *)&endpoint.path, endpoint.path_bytes,
 		                   descriptor);
-	if (result == 0)
+	if (result != 0)
+		return result;
+	const struct listener_address address = listener_address_of(*descriptor);
+
+	if (endpoint_write_tcp(&address.any, address.size_bytes,
+	                       tcp)) /* keep a prefix such as tls+ */
+		snprintf(bound, room_bytes, "%.*s%s", (int)(strstr(text, "tcp://") - text), text,
+		         tcp);
+	else
 		snprintf(bound, room_bytes, "%s", text);
-	return result;
+	return 0;
 }
 
 struct listener_address listener_address_of(int descriptor)
@@ -251,38 +238,23 @@ const char *listener_error(const char *text, int error)
 		return "Address already in use; [::] needs the port for both IPv6 and IPv4";
 	if (error == EINVAL && strncasecmp(endpoint.host, "fe80:", 5) == 0)
 		return "a link-local address needs a zone, such as [fe80::1%eth0]";
-	switch (error) {
-	case ENODEV:
-	case EADDRNOTAVAIL:
+	if (error == ENODEV || error == EADDRNOTAVAIL)
 		return "this machine has no such address";
-	case EEXIST:
-		return "the path exists and is not a socket";
-	default:
-		return strerror(error);
-	}
-}
-
-int listener_accept(int descriptor)
-{
-	return accept4(descriptor, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
+	return error == EEXIST ? "the path exists and is not a socket" : strerror(error);
 }
 
 bool listener_is_local(int descriptor)
 {
-	struct sockaddr_storage address;
-	socklen_t size = sizeof(address);
-	struct in6_addr v6;
+	struct listener_address peer = { .size_bytes = sizeof(peer.storage) };
+	const struct in6_addr *v6 = &peer.v6.sin6_addr;
 
-	if (getpeername(descriptor, (struct sockaddr *)&address, &size) != 0)
-		return false;
-	if (address.ss_family == AF_UNIX)
-		return true;
-	if (address.ss_family == AF_INET)
-		return ntohl(((struct sockaddr_in *)&address)->sin_addr.s_addr) >> 24 == 127;
-	if (address.ss_family != AF_INET6)
-		return false;
-	v6 = ((struct sockaddr_in6 *)&address)->sin6_addr;
-	return IN6_IS_ADDR_LOOPBACK(&v6) || (IN6_IS_ADDR_V4MAPPED(&v6) && v6.s6_addr[12] == 127);
+	getpeername(descriptor, &peer.any, &peer.size_bytes);
+	if (peer.any.sa_family == AF_INET)
+		return ntohl(peer.v4.sin_addr.s_addr) >> 24 == 127;
+	if (peer.any.sa_family == AF_INET6)
+		return IN6_IS_ADDR_LOOPBACK(v6) ||
+		       (IN6_IS_ADDR_V4MAPPED(v6) && v6->s6_addr[12] == 127);
+	return peer.any.sa_family == AF_UNIX;
 }
 
 void listener_tell_user(int descriptor, char *text, size_t room_bytes)

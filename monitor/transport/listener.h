@@ -2,6 +2,7 @@
 #ifndef DMONITOR_LISTENER_H
 #define DMONITOR_LISTENER_H
 
+#include <netinet/in.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <sys/socket.h>
@@ -10,6 +11,8 @@
 struct listener_address {
 	union {
 		struct sockaddr any;
+		struct sockaddr_in v4;
+		struct sockaddr_in6 v6;
 		struct sockaddr_un path;
 		struct sockaddr_storage storage;
 	};
@@ -43,9 +46,6 @@ void listener_drop_packets(int descriptor, bool drops);
 
 /* Why ${endpoint} could not be listened at. */
 const char *listener_error(const char *endpoint, int error);
-
-/* Accept one connection: its descriptor; -1 with errno where there is none, or none can be had. */
-int listener_accept(int descriptor);
 
 /* Write the user and the group at the other end of an ipc connection to ${text}, as
  * dmonitor_keys_find() has them; "" for others. */

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
+#include <sys/param.h>
 #include <sys/socket.h>
 
 #include <utlist.h>
@@ -70,39 +71,31 @@ static struct peer *peer_of(struct gate_entry *entry)
 
 /* ----- Turns ----- */
 
+static void move_to_queue(struct peer *peer, struct peer **queue)
+{
+	if (peer->queue != NULL)
+		DL_DELETE(*peer->queue, peer);
+	peer->queue = queue;
+	if (queue != NULL)
+		DL_APPEND(*queue, peer);
+}
+
 void peers_wait_for_turn(struct dmonitor_transport *transport, struct peer *peer)
 {
-	if (peer->waits || peer->gone)
-		return;
-	peer->waits = true;
-	peer->waits_for_others = peer->until_ns != 0;
-	if (peer->waits_for_others)
-		DL_APPEND(transport->later, peer);
-	else
-		DL_APPEND(transport->turns, peer);
+	if (peer->queue == NULL && !peer->gone)
+		move_to_queue(peer, peer->until_ns != 0 ? &transport->later : &transport->turns);
 }
 
 void peers_leave_turns(struct dmonitor_transport *transport, struct peer *peer)
 {
-	if (!peer->waits)
-		return;
-	peer->waits = false;
-	if (peer->waits_for_others)
-		DL_DELETE(transport->later, peer);
-	else
-		DL_DELETE(transport->turns, peer);
+	(void)transport;
+	move_to_queue(peer, NULL);
 }
 
 void peers_turn_to_floods(struct dmonitor_transport *transport)
 {
-	struct peer *peer = transport->later;
-
-	if (transport->turns != NULL || peer == NULL)
-		return;
-	peers_leave_turns(transport, peer);
-	peer->waits = true;
-	peer->waits_for_others = false;
-	DL_APPEND(transport->turns, peer);
+	if (transport->turns == NULL && transport->later != NULL)
+		move_to_queue(transport->later, &transport->turns);
 }
 
 /* ----- Writing ----- */
@@ -244,8 +237,7 @@ struct peer *peers_add(struct dmonitor_transport *transport, int descriptor,
 		refusal_log(REFUSAL_CONNECTIONS, peer_of(surplus)->stream.queues);
 		peers_let_go(transport, peer_of(surplus));
 	}
-	if (transport->look_ns > now_ns + LOOK_NS)
-		transport->look_ns = now_ns + LOOK_NS;
+	transport->look_ns = MIN(transport->look_ns, now_ns + LOOK_NS);
 	return peer;
 err1:
 	HASH_DELETE(hh, transport->peers, peer);
@@ -282,16 +274,12 @@ bool peers_identify(struct dmonitor_transport *transport, struct peer *peer)
 static void pause_peer(struct dmonitor_transport *transport, struct peer *peer, int64_t now_ns,
                        int64_t pause_ns)
 {
-	const bool waits = peer->waits;
-
-	peers_leave_turns(transport, peer);
 	peer->until_ns = now_ns + pause_ns;
 	transport->held_up++;
-	if (waits)
-		peers_wait_for_turn(transport, peer);
+	if (peer->queue != NULL)
+		move_to_queue(peer, &transport->later);
 	watch_peer(transport, peer);
-	if (transport->look_ns > now_ns + LOOK_NS)
-		transport->look_ns = now_ns + LOOK_NS;
+	transport->look_ns = MIN(transport->look_ns, now_ns + LOOK_NS);
 }
 
 void peers_hold_up(struct dmonitor_transport *transport, struct peer *peer, int64_t now_ns)
@@ -331,20 +319,6 @@ void peers_go_on(struct dmonitor_transport *transport, struct peer *peer)
 	peers_wait_for_turn(transport, peer);
 }
 
-static void look_at_held_up(struct dmonitor_transport *transport, int64_t now_ns)
-{
-	for (struct peer *peer = transport->peers; transport->held_up > 0 && peer != NULL;
-	     peer = peer->hh.next) {
-		if (peer->gone || peer->until_ns == 0 || peer->until_ns > now_ns)
-			continue;
-		/* Who floods and reads no answers meanwhile has no use for any. */
-		if (stream_owes(&peer->stream, UNREAD_BYTES))
-			peers_let_go(transport, peer);
-		else
-			peers_go_on(transport, peer);
-	}
-}
-
 /* Who has said nothing valid for long goes, and who has not even greeted much earlier. */
 static void look_at_silent(struct dmonitor_transport *transport, int64_t now_ns)
 {
@@ -371,29 +345,14 @@ static void look_at_silent(struct dmonitor_transport *transport, int64_t now_ns)
 	}
 }
 
-/* Close connections that stay silent beyond a PING's time to live. Unread bytes are not silence. */
-static void look_at_expiring(struct dmonitor_transport *transport, int64_t now_ns)
-{
-	transport->expiring = false;
-	for (struct peer *peer = transport->peers; peer != NULL; peer = peer->hh.next) {
-		if (peer->gone || peer->stream.expires_ns == 0)
-			continue;
-		if (peer->stream.expires_ns <= now_ns && stream_waiting(&peer->stream) == 0)
-			peers_let_go(transport, peer);
-		else
-			transport->expiring = true;
-	}
-}
-
 void peers_note_incomplete(struct dmonitor_transport *transport, struct peer *peer)
 {
 	if (peer->incomplete_ns != 0)
 		return;
 	peer->incomplete_ns = dmonitor_clock_now_ns();
 	peer->incomplete_bytes = stream_kept(&peer->stream);
-	transport->incomplete = true;
-	if (transport->look_ns > peer->incomplete_ns + LOOK_NS)
-		transport->look_ns = peer->incomplete_ns + LOOK_NS;
+	transport->expiring = true;
+	transport->look_ns = MIN(transport->look_ns, peer->incomplete_ns + LOOK_NS);
 }
 
 /* Whether the incomplete message of ${peer} has grown enough. Unread bytes count, because the
@@ -408,23 +367,28 @@ static bool has_grown(const struct dmonitor_transport *transport, const struct p
 	       peer->incomplete_bytes + needed_bytes;
 }
 
-/* Close connections that occupy memory with a message that hardly grows. */
-static void look_at_incomplete(struct dmonitor_transport *transport, int64_t now_ns)
+/* Apply the timers of ${peer}: its pause, the time to live of its PING, and the period in which its
+ * incomplete message must grow. Unread bytes show that a peer is not silent. */
+static void check_timers(struct dmonitor_transport *transport, struct peer *peer, int64_t now_ns)
 {
+	struct stream *stream = &peer->stream;
 	const int64_t period_ns = transport->gate.limits.silent_ms * DMONITOR_NS_PER_MS;
+	const bool pause_over = peer->until_ns != 0 && peer->until_ns <= now_ns;
+	const bool ping_over = stream->expires_ns != 0 && stream->expires_ns <= now_ns;
+	const bool period_over =
+	    peer->incomplete_ns != 0 && now_ns - peer->incomplete_ns >= period_ns;
 
-	transport->incomplete = false;
-	for (struct peer *peer = transport->peers; peer != NULL; peer = peer->hh.next) {
-		if (peer->gone || peer->incomplete_ns == 0)
-			continue;
-		transport->incomplete = true;
-		if (now_ns - peer->incomplete_ns < period_ns)
-			continue;
-		if (!has_grown(transport, peer))
-			peers_let_go(transport, peer);
+	if ((pause_over && stream_owes(stream, UNREAD_BYTES)) ||
+	    (ping_over && stream_waiting(stream) == 0) ||
+	    (period_over && !has_grown(transport, peer)))
+		peers_let_go(transport, peer);
+	else if (pause_over)
+		peers_go_on(transport, peer);
+	if (period_over) {
 		peer->incomplete_ns = now_ns;
-		peer->incomplete_bytes = stream_kept(&peer->stream);
+		peer->incomplete_bytes = stream_kept(stream);
 	}
+	transport->expiring |= stream->expires_ns != 0 || peer->incomplete_ns != 0;
 }
 
 void peers_look(struct dmonitor_transport *transport, int64_t now_ns)
@@ -434,11 +398,12 @@ void peers_look(struct dmonitor_transport *transport, int64_t now_ns)
 	if (transport->held_up > 0) /* replies that were held back must not count as unread */
 		peers_flush_all(transport);
 	look_at_silent(transport, now_ns);
-	look_at_held_up(transport, now_ns);
-	if (transport->expiring)
-		look_at_expiring(transport, now_ns);
-	if (transport->incomplete)
-		look_at_incomplete(transport, now_ns);
+	if (transport->held_up > 0 || transport->expiring) {
+		transport->expiring = false;
+		for (peer = transport->peers; peer != NULL; peer = peer->hh.next)
+			if (!peer->gone)
+				check_timers(transport, peer, now_ns);
+	}
 	DL_FOREACH_SAFE (transport->leaving, peer, next)
 		if (peer->until_ns <= now_ns)
 			peers_close(transport, peer);
@@ -446,7 +411,7 @@ void peers_look(struct dmonitor_transport *transport, int64_t now_ns)
 		accepting_resume(transport);
 	transport->look_ns = transport->gate.silent != NULL || transport->held_up > 0 ||
 	                             transport->leaving != NULL || transport->expiring ||
-	                             transport->incomplete || transport->resting
+	                             transport->resting
 	                         ? now_ns + LOOK_NS
 	                         : INT64_MAX;
 }

@@ -30,18 +30,17 @@ struct peer {
 	bool resumes;  /* its HELLO had an address, so its session outlives the connection */
 	bool polls;    /* it has carried a request of a polling client */
 	bool readable; /* epoll has said so */
-	bool waits;    /* for its turn, */
-	bool waits_for_others;     /* which comes when nobody else has one */
-	bool unsent;               /* it has answers to be written */
-	bool blocked;              /* its socket takes no more for now */
-	bool writable;             /* epoll has reported that the blocked socket has room again */
-	bool put_off;              /* what it says makes no sense, or no end */
-	bool gone;                 /* it is to be told, or has been */
+	bool unsent;   /* it has answers to be written */
+	bool blocked;  /* its socket takes no more for now */
+	bool writable; /* epoll has reported that the blocked socket has room again */
+	bool put_off;  /* what it says makes no sense, or no end */
+	bool gone;     /* it is to be told, or has been */
 	enum dmonitor_close cause; /* of its end, once it is gone */
 	int64_t until_ns;          /* held up, or let go, until then; 0: neither */
 	int64_t looked_ns;         /* when its backlog was last examined */
 	int64_t incomplete_ns;     /* since then it has an incomplete message; 0: it has none */
 	size_t incomplete_bytes;   /* the size of that message at that time */
+	struct peer **queue;       /* the transport's turns or later; NULL: it has no turn */
 	struct peer *prev, *next;  /* among those that wait for their turn, or have gone */
 	struct peer *prev_unsent, *next_unsent;
 	struct stream stream;
@@ -73,8 +72,7 @@ struct dmonitor_transport {
 	struct peer *unsent;  /* FIFO, so that a grant leaves before the confirmation of the exit */
 	struct peer *served;  /* whose message came last */
 	size_t held_up;
-	bool expiring;            /* the stream of some peer may have an expires_ns */
-	bool incomplete;          /* some peer may have an incomplete_ns */
+	bool expiring;            /* some peer may have an expires_ns or an incomplete_ns */
 	size_t kept_bytes;        /* of all peers, and no whole message */
 	size_t left_in_round;     /* turns */
 	size_t messages_in_row;   /* since time was told to pass */

@@ -7,7 +7,7 @@
 #include "monitor/core/core.h"
 
 /* As syslog(3) has them. */
-enum log_level { LOG_WARNS = 4, LOG_NOTES = 5 };
+enum log_level { LOG_FAILS = 3, LOG_WARNS = 4, LOG_NOTES = 5 };
 
 /* Whether stderr is journald's socket, which takes the priority from a prefix such as <4>. */
 bool server_log_is_journald(void);
@@ -15,9 +15,12 @@ bool server_log_is_journald(void);
 /* From now on, journald receives all output on stderr as errors, except that of server_print(). */
 void server_log_wrap_stderr(void);
 
-/* Print a line that is not an error, after the program's name. */
+/* Print a line after the program's name. */
 __attribute__((format(printf, 2, 3))) void server_print(enum log_level level, const char *format,
                                                         ...);
+
+/* Print an error message, and evaluate to ${error}. */
+#define server_fail(error, ...) (server_print(LOG_FAILS, __VA_ARGS__), (error))
 
 /* Whether there is to be a log where journald does not read it. */
 void server_log_begin(bool wanted);

@@ -23,6 +23,15 @@ enum { ROOM_BYTES = 1024, READ_BYTES = 32 << 10, PARTS_READ_BYTES = 256 << 10 };
 enum { WAY_FRAMES_MAX = 8, WAY_BYTES_MAX = 1024 };
 
 static unsigned char empty_frame[] = { 1, 0 }; /* with more to come */
+static const struct dmonitor_bytes unrouted = { .bytes = empty_frame, .end = sizeof(empty_frame) };
+
+static bool append(struct dmonitor_bytes *buffer, const unsigned char *bytes, size_t size_bytes)
+{
+	if (!dmonitor_bytes_make_room(buffer, size_bytes))
+		return false;
+	dmonitor_bytes_put(buffer, bytes, size_bytes);
+	return true;
+}
 
 int stream_open(struct stream *stream, int descriptor)
 {
@@ -120,10 +129,7 @@ static int read_tls(struct stream *stream)
 
 int stream_read(struct stream *stream)
 {
-	static unsigned char behind[READ_BYTES];
-	struct iovec room[2];
-	size_t there, more;
-	ssize_t length;
+	static unsigned char overflow[READ_BYTES];
 
 	if (stream->zeromq != NULL) /* what there is has been taken */
 		return 0;
@@ -132,57 +138,39 @@ int stream_read(struct stream *stream)
 	if (!dmonitor_bytes_make_room(&stream->in,
 	                              ROOM_BYTES + MIN(assembled_bytes(stream), PARTS_READ_BYTES)))
 		return ENOMEM;
-	there = stream->in.room - stream->in.end;
-	room[0] = (struct iovec){ stream->in.bytes + stream->in.end, there };
-	room[1] = (struct iovec){ behind, sizeof(behind) };
-	length = readv(stream->descriptor, room, 2);
+	const size_t free_bytes = stream->in.room - stream->in.end;
+	const struct iovec room[] = { { stream->in.bytes + stream->in.end, free_bytes },
+		                      { overflow, sizeof(overflow) } };
+	const ssize_t length = readv(stream->descriptor, room, 2);
+
 	if (!note_read(stream, length))
 		return 0;
-	if ((size_t)length <= there) {
-		stream->in.end += (size_t)length;
-		return 0;
-	}
-	more = (size_t)length - there;
-	stream->in.end += there;
-	if (!dmonitor_bytes_make_room(&stream->in, more))
-		return ENOMEM;
-	dmonitor_bytes_put(&stream->in, behind, more);
-	return 0;
-}
-
-/* Append a command of ours. */
-static bool say(struct stream *stream, const unsigned char *bytes, size_t size_bytes)
-{
-	if (!dmonitor_bytes_make_room(&stream->out, size_bytes))
-		return false;
-	dmonitor_bytes_put(&stream->out, bytes, size_bytes);
-	return true;
+	stream->in.end += MIN((size_t)length, free_bytes);
+	return (size_t)length <= free_bytes ||
+	               append(&stream->in, overflow, (size_t)length - free_bytes)
+	           ? 0
+	           : ENOMEM;
 }
 
 void stream_refuse(struct stream *stream, const char *reason)
 {
 	unsigned char bytes[ZMTP_COMMAND_BYTES];
 
-	say(stream, bytes, zmtp_write_error(bytes, reason));
+	append(&stream->out, bytes, zmtp_write_error(bytes, reason));
 }
 
 /* The other end has told what it is. */
 static bool shake_hands(struct stream *stream, const struct zmtp_piece *ready)
 {
-	static const char *const types[] = { "DEALER", "REQ", "ROUTER" };
 	unsigned char bytes[ZMTP_COMMAND_BYTES];
-	bool known = false;
 
-	for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++)
-		known = known || zmtp_is_socket(ready, types[i]);
+	stream->ready = zmtp_is_socket(ready, "DEALER") || zmtp_is_socket(ready, "REQ") ||
+	                zmtp_is_socket(ready, "ROUTER");
 	if (stream->ready)
-		return false;
-	stream->ready = known;
-	if (!known) {
-		refusal_log(REFUSAL_SOCKET_TYPE, stream->descriptor);
-		stream_refuse(stream, "Invalid-Socket-Type");
-	}
-	return known && say(stream, bytes, zmtp_write_ready(bytes, "ROUTER"));
+		return append(&stream->out, bytes, zmtp_write_ready(bytes, "ROUTER"));
+	refusal_log(REFUSAL_SOCKET_TYPE, stream->descriptor);
+	stream_refuse(stream, "Invalid-Socket-Type");
+	return false;
 }
 
 /* What is no frame is done at once. */
@@ -195,12 +183,12 @@ static bool obey(struct stream *stream, const struct zmtp_piece *piece)
 		stream->greeted = true;
 		return true;
 	case ZMTP_READY:
-		return shake_hands(stream, piece);
+		return !stream->ready && shake_hands(stream, piece);
 	case ZMTP_PING:
 		if (zmtp_ping_ttl_ns(piece) > 0 &&
 		    stream->scanned + piece->length == dmonitor_bytes_size(&stream->in))
 			stream->expires_ns = dmonitor_clock_now_ns() + zmtp_ping_ttl_ns(piece);
-		return stream->ready && say(stream, pong, zmtp_write_pong(pong, piece));
+		return stream->ready && append(&stream->out, pong, zmtp_write_pong(pong, piece));
 	case ZMTP_ERROR:
 		return false;
 	default:
@@ -212,22 +200,11 @@ static bool obey(struct stream *stream, const struct zmtp_piece *piece)
  * as the earlier one. */
 static bool note_way(struct stream *stream, const unsigned char *bytes, size_t size_bytes)
 {
-	struct stream_way *way = &stream->way;
-
-	if (!stream->answers) {
-		free(stream->earlier_way.bytes);
-		stream->earlier_way = *way;
-		*way = (struct stream_way){ .bytes = NULL };
-	}
-	free(way->bytes);
-	*way = (struct stream_way){ .size_bytes = size_bytes };
-	if (size_bytes <= sizeof(empty_frame))
-		return true;
-	way->bytes = malloc(size_bytes);
-	if (way->bytes == NULL)
-		return false;
-	memcpy(way->bytes, bytes, size_bytes);
-	return true;
+	free(stream->answers ? stream->way.bytes : stream->earlier_way.bytes);
+	if (!stream->answers)
+		stream->earlier_way = stream->way;
+	stream->way = (struct dmonitor_bytes){ .bytes = NULL };
+	return size_bytes <= sizeof(empty_frame) || append(&stream->way, bytes, size_bytes);
 }
 
 /* The frames of the message that begins at ${message} and is complete. */
@@ -318,12 +295,12 @@ static enum dmonitor_parts_result take_part(struct stream *stream,
 	           : PARTS_OTHER;
 }
 
-static bool put_message(struct stream *stream, struct stream_way way, const char *text,
+static bool put_message(struct stream *stream, const struct dmonitor_bytes *way, const char *text,
                         const struct dmonitor_variable *variables, size_t size_bytes)
 {
-	if (!dmonitor_bytes_make_room(&stream->out, way.size_bytes + size_bytes))
+	if (!dmonitor_bytes_make_room(&stream->out, way->end + size_bytes))
 		return false;
-	dmonitor_bytes_put(&stream->out, way.bytes, way.size_bytes);
+	dmonitor_bytes_put(&stream->out, way->bytes, way->end);
 	dmonitor_message_put(&stream->out, text, variables);
 	stream->unsent++;
 	return true;
@@ -332,8 +309,8 @@ static bool put_message(struct stream *stream, struct stream_way way, const char
 static bool put_unrouted(struct stream *stream, const char *text,
                          const struct dmonitor_variable *variables)
 {
-	return put_message(stream, (struct stream_way){ empty_frame, sizeof(empty_frame) }, text,
-	                   variables, dmonitor_message_bytes(text, variables));
+	return put_message(stream, &unrouted, text, variables,
+	                   dmonitor_message_bytes(text, variables));
 }
 
 /* A client that accepts parts sends a long message whole if its link has been fast. Report the
@@ -410,22 +387,13 @@ bool stream_is_routed(const struct stream *stream)
 	return stream->way.bytes != NULL;
 }
 
-/* The way back of an answer: that of the last request, or, as it has been answered, of the one
- * before it that had to wait. */
-static struct stream_way way_back(struct stream *stream)
-{
-	const struct stream_way trivial = { empty_frame, sizeof(empty_frame) };
-	const struct stream_way way = stream->answers ? stream->earlier_way : stream->way;
-
-	stream->answers = true;
-	return way.bytes == NULL ? trivial : way;
-}
-
 int stream_send(struct stream *stream, const char *text, const struct dmonitor_variable *variables)
 {
-	const struct stream_way way = way_back(stream);
+	const struct dmonitor_bytes *way = stream->answers ? &stream->earlier_way : &stream->way;
 	char offer[OFFER_BYTES];
 
+	stream->answers = true;
+	way = way->bytes == NULL ? &unrouted : way;
 	if (stream->offers_parts && dmonitor_parts_offer(text, offer, sizeof(offer))) {
 		stream->offers_parts = false;
 		text = offer;
@@ -435,7 +403,7 @@ int stream_send(struct stream *stream, const char *text, const struct dmonitor_v
 	if (!headroom_allows_transfer(3 * size_bytes)) /* encryption makes two more copies */
 		return ENOMEM;
 	const bool queued =
-	    way.bytes == empty_frame && dmonitor_parts_needed(&stream->parts, size_bytes) &&
+	    way == &unrouted && dmonitor_parts_needed(&stream->parts, size_bytes) &&
 	            !dmonitor_parts_bypass(&stream->parts, size_bytes, dmonitor_clock_now_ns())
 	        ? dmonitor_parts_queue(&stream->parts, text, variables, dmonitor_clock_now_ns())
 	        : put_message(stream, way, text, variables, size_bytes);
@@ -478,8 +446,6 @@ static void note_written(struct stream *stream, size_t size_bytes)
 {
 	stream->written += size_bytes;
 	while (size_bytes > 0) {
-		size_t step;
-
 		if (stream->left == 0) {
 			const struct zmtp_piece piece =
 			    zmtp_cut(stream->out.bytes + stream->out.at,
@@ -488,7 +454,8 @@ static void note_written(struct stream *stream, size_t size_bytes)
 			stream->left = piece.length;
 			stream->is_last = piece.kind == ZMTP_FRAME && !piece.more;
 		}
-		step = size_bytes < stream->left ? size_bytes : stream->left;
+		const size_t step = MIN(size_bytes, stream->left);
+
 		stream->out.at += step;
 		stream->left -= step;
 		size_bytes -= step;

@@ -14,12 +14,6 @@
 #include "monitor/tls/tls.h"
 #include "zeromq.h"
 
-/* The frames before a request's own, as they came, which its answer repeats; the last is empty. */
-struct stream_way {
-	unsigned char *bytes; /* NULL: that one alone */
-	size_t size_bytes;
-};
-
 /* All zero but for its descriptor before it is greeted. */
 struct stream {
 	int descriptor;             /* -1: it has no socket of ours, */
@@ -33,14 +27,16 @@ struct stream {
 	int error;                  /* the first failure of a read or write; 0: none */
 	int64_t expires_ns; /* the last thing received was a PING that lives until then; or 0 */
 	struct dmonitor_bytes in, out;
-	size_t scanned;                     /* bytes of a message that is not complete */
-	size_t message_bytes;               /* of the last one that was */
-	size_t unsent;                      /* answers that are not all written */
-	size_t left;                        /* bytes of the frame that is being written, */
-	bool is_last;                       /* which is the last one of its answer */
-	size_t written;                     /* bytes since the kernel was asked what it still has */
-	struct stream_way way, earlier_way; /* of the last request; of the last without an answer */
-	bool answers;                       /* the last request has been answered, or is none */
+	size_t scanned;       /* bytes of a message that is not complete */
+	size_t message_bytes; /* of the last one that was */
+	size_t unsent;        /* answers that are not all written */
+	size_t left;          /* bytes of the frame that is being written, */
+	bool is_last;         /* which is the last one of its answer */
+	size_t written;       /* bytes since the kernel was asked what it still has */
+	/* The routing frames and delimiter that a reply must repeat: those of the last request, and
+	 * of an earlier one that still awaits its reply. Empty: the delimiter alone. */
+	struct dmonitor_bytes way, earlier_way;
+	bool answers; /* the last request has been answered, or is none */
 	struct dmonitor_parts parts;
 	size_t noted_bytes; /* of the incomplete long message in `in`, at noted_ns; 0: none */
 	int64_t noted_ns;

@@ -15,8 +15,6 @@
 
 #include <errno.h>
 #include <stdatomic.h>
-#include <stdbool.h>
-#include <stddef.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
@@ -46,8 +44,8 @@ struct zeromq_link {
 	struct peer *peer;         /* NULL: it is not served yet, or no longer */
 	struct zeromq_link **list; /* among which it stands; NULL: none */
 	struct zeromq_link *prev, *next;
-	/* The bytes of long frames that libzmq has not written, plus 1 while the link exists. */
-	atomic_size_t *backlog;
+	/* The bytes of long frames that libzmq has not written, plus 1 while the link is open. */
+	atomic_size_t backlog;
 	size_t id_bytes; /* 0: it has said nothing yet */
 	unsigned char id[UINT8_MAX];
 };
@@ -118,96 +116,55 @@ static bool add_frame(struct peer *peer, zmq_msg_t *frame)
 	return true;
 }
 
-/* Note by which ${id} the sender of a message is to be answered. False: it is longer than ZMTP
- * allows. */
-static bool learn(struct zeromq_link *link, zmq_msg_t *id)
-{
-	if (link->id_bytes != 0)
-		return true;
-	if (zmq_msg_size(id) > sizeof(link->id))
-		return false;
-	link->id_bytes = zmq_msg_size(id);
-	memcpy(link->id, zmq_msg_data(id), link->id_bytes);
-	return true;
-}
-
-/* Note by which key the sender of ${frame} was let in, if it has one: it stays the same. */
-static void learn_key(struct peer *peer, zmq_msg_t *frame)
+/* Store the routing ${id} and the CURVE key of a link's first message. Returns false if the id is
+ * longer than ZMTP allows. */
+static bool identify(struct zeromq_link *link, const void *id, size_t id_bytes, zmq_msg_t *frame)
 {
 	const char *user = zmq_msg_gets(frame, "User-Id");
 
-	if (user != NULL && strlen(user) < sizeof(peer->key))
-		strcpy(peer->key, user);
+	if (id_bytes > sizeof(link->id))
+		return false;
+	link->id_bytes = id_bytes;
+	memcpy(link->id, id, id_bytes);
+	if (link->peer->key[0] == '\0' && user != NULL && strlen(user) < sizeof(link->peer->key))
+		strcpy(link->peer->key, user);
+	return true;
 }
 
-/* Whom the socket ${descriptor} is of; NULL: nobody who is served. */
-static struct zeromq_link *sender(const struct zeromq *zeromq, int descriptor)
+/* Move one message to its peer's input, or discard it if its sender is not being served. Sets the
+ * sender's ${descriptor}. Returns false if there is no message. */
+static bool take_message(struct dmonitor_transport *transport, int *descriptor)
 {
+	void *router = transport->zeromq->sockets[ROUTER];
+	unsigned char id[UINT8_MAX];
+	const int id_bytes = zmq_recv(router, id, sizeof(id), ZMQ_DONTWAIT);
 	struct zeromq_link *link;
+	zmq_msg_t frame;
 
-	HASH_FIND_INT(zeromq->links, &descriptor, link);
-	return link == NULL || link->peer == NULL || link->peer->gone ? NULL : link;
-}
+	if (id_bytes < 0)
+		return false;
+	zmq_msg_init(&frame);
+	zmq_msg_recv(&frame, router, ZMQ_DONTWAIT); /* libzmq delivers only whole messages */
+	*descriptor = zmq_msg_get(&frame, ZMQ_SRCFD);
+	HASH_FIND_INT(transport->zeromq->links, descriptor, link);
+	struct peer *peer =
+	    link == NULL || link->peer == NULL || link->peer->gone ? NULL : link->peer;
+	const size_t before = peer == NULL ? 0 : stream_kept(&peer->stream);
+	bool whole =
+	    peer != NULL && (link->id_bytes != 0 || identify(link, id, (size_t)id_bytes, &frame));
 
-/* Take the frames behind ${id}. */
-static void take_frames(struct dmonitor_transport *transport, zmq_msg_t *id, int *descriptor)
-{
-	struct zeromq_link *link = NULL;
-	struct peer *peer = NULL;
-	size_t before = 0;
-	bool more, first = true, whole = false;
-
-	do {
-		zmq_msg_t frame;
-
-		zmq_msg_init(&frame);
-		/* The rest of a message is there when its first frame is. */
-		zmq_msg_recv(&frame, transport->zeromq->sockets[ROUTER], ZMQ_DONTWAIT);
-		more = zmq_msg_more(&frame);
-		if (first) {
-			*descriptor = zmq_msg_get(&frame, ZMQ_SRCFD);
-			link = sender(transport->zeromq, *descriptor);
-			peer = link == NULL ? NULL : link->peer;
-			before = peer == NULL ? 0 : stream_kept(&peer->stream);
-			whole = peer != NULL && learn(link, id);
-			if (whole && peer->key[0] == '\0')
-				learn_key(peer, &frame);
-		}
-		first = false;
+	do
 		whole = whole && add_frame(peer, &frame);
-		zmq_msg_close(&frame);
-	} while (more);
+	while (zmq_msg_more(&frame) && zmq_msg_recv(&frame, router, ZMQ_DONTWAIT) >= 0);
+	zmq_msg_close(&frame);
 	if (peer == NULL)
-		return;
+		return true;
 	transport->kept_bytes += stream_kept(&peer->stream) - before;
 	if (whole && !peers_keeps_too_much(transport, peer))
 		peers_wait_for_turn(transport, peer);
 	else
 		peers_let_go(transport, peer);
-}
-
-/* Take one message, and tell from which ${descriptor}; false: there is none. */
-static bool take_message(struct dmonitor_transport *transport, int *descriptor)
-{
-	zmq_msg_t id;
-	bool taken;
-
-	zmq_msg_init(&id);
-	taken = zmq_msg_recv(&id, transport->zeromq->sockets[ROUTER], ZMQ_DONTWAIT) >= 0;
-	if (taken)
-		take_frames(transport, &id, descriptor);
-	zmq_msg_close(&id);
-	return taken;
-}
-
-/* Take what is there, but not all of a flood. Whether there may be more. */
-static bool zeromq_take_messages(struct dmonitor_transport *transport)
-{
-	int left = TAKEN_AT_ONCE, descriptor;
-
-	while (left > 0 && take_message(transport, &descriptor))
-		left--;
-	return left == 0;
+	return true;
 }
 
 /* Take all that has come over the descriptor of ${link}.
@@ -227,15 +184,15 @@ static void zeromq_take_last_messages(struct dmonitor_transport *transport,
 		of_others = descriptor == link->descriptor ? 0 : of_others + 1;
 }
 
-/* Frames can outlive their link, so the last user of ${backlog} frees it. */
-static void reduce_backlog(atomic_size_t *backlog, size_t size_bytes)
+/* Frames can outlive their connection, so the last user of ${link} frees it. */
+static void reduce_backlog(struct zeromq_link *link, size_t size_bytes)
 {
-	if (atomic_fetch_sub(backlog, size_bytes) == size_bytes)
-		free(backlog);
+	if (atomic_fetch_sub(&link->backlog, size_bytes) == size_bytes)
+		free(link);
 }
 
 struct long_frame {
-	atomic_size_t *backlog;
+	struct zeromq_link *link;
 	size_t size_bytes;
 	unsigned char bytes[];
 };
@@ -246,12 +203,12 @@ static void free_long_frame(void *bytes, void *hint)
 	struct long_frame *frame = hint;
 
 	(void)bytes;
-	reduce_backlog(frame->backlog, frame->size_bytes);
+	reduce_backlog(frame->link, frame->size_bytes);
 	free(frame);
 }
 
 /* Short frames are not counted, because the high-water mark limits their memory. */
-static void send_frame(const struct zeromq_link *link, const struct zmtp_piece *frame)
+static void send_frame(struct zeromq_link *link, const struct zmtp_piece *frame)
 {
 	void *router = link->zeromq->sockets[ROUTER];
 	const size_t size_bytes = frame->body_bytes;
@@ -266,23 +223,23 @@ static void send_frame(const struct zeromq_link *link, const struct zmtp_piece *
 		zmq_send(router, frame->body, size_bytes, flags);
 		return;
 	}
-	copy->backlog = link->backlog;
+	copy->link = link;
 	copy->size_bytes = size_bytes;
 	memcpy(copy->bytes, frame->body, size_bytes);
-	atomic_fetch_add(link->backlog, size_bytes);
+	atomic_fetch_add(&link->backlog, size_bytes);
 	if (zmq_msg_send(&message, router, flags) < 0)
 		zmq_msg_close(&message);
 }
 
 size_t zeromq_backlog(const struct zeromq_link *link)
 {
-	return atomic_load(link->backlog) - 1;
+	return atomic_load(&link->backlog) - 1;
 }
 
 int zeromq_flush(struct stream *stream)
 {
 	struct dmonitor_bytes *out = &stream->out;
-	const struct zeromq_link *link = stream->zeromq;
+	struct zeromq_link *link = stream->zeromq;
 	void *router = link->zeromq->sockets[ROUTER];
 	bool first = true;
 
@@ -322,30 +279,24 @@ static void forget(struct zeromq_link *link)
 	move(link, NULL);
 	if (link->held >= 0)
 		close(link->held);
-	reduce_backlog(link->backlog, 1);
-	free(link);
+	reduce_backlog(link, 1);
 }
 
 static void begin(struct zeromq *zeromq, int descriptor)
 {
-	struct zeromq_link *link = calloc(1, sizeof(*link));
+	struct zeromq_link *link = malloc(sizeof(*link));
 
 	/* Without memory it is not served, and gives up by itself. */
 	if (link == NULL)
 		return;
-	link->descriptor = descriptor;
-	link->held = -1;
-	link->zeromq = zeromq;
-	link->backlog = malloc(sizeof(*link->backlog));
-	if (link->backlog != NULL)
-		HASH_ADD_INT(zeromq->links, descriptor, link);
-	if (link->hh.tbl == NULL) {
-		free(link->backlog);
+	*link = (struct zeromq_link){
+		.descriptor = descriptor, .held = -1, .zeromq = zeromq, .backlog = 1
+	};
+	HASH_ADD_INT(zeromq->links, descriptor, link);
+	if (link->hh.tbl == NULL)
 		free(link);
-		return;
-	}
-	atomic_init(link->backlog, 1);
-	move(link, &zeromq->strangers);
+	else
+		move(link, &zeromq->strangers);
 }
 
 static void end(struct dmonitor_transport *transport, struct zeromq_link *link)
@@ -537,115 +488,88 @@ static void open_door(struct dmonitor_transport *transport)
 
 bool zeromq_take(struct dmonitor_transport *transport)
 {
+	int left = TAKEN_AT_ONCE, descriptor;
+
 	if (transport->zeromq == NULL)
 		return false;
 	open_door(transport);
 	take_events(transport);
 	end_unwanted(transport->zeromq);
-	return zeromq_take_messages(transport) || transport->zeromq->barrier_passed;
+	while (left > 0 && take_message(transport, &descriptor))
+		left--;
+	return left == 0 || transport->zeromq->barrier_passed;
 }
 
 /* ----- All together ----- */
 
-static int set_options(void *router)
+static bool set_option(void *socket, int option, int value)
 {
-	static const struct {
-		int option, value;
-	} options[] = {
-		{ ZMQ_LINGER, 500 },
-		{ ZMQ_ROUTER_MANDATORY, 1 },
-		{ ZMQ_HANDSHAKE_IVL, 2000 },
-		/* For the barrier: it gets no message queue, and is not really retried. */
-		{ ZMQ_IMMEDIATE, 1 },
-		{ ZMQ_RECONNECT_IVL, 24 * 3600 * 1000 },
-	};
+	return zmq_setsockopt(socket, option, &value, sizeof(value)) == 0;
+}
+
+static bool configure(void *const sockets[SOCKETS])
+{
 	const int64_t frame_bytes = DMONITOR_FRAME_BYTES;
+	void *router = sockets[ROUTER];
 
-	for (size_t i = 0; i < sizeof(options) / sizeof(options[0]); i++)
-		if (zmq_setsockopt(router, options[i].option, &options[i].value,
-		                   sizeof(options[i].value)) != 0)
-			return zmq_errno();
-	/* Without a domain nobody would be asked about who has no key. */
-	return zmq_setsockopt(router, ZMQ_MAXMSGSIZE, &frame_bytes, sizeof(frame_bytes)) == 0 &&
-	               zmq_setsockopt(router, ZMQ_ZAP_DOMAIN, "dmonitor", 8) == 0 &&
-	               zmq_socket_monitor(router, events_endpoint, WATCHED_EVENTS) == 0
-	           ? 0
-	           : zmq_errno();
+	return set_option(router, ZMQ_LINGER, 500) && set_option(router, ZMQ_ROUTER_MANDATORY, 1) &&
+	       set_option(router, ZMQ_HANDSHAKE_IVL, 2000) &&
+	       /* The barrier's connection gets no message queue, and is not retried. */
+	       set_option(router, ZMQ_IMMEDIATE, 1) &&
+	       set_option(router, ZMQ_RECONNECT_IVL, 24 * 3600 * 1000) &&
+	       zmq_setsockopt(router, ZMQ_MAXMSGSIZE, &frame_bytes, sizeof(frame_bytes)) == 0 &&
+	       /* Without a domain, libzmq sends no ZAP request for a client without a key. */
+	       zmq_setsockopt(router, ZMQ_ZAP_DOMAIN, "dmonitor", 8) == 0 &&
+	       zmq_socket_monitor(router, events_endpoint, WATCHED_EVENTS) == 0 &&
+	       /* An unlimited queue loses no event, and never blocks libzmq's thread. */
+	       set_option(sockets[EVENTS], ZMQ_RCVHWM, 0) &&
+	       zmq_connect(sockets[EVENTS], events_endpoint) == 0 &&
+	       zmq_bind(sockets[DOOR], door_endpoint) == 0;
 }
 
-static int watch(struct dmonitor_transport *transport, int which)
-{
-	struct zeromq *zeromq = transport->zeromq;
-	size_t size = sizeof(zeromq->sources[which].descriptor);
-
-	zeromq->sources[which].kind = SOURCE_ZEROMQ;
-	if (zmq_getsockopt(zeromq->sockets[which], ZMQ_FD, &zeromq->sources[which].descriptor,
-	                   &size) != 0)
-		return zmq_errno();
-	return peers_watch(transport, &zeromq->sources[which], EPOLL_CTL_ADD, EPOLLIN);
-}
-
-static int open_zeromq(struct dmonitor_transport *transport)
+/* Sets errno on failure. */
+static bool open_zeromq(struct dmonitor_transport *transport)
 {
 	static const int types[SOCKETS] = { ZMQ_ROUTER, ZMQ_PAIR, ZMQ_ROUTER };
-	const int none = 0;
-	struct zeromq *made = calloc(1, sizeof(*made));
-	int result = 0;
+	struct zeromq *zeromq = transport->zeromq = calloc(1, sizeof(*zeromq));
 
-	if (made == NULL)
-		return ENOMEM;
 	headroom_share_with_zeromq();
-	transport->zeromq = made;
-	made->context = zmq_ctx_new();
-	for (int i = 0; i < SOCKETS && result == 0; i++) {
-		made->sockets[i] =
-		    made->context == NULL ? NULL : zmq_socket(made->context, types[i]);
-		if (made->sockets[i] == NULL)
-			result = zmq_errno();
+	if (zeromq == NULL || (zeromq->context = zmq_ctx_new()) == NULL)
+		return false;
+	for (int i = 0; i < SOCKETS; i++) {
+		struct source *source = &zeromq->sources[i];
+
+		source->kind = SOURCE_ZEROMQ;
+		zeromq->sockets[i] = zmq_socket(zeromq->context, types[i]);
+		if (zeromq->sockets[i] == NULL ||
+		    zmq_getsockopt(zeromq->sockets[i], ZMQ_FD, &source->descriptor,
+		                   &(size_t){ sizeof(int) }) != 0 ||
+		    peers_watch(transport, source, EPOLL_CTL_ADD, EPOLLIN) != 0)
+			return false;
 	}
-	if (result == 0)
-		result = set_options(made->sockets[ROUTER]);
-	/* Events are lost to nobody: without a limit libzmq's thread never waits for us. */
-	if (result == 0 &&
-	    (zmq_setsockopt(made->sockets[EVENTS], ZMQ_RCVHWM, &none, sizeof(none)) != 0 ||
-	     zmq_connect(made->sockets[EVENTS], events_endpoint) != 0 ||
-	     zmq_bind(made->sockets[DOOR], door_endpoint) != 0))
-		result = zmq_errno();
-	for (int i = 0; i < SOCKETS && result == 0; i++)
-		result = watch(transport, i);
-	return result;
-}
-
-/* What holds for those that connect to the endpoint that is bound next. */
-static int set_keys(void *router, const struct keys *keys, bool encrypted)
-{
-	const int server = encrypted;
-
-	if (encrypted && keys == NULL)
-		return EACCES;
-	if (zmq_setsockopt(router, ZMQ_CURVE_SERVER, &server, sizeof(server)) != 0 ||
-	    (encrypted &&
-	     zmq_setsockopt(router, ZMQ_CURVE_SECRETKEY, keys->secret, sizeof(keys->secret)) != 0))
-		return zmq_errno();
-	return 0;
+	return configure(zeromq->sockets);
 }
 
 int zeromq_listen(struct dmonitor_transport *transport, int descriptor, const char *endpoint,
                   char name[ZEROMQ_NAME_BYTES])
 {
-	int result = transport->zeromq == NULL ? open_zeromq(transport) : 0;
-	void *router;
+	const bool encrypted = endpoint_is_encrypted(endpoint);
 
-	if (result != 0)
-		return result;
-	router = transport->zeromq->sockets[ROUTER];
-	result = set_keys(router, transport->keys, endpoint_is_encrypted(endpoint));
-	zmq_setsockopt(router, ZMQ_USE_FD, &descriptor, sizeof(descriptor));
-	if (result == 0 && zmq_bind(router, endpoint_over_zeromq(endpoint)) != 0)
-		result = zmq_errno();
-	if (result == 0)
-		zmq_getsockopt(router, ZMQ_LAST_ENDPOINT, name, &(size_t){ ZEROMQ_NAME_BYTES });
-	return result;
+	if (encrypted && transport->keys == NULL)
+		return EACCES;
+	if (transport->zeromq == NULL && !open_zeromq(transport))
+		return errno;
+	void *router = transport->zeromq->sockets[ROUTER];
+
+	/* These options apply to the endpoint that is bound next. */
+	if (!set_option(router, ZMQ_CURVE_SERVER, encrypted) ||
+	    (encrypted && zmq_setsockopt(router, ZMQ_CURVE_SECRETKEY, transport->keys->secret,
+	                                 KEY_TEXT_BYTES) != 0) ||
+	    !set_option(router, ZMQ_USE_FD, descriptor) ||
+	    zmq_bind(router, endpoint_over_zeromq(endpoint)) != 0)
+		return errno;
+	zmq_getsockopt(router, ZMQ_LAST_ENDPOINT, name, &(size_t){ ZEROMQ_NAME_BYTES });
+	return 0;
 }
 
 /* libzmq closes the listener's connections without an event, so their links must not remain. */
