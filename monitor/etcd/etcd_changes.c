@@ -5,13 +5,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* By default a transaction may have 128 operations, which may be transactions of what is left of
- * those; and 1.5 MiB, also where it is itself a value, in base64. GROUPS keeps a transaction
- * well within the time limit of a request. */
+/* By default, etcd limits a transaction to 128 operations, so rows are nested in groups. It also
+ * limits a request to 1.5 MiB, which must hold a piece in base64. GROUPS keeps a transaction well
+ * within the time limit of a request. */
 enum { GROUP_ROWS = 60, GROUPS = 20, PIECE_BYTES = 1100000 };
 
-/* The JSON around a row counts as so many of its bytes. */
-enum { AROUND_BYTES = 48 };
+/* The approximate size of the JSON around each row. */
+enum { ROW_JSON_BYTES = 48 };
 
 struct collector {
 	struct store *store;
@@ -46,7 +46,7 @@ static const struct dmonitor_kept_row *cut(const struct store *store,
 		const struct dmonitor_row row = { rows->key, rows->value, rows->value_bytes };
 
 		size_bytes +=
-		    strlen(store->name) + strlen(row.key) + row.value_bytes + AROUND_BYTES;
+		    strlen(store->name) + strlen(row.key) + row.value_bytes + ROW_JSON_BYTES;
 		if (count > 1 && size_bytes > (size_t)PIECE_BYTES >> store->byte_halvings)
 			break;
 		etcd_add_row(&group, store->name, "rows/", &row);
@@ -58,8 +58,7 @@ static const struct dmonitor_kept_row *cut(const struct store *store,
 	return rows;
 }
 
-/* If ${result} shows that etcd has a lower limit, halve later transactions. Returns whether it did.
- */
+/* Halve later transactions if ${result} shows that etcd's limit is lower; false if not. */
 static bool shrink(struct store *store, int result)
 {
 	if (result == E2BIG && GROUPS >> store->row_halvings > 1)
@@ -84,7 +83,7 @@ static int put_piece(struct store *store, size_t number, struct dmonitor_text *o
 	return store_take_turn(store, &put);
 }
 
-/* With ${pieces}, rows that need several turns are only stored as pieces, and those are counted. */
+/* If ${pieces} is set, rows that exceed one transaction are staged as pieces and counted there. */
 static int write_rows(struct store *store, const struct dmonitor_kept_row *rows, size_t *pieces)
 {
 	while (rows != NULL) {

@@ -9,9 +9,8 @@
 #include "monitor/base/clock.h"
 #include "etcd_changes.h"
 
-/* Time limits: for etcd to prepare a snapshot, for a crashed server's lease to expire, for a
- * standby to volunteer, for the active server to resign, and for its successor to load the state.
- */
+/* Time limits for: etcd to prepare a snapshot, a crashed server's lease to expire, a standby to
+ * volunteer, the active server to resign, and its successor to load the state. */
 enum { SNAPSHOT_S = 60, EXPIRY_S = 10, VOLUNTEER_S = 3, RESIGN_S = 15, TAKEOVER_S = 120 };
 
 static int64_t seconds_since(int64_t begin_ns)
@@ -31,13 +30,12 @@ static int retry(struct store *store, int (*attempt)(struct etcd_leader *leader)
 
 /* ----- Backup ----- */
 
-/* One transaction reads everything, because compaction could remove a revision between two pages.
- */
+/* Read everything in one transaction, as compaction could remove the revision between pages. */
 static int read_snapshot(struct store *store, cJSON **snapshot)
 {
 	struct dmonitor_text reads = { .length = 0 };
 	/* Check that the member responds before waiting long for it. */
-	const int result = etcd_look(&store->leader);
+	const int result = etcd_poll(&store->leader);
 
 	if (result != 0)
 		return result;
@@ -81,21 +79,21 @@ int etcd_dump(struct journal *journal, dmonitor_row_function *take, void *contex
 
 /* ----- Restore ----- */
 
-static int look_and_lead(struct etcd_leader *leader)
+static int poll_and_lead(struct etcd_leader *leader)
 {
-	const int result = etcd_look(leader);
+	const int result = etcd_poll(leader);
 
 	return result != 0 ? result : etcd_lead(leader);
 }
 
-/* A running server takes turns, whereas the lease of a crashed one expires. Its last turn may
- * still be in flight. */
+/* Become the leader. A running server keeps writing, whereas the lease of a crashed one expires,
+ * although its last transaction may still be in flight. */
 static int lock_journal(struct store *store, char *sentence)
 {
 	const int64_t begin_ns = dmonitor_clock_now_ns(), turns = store->leader.turn.version;
 	int result;
 
-	while ((result = retry(store, look_and_lead, sentence)) == ESTALE) {
+	while ((result = retry(store, poll_and_lead, sentence)) == ESTALE) {
 		if (store->leader.turn.version > turns + 1 || seconds_since(begin_ns) >= EXPIRY_S)
 			return server_say(sentence, EBUSY,
 			                  "journal %s is in use by a server on %s; stop all "
@@ -131,8 +129,7 @@ static int replace_rows(struct store *store, const struct dmonitor_kept_row *row
 	struct dmonitor_text clear = { .length = 0 };
 	int result;
 
-	/* A new identity keeps clients from using shared memory that belongs to the replaced state.
-	 */
+	/* A new identity keeps clients from using the replaced state's shared memory. */
 	store->number[0] = '\0';
 	result = store_write_format(store, STORE_RESTORING);
 	if (result != 0)
@@ -153,7 +150,7 @@ int etcd_replace(struct journal *journal, const struct dmonitor_core *core, char
 	int result = store_explain(store, etcd_changes_collect(store, core, &rows), sentence);
 
 	if (result == 0)
-		result = retry(store, etcd_look, sentence);
+		result = retry(store, etcd_poll, sentence);
 	if (result == 0)
 		result = store_check_name(store, sentence);
 	if (result == 0)
@@ -175,7 +172,7 @@ static int await_takeover(struct store *store, const struct etcd_key *old, char 
 	const int64_t begin_ns = dmonitor_clock_now_ns();
 	int result;
 
-	while ((result = retry(store, etcd_look, sentence)) == 0) {
+	while ((result = retry(store, etcd_poll, sentence)) == 0) {
 		const bool resigned = leader->claim.revision != old->revision;
 		const int64_t waited_s = seconds_since(begin_ns);
 
@@ -209,7 +206,7 @@ static int await_takeover(struct store *store, const struct etcd_key *old, char 
 int etcd_step_down(struct journal *journal, char *sentence)
 {
 	struct store *store = (struct store *)journal;
-	int result = retry(store, etcd_look, sentence);
+	int result = retry(store, etcd_poll, sentence);
 	const struct etcd_key old = store->leader.claim;
 
 	if (result == 0 && old.revision == 0)

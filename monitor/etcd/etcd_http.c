@@ -30,10 +30,10 @@ struct etcd_http {
 	etcd_wait_function *wait;
 	void *context;
 	char error[CURL_ERROR_SIZE];
-	char *text; /* of the last answer */
+	char *text; /* body of the last response */
 	size_t length;
 	size_t room, max_bytes;
-	bool sent; /* the present request */
+	bool sent; /* the current request has been sent once */
 	char fault[FAULT_BYTES];
 	const char *remedy;
 };
@@ -58,7 +58,7 @@ void etcd_encode(const void *bytes, size_t size_bytes, char *text)
 
 int etcd_decode(const char *text, void *bytes, size_t room_bytes, size_t *size_bytes)
 {
-	static unsigned char values[256]; /* one more than the digit's, so that 0 is none */
+	static unsigned char values[256]; /* each digit's value plus 1; 0: not a digit */
 	if (values['B'] == 0)
 		for (unsigned char i = 0; i < 64; i++)
 			values[(unsigned char)digits[i]] = (unsigned char)(i + 1);
@@ -105,8 +105,8 @@ static size_t take(char *bytes, size_t one, size_t count, void *context)
 	return one * count;
 }
 
-/* Where a kept connection ends before the answer, libcurl sends the request anew, which etcd may
- * have done already: an item would be put twice, and a worker wait for its own key. */
+/* If a reused connection closes before the response, libcurl resends the request. Prevent that,
+ * because etcd may have executed it already. */
 static int send_once(void *context, char *to, char *from, int to_port, int from_port)
 {
 	struct etcd_http *http = context;
@@ -274,7 +274,7 @@ static CURLcode transfer(struct etcd_http *http)
 
 static CURLcode perform(struct etcd_http *http)
 {
-	/* Without it, large requests wait for a 100 Continue. */
+	/* Without this empty header, large requests wait for a 100 Continue. */
 	struct curl_slist *headers = curl_slist_append(NULL, "Expect:");
 	CURLcode code = CURLE_OUT_OF_MEMORY;
 
@@ -438,11 +438,11 @@ int etcd_http_refusal(struct etcd_http *http, int code, const char *message)
 	return fail(http, etcd_refusal(code), message, "");
 }
 
-/* A stream, as the renewals of a lease are one, has its refusal inside "error". */
-static int read_refusal(struct etcd_http *http, const cJSON *answer)
+/* Translate an error response. Streaming calls, such as lease renewals, nest it in "error". */
+static int read_refusal(struct etcd_http *http, const cJSON *response)
 {
-	const cJSON *inner = cJSON_GetObjectItem(answer, "error");
-	const cJSON *refusal = cJSON_IsObject(inner) ? inner : answer;
+	const cJSON *inner = cJSON_GetObjectItem(response, "error");
+	const cJSON *refusal = cJSON_IsObject(inner) ? inner : response;
 	const cJSON *code = cJSON_GetObjectItem(
 	    refusal, cJSON_HasObjectItem(refusal, "code") ? "code" : "grpc_code");
 	const char *message = cJSON_GetStringValue(cJSON_GetObjectItem(refusal, "message"));
@@ -457,7 +457,7 @@ static int read_refusal(struct etcd_http *http, const cJSON *answer)
 	return etcd_http_refusal(http, code->valueint, message);
 }
 
-static int ask(struct etcd_http *http, const char *path, const char *request, cJSON **answer)
+static int post(struct etcd_http *http, const char *path, const char *request, cJSON **response)
 {
 	char versioned[64];
 	cJSON *parsed;
@@ -474,7 +474,7 @@ static int ask(struct etcd_http *http, const char *path, const char *request, cJ
 	if (parsed == NULL && errno == ENOMEM)
 		return fail(http, ENOMEM, strerror(ENOMEM), "");
 	if (cJSON_HasObjectItem(parsed, "header") || cJSON_HasObjectItem(parsed, "result")) {
-		*answer = parsed;
+		*response = parsed;
 		return 0;
 	}
 	result = read_refusal(http, parsed);
@@ -485,17 +485,17 @@ static int ask(struct etcd_http *http, const char *path, const char *request, cJ
 static int sign_in(struct etcd_http *http)
 {
 	char *request = etcd_login_request(etcd_variable("ETCDCTL_USER"));
-	cJSON *answer = NULL;
+	cJSON *response = NULL;
 	int result;
 
 	http->login->signer = http;
-	result = request == NULL ? ENOMEM : ask(http, "auth/authenticate", request, &answer);
+	result = request == NULL ? ENOMEM : post(http, "auth/authenticate", request, &response);
 	http->login->signer = NULL;
 	free(request);
 	if (result == 0 || result == ENOTSUP)
 		etcd_login_set(http->login,
-		               cJSON_GetStringValue(cJSON_GetObjectItem(answer, "token")));
-	cJSON_Delete(answer);
+		               cJSON_GetStringValue(cJSON_GetObjectItem(response, "token")));
+	cJSON_Delete(response);
 	http->login->disabled = result == ENOTSUP;
 	return result == ENOTSUP ? 0 : result;
 }
@@ -517,7 +517,7 @@ int etcd_http_token(struct etcd_http *http, bool renew, const char **token)
 	return result;
 }
 
-int etcd_http_ask(struct etcd_http *http, const char *path, const char *request, cJSON **answer)
+int etcd_http_ask(struct etcd_http *http, const char *path, const char *request, cJSON **response)
 {
 	struct etcd_login *login = http->login;
 	const bool may_sign_in = etcd_variable("ETCDCTL_USER") != NULL && login->signer == NULL;
@@ -528,7 +528,7 @@ int etcd_http_ask(struct etcd_http *http, const char *path, const char *request,
 		int result = needs_token ? sign_in(http) : 0;
 
 		if (result == 0)
-			result = ask(http, path, request, answer);
+			result = post(http, path, request, response);
 		/* A rebuilt etcd blocks requests that carry a token of its predecessor. */
 		if (result == EKEYEXPIRED || (result == ETIMEDOUT && ++login->timeouts > 2))
 			etcd_login_set(login, NULL);

@@ -1,6 +1,6 @@
 /*
- * etcd_http.h: requests to etcd's JSON gateway, over one kept connection. Keys and values are in
- * base64 there, and 64-bit numbers are texts.
+ * etcd_http.h: requests to etcd's JSON gateway, over one persistent connection. The gateway encodes
+ * keys and values in base64, and 64-bit numbers as strings.
  *
  * Result   0, or a positive errno value. Those that are not listed are temporary.
  *          ESTALE    the lease has expired
@@ -22,25 +22,25 @@
 
 #include <cjson/cJSON.h>
 
-/* Room for ${size_bytes} in base64, with the end of the text. */
+/* The buffer size for ${size_bytes} in base64, including the final NUL. */
 #define ETCD_BASE64_BYTES(size_bytes) (((size_bytes) + 2) / 3 * 4 + 1)
 
 void etcd_encode(const void *bytes, size_t size_bytes, char *text);
 
-/* Errors: EMSGSIZE, EPROTO. */
+/* Decode base64. Returns 0, EMSGSIZE if the result does not fit, or EPROTO. */
 int etcd_decode(const char *text, void *bytes, size_t room_bytes, size_t *size_bytes);
 
-/* A number of ${object}, which is left out where it is 0. */
+/* The 64-bit field ${name} of ${object}. etcd omits fields that are 0. */
 int64_t etcd_number(const cJSON *object, const char *name);
 
 /* An environment variable; NULL if it is unset or empty. */
 const char *etcd_variable(const char *name);
 
-/* For one thread. */
+/* A connection, which is not thread-safe. */
 struct etcd_http;
 
-/* To ${endpoint}: HOST:PORT, or with http:// or https:// before it. Credentials come from etcdctl's
- * environment variables. Requests have no time limit. */
+/* Create a connection to ${endpoint}, which is [http[s]://]HOST:PORT. Credentials come from
+ * etcdctl's environment variables. Requests have no time limit. */
 int etcd_http_open(const char *endpoint, struct etcd_http **http);
 void etcd_http_close(struct etcd_http *http); /* may be NULL */
 
@@ -63,11 +63,11 @@ int etcd_http_refusal(struct etcd_http *http, int code, const char *message);
 /* Whether a user is configured but etcd has authentication disabled. */
 bool etcd_http_user_is_ignored(const struct etcd_http *http);
 
-/* What there is at ${path}, until the next call. */
+/* GET ${path}. *${text} is valid until the next request. */
 int etcd_http_get(struct etcd_http *http, const char *path, const char **text);
 
-/* Let ${path}, such as kv/txn, answer ${request}. *${answer} is to be deleted. */
-int etcd_http_ask(struct etcd_http *http, const char *path, const char *request, cJSON **answer);
+/* POST ${request} to ${path}, such as kv/txn. The caller frees *${response} with cJSON_Delete(). */
+int etcd_http_ask(struct etcd_http *http, const char *path, const char *request, cJSON **response);
 
 /* The message of the last failure; and the advice in it, as a static string, "" or NULL. */
 const char *etcd_http_fault(const struct etcd_http *http);

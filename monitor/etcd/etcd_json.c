@@ -5,7 +5,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-/* In base64, with quotes. */
+/* Append ${bytes} as a JSON string in base64. */
 static void add_value(struct dmonitor_text *text, const void *bytes, size_t size_bytes)
 {
 	char *encoded;
@@ -17,7 +17,7 @@ static void add_value(struct dmonitor_text *text, const void *bytes, size_t size
 	dmonitor_text_add(text, "\"", 1);
 }
 
-/* The key NAME/${prefix}${rest}; or, ${next}, the first one behind it. */
+/* Append the key NAME/${prefix}${rest} or, with ${next}, its immediate successor. */
 static void add_key(struct dmonitor_text *text, const char *name, const char *prefix,
                     const char *rest, bool next)
 {
@@ -32,7 +32,7 @@ static void add_key(struct dmonitor_text *text, const char *name, const char *pr
 	dmonitor_text_fini(&key);
 }
 
-/* Those that begin with NAME/${prefix}. */
+/* Append the range of the keys under NAME/${prefix} that follow ${after}, which may be NULL. */
 static void add_keys(struct dmonitor_text *text, const char *name, const char *prefix,
                      const char *after)
 {

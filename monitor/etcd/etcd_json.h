@@ -26,15 +26,14 @@ void etcd_add_clearing(struct dmonitor_text *list, const char *name, const char 
 
 void etcd_add_get(struct dmonitor_text *list, const char *name, const char *key);
 
-/* Read up to ${limit} keys (0: all) under ${prefix} that follow the key ${after}, which may be
- * NULL. */
+/* Read up to ${limit} keys (0: all) under ${prefix} that follow ${after}, which may be NULL. */
 void etcd_add_range(struct dmonitor_text *list, const char *name, const char *prefix,
                     const char *after, int64_t limit);
 
-/* Move the operations of ${group}, if there are any, to ${list}, as one. */
+/* Move the operations of ${group}, if there are any, to ${list} as one nested transaction. */
 void etcd_add_group(struct dmonitor_text *list, struct dmonitor_text *group);
 
-/* What the operation ${number} of a transaction has read. */
+/* The result of the read operation at index ${number} of a transaction. */
 const cJSON *etcd_range_of(const cJSON *transaction, int number);
 
 /* A key with a short text as its value. All is zero if it does not exist. */
@@ -50,7 +49,7 @@ struct etcd_key etcd_key_of(const cJSON *transaction, int number);
 int etcd_take_pair(const cJSON *pair, const char *name, const char *prefix, bool deleted,
                    dmonitor_row_function *take, void *context);
 
-/* The same for each pair in ${range}. */
+/* Call etcd_take_pair() for each pair in ${range}. */
 int etcd_take_range(const cJSON *range, const char *name, const char *prefix,
                     dmonitor_row_function *take, void *context);
 

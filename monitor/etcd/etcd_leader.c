@@ -14,17 +14,17 @@ enum { LEASE_S = 2, PROCESS_BYTES = HOST_NAME_MAX + 32 };
 
 static const char *const phases[] = { " starting", " active", " stopped", "" };
 
-/* Have ${text}, which is then freed, be answered at ${path}. ${answer} may be NULL. */
-static int ask(struct etcd_leader *leader, const char *path, struct dmonitor_text *text,
-               int64_t work_ms, cJSON **answer)
+/* Send the request ${text} to ${path}, and free it. ${response} may be NULL. */
+static int post(struct etcd_leader *leader, const char *path, struct dmonitor_text *text,
+                int64_t work_ms, cJSON **response)
 {
-	cJSON *unwanted = NULL;
+	cJSON *unused = NULL;
 	const int result = text->failed
 	                       ? ENOMEM
-	                       : etcd_members_ask(leader->members, path, text->bytes, work_ms,
-	                                          answer == NULL ? &unwanted : answer);
+	                       : etcd_members_post(leader->members, path, text->bytes, work_ms,
+	                                           response == NULL ? &unused : response);
 
-	cJSON_Delete(unwanted);
+	cJSON_Delete(unused);
 	dmonitor_text_fini(text);
 	return result;
 }
@@ -37,7 +37,7 @@ static void append(struct dmonitor_text *text, const struct dmonitor_text *more)
 }
 
 int etcd_transact(struct etcd_leader *leader, struct dmonitor_text *operations, int64_t work_ms,
-                  cJSON **answer)
+                  cJSON **response)
 {
 	struct dmonitor_text text = { .length = 0 };
 
@@ -45,11 +45,10 @@ int etcd_transact(struct etcd_leader *leader, struct dmonitor_text *operations, 
 	append(&text, operations);
 	dmonitor_text_print(&text, "]}");
 	dmonitor_text_fini(operations);
-	return ask(leader, "kv/txn", &text, work_ms, answer);
+	return post(leader, "kv/txn", &text, work_ms, response);
 }
 
-/* Begin a transaction that requires the leader key to be as last seen, and ${key} too unless it is
- * NULL. */
+/* Begin a transaction that requires the leader key, and ${key} if given, to be unchanged. */
 static struct dmonitor_text begin(const struct etcd_leader *leader, const char *key,
                                   int64_t revision)
 {
@@ -63,10 +62,10 @@ static struct dmonitor_text begin(const struct etcd_leader *leader, const char *
 	return text;
 }
 
-static int commit(struct etcd_leader *leader, struct dmonitor_text *text, cJSON **answer)
+static int commit(struct etcd_leader *leader, struct dmonitor_text *text, cJSON **response)
 {
 	dmonitor_text_print(text, "]}");
-	return ask(leader, "kv/txn", text, 0, answer);
+	return post(leader, "kv/txn", text, 0, response);
 }
 
 /* No key has a negative revision, but etcd checks permissions before conditions. */
@@ -84,16 +83,16 @@ static int grant_lease(struct etcd_leader *leader)
 {
 	struct dmonitor_text text = { .length = 0 };
 	const int64_t now_ns = dmonitor_clock_boot_ns();
-	cJSON *answer;
+	cJSON *response;
 	int result;
 
 	dmonitor_text_print(&text, "{\"TTL\":%d}", LEASE_S);
-	result = ask(leader, "lease/grant", &text, 0, &answer);
+	result = post(leader, "lease/grant", &text, 0, &response);
 	if (result != 0)
 		return result;
-	leader->lease = etcd_number(answer, "ID");
+	leader->lease = etcd_number(response, "ID");
 	leader->renewed_ns = now_ns;
-	cJSON_Delete(answer);
+	cJSON_Delete(response);
 	return 0;
 }
 
@@ -105,7 +104,7 @@ static int revoke_lease(struct etcd_leader *leader, int64_t lease)
 	if (lease == 0)
 		return 0;
 	dmonitor_text_print(&text, "{\"ID\":\"%" PRId64 "\"}", lease);
-	result = ask(leader, "lease/revoke", &text, 0, NULL);
+	result = post(leader, "lease/revoke", &text, 0, NULL);
 	return result == ESTALE ? 0 : result;
 }
 
@@ -164,18 +163,17 @@ static bool must_yield(const struct etcd_leader *leader)
 
 /* ----- Leading ----- */
 
-/* A claim is ours only under our present lease: an earlier one that came late would end unnoticed.
- */
+/* Only our current lease counts: a delayed claim under an earlier one would expire unnoticed. */
 static bool claim_is_ours(const struct etcd_leader *leader)
 {
 	return leader->lease != 0 && leader->claim.lease == leader->lease;
 }
 
-int etcd_look(struct etcd_leader *leader)
+int etcd_poll(struct etcd_leader *leader)
 {
 	struct dmonitor_text reads = { .length = 0 };
 	const int64_t known_turn = leader->turn.revision;
-	cJSON *answer;
+	cJSON *response;
 	char *phase;
 	int result;
 
@@ -183,14 +181,14 @@ int etcd_look(struct etcd_leader *leader)
 	etcd_add_get(&reads, leader->name, "turn");
 	etcd_add_get(&reads, leader->name, "server");
 	etcd_add_get(&reads, leader->name, "step-down");
-	result = etcd_transact(leader, &reads, 0, &answer);
+	result = etcd_transact(leader, &reads, 0, &response);
 	if (result != 0)
 		return result;
-	leader->claim = etcd_key_of(answer, 0);
-	leader->turn = etcd_key_of(answer, 1);
-	leader->server = etcd_key_of(answer, 2);
-	leader->step_down = etcd_key_of(answer, 3);
-	cJSON_Delete(answer);
+	leader->claim = etcd_key_of(response, 0);
+	leader->turn = etcd_key_of(response, 1);
+	leader->server = etcd_key_of(response, 2);
+	leader->step_down = etcd_key_of(response, 3);
+	cJSON_Delete(response);
 	if (leader->turn.revision != known_turn)
 		leader->turn_seen_ns = dmonitor_clock_boot_ns();
 	if (leader->claim.lease != 0 && !claim_is_ours(leader))
@@ -213,7 +211,7 @@ static int put_claim(struct etcd_leader *leader)
 	text = begin(leader, NULL, 0);
 	etcd_add_put(&text, leader->name, "leader", this_process(process), leader->lease);
 	result = commit(leader, &text, NULL);
-	return result != 0 ? result : etcd_look(leader);
+	return result != 0 ? result : etcd_poll(leader);
 }
 
 /* A leader key that was overwritten by hand has no lease, and would never expire. */
@@ -232,8 +230,7 @@ static int set_fence(struct etcd_leader *leader)
 
 	if (leader->rival.revision > leader->turn.revision ||
 	    (leader->phase == ETCD_NO_PHASE && leader->server.revision != 0)) {
-		/* It may be of release 0.2.0, which replies for as long as it can renew its lease.
-		 */
+		/* The rival may be release 0.2.0, which replies while it can renew its lease. */
 		result = revoke_lease(leader, leader->rival.lease);
 		leader->fence_ns = dmonitor_clock_boot_ns() + ETCD_FENCE_NS;
 	} else if (leader->phase != ETCD_STOPPED && leader->turn.revision != 0) {
@@ -259,7 +256,7 @@ int etcd_lead(struct etcd_leader *leader)
 	return result;
 }
 
-void etcd_lead_no_more(struct etcd_leader *leader)
+void etcd_resign(struct etcd_leader *leader)
 {
 	const bool led = leader->leads;
 
@@ -273,18 +270,18 @@ void etcd_lead_no_more(struct etcd_leader *leader)
 
 /* ----- Turns ----- */
 
-static int note_turn(struct etcd_leader *leader, const cJSON *answer, const char *value)
+static int note_turn(struct etcd_leader *leader, const cJSON *response, const char *value)
 {
-	int64_t revision = etcd_number(cJSON_GetObjectItem(answer, "header"), "revision");
+	int64_t revision = etcd_number(cJSON_GetObjectItem(response, "header"), "revision");
 
-	if (cJSON_IsTrue(cJSON_GetObjectItem(answer, "succeeded"))) {
-		leader->step_down = etcd_key_of(answer, 0);
+	if (cJSON_IsTrue(cJSON_GetObjectItem(response, "succeeded"))) {
+		leader->step_down = etcd_key_of(response, 0);
 	} else {
 		/* An earlier attempt may have succeeded, and its response been lost. */
-		const struct etcd_key turn = etcd_key_of(answer, 1);
+		const struct etcd_key turn = etcd_key_of(response, 1);
 
 		leader->rolled_back = turn.revision < leader->turn.revision;
-		if (etcd_key_of(answer, 0).revision != leader->claim.revision ||
+		if (etcd_key_of(response, 0).revision != leader->claim.revision ||
 		    turn.version != leader->turn.version + 1 || strcmp(turn.value, value) != 0)
 			return ESTALE;
 		revision = turn.revision;
@@ -299,7 +296,7 @@ static int note_turn(struct etcd_leader *leader, const cJSON *answer, const char
 int etcd_take_turn(struct etcd_leader *leader, const struct dmonitor_text *operations)
 {
 	struct dmonitor_text text = begin(leader, "turn", leader->turn.revision);
-	cJSON *answer = NULL;
+	cJSON *response = NULL;
 	char value[48];
 	int result;
 
@@ -312,9 +309,9 @@ int etcd_take_turn(struct etcd_leader *leader, const struct dmonitor_text *opera
 	dmonitor_text_print(&text, "],\"failure\":[");
 	etcd_add_get(&text, leader->name, "leader");
 	etcd_add_get(&text, leader->name, "turn");
-	result = commit(leader, &text, &answer);
+	result = commit(leader, &text, &response);
 	if (result == 0)
-		result = note_turn(leader, answer, value);
-	cJSON_Delete(answer);
+		result = note_turn(leader, response, value);
+	cJSON_Delete(response);
 	return result;
 }

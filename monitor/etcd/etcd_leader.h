@@ -30,38 +30,37 @@ struct etcd_leader {
 	const char *name;
 	struct etcd_key claim, turn, server, step_down; /* as last seen */
 	struct etcd_key rival;                          /* the last claim of another process */
-	int64_t turn_seen_ns; /* when etcd_look() first saw the latest turn */
+	int64_t turn_seen_ns; /* when etcd_poll() first saw the latest turn */
 	size_t pieces;        /* committed, but not yet applied to the rows */
 	enum etcd_phase phase;
 	int64_t lease;
-	int64_t renewed_ns; /* by our clock; the lease began later, by etcd's */
+	int64_t renewed_ns; /* when the last successful renewal was sent */
 	int64_t fence_ns;   /* the previous leader may reply to clients until then */
 	bool leads;
 	bool foreign_writes; /* another program wrote to etcd between two turns */
 	bool rolled_back;    /* etcd has lost a turn that it had confirmed */
 };
 
-/* Run ${operations}, which are then freed, in a transaction. ${answer} may be NULL. */
+/* Run ${operations}, which are then freed, in a transaction. ${response} may be NULL. */
 int etcd_transact(struct etcd_leader *leader, struct dmonitor_text *operations, int64_t work_ms,
-                  cJSON **answer);
+                  cJSON **response);
 
 /* Check that all keys under NAME/ may be written, without changing any. */
 int etcd_check_permission(struct etcd_leader *leader);
 
-/* Read the four keys. Only for a process that does not lead. */
-int etcd_look(struct etcd_leader *leader);
+/* Read the keys leader, turn, server and step-down. Only for a process that does not lead. */
+int etcd_poll(struct etcd_leader *leader);
 
-/* After etcd_look(): become the leader if there is none. */
+/* After etcd_poll(): become the leader if there is none. */
 int etcd_lead(struct etcd_leader *leader);
 
 /* Let the next server lead. No reply may be sent to a client afterwards. */
-void etcd_lead_no_more(struct etcd_leader *leader);
+void etcd_resign(struct etcd_leader *leader);
 
 /* Run ${operations} in one turn. After a temporary error the same turn must be repeated. */
 int etcd_take_turn(struct etcd_leader *leader, const struct dmonitor_text *operations);
 
-/* The three steps of a handover: the operator's, a standby's after etcd_look(), and the leader's.
- */
+/* A handover: the operator requests it, a standby volunteers, and the leader checks for one. */
 int etcd_request_step_down(struct etcd_leader *leader);
 int etcd_volunteer(struct etcd_leader *leader);
 bool etcd_has_successor(const struct etcd_leader *leader);

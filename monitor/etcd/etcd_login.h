@@ -8,7 +8,7 @@
 struct etcd_login {
 	char *header;       /* the HTTP header with the token, or NULL */
 	int64_t refresh_ns; /* halfway to the token's expiry; 0 if it has no fixed expiry */
-	int timeouts;       /* of requests with this token */
+	int timeouts;       /* number of requests with this token that timed out */
 	bool disabled;      /* etcd did not require authentication when last asked */
 	const void *signer; /* the connection that is signing in, or NULL */
 };

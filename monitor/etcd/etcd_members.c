@@ -24,9 +24,9 @@ struct channel {
 };
 
 struct etcd_members {
-	size_t count, present;
+	size_t count, current;
 	struct channel requests, renewals;
-	void (*meanwhile)(void *context);
+	void (*on_wait)(void *context);
 	void *context;
 	bool warned_about_user;
 	struct etcd_fault fault;
@@ -41,7 +41,7 @@ static bool keep_waiting(void *context, int64_t stalled_ns)
 
 	if (stalled_ns / DMONITOR_NS_PER_MS >= limit_ms + channel->extra_ms)
 		return false;
-	members->meanwhile(members->context);
+	members->on_wait(members->context);
 	return true;
 }
 
@@ -69,14 +69,14 @@ static int open_channel(struct etcd_members *members, struct channel *channel, c
 	return 0;
 }
 
-int etcd_members_open(const char *list, bool encrypted, void (*meanwhile)(void *context),
+int etcd_members_open(const char *list, bool encrypted, void (*on_wait)(void *context),
                       void *context, struct etcd_members **members)
 {
 	struct etcd_members *made = malloc(sizeof(*made));
 
 	if (made == NULL)
 		return ENOMEM;
-	*made = (struct etcd_members){ .count = 1, .meanwhile = meanwhile, .context = context };
+	*made = (struct etcd_members){ .count = 1, .on_wait = on_wait, .context = context };
 	for (const char *at = list; *at != '\0'; at++)
 		made->count += at[0] == ',' && at[1] != '\0';
 	if (open_channel(made, &made->requests, list, encrypted) != 0 ||
@@ -111,17 +111,17 @@ static bool is_cluster_wide(int result)
 	       result == E2BIG || result == ENOMEM;
 }
 
-static int ask(struct channel *channel, const char *path, const char *request, cJSON **answer)
+static int post(struct channel *channel, const char *path, const char *request, cJSON **response)
 {
 	struct etcd_members *members = channel->members;
-	const size_t member = members->present;
+	const size_t member = members->current;
 	struct etcd_http *http = channel->connections[member];
 	const int64_t begin_ns = dmonitor_clock_now_ns();
 	/* The lease could expire during a login, so renewals never wait for a refresh. */
 	int result = channel == &members->requests ? etcd_http_refresh_token(http) : 0;
 
 	if (result == 0)
-		result = etcd_http_ask(http, path, request, answer);
+		result = etcd_http_ask(http, path, request, response);
 	if (etcd_http_user_is_ignored(http) && !members->warned_about_user) {
 		server_print(LOG_WARNS, "warning: ETCDCTL_USER is ignored because etcd has "
 		                        "authentication disabled");
@@ -135,16 +135,16 @@ static int ask(struct channel *channel, const char *path, const char *request, c
 	members->fault.remedy = etcd_http_remedy(http);
 	snprintf(members->fault.text, sizeof(members->fault.text), "%s", etcd_http_fault(http));
 	channel->timeouts += result == ETIMEDOUT;
-	if (members->present == member && !is_cluster_wide(result))
-		members->present = (member + 1) % members->count;
+	if (members->current == member && !is_cluster_wide(result))
+		members->current = (member + 1) % members->count;
 	return result;
 }
 
-int etcd_members_ask(struct etcd_members *members, const char *path, const char *request,
-                     int64_t work_ms, cJSON **answer)
+int etcd_members_post(struct etcd_members *members, const char *path, const char *request,
+                      int64_t work_ms, cJSON **response)
 {
 	members->requests.extra_ms = work_ms + (int64_t)strlen(request) / SLOWEST_BYTES_PER_MS;
-	return ask(&members->requests, path, request, answer);
+	return post(&members->requests, path, request, response);
 }
 
 void etcd_members_limit(struct etcd_members *members, size_t max_bytes)
@@ -155,15 +155,15 @@ void etcd_members_limit(struct etcd_members *members, size_t max_bytes)
 
 int etcd_members_renew(struct etcd_members *members, int64_t lease)
 {
-	cJSON *answer = NULL;
+	cJSON *response = NULL;
 	char request[48];
 	int result;
 
 	snprintf(request, sizeof(request), "{\"ID\":\"%" PRId64 "\"}", lease);
-	result = ask(&members->renewals, "lease/keepalive", request, &answer);
-	if (result == 0 && etcd_number(cJSON_GetObjectItem(answer, "result"), "TTL") <= 0)
+	result = post(&members->renewals, "lease/keepalive", request, &response);
+	if (result == 0 && etcd_number(cJSON_GetObjectItem(response, "result"), "TTL") <= 0)
 		result = ESTALE;
-	cJSON_Delete(answer);
+	cJSON_Delete(response);
 	if (result != 0) /* a concurrent request is probably lost, not slow */
 		members->requests.extra_ms = 0;
 	return result;
@@ -181,7 +181,7 @@ struct etcd_usage etcd_members_usage(struct etcd_members *members)
 	const char *metrics;
 
 	members->requests.extra_ms = 0;
-	if (etcd_http_get(members->requests.connections[members->present], "metrics", &metrics) !=
+	if (etcd_http_get(members->requests.connections[members->current], "metrics", &metrics) !=
 	    0)
 		metrics = "";
 	return (struct etcd_usage){

@@ -1,4 +1,4 @@
-/* etcd_members.h: an etcd of several members: who does not answer is followed by the next one. */
+/* etcd_members.h: requests to an etcd cluster, with failover from one member to the next. */
 #ifndef DMONITOR_ETCD_MEMBERS_H
 #define DMONITOR_ETCD_MEMBERS_H
 
@@ -6,23 +6,21 @@
 
 struct etcd_members;
 
-/* ${list} has HOST:PORT of each, between commas; over TLS if ${encrypted}. ${meanwhile} is called
- * regularly during all requests. 0, ENOMEM. */
-int etcd_members_open(const char *list, bool encrypted, void (*meanwhile)(void *context),
+/* ${list} is HOST:PORT,HOST:PORT,... and ${encrypted} selects TLS. ${on_wait} is called regularly
+ * during all requests. Returns 0 or ENOMEM. */
+int etcd_members_open(const char *list, bool encrypted, void (*on_wait)(void *context),
                       void *context, struct etcd_members **members);
 void etcd_members_close(struct etcd_members *members); /* may be NULL */
 
-/* As etcd_http_ask(), of one member. The request times out when it makes no progress for a second
- * plus ${work_ms}. After a temporary error it may have been executed, and the next member is used.
- */
-int etcd_members_ask(struct etcd_members *members, const char *path, const char *request,
-                     int64_t work_ms, cJSON **answer);
+/* Call etcd_http_ask() on the current member. It times out after 1 s plus ${work_ms} without
+ * progress. After a temporary error, it may have been executed, and the next member is used. */
+int etcd_members_post(struct etcd_members *members, const char *path, const char *request,
+                      int64_t work_ms, cJSON **response);
 
-/* Renew a lease over a separate connection, so that ${meanwhile} can do so during a slow request.
- */
+/* Renew a lease. This uses a separate connection, so it also works during a slow request. */
 int etcd_members_renew(struct etcd_members *members, int64_t lease);
 
-/* The database of the present member; 0 where it does not report a figure. */
+/* The size of the current member's database; 0 for figures that it does not report. */
 struct etcd_usage {
 	int64_t size_bytes, used_bytes, quota_bytes;
 };
@@ -37,7 +35,7 @@ struct etcd_fault {
 
 const struct etcd_fault *etcd_members_fault(const struct etcd_members *members);
 
-/* As etcd_http_limit(), for etcd_members_ask(). */
+/* Limit the size of the responses to etcd_members_post(); see etcd_http_limit(). */
 void etcd_members_limit(struct etcd_members *members, size_t max_bytes);
 
 #endif

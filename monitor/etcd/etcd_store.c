@@ -22,7 +22,7 @@ enum { PAGE_BYTES = 2 << 20, PAGE_DIVISOR = 32, ROW_JSON_BYTES = 128 };
 /* The time that etcd gets to prepare a page. */
 enum { PAGE_MS = 2000, PAGE_ROWS_PER_MS = 10 };
 
-#define AGAIN_NS   (50 * DMONITOR_NS_PER_MS)
+#define RETRY_NS   (50 * DMONITOR_NS_PER_MS)
 #define POLL_NS    (100 * DMONITOR_NS_PER_MS)
 #define GIVE_UP_NS (10 * DMONITOR_NS_PER_S)
 #define COMPACT_NS (10 * DMONITOR_NS_PER_S)
@@ -86,14 +86,14 @@ static int measure_usage(struct store *store)
 
 void store_report(struct store *store, int result)
 {
-	const int trouble = result == 0 || result == EDQUOT || result == EACCES ? result : EIO;
+	const int logged_error = result == 0 || result == EDQUOT || result == EACCES ? result : EIO;
 	const char *text = store->leader.leads
 	                       ? "etcd is not responding; clients get no replies until it recovers"
 	                       : "cannot reach etcd; retrying";
 	/* An outage may begin with a refused connection and last because of a bad certificate. */
 	const char *remedy = result == 0 ? NULL : fault_of(store, result)->remedy;
 	const bool is_known = remedy == NULL || strstr(store->remedies, remedy) != NULL;
-	const size_t kept = result == 0 ? 0 : strlen(store->remedies);
+	const size_t length = result == 0 ? 0 : strlen(store->remedies);
 
 	store->journal.wishes.health->state = result == 0        ? JOURNAL_AVAILABLE
 	                                      : result == EDQUOT ? JOURNAL_FULL
@@ -103,11 +103,11 @@ void store_report(struct store *store, int result)
 	if (result == EACCES && store->denied_ns == 0)
 		store->denied_ns = dmonitor_clock_boot_ns();
 	/* A write that was retried is slow for the reason that is already in the log. */
-	if ((trouble == store->trouble && is_known) || (result == ETIME && store->trouble != 0) ||
-	    is_command(store))
+	if ((logged_error == store->logged_error && is_known) ||
+	    (result == ETIME && store->logged_error != 0) || is_command(store))
 		return;
-	store->trouble = trouble;
-	snprintf(store->remedies + kept, sizeof(store->remedies) - kept, "%s",
+	store->logged_error = logged_error;
+	snprintf(store->remedies + length, sizeof(store->remedies) - length, "%s",
 	         is_known ? "" : remedy);
 	if (result == EDQUOT)
 		text = "etcd is full; clients get no replies until space is freed (etcdctl "
@@ -138,8 +138,7 @@ bool store_is_misconfigured(const struct store *store, int result)
 bool store_retry(struct store *store, int *result)
 {
 	const int64_t now_ns = dmonitor_clock_boot_ns();
-	/* A leader that keeps its lease but cannot write gives up, unless a standby would fail too.
-	 */
+	/* A leader that has its lease but cannot write gives up, unless standbys would fail too. */
 	const bool affects_all =
 	    store->renewal_result != 0 || *result == EDQUOT || *result == EBUSY;
 
@@ -152,9 +151,9 @@ bool store_retry(struct store *store, int *result)
 	if (store->failing_ns == 0 || (affects_all && !is_command(store)))
 		store->failing_ns = now_ns;
 	store_report(store, *result);
-	if (journal_is_to_end() || now_ns - store->failing_ns > GIVE_UP_NS)
+	if (journal_stop_requested() || now_ns - store->failing_ns > GIVE_UP_NS)
 		return false;
-	dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + AGAIN_NS);
+	dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + RETRY_NS);
 	store_renew(store);
 	return true;
 }
@@ -183,7 +182,7 @@ void store_renew(void *context)
 		return;
 	if (now_ns - leader->renewed_ns > ETCD_TRUSTED_NS)
 		set_suspended(store, true);
-	if (leader->phase == ETCD_ACTIVE && store->trouble == 0 &&
+	if (leader->phase == ETCD_ACTIVE && store->logged_error == 0 &&
 	    now_ns - store->confirmed_ns > ETCD_TRUSTED_NS)
 		store->journal.wishes.health->state = JOURNAL_UNAVAILABLE; /* a slow write */
 	if (store->renewing || now_ns < store->renewal_due_ns)
@@ -191,7 +190,7 @@ void store_renew(void *context)
 	store->renewing = true;
 	store->renewal_result = etcd_members_renew(leader->members, leader->lease);
 	store->renewing = false;
-	store->renewal_due_ns = now_ns + AGAIN_NS;
+	store->renewal_due_ns = now_ns + RETRY_NS;
 	if (store->renewal_result == 0)
 		leader->renewed_ns = now_ns;
 }
@@ -239,7 +238,7 @@ int store_keep_leading(struct store *store)
 	set_suspended(store, false);
 	store_report(store, 0);
 	left_ns = ETCD_RENEW_NS - unconfirmed_ns(store);
-	store->journal.due_ns = dmonitor_clock_now_ns() + (left_ns > 0 ? left_ns : AGAIN_NS);
+	store->journal.due_ns = dmonitor_clock_now_ns() + (left_ns > 0 ? left_ns : RETRY_NS);
 	return 0;
 }
 
@@ -247,7 +246,7 @@ int store_keep_leading(struct store *store)
 
 /* Reduces *${limit} if large values make the page too slow or too big. */
 static int read_page(struct store *store, const char *prefix, const char *after, int64_t *limit,
-                     size_t max_bytes, cJSON **answer)
+                     size_t max_bytes, cJSON **response)
 {
 	for (;;) {
 		struct dmonitor_text range = { .length = 0 };
@@ -256,7 +255,7 @@ static int read_page(struct store *store, const char *prefix, const char *after,
 		etcd_add_range(&range, store->name, prefix, after, *limit);
 		etcd_members_limit(store->leader.members, *limit > 1 ? max_bytes : 0);
 		result = etcd_transact(&store->leader, &range, PAGE_MS + *limit / PAGE_ROWS_PER_MS,
-		                       answer);
+		                       response);
 		etcd_members_limit(store->leader.members, 0);
 		if ((result == ETIMEDOUT || result == EMSGSIZE || result == ENOMEM) && *limit > 1)
 			*limit = (*limit + 7) / 8;
@@ -294,19 +293,19 @@ int store_read(struct store *store, const char *prefix, dmonitor_row_function *t
 	for (bool more = true; more && result == 0;) {
 		const size_t before = cursor.json_bytes,
 		             max_bytes = PAGE_BYTES + before / PAGE_DIVISOR;
-		cJSON *answer = NULL;
+		cJSON *response = NULL;
 		const cJSON *page;
 
 		result =
-		    read_page(store, prefix, cursor.last_key.bytes, &limit, max_bytes, &answer);
-		page = etcd_range_of(answer, 0);
+		    read_page(store, prefix, cursor.last_key.bytes, &limit, max_bytes, &response);
+		page = etcd_range_of(response, 0);
 		if (result == 0)
 			result = etcd_take_range(page, store->name, prefix, advance, &cursor);
 		more = cJSON_IsTrue(cJSON_GetObjectItem(page, "more"));
 		if (limit < etcd_number(page, "count") / PAGES &&
 		    cursor.json_bytes - before < max_bytes / 3)
 			limit *= 2;
-		cJSON_Delete(answer);
+		cJSON_Delete(response);
 	}
 	dmonitor_text_fini(&cursor.last_key);
 	return result;
@@ -314,11 +313,11 @@ int store_read(struct store *store, const char *prefix, dmonitor_row_function *t
 
 int store_count_rows(struct store *store, int64_t *count)
 {
-	cJSON *answer = NULL;
-	const int result = read_page(store, "rows/", NULL, &(int64_t){ 1 }, 0, &answer);
+	cJSON *response = NULL;
+	const int result = read_page(store, "rows/", NULL, &(int64_t){ 1 }, 0, &response);
 
-	*count = etcd_number(etcd_range_of(answer, 0), "count");
-	cJSON_Delete(answer);
+	*count = etcd_number(etcd_range_of(response, 0), "count");
+	cJSON_Delete(response);
 	return result;
 }
 
@@ -382,7 +381,7 @@ int store_check_name(const struct store *store, char *sentence)
 
 /* ----- Space ----- */
 
-static void look_at_quota(struct store *store)
+static void check_quota(struct store *store)
 {
 	const int percent = measure_usage(store);
 
@@ -398,7 +397,7 @@ void store_compact(struct store *store)
 {
 	struct journal_health *health = store->journal.wishes.health;
 	const int64_t now_ns = dmonitor_clock_boot_ns();
-	cJSON *answer = NULL;
+	cJSON *response = NULL;
 	char request[64];
 	bool fails;
 	int result;
@@ -408,8 +407,8 @@ void store_compact(struct store *store)
 	store->compaction_due_ns = now_ns + COMPACT_NS;
 	snprintf(request, sizeof(request), "{\"revision\":\"%" PRId64 "\"}",
 	         store->leader.turn.revision);
-	result = etcd_members_ask(store->leader.members, "kv/compaction", request, 0, &answer);
-	cJSON_Delete(answer);
+	result = etcd_members_post(store->leader.members, "kv/compaction", request, 0, &response);
+	cJSON_Delete(response);
 	/* ERANGE: another program was faster. A single temporary error deserves no warning. */
 	store->failed_compactions =
 	    result == 0 || result == ERANGE ? 0 : store->failed_compactions + 1;
@@ -422,5 +421,5 @@ void store_compact(struct store *store)
 	if (!fails && health->compaction_fails)
 		server_print(LOG_NOTES, "etcd compaction works again");
 	health->compaction_fails = fails;
-	look_at_quota(store);
+	check_quota(store);
 }

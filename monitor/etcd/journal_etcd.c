@@ -15,8 +15,8 @@
 #include "etcd_commands.h"
 #include "etcd_http.h"
 
-/* Found by the server when it loads this. */
-extern const struct journal_way journal_etcd_way __attribute__((visibility("default")));
+/* journal_open() finds this symbol with dlsym(). */
+extern const struct journal_backend journal_etcd_backend __attribute__((visibility("default")));
 
 /* ----- Taking over ----- */
 
@@ -40,7 +40,7 @@ static bool are_members(const char *endpoints, const char *members)
 	return true;
 }
 
-/* NULL: the variable takes effect. */
+/* Why the environment variable ${name} has no effect, or NULL if it has one. */
 static const char *why_ignored(const char *name, const char *value, const char *members,
                                bool encrypted)
 {
@@ -100,7 +100,7 @@ static int acquire(struct journal *journal, char *sentence)
 	struct store *store = (struct store *)journal;
 	struct etcd_leader *leader = &store->leader;
 	const bool existed = leader->server.revision != 0;
-	int result = etcd_look(leader);
+	int result = etcd_poll(leader);
 
 	if (existed && leader->server.revision == 0)
 		server_print(LOG_WARNS,
@@ -126,7 +126,7 @@ static int acquire(struct journal *journal, char *sentence)
 	return EAGAIN;
 }
 
-struct reading {
+struct loader {
 	const struct store *store;
 	struct dmonitor_core *core;
 	char *sentence;
@@ -135,37 +135,35 @@ struct reading {
 
 static int read_row(void *context, const struct dmonitor_row *row)
 {
-	struct reading *reading = context;
+	struct loader *loader = context;
 
-	reading->result = dmonitor_core_read(reading->core, row);
-	if (reading->result == EINVAL)
-		server_say(reading->sentence, EINVAL,
+	loader->result = dmonitor_core_read(loader->core, row);
+	if (loader->result == EINVAL)
+		server_say(loader->sentence, EINVAL,
 		           "journal %s is corrupt at row \"%s\"; restore it from a backup or "
 		           "choose a different --journal",
-		           reading->store->place, row->key);
-	return reading->result;
+		           loader->store->place, row->key);
+	return loader->result;
 }
 
 static int read_rows(struct journal *journal, struct dmonitor_core *core, char *sentence)
 {
 	struct store *store = (struct store *)journal;
-	struct reading reading = { store, core, sentence, 0 };
+	struct loader loader = { store, core, sentence, 0 };
 	int result = store->format > 0 ? 0 : store_write_format(store, 1);
 
 	if (result == 0)
 		result = etcd_changes_recover(store);
 	if (result == 0)
-		result = store_read(store, "rows/", read_row, &reading);
-	/* The clients' leases restart after this wait, when the previous server cannot renew them.
-	 */
+		result = store_read(store, "rows/", read_row, &loader);
+	/* Wait until the previous server can no longer renew the clients' leases. */
 	while (result == 0 && dmonitor_clock_boot_ns() < store->leader.fence_ns) {
 		store_renew(store);
 		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + 10 * DMONITOR_NS_PER_MS);
 	}
 	if (result == 0)
 		result = store_keep_leading(store);
-	/* Take a turn before the first reply, which also shows that no other server changed the
-	 * rows. */
+	/* Force a turn before the first reply, to confirm that no other server changed rows. */
 	store->leader.phase = ETCD_ACTIVE;
 	store->confirmed_ns -= ETCD_RENEW_NS;
 	journal->due_ns = 0;
@@ -174,7 +172,7 @@ static int read_rows(struct journal *journal, struct dmonitor_core *core, char *
 		    sentence, result,
 		    "out of memory while loading journal %s; raise the server's memory limit",
 		    store->place);
-	return reading.result == EINVAL ? EINVAL : store_explain(store, result, sentence);
+	return loader.result == EINVAL ? EINVAL : store_explain(store, result, sentence);
 }
 
 /* ----- Serving ----- */
@@ -253,7 +251,7 @@ static void write_changes(struct journal *journal, struct dmonitor_core *core, i
 		return;
 	fprintf(stderr, "monitor_server: %s; exiting\n", sentence);
 	if (result == 0)
-		etcd_lead_no_more(&store->leader);
+		etcd_resign(&store->leader);
 	journal_exit(journal);
 }
 
@@ -264,7 +262,7 @@ static void close_store(struct journal *journal)
 	struct store *store = (struct store *)journal;
 
 	if (store->leader.members != NULL)
-		etcd_lead_no_more(&store->leader);
+		etcd_resign(&store->leader);
 	etcd_members_close(store->leader.members);
 	free(store->place);
 	free(store->name);
@@ -284,8 +282,9 @@ static int open_store(const char *place, const struct journal_wishes *wishes,
 		return server_say(sentence, ENOMEM, "out of memory");
 	char *list = strndup(address, (size_t)(slash - address));
 
-	store->journal =
-	    (struct journal){ .way = &journal_etcd_way, .wishes = *wishes, .is_shared = true };
+	store->journal = (struct journal){ .backend = &journal_etcd_backend,
+		                           .wishes = *wishes,
+		                           .is_shared = true };
 	store->leader.name = store->name = strdup(slash + (*slash == '/'));
 	store->place = strdup(place);
 	if (store->place != NULL && dmonitor_secret_in_url(place))
@@ -308,18 +307,18 @@ static int open_store(const char *place, const struct journal_wishes *wishes,
 	return result;
 }
 
-/* Shared memory may live on another machine than the server: nobody can tell that it has ended. */
+/* The identity has no boot id, because the clients' shared memory may be on another machine. */
 static void identify(const struct journal *journal, char *text, size_t room_bytes)
 {
 	snprintf(text, room_bytes, "kept/etcd/%s", ((const struct store *)journal)->number);
 }
 
-const struct journal_way journal_etcd_way = { .open = open_store,
-	                                      .close = close_store,
-	                                      .acquire = acquire,
-	                                      .identity = identify,
-	                                      .read = read_rows,
-	                                      .write = write_changes,
-	                                      .dump = etcd_dump,
-	                                      .replace = etcd_replace,
-	                                      .step_down = etcd_step_down };
+const struct journal_backend journal_etcd_backend = { .open = open_store,
+	                                              .close = close_store,
+	                                              .acquire = acquire,
+	                                              .identity = identify,
+	                                              .read = read_rows,
+	                                              .write = write_changes,
+	                                              .dump = etcd_dump,
+	                                              .replace = etcd_replace,
+	                                              .step_down = etcd_step_down };

@@ -1,5 +1,4 @@
-/* backup.c: see backup.h. A backup is a journal file with the note "backup", which holds its date.
- */
+/* backup.c: see backup.h. A backup is a journal file whose note "backup" holds its date. */
 #include "backup.h"
 
 #include <errno.h>
@@ -22,7 +21,7 @@
 /* A restore skips this many tokens, which the lost server may have issued after the backup. */
 #define TOKEN_MARGIN UINT64_C(1000000000)
 
-/* Rows on their way to ${take}. */
+/* Passes rows to ${take}, and counts them for progress messages. */
 struct transfer {
 	dmonitor_row_function *take;
 	void *context;

@@ -1,5 +1,4 @@
-/* backup.h: --backup and --restore. Both print a summary, or return an errno value and a sentence.
- */
+/* backup.h: --backup and --restore. Both print a summary, or return an error and its message. */
 #ifndef DMONITOR_BACKUP_H
 #define DMONITOR_BACKUP_H
 

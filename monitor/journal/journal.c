@@ -1,5 +1,5 @@
-/* journal.c: a journal, wherever it is kept. */
-#include "journal_way.h"
+/* journal.c: dispatches the calls of journal.h to the file or etcd back end. */
+#include "journal_backend.h"
 
 #include <dlfcn.h>
 #include <errno.h>
@@ -11,7 +11,7 @@
 #include "monitor/base/own_file.h"
 #include "monitor/core/pacing.h"
 
-bool journal_is_to_end(void)
+bool journal_stop_requested(void)
 {
 	sigset_t pending;
 
@@ -24,21 +24,21 @@ bool journal_place_is_shared(const char *place)
 	return strncmp(place, "etcd://", 7) == 0 || strncmp(place, "etcds://", 8) == 0;
 }
 
-/* The way into etcd is a library of its own, so that who keeps a file needs no libcurl. */
+/* The etcd back end is a loadable module, so that a server with a file needs no libcurl. */
 int journal_open(const char *place, const struct journal_wishes *wishes, struct journal **journal,
                  char *sentence)
 {
 	char path[PATH_MAX];
 
 	if (!journal_place_is_shared(place))
-		return journal_file_way.open(place, wishes, journal, sentence);
+		return journal_file_backend.open(place, wishes, journal, sentence);
 	if (own_file_of_engine("journal_etcd.so", path, sizeof(path)) != 0)
 		return server_say(sentence, ENOENT,
 		                  "this build does not support etcd journals; install the libcurl "
 		                  "development files and rebuild");
 	void *library = dlopen(path, RTLD_NOW | RTLD_LOCAL);
-	const struct journal_way *etcd =
-	    library == NULL ? NULL : dlsym(library, "journal_etcd_way");
+	const struct journal_backend *etcd =
+	    library == NULL ? NULL : dlsym(library, "journal_etcd_backend");
 
 	if (etcd == NULL)
 		return server_say(sentence, ENOENT,
@@ -50,13 +50,13 @@ int journal_open(const char *place, const struct journal_wishes *wishes, struct 
 void journal_close(struct journal **journal)
 {
 	if (*journal != NULL)
-		(*journal)->way->close(*journal);
+		(*journal)->backend->close(*journal);
 	*journal = NULL;
 }
 
 int journal_acquire(struct journal *journal, char *sentence)
 {
-	return journal->way->acquire(journal, sentence);
+	return journal->backend->acquire(journal, sentence);
 }
 
 bool journal_is_shared(const struct journal *journal)
@@ -66,7 +66,7 @@ bool journal_is_shared(const struct journal *journal)
 
 void journal_identity(const struct journal *journal, char *text, size_t room_bytes)
 {
-	journal->way->identity(journal, text, room_bytes);
+	journal->backend->identity(journal, text, room_bytes);
 }
 
 bool journal_is_old(const struct journal *journal)
@@ -81,7 +81,7 @@ const char *journal_stale_reason(const struct journal *journal)
 
 int journal_read(struct journal *journal, struct dmonitor_core *core, char *sentence)
 {
-	return journal->way->read(journal, core, sentence);
+	return journal->backend->read(journal, core, sentence);
 }
 
 int journal_load_row(void *core, const struct dmonitor_row *row)
@@ -111,14 +111,15 @@ int64_t journal_record_bytes(const struct journal *journal)
 
 void journal_write(struct journal *journal, struct dmonitor_core *core, int64_t record_bytes)
 {
-	journal->way->write(journal, core, record_bytes);
+	journal->backend->write(journal, core, record_bytes);
 	journal->commit_ns = 0;
 }
 
 int journal_admit(struct journal *journal, const struct dmonitor_core *core,
                   const struct dmonitor_request *request)
 {
-	return journal->way->admit == NULL ? 0 : journal->way->admit(journal, core, request);
+	return journal->backend->admit == NULL ? 0
+	                                       : journal->backend->admit(journal, core, request);
 }
 
 void journal_check_soon(struct journal *journal)
@@ -138,15 +139,15 @@ int64_t journal_due_ns(struct journal *journal, const struct dmonitor_core *core
 int journal_dump(struct journal *journal, dmonitor_row_function *take, void *context, int *format,
                  char *sentence)
 {
-	return journal->way->dump(journal, take, context, format, sentence);
+	return journal->backend->dump(journal, take, context, format, sentence);
 }
 
 int journal_replace(struct journal *journal, const struct dmonitor_core *core, char *sentence)
 {
-	return journal->way->replace(journal, core, sentence);
+	return journal->backend->replace(journal, core, sentence);
 }
 
 int journal_step_down(struct journal *journal, char *sentence)
 {
-	return journal->way->step_down(journal, sentence);
+	return journal->backend->step_down(journal, sentence);
 }

@@ -1,8 +1,5 @@
-/*
- * journal.h: the server's state, kept by which the next start goes on where this one ended, however
- * it did: in a file, or in etcd, where a server on another machine can take over. Its rows are
- * those of core.h.
- */
+/* journal.h: persists the server's state, as the rows of core.h, across shutdowns and crashes. A
+ * journal is in a file, or in etcd, where a server on another machine can take over. */
 #ifndef DMONITOR_JOURNAL_H
 #define DMONITOR_JOURNAL_H
 
@@ -25,8 +22,8 @@ struct journal_health {
 };
 
 struct journal_wishes {
-	bool sync;    /* what is written survives the machine's end too, else only the server's */
-	bool standby; /* where another server has it, wait for its end; in etcd all do */
+	bool sync;    /* commits survive a power failure, not only a crash of the server */
+	bool standby; /* wait if another server has the file; with etcd, all servers wait */
 	struct journal_health *health; /* must outlive the journal */
 	/* Called before the journal terminates the process with _exit(), which flushes no log. */
 	void (*on_fatal_error)(void);
@@ -40,7 +37,7 @@ struct journal_wishes {
  * journal_open(place, wishes, journal, sentence):
  * Create a handle for the journal at ${place}: a file, or etcd://HOST:PORT,HOST:PORT/NAME. This
  * neither locks nor changes the journal.
- * Errors   an errno value, and what is wrong and what to do in ${sentence}
+ * Errors   an errno value, with the cause and the remedy in ${sentence}
  */
 int journal_open(const char *place, const struct journal_wishes *wishes, struct journal **journal,
                  char *sentence);
@@ -50,21 +47,20 @@ void journal_close(struct journal **journal);
  * ${sentence}, or EAGAIN after a short wait: the caller is a standby and should call again. */
 int journal_acquire(struct journal *journal, char *sentence);
 
-/* Whether a signal that ends the server has come; nobody else looks at those meanwhile. */
-bool journal_is_to_end(void);
+/* Whether SIGTERM or SIGINT is pending. For loops that block the main loop's signal handling. */
+bool journal_stop_requested(void);
 
 /* Whether ${place} is in etcd. */
 bool journal_place_is_shared(const char *place);
 
-/* Whether servers on several machines have it in turn. Then each reads a clock of its own, and a
- * client that does not reach this one may still be told things by the one before. */
+/* Whether servers on several machines share the journal. Their clocks then differ, and the previous
+ * server may still be replying to a client that cannot reach this one. */
 bool journal_is_shared(const struct journal *journal);
 
-/* Write who the server is, the same at each start until shared memory ends. */
+/* Write the server's identity. Restarts keep it; with a file, a reboot changes it. */
 void journal_identity(const struct journal *journal, char *text, size_t room_bytes);
 
-/* Whether it may lack what clients were told: a file was brought back, or the machine ended before
- * all was on disk. */
+/* Whether the journal may lack acknowledged changes, as after a restore or a power failure. */
 bool journal_is_old(const struct journal *journal);
 
 /* Why an old journal may lack monitors and items that running clients still hold, such as "is on
@@ -81,15 +77,13 @@ int journal_load_row(void *core, const struct dmonitor_row *row);
  * continue from ${token}. Returns NULL, or why a server could not start from it. */
 const char *journal_end_sessions(struct dmonitor_core *core, uint64_t token);
 
-/* How long the record was with which this state goes together; 0: there was none. A standby
+/* The size of the --record file at the journal's last commit; 0: there was no record. A standby
  * gets -1 while the journal is empty. */
 int64_t journal_record_bytes(const struct journal *journal);
 
-/* Write what has changed, and that the record is ${record_bytes} long then; and see that the
- * journal is still this server's. Where there is no room, or etcd does not answer, wait until there
- * is, or it does. After any other error the process ends at once: nothing may be said that is not
- * written.
- */
+/* Commit the changes of ${core} and the size of the record, and check that this server still owns
+ * the journal. Blocks while the disk is full or etcd is unreachable. Any other error terminates the
+ * process, because no client may learn of an unwritten change. */
 void journal_write(struct journal *journal, struct dmonitor_core *core, int64_t record_bytes);
 
 /* Reserve space for the items or variables in ${request}. Returns 0, ENOSPC, or EAGAIN: call

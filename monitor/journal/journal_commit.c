@@ -13,8 +13,8 @@
 #include "monitor/core/pacing.h"
 #include "monitor/transport/server_log.h"
 
-/* How soon to try again where the disk is full. */
-#define AGAIN_NS (100 * DMONITOR_NS_PER_MS)
+/* The delay before a failed write is retried. */
+#define RETRY_NS (100 * DMONITOR_NS_PER_MS)
 
 /* How often an idle server checks its files, and a busy one. */
 #define IDLE_CHECK_NS DMONITOR_NS_PER_S
@@ -73,7 +73,7 @@ static int try_to_fold(struct file *file, const struct dmonitor_core *core, int6
 		return result;
 	if (read_sum(file) != file->committed_sum)
 		return ESTALE;
-	if (log_is_empty(&file->log)) /* its header on disk must not fall two folds behind */
+	if (log_is_empty(&file->log)) /* the log's header must not fall two folds behind */
 		sync_log(file);
 	if (!database_set_number(database, "generation", file->log.generation + 1) ||
 	    (record_bytes != file->journal.record_bytes &&
@@ -101,18 +101,18 @@ static void await_retry(struct file *file, const struct dmonitor_core *core, int
 {
 	struct journal_health *health = file->journal.wishes.health;
 	const int error = sqlite3_errcode(file->database.sql) & 0xff;
-	const int of_system = database_errno(&file->database);
-	const bool full = error == SQLITE_FULL || of_system == ENOSPC || of_system == EDQUOT;
-	const bool no_memory = result == ENOMEM || error == SQLITE_NOMEM || of_system == ENOMEM;
-	const bool passes = full || no_memory || error == SQLITE_BUSY;
+	const int system_error = database_errno(&file->database);
+	const bool full = error == SQLITE_FULL || system_error == ENOSPC || system_error == EDQUOT;
+	const bool no_memory = result == ENOMEM || error == SQLITE_NOMEM || system_error == ENOMEM;
+	const bool temporary = full || no_memory || error == SQLITE_BUSY;
 	const bool waits = !(full && first); /* the server's own files may make enough room */
 
 	if (no_memory && spare != MAP_FAILED && munmap(spare, SPARE_BYTES) == 0)
 		spare = MAP_FAILED;
-	if (waits && (health->state == JOURNAL_AVAILABLE || !passes))
+	if (waits && (health->state == JOURNAL_AVAILABLE || !temporary))
 		fprintf(stderr, "monitor_server: cannot write %s: %s; %s\n", file->path,
 		        result == ENOMEM ? strerror(result) : database_error(&file->database),
-		        passes
+		        temporary
 		            ? "retrying; clients get no replies until the write succeeds"
 		            : "exiting; the unwritten changes were not acknowledged to any client");
 	database_run(&file->database, "ROLLBACK");
@@ -121,9 +121,9 @@ static void await_retry(struct file *file, const struct dmonitor_core *core, int
 	if (!waits)
 		return;
 	health->state = full ? JOURNAL_FULL : JOURNAL_UNAVAILABLE;
-	if (!passes || journal_is_to_end())
+	if (!temporary || journal_stop_requested())
 		journal_exit(&file->journal);
-	dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + AGAIN_NS);
+	dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + RETRY_NS);
 }
 
 static const char *fold(struct file *file, struct dmonitor_core *core, int64_t record_bytes)
@@ -155,7 +155,7 @@ static const char *fold(struct file *file, struct dmonitor_core *core, int64_t r
 
 /* ----- Commits ----- */
 
-/* False: the commit must be a fold, which also handles the errors. */
+/* Append the changes to the log. If this returns false, the caller must fold instead. */
 static bool append(struct file *file, struct dmonitor_core *core, int64_t record_bytes,
                    int64_t now_ns)
 {
@@ -163,8 +163,7 @@ static bool append(struct file *file, struct dmonitor_core *core, int64_t record
 	    dmonitor_core_unfolded_count(core) > file->max_unfolded)
 		return false;
 	if (now_ns >= file->check_ns) {
-		/* A reader can delay the stamp, and recovery ignores the log of an unstamped file.
-		 */
+		/* Recovery ignores the log of an unstamped file; a reader can delay the stamp. */
 		if (find_damage(file) != NULL || !guard_is_stamped(&file->guard))
 			return false;
 		file->check_ns = now_ns + BUSY_CHECK_NS;
@@ -206,8 +205,8 @@ int commit_open(struct file *file, char *sentence)
 		return server_say(
 		    sentence, result, "cannot create %s for the journal: %s", database->log_path,
 		    result == EEXIST ? "another file has that name; rename it" : strerror(result));
-	/* The mark goes into the main file, so that it reveals the loss of the other two. Zeroing
-	 * deleted values would make a fold as large as they were. */
+	/* FORMAT_WITH_LOG goes into the main file, to reveal the loss of the -log and -wal files.
+	 * Without secure_delete = FAST, a fold would overwrite all deleted values. */
 	if (!database_run(database, "BEGIN IMMEDIATE") ||
 	    !database_set_number(database, "generation", generation) ||
 	    !database_run(database, "PRAGMA user_version = %d; COMMIT; PRAGMA secure_delete = FAST",

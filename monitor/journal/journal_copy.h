@@ -13,7 +13,7 @@
 struct copy {
 	struct database database; /* for database_put() and notes */
 	char path[PATH_MAX], partial[PATH_MAX + 16];
-	int lock; /* of the new file, which keeps servers out; -1: none */
+	int lock; /* the locked new file, which keeps servers out; or -1 */
 };
 
 /* Delete the partial file of an interrupted copy, unless a process is still writing it. */
@@ -26,8 +26,7 @@ void copy_close(struct copy *copy);
 /* Commit the rows, which have the given ${format}. */
 int copy_finish(struct copy *copy, int format, char *sentence);
 
-/* Give the finished file its name, and delete SQLite's auxiliary files of the file that it
- * replaces. */
+/* Rename the finished file, and delete the -wal and -shm files of the one that it replaces. */
 int copy_publish(struct copy *copy, char *sentence);
 
 /* Finish the copy_publish() of a server that has crashed while it rewrote its own journal. */

@@ -95,7 +95,7 @@ bool database_checkpoint(struct database *database, int timeout_ms)
 	return done;
 }
 
-/* Of the main file or the -wal file, depending on the file control that returns its ${pointer}. */
+/* The last errno value of the main or -wal file, which the file control ${pointer} selects. */
 static int last_errno(const struct database *database, int pointer)
 {
 	sqlite3_file *file = NULL;
@@ -268,9 +268,9 @@ bool database_prepare(struct database *database)
 /* SQLite does not detect a page that was corrupted on disk. */
 static int64_t sum_of(const struct dmonitor_row *row)
 {
-	const uint64_t of_key = dmonitor_digest(0, row->key, strlen(row->key));
+	const uint64_t key_sum = dmonitor_digest(0, row->key, strlen(row->key));
 
-	return (int64_t)(dmonitor_digest(of_key, row->value, row->value_bytes) >> 1);
+	return (int64_t)(dmonitor_digest(key_sum, row->value, row->value_bytes) >> 1);
 }
 
 int database_put(void *context, const struct dmonitor_row *row)

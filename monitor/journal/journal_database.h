@@ -20,11 +20,11 @@ enum { DATABASE_TIMEOUT_MS = 1000 };
 struct database {
 	const char *path; /* for messages */
 	char log_path[PATH_MAX + 4];
-	bool stamped; /* when it was opened; see journal_guard.h */
+	bool stamped; /* the file had a stamp when it was opened; see journal_guard.h */
 	sqlite3 *sql;
 	sqlite3_stmt *put, *remove;
 	int format;       /* 0: the file is empty */
-	int64_t core_sum; /* of the row "core" as last put; it differs for every commit */
+	int64_t core_sum; /* checksum of the last row "core"; it differs for every commit */
 };
 
 enum database_mode {
@@ -32,9 +32,8 @@ enum database_mode {
 	DATABASE_WRITE_ALONE, /* without SQLite's locks, which conflict with flock(2) on NFS */
 	DATABASE_READ,
 	DATABASE_READ_MAIN,  /* ignore the -wal file */
-	DATABASE_READ_ALONE, /* the caller excludes servers, so the -wal file is indexed in memory
-	                      */
-	DATABASE_READ_IDLE /* nothing writes to the file, so no -wal or -shm file need be created */
+	DATABASE_READ_ALONE, /* no server runs, so the -wal file is indexed in memory */
+	DATABASE_READ_IDLE   /* no process writes, so no -wal or -shm file is created */
 };
 
 /**
@@ -49,7 +48,7 @@ int database_open(struct database *database, const char *path, enum database_mod
                   char *sentence);
 void database_close(struct database *database);
 
-/* The errno value behind SQLite's last error, or 0; and the text of the one or else the other. */
+/* The errno value behind SQLite's last error, or 0; and a description of that error. */
 int database_errno(const struct database *database);
 const char *database_error(const struct database *database);
 
@@ -72,8 +71,7 @@ const char *database_note(struct database *database, const char *name, char text
 bool database_set_note(struct database *database, const char *name, const char *text);
 bool database_set_number(struct database *database, const char *name, uint64_t number);
 
-/* Copy the -wal file into the main file and empty it. False: a reader or an error prevented that.
- */
+/* Copy the -wal file into the main file and empty it. A reader can make this fail. */
 bool database_checkpoint(struct database *database, int timeout_ms);
 
 /* In a transaction, create the tables if the file is empty, and prepare for database_put(). */

@@ -1,4 +1,4 @@
-/* journal_file.c: a journal in a file of this machine, an SQLite database. */
+/* journal_file.c: the back end that stores a journal in a local SQLite database. */
 #include "journal_file.h"
 
 #include <errno.h>
@@ -117,7 +117,7 @@ static int open_file(const char *path, const struct journal_wishes *wishes,
 
 	if (made == NULL)
 		return server_say(sentence, ENOMEM, "out of memory");
-	made->journal = (struct journal){ .way = &journal_file_way, .wishes = *wishes };
+	made->journal = (struct journal){ .backend = &journal_file_backend, .wishes = *wishes };
 	made->lock = made->log.descriptor = -1;
 	memcpy(made->path, path, size_bytes);
 	*journal = &made->journal;
@@ -141,7 +141,7 @@ static int peek(struct file *file, char *sentence)
 	return result == EEXIST || result == ENOTSUP || result == ESPIPE ? result : 0;
 }
 
-/* Containers provide both kinds of file. */
+/* Warn about a bind-mounted or empty journal file, two common mistakes with containers. */
 static void warn_of_storage(const struct file *file)
 {
 	struct statx status;
@@ -190,7 +190,7 @@ static void identify(const struct journal *journal, char *text, size_t room_byte
 	char boot[64];
 
 	server_boot(boot, sizeof(boot));
-	/* Where others have a host's name; so no library takes it for a process that has ended. */
+	/* "kept" replaces the host name, so that clients do not check for the server's process. */
 	snprintf(text, room_bytes, "kept/%s/%s", boot, ((const struct file *)journal)->number);
 }
 
@@ -253,8 +253,7 @@ static void truncate_if_deleted(int descriptor)
 
 enum replacement { FOR_RESTORE, FOR_DAMAGE, FOR_READER };
 
-/* Replace the file with a new one that holds the changes of ${core}, and keep the new one locked.
- */
+/* Replace the file with a new, locked one that holds the changes of ${core}. */
 static int install(struct file *file, const struct dmonitor_core *core, enum replacement reason,
                    char *sentence)
 {
@@ -396,12 +395,12 @@ static void write_changes(struct journal *journal, struct dmonitor_core *core, i
 	}
 }
 
-const struct journal_way journal_file_way = { .open = open_file,
-	                                      .close = close_file,
-	                                      .acquire = acquire,
-	                                      .identity = identify,
-	                                      .read = read_rows,
-	                                      .write = write_changes,
-	                                      .admit = space_admit,
-	                                      .dump = dump,
-	                                      .replace = replace };
+const struct journal_backend journal_file_backend = { .open = open_file,
+	                                              .close = close_file,
+	                                              .acquire = acquire,
+	                                              .identity = identify,
+	                                              .read = read_rows,
+	                                              .write = write_changes,
+	                                              .admit = space_admit,
+	                                              .dump = dump,
+	                                              .replace = replace };

@@ -4,30 +4,30 @@
 
 #include "journal_guard.h"
 #include "journal_recovery.h"
-#include "journal_way.h"
+#include "journal_backend.h"
 
 /* The disk space at the last fold. Start with all members zero. */
 struct space {
 	int64_t quota_bytes, share_bytes;
 	int64_t item_bytes, variable_bytes; /* as the core counts them */
-	int64_t admitted_bytes;             /* since then */
+	int64_t admitted_bytes;             /* admitted since the last fold */
 	bool wal_is_too_large, copy_fits;
 	int64_t refusal_ns, reader_ns; /* the earliest times of the next warnings */
-	int64_t vacuum_ns, move_ns;    /* and of the next attempts */
+	int64_t vacuum_ns, move_ns;    /* the earliest times of the next vacuum and move */
 };
 
 struct file {
 	struct journal journal;
-	int lock; /* the file itself; it stays open, as a close(2) would end SQLite's locks on it */
+	int lock; /* the locked journal; closing it would also release SQLite's locks */
 	struct database database;
 	struct guard guard;
 	struct log log;
 	struct space space;
-	size_t max_unfolded; /* objects */
+	size_t max_unfolded; /* number of changed objects that forces a fold */
 	int64_t check_ns;    /* when an append next checks the files */
 	sqlite3_stmt *begin, *commit, *read_sum;
-	int64_t committed_sum;   /* of the row "core"; -1: there is none yet */
-	char number[NOTE_BYTES]; /* random, of the server */
+	int64_t committed_sum;   /* checksum of the row "core"; -1: there is none yet */
+	char number[NOTE_BYTES]; /* the random part of the server's identity */
 	bool stale; /* the file is marked as old until a commit has terminated its sessions */
 	char path[];
 };
@@ -44,13 +44,13 @@ int journal_lock(const char *path, bool wait, int *descriptor, char *sentence);
 /* If the lock is unreliable, print a warning, or refuse a standby: false, with a ${sentence}. */
 bool journal_check_lock(const struct file *file, char *sentence);
 
-/* Whether a new log reveals that a second server has started despite such a lock. */
+/* Whether a new log reveals that a second server has started despite an unreliable lock. */
 bool journal_has_rival(const struct file *file);
 
 /* Create the log, mark the file as having one, and prepare for commit_write(). */
 int commit_open(struct file *file, char *sentence);
 
-/* With ${tidy}, remove the mark and the log if that loses nothing. */
+/* Close the files. With ${tidy}, also delete an empty log and clear FORMAT_WITH_LOG. */
 void commit_close(struct file *file, bool tidy);
 
 /* See journal_write(). Returns NULL, or what happened to the files; nothing is written then. */

@@ -32,7 +32,7 @@ struct guard {
 	char inode[NOTE_BYTES]; /* as in the note "file" */
 	int descriptor;
 	struct file_status main, wal;
-	uint32_t version; /* of the schema; 0: the file is not in WAL mode */
+	uint32_t version; /* SQLite's schema version; 0: the file is not in WAL mode */
 };
 
 /* Examine the files. While SQLite has the journal open, pass a ${descriptor} of it instead of -1,

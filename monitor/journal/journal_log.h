@@ -18,9 +18,9 @@ struct log {
 	const char *path;
 	int descriptor; /* -1: closed */
 	uint64_t inode;
-	size_t size_bytes; /* of the file */
-	size_t end;        /* of the last record */
-	size_t max_bytes;  /* of ${end}; the caller sets this */
+	size_t size_bytes; /* size of the file */
+	size_t end;        /* offset of the end of the last record */
+	size_t max_bytes;  /* upper bound on ${end}; the caller sets this */
 	uint64_t generation;
 	struct dmonitor_text record;
 };

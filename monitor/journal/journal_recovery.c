@@ -52,7 +52,7 @@ static int take_change(void *context, const struct dmonitor_row *row)
 	return dmonitor_kept_take(&recovery->rows, row);
 }
 
-/* Begin a transaction and read its notes. Returns 1 if the file is marked, 0 if not, or -1. */
+/* Begin a transaction and read its notes. Returns 1 with FORMAT_WITH_LOG, 0 without, or -1. */
 static int begin_snapshot(struct database *database, struct recovery *recovery)
 {
 	char note[NOTE_BYTES];
@@ -151,7 +151,7 @@ int recovery_load(struct database *database, bool accept_loss, struct recovery *
 }
 
 struct merge {
-	const struct dmonitor_kept_row *logged; /* the next one */
+	const struct dmonitor_kept_row *logged; /* the next row from the log */
 	dmonitor_row_function *take;
 	void *context;
 };

@@ -48,7 +48,7 @@ bool space_checkpoint(struct file *file, int timeout_ms)
 	return done;
 }
 
-/* In bytes. */
+/* The journal's use of its volume, in bytes. */
 struct usage {
 	int64_t main, used; /* the main file after a checkpoint, and its pages that hold rows */
 	int64_t available;  /* free, or in the log and the -wal file */

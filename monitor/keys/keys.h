@@ -1,14 +1,14 @@
 /*
- * keys.h: files of keys for curve+, tls+ and ipc endpoints. A word that begins with # starts a
+ * keys.h: key files for curve+, tls+ and ipc endpoints. A word that begins with # starts a
  * comment, except where a NAME is expected; a # within a word, as in a key, does not. The lines
  * are:
  *
- *     secret KEY                     one's own, of a server or a client
+ *     secret KEY                     the secret key of the file's owner
  *     server KEY                     in a client's file: the public key of its server
- *     client KEY NAME [RIGHT...]     in a server's file: who may connect, and what for
- *     cert NAME [RIGHT...]           the same for a TLS client whose certificate has this name
- *     user NAME [RIGHT...]           the same of who comes over ipc:// as this user,
- *     group NAME [RIGHT...]          or else with this group; without such lines all of them may
+ *     client KEY NAME [RIGHT...]     in a server's file: a CURVE client and its permissions
+ *     cert NAME [RIGHT...]           a TLS client whose certificate has this name
+ *     user NAME [RIGHT...]           an ipc:// client that runs as this user
+ *     group NAME [RIGHT...]          or in this group; without such lines, ipc:// is open
  *
  * Rights are stop, use=PATTERN, put=PATTERN, see=PATTERN and evict=PATTERN. A PATTERN is a
  * comma-separated list of shell wildcard patterns. A line without rights gets use=* and see=*.
@@ -29,7 +29,7 @@ enum key_right { KEY_USE, KEY_SEE, KEY_EVICT, KEY_PUT, KEY_RIGHTS };
 
 struct key_client {
 	struct key_client *next;
-	char key[KEY_TEXT_BYTES]; /* or user:NUMBER, group:NUMBER or _cert:DIGEST */
+	char key[KEY_TEXT_BYTES]; /* a CURVE key, user:NUMBER, group:NUMBER or _cert:DIGEST */
 	char name[KEY_CERT_NAME_BYTES];
 	char *patterns[KEY_RIGHTS]; /* NULL: none */
 	bool may_stop;
@@ -44,17 +44,16 @@ struct key_client {
 };
 
 struct keys {
-	char secret[KEY_TEXT_BYTES]; /* "": there is none */
+	char secret[KEY_TEXT_BYTES]; /* "": the file has no such line */
 	char server[KEY_TEXT_BYTES];
 	struct key_client *clients; /* one for each line, the last line first */
 	struct key_client *by_key;
-	const struct key_client *unterminated; /* the text ends in its line; may be NULL */
+	const struct key_client *unterminated; /* a last line without a newline, or NULL */
 	bool names_users; /* ipc clients must be listed; a reload never clears this */
 };
 
-/* Cut the file of keys off ${endpoint}, and tell which it is: where it names none, the one that the
- * last endpoint of ${list} names, or that in the environment, DMONITOR_KEYS. ${list} may be NULL.
- * NULL: it needs none, or there is none. */
+/* Cut ?keys=FILE off ${endpoint}, and return FILE. The default is the file of the last endpoint in
+ * ${list}, which may be NULL, and then $DMONITOR_KEYS. Returns NULL if none is needed or named. */
 const char *dmonitor_keys_of(char *endpoint, const char *list);
 
 /* The next four functions return 0, or an errno value with the file, line and cause in ${fault}.
@@ -73,14 +72,14 @@ int dmonitor_keys_read_list(const char *path, bool reload, struct keys *keys,
 int dmonitor_keys_load(int descriptor, const char *path, char **text, size_t *size_bytes,
                        char fault[KEY_FAULT_BYTES]);
 
-/* Parse such a ${text}. If ${path} is NULL, ${fault} names no file and line. */
+/* Parse the ${text} of a key file. If ${path} is NULL, ${fault} names no file and line. */
 int dmonitor_keys_parse(const char *text, size_t size_bytes, const char *path, struct keys *keys,
                         char fault[KEY_FAULT_BYTES]);
 
 void dmonitor_keys_fini(struct keys *keys);
 
-/* The client with ${key}: that of an encrypted connection, or, of one over ipc, its user and its
- * group: "user:NUMBER group:NUMBER". NULL: it is not on the list. */
+/* Find the line for ${key}: a CURVE key, a TLS client's key or, for an ipc client, "user:NUMBER
+ * group:NUMBER". Returns NULL if the client is not listed. */
 const struct key_client *dmonitor_keys_find(const struct keys *keys, const char *key);
 
 /* Write the ${key} of the cert line for the ${name} of ${length} bytes; find that line, or NULL. */
@@ -95,11 +94,10 @@ void dmonitor_keys_of_subject(uint64_t digest, char key[KEY_TEXT_BYTES]);
 /* Whether ${key} is from dmonitor_keys_of_cert() or dmonitor_keys_of_subject(). */
 bool dmonitor_keys_is_tls(const char *key);
 
-/* Whether who has ${key} must be on the list; "": it has none, and comes from where none is asked
- * for. */
+/* Whether the key file applies to a client with ${key}, which is "" on an open endpoint. */
 bool dmonitor_keys_concern(const struct keys *keys, const char *key);
 
-/* Whether a pattern of ${right} fits ${monitor}; NULL: whether one fits all. */
+/* Whether ${client} has ${right} for ${monitor}, or for all monitors if that is NULL. */
 bool dmonitor_key_client_may(const struct key_client *client, enum key_right right,
                              const char *monitor);
 

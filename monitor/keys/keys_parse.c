@@ -22,7 +22,7 @@ struct parser {
 	char *fault;
 	struct keys *keys;
 	char *text; /* a copy, which is cut into words */
-	char *rest; /* of the current line */
+	char *rest; /* the unparsed part of the current line */
 	size_t line, line_begin, line_end;
 	size_t word_end; /* offset behind the latest word */
 };

@@ -24,8 +24,7 @@ static bool may_evict(const struct key_client *client, const char *id,
 }
 
 /* A polling library assumes that it holds the monitor after a refused CHECK_AWAKENED. If it does
- * not, the request must reach the core, whose not_waiting tells it that its WAIT has been revoked.
- */
+ * not, the request must reach the core, whose reply not_waiting reports the revoked WAIT. */
 static bool ends_revoked_wait(const struct dmonitor_event *event, const struct dmonitor_core *core)
 {
 	return event->request->action == DMONITOR_ACTION_CHECK_AWAKENED &&
@@ -150,7 +149,7 @@ void access_trim(const struct keys *keys, const char *key, const struct dmonitor
 	const struct key_client *client;
 	size_t kept = 0;
 
-	/* The library would inspect the monitor, and each refusal would be logged. */
+	/* Hide a forbidden monitor of the queue's name, which the library would try to inspect. */
 	if (reply->namesake && request != NULL && request->action == DMONITOR_ACTION_OPEN)
 		reply->namesake = access_may(keys, key, KEY_USE, request->queue.name);
 	if ((list == NULL && queues == NULL) || !dmonitor_keys_concern(keys, key))

@@ -13,8 +13,7 @@ const char *access_fault(const struct keys *keys, const char *key,
                          const struct dmonitor_event *event, const struct dmonitor_core *core,
                          char fault[ACCESS_FAULT_BYTES]);
 
-/* Whether the client with ${key} has ${right} for ${monitor}, or for all monitors if that is NULL.
- */
+/* Whether the client with ${key} has ${right} for ${monitor}; NULL means all monitors. */
 bool access_may(const struct keys *keys, const char *key, enum key_right right,
                 const char *monitor);
 

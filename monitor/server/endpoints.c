@@ -172,7 +172,7 @@ static void reload(struct server_keys *keys, struct dmonitor_transport *transpor
 	dmonitor_transport_check_certificates(transport);
 }
 
-void server_keys_read_again(struct server_keys *keys, struct dmonitor_transport *transport)
+void server_keys_reload(struct server_keys *keys, struct dmonitor_transport *transport)
 {
 	reload(keys, transport, keys->path != NULL);
 }
@@ -215,7 +215,7 @@ static int note_endpoint(struct server_keys *keys, char *text)
 	return 0;
 }
 
-/* The same for the options of a TLS endpoint, whose files this loads into ${tls}. */
+/* Cut the options off the TLS endpoint ${text}, and load its files into ${tls}. */
 static int note_tls_endpoint(struct server_keys *keys, char *text,
                              struct dmonitor_tls_context **tls)
 {
@@ -325,7 +325,7 @@ void server_keys_close(struct server_keys *keys)
 	dmonitor_keys_fini(&keys->list);
 }
 
-/* Whether who wants keys at one endpoint leaves another one open to other machines. */
+/* Report whether a server that authenticates clients would leave ${bound} open to remote ones. */
 static bool is_left_open(const struct server_keys *keys, const struct server_options *options,
                          const char *bound)
 {
@@ -341,7 +341,7 @@ static bool is_left_open(const struct server_keys *keys, const struct server_opt
 	return true;
 }
 
-/* Who takes another server's place has its journal perhaps before all its sockets are closed. */
+/* A standby retries, because it may get the journal before the old server's sockets are closed. */
 static int bind_endpoint(const struct server_options *options, struct dmonitor_transport *transport,
                          const char *endpoint, struct dmonitor_tls_context *tls, char *bound,
                          size_t room_bytes)

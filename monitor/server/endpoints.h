@@ -1,4 +1,4 @@
-/* endpoints.h: where the server listens, and the keys that some endpoints want. */
+/* endpoints.h: binds the server's endpoints, and loads their key file and certificates. */
 #ifndef DMONITOR_ENDPOINTS_H
 #define DMONITOR_ENDPOINTS_H
 
@@ -7,7 +7,7 @@
 #include "monitor/transport/transport.h"
 
 struct server_keys {
-	const char *path; /* NULL: no endpoint wants any */
+	const char *path; /* the key file; NULL: there is none */
 	struct keys list;
 	bool guards_ipc;        /* an ipc endpoint names the file */
 	bool has_ipc, encrypts; /* the server has an ipc endpoint; one with CURVE */
@@ -30,16 +30,15 @@ int64_t server_keys_expiry_s(const struct server_keys *keys);
 /* For a standby: report what would make endpoints_listen() fail. Returns 0 or an errno value. */
 int endpoints_check(const struct server_options *options, const struct server_keys *keys);
 
-/* Listen at all endpoints of ${options}, and tell so on stdout: 0, or what is wrong, which has been
- * said. */
+/* Listen at all endpoints, and print them to stdout. Returns 0, or an error that was reported. */
 int endpoints_listen(const struct server_options *options, struct dmonitor_transport *transport,
                      struct server_keys *keys);
 
 /* Reload the TLS files and the key file. An invalid file changes nothing, and a new secret key
  * needs a restart; both are reported on stderr. */
-void server_keys_read_again(struct server_keys *keys, struct dmonitor_transport *transport);
+void server_keys_reload(struct server_keys *keys, struct dmonitor_transport *transport);
 
-/* The same at a takeover, which skips a key file that is a pipe. */
+/* Reload the files at a takeover, except a key file that is a pipe. */
 void server_keys_refresh(struct server_keys *keys, struct dmonitor_transport *transport);
 
 #endif

@@ -12,10 +12,10 @@
 struct grace {
 	int64_t period_ns;
 	int64_t outage_ns;
-	int64_t due_ns; /* of the next sample; INT64_MAX: no grace period is running */
+	int64_t due_ns; /* time of the next sample; INT64_MAX: no grace period is running */
 	int64_t sampled_ns;
 	int64_t end_ns;
-	int64_t limit_ns;    /* of end_ns */
+	int64_t limit_ns;    /* upper bound on end_ns */
 	int64_t progress_ns; /* when a client last returned */
 	int64_t delay_ns;    /* caused by the server, and not yet compensated */
 	size_t min_absent;
@@ -25,17 +25,16 @@ struct grace {
 enum grace_change {
 	GRACE_UNCHANGED,
 	GRACE_EXTENDED, /* end_ns has moved */
-	GRACE_STALLED   /* the same, because of a delay in the server: leases restart too */
+	GRACE_STALLED   /* end_ns has moved because the server stalled; leases restart too */
 };
 
-/* The core has started at ${now_ns}. */
+/* Begin the grace period of a server that has started at ${now_ns}. */
 void grace_init(struct grace *grace, int64_t period_ms, int64_t outage_ms, int64_t now_ns);
 
 /* A suspension has ended: the next sample is due now, and starts a new grace period. */
 void grace_resume(struct grace *grace);
 
-/* At due_ns or later: ${absent} sessions have no connection, and connections wait in a ${backlog}.
- */
+/* Call this at due_ns. ${absent} counts disconnected sessions; ${backlog}: connections wait. */
 enum grace_change grace_sample(struct grace *grace, int64_t now_ns, size_t absent, bool backlog);
 
 #endif

@@ -20,7 +20,7 @@ struct http_port {
 	int claim; /* -1: none */
 };
 
-/* Whether ${address} has the form HOST:PORT. If not, this prints an error. */
+/* Whether ${address} has the form HOST:PORT. */
 bool http_port_is_valid(const char *address);
 
 /* Returns 0, or an error that has been reported. */

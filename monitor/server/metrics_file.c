@@ -66,7 +66,7 @@ static int check_existing(const char *path, bool at_start)
 		return errno == ENOENT ? 0 : errno;
 	if (read(descriptor, found, sizeof(found) - 1) != 0 && strcmp(found, head) != 0)
 		result = EEXIST;
-	/* A version without a name has just been replaced by its writer. */
+	/* A file without links has just been replaced by its writer. */
 	else if ((flock(descriptor, LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK) ||
 	         (fstat(descriptor, &status) == 0 && status.st_nlink == 0))
 		result = EBUSY;
@@ -80,7 +80,7 @@ void metrics_file_init(struct metrics_file *file, const char *path)
 	const int descriptor = create_temporary(path, name), error = descriptor < 0 ? errno : 0;
 	const int existing = check_existing(path, true);
 
-	/* Only a slow start is worth a version with the role "starting". */
+	/* Delay the first write, so that only a slow start shows the role "starting". */
 	*file = (struct metrics_file){ .path = path,
 		                       .role = SERVER_STARTING,
 		                       .due_ns = dmonitor_clock_now_ns() + RETRY_NS };

@@ -7,9 +7,9 @@
 struct metrics_file {
 	const char *path;
 	FILE *written;       /* the last version, locked to show that its writer is running */
-	int64_t due_ns;      /* of the next version, unless one of the following changes */
-	int64_t role, ready; /* at the last attempt */
-	int error;           /* of the last attempt; it has been reported */
+	int64_t due_ns;      /* time of the next write, unless role or ready changes */
+	int64_t role, ready; /* their values at the last write */
+	int error;           /* errno value of the last write; it has been reported */
 };
 
 /* Report at once if ${path} cannot be written. That is not a reason to stop serving locks. */

@@ -24,7 +24,7 @@ static struct output {
 	atomic_bool running;
 	_Atomic int64_t dropped, unreported;
 	atomic_size_t used_bytes;
-	int64_t charged_ns; /* the waits of callers have used up the time until then */
+	int64_t charged_ns; /* the callers' budget for waiting is spent up to this time */
 	char bytes[BUFFER_BYTES], line[LINE_BYTES];
 } outputs[2], *const errors = &outputs[1];
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER; /* for changes to the buffers */
@@ -154,7 +154,7 @@ void outputs_protect(int descriptor)
 		setvbuf(stream, output->line, output == errors ? _IOLBF : _IOFBF, LINE_BYTES);
 		*(output == errors ? &stderr : &stdout) = stream;
 		on_exit(before_exit, NULL);
-		sysv_signal(SIGABRT, before_abort); /* for one delivery */
+		sysv_signal(SIGABRT, before_abort); /* the handler runs only once */
 	} else {
 		output->running = false;
 		server_print(LOG_WARNS, "warning: cannot start a thread; output may block");

@@ -15,17 +15,17 @@ struct server {
 	struct dmonitor_core *core;
 	struct dmonitor_outbox outbox;
 	struct server_state *state; /* NULL: tokens are not reserved */
-	bool tokens_ended;          /* the last step's may not be given out */
+	bool tokens_exhausted;      /* the state file cannot reserve tokens; the server must exit */
 	struct recorder *recorder;  /* NULL: nothing is recorded */
-	int64_t retry_ns;           /* a tick to be tried again; 0: none */
-	struct journal *journal;    /* NULL: nothing outlives the server */
-	int64_t ahead_ns;           /* of our clock: the core goes on by another machine's */
+	int64_t retry_ns;           /* when to retry a tick that ran out of memory; 0: never */
+	struct journal *journal;    /* NULL: the state is not persistent */
+	int64_t ahead_ns;           /* core time minus our clock, after a takeover through etcd */
 	struct grace grace;
 	struct server_keys keys;
 	struct revocation revocation;
 	struct server_health health;
 	struct telemetry *telemetry;
-	const char *asker; /* the key of who has sent the message that is served */
+	const char *sender_key; /* the key of the client whose message is being served */
 };
 
 /* Pass ${event} to the core of ${server}, record it and queue the replies. Returns 0 or ENOMEM. */

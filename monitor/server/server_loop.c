@@ -18,10 +18,10 @@
 #include "monitor/wire/parts.h"
 #include "view.h"
 
-/* How soon to try again what failed for want of memory. */
+/* The delay before a tick that ran out of memory is retried. */
 #define RETRY_NS (10 * DMONITOR_NS_PER_MS)
 
-/* An error that is the asker's own. A limit may be others' doing. */
+/* Whether ${reply} is an error that its client caused. Other clients may have exhausted a limit. */
 static bool is_fault(const struct dmonitor_reply *reply)
 {
 	return reply->status == DMONITOR_STATUS_ERROR && reply->code != DMONITOR_CODE_LIMIT;
@@ -39,7 +39,7 @@ static void send_outbox(struct server *server, const struct dmonitor_request *re
 		if (delivery->reply.code == DMONITOR_CODE_LIMIT && request != NULL &&
 		    request->action == DMONITOR_ACTION_HELLO)
 			server_log(LOG_WARNS, "session refused: %s", delivery->reply.message);
-		/* A reply may not be lost in silence: without memory for it the peer is let go. */
+		/* Without memory for the reply, disconnect the peer so that it does not wait. */
 		if (text == NULL)
 			dmonitor_transport_drop(server->transport, delivery->to);
 		else if (dmonitor_parts_may_overtake(request, &delivery->reply))
@@ -78,14 +78,14 @@ static int step_with(struct server *server, struct dmonitor_event *event,
 	/* No reply may carry a token that the state file has not reserved. */
 	if (server->state != NULL &&
 	    server_state_cover(server->state, dmonitor_core_token(server->core), sentence) != 0) {
-		server->tokens_ended = true;
+		server->tokens_exhausted = true;
 		return server_fail(result, "%s", sentence);
 	}
-	/* First recorded, then sent: whatever a client has heard is in the record. */
+	/* Record before sending, so that the record has every reply that a client has seen. */
 	recorder_note(server->recorder, event, envelope, result, &server->outbox);
 	/* The record keeps the whole list, because a replay does not know the permissions. */
-	for (size_t i = 0; i < server->outbox.count && server->asker != NULL; i++)
-		access_trim(&server->keys.list, server->asker, event->request,
+	for (size_t i = 0; i < server->outbox.count && server->sender_key != NULL; i++)
+		access_trim(&server->keys.list, server->sender_key, event->request,
 		            &server->outbox.deliveries[i].reply);
 	if (server->outbox.end_count > 0)
 		log_ends(server, event);
@@ -151,7 +151,7 @@ static void serve_message(struct server *server, struct dmonitor_arrival *arriva
 		arrival->envelope.forbidden = forbidden;
 		server_log(LOG_WARNS, "request refused: %s", forbidden);
 	}
-	server->asker = arrival->key;
+	server->sender_key = arrival->key;
 	const bool no_secret = arrival->request.action == DMONITOR_ACTION_HELLO &&
 	                       getrandom(event.random, sizeof(event.random), 0) < 0;
 	/* Without memory the request has had no effect, and the client must not wait for it. */
@@ -159,7 +159,7 @@ static void serve_message(struct server *server, struct dmonitor_arrival *arriva
 		dmonitor_transport_drop(server->transport, arrival->peer);
 	else
 		revocation_after_message(&server->revocation, arrival->key, &event);
-	server->asker = NULL;
+	server->sender_key = NULL;
 	if (arrival->heavy)
 		dmonitor_transport_charge(server->transport, arrival->peer);
 	dmonitor_request_fini(&arrival->request);
@@ -184,7 +184,7 @@ static bool sample_grace(struct server *server, int64_t now_ns)
 	return change == GRACE_STALLED;
 }
 
-static void notice_standstill(struct server *server)
+static void detect_stall(struct server *server)
 {
 	struct dmonitor_event stalled = { .kind = DMONITOR_EVENT_STALLED };
 	const int64_t now_ns = core_now_ns(server);
@@ -210,8 +210,8 @@ static int64_t earlier(int64_t a_ns, int64_t b_ns)
 	return a_ns < b_ns ? a_ns : b_ns;
 }
 
-/* By our clock: when something is to be done though nobody says anything. */
-static int64_t next_look_ns(const struct server *server)
+/* When the loop must wake up even without input, by this machine's monotonic clock. */
+static int64_t next_wakeup_ns(const struct server *server)
 {
 	const int64_t due_ns = earlier(
 	    server->grace.due_ns,
@@ -231,12 +231,13 @@ int server_serve(struct server *server)
 	if (dmonitor_core_disconnected(server->core) == 0) /* no session was restored */
 		server->grace.due_ns = INT64_MAX;
 	for (;;) {
-		/* What found no memory is over; time goes on. */
-		if (dmonitor_transport_next(server->transport, next_look_ns(server), &arrival) != 0)
+		/* A request that ran out of memory has been dropped; timers still run. */
+		if (dmonitor_transport_next(server->transport, next_wakeup_ns(server), &arrival) !=
+		    0)
 			arrival.kind = DMONITOR_ARRIVAL_NONE;
 		if (arrival.kind == DMONITOR_ARRIVAL_MESSAGE && arrival.request.changes != NULL)
 			admit(server, &arrival);
-		notice_standstill(server);
+		detect_stall(server);
 		switch (arrival.kind) {
 		case DMONITOR_ARRIVAL_MESSAGE:
 			serve_message(server, &arrival);
@@ -252,7 +253,7 @@ int server_serve(struct server *server)
 			                                              .cause = arrival.cause });
 			break;
 		case DMONITOR_ARRIVAL_HANGUP:
-			server_keys_read_again(&server->keys, server->transport);
+			server_keys_reload(&server->keys, server->transport);
 			/* A key may have been renamed. */
 			dmonitor_core_track_origins(server->core, origin_find, server);
 			revocation_after_reload(&server->revocation);
@@ -263,7 +264,7 @@ int server_serve(struct server *server)
 			serve_time(server);
 			break;
 		}
-		if (server->tokens_ended)
+		if (server->tokens_exhausted)
 			return EIO;
 		if (server->outbox.stop)
 			return 0;

@@ -1,5 +1,4 @@
-/* standby.c: see standby.h. A standby reports its mistakes at once, while another server still
- * runs. */
+/* standby.c: see standby.h. A standby checks its configuration at once, not at the takeover. */
 #include "standby.h"
 
 #include <errno.h>
@@ -138,10 +137,10 @@ int standby_await_takeover(struct server *server, const struct server_options *o
 		if (!ready && (ready = server->health.journal.state == JOURNAL_AVAILABLE))
 			server_log_notify("READY=1\nSTATUS=standby");
 		if (take_hangup())
-			server_keys_read_again(&server->keys, server->transport);
+			server_keys_reload(&server->keys, server->transport);
 		telemetry_update(server->telemetry, NULL, 0);
 		result = journal_acquire(server->journal, sentence);
-		if (journal_is_to_end())
+		if (journal_stop_requested())
 			return ECANCELED;
 		if (result == 0)
 			take_over(server);

@@ -44,7 +44,7 @@ struct telemetry {
 	struct dmonitor_scan scan;
 	int64_t due_ns, full_scan_due_ns;
 	/* Shared between the threads. */
-	pthread_mutex_t lock; /* of the published sample */
+	pthread_mutex_t lock; /* guards the published sample */
 	struct metrics_sample published;
 	_Atomic int64_t published_ns, scraped_ns;
 	_Atomic bool file_checked;

@@ -19,7 +19,7 @@ struct view {
 static bool sees(const struct view *view, const char *name)
 {
 	return view->sees_all ||
-	       access_may(&view->server->keys.list, view->server->asker, KEY_SEE, name);
+	       access_may(&view->server->keys.list, view->server->sender_key, KEY_SEE, name);
 }
 
 static bool sees_use(void *view, const struct dmonitor_use *use)

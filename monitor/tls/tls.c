@@ -13,7 +13,7 @@
 #include "monitor/wire/zmtp.h"
 
 /* Plaintext per system call; and the largest output buffer that an idle connection keeps. */
-enum { SEAL_BYTES = 256 << 10, KEPT_BYTES = 512 };
+enum { SEAL_BYTES = 256 << 10, IDLE_BUFFER_BYTES = 512 };
 
 /* ----- The BIO ----- */
 
@@ -121,7 +121,7 @@ void dmonitor_tls_close(struct dmonitor_tls **tls)
 	if (*tls == NULL)
 		return;
 	if (dmonitor_openssl_enter()) {
-		if ((*tls)->established) /* keeps its ticket valid */
+		if ((*tls)->established) /* a clean shutdown keeps the session ticket valid */
 			openssl.SSL_set_shutdown((*tls)->ssl, SSL_SENT_SHUTDOWN);
 		openssl.SSL_free((*tls)->ssl);
 		dmonitor_openssl_leave();
@@ -203,7 +203,7 @@ static int explain(const struct dmonitor_tls *tls, char fault[KEY_FAULT_BYTES])
 	return tls->established ? EPROTO : EPROTONOSUPPORT;
 }
 
-/* A server tells the client in ZMTP, because libzmq would take an alert for ZMTP 1. */
+/* Refuse a peer without TLS. A server replies in ZMTP, as libzmq mistakes an alert for ZMTP 1. */
 static int refuse_plain(struct dmonitor_tls *tls, char fault[KEY_FAULT_BYTES])
 {
 	if (tls->host == NULL && dmonitor_bytes_make_room(&tls->sealed, ZMTP_GREETING_BYTES))
@@ -247,9 +247,10 @@ int dmonitor_tls_decrypt(struct dmonitor_tls *tls, const unsigned char *bytes, s
 {
 	int result;
 
-	if (!tls->heard && bytes[0] != SSL3_RT_HANDSHAKE && bytes[0] != SSL3_RT_ALERT) {
+	if (!tls->has_received && bytes[0] != SSL3_RT_HANDSHAKE && bytes[0] != SSL3_RT_ALERT) {
 		result = refuse_plain(tls, fault);
-	} else if (!tls->heard && tls->host != NULL && size_bytes == sizeof(TLS_LIMIT_ALERT) - 1 &&
+	} else if (!tls->has_received && tls->host != NULL &&
+	           size_bytes == sizeof(TLS_LIMIT_ALERT) - 1 &&
 	           memcmp(bytes, TLS_LIMIT_ALERT, size_bytes) == 0) {
 		result = EUSERS;
 	} else if (tls->failed || !dmonitor_openssl_enter()) {
@@ -265,7 +266,7 @@ int dmonitor_tls_decrypt(struct dmonitor_tls *tls, const unsigned char *bytes, s
 			openssl.ERR_clear_error();
 		dmonitor_openssl_leave();
 	}
-	tls->heard = true;
+	tls->has_received = true;
 	tls->failed |= result != 0 && result != ENOTCONN; /* a half-closed peer can still read */
 	return result;
 }
@@ -311,7 +312,7 @@ ssize_t dmonitor_tls_send(struct dmonitor_tls *tls, int descriptor, const unsign
 			return -1;
 		sealed->at += (size_t)length;
 	}
-	if (sealed->room > KEPT_BYTES)
+	if (sealed->room > IDLE_BUFFER_BYTES)
 		dmonitor_bytes_forget(sealed);
 	length = (ssize_t)tls->sealed_plain_bytes;
 	tls->sealed_plain_bytes = 0;

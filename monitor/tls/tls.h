@@ -22,7 +22,7 @@ enum tls_role { TLS_CLIENT, TLS_SERVER, TLS_CURL };
  * 0 or, with the cause in ${fault}, EINVAL for the query, EACCES or ENOMEM. */
 int dmonitor_tls_context_open(const char *query, bool server, struct dmonitor_tls_context **context,
                               char fault[KEY_FAULT_BYTES]);
-/* The same for ${paths}, of which any may be NULL with TLS_CURL. */
+/* Like dmonitor_tls_context_open(), from ${paths}. With TLS_CURL, any path may be NULL. */
 int dmonitor_tls_context_of(const char *const paths[TLS_FILES], enum tls_role role,
                             struct dmonitor_tls_context **context, char fault[KEY_FAULT_BYTES]);
 void dmonitor_tls_context_close(struct dmonitor_tls_context **context);
@@ -68,10 +68,10 @@ struct dmonitor_tls *dmonitor_tls_open(struct dmonitor_tls_context *context, con
                                        bool reconnects);
 void dmonitor_tls_close(struct dmonitor_tls **tls);
 
-/* As dmonitor_tls_context_report(). An accepted client also keeps the session ticket. */
+/* Call dmonitor_tls_context_report() for ${tls}. An accepted client also stores its ticket. */
 bool dmonitor_tls_report(struct dmonitor_tls *tls, bool accepted);
 
-/* All that a server sends at its connection limit: the warning user_canceled. */
+/* A server at its connection limit sends only this alert, the warning user_canceled. */
 #define TLS_LIMIT_ALERT "\x15\3\3\0\2\1\x5a"
 
 /* Whether the handshake has succeeded on this side. In TLS 1.3, the server may still reject the

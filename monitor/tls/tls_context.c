@@ -1,5 +1,4 @@
-/* tls_context.c: the options of a tls+tcp:// endpoint, and what its connections share. See tls.h.
- */
+/* tls_context.c: a tls+tcp:// endpoint's options, and the state that its connections share. */
 #include "tls_internal.h"
 
 #include <arpa/inet.h>
@@ -206,7 +205,7 @@ bool dmonitor_tls_context_is_stale(const struct dmonitor_tls_context *context)
 
 /* ----- New connections ----- */
 
-/* The version whose certificate a client presents. It always trusts the current authorities. */
+/* Choose which version of its certificate a client presents: the current or last accepted one. */
 static SSL_CTX *choose_version(struct dmonitor_tls_context *context)
 {
 	char unused[KEY_FAULT_BYTES];
@@ -313,7 +312,7 @@ const void *dmonitor_tls_context_apply(struct dmonitor_tls_context *context, voi
 	return version;
 }
 
-/* ----- Their outcomes ----- */
+/* ----- Results of handshakes ----- */
 
 bool dmonitor_tls_context_report(struct dmonitor_tls_context *context, const void *version,
                                  bool accepted)
@@ -343,7 +342,7 @@ bool dmonitor_tls_report(struct dmonitor_tls *tls, bool accepted)
 	if (!enter())
 		return false;
 	const SSL_CTX *version = openssl.SSL_get_SSL_CTX(tls->ssl);
-	/* Such a handshake says nothing about the current certificate. */
+	/* Resuming with an old ticket does not test the current certificate. */
 	const bool old = tls->old_ticket && openssl.SSL_session_reused(tls->ssl);
 
 	if (tls->host != NULL && version == context->files.loaded && !(old && accepted)) {

@@ -275,7 +275,7 @@ struct tls_period dmonitor_tls_period(const STACK_OF(X509) * chain)
 	return all;
 }
 
-/* From the first start to the last expiry, because a bundle may contain obsolete authorities. */
+/* The union of the authorities' periods of validity, because ca= may contain obsolete ones. */
 static struct tls_period period_of_authorities(const SSL_CTX *loaded)
 {
 	OPENSSL_STACK *stack = (OPENSSL_STACK *)openssl.X509_STORE_get1_all_certs(
@@ -446,8 +446,7 @@ bool dmonitor_tls_update_files(struct dmonitor_tls_context *context, char fault[
 		fit = false;
 	}
 	openssl.ERR_clear_error();
-	openssl.SSL_CTX_free(fit ? context->files.loaded
-	                         : files.loaded); /* connections hold references */
+	openssl.SSL_CTX_free(fit ? context->files.loaded : files.loaded);
 	if (!fit)
 		return false;
 	if (files.ca_digest != context->files.ca_digest)

@@ -81,12 +81,12 @@ enum { TLS_GROUPS = 32 };
 /* One version of a context's files. */
 struct tls_files {
 	SSL_CTX *loaded;
-	struct tls_period valid; /* of our chain and of ca= */
-	int verdict;             /* on our chain by ca=, which need not contain its authority */
+	struct tls_period valid; /* when both our chain and ca= are valid */
+	int verdict;             /* result of verifying our chain against ca=; may be an error */
 	int chain_length;        /* without the certificates from ca= */
 	uint64_t ca_digest;
-	const char *warning;                 /* about a server's certificate, or NULL */
-	int groups[TLS_GROUPS], group_count; /* for resumption; 0: as the policy orders them */
+	const char *warning;                 /* a flaw in a server's certificate, or NULL */
+	int groups[TLS_GROUPS], group_count; /* key exchange order for resumption, if any */
 };
 
 /* The period in which all certificates of ${chain} are valid. */
@@ -117,23 +117,23 @@ struct dmonitor_tls_context {
 	unsigned users;
 	enum tls_role role;
 	char *paths[TLS_FILES];
-	char *directory; /* from which relative paths start; NULL: the working directory */
+	char *directory; /* base of relative paths; NULL: the working directory */
 	struct tls_files files;
-	uint64_t digest;          /* of the files that were read last, even if they were unfit */
+	uint64_t digest;          /* hash of the files last read, even if they were unusable */
 	_Atomic int64_t retry_ns; /* when to load files with that digest again */
-	SSL_CTX *cache;           /* a server's first version, which holds all tickets */
-	SSL_CTX *accepted;        /* the latest version that a peer has accepted, or NULL */
-	int64_t fallback_ns;      /* until then, a client presents that version's certificate */
+	SSL_CTX *cache;           /* a server's first SSL_CTX, which caches all sessions */
+	SSL_CTX *accepted;        /* the latest files that a peer has accepted, or NULL */
+	int64_t fallback_ns;      /* until this time, a client presents the accepted certificate */
 	SSL_SESSION *ticket;      /* resumes a handshake that used the current ca=, or NULL */
-	bool ticket_is_old;       /* it stands for a previous certificate of ours */
+	bool ticket_is_old;       /* the ticket was issued for our previous certificate */
 	char ticket_host[TLS_HOST_BYTES];
-	int64_t ticket_until_s; /* when that host's certificate expires */
+	int64_t ticket_until_s; /* when the certificate of ticket_host expires */
 };
 
 struct dmonitor_tls {
 	SSL *ssl;
 	struct dmonitor_tls_context *context;
-	int64_t until_s;            /* the ticket_until_s of the ticket that it offered */
+	int64_t until_s;            /* when the offered ticket expires */
 	const char *host;           /* NULL on a server */
 	const unsigned char *input; /* during dmonitor_tls_decrypt(): the bytes not yet consumed */
 	size_t input_bytes;
@@ -141,9 +141,9 @@ struct dmonitor_tls {
 	size_t header_bytes, body_bytes; /* how much of the current record has arrived */
 	struct dmonitor_bytes sealed;    /* records that the socket has not taken yet */
 	size_t sealed_plain_bytes;       /* the size of the plaintext in them */
-	bool heard;                      /* the peer has sent something */
+	bool has_received;               /* the peer has sent something */
 	bool starved;                    /* OpenSSL's last read found no input */
-	bool old_ticket;                 /* it may offer, and then has offered, an old ticket */
+	bool old_ticket;                 /* the client may offer a previous certificate's ticket */
 	bool answered, established, failed;
 	struct tls_identity identity; /* only a server sets this */
 };

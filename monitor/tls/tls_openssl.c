@@ -83,7 +83,7 @@ static const char *initialise(void *library)
 	int (*at_exit)(void (*)(void));
 
 	openssl.OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, NULL);
-	/* This error arrives in the libcrypto that libssl is bound to. */
+	/* Provoke an error, to check that libssl uses the same libcrypto as we do. */
 	openssl.SSL_CTX_new(NULL);
 	if (openssl.ERR_peek_error() == 0)
 		return "cannot use TLS: another library has bound libssl to the OpenSSL that this "

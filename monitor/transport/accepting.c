@@ -18,22 +18,22 @@
 #include "refusal.h"
 #include "server_log.h"
 
-/* New connections have a fifth of the time, so that who is there is served while others come. Of
- * each it is counted beforehand what its handshake and its end will take. */
+/* Accepting may take a fifth of the server's time, so that connected clients are still served. Each
+ * connection is charged in advance for its handshake and its close. */
 enum { ACCEPTED_AT_ONCE = 32, ACCEPTED_UNTHROTTLED = 1024 };
 /* A TLS handshake takes 1 ms, or 6 ms with RSA-4096, and is charged when it happens. */
 enum { TLS_AT_ONCE = 8 };
 #define CREDIT_NS         (50 * DMONITOR_NS_PER_MS)
 #define CREDIT_SPAN_NS    (20 * DMONITOR_NS_PER_S)
 #define HANDSHAKE_COST_NS INT64_C(50000)
-static const struct budget_terms terms_of_accepting = { .divisor = 5,
-	                                                .burst_ns = 20 * DMONITOR_NS_PER_MS };
+static const struct budget_terms accept_terms = { .divisor = 5,
+	                                          .burst_ns = 20 * DMONITOR_NS_PER_MS };
 
 struct listener {
 	struct source source; /* while not listening: a socket that reserves the port, or -1 */
 	struct listener *next;
 	bool listening;
-	int error; /* of the last attempt to reopen it */
+	int error; /* errno value of the last attempt to listen again */
 	struct listener_address address;
 	struct dmonitor_tls_context *tls;    /* NULL: not a TLS endpoint */
 	char zeromq_name[ZEROMQ_NAME_BYTES]; /* "": libzmq does not own the socket */
@@ -93,8 +93,8 @@ void accepting_free(struct dmonitor_transport *transport)
 
 /* ----- Accepting ----- */
 
-/* No descriptor is left for who is there: it is let in with the spare one, and out again. */
-static void turn_away(struct dmonitor_transport *transport, const struct listener *listener)
+/* The process is out of descriptors: free the spare one to accept and refuse a connection. */
+static void refuse_with_spare(struct dmonitor_transport *transport, const struct listener *listener)
 {
 	close(transport->spare);
 	const int descriptor = accept4(listener->source.descriptor, NULL, NULL, SOCK_CLOEXEC);
@@ -107,13 +107,13 @@ static void turn_away(struct dmonitor_transport *transport, const struct listene
 	transport->spare = open("/dev/null", O_RDONLY | O_CLOEXEC);
 }
 
-/* Let listeners rest until the next look, or go on. */
-static void rest(struct dmonitor_transport *transport, bool resting)
+/* Stop polling the listeners until the next peers_look(), or resume polling them. */
+static void set_paused(struct dmonitor_transport *transport, bool paused)
 {
-	transport->resting = resting;
+	transport->accepting_paused = paused;
 	for (struct listener *at = transport->listeners; at != NULL; at = at->next)
 		if (at->listening && at->zeromq_name[0] == '\0')
-			peers_watch(transport, &at->source, EPOLL_CTL_MOD, resting ? 0 : EPOLLIN);
+			peers_watch(transport, &at->source, EPOLL_CTL_MOD, paused ? 0 : EPOLLIN);
 }
 
 void accepting_charge(struct dmonitor_transport *transport, int64_t cost_ns)
@@ -123,10 +123,10 @@ void accepting_charge(struct dmonitor_transport *transport, int64_t cost_ns)
 	if (transport->credit_ns > 0 && now_ns < transport->credit_end_ns)
 		transport->credit_ns -= cost_ns;
 	else if (!transport->unthrottled)
-		budget_charge(&transport->accepting, terms_of_accepting, now_ns, cost_ns);
+		budget_charge(&transport->accepting, accept_terms, now_ns, cost_ns);
 }
 
-/* Within the budget, hundreds of clients could not reconnect before their leases expire. */
+/* Grant extra CPU time, or hundreds of clients could not reconnect before their leases expire. */
 void accepting_expect_return(struct dmonitor_transport *transport, const struct peer *peer)
 {
 	const int64_t now_ns = dmonitor_clock_now_ns();
@@ -149,7 +149,7 @@ static int batch_size(const struct dmonitor_transport *transport, const struct l
 {
 	if (listener->tls == NULL)
 		return transport->unthrottled ? ACCEPTED_UNTHROTTLED : ACCEPTED_AT_ONCE;
-	return budget_allows(&transport->accepting, terms_of_accepting, now_ns) ? TLS_AT_ONCE : 1;
+	return budget_allows(&transport->accepting, accept_terms, now_ns) ? TLS_AT_ONCE : 1;
 }
 
 /* The budget is charged in CPU time: a busy machine must not make accepting look expensive. */
@@ -175,11 +175,11 @@ void accepting_take(struct dmonitor_transport *transport, const struct source *s
 			cost_ns += HANDSHAKE_COST_NS;
 	}
 	if (error == EMFILE || error == ENFILE)
-		turn_away(transport, listener);
+		refuse_with_spare(transport, listener);
 	accepting_charge(transport, dmonitor_clock_cpu_ns(0) - begin_cpu_ns + cost_ns);
 	if (error == ENOMEM || error == ENOBUFS ||
-	    !budget_allows(&transport->accepting, terms_of_accepting, now_ns)) {
-		rest(transport, true);
+	    !budget_allows(&transport->accepting, accept_terms, now_ns)) {
+		set_paused(transport, true);
 		transport->look_ns = dmonitor_clock_now_ns() + 10 * DMONITOR_NS_PER_MS;
 	}
 }
@@ -209,12 +209,12 @@ static void reopen(struct dmonitor_transport *transport, struct listener *listen
 		server_log(LOG_WARNS, "cannot listen on %s again: %s; retrying", listener->endpoint,
 		           listener_error(listener->endpoint, result));
 	listener->error = result;
-	transport->resting |= result != 0;
+	transport->accepting_paused |= result != 0;
 }
 
 void accepting_resume(struct dmonitor_transport *transport)
 {
-	rest(transport, false);
+	set_paused(transport, false);
 	for (struct listener *at = transport->listeners; at != NULL; at = at->next)
 		if (!at->listening && !transport->suspended)
 			reopen(transport, at);

@@ -1,5 +1,4 @@
-/* accepting.h: the transport's listening sockets: accepting, throttling and refusing connections.
- */
+/* accepting.h: accepts, throttles and refuses connections at the listening sockets. */
 #ifndef DMONITOR_ACCEPTING_H
 #define DMONITOR_ACCEPTING_H
 
@@ -11,10 +10,10 @@ void accepting_take(struct dmonitor_transport *transport, const struct source *s
 /* Charge ${cost_ns} of CPU time to the budget for new connections. */
 void accepting_charge(struct dmonitor_transport *transport, int64_t cost_ns);
 
-/* The connection of ${peer} has ended. If it is a TLS client that may return, allow for that. */
+/* If the disconnected ${peer} used TLS, extend the budget for its next handshake. */
 void accepting_expect_return(struct dmonitor_transport *transport, const struct peer *peer);
 
-/* End a pause in accepting. If an endpoint cannot be reopened, the transport stays `resting`. */
+/* End a pause in accepting. The pause continues if an endpoint cannot be reopened. */
 void accepting_resume(struct dmonitor_transport *transport);
 
 void accepting_free(struct dmonitor_transport *transport);

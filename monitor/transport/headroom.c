@@ -10,7 +10,7 @@
 #include "monitor/base/kernel_files.h"
 #include "monitor/core/core_gauges.h"
 
-enum { MIN_BYTES = 6 << 20, MAX_BYTES = 64 << 20 }; /* of the headroom */
+enum { MIN_BYTES = 6 << 20, MAX_BYTES = 64 << 20 }; /* bounds of the memory kept free */
 enum { BLOCK_BYTES = 1088 << 10 };                  /* holds the longest message */
 
 static bool has_zeromq;
@@ -63,7 +63,7 @@ static int64_t available_bytes(int64_t wanted)
 	while (count > 0)
 		free(blocks[--count]);
 	if (found < wanted)
-		malloc_trim(0); /* return that mapping: libsodium cannot use the heap */
+		malloc_trim(0); /* unmap the freed blocks: libsodium cannot use the heap */
 	return found < wanted ? 0 : found;
 }
 
@@ -100,7 +100,7 @@ bool headroom_admits(const struct dmonitor_core *core, const struct dmonitor_var
 	dmonitor_core_totals(core, &totals);
 	const int64_t stored = totals.items.bytes + totals.variable_bytes;
 	const int64_t min_bytes = has_zeromq ? 2 * MIN_BYTES : MIN_BYTES; /* for libzmq's copies */
-	const int64_t margin_bytes = refuses ? BLOCK_BYTES / 4 : 0;       /* against alternating */
+	const int64_t margin_bytes = refuses ? BLOCK_BYTES / 4 : 0;       /* hysteresis */
 	const int64_t available =
 	    available_bytes(MIN(min_bytes + margin_bytes + stored / 2, MAX_BYTES));
 

@@ -1,4 +1,4 @@
-/* listener.c: see listener.h. What is set on a listening socket its connections inherit. */
+/* listener.c: see listener.h. Connections inherit the options of their listening socket. */
 #include "listener.h"
 
 #include <arpa/inet.h>
@@ -18,22 +18,21 @@
 
 #include "monitor/wire/endpoint.h"
 
-enum { BACKLOG = 4096 }; /* connections that come at once */
+enum { BACKLOG = 4096 }; /* connections that may wait to be accepted */
 
 static void set_options(int descriptor)
 {
 	static const struct {
 		int level, option, value;
 	} options[] = {
-		{ SOL_SOCKET, SO_REUSEADDR, 1 }, /* a server that is started again finds its port */
-		{ IPPROTO_IPV6, IPV6_V6ONLY,
-		  0 }, /* [::] includes IPv4, whatever the system's default */
+		{ SOL_SOCKET, SO_REUSEADDR, 1 },  /* a restarted server can bind at once */
+		{ IPPROTO_IPV6, IPV6_V6ONLY, 0 }, /* [::] always includes IPv4 */
 		{ IPPROTO_TCP, TCP_NODELAY, 1 },
-		{ SOL_SOCKET, SO_KEEPALIVE, 1 }, /* a host that is gone is noticed in a minute, */
+		{ SOL_SOCKET, SO_KEEPALIVE, 1 }, /* detect a dead host within a minute */
 		{ IPPROTO_TCP, TCP_KEEPIDLE, 30 },
 		{ IPPROTO_TCP, TCP_KEEPINTVL, 10 },
 		{ IPPROTO_TCP, TCP_KEEPCNT, 3 },
-		{ IPPROTO_TCP, TCP_USER_TIMEOUT, 60000 }, /* also while an answer is on its way */
+		{ IPPROTO_TCP, TCP_USER_TIMEOUT, 60000 }, /* the limit while data is in flight */
 	};
 
 	for (size_t i = 0; i < sizeof(options) / sizeof(options[0]); i++)
@@ -99,8 +98,7 @@ static int find_interface(char *host, socklen_t room_bytes)
 	return result;
 }
 
-/* Listen at the first address of the host that this machine has. `*` is IPv4 alone; [::] is both.
- */
+/* Listen at the host's first local address. `*` means IPv4 only; [::] means IPv4 and IPv6. */
 static int listen_at_host(struct endpoint *endpoint, int *descriptor)
 {
 	const struct addrinfo hints = { .ai_flags = AI_PASSIVE, .ai_socktype = SOCK_STREAM };
@@ -123,7 +121,7 @@ static int listen_at_host(struct endpoint *endpoint, int *descriptor)
 	return result;
 }
 
-/* Make way at the path of ${address} if what is there is a socket at which nobody listens. */
+/* Remove a stale socket file, at which no process listens, from the path of ${address}. */
 static int clear_path(const struct sockaddr_un *address, socklen_t size_bytes)
 {
 	const char *path = address->sun_path;
@@ -138,7 +136,7 @@ static int clear_path(const struct sockaddr_un *address, socklen_t size_bytes)
 	probe = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 	if (probe < 0)
 		return errno;
-	/* EAGAIN: somebody does, and hangs. */
+	/* EAGAIN means that a process is listening, but its backlog is full. */
 	taken =
 	    connect(probe, (const struct sockaddr *)address, size_bytes) == 0 || errno == EAGAIN;
 	close(probe);
@@ -257,13 +255,13 @@ bool listener_is_local(int descriptor)
 	return peer.any.sa_family == AF_UNIX;
 }
 
-void listener_tell_user(int descriptor, char *text, size_t room_bytes)
+void listener_peer_user(int descriptor, char *text, size_t room_bytes)
 {
-	struct ucred who;
-	socklen_t size = sizeof(who);
+	struct ucred peer;
+	socklen_t size = sizeof(peer);
 
 	text[0] = '\0';
-	if (getsockopt(descriptor, SOL_SOCKET, SO_PEERCRED, &who, &size) == 0 &&
-	    who.uid != (uid_t)-1)
-		snprintf(text, room_bytes, "user:%u group:%u", who.uid, who.gid);
+	if (getsockopt(descriptor, SOL_SOCKET, SO_PEERCRED, &peer, &size) == 0 &&
+	    peer.uid != (uid_t)-1)
+		snprintf(text, room_bytes, "user:%u group:%u", peer.uid, peer.gid);
 }

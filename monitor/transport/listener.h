@@ -21,12 +21,12 @@ struct listener_address {
 
 /**
  * listener_open(endpoint, descriptor, bound, room_bytes):
- * Listen at ${endpoint}; where, with the port that was chosen, is written to ${bound}. What a
- * client that is gone has left at an ipc path is removed, and nothing else.
+ * Listen at ${endpoint}, and write it to ${bound} with the actual address and port. A stale socket
+ * file at an ipc path is removed.
  *
- * Errors   EINVAL      it is no endpoint; listener_error() says why
- *          EADDRINUSE  somebody listens there
- *          EEXIST      there is a file that is no socket
+ * Errors   EINVAL      the endpoint is invalid; listener_error() explains why
+ *          EADDRINUSE  another socket listens there
+ *          EEXIST      the path exists and is not a socket
  *          others      those of socket(2), bind(2) and getaddrinfo(3)
  */
 int listener_open(const char *endpoint, int *descriptor, char *bound, size_t room_bytes);
@@ -41,15 +41,14 @@ int listener_reserve(const struct listener_address *address);
  * listening socket, or -1 on an error. A socket file keeps its permissions. */
 int listener_reopen(const struct listener_address *address, int *descriptor);
 
-/* Whether the listening TCP socket ${descriptor} ${drops} connection attempts. */
+/* Start or stop dropping connection attempts at the listening TCP socket ${descriptor}. */
 void listener_drop_packets(int descriptor, bool drops);
 
-/* Why ${endpoint} could not be listened at. */
+/* The message for an ${error} that listener_open() has returned for ${endpoint}. */
 const char *listener_error(const char *endpoint, int error);
 
-/* Write the user and the group at the other end of an ipc connection to ${text}, as
- * dmonitor_keys_find() has them; "" for others. */
-void listener_tell_user(int descriptor, char *text, size_t room_bytes);
+/* Write "user:NUMBER group:NUMBER" for the peer of an ipc connection, or "" for a TCP peer. */
+void listener_peer_user(int descriptor, char *text, size_t room_bytes);
 
 /* Whether the other end of the connection ${descriptor} is on this machine. */
 bool listener_is_local(int descriptor);

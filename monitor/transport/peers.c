@@ -16,34 +16,34 @@
 #include "listener.h"
 #include "refusal.h"
 
-/* How often connections are looked at that may have to go, or to go on. */
-#define LOOK_NS (100 * DMONITOR_NS_PER_MS)
+/* The interval at which peers_look() checks the connections' timers. */
+#define CHECK_NS (100 * DMONITOR_NS_PER_MS)
 
-/* What may take so long: to say hello; to read our last words. */
+/* Time limits for a peer to complete its handshake, and to read the last replies before a close. */
 #define HANDSHAKE_NS (2 * DMONITOR_NS_PER_S)
-#define FAREWELL_NS  (500 * DMONITOR_NS_PER_MS)
+#define LINGER_NS    (500 * DMONITOR_NS_PER_MS)
 
-/* Repeating a TLS handshake that the server has signed would add load to a busy client. */
+/* The longer limit once the server has signed a TLS handshake, which is costly to repeat. */
 #define ANSWERED_NS (5 * DMONITOR_NS_PER_S)
 
-/* A peer of libzmq that was never served only needs time to complete its handshake. */
+/* The linger time of a libzmq peer that was never served, and need only finish its handshake. */
 #define UNSERVED_NS (50 * DMONITOR_NS_PER_MS)
 
-/* How long who makes no sense waits for its end. */
-#define PUT_OFF_NS (400 * DMONITOR_NS_PER_MS)
+/* The delay before the server disconnects a peer that has violated the protocol. */
+#define PENALTY_NS (400 * DMONITOR_NS_PER_MS)
 
-/* Bytes that a peer may leave unread while it is held up. */
+/* A flooding peer is disconnected if it leaves more reply bytes unread during its pause. */
 enum { UNREAD_BYTES = 4096 };
 
-/* Of all connections together so much may be kept that is no whole message. Beyond, the one with
- * most goes, if that is more than the longest honest message. */
+/* If all incomplete messages together exceed MAX_INPUT_BYTES, the peer with the largest one is
+ * disconnected, provided that it exceeds MAX_VALID_BYTES, the size of the longest valid message. */
 enum {
-	KEPT_BYTES = 32 << 20,
-	BLAME_BYTES = DMONITOR_MESSAGE_BYTES + DMONITOR_VARIABLE_BYTES + DMONITOR_FRAMES * 9
+	MAX_INPUT_BYTES = 32 << 20,
+	MAX_VALID_BYTES = DMONITOR_MESSAGE_BYTES + DMONITOR_VARIABLE_BYTES + DMONITOR_FRAMES * 9
 };
 
-/* In each period of --silent-ms, an incomplete message must grow at this rate. Beyond KEPT_BYTES it
- * must also grow by this fraction of its size. */
+/* In each period of --silent-ms, an incomplete message must grow at this rate. Beyond
+ * MAX_INPUT_BYTES it must also grow by this fraction of its size. */
 enum { TRICKLE_BYTES_PER_S = 32, TRICKLE_DIVISOR = 16 };
 
 int peers_watch(struct dmonitor_transport *transport, struct source *source, int operation,
@@ -56,7 +56,7 @@ int peers_watch(struct dmonitor_transport *transport, struct source *source, int
 	return epoll_ctl(transport->epoll, operation, source->descriptor, &event) == 0 ? 0 : errno;
 }
 
-/* A peer that is held up is only asked whether it has gone. */
+/* A paused peer is polled for a hang-up instead of for input. */
 static void watch_peer(struct dmonitor_transport *transport, struct peer *peer)
 {
 	const uint32_t in = peer->until_ns != 0 && !peer->gone ? EPOLLRDHUP : EPOLLIN;
@@ -69,7 +69,7 @@ static struct peer *peer_of(struct gate_entry *entry)
 	return (struct peer *)((char *)entry - offsetof(struct peer, gate));
 }
 
-/* ----- Turns ----- */
+/* ----- Round-robin scheduling ----- */
 
 static void move_to_queue(struct peer *peer, struct peer **queue)
 {
@@ -106,7 +106,7 @@ static void flush(struct dmonitor_transport *transport, struct peer *peer)
 
 	peer->writable = false;
 	if (result != 0 && result != EAGAIN) {
-		/* What it has sent before is served all the same. */
+		/* Requests that arrived before the error are still served. */
 		peer->readable = true;
 		peers_wait_for_turn(transport, peer);
 	}
@@ -140,9 +140,8 @@ void peers_note_unsent(struct dmonitor_transport *transport, struct peer *peer)
 	DL_APPEND2(transport->unsent, peer, prev_unsent, next_unsent);
 }
 
-/* ----- Ends ----- */
+/* ----- Closing ----- */
 
-/* Nothing more is served of ${peer}; that is told next. */
 void peers_let_go(struct dmonitor_transport *transport, struct peer *peer)
 {
 	if (peer->gone)
@@ -152,7 +151,7 @@ void peers_let_go(struct dmonitor_transport *transport, struct peer *peer)
 		refusal_log(REFUSAL_ERRORS, peer->stream.queues);
 	accepting_expect_return(transport, peer);
 	gate_close(&transport->gate, &peer->gate);
-	transport->held_up -= peer->until_ns != 0;
+	transport->paused_count -= peer->until_ns != 0;
 	transport->kept_bytes -= stream_kept(&peer->stream);
 	peer->until_ns = 0;
 	peer->gone = true;
@@ -167,8 +166,8 @@ void peers_close(struct dmonitor_transport *transport, struct peer *peer)
 	free(peer);
 }
 
-/* A close with bytes unread would reset the connection, and could destroy the last answer. So the
- * other end is told, and what it still sends is read for a moment. */
+/* Closing with unread input would reset the connection, and could destroy the last reply. So this
+ * shuts down only the sending side, and the server discards further input for a short time. */
 void peers_say_farewell(struct dmonitor_transport *transport, struct peer *peer)
 {
 	if (peer->unsent)
@@ -186,7 +185,7 @@ void peers_say_farewell(struct dmonitor_transport *transport, struct peer *peer)
 	peer->until_ns =
 	    dmonitor_clock_now_ns() +
 	    (peer->stream.zeromq != NULL && peer->stream.message_bytes == 0 ? UNSERVED_NS
-	                                                                    : FAREWELL_NS);
+	                                                                    : LINGER_NS);
 	peer->blocked = false;
 	watch_peer(transport, peer);
 	if (transport->look_ns == INT64_MAX)
@@ -202,7 +201,7 @@ void peers_hear_out(struct dmonitor_transport *transport, struct peer *peer)
 		peers_close(transport, peer);
 }
 
-/* ----- Coming ----- */
+/* ----- New connections ----- */
 
 struct peer *peers_add(struct dmonitor_transport *transport, int descriptor,
                        struct zeromq_link *zeromq, struct dmonitor_tls_context *tls, int64_t now_ns)
@@ -218,7 +217,7 @@ struct peer *peers_add(struct dmonitor_transport *transport, int descriptor,
 	if (peer->hh.tbl == NULL)
 		goto err0;
 	peer->local = listener_is_local(descriptor);
-	listener_tell_user(descriptor, peer->key, sizeof(peer->key));
+	listener_peer_user(descriptor, peer->key, sizeof(peer->key));
 	dmonitor_socket_peer_name(descriptor, peer->address);
 	if (zeromq != NULL)
 		stream_open_zeromq(&peer->stream, descriptor, zeromq);
@@ -230,14 +229,14 @@ struct peer *peers_add(struct dmonitor_transport *transport, int descriptor,
 	peers_note_unsent(transport, peer);
 	surplus = gate_open(&transport->gate, &peer->gate, now_ns);
 	if (surplus == &peer->gate && zeromq == NULL) {
-		dmonitor_bytes_forget(&peer->stream.out); /* the usual greeting */
+		dmonitor_bytes_forget(&peer->stream.out); /* drop the normal greeting */
 		refusal_send_limit(descriptor, tls != NULL);
 	}
 	if (surplus != NULL) {
 		refusal_log(REFUSAL_CONNECTIONS, peer_of(surplus)->stream.queues);
 		peers_let_go(transport, peer_of(surplus));
 	}
-	transport->look_ns = MIN(transport->look_ns, now_ns + LOOK_NS);
+	transport->look_ns = MIN(transport->look_ns, now_ns + CHECK_NS);
 	return peer;
 err1:
 	HASH_DELETE(hh, transport->peers, peer);
@@ -268,31 +267,30 @@ bool peers_identify(struct dmonitor_transport *transport, struct peer *peer)
 	return peer->fingerprint == identity->fingerprint;
 }
 
-/* ----- Looking after them ----- */
+/* ----- Limits and timers ----- */
 
-/* Read no more of ${peer} for so long; what was read is served when nobody else is to be. */
+/* Stop reading from ${peer}. Its buffered requests are served only when no other peer has any. */
 static void pause_peer(struct dmonitor_transport *transport, struct peer *peer, int64_t now_ns,
                        int64_t pause_ns)
 {
 	peer->until_ns = now_ns + pause_ns;
-	transport->held_up++;
+	transport->paused_count++;
 	if (peer->queue != NULL)
 		move_to_queue(peer, &transport->later);
 	watch_peer(transport, peer);
-	transport->look_ns = MIN(transport->look_ns, now_ns + LOOK_NS);
+	transport->look_ns = MIN(transport->look_ns, now_ns + CHECK_NS);
 }
 
 void peers_hold_up(struct dmonitor_transport *transport, struct peer *peer, int64_t now_ns)
 {
-	/* The backlog behind an occasional heartbeat is the rest of the message that it overtook.
-	 */
+	/* A rare heartbeat may overtake a long message, whose remainder is not a flood. */
 	const bool overtook =
-	    peer->stream.parts.receiver.incomplete && now_ns - peer->looked_ns > LOOK_NS;
+	    peer->stream.parts.receiver.incomplete && now_ns - peer->backlog_checked_ns > CHECK_NS;
 	const size_t backlog_bytes =
 	    peer->stream.drained || overtook ? 0 : stream_waiting(&peer->stream);
 	const int64_t pause_ns = gate_pause_ns(&peer->gate, backlog_bytes, now_ns);
 
-	peer->looked_ns = now_ns;
+	peer->backlog_checked_ns = now_ns;
 	if (pause_ns != 0)
 		pause_peer(transport, peer, now_ns, pause_ns);
 }
@@ -306,21 +304,21 @@ void peers_put_off(struct dmonitor_transport *transport, struct peer *peer)
 	peer->put_off = true;
 	transport->kept_bytes -= stream_kept(&peer->stream);
 	stream_stop(&peer->stream);
-	pause_peer(transport, peer, dmonitor_clock_now_ns(), PUT_OFF_NS);
+	pause_peer(transport, peer, dmonitor_clock_now_ns(), PENALTY_NS);
 }
 
 void peers_go_on(struct dmonitor_transport *transport, struct peer *peer)
 {
 	peers_leave_turns(transport, peer);
 	peer->until_ns = 0;
-	transport->held_up--;
+	transport->paused_count--;
 	peer->readable = true;
 	watch_peer(transport, peer);
 	peers_wait_for_turn(transport, peer);
 }
 
-/* Who has said nothing valid for long goes, and who has not even greeted much earlier. */
-static void look_at_silent(struct dmonitor_transport *transport, int64_t now_ns)
+/* Disconnect the peers that are late with their handshake or their first valid request. */
+static void check_silent(struct dmonitor_transport *transport, int64_t now_ns)
 {
 	struct gate_entry *entry, *next;
 
@@ -352,7 +350,7 @@ void peers_note_incomplete(struct dmonitor_transport *transport, struct peer *pe
 	peer->incomplete_ns = dmonitor_clock_now_ns();
 	peer->incomplete_bytes = stream_kept(&peer->stream);
 	transport->expiring = true;
-	transport->look_ns = MIN(transport->look_ns, peer->incomplete_ns + LOOK_NS);
+	transport->look_ns = MIN(transport->look_ns, peer->incomplete_ns + CHECK_NS);
 }
 
 /* Whether the incomplete message of ${peer} has grown enough. Unread bytes count, because the
@@ -361,7 +359,7 @@ static bool has_grown(const struct dmonitor_transport *transport, const struct p
 {
 	size_t needed_bytes = (size_t)transport->gate.limits.silent_ms * TRICKLE_BYTES_PER_S / 1000;
 
-	if (transport->kept_bytes > KEPT_BYTES)
+	if (transport->kept_bytes > MAX_INPUT_BYTES)
 		needed_bytes += peer->incomplete_bytes / TRICKLE_DIVISOR;
 	return stream_kept(&peer->stream) + stream_waiting(&peer->stream) >=
 	       peer->incomplete_bytes + needed_bytes;
@@ -395,10 +393,10 @@ void peers_look(struct dmonitor_transport *transport, int64_t now_ns)
 {
 	struct peer *peer, *next;
 
-	if (transport->held_up > 0) /* replies that were held back must not count as unread */
+	if (transport->paused_count > 0) /* replies that were held back must not count as unread */
 		peers_flush_all(transport);
-	look_at_silent(transport, now_ns);
-	if (transport->held_up > 0 || transport->expiring) {
+	check_silent(transport, now_ns);
+	if (transport->paused_count > 0 || transport->expiring) {
 		transport->expiring = false;
 		for (peer = transport->peers; peer != NULL; peer = peer->hh.next)
 			if (!peer->gone)
@@ -407,12 +405,12 @@ void peers_look(struct dmonitor_transport *transport, int64_t now_ns)
 	DL_FOREACH_SAFE (transport->leaving, peer, next)
 		if (peer->until_ns <= now_ns)
 			peers_close(transport, peer);
-	if (transport->resting)
+	if (transport->accepting_paused)
 		accepting_resume(transport);
-	transport->look_ns = transport->gate.silent != NULL || transport->held_up > 0 ||
+	transport->look_ns = transport->gate.silent != NULL || transport->paused_count > 0 ||
 	                             transport->leaving != NULL || transport->expiring ||
-	                             transport->resting
-	                         ? now_ns + LOOK_NS
+	                             transport->accepting_paused
+	                         ? now_ns + CHECK_NS
 	                         : INT64_MAX;
 }
 
@@ -424,17 +422,16 @@ bool peers_keeps_too_much(const struct dmonitor_transport *transport, const stru
 	return true;
 }
 
-/* Too much is kept of messages that are not complete: the one with most goes. */
 void peers_look_at_kept(struct dmonitor_transport *transport)
 {
-	size_t most = BLAME_BYTES;
+	size_t max_bytes = MAX_VALID_BYTES;
 	struct peer *holder = NULL;
 
-	if (transport->kept_bytes <= KEPT_BYTES)
+	if (transport->kept_bytes <= MAX_INPUT_BYTES)
 		return;
 	for (struct peer *peer = transport->peers; peer != NULL; peer = peer->hh.next)
-		if (!peer->gone && stream_kept(&peer->stream) > most) {
-			most = stream_kept(&peer->stream);
+		if (!peer->gone && stream_kept(&peer->stream) > max_bytes) {
+			max_bytes = stream_kept(&peer->stream);
 			holder = peer;
 		}
 	if (holder != NULL)

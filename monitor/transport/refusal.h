@@ -20,7 +20,7 @@ enum refusal {
  * peers reconnect for ever, so each ${reason} is logged at most once in 10 s. */
 void refusal_log(enum refusal reason, int descriptor);
 
-/* Log the ${fault} of a TLS connection, likewise. */
+/* Log the ${fault} of a TLS connection, unless the same fault was logged in the last 10 s. */
 void refusal_log_tls(const char *fault, int descriptor);
 
 /* Report the connection limit on a new socket. Clients would take a ZMTP ERROR or a fatal alert as

@@ -14,9 +14,9 @@
 
 #include "monitor/base/clock.h"
 
-enum { LINES_A_SECOND = 10 };
+enum { LINES_PER_SECOND = 10 };
 
-static bool is_wanted;
+static bool enabled;
 
 bool server_log_is_journald(void)
 {
@@ -56,7 +56,7 @@ void server_log_wrap_stderr(void)
 
 void server_log_begin(bool wanted)
 {
-	is_wanted = wanted || server_log_is_journald();
+	enabled = wanted || server_log_is_journald();
 }
 
 void server_log_notify(const char *message)
@@ -82,26 +82,26 @@ void server_log_notify(const char *message)
 bool server_log_admits(enum log_level level)
 {
 	static int64_t second_ns;
-	static int lines, left_out;
+	static int lines, suppressed;
 	const int64_t now_ns = dmonitor_clock_now_ns();
 
-	if (!is_wanted)
+	if (!enabled)
 		return false;
 	if (now_ns - second_ns >= DMONITOR_NS_PER_S) {
-		const int untold = left_out;
+		const int count = suppressed;
 
 		second_ns = now_ns;
-		lines = left_out = 0;
-		if (untold > 0)
-			server_log(level, "%d more log messages were suppressed", untold);
+		lines = suppressed = 0;
+		if (count > 0)
+			server_log(level, "%d more log messages were suppressed", count);
 	}
-	if (level == LOG_NOTES || lines++ < LINES_A_SECOND)
+	if (level == LOG_NOTES || lines++ < LINES_PER_SECOND)
 		return true;
-	left_out++;
+	suppressed++;
 	return false;
 }
 
-/* Has no state, because the etcd module links a second copy. */
+/* This function must keep no state, because the etcd module links a second copy of it. */
 void server_print(enum log_level level, const char *format, ...)
 {
 	va_list values;
@@ -163,6 +163,6 @@ static void log_end(const struct dmonitor_end *end, const struct dmonitor_origin
 
 void server_log_ends(const struct dmonitor_outbox *outbox, const struct dmonitor_origin *sender)
 {
-	for (size_t i = 0; i < outbox->end_count && is_wanted; i++)
+	for (size_t i = 0; i < outbox->end_count && enabled; i++)
 		log_end(&outbox->ends[i], sender);
 }

@@ -6,7 +6,7 @@
 
 #include "monitor/core/core.h"
 
-/* As syslog(3) has them. */
+/* The priorities of syslog(3). */
 enum log_level { LOG_FAILS = 3, LOG_WARNS = 4, LOG_NOTES = 5 };
 
 /* Whether stderr is journald's socket, which takes the priority from a prefix such as <4>. */
@@ -22,7 +22,7 @@ __attribute__((format(printf, 2, 3))) void server_print(enum log_level level, co
 /* Print an error message, and evaluate to ${error}. */
 #define server_fail(error, ...) (server_print(LOG_FAILS, __VA_ARGS__), (error))
 
-/* Whether there is to be a log where journald does not read it. */
+/* Enable server_log() if it is ${wanted}, or if stderr goes to journald. */
 void server_log_begin(bool wanted);
 
 /* server_print() if the log is on, for at most ten lines per second; a later line reports how many

@@ -16,13 +16,13 @@
 #include "headroom.h"
 #include "refusal.h"
 
-/* Room for most messages, and what is read at a time: memory is taken for what comes alone. */
+/* ROOM_BYTES fits most messages. Reads overflow into a shared buffer, to save memory. */
 enum { ROOM_BYTES = 1024, READ_BYTES = 32 << 10, PARTS_READ_BYTES = 256 << 10 };
 
-/* What a way may have. */
-enum { WAY_FRAMES_MAX = 8, WAY_BYTES_MAX = 1024 };
+/* Limits on the routing frames before a request. */
+enum { ROUTE_FRAMES_MAX = 8, ROUTE_BYTES_MAX = 1024 };
 
-static unsigned char empty_frame[] = { 1, 0 }; /* with more to come */
+static unsigned char empty_frame[] = { 1, 0 }; /* the delimiter: flag MORE, length 0 */
 static const struct dmonitor_bytes unrouted = { .bytes = empty_frame, .end = sizeof(empty_frame) };
 
 static bool append(struct dmonitor_bytes *buffer, const unsigned char *bytes, size_t size_bytes)
@@ -36,7 +36,7 @@ static bool append(struct dmonitor_bytes *buffer, const unsigned char *bytes, si
 int stream_open(struct stream *stream, int descriptor)
 {
 	stream->descriptor = stream->queues = descriptor;
-	stream->answers = true;
+	stream->replied = true;
 	if (!dmonitor_bytes_make_room(&stream->out, ZMTP_GREETING_BYTES))
 		return ENOMEM;
 	stream->out.end = zmtp_write_greeting(stream->out.bytes);
@@ -49,7 +49,7 @@ void stream_open_zeromq(struct stream *stream, int descriptor, struct zeromq_lin
 	stream->descriptor = -1;
 	stream->queues = descriptor;
 	stream->zeromq = zeromq;
-	stream->greeted = stream->ready = stream->answers = true;
+	stream->greeted = stream->ready = stream->replied = true;
 }
 
 void stream_close(struct stream *stream)
@@ -62,8 +62,8 @@ void stream_close(struct stream *stream)
 	dmonitor_bytes_forget(&stream->in);
 	dmonitor_bytes_forget(&stream->out);
 	dmonitor_parts_fini(&stream->parts);
-	free(stream->way.bytes);
-	free(stream->earlier_way.bytes);
+	free(stream->route.bytes);
+	free(stream->earlier_route.bytes);
 }
 
 /* Whether errno means that the connection has failed. The kernel reports a reset only once, and
@@ -131,7 +131,7 @@ int stream_read(struct stream *stream)
 {
 	static unsigned char overflow[READ_BYTES];
 
-	if (stream->zeromq != NULL) /* what there is has been taken */
+	if (stream->zeromq != NULL) /* zeromq_take() fills the input buffer */
 		return 0;
 	if (stream->tls != NULL)
 		return read_tls(stream);
@@ -159,8 +159,8 @@ void stream_refuse(struct stream *stream, const char *reason)
 	append(&stream->out, bytes, zmtp_write_error(bytes, reason));
 }
 
-/* The other end has told what it is. */
-static bool shake_hands(struct stream *stream, const struct zmtp_piece *ready)
+/* Check the socket type in the peer's READY command, and reply with READY or ERROR. */
+static bool handle_ready(struct stream *stream, const struct zmtp_piece *ready)
 {
 	unsigned char bytes[ZMTP_COMMAND_BYTES];
 
@@ -173,8 +173,8 @@ static bool shake_hands(struct stream *stream, const struct zmtp_piece *ready)
 	return false;
 }
 
-/* What is no frame is done at once. */
-static bool obey(struct stream *stream, const struct zmtp_piece *piece)
+/* Handle a greeting or a ZMTP command. Returns false if the connection must be closed. */
+static bool handle_command(struct stream *stream, const struct zmtp_piece *piece)
 {
 	unsigned char pong[ZMTP_PONG_BYTES];
 
@@ -183,7 +183,7 @@ static bool obey(struct stream *stream, const struct zmtp_piece *piece)
 		stream->greeted = true;
 		return true;
 	case ZMTP_READY:
-		return !stream->ready && shake_hands(stream, piece);
+		return !stream->ready && handle_ready(stream, piece);
 	case ZMTP_PING:
 		if (zmtp_ping_ttl_ns(piece) > 0 &&
 		    stream->scanned + piece->length == dmonitor_bytes_size(&stream->in))
@@ -196,24 +196,23 @@ static bool obey(struct stream *stream, const struct zmtp_piece *piece)
 	}
 }
 
-/* Remember the way of a request, for its answer. That of one which is still to be answered stays
- * as the earlier one. */
-static bool note_way(struct stream *stream, const unsigned char *bytes, size_t size_bytes)
+/* Store a request's route for its reply. The route of an unanswered request is kept too. */
+static bool store_route(struct stream *stream, const unsigned char *bytes, size_t size_bytes)
 {
-	free(stream->answers ? stream->way.bytes : stream->earlier_way.bytes);
-	if (!stream->answers)
-		stream->earlier_way = stream->way;
-	stream->way = (struct dmonitor_bytes){ .bytes = NULL };
-	return size_bytes <= sizeof(empty_frame) || append(&stream->way, bytes, size_bytes);
+	free(stream->replied ? stream->route.bytes : stream->earlier_route.bytes);
+	if (!stream->replied)
+		stream->earlier_route = stream->route;
+	stream->route = (struct dmonitor_bytes){ .bytes = NULL };
+	return size_bytes <= sizeof(empty_frame) || append(&stream->route, bytes, size_bytes);
 }
 
-/* The frames of the message that begins at ${message} and is complete. */
+/* Split a complete ${message} into its route, its JSON text and its ${values}. */
 static bool collect(struct stream *stream, const unsigned char *message, size_t size_bytes,
                     struct dmonitor_frame *values, struct dmonitor_envelope *envelope)
 {
-	unsigned char way[WAY_BYTES_MAX];
-	size_t way_bytes = 0, before = 0;
-	bool behind = false; /* the empty frame */
+	unsigned char route[ROUTE_BYTES_MAX];
+	size_t route_bytes = 0, before = 0;
+	bool past_delimiter = false;
 
 	*envelope = (struct dmonitor_envelope){ .values = values };
 	for (size_t at = 0; at < size_bytes;) {
@@ -223,12 +222,13 @@ static bool collect(struct stream *stream, const unsigned char *message, size_t 
 		at += piece.length;
 		if (piece.kind != ZMTP_FRAME)
 			continue;
-		if (!behind) {
-			if (++before > WAY_FRAMES_MAX || way_bytes + piece.length > sizeof(way))
+		if (!past_delimiter) {
+			if (++before > ROUTE_FRAMES_MAX ||
+			    route_bytes + piece.length > sizeof(route))
 				break;
-			memcpy(way + way_bytes, message + at - piece.length, piece.length);
-			way_bytes += piece.length;
-			behind = piece.body_bytes == 0;
+			memcpy(route + route_bytes, message + at - piece.length, piece.length);
+			route_bytes += piece.length;
+			past_delimiter = piece.body_bytes == 0;
 		} else if (envelope->frames++ == 0) {
 			envelope->bytes = (const char *)piece.body;
 			envelope->size_bytes = piece.body_bytes;
@@ -237,7 +237,7 @@ static bool collect(struct stream *stream, const unsigned char *message, size_t 
 			    (struct dmonitor_frame){ piece.body, piece.body_bytes };
 		}
 	}
-	return note_way(stream, way, envelope->frames > 0 ? way_bytes : 0);
+	return store_route(stream, route, envelope->frames > 0 ? route_bytes : 0);
 }
 
 static enum stream_piece take_message(struct stream *stream, struct dmonitor_frame *values,
@@ -258,10 +258,10 @@ static enum stream_piece take_message(struct stream *stream, struct dmonitor_fra
 			                                                        : REFUSAL_VERSION,
 			            stream->descriptor);
 		if (piece.kind == ZMTP_JUNK || (piece.kind == ZMTP_FRAME && !stream->ready) ||
-		    (piece.kind != ZMTP_FRAME && !obey(stream, &piece)))
+		    (piece.kind != ZMTP_FRAME && !handle_command(stream, &piece)))
 			return STREAM_BROKEN;
 		stream->scanned += piece.length;
-		/* What comes between messages is no part of one. */
+		/* Consume a command that is not in the middle of a message. */
 		if (piece.kind != ZMTP_FRAME && stream->scanned == piece.length) {
 			stream->in.at += piece.length;
 			stream->scanned = 0;
@@ -273,7 +273,7 @@ static enum stream_piece take_message(struct stream *stream, struct dmonitor_fra
 			return STREAM_BROKEN;
 		stream->message_bytes = stream->scanned;
 		stream->scanned = 0;
-		stream->answers = false;
+		stream->replied = false;
 		return STREAM_MESSAGE;
 	}
 }
@@ -295,12 +295,12 @@ static enum dmonitor_parts_result take_part(struct stream *stream,
 	           : PARTS_OTHER;
 }
 
-static bool put_message(struct stream *stream, const struct dmonitor_bytes *way, const char *text,
+static bool put_message(struct stream *stream, const struct dmonitor_bytes *route, const char *text,
                         const struct dmonitor_variable *variables, size_t size_bytes)
 {
-	if (!dmonitor_bytes_make_room(&stream->out, way->end + size_bytes))
+	if (!dmonitor_bytes_make_room(&stream->out, route->end + size_bytes))
 		return false;
-	dmonitor_bytes_put(&stream->out, way->bytes, way->end);
+	dmonitor_bytes_put(&stream->out, route->bytes, route->end);
 	dmonitor_message_put(&stream->out, text, variables);
 	stream->unsent++;
 	return true;
@@ -373,10 +373,10 @@ void stream_tidy(struct stream *stream)
 
 void stream_stop(struct stream *stream)
 {
-	const int least_bytes = 1;
+	const int min_bytes = 1;
 
 	/* Else the kernel would take megabytes more. */
-	setsockopt(stream->descriptor, SOL_SOCKET, SO_RCVBUF, &least_bytes, sizeof(least_bytes));
+	setsockopt(stream->descriptor, SOL_SOCKET, SO_RCVBUF, &min_bytes, sizeof(min_bytes));
 	dmonitor_bytes_forget(&stream->in);
 	dmonitor_parts_fini(&stream->parts);
 	stream->scanned = stream->undecrypted = 0;
@@ -384,16 +384,17 @@ void stream_stop(struct stream *stream)
 
 bool stream_is_routed(const struct stream *stream)
 {
-	return stream->way.bytes != NULL;
+	return stream->route.bytes != NULL;
 }
 
 int stream_send(struct stream *stream, const char *text, const struct dmonitor_variable *variables)
 {
-	const struct dmonitor_bytes *way = stream->answers ? &stream->earlier_way : &stream->way;
+	const struct dmonitor_bytes *route =
+	    stream->replied ? &stream->earlier_route : &stream->route;
 	char offer[OFFER_BYTES];
 
-	stream->answers = true;
-	way = way->bytes == NULL ? &unrouted : way;
+	stream->replied = true;
+	route = route->bytes == NULL ? &unrouted : route;
 	if (stream->offers_parts && dmonitor_parts_offer(text, offer, sizeof(offer))) {
 		stream->offers_parts = false;
 		text = offer;
@@ -403,10 +404,10 @@ int stream_send(struct stream *stream, const char *text, const struct dmonitor_v
 	if (!headroom_allows_transfer(3 * size_bytes)) /* encryption makes two more copies */
 		return ENOMEM;
 	const bool queued =
-	    way == &unrouted && dmonitor_parts_needed(&stream->parts, size_bytes) &&
+	    route == &unrouted && dmonitor_parts_needed(&stream->parts, size_bytes) &&
 	            !dmonitor_parts_bypass(&stream->parts, size_bytes, dmonitor_clock_now_ns())
 	        ? dmonitor_parts_queue(&stream->parts, text, variables, dmonitor_clock_now_ns())
-	        : put_message(stream, way, text, variables, size_bytes);
+	        : put_message(stream, route, text, variables, size_bytes);
 
 	return queued ? 0 : ENOMEM;
 }
@@ -441,7 +442,7 @@ bool stream_has_output(const struct stream *stream)
 	return can_write(stream) || has_parts(stream);
 }
 
-/* ${size_bytes} more were written: see which answers that ends. */
+/* Remove ${size_bytes} of written output, and count the replies that are now complete. */
 static void note_written(struct stream *stream, size_t size_bytes)
 {
 	stream->written += size_bytes;
@@ -488,7 +489,7 @@ static int write_out(struct stream *stream)
 	return 0;
 }
 
-/* Append the parts that may be sent now, as stream_flush(). The loss of one ends the connection. */
+/* Append the parts that may be sent now. Returns 0, EAGAIN or an error that ends the stream. */
 static int put_parts(struct stream *stream)
 {
 	const int64_t now_ns = dmonitor_clock_now_ns();
@@ -520,14 +521,14 @@ bool stream_owes(struct stream *stream, size_t size_bytes)
 {
 	const size_t unsent =
 	    dmonitor_bytes_size(&stream->out) + dmonitor_bytes_size(&stream->parts.sender.queue);
-	int kept = 0;
+	int queued = 0;
 
-	/* The kernel has no more than was written since it was asked, and then. */
+	/* `written` is an upper bound on the kernel's queue, which usually saves the ioctl. */
 	if (unsent + stream->written <= size_bytes)
 		return false;
 	/* libzmq is asked first, because bytes move from its queue to the kernel's. */
 	stream->written = stream->zeromq == NULL ? 0 : zeromq_backlog(stream->zeromq);
-	stream->written += ioctl(stream->queues, SIOCOUTQ, &kept) == 0 ? (size_t)kept : 0;
+	stream->written += ioctl(stream->queues, SIOCOUTQ, &queued) == 0 ? (size_t)queued : 0;
 	return unsent + stream->written > size_bytes;
 }
 

@@ -1,7 +1,4 @@
-/*
- * stream.h: one connection: what has come of it is cut into messages, and what is to be sent waits
- * until its socket takes it.
- */
+/* stream.h: one ZMTP connection. It splits input into messages, and buffers output. */
 #ifndef DMONITOR_STREAM_H
 #define DMONITOR_STREAM_H
 
@@ -14,86 +11,85 @@
 #include "monitor/tls/tls.h"
 #include "zeromq.h"
 
-/* All zero but for its descriptor before it is greeted. */
+/* Must be zeroed before it is opened. */
 struct stream {
-	int descriptor;             /* -1: it has no socket of ours, */
-	struct zeromq_link *zeromq; /* but this, which is greeted; NULL: that has ended */
-	int queues;                 /* the socket that the kernel is asked about */
+	int descriptor;             /* -1: libzmq owns the socket */
+	struct zeromq_link *zeromq; /* NULL: not over libzmq, or disconnected */
+	int queues;                 /* the socket for ioctl(), even if libzmq owns it */
 	struct dmonitor_tls *tls;   /* NULL: the connection does not use TLS */
 	size_t undecrypted;         /* bytes of an incomplete TLS record */
-	bool greeted, ready;        /* the other end has said hello, and what it is */
-	bool ended;                 /* nothing more will come */
+	bool greeted, ready;        /* the peer has sent its greeting; its READY command */
+	bool ended;                 /* no more input will arrive */
 	bool drained;               /* the last read was short, so the socket had no backlog */
 	int error;                  /* the first failure of a read or write; 0: none */
-	int64_t expires_ns; /* the last thing received was a PING that lives until then; or 0 */
+	int64_t expires_ns; /* if the last input was a PING, when its TTL ends; otherwise 0 */
 	struct dmonitor_bytes in, out;
-	size_t scanned;       /* bytes of a message that is not complete */
-	size_t message_bytes; /* of the last one that was */
-	size_t unsent;        /* answers that are not all written */
-	size_t left;          /* bytes of the frame that is being written, */
-	bool is_last;         /* which is the last one of its answer */
-	size_t written;       /* bytes since the kernel was asked what it still has */
+	size_t scanned;       /* parsed bytes of the incomplete message */
+	size_t message_bytes; /* size of the last complete message */
+	size_t unsent;        /* number of replies that are not fully written */
+	size_t left;          /* unwritten bytes of the current output frame */
+	bool is_last;         /* the current output frame ends a reply */
+	size_t written;       /* upper bound on the bytes in the kernel's send queue */
 	/* The routing frames and delimiter that a reply must repeat: those of the last request, and
 	 * of an earlier one that still awaits its reply. Empty: the delimiter alone. */
-	struct dmonitor_bytes way, earlier_way;
-	bool answers; /* the last request has been answered, or is none */
+	struct dmonitor_bytes route, earlier_route;
+	bool replied; /* the last request, if any, has got its reply */
 	struct dmonitor_parts parts;
-	size_t noted_bytes; /* of the incomplete long message in `in`, at noted_ns; 0: none */
+	size_t noted_bytes; /* last seen size of an incomplete long message; 0: none */
 	int64_t noted_ns;
 	bool offers_parts; /* the next reply accepts the client's offer */
 };
 
-/* PROGRESS: more of a slow message have arrived. */
+/* STREAM_PROGRESS: more of a slow message has arrived. */
 enum stream_piece { STREAM_NOTHING, STREAM_MESSAGE, STREAM_PROGRESS, STREAM_BROKEN };
 
-/* Begin, over our socket ${descriptor}: 0 or ENOMEM. */
+/* Open a stream on the socket ${descriptor}, and queue the greeting. Returns 0 or ENOMEM. */
 int stream_open(struct stream *stream, int descriptor);
 
-/* Begin, over ${zeromq}, whose socket is ${descriptor}. */
+/* Open a stream on the libzmq connection ${zeromq}, whose socket is ${descriptor}. */
 void stream_open_zeromq(struct stream *stream, int descriptor, struct zeromq_link *zeromq);
 
-/* Close it, and free what it holds. */
 void stream_close(struct stream *stream);
 
-/* Read what has come: 0; ENOMEM; or another error if TLS has failed, which is logged. */
+/* Read the available input. Returns 0, ENOMEM, or a TLS error, which has been logged. */
 int stream_read(struct stream *stream);
 
 /* Send the ZMTP command ERROR, with a ${reason} of at most 255 bytes. */
 void stream_refuse(struct stream *stream, const char *reason);
 
-/* Take the next message out of what was read. ${envelope} lends from it, and from ${values}, until
- * stream_tidy(). BROKEN: the other end speaks no ZMTP, or memory has run out. */
+/* Parse the next message in the input. ${envelope} points into the input and into ${values} until
+ * stream_tidy(). STREAM_BROKEN: the peer has violated ZMTP, or memory has run out. */
 enum stream_piece stream_take(struct stream *stream, struct dmonitor_frame values[DMONITOR_FRAMES],
                               struct dmonitor_envelope *envelope);
 
-/* The message that was taken last has been served. */
+/* Free the buffers that are unused once the last message has been served. */
 void stream_tidy(struct stream *stream);
 
-/* Take no more of it, and forget what was read. */
+/* Discard the buffered input, and shrink the socket's receive buffer. */
 void stream_stop(struct stream *stream);
 
-/* What the end of the connection shows; ${local}: the peer is on loopback or ipc. */
+/* Classify how the connection ended. ${local}: the peer is on loopback or ipc. */
 enum dmonitor_close stream_close_cause(const struct stream *stream, bool local);
 
-/* Whether requests come from behind a way of their own, so that only answers find back. */
+/* Whether the last request had routing frames, as from a proxy, which rules out pushed replies. */
 bool stream_is_routed(const struct stream *stream);
 
-/* Put an answer behind what is to be sent: 0 or ENOMEM. */
+/* Append a reply to the output. Returns 0 or ENOMEM. */
 int stream_send(struct stream *stream, const char *text, const struct dmonitor_variable *variables);
 
-/* The same for a short reply that may overtake those which wait to be sent in parts. */
+/* Like stream_send(), but the reply may overtake long ones that are being sent in parts. */
 int stream_send_ahead(struct stream *stream, const char *text);
 
 /* Whether stream_flush() may have something to write. */
 bool stream_has_output(const struct stream *stream);
 
-/* Write what the socket takes: 0; EAGAIN where something is left; others: it is gone. */
+/* Write the output. Returns 0, EAGAIN if some remains, or the error that ended the connection. */
 int stream_flush(struct stream *stream);
 
-/* Whether more than ${size_bytes} were sent and not taken by the other end. */
+/* Whether more than ${size_bytes} of output are queued here, in libzmq and in the kernel. */
 bool stream_owes(struct stream *stream, size_t size_bytes);
 
-/* Bytes that were read and not taken; and that have come and were not read. */
+/* The bytes of unserved input in the stream's buffers; those still in the socket. */
 size_t stream_kept(const struct stream *stream);
 size_t stream_waiting(const struct stream *stream);
 

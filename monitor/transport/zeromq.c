@@ -1,10 +1,9 @@
 /*
  * zeromq.c: see zeromq.h.
  *
- * libzmq tells of which descriptor a message came, and, by a socket monitor, which descriptor was
- * accepted and which has gone. A descriptor is used again once its connection has gone. So that the
- * next one's messages are not taken for the last one's, nobody is let in before all that was told
- * until then has been served: libzmq asks by ZAP, and waits for the answer.
+ * libzmq reports each message's descriptor, and its socket monitor reports accepted and closed
+ * descriptors. Descriptors are reused, so a new connection must not be mistaken for an old one. The
+ * server therefore handles all pending events before it admits a client with a ZAP reply.
  *
  * A ROUTER ignores a peer that announces the routing id of another one. The ZAP reply therefore
  * sets an empty Identity, which makes libzmq generate an id. The property that libzmq parses last
@@ -34,19 +33,19 @@
 #include "refusal.h"
 #include "server_log.h"
 
-enum { ROUTER, EVENTS, DOOR, SOCKETS };
+enum { ROUTER, EVENTS, ZAP, SOCKETS };
 
 struct zeromq_link {
 	UT_hash_handle hh; /* by descriptor */
-	int descriptor;    /* libzmq's */
-	int held;          /* the same socket, so that it can be ended; -1: it need not be */
+	int descriptor;    /* owned by libzmq */
+	int held;          /* a duplicate of the descriptor, for shutdown(); or -1 */
 	struct zeromq *zeromq;
 	struct peer *peer;         /* NULL: it is not served yet, or no longer */
-	struct zeromq_link **list; /* among which it stands; NULL: none */
+	struct zeromq_link **list; /* the list that contains this link, or NULL */
 	struct zeromq_link *prev, *next;
 	/* The bytes of long frames that libzmq has not written, plus 1 while the link is open. */
 	atomic_size_t backlog;
-	size_t id_bytes; /* 0: it has said nothing yet */
+	size_t id_bytes; /* size of the routing id; 0 until the first message */
 	unsigned char id[UINT8_MAX];
 };
 
@@ -55,19 +54,19 @@ struct zeromq {
 	void *sockets[SOCKETS];
 	struct source sources[SOCKETS];
 	struct zeromq_link *links;
-	struct zeromq_link *strangers; /* who may not have been let in yet */
-	struct zeromq_link *unwanted;  /* to be ended */
+	struct zeromq_link *new_links; /* accepted links that have no peer yet */
+	struct zeromq_link *closing;   /* links to shut down */
 	struct zap_request *arrived;   /* ZAP requests that wait for the next barrier */
-	struct zap_request *held;      /* those that wait for the present one */
+	struct zap_request *held;      /* ZAP requests that wait for the current barrier */
 	int unbinding;                 /* the listening socket whose close is awaited */
 	bool barrier_passed;
-	bool handshake_failed; /* the last event reported that */
+	bool handshake_failed; /* the previous event was a failed handshake */
 };
 
-enum { TAKEN_AT_ONCE = 32 }; /* messages, before some are served */
+enum { TAKEN_AT_ONCE = 32 }; /* messages per call of zeromq_take() */
 enum { LONG_FRAME_BYTES = 16 << 10 };
 
-static const char door_endpoint[] = "inproc://zeromq.zap.01";
+static const char zap_endpoint[] = "inproc://zeromq.zap.01";
 static const char events_endpoint[] = "inproc://events";
 /* This path cannot exist, so the I/O thread fails to connect and reports that it will retry. */
 static const char barrier_endpoint[] = "ipc:///dev/null/barrier";
@@ -79,8 +78,7 @@ enum {
 	                 ZMQ_EVENT_CLOSED | ZMQ_EVENT_ACCEPT_FAILED | HANDSHAKE_FAILURES
 };
 
-/* The frames of a ZAP request as a ROUTER receives them. The reply repeats those before ZAP_DOMAIN.
- */
+/* The frames of a ZAP request at a ROUTER. The reply repeats those before ZAP_DOMAIN. */
 enum {
 	ZAP_ROUTE,
 	ZAP_DELIMITER,
@@ -102,7 +100,7 @@ struct zap_request {
 	} frames[ZAP_KEY + 1];
 };
 
-/* Add ${frame} to what was read of ${peer}, as if it had come over a socket of our own. */
+/* Append ${frame} to the input of ${peer} in ZMTP's encoding, as if read from a socket. */
 static bool add_frame(struct peer *peer, zmq_msg_t *frame)
 {
 	struct dmonitor_bytes *in = &peer->stream.in;
@@ -167,21 +165,19 @@ static bool take_message(struct dmonitor_transport *transport, int *descriptor)
 	return true;
 }
 
-/* Take all that has come over the descriptor of ${link}.
- * libzmq gives one message of each connection that has any, in turn: when as many came as there are
- * connections, and none was of this one, it has no more. */
-static void zeromq_take_last_messages(struct dmonitor_transport *transport,
-                                      const struct zeromq_link *link)
+/* Receive all remaining messages of ${link}. libzmq serves its connections round-robin, so the link
+ * is drained once two full rounds have brought only messages of others. */
+static void drain_link(struct dmonitor_transport *transport, const struct zeromq_link *link)
 {
 	const unsigned all = 2 * HASH_COUNT(transport->zeromq->links);
-	unsigned of_others = 0;
+	unsigned from_others = 0;
 	int events, descriptor;
 	size_t size = sizeof(events);
 
-	/* Else it hears late of who has something, while there is much. */
+	/* This makes a busy ROUTER update its set of readable connections. */
 	zmq_getsockopt(transport->zeromq->sockets[ROUTER], ZMQ_EVENTS, &events, &size);
-	while (of_others < all && take_message(transport, &descriptor))
-		of_others = descriptor == link->descriptor ? 0 : of_others + 1;
+	while (from_others < all && take_message(transport, &descriptor))
+		from_others = descriptor == link->descriptor ? 0 : from_others + 1;
 }
 
 /* Frames can outlive their connection, so the last user of ${link} frees it. */
@@ -247,7 +243,7 @@ int zeromq_flush(struct stream *stream)
 		const struct zmtp_piece frame =
 		    zmtp_cut(out->bytes + out->at, dmonitor_bytes_size(out), true, SIZE_MAX);
 
-		/* Only the first can be refused: it has gone, or leaves too much unread. */
+		/* Only the routing id can fail: if the peer is gone, or its queue is full. */
 		if (first &&
 		    zmq_send(router, link->id, link->id_bytes, ZMQ_SNDMORE | ZMQ_DONTWAIT) < 0) {
 			stream->ended = true;
@@ -263,7 +259,7 @@ int zeromq_flush(struct stream *stream)
 	return 0;
 }
 
-/* Let ${link} stand in ${list}, or in none. */
+/* Move ${link} to ${list}, which may be NULL. */
 static void move(struct zeromq_link *link, struct zeromq_link **list)
 {
 	if (link->list != NULL)
@@ -273,7 +269,7 @@ static void move(struct zeromq_link *link, struct zeromq_link **list)
 		DL_APPEND(*list, link);
 }
 
-static void forget(struct zeromq_link *link)
+static void remove_link(struct zeromq_link *link)
 {
 	HASH_DEL(link->zeromq->links, link);
 	move(link, NULL);
@@ -282,11 +278,11 @@ static void forget(struct zeromq_link *link)
 	reduce_backlog(link, 1);
 }
 
-static void begin(struct zeromq *zeromq, int descriptor)
+static void add_link(struct zeromq *zeromq, int descriptor)
 {
 	struct zeromq_link *link = malloc(sizeof(*link));
 
-	/* Without memory it is not served, and gives up by itself. */
+	/* Without memory, the client is not served and will time out. */
 	if (link == NULL)
 		return;
 	*link = (struct zeromq_link){
@@ -296,21 +292,21 @@ static void begin(struct zeromq *zeromq, int descriptor)
 	if (link->hh.tbl == NULL)
 		free(link);
 	else
-		move(link, &zeromq->strangers);
+		move(link, &zeromq->new_links);
 }
 
-static void end(struct dmonitor_transport *transport, struct zeromq_link *link)
+static void end_link(struct dmonitor_transport *transport, struct zeromq_link *link)
 {
 	struct peer *peer = link->peer;
 
 	if (peer != NULL) {
-		zeromq_take_last_messages(transport, link);
+		drain_link(transport, link);
 		peer->stream.zeromq = NULL;
 		peer->stream.queues = -1;
 		peer->stream.ended = true;
 		peers_wait_for_turn(transport, peer);
 	}
-	forget(link);
+	remove_link(link);
 }
 
 static void note_connection(struct dmonitor_transport *transport, int descriptor, bool accepted)
@@ -319,17 +315,17 @@ static void note_connection(struct dmonitor_transport *transport, int descriptor
 	struct zeromq_link *link;
 
 	HASH_FIND_INT(zeromq->links, &descriptor, link);
-	/* An old version is the one reason for which libzmq ends a handshake without an event. */
-	if (link != NULL && link->list == &zeromq->strangers && !zeromq->handshake_failed &&
+	/* libzmq aborts a handshake without an event only if the peer's ZMTP is too old. */
+	if (link != NULL && link->list == &zeromq->new_links && !zeromq->handshake_failed &&
 	    !transport->suspended)
 		refusal_log(REFUSAL_VERSION, -1);
 	if (link != NULL)
-		end(transport, link);
+		end_link(transport, link);
 	if (accepted)
-		begin(zeromq, descriptor);
+		add_link(zeromq, descriptor);
 }
 
-/* Serve what libzmq tells of its connections. */
+/* Handle the events of libzmq's socket monitor. */
 static void take_events(struct dmonitor_transport *transport)
 {
 	struct zeromq *zeromq = transport->zeromq;
@@ -362,16 +358,16 @@ void zeromq_hang_up(struct zeromq_link *link)
 {
 	link->peer = NULL;
 	link->held = dup(link->descriptor);
-	move(link, &link->zeromq->unwanted);
+	move(link, &link->zeromq->closing);
 }
 
-/* libzmq has no function for that. What is held may be another's socket, if the link had ended
- * before; then that has been told by now, and the link is no longer here. */
-static void end_unwanted(struct zeromq *zeromq)
+/* libzmq cannot close a single connection, so shut its socket down. Call take_events() first: it
+ * removes links that had already ended, whose descriptors may now belong to other connections. */
+static void shut_down_closing(struct zeromq *zeromq)
 {
 	struct zeromq_link *link, *next;
 
-	DL_FOREACH_SAFE (zeromq->unwanted, link, next) {
+	DL_FOREACH_SAFE (zeromq->closing, link, next) {
 		shutdown(link->held, SHUT_RDWR);
 		close(link->held);
 		link->held = -1;
@@ -382,19 +378,19 @@ static void end_unwanted(struct zeromq *zeromq)
 void zeromq_shut_down(struct dmonitor_transport *transport, struct zeromq_link *link)
 {
 	link->held = dup(link->descriptor);
-	move(link, &link->zeromq->unwanted);
+	move(link, &link->zeromq->closing);
 	take_events(transport);
-	end_unwanted(transport->zeromq);
+	shut_down_closing(transport->zeromq);
 }
 
-/* One of them has said what it is; those who only connect take nobody's place. What has come over
- * their descriptors is of who had them before, and is nobody's. */
-static void count_strangers(struct dmonitor_transport *transport)
+/* Create the peers of new links. This waits for a ZAP request, so that a bare TCP connection
+ * displaces no client. Messages from the descriptors' previous connections are discarded. */
+static void add_peers(struct dmonitor_transport *transport)
 {
 	struct zeromq_link *link, *next;
 
-	DL_FOREACH_SAFE (transport->zeromq->strangers, link, next) {
-		zeromq_take_last_messages(transport, link);
+	DL_FOREACH_SAFE (transport->zeromq->new_links, link, next) {
+		drain_link(transport, link);
 		move(link, NULL);
 		link->peer =
 		    peers_add(transport, link->descriptor, link, NULL, dmonitor_clock_now_ns());
@@ -404,20 +400,20 @@ static void count_strangers(struct dmonitor_transport *transport)
 }
 
 /* Receive the next ZAP request. False: there is none. */
-static bool read_request(void *door, struct zap_request *request)
+static bool read_request(void *zap, struct zap_request *request)
 {
 	int more = 1;
 
 	memset(request, 0, sizeof(*request));
 	for (int i = 0; more && i <= ZAP_KEY; i++) {
 		const int size =
-		    zmq_recv(door, request->frames[i].bytes, PUBLIC_KEY_BYTES, ZMQ_DONTWAIT);
+		    zmq_recv(zap, request->frames[i].bytes, PUBLIC_KEY_BYTES, ZMQ_DONTWAIT);
 
 		if (size < 0)
 			return false;
 		request->frames[i].size_bytes =
 		    size < PUBLIC_KEY_BYTES ? (size_t)size : PUBLIC_KEY_BYTES;
-		zmq_getsockopt(door, ZMQ_RCVMORE, &more, &(size_t){ sizeof(more) });
+		zmq_getsockopt(zap, ZMQ_RCVMORE, &more, &(size_t){ sizeof(more) });
 	}
 	return true;
 }
@@ -432,7 +428,7 @@ static bool has_key(const struct zap_request *request)
 static void reply_to(struct dmonitor_transport *transport, const struct zap_request *request)
 {
 	static const char no_identity[] = "\x08Identity\0\0\0\0";
-	void *door = transport->zeromq->sockets[DOOR];
+	void *zap = transport->zeromq->sockets[ZAP];
 	char key[KEY_TEXT_BYTES] = "";
 	bool admitted = true;
 
@@ -445,39 +441,38 @@ static void reply_to(struct dmonitor_transport *transport, const struct zap_requ
 		server_log(LOG_WARNS, "connection refused: client key %s is not in the key file",
 		           key);
 	take_events(transport);
-	count_strangers(transport);
+	add_peers(transport);
 	for (int i = 0; i < ZAP_DOMAIN; i++)
-		zmq_send(door, request->frames[i].bytes, request->frames[i].size_bytes,
-		         ZMQ_SNDMORE);
-	zmq_send(door, admitted ? "200" : "400", 3, ZMQ_SNDMORE);
-	zmq_send(door, "", 0, ZMQ_SNDMORE);
-	zmq_send(door, key, admitted ? strlen(key) : 0, ZMQ_SNDMORE);
-	zmq_send(door, no_identity, admitted ? sizeof(no_identity) - 1 : 0, 0);
+		zmq_send(zap, request->frames[i].bytes, request->frames[i].size_bytes, ZMQ_SNDMORE);
+	zmq_send(zap, admitted ? "200" : "400", 3, ZMQ_SNDMORE);
+	zmq_send(zap, "", 0, ZMQ_SNDMORE);
+	zmq_send(zap, key, admitted ? strlen(key) : 0, ZMQ_SNDMORE);
+	zmq_send(zap, no_identity, admitted ? sizeof(no_identity) - 1 : 0, 0);
 }
 
-/* Reply to ZAP requests: to those of CURVE after a barrier, which many can share. */
-static void open_door(struct dmonitor_transport *transport)
+/* Reply to ZAP requests. CURVE requests first wait for a barrier, which many can share. */
+static void serve_zap(struct dmonitor_transport *transport)
 {
 	struct zeromq *zeromq = transport->zeromq;
-	struct zap_request request, *kept, *next;
+	struct zap_request request, *stored, *next;
 
 	if (zeromq->barrier_passed) {
 		zeromq->barrier_passed = false;
 		zmq_disconnect(zeromq->sockets[ROUTER], barrier_endpoint);
-		DL_FOREACH_SAFE (zeromq->held, kept, next) {
-			reply_to(transport, kept);
-			free(kept);
+		DL_FOREACH_SAFE (zeromq->held, stored, next) {
+			reply_to(transport, stored);
+			free(stored);
 		}
 		zeromq->held = NULL;
 	}
-	while (read_request(zeromq->sockets[DOOR], &request)) {
-		kept = has_key(&request) ? malloc(sizeof(*kept)) : NULL;
-		if (kept == NULL) {
+	while (read_request(zeromq->sockets[ZAP], &request)) {
+		stored = has_key(&request) ? malloc(sizeof(*stored)) : NULL;
+		if (stored == NULL) {
 			reply_to(transport, &request);
 			continue;
 		}
-		*kept = request;
-		DL_APPEND(zeromq->arrived, kept);
+		*stored = request;
+		DL_APPEND(zeromq->arrived, stored);
 	}
 	if (zeromq->held != NULL || zeromq->arrived == NULL)
 		return;
@@ -492,15 +487,15 @@ bool zeromq_take(struct dmonitor_transport *transport)
 
 	if (transport->zeromq == NULL)
 		return false;
-	open_door(transport);
+	serve_zap(transport);
 	take_events(transport);
-	end_unwanted(transport->zeromq);
+	shut_down_closing(transport->zeromq);
 	while (left > 0 && take_message(transport, &descriptor))
 		left--;
 	return left == 0 || transport->zeromq->barrier_passed;
 }
 
-/* ----- All together ----- */
+/* ----- Opening and closing ----- */
 
 static bool set_option(void *socket, int option, int value)
 {
@@ -524,7 +519,7 @@ static bool configure(void *const sockets[SOCKETS])
 	       /* An unlimited queue loses no event, and never blocks libzmq's thread. */
 	       set_option(sockets[EVENTS], ZMQ_RCVHWM, 0) &&
 	       zmq_connect(sockets[EVENTS], events_endpoint) == 0 &&
-	       zmq_bind(sockets[DOOR], door_endpoint) == 0;
+	       zmq_bind(sockets[ZAP], zap_endpoint) == 0;
 }
 
 /* Sets errno on failure. */
@@ -585,7 +580,7 @@ bool zeromq_unbind(struct dmonitor_transport *transport, int descriptor, const c
 	for (zeromq->unbinding = descriptor; zeromq->unbinding >= 0; take_events(transport))
 		zmq_poll(&events, 1, -1);
 	HASH_ITER (hh, zeromq->links, link, next)
-		end(transport, link);
+		end_link(transport, link);
 	return true;
 }
 
@@ -599,11 +594,11 @@ void zeromq_free(struct zeromq **address)
 	if (zeromq == NULL)
 		return;
 	HASH_ITER (hh, zeromq->links, link, next)
-		forget(link);
+		remove_link(link);
 	DL_CONCAT(zeromq->held, zeromq->arrived);
 	DL_FOREACH_SAFE (zeromq->held, request, later)
 		free(request);
-	/* First of all: libzmq's thread would wait for somebody to take an event. */
+	/* Stop the monitor first, or libzmq's thread would block on an unread event. */
 	if (zeromq->sockets[ROUTER] != NULL)
 		zmq_socket_monitor(zeromq->sockets[ROUTER], NULL, 0);
 	for (int i = 0; i < SOCKETS; i++)

@@ -1,7 +1,5 @@
-/*
- * zeromq.h: connections that libzmq has. They come, take turns and go as all others do; where their
- * bytes come from and go to, only stream.c and this file know.
- */
+/* zeromq.h: connections whose sockets libzmq owns. They are scheduled and closed like all other
+ * peers; only their input and output differ. */
 #ifndef DMONITOR_ZEROMQ_H
 #define DMONITOR_ZEROMQ_H
 
@@ -20,25 +18,25 @@ enum { ZEROMQ_NAME_BYTES = 128 };
 int zeromq_listen(struct dmonitor_transport *transport, int descriptor, const char *endpoint,
                   char name[ZEROMQ_NAME_BYTES]);
 
-/* Close that socket, and end the links of all endpoints. False: nothing has changed. */
+/* Close a listening socket, and end the links of all endpoints. False: nothing has changed. */
 bool zeromq_unbind(struct dmonitor_transport *transport, int descriptor, const char *name);
 
 /* Shut the connection of ${link} down now. This may free any link. */
 void zeromq_shut_down(struct dmonitor_transport *transport, struct zeromq_link *link);
 
-/* Take what has come. Whether there may be more. */
+/* Process libzmq's events, and a batch of messages. Returns whether more may be waiting. */
 bool zeromq_take(struct dmonitor_transport *transport);
 
-/* Write what ${stream} has to be sent, as stream_flush() does. */
+/* Pass the output of ${stream} to libzmq. Returns 0 or EPIPE. */
 int zeromq_flush(struct stream *stream);
 
 /* The bytes of long frames that libzmq has accepted for ${link} but not yet written. */
 size_t zeromq_backlog(const struct zeromq_link *link);
 
-/* Nobody reads ${link} any more: its connection is to be ended. */
+/* Detach ${link} from its peer. The next zeromq_take() shuts its connection down. */
 void zeromq_hang_up(struct zeromq_link *link);
 
-/* When all connections are closed: what was written last has half a second to leave. */
+/* Call this after closing all peers. It waits up to 0.5 s for unsent output. */
 void zeromq_free(struct zeromq **zeromq);
 
 #endif

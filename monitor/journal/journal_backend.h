@@ -1,16 +1,13 @@
-/*
- * journal_way.h: what a journal does, wherever it is kept: in a file, or in etcd. For journal*.c;
- * all others call journal.h.
- */
-#ifndef DMONITOR_JOURNAL_WAY_H
-#define DMONITOR_JOURNAL_WAY_H
+/* journal_backend.h: the interface of the file and etcd back ends. Other code uses journal.h. */
+#ifndef DMONITOR_JOURNAL_BACKEND_H
+#define DMONITOR_JOURNAL_BACKEND_H
 
 #include <unistd.h>
 
 #include "journal.h"
 
-/* Each as its function in journal.h. */
-struct journal_way {
+/* Each member implements the function of the same name in journal.h. */
+struct journal_backend {
 	int (*open)(const char *place, const struct journal_wishes *wishes,
 	            struct journal **journal, char *sentence);
 	void (*close)(struct journal *journal);
@@ -26,11 +23,11 @@ struct journal_way {
 	int (*step_down)(struct journal *journal, char *sentence);
 };
 
-extern const struct journal_way journal_file_way; /* journal_file.c */
+extern const struct journal_backend journal_file_backend; /* journal_file.c */
 
-/* Each way's own begins with this. */
+/* The first member of each back end's own structure. */
 struct journal {
-	const struct journal_way *way;
+	const struct journal_backend *backend;
 	struct journal_wishes wishes;
 	int64_t record_bytes;
 	int64_t due_ns;    /* INT64_MAX: never */
