@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/random.h>
 
 #include "monitor/base/clock.h"
@@ -205,22 +206,18 @@ static void serve_time(struct server *server)
 	server->retry_ns = server_step(server, &tick) == 0 ? 0 : now_ns + RETRY_NS;
 }
 
-static int64_t earlier(int64_t a_ns, int64_t b_ns)
-{
-	return a_ns < b_ns ? a_ns : b_ns;
-}
-
 /* When the loop must wake up even without input, by this machine's monotonic clock. */
 static int64_t next_wakeup_ns(const struct server *server)
 {
-	const int64_t due_ns = earlier(
-	    server->grace.due_ns,
-	    server->retry_ns != 0 ? server->retry_ns : dmonitor_core_deadline_ns(server->core));
-	const int64_t look_ns = due_ns == INT64_MAX ? due_ns : due_ns - server->ahead_ns;
+	const int64_t tick_ns =
+	    server->retry_ns != 0 ? server->retry_ns : dmonitor_core_deadline_ns(server->core);
+	const int64_t core_ns = MIN(server->grace.due_ns, tick_ns);
+	const int64_t local_ns = core_ns == INT64_MAX ? core_ns : core_ns - server->ahead_ns;
+	const int64_t telemetry_ns = telemetry_due_ns(server->telemetry);
 	const int64_t journal_ns =
 	    server->journal == NULL ? INT64_MAX : journal_due_ns(server->journal, server->core);
 
-	return earlier(earlier(journal_ns, look_ns), telemetry_due_ns(server->telemetry));
+	return MIN(MIN(journal_ns, local_ns), telemetry_ns);
 }
 
 int server_serve(struct server *server)

@@ -17,8 +17,7 @@ static bool name_peer(int descriptor, char peer[ENDPOINT_TCP_BYTES])
 	struct sockaddr_storage address;
 	socklen_t size_bytes = sizeof(address);
 
-	return descriptor >= 0 &&
-	       getpeername(descriptor, (struct sockaddr *)&address, &size_bytes) == 0 &&
+	return getpeername(descriptor, (struct sockaddr *)&address, &size_bytes) == 0 &&
 	       endpoint_write_tcp((struct sockaddr *)&address, size_bytes, peer);
 }
 
