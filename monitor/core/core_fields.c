@@ -47,7 +47,6 @@ const struct core_field core_client_fields[] = {
 	{ "label", TEXT(session, label) },
 	{ "secret", TEXT(session, secret) },
 	{ "principal", NUMBER(session, principal), .section = 1 },
-	{ "fingerprint", NUMBER(session, fingerprint), .section = 2 },
 	{ "addressed", FLAG(session, addressed), .section = 1 },
 	{ "lease_ns", NUMBER(session, lease_ns) },
 	{ "seq", NUMBER(session, seq) },
@@ -66,6 +65,7 @@ const struct core_field core_client_fields[] = {
 	{ "take_handle", NUMBER(session, queues.last.handle_id) },
 	{ "take_token", NUMBER(session, queues.last.token) },
 	{ "take_count", NUMBER(session, queues.last.count) },
+	{ "fingerprint", NUMBER(session, fingerprint), .section = 2 },
 	{ .name = NULL },
 };
 

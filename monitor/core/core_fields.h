@@ -9,7 +9,7 @@
 enum core_field_kind { CORE_TEXT, CORE_NUMBER, CORE_FLAG, CORE_WORD };
 
 /* A release rejects unknown fields, but ignores later sections: 0.2.0 reads only section 0, and
- * 0.3.0 and 0.4.0 also section 1. */
+ * 0.3.0 and 0.4.0 also section 1. A table must list section 2 after section 1. */
 enum { CORE_SECTIONS = 3 };
 
 struct core_field {

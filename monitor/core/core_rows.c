@@ -68,11 +68,12 @@ static void add_optional_fields(struct dmonitor_text *text, const struct core_fi
 {
 	const size_t length = text->length;
 
-	for (int section = 1; section < CORE_SECTIONS; section++) {
-		dmonitor_text_add(text, "", 1);
-		for (const struct core_field *field = fields; field->name != NULL; field++)
-			if (field->section == section)
-				add_field(text, field, object);
+	for (int section = 0; fields->name != NULL; fields++) {
+		if (fields->section == 0)
+			continue;
+		for (; section < fields->section; section++)
+			dmonitor_text_add(text, "", 1);
+		add_field(text, fields, object);
 	}
 	while (text->length > length && text->bytes[text->length - 1] == '\0')
 		text->length--;
