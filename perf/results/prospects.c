@@ -12,10 +12,10 @@
 #include "cells.h"
 #include "quota.h"
 
-/* Timing an item from its put to its get needs one clock. */
+/* Timing an item from its put to its get requires that all workers share a clock. */
 #define ITEMS_TIMED (TRAIT(BUFFER) | TRAIT(AUDITED) | TRAIT(FORKED))
 
-/* A measurement needs the traits of every pattern that matches its column. */
+/* A run fills a column only if it has the traits of every pattern that matches the name. */
 static const struct {
 	const char *pattern;
 	uint64_t needs;
@@ -123,7 +123,7 @@ static void warn_of_expectation(struct warnings *warnings, const struct matrix *
 	}
 }
 
-/* An expectation on the fairness index passes where quotas leave the index empty. */
+/* Warn if fixed shares of work leave the fairness index empty, because `expect` then passes. */
 static bool warn_of_quota(struct warnings *warnings, const struct matrix *matrix,
                           const struct scenario *scenario)
 {

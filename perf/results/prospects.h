@@ -1,4 +1,4 @@
-/* prospects.h: which cells of a point's rows are certain to be empty, before anything is run. */
+/* prospects.h: predicts, before any run, which result columns will be empty. */
 #ifndef PERF_PROSPECTS_H
 #define PERF_PROSPECTS_H
 

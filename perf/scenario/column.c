@@ -10,7 +10,7 @@
 #include "monitor/base/sentence.h"
 #include "perf/base/units.h"
 
-/* In lower case, with underscores for spaces. Latencies follow a rule instead. */
+/* Table headings, in lower case and with underscores for spaces, and their columns. */
 static const char *const aliases[][2] = {
 	{ "throughput", "ops_per_second" },
 	{ "ops/s", "ops_per_second" },
@@ -36,7 +36,7 @@ static const char *const aliases[][2] = {
 	{ "poll", "poll_interval_ns" },
 };
 
-/* The "_p99_5" in ${name} if only ${ending} follows it, or NULL. */
+/* Find a percentile such as "_p99_5" that only ${ending} follows in ${name}; NULL if none. */
 static const char *find_percentile(const char *name, const char *ending)
 {
 	const char *p = strrchr(name, 'p');
@@ -45,7 +45,7 @@ static const char *find_percentile(const char *name, const char *ending)
 	return strcmp(p + 1 + strspn(p + 1, "0123456789_"), ending) == 0 ? p - 1 : NULL;
 }
 
-/* 0.995 for "_p99_5_ns"; 0 for an invalid number. */
+/* Convert a suffix such as "_p99_5_ns" to its quantile, 0.995. Returns 0 if it is invalid. */
 static double quantile_of(const char *percentile)
 {
 	char whole[3] = "", decimals[5] = "", percent[UNITS_TEXT_BYTES];
@@ -98,7 +98,7 @@ static const struct column *find(const struct column_table *table, const char *n
 	return NULL;
 }
 
-/* The latencies that have a stored histogram are those with a p90 column. */
+/* Create the column for any percentile. Only a latency with a p90 column has a histogram for it. */
 static const struct column *derive(const struct column_table *table, const char *name)
 {
 	static struct derived {

@@ -1,5 +1,4 @@
-/* column.h: what is known of a column of the files of numbers. The tables of them are in
- * results/columns.h. */
+/* column.h: describes one column of the CSV result files. results/columns.h lists the columns. */
 #ifndef PERF_COLUMN_H
 #define PERF_COLUMN_H
 
@@ -8,12 +7,12 @@
 
 #include "operation.h"
 
-struct row; /* of results/columns.h */
+struct row; /* defined in results/columns.h */
 
 enum { COLUMNS_CELL_BYTES = 32768 }; /* the longest cell is a rate profile */
 
 enum column_type {
-	COLUMN_TEXT,    /* never begins with = + - @, so that a spreadsheet takes it for text too */
+	COLUMN_TEXT,    /* never starts with = + - @, which a spreadsheet reads as a formula */
 	COLUMN_INTEGER, /* decimal digits */
 	COLUMN_REAL,    /* a decimal number, with a point */
 	COLUMN_TIME     /* 2026-01-31T12:34:56.789Z */
@@ -21,28 +20,27 @@ enum column_type {
 
 struct column;
 
-/* Print the row's cell into ${cell}, which is empty and has room for COLUMNS_CELL_BYTES; where
- * there is no value it stays empty. */
+/* Print the column's value for ${row} into the empty ${cell} of COLUMNS_CELL_BYTES. The cell stays
+ * empty if there is no value. */
 typedef void column_print(const struct column *column, const struct row *row, char *cell);
 
 struct column {
-	const char *name; /* ends in the unit */
+	const char *name; /* the name ends with the unit */
 	enum column_type type;
 	const char *unit;
 	const char *meaning;
-	column_print *print; /* NULL: who writes the file knows */
-	/* what print needs to know */
+	column_print *print; /* NULL if the file's writer formats the cell itself */
+	/* The parameters of the print function: */
 	const char *key; /* a scenario key */
 	uint64_t when;   /* traits of the runs that always show the key; 0: those that use it */
-	size_t offset;   /* of a number in struct run_result, or in its struct audit_result */
-	double quantile; /* of latencies, or one of cells.h's numbers */
+	size_t offset;   /* the value's offset in struct run_result or struct audit_result */
+	double quantile; /* a latency's quantile, CELLS_LATENCY_MEAN or CELLS_LATENCY_MAX */
 	enum operation operation;
 	enum operation_clock clock;
-	/* Only for a percentile that no file has: the p90 column of the same latency. */
+	/* For a percentile that is not stored: the p90 column of the same latency. */
 	const struct column *stored;
 };
 
-/* A table of them. */
 struct column_table {
 	const struct column *columns;
 	size_t count;

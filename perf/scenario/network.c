@@ -41,7 +41,7 @@ static double item_trips(const struct factors *factors)
 	switch (factors->engine) {
 	case ENGINE_MONITOR:
 	case ENGINE_MONITOR_POLL:
-		/* Puts and gets take turns in one monitor; a loan covers a whole buffer. */
+		/* Puts and gets alternate in one monitor; lending moves a full buffer per turn. */
 		return 2.5 * items / (factors->lend == LEND_YES ? (double)factors->capacity : 1);
 	case ENGINE_ZOOKEEPER:
 	case ENGINE_ETCD:

@@ -7,13 +7,13 @@
 #include "sim/proxy/proxy.h"
 #include "perf/base/factors.h"
 
-/* Round trips for connecting and closing, by which a network extends a run's timeout. */
+/* A run's timeout is extended by this many round trips, for connecting and closing. */
 enum { NETWORK_SETUP_TRIPS = 50 };
 
 /* Whether the run has an `rtt`, which may be 0. */
 bool network_simulated(const struct factors *factors);
 
-/* All zero without an `rtt`. */
+/* The proxy's delay and jitter; both are 0 without an `rtt`. */
 struct proxy_delay network_delay(const struct factors *factors);
 
 /* The longest time that the network adds to ${trips} round trips. */
@@ -22,7 +22,7 @@ int64_t network_trips_ns(const struct factors *factors, int64_t trips);
 /* A lower bound on the time that a run with a fixed number of items spends in round trips. */
 double network_min_ns(const struct factors *factors);
 
-/* About how much longer the run takes than without an `rtt`. */
+/* An estimate of the time that the `rtt` adds to the run. */
 double network_estimate_ns(const struct factors *factors);
 
 #endif

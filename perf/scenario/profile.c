@@ -50,7 +50,7 @@ double profile_time_ns(const struct profile *profile, double arrivals)
 		cycles = round((arrivals - rest) / profile->arrivals);
 		arrivals = rest;
 	}
-	/* The last step that does not start later. This passes over pauses. */
+	/* Find the last step that starts at or before this arrival, which skips steps of 0/s. */
 	size_t low = 0;
 	for (size_t high = profile->count; high - low > 1;) {
 		size_t middle = low + (high - low) / 2;

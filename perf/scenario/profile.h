@@ -17,26 +17,26 @@
 #define PROFILE_NONE "none"
 
 enum {
-	PROFILE_STEPS_MAX = 1024,   /* after groups have been expanded */
-	PROFILE_TEXT_BYTES = 32000, /* fits a cell of a spreadsheet */
+	PROFILE_STEPS_MAX = 1024,   /* counted after groups have been expanded */
+	PROFILE_TEXT_BYTES = 32000, /* the text fits in one spreadsheet cell */
 	PROFILE_READABLE_BYTES = 80 /* tables and charts show a longer profile by its name */
 };
 
 /* The rate changes linearly during a step. */
 struct profile_step {
 	int64_t start_ns;
-	int64_t length_ns; /* 0: for ever */
+	int64_t length_ns; /* 0 if the step never ends */
 	double from_per_s;
 	double to_per_s;
 	double before; /* expected arrivals in all earlier steps */
 };
 
-/* The load of a run with a trace has one endless step of 0/s, and follows its replay. */
+/* With a trace, the arrivals come from `replay`, and there is one endless step of 0/s. */
 struct profile {
 	struct replay replay;
 	size_t count;      /* 0: there is no profile */
-	int64_t length_ns; /* of the steps that have a length */
-	double arrivals;   /* expected in those steps */
+	int64_t length_ns; /* the total length of the finite steps */
+	double arrivals;   /* the expected number of arrivals in the finite steps */
 	struct profile_step steps[PROFILE_STEPS_MAX];
 };
 
@@ -57,13 +57,13 @@ int profile_name(const char *text, const struct profile *profile, char name[KEYS
 /* The profile called ${name}, or NULL. */
 const struct profile *profile_named(const char *name);
 
-/* What a file or another process needs for ${value} of any key: the spelling of the profile with
- * that name, or else ${value} itself. */
+/* If ${value} is the name of a profile, return the profile's full text, which files and other
+ * processes need. Otherwise return ${value}. */
 const char *profile_text(const char *value);
 
 /* Rewrite the valid profile ${text} with its lengths multiplied by ${scale}, which is at most 1,
- * and with each rate except 0 raised to at least ${least_rate}. */
-void profile_shorten(char text[KEYS_TEXT_BYTES], double scale, int64_t least_rate);
+ * and with each rate except 0 raised to at least ${min_rate}. */
+void profile_shorten(char text[KEYS_TEXT_BYTES], double scale, int64_t min_rate);
 
 /* Whether the arrivals of a run follow its rate_profile instead of its rate. */
 bool profile_applies(const struct factors *factors);
@@ -80,7 +80,7 @@ bool profile_repeats(const struct profile *profile);
 /* The expected number of arrivals from the start until ${until_ns}. */
 double profile_arrivals(const struct profile *profile, int64_t until_ns);
 
-/* The inverse: when the expected number reaches ${arrivals}; infinity if it never does. */
+/* The time at which the expected number of arrivals reaches ${arrivals}, or infinity. */
 double profile_time_ns(const struct profile *profile, double arrivals);
 
 /* The lowest and the highest rate from the start until ${until_ns}. */

@@ -17,20 +17,20 @@
 #include "monitor/base/sentence.h"
 #include "perf/base/units.h"
 
-enum { DEPTH_MAX = 4, WORD_BYTES = 64, STEP_LEAST_NS = 1000 };
+enum { DEPTH_MAX = 4, WORD_BYTES = 64, STEP_MIN_NS = 1000 };
 
 struct parser {
 	const char *at;
 	struct profile *profile;
-	char *canonical; /* PROFILE_TEXT_BYTES */
-	size_t length;   /* that canonical needs */
+	char *canonical; /* receives the standard spelling; has PROFILE_TEXT_BYTES */
+	size_t length;   /* the length of that spelling, even if it does not fit */
 	char *error;
 	double scale;
-	int digits; /* significant ones of a scaled length; 0: lengths are not scaled */
-	int64_t least_rate;
+	int digits; /* significant digits of a scaled length; 0 disables scaling */
+	int64_t min_rate;
 	size_t depth;
 	struct {
-		size_t first; /* step */
+		size_t first; /* the index of the group's first step */
 		int64_t times;
 	} groups[DEPTH_MAX];
 };
@@ -93,8 +93,8 @@ static int take_rate(struct parser *parser, const char *phrase, double *per_s)
 	if ((strcmp(phrase, "0") != 0 && units_read_rate(phrase, &rate) != 0) ||
 	    rate > UNITS_RATE_MAX)
 		return expected(parser, "a rate from 0/s to 10000000/s", phrase);
-	if (rate > 0 && rate < parser->least_rate)
-		rate = parser->least_rate;
+	if (rate > 0 && rate < parser->min_rate)
+		rate = parser->min_rate;
 	units_print_rate(rate, text);
 	emit(parser, text);
 	*per_s = units_rate_per_s(rate);
@@ -108,7 +108,7 @@ static int64_t scale_length(const struct parser *parser, int64_t length_ns)
 	int64_t unit_ns = 1;
 	while ((double)scaled_ns >= (double)unit_ns * pow(10, parser->digits))
 		unit_ns *= 10;
-	return scaled_ns < STEP_LEAST_NS ? STEP_LEAST_NS : scaled_ns - scaled_ns % unit_ns;
+	return scaled_ns < STEP_MIN_NS ? STEP_MIN_NS : scaled_ns - scaled_ns % unit_ns;
 }
 
 static int read_length(struct parser *parser, int64_t *length_ns)
@@ -117,7 +117,7 @@ static int read_length(struct parser *parser, int64_t *length_ns)
 	char ignored[KEYS_TEXT_BYTES];
 	read_phrase(parser, text);
 	if (distribution_parse_duration(text, length_ns, ignored, sizeof(ignored)) != 0 ||
-	    *length_ns < STEP_LEAST_NS)
+	    *length_ns < STEP_MIN_NS)
 		return expected(parser, "a time from 1 us to 31 d, with a unit", text);
 	if (parser->digits > 0)
 		*length_ns = scale_length(parser, *length_ns);
@@ -269,19 +269,19 @@ int profile_parse(const char *text, struct profile *profile, char canonical[KEYS
 	    canonical);
 }
 
-void profile_shorten(char text[KEYS_TEXT_BYTES], double scale, int64_t least_rate)
+void profile_shorten(char text[KEYS_TEXT_BYTES], double scale, int64_t min_rate)
 {
 	struct profile profile;
 	char shorter[KEYS_TEXT_BYTES];
 	char error[KEYS_TEXT_BYTES];
-	/* Fewer digits keep a short profile short, as in released point_ids. */
+	/* Drop digits until the text fits without needing a name; released point_ids rely on it. */
 	for (int digits = 3; digits > 0; digits--) {
 		struct parser parser = { .at = profile_text(text),
 			                 .profile = &profile,
 			                 .error = error,
 			                 .scale = scale,
 			                 .digits = digits,
-			                 .least_rate = least_rate };
+			                 .min_rate = min_rate };
 		if (parse_value(parser, shorter) == 0 &&
 		    (digits == 1 || profile_text(text) != text ||
 		     profile_text(shorter) == shorter)) {

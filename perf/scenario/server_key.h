@@ -27,8 +27,8 @@ static inline int64_t server_key_encryption(int64_t link)
 	return link == LINK_ZEROMQ ? LINK_PLAIN : link;
 }
 
-/* The link to ${endpoint}, or KEYS_SPAWN, if the scenario asks for ${link}. A prefix takes
- * precedence, and an existing server is encrypted only if it has the prefix. */
+/* The link that a run uses if its scenario sets ${link} and the server ${endpoint}, which may be
+ * KEYS_SPAWN. A prefix overrides ${link}, and an existing server needs one for encryption. */
 int64_t server_key_link_in_effect(const char *endpoint, int64_t link);
 
 /* Whether an endpoint of `server` selects a link other than that of the settled ${factors}. */
@@ -37,7 +37,7 @@ bool server_key_mixes_links(const struct factors *factors);
 /* Set `link` and `transport` to what an existing server's endpoint selects. */
 void server_key_settle(struct factors *factors);
 
-/* Room for a list in which every endpoint has gained a prefix. */
+/* The buffer size for an endpoint list after a prefix has been added to each endpoint. */
 enum { SERVER_KEY_LINKED_BYTES = 4 * KEYS_TEXT_BYTES };
 
 /* Copy ${list} so that each of its endpoints uses ${link}. Only the prefix `zeromq+` can be added

@@ -9,14 +9,14 @@
 #include "profile.h"
 #include "workload.h"
 
-/* Two turns in each of connecting, the warm-up, the window and the drain. */
+/* Each worker may need two turns in each phase: connecting, warm-up, measurement and drain. */
 enum { SLACK_TURNS = 8 };
 
 #define HOUR_NS          (3600 * DMONITOR_NS_PER_S)
 #define YEAR_NS          (365 * 86400.0 * DMONITOR_NS_PER_S)
 #define DEFAULT_LEASE_NS (5 * DMONITOR_NS_PER_S)
 
-/* What the simulator itself needs. */
+/* The approximate real time and memory that the simulator uses. */
 enum { START_NS = 10000000, WORKER_NS = 80000, REQUEST_NS = 12000, LENT_USE_NS = 300 };
 enum {
 	START_BYTES = 32 << 20,
@@ -60,8 +60,8 @@ int64_t simulated_lease_ns(const struct factors *factors)
 	           : factors->lease_ns;
 }
 
-/* The operations of a run, if each call takes ${call_ns} and occupies the server for ${server_ns}.
- */
+/* Estimate the number of operations in a run, if each call takes ${call_ns} and occupies the server
+ * for ${server_ns}. */
 static double count_operations(const struct factors *factors, double call_ns, double server_ns)
 {
 	if (workload_run_kind(factors) == RUN_OF_ITEMS)
@@ -100,8 +100,8 @@ static double count_remote_operations(const struct factors *factors)
 	    (double)(3 * (costs->server_message_ns + change_ns) + items * (bytes_ns + change_ns)));
 }
 
-/* Heartbeats, or the polls of the workers that queue at saturated monitors. Those continue to poll
- * until each has had its turn. */
+/* Estimate the number of heartbeats or, for a polling engine, of polls. The workers that queue at a
+ * saturated monitor continue to poll until each has had its turn. */
 static double count_idle_requests(const struct factors *factors)
 {
 	const double workers = (double)workload_workers(factors),

@@ -10,8 +10,8 @@ enum { SIMULATED_MAX = 1000000 };
 /* The approximate simulated time of one uncontended request and its reply. */
 double simulated_request_ns(const struct factors *factors);
 
-/* What a simulated run adds to its timeouts; 0 for a real run. A phase ends only when every queued
- * worker has had its turn, which takes long if thousands share a monitor. */
+/* The time that a simulated run adds to its timeouts; 0 for a real run. A phase ends only when
+ * every queued worker has had its turn, which takes long if thousands share a monitor. */
 int64_t simulated_slack_ns(const struct factors *factors);
 
 /* A run that simulates a trace or more than a day replaces the default lease with a longer one,

@@ -1,4 +1,4 @@
-/* suite_name.c: which characters, and how many. */
+/* suite_name.c: see suite_name.h. */
 #include "suite_name.h"
 
 #include <ctype.h>
@@ -9,33 +9,33 @@
 
 #include "monitor/base/utf8.h"
 
-enum { TEXT_BYTES = 1024 }; /* more than the name of a file has */
+enum { TEXT_BYTES = 1024 }; /* longer than any file name */
 
-/* Beyond ASCII: what cannot be seen or is a blank, and the wide = + - @ that make a formula of a
- * cell in some spreadsheets. */
+/* The forbidden non-ASCII characters: invisible ones, spaces, and the full-width = + - @, with
+ * which some spreadsheets start a formula. */
 static const struct {
 	uint32_t first;
 	uint32_t last;
-} strange[] = {
+} forbidden[] = {
 	{ 0x0080, 0x00A0 }, { 0x00AD, 0x00AD }, { 0x2000, 0x200F }, { 0x2028, 0x202F },
 	{ 0x205F, 0x206F }, { 0x3000, 0x3000 }, { 0xFEFF, 0xFEFF }, { 0xFF0B, 0xFF0B },
 	{ 0xFF0D, 0xFF0D }, { 0xFF1D, 0xFF1D }, { 0xFF20, 0xFF20 }, { 0xFFF0, 0xFFFF },
 };
 
-static bool can_stand(uint32_t character)
+static bool is_allowed(uint32_t character)
 {
 	if (character < 0x80)
 		return isalnum((int)character) || character == '.' || character == '_' ||
 		       character == '-';
-	for (size_t i = 0; i < sizeof(strange) / sizeof(strange[0]); i++) {
-		if (character >= strange[i].first && character <= strange[i].last)
+	for (size_t i = 0; i < sizeof(forbidden) / sizeof(forbidden[0]); i++) {
+		if (character >= forbidden[i].first && character <= forbidden[i].last)
 			return false;
 	}
 	return true;
 }
 
-/* The bytes of the first ${characters} characters of ${name}, which is UTF-8, at most ${bytes}. */
-static size_t length_of(const char *name, size_t characters, size_t bytes)
+/* The size of the longest prefix of the UTF-8 ${name} within ${characters} and ${bytes}. */
+static size_t prefix_bytes(const char *name, size_t characters, size_t bytes)
 {
 	size_t length = 0;
 	uint32_t character;
@@ -48,31 +48,31 @@ static size_t length_of(const char *name, size_t characters, size_t bytes)
 	return length;
 }
 
-/* Copy ${text}, in UTF-8, to ${name}; if it is too long, without its middle: names of the same kind
- * often differ at the end. */
-static void fit(const char *text, char name[SUITE_NAME_BYTES + 1])
+/* Copy the UTF-8 ${text} to ${name}. If it is too long, omit its middle, because related names
+ * often differ only at the end. */
+static void abbreviate(const char *text, char name[SUITE_NAME_BYTES + 1])
 {
 	const size_t half = (SUITE_NAME_CHARACTERS - 3) / 2;
 	const size_t half_bytes = (SUITE_NAME_BYTES - 3) / 2;
-	if (text[length_of(text, SUITE_NAME_CHARACTERS, SUITE_NAME_BYTES)] == '\0') {
+	if (text[prefix_bytes(text, SUITE_NAME_CHARACTERS, SUITE_NAME_BYTES)] == '\0') {
 		strcpy(name, text);
 		return;
 	}
 	const char *tail = text;
-	while (tail[length_of(tail, half, half_bytes)] != '\0')
-		tail += length_of(tail, 1, SUITE_NAME_BYTES);
-	sprintf(name, "%.*s...%s", (int)length_of(text, half, half_bytes), text, tail);
+	while (tail[prefix_bytes(tail, half, half_bytes)] != '\0')
+		tail += prefix_bytes(tail, 1, SUITE_NAME_BYTES);
+	sprintf(name, "%.*s...%s", (int)prefix_bytes(text, half, half_bytes), text, tail);
 }
 
 bool suite_name_is_good(const char *name)
 {
-	size_t length = length_of(name, SUITE_NAME_CHARACTERS, SUITE_NAME_BYTES);
+	size_t length = prefix_bytes(name, SUITE_NAME_CHARACTERS, SUITE_NAME_BYTES);
 	uint32_t character;
 	if (length == 0 || name[length] != '\0' || strchr("._-", name[0]))
 		return false;
 	for (size_t bytes; *name != '\0'; name += bytes) {
 		bytes = utf8_character(name, strlen(name), &character);
-		if (!can_stand(character))
+		if (!is_allowed(character))
 			return false;
 	}
 	return true;
@@ -94,7 +94,7 @@ void suite_name_of_file(const char *file, char name[SUITE_NAME_BYTES + 1])
 		if (bytes == 0) {
 			snprintf(part, sizeof(part), "%02X", (unsigned char)*at);
 			bytes = 1;
-		} else if (can_stand(character)) {
+		} else if (is_allowed(character)) {
 			memcpy(part, at, bytes);
 		}
 		if (used == 0 && strchr("._-", part[0]) != NULL)
@@ -102,12 +102,12 @@ void suite_name_of_file(const char *file, char name[SUITE_NAME_BYTES + 1])
 		strcpy(text + used, part);
 		used += strlen(part);
 	}
-	fit(used > 0 ? text : "suite", name);
+	abbreviate(used > 0 ? text : "suite", name);
 }
 
 void suite_name_append(char name[SUITE_NAME_BYTES + 1], const char *suffix)
 {
 	char text[TEXT_BYTES];
 	snprintf(text, sizeof(text), "%s%s", name, suffix);
-	fit(text, name);
+	abbreviate(text, name);
 }

@@ -47,10 +47,10 @@ double trace_rules_work_ns(const struct factors *factors, int64_t from_ns, int64
 bool trace_rules_overloads(const struct factors *factors)
 {
 	const struct replay replay = replay_of(factors);
-	const int64_t window_ns = factors->duration_ns, most_ns = window_ns - window_ns / 10;
+	const int64_t window_ns = factors->duration_ns, early_ns = window_ns - window_ns / 10;
 	const double work_ns = trace_rules_work_ns(factors, 0, window_ns);
 	return factors->workload == WORKLOAD_PRODUCER_CONSUMER && work_ns > (double)window_ns &&
-	       trace_rules_work_ns(factors, 0, most_ns) > (double)most_ns &&
+	       trace_rules_work_ns(factors, 0, early_ns) > (double)early_ns &&
 	       10 * work_ns * (double)factors->consumers <
 	           (double)window_ns * count_rows(&replay, 0, window_ns);
 }
@@ -75,7 +75,7 @@ static int64_t full_drain_ns(const struct factors *factors, const struct replay 
 	                     (double)DISTRIBUTION_MAX_NS);
 }
 
-static int64_t fallback_ns(const char *name)
+static int64_t default_ns(const char *name)
 {
 	const struct key *key = keys_find(KEY_OF_SCENARIO, name);
 	struct key_value value;
@@ -93,10 +93,9 @@ void trace_rules_settle(struct factors *factors)
 	if (replays && factors->duration_ns == 0)
 		factors->duration_ns = rest_of_trace_ns(replay, factors->trace_spread_ns);
 	if (factors->drain_ns == KEYS_AUTO)
-		factors->drain_ns =
-		    replays ? full_drain_ns(factors, &replay) : fallback_ns("drain");
+		factors->drain_ns = replays ? full_drain_ns(factors, &replay) : default_ns("drain");
 	if (factors->max_lag_ns == KEYS_AUTO)
-		factors->max_lag_ns = replays ? DISTRIBUTION_MAX_NS : fallback_ns("max_lag");
+		factors->max_lag_ns = replays ? DISTRIBUTION_MAX_NS : default_ns("max_lag");
 }
 
 void trace_rules_unsettle(struct factors *factors)

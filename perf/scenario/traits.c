@@ -1,4 +1,4 @@
-/* traits.c: the one place that decides what a run is like, and so which keys apply to it. */
+/* traits.c: computes the traits of a run, and from them the keys that apply to it. */
 #include "traits.h"
 
 #include <string.h>
@@ -50,7 +50,7 @@ bool traits_apply(const struct key *key, const struct factors *factors)
 	return (key->needs & ~traits_of(factors)) == 0;
 }
 
-/* The idle value of ${key} as text, or NULL if every value asks for something. */
+/* The value of ${key} that turns its feature off, or NULL if there is no such value. */
 static const char *idle_text(const struct key *key)
 {
 	const bool nothing = strcmp(key->fallback, "0") == 0 || strcmp(key->fallback, "none") == 0;
@@ -77,7 +77,7 @@ void traits_settle(struct factors *factors)
 		if ((key->needs & ~key->kept_without & ~traits) == 0 ||
 		    (key->kept_in & traits) != 0)
 			continue;
-		/* A later key must have its fallback, which leaves it out of the point_id. */
+		/* A key added after the first release gets its default, which point_ids omit. */
 		const char *text = key->later ? key->fallback : idle_text(key);
 		if (text != NULL)
 			(void)keys_read(key, text, &value, wrong);

@@ -1,6 +1,6 @@
 /*
- * traits.h: the properties of a run on which it depends whether a key applies. A key lists the
- * traits that it needs in keys_table.c; everything here follows from that list and the factors.
+ * traits.h: the properties of a run that decide whether a key applies to it. traits_table.h defines
+ * them, and each key in keys_table.c lists those that it needs.
  */
 #ifndef PERF_TRAITS_H
 #define PERF_TRAITS_H
@@ -32,16 +32,16 @@ bool traits_is_random(const struct factors *factors, uint64_t traits);
 /* Reset the keys that the run does not use, so that they cannot distinguish two points. */
 void traits_settle(struct factors *factors);
 
-/* Whether ${value} is the idle value of ${key}, which asks for nothing that could be ignored. */
+/* Whether ${value} turns the key's feature off, so that ignoring it needs no warning. */
 bool traits_is_idle(const struct key *key, const struct key_value *value);
 
-/* The runs that have all of ${traits}: "runs with a buffer (...) and `mode = closed`". */
+/* Describe the runs that have all of ${traits}: "runs with `faults` and `mode = closed`". */
 void traits_describe(uint64_t traits, char text[KEYS_SENTENCE_BYTES]);
 
-/* The first of ${lacking}, which is not empty, as a set of one trait. */
+/* The set that contains only the first trait in ${lacking}. */
 uint64_t traits_first(uint64_t lacking);
 
-/* The first of ${lacking} in words: "`mode = open`". */
+/* The description of the first trait in ${lacking}, such as "`mode = open`". */
 const char *traits_name(uint64_t lacking);
 
 #endif

@@ -1,4 +1,4 @@
-/* warning.h: the format of warnings about a suite: where, what, and then why and the remedy. */
+/* warning.h: prints warnings about a suite, each with its location, a headline and advice. */
 #ifndef PERF_WARNING_H
 #define PERF_WARNING_H
 

@@ -1,4 +1,4 @@
-/* lookalike.c: the table of them. */
+/* lookalike.c: see lookalike.h. */
 #include "lookalike.h"
 
 #include <stddef.h>
@@ -7,30 +7,30 @@
 
 #include "monitor/base/utf8.h"
 
-enum { FULL_WIDTH = 0xFF01, FULL_WIDTH_LAST = 0xFF5E }; /* ! to ~ again, in their order */
+enum { FULL_WIDTH = 0xFF01, FULL_WIDTH_LAST = 0xFF5E }; /* full-width forms of ! to ~ */
 
 static const struct lookalike {
 	uint32_t first;
 	uint32_t last;
-	const char *plain; /* no longer than the character */
+	const char *plain; /* the replacement, which must not have more bytes than the character */
 } lookalikes[] = {
-	{ '"', '"', "" },         /* ASCII's own quotation marks */
-	{ '\'', '\'', "" },       /* are the thousands separator of 1'000, too */
+	{ '"', '"', "" },         /* double quote */
+	{ '\'', '\'', "" },       /* single quote, also the thousands separator in 1'000 */
 	{ 0x00A0, 0x00A0, " " },  /* no-break space */
-	{ 0x00AB, 0x00AB, "" },   /* opening and */
+	{ 0x00AB, 0x00AB, "" },   /* opening guillemet */
 	{ 0x00BB, 0x00BB, "" },   /* closing guillemet */
 	{ 0x00D7, 0x00D7, "*" },  /* multiplication sign */
 	{ 0x2000, 0x200A, " " },  /* spaces of many widths */
-	{ 0x200B, 0x200F, "" },   /* of none, and marks of direction */
+	{ 0x200B, 0x200F, "" },   /* zero-width spaces and direction marks */
 	{ 0x2010, 0x2015, "-" },  /* hyphens and dashes */
 	{ 0x2018, 0x201F, "" },   /* quotation marks */
 	{ 0x2026, 0x2026, ".." }, /* ellipsis */
 	{ 0x202F, 0x202F, " " },  /* narrow no-break space */
 	{ 0x2212, 0x2212, "-" },  /* minus */
-	{ 0x2264, 0x2264, "<=" }, /* at most */
-	{ 0x2265, 0x2265, ">=" }, /* at least */
+	{ 0x2264, 0x2264, "<=" }, /* less than or equal to */
+	{ 0x2265, 0x2265, ">=" }, /* greater than or equal to */
 	{ 0x3000, 0x3000, " " },  /* ideographic space */
-	{ 0xFEFF, 0xFEFF, "" },   /* byte order mark, of a file that was appended */
+	{ 0xFEFF, 0xFEFF, "" },   /* byte order mark, left over from concatenating files */
 };
 
 static const struct lookalike *find(uint32_t character)

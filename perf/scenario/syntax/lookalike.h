@@ -1,15 +1,14 @@
 /*
- * lookalike.h: characters that look like those of ASCII and are others. Word processors, web pages
- * and keyboards of other scripts put them where a person means the plain one: a no-break space
- * before a comment, the dash of 0–3, full-width digits. Pure.
+ * lookalike.h: replaces Unicode characters that resemble ASCII ones. Word processors, web pages and
+ * non-Latin keyboards produce them: no-break spaces, the dash in 0–3, full-width digits. Pure.
  */
 #ifndef PERF_LOOKALIKE_H
 #define PERF_LOOKALIKE_H
 
 #include <stdbool.h>
 
-/* Replace each in ${text}, which never grows, by what it looks like; quotation marks of any kind,
- * and what cannot be seen, by nothing. Whether there was one. */
+/* Replace each look-alike in ${text} with its ASCII form, and remove quotation marks and invisible
+ * characters. The text never grows. Returns whether it changed. */
 bool lookalike_replace(char *text);
 
 #endif

@@ -1,4 +1,4 @@
-/* reading.c: the second reading. What is accepted as it stands never comes to it. */
+/* reading.c: see reading.h. A value that is valid as written is never altered. */
 #include "reading.h"
 
 #include <errno.h>
@@ -10,8 +10,8 @@
 #include "separator.h"
 #include "span.h"
 
-/* Make ${text} what it looks like. A comment or blanks may come to light by that; they go. */
-static bool look_again(char *text)
+/* Replace look-alike characters, and strip any comment or spaces that this reveals. */
+static bool normalise(char *text)
 {
 	if (!lookalike_replace(text))
 		return false;
@@ -21,7 +21,7 @@ static bool look_again(char *text)
 	return true;
 }
 
-/* Add to the sentence on ${text}, which is refused, what helps against it. */
+/* Append advice on number separators to the error message for the invalid ${text}. */
 static int advise(const struct key *key, const char *text, char wrong[KEYS_SENTENCE_BYTES])
 {
 	char advice[KEYS_SENTENCE_BYTES];
@@ -37,7 +37,7 @@ int reading_say(struct scenario *scenario, const struct key *key, char text[EXPA
 	if (key->type == KEY_SERVER && !terms->stored && dmonitor_secret_in_endpoint(text))
 		return sentence(wrong, KEYS_SENTENCE_BYTES, "%s " SECRET_REFUSAL, key->name);
 	int failure = scenario_say(scenario, key, text, terms, place, wrong);
-	if (failure == EINVAL && look_again(text))
+	if (failure == EINVAL && normalise(text))
 		failure = scenario_say(scenario, key, text, terms, place, wrong);
 	return failure == EINVAL ? advise(key, text, wrong) : failure;
 }
@@ -47,7 +47,7 @@ int reading_set(struct suite_settings *settings, const struct key *key, char tex
 {
 	struct key_value value;
 	int failure = keys_read(key, text, &value, wrong);
-	if (failure == EINVAL && look_again(text))
+	if (failure == EINVAL && normalise(text))
 		failure = keys_read(key, text, &value, wrong);
 	if (failure != 0)
 		return advise(key, text, wrong);

@@ -1,6 +1,6 @@
 /*
- * reading.h: values as people type them. What is refused as it stands is read once more as what it
- * looks like, and the sentence that refuses it then tells how to write a number that is grouped.
+ * reading.h: tolerant parsing of values. An invalid value is parsed again with its look-alike
+ * characters replaced. If it is still invalid, the message adds advice on number separators.
  */
 #ifndef PERF_READING_H
 #define PERF_READING_H
@@ -8,12 +8,12 @@
 #include "expand.h"
 #include "scenario.h"
 
-/* As scenario_say(). ${text} is what was read afterwards. */
+/* Parse ${text} and set ${key} in ${scenario}; see scenario_say(). ${text} may be modified. */
 int reading_say(struct scenario *scenario, const struct key *key, char text[EXPAND_BYTES],
                 const struct scenario_terms *terms, struct place place,
                 char wrong[KEYS_SENTENCE_BYTES]);
 
-/* The same of a key of [suite], which goes into ${settings}. */
+/* Parse ${text} and set the [suite] key ${key} in ${settings}. ${text} may be modified. */
 int reading_set(struct suite_settings *settings, const struct key *key, char text[EXPAND_BYTES],
                 char wrong[KEYS_SENTENCE_BYTES]);
 

@@ -16,7 +16,7 @@ static const struct axis *axis_of(const struct scenario *scenario)
 }
 
 /* Why the axis of the searched key cannot be bisected, or NULL. */
-static const char *find_fault(const struct axis *axis)
+static const char *find_axis_error(const struct axis *axis)
 {
 	if (axis->tied_to != NULL)
 		return "refers to another key; search that key instead";
@@ -44,7 +44,7 @@ int search_check(const struct scenario *scenario, struct place *place,
 			return axis_refuse_length(&keys[i], wrong);
 	}
 	*place = scenario->search.place;
-	const char *fault = key != NULL ? find_fault(axis_of(scenario)) : NULL;
+	const char *fault = key != NULL ? find_axis_error(axis_of(scenario)) : NULL;
 	return fault == NULL ? 0
 	                     : sentence(wrong, KEYS_SENTENCE_BYTES, "search: in scenario %s, %s %s",
 	                                scenario->name, key->name, fault);
@@ -91,25 +91,24 @@ static int64_t largest(const struct scenario *scenario, const char *name)
 	return found;
 }
 
-static void raise_default(struct scenario *scenario, const char *name, int64_t least_ns)
+static void raise_default(struct scenario *scenario, const char *name, int64_t min_ns)
 {
 	struct axis *axis = &scenario->axes[scenario_axis(scenario, name) - scenario->axes];
 	if (axis->place.line == 0 && !axis->place.overridden)
-		axis->values->number =
-		    MAX(axis->values->number, MIN(least_ns, DISTRIBUTION_MAX_NS));
+		axis->values->number = MAX(axis->values->number, MIN(min_ns, DISTRIBUTION_MAX_NS));
 }
 
-/* A limit on a percentile or a mean allows some waits that are several times as long. */
+/* The factor is 10 because a limit on a percentile or a mean allows some much longer waits. */
 void search_raise_defaults(struct scenario *scenario)
 {
 	if (scenario->search.key == NULL || scenario->trace != NULL ||
 	    largest(scenario, "duration") == 0)
 		return;
 	const int64_t work_ns = largest(scenario, "consume_time") + largest(scenario, "hold");
-	const int64_t least_ns = 10 * MAX(search_limits(scenario).longest_ns, work_ns);
-	raise_default(scenario, "drain", least_ns);
+	const int64_t min_ns = 10 * MAX(search_limits(scenario).longest_ns, work_ns);
+	raise_default(scenario, "drain", min_ns);
 	if (largest(scenario, "mode") == MODE_OPEN)
-		raise_default(scenario, "max_lag", least_ns);
+		raise_default(scenario, "max_lag", min_ns);
 }
 
 static int64_t length_of(const struct range *range)
@@ -127,7 +126,7 @@ int64_t search_count(const struct scenario *scenario)
 }
 
 /* Convert between a rank and an index in ascending order. */
-static int64_t turn(const struct scenario *scenario, int64_t index)
+static int64_t flip_rank(const struct scenario *scenario, int64_t index)
 {
 	return scenario->search.highest ? search_count(scenario) - 1 - index : index;
 }
@@ -135,7 +134,7 @@ static int64_t turn(const struct scenario *scenario, int64_t index)
 struct key_value search_value(const struct scenario *scenario, int64_t rank)
 {
 	const struct range *range = axis_of(scenario)->ranges;
-	int64_t index = turn(scenario, rank);
+	int64_t index = flip_rank(scenario, rank);
 	while (index >= length_of(range))
 		index -= length_of(range++);
 	return axis_value(scenario->search.key, range->next + index * range->step);
@@ -148,7 +147,7 @@ int64_t search_rank(const struct scenario *scenario, int64_t number)
 	for (size_t i = 0; i < axis->range_count; i++) {
 		const struct range *range = &axis->ranges[i];
 		if (range_has(range, number))
-			return turn(scenario, index + (number - range->next) / range->step);
+			return flip_rank(scenario, index + (number - range->next) / range->step);
 		index += length_of(range);
 	}
 	return -1;

@@ -29,17 +29,17 @@ int search_check(const struct scenario *scenario, struct place *place,
 
 bool search_is_of(const struct scenario *scenario, const char *key);
 
-/* The range of the maximums that ${scenario} sets on latencies; both are 0 without any. */
+/* The shortest and longest latency limit in the scenario's `expect`; both are 0 without any. */
 struct search_limits {
 	int64_t shortest_ns, longest_ns;
 };
 struct search_limits search_limits(const struct scenario *scenario);
 
-/* A limit that lets items wait for longer than their whole trace lasts treats it as one burst. */
+/* Whether a latency limit is at least as long as the whole trace, which then acts as one burst. */
 bool search_is_one_burst(const struct scenario *scenario, const struct factors *factors,
                          double duration_ns);
 
-/* In a search without a trace, raise the defaults of drain and max_lag above the limits. */
+/* In a search without a trace, raise the defaults of drain and max_lag above the latency limits. */
 void search_raise_defaults(struct scenario *scenario);
 
 /* The number of candidates. */
@@ -51,7 +51,7 @@ struct key_value search_value(const struct scenario *scenario, int64_t rank);
 /* The rank of the candidate ${number}, or -1. */
 int64_t search_rank(const struct scenario *scenario, int64_t number);
 
-/* The most probes that bisection needs for ${count} candidates. */
+/* The maximum number of probes that bisection needs for ${count} candidates. */
 int64_t search_probes(int64_t count);
 
 #endif

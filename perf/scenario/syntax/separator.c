@@ -1,4 +1,4 @@
-/* separator.c: digits in groups, and which number they may be. */
+/* separator.c: see separator.h. */
 #include "separator.h"
 
 #include <regex.h>
@@ -9,16 +9,16 @@
 
 enum { NUMBER_BYTES = 32 };
 
-/* The whole number, and what ends it. */
+/* Parts of regular expressions. BEGIN and END match the boundaries of a number. */
 #define BEGIN           "(^|[^[:alnum:]_.,])"
 #define END             "($|[^0-9,]|,[^0-9])"
 #define THOUSANDS(mark) BEGIN "([1-9][0-9]{0,2}(" mark "[0-9]{3})+(\\.[0-9]+)?)" END
 #define UNIT            "[[:blank:]]*[^][:blank:]0-9,;+*).]"
 
-/* Who means decimals hardly writes a 0 at their end. */
-#define POINT_OF_THOUSANDS BEGIN "([1-9][0-9]{0,2}\\.[0-9]{2}0)($|[^0-9.])"
+/* In a number such as 1.500, the trailing 0 suggests that the dot separates thousands. */
+#define THOUSANDS_DOT BEGIN "([1-9][0-9]{0,2}\\.[0-9]{2}0)($|[^0-9.])"
 
-/* Copy the second group of ${pattern} in ${text}, the number, to ${number}; whether it is there. */
+/* If ${pattern} matches ${text}, copy its second capture group to ${number} and return true. */
 static bool find(const char *pattern, const char *text, char number[NUMBER_BYTES])
 {
 	regex_t compiled;
@@ -34,22 +34,22 @@ static bool find(const char *pattern, const char *text, char number[NUMBER_BYTES
 	return found;
 }
 
-/* ${number} with ${instead} for each of ${marks}. */
-static void respell(const char *number, const char *marks, const char *instead,
+/* Copy ${number} to ${text}, replacing each character of ${marks} with ${replacement}. */
+static void respell(const char *number, const char *marks, const char *replacement,
                     char text[2 * NUMBER_BYTES])
 {
 	for (; *number != '\0'; number++) {
 		if (strchr(marks, *number) != NULL)
-			text = stpcpy(text, instead);
+			text = stpcpy(text, replacement);
 		else
 			*text++ = *number;
 	}
 	*text = '\0';
 }
 
-/* Whether the digits of a list such as 100,200 make one number that ${key} takes too. A value that
- * begins with 0 is hardly meant as one of a list. */
-static bool may_be_one(const struct key *key, const char *number)
+/* Whether a list such as 100,200 may be meant as one number: either that number is valid for
+ * ${key}, or an element starts with 0, which is unlikely in a list. */
+static bool may_be_one_number(const struct key *key, const char *number)
 {
 	char plain[2 * NUMBER_BYTES];
 	int64_t value;
@@ -58,8 +58,8 @@ static bool may_be_one(const struct key *key, const char *number)
 	       (units_read_count(plain, &value) == 0 && value <= key->maximum);
 }
 
-/* Spreadsheets of many countries have semicolons between values; here they open a comment. */
-static bool goes_on(const struct key *key, const char *comment)
+/* Whether ${comment} looks like the rest of a list that uses semicolons, as in "1 ; 2 ; 4". */
+static bool continues_list(const struct key *key, const char *comment)
 {
 	return comment != NULL && key->type == KEY_COUNT && key->sweepable && comment[0] == ';' &&
 	       strpbrk(comment, "0123456789") != NULL &&
@@ -67,7 +67,7 @@ static bool goes_on(const struct key *key, const char *comment)
 }
 
 bool separator_doubt(const struct key *key, const char *text, const char *comment,
-                     char doubt[KEYS_SENTENCE_BYTES])
+                     char warning[KEYS_SENTENCE_BYTES])
 {
 	char number[NUMBER_BYTES];
 	char plain[2 * NUMBER_BYTES];
@@ -76,28 +76,29 @@ bool separator_doubt(const struct key *key, const char *text, const char *commen
 	    key->type == KEY_TIME || key->type == KEY_SIZE || key->type == KEY_DISTRIBUTION;
 	bool rule = key->type == KEY_EXPECTATIONS;
 	bool rates = key->type == KEY_RATE || key->type == KEY_PROFILE;
-	if (goes_on(key, comment)) {
-		sentence(doubt, KEYS_SENTENCE_BYTES,
+	if (continues_list(key, comment)) {
+		sentence(warning, KEYS_SENTENCE_BYTES,
 		         "%s: \"%s\" is read as a comment; separate list values with commas",
 		         key->name, comment);
 		return true;
 	}
-	if ((measure || rule || rates) && find(POINT_OF_THOUSANDS, text, number)) {
+	if ((measure || rule || rates) && find(THOUSANDS_DOT, text, number)) {
 		respell(number, ".", "", plain);
-		sentence(doubt, KEYS_SENTENCE_BYTES,
+		sentence(warning, KEYS_SENTENCE_BYTES,
 		         "%s: the dot in %s is read as a decimal point; if it is a thousands "
 		         "separator, write %s; otherwise omit the trailing 0",
 		         key->name, number, plain);
 		return true;
 	}
-	if (key->type == KEY_COUNT && find(THOUSANDS(","), text, number) && may_be_one(key, number))
+	if (key->type == KEY_COUNT && find(THOUSANDS(","), text, number) &&
+	    may_be_one_number(key, number))
 		respell(number, ",", "", plain);
 	else if (measure && find("(^|[[:blank:]])(0,[0-9]+" UNIT "+)", text, number))
 		respell(number, ",", ".", plain);
 	else
 		return false;
 	respell(number, ",", ", ", list);
-	sentence(doubt, KEYS_SENTENCE_BYTES,
+	sentence(warning, KEYS_SENTENCE_BYTES,
 	         "%s: %s is read as the list %s; if you mean one number, write %s; otherwise put a "
 	         "space after the comma",
 	         key->name, number, list, plain);

@@ -1,6 +1,6 @@
 /*
- * separator.h: numbers with a thousands separator or a decimal comma, as many people write them.
- * Scenario files have neither: a comma separates the values of a list, and a point decimals. Pure.
+ * separator.h: detects numbers that have a thousands separator or a decimal comma. Scenario files
+ * allow neither: a comma separates list elements, and a dot is the decimal point. Pure.
  */
 #ifndef PERF_SEPARATOR_H
 #define PERF_SEPARATOR_H
@@ -9,14 +9,14 @@
 
 #include "perf/scenario/keys.h"
 
-/* Whether ${text}, a good value of ${key}, may be meant otherwise than it was read, or go on in the
- * ${comment} behind it, which may be NULL: then ${doubt} tells how it was read, and how to write
- * either. An ordinary list is in no doubt, with a blank behind each comma or without. */
+/* Whether the valid value ${text} is ambiguous, or seems to continue in its trailing ${comment},
+ * which may be NULL. If so, ${warning} explains how the value was parsed and how to write each
+ * meaning. An ordinary list is not ambiguous, with or without spaces after its commas. */
 bool separator_doubt(const struct key *key, const char *text, const char *comment,
-                     char doubt[KEYS_SENTENCE_BYTES]);
+                     char warning[KEYS_SENTENCE_BYTES]);
 
-/* Whether ${text}, which was refused for ${key}, has such a number, or a list without commas:
- * ${advice} tells how to write it. */
+/* Whether the invalid value ${text} has a thousands separator, a decimal comma, or a list without
+ * commas. If so, ${advice} gives the correct spelling. */
 bool separator_advise(const struct key *key, const char *text, char advice[KEYS_SENTENCE_BYTES]);
 
 #endif

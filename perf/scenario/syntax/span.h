@@ -1,4 +1,4 @@
-/* span.h: a piece of a text, which nothing copies until it is known to be good. Pure. */
+/* span.h: a view of part of a string, for parsing without copying. Pure. */
 #ifndef PERF_SPAN_H
 #define PERF_SPAN_H
 
@@ -12,22 +12,22 @@ struct span {
 
 bool span_is_blank(char c);
 
-/* Whether a ; or #. */
+/* Whether ${c} is ';' or '#'. */
 bool span_opens_comment(char c);
 
 /* ${span} without the blanks around it. */
 struct span span_trim(struct span span);
 
-/* The same without the comment behind it, which opens at a ; or # that stands first or behind a
- * blank, and goes to *${comment}, unless that is NULL. */
+/* Trim ${span} and remove its comment, which starts with a ';' or '#' at the beginning or after a
+ * blank. The comment is stored in *${comment}, unless ${comment} is NULL. */
 struct span span_without_comment(struct span span, struct span *comment);
 
 bool span_equals(struct span span, const char *text);
 
-/* A string of its own, to be freed; NULL without memory. */
+/* Returns a null-terminated copy that the caller must free, or NULL if out of memory. */
 char *span_copy(struct span span);
 
-/* For sentences, as the precision of %.*s: at most 40 bytes of it, never half a character. */
+/* The %.*s precision for quoting ${span} in a message: at most 40 bytes, in whole characters. */
 int span_shown(struct span span);
 
 #endif

@@ -13,14 +13,14 @@
 static void find_file(const char *scenario_file, const char *name, char path[PATH_MAX])
 {
 	const char *slash = strrchr(scenario_file, '/');
-	char folder[PATH_MAX], real[PATH_MAX];
-	sentence(folder, sizeof(folder), "%.*s.",
+	char directory[PATH_MAX], real[PATH_MAX];
+	sentence(directory, sizeof(directory), "%.*s.",
 	         slash != NULL ? (int)(slash + 1 - scenario_file) : 0, scenario_file);
 	if (name[0] == '/')
 		sentence(path, PATH_MAX, "%s", name);
 	else
-		sentence(path, PATH_MAX, "%s/%s", realpath(folder, real) != NULL ? real : folder,
-		         name);
+		sentence(path, PATH_MAX, "%s/%s",
+		         realpath(directory, real) != NULL ? real : directory, name);
 }
 
 static int read_key(const struct suite_reader *reader, const struct ini_key *given,
@@ -57,7 +57,7 @@ int suite_read_engine(const struct suite_reader *reader, const struct ini_sectio
 		return suite_complain(reader, place,
 		                      "[engine %s] needs a file, such as file = %s.py",
 		                      section->name, section->name);
-	/* Results have the digest, and need no file. A missing one matters only if it is used. */
+	/* Stored results already have a digest. A missing file is an error only if it is used. */
 	if (declaration.digest[0] == '\0' &&
 	    declared_digest(declaration.file, declaration.digest) != 0)
 		strcpy(declaration.digest, "none");
@@ -89,7 +89,7 @@ int suite_check_engines(const struct suite *suite, char error[SUITE_ERROR_BYTES]
 	return 0;
 }
 
-/* Replace what a scenario file cannot hold in a value. */
+/* Print ${path} with "_" for each character that a value in a scenario file cannot contain. */
 static void print_path(const char *path, FILE *out)
 {
 	for (const char *at = path; *at != '\0';) {

@@ -49,7 +49,7 @@ static void find_file(const struct suite *suite, const struct axis *axis, char p
 		memcpy(path, shipped, sizeof(shipped));
 }
 
-/* Keep the file's name, without the characters that mean something in a scenario file. */
+/* Name the stored copy after the original file, replacing characters that are INI syntax. */
 static void name_copy(const struct trace *trace, const char *path, char text[KEYS_TEXT_BYTES])
 {
 	const char *name = strrchr(path, '/') != NULL ? strrchr(path, '/') + 1 : path;
@@ -101,30 +101,30 @@ static int read_columns(const struct suite *suite, struct scenario *scenario,
 	return 0;
 }
 
-/* Results are loaded again after each probe, so a process keeps every trace that it has read. */
-static struct known {
-	struct known *next;
+/* A cache of every trace that the process has read; a search reloads results after each probe. */
+static struct cached {
+	struct cached *next;
 	struct stat file;
 	char keys[KEYS_BYTES];
 	const struct trace *trace;
 	struct trace *owned;
-	struct csv_text text; /* of a pipe, which can be read only once */
-} * known_traces;
+	struct csv_text text; /* the contents of a pipe, which can be read only once */
+} * trace_cache;
 
 void suite_trace_release_texts(void)
 {
-	for (struct known *known = known_traces; known != NULL; known = known->next) {
-		free(known->text.bytes);
-		known->text.bytes = NULL;
+	for (struct cached *cached = trace_cache; cached != NULL; cached = cached->next) {
+		free(cached->text.bytes);
+		cached->text.bytes = NULL;
 	}
 }
 
-__attribute__((destructor)) static void forget_traces(void)
+__attribute__((destructor)) static void free_trace_cache(void)
 {
 	suite_trace_release_texts();
-	for (struct known *known; (known = known_traces) != NULL; free(known)) {
-		known_traces = known->next;
-		free(known->owned);
+	for (struct cached *cached; (cached = trace_cache) != NULL; free(cached)) {
+		trace_cache = cached->next;
+		free(cached->owned);
 	}
 }
 
@@ -137,9 +137,9 @@ static bool is_same_file(const struct stat *a, const struct stat *b)
 }
 
 /* Find or add the entry for ${path} with the keys of ${scenario}. NULL if memory is short. */
-static struct known *find_known(const struct scenario *scenario, const char *path)
+static struct cached *find_cached(const struct scenario *scenario, const char *path)
 {
-	struct known wanted = { .next = known_traces }, *known;
+	struct cached wanted = { .next = trace_cache }, *cached;
 	if (stat(path, &wanted.file) != 0)
 		sentence(wanted.keys, KEYS_BYTES, "%s\n",
 		         scenario_axis(scenario, "trace")->values[0].text);
@@ -148,14 +148,14 @@ static struct known *find_known(const struct scenario *scenario, const char *pat
 		                scenario_axis(scenario, trace_keys[role])->values[0].text);
 	sentence_append(wanted.keys, KEYS_BYTES, "%" PRId64,
 	                scenario_axis(scenario, "trace_bad_rows")->values[0].number);
-	for (known = known_traces; known != NULL; known = known->next) {
-		if (is_same_file(&known->file, &wanted.file) &&
-		    strcmp(known->keys, wanted.keys) == 0)
-			return known;
+	for (cached = trace_cache; cached != NULL; cached = cached->next) {
+		if (is_same_file(&cached->file, &wanted.file) &&
+		    strcmp(cached->keys, wanted.keys) == 0)
+			return cached;
 	}
-	if ((known = malloc(sizeof(*known))) != NULL)
-		*(known_traces = known) = wanted;
-	return known;
+	if ((cached = malloc(sizeof(*cached))) != NULL)
+		*(trace_cache = cached) = wanted;
+	return cached;
 }
 
 static int load_missing(const char *name, struct trace **trace)
@@ -168,54 +168,54 @@ static int load_missing(const char *name, struct trace **trace)
 	return 0;
 }
 
-static const char *read_text(struct known *known, struct trace_request *request)
+static const char *read_text(struct cached *cached, struct trace_request *request)
 {
-	for (const struct known *other = known_traces; other != NULL; other = other->next) {
-		if (other->text.bytes != NULL && is_same_file(&other->file, &known->file)) {
+	for (const struct cached *other = trace_cache; other != NULL; other = other->next) {
+		if (other->text.bytes != NULL && is_same_file(&other->file, &cached->file)) {
 			request->text = other->text;
 			return NULL;
 		}
 	}
 	/* Opening standard input again would fail for a socket, and block for a FIFO. */
-	FILE *file = strcmp(request->path, "/dev/stdin") == 0 && !S_ISREG(known->file.st_mode)
+	FILE *file = strcmp(request->path, "/dev/stdin") == 0 && !S_ISREG(cached->file.st_mode)
 	                 ? stdin
 	                 : fopen(request->path, "re");
 	if (file == NULL)
 		return strerror(errno);
 	if (isatty(STDERR_FILENO) &&
-	    (!S_ISREG(known->file.st_mode) || known->file.st_size > 50 << 20))
+	    (!S_ISREG(cached->file.st_mode) || cached->file.st_size > 50 << 20))
 		fprintf(stderr, "Reading %s ...\n", request->path);
-	const char *cause = trace_input_read(file, &known->text);
+	const char *cause = trace_input_read(file, &cached->text);
 	if (file != stdin)
 		fclose(file);
-	request->text = known->text;
+	request->text = cached->text;
 	return cause;
 }
 
-static int read_trace(struct suite *suite, struct scenario *scenario, struct known *known,
+static int read_trace(struct suite *suite, struct scenario *scenario, struct cached *cached,
                       const char *path, char error[SUITE_ERROR_BYTES])
 {
 	struct trace_request request = {
 		path, .error = error,
 		.bad_rows_ppm = axis_of(scenario, "trace_bad_rows")->values[0].number
 	};
-	const char *cause = read_text(known, &request);
+	const char *cause = read_text(cached, &request);
 	int failure = cause != NULL ? EIO : read_columns(suite, scenario, request.columns, error);
 	if (failure == 0)
-		failure = trace_file_parse(&request, &known->owned);
+		failure = trace_file_parse(&request, &cached->owned);
 	if (failure == EINVAL && !request.keys_fit)
 		trace_file_advise(&request, suite->trace_advice, sizeof(suite->trace_advice));
 	if (failure != 0 && failure != EINVAL)
 		sentence(error, SUITE_ERROR_BYTES, "%s: cannot read the trace: %s", path,
 		         cause != NULL ? cause : strerror(failure));
-	if (S_ISREG(known->file.st_mode)) {
-		free(known->text.bytes);
-		known->text.bytes = NULL;
+	if (S_ISREG(cached->file.st_mode)) {
+		free(cached->text.bytes);
+		cached->text.bytes = NULL;
 	}
 	return failure;
 }
 
-static int load(struct suite *suite, struct scenario *scenario, bool of_results,
+static int load(struct suite *suite, struct scenario *scenario, bool from_results,
                 char error[SUITE_ERROR_BYTES])
 {
 	char path[PATH_MAX];
@@ -223,17 +223,17 @@ static int load(struct suite *suite, struct scenario *scenario, bool of_results,
 	if (strcmp(name, TRACE_NONE) == 0)
 		return 0;
 	find_file(suite, axis_of(scenario, "trace"), path);
-	struct known *known = find_known(scenario, path);
-	if (known == NULL)
+	struct cached *cached = find_cached(scenario, path);
+	if (cached == NULL)
 		return files_explain(ENOMEM, path, error, SUITE_ERROR_BYTES);
-	scenario->trace = known->trace;
-	if (known->trace != NULL && !known->trace->missing)
+	scenario->trace = cached->trace;
+	if (cached->trace != NULL && !cached->trace->missing)
 		return 0;
-	const bool missing = of_results && strncmp(name, COPY_PREFIX, strlen(COPY_PREFIX)) == 0 &&
+	const bool missing = from_results && strncmp(name, COPY_PREFIX, strlen(COPY_PREFIX)) == 0 &&
 	                     access(path, F_OK) != 0 && errno == ENOENT;
-	const int failure = missing ? load_missing(name, &known->owned)
-	                            : read_trace(suite, scenario, known, path, error);
-	scenario->trace = known->trace = known->owned;
+	const int failure = missing ? load_missing(name, &cached->owned)
+	                            : read_trace(suite, scenario, cached, path, error);
+	scenario->trace = cached->trace = cached->owned;
 	return failure;
 }
 
@@ -252,11 +252,11 @@ static void describe_copy(struct scenario *scenario)
 	}
 }
 
-int suite_trace_load(struct suite *suite, bool of_results, char error[SUITE_ERROR_BYTES])
+int suite_trace_load(struct suite *suite, bool from_results, char error[SUITE_ERROR_BYTES])
 {
 	int failure = 0;
 	for (size_t i = 0; i < suite->scenario_count && failure == 0; i++)
-		failure = load(suite, &suite->scenarios[i], of_results, error);
+		failure = load(suite, &suite->scenarios[i], from_results, error);
 	for (size_t i = 0; i < suite->scenario_count && failure == 0; i++) {
 		if (suite->scenarios[i].trace == NULL)
 			continue;
@@ -291,7 +291,7 @@ void suite_trace_describe(const struct suite *suite, FILE *out)
 	}
 }
 
-int suite_trace_save(const struct scenario *scenario, const char *folder,
+int suite_trace_save(const struct scenario *scenario, const char *directory,
                      char error[SUITE_ERROR_BYTES])
 {
 	char path[PATH_MAX];
@@ -299,9 +299,9 @@ int suite_trace_save(const struct scenario *scenario, const char *folder,
 	if (scenario->trace == NULL || scenario->trace->missing)
 		return 0;
 	const char *name = scenario_axis(scenario, "trace")->values[0].text;
-	sentence(path, sizeof(path), "%s/%.*s", folder, (int)strcspn(name, "/"), name);
+	sentence(path, sizeof(path), "%s/%.*s", directory, (int)strcspn(name, "/"), name);
 	int failure = files_make_folder(path);
-	sentence(path, sizeof(path), "%s/%s", folder, name);
+	sentence(path, sizeof(path), "%s/%s", directory, name);
 	if (failure == 0 && access(path, F_OK) == 0)
 		return 0;
 	if (failure == 0)
@@ -310,7 +310,7 @@ int suite_trace_save(const struct scenario *scenario, const char *folder,
 		trace_file_write(scenario->trace, draft.file);
 		failure = files_commit_draft(&draft);
 	}
-	struct known *copy = failure == 0 ? find_known(scenario, path) : NULL;
+	struct cached *copy = failure == 0 ? find_cached(scenario, path) : NULL;
 	if (copy != NULL)
 		copy->trace = scenario->trace;
 	if (failure != 0)

@@ -5,25 +5,25 @@
 #include "suite.h"
 
 /**
- * suite_trace_load(suite, of_results, error):
+ * suite_trace_load(suite, from_results, error):
  * Read the trace of each selected scenario, and give the keys that the scenario does not set the
  * defaults of a trace. Afterwards the trace keys describe the stored copy, "trace-DIGEST/NAME", so
- * that resolved.ini repeats the suite without the user's file. If the suite is that ${of_results},
+ * that resolved.ini repeats the suite without the user's file. In a suite loaded ${from_results},
  * a copy may be missing, and its points can then be identified but not run.
  *
  * Errors   EINVAL, ENOMEM or EIO; with a message in ${error}, and perhaps the suite's trace_advice
  */
-int suite_trace_load(struct suite *suite, bool of_results, char error[SUITE_ERROR_BYTES]);
+int suite_trace_load(struct suite *suite, bool from_results, char error[SUITE_ERROR_BYTES]);
 
-/* Free the text of the pipes, once no further scenario file can name them. */
+/* Free the cached contents of pipes. Call this after all scenario files have been loaded. */
 void suite_trace_release_texts(void);
 
-/* Print a line on each trace, from which a wrong column or unit is evident. */
+/* Print a one-line summary of each trace, so that the user notices a wrong column or unit. */
 void suite_trace_describe(const struct suite *suite, FILE *out);
 
-/* Write the stored copy of the trace of ${scenario}, if it has one, below ${folder}. An existing
+/* Write the stored copy of the trace of ${scenario}, if it has one, below ${directory}. An existing
  * copy is kept. Returns 0, or an errno value with a message in ${error}. */
-int suite_trace_save(const struct scenario *scenario, const char *folder,
+int suite_trace_save(const struct scenario *scenario, const char *directory,
                      char error[SUITE_ERROR_BYTES]);
 
 #endif

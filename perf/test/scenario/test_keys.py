@@ -177,8 +177,8 @@ def test_messages_name_the_cause():
             ("rate = 5/s", "It requires `mode = open` and a `duration`"),
             ("rtt = 50 ms; lease = 200 ms", "raise lease to at least 250 ms"),
             ("rate_profile = 100/s for 1 s then 1,000/s for 1 s", "if 1,000 is one number, write 1000")):
-        said = plan("[scenario a]; " + keys).stderr
-        true(message in said, said)
+        stderr = plan("[scenario a]; " + keys).stderr
+        true(message in stderr, stderr)
 
 
 def test_plan_gives_the_reason_that_run_gives():

@@ -1,4 +1,4 @@
-/* test_lookalike.c: what looks like a plain scenario is read as one, and texts stay as they are. */
+/* test_lookalike.c: look-alike characters are parsed as ASCII, except in free text. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -37,7 +37,7 @@ static char *print(const struct suite *suite)
 	return text;
 }
 
-static void each_becomes_what_it_looks_like(void **state)
+static void lookalikes_are_replaced_with_ascii(void **state)
 {
 	(void)state;
 	static const struct {
@@ -53,7 +53,7 @@ static void each_becomes_what_it_looks_like(void **state)
 		{ "\uFEFF[scenario a]", "[scenario a]" },
 		{ "1'000", "1000" },
 		{ "1 … 64 × 2", "1 .. 64 * 2" },
-		{ "ops ≥ 5 \xFF–", "ops >= 5 \xFF–" }, /* up to what is no UTF-8 */
+		{ "ops ≥ 5 \xFF–", "ops >= 5 \xFF–" }, /* stops at invalid UTF-8 */
 	};
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		const char *plain = cases[i].plain != NULL ? cases[i].plain : cases[i].text;
@@ -64,7 +64,7 @@ static void each_becomes_what_it_looks_like(void **state)
 	}
 }
 
-static void a_scenario_that_looks_the_same_is_the_same(void **state)
+static void lookalikes_give_the_same_scenario(void **state)
 {
 	(void)state;
 	static const struct {
@@ -99,8 +99,8 @@ static void a_scenario_that_looks_the_same_is_the_same(void **state)
 	}
 }
 
-/* In French a no-break space stands before a semicolon. */
-static void texts_stay_as_they_are(void **state)
+/* French typography puts a no-break space before a semicolon. */
+static void free_text_is_unchanged(void **state)
 {
 	(void)state;
 	static const char description[] = "« Quel débit\u00A0; 1–2\u00A0? » \"x\" ＝";
@@ -112,7 +112,7 @@ static void texts_stay_as_they_are(void **state)
 	suite_free(&suite);
 }
 
-static void the_command_line_is_read_and_doubted_alike(void **state)
+static void overrides_get_the_same_replacements_and_warnings(void **state)
 {
 	(void)state;
 	char error[SUITE_ERROR_BYTES];
@@ -130,7 +130,7 @@ static void the_command_line_is_read_and_doubted_alike(void **state)
 	suite_free(&suite);
 }
 
-static void the_bound_of_an_expectation_is_doubted_too(void **state)
+static void an_ambiguous_bound_in_expect_warns(void **state)
 {
 	(void)state;
 	struct suite *suite = parse("[scenario a]\n"
@@ -148,11 +148,11 @@ static void the_bound_of_an_expectation_is_doubted_too(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(each_becomes_what_it_looks_like),
-		cmocka_unit_test(a_scenario_that_looks_the_same_is_the_same),
-		cmocka_unit_test(texts_stay_as_they_are),
-		cmocka_unit_test(the_command_line_is_read_and_doubted_alike),
-		cmocka_unit_test(the_bound_of_an_expectation_is_doubted_too),
+		cmocka_unit_test(lookalikes_are_replaced_with_ascii),
+		cmocka_unit_test(lookalikes_give_the_same_scenario),
+		cmocka_unit_test(free_text_is_unchanged),
+		cmocka_unit_test(overrides_get_the_same_replacements_and_warnings),
+		cmocka_unit_test(an_ambiguous_bound_in_expect_warns),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -60,17 +60,17 @@ static struct factors open_loop(const char *keys)
 	return support_factors(text);
 }
 
-enum { SECONDS = 6, SHARERS = 3 };
+enum { SECONDS = 6, WORKERS = 3 };
 
-/* Count the arrivals of all sharers in each second. */
+/* Count the arrivals in each second, over all workers that share the load. */
 static void count_arrivals(const struct factors *factors, bool warmup, int64_t counts[SECONDS])
 {
 	memset(counts, 0, SECONDS * sizeof(*counts));
-	for (uint64_t number = 0; number < SHARERS; number++) {
+	for (uint64_t number = 0; number < WORKERS; number++) {
 		struct arrivals arrivals;
 		struct profile load;
 		profile_of(factors, &load);
-		arrivals_init(&arrivals, factors, &load, SHARERS, number, 7, 5 * S);
+		arrivals_init(&arrivals, factors, &load, WORKERS, number, 7, 5 * S);
 		if (warmup)
 			arrivals_hold(&arrivals, SECONDS * S);
 		for (int64_t last_ns = 0, at_ns;
@@ -138,7 +138,7 @@ static void arrivals_follow_the_load(void **state)
 	}
 }
 
-/* The formulas of the versions that had only whole rates. */
+/* The expected times come from the formulas of the releases that had only integer rates. */
 static void whole_rates_keep_their_arrival_times(void **state)
 {
 	static const int64_t rates[] = { 1, 7, 100, 7777, 9999991 };

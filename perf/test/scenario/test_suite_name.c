@@ -1,4 +1,4 @@
-/* test_suite_name.c: files of any alphabet make suites that one can tell apart, also in charts. */
+/* test_suite_name.c: file names in any alphabet give distinct suite names, also in charts. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -14,7 +14,7 @@
 #include "perf/scenario/suite_name.h"
 #include "perf/test/support/support.h"
 
-static void a_suite_is_called_as_its_file(void **state)
+static void a_suite_is_named_after_its_file(void **state)
 {
 	(void)state;
 	static const struct {
@@ -45,7 +45,7 @@ static void a_suite_is_called_as_its_file(void **state)
 	}
 }
 
-static void what_cannot_be_seen_or_is_no_text_names_no_suite(void **state)
+static void invisible_and_invalid_characters_are_rejected(void **state)
 {
 	(void)state;
 	static const char *const bad[] = { "",        ".a",       "-a",      "a b",      "a/b",
@@ -73,40 +73,40 @@ static void a_suffix_is_never_cut(void **state)
 	assert_string_equal(name + SUITE_NAME_CHARACTERS - 8, "aa-quick");
 }
 
-/* Whether a chart of ${suite} has ${png} as its title in PNG, and the whole name in SVG. */
+/* Check that a chart of ${suite} has the title ${png} in PNG, and the full name in SVG. */
 static void check_title(const char *suite, const char *png)
 {
-	char *folder = support_make_folder();
+	char *directory = support_make_folder();
 	char text[512];
-	char said[1024];
+	char output[1024];
 	char expected[128];
 	snprintf(text, sizeof(text),
 	         "producers,consumers,items_per_producer,capacity,ops_per_second,suite,scenario,"
 	         "point_id\n1,1,9,9,5,%s,a,1\n1,1,9,8,6,%s,b,2\n",
 	         suite, suite);
-	support_write_file(support_path(folder, "results.csv"), text);
+	support_write_file(support_path(directory, "results.csv"), text);
 	setenv("DMONITOR_PLOTS", "plots", 0);
 	FILE *report = tmpfile();
 	assert_non_null(report);
-	assert_int_equal(chart_draw_path(support_path(folder, "results.csv"), folder, NULL, report),
-	                 0);
+	assert_int_equal(
+	    chart_draw_path(support_path(directory, "results.csv"), directory, NULL, report), 0);
 	fclose(report);
-	support_write_file(support_path(folder, "ask.gp"),
+	support_write_file(support_path(directory, "ask.gp"),
 	                   "load 'throughput.gp'\nformat = 'png'\nprint drawable(title)\n"
 	                   "format = 'svg'\nprint drawable(title)\nexit status 1\n");
-	assert_int_not_equal(chart_gnuplot_run(folder, "ask.gp", said, sizeof(said)), 0);
+	assert_int_not_equal(chart_gnuplot_run(directory, "ask.gp", output, sizeof(output)), 0);
 	snprintf(expected, sizeof(expected), "Throughput: %s", png);
-	assert_non_null(strstr(said, expected));
+	assert_non_null(strstr(output, expected));
 	snprintf(expected, sizeof(expected), "Throughput: %s", suite);
-	assert_non_null(strstr(said, expected));
-	char *svg = support_read_file(support_path(folder, "throughput.svg"), NULL);
+	assert_non_null(strstr(output, expected));
+	char *svg = support_read_file(support_path(directory, "throughput.svg"), NULL);
 	assert_non_null(strstr(svg, expected));
 	free(svg);
-	support_remove_folder(folder);
+	support_remove_folder(directory);
 }
 
-/* The last character that there can be is in no font. */
-static void a_png_goes_without_a_name_that_no_font_has(void **state)
+/* No font has a glyph for the private-use character U+10FFFD. */
+static void a_png_omits_a_name_that_no_font_can_display(void **state)
 {
 	(void)state;
 	check_title("a\U0010FFFD", "(no font can display the suite name)");
@@ -116,10 +116,10 @@ static void a_png_goes_without_a_name_that_no_font_has(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(a_suite_is_called_as_its_file),
-		cmocka_unit_test(what_cannot_be_seen_or_is_no_text_names_no_suite),
+		cmocka_unit_test(a_suite_is_named_after_its_file),
+		cmocka_unit_test(invisible_and_invalid_characters_are_rejected),
 		cmocka_unit_test(a_suffix_is_never_cut),
-		cmocka_unit_test(a_png_goes_without_a_name_that_no_font_has),
+		cmocka_unit_test(a_png_omits_a_name_that_no_font_can_display),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
