@@ -237,7 +237,7 @@ def test_the_signals_of_a_job_use_up_its_delivery(server):
                    "kill -9 $PPID", "kill -9 $worker", "kill -HUP $worker; kill $worker; sleep 50", "env kill 0",
                    "(kill 0; sleep 50) & wait", "kill -STOP $worker; trap '' TERM; kill 0",
                    "kill -STOP $worker; env kill $worker", "kill -STOP $worker; trap '' INT; sh -c '(kill -INT 0); :'",
-                   "kill -STOP $worker; (env kill $worker &) | cat"):
+                   "kill -STOP $worker; p=$(setsid -f sh -c 'echo $$; kill $0' $worker); while [ -e /proc/$p ]; do :; done"):
         stdout(server, "put", "q", "a")
         worker = start(server, "take", "q", "--", "sh", "-c",
                        f"ulimit -c 0; read -r _ _ _ worker _ </proc/$PPID/stat; {script}; echo; exit 1", preexec_fn=alone)
