@@ -1,7 +1,7 @@
 /* core_fields.c: see core_fields.h. */
 #include "core_fields.h"
 
-static const char *state_word(unsigned state)
+static const char *state_word(int state)
 {
 	static const char *const words[PLACE_STATES] = { "out", "in_line", "inside", "waiting",
 		                                         "awakened" };
@@ -9,14 +9,24 @@ static const char *state_word(unsigned state)
 	return words[state];
 }
 
-static const char *wait_word(unsigned kind)
+static const char *status_word(int status)
+{
+	return dmonitor_status_word((enum dmonitor_status)status);
+}
+
+static const char *code_word(int code)
+{
+	return dmonitor_code_word((enum dmonitor_code)code);
+}
+
+static const char *wait_word(int kind)
 {
 	static const char *const words[WAIT_KINDS] = { "put", "take", "join" };
 
 	return words[kind];
 }
 
-static const char *item_word(unsigned state)
+static const char *item_word(int state)
 {
 	static const char *const words[] = { "blocked", "ready",   "reserved",
 		                             "failed",  "delayed", "removed" };
@@ -52,7 +62,7 @@ const struct core_field core_client_fields[] = {
 	{ "seq", NUMBER(session, seq) },
 	{ "digest", NUMBER(session, digest) },
 	{ "failed_seq", NUMBER(session, failed_seq) },
-	{ "failed_code", WORD(session, failed_code, dmonitor_code_word, DMONITOR_CODE_COUNT) },
+	{ "failed_code", WORD(session, failed_code, code_word, DMONITOR_CODE_COUNT) },
 	{ "wait", WORD(session, queues.wait.kind, wait_word, WAIT_KINDS) },
 	{ "wait_handle", NUMBER(session, queues.wait.handle_id) },
 	{ "wait_ticket", NUMBER(session, queues.wait.ticket) },
@@ -79,7 +89,7 @@ const struct core_field core_monitor_fields[] = {
 
 const struct core_field core_place_fields[] = {
 	{ "state", WORD(place, state, state_word, PLACE_STATES) },
-	{ "outcome", WORD(place, outcome, dmonitor_status_word, DMONITOR_STATUS_COUNT) },
+	{ "outcome", WORD(place, outcome, status_word, DMONITOR_STATUS_COUNT) },
 	{ "reported", FLAG(place, reported), .section = 1 },
 	{ "ticket", NUMBER(place, ticket) },
 	{ "since_ns", NUMBER(place, since_ns) },

@@ -17,9 +17,9 @@ struct core_field {
 	enum core_field_kind kind;
 	int section; /* the number of NUL bytes before the field in its row */
 	size_t offset;
-	size_t room_bytes;             /* CORE_TEXT: the size of the member */
-	const char *(*word)(unsigned); /* CORE_WORD: returns the name of an enum value */
-	unsigned words;                /* CORE_WORD: the number of enum values */
+	size_t room_bytes;        /* CORE_TEXT: the size of the member */
+	const char *(*word)(int); /* CORE_WORD: returns the name of an enum value */
+	int words;                /* CORE_WORD: the number of enum values */
 };
 
 /* Released journals contain these field names and enum names, so they must not change. */

@@ -19,7 +19,7 @@ static bool read_number(const char *text, uint64_t *number)
 
 static bool read_word(const struct core_field *field, const char *text, void *member)
 {
-	unsigned word = 0;
+	int word = 0;
 
 	while (word < field->words && strcmp(field->word(word), text) != 0)
 		word++;

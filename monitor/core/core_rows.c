@@ -33,7 +33,7 @@ static void add_field(struct dmonitor_text *text, const struct core_field *field
                       const void *object)
 {
 	const void *member = (const char *)object + field->offset;
-	unsigned word;
+	int word;
 
 	switch (field->kind) {
 	case CORE_TEXT:
