@@ -16,7 +16,7 @@ static bool is_idle(const struct torment *torment, size_t index)
 	const size_t buffer = seat.number % workload_monitors(window->factors, seat.role);
 	if (seat.role == ROLE_CONSUMER)
 		return torment_place_of(torment, index) == FAULT_WAITING;
-	return window_finished(window, buffer, seat.role, false).producers ==
+	return window_count_finished(window, buffer).producers ==
 	       window_members(window, seat.role, buffer);
 }
 

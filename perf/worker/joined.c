@@ -131,7 +131,7 @@ static int measure(struct run *run, struct window *window, int64_t *start_ns)
 		quality_suspect(&run->result->quality, QUALITY_WARMUP,
 		                "warm-up: a remote worker of release 0.3.0 made the load pause "
 		                "before the window (upgrade it)");
-		const int failure = window_warm_up(run, window);
+		const int failure = window_run_separate_warmup(run, window);
 		return failure != 0 ? failure
 		                    : run_measure(run, 0, joined_lead_ns(window), start_ns);
 	}

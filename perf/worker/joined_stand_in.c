@@ -101,8 +101,10 @@ static int send_counts(struct stand_in *stand_in)
 	const size_t buffer = seat.number % workload_monitors(window->factors, ROLE_PRODUCER);
 	struct item_totals count;
 	if (!has_received(stand_in, JOINED_ITEMS)) {
-		const struct worker_counts resting = window_finished(
-		    window, buffer, seat.role, has_received(stand_in, JOINED_RESTING));
+		const struct worker_counts resting =
+		    has_received(stand_in, JOINED_RESTING)
+		        ? window_add_finished(window, buffer, seat.role)
+		        : window_count_finished(window, buffer);
 		return send_number(stand_in, JOINED_COUNT,
 		                   resting.producers + resting.consumers * JOINED_CONSUMER_UNIT);
 	}

@@ -83,6 +83,8 @@ void player_begin(struct player *player, int64_t start_ns, int64_t duration_ns)
 	tally_begin(tally, factors->mode == MODE_OPEN && initiates, start_ns, duration_ns,
 	            factors->drain_ns);
 	player->end_ns = tally->end_ns;
+	/* Extend such a consumer's tally over the drain; roles.c decides which of its gets count.
+	 */
 	if (role == ROLE_CONSUMER && player->plan->works_in_drain)
 		tally->end_ns = tally->limit_ns;
 	player->work_limit_ns = tally->end_ns;
@@ -172,6 +174,8 @@ int player_finish(struct player *player)
 int player_count_finished_locally(struct player *player, bool add_self,
                                   struct worker_counts *finished)
 {
-	*finished = window_finished(player->window, player->monitor, player->seat.role, add_self);
+	*finished = add_self
+	                ? window_add_finished(player->window, player->monitor, player->seat.role)
+	                : window_count_finished(player->window, player->monitor);
 	return 0;
 }

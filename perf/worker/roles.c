@@ -103,7 +103,7 @@ static void work(struct player *player)
 static bool is_measured(const struct player *player, int64_t begin_ns)
 {
 	return begin_ns < player->end_ns ||
-	       window_finished(player->window, player->monitor, ROLE_CONSUMER, false).producers <
+	       window_count_finished(player->window, player->monitor).producers <
 	           player_peers(player, ROLE_PRODUCER);
 }
 

@@ -17,7 +17,9 @@ struct guard_policy;
 struct player;
 
 /* Wait until the worker's next call, of ${count} operations, may start. Stores the time for which
- * the call was scheduled, and the current time. Returns false if the phase has no more calls. */
+ * the call was scheduled, and the current time. Returns false if the phase has no more calls. A
+ * source passes its think times to tally_spend(), and calls tally_extend() if it idles until the
+ * end of the window. A run with faults needs a variant that stops when a round ends. */
 typedef bool source_function(struct player *player, size_t count, int64_t *due_ns,
                              int64_t *begin_ns);
 

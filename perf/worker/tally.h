@@ -26,7 +26,7 @@
 
 struct tally {
 	int64_t start_ns;
-	int64_t end_ns;       /* of the window */
+	int64_t end_ns;       /* of the window; see player_begin() for open-loop consumers */
 	int64_t limit_ns;     /* of what may still end */
 	int64_t cutoff_ns;    /* the planned end of a window without one, for in_time; or 0 */
 	bool in_warmup;       /* the latest operation belongs to the warm-up */

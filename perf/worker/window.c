@@ -98,7 +98,7 @@ static bool hangs(void *context, bool overdue, char text[KEYS_TEXT_BYTES])
 	return found;
 }
 
-int window_warm_up(struct run *run, struct window *window)
+int window_run_separate_warmup(struct run *run, struct window *window)
 {
 	run_go(run, RUN_START_LEAD_NS);
 	const int failure = run_await(run, workers_await_ready, "warming up");
@@ -115,7 +115,7 @@ int window_prepare(struct run *run, struct window *window)
 		failure = run_await(run, workers_await_ready, "connecting");
 	window_begin(window);
 	if (failure == 0 && window_has_warmup_items(window))
-		failure = window_warm_up(run, window);
+		failure = window_run_separate_warmup(run, window);
 	static const char *const fills[] = { "filling the buffer", "inspecting the buffer" };
 	for (int i = 0; window->factors->prefill == PREFILL_HALF && failure == 0 && i < 2; i++) {
 		run_go(run, 0);

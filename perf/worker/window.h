@@ -26,7 +26,7 @@ void window_close(struct run *run, struct window *window);
 int window_prepare(struct run *run, struct window *window);
 
 /* Run a warm-up as a separate phase, and reset the shared state for the next phase. */
-int window_warm_up(struct run *run, struct window *window);
+int window_run_separate_warmup(struct run *run, struct window *window);
 
 /* After the measurement, let the workers empty the buffers, disconnect and exit. */
 int window_finish(struct run *run);

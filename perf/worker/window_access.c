@@ -95,12 +95,18 @@ unsigned char *window_item(const struct window *window, size_t index)
 	return window->payloads + index * (size_t)window->factors->payload_bytes;
 }
 
-struct worker_counts window_finished(const struct window *window, size_t buffer,
-                                     enum workload_role role, bool finished)
+struct worker_counts window_count_finished(const struct window *window, size_t buffer)
+{
+	const uint64_t count = __atomic_load_n(&window->finished[buffer], __ATOMIC_ACQUIRE);
+	return (struct worker_counts){ (uint32_t)count, (uint32_t)(count >> 32) };
+}
+
+struct worker_counts window_add_finished(const struct window *window, size_t buffer,
+                                         enum workload_role role)
 {
 	const uint64_t unit = role == ROLE_PRODUCER ? 1 : UINT64_C(1) << 32;
 	const uint64_t count =
-	    __atomic_add_fetch(&window->finished[buffer], finished ? unit : 0, __ATOMIC_ACQ_REL);
+	    __atomic_add_fetch(&window->finished[buffer], unit, __ATOMIC_ACQ_REL);
 	return (struct worker_counts){ (uint32_t)count, (uint32_t)(count >> 32) };
 }
 

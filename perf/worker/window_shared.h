@@ -26,7 +26,7 @@ struct window_worker {
 	/* Page-aligned, because a simulated worker touches only the start of this structure. */
 	_Alignas(4096) struct series warmup[OPERATION_CLOCKS]; /* the intervals of the warm-up */
 	int64_t lateness_ns;  /* how long after the common start it began */
-	int64_t cpu_ns;       /* that its process used in the window */
+	int64_t cpu_ns;       /* that its process used in the window and the drain */
 	uint64_t operations;  /* ever, the warm-up's too */
 	struct audit_log log; /* of who puts or gets */
 	bool present;         /* it has connected; a remote worker is also ready */
@@ -45,7 +45,7 @@ struct window_worker {
 	int64_t call_seen_ns; /* and when the harness first saw it */
 	struct joined_state joined;
 	struct bounded_buffer_watch watch;
-	struct rounds_worker rounds;     /* in a run with faults */
+	struct rounds_worker rounds;     /* without faults, only its `arrivals` is used */
 	char error[KEYS_SENTENCE_BYTES]; /* why it failed; "" */
 	char trace[KEYS_SENTENCE_BYTES]; /* for engine.remove, once it is dead; "" */
 	/* Last, so that all that a simulated worker touches fits in one page. */
@@ -98,7 +98,7 @@ struct window {
 	struct window_court *courts;
 	struct window_pair *pairs;
 	struct window_group *groups;
-	uint64_t *finished;         /* for each buffer; see window_finished() */
+	uint64_t *finished;         /* for each buffer; see window_add_finished() */
 	struct item_totals *counts; /* for each buffer */
 	struct series_interval *intervals;
 	size_t clocks; /* by which intervals are kept */
@@ -128,10 +128,12 @@ size_t window_recorders(const struct window *window);
 struct window_worker *window_recorder(const struct window *window, size_t index,
                                       enum workload_role *role);
 
-/* Count the workers of ${buffer} that have finished the phase; if ${finished}, add one of ${role}.
- */
-struct worker_counts window_finished(const struct window *window, size_t buffer,
-                                     enum workload_role role, bool finished);
+/* How many producers and consumers of ${buffer} have finished the phase. */
+struct worker_counts window_count_finished(const struct window *window, size_t buffer);
+
+/* Record that one more worker of ${role} has finished, and return the new counts. */
+struct worker_counts window_add_finished(const struct window *window, size_t buffer,
+                                         enum workload_role role);
 
 /* Add ${change} to the counts of ${buffer}, and return them. */
 struct item_totals window_count(const struct window *window, size_t buffer,
