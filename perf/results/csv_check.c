@@ -1,14 +1,16 @@
-/* csv_check.c: checks only the columns that are present, because users may delete columns. */
+/* csv_check.c: detects damaged result files. Absent columns are not checked, because users may
+ * delete columns. */
 #include "csv_check.h"
 
 #include <string.h>
 
 #include "perf/base/csv_value.h"
 
-/* Each row needs these IDs. run_id only links files, so it may be empty if it is in all rows. */
+/* The ID columns, whose cells must not be empty. As an exception, the whole run_id column may be
+ * empty, because it only links rows to other files. */
 static const char *const identities[] = { "run_id", "point_id" };
 
-/* ${quotient} = ${dividend} / ${divisor} */
+/* Triples of columns whose values must satisfy quotient = dividend / divisor. */
 static const struct ratio {
 	const char *quotient, *dividend, *divisor;
 } ratios[] = {
@@ -39,7 +41,7 @@ static int check_identity(const struct csv_table *table, const char *name,
 			                    "column \"%s\" is empty; if this line contains totals "
 			                    "or units, delete it",
 			                    name);
-		/* Spreadsheets read an ID such as 12345678e1234567 as a number. */
+		/* Detect a hex ID that a spreadsheet read as a number and saved as 1.2E+34. */
 		if (strchr(cell, '+') != NULL && csv_value_is_number(cell))
 			return csv_complain(complaint, table->lines[row + 1],
 			                    "column \"%s\": a spreadsheet converted the identifier "
@@ -60,7 +62,8 @@ static bool lost_decimal_point(double value, double expected)
 	return false;
 }
 
-/* In a locale with decimal commas, spreadsheets read 7264.153 as 7264153, and 7264.1534 as text. */
+/* Check ${ratio} in each row to detect lost decimal points: in a locale with decimal commas,
+ * spreadsheets read 7264.153 as 7264153. */
 static int check_ratio(const struct csv_table *table, const struct ratio *ratio,
                        const struct csv_complaint *complaint)
 {

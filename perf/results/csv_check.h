@@ -8,7 +8,7 @@
 #include "csv_read.h"
 #include "csv_split.h"
 
-/* Return 0, or EINVAL with a message in ${complaint}->error if ${table} has such damage. */
+/* Check ${table} for such edits. Returns 0, or EINVAL with a message in ${complaint}->error. */
 int csv_check(const struct csv_table *table, const struct csv_complaint *complaint);
 
 #endif

@@ -1,4 +1,4 @@
-/* csv_dialect.c: splits lines at all possible separators. A header has two known column names. */
+/* csv_dialect.c: detects a CSV file's format. A header must have at least two known columns. */
 #include "csv_dialect.h"
 
 #include <string.h>

@@ -17,7 +17,7 @@ struct csv_dialect {
 	size_t early_line;  /* the first line of data above the header, or 0 */
 };
 
-/* The dialect of ${length} bytes of UTF-8. */
+/* Detect the CSV dialect of ${text}, which is ${length} bytes of UTF-8. */
 struct csv_dialect csv_dialect_find(const char *text, size_t length);
 
 /* Return a pointer just past the line that begins at ${line}. */

@@ -1,4 +1,4 @@
-/* csv_index.c: see csv_index.h. */
+/* csv_index.c: sorts the row numbers of a CSV table, and finds rows by binary search. */
 #include "csv_index.h"
 
 #include <errno.h>

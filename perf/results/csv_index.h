@@ -16,7 +16,6 @@ struct csv_index {
 /* Sort the rows by the keys of ${index}. The caller frees ${index}->rows. Errors: ENOMEM. */
 int csv_index_make(struct csv_index *index);
 
-/* Whether rows ${a} and ${b} have equal sort keys. */
 bool csv_index_same(const struct csv_index *index, size_t a, size_t b);
 
 /* Point *${rows} to the rows whose first sort key is ${text}, and return their number. */

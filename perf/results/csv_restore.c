@@ -40,8 +40,8 @@ static struct csv_marks learn_marks(const struct csv_shape *shape)
 	return marks;
 }
 
-/* Return ${cell} in the harness's format, using ${buffer} as the buffer if the text changes. An
- * invalid number is not an error yet, because its column may never be read. */
+/* Return ${cell} in the harness's format; the result may point to ${buffer}. An invalid number is
+ * returned unchanged rather than rejected, because its column may never be read. */
 static const char *restore(const struct column *type, const char *cell,
                            const struct csv_marks *marks, char buffer[CSV_VALUE_BYTES])
 {
@@ -58,7 +58,8 @@ static const char *restore(const struct column *type, const char *cell,
 	}
 	if (is_one_of(type->name, name_columns))
 		return cell;
-	/* Every run has an engine, but pandas reads the name "null" as a missing value. */
+	/* pandas turns the engine name "null" into a missing value. Every run has an engine, so
+	 * restore that name. */
 	if (csv_value_is_missing(cell))
 		return strcmp(type->name, "engine") == 0 ? "null" : "";
 	const size_t length = strlen(cell);
@@ -69,7 +70,7 @@ static const char *restore(const struct column *type, const char *cell,
 	return strcmp(buffer, cell) != 0 ? buffer : cell;
 }
 
-/* The name of an external engine is the user's own text, so it keeps its capitals. */
+/* Whether the cell names an external engine. Users choose such names, so their case is kept. */
 static bool is_external_engine(const struct csv_shape *shape, size_t row, const struct column *type)
 {
 	for (size_t k = 0; strcmp(type->name, "engine") == 0 && k < shape->chosen_column_count;
@@ -82,7 +83,6 @@ static bool is_external_engine(const struct csv_shape *shape, size_t row, const 
 	return false;
 }
 
-/* Add the cell in ${row} and ${column} to the table. */
 static int add_cell(const struct csv_shape *shape, size_t row, size_t column,
                     const struct csv_marks *marks, size_t *at)
 {

@@ -78,9 +78,9 @@ static bool fits(const struct csv_shape *shape, size_t row, size_t shift)
 	return true;
 }
 
-/* R's write.table() starts each row with a name, for which the header has no cell. An unquoted
- * decimal comma or a trailing separator also adds a cell. If the column types cannot distinguish
- * these cases, accept only the row names 1, 2, 3 and so on. */
+/* Set ${shape}->shift if each row starts with an extra cell: the row name of R's write.table(). A
+ * decimal comma or a trailing separator also adds a cell, so if the column types match both with
+ * and without the shift, require the row names to be 1, 2, 3 and so on. */
 static void find_row_names(struct csv_shape *shape)
 {
 	const struct csv_rows *rows = shape->rows;
@@ -123,7 +123,8 @@ static bool is_header(const struct csv_shape *shape, size_t row, bool *same)
 	return names > 0;
 }
 
-/* Whether Excel may have shortened the row: no other row of its block is longer. */
+/* Whether Excel may have dropped trailing empty cells from ${row}, which is possible if no row in
+ * the same block of EXCEL_BLOCK_LINES lines is longer. */
 static bool is_cut_by_excel(const struct csv_rows *rows, size_t row)
 {
 	const size_t block = (rows->rows[row].line - 1) / EXCEL_BLOCK_LINES;
@@ -183,8 +184,8 @@ static int choose_rows(struct csv_shape *shape, const struct csv_complaint *comp
 	return 0;
 }
 
-/* Whether a column without a name can be left out: it is empty, or the first one, where R and
- * pandas number their rows. */
+/* Whether the unnamed ${column} can be dropped: either it is empty, or it is the first column,
+ * where R and pandas write row numbers. */
 static bool can_drop_column(const struct csv_shape *shape, size_t column)
 {
 	for (size_t i = 0; i < shape->chosen_row_count && column > 0; i++) {

@@ -1,5 +1,4 @@
-/* csv_split.h: the text of a CSV file split into cells by libcsv; rows may still differ in length.
- */
+/* csv_split.h: splits CSV text into rows of cells with libcsv. Rows may differ in length. */
 #ifndef PERF_CSV_SPLIT_H
 #define PERF_CSV_SPLIT_H
 
@@ -34,7 +33,7 @@ struct csv_rows {
 	size_t text_used, text_room;
 	size_t *cells; /* the offset of each cell in ${text} */
 	size_t cells_used, cells_room;
-	struct csv_row *rows; /* the header first */
+	struct csv_row *rows; /* rows[0] is the header */
 	size_t count, room;
 	bool cut; /* the last row is truncated; CSV_WHOLE_ROWS omits such a row */
 };

@@ -1,4 +1,4 @@
-/* lower_bounds.c: see lower_bounds.h. */
+/* lower_bounds.c: works out which latencies are affected by skipped or unfinished work. */
 #include "lower_bounds.h"
 
 #include <math.h>
@@ -10,7 +10,7 @@
 /* Measurements that have no histogram in histograms.csv. */
 #define LAG     "lag"     /* start delays, which omit skipped and unfinished operations */
 #define CALLS   "calls"   /* the latencies of all operations that started */
-#define BACKLOG "backlog" /* the number of waiting items, which skipping reduces */
+#define BACKLOG "backlog" /* the number of waiting items; too low if puts were skipped */
 
 static bool is(const char *text, const char *other)
 {
@@ -69,8 +69,8 @@ const char *lower_bounds_source(const struct column *column, enum operation_cloc
 	return column->print == cells_avg_latency ? CALLS : NULL;
 }
 
-/* Count the puts that were unblocked early. This happens when stalled consumers stop working and
- * empty the buffer at the end of a closed loop. */
+/* Return how many puts may have returned only because a closed-loop run ended: stalled consumers
+ * then empty the buffer without working, which unblocks every producer. */
 static double released_puts(const struct losses *losses)
 {
 	const bool stalled =
@@ -78,8 +78,8 @@ static double released_puts(const struct losses *losses)
 	return stalled ? losses->producers : 0;
 }
 
-/* Count the calls that the end of the drain cut short: at most one per worker, and never an exit.
- * In a closed loop, such a call has lasted for the whole drain. */
+/* Count the calls that were still running when the drain (the wait after the measurement) ended: at
+ * most one per worker, and never an exit. In a closed loop, each lasted the whole drain. */
 static struct censoring censored_calls(const struct losses *losses, const char *operation,
                                        const struct histogram *histogram)
 {

@@ -21,11 +21,12 @@ struct losses {
 struct losses lower_bounds_of_row(const struct row *row);
 struct losses lower_bounds_of_table(const struct csv_table *results, size_t row);
 
-/* The latencies that ${column} describes, named as in histograms.csv; "lag" and some others are not
- * in that file. NULL if the column is always exact. */
+/* Return the name of the measurement that ${column} summarises, such as "put" or "lag", and set
+ * *${clock} to its clock. Returns NULL if the column is never a lower bound. */
 const char *lower_bounds_source(const struct column *column, enum operation_clock *clock);
 
-/* The censored values among the latencies of ${source}, whose ${histogram} is NULL if unknown. */
+/* Count the values of the measurement ${source} that are censored (known only as lower bounds).
+ * ${histogram} may be NULL. */
 struct censoring lower_bounds_censoring(const struct losses *losses, const char *source,
                                         enum operation_clock clock,
                                         const struct histogram *histogram);

@@ -1,4 +1,4 @@
-/* offered.c: see offered.h. */
+/* offered.c: computes the arrival rates that an open-loop run schedules. */
 #include "offered.h"
 
 #include <math.h>
@@ -55,7 +55,7 @@ void offered_sizes_cut_cell(const struct column *column, const struct row *row, 
 		sentence(cell, COLUMNS_CELL_BYTES, "%zu", replay_sizes_cut(&row->point->factors));
 }
 
-/* How many operations of this type an arrival causes on average. */
+/* Return the average number of ${operation}s that one scheduled arrival causes. */
 static double share_of(const struct factors *factors, enum operation operation)
 {
 	double sharers =

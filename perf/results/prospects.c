@@ -1,4 +1,4 @@
-/* prospects.c: see prospects.h. A column that is not listed here may have a value in any run. */
+/* prospects.c: predicts empty result columns. Columns not listed here may be filled in any run. */
 #include "prospects.h"
 
 #include <fnmatch.h>
@@ -12,10 +12,10 @@
 #include "cells.h"
 #include "quota.h"
 
-/* Timing an item from its put to its get requires that all workers share a clock. */
+/* The traits that a run needs to time items from put to get. Forked workers share one clock. */
 #define ITEMS_TIMED (TRAIT(BUFFER) | TRAIT(AUDITED) | TRAIT(FORKED))
 
-/* A run fills a column only if it has the traits of every pattern that matches the name. */
+/* A column whose name matches `pattern` is empty unless the run has all the traits in `needs`. */
 static const struct {
 	const char *pattern;
 	uint64_t needs;
@@ -123,7 +123,8 @@ static void warn_of_expectation(struct warnings *warnings, const struct matrix *
 	}
 }
 
-/* Warn if fixed shares of work leave the fairness index empty, because `expect` then passes. */
+/* Warn if a condition on the fairness index would pass unchecked, because the scenario fixes each
+ * worker's operation count. Returns whether it warned. */
 static bool warn_of_quota(struct warnings *warnings, const struct matrix *matrix,
                           const struct scenario *scenario)
 {

@@ -6,7 +6,7 @@
 
 #include "columns.h"
 
-/* Warn about each expectation whose cell is certain to be empty. Returns their number. */
+/* Warn about each `expect` condition on a column that will be empty. Returns the warning count. */
 size_t prospects_warn(const struct suite *suite, const struct matrix *matrix, FILE *out);
 
 #endif

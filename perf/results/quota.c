@@ -1,4 +1,4 @@
-/* quota.c: see quota.h. */
+/* quota.c: finds the worker roles whose operation counts the scenario does not fix. */
 #include "quota.h"
 
 #include <string.h>
@@ -12,7 +12,8 @@ unsigned quota_free_roles(const struct factors *factors, bool overloaded)
 		[ROLE_LOCKER] = unscheduled,
 		[ROLE_PLAYER] = factors->processes > 2, /* a single pair alternates strictly */
 		[ROLE_BROADCASTER] = unscheduled,
-		[ROLE_LISTENER] = unscheduled && factors->monitors > 1, /* a broadcast wakes all */
+		/* The listeners of a single monitor do not compete: a broadcast wakes them all. */
+		[ROLE_LISTENER] = unscheduled && factors->monitors > 1,
 	};
 	unsigned roles = 0;
 	for (enum workload_role role = 0; role < WORKLOAD_ROLES; role++) {

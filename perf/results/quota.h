@@ -11,14 +11,14 @@
 #define QUOTA_COLUMN "jain_index"
 #define QUOTA_REASON "the scenario fixes each worker's share of the operations"
 
-/* The roles, as bits 1 << enum workload_role, whose workers compete for operations. Workers that
- * follow a schedule do so only if the run was ${overloaded}: it did not complete every arrival. */
+/* Return the roles whose workers compete for operations, as a mask of 1 << role. Workers with an
+ * arrival schedule compete only if the run was ${overloaded} (left arrivals uncompleted). */
 unsigned quota_free_roles(const struct factors *factors, bool overloaded);
 
 /* Like quota_free_roles(), for a stored run. Returns all roles if columns are missing. */
 unsigned quota_free_roles_of_row(const struct csv_table *results, size_t row);
 
-/* Empty the meaningless indices that earlier versions stored in ${results}. */
+/* Clear the fairness indices that earlier versions stored for runs in which no workers compete. */
 void quota_clear_stored(struct csv_table *results);
 
 #endif

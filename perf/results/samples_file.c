@@ -1,4 +1,4 @@
-/* samples_file.c: see samples_file.h. */
+/* samples_file.c: writes, appends to and filters samples.csv, which has a row per operation. */
 #include "samples_file.h"
 
 #include <errno.h>
@@ -15,7 +15,8 @@
 
 enum { HEADER_BYTES = 256 };
 
-/* A start can be slightly negative on another machine's clock, so -1 does not mean "unknown". */
+/* Write a time, or an empty cell unless ${known}. -1 cannot stand for "unknown", because a time
+ * from another machine's clock can be negative. */
 static void write_time(FILE *file, bool known, int64_t time_ns)
 {
 	if (known)
@@ -44,12 +45,12 @@ void samples_file_write(FILE *file, const struct row *row)
 		write_time(file, scheduled, sample->end_ns - sample->scheduled_ns);
 		fprintf(file, ",\"%s\"\n", outcomes[sample->outcome]);
 	}
-	/* A failed write empties the buffer. Add a byte, so that the caller's flush sets errno. */
+	/* stdio discards its buffer after a failed write. Buffer another byte, so that the caller's
+	 * fflush() fails too and sets errno. */
 	if (ferror(file))
 		fputc('\n', file);
 }
 
-/* The expected count comes from the histograms, so every missing row is detected. */
 int64_t samples_file_dropped(const struct factors *factors, const struct run_result *result)
 {
 	uint64_t timed = 0;
@@ -92,7 +93,7 @@ static int file_error(const char *path, char *error, size_t room)
 	return files_explain(errno != 0 ? errno : EIO, path, error, room);
 }
 
-/* One pass over a file. */
+/* The options and results of one copy_rows() pass over a samples file. */
 struct pass {
 	const char *path;
 	samples_file_keep *keep; /* NULL keeps all runs */
@@ -160,7 +161,7 @@ int samples_file_keep_runs(const char *path, samples_file_keep *keep, const void
 		return failure;
 	if (pass.gap)
 		return csv_write_whole(path, copy_rows, &pass, error, CSV_EDIT_ERROR_BYTES);
-	/* A crash damages only the end. Truncating needs no disk space for a copy. */
+	/* Only trailing rows are dropped, so truncate: unlike a copy, that needs no disk space. */
 	return truncate(path, pass.kept_bytes) == 0 ? 0
 	                                            : file_error(path, error, CSV_EDIT_ERROR_BYTES);
 }

@@ -1,4 +1,4 @@
-/* stored_quality.c: see stored_quality.h. */
+/* stored_quality.c: converts warnings to and from the quality_codes and quality_reasons cells. */
 #include "stored_quality.h"
 #include "monitor/base/sentence.h"
 
@@ -37,8 +37,8 @@ static enum quality_code code_named(const char *text)
 	return QUALITY_OTHER;
 }
 
-/* Derive the code from a message of schema 11 or earlier, which stored no codes. These texts must
- * stay as those releases wrote them. Also adds the bottleneck's code to *${codes}. */
+/* Return the quality code for a warning ${message} from a file without codes (schema 11 or older),
+ * and add any bottleneck that it names to *${codes}. The strings must match those old files. */
 static enum quality_code parse_old(const char *message, uint32_t *codes)
 {
 	static const char *const starts[QUALITY_CODES] = {

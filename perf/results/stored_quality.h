@@ -5,7 +5,7 @@
 #include "perf/quality/quality.h"
 #include "csv_read.h"
 
-/* Print the code of each message in order, and then the codes without a message. */
+/* List the warning codes in ${cell}: first those with messages, in message order, then the rest. */
 void stored_quality_print(const struct quality *quality, char cell[QUALITY_REASONS_BYTES]);
 
 struct quality stored_quality_read(const struct csv_table *results, size_t row);

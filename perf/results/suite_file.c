@@ -1,4 +1,4 @@
-/* suite_file.c: see suite_file.h. */
+/* suite_file.c: reads scenario files and passes them to the parser. */
 #include "suite_file.h"
 
 #include <errno.h>

@@ -1,4 +1,4 @@
-/* suite_file.h: parses scenario files with this machine's CPU count and the result columns. */
+/* suite_file.h: parses scenario files, supplying the parser with the CPU count and column table. */
 #ifndef PERF_SUITE_FILE_H
 #define PERF_SUITE_FILE_H
 
@@ -11,7 +11,8 @@ int suite_parse(const char *file, const char *text, size_t length, expand_enviro
 /* Read and parse ${file}. Errors: those of suite_parse(), or the errno value of a failed read. */
 int suite_read(const char *file, struct suite **suite, char error[SUITE_ERROR_BYTES]);
 
-/* The factors of the first point of the built-in scenario ${text}. Errors: as suite_parse(). */
+/* Parse the scenario ${text}; set ${factors} to its first run settings. Errors: as
+ * suite_parse(). */
 int suite_factors(const char *text, struct factors *factors, char error[SUITE_ERROR_BYTES]);
 
 /* Read the resolved.ini of the run directory ${folder}, and its traces. */

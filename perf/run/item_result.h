@@ -1,5 +1,5 @@
-/* item_result.h: what a run measured of its items, from a put's intended start to the consumer's
- * work. */
+/* item_result.h: a run's measurements of queued items. Each item is timed from the scheduled start
+ * of its put until a consumer works on it. */
 #ifndef PERF_ITEM_RESULT_H
 #define PERF_ITEM_RESULT_H
 
@@ -20,13 +20,13 @@ struct item_interval {
 	int64_t backlog_max;
 };
 
-/* All zero, with an empty histogram, until item_flow_add() adds a window. */
+/* Item statistics over the window (the measured period). All zero until item_flow_add(). */
 struct item_result {
 	int64_t window_ns; /* 0: items were not traced */
 	int64_t arrived;   /* items that became due in the window */
 	int64_t delivered; /* items on which a consumer started in the window */
 	struct histogram latency, job_latency;
-	int64_t unfinished; /* values in each histogram that are lower bounds */
+	int64_t unfinished; /* unfinished items; their recorded latencies are lower bounds */
 	int64_t jobs_lost;  /* confirmed puts whose work no consumer finished, because of a fault */
 	int64_t jobs_repeated; /* completions of a job after its first, because of a fault */
 	double work_ns;        /* the mean working time per consumer in the window */
@@ -35,7 +35,7 @@ struct item_result {
 	int64_t backlog_fall; /* the largest decrease from an earlier peak */
 	/* The backlog at the start, in the middle and at the end of the run. */
 	int64_t backlog_first, backlog_middle, backlog_last;
-	/* Under a repeating load: its low point in the last period minus that in the first. */
+	/* For a periodic load: the minimum backlog of the last period minus that of the first. */
 	int64_t backlog_low_rise;
 	struct item_interval *intervals; /* in order of time; struct run_result owns them */
 	size_t interval_count;

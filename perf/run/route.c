@@ -1,4 +1,4 @@
-/* route.c: see route.h. */
+/* route.c: gives each worker its endpoint, which is either the server or a proxy in front of it. */
 #include "route.h"
 
 #include <ctype.h>
@@ -25,8 +25,8 @@ struct route {
 	char server[SERVER_KEY_LINKED_BYTES];
 	struct proxy *proxy;
 	size_t links;
-	int64_t proxy_rtt_ns; /* -1: the run has no rtt */
-	bool existing;        /* the harness has not started the server */
+	int64_t proxy_rtt_ns; /* the round trip through the proxy; -1 without `rtt` */
+	bool existing;        /* the server was already running, not started by the harness */
 };
 
 int route_open_direct(const struct factors *factors, const char *server, struct route **route)
@@ -177,11 +177,9 @@ void route_close(struct route **route)
 	*route = NULL;
 }
 
-/*
- * Behind a proxy, the server's own rules wait for the lease of a crashed client. A run with faults
- * therefore fixes a grace period, which must allow for a reconnection. In a crash recovery run,
- * only a crash closes a connection, so the shortest grace period reproduces a direct connection.
- */
+/* By default, a server behind a proxy waits for a crashed client's whole lease. To avoid that, a
+ * run with faults sets a grace period long enough to reconnect. In a crash recovery run no client
+ * reconnects, so 1 ms is used, to detect a crash as fast as over a direct connection. */
 int64_t route_grace_ns(const struct factors *factors)
 {
 	const enum run_kind kind = workload_run_kind(factors);

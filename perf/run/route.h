@@ -29,14 +29,14 @@ int route_open(const struct factors *factors, const char *server, uint64_t seed,
  * server_key_with_link(). */
 int route_open_direct(const struct factors *factors, const char *server, struct route **route);
 
-/* The endpoint of ${worker}, with the prefix of its link. Valid until route_close(). "" if
- * ${route} is NULL. */
+/* Return the endpoint for ${worker} to connect to, including any prefix such as "tls+", or "" if
+ * ${route} is NULL. The string is valid until route_close(). */
 const char *route_endpoint(const struct route *route, size_t worker);
 
 /* Returns NULL if the route has no proxy. */
 struct proxy *route_proxy(const struct route *route);
 
-/* Report the measurements. Errors: the proxy has exited, with a message in ${error}. */
+/* Store the proxy's measurements in ${result}. Fails, setting ${error}, if the proxy has exited. */
 int route_report(const struct route *route, struct route_result *result,
                  char error[KEYS_SENTENCE_BYTES]);
 
@@ -47,7 +47,7 @@ void route_explain(const struct route *route, char *text, size_t room_bytes);
 /* Stop the proxy, free *${route} and null it; it may be NULL. */
 void route_close(struct route **route);
 
-/* The reconnect grace period for a server that the harness starts; -1: the server's own rules. */
+/* Return the reconnect grace period to start the server with, or -1 to keep its default. */
 int64_t route_grace_ns(const struct factors *factors);
 
 #endif

@@ -1,4 +1,4 @@
-/* route_result.c: see route_result.h. The thresholds are explained in docs/measuring.md. */
+/* route_result.c: checks the proxy's accuracy. docs/measuring.md explains the thresholds. */
 #include "route_result.h"
 
 #include <math.h>

@@ -1,4 +1,4 @@
-/* route_result.h: what a run with an `rtt` measures about its network, and the verdict on it. */
+/* route_result.h: the measured accuracy of the network delay that the proxy adds for `rtt`. */
 #ifndef PERF_ROUTE_RESULT_H
 #define PERF_ROUTE_RESULT_H
 
@@ -13,7 +13,7 @@ struct route_result {
 	double proxy_cpu_ratio;  /* the proxy's share of one CPU while there was traffic */
 };
 
-/* Mark the run as suspect if its network was not the requested one. */
+/* Mark the run as suspect if the proxy did not deliver the requested delay accurately. */
 void route_result_judge(const struct route_result *result, const struct factors *factors,
                         struct quality *quality);
 

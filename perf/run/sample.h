@@ -7,8 +7,8 @@
 
 enum sample_outcome {
 	SAMPLE_COMPLETED,
-	SAMPLE_UNFINISHED,  /* still in progress at the end of the drain, which is its end_ns */
-	SAMPLE_NOT_STARTED, /* still waiting for its worker at the end of the drain */
+	SAMPLE_UNFINISHED,  /* still running when the run stopped waiting for it, at end_ns */
+	SAMPLE_NOT_STARTED, /* due, but its worker had not started it when the run ended */
 	SAMPLE_OUTCOMES
 };
 

@@ -1,4 +1,4 @@
-/* simulator.c: the harness's side of simulator.h, and the transfer that both sides use. */
+/* simulator.c: controls the simulator process. Also has the socket I/O that both processes use. */
 #include "simulator.h"
 
 #include <errno.h>
@@ -44,7 +44,7 @@ struct transfer {
 	bool good;
 };
 
-/* Returns the array. A receiver gets a new one, because ${array} is the sender's address. */
+/* Send and return ${array}; or, when receiving, ignore ${array} and return a malloc'd array. */
 static void *transfer_array(struct transfer *transfer, void *array, size_t bytes)
 {
 	if (transfer->direction == SIMULATOR_RECEIVE)
@@ -135,7 +135,7 @@ int simulator_stop(struct simulator *simulator)
 	return status;
 }
 
-/* Relay the progress, and then receive the result. Returns 0 if it is complete. */
+/* Relay the simulator's progress reports, then receive its result. Returns 0 if all of it came. */
 static int follow(struct run *run, struct simulator *simulator)
 {
 	const struct run_request *request = run->request;

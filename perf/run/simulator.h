@@ -1,6 +1,6 @@
 /*
- * simulator.h: a run with clock = virtual. It happens in a child, the program of perf/simulator/,
- * because virtual time replaces the clock at link time.
+ * simulator.h: performs a run with clock = virtual in a child process. The child is a separate
+ * program (perf/simulator/), because virtual time replaces the real clock at link time.
  *
  * The child's standard input is a socket. The harness sends a job. The child sends progress
  * reports, an empty report, and then the result. Both programs must come from the same build.
@@ -12,10 +12,10 @@
 #include "run_internal.h"
 
 struct simulator_job {
-	uint64_t layout; /* SIMULATOR_LAYOUT */
+	uint64_t layout; /* SIMULATOR_LAYOUT, to detect programs from different builds */
 	int64_t seed;
 	struct factors factors;
-	char profile[PROFILE_TEXT_BYTES]; /* the rate profile's text; factors may only name it */
+	char profile[PROFILE_TEXT_BYTES]; /* the full rate profile; factors may have just a name */
 };
 
 #define SIMULATOR_LAYOUT (sizeof(struct simulator_job) + sizeof(struct run_result))
@@ -23,7 +23,7 @@ struct simulator_job {
 
 /* A progress report, with the members of struct run_view. */
 struct simulator_progress {
-	char round[32]; /* "": the result follows */
+	char round[32]; /* the phase's name; "" in the last report before the result */
 	uint64_t done;
 	int64_t p99_ns;
 	int64_t virtual_ns;
@@ -47,7 +47,7 @@ bool simulator_transfer(int socket, enum simulator_direction direction, void *da
 bool simulator_transfer_result(int socket, enum simulator_direction direction,
                                struct run_result *result);
 
-/* Transfer the trace of ${factors}, if they have one. The receiver never frees it. */
+/* Send or receive the trace in ${factors}, if any. A received trace is never freed. */
 bool simulator_transfer_trace(int socket, enum simulator_direction direction,
                               struct factors *factors);
 

@@ -1,4 +1,4 @@
-/* column.c: translates the names that tables print into the names of columns. */
+/* column.c: maps the headings of printed tables to the names of CSV columns. */
 #include "column.h"
 
 #include <ctype.h>
@@ -36,7 +36,7 @@ static const char *const aliases[][2] = {
 	{ "poll", "poll_interval_ns" },
 };
 
-/* Find a percentile such as "_p99_5" that only ${ending} follows in ${name}; NULL if none. */
+/* If ${name} ends with a percentile such as "_p99_5" plus ${ending}, point to it; else NULL. */
 static const char *find_percentile(const char *name, const char *ending)
 {
 	const char *p = strrchr(name, 'p');
@@ -98,7 +98,8 @@ static const struct column *find(const struct column_table *table, const char *n
 	return NULL;
 }
 
-/* Create the column for any percentile. Only a latency with a p90 column has a histogram for it. */
+/* Find or create the column ${name} for a percentile that is not stored, by copying the same
+ * latency's p90 column. Returns NULL without such a column, as there is then no histogram. */
 static const struct column *derive(const struct column_table *table, const char *name)
 {
 	static struct derived {

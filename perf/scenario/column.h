@@ -32,7 +32,7 @@ struct column {
 	column_print *print; /* NULL if the file's writer formats the cell itself */
 	/* The parameters of the print function: */
 	const char *key; /* a scenario key */
-	uint64_t when;   /* traits of the runs that always show the key; 0: those that use it */
+	uint64_t when;   /* always fill the cell in runs with these traits; 0: if `key` applies */
 	size_t offset;   /* the value's offset in struct run_result or struct audit_result */
 	double quantile; /* a latency's quantile, CELLS_LATENCY_MEAN or CELLS_LATENCY_MAX */
 	enum operation operation;

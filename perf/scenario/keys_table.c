@@ -20,7 +20,8 @@
 #define RATE(low, high)  .type = KEY_RATE, .minimum = (low), .maximum = (high)
 #define PERCENT(high)    .type = KEY_PERCENT, .maximum = (high)*UNITS_PPM_PER_PERCENT
 #define WORD(list)       .type = KEY_WORD, .words = (list)
-/* The key keeps its value even where it does not apply, because released point_ids include it. */
+/* Declare a key that needs ${traits}, but is not reset in runs that lack them: a reset would change
+ * the point_ids of existing results. */
 #define UNSETTLED(traits) .needs = (traits), .kept_without = (traits)
 #define COST(field, low, text)                                                                     \
 	SCENARIO(costs.field), TIME(low, DMONITOR_NS_PER_S),                                       \

@@ -1,4 +1,4 @@
-/* network.c: see network.h. */
+/* network.c: estimates how much time a simulated network delay adds to a run. */
 #include "network.h"
 
 #include <math.h>
@@ -28,12 +28,12 @@ int64_t network_trips_ns(const struct factors *factors, int64_t trips)
 	return trips * (delay.rtt_ns + delay.jitter_ns);
 }
 
-/* Consecutive round trips in a run with a fixed number of items. */
+/* Estimate how many sequential round trips a run with a fixed number of items takes. */
 static double item_trips(const struct factors *factors)
 {
 	const double producers = (double)factors->producers;
 	const double items = (double)(factors->items + factors->warmup) * producers;
-	/* Workers use a queue concurrently. */
+	/* With a queue, the workers' round trips overlap, so divide by the number of workers. */
 	const double queue_trips = items / fmin((double)factors->batch, (double)factors->capacity) /
 	                           fmin(producers, (double)factors->consumers);
 	if (workload_has_queue(factors))
@@ -41,7 +41,8 @@ static double item_trips(const struct factors *factors)
 	switch (factors->engine) {
 	case ENGINE_MONITOR:
 	case ENGINE_MONITOR_POLL:
-		/* Puts and gets alternate in one monitor; lending moves a full buffer per turn. */
+		/* The monitor serialises all calls. With lock caching (lend), each lock handover
+		 * moves a full buffer instead of one item. */
 		return 2.5 * items / (factors->lend == LEND_YES ? (double)factors->capacity : 1);
 	case ENGINE_ZOOKEEPER:
 	case ENGINE_ETCD:

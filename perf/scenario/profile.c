@@ -17,7 +17,6 @@ bool profile_repeats(const struct profile *profile)
 	return profile->steps[profile->count - 1].length_ns > 0;
 }
 
-/* The change of the rate in one second. */
 static double slope(const struct profile_step *step)
 {
 	if (step->length_ns == 0)

@@ -31,7 +31,7 @@ struct profile_step {
 	double before; /* expected arrivals in all earlier steps */
 };
 
-/* With a trace, the arrivals come from `replay`, and there is one endless step of 0/s. */
+/* A parsed rate profile. For a trace, `replay` has the arrivals and the only step is 0/s. */
 struct profile {
 	struct replay replay;
 	size_t count;      /* 0: there is no profile */
@@ -42,8 +42,8 @@ struct profile {
 
 /**
  * profile_parse(text, profile, canonical, error):
- * Read ${text}, a profile, its name or PROFILE_NONE. ${canonical} gets its standard spelling, or
- * its name if that does not fit.
+ * Parse ${text}, which is a profile, a name from profile_name(), or PROFILE_NONE. Store the
+ * normalised text in ${canonical}, or the profile's short name if the text does not fit.
  *
  * Errors   EINVAL  with a message in ${error}
  */
@@ -68,8 +68,8 @@ void profile_shorten(char text[KEYS_TEXT_BYTES], double scale, int64_t min_rate)
 /* Whether the arrivals of a run follow its rate_profile instead of its rate. */
 bool profile_applies(const struct factors *factors);
 
-/* The load that a run offers: its profile, a single endless step for a constant rate, or no step
- * in closed-loop mode. The functions below need at least one step. */
+/* Set ${profile} to the run's arrival rate. A constant rate gives one endless step. A closed loop
+ * gives no steps, and such a profile must not be passed to the functions below. */
 void profile_of(const struct factors *factors, struct profile *profile);
 
 /* A few words for the load of an open-loop run: "500/s", or "100/s..2000/s" for a profile. */

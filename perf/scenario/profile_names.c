@@ -1,7 +1,5 @@
-/*
- * profile_names.c: short names for long rate profiles. The factors of a point have room only for
- * the name, so each long profile is stored once, here, until the process exits.
- */
+/* profile_names.c: maps short names to rate profiles that are too long for struct factors, which
+ * then holds only the name. The profiles stay here until the process exits. */
 #include "profile.h"
 
 #include <errno.h>

@@ -22,8 +22,8 @@ enum { DEPTH_MAX = 4, WORD_BYTES = 64, STEP_MIN_NS = 1000 };
 struct parser {
 	const char *at;
 	struct profile *profile;
-	char *canonical; /* receives the standard spelling; has PROFILE_TEXT_BYTES */
-	size_t length;   /* the length of that spelling, even if it does not fit */
+	char *canonical; /* output: the normalised text, in PROFILE_TEXT_BYTES */
+	size_t length;   /* the length of the normalised text, even if it does not fit */
 	char *error;
 	double scale;
 	int digits; /* significant digits of a scaled length; 0 disables scaling */
@@ -101,7 +101,7 @@ static int take_rate(struct parser *parser, const char *phrase, double *per_s)
 	return 0;
 }
 
-/* Rounds down, so that a profile that fitted its window still fits the shorter one. */
+/* Scale a step's length. Round down, so that the profile still fits in the equally scaled run. */
 static int64_t scale_length(const struct parser *parser, int64_t length_ns)
 {
 	int64_t scaled_ns = llround((double)length_ns * parser->scale);
@@ -247,7 +247,7 @@ static int parse(struct parser *parser)
 	return 0;
 }
 
-/* Parse, and put the standard spelling or the name in ${value}. */
+/* Parse a profile, and store its normalised text in ${value}, or a short name if it is too long. */
 static int parse_value(struct parser parser, char value[KEYS_TEXT_BYTES])
 {
 	char canonical[PROFILE_TEXT_BYTES];
@@ -274,7 +274,8 @@ void profile_shorten(char text[KEYS_TEXT_BYTES], double scale, int64_t min_rate)
 	struct profile profile;
 	char shorter[KEYS_TEXT_BYTES];
 	char error[KEYS_TEXT_BYTES];
-	/* Drop digits until the text fits without needing a name; released point_ids rely on it. */
+	/* Use fewer significant digits until the text fits in KEYS_TEXT_BYTES. Replacing the text
+	 * with a short name instead would change the point_ids of existing results. */
 	for (int digits = 3; digits > 0; digits--) {
 		struct parser parser = { .at = profile_text(text),
 			                 .profile = &profile,

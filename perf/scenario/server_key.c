@@ -1,4 +1,4 @@
-/* server_key.c: see server_key.h. The library's own parser reads the endpoints. */
+/* server_key.c: interprets the scenario key `server`, using the library's endpoint parser. */
 #include "server_key.h"
 
 #include <errno.h>

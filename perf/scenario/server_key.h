@@ -1,7 +1,5 @@
-/*
- * server_key.h: the value of the key `server`, which is any endpoint that the library accepts, and
- * its relation to the keys `link` and `transport`. Pure.
- */
+/* server_key.h: interprets the scenario key `server`, a list of endpoints. An endpoint implies a
+ * `transport`, and a prefix such as "tls+" selects its `link` (connection type). Pure. */
 #ifndef PERF_SERVER_KEY_H
 #define PERF_SERVER_KEY_H
 
@@ -11,10 +9,10 @@
 
 #include "perf/base/factors.h"
 
-/* NULL if a client can connect to ${list}, one or more endpoints; otherwise what is wrong. */
+/* Validate the endpoints in ${list}. Returns NULL, or a message that says what is wrong. */
 const char *server_key_fault(const char *list);
 
-/* The link that the prefix of ${endpoint} selects, and the text after that prefix. */
+/* Split ${endpoint}: return the LINK_* value of its prefix, or the text after the prefix. */
 int64_t server_key_link(const char *endpoint);
 const char *server_key_bare(const char *endpoint);
 
@@ -27,11 +25,11 @@ static inline int64_t server_key_encryption(int64_t link)
 	return link == LINK_ZEROMQ ? LINK_PLAIN : link;
 }
 
-/* The link that a run uses if its scenario sets ${link} and the server ${endpoint}, which may be
- * KEYS_SPAWN. A prefix overrides ${link}, and an existing server needs one for encryption. */
+/* Return the LINK_* value that a run really uses: ${link} if ${endpoint} is KEYS_SPAWN, else that
+ * of the endpoint's prefix. Without a prefix, ${link} applies only if it is unencrypted. */
 int64_t server_key_link_in_effect(const char *endpoint, int64_t link);
 
-/* Whether an endpoint of `server` selects a link other than that of the settled ${factors}. */
+/* Whether any endpoint in ${factors}->server implies a link other than ${factors}->link. */
 bool server_key_mixes_links(const struct factors *factors);
 
 /* Set `link` and `transport` to what an existing server's endpoint selects. */

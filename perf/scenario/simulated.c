@@ -1,4 +1,4 @@
-/* simulated.c: see simulated.h. */
+/* simulated.c: estimates the time and memory that a simulated run needs. */
 #include "simulated.h"
 
 #include <math.h>
@@ -9,7 +9,7 @@
 #include "profile.h"
 #include "workload.h"
 
-/* Each worker may need two turns in each phase: connecting, warm-up, measurement and drain. */
+/* Timeouts let each worker enter twice in each phase: connect, warm-up, measurement and drain. */
 enum { SLACK_TURNS = 8 };
 
 #define HOUR_NS          (3600 * DMONITOR_NS_PER_S)
@@ -146,14 +146,14 @@ double simulated_memory_bytes(const struct factors *factors)
 	const double operations = count_remote_operations(factors);
 	const double slots =
 	    (double)factors->capacity * (double)workload_monitors(factors, ROLE_PRODUCER);
-	/* Each worker has a batch. A ring uses all its slots in turn; the other storages may stay
-	 * empty. */
+	/* Count the items in memory: a batch per worker, plus the slots that a shared-memory ring
+	 * touches as it cycles. Other storage types may stay empty, so they add nothing. */
 	const double items =
 	    users * (double)factors->batch +
 	    (factors->storage == BOUNDED_BUFFER_SHARED_MEMORY ? fmin(slots, operations / 2) : 0);
-	/* A run with faults empties its logs after each round. */
+	/* Count a log entry per operation, except with faults: each round then empties the logs. */
 	const double entries = workload_run_kind(factors) == RUN_WITH_FAULTS ? 0 : operations;
-	/* Both the simulator and the harness make a reshaped copy of a trace. */
+	/* If the trace is scaled or spread, the simulator and the harness each make a copy. */
 	const struct replay replay = replay_of(factors);
 	const bool reshaped = replay.volume != 1 || factors->trace_spread_ns > 0;
 	const double trace = replay.trace != NULL ? (double)trace_bytes(replay.trace->count) : 0;

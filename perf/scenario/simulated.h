@@ -14,13 +14,13 @@ double simulated_request_ns(const struct factors *factors);
  * every queued worker has had its turn, which takes long if thousands share a monitor. */
 int64_t simulated_slack_ns(const struct factors *factors);
 
-/* A run that simulates a trace or more than a day replaces the default lease with a longer one,
- * because simulating days of heartbeats takes minutes. */
+/* A simulated run is "long" if it replays a trace or exceeds a day. simulated_lease_ns() then
+ * replaces the default lease with an hour, because simulating days of heartbeats takes minutes. */
 bool simulated_is_long(const struct factors *factors);
 int64_t simulated_lease_ns(const struct factors *factors);
 
-/* Rough estimates of the simulator's real time, of the part of it that heartbeats and polls take,
- * and of its memory. They affect no result. */
+/* Rough estimates of a simulation's wall-clock time, the wall-clock time spent on heartbeats and
+ * polls alone, and its memory use. They do not affect results. */
 double simulated_real_ns(const struct factors *factors);
 double simulated_idle_ns(const struct factors *factors);
 double simulated_memory_bytes(const struct factors *factors);

@@ -1,4 +1,4 @@
-/* suite_name.c: see suite_name.h. */
+/* suite_name.c: validates suite names, and derives them from file names. */
 #include "suite_name.h"
 
 #include <ctype.h>
@@ -34,7 +34,7 @@ static bool is_allowed(uint32_t character)
 	return true;
 }
 
-/* The size of the longest prefix of the UTF-8 ${name} within ${characters} and ${bytes}. */
+/* Return the byte length of the UTF-8 ${name} when cut to at most ${characters} and ${bytes}. */
 static size_t prefix_bytes(const char *name, size_t characters, size_t bytes)
 {
 	size_t length = 0;

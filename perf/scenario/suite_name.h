@@ -1,7 +1,5 @@
-/*
- * suite_name.h: validates and derives suite names. They appear in directory names, CSV cells and
- * chart titles, and may use any alphabet. Pure.
- */
+/* suite_name.h: validates and derives suite names. The names appear in directory names, CSV cells
+ * and chart titles, and may use any alphabet. Pure. */
 #ifndef PERF_SUITE_NAME_H
 #define PERF_SUITE_NAME_H
 

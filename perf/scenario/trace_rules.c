@@ -1,4 +1,4 @@
-/* trace_rules.c: see trace_rules.h. */
+/* trace_rules.c: derives a run's automatic time limits and its load from the replayed trace. */
 #include "trace_rules.h"
 
 #include <math.h>
@@ -25,7 +25,8 @@ static int64_t rest_of_trace_ns(struct replay replay, int64_t spread_ns)
 {
 	replay.start_ns -= spread_ns;
 	const int64_t last_ns = replay_time_ns(&replay, replay.trace->count - 1);
-	int64_t step_ns = DMONITOR_NS_PER_MS; /* rounds up by at most 0.1 % of a longer trace */
+	/* the rounding unit; grows to at most 0.1 % of last_ns */
+	int64_t step_ns = DMONITOR_NS_PER_MS;
 	while (step_ns < DMONITOR_NS_PER_S && 10000 * step_ns <= last_ns)
 		step_ns *= 10;
 	return last_ns < 0 ? step_ns : (last_ns / step_ns + 1) * step_ns;
@@ -55,8 +56,8 @@ bool trace_rules_overloads(const struct factors *factors)
 	           (double)window_ns * count_rows(&replay, 0, window_ns);
 }
 
-/* Enough time for all rows even if they arrived at the end of the window, with a factor of two to
- * spare. A run ends as soon as its last item is finished, so a long drain costs nothing. */
+/* Return how long to wait for unfinished items after the measurement: twice the time to process all
+ * trace rows. A long limit costs nothing, because a run ends with its last item. */
 static int64_t full_drain_ns(const struct factors *factors, const struct replay *replay)
 {
 	const double rows = count_rows(replay, -factors->warmup_ns, factors->duration_ns);

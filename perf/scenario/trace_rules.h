@@ -4,13 +4,13 @@
 
 #include "keys.h"
 
-/* Replace `drain = auto` and `max_lag = auto`, and with a trace also `duration = 0`. */
+/* Compute the times for `drain = auto`, `max_lag = auto` and, with a trace, `duration = 0`. */
 void trace_rules_settle(struct factors *factors);
 
-/* Restore the automatic duration and drain, so that a point_id does not depend on their values. */
+/* Reset a computed duration and drain to 0 and `auto`, so that they do not affect the point_id. */
 void trace_rules_unsettle(struct factors *factors);
 
-/* The work that the average consumer gets from the rows between these times; 0 without a trace. */
+/* Return the work time per consumer of the trace rows between these times; 0 without a trace. */
 double trace_rules_work_ns(const struct factors *factors, int64_t from_ns, int64_t until_ns);
 
 /* Whether the trace brings more work than the consumers can do in the measured window. A burst at

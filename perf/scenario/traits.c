@@ -34,7 +34,7 @@ uint64_t traits_of(const struct factors *run)
 	const bool redelivers =
 	    kind == RUN_WITH_FAULTS &&
 	    (ENGINE_HAS(RESERVES) || (ENGINE_HAS(BATCHES) && run->ack == ACK_YES));
-	/* These faults have no duration. The lease determines how long the others last. */
+	/* The faults that are instantaneous. The duration of other faults depends on the lease. */
 	const fault_set instant =
 	    1U << FAULT_CONTROL | 1U << FAULT_KILL | 1U << FAULT_CUT | 1U << FAULT_SERVER;
 	const bool has_lasting_faults = workload_of_jobs(run) && (workload_faults(run) & ~instant);
@@ -77,7 +77,8 @@ void traits_settle(struct factors *factors)
 		if ((key->needs & ~key->kept_without & ~traits) == 0 ||
 		    (key->kept_in & traits) != 0)
 			continue;
-		/* A key added after the first release gets its default, which point_ids omit. */
+		/* Reset the unused key. A key added after the first release gets its default, which
+		 * point_ids omit, so that the IDs of existing results stay valid. */
 		const char *text = key->later ? key->fallback : idle_text(key);
 		if (text != NULL)
 			(void)keys_read(key, text, &value, wrong);

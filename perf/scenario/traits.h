@@ -1,7 +1,5 @@
-/*
- * traits.h: the properties of a run that decide whether a key applies to it. traits_table.h defines
- * them, and each key in keys_table.c lists those that it needs.
- */
+/* traits.h: traits are boolean properties of a run that decide which scenario keys apply to it.
+ * traits_table.h defines the traits, and keys_table.c lists the traits that each key needs. */
 #ifndef PERF_TRAITS_H
 #define PERF_TRAITS_H
 
@@ -29,7 +27,7 @@ bool traits_apply(const struct key *key, const struct factors *factors);
 /* Whether a run with ${factors} and ${traits} depends on its seed. */
 bool traits_is_random(const struct factors *factors, uint64_t traits);
 
-/* Reset the keys that the run does not use, so that they cannot distinguish two points. */
+/* Reset the keys that the run does not use, so that equivalent runs have equal ${factors}. */
 void traits_settle(struct factors *factors);
 
 /* Whether ${value} turns the key's feature off, so that ignoring it needs no warning. */

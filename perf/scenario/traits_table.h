@@ -37,14 +37,15 @@ ROW(SINGLE_CALLS, !items_only || HAS(STORES) || !workload_has_batches(run),
 ROW(POLLS, ENGINE_HAS(POLLS), "the engine `monitor-poll`, `redis-poll` or `nats`")
 ROW(POLLS_HERE, HAS(POLLS) && !plain_buffer,
     "an engine that polls (`monitor-poll`, `nats`, or the lock of `redis-poll`)", TRAIT(POLLS))
-/* With every engine, the lease limits the wait for a failed holder's successor. */
+/* `lease` applies to any engine if the holder is killed or stopped: it bounds the recovery wait. */
 ROW(LEASED,
     (ENGINE_HAS(LEASES) && !plain_buffer) || redelivers || has_lasting_faults ||
         WORKLOAD(KILLED_HOLDER) || WORKLOAD(STOPPED_HOLDER),
     "leases (`monitor`, `postgresql`, `zookeeper`, the etcd engines, or the locks of `redis-poll`, "
     "`redis-lease` and `valkey`), redelivery after `faults`, or the workload `killed_holder` or "
     "`stopped_holder`")
-/* The start script of an in-memory server either enables its log or rejects the durability. */
+/* This includes an in-memory server if `durability` is requested: its start script then either
+ * enables logging to disk or fails. */
 ROW(DURABLE,
     ENGINE_HAS(DURABLE) ||
         (engine->server != NULL && HAS(AUDITED) && run->durability >= DURABILITY_PROCESS),

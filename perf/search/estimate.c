@@ -1,4 +1,4 @@
-/* estimate.c: each row starts when it has arrived and the earliest consumer is free. */
+/* estimate.c: an ideal queue, in which each traced job starts as soon as a consumer is free. */
 #include "estimate.h"
 
 #include <math.h>
@@ -15,7 +15,7 @@
 
 enum latency { WAIT, JOB, LATENCIES };
 
-/* The latency for which ${limit} sets a maximum, or LATENCIES. */
+/* Return which latency ${limit} sets a maximum for, or LATENCIES if neither. */
 static enum latency latency_of(const struct expectation *limit)
 {
 	if (limit->relation != EXPECT_LE && limit->relation != EXPECT_LT)
@@ -91,7 +91,7 @@ struct estimate estimate_serve(const struct point *point, size_t first, size_t e
 		                                        : distribution_draw(&work, &random);
 		put_ns = MAX(due_ns, put_ns + put_gap_ns);
 		const int64_t start_ns = MAX(put_ns, consumers > 0 ? free_ns[0] : 0) + call_ns;
-		/* The cap exceeds every limit, and keeps an overload within the histogram. */
+		/* Cap the wait to fit the histogram. A capped wait still exceeds every limit. */
 		const int64_t wait_ns = MIN(start_ns - due_ns, 2 * DISTRIBUTION_MAX_NS);
 		if (consumers > 0)
 			replace_earliest(free_ns, consumers, due_ns + wait_ns + work_ns);
@@ -111,7 +111,7 @@ int64_t *estimate_warm_up(const struct point *point, size_t consumers)
 	return free_ns;
 }
 
-/* One repetition of a search. Its probes share one shaped trace if only the consumers vary. */
+/* One repetition of a search. `shaped` caches trace_shape()'s result if only `consumers` varies. */
 struct repetition {
 	int64_t seed, spread_ns;
 	struct trace *shaped;

@@ -1,11 +1,11 @@
-/* estimate.h: the replay of a trace through an ideal FIFO queue, which takes milliseconds. It
- * chooses the first probes of a search and explains the answer, but never decides it. Pure. */
+/* estimate.h: predicts latencies quickly by replaying a trace through an ideal FIFO queue. A search
+ * uses this only to choose the first values to test and to explain its answer. Pure. */
 #ifndef PERF_ESTIMATE_H
 #define PERF_ESTIMATE_H
 
 #include "perf/scenario/matrix/matrix.h"
 
-/* The limit that a replay comes closest to, or exceeds the most. */
+/* A replay's result for the latency limit with the highest ratio of predicted value to limit. */
 struct estimate {
 	const struct expectation *limit; /* NULL without rows, or without a limit on latency */
 	double value_ns;
@@ -13,7 +13,8 @@ struct estimate {
 	double work_ns; /* the total work time of the rows */
 };
 
-/* Whether the ideal queue can model ${point}, and at least one of its limits if it has any. */
+/* Whether the ideal queue can model the workload of ${point}. If the scenario has `expect`
+ * conditions, at least one must be an upper limit on item or job latency. */
 bool estimate_applies(const struct point *point);
 
 /* Simulate the rows [${first}, ${end}) of the trace of ${point}. ${free_ns} is a
@@ -28,7 +29,8 @@ int64_t *estimate_warm_up(const struct point *point, size_t consumers);
  * trace_spread >= ${spread_ns}. Returns the candidate count if none passes, or -1 if unknown. */
 int64_t estimate_rank(const struct suite *suite, const struct point *probe, int64_t spread_ns);
 
-/* Start each search with its estimate and the neighbour that should fail. Errors: ENOMEM. */
+/* Make each search first test its estimated answer, and the adjacent value that is predicted to
+ * fail. Errors: ENOMEM. */
 int estimate_choose_probes(const struct suite *suite, struct matrix *matrix);
 
 #endif

@@ -1,4 +1,4 @@
-/* expect_table.c: takes the expectations from resolved.ini, and the values from the results. */
+/* expect_table.c: checks stored results against the `expect` conditions in their resolved.ini. */
 #include "expect_table.h"
 
 #include <errno.h>
@@ -42,7 +42,8 @@ static bool is_worse(const char *a, bool undecided, const struct expect_verdict 
 	       first < second;
 }
 
-/* Whether a value up to ${ceiling} could break an ${expectation} that the lower bound meets. */
+/* ${cell} is a lower bound. Return whether a true value up to ${ceiling} may fail
+ * ${expectation}. */
 static bool could_break(const struct expectation *expectation, const char *cell, double ceiling)
 {
 	double value;
@@ -174,7 +175,7 @@ int expect_table_make(const struct run_set *results, struct expect_table **table
 	return results->matrix != NULL ? judge_all(*table) : 0;
 }
 
-/* Three significant digits, or as many as distinguish ${value} from ${limit}. */
+/* Print ${value} with three significant digits, or more if needed to tell it from ${limit}. */
 static void print_against_limit(double value, double limit, char text[UNITS_TEXT_BYTES])
 {
 	const double size = value != limit ? fmin(fabs(value) / 100, fabs(value - limit)) : 1e-6;

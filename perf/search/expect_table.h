@@ -9,7 +9,7 @@
 #include "perf/scenario/syntax/expect.h"
 #include "perf/statistics/statistics.h"
 
-/* One expectation at one point. */
+/* The result of checking one `expect` condition at one point (parameter combination). */
 struct expect_verdict {
 	const struct point *point;
 	const struct expectation *expectation;
@@ -28,7 +28,7 @@ struct expect_verdict {
 
 struct expect_table {
 	const struct run_set *results;
-	struct csv_index by_point;       /* the runs of all builds */
+	struct csv_index by_point;       /* an index of all builds' result rows by point_id */
 	struct expect_verdict *verdicts; /* in the order of scenarios, expectations, points */
 	size_t count;
 	size_t failed;             /* the number of failed verdicts */
@@ -39,8 +39,8 @@ struct expect_table {
  * expect_table_free() whatever is returned. Errors: ENOMEM. */
 int expect_table_make(const struct run_set *results, struct expect_table **table);
 
-/* Fill in ${verdict}, which has only its point and expectation. The probes of a search are not
- * among the verdicts of ${table}, because some of them are meant to fail. */
+/* Fill in ${verdict}, whose point and expectation the caller has set. Searches need this, because
+ * ${table} has no verdicts for their runs, some of which are meant to fail. */
 void expect_table_judge(struct expect_table *table, struct expect_verdict *verdict);
 
 /* The verdicts on one expectation of one scenario, at all its points. */

@@ -1,4 +1,4 @@
-/* periods.c: see periods.h. */
+/* periods.c: estimates how many consumers each minute, hour or day of a trace needs. */
 #include "periods.h"
 
 #include <math.h>
@@ -53,7 +53,7 @@ static void divide(struct periods *periods, const struct point *point, size_t fi
 	}
 }
 
-/* Whether a period misses the limit with a constant pool of ${consumers}. */
+/* Whether a fixed number of ${consumers} misses an attainable latency limit in any period. */
 static bool any_misses(struct periods *periods, const struct point *point, size_t consumers)
 {
 	int64_t *free_ns = estimate_warm_up(point, consumers);
@@ -99,8 +99,9 @@ static double work_left_ns(const struct point *point, const int64_t *free_ns, si
 	return left_ns;
 }
 
-/* Find the fewest consumers for each period. A period inherits the unfinished jobs of the constant
- * pool. Jobs cannot be abandoned, so a smaller pool keeps the consumers that stay busy longest. */
+/* Find the fewest consumers for each period. A period starts with the jobs that a fixed pool of
+ * `sufficient` consumers would still have. Jobs cannot be abandoned, so when trying fewer
+ * consumers, keep those that stay busy longest. */
 static void find_needs(struct periods *periods, const struct point *point)
 {
 	const size_t all = periods->sufficient;
@@ -131,7 +132,7 @@ static void find_needs(struct periods *periods, const struct point *point)
 	free(fewer_ns);
 }
 
-/* Fill in ${periods}, unless estimate and measurement differ by over 10 % of the limit. */
+/* Fill in ${periods}, unless the model misses the measured latency by over 10 % of the limit. */
 static void fill(struct periods *periods, const struct search_table *table,
                  const struct point *point)
 {

@@ -1,5 +1,5 @@
-/* periods.h: when a pool of consumers misses its limit, and how many consumers each minute, hour or
- * day of the log needs. The figures come from the queue of estimate.h. Pure. */
+/* periods.h: splits a trace into periods (minutes, hours or days), and estimates each period's
+ * latency and the number of consumers that it needs, using the model of estimate.h. Pure. */
 #ifndef PERF_PERIODS_H
 #define PERF_PERIODS_H
 
@@ -21,13 +21,14 @@ struct periods {
 	const char *unit; /* "minute", "hour" or "day" */
 	int64_t length_ns;
 	int64_t number;    /* the first period's index, counted from 1970 or from the first row */
-	size_t sufficient; /* the smallest constant pool that passes every period that can pass */
+	size_t sufficient; /* the fewest consumers that suffice for all but `hopeless` periods */
 	size_t count;
 	struct period all[PERIODS_MAX];
 };
 
 /* Break a search for the fewest consumers down by period; the caller frees the result. Returns NULL
- * without an answer, a second period, an estimate that matches the runs, or memory. */
+ * if the search has no answer, there is only one period, the model does not match the measured
+ * runs, or memory runs out. */
 struct periods *periods_make(const struct search_table *table, const struct search_answer *answer);
 
 /* Label a period: "2026-01-31 14:00", or "hour 3" in a log without dates. Returns ${name}. */

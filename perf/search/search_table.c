@@ -1,4 +1,4 @@
-/* search_table.c: whether each probe passes, and where bisection continues. */
+/* search_table.c: judges each probe (a tested value) of a search, and chooses the next one. */
 #include "search_table.h"
 
 #include <errno.h>
@@ -14,7 +14,7 @@
 #include "perf/scenario/traits.h"
 #include "perf/scenario/workload.h"
 
-/* A search gives up once its remaining interval contains this many undecided probes. */
+/* A search gives up when this many values in its remaining range were tested inconclusively. */
 enum { UNDECIDED_MAX = 3 };
 
 /* Whether the backlog grows in a workload without a buffer, judged by its achieved rate. */
@@ -64,8 +64,8 @@ static const char *find_overload(const struct csv_table *results, size_t row,
 	return NULL;
 }
 
-/* Whether a search requires all waiting items to fit into the buffer. Capacity does not affect item
- * latency, so a capacity search needs this rule unless it limits put latency or lag. */
+/* Whether a run fails if its backlog exceeds the buffer. A search for `capacity` needs this rule
+ * unless `expect` limits put latency or lag, because capacity does not affect item latency. */
 static bool must_fit(const struct scenario *scenario)
 {
 	for (size_t i = 0; i < scenario->expectations.count; i++) {
@@ -91,7 +91,8 @@ static bool is_generator_limited(const struct csv_table *results, size_t row,
 		           csv_read_value(results, row, "enter_p50_ns");
 	const double put_ns = csv_read_value(results, row, "put_mean_ns");
 	const double response_ns = csv_read_value(results, row, "put_response_mean_ns");
-	/* By Little's law, a full buffer keeps an item for as long as it takes to refill. */
+	/* If the buffer were full, items would stay in it for refill_ns (Little's law). Late puts
+	 * with a much shorter stay therefore mean that the producers were too slow. */
 	const double refill_ns =
 	    put_ns * (double)(factors->capacity * factors->monitors) / (double)factors->producers;
 	const double stay_ns = csv_read_value(results, row, "item_latency_mean_ns") - response_ns;
@@ -160,8 +161,8 @@ static int64_t rank_or(const struct probe_result *probe, int64_t end)
 	return probe != NULL ? probe->point->probe.rank : end;
 }
 
-/* How far ${probe} is from meeting limit ${index}: 0 if it meets it, and NAN if that is unknown.
- * Sustaining the load counts as the last limit. */
+/* Return how far ${probe} is from meeting `expect` condition ${index}: 0 if met, NAN if unknown.
+ * The index after the last condition stands for the implicit condition "no overload". */
 static double miss_of(struct expect_table *expected, const struct probe_result *probe, size_t index)
 {
 	const struct expectations *limits = &probe->point->scenario->expectations;
@@ -179,8 +180,8 @@ static double miss_of(struct expect_table *expected, const struct probe_result *
 	                              : 1 + fabs(value - bound);
 }
 
-/* Mark the probes that fail because they go too far, as too many consumers miss a minimum
- * utilisation. This applies if the last candidate fails a limit to which another comes closer. */
+/* Mark the probes that fail by overshooting: for example, too many consumers miss a minimum
+ * utilisation. The sign is that the last candidate misses a limit by more than an earlier one. */
 static void find_overshoots(struct expect_table *expected, struct probe_result *probes,
                             size_t count)
 {
@@ -196,7 +197,7 @@ static void find_overshoots(struct expect_table *expected, struct probe_result *
 	for (size_t limit = 0; limit <= scenario->expectations.count; limit++) {
 		double min_miss = miss_of(expected, last, limit) * 0.9;
 		size_t best = count;
-		if (isnan(min_miss)) /* an overload hides the value */
+		if (isnan(min_miss)) /* unknown because of an overload: assume the worst */
 			min_miss = INFINITY;
 		for (size_t i = 0; i + 1 < count; i++) {
 			const double miss = miss_of(expected, &probes[i], limit);
@@ -208,7 +209,7 @@ static void find_overshoots(struct expect_table *expected, struct probe_result *
 	}
 }
 
-/* Find the probes on either side of the answer. If results are not monotonic, be conservative. */
+/* Bracket the answer: find the highest-ranked failing probe, and the next passing one above it. */
 static void find_interval(struct search_answer *answer)
 {
 	for (size_t i = answer->count; i-- > 0 && answer->failing == NULL;) {
@@ -224,8 +225,8 @@ static void find_interval(struct search_answer *answer)
 	}
 }
 
-/* Choose a probe between ${low} and ${high}. Even a wrong estimate is usually close, so step
- * outwards by at most twice the span of the earlier probes. This never restricts a bisection. */
+/* Choose the next rank to test between ${low} and ${high}. The initial estimate is usually close,
+ * so prefer a rank that lies outside the tested range by at most twice that range's width. */
 static bool find_probe(const struct search_answer *answer, int64_t low, int64_t high,
                        struct point *next)
 {
@@ -237,8 +238,8 @@ static bool find_probe(const struct search_answer *answer, int64_t low, int64_t 
 	       matrix_probe_between(answer->first, low, high, next);
 }
 
-/* Undecided probes divide the interval into gaps. Bisect the gap next to the passing probe, because
- * it can improve the answer; otherwise, the widest one. */
+/* Set ${answer}->next. Inconclusive probes split the remaining range into gaps. Bisect the gap next
+ * to the passing probe, which can improve the answer, or failing that the widest gap. */
 static void choose_next(struct search_answer *answer)
 {
 	const int64_t end = rank_or(

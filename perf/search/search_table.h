@@ -9,7 +9,7 @@ enum probe_outcome {
 	PROBE_PENDING, /* some of the probe's runs are still missing */
 	PROBE_PASSED,
 	PROBE_FAILED,
-	PROBE_UNDECIDED /* a run failed or lacks a value, which is no evidence about capacity */
+	PROBE_UNDECIDED /* inconclusive: a run had an error or lacks a required value */
 };
 
 struct probe_result {
@@ -19,14 +19,15 @@ struct probe_result {
 	bool generator;       /* the workers could not offer the load */
 	const char *cut_by;   /* "drain" or "max_lag", if only that key makes the probe fail */
 	double overflow;      /* the peak number of items that did not fit into the buffers */
-	bool overshoots;      /* the probe fails only on limits that favour lower ranks */
-	const char *error;    /* why the probe is undecided */
+	bool overshoots;   /* the value fails by being too generous, such as too many consumers */
+	const char *error; /* why the probe is undecided */
 	bool unsupported;
-	/* The verdict on the first unmet expectation, or else on the deciding or first one. */
+	/* The verdict to report: on the first unmet condition or, if all are met, on the condition
+	 * that the nearest failing probe misses, or else on the first condition. */
 	struct expect_verdict verdict;
 };
 
-/* One search. Its probes are in order of rank. */
+/* The state of one search. `probes` holds the values tested so far, sorted by rank. */
 struct search_answer {
 	const struct point *first;
 	const struct probe_result *probes;
@@ -53,7 +54,7 @@ bool search_table_applies(const struct suite *suite);
  * search_table_free() whatever is returned. Errors: ENOMEM. */
 int search_table_make(const struct run_set *results, struct search_table *table);
 
-/* Whether a search has no passing value, although its engine supports it. */
+/* Whether no value passed, unless the reason is that the engine does not support the scenario. */
 bool search_table_is_unmet(const struct search_answer *answer);
 
 void search_table_free(struct search_table *table);

@@ -1,4 +1,4 @@
-/* search_text.c: see search_text.h. */
+/* search_text.c: formats the results of searches as sentences, tables and CSV. */
 #include "search_text.h"
 
 #include <limits.h>
@@ -157,7 +157,7 @@ static const char *evidence_of(const struct probe_result *probe, char text[SEARC
 	return text;
 }
 
-/* Whether the limit lies in the histogram bucket that gave the percentile of ${probe}. */
+/* Whether the measured percentile and its limit share a histogram bucket: too close to call. */
 static bool is_too_close(const struct probe_result *probe)
 {
 	const struct expect_verdict *verdict = probe != NULL ? &probe->verdict : NULL;
@@ -315,7 +315,7 @@ void search_text_probes(const struct search_table *table, struct text_table *pro
 	}
 }
 
-/* Times in ns, sizes in bytes, rates per second, percentages in percent; other values as text. */
+/* Write a CSV cell: a number in ns, bytes, 1/s or percent if ${value} is one, and else its text. */
 static void write_value(const struct key *key, const struct key_value *value, FILE *file)
 {
 	const int64_t number = axis_number(key, value);

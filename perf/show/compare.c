@@ -1,4 +1,4 @@
-/* compare.c: see compare.h. */
+/* compare.c: compares two sets of benchmark results, prints the verdicts and sets the exit code. */
 #include "compare.h"
 
 #include <errno.h>
@@ -91,7 +91,8 @@ static int choose_one_build(const struct compare_request *request, const struct 
 	return code;
 }
 
-/* Read the noise floor if it is enabled and fits the results. Returns -1 or an exit code. */
+/* Read the noise floor, unless it is disabled or was measured on another machine. Returns -1 if
+ * there was no error, and otherwise the exit code. */
 static int read_noise(const struct compare_request *request, const struct comparison_side *new,
                       struct noise *noise)
 {
@@ -120,8 +121,8 @@ static int write_file(const struct comparison *comparison, const char *path,
 	return csv_write_close(file, path, error, RUN_SET_ERROR_BYTES);
 }
 
-/* Draw the comparison in ${dir}, and update its report, which would contradict it otherwise.
- * Errors are reported, but do not change the exit status. */
+/* Draw the comparison chart in ${dir}, and regenerate any HTML report there so that it is not
+ * stale. Errors are printed, but do not change the exit status. */
 static void present(const struct compare_request *request, const char *dir)
 {
 	char charts[PATH_MAX], report[PATH_MAX];
@@ -210,7 +211,7 @@ static int exit_code_of(const struct compare_request *request, const struct comp
 		return EXIT_CODE_UNMET;
 	if (comparison->sensitive == 0 && comparison->too_few > 0)
 		return report_few_runs(request, comparison);
-	/* Two searches may have no point in common. Their answers can still be compared. */
+	/* Two searches may test disjoint values. That is no error: their answers are comparable. */
 	if (comparison->count == (request->rules.by.key != NULL ? verdicts[VERDICT_MISSING] : 0) &&
 	    search_table_applies(comparison->base.set->plan))
 		return request->strict ? EXIT_CODE_INCONCLUSIVE : EXIT_CODE_GOOD;
@@ -231,7 +232,7 @@ static void add_base_searches(struct findings *findings, const struct run_set *b
 	search_table_free(&searches);
 }
 
-/* The table of all rows appears only if the user has named a key or metrics. */
+/* Print the findings, and also the full table if the user gave --by or --metric. */
 static void print_text(const struct compare_request *request, const struct comparison *comparison,
                        struct findings *findings)
 {
@@ -280,7 +281,7 @@ static int compare_sides(struct compare_request *request, struct findings *findi
 			comparison_write(&comparison, stdout);
 		else if (!request->quiet)
 			print_text(request, &comparison, findings);
-		fflush(stdout); /* an error message follows the table */
+		fflush(stdout); /* so that any error message appears after the table */
 		int verdict = exit_code_of(request, &comparison);
 		code = write_csv(request, &comparison);
 		code = code < 0 ? verdict : exit_code_worse(code, verdict);

@@ -1,4 +1,4 @@
-/* show_faults.c: see show_faults.h. */
+/* show_faults.c: builds the table of jobs that were lost or repeated under each fault. */
 #include "show_faults.h"
 
 #include <math.h>
@@ -31,7 +31,8 @@ bool show_faults(const struct run_set *results, bool for_people, struct text_tab
 	struct job_grid grid;
 	char name[POINT_NAME_BYTES];
 	table->failed = job_grid_init(&grid, results) != 0;
-	table->keys = grid.column_count > 3; /* never split a table of up to three faults */
+	/* allow splitting a table of more than three faults */
+	table->keys = grid.column_count > 3;
 	table->roomy = true;
 	text_table_heading(table, "configuration", true);
 	for (size_t i = 0; for_people && i < grid.column_count; i++)

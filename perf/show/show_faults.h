@@ -9,9 +9,9 @@
 	"Cells show jobs lost / jobs repeated (faults injected), summed over the successful "      \
 	"runs. " JOB_GRID_CAVEATS
 
-/* Fill ${table} with the grid or, unless ${for_people}, with a row of numbers per cell. Returns
- * whether the table is worth showing: jobs were counted, and the grid either compares several
- * engines or is at least one third full. */
+/* Fill ${table} with a grid of configurations by faults if ${for_people}, or else with one row of
+ * numbers per grid cell. Returns whether the table is worth showing: jobs were counted, and the
+ * grid either compares several engines or is at least one third full. */
 bool show_faults(const struct run_set *results, bool for_people, struct text_table *table);
 
 #endif

@@ -1,4 +1,4 @@
-/* show_notes.c: see show_notes.h. */
+/* show_notes.c: prints the findings, settings and footnotes that accompany a results table. */
 #include "show_notes.h"
 
 #include <string.h>
@@ -57,10 +57,9 @@ size_t show_notes_findings(const struct findings *findings, enum show_part part,
 	return count;
 }
 
-/* Print the value that the scenario of ${scope} gives to ${key}; "" if the scenario sweeps the key,
- * does not use it or leaves it at its default (except the engine, the rate and the sizes). Without
- * resolved.ini, the columns supply the value.
- */
+/* Format the value of ${key} in the scenario ${scope}, from resolved.ini or else the CSV columns.
+ * ${text} is "" if the key varies, is unused or has its default value. Defaults are shown only for
+ * the engine, the rate and the sizes. */
 static void print_setting(const struct run_set *results, const struct run_set_scope *scope,
                           const struct key *key, char text[POINT_NAME_BYTES])
 {
@@ -94,7 +93,7 @@ static void print_setting(const struct run_set *results, const struct run_set_sc
 	}
 }
 
-/* Append the settings of ${scope} that all scenarios share or, unless ${shared}, the other ones. */
+/* Append ${scope}'s settings: if ${shared}, those common to all scenarios, and else the others. */
 static void list_settings(const struct run_set *results, const struct run_set_scope *scope,
                           bool shared, factor_set shown, char text[FINDING_BYTES])
 {
@@ -148,7 +147,7 @@ unsigned show_notes_marks(const struct text_table *table)
 {
 	unsigned marks = 0;
 	for (size_t i = table->columns; i < table->count && !table->failed; i++) {
-		/* A cell with = holds settings, which can contain any character. */
+		/* Skip settings (cells with "="), in which > and ! are not footnote marks. */
 		for (size_t k = 1; k < FOOTNOTES && !strchr(table->cells[i], '='); k++)
 			marks |= strchr(table->cells[i], *footnotes[k]) ? 1U << k : 0;
 	}

@@ -12,8 +12,8 @@ void show_notes_paragraph(const char *text, enum text_table_format format, FILE 
 
 enum show_part {
 	SHOW_PROBLEMS, /* all problems; accompanies a table that the user has chosen */
-	SHOW_LEAD,     /* the verdict and the answer */
-	SHOW_REST,     /* the findings that exceed the limit of SHOW_LEAD */
+	SHOW_LEAD,     /* the main findings: the verdict and the answer */
+	SHOW_REST,     /* the findings that did not fit in SHOW_LEAD */
 	SHOW_CAVEATS
 };
 
@@ -28,7 +28,7 @@ void show_notes_settings(const struct run_set *results, factor_set shown,
 /* The bit of the footnote "*" (too many workers per CPU), which the caller must set itself. */
 enum { SHOW_MARK_CROWDED = 1 };
 
-/* Find the footnote marks in ${table} as a bit set, and print the footnotes for such a set. */
+/* Return the footnotes that ${table} refers to as a bit set; print the footnotes in such a set. */
 unsigned show_notes_marks(const struct text_table *table);
 void show_notes_footnotes(unsigned marks, enum text_table_format format, FILE *out);
 

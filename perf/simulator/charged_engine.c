@@ -1,11 +1,12 @@
-/* charged_engine.c: wraps an engine, and charges the client's time for each measured call. */
+/* charged_engine.c: wraps an engine so that each measured call takes simulated client time. */
 #include "model.h"
 
 #include "monitor/base/sentence.h"
 
 static const struct engine *real;
 
-/* A session's ID seeds its reconnect delays, so it must not be random. */
+/* Open a session with a sequential ID instead of a random one. The ID seeds the reconnect delays,
+ * and simulations must be reproducible. */
 static int open_numbered(const struct engine_setup *setup, void **connection)
 {
 	static size_t sessions;

@@ -1,7 +1,5 @@
-/*
- * fiber_workers.c: the workers of a window as simulated clients. Replaces sim/process/workers.c.
- * Virtual time passes while the harness waits for them.
- */
+/* fiber_workers.c: replaces sim/process/workers.c in the simulator, running workers as fibers
+ * instead of processes. Virtual time advances while the harness waits for the workers. */
 #include "model.h"
 
 #include <errno.h>
@@ -14,7 +12,7 @@
 #include "perf/scenario/simulated.h"
 #include "perf/worker/window_worker.h"
 
-/* Workers start one after another, as forked ones do, which also spreads their heartbeats. */
+/* The delay between worker starts. It imitates fork(), and staggers the workers' heartbeats. */
 #define FORK_NS (20 * DMONITOR_NS_PER_US)
 
 enum fiber_state { WORKING, READY, ENDED, FAILED, STATES };
@@ -64,7 +62,7 @@ static void work(void *context)
 	set_state(worker, failure == 0 ? ENDED : FAILED);
 }
 
-/* Pass the times of the phase, which the workers have just set, to the cost model. */
+/* Timer callback: once a phase of the run has started, pass its end times to the cost model. */
 static void follow_phase(void *context)
 {
 	struct workers *workers = context;
@@ -128,7 +126,7 @@ int workers_await_ready(struct workers *workers, int64_t timeout_ns)
 {
 	const struct window *window = workers->plan.context;
 	const int64_t deadline_ns = virtual_now_ns() + timeout_ns;
-	if (window->rounds != NULL) /* the harness waits only between rounds */
+	if (window->rounds != NULL) /* being called means that the current round is over */
 		model_end_phase();
 	while (workers->in_state[WORKING] > 0 && workers_check(workers) == 0) {
 		if (!virtual_step(deadline_ns))
@@ -210,7 +208,7 @@ const char *workers_late(const struct workers *workers)
 	return name;
 }
 
-/* No time passes after this call, so no event refers to the workers again. */
+/* Pending events may refer to the workers, but never fire: virtual time does not advance again. */
 void workers_free(struct workers **workers)
 {
 	free(*workers);

@@ -1,8 +1,5 @@
-/*
- * heap_storage.c: shared memory for workers that are all in one process. Replaces
- * buffer/storage_shared_memory.c, which needs a descriptor and a mapping for each worker.
- * A ring lives until the process exits.
- */
+/* heap_storage.c: keeps ring buffers on the heap until exit, as simulated workers share a process.
+ * Replaces buffer/storage_shared_memory.c, which needs a descriptor and a mapping per worker. */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -67,7 +64,7 @@ static int attach(const struct storage_place *place, void **state)
 	return failure;
 }
 
-/* Workers neither fork nor discard their buffer. */
+/* Simulated workers never fork or discard a buffer, so those callbacks are omitted. */
 const struct storage storage_shared_memory = {
 	.capacity_max = storage_ring_capacity_max,
 	.find = find,

@@ -13,7 +13,7 @@
 #include "perf/worker/window.h"
 #include "model.h"
 
-/* The report is dropped if the socket is full. It is short enough never to be sent partially. */
+/* Send a progress report unless the socket is full. It is too short to be sent partially. */
 static void report_progress(void *unused, const struct run_view *view)
 {
 	static struct simulator_progress progress;
@@ -83,7 +83,7 @@ int main(void)
 	}
 	/* The result must not depend on the library's environment variables. */
 	clearenv();
-	/* Stacks and logs are sparse, and huge pages would fill their gaps. */
+	/* Stacks and logs are mostly untouched memory, which huge pages would make resident. */
 	prctl(PR_SET_THP_DISABLE, 1UL, 0UL, 0UL, 0UL);
 	if (profile_parse(job.profile, &profile, job.factors.rate_profile, ignored) != 0 ||
 	    trace_shape(&job.factors, job.seed, &shaped) != 0)
@@ -92,5 +92,5 @@ int main(void)
 	struct simulator_progress last = { .round = "" };
 	const bool sent = simulator_transfer(STDIN_FILENO, SIMULATOR_SEND, &last, sizeof(last)) &&
 	                  simulator_transfer_result(STDIN_FILENO, SIMULATOR_SEND, &result);
-	_exit(sent ? EXIT_SUCCESS : EXIT_FAILURE); /* the simulation is not freed piece by piece */
+	_exit(sent ? EXIT_SUCCESS : EXIT_FAILURE); /* leave it to the kernel to free the memory */
 }

@@ -1,4 +1,4 @@
-/* model.c: see model.h. */
+/* model.c: configures the simulated server and network, and measures the server's utilisation. */
 #include "model.h"
 
 #include <math.h>
@@ -11,7 +11,7 @@
 /* One-way trips to connect: the TCP and ZMTP handshakes each take a round trip. */
 enum { HANDSHAKE_HOPS = 4 };
 
-/* A real server derives its first token from the time, and the digits count in message sizes. */
+/* The first fencing token. It has as many digits as a real one, to keep message sizes realistic. */
 #define FIRST_TOKEN UINT64_C(1000000000000000)
 
 static const struct factors *factors;
@@ -21,7 +21,7 @@ static struct distribution_random jitter;
 static bool charged;
 static struct virtual_timer charge_end;
 
-/* The server's utilisation under load, without the time in which the workers end a phase. */
+/* Measures the server's utilisation, excluding the time in which workers wind down a phase. */
 static struct {
 	struct virtual_timer end;
 	bool running;
@@ -105,7 +105,7 @@ void model_charge_until(int64_t until_ns)
 void model_start_phase(int64_t end_ns)
 {
 	end_load(NULL);
-	/* All rounds of a run with faults are measured. */
+	/* Measure only the latest phase, except in a run with faults, which sums all its rounds. */
 	if (workload_run_kind(factors) != RUN_WITH_FAULTS)
 		load.span_ns = load.busy_ns = 0;
 	load.running = true;
@@ -147,7 +147,7 @@ int model_messages(const char *endpoint, struct engine_messages *messages)
 	struct dmonitor_status_report *report = virtual_server_report();
 	(void)endpoint;
 	note_busy_ratio();
-	/* The last asynchronous exits may still be in transit. */
+	/* Wait for the last asynchronous exits to reach the server, so that they are counted. */
 	while (!messages->under_load &&
 	       report->received[DMONITOR_ACTION_ENTER] > report->received[DMONITOR_ACTION_EXIT] &&
 	       virtual_now_ns() < deadline_ns) {

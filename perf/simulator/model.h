@@ -4,19 +4,19 @@
 
 #include "perf/run/run_internal.h"
 
-/* Start the simulated server. Operations are free until model_charge_until(). Borrows ${run}. */
+/* Start the simulated server; keeps ${run}. Operations take no time until model_charge_until(). */
 void model_begin(const struct run *run);
 
-/* Apply costs and delays from now until ${until_ns}. What is not measured is free: thousands of
- * workers that connected or closed at once would time out, and emptying a long entry queue after
- * the drain would take a quadratic number of heartbeats. */
+/* Make operations take simulated time from now until ${until_ns}. Setup and shutdown take none:
+ * otherwise thousands of workers connecting or closing at once would time out, and emptying a long
+ * entry queue would take a quadratic number of heartbeats. */
 void model_charge_until(int64_t until_ns);
 
 /* Measure the server's utilisation from now until ${end_ns} or model_end_phase(). */
 void model_start_phase(int64_t end_ns);
 void model_end_phase(void);
 
-/* Charge the running worker for a call that has returned ${result}, and return that. */
+/* Make the running worker spend the simulated time of one call. Returns ${result} unchanged. */
 int model_charge_call(int result);
 
 /* The server's counters, as in server_status.h. The harness reads them at the end of the measured

@@ -1,12 +1,12 @@
-/* censoring.c: see censoring.h. */
+/* censoring.c: computes how high a statistic could be if some latencies are only lower bounds. */
 #include "censoring.h"
 
 #include <math.h>
 
 #include "statistics.h"
 
-/* A closed loop ends with items in its buffer, and a few of them may happen to be older than any
- * delivered item. Beyond this share of all items, or this age ratio, they indicate a stall. */
+/* A closed loop normally ends with items left in its buffer. They indicate a stall only if they
+ * exceed this share of all items, or this multiple of the longest delivered item's latency. */
 static const double leftover_share_max = 0.1;
 static const double leftover_age_max = 2;
 
@@ -53,7 +53,7 @@ double censoring_ceiling_ns(const struct censoring *censoring, const struct hist
 	const double rank = statistics_rank(count + censoring->omitted, quantile);
 	if (censoring->leftovers)
 		return rank <= finished ? 0 : INFINITY;
-	/* At worst, every counted value moves from below the percentile to above it. */
+	/* At worst, each unfinished value recorded below the percentile really lies above it. */
 	double ceiling_ns = bucket_end_ns(histogram, rank);
 	if (ceiling_ns > censoring->youngest_ns)
 		ceiling_ns = bucket_end_ns(histogram, rank + censoring->counted);

@@ -10,19 +10,19 @@
 
 #include "histogram.h"
 
-/* The censored values of one histogram. All zero: there are none. */
+/* Describes a histogram's censored values (skipped or unfinished operations); all zero if none. */
 struct censoring {
-	double counted;     /* the maximum number that are in the histogram, at their last age */
-	double omitted;     /* the maximum number that are missing from the histogram */
-	double youngest_ns; /* the minimum age of the counted values */
+	double counted;     /* at most this many were recorded, with their time elapsed so far */
+	double omitted;     /* at most this many are missing from the histogram */
+	double youngest_ns; /* a lower bound on the values in `counted` */
 	bool leftovers;     /* the counted values are items left in a closed loop's buffer */
 };
 
 /* Add the censored values of another run to ${censoring}. */
 void censoring_merge(struct censoring *censoring, const struct censoring *other);
 
-/* The ceiling of a ${quantile} of ${histogram}, which is NULL if it is unknown. A quantile of 1 or
- * more stands for the maximum or the mean. A percentile is exact if it must stay in its bucket. */
+/* Return the highest value that ${quantile} could really have, or 0 if censoring cannot change its
+ * bucket. A ${quantile} of 1 or more means the maximum or the mean. ${histogram} may be NULL. */
 double censoring_ceiling_ns(const struct censoring *censoring, const struct histogram *histogram,
                             double quantile);
 

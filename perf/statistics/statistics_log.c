@@ -1,5 +1,4 @@
-/* statistics_log.c: Student's t test and confidence interval for a ratio, on a logarithmic scale.
- */
+/* statistics_log.c: Student's t test and confidence interval for a ratio, using logarithms. */
 #include <math.h>
 
 #include <gsl/gsl_cdf.h>
@@ -31,7 +30,7 @@ struct statistics_shift statistics_shift(const double *base, size_t base_count, 
 	return shift;
 }
 
-/* The squared deviations of a winsorised sample, in which the ends of ${inner} count twice. */
+/* Sum the squared deviations of log(${inner}), counting both end values twice (winsorising). */
 static double winsorised_squares(const double *inner, size_t count)
 {
 	double squares = 0.0;
@@ -60,7 +59,7 @@ static double standard_error(const struct statistics_shift *shift, double min_de
 	       sqrt(1.0 / (double)shift->base_count + 1.0 / (double)shift->new_count);
 }
 
-/* Count the smaller sample twice, which is safer if the samples differ in size and variance. */
+/* Assume that both samples have the smaller size, which is conservative if the variances differ. */
 static double degrees_of_freedom(const struct statistics_shift *shift)
 {
 	return 2.0 * (fmin((double)shift->base_count, (double)shift->new_count) - 1.0);

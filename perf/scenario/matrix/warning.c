@@ -1,4 +1,4 @@
-/* warning.c: see warning.h. */
+/* warning.c: collects a scenario's rule violations and prints them as warnings. */
 #include "warning.h"
 
 #include <math.h>
@@ -27,7 +27,7 @@ void warning_print(struct warnings *warnings, struct place place, const char *ad
 	warnings->count++;
 }
 
-/* The most severe violation of each rule and key, in the order of the table. */
+/* The most severe violation for each pair of rule and key, in the order of rules_table.h. */
 struct violations {
 	struct violation all[VIOLATIONS_MAX];
 	size_t count;

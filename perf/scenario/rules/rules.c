@@ -27,10 +27,10 @@
  * its lease; the fifth round trip is the margin for scheduling. */
 enum { LEASE_TRIPS = 5 };
 
-/* A client allows 1 s for the reply to HELLO, and the server 2 s for an encrypted handshake. */
+/* Limits on `rtt`: the HELLO reply times out after 1 s, and an encrypted handshake after 2 s. */
 enum { RTT_MAX_MS = 800, ENCRYPTED_RTT_MAX_MS = 600 };
 
-/* The library raises the tenure to at least the round-trip time divided by this number. */
+/* The library raises the tenure (a cached lock's time slice) to at least rtt / RTT_PER_TENURE. */
 enum { RTT_PER_TENURE = 4 };
 
 #define SIMULATED_FAULTS (1U << FAULT_CONTROL | 1U << FAULT_KILL | 1U << FAULT_CUT)
@@ -112,7 +112,7 @@ static bool has_server_options(const struct factors *run)
 	       strpbrk(run->server + strlen("tcp://"), separators) != NULL;
 }
 
-/* The first value of `link`, except the default, whose encryption ${run} does not use; or NULL. */
+/* Return the first non-default `link` value whose encryption differs from ${run}'s, or NULL. */
 static const char *ignored_link(const struct scenario *scenario, const struct factors *run)
 {
 	const struct axis *links = axis_of(scenario, "link");
@@ -164,7 +164,8 @@ struct bottleneck {
 	double min_ns;
 };
 
-/* The key that sets the highest lower bound on the time of a run with a fixed number of items. */
+/* For a run with a fixed item count, find which of rtt, produce_time and consume_time takes the
+ * most time. Returns that key and the minimum run time that it implies. */
 static struct bottleneck bottleneck(const struct factors *run)
 {
 	const int64_t puts = run->items + run->warmup;
@@ -218,7 +219,8 @@ static bool performs(const struct factors *run, enum operation operation)
 		if (workload_operation(role) == operation && workload_count(run, role) > 0)
 			return true;
 	}
-	return operation == OPERATION_EXIT; /* an exit is part of other operations */
+	/* no role lists exits, but other operations include them */
+	return operation == OPERATION_EXIT;
 }
 
 /* The maximum number of latencies that a run records for the column; INT64_MAX if it is unknown. */
@@ -235,7 +237,7 @@ static int64_t max_samples(const struct rule_input *input)
 	return (int64_t)ceil(arrivals + (run->arrival == ARRIVAL_POISSON ? 4 * sqrt(arrivals) : 0));
 }
 
-/* A row whose condition holds. */
+/* The details of a violated rule from rules_table.h. */
 struct rule {
 	const char *key, *message, *advice;
 	double severity;

@@ -1,7 +1,5 @@
-/*
- * rules.h: checks a combination of values against the rules in rules_table.h. `plan` and `run` both
- * use this interface, so they give the same reasons.
- */
+/* rules.h: checks a point (one combination of parameter values) against rules_table.h. The `plan`
+ * and `run` subcommands both use it, so they report the same reasons. */
 #ifndef PERF_RULES_H
 #define PERF_RULES_H
 
@@ -22,7 +20,7 @@ enum consequence {
 	RULES_NO_RESULT = RULES_NOT_SUPPORTED | RULE_FAILS | RULE_TIMES_OUT
 };
 
-/* The point to check. The rules of RULES_NO_RESULT need only its factors. */
+/* The run settings to check. For the rules in RULES_NO_RESULT, only `factors` must be set. */
 struct rule_input {
 	const struct factors *factors; /* after matrix_settle(), except for RULE_INVALID */
 	const struct scenario *scenario;
@@ -43,7 +41,7 @@ struct violation {
 	const char *key; /* the key to change */
 	char message[RULE_TEXT_BYTES];
 	char advice[RULE_TEXT_BYTES]; /* only a warning has advice */
-	double severity;              /* a warning describes the point with the highest severity */
+	double severity; /* of all violations of a rule, only the most severe is printed */
 };
 
 /* Find the first violated rule after row ${after} (0 for all rows) that has one of ${consequences}.
@@ -51,8 +49,8 @@ struct violation {
 unsigned rules_find(unsigned consequences, const struct rule_input *input, int after,
                     struct violation *violation);
 
-/* The consequence that prevents a run with the settled ${factors} from giving a result on this
- * machine, or 0. ${violation} may be NULL. */
+/* Return the enum consequence that prevents a run from giving a result on this machine, or 0.
+ * ${factors} must have been through matrix_settle(). ${violation} may be NULL. */
 unsigned rules_check_run(const struct factors *factors, struct violation *violation);
 
 #endif

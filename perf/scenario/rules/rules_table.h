@@ -35,7 +35,8 @@ RULE(INVALID, "max_repetitions",
      HAS(TARGET) && run->max_repetitions > 0 && run->max_repetitions < run->repetitions,
      TEXT("max_repetitions = %s is less than repetitions = %s", VALUE("max_repetitions"),
           VALUE("repetitions")));
-/* If the scenario has both clocks, an oversized real point is merely unsupported; see below. */
+/* Reject a size above the clock's limit, unless the scenario sweeps both clocks: a later rule then
+ * marks only the oversized runs as unsupported. */
 RULE(INVALID, oversized, oversized != NULL && scenario_axis(scenario, "clock")->value_count == 1,
      describe_size_limit(oversized).chars);
 
@@ -183,7 +184,7 @@ RULE(UNSUPPORTED, "lease", run->engine == ENGINE_MONITOR && run->lease_ns < min_
      TEXT("sessions would expire between heartbeats at this rtt; raise lease to at least %.0f ms",
           ceil((double)min_lease_ns / 1e6)));
 
-/* Runs that are certain to fail. An estimate of their speed justifies only a warning. */
+/* Runs that are certain to fail. Runs that are only estimated to time out get a warning below. */
 #define BAD_SERVER(reason) TEXT("server = %s: %s", run->server, reason)
 RULE(FAILS, "server", run->engine == ENGINE_POSTGRESQL && has_server_options(run),
      BAD_SERVER("use tcp://HOST:PORT, and set PGDATABASE or another variable of libpq"));
@@ -210,7 +211,7 @@ RULE(TIMES_OUT, "timeout", HAS(COUNTED) && bottleneck(run).min_ns > (double)time
           "scenario's timeout key or reduce items",
           EXACT_TIME(run->timeout_ns), bottleneck(run).key, TIME(bottleneck(run).min_ns)));
 
-/* Warnings that a single point justifies. heed.c warns about the settings that no point uses. */
+/* Warnings about one combination of values. heed.c warns about settings that no run uses. */
 RULE(WARNING, "faults", HAS(INJECTS) && !APPLIES("faults"),
      TEXT("faults is ignored: scenario %s has runs in which no fault is injected", name),
      TEXT("It requires %s. Change the scenario, or set `faults = none`.",
@@ -266,7 +267,7 @@ RULE(WARNING, overlong_work(run), HAS(TIMED) && overlong_work(run),
           VALUE(overlong_work(run)), name),
      "A worker completes about one operation at most, so the throughput means nothing. Raise "
      "`duration`.");
-/* The estimate may be wrong by a factor of two. */
+/* The estimate may be off by a factor of two, so warn only if it is at least twice the timeout. */
 RULE(WARNING, "timeout",
      HAS(COUNTED) && HAS(REAL) && !prevented && input->estimate_ns >= 2 * (double)run->timeout_ns,
      TEXT("timeout is probably too short: \"%s\" needs about %s", input->title, input->estimate),
@@ -296,7 +297,7 @@ RULE(WARNING, "duration",
           VALUE("engine")),
      "If producers are faster than consumers, the queue grows without limit. Set `mode = open` and "
      "a `rate`, or use `items`.");
-/* A missing engine is not an error in the scenario; the plan and the results report it. */
+/* Warn about runs that cannot work, except for a missing engine, which is reported elsewhere. */
 RULE(WARNING, cause.key, prevented != 0 && prevented != RULE_NO_ENGINE,
      TEXT("%s: a point of scenario %s cannot run: %s", cause.key, name, cause.message),
      TEXT("The runs of \"%s\" will %s. Change the scenario, or omit the point with `skip`.",

@@ -1,4 +1,4 @@
-/* lookalike.c: see lookalike.h. */
+/* lookalike.c: maps Unicode punctuation, spaces and full-width characters to ASCII. */
 #include "lookalike.h"
 
 #include <stddef.h>

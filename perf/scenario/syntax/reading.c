@@ -1,4 +1,4 @@
-/* reading.c: see reading.h. A value that is valid as written is never altered. */
+/* reading.c: parses a value as written, and only if that fails, retries with ASCII replacements. */
 #include "reading.h"
 
 #include <errno.h>
@@ -10,7 +10,7 @@
 #include "separator.h"
 #include "span.h"
 
-/* Replace look-alike characters, and strip any comment or spaces that this reveals. */
+/* Convert Unicode look-alikes to ASCII, then strip any comment or outer spaces that result. */
 static bool normalise(char *text)
 {
 	if (!lookalike_replace(text))

@@ -1,7 +1,5 @@
-/*
- * reading.h: tolerant parsing of values. An invalid value is parsed again with its look-alike
- * characters replaced. If it is still invalid, the message adds advice on number separators.
- */
+/* reading.h: tolerant parsing of scenario values. An invalid value is parsed again with Unicode
+ * look-alikes converted to ASCII. If that fails too, the error advises on number separators. */
 #ifndef PERF_READING_H
 #define PERF_READING_H
 

@@ -1,4 +1,4 @@
-/* search.c: see search.h. */
+/* search.c: validates a scenario's `search` setting, and enumerates the values to try. */
 #include "search.h"
 
 #include <math.h>
@@ -15,7 +15,7 @@ static const struct axis *axis_of(const struct scenario *scenario)
 	return scenario_axis(scenario, scenario->search.key->name);
 }
 
-/* Why the axis of the searched key cannot be bisected, or NULL. */
+/* Return why the values in ${axis} cannot be searched by bisection, or NULL if they can. */
 static const char *find_axis_error(const struct axis *axis)
 {
 	if (axis->tied_to != NULL)
@@ -78,7 +78,7 @@ bool search_is_one_burst(const struct scenario *scenario, const struct factors *
 	return factors->auto_duration && (double)search_limits(scenario).longest_ns >= duration_ns;
 }
 
-/* The largest value on the axis of ${name}; for a distribution, its mean. */
+/* Return the largest value that ${scenario} lists for the key ${name}; distributions use means. */
 static int64_t largest(const struct scenario *scenario, const char *name)
 {
 	const struct key *key = keys_find(KEY_OF_SCENARIO, name);
@@ -98,7 +98,7 @@ static void raise_default(struct scenario *scenario, const char *name, int64_t m
 		axis->values->number = MAX(axis->values->number, MIN(min_ns, DISTRIBUTION_MAX_NS));
 }
 
-/* The factor is 10 because a limit on a percentile or a mean allows some much longer waits. */
+/* Allow 10 times the latency limit, as single waits may far exceed a percentile or a mean. */
 void search_raise_defaults(struct scenario *scenario)
 {
 	if (scenario->search.key == NULL || scenario->trace != NULL ||
@@ -125,7 +125,7 @@ int64_t search_count(const struct scenario *scenario)
 	return count;
 }
 
-/* Convert between a rank and an index in ascending order. */
+/* Convert a rank (0 is the best candidate) to an index into the ascending values, or back. */
 static int64_t flip_rank(const struct scenario *scenario, int64_t index)
 {
 	return scenario->search.highest ? search_count(scenario) - 1 - index : index;

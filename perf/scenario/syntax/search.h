@@ -1,8 +1,6 @@
-/*
- * search.h: `search = lowest KEY` or `highest KEY`, and the candidates that it chooses from. A
- * candidate's rank counts from the end of the axis that the search aims at: rank 0 is the best
- * possible answer, and a higher rank is assumed to pass more easily. Pure.
- */
+/* search.h: the setting `search = lowest KEY` or `highest KEY`. The values listed for KEY are the
+ * candidates. They are numbered by rank: rank 0 is the best possible answer (the lowest or highest
+ * value), and higher ranks are assumed to meet the limits more easily. Pure. */
 #ifndef PERF_SEARCH_H
 #define PERF_SEARCH_H
 
@@ -16,7 +14,7 @@ struct search {
 	struct place place;
 };
 
-/* Read ${text} into *${search}, except its place. Errors: EINVAL, with a message in ${wrong}. */
+/* Parse ${text} into ${search}->key and ->highest. Errors: EINVAL, with a message in ${wrong}. */
 int search_read(const char *text, struct search *search, char wrong[KEYS_SENTENCE_BYTES]);
 
 /* "lowest" or "highest". */
@@ -42,16 +40,15 @@ bool search_is_one_burst(const struct scenario *scenario, const struct factors *
 /* In a search without a trace, raise the defaults of drain and max_lag above the latency limits. */
 void search_raise_defaults(struct scenario *scenario);
 
-/* The number of candidates. */
 int64_t search_count(const struct scenario *scenario);
 
-/* The candidate of ${rank}. A fixed work time has both its text and its number. */
+/* Return the candidate value at ${rank}. For a fixed work time, both .text and .number are set. */
 struct key_value search_value(const struct scenario *scenario, int64_t rank);
 
-/* The rank of the candidate ${number}, or -1. */
+/* Return the rank of the candidate whose value is ${number}, or -1 if there is none. */
 int64_t search_rank(const struct scenario *scenario, int64_t number);
 
-/* The maximum number of probes that bisection needs for ${count} candidates. */
+/* Return how many of ${count} candidates a bisection must test at worst. */
 int64_t search_probes(int64_t count);
 
 #endif

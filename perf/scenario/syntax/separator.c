@@ -1,4 +1,4 @@
-/* separator.c: see separator.h. */
+/* separator.c: finds thousands separators and decimal commas with regular expressions. */
 #include "separator.h"
 
 #include <regex.h>

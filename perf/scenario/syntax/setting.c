@@ -1,9 +1,9 @@
-/* setting.c: see setting.h. */
+/* setting.c: compares a scenario's values with the defaults of their keys. */
 #include "setting.h"
 
 bool setting_all_listed(const struct scenario *scenario)
 {
-	/* The keys of the oldest resolved.ini that can be read; later ones only add to them. */
+	/* Test only the keys that every version has written to resolved.ini. */
 	static const char *const names[] = {
 		"engine",         "producers",    "consumers",   "items",       "capacity",
 		"payload",        "exit",         "transport",   "storage",     "poll_interval",

@@ -4,7 +4,7 @@
 
 #include "scenario.h"
 
-/* Whether ${scenario} sets every key, as those in resolved.ini do. */
+/* Whether ${scenario} sets every key, as the scenarios in a generated resolved.ini do. */
 bool setting_all_listed(const struct scenario *scenario);
 
 /* Whether ${text} is one of the values on ${axis}. */

@@ -1,4 +1,4 @@
-/* span.c: see span.h. */
+/* span.c: trims, compares and copies substrings that are given as a pointer and a length. */
 #include "span.h"
 
 #include <string.h>
@@ -50,7 +50,7 @@ bool span_equals(struct span span, const char *text)
 int span_shown(struct span span)
 {
 	const char *colon = memchr(span.at, ':', span.length);
-	if (colon != NULL && memchr(span.at, '@', span.length) != NULL) /* a password may follow */
+	if (colon != NULL && memchr(span.at, '@', span.length) != NULL) /* hide the password */
 		span.length = (size_t)(colon + 1 - span.at);
 	size_t length = span.length < 40 ? span.length : 40;
 	while (length < span.length && length > 0 &&

@@ -15,7 +15,6 @@ bool span_is_blank(char c);
 /* Whether ${c} is ';' or '#'. */
 bool span_opens_comment(char c);
 
-/* ${span} without the blanks around it. */
 struct span span_trim(struct span span);
 
 /* Trim ${span} and remove its comment, which starts with a ';' or '#' at the beginning or after a

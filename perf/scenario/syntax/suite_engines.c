@@ -9,7 +9,7 @@
 #include "monitor/base/utf8.h"
 #include "perf/engines/external/declared.h"
 
-/* Results store an absolute path, so that --resume finds the file. */
+/* Resolve ${name} relative to ${scenario_file}. ${path} is absolute, so --resume works anywhere. */
 static void find_file(const char *scenario_file, const char *name, char path[PATH_MAX])
 {
 	const char *slash = strrchr(scenario_file, '/');
@@ -57,7 +57,8 @@ int suite_read_engine(const struct suite_reader *reader, const struct ini_sectio
 		return suite_complain(reader, place,
 		                      "[engine %s] needs a file, such as file = %s.py",
 		                      section->name, section->name);
-	/* Stored results already have a digest. A missing file is an error only if it is used. */
+	/* Hash the engine's file, unless stored results supplied the digest. Tolerate a missing
+	 * file here: it is an error only if a run uses the engine. */
 	if (declaration.digest[0] == '\0' &&
 	    declared_digest(declaration.file, declaration.digest) != 0)
 		strcpy(declaration.digest, "none");

@@ -1,4 +1,4 @@
-/* suite_trace.c: see suite_trace.h. */
+/* suite_trace.c: loads and caches trace files, and copies them into the results directory. */
 #include "suite_trace.h"
 
 #include <errno.h>
@@ -36,7 +36,8 @@ static char *text_of(struct scenario *scenario, const char *name)
 	return axis_of(scenario, name)->values[0].text;
 }
 
-/* A path on the command line is relative to the working directory. */
+/* Find the trace file. A relative name is resolved from the scenario file's directory (or the
+ * working directory, if set on the command line), and failing that among the bundled scenarios. */
 static void find_file(const struct suite *suite, const struct axis *axis, char path[PATH_MAX])
 {
 	const char *name = axis->values[0].text;
@@ -101,7 +102,7 @@ static int read_columns(const struct suite *suite, struct scenario *scenario,
 	return 0;
 }
 
-/* A cache of every trace that the process has read; a search reloads results after each probe. */
+/* All traces read so far. They are cached because a search reloads them for each value it tests. */
 static struct cached {
 	struct cached *next;
 	struct stat file;
@@ -136,7 +137,7 @@ static bool is_same_file(const struct stat *a, const struct stat *b)
 	         a->st_mtim.tv_nsec == b->st_mtim.tv_nsec));
 }
 
-/* Find or add the entry for ${path} with the keys of ${scenario}. NULL if memory is short. */
+/* Find or add the cache entry for ${path} and ${scenario}'s trace settings; NULL if no memory. */
 static struct cached *find_cached(const struct scenario *scenario, const char *path)
 {
 	struct cached wanted = { .next = trace_cache }, *cached;

@@ -6,10 +6,10 @@
 
 /**
  * suite_trace_load(suite, from_results, error):
- * Read the trace of each selected scenario, and give the keys that the scenario does not set the
- * defaults of a trace. Afterwards the trace keys describe the stored copy, "trace-DIGEST/NAME", so
- * that resolved.ini repeats the suite without the user's file. In a suite loaded ${from_results},
- * a copy may be missing, and its points can then be identified but not run.
+ * Read the trace of each selected scenario, and apply trace-specific defaults to unset keys.
+ * Then point the trace keys at the copy stored with the results, "trace-DIGEST/NAME", so that
+ * resolved.ini can be rerun without the user's file. If ${from_results} is set, a missing copy is
+ * tolerated: the scenario's points can then be identified but not run.
  *
  * Errors   EINVAL, ENOMEM or EIO; with a message in ${error}, and perhaps the suite's trace_advice
  */

@@ -92,7 +92,7 @@ static enum factor axis_of(const struct run_set *set, const char *name)
 	return axis;
 }
 
-/* The table of show --by ${name} as CSV without quotes; the caller frees it. */
+/* Return the table that `show --by ${name}` prints, as CSV without quotes. The caller frees it. */
 static char *table_by(const struct run_set *set, const char *name)
 {
 	char error[RUN_SET_ERROR_BYTES], *text;
@@ -138,7 +138,8 @@ static void assert_has(const char *text, const char *part)
 		fail_msg("\"%s\" is missing from:\n%s", part, text);
 }
 
-/* Whether the CSV file alone has two values of ${key}. Leaves the results in the folder. */
+/* Write results for two ${values} of ${key}, and return whether the CSV file distinguishes them
+ * without resolved.ini. The results stay in the test's directory. */
 static bool is_recorded(const struct key *key, const char *context, const char *values)
 {
 	char scenario[512];

@@ -65,7 +65,7 @@ def test_old_results_open_everywhere():
         true(verdicts and not {"not comparable", "missing"} & set(verdicts), compared.stdout + compared.stderr)
         halves = [stored(f"first{schema}", schema, slice(6)), stored(f"second{schema}", schema, slice(6, None))]
         has(succeed("merge", "--no-plots", "-o", f"merged{schema}", *halves), "PASS 12 of 12 runs")
-    # Drawing is slow, and the oldest schema has the fewest columns.
+    # Drawing is slow, so test the charts only with the oldest schema, which lacks the most columns.
     old = pathlib.Path(folder, f"all{min(COLUMNS)}")
     succeed("report", "-o", old / "report.html", old)
     for part in ("jain_index &gt;= 0.9 was not checked at 2 points", "Operations per second by consume_time"):

@@ -40,7 +40,8 @@ static char *parse_and_print(const char *text, size_t length)
 	return printed;
 }
 
-/* Store the byte order ${mark} and ${text} in ${encoding} in ${saved}. Returns the size. */
+/* Write the byte order ${mark} to ${saved}, followed by ${text} converted to ${encoding}. Returns
+ * the total size in bytes. */
 static size_t save(const char *text, const char *mark, size_t mark_bytes, const char *encoding,
                    char saved[1024])
 {
@@ -108,7 +109,8 @@ static void a_scenario_is_the_same_with_each_end_of_line(void **state)
 	free(expected);
 }
 
-/* A code page cannot be detected, but most have the byte 0xB5 for the µ of the unit µs. */
+/* The parser cannot tell which 8-bit code page a file uses, but reads 0xB5 as µ, as most of them
+ * do. */
 static void the_micro_sign_of_a_code_page_is_understood(void **state)
 {
 	(void)state;

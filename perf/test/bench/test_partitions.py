@@ -33,7 +33,7 @@ def descendants(ancestor):
 
 def test_guarantees_hold_under_faults():
     require_namespaces()
-    # Not "split", which waits for a lease to expire: a starved server keeps extending its clients' leases.
+    # Omit the fault "split": it waits for a lease to expire, but a server that is starved of CPU keeps extending leases.
     result = subprocess.run([*COMMAND, "--repetitions", "1", "--faults", "both-leaders,cut-etcd,delete-key"],
                             stdout=subprocess.PIPE, text=True)
     true(result.returncode == 0 and result.stdout.endswith("\n7 passed, 0 failed\n"), result.stdout)
@@ -60,7 +60,7 @@ def test_an_interrupted_run_leaves_nothing():
 
 def test_missing_privileges_are_explained():
     require_namespaces()
-    unprivileged = ["unshare", "--user"]  # a user without a mapping cannot create namespaces
+    unprivileged = ["unshare", "--user"]  # a user without a UID mapping cannot create namespaces
     if subprocess.run([*unprivileged, "test", "-r", partitions.__file__], capture_output=True).returncode:
         raise Skip("cannot run in a user namespace")
     result = subprocess.run([*unprivileged, *COMMAND], capture_output=True, text=True)

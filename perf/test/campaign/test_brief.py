@@ -17,7 +17,7 @@ from test_campaign import RESULTS, Place
 CROWDED = f"[suite]\nrepetitions = 3\n[scenario x]\nitems = 2\ncapacity = 1, 2\nproducers = {2 * os.cpu_count() + 1}\n"
 
 
-# The caveats of a busy virtual machine.
+# The quality warnings that a run gets on a busy virtual machine.
 NOISE = {"quality": "suspect", "quality_codes": "steal load quota oversubscription",
          "quality_reasons": "steal: the hypervisor took 12.3 % of the CPU time; load: other programs used 98 % of the CPU time; "
                             "quota: the container's CPU limit throttled the run for 120 ms; oversubscription: 16 workers on 2 CPUs"}
@@ -48,7 +48,8 @@ def shown(place):
 
 
 def test_make_bench_prints_at_most_35_lines():
-    """The machine decides only the caveats and the number of progress lines, so both are replaced by those of a busy one."""
+    """Only the quality warnings and the number of progress lines depend on the machine. Substitute those of a busy machine, to
+    test the longest output."""
     with Place("") as place:
         printed = subprocess.run([PROGRAM, "run", "--brief", "--repetitions", "1", "-o", place.results, "configs/original.ini"],
                                  cwd=ROOT, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=True).stdout
@@ -59,7 +60,7 @@ def test_make_bench_prints_at_most_35_lines():
         answer = shown(place)
         assert all(part in answer for part in ("\nPASS ", "\n8x8 * ", "\nsteal: ", "\nload: ", "\nquota: ")), answer
         assert max(map(len, answer.splitlines())) <= 80, answer
-        progress = 3 * "progress\n" + re.sub(r".*original: \d of 6 runs\n", "", before)  # three lines cover 150 s
+        progress = 3 * "progress\n" + re.sub(r".*original: \d of 6 runs\n", "", before)  # as many as a 150 s run prints
         output = progress + answer + paths + "next (from the Makefile)\n"
         assert len(output.splitlines()) <= 35, output
         listed = dict(line.split() for line in paths.splitlines() if line)

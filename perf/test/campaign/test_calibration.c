@@ -1,4 +1,5 @@
-/* test_calibration.c: the costs that follow from the times of the probes. */
+/* test_calibration.c: tests how the simulator's costs are derived from measured calibration
+ * times. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

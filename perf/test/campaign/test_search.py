@@ -1,4 +1,4 @@
-"""Tests of the capacity search: against brute force and queueing theory, and of what is derived from its results."""
+"""Tests of the capacity search. They check its answers against brute force and queueing theory, and check its reports."""
 import csv
 import fcntl
 import math
@@ -103,7 +103,7 @@ def test_without_expect_the_load_must_be_sustained():
     run(STEADY.replace("10 ms", "exp(10 ms)") + "arrival = poisson; drain = 1 min; rate = 70/s, 101/s", "--set", "duration=1 s")
     assert answers() == [("70", "101")] and "backlog: grew" not in read()[-1]["quality_reasons"]
     run(BURST.replace("expect = item_latency_max_ns <= 500 ms", ""))
-    assert int(answers()[0][0]) <= 4  # the burst's own rate would need 16 consumers
+    assert int(answers()[0][0]) <= 4  # keeping up with the burst's peak rate would take 16 consumers
     run("clock = virtual; mode = open; workload = lock; processes = 4; hold = 10 ms; duration = 10 s; drain = 1 min; "
         "rate = 55/s .. 155/s + 10/s; search = highest rate")
     assert answers() == [("95", "105")]
@@ -200,7 +200,8 @@ def test_the_plan_counts_probes_and_not_candidates():
 
 
 def test_the_real_clock():
-    """Three items are too few for a growing backlog, and 400/s exceeds the consumers by arithmetic, on any machine."""
+    """The answer does not depend on the machine's speed: 10/s gives three items, too few to count as a growing backlog, and 400/s
+    exceeds the 80/s that the consumers can process."""
     run("mode = open; duration = 300 ms; warmup_time = 0; drain = 30 s; storage = server; consume_time = 100 ms; capacity = 1000; "
         "max_lag = 1 min; rate = 10/s, 400/s; consumers = 8; search = highest rate")
     assert answers() == [("10", "400")]

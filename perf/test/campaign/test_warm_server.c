@@ -20,7 +20,7 @@ const struct engine *__wrap_engine_of(int64_t kind);
 void __real_window_run(struct run *run);
 void __wrap_window_run(struct run *run);
 
-/* ZooKeeper with a short warm-up. */
+/* Wrap engine_of() to shorten the warm-up of the ZooKeeper engine. */
 const struct engine *__wrap_engine_of(int64_t kind)
 {
 	static struct engine impatient;

@@ -48,7 +48,7 @@ def plot(path, charts, **environment):
 
 
 def words(chart):
-    """Return the texts of a chart, which must be legible."""
+    """Check that the chart is legible, and return all its text."""
     svg = (CHARTS / f"{chart}.svg").read_text("utf-8")
     same(list(problems(svg)), [], chart)
     return "\n".join(text for text, _, _ in texts(svg))
@@ -194,7 +194,7 @@ def test_an_edited_style_is_used_or_saved():
 
 
 def test_charts_are_drawn_concurrently():
-    """Each mock gnuplot opens one end of a FIFO, which blocks until the other has started."""
+    """Two mock gnuplot processes open opposite ends of a FIFO, so they succeed only if they run at the same time."""
     os.mkfifo(folder + "/fifo")
     mock = pathlib.Path(folder, "gnuplot")
     mock.write_text("#!/bin/sh\ncase $2 in\nthroughput.gp) echo x | timeout 20 tee ../fifo > throughput.svg;;\n"

@@ -15,7 +15,8 @@ enum { NAMES_MAX = 40 };
 
 static char fitted[NAMES_MAX][POINT_NAME_BYTES];
 
-/* Fit the names of all scenarios of one file. */
+/* Shorten ${names}, as the scenarios of one results file, to ${characters}; store them in
+ * fitted[]. */
 static void fit_all(const char *const *names, size_t count, const char *factors, size_t characters)
 {
 	static struct run_set_point points[NAMES_MAX];
@@ -70,7 +71,7 @@ static void a_distinguishing_middle_is_kept(void **state)
 	(void)state;
 	fit_all(names, 2, "", 30);
 	assert_string_equal(fitted[0], "produce...ONE-item-in-a-buffer");
-	fit_all(names, 2, "", 10); /* the names must exceed this limit to stay distinct */
+	fit_all(names, 2, "", 10); /* too short: keeping the names distinct takes priority */
 }
 
 static void factors_stay_whole(void **state)

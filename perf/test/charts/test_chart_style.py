@@ -23,7 +23,7 @@ def read(path):
 
 
 def make_results(name, **files):
-    """Write a results directory. The keyword `runs` is the main CSV file."""
+    """Create a results directory with a file KEYWORD.csv for each keyword argument. `runs` gives the main results file."""
     path = os.path.join(folder, name)
     os.mkdir(path)
     for stem, text in files.items():
@@ -34,7 +34,7 @@ def make_results(name, **files):
 
 
 def draw(results, formats="svg"):
-    """Draw all charts once, and return their directory. The cases share the charts of the corpus."""
+    """Draw all charts unless they exist already, and return their directory. Test cases share the charts of corpus results."""
     output = os.path.join(SCRATCH, os.path.relpath(results, CORPUS).replace("/", "-")) if results.startswith(CORPUS) else results
     output += "-charts"
     if not os.path.exists(output):
@@ -77,9 +77,10 @@ def png_rows(path):
 def test_an_svg_marker_is_as_large_as_a_png_marker():
     charts = draw(make_results("two", runs=COLUMNS + "a,p1,r1,ok,1,1,9,1,50\nb,p2,r2,ok,2,2,9,2,60\n"), "svg,png")
     rows = png_rows(os.path.join(charts, "throughput.png"))
-    # The second series is an orange square. Its median row excludes the error bar of the legend.
+    # Measure the second series' marker, an orange square. Take the median width of the pixel rows, to ignore the legend's error
+    # bar.
     widths = sorted(len(ORANGE.findall(row)) for row in rows if ORANGE.search(row))
-    png_width = widths[len(widths) // 2] + 1  # the edge pixels are blended
+    png_width = widths[len(widths) // 2] + 1  # add 1 for the anti-aliased edge, which is not pure orange
     radii = re.findall(r"scale\(([\d.]+)\)' color='rgb\(230, 159,   0\)'", read(os.path.join(charts, "throughput.svg")))
     true(radii, "the SVG has no orange marker")
     for radius in radii:

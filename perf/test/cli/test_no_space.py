@@ -56,7 +56,8 @@ def test_full_shared_memory_is_not_reported_as_a_full_disk():
         program = Program("producer_consumer", "--capacity", "9", "--item-bytes", "100000")
         program.ends(1, "cannot open the buffer: /dev/shm is too small: 879 KiB needed, ")
         assert FULL not in program.said, program.said
-        # A process that is killed while creating a buffer leaves an empty file, which the next open of any buffer removes.
+        # A process killed while creating a buffer leaves an empty file. Opening any buffer removes such files, so open one before
+        # checking that /dev/shm is empty.
         Program("producer_consumer", "--capacity", "9").ends(0)
         assert not os.listdir("/dev/shm"), os.listdir("/dev/shm")
 

@@ -1,4 +1,5 @@
-"""No program repeats a password that it is given in an endpoint, and a run's reason masks those of the environment."""
+"""Tests that no program prints a password from an endpoint, and that a run's failure reason masks passwords from the
+environment."""
 import glob
 import os
 import pathlib
@@ -60,7 +61,7 @@ def test_the_server_the_command_and_the_library_refuse_credentials():
     for scheme in "etcd", "etcds":
         journal = f"{scheme}://ann:{PASSWORD}@127.0.0.1:1"
         refused(run("monitor_server", "--jornal=" + journal))
-        if os.path.exists(f"{BUILD}/engines/journal_etcd.so"):  # released servers accept these
+        if os.path.exists(f"{BUILD}/engines/journal_etcd.so"):  # released servers accept credentials in --journal
             refused(run("monitor_server", "--journal", journal), f"{scheme}://***@127.0.0.1:1")
             refused(run("monitor_server", "--journal", journal + "/name", "--backup", "copy"), "://***@127.0.0.1:1")
     refused(run("monitor_server", "--bind", ENDPOINTS[0]))

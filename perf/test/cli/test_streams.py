@@ -73,7 +73,8 @@ def write_suites(folder, *names):
 
 
 def whole_results(folder):
-    """For each results directory: its initial, its number of successful runs, and whether its manifest and summary are done."""
+    """Return a tuple per results directory: the first letter of its name, its number of successful runs, whether the manifest
+    reports two such runs, and whether summary.csv exists."""
     found = []
     for entry in sorted(os.scandir(os.path.join(folder, "results")), key=lambda entry: entry.name):
         if entry.name == "latest":

@@ -63,7 +63,7 @@ def test_a_dash_is_standard_output():
     done = run(SIMULATED + "capacity = 1, 2\n", "--csv", "-")
     assert done.stdout == (LATEST / "performance_results_distributed.csv").read_text() and "ops/s" in done.stderr, done
     assert call("compare", "-o", "-", LATEST, LATEST).stdout.startswith('"')
-    page = execute("report", "-o", "-", PATH="").stdout  # without gnuplot, which is slow
+    page = execute("report", "-o", "-", PATH="").stdout  # an empty PATH hides gnuplot, which is slow
     assert page.startswith("<!") and page.rstrip().endswith("</html>"), page
     for subcommand in "run", "noise", "merge", "plot":
         assert "must be a directory" in call(subcommand, "-o", "-", LATEST, code=2).stderr

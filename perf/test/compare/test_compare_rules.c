@@ -54,8 +54,9 @@ static void a_verdict_needs_the_whole_interval_and_follows_the_metric(void **sta
 	}
 }
 
-/* Compare ${count} equal points that all change by ${factor}, and return the first of them. Their
- * runs are evenly spaced, ${step} apart. */
+/* Compare ${count} identical benchmarks, and return the evidence for the first. The base runs
+ * measure 1, 1 + ${step}, 1 + 2 * ${step} and so on; the new runs measure ${factor} times as
+ * much. */
 static struct evidence test_points(size_t count, double factor, double step)
 {
 	struct evidence points[POINTS];
@@ -85,8 +86,8 @@ static void every_test_is_corrected_for_the_number_of_rows(void **state)
 	assert_true(fabs(all.p_trimmed / one.p_trimmed - POINTS) < 1e-9);
 }
 
-/* With this much noise, a factor of 1.3 differs significantly from 1, but not from the drift of
- * 1.15. */
+/* The suite-wide test tolerates a factor of 1.15 as machine drift. With this much noise, a factor
+ * of 1.3 differs significantly from 1 but not from 1.15, so it must not count as a change. */
 static void the_test_of_all_points_allows_for_drift(void **state)
 {
 	(void)state;
@@ -113,7 +114,8 @@ static void load(const char *path, const char *text, struct run_set *set)
 
 #define HEADER "scenario,point_id,clock,seed,ops_per_second\n"
 
-/* Each seed is 10 % slower. The new side has another order, and a seed without a counterpart. */
+/* For each seed, the new run is 10 % slower than the base run. The new results are in a different
+ * order, and include a seed that the base lacks. */
 static void simulated_runs_are_paired_by_seed_in_any_order(void **state)
 {
 	const struct comparison_options options = { .rules = rules };

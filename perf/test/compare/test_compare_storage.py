@@ -1,4 +1,5 @@
-"""Older results give another system's storage as shared_memory. A comparison does not take the correction for a difference."""
+"""Older results wrongly record storage = shared_memory for Redis and other systems; newer ones record "server". `compare` must
+not report that as the setting that differs."""
 import csv
 import os
 

@@ -1,4 +1,5 @@
-/* test_significance.c: the false alarms and the power of whole comparisons, by simulation. */
+/* test_significance.c: measures the false-positive rate and the statistical power of comparisons,
+ * using simulated results. */
 #include <glob.h>
 #include <math.h>
 #include <setjmp.h>
@@ -79,7 +80,7 @@ static double draw(enum noise noise, size_t point)
 		return exp(0.08 * normal / sqrt(-log(uniform())));
 	case BIMODAL:
 		return (uniform() < 0.5 ? 1.0 : 1.6) * exp(0.01 * normal);
-	default: /* most points are quiet, and so conceal the noise of the others */
+	default: /* every third point is noisy, and the quiet majority conceals that */
 		return exp((point % 3 == 0 ? 0.4 : 0.02) * normal);
 	}
 }
@@ -96,7 +97,8 @@ struct test {
 	struct evidence evidence;
 };
 
-/* The bootstrap is slow, and a row that is not significant cannot be a change. */
+/* Return the verdict on ${test}. Skip the slow bootstrap if the p-value already rules out a
+ * change. */
 static enum verdict judge(struct test *test, size_t tests)
 {
 	const struct verdict_rules rules = { 0.05, 0.05 };
@@ -114,7 +116,8 @@ static enum verdict judge(struct test *test, size_t tests)
 	return verdict_judge(evidence, METRIC_LESS, &rules, tests, reason);
 }
 
-/* Whether one comparison finds the slowdown or, if there is none, reports any change. */
+/* Simulate one comparison. Returns whether it detects the experiment's slowdown or, if the
+ * experiment has none, falsely reports a change. */
 static bool raises_alarm(const struct experiment *experiment)
 {
 	const size_t count = experiment->points * METRICS;
@@ -160,7 +163,8 @@ static bool raises_alarm(const struct experiment *experiment)
 	return alarm;
 }
 
-/* SIMULATION_SCALE multiplies the number of comparisons, for the figures in docs/metrics.md. */
+/* Return the percentage of simulated ${comparisons} that raise an alarm. The environment variable
+ * SIMULATION_SCALE multiplies their number, to produce the figures in docs/metrics.md. */
 static double alarm_percent(struct experiment experiment, size_t comparisons)
 {
 	const char *scale = getenv("SIMULATION_SCALE");
@@ -225,7 +229,8 @@ static void neither_a_stalled_round_nor_many_points_hide_a_slowdown(void **state
 	}
 }
 
-/* Suites that check correctness, simulations and the tour, are not meant for comparisons. */
+/* Whether the suite at ${path} is meant for comparisons, unlike correctness checks, simulations and
+ * the demo. */
 static bool is_benchmark(const char *path)
 {
 	static const char *const others[] = { "smoke",      "torture",  "restarts", "redelivery",
@@ -238,7 +243,8 @@ static bool is_benchmark(const char *path)
 	return true;
 }
 
-/* The points of a suite that measure throughput, and their smallest number of runs. */
+/* Return an experiment sized like the suite at ${path}: it has one point for each of the suite's
+ * throughput benchmarks, and uses their lowest repetition count. */
 static struct experiment experiment_of(const char *path)
 {
 	struct experiment experiment = { .runs = RUNS_MAX, .noise = MEASURED, .factor = 4 };

@@ -46,7 +46,7 @@ static void *open_engine(void)
 	return connection;
 }
 
-/* Items contain their number, a CRLF and NULs. */
+/* Return the payload of item ${number}. It includes CRLF and NUL bytes, to test binary safety. */
 static uint64_t contents(uint64_t number)
 {
 	return number << 32 | 0x0a0d;
@@ -123,7 +123,8 @@ static void *put_until(void *total)
 	return NULL;
 }
 
-/* The producer fills the buffer without the consumer's help, and never gets further ahead. */
+/* Check that the producer can fill the buffer while the consumer is idle, but cannot exceed its
+ * capacity. */
 static void check_capacity(void)
 {
 	static uint64_t total;
@@ -159,8 +160,8 @@ static void check_mode(int64_t batch, enum ack ack)
 	snprintf(name, sizeof(name), "jobs%d%d", (int)batch, (int)ack);
 	producer = open_engine();
 	consumer = open_engine();
-	/* A get takes what is available, without waiting for a full batch. NATS passes confirmed
-	 * items to its consumer asynchronously. */
+	/* A get must return the available items without waiting for a full batch. NATS may return
+	 * fewer, because it delivers items asynchronously after confirming the put. */
 	if (batch > 1) {
 		put(BATCH - 1);
 		assert_true(get(BATCH) == BATCH - 1 || factors.engine == ENGINE_NATS);
@@ -198,12 +199,14 @@ static void begin_faults(int64_t batch, enum ack ack)
 	reconnect();
 }
 
-/* A blocked consumer gets the item of a silent one, whose late acknowledgement is no error. */
+/* Check that an item that one consumer does not acknowledge is redelivered to a second consumer,
+ * and that the first consumer's late acknowledgement still succeeds. */
 static void check_redelivery(void)
 {
 	begin_faults(BATCH, ACK_YES);
 	put(1);
-	/* beanstalkd 1.12 sometimes misses the timeout of a silent client. */
+	/* beanstalkd 1.12 sometimes fails to time out a silent client, so only check that the job's
+	 * timeout (ttr) is set. */
 	if (factors.engine == ENGINE_BEANSTALKD) {
 		char request[64];
 		snprintf(request, sizeof(request), "\r\nstats-job %ld",
@@ -221,7 +224,8 @@ static void check_redelivery(void)
 	assert_int_equal(engine_close(engine, &silent), 0);
 }
 
-/* Items survive both the last close and a crash of the server, and leave the capacity as it was. */
+/* Check that an item survives when all clients close and the server crashes, and that the buffer
+ * still has room for a put afterwards. */
 static void check_restart(void)
 {
 	char error[512];
@@ -257,7 +261,7 @@ static void check_lost_and_surplus_slots(void)
 
 static void check_engine(void **state)
 {
-	/* With --durability process, Redis may delay its writes. */
+	/* Use "strict" except for NATS, because with "process" Redis may delay its writes. */
 	const char *const arguments[] = { "--durability",
 		                          *(int *)*state == ENGINE_NATS ? "process" : "strict",
 		                          NULL };
@@ -271,7 +275,7 @@ static void check_engine(void **state)
 		                    .storage = BOUNDED_BUFFER_SERVER,
 		                    .poll_interval_ns = DMONITOR_NS_PER_MS };
 	engine = engine_of(factors.engine);
-	alarm(120); /* a get waits forever for a lost item */
+	alarm(120); /* if an item is lost, a get would otherwise block forever */
 	if (engine->server != NULL) {
 		assert_int_equal(own_file_of_engine(engine->server, program, sizeof(program)), 0);
 		options.program = program;

@@ -1,5 +1,5 @@
-"""On an etcd, ZooKeeper, PostgreSQL or dmonitor server that holds other data, the harness leaves only that data, uses the usual
-credentials, and reports the server's limits as "not supported"."""
+"""Tests with an existing etcd, ZooKeeper, PostgreSQL or dmonitor server. The harness must remove its own data and keep all other
+data, use the usual credentials, and report runs that exceed the server's limits as "not supported"."""
 import contextlib
 import csv
 import json
@@ -115,7 +115,8 @@ def test_etcd():
         etcdctl("put", "performance_test/mine", "2")
         same(etcdctl("alarm", "list"), "")
         true(json.loads(etcdctl("get", "performance_test/mine", "--rev", "2", "-w", "json"))["kvs"], "the history is kept")
-        # A worker that is killed before it has registered its lease leaves it to expire.
+        # The harness cannot revoke the lease of a worker that was killed before registering it, so wait for such leases to
+        # expire.
         until(lambda: etcdctl("lease", "list").startswith("found 1 leases"), "only the owner's lease is left", 30)
 
 
@@ -155,7 +156,8 @@ def test_zookeeper():
         finish(start("zookeeper", f"{port}/read-only", "items = 1\n"), "not supported", "authentication")
         finish(start("zookeeper", port, "items = 1\nlease = 1 s\n"), "not supported", "lease = 4000 ms")
         finish(start("zookeeper", port, "items = 1\npayload = 1 MiB\n"), "not supported", "jute.maxbuffer")
-        # The server counts a connection some time after accepting it, so a burst of workers may exceed the limit.
+        # Use up the connection limit first. ZooKeeper counts connections with a delay, so a burst of workers alone might all get
+        # in.
         with contextlib.ExitStack() as others:
             until(lambda: others.enter_context(socket.create_connection(("127.0.0.1", port))) and not nodes(), "it is full")
             finish(start("zookeeper", port, "items = 1\nconsumers = 17\n"), "not supported", "maxClientCnxns")
@@ -166,7 +168,7 @@ def test_postgresql():
     programs = os.path.dirname(os.path.realpath(postgresql.program("postgres")))
     user, port = postgresql.someone(), serve.free_port()
     need("postgresql", f"{programs}/postgres")
-    home = tempfile.mkdtemp(dir="/tmp")  # unlike TMPDIR, the server's user can reach it
+    home = tempfile.mkdtemp(dir="/tmp")  # not TMPDIR, which the server's user may be unable to access
     login = {"PGUSER": "ann", "PGPASSWORD": PASSWORD, "PGDATABASE": "shop"}
 
     def psql(database, *commands):

@@ -125,7 +125,7 @@ def test_locks_are_audited_and_removed():
 
 
 def test_the_children_of_a_worker_end_with_it():
-    """The runner reports processes that a case leaves behind."""
+    """No assertion is needed: the test runner reports any process that a case leaves behind."""
     write("e.py", FILE_LOCK + "import subprocess\nsubprocess.Popen(['sleep', '1000'], stdout=-3, stderr=-3)\n")
     run(LOCK, "lock, serverless", "e.py")
 

@@ -19,7 +19,7 @@ def scenario(**keys):
 
 
 def run(**keys):
-    """Return the result rows. Each has its rows of the other files under their names."""
+    """Run a scenario and return its result rows. row[FILE_NAME] lists the same run's rows in each of the other CSV files."""
     path = scenario(**keys)
     done = execute("run", "--no-plots", "-o", path.parent, path)
     same(done.returncode, 0, done.stdout + done.stderr)
@@ -61,7 +61,7 @@ def test_open_loop_batches_the_items_that_are_due():
 
 
 def test_killed_consumers_cause_redeliveries():
-    # A starved run may end before a consumer is killed.
+    # Try up to 10 times, because on a busy machine a run may end before any consumer is killed.
     true(any(int(run(**FAULTS, faults="kill", ack="yes", consumers=4 + attempt)[0]["redeliveries"]) for attempt in range(10)),
          "no item was delivered again")
 

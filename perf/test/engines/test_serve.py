@@ -26,7 +26,7 @@ SLEEPER = 'subprocess.Popen(["sleep", "1000"])'
 
 @contextlib.contextmanager
 def script(body):
-    """Run a launch() whose body starts on line 3 of engine.py."""
+    """Start a server script whose launch() function has the given body, beginning on line 3 of engine.py."""
     pathlib.Path(folder, "engine.py").write_text("import os, subprocess, time, serve\ndef launch(place, log):\n" +
                                                  textwrap.indent(body, "    ") + "\nserve.STOP_S = 0.1\nserve.run(launch)\n")
     with subprocess.Popen([sys.executable, "-B", f"{folder}/engine.py", "--file", "ignored"], stdout=subprocess.PIPE,

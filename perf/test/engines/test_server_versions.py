@@ -29,14 +29,14 @@ def first_line(system, *options, **environment):
 
 
 def is_taken_from_path(system):
-    """Only a symbolic link to the server is on PATH."""
+    """Check that the server is found through PATH, even if PATH has only a symbolic link to it."""
     for name in PROGRAMS[system], "initdb":
         write(f"real/{name}", "#!/bin/sh\necho the chosen installation\n[ x$1 = x--version ]\n")
         os.chmod(f"{folder}/real/{name}", 0o755)
     for module in "pika", "psycopg2":
         write(f"bin/{module}.py", "")
     os.symlink(f"../real/{PROGRAMS[system]}", f"{folder}/bin/{PROGRAMS[system]}")
-    os.chmod(folder, 0o755)  # PostgreSQL does not run as root
+    os.chmod(folder, 0o755)  # PostgreSQL refuses to run as root, so another user needs access
     line = first_line(system, PATH=f"{folder}/bin:{os.environ['PATH']}", PYTHONPATH=f"{folder}/bin")
     true(line.endswith("the log: the chosen installation\n"), line)
 

@@ -31,7 +31,7 @@ def until(condition):
 
 @contextlib.contextmanager
 def server(program, *arguments):
-    """Yield the port of a new server. It replaces PORT in the arguments."""
+    """Start a server on a free port, which is substituted for PORT in the arguments, and yield that port."""
     if shutil.which(program) is None:
         raise Skip(f"{program} is not installed")
     with socket.socket() as reservation:

@@ -11,7 +11,8 @@ from external_runs import cells, diary, read, run, scenario, write
 from runner import main, same, true
 
 LOAD = "mode = open; rate = 400/s; duration = 1 s; consumers = 2; consume_time = 4 ms; fault_interval = 50 ms; drain = 200 ms; "
-# Before it sleeps, the harness removes the file "stuck" and then advances its clock by 1 s. Its children are unaffected.
+# A preloaded library that speeds up timeouts. Whenever the harness is about to sleep and the file "stuck" exists, the library
+# removes the file and advances the harness's clock by 1 s. Child processes are unaffected.
 FAST_CLOCK = r"""
 #include <errno.h>
 #include <stdio.h>
@@ -115,7 +116,8 @@ def test_all_faults_means_those_that_apply():
 
 
 def test_a_get_that_hangs_or_repeats_for_ever_fails_the_run():
-    """The limit is 30 s plus twice the drain. The harness skips most of it, but only while the stuck engine is running."""
+    """The harness must give up after 30 s plus twice `drain`, here 50 s. FAST_CLOCK skips most of that wait, but only while the
+    stuck engine is running."""
     subprocess.run("cc -shared -fPIC -o skip.so -xc -".split(), input=FAST_CLOCK, text=True, cwd=folder, check=True)
     scenario("")
     for body, cause in (HANGS, "get has not returned"), (REPEATS, "still being repeated"):
@@ -127,7 +129,7 @@ def test_a_get_that_hangs_or_repeats_for_ever_fails_the_run():
         true(done.returncode == 1 and cause in done.stderr, done.stdout + done.stderr)
         skipped_s = int(re.findall(r"skipped (\d+) ns", done.stderr)[-1]) / 1e9
         true(skipped_s + time.monotonic() - began > 50, f"the harness gave up early: it skipped only {skipped_s} s")
-        # While a get hangs, a late put may restart the limit.
+        # There is no upper bound for a hanging get, because a late put may restart the timeout.
         true(body is HANGS or skipped_s < 53, f"the harness gave up late: it skipped {skipped_s} s")
         pathlib.Path(folder, "stuck").unlink(missing_ok=True)
 

@@ -1,4 +1,5 @@
-"""Known effects and problems are planted in stored results. No output may contradict them or another output."""
+"""Tests of the reported findings, on synthetic results with known effects and problems. All outputs must agree with those known
+facts and with each other."""
 import csv
 import functools
 import html
@@ -39,7 +40,7 @@ def text_of(markup):
 
 @functools.cache
 def template(keys):
-    """resolved.ini and one row for each point."""
+    """Run the scenario once, and return its resolved.ini and its result rows, one per parameter combination."""
     Path(SCRATCH, "s.ini").write_text(f"[scenario s]\nrepetitions = 1\n{keys}\n")
     done = execute("run", "--no-plots", "-o", f"{SCRATCH}/template", f"{SCRATCH}/s.ini")
     true(done.returncode in (0, 3), done.stderr)
@@ -81,12 +82,12 @@ def stored_verdict(place):
 
 
 def reported(place):
-    execute("report", place, PATH="/nonexistent")  # the charts are not needed
+    execute("report", place, PATH="/nonexistent")  # hide gnuplot, because the charts are not needed
     return stored_verdict(place)
 
 
 def claims(text):
-    """The ratios that the text presents as established."""
+    """Return the ratios in the text that are not marked as inconclusive or equivalent."""
     return [float(ratio) for ratio, rest in re.findall(r"([\d.]+)x \[[\d., ]+\][^(;.]*(\([^)]*\))?", text)
             if "inconclusive" not in rest and "equivalent" not in rest]
 
@@ -140,7 +141,7 @@ def test_a_gain_that_levels_off_names_the_value():
     true("capacity = 16 is" in text and "above 16 bring no" in text, text)
     text = lead(plant(keys, lambda row: int(row["capacity"]) ** 0.25))
     true("capacity = 256 is" in text and "bring no" not in text, text)
-    last = {"1": 4.5, "2": 2}  # their geometric mean is level
+    last = {"1": 4.5, "2": 2}  # the speeds at capacity 256; their geometric mean, 3, looks like a plateau
     text = lead(plant(keys, lambda row: {"1": 1, "256": last[row["producers"]]}.get(row["capacity"], 3)))
     true("bring no" not in text, text)
 
@@ -264,7 +265,7 @@ def test_keys_that_the_harness_derives_do_not_prevent_a_comparison():
         Path(folder, "s.ini").write_text(f"[scenario s]\nclock = virtual\nrepetitions = {runs}\n{key} = {rest}\n")
         true(f"{key} = " in output("run", "--no-plots", "s.ini"), key)
         alone = shutil.copy(f"{folder}/results/latest/{RESULTS}", f"{folder}/alone.csv")
-        for place in ["results/latest"] + [alone] * (key != "trace_start"):  # that key has no column
+        for place in ["results/latest"] + [alone] * (key != "trace_start"):  # trace_start has no CSV column
             done = execute("compare", "--by", key, "--format", "csv", "--no-plots", place)
             true(done.returncode == 0 and next(csv.DictReader(io.StringIO(done.stdout)))["change_ratio"], f"{key}: {done}")
 
