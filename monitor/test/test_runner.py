@@ -78,7 +78,7 @@ def test_the_server_fixture_checks_the_server_and_the_process_group():
 
 
 def test_a_stopped_runner_leaves_nothing():
-    """The outer runner checks for temporary files."""
+    """A killed runner must leave no process behind. The runner that runs this test checks for leftover temporary files."""
     for number in signal.SIGTERM, signal.SIGKILL:
         with tempfile.TemporaryDirectory() as folder:
             with start(folder, "def test_it(): daemon(), time.sleep(600)\nrunner.main()") as process:

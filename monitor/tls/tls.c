@@ -1,5 +1,5 @@
-/* tls.c: one connection. OpenSSL reads from and writes to memory, through a BIO that uses the
- * caller's buffer and ours directly. See tls.h. */
+/* tls.c: encrypts and decrypts one TLS connection. OpenSSL never uses the socket: a custom BIO
+ * reads from the caller's buffer, and appends to the connection's output buffer. */
 #include "tls_internal.h"
 
 #include <errno.h>
@@ -12,12 +12,12 @@
 #include "monitor/base/clock.h"
 #include "monitor/wire/zmtp.h"
 
-/* Plaintext per system call; and the largest output buffer that an idle connection keeps. */
+/* The most plaintext that is encrypted at once, and the largest output buffer kept while idle. */
 enum { SEAL_BYTES = 256 << 10, IDLE_BUFFER_BYTES = 512 };
 
 /* ----- The BIO ----- */
 
-/* Follow the record boundaries in the input. A header ends with the length of the body. */
+/* Track how much of the current TLS record has arrived. Header bytes 3 and 4 hold its length. */
 static void track_records(struct dmonitor_tls *tls, size_t size_bytes)
 {
 	for (size_t at = 0; at < size_bytes;) {
@@ -92,7 +92,7 @@ static bool begin(struct dmonitor_tls *tls)
 	openssl.BIO_set_data(bio, tls);
 	openssl.SSL_set_bio(tls->ssl, bio, bio);
 	if (tls->host != NULL)
-		return openssl.SSL_connect(tls->ssl) < 0 && tls->starved; /* the ClientHello */
+		return openssl.SSL_connect(tls->ssl) < 0 && tls->starved; /* queues ClientHello */
 	openssl.SSL_set_accept_state(tls->ssl);
 	return true;
 }
@@ -154,7 +154,7 @@ static const char *rejection(const struct dmonitor_tls *tls, int alert)
 	case SSL_AD_CERTIFICATE_REQUIRED:
 		return "the crypto policy of one side does not permit its type of key";
 	case SSL_AD_UNKNOWN_CA:
-	case SSL_AD_DECRYPT_ERROR: /* another authority of the same name has signed it */
+	case SSL_AD_DECRYPT_ERROR: /* our issuer only shares its name with a trusted CA */
 		return dmonitor_openssl_verdict(X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT);
 	case SSL_AD_UNSUPPORTED_CERTIFICATE:
 		return dmonitor_openssl_verdict(X509_V_ERR_INVALID_PURPOSE);
@@ -203,7 +203,8 @@ static int explain(const struct dmonitor_tls *tls, char fault[KEY_FAULT_BYTES])
 	return tls->established ? EPROTO : EPROTONOSUPPORT;
 }
 
-/* Refuse a peer without TLS. A server replies in ZMTP, as libzmq mistakes an alert for ZMTP 1. */
+/* Refuse a peer that does not use TLS. A server replies with a ZMTP greeting instead of a TLS
+ * alert, which libzmq would mistake for ZMTP 1. */
 static int refuse_plain(struct dmonitor_tls *tls, char fault[KEY_FAULT_BYTES])
 {
 	if (tls->host == NULL && dmonitor_bytes_make_room(&tls->sealed, ZMTP_GREETING_BYTES))
@@ -221,8 +222,8 @@ size_t dmonitor_tls_pending(const struct dmonitor_tls *tls)
 	return tls->header_bytes == sizeof(tls->header) ? tls->header_bytes + tls->body_bytes : 0;
 }
 
-/* Plaintext is shorter than its records. Each read therefore has room for a whole record, and never
- * overtakes input that is in the same buffer. */
+/* Continue the handshake, and decrypt the input into ${plain}. Plaintext is shorter than its
+ * ciphertext, so it always fits, and never overwrites unread input that is in the same buffer. */
 static int read_records(struct dmonitor_tls *tls, struct dmonitor_bytes *plain,
                         char fault[KEY_FAULT_BYTES])
 {
@@ -267,7 +268,8 @@ int dmonitor_tls_decrypt(struct dmonitor_tls *tls, const unsigned char *bytes, s
 		dmonitor_openssl_leave();
 	}
 	tls->has_received = true;
-	tls->failed |= result != 0 && result != ENOTCONN; /* a half-closed peer can still read */
+	/* ENOTCONN (close_notify) is not a failure: the peer can still read what we send. */
+	tls->failed |= result != 0 && result != ENOTCONN;
 	return result;
 }
 

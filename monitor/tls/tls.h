@@ -1,7 +1,5 @@
-/*
- * tls.h: TLS 1.3 with mutual certificates, for both ends of a tls+tcp:// connection. The caller
- * owns the socket and reads from it. A connection is used by one thread at a time.
- */
+/* tls.h: TLS 1.3 with mutual certificates, for both ends of a tls+tcp:// connection. The caller
+ * owns the socket and reads from it. A connection is used by one thread at a time. */
 #ifndef DMONITOR_TLS_H
 #define DMONITOR_TLS_H
 
@@ -18,8 +16,8 @@ enum tls_file { TLS_CA, TLS_CERT, TLS_KEY, TLS_KEYS, TLS_FILES };
 enum tls_role { TLS_CLIENT, TLS_SERVER, TLS_CURL };
 
 /* Parse ${query}, as in "ca=FILE&cert=FILE&key=FILE", and load the files. Only a ${server} may add
- * keys=FILE. A process's clients share one context for the same paths, which outlives them. Returns
- * 0 or, with the cause in ${fault}, EINVAL for the query, EACCES or ENOMEM. */
+ * keys=FILE. Clients with the same paths share one context, which stays cached after they close it.
+ * Returns 0, EINVAL (bad query), EACCES or ENOMEM; ${fault} gets the error message. */
 int dmonitor_tls_context_open(const char *query, bool server, struct dmonitor_tls_context **context,
                               char fault[KEY_FAULT_BYTES]);
 /* Like dmonitor_tls_context_open(), from ${paths}. With TLS_CURL, any path may be NULL. */
@@ -27,16 +25,16 @@ int dmonitor_tls_context_of(const char *const paths[TLS_FILES], enum tls_role ro
                             struct dmonitor_tls_context **context, char fault[KEY_FAULT_BYTES]);
 void dmonitor_tls_context_close(struct dmonitor_tls_context **context);
 
-/* Load a server's files again. If they are unfit, the previous ones stay in use. A client does this
- * for each connection. */
+/* Reload a server's certificate, key and CA files. If they are unusable, return false and keep the
+ * previous ones. Clients reload automatically for each connection. */
 bool dmonitor_tls_context_reload(struct dmonitor_tls_context *context, char fault[KEY_FAULT_BYTES]);
 
-/* Whether the files were unfit when last read, so that previous ones are in use. */
+/* Whether the last reload failed, so that the previous certificate files are still in use. */
 bool dmonitor_tls_context_is_stale(const struct dmonitor_tls_context *context);
 
-/* The files that a server is using. */
+/* The state of the certificate files that a server is using. */
 struct tls_status {
-	char *const *paths;   /* indexed by enum tls_file; NULL if keys= is absent */
+	char *const *paths;   /* indexed by enum tls_file; the entry for keys= may be NULL */
 	int64_t expiry_s;     /* when the certificate chain or ca= expires, in Unix time */
 	const char *untimely; /* "has expired", "is not yet valid" or NULL */
 	const char *warning;  /* another reason for clients to reject the certificate, or NULL */
@@ -47,13 +45,13 @@ struct tls_status dmonitor_tls_context_status(const struct dmonitor_tls_context 
 /* Whether libcurl's ${ssl_version} names the library that this module has loaded. */
 bool dmonitor_tls_is_library(const char *ssl_version);
 
-/* Make libcurl's ${ssl_ctx} use the files and verify ${host}. Returns a token for the files'
- * version, or NULL on failure. */
+/* Make libcurl's ${ssl_ctx} use the certificates of ${context} and verify ${host}. Returns the
+ * version to pass to dmonitor_tls_context_report(), or NULL on failure. */
 const void *dmonitor_tls_context_apply(struct dmonitor_tls_context *context, void *ssl_ctx,
                                        const char *host);
 
-/* Note whether the peer has ${accepted} the certificate of that ${version}. Returns whether the
- * next connection will present another one. */
+/* Record whether the peer ${accepted} this ${version} of our certificate. Returns whether there is
+ * another version, which the next connection presents after a rejection. */
 bool dmonitor_tls_context_report(struct dmonitor_tls_context *context, const void *version,
                                  bool accepted);
 
@@ -61,9 +59,9 @@ bool dmonitor_tls_context_report(struct dmonitor_tls_context *context, const voi
 
 struct dmonitor_tls;
 
-/* A client passes the ${host} that the server's certificate must name, and a server NULL. A
- * client that ${reconnects} may resume with its previous certificate. The context must outlive the
- * connection. Returns NULL if out of memory. */
+/* Create a connection, or return NULL if out of memory. ${host} is the name that the server's
+ * certificate must have, or NULL on a server. A client that ${reconnects} may resume a TLS session
+ * that used its previous certificate. ${context} must outlive the connection. */
 struct dmonitor_tls *dmonitor_tls_open(struct dmonitor_tls_context *context, const char *host,
                                        bool reconnects);
 void dmonitor_tls_close(struct dmonitor_tls **tls);
@@ -103,8 +101,8 @@ int dmonitor_tls_decrypt(struct dmonitor_tls *tls, const unsigned char *bytes, s
 /* Whether dmonitor_tls_send() has anything to write, given ${size_bytes} of plaintext. */
 bool dmonitor_tls_has_output(const struct dmonitor_tls *tls, size_t size_bytes);
 
-/* Like a non-blocking send(2) without SIGPIPE. Bytes count as sent once the socket has taken all of
- * their records, and must be passed again until then. The result is 0 during the handshake. */
+/* Encrypt and send, like a non-blocking send(2) without SIGPIPE. The caller must pass the same
+ * bytes again until all their ciphertext is written. Returns 0 during the handshake. */
 ssize_t dmonitor_tls_send(struct dmonitor_tls *tls, int descriptor, const unsigned char *bytes,
                           size_t size_bytes);
 
@@ -112,7 +110,7 @@ ssize_t dmonitor_tls_send(struct dmonitor_tls *tls, int descriptor, const unsign
 
 struct tls_identity {
 	char name[KEY_NAME_BYTES];
-	char key[KEY_TEXT_BYTES]; /* dmonitor_keys_find() has the permissions under this key */
+	char key[KEY_TEXT_BYTES]; /* looks up the permissions in dmonitor_keys_find() */
 	uint64_t fingerprint;     /* 64 bits of the SHA-256 digest of the identifying names */
 };
 

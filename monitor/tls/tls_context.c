@@ -14,7 +14,7 @@
 
 enum { IDLE_CONTEXTS = 64, FALLBACK_S = 5 };
 
-/* Guards the list and the contexts in it. The most recently opened context comes first. */
+/* Guards the list `contexts` and its entries. The most recently opened context comes first. */
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static struct dmonitor_tls_context *contexts;
 
@@ -66,7 +66,8 @@ static bool parse(char *rest, const char *paths[TLS_FILES], bool server,
 	return true;
 }
 
-/* A client's program may change its working directory before it reconnects. */
+/* Return the working directory, or NULL if it is inaccessible. A client saves it, so that relative
+ * paths still work if the program calls chdir() before a reconnect. */
 static char *reachable_directory(void)
 {
 	char *directory = getcwd(NULL, 0);
@@ -103,7 +104,7 @@ static bool can_share(const struct dmonitor_tls_context *a, const struct dmonito
 	return a->role == b->role && a->role != TLS_SERVER && same_path(a->directory, b->directory);
 }
 
-/* Put the context for ${paths} at the head of the list. */
+/* Find or create the context for ${paths}, and put it at the head of the list `contexts`. */
 static int find_or_load(const char *const paths[TLS_FILES], enum tls_role role,
                         char fault[KEY_FAULT_BYTES])
 {
@@ -205,7 +206,7 @@ bool dmonitor_tls_context_is_stale(const struct dmonitor_tls_context *context)
 
 /* ----- New connections ----- */
 
-/* Choose which version of its certificate a client presents: the current or last accepted one. */
+/* Choose a client's certificate: the newest or, if that was just rejected, the last accepted. */
 static SSL_CTX *choose_version(struct dmonitor_tls_context *context)
 {
 	char unused[KEY_FAULT_BYTES];
@@ -216,7 +217,8 @@ static SSL_CTX *choose_version(struct dmonitor_tls_context *context)
 	           : context->files.loaded;
 }
 
-/* A certificate has neither the zone of an IPv6 address nor a final dot. ${ssl} may be NULL. */
+/* Make ${rules} require a certificate for the host ${given}, without any IPv6 zone or final dot,
+ * which certificates omit. Also set the server name (SNI) of ${ssl}, unless that is NULL. */
 static bool expect_host(X509_VERIFY_PARAM *rules, SSL *ssl, const char *given)
 {
 	unsigned char address[sizeof(struct in6_addr)];
@@ -226,7 +228,7 @@ static bool expect_host(X509_VERIFY_PARAM *rules, SSL *ssl, const char *given)
 	snprintf(host, sizeof(host), "%.*s", (int)strcspn(given, ipv6 ? "%" : ""), given);
 	if (inet_pton(ipv6 ? AF_INET6 : AF_INET, host, address) == 1)
 		return openssl.X509_VERIFY_PARAM_set1_ip(rules, address, ipv6 ? 16 : 4) == 1;
-	/* To OpenSSL, an empty name means any host, and a leading dot any subdomain. */
+	/* Reject "" and ".NAME", which OpenSSL would match with any host and any subdomain. */
 	if (host[0] == '\0' || host[0] == '.')
 		return false;
 	if (host[strlen(host) - 1] == '.')
@@ -238,7 +240,8 @@ static bool expect_host(X509_VERIFY_PARAM *rules, SSL *ssl, const char *given)
 	return openssl.X509_VERIFY_PARAM_set1_host(rules, host, 0) == 1;
 }
 
-/* A resumed handshake does not verify the server, so the host must match and still be certified. */
+/* Try to resume the last TLS session. Resumption does not verify the server, so the ticket must be
+ * from the same host, and that host's certificate must not have expired. */
 static void offer_ticket(struct dmonitor_tls *tls)
 {
 	struct dmonitor_tls_context *context = tls->context;
@@ -342,7 +345,7 @@ bool dmonitor_tls_report(struct dmonitor_tls *tls, bool accepted)
 	if (!enter())
 		return false;
 	const SSL_CTX *version = openssl.SSL_get_SSL_CTX(tls->ssl);
-	/* Resuming with an old ticket does not test the current certificate. */
+	/* A session resumed from our previous certificate proves nothing about the current one. */
 	const bool old = tls->old_ticket && openssl.SSL_session_reused(tls->ssl);
 
 	if (tls->host != NULL && version == context->files.loaded && !(old && accepted)) {

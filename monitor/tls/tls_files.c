@@ -1,4 +1,4 @@
-/* tls_files.c: loads a context's files, and decides whether they may replace the previous ones. */
+/* tls_files.c: loads certificates and keys, and decides whether they may replace those in use. */
 #include "tls_internal.h"
 
 #include <errno.h>
@@ -18,8 +18,9 @@ enum { LOCATION_BYTES = 2 * PATH_MAX, TICKETS = 2048, TICKET_LIFETIME_S = 7 * 24
 
 static int (*system_policy)(const SSL *, const SSL_CTX *, int, int, int, void *, void *);
 
-/* Collects the permitted groups if ${data} is set. Large finite-field groups would let any peer
- * occupy the server for many milliseconds. */
+/* OpenSSL's security callback: apply the system's policy, and also reject large finite-field
+ * groups, with which any peer could occupy the server for many milliseconds. If ${data} is set,
+ * collect the permitted key exchange groups in it. */
 static int policy(const SSL *ssl, const SSL_CTX *loaded, int operation, int bits, int nid,
                   void *other, void *data)
 {
@@ -38,8 +39,8 @@ static int policy(const SSL *ssl, const SSL_CTX *loaded, int operation, int bits
 	return 1;
 }
 
-/* P-384 and P-521 cost as much as RSA-4096. If the policy prefers one of them, a client with a
- * ticket starts with a faster group that the policy also permits. */
+/* Order the key exchange groups for resumed handshakes. If the first is P-384 or P-521, which are
+ * as slow as RSA-4096, swap it with a faster one. Otherwise clear the list, to use the default. */
 static void order_groups(struct tls_files *files)
 {
 	const int first = files->groups[0];
@@ -54,8 +55,8 @@ static void order_groups(struct tls_files *files)
 	files->group_count = 0;
 }
 
-/* Whether any CRL in ca= lists ${certificate} or one of up to ${depth} authorities above it, since
- * a chain ends at the first trusted one. ca= is trusted, so a CRL needs no verification. */
+/* Whether a CRL in the ca= file revokes ${certificate} or its issuers, up to ${depth} levels up;
+ * OpenSSL stops at the first trusted one. The file is trusted, so CRLs are not verified. */
 static bool is_revoked(X509_STORE_CTX *check, X509 *certificate, int depth)
 {
 	OPENSSL_STACK *lists = (OPENSSL_STACK *)openssl.X509_STORE_CTX_get1_crls(
@@ -80,7 +81,7 @@ static int check_revocation(int valid, X509_STORE_CTX *check)
 	return 0;
 }
 
-/* OpenSSL would otherwise ask for the passphrase on the terminal. */
+/* A passphrase callback that always fails, so that OpenSSL does not prompt on the terminal. */
 static int refuse_passphrase(char *passphrase, int room_bytes, int writing, void *asked)
 {
 	(void)writing;
@@ -89,8 +90,8 @@ static int refuse_passphrase(char *passphrase, int room_bytes, int writing, void
 	return -1;
 }
 
-/* Whether the system's policy leaves enough for a ClientHello. Either collects the groups in
- * ${files} or, if that is NULL, also tries to answer with the loaded certificate. */
+/* Test in memory whether the crypto policy allows a ClientHello, and store its key exchange groups
+ * in ${files}. If ${files} is NULL, also test that a server with our certificate can reply. */
 static bool can_greet(SSL_CTX *loaded, struct tls_files *files)
 {
 	SSL *client = openssl.SSL_new(loaded), *server = openssl.SSL_new(loaded);
@@ -129,7 +130,8 @@ static bool configure(SSL_CTX *loaded, enum tls_role role, struct tls_files *fil
 		system_policy = openssl.SSL_CTX_get_security_callback(loaded);
 	openssl.SSL_CTX_set_security_callback(loaded, policy);
 	if (role == TLS_SERVER) {
-		/* Tickets refer to a cache, which keeps the client's chain for verification. */
+		/* Keep sessions in the server's cache instead of in stateless tickets, so that the
+		 * client's chain can be verified again on resumption. */
 		openssl.SSL_CTX_set_options(loaded, SSL_OP_NO_TICKET);
 		openssl.SSL_CTX_set_num_tickets(loaded, 1);
 		openssl.SSL_CTX_ctrl(loaded, SSL_CTRL_SET_SESS_CACHE_SIZE, TICKETS, NULL);
@@ -142,7 +144,7 @@ static bool configure(SSL_CTX *loaded, enum tls_role role, struct tls_files *fil
 
 /* ----- Reading ----- */
 
-/* Returns NULL, or what is wrong with the ${file} at ${path}. */
+/* Load the CA, certificate or key ${file} from ${path}. Returns NULL or an error message. */
 static const char *load_file(SSL_CTX *loaded, enum tls_file file, const char *path)
 {
 	struct stat status;
@@ -187,7 +189,7 @@ static const char *locate(const struct dmonitor_tls_context *context, enum tls_f
 	return room;
 }
 
-/* Whether ${text} ends within the first line of a PEM block, which OpenSSL takes for a comment. */
+/* Whether ${text} is truncated within a "-----BEGIN" line, which OpenSSL would silently ignore. */
 static bool is_cut(const char *text, size_t length)
 {
 	const char *newline = memrchr(text, '\n', length);
@@ -196,7 +198,8 @@ static bool is_cut(const char *text, size_t length)
 	return rest > 0 && memcmp(newline + 1, "-----BEGIN", MIN(rest, 10)) == 0;
 }
 
-/* A digest of the readable files before ${end}. Sets ${cut} to a half-written one's path. */
+/* Hash the contents of the context's readable files whose index is below ${end}. If a file is
+ * truncated, set ${cut} to its path. */
 static uint64_t digest_files(const struct dmonitor_tls_context *context, enum tls_file end,
                              const char **cut)
 {
@@ -224,7 +227,7 @@ static uint64_t digest_files(const struct dmonitor_tls_context *context, enum tl
 	return digest;
 }
 
-/* Set ${files}->loaded, which the caller frees even if the result is false. */
+/* Load the TLS files into a new SSL_CTX, ${files}->loaded. The caller frees it even on failure. */
 static bool load_files(const struct dmonitor_tls_context *context, struct tls_files *files,
                        char fault[KEY_FAULT_BYTES])
 {
@@ -275,7 +278,7 @@ struct tls_period dmonitor_tls_period(const STACK_OF(X509) * chain)
 	return all;
 }
 
-/* The union of the authorities' periods of validity, because ca= may contain obsolete ones. */
+/* The period in which any CA in ca= is valid: an obsolete CA must not invalidate the file. */
 static struct tls_period period_of_authorities(const SSL_CTX *loaded)
 {
 	OPENSSL_STACK *stack = (OPENSSL_STACK *)openssl.X509_STORE_get1_all_certs(
@@ -352,7 +355,7 @@ static int count_hosts(X509 *certificate, const X509 *other)
 	return count;
 }
 
-/* Why no client can accept a server's ${own} certificate, or NULL. */
+/* Return a defect that makes every client reject the server's ${own} certificate, or NULL. */
 static const char *flaw(SSL_CTX *loaded, X509 *own)
 {
 	if (openssl.X509_check_purpose(own, X509_PURPOSE_SSL_SERVER, 0) != 1)
@@ -362,8 +365,8 @@ static const char *flaw(SSL_CTX *loaded, X509 *own)
 	return count_hosts(own, own) > 0 ? NULL : "it needs a DNS or IP alternative name";
 }
 
-/* Why a server's clients would probably reject the new ${files}, or NULL. A client needs no such
- * guess, because it can fall back after a rejection. */
+/* Return why clients would probably reject the server's new ${files}, or NULL. Only servers need
+ * this check: a rejected client can fall back to its previous certificate. */
 static const char *regression(const struct dmonitor_tls_context *context, struct tls_files *files,
                               STACK_OF(X509) * chain)
 {
@@ -374,7 +377,8 @@ static const char *regression(const struct dmonitor_tls_context *context, struct
 
 	if (files->warning != NULL && files->warning != old->warning)
 		return files->warning;
-	/* The removal or revocation of an authority must apply, even if it has issued our chain. */
+	/* Refuse a chain only if it fails with both the old and the new ca=, so that an operator
+	 * can remove or revoke even the CA that issued it. */
 	dmonitor_tls_verify(&by_old_ca, own, chain, true);
 	if (files->verdict != X509_V_OK && by_old_ca.verdict != X509_V_OK &&
 	    old->verdict == X509_V_OK)
@@ -391,7 +395,7 @@ static const char *regression(const struct dmonitor_tls_context *context, struct
 	return NULL;
 }
 
-/* Complete the description of ${files}, and return whether they may replace the context's. */
+/* Verify the newly loaded ${files}, and return whether they may replace those in use. */
 static bool assess(const struct dmonitor_tls_context *context, struct tls_files *files,
                    char fault[KEY_FAULT_BYTES])
 {
@@ -422,8 +426,8 @@ static bool assess(const struct dmonitor_tls_context *context, struct tls_files 
 	return cause == NULL;
 }
 
-/* Loading costs more than a handshake, so a client skips files that it has seen. It retries unfit
- * ones each second, because they may become valid. */
+/* Loading costs more than a handshake, so a client reloads only if the files have changed. It also
+ * retries unusable files once per second, because a certificate may become valid with time. */
 bool dmonitor_tls_update_files(struct dmonitor_tls_context *context, char fault[KEY_FAULT_BYTES])
 {
 	const char *cut = NULL;

@@ -58,7 +58,8 @@ static bool set_fingerprint(struct tls_identity *identity, const void *bytes, si
 	return true;
 }
 
-/* The key's weak digest remains because release 0.4.0 binds stored sessions to it. */
+/* Derive the fingerprint and key of ${identity} from a certificate's names. The key must keep its
+ * non-cryptographic hash, because sessions in the journals of release 0.4.0 refer to it. */
 static bool digest_names(const X509_NAME *subject, const GENERAL_NAMES *names,
                          struct tls_identity *identity)
 {
@@ -81,8 +82,8 @@ static bool digest_names(const X509_NAME *subject, const GENERAL_NAMES *names,
 	return done;
 }
 
-/* A full handshake has verified the certificate only against the authorities of that time, and a
- * resumed one not at all. */
+/* Verify the client's ${certificate} against the current CAs if they were reloaded since the
+ * handshake, or if the handshake was resumed and so verified nothing. Returns an X509_V_* code. */
 static int verify_again(const struct dmonitor_tls *tls, X509 *certificate)
 {
 	struct tls_files check = { .loaded = tls->context->files.loaded, .verdict = X509_V_OK };

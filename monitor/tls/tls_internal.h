@@ -56,8 +56,8 @@ extern struct dmonitor_openssl {
 /* Load the library if necessary. Returns NULL, or why that failed. */
 const char *dmonitor_openssl_load(void);
 
-/* All calls of OpenSSL are between these two, which do not nest. The first returns false, and needs
- * no second, once an exiting process has shut OpenSSL down. */
+/* Bracket every use of OpenSSL with these two calls, which do not nest. If enter returns false,
+ * exit() has shut OpenSSL down: do not use it, and do not call leave. */
 bool dmonitor_openssl_enter(void);
 void dmonitor_openssl_leave(void);
 
@@ -78,12 +78,12 @@ struct tls_period {
 
 enum { TLS_GROUPS = 32 };
 
-/* One version of a context's files. */
+/* The result of loading the CA, certificate and key files once. */
 struct tls_files {
 	SSL_CTX *loaded;
 	struct tls_period valid; /* when both our chain and ca= are valid */
 	int verdict;             /* result of verifying our chain against ca=; may be an error */
-	int chain_length;        /* without the certificates from ca= */
+	int chain_length;        /* certificates in our chain, excluding those from ca= */
 	uint64_t ca_digest;
 	const char *warning;                 /* a flaw in a server's certificate, or NULL */
 	int groups[TLS_GROUPS], group_count; /* key exchange order for resumption, if any */
@@ -102,7 +102,7 @@ bool dmonitor_tls_update_files(struct dmonitor_tls_context *context, char fault[
 
 /* ----- tls_context.c ----- */
 
-/* Set ${tls}->ssl, or return false. */
+/* Create and configure OpenSSL's connection object, ${tls}->ssl. Returns false on failure. */
 bool dmonitor_tls_create_ssl(struct dmonitor_tls *tls);
 
 enum { TLS_HOST_BYTES = 256 };
@@ -120,11 +120,11 @@ struct dmonitor_tls_context {
 	char *directory; /* base of relative paths; NULL: the working directory */
 	struct tls_files files;
 	uint64_t digest;          /* hash of the files last read, even if they were unusable */
-	_Atomic int64_t retry_ns; /* when to load files with that digest again */
+	_Atomic int64_t retry_ns; /* when to retry unusable files; INT64_MAX: they loaded */
 	SSL_CTX *cache;           /* a server's first SSL_CTX, which caches all sessions */
 	SSL_CTX *accepted;        /* the latest files that a peer has accepted, or NULL */
 	int64_t fallback_ns;      /* until this time, a client presents the accepted certificate */
-	SSL_SESSION *ticket;      /* resumes a handshake that used the current ca=, or NULL */
+	SSL_SESSION *ticket;      /* a client's last TLS session, for resumption; or NULL */
 	bool ticket_is_old;       /* the ticket was issued for our previous certificate */
 	char ticket_host[TLS_HOST_BYTES];
 	int64_t ticket_until_s; /* when the certificate of ticket_host expires */
@@ -139,8 +139,8 @@ struct dmonitor_tls {
 	size_t input_bytes;
 	unsigned char header[SSL3_RT_HEADER_LENGTH];
 	size_t header_bytes, body_bytes; /* how much of the current record has arrived */
-	struct dmonitor_bytes sealed;    /* records that the socket has not taken yet */
-	size_t sealed_plain_bytes;       /* the size of the plaintext in them */
+	struct dmonitor_bytes sealed;    /* encrypted records not yet written to the socket */
+	size_t sealed_plain_bytes;       /* the size of the plaintext in `sealed` */
 	bool has_received;               /* the peer has sent something */
 	bool starved;                    /* OpenSSL's last read found no input */
 	bool old_ticket;                 /* the client may offer a previous certificate's ticket */

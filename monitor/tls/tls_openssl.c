@@ -7,8 +7,8 @@
 
 struct dmonitor_openssl dmonitor_openssl;
 
-/* Held for reading during calls. A child would otherwise inherit OpenSSL's internal locks from a
- * thread that it does not have. */
+/* Read-locked while a thread uses OpenSSL, and write-locked during fork(). Otherwise a child could
+ * inherit an internal OpenSSL lock that no thread will ever release. */
 static pthread_rwlock_t calls = PTHREAD_RWLOCK_WRITER_NONRECURSIVE_INITIALIZER_NP;
 static bool shut_down;
 static char failure[KEY_FAULT_BYTES];
@@ -28,7 +28,8 @@ static void in_child(void)
 	calls = (pthread_rwlock_t)PTHREAD_RWLOCK_WRITER_NONRECURSIVE_INITIALIZER_NP;
 }
 
-/* If the program initialised OpenSSL 3 first, exit() frees it while other threads still run. */
+/* Called when OpenSSL cleans up in exit(), which it does if the program initialised it first. Other
+ * threads may still run, so wait for their OpenSSL calls and refuse new ones. */
 static void note_shutdown(void)
 {
 	exclude_calls();
@@ -60,8 +61,9 @@ static bool find(void *library, const char *name, void *pointer)
 	return function != NULL;
 }
 
-/* RTLD_DEEPBIND keeps libssl from calling an OpenSSL that the program exports. It also bypasses an
- * interposed malloc(), so it is used only then. Sanitizers reject it in dlopen(). */
+/* Load libssl and look up its functions. If the program exports its own OpenSSL, RTLD_DEEPBIND
+ * keeps libssl from calling that copy. Otherwise avoid the flag, as it bypasses an interposed
+ * malloc(). Sanitizers reject the flag in dlopen(), hence dlmopen(). */
 static void *open_library(const char *name)
 {
 	bool exported = dlsym(RTLD_DEFAULT, "EVP_MD_CTX_new") != NULL;
@@ -77,7 +79,7 @@ static void *open_library(const char *name)
 	return library;
 }
 
-/* Returns "", or the cause of a failure. */
+/* Initialise the loaded OpenSSL ${library}. Returns "" or an error message. */
 static const char *initialise(void *library)
 {
 	int (*at_exit)(void (*)(void));
@@ -98,7 +100,7 @@ static const char *initialise(void *library)
 static void load(void)
 {
 	static const char *const names[] = { "libssl.so.3", "libssl.so.4" };
-	static bool watches_forks; /* a child repeats a load that was under way in its parent */
+	static bool watches_forks; /* load() runs again in a child that was forked during it */
 	void *library;
 
 	if (!watches_forks)

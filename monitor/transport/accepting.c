@@ -1,4 +1,4 @@
-/* accepting.c: see accepting.h. */
+/* accepting.c: manages the listening sockets, and limits the CPU time spent on new connections. */
 #include "accepting.h"
 
 #include <errno.h>
@@ -18,10 +18,10 @@
 #include "refusal.h"
 #include "server_log.h"
 
-/* Accepting may take a fifth of the server's time, so that connected clients are still served. Each
- * connection is charged in advance for its handshake and its close. */
+/* The maximum connections per batch. Accepting may use a fifth of the server's time, so that
+ * existing clients are still served. Each accept is also charged for its handshake and close. */
 enum { ACCEPTED_AT_ONCE = 32, ACCEPTED_UNTHROTTLED = 1024 };
-/* A TLS handshake takes 1 ms, or 6 ms with RSA-4096, and is charged when it happens. */
+/* A smaller batch for TLS. Its handshake takes 1 ms (RSA-4096: 6 ms), and is charged only later. */
 enum { TLS_AT_ONCE = 8 };
 #define CREDIT_NS         (50 * DMONITOR_NS_PER_MS)
 #define CREDIT_SPAN_NS    (20 * DMONITOR_NS_PER_S)
@@ -36,7 +36,7 @@ struct listener {
 	int error; /* errno value of the last attempt to listen again */
 	struct listener_address address;
 	struct dmonitor_tls_context *tls;    /* NULL: not a TLS endpoint */
-	char zeromq_name[ZEROMQ_NAME_BYTES]; /* "": libzmq does not own the socket */
+	char zeromq_name[ZEROMQ_NAME_BYTES]; /* libzmq's name for the socket; "": not libzmq's */
 	char endpoint[];
 };
 
@@ -126,7 +126,7 @@ void accepting_charge(struct dmonitor_transport *transport, int64_t cost_ns)
 		budget_charge(&transport->accepting, accept_terms, now_ns, cost_ns);
 }
 
-/* Grant extra CPU time, or hundreds of clients could not reconnect before their leases expire. */
+/* Without this credit, hundreds of TLS clients could not reconnect before their leases expire. */
 void accepting_expect_return(struct dmonitor_transport *transport, const struct peer *peer)
 {
 	const int64_t now_ns = dmonitor_clock_now_ns();
@@ -165,7 +165,7 @@ void accepting_take(struct dmonitor_transport *transport, const struct source *s
 		const int descriptor =
 		    accept4(source->descriptor, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
 
-		/* A handshake with a client that has left would only delay the others. */
+		/* Drop a TLS client that has already hung up, to save the costly handshake. */
 		if (descriptor < 0)
 			error = errno;
 		else if ((listener->tls != NULL && has_event(descriptor, POLLRDHUP)) ||
@@ -220,8 +220,8 @@ void accepting_resume(struct dmonitor_transport *transport)
 			reopen(transport, at);
 }
 
-/* libzmq closes a listener only together with its connections, which would end the sessions of
- * polling clients. With ${keeps_zeromq}, its listeners drop connection attempts instead. */
+/* Close ${listener}, but reserve its port. With ${keeps_zeromq}, a libzmq listener only drops new
+ * connection attempts: closing it would disconnect polling clients and end their sessions. */
 static void stop_listening(struct dmonitor_transport *transport, struct listener *listener,
                            bool keeps_zeromq)
 {
@@ -238,8 +238,8 @@ static void stop_listening(struct dmonitor_transport *transport, struct listener
 	listener->source.descriptor = listener_reserve(&listener->address);
 }
 
-/* End the connection now, so that the client looks for another server. The loop notices the end
- * later, and the error keeps it from counting as evidence of a crash. */
+/* Shut the connection down, so that the client looks for another server. Setting stream.error keeps
+ * the event loop from mistaking the resulting EOF for a client crash. */
 static void disconnect(struct dmonitor_transport *transport, struct peer *peer)
 {
 	peer->stream.error = ECONNABORTED;

@@ -1,4 +1,4 @@
-/* headroom.c: see headroom.h, and "Running out of memory" in DESIGN.md. */
+/* headroom.c: measures the server's free memory. See "Running out of memory" in DESIGN.md. */
 #include "headroom.h"
 
 #include <malloc.h>
@@ -48,7 +48,7 @@ static int64_t unmapped_bytes(void)
 	return MIN(space, data);
 }
 
-/* The bytes that long messages can use, or 0 if they are fewer than ${wanted}. */
+/* Return the free memory that large allocations can use, or 0 if it is less than ${wanted}. */
 static int64_t available_bytes(int64_t wanted)
 {
 	const int64_t unmapped = unmapped_bytes();
@@ -56,14 +56,14 @@ static int64_t available_bytes(int64_t wanted)
 	int64_t found = unmapped;
 	size_t count = 0;
 
-	/* Count the heap's large holes by filling them, until a block needs a new mapping. */
+	/* Add the heap's free space: allocate blocks until malloc() has to map new memory. */
 	while (found < wanted && (blocks[count++] = malloc(BLOCK_BYTES)) != NULL &&
 	       unmapped_bytes() >= unmapped && count < sizeof(blocks) / sizeof(*blocks))
 		found += BLOCK_BYTES;
 	while (count > 0)
 		free(blocks[--count]);
 	if (found < wanted)
-		malloc_trim(0); /* unmap the freed blocks: libsodium cannot use the heap */
+		malloc_trim(0); /* unmap the freed blocks, because libsodium maps its own memory */
 	return found < wanted ? 0 : found;
 }
 
@@ -71,7 +71,7 @@ void headroom_share_with_zeromq(void)
 {
 	has_zeromq = true;
 	if (MIN(unmapped_bytes(), cgroup_memory_bytes("")) < INT64_MAX / 2)
-		mallopt(M_ARENA_MAX, 1); /* a second arena could not share its free space */
+		mallopt(M_ARENA_MAX, 1); /* one arena, so that all threads share the free memory */
 }
 
 bool headroom_allows_transfer(size_t size_bytes)
@@ -106,7 +106,8 @@ bool headroom_admits(const struct dmonitor_core *core, const struct dmonitor_var
 
 	refuses = available == 0;
 	credit_bytes = MIN(available, MAX_BYTES) / 8;
-	logged_bytes = stored < logged_bytes / 2 ? -1 : logged_bytes; /* a shortage has ended */
+	/* Once half of the stored data is gone, the shortage is over, so log the next one. */
+	logged_bytes = stored < logged_bytes / 2 ? -1 : logged_bytes;
 	if (credit_bytes == 0 && logged_bytes < 0) {
 		fprintf(stderr, "monitor_server: out of memory; refusing new items and variables "
 		                "until clients remove some or the memory limit is raised\n");

@@ -1,4 +1,4 @@
-/* listener.c: see listener.h. Connections inherit the options of their listening socket. */
+/* listener.c: opens TCP and Unix listening sockets, whose options their connections inherit. */
 #include "listener.h"
 
 #include <arpa/inet.h>
@@ -18,7 +18,7 @@
 
 #include "monitor/wire/endpoint.h"
 
-enum { BACKLOG = 4096 }; /* connections that may wait to be accepted */
+enum { BACKLOG = 4096 };
 
 static void set_options(int descriptor)
 {
@@ -32,7 +32,7 @@ static void set_options(int descriptor)
 		{ IPPROTO_TCP, TCP_KEEPIDLE, 30 },
 		{ IPPROTO_TCP, TCP_KEEPINTVL, 10 },
 		{ IPPROTO_TCP, TCP_KEEPCNT, 3 },
-		{ IPPROTO_TCP, TCP_USER_TIMEOUT, 60000 }, /* the limit while data is in flight */
+		{ IPPROTO_TCP, TCP_USER_TIMEOUT, 60000 }, /* likewise with unacknowledged data */
 	};
 
 	for (size_t i = 0; i < sizeof(options) / sizeof(options[0]); i++)
@@ -67,7 +67,7 @@ static int listen_at(const struct sockaddr *address, socklen_t size_bytes, int *
 	return result != 0 || listen(*descriptor, BACKLOG) == 0 ? result : discard(descriptor);
 }
 
-/* An interface's IPv4 address is preferred, then an IPv6 address, then a link-local one. */
+/* Rank an interface's ${address}: IPv4 is best, then IPv6, then link-local IPv6. 0: unusable. */
 static int rank_of(const struct sockaddr *address)
 {
 	if (address == NULL || (address->sa_family != AF_INET && address->sa_family != AF_INET6))
@@ -206,7 +206,7 @@ int listener_reopen(const struct listener_address *address, int *descriptor)
 	if (acl_bytes > 0)
 		lsetxattr(path, acl_name, acl, (size_t)acl_bytes, 0);
 	if (has_file) {
-		/* The permissions of one group must not pass to another. */
+		/* Restore the owner. If the group cannot be restored, remove its permissions. */
 		if (lchown(path, old.st_uid, old.st_gid) != 0 &&
 		    lchown(path, (uid_t)-1, old.st_gid) != 0)
 			old.st_mode &= ~(mode_t)S_IRWXG;

@@ -33,8 +33,8 @@ int listener_open(const char *endpoint, int *descriptor, char *bound, size_t roo
 
 struct listener_address listener_address_of(int descriptor);
 
-/* A socket that refuses connections at the TCP ${address} of a closed listener, and keeps the
- * kernel from assigning its port; or -1. */
+/* Reserve the TCP port of a closed listener: return a socket that is bound to ${address} but
+ * refuses connections, or -1. */
 int listener_reserve(const struct listener_address *address);
 
 /* Listen at ${address} again. ${descriptor} is the result of listener_reserve(), and becomes the

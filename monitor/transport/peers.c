@@ -1,4 +1,4 @@
-/* peers.c: see peers.h. */
+/* peers.c: schedules the server's connections, enforces their limits, and closes them. */
 #include "peers.h"
 
 #include <errno.h>
@@ -23,16 +23,16 @@
 #define HANDSHAKE_NS (2 * DMONITOR_NS_PER_S)
 #define LINGER_NS    (500 * DMONITOR_NS_PER_MS)
 
-/* The longer limit once the server has signed a TLS handshake, which is costly to repeat. */
+/* Replaces HANDSHAKE_NS once the server has done the costly signing of a TLS handshake. */
 #define ANSWERED_NS (5 * DMONITOR_NS_PER_S)
 
-/* The linger time of a libzmq peer that was never served, and need only finish its handshake. */
+/* Replaces LINGER_NS for a libzmq peer that has sent no request, and so has no reply to read. */
 #define UNSERVED_NS (50 * DMONITOR_NS_PER_MS)
 
 /* The delay before the server disconnects a peer that has violated the protocol. */
 #define PENALTY_NS (400 * DMONITOR_NS_PER_MS)
 
-/* A flooding peer is disconnected if it leaves more reply bytes unread during its pause. */
+/* A peer paused for flooding is disconnected if more output than this is unread after the pause. */
 enum { UNREAD_BYTES = 4096 };
 
 /* If all incomplete messages together exceed MAX_INPUT_BYTES, the peer with the largest one is
@@ -42,8 +42,8 @@ enum {
 	MAX_VALID_BYTES = DMONITOR_MESSAGE_BYTES + DMONITOR_VARIABLE_BYTES + DMONITOR_FRAMES * 9
 };
 
-/* In each period of --silent-ms, an incomplete message must grow at this rate. Beyond
- * MAX_INPUT_BYTES it must also grow by this fraction of its size. */
+/* The minimum growth of an incomplete message, checked every --silent-ms. While all buffered input
+ * exceeds MAX_INPUT_BYTES, the message must also grow by 1/TRICKLE_DIVISOR of its size. */
 enum { TRICKLE_BYTES_PER_S = 32, TRICKLE_DIVISOR = 16 };
 
 int peers_watch(struct dmonitor_transport *transport, struct source *source, int operation,
@@ -56,7 +56,7 @@ int peers_watch(struct dmonitor_transport *transport, struct source *source, int
 	return epoll_ctl(transport->epoll, operation, source->descriptor, &event) == 0 ? 0 : errno;
 }
 
-/* A paused peer is polled for a hang-up instead of for input. */
+/* Update the epoll events of ${peer}. A paused peer is watched for a hang-up instead of input. */
 static void watch_peer(struct dmonitor_transport *transport, struct peer *peer)
 {
 	const uint32_t in = peer->until_ns != 0 && !peer->gone ? EPOLLRDHUP : EPOLLIN;
@@ -283,7 +283,8 @@ static void pause_peer(struct dmonitor_transport *transport, struct peer *peer, 
 
 void peers_hold_up(struct dmonitor_transport *transport, struct peer *peer, int64_t now_ns)
 {
-	/* A rare heartbeat may overtake a long message, whose remainder is not a flood. */
+	/* If an occasional heartbeat arrives in the middle of a long message, do not count the
+	 * unread rest of that message as a flood. */
 	const bool overtook =
 	    peer->stream.parts.receiver.incomplete && now_ns - peer->backlog_checked_ns > CHECK_NS;
 	const size_t backlog_bytes =
@@ -331,7 +332,7 @@ static void check_silent(struct dmonitor_transport *transport, int64_t now_ns)
 		    peer->stream.tls != NULL && dmonitor_tls_has_answered(peer->stream.tls);
 
 		next = entry->next;
-		/* The handshake may be waiting for the server. */
+		/* Spare a handshake that is complete, waits for the server, or still has time. */
 		if (peer->stream.ready || peer->unsent || stream_waiting(&peer->stream) != 0 ||
 		    (answered && now_ns - entry->since_ns < ANSWERED_NS))
 			continue;
@@ -393,7 +394,8 @@ void peers_look(struct dmonitor_transport *transport, int64_t now_ns)
 {
 	struct peer *peer, *next;
 
-	if (transport->paused_count > 0) /* replies that were held back must not count as unread */
+	/* Flush first, so that replies we have not sent yet do not count as unread by the peer. */
+	if (transport->paused_count > 0)
 		peers_flush_all(transport);
 	check_silent(transport, now_ns);
 	if (transport->paused_count > 0 || transport->expiring) {

@@ -22,10 +22,10 @@ struct source {
 
 struct peer {
 	struct source source;
-	UT_hash_handle hh; /* by number */
+	UT_hash_handle hh; /* in transport->peers, keyed by number */
 	uint64_t number;
 	bool local;
-	bool resumes;  /* its HELLO had an address, so its session outlives the connection */
+	bool resumes;  /* its session can survive a disconnect (its HELLO had an address) */
 	bool polls;    /* it has carried a request of a polling client */
 	bool readable; /* epoll has reported input */
 	bool unsent;   /* it is in the transport's unsent list */
@@ -35,11 +35,11 @@ struct peer {
 	bool gone;     /* it is no longer served; see peers_let_go() */
 	enum dmonitor_close cause;  /* how the connection ended; valid once gone is set */
 	int64_t until_ns;           /* the end of its pause or linger time; 0: neither */
-	int64_t backlog_checked_ns; /* when its backlog was last examined */
+	int64_t backlog_checked_ns; /* when peers_hold_up() last checked it for flooding */
 	int64_t incomplete_ns;      /* when its incomplete message was last measured; 0: none */
 	size_t incomplete_bytes;    /* that message's size at incomplete_ns */
-	struct peer **queue;        /* the transport's turns or later; NULL: it has no turn */
-	struct peer *prev, *next;   /* links in turns, later, gone or leaving */
+	struct peer **queue;        /* its list: &transport->turns, &transport->later or NULL */
+	struct peer *prev, *next;   /* links in the transport's turns, later, gone or leaving */
 	struct peer *prev_unsent, *next_unsent;
 	struct stream stream;
 	struct gate_entry gate;
@@ -66,16 +66,16 @@ struct dmonitor_transport {
 	struct peer *turns;   /* FIFO of the peers that have input to serve */
 	struct peer *later;   /* paused peers, which are served only if turns is empty */
 	struct peer *gone;    /* peers whose close has not been reported to the server loop */
-	struct peer *leaving; /* reported peers whose sockets linger */
-	struct peer *unsent;  /* FIFO, so that a grant leaves before the confirmation of the exit */
+	struct peer *leaving; /* peers whose close is reported, but whose sockets linger */
+	struct peer *unsent;  /* peers with output; FIFO, so a grant precedes the exit's reply */
 	struct peer *served;  /* the sender of the latest message */
 	size_t paused_count;
-	bool expiring;            /* some peer may have an expires_ns or an incomplete_ns */
-	size_t kept_bytes;        /* buffered input of all peers */
-	size_t left_in_round;     /* peers still to be served in this round */
-	size_t messages_in_row;   /* served since timeouts were last processed */
-	size_t messages_unlooked; /* served since the last epoll_wait() */
-	size_t batch_arrivals;    /* served since replies were last sent */
+	bool expiring;          /* some peer may have a timer for a PING or an incomplete message */
+	size_t kept_bytes;      /* buffered input of all peers */
+	size_t left_in_round;   /* peers still to be served in this round */
+	size_t messages_in_row; /* messages served since timeouts were last processed */
+	size_t messages_unlooked; /* messages served since the last epoll_wait() */
+	size_t batch_arrivals;    /* messages served since replies were last sent */
 	bool batch_full;          /* the replies must be sent at the end of this round */
 	struct dmonitor_spin spin;
 	uint64_t last_number;
@@ -90,13 +90,13 @@ struct dmonitor_transport {
 int peers_watch(struct dmonitor_transport *transport, struct source *source, int operation,
                 uint32_t events);
 
-/* Add ${peer} to the round-robin queue of peers with input; remove it from that queue. */
+/* These two add ${peer} to, and remove it from, the round-robin queue of peers with input. */
 void peers_wait_for_turn(struct dmonitor_transport *transport, struct peer *peer);
 void peers_leave_turns(struct dmonitor_transport *transport, struct peer *peer);
 /* If the round-robin queue is empty, move one paused peer into it. */
 void peers_turn_to_floods(struct dmonitor_transport *transport);
 
-/* Note that ${peer} has output; commit the journal and write the output of all peers. */
+/* The first marks ${peer} as having output. The second commits the journal and sends all output. */
 void peers_note_unsent(struct dmonitor_transport *transport, struct peer *peer);
 void peers_flush_all(struct dmonitor_transport *transport);
 
@@ -115,14 +115,14 @@ struct peer *peers_add(struct dmonitor_transport *transport, int descriptor,
 /* Check the certificate of the TLS client ${peer}, and store its key. False: disconnect it. */
 bool peers_identify(struct dmonitor_transport *transport, struct peer *peer);
 
-/* Pause reading from ${peer} if it is flooding the server; end that pause. */
+/* The first pauses reading from ${peer} if it is flooding the server. The second resumes it. */
 void peers_hold_up(struct dmonitor_transport *transport, struct peer *peer, int64_t now_ns);
 void peers_go_on(struct dmonitor_transport *transport, struct peer *peer);
 
 /* Disconnect ${peer} for a protocol violation, after a delay that slows its reconnection. */
 void peers_put_off(struct dmonitor_transport *transport, struct peer *peer);
 
-/* ${peer} has an incomplete message, which must keep growing. */
+/* Start the timer that disconnects ${peer} if its incomplete message grows too slowly. */
 void peers_note_incomplete(struct dmonitor_transport *transport, struct peer *peer);
 
 /* Check the timers of all connections, and set look_ns to the time of the next check. */

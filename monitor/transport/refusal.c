@@ -1,4 +1,4 @@
-/* refusal.c: see refusal.h. */
+/* refusal.c: logs refused connections, and notifies clients of the connection limit. */
 #include "refusal.h"
 
 #include <string.h>

@@ -23,8 +23,8 @@ void refusal_log(enum refusal reason, int descriptor);
 /* Log the ${fault} of a TLS connection, unless the same fault was logged in the last 10 s. */
 void refusal_log_tls(const char *fault, int descriptor);
 
-/* Report the connection limit on a new socket. Clients would take a ZMTP ERROR or a fatal alert as
- * final, and lose their sessions. */
+/* Notify a new client that the server is at its connection limit. This avoids a ZMTP ERROR or a
+ * fatal TLS alert, after which the client would stop retrying and lose its session. */
 void refusal_send_limit(int descriptor, bool tls);
 
 #endif

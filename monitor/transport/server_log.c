@@ -1,4 +1,4 @@
-/* server_log.c: see server_log.h. */
+/* server_log.c: the server's rate-limited log, and its notifications to systemd. */
 #include "server_log.h"
 
 #include <errno.h>
@@ -28,7 +28,7 @@ bool server_log_is_journald(void)
 	       fstat(2, &status) == 0 && status.st_dev == device && status.st_ino == inode;
 }
 
-/* Start each line with a priority: that of the message to which it belongs, or else "error". */
+/* The write callback of stderr: start each line with its message's priority, or <3> (error). */
 static ssize_t add_priorities(void *stream, const char *text, size_t size_bytes)
 {
 	static char level, last = '\n';

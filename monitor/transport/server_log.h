@@ -15,7 +15,7 @@ bool server_log_is_journald(void);
 /* From now on, journald receives all output on stderr as errors, except that of server_print(). */
 void server_log_wrap_stderr(void);
 
-/* Print a line after the program's name. */
+/* Print one line on stderr, prefixed with the program's name. */
 __attribute__((format(printf, 2, 3))) void server_print(enum log_level level, const char *format,
                                                         ...);
 
@@ -34,8 +34,8 @@ bool server_log_admits(enum log_level level);
 /* Send ${message} to the service manager, if there is one, as sd_notify(3) does. */
 void server_log_notify(const char *message);
 
-/* Log the clients that ended while they held a monitor or items, and all evictions, which are never
- * suppressed. ${sender} caused the step; NULL: the server itself did. */
+/* Log the clients in ${outbox} that ended while holding a monitor or items, and all evictions
+ * (never suppressed). ${sender} is the client whose request caused them, or NULL. */
 void server_log_ends(const struct dmonitor_outbox *outbox, const struct dmonitor_origin *sender);
 
 #endif

@@ -1,4 +1,4 @@
-/* stream.c: see stream.h. */
+/* stream.c: buffered input and output of one ZMTP connection, over a socket, TLS or libzmq. */
 #include "stream.h"
 
 #include <errno.h>
@@ -16,7 +16,8 @@
 #include "headroom.h"
 #include "refusal.h"
 
-/* ROOM_BYTES fits most messages. Reads overflow into a shared buffer, to save memory. */
+/* To save memory, a connection reserves only ROOM_BYTES for a read, which fits most messages.
+ * Longer input overflows into a shared buffer of READ_BYTES. */
 enum { ROOM_BYTES = 1024, READ_BYTES = 32 << 10, PARTS_READ_BYTES = 256 << 10 };
 
 /* Limits on the routing frames before a request. */
@@ -81,7 +82,7 @@ enum dmonitor_close stream_close_cause(const struct stream *stream, bool local)
 {
 	if (!stream->ended)
 		return DMONITOR_CLOSE_UNCLEAR;
-	/* Anyone on the path can forge the FIN of an encrypted connection. */
+	/* Trust an EOF only on a plain socket: encryption does not protect against a forged FIN. */
 	if (stream->error == 0 && stream->descriptor >= 0 && stream->tls == NULL)
 		return DMONITOR_CLOSE_EOF;
 	return local &&
@@ -96,7 +97,7 @@ static size_t assembled_bytes(const struct stream *stream)
 	return stream->parts.receiver.incomplete ? stream->parts.receiver.message.end : 0;
 }
 
-/* Note the result of a read, and return whether it has brought bytes. */
+/* Update ${stream} after a read that returned ${length}. Returns whether any bytes were read. */
 static bool note_read(struct stream *stream, ssize_t length)
 {
 	if (length == 0 || (length < 0 && note_error(stream)))
@@ -196,7 +197,7 @@ static bool handle_command(struct stream *stream, const struct zmtp_piece *piece
 	}
 }
 
-/* Store a request's route for its reply. The route of an unanswered request is kept too. */
+/* Save a request's routing frames for its reply, and keep those of an unanswered earlier one. */
 static bool store_route(struct stream *stream, const unsigned char *bytes, size_t size_bytes)
 {
 	free(stream->replied ? stream->route.bytes : stream->earlier_route.bytes);
@@ -313,8 +314,8 @@ static bool put_unrouted(struct stream *stream, const char *text,
 	                   dmonitor_message_bytes(text, variables));
 }
 
-/* A client that accepts parts sends a long message whole if its link has been fast. Report the
- * progress of such a message, in case the link has become slow. */
+/* Report the progress of a long message that is arriving slowly and unsplit. A client stops
+ * splitting messages into parts while its link is fast, but the link may then become slow. */
 static enum stream_piece note_whole(struct stream *stream)
 {
 	const size_t size_bytes = dmonitor_bytes_size(&stream->in) + stream->undecrypted;
@@ -375,7 +376,7 @@ void stream_stop(struct stream *stream)
 {
 	const int min_bytes = 1;
 
-	/* Else the kernel would take megabytes more. */
+	/* Shrink the receive buffer, or the kernel would buffer megabytes of unwanted input. */
 	setsockopt(stream->descriptor, SOL_SOCKET, SO_RCVBUF, &min_bytes, sizeof(min_bytes));
 	dmonitor_bytes_forget(&stream->in);
 	dmonitor_parts_fini(&stream->parts);
@@ -478,18 +479,18 @@ static int write_out(struct stream *stream)
 		        : dmonitor_tls_send(stream->tls, stream->descriptor, bytes, size_bytes);
 
 		stream->ended |=
-		    length < 0 && errno == ENOMEM; /* the socket will not report this */
+		    length < 0 && errno == ENOMEM; /* no later read will report this error */
 		if (length < 0 && (note_error(stream) || errno == EAGAIN))
 			return errno;
 		if (length > 0)
 			note_written(stream, (size_t)length);
 	}
-	if (dmonitor_bytes_size(&stream->out) == 0) /* the greeting waits for a TLS handshake */
+	if (dmonitor_bytes_size(&stream->out) == 0) /* not empty during a TLS handshake */
 		dmonitor_bytes_forget(&stream->out);
 	return 0;
 }
 
-/* Append the parts that may be sent now. Returns 0, EAGAIN or an error that ends the stream. */
+/* Move message parts to the output as the window allows. Returns 0, EAGAIN or a fatal error. */
 static int put_parts(struct stream *stream)
 {
 	const int64_t now_ns = dmonitor_clock_now_ns();
@@ -526,7 +527,7 @@ bool stream_owes(struct stream *stream, size_t size_bytes)
 	/* `written` is an upper bound on the kernel's queue, which usually saves the ioctl. */
 	if (unsent + stream->written <= size_bytes)
 		return false;
-	/* libzmq is asked first, because bytes move from its queue to the kernel's. */
+	/* Query libzmq before the kernel, so that bytes moving between them are not missed. */
 	stream->written = stream->zeromq == NULL ? 0 : zeromq_backlog(stream->zeromq);
 	stream->written += ioctl(stream->queues, SIOCOUTQ, &queued) == 0 ? (size_t)queued : 0;
 	return unsent + stream->written > size_bytes;

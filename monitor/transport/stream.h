@@ -18,7 +18,7 @@ struct stream {
 	int queues;                 /* the socket for ioctl(), even if libzmq owns it */
 	struct dmonitor_tls *tls;   /* NULL: the connection does not use TLS */
 	size_t undecrypted;         /* bytes of an incomplete TLS record */
-	bool greeted, ready;        /* the peer has sent its greeting; its READY command */
+	bool greeted, ready;        /* whether the peer's greeting and READY have arrived */
 	bool ended;                 /* no more input will arrive */
 	bool drained;               /* the last read was short, so the socket had no backlog */
 	int error;                  /* the first failure of a read or write; 0: none */
@@ -37,13 +37,13 @@ struct stream {
 	struct dmonitor_parts parts;
 	size_t noted_bytes; /* last seen size of an incomplete long message; 0: none */
 	int64_t noted_ns;
-	bool offers_parts; /* the next reply accepts the client's offer */
+	bool offers_parts; /* the next reply announces that the server accepts parts too */
 };
 
-/* STREAM_PROGRESS: more of a slow message has arrived. */
+/* The result of stream_take(). STREAM_PROGRESS: more of a slow, incomplete message has arrived. */
 enum stream_piece { STREAM_NOTHING, STREAM_MESSAGE, STREAM_PROGRESS, STREAM_BROKEN };
 
-/* Open a stream on the socket ${descriptor}, and queue the greeting. Returns 0 or ENOMEM. */
+/* Open a stream on the socket ${descriptor}, and queue the ZMTP greeting. Returns 0 or ENOMEM. */
 int stream_open(struct stream *stream, int descriptor);
 
 /* Open a stream on the libzmq connection ${zeromq}, whose socket is ${descriptor}. */
@@ -80,7 +80,6 @@ int stream_send(struct stream *stream, const char *text, const struct dmonitor_v
 /* Like stream_send(), but the reply may overtake long ones that are being sent in parts. */
 int stream_send_ahead(struct stream *stream, const char *text);
 
-/* Whether stream_flush() may have something to write. */
 bool stream_has_output(const struct stream *stream);
 
 /* Write the output. Returns 0, EAGAIN if some remains, or the error that ended the connection. */
@@ -89,7 +88,7 @@ int stream_flush(struct stream *stream);
 /* Whether more than ${size_bytes} of output are queued here, in libzmq and in the kernel. */
 bool stream_owes(struct stream *stream, size_t size_bytes);
 
-/* The bytes of unserved input in the stream's buffers; those still in the socket. */
+/* The bytes of unserved input that are in the stream's buffers and in the socket, respectively. */
 size_t stream_kept(const struct stream *stream);
 size_t stream_waiting(const struct stream *stream);
 

@@ -1,14 +1,14 @@
 /*
- * zeromq.c: see zeromq.h.
+ * zeromq.c: serves clients through a libzmq ROUTER socket, and authenticates them with ZAP.
  *
  * libzmq reports each message's descriptor, and its socket monitor reports accepted and closed
  * descriptors. Descriptors are reused, so a new connection must not be mistaken for an old one. The
  * server therefore handles all pending events before it admits a client with a ZAP reply.
  *
  * A ROUTER ignores a peer that announces the routing id of another one. The ZAP reply therefore
- * sets an empty Identity, which makes libzmq generate an id. The property that libzmq parses last
- * wins, and it looks for the reply once before it parses a CURVE client's properties. So the reply
- * waits for a barrier: an event which proves that libzmq's only I/O thread has moved on.
+ * sets an empty Identity, which makes libzmq generate an id. This works only if libzmq parses the
+ * reply after the client's own Identity, but with CURVE it parses a very prompt reply first. So the
+ * reply waits for a barrier: an event which proves that libzmq's only I/O thread is past that step.
  */
 #include "zeromq.h"
 
@@ -36,11 +36,11 @@
 enum { ROUTER, EVENTS, ZAP, SOCKETS };
 
 struct zeromq_link {
-	UT_hash_handle hh; /* by descriptor */
+	UT_hash_handle hh; /* in zeromq->links, keyed by descriptor */
 	int descriptor;    /* owned by libzmq */
 	int held;          /* a duplicate of the descriptor, for shutdown(); or -1 */
 	struct zeromq *zeromq;
-	struct peer *peer;         /* NULL: it is not served yet, or no longer */
+	struct peer *peer;         /* NULL before admission and after zeromq_hang_up() */
 	struct zeromq_link **list; /* the list that contains this link, or NULL */
 	struct zeromq_link *prev, *next;
 	/* The bytes of long frames that libzmq has not written, plus 1 while the link is open. */
@@ -68,7 +68,7 @@ enum { LONG_FRAME_BYTES = 16 << 10 };
 
 static const char zap_endpoint[] = "inproc://zeromq.zap.01";
 static const char events_endpoint[] = "inproc://events";
-/* This path cannot exist, so the I/O thread fails to connect and reports that it will retry. */
+/* Connecting here always fails. The retry event that follows is the barrier described above. */
 static const char barrier_endpoint[] = "ipc:///dev/null/barrier";
 
 enum {
@@ -96,7 +96,8 @@ struct zap_request {
 	struct zap_request *prev, *next;
 	struct {
 		size_t size_bytes;
-		unsigned char bytes[PUBLIC_KEY_BYTES]; /* libzmq's ids are shorter */
+		/* the key is the longest frame that we use */
+		unsigned char bytes[PUBLIC_KEY_BYTES];
 	} frames[ZAP_KEY + 1];
 };
 
@@ -142,7 +143,7 @@ static bool take_message(struct dmonitor_transport *transport, int *descriptor)
 	if (id_bytes < 0)
 		return false;
 	zmq_msg_init(&frame);
-	zmq_msg_recv(&frame, router, ZMQ_DONTWAIT); /* libzmq delivers only whole messages */
+	zmq_msg_recv(&frame, router, ZMQ_DONTWAIT); /* cannot fail: messages arrive whole */
 	*descriptor = zmq_msg_get(&frame, ZMQ_SRCFD);
 	HASH_FIND_INT(transport->zeromq->links, descriptor, link);
 	struct peer *peer =
@@ -180,7 +181,7 @@ static void drain_link(struct dmonitor_transport *transport, const struct zeromq
 		from_others = descriptor == link->descriptor ? 0 : from_others + 1;
 }
 
-/* Frames can outlive their connection, so the last user of ${link} frees it. */
+/* Subtract from the backlog, and free ${link} at 0, when it is closed and has no queued frames. */
 static void reduce_backlog(struct zeromq_link *link, size_t size_bytes)
 {
 	if (atomic_fetch_sub(&link->backlog, size_bytes) == size_bytes)
@@ -203,7 +204,7 @@ static void free_long_frame(void *bytes, void *hint)
 	free(frame);
 }
 
-/* Short frames are not counted, because the high-water mark limits their memory. */
+/* Send ${frame}. Only long frames count in the backlog; the high-water mark limits short ones. */
 static void send_frame(struct zeromq_link *link, const struct zmtp_piece *frame)
 {
 	void *router = link->zeromq->sockets[ROUTER];
@@ -243,7 +244,7 @@ int zeromq_flush(struct stream *stream)
 		const struct zmtp_piece frame =
 		    zmtp_cut(out->bytes + out->at, dmonitor_bytes_size(out), true, SIZE_MAX);
 
-		/* Only the routing id can fail: if the peer is gone, or its queue is full. */
+		/* Only sending the routing id can fail: the peer is gone, or its queue is full. */
 		if (first &&
 		    zmq_send(router, link->id, link->id_bytes, ZMQ_SNDMORE | ZMQ_DONTWAIT) < 0) {
 			stream->ended = true;
@@ -315,7 +316,7 @@ static void note_connection(struct dmonitor_transport *transport, int descriptor
 	struct zeromq_link *link;
 
 	HASH_FIND_INT(zeromq->links, &descriptor, link);
-	/* libzmq aborts a handshake without an event only if the peer's ZMTP is too old. */
+	/* A handshake that ends without a failure event means that the peer's ZMTP is too old. */
 	if (link != NULL && link->list == &zeromq->new_links && !zeromq->handshake_failed &&
 	    !transport->suspended)
 		refusal_log(REFUSAL_VERSION, -1);
@@ -325,7 +326,6 @@ static void note_connection(struct dmonitor_transport *transport, int descriptor
 		add_link(zeromq, descriptor);
 }
 
-/* Handle the events of libzmq's socket monitor. */
 static void take_events(struct dmonitor_transport *transport)
 {
 	struct zeromq *zeromq = transport->zeromq;
@@ -335,7 +335,7 @@ static void take_events(struct dmonitor_transport *transport)
 	} __attribute__((packed)) event;
 
 	while (zmq_recv(zeromq->sockets[EVENTS], &event, sizeof(event), ZMQ_DONTWAIT) >= 0) {
-		/* The second frame names the endpoint. */
+		/* Discard the second frame, which names the endpoint. */
 		zmq_recv(zeromq->sockets[EVENTS], NULL, 0, ZMQ_DONTWAIT);
 		if (event.kind == ZMQ_EVENT_ACCEPTED || event.kind == ZMQ_EVENT_DISCONNECTED)
 			note_connection(transport, (int)event.value,
@@ -383,8 +383,8 @@ void zeromq_shut_down(struct dmonitor_transport *transport, struct zeromq_link *
 	shut_down_closing(transport->zeromq);
 }
 
-/* Create the peers of new links. This waits for a ZAP request, so that a bare TCP connection
- * displaces no client. Messages from the descriptors' previous connections are discarded. */
+/* Create a peer for each new link, and discard messages left by its descriptor's previous user.
+ * This runs only on a ZAP request, so that a bare TCP connection cannot displace a client. */
 static void add_peers(struct dmonitor_transport *transport)
 {
 	struct zeromq_link *link, *next;
@@ -399,7 +399,6 @@ static void add_peers(struct dmonitor_transport *transport)
 	}
 }
 
-/* Receive the next ZAP request. False: there is none. */
 static bool read_request(void *zap, struct zap_request *request)
 {
 	int more = 1;
@@ -423,8 +422,8 @@ static bool has_key(const struct zap_request *request)
 	return request->frames[ZAP_KEY].size_bytes == PUBLIC_KEY_BYTES;
 }
 
-/* Admit the peer if it needs no key, or has one that is on the list. Only a reply that admits it
- * may have a user id and metadata (RFC 27). */
+/* Reply to a ZAP (authentication) ${request}: admit a peer that needs no key, or whose key is in
+ * the key file. A refusal must have no user id or metadata (RFC 27). */
 static void reply_to(struct dmonitor_transport *transport, const struct zap_request *request)
 {
 	static const char no_identity[] = "\x08Identity\0\0\0\0";
@@ -450,7 +449,7 @@ static void reply_to(struct dmonitor_transport *transport, const struct zap_requ
 	zmq_send(zap, no_identity, admitted ? sizeof(no_identity) - 1 : 0, 0);
 }
 
-/* Reply to ZAP requests. CURVE requests first wait for a barrier, which many can share. */
+/* Reply to ZAP requests. CURVE requests first wait for a barrier; see the top of this file. */
 static void serve_zap(struct dmonitor_transport *transport)
 {
 	struct zeromq *zeromq = transport->zeromq;
@@ -509,7 +508,7 @@ static bool configure(void *const sockets[SOCKETS])
 
 	return set_option(router, ZMQ_LINGER, 500) && set_option(router, ZMQ_ROUTER_MANDATORY, 1) &&
 	       set_option(router, ZMQ_HANDSHAKE_IVL, 2000) &&
-	       /* The barrier's connection gets no message queue, and is not retried. */
+	       /* A connection to barrier_endpoint must get no message queue and no retry. */
 	       set_option(router, ZMQ_IMMEDIATE, 1) &&
 	       set_option(router, ZMQ_RECONNECT_IVL, 24 * 3600 * 1000) &&
 	       zmq_setsockopt(router, ZMQ_MAXMSGSIZE, &frame_bytes, sizeof(frame_bytes)) == 0 &&
@@ -522,7 +521,7 @@ static bool configure(void *const sockets[SOCKETS])
 	       zmq_bind(sockets[ZAP], zap_endpoint) == 0;
 }
 
-/* Sets errno on failure. */
+/* Create libzmq's context and sockets, and add them to epoll. Sets errno on failure. */
 static bool open_zeromq(struct dmonitor_transport *transport)
 {
 	static const int types[SOCKETS] = { ZMQ_ROUTER, ZMQ_PAIR, ZMQ_ROUTER };
@@ -567,7 +566,7 @@ int zeromq_listen(struct dmonitor_transport *transport, int descriptor, const ch
 	return 0;
 }
 
-/* libzmq closes the listener's connections without an event, so their links must not remain. */
+/* libzmq closes the listener's connections without reporting them, so end the links here. */
 bool zeromq_unbind(struct dmonitor_transport *transport, int descriptor, const char *name)
 {
 	struct zeromq *zeromq = transport->zeromq;
@@ -598,7 +597,7 @@ void zeromq_free(struct zeromq **address)
 	DL_CONCAT(zeromq->held, zeromq->arrived);
 	DL_FOREACH_SAFE (zeromq->held, request, later)
 		free(request);
-	/* Stop the monitor first, or libzmq's thread would block on an unread event. */
+	/* Stop the socket monitor first, or libzmq's thread would block on an unread event. */
 	if (zeromq->sockets[ROUTER] != NULL)
 		zmq_socket_monitor(zeromq->sockets[ROUTER], NULL, 0);
 	for (int i = 0; i < SOCKETS; i++)

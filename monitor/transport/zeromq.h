@@ -13,12 +13,12 @@ struct zeromq_link; /* one connection */
 
 enum { ZEROMQ_NAME_BYTES = 128 };
 
-/* Hand the listening socket ${descriptor} of ${endpoint} over to libzmq, which gives it a ${name}:
- * 0 or an errno value. */
+/* Hand the listening socket ${descriptor} of ${endpoint} over to libzmq, and store the ${name} that
+ * zeromq_unbind() needs. Returns 0 or an errno value. */
 int zeromq_listen(struct dmonitor_transport *transport, int descriptor, const char *endpoint,
                   char name[ZEROMQ_NAME_BYTES]);
 
-/* Close a listening socket, and end the links of all endpoints. False: nothing has changed. */
+/* Close a listening socket, and end all libzmq links. On failure, returns false with no effect. */
 bool zeromq_unbind(struct dmonitor_transport *transport, int descriptor, const char *name);
 
 /* Shut the connection of ${link} down now. This may free any link. */

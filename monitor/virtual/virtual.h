@@ -21,12 +21,13 @@
 enum virtual_direction { VIRTUAL_TO_SERVER, VIRTUAL_TO_CLIENT, VIRTUAL_DIRECTIONS };
 enum virtual_packet_kind { VIRTUAL_MESSAGE, VIRTUAL_CONNECTED, VIRTUAL_CLOSED };
 
-/* A bottleneck that connections share, with an unlimited FIFO buffer in each direction. Connections
- * on a path carry ZMTP frames in segments, and long messages in parts. All others carry each
- * message whole. */
+/* A network bottleneck that connections share, with an unlimited FIFO buffer in each direction. A
+ * connection with a path sends ZMTP bytes in TCP-sized segments, and splits long messages (see
+ * parts.h). A connection without a path sends each message as one packet. */
 struct virtual_path {
 	int64_t bytes_per_second; /* in each direction; a change affects later segments */
-	int64_t busy_until_ns[VIRTUAL_DIRECTIONS]; /* a later time stalls the path */
+	/* When the path is next free. Set a later time to simulate a stall. */
+	int64_t busy_until_ns[VIRTUAL_DIRECTIONS];
 	size_t sent_bytes[VIRTUAL_DIRECTIONS];
 };
 
@@ -66,8 +67,8 @@ struct virtual_link {
 	int64_t last_arrival_ns[VIRTUAL_DIRECTIONS];
 	struct virtual_packet *inbox; /* packets that the client has not read */
 	struct virtual_path *path;
-	struct dmonitor_bytes partial; /* with a path: the client's incomplete message */
-	struct stream *stream;         /* with a path: the server's end, while it is open */
+	struct dmonitor_bytes partial; /* the reply received so far; used only if path is set */
+	struct stream *stream;         /* the server's end, if path is set and that end is open */
 };
 
 /* The virtual time that each kind of work takes. All other work takes no time. */
@@ -83,7 +84,8 @@ struct virtual_costs {
 struct virtual_model {
 	struct virtual_costs costs;
 	int64_t (*delay_ns)(const struct virtual_link *link, enum virtual_packet_kind kind);
-	/* The number of copies to deliver; 0: it is lost. On a path, ${message} has all frames. */
+	/* Returns how many copies of ${message} to deliver; 0 drops it. If ${link}->path is set,
+	 * ${message} holds all ZMTP frames, and otherwise only the JSON text. */
 	unsigned (*copies)(struct virtual_link *link, struct dmonitor_frame message);
 	void (*opened)(struct virtual_link *link);
 	void (*closing)(const struct virtual_link *link);
@@ -92,7 +94,7 @@ struct virtual_model {
 	            struct dmonitor_outbox *outbox);
 };
 
-/* The clock starts at 1 s. ${model} is borrowed, and the caller may change it at any time. */
+/* Start a simulation at the time 1 s. ${model} is not copied, so changes to it apply at once. */
 void virtual_begin(const struct virtual_model *model);
 
 /* Free the network, after the server has stopped and all clients and other timers are gone. */
@@ -128,7 +130,7 @@ int64_t virtual_client_boot_ns(const struct virtual_client *client);
 
 /* ----- Connections ----- */
 
-/* NULL unless the server has the connection open. */
+/* Return the connection of ${peer}, or NULL if the server's end is not open. */
 struct virtual_link *virtual_link_of(dmonitor_peer peer);
 
 /* Break ${link}. Each end notices that after a delay, and the server sees ${cause}. */
@@ -136,7 +138,7 @@ void virtual_link_cut(struct virtual_link *link, enum dmonitor_close cause);
 
 /* ----- The server ----- */
 
-/* ${start} is the core's START event. With ${journal}, replies wait for a commit. */
+/* Start the server with the START event ${start}. With ${journal}, replies wait for a commit. */
 void virtual_server_start(struct dmonitor_core_options options, struct dmonitor_event *start,
                           bool journal);
 
@@ -146,7 +148,7 @@ void virtual_server_stop(void);
 /* Suspend the server until ${until_ns}; 0 resumes it. */
 void virtual_server_stall(int64_t until_ns);
 
-/* The sum of the server's costs so far. */
+/* The total virtual time that the server has spent working. */
 int64_t virtual_server_busy_ns(void);
 
 /* The server's counters, which the caller frees. Reading them takes no time. */

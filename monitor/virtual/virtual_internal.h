@@ -10,7 +10,8 @@
 /* The address that the server sees for every connection. */
 #define VIRTUAL_PEER_ADDRESS "direct"
 
-/* One allocation, which includes the text and the values. On a path, the text is a segment. */
+/* A packet in transit, allocated in one block with its text and values. If link->path is set,
+ * ${text} is a TCP-sized piece of the ZMTP byte stream; otherwise it is a message's JSON. */
 struct virtual_packet {
 	struct virtual_timer arrival;
 	struct virtual_packet *prev, *next; /* links the queue of the sender or the receiver */
@@ -32,24 +33,23 @@ void *virtual_need(void *memory);
 
 struct virtual_link *virtual_link_new(struct virtual_client *client);
 
-/* The server opens or closes its end of ${link}. */
+/* Open or close the server's end of ${link}. */
 void virtual_link_set_accepted(struct virtual_link *link, bool accepted);
 
-/* The server has lost all its connections. */
+/* Close the server's end of every connection, without notifying the clients. */
 void virtual_links_forget(void);
 
-/* Append the copies of a message that the network will deliver to ${queue}. */
+/* Append a message to ${queue} once for each copy that the network model will deliver. */
 void virtual_message_queue(struct virtual_packet **queue, struct virtual_link *link,
                            const char *text, const struct dmonitor_variable *variables);
 
-/* For a link on a path: split ${messages} into segments, append them to ${queue}, and free it. */
+/* Split the ZMTP bytes in ${messages} into TCP-sized packets on ${queue}, and free ${messages}. */
 void virtual_frames_queue(struct virtual_packet **queue, struct virtual_link *link,
                           struct dmonitor_bytes *messages);
 
-/* Append the segment in ${packet} to ${bytes}. */
+/* Append the payload of ${packet} to ${bytes}. */
 void virtual_packet_read(const struct virtual_packet *packet, struct dmonitor_bytes *bytes);
 
-/* Remove and return the first packet of ${queue}, or NULL. */
 struct virtual_packet *virtual_packet_take(struct virtual_packet **queue);
 void virtual_packets_free(struct virtual_packet **queue);
 
@@ -57,7 +57,7 @@ void virtual_packets_free(struct virtual_packet **queue);
 void virtual_packet_send(struct virtual_packet *packet, enum virtual_direction direction,
                          int64_t departure_ns);
 
-/* Send a packet that has no message. */
+/* Send a packet that reports the opening or closing of ${link}. */
 void virtual_link_notify(struct virtual_link *link, enum virtual_packet_kind kind,
                          enum virtual_direction direction);
 

@@ -1,7 +1,5 @@
-/*
- * virtual_keeper.c: the library's background thread as one timer for each client. It never blocks,
- * so it needs no fiber. Replaces client_keeper.c.
- */
+/* virtual_keeper.c: simulates the library's background thread with one timer for each client. The
+ * timer's callback never blocks, so it needs no fiber. Replaces client_keeper.c. */
 #include "virtual_internal.h"
 
 #include <sys/param.h>
@@ -24,7 +22,7 @@ static void schedule(struct virtual_client *client)
 
 	if (session->kept.timer_ns != 0)
 		due_ns = MIN(due_ns, session->kept.timer_ns);
-	/* A thread always wakes a little late, so time passes even if the session stays overdue. */
+	/* Wake 1 us late, so that virtual time advances even if the deadline stays in the past. */
 	if (due_ns != INT64_MAX)
 		due_ns = MAX(due_ns, dmonitor_clock_now_ns()) + DMONITOR_NS_PER_US;
 	virtual_timer_advance(&client->keeper, virtual_client_time_ns(client, due_ns));
@@ -40,7 +38,7 @@ void virtual_keeper_attend(void *client)
 		virtual_timer_set(&own->keeper, own->stopped_until_ns);
 		return;
 	}
-	/* A call in progress does the work itself, and sets the timer when it returns. */
+	/* If a library call holds the lock, it does this work and sets the timer on return. */
 	if (pthread_mutex_trylock(&session->lock) != 0)
 		return;
 	virtual_client_enter(own);

@@ -1,7 +1,5 @@
-/*
- * virtual_link.c: the client's end of a connection, below the real client_link.c. Replaces
- * client_link_plain.c, client_link_zeromq.c and client_interrupt.c.
- */
+/* virtual_link.c: the client's end of a simulated connection, below the real client_link.c.
+ * Replaces client_link_plain.c, client_link_zeromq.c and client_interrupt.c. */
 #include "virtual_internal.h"
 
 #include <errno.h>
@@ -20,7 +18,7 @@ static int open_link(struct dmonitor_address *where, struct dmonitor_link **link
 
 	(void)where;
 	made->base.way = &dmonitor_way_plain;
-	made->base.offered = made->path == NULL; /* without an offer, neither end uses parts */
+	made->base.offered = made->path == NULL; /* true suppresses the offer to split messages */
 	LL_PREPEND(client->links, made);
 	if (virtual_model->opened != NULL)
 		virtual_model->opened(made);
@@ -62,7 +60,7 @@ static void address(struct dmonitor_link *link, struct dmonitor_ends *ends)
 	         ((struct virtual_link *)link)->proxied ? "proxied" : VIRTUAL_PEER_ADDRESS);
 }
 
-/* Without a socket, a link never waits for TCP's handshake: the simulated network drops no SYN. */
+/* There is no socket to poll, not even for TCP's handshake: the simulated network drops no SYN. */
 static int event_fd(const struct dmonitor_link *link, short *events)
 {
 	(void)link;
@@ -100,7 +98,7 @@ static int send_message(struct dmonitor_link *base, const char *text,
 	return 0;
 }
 
-/* A segment never contains bytes of two messages. */
+/* Buffer ${packet}, and decode the ${reply} once it is whole. No packet spans two messages. */
 static int read_segment(struct virtual_link *link, const struct virtual_packet *packet,
                         struct dmonitor_reply *reply)
 {
@@ -115,7 +113,7 @@ static int read_segment(struct virtual_link *link, const struct virtual_packet *
 	return dmonitor_link_decode_frames(&link->base, partial->bytes, size_bytes, reply);
 }
 
-/* Read until there is a reply or progress. EAGAIN: the inbox is empty. */
+/* Read packets until a reply is complete or has progress to report. EAGAIN: the inbox is empty. */
 static int read_reply(struct virtual_link *link, struct dmonitor_reply *reply)
 {
 	int result = EAGAIN;
@@ -132,7 +130,7 @@ static int read_reply(struct virtual_link *link, struct dmonitor_reply *reply)
 	return result;
 }
 
-/* Without a link, this only lets the time pass. */
+/* Wait until ${due_ns} for a ${reply}. If ${base} is NULL, only sleep. */
 static int receive(struct dmonitor_link *base, int64_t due_ns, const sigset_t *signals,
                    struct dmonitor_reply *reply)
 {
@@ -141,7 +139,7 @@ static int receive(struct dmonitor_link *base, int64_t due_ns, const sigset_t *s
 	int result;
 
 	(void)signals;
-	/* A caller that keeps waiting for a past deadline must not stop the clock. 0 only polls. */
+	/* Wait 1 us if the deadline has passed, or a retry loop would freeze time. 0 only polls. */
 	if (due_ns != 0 && due_ns <= dmonitor_clock_now_ns())
 		due_ns = dmonitor_clock_now_ns() + DMONITOR_NS_PER_US;
 	while (!client->crashed) {

@@ -56,7 +56,7 @@ struct virtual_link *virtual_link_of(dmonitor_peer peer)
 	return peer - 1 < link_count && links[peer - 1]->accepted ? links[peer - 1] : NULL;
 }
 
-/* The stream is like that of a connection which libzmq owns: it has no socket. */
+/* The server's stream is opened as a libzmq stream, because that kind needs no socket. */
 void virtual_link_set_accepted(struct virtual_link *link, bool accepted)
 {
 	link->accepted = accepted;

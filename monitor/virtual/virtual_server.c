@@ -19,8 +19,8 @@ static struct virtual_server {
 	struct virtual_timer next_job;
 	struct virtual_packet *inbox, *unsent;
 	bool journal;
-	unsigned batch;        /* packets since the last flush */
-	unsigned in_row;       /* packets since the last tick */
+	unsigned batch;        /* packets served since replies were last sent */
+	unsigned in_row;       /* packets served since the core's timers last ran */
 	int64_t commit_due_ns; /* when to commit changes that have no reply; INT64_MAX: none */
 	int64_t busy_until_ns, stalled_until_ns;
 	int64_t busy_ns;
@@ -182,7 +182,7 @@ static void flush(void)
 		struct virtual_packet *packet = virtual_packet_take(&server.unsent);
 
 		charge_packet(packet);
-		/* To the server, the time that the client needs to read a reply is a delay. */
+		/* Model the client's time to read the reply as extra network delay. */
 		virtual_packet_send(packet, VIRTUAL_TO_CLIENT,
 		                    server.busy_until_ns + costs->client_message_ns);
 	}

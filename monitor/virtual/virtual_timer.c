@@ -1,11 +1,11 @@
-/* virtual_timer.c: see virtual_timer.h. */
+/* virtual_timer.c: the virtual clock, and its timers in a tree that is ordered by due time. */
 #include "virtual_timer.h"
 
 #include <stddef.h>
 
 #include "monitor/base/clock.h"
 
-/* The library and the harness use the time 0 for "not set". */
+/* The clock starts above 0, because the library and the harness use the time 0 for "not set". */
 #define START_NS DMONITOR_NS_PER_S
 
 static int compare(const struct virtual_timer *a, const struct virtual_timer *b)
@@ -22,7 +22,7 @@ RB_GENERATE(virtual_timers, virtual_timer, node, compare)
 static struct virtual_timers timers;
 static uint64_t last_serial;
 static int64_t now_ns = START_NS;
-static int64_t horizon_ns; /* the limit of the current step */
+static int64_t horizon_ns; /* the until_ns of the running virtual_step() */
 
 int64_t virtual_now_ns(void)
 {

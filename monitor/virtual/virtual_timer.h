@@ -26,7 +26,8 @@ void virtual_timer_advance(struct virtual_timer *timer, int64_t due_ns);
 /* Fire the first timer. If none is due by ${until_ns}, move the clock there and return false. */
 bool virtual_step(int64_t until_ns);
 
-/* Within a step: move the clock to ${due_ns} if nothing else happens until then. */
+/* In a timer callback, advance the clock to ${due_ns}. Returns false instead if another timer or
+ * the limit of virtual_step() comes first. */
 bool virtual_skip_to(int64_t due_ns);
 
 /* Pass the context of every timer to ${discard}, and set the clock back to its start. */

@@ -1,4 +1,4 @@
-/* bytes.c: see bytes.h. */
+/* bytes.c: a growable FIFO byte buffer. */
 #include "bytes.h"
 
 #include <stdlib.h>

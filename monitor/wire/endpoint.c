@@ -1,4 +1,4 @@
-/* endpoint.c: see endpoint.h. */
+/* endpoint.c: parses and formats endpoints, such as tcp://HOST:PORT. */
 #include "endpoint.h"
 
 #include <net/if.h>
@@ -45,7 +45,7 @@ static const char *read_tcp(const char *text, bool listens, struct endpoint *end
 	return NULL;
 }
 
-/* In an abstract socket name, a NUL byte replaces the `@`, and there is no terminating NUL. */
+/* Parse an ipc path, or an abstract @NAME, stored with a leading NUL and no terminating one. */
 static const char *read_ipc(const char *text, struct endpoint *endpoint)
 {
 	const size_t length = strlen(text);
@@ -67,7 +67,6 @@ static const char *read_ipc(const char *text, struct endpoint *endpoint)
 
 static const char zeromq_prefix[] = "zeromq+", curve_prefix[] = "curve+", tls_prefix[] = "tls+";
 
-/* The rest of ${text} after ${prefix}, or NULL if ${text} does not start with ${prefix}. */
 static const char *after_prefix(const char *prefix, const char *text)
 {
 	return strncmp(text, prefix, strlen(prefix)) == 0 ? text + strlen(prefix) : NULL;

@@ -1,4 +1,4 @@
-/* parts.c: see parts.h. monitor/DESIGN.md explains the window. */
+/* parts.c: splits and reassembles long messages. monitor/DESIGN.md explains the flow control. */
 #include "parts.h"
 
 #include <inttypes.h>
@@ -14,28 +14,28 @@
 enum {
 	PART_BYTES_MIN = 1 << 10,
 	PART_BYTES_MAX = 8 << 10,
-	FAST_PART_BYTES_MAX = 96 << 10, /* less than a second at 1 Mbit/s */
-	SUSTAINED_BYTES = 8 << 20,      /* more than the burst that a rate limiter allows */
-	WHOLE_MS = 8, /* a message that takes less at the sustained rate needs no parts */
+	FAST_PART_BYTES_MAX = 96 << 10, /* takes under 1 s even if the link drops to 1 Mbit/s */
+	SUSTAINED_BYTES = 8 << 20,      /* trust the rate after this much; shapers allow bursts */
+	WHOLE_MS = 8, /* a message that takes less time than this to send is not split */
 	WINDOW_BYTES_MIN = 2 << 10,
 	WINDOW_BYTES_FIRST = 12 << 10, /* about TCP's initial window */
-	WINDOW_BYTES_MAX = 2 << 20,    /* fewer parts than libzmq's high-water mark */
+	WINDOW_BYTES_MAX = 2 << 20,    /* keeps the part count below libzmq's high-water mark */
 	PARTS_PER_WINDOW = 8,
 	ACKS_PER_WINDOW = 4,
-	USELESS_MAX = 1000, /* an honest peer sends about one per heartbeat */
+	USELESS_MAX = 1000, /* limit on redundant parts and acks; a heartbeat causes about one */
 	MESSAGE_BYTES_MAX = 2 * DMONITOR_FRAME_BYTES
 };
 
 /* The time that our parts may add to a round trip. It is less than half of the shortest lease, and
  * more than the 40 ms for which a proxy with Nagle's algorithm can hold an acknowledgement. */
 #define QUEUEING_NS (80 * MS)
-/* After a pause of this length and two round trips, the measured rate no longer counts. */
+/* The measured rate is discarded after the sender is idle for this long plus two round trips. */
 #define IDLE_NS (200 * MS)
 
 static const unsigned char delimiter[] = { 1, 0 };
 
-/* The senders in this process that have a message queued. They may share a link, so they share the
- * first window. */
+/* The number of connections in this process that have a long message queued. They may share one
+ * network link, so WINDOW_BYTES_FIRST is divided among them. */
 static atomic_uint senders;
 
 /* ----- Messages ----- */
@@ -132,7 +132,7 @@ bool dmonitor_parts_bypass(struct dmonitor_parts *parts, size_t size_bytes, int6
 {
 	struct dmonitor_parts_sender *sender = &parts->sender;
 
-	/* Only parts measure the rate, so they are needed again from time to time. */
+	/* Discard an old rate. Messages are then split again, which measures the rate afresh. */
 	if (sender->fast_bytes > 0 && now_ns - sender->round_ns > IDLE_NS + 2 * sender->base_ns &&
 	    sender->messages == 0) {
 		sender->fast_bytes = 0;
@@ -245,7 +245,7 @@ bool dmonitor_parts_next(struct dmonitor_parts *parts, int64_t now_ns, struct dm
 	}
 	if (sender->asked > arrived)
 		return false;
-	/* The window has shrunk below the bytes for which no acknowledgement was requested. */
+	/* The shrunken window is full, but no ack is pending. Request one to avoid a hang. */
 	sender->asked = sender->sent;
 	dmonitor_parts_mark(parts, part);
 	return true;
@@ -273,9 +273,9 @@ static void adjust_window(struct dmonitor_parts_sender *sender, int64_t now_ns)
 	if (queued_ns <= QUEUEING_NS) {
 		wanted = rate * allowed_ns * (queued_ns < QUEUEING_NS / 4 ? 4 : 1);
 		wanted = MIN(MAX(wanted, window), 2 * window);
-	} else if (sender->messages > 0) { /* an idle end may have read the acknowledgement late */
+	} else if (sender->messages > 0) { /* shrink, unless idleness may have delayed the ack */
 		wanted = window * allowed_ns / (double)rtt_ns;
-		/* The smallest window cannot be the cause of the delay. */
+		/* A minimal window cannot cause this delay, so the base round trip has grown. */
 		if (sender->window_bytes == WINDOW_BYTES_MIN)
 			sender->base_ns += queued_ns / 4;
 	}
@@ -287,7 +287,7 @@ static void adjust_window(struct dmonitor_parts_sender *sender, int64_t now_ns)
 	sender->round_ns = now_ns;
 }
 
-/* A part or an acknowledgement has carried nothing new. */
+/* Count a part or acknowledgement that carried nothing new. Too many break the connection. */
 static enum dmonitor_parts_result useless(struct dmonitor_parts *parts)
 {
 	return ++parts->useless > USELESS_MAX ? PARTS_BROKEN : PARTS_TAKEN;
@@ -349,7 +349,7 @@ static enum dmonitor_parts_result take_part(struct dmonitor_parts *parts,
 	           : PARTS_BROKEN;
 }
 
-/* If ${text} starts with ${word}, remove that from it. */
+/* Remove the prefix ${word} from ${text}, and return whether it was there. */
 static bool skip(struct dmonitor_frame *text, const char *word)
 {
 	const size_t length = strlen(word);

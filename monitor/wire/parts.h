@@ -1,37 +1,34 @@
-/*
- * parts.h: one end of a connection that carries long messages in acknowledged parts, as section 1
- * of docs/protocol.md specifies. The sender keeps only a short stretch of a message in transit.
- * Both ends therefore see its progress, and heartbeats do not have to wait for all of it.
- */
+/* parts.h: splits long messages into acknowledged pieces, called parts (docs/protocol.md, section
+ * 1). The sender limits the bytes in transit to a window, so both ends see a message's progress,
+ * and heartbeats do not have to wait for the whole message. */
 #ifndef DMONITOR_PARTS_H
 #define DMONITOR_PARTS_H
 
 #include "bytes.h"
 #include "wire.h"
 
-/* An envelope that ends like this announces that its sender accepts parts. */
+/* A message whose JSON ends with this text announces that its sender can receive parts. */
 #define DMONITOR_PARTS_OFFER ",\"parts\":true}"
 
-/* The server's notice that more bytes of a long, whole message have arrived. */
+/* The server sends this to report that more bytes of a long, unsplit message have arrived. */
 #define DMONITOR_PARTS_MORE "MORE"
 
 /* The receiver reports progress at this interval even if the sender does not ask. */
 #define PARTS_SLOW_NS INT64_C(20000000)
 
 enum {
-	OFFER_BYTES =
-	    2048, /* space for an envelope with the offer; a longer one does not carry it */
-	FLUSH_BYTES = 32 << 10, /* a part of this size is written at once, while it is cached */
+	OFFER_BYTES = 2048,     /* limit on JSON text with DMONITOR_PARTS_OFFER added */
+	FLUSH_BYTES = 32 << 10, /* a part this large is sent at once, while in the CPU cache */
 	WHOLE_BYTES = 2048      /* a message up to this size needs no parts */
 };
 
-/* Offsets count the bytes of all parts in one direction. */
+/* The sending state. An offset is a position in the stream of all bytes sent in parts. */
 struct dmonitor_parts_sender {
 	struct dmonitor_bytes queue; /* messages, as ZMTP frames */
 	size_t messages;             /* the number of queued messages */
 	size_t left_bytes;           /* unsent bytes of the first message; 0: not started */
-	uint64_t sent, asked, acked; /* asked: where an acknowledgement was last requested */
-	uint64_t assumed;            /* the receiver has had time to get everything before this */
+	uint64_t sent, asked, acked; /* offsets: sent, last ack requested, acknowledged */
+	uint64_t assumed;            /* bytes before this offset count as received without an ack */
 	size_t window_bytes;         /* the limit on bytes in transit */
 	int64_t sent_ns;             /* when the last part was sent */
 	uint64_t probe;              /* the offset whose acknowledgement is timed; 0: none */
@@ -39,8 +36,8 @@ struct dmonitor_parts_sender {
 	int64_t base_ns; /* the round-trip time without our own queueing delay; 0: unknown */
 	uint64_t round;  /* the offset and time at which the current rate measurement began */
 	int64_t round_ns;
-	uint64_t resumed;  /* the offset after the last pause */
-	size_t fast_bytes; /* the sustained rate per millisecond until round_ns; 0: unknown */
+	uint64_t resumed;  /* the offset at which sending resumed after the last idle period */
+	size_t fast_bytes; /* sustained bytes per ms, as measured at round_ns; 0: unknown */
 };
 
 struct dmonitor_parts_receiver {
@@ -57,12 +54,12 @@ struct dmonitor_parts_receiver {
 struct dmonitor_parts {
 	bool enabled;        /* the other end accepts parts */
 	int64_t progress_ns; /* when a part last arrived at either end; 0: never */
-	unsigned useless;    /* counts redundant parts and acknowledgements since another message */
+	unsigned useless;    /* redundant parts and acks since the last complete message */
 	struct dmonitor_parts_sender sender;
 	struct dmonitor_parts_receiver receiver;
 };
 
-/* A part or an acknowledgement, to be sent like an envelope and its values. */
+/* An outgoing part or acknowledgement: a text frame, and at most one data frame. */
 struct dmonitor_part {
 	char text[48];
 	const struct dmonitor_variable *values; /* NULL, or a pointer to body */
@@ -78,7 +75,7 @@ enum dmonitor_parts_result {
 	PARTS_BROKEN     /* a part is missing or invalid: the connection must be closed */
 };
 
-/* The maximum size of the frames of ${text} and the values of ${variables}, with a delimiter. */
+/* An upper bound on the encoded size of a message with ${text} and the values of ${variables}. */
 size_t dmonitor_message_bytes(const char *text, const struct dmonitor_variable *variables);
 /* Append a message's frames, without the delimiter, to ${to}, which must have the space. */
 void dmonitor_message_put(struct dmonitor_bytes *to, const char *text,
@@ -90,19 +87,18 @@ void dmonitor_parts_fini(struct dmonitor_parts *parts);
 /* Free the buffers that are not in use. */
 void dmonitor_parts_tidy(struct dmonitor_parts *parts);
 
-/* Whether ${envelope} ends with DMONITOR_PARTS_OFFER. */
 bool dmonitor_parts_offered(struct dmonitor_frame envelope);
-/* Copy the JSON object ${text} to ${to}, and add the offer. False: ${room_bytes} are too few. */
+/* Copy the JSON object ${text} to ${to}, adding DMONITOR_PARTS_OFFER. False: it does not fit. */
 bool dmonitor_parts_offer(const char *text, char *to, size_t room_bytes);
 
-/* Whether a message of ${size_bytes} may have to be queued: it is long, or a long one is ahead. */
+/* Whether a message may need dmonitor_parts_queue(): it is long, or must follow a queued one. */
 bool dmonitor_parts_needed(const struct dmonitor_parts *parts, size_t size_bytes);
 /* Whether the link is fast enough to send a long message whole. If so, the caller must send it. */
 bool dmonitor_parts_bypass(struct dmonitor_parts *parts, size_t size_bytes, int64_t now_ns);
 /* Whether ${reply} is caused by a heartbeat, so that it need not wait for earlier replies. */
 bool dmonitor_parts_may_overtake(const struct dmonitor_request *request,
                                  const struct dmonitor_reply *reply);
-/* Queue a message. False: out of memory. */
+/* Queue a message to be sent in parts. Returns false if out of memory. */
 bool dmonitor_parts_queue(struct dmonitor_parts *parts, const char *text,
                           const struct dmonitor_variable *variables, int64_t now_ns);
 /* Get the next ${part} that may be sent, if any. It is valid until the next call for ${parts}. */
@@ -112,13 +108,14 @@ void dmonitor_parts_mark(const struct dmonitor_parts *parts, struct dmonitor_par
 /* Let the whole queue be sent without acknowledgements, because the connection is about to end. */
 void dmonitor_parts_release(struct dmonitor_parts *parts);
 
-/* Whether dmonitor_parts_take() has to look at ${envelope}. This spares reading the clock. */
+/* Whether ${envelope} is not JSON, and so may be a part or an acknowledgement. If it is JSON, the
+ * caller can skip dmonitor_parts_take() and the clock read that it needs. */
 static inline bool dmonitor_parts_concern(struct dmonitor_frame envelope)
 {
 	return envelope.size_bytes > 0 && *(const char *)envelope.bytes != '{';
 }
 
-/* Handle a received message, which has ${count} ${values}. */
+/* Process a received message with ${count} data frames, if it is a part or an acknowledgement. */
 enum dmonitor_parts_result dmonitor_parts_take(struct dmonitor_parts *parts,
                                                struct dmonitor_frame envelope,
                                                const struct dmonitor_frame *values, size_t count,

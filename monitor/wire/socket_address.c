@@ -1,4 +1,4 @@
-/* socket_address.c: see socket_address.h. docs/protocol.md specifies the format. */
+/* socket_address.c: formats and compares socket addresses, as docs/protocol.md specifies. */
 #include "socket_address.h"
 
 #include <arpa/inet.h>
@@ -20,8 +20,8 @@ union address {
 	struct sockaddr_un path;
 };
 
-/* Every host and container has the same loopback addresses, so the two ends of a tunnel can have
- * the same address and port by chance. The boot ID and the network namespace tell them apart. */
+/* Append the boot ID and network namespace to a loopback address. Without them, the two ends of a
+ * tunnel between hosts or containers could have the same address and port by chance. */
 static bool append_namespace(char text[TEXT_BYTES])
 {
 	const int file = open("/proc/sys/kernel/random/boot_id", O_RDONLY | O_CLOEXEC);
@@ -76,7 +76,7 @@ static bool write_abstract(const struct sockaddr_un *address, socklen_t size_byt
 	       dmonitor_id_valid(text);
 }
 
-/* Returns the size of the address, or 0. */
+/* Get the socket's own ${address}, or its peer's if ${of_peer}. Returns the size; 0 on failure. */
 static socklen_t get_address(int descriptor, bool of_peer, union address *address)
 {
 	socklen_t size_bytes = sizeof(*address);
@@ -117,8 +117,8 @@ static bool is_local(union address address)
 	return local;
 }
 
-/* A proxy on this machine can get the same source address and port as the client, so only the
- * destination reveals it. A remote destination is omitted, because NAT may change it. */
+/* The server's address is included if it is on this machine, to detect a local proxy that has the
+ * client's source address and port. A remote address is omitted, because NAT may change it. */
 void dmonitor_socket_ends(int descriptor, struct dmonitor_ends *ends)
 {
 	union address server;

@@ -1,8 +1,5 @@
-/*
- * socket_address.h: socket addresses as text, for HELLO. The client sends the addresses of its
- * connection, and the server compares them with those that it sees. If they are equal, no proxy
- * terminates the connection.
- */
+/* socket_address.h: socket addresses as text, for detecting proxies. A client sends its
+ * connection's addresses in HELLO. If the server sees the same ones, the connection is direct. */
 #ifndef DMONITOR_SOCKET_ADDRESS_H
 #define DMONITOR_SOCKET_ADDRESS_H
 
@@ -10,17 +7,17 @@
 
 #include "wire.h"
 
-/* Sent by a client that does not know its address or wants the lease rule. It matches nothing. */
+/* An address that matches no socket. A client sends it if its address is unknown, or to keep its
+ * monitors after a disconnect until its lease expires. */
 #define DMONITOR_NO_ADDRESS "none"
 
 enum { DMONITOR_PEER_NAME_BYTES = 56 };
 
 struct dmonitor_ends {
 	char client[DMONITOR_NAME_BYTES + 1];  /* the local address, or DMONITOR_NO_ADDRESS */
-	char server[DMONITOR_PEER_NAME_BYTES]; /* "": not on this machine, or not TCP */
+	char server[DMONITOR_PEER_NAME_BYTES]; /* "" unless the server is local and uses TCP */
 };
 
-/* Get the addresses of a client's connected socket. */
 void dmonitor_socket_ends(int descriptor, struct dmonitor_ends *ends);
 
 /* Whether the addresses in a ${hello} are those of the accepted socket ${descriptor}. */

@@ -9,22 +9,22 @@ enum action_right {
 	RIGHT_REFUSED, /* the default: no client may send the action */
 	RIGHT_LISTED,  /* any client that is in the key file */
 	RIGHT_USE,     /* use= for the monitor or queue */
-	RIGHT_PUT,     /* use= or put= for the queue; use= if the request fixes a setting */
+	RIGHT_PUT,     /* use= or put= for the queue; use= to define a queue setting */
 	RIGHT_LEAVE,   /* use= only if the request writes variables or signals */
 	RIGHT_INSPECT, /* use= or see= for the monitor */
 	RIGHT_SEE,     /* see= for the monitor, if the request names one */
-	RIGHT_SEE_ANY, /* see= for the named queue, or else any; the server filters the reply */
+	RIGHT_SEE_ANY, /* see= for the named queue, or any see= if none; reply is filtered */
 	RIGHT_EVICT,   /* evict= for every monitor that the target holds or waits for */
 	RIGHT_STOP
 };
 
 enum action_trait {
-	ACTION_SEQUENCED = 1 << 0,     /* carries seq in a session */
+	ACTION_SEQUENCED = 1 << 0,     /* has a sequence number, "seq", in a session */
 	ACTION_IN_SESSION = 1 << 1,    /* may name a session */
 	ACTION_NEEDS_SESSION = 1 << 2, /* must name a session */
 	ACTION_POLLS = 1 << 3,         /* asks for the outcome of a polling client's request */
-	ACTION_TAKES_REF = 1 << 4,     /* its reply repeats ref */
-	ACTION_WRITES_VALUES = 1 << 5, /* may carry set and unset */
+	ACTION_TAKES_REF = 1 << 4,     /* the reply echoes the request's "ref" field */
+	ACTION_WRITES_VALUES = 1 << 5, /* may have the fields "set" and "unset" */
 	ACTION_READS_VALUES = 1 << 6,  /* may carry variables_since */
 	ACTION_COSTLY = 1 << 7,        /* is rate-limited */
 	ACTION_ON_MONITOR = 1 << 8,    /* is a sequenced request that must name a monitor */

@@ -1,4 +1,4 @@
-/* wire_envelope.c: see wire_envelope.h. */
+/* wire_envelope.c: prepares the refusal of a message that exceeds a rate limit. */
 #include "wire_envelope.h"
 
 int dmonitor_envelope_refuse(const struct dmonitor_envelope *envelope,

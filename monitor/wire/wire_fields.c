@@ -1,9 +1,9 @@
-/* wire_fields.c: see wire_fields.h. */
+/* wire_fields.c: the table of request fields, with their types and the actions that accept them. */
 #include "wire_fields.h"
 
 #include "wire_actions.h"
 
-/* A set of actions names each by its own bit, or several by a trait from the action table. */
+/* Masks for sets of actions: BIT() selects one action, and HAS() all actions with a trait. */
 #define BIT(action) (UINT64_C(1) << DMONITOR_ACTION_##action)
 #define HAS(trait)  ((uint64_t)ACTION_##trait << 40)
 _Static_assert(DMONITOR_ACTION_COUNT <= 40, "the bits of actions and traits overlap");

@@ -5,7 +5,7 @@
 
 #include "wire.h"
 
-/* A DENIAL is a FLAG that is stored negated. An AMOUNT is an INTEGER with 0 as DMONITOR_ZERO. */
+/* Field types. DENIAL: a FLAG stored negated. AMOUNT: an INTEGER that stores 0 as DMONITOR_ZERO. */
 enum kind { NAME, ID, SHORT_TEXT, INTEGER, AMOUNT, TOKEN, FLAG, DENIAL, NAMES };
 
 struct field {

@@ -1,7 +1,5 @@
-/*
- * wire_queue.c: items in messages. The envelope has only their number, so it stays short for any
- * batch, and does not count as an expensive request.
- */
+/* wire_queue.c: encodes and decodes queue items in messages. The JSON text has only the item count,
+ * so it stays short for any batch, and is not rate-limited as an expensive request. */
 #include "wire_json.h"
 
 #include <errno.h>
@@ -12,7 +10,7 @@ size_t dmonitor_json_count_items(const cJSON *root)
 {
 	int64_t count = 1;
 
-	/* The table of fields rejects an invalid count. */
+	/* Ignore an invalid count here: the check of dmonitor_request_fields[] rejects it. */
 	dmonitor_json_integer(dmonitor_json_item(root, "count"), 0, DMONITOR_FRAMES, &count);
 	return (size_t)count;
 }
@@ -83,7 +81,7 @@ void dmonitor_json_add_runs(struct dmonitor_text *json, const struct dmonitor_qu
 	dmonitor_json_end(json, "]");
 }
 
-/* Whether the ${array} has valid runs for exactly ${count} items. */
+/* Parse ${array} into runs of consecutive ids. False unless they cover exactly ${count} items. */
 static bool read_runs(const cJSON *array, int64_t count, struct dmonitor_run *run)
 {
 	const cJSON *entry;

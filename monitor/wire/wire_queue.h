@@ -1,5 +1,4 @@
-/* wire_queue.h: the parts of requests and replies that concern queues. wire.h includes this file.
- */
+/* wire_queue.h: the queue fields of requests and replies. wire.h includes this file. */
 #ifndef DMONITOR_WIRE_QUEUE_H
 #define DMONITOR_WIRE_QUEUE_H
 
@@ -13,7 +12,7 @@ enum {
 	DMONITOR_SETTING_MAX = INT32_MAX, /* the maximum capacity and delivery limit */
 	DMONITOR_DELIVERIES = 5,          /* the default delivery limit */
 	DMONITOR_RESERVATIONS = 10000,    /* the maximum of reserved items per handle */
-	DMONITOR_ITEM_COST = 128, /* the bytes that an item counts in addition to its size */
+	DMONITOR_ITEM_COST = 128,         /* overhead in bytes that is accounted for each item */
 	DMONITOR_MAX_RETRY_DELAY_MS = 3600000, /* the default of max_retry_delay_ms */
 	DMONITOR_ZERO = -1 /* an explicit 0 in a field in which 0 means absent */
 };
@@ -29,14 +28,14 @@ enum dmonitor_item_state {
 	DMONITOR_ITEM_STATES
 };
 
-/* 0 means unspecified. In specified settings, the last three use DMONITOR_ZERO for a real 0. */
+/* 0 means unspecified. To specify an actual 0, the last three members use DMONITOR_ZERO. */
 struct dmonitor_queue_settings {
 	int64_t capacity, item_max_bytes, max_deliveries;
 	int64_t max_bytes, retry_delay_ms, max_retry_delay_ms;
 };
 
-/* The items of a PUT are the request's changes, without names. A decoded request has the defaults
- * of count, ack_count and max_bytes filled in. Elsewhere 0 means absent, except in max_bytes. */
+/* The queue fields of a request; a PUT's items are in the request's `changes`. 0 means absent,
+ * except in max_bytes. The decoder fills in the defaults of count, ack_count and max_bytes. */
 struct dmonitor_queue_request {
 	const char *name;
 	uint64_t handle;
@@ -67,7 +66,7 @@ struct dmonitor_run {
 /* The due time and id in ${text}, which is "DUE:ID". The id is 0 if the text is invalid. */
 struct dmonitor_run dmonitor_position_of(const char *text);
 
-/* The delivered items are in the reply's `changes`, without names. ${runs} has their lifetime. */
+/* The queue fields of a reply. Its items are in `changes`, and ${runs} lives as long as they do. */
 struct dmonitor_queue_reply {
 	uint64_t handle, id;
 	struct dmonitor_queue_settings settings;

@@ -9,8 +9,8 @@
 
 enum {
 	ZMTP_GREETING_BYTES = 64,
-	ZMTP_LIMIT_FLAG = 63,     /* this byte of the greeting is 1 at the connection limit */
-	ZMTP_HEAD_BYTES = 9,      /* the maximum size of a frame header */
+	ZMTP_LIMIT_FLAG = 63, /* offset of a greeting byte; 1 there means too many connections */
+	ZMTP_HEAD_BYTES = 9,  /* the maximum size of a frame header */
 	ZMTP_COMMAND_BYTES = 512, /* enough for any command written here, or an error reason */
 	ZMTP_PONG_BYTES = 32      /* enough for any PONG */
 };
@@ -42,7 +42,7 @@ struct zmtp_piece zmtp_cut(const unsigned char *bytes, size_t size_bytes, bool g
 /* Whether ${bytes} begin with a greeting that names the CURVE mechanism. */
 bool zmtp_wants_keys(const unsigned char *bytes, size_t size_bytes);
 
-/* A TLS endpoint refuses a peer without TLS with a greeting that names the mechanism "TLS". */
+/* Write a greeting with the mechanism "TLS", with which a TLS endpoint refuses a plain peer. */
 size_t zmtp_write_tls_greeting(unsigned char to[ZMTP_GREETING_BYTES]);
 
 /* Whether the peer has sent a greeting with the mechanism "TLS", or begun a TLS handshake. */
@@ -63,7 +63,7 @@ void zmtp_read_error(const struct zmtp_piece *error, char reason[ZMTP_COMMAND_BY
 /* The following functions write to ${to}, and return the number of bytes written. */
 size_t zmtp_write_greeting(unsigned char to[ZMTP_GREETING_BYTES]);
 size_t zmtp_write_ready(unsigned char to[ZMTP_COMMAND_BYTES], const char *socket_type);
-/* libzmq does not reconnect after an ERROR. RFC 37 allows no spaces in ${reason}. */
+/* Write an ERROR, after which libzmq does not reconnect. RFC 37 allows no spaces in ${reason}. */
 size_t zmtp_write_error(unsigned char to[ZMTP_COMMAND_BYTES], const char *reason);
 size_t zmtp_write_pong(unsigned char to[ZMTP_PONG_BYTES], const struct zmtp_piece *ping);
 /* Write the header of a message frame whose payload has ${size_bytes}. */

@@ -1,4 +1,4 @@
-/* ceilings.c: see ceilings.h. */
+/* ceilings.c: derives extra percentiles, and upper bounds of inexact latencies, from histograms. */
 #include "ceilings.h"
 
 #include <errno.h>
@@ -17,7 +17,7 @@
 
 struct ceilings_reader {
 	const struct csv_table *results;
-	const char *folder; /* NULL once histograms.csv has been tried */
+	const char *folder; /* the directory of histograms.csv; NULL after trying to read it */
 	struct histogram_rows buckets;
 	struct csv_index by_run; /* has no rows if histograms.csv is unusable */
 	struct histogram histogram;
@@ -63,7 +63,7 @@ static const struct histogram *read_histogram(struct ceilings_reader *reader, si
 	return reader->histogram.count > 0 ? &reader->histogram : NULL;
 }
 
-/* Compute the ceiling of each cell in ${row}. Returns whether any cell is a lower bound. */
+/* Store the upper bound of each inexact latency of ${row}. Returns whether there is any. */
 static bool fill_row(struct ceilings_reader *reader, size_t row, const struct losses *losses,
                      double *ceilings)
 {
@@ -90,7 +90,7 @@ static bool fill_row(struct ceilings_reader *reader, size_t row, const struct lo
 			    read_histogram(reader, row, source, clock);
 			const struct censoring censoring =
 			    lower_bounds_censoring(losses, source, clock, histogram);
-			/* Without a histogram, rely on the row's lower_bounds cell. */
+			/* Without a histogram, skip columns that a non-empty lower_bounds omits. */
 			if (histogram != NULL || listed[0] == '\0' ||
 			    lower_bounds_lists(listed, column->name))
 				ceilings[index] =
@@ -155,7 +155,8 @@ bool ceilings_percentile(const struct ceilings *ceilings, size_t row, const stru
 	const struct censoring censoring =
 	    lower_bounds_censoring(&losses, source, clock, histogram);
 	*ceiling_ns = censoring_ceiling_ns(&censoring, histogram, column->quantile);
-	/* The minimum is not stored, but the median's cell is already clamped to it. */
+	/* Clamp the bucket's midpoint to the observed range. The minimum is not stored, so in the
+	 * median's bucket use the stored median, which was already clamped. */
 	const int64_t middle_ns = histogram_quantile(histogram, column->quantile);
 	const bool as_median = middle_ns == histogram_quantile(histogram, 0.5);
 	const double min_ns = as_median ? stored_ns(results, row, column, "p50") : 0;

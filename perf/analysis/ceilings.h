@@ -1,5 +1,6 @@
-/* ceilings.h: uses each run's histograms to compute percentiles that are not stored, and the
- * ceiling of each cell: the highest value that a lower bound could have (see censoring.h). */
+/* ceilings.h: computes ceilings, and percentiles that are not stored, from each run's histograms.
+ * If operations were skipped or unfinished, a latency may be only a lower bound. Its ceiling is the
+ * highest value that it could really have (see censoring.h). */
 #ifndef PERF_CEILINGS_H
 #define PERF_CEILINGS_H
 
@@ -13,9 +14,8 @@ struct ceilings {
 	struct ceilings_reader *reader;
 };
 
-/* Find the ceilings of ${results}, with the histograms in ${folder} if they are needed and can be
- * read. Both must outlive ${ceilings}. Call ceilings_free() whatever is returned. Errors: ENOMEM.
- */
+/* Find the ceilings of ${results}, using the histograms in ${folder} if readable. Both must outlive
+ * ${ceilings}. Returns 0 or ENOMEM; call ceilings_free() in either case. */
 int ceilings_read(const struct csv_table *results, const char *folder, struct ceilings *ceilings);
 
 /* Return the ceiling of a cell, or 0 if it is exact or ${column} is -1. An empty cell has a ceiling

@@ -1,4 +1,4 @@
-/* factor.c: see factor.h. */
+/* factor.c: maps scenario keys to the factors by which results are grouped. */
 #include "factor.h"
 
 #include <assert.h>

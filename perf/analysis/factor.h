@@ -22,7 +22,7 @@ enum factor factor_of_key(const struct key *key);
 /* The key of ${factor}, or the first key of a compound; NULL if it has none. */
 const struct key *factor_key(enum factor factor);
 
-/* The parts of ${factor}; empty unless it is a compound. */
+/* The factors that the compound ${factor} combines; empty if it is not a compound. */
 factor_set factor_parts(enum factor factor);
 
 /* The compound of which ${factor} is a part; otherwise ${factor} itself. */
@@ -32,8 +32,8 @@ enum factor factor_whole(enum factor factor);
  * drain, lease and so on), so they appear in labels only if a scenario varies them. */
 factor_set factor_minor(void);
 
-/* The factors that describe a point apart from ${except}. A compound that loses a part is replaced
- * by its remaining parts. */
+/* The factors that describe a parameter combination, without those in ${except}. If ${except} has
+ * one part of a compound factor, the other parts replace the compound. */
 factor_set factor_rest(factor_set except);
 
 #endif

@@ -1,4 +1,4 @@
-/* free_metric.c: see free_metric.h. */
+/* free_metric.c: chooses the metric by which each parameter combination (point) is judged. */
 #include "free_metric.h"
 
 #include <string.h>
@@ -28,7 +28,7 @@ static const char *const latencies[][3] = {
 	{ "enter_response_p50_ns", "enter_response_p99_ns", "enter_response_mean_ns" },
 };
 
-/* The entry of latencies[] for ${point}, or NULL. */
+/* The first row of latencies[] with data for an open-loop ${point}; otherwise NULL. */
 static const char *const *latency_of(const struct run_set *set, const struct run_set_point *point)
 {
 	for (size_t i = 0; i < sizeof(latencies) / sizeof(*latencies); i++) {
@@ -53,7 +53,7 @@ static const char *choose(const struct run_set *set, const struct run_set_point 
 	                                                                 : "ops_per_second";
 }
 
-/* A point without a successful run takes the metric of its scenario's other points. */
+/* Choose each point's metric in ${scope}. A point with no successful run uses another's metric. */
 static void choose_in_scope(struct run_set *set, const struct run_set_scope *scope, bool unsteady)
 {
 	const size_t *members = set->members + scope->first;

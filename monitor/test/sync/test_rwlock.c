@@ -265,13 +265,14 @@ static void message_counts_are_as_documented(void **state)
 	before = messages(*state);
 	assert_int_equal(dmonitor_rwlock_write(lock), 0);
 	assert_int_equal(dmonitor_rwlock_unlock(lock), 0);
-	/* The readers removed the lock when they closed it, so this is a first use. */
+	/* The readers' closes removed the lock from the server, so this write costs as many
+	 * messages as a first use. */
 	assert_int_equal(messages(*state) - before, 6);
 	assert_int_equal(dmonitor_rwlock_close(&lock), 0);
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
-/* STATUS for any monitor also has the server's counters. */
+/* Return the number of monitors on the server, which every STATUS reply includes. */
 static int64_t monitors(const char *endpoint)
 {
 	return live_length(endpoint, MONITOR, "monitors");
@@ -342,7 +343,8 @@ static int use_often(const char *endpoint, void *argument)
 		}
 		if (dmonitor_rwlock_unlock(lock) != 0)
 			return 3;
-		/* Closing removes the lock whenever it happens to be idle. */
+		/* Close and reopen often, because closing an idle lock removes it from the
+		 * server. */
 		if (i % 3 == 0 && dmonitor_rwlock_close(&lock) != 0)
 			return 4;
 		if (lock == NULL)
@@ -489,8 +491,8 @@ static void closing_does_not_hide_a_writers_crash(void **state)
 	assert_int_equal(monitors(*state), 0);
 }
 
-/* Creating the variable must not release the shared monitor, or the second client would overtake.
- */
+/* The first two users of a new lock get it in FIFO order. The first one must create the variable
+ * "readers" without releasing the lock's monitor, or the second would overtake it. */
 static void the_first_users_keep_their_order(void **state)
 {
 	struct user *users = live_shared(2 * sizeof(*users));
@@ -525,7 +527,8 @@ static int start_full(void **state)
 	return live_start_with(state, arguments);
 }
 
-/* A reader that the server has not recorded would be invisible to writers. */
+/* A server with no space to record a reader must refuse the lock, because writers would not wait
+ * for that reader. */
 static void a_full_server_refuses_the_lock(void **state)
 {
 	for (int kind = 0; kind < USERS; kind++) {
@@ -551,7 +554,9 @@ static dmonitor_rwlock *open_row(dmonitor_session *session, int number)
 	return lock;
 }
 
-/* The rows are written for the first time, written again, read or idle, in any session. */
+/* The locks NAME (a table) and NAME/1, NAME/2 ... (its rows) must be independent, although the
+ * table's readers use monitors with the rows' names. The test covers rows in their first write, in
+ * a later write, being read and idle, in the table's session and in another. */
 static void a_table_does_not_wait_for_its_rows(void **state)
 {
 	for (int shared = 0; shared < 2; shared++) {
@@ -607,7 +612,9 @@ static int write_row_and_crash(const char *endpoint, void *argument)
 	return dmonitor_rwlock_write(open_row(live_connect(endpoint, NULL), 1));
 }
 
-/* The crash leaves a stale "writer". A reader of release 0.3.0 enters any free number. */
+/* A writer of the lock NAME/1 (a row) crashes and leaves its variable "writer" behind. A 0.3.0
+ * reader of the lock NAME (the table) may then hold the monitor NAME/1. The table's writer must
+ * still wait for that reader, and the row's next holder must learn of the crash. */
 static void a_crashed_row_writer_is_reported_and_hides_no_reader(void **state)
 {
 	live_run(*state, write_row_and_crash, NULL, 1);
@@ -660,8 +667,9 @@ static void a_lost_lock_is_not_acquired_again(void **state)
 	}
 }
 
-/* A writer waits for the shared monitor, or for a reader. An eventfd suspends the call. The time
- * slice is long, so the library never passes the writer's grant to the next waiter. */
+/* A writer that waits for another writer or for a reader keeps its queue position when an eventfd
+ * suspends its call. The interval of dmonitor_suspend_after() is long at that point, so the library
+ * never passes the writer's grant to the next waiter. */
 static void a_suspended_writer_keeps_its_place_until_it_withdraws(void **state)
 {
 	const struct dmonitor_options options = { .flags = DMONITOR_INTERRUPTIBLE };

@@ -298,7 +298,8 @@ static int start_small(void **state)
 	return live_start_with(state, arguments);
 }
 
-/* The open fails even with asynchronous exits. Open handles need no more space, and still work. */
+/* A full server refuses to open the semaphore, even with asynchronous exits. Handles that are
+ * already open need no more space on the server, so they still work. */
 static void a_full_server_refuses_to_open_it(void **state)
 {
 	const struct dmonitor_options options = { .flags = DMONITOR_ASYNC_EXIT };
@@ -404,7 +405,8 @@ static void *exit_when_awaited(void *argument)
 	return NULL;
 }
 
-/* A readable eventfd acts like a signal handler. */
+/* A release that waits for the semaphore's monitor keeps its queue position when it is interrupted.
+ * A readable eventfd simulates the signal. */
 static void a_signal_does_not_cost_a_release_its_place(void **state)
 {
 	const struct dmonitor_options options = { .flags = DMONITOR_INTERRUPTIBLE };
@@ -463,7 +465,8 @@ int __wrap_dmonitor_exit(dmonitor *monitor)
 	return unconfirmed ? ECONNABORTED : error;
 }
 
-/* After an unconfirmed acquisition, the client holds the permits only until its next call. */
+/* If an acquisition fails because the server's confirmation is missing, the client may hold the
+ * permits anyway. Its next call must release them. */
 static void the_next_call_undoes_an_unconfirmed_acquisition(void **state)
 {
 	dmonitor_session *sessions[] = { live_connect(*state, NULL), live_connect(*state, NULL) };

@@ -28,7 +28,7 @@ ISOLATED = ["unshare", "--net", *(["--map-root-user"] if os.geteuid() != 0 else 
 
 
 def refused(programs, endpoint, *needles):
-    """Both kinds of subcommand must fail, long before their timeout."""
+    """Check that `dmonitor list` and `dmonitor run` both fail long before their timeout, and print all `needles`."""
     for words in ["list"], ["run", "m", "true"]:
         process = programs.start("dmonitor", "--server", endpoint, "--timeout", "600", *words)
         contains(process.communicate(timeout=20)[0], *needles)
@@ -246,7 +246,8 @@ def test_a_session_resumes_only_under_its_name(programs):
 def test_sessions_survive_an_upgrade_from_0_4_0_and_a_rollback(programs):
     """Each fixture is the journal of a 0.4.0 server that was stopped after one HELLO from ann."""
     def stored(field, section):
-        """0.4.0 reads sections 0 and 1 of a row, and would reject an unknown field there."""
+        """Return the values of `field` in one NUL-separated section of the journal's rows. The section matters because 0.4.0
+        rejects unknown fields in sections 0 and 1."""
         with contextlib.closing(sqlite3.connect(journal)) as database:
             rows = [(value + b"\0\0").split(b"\0")[section] for value, in database.execute("SELECT value FROM rows")]
         return re.findall(rf"{field}=(\w+)", b"".join(rows).decode())
@@ -254,7 +255,8 @@ def test_sessions_survive_an_upgrade_from_0_4_0_and_a_rollback(programs):
     permit("cert ann", "cert bob")
     for journal, keys, stranger in ("tls-subject", False, "namesake"), ("tls-cert", True, "bob"):
         Path(journal).write_bytes(gzip.decompress((ROOT / f"monitor/test/released/0.4.0/{journal}.gz").read_bytes()))
-        with contextlib.closing(sqlite3.connect(journal)) as database, database:  # a copy would lose its sessions
+        # Store the new file's inode, because the server discards the sessions of a journal that has been copied.
+        with contextlib.closing(sqlite3.connect(journal)) as database, database:
             database.execute("REPLACE INTO server VALUES ('file', ?)", ["{0.st_dev}:{0.st_ino}".format(os.stat(journal))])
         [session], [principal] = stored("secret", 0), stored("principal", 1)
         server = Server(programs, "--journal", journal, "--restart-grace-ms", "60000", keys=keys)
@@ -312,7 +314,7 @@ def test_a_client_that_has_left_the_backlog_costs_no_handshake(programs):
 
 
 class Manual:
-    """A TLS client whose bytes the test sends."""
+    """A TLS client that encrypts into memory, so that the test controls how the bytes are written to the socket."""
 
     def __init__(self, server, name):
         self.socket, self.incoming, self.outgoing = socket.create_connection(server.address, 20), ssl.MemoryBIO(), ssl.MemoryBIO()
@@ -322,7 +324,7 @@ class Manual:
             self.tls.do_handshake()
 
     def repeat(self, function):
-        """Call a function until it has its input, and send one byte at a time."""
+        """Retry the TLS operation `function` until it needs no more input, and send its output one byte at a time."""
         while True:
             with contextlib.suppress(ssl.SSLWantReadError):
                 return function()
@@ -384,7 +386,8 @@ def test_a_close_is_not_authenticated(programs):
 
 
 def test_a_remote_client_keeps_its_lease(programs):
-    """The client's address is not a loopback address, so even a matching HELLO must not select the release rule `direct`."""
+    """A remote TLS client must get the release rule `lease`, not `direct`, even if its HELLO has the address that the server
+    sees."""
     if WRAPPED not in os.environ:
         raise Skip("cannot create a network namespace")
     server = Server(programs, at=f"tls+tcp://{REMOTE}:*")

@@ -55,7 +55,8 @@ assert getter.get() == 7""")
 
 
 def test_exit_after_the_program_has_initialised_openssl(programs):
-    """The C library's exit handlers run in reverse, so this disconnect follows OpenSSL's cleanup."""
+    """dmonitor_disconnect() must be safe after OpenSSL's cleanup. Exit handlers run in reverse order, so it is registered
+    first."""
     run_python(programs, """import ctypes, os
 from dmonitor._library import library
 libc = ctypes.CDLL(None)
@@ -104,7 +105,7 @@ def test_sessions_survive_a_failover_and_reread_their_files(programs):
         first.process.wait()
         second = Server(programs, *JOURNAL, name="renewed", ca="other", at=spare.at)
         second.logs("the client rejected the certificate")
-        os.chdir("/")  # the relative paths must keep their meaning
+        os.chdir("/")  # the library must still find the TLS files, whose paths are relative
         replace(programs.folder + "/ann", programs.folder + "/renewed")
         shutil.copy(programs.folder + "/other.pem", programs.folder + "/trusted.pem")
         monitor.variables["v"] = 1

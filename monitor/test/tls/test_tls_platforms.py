@@ -1,4 +1,4 @@
-"""Tests of TLS with a system's crypto policy, another version of OpenSSL, and programs that export their own."""
+"""Tests of TLS with a system's crypto policy, another version of OpenSSL, and programs that export their own OpenSSL."""
 import os
 import subprocess
 import sys

@@ -32,7 +32,7 @@ def restore():
 
 
 def bad_replacements(*unfit):
-    """Damage the files that restore() writes in one way after another, and yield a description of each."""
+    """Make the TLS files unusable in a different way on each iteration, and yield a description of the damage."""
     for name in "expired", "early", "stranger", *unfit:
         replace("own", name)
         yield name
@@ -202,7 +202,7 @@ def test_a_slow_handshake_is_not_repeated(programs):
         if data.startswith(b"\x16\3\1"):
             hellos.append(data)
         elif data.startswith(b"\x14\3\3") and len(hellos) == 2:
-            time.sleep(2.2)  # the client's last handshake message
+            time.sleep(2.2)  # delay the client's last handshake message beyond the usual limit of 2 s
         return data
 
     relay = Relay(Server(programs, "--lease-ms", "60000").at, requests=delay)

@@ -87,7 +87,7 @@ def test_interface_without_ipv4(programs):
         reaches(programs, programs.serve("tcp://lo:*"))
     finally:
         subprocess.run("ip address add 127.0.0.1/8 dev lo", shell=True, check=True)
-    # The only address apart from loopback is now an IPv6 one, which must not hide 127.0.0.1.
+    # A name must still resolve to 127.0.0.1 now that the host's only non-loopback address is an IPv6 one.
     reaches(programs, at(programs.serve("tcp://127.0.0.1:*"), "both"))
 
 

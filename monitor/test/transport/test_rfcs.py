@@ -138,7 +138,7 @@ def test_curve_clients_may_share_a_routing_id(programs):
             client.curve_serverkey, client.curve_secretkey = keys["server"].encode(), keys["secret"].encode()
             client.curve_publickey = zmq.curve_public(keys["secret"].encode())
             client.connect(endpoint.removeprefix("curve+"))
-            if number < 20:  # the others connect all at once
+            if number < 20:  # the first 20 clients connect one by one, and the rest all at once
                 client.send_json({"action": "STATUS"})
                 client.recv()
         for number, client in enumerate(clients):
@@ -164,7 +164,7 @@ def test_library_uses_the_next_endpoint_after_an_error(programs):
 
 
 def test_library_accepts_a_large_ready_and_obeys_the_time_to_live(programs):
-    """A polling client has no heartbeat timeout that could close the connection instead."""
+    """The client polls, so it has no heartbeat timeout, and only the PING's time to live can make it close the connection."""
     listener, endpoint = listen()
     programs.start(sys.executable, "-c", CONNECT, endpoint, "5")
     peer = accept(listener, GREETING + ready(Socket_Type=b"ROUTER", X_Note=b"n" * 5000))

@@ -48,7 +48,8 @@ static int64_t ms_since(const struct simulation *simulation, int64_t start_ns)
 	return (simulation_now_ns(simulation) - start_ns) / MS;
 }
 
-/* Attempts to reconnect must be frequent enough to use the end of the lease. */
+/* A holder keeps its monitor through an outage of almost a whole lease. The library must retry
+ * often enough to reconnect in the little time that remains. */
 static void a_holder_survives_most_of_its_lease(struct simulation *simulation, int number)
 {
 	struct client client;
@@ -93,7 +94,8 @@ static void timeouts_include_the_reconnect(struct simulation *simulation, int nu
 	assert_int_equal(dmonitor_disconnect(&client.session), 0);
 }
 
-/* Leave a disconnected session with ${options} on the server. */
+/* Open a session with ${options} and disconnect during an outage, so that the session remains on
+ * the server. */
 static void leave_session_behind(struct simulation *simulation,
                                  const struct dmonitor_options *options)
 {

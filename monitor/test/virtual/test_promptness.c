@@ -46,7 +46,8 @@ static void play(simulation_body *body)
 	simulation_free(&simulation);
 }
 
-/* The borrower signals a waiter, and then sleeps with the monitor still cached. */
+/* A client that caches the monitor's lock signals a waiter, and then sleeps without returning the
+ * lock to the server. */
 static void signal_and_sleep(struct simulation *simulation, int client)
 {
 	dmonitor_session *session;
@@ -73,7 +74,8 @@ static void signal_and_sleep(struct simulation *simulation, int client)
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
-/* The limit is 1.5 tenures (a loan's time slice, 100 us), plus two messages of up to 2 ms. */
+/* The waiter must wake within 1.5 time slices of the cached lock (100 us each), plus the delay of
+ * two messages (up to 2 ms each). */
 static void a_signal_is_delivered_soon(void **state)
 {
 	(void)state;
@@ -97,7 +99,8 @@ static void keep_writing(struct simulation *simulation, int client)
 		use(monitor);
 		if (!was_dirty)
 			since_ns = simulation_now_ns(simulation);
-		/* The first use after 10 ms sends the writes, or the background thread does. */
+		/* Buffered writes are sent after 10 ms, by the next call or by the background
+		 * thread. */
 		if (simulation_owes(monitor))
 			assert_true(simulation_now_ns(simulation) - since_ns < 11 * MS);
 		simulation_sleep(simulation, i % 1900 == 0 ? 11 * MS : 5 * US);
@@ -106,7 +109,8 @@ static void keep_writing(struct simulation *simulation, int client)
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
-/* The limit holds even without contention, whether the program is busy or idle. */
+/* A client that caches a lock sends its writes within 20 ms, whether it is busy or idle, and even
+ * if no other client wants the lock. */
 static void writes_are_sent_within_20_ms(void **state)
 {
 	(void)state;

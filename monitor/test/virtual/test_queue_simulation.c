@@ -1,7 +1,6 @@
-/*
- * test_queue_simulation.c: the library's queue calls against the real core, in virtual time and
- * over a faulty network. Each result must be true. Usage: test_queue_simulation [FIRST_SEED COUNT]
- */
+/* test_queue_simulation.c: the library's queue calls against the real core, in virtual time and
+ * over a faulty network. Each call's result must match what really happened to the items. Usage:
+ * test_queue_simulation [FIRST_SEED COUNT] */
 #include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -38,7 +37,7 @@ static struct game {
 	struct job jobs[JOBS];
 	uint32_t job_count;
 	int lives;
-	bool plain; /* consumers get instead of reserving */
+	bool plain; /* consumers remove items at once, instead of reserving and acknowledging */
 	bool long_items;
 	int aborted_gets, lost_sessions;
 	bool closing, draining;
@@ -157,7 +156,8 @@ static int consume(struct simulation *simulation, bounded_buffer *queue)
 		error = choice == 0   ? bounded_buffer_unget(queue)
 		        : choice == 1 ? bounded_buffer_release(queue, items, count)
 		                      : bounded_buffer_ack(queue, items, count);
-		/* Only this network can duplicate a request and then lose the first reply. */
+		/* If the network duplicates a request and loses the first reply, the client sees
+		 * the duplicate's EPERM although the request succeeded. */
 		if (error == EPERM && game.faults.double_up > 0)
 			error = 0;
 	}
@@ -255,7 +255,8 @@ static void no_item_is_lost_or_duplicated(void **state)
 	play_seeds(seeds, 0);
 }
 
-/* The faults also strike parts and their acknowledgements. */
+/* Long items are sent in several parts, so the network faults also affect single parts and their
+ * acknowledgements. */
 static void no_long_item_is_lost_or_duplicated(void **state)
 {
 	(void)state;
@@ -313,7 +314,8 @@ static void a_long_job_is_not_redelivered(struct simulation *simulation,
 	}
 }
 
-/* The TAKE is resent after the call has given up, and finds the item. */
+/* The library resends a TAKE request after the call has failed, and the server delivers the item.
+ * The item must return to the queue, and that delivery must not be counted. */
 static void a_late_delivery_is_undone(struct simulation *simulation, const struct client *client,
                                       int number)
 {

@@ -1,7 +1,6 @@
-/*
- * test_transfers.c: long messages on slow links, in virtual time. Both ends are the real code for
- * parts. Each step of the core is checked against the reference model.
- */
+/* test_transfers.c: long messages on slow links, in virtual time. Client and server both use the
+ * real code that splits messages into parts. Each step of the core is checked against the reference
+ * model. */
 #include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -29,9 +28,9 @@ enum {
 	MIB = 1 << 20,
 	LEASE_MS = 2000,
 	LONG_LEASE_MS = 30000,
-	GRACE_MS = 1000,      /* the reconnect grace period */
-	MEDIUM = 400000,      /* bytes whose transfer outlasts the lease and the reply timeout */
-	EARLY_BYTES = 100000, /* the point of a transfer at which faults strike */
+	GRACE_MS = 1000, /* the reconnect grace period */
+	MEDIUM = 400000, /* a message size whose transfer outlasts the lease and reply timeout */
+	EARLY_BYTES = 100000, /* faults are injected after this many bytes of a transfer */
 	CLIENTS_MAX = 20
 };
 
@@ -55,10 +54,10 @@ static struct world {
 	struct client clients[CLIENTS_MAX];
 	size_t client_count;
 	int64_t delay_ns;
-	unsigned connections; /* the number opened on the slow path */
+	unsigned connections; /* the number of connections opened on the slow path */
 	bool loses_heartbeats;
 	const char *loses_once; /* drop the next message that contains this text */
-	/* This strikes once, when fault_bytes have been sent in fault_direction. */
+	/* Called once to inject a fault, when fault_bytes have been sent in fault_direction. */
 	void (*fault)(struct virtual_link *link);
 	enum virtual_direction fault_direction;
 	size_t fault_bytes;
@@ -180,7 +179,8 @@ static void run_client(void *argument)
 	(void)dmonitor_disconnect(&client->session);
 }
 
-/* The caller may change the options until time passes. */
+/* Create a client that connects over ${path} and calls ${run}. It starts only when virtual time
+ * advances, so the caller can still change its options. */
 static struct client *start(struct virtual_path *path, script *run)
 {
 	struct client *client = &world.clients[world.client_count++];
@@ -227,7 +227,7 @@ static int64_t ms_since(int64_t begin_ns)
 	return (virtual_now_ns() - begin_ns) / MS;
 }
 
-/* What the clients of a case transfer: ${count} items or variables, which are slices of data. */
+/* What a test transfers: ${count} items or variables, each with ${size_bytes} from data[]. */
 static struct load {
 	size_t count, size_bytes;
 } load;
@@ -272,7 +272,8 @@ static void get_items(struct client *client)
 	assert_int_equal(get(client, 0), ETIMEDOUT);
 }
 
-/* The names are long, so that the maximum number of variables fills a monitor. */
+/* Return the name of variable ${number}. If there are several, the names are padded so that the
+ * maximum number of variables also reaches a monitor's size limit. */
 static const char *variable_name(size_t number)
 {
 	static char name[64];
@@ -281,7 +282,7 @@ static const char *variable_name(size_t number)
 	return name;
 }
 
-/* In as few critical sections as the size of an envelope allows. */
+/* Write the variables that `load` describes, in batches that each fit into one exit request. */
 static void write_variables(struct client *client)
 {
 	enum { PER_EXIT = 600 };
@@ -322,7 +323,7 @@ static dmonitor *enter_other(struct client *client)
 
 /* ----- Transfers without faults ----- */
 
-/* Parts, acknowledgements and heartbeats add less than 5%. */
+/* Assert that ${size_bytes} were sent only once, allowing 5% for protocol overhead. */
 static void assert_crossed_once(enum virtual_direction direction, size_t size_bytes)
 {
 	assert_in_range(world.slow.sent_bytes[direction], size_bytes, size_bytes + size_bytes / 20);
@@ -371,7 +372,8 @@ static void the_most_variables_cross_once(void **state)
 {
 	(void)state;
 	load = (struct load){ 16384, 6 };
-	world.model.step = NULL; /* the reference model would take seconds */
+	/* skip the checks against the reference model, which take seconds */
+	world.model.step = NULL;
 	cross_once(write_variables, read_variables,
 	           MIB + load.count * strlen("{\"name\":\"\",\"size_bytes\":0},"), finish);
 }
@@ -447,7 +449,8 @@ static void a_disconnect_waits_for_an_exit(void **state)
 	finish(start(&world.fast, read_variables));
 }
 
-/* While a reply is in transit, the replies to heartbeats overtake it. */
+/* Download items while holding a monitor. The lease must not run low, because the replies to
+ * heartbeats overtake the long reply. */
 static void get_without_a_lapse(struct client *client)
 {
 	const dmonitor *other = enter_other(client);
@@ -485,7 +488,7 @@ static void a_try_allows_for_a_long_round_trip(void **state)
 	finish_with_long_lease(start(&world.slow, try_to_enter));
 }
 
-/* The timeout expires during the upload, so the call returns as soon as that has ended. */
+/* The timeout expires during the upload, so the put must fail as soon as the upload ends. */
 static void put_into_a_full_queue(struct client *client)
 {
 	const int64_t begin_ns = virtual_now_ns();
@@ -543,7 +546,8 @@ static void a_timed_call_ends_after_a_long_stall(void **state)
 	finish_with_long_lease(start(&world.slow, put_until_it_stalls));
 }
 
-/* The put's timeout expires during the second slice, which starts that slice again. */
+/* Upload and download with calls that return EINPROGRESS every SLICE_MS. The put's second call
+ * takes longer, because its timeout expires in the middle and restarts that interval. */
 static void transfer_in_slices(struct client *client)
 {
 	enum { SLICE_MS = 100, TIMEOUT_MS = 150, WIRE_MS = MEDIUM * 1000 / MBIT };
@@ -592,7 +596,7 @@ static void wait_while_another_holds(struct client *client)
 	assert_int_equal(dmonitor_enter(client->monitor), 0);
 	dmonitor_suspend_after(client->session, 20);
 	assert_int_equal(wait_a_second(client), EINPROGRESS);
-	sleep_ms(1300); /* past the timeout and its grace */
+	sleep_ms(1300); /* until the timeout and the extra time allowed for a reply have passed */
 	assert_int_equal(wait_a_second(client), EINPROGRESS);
 	assert_int_equal(wait_a_second(client), EINPROGRESS);
 	sleep_ms(1000);
@@ -643,7 +647,8 @@ static void transfer_without_last_parts(struct client *client)
 	assert_int_equal(get(client, 0), ETIMEDOUT);
 }
 
-/* No later part reveals the gap, so a heartbeat has to. */
+/* If the last part of a message is lost, no later part reveals the gap. The next heartbeat must
+ * reveal it, and cause a reconnect. */
 static void a_lost_last_part_is_noticed(void **state)
 {
 	(void)state;
@@ -677,7 +682,8 @@ static void reset_again_and_again(struct virtual_link *link)
 	strike_early(UP, reset_again_and_again);
 }
 
-/* Only the progress of the first four attempts extends the call. */
+/* Put an item while every upload is cut off. The call must eventually fail, because progress
+ * extends its deadline only during the first four attempts. */
 static void put_in_vain(struct client *client)
 {
 	const int64_t begin_ns = virtual_now_ns(),
@@ -699,7 +705,8 @@ static void a_timed_call_ends_if_every_transfer_breaks(void **state)
 
 /* ----- Stopped peers ----- */
 
-/* At most one window is in transit, so the last bytes arrive soon after the fault. */
+/* Assert that the last bytes arrived, at ${last_ns}, soon after the fault: at most one flow-control
+ * window may have been in transit. */
 static void assert_little_in_transit(enum virtual_direction direction, int64_t last_ns)
 {
 	enum { WINDOW_BYTES = 16 << 10 };
@@ -803,7 +810,8 @@ static void a_grant_that_outlasts_the_lease_is_not_reported(void **state)
 	finish(start(&world.slow, enter_without_heartbeats));
 }
 
-/* The session's lock keeps the library from sending heartbeats, or reading the acknowledgements. */
+/* Send parts with data, which must renew the lease, and then empty parts, which must not. Holding
+ * the session's mutex keeps the library from sending heartbeats or reading replies. */
 static void send_parts_by_hand(struct client *client)
 {
 	enum { PERIOD_MS = 50, PARTS = 3 * LEASE_MS / 2 / PERIOD_MS, PART_BYTES = 100 };
@@ -837,7 +845,7 @@ static void only_arriving_bytes_renew_the_lease(void **state)
 
 /* ----- A collapse of the bandwidth ----- */
 
-/* Transfer so much, so fast, that both ends send long messages whole. */
+/* Transfer data over a fast link until both ends stop splitting long messages into parts. */
 static void speed_up(struct client *client)
 {
 	world.slow.bytes_per_second = FAST_BYTES_PER_S;

@@ -1,4 +1,4 @@
-/* test_parts.c: messages in parts, over a link in virtual time. */
+/* test_parts.c: the transfer of long messages in acknowledged parts, over a simulated link. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -15,7 +15,7 @@
 
 enum { VALUE_BYTES = 1 << 20, PACKETS = 1024 };
 
-/* One direction, with a FIFO buffer that never drops anything. */
+/* One direction of the simulated link, with a FIFO buffer that never drops a packet. */
 struct wire {
 	struct {
 		int64_t at_ns;
@@ -72,7 +72,8 @@ static enum dmonitor_parts_result deliver_next(void)
 	const size_t at = wire->first % PACKETS;
 	const char *text = wire->packets[at].text;
 
-	assert_true(wire->first++ < wire->end); /* otherwise the transfer is stuck */
+	/* with no packet in transit, the transfer is stuck */
+	assert_true(wire->first++ < wire->end);
 	net.now_ns = wire->packets[at].at_ns;
 	return dmonitor_parts_take(
 	    &net.ends[!from], (struct dmonitor_frame){ text, strlen(text) },
@@ -267,7 +268,7 @@ static void concurrent_senders_share_the_first_window(void **state)
 			continue;
 		total_bytes += ends[i].sender.sent;
 	}
-	assert_in_range(total_bytes, 1, 125000); /* a second at 1 Mbit/s */
+	assert_in_range(total_bytes, 1, 125000); /* at most one second's worth at 1 Mbit/s */
 	for (size_t i = 0; i < 48; i++)
 		dmonitor_parts_fini(&ends[i]);
 	assert_true(dmonitor_parts_queue(&ends[0], "{}", &variable, 1));

@@ -9,7 +9,8 @@
 #include "monitor/wire/wire_text.h"
 #include "monitor/test/support/same_tree.h"
 
-/* Check the tree of ${text}, and return whether the scanner built it. */
+/* Check that ${text} parses to the same tree as with cJSON. Returns whether the scanner built the
+ * tree itself, without falling back to cJSON. */
 static bool is_scanned(const char *text)
 {
 	struct dmonitor_document document;
