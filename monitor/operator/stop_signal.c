@@ -1,4 +1,4 @@
-/* stop_signal.c: see stop_signal.h. */
+/* stop_signal.c: records SIGTERM, SIGINT and SIGHUP, so that a subcommand can stop cleanly. */
 #include "stop_signal.h"
 
 #include <signal.h>
@@ -17,7 +17,7 @@ static void note_stop(int number, siginfo_t *info, void *context)
 
 	(void)context;
 	if (number == SIGRTMIN || number == SIGPIPE)
-		return; /* these only interrupt a blocking call */
+		return; /* these signals are caught only to make a blocking call fail */
 	last = number;
 	if (count++ == 0)
 		first_sender = info->si_pid;
@@ -40,7 +40,7 @@ void stop_signal_catch(void)
 
 	has_interrupter = timer_create(CLOCK_MONOTONIC, &event, &interrupter) == 0;
 	handle(SIGRTMIN);
-	handle(SIGPIPE); /* a command would inherit SIG_IGN */
+	handle(SIGPIPE); /* not SIG_IGN, which child processes would keep across exec */
 	handle(SIGTERM);
 	handle(SIGINT);
 	handle(SIGHUP);

@@ -11,14 +11,15 @@ int take_print(const struct queue_client *client, const struct bounded_buffer_it
 /* Print the failed items, and leave them in the queue. */
 int take_peek(struct queue_client *client);
 
-/* Print and remove delayed items if ${takes}, or else make them ready. ${id} may be NULL. */
+/* Print and remove delayed items if ${takes}, or else make them ready. Unless ${id} is NULL, it
+ * selects a single item. */
 int take_delayed(const struct command_line *line, const char *id, bool takes);
 
 /* Returns the item ID in ${text}, or 0 after printing an error. */
 uint64_t take_read_id(const char *text);
 
-/* Run the command on ${item}, and end the reservation. If the command fails, store its exit status
- * in *${failure}. The result is 0 if the worker can continue. */
+/* Run the user's command on ${item}, then acknowledge the item or put it back. If the command
+ * fails, store its exit status in *${failure}. Returns 0 if the caller may take further items. */
 int take_execute(const struct queue_client *client, const struct bounded_buffer_item *item,
                  int *failure);
 

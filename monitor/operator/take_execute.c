@@ -1,5 +1,5 @@
-/* take_execute.c: runs the command of `dmonitor take` on one item. This process has the holder's
- * role in run_job.h, and forks a starter, which terminates the command if the holder is killed. */
+/* take_execute.c: runs the command of `dmonitor take` on one item. This process (the "holder" in
+ * run_job.h) forks a "starter", which runs the command and terminates it if this process dies. */
 #include "take.h"
 
 #include <errno.h>
@@ -24,7 +24,8 @@ static bool set_number(const char *name, uint64_t number)
 	return setenv(name, text, 1) == 0;
 }
 
-/* Unlike a pipe, a file never shows the command a truncated item, and need not be read. */
+/* Put ${item} on stdin, and its metadata in the environment. Stdin is an in-memory file because a
+ * pipe could deliver a truncated item, or block the writer if the command does not read. */
 static bool pass_item(const struct bounded_buffer_item *item)
 {
 	const int file = memfd_create("item", MFD_CLOEXEC);
@@ -49,7 +50,8 @@ static int start(struct run_job *job, const struct bounded_buffer_item *item)
 	return report(EXIT_NO, "cannot pass the item to the command: %s", strerror(errno));
 }
 
-/* Only the first stop signal matters, because the job or a wrapper may repeat it with `kill 0`. */
+/* Whether the first stop signal came from neither the command nor its descendants. Later signals
+ * are not examined, because the command or a wrapper script may repeat the first with `kill 0`. */
 static bool is_stopped_from_outside(const struct run_job *job)
 {
 	const pid_t sender = stop_signal_sender();
@@ -57,8 +59,8 @@ static bool is_stopped_from_outside(const struct run_job *job)
 	return sender == 0 || (sender != job->command && !descendants_include(sender, job->reaped));
 }
 
-/* Wait for the starter to exit, and return whether a stop signal came from outside the job. Only a
- * request reveals an eviction, so one is sent each second. */
+/* Wait for the starter process to exit, and return whether a stop signal came from outside the job.
+ * Meanwhile, send a request each second to detect whether the server has evicted this client. */
 static bool supervise(const struct queue_client *client, struct run_job *job)
 {
 	const struct timespec second = { .tv_sec = 1 };
@@ -74,7 +76,8 @@ static bool supervise(const struct queue_client *client, struct run_job *job)
 		if (run_reap(job, NULL) > 0)
 			continue;
 		if (stop_signal_count() > 0 && !announced) {
-			from_outside = is_stopped_from_outside(job); /* before the sender exits */
+			/* Identify the sender now, because it may soon exit. */
+			from_outside = is_stopped_from_outside(job);
 			report(0, "stopping when the command exits; send the signal again to "
 			          "terminate it");
 			announced = true;
@@ -92,8 +95,9 @@ static bool supervise(const struct queue_client *client, struct run_job *job)
 	return announced ? from_outside : stop_signal_count() > 0 && is_stopped_from_outside(job);
 }
 
-/* The delivery is undone only if the command never started, or failed after a stop signal from
- * outside. A started command has no status if the starter was killed, which counts as a crash. */
+/* Acknowledge ${item} if the command succeeded, or else put it back. The delivery is not counted if
+ * the command never started, or failed after an external stop signal (${stopped}). It is counted if
+ * the starter process was killed while the command ran (job->status is -1). */
 static int settle(const struct queue_client *client, struct run_job *job,
                   const struct bounded_buffer_item *item, bool stopped, int *failure)
 {

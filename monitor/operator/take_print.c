@@ -66,8 +66,8 @@ static void format_item(struct dmonitor_text *text, const struct command_line *l
 		dmonitor_text_add(text, "\n", 1);
 }
 
-/* Store the number of bytes that are safe in *${written}, even on failure. Some file systems report
- * a full disk only when the file is synchronised. */
+/* Write ${text} to stdout and sync it, since some file systems report a full disk only on sync.
+ * Returns an errno value. Even on failure, *${written} is the number of bytes safely written. */
 static int write_out(const char *text, size_t size_bytes, size_t *written)
 {
 	int error = 0;
@@ -110,8 +110,8 @@ int take_print(const struct queue_client *client, const struct bounded_buffer_it
 	return error == 0 && fault != 0 ? EXIT_NO : queue_client_status(client, error);
 }
 
-/* Format up to ${left} failed items. They stay reserved until the end, so that none is repeated.
- * When a handle reaches its limit of reservations, another one continues. */
+/* Append up to ${left} failed items to ${text}. They stay reserved meanwhile, so that none is
+ * listed twice. When a handle reaches its reservation limit, recurse to open another handle. */
 static int peek(const struct queue_client *client, struct dmonitor_text *text, size_t left)
 {
 	static struct bounded_buffer_item items[BOUNDED_BUFFER_BATCH_MAX];
@@ -159,8 +159,8 @@ int take_peek(struct queue_client *client)
 
 /* ----- Delayed items ----- */
 
-/* The selection is complete before any item changes, so none is selected twice if a worker delays
- * it again. */
+/* The delayed items to act on. All are collected before any is changed, so that an item is not
+ * selected twice if a worker delays it again. */
 struct selection {
 	struct query query;
 	uint64_t id; /* the ID of the wanted item; 0 selects any */

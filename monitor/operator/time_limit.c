@@ -1,4 +1,4 @@
-/* time_limit.c: see time_limit.h. */
+/* time_limit.c: computes deadlines from --timeout, and enforces them with SIGALRM. */
 #include "time_limit.h"
 
 #include <pthread.h>
@@ -10,7 +10,7 @@
 #include "monitor/base/clock.h"
 #include "monitor/client/supervision.h"
 
-/* The minimum lets even "--timeout 0" reach a distant server and take a free monitor. */
+/* The time allowed for a reply. The minimum lets even "--timeout 0" reach a distant server. */
 enum { DEFAULT_SERVER_MS = 5000, MIN_SERVER_MS = 1000 };
 
 struct time_limit time_limit_start(const struct command_line *line)
@@ -58,7 +58,7 @@ int64_t time_limit_ms_until(int64_t due_ns)
 	return left_ns <= 0 ? 0 : (left_ns + DMONITOR_NS_PER_MS - 1) / DMONITOR_NS_PER_MS;
 }
 
-/* The library's thread must not extend an alarm that is being cancelled. */
+/* Keeps time_limit_extend(), in the library's thread, from restarting a cancelled alarm. */
 static pthread_mutex_t alarm_lock = PTHREAD_MUTEX_INITIALIZER;
 static const char *volatile alarm_message;
 static volatile sig_atomic_t alarm_status;

@@ -28,11 +28,11 @@ int64_t time_limit_enter_ms(const struct time_limit *limit);
 /* The time until ${due_ns}, rounded up; 0 if it has passed. */
 int64_t time_limit_ms_until(int64_t due_ns);
 
-/* Enforce --timeout on calls that wait for as long as the session lives: print ${message} and exit
- * with ${status} unless time_limit_disarm() is called in time. The calls get at least a second. */
+/* Set an alarm that enforces --timeout on calls without a timeout parameter. Unless disarmed in
+ * time, it prints ${message} and exits with ${status}, after one second at the earliest. */
 void time_limit_arm(const struct time_limit *limit, const char *message, int status);
 void time_limit_disarm(void);
-/* For dmonitor_on_progress(): give the calls at least another DMONITOR_STALL_MS. */
+/* A dmonitor_on_progress() callback: postpone the alarm to at least DMONITOR_STALL_MS from now. */
 void time_limit_extend(void);
 
 #define TIME_LIMIT_UNCONFIRMED                                                                     \

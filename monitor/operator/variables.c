@@ -1,4 +1,4 @@
-/* variables.c: see variables.h. */
+/* variables.c: reads and writes a monitor's variables for the dmonitor command. */
 #include "variables.h"
 
 #include <errno.h>
@@ -10,8 +10,8 @@
 #include "monitor/client/supervision.h"
 #include "nesting.h"
 
-/* Connect to the server and enter the monitor. The caller disconnects in any case. EDEADLK: the
- * error has been printed. */
+/* Connect and enter the monitor. The caller must disconnect even on failure. Returns an errno
+ * value; for EDEADLK, an error message has already been printed. */
 static int enter(const struct command_line *line, const struct time_limit *limit,
                  dmonitor_session **session, dmonitor **monitor)
 {
@@ -76,7 +76,7 @@ static int copy_all(dmonitor *monitor, struct variables *variables)
 	return 0;
 }
 
-/* An older server sends values only to an owner. The wait for the monitor is always limited. */
+/* Fallback for old servers, which send values only to the owner: enter, always with a timeout. */
 static int read_by_entering(const struct command_line *line, struct time_limit limit,
                             struct variables *variables)
 {

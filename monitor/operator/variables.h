@@ -1,5 +1,5 @@
-/* variables.h: reading and writing the variables of the monitor that a command line names first.
- * Neither clears `abandoned`: an operator's command is not the repair that the flag asks for. */
+/* variables.h: reads and writes the variables of the first monitor on the command line. The
+ * monitor's `abandoned` flag is preserved, so that the application still learns of a crash. */
 #ifndef DMONITOR_OPERATOR_VARIABLES_H
 #define DMONITOR_OPERATOR_VARIABLES_H
 

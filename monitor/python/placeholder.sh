@@ -3,7 +3,8 @@
 # pip installs this script in place of a program whose build dependencies are missing. It runs the next program of that name.
 # It uses only the shell's built-in commands, because PATH may have no others.
 
-# A wrapper script, such as a shim of pyenv, may lead back here. DMONITOR_WRAPPERS lists those that have been tried.
+# Execute $1 unless it is missing or another placeholder. A wrapper script, such as a pyenv shim, may run this script again, so
+# DMONITOR_WRAPPERS lists the scripts already tried, to prevent a loop.
 run_if_real()
 {
 	program=$1

@@ -23,7 +23,7 @@ PROGRAMS = {"monitor_server": ("monitor_server", "monitor_check"), "dmonitor": (
 
 
 def _metadata() -> dict[str, str]:
-    # Python 3.10 has no tomllib.
+    # Parse with a regular expression, because Python 3.10 has no tomllib.
     project = dict(re.findall(r'^([\w-]+) = "(.*)"$', Path("pyproject.toml").read_text(), re.MULTILINE))
     version = re.search(r'#define DMONITOR_VERSION "(.*)"', Path("monitor/dmonitor.h").read_text())
     assert version is not None
@@ -49,15 +49,15 @@ def _links_and_starts(build: Path, flags: list[str]) -> bool:
 
 
 def _embed_this_python(build: Path) -> list[str]:
-    """Make pkg-config, and so the Makefile, choose this Python for engines. Return the harness's additional linker flags."""
+    """Make the benchmark harness embed the running Python, by pointing pkg-config at it. Return the additional linker flags."""
     config = sysconfig.get_config_vars()
     version = config["LDVERSION"]  # for example 3.14t for a free-threaded Python
-    # The configuration of a relocated Python has the paths of its build.
+    # If Python was moved after it was built, LIBDIR may not exist, so fall back to the current prefix.
     libraries = Path(config["LIBDIR"] if os.path.isdir(config["LIBDIR"]) else f"{sys.base_exec_prefix}/lib")
     headers = sysconfig.get_path("include")
     shared, archive = libraries / f"libpython{version}.so", Path(config["LIBPL"], config["LIBRARY"])
     flags = []
-    if not shared.exists():  # An archive is not position-independent, so it must be part of the program.
+    if not shared.exists():  # a static libpython is not position-independent, so link it into the executable
         flags = ["-no-pie", "-rdynamic", "-Wl,--whole-archive", str(archive), "-Wl,--no-whole-archive", f"-L{libraries}",
                  *re.findall(r"(?<!\S)-[lL]\S+", "{LIBS} {MODLIBS} {SYSLIBS}".format_map(config))]
     if not Path(headers, "Python.h").exists() or (flags and not _links_and_starts(build, flags)):
@@ -69,8 +69,8 @@ def _embed_this_python(build: Path) -> list[str]:
     os.environ["PKG_CONFIG_PATH"] = f"{build}:{os.environ.get('PKG_CONFIG_PATH', '')}"
     if sys.base_exec_prefix == "/usr":
         return flags
-    # A process has one library of each name, so the harness must load the versions that this Python's modules need, such as
-    # conda's libstdc++. Unlike DT_RUNPATH, DT_RPATH also applies to indirect dependencies.
+    # Search this Python's library directory first: a process loads only one library of each name, and Python's modules may need
+    # their own version, such as conda's libstdc++. Use DT_RPATH, which unlike DT_RUNPATH also covers indirect dependencies.
     search = ["-Wl,--disable-new-dtags", "-Xlinker", f"-rpath={libraries}"]
     if _links_and_starts(build, search):
         return flags + search
@@ -79,7 +79,8 @@ def _embed_this_python(build: Path) -> list[str]:
 
 
 def _set_interpreters(engines: Path) -> None:
-    """external.py must run in the Python that the workers embed. No script may leave bytecode, which pip would not remove."""
+    """Rewrite the #! lines of the engine scripts. external.py gets the Python that the benchmark workers embed. All scripts
+    disable bytecode files, which `pip uninstall` would leave behind."""
     def query(option: str) -> str:
         return subprocess.check_output(["pkg-config", option, "python3-embed"], text=True).strip()
 
@@ -103,7 +104,7 @@ def _build(build: Path, root: Path, data: Path) -> None:
         if subprocess.run([*make, *goals]).returncode != 0:
             raise SystemExit("cannot build dmonitor: see the errors above")
 
-    run("headers")  # names the packages that the library lacks
+    run("headers")  # fails with a list of packages to install if the library's build dependencies are missing
     missing = {name: subprocess.check_output([*make, "-s", f"missing-{name}"], text=True).split() for name in PROGRAMS}
     buildable = [name for name in PROGRAMS if not missing[name]]
     if "performance_test" in buildable:
@@ -129,7 +130,7 @@ def _read_tree(root: Path) -> dict[str, tuple[bytes, int]]:
 
 
 def prepare_metadata_for_build_wheel(metadata_directory: str, config_settings: object = None) -> str:
-    """Without this hook, pip compiles everything just to learn the version."""
+    """Write only the metadata (PEP 517). Without this hook, pip compiles everything just to learn the version."""
     metadata = _metadata()
     directory = Path(metadata_directory, f"{metadata['Name']}-{metadata['Version']}.dist-info")
     directory.mkdir()
@@ -142,7 +143,7 @@ def build_wheel(wheel_directory: str, config_settings: object = None, metadata_d
     metadata = _metadata()
     stem = f"{metadata['Name']}-{metadata['Version']}"
     tag = "py3-none-" + re.sub(r"\W", "_", sysconfig.get_platform())
-    # make needs a path without spaces. A fresh directory has no objects that were compiled for another Python.
+    # Use a relative path, because make cannot handle spaces, and a new directory, to avoid objects built for another Python.
     with tempfile.TemporaryDirectory(prefix="build-wheel-", dir=".") as directory:
         build = Path(Path(directory).name)
         root = build / "wheel"

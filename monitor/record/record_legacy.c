@@ -1,4 +1,4 @@
-/* record_legacy.c: see record_legacy.h. */
+/* record_legacy.c: edits requests and replies so that the records of older servers replay. */
 #include "record_legacy.h"
 
 #include <string.h>
@@ -7,8 +7,9 @@
 #include "record_fields.h"
 
 struct addition {
-	const char *text; /* NULL ends a table */
-	int version;      /* the first record version that has this addition */
+	/* an action or field that was added to the protocol; NULL ends an array */
+	const char *text;
+	int version; /* the first record version that has this addition */
 };
 
 static const struct addition actions[] = {
@@ -41,7 +42,8 @@ static const struct addition fields[] = {
 	{ NULL, 0 },
 };
 
-/* Newer reply fields. They cannot match inside a JSON string, where quotes are escaped. */
+/* Reply fields that older servers did not send. A plain text search finds them safely, because
+ * quotes inside JSON strings are escaped. */
 static const struct addition reported[] = {
 	{ ",\"loans\":0,\"recalls\":0", 3 },
 	{ ",\"max_bytes\":0,\"retry_delay_ms\":0,\"max_retry_delay_ms\":3600000", 9 },
@@ -52,7 +54,7 @@ static const struct addition reported[] = {
 
 #define ABANDONED ",\"abandoned\":true"
 
-/* Overwrite the last character of the last string that ends before ${end}. */
+/* Make the last JSON string before ${end} an unknown name: change its last character to '?'. */
 static void rename_before(char *request, const char *end)
 {
 	char *quote = memrchr(request, '"', (size_t)(end - request));
@@ -80,7 +82,7 @@ void record_legacy_request(int64_t version, char *request, size_t size_bytes)
 	for (const struct addition *action = actions; action->text != NULL; action++)
 		if (action->version > version && record_is(value, action->text))
 			rename_before(request, value.text + value.length);
-	/* Only EXIT and TAKE had these fields. */
+	/* Older servers knew `abandoned` only in EXIT, and `max_bytes` only in TAKE. */
 	if (version < 6 && record_is(value, "BYE"))
 		hide_field(request, object, "abandoned");
 	if (version < 9 && record_is(value, "OPEN"))
@@ -104,7 +106,8 @@ void record_legacy_replies(int64_t version, struct dmonitor_text *replies)
 	for (const struct addition *field = reported; field->text != NULL; field++)
 		if (field->version > version)
 			remove_all(replies, field->text, strlen(field->text));
-	/* Grants always had this flag. Only in the reply to STATUS does `owner` follow it. */
+	/* Remove `abandoned` only from STATUS replies, where `owner` follows it. In grants, old
+	 * servers sent the flag too. */
 	if (version < 6)
 		remove_all(replies, ABANDONED ",\"owner\":", strlen(ABANDONED));
 }

@@ -158,7 +158,8 @@ static void retry_deferred(struct dmonitor_reference *reference, size_t index)
 	free(deferred.texts);
 }
 
-/* A restart continues a hold-off, a restore cancels it, and a stale journal extends it. */
+/* At a server start, update the hold-off (the period in which nothing is granted). Its remaining
+ * time carries over, except after a restore. If the journal is stale, it covers every lease. */
 static void restart_holdoff(struct dmonitor_reference *reference,
                             const struct dmonitor_event *start, int64_t before_ns)
 {

@@ -88,7 +88,8 @@ struct dmonitor_reply reference_refuse(struct dmonitor_reference *reference, uin
 	return reply;
 }
 
-/* Execute the owner's request. Only a polling client is sent the reply returned for a WAIT. */
+/* Execute a request from the monitor's owner, and return the reply. For a WAIT, the caller sends
+ * that reply only to a polling client. */
 struct dmonitor_reply reference_act_as_owner(struct dmonitor_reference *reference, uint64_t client,
                                              const struct dmonitor_request *request)
 {
@@ -203,8 +204,8 @@ static struct dmonitor_reply check_awakened(struct dmonitor_reference *reference
 	return reply;
 }
 
-/* On success, send the reply here and return status NONE, because the reply must precede the
- * messages that the cancellation causes. */
+/* Handle a polling client's CANCEL. On success, send the reply here and return status NONE, because
+ * the reply must precede the messages that the cancellation causes. */
 static struct dmonitor_reply cancel_polling(struct dmonitor_reference *reference,
                                             const struct dmonitor_event *event,
                                             struct reference_place *place)

@@ -35,8 +35,9 @@ static bool same_client(const struct dmonitor_report_client *a,
 	       strcmp(a->condition_name, b->condition_name) == 0;
 }
 
-/* Whether ${actual} lists the groups of waiters in ${expected}, in any order. Only its last group
- * may be truncated. ${expected} holds all waiters, even beyond its client_count. */
+/* Whether both reports list the same waiters for each condition. The conditions may be in any
+ * order, and the last in ${actual} may be cut short. ${expected} is complete, even beyond
+ * client_count. */
 static bool same_waiters(const struct dmonitor_status_report *actual,
                          const struct dmonitor_status_report *expected)
 {
@@ -56,7 +57,7 @@ static bool same_waiters(const struct dmonitor_status_report *actual,
 	return true;
 }
 
-/* Compare STATUS reports, except for the clients' ages. A reply from a record has no report. */
+/* Compare STATUS reports, except for the clients' ages. Recorded replies have none to compare. */
 static struct difference report_difference(const struct dmonitor_status_report *actual,
                                            const struct dmonitor_status_report *expected)
 {
@@ -234,7 +235,7 @@ struct difference reference_difference(const struct dmonitor_reference *referenc
 	DIFFERS(lends, loan);
 	DIFFERS(tenure_us, loan);
 	DIFFERS(outage_ms, once);
-	if (expected->status != DMONITOR_STATUS_OK) /* in STATUS, the flag belongs to the report */
+	if (expected->status != DMONITOR_STATUS_OK) /* for STATUS, report_difference() checks it */
 		DIFFERS(abandoned, "I16: the next owner, and no later one, is notified that the "
 		                   "monitor was abandoned");
 	DIFFERS(timed_out, "I8: each return from WAIT reports its actual cause");

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* After this time, other clients overtake a disconnected waiter. */
+/* Once a waiter has been disconnected for this long, the clients behind it go first. */
 enum { OVERTAKE_MS = 50 };
 
 enum dmonitor_release reference_rule(const struct dmonitor_reference *reference,
@@ -116,7 +116,8 @@ static void restore(struct dmonitor_reference *reference, struct reference_clien
 	reference_timer_set(reference, &client->expiry, reference_later(reference, grace_ms));
 }
 
-/* A journal is loaded in key order, hence the sorting. Clients that hold a monitor expire last. */
+/* Clients are sorted to match the order in which the real server loads its journal. The expiry
+ * timers of monitor owners are set last, so that they fire last among timers due together. */
 void reference_restarted(struct dmonitor_reference *reference, const struct dmonitor_event *start,
                          int64_t shift_ns)
 {

@@ -1,4 +1,4 @@
-/* reference_defer.c: the reference model of the maximum hold time (--max-hold-ms). */
+/* reference_hold.c: the reference model of the maximum hold time (--max-hold-ms). */
 #include "reference_internal.h"
 
 void reference_hold_begins(struct dmonitor_reference *reference, struct reference_place *place)

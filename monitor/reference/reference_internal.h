@@ -28,11 +28,11 @@ struct reference_client {
 	char label[DMONITOR_ID_BYTES + 1];
 	char session[DMONITOR_SECRET_BYTES + 1]; /* the session's secret; "" for a polling client */
 	dmonitor_peer peer;                      /* the connection; 0: disconnected */
-	uint64_t attached;                       /* a serial number, taken on joining the peer */
+	uint64_t attached;                       /* orders the clients of a connection by arrival */
 	int64_t attempt;                         /* the attempt number in the latest HELLO */
 	uint64_t principal;         /* the key or certificate that created the client; 0: none */
-	uint64_t fingerprint;       /* must match too; 0: the client does not use TLS */
-	enum dmonitor_release rule; /* the release rule from HELLO, before server options apply */
+	uint64_t fingerprint;       /* a hash of the TLS names required to resume; 0: none */
+	enum dmonitor_release rule; /* when to release its monitors, as requested in HELLO */
 	bool absent;                /* disconnected, and kept until its lease expires */
 	bool overtaken;             /* absent for so long that other clients go first */
 	int64_t lease_ms;
@@ -42,15 +42,15 @@ struct reference_client {
 	uint64_t last_digest;
 	bool pending;                /* the last request has no reply yet */
 	struct dmonitor_reply reply; /* the cached reply to the last request, or status NONE */
-	int64_t failed_seq;          /* a refused asynchronous request to report again; 0: none */
+	int64_t failed_seq; /* the seq of a refused asynchronous request to report again, or 0 */
 	enum dmonitor_code failed_code;
-	uint64_t try_ticket; /* the ticket of the latest try-lock on this connection; 0: none */
+	uint64_t try_ticket; /* the `ticket` of its latest try-lock on this connection, or 0 */
 	bool receipts;       /* the client's last HELLO offered to confirm deliveries */
 	struct reference_handle *awaits; /* the handle of its pending PUT, TAKE or JOIN */
 	struct reference_timer deadline; /* the timeout of that pending request */
 };
 
-/* The state of one client in one monitor. */
+/* A "place": the state of one client in one monitor. Queues are ordered by ascending ${ticket}. */
 struct reference_place {
 	uint64_t client;
 	char monitor[DMONITOR_NAME_BYTES + 1];
@@ -61,20 +61,20 @@ struct reference_place {
 	bool timed_out;
 	bool cancelled;
 	bool by_signal;   /* a SIGNAL woke the client, which has not become the owner yet */
-	bool has_turn;    /* an `in_turn` broadcast will wake the client, or has woken it */
+	bool has_turn;    /* selected by an `in_turn` broadcast, which wakes one at a time */
 	bool tells_woken; /* the WAIT carried signals, so its reply reports ${woken} */
 	int64_t woken;
 	struct reference_timer deadline;
 	uint64_t token;
-	uint64_t tokens; /* the number of fencing tokens in the loan; 0: not lent */
-	bool recalled;   /* its client knows that others want the monitor */
+	uint64_t tokens; /* fencing tokens reserved for client-side caching; 0: not lent */
+	bool recalled;   /* the client was asked to return the lent monitor */
 	bool abandoned;
-	bool lend;            /* its ENTER or WAIT asked for a loan */
+	bool lend;            /* the ENTER or WAIT asked to cache the lock (a loan) */
 	bool tries;           /* a try-lock waits to learn whether the lent monitor is in use */
 	bool wants_variables; /* the grant must carry the changes after ${variables_since} */
 	uint64_t variables_since;
 	int64_t since_ns;
-	enum dmonitor_status outcome; /* OUT: how the last ENTER of a polling client ended */
+	enum dmonitor_status outcome; /* how a polling client's last ENTER failed */
 	bool reported;                /* the client has been sent that outcome */
 };
 
@@ -84,7 +84,7 @@ struct reference_monitor {
 	bool is_remnant;        /* the monitor is unused, and exists only for its abandoned flag */
 	uint64_t remnant_since; /* the current token when the monitor became unused */
 	uint64_t forgotten;     /* deletions up to this token may have been forgotten */
-	uint64_t spare_version; /* the version of the latest deletion that became spare */
+	uint64_t spare_version; /* the version of the latest deletion record marked `spare` */
 };
 
 /* A variable of a monitor or, with ${unset}, the record of its deletion. */
@@ -92,7 +92,9 @@ struct reference_variable {
 	char monitor[DMONITOR_NAME_BYTES + 1];
 	char name[DMONITOR_NAME_BYTES + 1];
 	uint64_t version; /* the fencing token of the last writer */
-	uint64_t spare;   /* the order in which deletions became spare; 0: this is not one */
+	/* Nonzero for a deletion record that no longer fits in the variable limits. Such "spare"
+	 * records are numbered here in sequence, and the lowest is dropped first. */
+	uint64_t spare;
 	bool unset;
 	void *bytes;
 	size_t size_bytes;
@@ -104,7 +106,7 @@ struct reference_sum {
 	int64_t bytes;
 };
 
-/* A request that is deferred until the client that uses its process_id has ended. */
+/* A request whose process_id another client is using. It waits in case that client goes away. */
 struct reference_deferred {
 	struct dmonitor_event event;
 	struct dmonitor_request request; /* a deep copy, whose strings are in ${texts} */
@@ -118,9 +120,10 @@ struct dmonitor_reference {
 	char server[DMONITOR_ID_BYTES + 1];
 	int64_t start_ns;
 	int64_t now_ns;
-	int64_t grace_ns;   /* the end of the last GRACE event's period */
+	/* until then, disconnected clients expire only if known to have crashed */
+	int64_t grace_ns;
 	int64_t stalled_ns; /* when the server last resumed after a stall or restart; 0: never */
-	int64_t shift_ns;   /* the sum of the clock's jumps at server starts, without downtime_ns */
+	int64_t shift_ns;   /* the total clock jump across restarts, minus the reported downtime */
 	struct reference_timer holdoff; /* nothing is granted or delivered while it is set */
 	uint64_t token;
 	uint64_t first_token;
@@ -166,7 +169,7 @@ struct dmonitor_reference {
 	char who[300]; /* the client that the error message names */
 };
 
-/* reference.c: storage. */
+/* reference.c: growable arrays, timers and other helpers. */
 bool reference_grow(struct dmonitor_reference *reference, void **array, size_t count, size_t *room,
                     size_t item_bytes);
 void reference_timer_set(struct dmonitor_reference *reference, struct reference_timer *timer,
@@ -184,11 +187,11 @@ struct reference_place *reference_place(struct dmonitor_reference *reference, ui
 struct reference_place *reference_owner(struct dmonitor_reference *reference, const char *name);
 /* Whether ${place} is in the entry queue of ${name} or, if ${waiting}, on one of its conditions. */
 bool reference_is_blocked(const struct reference_place *place, const char *name, bool waiting);
-/* The first client in the entry queue of ${name}, or the first waiter on ${condition}: by ticket,
- * with overtaken clients last. */
+/* The first client in the entry queue of ${name} or, if ${condition} is given, the first waiter on
+ * it. The order is FIFO, except that long-disconnected (`overtaken`) clients come last. */
 struct reference_place *reference_first_of(struct dmonitor_reference *reference, const char *name,
                                            const char *condition);
-/* Grant a free monitor to the first queued client, unless that client is absent. */
+/* Grant a free monitor to the first queued client, unless that client is disconnected. */
 void reference_hand_over(struct dmonitor_reference *reference, const char *name);
 /* The waiter ${place} has been disconnected for too long: let other clients go first. */
 void reference_overtake(struct dmonitor_reference *reference, struct reference_place *place);
@@ -200,18 +203,18 @@ void reference_wait(struct dmonitor_reference *reference, uint64_t client,
                     const struct dmonitor_request *request, const struct dmonitor_reply *signals);
 int64_t reference_signal(struct dmonitor_reference *reference, const char *name,
                          const char *condition, bool all);
-/* Mark exactly the waiters on the conditions ${names} to be woken one at a time (`in_turn`). */
+/* Start an `in_turn` broadcast: set has_turn for waiters on ${names}, and clear it for others. */
 void reference_give_turns(struct dmonitor_reference *reference, const char *name,
                           const struct dmonitor_names *names);
 void reference_fail_enter(struct dmonitor_reference *reference, struct reference_place *place,
                           enum dmonitor_status outcome);
-/* reference_defer.c: the maximum hold time. It counts from the grant or from the end of a server
+/* reference_hold.c: the maximum hold time. It counts from the grant or from the end of a server
  * stall. For a lent monitor, it counts from when another client wants the monitor. */
 void reference_hold_begins(struct dmonitor_reference *reference, struct reference_place *place);
 void reference_hold_wanted(struct dmonitor_reference *reference, const char *name);
 void reference_hold_over(struct dmonitor_reference *reference, struct reference_place *place);
 
-/* The queued ENTER or the WAIT of ${place} times out, or is cancelled. */
+/* End the pending ENTER or WAIT of ${place} with a timeout or a cancellation (${outcome}). */
 void reference_end_early(struct dmonitor_reference *reference, struct reference_place *place,
                          enum dmonitor_status outcome);
 /* Remove ${client} from the monitor ${name}, or from all monitors if ${name} is NULL. */
@@ -226,11 +229,11 @@ bool reference_condition_at_limit(struct dmonitor_reference *reference, const ch
                                   const char *condition);
 void reference_drop_monitor(struct dmonitor_reference *reference,
                             struct reference_monitor *monitor);
-/* Discard excess unused monitors and reported outcomes, before ${client} enters ${name}. */
+/* Before ${client} enters ${name}, prune unused monitors and already reported ENTER results. */
 void reference_forget_oldest(struct dmonitor_reference *reference, uint64_t client,
                              const char *name);
 
-/* reference_lending.c: loans. */
+/* reference_lending.c: loans, which let a client cache a lock until the server recalls it. */
 /* The number of clients in the entry queue of ${name}, or ${waiting} on its conditions. */
 size_t reference_count(const struct dmonitor_reference *reference, const char *name, bool waiting);
 /* Turn the new grant of ${place} into a loan if it qualifies; describe that loan in ${reply}. */
@@ -242,14 +245,15 @@ void reference_describe_loan(struct dmonitor_reference *reference, struct refere
 void reference_recall(struct dmonitor_reference *reference, const char *name);
 void reference_recall_again(struct dmonitor_reference *reference, uint64_t client);
 void reference_send_recall(struct dmonitor_reference *reference, struct reference_place *owner);
-/* Whether a deferred request or polling try-lock on ${peer} awaits its reply. Only one may. */
+/* Whether the connection ${peer} awaits the reply to a deferred request or to a polling client's
+ * try-lock. A connection may have only one such request at a time. */
 bool reference_reply_pending(struct dmonitor_reference *reference, dmonitor_peer peer);
-/* Start a try-lock on a lent monitor. True: ${place} stays queued until the holder responds.
- * reference_finish_try() sends the outcome to a polling client. */
+/* Start a try-lock on a lent monitor. Returns true if ${place} must stay queued until the holder
+ * responds. reference_finish_try() sends the result to a polling client. */
 bool reference_try(struct dmonitor_reference *reference, struct reference_place *place);
 void reference_finish_try(struct dmonitor_reference *reference, struct reference_place *place,
                           struct dmonitor_reply *reply);
-/* A connected polling client that is being terminated receives `timeout` for its try-lock. */
+/* Reply `timeout` to the pending try-locks of a polling ${client} that is being terminated. */
 void reference_fail_tries(struct dmonitor_reference *reference,
                           const struct reference_client *client);
 void reference_in_use(struct dmonitor_reference *reference, uint64_t client,
@@ -268,7 +272,7 @@ void reference_tell(struct dmonitor_reference *reference, const struct reference
 /* Like reference_tell(), for a ${monitor} that need not exist. A ${since} of 0 selects all. */
 void reference_tell_since(struct dmonitor_reference *reference, const char *monitor, uint64_t since,
                           struct dmonitor_reply *reply);
-/* Drop the spare records of deleted variables, which do not survive a restart. */
+/* Drop the deletion records that are marked `spare`, because the journal does not store them. */
 void reference_forget_spares(struct dmonitor_reference *reference);
 /* Reply to a CHECK with `query` or `peek`. */
 void reference_query(struct dmonitor_reference *reference, const struct dmonitor_event *event);
@@ -306,7 +310,7 @@ void reference_closed(struct dmonitor_reference *reference, dmonitor_peer peer,
                       enum dmonitor_close cause);
 void reference_progress(struct dmonitor_reference *reference, dmonitor_peer peer);
 void reference_stalled(struct dmonitor_reference *reference);
-/* A new server has loaded the state. No client is connected; the clock jumped by ${shift_ns}. */
+/* Model a restart from the journal: all clients are disconnected; the clock jumps ${shift_ns}. */
 void reference_restarted(struct dmonitor_reference *reference, const struct dmonitor_event *start,
                          int64_t shift_ns);
 void reference_check_expiry(struct dmonitor_reference *reference, struct reference_client *client);
@@ -327,8 +331,8 @@ struct dmonitor_reply reference_act_as_owner(struct dmonitor_reference *referenc
 void reference_polling(struct dmonitor_reference *reference, const struct dmonitor_event *event,
                        uint64_t client);
 
-/* reference_request.c: message dispatch. ${was_deferred}: the message has already waited for its
- * process_id. The other three functions add a reply to the step's expected output. */
+/* reference_request.c: message dispatch. ${was_deferred} marks the retry of a message whose
+ * process_id was in use. The other three functions add a reply to the expected output. */
 void reference_message(struct dmonitor_reference *reference, const struct dmonitor_event *event,
                        bool was_deferred);
 void reference_say(struct dmonitor_reference *reference, dmonitor_peer to,
@@ -346,7 +350,7 @@ void reference_cancel(struct dmonitor_reference *reference, const struct dmonito
 
 /* reference_queue*.c */
 int64_t reference_queue_count(const struct dmonitor_reference *reference);
-/* The reply has no status if the request is now pending. */
+/* Execute a queue request. The returned reply has status NONE if the request must wait. */
 struct dmonitor_reply reference_queue_request(struct dmonitor_reference *reference, uint64_t client,
                                               const struct dmonitor_request *request);
 struct dmonitor_reply reference_list_queues(struct dmonitor_reference *reference,
@@ -360,14 +364,14 @@ struct dmonitor_reply reference_delayed(struct dmonitor_reference *reference,
                                         const struct dmonitor_request *request);
 struct dmonitor_reply reference_configure(struct dmonitor_reference *reference,
                                           const struct dmonitor_request *request);
-/* ${client} has received its last delivery. */
+/* Record that ${client} has received the items of its last TAKE. */
 void reference_confirm(const struct dmonitor_reference *reference, uint64_t client);
-/* Make up to ${max_count} delayed items ready that are due. */
+/* Move up to ${max_count} items whose delay has expired to their queues' ready lists. */
 void reference_promote(struct dmonitor_reference *reference, int64_t max_count);
 void reference_revoke_queue(struct dmonitor_reference *reference,
                             const struct reference_client *client, const char *name);
 void reference_close_handles(struct dmonitor_reference *reference, uint64_t client);
-/* Complete the pending requests that the event has made possible. */
+/* Execute and answer the pending PUTs, TAKEs and JOINs that no longer have to wait. */
 void reference_serve_queues(struct dmonitor_reference *reference);
 void reference_free_queues(struct dmonitor_reference *reference);
 

@@ -1,4 +1,4 @@
-/* reference_lending.c: the reference model of loans, recalls, and try-locks on lent monitors. */
+/* reference_lending.c: the reference model of loans (client-side lock caching) and recalls. */
 #include "reference_internal.h"
 
 #include <string.h>

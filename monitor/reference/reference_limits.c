@@ -1,7 +1,5 @@
-/*
- * reference_limits.c: the limits, and the state that a server discards instead of counting
- * it: old abandoned flags of unused monitors, and outcomes that a polling client was sent.
- */
+/* reference_limits.c: the reference model of the server's limits. Unused abandoned monitors and
+ * ENTER results already sent to polling clients cause no refusal: the oldest are discarded. */
 #include "reference_internal.h"
 
 #include <string.h>
@@ -29,7 +27,7 @@ void reference_note_limit(struct dmonitor_reference *reference, int64_t limit, c
 	reference->limit_of = of;
 }
 
-/* Whether ${count} has reached ${limit}; if so, the refusal names it. */
+/* Whether ${count} has reached ${limit}. If so, record the limit for the error message. */
 static bool reached(struct dmonitor_reference *reference, size_t count, int64_t limit,
                     const char *of)
 {
@@ -99,7 +97,7 @@ static bool forget_remnant(struct dmonitor_reference *reference)
 	return oldest != NULL;
 }
 
-/* If ${client} has too many reported outcomes, discard the oldest and return true. */
+/* If too many already reported ENTER results remain for ${client}, drop the oldest; true if so. */
 static bool forget_outcome(struct dmonitor_reference *reference, uint64_t client)
 {
 	struct reference_place *places = reference->places;

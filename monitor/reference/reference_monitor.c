@@ -78,7 +78,8 @@ static bool is_used(struct dmonitor_reference *reference, const struct reference
 	return false;
 }
 
-/* Remove the monitor ${name} if it is unused, and all idle places with no outcome to report. */
+/* Remove the monitor ${name} if it is unused and not abandoned. Also remove the entries of clients
+ * that have left a monitor and have no ENTER result to poll for. */
 static void remove_unused(struct dmonitor_reference *reference, const char *name)
 {
 	struct reference_monitor *monitor = reference_monitor(reference, name);
@@ -118,7 +119,7 @@ static void send_grant(struct dmonitor_reference *reference, struct reference_pl
 		reply.woken_processes = place->woken;
 	}
 	if (place->wants_variables)
-		reply.carried = DMONITOR_CARRIED_CHANGES; /* each send attaches the values */
+		reply.carried = DMONITOR_CARRIED_CHANGES; /* the values are added when sending */
 	reference_complete(reference, client, &reply);
 }
 
@@ -141,8 +142,8 @@ static void grant(struct dmonitor_reference *reference, struct reference_place *
 	reference_hold_begins(reference, place);
 }
 
-/* On a release, wake the oldest waiter of an `in_turn` broadcast, unless the previous one is still
- * queued. Returns true if the woken client is overtaken, so that the next must be woken too. */
+/* Wake the next waiter of an `in_turn` broadcast, unless the previous one is still queued. Returns
+ * true if the woken client is long disconnected, so that the caller must wake another. */
 static bool take_turn(struct dmonitor_reference *reference, const char *name)
 {
 	struct reference_place *next = NULL;
@@ -294,7 +295,7 @@ static void wake(struct dmonitor_reference *reference, struct reference_place *p
 	reference_hand_over(reference, place->monitor);
 }
 
-/* Wake a waiter without the owner's involvement. A lent monitor must then be recalled. */
+/* Move a waiter to the entry queue, and ask the owner to return the monitor if it is lent. */
 static void wake_and_recall(struct dmonitor_reference *reference, struct reference_place *place)
 {
 	wake(reference, place);

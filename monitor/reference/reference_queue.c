@@ -239,7 +239,7 @@ static void return_item(struct dmonitor_reference *reference, struct reference_q
 	const bool fails = item->was_failed || item->deliveries >= settings.max_deliveries;
 
 	if (delay_ms == 0 && !fails) {
-		/* Exact in floating point, for any result that is below the maximum. */
+		/* A double avoids overflow, and is exact up to the maximum delay. */
 		const double backoff_ms = (double)settings.retry_delay_ms *
 		                          (double)(INT64_C(1) << MIN(item->deliveries - 1, 62));
 

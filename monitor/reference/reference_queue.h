@@ -1,7 +1,5 @@
-/*
- * reference_queue.h: the state of the reference model's queues (docs/protocol.md, section 15). For
- * reference_queue*.c only. Items are in linked lists, so that a backlog does not slow a replay.
- */
+/* reference_queue.h: the state of the reference model's queues (docs/protocol.md, section 15). For
+ * reference_queue*.c only. Items are in linked lists, so that long queues replay quickly. */
 #ifndef DMONITOR_REFERENCE_QUEUE_H
 #define DMONITOR_REFERENCE_QUEUE_H
 
@@ -12,12 +10,13 @@
 
 struct reference_item {
 	struct reference_item *prev, *next;
-	RB_ENTRY(reference_item) node; /* links the schedule while the item is delayed */
+	/* in the queue's `schedule` tree while the item is delayed */
+	RB_ENTRY(reference_item) node;
 	uint64_t id;
 	uint64_t token; /* the token of the latest delivery */
 	int64_t deliveries;
-	int64_t ready_ns; /* when it joined or will join the queue: see reference_queue_time_ns() */
-	bool was_failed;  /* its latest TAKE had `failed: true` */
+	int64_t ready_ns; /* when the item became or becomes ready, by reference_queue_time_ns() */
+	bool was_failed;  /* the latest TAKE took it from the list of failed items */
 	size_t size_bytes;
 	char bytes[];
 };
@@ -34,8 +33,8 @@ struct reference_queue {
 	struct reference_queue *prev, *next; /* oldest first */
 	char name[DMONITOR_NAME_BYTES + 1];
 	uint64_t id; /* the id of the queue's first handle */
-	int64_t
-	    origin_ns; /* the model's shift_ns at its creation, which DELAYED adds to due times */
+	/* The value of shift_ns at creation; added to the due times in DELAYED replies. */
+	int64_t origin_ns;
 	struct dmonitor_queue_settings fixed, former_min, former_max;
 	bool discarded;
 	struct reference_items ready, failed; /* sorted by (ready_ns, id) and by id, respectively */
@@ -80,21 +79,21 @@ void reference_items_append(struct reference_items *items, struct reference_item
 struct reference_item *reference_items_remove(struct reference_items *items,
                                               struct reference_item *item);
 void reference_items_clear(struct reference_items *items);
-/* Make ${item}, which is in no list, ready or ${failed}. A discarded queue deletes it. */
+/* Add the unlinked ${item} to the ready or ${failed} list, or free it if ${queue} is discarded. */
 void reference_requeue(struct dmonitor_reference *reference, struct reference_queue *queue,
                        struct reference_item *item, bool failed);
-/* Make ${item}, which is in no list, delayed. */
+/* Schedule the unlinked ${item} to become ready after ${delay_ms}. */
 void reference_delay(struct dmonitor_reference *reference, struct reference_queue *queue,
                      struct reference_item *item, int64_t delay_ms);
 /* Delete the ready, delayed and failed items, and return their number. */
 int64_t reference_clear_queue(struct reference_queue *queue);
-/* Apply ACK, RELEASE or UNDO to the reserved items with these tokens, and return their number. */
+/* ACK, RELEASE or UNDO the reserved items with ${count} tokens from ${token}; returns how many. */
 int64_t reference_settle(struct dmonitor_reference *reference, struct reference_handle *handle,
                          enum dmonitor_action action, uint64_t token, int64_t count,
                          int64_t delay_ms);
 
 /* reference_queue_serve.c */
-/* Execute a TAKE whose source, the ready or the failed items, is not empty. */
+/* Execute a TAKE. The list that it takes from (ready or failed items) must not be empty. */
 struct dmonitor_reply reference_deliver(struct dmonitor_reference *reference,
                                         struct reference_handle *handle,
                                         const struct dmonitor_queue_request *request);
@@ -103,7 +102,7 @@ struct dmonitor_reply reference_queue_error(enum dmonitor_code code);
 /* reference_queue_report.c */
 void reference_add_totals(const struct reference_queue *queue, struct dmonitor_item_totals *totals);
 
-/* While no server runs, this clock advances only by the downtime in the next START. */
+/* The clock for item delays. Across a restart, it advances only by the reported downtime. */
 static inline int64_t reference_queue_time_ns(const struct dmonitor_reference *reference)
 {
 	return reference->now_ns - reference->shift_ns;

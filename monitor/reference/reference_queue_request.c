@@ -36,7 +36,7 @@ static int64_t *setting(struct dmonitor_queue_settings *of, int index)
 		              &of->max_bytes, &of->retry_delay_ms, &of->max_retry_delay_ms }[index];
 }
 
-/* Add the fixed settings of ${queue} to the ${wanted} ones. Return false, with the error in
+/* Merge the settings that ${queue} already has into ${wanted}. Return false, with the error in
  * ${reply}, if they conflict. */
 static bool fix(struct reference_queue *queue, struct dmonitor_queue_settings *wanted,
                 struct dmonitor_reply *reply)

@@ -84,7 +84,7 @@ struct dmonitor_reply reference_deliver(struct dmonitor_reference *reference,
 	return reply.queue.count > 0 ? reply : reference_queue_error(DMONITOR_CODE_ITEM_TOO_LARGE);
 }
 
-/* Group the items from ${item} on into ${runs} of consecutive ids. Returns the number of runs. */
+/* Group the list that starts at ${item} into ${runs} of consecutive ids; returns their number. */
 static size_t list_runs(const struct reference_item *item, struct dmonitor_run *runs)
 {
 	size_t count = 0;

@@ -144,7 +144,7 @@ static void check(struct dmonitor_reference *reference, const struct dmonitor_ev
 		reference_send_status(reference, event, DMONITOR_STATUS_OWNER);
 }
 
-/* Handle a message with a `session`, which must be on this connection. It renews the lease. */
+/* Handle a message for a session, which must belong to this connection, and renew its lease. */
 static void session_message(struct dmonitor_reference *reference,
                             const struct dmonitor_event *event)
 {
@@ -191,8 +191,8 @@ static void session_message(struct dmonitor_reference *reference,
 	}
 }
 
-/* Another client, ${owner}, has the message's process_id. Defer the message in case that client
- * ends; refuse it if the client is still connected then, or the connection already awaits a
+/* Handle a message whose process_id is in use by ${owner}: defer it, in case ${owner} goes away.
+ * Refuse it if ${owner} is still connected at the retry, or the connection already awaits a
  * reply. */
 static void id_conflict(struct dmonitor_reference *reference, const struct dmonitor_event *event,
                         const struct reference_client *owner, bool was_deferred)

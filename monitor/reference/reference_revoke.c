@@ -1,4 +1,4 @@
-/* reference_revoke.c: the reference model of the REVOKE event. */
+/* reference_revoke.c: the reference model of REVOKE, which withdraws a client's access. */
 #include "reference_internal.h"
 
 #include <string.h>

@@ -1,6 +1,6 @@
-"""The `async with` statement. A block owns what it has acquired, whichever task, thread or loop ends it.
+"""Support for `async with`. An acquisition belongs to its block, even if another task, thread or loop ends the block.
 
-Python never finishes a block whose loop is closed, so this module does."""
+Python never exits a block whose event loop has been closed, so this module releases what such a block holds."""
 
 import asyncio
 import sys
@@ -53,7 +53,8 @@ def _end_if_closed(hold: Hold) -> None:
 
 
 def _collected(hold: Hold, _: object) -> None:
-    """Handle a garbage-collected generator. asyncio closes it only if its loop is still open."""
+    """Called when the generator that contains the block is garbage-collected. If the event loop is closed, asyncio will not close
+    the generator, so end the block here."""
     hold.keeps = None
     _end_if_closed(hold)
 
@@ -89,7 +90,7 @@ class AsyncBlock(Generic[T]):
     def _leave(self, hold: Hold, kind: object) -> Job | None:
         """Start the release. `kind` is the class of the exception that ends the block, or None.
 
-        Any thread may call this, with or without a loop. hold.caller is None if the block's entry is unknown."""
+        Any thread may call this, with or without a loop. hold.caller is None if no matching __aenter__() was found."""
         raise NotImplementedError
 
     async def __aenter__(self) -> T:

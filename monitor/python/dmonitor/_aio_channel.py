@@ -1,4 +1,5 @@
-"""Runs blocking calls for asyncio. Tasks queue per name in the event loop, and worker threads serve those at the front."""
+"""Runs blocking calls for asyncio. Tasks queue in the event loop for each named object, and only the calls at the front of a
+queue get a worker thread."""
 
 import asyncio
 import contextvars
@@ -23,11 +24,13 @@ from ._workers import Job, new_eventfd
 
 T = TypeVar("T")
 
-WIDTH = 8  # concurrent requests of one kind on one name, where the server can overlap them
+WIDTH = 8  # the maximum number of concurrent requests of one kind on one object, if the server can overlap them
 CLEANUP_SECONDS = 1  # a cancelled call waits this long for its clean-up, which then continues in the background
 EXIT_SECONDS = 6  # a process that exits waits this long for background jobs
-GRACE_SECONDS, STALL_SECONDS = 0.25, 1  # a call fails if it is GRACE overdue and earlier changes have stalled for STALL
-SHARED_MAX = 256  # the number of overdue calls that one failed attempt can end
+# A call that is queued behind background changes fails once it is GRACE_SECONDS past its deadline and those changes have made no
+# progress for STALL_SECONDS.
+GRACE_SECONDS, STALL_SECONDS = 0.25, 1
+SHARED_MAX = 256  # one unsuccessful request can time out this many other queued calls; see take_turn()
 
 _callers: "WeakKeyDictionary[asyncio.Task[Any], Caller]" = WeakKeyDictionary()
 _channels: "WeakValueDictionary[Hashable, Channel]" = WeakValueDictionary()
@@ -41,7 +44,7 @@ on_close: list[Callable[[], None]] = []  # these run whenever a loop has been cl
 
 
 def task_owner() -> Caller:
-    """The current task as the owner of locks and permits."""
+    """Return the Caller that identifies the current task as an owner of locks and permits."""
     task = asyncio.current_task() if asyncio._get_running_loop() else None
     return Caller() if task is None else _callers.get(task) or _callers.setdefault(task, Caller())
 
@@ -81,7 +84,7 @@ def resolve(future: "asyncio.Future[Any]", value: object = None, error: BaseExce
 
 
 def outcome(job: Job) -> "asyncio.Future[Any]":
-    """The job's result. Cancelling the future does not cancel the job."""
+    """Return a future for the job's result. Cancelling the future does not cancel the job."""
     def deliver() -> None:
         try:
             loop.call_soon_threadsafe(resolve, future, job.value, job.error)
@@ -110,7 +113,7 @@ def was_granted(future: "asyncio.Future[Any]") -> bool:
 
 
 def start(function: Callable[[], Any], after: Job | None = None, caller: Caller | None = None, releases: bool = False) -> Job:
-    if not _finalizers:  # unlike atexit, this also runs in the children of multiprocessing
+    if not _finalizers:  # unlike atexit handlers, util.Finalize also runs in multiprocessing's child processes
         _finalizers.append(util.Finalize(None, _finish_background, exitpriority=0))
     job = Job(function, caller or task_caller(), releases)
     if releases:
@@ -129,7 +132,7 @@ def start_in_background(function: Callable[[], Any], after: Job | None = None, c
 
 
 def _abandon(job: Job) -> Job:
-    """Cancel and undo a call, unless that has been done. Return the job to wait for."""
+    """Cancel `job` and start a job that undoes its effect. Return the new job, or `job` itself if there is nothing to undo."""
     if (entry := _undelivered.pop(job, None)) is None:
         return job
     job.cancel()
@@ -137,7 +140,8 @@ def _abandon(job: Job) -> Job:
 
 
 def _watch(loop: asyncio.AbstractEventLoop) -> None:
-    """Detect when `loop` closes. It has no hook for that, but it drops its readers. A timer would slow down each iteration."""
+    """Arrange for clean-up when `loop` closes. asyncio has no close hook, but closing a loop frees its reader callbacks, so
+    register a dummy reader with a finaliser. A dummy timer would slow down each iteration of the loop."""
     def never() -> None:
         pass
 
@@ -165,11 +169,12 @@ def _finish_background() -> None:
         _abandon(job)
     while jobs := set(_background):
         if not next(iter(jobs)).join(EXIT_SECONDS) and jobs <= _background:
-            return  # the server does not reply
+            return  # give up: no job has finished within EXIT_SECONDS
 
 
 async def _linger(job: Job) -> None:
-    """Wait briefly for a clean-up. Postpone cancellations, which anyio repeats in each iteration of the loop."""
+    """Wait up to CLEANUP_SECONDS for the clean-up `job`. Raise a cancellation only afterwards: anyio cancels the task again in
+    each loop iteration, which would cut the wait short."""
     deadline, cancellation = time.monotonic() + CLEANUP_SECONDS, None
     ended = asyncio.get_running_loop().create_future()
     job.then(in_loop(lambda: resolve(ended)))
@@ -192,7 +197,8 @@ async def finish(job: Job) -> None:
 
 
 async def finish_block(job: Job, error: object) -> None:
-    """Await the release at the end of an `async with` block. Its failure must not hide a cancellation."""
+    """Await the release `job` at the end of an `async with` block. `error` is the block's exception, if any. If the block was
+    cancelled, ignore a failed release, so that the cancellation propagates."""
     try:
         if isinstance(error, asyncio.CancelledError):
             await _linger(job)
@@ -260,7 +266,7 @@ class Channel:
     key: Hashable = None
     loop: asyncio.AbstractEventLoop | None = None
     _latest: Job | None = None
-    _progress = 0.0  # when the latest change began
+    _progress = 0.0  # the monotonic time at which a job of send() last started or finished
 
     def __init__(self) -> None:
         self.gates: dict[Hashable, Gate] = {}
@@ -283,11 +289,11 @@ class Channel:
         self.gates = {}
 
     def send(self, function: Callable[[], Any], caller: Caller | None = None) -> Job:
-        """Make a change in the background. All later calls on the name wait for it."""
+        """Run `function`, which changes the object's state, in the background. Later calls on this channel wait for it."""
         if self._latest is None or self._latest.done:
             self._latest, self._progress = None, time.monotonic()
         job = self._latest = start_in_background(function, self._latest, caller)
-        job.then(self._note_progress)  # also keeps the channel alive
+        job.then(self._note_progress)  # the bound method also keeps this channel alive until the job is done
         return job
 
     def _note_progress(self) -> None:
@@ -297,7 +303,8 @@ class Channel:
         return start(function, self._latest)
 
     def query_blocking(self, function: Callable[[], T]) -> T:
-        """Make a query that asyncio defines as synchronous. It blocks the loop."""
+        """Call `function` after any pending changes, blocking the loop. This is for methods like locked(), which are not
+        coroutines in asyncio."""
         if self._latest is not None:
             self._latest.join()
         return function()
@@ -319,7 +326,7 @@ class Channel:
         _undelivered[job] = asyncio.get_running_loop(), lambda: undo and undo(job)
         try:
             result: T = await outcome(job)
-            if _undelivered.pop(job, None) is None:  # the process is exiting
+            if _undelivered.pop(job, None) is None:  # the process is exiting, and its exit handler is undoing the call
                 raise asyncio.CancelledError
             return result
         except BaseException as error:
@@ -337,8 +344,8 @@ class Channel:
     ) -> T | None:
         """Wait behind the other calls of `kind`, and then call attempt(deadline), whose result is false on timeout.
 
-        Only the server can tell that an object is unavailable. A call whose time runs out in the loop therefore still makes
-        an attempt, and a failed attempt also ends the overdue calls that were waiting when it began."""
+        Only the server can tell that an object is unavailable. A call whose deadline passes in the local queue therefore still
+        makes one attempt. If that fails, the other expired calls that were already queued time out without their own attempt."""
         gate = self._gate(kind, kind)
         if overdue := not await gate.enter(deadline):
             gate = self._gate((kind, "overdue"), kind)

@@ -24,14 +24,15 @@ from ._workers import Cancelled, Job
 from .locks import check_on_lost, timed_out
 from .monitor import Ownership, variables_of
 
-CLOSING_ITERATIONS = 10  # the event loop needs two iterations to close each nested generator
+# the number of loop iterations that _is_own() waits for abandoned generators to close; each nesting level needs two
+CLOSING_ITERATIONS = 10
 
-_held: "set[_LockChannel]" = set()  # a lock stays held even if its objects are garbage-collected
+_held: "set[_LockChannel]" = set()  # keeps the channels of held locks alive, even if the user drops the Lock objects
 _callbacks: "set[asyncio.Future[Any]]" = set()
 
 
 class _Waiters:
-    """The tasks that wait on one condition. The visit of the first one waits on the server for all of them.
+    """The tasks that wait on one condition. Only the first task's wait is sent to the server, on behalf of all of them.
 
     The server's wakeup does not show how many waiters were meant, so it wakes all of these tasks."""
 
@@ -41,13 +42,13 @@ class _Waiters:
         self.futures: "OrderedDict[asyncio.Future[bool], None]" = OrderedDict()
         self._table, self._condition, self._visit = channel.conditions, condition, visit
         self._table[condition] = self
-        self._open = {self: True}  # pop() is atomic, so only one thread runs end()
-        visit.commit = True  # on_lost no longer applies
+        self._open = {self: True}  # a flag that end() tests and clears atomically with pop(), so that it runs only once
+        visit.commit = True  # the wait releases the lock, so suppress the on_lost callback
         self._job = channel.start(lambda: visit.wait(condition, None))
         self._job.then(in_loop(self._woken, self.end))
 
     def wake(self, count: int, error: BaseException | None = None) -> int:
-        """Return the number of tasks woken."""
+        """Wake up to `count` tasks, raising `error` in them if it is given. Return the number of tasks woken."""
         woken = 0
         while self.futures and woken < count:
             woken += resolve(self.futures.popitem(last=False)[0], True, copy.copy(error))
@@ -70,10 +71,11 @@ class _Waiters:
             self.closing = start_in_background(self._close, self._job)
 
     def _close(self) -> None:
-        """Exit the monitor, passing on `abandoned` and any unused signal. If the wait never began, write the variables now."""
+        """Exit the monitor, leaving the `abandoned` flag and any unused signal to other clients. If the wait was cancelled before
+        it began, it has not written the changed variables, so commit them now."""
         self._visit.commit = isinstance(self._job.error, Cancelled)
         if isinstance(self._job.error, Error):
-            self._visit.error = self._job.error  # for a waiter that has already timed out
+            self._visit.error = self._job.error  # so that the waiter sees the error even if it has already timed out
         self._visit.close()
 
 
@@ -84,7 +86,7 @@ class _LockChannel(Channel):
         super().__init__()
         self.gate = Gate(1)
         self.conditions: dict[str, _Waiters] = {}
-        self.losers: "WeakSet[Any]" = WeakSet()  # tasks whose wait ended without the lock
+        self.losers: "WeakSet[Any]" = WeakSet()  # tasks that released the lock in wait() and have not reacquired it
         self._vacated: list[Gate] = []
 
     def attach(self) -> None:
@@ -93,7 +95,8 @@ class _LockChannel(Channel):
             self._vacated.pop().leave()
 
     def detach(self, collecting: bool = False) -> None:
-        """Admit the next task. Another thread, or the garbage collector, must leave that to the loop."""
+        """Mark the lock as free in this thread, and admit the next queued task. When called from another thread or during garbage
+        collection (`collecting`), schedule the admission in the event loop instead."""
         gate, loop, self.visit = self.gate, self.loop, None
         _held.discard(self)
         if loop is not None and loop is asyncio._get_running_loop() and not collecting:
@@ -131,7 +134,8 @@ class _Lockable(Named, Ownership):
         return NotInside(errno.EPERM, f"no task holds monitor {self._monitor.name}")
 
     async def _is_own(self) -> bool:
-        """Whether this task holds the lock. First let the loop close any generator that the task has left with `break`."""
+        """Whether this task holds the lock. A generator that the task has left with `break` may still hold it, so first give the
+        loop time to close such generators."""
         for _ in range(CLOSING_ITERATIONS):
             visit = self._channel.visit
             if visit is None or not owned([visit], task_owner()):
@@ -192,7 +196,8 @@ class _Lockable(Named, Ownership):
         hold.channel, hold.visit = channel, channel.visit
 
     def _is_taken(self, visit: Visit, hold: Hold) -> bool:
-        """Whether `visit` belongs to another block or task. This block's own acquisition was released or lost earlier."""
+        """Whether the current acquisition, `visit`, belongs to another block or task, so that the block `hold` must not release
+        it. Called only when the block's original acquisition is gone."""
         if hold.caller is None:
             return self._has_lost()
         return any(other.caller for other in visit.holds) or (hold.waiting and visit.caller.identity is not hold.caller.identity)
@@ -238,10 +243,11 @@ class _Lockable(Named, Ownership):
         return future.result()
 
     async def _reacquire(self, held: Visit, closing: Job | None) -> BaseException | None:
-        """As in asyncio, even a cancelled wait ends with the lock. Return the cancellation that was postponed."""
+        """Reacquire the lock after a wait, even if the task is cancelled, as asyncio does. Return any cancellation for the caller
+        to raise."""
         async def reacquire() -> None:
             if closing is not None:
-                await outcome(closing)  # this job records whether the variables were written
+                await outcome(closing)  # wait for _Waiters._close(), which records any failure to write the variables
             await self._acquire(None)
             visit = self._visit()
             visit.caller, visit.holds, visit.transactions = held.caller, held.holds, held.transactions

@@ -53,16 +53,17 @@ class _Wrapper(Named, Generic[S]):
 
 
 class _EventChannel(Channel):
-    """One job waits on the server for all waiting tasks."""
+    """The tasks that wait for one Event. A single job, `watcher`, waits on the server on behalf of all of them."""
 
     watcher: Job | None = None
     unset = False  # the watcher has seen that the event is not set
     just_set = False  # set() was called in this iteration of the loop
-    clearing: Job | None = None  # the latest clear()
+    clearing: Job | None = None  # the job of the latest clear()
 
     def __init__(self) -> None:
         super().__init__()
-        self.waiters: "dict[asyncio.Future[bool], Job | None]" = {}  # maps each waiter to the preceding clear()
+        # maps each waiter's future to the job of the last clear() before its wait; an older set() must not wake it
+        self.waiters: "dict[asyncio.Future[bool], Job | None]" = {}
 
     def _forget_tasks(self) -> None:
         super()._forget_tasks()
@@ -84,7 +85,8 @@ class _EventChannel(Channel):
                 if job.error or clearing is None or (clearing.done and (clearing.value or 0) < job.value):
                     resolve(future, True, copy.copy(job.error))
                     del self.waiters[future]
-            self.waiters = dict.fromkeys(self.waiters)  # the next watcher starts after their clear()
+            # Forget the remaining waiters' clear() jobs: the next watcher starts only after those have finished.
+            self.waiters = dict.fromkeys(self.waiters)
             self.watch(event)
 
         if self.waiters and self.watcher is None:
@@ -115,7 +117,7 @@ class Event(_Wrapper[events.Event]):
         channel = self._channel
         for future in channel.waiters:
             resolve(future, True)
-            future.get_loop().call_soon_threadsafe(bool)  # wakes the loop if a signal handler is calling
+            future.get_loop().call_soon_threadsafe(bool)  # a no-op that wakes the loop, in case set() runs in a signal handler
         channel.waiters.clear()
         channel.watch(self._blocking)
         if loop := asyncio._get_running_loop():
@@ -297,7 +299,8 @@ class WorkQueue(_Wrapper[work_queue.WorkQueue[T]]):
         try:
             return self._blocking._decode(connection)
         except BaseException as error:
-            with suppress(*[] if isinstance(error, Exception) else [asyncio.CancelledError]):  # do not mask SystemExit
+            # If `error` is SystemExit or the like, a cancellation during the clean-up must not replace it.
+            with suppress(*[] if isinstance(error, Exception) else [asyncio.CancelledError]):
                 await finish(start_in_background(partial(undo, error)))
             raise
 
@@ -367,6 +370,6 @@ class Reservation(AsyncBlock[T]):
 
     def release(self, *, delay: float | None = None) -> Awaitable[None]:
         """Release the item in the background, as in the blocking class. Await the result for the confirmation."""
-        self._blocking._delay_ms(delay)  # raises here, even if the result is not awaited
+        self._blocking._delay_ms(delay)  # validate `delay` now, because the caller may never await the result
         self._releasing = start_in_background(partial(self._blocking.release, delay=delay), self._releasing)
         return optional(self._releasing)

@@ -17,7 +17,7 @@ Name = Union[str, bytes, "os.PathLike[Any]", UUID]
 
 
 def text_of(name: Name) -> str:
-    """The text of a name. The C library maps it to a name that the server accepts."""
+    """Validate `name` and convert it to str. The C library later maps it to a name that the server accepts."""
     if not isinstance(name, (str, bytes, os.PathLike, UUID)):
         raise TypeError(f"a name must be a str, bytes, a path or a UUID, not {name!r}")
     text = str(name) if isinstance(name, UUID) else os.fspath(name)
@@ -63,7 +63,8 @@ def delay_ms(name: str, seconds: float) -> int:
         raise TypeError(f"{name} must be a number of seconds, not {seconds!r}")
     if not 0 <= seconds <= 10**9:
         raise ValueError(f"invalid {name} {seconds}: expected 0 to 1000000000 seconds")
-    return max(math.ceil(round(seconds * 1000, 6)), int(seconds > 0))  # rounds up, but ignores the error of a binary fraction
+    # Round up to whole milliseconds. The inner round() keeps a floating-point error from adding a millisecond.
+    return max(math.ceil(round(seconds * 1000, 6)), int(seconds > 0))
 
 
 def deadline_of(timeout: float | None) -> float | None:
@@ -94,12 +95,13 @@ def step(deadline: float | None, end: float) -> float:
 
 
 def sooner(deadline: float | None, seconds: float) -> float:
-    """A step that ends after `seconds`, or at `deadline` if that is earlier."""
+    """Return a _Step deadline that is `seconds` from now, or at `deadline` if that is earlier."""
     return step(deadline, min(math.inf if deadline is None else deadline, time.monotonic() + seconds))
 
 
 def after_interruption(deadline: float | None, last_chance: float | None) -> float | None:
-    """Limit the retries of an interrupted request, so that signals cannot defer a timeout. Pass the previous return value."""
+    """Call this before each retry after EINTR, passing the previous result as `last_chance`. Once `deadline` has passed, it
+    allows retries for OVERDUE_SECONDS and then raises NotConfirmed, so that signals cannot postpone a timeout for ever."""
     if time_left(last_chance) == 0:
         raise NotConfirmed(errno.ECONNABORTED, "the server did not reply in time; the call had no effect")
     return last_chance or (deadline_of(OVERDUE_SECONDS) if time_left(final(deadline)) == 0 else None)

@@ -1,4 +1,4 @@
-"""The `with` statement. A block owns what it has acquired, whichever thread or task ends it."""
+"""Context manager support. An acquisition belongs to its `with` block, even if another thread or task ends the block."""
 
 import errno
 import sys
@@ -20,11 +20,12 @@ from ._workers import Job, NativeRLock, thread
 
 T = TypeVar("T")
 
-EXPLICIT_MAX = 1000  # the number of calls of __enter__() that an object remembers while they have no matching __exit__()
+EXPLICIT_MAX = 1000  # the maximum number of unmatched direct __enter__() calls that an object remembers
 
 
 def announce(block: object, frame: FrameType) -> Hold:
-    """A `with` statement looks up __exit__ just before it calls __enter__, which is how both get the same hold."""
+    """Create the Hold for a `with` statement, and leave it in a thread-local variable for __enter__(). This runs when Python
+    looks up __exit__, just before it calls __enter__, so both methods share the Hold."""
     hold = thread.announced = Hold()
     hold.block = id(block)
     if flags := frame.f_code.co_flags & SUSPENDS:
@@ -53,7 +54,8 @@ def record_entry(hold: Hold, monitor: Monitor) -> None:
 
 
 def match_explicit_exit(hold: Hold, monitor: Monitor, caller: Caller) -> None:
-    """Set hold.match to the caller's latest explicit __enter__() on the same object, or else to another caller's oldest."""
+    """Find the direct __enter__() call that a direct __exit__() call pairs with, and store its Hold in hold.match. Prefer the
+    caller's latest entry on the same object, and otherwise take the oldest entry of any caller."""
     entered = [
         other for other in [*monitor.entered]
         if other.caller and other.caller.process is caller.process and not (other.visit and other.visit.commit)
@@ -75,7 +77,8 @@ def undone(monitor: Monitor) -> Error:
 
 
 def _exits(block: "Block[Any]", hold: Hold) -> Generator[int, object, None]:
-    """Receive None and the three arguments of __exit__, one at a time, and then leave `block`."""
+    """The generator that implements __exit__ (see _Exit). It is sent None and then each of the three arguments of __exit__, and
+    then leaves `block`."""
     first, process = True, _caller.process
     while True:
         kind: object = BaseException
@@ -97,7 +100,7 @@ def _exits(block: "Block[Any]", hold: Hold) -> Generator[int, object, None]:
                 block._end(hold, kind is not None, process)
             raise
         yield 0
-        first, hold = False, Hold()  # the caller has stored __exit__, and calls it again
+        first, hold = False, Hold()  # reached only if the user has saved the bound __exit__ and calls it again
         hold.block = id(block)
 
 
@@ -122,7 +125,7 @@ class _Exit:
 class Block(Generic[T]):
     """A context manager that leaves nothing held, wherever an exception interrupts it.
 
-    While it is entered or left, current().hold is the block's hold."""
+    During __enter__() and __exit__(), current().hold is the Hold of that `with` statement."""
 
     _monitor: Monitor
 
@@ -135,7 +138,7 @@ class Block(Generic[T]):
         return depth
 
     def _latest(self, caller: Caller) -> Visit | None:
-        """The visit of the caller's latest acquisition, if it has one."""
+        """Return the caller's latest unreleased acquisition, or None."""
         own = self._monitor.own(caller)
         return own[-1] if own else None
 
@@ -158,7 +161,8 @@ class Block(Generic[T]):
                 visit.pinned, hold.visit = True, visit
             if hold.movable:
                 if visit and not visit.holds:
-                    visit.guard = NativeRLock()  # this thread can use the monitor while another one ends the block
+                    # Another thread may end the block while this thread uses the monitor, so a real lock is needed.
+                    visit.guard = NativeRLock()
                 hold.origin = Origin(acquires=True)
                 attach(hold, hold.origin.request and hold.origin.request())
                 record_entry(hold, self._monitor)

@@ -14,7 +14,8 @@ from ._workers import Job, NativeRLock, get_ident, thread
 
 T = TypeVar("T")
 
-# The number of greenlets that may make the same call on one name at a time. The others need no thread and no connection.
+# The number of greenlets that may make the same call on one object at a time. Further greenlets queue locally, without using a
+# thread or a connection.
 GREENLETS_PER_CALL = 8
 _OVERDUE = object()
 
@@ -23,20 +24,21 @@ class Process:
     """The state that a forked child must not inherit."""
 
     def __init__(self, main_thread: int | None) -> None:
-        # Protects the session pools and the visits. Its holder makes no calls, so signal handlers do not run meanwhile.
+        # Protects `pools` and `visits`. Code under this lock avoids function calls, at which Python could run a signal handler.
         self.lock = NativeRLock()
         self.main_thread = main_thread
         self.pools: dict[str, Any] = {}
         self.visits: defaultdict[Hashable, dict[Any, None]] = defaultdict(dict)
         self.unreturned_items: dict[Hashable, list[bytes]] = {}
         self.permits: dict[Hashable, dict[Any, None]] = {}  # each plain semaphore's unreleased permits, oldest first
-        self.closing: dict[Job, str] = {}  # disconnects in the background, with the names of their queues
-        self.silent: set[str] = set()  # servers that have not replied while the process exits
+        self.closing: dict[Job, str] = {}  # maps each background disconnect job to the name of its queue
+        self.silent: set[str] = set()  # servers that timed out during process exit, and are not contacted again
         self.turns: dict[Hashable, list[Any]] = {}
-        self.holds: dict[Hold, Any] = {}  # open blocks that garbage collection may end; asyncio stores (object, loop)
+        # the open blocks that garbage collection may end; the value is (context manager, loop) for `async with`, else None
+        self.holds: dict[Hold, Any] = {}
 
 
-# gevent replaces the ID of the main thread with that of a greenlet.
+# Prefer the native get_ident() in the main thread, because under gevent main_thread().ident is a greenlet's ID.
 process = Process(get_ident() if threading.get_native_id() == os.getpid() else threading.main_thread().ident)
 
 
@@ -55,7 +57,7 @@ class Hold:
     origin: Any = None  # the thread pool job or task that entered the block; see _origin.py
     keeps: object = None  # keeps alive the object that ends the block if its frame is garbage-collected
     explicit = False  # __enter__() was called without a `with` statement
-    match: "Hold | None" = None  # the entry that an explicit __exit__() ends
+    match: "Hold | None" = None  # for a direct __exit__() call, the Hold of the matching __enter__()
     depth: int | None = None  # the recursion depth when __exit__() began
 
     # These attributes apply only to transactions.
@@ -63,7 +65,7 @@ class Hold:
     nested = False  # the caller already held the monitor when the transaction began
     guest = False  # the transaction began while the generator or task of the enclosing transaction was suspended
     joined = False  # a nested transaction has succeeded
-    inherited = False  # the transaction includes changes that other code has completed
+    inherited = False  # another task or generator has completed changes that a rollback of this transaction would undo
     aborted = False  # another block has rolled this transaction back
 
     # These attributes apply only to `async with`.
@@ -95,7 +97,7 @@ def is_running(holds: Iterable[Hold]) -> bool:
 
 class Caller:
     hold: Hold | None = None  # the `with` block that this caller is entering or leaving
-    section: Any = None  # the Section of the Operation in progress
+    section: Any = None  # the current attempt of the caller's Operation, if any; see _operation.py
     shares_sessions = True
     delegating = False  # a worker thread is making a call for this greenlet
 
@@ -128,14 +130,15 @@ def current() -> Caller:
     caller = getattr(owner, attribute, None)
     if caller is None or caller.process is not process:
         setattr(owner, attribute, caller := Caller())
-    return Caller() if caller.delegating and not thread.job else caller  # a signal handler must not disturb the worker
+    # While a worker thread uses this Caller, only a signal handler can get here. Give the handler a separate Caller.
+    return Caller() if caller.delegating and not thread.job else caller
 
 
 def blocking(function: Callable[[], T], kind: Hashable = None, deadline: float | None = None, releases: bool = False) -> T:
     """Call `function`, which waits for the server, and let other greenlets run meanwhile.
 
-    Calls of one `kind` take turns. After its `deadline` a call no longer waits for other clients, so it then takes turns
-    only with other such calls. A call that `releases` something needs no new thread."""
+    At most GREENLETS_PER_CALL calls of one `kind` run at a time, and the rest queue. At its `deadline`, a queued call moves to
+    a separate queue for calls that no longer wait for other clients. With `releases`, it runs even if no thread can be created."""
     if "gevent" not in sys.modules or hub() in (None, sys.modules["greenlet"].getcurrent()):
         return function()
     if kind is None:
@@ -182,7 +185,7 @@ def _delegate(function: Callable[[], T], releases: bool) -> T:
         caller.delegating = True
         job.start()
         done.wait()
-    except BaseException as interruption:  # the caller can undo the job only when it has ended
+    except BaseException as interruption:  # wait for the job to end before raising, so that the caller can undo its effect
         job.cancel()
         while job.started and not done.ready() and not sys.is_finalizing():
             try:

@@ -1,7 +1,7 @@
 """The connections of a WorkQueue, and the C calls on them.
 
-A session has one pending request, so each call and each reservation borrows a whole connection. A WorkQueue has its own
-pool: the open handles keep the queue's settings on the server, and closing them needs no other thread's session.
+A session allows only one pending request, so each call and each reservation borrows a whole connection. Each WorkQueue has its
+own pool, so that its handles, which keep the queue's settings on the server, can be closed without using another thread's session.
 """
 
 import errno
@@ -20,7 +20,8 @@ from ._caller import releasing
 from ._library import Error, NotConfirmed, failure, library, unpack_items
 from ._workers import Job, checkpoint, thread
 
-CLOSING_SECONDS = 60  # a disconnect takes more than two seconds only while a transfer makes progress
+# the limit on waiting for background disconnects; they exceed 2 s only while data is still being transferred
+CLOSING_SECONDS = 60
 
 
 def _disconnect(session: _session.Session, handle: c_void_p) -> None:
@@ -54,12 +55,13 @@ class Connection:
     started: bytes | None = None  # the last item in `batch` whose deserialisation has begun
 
     def __init__(self, name: str, server: str, capacity: int = 0, *others: int) -> None:
-        self._name, self._server, self._settings = name, server, (c_int64 * 6)(capacity, 0, *others)  # bounded_buffer_settings
+        # `_settings` has the layout of struct bounded_buffer_settings.
+        self._name, self._server, self._settings = name, server, (c_int64 * 6)(capacity, 0, *others)
         self._finalizer: weakref.finalize | None = None
         self.handle = c_void_p()
         self.count = c_size_t()  # the number of items in the latest transfer
         self.count_pointer = byref(self.count)
-        self.holder: object = None  # the thread and the queue of a reservation, for join()
+        self.holder: object = None  # while an item is reserved, (caller, queue); lets join() detect a self-deadlock
         connections[id(self)] = self
 
     def close(self) -> None:
@@ -71,14 +73,16 @@ class Connection:
     def open(self) -> int:
         """Replace the handle with one that has the queue's current settings; return an errno value."""
         if self._finalizer is None:
-            self.handle = c_void_p()  # an interrupted attempt may have left a finalizer, which must not close this handle too
+            # Use a new pointer object: an interrupted open() may have left a finalizer that will close the old one.
+            self.handle = c_void_p()
             self.session = _session.Session(self._server)
             finalizer = weakref.finalize(self, _disconnect_later, self.session, self.handle, self._name)
-            finalizer.atexit = False  # a daemon thread may be in a call
+            finalizer.atexit = False  # do not disconnect at exit, when a daemon thread may still be using the session
             self._finalizer = finalizer
             self.identity = library.dmonitor_server_id(self.session.pointer), self._name
             _end_at_exit(self.session.process)
-        _await_disconnects(self._name, 1)  # the handles of dropped objects keep the queue's old settings
+        # Let garbage-collected connections close first: their open handles keep the queue's old settings in force.
+        _await_disconnects(self._name, 1)
         self.session.prepare_wait(False)
         old, name = c_void_p(self.handle.value), encode(self._name)
         error: int = library.bounded_buffer_open_queue_with(self.session.pointer, name, self._settings, byref(self.handle))
@@ -129,8 +133,8 @@ class Connection:
             raise
 
     def _has_restarted(self) -> bool:
-        """Whether the server has lost its items. It then does not matter whether it executed a get."""
-        if thread.job is not None and thread.job.cancelled:  # no caller will get NotConfirmed
+        """Whether the server has restarted and lost its items. If so, an unconfirmed get can safely be repeated."""
+        if thread.job is not None and thread.job.cancelled:  # a cancelled call cannot report NotConfirmed, so log a warning
             logging.getLogger("dmonitor").warning(
                 "the server has not confirmed a cancelled get on queue %s: if the session expires, an item may be lost", self._name
             )
@@ -199,7 +203,8 @@ _pools: weakref.WeakValueDictionary[int, Pool] = weakref.WeakValueDictionary()
 
 @cache
 def _end_at_exit(process: _caller.Process) -> None:
-    util.Finalize(None, _end_all, exitpriority=-3)  # unlike atexit, this also runs in the children of multiprocessing
+    # Unlike atexit handlers, util.Finalize also runs in multiprocessing's child processes.
+    util.Finalize(None, _end_all, exitpriority=-3)
 
 
 def _end_all() -> None:

@@ -79,17 +79,17 @@ class Item(ctypes.Structure):
     _fields_ = [("bytes", c_char_p), ("size_bytes", c_size_t), ("id", c_uint64), ("token", c_uint64), ("deliveries", c_uint64)]
 
 
-# The address and the size in an Item. The module struct converts a batch several times as fast as ctypes does.
+# The layout of an Item: address, size, and 24 skipped bytes. The module struct converts a batch several times as fast as ctypes.
 _ITEM = struct.Struct("PN24x")
-_MEMORY: Any = ctypes.cast(1, Bytes)  # starts at address 1, because it must not be NULL
+_MEMORY: Any = ctypes.cast(1, Bytes)  # all memory as a byte array; index 0 is address 1, because ctypes rejects a NULL pointer
 
 
 def pack_items(data: bytes, sizes: list[int]) -> Any:
-    """An array of Item for consecutive parts of `data`."""
+    """Return an array of Item that points into `data`, which is split into pieces of the given `sizes`."""
     contents = c_char_p(data)
     addresses = itertools.accumulate(sizes, initial=c_void_p.from_buffer(contents).value)
     items: Any = (Item * len(sizes)).from_buffer_copy(b"".join(map(_ITEM.pack, addresses, sizes)))
-    items.contents = contents  # keeps the addresses valid
+    items.contents = contents  # keep `data` alive for as long as the array points into it
     return items
 
 
@@ -172,7 +172,7 @@ _FUNCTIONS: tuple[tuple[Any, ...], ...] = (
     ("error", _TEXT, _HANDLE),
     ("server_id", _TEXT, _HANDLE),
 )
-_ITEMS = _COUNT = c_void_p  # ctypes converts these faster than POINTER(Item) and POINTER(c_size_t)
+_ITEMS = _COUNT = c_void_p  # declared as void *, which ctypes converts faster than POINTER(Item) and POINTER(c_size_t)
 _BUFFER_FUNCTIONS: tuple[tuple[Any, ...], ...] = (
     ("open_queue_with", c_int, _HANDLE, _TEXT, POINTER(c_int64), POINTER(_HANDLE)),
     ("close", c_int, POINTER(_HANDLE)),

@@ -19,19 +19,21 @@ from ._workers import checkpoint
 
 T = TypeVar("T")
 
-# The maximum number of reported losses that are remembered, per name, for threads that may never release them.
+# The maximum number of lost acquisitions remembered per monitor. Without a limit, those that are never released would pile up.
 LOSSES_MAX = 1000
 PEEK_BYTES = 128
 _REPEAT = errno.EINTR, errno.ESTALE, errno.EALREADY  # a query is retried after these errors
 
 
 def handed_over(visits: Iterable[Visit]) -> list[Visit]:
-    """Sort other threads' acquisitions for release, starting with those that their owners are not expected to release."""
+    """Sort other threads' acquisitions in the order in which to release them. Those that the acquiring thread is expected to
+    release itself (`pinned`) come last."""
     return sorted(visits, key=lambda visit: visit.pinned)
 
 
 def owned(visits: Iterable[Visit], caller: Caller) -> list[Visit]:
-    """Return the granted, unreleased visits of `caller`. If the caller is leaving a block, that block's visit comes last."""
+    """Return the acquisitions that `caller` holds. If the caller is leaving a `with` block, that block's acquisition comes
+    last."""
     own, last, ending = [], None, caller.hold and caller.hold.visit
     for visit in visits:
         if visit.entry == 0 and not visit.commit:
@@ -65,7 +67,7 @@ class Monitor:
 
     @lazy
     def server(self) -> str:
-        """The first use fixes the endpoint, so that a release reaches the same server as its acquisition."""
+        """The server's endpoint. It is cached on first use, so that a release reaches the same server as its acquisition."""
         self._server = self.endpoint
         return self._server
 
@@ -80,7 +82,7 @@ class Monitor:
 
     @property
     def endpoint(self) -> str:
-        """The server's endpoint. Unlike `server`, reading it does not fix the value."""
+        """The server's endpoint. Unlike `server`, this property does not cache the default from the environment."""
         return default_server() if self._server is None else self._server
 
     def before_use(self) -> None:
@@ -90,7 +92,7 @@ class Monitor:
         """Called before an operation commits. The subclass Unnamed overrides this."""
 
     def granted(self) -> list[Visit]:
-        """The granted visits, oldest request first, including those that are lost or are being released."""
+        """This process's acquisitions of the monitor, oldest request first, including those that are lost or being released."""
         visits = _caller.process.visits.get(self.key)
         return [visit for visit in [*visits] if visit.entry == 0] if visits else []
 
@@ -99,19 +101,20 @@ class Monitor:
         return owned([*visits], caller or current()) if visits else []
 
     def releasable(self) -> list[Visit]:
-        """The visits that any thread may release through this object."""
+        """The acquisitions that any thread may release through this object."""
         return [
             visit for visit in self.granted()
             if not (visit.commit or visit.waiting or (visit.pinned and (visit.loss or visit.source is not self)))
         ]
 
     def visit(self, caller: Caller | None = None, releases: bool = False) -> Visit:
-        """The visit that the caller's calls refer to, which may be lost. If that is ambiguous, a lost visit is preferred
-        to its successor, so that the monitor is never released too early."""
+        """Return the acquisition, possibly a lost one, that the caller is operating on, or raise NotInside. If several qualify,
+        prefer a lost one to the valid one that followed it, so that the monitor is never released too early."""
         if own := self.own(caller):
             visit = own[-1]
             if visit.holds and visit.exclusive and not self._any_thread and (jobs := visit.other_jobs(entering=False)):
-                # The tasks of a loop share the variables outside transactions, and a protocol's callbacks always do.
+                # Another job or task of this thread entered the monitor. Code in the same event loop may share its access, unless
+                # a task (as opposed to a plain callback) has a transaction open.
                 private = any(hold.origin in jobs and hold.origin.task for hold in visit.transactions)
                 if private or (releases and len(jobs) > visit.recursions) or not all(job.in_loop for job in jobs):
                     raise NotInside(errno.EPERM, self._held_by_other_job())
@@ -123,7 +126,7 @@ class Monitor:
         raise NotInside(errno.EPERM, f"this thread does not hold monitor {self.name}")
 
     def is_busy(self) -> bool:
-        """Whether another job or task of this thread excludes the caller."""
+        """Whether another thread pool job or task of the calling thread holds the monitor exclusively."""
         return any(visit.exclusive and not visit.loss and visit.other_jobs() for visit in self.own())
 
     def _held_by_other_job(self) -> str:
@@ -135,7 +138,7 @@ class Monitor:
     def inside(self) -> bool:
         """Whether the caller holds the monitor, and has not been notified of a loss."""
         if not _caller.process.visits.get((self.endpoint, self.name, self._any_thread, type(self))):
-            return False  # repr() must not fix the endpoint
+            return False  # return before using self.key, so that repr() does not cache the endpoint
         return any(visit.loss is None for visit in (self.releasable() if self._any_thread else self.own()[-1:]))
 
     def new_visit(self) -> Visit:
@@ -147,7 +150,7 @@ class Monitor:
         if len(visits) > LOSSES_MAX and visits[0].loss:
             visits[0].close()
         for visit in visits:
-            leaving = visit.commit  # read this before visit.caller, which exit() sets first
+            leaving = visit.commit  # exit() in another thread sets `caller` and then `commit`, so read them in reverse order
             if visit.caller is not caller and (self._any_thread or leaving or not is_running(visit.holds)):
                 continue
             others = [] if leaving or visit.waiting else visit.other_jobs()
@@ -158,12 +161,12 @@ class Monitor:
                 visit.pinned = True  # stop other threads from releasing this lost acquisition
             elif leaving:
                 if not self._any_thread:
-                    visit.leave()  # a signal handler has interrupted the release
+                    visit.leave()  # this is a signal handler that has interrupted the release, so finish the release
             elif visit.belongs_elsewhere(others):
                 continue
             elif recursive and visit.exclusive and others:
                 raise AlreadyInside(errno.EDEADLK, self._held_by_other_job())
-            elif recursive or visit.waiting:  # only a signal handler can call during its thread's wait
+            elif recursive or visit.waiting:  # if the thread is waiting, this call comes from a signal handler
                 if self._enter_again(visit, on_lost):
                     return True
             elif not self._any_thread and (visit.remaining_elsewhere() if visit.holds else visit.token):
@@ -171,7 +174,7 @@ class Monitor:
         return False
 
     def _enter_again(self, visit: Visit, on_lost: Callable[[], object] | None) -> bool:
-        """Return False if another thread has just ended the block that held the monitor."""
+        """Enter recursively. Return False if another thread has just ended the block that held the monitor."""
         visit.withdraw()
         entered = False
         try:
@@ -208,7 +211,9 @@ class Monitor:
             if len(others) > 1 and time_left(deadline) != 0:
                 for other in [*others]:
                     if other.entry == errno.EINPROGRESS and other.caller is visit.caller:
-                        other.withdraw()  # a signal handler would wait behind its own thread
+                        # This is a signal handler. Withdraw the request that it interrupted, or it would queue behind that
+                        # request and deadlock.
+                        other.withdraw()
             return visit.enter(deadline)
 
         visit.key, visit.source, hold = self.key, self, visit.caller.hold
@@ -227,7 +232,7 @@ class Monitor:
             return True
         except BaseException:
             with visit.process.lock:
-                visit.waiting = ours = not visit.commit  # otherwise another thread is already releasing it
+                visit.waiting = ours = not visit.commit  # claim the clean-up, unless another thread has begun a release
             if visit.entry != 0:
                 visit.close()
             elif ours:
@@ -235,7 +240,8 @@ class Monitor:
             raise
 
     def exit(self, claimed: list[Visit | None], chosen: Visit | None = None) -> None:
-        """Release the caller's latest acquisition, or `chosen`. `claimed` starts empty, and makes a repeated call harmless."""
+        """Release the caller's latest acquisition, or `chosen`. Pass an empty list as `claimed`. It records the progress, so that
+        repeating an interrupted call with the same list does not release twice."""
         while not claimed:
             caller = current()
             visit = chosen or (caller.hold.visit if caller.hold else None)
@@ -252,7 +258,8 @@ class Monitor:
             releasing(claimed[0].release)
 
     def unwind(self) -> bool:
-        """Whether a `with` block that an exception ends must still exit. A loss is not reported a second time."""
+        """Called when an exception ends a `with` block. Return whether the monitor must still be released. An acquisition whose
+        loss was already reported is closed here, so that the loss is not raised again."""
         own = self.own()
         if own and own[-1].loss is not None and own[-1].recursions == 0:
             own[-1].close()
@@ -260,7 +267,7 @@ class Monitor:
         return bool(own)
 
     def wait(self, condition: str, timeout: float | None) -> bool:
-        """Return False on timeout."""
+        """Wait on `condition`. Return False on timeout."""
         visit, caller, deadline = self.visit(releases=True), current(), deadline_of(timeout)
         try:
             visit.caller, visit.waiting, visit.reentered, visit.wakeup = caller, True, False, None
@@ -274,7 +281,8 @@ class Monitor:
             visit.pinned |= visit.loss is not None
 
     def probe(self) -> bool:
-        """Whether the monitor is free. If so, the server forgets it, even if its last owner crashed."""
+        """Test whether the monitor is free by entering and exiting it. This also clears a crashed owner's `abandoned` flag, so
+        that the server can drop the monitor."""
         visit = self.new_visit()
         visit.commit = True
         try:
@@ -287,7 +295,7 @@ class Monitor:
             visit.close()
 
     def _query(self, function: Callable[[object], int], deadline: float | None = None) -> int:
-        """Call a function that does not enter the monitor. Return 0, ENOENT or ENOTSUP."""
+        """Call function(handle), a query that does not enter the monitor, with retries. Return 0, ENOENT or ENOTSUP."""
         def query() -> int:
             last_chance = None
             while True:
@@ -317,7 +325,7 @@ class Monitor:
     def peek(self, variable: str, deadline: float | None = None) -> bytes | None:
         """Read the committed value of a small variable without entering. Raise NotImplementedError if the server is too old.
 
-        A `deadline` must already have passed; the reply may then take OVERDUE_SECONDS.
+        Pass `deadline` only if it has already expired. The wait for the reply is then limited to OVERDUE_SECONDS.
         """
         value, size = create_string_buffer(PEEK_BYTES), c_size_t()
         name, timeout_ms = variable.encode(), -1 if deadline is None else OVERDUE_SECONDS * 1000

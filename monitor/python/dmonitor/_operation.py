@@ -30,7 +30,7 @@ class _Restart(BaseException):
 
 
 class Section(Visit):
-    """One attempt of an operation. Variables hold JSON, and are absent while they have their default value."""
+    """The critical section of one attempt at an Operation. Variables hold JSON, and are unset when they equal their default."""
 
     hosting = False  # user code (a barrier's action) is running; its operations on the same object join this section
     storage_id = b""
@@ -48,7 +48,7 @@ class Section(Visit):
 
     @property
     def written(self) -> bool:
-        """Whether a wait has written the earlier changes."""
+        """Whether this section has waited on a condition, which commits the changes made before the wait."""
         return self._written or self.wakeup in WAIT_RESULTS or self.wakeup == errno.ECANCELED
 
     def wait(self, condition: str, deadline: float | None, relay: bool = True) -> bool | None:
@@ -74,8 +74,8 @@ class Operation:
     """Runs body(section) until it has committed once, so run() is idempotent.
 
     If the monitor is still busy at `deadline`, the operation gives up with the value None unless possible() is true.
-    `repeatable` means that an unconfirmed commit may be repeated on a server that has lost its state. An operation that
-    `releases` something needs no new thread or connection."""
+    `repeatable` means that an unconfirmed commit may be repeated on a server that has lost its state. With `releases`,
+    the operation runs even if no new thread or connection can be created."""
 
     section: Section | None = None
     value: Any = None
@@ -118,7 +118,7 @@ class Operation:
         return self.value
 
     def _attempt(self, section: Section, earlier: Section | None) -> bool:
-        """Return False if the operation gives up."""
+        """Enter, run the body and commit. `earlier` is the previous attempt. Return False if the operation gives up."""
         session = None
         try:
             if not blocking(lambda: self._enter(section)):
@@ -126,7 +126,7 @@ class Operation:
             assert section.session is not None
             section.storage_id = section.session.storage_id()
             if earlier is not None and earlier.commit and earlier.error and earlier.storage_id == section.storage_id:
-                raise earlier.error  # the earlier commit may have succeeded
+                raise earlier.error  # the earlier commit may have succeeded, so a retry could apply it twice
             session = section.session
             self.value = self._body(section)
             self._monitor.before_commit(section)
@@ -134,7 +134,7 @@ class Operation:
         except _Restart:
             pass
         except SessionLost:
-            # The caller must learn of the loss if the session also held one of its locks.
+            # Retry silently only if that is safe. For example, the caller must be told if the session also held its locks.
             if session is None or session.uses or section.hosting or (section.commit and not self._repeatable):
                 raise
         finally:

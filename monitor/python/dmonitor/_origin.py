@@ -15,8 +15,9 @@ from typing import Any
 
 GENERATOR = CO_GENERATOR | CO_ASYNC_GENERATOR
 SUSPENDS = GENERATOR | CO_COROUTINE
-AWAIT_SECONDS = 5  # the limit for a task to await the job that it has just submitted
-_CALL_BYTES = {(3, 11): 12, (3, 12): 6}.get(sys.version_info[:2], 0)  # in these versions, one call has several offsets
+AWAIT_SECONDS = 5  # how long _awaiting_task() waits for the task that submitted a job to start awaiting it
+# In Python 3.11 and 3.12, the bytecode offset (f_lasti) of a single call site can vary by this many bytes.
+_CALL_BYTES = {(3, 11): 12, (3, 12): 6}.get(sys.version_info[:2], 0)
 _RUNNERS = {"run", "_run", "worker", "call_fixture_func", "_inlineCallbacks"}
 _inherited: ContextVar[tuple["weakref.ref[Origin]", ...]] = ContextVar("dmonitor", default=())
 
@@ -24,7 +25,8 @@ _inherited: ContextVar[tuple["weakref.ref[Origin]", ...]] = ContextVar("dmonitor
 def _local(frame: FrameType, name: str) -> Any:
     variables = frame.f_locals
     value = variables.get(name)
-    if isinstance(variables, dict):  # before Python 3.13, f_locals is a copy that would keep the job's arguments alive
+    # Before Python 3.13, f_locals is a cached copy. Clear it, or it would keep the job's arguments alive.
+    if isinstance(variables, dict):
         variables.clear()
     return value
 
@@ -48,10 +50,10 @@ def _is_resumed(code: CodeType) -> bool:
 class Origin:
     """Identifies the calling job or task. It stores no frame, because that could keep a generator and its lock alive."""
 
-    request: Any = None  # a weak reference to the task for which a thread of anyio's pool works, as under FastAPI
+    request: Any = None  # in anyio's thread pool (used by FastAPI), a weak reference to the task that submitted the job
     task = 0  # the id() of the task's outermost frame
     in_loop = False  # the code runs in a task or callback of an event loop
-    _fixture = False  # pytest's fixtures hold their locks for the tests
+    _fixture = False  # the code runs in a pytest fixture, whose locks the tests may use
 
     def __init__(self, acquires: bool = False) -> None:
         self._jobs: list[object] = []  # the enclosing thread pool jobs, innermost first
@@ -66,12 +68,13 @@ class Origin:
                     task_depth = len(calls)
                     if code.co_flags & CO_COROUTINE:
                         self.task = id(frame)
-                    elif not (self.task and code.co_flags & CO_GENERATOR):  # Trio's scheduler is a generator
+                    # Skip a plain generator that drives the task, such as Trio's scheduler: all tasks share it.
+                    elif not (self.task and code.co_flags & CO_GENERATOR):
                         self._generators[id(frame), code] = task_depth
             elif code.co_name in _RUNNERS:
                 self._inspect(frame)
             frame = frame.f_back
-        running_loop = getattr(sys.modules.get("asyncio"), "_get_running_loop", None)  # the import may be in progress
+        running_loop = getattr(sys.modules.get("asyncio"), "_get_running_loop", None)  # asyncio may be only partly imported
         self.in_loop = bool(self.task or (running_loop and running_loop()))
         if acquires and self.in_loop:
             _inherited.set((*[other for other in _inherited.get() if other()], weakref.ref(self)))
@@ -95,7 +98,8 @@ class Origin:
             self.request = self._jobs[0] if task and not self.task else None
 
     def is_other_job(self, earlier: "Origin") -> bool:
-        """Whether this code is unrelated to `earlier`. A resumed generator is related, and so is a task that `earlier` created."""
+        """Whether this code runs in a different job or task than `earlier`. Resuming a generator of `earlier`, or running in a
+        task that it created, counts as the same job."""
         if earlier._fixture or not self._generators.keys().isdisjoint(earlier._generators):
             return False
         if earlier.in_loop and self.in_loop:
@@ -103,7 +107,8 @@ class Origin:
         return bool(earlier._jobs and self._jobs) and earlier._jobs[0] not in self._jobs
 
     def is_dispatched_after(self, earlier: "Origin", is_transaction: bool) -> bool:
-        """Detect an unknown pool: whether the call site that led to the open block `earlier` now calls a different function."""
+        """Guess whether an unrecognised thread pool has started a new job since the block `earlier` was entered. The sign is that
+        a call site on the earlier stack now calls a different function."""
         if earlier._fixture or earlier.request or not (is_transaction or earlier._generators):
             return False
         if self.task and earlier.task and self.task != earlier.task:
@@ -117,7 +122,7 @@ class Origin:
                     code.co_flags & GENERATOR and outer.co_name not in ("__enter__", "__aenter__")
                     for (outer, _), (code, _) in pairwise(before[index:])
                 )
-                # These are not pools: the interactive prompt, ExitStack, zip() of generators, and map() over a generator.
+                # Exclude false positives: the interactive prompt, ExitStack, zip() of generators, and map() over a generator.
                 is_job = index > 0 and new.co_name not in ("<module>", "__enter__") and not _is_resumed(new)
                 return is_job and (is_transaction or (streams and not _is_resumed(old)))
             if offset != old_offset and not _is_one_call(new, *sorted((offset, old_offset))):
@@ -125,6 +130,7 @@ class Origin:
         return False
 
     def has_failed(self) -> bool:
-        """Whether the current exception has reached a function that led to this block, as with ordinary nesting."""
+        """Whether the current exception has propagated into a function that was on the stack when this block was entered. If not,
+        the exception comes from unrelated code."""
         failed = {frame.f_code for frame, _ in walk_tb(sys.exc_info()[2])}
         return self._fixture or any(code in failed and not code.co_flags & GENERATOR for code, _ in self._calls)

@@ -22,12 +22,13 @@ from ._workers import Job, checkpoint, get_ident, thread
 
 IDLE_MAX = 64  # idle sessions per server
 HANDLES_MAX = 256  # cached handles per session
-MOVABLE_MAX = 16  # up to this many of a caller's blocks get a dedicated session because another thread may end them
+MOVABLE_MAX = 16  # a block that another thread may end gets a dedicated session, up to this many for each caller
 RETRY_SECONDS = 0.01
 EXIT_CONNECT_MS = 1000
 
-# Python runs signal handlers in the main thread, between C calls. The C library therefore suspends a waiting call of that
-# thread after each signal, and at this interval for signals that arrive in another thread or just before the call.
+# Python runs signal handlers only in the main thread, between C calls. A blocking C call in that thread is therefore suspended
+# (it returns EINPROGRESS) after each signal. It is also suspended at this interval, in case a signal went to another thread or
+# arrived just before the call.
 SLICE_MS = 500
 
 
@@ -39,7 +40,7 @@ class Session:
     """A connection to the server. A session of a group connects on first use."""
 
     extra_reply_ms: int | None = 0  # the argument of the latest bounded_buffer_extend_reply_timeout()
-    waiter: Any = None  # the visit that made the latest suspended call
+    waiter: Any = None  # the Visit whose C call was most recently suspended (returned EINPROGRESS)
     _suspends: bool | None = False
     _storage_id = b""
 
@@ -56,7 +57,7 @@ class Session:
 
     def connect(self, group: "Group | None", timeout_ms: int = 0) -> None:
         label = _printable(os.path.basename("".join(sys.argv[:1]))) or None
-        flags = INTERRUPTIBLE | (NO_SPIN if thread.job else 0)  # a spinning worker would compete with its event loop
+        flags = INTERRUPTIBLE | (NO_SPIN if thread.job else 0)  # busy-waiting in a worker would take CPU time from the event loop
 
         def attempt(pointer: c_void_p) -> bool:
             checkpoint()
@@ -84,14 +85,15 @@ class Session:
             job.join()
             if job.started:
                 job.result()
-            if not self.pointer:  # otherwise a signal handler has connected
+            if not self.pointer:  # a signal handler may have connected this session meanwhile
                 self.pointer, pointer = pointer, self.pointer
         finally:
             job.cancel()
             job.then(lambda: library.dmonitor_disconnect(byref(pointer)))
 
     def prepare_wait(self, may_suspend: bool = True) -> None:
-        """Call this before a C function that can wait for other clients. In the main thread, that may return EINPROGRESS."""
+        """Call this before a C function that can wait for other clients. In the main thread, it lets the function return
+        EINPROGRESS so that signal handlers can run. In a worker thread, it checks for cancellation."""
         suspends = may_suspend and get_ident() == self.process.main_thread
         if not suspends:
             checkpoint()
@@ -101,14 +103,15 @@ class Session:
             self._suspends = suspends
 
     def make_way(self) -> None:
-        """Call this after EALREADY, which means that another call is suspended in the session."""
+        """Handle EALREADY, which means that a suspended call occupies the session. The main thread cancels that call; other
+        threads sleep briefly before they retry."""
         if get_ident() == self.process.main_thread:
             self.waiter.make_way()
         else:
             time.sleep(RETRY_SECONDS)
 
     def handle(self, name: str) -> c_void_p:
-        """Return a cached handle for the monitor `name`. It retains the variables, so that a grant carries only the changes."""
+        """Return a cached handle for the monitor `name`. A handle caches the variables, so the server need only send changes."""
         handle = self._handles.get(name)
         if not handle:
             if len(self._handles) >= HANDLES_MAX:
@@ -120,7 +123,8 @@ class Session:
         return handle
 
     def rwlock(self, name: str) -> c_void_p:
-        """The read-write lock `name`. Only the latest handle is cached, because it keeps the lock on the server."""
+        """Return a handle for the read-write lock `name`. Only one is cached, because an open handle keeps the server from
+        freeing the lock."""
         if name != self._rwlock_name or not self._rwlock:
             library.dmonitor_rwlock_close(byref(self._rwlock))
             self._rwlock_name = name
@@ -129,7 +133,7 @@ class Session:
         return self._rwlock
 
     def storage_id(self) -> bytes:
-        """A value that changes when the server loses its state. A journal keeps the state across reboots too."""
+        """Return an ID that changes when the server loses its state. It is constant for a server with a journal."""
         if not self._storage_id:
             server_id: bytes = library.dmonitor_server_id(self.pointer)
             self._storage_id = b"kept" if server_id.startswith(b"kept/") else server_id
@@ -174,12 +178,13 @@ class Group:
 
 class Pool:
     spare: Session | None = None  # a reserve session for releases that cannot open a new connection
-    spare_is_stale = False  # another session was lost after the spare connected
+    spare_is_stale = False  # another session has been lost since `spare` connected, so `spare` may be lost too
 
     def __init__(self) -> None:
         self.groups: list[Group] = []  # the groups without an owner, oldest first
         self.idle_sessions = 0
-        util.Finalize(None, self._end, exitpriority=-2)  # unlike atexit, this also runs in the children of multiprocessing
+        # Unlike atexit handlers, util.Finalize also runs in multiprocessing's child processes.
+        util.Finalize(None, self._end, exitpriority=-2)
 
     def replace_spare(self, new: Session | None, end: Callable[[Session], object] = Session.end) -> None:
         with _caller.process.lock:
@@ -200,7 +205,7 @@ class Use:
     """Borrows a pooled session for the monitor `name`. give_back() is idempotent, and is safe after an interrupted borrow()."""
 
     session: Session | None = None
-    movable = False  # another thread may have to use the session while the caller waits for something else
+    movable = False  # another thread may do the release, so prefer a session that the caller's other calls cannot block
     releases = False  # the call releases something, so it may use the spare session
     _group: Group | None = None
     _surplus: tuple[Session, ...] = ()
@@ -214,7 +219,7 @@ class Use:
         group = self._join_group(caller)
         shared = not dedicated and caller.shares_sessions and not (self.movable and group.uses <= MOVABLE_MAX)
         if shared and group.shared and group.shared.waiter and group.shared.waiter.suspended:
-            shared = False  # a signal handler must not disturb the waiting call
+            shared = False  # this is a signal handler, and the call that it interrupted occupies the shared session
         with self.process.lock:
             session = group.shared if shared and group.shared and not group.shared.lost else None
             if session is not None:
@@ -247,7 +252,8 @@ class Use:
             time.sleep(RETRY_SECONDS)
 
     def provide_spare(self) -> None:
-        """Call this before acquiring something whose release needs a session that the caller does not keep."""
+        """Open the pool's spare session, so that a later release works even if no new connection can be opened. Call this before
+        acquiring something that is held without a session, such as a plain semaphore's permit."""
         if self._pool.spare is None or self._pool.spare_is_stale:
             self._pool.replace_spare(Session(self.server))
 

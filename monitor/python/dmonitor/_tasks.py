@@ -1,4 +1,4 @@
-"""The asyncio task on whose behalf a generator has entered a block, and what happens if the block outlives that task."""
+"""Forces garbage collection when an asyncio task ends and leaves a generator suspended inside a `with` block."""
 
 import gc
 import time
@@ -30,7 +30,8 @@ def _task_ended(hold: Hold, task: Any) -> None:
 
 
 def _collect(loop: Any, hold: Hold, since: float) -> None:
-    """Force garbage collection. A failed request handler often leaves its generator in a cycle that an idle process keeps."""
+    """Force garbage collection if the block `hold` is still open. A failed request handler often leaves its generator in a
+    reference cycle, which an idle process would never collect, so the lock would stay held."""
     global _last_collection, _next_collection
     if hold.caller is None or _last_collection > since:
         return

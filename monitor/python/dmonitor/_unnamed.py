@@ -22,12 +22,12 @@ from ._operation import Operation
 from ._session import replies_at_exit
 from ._visit import Visit
 
-UNSETS_MAX = 400  # this many of the longest names fit into one message
+UNSETS_MAX = 400  # the number of variable deletions that fit into one message, even with names of maximum length
 
 Remover = Callable[[str, str], bool]  # removes an object, given its name and server; returns whether it succeeded
 
 _stored: dict[str, tuple[str, Remover]] = {}  # this process's objects that have state on a server, by name
-_collected: dict[str, list[str]] = {}  # for each server, the names in _left whose objects were garbage-collected
+_collected: dict[str, list[str]] = {}  # for each server, the names in _stored whose objects were garbage-collected
 _forks = 0
 _pipe: tuple[int, int] | None = None
 _pipes_of_ancestors: list[tuple[int, int]] = []
@@ -55,7 +55,7 @@ class Unnamed(Monitor):
         self.remove_with(None if visit.variable_after(None) is None else _clear)
 
     def remove_with(self, remover: Remover | None) -> None:
-        """Record how to remove the object's state from the server, or that it has none."""
+        """Register the function that removes this object's state from the server. None means that there is no state."""
         if remover is None:
             _stored.pop(self.name, None)
         elif self._creator is _caller.process:

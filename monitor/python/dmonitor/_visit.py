@@ -1,4 +1,4 @@
-"""One acquisition of a monitor, and the C calls on it. _interruption.py explains the idioms."""
+"""One acquisition of a monitor, and the C calls on it. _interruption.py explains why some calls go through map()."""
 
 import copy
 import errno
@@ -18,18 +18,18 @@ from ._library import Bytes, SessionLost, failure, library
 from ._origin import Origin
 from ._session import Session, Use
 
-SIGNALS_MAX = 400  # one message carries this many signals; more become a broadcast
+SIGNALS_MAX = 400  # the maximum number of condition signals in one message; signal() broadcasts if asked for more
 WATCH_SECONDS = 0.05  # the interval at which the lease is polled for on_lost
 WATCH_MARGIN = 0.02  # on_lost is called when the lease has fewer seconds than this left
-WAIT_RESULTS = 0, errno.ETIMEDOUT, errno.EINTR  # after these, the variables are written and the monitor is held again
+WAIT_RESULTS = 0, errno.ETIMEDOUT, errno.EINTR  # the results of a wait that has written the variables and reacquired the monitor
 
 UNFINISHED = None, errno.EINPROGRESS, errno.EALREADY  # after these results, the C wait function must be called (again)
 _order = itertools.count()
 
 
 class Visit(Use):
-    """One acquisition of a monitor. It lasts until its own release, even if the monitor is lost earlier: otherwise that release
-    would apply to the next holder. close() is correct wherever another method was interrupted."""
+    """One acquisition of a monitor. Even if the monitor is lost, the object remains until the user releases it; otherwise that
+    release would hit another thread's newer acquisition. close() is safe after an interruption of any other method."""
 
     handle: c_void_p
     key: Hashable = None  # the key under which Process.visits lists this visit
@@ -42,18 +42,20 @@ class Visit(Use):
     is_block = False  # a `with` statement acquired the monitor, and will release it
     origin: Origin | None = None  # the job that acquired the monitor, if no `with` statement did
     exclusive = True
-    stays_lost = False  # after a loss, even an explicit acquisition fails until the release
+    stays_lost = False  # if the lock is lost, a recursive acquire() raises too, until this acquisition is released
     waiting = False  # the owner is still acquiring or waiting, so other threads must not release this visit
     reentered = False  # a signal handler entered the monitor during a wait
     commit = False  # a release has begun; without this flag, close() rolls back
     committed = False
-    relay: str | None = None  # a condition whose signal must be passed on if it is not acted upon
-    loss: Exception | None = None  # the reported loss, after which the session and the handle are no longer used
+    relay: str | None = None  # the condition to signal again if this waiter is woken but then gives up
+    # the exception that reported the monitor's loss; once it is set, the session and the handle are no longer used
+    loss: Exception | None = None
     error: Exception | None = None  # the error that release() must raise
     on_lost: object = None  # the on_lost callback of the outermost acquisition
     holds: tuple[Hold, ...] = ()  # blocks that another thread may continue or end
     transactions: tuple[Hold, ...] = ()  # the open transactions, outermost first
-    guard: AbstractContextManager[object] = nullcontext()  # locks the variables and `transactions` if there are `holds`
+    # protects the variables and `transactions`; a real lock only if another thread may end a block (see `holds`)
+    guard: AbstractContextManager[object] = nullcontext()
     _condition = b""
     _keeps_abandoned = False
     _exit_function = library.dmonitor_exit
@@ -78,7 +80,7 @@ class Visit(Use):
                 return True
             if error in (errno.EBUSY, errno.ETIMEDOUT):
                 return False
-            if error == errno.ESTALE and len(session.uses) == 1:  # the session held nothing
+            if error == errno.ESTALE and len(session.uses) == 1:  # the lost session held no other lock, so retry with another
                 session.lost = True
                 self.give_back()
             elif error == errno.EALREADY:
@@ -94,7 +96,8 @@ class Visit(Use):
         return self.entry == errno.EINPROGRESS or self.wakeup == errno.EINPROGRESS
 
     def withdraw(self) -> None:
-        """Cancel a suspended call. An enter then holds nothing and is retried. A wait returns with the monitor held."""
+        """Cancel a suspended call. A cancelled enter() holds nothing, and retries later. A cancelled wait() reacquires the
+        monitor."""
         while self.session is not None and self.suspended:
             library.dmonitor_withdraw(self.session.pointer)
             if self.wakeup == errno.EINPROGRESS:
@@ -108,7 +111,7 @@ class Visit(Use):
                 self.entry, self.result, self.error, self.committed = errno.EINTR, None, None, False
 
     def make_way(self) -> None:
-        """Let a signal handler use the session."""
+        """Cancel the suspended call, so that a signal handler can use the session."""
         self.withdraw()
 
     def leave(self) -> None:
@@ -157,14 +160,14 @@ class Visit(Use):
                     del self.process.visits[self.key]
 
     def release(self) -> None:
-        """Write the variables, close, and report any failure."""
+        """Write the changed variables, exit the monitor, and raise any error."""
         self.commit = True
         self.close()
         if error := self.loss or self.error:
-            raise copy.copy(error)  # a traceback in the original would keep the caller's frames alive
+            raise copy.copy(error)  # raise a copy, or the stored exception's traceback would keep the caller's frames alive
 
     def _failure(self, error: int, lost: bool = False) -> BaseException:
-        """The exception for a failed call on the handle."""
+        """Return the exception for the errno value `error`. If the monitor was lost, also record that and give up the session."""
         assert self.session is not None
         reason = failure(self.session.pointer, error)
         if lost or error == errno.ESTALE:
@@ -176,7 +179,7 @@ class Visit(Use):
     def _usable(self) -> c_void_p:
         if self.loss is not None:
             raise copy.copy(self.loss)
-        if self.wakeup == errno.EINPROGRESS:  # a signal handler expects its thread to hold the monitor
+        if self.wakeup == errno.EINPROGRESS:  # a signal handler has interrupted a wait; end the wait to regain the monitor
             self.withdraw()
         return self.handle
 
@@ -196,7 +199,8 @@ class Visit(Use):
                 session.waiter = self
 
     def wait(self, condition: str, deadline: float | None, relay: bool = True) -> bool | None:
-        """Return True after a signal, False on timeout, and None after a signal handler or an owner's crash."""
+        """Wait on `condition`. Return True if it was signalled, False on timeout, and None if a POSIX signal handler or an
+        owner's crash ended the wait."""
         self._usable()
         self.wakeup, self.relay, self._condition = None, condition if relay else None, encode(condition)
         while (session := self.session) is not None:
@@ -206,7 +210,7 @@ class Visit(Use):
             self._sleep(session, self._waiting(milliseconds(deadline)))
             if self.wakeup not in (errno.EINPROGRESS, errno.EALREADY):
                 break
-        abandoned = self.abandoned  # this call also lets a pending signal handler run as part of the wait
+        abandoned = self.abandoned  # this C call also lets a pending signal handler run before the result is examined
         self._usable()
         if self.wakeup is not None and self.wakeup not in WAIT_RESULTS:
             raise self._failure(self.wakeup, lost=not self.token)
@@ -262,7 +266,8 @@ class Visit(Use):
         return None if name is None else name.decode()
 
     def other_jobs(self, entering: bool = True) -> list[Origin]:
-        """The origins of the open blocks of other jobs or tasks. For `entering`, acquire() and unknown pools also count."""
+        """Return the Origins of other jobs or tasks that have a `with` block open on this acquisition. If `entering`, also
+        include a job that called acquire() directly, and suspected jobs of unrecognised thread pools."""
         holds, explicit = [hold for hold in self.holds if hold.caller and hold.origin], entering and self.origin
         if not holds and not explicit:
             return []
@@ -276,7 +281,8 @@ class Visit(Use):
         return [] if others and is_running(holds) else others
 
     def belongs_elsewhere(self, others: list[Origin]) -> bool:
-        """Whether only blocks of other anyio tasks hold the monitor. Any thread can end those, so waiting cannot deadlock."""
+        """Whether all of `others` are blocks that anyio's pool entered for other tasks. Any thread can end such a block, so this
+        thread can wait for the monitor without deadlock."""
         return self.movable and bool(others) and all(origin.request for origin in others)
 
     def begin_transaction(self, hold: Hold) -> None:
@@ -284,7 +290,8 @@ class Visit(Use):
             outer = self.transactions[-1] if self.transactions else None
             hold.guest = outer is not None and outer.streams and not is_running([outer])
             if outer and hold.guest and hold.streams:
-                hold.level = outer.level  # the changes of two generators can interleave, so they succeed or fail together
+                # Share the savepoint: the changes of two generators can interleave, so they cannot be undone separately.
+                hold.level = outer.level
             elif hold.nested:
                 hold.level = outer.level + 1 if outer else 1
                 self.call(library.dmonitor_savepoint, hold.level)
@@ -295,11 +302,12 @@ class Visit(Use):
     def end_transaction(self, hold: Hold, failed: bool) -> None:
         """Commit or roll back `hold`. If a later transaction is still open, a failure of either one undoes both."""
         with self.guard:
-            if hold.nested and hold not in self.transactions:  # an exception has interrupted its beginning or its end
+            if hold.nested and hold not in self.transactions:  # an exception interrupted begin_transaction() or an earlier call
                 return
             undo = failed or hold.aborted
             if undo and self.session is not None:
-                library.dmonitor_rollback_to(self.handle, hold.level)  # level 0 has no savepoint
+                # level 0 undoes all unwritten changes, and needs no savepoint
+                library.dmonitor_rollback_to(self.handle, hold.level)
             others: tuple[Hold, ...] = ()
             for other in self.transactions:
                 if other is not hold:

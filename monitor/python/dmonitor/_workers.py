@@ -5,7 +5,7 @@ One more thread stays in reserve, for releases when the process can get no threa
 import _thread
 import ctypes
 import os
-import posix  # gevent patches the same functions in os, and would create a hub in each worker
+import posix  # used instead of os, whose gevent-patched functions would create an event loop in each worker
 import sys
 from _queue import SimpleQueue  # type: ignore[import]  # gevent patches the one in queue
 from collections.abc import Callable
@@ -31,7 +31,8 @@ NativeRLock, NativeLocal, get_ident = _native("RLock"), _native("_local"), _nati
 
 if sys.version_info >= (3, 14):
     class _RLock(NativeRLock):
-        """Python 3.14 can run a signal handler between a C __enter__ and its block, which would leave the lock held."""
+        """An RLock whose __enter__ is in Python. After a C __enter__, Python 3.14 can run a signal handler before the block
+        begins, and an exception from the handler would leave the lock held."""
 
         def __enter__(self) -> None:
             (_,) = map(self.acquire, [True])
@@ -42,7 +43,7 @@ if sys.version_info >= (3, 14):
 class _Thread(NativeLocal):  # type: ignore[misc,valid-type]
     job: "Job | None" = None
     caller: Any = None
-    announced: Any = None  # the hold of the `with` statement that is about to enter
+    announced: Any = None  # the Hold that _block.announce() has prepared for the next __enter__()
 
 
 thread = _Thread()
@@ -53,7 +54,8 @@ class Cancelled(BaseException):
 
 
 def checkpoint() -> None:
-    """Call this before each wait for other clients. It raises Cancelled only once, so that clean-up can wait again."""
+    """Raise Cancelled if the current job was cancelled; call this before each wait for other clients. It raises only once, so
+    that the job's clean-up code can still wait."""
     job = thread.job
     if job is not None and job.cancelled:
         job.cancelled = False
@@ -61,7 +63,8 @@ def checkpoint() -> None:
 
 
 class Job:
-    """One call of `function` in a worker thread, on behalf of `caller`. A job that `releases` something always runs."""
+    """One call of `function` in a worker thread, on behalf of `caller`. With `releases`, the job runs even if no new thread can
+    be created."""
 
     value: Any = None
     error: BaseException | None = None
@@ -70,7 +73,7 @@ class Job:
 
     def __init__(self, function: Callable[[], Any], caller: Any = None, releases: bool = False) -> None:
         self._function, self.caller, self._releases = function, caller, releases
-        self.callbacks: list[Callable[[], object]] = []  # once the job has started, use then()
+        self.callbacks: list[Callable[[], object]] = []  # called when the job is done; after start(), add to it only with then()
         self._lock = NativeRLock()
 
     def start(self) -> None:
@@ -141,7 +144,7 @@ class Job:
 
 
 def new_eventfd() -> int:
-    """Some Python builds lack os.eventfd()."""
+    """Create an eventfd through libc, because some Python builds lack os.eventfd()."""
     descriptor: int = _libc.eventfd(0, os.O_CLOEXEC | os.O_NONBLOCK)
     if descriptor < 0:
         raise Error(ctypes.get_errno(), "no free file descriptor: raise the limit (ulimit -n)")

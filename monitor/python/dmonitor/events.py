@@ -50,7 +50,7 @@ class Event(Shared):
         self._change(False)
 
     def _change(self, flag: bool) -> int:
-        """Return the fencing token of the change."""
+        """Set the event's flag to `flag`, and return the fencing token of that critical section."""
         def change(section: Section) -> int:
             section.write("set", flag, False)
             if flag:
@@ -74,7 +74,8 @@ class Event(Shared):
         return self._wait(deadline) is not None
 
     def _wait(self, deadline: float | None) -> int | None:
-        """Return the fencing token under which the event was seen to be set (0 if unknown), or None on timeout."""
+        """Wait for the event. Return the fencing token of the critical section that saw it set (0 if unknown), or None on
+        timeout."""
         woken = False
 
         def wait(section: Section) -> int | None:
@@ -104,7 +105,7 @@ class _Party:
         return self.arrival is not None and (self.arrival.written or self.arrival.hosting)
 
     def occupy(self, monitor: Monitor) -> bool:
-        """Enter the monitor that shows that this party is alive. Return False if its last owner crashed."""
+        """Enter `monitor`, which this party holds to show that it is alive. Return False if the previous owner crashed."""
         presence = self.presence = monitor.new_visit()
         presence.commit = True
         return blocking(lambda: presence.enter(None)) and not presence.abandoned
@@ -149,8 +150,9 @@ class Barrier(Shared):
         self._timeout = timeout
         self._note(0)
 
-    # Variables: "round" is [the first party's fencing token, the number of arrivals], "reset" is the latest round that was reset,
-    # and "broken" is a flag. Woken parties enter before new arrivals, so they see how their own round ended.
+    # The barrier's variables: "round" is [the round's ID, the number of arrivals], where the ID is the first party's fencing
+    # token; "reset" is the ID of the latest round that was reset; "broken" is a flag. Woken parties re-enter the monitor before
+    # new arrivals, so they can read how their round ended.
 
     def wait(self, timeout: float | None = None) -> int:
         """Wait until all parties have arrived, and return the arrival index.
@@ -203,7 +205,8 @@ class Barrier(Shared):
         return Monitor(f"{self._monitor.name}/{current}/{index}", self._monitor.server)
 
     def _absences(self, current: int, arrived: int) -> list[bool]:
-        """Return whether each party is gone. Probe all, because that also removes crashed parties' monitors from the server."""
+        """Return, for each arrived party, whether it has left or crashed. Do not stop at the first, because probe() also removes
+        a crashed party's monitor from the server."""
         return [self._presence(current, index).probe() for index in range(arrived)]
 
     def _is_filling(self, section: Section, party: _Party) -> bool:
@@ -225,7 +228,7 @@ class Barrier(Shared):
             poll = not blocking(lambda: section.wait("open", until, relay=False))
 
     def _action_has_crashed(self, current: int) -> bool:
-        """Whether the last party crashed in the action, during which it holds its presence monitor."""
+        """Whether the last party crashed while running `action`, which leaves its _presence() monitor abandoned."""
         last = _Party()
         try:
             return not last.occupy(self._presence(current, self._parties - 1))
@@ -284,7 +287,8 @@ class Barrier(Shared):
         current, arrived = Operation(self._monitor, reset).run()
         self._note(0)
         if arrived:
-            complete(Operation(self._monitor, forget).run)  # FIFO order lets the woken parties read "reset" first
+            # forget() queues behind the woken parties, so they read "reset" before it is deleted.
+            complete(Operation(self._monitor, forget).run)
 
     def _discard(self) -> None:
         self.reset()

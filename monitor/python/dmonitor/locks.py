@@ -19,8 +19,8 @@ def timed_out(name: str, timeout: float | None) -> Timeout:
 
 
 def check_on_lost(on_lost: Callable[[], object] | None) -> None:
-    """Reject a callback now that would otherwise fail when the lock is lost."""
-    try:  # the signatures of compiled functions are unreliable
+    """Raise TypeError now if `on_lost` cannot be called without arguments, rather than when the lock is lost."""
+    try:  # check only the signatures of Python functions, because those of compiled functions are unreliable
         if on_lost is not None and (not callable(on_lost) or inspect.isfunction(getattr(on_lost, "__func__", on_lost))):
             inspect.signature(on_lost, follow_wrapped=False).bind()
     except TypeError:

@@ -95,7 +95,7 @@ def variables_of(visit: Callable[[], Visit]) -> tuple[MutableMapping[str, Any], 
 
 
 class Ownership:
-    """What the holder of a monitor or lock can read. Other callers get NotInside."""
+    """The properties that only the holder of a monitor or lock may read. Other callers get NotInside."""
 
     def _visit(self) -> Visit:
         raise NotImplementedError
@@ -268,7 +268,7 @@ class _Transaction(Block[DistributedMonitor]):
         if not (hold.nested and self._monitor.reenter(caller, recursive=True)):
             hold.nested = False
             self._monitor.enter()
-        if hold.nested or hold.movable:  # otherwise this is the outermost transaction, which needs no savepoint
+        if hold.nested or hold.movable:  # an outermost transaction that stays in one thread needs no bookkeeping
             (hold.visit or self._latest(caller) or self._monitor.visit()).begin_transaction(hold)
         return self._owner
 

@@ -21,7 +21,7 @@ from ._unnamed import UNSETS_MAX
 T = TypeVar("T")
 INTERRUPTIONS_MAX = 5  # get() drops an item after this many interrupted deserialisations; see the variable "interrupted"
 
-# Python 3.13 has added this exception.
+# queue.ShutDown exists only since Python 3.13, so define a substitute for older versions.
 ShutDown: type[Exception] = getattr(queue, "ShutDown", None) or type(
     "ShutDown", (Exception,), {"__module__": "dmonitor", "__doc__": "Raised by put() and get() after Queue.shutdown()."}
 )
@@ -69,8 +69,8 @@ class QueueBase(Shared, Generic[T]):
         ]
 
     def _is_readable(self, data: bytes, plain: bool = False) -> bool:
-        """Whether `data` can be deserialised. With `plain`, return False if that would run application code, which might send a
-        signal or fail only once. True then proves that the item did not cause an earlier exception."""
+        """Whether `data` can be deserialised. With `plain`, also return False if deserialising would run application code, which
+        may behave differently each time. A result of True then proves that the item did not cause an earlier exception."""
         with suppress(Exception):
             if plain and self._loads is pickle.loads:
                 _PlainUnpickler(io.BytesIO(data)).load()
@@ -157,7 +157,7 @@ class Queue(QueueBase[T]):
         except NoRoom:
             if length == 0:
                 raise
-        try:  # EMSGSIZE means that the item would not fit into an empty queue either
+        try:  # a trial write, rolled back below: EMSGSIZE means that the item would not even fit into an empty queue
             section.set("item/0", data + b"queue[0,1,1]")
         except NoRoom as error:
             if error.errno == errno.EMSGSIZE:
@@ -183,7 +183,7 @@ class Queue(QueueBase[T]):
                 if self._put_if_room(section, data):
                     section.signal("not_empty")
                     if section.written and not 0 < self.maxsize <= self._length(section):
-                        section.signal("not_full")  # one large item may have made room for several small ones
+                        section.signal("not_full")  # wake the next producer: removing a large item can make room for several
                     return True
                 if time_left(deadline) == 0:
                     return False
@@ -240,7 +240,7 @@ class Queue(QueueBase[T]):
         raise Empty
 
     def _unreturned(self) -> list[bytes]:
-        """The items of interrupted gets that the server could not take back."""
+        """The items that an interrupted get() removed and could not put back on the server. This process keeps them."""
         return _caller.process.unreturned_items.get((self._monitor.server, self._monitor.name), [])
 
     def _put_back(self, data: bytes, interruptions: int) -> None:

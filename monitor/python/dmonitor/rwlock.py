@@ -37,7 +37,7 @@ class _Visit(Visit):
 
 
 class _Monitor(Monitor):
-    """A separate class keeps its visits apart from those of a monitor of the same name."""
+    """The class is part of Monitor.key, so this subclass separates a read-write lock from a monitor of the same name."""
 
 
 class ReadWriteLock:

@@ -18,7 +18,7 @@ from ._shared import LOOK_EVERY, Shared
 from ._visit import Visit
 
 RECORDS_MAX = 10_000  # the number of plain semaphores whose unreleased permits a process remembers
-LOOK_PERMITS, LOOK_SECONDS = 64, 0.05  # a waiter's check for crashed holders ends at either of these limits
+LOOK_PERMITS, LOOK_SECONDS = 64, 0.05  # one scan for crashed holders checks at most this many permits, for at most this long
 
 
 class _Permit:
@@ -106,15 +106,16 @@ class Semaphore(Shared, Block[bool]):
     def _release(self, n: int, progress: list[Any]) -> None:
         def add(section: Section) -> tuple[int, int, list[_Permit]]:
             def rank(permit: _Permit) -> int:
-                """Release own permits first, then lost ones, then other callers', so that the counter never rises too early."""
+                """The sort key for release: the caller's own permits, then those lost in a server restart, then other callers'.
+                This order keeps the counter from rising while a permit is still in use."""
                 return 1 if permit.storage_id != section.storage_id else 0 if permit.owner is owner else 2
 
-            unmark()  # the operation may have restarted
+            unmark()  # if the operation has restarted, drop the previous attempt's choice of permits
             owner = section.caller.holder.identity
             chosen = sorted((permit for permit in self._unreleased() if permit.release is None), key=rank)[:n]
-            for permit in chosen:  # the monitor excludes other releases
+            for permit in chosen:  # no race with other release() calls, because this one holds the monitor
                 permit.release = progress
-            # A restart without a journal has reset the counter, which has already returned the earlier permits.
+            # Do not add back permits from before a server restart that lost the state: the counter was reset then.
             lost = sum(permit.storage_id != section.storage_id for permit in chosen)
             self._change(section, section.read("value", self._initial) + n - lost)
             section.signal("released", n - lost)
@@ -155,7 +156,7 @@ class Semaphore(Shared, Block[bool]):
         """Update this process's record of unreleased permits. This method is idempotent."""
         caller, key = current().holder, self._key
         records, added = caller.process.permits, dict.fromkeys(acquired)
-        for new in acquired:  # a restart returns at most the initial number of permits
+        for new in acquired:  # remember at most `_initial` permits, because a server restart cannot restore more than that
             alike = [old for old in self._unreleased() if old.storage_id == new.storage_id and not old.release and old is not new]
             released = [*alike, new][:1] if len(alike) >= self._initial else []
         with caller.process.lock:
@@ -215,7 +216,7 @@ class BoundedSemaphore(Semaphore):
     processes must pass the same `value`; the package does not check this.
     """
 
-    # The variable "taken" lists the permits that are probably held. Only ownership of a permit's monitor counts.
+    # The variable "taken" lists the held permits, but is only a hint. A permit is really held if its monitor has an owner.
 
     @lazy
     def _permits(self) -> list[Monitor]:
@@ -248,9 +249,10 @@ class BoundedSemaphore(Semaphore):
         numbers = range(self._initial)
         if time_left(deadline) == 0:
             return bool(crashed := self._find_free(numbers)) and self._take(attempt, crashed, sooner(deadline, 0))
-        # Only the first waiter watches the permits. The others queue for the monitor NAME/-1, which costs no messages.
+        # Only the first waiter polls the permits. It holds the monitor NAME/-1, on which the others block without polling.
         rotation, entry_queue = itertools.cycle(numbers), self._numbered(-1)
-        interrupts_first = any(visit.caller is current() for visit in entry_queue.granted())  # true only in a signal handler
+        # True if this call is in a signal handler that has interrupted the first waiter, and so must not queue behind it.
+        interrupts_first = any(visit.caller is current() for visit in entry_queue.granted())
         while True:
             first, session = entry_queue.new_visit(), None
             first.commit = True
@@ -270,7 +272,8 @@ class BoundedSemaphore(Semaphore):
                 if session is None or session.uses:
                     raise
             finally:
-                first._exit_function = library.dmonitor_exit_async  # so that an exception need not wait for the server
+                # If an exception is propagating, exit without waiting for the server's reply.
+                first._exit_function = library.dmonitor_exit_async
                 first.close()
 
     def _find_free(self, numbers: Iterable[int], deadline: float | None = None) -> list[int]:
@@ -283,7 +286,7 @@ class BoundedSemaphore(Semaphore):
         return []
 
     def _is_candidate(self, number: int) -> bool:
-        """Whether this object may request the permit. It must first release an earlier acquisition, even a lost one."""
+        """Whether this object may request permit `number`: it must have no unreleased acquisition of it, not even a lost one."""
         return not any(visit.source is self._permits[number] for visit in self._permits[number].granted())
 
     def _is_available(self) -> bool:
@@ -292,7 +295,7 @@ class BoundedSemaphore(Semaphore):
     def _take(self, attempt: list[Visit], crashed: list[int], deadline: float) -> bool:
         def take(section: Section) -> bool:
             while True:
-                for earlier in attempt:  # the operation has restarted
+                for earlier in attempt:  # release any permit that is left from an earlier attempt
                     earlier.close()
                 attempt.clear()
                 taken = set(section.read("taken", []))
@@ -322,7 +325,8 @@ class BoundedSemaphore(Semaphore):
         return next(iter(self._own(caller)), None)
 
     def _claim(self, n: int, caller: Caller, progress: list[Any]) -> None:
-        """Choose `n` permits to release: own ones first, then lost ones, so that a thread that is working keeps a valid one."""
+        """Choose `n` permits to release, and add them to `progress`. Prefer the caller's own and then lost ones, so that other
+        threads keep their valid permits."""
         super()._claim(n, caller, progress)
         while missing := n - len(progress):
             chosen = self._own(caller)
@@ -346,14 +350,14 @@ class BoundedSemaphore(Semaphore):
                 visit.commit = True
                 visit.close()
             taken = [number for number in section.read("taken", []) if number not in released]
-            # The last live holder removes the permits of crashed ones.
+            # If this process holds no more permits, also drop those of crashed holders from the end of "taken".
             while taken and not any(map(Monitor.granted, self._permits)) and self._is_free(taken[-1]):
                 released.append(taken.pop())
             self._change_taken(section, taken)
             section.signal("released", len(released))
 
         self._claim(n, current(), progress)
-        with suppress(Error, RuntimeError):  # waiters also find the permits without a signal
+        with suppress(Error, RuntimeError):  # a failure is harmless, because waiters also poll for free permits
             Operation(self._monitor, announce).run()
         with ExitStack() as stack:
             for visit in progress:

@@ -25,7 +25,7 @@ from .queues import QueueBase, Serializer
 
 T = TypeVar("T")
 R = TypeVar("R")
-Borrowed = list[tuple[Pool, Connection]]  # empty until the call has its connection
+Borrowed = list[tuple[Pool, Connection]]  # the connection that a call has borrowed, with its pool; empty until then
 
 BATCH_ITEMS, BATCH_BYTES = 1000, 1 << 20  # the limits of one message
 SETTING_MAX = 2**31 - 1
@@ -39,8 +39,8 @@ def positive(name: str, value: int, maximum: int = 2**63 - 1, minimum: int = 1) 
 
 
 def _message(payloads: list[bytes], first: int) -> tuple[object, int]:
-    """As many items from the index `first` as fit into one message, and their number. Signal handlers can then run between
-    messages."""
+    """Return an Item array with as many of payloads[first:] as fit into one message, and its length. Sending one message per C
+    call lets signal handlers run in between."""
     if len(payloads) == first + 1:
         return byref(Item(payloads[first], len(payloads[first]))), 1
     sizes = [*map(len, payloads[first:first + BATCH_ITEMS])]
@@ -55,7 +55,7 @@ def _add_note(error: BaseException, note: str) -> None:
 
 
 def _discard(name: str, server: str) -> bool:
-    connection = Connection(name, server)  # without settings, which might conflict with the queue's
+    connection = Connection(name, server)  # pass no settings, because they might conflict with those of the existing queue
     discarded = connection.call(lambda *_: library.bounded_buffer_discard(connection.handle))
     connection.close()
     return discarded
@@ -93,7 +93,8 @@ class WorkQueue(QueueBase[T]):
         limit = 0 if max_bytes is None else positive("max_bytes", max_bytes, 2**53 - 1, minimum=0) or NONE
         first = 0 if retry_delay is None else delay_ms("retry_delay", retry_delay) or NONE
         last = 0 if max_retry_delay is None else delay_ms("max_retry_delay", max_retry_delay) or NONE
-        self._settings = (capacity, deliveries, limit, first, last)[:5 if limit or first or last else 2]  # 0.3.0 expects only two
+        # Omit the last three settings if they are unused, so that version 0.3.0 can use a pickle of this object.
+        self._settings = (capacity, deliveries, limit, first, last)[:5 if limit or first or last else 2]
         self._pool: Pool | None = None
 
     def __getstate__(self) -> dict[str, Any]:
@@ -119,8 +120,8 @@ class WorkQueue(QueueBase[T]):
         return blocking(use, (self._monitor.key, call), deadline)
 
     def _decode(self, connection: Connection) -> list[T]:
-        """Deserialise the batch up to the first bad item, or raise BadItem if that is the only one. This begins the job, so
-        it must not run in a worker thread: a cancellation would then undo the delivery even if the item had caused it."""
+        """Deserialise the batch up to the first bad item. Raise BadItem if the batch is a single bad item. Do not call this in a
+        worker thread: a cancellation would then leave the delivery uncounted, even if deserialising the item had caused it."""
         items: list[T] = []
         payloads = unpack_items(connection.batch, connection.count.value)
         try:
@@ -173,7 +174,7 @@ class WorkQueue(QueueBase[T]):
     def _send(self, delay: int, payloads: list[bytes], added: list[int], deadline: float | None) -> bool:
         """Put payloads[added[0]:] with a delay of `delay` ms, and advance added[0]. Return False at the deadline."""
         def send(connection: Connection, timeout_ms: int) -> int:
-            if added[0] not in message:  # a suspended call repeats its message
+            if added[0] not in message:  # build each message only once: a resumed C call must get the same message
                 message.clear()
                 message[added[0]] = _message(payloads, added[0])
             (batch, size), count = message[added[0]], connection.count_pointer
@@ -205,7 +206,9 @@ class WorkQueue(QueueBase[T]):
         BadItem, which holds its bytes.
         """
         borrowed: Borrowed = []
-        try:  # not shared with get_many(): Python 3.10 could run a signal handler when a helper returns, and lose the item
+        # This duplicates get_many() on purpose. Python 3.10 could run a signal handler when a shared helper returns, and the
+        # handler's exception would lose the item.
+        try:
             item = self._get(borrowed, 1, block, timeout)[0]
             borrowed[0][0].idle += [borrowed[0][1]]
             return item
@@ -251,7 +254,7 @@ class WorkQueue(QueueBase[T]):
             pool.idle += [connection]
 
     def _receive(self, borrowed: Borrowed, max_count: int, deadline: float | None) -> Connection | None:
-        """Take items through a connection that stays in `borrowed`, so that the caller can still return them."""
+        """Take up to `max_count` items. Keep the connection in `borrowed`, so that the caller can still put the items back."""
         def take(connection: Connection, timeout_ms: int) -> int:
             return int(library.bounded_buffer_get_many(connection.handle, batch, max_count, timeout_ms, connection.count_pointer))
 
@@ -306,7 +309,7 @@ class WorkQueue(QueueBase[T]):
             return int(library.bounded_buffer_join(connection.handle, timeout_ms))
 
         def join(connection: Connection) -> bool:
-            if connection.call(request, sooner(deadline, 0)):  # replaces a session that was lost earlier
+            if connection.call(request, sooner(deadline, 0)):  # first try without waiting, which also reconnects a lost session
                 return True
             holder = current().identity, connection.identity
             if any((held := reference()) and held.holder == holder for reference in connections.valuerefs()):
@@ -382,7 +385,8 @@ class Reservation(Block[T]):
             raise AlreadyInside(errno.EDEADLK, "this reservation already holds an item: call reserve() again")
 
     def __enter__(self) -> T:
-        """Skip the Hold unless another thread may end the block, because this object stores the block's state itself."""
+        """Reserve an item. This object tracks its own state, so Block's bookkeeping is needed only if another thread may end the
+        block."""
         if thread.announced is not None and thread.announced.movable:
             return super().__enter__()
         self._check_unused()
@@ -411,7 +415,7 @@ class Reservation(Block[T]):
             raise
 
     def _receive(self, deadline: float | None) -> Connection | None:
-        """Return the item's connection, or None at the deadline. The caller must call _undo() unless it uses the item."""
+        """Reserve an item and return its connection, or None at the deadline. The caller must use the item or call _undo()."""
         def take(connection: Connection, timeout_ms: int) -> int:
             return library.bounded_buffer_reserve(connection.handle, byref(item), 1, flags, timeout_ms, connection.count_pointer)
 
@@ -425,7 +429,7 @@ class Reservation(Block[T]):
         return connection
 
     def _undo(self, error: BaseException | None = None) -> None:
-        """Return the item, if there is one. Its delivery counts only if the item may have caused the exception."""
+        """Put any reserved item back. Count the delivery only if deserialising the item may have caused `error`."""
         started = self._held and self._held[1].started
         if started is not None and (isinstance(error, BadItem) or not self._queue._is_readable(started, plain=True)):
             self._leave(True)
@@ -436,7 +440,8 @@ class Reservation(Block[T]):
             pool.idle += [connection]
 
     def _leave(self, failed: bool) -> None:
-        # The server releases the item of a lost session, so that failure need not hide the block's exception.
+        # If the block has raised an exception, do not replace it with a release error. The server releases a lost session's item
+        # anyway.
         try:
             done = not failed and self._refused != self._item.token
             self._finish(library.bounded_buffer_ack if done else library.bounded_buffer_release)
@@ -449,7 +454,8 @@ class Reservation(Block[T]):
             return
         pool, connection = self._held
         results: list[int] = []
-        sending = map(function, [connection.handle], [byref(self._item)], [1], *zip(delay))  # makes the call only once
+        # A lazy iterator makes the C call only once, even if complete() retries after an interruption.
+        sending = map(function, [connection.handle], [byref(self._item)], [1], *zip(delay))
         try:
             complete(blocking, partial(results.extend, sending), (self._monitor.key, "finish"), None, True)
             if results[0] == errno.ENOTSUP:  # the item is still reserved
