@@ -89,8 +89,8 @@ bool reference_forget_idle(struct dmonitor_reference *reference, uint64_t number
 	return true;
 }
 
-/* At the limit of clients per connection, the oldest idle polling client is removed to make
- * room. */
+/* Whether the connection ${peer} may have another client. At the limit, this removes the
+ * connection's oldest idle polling client to make room. */
 bool reference_has_room(struct dmonitor_reference *reference, dmonitor_peer peer)
 {
 	const int64_t limit = reference->options.limits.ids;
@@ -113,7 +113,6 @@ bool reference_has_room(struct dmonitor_reference *reference, dmonitor_peer peer
 	return count < limit || idle != NULL;
 }
 
-/* Move ${client} to the connection ${peer}. */
 void reference_attach(struct dmonitor_reference *reference, struct reference_client *client,
                       dmonitor_peer peer)
 {

@@ -34,7 +34,8 @@ static void describe(struct dmonitor_reference *reference, const struct referenc
 		strcpy(to->condition_name, place->condition);
 }
 
-/* The entry queue of ${name}, or its waiters grouped by condition; each in FIFO order. */
+/* Fill ${places} with the entry queue of the monitor ${name}, or if ${waiting}, with its waiters
+ * grouped by condition. The order is FIFO. Returns the number of entries. */
 static size_t list(struct dmonitor_reference *reference, const char *name, bool waiting,
                    const struct reference_place **places)
 {
@@ -64,7 +65,8 @@ static void describe_monitor(struct dmonitor_reference *reference, const char *n
 		describe(reference, places[i], &report->clients[report->client_count++]);
 	report->line_count = report->client_count;
 	report->waiters_length = list(reference, name, true, places);
-	/* Any group may come first, so the comparison also needs the waiters beyond the limit. */
+	/* Also store the waiters beyond the reply's limit. The core may list the conditions in any
+	 * order, so its reply can contain any of them. */
 	for (size_t i = 0; i < report->waiters_length; i++) {
 		describe(reference, places[i], &report->clients[report->line_count + i]);
 		report->client_count += i < DMONITOR_REPORT_CLIENTS;

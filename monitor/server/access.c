@@ -1,4 +1,4 @@
-/* access.c: see access.h. */
+/* access.c: checks each request against the permissions of its client's key. */
 #include "access.h"
 
 #include <stdio.h>
@@ -23,8 +23,8 @@ static bool may_evict(const struct key_client *client, const char *id,
 	       !dmonitor_core_uses(core, id, prevents_eviction, &client);
 }
 
-/* A polling library assumes that it holds the monitor after a refused CHECK_AWAKENED. If it does
- * not, the request must reach the core, whose reply not_waiting reports the revoked WAIT. */
+/* Whether ${event} is a CHECK_AWAKENED from a non-owner, which needs no permission. A refusal would
+ * make the library assume that it holds the monitor; the core replies not_waiting instead. */
 static bool ends_revoked_wait(const struct dmonitor_event *event, const struct dmonitor_core *core)
 {
 	return event->request->action == DMONITOR_ACTION_CHECK_AWAKENED &&
@@ -149,7 +149,8 @@ void access_trim(const struct keys *keys, const char *key, const struct dmonitor
 	const struct key_client *client;
 	size_t kept = 0;
 
-	/* Hide a forbidden monitor of the queue's name, which the library would try to inspect. */
+	/* Report that a monitor has the same name as the queue only if the client may use that
+	 * monitor, because the library will try to inspect it. */
 	if (reply->namesake && request != NULL && request->action == DMONITOR_ACTION_OPEN)
 		reply->namesake = access_may(keys, key, KEY_USE, request->queue.name);
 	if ((list == NULL && queues == NULL) || !dmonitor_keys_concern(keys, key))

@@ -1,4 +1,4 @@
-/* access.h: checks requests against the key file, by the action table in wire/wire_actions.c. */
+/* access.h: checks that the key file gives each request the permission that its action needs. */
 #ifndef DMONITOR_ACCESS_H
 #define DMONITOR_ACCESS_H
 
@@ -7,8 +7,8 @@
 
 enum { ACCESS_FAULT_BYTES = 192 };
 
-/* Why the client with ${key} may not send the message ${event}, possibly written to ${fault}; NULL
- * if it may. A client that needed no key ("") may send every action in the table. */
+/* Return NULL if the client with ${key} may send the message ${event}, or else an error message,
+ * which may be stored in ${fault}. A client that needed no key ("") may send any known action. */
 const char *access_fault(const struct keys *keys, const char *key,
                          const struct dmonitor_event *event, const struct dmonitor_core *core,
                          char fault[ACCESS_FAULT_BYTES]);

@@ -1,4 +1,4 @@
-/* endpoints.c: see endpoints.h. */
+/* endpoints.c: binds the server's endpoints, and loads their key file and certificates. */
 #include "endpoints.h"
 
 #include <errno.h>
@@ -31,7 +31,7 @@ static int read_keys(const struct server_keys *keys, bool reload, struct keys *l
 	return EINVAL;
 }
 
-/* Warn about an unprotected ipc endpoint, and about lines that have no effect on this server. */
+/* Warn about an unprotected ipc endpoint, and about key file lines that have no effect here. */
 static void warn_of_key_file(const struct server_keys *keys)
 {
 	const struct key_client *unused = NULL;
@@ -64,8 +64,8 @@ static void warn_of_key_file(const struct server_keys *keys)
 		             keys->path);
 }
 
-/* Whether ${line} could be ${before} cut short in a way that grants more: without its permissions,
- * or within a pattern. */
+/* Whether the key file's ${line} looks like a truncated copy of its previous version, ${before}: it
+ * has lost its permission list, or ends within a pattern. Either could grant more access. */
 static bool looks_truncated(const struct key_client *line, const struct key_client *before)
 {
 	for (int i = 0; i < KEY_RIGHTS && line->is_limited; i++) {
@@ -78,7 +78,7 @@ static bool looks_truncated(const struct key_client *line, const struct key_clie
 	return !line->is_limited && before->is_limited;
 }
 
-/* A last line without a newline is valid, but may also be the end of a half-written file. */
+/* Check a key file's ${last} line that has no newline. EINVAL: the file seems half-written. */
 static int check_last_line(const struct server_keys *keys, const struct key_client *last,
                            char fault[KEY_FAULT_BYTES])
 {
@@ -111,7 +111,8 @@ static void reload_key_file(struct server_keys *keys, struct dmonitor_transport 
 		dmonitor_keys_fini(&read);
 		return;
 	}
-	/* libzmq fixes the key when it binds, and unbinding would close every connection. */
+	/* libzmq keeps the secret key that it had at bind time; rebinding would drop all
+	 * clients. */
 	if (keys->listening && keys->encrypts && strcmp(read.secret, before.secret) != 0)
 		server_print(
 		    LOG_WARNS,
@@ -201,7 +202,7 @@ static int note_endpoint(struct server_keys *keys, char *text)
 		                   "%s: this endpoint does not support \"%s\"; ipc:// and "
 		                   "curve+tcp:// take ?keys=FILE, and certificates need tls+tcp://",
 		                   text, option);
-	/* An empty ?keys=, as from an unset shell variable, must not leave the endpoint open. */
+	/* A plain endpoint needs no key file unless it had a ?keys= suffix, even an empty one. */
 	if (!encrypted && strlen(text) == length)
 		return 0;
 	if (path == NULL || (keys->path != NULL && strcmp(path, keys->path) != 0))
@@ -230,7 +231,7 @@ static int note_tls_endpoint(struct server_keys *keys, char *text,
 	return 0;
 }
 
-/* A TLS endpoint without the key file would admit the clients that the file keeps out. */
+/* Check that all TLS endpoints use the server's key file, so that no client can bypass it. */
 static int check_tls_keys(const struct server_options *options, const struct server_keys *keys)
 {
 	for (size_t i = 0; i < keys->tls_count; i++) {
@@ -249,8 +250,8 @@ static int check_tls_keys(const struct server_options *options, const struct ser
 	return 0;
 }
 
-/* Use DMONITOR_KEYS although no endpoint asks for a key file. A shell may also export it for
- * clients, and a client's file has no permissions to apply. */
+/* No endpoint names a key file, so load the one in DMONITOR_KEYS, if set. The variable may also
+ * name a client's key file, which has no permissions and is not applied. */
 static int open_default_keys(struct server_keys *keys, struct dmonitor_transport *transport)
 {
 	const char *path = getenv("DMONITOR_KEYS");
@@ -341,7 +342,7 @@ static bool is_left_open(const struct server_keys *keys, const struct server_opt
 	return true;
 }
 
-/* A standby retries, because it may get the journal before the old server's sockets are closed. */
+/* Bind ${endpoint}. A standby retries, because the old server's sockets may not be closed yet. */
 static int bind_endpoint(const struct server_options *options, struct dmonitor_transport *transport,
                          const char *endpoint, struct dmonitor_tls_context *tls, char *bound,
                          size_t room_bytes)
@@ -356,8 +357,8 @@ static int bind_endpoint(const struct server_options *options, struct dmonitor_t
 	return result;
 }
 
-/* Resolve the host by listening on any port. Then bind the real port without listening, which
- * attracts no clients and does not keep a starting server from using the port. */
+/* Test whether ${endpoint} can be bound. Listen on an ephemeral port to resolve the host, then bind
+ * the real port without listening, so that neither clients nor a starting server are affected. */
 static int try_tcp(const struct endpoint *endpoint, const char *text, char *bound,
                    size_t room_bytes)
 {
@@ -406,7 +407,7 @@ int endpoints_check(const struct server_options *options, const struct server_ke
 			result = endpoint.host[0] == '\0'
 			             ? try_ipc(&endpoint)
 			             : try_tcp(&endpoint, text, bound, sizeof(bound));
-		/* A floating address moves to this machine only with the takeover. */
+		/* Only warn: a floating IP address, for example, may arrive at the takeover. */
 		if (result == EADDRNOTAVAIL || result == ENODEV ||
 		    (result == EADDRINUSE && journal_place_is_shared(options->journal_path)))
 			server_print(LOG_WARNS,

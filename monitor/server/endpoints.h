@@ -9,22 +9,22 @@
 struct server_keys {
 	const char *path; /* the key file; NULL: there is none */
 	struct keys list;
-	bool guards_ipc;        /* an ipc endpoint names the file */
-	bool has_ipc, encrypts; /* the server has an ipc endpoint; one with CURVE */
+	bool guards_ipc;        /* an ipc endpoint uses the key file */
+	bool has_ipc, encrypts; /* there is an ipc endpoint; there is a CURVE endpoint */
 	bool has_tls;
 	struct dmonitor_tls_context **tls; /* by endpoint; NULL for those without TLS */
 	size_t tls_count;
-	bool listening; /* the secret key can no longer change */
+	bool listening; /* the endpoints are bound, so the secret key can no longer change */
 };
 
-/* Read the key file once for all endpoints, because it may be a pipe, and the files of the TLS
- * endpoints. Prints any error. */
+/* Load the key file and the TLS certificates, and print any error. The key file is read only once
+ * for all endpoints, because it may be a pipe. */
 int server_keys_open(const struct server_options *options, struct dmonitor_transport *transport,
                      struct server_keys *keys);
 
 void server_keys_close(struct server_keys *keys);
 
-/* The Unix time at which the first TLS endpoint stops working; INT64_MAX without TLS. */
+/* The earliest expiry of any TLS endpoint's credentials, in Unix time; INT64_MAX without TLS. */
 int64_t server_keys_expiry_s(const struct server_keys *keys);
 
 /* For a standby: report what would make endpoints_listen() fail. Returns 0 or an errno value. */

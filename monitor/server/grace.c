@@ -1,23 +1,24 @@
-/* grace.c: see grace.h. */
+/* grace.c: decides how far to extend the grace period in which clients may reconnect. */
 #include "grace.h"
 
 #include <sys/param.h>
 
 #define MS INT64_C(1000000)
 
-/* The interval between samples. After twice as long, the server was blocked or starved. */
+/* The interval between calls of grace_sample(). A gap of twice this means the server stalled. */
 #define SAMPLE_NS (50 * MS)
 
-/* Delays are compensated once they add up to this, so that an ordinary restart keeps its times. */
+/* Server delays extend the grace period only once they total this; a normal restart has less. */
 #define MIN_DELAY_NS (250 * MS)
 
-/* The most that a backlog adds after the last client has returned. It may be a connection flood. */
+/* The maximum extension while no client reconnects. Without this limit, a flood of unrelated
+ * connections could keep extending the grace period. */
 #define NO_PROGRESS_NS (6000 * MS)
 
-/* The shortest period after a suspension: twice the library's longest pause between attempts. */
+/* The minimum grace period after a suspension: twice the library's longest reconnect backoff. */
 #define RESUMED_NS (3000 * MS)
 
-/* The limit on all extensions together, unless clients wait even longer for the server. */
+/* The total extension is limited to this or to outage_ns, whichever is longer. */
 #define MAX_EXTENSION_NS (30000 * MS)
 
 static void begin(struct grace *grace, int64_t now_ns, int64_t period_ns)
@@ -59,7 +60,7 @@ enum grace_change grace_sample(struct grace *grace, int64_t now_ns, size_t absen
 		grace->progress_ns += elapsed_ns;
 	if (blocked || (backlog && absent > 0))
 		grace->delay_ns += elapsed_ns;
-	/* With exponential backoff, a client that was kept waiting may stay away as long again. */
+	/* Add twice the delay, because exponential backoff can double a delayed client's wait. */
 	if (grace->delay_ns >= MIN(MIN_DELAY_NS, grace->period_ns / 2)) {
 		end_ns += 2 * grace->delay_ns;
 		grace->delay_ns = 0;

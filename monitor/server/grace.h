@@ -1,7 +1,5 @@
-/*
- * grace.h: the grace period in which clients reconnect after a restart, a takeover or a suspension.
- * It is extended while the server keeps clients waiting, and while they are still returning. Pure.
- */
+/* grace.h: the grace period in which clients reconnect after a restart, a takeover or a suspension.
+ * It is extended while the server delays clients, and while more keep reconnecting. Pure. */
 #ifndef DMONITOR_GRACE_H
 #define DMONITOR_GRACE_H
 
@@ -16,8 +14,8 @@ struct grace {
 	int64_t sampled_ns;
 	int64_t end_ns;
 	int64_t limit_ns;    /* upper bound on end_ns */
-	int64_t progress_ns; /* when a client last returned */
-	int64_t delay_ns;    /* caused by the server, and not yet compensated */
+	int64_t progress_ns; /* when a client last reconnected */
+	int64_t delay_ns;    /* delay caused by the server, not yet added to end_ns */
 	size_t min_absent;
 	bool resumed; /* a suspension has ended since the last sample */
 };
@@ -34,7 +32,8 @@ void grace_init(struct grace *grace, int64_t period_ms, int64_t outage_ms, int64
 /* A suspension has ended: the next sample is due now, and starts a new grace period. */
 void grace_resume(struct grace *grace);
 
-/* Call this at due_ns. ${absent} counts disconnected sessions; ${backlog}: connections wait. */
+/* Extend the grace period if necessary; call this at due_ns. ${absent} is the number of
+ * disconnected sessions, and ${backlog} is true if new connections are waiting for the server. */
 enum grace_change grace_sample(struct grace *grace, int64_t now_ns, size_t absent, bool backlog);
 
 #endif

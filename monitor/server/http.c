@@ -1,4 +1,4 @@
-/* http.c: see http.h. */
+/* http.c: a small read-only HTTP server, built on libmicrohttpd. */
 #include "http.h"
 
 #include <netinet/in.h>
@@ -12,13 +12,13 @@
 
 #include "monitor/base/clock.h"
 
-/* The remaining connections are those that have been shut down and are not closed yet. */
+/* The limit on live connections. It leaves room for 12 that are shut down but not yet closed. */
 enum { SLOTS = HTTP_CONNECTIONS - 12 };
 enum { IDLE_S = 10 };
 
 #define FRESH_DATA_WAIT_NS (200 * DMONITOR_NS_PER_MS)
 
-/* The pause for each round of events and for each request, which leaves the CPU to lock clients. */
+/* Sleep this long per poll and per request, so that HTTP leaves CPU time for serving locks. */
 #define PAUSE_NS DMONITOR_NS_PER_MS
 
 struct slot {
@@ -34,7 +34,8 @@ struct http {
 	struct slot slots[SLOTS];
 };
 
-/* A new connection replaces the oldest, so that slow clients cannot lock out a health check. */
+/* Assign or free a connection's slot. If all slots are taken, shut down the oldest connection, so
+ * that slow clients cannot lock out a health check. */
 static void track(void *context, struct MHD_Connection *connection, void **state,
                   enum MHD_ConnectionNotificationCode code)
 {
@@ -115,7 +116,8 @@ struct http *http_new(int descriptor, const struct http_pages *pages)
 		close(descriptor);
 		return NULL;
 	}
-	/* A connection does not compete for a slot while its request is in transit. */
+	/* Accept a connection only when it has data, so that it takes no slot before its
+	 * request. */
 	setsockopt(descriptor, IPPROTO_TCP, TCP_DEFER_ACCEPT, &defer_s, sizeof(defer_s));
 	http->pages = *pages;
 	http->daemon = MHD_start_daemon(

@@ -1,4 +1,4 @@
-/* http_port.c: see http_port.h. */
+/* http_port.c: binds the --http address, and hands it from a standby to the active server. */
 #include "http_port.h"
 
 #include <errno.h>
@@ -42,7 +42,7 @@ static int start_listening(struct http_port *port, bool is_retry)
 
 	if (result == 0 && (port->http = http_new(descriptor, &port->pages)) == NULL)
 		result = ENOMEM;
-	/* Programs that read stdout expect only client endpoints there. */
+	/* Log the address to stderr: programs that read stdout expect only client endpoints. */
 	if (result == 0 && (any_port || is_retry))
 		server_print(LOG_NOTES, "serving HTTP at http%s", strchr(bound, ':'));
 	return result;
@@ -78,7 +78,7 @@ int http_port_init(struct http_port *port, const struct server_options *options,
 	return result;
 }
 
-/* Returns a socket that is bound to the claim's name, or else connected to it; -1 on failure. */
+/* Return a socket that is bound (if ${binds}) or connected to port->claim_name; -1 on failure. */
 static int open_claim(const struct http_port *port, bool binds)
 {
 	const struct sockaddr *name = (const struct sockaddr *)&port->claim_name;

@@ -1,7 +1,5 @@
-/*
- * http_port.h: the address of --http. Servers that share a machine and a journal may be given the
- * same address. It then belongs to the active server, which a load balancer must be able to find.
- */
+/* http_port.h: the listening socket of --http. If servers on one machine share a journal and an
+ * HTTP address, the active server gets the address, so that a load balancer can find it. */
 #ifndef DMONITOR_HTTP_PORT_H
 #define DMONITOR_HTTP_PORT_H
 
@@ -14,10 +12,10 @@ struct http_port {
 	struct http *http; /* NULL: not listening */
 	struct http_pages pages;
 	const char *address;
-	/* An active server that finds the address in use binds this abstract socket, and standbys
-	 * then release the address. The name disappears with its owner. */
+	/* The name of an abstract Unix socket. An active server that finds the HTTP address in use
+	 * binds this name to ask the standbys to release the address. */
 	struct sockaddr_un claim_name;
-	int claim; /* -1: none */
+	int claim; /* the socket that is bound to claim_name, or -1 */
 };
 
 /* Whether ${address} has the form HOST:PORT. */

@@ -1,4 +1,4 @@
-/* metrics.c: see metrics.h. */
+/* metrics.c: the table of the server's metrics, and their output in Prometheus text format. */
 #include "metrics.h"
 
 #include <inttypes.h>
@@ -32,7 +32,7 @@ static const struct metric {
 	const char *name;
 	enum kind kind;
 	size_t offset;
-	const char *field; /* in the reply to STATUS; NULL: none */
+	const char *field; /* the metric's field in a STATUS reply, or NULL */
 	const char *help;
 } metrics[] = {
 	{ "build_info", VERSION, 0, NULL, "Always 1; the label is the server's version" },
@@ -200,7 +200,8 @@ static void print_values(FILE *file, const struct metric *metric, const void *me
 	case ACTIONS:
 	case STATUSES:
 	case CODES:
-		/* Without the zeros, increase() would miss the first event. Index 0 is "none". */
+		/* Print zero counters too, or Prometheus's increase() would miss their first event.
+		 * Only counter 0, which stands for "none", is omitted while it is zero. */
 		for (int i = values[0] > 0 ? 0 : 1; i < kinds[metric->kind].counters; i++)
 			print_value(file, metric, counter_word(metric->kind, i), (double)values[i]);
 		break;

@@ -12,7 +12,8 @@ enum server_role {
 	SERVER_STARTING, /* includes loading the journal after a takeover */
 	SERVER_STANDBY,
 	SERVER_ACTIVE,
-	SERVER_SUSPENDED, /* it was active, and cannot confirm that it still is */
+	/* the server was active, but cannot confirm that it is still the leader */
+	SERVER_SUSPENDED,
 	SERVER_STOPPING
 };
 

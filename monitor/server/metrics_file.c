@@ -1,4 +1,4 @@
-/* metrics_file.c: see metrics_file.h. */
+/* metrics_file.c: periodically replaces the --metrics file with current values. */
 #include "metrics_file.h"
 
 #include <errno.h>
@@ -47,9 +47,9 @@ static int create_temporary(const char *path, char name[PATH_MAX])
 	return -1;
 }
 
-/* Returns 0 if ${path} may be replaced, EBUSY if a running server wrote it, or EEXIST if it is not
- * a metrics file. Closing a journal would drop SQLite's locks, so private files are opened only
- * ${at_start}. */
+/* Return 0 if ${path} may be replaced, EBUSY if a running server wrote it, or EEXIST if it is not a
+ * metrics file. A file that is not world-readable is opened only if ${at_start}: it could be our
+ * journal, and closing any descriptor of the journal would drop SQLite's locks. */
 static int check_existing(const char *path, bool at_start)
 {
 	static const char head[] = "# HELP ";
@@ -66,7 +66,8 @@ static int check_existing(const char *path, bool at_start)
 		return errno == ENOENT ? 0 : errno;
 	if (read(descriptor, found, sizeof(found) - 1) != 0 && strcmp(found, head) != 0)
 		result = EEXIST;
-	/* A file without links has just been replaced by its writer. */
+	/* A running server owns the file if it is locked, or if its link count is 0, which means
+	 * that it was replaced since we opened it. */
 	else if ((flock(descriptor, LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK) ||
 	         (fstat(descriptor, &status) == 0 && status.st_nlink == 0))
 		result = EBUSY;
@@ -136,7 +137,7 @@ void metrics_file_update(struct metrics_file *file, const struct metrics_sample 
 	result = is_ours(file) ? 0 : check_existing(file->path, false);
 	if (result == 0 || (result == EBUSY && sample->role == SERVER_ACTIVE))
 		result = replace(file, sample);
-	/* On a full disk, the previous version would keep reporting that the server is ready. */
+	/* If the write failed, remove the old file, which might keep reporting "ready". */
 	if (result != 0 && is_ours(file))
 		unlink(file->path);
 	report(file, result);

@@ -6,13 +6,13 @@
 
 struct metrics_file {
 	const char *path;
-	FILE *written;       /* the last version, locked to show that its writer is running */
-	int64_t due_ns;      /* time of the next write, unless role or ready changes */
+	FILE *written;  /* the file last written, kept locked to show that this server is running */
+	int64_t due_ns; /* time of the next write, unless role or ready changes */
 	int64_t role, ready; /* their values at the last write */
 	int error;           /* errno value of the last write; it has been reported */
 };
 
-/* Report at once if ${path} cannot be written. That is not a reason to stop serving locks. */
+/* Initialise ${file}. If ${path} cannot be written, only log that: the server still runs. */
 void metrics_file_init(struct metrics_file *file, const char *path);
 
 /* Replace the file atomically, if that is due. */

@@ -1,4 +1,4 @@
-/* origin.c: see origin.h. */
+/* origin.c: looks up a connection's address, key name and user, for display to operators. */
 #include "origin.h"
 
 #include <pwd.h>
@@ -7,8 +7,8 @@
 
 #include "server.h"
 
-/* The name of a local user, or else the number. getpwuid(3) could block the server on a directory
- * service. */
+/* Return the name of the local user ${uid}, or else the ID as text. This avoids getpwuid(3), which
+ * could block the server on a directory service. */
 static const char *user_name(uid_t uid)
 {
 	static char name[KEY_NAME_BYTES];
@@ -32,7 +32,7 @@ static const char *user_name(uid_t uid)
 	return name;
 }
 
-/* JSON must be UTF-8, but the files that have the names may use another encoding. */
+/* Copy ${name} for use in JSON. If it is not a valid ID, control and non-ASCII bytes become '?'. */
 static void copy_name(char to[KEY_NAME_BYTES], const char *name)
 {
 	const bool valid = dmonitor_id_valid(name) && strlen(name) < KEY_NAME_BYTES;

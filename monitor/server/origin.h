@@ -4,7 +4,7 @@
 
 #include "monitor/core/core_clients.h"
 
-/* The context is a struct server. */
+/* Look up a connection's origin. The callback's context is a struct server. */
 dmonitor_origin_function origin_find;
 
 #endif

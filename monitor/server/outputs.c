@@ -1,4 +1,4 @@
-/* outputs.c: see outputs.h. */
+/* outputs.c: buffers stdout and stderr, and writes each from a background thread. */
 #include "outputs.h"
 
 #include <errno.h>
@@ -20,19 +20,20 @@ enum { POLL_US = 20, RETRY_US = 100000 };
 
 static struct output {
 	pthread_t thread;
-	sem_t work; /* unlike a condition variable, it can be posted in a signal handler */
+	sem_t work; /* wakes the thread; a semaphore, because a signal handler must post it */
 	atomic_bool running;
 	_Atomic int64_t dropped, unreported;
 	atomic_size_t used_bytes;
-	int64_t charged_ns; /* the callers' budget for waiting is spent up to this time */
+	int64_t charged_ns; /* accept_lines() may wait for 1/WAIT_DIVISOR of the time since this */
 	char bytes[BUFFER_BYTES], line[LINE_BYTES];
 } outputs[2], *const errors = &outputs[1];
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER; /* for changes to the buffers */
 static bool has_blocked_thread;
 
-/* The caller waits for a first line, so that a healthy log has it before a client sees its effect,
- * and when a burst has filled half of the buffer. Half of the credit is reserved for bursts. The
- * waits take at most WAIT_NS each, and 1/WAIT_DIVISOR of the time. */
+/* The stream's write callback: buffer ${text}, or drop it if it does not fit. Wait for the writer
+ * thread if the buffer was empty, so that an event is logged before clients see it, or if a burst
+ * has just half filled the buffer. Waits are limited to WAIT_NS each, and to a budget of
+ * 1/WAIT_DIVISOR of the elapsed time; the budget's last WAIT_NS are reserved for bursts. */
 static ssize_t accept_lines(void *context, const char *text, size_t size_bytes)
 {
 	struct output *output = context;
@@ -58,8 +59,8 @@ static ssize_t accept_lines(void *context, const char *text, size_t size_bytes)
 	return (ssize_t)size_bytes;
 }
 
-/* Returns the number of bytes to remove. A pipe does not mix up to PIPE_BUF bytes with other
- * writers' data. A failing log is treated like a blocked one. */
+/* Write whole lines, if possible at most PIPE_BUF bytes, which is atomic on a pipe. Returns the
+ * number of bytes to remove from the buffer: 0 to retry after EAGAIN or an error on stderr. */
 static size_t write_lines(const struct output *output, size_t size_bytes)
 {
 	const char *last = memrchr(output->bytes, '\n', MIN(size_bytes, PIPE_BUF));
@@ -83,7 +84,8 @@ static void *run_writer(void *context)
 {
 	struct output *output = context;
 
-	/* A hung write may outlast the process. It must not keep the journal or a port in use. */
+	/* Give this thread a private table with only descriptors 0 to 2. If it hangs in write()
+	 * when the server exits, it then cannot keep the journal or a port in use. */
 	close_range(STDERR_FILENO + 1, ~0U, CLOSE_RANGE_UNSHARE);
 	while (output->running || output->used_bytes > 0) {
 		if (output->used_bytes == 0 && sem_wait(&output->work) == 0)
@@ -132,7 +134,7 @@ static void before_exit(int status, void *unused)
 {
 	(void)unused;
 	outputs_finish();
-	if (has_blocked_thread) /* exit() would flush that thread's stream */
+	if (has_blocked_thread) /* exit() would hang flushing the blocked thread's stream */
 		_exit(status);
 }
 
@@ -148,7 +150,7 @@ void outputs_protect(int descriptor)
 	sigfillset(&all);
 	pthread_attr_init(&attributes);
 	pthread_attr_setsigmask_np(&attributes, &all);
-	pthread_attr_setstacksize(&attributes, STACK_BYTES); /* it counts against memory limits */
+	pthread_attr_setstacksize(&attributes, STACK_BYTES); /* small, to fit memory limits */
 	if (stream != NULL &&
 	    pthread_create(&output->thread, &attributes, run_writer, output) == 0) {
 		setvbuf(stream, output->line, output == errors ? _IOLBF : _IOFBF, LINE_BYTES);

@@ -1,4 +1,4 @@
-/* revocation.c: see revocation.h. */
+/* revocation.c: finds clients that hold or wait without permission, and revokes their claims. */
 #include "revocation.h"
 
 #include <stdlib.h>
@@ -9,7 +9,7 @@
 #include "access.h"
 #include "monitor/transport/server_log.h"
 
-/* A claim that its client has no permission for. */
+/* A monitor that a client holds or waits for (a claim) without permission. */
 struct finding {
 	struct finding *prev, *next;
 	dmonitor_peer peer;
@@ -30,7 +30,8 @@ static bool is_permitted(const struct keys *keys, const char *key,
 	       (claim->is_put && access_may(keys, key, KEY_PUT, claim->monitor_name));
 }
 
-/* The recall of a loan must not end a permitted PUT on the queue of the same name. */
+/* Pass a REVOKE event to the core. Unless ${claim} is still pending, the event applies only to the
+ * monitor, so that a permitted PUT on a queue of the same name continues. */
 static int send_revoke(const struct revocation *revocation, const struct dmonitor_claim *claim,
                        const char *monitor_name, bool release)
 {
@@ -43,7 +44,7 @@ static int send_revoke(const struct revocation *revocation, const struct dmonito
 	return revocation->step(revocation->context, &event);
 }
 
-/* The first phase takes clients out of the queues. It releases no monitor, so it grants none. */
+/* Phase 1: cancel ${claim} if it is still waiting, so that phase 2 cannot grant it a monitor. */
 static int dequeue(const struct revocation *revocation, const struct dmonitor_claim *claim)
 {
 	server_log(LOG_WARNS, "%s no longer has permission to use %s", claim->process_id,
@@ -53,8 +54,8 @@ static int dequeue(const struct revocation *revocation, const struct dmonitor_cl
 	           : 0;
 }
 
-/* The second phase may pass monitors on. A WAIT can return without its monitor only if the session
- * ends. */
+/* Phase 2: take back a monitor that is lent, or whose grant is undelivered. If the session is in a
+ * WAIT, close the session, because a WAIT cannot otherwise return without the monitor. */
 static int release(const struct revocation *revocation, const struct dmonitor_claim *claim)
 {
 	if (claim->session_waits)
@@ -65,7 +66,8 @@ static int release(const struct revocation *revocation, const struct dmonitor_cl
 	return 0;
 }
 
-/* Without memory the server closes the connection, and checks the client when it reconnects. */
+/* Add ${claim} to the findings if it is forbidden. If malloc() fails, disconnect the client, which
+ * is checked again when it reconnects. */
 static void check_claim(void *context, const struct dmonitor_claim *claim)
 {
 	struct search *search = context;
@@ -88,7 +90,7 @@ static void check_connection(void *context, uint64_t peer, const char *key)
 	const struct revocation *revocation = search->revocation;
 	const struct dmonitor_request *deferred = dmonitor_core_deferred(revocation->core, peer);
 
-	/* The core would execute this request later, without another check. */
+	/* Disconnect if a deferred request is now forbidden: the core would run it unchecked. */
 	if (deferred != NULL && deferred->monitor_name != NULL &&
 	    !access_may(revocation->keys, key, KEY_USE, deferred->monitor_name))
 		dmonitor_transport_drop(revocation->transport, peer);
@@ -147,7 +149,8 @@ void revocation_after_message(const struct revocation *revocation, const char *k
 		check_connection(&search, event->peer, key);
 		revoke_found(&search);
 	}
-	/* The variables and signals of this EXIT were refused, but its client has left. */
+	/* A client assumes that it has exited even if its EXIT is refused, so release the
+	 * monitor. */
 	if (request->action == DMONITOR_ACTION_EXIT && request->error == DMONITOR_CODE_FORBIDDEN &&
 	    dmonitor_core_is_latest(revocation->core, event) &&
 	    dmonitor_core_claim_of(revocation->core, event, &claim) &&

@@ -14,7 +14,7 @@ struct server {
 	struct dmonitor_transport *transport;
 	struct dmonitor_core *core;
 	struct dmonitor_outbox outbox;
-	struct server_state *state; /* NULL: tokens are not reserved */
+	struct server_state *state; /* the file that reserves fencing tokens, or NULL */
 	bool tokens_exhausted;      /* the state file cannot reserve tokens; the server must exit */
 	struct recorder *recorder;  /* NULL: nothing is recorded */
 	int64_t retry_ns;           /* when to retry a tick that ran out of memory; 0: never */
@@ -34,7 +34,7 @@ int server_step(void *server, struct dmonitor_event *event);
 /* Serve clients until a shutdown (0) or a fatal error, which has been reported. */
 int server_serve(struct server *server);
 
-/* Commit the changes of the server ${context} if it is ${sending} replies, or if that is due. */
+/* Commit the changes of the server ${context}: at once if ${sending} replies, else when due. */
 void server_write_journal(void *context, bool sending);
 
 #endif

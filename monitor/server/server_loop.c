@@ -1,7 +1,5 @@
-/*
- * server_loop.c: the active server's loop around the core. Messages, closed connections and
- * timeouts become events, and the core's replies become messages.
- */
+/* server_loop.c: the active server's main loop. It passes messages, closed connections and timeouts
+ * to the core as events, and sends the core's replies. */
 #include "server.h"
 
 #include <errno.h>
@@ -22,7 +20,7 @@
 /* The delay before a tick that ran out of memory is retried. */
 #define RETRY_NS (10 * DMONITOR_NS_PER_MS)
 
-/* Whether ${reply} is an error that its client caused. Other clients may have exhausted a limit. */
+/* Whether ${reply} is an error that its client caused. LIMIT is not: others may have caused it. */
 static bool is_fault(const struct dmonitor_reply *reply)
 {
 	return reply->status == DMONITOR_STATUS_ERROR && reply->code != DMONITOR_CODE_LIMIT;
@@ -84,7 +82,7 @@ static int step_with(struct server *server, struct dmonitor_event *event,
 	}
 	/* Record before sending, so that the record has every reply that a client has seen. */
 	recorder_note(server->recorder, event, envelope, result, &server->outbox);
-	/* The record keeps the whole list, because a replay does not know the permissions. */
+	/* Filter listings by permission only after recording: a replay knows no permissions. */
 	for (size_t i = 0; i < server->outbox.count && server->sender_key != NULL; i++)
 		access_trim(&server->keys.list, server->sender_key, event->request,
 		            &server->outbox.deliveries[i].reply);
@@ -99,8 +97,8 @@ int server_step(void *server, struct dmonitor_event *event)
 	return step_with(server, event, NULL);
 }
 
-/* A polling client has only its key to prove who it is. A session has a secret, and is also bound
- * to the certificate of a TLS client. */
+/* Return a hash of the sender's key if its client ID must be tied to that key, or else 0. This
+ * applies to TLS sessions, and to polling clients, which have no session secret. */
 static uint64_t principal_of(const struct server *server, const struct dmonitor_arrival *arrival)
 {
 	const bool matters = arrival->request.action == DMONITOR_ACTION_HELLO
@@ -111,7 +109,7 @@ static uint64_t principal_of(const struct server *server, const struct dmonitor_
 	return matters ? dmonitor_digest(0, arrival->key, strlen(arrival->key)) : 0;
 }
 
-/* Mark a request whose items or variables do not fit. This can take as long as a commit. */
+/* Set request->shortage if its data does not fit on disk or in memory. May commit the journal. */
 static void admit(struct server *server, struct dmonitor_arrival *arrival)
 {
 	struct dmonitor_request *request = &arrival->request;
@@ -155,7 +153,7 @@ static void serve_message(struct server *server, struct dmonitor_arrival *arriva
 	server->sender_key = arrival->key;
 	const bool no_secret = arrival->request.action == DMONITOR_ACTION_HELLO &&
 	                       getrandom(event.random, sizeof(event.random), 0) < 0;
-	/* Without memory the request has had no effect, and the client must not wait for it. */
+	/* A request that fails here gets no reply, so disconnect its client to end the wait. */
 	if (result != 0 || no_secret || step_with(server, &event, &arrival->envelope) != 0)
 		dmonitor_transport_drop(server->transport, arrival->peer);
 	else
@@ -228,7 +226,7 @@ int server_serve(struct server *server)
 	if (dmonitor_core_disconnected(server->core) == 0) /* no session was restored */
 		server->grace.due_ns = INT64_MAX;
 	for (;;) {
-		/* A request that ran out of memory has been dropped; timers still run. */
+		/* On failure (out of memory), the request is lost, but timers must still run. */
 		if (dmonitor_transport_next(server->transport, next_wakeup_ns(server), &arrival) !=
 		    0)
 			arrival.kind = DMONITOR_ARRIVAL_NONE;
@@ -251,7 +249,7 @@ int server_serve(struct server *server)
 			break;
 		case DMONITOR_ARRIVAL_HANGUP:
 			server_keys_reload(&server->keys, server->transport);
-			/* A key may have been renamed. */
+			/* Look up the clients' key names again, in case they have changed. */
 			dmonitor_core_track_origins(server->core, origin_find, server);
 			revocation_after_reload(&server->revocation);
 			break;

@@ -1,4 +1,4 @@
-/* standby.c: see standby.h. A standby checks its configuration at once, not at the takeover. */
+/* standby.c: checks a standby's configuration at start-up, then waits to take over the journal. */
 #include "standby.h"
 
 #include <errno.h>
@@ -13,10 +13,10 @@
 #include "monitor/core/core_kept.h"
 #include "monitor/transport/server_log.h"
 
-/* Loading may exceed systemd's start timeout. Waiting for etcd gets no extension. */
+/* The notification that extends systemd's start timeout by an hour while the journal loads. */
 #define LOADING "EXTEND_TIMEOUT_USEC=3600000000\nSTATUS=loading the journal"
 
-/* Whether the server can write the file ${path}${suffix}, and create files in its directory. */
+/* Return 0 if the server can write ${path}${suffix}, and create files in its directory. */
 static int check_writable(const char *what, const char *path, const char *suffix, char *sentence)
 {
 	char real[PATH_MAX], name[PATH_MAX + 8];
@@ -38,7 +38,7 @@ static int check_state(const char *path, char *sentence)
 	           : check_writable("state file", path, ".lock", sentence);
 }
 
-/* A record can only continue the active server's record, or begin with an empty journal. */
+/* Check that the --record file is writable and, unless the journal is empty, can be continued. */
 static int check_record(const struct server *server, const char *path, char *sentence)
 {
 	const int64_t recorded_bytes = journal_record_bytes(server->journal);
@@ -53,7 +53,7 @@ static int check_record(const struct server *server, const char *path, char *sen
 	return access(path, W_OK) == 0 ? 0 : check_writable("record file", path, "", sentence);
 }
 
-/* Only the per-monitor limits on variables can keep a journal from loading. */
+/* Test-load the journal if the limits on variables were changed; no other limit can reject it. */
 static int check_limits(struct server *server, const struct server_options *options, char *sentence)
 {
 	const struct dmonitor_limits *limits = &options->core.limits;
@@ -109,7 +109,7 @@ static bool take_hangup(void)
 	return sigtimedwait(&hangup, NULL, &now) == SIGHUP;
 }
 
-/* A key may have been revoked with a reload of the active server only. */
+/* Begin the takeover. Reload the keys, in case only the old server was told of a revocation. */
 static void take_over(struct server *server)
 {
 	server->health.role = SERVER_STARTING;
@@ -123,7 +123,9 @@ int standby_await_takeover(struct server *server, const struct server_options *o
 	bool ready = false;
 	int result;
 
-	if (!journal_is_shared(server->journal)) /* acquiring a file may recover or convert it */
+	/* Extend the start timeout now for a journal file: acquiring it may recover or convert
+	 * it. */
+	if (!journal_is_shared(server->journal))
 		server_log_notify(LOADING);
 	result = journal_acquire(server->journal, sentence);
 	if (result == EAGAIN) {
@@ -133,7 +135,8 @@ int standby_await_takeover(struct server *server, const struct server_options *o
 		server_log(LOG_NOTES, "standing by for journal %s", options->journal_path);
 	}
 	while (result == EAGAIN) {
-		/* The checks of the credentials and the format need a reply from etcd. */
+		/* Report readiness only once the journal is reachable: with etcd, the credentials
+		 * and the format cannot be checked earlier. */
 		if (!ready && (ready = server->health.journal.state == JOURNAL_AVAILABLE))
 			server_log_notify("READY=1\nSTATUS=standby");
 		if (take_hangup())

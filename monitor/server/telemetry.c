@@ -1,8 +1,7 @@
-/*
- * telemetry.c: see telemetry.h. The main loop publishes a sample periodically, which is also its
- * heartbeat. One thread serves HTTP and another writes the file. They read only that sample and the
- * server's health, so they keep working while the main loop is blocked, and never block it.
- */
+/* telemetry.c: exports health and metrics. The main loop periodically publishes a sample of the
+ * metrics, which is also its heartbeat. One thread serves HTTP and another writes the --metrics
+ * file. They read only that sample and the server's health, so they keep working while the main
+ * loop is blocked, and never block it. */
 #include "telemetry.h"
 
 #include <errno.h>
@@ -21,11 +20,11 @@
 #include "outputs.h"
 
 #define PERIOD_NS (100 * DMONITOR_NS_PER_MS)
-/* The period during a scan, and while scrapes follow each other closely. */
+/* The sampling period while a scan of the core is unfinished, or /metrics was just requested. */
 #define SHORT_PERIOD_NS (10 * DMONITOR_NS_PER_MS)
 #define FILE_CHECK_MS   500
 #define STALLED_NS      (3 * DMONITOR_NS_PER_S)
-/* Without periodic samples, a request runs a complete scan at most once in this time. */
+/* If periodic sampling is off, the minimum interval between on-demand scans of the whole core. */
 #define FULL_SCAN_NS (5 * DMONITOR_NS_PER_S)
 
 struct telemetry {
@@ -48,7 +47,9 @@ struct telemetry {
 	struct metrics_sample published;
 	_Atomic int64_t published_ns, scraped_ns;
 	_Atomic bool file_checked;
-	_Atomic int64_t excused_ns; /* when the main loop last had a known reason to block */
+	/* The last time at which the main loop was allowed to block, for example on an unavailable
+	 * journal. Only the time since then can count as a stall. */
+	_Atomic int64_t excused_ns;
 };
 
 struct verdict {
@@ -113,7 +114,7 @@ static bool page_is_stale(void *context, const char *path, int64_t arrival_ns)
 {
 	struct telemetry *telemetry = context;
 
-	/* The server prints "listening" just before it becomes active. */
+	/* Wait, or a request sent right after "listening" is printed could still see "starting". */
 	if (telemetry->health->role == SERVER_STARTING)
 		return true;
 	if (strcmp(path, "/metrics") != 0)
@@ -160,7 +161,7 @@ static void *run_http(void *context)
 
 	while (sleep_until(telemetry, due_ns)) {
 		due_ns = dmonitor_clock_now_ns() + PERIOD_NS;
-		/* Calling judge() in every period also keeps excused_ns current. */
+		/* judge() also updates excused_ns, so it must run in every period. */
 		http_port_update(&telemetry->port, judge(telemetry).role == SERVER_ACTIVE);
 		if (telemetry->port.http != NULL)
 			http_serve(telemetry->port.http, due_ns, telemetry->stop);
@@ -235,7 +236,7 @@ int telemetry_open(const struct server_options *options, const struct server_hea
 		result = start_thread(made, run_http);
 	if (result == 0 && options->metrics_path != NULL) {
 		result = start_thread(made, run_file);
-		/* Unless it hangs, the check precedes the opening of the journal. */
+		/* Wait for the thread to check the metrics file before the journal is opened. */
 		for (int i = 0; i < FILE_CHECK_MS && result == 0 && !made->file_checked; i++)
 			poll(NULL, 0, 1);
 	}
@@ -269,7 +270,7 @@ int64_t telemetry_due_ns(const struct telemetry *telemetry)
 	return telemetry->thread_count == 0 ? INT64_MAX : telemetry->due_ns;
 }
 
-/* Scan one slice and publish a sample. Returns whether the scan is complete. */
+/* Scan the next batch of the core's objects and publish a sample. Returns true after the last. */
 static bool publish(struct telemetry *telemetry, const struct dmonitor_core *core,
                     int64_t core_now_ns)
 {

@@ -1,4 +1,4 @@
-/* view.c: see view.h. */
+/* view.c: encodes the replies to STATUS requests that have a `view` field. */
 #include "view.h"
 
 #include <stdlib.h>
@@ -11,7 +11,7 @@ struct view {
 	const struct server *server;
 	struct dmonitor_text json;
 	bool sees_all;
-	/* The uses that are being listed, and their number so far. */
+	/* Which list of a client's monitors and queues is being written, and its length so far. */
 	enum dmonitor_use_kind kind;
 	int64_t length;
 };
@@ -81,7 +81,7 @@ static void add_client(void *context, const struct dmonitor_client_view *client)
 	dmonitor_json_end(json, "}");
 }
 
-/* These two return the cursor of the next page, or 0. */
+/* Append one page of clients to the reply. Returns the cursor of the next page, or 0. */
 static int64_t add_clients(struct view *view, const struct dmonitor_request *request)
 {
 	int64_t next;

@@ -18,7 +18,7 @@ enum { PARTIES_MAX = 1000 };
 /* The fields of a slot. ARRIVED is the number of the round in which the party last arrived. */
 enum { ARRIVED = SLOT_TAKEN + 1, LENGTH };
 
-/* The fields of the variable "round": the current round, the last completed round, and a flag. */
+/* The fields of the variable "round": current round, last completed round, barrier is broken. */
 enum { ROUND, COMPLETED, BROKEN, ROUND_LENGTH };
 
 struct dmonitor_barrier {
@@ -32,7 +32,6 @@ static int get_round(const dmonitor_barrier *barrier, uint64_t *round)
 	return shared_get(&barrier->slots.shared, "round", round, ROUND_LENGTH);
 }
 
-/* Store ${round}, and wake all waiters. */
 static int set_round(const dmonitor_barrier *barrier, const uint64_t *round)
 {
 	const int error = dmonitor_broadcast(barrier->slots.shared.monitor, "round");
@@ -49,7 +48,6 @@ static int set_arrival(const dmonitor_barrier *barrier, uint64_t number)
 	return slots_set(&barrier->slots, barrier->slots.number, slot);
 }
 
-/* Count the parties that have arrived in round ${number}. */
 static int count_arrived(const dmonitor_barrier *barrier, uint64_t number, uint64_t *arrived)
 {
 	uint64_t slot[LENGTH], count;
@@ -212,7 +210,6 @@ int dmonitor_barrier_open(dmonitor_session *session, const char *name, unsigned 
 	return error;
 }
 
-/* Report a timeout at which only ${present} parties had arrived. */
 static int explain_timeout(const dmonitor_barrier *barrier, int64_t timeout_ms, uint64_t present)
 {
 	const struct shared *shared = &barrier->slots.shared;

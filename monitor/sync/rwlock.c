@@ -34,14 +34,14 @@ enum { QUERY_GRACE_MS = 250 };
 
 enum use { NONE, READING, WRITING };
 
-/* An acquisition in progress. It outlives a call that is suspended. */
+/* The state of an acquisition, kept so that a call that returned EINPROGRESS can be resumed. */
 struct attempt {
 	enum use use; /* NONE: no attempt is in progress */
 	int64_t timeout_ms, deadline_ns;
 	bool withdrawn; /* the call was cancelled, and must start no further wait */
 	bool entered;   /* the attempt holds the shared monitor */
 	bool met_sublock;
-	int64_t skip_ns; /* the deadline for skipping sublocks */
+	int64_t skip_ns; /* when to stop skipping numbered monitors that belong to other locks */
 	uint64_t stored[LENGTH], count;
 	dmonitor *awaited; /* the monitor of the reader that a suspended writer waits for */
 };
@@ -53,13 +53,13 @@ struct dmonitor_rwlock {
 	enum use use;
 	bool abandoned;
 	bool is_sublock; /* the lock's name has the form NAME/NUMBER */
-	bool marked;     /* this handle has set "writer" */
+	bool marked;     /* this handle has stored its token in the variable "writer" */
 	bool requested;  /* the handle has requested the lock, so closing must clean up */
 	struct attempt attempt;
 };
 
-/* If the caller is about to write a sublock, set "writer", and return whether this call has done
- * so. Entering a lent monitor again must stay free of messages. */
+/* When write-locking a sublock, store the fencing token in "writer"; return true if this call did.
+ * Skip this when re-entering a locally cached (lent) monitor, which must send no message. */
 static bool mark(dmonitor_rwlock *lock)
 {
 	if (!lock->is_sublock || lock->attempt.use != WRITING || lock->marked)
@@ -78,8 +78,8 @@ static void unmark(dmonitor_rwlock *lock)
 	lock->marked = false;
 }
 
-/* Read "readers", and create it if it is missing. shared_commit() is the last resort, because other
- * clients can overtake the caller during it. */
+/* Read the variable "readers", and create it on the server if it is missing. Prefer
+ * dmonitor_write_now() to shared_commit(), during which other clients can overtake the caller. */
 static int get_readers(dmonitor_rwlock *lock, uint64_t *readers)
 {
 	const struct shared *shared = &lock->shared;
@@ -112,7 +112,7 @@ static bool is_sublock(dmonitor *monitor)
 	return dmonitor_get(monitor, "readers", &value, &size_bytes) == 0;
 }
 
-/* Exit a numbered monitor. A sublock's next holder must still learn that its writer died. */
+/* Exit the monitor NAME/NUMBER. If it is a sublock, keep its abandoned flag for its next holder. */
 static int exit_numbered(dmonitor_rwlock *lock, dmonitor *monitor)
 {
 	const bool sublock = is_sublock(monitor),
@@ -141,14 +141,14 @@ static int check_sublock_writer(dmonitor_rwlock *lock, dmonitor *monitor, int64_
 	                                                                                : EBUSY;
 }
 
-/* Whether the time for skipping sublocks has run out. There can be any number of them. */
+/* Whether the attempt has run out of time while skipping sublocks, whose number is unbounded. */
 static bool is_late(const dmonitor_rwlock *lock)
 {
 	return lock->attempt.met_sublock && dmonitor_clock_now_ns() > lock->attempt.skip_ns;
 }
 
-/* The highest reader's monitor that may exist. A client that crashed in the shared monitor may have
- * entered a new one without recording it. */
+/* Return the highest monitor number that a reader may have used. Add 1 if the last owner of the
+ * shared monitor crashed, because it may have taken a new number without recording it. */
 static uint64_t highest_reader(const dmonitor_rwlock *lock, const uint64_t *readers)
 {
 	return readers[COUNT] + dmonitor_abandoned(lock->shared.monitor);
@@ -174,7 +174,7 @@ static int try_reader_monitor(dmonitor_rwlock *lock, uint64_t number)
 	return error == EDEADLK ? EBUSY : error;
 }
 
-/* Enter a free reader's monitor. Try to reuse one existing number before adding new ones. */
+/* Enter a free numbered monitor as a reader. Try one existing number, then add new ones. */
 static int begin_to_read(dmonitor_rwlock *lock, uint64_t *count)
 {
 	uint64_t number = lock->number;
@@ -191,8 +191,8 @@ static int begin_to_read(dmonitor_rwlock *lock, uint64_t *count)
 	return error;
 }
 
-/* Return EDEADLK if this session holds ${monitor}, because it would wait for itself. Otherwise
- * dmonitor_check() returns EPERM without contacting the server. */
+/* Return EDEADLK if this session holds ${monitor}, because it would wait for itself. The usual
+ * case, in which the monitor is not held, costs no message. */
 static int check_not_held(const dmonitor_rwlock *lock, dmonitor *monitor)
 {
 	const int error = dmonitor_check(monitor);
@@ -267,8 +267,8 @@ static int enter(dmonitor_rwlock *lock)
 	return 0;
 }
 
-/* Record an attempt that has ended with ${error}, and exit the shared monitor unless the caller now
- * writes. After a failure, the next holder is notified that a writer died. */
+/* Update "readers" after an attempt, and exit the shared monitor unless the caller got the write
+ * lock. A failed attempt passes any "writer died" flag on to the next holder. */
 static int finish(dmonitor_rwlock *lock, int error)
 {
 	const struct attempt *attempt = &lock->attempt;
@@ -284,12 +284,11 @@ static int finish(dmonitor_rwlock *lock, int error)
 		unmark(lock);
 	if (error != 0 || reads)
 		error = shared_exit(&lock->shared, error);
-	if (error != 0 && reads) /* writers may not know of this reader */
+	if (error != 0 && reads) /* undo the read lock: "readers" may not have been stored */
 		shared_leave(lock->reader);
 	return error;
 }
 
-/* Start or continue the attempt. */
 static int advance(dmonitor_rwlock *lock)
 {
 	struct attempt *attempt = &lock->attempt;
@@ -304,7 +303,7 @@ static int advance(dmonitor_rwlock *lock)
 	return error == EINPROGRESS ? error : finish(lock, error);
 }
 
-/* 0 if the handle may start an attempt. */
+/* Return 0 if the handle may acquire the lock, EDEADLK if it is held, or ESTALE if it was lost. */
 static int check_unused(const dmonitor_rwlock *lock)
 {
 	dmonitor *held = dmonitor_rwlock_monitor(lock);
@@ -460,8 +459,9 @@ static uint64_t drop_readers(dmonitor_rwlock *lock)
 	do
 		error = begin_to_write(lock, &readers[COUNT], 0);
 	while (error == EINTR);
-	/* Remove a crashed writer's mark. On a loan, the removal of this session's own mark must
-	 * reach the server before a reader of the session can take this number. */
+	/* Remove any "writer" left by a crash. Wait for confirmation: if the monitor is lent, the
+	 * server may still have our own token there, and our next reader would pass for a
+	 * writer. */
 	if (lock->is_sublock && (dmonitor_unset(shared->monitor, "writer") != 0 ||
 	                         dmonitor_confirm(shared->monitor) != 0))
 		return 0;
@@ -473,8 +473,8 @@ static uint64_t drop_readers(dmonitor_rwlock *lock)
 }
 
 /* Remove an idle lock from the server, without queuing. If a monitor is busy, its owner cleans up
- * when it closes. A reader that closed while this handle held the shared monitor has relied on that
- * rule, so the reader is checked again afterwards. */
+ * when it closes. A reader that closes while we hold the shared monitor thus leaves the clean-up to
+ * us, so check that reader again after exiting. */
 static void clean_up(dmonitor_rwlock *lock)
 {
 	uint64_t reader;

@@ -33,7 +33,7 @@ struct queue {
 	uint64_t length;
 	uint64_t first;    /* the slot of the oldest request */
 	uint64_t last;     /* the highest ticket */
-	uint64_t position; /* the queue position of the given ticket, from 1 */
+	uint64_t position; /* the position, from 1, of the ticket passed to scan_queue() */
 	uint64_t free;     /* the number of free permits */
 	uint64_t slots;    /* the number of slots, with or without a request */
 };
@@ -102,7 +102,7 @@ static int set_own_slot(const dmonitor_semaphore *semaphore, uint64_t held, uint
 	slot[TICKET] = queue.last + 1;
 	if (error == 0)
 		error = slots_set(&semaphore->slots, semaphore->slots.number, slot);
-	/* After a wait without a reply, the other slots are out of date. */
+	/* Grant nothing while the server is unreachable: our copy of the slots is stale. */
 	if (error == 0 && !dmonitor_unreachable(semaphore->slots.shared.session))
 		grant_permits(semaphore);
 	return error;
@@ -126,7 +126,6 @@ static int remove_failed(const dmonitor_semaphore *semaphore, uint64_t from, uin
 	return error;
 }
 
-/* Wait until this handle's request has been granted. */
 static int await(const dmonitor_semaphore *semaphore, int64_t deadline_ns)
 {
 	const struct slots *slots = &semaphore->slots;
@@ -154,7 +153,7 @@ static int await(const dmonitor_semaphore *semaphore, int64_t deadline_ns)
 	}
 }
 
-/* Take a slot. Idle participants can fail unnoticed, so check two existing slots before adding one.
+/* Take a slot. First check two existing slots for participants that failed unnoticed while idle.
  * This keeps the number of slots close to the peak number of participants. */
 static int join(dmonitor_semaphore *semaphore)
 {
@@ -235,8 +234,8 @@ static int request(const dmonitor_semaphore *semaphore, unsigned permits, int64_
 		return shared_exit(&slots->shared, error);
 	}
 	error = shared_exit(&slots->shared, 0);
-	/* An exit that is still in flight cannot be taken back, and the lease protects the permits.
-	 */
+	/* If an outage left the exit unconfirmed, still report success while our lease is valid:
+	 * the exit cannot be withdrawn, and the permits stay ours until the lease expires. */
 	return shared_has_given_up(&slots->shared) && dmonitor_remaining_ms(slots->monitor) > 0
 	           ? 0
 	           : error;
@@ -309,7 +308,7 @@ int dmonitor_semaphore_close(dmonitor_semaphore **address)
 		return 0;
 	struct shared *shared = &semaphore->slots.shared;
 
-	/* An idle handle does not wait for a silent server: other clients remove its slot later. */
+	/* With no permits to return, give up during an outage: others will free our slot later. */
 	shared_begin(shared, semaphore->held == 0 ? dmonitor_clock_now_ns() : 0);
 	error = semaphore->held == 0 ? shared_enter(shared, shared->deadline_ns) : EBUSY;
 	if (error != 0 && !shared_has_given_up(shared))

@@ -1,4 +1,4 @@
-/* shared.c: see shared.h. */
+/* shared.c: access to the monitor that stores a semaphore's, barrier's or rwlock's state. */
 #include "shared.h"
 
 #include <errno.h>

@@ -1,10 +1,6 @@
-/*
- * shared.h: the monitor that all users of a semaphore, barrier or read-write lock share.
- *
- * Each of its variables is an array of 64-bit little-endian integers, so that all architectures
- * read the same values. Each state change writes only one variable, so the state stays consistent
- * if memory runs out between two writes.
- */
+/* shared.h: the monitor that all users of a semaphore, barrier or read-write lock share. Each of
+ * its variables is an array of 64-bit integers, little-endian on all architectures. Each state
+ * change writes only one variable, so running out of memory cannot leave it half done. */
 #ifndef DMONITOR_SYNC_SHARED_H
 #define DMONITOR_SYNC_SHARED_H
 
@@ -39,8 +35,8 @@ int shared_open_numbered(const struct shared *shared, uint64_t number, dmonitor 
 /* The timeout in milliseconds until ${deadline_ns}; -1 if there is no deadline. */
 int64_t shared_left_ms(int64_t deadline_ns);
 
-/* Enclose a call that has a timeout, so that it also ends during an outage. See
- * dmonitor_set_deadline(). */
+/* Call these before and after an operation with a timeout, so that it returns by ${deadline_ns}
+ * even if the server is unreachable. See dmonitor_set_deadline(). */
 void shared_begin(struct shared *shared, int64_t deadline_ns);
 void shared_end(struct shared *shared);
 
@@ -60,7 +56,7 @@ int shared_leave(dmonitor *monitor);
 /* Exit the shared monitor. Returns ${error} if it is not 0, and otherwise the exit's result. */
 int shared_exit(const struct shared *shared, int error);
 
-/* Decode one number of a variable. */
+/* Decode a 64-bit little-endian integer. */
 uint64_t shared_number(const unsigned char *bytes);
 
 /* Read or write the variable ${name}, with the monitor held. The errors are those of dmonitor_get()
@@ -69,8 +65,8 @@ int shared_get(const struct shared *shared, const char *name, uint64_t *numbers,
 int shared_set(const struct shared *shared, const char *name, const uint64_t *numbers,
                size_t count);
 
-/* Commit the changed variables, and report whether the server had space. Use this if they grow,
- * because an exit may not wait for the reply. Other clients may hold the monitor meanwhile. */
+/* Commit the changed variables, and report whether the server had space, which an asynchronous exit
+ * would not. Use this if they grow. Other clients may hold the monitor during this call. */
 int shared_commit(const struct shared *shared);
 
 /* Set the error message for a timeout. Returns EBUSY if ${timeout_ms} is 0, or else ETIMEDOUT. */

@@ -1,4 +1,4 @@
-/* slots.c: see slots.h. */
+/* slots.c: allocates a slot to each user of a semaphore or barrier, and detects failed users. */
 #include "slots.h"
 
 #include <errno.h>
@@ -24,8 +24,8 @@ static int release_monitor(struct slots *slots)
 	return error;
 }
 
-/* A client that crashed while it was opening may have entered the lowest free slot without
- * recording it. The server keeps that slot's monitor until another client enters it. */
+/* A client that crashed while opening may have entered the lowest free slot's monitor without
+ * recording it. Enter and exit that abandoned monitor, or the server would keep it. */
 static void clear_unrecorded_slot(const struct slots *slots)
 {
 	uint64_t number;
@@ -126,8 +126,7 @@ int seats_take(struct slots *slots, uint64_t number)
 	return error != 0 ? error : shared_commit(&slots->shared);
 }
 
-/* Whether a live participant has one of the first ${count} slots. A slot that cannot be read counts
- * as one. */
+/* Whether any of the first ${count} slots has a live participant, or cannot be read. */
 static bool any_alive(const struct slots *slots, uint64_t count)
 {
 	uint64_t numbers[SHARED_NUMBERS_MAX];
@@ -139,7 +138,7 @@ static bool any_alive(const struct slots *slots, uint64_t count)
 	return false;
 }
 
-/* Remove all variables. Without "seats", any that remain after a failure are ignored. */
+/* Remove all variables. The slot count, "seats", goes first, so that leftovers are ignored. */
 static int remove_all(dmonitor *monitor)
 {
 	const char *name = NULL;
@@ -199,7 +198,7 @@ bool slots_has_failed(const struct slots *slots, uint64_t number)
 	if (number == slots->number || shared_has_given_up(&slots->shared) ||
 	    shared_open_numbered(&slots->shared, number, &monitor) != 0)
 		return false;
-	/* Another handle of this session may hold the slot. If none does, the check is local. */
+	/* Try-lock the slot's monitor, unless this session holds it through another handle. */
 	if (dmonitor_check(monitor) == EPERM) {
 		do
 			error = dmonitor_enter_for(monitor, 0);

@@ -25,7 +25,7 @@ struct slots {
 	dmonitor *monitor; /* the monitor of this handle's slot */
 };
 
-/* Open and enter the shared monitor of the ${kind} ${name}. */
+/* Open and enter the shared monitor, which is named KIND:NAME. */
 int slots_open(struct slots *slots, dmonitor_session *session, const char *kind, const char *name);
 
 /* Get the number of slots, whether free or taken. It is 0 for a new object. */
@@ -59,9 +59,9 @@ int slots_close(struct slots *slots, int error);
 /* Whether the participant in slot ${number} has failed. Checking a live one costs two messages. */
 bool slots_has_failed(const struct slots *slots, uint64_t number);
 
-/* Wait on ${condition} until ${left_ms} have passed or it is time to check for failed participants;
- * both give ETIMEDOUT. Checks are rarer with a higher slot ${count}, which makes them costlier, and
- * at a later queue ${position} (from 1), because only the first waiter needs to check often. */
+/* Wait on ${condition}. Returns ETIMEDOUT after ${left_ms}, or earlier when the caller should check
+ * for failed participants. The check interval grows with the slot ${count}, as checks cost more,
+ * and with the caller's queue ${position} (from 1), as only the first must check often. */
 int slots_wait(const struct slots *slots, const char *condition, uint64_t count, uint64_t position,
                int64_t left_ms);
 

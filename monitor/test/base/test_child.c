@@ -13,7 +13,7 @@
 
 #include "monitor/base/child.h"
 
-/* Each child kills its parent. If it survives that, it exits with status 0 after 10 s. */
+/* A child command that kills its parent. If the child survives that, it exits with 0 after 10 s. */
 static const char *const kills_parent[] = { "sh", "-c", "kill -KILL $PPID; exec sleep 10", NULL };
 
 static int kill_parent(void *context)
@@ -23,7 +23,8 @@ static int kill_parent(void *context)
 	return (int)sleep(10);
 }
 
-/* Run ${start} in a new parent. This process adopts the orphan, and so learns how it ended. */
+/* Run ${start} in a new process, whose child kills it. Adopt the orphaned child, and assert that it
+ * dies of ${signal_number}. */
 static void assert_child_gets(int signal_number, void (*start)(void))
 {
 	int status;

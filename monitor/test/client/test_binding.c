@@ -171,7 +171,7 @@ static void only_later_signals_are_discarded(void **state)
 		live_await_waiters(*state, "m", i + 1);
 	}
 	monitor = hold(*state, NULL, LENT);
-	/* Keep the loan across the exit, however slowly this test runs. */
+	/* Keep the monitor cached in the client after the exit, however slowly this test runs. */
 	OK(dmonitor_session_begin(session));
 	monitor->loan.soon_ns = DMONITOR_NS_PER_S;
 	dmonitor_session_end(session);
@@ -263,7 +263,8 @@ static void other_waits_leave_the_eventfd_unread(void **state)
 
 	OK(eventfd_write(event, 1));
 	exits(monitor);
-	/* If the loan has ended, the enter waits for the server and may read the eventfd. */
+	/* If the monitor is no longer cached, dmonitor_enter() waits for the server and may consume
+	 * the eventfd's event. In that case, write the event again. */
 	const uint64_t token = monitor->token;
 	while (dmonitor_enter(monitor) == EINTR)
 		continue;
@@ -313,15 +314,16 @@ static void a_wait_behind_an_abandoned_request_is_interrupted(void **state)
 
 /* ----- Suspended calls ----- */
 
-/* Assert that the eventfd suspends ${call}. A long time slice rules out other causes, and keeps the
- * library from passing the call's grant to the next waiter. */
+/* Assert that a readable eventfd makes ${call} return EINPROGRESS. Pass a long slice_ms to
+ * connect_both(), so that the library's timer neither suspends the call nor passes its grant to the
+ * next waiter. */
 #define SUSPENDS(call)                                                                             \
 	do {                                                                                       \
 		OK(eventfd_write(event, 1));                                                       \
 		assert_int_equal(call, EINPROGRESS);                                               \
 	} while (0)
 
-/* Connect both sessions, and return the other's handle of "m". */
+/* Connect the sessions `session` and `other`, and return the handle of monitor "m" in `other`. */
 static dmonitor *connect_both(const char *endpoint, int64_t slice_ms)
 {
 	const struct dmonitor_options options = { .flags = DMONITOR_INTERRUPTIBLE };

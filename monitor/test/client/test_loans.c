@@ -37,7 +37,8 @@ static int try_enter(dmonitor *monitor)
 	return result;
 }
 
-/* The lease is shortened only now, because a short one could expire while the test is set up. */
+/* Send SIGSTOP to the server, and shorten the session's lease to ${lease_ms}. A lease that was
+ * short from the start could expire during the test's set-up. */
 static void stop_server(dmonitor_session *session, int64_t lease_ms)
 {
 	assert_int_equal(kill(live_server(), SIGSTOP), 0);
@@ -83,7 +84,8 @@ static void a_cached_lock_costs_no_messages(void **state)
 		assert_int_equal(dmonitor_exit(monitor), 0);
 		assert_false(dmonitor_entered(monitor));
 	}
-	/* The bound is loose, because the client returns the loan if this process is delayed. */
+	/* The bound is loose: if this process is delayed, the library returns the cached monitor to
+	 * the server, and needs another ENTER. */
 	enters = live_received(*state, "ENTER");
 	assert_true(enters < TIMES / 2);
 	assert_int_equal(dmonitor_disconnect(&session), 0);
@@ -117,7 +119,8 @@ static void a_cached_lock_needs_no_mutex(void **state)
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
-/* Holding the session's lock keeps the background thread from returning the loan meanwhile. */
+/* The test holds the session's mutex, so that the background thread cannot return the cached
+ * monitor to the server. */
 static void a_cached_lock_is_not_used_once_the_session_check_is_stale(void **state)
 {
 	dmonitor_session *session = live_connect(*state, NULL);
@@ -144,7 +147,8 @@ static void each_use_has_a_new_token_within_one_loan(void **state)
 	assert_true(first > 0 && dmonitor_loan(monitor) == first);
 	assert_int_equal(dmonitor_exit(monitor), 0);
 	assert_int_equal(dmonitor_enter(monitor), 0);
-	/* The loan is the same, unless the client has returned the idle monitor in between. */
+	/* dmonitor_loan() still returns the first token, unless the client has returned the idle
+	 * monitor and received a new grant. */
 	assert_true(dmonitor_token(monitor) > first);
 	assert_true(dmonitor_loan(monitor) == first ||
 	            dmonitor_loan(monitor) == dmonitor_token(monitor));
@@ -187,7 +191,7 @@ static void a_try_lock_gets_a_cached_lock_only_if_it_is_idle(void **state)
 
 	borrow(monitor);
 	while (dmonitor_enter_for(wanted, 0) != 0)
-		continue; /* on a busy machine, the recall may outlast the try-lock */
+		continue; /* a busy machine may return the cached monitor too late */
 	assert_int_equal(dmonitor_exit(wanted), 0);
 	borrow(monitor);
 	assert_int_equal(dmonitor_enter(monitor), 0);
@@ -301,7 +305,8 @@ static int borrow_and_idle(const char *endpoint, void *argument)
 	return 0;
 }
 
-/* The client returns an idle loan by itself, so stopping it afterwards blocks no other client. */
+/* A client returns a cached monitor once it is idle, so stopping that client later blocks no other
+ * client. */
 static void an_idle_borrower_blocks_no_client(void **state)
 {
 	volatile bool *kept = live_shared(sizeof(*kept));
@@ -628,8 +633,8 @@ static void the_limits_of_a_loan_grow_with_the_round_trip_time(void **state)
 	}
 }
 
-/* On a slow network, waiting for a contended monitor can take seconds, so an average of the time
- * between uses would adapt too slowly. */
+/* One quick re-entry must be enough to make the client cache the monitor again. On a slow network,
+ * uses can be seconds apart, so a moving average of the gaps would adapt too slowly. */
 static void on_a_slow_network_one_quick_reentry_restores_lending(void **state)
 {
 	static dmonitor_session session = { .rtt.min_ns = 20 * DMONITOR_NS_PER_MS,
@@ -649,7 +654,7 @@ static void on_a_slow_network_one_quick_reentry_restores_lending(void **state)
 	assert_true(dmonitor_loan_asks(&monitor));
 }
 
-/* Read the replies that have arrived, as the next call would, and return the estimate. */
+/* Read the replies that have arrived, and return the session's estimate of the round-trip time. */
 static int64_t rtt_ns(dmonitor_session *session)
 {
 	pthread_mutex_lock(&session->lock);
@@ -659,8 +664,8 @@ static int64_t rtt_ns(dmonitor_session *session)
 	return min_ns;
 }
 
-/* The client does not enter the monitor, so only a heartbeat can correct the estimate. With a
- * lease of an hour, no regular heartbeat is due. */
+/* Plant a wrong round-trip time, and expect an extra heartbeat to correct it. Nothing else can: the
+ * client sends no request, and with a lease of an hour no regular heartbeat is due. */
 static void a_contended_loan_measures_the_round_trip_time(void **state)
 {
 	const struct dmonitor_options options = { .lease_ms = 3600000 };

@@ -20,8 +20,9 @@ enum { SESSIONS = 400 };
 
 static const struct dmonitor_options idle = { .lease_ms = 3600000, .connect_timeout_ms = 60000 };
 
-/* While this is set, each new session gets a shared mapping of its own. Such a mapping keeps its
- * contents when it is removed from the page table, which then shows whether it was accessed. */
+/* While this is set, each new session is allocated in its own shared mapping. MADV_DONTNEED unmaps
+ * such pages without losing their contents, so the page table shows which sessions were accessed
+ * since. */
 static _Thread_local bool mapping;
 static dmonitor_session *mapped[SESSIONS];
 

@@ -122,7 +122,7 @@ def test_queries_are_unlimited_and_change_nothing(server):
 
 
 def test_a_loan_is_not_recalled(server):
-    """The borrower is not the library, which would return an idle loan after 10 ms."""
+    """The borrower is a raw protocol client, because the library would return an idle cached monitor after 10 ms."""
     with Push(server.tcp, "borrower", lease_ms=600000) as borrower:
         has(borrower.enter("m", lend=True), status="granted")
         same(Monitor(server.tcp).locked(), True)

@@ -36,7 +36,7 @@ library.dmonitor_remaining_ms.restype = ctypes.c_int64
 
 
 def connect(endpoint, **options):
-    """Returns the result and the session."""
+    """Call dmonitor_connect(), and return its error code and the session."""
     session = c_void_p()
     return library.dmonitor_connect(endpoint.encode(), byref(Options(**options)), byref(session)), session
 
@@ -107,7 +107,7 @@ class Holder:
 
 @contextlib.contextmanager
 def serve(bind, wrapper=()):
-    """Another server; yields its process and its endpoint."""
+    """Start an additional server, and yield its process and its endpoint."""
     with subprocess.Popen([*wrapper, os.path.join(BUILD, "monitor_server"), "--bind", bind], stdout=subprocess.PIPE,
                           stderr=subprocess.DEVNULL, text=True) as process:
         try:
@@ -127,7 +127,7 @@ def serve_encrypted(folder):
 # ----- A live holder keeps its lock -----
 
 def test_a_holder_survives_resets_at_any_distance(server):
-    """Ten holders for each of six paths, all at once."""
+    """Reset the connections of ten lock holders, with and without encryption, at each of three round-trip times."""
     def losses(endpoint, rtt_ms):
         relay = Relay(endpoint, rtt_ms)
         with ThreadPoolExecutor(10) as pool:
@@ -174,7 +174,7 @@ def test_a_local_proxy_may_get_the_same_source_port_as_the_client(server):
 
 @own_sockets
 def test_hello_names_the_destination_only_if_it_is_local(_):
-    """NAT can change a remote destination of a direct connection."""
+    """HELLO omits the address of a remote server, because NAT can rewrite that address even if there is no proxy."""
     def hello_to(server):
         connecting = in_background(Client, server.endpoint, connect_timeout_ms=TIMEOUT_MS)
         connection, hello = server.hello()
@@ -327,7 +327,7 @@ def is_closed(connection):
 
 
 def test_connections_that_carried_an_address_stay_open_until_the_next_welcome(_):
-    """The server falls silent, and greets on further connections without welcoming the client."""
+    """The mock server stops replying. It completes the ZMTP handshake of each new connection, but does not reply to HELLO."""
     server = Scripted()
     connecting = in_background(Client, server.endpoint)
     connection, hello = server.hello()
@@ -340,7 +340,7 @@ def test_connections_that_carried_an_address_stay_open_until_the_next_welcome(_)
         same(len(addressed) <= 4, True, "the number of descriptors is bounded")
         connection, hello = server.hello()
         same([is_closed(each) for each in addressed], [False] * len(addressed))
-    # A connection that has ended makes room for one with an address.
+    # Once one of the retained connections is closed, the client may send its address in a HELLO again.
     addressed.pop().close()
     connection.close()
     while hello["address"] == "none":

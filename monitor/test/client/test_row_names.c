@@ -16,7 +16,8 @@
 #include "buffer/bounded_buffer.h"
 #include "monitor/test/support/live.h"
 
-/* The slack covers caches, including malloc's, and is less than 128 bytes for each row. */
+/* SLACK_BYTES is the heap growth allowed for caches, including malloc's. It is small enough to
+ * detect a leak of 128 bytes per row. */
 enum { WARM_UP_ROWS = 50, SLACK_BYTES = 24 << 10 };
 
 static int rows = 200;

@@ -149,7 +149,8 @@ def test_an_older_server_gets_whole_messages(programs):
 
 
 def test_the_bytes_of_a_whole_reply_count_as_progress(programs):
-    """Only the client believes that parts are in use, so the reply is whole. A try is suspended only if it makes progress."""
+    """The relay makes only the client believe that long messages are split into parts, and withholds the end of the unsplit
+    reply. A get with timeout 0 returns EINPROGRESS only if it counts the received bytes as progress."""
     def edit(data):
         data = re.sub(rb'(?s)(.)(\{"status":"success".*)\}', lambda m: bytes([m[1][0] + len(OFFER) - 1]) + m[2] + OFFER, data)
         return data.partition(b"withheld")[0]
@@ -177,7 +178,7 @@ def test_the_reply_to_a_heartbeat_overtakes_parts(programs):
 
 
 class Sender:
-    """Holds the monitor m, and sends parts by hand."""
+    """A raw client that holds the monitor m, and sends a long message one part at a time."""
 
     def __init__(self, server):
         self.client, self.offset = Push(server, "sender", lease_ms=LEASE_MS), 0

@@ -153,7 +153,8 @@ static void *before_guard_page(const void *bytes, size_t size_bytes)
 	return memcpy(pages + page_bytes - size_bytes, bytes, size_bytes);
 }
 
-/* The library's own function, which programs of the first release call. */
+/* Calling through this pointer reaches the library directly, as programs of the first release
+ * do. */
 static int (*volatile connect_released)(const char *, const struct dmonitor_options *,
                                         dmonitor_session **) = dmonitor_connect;
 

@@ -84,7 +84,7 @@ def test_a_delay_after_a_restart_extends_the_grace_period(programs):
     server.send_signal(signal.SIGSTOP)
     time.sleep(1.5)  # the whole grace period
     server.send_signal(signal.SIGCONT)
-    # Earlier libraries close a connection whose HELLO has waited too long, and return after a pause.
+    # Imitate an older library, which closes the connection if HELLO gets no reply in time, and reconnects after a pause.
     for _ in range(2):
         time.sleep(0.1)
         has(slow.resume(), resumed=True)

@@ -90,7 +90,7 @@ static void pass_a_millisecond(void)
 	step((struct dmonitor_event){ .kind = DMONITOR_EVENT_TICK });
 }
 
-/* Bob fails to enter ${row}: by a failed try, a cancellation or a timeout. */
+/* Make Bob's ENTER of the monitor ${row} fail: as a try-lock, by cancellation, or by timeout. */
 static void fail_to_enter(int row)
 {
 	EXPECT("ann", ENTER, row, -1, GRANTED);
@@ -132,7 +132,8 @@ static void reported_outcomes_do_not_accumulate(void **state)
 		if (row % 100 == 50)
 			start();
 	}
-	/* The 4 further rows are the core's own, two clients, and the last ENTER's outcome. */
+	/* The 4 extra journal rows hold the core's state, two clients, and the last ENTER's
+	 * result. */
 	assert_int_equal(rows(), OUTCOMES_KEPT + 4);
 	for (int row = NAMES - OUTCOMES_KEPT; row < NAMES; row++)
 		assert_int_equal(ask("bob", DMONITOR_ACTION_CHECK_GRANT, row, -1)->status,
@@ -140,7 +141,8 @@ static void reported_outcomes_do_not_accumulate(void **state)
 		                              : DMONITOR_STATUS_TIMEOUT);
 	assert_int_equal(ask("bob", DMONITOR_ACTION_CHECK_GRANT, 0, -1)->code,
 	                 DMONITOR_CODE_NOT_WAITING);
-	/* A reported outcome gives no right to exceed the limit. */
+	/* The limit also applies to a monitor for which the core still stores Bob's failed
+	 * ENTER. */
 	EXPECT("bob", ENTER, 0, -1, GRANTED);
 	EXPECT("bob", ENTER, NAMES - 1, -1, GRANTED);
 	assert_int_equal(ask("bob", DMONITOR_ACTION_ENTER, NAMES - 2, -1)->code,
@@ -183,7 +185,8 @@ static void only_newer_abandoned_flags_displace_older_ones(void **state)
 		assert_int_equal(is_abandoned(row), row >= NAMES - LIMIT);
 }
 
-/* Records of earlier releases must replay, and their journals must not keep a server full. */
+/* Without options.forgets, as in a replay of an older release, abandoned monitors count towards the
+ * limit. A current server that loads such a full journal must accept new monitors. */
 static void an_upgrade_frees_a_server_that_flags_have_filled(void **state)
 {
 	(void)state;

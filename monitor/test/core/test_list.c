@@ -88,7 +88,8 @@ static void a_monitor_that_exists_throughout_is_listed(void **state)
 			if (number < FIRST)
 				seen[number] = true;
 		}
-		/* A page has 100 monitors and owners, plus the rest of a hash bucket. */
+		/* The limit of 100 counts monitors and owners alike. A page also finishes its last
+		 * hash bucket, so its size varies. */
 		assert_in_range(list->count, 1, 100);
 		next = list->next;
 		pages++;
@@ -177,8 +178,8 @@ static void waiters_are_grouped_by_condition_in_fifo_order(void **state)
 	memcpy(original, listed, sizeof(original));
 	assert_string_equal(listed[0].id, "A0");
 	assert_string_equal(listed[1].id, "C2");
-	/* Of all lists of four of these clients, the model accepts only the two orders of the
-	 * groups. */
+	/* Try all 256 lists of four of these clients. The reference model must accept only the two
+	 * that group them by condition, each group in FIFO order. */
 	for (int list = 0; list < 256; list++) {
 		char order[5] = "";
 

@@ -127,7 +127,8 @@ static const char *send_request(int who, struct dmonitor_request request)
 
 #define DEFAULT(field, value) ((field) = (field) ? (field) : (value))
 
-/* Complete and send ${request}. Its timeout_ms is 0 for none, and NO_WAIT for 0. */
+/* Fill in the defaults of ${request}, send it, and return the trace of replies. Here, a timeout_ms
+ * of 0 means no timeout, and NO_WAIT means a timeout of 0. */
 static const char *ask(int who, struct dmonitor_request request)
 {
 	struct client *client = &world.clients[who];

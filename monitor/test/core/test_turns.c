@@ -1,4 +1,4 @@
-/* test_turns.c: scripted tests of broadcasts in turns, which wake one waiter at a time. */
+/* test_turns.c: scripted tests of broadcasts that wake their waiters one at a time ("in turns"). */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

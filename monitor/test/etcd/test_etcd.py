@@ -251,8 +251,8 @@ def test_invalid_journals_are_refused(_):
 
 
 def through(answer):
-    """The options of a server whose requests go to `answer(path, fields)`. That returns the response, an HTTP error
-    status, or None to close the connection."""
+    """Start a mock etcd gateway, and return the options that make a server use it. The gateway calls `answer(path, fields)`,
+    which returns the response, an HTTP error status, or None to close the connection."""
     class Gateway(Silent):
         def do_POST(self):
             fields = answer(self.path.removeprefix("/v3/"), json.loads(self.rfile.read(int(self.headers["Content-Length"]))))
@@ -268,7 +268,8 @@ def through(answer):
 
 
 def test_a_claim_that_comes_late_does_not_count(_):
-    """A delayed claim to leadership has a lease that is never renewed, so accepting it could lead to two leaders."""
+    """The server's first attempt to take the leader key reaches etcd late. That attempt's lease is no longer renewed, so relying
+    on it could lead to two leaders."""
     with Etcd(servers=1) as etcd:
         claims, renewed = [], []
 

@@ -42,7 +42,7 @@ def refused(etcd, text, *options, **environment):
 
 
 def enable_authentication(etcd):
-    """Returns a function that sends a request as root."""
+    """Turn on etcd's authentication, and return a function that sends a request as root."""
     root = {"name": "root", "password": "secret"}
     assert etcd.post("auth/user/add", root) and etcd.post("auth/user/grant", {"user": "root", "role": "root"})
     assert etcd.post("auth/enable", {})
@@ -188,7 +188,7 @@ def test_certificate_errors_are_named_and_replaced_files_are_read(server):
             etcd.members[0].kill()
             etcd.members[0].wait()
             issue("member", "new", **faults)
-            install_client(client_authority)  # while no connection reads the file
+            install_client(client_authority)  # etcd is down, so no handshake can read a half-written certificate
             etcd.start_member(0)
 
         etcd.commands[0] += "--cert-file member --key-file member.key --client-cert-auth --trusted-ca-file new".split()

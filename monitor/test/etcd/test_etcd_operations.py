@@ -27,7 +27,7 @@ MANY = {f"v{i}": b"new" for i in range(1300)}  # more rows than one transaction 
 
 
 def start_standby(etcd, number):
-    """Returns when the standby has seen the leader."""
+    """Start server `number` as a standby, and wait until it has seen the leader."""
     requests = []
     etcd.start(number, *through(lambda path, fields: requests.append(path) or etcd.forward(path, fields)))
     until(lambda: len(requests) > 2, "the standby polls")
@@ -38,7 +38,8 @@ def leader_lease(etcd):
 
 
 def check_deposition(depose, *, cut_off):
-    """The old server exits although it is idle, and its successor outwaits the last reply that it can send."""
+    """After `depose` removes the leader, the old server must exit even if idle. Its successor must not serve until the old server
+    can no longer reply to clients."""
     turns, connected = [], threading.Event()
     with Etcd() as etcd:
         def answer(path, fields):
@@ -81,7 +82,8 @@ def test_the_lease_of_an_isolated_server_is_revoked(_):
 
 
 def test_a_released_server_loses_its_lease_with_its_key(_):
-    """Release 0.2.0 checks only its lease. A server that fails during the wait must not shorten it for the next."""
+    """A leader of release 0.2.0 checks only its etcd lease, so its successor must revoke that lease and wait TRUSTED_S. If that
+    successor fails, the next one must still wait."""
     with Etcd() as etcd:
         lease = {"ID": etcd.post("lease/grant", {"TTL": 600})["ID"]}
         etcd.post("kv/put", {"key": encode("test/leader"), "lease": lease["ID"]})
@@ -184,7 +186,7 @@ def test_an_interrupted_restore_is_never_served(_):
 
 
 def script(etcd, text, member=0):
-    """The page's code block that contains the text, with this cluster's addresses."""
+    """Return the shell block of docs/failover.md that contains `text`, rewritten with this cluster's addresses."""
     block, = (block for block in re.findall(r"```sh\n(.*?)```", PAGE, re.S) if text in block)
     block = re.sub(r"(--name |urls http://)e1", rf"\g<1>e{member + 1}", block).replace("restored", f"restored{member}")
     for number, command in enumerate(etcd.commands):
@@ -288,7 +290,7 @@ def test_a_restore_respects_the_quota(_):
         same(etcd.turns(), turns)
         until(lambda: not etcd.ask("kv/put", key="ballast", value="x" * 100000), "etcd is full")
         fails(etcd.run("--restore", small), "compact")
-        for _ in range(3):  # etcd sometimes still reports a lack of space after the first time
+        for _ in range(3):  # etcd may still report a lack of space after the first "alarm disarm"
             follow(etcd, "alarm disarm")
             status, output = etcd.run("--restore", small)
             if "database space exceeded" not in output:

@@ -1,7 +1,6 @@
-/*
- * fuzz_log.c: any bytes as a journal's log, first as they are and then with correct checksums. The
- * reader stays within the log, and after damage to any one byte it passes on only earlier rows.
- */
+/* fuzz_log.c: parse arbitrary bytes as a journal's log, first unchanged and then with correct
+ * checksums. The reader must stay in bounds, and after a byte is corrupted, return only the rows
+ * before that byte. */
 #include <errno.h>
 #include <string.h>
 #include <sys/mman.h>

@@ -88,8 +88,8 @@ static void parse_own_output(void)
 	parse_all(bytes, size_bytes, false);
 }
 
-/* Treat the input as texts and bodies of parts and acknowledgements, each ended by a newline, which
- * arrive while a long message is being sent. */
+/* Fuzz the protocol that splits long messages into parts. Each input line is one received frame: a
+ * part's header, its body, or an acknowledgement. A long message is being sent meanwhile. */
 static void take_parts(const unsigned char *bytes, size_t size_bytes)
 {
 	static const char value[4 * WHOLE_BYTES];
@@ -119,7 +119,7 @@ static void take_parts(const unsigned char *bytes, size_t size_bytes)
 	dmonitor_parts_fini(&parts);
 }
 
-/* A greeting that asks for encryption is not a plain one. */
+/* Check that a greeting that asks for encryption is never taken for an unencrypted one. */
 static void check_encryption(const unsigned char *bytes, size_t size_bytes)
 {
 	unsigned char greeting[ZMTP_GREETING_BYTES];

@@ -31,7 +31,7 @@ def cli(server, *words):
 
 
 def restart_stale(server, *options):
-    """Restarts the server with a journal that has another inode."""
+    """Restart the server on a copy of its journal. The new inode makes the server treat the journal as stale."""
     server.kill(signal.SIGTERM)
     shutil.copy(server.journal, server.journal + ".copy")
     os.rename(server.journal + ".copy", server.journal)

@@ -295,7 +295,8 @@ def test_a_full_disk_is_waited_for(_):
         ballast = f"/proc/{server.process.pid}/root{folder}/ballast"
         monitor = dmonitor.DistributedMonitor("stock", server.ipc)
         with monitor:
-            monitor.variables["items"] = "y" * 300000  # overwriting it needs no more space, so the server accepts that
+            # overwriting this value later needs no more space, so the server will accept that write on a full disk
+            monitor.variables["items"] = "y" * 300000
         with open(ballast, "wb", buffering=0) as file:
             try:
                 while True:
@@ -429,7 +430,8 @@ def test_a_backlog_above_a_lowered_limit_can_be_drained(_):
 
 def test_a_restored_backup_has_the_items_that_were_reserved(_):
     def copy_with_a_reservation():
-        """The hold-off lasts a lease, so the lease is short. On a busy machine it may expire before the copy is made."""
+        """Copy the journal while an item is reserved. The lease is short because a restored server waits it out before serving.
+        Returns the copy's path, or False if the lease expired too early."""
         name = os.urandom(4).hex()
         with Push(server.ipc, name, lease_ms=1000) as client:
             Queue(client, "q").ask("TAKE", reserve=True)

@@ -37,7 +37,7 @@ def test_a_journal_that_is_damaged_while_in_use_loses_nothing(programs):
         site.cli("put", "q", "item")
         with Push(site.tcp, "owner", lease_ms=60000) as owner:
             owner.enter("held")
-            if damage == ": >$J-wal":  # the -wal file is empty until the log is folded into the database
+            if damage == ": >$J-wal":  # the -wal file is empty until the server applies its -log file to the database
                 site.await_fold()
             with site.logs(REWRITES):
                 shell(site, damage)
@@ -93,10 +93,11 @@ def test_a_leftover_wal_file_is_not_applied_to_a_copy(programs):
             site.await_fold()
             shell(site, "rm -f copy;" + backup)
         copy = Path("copy").read_bytes()
-        site.use("m", v=b"new")  # this may be only in the log, which must not be applied either
+        site.use("m", v=b"new")  # this change may be only in the -log file, which must not be applied to the restored copy
         site.kill()
         shell(site, restore + " copy $J")
-        site.refuses("-wal is left over", "--state", directory)  # a server that accepts the journal prints another error
+        # the invalid --state stops a server that wrongly accepts the journal
+        site.refuses("-wal is left over", "--state", directory)
         assert Path(site.journal).read_bytes() == copy
         os.remove(site.journal + "-wal")
         site.refuses("not a regular file", "--state", directory)  # a failed start must not make the copy look current
@@ -119,7 +120,7 @@ def has_old_layout():
 
 
 def released_site(programs):
-    """The journal of release 0.2.0, as that release left it on this machine."""
+    """Return a Site with a journal of release 0.2.0, whose stored inode is patched so that it does not look like a copy."""
     site = Site(programs)
     Path("journal").write_bytes(RELEASED)
     about = os.stat("journal")

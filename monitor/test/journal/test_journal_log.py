@@ -1,4 +1,4 @@
-"""Tests of the log in front of a journal file, and of storage as containers provide it."""
+"""Tests of a journal's write-ahead log (the -log file), and of the kinds of storage that containers provide."""
 import fcntl
 import glob
 import itertools
@@ -37,7 +37,8 @@ ssize_t pread(int file, void *bytes, size_t size, off_t offset) {
 }
 """
 
-# Fails one read of the journal's files. The read of the log's first record is short, as in front of a bad sector.
+# A preloaded library that fails read number $FAIL of the journal's files. It also makes the read of the log's first record return
+# too few bytes, as happens just before a bad sector.
 FAILING_SHIM = r"""
 #include <errno.h>
 #include <stdio.h>
@@ -77,7 +78,7 @@ int statx(int at, const char *path, int flags, unsigned mask, struct statx *stat
 
 
 def preloading(programs, source):
-    """A command that runs what follows with this shim."""
+    """Compile `source`, and return a command prefix that preloads the resulting library."""
     return shutil.which("env"), *map("=".join, programs.shim(source).items())
 
 
@@ -113,7 +114,8 @@ def checksum(offset, data):
 
 
 def prepend_records(path, sizes):
-    """Put records of these sizes, which all write one row, and a record that deletes it, in front of the log's own records."""
+    """Insert padding records of the given `sizes` at the start of the log. They all write one row, which one more record
+    deletes."""
     old = Path(path).read_bytes()
     log, at = bytearray(old[:16]), 16
     generation, = struct.unpack_from("=Q", old, 8)
@@ -146,7 +148,7 @@ def test_recovery_backup_and_restore_include_the_log(programs):
 
 
 def test_a_long_log_needs_little_memory(programs):
-    """The file keeps its greatest length, whether it has many records or few."""
+    """A log file never shrinks, so it can exceed the memory limit whether it has many records or few."""
     if b"libasan" in Path(BUILD, "monitor_server").read_bytes():
         raise Skip("the sanitizer cannot run under a memory limit")
     for journal, sizes in ("few", []), ("many", [MIB] * 15 + [1000] * 1000):
@@ -194,7 +196,7 @@ def test_a_backup_is_complete_if_a_fold_overwrites_the_log_meanwhile(programs):
 
 
 def test_a_read_error_is_not_taken_for_damage(programs):
-    """Following the advice for a damaged journal would lose its data. Each read fails in turn, until the server starts."""
+    """Fail each read in turn. The server must not report damage, because the recovery advice for damage would lose data."""
     wrapper = preloading(programs, FAILING_SHIM)
     site = crashed(programs)
     for number in itertools.count():
@@ -229,7 +231,8 @@ def test_a_shutdown_leaves_one_file_for_any_release(programs):
 
 
 def test_the_state_file_is_free_when_a_standby_gets_the_journal(programs):
-    """The server runs only while this process sleeps, so the second lock is tried at once."""
+    """An exiting server must unlock the state file before the journal. It runs at idle priority on our CPU, so we try the state
+    file's lock as soon as the journal's is released."""
     os.sched_setaffinity(0, [min(os.sched_getaffinity(0))])
     site = Site(programs)
     for _ in range(3):

@@ -36,7 +36,7 @@ class File:
 
 
 def survivors(changes, chance, tear):
-    """Some of the unsynced changes, or of their sectors, in any order."""
+    """Choose at random the unsynced changes that survive a power failure, and their order. `tear` splits them into sectors."""
     if tear:
         changes = [piece for change in changes for piece in sectors(*change)]
     keep = chance.choice((0, 0.5, 0.9, 0.9, 1))
@@ -51,7 +51,7 @@ def sectors(offset, data):
 
 
 class Disk:
-    """One directory. Its entries are durable only once the directory itself is synced."""
+    """A simulated disk with one directory, whose entries are durable only once the directory itself is synced."""
 
     def __init__(self):
         self.files, self.synced, self.unsynced = {}, {}, []
@@ -83,7 +83,8 @@ def read_trace():
 
 
 def run_traced(programs, sync):
-    """Returns the successive states, and for each the index of the event that acknowledges it."""
+    """Run a workload on a traced server. Returns each successive state (variables, items), and the trace index of the reply that
+    acknowledged each."""
     site, states, acknowledged = Site(programs, programs.folder + "/disk/journal"), [({}, [])], [0]
 
     def confirm(values, items):

@@ -58,7 +58,7 @@ def rows(path):
 
 
 def same_rows(path, released):
-    """Later versions may append columns, and improve the advice on how many runs a verdict needs."""
+    """Compare a CSV file with a release's version, ignoring added columns and the estimated number of runs needed."""
     def stable(table):
         return [{name: re.sub(r"needs about \d+ runs", "needs more runs", cell) for name, cell in row.items()} for row in table]
 
@@ -175,7 +175,7 @@ def take_all(queue, **fields):
 
 
 def resumed(server, name, session, seq, queue_name, handle):
-    """Returns the queue handle of a session that the journal has stored."""
+    """Resume a session that is stored in the journal, and return a Queue for its open handle."""
     queue = Queue.__new__(Queue)
     queue.client, queue.fields = Push(server.tcp, name, hello=False), {"queue_name": queue_name, "handle": handle}
     has(queue.client.hello(session=session), resumed=True, last_seq=seq)
@@ -184,7 +184,8 @@ def resumed(server, name, session, seq, queue_name, handle):
 
 
 def check_queue(server, facts, with_sessions):
-    """Compares every item with what the release told its clients. Without sessions, reserved items have come back."""
+    """Check the queue against `facts`, which records what the old release reported to its clients. If the sessions were not
+    restored, their reserved items must be back in the queue."""
     ready, failed, limit = [], [], 3
     for item in facts["items"]:
         identity, value, deliveries = int(item["id"]), bytes.fromhex(item["hex"]), item["deliveries"]
@@ -247,7 +248,8 @@ def check_journal(journal, facts_path, with_sessions):
 
 
 def adopt(journal):
-    """Makes a copy pass for the original, whose inode the journal stores. Changes in the -wal file stay there."""
+    """Store a copied journal's new inode in it, so that the server takes it for the original. The -wal file is not
+    checkpointed."""
     about = os.stat(journal)
     subprocess.run(["sqlite3", journal, ".dbconfig no_ckpt_on_close on",
                     f"UPDATE server SET value = '{about.st_dev}:{about.st_ino}' WHERE name = 'file'"],
@@ -255,7 +257,8 @@ def adopt(journal):
 
 
 def load_as_stale(journal):
-    """A server closes the sessions of a copied journal. A restore then cancels the wait for their long leases."""
+    """Load a copied journal, which closes its sessions. Then run --restore, so that the next server need not wait for their
+    leases."""
     with serving("--journal", journal) as server:
         found = status(server)
         assert found["sessions"] == 0 and found["holdoff_ms"] > 5000, found
@@ -339,7 +342,7 @@ def test_merge_reproduces_every_file_of_the_results(server):
 
 
 def test_results_with_faults_and_samples_are_shown_and_drawn(server):
-    charts = "histogram", "timeline", "fairness", "breakdown", "faults"  # one for each file of details
+    charts = "histogram", "timeline", "fairness", "breakdown", "faults"  # one chart for each file of detailed results
     for version in unpacked(server, WITH_FAULTS):
         for suite in WITH_FAULTS[version]:
             runs = rows(f"{suite}/performance_results_distributed.csv")

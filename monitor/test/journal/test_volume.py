@@ -76,7 +76,7 @@ class Volume(Site):
         self.start(*options)
 
     def usage(self):
-        """The ratio that the manual's alert watches."""
+        """Return the journal's size as a fraction of its quota, from /metrics. The manual's alert uses this ratio."""
         address = re.findall(r"127.0.0.1:\d+", self.programs.log())[-1]
         with urllib.request.urlopen(f"http://{address}/metrics", timeout=30) as reply:
             found = dict(re.findall(r"^dmonitor_journal_(\w+)_bytes (.*)", reply.read().decode(), re.M))
@@ -106,7 +106,8 @@ def test_the_server_does_not_fill_a_small_volume_with_its_own_files(programs):
 
 
 def test_scattered_changes_do_not_outgrow_the_volume(programs):
-    """Each small value is on another page, so a fold of their changes is far larger than its log."""
+    """Each small value is on a different SQLite page, so applying their changes to the database writes far more than the log
+    holds."""
     site = Volume(programs, "4m").start("--sync", "process")
     with Push(site.tcp, "client") as client:
         for number in range(350):

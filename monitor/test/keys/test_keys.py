@@ -273,7 +273,7 @@ def failed(done, *needles):
 
 
 def reload(server):
-    """Make the server reload its key file, and return its log up to the outcome."""
+    """Make the server reload its key file, and return its log up to the line that reports success or failure."""
     server.process.send_signal(signal.SIGHUP)
     log = ""
     for line in server.process.stderr:
@@ -298,7 +298,7 @@ def may_use(endpoint, monitor):
         return False
 
 
-# Both keys of this pair contain the comment sign.
+# Both keys of this pair contain "#", which otherwise starts a comment in a key file.
 HASH_SECRET = "*#%?7m$By47RG]}&Z&J}:%Y*-:v9bY}%:?#4WNK="
 HASH_PUBLIC = ":Ryy&0ZMgqT0E8C@&x4b1Av%E2-72i[>KSN.@fx#"
 KEY = "a" * 40

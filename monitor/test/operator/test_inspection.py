@@ -71,7 +71,7 @@ def test_clients_shows_what_each_client_holds_and_waits_for(_):
             [idle.id, 'Zoë "%s"', "TCP", "-", "yes", "-", "-"]])
         listed = clients(guarded(server))
         same(len({client["address"] for client in listed.values()}), 5)
-        # The comparison of all fields also shows that there is no secret.
+        # Comparing all fields also proves that the listing leaks no secret.
         same(clients(guarded(server), worker.id), {worker.id: {
             "id": worker.id, "label": "", "address": listed[worker.id]["address"], "key_name": "ann", "user": "", "connected": True,
             "holds": [{"queue_name": "jobs", "reserved": 1}], "holds_length": 1,

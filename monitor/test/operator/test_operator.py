@@ -367,7 +367,8 @@ def test_get_reads_a_monitor_at_its_limits(server):
 
 
 def release_rules(server):
-    """What show reports for the library, a client that hides its address, and a client without an address."""
+    """Return the "release" field of `dmonitor show` for three owners: the library, a client that hides its address, and a client
+    that sends no address."""
     with dmonitor.Lock("a", server.tcp), Push(server.tcp, "b", address="none") as hidden, Push(server.tcp, "c") as old:
         hidden.enter("b")
         old.enter("c")
@@ -445,7 +446,7 @@ def test_set_and_unset_give_up_on_a_held_monitor(server):
 
 @options("--lease-ms", "60000")
 def test_timeout_limits_the_wait_for_a_silent_server(server):
-    """Each relay forwards nothing that contains its text. Without --timeout, `set` would wait for the whole lease."""
+    """Each relay drops the requests of one action. Without --timeout, `set` would wait for the whole lease."""
     def without(text):
         return Relay(server.tcp, requests=lambda data: b"" if text in data else data)
 
@@ -462,7 +463,7 @@ def test_timeout_limits_the_wait_for_a_silent_server(server):
 
 
 def test_an_option_without_effect_causes_a_warning(server):
-    """The subcommands fail at once on the invalid endpoint or file."""
+    """`obeyed` lists the options that each subcommand uses. An invalid endpoint or file makes each run end at once."""
     obeyed = {
         "ping": "server json timeout", "list": "server json sort held timeout", "show m": "server json timeout",
         "top": "server", "deadlocks": "server json timeout", "evict a": "server timeout", "metrics": "server timeout",
@@ -569,7 +570,7 @@ def test_the_log_names_a_crashed_client(server):
 def test_the_log_names_a_client_that_exceeds_the_hold_limit(server):
     hung = dmonitor.Lock("c", server.ipc)
     hung.acquire()
-    with Push(server.tcp, "next") as successor:  # never exits, because the limit applies to it too
+    with Push(server.tcp, "next") as successor:  # sends no EXIT, which could fail: --max-hold-ms applies to this client too
         has(successor.enter("c"), status="granted", abandoned=True)
         same("it held c" in logged(server, "exceeded --max-hold-ms"), True)
     try:

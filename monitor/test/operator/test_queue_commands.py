@@ -27,7 +27,7 @@ def start(server, *words, **how):
 
 
 def finish(process, exit_status=0, stdin=None):
-    """The pipes close only when the process and all its descendants have exited."""
+    """Wait until the process and all descendants have closed its pipes. Check the exit status, and return stdout and stderr."""
     output, errors = process.communicate(stdin, timeout=30)
     same(process.returncode, exit_status, errors)
     return output, errors
@@ -232,7 +232,8 @@ def alone():
 
 
 def test_the_signals_of_a_job_use_up_its_delivery(server):
-    """The worker is stopped, so it looks up the signal's sender only after that process has exited."""
+    """A delivery counts if the job itself signals its worker. Some jobs first send SIGSTOP, so that the worker looks up the
+    signal's sender only after that sender has exited."""
     for script in ("kill 0", "trap 'kill 0' EXIT", "kill -INT 0", "kill -HUP 0", "kill -QUIT 0", "kill -9 0", "kill $PPID",
                    "kill -9 $PPID", "kill -9 $worker", "kill -HUP $worker; kill $worker; sleep 50", "env kill 0",
                    "(kill 0; sleep 50) & wait", "kill -STOP $worker; trap '' TERM; kill 0",
@@ -431,7 +432,7 @@ def test_an_older_server_is_reported(server):
 
 
 def test_timeout_limits_every_wait(server):
-    """Each relay drops one action. Only a starved machine fails to reach the server in time in the last two cases."""
+    """Each relay drops one action. The last two cases drop nothing, and are retried because a busy machine can still time out."""
     def exit_status(action, words):
         relay = Relay(server.tcp, requests=lambda data: b"" if action in data else data)
         return command(relay, "--timeout", "0.05", *words.split()).returncode

@@ -35,7 +35,7 @@ def await_queued(server, monitor, count=1):
 
 
 class Job:
-    """A run whose command prints its parent's process ID when it is ready."""
+    """A `dmonitor run` process, whose command prints its parent's process ID when it is ready."""
 
     def __init__(self, via, *words, **how):
         self.process = subprocess.Popen([TOOL, "--server", via.tcp, "run", *words], text=True, start_new_session=True,
@@ -70,7 +70,8 @@ def stubborn(server, name, *words, via=None):
 
 
 def successor(server, name, *words):
-    """Wait for the monitor; return what the next command finds."""
+    """Run another command under the monitor. Returns "overlap" if the previous command still locks its file, followed by
+    DMONITOR_ABANDONED or "clean"."""
     script = 'flock -n "$0" true || echo overlap; echo "${DMONITOR_ABANDONED-clean}"'
     return stdout(server, "run", *words, name, "sh", "-c", script, os.path.join(server.folder, name)).split()
 
@@ -211,7 +212,7 @@ def test_a_killed_run_frees_the_monitor_after_its_command_and_counts_as_a_crash(
 
 
 def test_a_run_without_spare_descriptors_still_terminates_descendants(server):
-    """The lowest limit with which a run starts leaves it no free descriptor. The output ends when `sleep` is gone."""
+    """At the lowest descriptor limit that lets `dmonitor run` start, it has none to spare. EOF shows that `sleep` was killed."""
     for limit in range(4, 32):
         done = subprocess.run(["prlimit", f"--nofile={limit}", TOOL, "--server", server.tcp, "run", "m", "sh", "-c",
                                "setsid -f sleep 40; kill -9 $$"], capture_output=True, timeout=30)
@@ -256,7 +257,8 @@ def test_only_the_next_command_that_runs_learns_of_a_crash(server):
     same(successor(server, "m"), ["clean"])
 
 
-# Prints each signal that it receives. SIGQUIT, sent after another signal, shows that no copy of that one follows.
+# A program that prints each signal it receives. Tests send SIGQUIT as an end marker, to check that the previous signal arrived
+# only once.
 LISTENER = """
 import os, signal
 numbers = {signal.SIGHUP, signal.SIGINT, signal.SIGQUIT, signal.SIGTERM, signal.SIGUSR1, signal.SIGUSR2}

@@ -14,7 +14,7 @@ grep 'You need 10 consumers' answer results/latest/report.html
 test -s results/latest/report.html
 if command -v gnuplot; then ls results/latest/charts/*.png; fi
 
-# A real run needs the server and the checker. The trace is named as in the README.
+# A real-time run needs the installed server and checker. The second scenario uses the trace path that the README gives.
 printf '%s\n' '[scenario real]' 'items = 10' 'record = yes' 'repetitions = 1' >real.ini
 printf '%s\n' '[scenario mine]' 'clock = virtual' 'trace = configs/synthetic-requests.csv' 'trace_time = timestamp' >mine.ini
 "$1" run --no-plots real.ini

@@ -158,7 +158,7 @@ tilde_is_refused()
 }
 check "a PREFIX with an unexpanded ~ is refused" tilde_is_refused
 
-# -q runs no recipe, and -p prints the rules.
+# is_serial ARGUMENT...: the Makefile disables parallel jobs for these arguments. -qp prints the rules without running them.
 is_serial()
 {
 	make -qp B="$folder/serial" "$@" 2>/dev/null | grep -q '^\.NOTPARALLEL:'

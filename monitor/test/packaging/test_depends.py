@@ -10,7 +10,7 @@ from runner import ROOT, Skip, main, same
 
 DEBIAN = ROOT / "debian"
 SHELL_WORDS = {"set", "[", "echo", "exit", "true", ":", "fi", "esac", "done", "case", "for"}
-# The package's own program, and one that runs only if /run/systemd/system exists.
+# Programs that need no dependency: the package's own, and systemctl, which runs only if /run/systemd/system exists.
 PRESENT = {"/usr/bin/monitor_server", "systemctl"}
 
 
@@ -21,7 +21,8 @@ def commands(script):
     while inner := re.search(r"\$\(([^()]*)\)", script):
         found |= commands(inner[1])
         script = script.replace(inner[0], "")
-    script = re.sub(r"(?m)^\s*[^\s(]*\)", "", re.sub(r"\"[^\"]*\"|'[^']*'|\\\n|>&", "", script))  # strings, case patterns
+    # remove strings and case patterns
+    script = re.sub(r"(?m)^\s*[^\s(]*\)", "", re.sub(r"\"[^\"]*\"|'[^']*'|\\\n|>&", "", script))
     for command in re.split(r"[\n;|&]", script):
         found.update(re.sub(r"^\s*((if|then|elif|else|while|until|do|exec|!|\w+=\S*)(\s+|$))*", "", command).split()[:1])
     return found - SHELL_WORDS

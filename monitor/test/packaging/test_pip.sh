@@ -23,8 +23,8 @@ git -C "$folder/source" init -q
 git -C "$folder/source" -c core.compression=0 add -A
 git -C "$folder/source" -c user.name=test -c user.email=test@localhost commit -qm "as it is"
 
-# This compiler copies the objects of BUILD, except those that depend on the Python, to save minutes. It behaves as if the headers
-# and libraries that match the pattern ABSENT were not installed, and as if the source BROKEN had an error.
+# A compiler wrapper that saves minutes by copying object files from BUILD, except those that depend on the Python version. It
+# fails for headers and libraries that match $ABSENT, and for the source file $BROKEN.
 cat >"$folder/cc" <<END
 #!/bin/sh
 for word; do
@@ -46,7 +46,7 @@ env="$folder/an env"
 bundled=$("$python" -c 'import ensurepip, glob, sysconfig
 print(*glob.glob((sysconfig.get_config_var("WHEEL_PKG_DIR") or ensurepip.__path__[0] + "/_bundled") + "/pip-*.whl"))')
 "$python" -m zipfile -e "$bundled" "$folder/pip"
-# pip_of PYTHON WORD...: one copy of pip serves all environments.
+# pip_of PYTHON ARGUMENT...: run the shared copy of pip with the interpreter PYTHON.
 pip_of()
 {
 	interpreter=$1
@@ -87,7 +87,7 @@ check "pip installs without GSL" with ABSENT=gsl pip install --no-compile --targ
 check "pip installs without SQLite" with ABSENT=sqlite3 pip install --no-compile --target "$folder/no sqlite" "$folder/source"
 check "pip builds a wheel" pip wheel -w "$folder" "git+file://$folder/source"
 
-# The system's Python poses as one that has its own C++ library, like conda's, and only a static libpython.
+# Make the system's Python look like conda's, with its own C++ library and only a static libpython.
 other="$folder/other python"
 mkdir -p "$other/lib"
 ln -s /usr/bin "$other/bin"
@@ -117,7 +117,7 @@ ln -s "$env/bin/performance_test" "$folder/link"
 check "the shipped scenarios run, through a symbolic link" "$(dirname "$0")/run_shipped.sh" "$folder/link"
 check "the manual is installed" ls "$env/share/man/man1/dmonitor.1" "$env/share/doc/dmonitor/docs/installing.md"
 
-# launch() runs in another process than the workers, so both have to pass the assertions.
+# A benchmark engine that asserts which Python loads it, both in the process that calls launch() and in the workers.
 cat >"$folder/engine.py" <<'END'
 import os, select, subprocess, sys
 import dmonitor, only_here
@@ -155,7 +155,7 @@ check "a script that starts a server runs" "$env/share/dmonitor/engines/redis.py
 check "pip uninstalls" pip uninstall -y dmonitor
 check "no file remains" sh -c "find '$env' ! -type d | sort | diff '$folder/before' -"
 
-# The installations that lack dependencies.
+# Test the installations that were built with dependencies missing.
 server=ipc://@pip-$$
 : >"$folder/listening"
 "$folder/no gsl/bin/monitor_server" --bind "$server" >"$folder/listening" &

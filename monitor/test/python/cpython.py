@@ -7,7 +7,7 @@ from runner import Failure, Skip, main
 
 
 def skip_all(*patterns):
-    """Without the suite the names of its tests are unknown, so report patterns that select them once it is installed."""
+    """Report each of `patterns` as a skipped case. The real test names are unknown while CPython's suite is not installed."""
     def missing(_):
         raise Skip(f"libpython3.{sys.version_info.minor}-testsuite is not installed")
 

@@ -334,7 +334,7 @@ def test_only_an_owner_notices_a_restart(server):
     with idle, held:
         pass
     held.enter()
-    os.kill(server.pid, signal.SIGTERM)  # its Popen belongs to another process
+    os.kill(server.pid, signal.SIGTERM)  # the server's Popen object belongs to another process
     until(lambda: not server.alive(), "the server's end")
     again = subprocess.Popen([server.program, "--bind", server.ipc], stdout=subprocess.PIPE)
     try:
@@ -358,12 +358,12 @@ def evict(server, name):
 
 
 def notice_loss(monitor):
-    """Let the C library learn what its next heartbeat would, without telling the Python object."""
+    """Make the C library detect the lost session now, while the Python object stays unaware of the loss."""
     same(dmonitor._library.library.dmonitor_check(monitor.visit().handle), errno.ESTALE)
 
 
 def thread():
-    """A function that runs each call in the same new thread, and returns or raises as the call does."""
+    """Start a thread, and return a function that runs a call in that thread and passes on its result or exception."""
     executor = ThreadPoolExecutor(1)
     return lambda function, *arguments: executor.submit(function, *arguments).result(30)
 
@@ -420,7 +420,7 @@ def test_a_reported_loss_does_not_release_the_next_holders_lock(server):
 def test_another_thread_can_release_a_lock_on_purpose(server):
     lock = dmonitor.Lock("m", server.ipc)
     first, second = thread(), thread()
-    # The acquisition that was handed over is lost, and the lock has a new holder.
+    # The first release() applies to the first thread's evicted acquisition: it raises, and the second thread keeps the lock.
     for acquire in lock.acquire, lock.__enter__:
         first(lock.acquire)
         evict(server, "m")
@@ -478,7 +478,7 @@ def test_a_thread_releases_its_own_permit(server):
         raises(dmonitor.SessionLost, release, permits.release)
         same(held(server, "m/0"), True)
         first(permits.release)
-    same(status(server)["monitors"], 1)  # the evicted permit, which is marked as abandoned
+    same(status(server)["monitors"], 1)  # only the evicted permit's monitor remains, marked as abandoned
     same([permits.acquire(blocking=False) for _ in range(3)], [True, True, False])
 
 

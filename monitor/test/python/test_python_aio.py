@@ -124,7 +124,7 @@ async def test_nine_thousand_cancellations_leave_nothing_held(server):
     for lock in *locks, condition:
         assert await lock.acquire(timeout=15)
     await cancel_often(transfer, 1500)
-    await transfer()  # on a busy machine, all the others may have been cancelled
+    await transfer()  # ensure one complete transfer: on a busy machine, all earlier ones may have been cancelled
     async with bank:
         assert bank.variables["a"] == -bank.variables["b"] > 0
 

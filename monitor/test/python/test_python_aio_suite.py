@@ -44,7 +44,7 @@ class CountedJob(dmonitor._workers.Job):
 
 
 def is_idle():
-    """Whether every job waits on the server for another client."""
+    """Whether every call that a worker thread has started is blocked on the server, waiting for another client."""
     before, reply = jobs[:], observer.ask("LIST")
     queued, waiting = (sum(monitor[key] for monitor in reply.get("monitors", [])) for key in ("line_length", "waiters_length"))
     running = [job for job in before if job.started]

@@ -24,7 +24,7 @@ def in_new_thread(function, *arguments):
 
 
 class Subject:
-    """One primitive under a new name. Its block writes "a", is suspended, and writes "b" if it is resumed."""
+    """A primitive under test, with a unique name. Its generator enters a `with` block, writes "a", yields, and writes "b"."""
 
     def __init__(self, server, module, kind, name=None):
         self.server, self.module, self.kind, self.name = server, module, kind, name or next(names)
@@ -56,7 +56,8 @@ class Subject:
         return not dmonitor.Lock(name).locked()
 
     def check(self, ending, written):
-        """`written` is what a plain monitor has afterwards. The block has succeeded if that is both variables."""
+        """Check the state after the block has ended. `written` names the variables that a plain monitor would have: "ab" if the
+        block completed."""
         about = f"{self.module.__name__} {self.kind}, {ending.__name__}"
         until(self.is_free, f"{about}: it is released")
         if self.kind == "reserve":
@@ -158,7 +159,8 @@ async def async_begun(subject, cycle=None):
 
 @contextlib.contextmanager
 def new_loop():
-    """Unlike asyncio.run(), this neither cancels tasks nor closes generators."""
+    """Yield run_until_complete() of a new loop. Unlike asyncio.run(), this neither cancels tasks nor closes generators at the
+    end."""
     with contextlib.closing(asyncio.new_event_loop()) as loop:
         loop.set_exception_handler(lambda *_: None)
         yield loop.run_until_complete
@@ -286,7 +288,7 @@ async def and_again(ending, subject):
 
 
 def after_a_lost_session(server, module, kinds, begin, end):
-    """The old block reports the loss, and leaves the next holder alone."""
+    """Check that a block whose session was lost reports the loss when it ends, and does not release the next holder's lock."""
     old = [Subject(server, module, kind) for kind in kinds]
     steps = list(map(begin, old))
     with restarted(server):
@@ -302,7 +304,7 @@ def after_a_lost_session(server, module, kinds, begin, end):
 @ends_the_server
 def test_each_block_ends_in_each_way(server):
     use(server)
-    gc.freeze()  # makes the collections cheap
+    gc.freeze()  # makes the many garbage collections below cheap
     sys.unraisablehook = (ignored := []).append
     for ending, kind in itertools.product(ENDINGS, KINDS):
         subject = Subject(server, dmonitor, kind)

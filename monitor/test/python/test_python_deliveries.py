@@ -1,4 +1,4 @@
-"""Tests of which deliveries count when an item's deserialisation is interrupted."""
+"""Tests of whether a delivery counts towards max_deliveries when the item's deserialisation is interrupted."""
 import asyncio
 import itertools
 import os
@@ -39,7 +39,7 @@ def exit_once(*_):
 
 
 def new_worker():
-    """Reset the state that a restart would reset."""
+    """Reset the signal handlers and the environment, as if the worker process had restarted."""
     signal.signal(signal.SIGINT, signal.default_int_handler)
     signal.signal(signal.SIGTERM, exit_once)
     os.environ.pop("IMPORTED", None)

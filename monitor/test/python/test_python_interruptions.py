@@ -75,7 +75,8 @@ def workloads(server):
             nonlocal sent, received
             queue.put(number := next(numbers))
             sent += [number]
-            received += map(queue.get, [False])  # Python 3.10 can raise an exception between a call and an assignment
+            # map() avoids the gap between call and assignment, where Python 3.10 can run a signal handler
+            received += map(queue.get, [False])
 
         def is_complete():
             received.extend(queue.get_nowait() for _ in range(queue.qsize()))
@@ -116,10 +117,11 @@ def workloads(server):
 
 
 def at_point(number, work, handler):
-    """Call `handler` at the given point of `work` where CPython handles signals. Returns False if there are fewer points."""
+    """Run `work`, and call `handler` at the `number`th place (from 0) where CPython could run a signal handler. Returns False if
+    `work` ends before that."""
     def profile(frame, event, _):
         nonlocal number
-        # Unlike a signal, an exception from a profiler bypasses the `try` of a resumed generator.
+        # Skip the resumption of generators: there, a profiler's exception bypasses `try`, which a signal's would not.
         if event == "c_return" or (event == "call" and frame.f_code.co_name not in ("_exits", "<genexpr>", "remove")):
             number -= 1
             if number == -1:
@@ -355,7 +357,7 @@ def test_a_long_handler_passes_the_turn_on(server):
 def test_a_handler_may_wait_for_the_lock_that_its_thread_waits_for(server):
     def handler():
         background(lambda: (until(lambda: status(server)["received"]["ENTER"] == 4, "the handler waits"), holder(second.release)))
-        first.release()  # in the session that has the waiting request
+        first.release()  # this uses the session in which the main thread's ENTER is still pending
         with second:
             pass
 

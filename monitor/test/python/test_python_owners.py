@@ -1,4 +1,5 @@
-"""A job does not continue what another job holds in the same thread, and a permit belongs to the whole process."""
+"""Tests of ownership: a job (a pool's work item, a task or a callback) does not inherit the locks of another job in the same
+thread, whereas a semaphore's permit belongs to the whole process."""
 import asyncio
 import contextlib
 import heapq

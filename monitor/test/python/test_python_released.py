@@ -1,4 +1,4 @@
-"""Tests of the Python package together with the packages and servers of 0.2.0 and 0.3.0, built from the history."""
+"""Tests of the Python package together with the packages and servers of 0.2.0 and 0.3.0, built from the git history."""
 import errno
 import os
 import signal

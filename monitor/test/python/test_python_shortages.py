@@ -1,4 +1,4 @@
-"""The Python package without file descriptors, threads or a server."""
+"""Tests of the Python package when it runs out of file descriptors or threads, or cannot reach the server."""
 import asyncio
 import importlib.util
 import os
@@ -16,7 +16,8 @@ from test_python_primitives import use
 from test_python_work_queue import queues, reaches
 from dmonitor import aio
 
-# The process keeps no idle sessions. The blocks are entered, the worker threads exit, and the shortage begins.
+# A program that enters `with` blocks, lets its worker threads exit, and then runs out of a resource. It keeps no idle sessions to
+# fall back on.
 SHORTAGE = """
 import asyncio, contextlib, dmonitor, os, resource, sys
 from dmonitor import _session, _workers, aio
@@ -97,7 +98,7 @@ def outcome(call):
 
 
 def open_sessions(count):
-    """No call has to connect afterwards. The threads use different groups of sessions."""
+    """Fill the session pool from `count` concurrent threads, so that later calls need not connect."""
     barrier = dmonitor.Barrier(count)
     with ThreadPoolExecutor(count) as pool:
         list(pool.map(lambda _: barrier.wait(), range(count)))

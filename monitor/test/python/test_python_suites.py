@@ -120,7 +120,7 @@ def run(method, test, server):
 
 
 def cases():
-    """All tests, and those with processes again for the start method "spawn"."""
+    """Yield every test for the start method "fork", and the multiprocessing tests also for "spawn"."""
     for method in "fork", "spawn":
         for suite in unittest.defaultTestLoader.loadTestsFromModule(sys.modules[__name__]):
             for test in suite:

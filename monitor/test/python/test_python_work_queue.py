@@ -284,7 +284,7 @@ if not child:
 multiprocessing.get_context("spawn").Process(target=queue.put, args=["spawned"]).start()
 print(queue.get())
 """
-    # The session keeps multiprocessing's resource tracker, which exits after its parent, out of the test's process group.
+    # start_new_session keeps multiprocessing's resource tracker, which outlives its parent, out of the test's process group.
     same(start(server, code, stderr=subprocess.STDOUT, start_new_session=True).communicate()[0], "False\nspawned\n")
 
 
@@ -315,7 +315,7 @@ def test_ctrl_c_ends_every_wait(server):
     interrupted(lambda: work(queue), "consumers")
     interrupted(lambda: queue.put_many("ab"), "producers")
     interrupted(queue.join, "joiners")
-    # Like a signal just before the C call, one in another thread leaves the handler pending without interrupting the call.
+    # Signal another thread. Python's handler is then pending but the C call gets no EINTR, as if the signal came just before it.
     interrupted(lambda: queue.put("c"), "producers", threading.get_ident)
     same(queue.get_many(9), ["a"])
 
@@ -346,7 +346,7 @@ def test_a_signal_after_the_delivery_returns_the_item(server):
         raises(KeyboardInterrupt, work, queue)
     same(fail(queue).deliveries, 1)
     alarmed = SimpleNamespace(dumps=None, loads=mock.Mock(side_effect=[TimeoutError, "a"]))
-    raises(TimeoutError, jobs(server, serializer=alarmed).get)  # the job has begun, so this delivery counts
+    raises(TimeoutError, jobs(server, serializer=alarmed).get)  # deserialisation has begun, so this delivery counts
     same((fail(queue).deliveries, queue.get_many(9)), (3, ["a", "b"]))
 
 
@@ -363,7 +363,8 @@ def test_signals_at_any_moment_lose_no_item(server):
         try:
             armed = True
             signal.setitimer(signal.ITIMER_REAL, (1 + attempt % 200) / 1e6)
-            taken += map(queue.get, [True])  # Python 3.10 can raise an exception between a call and an assignment
+            # map() avoids the gap between call and assignment, where Python 3.10 can run a signal handler
+            taken += map(queue.get, [True])
             armed = False
         except KeyboardInterrupt:
             armed = False

@@ -23,7 +23,7 @@ VALUES = {"empty": b"", "bytes": bytes(range(256)), "large": os.urandom(1000000)
 
 
 def backed_up(programs):
-    """A stopped site whose variable is "new" in the journal and "old" in the backup."""
+    """Return a Site whose server was killed, and whose variable is "new" in the journal and "old" in the backup."""
     site = Site(programs).start()
     site.use("m", v=b"old")
     site.follow("Backing up")
@@ -230,7 +230,8 @@ def test_rows_can_be_inspected(programs):
 
 
 def test_tokens_start_above_every_source(programs):
-    """In each step, only one source is as high as the last token."""
+    """A server's first fencing token must exceed what the clock, the journal, a backup and the state files imply. In each step,
+    only one of these sources is high enough to keep the tokens increasing."""
     programs.environment.update(clock_shim(programs.folder))
     tokens = []
 

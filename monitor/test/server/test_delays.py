@@ -172,7 +172,7 @@ def test_an_open_handle_learns_of_a_larger_item_size(programs):
 
 
 class Workers:
-    """A queue whose items fail after one delivery."""
+    """A server with a queue that marks an item as failed after one unsuccessful delivery."""
 
     def __init__(self, programs, prefix=""):
         self.programs, self.tcp = programs, f"ipc://{programs.folder}/{prefix}socket"

@@ -11,10 +11,11 @@
 
 enum { MS = 1000000, CLIENTS = 10000, ALWAYS = 1000000 };
 
-/* Each condition holds from time 0 until the time in its field. */
+/* The simulated load: until when the server is blocked, has a backlog, and sees clients reconnect.
+ * All three start at time 0. */
 struct conditions {
 	int64_t blocked_ms, backlog_ms;
-	int64_t returning_ms; /* one client returns every 100 ms */
+	int64_t returning_ms; /* one client reconnects every 100 ms */
 };
 
 static int64_t end_ms(struct grace *grace, struct conditions until)

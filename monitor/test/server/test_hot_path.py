@@ -19,7 +19,7 @@ JOURNAL = ("--journal", "journal", "--no-spin")
 
 
 class Trace:
-    """Traces the programs that start after it."""
+    """Records the syncs, yields and replies of all programs that start after this object is created."""
 
     def __init__(self, programs):
         self.path, library = Path(programs.folder, "trace"), programs.folder + "/tracer.so"
@@ -111,13 +111,13 @@ def test_the_grant_leaves_before_the_confirmation(programs):
 
 
 def without_timers(programs):
-    """A trace and a server whose clock is stopped, so that the periodic fold adds no syncs."""
+    """Return a Trace and a Server whose clock is stopped, so that periodic journal checkpoints add no syncs."""
     programs.environment["STOPPED_CLOCK"] = "1"
     return Trace(programs), Server(programs, *JOURNAL)
 
 
 def trace_burst(programs, client_count, pair_count):
-    """The server's calls when the requests of several clients arrive together."""
+    """Return the server's traced system calls when the requests of several clients arrive together."""
     trace, server = without_timers(programs)
     clients = [Client(server, f"c{i}") for i in range(client_count)]
     with server.paused():
@@ -152,7 +152,7 @@ def test_large_batches_of_items_do_not_share_a_commit(programs):
 
 
 def test_continuous_input_does_not_hold_replies_back(programs):
-    """Signals change few rows, so only the number of requests can end a group commit."""
+    """SIGNAL requests change few journal rows, so only the limit on requests per group commit can force these syncs."""
     trace, server = without_timers(programs)
     clients = {name: Client(server, name) for name in map(str, range(20))}
     with server.paused():

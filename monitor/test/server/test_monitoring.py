@@ -273,7 +273,8 @@ def test_a_full_disk_is_reported(programs):
     file = ballast.with_name("m.prom")
     until(lambda: values_in(file).get("ready"), "the file")
     write = f"head -c 300000 /dev/urandom | exec '{BUILD}/dmonitor' --server {server.endpoint} set m x"
-    programs.run("/bin/sh", "-c", write)  # overwriting this value needs no more space, so the server accepts that
+    # overwriting this value later needs no more space, so the server will accept that write on a full disk
+    programs.run("/bin/sh", "-c", write)
     with contextlib.suppress(OSError):
         ballast.write_bytes(bytes(1 << 20))
     writer = programs.start("/bin/sh", "-c", write)

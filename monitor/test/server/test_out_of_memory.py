@@ -23,7 +23,7 @@ JOURNAL = ("--journal", "journal", "--sync", "process")
 
 
 class Server:
-    """`wrapper` is a command that sets a memory limit and becomes the server."""
+    """A server that starts through `wrapper`, a command that sets a memory limit and then calls exec."""
 
     def __init__(self, programs, wrapper, endpoint=PLAIN, *options):
         self.programs, self.wrapper, self.endpoint, self.options = programs, wrapper, endpoint, options
@@ -152,7 +152,7 @@ def test_the_refusal_names_idle_consumers(programs):
 
 
 def test_the_limit_of_a_cgroup(programs):
-    """The cgroup's files are imitated in a mount namespace, so the test checks the resident size itself."""
+    """The cgroup files are fakes in a mount namespace. The kernel thus enforces no limit, so the test checks the peak RSS."""
     script = ("mount -t tmpfs none /sys/fs/cgroup && (cd /sys/fs/cgroup && mkdir memory && "
               f"echo {32 * MIB} | tee memory.max > memory/memory.limit_in_bytes) && exec \"$@\"")
     wrapper = "unshare", "--map-root-user", "--mount", "sh", "-c", script, "sh"

@@ -20,8 +20,9 @@ from runner import BUILD, ROOT, main, same, until
 
 STANDBY = ("--journal", "journal", "--standby")
 
-# Once the file "hang" exists, the call named by $HANG never returns for a metrics file. $SLOW delays the log.
-# $STOP names the function that ends the server when it listens. Syncs fail once the file "broken" exists.
+# A preloaded library that injects faults. Once the file "hang" exists, the call named by $HANG blocks forever on a metrics file.
+# $SLOW delays log writes. $STOP names the function that terminates the server when it listens. Syncs fail once the file "broken"
+# exists.
 SHIM = r"""
 #include <dlfcn.h>
 #include <fcntl.h>
@@ -82,7 +83,7 @@ def stops(server):
 
 
 def blocked(kind):
-    """Returns the reading and the writing descriptor of an output that accepts nothing."""
+    """Return the read and write descriptors of an output on which every write blocks."""
     if kind == "terminal":
         reader, writer = os.openpty()
         tty.setraw(writer)

@@ -34,8 +34,8 @@ QUEUE = {"queue_name": "m/q", "handle": "1"}
 SETTINGS = {"capacity": 2**31 - 1, "item_max_bytes": 1 << 20, "max_deliveries": 5,  # OPEN stores even a default value
             "max_bytes": 0, "retry_delay_ms": 0, "max_retry_delay_ms": 3600000}
 
-# Action, monitor, other fields, the clients that send it, and the rights of which it needs one. The rows run in this order.
-# The client holds the m/N monitors beforehand if it can, and another client, "victim", holds m/victim.
+# Columns: action, monitor, other fields, kinds of client, and the permissions that each allow the action. Rows run in order. The
+# client first enters the m/N monitors if it may, and another client, "victim", holds m/victim.
 ROWS = [
     ("HELLO", None, {"protocol": 2, "process_id": "newcomer"}, POLLING, ANY),
     ("ENTER", "m/free", VALUES, BOTH, {"use"}),
@@ -200,7 +200,8 @@ def test_evict_needs_every_monitor_that_the_client_waits_for(_):
 # ----- A withdrawn use= -----
 
 def withdrawals():
-    """Each kind of client and change, with a server on which the client is about to lose use= for all but `kept`."""
+    """For each kind of client and each way to change permissions, yield a server, a client, and a function that limits the client
+    to use=kept."""
     for transport, (how, polls) in zip(("curve", "ipc", "ipc", "curve"), itertools.product(CHANGES, BOTH)):
         with Guarded(transport, ALL) as server:
             yield server, server.client(polls), lambda server=server, how=how: server.change(how, "use=kept")
@@ -322,7 +323,7 @@ def test_a_request_that_waits_for_its_id_is_not_executed(_):
         observer.ask("EVICT", process_id=namesake.id)
         observer.ask("ENTER", "clock")
         sleeper = server.other(polls=False)
-        has(sleeper.ask("ENTER", "clock", timeout_ms=300), status="timeout")  # the deferred ENTER was due before this
+        has(sleeper.ask("ENTER", "clock", timeout_ms=300), status="timeout")  # waits until the deferred ENTER would have run
         has(observer.ask("ENTER", "m", timeout_ms=0), status="granted")
 
 

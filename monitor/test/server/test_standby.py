@@ -57,7 +57,7 @@ def ping(site, endpoint, client, status=0):
 
 
 def check_reload(site):
-    """The reloaded keys apply, although the file is gone at the takeover."""
+    """Check that keys reloaded by a standby still apply if the key file is missing at the takeover."""
     standby = site.start().standby("--bind", ENCRYPTED)
     os.remove("keys")
     site.programs.run("dmonitor", "keygen", "keys", "bob")

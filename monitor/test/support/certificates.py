@@ -45,7 +45,7 @@ def issue(file, *extensions, name=None, by="ca", dates="", curve="P-256"):
 
 
 def issue_now(file, *extensions, **how):
-    """Issue a certificate during a test, into the current directory. Tests take turns with the authority's database."""
+    """Issue a certificate into the current directory. A file lock protects the CA's database from parallel tests."""
     with open(os.path.join(SCRATCH, "config"), encoding="ascii") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         issue(os.path.abspath(file), *extensions, **{"name": file, **how})
@@ -65,7 +65,7 @@ def concatenate(target, *files, folder=SCRATCH):
 
 
 def make_certificates():
-    """The setup function. Every certificate without a usage serves both sides."""
+    """Create all certificates, once before the tests. Those without extendedKeyUsage work for both clients and servers."""
     for name, text in ("config", CONFIG), ("index", ""):
         with open(os.path.join(SCRATCH, name), "w", encoding="ascii") as file:
             file.write(text)
@@ -90,7 +90,7 @@ def files(name, ca="ca", folder=""):
 
 
 def with_certificates(test):
-    """The fixture that passes a Programs whose directory has all certificates, and is the current one."""
+    """Fixture: call `test` with a Programs object, in a working directory that has a copy of all certificates."""
     def prepare(programs):
         shutil.copytree(SCRATCH, programs.folder, dirs_exist_ok=True,
                         ignore=lambda _, names: [name for name in names if not name.endswith((".pem", ".key"))])

@@ -13,7 +13,7 @@ import urllib.request
 
 from runner import BUILD, ROOT, Skip, same, until
 
-# Not imported through sys.path, where redis.py and its neighbours would hide packages of those names.
+# Load serve.py by path: with its directory in sys.path, files such as redis.py would shadow the real packages.
 free_port = runpy.run_path(f"{ROOT}/perf/engines/servers/serve.py")["free_port"]
 
 
@@ -98,12 +98,12 @@ class Etcd:
         return [os.path.join(BUILD, "monitor_server"), "--bind", self.sockets[number], "--journal", self.journal]
 
     def start(self, number, *options, environment=None):
-        command = self.command(number)[:-2] if "--journal" in options else self.command(number)  # one journal only
+        command = self.command(number)[:-2] if "--journal" in options else self.command(number)  # replace the default --journal
         self.servers[number] = subprocess.Popen([*command, *options], stdout=subprocess.PIPE, stderr=subprocess.PIPE,
                                                 text=True, env={**os.environ, **(environment or {})})
 
     def run(self, *options, environment=None):
-        """The exit status and output of a command, or of a server that does not start."""
+        """Run monitor_server on this journal until it exits, and return its exit status and output."""
         done = subprocess.run([os.path.join(BUILD, "monitor_server"), "--journal", self.journal, *options], text=True, timeout=40,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, env={**os.environ, **(environment or {})})
         return done.returncode, done.stdout

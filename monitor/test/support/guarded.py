@@ -59,7 +59,8 @@ class Guarded:
     def change(self, how, rights):
         """Apply new rights by a reload, or by a crash and a restart from the journal."""
         if how == "reload":
-            # The log is rate-limited, so look at the signal instead: once taken, it is served before any later request.
+            # The rate-limited log may omit the reload, so wait until SIGHUP is no longer pending. The server then reloads before
+            # it serves another request.
             self.permit(rights)
             self.process.send_signal(signal.SIGHUP)
             until(self.took_signals, "the server takes the signal")
@@ -149,7 +150,7 @@ class Client:
         return self.receive()
 
     def open(self, name, **settings):
-        """Open a queue, and return the fields of a request on it. After a refusal the handle is invalid."""
+        """Open a queue, and return the fields that identify it in later requests. If OPEN is refused, the handle is a dummy."""
         return {"queue_name": name, "handle": self.ask("OPEN", queue_name=name, **settings).get("handle", "1")}
 
     def begin(self, *words, **fields):

@@ -1,4 +1,4 @@
-"""Servers with a journal, a client that keeps writing, and the manual's commands, for tests that run in programs.py."""
+"""Helpers for tests that use programs.py: servers with a journal, a client that keeps writing, and the manual's commands."""
 import os
 import pathlib
 import re
@@ -22,7 +22,7 @@ def sql(path, statement):
 
 
 def await_fold(journal):
-    """Wait until the table of a running server has all acknowledged changes."""
+    """Wait until the running server has applied ("folded") all acknowledged changes from its log to the SQLite table."""
     def is_folded():
         subprocess.run([BUILD + "/monitor_server", "--journal", journal, "--backup", copy], check=True, capture_output=True)
         return sql(journal, query) == sql(copy, query)
@@ -118,7 +118,7 @@ class Site:
 
 
 class Load(threading.Thread):
-    """Writes the numbers 1, 2, ... to the monitor "a" and then to the monitor "z"."""
+    """A thread that counts up from 1, and writes each number first to the monitor "a" and then to the monitor "z"."""
 
     def __init__(self, site):
         super().__init__(daemon=True)

@@ -44,7 +44,7 @@ def clock_shim(folder):
 
 
 class Programs:
-    """The directory holds the server's key file `keys` and the client's `ann.keys`."""
+    """Starts the built programs in a scratch directory, which holds the server's key file `keys` and the client's `ann.keys`."""
 
     def __init__(self, folder):
         self.folder = folder
@@ -94,7 +94,7 @@ class Programs:
 
 
 def with_programs(test):
-    """The fixture that passes a Programs, and stops what the test has started."""
+    """Fixture: call `test` with a Programs object, and then stop the processes that the test has started."""
     with tempfile.TemporaryDirectory() as folder:
         programs = Programs(folder)
         try:

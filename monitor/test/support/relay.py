@@ -73,7 +73,8 @@ class Relay:
                              self._forward(far_reader, near_writer, self.replies, DOWN))
 
     def _arrival(self, direction, size):
-        """The time at which `size` more bytes leave the relay. The loop keeps the order only of different times."""
+        """Return the time at which `size` more bytes leave the relay. Times strictly increase, because asyncio may reorder
+        callbacks that are due at the same time."""
         duration = size / self.bytes_per_second if self.bytes_per_second else 0
         self.busy_until[direction] = max(self.busy_until[direction] + 1e-6, self.loop.time()) + duration
         return self.busy_until[direction] + self.delay

@@ -28,7 +28,7 @@ SCRATCH = os.path.join(tempfile.gettempdir(), "test-" + os.urandom(4).hex())  # 
 sys.path.insert(0, BUILD + "/python")
 
 CASE_SECONDS = 300
-EXIT_SECONDS = 60  # for the processes that are still running when their case returns
+EXIT_SECONDS = 60  # how long a case's leftover processes get to exit
 PASSED, FAILED, SKIPPED = 0, 1, 77
 STOP_SIGNALS = {signal.SIGINT, signal.SIGTERM, signal.SIGHUP}
 WRAPPED = "DMONITOR_TEST_WRAPPED"
@@ -37,7 +37,7 @@ prctl = ctypes.CDLL(None).prctl
 
 
 class Skip(Exception):
-    """This machine cannot run the case, or a part of it. In the second case, raise it after the other parts."""
+    """This machine cannot run all of the test case. If it can run some parts, raise Skip after those."""
 
 
 class Failure(Exception):
@@ -101,7 +101,7 @@ def rerun_under(*wrapper):
 
 
 def fork(function):
-    """Call a function in a new process and process group. Its result is the exit status."""
+    """Call `function` in a new process and process group, and return the process ID. The function's result is the exit status."""
     if pid := os.fork():
         return pid
     status = FAILED
@@ -166,7 +166,7 @@ def in_child(function, seconds, reap_orphans=False):
 
 
 def kill_descendants():
-    """In a subreaper, the children of each killed process become children of the caller."""
+    """Kill children until none is left. The caller is a subreaper, so it inherits and kills their descendants too."""
     with contextlib.suppress(ChildProcessError):
         while True:
             if os.waitpid(-1, os.WNOHANG)[0] == 0:

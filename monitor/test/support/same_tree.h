@@ -1,4 +1,4 @@
-/* same_tree.h: cJSON as the oracle of the scanner's trees. */
+/* same_tree.h: compares JSON trees, to check dmonitor's JSON scanner against cJSON's parser. */
 #ifndef DMONITOR_TEST_SAME_TREE_H
 #define DMONITOR_TEST_SAME_TREE_H
 

@@ -25,8 +25,8 @@ static inline cJSON *ask_status(const char *endpoint, const char *monitor)
 	cJSON *decoded;
 	sigset_t alarm, before;
 
-	/* A test's timer would make any of these calls fail with EINTR, and an interrupted
-	 * zmq_ctx_term() leaves libzmq's threads running. */
+	/* Block SIGALRM: a test's timer would make libzmq's calls fail with EINTR, and an
+	 * interrupted zmq_ctx_term() leaves libzmq's threads running. */
 	sigemptyset(&alarm);
 	sigaddset(&alarm, SIGALRM);
 	pthread_sigmask(SIG_BLOCK, &alarm, &before);
@@ -48,8 +48,8 @@ static inline cJSON *ask_status(const char *endpoint, const char *monitor)
 	return decoded;
 }
 
-/* Return the counter ${word} of ${group}. If ${word} is NULL, return the sum of all counters except
- * ${left_out} and ${and_out}. */
+/* Return the counter ${word} in the object ${group} of the STATUS reply. If ${word} is NULL, return
+ * the sum of the group's counters except ${left_out} and ${and_out}. */
 static inline int64_t counted(const char *endpoint, const char *group, const char *word,
                               const char *left_out, const char *and_out)
 {

@@ -165,7 +165,7 @@ static void a_new_party_can_replace_one_that_left(void **state)
 	leave(&parties[3]);
 }
 
-/* A name whose whole group was killed can be used again at once. */
+/* A barrier's name can be reused at once after all its parties were killed. */
 static void a_new_group_can_reuse_the_name(void **state)
 {
 	struct party *parties = start_all(*state);

@@ -1,8 +1,6 @@
-/*
- * test_outage.c: every call with a timeout ends during an outage, reports it, and leaves nothing
- * behind. A call that outlasted the outage would return ESTALE. Each call runs in its own thread
- * and session, so that one outage serves all of them.
- */
+/* test_outage.c: while the server is unreachable, every call with a timeout returns, reports the
+ * outage, and leaves no request behind. A call that kept blocking would return ESTALE instead. Each
+ * call has its own thread and session, so that one outage tests them all. */
 #include <errno.h>
 #include <ftw.h>
 #include <pthread.h>
@@ -28,7 +26,7 @@
 
 enum { TIMEOUT_MS = 300, LONG_WAIT_MS = 20000 };
 
-/* The kinds up to GET are repeated for each storage. */
+/* The calls under test. PUT and GET are tested with each bounded_buffer_storage. */
 enum kind { PUT, GET, ENTER, ACQUIRE, MEET, READ, WRITE, NESTED, KINDS };
 
 enum { STORAGES = BOUNDED_BUFFER_SERVER + 1, CALLS = KINDS + 2 * (STORAGES - 1) };
@@ -125,7 +123,8 @@ static void prepare(const char *endpoint, unsigned flags)
 	}
 }
 
-/* Repeat the call until it reports the outage. A starved server can seem unreachable earlier. */
+/* Repeat the call until it reports the outage. Ignore results from before the outage begins,
+ * because a server that is short of CPU time can also seem unreachable. */
 static void *repeat(void *argument)
 {
 	struct call *call = argument;
@@ -169,7 +168,8 @@ static void expect_outage(void)
 	}
 }
 
-/* The failed call holds and requests nothing, even before the caller's next call. */
+/* Assert that the failed call has left no lock or request on the server, although its session has
+ * made no further call. */
 static void expect_no_effect(struct call *call)
 {
 	const struct objects *peer = &call->peer;
@@ -264,7 +264,7 @@ static void a_killed_server_ends_waiting_and_later_calls(void **state)
 	recover();
 }
 
-/* A close that outlasted the outage would lose its session. */
+/* Closing must not wait for the unreachable server; if it did, the session would expire. */
 static void idle_handles_close_during_an_outage(void **state)
 {
 	struct call *queue = &calls[CALLS - 1];
@@ -283,7 +283,7 @@ static void idle_handles_close_during_an_outage(void **state)
 	recover();
 }
 
-/* The linker's --wrap option redirects the library's calls of dmonitor_exit() to this file. */
+/* If set, the wrapper of dmonitor_exit() (see the linker's --wrap) first stops the server. */
 static _Thread_local bool stops_at_exit;
 
 int __real_dmonitor_exit(dmonitor *monitor);
@@ -297,7 +297,7 @@ int __wrap_dmonitor_exit(dmonitor *monitor)
 	return __real_dmonitor_exit(monitor);
 }
 
-/* Make a call that can succeed at once, but stop the server before the call's exit. */
+/* Make a call that needs no waiting, but stop the server just before the call's dmonitor_exit(). */
 static int perform_unconfirmed(struct call *call)
 {
 	stops_at_exit = true;
@@ -328,7 +328,8 @@ static void an_unconfirmed_exit_ends_a_call(void **state)
 	assert_int_equal(perform_unconfirmed(reader), ECONNABORTED);
 	OK(perform(WRITE, &reader->peer, LONG_WAIT_MS));
 
-	/* The party has completed the round without knowing it. */
+	/* The party's arrival completes the barrier's round, although its call fails. Its retry
+	 * must succeed at once, without counting as an arrival in the next round. */
 	OK(pthread_create(&party->thread, NULL, meet_peer, party));
 	live_await_waiters(*state, "barrier:c4", 1);
 	assert_int_equal(perform_unconfirmed(party), ECONNABORTED);
