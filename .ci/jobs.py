@@ -15,9 +15,9 @@ from pathlib import Path
 
 CPUS = len(os.sched_getaffinity(0))
 SHOWN_LINES = 60
-# A failure report omits passed cases, so that they cannot displace the failed one.
+# Matches the output line of a passed case. Failure reports omit these lines, to leave room for the failed case.
 PASSED_CASE = re.compile(r"(ok|run) +\S|\[ +OK \]")
-# The line that reports a job. Jobs that run other jobs print such lines too.
+# Matches a line from report_line(). Such lines also appear in the output of a job that runs other jobs.
 REPORT_LINE = re.compile(r"^(?:ok|FAILED) +\d+ +([\d.]+) s +([\d.]+) s CPU  (.*)", re.M)
 
 
@@ -55,7 +55,7 @@ class Result:
 
 
 def count_cases(job: Job, result: Result) -> Result:
-    """Take the counts from the closing line, or from cmocka's summaries."""
+    """Fill in the case counts of `result` from the job's last "N passed, M failed" line, or else from cmocka's summaries."""
     if lines := re.findall(r"^(\d+) passed, (\d+) failed(?:, (\d+) skipped)?", result.output, re.M):
         counts = [int(number or 0) for number in lines[-1]]
     else:
@@ -73,7 +73,7 @@ def count_cases(job: Job, result: Result) -> Result:
 
 
 def processes_of(leader: int) -> set[int]:
-    """The members of a session and their descendants, which may have started other sessions."""
+    """Return the PIDs in the Unix session of `leader`, and those of all their descendants, even in other sessions."""
     parents, found = {}, set()
     for pid in map(int, filter(str.isdigit, os.listdir("/proc"))):
         with suppress(OSError, ValueError), open(f"/proc/{pid}/stat", "rb", buffering=0) as file:
@@ -101,7 +101,7 @@ def signal_session(leader: int, number: int) -> None:
 
 
 class Process:
-    """A running job, in its own session. It has finished when no process has its output open."""
+    """A running job, in its own Unix session. The job has finished once all its processes have closed the output pipe."""
 
     def __init__(self, job: Job, finished: queue.SimpleQueue[tuple[Job, Result]]) -> None:
         self.job, self.finished, self.began, self.note = job, finished, time.monotonic(), ""
@@ -121,14 +121,15 @@ class Process:
                                             time.monotonic() - self.began, usage.ru_utime + usage.ru_stime)))
 
     def set_nice(self, nice: int) -> None:
-        """Change the priority of a background job. With autogroup scheduling, a nice value counts only within a session,
-        and the session has its own. Without it, only root can raise a priority."""
+        """Set the nice value of a background job. With autogroup scheduling, Linux divides CPU time between sessions first, so
+        set the value for the job's session as well as for each process. Without autogroups, only root can raise the priority
+        again."""
         if nice == self.nice:
             return
         self.nice = nice
         try:
             Path(f"/proc/{self.child.pid}/autogroup").write_text(str(nice))
-        except BlockingIOError:  # the kernel limits the rate of these writes
+        except BlockingIOError:  # the kernel rate-limits these writes, so make the next call try again
             self.nice = -1
         except OSError:
             pass
@@ -137,7 +138,7 @@ class Process:
                 os.setpriority(os.PRIO_PROCESS, pid, os.nice(0) + nice)
 
     def stop(self, reason: str) -> None:
-        """The first call lets the job clean up, and the second kills it."""
+        """Stop the job: with SIGTERM on the first call, so that it can clean up, and with SIGKILL on later calls."""
         signal_session(self.child.pid, signal.SIGKILL if self.note else signal.SIGTERM)
         self.note = self.note or f"\n{reason}\n"
         self.deadline = time.monotonic() + 10
@@ -217,10 +218,11 @@ def run(jobs: list[Job]) -> dict[Job, Result]:
                 results[job] = Result(1, "", failed=1)
                 continue
             if job.lane is Lane.PATIENT and any(other.lane is Lane.ALONE for other in running):
-                # If this job outlasts the ALONE jobs, shared jobs must not starve it.
+                # Run this job in the background. `exclusive` keeps shared jobs from starving it after the ALONE jobs end.
                 job.lane, job.exclusive, job.limit_seconds = Lane.BACKGROUND, True, Job.limit_seconds
             running[job] = Process(job, finished)
-        # Background jobs yield to our other jobs, but not to the other programs of a busy machine.
+        # Lower the priority of background jobs only while another lane has a running job. At other times, a low priority would
+        # only give their CPU time to unrelated programs.
         only_background = all(job.lane is Lane.BACKGROUND for job in running)
         for job, process in running.items():
             if job.lane is Lane.BACKGROUND:

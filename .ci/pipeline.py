@@ -14,7 +14,8 @@ import jobs
 import suite
 from jobs import Job, Lane, Result
 
-SHORT_TESTS = 200  # this many short tests start after the mutants, to use the CPU while mutants hang
+# The number of short tests that are queued after the mutation tests, to keep the CPUs busy while a mutant hangs.
+SHORT_TESTS = 200
 
 
 def make(name: str, *words: str, after: list[Job]) -> Job:
@@ -29,7 +30,7 @@ def static_checks(packages: Job, programs: Job) -> list[Job]:
 
 
 def gate(bare: Job) -> list[Job]:
-    """The checks that find the most faults per minute. They must take at most 15 minutes on two idle cores."""
+    """Return the jobs of the fast tier: the checks that find the most faults per minute, within 15 minutes on two idle cores."""
     packages = make("packages", "-j1", "packages-gate", after=[])
     programs = suite.make("build: programs", "all", "git-index", after=[packages])
     programs.waits_for, programs.silent_cases = [bare], 0
@@ -38,7 +39,7 @@ def gate(bare: Job) -> list[Job]:
 
 
 def full(bare: Job) -> list[Job]:
-    """Every check. Within a lane, jobs start in this order: first those that others wait for, then long ones."""
+    """Return the jobs of the full tier. List order is start order within a lane, so prerequisites come first, then long jobs."""
     packages = make("packages", "-j1", "packages-ci", "packages-deb", after=[])
     tests = suite.test_jobs(["asan", "extras", "long", "locale", "valgrind", "zeromq", "tsan"], [], [packages])
     programs = next(job for job in tests if job.name == "build: programs")

@@ -18,7 +18,7 @@ class Test:
     source: str
     arguments: list[str]
     tags: list[str]
-    case: str = ""  # a pattern; empty for all cases
+    case: str = ""  # a pattern that selects the test cases to run; empty for all cases
 
     @property
     def name(self) -> str:
@@ -29,7 +29,7 @@ class Test:
         return self.source.startswith("monitor/") and self.source.endswith(".c") and "/record/" not in self.source
 
     def program(self, build: str) -> str:
-        """Return the path of a C test's executable, which omits the source's component directory."""
+        """Return the path of a C test's executable: TOP/.../NAME.c is built as BUILD/TOP/test/NAME."""
         return f"{build}/{self.source.split('/')[0]}/test/{Path(self.source).stem}"
 
     def command(self, build: str) -> list[str]:
@@ -97,13 +97,13 @@ CONFIGURATIONS = {
 
 
 def make(name: str, *words: str, after: list[Job]) -> Job:
-    # The variables of a surrounding make still apply, but its job server is not reachable from here.
+    # If make started this script, pass its MAKEFLAGS on, but without the job server, whose descriptors are not inherited.
     flags = re.sub(r"(^| )(-j\d*|--jobserver\S*)", "", os.environ.get("MAKEFLAGS", ""))
     return Job(name, ["make", "-s", f"-j{CPUS}", *words], Lane.BACKGROUND, after, {"MAKEFLAGS": flags})
 
 
 def build_jobs(configuration: Configuration, targets: list[str], tests: list[Test], after: list[Job]) -> tuple[Job, Job]:
-    """Return the jobs that build the programs and the C tests. ALONE Python tests can start after the first job."""
+    """Return two jobs: one builds the programs, the other the C tests. Python tests in the ALONE lane need only the first."""
     build = configuration.build
     settings = {"B": build, "SANITIZE": configuration.sanitizer, "CFLAGS": configuration.flags}
     variables = [f"{name}={value}" for name, value in settings.items() if value]
@@ -141,7 +141,7 @@ def test_jobs(names: list[str], words: list[str], after: list[Job]) -> list[Job]
                 lane, [builds[build][0 if early else 1]], test.environment() | configuration.environment,
                 Job.limit_seconds if lane is Lane.BACKGROUND else TEST_LIMIT_SECONDS, has_cases="/fuzz_" not in test.source))
         if "address" in configuration.sanitizer and not words:
-            # This covers the timed workloads, whose statistical tests do not run under the sanitizer.
+            # The statistical tests of the timed workloads do not run under the sanitizer, so run those workloads here.
             slow.append(Job(f"{name}: configs/smoke-windows.ini",
                             f"{build}/performance_test run --no-plots -o {build}/results configs/smoke-windows.ini".split(),
                             Lane.ALONE, [builds[build][0]], limit_seconds=TEST_LIMIT_SECONDS))

@@ -84,8 +84,7 @@ static int get_each(struct bounded_buffer *buffer, struct bounded_buffer_item *i
 		return dmonitor_explain(buffer->session, ENOMEM,
 		                        "out of memory while using buffer %s", buffer->name);
 	for (char *room = buffer->batch; error == 0 && *count < max_count;) {
-		size_t size_bytes =
-		    SIZE_MAX; /* a get that fails with ECONNABORTED may still set it */
+		size_t size_bytes = SIZE_MAX; /* stays SIZE_MAX unless an item is received */
 
 		error = bounded_buffer_get_for(buffer, room, room_bytes, &size_bytes,
 		                               *count == 0 ? timeout_ms : 0);

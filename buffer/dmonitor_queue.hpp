@@ -44,9 +44,9 @@ public:
 	/* A reserved item. */
 	struct item {
 		std::string bytes;
-		std::uint64_t id;         /* the same in every delivery */
+		std::uint64_t id;         /* identifies the item; unchanged when it is redelivered */
 		std::uint64_t token;      /* the fencing token of this delivery */
-		std::uint64_t deliveries; /* including this one */
+		std::uint64_t deliveries; /* the delivery count, including this delivery */
 	};
 
 	/* A range of reserved items. The destructor releases those that were not acknowledged. */
@@ -76,7 +76,8 @@ public:
 		/* Acknowledge or release all items that are still reserved. The items remain readable. */
 		void ack() { finish(bounded_buffer_ack); }
 		void release() { finish(bounded_buffer_release); }
-		/* Release them with ${delay}, which may be 0, instead of the queue's retry delay. */
+		/* Release the reserved items, to be redelivered after ${delay} (may be 0), not the
+		 * queue's retry delay. */
 		void release(duration delay) { finish(bounded_buffer_release_delayed, delay_ms(delay)); }
 		/* Acknowledge one item of a batch. Throw EPERM if this reservation does not hold it. */
 		void ack(const item &done) {
@@ -102,14 +103,14 @@ public:
 		}
 	};
 
-	/* Open the queue ${name} in the session ${on}. A setting of 0 accepts the queue's value. See
-	 * bounded_buffer_open_queue(). */
+	/* Open the queue ${name} in the session ${on}. Pass 0 for a setting to use the queue's
+	 * existing or default value. See bounded_buffer_open_queue(). */
 	queue(const session &on, const std::string &name, std::size_t capacity = 0, std::size_t item_max_bytes = 0,
 	      std::size_t max_deliveries = 0)
 	    : queue(on, name,
 	            bounded_buffer_settings{static_cast<std::int64_t>(capacity), static_cast<std::int64_t>(item_max_bytes),
 	                                    static_cast<std::int64_t>(max_deliveries), 0, 0, 0}) {}
-	/* Open it with a byte limit or a retry delay. See bounded_buffer_open_queue_with(). */
+	/* Open a queue with any ${settings}. See bounded_buffer_open_queue_with(). */
 	queue(const session &on, const std::string &name, const bounded_buffer_settings &settings)
 	    : opened(std::make_shared<handles>()) {
 		if (name.find('\0') != std::string::npos)
@@ -196,14 +197,15 @@ private:
 	std::shared_ptr<handles> opened;
 
 	static std::int64_t milliseconds(duration time) { return monitor::milliseconds(time); }
-	/* The library rejects -1, which results from a negative, infinite or NaN delay. */
+	/* Convert to ms. A negative, infinite or NaN delay gives -1, which the library rejects. */
 	static std::int64_t delay_ms(duration delay) { return delay.count() < 0 ? -1 : milliseconds(delay); }
 	static std::string bytes_of(const bounded_buffer_item &from) {
 		const char *const first = static_cast<const char *>(from.bytes);
 
 		return std::string(first, first + from.size_bytes);
 	}
-	/* The result is never empty, so that the library reports a ${max_count} of 0 instead of a null pointer. */
+	/* Allocate a batch. The extra element keeps data() non-null, so that the library's error
+	 * for a ${max_count} of 0 is about the count. */
 	static std::vector<bounded_buffer_item> room_for(std::size_t max_count) {
 		return std::vector<bounded_buffer_item>(std::min<std::size_t>(max_count, BOUNDED_BUFFER_BATCH_MAX) + 1);
 	}

@@ -1,4 +1,4 @@
-/* explain.c: error messages for the failures of a storage. */
+/* explain.c: error messages for failures of the backends that store a buffer's items. */
 #include "handle.h"
 
 #include <errno.h>

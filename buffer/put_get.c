@@ -19,11 +19,10 @@
 #include "monitor/client/explain.h"
 #include "monitor/client/ownership.h"
 
-/* Even a call with a shorter timeout waits this long for the monitor, because a busy monitor does
- * not mean that the buffer is full or empty. */
+/* The minimum timeout for entering the monitor. A put or get with a shorter timeout should fail
+ * because the buffer is full or empty, not because another client briefly holds the monitor. */
 enum { ENTRY_MS_MIN = 100 };
 
-/* The arguments and progress of one put or get. */
 struct operation {
 	bool put;          /* false for a get */
 	const void *given; /* the item of a put, with size_bytes bytes */
@@ -34,7 +33,7 @@ struct operation {
 	bool done;     /* the item has been transferred */
 };
 
-/* Record a grant in the watch. A new grant confirms the earlier critical sections. */
+/* Record in buffer->watch that this client now holds the monitor, and with which fencing token. */
 static void publish_inside(struct bounded_buffer *buffer)
 {
 	publish(&buffer->watch->owned, dmonitor_latest_token(buffer->access.monitor));
@@ -46,9 +45,9 @@ static const char *awaited_by(const struct operation *operation)
 	return operation->put ? NOT_FULL : NOT_EMPTY;
 }
 
-/* Wake other clients, which will find ${length} items. With a lent monitor, defer this until it is
- * returned, and then wake the waiters that can make progress. Otherwise signal ${condition}, which
- * is NULL if no item was transferred. */
+/* Wake waiters, given that the buffer will hold ${length} items. Normally, signal ${condition}
+ * unless it is NULL. If the monitor is lent (cached by this client), instead arrange to wake the
+ * waiters that can make progress when the monitor goes back to the server. */
 static int wake_others(struct bounded_buffer *buffer, size_t length, const char *condition)
 {
 	const char *names[2];
@@ -133,7 +132,7 @@ static int transfer(struct bounded_buffer *buffer, struct operation *operation)
 	return 0;
 }
 
-/* Before the transfer, a missing reply is a plain timeout, because the call has had no effect. */
+/* Map ECONNABORTED (outcome unknown) to ETIMEDOUT, for a call that has transferred no item. */
 static int error_before_transfer(int error)
 {
 	return error == ECONNABORTED ? ETIMEDOUT : error;
@@ -164,7 +163,6 @@ static int outcome(struct bounded_buffer *buffer, struct operation *operation, i
 	                        dmonitor_error(buffer->session));
 }
 
-/* Enter the monitor, wait, transfer the item and exit. */
 static int operate(struct bounded_buffer *buffer, struct operation *operation, int64_t timeout_ms)
 {
 	const int64_t entry_ms =
@@ -186,7 +184,8 @@ static int operate(struct bounded_buffer *buffer, struct operation *operation, i
 	/* Pass on the wakeup that this call may have consumed. */
 	if (error != 0 && error != ETIMEDOUT)
 		dmonitor_signal(buffer->access.monitor, awaited_by(operation));
-	/* A transfer waits for its confirmation: giving up would make its outcome unknown. */
+	/* Once the item is transferred, exit without a deadline: a timeout would leave the outcome
+	 * unknown. */
 	if (operation->done)
 		dmonitor_set_deadline(buffer->session, 0);
 	exit_error = access_leave(&buffer->access);

@@ -16,7 +16,7 @@ static int call(struct bounded_buffer *buffer, struct dmonitor_request *request,
 	return dmonitor_queue_call(buffer->session, request, outcome);
 }
 
-/* Make a PUT or TAKE, and show its progress in the watch. */
+/* Send a PUT or TAKE request and wait for the reply. Record the progress in buffer->watch. */
 static int transfer(struct bounded_buffer *buffer, struct dmonitor_request *request,
                     struct dmonitor_queue_outcome *outcome)
 {
@@ -104,7 +104,7 @@ int queue_put(struct bounded_buffer *buffer, struct bounded_buffer_item *items, 
 			                        .size_bytes = items[i].size_bytes };
 	request.changes = frames;
 	request.queue.count = (int64_t)sent;
-	/* The server refuses a message as a whole, although a part of it may fit. */
+	/* The server rejects the whole batch if it does not fit, so retry with half the items. */
 	while ((error = transfer(buffer, &request, &outcome)) == ENOSPC && sent > 1) {
 		sent /= 2;
 		frames[sent - 1].next = NULL;

@@ -1,4 +1,4 @@
-/* queue.h: the server storage. It uses no monitor, so it is not a struct storage. */
+/* queue.h: queues, which are buffers that the server implements itself, without a monitor. */
 #ifndef BUFFER_QUEUE_H
 #define BUFFER_QUEUE_H
 
@@ -10,7 +10,7 @@ static inline bool is_queue(const struct bounded_buffer *buffer)
 	return buffer->storage == NULL;
 }
 
-/* Send a request that has no fields of its own. Store the reply's ${count} unless that is NULL. */
+/* Send ${action} without arguments. Store the reply's count in *${count}, unless that is NULL. */
 int queue_ask(struct bounded_buffer *buffer, enum dmonitor_action action, size_t *count);
 
 int queue_close(struct bounded_buffer *buffer);
@@ -24,11 +24,11 @@ int queue_put(struct bounded_buffer *buffer, struct bounded_buffer_item *items, 
 int queue_get(struct bounded_buffer *buffer, void *item, size_t room_bytes, size_t *size_bytes,
               int64_t timeout_ms);
 
-/* Receive a batch, with the options in ${take}. The handle keeps the bytes. */
+/* Receive a batch as ${take} specifies. The items point into buffer->batch until the next one. */
 int queue_take(struct bounded_buffer *buffer, const struct dmonitor_queue_request *take,
                int64_t timeout_ms, struct bounded_buffer_item *items, size_t *count);
 
-/* 0 if ${buffer} is a queue and the call's other arguments are ${complete}. */
+/* Return EINVAL if ${buffer} is NULL or ${complete} is false, ENOTSUP if not a queue, else 0. */
 int queue_required(const struct bounded_buffer *buffer, bool complete);
 
 /* 0 if ${buffer} is a queue and ${delay_ms} is valid. */

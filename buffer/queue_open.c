@@ -11,8 +11,8 @@
 #include "monitor/client/explain.h"
 #include "monitor/client/name_map.h"
 
-/* Fail if another storage has a buffer of this name. A buffer that is opened later sees the queue.
- * ${namesake} means that a monitor has the name: a buffer in variables, or an unrelated lock. */
+/* Fail with EEXIST if a buffer in shared memory or in monitor variables has the queue's name. The
+ * variables need checking only if ${namesake} is set: the server has a monitor of that name. */
 static int check_name(struct bounded_buffer *buffer, bool namesake)
 {
 	const struct storage_place place = { .session = buffer->session,
@@ -29,7 +29,7 @@ static int check_name(struct bounded_buffer *buffer, bool namesake)
 	           : 0;
 }
 
-/* The server closes the handles of a lost session by itself. */
+/* ESTALE (session lost) counts as success: the server closes a lost session's handles itself. */
 int queue_close(struct bounded_buffer *buffer)
 {
 	const int error = queue_ask(buffer, DMONITOR_ACTION_CLOSE, NULL);

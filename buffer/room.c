@@ -1,4 +1,4 @@
-/* room.c: see room.h. */
+/* room.c: builds the error message for a full /dev/shm. */
 #include "room.h"
 
 #include <stdio.h>

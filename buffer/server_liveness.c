@@ -1,4 +1,4 @@
-/* server_liveness.c: see server_liveness.h. */
+/* server_liveness.c: checks whether the process that a server ID names has exited. */
 #include "server_liveness.h"
 
 #include <errno.h>
@@ -70,7 +70,7 @@ static uint64_t namespace_at(const char *path)
 	return stat(path, &status) == 0 ? status.st_ino : 0;
 }
 
-/* Whether /proc belongs to our PID namespace. An outer namespace's /proc lists several NSpids. */
+/* Whether /proc belongs to our PID namespace. If not, our status file has several NSpid values. */
 static bool proc_is_ours(void)
 {
 	char status[4096];
@@ -105,8 +105,8 @@ static bool is_dead_or_replaced(const struct process *process)
 	        process->time_namespace == namespace_at("/proc/self/ns/time"));
 }
 
-/* A PID namespace's inode number is reused only after all its processes have exited. If the numbers
- * match, the PID of ${process} is therefore valid here, or the process has exited anyway. */
+/* Whether ${process} has certainly exited. Its PID can be checked only in the same PID namespace. A
+ * reused namespace inode number is harmless: all processes of the old namespace have exited. */
 static bool has_ended(const struct process *process)
 {
 	if (process->pid_namespace == 0 ||

@@ -1,4 +1,4 @@
-/* storage_ring.c: see storage_ring.h. */
+/* storage_ring.c: the storage operations of a buffer whose items are in a ring buffer. */
 #include "storage_ring.h"
 
 #include <errno.h>
@@ -12,15 +12,15 @@ int storage_ring_length(void *state, size_t enough, size_t *length)
 	int error;
 
 	(void)enough;
-	/* Fence off former owners even if the caller will only wait. They could otherwise change
-	 * the ring, and their signals would never arrive. */
+	/* Record our fencing token in the ring even if the caller will only wait. A former owner of
+	 * the monitor could otherwise still change the ring, but could not wake the caller. */
 	if ((error = ring_enter(&memory->ring, dmonitor_latest_token(memory->monitor))) != 0)
 		return error;
 	return ring_length(&memory->ring, length);
 }
 
-/* The caller has checked the length. A full or empty ring therefore means that another client has
- * changed it, and that the caller has lost the monitor. */
+/* Map EAGAIN (ring full or empty) to ESTALE. The caller has just checked the length, so another
+ * client must have changed the ring, which means that the caller has lost the monitor. */
 static int as_owner(int error)
 {
 	return error == EAGAIN ? ESTALE : error;
@@ -42,7 +42,7 @@ int storage_ring_get(void *state, void *item, size_t room_bytes, size_t *size_by
 	return as_owner(ring_get(&memory->ring, token, item, room_bytes, size_bytes));
 }
 
-/* A lack of memory is detected later, when the segment is created. */
+/* The limit ignores the item size: a ring that is too large fails when its memory is allocated. */
 size_t storage_ring_capacity_max(size_t item_max_bytes)
 {
 	(void)item_max_bytes;

@@ -1,11 +1,11 @@
-/* storage_ring.h: the functions of storage.h for a ring, wherever its memory comes from. */
+/* storage_ring.h: the storage.h operations shared by all backends that use a ring buffer. */
 #ifndef STORAGE_RING_H
 #define STORAGE_RING_H
 
 #include "ring.h"
 #include "storage.h"
 
-/* The storage's state must begin with this. */
+/* A backend that uses these functions must make this the first member of its state. */
 struct storage_ring {
 	dmonitor *monitor;
 	struct ring ring;

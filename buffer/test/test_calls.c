@@ -74,7 +74,8 @@ static void refused_opens_are_explained(void **state)
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
-/* An open checks shared memory for the name, so it needs a descriptor with either storage. */
+/* Opening any buffer looks for its name in /dev/shm, so it needs a free file descriptor even if the
+ * items are stored elsewhere. */
 static void missing_descriptors_are_explained(void **state)
 {
 	dmonitor_session *session = live_connect();

@@ -33,7 +33,8 @@ static int open_as(struct user *user, unsigned flags, size_t capacity)
 	const int error = dmonitor_connect(live_endpoint(), &options, &user->session);
 	char name[32];
 
-	/* Items in variables outlast their users, and their buffer keeps its capacity. */
+	/* Use one name per capacity: a buffer in monitor variables can outlive its clients, and
+	 * cannot be reopened with another capacity. */
 	snprintf(name, sizeof(name), "lent-%zu", capacity);
 	return error != 0 ? error
 	                  : bounded_buffer_open(user->session, name, capacity, sizeof(int),
@@ -65,7 +66,7 @@ static void run(size_t count, workers_run_function *work, void *context)
 	workers_free(&workers);
 }
 
-/* In each role, one worker uses lending and asynchronous exits, one lending, and one neither. */
+/* Run a producer or a consumer. The three workers of each kind use different session flags. */
 static int put_or_get(void *context, size_t index, struct worker *self)
 {
 	static const unsigned flags[PRODUCERS] = { DMONITOR_LEND | DMONITOR_ASYNC_EXIT,

@@ -61,7 +61,8 @@ static bool unshare_namespaces(const struct container *container)
 	        (container->clock == NULL || shift_clock(container->clock) == 0));
 }
 
-/* A /proc that hides processes still shows them to the group root. */
+/* Switch to ${user}, unless it is 0. Drop the groups too, because a /proc mounted with hidepid
+ * still shows all processes to the group root. */
 static bool switch_user(uid_t user)
 {
 	return user == 0 || (setgroups(0, NULL) == 0 && setresgid(user, user, user) == 0 &&
@@ -214,7 +215,8 @@ static void missing_shared_memory_is_reported(void **state)
 	assert_int_equal(result, 0);
 }
 
-/* Run the server and clients with an outer PID namespace's /proc, where their PIDs do not apply. */
+/* Run a server and its clients while /proc belongs to an outer PID namespace, so that /proc/PID
+ * does not describe their processes. */
 static int use_private_server(void)
 {
 	const struct server_process_options options = { .program = getenv("MONITOR_SERVER") };

@@ -25,7 +25,8 @@
 enum { MANY = 11000, MIB = 1 << 20 };
 
 static dmonitor_session *session;
-static bounded_buffer *queue; /* "q": 3 items of 8 bytes, 2 deliveries */
+/* named "q": capacity 3, items up to 8 bytes, at most 2 deliveries */
+static bounded_buffer *queue;
 static struct bounded_buffer_item items[MANY];
 static size_t count;
 
@@ -155,7 +156,8 @@ static void a_queue_sees_a_buffer_in_variables_without_entering(void **state)
 	}
 }
 
-/* The lock's variable has the name of a buffer's header, but is too short or too long for one. */
+/* An unrelated monitor has the queue's name, and a variable named like a buffer's header. The
+ * variable has the wrong size for a header, so the monitor must not be mistaken for a buffer. */
 static void an_open_leaves_a_lock_of_the_same_name_alone(void **state)
 {
 	static const char value[5000];

@@ -57,7 +57,8 @@ static void *make_attempt(void *context)
 	return NULL;
 }
 
-/* Start ${attempt} while holding ${monitor}, and exit as soon as the attempt is queued. */
+/* Run ${attempt} in a thread while holding ${monitor}. Release the monitor as soon as the thread is
+ * in its entry queue. */
 static void attempt_while_held(struct attempt *attempt, dmonitor *monitor)
 {
 	pthread_t thread;
@@ -106,7 +107,8 @@ static void a_try_waits_for_a_briefly_held_monitor(void **state)
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
-/* A try must return promptly even if its session polls only once per hour. */
+/* A put or get with a zero timeout must return promptly even if its session polls only once per
+ * hour. */
 static void polling_try_ends_before_the_next_poll(void **state)
 {
 	dmonitor_session *session = live_connect();

@@ -26,7 +26,7 @@ class Client:
     def __init__(self, setup: Any) -> None:
         if unusable := setup.options.keys() - ({"prefetch"} if setup.ack else set()):
             raise ValueError(f"cannot use {', '.join(unusable)}: the only option is prefetch, and it requires ack = yes")
-        # This connection sends no heartbeats during a job, so they are turned off.
+        # Disable heartbeats, because a BlockingConnection cannot send them while the worker is busy with a job.
         self.connection = pika.BlockingConnection(pika.ConnectionParameters(
             setup.host, setup.port, VHOST, pika.PlainCredentials(USER, PASSWORD), heartbeat=0))
         self.channel = self.connection.channel()
@@ -64,7 +64,8 @@ class Client:
 # The rest of this file is needed only for server = spawn.
 
 def reserve_port() -> int:
-    """The socket stays bound, so that no client gets its port while the server starts. The server can still bind it."""
+    """Return a free port, and leave a socket bound to it so that no outgoing connection takes it while the server starts.
+    SO_REUSEADDR lets the server bind the port too."""
     reservation = socket.socket()
     reservation.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
     reservation.bind(("127.0.0.1", 0))
@@ -74,7 +75,7 @@ def reserve_port() -> int:
 
 
 def launch(place: Any, log: IO[bytes]) -> tuple[subprocess.Popen[bytes], str, Callable[[], bool]]:
-    """Start a node that shares nothing with an installed one. It syncs before it confirms, with every durability."""
+    """Start a private RabbitMQ node. The durability setting has no effect: RabbitMQ always syncs before it confirms."""
     folder = pathlib.Path(place.folder)
     epmd_port, node_port = reserve_port(), reserve_port()
     (folder / "rabbitmq.conf").write_text(f"listeners.tcp.1 = {place.host}:{place.port}\n"
@@ -91,7 +92,7 @@ def launch(place: Any, log: IO[bytes]) -> tuple[subprocess.Popen[bytes], str, Ca
                    "LANG": "C.UTF-8",
                    "HOME": place.folder,  # Erlang creates a random cookie there
                    "ERL_EPMD_ADDRESS": "127.0.0.1", "ERL_EPMD_PORT": str(epmd_port),  # Erlang starts a private epmd
-                   "RUNNING_UNDER_SYSTEMD": "true",  # the script replaces itself with the server
+                   "RUNNING_UNDER_SYSTEMD": "true",  # makes the start script exec the server instead of forking it
                    **{f"RABBITMQ_{name}": str(value) for name, value in settings.items()}}
     server = subprocess.Popen(["rabbitmq-server"], env=environment, cwd=folder, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
 

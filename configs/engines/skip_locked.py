@@ -74,7 +74,7 @@ def launch(place: Any, log: IO[bytes]) -> tuple[subprocess.Popen[bytes], str, Ca
         nobody = pwd.getpwnam("nobody")
         os.chown(place.folder, nobody.pw_uid, nobody.pw_gid)
         options |= {"user": nobody.pw_uid, "group": nobody.pw_gid, "extra_groups": []}
-    if not os.path.exists(data):  # else this is a restart
+    if not os.path.exists(data):  # first start; a restart reuses the data directory
         place.version = "PostgreSQL " + subprocess.check_output([postgres, "--version"], text=True).split()[2]
         subprocess.run([programs + "initdb", "-D", data, "-U", USER, "--auth=trust", "--no-sync", "--no-locale"],
                        check=True, **options)

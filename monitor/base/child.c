@@ -1,4 +1,4 @@
-/* child.c: see child.h. */
+/* child.c: starts child processes, collects their output and waits for them. */
 #include "child.h"
 
 #include <errno.h>
@@ -42,7 +42,7 @@ pid_t child_start(const struct child_program *program, int input, int output, in
 		program->prepare();
 	/* exec does not modify the arguments, although its prototype lacks the const. */
 	memcpy(&argv, &program->arguments, sizeof(argv));
-	/* Unlike execv(), execvp() passes a file of unknown format to the shell. */
+	/* Use execvp() only to search PATH: it would run a file of unknown format in a shell. */
 	if (redirect(input, STDIN_FILENO) && redirect(output, STDOUT_FILENO) &&
 	    redirect(errors, STDERR_FILENO) &&
 	    (program->directory == NULL || chdir(program->directory) == 0))

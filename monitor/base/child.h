@@ -15,7 +15,7 @@ enum {
 };
 
 struct child_program {
-	/* NULL-terminated. A name without a slash is looked up in PATH. No shell is involved. */
+	/* The NULL-terminated argv. If argv[0] has no slash, it is looked up in PATH. */
 	const char *const *arguments;
 	int death_signal;      /* sent when the parent exits; 0: SIGKILL */
 	void (*prepare)(void); /* called in the child before exec; may be NULL */

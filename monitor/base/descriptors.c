@@ -1,4 +1,4 @@
-/* descriptors.c: see descriptors.h. */
+/* descriptors.c: protects descriptors 0 to 2, and computes a server's need for descriptors. */
 #include "descriptors.h"
 
 #include <errno.h>
@@ -8,8 +8,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* A server needs OWN descriptors for itself, and spare ones to accept new connections before it
- * closes others to make room. The sum grows with the connection limit, up to RESERVE. */
+/* Besides one descriptor per connection, a server needs OWN for itself, and spares to accept new
+ * connections before it closes old ones. OWN and the spares together are capped at RESERVE. */
 enum { OWN = 32, RESERVE = 256 };
 
 void descriptors_keep_standard(void)

@@ -18,7 +18,7 @@ int64_t descriptors_needed(int64_t connections);
 /* The maximum number of connections that a server can have with ${limit} descriptors; may be 0. */
 int64_t descriptors_connections(int64_t limit);
 
-/* Whether ${path} still names the file ${descriptor}. */
+/* Whether ${path} still names the file that is open as ${descriptor}. */
 bool descriptors_is_same_file(const char *path, int descriptor);
 
 #endif

@@ -1,4 +1,4 @@
-/* files.c: see files.h. */
+/* files.c: helpers that read, create, sync and atomically replace files. */
 #include "files.h"
 
 #include <errno.h>
@@ -41,7 +41,7 @@ char *files_read(const char *path)
 	FILE *file = fopen(path, "re");
 	if (file == NULL)
 		return NULL;
-	const ssize_t length = getdelim(&text, &room, '\0', file); /* a text file has no NUL */
+	const ssize_t length = getdelim(&text, &room, '\0', file); /* no NUL, so reads it all */
 	fclose(file);
 	if (length > 0)
 		return text;

@@ -12,7 +12,7 @@ const char *files_path(const char *directory, const char *name, char path[PATH_M
 /* If the errno value ${failure} is not 0, write "PATH: REASON" to ${error}. Returns ${failure}. */
 int files_explain(int failure, const char *path, char *error, size_t room);
 
-/* Write ${text} to the new file ${name} in ${directory}. Returns 0, or an errno and ${error}. */
+/* Create ${directory}/${name} with ${text}. Returns 0, or an errno with a message in ${error}. */
 int files_create(const char *directory, const char *name, const char *text, char *error,
                  size_t room);
 
@@ -33,14 +33,13 @@ struct files_draft {
 	char path[PATH_MAX];
 };
 
-/* Open ${target} with ${suffix} appended, as fopen() does. Returns 0 or an errno value. */
+/* Open the temporary file ${target}${suffix} with the fopen() ${mode}. Returns 0 or an errno. */
 int files_open_draft(struct files_draft *draft, const char *target, const char *suffix,
                      const char *mode);
 
-/* Close ${draft} and rename it to its target. Returns 0, or an errno value after removing it. */
+/* Close ${draft} and rename it to its target. Returns 0, or deletes it and returns an errno. */
 int files_commit_draft(struct files_draft *draft);
 
-/* Close and remove ${draft}. */
 void files_discard_draft(struct files_draft *draft);
 
 #endif

@@ -1,4 +1,4 @@
-/* options.c: see options.h. */
+/* options.c: table-driven parsing of command lines, and the text of --help. */
 #include "options.h"
 
 #include <assert.h>
@@ -95,7 +95,7 @@ int option_integer(struct option_parser *parser)
 		return options_store(parser, value);
 	sentence_append(expected, TEXT_BYTES, "an integer from %" PRIu64 " to %" PRIu64, row->min,
 	                row->max);
-	if (row->words != NULL) /* the caller has checked for this alternative */
+	if (row->words != NULL) /* the option also accepts a keyword instead of a number */
 		sentence_append(expected, TEXT_BYTES, " or \"%s\"", row->words[0]);
 	return options_expect(parser, expected);
 }
@@ -143,7 +143,7 @@ void options_set_defaults(struct option_parser *parser)
 			abort(); /* the table has an invalid default */
 }
 
-/* Translate the table for getopt_long(). */
+/* Build getopt_long()'s long and short option lists from ${rows}. */
 static void list_options(const struct option_row *rows, struct option *longs, char *shorts)
 {
 	for (int i = 0; rows[i].help != NULL; i++) {
@@ -176,8 +176,8 @@ static int read_option(struct option_parser *parser, int found)
 	return suggest_help(parser);
 }
 
-/* Whether ${word} is the value of an option that accepts credentials in such a URL. The option is
- * in the same word, before "=", or in the ${previous} one, where it may be abbreviated. */
+/* Whether the argument ${word} is a URL given to an option whose login_scheme allows credentials.
+ * The option is either in ${word} (--name=URL) or, perhaps abbreviated, in ${previous}. */
 static bool may_have_login(const struct option_row *row, const char *previous, const char *word)
 {
 	for (; row->help != NULL; row++) {
@@ -202,7 +202,8 @@ int options_read(struct option_parser *parser, int argc, char **argv)
 
 	if (parser->program == NULL)
 		parser->program = argv[0];
-	/* Messages and manifests quote arguments. Only take_operand accepts arbitrary data. */
+	/* Refuse URLs with credentials, because arguments are copied into messages and result
+	 * files. Programs with take_operand are exempt: their operands may be arbitrary data. */
 	for (int i = 1; i < argc && parser->take_operand == NULL; i++)
 		if (dmonitor_secret_in_url(argv[i]) &&
 		    !may_have_login(parser->rows, argv[i - 1], argv[i]))

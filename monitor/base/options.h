@@ -10,8 +10,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Functions that return a status return OPTIONS_CONTINUE, or the status to exit with after they
- * have printed the help or an error. */
+/* A "status" below is either OPTIONS_CONTINUE or, once the help or an error has been printed, the
+ * status with which the program should exit. */
 enum { OPTIONS_CONTINUE = -1, OPTIONS_USAGE_ERROR = 2 };
 
 enum { OPTIONS_ROWS_MAX = 128, OPTIONS_HELP_COLUMN = 24 };
@@ -21,7 +21,7 @@ struct option_parser;
 /* Check parser->value and store it, usually in parser->member. Returns a status. */
 typedef int option_reader(struct option_parser *parser);
 
-/* A row without a name is text that the help prints as it is. A row without help ends the table. */
+/* One option. If name is NULL, the row is only literal help text. A NULL help ends the table. */
 struct option_row {
 	const char *name;          /* such as "--lease-ms" */
 	const char *argument;      /* the value's name in the help; NULL: there is no value */
@@ -30,9 +30,9 @@ struct option_row {
 	uint64_t min, max;         /* an integer's range; the help shows it if max < INT32_MAX */
 	const char *const *words;  /* the choices of option_word, ended by NULL */
 	char letter;               /* the short option, if any */
-	const char *initial;       /* the default, which is read before the command line */
+	const char *initial;       /* the default value, parsed as if the user had typed it */
 	const char *default_help;  /* describes a default that the program computes */
-	const char *scope;         /* when the option applies; precedes the help */
+	const char *scope;         /* a prefix for the help that says when the option applies */
 	const char *help;
 	bool is_endpoint;         /* the value is refused if it contains credentials */
 	const char *login_scheme; /* URLs with this prefix may have credentials; mask them */
@@ -45,7 +45,7 @@ struct option_parser {
 	/* Set by the caller: */
 	const char *program; /* for messages; NULL: argv[0] */
 	const struct option_row *rows;
-	void *target; /* the structure that has the rows' members */
+	void *target; /* the structure in which the options' values are stored */
 	bool has_operands;
 	/* If set, gets each operand in order, until "--" or until it returns false. The remaining
 	 * arguments are not parsed, and are left in ${operands}. */

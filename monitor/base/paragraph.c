@@ -1,4 +1,4 @@
-/* paragraph.c: see paragraph.h. */
+/* paragraph.c: prints labelled, word-wrapped paragraphs. */
 #include "paragraph.h"
 
 #include <stdarg.h>

@@ -1,4 +1,4 @@
-/* secret.c: see secret.h. */
+/* secret.c: finds and masks credentials in text. */
 #include "secret.h"
 
 #include <ctype.h>
@@ -23,8 +23,8 @@ bool dmonitor_secret_name(const char *name, size_t length)
 	return false;
 }
 
-/* The length of the credentials at the start of a URL's ${authority}. A password may contain any
- * character, so the search for its end stops early only after something that looks like a port. */
+/* Return the length of USER:PASSWORD before the '@' in a URL's ${authority}, or 0. A password may
+ * contain '/', '?' or spaces, so search past those unless the text looks like HOST[:PORT]. */
 static size_t userinfo_bytes(const char *authority, bool is_path)
 {
 	const char *end = authority + strcspn(authority, "[:@/ "), *next = strstr(authority, "://");
@@ -49,7 +49,7 @@ static size_t credentials_bytes(const char *text, const char *at)
 		return userinfo_bytes(at, at - text >= 6 && strncmp(at - 6, "ipc:", 4) == 0);
 	while (name < at && name > text && strchr("?&= ", name[-1]) == NULL)
 		name--;
-	/* The key= of a TLS endpoint is a path, also if the scheme is mistyped or is ipc. */
+	/* In a TLS endpoint, even a mistyped or ipc one, key= is a file name and not a secret. */
 	if (at - name == 4 && strncmp(name, "key=", 4) == 0 &&
 	    (memmem(text, (size_t)(name - text), "tls+tcp://", 10) != NULL ||
 	     memmem(text, (size_t)(name - text), "ipc://", 6) != NULL ||
@@ -77,7 +77,8 @@ bool dmonitor_secret_in_endpoint(const char *text)
 	return dmonitor_secret_in_url(text) || (!has_path && strchr(text, '@') != NULL);
 }
 
-/* The length of the longest secret value at ${at}. The end of the text may have cut it short. */
+/* Return the length of the longest value of a secret environment variable that starts at ${at}, or
+ * 0. A value that is truncated by the end of the text also matches. */
 static size_t value_bytes(const char *at)
 {
 	size_t longest = 0;

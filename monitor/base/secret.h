@@ -5,7 +5,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/* Completes an error message that names an option or a key, and never quotes its value. */
+/* The end of the error message for a setting with credentials. Precede it with the name only. */
 #define SECRET_REFUSAL                                                                             \
 	"must not contain a user name or password; set those of another system in its "            \
 	"environment variables, such as ETCDCTL_USER, PGUSER and PGPASSWORD, or REDISCLI_AUTH"

@@ -1,4 +1,4 @@
-/* spin.c: see spin.h. */
+/* spin.c: decides from recent wait times whether to busy-poll, yield or sleep. */
 #include "spin.h"
 
 #include <sched.h>
@@ -6,8 +6,9 @@
 
 #include "clock.h"
 
-/* A wait that slept includes the wakeup, so the threshold is above the spin's own limit. One long
- * wait counts as LONG_WAIT_NS, so that a single pause does not end the spinning. */
+/* Spin only while the average wait is below SHORT_WAIT_NS. That exceeds the spin time, because a
+ * measured wait may include wakeup latency. Samples are capped at LONG_WAIT_NS, so that a single
+ * long wait does not turn spinning off. */
 enum {
 	SHORT_WAIT_NS = DMONITOR_SPIN_NS * 3 / 2,
 	LONG_WAIT_NS = DMONITOR_SPIN_NS * 6,
@@ -19,9 +20,9 @@ enum {
  * saves about WAKEUP_NS if it need not sleep afterwards. */
 enum { BUSY_PERIOD_NS = 1000000, LONG_PERIOD_NS = 4 * BUSY_PERIOD_NS, WAKEUP_NS = 20000 };
 
-/* A yield to a CPU-bound thread lasts for its whole time slice, whereas a sleeper would preempt it.
- * After an allowance, such delays may take only one part in DELAY_SHARE of the time. A longer delay
- * than DELAY_MAX_NS means that the process was stopped. */
+/* sched_yield() can lose a whole time slice to a CPU-bound thread. Once such delays add up to
+ * DELAY_ALLOWANCE_NS, spinning pauses to keep them within 1/DELAY_SHARE of the elapsed time. One
+ * delay counts as at most DELAY_MAX_NS, because a longer one means that the process was stopped. */
 enum {
 	DELAY_MIN_NS = 500000,
 	DELAY_MAX_NS = 10000000,

@@ -13,12 +13,14 @@ enum { DMONITOR_SPIN_NS = 50000 }; /* the maximum spinning time per wait */
 /* The history of one thread's or connection's waits. Start with all members zero. */
 struct dmonitor_spin {
 	bool disabled;
-	bool sleeps_promptly; /* do not yield before a wait that is too long for spinning */
+	bool sleeps_promptly; /* when not spinning, sleep without trying sched_yield() first */
 	int64_t begin_ns;     /* when the current wait began; 0: it is not measured */
 	int64_t mean_ns;      /* a moving average of the waits' durations */
 	int64_t end_ns;       /* when the previous wait ended */
 	int64_t period_ns;    /* a moving average of the time between the ends of two waits */
-	int64_t repaid_ns;    /* slow yields advance this time; if far ahead, it stops spinning */
+	/* Each slow sched_yield() adds a penalty to this time. Spinning is off while the time is
+	 * far in the future. */
+	int64_t repaid_ns;
 };
 
 /* Check for input without blocking. */

@@ -1,4 +1,4 @@
-/* standard_output.c: see standard_output.h. */
+/* standard_output.c: flushes and redirects stdout, and finds the cause of write errors. */
 #include "standard_output.h"
 
 #include <errno.h>

@@ -8,8 +8,8 @@
  * After a failure, every later call returns the same error. */
 int standard_output_flush(void);
 
-/* Return a new stream for standard output, and send what is printed on stdout to stderr from now
- * on. NULL with errno set. */
+/* Return a new stream on the original standard output, and redirect stdout to stderr. On failure,
+ * return NULL and set errno. */
 FILE *standard_output_take(void);
 
 #endif

@@ -1,4 +1,4 @@
-/* client_address.c: see client_address.h. */
+/* client_address.c: parses and resolves a session's endpoints, and records connection errors. */
 #include "client_address.h"
 
 #include <errno.h>
@@ -13,7 +13,7 @@
 #include "monitor/wire/zmtp.h"
 #include "client_lookup.h"
 
-/* A resolver that replies in this time does not make the first attempt over libzmq fail. */
+/* How long a libzmq connection attempt waits for the first DNS lookup of its host. */
 enum { FIRST_LOOKUP_MS = 20 };
 
 struct dmonitor_address {
@@ -22,7 +22,7 @@ struct dmonitor_address {
 	struct endpoint endpoint;         /* parsed from text */
 	struct keys keys;                 /* only for a CURVE endpoint */
 	struct dmonitor_tls_context *tls; /* NULL: not a TLS endpoint */
-	bool tls_retried;                 /* a rejection was followed by another certificate */
+	bool tls_retried;                 /* the one retry with another certificate has been used */
 	enum address_limit limit;
 	bool has_served;                 /* some endpoint of the list has been reached */
 	char tls_fault[KEY_FAULT_BYTES]; /* the last TLS error message, or "" */
@@ -33,10 +33,10 @@ struct dmonitor_address {
 	bool is_name;
 	int error;        /* the errno value of the last connection attempt, or 0 */
 	int lookup_error; /* the result of the last getaddrinfo() */
-	bool cut;         /* see dmonitor_address_was_cut() */
+	bool cut;         /* the last connection closed before the server's greeting */
 	unsigned count;   /* the number of addresses in found */
 	unsigned index;   /* the position of the current address */
-	unsigned untried; /* attempts left until one address's rejection counts for all */
+	unsigned untried; /* addresses left to try before a rejection is final */
 	char refusal[ZMTP_COMMAND_BYTES]; /* the reason in a ZMTP ERROR, or "" */
 };
 
@@ -63,7 +63,8 @@ static int read_keys(struct dmonitor_address *address, const char *list,
 	return result == 0 || result == ENOMEM ? result : EACCES;
 }
 
-/* Append the endpoint ${text} of ${list} to the ring *${address}, even if it is invalid. */
+/* Parse ${text}, one endpoint of ${list}, into a new node of the circular list *${address}. The
+ * node stays linked even on failure, so that the caller frees it with the others. */
 static int open_one(const char *text, const char *list, struct dmonitor_address **address,
                     char fault[KEY_FAULT_BYTES])
 {
@@ -143,7 +144,6 @@ static const struct addrinfo *address_at(const struct dmonitor_address *address,
 	return NULL;
 }
 
-/* Whether every address of ${some} is among ${all}. */
 static bool is_subset(const struct addrinfo *some, const struct addrinfo *all)
 {
 	for (; some != NULL; some = some->ai_next) {
@@ -215,8 +215,9 @@ bool dmonitor_address_begin_tls(struct dmonitor_address *address, struct dmonito
 	return *tls != NULL;
 }
 
-/* Anyone can present a bad certificate, so an open session keeps trying until its lease expires. It
- * also retries while its own TLS files are invalid, because a renewal may be in progress. */
+/* Two failures are recorded as EPROTO, which is retried, if the session has connected before: a bad
+ * server certificate, which may be an impostor's, and a rejection while our own TLS files are
+ * invalid, as they may be during a renewal. */
 void dmonitor_address_tls_failed(struct dmonitor_address *address, struct dmonitor_tls *tls,
                                  int error, const char *fault)
 {
@@ -319,7 +320,8 @@ void dmonitor_address_note_error(struct dmonitor_address *address, struct dmonit
 {
 	char reason[ZMTP_COMMAND_BYTES];
 
-	/* A TLS endpoint is tried again, because the certificate or the key file may change. */
+	/* Setting address->refusal stops all retries. Do not set it with TLS, where a changed
+	 * certificate or key file may let a retry succeed. */
 	zmtp_read_error(error, tls != NULL ? reason : address->refusal);
 	if (tls != NULL)
 		dmonitor_address_tls_failed(address, tls, EKEYREJECTED, reason);
@@ -345,7 +347,7 @@ void dmonitor_address_failed(struct dmonitor_address *address, int error)
 		address->limit = LIMIT_NONE;
 	if (several && is_rejection(address->error))
 		return;
-	/* An unusable address family must not hide the error from the other family. */
+	/* If this machine lacks IPv6 or IPv4, keep the more useful error of another address. */
 	if (several && address->error != 0 && (error == EADDRNOTAVAIL || error == ENETUNREACH))
 		return;
 	address->cut = error == ENOKEY || (several && address->cut);

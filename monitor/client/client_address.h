@@ -19,7 +19,7 @@ int dmonitor_address_open(const char *endpoint, struct dmonitor_address **addres
                           char fault[KEY_FAULT_BYTES]);
 void dmonitor_address_close(struct dmonitor_address **address);
 
-/* Count the addresses of all endpoints; make the next address current, wrapping around. */
+/* _count() counts the addresses of all endpoints. _advance() selects the next one, cyclically. */
 unsigned dmonitor_address_count(const struct dmonitor_address *address);
 void dmonitor_address_advance(struct dmonitor_address **address);
 
@@ -29,8 +29,8 @@ const char *dmonitor_address_of_zeromq(const struct dmonitor_address *address);
 /* Return the keys of a CURVE endpoint, or NULL for other endpoints. */
 const struct keys *dmonitor_address_keys(const struct dmonitor_address *address);
 
-/* Begin TLS for a new connection, with the files as they are now. If they have become invalid, the
- * previous ones are used. ${tls} stays NULL for other endpoints. False: out of memory. */
+/* Create *${tls} for a new connection, if the endpoint uses TLS. Use the current certificate and
+ * key files or, if those are invalid, their last valid contents. Return false if out of memory. */
 bool dmonitor_address_begin_tls(struct dmonitor_address *address, struct dmonitor_tls **tls);
 
 /* Record an ${error} of dmonitor_tls_decrypt() and its message ${fault}. */
@@ -58,10 +58,10 @@ const struct addrinfo *dmonitor_address_current(struct dmonitor_address *address
 /* Return a descriptor that becomes readable when the lookup finishes, or -1 without a lookup. */
 int dmonitor_address_fd(const struct dmonitor_address *address);
 
-/* For libzmq: refresh, wait briefly for the first lookup, and return the current address. */
+/* For libzmq: start a DNS lookup, wait briefly if it is the first, return the current address. */
 const struct addrinfo *dmonitor_address_resolve(struct dmonitor_address *address);
 
-/* A handshake has succeeded, so earlier failures no longer count. */
+/* Record a successful handshake, and clear the endpoint's earlier errors. */
 void dmonitor_address_reached(struct dmonitor_address *address);
 
 /* Record the ZMTP ERROR ${error}, after which only a TLS endpoint is tried again.

@@ -1,4 +1,4 @@
-/* client_await.c: see client_await.h. */
+/* client_await.c: waits for replies, and handles timeouts, signals and cancellation meanwhile. */
 #include "client_await.h"
 
 #include <errno.h>
@@ -13,7 +13,7 @@ int64_t dmonitor_stall_end_ns(const dmonitor_session *session)
 	return session->transferring ? dmonitor_due_ns(session->progress_ns, DMONITOR_STALL_MS) : 0;
 }
 
-/* Return the later of ${due_ns} and the time at which the current transfer counts as stalled. */
+/* Return the deadline ${due_ns}, extended while a long message is still making progress. */
 static int64_t extended_ns(const dmonitor_session *session, int64_t due_ns, int64_t grace_ms)
 {
 	if (session->progress_ns == 0 || grace_ms == 0)
@@ -22,8 +22,8 @@ static int64_t extended_ns(const dmonitor_session *session, int64_t due_ns, int6
 	return MAX(due_ns, dmonitor_stall_end_ns(session));
 }
 
-/* Receive at most one reply. Return 0, ESTALE, ETIMEDOUT at the extended ${due_ns}, EINPROGRESS at
- * an earlier ${pause_ns}, or EINTR if a signal handler ends the call. */
+/* Receive at most one reply. Return 0, ESTALE, EINTR if a signal handler ends the call, ETIMEDOUT
+ * once extended_ns() has passed, or EINPROGRESS if the time ${pause_ns} comes first. */
 static int receive_once(dmonitor_session *session, int64_t due_ns, int64_t grace_ms,
                         int64_t pause_ns)
 {
@@ -73,8 +73,8 @@ int dmonitor_await(dmonitor_session *session, int64_t due_ns, int64_t grace_ms)
 	return await_until(session, due_ns, grace_ms, INT64_MAX);
 }
 
-/* On a fast network this hands the whole request to the kernel, which delivers it even if the
- * process exits next. */
+/* On a fast network, TIMEOUT_MS is enough to hand the whole request to the kernel, which then
+ * delivers it even if the process exits. */
 void dmonitor_await_sent(dmonitor_session *session)
 {
 	enum { TIMEOUT_MS = 20 };
@@ -97,8 +97,9 @@ void dmonitor_send_receipt(dmonitor_session *session)
 
 	dmonitor_conversation_beat_now(conversation, dmonitor_lease_now_ns(session));
 	dmonitor_attend(session);
-	/* libzmq sends from its own thread, which must get the time to do so before the job can
-	 * crash the process. The call has succeeded, so it must not consume an interruption. */
+	/* libzmq sends from another thread, so wait briefly for the heartbeat's reply: the program
+	 * might crash as soon as it processes the item. Keep signals blocked meanwhile, because
+	 * this call has already succeeded and cannot report EINTR. */
 	session->let_in = NULL;
 	while (dmonitor_address_of_zeromq(session->where) != NULL &&
 	       conversation->confirmed_ns < conversation->beat_sent_ns &&
@@ -136,8 +137,8 @@ struct limit dmonitor_limit_of(const dmonitor_session *session,
 	return limit;
 }
 
-/* Like dmonitor_await(), but a call that can be suspended gets EINPROGRESS instead of EINTR, and
- * at the end of its slice. */
+/* Like dmonitor_await(), but if dmonitor_suspend_after() applies to the call, return EINPROGRESS
+ * after session->slice_ms or on a signal. */
 static int await_slice(dmonitor_session *session, const struct limit *limit, int64_t due_ns,
                        int64_t grace_ms)
 {
@@ -145,7 +146,7 @@ static int await_slice(dmonitor_session *session, const struct limit *limit, int
 
 	if (session->slice_ms <= 0 || !dmonitor_action_has(limit->action, ACTION_WAITS))
 		return dmonitor_await(session, due_ns, grace_ms);
-	/* A request that cannot wait behind others is suspended only during a transfer. */
+	/* Suspend a request with a timeout of 0 only if a long message has been in transit. */
 	do {
 		result =
 		    await_until(session, due_ns, grace_ms, dmonitor_deadline_ns(session->slice_ms));
@@ -155,7 +156,8 @@ static int await_slice(dmonitor_session *session, const struct limit *limit, int
 	return result;
 }
 
-/* Whether a reconnect or a transfer may have made the server's timer for the request late. */
+/* Whether a reconnect or a long message may have delayed the request. The server would then time it
+ * out too late, so the client must cancel it. */
 static bool is_delayed(const dmonitor_session *session, const struct limit *limit)
 {
 	return limit->links == 0 || limit->links != current_link(session) ||
@@ -173,7 +175,7 @@ int dmonitor_await_or_cancel(dmonitor_session *session, struct limit *limit, int
 		limit->cancelled = result == ETIMEDOUT && is_delayed(session, limit);
 		if (limit->cancelled)
 			dmonitor_conversation_cancel(&session->conversation);
-		/* The grace period may have elapsed while the call was suspended. */
+		/* A suspended call may resume after its deadline. Allow time for the reply. */
 		if (limit->cancelled && session->slice_ms > 0)
 			limit->due_ns = MAX(limit->due_ns, dmonitor_due_ns(dmonitor_clock_now_ns(),
 			                                                   limit->grace_ms));
@@ -184,7 +186,7 @@ int dmonitor_await_or_cancel(dmonitor_session *session, struct limit *limit, int
 		return result;
 	if (!session->conversation.answered)
 		dmonitor_conversation_cancel(&session->conversation);
-	/* An interrupted call does not wait for a transfer. */
+	/* After a signal, wait only ${grace_ms}, even if a long message is still in transit. */
 	due_ns = dmonitor_deadline_ns(grace_ms);
 	do
 		result = dmonitor_await(session, due_ns, 0);
@@ -211,7 +213,8 @@ int dmonitor_say(dmonitor_session *session, struct dmonitor_request *request)
 
 	if (result == 0)
 		dmonitor_attend(session);
-	/* Other clients of a queue keep running, and can starve a thread that yields the CPU. */
+	/* Wait for a queue's reply without sched_yield(): the queue's other clients are not blocked
+	 * by this one, and could keep the CPU for a long time. */
 	if (session->link != NULL)
 		dmonitor_link_sleep_promptly(
 		    session->link, dmonitor_action_has(request->action, ACTION_ON_HANDLE));

@@ -47,7 +47,7 @@ int dmonitor_explain(dmonitor_session *session, int result, const char *format, 
 	va_start(arguments, format);
 	vsnprintf(text, sizeof(text), format, arguments);
 	va_end(arguments);
-	/* After fork(), keep the message that the session belongs to the parent. */
+	/* In a forked child this fails and sets its own error message, which takes precedence. */
 	if (session != NULL && dmonitor_session_begin(session) != 0)
 		return result;
 	dmonitor_fail(session, result, "%s", text);

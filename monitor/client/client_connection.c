@@ -1,18 +1,17 @@
-/* client_connection.c: see client_connection.h. */
+/* client_connection.c: opens, replaces and closes a session's connections to the server. */
 #include "client_connection.h"
 
 #include <errno.h>
 
 #include "monitor/wire/socket_address.h"
 
-/* The handshake timeout of a push session's spare, if there are several addresses. */
+/* How long the spare connection may take for its handshake before the next address is tried. */
 #define SPARE_NS (250 * DMONITOR_NS_PER_MS)
 
-/* How long a slow attempt continues after its timeout. */
+/* How long a timed-out connection attempt is kept in session->slow, in case it still succeeds. */
 #define SLOW_NS (4 * DMONITOR_NS_PER_S)
 
-/* Return the slot that retains ${link}, or a free slot if ${link} is NULL; NULL if there is none.
- */
+/* Find ${link} in session->retained, or a free slot if ${link} is NULL. Return NULL if absent. */
 static struct dmonitor_link **slot_of(dmonitor_session *session, const struct dmonitor_link *link)
 {
 	for (size_t i = 0; i < DMONITOR_RETAINED_LINKS; i++)
@@ -29,7 +28,7 @@ static void release(dmonitor_session *session, struct dmonitor_link **slot)
 	*slot = NULL;
 }
 
-/* Find a slot for the link. If all are taken, reuse the slot of a connection that has ended. */
+/* Find a slot in session->retained for session->link, evicting a dead connection if necessary. */
 static struct dmonitor_link **take_slot(dmonitor_session *session)
 {
 	struct dmonitor_link **slot = slot_of(session, session->link);
@@ -45,7 +44,7 @@ static struct dmonitor_link **take_slot(dmonitor_session *session)
 	return slot;
 }
 
-/* Clear ${role}, which is the link, spare or slow member. Close its connection unless retained. */
+/* Clear *${role} (session->link, spare or slow). Close it unless it is in session->retained. */
 static void drop(dmonitor_session *session, struct dmonitor_link **role)
 {
 	if (*role != NULL && slot_of(session, *role) == NULL)
@@ -53,7 +52,7 @@ static void drop(dmonitor_session *session, struct dmonitor_link **role)
 	*role = NULL;
 }
 
-/* Advance the connection in ${role} and discard its replies. Return whether it still exists. */
+/* Do the pending I/O of the connection *${role}, discarding replies. Return false if it is gone. */
 static bool drain(dmonitor_session *session, struct dmonitor_link **role)
 {
 	struct dmonitor_reply late;
@@ -68,7 +67,7 @@ static bool drain(dmonitor_session *session, struct dmonitor_link **role)
 	return *role != NULL;
 }
 
-/* Make the unused attempt in ${role} the slow connection, or drop it if there already is one. */
+/* Move the timed-out connection attempt *${role} to session->slow, or drop it if that is taken. */
 static void demote_to_slow(dmonitor_session *session, struct dmonitor_link **role, int64_t now_ns)
 {
 	if (session->slow == NULL) {
@@ -137,7 +136,8 @@ void dmonitor_connection_drop(dmonitor_session *session, int64_t now_ns)
 {
 	session->conversation.restarts += dmonitor_link_transfer(session->link).progress_ns != 0;
 	drop(session, &session->link);
-	/* Before the first welcome, a session that HELLO has created is useless and should end. */
+	/* If no HELLO was ever answered, close the retained connections too, so that the server
+	 * ends any session that it has created for us. */
 	if (session->conversation.session[0] == '\0')
 		dmonitor_connection_release_earlier(session);
 	if (session->conversation.linked != DMONITOR_LINKED)
@@ -145,7 +145,7 @@ void dmonitor_connection_drop(dmonitor_session *session, int64_t now_ns)
 	dmonitor_conversation_link_closed(&session->conversation, now_ns);
 }
 
-/* Use a slow attempt that has succeeded after all, unless a later attempt has sent HELLO. */
+/* Switch to a timed-out connection that has succeeded after all, unless a newer one sent HELLO. */
 static void maintain_slow(dmonitor_session *session, int64_t now_ns)
 {
 	struct dmonitor_conversation *conversation = &session->conversation;
@@ -183,8 +183,8 @@ static void maintain_link(dmonitor_session *session, int64_t now_ns)
 		dmonitor_connection_drop(session, now_ns);
 }
 
-/* While the link is silent, connect a spare, and swap the two after the spare's handshake. If the
- * server is only slow, its reply arrives on the link and ends the attempt. */
+/* While the server is silent on session->link, open a spare connection, and swap the two once its
+ * handshake succeeds. If a reply arrives on session->link first, drop the spare. */
 static void maintain_spare(dmonitor_session *session, int64_t now_ns)
 {
 	struct dmonitor_conversation *conversation = &session->conversation;
@@ -226,7 +226,7 @@ bool dmonitor_connection_prepare(dmonitor_session *session)
 		return false;
 	slot = (session->flags & DMONITOR_LEASE_ONLY) != 0 ? NULL : take_slot(session);
 	if (slot == NULL) {
-		/* Without an address the connection is not direct, so closing it is harmless. */
+		/* Send no address in HELLO, so the server will not treat a close as a crash. */
 		conversation->ends = (struct dmonitor_ends){ .client = DMONITOR_NO_ADDRESS };
 		return true;
 	}

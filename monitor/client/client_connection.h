@@ -28,7 +28,7 @@ void dmonitor_connection_close_all(dmonitor_session *session);
 
 /* ----- Push sessions. ${now_ns} is the time of dmonitor_lease_now_ns(). ----- */
 
-/* Open, replace or close connections as the conversation requires, without waiting. */
+/* Open, replace or close connections as the session's protocol state requires. Never blocks. */
 void dmonitor_connection_maintain(dmonitor_session *session, int64_t now_ns);
 
 /* Whether a connection attempt is in progress, so that the session needs frequent maintenance. */
@@ -38,13 +38,13 @@ static inline bool dmonitor_connection_is_pending(const dmonitor_session *sessio
 	       session->conversation.linked == DMONITOR_GREETING;
 }
 
-/* Return whether the link can take the next message. If that is HELLO, retain the link. */
+/* Whether session->link is ready to send. If HELLO is next, add the link to session->retained. */
 bool dmonitor_connection_prepare(dmonitor_session *session);
 
 /* Stop using the link, and schedule the next attempt. */
 void dmonitor_connection_drop(dmonitor_session *session, int64_t now_ns);
 
-/* Stop retaining all connections but the link. Call this when the server has sent its welcome. */
+/* Remove all but session->link from session->retained. Call this once the server accepts HELLO. */
 void dmonitor_connection_release_earlier(dmonitor_session *session);
 
 /* ----- Polling sessions ----- */

@@ -1,4 +1,4 @@
-/* client_exchange.c: see client_exchange.h. */
+/* client_exchange.c: a polling session's round trips, with retries and failover. */
 #include "client_exchange.h"
 
 #include <errno.h>
@@ -18,22 +18,22 @@
 /* How long one of several addresses may be silent before the others are tried. */
 #define SILENCE_NS DMONITOR_NS_PER_S
 
-/* A signal ends only dmonitor_connect() immediately. Other calls must first get their reply. */
+/* Whether a signal interrupted dmonitor_connect(), the only call that need not await its reply. */
 static bool is_connect_interrupted(const dmonitor_session *session)
 {
 	return session->interrupted && session->conversation.server[0] == '\0';
 }
 
-/* Like dmonitor_link_receive(), but EAGAIN may come early. From ${search_ns} on, also try the other
- * addresses. Closing the link would end the session, so replace it only after another handshake has
- * succeeded, and then return ECONNRESET. */
+/* Like dmonitor_link_receive(), but may return EAGAIN before ${due_ns}. From the time ${search_ns},
+ * also try the other addresses. If one completes a handshake, switch to it and return ECONNRESET.
+ * The old connection stays open until then, because closing it would end the session. */
 static int receive_or_fail_over(dmonitor_session *session, int64_t search_ns, int64_t due_ns,
                                 struct dmonitor_reply *reply)
 {
 	const int64_t now_ns = dmonitor_clock_now_ns();
 	const bool several = dmonitor_address_count(session->where) > 1;
 	const int64_t check_ns = now_ns < search_ns ? search_ns : now_ns + DMONITOR_MAKING_NS;
-	/* Until the link is open, a DNS lookup may still find more addresses. */
+	/* Wake early to try other addresses, including any that a pending DNS lookup may find. */
 	const bool checks = check_ns < due_ns && (several || !dmonitor_link_is_open(session->link));
 	const int result = dmonitor_link_receive(session->link, checks ? check_ns : due_ns,
 	                                         session->let_in, reply);
@@ -81,7 +81,7 @@ static int send_by(dmonitor_session *session, const char *text,
 	return 0;
 }
 
-/* ${due_ns}, or ${span_ns} after the last progress of a transfer if that is later. */
+/* Extend ${due_ns} to at least ${span_ns} after a long message last made progress. */
 static int64_t extended_ns(const dmonitor_session *session, int64_t due_ns, int64_t span_ns)
 {
 	const int64_t progress_ns = dmonitor_link_transfer(session->link).progress_ns;
@@ -114,8 +114,9 @@ static int round_trip(dmonitor_session *session, const char *text,
 	return result;
 }
 
-/* Only a reply shows whether the server accepts messages in parts. On a new connection, send a
- * short request before a long one. The short request also ends the reconnect grace period. */
+/* Before a long ${request} on a new connection, send a short one. Its reply shows whether the
+ * server accepts messages split into parts. It also resumes the session before the reconnect grace
+ * period expires. */
 static int negotiate_parts(dmonitor_session *session, const struct dmonitor_request *request,
                            int64_t due_ns)
 {
@@ -147,8 +148,8 @@ static bool was_rejected_unread(const struct dmonitor_request *request,
 	       reply->monitor_name[0] == '\0';
 }
 
-/* Whether to resend ${request} after ${result}. Pause first if either side lacked memory. A reply
- * with variables may never fit, so the caller must request it again without them. */
+/* Whether to resend ${request} after ${result}. Sleep first if either side lacked memory. If we had
+ * no memory for a reply with variables, return false: the caller must ask again without them. */
 static bool should_resend(const struct dmonitor_request *request,
                           enum dmonitor_repeatable repeatable, int result,
                           const struct dmonitor_reply *reply)

@@ -15,7 +15,7 @@ enum dmonitor_repeatable { DMONITOR_ONCE, DMONITOR_AGAIN };
 int dmonitor_ask(dmonitor_session *session, const struct dmonitor_request *request,
                  enum dmonitor_repeatable repeatable, int64_t due_ns, struct dmonitor_reply *reply);
 
-/* Call dmonitor_ask() with a 5 s timeout. Return ECONNABORTED without a reply, ESTALE if lost. */
+/* Call dmonitor_ask() with a 5 s timeout. ECONNABORTED: no reply. ESTALE: the session is lost. */
 int dmonitor_exchange(dmonitor_session *session, struct dmonitor_request *request,
                       enum dmonitor_repeatable repeatable, struct dmonitor_reply *reply);
 

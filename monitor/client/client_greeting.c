@@ -1,4 +1,4 @@
-/* client_greeting.c: opening a session that has a lease: from the first HELLO to the welcome. */
+/* client_greeting.c: opens a session that has a lease, by sending HELLO until it is accepted. */
 #include "client_connection.h"
 
 #include <errno.h>

@@ -21,7 +21,8 @@ static int poll_until(struct pollfd *fds, unsigned count, int64_t due_ns, const 
 	return ppoll(fds, count, due_ns == INT64_MAX ? NULL : &limit, signals);
 }
 
-/* Consume an interrupt, unless another reader was faster. Drop a broken eventfd to avoid a spin. */
+/* Read the interrupt eventfd, and return whether it was signalled. If the descriptor is broken,
+ * stop using it, because poll() would report it for ever. */
 static bool read_interrupt(void)
 {
 	eventfd_t value;

@@ -25,7 +25,7 @@ bool dmonitor_kept_enter(dmonitor *monitor)
 	    !atomic_compare_exchange_strong_explicit(&loan->word, &word, word + DMONITOR_LOAN_ENTER,
 	                                             memory_order_acquire, memory_order_relaxed))
 		return false;
-	/* Read the clock after the swap: the process may have been suspended beyond its lease. */
+	/* Read the clock only now: the process may have been stopped until its lease expired. */
 	now_ns = dmonitor_clock_now_ns();
 	if (now_ns >= atomic_load_explicit(&session->sound_ns, memory_order_relaxed) ||
 	    ((word & DMONITOR_LOAN_WANTED) != 0 && !dmonitor_loan_is_young(monitor, now_ns))) {
@@ -38,7 +38,7 @@ bool dmonitor_kept_enter(dmonitor *monitor)
 	return true;
 }
 
-/* Whether the program can exit without giving the background thread a new timer or event. */
+/* Whether the program can exit the cached ${monitor} without notifying the background thread. */
 static bool can_skip_keeper(const dmonitor *monitor, uint64_t word)
 {
 	const bool signals = monitor->signals.count + monitor->broadcasts.count > 0;

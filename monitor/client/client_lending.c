@@ -14,14 +14,15 @@
 
 #include "monitor/base/clock.h"
 
-/* The interval at which a program that re-enters a lent monitor polls its connection. */
+/* How often a program that keeps re-entering a cached monitor checks for server messages. */
 #define POLL_NS INT64_C(100000)
 
-/* A lent monitor is returned after this idle time. During a loan, a crash would mark the monitor as
- * abandoned, and a suspended process would block the other clients. */
+/* Return a cached monitor to the server after this idle time. While it is cached, a crash of this
+ * process would mark it as abandoned, and stopping the process would block other clients. */
 #define IDLE_NS (5 * DMONITOR_NS_PER_MS)
 
-/* For this long after a loan, the background thread polls, so new loans need not wake it. */
+/* For this long after a monitor is lent to the session, the background thread wakes periodically,
+ * so that the program need not wake it for each further loan. */
 #define RECENT_NS (50 * DMONITOR_NS_PER_MS)
 
 /* Asynchronous exits defer their writes until the monitor is returned, within these limits. The
@@ -29,7 +30,7 @@
 #define DEFER_NS (10 * DMONITOR_NS_PER_MS)
 enum { DEFERRED_BYTES = 4096 };
 
-/* The maximum number of enters that request no loan after loans have proved useless. */
+/* After caching a monitor has not paid off, up to this many enters do not ask to cache it. */
 enum { BACKOFF_MAX = 128 };
 
 static bool reenters_soon(const struct dmonitor_loan *loan)
@@ -106,7 +107,7 @@ void dmonitor_loan_end(dmonitor *monitor)
 	set_word(monitor, DMONITOR_LOAN_AWAY);
 }
 
-/* Whether no request is outstanding. The server can repeat only its latest reply. */
+/* Whether a request may be sent. None may be pending, as the server keeps only its last reply. */
 static bool may_send(const dmonitor_session *session)
 {
 	return session->conversation.awaited_seq == 0 &&
@@ -161,7 +162,8 @@ bool dmonitor_loan_keeps(dmonitor *monitor)
 	uint64_t word = word_of(monitor);
 	int64_t now_ns;
 
-	/* If there was no memory for the variables, only a new grant can reload them. */
+	/* Stop caching the monitor if its fencing tokens are used up, the session is lost, or
+	 * loading the variables failed, which only a new grant can repair. */
 	if (word / DMONITOR_LOAN_USE >= loan->tokens || session->conversation.lost ||
 	    monitor->values.fault != 0)
 		return false;
@@ -217,7 +219,7 @@ static int give_back(dmonitor *monitor)
 	}
 	dmonitor_riders_heard(monitor);
 	monitor->unconfirmed_seq = request.seq;
-	/* A loan that was used only once has delayed others for nothing, so back off. */
+	/* The program never re-entered, so caching only delayed others. Ask for it less often. */
 	if (word / DMONITOR_LOAN_USE == 1) {
 		monitor->loan.shyness = MIN(monitor->loan.shyness * 2 + 1, BACKOFF_MAX);
 		monitor->loan.shy_for = monitor->loan.shyness;
@@ -253,7 +255,7 @@ int dmonitor_loans_return(dmonitor_session *session, bool only_unsent)
 	return result;
 }
 
-/* Whether the loan's count of ${uses} has not changed for IDLE_NS. */
+/* Whether the cached monitor's number of enters, ${uses}, has not changed for IDLE_NS. */
 static bool is_idle(struct dmonitor_loan *loan, uint64_t uses, int64_t now_ns)
 {
 	if (uses != loan->uses_seen) {

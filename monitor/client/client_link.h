@@ -20,14 +20,14 @@ struct dmonitor_way {
 	            const struct dmonitor_variable *variables);
 	/* Write the output that send has buffered. NULL if the transport does not buffer. */
 	void (*flush)(struct dmonitor_link *link);
-	/* Also returns the EINPROGRESS of dmonitor_link_decode(). */
+	/* May also return EINPROGRESS: data has arrived, but not yet a complete reply. */
 	int (*receive)(struct dmonitor_link *link, int64_t due_ns, const sigset_t *signals,
 	               struct dmonitor_reply *reply);
 	bool (*is_open)(const struct dmonitor_link *link);
 	bool (*has_ended)(struct dmonitor_link *link);
 	void (*address)(struct dmonitor_link *link, struct dmonitor_ends *ends);
 	int (*event_fd)(const struct dmonitor_link *link, short *events);
-	/* Read without blocking, and report whether receive has work. NULL: links do not spin. */
+	/* Read without blocking; true if receive() has work. NULL disables busy polling. */
 	dmonitor_spin_poll *has_input;
 };
 
@@ -37,30 +37,31 @@ extern const struct dmonitor_way dmonitor_way_zeromq; /* client_link_zeromq.c */
 /* The common state of a connection. It is the first member of each transport's structure. */
 struct dmonitor_link {
 	const struct dmonitor_way *way;
-	struct dmonitor_address *unanswered; /* its endpoint; NULL after the first reply */
+	struct dmonitor_address *unanswered; /* the endpoint, until its first reply; then NULL */
 	bool has_sent;
 	struct dmonitor_spin spin;
 	struct dmonitor_parts parts;
-	bool offered;                  /* a request has carried DMONITOR_PARTS_OFFER */
-	bool overtook;                 /* the last reply has overtaken one that travels in parts */
-	bool broken;                   /* a part was lost, so the connection is useless */
+	bool offered;                  /* we have offered to split long messages into parts */
+	bool overtook;                 /* the last reply overtook an unfinished multi-part one */
+	bool broken;                   /* part of a message was lost; the link is unusable */
 	struct dmonitor_frame *frames; /* space for dmonitor_link_decode_frames() */
 	size_t frame_room;
 	/* If set, each reply is appended here instead of being decoded: for each frame, its size as
 	 * a size_t and then its bytes. */
 	struct dmonitor_bytes *raw;
-	bool answered; /* see dmonitor_tls_has_answered() */
+	bool answered; /* this side has answered the peer's TLS hello */
 };
 
-/* Decode a received message with ${count} ${values}: 0, EPROTO, ENOMEM, or EINPROGRESS if it is a
- * part or an acknowledgement that completes no reply. */
+/* Decode a message, an ${envelope} and ${count} value frames, into ${reply}. Return 0, EPROTO,
+ * ENOMEM, or EINPROGRESS if it is only a non-final part of a reply, or acknowledges our parts. */
 int dmonitor_link_decode(struct dmonitor_link *link, struct dmonitor_frame envelope,
                          const struct dmonitor_frame *values, size_t count,
                          struct dmonitor_reply *reply);
 /* Like dmonitor_link_decode(), for the ZMTP frames of one complete message. */
 int dmonitor_link_decode_frames(struct dmonitor_link *link, const unsigned char *bytes,
                                 size_t size_bytes, struct dmonitor_reply *reply);
-/* An incomplete message has grown to ${size_bytes}: EINPROGRESS if that is progress, or EAGAIN. */
+/* Record that ${size_bytes} of an incomplete message have arrived. Return EINPROGRESS if this
+ * counts as progress, and EAGAIN otherwise. */
 int dmonitor_link_note_incomplete(struct dmonitor_link *link, size_t size_bytes);
 
 /* Before accepting a reply, check the connection unless it was alive within this time. A suspended

@@ -50,7 +50,6 @@ static int check_descriptors(int wanted)
 	return result;
 }
 
-/* Add a context to the list; NULL: out of memory. */
 static struct context *context_new(void)
 {
 	struct context *context = calloc(1, sizeof(*context));
@@ -59,8 +58,8 @@ static struct context *context_new(void)
 		free(context);
 		return NULL;
 	}
-	/* libzmq's thread must not preempt the program as soon as there is something to send, so
-	 * that an exit and the next enter go out together. */
+	/* SCHED_BATCH keeps libzmq's I/O thread from preempting the program at each send, so that
+	 * an EXIT and the following ENTER can go out together. */
 	zmq_ctx_set(context->zeromq, ZMQ_THREAD_SCHED_POLICY, SCHED_BATCH);
 	zmq_ctx_set(context->zeromq, ZMQ_MAX_SOCKETS, CONTEXT_SOCKETS);
 	LL_PREPEND(shared.contexts, context);
@@ -99,7 +98,7 @@ void dmonitor_context_release(void *context)
 	pthread_mutex_lock(&shared.lock);
 	LL_SEARCH_SCALAR(shared.contexts, found, zeromq, context);
 	if (found != NULL && --found->links == 0) {
-		/* An interrupted call leaves libzmq's threads and descriptors behind. */
+		/* Retry on EINTR, or libzmq's threads and descriptors would leak. */
 		while (zmq_ctx_term(context) != 0 && errno == EINTR)
 			continue;
 		LL_DELETE(shared.contexts, found);

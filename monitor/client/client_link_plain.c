@@ -27,13 +27,13 @@ struct plain {
 	struct dmonitor_socket socket;
 	struct dmonitor_tls *tls; /* NULL: the connection does not use TLS */
 	bool greeted;
-	bool splits_greeting; /* see VERSION_BYTES */
+	bool splits_greeting; /* send only VERSION_BYTES of the greeting at first */
 	bool just_opened;     /* receive() has yet to report that sending is possible */
 	bool grown;           /* bytes have been read since the last search for a reply */
-	bool error_recorded;  /* the cause of the failure is stored in where */
+	bool error_recorded;  /* the cause of the failure is already stored in ${where} */
 	bool ended;           /* the connection has closed or failed */
 	int64_t alive_ns;     /* when the connection was last known to be alive */
-	int64_t expires_ns;   /* if the last input was a PING, when it times out; otherwise 0 */
+	int64_t expires_ns; /* when the server's last PING times out; 0 if input has followed it */
 	struct dmonitor_bytes in, out;
 	size_t scanned; /* the bytes of an incomplete reply that have been parsed */
 };
@@ -82,7 +82,6 @@ static void queue_greeting(struct plain *plain, size_t from, size_t to)
 		dmonitor_bytes_put(&plain->out, hello + from, to - from);
 }
 
-/* Handle the outcome of connect(2): record its ${error}, or start the handshake. */
 static void finish_connect(struct plain *plain, int error)
 {
 	if (error != 0) {
@@ -179,7 +178,7 @@ static void flush(struct dmonitor_link *link)
 			plain->out.at += (size_t)length;
 		else if (errno == EAGAIN ||
 		         (plain->phase == GREETING && (errno == EPIPE || errno == ECONNRESET)))
-			return; /* the cause of a refusal may still be unread */
+			return; /* keep the link: the server's ERROR may still be unread */
 		else if (errno != EINTR)
 			plain->ended = true;
 	}
@@ -219,7 +218,8 @@ static void decrypt(struct plain *plain, const unsigned char *records, size_t si
 	fail_tls(plain, result, fault);
 }
 
-/* The bytes of an incomplete TLS record. Their plaintext needs room in front of further input. */
+/* Return the buffered size of an incomplete TLS record. Decryption is in place, so read_in() leaves
+ * a gap of this size for the record's plaintext. */
 static size_t undecrypted_bytes(const struct plain *plain)
 {
 	return plain->tls == NULL ? 0 : dmonitor_tls_pending(plain->tls);
@@ -253,7 +253,6 @@ static bool read_in(struct plain *plain, int flags)
 	return length >= 0 || errno != EINTR;
 }
 
-/* Mark the link as open, and switch its socket to blocking mode. */
 static void finish_handshake(struct plain *plain)
 {
 	static const struct timeval limit = { .tv_sec = WAIT_S };
@@ -348,7 +347,7 @@ static bool is_open(const struct dmonitor_link *link)
 	return plain->phase == OPEN && !plain->ended;
 }
 
-/* Ask the kernel: ->ended is also set when memory runs out, and the socket is then still open. */
+/* Whether the socket is disconnected. plain->ended cannot tell: lack of memory also sets it. */
 static bool has_ended(struct dmonitor_link *link)
 {
 	struct pollfd polled = { .fd = ((struct plain *)link)->socket.fd, .events = POLLRDHUP };
@@ -407,7 +406,7 @@ static int take_buffered(struct plain *plain, struct dmonitor_reply *reply)
 	return plain->ended ? ENOTCONN : EAGAIN;
 }
 
-/* Handle ${events}. Without any, a PING has timed out. */
+/* Handle the poll(2) ${events}. 0 means that the server was silent past its PING's timeout. */
 static void handle_events(struct plain *plain, short events)
 {
 	if (plain->phase == RESOLVING) {
@@ -427,7 +426,7 @@ static void handle_events(struct plain *plain, short events)
 		plain->alive_ns = dmonitor_clock_now_ns();
 }
 
-/* Whether only input can end the wait within WAIT_S. A blocking recv(2) then saves a poll(2). */
+/* Whether a blocking recv(2) can replace poll(2): nothing but input matters for the next WAIT_S. */
 static bool can_block_in_recv(const struct plain *plain, int64_t due_ns, const sigset_t *signals)
 {
 	return plain->phase == OPEN && signals == NULL && dmonitor_bytes_size(&plain->out) == 0 &&

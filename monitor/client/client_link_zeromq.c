@@ -61,7 +61,6 @@ static int set_options(void *socket)
 	           : zmq_errno();
 }
 
-/* The events that matter: the connection has a descriptor, is ready, or has ended. */
 enum {
 	EVENTS = ZMQ_EVENT_CONNECTED | ZMQ_EVENT_HANDSHAKE_SUCCEEDED | ZMQ_EVENT_CLOSED |
 	         ZMQ_EVENT_DISCONNECTED | ZMQ_EVENT_HANDSHAKE_FAILED_AUTH |
@@ -104,7 +103,7 @@ static void handle_event(struct zeromq *zeromq, uint16_t event, uint32_t value)
 	zeromq->ended = zeromq->ended || !zeromq->just_opened;
 }
 
-/* Handle all pending events. The PAIR must be drained, or its descriptor does not signal again. */
+/* Handle all socket monitor events. ZMQ_FD is edge-triggered, so none may be left unread. */
 static void read_events(struct zeromq *zeromq)
 {
 	uint16_t event;
@@ -187,8 +186,8 @@ static bool has_ended(struct dmonitor_link *link)
 	return ((struct zeromq *)link)->ended;
 }
 
-/* libzmq reports the end of a connection before it closes the descriptor, whose number may then be
- * reused. If no end is reported after the descriptor has been copied, the copy is our socket. */
+/* Store the socket's addresses in ${ends}. libzmq may close the descriptor at any time, but reports
+ * the disconnect first. So duplicate it, and trust the copy only if no disconnect is reported. */
 static void address(struct dmonitor_link *link, struct dmonitor_ends *ends)
 {
 	const struct zeromq *zeromq = (struct zeromq *)link;
@@ -218,7 +217,7 @@ static int send_zeromq(struct dmonitor_link *link, const char *text,
 
 	if (zmq_send(zeromq->socket, "", 0, ZMQ_SNDMORE | ZMQ_DONTWAIT) < 0)
 		return EAGAIN;
-	/* Only the first frame can be refused. */
+	/* Once libzmq has accepted the first frame, it accepts the others without blocking. */
 	if (zmq_send(zeromq->socket, text, strlen(text), value != NULL ? ZMQ_SNDMORE : 0) < 0)
 		return EAGAIN;
 	while (value != NULL) {
@@ -232,7 +231,6 @@ static int send_zeromq(struct dmonitor_link *link, const char *text,
 	return 0;
 }
 
-/* Make room for one value after the first ${count}. Return false if memory runs out. */
 static bool make_room(struct zeromq *zeromq, size_t count)
 {
 	const size_t room = zeromq->value_room * 2 + 4;
@@ -288,7 +286,7 @@ static int take_reply(struct zeromq *zeromq, struct dmonitor_reply *reply)
 	size_t count = 0;
 	int result;
 
-	/* The first frame is the delimiter. Receiving the envelope releases it. */
+	/* Skip the empty delimiter frame: the second receive overwrites it with the envelope. */
 	zmq_msg_init(&envelope);
 	if (zmq_msg_recv(&envelope, zeromq->socket, ZMQ_DONTWAIT) < 0)
 		return EAGAIN;

@@ -1,4 +1,4 @@
-/* client_lookup.c: see client_lookup.h. The thread and the caller each hold a reference. */
+/* client_lookup.c: DNS lookups in a thread. The thread and the caller each hold a reference. */
 #include "client_lookup.h"
 
 #include <errno.h>
@@ -31,7 +31,7 @@ static void release(struct dmonitor_lookup *lookup)
 	free(lookup);
 }
 
-/* AI_ADDRCONFIG would also hide ::1 wherever no other interface has an IPv6 address. */
+/* Used instead of AI_ADDRCONFIG, which hides ::1 if only the loopback interface has IPv6. */
 static bool kernel_has_ipv6(void)
 {
 	const int probe = socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0);

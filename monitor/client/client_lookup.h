@@ -10,14 +10,14 @@
 
 struct dmonitor_lookup;
 
-/* Wait for the IPv4 and IPv6 addresses of ${host} with ${port}; returns as getaddrinfo() does.
- * localhost is both loopback addresses, even on a system without /etc/hosts. */
+/* Resolve ${host} and ${port} in the calling thread, and return the result of getaddrinfo().
+ * "localhost" always resolves to 127.0.0.1 and ::1, even without /etc/hosts. */
 int dmonitor_lookup_now(const char *host, const char *port, struct addrinfo **found);
 
 /* Start to resolve ${host} with ${port}. Return 0, ENOMEM, EAGAIN, EMFILE or ENFILE. */
 int dmonitor_lookup_begin(const char *host, const char *port, struct dmonitor_lookup **lookup);
 
-/* Whether ${lookup} has finished, and a descriptor that becomes readable when it does. */
+/* _done() says whether ${lookup} has finished. The descriptor of _fd() then becomes readable. */
 bool dmonitor_lookup_done(const struct dmonitor_lookup *lookup);
 int dmonitor_lookup_fd(const struct dmonitor_lookup *lookup);
 

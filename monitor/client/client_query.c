@@ -9,7 +9,7 @@
 
 enum { GRACE_MS = 250 };
 
-/* An older server treats a query as a CHECK of token 0, which no owner has. */
+/* Whether ${reply} is from a server without queries, which rejects one as a CHECK of token 0. */
 static bool is_legacy_reply(const struct dmonitor_reply *reply)
 {
 	return reply->code == DMONITOR_CODE_NOT_OWNER || reply->code == DMONITOR_CODE_STALE_TOKEN;
@@ -29,8 +29,8 @@ static int await_reply(dmonitor_session *session, int64_t due_ns)
 	return result == ETIMEDOUT ? EINTR : result;
 }
 
-/* Send one query and wait for its reply. ${variable} may be NULL. With a ${token}, check that token
- * instead. */
+/* Send a CHECK and wait for its reply. If ${token} is 0, it asks for the monitor's state and the
+ * optional ${variable}. Otherwise it asks whether ${token} is the owner's fencing token. */
 static int exchange(dmonitor *monitor, const char *variable, uint64_t token, bool anonymous,
                     int64_t due_ns)
 {
@@ -44,7 +44,8 @@ static int exchange(dmonitor *monitor, const char *variable, uint64_t token, boo
 		                            .timeout_ms = -1 };
 	int result;
 
-	/* The heartbeat detects a lost session, and resets the count of consecutive errors. */
+	/* An anonymous request names no session, so also send a heartbeat. That detects a lost
+	 * session, and resets the server's count of consecutive errors. */
 	if (anonymous) {
 		dmonitor_conversation_beat_now(&session->conversation,
 		                               dmonitor_lease_now_ns(session));
@@ -66,14 +67,14 @@ static int no_reply(const dmonitor *monitor)
 	                     monitor->name);
 }
 
-/* On success, the reply is in conversation.answer. An older server reports on other owners only if
- * the request has no session. A failover can lead to such a server during the call. */
+/* Query ${monitor}, and leave the reply in conversation.answer. A server before 0.3.0 reveals
+ * another owner only to a request without a session, so fall back to such a request. */
 static int query(dmonitor *monitor, const char *variable, int64_t timeout_ms)
 {
 	dmonitor_session *session = monitor->session;
 	const struct dmonitor_reply *reply = &session->conversation.answer;
 	const int64_t due_ns = dmonitor_deadline_ns(timeout_ms);
-	/* Queries and queues both appeared in 0.3.0. */
+	/* A server that announces no queue limit is older than 0.3.0, and so lacks queries too. */
 	bool legacy = session->conversation.limits.queue_bytes == 0;
 	int result;
 

@@ -22,7 +22,8 @@ void dmonitor_section_track(dmonitor *monitor)
 	dmonitor_values_drop_savepoints(&monitor->values, 0);
 }
 
-/* Shorten ${list} to ${count}. The history already contains the signals, so it records ${op}. */
+/* Drop the deferred signals in ${list} after the first ${count}. The history file has already
+ * logged them, so log the undo operation ${op} for each. */
 static void withdraw(dmonitor *monitor, struct dmonitor_held_names *list, size_t count,
                      const char *op)
 {
@@ -44,7 +45,7 @@ static void restore(dmonitor *monitor, const struct dmonitor_savepoint *savepoin
 	dmonitor_values_restore(&monitor->values, savepoint);
 }
 
-/* The session stays locked only on success. */
+/* Lock the session and check that the caller holds ${monitor}. On failure, leave it unlocked. */
 static int begin(dmonitor *monitor)
 {
 	int result = dmonitor_monitor_begin(monitor);

@@ -4,8 +4,8 @@
 
 #include "client.h"
 
-/* A staged change in a savepoint. Its bytes are shared, so that a rollback needs no memory. They
- * belong to the outermost savepoint that contains them. */
+/* A savepoint's record of an uncommitted change to a variable. The bytes are shared, not copied, so
+ * a rollback never allocates. The outermost savepoint that refers to them owns them. */
 struct dmonitor_saved_change {
 	struct dmonitor_value *value; /* stays staged as long as the savepoint exists */
 	struct dmonitor_variable change;
@@ -13,7 +13,7 @@ struct dmonitor_saved_change {
 };
 
 struct dmonitor_savepoint {
-	struct dmonitor_savepoint *next; /* the next lower level */
+	struct dmonitor_savepoint *next; /* the enclosing savepoint */
 	unsigned level;
 	struct dmonitor_signal_counts deferred;
 	size_t count;

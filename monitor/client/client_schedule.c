@@ -1,4 +1,4 @@
-/* client_schedule.c: see client_schedule.h. The queue is a binary heap. */
+/* client_schedule.c: a binary min-heap of the times at which sessions need attention. */
 #include "client_schedule.h"
 
 #include <errno.h>
@@ -11,7 +11,7 @@ static void put(struct dmonitor_schedule *schedule, size_t index,
 	appointment->index = index;
 }
 
-/* Store ${appointment} at the vacant ${index}, or as far above or below as the order requires. */
+/* Put ${appointment} into the hole at ${index}, sifting it up or down to restore heap order. */
 static void sift(struct dmonitor_schedule *schedule, size_t index,
                  struct dmonitor_appointment *appointment)
 {

@@ -20,7 +20,7 @@ struct dmonitor_schedule {
 	size_t count, room;
 };
 
-/* Add ${appointment}, which is never due until it is moved: 0 or ENOMEM. */
+/* Add ${appointment} with the due time INT64_MAX (never). Return 0 or ENOMEM. */
 int dmonitor_schedule_add(struct dmonitor_schedule *schedule,
                           struct dmonitor_appointment *appointment);
 void dmonitor_schedule_move(struct dmonitor_schedule *schedule,

@@ -1,4 +1,4 @@
-/* client_socket.c: see client_socket.h. */
+/* client_socket.c: tracks the library's descriptors, so that a forked child can close them. */
 #include "client_socket.h"
 
 #include <errno.h>

@@ -16,8 +16,8 @@ int dmonitor_socket_open(struct dmonitor_socket *socket, int family);
 /* Open a non-blocking timerfd. Return 0 or an errno value. */
 int dmonitor_socket_open_timer(struct dmonitor_socket *timer);
 
-/* Give the Unix socket ${fd} an address for HELLO. If that fails, the server waits for the lease
- * after a crash. */
+/* Bind the Unix socket ${fd} to an automatic address, which HELLO sends to the server. If this
+ * fails, the server releases a crashed client's monitors only when its lease expires. */
 void dmonitor_socket_autobind(int fd);
 
 /* Close ${socket} if it is open. The peer sees the close even if another thread is polling it. */

@@ -56,7 +56,7 @@ bool dmonitor_resume(dmonitor_session *session, const char *name, struct limit *
 		return false;
 	suspension->active = false;
 	*limit = suspension->limit;
-	/* The reply may have arrived before a deadline that has now passed. */
+	/* Read pending replies first, so that one that arrived in time does not count as late. */
 	dmonitor_hear_all(session);
 	return true;
 }

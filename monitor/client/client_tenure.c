@@ -1,21 +1,20 @@
-/*
- * client_tenure.c: how long a client keeps a lent monitor that other clients want.
+/* client_tenure.c: how long a client keeps a lent monitor that other clients want.
  *
  * A handover leaves the monitor unused for one round trip, and a client that has slept through a
- * long wait needs about 100 us to warm its caches. Limits that suit loopback would therefore end
- * every loan on a slow network after one use, so both limits grow with the round-trip time.
- * There, a wasted loan also costs less than a missed one, so a single pause is ignored, and
- * one quick re-entry resets the program's average pause.
- */
+ * long wait needs about 100 us to warm its caches. Two limits decide when to hand over: the time
+ * slice (tenure_ns) and the average pause between enters (soon_ns). Both grow with the round-trip
+ * time, or a slow network would force a handover after every use. On such a network, handing over
+ * too early costs more than too late, so one long pause is ignored and one short pause resets the
+ * average. */
 #include "client.h"
 
 #include "monitor/base/clock.h"
 
-/* On loopback, a program that re-enters within this time is faster than a handover. */
+/* On loopback, keeping a contended monitor pays off if the program re-enters within this time. */
 #define SOON_MIN_NS INT64_C(20000)
 
 enum {
-	RTT_PER_TENURE = 4, /* other clients wait at most a quarter longer than for a handover */
+	RTT_PER_TENURE = 4, /* a contended monitor may be kept for a quarter of a round trip */
 	RTT_PER_SOON = 16,
 	PROBES_PER_CONNECTION = 3
 };
@@ -50,7 +49,7 @@ void dmonitor_tenure_begin(dmonitor *monitor, bool wanted)
 	loan->tenure_ns = conversation->tenure_ns;
 	if (loan->tenure_ns > 0 && loan->tenure_ns < rtt->min_ns / RTT_PER_TENURE)
 		loan->tenure_ns = rtt->min_ns / RTT_PER_TENURE;
-	/* Under contention each sample includes a wait in the entry queue. A heartbeat does not. */
+	/* Measure the round trip with a heartbeat: a contended ENTER includes queueing time. */
 	if (wanted && loan->slow && rtt->probes < PROBES_PER_CONNECTION) {
 		rtt->probes++;
 		dmonitor_conversation_beat_now(conversation, loan->begin_ns);

@@ -1,4 +1,4 @@
-/* client_thread.c: see client_thread.h. */
+/* client_thread.c: starts a thread with all signals blocked. */
 #include "client_thread.h"
 
 #include <signal.h>

@@ -10,11 +10,11 @@
  * clients that were disconnected together do not all reconnect at the same time. */
 enum { BACKOFF_MIN_MS = 10, BACKOFF_MAX_MS = 1000 };
 
-/* While the lease runs, the delay is at most this fraction of it, so that the session can resume
- * after an interruption that lasts for most of the remaining lease. */
+/* Until the lease expires, the delay between attempts is at most the lease divided by this number,
+ * so that the session can resume even if an outage ends shortly before the expiry. */
 enum { RETRIES_PER_LEASE = 20 };
 
-/* The timeout for the reply to HELLO. It doubles with each round, as the server may be distant. */
+/* The timeout for HELLO. It doubles after each pass over the endpoints, to suit distant servers. */
 enum { HELLO_MS = 1000, DOUBLINGS = 5 };
 
 /* A dying server closes its connections just before its listener, and Linux drops a SYN silently
@@ -31,7 +31,7 @@ static uint64_t random_below(struct dmonitor_conversation *conversation, uint64_
 	return conversation->random % below;
 }
 
-/* The number of rounds of attempts over all endpoints, including an incomplete round. */
+/* The number of passes that connection attempts have made over the endpoint list, rounded up. */
 static unsigned rounds(const struct dmonitor_conversation *conversation)
 {
 	const unsigned endpoints = conversation->endpoints > 1 ? conversation->endpoints : 1;
@@ -138,7 +138,7 @@ void dmonitor_conversation_link_left(struct dmonitor_conversation *conversation)
 	conversation->moving = false;
 }
 
-/* Retry at once if the connection was working or the round has endpoints left; else back off. */
+/* Retry at once if the connection had worked or an endpoint is still untried; else back off. */
 void dmonitor_conversation_link_closed(struct dmonitor_conversation *conversation, int64_t now_ns)
 {
 	const bool was_linked = conversation->linked == DMONITOR_LINKED;

@@ -1,4 +1,4 @@
-/* name_map.c: see name_map.h. */
+/* name_map.c: turns arbitrary text into a name that the protocol allows. */
 #include "name_map.h"
 
 #include <inttypes.h>

@@ -10,7 +10,7 @@
 
 enum {
 	DMONITOR_NAME_SUFFIX_BYTES = 2 + 32,
-	DMONITOR_SYNC_NAME_BYTES = 96 /* the limit after "semaphore:", "barrier:" or "rwlock:" */
+	DMONITOR_SYNC_NAME_BYTES = 96 /* maximum length of NAME in "semaphore:NAME" and the like */
 };
 
 /* Return the wire name of a monitor, condition or queue: ${text} itself, or ${mapped}. NULL and ""

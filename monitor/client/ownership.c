@@ -1,4 +1,4 @@
-/* ownership.c: early writes and chained wakeups, for the buffer and sync/. See ownership.h. */
+/* ownership.c: storing variables before the exit, and waking waiters one at a time. */
 #include "ownership.h"
 
 #include <errno.h>
@@ -25,8 +25,8 @@ static int write_polling(dmonitor *monitor)
 	return 0;
 }
 
-/* A push session gets no usable reply to an unknown action. WRITE was introduced together with
- * lending, so a server that has announced tenure_ns supports it. */
+/* Send WRITE in a non-polling session, if the server supports it. Trying would get no usable reply
+ * from an old server, so test tenure_ns, which servers announce since WRITE was added. */
 static int write_in_session(dmonitor *monitor)
 {
 	if (monitor->session->conversation.tenure_ns == 0)
@@ -75,7 +75,7 @@ int dmonitor_give_turns(dmonitor *monitor, const char *const *names, size_t coun
 
 	if (result != 0)
 		return result;
-	/* A history must record each signal as a separate call. */
+	/* Decline if a history file is being recorded: it must show each signal as its own call. */
 	if (monitor->loan.tokens == 0 || monitor->session->history != NULL)
 		result = ENOTSUP;
 	else if (monitor->loan.waiting)

@@ -17,15 +17,15 @@ int dmonitor_confirm(dmonitor *monitor);
 /* Whether dmonitor_withdraw() has been called for the session's suspended call. */
 bool dmonitor_is_withdrawn(dmonitor_session *session);
 
-/* Make the following calls part of one operation that must end by ${deadline_ns} (INT64_MAX: never)
- * even if the server is silent; 0 ends the operation. An exit, write, check, wait, or enter with a
- * timeout of 0 returns ECONNABORTED a second after it. Its request stays in flight. After such a
- * wait the caller must exit, and its view of the variables is out of date. A polling session
- * ignores the deadline. */
+/* Set a deadline for the session's following calls, in case the server is silent (INT64_MAX: never;
+ * 0 clears it). One second after ${deadline_ns}, an exit, write, check, wait or zero-timeout enter
+ * returns ECONNABORTED, and its request stays in flight. After a wait fails in this way, the caller
+ * must exit the monitor, and its cached variables are stale. A polling session ignores the
+ * deadline. */
 void dmonitor_set_deadline(dmonitor_session *session, int64_t deadline_ns);
 
-/* Override DMONITOR_INTERRUPTIBLE for enter and wait. Repeating an interrupted call instead would
- * lose its queue position. */
+/* If ${ignore}, signals do not interrupt enter and wait, even with DMONITOR_INTERRUPTIBLE. Unlike
+ * retrying after EINTR, this keeps the caller's queue position. */
 void dmonitor_ignore_signals(dmonitor *monitor, bool ignore);
 
 /* Ask whether ${token} belongs to the current owner, which may be any client: 0, EPERM, or an error

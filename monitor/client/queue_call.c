@@ -1,4 +1,4 @@
-/* queue_call.c: see queue_call.h. */
+/* queue_call.c: sends queue requests, and turns their replies into errno values and messages. */
 #include "queue_call.h"
 
 #include <errno.h>
@@ -13,10 +13,11 @@
  * so this is longer than for a monitor. */
 enum { GRACE_MS = 1000 };
 
-/* Over a longer timeout, the server's clock could fall behind by much of GRACE_MS. */
+/* The client cancels a request with a longer timeout itself, because clock drift could delay the
+ * server's timeout by much of GRACE_MS. */
 enum { DRIFT_FREE_MS = 10000 };
 
-/* Whether it matters, after the end of the session, if the server executed ${request}. */
+/* Whether ${request} can have an effect that remains after the session has ended. */
 static bool outlasts_session(const struct dmonitor_request *request)
 {
 	switch (request->action) {
@@ -130,8 +131,8 @@ static int result_of(dmonitor_session *session, const struct dmonitor_request *r
 	                         : "still has unfinished items");
 }
 
-/* A request is not queued while the session is disconnected, so a call that times out in that state
- * certainly had no effect. */
+/* Wait until the session is connected, and only then send ${request}. A call that times out while
+ * disconnected is thus known to have had no effect. */
 static int send_request(dmonitor_session *session, struct dmonitor_request *request,
                         struct limit *limit)
 {
@@ -153,7 +154,7 @@ static int send_request(dmonitor_session *session, struct dmonitor_request *requ
 	return result == 0 ? 0 : explain_no_reply(session, request, result, false);
 }
 
-/* Return 0 if the reply has arrived. */
+/* Send ${request}, or resume it if it is suspended, and wait. Return 0 once the reply arrives. */
 static int exchange(dmonitor_session *session, struct dmonitor_request *request,
                     struct limit *limit)
 {
@@ -163,7 +164,7 @@ static int exchange(dmonitor_session *session, struct dmonitor_request *request,
 
 	if (result != 0)
 		return result;
-	request->queue.count = limit->count; /* the suspended request may be a part of the batch */
+	request->queue.count = limit->count; /* a resumed request keeps its original item count */
 	result = dmonitor_await_or_cancel(session, limit, GRACE_MS);
 	if (result == EINPROGRESS)
 		return dmonitor_suspend(session, limit, request->queue.name, request->queue.handle,
@@ -178,8 +179,9 @@ static int exchange(dmonitor_session *session, struct dmonitor_request *request,
 	return result == 0 ? 0 : explain_no_reply(session, request, result, true);
 }
 
-/* A CLOSE stays in flight if the server is silent. It must not overtake the UNDO of a call that has
- * given up: with a timeout of 0, the server's handle then lasts as long as the session. */
+/* Send CLOSE and wait briefly; a missing reply is not an error. First wait for the UNDO of any call
+ * that gave up, which needs the handle. If request->timeout_ms is 0, that wait can time out too: no
+ * CLOSE is then sent, and the server keeps the handle until the session ends. */
 static int close_handle(dmonitor_session *session, struct dmonitor_request *request)
 {
 	const int64_t due_ns = dmonitor_deadline_ns(session->unreachable ? 0 : GRACE_MS / 4);
@@ -211,11 +213,11 @@ static int call_locked(dmonitor_session *session, struct dmonitor_request *reque
 	session->unreachable = false;
 	if (!dmonitor_conversation_settled(&session->conversation) ||
 	    request->timeout_ms > DRIFT_FREE_MS)
-		limit.links = 0; /* the server's timer may be late, as after a reconnect */
+		limit.links = 0; /* cancel on timeout ourselves: the server's timer may be late */
 	if ((session->flags & DMONITOR_INTERRUPTIBLE) != 0 &&
 	    dmonitor_action_has(request->action, ACTION_WAITS))
 		dmonitor_signals_hold(session);
-	/* The only limit on a TAKE is that on unread replies, and those have now been read. */
+	/* LIMIT for a TAKE means too many unread replies. We have read them by now, so retry. */
 	do
 		result = exchange(session, request, &limit);
 	while (result == 0 && request->action == DMONITOR_ACTION_TAKE &&

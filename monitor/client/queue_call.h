@@ -23,10 +23,10 @@ int dmonitor_queue_call(dmonitor_session *session, struct dmonitor_request *requ
 /* See bounded_buffer_extend_reply_timeout(). */
 void dmonitor_queue_extend(dmonitor_session *session, int64_t extra_ms);
 
-/* Whether a queue had the name of ${monitor} at its last grant. */
+/* Whether a queue with the same name as ${monitor} existed when the monitor was last granted. */
 bool dmonitor_has_namesake(const dmonitor *monitor);
 
-/* dmonitor_peek() by wire name. It does not affect the session's handle to that monitor, if any. */
+/* Like dmonitor_peek(), for an already mapped monitor ${name}. Open handles are not affected. */
 int dmonitor_peek_by_name(dmonitor_session *session, const char *name, const char *variable,
                           void *value, size_t room_bytes, size_t *size_bytes);
 

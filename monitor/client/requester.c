@@ -1,4 +1,4 @@
-/* requester.c: see requester.h. */
+/* requester.c: sends requests that need no session, over libzmq or TLS. */
 #include "requester.h"
 
 #include <errno.h>
@@ -57,19 +57,19 @@ static int connect_to(struct requester *requester, char *address)
 	                address, zmq_strerror(error));
 }
 
-/* Have libzmq report the descriptor of each connection. The requests also work without that. */
+/* Start a socket monitor to learn the descriptor of each connection. Failure is not fatal. */
 static void open_events(struct requester *requester)
 {
 	char endpoint[64];
 
-	/* libzmq releases the previous name asynchronously. */
+	/* Use a new inproc name each time: libzmq may not have released the previous one yet. */
 	snprintf(endpoint, sizeof(endpoint), "inproc://events-%lld",
 	         (long long)dmonitor_clock_now_ns());
 	requester->connected = 0;
 	requester->events = zmq_socket(requester->context, ZMQ_PAIR);
 	if (requester->events == NULL)
 		return;
-	/* Without a limit, libzmq's thread never waits for an event to be read. */
+	/* Make the event queue unlimited, so that unread events never block libzmq's thread. */
 	zmq_setsockopt(requester->events, ZMQ_RCVHWM, &(int){ 0 }, sizeof(int));
 	if (zmq_connect(requester->events, endpoint) == 0)
 		zmq_socket_monitor(requester->socket, endpoint, ZMQ_EVENT_CONNECTED);
@@ -120,7 +120,7 @@ static int64_t arrival_ns(int descriptor)
 	           : 0;
 }
 
-/* The latest arrival_ns() of libzmq's connections. libzmq does not report incomplete messages. */
+/* When data last arrived on any connection. Ask the kernel, as libzmq hides partial messages. */
 static int64_t last_data_ns(struct requester *requester)
 {
 	const size_t room = sizeof(requester->connections) / sizeof(requester->connections[0]);
@@ -171,7 +171,7 @@ static bool try_address(struct requester *requester, int64_t due_ns)
 	if (dmonitor_link_open(requester->where, DMONITOR_NO_SPIN, &requester->link) != 0)
 		return false;
 	requester->link->raw = &requester->frames;
-	requester->link->offered = true; /* do not offer parts, which would alter the reply */
+	requester->link->offered = true; /* prevents multi-part replies; we need raw frames */
 	while (!dmonitor_link_is_open(requester->link)) {
 		const int result = dmonitor_link_receive(requester->link, due_ns, NULL, &unused);
 

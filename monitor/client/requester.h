@@ -15,14 +15,14 @@
 
 /* The caller sets the first two members, and zeroes the others. */
 struct requester {
-	const char *endpoints; /* a list, of which only the active server listens */
+	const char *endpoints; /* comma-separated; only the active server accepts connections */
 	int reconnect_ms;      /* interval between connection attempts; 0: libzmq's default */
 	void *context;
 	void *socket;
 	void *events;                   /* receives the socket monitor's events; may be NULL */
 	int connections[8];             /* libzmq's descriptors of the latest connections */
 	size_t connected;               /* the number of connections so far */
-	struct dmonitor_address *where; /* with TLS, instead of the socket */
+	struct dmonitor_address *where; /* the parsed endpoints; used only with TLS */
 	struct dmonitor_link *link;
 	struct dmonitor_bytes frames; /* the unread frames of the link's last reply */
 	char fault[2 * KEY_FAULT_BYTES];

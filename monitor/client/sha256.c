@@ -1,4 +1,4 @@
-/* sha256.c: see sha256.h. */
+/* sha256.c: the SHA-256 digest of a string. */
 #include "sha256.h"
 
 #include <string.h>

@@ -1,9 +1,9 @@
-/* supervision.c: see supervision.h. */
+/* supervision.c: library calls for a program that holds a monitor for other processes. */
 #include "supervision.h"
 
 #include "client.h"
 
-/* Only the caller's own calls change these members, so it needs no lock. */
+/* No lock is needed: the background thread never changes these members. */
 struct dmonitor_grant dmonitor_last_grant(const dmonitor *monitor)
 {
 	return (struct dmonitor_grant){ .token = monitor->token,
@@ -25,7 +25,7 @@ void dmonitor_abandon(dmonitor_session **session)
 	for (dmonitor *monitor = ended->monitors; monitor != NULL; monitor = monitor->hh.next)
 		monitor->levels = 0;
 	ended->abandons = true;
-	/* An older server would ignore `abandoned` in BYE. It treats a plain close as a crash. */
+	/* An older server ignores `abandoned` in BYE, so skip BYE: the close then means a crash. */
 	if (!ended->conversation.leased)
 		ended->conversation.lost = true;
 	dmonitor_session_end(ended);

@@ -4,7 +4,7 @@
 
 #include "monitor/dmonitor.h"
 
-/* A transfer may stall for this long, as TCP does when it loses a packet several times. */
+/* How long a message in transit may make no progress. This allows for several TCP retransmits. */
 enum { DMONITOR_STALL_MS = 5000 };
 
 struct dmonitor_grant {
@@ -21,7 +21,7 @@ struct dmonitor_grant dmonitor_last_grant(const dmonitor *monitor);
  * polling sessions or lent monitors. */
 void dmonitor_abandon(dmonitor_session **session);
 
-/* Whether the last request timed out because the server is in a hold-off. */
+/* Whether the last request timed out because a newly started server is not granting yet. */
 bool dmonitor_met_holdoff(const dmonitor_session *session);
 
 /* Call ${callback}, with the session locked, whenever a long message makes progress. */

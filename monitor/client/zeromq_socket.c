@@ -1,4 +1,4 @@
-/* zeromq_socket.c: see zeromq_socket.h. */
+/* zeromq_socket.c: sets a libzmq socket's keys, and connects it to numeric addresses. */
 #include "zeromq_socket.h"
 
 #include <errno.h>
@@ -47,8 +47,8 @@ static int connect_to_address(void *socket, const struct addrinfo *address)
 	           : EINVAL;
 }
 
-/* Whether ${text} is a TCP endpoint that a resolver can take. libzmq interprets or rejects the
- * rest: ipc, a wildcard, or its own notation for a source address. */
+/* Parse ${text}, and return whether it is a TCP endpoint with a host for getaddrinfo(). Other forms
+ * (ipc, a wildcard, a source address) are left to libzmq. */
 static bool read_tcp(const char *text, struct endpoint *endpoint)
 {
 	return endpoint_read(text, false, endpoint) == NULL && endpoint->host[0] != '\0' &&
@@ -78,7 +78,7 @@ int dmonitor_zeromq_connect_all(void *socket, const char *text)
 	if (!read_tcp(text, &endpoint))
 		return connect_to(socket, text);
 	snprintf(port, sizeof(port), "%u", endpoint.port);
-	/* libzmq keeps looking for a name that is unknown now. */
+	/* If the lookup fails, pass the host name to libzmq, which keeps trying to resolve it. */
 	if (dmonitor_lookup_now(endpoint.host, port, &found) != 0)
 		return connect_to(socket, text);
 	for (const struct addrinfo *at = found; at != NULL && result == 0; at = at->ai_next)

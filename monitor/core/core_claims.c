@@ -1,4 +1,4 @@
-/* core_claims.c: the views of core_claims.h, and the REVOKE event. */
+/* core_claims.c: reports and revokes claims: what each client holds or is waiting for. */
 #include "core_claims.h"
 
 #include <errno.h>
@@ -33,7 +33,8 @@ static void describe(const struct place *place, bool undelivered, struct dmonito
 	                       !polls(place->session) && place->condition_name[0] != '\0';
 }
 
-/* A pending request is the only claim on a queue, because reserved items stay with their holder. */
+/* Describe the pending queue request of ${session} in ${claim}, or return false if there is none.
+ * Reserved items are not reported, because they are never revoked. */
 static bool describe_queue(const struct session *session, struct dmonitor_claim *claim)
 {
 	const char *name = queue_awaited(session);
@@ -82,8 +83,8 @@ static const struct session *client_of(const struct dmonitor_core *core,
 	return session != NULL && polls(session) ? session : NULL;
 }
 
-/* Whether ${event} comes from ${session}. A refused request does not resume a polling client, so
- * its key identifies it. */
+/* Whether ${event} comes from ${session}. A polling client whose requests are refused is never
+ * attached to its new connection, so recognise it by its authentication key. */
 static bool is_sender(const struct session *session, const struct dmonitor_event *event)
 {
 	return session != NULL && (session->peer == event->peer ||
@@ -103,7 +104,7 @@ bool dmonitor_core_claim_of(const struct dmonitor_core *core, const struct dmoni
 	if (request->action == DMONITOR_ACTION_HELLO && session != NULL) {
 		if (!session_admits(session, event))
 			return false;
-		/* The HELLO could otherwise make a queued session the owner. */
+		/* Report the pending request, because resuming the session could grant it. */
 		if (session->pending != NULL) {
 			describe(session->pending, false, claim);
 			return true;
@@ -161,7 +162,8 @@ const struct dmonitor_request *dmonitor_core_deferred(const struct dmonitor_core
 	return connection == NULL || connection->held == NULL ? NULL : &connection->held->request;
 }
 
-/* Libraries assume that they hold the monitor after any failed WAIT, unless the session is lost. */
+/* Build the error reply for a revoked request. For a WAIT, report a lost session: after any other
+ * error, client libraries would assume that they still hold the monitor. */
 static struct dmonitor_reply refusal(const struct place *place, bool of_wait)
 {
 	struct dmonitor_reply reply = { .status = DMONITOR_STATUS_ERROR,

@@ -19,16 +19,16 @@ struct dmonitor_claim {
 	char monitor_name[DMONITOR_NAME_BYTES + 1];
 	enum dmonitor_claim_state state;
 	bool session_waits; /* a session's WAIT for this monitor has not returned */
-	bool is_put;        /* a pending PUT on the queue of that name */
+	bool is_put;        /* the claim is a pending PUT, and monitor_name names a queue */
 };
 
-/* Pass each claim of the clients on ${peer} to ${visit}, which must not step the core. */
+/* Call ${visit} for each claim of the clients on ${peer}. It must not pass events to the core. */
 void dmonitor_core_claims(const struct dmonitor_core *core, dmonitor_peer peer,
                           void (*visit)(void *context, const struct dmonitor_claim *claim),
                           void *context);
 
-/* Find the claim that the message ${event} refers to, if it comes from that client. A HELLO
- * refers to its session's pending request. */
+/* Store in ${claim} the sender's claim on the monitor that the message ${event} names or, for a
+ * HELLO, the session's pending request. Return false if there is none. */
 bool dmonitor_core_claim_of(const struct dmonitor_core *core, const struct dmonitor_event *event,
                             struct dmonitor_claim *claim);
 
@@ -36,8 +36,8 @@ bool dmonitor_core_claim_of(const struct dmonitor_core *core, const struct dmoni
 bool dmonitor_core_is_elsewhere(const struct dmonitor_core *core,
                                 const struct dmonitor_event *event);
 
-/* Whether the message ${event} is the latest request of a client on its connection, and not a
- * duplicate of an earlier one or out of sequence. Call it after the step. */
+/* Whether the message ${event} is its sender's latest request, and not an old duplicate or out of
+ * sequence. Call this after the core has processed ${event}. */
 bool dmonitor_core_is_latest(const struct dmonitor_core *core, const struct dmonitor_event *event);
 
 /* Whether the message ${event} names a polling client that is on no other connection and does not

@@ -1,9 +1,9 @@
-/* core_clients.c: see core_clients.h. */
+/* core_clients.c: lists the clients, and the monitors and queues that each one uses. */
 #include "core_clients.h"
 
 #include "core_queue_internal.h"
 
-/* The size of a page, which counts clients, their monitors and their queue handles. */
+/* Entries per page of the client list. Each client, monitor and queue handle counts as one. */
 enum { PAGE = 1000 };
 
 void session_find_origin(const struct dmonitor_core *core, struct session *session)

@@ -1,11 +1,11 @@
-/* core_clients.h: read-only views of the clients, for operators and permission checks. Their
- * pointers are valid until the next step. */
+/* core_clients.h: read-only views of the clients, for operators and permission checks. Pointers in
+ * a view are valid until the core processes its next event. */
 #ifndef DMONITOR_CORE_CLIENTS_H
 #define DMONITOR_CORE_CLIENTS_H
 
 #include "core.h"
 
-/* Store the origin of ${peer}, or leave ${origin} unchanged if it is unknown. */
+/* Store in ${origin} where ${peer} connects from, or leave it unchanged if that is unknown. */
 typedef void dmonitor_origin_function(void *context, dmonitor_peer peer,
                                       struct dmonitor_origin *origin);
 
@@ -21,8 +21,8 @@ struct dmonitor_client_view {
 
 typedef void dmonitor_client_function(void *context, const struct dmonitor_client_view *client);
 
-/* Visit the client ${id} or, if that is NULL, one page of clients from ${cursor} on, which is 0 at
- * first. Returns the next cursor, or 0 after the last page. Pages can overlap, as those of LIST. */
+/* Call ${visit} for the client ${id} or, if that is NULL, for one page of clients from ${cursor}
+ * (initially 0). Returns the next cursor, or 0 at the end. A client may appear on two pages. */
 int64_t dmonitor_core_clients(const struct dmonitor_core *core, const char *id, int64_t cursor,
                               dmonitor_client_function *visit, void *context);
 
@@ -45,7 +45,7 @@ struct dmonitor_use {
 /* Returns true to stop the iteration. */
 typedef bool dmonitor_use_function(void *context, const struct dmonitor_use *use);
 
-/* Visit the uses of the client ${id}, monitors first. Returns whether ${visit} stopped it. */
+/* Call ${visit} for each monitor, then each queue, of the client ${id}. True: it stopped early. */
 bool dmonitor_core_uses(const struct dmonitor_core *core, const char *id,
                         dmonitor_use_function *visit, void *context);
 

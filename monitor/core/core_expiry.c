@@ -1,10 +1,8 @@
-/*
- * core_expiry.c: when a session ends without BYE.
+/* core_expiry.c: when a session ends without BYE.
  *
- * A closed connection does not prove that its client has gone: a proxy may have restarted. Under
- * the lease and direct rules a session therefore lasts until its lease expires, unless the close is
- * evidence of a crash. Under the grace rule it lasts for the reconnect grace period.
- */
+ * A closed connection does not prove that its client has gone: a proxy may have restarted. With
+ * DMONITOR_RELEASE_LEASE or _DIRECT, a session therefore lasts until its lease expires, unless the
+ * close is evidence of a crash. With _GRACE, it lasts for the reconnect grace period. */
 #include "core_internal.h"
 
 #include <errno.h>
@@ -50,7 +48,8 @@ void session_disconnected(struct dmonitor_core *core, struct session *session,
 	core_timer_set(core, &session->life, due_ns);
 }
 
-/* The grace period takes the place of OVERTAKE_MS, so that a restart keeps the order of waiters. */
+/* Start the expiry timer of a session loaded from the journal. Other waiters may overtake it only
+ * after the grace period, not after OVERTAKE_MS, so that a restart preserves their order. */
 void session_restored(struct dmonitor_core *core, struct session *session,
                       const struct dmonitor_event *start)
 {
@@ -83,7 +82,7 @@ int session_life_due(struct dmonitor_core *core, struct session *session)
 		            session->peer != 0 ? DMONITOR_END_SILENT : DMONITOR_END_GONE);
 		return 0;
 	}
-	/* The lease ends later. That time may have passed too; the timer keeps events in order. */
+	/* Re-arm for the lease's end, even if that has passed, so that timers fire in order. */
 	core_timer_set(core, &session->life, session->lease_end_ns);
 	if (session->absence == ABSENCE_SHORT) {
 		session->absence = ABSENCE_LONG;
@@ -114,7 +113,7 @@ void session_stalled(struct dmonitor_core *core)
 			session->lease_end_ns = core->now_ns + session->lease_ns;
 		else if (session->peer != 0)
 			session_renew(core, session);
-		else if (grace_end_ns >= session->life.due_ns) /* a restart may have granted more */
+		else if (grace_end_ns >= session->life.due_ns) /* never shorten the period */
 			core_timer_set(core, &session->life, grace_end_ns);
 	}
 }

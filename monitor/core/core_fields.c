@@ -1,4 +1,4 @@
-/* core_fields.c: see core_fields.h. */
+/* core_fields.c: the names and types of the fields in each kind of journal row. */
 #include "core_fields.h"
 
 static const char *state_word(int state)

@@ -8,14 +8,15 @@
 
 enum core_field_kind { CORE_TEXT, CORE_NUMBER, CORE_FLAG, CORE_WORD };
 
-/* A release rejects unknown fields, but ignores later sections: 0.2.0 reads only section 0, and
- * 0.3.0 and 0.4.0 also section 1. A table must list section 2 after section 1. */
+/* A journal row has NUL-separated sections, because an older server rejects unknown fields but
+ * ignores extra sections. 0.2.0 reads only section 0; 0.3.0 and 0.4.0 also read section 1. A field
+ * table must list section 2 after section 1. */
 enum { CORE_SECTIONS = 3 };
 
 struct core_field {
 	const char *name; /* NULL ends a table */
 	enum core_field_kind kind;
-	int section; /* the number of NUL bytes before the field in its row */
+	int section; /* which NUL-separated section of the row holds the field */
 	size_t offset;
 	size_t room_bytes;        /* CORE_TEXT: the size of the member */
 	const char *(*word)(int); /* CORE_WORD: returns the name of an enum value */
@@ -27,14 +28,14 @@ extern const struct core_field core_core_fields[], core_client_fields[], core_mo
     core_place_fields[], core_variable_fields[], core_queue_fields[], core_item_fields[],
     core_delivery_fields[];
 
-/* The first row of an item, which also has its bytes and is written only once. */
+/* The fields of an item's first journal row, which also holds the payload and is written once. */
 struct item_row {
 	uint64_t ready_ns;
 	bool timed;
 };
 
-/* The second row of an item that has been delivered. Both rows store a delayed item as ready, so
- * that it becomes due without a write. */
+/* The fields of an item's second journal row, which is added on delivery. A delayed item is stored
+ * as ready with a future ready_ns, so that the end of its delay needs no journal write. */
 struct delivery_row {
 	int state;
 	uint64_t holder, token, deliveries;

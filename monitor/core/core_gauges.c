@@ -1,4 +1,4 @@
-/* core_gauges.c: see core_gauges.h. */
+/* core_gauges.c: collects totals and gauges about monitors and queues, for monitoring. */
 #include "core_gauges.h"
 
 #include <string.h>
@@ -6,7 +6,7 @@
 
 #include "core_queue_internal.h"
 
-/* The work of a scan is measured in units of one empty hash bucket. */
+/* The cost of scanning one object, and the budget of one call. An empty hash bucket costs 1. */
 enum { OBJECT_COST = 32, SLICE_COST = 1000 * OBJECT_COST };
 
 void dmonitor_core_totals(const struct dmonitor_core *core, struct dmonitor_totals *totals)
@@ -48,7 +48,7 @@ static void scan_monitor(struct monitor *monitor, int64_t now_ns, struct dmonito
 		if (place->state != PLACE_AWAKENED)
 			break;
 	}
-	/* A lent monitor may be idle, so it counts only while another client wants it. */
+	/* An owner that caches the monitor may be idle, so count only the time that others wait. */
 	if (owner != NULL && owner->tokens > 0)
 		hold_ns = MIN(hold_ns, wait_ns);
 	found->held += owner != NULL;
@@ -80,7 +80,7 @@ bool dmonitor_core_scan(const struct dmonitor_core *core, int64_t now_ns,
 	int cost = 0;
 
 	if (table != NULL && scan->queue_id == 0) {
-		/* Resizing moves monitors to other buckets, where they would be counted again. */
+		/* Restart if the hash table was resized, or monitors could be counted twice. */
 		if (scan->bucket_count != table->num_buckets)
 			*scan = (struct dmonitor_scan){ .bucket_count = table->num_buckets };
 		for (; scan->bucket < scan->bucket_count; scan->bucket++) {

@@ -22,8 +22,8 @@ struct dmonitor_gauges {
 	int64_t largest_backlog, oldest_item_ns, holdoff_ns;
 };
 
-/* The progress of a scan, initially all zero. It has no pointers, so the core may change between
- * two slices. */
+/* The progress of an incremental scan, initially all zero. It has no pointers, so the core may
+ * change between two calls of dmonitor_core_scan(). */
 struct dmonitor_scan {
 	unsigned bucket, bucket_count;
 	uint64_t queue_id;

@@ -1,11 +1,10 @@
-/* core_kept.c: see core_kept.h. Also copies a core through its rows, to replay a restart. */
+/* core_kept.c: an in-memory table of journal rows, also used to copy a core as a restart would. */
 #include "core_kept.h"
 
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
-/* Find or create the entry for ${key}. NULL: out of memory. */
 static struct dmonitor_kept_row *find_or_add(struct dmonitor_kept_row **rows, const char *key)
 {
 	struct dmonitor_kept_row *entry;

@@ -12,7 +12,8 @@ enum { LOAN_TOKENS = 1000000, LOANS_AHEAD = 8 };
 /* How long a try-lock waits to learn whether a lent monitor is in use. */
 enum { TRY_MS = 50 };
 
-/* Tokens start at the wall-clock time and must not overtake it, or a restart could lower them. */
+/* Return how many fencing tokens may be issued now. A restarted server begins its tokens at the
+ * wall-clock time in ns, so tokens must stay behind that clock to keep increasing. */
 static uint64_t tokens_left(const struct dmonitor_core *core)
 {
 	const uint64_t end = core->first_token + (uint64_t)(core->now_ns - core->start_ns);
@@ -83,7 +84,7 @@ void loan_recall(struct dmonitor_core *core, struct monitor *monitor)
 		loan_send_recall(core, owner);
 }
 
-/* Whether ${place} is lent and others want it. */
+/* Whether a recall is due: the client of ${place} caches the monitor, and others are queued. */
 static bool is_due(const struct place *place)
 {
 	return place->tokens > 0 && place->monitor->line_length > 0;
@@ -116,7 +117,7 @@ bool loan_try(struct dmonitor_core *core, struct place *place,
 	if (session->secret[0] == '\0') {
 		struct connection *connection = connection_find(core, session->peer);
 
-		/* A connection may have only one deferred reply, which can be this request's. */
+		/* A connection can have only one deferred reply. Fail if another request has it. */
 		if ((connection->held != NULL && &connection->held->request != request) ||
 		    connection->try_ticket != 0)
 			return false;
@@ -143,7 +144,7 @@ void loan_answer_try(struct dmonitor_core *core, struct place *place, enum dmoni
 	if (session->secret[0] != '\0' || session->peer == 0)
 		return;
 	connection = connection_find(core, session->peer);
-	/* On a later connection, the client would take this for the reply to another request. */
+	/* Do not reply if the client has reconnected: it would match this to another request. */
 	if (connection->try_ticket != place->ticket && !core->options.legacy_try_replies)
 		return;
 	connection->try_ticket = 0;

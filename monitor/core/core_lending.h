@@ -1,17 +1,17 @@
-/* core_lending.h: loans, recalls, and try-locks on lent monitors. Private to the core. */
+/* core_lending.h: loans, which let a client cache a monitor until it is recalled. Core only. */
 #ifndef DMONITOR_CORE_LENDING_H
 #define DMONITOR_CORE_LENDING_H
 
 #include "core_internal.h"
 
-/* Turn the grant that ${place} has just received into a loan, if it qualifies for one. */
+/* Let the client of ${place}, the new owner, cache the monitor if it asked to and is eligible. */
 void loan_begin(struct dmonitor_core *core, struct place *place);
 void loan_end(struct place *place);
-/* If ${place} has a loan, add the loan's current state to the grant ${reply}. */
+/* If the monitor is lent to ${place}, add the token count and contention flags to ${reply}. */
 void loan_tell(struct place *place, struct dmonitor_reply *reply);
 /* Recall ${monitor}, which must have an owner, if it is lent and other clients want it. */
 void loan_recall(struct dmonitor_core *core, struct monitor *monitor);
-/* Recall the loan of ${owner}, whether or not other clients want the monitor. */
+/* Ask ${owner} to return its cached monitor, whether or not other clients want it. */
 void loan_send_recall(struct dmonitor_core *core, struct place *owner);
 /* Resend the recalls of ${session}, which may have been lost. loan_recalls() counts them. */
 void loan_recall_again(struct dmonitor_core *core, struct session *session);

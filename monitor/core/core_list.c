@@ -32,8 +32,7 @@ static size_t measure(const UT_hash_table *table, size_t from, size_t page_size,
 	return from < buckets ? from : 0;
 }
 
-/* Describe ${monitor} in ${listed} and ${clients}. Returns the next unused element of
- * ${clients}. */
+/* Describe ${monitor} in ${listed} and ${clients}. Returns the first unused client element. */
 static struct dmonitor_report_client *describe(const struct dmonitor_core *core,
                                                struct monitor *monitor,
                                                struct dmonitor_listed *listed,
@@ -53,7 +52,6 @@ static struct dmonitor_report_client *describe(const struct dmonitor_core *core,
 	return clients + status_clients(core, monitor, clients);
 }
 
-/* Allocate a list in one block, with the array of clients after the monitors. */
 static struct dmonitor_list *list_new(size_t count, size_t client_count)
 {
 	return calloc(1, sizeof(struct dmonitor_list) + count * sizeof(struct dmonitor_listed) +

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* A polling client can ask again for this many of the outcomes that it has already been sent. */
+/* Per polling client, how many already reported outcomes are kept in case it asks again. */
 enum { REPORTED_MAX = 64 };
 
 static int remnant_order(const struct monitor *a, const struct monitor *b)

@@ -50,7 +50,7 @@ void queue_mark(struct dmonitor_core *core, struct queue *queue)
 	queue->marked = true;
 }
 
-/* The items stop counting at once, and queues_sweep() frees them later. */
+/* Subtract the unreserved items from the totals now. queues_sweep() frees them later. */
 void queue_discard(struct dmonitor_core *core, struct queue *queue)
 {
 	for (int state = 0; state < DMONITOR_ITEM_STATES; state++)

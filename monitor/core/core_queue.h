@@ -1,9 +1,7 @@
-/*
- * core_queue.h: the queues, as the rest of the core sees them.
+/* core_queue.h: the queues, as the rest of the core sees them.
  *
- * An event only changes queues and marks them. queues_serve() completes pending requests at the end
- * of the step, so no item is moved or freed while a reply in the outbox points to it.
- */
+ * Event handlers only change queues and list them in ${marked}. queues_serve() answers pending
+ * requests afterwards, so that no item is moved or freed while an unsent reply points to it. */
 #ifndef DMONITOR_CORE_QUEUE_H
 #define DMONITOR_CORE_QUEUE_H
 
@@ -38,7 +36,7 @@ struct last_take {
 	uint64_t handle_id;
 	uint64_t token;
 	int64_t count;
-	struct item *removed; /* NULL if the items were reserved */
+	struct item *removed; /* the removed items, kept for a resend or UNDO; NULL if reserved */
 	bool unconfirmed;     /* the client may not have received them; not journalled */
 };
 
@@ -48,8 +46,7 @@ struct queue_client {
 	bool receipts; /* the client's last HELLO offered to confirm deliveries */
 	struct queue_wait wait;
 	struct last_take last;
-	/* Space for the reply to a TAKE, allocated on its arrival so that a delivery cannot fail.
-	 */
+	/* Space for a TAKE's reply, allocated in advance so that delivering items cannot fail. */
 	struct dmonitor_run *runs;
 	struct dmonitor_variable *frames;
 	int64_t room;
@@ -61,13 +58,13 @@ struct queue_table {
 	struct queue *by_name;      /* the queues that have not been discarded */
 	struct queue_tree by_id;    /* all queues */
 	struct handle *handles;     /* a hash table of all handles, by id */
-	struct queue *marked;       /* the queues to serve at the end of this step */
+	struct queue *marked;       /* the queues that queues_serve() must visit after this event */
 	struct queue *garbage;      /* discarded queues whose items have not all been freed */
-	int64_t swept_ns;           /* the time of the last sweep; the next is 1 ms later */
-	struct queue_wait *arrived; /* the request that arrived in this step */
+	int64_t swept_ns;           /* when queues_sweep() last ran; it runs again 1 ms later */
+	struct queue_wait *arrived; /* the request that the current event has added */
 	int64_t timeout_ms;         /* the timeout of the arrived request */
 	struct timers delays;       /* one timer for each queue with delayed items */
-	int64_t wall_ahead_ns;      /* see dmonitor_core_note_wall() */
+	int64_t wall_ahead_ns;      /* the wall clock minus the core's monotonic clock */
 	size_t waits;
 	struct dmonitor_item_totals items;
 	bool used;     /* at least one queue has been created */
@@ -86,7 +83,7 @@ void queues_sweep(struct dmonitor_core *core, int64_t bytes);
 int queue_delayed(struct dmonitor_core *core, struct dmonitor_event *event);
 /* When the first delayed item is due; INT64_MAX: there is none. */
 int64_t queues_due_ns(const struct dmonitor_core *core);
-/* Make up to ${max_count} due items ready. */
+/* Move up to ${max_count} items whose delay has expired to the ready state. */
 void queues_promote(struct dmonitor_core *core, int64_t max_count);
 
 /* core_queue_settings.c */

@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
-/* A request and its reply. The functions that take one return 0, or ENOMEM before any change. */
+/* A request being handled. Functions that take it return 0, or ENOMEM with nothing changed. */
 struct call {
 	struct dmonitor_core *core;
 	struct session *session;
@@ -80,7 +80,7 @@ static int begin_wait(const struct call *call, const struct queue_wait *fields)
 	return 0;
 }
 
-/* Copy the ${frames} into a list of detached items; NULL: out of memory. */
+/* Copy the ${frames} into a list of new items, not yet in the queue. NULL: out of memory. */
 static struct item *copy_items(struct queue *queue, const struct dmonitor_variable *frames)
 {
 	struct item *items = NULL, *item, *next;
@@ -97,8 +97,7 @@ static struct item *copy_items(struct queue *queue, const struct dmonitor_variab
 	return items;
 }
 
-/* Give the detached ${items} their ids. Delayed items need no capacity, so their PUT never waits.
- */
+/* Assign ids to the ${items} of a PUT and add them. Delayed items never wait for capacity. */
 static void add_items(const struct call *call, struct item *items)
 {
 	struct dmonitor_core *core = call->core;
@@ -160,7 +159,7 @@ static int do_put(const struct call *call)
 	if (items == NULL)
 		return ENOMEM;
 	add_items(call, items);
-	/* Discarded items no longer count towards the limit, so new items must displace them. */
+	/* Free as many discarded bytes as were added: the memory limit does not count them. */
 	queues_sweep(core, bytes);
 	return 0;
 }
@@ -306,7 +305,7 @@ int queue_action(struct dmonitor_core *core, struct session *session,
 	reply->status = DMONITOR_STATUS_SUCCESS;
 	if (request->action == DMONITOR_ACTION_OPEN)
 		return do_open(&call);
-	/* The server has checked the permission for the name, so the name must match. */
+	/* Permissions were checked for the request's queue name, so the handle must match it. */
 	if (handle == NULL || handle->session != session ||
 	    strcmp(handle->queue->name, request->queue.name) != 0)
 		return refuse(&call, DMONITOR_CODE_NOT_OPEN);

@@ -3,12 +3,12 @@
 
 #include <string.h>
 
-/* The items found so far. */
+/* The totals that the check accumulates while it visits all items. */
 struct census {
 	struct dmonitor_item_totals queue, all;
 	uint64_t token;   /* the highest token that the core has issued */
 	uint64_t last_id; /* the last id seen among the backlog and the blocked items */
-	uint64_t now_ns;  /* on the queue's clock */
+	uint64_t now_ns;  /* the current time on the queue's clock */
 	size_t waits;
 	bool faulty;
 };

@@ -1,7 +1,5 @@
-/*
- * core_queue_delay.c: delayed items. Their due times are on their queue's clock, which follows the
- * core's monotonic clock. The wall clock only measures the time in which no server ran.
- */
+/* core_queue_delay.c: delayed items. Due times use a per-queue clock: the core's monotonic clock
+ * minus an offset. The wall clock is used only to measure the downtime at a restart. */
 #include "core_queue_internal.h"
 
 #include <errno.h>
@@ -147,8 +145,8 @@ void dmonitor_core_note_wall(struct dmonitor_core *core, int64_t ahead_ns)
 
 	if (!table->extended)
 		return;
-	/* A step of the wall clock needs a commit, or the next server would take it for downtime.
-	 */
+	/* If the wall clock has jumped, mark any row as changed to force a journal commit of the
+	 * new offset. A restarted server would otherwise mistake the jump for downtime. */
 	if (!RB_EMPTY(&table->delays) && (table->wall_ahead_ns < ahead_ns - NS_PER_MS ||
 	                                  table->wall_ahead_ns > ahead_ns + NS_PER_MS))
 		row_changed(&RB_ROOT(&table->by_id)->row);

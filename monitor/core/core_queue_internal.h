@@ -4,12 +4,12 @@
 
 #include "core_internal.h"
 
-/* The state of an item that exists only as part of a session's last TAKE. */
+/* The state of an item that a TAKE has removed, but that is kept for a resend or an UNDO. */
 enum { ITEM_REMOVED = DMONITOR_ITEM_STATES };
 
 struct item {
 	struct row row;
-	/* A backlog is a list, so that its length does not affect the cost of an operation. */
+	/* An item is in a list or a tree. Fresh items use a list, to keep PUT and TAKE O(1). */
 	union {
 		struct {
 			struct item *prev, *next;
@@ -25,10 +25,10 @@ struct item {
 	uint32_t deliveries;
 	unsigned size_bytes : 24;
 	unsigned state : 3;
-	unsigned was_failed : 1; /* its holder took it from the failed items */
-	unsigned delivered : 1;  /* it was delivered or restamped, so it has a second journal row */
-	unsigned timed : 1;      /* ready_ns is not the time of its PUT */
-	unsigned bytes_written : 1, state_written : 1; /* which of its rows the journal has */
+	unsigned was_failed : 1; /* the item was in the failed state when it was taken */
+	unsigned delivered : 1;  /* has a second journal row, after a delivery or item_stamp() */
+	unsigned timed : 1;      /* a delay or item_stamp() has set ready_ns */
+	unsigned bytes_written : 1, state_written : 1; /* which of its two journal rows exist */
 	char bytes[];
 };
 
@@ -58,9 +58,9 @@ struct queue {
 	uint64_t id; /* equals the id of the queue's first handle */
 	char name[DMONITOR_NAME_BYTES + 1];
 	struct dmonitor_queue_settings specified;
-	/* The range of the values that CONFIGURE has replaced, which OPEN still accepts. */
+	/* Per setting, the range of its values before any CONFIGURE. OPEN still accepts these. */
 	struct dmonitor_queue_settings former_min, former_max;
-	uint64_t shift_ns; /* the core's clock minus the queue's, which continues across restarts */
+	uint64_t shift_ns; /* core time minus queue time; keeps queue time valid across restarts */
 	bool discarded, marked;
 	struct queue *next_marked, *next_garbage;
 	struct handle *handles;
@@ -84,7 +84,8 @@ static inline bool queue_is_idle(const struct queue *queue)
 	       0;
 }
 
-/* A configured byte limit must also hold when the workers are gone and producers return. */
+/* Whether to keep ${queue} even when it is empty and has no handles. A byte limit set by CONFIGURE
+ * would otherwise be lost before the next producer opens the queue. */
 static inline bool queue_is_pinned(const struct queue *queue)
 {
 	return !queue->discarded && queue->specified.max_bytes > 0 &&
@@ -105,7 +106,7 @@ bool queue_specify(const struct queue *queue, const struct dmonitor_request *req
                    struct dmonitor_queue_settings *specified, struct dmonitor_reply *reply);
 
 /* core_queue_delay.c */
-/* Attach the detached ${item} as delayed. */
+/* Add ${item}, which must be in no list or tree, to its queue's delayed items. */
 void item_delay(struct dmonitor_core *core, struct item *item, int64_t delay_ms);
 /* The retry delay after the latest delivery of ${item}. */
 int64_t item_retry_delay_ms(const struct item *item);
@@ -123,44 +124,45 @@ struct handle *queue_handle_new(struct dmonitor_core *core, struct queue *queue,
                                 struct session *session, uint64_t id);
 void queue_handle_close(struct dmonitor_core *core, struct handle *handle);
 
-/* core_queue_items.c: where items are stored. A detached item is in no container or count. */
+/* core_queue_items.c. Attaching adds an item to the list or tree and the totals for its state. */
 struct item *item_new(struct queue *queue, const void *bytes, size_t size_bytes);
 
 void item_attach(struct dmonitor_core *core, struct item *item, unsigned state,
                  struct handle *holder);
 void item_detach(struct dmonitor_core *core, struct item *item);
 void item_delete(struct dmonitor_core *core, struct item *item);
-/* Order the detached ${item} as if it became due now. */
+/* Set ready_ns of the detached ${item} to now, so that it sorts after the items already ready. */
 void item_stamp(const struct dmonitor_core *core, struct item *item);
-/* Make the blocked ${item} ready. */
+/* Make ${item} ready after it has waited for capacity. */
 void item_admit(struct dmonitor_core *core, struct item *item);
 /* Return a delivered ${item} to its queue after ${delay_ms}, as RELEASE does. If it is ${unused},
  * the delivery does not count, and there is no delay. */
 void item_return(struct dmonitor_core *core, struct item *item, bool unused, int64_t delay_ms);
-/* The first item at or after (${token}, ${id}). In a tree ordered by time, ${token} is a time. */
+/* Return the first item whose key is at least (${token}, ${id}), or NULL. For a tree of ready or
+ * delayed items, pass a ready_ns value as ${token}. */
 struct item *item_from(struct item_tree *tree, uint64_t token, uint64_t id);
 struct item *item_first_ready(struct queue *queue);
 /* Any ready, delayed or failed item. */
 struct item *item_any(struct queue *queue);
 
 /* core_queue_serve.c */
-/* Enter ${wait}, whose other fields are set, in the queue of ${handle}. */
+/* Append the initialised ${wait} to the pending requests of the queue of ${handle}. */
 void queue_wait_link(struct dmonitor_core *core, struct queue_wait *wait, struct handle *handle);
 /* Remove the pending request and its blocked items, without a reply. */
 void queue_wait_drop(struct dmonitor_core *core, struct queue_wait *wait);
 /* Make space for a delivery of ${count} items: 0 or ENOMEM. */
 int queue_client_reserve(struct queue_client *client, int64_t count);
 void queue_forget_last_take(struct dmonitor_core *core, struct session *session);
-/* Execute ${take} on the ready or ${failed} items, and complete ${reply}. False: the first item is
- * too large. */
+/* Deliver ready items to ${take}, or failed items if ${failed}, and fill in ${reply}. Return false
+ * if the first item is too large. */
 bool queue_deliver(struct dmonitor_core *core, const struct queue_wait *take, bool failed,
                    struct dmonitor_reply *reply);
 
 /* core_queue_restore.c */
-/* Load a row, whose ${key} follows "queue\t": 0, ENOMEM or EINVAL. */
+/* Load a journal row. ${key} lacks its "queue\t" prefix. Return 0, ENOMEM or EINVAL. */
 int queue_read_row(struct dmonitor_core *core, const char *key, char *text, size_t size_bytes);
-/* Complete the loaded queues. The core's clock has jumped by ${shift_ns}, and their clocks advance
- * by ${downtime_ns}. */
+/* Prepare the queues for use after the journal is loaded. Compensate for the jump of ${shift_ns} in
+ * the core's clock, and advance each queue's clock by ${downtime_ns}. */
 void queues_restored(struct dmonitor_core *core, int64_t shift_ns, int64_t downtime_ns);
 
 #endif
