@@ -1,4 +1,4 @@
-/* job_grid.c: see job_grid.h. */
+/* job_grid.c: builds the table of jobs that were lost or repeated under injected faults. */
 #include "job_grid.h"
 
 #include <errno.h>
@@ -19,9 +19,9 @@ static bool has_jobs_under_faults(const struct run_set_point *point)
 	return point->producers > 0 && *faults != '\0' && strcmp(faults, "none") != 0;
 }
 
-/* The factors in which the points of a row agree. Durability is always one of them, because
- * `faults = server` can turn the journal on. Separate scenarios share a row if only their faults
- * and the timing of the faults differ. */
+/* Return the factors that must match for another point to share a grid row with ${point}. These
+ * include durability, because `faults = server` can turn the journal on. Points of different
+ * scenarios may differ only in their faults and fault timing. */
 static factor_set row_factors(const struct run_set *results, const struct run_set_point *point,
                               bool same_scenario)
 {

@@ -15,22 +15,22 @@ struct job_grid {
 	size_t counted; /* cells with a count of lost jobs */
 };
 
-/* Sums over the successful runs of a point; NaN if there is none, or if one lacks the value. */
+/* Totals over a point's successful runs; NaN if no run succeeded or a run lacks the count. */
 struct job_counts {
 	double lost, repeated, faults;
 	size_t failed;    /* the number of failed runs */
 	char outcome[64]; /* "7 / 0", "failed", "not supported" or "not counted" */
 };
 
-/* Arrange the points that transfer items under faults. Returns 0 or ENOMEM; call job_grid_fini()
- * in either case. */
+/* Build ${grid} from the points that transfer items under injected faults. Returns 0 or ENOMEM;
+ * call job_grid_fini() in either case. */
 int job_grid_init(struct job_grid *grid, const struct run_set *results);
 void job_grid_fini(struct job_grid *grid);
 
 /* Name a row by its scenario, its engine and the settings that distinguish it or protect jobs. */
 void job_grid_name(const struct job_grid *grid, size_t row, char name[POINT_NAME_BYTES]);
 
-/* ${point} may be NULL, which gives an empty outcome. */
+/* Sum the job counts of ${point}. If ${point} is NULL, the member outcome is "". */
 struct job_counts job_grid_counts(const struct run_set *results, const struct run_set_point *point);
 
 #endif

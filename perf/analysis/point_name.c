@@ -1,4 +1,4 @@
-/* point_name.c: see point_name.h. */
+/* point_name.c: formats the parameters of a benchmark as labels for tables and charts. */
 #include "point_name.h"
 
 #include <math.h>
@@ -67,7 +67,7 @@ static void name_workers(const struct run_set_point *point, char text[POINT_NAME
 static void name_factor(const struct run_set_point *point, enum factor factor,
                         char text[POINT_NAME_BYTES])
 {
-	/* A value such as "process" means nothing without its key. */
+	/* If the point has a `journal` setting, show that in place of its durability. */
 	if (factor == FACTOR_DURABILITY && point->factors[factor].more[0] == '\0') {
 		const enum factor journal = factor_of_key(keys_find(KEY_OF_SCENARIO, "journal"));
 		factor = point->factors[journal].text[0] != '\0' ? journal : factor;
@@ -189,7 +189,7 @@ void point_name_value(const struct run_set_point *point, enum factor factor,
 		sentence(text, POINT_NAME_BYTES, "none");
 }
 
-/* The name of ${key} for --by, where "workers" already means the worker counts. */
+/* The name of ${key} in the --by option. `--by workers` is taken: it means the worker counts. */
 static const char *axis_name(const struct key *key)
 {
 	return strcmp(key->name, "workers") == 0 ? "workers_kind" : key->name;

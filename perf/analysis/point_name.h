@@ -1,7 +1,5 @@
-/*
- * point_name.h: labels a point (one parameter combination) by the settings that distinguish it from
- * other points. The wording comes from the key table. Pure.
- */
+/* point_name.h: labels a point (one parameter combination) by the settings that distinguish it from
+ * other points. The labels' wording is defined in keys_table.c. Pure. */
 #ifndef PERF_POINT_NAME_H
 #define PERF_POINT_NAME_H
 
@@ -12,7 +10,7 @@ enum {
 	POINT_NAME_SIZE = 1 << FACTOR_WORKERS | 1 << FACTOR_ITEMS | 1 << FACTOR_CAPACITY
 };
 
-/* Format ${value} with the title template that the key table has for ${key}. */
+/* Write the label for ${value} of ${key}, using the key's title template. */
 void point_name_key(const struct key *key, const char *value, char text[POINT_NAME_BYTES]);
 
 /* List the values that ${point} has for the factors in ${set}: "monitor-poll, every 10 ms". */
@@ -30,10 +28,10 @@ void point_name(const struct run_set_point *point, char text[POINT_NAME_BYTES]);
 /* Like point_name(), but starts with the name of the scenario. */
 void point_name_whole(const struct run_set_point *point, char text[POINT_NAME_BYTES]);
 
-/* Join a name and factors with a comma, if neither is "". */
+/* Concatenate ${name} and ${factors}, with a comma between them unless one is empty. */
 void point_name_join(const char *name, const char *factors, char text[POINT_NAME_BYTES]);
 
-/* List the planned values of the swept keys that have no value in the results of ${point}. */
+/* List the swept settings of ${point} that only resolved.ini records, and the results do not. */
 void point_name_others(const struct run_set_point *point, char text[RUN_SET_TITLE_BYTES]);
 
 /* The value of ${factor} without the key's name, as on a tick: "4 KiB", "exp(1 ms)", "none". */
@@ -53,7 +51,8 @@ const char *point_name_heading(enum factor factor);
 /* Whether the values of ${factor} are numbers. */
 bool point_name_is_number(enum factor factor);
 
-/* The bit of FACTOR_CLOCK if the whole scenario is simulated, so that labels say so; else 0. */
+/* If all points of ${point}'s scenario are simulated, return the bit of FACTOR_CLOCK, so that their
+ * labels mention the simulation. Otherwise return 0. */
 factor_set point_name_mark(const struct run_set_point *point);
 
 #endif

@@ -1,4 +1,4 @@
-/* probes.c: rebuilds a probe from a row's value of the searched key, and matches it by point_id. */
+/* probes.c: reconstructs the points that a search has tried (its probes) from result rows. */
 #include "probes.h"
 
 #include <math.h>
@@ -8,7 +8,7 @@
 #include "perf/base/units.h"
 #include "perf/results/columns.h"
 
-/* The number that ${key} has in ${row}, as axis_number() gives it; -1 if there is none. */
+/* Read the value of ${key} from ${row}, in the unit of axis_number(); -1 if it is missing. */
 static int64_t number_in(const struct csv_table *results, size_t row, const struct key *key)
 {
 	size_t count;

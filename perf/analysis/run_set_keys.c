@@ -1,7 +1,5 @@
-/*
- * run_set_keys.c: the value of each scenario key at each point. It comes from the key's column or,
- * if the results are older than that column, from resolved.ini.
- */
+/* run_set_keys.c: finds the value of each scenario key at each point: in the key's CSV column or,
+ * if the results predate that column, in resolved.ini. */
 #include <errno.h>
 #include <inttypes.h>
 #include <math.h>
@@ -84,8 +82,8 @@ static int read_cell(struct run_set *set, const struct run_set_point *point, siz
 	return store(set, text, cell);
 }
 
-/* A cell is empty for a value such as `none`, and older versions left the cells of some keys empty
- * although they had an effect. If the scenario sweeps the key, take its value from the plan. */
+/* Fill an empty *${cell} from ${planned} if the scenario sweeps ${key}. Cells are empty for values
+ * such as `none`, and for keys that older versions failed to record. */
 static int read_swept(struct run_set *set, const struct point *planned, const struct key *key,
                       const char **cell)
 {
@@ -104,7 +102,7 @@ static int read_swept(struct run_set *set, const struct point *planned, const st
 	return store(set, text, cell);
 }
 
-/* Replace a profile that is too long for tables and charts by its name. */
+/* If the rate profile in *${cell} is too long for tables and charts, substitute its name. */
 static int name_profile(struct run_set *set, const char **cell)
 {
 	struct profile profile;
@@ -117,7 +115,7 @@ static int name_profile(struct run_set *set, const char **cell)
 	return failure != 0 ? failure : store(set, name, cell);
 }
 
-/* The transport column also names the link, as in "zeromq+tcp". */
+/* Split a transport cell such as "zeromq+tcp" into the keys link (zeromq) and transport (tcp). */
 static int split_transport(struct run_set *set, struct run_set_point *point)
 {
 	size_t count;

@@ -1,7 +1,5 @@
-/*
- * run_set_plan.c: matches results with the resolved.ini in their directory. That file supplies the
- * keys that have no column, and an order of points that is independent of the order of the runs.
- */
+/* run_set_plan.c: matches results with their plan, the file resolved.ini in the same directory. The
+ * plan supplies the keys that have no CSV column, and a stable order for the points. */
 #include <errno.h>
 #include <stdint.h>
 #include <string.h>
@@ -16,7 +14,7 @@ bool run_set_is_probe(const struct run_set_point *point)
 	return point->planned != NULL && point->planned->scenario->search.key != NULL;
 }
 
-/* A search overloads some probes on purpose, so do not count those runs as suspect. */
+/* Do not count overloaded runs of ${probe} as suspect: a search causes overload on purpose. */
 static void excuse_overload(struct run_set *set, struct run_set_point *probe)
 {
 	for (size_t i = 0; i < probe->count; i++) {

@@ -30,7 +30,7 @@ static void print_value(const struct key *key, const char *cell, char text[KEYS_
 		keys_print(key, &(struct key_value){ .number = (int64_t)number }, text);
 }
 
-/* The key of ${set}->told[${told}], or NULL if it is not sweepable or an earlier column has it. */
+/* The key of column ${set}->told[${told}]; NULL if it is not sweepable or is a duplicate. */
 static const struct key *new_key(const struct run_set *set, size_t told)
 {
 	for (size_t i = 0; i < told; i++) {
@@ -83,8 +83,8 @@ static int by_title(const void *left, const void *right, void *context)
 	return order != 0 ? order : (a > b) - (a < b);
 }
 
-/* Extend the titles that several points share: with the keys that have no column or, if ${by_id} is
- * set, with the ID of each point but the first. */
+/* Make duplicate titles distinct by appending the settings that have no CSV column or, if ${by_id}
+ * is set, the point's ID. The first point with a title gets no ID. */
 static void disambiguate(struct run_set *set, size_t *members, size_t count, bool by_id)
 {
 	qsort_r(members, count, sizeof(*members), by_title, set->points);
@@ -120,7 +120,7 @@ int run_set_titles(struct run_set *set)
 		const struct run_set_scope *scope = &set->scopes[i];
 		for (size_t told = 0; told < set->told_count; told++) {
 			const struct key *key = new_key(set, told);
-			/* The transport's cell already names the link. */
+			/* Skip the key `link`, because the transport's value includes it. */
 			if (key != NULL && strcmp(key->name, "link") != 0 &&
 			    key->factor != FACTOR_CLOCK)
 				add_column(set, scope, key);
@@ -145,10 +145,10 @@ size_t run_set_differences(const struct run_set *a, const struct run_set_point *
 		char text_b[KEYS_TEXT_BYTES];
 		if (cell_a == NULL || cell_b == NULL || strcmp(cell_a, cell_b) == 0)
 			continue;
-		/* Versions differ in which cells they leave empty. */
+		/* Across schema versions, an empty cell does not prove a different setting. */
 		if (strcmp(of_a->schema, of_b->schema) != 0 && (*cell_a == '\0' || *cell_b == '\0'))
 			continue;
-		/* Up to 0.3.0, the storage of other systems was given as shared_memory. */
+		/* Ignore other systems' storage: versions up to 0.3.0 wrote shared_memory there. */
 		if (key->factor == FACTOR_STORAGE &&
 		    !run_set_is_dmonitor(cell_of(of_a, keys_find(KEY_OF_SCENARIO, "engine"))))
 			continue;

@@ -11,7 +11,8 @@
 #include "histogram_rows.h"
 #include "run_set.h"
 
-/* With ${ceilings}, a value that is only a lower bound is replaced by its ceiling. */
+/* Store ${metric} of each run of ${point} in ${values}. If only a range is known for a value, store
+ * its lower bound, or its upper bound if ${ceilings} is set. */
 static int read_values(const struct run_set *set, const struct run_set_point *point,
                        const struct metric *metric, bool ceilings, double *values, size_t *count,
                        char error[RUN_SET_ERROR_BYTES])

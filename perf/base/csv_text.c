@@ -1,4 +1,4 @@
-/* csv_text.c: the file is read to its end and not mapped, as it may be a pipe. */
+/* csv_text.c: loads a text file. It does not use mmap(), because the file may be a pipe. */
 #include "csv_text.h"
 
 #include <errno.h>

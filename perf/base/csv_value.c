@@ -147,7 +147,7 @@ bool csv_value_digits(const char *cell, const struct csv_marks *marks, char plai
 	if (!strip(cell, plain))
 		return false;
 	enum mark mark = find_mark(plain);
-	/* The harness writes decimal points, so assume one unless the file uses only commas. */
+	/* "1.234" is ambiguous. Assume a decimal point unless the file has only decimal commas. */
 	if (mark == POINT_OR_THOUSANDS)
 		mark = marks->comma && !marks->point ? COMMA : POINT;
 	if (mark == COMMA_OR_THOUSANDS && marks->comma != marks->point)

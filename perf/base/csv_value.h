@@ -1,8 +1,6 @@
-/*
- * csv_value.h: parses cells as other programs write them: NA for a missing value, and numbers such
- * as 1,2E+05, 1.234,5 and 100.0. The other numbers in the file decide whether an ambiguous comma or
- * point is a decimal or a thousands separator.
- */
+/* csv_value.h: parses CSV cells that other programs have written: NA for a missing value, and
+ * numbers such as 1,2E+05, 1.234,5 and 100.0. Whether an ambiguous comma or point is a decimal or a
+ * thousands separator is inferred from the file's other numbers. */
 #ifndef PERF_CSV_VALUE_H
 #define PERF_CSV_VALUE_H
 

@@ -21,8 +21,9 @@ static const struct mark {
 	{ "\xFE\xFF", 2, "UTF-16BE" },     { "", 0, NULL }, /* matches any text */
 };
 
-/* Whether ${bytes} look like UTF-16 whose high bytes are at offset ${zero}. To rule out stray NUL
- * bytes, the first character, one more, and at least one in eight must be ASCII. */
+/* Whether ${bytes} look like UTF-16 with each high byte at offset ${zero} (0 or 1). So that stray
+ * NUL bytes do not count, the first character must be ASCII, as must at least two characters and an
+ * eighth of the text. */
 static bool is_utf16(const char *bytes, size_t length, size_t zero)
 {
 	size_t ascii = 0;
@@ -51,7 +52,7 @@ static int convert(const char *encoding, const char *bytes, size_t length, char 
 	return result == (size_t)-1 ? EILSEQ : 0;
 }
 
-/* Convert "µs" from Latin-1 or a Windows code page, where the micro sign is the single byte B5. */
+/* Copy ${bytes} to ${text}, converting "µs" with a Latin-1 micro sign (byte B5) to UTF-8. */
 static size_t copy_with_micro_signs(const char *bytes, size_t length, char *text)
 {
 	size_t used = 0;

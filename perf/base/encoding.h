@@ -1,7 +1,5 @@
-/*
- * encoding.h: converts text to UTF-8. Notepad and Windows PowerShell write UTF-16, or UTF-8 with a
- * byte order mark.
- */
+/* encoding.h: converts text to UTF-8. This is needed because Notepad and Windows PowerShell write
+ * UTF-16, or UTF-8 with a byte order mark. */
 #ifndef PERF_ENCODING_H
 #define PERF_ENCODING_H
 

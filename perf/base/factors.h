@@ -34,7 +34,7 @@ struct factors {
 	int64_t exit_mode; /* enum exit_mode */
 	int64_t transport; /* enum transport */
 	int64_t link;      /* enum link_kind */
-	int64_t rtt_ns;    /* KEYS_NONE: no proxy */
+	int64_t rtt_ns;    /* the added round-trip time; KEYS_NONE: no delay proxy */
 	int64_t jitter_ns;
 	int64_t lend; /* enum lend */
 	int64_t tenure_ns;
@@ -80,7 +80,7 @@ struct factors {
 	bool auto_duration, auto_drain; /* not keys: the value was derived from the trace */
 	int64_t clock;                  /* enum run_clock */
 	struct costs costs;
-	bool is_probe; /* not a key: the run is a search probe; all probes share the work times */
+	bool is_probe; /* not a key: the run is part of a search, whose runs share work times */
 	char produce_time[KEYS_TEXT_BYTES]; /* distribution.h defines the syntax */
 	char consume_time[KEYS_TEXT_BYTES];
 	char hold_time[KEYS_TEXT_BYTES];

@@ -1,7 +1,5 @@
-/*
- * benchmark_backlog.c: the server's memory with a backlog of a million items, and the time of a put
- * and a get there compared with a backlog of 10. The arguments are passed to the server.
- */
+/* benchmark_backlog.c: measures the server's memory with a million queued items, and compares put
+ * and get times with those for 10 queued items. The arguments are passed to the server. */
 #include <stdio.h>
 #include <stdlib.h>
 

@@ -106,7 +106,7 @@ def zookeeper_leader(ports: list[int]) -> int | None:
 
 
 def own_leader(ports: list[int]) -> int | None:
-    """Only the active server listens."""
+    """Return the index of the active dmonitor server, which is the only one that accepts connections, or None."""
     for number, port in enumerate(ports):
         with contextlib.suppress(OSError):
             with socket.create_connection(("127.0.0.1", port), 1):
@@ -125,7 +125,7 @@ def own_write(ports: list[int]) -> Callable[[], None]:
 
 
 def etcd_write(ports: list[int]) -> Callable[[], None]:
-    """etcdctl's default timeout of 5 s would inflate the outage."""
+    """Return a function that writes to etcd. Its timeout is short, because the default of 5 s would inflate the outage."""
     endpoints = ",".join(f"127.0.0.1:{port}" for port in ports)
     command = ["etcdctl", "--command-timeout", "500ms", "--endpoints", endpoints, "put", "failover", "x"]
 

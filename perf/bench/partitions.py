@@ -32,9 +32,10 @@ class Trial:
         self.cluster, self.active = cluster, cluster.active()
         self.others = [machine for machine in cluster.machines if machine is not self.active]
         self.etcd_leader = self.active if both_leaders else random.choice(self.others)
-        self.served = cluster.client_hosts  # the hosts whose clients must recover before the repair
+        self.served = cluster.client_hosts  # the hosts whose clients must make progress while the fault lasts
         cluster.move_etcd_leader(self.etcd_leader)
-        # A new etcd leader extends all leases. Let the server renew its own, and vary the fault's phase against all timers.
+        # A new etcd leader extends all leases, so wait until the server has renewed its lease normally. The wait is random so
+        # that the fault does not always strike at the same point of the periodic timers.
         cluster.sleep(random.uniform(1, 2))
 
     def idle(self) -> None:
@@ -119,13 +120,13 @@ class Result(NamedTuple):
 
 def measure(cluster: Cluster, fault: Fault) -> Result:
     def outage_s(first: int) -> float:
-        # A consumer's operations include the wait for an item.
+        # The outage is the longest operation. Ignore consumers, whose operations include waiting for an item.
         return max(event.end - event.start for event in select(cluster.history[first:], "done")
                    if event.name != "consumer" and event.client.startswith(tuple(host.name for host in trial.served)))
 
     sessions = len(select(cluster.history, "open"))
     trial = Trial(cluster, fault.both_leaders)
-    while cluster.active() is not trial.active:  # an overloaded machine can cause a failover by itself
+    while cluster.active() is not trial.active:  # start again if CPU overload has caused a failover during the setup
         trial = Trial(cluster, fault.both_leaders)
     cluster.log(f"{fault.description} (active server: {trial.active.name}, etcd's leader: {trial.etcd_leader.name})")
     injected = len(cluster.history)
@@ -163,7 +164,7 @@ def run(cluster: Cluster, names: list[str], csv_path: str | None) -> bool:
     except (Failure, subprocess.TimeoutExpired) as error:
         print(f"{''.join(cluster.messages[-30:])}FAILED {error}")
         verdicts.append(False)
-        checks = [check for check in CHECKS if check is not queue]  # that check needs an empty queue
+        checks = [check for check in CHECKS if check is not queue]  # the aborted run did not drain the queue
     print_table(results)
     samples.write(csv_path, [{"fault": name, "description": FAULTS[name].description, **trial._asdict()}
                              for name, trials in results.items() for trial in trials])

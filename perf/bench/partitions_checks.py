@@ -61,7 +61,8 @@ def queue(history: list[Event]) -> Iterator[str]:
     deliveries: dict[str, list[Event]] = {}
     for take in select(history, "take"):
         deliveries.setdefault(take.item, []).append(take)
-    # A delivery to a consumer that loses its session may be uncounted. Each such loss explains one repeated or late count.
+    # The server may not count a delivery to a consumer that loses its session. For each lost session, therefore, tolerate one
+    # repeated delivery number or one item out of order.
     opened = [event.client for event in select(history, "open") if event.name == "consumer"]
     losses = len(opened) - len(set(opened))
     for takes in deliveries.values():

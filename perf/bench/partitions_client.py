@@ -45,7 +45,7 @@ def should_finish(wait_s: float) -> bool:
 
 
 def current_token() -> int:
-    """After an outage longer than the lease, the token is 0 until the server confirms the session."""
+    """Wait for a valid fencing token. After an outage longer than the lease, it is 0 until the server confirms the session."""
     while not (token := monitor.token):
         confirm()
     return token
@@ -98,7 +98,8 @@ def consume() -> None:
 
 
 def main() -> None:
-    library.dmonitor_connect.errcheck = record_session  # the package replaces some lost sessions without an exception
+    # Record sessions by hooking the C call, because the package replaces some lost sessions without raising an exception.
+    library.dmonitor_connect.errcheck = record_session
     operation = {"counter": increment, "holder": hold, "producer": produce, "consumer": consume}[ROLE]
     start = now()
     while True:
@@ -111,5 +112,6 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    # In the main thread, reserve() waits in slices and undoes a late delivery, which lets the other consumer overtake it.
+    # Avoid the main thread. There, reserve() uses repeated short waits and returns a late item to the queue, so the other
+    # consumer could receive items out of order.
     ThreadPoolExecutor().submit(main).result()

@@ -35,7 +35,8 @@ def now() -> float:
 
 
 class Service:
-    """A process that is restarted when it exits with status 1, as a replaced server does. Other exits must be requested."""
+    """A supervised process. It is restarted after exit status 1 (a server lost leadership); other unrequested exits fail the
+    run."""
 
     def __init__(self, name: str, command: list[str], log: Callable[[str], None]) -> None:
         self.name, self._command, self._log = name, command, log
@@ -187,7 +188,7 @@ class Cluster:
         return self.until("exactly one active server", only_listener)
 
     def holder(self) -> Host | None:
-        """Return the host of the holder that most recently owned its monitor."""
+        """Return the host of the client with the role "holder" that most recently owned the monitor."""
         name = next((event.client for event in reversed(self.history) if event.name == "holder"), None)
         return next((host for host in self.client_hosts if name == f"{host.name}-holder"), None)
 

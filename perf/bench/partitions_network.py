@@ -49,13 +49,13 @@ def isolate() -> None:
         return
     signal.signal(signal.SIGINT, signal.SIG_DFL)
     ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
-    # The user's proxies, credentials and settings do not apply to the private network.
+    # Drop the user's environment: its proxies, credentials and settings do not apply to the private network.
     environment = {"PATH": os.environ["PATH"], ISOLATED: "1"}
     sys.exit(subprocess.call([*UNSHARE, sys.executable, "-u", *sys.argv], env=environment, start_new_session=True))
 
 
 class Host:
-    """A network namespace: a new one, or this process's if `local` is true. `prefix` runs a command in it."""
+    """A network namespace: a new one, or the current one if `local` is true. Prepend `prefix` to a command to run it there."""
 
     def __init__(self, name: str, number: int, local: bool = False) -> None:
         self.name, self.address = name, f"192.0.2.{number}"
@@ -73,7 +73,7 @@ class Host:
 
 
 class Network:
-    """Connects the hosts."""
+    """Forwards IP packets between the hosts, with a delay and an optional partition."""
 
     def __init__(self, hosts: list[Host], round_trip_s: float) -> None:
         self._blocked: set[frozenset[int]] = set()

@@ -29,7 +29,7 @@ def hold(lock):
 
 
 def cases(port):
-    """For each case: the items per call, and the call with dmonitor and with redis-py."""
+    """Return each benchmark case: its items per call, its function for dmonitor, and its function for redis-py."""
     def redis_single():
         client.rpush("jobs", pickle.dumps(ITEM))
         pickle.loads(client.blpop("jobs")[1])

@@ -1,4 +1,4 @@
-/* recovery_observe.c: see recovery_observe.h. */
+/* recovery_observe.c: checks whether a process is blocked on a lock or on a condition. */
 #include "recovery_observe.h"
 
 #include <linux/futex.h>
@@ -52,11 +52,12 @@ bool recovery_observe_futex(const struct recovery_process *process, enum recover
 	char *text = files_read(path), *rest = text;
 	if (text == NULL)
 		return false;
-	/* The number of the system call and its arguments, or the word "running". */
+	/* The file holds the current system call's number and arguments, or "running". */
 	for (int i = 0; i < FIELDS; i++)
 		call[i] = strtoull(rest, &rest, 0);
 	free(text);
-	/* The kernel's robust futex protocol requires FUTEX_WAITERS in a contended mutex. */
+	/* A wait for a robust mutex has FUTEX_WAITERS set in its value; a condition wait does
+	 * not. */
 	return call[NUMBER] == SYS_futex &&
 	       ((call[VALUE] & FUTEX_WAITERS) != 0) == (where == RECOVERY_IN_LINE);
 }

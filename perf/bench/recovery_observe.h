@@ -4,8 +4,8 @@
 
 #include "perf/recovery/recovery_attempt.h"
 
-/* Ask the monitor_server. The calling process keeps a ZeroMQ context, and must not fork afterwards.
- */
+/* Ask the monitor_server whether ${process} is waiting at ${where}. This leaves a ZeroMQ context in
+ * the calling process, which must not fork afterwards. */
 bool recovery_observe_server(const struct recovery_process *process, enum recovery_stand where);
 
 /* Ask the kernel whether the process sleeps on a robust mutex or on a condition variable. */

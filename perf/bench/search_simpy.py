@@ -8,7 +8,7 @@ from collections.abc import Iterator
 
 import simpy
 
-Requests = list[tuple[float, float]]  # arrival and work, in seconds
+Requests = list[tuple[float, float]]  # each request's arrival time and work time, in seconds
 
 
 def read(path: str) -> Requests:

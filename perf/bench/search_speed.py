@@ -56,7 +56,7 @@ def resident_bytes(pid: int) -> int:
 
 
 def measure(name: str, *command: object) -> tuple[Usage, str]:
-    """Run the command, print its row, and also return its output."""
+    """Run the command, print its time and memory as a table row, and return that usage and the command's output."""
     with tempfile.TemporaryFile("w+") as file:
         began, peak_bytes = time.monotonic(), 0
         process = subprocess.Popen(list(map(str, command)), stdout=file, stderr=file)

@@ -17,7 +17,7 @@ from typing import NamedTuple, Optional
 ROOT = Path(__file__).resolve().parents[2]
 RESULTS = "performance_results_distributed.csv"
 TOLERANCES = {"throughput": 0.10, "latency": 0.15, "wait": 0.05}
-SERVICE_RATE = 1000  # per second, of all servers of a system in configs/queueing.ini
+SERVICE_RATE = 1000  # the combined requests per second of all servers in each scenario of configs/queueing.ini
 Row = dict[str, str]
 
 
@@ -76,8 +76,9 @@ def against_runs(rows: list[Row]) -> list[Prediction]:
                                      ("latency", "put_p50_ns", 1e6), ("latency", "get_p50_ns", 1e6)):
             if not any(run[column] for run in runs):
                 continue
-            # On loopback and within a loan, CPU time decides, which the model only approximates. The throughput of a lent
-            # buffer depends on its handovers.
+            # Runs with client-side lock caching (`lend`) form a separate group: as on loopback, CPU time dominates, which the
+            # model only approximates. Buffer throughput stays grouped by round-trip time, because it depends on handing the lock
+            # over.
             group = "in a loan" if runs[0]["lend"] == "yes" and (runs[0]["workload"] == "lock" or metric == "latency") else rtt
             real, simulated = (statistics.median(float(run[column]) / unit for run in runs
                                                  if run["clock"] == clock and run[column])

@@ -1,4 +1,4 @@
-/* calibration.c: see calibration.h. */
+/* calibration.c: runs short real benchmarks, and computes the simulator's costs from them. */
 #include "calibration.h"
 
 #include <math.h>
@@ -25,7 +25,7 @@ static const char *const scenarios[PROBES] = {
 	[PROBE_BATCH_COMMIT] = BATCHES "journal = process",
 };
 
-/* Properties of these scenarios. */
+/* Constants that must match the scenarios above. */
 enum {
 	ITEM_KIB = 32,
 	RTT_NS = 2000000,
@@ -54,7 +54,7 @@ int calibration_probe(enum probe probe, int stop_fd, struct probe_times *times,
 	return 0;
 }
 
-/* Noise can make a difference negative. */
+/* Clamp ${time_ns} to 0..1 s. It may be a difference that noise has made negative. */
 static int64_t as_cost(double time_ns)
 {
 	return llround(fmin(fmax(time_ns, 0), (double)DMONITOR_NS_PER_S));
@@ -65,8 +65,8 @@ struct costs calibration_solve(const struct probe_times times[PROBES])
 	const double server_ns = times[PROBE_SATURATED].server_ns / 4;
 	const double client_ns = times[PROBE_SATURATED].workers_ns / 4;
 	const double request_ns = 2 * (server_ns + client_ns);
-	/* The journal adds little, so each probe is compared with the same work without it. These
-	 * differences include journal compaction. */
+	/* The journal's cost is small, so isolate it by subtracting the time of the same workload
+	 * without a journal. The result includes journal compaction. */
 	const double alone_ns =
 	    (times[PROBE_COMMIT].elapsed_ns - times[PROBE_ALONE].elapsed_ns) / 2;
 	const double change_ns =

@@ -24,7 +24,7 @@ struct probe_times {
 	double workers_ns;
 };
 
-/* Run ${probe} once. Returns 0, or EINVAL with a message, also if ${stop_fd} has interrupted it. */
+/* Run ${probe} once. Returns 0, or EINVAL with ${error} set if it fails or ${stop_fd} stops it. */
 int calibration_probe(enum probe probe, int stop_fd, struct probe_times *times,
                       char error[KEYS_SENTENCE_BYTES]);
 

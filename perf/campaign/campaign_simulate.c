@@ -1,4 +1,4 @@
-/* campaign_simulate.c: simulators run in parallel, ahead of the trial that is being recorded. */
+/* campaign_simulate.c: starts upcoming simulated runs early, so that they execute in parallel. */
 #include "campaign_internal.h"
 
 #include <math.h>
@@ -7,10 +7,12 @@
 #include "perf/scenario/rules/rules.h"
 #include "perf/scenario/simulated.h"
 
-/* Results are recorded in order. This limits the finished runs that an interrupt discards. */
+/* The limit on runs that are started early. Results are saved in order, so an interrupt discards
+ * the runs that have finished ahead of their turn. */
 enum { TRIALS_PER_CPU = 4 };
 
-/* Start or keep the simulator of ${trial} if it fits in ${free_bytes}. False: it has none. */
+/* Start the simulator process of ${trial} unless it has one. Returns false if the trial cannot run
+ * in the background now, for example because it needs more memory than ${free_bytes}. */
 static bool admit(const struct campaign *campaign, struct trial *trial, double free_bytes,
                   bool has_cpu)
 {
@@ -39,7 +41,7 @@ void campaign_simulate(struct campaign *campaign)
 		campaign->available_bytes = machine_available_bytes("");
 	double free_bytes = (double)campaign->available_bytes;
 	int started = 0, busy = 0;
-	bool admits = schedule->builds == 1; /* no trial overtakes one that was not admitted */
+	bool admits = schedule->builds == 1; /* stays false once a trial cannot start */
 	for (size_t i = 0; i < schedule->trial_count; i++) {
 		struct trial *trial = &schedule->trials[i];
 		if (admits && trial->state == TRIAL_TO_DO)

@@ -1,4 +1,4 @@
-/* go_on.c: see go_on.h. */
+/* go_on.c: prints the shell commands that resume an unfinished benchmark campaign. */
 #include "go_on.h"
 
 #include <stdbool.h>

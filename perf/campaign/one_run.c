@@ -1,4 +1,4 @@
-/* one_run.c: sets up a run's server, journal, route and recording, and starts its kind of run. */
+/* one_run.c: sets up a run's server, journal, network route and recording, then executes it. */
 #include "one_run.h"
 
 #include <errno.h>
@@ -115,7 +115,8 @@ static int start_server(struct run *run)
 	if (!run->engine->needs_server)
 		return 0;
 	run->endpoint = factors->server;
-	/* With another system, the generated keys may still be in use for the rendezvous. */
+	/* Restore the user's keys only for dmonitor. When another system is measured, the workers'
+	 * rendezvous server may still need the generated keys. */
 	if (run->engine->traits & ENGINE_LINKS)
 		monitor_keys_restore();
 	if (strcmp(factors->server, KEYS_SPAWN) != 0)
@@ -150,9 +151,9 @@ static int start_server(struct run *run)
 		return run_refuse(run, error);
 	if (failure != 0)
 		return run_fail(run, "%s", error);
-	/* A slow start must not use up the run's timeout. */
+	/* Restart the timeout, so that the server's startup does not count against it. */
 	run->deadline_ns = dmonitor_clock_now_ns() + run_limit_ns(factors);
-	/* The harness's STATUS requests need no link prefix. The route adds it for workers. */
+	/* Drop the ZeroMQ prefix for our STATUS requests; run->route adds it again for workers. */
 	run->endpoint = server_process_endpoint(run->server);
 	if (factors->link == LINK_ZEROMQ)
 		run->endpoint = server_key_bare(run->endpoint);
@@ -182,7 +183,7 @@ static void close_route(struct run *run)
 {
 	char error[KEYS_SENTENCE_BYTES];
 	if (run->route != NULL && route_report(run->route, &run->result->route, error) != 0) {
-		/* This is the cause of whatever the workers have reported. */
+		/* The route's failure caused any worker errors, so report it in their place. */
 		if (run->result->status == RUN_FAILED)
 			run->result->status = RUN_OK;
 		run_fail(run, "%s", error);
@@ -213,7 +214,7 @@ static int begin_journal(struct run *run)
 		       : refusal != 0    ? run_fail(run, "%s", error)
 		                         : 0;
 	}
-	/* /var/tmp is on a disk, as a real journal would be. */
+	/* Use /var/tmp, because it is on a disk, as a production journal would be. */
 	int failure =
 	    own_folder_make("/var/tmp", "dmonitor-journal", run->journal, sizeof(run->journal));
 	return failure == 0 ? 0
@@ -221,7 +222,7 @@ static int begin_journal(struct run *run)
 	                               strerror(failure));
 }
 
-/* Check the recording, whatever the audit has found. Its files are kept if the check fails. */
+/* Verify and free the run's recorded history. Keep its files if they show a violation. */
 static void end_recording(struct run *run, bool spawned)
 {
 	char wrong[KEYS_SENTENCE_BYTES];
@@ -233,7 +234,7 @@ static void end_recording(struct run *run, bool spawned)
 	recording_free(&run->recording, failure == EPROTO);
 }
 
-/* End the run if `plan` reports that it cannot start. */
+/* Whether the run cannot start, by the checks that `plan` makes. If so, record the reason. */
 static bool is_prevented(struct run *run)
 {
 	struct violation violation;
@@ -261,8 +262,8 @@ void run_once(const struct run_request *request, struct run_result *result)
 		simulator_run(&run);
 		return;
 	}
-	/* Only a monitor_server can host the rendezvous. It starts first, so that remote
-	 * workers wait there while a slow system starts. */
+	/* Remote workers meet at a monitor_server even when another system is measured. Start it
+	 * first, so that they can wait there while the other system starts. */
 	const bool apart = workload_meets_apart(request->factors);
 	struct run host = { .request = request,
 		            .result = result,

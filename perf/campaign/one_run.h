@@ -4,12 +4,10 @@
 
 #include "perf/run/run.h"
 
-/*
- * Execute one run, and fill in *${result} even if it fails. The caller must not have a ZeroMQ
+/* Execute one run, and fill in *${result} even if the run fails. The caller must not have a ZeroMQ
  * context, and must pass the result to run_result_fini(). No child process remains, except a cached
- * server. Blocks for at most the run's timeout, or its duration plus the recovery from faults, and
- * a few seconds for the server's shutdown.
- */
+ * server. Blocks for at most the run's timeout (or its duration plus fault recovery), and a few
+ * seconds for the server's shutdown. */
 void run_once(const struct run_request *request, struct run_result *result);
 
 #endif

@@ -1,4 +1,4 @@
-/* warm_server.c: see warm_server.h. */
+/* warm_server.c: warms servers up, and caches them for later runs with the same settings. */
 #include "warm_server.h"
 
 #include <errno.h>

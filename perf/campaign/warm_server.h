@@ -1,7 +1,5 @@
-/*
- * warm_server.h: servers that a campaign keeps between runs. They are slow until they have worked
- * for a while, or belong to an external engine and may take seconds to start.
- */
+/* warm_server.h: a cache of servers that keep running between runs. It is for servers that are slow
+ * until warmed up, and for those of external engines, which may take seconds to start. */
 #ifndef PERF_CAMPAIGN_WARM_SERVER_H
 #define PERF_CAMPAIGN_WARM_SERVER_H
 
@@ -26,7 +24,7 @@ bool warm_server_find(struct warm_servers *warm, struct run *run);
  * warm-up has failed, which also fails the run. */
 int warm_server_add(struct warm_servers *warm, struct run *run);
 
-/* Take a cached server back from the finished ${run}. After a failure, evict it instead. */
+/* Return the server of the finished ${run} to the cache, or evict it if the run failed. */
 void warm_server_leave(struct warm_servers *warm, struct run *run);
 
 void warm_servers_stop(struct warm_servers *warm);

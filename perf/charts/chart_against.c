@@ -1,4 +1,4 @@
-/* chart_against.c: see chart_against.h. */
+/* chart_against.c: selects, groups and writes the data for charts of a metric against a factor. */
 #include "chart_against.h"
 
 #include <stdlib.h>
@@ -20,7 +20,7 @@ static int by_position(const void *left, const void *right)
 	return (a->point > b->point) - (a->point < b->point);
 }
 
-/* Whether the lines are the series of chart_series.h, which run along the number of workers. */
+/* Whether x is the worker count, so that lines use the suite-wide numbers of chart_series.h. */
 static bool has_suite_series(const struct chart_against *chart)
 {
 	return chart->axis == FACTOR_WORKERS;
@@ -37,8 +37,8 @@ static bool are_joined(const struct chart_against *chart, const struct run_set_p
 	                               : run_set_alike(a, b, FACTOR_BIT(chart->axis)));
 }
 
-/* Set the line and the value of ${mark} to the indices of the first marks that share them. If the
- * axis is the workers, order the lines by series and the values by producer count. */
+/* Group ${mark}: set ->line to the index of the first mark on its line, and ->value to that of the
+ * first mark with its x value. A worker axis uses the series and producer count instead. */
 static void classify(const struct chart_against *chart, struct chart_mark *mark, factor_set across)
 {
 	const struct run_set_point *point = mark->point;
@@ -57,8 +57,8 @@ static void classify(const struct chart_against *chart, struct chart_mark *mark,
 	}
 }
 
-/* Keep the lines of the best-ranked points, number them consecutively, and remove the other marks.
- * ${lines} is zeroed scratch space with an element per point. */
+/* Limit the chart to the lines_max lines with the highest-priority points: renumber those lines and
+ * drop all other marks. ${lines} is zeroed scratch space with an element per point. */
 static void keep_lines(struct chart_against *chart, size_t *lines)
 {
 	const size_t points = chart->results->count;

@@ -1,7 +1,5 @@
-/*
- * chart_against.h: shared code for charts of a metric against a factor. It turns points into marks
- * along the x axis, and groups the marks into lines. A struct chart_kind describes each chart.
- */
+/* chart_against.h: shared code for charts of a metric against a factor. Each point (parameter
+ * combination) is plotted as a mark, and lines join the marks. See struct chart_kind. */
 #ifndef PERF_CHART_AGAINST_H
 #define PERF_CHART_AGAINST_H
 
@@ -29,10 +27,10 @@ struct chart_against {
 };
 
 struct chart_kind {
-	enum factor axis; /* FACTOR_NONE: any; see chart_axis.h */
+	enum factor axis; /* the x axis; FACTOR_NONE: chosen by chart_axis.h */
 	bool by_series;   /* each line is a series; see chart_series.h */
 	size_t lines_max; /* 0: no limit */
-	/* Set the measures of ${point} in ${y}. Returns whether the point is shown. */
+	/* Store the y values of ${point} in ${y}. Returns false to omit the point. */
 	bool (*measure)(const struct run_set *results, const struct run_set_point *point,
 	                struct spread *y);
 	/* Whether a line joins two points. If this is NULL, a line joins the points of one scenario
@@ -51,31 +49,29 @@ bool chart_against(struct chart_page *page, const struct chart_kind *kind);
 /* Find the marks and lines without writing them, for a page with several axes. */
 struct chart_against chart_against_find(struct chart_page *page, const struct chart_kind *kind);
 
-/* The range of the error bars of the measures ${first} to ${last}. */
+/* The y range that covers the error bars of y[${first}] to y[${last}] in all marks. */
 struct chart_range chart_against_range(const struct chart_against *chart, size_t first,
                                        size_t last);
 
-/* Write a block with ${measure} along ${line}, in ${unit}. ${header} names the first few or all of
- * these columns: x, the median, the two ends of its bar, the runs, and 1 for a lower bound. */
+/* Write a gnuplot data block with y[${measure}] / ${unit} for each mark of ${line}. ${header} names
+ * the leading columns to write, out of: x, median, bar low, bar high, runs, lower-bound flag. */
 void chart_against_block(const struct chart_against *chart, size_t line, size_t measure,
                          double unit, const char *title, const char *header);
 
 /* Put x ticks only at the measured values, and extend the axis by the factor ${margin} each way. */
 void chart_against_ticks(const struct chart_against *chart, double margin);
 
-/* Distribute the lines, each of which is a series, over panels and write their legends. The names
- * omit the scenario unless ${with_scenario}. Returns has_legend, which is false for the only line
- * of the only scenario. */
+/* Distribute the lines over panels and write the legends, with scenario names if ${with_scenario}.
+ * Returns whether a legend is needed: there are several lines or several scenarios. */
 bool chart_against_legends(const struct chart_against *chart, bool with_scenario);
 
-/* Name ${line} by its factors and, ${with_scenario}, by the full name of its scenario. */
+/* Label ${line} with its factors and, if ${with_scenario} is set, its scenario's full name. */
 void chart_against_name(const struct chart_against *chart, size_t line, bool with_scenario,
                         char text[POINT_NAME_BYTES]);
 
 /* Count the marks of open-loop points. */
 size_t chart_against_open(const struct chart_against *chart);
 
-/* The first point of ${line}. */
 const struct run_set_point *chart_against_first(const struct chart_against *chart, size_t line);
 
 #endif

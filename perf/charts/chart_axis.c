@@ -1,4 +1,4 @@
-/* chart_axis.c: see chart_axis.h. */
+/* chart_axis.c: chooses a chart's x axis, and lays out its scale and ticks. */
 #include "chart_axis.h"
 
 #include <math.h>
@@ -80,8 +80,8 @@ static bool is_one_sided(const struct chart_against *chart)
 	return producers || consumers;
 }
 
-/* Position the marks by worker count, and return whether the counts are ordered: all points have as
- * many consumers as producers, all have only processes, or one role is constant. */
+/* Set each mark's x from its worker count. Returns whether the counts have a natural order, as they
+ * do if producers equal consumers, there is only a process count, or one role is constant. */
 static bool place_workers(const struct chart_against *chart)
 {
 	bool ordered = true, paired = true, alone = true;
@@ -110,7 +110,7 @@ static bool place_workers(const struct chart_against *chart)
 	return ordered || is_one_sided(chart);
 }
 
-/* Whether the axis has only numbers. A distribution counts as one only if it is a constant. */
+/* Whether all x values are numbers. A distribution counts as a number only if it is constant. */
 static bool is_numeric(const struct chart_against *chart)
 {
 	for (size_t i = 0; i < chart->count; i++) {
@@ -168,7 +168,8 @@ static const char *place_numbers(const struct chart_against *chart)
 {
 	const struct scale linear = try_scale(chart, false), logarithmic = try_scale(chart, true);
 	const bool has_zero = logarithmic.first > linear.first;
-	/* A logarithmic scale cannot show 0, so it needs a stronger reason. */
+	/* Use a logarithmic scale if it spaces the ticks more evenly. It cannot show 0, so require
+	 * a much larger advantage if 0 is among the values. */
 	const bool by_log = logarithmic.evenness > linear.evenness * (has_zero ? 5 : 1.2);
 	const struct scale *scale = by_log ? &logarithmic : &linear;
 	const double step = scale->values > 1 ? scale->span / (double)(scale->values - 1) : 1;
@@ -202,7 +203,7 @@ static void shorten_workers(char *name)
 	}
 }
 
-/* If labels would overlap, all are slanted unless ${upright}. A label without room is omitted. */
+/* Write the x ticks. Slant crowded labels unless ${upright}, and omit those that still overlap. */
 static void write_ticks(const struct chart_against *chart, bool upright, size_t characters)
 {
 	const double low = chart->marks[0].x - 0.5, high = chart->marks[chart->count - 1].x + 0.5;

@@ -1,22 +1,21 @@
-/*
- * chart_axis.h: an x axis for any factor. A chart whose kind has the axis FACTOR_NONE is drawn
- * against the key that the suite sweeps, or the key that --x names.
- */
+/* chart_axis.h: an x axis for any factor. If chart_kind.axis is FACTOR_NONE, the x axis is the key
+ * that the suite sweeps, or the key given with --x. */
 #ifndef PERF_CHART_AXIS_H
 #define PERF_CHART_AXIS_H
 
 #include "chart_against.h"
 
-/* The x axis of the main page: the one that covers the most points. It is the workers if
- * nothing is swept, or if they are the axis of some scenario and have at least as many values. */
+/* Choose the main chart's x axis: the swept factor that covers the most points. Prefer the worker
+ * count if nothing is swept, or if it is some scenario's axis and has at least as many values. */
 enum factor chart_axis_main(const struct run_set *results);
 
 /* The x axis for the scenario ${scope}: the key that it varies most, or else ${main}. */
 enum factor chart_axis_of(const struct run_set *results, const struct run_set_scope *scope,
                           enum factor main);
 
-/* The scenarios' x axes other than ${main}; each gets a page NAME-KEY. ${main} is included if only
- * other scenarios sweep the workers, because earlier releases wrote that file. */
+/* Return the x axes that get an extra chart file NAME-KEY: the scenarios' axes other than ${main}.
+ * For compatibility with earlier releases, include ${main} if one of its scenarios has a fixed
+ * worker count while another scenario varies that count. */
 factor_set chart_axis_further(const struct run_set *results, enum factor main);
 
 /**
@@ -29,7 +28,7 @@ factor_set chart_axis_further(const struct run_set *results, enum factor main);
  */
 void chart_axis_lay_out(const struct chart_against *chart, size_t characters);
 
-/* Whether ${mark} has no place on the scale of a numeric axis, so that no line may join it. */
+/* Whether ${mark} is drawn off the numeric scale, as `none` is, so that no line may join it. */
 bool chart_axis_is_apart(const struct chart_against *chart, const struct chart_mark *mark);
 
 #endif

@@ -1,4 +1,4 @@
-/* chart_fit.c: see chart_fit.h. */
+/* chart_fit.c: abbreviates scenario names for charts, while keeping them distinct. */
 #include "chart_fit.h"
 
 #include "monitor/base/utf8.h"
@@ -22,7 +22,8 @@ static bool is_between_words(char byte)
 	return strchr("._- ", byte) != NULL;
 }
 
-/* The offset of the last ${bytes} of ${name}, extended to a whole word if that fits in ${room}. */
+/* Return the offset of the suffix of ${name} to show: its last ${bytes} bytes, extended back to the
+ * start of a word if the result fits in ${room}. */
 static size_t tail_of(const char *name, size_t bytes, size_t room)
 {
 	size_t length = strlen(name), tail = length - bytes, word = tail;
@@ -36,7 +37,7 @@ static size_t tail_of(const char *name, size_t bytes, size_t room)
 	return tail;
 }
 
-/* How many of the first ${bytes} of ${name} to show: whole words, unless that is less than half. */
+/* Round the prefix length ${bytes} down to a word boundary, unless that loses over half of it. */
 static size_t head_of(const char *name, size_t bytes)
 {
 	size_t head = bytes;
@@ -66,7 +67,7 @@ static void cut(const char *name, size_t bytes, size_t room, char text[POINT_NAM
 	snprintf(text, POINT_NAME_BYTES, "%.*s" GAP "%s", (int)head, name, name + tail);
 }
 
-/* Whether no other scenario looks like ${text} when it is cut in the same way. */
+/* Whether cut() gives no other scenario the same abbreviation, ${text}, as it gave ${name}. */
 static bool is_unique(const struct run_set *results, const char *name, size_t bytes, size_t room,
                       const char *text)
 {
@@ -93,7 +94,7 @@ void chart_fit(const struct run_set *results, const char *scenario, const char *
 
 	cut(scenario, bytes, room, name);
 	while (room < POINT_NAME_BYTES && !is_unique(results, scenario, bytes, room, name)) {
-		if (++bytes > room - GAP_BYTES) { /* the names differ only in the middle */
+		if (++bytes > room - GAP_BYTES) { /* no suffix is unique: allow a longer name */
 			bytes = 0;
 			room += 4;
 		}

@@ -26,7 +26,7 @@ bool chart_jobs(const struct run_set *results, struct chart_page *page)
 		for (size_t x = 0; x < grid.column_count; x++) {
 			const struct job_counts counts =
 			    job_grid_counts(results, grid.cells[y * grid.column_count + x]);
-			if (*counts.outcome != '\0') /* -1: no value */
+			if (*counts.outcome != '\0') /* fmax() turns an unknown count into -1 */
 				fprintf(page->data, "%zu,%zu,%.0f,%.0f,%.0f,%zu,%s\n", x + 1, y + 1,
 				        fmax(counts.lost, -1), fmax(counts.repeated, -1),
 				        fmax(counts.faults, -1), counts.failed, counts.outcome);

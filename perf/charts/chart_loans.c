@@ -1,7 +1,5 @@
-/*
- * chart_loans.c: the data of plots/loans.gp: the longest wait against the number of workers, for
- * scenarios that vary the tenure (the time slice of client-side lock caching).
- */
+/* chart_loans.c: writes the data for plots/loans.gp: the longest wait against the worker count, for
+ * scenarios that vary the tenure (the time slice of client-side lock caching). */
 #include "chart_against.h"
 
 #include <math.h>
@@ -16,7 +14,7 @@ static bool compares_tenures(const struct run_set *results, const struct run_set
 		const size_t point = results->members[scope->first + i];
 		const double tenure_ns = results->points[point].factors[FACTOR_TENURE].number;
 
-		/* The tenure is -1 if lending is off. */
+		/* Skip points without lock caching, whose tenure is -1. */
 		if (tenure_ns >= 0) {
 			low_ns = fmin(low_ns, tenure_ns);
 			high_ns = fmax(high_ns, tenure_ns);

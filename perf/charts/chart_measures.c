@@ -1,7 +1,5 @@
-/*
- * chart_measures.c: the data of plots/measures.gp, which draws the charts `network` and `items`:
- * two measures against one x axis (see chart_axis.h), side by side, for each group of lines.
- */
+/* chart_measures.c: writes the data for plots/measures.gp, which draws the charts `network` and
+ * `items`. Each shows two metrics in adjacent panels with the same x axis. */
 #include "chart_axis.h"
 
 #include "chart_metric.h"
@@ -104,7 +102,8 @@ static void write_items(struct chart_against *chart)
 		chart->marks[i].y[1] = chart->marks[i].y[2];
 	chart_page_time_ticks(chart->page, "y1", chart_against_range(chart, 0, 1), 1e6, false);
 	chart_page_time_ticks(chart->page, "y2", chart_against_range(chart, 0, 1), 1e6, false);
-	/* Feature this chart for an open loop or a capacity sweep; the load chart covers rates. */
+	/* This chart may open the report for an open loop or a capacity sweep, but not for a rate
+	 * sweep, which the chart `load` shows. */
 	chart->page->answers = chart->count > 1 && chart->axis != FACTOR_RATE &&
 	                       (chart_against_open(chart) > 0 || chart->axis == FACTOR_CAPACITY);
 	write_chart(chart, has_p50 ? "p50 item latency" : "mean item latency", 1e6,

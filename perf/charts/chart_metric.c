@@ -1,4 +1,4 @@
-/* chart_metric.c: see chart_metric.h. */
+/* chart_metric.c: computes the throughput and latency to plot, and ranks points by them. */
 #include "chart_metric.h"
 
 #include <float.h>
@@ -16,7 +16,7 @@ static double count_of(const struct run_set_point *point, const char *operation)
 struct spread chart_metric_throughput(const struct run_set *results,
                                       const struct run_set_point *point)
 {
-	/* A delivered item is a put and a get. A mixed workload also has lock operations. */
+	/* Add the column to itself, because a delivered item is two operations: a put and a get. */
 	const struct metric delivered = { .column = "items_per_second",
 		                          .more = "items_per_second" };
 	char ignored[RUN_SET_ERROR_BYTES];
@@ -124,7 +124,8 @@ static double cost_of(const struct run_set *results, const struct run_set_point 
 	return !isnan(cost) ? cost : point->count > 0 ? DBL_MAX : INFINITY;
 }
 
-/* Replace the costs in ${keys} with priorities. Points without a successful run stay last. */
+/* Replace the cost in ${keys} of each of a scenario's ${members} with its display priority; see
+ * chart_metric_rank(). Points without a successful run stay last. */
 static void rank_scenario(const struct run_set_point *points, size_t *members, size_t count,
                           double *keys)
 {

@@ -1,5 +1,5 @@
-/* chart_search.c: the data of plots/search.gp: a panel for each search, with its probes side by
- * side. Bisection crowds them around the answer, so they are evenly spaced and not to scale. */
+/* chart_search.c: writes the data for plots/search.gp: one panel per search, with the values that
+ * it tried. These cluster near the answer, so they are drawn evenly spaced and not to scale. */
 #include <math.h>
 #include <string.h>
 
@@ -10,8 +10,8 @@
 
 enum { PANELS_MAX = 12 };
 
-/* The numeric limit that decided the search, or else its first one. Without any, the backlog is
- * drawn against a bound of NAN. */
+/* Choose the limit to plot: the numeric expectation that failed, or else the first numeric one. If
+ * the search has none, plot the backlog or lag, with NAN as the limit. */
 static struct expectation limit_of(const struct search_answer *answer)
 {
 	const struct expectations *limits = &answer->first->scenario->expectations;

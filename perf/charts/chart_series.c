@@ -1,11 +1,11 @@
-/* chart_series.c: see chart_series.h. */
+/* chart_series.c: numbers the data series of a suite, and assigns their colours and markers. */
 #include "chart_series.h"
 
 #include <stdint.h>
 #include <stdlib.h>
 
-/* The factors that may vary within a series. The item count is one of them if the scenario only
- * adapts it to the number of workers, and so is a key that is tied to another. */
+/* The factors that may vary within one series: the worker count, plus the item count and tied keys
+ * (as in `consumers = @producers`) if they only follow other factors. */
 static factor_set varying_within(const struct run_set_point *point)
 {
 	const factor_set tied = point->scope->swept & ~point->scope->listed & factor_rest(0);

@@ -1,8 +1,6 @@
-/*
- * chart_series.h: the series of a suite. A series is the points of one scenario that differ only in
- * the number of workers. Series are numbered once per suite, and the number selects the colour, so
- * a series has the same colour in every chart.
- */
+/* chart_series.h: a series is a set of points of one scenario that differ only in the number of
+ * workers. Series are numbered once per suite, and the number selects the colour, so a series has
+ * the same colour in every chart. */
 #ifndef PERF_CHART_SERIES_H
 #define PERF_CHART_SERIES_H
 

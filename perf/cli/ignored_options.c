@@ -1,4 +1,4 @@
-/* ignored_options.c: see ignored_options.h. */
+/* ignored_options.c: warns about command-line options that have no effect. */
 #include "ignored_options.h"
 
 #include <stdio.h>

@@ -6,7 +6,7 @@
 
 #include "perf/campaign/campaign.h"
 
-/* What the suites of one command line use; start with zeros. */
+/* The features that any suite on the command line uses. Initialise it with zeros. */
 struct option_uses {
 	bool spawns;  /* a run starts a monitor_server */
 	bool limited; /* a suite has a max_total */

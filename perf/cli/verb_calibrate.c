@@ -94,7 +94,8 @@ static void print_costs(const struct calibration *calibration, FILE *out)
 	}
 }
 
-/* The file is opened first, so that a wrong path costs no time, and is renamed when it is whole. */
+/* Measure the costs and write them to ${path} through a temporary file. Open that file before
+ * measuring, so that a bad path fails at once. */
 static int calibrate(struct calibration *calibration, const char *path,
                      char error[KEYS_SENTENCE_BYTES])
 {

@@ -26,7 +26,8 @@ struct settings {
 	bool planned; /* the values come from resolved.ini */
 };
 
-/* How well a reference matches; lower is better. Each differing key adds to MATCH_ELSEWHERE. */
+/* The scores of match(); lower is better. A point of another scenario scores MATCH_ELSEWHERE plus
+ * the number of keys that differ. */
 enum { MATCH_SCENARIO, MATCH_GUESSED_TIE, MATCH_ELSEWHERE, MATCH_NONE = 1000 };
 
 struct pairing {
@@ -38,7 +39,7 @@ struct pairing {
 	size_t pair_count, room;
 };
 
-/* Cells have no units, so try each unit that a column can have. */
+/* Parse ${cell} as a value of ${key}. CSV cells omit the unit, so try each possible one. */
 static bool read_cell(const struct key *key, const char *cell, struct key_value *value)
 {
 	static const char *const units[] = { "", " ns", " B", "/s" };
@@ -64,7 +65,8 @@ static void read_key(const struct settings *settings, const struct key *key,
 	else if (cell[0] == '\0' && key->or_none && strcmp(key->fallback, "none") == 0)
 		cell = "none";
 	if (settings->planned) {
-		/* The duration and drain that a trace implies follow from the other keys. */
+		/* Reset a duration or drain time that was derived from a trace, so that points are
+		 * compared only by what the user has specified. */
 		struct factors as_written = point->point->planned->factors;
 		trace_rules_unsettle(&as_written);
 		keys_load(key, &as_written, &value);
@@ -128,9 +130,8 @@ static void settings_free(struct settings *settings)
 	free(settings->points);
 }
 
-/* Whether ${point} could not have the value that ${other} has for ${key}: the key does not apply to
- * it, or its other keys dictate the value.
- * matrix_settle() knows which keys apply: give it the other value and see whether that survives. */
+/* Whether ${point} cannot take ${other}'s value of ${key}, because the key does not apply or other
+ * keys dictate it. To find out, assign the value and see whether matrix_settle() overrides it. */
 static bool settings_is_fixed(const struct settings *settings, const struct settings_point *point,
                               size_t key, const struct settings_point *other)
 {
@@ -142,14 +143,15 @@ static bool settings_is_fixed(const struct settings *settings, const struct sett
 	struct factors factors = point->factors;
 	keys_load(row, &factors, &own);
 	keys_load(row, &other->factors, &wanted);
-	/* An empty cell may also stand for a default, which another scenario need not share. */
+	/* An empty cell means that the key does not apply. Across scenarios it may also mean the
+	 * default value, so trust it there only if both values are equal. */
 	if (empty && (strcmp(point->point->scenario, other->point->scenario) == 0 ||
 	              keys_equal(row, &wanted, &own)))
 		return true;
 	keys_store(row, &wanted, &factors);
 	matrix_settle(&factors);
 	keys_load(row, &factors, &settled);
-	/* A column may count the workers of a workload to which its key does not apply. */
+	/* A worker-count column can have a value even if the workload ignores that key. */
 	const bool derived = !settings->planned &&
 	                     point->factors.workload != other->factors.workload &&
 	                     !traits_apply(row, &point->factors);
@@ -172,7 +174,7 @@ static bool share_scenario(const struct settings_point *a, const struct settings
 	return strcmp(a->point->scenario, b->point->scenario) == 0;
 }
 
-/* Make ${key} the axis, and select the points for which it could take another measured value. */
+/* Make ${key} the compared key (the axis), and collect the points to which it applies. */
 static void choose_axis(struct pairing *pairing, size_t key)
 {
 	const struct settings *settings = &pairing->settings;
@@ -193,7 +195,7 @@ static void choose_axis(struct pairing *pairing, size_t key)
 	}
 }
 
-/* The first point of the scenario of ${point}, if that scenario sweeps the axis; else NULL. */
+/* The first point in ${point}'s scenario, or NULL unless the scenario sweeps the compared key. */
 static const struct settings_point *first_of_sweep(const struct pairing *pairing,
                                                    const struct settings_point *point)
 {
@@ -263,14 +265,14 @@ static bool is_automatic(const struct settings *settings, const struct settings_
 	return row->or_auto && axis->value_count == 1 && axis->values->number == KEYS_AUTO;
 }
 
-/* Whether ${key} changes with the axis, as with `consumers = @producers`. Within a scenario,
- * resolved.ini records this; otherwise it is inferred from equal values. */
+/* Whether ${key} follows the compared key, as with `consumers = @producers`. Within a scenario,
+ * resolved.ini records such ties; otherwise they are inferred from equal values. */
 static bool is_tied(const struct pairing *pairing, const struct settings_point *base,
                     const struct settings_point *new, size_t key)
 {
 	const struct key *axis = &pairing->settings.keys[pairing->axis];
 	const struct key *other = &pairing->settings.keys[key];
-	/* Two systems cannot share a server. */
+	/* Different systems need different servers, so `server` follows `engine`. */
 	if (axis->factor == FACTOR_ENGINE && other->type == KEY_SERVER)
 		return !run_set_is_dmonitor(base->values[pairing->axis]) ||
 		       !run_set_is_dmonitor(new->values[pairing->axis]);
@@ -291,7 +293,8 @@ static bool is_fixed(const struct pairing *pairing, const struct settings_point 
 	       settings_is_fixed(&pairing->settings, new, key, base);
 }
 
-/* Rate ${base} as the reference for ${new}. Other keys may differ only because the axis does. */
+/* Score ${base} as the reference for ${new}. Returns MATCH_NONE unless every other difference
+ * between them is a consequence of the compared key. */
 static size_t match(const struct pairing *pairing, const struct settings_point *base,
                     const struct settings_point *new)
 {
@@ -314,7 +317,7 @@ static size_t match(const struct pairing *pairing, const struct settings_point *
 	return guessed ? MATCH_GUESSED_TIE : MATCH_SCENARIO;
 }
 
-/* Whether ${key} distinguishes ${point} from others of its scenario with its value of the axis. */
+/* Whether ${key} varies among the points that share ${point}'s scenario and compared value. */
 static bool varies(const struct pairing *pairing, const struct settings_point *point, size_t key)
 {
 	for (size_t i = 0; i < pairing->count; i++) {
@@ -326,7 +329,7 @@ static bool varies(const struct pairing *pairing, const struct settings_point *p
 	return false;
 }
 
-/* Name the pair by the keys that vary, and remark on what differs in addition to the axis. */
+/* Title ${pair} with the keys that vary, and note any differences besides the compared key. */
 static void describe(const struct pairing *pairing, const struct settings_point *base,
                      const struct settings_point *new, struct pair *pair)
 {
@@ -410,7 +413,7 @@ static int add_unmatched(struct pairing *pairing, const struct settings_point *n
 		for (size_t key = 0; key < settings->key_count; key++) {
 			if (key == pairing->axis || !differ(base, new, key))
 				continue;
-			differences++; /* a dependent key counts only as a tie-breaker */
+			differences++; /* independent keys get a much larger weight below */
 			if (is_fixed(pairing, base, new, key) || is_tied(pairing, base, new, key))
 				continue;
 			append(names, sizeof(names), settings->keys[key].name);
@@ -431,7 +434,7 @@ static int add_unmatched(struct pairing *pairing, const struct settings_point *n
 	return pair != NULL ? 0 : ENOMEM;
 }
 
-/* Whether another point has the same values, so that a key without a column must differ. */
+/* Whether another point looks identical to ${point}, as it differs only in an unrecorded key. */
 static bool has_twin(const struct pairing *pairing, const struct settings_point *point)
 {
 	for (size_t i = 0; i < pairing->count && !pairing->settings.planned; i++) {
@@ -482,8 +485,8 @@ static int pair_point(struct pairing *pairing, const struct settings_point *new,
 	return 0;
 }
 
-/* The default reference is the first value of a scenario's own sweep. A scenario without one uses
- * that of the first sweep or, if only whole scenarios differ, the first value of all. */
+/* Pair each point with one that has the reference value ${chosen}. If that is "", use the first
+ * value of the scenario's own sweep, else of the first sweep, else that of the first point. */
 static int pair_all(struct pairing *pairing, const char *chosen)
 {
 	const struct settings_point *fallback = NULL;

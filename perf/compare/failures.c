@@ -1,4 +1,4 @@
-/* failures.c: see failures.h. */
+/* failures.c: counts failed runs, and compares the counts between two sets of results. */
 #include "failures.h"
 
 #include <string.h>

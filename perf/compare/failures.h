@@ -13,7 +13,6 @@ struct failures {
 	const char *reason; /* status_reason of the first failed run, or "" */
 };
 
-/* Count the failed runs of ${point}. A NULL ${point} has no runs. */
 struct failures failures_count(const struct run_set *set, const struct run_set_point *point);
 
 /* Whether a larger share of the runs failed, or violated the audit, in ${new} than in ${base}. */

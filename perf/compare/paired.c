@@ -1,4 +1,4 @@
-/* paired.c: see paired.h. */
+/* paired.c: compares simulated runs in pairs that have the same seed. */
 #include "paired.h"
 
 #include <errno.h>
@@ -7,7 +7,7 @@
 
 #include "perf/scenario/traits.h"
 
-/* Whether the seed has no influence on ${point}: nothing is random, and its runs do agree. */
+/* Whether ${point} is independent of the seed: no setting is random, and all runs are equal. */
 static bool is_deterministic(const struct run_set *set, const struct run_set_point *point)
 {
 	const struct spread own = run_set_column(set, point, point->free_metric->column);
@@ -75,7 +75,7 @@ int paired_interval(struct evidence *evidence, const double *base, const double 
 	for (size_t i = 0; i < count; i++)
 		changes[i] = new[i] == base[i] ? 0 : new[i] / base[i] - 1;
 	statistics_sort(changes, count);
-	/* With too few runs for a confidence interval, all pairs must agree. */
+	/* Fall back to the full range if there are too few runs for a confidence interval. */
 	evidence->low = changes[0];
 	evidence->high = changes[count - 1];
 	(void)statistics_median_interval(changes, count, STATISTICS_LEVEL, &evidence->low,

@@ -1,8 +1,6 @@
-/*
- * paired.h: simulated runs with the same seed get the same load and have no noise, so each is
- * compared with its counterpart. That needs no significance test and no minimum of runs. The values
- * of a key have different seeds, and are paired only if nothing is random.
- */
+/* paired.h: compares simulated runs in pairs. Runs with the same seed get the same load and have no
+ * noise, so no significance test or minimum run count is needed. With `compare --by`, the two sides
+ * have different seeds, so they are paired only if nothing is random. */
 #ifndef PERF_PAIRED_H
 #define PERF_PAIRED_H
 
@@ -18,7 +16,7 @@ bool paired_match(const struct comparison *comparison, struct run_set_point *bas
 bool paired_identical(const struct comparison *comparison, const struct run_set_point *base,
                       const struct run_set_point *new);
 
-/* Set the interval of ${evidence} from the ratios of its matched values. Errors: ENOMEM. */
+/* Set ${evidence}'s confidence interval from the ratios ${new}[i] / ${base}[i]. Errors: ENOMEM. */
 int paired_interval(struct evidence *evidence, const double *base, const double *new);
 
 #endif

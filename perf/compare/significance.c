@@ -1,4 +1,4 @@
-/* significance.c: see significance.h. docs/metrics.md explains the method. */
+/* significance.c: tests whether measured changes exceed the noise; see docs/metrics.md. */
 #include "significance.h"
 
 #include <errno.h>
@@ -8,15 +8,15 @@
 #include <gsl/gsl_cdf.h>
 #include <sys/param.h>
 
-/* Runs that happen to agree closely, or that fall into one histogram bucket, do not prove that the
- * next run will: the t test assumes that runs vary by at least 5 %. */
+/* The t test assumes that runs vary by at least 5 %, because a few runs may agree closely by chance
+ * or by falling into one histogram bucket. */
 static const double deviation_min = 0.05;
 
 /* Dropping the extreme runs hides some noise, so the trimmed test assumes at least 8 %. */
 static const double trimmed_deviation_min = 0.08;
 
-/* A machine can be 15 % slower in another invocation, at all points alike. The test of all points
- * ignores that much of a change, and needs a factor of 1.25 and 80 % of the points. */
+/* Limits for the test that pools all points. It discounts 15 % of a change, because a machine's
+ * speed can drift that much. It requires a 1.25-fold change, and 80 % of the points to agree. */
 static const double suite_drift = 1.15, suite_factor_min = 1.25, suite_share_min = 0.8;
 static const double suite_deviation_min = 0.02;
 enum { SUITE_POINTS_MIN = 3 };
@@ -46,8 +46,8 @@ int significance_test(struct evidence *evidence, const double *base, const doubl
 	return statistics_rank_test(base, base_n, new, new_n, &evidence->p);
 }
 
-/* The median standard deviation of ${metric} over all points. If runs alternate between two
- * levels, a few runs of one point may hide that, but the other points show it. */
+/* The median standard deviation of ${metric} over all points. The few runs of a single point can
+ * understate the noise, for example if run times are bimodal. */
 static double typical_deviation(const struct significance_row *rows, size_t count,
                                 const struct metric *metric, bool trimmed, double *scratch)
 {
@@ -61,8 +61,8 @@ static double typical_deviation(const struct significance_row *rows, size_t coun
 	return statistics_median(scratch, found);
 }
 
-/* The probability that all runs but one on a side of ${row} are outliers: at least half of the
- * row's change away from their median. The outlier rate is estimated from all points. */
+/* The probability that outliers explain ${row}'s change: that all runs of a side, or all but one,
+ * stray from the median by half of that change. The outlier rate is estimated from all points. */
 static double outlier_chance(const struct significance_row *rows, size_t count,
                              const struct significance_row *row)
 {
@@ -122,15 +122,15 @@ int significance_correct(const struct significance_row *rows, size_t count)
 	return failure;
 }
 
-/* The points of one metric that have enough runs for the test of all points. */
+/* Input of the pooled test of one metric: the points that have enough runs. */
 struct suite_points {
 	struct evidence **points;
 	size_t count, rounds;
 	double *scratch;
 };
 
-/* Noise may hit all points of a round at once, so the sample is one value per round: the median
- * over the points, each relative to its own level. */
+/* Estimate the change over all points. Noise may affect a whole round (the nth run of each point),
+ * so each round gives only one sample: the median of the points' normalised values. */
 static struct statistics_shift shift_of_rounds(const struct suite_points *suite)
 {
 	double levels[2][EVIDENCE_ROUNDS];
@@ -166,7 +166,8 @@ static void test_suite(const struct suite_points *suite, size_t metrics)
 	}
 }
 
-/* Collect the points that share the metric of row ${first}; none if an earlier row has it. */
+/* Fill ${suite} for the metric of row ${first}; leave it empty if an earlier row has that
+ * metric. */
 static void gather(const struct significance_row *rows, size_t count, size_t first,
                    struct suite_points *suite)
 {

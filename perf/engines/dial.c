@@ -1,4 +1,4 @@
-/* dial.c: see dial.h. */
+/* dial.c: parses a tcp://HOST:PORT endpoint and connects to it. */
 #include "dial.h"
 
 #include <errno.h>

@@ -39,7 +39,7 @@ struct dmonitor_engine {
 	/* Connect, and create the queue or lock unless it exists. ENOTSUP: the run exceeds a limit
 	 * of the system, and gets the status "not supported". */
 	int (*open)(const struct dmonitor_engine_setup *setup, void **client);
-	/* Return when the system has confirmed the item. */
+	/* Add an item to the queue, and block until the system has confirmed it. */
 	int (*put)(void *client, const void *item, size_t bytes);
 	/* Copy the next item and store its size. ETIMEDOUT: no item arrived within timeout_ms. */
 	int (*get)(void *client, void *item, size_t room, size_t *bytes, int timeout_ms);

@@ -1,4 +1,4 @@
-/* monitor_keys.c: see monitor_keys.h. The server and the workers share one key pair. */
+/* monitor_keys.c: creates encryption keys for runs. The server and workers share one key pair. */
 #include "monitor_keys.h"
 
 #include <errno.h>
@@ -21,7 +21,7 @@ enum { PATH_BYTES = 64 };
 
 static char public_key[KEY_TEXT_BYTES], secret[KEY_TEXT_BYTES];
 static char own_path[PATH_BYTES]; /* the generated key file; "" until it exists */
-static char *users_path; /* the value of VARIABLE that own_path replaces; NULL: it was unset */
+static char *users_path;          /* the user's original value of VARIABLE; NULL if it was unset */
 static bool replaced;
 
 /* Create a file without a name, which children find at ${path}, and which disappears with this
@@ -81,7 +81,7 @@ int monitor_keys_adopt(const char *path, char error[KEYS_SENTENCE_BYTES])
 	char *text = NULL;
 	size_t size_bytes;
 	if (own_path[0] != '\0')
-		return 0; /* --bind is checked once for each suite */
+		return 0; /* already done for an earlier suite */
 	const int descriptor = open(path, O_RDONLY | O_CLOEXEC);
 	if (descriptor < 0)
 		return sentence(error, KEYS_SENTENCE_BYTES,

@@ -14,7 +14,7 @@ int monitor_keys_make(void);
  * before monitor_keys_make(). Errors: EINVAL, with the reason in ${error}. */
 int monitor_keys_adopt(const char *path, char error[KEYS_SENTENCE_BYTES]);
 
-/* Give DMONITOR_KEYS the user's value again, until the next monitor_keys_make(). */
+/* Restore the user's value of DMONITOR_KEYS, which monitor_keys_make() has overridden. */
 void monitor_keys_restore(void);
 
 /* Append "?ca=...&cert=...&key=..." to the TLS ${endpoint}. Server and workers share a self-signed

@@ -1,4 +1,4 @@
-/* removal.c: see removal.h. */
+/* removal.c: deletes a run's queues and locks, in a child process with a time limit. */
 #include "removal.h"
 
 #include <errno.h>
@@ -11,7 +11,7 @@
 #include "sim/process/interrupt.h"
 #include "sim/process/process_tree.h"
 
-/* The time limit of each call. */
+/* The timeout in seconds for each call of the engine's remove(). */
 static unsigned limit_s(const struct removal *removal)
 {
 	return removal->unreached ? 3 : 30;

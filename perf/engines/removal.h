@@ -8,8 +8,8 @@ struct removal {
 	const struct engine *engine;
 	const struct factors *factors;
 	const char *endpoint;
-	bool unreached;    /* no worker had connected, so the attempt is brief */
-	const char *trace; /* the trace that a worker has left in its engine_setup, or "" */
+	bool unreached;    /* no worker had connected, so use a short timeout */
+	const char *trace; /* a worker's note on what to delete (engine_setup.trace), or "" */
 	bool orderly;      /* no worker was killed */
 	/* Describe the ${index}th buffer or set of monitors. Returns false after the last one. */
 	bool (*place)(const void *context, size_t index, char name[KEYS_TEXT_BYTES],

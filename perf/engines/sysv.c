@@ -1,9 +1,6 @@
-/*
- * sysv.c: an engine of System V semaphores and shared memory. It needs no server, and the kernel
- * undoes the semaphore operations of a crashed process (SEM_UNDO). semop(2) changes several
- * semaphores atomically, so a process acquires the lock together with the free slot or the item
- * that it waits for.
- */
+/* sysv.c: an engine built on System V semaphores and shared memory. It needs no server, and the
+ * kernel undoes the semaphore operations of a crashed process (SEM_UNDO). One atomic semop(2)
+ * acquires both the lock and the free slot or item that a process waits for. */
 #include "engines.h"
 
 #include <errno.h>
@@ -91,7 +88,7 @@ static int sysv_close(void *connection)
 	return failure;
 }
 
-/* The first process to attach initialises the semaphores, which unblocks the others. */
+/* Open or create the monitor ${name}. Other processes block until the first has initialised it. */
 static int attach(const struct sysv_connection *sysv, const char *name,
                   struct sysv_monitor *monitor)
 {
@@ -162,7 +159,8 @@ static int begin(struct sysv_monitor *monitor, int wanted)
 	return failure;
 }
 
-/* Release the lock, increment ${made}, and make the decrement of ${taken} permanent. */
+/* Release the lock and increment the semaphore ${made}. Also make begin()'s decrement of the
+ * semaphore ${taken} permanent, so that the kernel no longer undoes it after a crash. */
 static int end(struct sysv_monitor *monitor, int taken, int made)
 {
 	return OPERATE(monitor->semaphores, UNDOABLE(taken, 1), CHANGE(taken, -1), CHANGE(made, 1),

@@ -1,5 +1,4 @@
-/* job_drain.c: ends a run with faults on another system, whose consumers never stop by themselves.
- */
+/* job_drain.c: ends a fault run on another system: awaits the last jobs, then stops the workers. */
 #include <errno.h>
 #include <sys/param.h>
 
@@ -67,7 +66,8 @@ int job_drain_await(struct torment *torment)
 		}
 		if (logged != before) {
 			active_ns = now_ns;
-			/* Endless redeliveries must not count as progress. */
+			/* Once gets outnumber puts, jobs are being redelivered, perhaps for ever,
+			 * so stop extending the timeout. */
 			logged_ns = logged <= 2 * puts ? now_ns : logged_ns;
 			torment->idle_ns = idle_ns;
 		}

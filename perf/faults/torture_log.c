@@ -18,13 +18,13 @@ static struct audit_entry next_entry(const struct window *window, size_t index)
 		                     own->log.first_number + (uint32_t)own->log.count };
 }
 
-/* Log the item that worker ${index} moved, or may have moved, just before it was killed. */
+/* Log the item that worker ${index} put or got, or may have, just before it was killed. */
 static int settle_ended(const struct window *window, size_t index)
 {
 	struct window_worker *own = &window->own[index];
 	struct audit_entry entry = next_entry(window, index);
-	/* With shared memory, a move is counted before the exit, so the count is no confirmation.
-	 */
+	/* With shared-memory storage, a worker counts a put or get before it exits the monitor, so
+	 * the count does not prove that the server has confirmed the exit. */
 	bool confirmed = window->factors->storage == BOUNDED_BUFFER_VARIABLES &&
 	                 own->watch.unknown == own->rounds.unknown;
 	if (workload_seat(window->factors, index).role == ROLE_CONSUMER) {
@@ -46,8 +46,8 @@ static int settle_ended(const struct window *window, size_t index)
 	                     confirmed ? AUDIT_CERTAIN : rounds_unconfirmed(window));
 }
 
-/* If a killed producer's latest put is in its log, give it its timestamp. Otherwise the call had no
- * effect, so return its arrival to the schedule for the replacement to repeat. */
+/* Account for a killed producer's last put. If the put was logged, record its scheduled time.
+ * Otherwise it had no effect, so uncount its arrival, and the replacement worker repeats it. */
 static void settle_due(const struct window *window, size_t index)
 {
 	struct window_worker *own = &window->own[index];
@@ -65,7 +65,8 @@ static void settle_due(const struct window *window, size_t index)
 	}
 }
 
-/* Cut a killed consumer's unfinished work off at the current time. Such end times are negated. */
+/* Record that a killed consumer's unfinished work ended no later than now. The end times of
+ * unfinished items are stored as negative numbers, hence MAX(). */
 static void settle_work(const struct window *window, size_t index)
 {
 	const size_t count = window->own[index].log.count;

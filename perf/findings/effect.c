@@ -1,4 +1,4 @@
-/* effect.c: see effect.h. */
+/* effect.c: estimates how the values of one scenario key affect a metric. */
 #include "effect.h"
 
 #include <errno.h>
@@ -21,7 +21,8 @@ static bool belong_together(const struct comparison_row *row, const struct compa
 	       row->pair->base->scope == model->pair->base->scope;
 }
 
-/* The index in ${effect}->means of the key value of ${row}, or value_count if it is absent. */
+/* Find the entry of ${effect}->means for ${row}'s value of the key; value_count if there is
+ * none. */
 static size_t index_of(const struct effect *effect, const struct comparison_row *row)
 {
 	size_t index = 0;
@@ -109,7 +110,8 @@ static void average(const struct effect *effect, struct comparison_row *mean)
 	                                    tests, mean->reason);
 }
 
-/* Collect the rows that belong with ${first}. Returns false if an earlier row belongs with it. */
+/* Fill ${effect} from the rows with the same scenarios and metric as ${first}. Returns false if
+ * such a row precedes ${first}, because the group has then been handled already. */
 static bool gather(struct effect *effect, const struct comparison_row *first)
 {
 	const struct comparison *comparison = effect->comparison;
@@ -210,7 +212,7 @@ const struct comparison_row *effect_strongest(const struct effect *effect, enum 
 	return strongest;
 }
 
-/* Compare the key values of two rows with each other. Both rows must have the same reference. */
+/* Estimate the change from row ${from} to row ${to}, which must have the same reference. */
 static struct evidence step_between(const struct comparison_row *from,
                                     const struct comparison_row *to)
 {

@@ -9,8 +9,8 @@ struct effect {
 	const struct comparison *comparison;
 	const struct comparison_row **rows;
 	size_t count;
-	/* A row for each value besides the reference, in the order of the scenario. If other keys
-	 * vary, it compares the geometric means over their settings, repetition by repetition. */
+	/* One row per value of the compared key, except the reference, in scenario order. If other
+	 * keys vary too, each repetition is the geometric mean over their settings. */
 	struct comparison_row *means;
 	size_t value_count;
 	bool numeric; /* the key is a quantity or a work time */
@@ -26,10 +26,10 @@ bool effect_is_clear(const struct comparison_row *row);
 
 struct effect_range {
 	const struct comparison_row *lowest, *highest; /* the rows with the extreme ratios */
-	double low, high;                /* the relative changes that enclose all intervals */
+	double low, high;                /* the range that covers all rows' confidence intervals */
 	size_t count, clear, equivalent; /* row counts: total and by verdict */
 	bool alike; /* the ratios differ no more than noise explains, so a mean describes them */
-	bool few_runs, lower_bounds; /* whether any row has this weakness */
+	bool few_runs, lower_bounds; /* some row has too few runs, or only a lower bound */
 };
 
 /* Summarise the rows that were averaged into ${mean}, or all rows if ${mean} is NULL. */
@@ -39,7 +39,7 @@ struct effect_range effect_range(const struct effect *effect, const struct compa
 struct effect_range effect_summarise(const struct effect *effect, const struct comparison_row *mean,
                                      bool of_means);
 
-/* Find the key value with the largest change of ${verdict}. Returns its mean row, or NULL. */
+/* Return the row of ${effect}->means with ${verdict} and the largest change, or NULL. */
 const struct comparison_row *effect_strongest(const struct effect *effect, enum verdict verdict);
 
 struct effect_plateau {
@@ -49,9 +49,9 @@ struct effect_plateau {
 	double low, high; /* the range of plausible changes from the plateau to later values */
 };
 
-/* Find the first value that is a gain, and on which no later value clearly improves. Returns false
- * if there is none before the last, if the values are not in order, or if there are too few runs.
- */
+/* Find where gains level off: the first key value that beats the reference and that no later value
+ * clearly beats. False if none precedes the last value, values are unordered, or runs are too
+ * few. */
 bool effect_find_plateau(const struct effect *effect, struct effect_plateau *plateau);
 
 #endif

@@ -74,7 +74,7 @@ bool findings_leads(const struct findings *findings, size_t index)
 {
 	const enum finding_kind kind = findings->all[index].kind;
 	size_t first = 0;
-	/* Answers and figures share one limit, and the answers come first. */
+	/* Count figures from the first answer, so that both kinds share the LEADING_MAX limit. */
 	while (findings->all[first].kind < (kind == FINDING_FIGURE ? FINDING_ANSWER : kind))
 		first++;
 	return kind < FINDING_CAVEAT && index - first < LEADING_MAX;

@@ -1,8 +1,5 @@
-/*
- * findings.h: the conclusions from one set of results, worst first. The terminal output, the report
- * and the captions of the charts print this list, and conclude nothing themselves. Only
- * findings_load.c reads files.
- */
+/* findings.h: the conclusions (findings) from one set of results, worst first. The terminal output,
+ * the report and the chart captions all print from this list. Only findings_load.c reads files. */
 #ifndef PERF_FINDINGS_H
 #define PERF_FINDINGS_H
 
@@ -17,7 +14,7 @@ enum finding_kind {
 	FINDING_UNDECIDED, /* runs are missing, or a comparison could not be made */
 	FINDING_PASS,
 	FINDING_ANSWER,
-	FINDING_CONDITION, /* an assumption that decides an answer */
+	FINDING_CONDITION, /* an assumption on which an answer depends */
 	FINDING_FIGURE,    /* a figure that supports the answers */
 	FINDING_CAVEAT,
 	FINDING_DETAIL /* a caveat that is too minor for the terminal */
@@ -47,9 +44,8 @@ struct findings {
 	bool no_memory;
 };
 
-/* Load ${path} as run_set_load_measured() does, with its stored comparison, and draw all
- * conclusions but the effects. Returns 0, or 1 with a message on ${errors}; then nothing needs to
- * be freed. */
+/* Load the results at ${path} and any stored comparison, and derive all findings except those of
+ * findings_add_effects(). Returns 0, or 1 with a message on ${errors} and nothing to free. */
 int findings_load(const char *path, struct findings *findings, FILE *errors);
 
 /* Add how each swept key affects the results. This is slow, and never adds a problem finding. */
@@ -67,7 +63,8 @@ void findings_of_estimate(struct findings *findings, const struct suite *suite,
 void findings_add(struct findings *findings, enum finding_kind kind, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
-/* The word that introduces finding ${index}, such as "FAIL", or "". No "PASS" follows a problem. */
+/* The label of finding ${index}, such as "FAIL", or "". "PASS" is omitted if there is any
+ * problem. */
 const char *findings_label(const struct findings *findings, size_t index);
 
 /* Whether finding ${index} is printed above the tables. Long lists continue below them. */

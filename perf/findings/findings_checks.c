@@ -18,7 +18,8 @@ static double worst_case(const struct check *check)
 	                         : fmax(badness(check, check->low), badness(check, high));
 }
 
-/* An inconclusive check is worth a line only if its whole interval is beyond the threshold. */
+/* Whether to list ${check} under ${verdict}. An inconclusive check is listed only if its whole
+ * confidence interval is worse than the threshold. */
 static bool is_reported(const struct check *check, enum verdict verdict)
 {
 	return check->verdict == verdict &&
@@ -54,8 +55,7 @@ static size_t add_points(struct findings *findings, const struct check *checks, 
 		char text[FINDING_BYTES];
 		size_t found = 0;
 		double size = 0;
-		bool grave =
-		    false; /* even the best case is 1.5 times worse, which rules out a PASS */
+		bool grave = false; /* at least 1.5 times worse, so PASS is ruled out */
 		for (; i < count && strcmp(checks[i].point, point) == 0; i++) {
 			if (!is_reported(&checks[i], verdict))
 				continue;
@@ -84,7 +84,8 @@ static size_t add_points(struct findings *findings, const struct check *checks, 
 	return total;
 }
 
-/* A lower bound on the new side could hide a regression of any size. */
+/* Whether ${check} failed to test for a regression: the sides are not comparable, or the new value
+ * is only a lower bound, which could hide a regression of any size. */
 static bool is_unchecked(const struct check *check)
 {
 	return check->verdict >= VERDICT_NOT_COMPARABLE ||
@@ -96,7 +97,8 @@ static bool share_reason(const struct check *check, const struct check *model)
 	return is_unchecked(check) && strcmp(check->reason, model->reason) == 0;
 }
 
-/* Add a finding for each reason that prevented checks. A worse median makes it UNDECIDED. */
+/* Report the checks that could not be made, with one finding per reason. The finding has ${kind},
+ * or FINDING_UNDECIDED if a median is worse by more than the threshold. */
 static void add_unchecked(struct findings *findings, const struct check *checks, size_t count,
                           enum finding_kind kind)
 {

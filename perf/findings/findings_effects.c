@@ -1,8 +1,5 @@
-/*
- * findings_effects.c: one sentence on the effect of each swept key in each scenario. The ratios,
- * intervals and verdicts are those of `compare --by`, for the metric of free_metric.h.
- * Pure.
- */
+/* findings_effects.c: writes one sentence on the effect of each swept key in each scenario. It uses
+ * the results of `compare --by` for the metric that free_metric.h chooses. Pure. */
 #include "findings_internal.h"
 
 #include <errno.h>
@@ -11,7 +8,7 @@
 
 #include "effect.h"
 
-/* Pairing the points takes quadratic time. */
+/* Limit the number of points, because pairing them takes quadratic time. */
 enum { POINTS_MAX = 400 };
 
 /* A finding lists all values of a numeric key only up to this many, not counting the reference. */
@@ -151,7 +148,7 @@ static bool add_clear(char text[FINDING_BYTES], const struct effect *effect)
 	return true;
 }
 
-/* Append a range such as "1.2x (p=1) to 1.9x (p=4) with ipc". Averages have no settings in it. */
+/* Append a range such as "1.2x (p=1) to 1.9x (p=4) with ipc"; without "(p=...)" if ${averaged}. */
 static void add_observed(char text[FINDING_BYTES], const struct effect_range *range, bool averaged)
 {
 	const struct comparison_row *const ends[] = { range->lowest, range->highest };
@@ -233,7 +230,7 @@ static void add_effect(const struct effect *effect, void *context)
 	const struct effect_range all = effect_range(effect, NULL);
 	const struct pair *pair = all.highest->pair;
 	char text[FINDING_BYTES] = "";
-	/* A suite with faults is about lost jobs, and seldom has enough runs to compare timings. */
+	/* Omit unclear timings under faults: such suites count lost jobs, and have few runs. */
 	if (all.few_runs && all.clear == 0 &&
 	    run_set_column(&findings->results, pair->new, "faults_done").high > 0)
 		return;

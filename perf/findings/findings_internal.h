@@ -18,7 +18,7 @@ struct point_list {
 
 void point_list_add(struct point_list *list, const char *name);
 
-/* Complete the list, and return it: "a; b; c; and 2 more". */
+/* Append the number of omitted names, and return the text: "a; b; c; and 2 more". */
 const char *point_list_end(struct point_list *list);
 
 /* The name of ${point}, without its scenario if there is only one. Returns ${name}. */

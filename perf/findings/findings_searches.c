@@ -1,5 +1,5 @@
-/* findings_searches.c: the answers of searches, and the assumptions that decide an answer or the
- * result of a replay. Pure. */
+/* findings_searches.c: reports the answers of capacity searches, and the assumptions on which an
+ * answer or a trace replay depends. Pure. */
 #include "findings_internal.h"
 
 #include <inttypes.h>
@@ -12,8 +12,8 @@
 #include "perf/scenario/trace_rules.h"
 #include "perf/search/search_text.h"
 
-/* Whether many closely spaced rows arrive, or finish, within the same 10 ms of each second. This
- * finds whole seconds that are mixed with exact times, or that a periodic flush has stamped. */
+/* Whether many closely spaced requests arrive (or finish, if ${at_finish}) in the same 10 ms of
+ * each second. That reveals timestamps rounded to seconds, or assigned by a periodic log flush. */
 static bool crowds_in_seconds(const struct trace *trace, bool at_finish)
 {
 	enum { BINS = 200, BIN_NS = DMONITOR_NS_PER_S / BINS };
@@ -26,7 +26,7 @@ static bool crowds_in_seconds(const struct trace *trace, bool at_finish)
 	return peak > 20 + trace->count / 8;
 }
 
-/* The step to which the log's times seem to be rounded, or 0 if few rows share a step. */
+/* Estimate the unit to which ${trace}'s timestamps were rounded; 0 if few of them coincide. */
 static int64_t rounding_ns(const struct trace *trace)
 {
 	int64_t min_gap_ns = 0;
@@ -38,7 +38,7 @@ static int64_t rounding_ns(const struct trace *trace)
 		if (gap_ns > 0 && (min_gap_ns == 0 || gap_ns < min_gap_ns))
 			min_gap_ns = gap_ns;
 	}
-	/* If most rows tie, use the smallest gap, because a clock's ticks may be irregular. */
+	/* If most timestamps repeat, use the smallest nonzero gap: clock ticks may be irregular. */
 	const int64_t step_ns = MAX(2 * ties > trace->count ? min_gap_ns : 0,
 	                            200 * close > trace->count ? trace->source.resolution_ns : 0);
 	return step_ns < DMONITOR_NS_PER_S / 4 &&

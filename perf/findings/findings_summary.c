@@ -12,8 +12,7 @@ static void add_verdict(struct findings *findings)
 {
 	const struct run_set *results = &findings->results;
 	size_t audited = 0;
-	bool in_order =
-	    true; /* the audit checks order and repeats only for dmonitor without faults */
+	bool in_order = true; /* order is audited only for dmonitor without faults */
 	for (size_t i = 0; i < results->count; i++) {
 		const struct run_set_point *point = &results->points[i];
 		if (point->count == 0)
@@ -49,7 +48,7 @@ static void add_range(struct findings *findings, const struct metric *metric)
 		const struct run_set_point *point = &results->points[i / 2];
 		const size_t end = i % 2;
 		all += point->count > 0 ? end : 0;
-		/* Timings under faults depend on when the faults happened to strike. */
+		/* Skip runs with faults, whose timings depend on when the faults struck. */
 		if (point->free_metric != metric || run_set_is_probe(point) ||
 		    (point->throughput.count > 0 &&
 		     run_set_column(results, point, "faults_done").high > 0))
@@ -132,8 +131,8 @@ void findings_add_summary(struct findings *findings)
 		add_range(findings, &metrics[i]);
 }
 
-/* Report the runs with the quality warning ${code}. It is a mere detail if too few runs have it to
- * move a median. Oversubscription is skipped, because the table has a footnote for it. */
+/* Report the runs with the quality warning ${code}, as a minor detail if they are too few to move a
+ * median. Skip oversubscription, for which the results table has a footnote. */
 static void add_suspects(struct findings *findings, enum quality_code code)
 {
 	const struct run_set *results = &findings->results;

@@ -31,7 +31,7 @@ VERSION_COMMANDS = {"Redis": "redis-server --version", "Valkey": "valkey-server 
 class Step(NamedTuple):
     minutes: float
     command: str
-    files: tuple[str, ...] = ()  # copied from the run directory; a benchmark writes {samples} itself
+    files: tuple[str, ...] = ()  # the files to copy from the run directory; none if the command writes {samples}
     statuses: tuple[int, ...] = (0,)  # the exit statuses of a complete measurement
 
 
@@ -108,9 +108,9 @@ def measure(name: str, build: str, directory: Path, build_info: dict[str, str]) 
         sys.exit(f"measure: other programs used the CPUs during step {name}; stop them.\n{advice}")
     for file in step.files:
         lines = Path("results/latest", file).read_bytes().splitlines(keepends=True)
-        if file == "summary.csv":  # the charts need only the percentiles that the omitted histograms.csv would give
+        if file == "summary.csv":  # keep only the p99 rows, which the charts need in place of histograms.csv
             lines[1:] = [line for line in lines if b'_p99_ns"' in line]
-        if file == "histograms.csv":  # these suites have no work time, so the job latency repeats the item latency
+        if file == "histograms.csv":  # drop the job latency: without work time, it equals the item latency
             lines = [line for line in lines if b',"job",' not in line]
         (directory / file).write_bytes(b"".join(lines))
     provenance = {"command": step.command.format(build="build", samples=SAMPLES), "date": str(datetime.date.today()),

@@ -87,7 +87,7 @@ class Publication:
         return f"[{cell}]({FIGURES}#L{self.lines[cell]})" if isinstance(cell, Figure) else cell
 
     def method(self) -> str:
-        """Return each combination of date, commit and machine. There are several after a partial measurement."""
+        """Return a Markdown table of the date, commit and machine; several tables if the steps differ in their setup."""
         groups: dict[tuple[str, ...], list[str]] = {}
         for name, step in self.steps.items():
             groups.setdefault(tuple(step.provenance[key] for key in ("commit", "machine", "software")), []).append(name)
@@ -159,7 +159,7 @@ class Publication:
                        cwd=directory, check=True)
 
     def draw(self) -> None:
-        """Replace the gallery with the charts that the pages show."""
+        """Redraw the charts that the manual shows, and replace the subdirectories of plots/ with them."""
         with tempfile.TemporaryDirectory() as name:
             drawn, charts = Path(name), shown_charts()
             self.draw_headline(drawn)

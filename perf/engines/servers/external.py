@@ -16,7 +16,8 @@ from types import ModuleType, SimpleNamespace, TracebackType
 from typing import Any, Callable
 
 VERSION = "%d.%d" % sys.version_info[:2] + ("t" if "t" in sys.abiflags else "")  # t: free-threaded
-loaded = SimpleNamespace(path="", hint="", library_hint="")  # the engine's file; remedies for a missing and an unloadable module
+# The path of the engine's file, and the advice to print if a module is missing (hint) or cannot be loaded (library_hint).
+loaded = SimpleNamespace(path="", hint="", library_hint="")
 
 
 def prefer(packages: str) -> None:
@@ -73,7 +74,7 @@ def load(path: str) -> ModuleType:
     spec = importlib.util.spec_from_file_location(name if found and found.origin == path else "dmonitor_engine", path)
     assert spec is not None and spec.loader is not None
     module = sys.modules[spec.name] = importlib.util.module_from_spec(spec)
-    # A cached compilation can be older than the file whose digest the results record.
+    # Compile the source directly: cached bytecode could be older than the file whose hash the results record.
     with open(path, "rb") as source:
         exec(compile(source.read(), path, "exec"), vars(module))
     return module
@@ -100,7 +101,7 @@ def method(client: Any, name: str) -> Callable[..., Any]:
 
 
 def describe(error: BaseException, trace: TracebackType | None) -> str:
-    """One line with the exception, and the place in the engine's file that caused it."""
+    """Return a one-line message with the exception and the line of the engine's file that caused it."""
     lines = [line for frame, line in traceback.walk_tb(trace) if frame.f_code.co_filename == loaded.path]
     text = str(error) or ", ".join(repr(argument) for argument in error.args)
     if isinstance(error, SyntaxError) and error.filename == loaded.path:

@@ -7,7 +7,7 @@ from typing import IO
 
 import serve
 
-# An item may have 1 MiB, which is the default limit for a whole message.
+# Raise max_payload: an item alone may be 1 MiB, which is the default limit for a whole message.
 CONFIGURATION = """\
 listen: "{address}"
 max_payload: 2MB

@@ -1,4 +1,5 @@
-"""redis_family.py: what redis.py and valkey.py share. `import redis` would find the installed plug-in redis.so."""
+"""redis_family.py: code shared by redis.py and valkey.py. It is not in redis.py, as `import redis` would find the plug-in
+redis.so."""
 
 import signal
 import subprocess

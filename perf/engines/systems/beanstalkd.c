@@ -1,8 +1,6 @@
-/*
- * beanstalkd.c: a buffer as a beanstalkd tube. A tube has no capacity, so a put never waits. The
- * protocol has no batches, so a batch is a pipeline of commands. A job can only be reserved and
- * then deleted, so each get deletes the jobs of the previous get, with or without `ack`.
- */
+/* beanstalkd.c: implements the buffer as a beanstalkd tube (queue). A tube is unbounded, so a put
+ * never waits. A batch is a pipeline of single commands. A job must be reserved and then deleted,
+ * so each get deletes the jobs of the previous get, with or without `ack`. */
 #include "perf/engines/engines.h"
 
 #include <ctype.h>
@@ -38,7 +36,7 @@ struct tube {
 	char bodies[];
 };
 
-/* Read a reply, which must start with ${word} or be a harmless refusal. */
+/* Read a reply. Fail unless it starts with ${word} or refusals[] lists it as harmless. */
 static int expect(struct tube *tube, const char *word)
 {
 	int failure = text_link_read_line(tube->server, tube->reply);
@@ -100,7 +98,7 @@ static int read_job(struct tube *tube, struct bounded_buffer_item *items)
 	return 0;
 }
 
-/* With a ${max_count} of 0, this only deletes the previous batch. */
+/* Delete the jobs of the previous get, and reserve up to ${max_count} more, which may be 0. */
 static int tube_get_many(void *connection, struct bounded_buffer_item *items, size_t max_count,
                          size_t *count)
 {
@@ -145,7 +143,7 @@ static int tube_get(void *connection, void *item, size_t room_bytes, size_t *siz
 	return 0;
 }
 
-/* Without `ack`, the last get has consumed its jobs. Otherwise the server releases them. */
+/* Disconnect. Without `ack`, first delete the last get's jobs, or the server would requeue them. */
 static int tube_close(void *connection)
 {
 	struct tube *tube = connection;
@@ -196,7 +194,7 @@ static int tube_open(const struct engine_setup *setup, void **connection)
 	return refusal_default(setup, "beanstalkd", failure);
 }
 
-/* Delete all jobs that are not reserved. A kick makes buried jobs ready, or else delayed ones. */
+/* Delete all unreserved jobs. The command "kick" makes buried and delayed jobs available to get. */
 static int empty_tube(struct tube *tube)
 {
 	struct bounded_buffer_item items[BOUNDED_BUFFER_BATCH_MAX];
@@ -212,15 +210,15 @@ static int empty_tube(struct tube *tube)
 	}
 }
 
-/* The server removes a tube that has neither jobs nor clients. It releases the jobs of a killed
- * worker when it notices the closed connection, so this waits for the other clients to leave. */
+/* Empty the tube, so that the server deletes it. Wait for all other clients to disconnect, because
+ * only then does the server release the jobs that a killed worker had reserved. */
 static int tube_remove(const struct engine_setup *setup)
 {
 	struct factors factors = *setup->factors;
 	struct engine_setup own = *setup;
 	char command[KEYS_TEXT_BYTES + 16];
 	void *opened = NULL;
-	if (engine_is_private(setup)) /* a private server is about to be stopped */
+	if (engine_is_private(setup)) /* the harness is about to stop this server anyway */
 		return 0;
 	factors.batch = MIN(BOUNDED_BUFFER_BATCH_MAX, 1 + (1 << 22) / factors.payload_bytes);
 	own.factors = &factors;

@@ -1,5 +1,5 @@
-/* etcd_grpc.c: see etcd_grpc.h. nghttp2 implements HTTP/2. This file adds gRPC's framing:
- * length-prefixed messages, followed by a status. */
+/* etcd_grpc.c: a minimal gRPC client for etcd. nghttp2 implements HTTP/2; this file adds gRPC's
+ * framing: length-prefixed messages, followed by a status. */
 #include "etcd_grpc.h"
 
 #include <errno.h>
@@ -83,7 +83,7 @@ static int on_stream_close(nghttp2_session *session, int32_t stream, uint32_t co
 	return 0;
 }
 
-/* Returns 0 or ENOMEM. */
+/* Create the HTTP/2 session. Returns 0 or ENOMEM. */
 static int begin_session(struct etcd_grpc *grpc)
 {
 	const nghttp2_settings_entry settings[] = {
@@ -223,7 +223,8 @@ static int call(struct etcd_grpc *grpc, const struct etcd_method *method, bool s
 	return grpc->stream > 0 ? 0 : ECONNABORTED;
 }
 
-/* Decode the next message, which the caller must free. It is NULL if it is still incomplete. */
+/* Decode the next message into *${message}, which the caller frees; NULL if more input is
+ * needed. */
 static int take_message(struct etcd_grpc *grpc, cJSON **message)
 {
 	const unsigned char *bytes = grpc->input.bytes;

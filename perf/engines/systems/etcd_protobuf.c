@@ -1,4 +1,4 @@
-/* etcd_protobuf.c: see etcd_protobuf.h. Only the fields that the engine uses are defined. */
+/* etcd_protobuf.c: a protobuf codec for those fields of etcd's messages that the engine uses. */
 #include "etcd_protobuf.h"
 
 #include <errno.h>

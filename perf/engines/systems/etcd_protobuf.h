@@ -1,7 +1,5 @@
-/*
- * etcd_protobuf.h: converts JSON requests to protobuf, and protobuf replies to JSON, as etcd's
- * gateway does. The engine can therefore use the same code with gRPC and with the gateway.
- */
+/* etcd_protobuf.h: converts JSON requests to protobuf, and protobuf replies to JSON, as etcd's HTTP
+ * gateway does. The engine can therefore use the same code for gRPC and for the gateway. */
 #ifndef PERF_ENGINES_ETCD_PROTOBUF_H
 #define PERF_ENGINES_ETCD_PROTOBUF_H
 

@@ -1,4 +1,4 @@
-/* etcd_quota.c: see etcd_quota.h. */
+/* etcd_quota.c: watches etcd's database size, and stops a run well before the storage quota. */
 #include "etcd_quota.h"
 
 #include <errno.h>
@@ -10,7 +10,7 @@
 
 enum { REVISION_BYTES = 256, MIB = 1 << 20 };
 
-/* etcd updates its size when it commits, by default every 100 ms. */
+/* How stale etcd's reported size may be. It is updated on commit, by default every 100 ms. */
 #define LAG_NS (200 * DMONITOR_NS_PER_MS)
 
 void etcd_quota_init(struct etcd_quota *quota, const struct engine_setup *setup,
@@ -39,7 +39,8 @@ int etcd_quota_spend(struct etcd_quota *quota, size_t request_bytes, char *error
 	const double limit = statistic_of(metrics, "\netcd_server_quota_backend_bytes ");
 	const double file = statistic_of(metrics, "\netcd_mvcc_db_total_size_in_bytes ");
 	const double used = statistic_of(metrics, "\netcd_mvcc_db_total_size_in_use_in_bytes ");
-	/* The quota applies to the file, whose free pages etcd can usually reuse. */
+	/* Keep the used pages under 1/2 of the quota. The whole file may reach 3/4, because etcd
+	 * can usually reuse its free pages. */
 	const double room =
 	    MIN(limit / 2 - used, limit * 3 / 4 - file) - quota->writers * quota->recent_bytes;
 	if (dmonitor_clock_now_ns() - quota->recent_ns > LAG_NS) {

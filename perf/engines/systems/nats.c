@@ -40,12 +40,12 @@ struct nats_message {
 	size_t size_bytes;
 };
 
-enum { REQUEST_BYTES = 1024 + KEYS_TEXT_BYTES, SPARE_REQUESTS = 512 /* left by crashes */ };
+enum { REQUEST_BYTES = 1024 + KEYS_TEXT_BYTES, SPARE_REQUESTS = 512 /* for dead consumers */ };
 
 #define FULL "maximum messages exceeded" /* JetStream's error for a full stream */
 
 static const struct refusal refusals[] = {
-	{ "NATS/1.0 404", 0, "" }, /* these two end an incomplete batch */
+	{ "NATS/1.0 404", 0, "" }, /* 404 and 408 only end an incomplete batch */
 	{ "NATS/1.0 408", 0, "" },
 	{ "NATS/1.0 503", ENOTSUP, " (no responders); enable JetStream with nats-server -js" },
 	{ "Authorization Violation", EACCES,
@@ -59,7 +59,7 @@ static const struct refusal refusals[] = {
 	{ "", EPROTO, "" },
 };
 
-/* The subject that acknowledges a delivery. */
+/* The NATS subject to which a consumer publishes to acknowledge one item. */
 struct receipt {
 	char subject[KEYS_TEXT_BYTES + 256];
 };
@@ -74,13 +74,14 @@ struct nats_buffer {
 	char info[KEYS_TEXT_BYTES + 64];
 	int64_t published; /* the sequence number of this worker's last item */
 	int64_t delivered; /* the highest sequence number that is known to be delivered */
-	bool near_full;  /* the last batch had to update delivered, so the next one probably will */
+	/* the buffer seemed full, so query `delivered` along with the next batch */
+	bool near_full;
 	size_t reserved; /* the number of items in bodies and receipts */
 	char *bodies;    /* follows the receipts in the same allocation */
 	struct receipt receipts[];
 };
 
-/* Explain an error line, a status, or a reply of JetStream that contains an error. */
+/* Convert the server's error ${reply} to an errno value and a message; 0 if it is harmless. */
 static int refuse(const struct nats_buffer *buffer, const char *reply)
 {
 	char text[KEYS_TEXT_BYTES];
@@ -92,8 +93,8 @@ static int refuse(const struct nats_buffer *buffer, const char *reply)
 	return refusal_explain(&buffer->setup, refusals, text);
 }
 
-/* MSG SUBJECT INBOX [REPLY-TO] BYTES, followed by the body. A status is an HMSG, which has the size
- * of its header in place of REPLY-TO. */
+/* Parse buffer->line, "MSG SUBJECT INBOX [REPLY-TO] BYTES", and read the body that follows. A
+ * status message starts with HMSG, and has its header size in place of REPLY-TO. */
 static int take_message(struct nats_buffer *buffer, struct nats_message *message)
 {
 	const bool status = buffer->line[0] == 'H';
@@ -142,7 +143,7 @@ static int send_request(struct nats_buffer *buffer, const char *subject, const v
 	return message != NULL ? receive(buffer, message) : text_link_flush(buffer->link);
 }
 
-/* As in the nats command, NATS_USER may also be a token. */
+/* Log in with credentials from the environment. As in the nats CLI, NATS_USER may be a token. */
 static int log_in(struct nats_buffer *buffer)
 {
 	const char *const fields[][2] = {
@@ -163,7 +164,7 @@ static int log_in(struct nats_buffer *buffer)
 	return fits ? 0 : E2BIG;
 }
 
-/* Compare the run with the server's INFO line. */
+/* Return ENOTSUP if the server, which sent the INFO line ${info}, cannot support this run. */
 static int check_server(const struct engine_setup *setup, const char *info)
 {
 	const struct factors *factors = setup->factors;
@@ -184,7 +185,7 @@ static int check_server(const struct engine_setup *setup, const char *info)
 	return ENOTSUP;
 }
 
-/* The caller closes ${buffer}->link, even after a failure. */
+/* Connect and log in. The caller closes ${buffer}->link, even after a failure. */
 static int connect_buffer(struct nats_buffer *buffer)
 {
 	const struct engine_setup *setup = &buffer->setup;
@@ -192,7 +193,7 @@ static int connect_buffer(struct nats_buffer *buffer)
 	if (getrandom(&number, sizeof(number), 0) != (ssize_t)sizeof(number))
 		return EIO;
 	sentence(buffer->name, sizeof(buffer->name), "%s", setup->buffer_name);
-	/* These characters are special in stream names. */
+	/* Replace the characters that stream names must not contain. */
 	for (char *at = buffer->name; (at = strpbrk(at, "./ *>")) != NULL;)
 		*at = '-';
 	int failure = text_link_open(setup->endpoint, &buffer->link);
@@ -212,8 +213,8 @@ static int connect_buffer(struct nats_buffer *buffer)
 	return 0;
 }
 
-/* NATS 2.9 occasionally does not reply to one of several concurrent requests to its API. Repeat the
- * request on a new connection, where a late reply cannot arrive. */
+/* Send an API request and await the reply. NATS 2.9 sometimes ignores one of several concurrent
+ * requests, so retry after a timeout, on a new connection to rule out a late reply. */
 static int call_api(struct nats_buffer *buffer, const char *subject, const char *request,
                     struct nats_message *reply)
 {
@@ -264,14 +265,14 @@ static int await_consumer(struct nats_buffer *buffer)
 	return failure;
 }
 
-/* Only the worker that has created the stream creates its one consumer: in NATS 2.9, a consumer of
- * a stream that is still being created never delivers anything. Each worker gives the stream its
- * own description, so that the server confirms the stream only to its creator. */
+/* Create the stream and its JetStream consumer. Only the stream's creator adds the consumer: in
+ * NATS 2.9, one added during the stream's creation never delivers. Each worker sends a unique
+ * stream description, so that creation succeeds for exactly one worker. */
 static int open_stream(struct nats_buffer *buffer, const struct factors *factors)
 {
 	char request[REQUEST_BYTES];
 	char subject[KEYS_TEXT_BYTES + 64];
-	/* Unacknowledged items count towards max_msgs, but not towards the capacity. */
+	/* Allow an extra item per consumer, because max_msgs also counts unacknowledged items. */
 	const long long limit =
 	    factors->capacity + (factors->ack == ACK_YES ? factors->consumers : 0);
 	snprintf(request, sizeof(request),
@@ -304,7 +305,7 @@ static int nats_close(void *connection)
 	return 0;
 }
 
-/* The consumer is deleted with its stream. */
+/* Delete the stream, which also deletes its JetStream consumer. */
 static int nats_remove(const struct engine_setup *setup)
 {
 	struct nats_buffer buffer = { .setup = *setup };
@@ -441,8 +442,8 @@ static bool acknowledge(struct nats_buffer *buffer)
 	return count > 0;
 }
 
-/* With both no_wait and an expiry time, the server waits for one item, adds those that are
- * available, and ends an incomplete batch with a status message. */
+/* Ask for up to ${max_count} items. Given both no_wait and an expiry time, the server waits only
+ * for the first item, and ends an incomplete batch with a status message. */
 static void request_items(struct nats_buffer *buffer, size_t max_count)
 {
 	char request[96] = "1";
@@ -490,13 +491,14 @@ static int fetch(struct nats_buffer *buffer, struct bounded_buffer_item *items, 
 	return 0;
 }
 
-/* A work queue requires acknowledgements, so this is the same with and without `ack`. */
+/* Get a batch. Items are acknowledged even without `ack`, because a work queue requires it. */
 static int nats_get_many(void *connection, struct bounded_buffer_item *items, size_t max_count,
                          size_t *count)
 {
 	struct nats_buffer *buffer = connection;
 	int failure = fetch(buffer, items, max_count);
-	/* The server rejects no_wait if earlier requests will take all available items. */
+	/* The server rejects a batch request if earlier requests will take all available items. In
+	 * that case, wait for a single item instead. */
 	if (failure == 0 && buffer->reserved == 0)
 		failure = fetch(buffer, items, 1);
 	*count = buffer->reserved;

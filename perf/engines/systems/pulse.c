@@ -1,4 +1,4 @@
-/* pulse.c: see pulse.h. */
+/* pulse.c: a thread that calls a function at a fixed interval. */
 #include "pulse.h"
 
 #include <errno.h>

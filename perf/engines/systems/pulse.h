@@ -7,7 +7,7 @@
 struct pulse;
 
 /**
- * pulse_start(interval_ns, beat, context, pulse):
+ * pulse_start(interval_ns, callback, context, pulse):
  * Call ${callback} with ${context} every ${interval_ns}, starting after one interval, in a thread
  * that blocks all signals.
  *

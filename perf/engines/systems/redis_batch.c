@@ -18,8 +18,9 @@
 #include "monitor/base/sentence.h"
 #include "redis_connection.h"
 
-/* KEYS: the items, and the waiting puts, newest first. ARGV: the capacity, and a new put as
- * "COUNT:GATE". It avoids RPUSH, which redis_link_messages() would count as a request. */
+/* Lua script: wake the producers whose items now fit in the buffer. KEYS: the items; the waiting
+ * puts, newest first. ARGV: the capacity; optionally a new put, "COUNT:GATE", where GATE is the
+ * list on which its producer blocks. Avoid RPUSH: redis_link_messages() counts it as a request. */
 #define ADMIT(ready)                                                                               \
 	"if ARGV[2] then redis.call('LPUSH', KEYS[2], ARGV[2]) end "                               \
 	"local puts = redis.call('LRANGE', KEYS[2], 0, -1) "                                       \
@@ -39,7 +40,8 @@
 	"redis.call('XPENDING', KEYS[1], 'all')[2] or "                                            \
 	"redis.call('XINFO', 'GROUPS', KEYS[1])[1][8])"
 
-/* Redis 7.0 does not restore a group's lag from its append-only file. */
+/* Recompute the group's lag (undelivered entries), which Redis 7.0 loses when it reloads its
+ * AOF. */
 #define RESTORE_LAG                                                                                \
 	"local last = redis.call('XINFO', 'GROUPS', KEYS[1])[1][8] "                               \
 	"return redis.call('XGROUP', 'SETID', KEYS[1], 'all', last, 'ENTRIESREAD', "               \
@@ -53,7 +55,7 @@ struct redis_batch {
 	redisContext *link;
 	const struct redis_place *names;
 	const struct factors *factors;
-	char client[32]; /* names this worker's gate and consumer; unique across restarts */
+	char client[32]; /* this worker's name in Redis; unique across restarts */
 	bool gated;
 	long long idle_ms;   /* the idle time after which a pending entry is claimed; 0: never */
 	int64_t claim_at_ns; /* the time of the next XAUTOCLAIM */
@@ -94,7 +96,8 @@ static void end_command(struct redis_batch *batch)
 	batch->unread++;
 }
 
-/* Read all outstanding replies. The only array among those of a get is kept in *${array}. */
+/* Read all outstanding replies. Unless ${array} is NULL, keep the first reply that is an array,
+ * which holds the items of a get, in *${array}. */
 static int read_replies(struct redis_batch *batch, redisReply **array)
 {
 	for (; batch->unread > 0; batch->unread--) {
@@ -149,7 +152,6 @@ int redis_batch_put(void *connection, struct bounded_buffer_item *items, size_t 
 	return failure;
 }
 
-/* NULL if ${reply} is NULL or has no such element. */
 static const redisReply *element(const redisReply *reply, size_t index)
 {
 	return reply != NULL && index < reply->elements ? reply->element[index] : NULL;
@@ -176,8 +178,8 @@ static void acknowledge(struct redis_batch *batch)
 	}
 }
 
-/* A list replies [key, [item, ...]], a stream [[key, ENTRIES]], and a claim [id, ENTRIES, ...],
- * where ENTRIES is [[id, [field, item]], ...]. */
+/* Extract ${items} from batch->fetched. That is [key, [item, ...]] for a list, [[key, ENTRIES]] for
+ * a stream, or [id, ENTRIES, ...] for XAUTOCLAIM; ENTRIES is [[id, [field, item]], ...]. */
 static int unpack(struct redis_batch *batch, struct bounded_buffer_item *items, size_t max_count,
                   size_t *count)
 {
@@ -288,7 +290,7 @@ int redis_batch_open(struct redis_connection *redis)
 		        batch->names->items);
 	if (batch->idle_ms > 0)
 		COMMAND(batch, "EVAL %s 1 %s", RESTORE_LAG, batch->names->items);
-	admit(batch); /* a consumer may have crashed before it could open the gates */
+	admit(batch); /* a consumer may have crashed before it woke the producers */
 	return read_replies(batch, NULL);
 }
 

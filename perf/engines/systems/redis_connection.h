@@ -1,4 +1,4 @@
-/* redis_connection.h: a worker's connection to a Redis server, and what it uses there. */
+/* redis_connection.h: a worker's connection to Redis, and the state of its buffers and locks. */
 #ifndef PERF_ENGINES_REDIS_CONNECTION_H
 #define PERF_ENGINES_REDIS_CONNECTION_H
 
@@ -29,10 +29,10 @@ struct redis_connection {
 	redisContext *link;
 	size_t unread; /* the number of replies that have not been read yet */
 	const struct factors *factors;
-	struct redis_lease lease;  /* open only if its locks expire */
-	struct redis_batch *batch; /* NULL: it uses neither batches nor acknowledgements */
+	struct redis_lease lease;  /* used only by the engines whose locks expire */
+	struct redis_batch *batch; /* NULL if the run uses neither batches nor acks */
 	char scripts[REDIS_SCRIPTS][REDIS_LINK_SCRIPT_BYTES];
-	char waiting[WAITING_BYTES]; /* the waiters' conditions, from the token (redis_token.c) */
+	char waiting[WAITING_BYTES]; /* one condition name per waiter; see redis_token.c */
 	size_t count;
 	struct place places[];
 };
@@ -41,8 +41,8 @@ struct redis_connection {
  * ESTALE if a lock expired before its owner released it. */
 int redis_take_unread(struct redis_connection *redis);
 
-/* Add the key SLOTS.${suffix} to the place's index, so that it is removed after the run. The reply
- * stays unread. */
+/* Register the Redis key "<names.slots>.${suffix}" of ${place} for deletion after the run. Does not
+ * wait for the reply. */
 void redis_index(struct redis_connection *redis, struct place *place, const char *suffix);
 
 /* Send the buffered unlock command, and wait for its reply if exits are confirmed. */
@@ -51,7 +51,7 @@ int redis_leave(struct redis_connection *redis);
 /* redis_batch.c: put_many, get_many and ack of engine.h. The first function sets redis->batch,
  * which the caller must free even after a failure. */
 int redis_batch_open(struct redis_connection *redis);
-bool redis_batch_is_gated(const struct factors *factors); /* if so, no list of slots exists */
+bool redis_batch_is_gated(const struct factors *factors); /* true: no free-slot list is used */
 void redis_batch_free(struct redis_batch *batch);
 int redis_batch_put(void *connection, struct bounded_buffer_item *items, size_t count,
                     size_t *added);

@@ -1,4 +1,4 @@
-/* redis_lease.c: see redis_lease.h. */
+/* redis_lease.c: generates unique lock values, and renews a held Redis lock in the background. */
 #include "redis_lease.h"
 
 #include <errno.h>
@@ -13,8 +13,8 @@
 	"if redis.call('GET', KEYS[1]) == ARGV[1] then "                                           \
 	"redis.call('PEXPIRE', KEYS[1], ARGV[2]) end return 1"
 
-/* The mutex delays a concurrent unlock, so that no lock is renewed after its release. This uses
- * EVAL instead of EVALSHA, which keeps renewals out of the message count. */
+/* Extend the held lock's expiry. The mutex keeps the lock from being renewed after its release. Use
+ * EVAL, because EVALSHA would be included in the benchmark's message count. */
 static void renew(void *context)
 {
 	struct redis_lease *lease = context;

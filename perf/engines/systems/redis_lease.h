@@ -10,9 +10,9 @@
 
 enum { REDIS_LEASE_RENEWALS = 3 }; /* per lease duration */
 
-/* Initialise it with zeros. */
+/* A worker's state for renewing its current lock. Initialise it with zeros. */
 struct redis_lease {
-	struct engine_setup setup; /* has no buffer for error messages */
+	struct engine_setup setup; /* only endpoint and factors are set */
 	int64_t duration_ms;
 	uint64_t random[2]; /* distinguishes this worker's locks from all others */
 	uint64_t locks;     /* the number of lock values generated */
@@ -23,7 +23,7 @@ struct redis_lease {
 	char key[REDIS_PLACE_NAME_BYTES]; /* the lock that is being renewed, or "" */
 };
 
-/* Errors: ENOMEM, those of getrandom(2) and pulse_start(). */
+/* Start the renewal thread. Errors: ENOMEM, those of getrandom(2) and pulse_start(). */
 int redis_lease_open(const struct engine_setup *setup, struct redis_lease *lease);
 
 /* Generate a globally unique value for the next lock. It is valid until the next call. */

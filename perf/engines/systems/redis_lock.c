@@ -38,8 +38,8 @@ static const char *const scripts[REDIS_SCRIPTS] = {
 	                  "redis.call('DEL', KEYS[1]) "
 	                  "if redis.call('LLEN', KEYS[2]) == 0 then "
 	                  "redis.call('LPUSH', KEYS[2], 1) end return 1",
-	/* KEYS: those of REDIS_RELEASE, the waiter counts, the condition. A caller that has lost
-	   the lock is woken through a private list. */
+	/* Unlock, and register as a waiter. KEYS: as for REDIS_RELEASE, then the waiter counts and
+	 * the condition. If the lock has expired, wake the caller through the list ARGV[1]. */
 	[REDIS_WAIT] =
 	    "if redis.call('GET', KEYS[1]) ~= ARGV[1] then "
 	    "redis.call('LPUSH', ARGV[1], 1) redis.call('EXPIRE', ARGV[1], 60) return 0 end "
@@ -98,8 +98,8 @@ int redis_poll_exit(void *connection, size_t monitor)
 	return failure == 0 && released == 0 ? ESTALE : failure;
 }
 
-/* Append the two commands of an enter. A client that gets no token in time tries to lock without
- * one. Its first timeout is the interval at which a live owner renews the lock. */
+/* Buffer the commands that acquire ${lock}: wait up to ${timeout_ms} for the wake-up token, then
+ * try to lock even without it, because the owner may have crashed. */
 static void append_enter(struct redis_connection *redis, const struct redis_place *lock,
                          int64_t timeout_ms)
 {
@@ -185,7 +185,7 @@ int redis_lease_wait(void *connection, size_t monitor, const char *condition)
 	return failure != 0 ? failure : ESTALE;
 }
 
-/* The command is only buffered. It is sent with the next exit or wait. */
+/* Wake up to ${max_count} waiters. The command is buffered until the next exit or wait. */
 static int wake(void *connection, size_t monitor, const char *condition, int max_count)
 {
 	struct redis_connection *redis = connection;

@@ -73,7 +73,7 @@ int redis_token_wait(void *connection, size_t monitor, const char *condition)
 	return take_token(redis, lock);
 }
 
-/* Returns whether there was a waiter. The command is sent with the next exit or wait. */
+/* Wake a waiter, or return false if none. The command is buffered until the next exit or wait. */
 static bool wake_one(struct redis_connection *redis, size_t monitor, const char *condition)
 {
 	char name[KEYS_TEXT_BYTES];

@@ -1,4 +1,4 @@
-/* refusal.c: see refusal.h. */
+/* refusal.c: maps a server's error replies to errno values and messages. */
 #include "refusal.h"
 
 #include <string.h>

@@ -10,11 +10,12 @@ struct refusal {
 	const char *remedy; /* advice that is appended to the error message */
 };
 
-/* Write ${reply} to the setup's error, and return the failure of the first row that matches. */
+/* Look ${reply} up in ${table} and return its errno value. If nonzero, also set ${setup}->error. */
 int refusal_explain(const struct engine_setup *setup, const struct refusal *table,
                     const char *reply);
 
-/* Describe ${failure} of a connection to ${system}, unless the setup has a message already. */
+/* Return ${failure}. If it is nonzero and ${setup}->error is empty, write a generic message
+ * there. */
 int refusal_default(const struct engine_setup *setup, const char *system, int failure);
 
 #endif

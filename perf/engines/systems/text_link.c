@@ -1,4 +1,4 @@
-/* text_link.c: see text_link.h. */
+/* text_link.c: a buffered TCP connection for line-based protocols. */
 #include "text_link.h"
 
 #include <errno.h>
