@@ -45,7 +45,7 @@ struct dmonitor {
 	struct error : std::system_error {
 		error(int code, const std::string &why) : std::system_error(code, std::generic_category()), sentence(why) {}
 		const char *what() const noexcept override { return sentence.what(); }
-		std::runtime_error sentence; /* can be copied without throwing */
+		std::runtime_error sentence; /* the message; copying it cannot throw */
 	};
 
 	/* A client's session with a server. */
@@ -183,9 +183,10 @@ struct dmonitor {
 		};
 		std::shared_ptr<handles> opened;
 
-		monitor(const monitor &) = default; /* the same handle, for conditions */
+		monitor(const monitor &) = default; /* a condition shares the C handle */
 
-		/* Rolls back unless run() completes. */
+		/* The scope guard of transaction(): its destructor rolls the changes back unless
+		 * run() succeeded. */
 		class transaction_scope {
 		public:
 			explicit transaction_scope(const monitor &of)
@@ -217,8 +218,9 @@ struct dmonitor {
 			const bool locks;
 			bool finished = false;
 
-			/* The number of open transactions, which all objects of one name must share. A count per
-			 * thread would be wrong for fibers. */
+			/* The nesting depth of transactions. The C handle stores it, so that all
+			 * C++ objects for this monitor share it. A thread-local count would be
+			 * wrong for fibers. */
 			unsigned &depth() const { return *dmonitor_nesting(on.native_handle()); }
 			void finish() {
 				const int code = locks ? dmonitor_exit(on.native_handle()) : 0;
@@ -228,7 +230,8 @@ struct dmonitor {
 			}
 		};
 
-		/* The C functions would silently truncate a name at a NUL. */
+		/* Return ${name} as a C string. Throw if it contains a NUL, where the C functions
+		 * would truncate it. */
 		static const char *c_name(const std::string &name) {
 			if (name.find('\0') != std::string::npos)
 				throw error(EINVAL, "invalid name: it contains a NUL character after \"" +

@@ -49,13 +49,13 @@ DMONITOR_API void dmonitor_interrupt_on(int eventfd);
  * dmonitor_suspend_after(session, slice_ms), dmonitor_withdraw(session):
  * Let an interpreter run its signal handlers while a request keeps its queue position. With a
  * positive ${slice_ms}, an enter, a wait, or a put, get, reserve or join on a server queue returns
- * EINPROGRESS after that time, and where a signal handler would otherwise cancel it. The call is
+ * EINPROGRESS after that time, or when a signal handler would otherwise cancel it. The call is
  * then suspended. Repeat it, without the items that it has added, to continue it with the original
  * timeout. After dmonitor_withdraw(), the repeated call behaves as if a signal handler had
  * interrupted it. A call with a timeout of 0 is suspended only while a long message is in
- * transit, and one in a session that polls or has a history never.
+ * transit, and no call is suspended in a session that polls or records a history.
  *
- * If the turn of a call comes while it has been suspended for ${slice_ms} or more, the library
+ * If the server grants a call that has been suspended for ${slice_ms} or more, the library
  * releases the monitor or returns the items, and the repeated call returns EINTR. Only
  * dmonitor_wait_for() keeps the monitor.
  *
@@ -77,7 +77,7 @@ DMONITOR_API bool dmonitor_withdraw(dmonitor_session *session);
  * Errors   after these two, the caller does not hold the monitor:
  *          ECONNABORTED  the server has been silent for half a second after the timeout or a signal
  *                        handler. A wait that writes variables or signals waits for the server
- *          ECANCELED     the call was suspended when its turn came; the variables were written
+ *          ECANCELED     the call was granted while it was suspended; the variables were written
  */
 DMONITOR_API int dmonitor_wait_or_leave(dmonitor *monitor, const char *condition,
                                         int64_t timeout_ms, bool forward);
@@ -89,9 +89,8 @@ DMONITOR_API int dmonitor_exit_async(dmonitor *monitor);
 DMONITOR_API int dmonitor_peek_for(dmonitor *monitor, const char *variable, void *value,
                                    size_t room_bytes, size_t *size_bytes, int64_t timeout_ms);
 
-/* Return the monitor by which the handle holds ${lock}, or NULL if it has not acquired the lock.
- * Use it only for queries such as dmonitor_entered() and dmonitor_check(), and only until the
- * unlock. */
+/* Return the underlying monitor that the caller holds for ${lock}, or NULL if it has not acquired
+ * the lock. Use it only for queries such as dmonitor_check(), and only until the unlock. */
 struct dmonitor_rwlock;
 DMONITOR_API dmonitor *dmonitor_rwlock_monitor(const struct dmonitor_rwlock *lock);
 
@@ -99,9 +98,9 @@ DMONITOR_API dmonitor *dmonitor_rwlock_monitor(const struct dmonitor_rwlock *loc
  * unconfirmed. The result is 0 if the caller has not entered the monitor or the session is lost. */
 DMONITOR_API uint64_t dmonitor_latest_token(const dmonitor *monitor);
 
-/* With ${keep}, every exit of this handle passes the result of dmonitor_abandoned() on to the next
- * owner. Use this if the caller repairs nothing. Return the previous setting. ${monitor} must not
- * be NULL. The setting has no effect in a polling session. */
+/* If ${keep} is true, an exit through this handle does not clear the monitor's abandoned flag, so
+ * the next owner sees it too. Use this if the caller repairs nothing after a crash. Return the
+ * previous setting. ${monitor} must not be NULL. This has no effect in a polling session. */
 DMONITOR_API bool dmonitor_keep_abandoned(dmonitor *monitor, bool keep);
 
 #ifdef __cplusplus

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-/* Discarded items per sweep: few enough for one short journal transaction. */
+/* The items of discarded queues are freed this many at a time, to keep journal commits short. */
 enum { SWEEP_ITEMS = 250 };
 
 static uint64_t key_of(const struct item *item)
@@ -115,7 +115,7 @@ void item_admit(struct dmonitor_core *core, struct item *item)
 	const struct item *last = RB_MAX(item_tree, &item->queue->returned);
 
 	item_detach(core, item);
-	/* The item must not overtake an item that became due while it was blocked. */
+	/* If a delayed item became ready while ${item} was blocked, put ${item} behind it. */
 	if (last != NULL && last->ready_ns > item->ready_ns)
 		item_stamp(core, item);
 	item_attach(core, item, DMONITOR_ITEM_READY, NULL);

@@ -3,7 +3,7 @@
 
 #include <errno.h>
 
-/* The size of a page, which counts queues and their holders. */
+/* The number of entries in one QUEUES reply. Each queue and each holder of items counts as one. */
 enum { PAGE = 100 };
 
 static struct queue *skip_discarded(struct queue *queue)
@@ -13,7 +13,7 @@ static struct queue *skip_discarded(struct queue *queue)
 	return queue;
 }
 
-/* Count the listed holders of ${queue}, and store them unless ${holders} is NULL. */
+/* Count the handles that have reserved items, up to a limit; fill ${holders} unless it is NULL. */
 static size_t list_holders(const struct queue *queue, struct dmonitor_holder *holders)
 {
 	const struct handle *handle;

@@ -1,7 +1,5 @@
-/*
- * core_queue_restore.c: loading queues from journal rows, in linear time. In the order of the keys,
- * a queue is followed by its handles and then by its items, and an item by its delivery state.
- */
+/* core_queue_restore.c: loads queues from journal rows, in linear time. Rows arrive in key order: a
+ * queue, its handles, and then its items, each followed by its delivery state. */
 #include "core_fields.h"
 
 #include <errno.h>
@@ -67,7 +65,7 @@ static int read_handle(struct dmonitor_core *core, struct queue *queue, uint64_t
 	return 0;
 }
 
-/* Attach an item with a due time as delayed; queues_restored() makes it ready if it is due. */
+/* Like item_attach(), but a ready item with a due time stays delayed until queues_restored(). */
 static void attach(struct dmonitor_core *core, struct item *item, int state, struct handle *holder)
 {
 	core->queues.extended |= item->timed;
@@ -159,8 +157,8 @@ static int by_token(const struct item *a, const struct item *b)
 	return (a->token > b->token) - (a->token < b->token);
 }
 
-/* Blocked items have the highest ids, so the pending PUTs identify them. Admission therefore does
- * not have to change an item's row. */
+/* Mark as blocked the items that still wait for room in ${queue}. To save a write, the journal does
+ * not store that state, so derive it from the range of item ids of each pending PUT. */
 static void block_items(struct dmonitor_core *core, struct queue *queue)
 {
 	const struct queue_wait *put = queue->waits[WAIT_PUT];

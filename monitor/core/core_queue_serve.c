@@ -1,8 +1,5 @@
-/*
- * core_queue_serve.c: pending requests, and the admission and delivery of items. Every PUT, TAKE
- * and JOIN is pending at first, so a request that completes at once takes the same path as one that
- * waits.
- */
+/* core_queue_serve.c: serves pending PUT, TAKE and JOIN requests. Every such request starts as
+ * pending, so one that can succeed at once takes the same code path as one that waits. */
 #include "core_queue_internal.h"
 
 #include <errno.h>
@@ -88,10 +85,10 @@ void queue_forget_last_take(struct dmonitor_core *core, struct session *session)
 	*last = (struct last_take){ .handle = NULL };
 }
 
-/* Whether the client of ${handle} may have frozen or died unnoticed, so that it would never receive
- * an item with this many ${deliveries}. Receipts are too costly for a busy client, unless a wrong
- * count could fail the item: clients that die together would use up all of its deliveries. A
- * client that sends no receipts is in doubt only if it has missed a heartbeat. */
+/* Whether the client of ${handle} may have died unnoticed, so that a delivery must not count
+ * towards max_deliveries until the client confirms it. Confirmations (receipts) are costly, so a
+ * recently active client is trusted, except with an item that is redelivered or has only one
+ * attempt. A client that does not support receipts is trusted until it misses a heartbeat. */
 static bool is_in_doubt(const struct dmonitor_core *core, const struct handle *handle,
                         int64_t deliveries)
 {

@@ -82,7 +82,8 @@ bool dmonitor_core_would_specify(const struct dmonitor_core *core,
 	return false;
 }
 
-/* The former values of a setting are kept as a range, so that any number of changes fits. */
+/* Set the setting ${index} to ${value}. An OPEN that specifies a former value must still succeed,
+ * so remember the former values, as a min-max range that needs no allocation. */
 static void change(struct queue *queue, int index, int64_t value)
 {
 	const struct dmonitor_queue_settings before = queue_settings(queue);

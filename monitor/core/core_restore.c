@@ -49,8 +49,7 @@ static bool read_field(const struct core_field *field, const char *text, void *o
 	return false;
 }
 
-/* Parse a field that is not in the object's table. Returns 0, ENOMEM, or EINVAL if it is
- * unknown. */
+/* Parse a field that the core_field table does not list. Returns 0, ENOMEM or EINVAL (unknown). */
 typedef int special_function(void *object, const char *name, const char *text);
 
 /* Read the tab-separated fields of ${text} into ${object}. Returns 0, ENOMEM or EINVAL. */
@@ -258,7 +257,8 @@ static int read_row(struct dmonitor_core *core, char *key, char *text, size_t si
 		*of++ = '\0';
 	if (strcmp(key, "variable") == 0)
 		return read_variable(core, of, text, size_bytes);
-	/* Join the optional fields to the others. A queue's handles and items have none. */
+	/* NUL bytes precede the optional fields; turn them into tabs, so that all fields parse
+	 * alike. Skip the rows of a queue's handles and items, which have no optional fields. */
 	if (strcmp(key, "queue") != 0 || strchr(of, '\t') == NULL)
 		for (int i = 1; i < CORE_SECTIONS && strlen(text) < size_bytes; i++)
 			text[strlen(text)] = '\t';
@@ -304,7 +304,7 @@ static void sort(struct dmonitor_core *core)
 	for (monitor = core->monitors; monitor != NULL; monitor = monitor->hh.next) {
 		HASH_ITER (hh, monitor->conditions, condition, next) {
 			DL_SORT(condition->waiters, by_ticket);
-			/* A "turns" field created this condition, but it has no waiters. */
+			/* read_turn() may have created a condition that has no waiters. */
 			if (condition->users == 0) {
 				HASH_DEL(monitor->conditions, condition);
 				free(condition);
@@ -325,7 +325,7 @@ static bool owns(const struct session *session)
 	return place != NULL;
 }
 
-/* Move the places' times to the new clock, so that the downtime does not count towards timeouts. */
+/* Shift the monitor requests' times to the new clock, so that timeouts exclude the downtime. */
 static void shift_time(struct dmonitor_core *core, int64_t shift_ns)
 {
 	for (struct session *session = core->sessions; session != NULL; session = session->hh.next)
@@ -337,7 +337,7 @@ static void shift_time(struct dmonitor_core *core, int64_t shift_ns)
 		}
 }
 
-/* The previous server may have run with or without --max-hold-ms. */
+/* Apply --max-hold-ms to the restored owners; the previous server's setting may have differed. */
 static void apply_hold_limit(struct dmonitor_core *core)
 {
 	for (struct monitor *monitor = core->monitors; monitor != NULL;
@@ -350,7 +350,7 @@ static void apply_hold_limit(struct dmonitor_core *core)
 	}
 }
 
-/* The state may be older than what clients have seen: end all sessions, and void their caches. */
+/* End all sessions and invalidate their cached variables, as the journal may be outdated. */
 static void end_all(struct dmonitor_core *core)
 {
 	struct session *session, *next;
@@ -378,13 +378,15 @@ void core_go_on(struct dmonitor_core *core, const struct dmonitor_event *start, 
 	queues_restored(core, shift_ns, start->downtime_ns);
 	apply_hold_limit(core);
 	core->stalled_ns = core->now_ns;
-	/* Sessions that hold no monitor expire first, so that no failed client gets a grant. */
+	/* Start the expiry timers of the owners last. Failed waiters then expire before a failed
+	 * owner does, and so are not granted its monitor. */
 	for (int owning = 0; owning < 2; owning++)
 		for (struct session *session = core->sessions; session != NULL;
 		     session = session->hh.next)
 			if (owns(session) == owning)
 				session_restored(core, session, start);
-	/* With a different release rule, a disconnected waiter may now be granted its monitor. */
+	/* Grant the free monitors. A disconnected waiter that the previous server kept waiting may
+	 * qualify now, if this server has a different rule for disconnects. */
 	for (struct monitor *monitor = core->monitors; monitor != NULL; monitor = monitor->hh.next)
 		if (monitor->owner == NULL)
 			monitor_hand_over(core, monitor);

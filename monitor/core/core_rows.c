@@ -118,7 +118,6 @@ static void write_place(struct dmonitor_text *text, const struct place *place)
 	add_number(text, "turn", place->monitor != NULL && place->monitor->turn == place);
 }
 
-/* The variable's raw bytes follow the fields, after a newline. */
 static void write_variable(struct dmonitor_text *text, const struct variable *variable)
 {
 	add_fields(text, core_variable_fields, variable);
@@ -158,7 +157,7 @@ static void add_name(struct dmonitor_text *text, const char *prefix, const char 
 	dmonitor_text_add(text, name, strlen(name));
 }
 
-/* Ids have a fixed width, so that keys sort numerically. printf(3) would double an item's cost. */
+/* Append ${prefix} and ${id}, zero-padded so that keys sort numerically. printf(3) is too slow. */
 static void add_id(struct dmonitor_text *text, const char *prefix, uint64_t id)
 {
 	char digits[] = "00000000000000000000";
@@ -248,7 +247,7 @@ static int emit(struct sink *sink, bool gone)
 	return sink->key.failed || sink->value.failed ? ENOMEM : sink->take(sink->context, &row);
 }
 
-/* Emit the second row of ${item}, if it has one. ${sink} must hold the key of the first row. */
+/* Emit the row with ${item}'s delivery state, if any. ${sink} must hold the item's own key. */
 static int emit_delivery(struct sink *sink, const struct item *item)
 {
 	const bool gone = item->row.gone;
@@ -347,8 +346,8 @@ static void free_object(struct row *row)
 
 enum { FOLDED_ROW = 1, FOLDED_BYTES = 2, FOLDED_STATE = 4 };
 
-/* Keep ${row} for the next fold of the log into the table, unless its object was created and
- * deleted since the last one. */
+/* Remember that ${row} is in the journal's log, so that the next fold (a merge of the log into the
+ * database) writes it. Forget a deleted object that never reached the database. */
 static void note_logged(struct rows *rows, struct row *row)
 {
 	if (row->slot == 0) {
@@ -401,7 +400,8 @@ void dmonitor_core_written(struct dmonitor_core *core)
 
 size_t dmonitor_core_unfolded_count(const struct dmonitor_core *core)
 {
-	/* Only a fold frees a deleted item that is in the table. This keeps them below 1 MiB. */
+	/* Deleted items stay in memory until the log is merged into the database. Counting each 256
+	 * bytes of them as one object forces that merge before they exceed 1 MiB. */
 	return core->rows.count + core->rows.logged_count + core->rows.retained_bytes / 256;
 }
 

@@ -17,7 +17,7 @@ struct row {
 	struct row *next;  /* links the list of changed rows */
 	enum row_kind kind : 8;
 	unsigned slot : 16;  /* 1 + its index in rows->logged; 0: it is not there */
-	unsigned folded : 8; /* FOLDED_* bits: which of the object's rows the journal's table has */
+	unsigned folded : 8; /* FOLDED_* bits: which of the object's rows are in the database */
 	bool changed;        /* the object has changed since the last write */
 	bool written;        /* the journal has this row */
 	bool gone;           /* the object is deleted, and is freed once that is written */
@@ -28,7 +28,7 @@ struct rows {
 	struct row *changed;
 	size_t count, logged_count;
 	size_t retained_bytes; /* the size of the deleted items among the logged objects */
-	struct row *logged[DMONITOR_MAX_UNFOLDED]; /* in the log, but not yet in the table */
+	struct row *logged[DMONITOR_MAX_UNFOLDED]; /* in the log, but not yet in the database */
 	bool core_changed; /* the row "core" needs a commit even if no other row does */
 };
 

@@ -1,4 +1,4 @@
-/* core_timer.h: the core's timers, which are part of the objects that they belong to. */
+/* core_timer.h: the core's timers. Each is embedded in the object that it times. */
 #ifndef DMONITOR_CORE_TIMER_H
 #define DMONITOR_CORE_TIMER_H
 
@@ -7,11 +7,11 @@
 #include <bsd/sys/tree.h>
 
 enum timer_kind {
-	TIMER_DEADLINE, /* a place's ENTER or WAIT times out, or its maximum hold time ends */
+	TIMER_DEADLINE, /* an ENTER or WAIT times out, or an owner reaches the maximum hold time */
 	TIMER_LIFE,     /* a session's lease or reconnect grace period ends */
 	TIMER_QUEUE,    /* a session's pending queue request times out */
-	TIMER_HOLDOFF,  /* the hold-off ends, so the server may grant monitors again */
-	TIMER_HELD      /* a request that waited for its process_id is retried */
+	TIMER_HOLDOFF,  /* the period after a restart in which no monitor is granted ends */
+	TIMER_HELD      /* retry a request that was deferred because its process_id was in use */
 };
 
 struct timer {

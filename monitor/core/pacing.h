@@ -1,4 +1,4 @@
-/* pacing.h: when the server commits and serves its timers. The simulated server follows it too. */
+/* pacing.h: how often the real and the simulated server commit changes and run timers. */
 #ifndef DMONITOR_PACING_H
 #define DMONITOR_PACING_H
 
@@ -7,22 +7,22 @@
 /* The maximum number of replies that a peer may leave unread. */
 enum { UNREAD_ANSWERS = 1000 };
 
-/* Under continuous input, the server checks its timers every MESSAGES_BEFORE_LOOK messages. It
- * serves them after MESSAGES_BEFORE_TIME messages, or when they are LATE_NS overdue. */
+/* Under continuous input, the server checks every MESSAGES_BEFORE_LOOK messages whether a timer is
+ * LATE_NS overdue. It runs the due timers if so, and in any case after MESSAGES_BEFORE_TIME. */
 enum { MESSAGES_BEFORE_TIME = 1000, MESSAGES_BEFORE_LOOK = 64 };
 #define LATE_NS (100 * DMONITOR_NS_PER_MS)
 
-/* Limits on the replies that wait for one commit. Continuous input must not delay them for ever,
- * and they must stay well below the limits on a peer's unread replies. */
+/* Replies are held back until the journal commits. These limits force a commit, so that continuous
+ * input neither delays replies for ever nor exceeds a peer's limit of unread replies. */
 enum { BATCH_ARRIVALS = UNREAD_ANSWERS / 2, BATCH_PEER_BYTES = 64 << 10 };
 
-/* A group commit ends at this number of changed objects. One batch of items can reach it. */
+/* Commit as soon as this many objects have changed, which one batch of items can cause. */
 enum { COMMIT_CHANGES = 1000 };
 
 /* A change without a reply, such as an asynchronous exit, waits this long to share a commit. */
 #define COMMIT_DELAY_NS (2 * DMONITOR_NS_PER_MS)
 
-/* How long a commit may stay in the log of a journal file before it is folded into the table. */
+/* How long a commit may stay in a journal's -log file before it is merged into the database. */
 #define FOLD_NS (100 * DMONITOR_NS_PER_MS)
 
 /* The default of --outage-ms with a journal. */

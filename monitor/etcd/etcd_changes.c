@@ -1,16 +1,15 @@
-/* etcd_changes.c: see etcd_changes.h. */
+/* etcd_changes.c: writes changed rows to etcd, split into transactions that fit its limits. */
 #include "etcd_changes.h"
 
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-/* By default, etcd limits a transaction to 128 operations, so rows are nested in groups. It also
- * limits a request to 1.5 MiB, which must hold a piece in base64. GROUPS keeps a transaction well
- * within the time limit of a request. */
+/* Limits on one transaction. By default etcd allows 128 operations, so rows go into nested
+ * transactions of GROUP_ROWS each; at most GROUPS of those, to avoid a timeout. PIECE_BYTES of
+ * data, once in base64, fit etcd's default request limit of 1.5 MiB. */
 enum { GROUP_ROWS = 60, GROUPS = 20, PIECE_BYTES = 1100000 };
 
-/* The approximate size of the JSON around each row. */
 enum { ROW_JSON_BYTES = 48 };
 
 struct collector {
@@ -58,7 +57,7 @@ static const struct dmonitor_kept_row *cut(const struct store *store,
 	return rows;
 }
 
-/* Halve later transactions if ${result} shows that etcd's limit is lower; false if not. */
+/* If ${result} says that a transaction was too large, halve our limit. True: try again. */
 static bool shrink(struct store *store, int result)
 {
 	if (result == E2BIG && GROUPS >> store->row_halvings > 1)
@@ -70,7 +69,7 @@ static bool shrink(struct store *store, int result)
 	return true;
 }
 
-/* Store ${operations}, which are then freed, where the next leader finds them. */
+/* Stage ${operations} under the key pieces/${number} without executing them, and free them. */
 static int put_piece(struct store *store, size_t number, struct dmonitor_text *operations)
 {
 	struct dmonitor_text put = { .failed = operations->failed };
@@ -83,7 +82,8 @@ static int put_piece(struct store *store, size_t number, struct dmonitor_text *o
 	return store_take_turn(store, &put);
 }
 
-/* If ${pieces} is set, rows that exceed one transaction are staged as pieces and counted there. */
+/* Write ${rows} to etcd. If they need several transactions and ${pieces} is not NULL, only stage
+ * those transactions with put_piece(), and count them in *${pieces}. */
 static int write_rows(struct store *store, const struct dmonitor_kept_row *rows, size_t *pieces)
 {
 	while (rows != NULL) {
@@ -109,7 +109,7 @@ int etcd_changes_apply(struct store *store, const struct dmonitor_kept_row *rows
 	return write_rows(store, rows, NULL);
 }
 
-/* Write the ${rows} of the pieces, and delete the pieces. */
+/* Write the staged ${rows} to their real keys, and delete the staged copies under pieces/. */
 static int apply_pieces(struct store *store, const struct dmonitor_kept_row *rows)
 {
 	struct dmonitor_text clear = { .length = 0 };
@@ -125,7 +125,7 @@ static int apply_pieces(struct store *store, const struct dmonitor_kept_row *row
 int etcd_changes_commit(struct store *store, const struct dmonitor_kept_row *rows)
 {
 	size_t pieces = 0;
-	/* A call that ran out of memory may have committed the pieces already. */
+	/* Skip the write if an earlier call committed the rows and then ran out of memory. */
 	int result = store->leader.pieces > 0 ? 0 : write_rows(store, rows, &pieces);
 
 	if (result == 0 && pieces > 0) {

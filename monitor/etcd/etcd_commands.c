@@ -1,4 +1,4 @@
-/* etcd_commands.c: see etcd_commands.h. */
+/* etcd_commands.c: implements --backup, --restore and --step-down for a journal in etcd. */
 #include "etcd_commands.h"
 
 #include <errno.h>
@@ -30,11 +30,11 @@ static int retry(struct store *store, int (*attempt)(struct etcd_leader *leader)
 
 /* ----- Backup ----- */
 
-/* Read everything in one transaction, as compaction could remove the revision between pages. */
+/* Read the whole journal in one transaction. A compaction could invalidate a paged read. */
 static int read_snapshot(struct store *store, cJSON **snapshot)
 {
 	struct dmonitor_text reads = { .length = 0 };
-	/* Check that the member responds before waiting long for it. */
+	/* Check with a quick request that etcd responds, as the read has a long timeout. */
 	const int result = etcd_poll(&store->leader);
 
 	if (result != 0)
@@ -86,8 +86,8 @@ static int poll_and_lead(struct etcd_leader *leader)
 	return result != 0 ? result : etcd_lead(leader);
 }
 
-/* Become the leader. A running server keeps writing, whereas the lease of a crashed one expires,
- * although its last transaction may still be in flight. */
+/* Become the leader, waiting for a crashed server's lease to expire. Return EBUSY if the current
+ * leader writes twice: one write may be a crashed server's last, but two show that it is alive. */
 static int lock_journal(struct store *store, char *sentence)
 {
 	const int64_t begin_ns = dmonitor_clock_now_ns(), turns = store->leader.turn.version;
@@ -104,7 +104,8 @@ static int lock_journal(struct store *store, char *sentence)
 	return result;
 }
 
-/* The old rows keep their space until the next compaction, and etcd fills its pages only partly. */
+/* Return EDQUOT unless ${rows} fit etcd's quota in addition to the old rows, which keep their space
+ * until a compaction. Sizes are doubled because etcd fills its pages only partly. */
 static int check_quota(struct store *store, const struct dmonitor_kept_row *rows, char *sentence)
 {
 	enum { ROW_OVERHEAD_BYTES = 64 };
@@ -129,7 +130,7 @@ static int replace_rows(struct store *store, const struct dmonitor_kept_row *row
 	struct dmonitor_text clear = { .length = 0 };
 	int result;
 
-	/* A new identity keeps clients from using the replaced state's shared memory. */
+	/* Force a new server identity, so that clients do not reuse their old shared memory. */
 	store->number[0] = '\0';
 	result = store_write_format(store, STORE_RESTORING);
 	if (result != 0)
@@ -196,7 +197,7 @@ static int await_takeover(struct store *store, const struct etcd_key *old, char 
 			    "the server on %s is no longer active, but no other server has taken "
 			    "over yet; check the logs of the standbys",
 			    old->value);
-		/* The request expires with this command. */
+		/* Keep the step-down request alive: its key is attached to our lease. */
 		etcd_members_renew(leader->members, leader->lease);
 		store_pause();
 	}

@@ -1,4 +1,4 @@
-/* etcd_http.c: see etcd_http.h. */
+/* etcd_http.c: an HTTP client for etcd's JSON gateway, based on libcurl. */
 #include "etcd_http.h"
 
 #include <errno.h>
@@ -23,8 +23,8 @@ enum { PLACE_BYTES = 512, CONNECT_MS = 5000, POLL_MS = 20, FAULT_BYTES = 1024 };
 struct etcd_http {
 	CURL *curl;
 	CURLM *multi;
-	struct dmonitor_tls_context *tls; /* NULL: libcurl reads the files */
-	const void *tls_version; /* NULL unless the present request has opened a connection */
+	struct dmonitor_tls_context *tls; /* NULL: libcurl loads the certificate files itself */
+	const void *tls_version; /* the certificates used if this request has connected, or NULL */
 	char place[PLACE_BYTES]; /* http://HOST:PORT */
 	struct etcd_login own_login, *login;
 	etcd_wait_function *wait;
@@ -117,7 +117,7 @@ static int send_once(void *context, char *to, char *from, int to_port, int from_
 	return CURL_PREREQFUNC_OK;
 }
 
-/* Keep an upload from disappearing into the socket buffer, where its progress is invisible. */
+/* Limit the unsent data in ${socket}, so that libcurl's upload counter shows the real progress. */
 static int limit_unsent(void *context, curl_socket_t socket, curlsocktype purpose)
 {
 	const int unsent_bytes = 64 * 1024;
@@ -149,8 +149,8 @@ static CURLcode apply_certificates(CURL *curl, void *ssl_ctx, void *context)
 	return http->tls_version != NULL ? CURLE_OK : CURLE_SSL_CERTPROBLEM;
 }
 
-/* Renew the files and check the host as tls+tcp:// does. libcurl reports files that are unusable
- * from the start. */
+/* Configure TLS from the ETCDCTL_* variables. Prefer our own TLS context, which reloads renewed
+ * certificates and checks the host name. If it cannot load the files, libcurl reports why. */
 static void set_certificates(struct etcd_http *http)
 {
 	const char *cert = etcd_variable("ETCDCTL_CERT"), *key = etcd_variable("ETCDCTL_KEY");
@@ -171,10 +171,10 @@ static void set_certificates(struct etcd_http *http)
 		curl_easy_setopt(curl, CURLOPT_SSL_CTX_DATA, http);
 	}
 #if CURL_AT_LEAST_VERSION(7, 87, 0)
-	curl_easy_setopt(curl, CURLOPT_CA_CACHE_TIMEOUT, 0L); /* the files may be replaced */
+	curl_easy_setopt(curl, CURLOPT_CA_CACHE_TIMEOUT, 0L); /* the CA file may be replaced */
 #endif
 	curl_easy_setopt(curl, CURLOPT_SSL_SESSIONID_CACHE, 0L);
-	curl_easy_setopt(curl, CURLOPT_KEYPASSWD, ""); /* OpenSSL would prompt for it */
+	curl_easy_setopt(curl, CURLOPT_KEYPASSWD, ""); /* never prompt for a passphrase */
 	if (paths[TLS_CA] != NULL) {
 		curl_easy_setopt(curl, CURLOPT_CAINFO, for_curl[TLS_CA]);
 		curl_easy_setopt(curl, CURLOPT_CAPATH, NULL);
@@ -312,14 +312,14 @@ static const struct {
 	{ CURLE_COULDNT_CONNECT, ECONNREFUSED, "" },
 	{ CURLE_OPERATION_TIMEDOUT, ETIMEDOUT, "" },
 	{ CURLE_OUT_OF_MEMORY, ENOMEM, "" },
-	{ CURLE_WRITE_ERROR, ENOMEM, "" }, /* take() has refused the response */
+	{ CURLE_WRITE_ERROR, ENOMEM, "" }, /* take() had no room for the response */
 	{ CURLE_URL_MALFORMAT, EINVAL, "expected HOST:PORT" },
 	{ CURLE_SSL_CERTPROBLEM, EACCES,
 	  "check ETCDCTL_CERT and ETCDCTL_KEY, which must not be encrypted" },
 	{ CURLE_SSL_CACERT_BADFILE, EACCES, "check ETCDCTL_CACERT" },
 };
 
-/* libcurl's codes do not distinguish these. The first match applies. */
+/* Advice for TLS errors, by message text, as libcurl's codes are too coarse. First match wins. */
 static const struct {
 	const char *text, *remedy;
 } tls_errors[] = {
@@ -389,8 +389,8 @@ static int etcd_refusal(int code)
 	return listed || code == 0 ? results[code] : ECONNABORTED;
 }
 
-/* etcd's codes are ambiguous, so its own client also distinguishes errors by their texts.
- * EKEYEXPIRED asks for a new token. */
+/* The etcd errors that are recognised by their text, because their gRPC codes are ambiguous. The
+ * result EKEYEXPIRED makes the caller log in again. */
 static const struct {
 	const char *text;
 	int result;
@@ -409,7 +409,7 @@ static const struct {
 	{ "Not Found", EPROTO, "" },
 };
 
-/* An error from etcd's HTTP server, from a proxy, or from another program. */
+/* Translate a response that has no gRPC status, such as a proxy's error, to an errno value. */
 static int read_http_error(struct etcd_http *http)
 {
 	char message[80];
@@ -449,7 +449,7 @@ static int read_refusal(struct etcd_http *http, const cJSON *response)
 
 	if (code == NULL || code->valueint == 0 || message == NULL)
 		return read_http_error(http);
-	if (strncmp(http->place, "https", 5) == 0 && /* the gateway's text varies with timing */
+	if (strncmp(http->place, "https", 5) == 0 && /* one TLS failure gives either message */
 	    (strstr(message, "connection") != NULL || strstr(message, "tls:") != NULL))
 		return fail(http, ECONNABORTED, message,
 		            "if this persists, etcd refuses its own gateway: its --cert-file needs "
@@ -522,14 +522,14 @@ int etcd_http_ask(struct etcd_http *http, const char *path, const char *request,
 	struct etcd_login *login = http->login;
 	const bool may_sign_in = etcd_variable("ETCDCTL_USER") != NULL && login->signer == NULL;
 
-	/* Tokens expire, and each change to etcd's users or roles invalidates a JWT. */
+	/* Retry with a new token if ours has expired or a change of roles has invalidated it. */
 	for (int attempt = 0; attempt < 3; attempt++) {
 		const bool needs_token = may_sign_in && login->header == NULL && !login->disabled;
 		int result = needs_token ? sign_in(http) : 0;
 
 		if (result == 0)
 			result = post(http, path, request, response);
-		/* A rebuilt etcd blocks requests that carry a token of its predecessor. */
+		/* Also drop the token after timeouts: a rebuilt etcd hangs on old tokens. */
 		if (result == EKEYEXPIRED || (result == ETIMEDOUT && ++login->timeouts > 2))
 			etcd_login_set(login, NULL);
 		if (result != EKEYEXPIRED || !may_sign_in)

@@ -42,7 +42,7 @@ struct etcd_http;
 /* Create a connection to ${endpoint}, which is [http[s]://]HOST:PORT. Credentials come from
  * etcdctl's environment variables. Requests have no time limit. */
 int etcd_http_open(const char *endpoint, struct etcd_http **http);
-void etcd_http_close(struct etcd_http *http); /* may be NULL */
+void etcd_http_close(struct etcd_http *http); /* ${http} may be NULL */
 
 /* Whether to keep waiting for a request that has transferred no byte for ${stalled_ns}. */
 typedef bool etcd_wait_function(void *context, int64_t stalled_ns);
@@ -55,8 +55,9 @@ void etcd_http_join(struct etcd_http *http, struct etcd_http *first, etcd_wait_f
 /* Replace a token that will expire soon. Other connections use the old one meanwhile. */
 int etcd_http_refresh_token(struct etcd_http *http);
 
-/* For gRPC calls beside ${http}: get the authentication token, which is NULL if none is needed, and
- * translate a call's status to a result and a fault. EKEYEXPIRED asks to ${renew} the token. */
+/* For callers that use gRPC directly. etcd_http_token() gets the authentication token (NULL if none
+ * is needed). etcd_http_refusal() translates a gRPC status to an errno value and records the
+ * message; after EKEYEXPIRED, get the token again with ${renew} set. */
 int etcd_http_token(struct etcd_http *http, bool renew, const char **token);
 int etcd_http_refusal(struct etcd_http *http, int code, const char *message);
 
@@ -69,7 +70,7 @@ int etcd_http_get(struct etcd_http *http, const char *path, const char **text);
 /* POST ${request} to ${path}, such as kv/txn. The caller frees *${response} with cJSON_Delete(). */
 int etcd_http_ask(struct etcd_http *http, const char *path, const char *request, cJSON **response);
 
-/* The message of the last failure; and the advice in it, as a static string, "" or NULL. */
+/* Return the last failure's full message, or only its advice (a static string, "" or NULL). */
 const char *etcd_http_fault(const struct etcd_http *http);
 const char *etcd_http_remedy(const struct etcd_http *http);
 

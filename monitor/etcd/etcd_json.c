@@ -1,11 +1,10 @@
-/* etcd_json.c: see etcd_json.h. */
+/* etcd_json.c: builds the JSON of etcd transactions, and parses their responses. */
 #include "etcd_json.h"
 
 #include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
 
-/* Append ${bytes} as a JSON string in base64. */
 static void add_value(struct dmonitor_text *text, const void *bytes, size_t size_bytes)
 {
 	char *encoded;
@@ -17,7 +16,7 @@ static void add_value(struct dmonitor_text *text, const void *bytes, size_t size
 	dmonitor_text_add(text, "\"", 1);
 }
 
-/* Append the key NAME/${prefix}${rest} or, with ${next}, its immediate successor. */
+/* Append the key NAME/${prefix}${rest}. ${next} adds a NUL, giving the next key in sort order. */
 static void add_key(struct dmonitor_text *text, const char *name, const char *prefix,
                     const char *rest, bool next)
 {
@@ -122,7 +121,7 @@ const cJSON *etcd_range_of(const cJSON *transaction, int number)
 	return cJSON_GetObjectItem(cJSON_GetArrayItem(responses, number), "response_range");
 }
 
-/* etcd omits empty fields. */
+/* Return the string ${field} of ${pair}, or "" if it is missing: etcd omits empty fields. */
 static const char *text_of(const cJSON *pair, const char *field)
 {
 	const char *text = cJSON_GetStringValue(cJSON_GetObjectItem(pair, field));

@@ -1,7 +1,5 @@
-/*
- * etcd_json.h: the JSON of etcd's transactions and their responses. All keys are relative to the
- * journal's ${name}. The etcd_add_ functions append an element to a list, after a comma if needed.
- */
+/* etcd_json.h: the JSON of etcd's transactions and their responses. All keys are relative to the
+ * journal's ${name}. Each etcd_add_*() appends an operation or a condition to a JSON ${list}. */
 #ifndef DMONITOR_ETCD_JSON_H
 #define DMONITOR_ETCD_JSON_H
 
@@ -17,7 +15,7 @@ void etcd_add_unchanged(struct dmonitor_text *list, const char *name, const char
 void etcd_add_row(struct dmonitor_text *list, const char *name, const char *prefix,
                   const struct dmonitor_row *row);
 
-/* Put a text, attached to ${lease} unless that is 0. */
+/* Set ${key} to the string ${value}. The key expires with ${lease}, unless that is 0. */
 void etcd_add_put(struct dmonitor_text *list, const char *name, const char *key, const char *value,
                   int64_t lease);
 
@@ -36,7 +34,7 @@ void etcd_add_group(struct dmonitor_text *list, struct dmonitor_text *group);
 /* The result of the read operation at index ${number} of a transaction. */
 const cJSON *etcd_range_of(const cJSON *transaction, int number);
 
-/* A key with a short text as its value. All is zero if it does not exist. */
+/* The metadata and short string value of an etcd key. All members are 0 if it does not exist. */
 struct etcd_key {
 	int64_t revision, version, lease;
 	char value[128];
@@ -44,8 +42,9 @@ struct etcd_key {
 
 struct etcd_key etcd_key_of(const cJSON *transaction, int number);
 
-/* Pass a key-value ${pair} to ${take}, without NAME/${prefix}, and without a value if it is
- * ${deleted}. A NUL follows the value. Returns ENOMEM, EINVAL or the result of ${take}. */
+/* Decode the key-value ${pair} and pass it to ${take} as a row, with NAME/${prefix} cut off the
+ * key. The value ends in a NUL, or is NULL if ${deleted}. Returns ENOMEM, EINVAL or ${take}'s
+ * result. */
 int etcd_take_pair(const cJSON *pair, const char *name, const char *prefix, bool deleted,
                    dmonitor_row_function *take, void *context);
 

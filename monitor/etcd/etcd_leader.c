@@ -1,4 +1,4 @@
-/* etcd_leader.c: see etcd_leader.h. */
+/* etcd_leader.c: elects the active server through etcd, and lets only that server write. */
 #include "etcd_leader.h"
 
 #include <errno.h>
@@ -68,7 +68,8 @@ static int commit(struct etcd_leader *leader, struct dmonitor_text *text, cJSON 
 	return post(leader, "kv/txn", text, 0, response);
 }
 
-/* No key has a negative revision, but etcd checks permissions before conditions. */
+/* Request the deletion of all our keys, on a condition that is never true (revision -1). etcd
+ * checks permissions before conditions, so this tests write access and deletes nothing. */
 int etcd_check_permission(struct etcd_leader *leader)
 {
 	struct dmonitor_text text = begin(leader, "turn", -1);
@@ -144,14 +145,14 @@ int etcd_volunteer(struct etcd_leader *leader)
 	return commit(leader, &text, NULL);
 }
 
-/* A request that is older than the claim was meant for an earlier leader. */
+/* Ignore a step-down request that predates the leader key: it was meant for an earlier leader. */
 bool etcd_has_successor(const struct etcd_leader *leader)
 {
 	return leader->step_down.revision > leader->claim.revision &&
 	       leader->step_down.value[0] != '\0';
 }
 
-/* The successor gets a head start, which is limited because it may have failed. */
+/* Whether to let the standby chosen by --step-down lead. It may have died, so this times out. */
 static bool must_yield(const struct etcd_leader *leader)
 {
 	char process[PROCESS_BYTES];
@@ -163,7 +164,8 @@ static bool must_yield(const struct etcd_leader *leader)
 
 /* ----- Leading ----- */
 
-/* Only our current lease counts: a delayed claim under an earlier one would expire unnoticed. */
+/* Whether we hold the leader key. A key under an earlier lease of ours does not count, because we
+ * no longer renew that lease. */
 static bool claim_is_ours(const struct etcd_leader *leader)
 {
 	return leader->lease != 0 && leader->claim.lease == leader->lease;
@@ -214,7 +216,7 @@ static int put_claim(struct etcd_leader *leader)
 	return result != 0 ? result : etcd_poll(leader);
 }
 
-/* A leader key that was overwritten by hand has no lease, and would never expire. */
+/* Delete the leader key. Needed if it was written by hand: without a lease it never expires. */
 static int delete_claim(struct etcd_leader *leader)
 {
 	struct dmonitor_text text = begin(leader, NULL, 0);
@@ -223,14 +225,14 @@ static int delete_claim(struct etcd_leader *leader)
 	return commit(leader, &text, NULL);
 }
 
-/* The previous leader may not know yet that it has lost the key. */
+/* Set fence_ns, the time until which the previous leader may still believe that it leads. */
 static int set_fence(struct etcd_leader *leader)
 {
 	int result = 0;
 
 	if (leader->rival.revision > leader->turn.revision ||
 	    (leader->phase == ETCD_NO_PHASE && leader->server.revision != 0)) {
-		/* The rival may be release 0.2.0, which replies while it can renew its lease. */
+		/* It may be a 0.2.0 server, which serves clients until it loses its lease. */
 		result = revoke_lease(leader, leader->rival.lease);
 		leader->fence_ns = dmonitor_clock_boot_ns() + ETCD_FENCE_NS;
 	} else if (leader->phase != ETCD_STOPPED && leader->turn.revision != 0) {
@@ -262,7 +264,8 @@ void etcd_resign(struct etcd_leader *leader)
 
 	leader->leads = false;
 	leader->phase = ETCD_STOPPED;
-	/* This turn spares the next leader its wait, so our own wait must be over. */
+	/* Publish the phase "stopped", which lets the next leader serve clients at once. That is
+	 * safe only after fence_ns, when our own predecessor has certainly stopped replying. */
 	if (led && dmonitor_clock_boot_ns() >= leader->fence_ns)
 		etcd_take_turn(leader, &(struct dmonitor_text){ .length = 0 });
 	revoke_lease(leader, leader->lease);

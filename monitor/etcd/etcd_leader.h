@@ -3,9 +3,9 @@
  * turns: transactions that succeed only for the leader, and only once however often they are sent.
  *
  *   NAME/leader     the leader's host and pid, under its lease
- *   NAME/turn       "PIECES PHASE", rewritten by each turn; release 0.2.0 writes no phase
+ *   NAME/turn       "PIECES PHASE" (see struct etcd_leader), set by each turn; 0.2.0 omits PHASE
  *   NAME/server     "FORMAT IDENTITY"
- *   NAME/step-down  an operator's request: empty, until a standby enters itself as the successor
+ *   NAME/step-down  an operator's request: empty, until a standby adds its name as successor
  *
  * Each function makes one attempt, and returns a result of etcd_http.h. ESTALE means that this
  * process is not the leader. Times are from dmonitor_clock_boot_ns(), which includes system
@@ -17,8 +17,9 @@
 #include "etcd_json.h"
 #include "etcd_members.h"
 
-/* The leader renews its lease and takes a turn at least every RENEW, and replies to clients only
- * within TRUSTED of both. The next leader replies no earlier than FENCE after the last turn. */
+/* The leader renews its lease and writes to etcd at least every ETCD_RENEW_NS. It replies to
+ * clients only if both succeeded within the last ETCD_TRUSTED_NS. A new leader waits ETCD_FENCE_NS
+ * after its predecessor's last write, so the two never reply at the same time. */
 #define ETCD_RENEW_NS   INT64_C(600000000)
 #define ETCD_TRUSTED_NS INT64_C(1900000000)
 #define ETCD_FENCE_NS   INT64_C(2000000000)
@@ -28,17 +29,17 @@ enum etcd_phase { ETCD_STARTING, ETCD_ACTIVE, ETCD_STOPPED, ETCD_NO_PHASE };
 struct etcd_leader {
 	struct etcd_members *members;
 	const char *name;
-	struct etcd_key claim, turn, server, step_down; /* as last seen */
-	struct etcd_key rival;                          /* the last claim of another process */
-	int64_t turn_seen_ns; /* when etcd_poll() first saw the latest turn */
-	size_t pieces;        /* committed, but not yet applied to the rows */
+	struct etcd_key claim, turn, server, step_down; /* as last read; claim is NAME/leader */
+	struct etcd_key rival;                          /* NAME/leader of the last other leader */
+	int64_t turn_seen_ns; /* when etcd_poll() last saw NAME/turn change */
+	size_t pieces;        /* number of committed keys in NAME/pieces/ to apply */
 	enum etcd_phase phase;
 	int64_t lease;
 	int64_t renewed_ns; /* when the last successful renewal was sent */
 	int64_t fence_ns;   /* the previous leader may reply to clients until then */
 	bool leads;
-	bool foreign_writes; /* another program wrote to etcd between two turns */
-	bool rolled_back;    /* etcd has lost a turn that it had confirmed */
+	bool foreign_writes; /* another program wrote to etcd between two of our writes */
+	bool rolled_back;    /* etcd has lost a write that it had confirmed */
 };
 
 /* Run ${operations}, which are then freed, in a transaction. ${response} may be NULL. */
@@ -57,10 +58,11 @@ int etcd_lead(struct etcd_leader *leader);
 /* Let the next server lead. No reply may be sent to a client afterwards. */
 void etcd_resign(struct etcd_leader *leader);
 
-/* Run ${operations} in one turn. After a temporary error the same turn must be repeated. */
+/* Run ${operations} if we still lead. After a temporary error, retry with the same operations. */
 int etcd_take_turn(struct etcd_leader *leader, const struct dmonitor_text *operations);
 
-/* A handover: the operator requests it, a standby volunteers, and the leader checks for one. */
+/* A handover: the operator requests it, a standby volunteers, and the leader checks for a
+ * volunteer. */
 int etcd_request_step_down(struct etcd_leader *leader);
 int etcd_volunteer(struct etcd_leader *leader);
 bool etcd_has_successor(const struct etcd_leader *leader);

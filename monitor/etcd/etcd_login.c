@@ -1,4 +1,4 @@
-/* etcd_login.c: see etcd_login.h. */
+/* etcd_login.c: builds etcd's login request, and stores the resulting token and its expiry. */
 #include "etcd_login.h"
 
 #include <stdio.h>
@@ -25,7 +25,7 @@ char *etcd_login_request(const char *user)
 	return request;
 }
 
-/* The seconds until a JWT (RFC 7519) expires. 0 for a simple token, which each use extends. */
+/* Return the seconds until a JWT (RFC 7519) expires, or 0 for a token without a fixed expiry. */
 static int64_t lifetime_s(const char *token)
 {
 	char encoded[CLAIMS_BYTES], decoded[CLAIMS_BYTES];

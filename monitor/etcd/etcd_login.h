@@ -13,8 +13,7 @@ struct etcd_login {
 	const void *signer; /* the connection that is signing in, or NULL */
 };
 
-/* The request for a token for ${user}, which is NAME or NAME:PASSWORD. The caller frees it. NULL if
- * memory runs out. */
+/* Return the malloc'd JSON login request for ${user} (NAME or NAME:PASSWORD); NULL: no memory. */
 char *etcd_login_request(const char *user);
 
 /* Replace the token. ${token} may be NULL. */

@@ -1,4 +1,4 @@
-/* etcd_members.c: see etcd_members.h. */
+/* etcd_members.c: sends each request to one etcd member, and switches members after a failure. */
 #include "etcd_members.h"
 
 #include <errno.h>
@@ -12,14 +12,14 @@
 
 enum { STALL_MS = 1000, PLACE_BYTES = 300 };
 
-/* A proxy can buffer a whole request, which hides its progress. Assume at least this speed. */
+/* The upload speed that timeouts allow for, because a buffering proxy hides the real progress. */
 enum { SLOWEST_BYTES_PER_MS = 50 };
 
 /* One connection to each member, for one request at a time. */
 struct channel {
 	struct etcd_members *members;
 	struct etcd_http **connections;
-	size_t timeouts;  /* since the last fast response */
+	size_t timeouts;  /* number of timeouts since the last fast response */
 	int64_t extra_ms; /* added to the time limit of the present request */
 };
 
@@ -36,7 +36,7 @@ static bool keep_waiting(void *context, int64_t stalled_ns)
 {
 	const struct channel *channel = context;
 	const struct etcd_members *members = channel->members;
-	/* If all members keep timing out, the cluster may only be slow. */
+	/* Wait longer once every member has timed out twice: the cluster may just be slow. */
 	const int64_t limit_ms = channel->timeouts < 2 * members->count ? STALL_MS : 4 * STALL_MS;
 
 	if (stalled_ns / DMONITOR_NS_PER_MS >= limit_ms + channel->extra_ms)
@@ -54,7 +54,7 @@ static int open_channel(struct etcd_members *members, struct channel *channel, c
 		return ENOMEM;
 	for (size_t i = 0; i < members->count; i++) {
 		const size_t length = strcspn(list, ",");
-		/* The colons inside the brackets of an IPv6 address are not followed by a port. */
+		/* An address that ends in ']' is IPv6 without a port, despite its colons. */
 		const bool has_port = memchr(list, ':', length) != NULL && list[length - 1] != ']';
 		char place[PLACE_BYTES];
 
@@ -117,7 +117,7 @@ static int post(struct channel *channel, const char *path, const char *request, 
 	const size_t member = members->current;
 	struct etcd_http *http = channel->connections[member];
 	const int64_t begin_ns = dmonitor_clock_now_ns();
-	/* The lease could expire during a login, so renewals never wait for a refresh. */
+	/* Refresh the token, except before a lease renewal, which a slow login would delay. */
 	int result = channel == &members->requests ? etcd_http_refresh_token(http) : 0;
 
 	if (result == 0)
@@ -164,7 +164,7 @@ int etcd_members_renew(struct etcd_members *members, int64_t lease)
 	if (result == 0 && etcd_number(cJSON_GetObjectItem(response, "result"), "TTL") <= 0)
 		result = ESTALE;
 	cJSON_Delete(response);
-	if (result != 0) /* a concurrent request is probably lost, not slow */
+	if (result != 0) /* a pending request is probably lost too, so shorten its timeout */
 		members->requests.extra_ms = 0;
 	return result;
 }

@@ -10,10 +10,10 @@ struct etcd_members;
  * during all requests. Returns 0 or ENOMEM. */
 int etcd_members_open(const char *list, bool encrypted, void (*on_wait)(void *context),
                       void *context, struct etcd_members **members);
-void etcd_members_close(struct etcd_members *members); /* may be NULL */
+void etcd_members_close(struct etcd_members *members); /* ${members} may be NULL */
 
-/* Call etcd_http_ask() on the current member. It times out after 1 s plus ${work_ms} without
- * progress. After a temporary error, it may have been executed, and the next member is used. */
+/* Call etcd_http_ask() on the current member; time out after 1 s plus ${work_ms} without progress.
+ * After a temporary error, etcd may have executed the request; later calls use the next member. */
 int etcd_members_post(struct etcd_members *members, const char *path, const char *request,
                       int64_t work_ms, cJSON **response);
 

@@ -1,4 +1,4 @@
-/* etcd_store.c: see etcd_store.h. */
+/* etcd_store.c: retries, lease renewal, paged reads and compaction for a journal in etcd. */
 #include "etcd_store.h"
 
 #include <errno.h>
@@ -13,13 +13,14 @@
 
 enum { NEARLY_FULL_PERCENT = 75 };
 
-/* For each page, etcd counts all remaining keys. A fixed number of pages keeps that work linear. */
+/* Rows are read in pages, which grow to about 1/PAGES of the rows. etcd counts all remaining keys
+ * for each page, so pages of a fixed size would take quadratic time. */
 enum { PAGES = 16, FIRST_PAGE_ROWS = 1000 };
 
-/* A page's JSON may have PAGE_BYTES plus a fraction of the previous pages. */
+/* One response is limited to PAGE_BYTES plus 1/PAGE_DIVISOR of the JSON that was read so far. */
 enum { PAGE_BYTES = 2 << 20, PAGE_DIVISOR = 32, ROW_JSON_BYTES = 128 };
 
-/* The time that etcd gets to prepare a page. */
+/* The extra timeout for reading a page of rows: PAGE_MS, plus 1 ms per PAGE_ROWS_PER_MS rows. */
 enum { PAGE_MS = 2000, PAGE_ROWS_PER_MS = 10 };
 
 #define RETRY_NS   (50 * DMONITOR_NS_PER_MS)
@@ -90,7 +91,7 @@ void store_report(struct store *store, int result)
 	const char *text = store->leader.leads
 	                       ? "etcd is not responding; clients get no replies until it recovers"
 	                       : "cannot reach etcd; retrying";
-	/* An outage may begin with a refused connection and last because of a bad certificate. */
+	/* Log each distinct piece of advice once, because the cause of an outage can change. */
 	const char *remedy = result == 0 ? NULL : fault_of(store, result)->remedy;
 	const bool is_known = remedy == NULL || strstr(store->remedies, remedy) != NULL;
 	const size_t length = result == 0 ? 0 : strlen(store->remedies);
@@ -102,7 +103,7 @@ void store_report(struct store *store, int result)
 		store->denied_ns = 0;
 	if (result == EACCES && store->denied_ns == 0)
 		store->denied_ns = dmonitor_clock_boot_ns();
-	/* A write that was retried is slow for the reason that is already in the log. */
+	/* Do not log an error twice, nor a slow write (ETIME) that a logged error explains. */
 	if ((logged_error == store->logged_error && is_known) ||
 	    (result == ETIME && store->logged_error != 0) || is_command(store))
 		return;
@@ -124,8 +125,8 @@ void store_report(struct store *store, int result)
 		measure_usage(store);
 }
 
-/* Access that worked before may be interrupted only briefly, as when an operator edits a role.
- * A new password needs a restart. */
+/* If our credentials worked before, tolerate EACCES for GIVE_UP_NS: an operator may be editing a
+ * role. Then give up, because only a restart can supply a new password. */
 bool store_is_misconfigured(const struct store *store, int result)
 {
 	return result == EINVAL || result == EMSGSIZE || result == E2BIG ||
@@ -138,7 +139,7 @@ bool store_is_misconfigured(const struct store *store, int result)
 bool store_retry(struct store *store, int *result)
 {
 	const int64_t now_ns = dmonitor_clock_boot_ns();
-	/* A leader that has its lease but cannot write gives up, unless standbys would fail too. */
+	/* Retry without a time limit if a standby that took over would get the same error. */
 	const bool affects_all =
 	    store->renewal_result != 0 || *result == EDQUOT || *result == EBUSY;
 
@@ -184,7 +185,7 @@ void store_renew(void *context)
 		set_suspended(store, true);
 	if (leader->phase == ETCD_ACTIVE && store->logged_error == 0 &&
 	    now_ns - store->confirmed_ns > ETCD_TRUSTED_NS)
-		store->journal.wishes.health->state = JOURNAL_UNAVAILABLE; /* a slow write */
+		store->journal.wishes.health->state = JOURNAL_UNAVAILABLE; /* a write is overdue */
 	if (store->renewing || now_ns < store->renewal_due_ns)
 		return;
 	store->renewing = true;
@@ -212,7 +213,7 @@ int store_take_turn(struct store *store, struct dmonitor_text *operations)
 	return result;
 }
 
-/* The age of the last renewal or the last turn, whichever is greater. */
+/* Return the time since the last lease renewal or the last write, whichever is longer ago. */
 static int64_t unconfirmed_ns(const struct store *store)
 {
 	return age_ns(store->confirmed_ns < store->leader.renewed_ns ? store->confirmed_ns
@@ -244,7 +245,7 @@ int store_keep_leading(struct store *store)
 
 /* ----- Reading ----- */
 
-/* Reduces *${limit} if large values make the page too slow or too big. */
+/* Read up to *${limit} keys that follow ${after}. Lower the limit if that is too slow or large. */
 static int read_page(struct store *store, const char *prefix, const char *after, int64_t *limit,
                      size_t max_bytes, cJSON **response)
 {
@@ -269,7 +270,7 @@ struct cursor {
 	dmonitor_row_function *take;
 	void *context;
 	struct dmonitor_text last_key;
-	size_t json_bytes; /* of the rows so far, approximately */
+	size_t json_bytes; /* approximate JSON size of the rows read so far */
 };
 
 static int advance(void *context, const struct dmonitor_row *row)
@@ -409,7 +410,7 @@ void store_compact(struct store *store)
 	         store->leader.turn.revision);
 	result = etcd_members_post(store->leader.members, "kv/compaction", request, 0, &response);
 	cJSON_Delete(response);
-	/* ERANGE: another program was faster. A single temporary error deserves no warning. */
+	/* ERANGE means already compacted. Warn only if access is denied or failures repeat. */
 	store->failed_compactions =
 	    result == 0 || result == ERANGE ? 0 : store->failed_compactions + 1;
 	fails = result == EACCES || store->failed_compactions > 1;

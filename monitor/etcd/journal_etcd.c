@@ -84,7 +84,7 @@ static int etcd_environment_check(const char *members, bool encrypted, char *sen
 	return 0;
 }
 
-/* Whether this server could take over: 0, or an errno value and a ${sentence}. */
+/* Check that this server can use the journal. Returns 0, or an errno value and a message. */
 static int check_journal(struct store *store, char *sentence)
 {
 	const int result = store_read_format(store, &store->leader.server, sentence);
@@ -107,7 +107,7 @@ static int acquire(struct journal *journal, char *sentence)
 		             "warning: journal %s has disappeared from etcd; the next "
 		             "active server starts with no monitors, variables or queues",
 		             store->place);
-	/* Without a leader, the claim tests the permission. */
+	/* As a standby, test write access now. If no server leads, etcd_lead() below tests it. */
 	if (result == 0 && !store->checked && leader->claim.revision != 0)
 		result = etcd_check_permission(leader);
 	if (result == 0 && check_journal(store, sentence) != 0)
@@ -121,7 +121,7 @@ static int acquire(struct journal *journal, char *sentence)
 	store->checked = store->checked || result == 0 || result == ESTALE;
 	store_report(store, result == ESTALE ? 0 : result);
 	if (result == 0)
-		return check_journal(store, sentence); /* it may have changed before the claim */
+		return check_journal(store, sentence); /* again: it may have changed meanwhile */
 	store_pause();
 	return EAGAIN;
 }
@@ -163,7 +163,7 @@ static int read_rows(struct journal *journal, struct dmonitor_core *core, char *
 	}
 	if (result == 0)
 		result = store_keep_leading(store);
-	/* Force a turn before the first reply, to confirm that no other server changed rows. */
+	/* Force a write before the first reply; it fails if another server has taken over. */
 	store->leader.phase = ETCD_ACTIVE;
 	store->confirmed_ns -= ETCD_RENEW_NS;
 	journal->due_ns = 0;
@@ -198,8 +198,8 @@ static int count_row(void *count, const struct dmonitor_row *row)
 	return 0;
 }
 
-/* After another program has written to etcd, write all rows again if some are missing. In a shared
- * etcd this check recurs, so it is limited to 1% of the time. */
+/* If another program has written to etcd, count our rows, and rewrite them all if some are missing.
+ * Such writes are frequent in a shared etcd, so spend at most 1% of the time on this check. */
 static int audit(struct store *store, struct dmonitor_core *core)
 {
 	const int64_t begin_ns = dmonitor_clock_boot_ns();
@@ -307,7 +307,7 @@ static int open_store(const char *place, const struct journal_wishes *wishes,
 	return result;
 }
 
-/* The identity has no boot id, because the clients' shared memory may be on another machine. */
+/* Write the server's identity. It omits the boot id, as a server on another host can take over. */
 static void identify(const struct journal *journal, char *text, size_t room_bytes)
 {
 	snprintf(text, room_bytes, "kept/etcd/%s", ((const struct store *)journal)->number);

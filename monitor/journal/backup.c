@@ -1,4 +1,4 @@
-/* backup.c: see backup.h. A backup is a journal file whose note "backup" holds its date. */
+/* backup.c: writes and restores backups: journal files with a date in the metadata "backup". */
 #include "backup.h"
 
 #include <errno.h>
@@ -18,7 +18,7 @@
 
 #define PROGRESS_NS (2 * DMONITOR_NS_PER_S)
 
-/* A restore skips this many tokens, which the lost server may have issued after the backup. */
+/* A restore skips this many fencing tokens, which may have been issued since the backup. */
 #define TOKEN_MARGIN UINT64_C(1000000000)
 
 /* Passes rows to ${take}, and counts them for progress messages. */
@@ -166,7 +166,7 @@ static int read_core_row(void *core, const struct dmonitor_row *row)
 	return ECANCELED;
 }
 
-/* The last token in the journal that will be replaced; 0 if it is missing or unreadable. */
+/* Return the last fencing token in ${journal}, or 0 if the journal is missing or unreadable. */
 static uint64_t last_token_of(struct journal *journal)
 {
 	struct dmonitor_core *core = dmonitor_core_new(&dmonitor_core_defaults);
@@ -214,7 +214,8 @@ int backup_restore(struct journal *journal, const char *journal_path, const char
 		    sentence, EINVAL,
 		    "%s is a backup; pass the backup to --restore and the journal to --journal",
 		    journal_path);
-	unlimited.limits.monitors = INT32_MAX; /* keep every abandoned flag */
+	/* a limit could drop monitors marked as abandoned */
+	unlimited.limits.monitors = INT32_MAX;
 	transfer.context = core = dmonitor_core_new(&unlimited);
 	if (core != NULL) {
 		dmonitor_core_keep(core);

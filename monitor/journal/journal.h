@@ -14,10 +14,10 @@ struct journal;
 
 enum journal_state { JOURNAL_AVAILABLE, JOURNAL_UNAVAILABLE, JOURNAL_FULL };
 
-/* The journal keeps this current, also while it blocks the main thread. Any thread may read it. */
+/* The journal's status. Any thread may read it, even while a write blocks the main thread. */
 struct journal_health {
 	_Atomic enum journal_state state;
-	_Atomic int64_t size_bytes, quota_bytes; /* in use, and its limit; 0: unknown */
+	_Atomic int64_t size_bytes, quota_bytes; /* space used and space allowed; 0: unknown */
 	_Atomic bool compaction_fails;
 };
 
@@ -25,7 +25,7 @@ struct journal_wishes {
 	bool sync;    /* commits survive a power failure, not only a crash of the server */
 	bool standby; /* wait if another server has the file; with etcd, all servers wait */
 	struct journal_health *health; /* must outlive the journal */
-	/* Called before the journal terminates the process with _exit(), which flushes no log. */
+	/* Called before the journal calls _exit(), so that the server can flush its log. */
 	void (*on_fatal_error)(void);
 	/* Called when this server can no longer confirm that it is the active one, and when it can
 	 * again. NULL for the commands that serve no clients. */
@@ -44,37 +44,37 @@ int journal_open(const char *place, const struct journal_wishes *wishes, struct 
 void journal_close(struct journal **journal);
 
 /* Try to become the journal's only writer, and create it if necessary. Returns 0, an error with a
- * ${sentence}, or EAGAIN after a short wait: the caller is a standby and should call again. */
+ * message in ${sentence}, or EAGAIN after a short wait: the caller is a standby and must retry. */
 int journal_acquire(struct journal *journal, char *sentence);
 
 /* Whether SIGTERM or SIGINT is pending. For loops that block the main loop's signal handling. */
 bool journal_stop_requested(void);
 
-/* Whether ${place} is in etcd. */
+/* Whether the journal address ${place} names an etcd cluster rather than a file. */
 bool journal_place_is_shared(const char *place);
 
 /* Whether servers on several machines share the journal. Their clocks then differ, and the previous
  * server may still be replying to a client that cannot reach this one. */
 bool journal_is_shared(const struct journal *journal);
 
-/* Write the server's identity. Restarts keep it; with a file, a reboot changes it. */
+/* Copy the server's identity to ${text}. It survives restarts, and with etcd also reboots. */
 void journal_identity(const struct journal *journal, char *text, size_t room_bytes);
 
 /* Whether the journal may lack acknowledged changes, as after a restore or a power failure. */
 bool journal_is_old(const struct journal *journal);
 
-/* Why an old journal may lack monitors and items that running clients still hold, such as "is on
- * another device or has another inode". NULL if it is not old, or if --restore wrote it. */
+/* Return why journal_is_old() is true, as a phrase for a message, such as "was overwritten with a
+ * copy". Return NULL if it is false, or if the cause is a deliberate --restore. */
 const char *journal_stale_reason(const struct journal *journal);
 
-/* Read all rows into ${core}: 0, or an errno value and a sentence. */
+/* Read all rows into ${core}. Returns 0, or an errno value with a message in ${sentence}. */
 int journal_read(struct journal *journal, struct dmonitor_core *core, char *sentence);
 
-/* dmonitor_core_read() as a row function. */
+/* A wrapper of dmonitor_core_read() that has the type dmonitor_row_function. */
 int journal_load_row(void *core, const struct dmonitor_row *row);
 
-/* Start a ${core} that has read a snapshot and will serve no clients: terminate its sessions, and
- * continue from ${token}. Returns NULL, or why a server could not start from it. */
+/* Terminate all sessions of a ${core} that was loaded from a snapshot, and continue its fencing
+ * tokens from ${token}. Returns NULL, or a message that says why the state is unusable. */
 const char *journal_end_sessions(struct dmonitor_core *core, uint64_t token);
 
 /* The size of the --record file at the journal's last commit; 0: there was no record. A standby
@@ -94,8 +94,8 @@ int journal_admit(struct journal *journal, const struct dmonitor_core *core,
 /* Make the next journal_write() check the journal even if nothing has changed. */
 void journal_check_soon(struct journal *journal);
 
-/* When journal_write() is due even if there is no reply to send; INT64_MAX: never. The first call
- * after a change to ${core} starts the delay for that change. */
+/* Return when journal_write() must next be called, even with no reply to send; INT64_MAX: never. A
+ * change to ${core} is due COMMIT_DELAY_NS after the first call that sees it. */
 int64_t journal_due_ns(struct journal *journal, const struct dmonitor_core *core);
 
 /* ----- Operators' commands. They do not follow journal_acquire(), and fail instead of retrying for

@@ -16,7 +16,7 @@ struct journal_backend {
 	int (*read)(struct journal *journal, struct dmonitor_core *core, char *sentence);
 	void (*write)(struct journal *journal, struct dmonitor_core *core, int64_t record_bytes);
 	int (*admit)(struct journal *journal, const struct dmonitor_core *core,
-	             const struct dmonitor_request *request); /* NULL: admits all */
+	             const struct dmonitor_request *request); /* NULL: no space check */
 	int (*dump)(struct journal *journal, dmonitor_row_function *take, void *context,
 	            int *format, char *sentence);
 	int (*replace)(struct journal *journal, const struct dmonitor_core *core, char *sentence);

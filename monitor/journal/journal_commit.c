@@ -1,7 +1,5 @@
-/*
- * journal_commit.c: commits to a journal file. Most are one append to the log. The others are
- * folds: SQLite transactions with the net changes since the previous fold.
- */
+/* journal_commit.c: commits to a journal file. Most commits only append to the -log file. The
+ * others are "folds": SQLite transactions that merge all logged changes into the database. */
 #include "journal_file.h"
 
 #include <errno.h>
@@ -13,20 +11,20 @@
 #include "monitor/core/pacing.h"
 #include "monitor/transport/server_log.h"
 
-/* The delay before a failed write is retried. */
 #define RETRY_NS (100 * DMONITOR_NS_PER_MS)
 
-/* How often an idle server checks its files, and a busy one. */
+/* How often an idle and a busy server check that the journal's files are still intact. */
 #define IDLE_CHECK_NS DMONITOR_NS_PER_S
 #define BUSY_CHECK_NS DMONITOR_NS_PER_MS
 
-/* Memory that is set aside for a commit, because connections free none until it has succeeded. */
+/* A memory reserve that is freed if a commit runs out of memory. Waiting would not help, because
+ * connections free nothing until the commit has succeeded. */
 enum { SPARE_BYTES = 4 << 20 };
 static void *spare = MAP_FAILED;
 
 /* ----- Checks ----- */
 
-/* Returns -1 if the row "core" does not exist, and the last committed sum if it cannot be read. */
+/* Return the checksum of the row "core", or -1; after a temporary error, the last known one. */
 static int64_t read_sum(struct file *file)
 {
 	const int step = sqlite3_step(file->read_sum);
@@ -36,7 +34,7 @@ static int64_t read_sum(struct file *file)
 	return step == SQLITE_BUSY || step == SQLITE_NOMEM ? file->committed_sum : sum;
 }
 
-/* NULL, or what another program has done to the files. */
+/* Return how the journal's files were damaged, such as "was overwritten", or NULL if intact. */
 static const char *find_damage(struct file *file)
 {
 	const char *damage = guard_check(&file->guard, &file->database);
@@ -61,8 +59,8 @@ static void sync_log(const struct file *file)
 	}
 }
 
-/* 0; or, with nothing written, ENOMEM, EIO for an error of SQLite, or ESTALE if the last fold is no
- * longer in the file. */
+/* Write the changes of ${core} to the database in one transaction, and empty the log. Returns 0,
+ * ENOMEM, EIO (an SQLite error) or ESTALE (the file was overwritten). A failure commits nothing. */
 static int try_to_fold(struct file *file, const struct dmonitor_core *core, int64_t record_bytes)
 {
 	struct database *database = &file->database;
@@ -73,7 +71,7 @@ static int try_to_fold(struct file *file, const struct dmonitor_core *core, int6
 		return result;
 	if (read_sum(file) != file->committed_sum)
 		return ESTALE;
-	if (log_is_empty(&file->log)) /* the log's header must not fall two folds behind */
+	if (log_is_empty(&file->log)) /* no append has synced the log's current header yet */
 		sync_log(file);
 	if (!database_set_number(database, "generation", file->log.generation + 1) ||
 	    (record_bytes != file->journal.record_bytes &&
@@ -96,7 +94,7 @@ static int try_to_fold(struct file *file, const struct dmonitor_core *core, int6
 	return 0;
 }
 
-/* Prepare for another attempt after a failed fold, or exit if it cannot succeed. */
+/* Roll back a failed database write and wait before the retry, or exit if no retry can succeed. */
 static void await_retry(struct file *file, const struct dmonitor_core *core, int result, bool first)
 {
 	struct journal_health *health = file->journal.wishes.health;
@@ -105,7 +103,7 @@ static void await_retry(struct file *file, const struct dmonitor_core *core, int
 	const bool full = error == SQLITE_FULL || system_error == ENOSPC || system_error == EDQUOT;
 	const bool no_memory = result == ENOMEM || error == SQLITE_NOMEM || system_error == ENOMEM;
 	const bool temporary = full || no_memory || error == SQLITE_BUSY;
-	const bool waits = !(full && first); /* the server's own files may make enough room */
+	const bool waits = !(full && first); /* on a full disk, free space and retry at once */
 
 	if (no_memory && spare != MAP_FAILED && munmap(spare, SPARE_BYTES) == 0)
 		spare = MAP_FAILED;
@@ -163,7 +161,8 @@ static bool append(struct file *file, struct dmonitor_core *core, int64_t record
 	    dmonitor_core_unfolded_count(core) > file->max_unfolded)
 		return false;
 	if (now_ns >= file->check_ns) {
-		/* Recovery ignores the log of an unstamped file; a reader can delay the stamp. */
+		/* Do not append if the files are damaged, or if guard_stamp() has not taken effect
+		 * yet (a reader can delay it): recovery would ignore the log. */
 		if (find_damage(file) != NULL || !guard_is_stamped(&file->guard))
 			return false;
 		file->check_ns = now_ns + BUSY_CHECK_NS;
@@ -205,8 +204,8 @@ int commit_open(struct file *file, char *sentence)
 		return server_say(
 		    sentence, result, "cannot create %s for the journal: %s", database->log_path,
 		    result == EEXIST ? "another file has that name; rename it" : strerror(result));
-	/* FORMAT_WITH_LOG goes into the main file, to reveal the loss of the -log and -wal files.
-	 * Without secure_delete = FAST, a fold would overwrite all deleted values. */
+	/* Flag the main file with FORMAT_WITH_LOG, so that recovery notices missing -log and -wal
+	 * files. secure_delete = FAST avoids the I/O of zeroing deleted values. */
 	if (!database_run(database, "BEGIN IMMEDIATE") ||
 	    !database_set_number(database, "generation", generation) ||
 	    !database_run(database, "PRAGMA user_version = %d; COMMIT; PRAGMA secure_delete = FAST",
@@ -216,7 +215,7 @@ int commit_open(struct file *file, char *sentence)
 	    !prepare(file, "SELECT sum FROM rows WHERE key = 'core'", &file->read_sum))
 		return database_explain(database, sentence);
 	space_checkpoint(file, DATABASE_TIMEOUT_MS);
-	/* Checkpoints are the only syncs in this mode, so they are made rare: one per 40 MB. */
+	/* With --sync process, only checkpoints sync the disk, so make them rare: every 40 MB. */
 	if (!file->journal.wishes.sync &&
 	    !database_run(database,
 	                  "PRAGMA synchronous = NORMAL; PRAGMA wal_autocheckpoint = 10000"))

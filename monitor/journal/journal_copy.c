@@ -1,4 +1,4 @@
-/* journal_copy.c: see journal_copy.h. */
+/* journal_copy.c: writes a new journal file under a temporary name, and renames it into place. */
 #include "journal_copy.h"
 
 #include <errno.h>
@@ -105,7 +105,7 @@ int copy_complete_rewrite(const char *path, char *sentence)
 	if (result == EIO)
 		return server_say(sentence, result, "cannot read %s: %s", path, strerror(result));
 	if (result != 0 || files.version != 0)
-		return 0; /* opening the journal explains other errors */
+		return 0; /* the later database_open() reports any other error */
 	if (database_open(&database, path, DATABASE_READ_MAIN, sentence) == 0 &&
 	    strcmp(database_note(&database, "stale", note), "rewritten") == 0)
 		result = remove_auxiliary(files.real_path, sentence);
@@ -113,8 +113,8 @@ int copy_complete_rewrite(const char *path, char *sentence)
 	return result;
 }
 
-/* A crash after the rename leaves a -wal file that servers recognise as foreign. In the opposite
- * order, they would serve the previous journal without its latest changes. */
+/* Rename first, and then delete the old -wal file; servers detect one that a crash leaves over. In
+ * the opposite order, a crash would silently leave the old journal without its latest changes. */
 int copy_publish(struct copy *copy, char *sentence)
 {
 	const int result = rename(copy->partial, copy->path) != 0
@@ -159,7 +159,8 @@ int copy_keep_previous(struct copy *copy, bool with_logs, char *sentence)
 		return server_say(sentence, errno, "cannot read %s: %s", copy->path,
 		                  strerror(errno));
 	exists = owner.st_size > 0;
-	/* Otherwise a service could not open a journal that root has restored. */
+	/* If we run as root, give the new file to the owner of the old file or of the directory.
+	 * Otherwise an unprivileged server could not open the restored journal. */
 	snprintf(name, sizeof(name), "%s", copy->path);
 	if (geteuid() == 0 && (exists || stat(dirname(name), &owner) == 0) &&
 	    fchown(copy->lock, owner.st_uid, owner.st_gid) != 0)
@@ -170,7 +171,7 @@ int copy_keep_previous(struct copy *copy, bool with_logs, char *sentence)
 	do
 		snprintf(name, sizeof(name), "%s.replaced-%d", copy->path, ++number);
 	while (exists_with(name, "") || exists_with(name, "-wal") || exists_with(name, "-log"));
-	/* A user may rename another user's file in the directory, but may not link to it. */
+	/* Fall back to rename(), because Linux may forbid a hard link to another user's file. */
 	if ((with_logs && (!keep_auxiliary(copy->path, name, "-wal") ||
 	                   !keep_auxiliary(copy->path, name, "-log"))) ||
 	    (link(copy->path, name) != 0 && rename(copy->path, name) != 0))

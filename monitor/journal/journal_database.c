@@ -1,4 +1,4 @@
-/* journal_database.c: see journal_database.h. */
+/* journal_database.c: opens a journal's SQLite database; reads and writes rows and metadata. */
 #include "journal_database.h"
 
 #include <errno.h>
@@ -11,7 +11,7 @@
 #include "monitor/transport/server_log.h"
 #include "journal_guard.h"
 
-/* "dmon", in SQLite's header. */
+/* The application_id that identifies an SQLite file as a journal: "dmon" in ASCII. */
 enum { APPLICATION = 0x646d6f6e };
 
 #define ROW_COLUMNS "(key TEXT PRIMARY KEY, value BLOB, sum INTEGER)"
@@ -95,7 +95,7 @@ bool database_checkpoint(struct database *database, int timeout_ms)
 	return done;
 }
 
-/* The last errno value of the main or -wal file, which the file control ${pointer} selects. */
+/* Return the last errno of the main or -wal file, as chosen by the SQLITE_FCNTL_* ${pointer}. */
 static int last_errno(const struct database *database, int pointer)
 {
 	sqlite3_file *file = NULL;
@@ -118,7 +118,7 @@ int database_errno(const struct database *database)
 		return EIO;
 	if (code != SQLITE_IOERR)
 		return 0;
-	/* SQLite does not pass on the error of a failed COMMIT. */
+	/* After a failed COMMIT, SQLite reports no errno, so get that of the -wal file. */
 	return error != 0 ? error : last_errno(database, SQLITE_FCNTL_JOURNAL_POINTER);
 }
 
@@ -133,7 +133,7 @@ int database_explain(const struct database *database, char *sentence)
 {
 	const int error = sqlite3_errcode(database->sql) & 0xff;
 
-	/* OK: a query returned no row. ERROR: a table is missing. */
+	/* Here SQLITE_OK means that a row is missing, and SQLITE_ERROR that a table is. */
 	if (error == SQLITE_OK || error == SQLITE_ERROR || error == SQLITE_NOTADB ||
 	    (error == SQLITE_CORRUPT && database_errno(database) == 0))
 		return server_say(
@@ -150,7 +150,7 @@ int database_explain(const struct database *database, char *sentence)
 
 /* ----- Opening ----- */
 
-/* Every byte of the path is escaped, so that SQLite gives no name a special meaning. */
+/* Open the database by URI. Percent-encode the whole path, so that no character is special. */
 static bool connect_to(struct database *database, const char *real_path, const char *parameter)
 {
 	struct dmonitor_text uri = { .length = 0 };
@@ -168,14 +168,14 @@ static bool connect_to(struct database *database, const char *real_path, const c
 	if (result != SQLITE_OK)
 		return false;
 	sqlite3_busy_timeout(database->sql, DATABASE_TIMEOUT_MS);
-	/* Only a server that has verified the file may apply the -wal file to it. */
+	/* Do not checkpoint on close: the -wal file may belong to a different database. */
 	sqlite3_db_config(database->sql, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, NULL);
 	return true;
 }
 
 static int check_format(struct database *database, char *sentence)
 {
-	/* A further query would overwrite the error of a failed one. */
+	/* Stop at the first failed query, because another would overwrite SQLite's error code. */
 	const int64_t pages = database_number(database, "PRAGMA page_count");
 	const int64_t application =
 	    pages < 0 ? -1 : database_number(database, "PRAGMA application_id");
@@ -254,7 +254,7 @@ bool database_prepare(struct database *database)
 			return false;
 		database->format = 1;
 	}
-	/* Unlike REPLACE, an update leaves the index unchanged. */
+	/* Use an upsert, because REPLACE would also rewrite the row's index entry. */
 	return sqlite3_prepare_v2(database->sql,
 	                          "INSERT INTO rows VALUES (?1, ?2, ?3) ON CONFLICT (key) DO "
 	                          "UPDATE SET value = ?2, sum = ?3",
@@ -265,7 +265,7 @@ bool database_prepare(struct database *database)
 
 /* ----- Rows ----- */
 
-/* SQLite does not detect a page that was corrupted on disk. */
+/* Return the checksum to store with ${row}. SQLite itself does not detect corrupted data. */
 static int64_t sum_of(const struct dmonitor_row *row)
 {
 	const uint64_t key_sum = dmonitor_digest(0, row->key, strlen(row->key));

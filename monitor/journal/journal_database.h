@@ -1,7 +1,5 @@
-/*
- * journal_database.h: the SQLite format of journal files and backups. The table `rows` holds the
- * state, and the table `server` holds notes about the file.
- */
+/* journal_database.h: the SQLite format of journal files and backups. The table `rows` holds the
+ * server's state. The table `server` holds "notes": name-value metadata about the file. */
 #ifndef DMONITOR_JOURNAL_DATABASE_H
 #define DMONITOR_JOURNAL_DATABASE_H
 
@@ -11,7 +9,8 @@
 #include "monitor/core/core.h"
 #include "monitor/base/sentence.h"
 
-/* Added to the format while commits may be in the log, so that earlier releases refuse the file. */
+/* Added to the format version while commits may be in the -log file, so that older releases, which
+ * would ignore that file, refuse the journal. */
 enum { FORMAT_WITH_LOG = 100 };
 
 /* How long a statement waits for another process. */
@@ -20,11 +19,11 @@ enum { DATABASE_TIMEOUT_MS = 1000 };
 struct database {
 	const char *path; /* for messages */
 	char log_path[PATH_MAX + 4];
-	bool stamped; /* the file had a stamp when it was opened; see journal_guard.h */
+	bool stamped; /* the result of guard_is_stamped() when the file was opened */
 	sqlite3 *sql;
 	sqlite3_stmt *put, *remove;
 	int format;       /* 0: the file is empty */
-	int64_t core_sum; /* checksum of the last row "core"; it differs for every commit */
+	int64_t core_sum; /* checksum of the row "core" as last written; each commit changes it */
 };
 
 enum database_mode {
@@ -32,8 +31,8 @@ enum database_mode {
 	DATABASE_WRITE_ALONE, /* without SQLite's locks, which conflict with flock(2) on NFS */
 	DATABASE_READ,
 	DATABASE_READ_MAIN,  /* ignore the -wal file */
-	DATABASE_READ_ALONE, /* no server runs, so the -wal file is indexed in memory */
-	DATABASE_READ_IDLE   /* no process writes, so no -wal or -shm file is created */
+	DATABASE_READ_ALONE, /* read without a -shm file; only safe while no server runs */
+	DATABASE_READ_IDLE   /* read a file that has no writer, creating no -wal or -shm file */
 };
 
 /**
@@ -66,7 +65,7 @@ int database_step(sqlite3_stmt *statement);
 
 enum { NOTE_BYTES = 64 };
 
-/* Read a note into ${text} and return ${text}, which is empty if the note does not exist. */
+/* Read the metadata entry ${name} into ${text} and return ${text}; "" if the entry is missing. */
 const char *database_note(struct database *database, const char *name, char text[NOTE_BYTES]);
 bool database_set_note(struct database *database, const char *name, const char *text);
 bool database_set_number(struct database *database, const char *name, uint64_t number);
@@ -85,8 +84,7 @@ int database_put(void *context, const struct dmonitor_row *row);
 int database_read(struct database *database, dmonitor_row_function *take, void *context,
                   char *sentence);
 
-/* Whether the values are stored in the index of the keys, as release 0.2.0 did. SQLite then reads a
- * whole value for every comparison with its key. */
+/* Whether `rows` is a WITHOUT ROWID table, as in release 0.2.0, which is slow for large values. */
 bool database_has_old_layout(struct database *database);
 
 /* Convert the old layout, or roll back and print a warning. All releases can use both layouts. */

@@ -19,7 +19,7 @@
 
 /* ----- Opening ----- */
 
-/* Why the file may lack changes that clients have seen; NULL: it has all. */
+/* Return why the journal may lack acknowledged changes, or NULL if it is up to date. */
 static const char *find_stale_reason(struct file *file, const struct recovery *recovery)
 {
 	struct database *database = &file->database;
@@ -37,7 +37,7 @@ static const char *find_stale_reason(struct file *file, const struct recovery *r
 	                                                         : NULL;
 }
 
-/* Apply the log, and replace the notes of the previous start. Afterwards the file needs no log. */
+/* Write the rows recovered from the -log file to the database, and update the file's metadata. */
 static bool recover(struct file *file, const struct recovery *recovery)
 {
 	struct database *database = &file->database;
@@ -56,7 +56,7 @@ static bool recover(struct file *file, const struct recovery *recovery)
 	}
 	if (!database_run(database, "ROLLBACK; PRAGMA synchronous = FULL"))
 		return false;
-	/* This frees space, and rewrites what a failed sync left only in the machine's memory. */
+	/* Checkpoint, to free space and to rewrite data that a failed sync left only in RAM. */
 	database_checkpoint(database, 0);
 	if (!database_run(database, "BEGIN IMMEDIATE") || !database_prepare(database))
 		return false;
@@ -89,7 +89,7 @@ static int open_database(struct file *file, bool starts, char *sentence)
 		return server_say(sentence, result, "cannot read %s: %s", file->path,
 		                  strerror(result));
 	if (starts && !guard_is_stamped(&file->guard) && !database_has_old_layout(database))
-		fchmod(file->lock, 0600); /* another program may have created the file */
+		fchmod(file->lock, 0600); /* the file may have been created with a wider mode */
 	result = recovery_load(database, false, &recovery, sentence);
 	if (result == 0 && guard_is_stamped(&file->guard))
 		copy_remove_leftover(file->guard.real_path);
@@ -124,8 +124,9 @@ static int open_file(const char *path, const struct journal_wishes *wishes,
 	return 0;
 }
 
-/* Read the server's number and the record's length without the lock. Fails only for a file that
- * this release must not touch. */
+/* Read the server's identity and the size of the --record file from the journal, without locking
+ * it. Fail only if the file is another program's, has too new a format, or is not a regular
+ * file. */
 static int peek(struct file *file, char *sentence)
 {
 	struct database database;
@@ -190,7 +191,7 @@ static void identify(const struct journal *journal, char *text, size_t room_byte
 	char boot[64];
 
 	server_boot(boot, sizeof(boot));
-	/* "kept" replaces the host name, so that clients do not check for the server's process. */
+	/* With "kept" as the host name, clients do not check whether the server's PID exists. */
 	snprintf(text, room_bytes, "kept/%s/%s", boot, ((const struct file *)journal)->number);
 }
 
@@ -202,7 +203,8 @@ static int read_rows(struct journal *journal, struct dmonitor_core *core, char *
 	if (result == ENOMEM)
 		return server_say(sentence, result, "out of memory while loading journal %s",
 		                  file->path);
-	/* A reader can delay the stamp, and without it a converted file would pass for a copy. */
+	/* Convert a 0.2.0 file only after guard_stamp() has taken effect, which a reader can delay.
+	 * Otherwise the next start would mistake the converted file for a copy. */
 	if (result == 0 && guard_is_stamped(&file->guard) &&
 	    database_has_old_layout(&file->database))
 		database_migrate(&file->database);
@@ -219,7 +221,7 @@ static int dump(struct journal *journal, dmonitor_row_function *take, void *cont
 	struct database database;
 	int lock = -1, result = database_open(&database, file->path, DATABASE_READ, sentence);
 
-	/* On a full or read-only disk, SQLite cannot create the -shm file of an unused journal. */
+	/* SQLite cannot create a -shm file on a full or read-only disk, so retry without one. */
 	if (result == EIO && (lock = open(file->path, O_RDONLY | O_CLOEXEC)) >= 0 &&
 	    flock(lock, LOCK_SH | LOCK_NB) == 0) {
 		database_close(&database);
@@ -275,7 +277,7 @@ static int install(struct file *file, const struct dmonitor_core *core, enum rep
 		result = copy_finish(&copy, dmonitor_core_format(core), sentence);
 	if (result == 0 && reason != FOR_READER)
 		result = copy_keep_previous(&copy, restores, sentence);
-	/* No other program may open the new file while the old -wal file is still next to it. */
+	/* Lock other SQLite programs out of the new file until the old -wal file is deleted. */
 	fcntl(copy.lock, F_SETLK, &(struct flock){ .l_type = F_WRLCK });
 	if (result == 0)
 		result = copy_publish(&copy, sentence);
@@ -315,7 +317,7 @@ static int replace(struct journal *journal, const struct dmonitor_core *core, ch
 	return result;
 }
 
-/* Continue with the new file, or exit if install() has returned an error as its ${result}. */
+/* Open the journal file that install() wrote. Exit if that fails, or if ${result} is an error. */
 static void reopen(struct file *file, int result, char *sentence)
 {
 	if (result == 0 && open_database(file, false, sentence) == 0)
@@ -324,8 +326,8 @@ static void reopen(struct file *file, int result, char *sentence)
 	journal_exit(&file->journal);
 }
 
-/* Only the server's memory still has the whole state. Exiting would lose it, and a restarted server
- * or a standby would serve whatever file is there now. */
+/* Rewrite a damaged journal from memory, which has the only complete state. Exiting instead would
+ * lose that state, and the next server would serve whatever file is there now. */
 static void rewrite(struct file *file, struct dmonitor_core *core, const char *damage)
 {
 	char sentence[SERVER_SENTENCE_BYTES];
@@ -356,7 +358,8 @@ static void rewrite(struct file *file, struct dmonitor_core *core, const char *d
 	dmonitor_core_written(core);
 }
 
-/* SQLite cannot end another program's transaction, so leave the old files to that program. */
+/* Move the journal to a new file, because another program's open read transaction makes the -wal
+ * file grow, and SQLite cannot abort that transaction. */
 static void leave_reader(struct file *file, struct dmonitor_core *core)
 {
 	const int wal = open(file->guard.wal_path, O_WRONLY | O_CLOEXEC);

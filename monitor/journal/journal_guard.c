@@ -1,4 +1,4 @@
-/* journal_guard.c: see journal_guard.h. */
+/* journal_guard.c: detects that a journal's files were replaced, truncated or deleted. */
 #include "journal_guard.h"
 
 #include <arpa/inet.h>
@@ -13,10 +13,11 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
-/* Each schema change, including a VACUUM, adds 1 to the version. The low bits absorb that. */
+/* A stamp is a random SQLite schema version that identifies a journal file. Stamps are STAMP_STEP
+ * apart, because SQLite adds 1 to the version at each schema change or VACUUM. */
 enum { STAMP_MIN = 1 << 30, STAMP_STEP = 1 << 16, STAMPS = STAMP_MIN / STAMP_STEP };
 
-/* Asking for timestamps, as stat(2) does, would make the next write update the inode. */
+/* Use statx(2) without timestamps: reading them makes Linux update the inode at the next write. */
 struct file_status guard_status(const char *path)
 {
 	struct statx status;
@@ -34,7 +35,7 @@ int guard_sync_directory(const char *path, int descriptor)
 
 	snprintf(name, sizeof(name), "%s", path);
 	directory = open(dirname(name), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	if (directory < 0) /* a drop directory may be unreadable */
+	if (directory < 0) /* the directory may be write-only, so sync the whole file system */
 		return syncfs(descriptor) == 0 ? 0 : errno;
 	result = fsync(directory) == 0 || errno == EINVAL ? 0 : errno;
 	close(directory);
@@ -112,17 +113,18 @@ bool guard_has_foreign_wal(const struct guard *guard, struct database *database)
 		return false;
 	if (guard->version == 0)
 		return true;
-	/* Only the first start on a copy writes to the current layout without a stamp. */
+	/* An unstamped file in the current layout is a copy. The -wal file is its own only if a
+	 * server has started on it, and so has marked it as stale and recorded its inode. */
 	if (!database_has_old_layout(database))
 		return database_note(database, "stale", note)[0] == '\0' ||
 		       strcmp(database_note(database, "file", note), guard->inode) != 0;
-	/* Release 0.2.0 notes its journal's inode. Version 1 is the result of a .backup. */
+	/* For a 0.2.0 file, reject only a .backup copy (version 1) with a different inode. */
 	return guard->version == 1 &&
 	       strcmp(database_note(database, "file", note), guard->inode) != 0;
 }
 
-/* A file also shrinks if another program runs a checkpoint or a VACUUM. The check gets no error
- * limit, because SQLite 3.46 takes that argument for a table name. */
+/* Run SQLite's integrity check, to tell a truncated file from one that a checkpoint or VACUUM
+ * shrank. Pass no error limit, because SQLite 3.46 mistakes that argument for a table name. */
 static bool is_intact(struct database *database)
 {
 	sqlite3_db_release_memory(database->sql);

@@ -22,27 +22,27 @@ struct file_status guard_status(const char *path);
 /* Put the directory entry of the open file ${path} on disk. Returns 0 or an errno value. */
 int guard_sync_directory(const char *path, int descriptor);
 
-/* Copy the owner and mode between open files where this user may, as SQLite does for its own. */
+/* Give the open file ${to} the owner and mode of ${from}, as far as this user is permitted to. */
 void guard_copy_owner(int from, int to);
 
 /* A journal's files as they were last seen. */
 struct guard {
 	const char *path;
 	char real_path[PATH_MAX], wal_path[PATH_MAX + 4];
-	char inode[NOTE_BYTES]; /* as in the note "file" */
+	char inode[NOTE_BYTES]; /* "DEVICE:INODE" of the main file */
 	int descriptor;
 	struct file_status main, wal;
 	uint32_t version; /* SQLite's schema version; 0: the file is not in WAL mode */
 };
 
-/* Examine the files. While SQLite has the journal open, pass a ${descriptor} of it instead of -1,
- * because closing one releases SQLite's locks. Returns 0 or an errno value; ESPIPE: not a regular
- * file. */
+/* Record the state of the journal's files. If SQLite has the journal open, pass a ${descriptor} of
+ * it: with -1, this call opens and closes the file, which releases SQLite's POSIX locks. Returns 0
+ * or an errno value; ESPIPE: not a regular file. */
 int guard_init(struct guard *guard, const char *path, int descriptor);
 
 bool guard_is_stamped(const struct guard *guard);
 
-/* The stamp reaches the header with the next checkpoint. */
+/* Give the database a stamp (a random schema version). It takes effect at the next checkpoint. */
 bool guard_stamp(struct database *database);
 
 /* Whether the -wal file was written for a different file. */

@@ -14,8 +14,8 @@
 #include "monitor/base/descriptors.h"
 #include "monitor/transport/server_log.h"
 
-/* File systems whose locks may not reach another mount. On the refused ones, SQLite's shared memory
- * is also separate on each machine. */
+/* File systems on which a lock may be invisible through another mount. Journals are `refused` on
+ * those where SQLite's shared memory is also separate on each machine. */
 static const struct file_system {
 	const char *name;
 	uint32_t magic;
@@ -46,7 +46,7 @@ static void interrupt(int signal_number)
 	(void)signal_number;
 }
 
-/* flock(2) has no timeout, and polling would delay the takeover. */
+/* Wait in flock(2) until SIGALRM interrupts it after 0.1 s. Polling would delay a takeover. */
 static int lock_with_timeout(int descriptor)
 {
 	const struct itimerval repeating = { { .tv_usec = 100000 }, { .tv_usec = 100000 } };
@@ -63,7 +63,7 @@ static int lock_with_timeout(int descriptor)
 	return result;
 }
 
-/* Whether a server has not yet noticed that its journal was deleted. It will rewrite the file. */
+/* Whether the journal was deleted while a server still has it open, and so will recreate it. */
 static bool is_deleted_but_open(const char *path)
 {
 	struct flock query = { .l_type = F_WRLCK };
@@ -110,8 +110,9 @@ int journal_lock(const char *path, bool wait, int *descriptor, char *sentence)
 	}
 }
 
-/* A server on the underlying directory learns of the mount from a marker file. It must not open the
- * database to find out, because SQLite's own locks do not reach the mount either. */
+/* A server that uses the journal through FUSE or a similar mount creates the file PATH-shared, to
+ * warn servers that use the underlying directory. A flag inside the database would be unsafe to
+ * read, because SQLite's locks do not work across the mount either. */
 bool journal_check_lock(const struct file *file, char *sentence)
 {
 	const char *system = file_system_of(file->lock)->name;

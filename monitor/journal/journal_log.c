@@ -1,4 +1,4 @@
-/* journal_log.c: see journal_log.h. */
+/* journal_log.c: appends commits to a journal's -log file, and replays them for recovery. */
 #include "journal_log.h"
 
 #include <errno.h>
@@ -21,13 +21,13 @@ struct header {
 	uint64_t generation;
 };
 
-/* The rows follow. ${size_bytes} includes this head. */
+/* The header of one commit in the log. Its rows follow; ${size_bytes} includes the header. */
 struct record_head {
 	uint64_t sum, generation, size_bytes;
 	int64_t record_bytes;
 };
 
-/* The key and its NUL follow, and then the value. */
+/* The header of one row in the log. The NUL-terminated key follows, and then the value. */
 struct row_head {
 	uint32_t key_bytes, value_bytes;
 };
@@ -39,7 +39,7 @@ static uint64_t sum_of(const char *record, size_t size_bytes, size_t offset)
 
 /* ----- Reading ----- */
 
-/* A power failure can leave zeros in place of a new log's header. */
+/* A header of zeros counts as a missing log, because a power failure can leave a new log so. */
 int log_open(const char *path, int *descriptor, uint64_t *generation)
 {
 	const struct header zeros = { .generation = 0 };
@@ -56,7 +56,7 @@ int log_open(const char *path, int *descriptor, uint64_t *generation)
 	return memcmp(header.magic, MAGIC, sizeof(header.magic)) == 0 ? 0 : EEXIST;
 }
 
-/* The part of a log that is in memory. The whole file may not fit under the server's limit. */
+/* The part of a log file that is buffered. The whole file might exceed the memory limit. */
 struct window {
 	int descriptor, error;
 	size_t file_bytes;
@@ -64,7 +64,7 @@ struct window {
 	size_t start, end; /* offsets in the file */
 };
 
-/* A short read is not the end of the file: it can precede a bad sector. */
+/* Read ${size_bytes} at offset ${at}. Continue after a short read, which can hide an I/O error. */
 static int fill(struct window *window, size_t at, size_t size_bytes)
 {
 	ssize_t length = 1;
@@ -84,7 +84,7 @@ static int fill(struct window *window, size_t at, size_t size_bytes)
 	return 0;
 }
 
-/* Move the window so that it contains a range. NULL: the file ends earlier, or an error is set. */
+/* Return the ${size_bytes} at offset ${at}, reading them if needed; NULL at EOF or on an error. */
 static const char *view(struct window *window, size_t at, size_t size_bytes)
 {
 	if (window->error != 0 || at > window->file_bytes || size_bytes > window->file_bytes - at)
@@ -97,7 +97,7 @@ static const char *view(struct window *window, size_t at, size_t size_bytes)
 	return window->bytes + (at - window->start);
 }
 
-/* The valid record of this generation that starts ${at} an offset, or NULL. */
+/* Return the record at offset ${at}, or NULL unless it is valid and belongs to ${generation}. */
 static const char *view_record(struct window *window, size_t at, uint64_t generation,
                                struct record_head *head)
 {
@@ -113,7 +113,7 @@ static const char *view_record(struct window *window, size_t at, uint64_t genera
 	return record != NULL && head->sum == sum_of(record, head->size_bytes, at) ? record : NULL;
 }
 
-/* Whether a valid record starts ${at} an offset or later. */
+/* Whether a valid record of ${generation} starts at or after offset ${at}. */
 static bool find_record(struct window *window, size_t at, uint64_t generation)
 {
 	struct record_head head;
@@ -198,7 +198,7 @@ static bool write_header(struct log *log, uint64_t generation)
 	return write_at(log, &header, sizeof(header), 0);
 }
 
-/* Recovery accepts a header that is one generation behind, so this write may fail. */
+/* A write error is ignored, because recovery accepts a header that is one generation behind. */
 void log_restart(struct log *log)
 {
 	write_header(log, log->generation + 1);
@@ -213,7 +213,7 @@ int log_create(struct log *log, const char *path, int journal, uint64_t generati
 		close(earlier);
 	if (found != 0 && found != ENOENT)
 		return found;
-	unlink(path); /* a replaced journal may have a link to the earlier log */
+	unlink(path); /* do not truncate: PATH.replaced-N-log may be a hard link to the old log */
 	log->path = path;
 	log->descriptor = open(path, O_RDWR | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0600);
 	if (log->descriptor < 0)
@@ -252,9 +252,9 @@ void log_trim(struct log *log)
 		log->size_bytes = log->end;
 }
 
-/* Zeros are written ahead, so that a commit's sync has no metadata to write. They go page by page,
- * because Linux would cache and sync one large write as a unit. The same space again is reserved,
- * which log_trim() hands over to a fold that finds the disk full. */
+/* Extend the log past ${end} with zeros, so that later syncs have no metadata to write. Write page
+ * by page, because Linux would cache and sync one large write as a unit. Allocate twice the size,
+ * as a reserve that log_trim() frees for the database when the disk is full. */
 static bool grow(struct log *log, size_t end)
 {
 	static const char zeros[PAGE_BYTES];

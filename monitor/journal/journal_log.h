@@ -1,10 +1,10 @@
 /*
- * journal_log.h: the file JOURNAL-log, which holds the commits since the last fold into the table.
+ * journal_log.h: the file JOURNAL-log, which holds the commits not yet merged into the database.
  *
- * The header and each record, one per commit, hold the generation. That number is random at each
- * start, and each fold increments it in the database. A fold therefore invalidates all records
- * atomically, and the file is overwritten in place. Numbers have the machine's byte order, as in
- * the rows' checksums.
+ * The file has a header and one record per commit, each with a generation number. A record is
+ * valid only if its generation equals the database's, which is random at each start. Each merge
+ * ("fold") increments the database's generation, and so invalidates all records atomically; the
+ * file is then overwritten in place. Numbers are in the machine's byte order.
  */
 #ifndef DMONITOR_JOURNAL_LOG_H
 #define DMONITOR_JOURNAL_LOG_H
@@ -30,7 +30,7 @@ struct log {
 int log_create(struct log *log, const char *path, int journal, uint64_t generation);
 void log_close(struct log *log);
 
-/* Discard the records, because a fold has stored the next generation. */
+/* Empty the log and start its next generation, once its changes are in the database. */
 void log_restart(struct log *log);
 
 /* Append the changes of ${core} as one record. False: it does not fit, or a write failed. */

@@ -1,4 +1,4 @@
-/* journal_recovery.c: see journal_recovery.h. */
+/* journal_recovery.c: checks that a -log file matches its database, and merges their rows. */
 #include "journal_recovery.h"
 
 #include <errno.h>
@@ -29,8 +29,8 @@ bool recovery_follows_reboot(struct database *database)
 	return !was_synced(database) && has_rebooted(database);
 }
 
-/* NULL, or why a log with this ${header} cannot continue the table. A crash can leave the header
- * one fold behind, and a failure of the machine or the volume several, unless it was synced. */
+/* Return why the log, whose generation is ${header}, does not match the database, or NULL if it
+ * does. It may lag by one generation after a crash, and by more if unsynced writes were lost. */
 static const char *find_mismatch(struct database *database, uint64_t header,
                                  struct recovery *recovery)
 {
@@ -52,7 +52,7 @@ static int take_change(void *context, const struct dmonitor_row *row)
 	return dmonitor_kept_take(&recovery->rows, row);
 }
 
-/* Begin a transaction and read its notes. Returns 1 with FORMAT_WITH_LOG, 0 without, or -1. */
+/* Begin a transaction and read the metadata. Returns 1 if a log is in use, 0 if not, -1: error. */
 static int begin_snapshot(struct database *database, struct recovery *recovery)
 {
 	char note[NOTE_BYTES];
@@ -65,12 +65,12 @@ static int begin_snapshot(struct database *database, struct recovery *recovery)
 		database->format = (int)(version % FORMAT_WITH_LOG);
 	recovery->generation = strtoull(database_note(database, "generation", note), NULL, 10);
 	if (version >= FORMAT_WITH_LOG && note[0] == '\0')
-		return -1; /* a failed query must not pass for a fold */
+		return -1; /* the query failed; do not mistake that for a new generation */
 	recovery->record_bytes = strtoll(database_note(database, "record", note), NULL, 10);
 	return version >= FORMAT_WITH_LOG;
 }
 
-/* Add the log to the ${recovery} of a marked file. Returns 0 or an errno value. */
+/* Read the log into ${recovery}. Returns 0 or an errno value; *${loss} explains any lost data. */
 static int replay(struct database *database, struct recovery *recovery, const char **loss)
 {
 	uint64_t header = 0;
@@ -92,8 +92,8 @@ static int replay(struct database *database, struct recovery *recovery, const ch
 	return *loss == NULL ? result : 0;
 }
 
-/* The log is read between two snapshots. If a fold ends its generation meanwhile, the server may
- * have overwritten records, but the second snapshot has all their changes. */
+/* Read the log between two database snapshots. If their generations differ, a running server has
+ * merged the log into the database meanwhile, so use only the second snapshot. */
 static int load(struct database *database, struct recovery *recovery, const char **loss,
                 char *sentence)
 {
@@ -128,8 +128,8 @@ int recovery_load(struct database *database, bool accept_loss, struct recovery *
 	*recovery = first;
 	if (result != 0 || loss == NULL)
 		return result;
-	/* An active server may have written during the reads. A second attempt then sees progress,
-	 * and has everything that was acknowledged before the first. */
+	/* Changes seem lost, but a running server's writes can cause that, so read again. If the
+	 * journal has advanced, this read has all that was acknowledged before the first. */
 	dmonitor_kept_forget(&first.rows);
 	*recovery = (struct recovery){ .rows = NULL };
 	database_run(database, "ROLLBACK");
@@ -156,7 +156,8 @@ struct merge {
 	void *context;
 };
 
-/* Pass on the logged rows up to ${row}, and ${row} unless the log replaces it. NULL: all others. */
+/* Merge the database's ${row} with the log's rows in key order; for equal keys the log wins. A NULL
+ * ${row} flushes the log's remaining rows. */
 static int merge_row(void *context, const struct dmonitor_row *row)
 {
 	struct merge *merge = context;

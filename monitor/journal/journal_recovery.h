@@ -6,7 +6,7 @@
 #include "journal_log.h"
 #include "monitor/core/core_kept.h"
 
-/* What the log adds to the table. */
+/* The changes that are in the -log file but not yet in the database. */
 struct recovery {
 	struct dmonitor_kept_row *rows; /* the caller frees them, even after an error */
 	uint64_t generation, changes;

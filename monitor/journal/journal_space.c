@@ -1,7 +1,5 @@
-/*
- * journal_space.c: divides a volume between a journal's rows, its log and its -wal file, so that
- * clients can always drain the server. See "Disk space" in DESIGN.md.
- */
+/* journal_space.c: divides a volume between a journal's database, -log and -wal files, so that
+ * there is always room to commit the removal of data. See "Disk space" in DESIGN.md. */
 #include "journal_file.h"
 
 #include <errno.h>
@@ -14,19 +12,19 @@
 #include "monitor/core/core_gauges.h"
 #include "monitor/transport/server_log.h"
 
-/* The log and the -wal file each get one share of the spare space. The next fold and its checkpoint
- * need the rest. An object can change two of SQLite's pages. */
+/* The -log and -wal files may each use 1/SHARES of the spare disk space; the next database write
+ * and checkpoint need the rest. Writing one object can change two SQLite pages. */
 enum { SHARES = 8, PAGE_BYTES = 4096, OBJECT_BYTES = 2 * PAGE_BYTES };
 
-/* A row with its key and index entry, but without a client's data. A delivery adds one per item. */
+/* The estimated disk space of a row without client data. A delivered item has two rows. */
 enum { ROW_BYTES = 320 };
 
-/* The longest request takes this much in the -wal file, the main file and a copy together. */
+/* The disk space that the largest request needs in the -wal file, the main file and a copy. */
 enum { REQUEST_BYTES = 4 << 20 };
 
 enum { MAX_VACUUM_BYTES = 8 << 20, LARGE_WAL_BYTES = 1 << 30 };
 
-/* The minimum time between two warnings, and before a slow step that has failed is retried. */
+/* The minimum interval between warnings, and between attempts to vacuum or move the journal. */
 #define REPEAT_NS (60 * DMONITOR_NS_PER_S)
 
 static bool is_due(int64_t *due_ns)
@@ -50,8 +48,8 @@ bool space_checkpoint(struct file *file, int timeout_ms)
 
 /* The journal's use of its volume, in bytes. */
 struct usage {
-	int64_t main, used; /* the main file after a checkpoint, and its pages that hold rows */
-	int64_t available;  /* free, or in the log and the -wal file */
+	int64_t main, used; /* size of the database with and without its free pages */
+	int64_t available;  /* free space, plus the space of the -log and -wal files */
 	int64_t max_file;
 };
 
@@ -66,7 +64,7 @@ static struct usage measure(struct file *file)
 	struct rlimit limit;
 
 	usage.used = usage.main - database_number(database, "PRAGMA freelist_count") * page_bytes;
-	/* A checkpoint that could not extend the main file would never free the -wal file. */
+	/* Preallocate the main file, so that a checkpoint can succeed even on a full disk. */
 	if (usage.main > size_bytes)
 		fallocate(file->lock, FALLOC_FL_KEEP_SIZE, size_bytes, usage.main - size_bytes);
 	if (fstatvfs(file->lock, &disk) == 0 && disk.f_blocks > 0)
@@ -77,7 +75,7 @@ static struct usage measure(struct file *file)
 	return usage;
 }
 
-/* Return the free pages of a drained journal to a volume that needs them. */
+/* VACUUM the database if it is nearly empty and large compared with the volume's free space. */
 static void shrink(struct file *file, struct usage *usage)
 {
 	if (usage->used > MIN(usage->main / 8, MAX_VACUUM_BYTES) ||
@@ -162,13 +160,13 @@ int space_admit(struct journal *journal, const struct dmonitor_core *core,
 	int64_t room_bytes = space->quota_bytes - size_bytes, cost_bytes = 0;
 	struct dmonitor_totals totals;
 
-	/* A value can leave the rest of its last page unused. */
+	/* Estimate the disk space of each value, including the unused rest of its last page. */
 	for (const struct dmonitor_variable *change = request->changes; change != NULL;
 	     change = change->next)
 		cost_bytes += (int64_t)(change->size_bytes + MIN(change->size_bytes, PAGE_BYTES)) +
 		              (int64_t)2 * ROW_BYTES;
-	/* Semaphores, barriers and read-write locks keep their state in small variables, which
-	 * items must not displace. */
+	/* Let small variables exceed the quota by an eighth, so that semaphores, barriers and
+	 * read-write locks keep working when queue items have filled the journal. */
 	if (request->action != DMONITOR_ACTION_PUT && cost_bytes <= PAGE_BYTES)
 		room_bytes = space->quota_bytes / 8 + MAX(room_bytes, -space->variable_bytes);
 	if (space->admitted_bytes > 0 &&

@@ -10,7 +10,7 @@
 #include "monitor/wire/endpoint.h"
 #include "monitor/wire/wire_text.h"
 
-/* No CURVE key has an underscore. */
+/* Prefixes of the lookup keys of TLS clients. They are unambiguous, as no CURVE key has a '_'. */
 static const char cert_prefix[] = "_cert:", subject_prefix[] = "_subject:";
 
 const char *dmonitor_keys_of(char *endpoint, const char *list)

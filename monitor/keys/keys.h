@@ -31,10 +31,10 @@ struct key_client {
 	struct key_client *next;
 	char key[KEY_TEXT_BYTES]; /* a CURVE key, user:NUMBER, group:NUMBER or _cert:DIGEST */
 	char name[KEY_CERT_NAME_BYTES];
-	char *patterns[KEY_RIGHTS]; /* NULL: none */
+	char *patterns[KEY_RIGHTS]; /* comma-separated wildcards for each permission, or NULL */
 	bool may_stop;
-	bool has_key;    /* a client line, not a cert, user or group line */
-	bool has_cert;   /* a cert line */
+	bool has_key;    /* from a "client" line of the key file */
+	bool has_cert;   /* from a "cert" line */
 	bool is_limited; /* the line lists permissions */
 	size_t line;
 	struct {
@@ -48,7 +48,7 @@ struct keys {
 	char server[KEY_TEXT_BYTES];
 	struct key_client *clients; /* one for each line, the last line first */
 	struct key_client *by_key;
-	const struct key_client *unterminated; /* a last line without a newline, or NULL */
+	const struct key_client *unterminated; /* the last line, if it lacks a newline, or NULL */
 	bool names_users; /* ipc clients must be listed; a reload never clears this */
 };
 
@@ -62,8 +62,8 @@ const char *dmonitor_keys_of(char *endpoint, const char *list);
 /* Read a client's key file, which must have a secret and a server line. */
 int dmonitor_keys_read(const char *path, struct keys *keys, char fault[KEY_FAULT_BYTES]);
 
-/* Read a server's key file. It needs no secret, because all endpoints may be ipc. A ${reload}
- * refuses a pipe, which would block the server or appear empty. */
+/* Read a server's key file. The "secret" line is optional, as ipc:// needs none. With ${reload},
+ * refuse a pipe, because reading it again would block the server or return nothing. */
 int dmonitor_keys_read_list(const char *path, bool reload, struct keys *keys,
                             char fault[KEY_FAULT_BYTES]);
 
@@ -82,19 +82,20 @@ void dmonitor_keys_fini(struct keys *keys);
  * group:NUMBER". Returns NULL if the client is not listed. */
 const struct key_client *dmonitor_keys_find(const struct keys *keys, const char *key);
 
-/* Write the ${key} of the cert line for the ${name} of ${length} bytes; find that line, or NULL. */
+/* For the certificate ${name}: compute its lookup ${key}; or find its "cert" line (NULL: none). */
 void dmonitor_keys_of_cert(const char *name, size_t length, char key[KEY_TEXT_BYTES]);
 const struct key_client *dmonitor_keys_find_cert(const struct keys *keys, const char *name,
                                                  size_t length);
 
-/* Write the ${key} of a TLS client of a server without a key file, from a ${digest} of its names.
- * dmonitor_keys_find() gives it the default permissions. */
+/* Compute the lookup ${key} of a TLS client from a ${digest} of its certificate's names. This is
+ * for a server without a key file: dmonitor_keys_find() gives such a key the default
+ * permissions. */
 void dmonitor_keys_of_subject(uint64_t digest, char key[KEY_TEXT_BYTES]);
 
 /* Whether ${key} is from dmonitor_keys_of_cert() or dmonitor_keys_of_subject(). */
 bool dmonitor_keys_is_tls(const char *key);
 
-/* Whether the key file applies to a client with ${key}, which is "" on an open endpoint. */
+/* Whether the key file applies to a client with ${key}, which is "" if it is unauthenticated. */
 bool dmonitor_keys_concern(const struct keys *keys, const char *key);
 
 /* Whether ${client} has ${right} for ${monitor}, or for all monitors if that is NULL. */

@@ -45,7 +45,7 @@ static int check_status(const struct stat *status, const char *path, char fault[
 	return EACCES;
 }
 
-/* The caller frees ${text}, also on failure. */
+/* Read ${descriptor} to its end into ${text}, which the caller frees even after a failure. */
 static int read_all(int descriptor, struct dmonitor_bytes *text)
 {
 	for (ssize_t count = 1; count != 0; text->end += count > 0 ? (size_t)count : 0) {
@@ -80,7 +80,7 @@ int dmonitor_keys_load(int descriptor, const char *path, char **text, size_t *si
 
 	if (result != 0)
 		return result;
-	/* A named pipe appears empty until a process opens it for writing. */
+	/* Wait for a named pipe's writer, because the pipe would otherwise appear empty. */
 	if (S_ISFIFO(status.st_mode))
 		while (poll(&(struct pollfd){ descriptor, POLLIN, 0 }, 1, WRITER_MS) < 0 &&
 		       errno == EINTR)

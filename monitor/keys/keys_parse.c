@@ -24,7 +24,7 @@ struct parser {
 	char *text; /* a copy, which is cut into words */
 	char *rest; /* the unparsed part of the current line */
 	size_t line, line_begin, line_end;
-	size_t word_end; /* offset behind the latest word */
+	size_t word_end; /* offset just past the last word that was read */
 };
 
 __attribute__((format(printf, 2, 3))) static int refuse(const struct parser *parser,
@@ -64,7 +64,7 @@ static bool ends_line(const char *word)
 	return word[0] == '\0' || word[0] == '#';
 }
 
-/* Text pasted from a web page can contain characters that look like a space, or like nothing. */
+/* Reject invisible and space-like characters, which text pasted from a web page can contain. */
 static int check_visible(const struct parser *parser, const char *word)
 {
 	for (const unsigned char *at = (const unsigned char *)word; *at != '\0'; at++) {
@@ -85,7 +85,7 @@ static int check_visible(const struct parser *parser, const char *word)
 	return 0;
 }
 
-/* Z85 (ZeroMQ RFC 32) encodes each 32 bits as five digits of base 85. */
+/* Parse a CURVE key in Z85 (ZeroMQ RFC 32), which encodes each 32 bits as five base-85 digits. */
 static int read_key(struct parser *parser, const char *kind, char key[KEY_TEXT_BYTES])
 {
 	static const char digits[] = "0123456789abcdefghijklmnopqrstuvwxyz"
@@ -144,7 +144,7 @@ static const char *patterns_fault(const char *list)
 	}
 }
 
-/* A repeated permission adds its patterns to the earlier ones. */
+/* Append ${list} to the comma-separated *${patterns}, as a line may repeat a permission. */
 static int add_patterns(char **patterns, const char *list)
 {
 	const bool first = *patterns == NULL;
@@ -175,7 +175,8 @@ static int read_right(const struct parser *parser, struct key_client *client, co
 	return refuse(parser, "invalid permission \"%.64s\"; %s", word, cause);
 }
 
-/* A permission that is taken for the name would leave the client with use=* and see=*. */
+/* Whether ${text} contains a permission, such as "use=". If one were mistaken for the client's
+ * name, the client would silently get the defaults use=* and see=*. */
 static bool contains_right(const char *text)
 {
 	for (int i = 0; i < KEY_RIGHTS; i++) {
@@ -244,7 +245,7 @@ static bool is_repetition(const struct key_client *one, const struct key_client 
 	       (!one->has_key || strcmp(one->name, other->name) == 0);
 }
 
-/* Only one line can apply to a key, user or group, so any further line must agree with it. */
+/* Add ${client} to the hash table. Several lines for one key, user or group must agree. */
 static int add_to_index(const struct parser *parser, struct key_client *client, const char *kind)
 {
 	const struct key_client *earlier = dmonitor_keys_find(parser->keys, client->key);
@@ -332,7 +333,7 @@ static bool is_utf16(const char *text, size_t size_bytes)
 	       (size_bytes >= 2 && (text[0] == '\0') != (text[1] == '\0'));
 }
 
-/* Lines end with LF, CRLF or CR. Concatenated files have a byte order mark on later lines too. */
+/* Parse all lines, ended by LF, CRLF or CR. After cat(1), any line may have a byte order mark. */
 static int read_lines(struct parser *parser, size_t size_bytes)
 {
 	int result = 0;

@@ -87,8 +87,8 @@ static bool has_wildcards(const char *word)
 	return strpbrk(word, "*?[\\") != NULL;
 }
 
-/* A ${name} that dmonitor_name_map() has encoded also matches its original text, and patterns for
- * the part before its digest. */
+/* Whether the shell pattern ${word} matches the monitor ${name}. If dmonitor_name_map() has encoded
+ * the name, also accept its original text, or a pattern for the part before the hash suffix. */
 static bool matches(const char *word, const char *name)
 {
 	const int length = (int)strlen(name) - DMONITOR_NAME_SUFFIX_BYTES;

@@ -24,7 +24,6 @@ struct list {
 	struct keys keys;
 };
 
-/* A client's new key pair. */
 struct client {
 	const char *name;
 	char public_key[KEY_TEXT_BYTES], secret[KEY_TEXT_BYTES];
@@ -81,7 +80,7 @@ static int make_client(const struct command_line *line, struct client *client)
 	for (int i = 2; i < line->count; i++) {
 		const char *word = line->words[i], *first = word + strspn(word, " \t\f\v");
 
-		/* The parser would take these for the end of the line. */
+		/* Reject empty words, comments and newlines, which end a key file's line. */
 		if (*first == '\0' || *first == '#' || strpbrk(word, "\r\n") != NULL)
 			return report(
 			    EXIT_BAD_USAGE,
@@ -101,7 +100,7 @@ static int make_client(const struct command_line *line, struct client *client)
 	return status;
 }
 
-/* The public key is a comment because released libraries reject unknown lines. */
+/* Build a client's key file. Its public key is a comment: older libraries reject unknown lines. */
 static char *client_text(const struct client *client, const struct list *list)
 {
 	char server[KEY_TEXT_BYTES], *text = NULL;
@@ -154,7 +153,8 @@ static int unknown_client(const struct list *list, const char *name)
 	              list->path, name);
 }
 
-/* Write the client's file first, so that the list never authorises a key that was not saved. */
+/* Write the client's key file, and then append ${lines} to the server's. In this order, the server
+ * never authorises a key that was not saved. */
 static int append_lines(struct list *list, const struct client *client, const char *lines)
 {
 	char *text = client_text(client, list);
@@ -197,7 +197,7 @@ static int add_keys(struct list *list, const struct client *client)
 		const struct key_client *earlier = find(list->keys.clients, client->name);
 
 		add(&lines, "client %s %s%s", client->public_key, client->name, client->rights);
-		/* A second key must not widen a restricted client's permissions to the defaults. */
+		/* If no permissions are given, copy those of the client's earlier key. */
 		if (client->rights[0] == '\0' && earlier != NULL && earlier->is_limited)
 			add(&lines, " %.*s",
 			    (int)(earlier->at.rights_end - earlier->at.name_end - 1),
@@ -226,7 +226,7 @@ static int add_keys(struct list *list, const struct client *client)
 	return 0;
 }
 
-/* Replace the bytes of the list's text from ${begin} to ${end}. Earlier offsets stay valid. */
+/* Replace bytes ${begin} to ${end} of the key file's text in memory with ${replacement}. */
 static void splice_text(struct list *list, size_t begin, size_t end, const char *replacement)
 {
 	char *text = NULL;

@@ -13,7 +13,7 @@ struct batch {
 	struct bounded_buffer_item items[BOUNDED_BUFFER_BATCH_MAX];
 	size_t count;
 	size_t added; /* the number of items that earlier batches have added */
-	int error;    /* nothing is sent after a failure; EINTR needs no further message */
+	int error;    /* the first error, after which nothing more is sent */
 };
 
 static void send_batch(struct batch *batch)

@@ -37,7 +37,7 @@ static void print_row(const cJSON *queue, int width, bool delays)
 static void print_table(const struct listing *queues)
 {
 	size_t width = strlen("QUEUE");
-	bool delays = false; /* the column is optional, for scripts written for 0.3.0 */
+	bool delays = false; /* show DELAYED only if needed: older scripts do not expect it */
 
 	for (size_t i = 0; i < queues->count; i++) {
 		if (strlen(reply_text(queues->entries[i], "name")) > width)
@@ -82,7 +82,7 @@ static void print_details(const cJSON *queue, const char *name)
 	printf("waiting    %" PRId64 " to put, %" PRId64 " to take, %" PRId64 " to join\n",
 	       reply_number(queue, "producers"), reply_number(queue, "consumers"),
 	       reply_number(queue, "joiners"));
-	print_settings(queue, reply_member(queue, "delayed") != NULL); /* since 0.4.0 */
+	print_settings(queue, reply_member(queue, "delayed") != NULL); /* absent before 0.4.0 */
 	if (reply_number(queue, "failed") > 0)
 		printf("To list the failed items: dmonitor take %s --failed --peek\n", name);
 	if (reply_number(queue, "delayed") > 0)

@@ -13,7 +13,7 @@
 static void set_times(struct run_job *job, const struct command_line *line)
 {
 	job->lease_ns = (int64_t)(line->lease_s * 1000 + 0.5) * DMONITOR_NS_PER_MS;
-	/* The other half of the lease is needed to renew it. */
+	/* Send SIGTERM at most half a lease before expiry, to leave time for lease renewals. */
 	job->notice_ns =
 	    job->kill_after_ns < job->lease_ns / 2 ? job->kill_after_ns : job->lease_ns / 2;
 	if (line->kill_after_s >= 0 && job->notice_ns < job->kill_after_ns)
@@ -35,7 +35,8 @@ static int end_by(int number)
 	return 128 + number;
 }
 
-/* The holder was killed. Its connection stays open until this process exits. */
+/* Terminate and reap the command after the holder process was killed. This process shares the
+ * holder's connection, so the monitor stays held until this process exits. */
 static void take_over(struct run_job *job)
 {
 	pid_t ended;

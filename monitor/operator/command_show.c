@@ -14,11 +14,10 @@
 /* monitor/sync stores up to this many 64-bit little-endian integers in a variable. */
 enum { NUMBERS = 4 };
 
-/* The integers of a participant slot: whether it is in use, the permits held (or the barrier round
- * reached), and the permits awaited. */
+/* Indexes into the variable that describes one participant of a semaphore or barrier: its in-use
+ * flag, the permits that it holds (or its barrier round), and the permits that it waits for. */
 enum { TAKEN, HOLDS, ROUND = HOLDS, WAITS };
 
-/* The maximum length of a wait-for chain that is printed. */
 enum { MAX_CHAIN = 20 };
 
 enum { LONG_HOLD_MS = 1000 };
@@ -26,8 +25,7 @@ enum { LONG_HOLD_MS = 1000 };
 /* The limits for suggesting similar names: their length, edit distance and number. */
 enum { NAME_BYTES = 128, MAX_DISTANCE = 2, MAX_SUGGESTIONS = 5 };
 
-/* A search for similar names or for a thread's other sessions lists all monitors, so it is skipped
- * on a server with more. */
+/* Above this many monitors, skip the hints (such as similar names) that must list all monitors. */
 enum { SEARCHED_MONITORS = 1000 };
 
 /* Read the integers of ${variable}. Missing ones are 0. */
@@ -50,7 +48,7 @@ static uint64_t read_number(const struct variables *variables, const char *varia
 	return numbers[0];
 }
 
-/* Each slot is a variable, so a larger count cannot have come from monitor/sync. */
+/* Return the number of participant slots, capped at the number of variables, as each needs one. */
 static uint64_t count_slots(const struct variables *variables)
 {
 	const uint64_t count = read_number(variables, "seats");
@@ -154,7 +152,6 @@ static bool show_shared(const struct command_line *line, struct snapshot *snapsh
 	return has_slots;
 }
 
-/* Print a client's ID, which `evict` needs, and its label. */
 static void print_client(const char *before, const cJSON *client)
 {
 	char span[SHOWN_NUMBER];
@@ -271,8 +268,8 @@ static void print_monitor(struct snapshot *snapshot, const cJSON *status)
 		printf("To release the monitor: dmonitor evict %s\n", SHOW_FIELD(owner, "id", 256));
 }
 
-/* Clients hold the monitor of a semaphore or barrier only briefly. One that holds it for longer
- * blocks all others, so the operator needs to see it. */
+/* Whether the owner has held the monitor for LONG_HOLD_MS, other than as a cached (lent) lock. For
+ * a semaphore or barrier that is abnormal and blocks all other clients, so it is shown. */
 static bool is_held_long(const cJSON *status)
 {
 	const cJSON *owner = snapshot_owner(status);
@@ -300,7 +297,6 @@ static void print_unused(struct snapshot *snapshot, const char *name, const cJSO
 		puts("");
 }
 
-/* Request the monitor's STATUS, including the names of its variables. */
 static cJSON *fetch_status(struct query *query, const char *name)
 {
 	cJSON *request = query_request("STATUS", "monitor_name", name), *reply;
@@ -311,9 +307,9 @@ static cJSON *fetch_status(struct query *query, const char *name)
 	return reply;
 }
 
-/* The objects of dmonitor_sync.h have a lower length limit, so KIND:NAME can be a wire name
- * although NAME is mapped. Replace *${name} if only that object is in use. False: the error has
- * been printed. */
+/* A semaphore, barrier or read-write lock with a long name is stored under a hashed name. Replace
+ * *${name} with that name if only the hashed one is in use. Returns false after printing an
+ * error. */
 static bool resolve(struct query *query, char **name)
 {
 	static char mapped[DMONITOR_NAME_BYTES + 1];

@@ -32,7 +32,7 @@ static int take(struct queue_client *client)
 		status = executes ? take_execute(client, items, &failure)
 		                  : take_print(client, items, count);
 		if (line->failed && failure != 0)
-			break; /* the same item would be next */
+			break; /* continuing would take the same failed item again */
 		if (!unlimited)
 			left -= count;
 	}

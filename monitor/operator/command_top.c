@@ -15,7 +15,6 @@ static int64_t since_of(const cJSON *client)
 	return cJSON_IsObject(client) ? reply_number(client, "since_ms") : -1;
 }
 
-/* The client at the head of the entry queue. */
 static const cJSON *first_of(const cJSON *monitor)
 {
 	return cJSON_GetArrayItem(reply_member(monitor, "line"), 0);

@@ -24,8 +24,8 @@ static int print(const struct variables *variables, const struct command_line *l
 	return 0;
 }
 
-/* Check the variable names among the first ${count} words of ${line}, so that a mistake is not
- * reported after a wait. False: the error has been printed. */
+/* Validate the variable names among the first ${count} operands, before any wait for the monitor.
+ * Returns false after printing an error. */
 static bool has_valid_names(const struct command_line *line, int count)
 {
 	char shown[DMONITOR_NAME_BYTES + 8];
@@ -59,7 +59,7 @@ int command_get(const struct command_line *line)
 	return status;
 }
 
-/* The input is read before the monitor is entered, so that no client waits for a typist. */
+/* Read stdin before entering the monitor, so that slow input does not block other clients. */
 int command_set(const struct command_line *line)
 {
 	struct dmonitor_variable change = { .name = line->words[1] };

@@ -10,14 +10,13 @@
 
 enum { EXIT_NO = 1, EXIT_BAD_USAGE = 2, EXIT_NO_SERVER = 3 };
 
-/* The table in options.c defines the options and the subcommands that they apply to. */
+/* The parsed command line. options.c defines the options and the subcommands that accept them. */
 struct command_line {
 	struct option_parser parser;
 	const char *subcommand; /* NULL: none was given */
 	bool ends_with_dashes;  /* the last argument is -- */
 	const char *server;
 	bool json;
-	/* Options that only some subcommands use: */
 	const char *sort;
 	bool held;
 	bool try_only;
@@ -30,7 +29,7 @@ struct command_line {
 	const char *id;
 	size_t items; /* 0: not given */
 	struct bounded_buffer_settings settings;
-	int64_t delay_ms; /* as in the settings: 0 if not given, BOUNDED_BUFFER_NONE for 0 */
+	int64_t delay_ms; /* 0: not given; BOUNDED_BUFFER_NONE: given as 0 */
 	int count;        /* the number of operands in ${words} */
 	char **words;
 };

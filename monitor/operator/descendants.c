@@ -1,4 +1,4 @@
-/* descendants.c: see descendants.h. */
+/* descendants.c: finds the descendants of this process through /proc, and signals them. */
 #include "descendants.h"
 
 #include <dirent.h>
@@ -10,7 +10,7 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
-/* Descriptors that are held in reserve, so that /proc and one of its files can be opened. */
+/* Spare descriptors, closed before a scan of /proc so that it works at the descriptor limit. */
 static int reserved[2] = { -1, -1 };
 
 void descendants_reserve(void)
@@ -31,8 +31,8 @@ void descendants_adopt(void)
 	prctl(PR_SET_CHILD_SUBREAPER, 1);
 }
 
-/* NSpid lists our ID in each namespace from that of /proc down to ours. Kernels without it are
- * judged by Pid, which comes earlier. */
+/* /proc belongs to our PID namespace if the NSpid line lists our PID and no other. On kernels
+ * without that line, the earlier Pid line decides. */
 bool descendants_are_visible(void)
 {
 	FILE *file = fopen("/proc/self/status", "re");
@@ -82,8 +82,8 @@ bool descendants_contain_self(pid_t ancestor)
 	return is_below(getppid(), ancestor);
 }
 
-/* Linux keeps no record of a reaped process. If it was a descendant, its parent is most likely the
- * descendant that was created last before it, and that descendant has then reaped a child. */
+/* Linux keeps no record of a reaped process, so guess: take the descendant with the nearest lower
+ * PID as its likely parent, and return true if that descendant has reaped a child. */
 bool descendants_include(pid_t process, const struct process_facts reaped[REAPED_MAX])
 {
 	const pid_t parent = descendants_inspect(process).parent, self = getpid();
@@ -112,7 +112,7 @@ static bool is_among(pid_t process, const pid_t *processes, size_t count)
 	return false;
 }
 
-/* Listing the targets first spares any process that a signal handler starts for cleaning up. */
+/* List the processes before signalling any, to spare those that a handler starts for cleanup. */
 void descendants_signal(int number, pid_t first, const pid_t *spared, size_t spared_count)
 {
 	enum { BATCH = 4096 };

@@ -13,8 +13,8 @@ struct process_facts {
 
 struct process_facts descendants_inspect(pid_t process);
 
-/* Whether ${process} is or was a descendant of this process. ${reaped} adds descendants that have
- * left /proc. For any other process that has left it, the result is an estimate. */
+/* Whether ${process} is or was a descendant of this process. ${reaped} lists the descendants known
+ * to have been reaped. For any other process that no longer exists, the result is a guess. */
 bool descendants_include(pid_t process, const struct process_facts reaped[REAPED_MAX]);
 
 /* Become the parent of orphaned descendants, so that none can escape. */

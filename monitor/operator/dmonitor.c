@@ -141,7 +141,7 @@ int report(int status, const char *format, ...)
 
 static int run(const struct command *command, struct command_line *line)
 {
-	/* If these options were only ignored, discard would delete more than intended. */
+	/* Reject options that select items: ignoring them would delete the whole queue. */
 	if (command->handler == command_discard && (line->failed || line->items > 0))
 		return report(EXIT_BAD_USAGE,
 		              "'discard' deletes the whole queue; to delete only some items, "

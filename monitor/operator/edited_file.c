@@ -1,4 +1,4 @@
-/* edited_file.c: see edited_file.h. */
+/* edited_file.c: locks a file, and appends to it or replaces it atomically. */
 #include "edited_file.h"
 
 #include <errno.h>
@@ -20,7 +20,7 @@ int edited_file_open(struct edited_file *file, const char *path, int flags)
 	struct stat locked, named;
 
 	*file = (struct edited_file){ .descriptor = -1, .next = -1 };
-	/* The previous holder of the lock may have replaced or removed the file. */
+	/* Repeat if another process replaced or removed the file while we waited for its lock. */
 	do {
 		if (file->descriptor >= 0)
 			close(file->descriptor);
@@ -50,15 +50,15 @@ int edited_file_append(struct edited_file *file, const char *text)
 	return result != 0 && ftruncate(file->descriptor, before) != 0 ? errno : result;
 }
 
-/* Access control lists and security labels are extended attributes. Only the list is essential:
- * without it, the group's mode bits would grant different access. */
+/* Copy the extended attributes, such as the ACL and security labels. Only a failure to copy the ACL
+ * is an error, because without the ACL the group's mode bits would grant different access. */
 static int copy_attributes(int from, int to)
 {
 	static const char acl[] = "system.posix_acl_access";
 	static char names[XATTR_LIST_MAX], value[XATTR_SIZE_MAX];
 	const ssize_t length = flistxattr(from, names, sizeof(names));
 
-	fremovexattr(to, acl); /* inherited from the directory */
+	fremovexattr(to, acl); /* drop any ACL inherited from the directory */
 	for (ssize_t at = 0; at < length; at += (ssize_t)strlen(names + at) + 1) {
 		const ssize_t size = fgetxattr(from, names + at, value, sizeof(value));
 
@@ -84,7 +84,8 @@ int edited_file_prepare(struct edited_file *file, const char *text)
 		return result;
 	}
 	file->next_path = path;
-	/* The lock must outlast the commit, because the caller may have a second file to commit. */
+	/* Lock the new file too, so that other editors stay out after the rename, while the caller
+	 * commits a second file. */
 	if (flock(file->next, LOCK_EX) != 0 ||
 	    fchown(file->next, status.st_uid, status.st_gid) != 0)
 		return errno;
@@ -100,7 +101,7 @@ int edited_file_commit(struct edited_file *file)
 
 	if (rename(file->next_path, file->path) != 0)
 		return errno;
-	/* A revoked key must not return after a power failure. */
+	/* Sync the rename, so that a power failure cannot bring back a revoked key. */
 	directory = open(dirname(file->next_path), O_RDONLY | O_CLOEXEC);
 	if (directory >= 0) {
 		fsync(directory);

@@ -1,11 +1,11 @@
-/* listing.c: see listing.h. */
+/* listing.c: fetches all pages of a server's listing, and sorts their entries by key. */
 #include "listing.h"
 
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
-/* Sorting these is several times faster than looking up the key in each comparison. */
+/* An entry with its sort key, which is cached because a JSON lookup per comparison is slow. */
 struct keyed {
 	const char *key;
 	cJSON *entry;

@@ -9,7 +9,7 @@ struct listing {
 	const char *key;   /* the field of an entry that identifies it */
 	cJSON **entries;   /* sorted by key, without duplicates */
 	size_t count;
-	cJSON *pages; /* owns the entries */
+	cJSON *pages; /* the replies, which own the memory of the entries */
 };
 
 /* Add the entries of all pages of ${request}, which is freed. Returns 0, ENOTSUP if the server is

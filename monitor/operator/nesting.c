@@ -1,4 +1,4 @@
-/* nesting.c: see nesting.h. */
+/* nesting.c: detects a wait for a monitor that an enclosing `dmonitor run` holds: a deadlock. */
 #include "nesting.h"
 
 #include <stdio.h>

@@ -4,15 +4,14 @@
 
 #include "monitor/dmonitor.h"
 
-/* In the command's environment: each monitor as " NAME,SERVER,PID", with the server's ID and the
- * holder's process ID. */
+/* The environment variable in which `dmonitor run` lists the monitors held for its command. Each
+ * entry is " NAME,SERVER,PID", with the server's ID and the PID of the holding process. */
 #define NESTING_VARIABLE "DMONITOR_HELD"
 
 /* The value of NESTING_VARIABLE, or "" if it is unset. */
 const char *nesting_held(void);
 
-/* If an enclosing run holds the monitor ${name}, print an error and return true. A background
- * process that such a run has left behind is no longer enclosed. */
+/* If an ancestor `dmonitor run` process holds monitor ${name}, print an error and return true. */
 bool nesting_refuse(const dmonitor_session *session, const char *name);
 
 #endif

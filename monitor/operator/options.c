@@ -1,5 +1,6 @@
-/* options.c: see options.h. To add an option, add a member to struct command_line and a row to the
- * table. A row's scope lists the subcommands that obey the option; without one, all do. */
+/* options.c: parses dmonitor's options. To add one, add a member to struct command_line and a row
+ * to the table below. A row's scope lists the subcommands that use the option; the default is
+ * all. */
 #include "options.h"
 
 #include <stdio.h>
@@ -35,7 +36,7 @@ static int read_integer(struct option_parser *parser)
 	return option_integer(parser);
 }
 
-/* 0 means no limit, which for the capacity is its maximum. */
+/* Parse a queue limit. Store 0 (unlimited) as BOUNDED_BUFFER_NONE, or INT32_MAX for a capacity. */
 static int read_limit(struct option_parser *parser)
 {
 	const int status = read_integer(parser);
@@ -46,7 +47,7 @@ static int read_limit(struct option_parser *parser)
 	return status;
 }
 
-/* Rounds up to whole milliseconds, so that no item is early. */
+/* Parse a delay in seconds. Round it up to milliseconds, so that no item is delivered early. */
 static int read_delay(struct option_parser *parser)
 {
 	double seconds;
@@ -136,7 +137,7 @@ static const struct option_row rows[] = {
 	{ .help = NULL },
 };
 
-/* All options after the COMMAND of `run` or `take` belong to that command. */
+/* Store an operand. Return false at the COMMAND of `run` or `take`, to stop parsing options. */
 static bool take_word(void *target, char *word)
 {
 	struct command_line *line = target;

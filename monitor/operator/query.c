@@ -1,4 +1,4 @@
-/* query.c: see query.h. */
+/* query.c: sends the dmonitor command's sessionless requests, and reports their failures. */
 #include "query.h"
 
 #include <errno.h>
@@ -112,7 +112,6 @@ static cJSON *send_once(struct query *query, const cJSON *request, int64_t due_n
 	return reply;
 }
 
-/* Print why the server has refused the request, and set the exit status. */
 static void print_refusal(struct query *query, const cJSON *reply, const cJSON *request)
 {
 	const char *code = reply_text(reply, "code"), *action = reply_text(request, "action");

@@ -39,12 +39,11 @@ cJSON *query_request(const char *action, const char *key, const char *value);
 cJSON *query_send_json(struct query *query, const cJSON *request);
 cJSON *query_send(struct query *query, const struct dmonitor_request *request);
 
-/* Combines query_request() and query_send_json(). */
 cJSON *query_send_action(struct query *query, const char *action, const char *key,
                          const char *value);
 
-/* Free the latest reply, ${json}, and decode it with its values. False: it is NULL or invalid, and
- * the error has been printed. Otherwise the caller must pass ${reply} to dmonitor_reply_fini(). */
+/* Decode the last reply's frames into ${reply}, for the caller to pass to dmonitor_reply_fini(),
+ * and free its parsed form ${json}. False: ${json} is NULL or invalid, and an error was printed. */
 bool query_decode(struct query *query, cJSON *json, struct dmonitor_reply *reply);
 
 /* Whether the queue ${name} exists, or any queue if ${name} is NULL. This is only for hints, so a

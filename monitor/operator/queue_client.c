@@ -1,4 +1,4 @@
-/* queue_client.c: see queue_client.h. */
+/* queue_client.c: opens and closes a queue for a subcommand, and maps errors to exit statuses. */
 #include "queue_client.h"
 
 #include <errno.h>
@@ -31,7 +31,7 @@ static int open_queue(struct queue_client *client, const char *label)
 	               EXIT_NO_SERVER);
 	error = bounded_buffer_open_queue_with(client->session, line->words[0], &line->settings,
 	                                       &client->queue);
-	/* Release an absent item, so that a worker detects an old server before it runs a job. */
+	/* Before running any job, test with a dummy item whether the server supports delays. */
 	if (error == 0 && line->delay_ms > 0 && label != NULL &&
 	    bounded_buffer_release_delayed(client->queue, &absent, 1, line->delay_ms) == ENOTSUP)
 		error = ENOTSUP;
@@ -49,7 +49,7 @@ int queue_client_run(const struct command_line *line, const char *label,
 	status = error == 0 ? use(&client) : queue_client_status(&client, error);
 	if (standard_output_flush() != 0 && status == 0)
 		status = EXIT_NO;
-	/* The close cannot change the outcome, so it must not wait for the end of an outage. */
+	/* The exit status is final, so do not wait for an unreachable server just to close. */
 	if (stop_signal_count() == 0) {
 		if (dmonitor_unreachable(client.session))
 			_exit(status);

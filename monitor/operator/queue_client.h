@@ -12,8 +12,8 @@ struct queue_client {
 	bounded_buffer *queue;
 };
 
-/* Open the queue that ${line} names, call ${use}, and close the queue. Both return an exit status.
- * `dmonitor queues` shows the ${label}, which may be NULL. */
+/* Open the queue that ${line} names, call ${use}, close the queue, and return the exit status,
+ * normally that of ${use}. ${label}, which may be NULL, names this client in `dmonitor queues`. */
 int queue_client_run(const struct command_line *line, const char *label,
                      int (*use)(struct queue_client *client));
 

@@ -1,9 +1,6 @@
-/*
- * run_holder.c: the process of `dmonitor run` that holds the monitor.
- *
- * A call of the library can block for as long as the server is unreachable. A second thread
- * therefore makes all calls and publishes the deadline, while the main thread enforces it.
- */
+/* run_holder.c: the process of `dmonitor run` that holds the monitor. Library calls can block while
+ * the server is unreachable, so a second thread makes them all, and publishes when the lease will
+ * expire. The main thread terminates the command before that deadline. */
 #include "run_job.h"
 
 #include <errno.h>
@@ -22,7 +19,7 @@
 enum {
 	CHECK_MS = 500,   /* interval of eviction checks; at most a tenth of the lease */
 	MARGIN_MS = 100,  /* time for SIGKILL to act; at most a tenth of the lease */
-	STOPPED_MS = 100, /* polling interval while the run is stopped */
+	STOPPED_MS = 100, /* polling interval while the job is stopped, as by Ctrl-Z */
 	RELEASE_MS = 1000 /* minimum wait for the server to confirm the release */
 };
 
@@ -30,7 +27,7 @@ struct holder {
 	struct run_job *job;
 	sem_t command_gone;
 	atomic_bool lost;     /* the server has taken the monitor away */
-	char loss[256];       /* the cause; written before `lost` */
+	char loss[256];       /* why the monitor was lost; written before `lost` is set */
 	atomic_bool released; /* the server has confirmed a clean release */
 	atomic_bool done;     /* the session has ended, or could not get the monitor */
 	atomic_int failure;   /* the exit status if the monitor was not acquired, or -1 */
@@ -43,7 +40,7 @@ static int64_t within_lease_ns(const struct run_job *job, int64_t span_ms)
 	return span_ns < job->lease_ns / 10 ? span_ns : job->lease_ns / 10;
 }
 
-/* Whether the next owner must see `abandoned`. A command that never ran preserves that flag. */
+/* Whether to release the monitor as abandoned. If the command never ran, keep the flag as is. */
 static bool leaves_abandoned(const struct run_job *job)
 {
 	if (!job->started)
@@ -53,7 +50,7 @@ static bool leaves_abandoned(const struct run_job *job)
 
 /* ----- The session's thread ----- */
 
-/* Whether the starter is stopped, as by Ctrl-Z. */
+/* Whether the command's parent, the starter process, is stopped, as by Ctrl-Z. */
 static bool is_stopped(const struct run_job *job)
 {
 	siginfo_t info = { 0 };
@@ -62,7 +59,7 @@ static bool is_stopped(const struct run_job *job)
 	       info.si_pid != 0;
 }
 
-/* Return -1 with the monitor held, or the exit status. */
+/* Connect and enter the monitor. Returns -1 on success, or the exit status for the failure. */
 static int acquire(const struct run_job *job, dmonitor_session **session, dmonitor **monitor)
 {
 	const struct command_line *line = job->line;
@@ -72,7 +69,8 @@ static int acquire(const struct run_job *job, dmonitor_session **session, dmonit
 		.label = dmonitor_id_valid(label) ? label : NULL,
 		.connect_timeout_ms = time_limit_connect_ms(&limit),
 		.lease_ms = job->lease_ns / DMONITOR_NS_PER_MS,
-		/* Otherwise killing the holder would release the monitor under the command. */
+		/* If only this process has the socket, killing it closes the connection while the
+		 * command still runs. The server must then wait for the lease to expire. */
 		.flags = job->shares_descriptors ? 0 : DMONITOR_LEASE_ONLY,
 	};
 	int error;
@@ -92,8 +90,8 @@ static int acquire(const struct run_job *job, dmonitor_session **session, dmonit
 	return report(exit_status_of(error), "%s", dmonitor_error(*session));
 }
 
-/* Like acquire(). A stopped run cannot start its command, so it releases the monitor, preserving
- * `abandoned`, and queues again when it is continued. */
+/* Like acquire(), but if the job is stopped (Ctrl-Z) when the monitor is granted, release the
+ * monitor with its abandoned flag unchanged, and request it again once the job continues. */
 static int acquire_while_running(const struct run_job *job, dmonitor_session **session,
                                  dmonitor **monitor)
 {
@@ -112,12 +110,13 @@ static int acquire_while_running(const struct run_job *job, dmonitor_session **s
 	return failure;
 }
 
-/* The clock is read first, so that a delay in between makes the deadline earlier. */
+/* Publish the time by which the command must have exited: just before the lease expires. Read the
+ * clock before the remaining lease time, so that a delay in between errs on the early side. */
 static void publish_deadline(struct run_job *job, const dmonitor *monitor)
 {
 	const int64_t now_ns = run_now_ns(job);
 
-	/* A holder that was stopped until SIGTERM was due must not race with the main thread. */
+	/* Do not extend the deadline once SIGTERM is due: the main thread is about to send it. */
 	if (job->deadline_ns != 0 && job->kill_ns == 0 &&
 	    now_ns >= job->deadline_ns - job->notice_ns)
 		return;
@@ -134,7 +133,7 @@ static bool is_command_gone(struct holder *holder)
 	return sem_clockwait(&holder->command_gone, CLOCK_MONOTONIC, &due) == 0;
 }
 
-/* The library's ${error} has the form "what happened: why". */
+/* Tell the main thread that the monitor is lost. The cause is the text after ": " in ${error}. */
 static void note_loss(struct holder *holder, const char *error)
 {
 	const char *colon = strstr(error, ": ");
@@ -146,12 +145,12 @@ static void note_loss(struct holder *holder, const char *error)
 	run_wake(getpid());
 }
 
-/* Each check also renews the lease, so nearly all of it remains when an outage begins. */
+/* Until the command exits, keep checking that we own the monitor. Each check renews the lease. */
 static void hold(struct holder *holder, const dmonitor_session *session, dmonitor *monitor)
 {
 	struct run_job *job = holder->job;
 
-	/* After a wait in the entry queue, the last heartbeat may be old. */
+	/* Renew the lease first if much of it has passed during the wait for the monitor. */
 	if (dmonitor_remaining_ms(monitor) * DMONITOR_NS_PER_MS < job->lease_ns * 3 / 4)
 		dmonitor_check(monitor);
 	publish_deadline(job, monitor);
@@ -181,7 +180,7 @@ static void *use_session(void *argument)
 		hold(holder, session, monitor);
 		if (leaves_abandoned(job))
 			dmonitor_abandon(&session);
-		else /* unlike a disconnect, an exit is retried during an outage */
+		else /* exit explicitly, as dmonitor_disconnect() does not retry in an outage */
 			holder->released = dmonitor_exit(monitor) == 0;
 	}
 	dmonitor_disconnect(&session);
@@ -192,7 +191,7 @@ static void *use_session(void *argument)
 
 /* ----- The main thread ----- */
 
-/* Print the cause of a termination, if the user does not know it; return whether there is one. */
+/* Print a message if the monitor was lost. Return whether any cause of termination is recorded. */
 static bool report_cause(const struct holder *holder)
 {
 	const struct run_job *job = holder->job;
@@ -210,7 +209,7 @@ static bool report_cause(const struct holder *holder)
 	return cause != RUN_NO_CAUSE;
 }
 
-/* Reap children. Returns whether the command has exited, and if terminated, its descendants too. */
+/* Reap children. True once the command has exited and, if we terminated it, all descendants. */
 static bool reap(struct run_job *job)
 {
 	const pid_t starter = job->starter;
@@ -250,8 +249,8 @@ static void supervise(struct holder *holder)
 		report_cause(holder);
 }
 
-/* If the release does not arrive, the lease expires and the next owner sees a crash. Only a
- * clean release is therefore worth waiting for. */
+/* Have the session's thread release the monitor, and wait for it. Wait beyond RELEASE_MS only for a
+ * clean release: if an abandoning release is lost, the lease's expiry has the same effect. */
 static void release(struct holder *holder)
 {
 	const struct run_job *job = holder->job;
@@ -263,7 +262,8 @@ static void release(struct holder *holder)
 	while (!holder->done && run_now_ns(job) < due_ns) {
 		const int number = run_wait(job, RUN_HOLDER, due_ns).number;
 
-		/* A late copy of the signal that ended the command must not cut this short. */
+		/* A signal shortens the wait to RELEASE_MS but does not end it, because it may be a
+		 * late duplicate of the signal that terminated the command. */
 		if (number != 0 && sigismember(&job->ignored, number) == 0 &&
 		    due_ns > run_now_ns(job) + RELEASE_MS * DMONITOR_NS_PER_MS)
 			due_ns = run_now_ns(job) + RELEASE_MS * DMONITOR_NS_PER_MS;
@@ -284,7 +284,8 @@ int run_holder(struct run_job *job)
 
 	if (starter == 0)
 		_exit(run_starter(job));
-	/* With only a new process group, the guard's could never become an orphaned one. */
+	/* Leave our parent's process group, and its session too: otherwise the kernel would never
+	 * treat that group, which includes our child, as orphaned. */
 	setsid();
 	holder.job = job;
 	holder.failure = -1;

@@ -1,4 +1,4 @@
-/* run_job.c: see run_job.h. */
+/* run_job.c: process creation, signals and deadlines for the processes of `dmonitor run`. */
 #include "run_job.h"
 
 #include <errno.h>
@@ -57,13 +57,13 @@ int run_exit_status(struct run_job *job)
 		return EXIT_NO;
 	if (WIFEXITED(status))
 		return WEXITSTATUS(status);
-	/* A shell stops its script only if the child itself was ended by SIGINT. */
+	/* Die of SIGINT as the command did, because only then does a calling shell script stop. */
 	if (WTERMSIG(status) == SIGINT)
 		job->end_signal = SIGINT;
 	return 128 + WTERMSIG(status);
 }
 
-/* All but the last two are forwarded. */
+/* The signals that run_wait() receives. All but SIGCHLD and SIGCONT are passed to the command. */
 static const int awaited_numbers[] = { SIGHUP,  SIGINT,  SIGQUIT, SIGTERM,
 	                               SIGUSR1, SIGUSR2, SIGCHLD, SIGCONT };
 
@@ -74,7 +74,7 @@ static sigset_t awaited(void)
 	sigemptyset(&signals);
 	for (size_t i = 0; i < sizeof(awaited_numbers) / sizeof(*awaited_numbers); i++)
 		sigaddset(&signals, awaited_numbers[i]);
-	sigaddset(&signals, SIGRTMIN); /* carries a relayed signal */
+	sigaddset(&signals, SIGRTMIN); /* sent by run_relay() */
 	return signals;
 }
 
@@ -99,7 +99,7 @@ void run_restore_signals(const struct run_job *job)
 	sigprocmask(SIG_SETMASK, &job->mask, NULL);
 }
 
-/* Like fork(), but with a shared descriptor table. Valgrind would abort the program. */
+/* Like fork(), but share the descriptor table. Return -1 under Valgrind, which would abort. */
 static pid_t fork_sharing(void)
 {
 	const char *preloaded = getenv("LD_PRELOAD");
@@ -133,7 +133,7 @@ pid_t run_spawn(struct run_job *job, enum run_role role)
 	return child;
 }
 
-/* An ID is withdrawn while its process is still a zombie, before the kernel can reuse it. */
+/* Clear a child's PID in ${job} before reaping it, so that no process signals a reused PID. */
 pid_t run_reap(struct run_job *job, int *status)
 {
 	siginfo_t info = { 0 };
@@ -162,8 +162,8 @@ int64_t run_now_ns(const struct run_job *job)
 	return job->counts_suspend ? dmonitor_clock_boot_ns() : dmonitor_clock_now_ns();
 }
 
-/* Have a timer end run_wait() at ${due_ns}. Unlike a timeout, it can count a suspend, and its
- * SIGCONT resumes a stopped holder. It repeats, so that a missed expiry does no harm. */
+/* Arm a timer that wakes run_wait() at ${due_ns}, and repeats in case it is missed. Unlike a
+ * timeout, it can count time in system suspend, and can resume a stopped holder with SIGCONT. */
 static void set_timer(const struct run_job *job, enum run_role role, int64_t due_ns)
 {
 	static struct {
@@ -184,7 +184,7 @@ static void set_timer(const struct run_job *job, enum run_role role, int64_t due
 		timer_settime(timers[boot].id, TIMER_ABSTIME, &due, NULL);
 }
 
-/* The timeout serves a process that could not create a timer. */
+/* Wait for a signal until ${due_ns}. The timeout is a fallback in case set_timer() fails. */
 static int wait_for_signal(const struct run_job *job, enum run_role role, int64_t due_ns,
                            siginfo_t *info)
 {
@@ -221,11 +221,11 @@ void run_relay(pid_t child, struct run_signal received)
 	const union sigval value = { .sival_int = (int)received.first * NSIG + received.number };
 
 	if (received.number != 0 && sigqueue(child, SIGRTMIN, value) != 0)
-		kill(child, received.number); /* the user's limit of queued signals is reached */
+		kill(child, received.number); /* fallback if RLIMIT_SIGPENDING is reached */
 }
 
-/* A stopped process could not handle SIGTERM, so SIGCONT follows. It also wakes the holder and the
- * starter. */
+/* Send the signal ${number} to the command and its descendants. Then send SIGCONT, so that stopped
+ * processes can handle the signal; that also wakes our own helper processes. */
 static void signal_command(const struct run_job *job, int number)
 {
 	pid_t starter;
@@ -263,7 +263,7 @@ int64_t run_enforce(struct run_job *job, enum run_role role)
 		return INT64_MAX;
 	if (kill_ns == 0) {
 		set_timer(job, role,
-		          deadline_ns - job->notice_ns); /* before the command can start */
+		          deadline_ns - job->notice_ns); /* arm it before the command starts */
 		return deadline_ns - job->notice_ns;
 	}
 	if (deadline_ns != 0 && deadline_ns < kill_ns)

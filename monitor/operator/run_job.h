@@ -25,10 +25,9 @@
 
 enum run_role { RUN_GUARD, RUN_HOLDER, RUN_STARTER, RUN_ROLES };
 
-/* Why the command is being terminated. */
 enum run_cause { RUN_NO_CAUSE, RUN_KILLED, RUN_LOST, RUN_EXPIRING };
 
-/* In shared memory. Times are on the clock of run_now_ns(). */
+/* The state that the processes of `dmonitor run` share in memory. Times are from run_now_ns(). */
 struct run_job {
 	const struct command_line *line;
 	int64_t lease_ns, kill_after_ns;
@@ -36,26 +35,26 @@ struct run_job {
 	sigset_t mask, ignored; /* the inherited signal state, restored for the command */
 	pid_t processes[RUN_ROLES];
 	bool shares_descriptors;
-	bool for_item; /* `take`: no guard, no grant, and no forwarding of signals */
-	/* For signals that must not depend on /proc. 0: not started, or its ID may be reused. */
+	bool for_item; /* run by `dmonitor take`: no guard process, monitor or signal forwarding */
+	/* PIDs, so that these two can be signalled without /proc. 0: not started, or reaped. */
 	_Atomic pid_t starter, command;
 
-	/* The holder writes these three before the first deadline. */
+	/* The holder process sets the next three members before it first sets deadline_ns. */
 	struct dmonitor_grant grant;
-	atomic_bool counts_suspend; /* selects the clock, so it is read at any time */
+	atomic_bool counts_suspend; /* run_now_ns() includes time in system suspend */
 	char server_id[DMONITOR_ID_BYTES + 1];
-	_Atomic int64_t deadline_ns; /* the command must be gone by then; 0: no grant yet */
+	_Atomic int64_t deadline_ns; /* the command must exit by then; 0: monitor not held yet */
 
 	_Atomic enum run_cause cause;
 	_Atomic int64_t kill_ns; /* when --kill-after ends; 0: not terminating */
 
 	atomic_bool started;                     /* the command was executed */
 	atomic_int status;                       /* the command's wait status; -1 until it exits */
-	atomic_int end_signal;                   /* if not 0, the guard ends by this signal */
-	struct process_facts reaped[REAPED_MAX]; /* `take`: the command, then orphans */
+	atomic_int end_signal;                   /* if not 0, dmonitor dies of this signal */
+	struct process_facts reaped[REAPED_MAX]; /* for `take`: [0] the command; others: orphans */
 };
 
-/* Both print the error if they fail. */
+/* The next two functions print an error message if they fail. */
 bool run_has_valid_lease(const struct command_line *line);
 struct run_job *run_job_new(const struct command_line *line);
 void run_job_free(struct run_job *job);
@@ -79,12 +78,12 @@ void run_wake(pid_t process);
 int64_t run_now_ns(const struct run_job *job);
 
 struct run_signal {
-	int number;          /* one of those that `run` forwards; 0: none */
+	int number;          /* the signal to forward to the command; 0: none */
 	enum run_role first; /* the process that received it from outside */
 	bool from_terminal;
 };
 
-/* Wait for a signal, for a change in a parent or child, or until ${due_ns}. */
+/* Wait for a signal, for the parent or a child to exit, or until ${due_ns}. */
 struct run_signal run_wait(const struct run_job *job, enum run_role role, int64_t due_ns);
 
 /* Pass ${received} on to ${child}, whose run_wait() returns it. */
@@ -96,7 +95,7 @@ void run_terminate(struct run_job *job, enum run_cause cause);
 /* Send the SIGTERM or SIGKILL that is due, and return when to call again. */
 int64_t run_enforce(struct run_job *job, enum run_role role);
 
-/* Each returns the exit status of its process. */
+/* The main functions of the holder and starter processes. Each returns its exit status. */
 int run_holder(struct run_job *job);
 int run_starter(struct run_job *job);
 

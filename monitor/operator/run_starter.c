@@ -13,15 +13,15 @@
 #include "monitor/base/clock.h"
 #include "nesting.h"
 
-/* One kill(1) or pkill(1) can signal several of our processes. The starter waits COLLECT_MS for
- * further copies of a signal, or AWAIT_RELAY_MS after its own copy, which precedes the relayed
- * ones. */
+/* One kill(1) or pkill(1) can signal several of our processes, but the command must get the signal
+ * only once. So wait for duplicates before forwarding it: COLLECT_MS after a signal that our parent
+ * relayed, or up to AWAIT_RELAY_MS after one that this process received directly. */
 enum { COLLECT_MS = 20, AWAIT_RELAY_MS = 1000 };
 
 struct starter {
 	struct run_job *job;
 	pid_t command;    /* 0: not started yet; -1: ended */
-	bool interrupted; /* the command was asked to end */
+	bool interrupted; /* the command was sent a terminating signal, such as SIGTERM */
 	struct arrival {
 		bool at[RUN_ROLES];
 		int64_t due_ns; /* when to forward the signal; 0 if it is not pending */
@@ -49,7 +49,7 @@ static _Noreturn void execute(struct run_job *job)
 	char **words = job->line->words + 1;
 	int error;
 
-	/* Nothing else would end the command if all our processes were killed at once. */
+	/* Have the kernel kill the command if its parent dies, as no other process may be left. */
 	prctl(PR_SET_PDEATHSIG, SIGKILL);
 	job->command = getpid();
 	if (getppid() != job->processes[RUN_STARTER] || job->kill_ns != 0)
@@ -88,7 +88,7 @@ static void collect(struct starter *starter, struct run_signal received)
 	arrival->at[received.first] = true;
 	if (arrival->due_ns == 0 || due_ns < arrival->due_ns)
 		arrival->due_ns = due_ns;
-	/* An interactive command may handle Ctrl-C and continue. */
+	/* Ctrl-C does not count, because an interactive command may handle it and continue. */
 	if (own && !received.from_terminal && asks_to_end(starter->job, received.number))
 		starter->interrupted = true;
 }
@@ -100,7 +100,7 @@ static bool has_reached(const struct arrival *arrival, pid_t command)
 	       getpgid(command) == getpgrp();
 }
 
-/* Forward the signals that are due, and return when the next one is, or ${due_ns} if earlier. */
+/* Forward the due signals to the command. Return the next due time, at most ${due_ns}. */
 static int64_t forward(struct starter *starter, int64_t due_ns)
 {
 	const int64_t now_ns = run_now_ns(starter->job);
@@ -121,8 +121,8 @@ static int64_t forward(struct starter *starter, int64_t due_ns)
 	return due_ns;
 }
 
-/* Reap children, and return whether the starter's work is done. The background processes of a
- * command that has exited of its own accord may continue. */
+/* Reap children, and return whether this process can exit. If the command was terminated, all its
+ * descendants must have exited; after a normal exit, its background processes may keep running. */
 static bool reap(struct starter *starter)
 {
 	struct run_job *job = starter->job;
@@ -144,7 +144,7 @@ int run_starter(struct run_job *job)
 {
 	struct starter starter = { .job = job };
 
-	/* `killall -9 dmonitor` then leaves one process to terminate the descendants. */
+	/* Rename this process, so that it survives `killall -9 dmonitor` and can clean up. */
 	prctl(PR_SET_NAME, "run-starter");
 	while (!reap(&starter)) {
 		const bool granted = job->for_item || job->deadline_ns != 0;

@@ -1,4 +1,4 @@
-/* show_text.c: see show_text.h. */
+/* show_text.c: formats untrusted text, durations and sizes for display in a terminal. */
 #include "show_text.h"
 
 #include <inttypes.h>

@@ -9,7 +9,7 @@
  * Returns ${room}. */
 const char *show_text(const char *text, char *room, size_t room_bytes);
 
-/* show_text() of the field ${key} of a reply's ${object}. Valid in the enclosing block. */
+/* Apply show_text() to the field ${key} of ${object}. The result lasts until the block ends. */
 #define SHOW_FIELD(object, key, room_bytes)                                                        \
 	show_text(reply_text(object, key), (char[room_bytes]){ 0 }, room_bytes)
 

@@ -1,4 +1,4 @@
-/* snapshot.c: see snapshot.h. */
+/* snapshot.c: fetches the state of a server's monitors, and finds deadlocks among them. */
 #include "snapshot.h"
 
 #include <errno.h>
@@ -8,7 +8,7 @@
 
 #include "monitor/client/name_map.h"
 
-/* This many of the longest names fit in a request, with two wire names each. */
+/* This many names of maximum length fit in one request, even if each is sent in two encodings. */
 enum { NAMES_PER_REQUEST = 200 };
 
 enum { THREAD_DIGITS = 16 };
@@ -32,7 +32,7 @@ static void add_wire_names(cJSON *array, const char *text)
 
 	if (name[0] != '\0')
 		cJSON_AddItemToArray(array, cJSON_CreateString(name));
-	/* KIND:NAME can be a wire name although dmonitor_sync.h maps NAME for its length. */
+	/* Also ask for the hashed name that dmonitor_sync.h gives an object with a long name. */
 	if (name == text && dmonitor_name_map_sync(text, mapped) && strcmp(text, mapped) != 0)
 		cJSON_AddItemToArray(array, cJSON_CreateString(mapped));
 }
@@ -100,7 +100,7 @@ void snapshot_sort(const struct snapshot *snapshot, int64_t (*value)(const cJSON
 	qsort(snapshot->monitors.entries, snapshot->monitors.count, sizeof(cJSON *), by_value);
 }
 
-/* The length of a thread's ${id} without any +N; 0 if the ID has another form. */
+/* For a per-thread client ID, PREFIX-HEX[+N], return its length without the +N; otherwise 0. */
 static size_t thread_length(const char *id)
 {
 	const char *dash = strrchr(id, '-'), *end;
@@ -178,7 +178,7 @@ const cJSON *snapshot_wait(struct snapshot *snapshot, const char *id,
 
 /* ----- Deadlocks ----- */
 
-/* The client ${id} is in the entry queue of the monitor with this index. */
+/* An edge of the wait-for graph: client ${id} waits to enter the monitor at index ${monitor}. */
 struct edge {
 	const char *id;
 	size_t monitor;
@@ -197,7 +197,7 @@ static int by_id(const void *left, const void *right)
 	                               ((const struct edge *)right)->id);
 }
 
-/* Give ${node} the range of the sorted ${edges} that belongs to its ${owner}. */
+/* Set ${node}'s edge range to those of the sorted ${edges} in which ${owner} is the waiter. */
 static void find_edges(struct node *node, const char *owner, const struct edge *edges, size_t count)
 {
 	const struct edge key = { .id = owner };
@@ -212,7 +212,7 @@ static void find_edges(struct node *node, const char *owner, const struct edge *
 		node->edge_end++;
 }
 
-/* Add the cycles that are reachable from ${root}. A path can be too long for recursion. */
+/* Add the cycles reachable from ${root} to ${cycles}. Recursion could overflow the stack. */
 static void search(cJSON **monitors, const struct edge *edges, struct node *nodes, size_t root,
                    cJSON *cycles)
 {
