@@ -1,4 +1,4 @@
-/* trace.c: see trace.h. */
+/* trace.c: sorts the rows of a trace, and computes their arrival times in a replay. */
 #include "trace.h"
 
 #include <errno.h>

@@ -20,7 +20,7 @@ struct trace_row {
 	uint32_t line; /* the line number in the log */
 };
 
-/* What the reader knows of the log besides its rows. The digest does not depend on it. */
+/* Metadata about the log that a trace was read from. It is not part of the trace's digest. */
 struct trace_source {
 	bool has_dates;   /* the times are dates or epoch times */
 	int64_t first_ns; /* the first row's time on the log's own clock; dates count from 1970 */
@@ -30,11 +30,11 @@ struct trace_source {
 	bool several_zones;    /* the log's UTC offset changes */
 };
 
-/* One block of trace_bytes() without pointers, so that it can be sent to the simulator. */
+/* A parsed request log. It is one block without pointers, so it can be sent to the simulator. */
 struct trace {
 	size_t count; /* at least 1 */
 	bool has_work, has_size;
-	bool missing; /* the results lack their copy of the log; only the digest is valid */
+	bool missing; /* the results directory lacks the log, so only `digest` is valid */
 	bool shaped;  /* made by trace_shape(); the digest is still the original log's */
 	int64_t max_work_ns;
 	int64_t max_size_bytes;
@@ -65,7 +65,7 @@ struct replay {
 
 struct replay replay_of(const struct factors *factors);
 
-/* When ${row} arrives; negative for a row before the window. */
+/* The arrival time of ${row}; negative if it precedes the measured window. */
 int64_t replay_time_ns(const struct replay *replay, size_t row);
 
 /* The number of rows that arrive before ${time_ns}, which is also the index of the next one. */

@@ -1,4 +1,4 @@
-/* trace_advice.c: guesses the trace keys from the names and values of a typical row. */
+/* trace_advice.c: suggests trace_time and trace_work settings, based on a typical row of a log. */
 #include <regex.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,7 +14,7 @@ struct sample {
 	struct field {
 		char name[TRACE_CELL_BYTES], value[TRACE_CELL_BYTES];
 		char term[TERM_BYTES];
-		int as_time, as_work; /* scores as trace_time and trace_work; 0: impossible */
+		int as_time, as_work; /* suitability as trace_time, trace_work; 0: unusable */
 	} fields[COLUMNS_MAX + 1];
 	struct trace_table table;
 };

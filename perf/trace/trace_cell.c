@@ -1,5 +1,5 @@
-/* trace_cell.c: see trace_cell.h. A double cannot hold an epoch time in nanoseconds, so all
- * arithmetic uses integers. */
+/* trace_cell.c: parses timestamps, numbers and durations. It uses only integers, because a double
+ * cannot hold an epoch time in nanoseconds. */
 #include "trace_cell.h"
 
 #include <ctype.h>
@@ -46,8 +46,9 @@ static bool read_month_name(const char **at, int *month)
 	return false;
 }
 
-/* Match ${pattern} at *${text}; on success, advance the text and update *${moment}. In a pattern,
- * each letter is a field: M, D and H may have one digit, and m, d and h need two. */
+/* Match ${pattern} at *${text}; on success, advance *${text} and update *${moment}. Y, m, d, h, i
+ * and s stand for year to second, b for a month name, and o and p for the UTC offset's hours and
+ * minutes. M, D and H are like m, d and h, but also accept a single digit. */
 static bool match(const char **text, const char *pattern, struct moment *moment)
 {
 	static const unsigned char numbers[128] = {
@@ -96,7 +97,7 @@ static int64_t read_fraction_ns(const char **at)
 
 static void read_half_of_day(const char **at, struct moment *moment)
 {
-	/* JavaScript writes a narrow no-break space. */
+	/* Skip the space before AM or PM. JavaScript writes U+202F (narrow no-break space). */
 	const char *word = *at + (strncmp(*at, "\xe2\x80\xaf", 3) == 0 ? 3 : strspn(*at, " "));
 	const bool afternoon = strncasecmp(word, "PM", 2) == 0;
 	if ((!afternoon && strncasecmp(word, "AM", 2) != 0) || isalpha((unsigned char)word[2]))
@@ -271,7 +272,7 @@ const char *trace_cell_number(const char *cell, const struct csv_marks *marks, i
 	return NULL;
 }
 
-/* Read H:MM:SS or D-HH:MM:SS. MM:SS could be HH:MM, so it needs a fraction. */
+/* Add H:MM:SS, D-HH:MM:SS or MM:SS.F to *${sum_ns}. Plain MM:SS is rejected: it could be HH:MM. */
 static bool read_clock(const char *at, wide *sum_ns)
 {
 	struct moment m = { 0 };

@@ -10,8 +10,7 @@
 enum { TRACE_ZONE_BYTES = 8 };
 
 struct trace_zone {
-	char name[TRACE_ZONE_BYTES]; /* "UTC" if the cell has an offset; else its abbreviation, or
-	                                "" */
+	char name[TRACE_ZONE_BYTES]; /* the abbreviation, "UTC" for any offset, or "" */
 	int64_t offset_ns;
 };
 

@@ -54,7 +54,8 @@ static bool read_term(enum trace_role role, const char *text, size_t length,
 	return length > 0;
 }
 
-/* Split at " + " and " - "; return the count, or 0. Allows two operands; DATE + TIME is one. */
+/* Split ${text} into ${terms} at " + " and " - ". Returns their number, or 0 if a term is invalid
+ * or there are more than two operands. The two terms of DATE + TIME count as one operand. */
 static size_t read_terms(enum trace_role role, const char *text, struct trace_term *terms)
 {
 	size_t count = 0, times = 0;
@@ -98,25 +99,25 @@ int trace_column_read(enum trace_role role, const char *text, struct trace_colum
 	                trace_keys[role], text, forms[role]);
 }
 
-/* How one part of the log writes its values. */
+/* The number formats (per column) and the date format detected in a range of rows. */
 struct style {
 	struct csv_marks marks[TRACE_NAMES_MAX];
-	bool has_whole[TRACE_NAMES_MAX];      /* a number has neither point nor comma */
-	bool assumes_points[TRACE_NAMES_MAX]; /* without evidence, read 1.234 as a fraction */
-	bool has_padded[TRACE_NAMES_MAX];     /* a number has fixed decimals, as in 0.120 */
-	uint32_t order_lines[2]; /* for each enum trace_order, the first line that proves it */
+	bool has_whole[TRACE_NAMES_MAX];      /* the column has a number without point or comma */
+	bool assumes_points[TRACE_NAMES_MAX]; /* take the point in an ambiguous 1.234 as decimal */
+	bool has_padded[TRACE_NAMES_MAX];     /* the column has trailing zeros, as in 0.120 */
+	uint32_t order_lines[2]; /* by enum trace_order: first line that fits only that order */
 	int first_date[2];
 	bool several_dates;
 };
 
 struct reader {
 	const struct trace_term *terms[TRACE_NAMES_MAX]; /* one for each of table.names */
-	size_t starts[TRACE_ROLES + 1];                  /* each role's first term */
-	const char *cells[TRACE_NAMES_MAX];              /* the cells of the current row */
-	char joined[2 * TRACE_CELL_BYTES];               /* a date cell joined with its time cell */
+	size_t starts[TRACE_ROLES + 1];     /* for each role, the index of its first term */
+	const char *cells[TRACE_NAMES_MAX]; /* the cells of the current row */
+	char joined[2 * TRACE_CELL_BYTES];  /* a date cell joined with its time cell */
 	uint32_t line;
 	struct style style;
-	bool doubtful; /* an ambiguous cell was found, whose row must not be skipped */
+	bool doubtful; /* a cell is ambiguous: fail, even if bad rows may be skipped */
 	bool has_zone;
 	struct trace_zone zone;      /* the time zone of the latest timestamp */
 	int64_t stamp_ns, offset_ns; /* the current row's timestamp and UTC offset */
@@ -161,7 +162,7 @@ static void survey_cell(struct reader *reader, size_t i)
 	}
 }
 
-/* A column whose own numbers do not show the decimal separator follows the other columns. */
+/* Give each column whose decimal separator is unknown the one detected in the other columns. */
 static void share_marks(struct style *style, char separator, bool converted)
 {
 	struct csv_marks all = { false, false };
@@ -169,8 +170,9 @@ static void share_marks(struct style *style, char separator, bool converted)
 		all.point |= style->marks[i].point;
 		all.comma |= style->marks[i].comma;
 	}
-	/* Locales in which 1.234 is a whole number do not separate fields by commas. They use
-	 * semicolons, or tabs in a spreadsheet's UTF-16, and write 800 next to 1.234. */
+	/* 1.234 may mean 1234 if the file uses semicolons or was UTF-16, or if the column also has
+	 * integers such as 800. It cannot in a comma-separated file, because locales that group
+	 * digits with points use another field separator. */
 	const bool localised = separator == ';' || converted;
 	for (size_t i = 0; i < TRACE_NAMES_MAX; i++) {
 		style->assumes_points[i] =
@@ -219,7 +221,7 @@ static const char *read_timestamp(struct reader *reader, const char *cell, int64
 {
 	const struct style *style = &reader->style;
 	struct trace_zone zone;
-	/* Within one day, the order does not matter. */
+	/* If all rows have the same date, the order of day and month does not matter. */
 	const enum trace_order order =
 	    style->order_lines[TRACE_MONTH_FIRST] > 0 ? TRACE_MONTH_FIRST
 	    : style->order_lines[TRACE_DAY_FIRST] > 0 || !style->several_dates
@@ -388,7 +390,7 @@ static bool parts_overlap(const struct reader *reader)
 	return changes > 10 * joints->count + trace->count / 100;
 }
 
-/* Sort the rows, start them at 0, and compute the totals. */
+/* Sort the rows, make their times relative to the first row, and compute maxima and digest. */
 static int complete(const struct reader *reader)
 {
 	struct trace *trace = reader->trace;
@@ -402,7 +404,7 @@ static int complete(const struct reader *reader)
 		                        TRACE_DAYS_MAX, first.line,
 		                        reader->terms[0]->unit > 0 ? " and the unit of trace_time"
 		                                                   : "");
-	/* Numbers count as epoch times from 1990 to 2100. */
+	/* Treat numeric times as Unix times if the first one falls between 1990 and 2100. */
 	const int64_t year = 1970 + first.time_ns / (365 * DAY_NS);
 	trace->source.has_dates = reader->terms[0]->unit == 0 || (year >= 1990 && year < 2100);
 	trace->source.overlaps = parts_overlap(reader);
@@ -430,7 +432,7 @@ static int read_part(struct reader *reader)
 	const char separator =
 	    (char)(table->layout.numbered && table->layout.separator == ' '
 	               ? ','
-	               : table->layout.separator); /* raw logs do not group digits */
+	               : table->layout.separator); /* plain logs have no thousands separators */
 	int failure = trace_table_read_part(table);
 	struct trace *larger =
 	    failure == 0 ? realloc(reader->trace, trace_bytes(table->rows)) : NULL;

@@ -1,4 +1,4 @@
-/* trace_file.h: reading a trace from a user's log, and writing the values that it uses. */
+/* trace_file.h: parses a user's request log into a trace, and saves a trace as CSV. */
 #ifndef PERF_TRACE_FILE_H
 #define PERF_TRACE_FILE_H
 
@@ -28,12 +28,14 @@ struct trace_request {
 	struct csv_text text; /* from trace_input_read() */
 	struct trace_column columns[TRACE_ROLES];
 	int64_t bad_rows_ppm;
-	char *error;   /* a buffer of TRACE_ERROR_BYTES */
-	bool keys_fit; /* set if most rows could be read, so that an error needs no advice on the
-	                  keys */
+	char *error; /* a buffer of TRACE_ERROR_BYTES */
+	/* Set by trace_file_parse() if the log seems to match `columns`, so that an error message
+	 * need not suggest other columns. */
+	bool keys_fit;
 };
 
-/* For each role: its scenario key, and the value that reads a file from trace_file_write(). */
+/* For each role: the name of its scenario key, and the column expression to give that key when
+ * reading a file from trace_file_write(). */
 extern const char *const trace_keys[TRACE_ROLES];
 extern const char *const trace_written_columns[TRACE_ROLES];
 
@@ -41,13 +43,14 @@ extern const char *const trace_written_columns[TRACE_ROLES];
 int trace_column_read(enum trace_role role, const char *text, struct trace_column *column,
                       char wrong[KEYS_SENTENCE_BYTES]);
 
-/* On 0, the caller frees *${trace}. Errors: EINVAL, with "PATH:LINE: message"; ENOMEM. */
+/* Parse the log into *${trace}, which the caller frees on success. Errors: ENOMEM; EINVAL, with
+ * "PATH:LINE: message" in ${request}->error. */
 int trace_file_parse(struct trace_request *request, struct trace **trace);
 
-/* Append the log's columns and the likely keys to ${advice}. */
+/* Append a list of the log's columns, and suggested trace_* settings, to ${advice}. */
 void trace_file_advise(const struct trace_request *request, char *advice, size_t room);
 
-/* Write a file that reads back with the same digest. */
+/* Write ${trace} as CSV. Parsing that file gives a trace with the same digest. */
 void trace_file_write(const struct trace *trace, FILE *out);
 
 #endif

@@ -1,4 +1,5 @@
-/* trace_input.c: uses inflate(), because gzread() silently ignores a damaged later member. */
+/* trace_input.c: reads a log into memory. It uses inflate(), because gzread() silently ignores a
+ * damaged gzip member after the first. */
 #include "trace_input.h"
 
 #include <errno.h>
@@ -17,7 +18,8 @@ struct input {
 	size_t room, line_bytes;
 };
 
-/* Keep counting after an allocation fails, because "too large" is the more useful error. */
+/* Append ${chunk} to the text; return an error message or NULL. If memory runs out, keep counting
+ * bytes, so that an oversized log is still reported as too large. */
 static const char *append(struct input *input, const unsigned char *chunk, size_t length)
 {
 	struct csv_text *text = &input->text;

@@ -1,4 +1,4 @@
-/* trace_line.c: see trace_line.h. */
+/* trace_line.c: splits one row of a log, delimited text or JSON, into fields. */
 #include "trace_line.h"
 
 #include <ctype.h>
@@ -70,7 +70,7 @@ size_t trace_line_cell(const struct trace_line *line, size_t index, char cell[TR
 	for (; length > 0 && (*field == ' ' || *field == '\t'); length--)
 		field++;
 	size_t used = 0;
-	size_t decimals = 0; /* 1 + the digits since a point or comma */
+	size_t decimals = 0; /* position in a fraction (1: its point or comma); 0 outside one */
 	for (size_t i = 0; i < length && used < TRACE_CELL_BYTES - 1; i++) {
 		const bool digit = field[i] >= '0' && field[i] <= '9';
 		decimals = field[i] == '.' || field[i] == ',' ? 1

@@ -1,4 +1,5 @@
-/* trace_shape.c: each row has its own random stream, so its copies do not depend on the volume. */
+/* trace_shape.c: drops, duplicates and delays trace rows. Each row has its own random stream, so
+ * raising trace_volume adds copies without moving the existing ones. */
 #include "trace_shape.h"
 
 #include <errno.h>
@@ -15,8 +16,8 @@ static double draw(struct distribution_random *random)
 	return (double)(distribution_next(random) >> 11) * 0x1p-53;
 }
 
-/* How often ${row} is replayed. Rows are dropped at random, which preserves a Poisson process.
- * Duplicates follow the evenly spread golden ratio sequence, so that all bursts grow equally. */
+/* How many times to replay ${row}. Below volume 1, rows are dropped at random, which preserves a
+ * Poisson process. Above 1, a golden ratio sequence spreads the copies evenly over the rows. */
 static size_t count_instances(size_t row, double volume, double chance)
 {
 	const double even = (double)(row * UINT64_C(0x9e3779b97f4a7c15) >> 11) * 0x1p-53;
@@ -57,7 +58,8 @@ int trace_shape(struct factors *factors, int64_t seed, struct trace **shaped)
 	*made = *trace;
 	made->shaped = true;
 	made->count = 0;
-	const size_t kept = replay_rows_before(&replay, 0); /* never dropped, so a run has a row */
+	/* Never drop the first measured row, so that the run has at least one arrival. */
+	const size_t kept = replay_rows_before(&replay, 0);
 	for (size_t row = 0; row < trace->count; row++) {
 		struct distribution_random random;
 		distribution_seed(&random, ~(uint64_t)seed, row);

@@ -1,4 +1,4 @@
-/* trace_table.c: only a row that does not fit the layout is examined as a possible header. */
+/* trace_table.c: detects a log's separator and headers, and extracts the wanted columns. */
 #include "trace_table.h"
 
 #include <ctype.h>
@@ -75,7 +75,7 @@ static bool starts_value(const char *cell)
 	return isdigit((unsigned char)cell[cell[0] == '[']);
 }
 
-/* Whether the space-separated ${list} has ${word}, in any case. */
+/* Whether the space-separated ${list} contains ${word}, ignoring case. */
 static bool is_among(const char *list, const char *word)
 {
 	char padded[16];
@@ -83,8 +83,8 @@ static bool is_among(const char *list, const char *word)
 	return strcasestr(list, padded) != NULL;
 }
 
-/* Append ${word} to the time in ${cell} if it is AM, PM or a time zone. Zone names look like GET or
- * PUT, so only the common zones with daylight saving time are recognised. */
+/* Append ${word} to the time in ${cell} if it is AM, PM or a time zone. Only common zones with
+ * daylight saving time are accepted, so that words such as GET are not mistaken for zones. */
 static bool extend_time(char cell[TRACE_CELL_BYTES], const char *word, bool raw)
 {
 	const size_t sign = starts(word, "GMT") + starts(word, "UTC");
@@ -102,7 +102,8 @@ static bool extend_time(char cell[TRACE_CELL_BYTES], const char *word, bool raw)
 	return half; /* a time zone may still follow AM or PM */
 }
 
-/* Copy the cell of column ${name}. Strip a label such as "rt=", and rejoin a split time. */
+/* Copy the cell of column ${name}, without a label such as "rt=". For a time of day, append any AM,
+ * PM or time zone from the following fields. Returns the length. */
 static size_t copy_named(struct trace_table *table, size_t name, char cell[TRACE_CELL_BYTES])
 {
 	const long number = table->layout.indices[name];
@@ -121,7 +122,7 @@ static size_t copy_named(struct trace_table *table, size_t name, char cell[TRACE
 	return raw || table->of_day[name] ? strlen(cell) : length;
 }
 
-/* Programs such as NumPy write their header as a comment. */
+/* Compare a header cell with ${name}. Ignore a leading "#", which NumPy writes before headers. */
 static enum match match_name(const char *cell, const char *name)
 {
 	if (strcmp(cell, name) == 0)
@@ -163,8 +164,8 @@ static struct trace_layout read_header(struct trace_table *table, const char *te
 	return layout;
 }
 
-/* Find the line and separator that match the most column names. Tabs are tried first, to keep the
- * decimal commas of a one-column file. Spaces come last, because they also split title lines. */
+/* Find the line and separator that match the most column names. Prefer tabs, so that a one-column
+ * file is not split at decimal commas. Try spaces last, as they also split prose titles. */
 static struct trace_layout find_header(struct trace_table *table, const char *text, size_t first,
                                        size_t last)
 {
@@ -272,8 +273,8 @@ static size_t rate_line(struct trace_table *table, const char *text)
 	       (bytes > 0 && table->line.count > 1 && table->layout.separator != ' ');
 }
 
-/* Score the separator on the first lines. The header is the first line with as many fields as the
- * typical row, unless it holds data. */
+/* Score how well the current separator splits the first lines, and pick a *${typical} row. Take an
+ * earlier line with the same field count as the header, unless that line holds data. */
 static size_t rate_layout(struct trace_table *table, const char **typical)
 {
 	struct trace_layout *layout = &table->layout;
@@ -432,8 +433,8 @@ static bool is_two_rows(const struct trace_table *table)
 	              fields[time].text + fields[time].length / 8, 5) != NULL;
 }
 
-/* Copy the row after the stored cells, without advancing ${table}->used, and return the end of the
- * copy. Clears *${usual} if the row could be a header. */
+/* Copy the row's line number and wanted cells to the end of ${table}->cells, without advancing
+ * ${table}->used. Returns the end of the copy. Clears *${usual} if the row could be a header. */
 static char *copy_row(struct trace_table *table, const char *text, bool *usual)
 {
 	struct trace_line *line = &table->line;
@@ -487,8 +488,8 @@ static int try_header(struct trace_table *table, const char *text, size_t number
 	           : ENOENT;
 }
 
-/* Whether the current line is a header with none of the known names: it has no value, and one of
- * its words is a usual name for a time. */
+/* Whether the current line looks like a header with different column names: it has no number or
+ * date, and has a word such as "timestamp". */
 static bool is_foreign_header(const struct trace_table *table)
 {
 	char cell[TRACE_CELL_BYTES];
@@ -541,7 +542,8 @@ static int read_row(struct trace_table *table, const char *text)
 		return 0;
 	if (foreign)
 		return use_header(table, &(struct trace_layout){ .line = number });
-	/* Decoded as UTF-16, a whole UTF-8 file is one long line. */
+	/* Detect a change of encoding: a UTF-16 byte order mark, or the single long line that
+	 * results from decoding UTF-8 as UTF-16. */
 	if (!usual && (starts(text, "\xff\xfe") ||
 	               (count == 1 && table->request->text.converted && table->at - text > 500)))
 		return trace_table_fail(

@@ -18,7 +18,9 @@ struct trace_layout {
 	long indices[TRACE_NAMES_MAX]; /* each name's column number (-1: last; 0: absent) */
 	size_t found;                  /* how many of the wanted names the header has */
 	const char *repeated;          /* a name that two columns have */
-	bool has_value, after_value;   /* a number or date is in the line; is before the names */
+	/* has_value: the line contains a number or date. after_value: such a value precedes the
+	 * first wanted column name. */
+	bool has_value, after_value;
 };
 
 /* Line numbers at which a concatenated file may begin. Only the first few are stored. */
@@ -44,11 +46,13 @@ struct trace_table {
 	size_t number;      /* the line number of ${at} */
 	size_t title_bytes; /* the size of the text before the first header */
 	char line_end;
-	char *cells; /* for each row of the part, a uint32_t line and a string per name */
+	char *cells; /* for each row: its uint32_t line number, then a string per wanted column */
 	size_t used, room;
 	size_t first_line, first_fields; /* line and field count of the first row after a header */
 	size_t rows, bad_rows, first_bad_line;
-	size_t titles; /* the number of recent bad rows that are titles if a header follows */
+	/* How many of the latest bad rows could be title lines. They no longer count as bad if a
+	 * header follows. */
+	size_t titles;
 	struct trace_line line;
 };
 
@@ -59,7 +63,7 @@ void trace_table_clean(char *text);
 int trace_table_fail(const struct trace_table *table, size_t line, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
-/* Count a bad row. Returns true for the earliest one, for which the caller writes the error. */
+/* Count a bad row. Returns true if it is the earliest so far; the caller then writes the error. */
 bool trace_table_reject(struct trace_table *table, size_t line);
 
 /* Whether the header or an early JSON object has ${name}. */
@@ -68,7 +72,7 @@ bool trace_table_has(struct trace_table *table, const char *name);
 /* Guess the layout from the values of the first lines. Returns a typical row. */
 const char *trace_table_guess(struct trace_table *table);
 
-/* Split a line as the layout requires. */
+/* Split ${text} into ${table}->line, with the separator and quoting of the current layout. */
 void trace_table_split(struct trace_table *table, const char *text);
 
 /* Detect the log's layout, and find the columns in ${table}->names. Errors: EINVAL. */

@@ -1,4 +1,4 @@
-/* coordination_local.c: forked or simulated workers, which share memory with the harness. */
+/* coordination_local.c: runs the phases of a worker that shares memory with the harness. */
 #include "phases.h"
 
 static int run(struct player *player)

@@ -1,7 +1,5 @@
-/*
- * coordination_remote.c: a worker on another machine. For barriers and shared counters it sends a
- * request to its stand-in, a process of the harness (joined_stand_in.c).
- */
+/* coordination_remote.c: runs the phases of a worker on another machine. A process of the harness
+ * (joined_stand_in.c) accesses the barriers and shared counters on the worker's behalf. */
 #include "coordination_remote.h"
 
 #include <endian.h>
@@ -13,8 +11,8 @@
 #include "joined_internal.h"
 #include "phases.h"
 
-/* Send the request ${word} with the first ${sent} of ${numbers}, and store the numbers of the reply
- * there. In a timed run, a request without numbers gets a reply with one number. */
+/* Send the request ${word} with ${sent} elements of ${numbers}, and overwrite ${numbers} with the
+ * reply. In a timed run, the reply has one number even if ${sent} is 0. */
 static int query(struct remote_link *link, const char *word, uint64_t *numbers, size_t sent)
 {
 	uint64_t packed[2] = { 0, 0 };
@@ -72,8 +70,8 @@ static int add_totals(struct player *player, struct item_totals *totals)
 	return failure;
 }
 
-/* If the harness or any worker is of release 0.3.0, the timed warm-up is a separate phase. It ends
- * with a handshake even in an open loop, so that the backlog carries over into the window. */
+/* Run the warm-up and the measurement as two phases, as peers of release 0.3.0 require. The warm-up
+ * always uses ending_handshake, which leaves the backlog in the buffer for the measurement. */
 static int run_load_with_pause(struct player *player, int64_t start_ns)
 {
 	const struct window *window = player->window;

@@ -1,4 +1,4 @@
-/* coordination_remote.h: the link from a remote worker to its stand-in process in the harness. */
+/* coordination_remote.h: a remote worker's connection to the harness. */
 #ifndef PERF_COORDINATION_REMOTE_H
 #define PERF_COORDINATION_REMOTE_H
 
@@ -11,8 +11,9 @@ struct remote_link {
 	bool timed;       /* the run uses the messages of JOINED_TIMED_TASK */
 	bool warms_up;    /* the run has a timed warm-up */
 	bool pauses;      /* the load pauses after that warm-up; known after the first barrier */
-	int64_t start_ns; /* the latest common start, on this machine's clock */
-	int64_t measured_start_ns; /* the previous common start, which at the end is the window's */
+	int64_t start_ns; /* when the latest phase started, on this machine's clock */
+	/* The previous value of start_ns. When the run ends, it is the measured phase's start. */
+	int64_t measured_start_ns;
 };
 
 /* The wait function of a remote worker's barrier, whose context is a struct remote_link. */

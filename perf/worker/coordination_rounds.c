@@ -6,8 +6,8 @@
 #include "roles.h"
 #include "rounds_guard.h"
 
-/* A consumer empties the buffer after a round, while the load is paused. Store the time until which
- * that work would have kept it busy without the pause. */
+/* A consumer works off the backlog during the pause between rounds. Store when that work would have
+ * ended without the pause, so that resume_work() can delay the consumer in the next round. */
 static void carry_work(const struct player *player)
 {
 	const struct rounds *rounds = player->window->rounds;
@@ -18,7 +18,7 @@ static void carry_work(const struct player *player)
 	*resume_ns = MAX(*resume_ns, until_ns - rounds->paused_ns);
 }
 
-/* Start the round busy, until the time that carry_work() has stored. */
+/* Sleep at the start of a round, as if still working on the previous round's backlog. */
 static void resume_work(const struct player *player)
 {
 	struct rounds *rounds = player->window->rounds;
@@ -44,7 +44,8 @@ static int run_round(struct player *player)
 		return failure;
 	if (consumes)
 		carry_work(player);
-	/* A full log stops the load before the faults stop, and faults must not hit the ending. */
+	/* A full audit log stops the worker early. Wait until the harness ends the round too, so
+	 * that no fault is injected during player_finish(). */
 	while (atomic_load(&rounds->phase) == ROUNDS_RUN)
 		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + DMONITOR_NS_PER_MS);
 	if (player->tally->open && rounds_is_last(rounds))

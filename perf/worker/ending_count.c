@@ -1,6 +1,6 @@
 /*
- * ending_count.c: ends a phase of an external engine by counting the items. Fixed shares and end
- * marks would need FIFO delivery without prefetching.
+ * ending_count.c: ends a phase of an external engine by counting the items. Per-consumer quotas or
+ * sentinel items would not work, because the engine may reorder or prefetch items.
  *
  * Producers add a hash of each item to the balance of their buffer, and consumers subtract it, so a
  * repeated item cannot hide a missing one. After an empty get, a consumer stops if the producers
@@ -15,7 +15,7 @@
  * therefore also check the totals after this many deliveries. */
 enum { CHECK_ITEMS = 256 };
 
-/* Report the worker's new log entries, and read the totals of its buffer. */
+/* Add the worker's new log entries to its buffer's shared totals; store the sums in *${total}. */
 static int exchange(struct player *player, struct item_totals *total)
 {
 	const struct audit_log *log = player->actor.log;
@@ -26,15 +26,15 @@ static int exchange(struct player *player, struct item_totals *total)
 		const struct audit_entry *entry = &log->entries[player->reported];
 		const struct item item = { entry->producer, entry->number };
 		const uint64_t hash = digest_bytes(DIGEST_START, &item, sizeof(item));
-		/* Sums of plain FNV hashes of consecutive numbers often coincide. */
+		/* Mix the hash further: sums of plain FNV hashes of consecutive numbers collide. */
 		const uint64_t mixed = hash * (hash >> 32 | 1);
 		total->balance += puts ? mixed : 0 - mixed;
 	}
 	return player->plan->coordination->add_totals(player, total);
 }
 
-/* A remote consumer needs two round trips for the totals, so it reads them only if the phase may be
- * over. */
+/* Whether to read the shared totals after a get that returned ${got}. That costs a remote consumer
+ * two round trips, so it does so only if the phase may be over. */
 static bool may_query(const struct player *player, int got)
 {
 	if (!player->plan->remote)
@@ -51,13 +51,13 @@ static int try_get(struct player *player)
 	return failure;
 }
 
-/* Get one valid item. If ${until_ns} passes first or the phase is over, set the actor's state as if
- * it had received an end mark. */
+/* Get one valid item. If ${until_ns} passes first or the phase is over, return no item and set
+ * actor.ends, which stops the consumer's loop. */
 static int get_until(struct player *player, int64_t until_ns)
 {
 	struct actor *actor = &player->actor;
 	const struct audit_log *log = actor->log;
-	int64_t quiet_ns = 0; /* when the first empty get after the last put ended */
+	int64_t quiet_ns = 0; /* since when gets have timed out with all producers done; or 0 */
 
 	for (bool over = false; !over;) {
 		const int got = try_get(player);
@@ -78,7 +78,7 @@ static int get_until(struct player *player, int64_t until_ns)
 		over = finished && deliveries > 2 * total.produced + CHECK_ITEMS;
 		if (got == 0 && !over)
 			return 0;
-		/* An empty get counts only if it began after the producers had finished. */
+		/* Ignore the first timeout: that get may have begun before the last put. */
 		if (got != ETIMEDOUT || !finished)
 			quiet_ns = 0;
 		else if (quiet_ns == 0)

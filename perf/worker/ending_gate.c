@@ -2,8 +2,8 @@
  * ending_gate.c: ends a closed loop at its deadline, and leaves the remaining items in the buffer.
  *
  * Each worker counts the calls that it starts in its gate, a counter in shared memory with its own
- * cache line. At the deadline every worker closes all gates of its buffer, and so reads the same
- * final counts. Their difference shows how many consumers or producers are blocked.
+ * cache line. At the deadline every worker closes (freezes) all gates of its buffer, so all read
+ * the same counts. The difference between puts and gets shows how many workers are blocked.
  */
 #include <sys/param.h>
 
@@ -25,12 +25,12 @@ static bool pass_gate(struct player *player, int64_t now_ns)
 	                                   __ATOMIC_RELAXED);
 }
 
-/* Close the gates of the workers of ${role} at this worker's buffer; returns their total count. */
+/* Stop the ${role} workers of this buffer from starting calls. Returns how many they started. */
 static int64_t close_gates(const struct player *player, enum workload_role role)
 {
 	const struct factors *factors = player->window->factors;
 	const size_t first = role == ROLE_CONSUMER ? workload_count(factors, ROLE_PRODUCER) : 0;
-	/* Every worker would find the same total, so the first one saves the others the scan. */
+	/* The total is final once the gates are closed, so cache it for the other workers. */
 	uint64_t *total = &player->window->traces[first + player->monitor].total;
 	uint64_t started = __atomic_load_n(total, __ATOMIC_ACQUIRE);
 	if (started != 0)
@@ -43,7 +43,7 @@ static int64_t close_gates(const struct player *player, enum workload_role role)
 	return (int64_t)started;
 }
 
-/* This worker's share of ${items} among the workers of its role at its buffer. */
+/* Divide ${items} among the workers with this role and buffer, and return this worker's share. */
 static uint64_t share(const struct player *player, int64_t items)
 {
 	const size_t buffers = workload_monitors(player->window->factors, player->seat.role);
@@ -53,7 +53,7 @@ static uint64_t share(const struct player *player, int64_t items)
 	                   player->seat.number / buffers);
 }
 
-/* Put one mark for each get that has started without a matching put. */
+/* Unblock the consumers: the producers together put one end marker for each unmatched get. */
 static int release_consumers(struct player *player)
 {
 	const int64_t puts = close_gates(player, ROLE_PRODUCER);
@@ -61,7 +61,7 @@ static int release_consumers(struct player *player)
 	return player_put_marks(player, (size_t)share(player, blocked), 0);
 }
 
-/* Get one item for each put that has started and does not fit into the buffer. */
+/* Unblock the producers: the consumers together get one item for each put that does not fit. */
 static int release_producers(struct player *player)
 {
 	const int64_t capacity = player->window->factors->capacity;

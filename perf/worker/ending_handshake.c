@@ -3,18 +3,18 @@
  * calls: remote workers share no memory, and the size of a batched get is unknown when it starts.
  *
  * Each worker stops by its own clock and reports that it has finished. The last worker of a role
- * then releases the blocked workers of the other role: a producer puts marks into an empty buffer,
- * and a consumer gets items from a full buffer. It has no competitor, so it never blocks.
+ * then unblocks the other role: a producer puts control items into an empty buffer, and a consumer
+ * gets items from a full one. These calls cannot block, as all other workers of its role are done.
  */
 #include <sys/param.h>
 
 #include "monitor/base/clock.h"
 #include "player.h"
 
-/* The number of a mark that only wakes a consumer, which then checks its own clock. */
+/* Identifies a control item that only wakes a blocked consumer, so that it checks its deadline. */
 enum { WAKE_MARK = 1 };
 
-/* The items that the workers of ${role} have moved at this worker's buffer. */
+/* The number of items that the ${role} workers have put into or taken from this buffer. */
 static size_t count_transfers(const struct player *player, enum workload_role role)
 {
 	const struct factors *factors = player->window->factors;
@@ -27,8 +27,8 @@ static size_t count_transfers(const struct player *player, enum workload_role ro
 	return count;
 }
 
-/* The number of items in the buffer. Forked workers need not ask the engine, and also count the
- * items of calls in progress. */
+/* Store the number of items in the buffer. Remote workers ask the engine. Local workers use the
+ * shared counters, which also include the items of calls in progress. */
 static int read_length(const struct player *player, size_t *length)
 {
 	if (player->plan->remote)
@@ -39,7 +39,7 @@ static int read_length(const struct player *player, size_t *length)
 	return 0;
 }
 
-/* Release up to ${active} workers of the other role if the buffer blocks them, or else pause. */
+/* Unblock up to ${active} workers of the opposite role. If none is blocked, sleep for 1 ms. */
 static int release(struct player *player, size_t active)
 {
 	const struct factors *factors = player->window->factors;

@@ -1,7 +1,5 @@
-/*
- * ending_marks.c: ends a phase when all its items have been delivered. The last producer to finish
- * puts one end mark for each consumer. The buffer is FIFO, so the marks arrive after all items.
- */
+/* ending_marks.c: ends a phase when all its items have been delivered. The last producer to finish
+ * puts an end mark (a sentinel item) per consumer. The buffer is FIFO, so these arrive last. */
 #include "player.h"
 
 static int put_end_marks(struct player *player)
@@ -13,7 +11,7 @@ static int put_end_marks(struct player *player)
 	return player_put_marks(player, player_peers(player, ROLE_CONSUMER), 0);
 }
 
-/* A consumer's last batch may have included the end marks of other consumers. */
+/* Put back the end marks in this consumer's last batch that were meant for other consumers. */
 static int return_spare_marks(struct player *player)
 {
 	return player_put_marks(player, player->actor.ends - 1, 0);

@@ -1,8 +1,6 @@
-/*
- * ending_round.c: ends a round of a run with faults. A mark can be lost with its session, so
- * producers may put too many. Each mark carries the number of its round, and consumers ignore older
- * marks.
- */
+/* ending_round.c: ends a round of a run with faults by sending the consumers end marks (sentinel
+ * items). Producers repeat a mark that may have been lost, so some can be left over. Each mark
+ * therefore carries its round number, and consumers ignore those of earlier rounds. */
 #include "monitor/base/clock.h"
 #include "rounds_guard.h"
 
@@ -72,6 +70,6 @@ static int finish_queue(struct player *player)
 const struct ending ending_round_of_queue = { .finish_producer = finish_queue,
 	                                      .finish_consumer = report_finished };
 
-/* Another system may redeliver a job after any mark, so its consumers get no marks. They continue
+/* A third-party queue may redeliver a job after an end mark, so none is sent. The consumers run
  * until the harness finds them idle and kills them (perf/faults/job_drain.c). */
 const struct ending ending_round_of_jobs = { .finish_producer = report_finished };

@@ -7,7 +7,8 @@
 
 #define NEVER INT64_MAX
 
-/* A skipped item is in the backlog from when it is due until it can no longer be put. */
+/* Events that change the backlog. An item that its producer skipped counts as backlog from its
+ * scheduled time (SKIPS_DUE) until it is too late to put (SKIPS_DROPPED). */
 enum source { PUTS, SKIPS_DUE, SKIPS_DROPPED, GETS };
 
 /* Iterates over one kind of event of one worker, in order of time. */
@@ -24,7 +25,7 @@ struct sweep {
 	struct item_result *result;
 	struct item_interval *interval, *intervals_end;
 	int64_t now_ns, backlog, peak;
-	int64_t first_low, last_low; /* the minimum backlog in the load's first and last period */
+	int64_t first_low, last_low; /* min backlog in the rate profile's first and last period */
 };
 
 static int64_t next_event(const struct item_flow *flow, struct stream *stream)
@@ -34,7 +35,8 @@ static int64_t next_event(const struct item_flow *flow, struct stream *stream)
 	if (stream->source == PUTS || stream->source == GETS) {
 		while (stream->next < worker->log->count) {
 			int64_t stamp_ns = worker->stamps[stream->next++];
-			/* Untimed puts precede the window, and untimed gets follow it. */
+			/* A timestamp of 0 means a put before the measurement, which adds to the
+			 * backlog, or a get after the measurement, which is ignored. */
 			if (stamp_ns > 0 || (stamp_ns == 0 && stream->source == PUTS))
 				return MAX(stream->at_ns, item_timeline_at(flow, stamp_ns));
 		}
@@ -68,8 +70,8 @@ static void hold_in_window(struct sweep *sweep, int64_t until_ns)
 	const int64_t window_ns = sweep->flow->window_ns;
 	const int64_t period_ns = sweep->flow->period_ns;
 	const int64_t from_ns = MAX(sweep->now_ns, 0);
-	/* The next round starts with an empty buffer, so this round also counts the backlog of its
-	 * drain. */
+	/* If another round follows, also count the backlog after this round's end: the next round
+	 * starts with an empty buffer, and would miss it. */
 	const int64_t to_ns = MIN(until_ns, window_ns + sweep->flow->later_ns);
 	if (to_ns <= from_ns)
 		return;

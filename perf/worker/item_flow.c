@@ -17,8 +17,8 @@ struct latencies {
 	int64_t longest_ns; /* the highest latency of an item delivered in the window */
 };
 
-/* Called for each get. ${got_ns} is ITEM_UNTIMED if the item was only removed to empty the buffer.
- * A run with faults omits such gets. */
+/* Called for each get. ${got_ns} is ITEM_UNTIMED if the get only emptied the buffer after the
+ * measurement; in a run with faults, such gets are not visited. */
 typedef void item_visitor(struct latencies *latencies, int64_t due_ns, int64_t got_ns,
                           int64_t work_ns);
 
@@ -34,8 +34,8 @@ static bool is_confirmed(const struct item_flow_worker *producer, size_t k)
 	return producer->log->doubts != NULL && producer->log->doubts[k] == AUDIT_CERTAIN;
 }
 
-/* The stamp of the put that matches entry ${k} of consumer ${i}. NULL if there is none, which the
- * audit reports. */
+/* Find the timestamp of the put whose item is entry ${k} in the log of consumer ${i}. Returns NULL
+ * if no producer put that item; the audit reports that error. */
 static int64_t *stamp_of_put(const struct item_flow *flow, size_t i, size_t k, bool *confirmed)
 {
 	const struct audit_entry *item = &flow->workers[flow->producers + i].log->entries[k];
@@ -69,7 +69,7 @@ static void visit_gets(struct latencies *latencies, item_visitor *visit)
 	}
 }
 
-/* If an item was delivered several times, the get whose kind comes first in this list counts. */
+/* In order of preference: of several gets of one item, only the most preferred is measured. */
 enum get_kind { GET_CERTAIN, GET_DOUBTFUL, GET_KILLED, GET_KINDS };
 
 static enum get_kind kind_of(const struct item_flow_worker *consumer, size_t k)
@@ -79,8 +79,9 @@ static enum get_kind kind_of(const struct item_flow_worker *consumer, size_t k)
 	return consumer->log->doubts[k] == AUDIT_CERTAIN ? GET_CERTAIN : GET_DOUBTFUL;
 }
 
-/* For each timed get of that ${kind}, include its item in the results by making the put's timestamp
- * positive again. If the item is already included, exclude this get as a repetition. */
+/* The caller has excluded all items by negating their put timestamps. Restore the timestamp of each
+ * item that a get of ${kind} received. If it is already restored, discard the get as a
+ * duplicate. */
 static void include_items(const struct item_flow *flow, enum get_kind kind,
                           struct item_result *result)
 {
@@ -159,8 +160,8 @@ static void add_delivery(struct latencies *latencies, int64_t due_ns, int64_t go
 	}
 }
 
-/* A closed loop ends with young items in the buffer, which would lower every statistic. Items that
- * were held up, for example by a stall at the end of the window, must still count. */
+/* In a closed loop, count an item that was undelivered at the end of the window only if it waited
+ * longer than all delivered items. This shows a late stall, but omits items that were just put. */
 static void add_straggler(struct latencies *latencies, int64_t due_ns, int64_t got_ns,
                           int64_t work_ns)
 {
@@ -225,8 +226,8 @@ static void lay_out(const struct latencies *latencies, struct item_interval *int
 	}
 }
 
-/* Fill in the latencies of the ${count} new intervals behind the result's existing ones, and add
- * them to the result. Drain intervals without a backlog are omitted. */
+/* Fill in the latencies of the ${count} intervals prepared at the end of ${result}->intervals, and
+ * raise interval_count to include them. Omit intervals after the window that have no backlog. */
 static void append_intervals(const struct item_flow *flow, const struct series_interval *delivered,
                              size_t count, struct item_result *result)
 {

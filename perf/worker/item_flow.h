@@ -1,8 +1,8 @@
 /*
  * item_flow.h: item latency and backlog, computed after a window from the workers' timestamps.
  *
- * An item is delivered when its consumer starts on it, and its job ends with that work. A job that
- * has started has a known end, so only undelivered items are unfinished jobs.
+ * Item latency ends when a consumer starts work on the item (delivery), and job latency when that
+ * work ends. The end is known once the work starts, so only undelivered items count as unfinished.
  *
  * Latency pairs each get with its put by the item's identity. The backlog ignores identities and
  * counts arrivals and departures in order of time, so Little's law checks one against the other.
@@ -26,15 +26,15 @@ enum item_phase { ITEM_WARMUP, ITEM_WINDOW, ITEM_PHASES };
 /* One producer or consumer. Worker n of a role belongs to buffer n % buffers. */
 struct item_flow_worker {
 	const struct audit_log *log;
-	/* For each log entry: when the put was due, or when the consumer started on the item.
-	 * 0: not timed. Negated for a put that is excluded from the results. */
+	/* For each log entry: when the put was scheduled, or when the consumer started work on the
+	 * item. 0: not timed. Negated for a put that is excluded from the results. */
 	int64_t *stamps;
 	/* For each log entry of a consumer: when it finished the item, or 0 if the item needed no
 	 * work. A negated time is when the consumer was killed during the work. */
 	const int64_t *finishes;
 	/* An open-loop producer's schedule of arrivals for each phase; otherwise NULL. */
 	const struct arrivals *schedules[ITEM_PHASES];
-	uint64_t arrivals; /* the arrivals that it started or dropped in this round */
+	uint64_t arrivals; /* how many arrivals the producer started or dropped in this round */
 };
 
 struct item_flow {
@@ -42,7 +42,7 @@ struct item_flow {
 	size_t producers, consumers, buffers;
 	bool open, prefilled;
 	bool round; /* this is a round with faults, in which items due before start_ns also count */
-	int64_t paused_ns; /* the pauses between rounds, which postpone the schedules */
+	int64_t paused_ns; /* total pause between rounds so far; added to scheduled times */
 	int64_t later_ns;  /* how long the run continues after this round */
 	int64_t warmup_ns; /* the length of the warm-up, which ends at start_ns */
 	int64_t start_ns, window_ns, drain_ns;

@@ -3,7 +3,7 @@
 
 #include <sys/param.h>
 
-/* A killed producer can waste item numbers, so the table has spare slots and wraps around. */
+/* The size of the item-to-row table. It has spare slots, as killed producers skip item numbers. */
 static size_t count_slots(const struct window *window)
 {
 	const struct replay *replay = &window->load.replay;

@@ -1,6 +1,6 @@
-/* item_rows.h: finds the trace row that an item came from. Skipped arrivals shift the item numbers
- * against the rows, and a small item has no space for a row number. The producer therefore stores
- * the row in shared memory before its put. */
+/* item_rows.h: finds the trace row that an item came from. Item and row numbers differ once an
+ * arrival is skipped, and a small item has no space for a row number. The producer therefore stores
+ * the row number in shared memory before its put. */
 #ifndef PERF_ITEM_ROWS_H
 #define PERF_ITEM_ROWS_H
 
@@ -9,7 +9,7 @@
 /* The size of the window's `rows`; 0 if its items take neither work nor size from a trace. */
 size_t item_rows_bytes(const struct window *window);
 
-/* Note that the producer's latest arrival is item ${offset} of its next put. */
+/* Record the trace row of the producer's latest arrival, for item ${offset} of its next batch. */
 void item_rows_note(const struct player *player, size_t offset);
 
 /* The work time of ${item} of ${buffer}. The trace must have work times. */

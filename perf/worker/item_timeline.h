@@ -12,7 +12,7 @@
 /* Make a timestamp relative to the window. Returns ITEM_UNTIMED if it precedes the warm-up. */
 int64_t item_timeline_at(const struct item_flow *flow, int64_t stamp_ns);
 
-/* Finds the arrivals that a producer never put, by replaying its schedule against its stamps. */
+/* An iterator over skipped arrivals: the times in a producer's schedule that match no put. */
 struct item_skips {
 	const struct item_flow_worker *producer;
 	enum item_phase phase;
@@ -24,7 +24,7 @@ struct item_skips {
 
 void item_skips_init(struct item_skips *skips, const struct item_flow_worker *producer);
 
-/* When the next skipped item was due. False: there are no more. */
+/* Store the scheduled time of the next skipped item. Returns false if there are no more. */
 bool item_skips_next(struct item_skips *skips, const struct item_flow *flow, int64_t *due_ns);
 
 /* Add the backlog to ${result} and to ${count} consecutive ${intervals}. Errors: ENOMEM. */

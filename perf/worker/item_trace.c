@@ -7,7 +7,7 @@
 
 #include "window_shared.h"
 
-/* Producers and consumers have the first indices. */
+/* The number of workers that record item timestamps: all producers and consumers, or none. */
 static size_t count_traced(const struct window *window)
 {
 	const bool traced = window->engine->audited && !window->plan.remote;
@@ -42,7 +42,7 @@ void item_traces_clear(const struct window *window, size_t index, size_t count)
 		memset(window->traces[index].finishes, 0, count * sizeof(int64_t));
 }
 
-/* The arrivals of producer ${index} from ${start_ns} on. All rounds share one schedule. */
+/* Return the arrival schedule of producer ${index}. The first call starts it at ${start_ns}. */
 static const struct arrivals *replay(const struct window *window, size_t index,
                                      enum item_phase phase, int64_t start_ns)
 {

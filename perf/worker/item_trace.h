@@ -12,21 +12,21 @@ struct window;
 
 /* The item timestamps and counters of one producer or consumer. */
 struct item_trace {
-	_Alignas(64) uint64_t gate; /* the calls that it has started; see ending_gate.c */
-	uint64_t total;             /* caches the sum of the closed gates of its role and buffer */
-	uint64_t replayed;          /* the number of arrivals in earlier rounds */
-	int64_t *stamps, *finishes; /* see struct item_flow_worker */
+	_Alignas(64) uint64_t gate; /* counts the puts or gets started; see ending_gate.c */
+	uint64_t total;    /* cached final sum of `gate` over the workers of this role and buffer */
+	uint64_t replayed; /* the number of arrivals in earlier rounds */
+	int64_t *stamps, *finishes;             /* see struct item_flow_worker */
 	struct arrivals schedules[ITEM_PHASES]; /* lets the harness replay a producer's arrivals */
 };
 
-/* The size of the traces if all logs together have ${entries} entries. Items are traced if the
- * workers share memory and a clock, and the engine transfers items. */
+/* The size of window->traces for ${entries} log entries in total. It is 0 if the workers are remote
+ * or the engine transfers no items, because no timestamps are recorded then. */
 size_t item_traces_bytes(const struct window *window, size_t entries);
 
 /* Divide the traces' memory among the workers. The sizes of their logs must already be set. */
 void item_traces_deal(struct window *window);
 
-/* Set the first ${count} stamps of worker ${index} to 0, which also avoids page faults later. */
+/* Zero the first ${count} timestamps of worker ${index}, which also avoids page faults later. */
 void item_traces_clear(const struct window *window, size_t index, size_t count);
 
 /* Add a window, or a round of a run with faults, to ${result}. Does nothing if items are not traced

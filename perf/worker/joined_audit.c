@@ -25,7 +25,7 @@ static int by_token(const void *left, const void *right)
 	return (a > b) - (a < b);
 }
 
-/* How many tokens of ${spans} repeat an earlier one. Sorts them. */
+/* Sort ${spans}, which are ranges of fencing tokens, and return the number of duplicate tokens. */
 static uint64_t count_repeats(struct audit_entry *spans, size_t count)
 {
 	uint64_t repeats = 0;
@@ -75,7 +75,7 @@ int joined_audit(const struct window *window, uint64_t *violations)
 {
 	const size_t lockers = workload_count(window->factors, ROLE_LOCKER);
 	int failure = 0;
-	/* Lockers have the last indices. They share monitors only if they outnumber them. */
+	/* Lockers are the last workers. Monitors are shared only if lockers outnumber monitors. */
 	for (size_t i = 0; failure == 0 && lockers > window->monitors && i < window->monitors; i++)
 		failure = audit_monitor(window, window->workers - lockers + i, violations);
 	return failure;

@@ -14,8 +14,8 @@
 
 #include "window_shared.h"
 
-/* Log the token of one critical section. One entry represents `number` consecutive tokens, which
- * keeps the log small with lock caching. If the log is full, this increments its `marks`. */
+/* Log the fencing token of one critical section. Consecutive tokens, as lock caching produces them,
+ * share one entry. If the log is full, the token is only counted, in ${log}->marks. */
 void joined_audit_note(struct audit_log *log, uint64_t token);
 
 /* Add the number of violations in ${window} to *${violations}. Errors: ENOMEM. */

@@ -1,5 +1,5 @@
-/* joined_stand_in.c: the process of the harness that represents one remote worker. It relays the
- * common starts, accesses the shared memory for the worker, and receives its results. */
+/* joined_stand_in.c: a stand-in is a harness process that represents one remote worker. It tells
+ * the worker when each phase starts, accesses shared memory for it, and receives its results. */
 #include <endian.h>
 #include <errno.h>
 #include <stdlib.h>
@@ -38,7 +38,7 @@ static int send_number(struct stand_in *stand_in, const char *word, int64_t numb
 	return gathering_say(&stand_in->place, &message, &stand_in->received, stand_in->error);
 }
 
-/* The time of the first common start. All stand-ins use the earliest caller's clock reading. */
+/* Return the start time of the first phase. The first process to call this sets it for all. */
 static int64_t agree_on_first_start(const struct window *window)
 {
 	int64_t agreed_ns = 0;
@@ -49,8 +49,8 @@ static int64_t agree_on_first_start(const struct window *window)
 	           : agreed_ns;
 }
 
-/* The lead allows for the most distant worker: its stand-in may have to finish one exchange, and
- * the start message then takes half a round trip. */
+/* How far ahead to schedule a start so that every worker learns of it in time. Allow two of the
+ * longest round trips: a pending exchange may have to finish before the start message is sent. */
 int64_t joined_lead_ns(const struct window *window)
 {
 	int64_t longest_ns = 0;
@@ -86,7 +86,7 @@ static int start_phase(struct stand_in *stand_in, int64_t start_ns)
 	                   start_ns + joined_lead_ns(window) - arrival_ns);
 }
 
-/* Whether the worker has asked for counts of its buffer. */
+/* Whether the worker's message asks for the number of finished workers or for the item totals. */
 static bool has_query(const struct stand_in *stand_in)
 {
 	return has_received(stand_in, JOINED_RESTING) || has_received(stand_in, JOINED_PEEK) ||
@@ -139,7 +139,7 @@ static int relay_phases(struct stand_in *stand_in, struct worker *self)
 
 static int take_part(struct stand_in *stand_in)
 {
-	/* A 4-byte histogram bucket takes at most 16 bytes when it is encoded. */
+	/* Limit the result's size: encoding expands a 4-byte histogram bucket to at most 16. */
 	const size_t max_bytes = 4 * stand_in->window->bytes;
 	const struct turn *received = &stand_in->received;
 	if (received->size_bytes == 0 || received->size_bytes > max_bytes - stand_in->parts_bytes)
@@ -216,7 +216,7 @@ int joined_stand_in(void *context, size_t index, struct worker *self)
 	}
 	if (failure == 0)
 		failure = take_results(&stand_in);
-	/* The workers leave together, so that none waits for the next run while others drain. */
+	/* Release all workers at once, so that none awaits the next run while others are busy. */
 	if (failure == 0) {
 		worker_ready(self);
 		failure = gathering_release(&stand_in.place, stand_in.error);

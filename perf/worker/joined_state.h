@@ -8,15 +8,15 @@
 #include "sim/rendezvous/turns.h"
 #include "perf/run/worker_line.h"
 
-/* The worker's stand-in process fills this in. Times are on the harness's clock. */
+/* Filled in by joined_stand_in.c. Times are on the harness's clock. */
 struct joined_state {
 	char host[WORKER_LINE_HOST_BYTES];
 	bool batches;  /* the encoded result includes the item counts of batches */
 	bool external; /* the encoded result includes the number of corrupt items */
 	char greeting[TURNS_WORD_BYTES];
 	int64_t round_trip_ns;
-	int64_t first_start_ns; /* the run's first common start; only that of worker 0 is used */
-	int64_t elapsed_ns;     /* from that start until this worker finished its last phase */
+	int64_t first_start_ns; /* when the first phase started; only worker 0's field is used */
+	int64_t elapsed_ns;     /* from first_start_ns until this worker finished its last phase */
 };
 
 #endif

@@ -1,5 +1,5 @@
-/* joined_timed.c: big-endian 64-bit numbers. Each transfer function both writes and reads, so the
- * two directions cannot disagree. Only buckets that are not empty are sent. */
+/* joined_timed.c: serialises a worker's result as big-endian 64-bit numbers, omitting empty
+ * buckets. Each transfer_*() function both encodes and decodes, so the two cannot disagree. */
 #include "joined_timed.h"
 
 #include <endian.h>
@@ -37,7 +37,7 @@ static void transfer_duration(struct codec *codec, int64_t *duration_ns)
 	transfer_count(codec, (uint64_t *)duration_ns);
 }
 
-/* Transfer a clock reading as its distance from the common start. */
+/* Encode or decode a timestamp as an offset from the phase's start, because clocks differ. */
 static void transfer_instant(struct codec *codec, int64_t *instant_ns)
 {
 	uint64_t distance = (uint64_t)*instant_ns - (uint64_t)codec->start_ns;
@@ -46,11 +46,12 @@ static void transfer_instant(struct codec *codec, int64_t *instant_ns)
 		*instant_ns = (int64_t)(distance + (uint64_t)codec->start_ns);
 }
 
-/* The numbers that end a list of buckets. Releases up to 0.3.0 had exactly that many buckets, so
- * the index of a later bucket is sent increased by one. */
+/* The index values that terminate an encoded bucket list. They were the bucket counts up to release
+ * 0.3.0. To avoid a clash, real indices from that value up are sent as index + 1. */
 enum { HISTOGRAM_END = 2368, SERIES_END = 624 };
 
-/* Transfer the index of a bucket, or ${buckets} for the end. Returns whether a bucket follows. */
+/* Encode or decode a bucket's *${index}. The value ${buckets} terminates the list, and is sent as
+ * ${end}. Returns whether a bucket follows. */
 static bool transfer_index(struct codec *codec, uint64_t *index, uint64_t buckets, uint64_t end)
 {
 	uint64_t sent = *index == buckets ? end : *index + (*index >= end);
@@ -142,7 +143,7 @@ static bool is_plausible(const struct samples *samples, const struct sample *row
 	       row->start_ns <= row->end_ns && row->end_ns < PLAUSIBLE_MAX;
 }
 
-/* The times are already relative to the common start, and the receiver knows the worker. */
+/* Encode or decode ${samples}. Their times are already relative; the worker number is not sent. */
 static void transfer_samples(struct codec *codec, struct samples *samples)
 {
 	transfer_count(codec, &samples->seen);

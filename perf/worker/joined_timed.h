@@ -1,8 +1,6 @@
-/*
- * joined_timed.h: the result of a remote worker in a timed run, as bytes that mean the same on
- * every machine. Instants travel as distances from the common start, so the offset between two
- * clocks cancels. To send another field, add one line to transfer_worker(). Pure.
- */
+/* joined_timed.h: a portable encoding of a remote worker's result in a timed run. Timestamps are
+ * sent relative to the start of the phase, so the clocks need not agree. To send another field, add
+ * one line to transfer_worker(). Pure. */
 #ifndef PERF_JOINED_TIMED_H
 #define PERF_JOINED_TIMED_H
 

@@ -9,7 +9,7 @@
 #include "monitor/base/sentence.h"
 #include "roles.h"
 
-/* Put ${what} before the engine's message, or else before the text of ${failure}. */
+/* Prefix the worker's error message with ${what}. If it has none, use the text of ${failure}. */
 static void explain(struct window_worker *own, const char *what, int failure)
 {
 	char cause[sizeof(own->error)];
@@ -44,7 +44,7 @@ int phases_run_load(struct player *player, int64_t start_ns, int64_t warmup_ns, 
 	if (failure == 0)
 		failure = player_finish(player);
 
-	/* Replace each baseline with the increase since the end of the warm-up. */
+	/* These fields hold readings from the end of the warm-up. Store the increase since then. */
 	own->cpu_ns = dmonitor_clock_cpu_ns(getpid()) - own->cpu_ns;
 	own->waits_of_window = own->waits + own->watch.waits - own->waits_of_window;
 	own->futile_of_window = own->futile + own->watch.futile - own->futile_of_window;

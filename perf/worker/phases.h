@@ -1,7 +1,5 @@
-/*
- * phases.h: the worker's side of the phases of a run without faults. Each phase starts at a
- * barrier, which the harness releases in window.c. On failure the worker's error has a message.
- */
+/* phases.h: the worker's side of the phases of a run without faults. Each phase starts at a
+ * barrier, which window.c releases. On failure, player->own->error has a message. */
 #ifndef PERF_PHASES_H
 #define PERF_PHASES_H
 
@@ -10,12 +8,12 @@
 /* Connect, and run the optional unmeasured phases: a warm-up of items, and the prefill. */
 int phases_prepare(struct player *player);
 
-/* Clear the tally and wait at the barrier. If the run counts items, the next phase has ${items} for
- * each producer. */
+/* Clear the worker's statistics, and wait for the next phase to start. In a run with a fixed item
+ * count, each producer will put ${items} items in that phase. */
 int phases_await_load(struct player *player, int64_t items, int64_t *start_ns);
 
-/* Run the worker's role and then its ending. The timed warm-up begins at ${start_ns}, and the
- * window follows without a pause. If the run counts items, ${duration_ns} is ignored. */
+/* Run the worker's loop, then player_finish(). The warm-up begins at ${start_ns}, and the
+ * measurement follows without a pause. A run with a fixed item count ignores ${duration_ns}. */
 int phases_run_load(struct player *player, int64_t start_ns, int64_t warmup_ns,
                     int64_t duration_ns);
 

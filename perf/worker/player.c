@@ -77,14 +77,13 @@ void player_begin(struct player *player, int64_t start_ns, int64_t duration_ns)
 	const enum workload_role role = player->seat.role;
 	const int64_t first_ns = start_ns - (player->warming_up ? factors->warmup_ns : 0);
 	struct tally *tally = player->tally;
-	/* The other roles only react to these, and so have no schedule of arrivals. */
+	/* Only these roles follow an arrival schedule; the others react to them. */
 	const bool initiates =
 	    role == ROLE_PRODUCER || role == ROLE_LOCKER || role == ROLE_BROADCASTER;
 	tally_begin(tally, factors->mode == MODE_OPEN && initiates, start_ns, duration_ns,
 	            factors->drain_ns);
 	player->end_ns = tally->end_ns;
-	/* Extend such a consumer's tally over the drain; roles.c decides which of its gets count.
-	 */
+	/* Keep measuring a consumer that works after the window; see is_measured() in roles.c. */
 	if (role == ROLE_CONSUMER && player->plan->works_in_drain)
 		tally->end_ns = tally->limit_ns;
 	player->work_limit_ns = tally->end_ns;
@@ -105,7 +104,7 @@ void player_save_baseline(struct player *player, int64_t now_ns)
 	struct window_worker *own = player->own;
 	own->waits_of_window = own->waits + own->watch.waits;
 	own->futile_of_window = own->futile + own->watch.futile;
-	/* A system call after every operation would change the load. */
+	/* Read the CPU time at most once per ms, because the system call would distort the load. */
 	if (now_ns - player->cpu_read_ns < DMONITOR_NS_PER_MS)
 		return;
 	player->cpu_read_ns = now_ns;

@@ -1,7 +1,5 @@
-/*
- * player.h: the private state of one worker, which the code calls a player, and the basic steps
- * that roles, sources and endings share. Everything is allocated before the measurement starts.
- */
+/* player.h: the private state of one benchmark worker (a "player"), and the basic steps that all
+ * kinds of worker share. Everything is allocated before the measurement starts. */
 #ifndef PERF_PLAYER_H
 #define PERF_PLAYER_H
 
@@ -13,8 +11,7 @@
 
 /* The barrier between phases. Forked, simulated and remote workers each implement it. */
 struct player_barrier {
-	/* Report that the worker is ready, wait for the harness, and store the common start time.
-	 */
+	/* Report that the worker is ready, wait for the next phase, and store its start time. */
 	int (*wait)(void *context, int64_t *start_ns);
 	void *context;
 };
@@ -39,14 +36,14 @@ struct player {
 	int64_t end_ns;        /* the end of the measured window */
 	int64_t work_limit_ns; /* after this time a consumer skips its work */
 	int64_t paused_ns;     /* the sum of the pauses between rounds, which postpone arrivals */
-	uint64_t left;         /* the operations that remain of its share, or nearly UINT64_MAX */
-	int64_t cpu_read_ns;   /* when it last read its CPU time during the warm-up */
-	int64_t free_ns;       /* when a consumer finished the work on its latest item */
+	uint64_t left; /* operations still to do; nearly UINT64_MAX if there is no fixed count */
+	int64_t cpu_read_ns; /* when it last read its CPU time during the warm-up */
+	int64_t free_ns;     /* when a consumer finished the work on its latest item */
 
 	struct arrivals arrivals; /* the schedule of an open loop */
-	bool warming_up;    /* the phase has a warm-up, and the schedule has not passed its end */
-	uint64_t drawn;     /* how many arrivals have been drawn from the schedule */
-	int64_t pending_ns; /* the time of the arrival that was drawn last */
+	bool warming_up;          /* the arrival schedule is still that of the warm-up */
+	uint64_t drawn;           /* how many arrivals have been drawn from the schedule */
+	int64_t pending_ns;       /* the time of the arrival that was drawn last */
 
 	int64_t left_over; /* ending_gate.c: the items that remain in the buffer */
 	size_t reported;   /* ending_count.c: the log entries that the totals already include */
@@ -75,7 +72,7 @@ void player_begin(struct player *player, int64_t start_ns, int64_t duration_ns);
 /* Whether ${now_ns} is before the end of the window. */
 bool player_before_end(struct player *player, int64_t now_ns);
 
-/* Wait for the next call; see source_function. Also returns false once the share is used up. */
+/* Wait until the next call is due. Returns false if the phase is over or no operations remain. */
 static inline bool player_next(struct player *player, size_t count, int64_t *due_ns,
                                int64_t *begin_ns)
 {
@@ -85,11 +82,11 @@ static inline bool player_next(struct player *player, size_t count, int64_t *due
 	return player->plan->source(player, count, due_ns, begin_ns);
 }
 
-/* Record a completed call, which moved ${items} items or was one other operation. */
+/* Record the times of a completed call. ${items} is its item count, or 1 if not a put or get. */
 void player_end(struct player *player, int64_t due_ns, int64_t begin_ns, int64_t end_ns,
                 size_t items);
 
-/* Save the worker's wait counts and CPU time, from which the window's own values are measured. */
+/* Save the worker's wait counts and CPU time, so that the warm-up's share can be subtracted. */
 void player_save_baseline(struct player *player, int64_t now_ns);
 
 /* Set the timestamps of ${count} entries of the worker's log, starting at entry ${first}. */
@@ -113,10 +110,10 @@ int player_put_marks(struct player *player, size_t count, uint32_t number);
  * ${finished}, this worker first reports that it has finished. */
 int player_count_active(struct player *player, bool finished, struct worker_counts *active);
 
-/* Call the ending's finish function for the worker's role, if there is one. */
+/* Call the plan's finish_producer or finish_consumer hook, if the worker's role has one. */
 int player_finish(struct player *player);
 
-/* The count_finished function of a coordination whose workers share memory. */
+/* Implements coordination.count_finished for workers that share memory. */
 int player_count_finished_locally(struct player *player, bool add_self,
                                   struct worker_counts *finished);
 

@@ -1,7 +1,5 @@
-/*
- * roles.c: the loops of producers, consumers and lockers. They do not allocate, print or lock, so
- * that only the engine's calls are measured.
- */
+/* roles.c: the loops of producers, consumers and lockers (workers that only enter and exit). The
+ * loops do not allocate, print or lock, so that only the engine's calls are measured. */
 #include "roles.h"
 
 #include <sys/param.h>
@@ -35,8 +33,8 @@ static int produce(struct player *player)
 	}
 }
 
-/* Give ${item} its own random stream, so that its work time is the same in all runs of a search,
- * whichever consumer gets it. Items are numbered from the start of the window. */
+/* Seed the generator from the identity of ${item}, so that its work time is the same in all runs of
+ * a search, whichever consumer gets it. Warm-up items are numbered separately. */
 static void seed_work(struct player *player, const struct audit_entry *item)
 {
 	const struct window *window = player->window;
@@ -76,7 +74,7 @@ static void work(struct player *player)
 			player_stamp(player, k, 1, start_ns);
 			continue;
 		}
-		/* Deadlines add up, so that late wakeups do not accumulate over a batch. */
+		/* Start from the previous item's deadline, so that oversleeping does not add up. */
 		const int64_t from_ns = until_ns > 0 ? until_ns : dmonitor_clock_now_ns();
 		until_ns = MIN(from_ns + length_ns, 2 * PLAYER_ENDLESS_NS);
 		int64_t ignored_ns, *finish = traces != NULL && k < log->room
@@ -97,9 +95,9 @@ static void work(struct player *player)
 		player->free_ns = start_ns;
 }
 
-/* Whether a get that starts at ${begin_ns} is measured. Producers that have fallen behind extend
- * the run beyond its window, so gets count until they have finished. A remote consumer cannot see
- * that, and counts all its gets until the end of the drain. */
+/* Whether a get that starts at ${begin_ns} is measured: yes during the window, and afterwards while
+ * any producer is still catching up. A remote consumer cannot see when the producers finish, so it
+ * measures all its gets until the end of the drain. */
 static bool is_measured(const struct player *player, int64_t begin_ns)
 {
 	return begin_ns < player->end_ns ||
@@ -133,7 +131,7 @@ static int consume(struct player *player)
 	return actor_ack(actor);
 }
 
-/* The court_ functions check that no other locker holds the monitor at the same time. */
+/* Enter, hold and exit monitors in a loop. The court_*() calls check mutual exclusion. */
 static int lock(struct player *player)
 {
 	const struct engine *engine = player->engine;
@@ -152,7 +150,7 @@ static int lock(struct player *player)
 		if (failure != 0)
 			return failure;
 		int64_t left_ns = dmonitor_clock_now_ns();
-		player->own->rounds.due_ns = 0; /* a kill no longer interrupts this operation */
+		player->own->rounds.due_ns = 0; /* if killed now, do not repeat this operation */
 		player_end(player, due_ns, begin_ns, entered_ns, 1);
 		tally_end_second(player->tally, due_ns, leaving_ns, left_ns);
 		tally_spend(player->tally, entered_ns, leaving_ns);

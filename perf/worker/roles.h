@@ -8,7 +8,7 @@
  * corrupt item; EOVERFLOW if the worker's log is full. */
 int roles_run(struct player *player);
 
-/* The roles that wake each other, which window_wait.c implements. */
+/* The loops of the ping-pong and broadcast workloads, defined in window_wait.c. */
 int player_pass_ball(struct player *player);
 int player_broadcast(struct player *player);
 int player_listen(struct player *player);

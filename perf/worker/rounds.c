@@ -88,8 +88,8 @@ void rounds_log_lost(const struct window *window, size_t index)
 		doubt_latest(&window->own[index].log, AUDIT_LATE);
 }
 
-/* Whether an arrival may start. The last round also starts overdue arrivals after its end; earlier
- * rounds leave them to the next round. */
+/* Whether the operation scheduled at ${due_ns} may start. Overdue operations may still start after
+ * the end of the last round; earlier rounds leave them to the next round. */
 static bool admits(const struct rounds *rounds, int64_t due_ns, int64_t now_ns)
 {
 	return atomic_load(&rounds->full) == 0 &&
@@ -115,7 +115,7 @@ bool rounds_await_arrival(struct player *player, int64_t due_ns, int64_t now_ns)
 {
 	const struct window *window = player->window;
 	const struct rounds *rounds = window->rounds;
-	/* A round rarely ends early, so the polling interval grows with the number of workers. */
+	/* With many workers, poll less often. That costs little, as a round rarely ends early. */
 	const int64_t rare_ns = MAX(POLL_NS * (int64_t)(window->workers / POLLING_WORKERS),
 	                            rounds_idle_ns(window->factors));
 	for (;; now_ns = dmonitor_clock_now_ns()) {

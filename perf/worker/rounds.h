@@ -1,18 +1,18 @@
 /*
- * rounds.h: the workers' side of a run with faults. The workers run their usual roles, in rounds,
- * through a guard that survives lost sessions. Waits have no timeout: if a wakeup is lost, no
- * worker makes progress, and the harness (perf/faults/) notices.
+ * rounds.h: the workers' side of a run with faults. The run is divided into rounds, with a pause
+ * for an audit after each. rounds_guard.h replaces lost sessions. Waits have no timeout: if a
+ * wakeup is lost, no worker makes progress, and the harness (perf/faults/) notices.
  *
- * The load's clock stops between two rounds. Each worker keeps its pending arrivals and the rest of
- * its think time. Consumers empty the buffer at their usual pace, and start the next round busy
- * until that backlog has returned, so later items wait as if there had been no pause.
+ * Pauses do not count as run time: each worker keeps its pending arrivals and the rest of its think
+ * time. Consumers empty the buffer at their usual pace, and sleep at the start of the next round
+ * until the backlog has built up again, so later items wait as if there had been no pause.
  *
- * A run on another system (workload_of_jobs()) has one round and no marks. Its consumers continue
- * until the harness kills them.
+ * A run on a third-party system (workload_of_jobs()) has one round. Its consumers continue until
+ * the harness kills them.
  *
  * A worker may be killed between any two stores, and its replacement continues with what it finds
- * in the shared memory. An operation is logged by one store, and the buffer's watch shows how far
- * the next one got. With a queue, a call is logged before it starts (sim/audit/actor.c).
+ * in the shared memory. An operation is logged by one store, and the worker's `watch` shows how
+ * far the next one got. With a queue, a call is logged before it starts (sim/audit/actor.c).
  */
 #ifndef PERF_ROUNDS_H
 #define PERF_ROUNDS_H
@@ -44,15 +44,15 @@ enum rounds_phase {
 
 /* The state of one worker that outlives its process. */
 struct rounds_worker {
-	uint64_t earlier;       /* log entries of earlier rounds */
+	uint64_t earlier;       /* the number of log entries in earlier rounds */
 	uint64_t unknown;       /* watch.unknown when the current operation started */
 	uint64_t replaced;      /* how often the worker was killed and replaced */
 	uint64_t sessions_lost; /* how often it had to open a new session */
-	uint64_t failures;      /* consecutive failed calls on another system */
+	uint64_t failures;      /* consecutive failed calls to a third-party system */
 	uint64_t arrivals;      /* the open-loop arrivals that it has started or dropped */
 	int64_t due_ns;         /* when its latest call was due; 0 if no call needs repeating */
-	int64_t resume_ns;      /* when its think time or work ends, less the pauses; or 0 */
-	/* After a fault, an operation under a higher token than this counts as recovery. */
+	int64_t resume_ns;      /* when its think or work time ends, minus paused_ns; or 0 */
+	/* After a fault, only an operation with a fencing token above this counts as recovery. */
 	_Atomic uint64_t awaited_token;
 };
 
@@ -66,7 +66,7 @@ struct rounds {
 	int64_t limit_ns; /* after this time, consumers skip their work and no arrival starts */
 	int64_t end_ns;   /* the end of this round; set before ROUNDS_REST */
 	_Atomic int64_t full_ns; /* when `full` was set */
-	_Atomic int64_t busy_ns; /* a worker has announced long work or a long hold until then */
+	_Atomic int64_t busy_ns; /* until this time, a worker is known to be busy, not stalled */
 	_Atomic uint32_t phase;  /* enum rounds_phase */
 	_Atomic uint32_t round;
 	_Atomic uint32_t full;          /* a log is half full, so the round ends early */
@@ -74,22 +74,22 @@ struct rounds {
 	_Atomic uint32_t armed;         /* the number of the fault whose recovery is timed, or 0 */
 	_Atomic int64_t gone_on_ns;     /* when a worker recovered from that fault, or 0 */
 	_Atomic uint32_t overlap_count; /* may exceed the size of `overlaps` */
-	struct audit_overlap overlaps[ROUNDS_OVERLAPS]; /* items moved during another's hold */
+	struct audit_overlap overlaps[ROUNDS_OVERLAPS]; /* violations of mutual exclusion */
 };
 
 /* Whether this round, which has ended, is the last one. */
 bool rounds_is_last(const struct rounds *rounds);
 
-/* The harness may pause the load once a round has completed this many operations for each operation
- * that is in progress. */
+/* The minimum length of a round, as a factor: a round must complete this many times as many
+ * operations as are in progress at once. */
 uint64_t rounds_spacing(const struct factors *factors);
 
-/* The capacity of a producer's or consumer's log. Capacity that is only wanted for longer rounds is
- * limited to ${max_entries}. */
+/* The number of entries in a producer's or consumer's audit log. ${max_entries} limits the size
+ * that rounds_spacing() calls for, but not the minimum size. */
 size_t rounds_log_room(const struct factors *factors, size_t max_entries);
 
-/* The fraction of a round's drain time for which consumers stay busy at the start of the next
- * round, so that the backlog builds up again. Fast closed-loop producers need less than 1. */
+/* Consumers sleep at the start of a round to rebuild the backlog. Returns the sleep as a fraction
+ * of the time spent emptying the buffer: 1, or less if closed-loop producers refill it faster. */
 double rounds_refill_share(const struct factors *factors);
 
 /* How long an idle process of a long simulation may sleep before it checks on the round. */
@@ -99,7 +99,7 @@ int64_t rounds_idle_ns(const struct factors *factors);
 bool rounds_await_arrival(struct player *player, int64_t due_ns, int64_t now_ns);
 
 /* Record a call of ${count} operations before it starts. If the worker is killed during the call,
- * the harness completes its log entry, or has the replacement repeat the arrival. */
+ * the harness can then log the call itself, or make the replacement worker repeat it. */
 void rounds_note_call(struct player *player, size_t count, int64_t due_ns);
 
 /* Announce that a worker works or holds a monitor for that period, so that the harness does not
@@ -109,8 +109,8 @@ void rounds_note_busy(struct rounds *rounds, int64_t from_ns, int64_t until_ns);
 /* Called when the log of worker ${index} is up to date. Ends the round if the log is half full. */
 void rounds_logged(const struct window *window, size_t index);
 
-/* The audit status of an operation whose exit was not confirmed. With shared memory, a worker can
- * still move an item after it has lost the monitor. With variables, only the owner can. */
+/* The audit status of a put or get whose monitor exit was not confirmed. A buffer in shared memory
+ * can be changed after the worker has lost the monitor; one in monitor variables cannot. */
 enum audit_doubt rounds_unconfirmed(const struct window *window);
 
 /* Mark the latest entry of worker ${index} as unconfirmed if its exit was asynchronous and the

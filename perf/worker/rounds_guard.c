@@ -1,5 +1,4 @@
-/* rounds_guard.c: the wrappers around dmonitor's calls, and then those around other systems' calls.
- */
+/* rounds_guard.c: fault-tolerant wrappers for the calls of dmonitor and of third-party systems. */
 #include "rounds_guard.h"
 
 #include <errno.h>
@@ -12,8 +11,8 @@
 #include "window_court.h"
 
 struct guard_policy {
-	/* The wrappers. They are not `audited`, because the lockers' own exclusion check assumes
-	 * that no owner dies. */
+	/* The wrapper functions. engine.audited stays false, to disable the usual mutual exclusion
+	 * check, which assumes that no worker dies while holding a monitor. */
 	struct engine engine;
 	int connect_timeout_s; /* must exceed the longest outage that a fault causes */
 	int64_t retry_ns;      /* the delay between two attempts to connect */
@@ -28,7 +27,7 @@ int guard_fail(struct player *player, int failure, const char *what)
 	return failure;
 }
 
-/* Publish the worker's state, by which the harness chooses victims. */
+/* Publish what the worker is doing, so that the harness can choose the target of a fault. */
 static void set_phase(const struct guard *guard, enum bounded_buffer_phase phase)
 {
 	__atomic_store_n(&guard->player->own->watch.phase, phase, __ATOMIC_RELEASE);
@@ -82,9 +81,8 @@ static void note_start(struct guard *guard)
 	guard->fault = atomic_load(&guard->player->window->rounds->armed);
 }
 
-/* Report recovery to the harness if it is waiting for an operation with this ${token}. An operation
- * that started before the fault does not count, because its grant may already have been in transit.
- */
+/* Notify the harness if this is the first operation that proves recovery from the current fault.
+ * One that began before the fault does not count: its grant may already have been in transit. */
 static void note_progress(const struct guard *guard, uint64_t token)
 {
 	struct rounds *rounds = guard->player->window->rounds;
@@ -95,10 +93,10 @@ static void note_progress(const struct guard *guard, uint64_t token)
 	const uint64_t one = 1;
 	if (atomic_compare_exchange_strong(&rounds->gone_on_ns, &none, dmonitor_clock_now_ns()) &&
 	    write(rounds->news_fd, &one, sizeof(one)) < 0)
-		return; /* the counter is full, so the harness wakes anyway */
+		return; /* the eventfd is full, so the harness wakes anyway */
 }
 
-/* Whether the call that returned *${failure} had no effect and must be repeated. */
+/* Whether to retry the call that returned *${failure}. Reconnects if the session was lost. */
 static bool must_repeat(struct guard *guard, int *failure)
 {
 	if (*failure == ESTALE)
@@ -106,7 +104,7 @@ static bool must_repeat(struct guard *guard, int *failure)
 	return *failure == ETIMEDOUT;
 }
 
-/* The actor logs a transfer that ended with ECONNABORTED as unconfirmed. */
+/* Handle the result of a put or get. ECONNABORTED is not fatal: it is logged as unconfirmed. */
 static int end_transfer(struct guard *guard, int failure, const char *what)
 {
 	if (failure != 0 && failure != ECONNABORTED)
@@ -170,7 +168,7 @@ static int guard_get_many(void *context, struct bounded_buffer_item *items, size
 	return failure == ETIMEDOUT ? 0 : end_transfer(guard, failure, "get failed");
 }
 
-/* If the session is lost, the next get reconnects. */
+/* A lost session needs no handling here, because the next get reconnects. */
 static int guard_ack(void *context, const struct bounded_buffer_item *items, size_t count)
 {
 	const struct guard *guard = context;
@@ -292,8 +290,8 @@ const struct guard_policy guard_of_dmonitor = {
 	.retry_ns = DMONITOR_NS_PER_MS,
 };
 
-/* On another system, any error after a fault leaves the outcome of the call unknown. The worker
- * then reconnects, and never repeats the call. */
+/* Handle the result of a call to a third-party system. After a fault, any error leaves the outcome
+ * unknown, so reconnect and return ECONNABORTED instead of repeating the call. */
 static int end_job_call(struct guard *guard, int failure, const char *what)
 {
 	struct window_worker *own = guard->player->own;
@@ -362,7 +360,7 @@ static int job_get(void *context, struct bounded_buffer_item *items, size_t max_
 	return end_job_call(guard, failure, "get failed");
 }
 
-/* Another system's server may need a minute to restart, and frequent attempts slow it down. */
+/* For third-party servers, which may need a minute to restart; frequent retries slow them down. */
 const struct guard_policy guard_of_jobs = {
 	.engine = { .put_many = job_put, .get_many = job_get, .ack = guard_ack },
 	.connect_timeout_s = 90,
@@ -381,7 +379,7 @@ int guard_open(struct guard *guard, struct player *player)
 
 void guard_close(struct guard *guard)
 {
-	/* The session may have been lost after the last operation. */
+	/* Ignore errors: a fault may have ended the session after the last operation. */
 	(void)engine_close(guard->real, &guard->connection);
 	set_phase(guard, BOUNDED_BUFFER_OUTSIDE);
 	player_use(guard->player, guard->real, NULL);

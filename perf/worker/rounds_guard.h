@@ -1,8 +1,6 @@
-/*
- * rounds_guard.h: an engine that wraps the real one in a run with faults, so that the roles need
- * not know about faults. It repeats calls that had no effect, replaces lost sessions, reports
- * recovery to the harness, and checks mutual exclusion in a way that tolerates dead owners.
- */
+/* rounds_guard.h: an engine that wraps the real one to hide injected faults from the workers'
+ * loops. It repeats calls that had no effect, replaces lost sessions, reports recovery to the
+ * harness, and checks mutual exclusion in a way that tolerates dead owners. */
 #ifndef PERF_ROUNDS_GUARD_H
 #define PERF_ROUNDS_GUARD_H
 

@@ -3,7 +3,7 @@
 
 #include "rounds_guard.h"
 
-/* With a fixed number of items, the puts and the gets add up, so no worker stays blocked. */
+/* With a fixed item count, there are as many gets as puts, so no worker needs unblocking. */
 static const struct ending ending_shares = { .consumer_shares = true };
 
 /* An engine that transfers no items never blocks, so its consumers only watch the clock. */

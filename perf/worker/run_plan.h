@@ -16,10 +16,10 @@
 struct guard_policy;
 struct player;
 
-/* Wait until the worker's next call, of ${count} operations, may start. Stores the time for which
- * the call was scheduled, and the current time. Returns false if the phase has no more calls. A
- * source passes its think times to tally_spend(), and calls tally_extend() if it idles until the
- * end of the window. A run with faults needs a variant that stops when a round ends. */
+/* Wait until the worker's next call, of ${count} operations, may start. Stores its scheduled time
+ * in *${due_ns} and the current time in *${begin_ns}. Returns false if the phase is over. An
+ * implementation must pass think times to tally_spend(), and call tally_extend() if it idles until
+ * the end of the window. The *_in_rounds variants also return false when a round ends. */
 typedef bool source_function(struct player *player, size_t count, int64_t *due_ns,
                              int64_t *begin_ns);
 
@@ -48,7 +48,7 @@ struct ending {
 extern const struct ending ending_marks, ending_gate, ending_handshake, ending_count,
     ending_count_at_deadline, ending_round, ending_round_of_queue, ending_round_of_jobs;
 
-/* Numbers of workers at one buffer. */
+/* Counts of the workers that use one buffer. */
 struct worker_counts {
 	uint32_t producers, consumers;
 };
@@ -58,15 +58,14 @@ struct item_totals {
 	uint64_t produced, balance;
 };
 
-/* The worker's side of a kind of coordination. The harness's side is window_run() for local
- * workers, joined_run() for remote workers, and torture_run() for rounds with faults. */
+/* How a worker synchronises with the harness. The harness's side is window_run() for local workers,
+ * joined_run() for remote workers, and torture_run() for rounds with faults. */
 struct coordination {
 	/* Connect, run all phases and disconnect. On failure the worker's error has a message. */
 	int (*run)(struct player *player);
-	/* Count the finished workers at this worker's buffer, after adding it if ${add_self}. */
+	/* Count this buffer's finished workers. If ${add_self}, first mark this one as finished. */
 	int (*count_finished)(struct player *player, bool add_self, struct worker_counts *finished);
-	/* Add *${totals} to the totals of this worker's buffer, and store the sums in *${totals}.
-	 */
+	/* Add *${totals} to the buffer's shared totals, and store the new sums in *${totals}. */
 	int (*add_totals)(struct player *player, struct item_totals *totals);
 };
 
@@ -76,14 +75,13 @@ struct run_plan {
 	source_function *source;
 	const struct ending *ending;
 	const struct coordination *coordination;
-	const struct guard_policy
-	    *guard;       /* how calls survive faults; NULL in a run without rounds */
-	size_t put_items; /* the items that a producer prepares before it waits for the source */
+	const struct guard_policy *guard; /* how calls survive faults; NULL without rounds */
+	size_t put_items; /* how many items a producer creates before it waits for the next put */
 	bool batch_calls; /* workers call put_many and get_many, even for single items */
 	bool remote;      /* the workers share neither memory nor a clock with the harness */
 	bool jobs_only;   /* the run has a single round, and audits only lost and repeated jobs */
-	/* Consumers keep their work times during the drain that follows the window. Late items of
-	 * an open loop would otherwise look faster than they are. */
+	/* Consumers still spend the work time on items that they get after the measured window. The
+	 * last items of an open loop would otherwise show too low a latency. */
 	bool works_in_drain;
 };
 

@@ -5,14 +5,12 @@
 
 __extension__ typedef unsigned __int128 wide;
 
-/* Random stream numbers that cannot collide with the small ones of work times, arrivals and faults.
- */
+/* Random stream numbers, far above those used for work times, arrivals and faults. */
 #define STREAM_OF_CHOICE (UINT64_C(0x5a) << 56)
 #define STREAM_OF_WORKER (STREAM_OF_CHOICE + 1)
 
 enum { PAGE_BYTES_MIN = 4096 };
 
-/* A random number below ${bound}. */
 static uint64_t draw_below(struct distribution_random *random, uint64_t bound)
 {
 	return (uint64_t)((wide)distribution_next(random) * bound >> 64);
@@ -103,7 +101,8 @@ size_t samples_choose(const struct samples *const *blocks, size_t count, uint64_
 		seen += blocks[i]->seen;
 	if (seen == 0)
 		return 0;
-	/* Every worker contributes the same fraction, so the smallest stored fraction limits it. */
+	/* Every worker must contribute the same fraction of its operations, so the worker that
+	 * stored the smallest fraction limits the total. */
 	uint64_t total = max_rows;
 	for (size_t i = 0; i < count; i++) {
 		if (blocks[i]->seen == 0)
@@ -112,7 +111,7 @@ size_t samples_choose(const struct samples *const *blocks, size_t count, uint64_
 		    (uint64_t)((wide)samples_stored(blocks[i]) * seen / blocks[i]->seen);
 		total = possible < total ? possible : total;
 	}
-	/* A random offset rounds the shares without bias, and their sum stays exact. */
+	/* Divide `total` among the workers. A random offset makes the rounding unbiased. */
 	struct distribution_random random;
 	distribution_seed(&random, seed, STREAM_OF_CHOICE);
 	wide position = draw_below(&random, seen);

@@ -1,8 +1,6 @@
-/*
- * samples.h: one worker's records of operations: all of them while there is room, and from then on
- * a uniform random sample of all of them (reservoir sampling). A block has no pointers, so it can
- * lie in shared memory or be copied to another process. Adding allocates nothing. Pure.
- */
+/* samples.h: one worker's records of operations: all of them while there is room, and then a
+ * uniform random sample (reservoir sampling). A struct samples (a "block") has no pointers, so it
+ * can be shared with or copied to another process. Adding allocates nothing. Pure. */
 #ifndef PERF_SAMPLES_H
 #define PERF_SAMPLES_H
 
@@ -23,21 +21,20 @@ struct samples {
 	struct sample rows[];
 };
 
-/* The size of a block with room for ${room} rows. */
 size_t samples_bytes(uint64_t room);
 
-/* The block draws from a random stream that nothing else with this ${seed} uses. */
+/* Initialise an empty block of ${room} rows, with a separate random stream for each ${worker}. */
 void samples_init(struct samples *samples, uint64_t room, uint64_t seed, size_t worker,
                   enum operation operation);
 
-/* Write to every page without changing it, so that adding causes no page fault in this process.
+/* Pre-fault the block's pages, so that samples_add() causes no page fault in this process.
  * ${samples} may be NULL, as in samples_reset(). */
 void samples_touch(struct samples *samples);
 
 /* Forget all operations, such as those of the warm-up. */
 void samples_reset(struct samples *samples);
 
-/* Offer an operation to the reservoir. Its times are clock readings; this sets its worker. */
+/* Count ${sample}, and possibly store it. Pass absolute times; its `worker` need not be set. */
 void samples_add(struct samples *samples, struct sample sample);
 
 uint64_t samples_stored(const struct samples *samples);

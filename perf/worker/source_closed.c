@@ -1,11 +1,10 @@
-/* source_closed.c: a closed loop, in which each call follows the previous one after a think time.
- */
+/* source_closed.c: a closed loop, in which each call starts a think time after the last ended. */
 #include <sys/param.h>
 
 #include "monitor/base/clock.h"
 #include "player.h"
 
-/* When ${count} random think times that start at ${from_ns} end. */
+/* Return ${from_ns} plus ${count} random think times. */
 static int64_t draw_think_end(struct player *player, size_t count, int64_t from_ns)
 {
 	if (distribution_mean_ns(&player->think) <= 0)

@@ -1,9 +1,6 @@
-/*
- * source_open.c: an open loop, in which calls are due at scheduled times, however long earlier
- * calls take. The schedule is a rate, a rate profile or a trace (arrivals.h). A worker that has
- * fallen behind continues after the window, until it has started or dropped all arrivals of the
- * window.
- */
+/* source_open.c: an open loop, in which calls are due at scheduled times (arrivals), however long
+ * earlier calls take. The schedule is a rate, a rate profile or a trace (arrivals.h). A worker that
+ * falls behind continues after the window, until it has started or dropped every arrival. */
 #include "monitor/base/clock.h"
 #include "item_rows.h"
 
@@ -23,9 +20,8 @@ static bool await_in_window(struct player *player, int64_t due_ns, int64_t now_n
 	return true;
 }
 
-/* The time of the first arrival that has not been taken. The replacement of a killed worker passes
- * over the arrivals that its predecessors took. At the end of the warm-up, this switches to the
- * window's schedule. */
+/* Return the time of the next arrival without consuming it. A worker that replaces a killed one
+ * skips the arrivals already consumed. After the warm-up, switch to the measured schedule. */
 static int64_t peek_arrival(struct player *player)
 {
 	const int64_t start_ns = player->tally->start_ns;

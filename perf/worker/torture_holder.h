@@ -1,5 +1,5 @@
-/* torture_holder.h: the role of a lock holder, which holds a monitor, checks that no item moves
- * meanwhile, and causes spurious wakeups. */
+/* torture_holder.h: a worker that repeatedly holds a buffer's monitor, checks that no item is put
+ * or taken meanwhile, and causes spurious wakeups. */
 #ifndef PERF_TORTURE_HOLDER_H
 #define PERF_TORTURE_HOLDER_H
 

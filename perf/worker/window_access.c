@@ -1,5 +1,4 @@
-/* window_access.c: finds the share, the buffer and the schedule of a worker, and updates the shared
- * counters. */
+/* window_access.c: looks up a worker's item count, buffer and schedule; updates shared counters. */
 #include "window_shared.h"
 
 #include "monitor/base/sentence.h"

@@ -17,8 +17,8 @@ static size_t copy_logs(const struct window *window, enum workload_role role, si
 	return found;
 }
 
-/* Copy the cases in which a worker moved an item of buffer ${number} while a lock holder owned its
- * monitor. Workers are renumbered to match the order of that buffer's logs. */
+/* Copy the mutual exclusion violations of buffer ${number}: puts or gets made while another worker
+ * held its monitor. Workers are renumbered to match the order of that buffer's logs. */
 static size_t copy_overlaps(const struct window *window, size_t number,
                             struct audit_overlap overlaps[ROUNDS_OVERLAPS])
 {

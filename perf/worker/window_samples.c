@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-/* The samples that all workers together can store, in 128 MB. This exceeds the limit for a run,
- * because the distribution of the operations among the workers is not known in advance. */
+/* How many samples all workers together can store (128 MB). This is more than a run keeps, because
+ * it is not known in advance which workers will do the most operations. */
 #define TOTAL_ROOM (UINT64_C(4) * SAMPLES_MAX)
 
 enum { CACHE_LINE_BYTES = 64 };
@@ -15,7 +15,7 @@ static uint64_t max_rows(const struct window *window)
 	return MIN((uint64_t)window->factors->samples, SAMPLES_MAX);
 }
 
-/* Lock holders, which are the last workers, count in no histogram and so have no samples. */
+/* The number of workers that keep samples. ROLE_HOLDER workers come last, and are not measured. */
 static size_t count_sampled(const struct window *window)
 {
 	const struct factors *factors = window->factors;
@@ -27,7 +27,7 @@ static uint64_t room_of(const struct window *window, size_t index)
 	const struct factors *factors = window->factors;
 	if (!window_of_items(window))
 		return MIN(max_rows(window), TOTAL_ROOM / count_sampled(window));
-	/* The distribution is known: each role does half of the operations, in equal shares. */
+	/* With a fixed item count, the workers of a role do equal shares, so divide the rows. */
 	uint64_t peers = workload_count(factors, workload_seat(factors, index).role);
 	return MIN(window_share(window, factors->items, index), max_rows(window) / peers + 1);
 }

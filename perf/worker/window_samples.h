@@ -1,4 +1,4 @@
-/* window_samples.h: the workers' blocks of samples in a window's memory, and their collection. */
+/* window_samples.h: lays out the workers' sample reservoirs in shared memory, and merges them. */
 #ifndef PERF_WINDOW_SAMPLES_H
 #define PERF_WINDOW_SAMPLES_H
 
@@ -8,10 +8,10 @@
 /* The memory that all blocks need; 0 if the run keeps no samples. */
 size_t window_samples_bytes(const struct window *window);
 
-/* Give each worker's tally its block in window->samples. */
+/* Point each worker's tally to its reservoir within ${window}->samples. */
 void window_samples_deal(struct window *window);
 
-/* Choose the run's samples while no worker runs. If memory runs out, the result has none. */
+/* Merge the reservoirs into ${result}; no worker may be running. Yields no samples on ENOMEM. */
 void window_samples_collect(const struct window *window, struct samples_result *result);
 
 #endif

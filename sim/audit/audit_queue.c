@@ -2,25 +2,24 @@
  * audit_queue.c: replays the deliveries of a queue in the order of their tokens, and checks that
  *
  *   - each delivery has a new token, and the tokens of each consumer increase;
- *   - first deliveries are in FIFO order. The items of a put share the token of its completion,
- *     which may follow their delivery, but puts complete in the order of their items' ids;
+ *   - first deliveries are in FIFO order. Each put is logged with one token, issued when the whole
+ *     batch is stored. Some items may be delivered earlier, but puts still finish in queue order;
  *   - no put completed while the queue was full;
  *   - an item is delivered again only with a higher delivery count, and only if its previous
  *     consumer failed before an acknowledgement was confirmed;
  *   - every confirmed put is delivered, and so is every item that a failed consumer had reserved.
  *
- * An open (interrupted) get may have received one batch that is in no log. With acknowledgements
- * this explains gaps in the delivery counts, and without them it explains missing items. The server
- * does not count a delivery whose receipt never arrives, so an open get also explains a first
- * delivery that is late, and a count that is repeated.
+ * An interrupted get may have received one batch that is in no log. The audit therefore tolerates
+ * that many gaps in the delivery counts (with acknowledgements) or missing items (without them).
+ * The server counts a delivery only when the client confirms receipt, so an interrupted get can
+ * also cause a late first delivery or a repeated count.
  */
 #include <errno.h>
 #include <stdlib.h>
 
 #include "audit_internal.h"
 
-/* Entries of one consumer that have consecutive tokens. Sorting these is cheaper than sorting
- * items. */
+/* A range of one consumer's log with consecutive tokens. Ranges sort faster than single entries. */
 struct span {
 	uint64_t token;
 	const struct audit_log *log;
@@ -36,11 +35,11 @@ struct fate {
 struct replay {
 	struct audit *audit;
 	struct fate *fates; /* indexed by audit.first[producer] plus the item's offset */
-	uint32_t *numbers;  /* by producer: its latest item that had a first delivery */
+	uint32_t *numbers;  /* for each producer, the highest item number delivered so far */
 	uint64_t *firsts;   /* the tokens of the first deliveries */
 	size_t first_count;
 	uint64_t get_token, put_token; /* the highest tokens replayed so far */
-	uint64_t unlogged; /* the number of deliveries that open gets can still explain */
+	uint64_t unlogged; /* how many more deliveries interrupted gets may have left unlogged */
 };
 
 static int by_token(const void *left, const void *right)
@@ -70,7 +69,7 @@ static size_t list_spans(struct audit *audit, struct span *spans)
 	return count;
 }
 
-/* Attribute ${count} unlogged deliveries to interrupted gets, if enough of those remain. */
+/* Attribute ${count} unlogged deliveries to interrupted gets. Returns false if that is too many. */
 static bool explain(struct replay *replay, uint64_t count)
 {
 	if (count > replay->unlogged)

@@ -52,7 +52,7 @@ static void consume(struct shift *shift)
 {
 	const struct actor *actor = &shift->actor;
 	struct board *board = shift->board;
-	/* Redeliveries must fit in the log, which has twice as many entries as the share. */
+	/* Allow a kill only if the redelivered items will fit in the log (2 * share entries). */
 	bool killable =
 	    shift->plan->consumers_die && board->forfeited + actor->count <= shift->share;
 
@@ -125,8 +125,7 @@ int crew_act(const struct crew_plan *plan, size_t index, bounded_buffer *buffer,
 
 		error = producer ? produce(&shift, count) : actor_get_many(actor, count);
 		if (error == 0 && actor->count == 0)
-			error =
-			    ESTALE; /* an actor tolerates a lost session, but the demo does not */
+			error = ESTALE; /* the session was lost, which is fatal in the demo */
 		if (error == 0 && observe != NULL)
 			error = observe(observer, actor->end_ns);
 		if (error == 0 && !producer)

@@ -1,4 +1,4 @@
-/* killer.c: see killer.h. */
+/* killer.c: periodically kills and restarts the demo's server and consumers. */
 #include "killer.h"
 
 #include <errno.h>

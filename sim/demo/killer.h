@@ -18,15 +18,14 @@ struct killer {
 	char trouble[512]; /* why a process could not be restarted */
 };
 
-/* Start both intervals. */
+/* Start the timers for the first server kill and the first consumer kill. */
 void killer_start(struct killer *killer);
 
-/* Kill and restart the processes that are due, and show a killed consumer in ${picture}. Errors:
- * EHOSTDOWN, with a message in trouble. */
+/* Kill and restart the server or a consumer if its interval has elapsed, and show a killed consumer
+ * in ${picture}. Errors: EHOSTDOWN, with a message in ${killer}->trouble. */
 int killer_strike(struct killer *killer, struct workers *workers, struct crew *crew,
                   struct picture *picture);
 
-/* Print the number of kills. */
 void killer_report(const struct killer *killer);
 
 #endif

@@ -1,4 +1,4 @@
-/* observer.c: see observer.h. The child exits with _exit, so it does not free what it holds. */
+/* observer.c: fetches snapshots in a child process, which leaves its cleanup to _exit(). */
 #include "observer.h"
 
 #include <errno.h>
@@ -28,10 +28,10 @@ struct observer {
 	bool queue;
 	struct workers *child;
 	int fds[2];
-	uint64_t requests; /* the number of requests sent */
+	uint64_t requests;
 };
 
-/* The child's response. The number tells the parent whether it is a late one. */
+/* The child's response. It echoes the request number, so the parent can discard late responses. */
 struct response {
 	uint64_t request;
 	struct snapshot snapshot;
@@ -49,7 +49,7 @@ static const char *text_field(const cJSON *object, const char *key)
 	return text != NULL ? text : "";
 }
 
-/* Any client can enter the monitor, so names are reduced to ASCII: one column per byte. */
+/* Copy a client's name, which may be any text, as ASCII, so that each byte fills one column. */
 static void copy_name(const cJSON *client, char name[SNAPSHOT_NAME_BYTES])
 {
 	const char *text = text_field(client, "label");
@@ -102,7 +102,7 @@ static size_t count_field(const cJSON *object, const char *key)
 	return number != NULL && number->valueint > 0 ? (size_t)number->valueint : 0;
 }
 
-/* ${queue} is NULL once it is empty and all workers have closed it. */
+/* Fill in ${snapshot} from ${queue}, which is NULL if the queue is empty and no longer open. */
 static void read_queue(const cJSON *queue, struct snapshot *snapshot)
 {
 	const cJSON *holder;
@@ -146,10 +146,10 @@ static int run_child(void *argument, size_t index, struct worker *self)
 	if ((request = cJSON_PrintUnformatted(envelope)) == NULL)
 		return ENOMEM;
 	while (recv(fd, &response.request, sizeof(response.request), 0) > 0) {
-		/* The parent has given up on all but its latest request. */
+		/* Skip to the latest request; the parent has stopped waiting for earlier ones. */
 		while (recv(fd, &response.request, sizeof(response.request), MSG_DONTWAIT) > 0)
 			continue;
-		/* After a failure the snapshot is unknown. The workers report a bad endpoint. */
+		/* Ignore errors: they give an unknown snapshot; workers report a bad endpoint. */
 		zmq_msg_t reply;
 		zmq_msg_init(&reply);
 		requester_ask(&requester, request,

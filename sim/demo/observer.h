@@ -1,20 +1,18 @@
-/*
- * observer.h: a child process that fetches snapshots of one monitor with the protocol's STATUS
- * request, or of one queue with QUEUES. The parent forks workers and servers, so it must not create
- * a ZeroMQ context itself. The observer never enters the monitor, and it dies with its parent.
- */
+/* observer.h: a child process that fetches snapshots of one monitor (STATUS request) or one queue
+ * (QUEUES). The parent forks workers and servers, so it must not create a ZeroMQ context itself.
+ * The observer never enters the monitor, and it dies with its parent. */
 #ifndef SIM_OBSERVER_H
 #define SIM_OBSERVER_H
 
 #include "snapshot.h"
 
-/* Polling clients have no label, so their id starts with their name and this character. */
+/* Ends the display name at the start of a polling client's id. Such clients have no label. */
 #define OBSERVER_NAME_END "@"
 
 struct observer;
 
-/* Start observing the monitor or ${queue} ${name} on the server at ${endpoint}. Errors: ENOMEM, and
- * those of socketpair(2) and fork(2). */
+/* Start observing ${name}, which is a queue if ${queue} and otherwise a monitor, on the server at
+ * ${endpoint}. Errors: ENOMEM, and those of socketpair(2) and fork(2). */
 int observer_start(const char *endpoint, const char *name, bool queue, struct observer **observer);
 
 /* Fetch a snapshot that the server takes during this call. Blocks for at most 200 ms; if no usable

@@ -1,7 +1,5 @@
-/*
- * slow_storage.h: lengthens the critical section of every put and get. A real one lasts
- * microseconds, which is too short for a person to see an owner or an entry queue.
- */
+/* slow_storage.h: lengthens the critical section of every put and get. It normally lasts
+ * microseconds, which is too short for the demo to show an owner or an entry queue. */
 #ifndef SIM_SLOW_STORAGE_H
 #define SIM_SLOW_STORAGE_H
 

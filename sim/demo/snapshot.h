@@ -1,7 +1,5 @@
-/*
- * snapshot.h: the state of the buffer's monitor at one instant, as the server reported it: the
- * owner, the entry queue, and the waiters on each condition. Or the state of a queue.
- */
+/* snapshot.h: the state of the demo's buffer at one instant, as the server reported it: a monitor's
+ * owner, entry queue and condition waiters, or a server queue's items and clients. */
 #ifndef SIM_SNAPSHOT_H
 #define SIM_SNAPSHOT_H
 
@@ -32,10 +30,10 @@ struct snapshot_queue {
 struct snapshot {
 	bool known;                      /* false: no usable reply; the other fields are zero */
 	char owner[SNAPSHOT_NAME_BYTES]; /* empty: the monitor is free */
-	bool lent;                       /* the owner may only be caching the monitor */
+	bool lent; /* the owner caches the lock, and may not be using it now */
 	struct snapshot_queue entry_queue;
 	struct snapshot_queue waiters[SNAPSHOT_CONDITIONS];
-	/* A queue has these too. Its waiters are in no particular order, and may have no names. */
+	/* Only for a server queue, whose `waiters` above are unordered and may have no names. */
 	size_t ready;
 	size_t reserved;
 	struct snapshot_queue holders; /* the consumers that have reserved items */

@@ -1,4 +1,4 @@
-/* own_folder.c: see own_folder.h. */
+/* own_folder.c: creates and removes a temporary directory. */
 #include "own_folder.h"
 
 #include <dirent.h>

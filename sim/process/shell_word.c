@@ -1,4 +1,4 @@
-/* shell_word.c: see shell_word.h. Within single quotes, only the quote itself needs escaping. */
+/* shell_word.c: quotes a word for the shell. Within single quotes, only ' needs escaping. */
 #include "shell_word.h"
 
 #include <string.h>

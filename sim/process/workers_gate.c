@@ -32,7 +32,7 @@ bool worker_ready_for(struct worker *self, int64_t timeout_ns)
 		self->waited_for = atomic_load(&self->gate->round) + 1;
 	self->waiting = true;
 	atomic_store(&self->gate->arrived[self->index], self->waited_for);
-	(void)eventfd_write(self->news_fd, 1); /* a full counter also wakes the parent */
+	(void)eventfd_write(self->news_fd, 1); /* fails only if the eventfd is already readable */
 	if (!await_start(self, timeout_ns))
 		return false;
 	self->waiting = false;

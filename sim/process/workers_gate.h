@@ -6,17 +6,17 @@
 
 /* Shared by the parent and all workers. */
 struct gate {
-	_Atomic uint32_t round;     /* common starts so far; workers wait for it to change */
-	_Atomic int64_t start_ns;   /* the time of the latest common start */
-	_Atomic uint32_t arrived[]; /* the start for which each worker is ready; 0: none */
+	_Atomic uint32_t round;   /* how often the barrier has opened; workers wait for a change */
+	_Atomic int64_t start_ns; /* when the workers start after the latest opening */
+	_Atomic uint32_t arrived[]; /* by worker: the value of `round` it awaits; 0: none */
 };
 
 struct worker {
 	struct gate *gate;
 	size_t index;
 	int news_fd;         /* an eventfd that notifies the parent of a change in arrived[] */
-	uint32_t waited_for; /* the number of the start that this worker last awaited, from 1 */
-	bool waiting;        /* worker_ready_for() has not seen that start yet */
+	uint32_t waited_for; /* the value of gate->round that this worker last waited for */
+	bool waiting;        /* the worker has arrived at the barrier, but not yet seen it open */
 };
 
 /* Let the waiting workers start at ${start_ns}. */

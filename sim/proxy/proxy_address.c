@@ -1,4 +1,4 @@
-/* proxy_address.c: see proxy_address.h. */
+/* proxy_address.c: resolves the servers' endpoints, and opens the proxy's listening sockets. */
 #include "proxy_address.h"
 
 #include <errno.h>
@@ -60,7 +60,7 @@ static const char *read_server(char *text, const char *list, struct proxy_server
 	if ((endpoint.encrypted || endpoint.tls) && keys != NULL)
 		snprintf(server->after, sizeof(server->after), endpoint.tls ? "?%s" : "?keys=%s",
 		         keys);
-	if (localhost) { /* as in the library, whatever /etc/hosts says */
+	if (localhost) { /* like the client library, ignore /etc/hosts for "localhost" */
 		(void)resolve("127.0.0.1", endpoint.port, server);
 		(void)resolve("::1", endpoint.port, server);
 		return NULL;

@@ -1,6 +1,4 @@
-/*
- * proxy_address.h: the servers that a proxy forwards to, and the endpoints that replace theirs.
- */
+/* proxy_address.h: the addresses of the real servers, and of the proxy that clients use instead. */
 #ifndef SIM_PROXY_ADDRESS_H
 #define SIM_PROXY_ADDRESS_H
 
@@ -18,7 +16,7 @@ struct proxy_server {
 	size_t address_count;
 	/* The text around HOST:PORT that a client still needs: "curve+tcp://" and "?keys=FILE". */
 	char before[PROXY_AFFIX_BYTES], after[PROXY_AFFIX_BYTES];
-	const char *proxy_host; /* HOST, which a TLS client expects in the certificate */
+	const char *proxy_host; /* HOST in the proxy's endpoint; must match a TLS certificate */
 };
 
 /* Read a comma-separated list of endpoints and resolve their host names. Returns NULL, or the

@@ -1,4 +1,4 @@
-/* proxy_connection.c: see proxy_connection.h. */
+/* proxy_connection.c: connects to the server for one client, and relays data in both directions. */
 #include "proxy_connection.h"
 
 #include <errno.h>
@@ -35,7 +35,7 @@ static void note_failure(struct proxy_network *network, int error)
 		network->counts->connect_error = error;
 }
 
-/* Try the server's next address. If none is left, the refusal travels back to the client. */
+/* Connect to the server's next address. If none is left, schedule an EOF for the client. */
 static int begin_connecting(struct proxy_connection *connection, struct proxy_network *network)
 {
 	const struct proxy_server *server = connection->server;
@@ -68,7 +68,7 @@ static int begin_connecting(struct proxy_connection *connection, struct proxy_ne
 	return 0;
 }
 
-/* The kernel has just timed the TCP handshake with the server. */
+/* Keep the lowest round-trip time to the server that the kernel measured in a TCP handshake. */
 static void note_server_rtt(int fd, volatile struct proxy_counts *counts)
 {
 	struct tcp_info info;
@@ -82,8 +82,8 @@ static void note_server_rtt(int fd, volatile struct proxy_counts *counts)
 		counts->server_rtt_ns = rtt_ns;
 }
 
-/* After a failure, the next address is tried in a later call, so that the caller sees the socket
- * disappear before another one gets its number. */
+/* Handle the outcome of connect(2). After a failure, leave the next address to a later call, so
+ * that the event loop notices the closed socket before its descriptor number is reused. */
 static void end_connecting(struct proxy_connection *connection, struct proxy_network *network)
 {
 	int *fd = &connection->fds[PROXY_SERVER];

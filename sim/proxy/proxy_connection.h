@@ -1,7 +1,5 @@
-/*
- * proxy_connection.h: a client's connection through the proxy: its two sockets and its two flows.
- * The proxy connects to the server one network delay after it has accepted the client.
- */
+/* proxy_connection.h: a client's connection through the proxy: two sockets, and a flow of data in
+ * each direction. The proxy connects to the server one network delay after accepting the client. */
 #ifndef SIM_PROXY_CONNECTION_H
 #define SIM_PROXY_CONNECTION_H
 
@@ -24,8 +22,8 @@ void proxy_connection_init(struct proxy_connection *connection, int client,
                            const struct proxy_server *server, struct proxy_network *network);
 void proxy_connection_fini(struct proxy_connection *connection);
 
-/* Do what is due, and what the epoll(7) ${events} of the socket of ${side} allow. Errors: lack of
- * memory or file descriptors. */
+/* Handle the epoll(7) ${events} on the socket of ${side}, and make any connection attempt or send
+ * that is due. Errors: lack of memory or file descriptors. */
 int proxy_connection_serve(struct proxy_connection *connection, enum proxy_side side,
                            uint32_t events, const struct proxy_fault *fault,
                            struct proxy_network *network);

@@ -1,4 +1,4 @@
-/* proxy_cut.c: see proxy_cut.h. */
+/* proxy_cut.c: finds the message boundaries in a stream of ZMTP, ZeroMQ's wire protocol. */
 #include "proxy_cut.h"
 
 #include <string.h>

@@ -1,7 +1,5 @@
-/*
- * proxy_cut.h: splits a ZMTP stream into the pieces that the proxy forwards, delays or drops: the
- * greeting, commands, and whole messages. Pure.
- */
+/* proxy_cut.h: splits a stream of ZMTP (ZeroMQ's wire protocol) into the pieces that the proxy
+ * forwards, delays or drops: the greeting, commands, and whole messages. Pure. */
 #ifndef SIM_PROXY_CUT_H
 #define SIM_PROXY_CUT_H
 

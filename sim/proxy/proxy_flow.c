@@ -1,4 +1,4 @@
-/* proxy_flow.c: see proxy_flow.h. */
+/* proxy_flow.c: delays, drops or duplicates the data in one direction of a connection. */
 #include "proxy_flow.h"
 
 #include <errno.h>
@@ -6,11 +6,12 @@
 
 enum {
 	READ_BYTES = 256 << 10,
-	/* A slow receiver slows the sender down, as it would without a proxy. */
+	/* The queue limit while the receiver is blocked. It passes backpressure to the sender. */
 	BLOCKED_BYTES_MAX = 1 << 20,
-	/* Delayed data must not slow the sender, so this limit only protects memory. */
+	/* The queue limit otherwise. It is high, so that a delay does not throttle the sender. */
 	QUEUE_BYTES_MAX = 256 << 20,
-	/* Faults spare the first reads of an opaque stream, which contain its handshake. */
+	/* Inject no faults into this many initial reads of an encrypted or unknown stream, because
+	 * they contain its handshake. */
 	HANDSHAKE_READS = 8
 };
 
@@ -63,11 +64,9 @@ static bool by_chance(struct proxy_network *network, uint64_t one_in)
 	return distribution_next(&network->faults) % one_in == 0;
 }
 
-/*
- * Apply the fault to a message, or to a piece of an opaque stream. Such a stream cannot lose or
- * repeat a piece and remain valid, so the connection breaks instead: before the piece, which is
- * then lost, or after it, so that the client repeats a request that has already arrived.
- */
+/* Queue a message, applying the active fault. An opaque (encrypted or unknown) stream cannot lose
+ * or repeat bytes and remain valid, so break the connection instead: before these bytes to imitate
+ * a drop, or after them to imitate a duplicate, since the client then resends its request. */
 static int add_message(struct proxy_flow *flow, const unsigned char *bytes, size_t size_bytes,
                        int64_t due_ns, const struct proxy_fault *fault,
                        struct proxy_network *network)
@@ -100,7 +99,7 @@ static int add_message(struct proxy_flow *flow, const unsigned char *bytes, size
 	return error;
 }
 
-/* Queue the complete pieces of the input. Like a packet, all bytes of one read share a delay. */
+/* Queue each complete message or handshake piece. All bytes of one read get the same delay. */
 static int forward(struct proxy_flow *flow, const struct proxy_fault *fault,
                    struct proxy_network *network)
 {

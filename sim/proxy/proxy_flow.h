@@ -1,8 +1,6 @@
-/*
- * proxy_flow.h: one direction of a connection through the proxy. It reads bytes, applies the link's
- * fault to them, holds them for the network's delay, and sends them on in their original order. The
- * end of the stream is delayed in the same way.
- */
+/* proxy_flow.h: one direction of a connection through the proxy. A flow reads bytes, applies any
+ * injected fault, holds them for the network delay, and forwards them in their original order. EOF
+ * is delayed in the same way. */
 #ifndef SIM_PROXY_FLOW_H
 #define SIM_PROXY_FLOW_H
 
@@ -15,7 +13,8 @@
 /* What all flows of a proxy share. */
 struct proxy_network {
 	struct proxy_delay delay;
-	struct distribution_random faults, jitter; /* separate, so that jitter changes no fault */
+	/* two generators, so jitter cannot alter faults */
+	struct distribution_random faults, jitter;
 	volatile struct proxy_counts *counts;
 	int64_t now_ns;
 };
@@ -31,11 +30,11 @@ struct proxy_flow {
 	struct proxy_stream stream;
 	struct proxy_queue queue;
 	struct dmonitor_bytes input; /* an incomplete message */
-	uint64_t opaque_reads;       /* 0 while the stream is unencrypted ZMTP */
-	int64_t end_ns;              /* when the receiver learns of the end; INT64_MAX: not ended */
-	bool blocked;                /* the receiver has not taken all that is due */
+	uint64_t opaque_reads;       /* reads that could not be parsed as unencrypted ZMTP */
+	int64_t end_ns;              /* when to deliver EOF; INT64_MAX while the stream is open */
+	bool blocked;                /* data is due, but the receiver's socket is full */
 	bool broken;                 /* a fault has ended the stream, and so the connection */
-	bool done;                   /* the end was delivered, or the receiver is gone */
+	bool done;                   /* EOF was delivered, or the receiver is gone */
 };
 
 /* The arrival time of data that enters the network now. */
@@ -54,10 +53,10 @@ bool proxy_flow_reads(const struct proxy_flow *flow);
 int proxy_flow_read(struct proxy_flow *flow, int fd, const struct proxy_fault *fault,
                     struct proxy_network *network);
 
-/* End the stream after what was read so far. */
+/* Stop reading, and schedule an EOF to follow the queued data. */
 void proxy_flow_end(struct proxy_flow *flow, struct proxy_network *network);
 
-/* Send what is due to ${fd}. */
+/* Send the queued data whose delay has elapsed to ${fd}. */
 void proxy_flow_send(struct proxy_flow *flow, int fd, struct proxy_network *network);
 
 /* When proxy_flow_send() is needed next; INT64_MAX if the flow is idle or blocked. */

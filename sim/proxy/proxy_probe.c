@@ -1,8 +1,6 @@
-/*
- * proxy_probe.c: each probe carries its start time and is echoed. With a long delay, several
- * connections (lanes) are used at staggered times, so that many probes take few round trips and no
- * probe queues behind another.
- */
+/* proxy_probe.c: times round trips with probes, which are echoed messages that carry their send
+ * time. With a long delay, several connections (lanes) are used at staggered times, so that the
+ * measurement is quick and no probe queues behind another. */
 #include "proxy_probe.h"
 
 #include <errno.h>
@@ -20,7 +18,7 @@ enum { PROBES = 31, LANES_MAX = 16 };
 #define TIMEOUT_NS  (10 * DMONITOR_NS_PER_S)
 
 struct probing {
-	struct pollfd ends[2 * LANES_MAX]; /* the clients, then the echoing ends */
+	struct pollfd ends[2 * LANES_MAX]; /* the client sockets, then the server sockets */
 	size_t lanes, opened;
 	int timeout_ms;
 	bool busy[LANES_MAX];
@@ -78,7 +76,7 @@ static int send_time(int fd, int64_t time_ns)
 	return send(fd, &time_ns, sizeof(time_ns), MSG_NOSIGNAL) == sizeof(time_ns) ? 0 : EPIPE;
 }
 
-/* Echo the probe that has arrived at the end ${index}, or note its return. */
+/* Read a probe from socket ${index}. A server socket echoes it; a client records the round trip. */
 static int receive(struct probing *probing, size_t index)
 {
 	const int fd = probing->ends[index].fd;

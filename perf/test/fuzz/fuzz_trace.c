@@ -20,7 +20,7 @@ static void require(bool good, const char *what)
 	abort();
 }
 
-/* Returns NULL if the file is refused. */
+/* Parse ${text} as a trace file. Returns NULL if the parser rejects it. */
 static struct trace *parse(struct csv_text text, int64_t bad_rows_ppm,
                            const char *const keys[TRACE_ROLES])
 {

@@ -1,4 +1,4 @@
-"""The README's matrix and its study of a trace."""
+"""Tests of two examples in the README: the benchmark matrix and the replay of a trace."""
 import os
 import shlex
 

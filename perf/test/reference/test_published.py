@@ -18,7 +18,8 @@ from runner import BUILD, ROOT, Skip, main, same, true
 RUNS = "performance_results_distributed.csv"
 PAGES = [ROOT / "README.md", *ROOT.glob("docs/*.md")]
 
-# Stands in for the harness. It logs each call, and fails if a file named after the subcommand or the suite exists.
+# A mock of performance_test. It logs each call, and fails if a file fail-NAME exists, where NAME is the base name of its last
+# argument.
 HARNESS = """#!/bin/sh
 for last; do :; done
 echo "${last##*/}" >>calls
@@ -219,7 +220,7 @@ def test_a_failed_measurement_keeps_the_old_results_and_is_continued():
     refused(result, "nothing was measured")
     same(suites, [])
     refused(measure("1111111", reasons="steal load")[0], "other programs", "step original", "unchanged")
-    for commit in "1111111", "2222222":  # another commit starts again
+    for commit in "1111111", "2222222":  # a new commit must measure every suite again
         result, suites = measure(commit, fail="polling.ini")
         refused(result, "step polling failed", "unchanged")
         same(suites, ["original.ini", "polling.ini"])

@@ -43,7 +43,7 @@ static int threads_with(const char *keys)
 	return threads;
 }
 
-/* These keys make the run last long enough for count_threads() to be called. */
+/* Scenario settings that make the run last long enough for count_threads() to be called. */
 #define KEYS "items = 20\nproduce_time = 20 ms\n"
 
 static void the_link_selects_the_servers_transport(void **state)
@@ -63,7 +63,7 @@ static void a_run_reports_its_loans(void **state)
 	assert_int_equal(result.status, RUN_OK);
 	assert_int_equal(result.audit, RUN_AUDIT_OK);
 	assert_true(result.loans > 0 && result.recalls >= 0);
-	/* Without loans, each operation takes three messages. */
+	/* Lock caching must save messages: without it, each operation takes three. */
 	assert_true(result.server_messages < 3 * (int64_t)result.operations);
 	run_result_fini(&result);
 	factors.lend = LEND_NO;

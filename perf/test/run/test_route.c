@@ -1,4 +1,5 @@
-/* test_route.c: which endpoint a worker gets, the server's grace period, and suspect networks. */
+/* test_route.c: tests which endpoint a worker connects to, the server's reconnect grace period, and
+ * when a run's network is flagged as suspect. */
 #include <math.h>
 #include <setjmp.h>
 #include <signal.h>

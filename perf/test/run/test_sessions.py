@@ -31,7 +31,7 @@ def find(harness, name):
 
 @contextlib.contextmanager
 def running(engine, keys="duration = 60 s"):
-    """Yield a harness in a separate process group, and the ID of its server."""
+    """Start the harness in a new process group. Yield its Popen object and the process ID of its server."""
     path = pathlib.Path(folder, "sessions.ini")
     path.write_text(f"[scenario a]\nengine = {engine}\nrepetitions = 1\nproduce_time = 10 ms\n{keys}\n")
     with subprocess.Popen([PROGRAM, "run", path, "-o", folder, "--no-plots"], stdout=subprocess.DEVNULL,
@@ -44,7 +44,8 @@ def running(engine, keys="duration = 60 s"):
 
 
 def server_exits(engine, number):
-    """A terminal signals the whole process group, which does not include the server."""
+    """Send signal `number` to the harness's process group, as a terminal would. The server is outside that group, but must exit
+    too."""
     with running(engine) as (harness, server):
         same(os.getsid(server), server)
         os.killpg(harness.pid, number)

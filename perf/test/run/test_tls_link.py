@@ -24,7 +24,8 @@ def rows_of(done):
 
 @contextlib.contextmanager
 def existing_server():
-    """Yield the port of a server whose certificate names only localhost, and the files for its clients."""
+    """Start a TLS server whose certificate names only localhost. Yield its port and the endpoint options that name the
+    certificate files."""
     subprocess.run(["openssl", "req", "-x509", "-nodes", "-newkey", "ed25519", "-subj", "/CN=a", "-addext",
                     "subjectAltName=DNS:localhost", "-keyout", "key", "-out", "cert"], cwd=folder, check=True, capture_output=True)
     files = "?ca=cert&cert=cert&key=key"

@@ -1,4 +1,5 @@
-"""Where keys apply: released point_ids, warnings about settings without effect, points that can never run, empty cells."""
+"""Tests of scenario keys: point_id values stay as released, ignored settings cause warnings, impossible parameter combinations
+are detected, and result columns that do not apply are empty."""
 import csv
 import glob
 import io
@@ -19,7 +20,7 @@ EXISTING = "server = tcp://127.0.0.1:9; "  # only planned, never connected to
 
 
 def harness(folder, text, *words, verb="plan"):
-    """Run the harness on a file with the lines that "; " separates in the text."""
+    """Write `text` to a scenario file, with a newline for each "; ", and run the subcommand `verb` on that file."""
     with open(os.path.join(folder, "s.ini"), "w") as file:
         file.write(text.replace("; ", "\n") + "\n")
     return subprocess.run([PROGRAM, verb, "s.ini", *words], cwd=folder, capture_output=True, text=True, timeout=120)
@@ -33,7 +34,7 @@ def plan(text, *words, verb="plan"):
 
 
 def warned(done):
-    """The place and the first word of each warning."""
+    """Return "LOCATION WORD" for each warning that the finished process printed, where WORD is the message's first word."""
     true(done.returncode in (0, 1), done.stderr)
     return [" ".join(found) for found in re.findall(r"^(.*): warning: ([-\w]+)", done.stderr, re.M)]
 

@@ -1,4 +1,5 @@
-/* test_lookalike.c: look-alike characters are parsed as ASCII, except in free text. */
+/* test_lookalike.c: in scenario files, Unicode look-alikes such as a no-break space are read as
+ * their ASCII equivalents, except in free text such as a description. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -99,7 +100,7 @@ static void lookalikes_give_the_same_scenario(void **state)
 	}
 }
 
-/* French typography puts a no-break space before a semicolon. */
+/* French puts a no-break space before a semicolon. A description must keep such characters. */
 static void free_text_is_unchanged(void **state)
 {
 	(void)state;

@@ -138,7 +138,8 @@ static void arrivals_follow_the_load(void **state)
 	}
 }
 
-/* The expected times come from the formulas of the releases that had only integer rates. */
+/* Integer rates must give the same arrival times as in older releases, which had no fractional
+ * rates. The test uses the formulas of those releases. */
 static void whole_rates_keep_their_arrival_times(void **state)
 {
 	static const int64_t rates[] = { 1, 7, 100, 7777, 9999991 };

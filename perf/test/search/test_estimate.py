@@ -226,7 +226,7 @@ def test_the_lowest_capacity_holds_the_waiting_requests():
 def test_only_a_drain_that_the_user_set_overrides_the_limit():
     keys = (QUEUE + "mode = open; arrival = poisson; duration = 2 d; consumers = 4; consume_time = exp(3 min); repetitions = 3; "
             "rate = 20/h .. 79/h + 1/h; search = highest rate; expect = item_latency_p90_ns <= 15 min")
-    for capacity in ("capacity=1000", "capacity=1"):  # Erlang C allows 72/h
+    for capacity in ("capacity=1000", "capacity=1"):  # the Erlang C queueing formula predicts a highest rate of 72/h
         assert "/h gives " in run(keys, capacity) and 64 <= answer() * 3600 <= 74, answer() * 3600
     assert "drain decides this answer" in run(keys, "drain=2 s") and answer() * 3600 < 64
 

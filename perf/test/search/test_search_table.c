@@ -1,4 +1,5 @@
-/* test_search_table.c: the outcome of a probe and the next step of a search, from stored rows. */
+/* test_search_table.c: given stored results, tests whether a probe (the runs of one candidate
+ * value) passes, and what the search does next. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -14,7 +15,7 @@
 
 #define OPEN "mode = open\nduration = 10 s\nsearch = highest rate\nrate = 100/s, 200/s\n"
 
-/* The cells of a successful run. */
+/* The values that a successful run has in the results file. */
 struct stored_run {
 	double achieved_ratio, latency_max_ns;
 	int skipped, unfinished, items_unfinished;
@@ -27,7 +28,8 @@ struct outcome {
 	int64_t next_rank;
 };
 
-/* Store ${count} ${runs} of the easier of two candidates, 100/s or 2 consumers, and judge them. */
+/* Store ${count} ${runs} as the results of the easier of a search's two candidate values (100/s, or
+ * 2 consumers), and return the search's verdict on them. */
 static struct outcome judge(const char *keys, const struct stored_run *runs, size_t count)
 {
 	char text[512], error[RUN_SET_ERROR_BYTES];
@@ -105,7 +107,7 @@ static void an_overload_in_any_repetition_fails_the_probe(void **state)
 	}
 }
 
-/* 100 arrivals per second keep 2 consumers exactly busy. */
+/* At 100 arrivals per second, the 2 consumers are busy exactly 100 % of the time. */
 static void only_even_arrivals_pass_at_full_utilisation(void **state)
 {
 	static const struct {
@@ -122,7 +124,8 @@ static void only_even_arrivals_pass_at_full_utilisation(void **state)
 		assert_int_equal(judge_pair(cases[i].keys, sustained, sustained), cases[i].outcome);
 }
 
-/* Of 1,000 due operations, chance can leave about 32 behind, which is the square root. */
+/* Of 1,000 scheduled operations, sqrt(1000) = 32 may be missing through random variation.
+ * Completing 97 % therefore passes, and 96 % fails. */
 static void a_lock_probe_tolerates_the_shortfall_that_chance_explains(void **state)
 {
 	const struct stored_run close = { .achieved_ratio = 0.97 },
@@ -132,7 +135,8 @@ static void a_lock_probe_tolerates_the_shortfall_that_chance_explains(void **sta
 	assert_int_equal(judge_pair(OPEN "workload = lock\n", close, behind), PROBE_FAILED);
 }
 
-/* In a closed loop, unfinished items are no overload, but their latency is only a lower bound. */
+/* In a closed loop, an unfinished item does not imply overload. But its true latency is unknown, so
+ * the run must fail a limit on the maximum latency. */
 static void a_lower_bound_does_not_meet_an_upper_limit(void **state)
 {
 	static const char keys[] = "duration = 10 s\nsearch = lowest consumers\nconsumers = 1, 2\n"

@@ -90,7 +90,8 @@ def find(path, **cells):
 
 
 def edited(path, name, changes):
-    """A copy of the results in which changes[FILE] replaces each row, or removes it."""
+    """Copy the results directory, and pass each row of FILE through the function changes[FILE]. A false result removes the
+    row."""
     copy = pathlib.Path(folder, name)
     shutil.rmtree(copy, ignore_errors=True)
     shutil.copytree(path, copy)

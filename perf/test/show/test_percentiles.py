@@ -70,7 +70,8 @@ def test_ranks_are_exact():
 
 
 def agree(path, *latencies):
-    """The name p50_0 is not a column, so that percentile comes from the histogram."""
+    """Check that the stored percentiles match the histograms. No column is named p50_0, so that spelling forces a computation of
+    p50."""
     names = [f"{latency}_p{percent}" for latency in latencies for percent in (50, 90, 99)]
     stored, computed = ([row | {"metric": ""} for row in shown(path, *(name + end for name in names))] for end in ("_ns", "_0_ns"))
     same(computed, stored)

@@ -189,7 +189,8 @@ def test_waiting_requests_share_a_commit():
                                "journal = process; cost_commit = 5 ms; cost_client_message = 1 us", FREE)
     near(one, "ops_per_second", 100)
     near(many, "ops_per_second", 5000)
-    near(full, "ops_per_second", 100 * 1000 / 3, 0.02)  # a commit ends at 1,000 changes, and a request makes three
+    # a journal commit holds at most 1,000 changes, and each request makes three
+    near(full, "ops_per_second", 100 * 1000 / 3, 0.02)
 
 
 def test_idle_clients_send_heartbeats():
@@ -268,7 +269,7 @@ def test_a_run_that_cannot_fit_is_refused_or_stopped():
         for words in (["plan"], ["run", "-o", file.parent]):
             assert "simulating 100000 workers needs about" in tool(*words, file, code=2, within=small)
         assert os.listdir(file.parent) == ["a.ini"]
-    # The estimate cannot know how much faster a lent buffer is.
+    # The memory estimate ignores the speedup from lock caching (lend), so this run starts and then runs out of memory.
     with scenario("lend = yes; rtt = 20 ms; capacity = 50000; duration = 1 h; interval = 1 min") as file:
         assert "has used the available 57 MB" in tool("run", "-o", file.parent, file, code=1, within=small)
 

@@ -46,6 +46,6 @@ def cells(rows, *columns):
 
 
 def diary(event):
-    """How often the toy engine has noted the event for each queue and item."""
+    """Count the lines for `event` in the toy engine's log file, by queue and item."""
     with open(f"{folder}/diary", encoding="ascii") as file:
         return collections.Counter(tuple(words[1:2] + words[3:]) for words in map(str.split, file) if words[0] == event)

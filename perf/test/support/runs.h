@@ -7,7 +7,8 @@
 #include "perf/campaign/one_run.h"
 #include "support.h"
 
-/* Run ${keys}. The test may have child processes, such as a server. */
+/* Run the scenario with the settings ${keys}. Unlike run_with(), this allows the test to have other
+ * child processes, such as a server. */
 static inline struct run_result *run_keys(const char *keys, int stop_fd, run_watch *watch)
 {
 	struct factors factors = support_factors(keys);
@@ -20,7 +21,7 @@ static inline struct run_result *run_keys(const char *keys, int stop_fd, run_wat
 	return result;
 }
 
-/* Run ${keys}, and check that no child process remains. */
+/* Run the scenario with the settings ${keys}, and check that no child process remains. */
 static inline struct run_result *run_with(const char *keys, run_watch *watch)
 {
 	struct run_result *result = run_keys(keys, -1, watch);

@@ -1,4 +1,4 @@
-/* window_runs.h: what the tests of real and of simulated windows share. Include it after cmocka. */
+/* window_runs.h: helpers for tests of timed runs, real or simulated. Include it after cmocka. */
 #ifndef PERF_TEST_WINDOW_RUNS_H
 #define PERF_TEST_WINDOW_RUNS_H
 

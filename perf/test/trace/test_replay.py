@@ -19,7 +19,8 @@ RESULTS = "performance_results_distributed"
 
 
 def bursts(seed, count, scale=1.0):
-    """Rows of (time in s, work in s): busy and quiet spells, ties, and work with a long tail."""
+    """Generate trace rows (arrival in s, work in s) with busy and quiet periods, equal arrival times, and long-tailed work
+    times."""
     chance, rows, time = random.Random(seed), [], 0.0
     for n in range(count):
         rows.append((round(time * scale, 6), round(chance.lognormvariate(-1.5, 1.0) * scale, 6)))
@@ -103,7 +104,8 @@ def test_speed_scales_the_gaps_and_start_selects_the_rows():
 
 
 def test_each_item_keeps_its_work_when_arrivals_are_skipped():
-    """Row 2 blocks the producer until row 3 is too late, so the fourth item is row 4."""
+    """The put of row 2 (counting from 0) blocks until row 3 exceeds max_lag and is skipped. The next item must get row 4's work
+    time."""
     write([(0, 5), (0.1, 1), (0.2, 1), (0.3, 100), (20, 30)])
     row, = run(TRACE + "capacity = 1; max_lag = 1 s; duration = 60 s")
     same(row["ops_skipped"], "1")
@@ -111,7 +113,8 @@ def test_each_item_keeps_its_work_when_arrivals_are_skipped():
 
 
 def stalled_at(second):
-    """500 arrivals per second. One job takes a second, in which the full buffer blocks the producer. The window starts at 3 s."""
+    """Replay 500 arrivals per second, measured from 3 s on. The job that arrives at `second` takes 1 s, which blocks the
+    producer."""
     write([(n / 500, float(n == 500 * second)) for n in range(3000)])
     row, = run(TRACE + "capacity = 1; trace_start = 3 s; warmup_time = 3 s; duration = 3 s")
     same((row["items"], row["ops_skipped"]), ("1500", "0"))
@@ -208,7 +211,7 @@ def test_results_keep_only_the_values_that_are_used():
 
 
 def test_a_search_needs_the_mean_load_and_outlives_the_copy_of_its_trace():
-    """Ten consumers' worth of work for 100 s, then two for 100 s: with five, the backlog falls but never drains."""
+    """The load needs ten consumers for 100 s, then two for 100 s. With five consumers the backlog shrinks but never reaches 0."""
     write([(n / 10, 1) for n in range(1000)] + [(100 + n / 2, 1) for n in range(200)])
     done = harness(TRACE + "consumers = 1 .. 16; search = lowest consumers; duration = 201 s", "run", "-o", "out", "--no-plots")
     answer = "You need 6 consumers: the load is sustained (with 5 consumers, "

@@ -23,7 +23,7 @@
 static int64_t bad_rows_ppm;
 static struct trace_source source; /* describes the most recently parsed trace */
 
-/* The rows of ${bytes} as "TIME/WORK ..." in ms, or the error. */
+/* Parse the log ${bytes}. Return its rows as "TIME/WORK ..." in ms, or the error message. */
 static const char *parse(const char *bytes, size_t length, const char *time, const char *work)
 {
 	static char result[TRACE_ERROR_BYTES];
@@ -222,8 +222,8 @@ static void doubtful_timestamps_are_refused(void **state)
 	}
 }
 
-/* Each case has a log, trace_time, trace_work, and the rows or a part of the error. Tolerating bad
- * rows must not change it. */
+/* Each case is { log, trace_time, trace_work, expected rows or part of the error message }. The
+ * result must be the same whether or not bad rows may be skipped. */
 static void check_cases(const char *const cases[][4], size_t count)
 {
 	for (size_t i = 0; i < 2 * count; i++) {

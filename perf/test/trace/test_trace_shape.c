@@ -14,7 +14,8 @@ static int64_t time_of(int64_t row)
 	return row / BURST * PAUSE_NS + row % BURST * GAP_NS;
 }
 
-/* The work of each row is its number. */
+/* Build a trace, and return the result of trace_shape() at ${percent} volume. Each row's work_ns is
+ * its original index, so that tests can identify the row. */
 static struct trace *shape(int64_t percent, int64_t spread_ns, int64_t seed)
 {
 	struct trace *log = calloc(1, trace_bytes(ROWS)), *shaped;

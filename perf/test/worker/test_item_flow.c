@@ -29,7 +29,8 @@ static struct {
 	struct item_result result;
 } run;
 
-/* A window of 1 s, with a drain of 1 s, and one producer and one consumer for each buffer. */
+/* Reset `run` to a measured window of 1 s and a drain of 1 s, with one producer and one consumer
+ * for each buffer. */
 static void begin(size_t buffers)
 {
 	free(run.result.intervals);
@@ -73,8 +74,8 @@ static const struct item_result *finish(void)
 	return &run.result;
 }
 
-/* An open loop with a consumer that needs ${work_ms} for an item and stalls from 300 to 300 +
- * ${stall_ms}. Arrivals beyond the first ${max_puts} are skipped. */
+/* Simulate an open loop whose consumer takes ${work_ms} per item, and stalls for ${stall_ms} at 300
+ * ms. Arrivals after the first ${max_puts} are skipped. */
 static const struct item_result *simulate(const char *keys, uint64_t seed, int64_t work_ms,
                                           int64_t stall_ms, size_t max_puts)
 {
@@ -162,7 +163,7 @@ static void a_closed_loop_counts_stalled_items_but_not_young_ones(void **state)
 {
 	(void)state;
 	begin(1);
-	pass_ns(0, 0, START + 10 * MS); /* prefilled */
+	pass_ns(0, 0, START + 10 * MS); /* an item that was put before the measurement */
 	pass(0, 100, 200);
 	pass(0, 300, NEVER);
 	pass(0, 990, NEVER);
@@ -308,7 +309,7 @@ static void doubtful_items_count_once_or_not_at_all(void **state)
 	pass(0, 100, 110);   /* this get had no effect */
 	pass(0, 200, NEVER); /* its consumer was killed */
 	pass(0, 300, 350);
-	pass(0, 400, 500); /* this put had no effect, and the get repeats the first one */
+	pass(0, 400, 500); /* this put had no effect, and the get receives item 0 again */
 	run.entries[1][1].number = run.entries[1][3].number = 0;
 	run.logs[1].doubts = doubts;
 	run.flow.offset_ns = 7 * MS;

@@ -44,7 +44,7 @@ def arrivals(*steps, start=0):
 
 
 def fifo(times, servers, work):
-    """When the work on each arrival starts in a FIFO queue."""
+    """Return the time at which each arrival starts service in an ideal FIFO queue with `servers` servers."""
     free, starts = [-math.inf] * servers, []
     for time in times:
         starts.append(max(time, free[0]))
@@ -53,7 +53,7 @@ def fifo(times, servers, work):
 
 
 def agrees_with_fifo(row, times, work, tolerance=0.01):
-    """Times before 0 are those of the warm-up."""
+    """Check the run's results against an ideal FIFO queue with the arrivals `times`. Negative times belong to the warm-up."""
     servers, duration = int(row["consumers"]), int(row["duration_ns"]) / 1e9
     starts = fifo(times, servers, work)
     waits = [start - time for start, time in zip(starts, times) if time >= 0]
@@ -89,7 +89,8 @@ def test_the_end_of_the_drain_makes_no_item_faster():
 
 
 def test_consumers_keep_their_work_after_the_warm_up():
-    """The jobs are longer than the warm-up, and a burst meets the busy pool."""
+    """Jobs from the warm-up are still running when the measurement starts, so a burst of arrivals must find most consumers
+    busy."""
     for row in run(QUEUE + "rate_profile = 9/s for 1 s then 60/s for 1 s then 1/s; duration = 30 s; warmup_time = 8 s; "
                    "consumers = 100; consume_time = 10 s; drain = 1 min; ack = no, yes"):
         agrees_with_fifo(row, arrivals((9, 9), (60, 1), (1, 28), start=-8), 10)
@@ -103,7 +104,7 @@ def test_blocked_producers_keep_their_backlog_after_the_warm_up():
 
 
 def test_the_backlog_of_the_warm_up_hides_no_throughput():
-    """The lockers never reach an arrival of the window."""
+    """The workers fall so far behind that they only ever serve arrivals of the warm-up. Those must still count as throughput."""
     row, = run("workload = lock; mode = open; rate = 2000/s; hold = 10 ms; duration = 5 s")
     near(row, "ops_per_second", 100)
     near(row, "rate_achieved_ratio", 0.05)
@@ -192,7 +193,7 @@ def test_a_killed_job_is_lost_or_repeated():
 
 
 def test_the_real_clock_keeps_the_load_after_the_warm_up():
-    """A slow machine can only make the waits longer."""
+    """Only lower bounds are checked, because a slow machine can only make the waits longer."""
     row, = run("clock = real; engine = local; mode = open; rate = 50/s; warmup_time = 400 ms; duration = 100 ms; drain = 1 min; "
                "max_lag = 1 min; consumers = 1; consume_time = 40 ms; capacity = 2")
     same((count(row, "job"), row["items_unfinished"]), (5, "0"))

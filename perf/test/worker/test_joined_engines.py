@@ -30,7 +30,7 @@ def need_python():
 
 @contextlib.contextmanager
 def existing(script, *options):
-    """The endpoint of a server that the harness has not started."""
+    """Start a server independently of the harness, and yield its endpoint."""
     with subprocess.Popen([f"{ROOT}/perf/engines/servers/{script}.py", *options], stdout=subprocess.PIPE, text=True) as server:
         try:
             word, rest = server.stdout.readline().strip().split(" ", 1)
@@ -57,7 +57,8 @@ def finish(harness, workers):
 
 
 def every_workload_runs(engine, lock_audit, start):
-    """Without locks, the last runs are not supported, and the workers must not wait for them."""
+    """If the engine has no locks, the harness skips the last two scenarios, and the workers must exit instead of waiting for
+    them."""
     keys = (f"items = 20\nprefill = half\n[scenario closed]\n{TIMED}consume_time = 2 ms\n"
             f"[scenario open]\n{TIMED}mode = open\nrate = 200/s\nmax_lag = 10 s\n"
             f"[scenario lock]\n{TIMED}workload = lock\nhold = 1 ms\n[scenario mixed]\n{TIMED}workload = mixed\n")
@@ -86,7 +87,8 @@ def test_a_closed_loop_measures_only_its_window():
 
 
 def test_one_suite_compares_existing_servers_over_slow_links():
-    """All workers meet at the suite's monitor_server, and both servers are left as they were."""
+    """The workers of both scenarios coordinate through the existing monitor_server. The runs must leave both servers' data
+    unchanged."""
     with redis() as server, Server() as own:
         keys = (f"engine = redis\nserver = {Relay(server, 20).endpoint}\nbatch = 1, 4\nduration = 400 ms\nwarmup_time = 0\n"
                 f"[scenario b]\nitems = 5\nserver = {own.tcp}\n")
@@ -134,7 +136,7 @@ def test_nothing_remains_after_an_interrupt():
 
 
 def test_after_a_worker_dies_the_data_is_removed_when_the_others_have_left():
-    """The producer keeps putting until it learns of the end, which takes long over its slow link."""
+    """The producer has a slow link, so it keeps putting items for a while before it learns that the run has failed."""
     need_python()
     with existing("external", "--file", TOY) as server, tempfile.NamedTemporaryFile("r") as diary:
         keys = f"server = {server}\n{ENDLESS}produce_time = 5 ms\nresume = 100 ms\nengine_options = diary={diary.name}\n"
@@ -168,7 +170,8 @@ def toy(keys):
 
 
 def test_an_external_engine_is_audited_as_with_forked_workers():
-    """The workers stay after the failed audit, and after an exception, whose text has a password of theirs."""
+    """The workers continue with the next run after a failed audit or an exception. Their password is masked in the exception's
+    text."""
     need_python()
     keys = ("items = 100\ndrain = 100 ms\nengine_options = drop=50 repeat=33 corrupt=49, get=raise\nengine = toy\n"
             f"[scenario timed]\n{TIMED}mode = closed, open\nack = yes\nengine_options = prefetch=50\n")

@@ -73,7 +73,8 @@ static void assert_same_intervals(struct series *got, const struct series *expec
 	got->intervals = expected->intervals;
 }
 
-/* Workers of released versions end a list of buckets with the number of buckets that they have. */
+/* Released workers terminate a bucket list with their bucket count (2368 or 624). These terminators
+ * must stay, although histograms now have more buckets. */
 static void long_waits_travel_in_the_released_format(void **state)
 {
 	(void)state;

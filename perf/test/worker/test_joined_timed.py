@@ -42,7 +42,8 @@ def total(lines, operation):
 
 
 def arrivals(harness, operation):
-    """The number of response times, which the schedule fixes. After a stall, `operations` includes some of the warm-up."""
+    """Count the response times of `operation`: one per scheduled arrival. The column `operations` is unsuitable, because after a
+    stall it includes operations from the warm-up."""
     return total([line for line in harness.rows("histograms.csv") if line["clock"] == "response"], operation)
 
 
@@ -127,7 +128,8 @@ def test_a_run_of_items_has_a_task_that_released_workers_accept():
 
 
 def test_a_worker_of_0_3_0_makes_the_load_pause_after_the_warm_up():
-    """To imitate 0.3.0, the relay replaces "steady", by which a newer worker offers to continue without a pause."""
+    """A newer worker sends "steady" to offer to run without a pause. The relay replaces that word with "ready" to imitate
+    0.3.0."""
     def hide(data):
         return data.replace(b"wsteady", b"wready\0")
     for old in False, True:
@@ -185,7 +187,7 @@ def test_a_killed_locker_fails_the_run_and_a_wrong_role_is_explained():
 
 
 def test_a_worker_behind_a_slow_link_joins():
-    """The library stops waiting for the reply to a timed enter 250 ms after its timeout."""
+    """The relay's delay exceeds the 250 ms for which the library still awaits the reply to a timed enter after the timeout."""
     with Server() as server, Harness(f"workload = lock\nprocesses = 1\n{SHORT}server = {server.tcp}\n") as harness:
         worker = join(Relay(server.tcp, 280).endpoint, "locker")
         with server.client() as client:

@@ -10,7 +10,7 @@ TRIES = 3  # a busy machine can spoil a run, but a defect spoils all
 
 
 def test_no_sleep_is_stretched_and_lag_is_small():
-    """By default, the kernel may prolong a sleep by 50 us."""
+    """Workers must reduce their timer slack, because by default the kernel may prolong each sleep by 50 us."""
     text = "[scenario a]\nworkload = lock\nprocesses = 2\nmode = open\narrival = constant\nrate = 100/s\n" \
            "duration = {}\nwarmup_time = 0\n[suite]\nrepetitions = 1\n"
     with scenario(text.format("1 min")) as (folder, file):

@@ -18,8 +18,8 @@ static struct run_result *run(const char *keys)
 	return run_with(all, NULL);
 }
 
-/* The window lasts until its last operation ends. The lock is FIFO, so the workers' shares are
- * equal. */
+/* Whether the run lasted 1 s, plus the time to finish its last operation, and the workers did equal
+ * shares of the operations, as they must with a FIFO lock. */
 static bool is_a_window_of_a_second(const struct run_result *result)
 {
 	struct fairness fairness;
@@ -44,7 +44,7 @@ static void a_lock_is_measured_for_a_time(void **state)
 	assert_true(isnan(result->window.rate_achieved_ratio));
 	assert_int_equal(result->window.late, -1);
 	assert_int_equal(result->window.unfinished, 0);
-	/* Each worker has one line, and the lines add up to all operations. */
+	/* Each worker has one result row, and the rows' operation counts add up to the total. */
 	struct fairness fairness;
 	uint64_t operations = 0;
 	assert_int_equal(result->line_count, 3);
@@ -152,7 +152,7 @@ static void hold_time_is_not_wakeup_latency(void **state)
 	                                "duration = 1 s\nwarmup_time = 0\n");
 	assert_true(wakes_quickly(result));
 	assert_ok(result);
-	/* 50 turns, of which each player's first needs no wakeup */
+	/* The workers hold the monitor 50 times, but each one's first time needs no wakeup. */
 	assert_int_equal(result->operations, 48);
 	free_result(result);
 }
@@ -276,7 +276,7 @@ static void open_arrivals_keep_their_rate(void **state)
 	}
 }
 
-/* A tenth of the arrivals can be served. */
+/* With a hold time of 10 ms, only 100 of the 1,000 arrivals per second can be served. */
 static void a_rate_that_is_not_reached_is_reported(void **state)
 {
 	(void)state;
@@ -286,7 +286,8 @@ static void a_rate_that_is_not_reached_is_reported(void **state)
 	assert_ok(result);
 	assert_true(fabs(result->window.rate_achieved_ratio - 0.1) < 0.002);
 	assert_int_equal(result->window.unfinished, 850);
-	/* Operations that never started count in the response times with their age. */
+	/* An operation that never started counts too: its response time is how long it has
+	 * waited. */
 	assert_int_equal(response(result, OPERATION_ENTER)->count, 1000);
 	assert_true(quantile(response(result, OPERATION_ENTER), 0.5) > 500 * MS);
 	free_result(result);

@@ -1,4 +1,5 @@
-/* test_audit_queue.c: actors on a scripted queue, and what the audit makes of their logs. */
+/* test_audit_queue.c: runs producers and consumers on a scripted mock queue, and checks which
+ * violations the audit finds in their logs. */
 #include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -213,7 +214,8 @@ static void an_open_get_explains_uncounted_deliveries(void **state)
 	ACKED("P. Q. a1 b1 x1 y1 A.", .out_of_bounds = 1);
 	ACKED("P. a1 b? a1 b1 A.", 0);
 	ACKED("P. a1 A. b? a1 b1 A.", .doubled = 1);
-	ACKED("P. a! P. d1 a1 b1 c1 A.", .out_of_order = 1); /* the kill excuses two items */
+	/* the killed get explains only two of the three late items */
+	ACKED("P. a! P. d1 a1 b1 c1 A.", .out_of_order = 1);
 	PLAIN("P. a! b0 a0", .out_of_order = 1);
 }
 

@@ -34,7 +34,7 @@ def interrupt(demo):
 
 
 def state_on_server(server):
-    """From a LIST request: the buffer's owner, whether it has a loan, the entry queue and the not_empty waiters."""
+    """Send LIST, and return the monitor's owner, whether the owner caches the lock, the entry queue and the not_empty waiters."""
     def name(client):
         return client["label"] or client["id"].split("@")[0]
 

@@ -1,7 +1,6 @@
-/*
- * test_workers_stop.c: a worker is never stopped before it has set its parent-death signal. The
- * wrappers hold the worker just before prctl() until the parent waits for it.
- */
+/* test_workers_stop.c: a worker must not be suspended before it has set its parent-death signal. To
+ * provoke that race, the __wrap_ functions block the worker just before prctl() until the parent
+ * waits for it. */
 #include <poll.h>
 #include <setjmp.h>
 #include <signal.h>

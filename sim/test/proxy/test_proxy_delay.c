@@ -115,7 +115,8 @@ static void connects_data_and_closes_are_delayed(void **state)
 	tear_down(&fixture);
 }
 
-/* An asynchronous exit of a client that has gone must still reach a server that keeps sending. */
+/* A client may send its last request, such as an asynchronous exit, and disconnect at once. The
+ * request must still arrive, even if the server keeps sending to that client. */
 static void data_in_flight_survives_its_sender(void **state)
 {
 	struct fixture fixture = set_up(100 * MS, 0);

@@ -54,7 +54,7 @@ export OMPI_MCA_oob_tcp_if_include=lo OMPI_MCA_btl=self OMPI_ALLOW_RUN_AS_ROOT=1
 made=
 [ "$(id -u)" != 0 ] || [ -d /run/sshd ] || { mkdir /run/sshd && made=/run/sshd; }
 
-# typed HEADING SERVER: run the page's command below HEADING, with SERVER as its endpoint.
+# typed HEADING SERVER: run the command below HEADING in docs/launching.md, with SERVER as its endpoint.
 typed()
 {
 	block sh "$1" | sed "s|tcp://10.0.0.1:5555|$2|g" >"$folder/typed"
@@ -77,7 +77,7 @@ demo()
 	return $status
 }
 
-# all_pieces: the page's program processes each piece of work exactly once, on any MPI rank.
+# all_pieces: check that the MPI example of docs/launching.md processes each piece of work exactly once.
 all_pieces()
 {
 	: >"$folder/server"
