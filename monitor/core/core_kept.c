@@ -69,6 +69,11 @@ int dmonitor_kept_give(const struct dmonitor_kept_row *entry, dmonitor_row_funct
 	            &(struct dmonitor_row){ entry->key, entry->value, entry->value_bytes });
 }
 
+static int read_into(void *core, const struct dmonitor_row *row)
+{
+	return dmonitor_core_read(core, row);
+}
+
 int dmonitor_kept_read(struct dmonitor_kept_row **rows, struct dmonitor_core *core)
 {
 	int result = 0;
@@ -76,10 +81,8 @@ int dmonitor_kept_read(struct dmonitor_kept_row **rows, struct dmonitor_core *co
 	dmonitor_kept_sort(rows);
 	for (const struct dmonitor_kept_row *entry = *rows; entry != NULL && result == 0;
 	     entry = entry->hh.next) {
-		const struct dmonitor_row row = { entry->key, entry->value, entry->value_bytes };
-
 		if (entry->value != NULL)
-			result = dmonitor_core_read(core, &row);
+			result = dmonitor_kept_give(entry, read_into, core);
 	}
 	return result;
 }
