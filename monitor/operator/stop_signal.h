@@ -3,8 +3,8 @@
 #ifndef DMONITOR_STOP_SIGNAL_H
 #define DMONITOR_STOP_SIGNAL_H
 
-/* Catch the stop signals and SIGPIPE, except those that are ignored. After a stop signal, a timer
- * makes every current or later blocking call fail with EINTR within 100 ms. */
+/* Catch the stop signals and SIGPIPE, unless they are ignored. A stop signal starts a timer that
+ * signals the process every 100 ms, so that even a call that blocks later fails with EINTR. */
 void stop_signal_catch(void);
 
 int stop_signal_count(void);

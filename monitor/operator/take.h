@@ -11,8 +11,8 @@ int take_print(const struct queue_client *client, const struct bounded_buffer_it
 /* Print the failed items, and leave them in the queue. */
 int take_peek(struct queue_client *client);
 
-/* Print and remove delayed items if ${takes}, or else make them ready. Unless ${id} is NULL, it
- * selects a single item. */
+/* Act on the items that are still waiting out a delay: print and remove them if ${takes}, or else
+ * make them available to consumers now. A non-NULL ${id} selects a single item. */
 int take_delayed(const struct command_line *line, const char *id, bool takes);
 
 /* Returns the item ID in ${text}, or 0 after printing an error. */

@@ -24,8 +24,9 @@ static bool set_number(const char *name, uint64_t number)
 	return setenv(name, text, 1) == 0;
 }
 
-/* Put ${item} on stdin, and its metadata in the environment. Stdin is an in-memory file because a
- * pipe could deliver a truncated item, or block the writer if the command does not read. */
+/* Put ${item} on stdin, and its metadata in the environment. Stdin is an in-memory file. With a
+ * pipe, the writer would block if the command did not read, and would truncate the item if it
+ * died. */
 static bool pass_item(const struct bounded_buffer_item *item)
 {
 	const int file = memfd_create("item", MFD_CLOEXEC);
@@ -50,8 +51,8 @@ static int start(struct run_job *job, const struct bounded_buffer_item *item)
 	return report(EXIT_NO, "cannot pass the item to the command: %s", strerror(errno));
 }
 
-/* Whether the first stop signal came from neither the command nor its descendants. Later signals
- * are not examined, because the command or a wrapper script may repeat the first with `kill 0`. */
+/* Whether the first SIGTERM, SIGINT or SIGHUP came from outside the command and its descendants.
+ * Only the first counts, because the command may react by signalling its whole process group. */
 static bool is_stopped_from_outside(const struct run_job *job)
 {
 	const pid_t sender = stop_signal_sender();
@@ -95,9 +96,10 @@ static bool supervise(const struct queue_client *client, struct run_job *job)
 	return announced ? from_outside : stop_signal_count() > 0 && is_stopped_from_outside(job);
 }
 
-/* Acknowledge ${item} if the command succeeded, or else put it back. The delivery is not counted if
- * the command never started, or failed after an external stop signal (${stopped}). It is counted if
- * the starter process was killed while the command ran (job->status is -1). */
+/* Acknowledge ${item} if the command succeeded, or else put it back. An item has a limited number
+ * of delivery attempts. Use none up if the item is not to blame: the command never started, or was
+ * ${stopped} from outside. A stop does use one up if it killed the command's parent process
+ * (job->status is -1). */
 static int settle(const struct queue_client *client, struct run_job *job,
                   const struct bounded_buffer_item *item, bool stopped, int *failure)
 {

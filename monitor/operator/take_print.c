@@ -110,8 +110,8 @@ int take_print(const struct queue_client *client, const struct bounded_buffer_it
 	return error == 0 && fault != 0 ? EXIT_NO : queue_client_status(client, error);
 }
 
-/* Append up to ${left} failed items to ${text}. They stay reserved meanwhile, so that none is
- * listed twice. When a handle reaches its reservation limit, recurse to open another handle. */
+/* Append up to ${left} failed items to ${text}. Reading an item reserves it, and it stays reserved
+ * so that the next read skips it. At the per-handle reservation limit, recurse for a new handle. */
 static int peek(const struct queue_client *client, struct dmonitor_text *text, size_t left)
 {
 	static struct bounded_buffer_item items[BOUNDED_BUFFER_BATCH_MAX];

@@ -32,7 +32,7 @@ int64_t time_limit_ms_until(int64_t due_ns);
  * time, it prints ${message} and exits with ${status}, after one second at the earliest. */
 void time_limit_arm(const struct time_limit *limit, const char *message, int status);
 void time_limit_disarm(void);
-/* A dmonitor_on_progress() callback: postpone the alarm to at least DMONITOR_STALL_MS from now. */
+/* Called as a transfer progresses: delay the alarm to at least DMONITOR_STALL_MS from now. */
 void time_limit_extend(void);
 
 #define TIME_LIMIT_UNCONFIRMED                                                                     \

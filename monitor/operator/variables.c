@@ -76,7 +76,7 @@ static int copy_all(dmonitor *monitor, struct variables *variables)
 	return 0;
 }
 
-/* Fallback for old servers, which send values only to the owner: enter, always with a timeout. */
+/* Read the variables by locking the monitor, as old servers require. The wait has a timeout. */
 static int read_by_entering(const struct command_line *line, struct time_limit limit,
                             struct variables *variables)
 {

@@ -1,5 +1,5 @@
-/* variables.h: reads and writes the variables of the first monitor on the command line. The
- * monitor's `abandoned` flag is preserved, so that the application still learns of a crash. */
+/* variables.h: reads and writes the variables of the first monitor on the command line. If its last
+ * owner crashed, the `abandoned` flag that reports this stays set for the application to see. */
 #ifndef DMONITOR_OPERATOR_VARIABLES_H
 #define DMONITOR_OPERATOR_VARIABLES_H
 

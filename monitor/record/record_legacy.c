@@ -1,4 +1,4 @@
-/* record_legacy.c: edits requests and replies so that the records of older servers replay. */
+/* record_legacy.c: edits requests and replies so that an older server's event log replays. */
 #include "record_legacy.h"
 
 #include <string.h>
@@ -42,8 +42,8 @@ static const struct addition fields[] = {
 	{ NULL, 0 },
 };
 
-/* Reply fields that older servers did not send. A plain text search finds them safely, because
- * quotes inside JSON strings are escaped. */
+/* Reply fields that older servers did not send, which are removed by text search. The patterns
+ * cannot match inside a user's string, because JSON would escape their quotes there. */
 static const struct addition reported[] = {
 	{ ",\"loans\":0,\"recalls\":0", 3 },
 	{ ",\"max_bytes\":0,\"retry_delay_ms\":0,\"max_retry_delay_ms\":3600000", 9 },
@@ -54,7 +54,7 @@ static const struct addition reported[] = {
 
 #define ABANDONED ",\"abandoned\":true"
 
-/* Make the last JSON string before ${end} an unknown name: change its last character to '?'. */
+/* End the last JSON string before ${end} with '?', so that the decoder does not know the name. */
 static void rename_before(char *request, const char *end)
 {
 	char *quote = memrchr(request, '"', (size_t)(end - request));
@@ -106,8 +106,8 @@ void record_legacy_replies(int64_t version, struct dmonitor_text *replies)
 	for (const struct addition *field = reported; field->text != NULL; field++)
 		if (field->version > version)
 			remove_all(replies, field->text, strlen(field->text));
-	/* Remove `abandoned` only from STATUS replies, where `owner` follows it. In grants, old
-	 * servers sent the flag too. */
+	/* Old servers sent `abandoned` when granting a lock, but not in STATUS replies. Only in a
+	 * STATUS reply does `owner` follow it, so match both fields and remove the first. */
 	if (version < 6)
 		remove_all(replies, ABANDONED ",\"owner\":", strlen(ABANDONED));
 }

@@ -158,8 +158,9 @@ static void retry_deferred(struct dmonitor_reference *reference, size_t index)
 	free(deferred.texts);
 }
 
-/* At a server start, update the hold-off (the period in which nothing is granted). Its remaining
- * time carries over, except after a restore. If the journal is stale, it covers every lease. */
+/* At a server start, set how long nothing is granted. A stale journal may lack clients that still
+ * hold locks, so wait for the longest lease to expire. A wait that the restart interrupted resumes,
+ * unless the state is a restored copy (`old`) that is not marked stale. */
 static void restart_holdoff(struct dmonitor_reference *reference,
                             const struct dmonitor_event *start, int64_t before_ns)
 {
@@ -222,7 +223,7 @@ static bool next_due(struct dmonitor_reference *reference)
 		}
 	if (first == NULL || first->due_ns > reference->now_ns)
 		return false;
-	/* A deferred request is retried only in a step that has produced no reply yet. */
+	/* Retry a postponed request only if the current event has produced no reply yet. */
 	if (deferred != SIZE_MAX && reference->expected.count > 0)
 		return false;
 	if (deferred != SIZE_MAX)

@@ -5,7 +5,6 @@
 #include <stdio.h>
 #include <string.h>
 
-/* Build a reply with the fields that every reply copies from its ${request}. */
 struct dmonitor_reply reference_reply_to(const struct dmonitor_request *request,
                                          enum dmonitor_status status)
 {
@@ -74,8 +73,8 @@ static void leave(struct dmonitor_reference *reference, uint64_t client,
 	reference_release(reference, client, request->monitor_name, how);
 }
 
-/* Build the error reply to a monitor request. A refused request has no effect, except that an EXIT
- * with `leave` whose variables exceed a limit releases the monitor without writing them. */
+/* Build the error reply to a monitor request. A refused request has no effect, with one exception:
+ * if an EXIT has the `leave` flag and its writes exceed a limit, it still unlocks the monitor. */
 struct dmonitor_reply reference_refuse(struct dmonitor_reference *reference, uint64_t client,
                                        const struct dmonitor_request *request,
                                        enum dmonitor_code code)

@@ -35,9 +35,9 @@ static bool same_client(const struct dmonitor_report_client *a,
 	       strcmp(a->condition_name, b->condition_name) == 0;
 }
 
-/* Whether both reports list the same waiters for each condition. The conditions may be in any
- * order, and the last in ${actual} may be cut short. ${expected} is complete, even beyond
- * client_count. */
+/* Whether both reports list the same waiters for each condition; the conditions may be in any
+ * order. A reply has limited room, so ${actual} may stop partway through a condition's waiters. The
+ * array in ${expected} holds all waiters, even those past its client_count. */
 static bool same_waiters(const struct dmonitor_status_report *actual,
                          const struct dmonitor_status_report *expected)
 {
@@ -57,7 +57,7 @@ static bool same_waiters(const struct dmonitor_status_report *actual,
 	return true;
 }
 
-/* Compare STATUS reports, except for the clients' ages. Recorded replies have none to compare. */
+/* Compare STATUS reports, ignoring clients' ages. ${actual} is NULL for a reply read from a log. */
 static struct difference report_difference(const struct dmonitor_status_report *actual,
                                            const struct dmonitor_status_report *expected)
 {
@@ -130,7 +130,7 @@ static bool same_list(const struct dmonitor_reply *a, const struct dmonitor_repl
 	}
 }
 
-/* Compare the replies to QUEUES. A reply from a record has no decoded list, and always matches. */
+/* Compare the replies to QUEUES. A reply read from a log has no decoded list, so it passes. */
 static struct difference queues_difference(const struct dmonitor_queue_list *actual,
                                            const struct dmonitor_queue_list *expected)
 {

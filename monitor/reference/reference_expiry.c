@@ -29,7 +29,6 @@ struct reference_place *reference_pending_place(struct dmonitor_reference *refer
 	return NULL;
 }
 
-/* The client that has been on the connection ${peer} the longest, or NULL. */
 static struct reference_client *first_on(struct dmonitor_reference *reference, dmonitor_peer peer)
 {
 	struct reference_client *first = NULL;
@@ -116,8 +115,8 @@ static void restore(struct dmonitor_reference *reference, struct reference_clien
 	reference_timer_set(reference, &client->expiry, reference_later(reference, grace_ms));
 }
 
-/* Clients are sorted to match the order in which the real server loads its journal. The expiry
- * timers of monitor owners are set last, so that they fire last among timers due together. */
+/* Timers that are due together fire in the order in which they were set. So set the clients' expiry
+ * timers in the real server's order: sorted by id, with the owners of monitors last. */
 void reference_restarted(struct dmonitor_reference *reference, const struct dmonitor_event *start,
                          int64_t shift_ns)
 {

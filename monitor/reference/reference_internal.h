@@ -30,11 +30,11 @@ struct reference_client {
 	dmonitor_peer peer;                      /* the connection; 0: disconnected */
 	uint64_t attached;                       /* orders the clients of a connection by arrival */
 	int64_t attempt;                         /* the attempt number in the latest HELLO */
-	uint64_t principal;         /* the key or certificate that created the client; 0: none */
-	uint64_t fingerprint;       /* a hash of the TLS names required to resume; 0: none */
+	uint64_t principal;   /* the key or certificate that created the client; 0: none */
+	uint64_t fingerprint; /* a hash of the TLS names that a reconnect must present, or 0 */
 	enum dmonitor_release rule; /* when to release its monitors, as requested in HELLO */
 	bool absent;                /* disconnected, and kept until its lease expires */
-	bool overtaken;             /* absent for so long that other clients go first */
+	bool overtaken; /* disconnected so long that clients queued behind it go first */
 	int64_t lease_ms;
 	int64_t lease_end_ns;
 	struct reference_timer expiry; /* when to check whether the client has expired */
@@ -42,9 +42,9 @@ struct reference_client {
 	uint64_t last_digest;
 	bool pending;                /* the last request has no reply yet */
 	struct dmonitor_reply reply; /* the cached reply to the last request, or status NONE */
-	int64_t failed_seq; /* the seq of a refused asynchronous request to report again, or 0 */
+	int64_t failed_seq; /* a failed asynchronous request that the next reply reports, or 0 */
 	enum dmonitor_code failed_code;
-	uint64_t try_ticket; /* the `ticket` of its latest try-lock on this connection, or 0 */
+	uint64_t try_ticket; /* the queue position of its last try-lock on this connection, or 0 */
 	bool receipts;       /* the client's last HELLO offered to confirm deliveries */
 	struct reference_handle *awaits; /* the handle of its pending PUT, TAKE or JOIN */
 	struct reference_timer deadline; /* the timeout of that pending request */
@@ -61,16 +61,16 @@ struct reference_place {
 	bool timed_out;
 	bool cancelled;
 	bool by_signal;   /* a SIGNAL woke the client, which has not become the owner yet */
-	bool has_turn;    /* selected by an `in_turn` broadcast, which wakes one at a time */
+	bool has_turn;    /* a broadcast that wakes waiters one at a time (`in_turn`) includes it */
 	bool tells_woken; /* the WAIT carried signals, so its reply reports ${woken} */
 	int64_t woken;
 	struct reference_timer deadline;
 	uint64_t token;
-	uint64_t tokens; /* fencing tokens reserved for client-side caching; 0: not lent */
-	bool recalled;   /* the client was asked to return the lent monitor */
+	uint64_t tokens; /* how many fencing tokens it may use while caching the lock, or 0 */
+	bool recalled;   /* the client was asked to give up its cached lock */
 	bool abandoned;
-	bool lend;            /* the ENTER or WAIT asked to cache the lock (a loan) */
-	bool tries;           /* a try-lock waits to learn whether the lent monitor is in use */
+	bool lend;  /* the ENTER or WAIT asked to cache the lock (a loan) */
+	bool tries; /* a try-lock, waiting to hear if the client caching the lock is using it */
 	bool wants_variables; /* the grant must carry the changes after ${variables_since} */
 	uint64_t variables_since;
 	int64_t since_ns;
@@ -81,9 +81,11 @@ struct reference_place {
 struct reference_monitor {
 	char name[DMONITOR_NAME_BYTES + 1];
 	bool abandoned;
-	bool is_remnant;        /* the monitor is unused, and exists only for its abandoned flag */
-	uint64_t remnant_since; /* the current token when the monitor became unused */
-	uint64_t forgotten;     /* deletions up to this token may have been forgotten */
+	bool is_remnant; /* unused; kept only to notify the next owner that the last one crashed */
+	uint64_t remnant_since; /* when it became unused, with the fencing token as a clock */
+	/* A client whose copy of the variables is older than this version must be sent all of them,
+	 * because the records of some deletions since then are gone. */
+	uint64_t forgotten;
 	uint64_t spare_version; /* the version of the latest deletion record marked `spare` */
 };
 
@@ -92,15 +94,15 @@ struct reference_variable {
 	char monitor[DMONITOR_NAME_BYTES + 1];
 	char name[DMONITOR_NAME_BYTES + 1];
 	uint64_t version; /* the fencing token of the last writer */
-	/* Nonzero for a deletion record that no longer fits in the variable limits. Such "spare"
-	 * records are numbered here in sequence, and the lowest is dropped first. */
+	/* Deletions are recorded so that clients can update their copies. A record that exceeds the
+	 * variable limits gets a sequence number here (otherwise 0); the lowest is dropped
+	 * first. */
 	uint64_t spare;
 	bool unset;
 	void *bytes;
 	size_t size_bytes;
 };
 
-/* A number of variables, and the total size of their names and values. */
 struct reference_sum {
 	int64_t count;
 	int64_t bytes;
@@ -123,7 +125,8 @@ struct dmonitor_reference {
 	/* until then, disconnected clients expire only if known to have crashed */
 	int64_t grace_ns;
 	int64_t stalled_ns; /* when the server last resumed after a stall or restart; 0: never */
-	int64_t shift_ns;   /* the total clock jump across restarts, minus the reported downtime */
+	/* the sum of the clock's jumps at restarts, not counting real downtime */
+	int64_t shift_ns;
 	struct reference_timer holdoff; /* nothing is granted or delivered while it is set */
 	uint64_t token;
 	uint64_t first_token;
@@ -203,13 +206,13 @@ void reference_wait(struct dmonitor_reference *reference, uint64_t client,
                     const struct dmonitor_request *request, const struct dmonitor_reply *signals);
 int64_t reference_signal(struct dmonitor_reference *reference, const char *name,
                          const char *condition, bool all);
-/* Start an `in_turn` broadcast: set has_turn for waiters on ${names}, and clear it for others. */
+/* Start a broadcast that wakes waiters one at a time: only those on ${names} get has_turn. */
 void reference_give_turns(struct dmonitor_reference *reference, const char *name,
                           const struct dmonitor_names *names);
 void reference_fail_enter(struct dmonitor_reference *reference, struct reference_place *place,
                           enum dmonitor_status outcome);
-/* reference_hold.c: the maximum hold time. It counts from the grant or from the end of a server
- * stall. For a lent monitor, it counts from when another client wants the monitor. */
+/* reference_hold.c: limits how long a client may hold a monitor. The time counts from the grant,
+ * and restarts after a server stall. For a cached lock, it starts when another client queues. */
 void reference_hold_begins(struct dmonitor_reference *reference, struct reference_place *place);
 void reference_hold_wanted(struct dmonitor_reference *reference, const char *name);
 void reference_hold_over(struct dmonitor_reference *reference, struct reference_place *place);
@@ -229,27 +232,28 @@ bool reference_condition_at_limit(struct dmonitor_reference *reference, const ch
                                   const char *condition);
 void reference_drop_monitor(struct dmonitor_reference *reference,
                             struct reference_monitor *monitor);
-/* Before ${client} enters ${name}, prune unused monitors and already reported ENTER results. */
+/* Before ${client} enters ${name}, drop any excess of unused monitors and old ENTER results. */
 void reference_forget_oldest(struct dmonitor_reference *reference, uint64_t client,
                              const char *name);
 
 /* reference_lending.c: loans, which let a client cache a lock until the server recalls it. */
 /* The number of clients in the entry queue of ${name}, or ${waiting} on its conditions. */
 size_t reference_count(const struct dmonitor_reference *reference, const char *name, bool waiting);
-/* Turn the new grant of ${place} into a loan if it qualifies; describe that loan in ${reply}. */
+/* Let the new owner ${place} cache the lock if it qualifies; report that decision in ${reply}. */
 void reference_lend(struct dmonitor_reference *reference, struct reference_place *place);
 void reference_describe_loan(struct dmonitor_reference *reference, struct reference_place *place,
                              struct dmonitor_reply *reply);
-/* Recall the lent monitor ${name} if other clients want it and its holder does not know yet.
- * reference_recall_again() resends all recalls of ${client}. */
+/* If clients are queued for ${name}, ask the client that caches the lock to return it, unless it
+ * was already asked. reference_recall_again() repeats all such requests to ${client}. */
 void reference_recall(struct dmonitor_reference *reference, const char *name);
 void reference_recall_again(struct dmonitor_reference *reference, uint64_t client);
 void reference_send_recall(struct dmonitor_reference *reference, struct reference_place *owner);
-/* Whether the connection ${peer} awaits the reply to a deferred request or to a polling client's
- * try-lock. A connection may have only one such request at a time. */
+/* Whether the server owes ${peer} a postponed reply: to a request whose process_id was in use, or
+ * to a polling client's try-lock. A connection may have only one such request at a time. */
 bool reference_reply_pending(struct dmonitor_reference *reference, dmonitor_peer peer);
-/* Start a try-lock on a lent monitor. Returns true if ${place} must stay queued until the holder
- * responds. reference_finish_try() sends the result to a polling client. */
+/* A lock that a client caches may be idle, so a try-lock must ask that client. Returns true if
+ * ${place} now waits for the answer. reference_finish_try() sends the result to a polling
+ * client. */
 bool reference_try(struct dmonitor_reference *reference, struct reference_place *place);
 void reference_finish_try(struct dmonitor_reference *reference, struct reference_place *place,
                           struct dmonitor_reply *reply);
@@ -272,7 +276,7 @@ void reference_tell(struct dmonitor_reference *reference, const struct reference
 /* Like reference_tell(), for a ${monitor} that need not exist. A ${since} of 0 selects all. */
 void reference_tell_since(struct dmonitor_reference *reference, const char *monitor, uint64_t since,
                           struct dmonitor_reply *reply);
-/* Drop the deletion records that are marked `spare`, because the journal does not store them. */
+/* Drop the records of deleted variables that exceed the limits; the journal does not store them. */
 void reference_forget_spares(struct dmonitor_reference *reference);
 /* Reply to a CHECK with `query` or `peek`. */
 void reference_query(struct dmonitor_reference *reference, const struct dmonitor_event *event);

@@ -1,5 +1,6 @@
-/* reference_limits.c: the reference model of the server's limits. Unused abandoned monitors and
- * ENTER results already sent to polling clients cause no refusal: the oldest are discarded. */
+/* reference_limits.c: the reference model of the server's limits. Two kinds of leftover never cause
+ * a refusal, because the oldest are dropped instead: monitors kept only to report an owner's crash,
+ * and results of failed ENTERs that a polling client has already read. */
 #include "reference_internal.h"
 
 #include <string.h>
@@ -79,7 +80,7 @@ static bool is_older(const struct reference_monitor *a, const struct reference_m
 	                                            : strcmp(a->name, b->name) < 0;
 }
 
-/* If too many monitors exist only for their abandoned flag, discard the oldest and return true. */
+/* If too many monitors are kept only to report a crash, drop the oldest and return true. */
 static bool forget_remnant(struct dmonitor_reference *reference)
 {
 	struct reference_monitor *oldest = NULL;
@@ -97,7 +98,7 @@ static bool forget_remnant(struct dmonitor_reference *reference)
 	return oldest != NULL;
 }
 
-/* If too many already reported ENTER results remain for ${client}, drop the oldest; true if so. */
+/* If ${client} has too many ENTER results that it has already read, drop one and return true. */
 static bool forget_outcome(struct dmonitor_reference *reference, uint64_t client)
 {
 	struct reference_place *places = reference->places;

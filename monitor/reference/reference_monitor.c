@@ -78,8 +78,8 @@ static bool is_used(struct dmonitor_reference *reference, const struct reference
 	return false;
 }
 
-/* Remove the monitor ${name} if it is unused and not abandoned. Also remove the entries of clients
- * that have left a monitor and have no ENTER result to poll for. */
+/* Remove the monitor ${name} if it is unused and has no owner's crash to report. Also remove the
+ * entries of clients that have left a monitor and have no ENTER result to poll for. */
 static void remove_unused(struct dmonitor_reference *reference, const char *name)
 {
 	struct reference_monitor *monitor = reference_monitor(reference, name);
@@ -142,8 +142,8 @@ static void grant(struct dmonitor_reference *reference, struct reference_place *
 	reference_hold_begins(reference, place);
 }
 
-/* Wake the next waiter of an `in_turn` broadcast, unless the previous one is still queued. Returns
- * true if the woken client is long disconnected, so that the caller must wake another. */
+/* An `in_turn` broadcast wakes waiters one at a time. Wake the next, unless the previous one still
+ * awaits the lock. Returns true if that client is long disconnected, so another must be woken. */
 static bool take_turn(struct dmonitor_reference *reference, const char *name)
 {
 	struct reference_place *next = NULL;
@@ -295,7 +295,7 @@ static void wake(struct dmonitor_reference *reference, struct reference_place *p
 	reference_hand_over(reference, place->monitor);
 }
 
-/* Move a waiter to the entry queue, and ask the owner to return the monitor if it is lent. */
+/* Move a waiter to the entry queue. If a client caches the lock, ask it to return the lock. */
 static void wake_and_recall(struct dmonitor_reference *reference, struct reference_place *place)
 {
 	wake(reference, place);

@@ -33,7 +33,7 @@ struct reference_queue {
 	struct reference_queue *prev, *next; /* oldest first */
 	char name[DMONITOR_NAME_BYTES + 1];
 	uint64_t id; /* the id of the queue's first handle */
-	/* The value of shift_ns at creation; added to the due times in DELAYED replies. */
+	/* shift_ns when the queue was created. Clients see due times as ready_ns + origin_ns. */
 	int64_t origin_ns;
 	struct dmonitor_queue_settings fixed, former_min, former_max;
 	bool discarded;
@@ -87,7 +87,7 @@ void reference_delay(struct dmonitor_reference *reference, struct reference_queu
                      struct reference_item *item, int64_t delay_ms);
 /* Delete the ready, delayed and failed items, and return their number. */
 int64_t reference_clear_queue(struct reference_queue *queue);
-/* ACK, RELEASE or UNDO the reserved items with ${count} tokens from ${token}; returns how many. */
+/* ACK, RELEASE or UNDO reserved items with tokens in [token, token + count); returns how many. */
 int64_t reference_settle(struct dmonitor_reference *reference, struct reference_handle *handle,
                          enum dmonitor_action action, uint64_t token, int64_t count,
                          int64_t delay_ms);

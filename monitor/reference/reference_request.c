@@ -51,7 +51,6 @@ static void welcome(struct dmonitor_reference *reference, const struct dmonitor_
 	reference_recall_again(reference, client->number);
 }
 
-/* Whether the limits allow a new client on the connection ${peer}. */
 static bool may_begin(struct dmonitor_reference *reference, dmonitor_peer peer)
 {
 	const int64_t limit = reference->options.limits.sessions;
@@ -191,9 +190,9 @@ static void session_message(struct dmonitor_reference *reference,
 	}
 }
 
-/* Handle a message whose process_id is in use by ${owner}: defer it, in case ${owner} goes away.
- * Refuse it if ${owner} is still connected at the retry, or the connection already awaits a
- * reply. */
+/* Handle a message whose process_id is in use by ${owner}. That client may have just crashed, so
+ * postpone the message and retry it later. Refuse it if ${owner} is still connected at the retry,
+ * or if the sender's connection is already waiting for a postponed reply. */
 static void id_conflict(struct dmonitor_reference *reference, const struct dmonitor_event *event,
                         const struct reference_client *owner, bool was_deferred)
 {

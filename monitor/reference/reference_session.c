@@ -53,7 +53,6 @@ void reference_renew(struct dmonitor_reference *reference, struct reference_clie
 		reference_timer_set(reference, &client->expiry, client->lease_end_ns);
 }
 
-/* Remove ${client} from the array, keeping the order of the other clients. */
 static void forget(struct dmonitor_reference *reference, struct reference_client *client)
 {
 	const size_t index = (size_t)(client - reference->clients);

@@ -60,7 +60,8 @@ def _collected(hold: Hold, _: object) -> None:
 
 
 def _end_blocks() -> None:
-    """End the blocks of closed loops, except those in live generators, which another loop can still resume."""
+    """Release what the `async with` blocks of closed event loops still hold. Skip a block inside a generator that still exists
+    (hold.keeps is set), because another loop can resume that generator."""
     for hold in [*_caller.process.holds]:
         if hold.keeps is None:
             _end_if_closed(hold)

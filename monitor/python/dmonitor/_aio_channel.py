@@ -1,5 +1,5 @@
-"""Runs blocking calls for asyncio. Tasks queue in the event loop for each named object, and only the calls at the front of a
-queue get a worker thread."""
+"""Runs blocking C calls in worker threads for asyncio. To save threads, the tasks that use the same lock, queue or other object
+queue up in the event loop, and only the first few get a thread."""
 
 import asyncio
 import contextvars
@@ -30,7 +30,9 @@ EXIT_SECONDS = 6  # a process that exits waits this long for background jobs
 # A call that is queued behind background changes fails once it is GRACE_SECONDS past its deadline and those changes have made no
 # progress for STALL_SECONDS.
 GRACE_SECONDS, STALL_SECONDS = 0.25, 1
-SHARED_MAX = 256  # one unsuccessful request can time out this many other queued calls; see take_turn()
+# When a call finds an object unavailable, up to this many queued calls whose deadlines have passed reuse that result instead of
+# asking the server; see take_turn().
+SHARED_MAX = 256
 
 _callers: "WeakKeyDictionary[asyncio.Task[Any], Caller]" = WeakKeyDictionary()
 _channels: "WeakValueDictionary[Hashable, Channel]" = WeakValueDictionary()
@@ -57,7 +59,8 @@ class _JobCaller(Caller):
 
 
 def task_caller(owner: Caller | None = None) -> Caller:
-    """Create a Caller for one job of the current task, or of `owner`. Concurrent jobs of a task must not share one."""
+    """Return a new Caller for one worker thread call. It owns the same locks as the current task, or as `owner`. A Caller also
+    stores the state of the call in progress, so concurrent calls each need their own."""
     return _JobCaller(owner or task_owner())
 
 
@@ -140,8 +143,9 @@ def _abandon(job: Job) -> Job:
 
 
 def _watch(loop: asyncio.AbstractEventLoop) -> None:
-    """Arrange for clean-up when `loop` closes. asyncio has no close hook, but closing a loop frees its reader callbacks, so
-    register a dummy reader with a finaliser. A dummy timer would slow down each iteration of the loop."""
+    """Arrange for clean-up when `loop` closes. asyncio has no hook for that, but a closing loop drops its I/O callbacks. So
+    register a callback on a descriptor that never becomes readable, and clean up when the callback object is freed. A timer
+    callback would work too, but would slow down every iteration of the loop."""
     def never() -> None:
         pass
 
@@ -173,8 +177,9 @@ def _finish_background() -> None:
 
 
 async def _linger(job: Job) -> None:
-    """Wait up to CLEANUP_SECONDS for the clean-up `job`. Raise a cancellation only afterwards: anyio cancels the task again in
-    each loop iteration, which would cut the wait short."""
+    """Wait up to CLEANUP_SECONDS for the clean-up `job`. If the task is cancelled meanwhile, keep waiting and raise
+    CancelledError at the end. The anyio library repeats a cancellation in every loop iteration, so otherwise its tasks would
+    never wait."""
     deadline, cancellation = time.monotonic() + CLEANUP_SECONDS, None
     ended = asyncio.get_running_loop().create_future()
     job.then(in_loop(lambda: resolve(ended)))
@@ -260,7 +265,8 @@ class Gate:
 
 
 class Channel:
-    """The call queues that all objects of the same class and name share within a thread."""
+    """Orders the calls that one thread's tasks make on one object on the server. For example, all Lock("a") instances in a thread
+    share one Channel."""
 
     width = 1
     key: Hashable = None
@@ -318,7 +324,8 @@ class Channel:
             await asyncio.wait([ended], timeout=seconds)
 
     async def call(self, function: Callable[[], T], deadline: float | None, undo: Callable[[Job], object] | None) -> T:
-        """Call `function` in a worker thread. If the task does not receive the result, call undo(job) there afterwards."""
+        """Call `function` in a worker thread. The call may succeed although the task never gets the result, for example after a
+        cancellation. A worker thread then calls undo(job) to give back whatever was acquired."""
         earlier = self._latest
         if deadline is not None and earlier is not None and not earlier.done:
             await self._follow(earlier, deadline)
@@ -344,8 +351,9 @@ class Channel:
     ) -> T | None:
         """Wait behind the other calls of `kind`, and then call attempt(deadline), whose result is false on timeout.
 
-        Only the server can tell that an object is unavailable. A call whose deadline passes in the local queue therefore still
-        makes one attempt. If that fails, the other expired calls that were already queued time out without their own attempt."""
+        A call may reach its deadline while it is still queued in this process. It must not simply time out, because the item or
+        permit may be available. So it moves to a second queue and asks the server once, without waiting. If nothing is available,
+        the calls that were already behind it in that queue share the result and time out too."""
         gate = self._gate(kind, kind)
         if overdue := not await gate.enter(deadline):
             gate = self._gate((kind, "overdue"), kind)

@@ -24,7 +24,8 @@ from ._workers import Cancelled, Job
 from .locks import check_on_lost, timed_out
 from .monitor import Ownership, variables_of
 
-# the number of loop iterations that _is_own() waits for abandoned generators to close; each nesting level needs two
+# After a `break` out of an async generator, asyncio needs two loop iterations per nested generator to close it and so release its
+# lock. _is_own() waits at most this many iterations for that.
 CLOSING_ITERATIONS = 10
 
 _held: "set[_LockChannel]" = set()  # keeps the channels of held locks alive, even if the user drops the Lock objects
@@ -34,7 +35,7 @@ _callbacks: "set[asyncio.Future[Any]]" = set()
 class _Waiters:
     """The tasks that wait on one condition. Only the first task's wait is sent to the server, on behalf of all of them.
 
-    The server's wakeup does not show how many waiters were meant, so it wakes all of these tasks."""
+    The server's reply does not distinguish notify() from notify_all(), so every wakeup wakes all of these tasks."""
 
     closing: Job | None = None
 
@@ -43,7 +44,7 @@ class _Waiters:
         self._table, self._condition, self._visit = channel.conditions, condition, visit
         self._table[condition] = self
         self._open = {self: True}  # a flag that end() tests and clears atomically with pop(), so that it runs only once
-        visit.commit = True  # the wait releases the lock, so suppress the on_lost callback
+        visit.commit = True  # mark the lock as released on purpose, so that the wait does not trigger the on_lost callback
         self._job = channel.start(lambda: visit.wait(condition, None))
         self._job.then(in_loop(self._woken, self.end))
 
@@ -71,8 +72,9 @@ class _Waiters:
             self.closing = start_in_background(self._close, self._job)
 
     def _close(self) -> None:
-        """Exit the monitor, leaving the `abandoned` flag and any unused signal to other clients. If the wait was cancelled before
-        it began, it has not written the changed variables, so commit them now."""
+        """Release the monitor, which the shared wait reacquired when it ended. Normally do so without a commit, which passes an
+        unused wakeup and the `abandoned` (owner crashed) flag on to other clients. But if the wait was cancelled before it was
+        sent, the task's changes to variables are still unwritten, so commit them."""
         self._visit.commit = isinstance(self._job.error, Cancelled)
         if isinstance(self._job.error, Error):
             self._visit.error = self._job.error  # so that the waiter sees the error even if it has already timed out
@@ -196,8 +198,8 @@ class _Lockable(Named, Ownership):
         hold.channel, hold.visit = channel, channel.visit
 
     def _is_taken(self, visit: Visit, hold: Hold) -> bool:
-        """Whether the current acquisition, `visit`, belongs to another block or task, so that the block `hold` must not release
-        it. Called only when the block's original acquisition is gone."""
+        """Whether another block or task has taken the lock. The `async with` block `hold` is ending, but it released the lock
+        midway, and the lock has since been acquired again as `visit`. If this returns True, the block must not release it."""
         if hold.caller is None:
             return self._has_lost()
         return any(other.caller for other in visit.holds) or (hold.waiting and visit.caller.identity is not hold.caller.identity)

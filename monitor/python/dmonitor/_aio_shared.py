@@ -62,7 +62,8 @@ class _EventChannel(Channel):
 
     def __init__(self) -> None:
         super().__init__()
-        # maps each waiter's future to the job of the last clear() before its wait; an older set() must not wake it
+        # Maps each waiter's future to the last clear() call before its wait. In the sequence set(), clear(), wait(), the server's
+        # notification of the set() can arrive late, and must not wake the new waiter.
         self.waiters: "dict[asyncio.Future[bool], Job | None]" = {}
 
     def _forget_tasks(self) -> None:
@@ -85,7 +86,8 @@ class _EventChannel(Channel):
                 if job.error or clearing is None or (clearing.done and (clearing.value or 0) < job.value):
                     resolve(future, True, copy.copy(job.error))
                     del self.waiters[future]
-            # Forget the remaining waiters' clear() jobs: the next watcher starts only after those have finished.
+            # The remaining waiters ignored this wakeup because it may predate their clear(). The next wait on the server starts
+            # after those clear() calls, so its wakeup needs no such check.
             self.waiters = dict.fromkeys(self.waiters)
             self.watch(event)
 
@@ -355,7 +357,8 @@ class Reservation(AsyncBlock[T]):
 
     async def _enter(self, hold: Hold) -> T:
         self._blocking._check_unused()
-        held = copy.copy(self._blocking)  # use a copy, because the clean-up may outlast this call
+        # work on a copy: after a cancellation, a worker thread may still be putting the item back
+        held = copy.copy(self._blocking)
         held._item = Item()
         kind, deadline = "failed" if held._flags else "get", deadline_of(held._timeout)
         if not (connection := await self._queue._channel.take_turn(kind, held._receive, deadline, lambda _: held._undo())):

@@ -78,7 +78,8 @@ def time_left(deadline: float | None) -> float | None:
 
 
 class _Step(float):
-    """The deadline for one step of a call. It limits the wait for other clients, but not the wait for the server."""
+    """An intermediate deadline within a longer call, such as the end of one polling interval. When it passes, the call stops
+    waiting for other clients. A slow reply from the server is still awaited until `final`, the deadline of the whole call."""
 
     final: float | None
 
@@ -100,8 +101,9 @@ def sooner(deadline: float | None, seconds: float) -> float:
 
 
 def after_interruption(deadline: float | None, last_chance: float | None) -> float | None:
-    """Call this before each retry after EINTR, passing the previous result as `last_chance`. Once `deadline` has passed, it
-    allows retries for OVERDUE_SECONDS and then raises NotConfirmed, so that signals cannot postpone a timeout for ever."""
+    """Limit the retries after EINTR, so that frequent signals cannot postpone a timeout for ever. Before each retry, do
+    `last_chance = after_interruption(deadline, last_chance)`. The result is None until `deadline` has passed. It then becomes a
+    second deadline, OVERDUE_SECONDS later, after which this function raises NotConfirmed."""
     if time_left(last_chance) == 0:
         raise NotConfirmed(errno.ECONNABORTED, "the server did not reply in time; the call had no effect")
     return last_chance or (deadline_of(OVERDUE_SECONDS) if time_left(final(deadline)) == 0 else None)

@@ -1,4 +1,5 @@
-"""Context manager support. An acquisition belongs to its `with` block, even if another thread or task ends the block."""
+"""Support for `with` statements. A block inside a generator can begin in one thread and end in another, so each block records
+what it acquired, and releases exactly that."""
 
 import errno
 import sys
@@ -24,8 +25,9 @@ EXPLICIT_MAX = 1000  # the maximum number of unmatched direct __enter__() calls 
 
 
 def announce(block: object, frame: FrameType) -> Hold:
-    """Create the Hold for a `with` statement, and leave it in a thread-local variable for __enter__(). This runs when Python
-    looks up __exit__, just before it calls __enter__, so both methods share the Hold."""
+    """Create the record (Hold) that the __enter__() and __exit__() of one `with` statement share. Python looks up __exit__ just
+    before it calls __enter__(). That lookup calls this function, which leaves the record in a thread-local variable for
+    __enter__() to pick up."""
     hold = thread.announced = Hold()
     hold.block = id(block)
     if flags := frame.f_code.co_flags & SUSPENDS:
@@ -54,8 +56,9 @@ def record_entry(hold: Hold, monitor: Monitor) -> None:
 
 
 def match_explicit_exit(hold: Hold, monitor: Monitor, caller: Caller) -> None:
-    """Find the direct __enter__() call that a direct __exit__() call pairs with, and store its Hold in hold.match. Prefer the
-    caller's latest entry on the same object, and otherwise take the oldest entry of any caller."""
+    """Pair an __exit__() call made without a `with` statement, as ExitStack does, with its __enter__() call, and store that
+    call's record in hold.match. Choose this caller's latest unmatched __enter__() on the object, or else the oldest of any
+    caller."""
     entered = [
         other for other in [*monitor.entered]
         if other.caller and other.caller.process is caller.process and not (other.visit and other.visit.commit)
@@ -77,8 +80,8 @@ def undone(monitor: Monitor) -> Error:
 
 
 def _exits(block: "Block[Any]", hold: Hold) -> Generator[int, object, None]:
-    """The generator that implements __exit__ (see _Exit). It is sent None and then each of the three arguments of __exit__, and
-    then leaves `block`."""
+    """The body of __exit__, written as a generator (_Exit explains why). One __exit__ call sends it four values: None, the
+    exception's class, the exception and the traceback. After the fourth, it releases `block`."""
     first, process = True, _caller.process
     while True:
         kind: object = BaseException
@@ -89,7 +92,8 @@ def _exits(block: "Block[Any]", hold: Hold) -> Generator[int, object, None]:
             yield 0
             yield 0
             if kind is GeneratorExit and (thread.job or process.lock._is_owned()):
-                # The garbage collector has interrupted this package's own code, so release in another thread.
+                # The garbage collector is closing the user's generator, and has interrupted this package's own code to do so.
+                # Reentering that code is unsafe, so release in another thread.
                 Job(partial(block._end, hold, True, process), releases=True).start()
             else:
                 block._end(hold, kind is not None, process)
@@ -107,9 +111,12 @@ def _exits(block: "Block[Any]", hold: Hold) -> Generator[int, object, None]:
 class _Exit:
     """An __exit__ that cannot be interrupted before it has begun.
 
-    A signal that arrives at the end of a `with` block would raise its exception at the start of an ordinary method, outside
-    any `try`. A generator can be resumed inside a `try` instead. max() is a C function that passes each of its arguments to
-    the generator; all keys are equal, so it returns the first argument, None."""
+    Python can raise KeyboardInterrupt at the very start of a method, before its first `try`. In an ordinary __exit__, that would
+    leave the lock held. So the release runs in a generator that is already paused inside a `try`.
+
+    The generator must be resumed from C, because a Python wrapper would have the same gap. max(None, *arguments, key=send) does
+    that: it sends each argument to the generator. The generator always yields 0, so max() returns its first argument, None, and
+    the block's exception propagates."""
 
     def __get__(self, block: "Block[Any] | None", owner: object = None) -> Callable[..., Any]:
         if block is None:
@@ -118,7 +125,9 @@ class _Exit:
         exits = _exits(block, hold)
         next(exits)
         if hold.movable:
-            hold.keeps = exits  # otherwise the garbage collector could finalise `exits` before the user's generator
+            # Keep `exits` reachable. If the user's generator is garbage-collected inside the block, it calls __exit__, so the
+            # collector must not have closed `exits` first.
+            hold.keeps = exits
         return partial(max, None, key=exits.send)
 
 
@@ -161,7 +170,7 @@ class Block(Generic[T]):
                 visit.pinned, hold.visit = True, visit
             if hold.movable:
                 if visit and not visit.holds:
-                    # Another thread may end the block while this thread uses the monitor, so a real lock is needed.
+                    # Another thread may end the block while this one uses the monitor, so replace the no-op guard with a mutex.
                     visit.guard = NativeRLock()
                 hold.origin = Origin(acquires=True)
                 attach(hold, hold.origin.request and hold.origin.request())

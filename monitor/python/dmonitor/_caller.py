@@ -30,11 +30,12 @@ class Process:
         self.pools: dict[str, Any] = {}
         self.visits: defaultdict[Hashable, dict[Any, None]] = defaultdict(dict)
         self.unreturned_items: dict[Hashable, list[bytes]] = {}
-        self.permits: dict[Hashable, dict[Any, None]] = {}  # each plain semaphore's unreleased permits, oldest first
+        self.permits: dict[Hashable, dict[Any, None]] = {}  # each Semaphore's unreleased permits, oldest first
         self.closing: dict[Job, str] = {}  # maps each background disconnect job to the name of its queue
         self.silent: set[str] = set()  # servers that timed out during process exit, and are not contacted again
         self.turns: dict[Hashable, list[Any]] = {}
-        # the open blocks that garbage collection may end; the value is (context manager, loop) for `async with`, else None
+        # The open `with` blocks in generators and coroutines, which may be abandoned without ever being resumed. The value is
+        # (context manager, event loop) for `async with`, and otherwise None.
         self.holds: dict[Hold, Any] = {}
 
 
@@ -55,7 +56,9 @@ class Hold:
     task: Any = None  # a weak reference to the task for which the block was entered; see _tasks.py
     on_task_end: Any = None
     origin: Any = None  # the thread pool job or task that entered the block; see _origin.py
-    keeps: object = None  # keeps alive the object that ends the block if its frame is garbage-collected
+    # Lets the block end even if its generator is garbage-collected: the generator that implements __exit__, or for `async with` a
+    # weak reference whose callback ends the block.
+    keeps: object = None
     explicit = False  # __enter__() was called without a `with` statement
     match: "Hold | None" = None  # for a direct __exit__() call, the Hold of the matching __enter__()
     depth: int | None = None  # the recursion depth when __exit__() began
@@ -63,9 +66,9 @@ class Hold:
     # These attributes apply only to transactions.
     level = 0  # the number of the transaction's savepoint
     nested = False  # the caller already held the monitor when the transaction began
-    guest = False  # the transaction began while the generator or task of the enclosing transaction was suspended
+    guest = False  # this transaction is nested only by accident: the enclosing one belongs to a suspended generator or task
     joined = False  # a nested transaction has succeeded
-    inherited = False  # another task or generator has completed changes that a rollback of this transaction would undo
+    inherited = False  # rolling this transaction back would also undo the finished work of another task or generator
     aborted = False  # another block has rolled this transaction back
 
     # These attributes apply only to `async with`.
@@ -87,7 +90,8 @@ class Hold:
 
 
 def is_running(holds: Iterable[Hold]) -> bool:
-    """Whether the calling code runs inside the generator of one of these open blocks, whichever thread has resumed it."""
+    """Whether the current call comes from inside a generator that has one of these `with` blocks open. A generator can move
+    between threads, so search the call stack for its frame."""
     wanted = {hold.frame for hold in holds if hold.frame and hold.caller}
     frame = sys._getframe(1) if wanted else None
     while frame is not None and id(frame) not in wanted:
@@ -105,7 +109,7 @@ class Caller:
         self.process = process
         self.identity = object()  # unlike threading.get_ident(), it is never reused
         self.groups: dict[str, Any] = {}  # the most recently used session group for each server
-        self.permits: dict[Hashable, int] = {}  # for each plain semaphore, its acquisitions minus its releases
+        self.permits: dict[Hashable, int] = {}  # for each Semaphore, this caller's acquisitions minus its releases
 
     @property
     def holder(self) -> "Caller":
@@ -130,15 +134,17 @@ def current() -> Caller:
     caller = getattr(owner, attribute, None)
     if caller is None or caller.process is not process:
         setattr(owner, attribute, caller := Caller())
-    # While a worker thread uses this Caller, only a signal handler can get here. Give the handler a separate Caller.
+    # If `delegating` is set, the greenlet is asleep while a worker thread uses its Caller. A call from outside that worker must
+    # come from a signal handler, which gets a new Caller so that it does not disturb the worker.
     return Caller() if caller.delegating and not thread.job else caller
 
 
 def blocking(function: Callable[[], T], kind: Hashable = None, deadline: float | None = None, releases: bool = False) -> T:
     """Call `function`, which waits for the server, and let other greenlets run meanwhile.
 
-    At most GREENLETS_PER_CALL calls of one `kind` run at a time, and the rest queue. At its `deadline`, a queued call moves to
-    a separate queue for calls that no longer wait for other clients. With `releases`, it runs even if no thread can be created."""
+    Under gevent, the call runs in a worker thread. At most GREENLETS_PER_CALL calls of one `kind` run at a time, and the rest
+    queue. A call that is still queued at its `deadline` must ask the server once anyway. It moves to a second queue, which
+    advances quickly because all its calls have expired. With `releases`, the call runs even if no thread can be created."""
     if "gevent" not in sys.modules or hub() in (None, sys.modules["greenlet"].getcurrent()):
         return function()
     if kind is None:

@@ -1,8 +1,9 @@
 """The connections of a WorkQueue, and the C calls on them.
 
-A session allows only one pending request, so each call and each reservation borrows a whole connection. Each WorkQueue has its
-own pool, so that its handles, which keep the queue's settings on the server, can be closed without using another thread's session.
-"""
+A session allows only one pending request, so each call and each reservation borrows a whole connection.
+
+The server keeps a queue's settings while any handle to it is open, so a WorkQueue must be able to close its handles. It could not
+do that on a session that another thread is using, so each WorkQueue has its own pool."""
 
 import errno
 import logging
@@ -20,7 +21,7 @@ from ._caller import releasing
 from ._library import Error, NotConfirmed, failure, library, unpack_items
 from ._workers import Job, checkpoint, thread
 
-# the limit on waiting for background disconnects; they exceed 2 s only while data is still being transferred
+# How long an exiting process waits for background disconnects. One takes over 2 s only if it is still transferring data.
 CLOSING_SECONDS = 60
 
 
@@ -50,7 +51,7 @@ class Connection:
     """A session with one handle to a queue. It connects on first use, and disconnects when it is garbage-collected."""
 
     session: _session.Session
-    identity: tuple[bytes, str]  # the server's ID and the queue's name, which do not depend on the endpoint
+    identity: tuple[bytes, str]  # (server ID, queue name), which identifies the queue even if the server has several addresses
     batch: Any  # the Item array of the latest get, or the Item of a reservation
     started: bytes | None = None  # the last item in `batch` whose deserialisation has begun
 
@@ -61,7 +62,8 @@ class Connection:
         self.handle = c_void_p()
         self.count = c_size_t()  # the number of items in the latest transfer
         self.count_pointer = byref(self.count)
-        self.holder: object = None  # while an item is reserved, (caller, queue); lets join() detect a self-deadlock
+        # (caller, queue) while an item is reserved. join() checks this, because that caller would wait for its own item for ever.
+        self.holder: object = None
         connections[id(self)] = self
 
     def close(self) -> None:
@@ -133,7 +135,8 @@ class Connection:
             raise
 
     def _has_restarted(self) -> bool:
-        """Whether the server has restarted and lost its items. If so, an unconfirmed get can safely be repeated."""
+        """Whether the server has restarted and lost its items. Repeating a get whose reply never came could normally lose the
+        items that the first attempt removed. After such a restart they are gone anyway, so repeating is safe."""
         if thread.job is not None and thread.job.cancelled:  # a cancelled call cannot report NotConfirmed, so log a warning
             logging.getLogger("dmonitor").warning(
                 "the server has not confirmed a cancelled get on queue %s: if the session expires, an item may be lost", self._name
@@ -154,8 +157,9 @@ class Connection:
         return int(error)
 
     def count_delivery(self, data: bytes) -> None:
-        """Increase the delivery count of an item that was put back, by reserving and releasing it. A get reports no IDs, so find
-        the item by its data. Wait briefly, because another consumer may have taken the item and may put it back too."""
+        """Count a failed delivery for the item `data`, which an interrupted get has put back. Reserving and releasing the item
+        does that. A get reports no item IDs, so reserve a batch, release the item with the same bytes, and put the rest back
+        uncounted. Wait up to a second for items, because another consumer may be holding this one briefly."""
         batch, count = self.batch, self.count_pointer
         with suppress(Error):
             self.call(lambda _, ms: library.bounded_buffer_reserve(self.handle, batch, len(batch), 0, ms, count), deadline_of(1))
@@ -172,8 +176,8 @@ class Connection:
 class Pool:
     """The idle connections of one WorkQueue. It needs no lock, so signal handlers can use it.
 
-    Return a connection with `pool.idle += [connection]`. Unlike a call, that statement cannot run a signal handler, whose
-    exception would lose the item that the caller is about to return."""
+    Return a connection with `pool.idle += [connection]`, not with append(). Python can run a signal handler after any call. If
+    the handler raised there, get() would lose the item that it has already removed from the queue."""
 
     def __init__(self, name: str, server: str, *settings: int) -> None:
         self.arguments: tuple[Any, ...] = (name, server, *settings)

@@ -30,8 +30,10 @@ def complete(step: Callable[..., object], *arguments: object) -> None:
 def start_thread(function: Callable[[], object]) -> None:
     """Call `function` in a new daemon thread, or in a greenlet if gevent has patched the module _thread.
 
-    Before Python 3.12, a thread has its creator's ID until it first runs, so PyThreadState_SetAsyncExc can hit it instead of
-    the creator. Thread.start() then hangs. Here the thread begins inside a `try`, and hands the exception to its creator."""
+    This avoids a race in Thread.start(). Before Python 3.12, a new thread has its creator's ID until it first runs. An exception
+    sent to the creator with PyThreadState_SetAsyncExc can therefore kill the new thread, and Thread.start() then waits for ever.
+    Here the new thread resumes a generator that is already inside a `try`. It catches such an exception, and the creator raises
+    it."""
     def run() -> Generator[None, None, None]:
         try:
             yield

@@ -1,4 +1,5 @@
-"""Tracks which callers in this process hold a named monitor. All objects of one name share their acquisitions (visits)."""
+"""Tracks which threads and tasks of this process hold a named monitor. Each acquisition is recorded (as a Visit) under the
+monitor's name, so one Lock("a") object can release what another Lock("a") acquired."""
 
 import copy
 import errno
@@ -19,15 +20,16 @@ from ._workers import checkpoint
 
 T = TypeVar("T")
 
-# The maximum number of lost acquisitions remembered per monitor. Without a limit, those that are never released would pile up.
+# If a session fails while it holds a monitor, the record of that acquisition stays until the user releases it. Some programs
+# never do, so keep at most this many records per monitor.
 LOSSES_MAX = 1000
 PEEK_BYTES = 128
 _REPEAT = errno.EINTR, errno.ESTALE, errno.EALREADY  # a query is retried after these errors
 
 
 def handed_over(visits: Iterable[Visit]) -> list[Visit]:
-    """Sort other threads' acquisitions in the order in which to release them. Those that the acquiring thread is expected to
-    release itself (`pinned`) come last."""
+    """Sort the candidates for a release() by a thread that did not acquire. An acquisition that its own thread is going to
+    release (`pinned`), for example at the end of a `with` block, comes last."""
     return sorted(visits, key=lambda visit: visit.pinned)
 
 
@@ -45,7 +47,8 @@ def owned(visits: Iterable[Visit], caller: Caller) -> list[Visit]:
 
 
 class lazy(Generic[T]):
-    """functools.cached_property without its class-wide lock (before Python 3.12), which a fork could leave locked."""
+    """Like functools.cached_property, but without a lock. Before Python 3.12, that class uses a lock, and a fork while another
+    thread held it would deadlock the child."""
 
     def __init__(self, compute: Callable[[Any], T]) -> None:
         self._compute = compute
@@ -108,13 +111,15 @@ class Monitor:
         ]
 
     def visit(self, caller: Caller | None = None, releases: bool = False) -> Visit:
-        """Return the acquisition, possibly a lost one, that the caller is operating on, or raise NotInside. If several qualify,
-        prefer a lost one to the valid one that followed it, so that the monitor is never released too early."""
+        """Return the caller's acquisition, or raise NotInside. If any thread may release the lock, fall back to another thread's
+        acquisition, oldest first. Suppose that A lost the lock with its session, and B then acquired it. A release on A's behalf
+        must end A's acquisition, and leave B holding the lock."""
         if own := self.own(caller):
             visit = own[-1]
             if visit.holds and visit.exclusive and not self._any_thread and (jobs := visit.other_jobs(entering=False)):
-                # Another job or task of this thread entered the monitor. Code in the same event loop may share its access, unless
-                # a task (as opposed to a plain callback) has a transaction open.
+                # This thread holds the monitor, but acquired it for a different thread pool job or asyncio task. Allow access
+                # only if the holder runs in an event loop. Even then, refuse if a task has a transaction open, because its
+                # rollback would undo the caller's changes, or if the caller would release the holder's acquisition.
                 private = any(hold.origin in jobs and hold.origin.task for hold in visit.transactions)
                 if private or (releases and len(jobs) > visit.recursions) or not all(job.in_loop for job in jobs):
                     raise NotInside(errno.EPERM, self._held_by_other_job())
@@ -126,7 +131,7 @@ class Monitor:
         raise NotInside(errno.EPERM, f"this thread does not hold monitor {self.name}")
 
     def is_busy(self) -> bool:
-        """Whether another thread pool job or task of the calling thread holds the monitor exclusively."""
+        """Whether this thread holds the monitor exclusively, but acquired it for a different thread pool job or task."""
         return any(visit.exclusive and not visit.loss and visit.other_jobs() for visit in self.own())
 
     def _held_by_other_job(self) -> str:
@@ -138,7 +143,7 @@ class Monitor:
     def inside(self) -> bool:
         """Whether the caller holds the monitor, and has not been notified of a loss."""
         if not _caller.process.visits.get((self.endpoint, self.name, self._any_thread, type(self))):
-            return False  # return before using self.key, so that repr() does not cache the endpoint
+            return False  # avoid self.key: it fixes the server's address for good, which a mere repr() must not do
         return any(visit.loss is None for visit in (self.releasable() if self._any_thread else self.own()[-1:]))
 
     def new_visit(self) -> Visit:
@@ -150,7 +155,9 @@ class Monitor:
         if len(visits) > LOSSES_MAX and visits[0].loss:
             visits[0].close()
         for visit in visits:
-            leaving = visit.commit  # exit() in another thread sets `caller` and then `commit`, so read them in reverse order
+            # Read `commit` before `caller`. A thread that releases the lock writes them in the opposite order, so if `commit` is
+            # set, `caller` already names that thread.
+            leaving = visit.commit
             if visit.caller is not caller and (self._any_thread or leaving or not is_running(visit.holds)):
                 continue
             others = [] if leaving or visit.waiting else visit.other_jobs()
@@ -211,8 +218,9 @@ class Monitor:
             if len(others) > 1 and time_left(deadline) != 0:
                 for other in [*others]:
                     if other.entry == errno.EINPROGRESS and other.caller is visit.caller:
-                        # This is a signal handler. Withdraw the request that it interrupted, or it would queue behind that
-                        # request and deadlock.
+                        # This thread is already queued for the monitor, so this call comes from a signal handler. The earlier
+                        # request would be granted first, but cannot continue until the handler returns. Cancel it to avoid that
+                        # deadlock.
                         other.withdraw()
             return visit.enter(deadline)
 
@@ -258,8 +266,8 @@ class Monitor:
             releasing(claimed[0].release)
 
     def unwind(self) -> bool:
-        """Called when an exception ends a `with` block. Return whether the monitor must still be released. An acquisition whose
-        loss was already reported is closed here, so that the loss is not raised again."""
+        """Return whether a `with` block that ends with an exception must still release the monitor. If the monitor was lost and
+        the user already got that error, a release would raise it again. In that case, just drop the record."""
         own = self.own()
         if own and own[-1].loss is not None and own[-1].recursions == 0:
             own[-1].close()
@@ -281,8 +289,8 @@ class Monitor:
             visit.pinned |= visit.loss is not None
 
     def probe(self) -> bool:
-        """Test whether the monitor is free by entering and exiting it. This also clears a crashed owner's `abandoned` flag, so
-        that the server can drop the monitor."""
+        """Test whether the monitor is free by entering and exiting it. The server keeps a crashed owner's monitor until the next
+        owner has been notified of the crash, so this call also lets the server free it."""
         visit = self.new_visit()
         visit.commit = True
         try:

@@ -17,22 +17,24 @@ from ._monitor import Monitor
 from ._session import Session
 from ._visit import WAIT_RESULTS, Visit
 
-# An operation waits at least this long for the monitor before it checks whether it could succeed at all.
+# The minimum wait for an object's internal monitor, even in a non-blocking call, because other clients hold it only briefly.
 ENTER_SECONDS_MIN = 0.1
-# After its deadline, an operation that can succeed waits this much longer for the monitor.
+# If a permit or item is available and only the internal monitor is busy, a timeout would be misleading. The call then waits for
+# the monitor up to this many seconds past its deadline.
 CONGESTION_MAX = 60
 
 _to_json = json.JSONEncoder(separators=(",", ":"), check_circular=False).encode
 
 
 class _Restart(BaseException):
-    """Restarts an operation whose monitor was released for a signal handler, or because the server did not reply."""
+    """Raised to restart an operation that no longer holds its monitor: either a signal handler has rolled the operation back, or
+    the server did not reply during a wait."""
 
 
 class Section(Visit):
     """The critical section of one attempt at an Operation. Variables hold JSON, and are unset when they equal their default."""
 
-    hosting = False  # user code (a barrier's action) is running; its operations on the same object join this section
+    hosting = False  # a barrier's `action` is running; if it calls the same barrier, that call reuses this critical section
     storage_id = b""
     _written = False
 
@@ -48,7 +50,7 @@ class Section(Visit):
 
     @property
     def written(self) -> bool:
-        """Whether this section has waited on a condition, which commits the changes made before the wait."""
+        """Whether some changes have already reached the server, because waiting on a condition writes them."""
         return self._written or self.wakeup in WAIT_RESULTS or self.wakeup == errno.ECANCELED
 
     def wait(self, condition: str, deadline: float | None, relay: bool = True) -> bool | None:
@@ -73,9 +75,11 @@ class Section(Visit):
 class Operation:
     """Runs body(section) until it has committed once, so run() is idempotent.
 
-    If the monitor is still busy at `deadline`, the operation gives up with the value None unless possible() is true.
-    `repeatable` means that an unconfirmed commit may be repeated on a server that has lost its state. With `releases`,
-    the operation runs even if no new thread or connection can be created."""
+    If another client still holds the monitor at `deadline`, possible() is asked whether the operation could succeed, for example
+    because a permit is free. If so, the wait continues; otherwise run() returns None.
+
+    A commit that got no reply may have been applied, so it is normally not repeated. With `repeatable`, it is repeated if the
+    server has since lost its state. With `releases`, the operation runs even if no new thread or connection can be created."""
 
     section: Section | None = None
     value: Any = None
@@ -134,7 +138,8 @@ class Operation:
         except _Restart:
             pass
         except SessionLost:
-            # Retry silently only if that is safe. For example, the caller must be told if the session also held its locks.
+            # Retry with a new session, unless the caller must learn of the loss: the monitor was never entered, the session also
+            # held other locks, a barrier's action has run, or a commit was sent that must not be repeated.
             if session is None or session.uses or section.hosting or (section.commit and not self._repeatable):
                 raise
         finally:

@@ -68,7 +68,8 @@ class Origin:
                     task_depth = len(calls)
                     if code.co_flags & CO_COROUTINE:
                         self.task = id(frame)
-                    # Skip a plain generator that drives the task, such as Trio's scheduler: all tasks share it.
+                    # Record the generator, unless it is a scheduler that runs the task, as in Trio. A scheduler is on every
+                    # task's stack, so it would make all tasks look like the same job.
                     elif not (self.task and code.co_flags & CO_GENERATOR):
                         self._generators[id(frame), code] = task_depth
             elif code.co_name in _RUNNERS:
@@ -107,8 +108,9 @@ class Origin:
         return bool(earlier._jobs and self._jobs) and earlier._jobs[0] not in self._jobs
 
     def is_dispatched_after(self, earlier: "Origin", is_transaction: bool) -> bool:
-        """Guess whether an unrecognised thread pool has started a new job since the block `earlier` was entered. The sign is that
-        a call site on the earlier stack now calls a different function."""
+        """Guess whether this thread has moved on to a new job since `earlier`, in a thread pool that _inspect() does not know. A
+        pool calls all its jobs from one line, such as `job()`. So compare the two call stacks from the outside in, and look for a
+        call site that now calls a different function."""
         if earlier._fixture or earlier.request or not (is_transaction or earlier._generators):
             return False
         if self.task and earlier.task and self.task != earlier.task:
@@ -122,7 +124,8 @@ class Origin:
                     code.co_flags & GENERATOR and outer.co_name not in ("__enter__", "__aenter__")
                     for (outer, _), (code, _) in pairwise(before[index:])
                 )
-                # Exclude false positives: the interactive prompt, ExitStack, zip() of generators, and map() over a generator.
+                # The interactive prompt, ExitStack, and zip() or map() over generators also call different functions from one
+                # call site. Do not mistake them for a thread pool.
                 is_job = index > 0 and new.co_name not in ("<module>", "__enter__") and not _is_resumed(new)
                 return is_job and (is_transaction or (streams and not _is_resumed(old)))
             if offset != old_offset and not _is_one_call(new, *sorted((offset, old_offset))):
@@ -130,7 +133,7 @@ class Origin:
         return False
 
     def has_failed(self) -> bool:
-        """Whether the current exception has propagated into a function that was on the stack when this block was entered. If not,
-        the exception comes from unrelated code."""
+        """Whether the current exception was raised in, or has passed through, the code that entered the block. Test this by
+        looking in its traceback for a function that was on the stack at entry."""
         failed = {frame.f_code for frame, _ in walk_tb(sys.exc_info()[2])}
         return self._fixture or any(code in failed and not code.co_flags & GENERATOR for code, _ in self._calls)

@@ -1,9 +1,9 @@
 """The pool of sessions. The C library allows one call per session at a time.
 
-A caller uses one shared session for everything that only it can release, and a dedicated session for each lock that another
-thread may release. All of these belong to one group, whose client IDs differ only in the suffix +N. The command
-`dmonitor deadlocks` treats a group as one client.
-"""
+A thread uses one session for all the locks that only it can release. A lock that another thread may release gets its own session,
+because the first thread may be blocked in a call at that moment.
+
+One thread's sessions form a group, with the client IDs X, X+1, X+2 and so on. `dmonitor deadlocks` treats them as one client."""
 
 import errno
 import os
@@ -22,7 +22,9 @@ from ._workers import Job, checkpoint, get_ident, thread
 
 IDLE_MAX = 64  # idle sessions per server
 HANDLES_MAX = 256  # cached handles per session
-MOVABLE_MAX = 16  # a block that another thread may end gets a dedicated session, up to this many for each caller
+# A `with` block in a generator may end in another thread, so it gets its own session. Beyond this many for one caller, the blocks
+# share a session.
+MOVABLE_MAX = 16
 RETRY_SECONDS = 0.01
 EXIT_CONNECT_MS = 1000
 
@@ -37,7 +39,7 @@ def _printable(text: str) -> bytes:
 
 
 class Session:
-    """A connection to the server. A session of a group connects on first use."""
+    """A connection to the server. With a `group`, it connects on first use; otherwise it connects at once."""
 
     extra_reply_ms: int | None = 0  # the argument of the latest bounded_buffer_extend_reply_timeout()
     waiter: Any = None  # the Visit whose C call was most recently suspended (returned EINPROGRESS)
@@ -103,8 +105,9 @@ class Session:
             self._suspends = suspends
 
     def make_way(self) -> None:
-        """Handle EALREADY, which means that a suspended call occupies the session. The main thread cancels that call; other
-        threads sleep briefly before they retry."""
+        """Free the session after EALREADY. That error means that an unfinished C call, paused so that signal handlers can run,
+        still occupies it. In the main thread, the caller is such a handler and cannot wait, so cancel the paused call. Other
+        threads just sleep briefly before they retry."""
         if get_ident() == self.process.main_thread:
             self.waiter.make_way()
         else:
@@ -177,7 +180,7 @@ class Group:
 
 
 class Pool:
-    spare: Session | None = None  # a reserve session for releases that cannot open a new connection
+    spare: Session | None = None  # opened in advance, so that a release works even if no new connection can be opened
     spare_is_stale = False  # another session has been lost since `spare` connected, so `spare` may be lost too
 
     def __init__(self) -> None:
@@ -205,7 +208,9 @@ class Use:
     """Borrows a pooled session for the monitor `name`. give_back() is idempotent, and is safe after an interrupted borrow()."""
 
     session: Session | None = None
-    movable = False  # another thread may do the release, so prefer a session that the caller's other calls cannot block
+    # Another thread may do the release. Prefer a separate session, because the acquiring thread may then be blocked in a call on
+    # its usual one.
+    movable = False
     releases = False  # the call releases something, so it may use the spare session
     _group: Group | None = None
     _surplus: tuple[Session, ...] = ()
@@ -252,8 +257,8 @@ class Use:
             time.sleep(RETRY_SECONDS)
 
     def provide_spare(self) -> None:
-        """Open the pool's spare session, so that a later release works even if no new connection can be opened. Call this before
-        acquiring something that is held without a session, such as a plain semaphore's permit."""
+        """Open a spare connection for a later release. A held Semaphore permit, unlike a lock, keeps no connection reserved.
+        Without the spare, a process that ran out of file descriptors might be unable to return the permit."""
         if self._pool.spare is None or self._pool.spare_is_stale:
             self._pool.replace_spare(Session(self.server))
 
@@ -283,7 +288,8 @@ class Use:
         return self.session is not None
 
     def give_back(self) -> None:
-        """Return the session to the pool. Each update is free of calls and jumps, so that no signal handler can split it."""
+        """Return the session to the pool. Python can run a signal handler at any call or jump, so related assignments below have
+        neither between them. A handler therefore never sees a half-finished update."""
         pool = self._pool
         with self.process.lock:
             session, group = self.session, self._group

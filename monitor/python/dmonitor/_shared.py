@@ -1,5 +1,5 @@
-"""The base of semaphores, events, barriers and queues. An object in its initial state has no variables, so the server
-forgets it."""
+"""The base of semaphores, events, barriers and queues. Each stores its state in a monitor's variables, and deletes a variable
+that returns to its initial value. An unused object in its initial state therefore takes no space on the server."""
 
 import json
 from typing import Any
@@ -45,7 +45,8 @@ class Shared:
             pass
 
     def _discard_some(self, section: Section) -> bool:
-        """Remove as much as one message allows, and leave a consistent state. Return True when nothing is left."""
+        """Delete as many of the object's variables as fit into one request, leaving the object valid. Return True if none is
+        left."""
         return clear_some(section)
 
     def _peek(self, variable: str, default: Any, deadline: float | None = None) -> Any:

@@ -1,12 +1,14 @@
 """Removes unnamed objects from the server once no process can refer to them.
 
-The creator removes an object at exit, provided that its forked children have exited and no process has published the generated name
-by reading or pickling it. A pipe shows both conditions: each child holds the write end open while it lives, and writes a byte
-before it publishes a name.
+An unnamed object has a generated name. Reading or pickling that name "publishes" it: any process might then use the object, so it
+is never removed automatically. Otherwise only forked children can use it, and the creator removes it at exit if they have all
+exited.
 
-An object that is garbage-collected before any fork, and whose name was never published, is removed earlier: by the next operation
-on an unnamed object of the same server. A finaliser cannot safely use a session itself.
-"""
+The creator learns about its children through a pipe. Each child inherits the write end, and writes a byte before it publishes a
+name. End-of-file without data therefore means that all children have exited and none has published a name.
+
+An unpublished object that is garbage-collected before any fork is removed earlier. A finaliser cannot safely contact the server,
+so the next operation on an unnamed object of the same server does the removal."""
 
 import os
 import posix
@@ -86,7 +88,7 @@ def _open_pipe() -> None:
 def _notify_ancestors() -> None:
     while _pipes_of_ancestors:
         reading, writing = _pipes_of_ancestors.pop()
-        with suppress(BlockingIOError):  # a full pipe already carries the notification
+        with suppress(BlockingIOError):  # if the pipe is full, the ancestor will find a byte in it anyway
             os.write(writing, b".")
         os.close(writing)
         os.close(reading)

@@ -28,8 +28,9 @@ _order = itertools.count()
 
 
 class Visit(Use):
-    """One acquisition of a monitor. Even if the monitor is lost, the object remains until the user releases it; otherwise that
-    release would hit another thread's newer acquisition. close() is safe after an interruption of any other method."""
+    """The record of one acquisition of a monitor. It remains until the user releases it, even if a session failure has lost the
+    monitor. Another thread may have acquired the monitor since, and without this record the late release would unlock that
+    thread's acquisition. close() is safe after an interruption of any other method."""
 
     handle: c_void_p
     key: Hashable = None  # the key under which Process.visits lists this visit
@@ -42,12 +43,12 @@ class Visit(Use):
     is_block = False  # a `with` statement acquired the monitor, and will release it
     origin: Origin | None = None  # the job that acquired the monitor, if no `with` statement did
     exclusive = True
-    stays_lost = False  # if the lock is lost, a recursive acquire() raises too, until this acquisition is released
+    stays_lost = False  # after the lock is lost, a recursive acquire() raises the error instead of acquiring the lock afresh
     waiting = False  # the owner is still acquiring or waiting, so other threads must not release this visit
     reentered = False  # a signal handler entered the monitor during a wait
     commit = False  # a release has begun; without this flag, close() rolls back
     committed = False
-    relay: str | None = None  # the condition to signal again if this waiter is woken but then gives up
+    relay: str | None = None  # the condition waited on; a waiter that is woken but gives up signals it, so no wakeup is lost
     # the exception that reported the monitor's loss; once it is set, the session and the handle are no longer used
     loss: Exception | None = None
     error: Exception | None = None  # the error that release() must raise
@@ -96,8 +97,8 @@ class Visit(Use):
         return self.entry == errno.EINPROGRESS or self.wakeup == errno.EINPROGRESS
 
     def withdraw(self) -> None:
-        """Cancel a suspended call. A cancelled enter() holds nothing, and retries later. A cancelled wait() reacquires the
-        monitor."""
+        """Cancel a C call that was paused so that a signal handler could run. If it was an enter(), the monitor is not held
+        afterwards, and enter() retries when the handler returns. If it was a wait(), the monitor is held again."""
         while self.session is not None and self.suspended:
             library.dmonitor_withdraw(self.session.pointer)
             if self.wakeup == errno.EINPROGRESS:
@@ -266,8 +267,9 @@ class Visit(Use):
         return None if name is None else name.decode()
 
     def other_jobs(self, entering: bool = True) -> list[Origin]:
-        """Return the Origins of other jobs or tasks that have a `with` block open on this acquisition. If `entering`, also
-        include a job that called acquire() directly, and suspected jobs of unrecognised thread pools."""
+        """Return the jobs or tasks, other than the current one, for which this thread holds the monitor. An example is an earlier
+        thread pool job that left a generator suspended inside a `with` block. If the caller is `entering` the monitor, also count
+        a job that called acquire() directly, and jobs that is_dispatched_after() can only guess at."""
         holds, explicit = [hold for hold in self.holds if hold.caller and hold.origin], entering and self.origin
         if not holds and not explicit:
             return []
@@ -281,8 +283,8 @@ class Visit(Use):
         return [] if others and is_running(holds) else others
 
     def belongs_elsewhere(self, others: list[Origin]) -> bool:
-        """Whether all of `others` are blocks that anyio's pool entered for other tasks. Any thread can end such a block, so this
-        thread can wait for the monitor without deadlock."""
+        """Whether this thread may wait for the monitor although it acquired the monitor itself, for the jobs `others`. That would
+        normally deadlock. But anyio's thread pool can end those jobs' `with` blocks in any of its threads."""
         return self.movable and bool(others) and all(origin.request for origin in others)
 
     def begin_transaction(self, hold: Hold) -> None:
@@ -300,9 +302,10 @@ class Visit(Use):
             self.transactions += (hold,)
 
     def end_transaction(self, hold: Hold, failed: bool) -> None:
-        """Commit or roll back `hold`. If a later transaction is still open, a failure of either one undoes both."""
+        """End the transaction `hold`, and roll it back if it `failed`. With generators, a transaction that began later may still
+        be open. The changes of the two are then mixed, so a failure of either one undoes both."""
         with self.guard:
-            if hold.nested and hold not in self.transactions:  # an exception interrupted begin_transaction() or an earlier call
+            if hold.nested and hold not in self.transactions:  # after an interruption: it never began, or has already ended
                 return
             undo = failed or hold.aborted
             if undo and self.session is not None:

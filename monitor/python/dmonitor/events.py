@@ -14,7 +14,8 @@ from ._operation import Operation, Section
 from ._shared import LOOK_EVERY, Shared
 from ._visit import Visit
 
-# With more waiters than this at a barrier, each one checks for crashes less often, so that the total rate stays the same.
+# Each waiter at a barrier polls for crashed waiters. Beyond this many waiters, the polling interval grows in proportion, so that
+# the load on the server stops growing.
 LOOKERS_MAX = 16
 
 
@@ -105,7 +106,8 @@ class _Party:
         return self.arrival is not None and (self.arrival.written or self.arrival.hosting)
 
     def occupy(self, monitor: Monitor) -> bool:
-        """Enter `monitor`, which this party holds to show that it is alive. Return False if the previous owner crashed."""
+        """Lock `monitor` as a sign of life: the server unlocks it if this process dies, which the other waiters can detect.
+        Return False if its previous owner crashed."""
         presence = self.presence = monitor.new_visit()
         presence.commit = True
         return blocking(lambda: presence.enter(None)) and not presence.abandoned
@@ -150,9 +152,10 @@ class Barrier(Shared):
         self._timeout = timeout
         self._note(0)
 
-    # The barrier's variables: "round" is [the round's ID, the number of arrivals], where the ID is the first party's fencing
-    # token; "reset" is the ID of the latest round that was reset; "broken" is a flag. Woken parties re-enter the monitor before
-    # new arrivals, so they can read how their round ended.
+    # A round is one use of the barrier, from the first arrival until the waiters are released. Its ID is the first arrival's
+    # fencing token, which is unique. The server stores three variables: "round" is [ID, number of arrivals], "reset" is the ID of
+    # the latest round that reset() ended, and "broken" is a flag. Woken waiters get the monitor before new arrivals do, so they
+    # read these variables before the next round changes them.
 
     def wait(self, timeout: float | None = None) -> int:
         """Wait until all parties have arrived, and return the arrival index.
@@ -205,8 +208,8 @@ class Barrier(Shared):
         return Monitor(f"{self._monitor.name}/{current}/{index}", self._monitor.server)
 
     def _absences(self, current: int, arrived: int) -> list[bool]:
-        """Return, for each arrived party, whether it has left or crashed. Do not stop at the first, because probe() also removes
-        a crashed party's monitor from the server."""
+        """Return, for each thread that has arrived, whether it has since left or crashed. Check all of them even if the caller
+        needs only one, because the check also frees the monitor that a crashed thread left on the server."""
         return [self._presence(current, index).probe() for index in range(arrived)]
 
     def _is_filling(self, section: Section, party: _Party) -> bool:
@@ -228,7 +231,8 @@ class Barrier(Shared):
             poll = not blocking(lambda: section.wait("open", until, relay=False))
 
     def _action_has_crashed(self, current: int) -> bool:
-        """Whether the last party crashed while running `action`, which leaves its _presence() monitor abandoned."""
+        """Whether the last thread to arrive crashed in `action`. It holds a separate monitor during the action, and the server
+        reports a crash to that monitor's next owner, so acquire it to find out."""
         last = _Party()
         try:
             return not last.occupy(self._presence(current, self._parties - 1))
@@ -242,7 +246,9 @@ class Barrier(Shared):
             return False
         if self._action:
             section.hosting = section.result is None
-            section.get("round")  # restarts the operation now if a signal handler has rolled it back
+            # A dummy read. If a signal handler has rolled this operation back, the read raises and restarts it, so that the
+            # action does not run without the lock.
+            section.get("round")
             try:
                 self._action()
             except BaseException:
@@ -287,7 +293,8 @@ class Barrier(Shared):
         current, arrived = Operation(self._monitor, reset).run()
         self._note(0)
         if arrived:
-            # forget() queues behind the woken parties, so they read "reset" before it is deleted.
+            # The woken waiters must read "reset" before forget() deletes it. They will, because the monitor is granted in FIFO
+            # order and they are already queued.
             complete(Operation(self._monitor, forget).run)
 
     def _discard(self) -> None:

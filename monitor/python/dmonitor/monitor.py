@@ -268,7 +268,7 @@ class _Transaction(Block[DistributedMonitor]):
         if not (hold.nested and self._monitor.reenter(caller, recursive=True)):
             hold.nested = False
             self._monitor.enter()
-        if hold.nested or hold.movable:  # an outermost transaction that stays in one thread needs no bookkeeping
+        if hold.nested or hold.movable:  # otherwise no savepoint is needed: a failure undoes the whole critical section
             (hold.visit or self._latest(caller) or self._monitor.visit()).begin_transaction(hold)
         return self._owner
 

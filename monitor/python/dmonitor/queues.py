@@ -19,7 +19,9 @@ from ._shared import Shared
 from ._unnamed import UNSETS_MAX
 
 T = TypeVar("T")
-INTERRUPTIONS_MAX = 5  # get() drops an item after this many interrupted deserialisations; see the variable "interrupted"
+# If an exception interrupts get() while it deserialises an item, get() puts the item back. The item itself may be the cause, so
+# it is dropped after this many attempts.
+INTERRUPTIONS_MAX = 5
 
 # queue.ShutDown exists only since Python 3.13, so define a substitute for older versions.
 ShutDown: type[Exception] = getattr(queue, "ShutDown", None) or type(
@@ -69,8 +71,9 @@ class QueueBase(Shared, Generic[T]):
         ]
 
     def _is_readable(self, data: bytes, plain: bool = False) -> bool:
-        """Whether `data` can be deserialised. With `plain`, also return False if deserialising would run application code, which
-        may behave differently each time. A result of True then proves that the item did not cause an earlier exception."""
+        """Whether `data` can be deserialised. Callers use this after an exception to find out whether the item was the cause.
+        Application code, such as __setstate__(), might fail only sometimes, so with `plain`, an item that needs such code counts
+        as unreadable."""
         with suppress(Exception):
             if plain and self._loads is pickle.loads:
                 _PlainUnpickler(io.BytesIO(data)).load()
@@ -157,7 +160,9 @@ class Queue(QueueBase[T]):
         except NoRoom:
             if length == 0:
                 raise
-        try:  # a trial write, rolled back below: EMSGSIZE means that the item would not even fit into an empty queue
+        # To learn whether waiting for space can help, write the item plus the bytes of the queue's bookkeeping, and roll back.
+        # EMSGSIZE means that the item would not even fit into an empty queue.
+        try:
             section.set("item/0", data + b"queue[0,1,1]")
         except NoRoom as error:
             if error.errno == errno.EMSGSIZE:

@@ -37,7 +37,7 @@ class _Visit(Visit):
 
 
 class _Monitor(Monitor):
-    """The class is part of Monitor.key, so this subclass separates a read-write lock from a monitor of the same name."""
+    """Acquisitions are recorded by name and class, so this empty subclass keeps ReadWriteLock("a") apart from RLock("a")."""
 
 
 class ReadWriteLock:

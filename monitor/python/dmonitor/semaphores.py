@@ -17,12 +17,12 @@ from ._operation import Operation, Section
 from ._shared import LOOK_EVERY, Shared
 from ._visit import Visit
 
-RECORDS_MAX = 10_000  # the number of plain semaphores whose unreleased permits a process remembers
+RECORDS_MAX = 10_000  # a process tracks its unreleased permits for at most this many Semaphore names
 LOOK_PERMITS, LOOK_SECONDS = 64, 0.05  # one scan for crashed holders checks at most this many permits, for at most this long
 
 
 class _Permit:
-    """An unreleased permit of a plain semaphore."""
+    """A permit that this process has acquired from a Semaphore (not a BoundedSemaphore) and not yet released."""
 
     release: object = None  # identifies the release() call that has claimed this permit
 
@@ -106,8 +106,9 @@ class Semaphore(Shared, Block[bool]):
     def _release(self, n: int, progress: list[Any]) -> None:
         def add(section: Section) -> tuple[int, int, list[_Permit]]:
             def rank(permit: _Permit) -> int:
-                """The sort key for release: the caller's own permits, then those lost in a server restart, then other callers'.
-                This order keeps the counter from rising while a permit is still in use."""
+                """Decide which permit a release() refers to: first the caller's own, then one lost in a server restart, and last
+                another thread's. Releasing a lost permit leaves the counter unchanged. Releasing another thread's permit instead
+                would admit a new holder while that thread may still be working."""
                 return 1 if permit.storage_id != section.storage_id else 0 if permit.owner is owner else 2
 
             unmark()  # if the operation has restarted, drop the previous attempt's choice of permits
@@ -115,7 +116,8 @@ class Semaphore(Shared, Block[bool]):
             chosen = sorted((permit for permit in self._unreleased() if permit.release is None), key=rank)[:n]
             for permit in chosen:  # no race with other release() calls, because this one holds the monitor
                 permit.release = progress
-            # Do not add back permits from before a server restart that lost the state: the counter was reset then.
+            # A server that restarts without its state resets the counter to the initial value, which in effect returns the
+            # permits. Do not add a permit from before that restart a second time.
             lost = sum(permit.storage_id != section.storage_id for permit in chosen)
             self._change(section, section.read("value", self._initial) + n - lost)
             section.signal("released", n - lost)
@@ -156,7 +158,9 @@ class Semaphore(Shared, Block[bool]):
         """Update this process's record of unreleased permits. This method is idempotent."""
         caller, key = current().holder, self._key
         records, added = caller.process.permits, dict.fromkeys(acquired)
-        for new in acquired:  # remember at most `_initial` permits, because a server restart cannot restore more than that
+        # A server restart can reset the counter to `_initial`, which in effect returns up to that many permits. These records
+        # keep release() from returning them twice, so `_initial` records are enough: drop the oldest.
+        for new in acquired:
             alike = [old for old in self._unreleased() if old.storage_id == new.storage_id and not old.release and old is not new]
             released = [*alike, new][:1] if len(alike) >= self._initial else []
         with caller.process.lock:
@@ -249,9 +253,10 @@ class BoundedSemaphore(Semaphore):
         numbers = range(self._initial)
         if time_left(deadline) == 0:
             return bool(crashed := self._find_free(numbers)) and self._take(attempt, crashed, sooner(deadline, 0))
-        # Only the first waiter polls the permits. It holds the monitor NAME/-1, on which the others block without polling.
+        # A holder that crashes wakes no waiter, so the permits must be polled. To let only one waiter poll, the waiters first
+        # acquire an extra monitor, NAME/-1. Its owner polls, and the others sleep in its queue.
         rotation, entry_queue = itertools.cycle(numbers), self._numbered(-1)
-        # True if this call is in a signal handler that has interrupted the first waiter, and so must not queue behind it.
+        # If this thread already holds that monitor, this call comes from a signal handler, and waiting for it would deadlock.
         interrupts_first = any(visit.caller is current() for visit in entry_queue.granted())
         while True:
             first, session = entry_queue.new_visit(), None
@@ -286,7 +291,8 @@ class BoundedSemaphore(Semaphore):
         return []
 
     def _is_candidate(self, number: int) -> bool:
-        """Whether this object may request permit `number`: it must have no unreleased acquisition of it, not even a lost one."""
+        """Whether this object may request permit `number`. It may not if it has acquired that permit and not yet released it,
+        even if the permit has since been lost with its session."""
         return not any(visit.source is self._permits[number] for visit in self._permits[number].granted())
 
     def _is_available(self) -> bool:
@@ -350,7 +356,8 @@ class BoundedSemaphore(Semaphore):
                 visit.commit = True
                 visit.close()
             taken = [number for number in section.read("taken", []) if number not in released]
-            # If this process holds no more permits, also drop those of crashed holders from the end of "taken".
+            # A crashed holder leaves its permit listed in "taken", which would keep the variable on the server for ever. So after
+            # this process's last release, remove entries from the end of the list while they have no owner.
             while taken and not any(map(Monitor.granted, self._permits)) and self._is_free(taken[-1]):
                 released.append(taken.pop())
             self._change_taken(section, taken)

@@ -120,8 +120,9 @@ class WorkQueue(QueueBase[T]):
         return blocking(use, (self._monitor.key, call), deadline)
 
     def _decode(self, connection: Connection) -> list[T]:
-        """Deserialise the batch up to the first bad item. Raise BadItem if the batch is a single bad item. Do not call this in a
-        worker thread: a cancellation would then leave the delivery uncounted, even if deserialising the item had caused it."""
+        """Deserialise the batch up to the first bad item. Raise BadItem if the batch is a single bad item. Call this in the
+        consumer's own thread. If deserialising an item exceeds the consumer's time limit, that must count as a failed delivery,
+        or the item would be retried for ever. A cancelled call in a worker thread would not count it."""
         items: list[T] = []
         payloads = unpack_items(connection.batch, connection.count.value)
         try:
@@ -174,7 +175,8 @@ class WorkQueue(QueueBase[T]):
     def _send(self, delay: int, payloads: list[bytes], added: list[int], deadline: float | None) -> bool:
         """Put payloads[added[0]:] with a delay of `delay` ms, and advance added[0]. Return False at the deadline."""
         def send(connection: Connection, timeout_ms: int) -> int:
-            if added[0] not in message:  # build each message only once: a resumed C call must get the same message
+            # build each message once: a C call that paused for a signal must be resumed with the same one
+            if added[0] not in message:
                 message.clear()
                 message[added[0]] = _message(payloads, added[0])
             (batch, size), count = message[added[0]], connection.count_pointer
@@ -429,7 +431,8 @@ class Reservation(Block[T]):
         return connection
 
     def _undo(self, error: BaseException | None = None) -> None:
-        """Put any reserved item back. Count the delivery only if deserialising the item may have caused `error`."""
+        """Put any reserved item back. If deserialising it may have caused `error`, this uses up one of its `max_deliveries`
+        attempts, so that a bad item is not retried for ever."""
         started = self._held and self._held[1].started
         if started is not None and (isinstance(error, BadItem) or not self._queue._is_readable(started, plain=True)):
             self._leave(True)
@@ -454,7 +457,8 @@ class Reservation(Block[T]):
             return
         pool, connection = self._held
         results: list[int] = []
-        # A lazy iterator makes the C call only once, even if complete() retries after an interruption.
+        # complete() repeats its step after an exception such as KeyboardInterrupt, but the C call must happen only once. map()
+        # makes the call when it is first iterated, and is empty on a repeat.
         sending = map(function, [connection.handle], [byref(self._item)], [1], *zip(delay))
         try:
             complete(blocking, partial(results.extend, sending), (self._monitor.key, "finish"), None, True)
