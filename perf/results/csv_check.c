@@ -6,8 +6,8 @@
 
 #include "perf/base/csv_value.h"
 
-/* The ID columns, whose cells must not be empty. As an exception, the whole run_id column may be
- * empty, because it only links rows to other files. */
+/* The ID columns, whose cells must not be empty. A run_id column that is empty in every row is
+ * accepted, because run_id is needed only to find a run's rows in other files. */
 static const char *const identities[] = { "run_id", "point_id" };
 
 /* Triples of columns whose values must satisfy quotient = dividend / divisor. */

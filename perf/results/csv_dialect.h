@@ -1,8 +1,6 @@
-/*
- * csv_dialect.h: detects the separator, the line ending and the header line of a CSV file.
+/* csv_dialect.h: detects the separator, the line ending and the header line of a CSV file.
  * Spreadsheets may use semicolons, tabs or CR, put titles above the header, or store a whole line
- * in one cell. The header is recognised by the harness's column names. Pure.
- */
+ * in one cell. The header is recognised by the harness's column names. Pure. */
 #ifndef PERF_CSV_DIALECT_H
 #define PERF_CSV_DIALECT_H
 
@@ -17,7 +15,6 @@ struct csv_dialect {
 	size_t early_line;  /* the first line of data above the header, or 0 */
 };
 
-/* Detect the CSV dialect of ${text}, which is ${length} bytes of UTF-8. */
 struct csv_dialect csv_dialect_find(const char *text, size_t length);
 
 /* Return a pointer just past the line that begins at ${line}. */

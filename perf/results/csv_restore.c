@@ -49,7 +49,7 @@ static const char *restore(const struct column *type, const char *cell,
 		double value;
 		if (cell[strspn(cell, "0123456789")] == '\0')
 			return cell;
-		/* Keep the digits as written, so that merging files does not change them. */
+		/* Do not reformat a valid number, or merging files could change its digits. */
 		if (type->type == COLUMN_REAL && !marks->comma && decimal_read(cell, &value) == 0)
 			return cell;
 		if (csv_value_is_missing(cell))

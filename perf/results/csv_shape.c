@@ -1,4 +1,4 @@
-/* csv_shape.c: identifies the header's columns, then selects the rows, and then the columns. */
+/* csv_shape.c: finds the rows and columns of a CSV file that hold data. */
 #include "csv_shape.h"
 
 #include <ctype.h>
@@ -10,7 +10,8 @@
 #include "monitor/base/sentence.h"
 #include "perf/base/csv_value.h"
 
-/* Excel omits trailing columns that are empty throughout a block of this many lines. */
+/* Excel saves CSV in blocks of this many lines. If the last columns are empty throughout a block,
+ * it omits their separators, so those lines have fewer cells than the header. */
 enum { EXCEL_BLOCK_LINES = 16 };
 
 static const char *header_cell(const struct csv_shape *shape, size_t column)
@@ -78,9 +79,9 @@ static bool fits(const struct csv_shape *shape, size_t row, size_t shift)
 	return true;
 }
 
-/* Set ${shape}->shift if each row starts with an extra cell: the row name of R's write.table(). A
- * decimal comma or a trailing separator also adds a cell, so if the column types match both with
- * and without the shift, require the row names to be 1, 2, 3 and so on. */
+/* R's write.table() starts each data row with a row name that has no header cell. Detect that and
+ * set ${shape}->shift to skip it. An extra cell can also come from a decimal comma or a trailing
+ * separator. So if the first row parses either way, skip only names that count 1, 2, 3... */
 static void find_row_names(struct csv_shape *shape)
 {
 	const struct csv_rows *rows = shape->rows;
@@ -97,7 +98,6 @@ static void find_row_names(struct csv_shape *shape)
 		shape->shift = 1;
 }
 
-/* Whether the row has no value in any named column. */
 static bool is_empty(const struct csv_shape *shape, size_t row)
 {
 	for (size_t i = 0; i < shape->columns; i++) {
@@ -162,7 +162,6 @@ static int check_length(const struct csv_shape *shape, size_t row,
 	        : "");
 }
 
-/* Select the rows that hold data, and check their lengths. */
 static int choose_rows(struct csv_shape *shape, const struct csv_complaint *complaint)
 {
 	for (size_t i = 1; i < shape->rows->count; i++) {

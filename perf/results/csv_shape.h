@@ -1,8 +1,6 @@
-/*
- * csv_shape.h: selects the rows and columns of a CSV file that hold data. It drops what
+/* csv_shape.h: selects the rows and columns of a CSV file that hold data. It drops what
  * spreadsheets, R and pandas add (row numbers, empty rows and columns), and the repeated headers of
- * concatenated files.
- */
+ * concatenated files. */
 #ifndef PERF_CSV_SHAPE_H
 #define PERF_CSV_SHAPE_H
 

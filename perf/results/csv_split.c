@@ -114,7 +114,6 @@ static void show_field(const char *line, size_t length, size_t bad, char shown[S
 	shown[used] = '\0';
 }
 
-/* Reject a line that contains a NUL byte or invalid UTF-8. */
 static int check_line(const struct csv_complaint *complaint, const char *line, size_t length,
                       size_t number)
 {

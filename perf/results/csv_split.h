@@ -11,7 +11,6 @@
 /* How much to read: everything, everything but a truncated last row, or only the header. */
 enum csv_extent { CSV_WHOLE, CSV_WHOLE_ROWS, CSV_HEADER };
 
-/* The path of a file, and the buffer for an error message about that file. */
 struct csv_complaint {
 	const char *path;
 	char *error;

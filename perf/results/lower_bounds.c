@@ -69,8 +69,9 @@ const char *lower_bounds_source(const struct column *column, enum operation_cloc
 	return column->print == cells_avg_latency ? CALLS : NULL;
 }
 
-/* Return how many puts may have returned only because a closed-loop run ended: stalled consumers
- * then empty the buffer without working, which unblocks every producer. */
+/* Return how many puts look finished, but may have been unblocked only by the end of the run. In a
+ * closed loop, stalled consumers leave each producer blocked on a full buffer. At the end they
+ * discard the items, so those puts return, with latencies that are too low. */
 static double released_puts(const struct losses *losses)
 {
 	const bool stalled =
@@ -78,8 +79,9 @@ static double released_puts(const struct losses *losses)
 	return stalled ? losses->producers : 0;
 }
 
-/* Count the calls that were still running when the drain (the wait after the measurement) ended: at
- * most one per worker, and never an exit. In a closed loop, each lasted the whole drain. */
+/* Count the calls of ${operation} whose latency is only a lower bound. After the measurement, the
+ * run waits drain_ns for calls to return, and then records their time so far. Each worker has at
+ * most one such call, never an exit. In a closed loop, it has lasted at least drain_ns. */
 static struct censoring censored_calls(const struct losses *losses, const char *operation,
                                        const struct histogram *histogram)
 {
@@ -92,7 +94,8 @@ static struct censoring censored_calls(const struct losses *losses, const char *
 	if (unfinished == 0 || is(operation, "exit") ||
 	    (histogram != NULL && (double)histogram->maximum < youngest_ns))
 		return (struct censoring){ .counted = 0 };
-	/* One unfinished broadcast can cut the wakeups of all waiters short. */
+	/* A broadcast is one operation, but has a "wake" latency for each waiter. So a single
+	 * unfinished broadcast may leave every worker's latency incomplete. */
 	return (struct censoring){ .counted = is(operation, "wake") && workers > 0
 		                                  ? workers
 		                                  : fmin(unfinished, workers),

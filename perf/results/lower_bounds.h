@@ -21,8 +21,8 @@ struct losses {
 struct losses lower_bounds_of_row(const struct row *row);
 struct losses lower_bounds_of_table(const struct csv_table *results, size_t row);
 
-/* Return the name of the measurement that ${column} summarises, such as "put" or "lag", and set
- * *${clock} to its clock. Returns NULL if the column is never a lower bound. */
+/* Return the measurement that ${column} summarises, such as "put", or NULL if it is never a lower
+ * bound. *${clock} tells whether it is timed from the actual or the scheduled start. */
 const char *lower_bounds_source(const struct column *column, enum operation_clock *clock);
 
 /* Count the values of the measurement ${source} that are censored (known only as lower bounds).
@@ -35,7 +35,6 @@ struct censoring lower_bounds_censoring(const struct losses *losses, const char 
 void lower_bounds_add(char cell[COLUMNS_CELL_BYTES], const char *name);
 bool lower_bounds_lists(const char *cell, const char *name);
 
-/* Print the LOWER_BOUNDS_COLUMN cell of the main results file. */
 column_print lower_bounds_print;
 
 #endif

@@ -12,7 +12,8 @@
 #include "cells.h"
 #include "quota.h"
 
-/* The traits that a run needs to time items from put to get. Forked workers share one clock. */
+/* Timing an item from put to get needs a buffer, an engine that really transfers items (AUDITED),
+ * and workers on one machine (FORKED), so that they share a clock. */
 #define ITEMS_TIMED (TRAIT(BUFFER) | TRAIT(AUDITED) | TRAIT(FORKED))
 
 /* A column whose name matches `pattern` is empty unless the run has all the traits in `needs`. */
@@ -123,8 +124,8 @@ static void warn_of_expectation(struct warnings *warnings, const struct matrix *
 	}
 }
 
-/* Warn if a condition on the fairness index would pass unchecked, because the scenario fixes each
- * worker's operation count. Returns whether it warned. */
+/* A run in which each worker does a fixed number of operations has no fairness index, so an
+ * `expect` condition on it always passes. If ${scenario} has such runs, warn and return true. */
 static bool warn_of_quota(struct warnings *warnings, const struct matrix *matrix,
                           const struct scenario *scenario)
 {

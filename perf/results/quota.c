@@ -10,7 +10,7 @@ unsigned quota_free_roles(const struct factors *factors, bool overloaded)
 		[ROLE_PRODUCER] = unscheduled,
 		[ROLE_CONSUMER] = true,
 		[ROLE_LOCKER] = unscheduled,
-		[ROLE_PLAYER] = factors->processes > 2, /* a single pair alternates strictly */
+		[ROLE_PLAYER] = factors->processes > 2, /* two players just alternate */
 		[ROLE_BROADCASTER] = unscheduled,
 		/* The listeners of a single monitor do not compete: a broadcast wakes them all. */
 		[ROLE_LISTENER] = unscheduled && factors->monitors > 1,

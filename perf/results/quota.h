@@ -1,7 +1,5 @@
-/*
- * quota.h: decides to which workers Jain's fairness index applies. The index compares operation
- * counts, so it is meaningless if the scenario gives each worker a fixed count (a quota). Pure.
- */
+/* quota.h: decides to which workers Jain's fairness index applies. The index compares operation
+ * counts, so it is meaningless if the scenario gives each worker a fixed count (a quota). Pure. */
 #ifndef PERF_QUOTA_H
 #define PERF_QUOTA_H
 
@@ -11,14 +9,14 @@
 #define QUOTA_COLUMN "jain_index"
 #define QUOTA_REASON "the scenario fixes each worker's share of the operations"
 
-/* Return the roles whose workers compete for operations, as a mask of 1 << role. Workers with an
- * arrival schedule compete only if the run was ${overloaded} (left arrivals uncompleted). */
+/* Return the roles whose operation counts depend on competition, as a mask of 1 << role. A worker
+ * that follows a schedule has a fixed count, unless it cannot keep up (${overloaded}). */
 unsigned quota_free_roles(const struct factors *factors, bool overloaded);
 
 /* Like quota_free_roles(), for a stored run. Returns all roles if columns are missing. */
 unsigned quota_free_roles_of_row(const struct csv_table *results, size_t row);
 
-/* Clear the fairness indices that earlier versions stored for runs in which no workers compete. */
+/* Earlier versions stored a fairness index even if all operation counts were fixed. Clear those. */
 void quota_clear_stored(struct csv_table *results);
 
 #endif

@@ -45,8 +45,8 @@ void samples_file_write(FILE *file, const struct row *row)
 		write_time(file, scheduled, sample->end_ns - sample->scheduled_ns);
 		fprintf(file, ",\"%s\"\n", outcomes[sample->outcome]);
 	}
-	/* stdio discards its buffer after a failed write. Buffer another byte, so that the caller's
-	 * fflush() fails too and sets errno. */
+	/* The caller detects write errors with fflush(). After a failed write, stdio discards its
+	 * buffer, so fflush() would succeed. Add a byte to make it fail and set errno. */
 	if (ferror(file))
 		fputc('\n', file);
 }
@@ -93,7 +93,6 @@ static int file_error(const char *path, char *error, size_t room)
 	return files_explain(errno != 0 ? errno : EIO, path, error, room);
 }
 
-/* The options and results of one copy_rows() pass over a samples file. */
 struct pass {
 	const char *path;
 	samples_file_keep *keep; /* NULL keeps all runs */

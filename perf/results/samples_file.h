@@ -1,17 +1,14 @@
-/*
- * samples_file.h: samples.csv and the result columns about it. The file can be larger than the
- * machine's memory, so it is repaired and merged line by line and not as a table.
- */
+/* samples_file.h: samples.csv and the result columns about it. The file can be larger than the
+ * machine's memory, so it is repaired and merged line by line and not as a table. */
 #ifndef PERF_SAMPLES_FILE_H
 #define PERF_SAMPLES_FILE_H
 
 #include "columns.h"
 #include "csv_edit.h"
 
-/* Write the rows of one run. */
 void samples_file_write(FILE *file, const struct row *row);
 
-/* How many of the rows that ${factors} request are missing in ${result}. */
+/* Return how many operations should have a row in samples.csv but were not recorded. */
 int64_t samples_file_dropped(const struct factors *factors, const struct run_result *result);
 
 column_print samples_file_requested_cell;

@@ -25,7 +25,6 @@ void stored_quality_print(const struct quality *quality, char cell[QUALITY_REASO
 	}
 }
 
-/* The code that the first word of ${text} names. */
 static enum quality_code code_named(const char *text)
 {
 	const size_t length = strcspn(text, " :;");

@@ -11,8 +11,7 @@ int suite_parse(const char *file, const char *text, size_t length, expand_enviro
 /* Read and parse ${file}. Errors: those of suite_parse(), or the errno value of a failed read. */
 int suite_read(const char *file, struct suite **suite, char error[SUITE_ERROR_BYTES]);
 
-/* Parse the scenario ${text}; set ${factors} to its first run settings. Errors: as
- * suite_parse(). */
+/* Parse ${text}, and set ${factors} to the settings of its first run. Errors: as suite_parse(). */
 int suite_factors(const char *text, struct factors *factors, char error[SUITE_ERROR_BYTES]);
 
 /* Read the resolved.ini of the run directory ${folder}, and its traces. */

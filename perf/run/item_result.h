@@ -9,9 +9,9 @@
 #include "perf/statistics/histogram.h"
 #include "window_result.h"
 
-/* The `operation` of item latencies in histograms.csv and timeseries.csv. */
+/* The value of the `operation` column in CSV rows that describe item latencies. */
 #define ITEM_RESULT_NAME "item"
-/* The `operation` of job latencies in histograms.csv. */
+/* Likewise for job latencies, which also include the consumer's work on the item. */
 #define ITEM_RESULT_JOB_NAME "job"
 
 struct item_interval {

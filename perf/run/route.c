@@ -135,7 +135,7 @@ static const char *next_address(char **rest)
 	return server_key_bare(endpoint);
 }
 
-/* Replace each ${address} in ${text} with ${server}. Returns whether there was one. */
+/* Replace each ${address} in ${text} with ${server}. Returns whether any was found. */
 static bool replace(char *text, size_t room_bytes, const char *address, const char *server)
 {
 	bool replaced = false;
@@ -177,9 +177,9 @@ void route_close(struct route **route)
 	*route = NULL;
 }
 
-/* By default, a server behind a proxy waits for a crashed client's whole lease. To avoid that, a
- * run with faults sets a grace period long enough to reconnect. In a crash recovery run no client
- * reconnects, so 1 ms is used, to detect a crash as fast as over a direct connection. */
+/* A server behind a proxy cannot tell a client crash from a broken connection, so by default it
+ * waits until the client's lease expires. An explicit grace period shortens that wait. With faults,
+ * allow enough time to reconnect. In a crash recovery run no client reconnects, so use 1 ms. */
 int64_t route_grace_ns(const struct factors *factors)
 {
 	const enum run_kind kind = workload_run_kind(factors);

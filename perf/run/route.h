@@ -1,7 +1,5 @@
-/*
- * route.h: how the workers of a run reach their server. This is the only source of a worker's
- * endpoint, and the owner of the proxy that provides `rtt`, `jitter` and connection faults.
- */
+/* route.h: how the workers of a run reach their server. This is the only source of a worker's
+ * endpoint, and the owner of the proxy that provides `rtt`, `jitter` and connection faults. */
 #ifndef PERF_ROUTE_H
 #define PERF_ROUTE_H
 

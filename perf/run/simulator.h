@@ -21,7 +21,6 @@ struct simulator_job {
 #define SIMULATOR_LAYOUT (sizeof(struct simulator_job) + sizeof(struct run_result))
 #define SIMULATOR_REMEDY "reduce the number of workers, duration, trace, payload or batch"
 
-/* A progress report, with the members of struct run_view. */
 struct simulator_progress {
 	char round[32]; /* the phase's name; "" in the last report before the result */
 	uint64_t done;

@@ -98,8 +98,9 @@ static const struct column *find(const struct column_table *table, const char *n
 	return NULL;
 }
 
-/* Find or create the column ${name} for a percentile that is not stored, by copying the same
- * latency's p90 column. Returns NULL without such a column, as there is then no histogram. */
+/* Find or create a column for a percentile that the CSV file lacks, such as put_p97_ns. Its values
+ * come from a histogram. Every latency with a histogram has a p90 column, so use that as the
+ * template, and return NULL if there is none. */
 static const struct column *derive(const struct column_table *table, const char *name)
 {
 	static struct derived {

@@ -32,12 +32,13 @@ struct column {
 	column_print *print; /* NULL if the file's writer formats the cell itself */
 	/* The parameters of the print function: */
 	const char *key; /* a scenario key */
-	uint64_t when;   /* always fill the cell in runs with these traits; 0: if `key` applies */
+	/* Runs with these TRAIT() bits always fill the cell. If 0, the runs that use `key` do. */
+	uint64_t when;
 	size_t offset;   /* the value's offset in struct run_result or struct audit_result */
 	double quantile; /* a latency's quantile, CELLS_LATENCY_MEAN or CELLS_LATENCY_MAX */
 	enum operation operation;
 	enum operation_clock clock;
-	/* For a percentile that is not stored: the p90 column of the same latency. */
+	/* In a column made on demand, such as put_p97_ns: its template, put_p90_ns. */
 	const struct column *stored;
 };
 

@@ -20,8 +20,8 @@
 #define RATE(low, high)  .type = KEY_RATE, .minimum = (low), .maximum = (high)
 #define PERCENT(high)    .type = KEY_PERCENT, .maximum = (high)*UNITS_PPM_PER_PERCENT
 #define WORD(list)       .type = KEY_WORD, .words = (list)
-/* Declare a key that needs ${traits}, but is not reset in runs that lack them: a reset would change
- * the point_ids of existing results. */
+/* Declare a key that only runs with ${traits} use. Other runs normally reset an unused key, but
+ * keep this one: its value is hashed into the point_ids of stored results, which must match. */
 #define UNSETTLED(traits) .needs = (traits), .kept_without = (traits)
 #define COST(field, low, text)                                                                     \
 	SCENARIO(costs.field), TIME(low, DMONITOR_NS_PER_S),                                       \

@@ -62,7 +62,8 @@ double network_min_ns(const struct factors *factors)
 	if (!(engine_of(factors->engine)->traits & ENGINE_LINKS) || factors->lend == LEND_YES ||
 	    workload_has_queue(factors))
 		return 0;
-	/* Each put and each get occupies the monitor for a round trip. Jitter averages out. */
+	/* Each put and each get holds the monitor for a round trip of at least rtt - jitter. Over
+	 * 100 or more items the jitter averages out, so the mean is also at least rtt / 2. */
 	const double rtt_ns = (double)delay.rtt_ns;
 	return 2 * items * fmax(rtt_ns - (double)delay.jitter_ns, items >= 100 ? rtt_ns / 2 : 0);
 }

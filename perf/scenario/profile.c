@@ -63,7 +63,8 @@ double profile_time_ns(const struct profile *profile, double arrivals)
 	double left = arrivals - step->before;
 	if (from == 0 && step->to_per_s == 0)
 		return INFINITY;
-	/* Solves left = from * s + slope * s^2 / 2, in the form that is stable for small slopes. */
+	/* Find the s seconds in which `left` more arrivals occur: left = from * s + slope * s^2 /
+	 * 2. Unlike the usual quadratic formula, this form does not divide by a slope near 0. */
 	double reached = sqrt(fmax(from * from + 2 * slope(step) * left, 0));
 	double s = left > 0 ? 2 * left / (from + reached) : 0;
 	return cycles * (double)profile->length_ns + (double)step->start_ns + s * NS_PER_S;

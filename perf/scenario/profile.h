@@ -31,7 +31,8 @@ struct profile_step {
 	double before; /* expected arrivals in all earlier steps */
 };
 
-/* A parsed rate profile. For a trace, `replay` has the arrivals and the only step is 0/s. */
+/* A parsed rate profile. If the arrival times come from a trace file instead, they are in `replay`,
+ * and `steps` holds one placeholder of 0/s. */
 struct profile {
 	struct replay replay;
 	size_t count;      /* 0: there is no profile */
@@ -54,7 +55,6 @@ int profile_parse(const char *text, struct profile *profile, char canonical[KEYS
  * (1a2b3c4d)". Only this process knows the name. Returns 0 or ENOMEM. */
 int profile_name(const char *text, const struct profile *profile, char name[KEYS_TEXT_BYTES]);
 
-/* The profile called ${name}, or NULL. */
 const struct profile *profile_named(const char *name);
 
 /* If ${value} is the name of a profile, return the profile's full text, which files and other

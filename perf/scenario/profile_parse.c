@@ -42,7 +42,6 @@ static void emit(struct parser *parser, const char *text)
 	parser->length += strlen(text);
 }
 
-/* Whether ${word}, a keyword or a parenthesis, is at ${at} as a whole word. */
 static bool is_at(const char *at, const char *word)
 {
 	size_t length = strlen(word);
@@ -101,7 +100,8 @@ static int take_rate(struct parser *parser, const char *phrase, double *per_s)
 	return 0;
 }
 
-/* Scale a step's length. Round down, so that the profile still fits in the equally scaled run. */
+/* Scale a step's length. The run's duration is scaled by the same factor, so round down: otherwise
+ * the steps could add up to more than the run. */
 static int64_t scale_length(const struct parser *parser, int64_t length_ns)
 {
 	int64_t scaled_ns = llround((double)length_ns * parser->scale);
@@ -274,8 +274,9 @@ void profile_shorten(char text[KEYS_TEXT_BYTES], double scale, int64_t min_rate)
 	struct profile profile;
 	char shorter[KEYS_TEXT_BYTES];
 	char error[KEYS_TEXT_BYTES];
-	/* Use fewer significant digits until the text fits in KEYS_TEXT_BYTES. Replacing the text
-	 * with a short name instead would change the point_ids of existing results. */
+	/* Scaling can lengthen the text ("1 s" becomes "333 ms"). If it no longer fits,
+	 * parse_value() substitutes a name, and the run's point_id would differ from that in stored
+	 * results. So first retry with fewer digits. */
 	for (int digits = 3; digits > 0; digits--) {
 		struct parser parser = { .at = profile_text(text),
 			                 .profile = &profile,

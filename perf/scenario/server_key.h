@@ -25,8 +25,9 @@ static inline int64_t server_key_encryption(int64_t link)
 	return link == LINK_ZEROMQ ? LINK_PLAIN : link;
 }
 
-/* Return the LINK_* value that a run really uses: ${link} if ${endpoint} is KEYS_SPAWN, else that
- * of the endpoint's prefix. Without a prefix, ${link} applies only if it is unencrypted. */
+/* Return the connection type (LINK_*) that a run really uses. If the harness starts the server
+ * (KEYS_SPAWN), it is the requested ${link}. Otherwise a prefix of ${endpoint}, such as "tls+",
+ * decides. No prefix means no encryption, so an encrypted ${link} is then ignored. */
 int64_t server_key_link_in_effect(const char *endpoint, int64_t link);
 
 /* Whether any endpoint in ${factors}->server implies a link other than ${factors}->link. */

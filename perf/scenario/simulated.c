@@ -9,7 +9,8 @@
 #include "profile.h"
 #include "workload.h"
 
-/* Timeouts let each worker enter twice in each phase: connect, warm-up, measurement and drain. */
+/* Timeouts are extended by the time that all workers need to enter their monitor this many times:
+ * twice in each of a run's four phases (connect, warm-up, measurement and drain). */
 enum { SLACK_TURNS = 8 };
 
 #define HOUR_NS          (3600 * DMONITOR_NS_PER_S)
@@ -100,8 +101,9 @@ static double count_remote_operations(const struct factors *factors)
 	    (double)(3 * (costs->server_message_ns + change_ns) + items * (bytes_ns + change_ns)));
 }
 
-/* Estimate the number of heartbeats or, for a polling engine, of polls. The workers that queue at a
- * saturated monitor continue to poll until each has had its turn. */
+/* Estimate the number of heartbeats or, for a polling engine, of polls. Each queued worker polls
+ * once per interval throughout the run, and then for about `queued` more intervals while the queue
+ * empties. */
 static double count_idle_requests(const struct factors *factors)
 {
 	const double workers = (double)workload_workers(factors),
@@ -151,9 +153,9 @@ double simulated_memory_bytes(const struct factors *factors)
 	const double items =
 	    users * (double)factors->batch +
 	    (factors->storage == BOUNDED_BUFFER_SHARED_MEMORY ? fmin(slots, operations / 2) : 0);
-	/* Count a log entry per operation, except with faults: each round then empties the logs. */
+	/* The audit logs keep an entry per operation. A run with faults empties them regularly. */
 	const double entries = workload_run_kind(factors) == RUN_WITH_FAULTS ? 0 : operations;
-	/* If the trace is scaled or spread, the simulator and the harness each make a copy. */
+	/* trace_volume and trace_spread need a modified copy of the trace in both processes. */
 	const struct replay replay = replay_of(factors);
 	const bool reshaped = replay.volume != 1 || factors->trace_spread_ns > 0;
 	const double trace = replay.trace != NULL ? (double)trace_bytes(replay.trace->count) : 0;

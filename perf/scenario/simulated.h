@@ -11,7 +11,7 @@ enum { SIMULATED_MAX = 1000000 };
 double simulated_request_ns(const struct factors *factors);
 
 /* The time that a simulated run adds to its timeouts; 0 for a real run. A phase ends only when
- * every queued worker has had its turn, which takes long if thousands share a monitor. */
+ * every queued worker has got the lock, which takes long if thousands share a monitor. */
 int64_t simulated_slack_ns(const struct factors *factors);
 
 /* A simulated run is "long" if it replays a trace or exceeds a day. simulated_lease_ns() then

@@ -8,7 +8,6 @@
 /* The byte limit leaves space for the date and the sequence number in a run_id. */
 enum { SUITE_NAME_CHARACTERS = 63, SUITE_NAME_BYTES = 96 };
 
-/* The rule that suite_name_is_good() checks, for error messages. */
 #define SUITE_NAME_RULE                                                                            \
 	"1 to 63 letters, digits or . _ - (at most 96 bytes), starting with a letter or digit"
 

@@ -25,7 +25,7 @@ static int64_t rest_of_trace_ns(struct replay replay, int64_t spread_ns)
 {
 	replay.start_ns -= spread_ns;
 	const int64_t last_ns = replay_time_ns(&replay, replay.trace->count - 1);
-	/* the rounding unit; grows to at most 0.1 % of last_ns */
+	/* Round up to 1 ms, or to a larger unit (up to 1 s) if that adds at most 0.1 %. */
 	int64_t step_ns = DMONITOR_NS_PER_MS;
 	while (step_ns < DMONITOR_NS_PER_S && 10000 * step_ns <= last_ns)
 		step_ns *= 10;

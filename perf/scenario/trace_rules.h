@@ -13,8 +13,9 @@ void trace_rules_unsettle(struct factors *factors);
 /* Return the work time per consumer of the trace rows between these times; 0 without a trace. */
 double trace_rules_work_ns(const struct factors *factors, int64_t from_ns, int64_t until_ns);
 
-/* Whether the trace brings more work than the consumers can do in the measured window. A burst at
- * the end does not count, nor does a window that is shorter than ten jobs. */
+/* Whether the trace brings more work than the consumers can do in the run's duration. The first 90
+ * % must be overloaded too, to rule out a final burst. False if the duration is less than ten times
+ * a job's mean work time. */
 bool trace_rules_overloads(const struct factors *factors);
 
 #endif

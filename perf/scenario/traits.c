@@ -77,8 +77,8 @@ void traits_settle(struct factors *factors)
 		if ((key->needs & ~key->kept_without & ~traits) == 0 ||
 		    (key->kept_in & traits) != 0)
 			continue;
-		/* Reset the unused key. A key added after the first release gets its default, which
-		 * point_ids omit, so that the IDs of existing results stay valid. */
+		/* Reset the unused key. A point_id is a hash of the settings that omits newer
+		 * (`later`) keys at their defaults. Give those the default, so stored IDs match. */
 		const char *text = key->later ? key->fallback : idle_text(key);
 		if (text != NULL)
 			(void)keys_read(key, text, &value, wrong);

@@ -21,7 +21,6 @@ enum trait {
 /* The traits of a run. They are the same before and after traits_settle(). */
 uint64_t traits_of(const struct factors *run);
 
-/* Whether a run with ${factors} uses ${key}. */
 bool traits_apply(const struct key *key, const struct factors *factors);
 
 /* Whether a run with ${factors} and ${traits} depends on its seed. */
@@ -36,7 +35,7 @@ bool traits_is_idle(const struct key *key, const struct key_value *value);
 /* Describe the runs that have all of ${traits}: "runs with `faults` and `mode = closed`". */
 void traits_describe(uint64_t traits, char text[KEYS_SENTENCE_BYTES]);
 
-/* The set that contains only the first trait in ${lacking}. */
+/* Return the lowest set bit of ${lacking}. */
 uint64_t traits_first(uint64_t lacking);
 
 /* The description of the first trait in ${lacking}, such as "`mode = open`". */

@@ -37,7 +37,8 @@ ROW(SINGLE_CALLS, !items_only || HAS(STORES) || !workload_has_batches(run),
 ROW(POLLS, ENGINE_HAS(POLLS), "the engine `monitor-poll`, `redis-poll` or `nats`")
 ROW(POLLS_HERE, HAS(POLLS) && !plain_buffer,
     "an engine that polls (`monitor-poll`, `nats`, or the lock of `redis-poll`)", TRAIT(POLLS))
-/* `lease` applies to any engine if the holder is killed or stopped: it bounds the recovery wait. */
+/* Runs that use the key `lease`. Those that kill or stop the lock holder do so even if the engine
+ * has no leases, because `lease` also sets how long the harness waits for recovery. */
 ROW(LEASED,
     (ENGINE_HAS(LEASES) && !plain_buffer) || redelivers || has_lasting_faults ||
         WORKLOAD(KILLED_HOLDER) || WORKLOAD(STOPPED_HOLDER),

@@ -111,7 +111,8 @@ int64_t *estimate_warm_up(const struct point *point, size_t consumers)
 	return free_ns;
 }
 
-/* One repetition of a search. `shaped` caches trace_shape()'s result if only `consumers` varies. */
+/* The state of one repetition of a search. `shaped` is the trace after random scaling and
+ * spreading. It does not depend on `consumers`, so a search for that key reuses it. */
 struct repetition {
 	int64_t seed, spread_ns;
 	struct trace *shaped;
@@ -123,7 +124,7 @@ static bool passes(struct repetition *repetition, struct point *probe)
 	struct factors *factors = &probe->factors;
 	const size_t consumers = (size_t)factors->consumers;
 	factors->trace_spread_ns = MAX(factors->trace_spread_ns, repetition->spread_ns);
-	trace_rules_unsettle(factors); /* recompute the duration, which trace_spread extends */
+	trace_rules_unsettle(factors); /* spreading delays arrivals: recompute the duration */
 	trace_rules_settle(factors);
 	if (repetition->shaped != NULL && search_is_of(probe->scenario, "consumers")) {
 		factors->trace_rows = repetition->shaped;

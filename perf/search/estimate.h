@@ -5,7 +5,7 @@
 
 #include "perf/scenario/matrix/matrix.h"
 
-/* A replay's result for the latency limit with the highest ratio of predicted value to limit. */
+/* The predicted latency for one `expect` limit: the one most exceeded, or closest to that. */
 struct estimate {
 	const struct expectation *limit; /* NULL without rows, or without a limit on latency */
 	double value_ns;
@@ -25,8 +25,9 @@ struct estimate estimate_serve(const struct point *point, size_t first, size_t e
 /* Simulate the warm-up. Returns a heap for estimate_serve(), which the caller frees, or NULL. */
 int64_t *estimate_warm_up(const struct point *point, size_t consumers);
 
-/* Estimate the index (rank) of the first passing candidate in the search of ${probe}, with
- * trace_spread >= ${spread_ns}. Returns the candidate count if none passes, or -1 if unknown. */
+/* Predict the answer of the search that ${probe} belongs to, with trace_spread at least
+ * ${spread_ns}. Returns the index of the best value that passes (see search_value()), the number of
+ * values if none passes, or -1 if there is no prediction. */
 int64_t estimate_rank(const struct suite *suite, const struct point *probe, int64_t spread_ns);
 
 /* Make each search first test its estimated answer, and the adjacent value that is predicted to

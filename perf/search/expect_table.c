@@ -20,7 +20,7 @@ struct expect_cell {
 	char text[UNITS_TEXT_BYTES];
 };
 
-/* Whether cell ${a} is worse than the worst cell so far in ${than}, or ${than} has no cell yet. */
+/* Whether the value ${a} should replace the worst value that ${than} has recorded, if any. */
 static bool is_worse(const char *a, bool undecided, const struct expect_verdict *than)
 {
 	const struct expectation *expectation = than->expectation;
@@ -42,8 +42,8 @@ static bool is_worse(const char *a, bool undecided, const struct expect_verdict 
 	       first < second;
 }
 
-/* ${cell} is a lower bound. Return whether a true value up to ${ceiling} may fail
- * ${expectation}. */
+/* ${cell} meets ${expectation}, but unfinished operations may put the true value anywhere up to
+ * ${ceiling} (0 if ${cell} is exact). Return whether the true value could fail. */
 static bool could_break(const struct expectation *expectation, const char *cell, double ceiling)
 {
 	double value;
@@ -67,7 +67,7 @@ static bool only_fills(const struct csv_table *results, size_t row,
 	       (stored_quality_codes(results, row) & QUALITY_ANY_BACKLOG);
 }
 
-/* Compute a percentile that has no column. The returned text lives as long as ${table}. */
+/* Compute a percentile that the CSV file lacks from the run's histogram. ${table} owns the text. */
 static const char *compute_cell(struct expect_table *table, size_t row,
                                 struct expect_verdict *verdict, double *ceiling)
 {
@@ -157,7 +157,7 @@ static int judge_all(struct expect_table *table)
 					                     .expectation =
 					                         &scenario->expectations.all[e] };
 				expect_table_judge(table, verdict);
-				/* Drop the verdict if the engine does not support the point. */
+				/* Drop the verdict if the engine cannot run these settings. */
 				table->count -= verdict->lacking;
 				table->failed += !verdict->passed && !verdict->lacking;
 			}

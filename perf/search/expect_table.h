@@ -13,16 +13,16 @@
 struct expect_verdict {
 	const struct point *point;
 	const struct expectation *expectation;
-	size_t runs;            /* the runs that were checked, excluding interrupted runs */
-	size_t met;             /* the successful runs that met the expectation */
-	size_t waived;          /* runs counted as met because the fairness index does not apply */
-	const char *cell;       /* the worst value of any run; NULL without runs */
-	size_t row;             /* the row that has the worst value */
-	bool at_least;          /* the worst value is only a lower bound */
-	bool undecided;         /* the lower bound passes, but the true value may not */
-	bool inflated;          /* a run reached the operation rate only by filling its buffer */
-	bool passed;            /* there are runs, and all met the expectation */
-	bool lacking;           /* the engine does not support this point */
+	size_t runs;      /* the runs that were checked, excluding interrupted runs */
+	size_t met;       /* the successful runs that met the expectation */
+	size_t waived;    /* runs counted as met because the fairness index does not apply */
+	const char *cell; /* the worst value of any run; NULL without runs */
+	size_t row;       /* the row that has the worst value */
+	bool at_least;    /* the worst value is only a lower bound */
+	bool undecided;   /* the lower bound passes, but the true value may not */
+	bool inflated;    /* ops_per_second passed only by counting puts of unconsumed items */
+	bool passed;      /* there are runs, and all met the expectation */
+	bool lacking;     /* the engine does not support this point */
 	const char *unreadable; /* why a percentile could not be computed, or NULL */
 };
 
@@ -39,8 +39,8 @@ struct expect_table {
  * expect_table_free() whatever is returned. Errors: ENOMEM. */
 int expect_table_make(const struct run_set *results, struct expect_table **table);
 
-/* Fill in ${verdict}, whose point and expectation the caller has set. Searches need this, because
- * ${table} has no verdicts for their runs, some of which are meant to fail. */
+/* Fill in ${verdict}, whose point and expectation the caller has set. Use this for the runs of a
+ * search: ${table} omits their verdicts, because a search tries failing values on purpose. */
 void expect_table_judge(struct expect_table *table, struct expect_verdict *verdict);
 
 /* The verdicts on one expectation of one scenario, at all its points. */

@@ -15,7 +15,8 @@
 #define HOUR_NS   (60 * MINUTE_NS)
 #define DAY_NS    (24 * HOUR_NS)
 
-/* Use a longer unit if periods would be too many, or shorter than twice the latency limit. */
+/* A period is a minute, an hour or a day. Take the shortest that divides the trace into at most 192
+ * periods and lasts at least twice the longest latency limit. */
 enum { SHORT_PERIODS_MAX = 192, LIMITS_PER_PERIOD_MIN = 2 };
 
 static bool has_dates(const struct trace *trace)
@@ -53,7 +54,7 @@ static void divide(struct periods *periods, const struct point *point, size_t fi
 	}
 }
 
-/* Whether a fixed number of ${consumers} misses an attainable latency limit in any period. */
+/* Whether ${consumers} miss a latency limit in any period in which more consumers could meet it. */
 static bool any_misses(struct periods *periods, const struct point *point, size_t consumers)
 {
 	int64_t *free_ns = estimate_warm_up(point, consumers);
@@ -99,9 +100,9 @@ static double work_left_ns(const struct point *point, const int64_t *free_ns, si
 	return left_ns;
 }
 
-/* Find the fewest consumers for each period. A period starts with the jobs that a fixed pool of
- * `sufficient` consumers would still have. Jobs cannot be abandoned, so when trying fewer
- * consumers, keep those that stay busy longest. */
+/* Bisect for the fewest consumers that meet the limits in each period. A period inherits running
+ * jobs from the previous one; take them from a replay with the full pool (`sufficient`). To try a
+ * smaller pool, remove the consumers that become free first, as busy ones cannot drop jobs. */
 static void find_needs(struct periods *periods, const struct point *point)
 {
 	const size_t all = periods->sufficient;
@@ -119,7 +120,8 @@ static void find_needs(struct periods *periods, const struct point *point)
 			    estimate_serve(point, at->first, at->end, fewer_ns, fewer).ratio > 1;
 			*(missed ? &low : &at->needed) = fewer;
 		}
-		/* Require enough consumers that no extra work is deferred to the next period. */
+		/* A small pool could meet the limit by leaving work to the next period. So require
+		 * enough consumers to do the work that the full pool does within this period. */
 		const double start_ns = i > 0 ? at[-1].end_ns : 0;
 		double work_ns = work_left_ns(point, free_ns, all, start_ns);
 		work_ns += estimate_serve(point, at->first, at->end, free_ns, all).work_ns;
@@ -132,7 +134,8 @@ static void find_needs(struct periods *periods, const struct point *point)
 	free(fewer_ns);
 }
 
-/* Fill in ${periods}, unless the model misses the measured latency by over 10 % of the limit. */
+/* Fill in ${periods} from the queue model, if it can be trusted: its latency for the whole trace
+ * must differ from the measured one by at most 10 % of the `expect` limit. */
 static void fill(struct periods *periods, const struct search_table *table,
                  const struct point *point)
 {

@@ -17,7 +17,8 @@
 /* A search gives up when this many values in its remaining range were tested inconclusively. */
 enum { UNDECIDED_MAX = 3 };
 
-/* Whether the backlog grows in a workload without a buffer, judged by its achieved rate. */
+/* Whether operations pile up in a workload without a buffer. There are no waiting items to count,
+ * so take the scheduled operations that were not completed as the backlog. */
 static bool falls_behind(const struct csv_table *results, size_t row)
 {
 	const double achieved = csv_read_value(results, row, "rate_achieved_ratio");
@@ -26,20 +27,20 @@ static bool falls_behind(const struct csv_table *results, size_t row)
 	return quality_is_growth((1 - achieved) * due, due, QUALITY_STEADY_GROWTH_MAX);
 }
 
-/* Whether a constant rate brings more work than the consumers can do. The backlog then grows
- * without bound, although chance may hide that within the window. */
+/* Whether a constant rate brings more work than the consumers can do. The backlog must then grow in
+ * the long term, even if a short run was lucky and did not show it. */
 static bool exceeds_consumers(const struct factors *factors)
 {
 	const double busy =
 	    units_rate_per_s(factors->rate) * workload_mean_ns(factors->consume_time) / 1e9;
-	/* Only evenly spaced arrivals can be served at a utilisation of exactly 1. */
+	/* At exactly 100 % load, consumers keep up only if arrivals are evenly spaced. */
 	const double margin = factors->arrival == ARRIVAL_POISSON ? -1e-6 : 1e-6;
 	return traits_apply(keys_find(KEY_OF_SCENARIO, "rate"), factors) &&
 	       busy > (double)factors->consumers + margin;
 }
 
-/* Return why the run in ${row} did not sustain its load, or NULL. Leftover items do not count in a
- * closed loop, which fills its buffer at any capacity. */
+/* Return why the run in ${row} did not sustain its load, or NULL. In a closed loop, producers put
+ * as fast as they can, so items left in the buffer are normal and not an overload. */
 static const char *find_overload(const struct csv_table *results, size_t row,
                                  struct probe_result *probe)
 {
@@ -64,8 +65,9 @@ static const char *find_overload(const struct csv_table *results, size_t row,
 	return NULL;
 }
 
-/* Whether a run fails if its backlog exceeds the buffer. A search for `capacity` needs this rule
- * unless `expect` limits put latency or lag, because capacity does not affect item latency. */
+/* Whether to fail a run whose waiting items outnumber the buffer's slots. An item waits equally
+ * long in the buffer or in a blocked put, so in a search for `capacity` any size would pass. The
+ * rule is not needed if `expect` limits put latency or lag (late starts), which reveal blocking. */
 static bool must_fit(const struct scenario *scenario)
 {
 	for (size_t i = 0; i < scenario->expectations.count; i++) {
@@ -91,8 +93,9 @@ static bool is_generator_limited(const struct csv_table *results, size_t row,
 		           csv_read_value(results, row, "enter_p50_ns");
 	const double put_ns = csv_read_value(results, row, "put_mean_ns");
 	const double response_ns = csv_read_value(results, row, "put_response_mean_ns");
-	/* If the buffer were full, items would stay in it for refill_ns (Little's law). Late puts
-	 * with a much shorter stay therefore mean that the producers were too slow. */
+	/* Puts start late (response_ns - put_ns) if the buffer is full or the producers are too
+	 * slow. In a full buffer, an item would stay for refill_ns, the time to put a whole buffer
+	 * of items. If items stay much less, the buffer had room, so blame the producers. */
 	const double refill_ns =
 	    put_ns * (double)(factors->capacity * factors->monitors) / (double)factors->producers;
 	const double stay_ns = csv_read_value(results, row, "item_latency_mean_ns") - response_ns;
@@ -180,8 +183,9 @@ static double miss_of(struct expect_table *expected, const struct probe_result *
 	                              : 1 + fabs(value - bound);
 }
 
-/* Mark the probes that fail by overshooting: for example, too many consumers miss a minimum
- * utilisation. The sign is that the last candidate misses a limit by more than an earlier one. */
+/* Mark the tested values that fail by being too generous: too many consumers miss a minimum
+ * utilisation, for example. Bisection must then try less generous values, not more. This is assumed
+ * if the most generous value misses a limit by clearly more than another value does. */
 static void find_overshoots(struct expect_table *expected, struct probe_result *probes,
                             size_t count)
 {
@@ -209,7 +213,8 @@ static void find_overshoots(struct expect_table *expected, struct probe_result *
 	}
 }
 
-/* Bracket the answer: find the highest-ranked failing probe, and the next passing one above it. */
+/* Find the two tested values that enclose the answer. Scan from the most generous value (such as
+ * the most consumers) to the first that is insufficient, remembering the last that passed. */
 static void find_interval(struct search_answer *answer)
 {
 	for (size_t i = answer->count; i-- > 0 && answer->failing == NULL;) {
@@ -225,8 +230,9 @@ static void find_interval(struct search_answer *answer)
 	}
 }
 
-/* Choose the next rank to test between ${low} and ${high}. The initial estimate is usually close,
- * so prefer a rank that lies outside the tested range by at most twice that range's width. */
+/* Choose the next candidate index between ${low} and ${high}. The first tests came from an estimate
+ * that is usually close, so try to stay near them: after testing 20 and 21, bisect only within
+ * 16..25. If that has no candidate, bisect the whole range. */
 static bool find_probe(const struct search_answer *answer, int64_t low, int64_t high,
                        struct point *next)
 {
@@ -238,8 +244,9 @@ static bool find_probe(const struct search_answer *answer, int64_t low, int64_t 
 	       matrix_probe_between(answer->first, low, high, next);
 }
 
-/* Set ${answer}->next. Inconclusive probes split the remaining range into gaps. Bisect the gap next
- * to the passing probe, which can improve the answer, or failing that the widest gap. */
+/* Choose the next value to test. An inconclusive test does not tell which half to discard, so
+ * several untested gaps may remain. Prefer the gap next to the best passing value, which can
+ * improve the answer. If there is none, bisect the widest gap. */
 static void choose_next(struct search_answer *answer)
 {
 	const int64_t end = rank_or(
@@ -293,7 +300,8 @@ bool search_table_is_unmet(const struct search_answer *answer)
 	return answer->passing == NULL && !(answer->failing == NULL && answer->probes->unsupported);
 }
 
-/* For comparison, make the passing probe report the limit that the failing probe breaks. */
+/* The report shows the values on both sides of the answer. Make the passing one quote the `expect`
+ * condition that the failing one breaks, so that their numbers are comparable. */
 static void align_verdicts(struct search_table *table, const struct search_answer *answer)
 {
 	if (answer->passing == NULL || answer->failing == NULL ||

@@ -17,13 +17,13 @@ struct probe_result {
 	enum probe_outcome outcome;
 	const char *overload; /* why the load was not sustained, or NULL */
 	bool generator;       /* the workers could not offer the load */
-	const char *cut_by;   /* "drain" or "max_lag", if only that key makes the probe fail */
+	const char *cut_by;   /* the timeout ("drain" or "max_lag") that alone caused failure */
 	double overflow;      /* the peak number of items that did not fit into the buffers */
 	bool overshoots;   /* the value fails by being too generous, such as too many consumers */
 	const char *error; /* why the probe is undecided */
 	bool unsupported;
-	/* The verdict to report: on the first unmet condition or, if all are met, on the condition
-	 * that the nearest failing probe misses, or else on the first condition. */
+	/* The `expect` result to show: that of the first unmet condition, or of the first condition
+	 * if all are met. The search's answer shows the one that its failing neighbour misses. */
 	struct expect_verdict verdict;
 };
 
@@ -32,10 +32,10 @@ struct search_answer {
 	const struct point *first;
 	const struct probe_result *probes;
 	size_t count;
-	/* The closest probes on either side of the answer; NULL if a side has none. */
+	/* The tested values just on either side of the answer; NULL if a side has none. */
 	const struct probe_result *failing, *passing;
 	const struct probe_result *undecided;    /* between those two, nearest `passing`; or NULL */
-	const struct probe_result *overshooting; /* the first probe that overshoots, or NULL */
+	const struct probe_result *overshooting; /* the first to fail as too generous, or NULL */
 	int64_t next;        /* the rank to probe next; -1: the search has ended */
 	int64_t probes_left; /* the maximum number of further probes */
 };
@@ -54,7 +54,7 @@ bool search_table_applies(const struct suite *suite);
  * search_table_free() whatever is returned. Errors: ENOMEM. */
 int search_table_make(const struct run_set *results, struct search_table *table);
 
-/* Whether no value passed, unless the reason is that the engine does not support the scenario. */
+/* Whether the search failed: no value passed. An unsupported scenario is not a failure. */
 bool search_table_is_unmet(const struct search_answer *answer);
 
 void search_table_free(struct search_table *table);

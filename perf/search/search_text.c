@@ -93,7 +93,8 @@ static const char *setting_of(const struct search_answer *answer, const struct p
 	return text;
 }
 
-/* Whether the load generator limited the search, and the searched key cannot remedy that. */
+/* Whether the failing value failed only because the workers could not generate the load. False in a
+ * search for a key such as `producers`, where that is the very limit being sought. */
 static bool blames_generator(const struct search_answer *answer)
 {
 	const char *key = answer->first->scenario->search.key->name;
@@ -141,7 +142,6 @@ void search_text_answer(const struct search_answer *answer, char text[SEARCH_TEX
 	add_answer(answer, false, text);
 }
 
-/* What ${probe} measured, or how it was overloaded. */
 static const char *evidence_of(const struct probe_result *probe, char text[SEARCH_TEXT_BYTES])
 {
 	const struct expect_verdict *verdict = &probe->verdict;

@@ -23,7 +23,6 @@ const char *search_text_outcome(const struct probe_result *probe);
 void search_text_name(const struct point *probe, char text[SEARCH_TEXT_BYTES]);
 void search_text_candidate(const struct point *probe, int64_t rank, char text[SEARCH_TEXT_BYTES]);
 
-/* Fill the empty table ${probes} with a row for each probe. */
 void search_text_probes(const struct search_table *table, struct text_table *probes);
 
 /* Write search.csv if there is a search. Errors: any errno value, with a message in ${error}. */

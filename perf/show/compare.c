@@ -91,8 +91,8 @@ static int choose_one_build(const struct compare_request *request, const struct 
 	return code;
 }
 
-/* Read the noise floor, unless it is disabled or was measured on another machine. Returns -1 if
- * there was no error, and otherwise the exit code. */
+/* Read the file of this machine's normal run-to-run variation, unless it is disabled or is from
+ * another machine. Returns -1 if there was no error, and otherwise the exit code. */
 static int read_noise(const struct compare_request *request, const struct comparison_side *new,
                       struct noise *noise)
 {
@@ -145,8 +145,9 @@ static void present(const struct compare_request *request, const char *dir)
 	findings_free(&findings);
 }
 
-/* Create a by-KEY directory, so that `compare --by` does not overwrite a comparison of builds. Link
- * the manifest for the chart's caption. If mkdir fails, writing the CSV reports the error. */
+/* Create a by-KEY directory, so that `compare --by` does not overwrite a comparison of builds. The
+ * chart takes its caption from the run's manifest, so link that file into the directory. A failed
+ * mkdir is reported later, when the CSV cannot be written. */
 static const char *make_by_dir(const struct compare_request *request, const char *parent,
                                char dir[PATH_MAX])
 {
@@ -211,7 +212,8 @@ static int exit_code_of(const struct compare_request *request, const struct comp
 		return EXIT_CODE_UNMET;
 	if (comparison->sensitive == 0 && comparison->too_few > 0)
 		return report_few_runs(request, comparison);
-	/* Two searches may test disjoint values. That is no error: their answers are comparable. */
+	/* Two searches may have tested different values, leaving no runs to pair up. That is not an
+	 * error, because their final answers can still be compared. */
 	if (comparison->count == (request->rules.by.key != NULL ? verdicts[VERDICT_MISSING] : 0) &&
 	    search_table_applies(comparison->base.set->plan))
 		return request->strict ? EXIT_CODE_INCONCLUSIVE : EXIT_CODE_GOOD;
@@ -232,7 +234,6 @@ static void add_base_searches(struct findings *findings, const struct run_set *b
 	search_table_free(&searches);
 }
 
-/* Print the findings, and also the full table if the user gave --by or --metric. */
 static void print_text(const struct compare_request *request, const struct comparison *comparison,
                        struct findings *findings)
 {

@@ -24,7 +24,6 @@ struct compare_request {
 	const char *paths[2]; /* base and new; with only one path, compare within it */
 };
 
-/* Return a request with the default rules and no paths. */
 struct compare_request compare_request_of(const char *program);
 
 /* Compare, and print the verdicts on stdout and any error on stderr. Returns the exit code. */

@@ -31,7 +31,7 @@ bool show_faults(const struct run_set *results, bool for_people, struct text_tab
 	struct job_grid grid;
 	char name[POINT_NAME_BYTES];
 	table->failed = job_grid_init(&grid, results) != 0;
-	/* allow splitting a table of more than three faults */
+	/* With more than three faults, let a wide table wrap, repeating its first column. */
 	table->keys = grid.column_count > 3;
 	table->roomy = true;
 	text_table_heading(table, "configuration", true);

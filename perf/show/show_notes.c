@@ -58,8 +58,8 @@ size_t show_notes_findings(const struct findings *findings, enum show_part part,
 }
 
 /* Format the value of ${key} in the scenario ${scope}, from resolved.ini or else the CSV columns.
- * ${text} is "" if the key varies, is unused or has its default value. Defaults are shown only for
- * the engine, the rate and the sizes. */
+ * ${text} is "" if the key varies, is unused or has its default value. The engine, rate, capacity
+ * and numbers of workers and items are shown even at their defaults. */
 static void print_setting(const struct run_set *results, const struct run_set_scope *scope,
                           const struct key *key, char text[POINT_NAME_BYTES])
 {
@@ -93,7 +93,8 @@ static void print_setting(const struct run_set *results, const struct run_set_sc
 	}
 }
 
-/* Append ${scope}'s settings: if ${shared}, those common to all scenarios, and else the others. */
+/* Append the settings of the scenario ${scope} to ${text}. If ${shared}, list only those that are
+ * equal in all scenarios; otherwise list only the rest. */
 static void list_settings(const struct run_set *results, const struct run_set_scope *scope,
                           bool shared, factor_set shown, char text[FINDING_BYTES])
 {

@@ -7,7 +7,6 @@
 #include "perf/base/text_table.h"
 #include "perf/findings/findings.h"
 
-/* Print ${text} as one paragraph, escaped for ${format}. */
 void show_notes_paragraph(const char *text, enum text_table_format format, FILE *out);
 
 enum show_part {

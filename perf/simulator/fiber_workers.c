@@ -62,7 +62,8 @@ static void work(void *context)
 	set_state(worker, failure == 0 ? ENDED : FAILED);
 }
 
-/* Timer callback: once a phase of the run has started, pass its end times to the cost model. */
+/* Timer callback. Once the workers have started a phase, tell the model when to stop measuring the
+ * server's utilisation, and when calls stop taking simulated time. */
 static void follow_phase(void *context)
 {
 	struct workers *workers = context;
@@ -126,7 +127,7 @@ int workers_await_ready(struct workers *workers, int64_t timeout_ns)
 {
 	const struct window *window = workers->plan.context;
 	const int64_t deadline_ns = virtual_now_ns() + timeout_ns;
-	if (window->rounds != NULL) /* being called means that the current round is over */
+	if (window->rounds != NULL) /* a run with faults calls this when a round has ended */
 		model_end_phase();
 	while (workers->in_state[WORKING] > 0 && workers_check(workers) == 0) {
 		if (!virtual_step(deadline_ns))
@@ -208,7 +209,7 @@ const char *workers_late(const struct workers *workers)
 	return name;
 }
 
-/* Pending events may refer to the workers, but never fire: virtual time does not advance again. */
+/* Timers may still point to the workers. That is safe: the simulation is over, so none fires. */
 void workers_free(struct workers **workers)
 {
 	free(*workers);

@@ -1,5 +1,6 @@
-/* heap_storage.c: keeps ring buffers on the heap until exit, as simulated workers share a process.
- * Replaces buffer/storage_shared_memory.c, which needs a descriptor and a mapping per worker. */
+/* heap_storage.c: the simulator's replacement for buffer/storage_shared_memory.c. Simulated workers
+ * share one process, so ring buffers can live on the heap, until exit. That saves a descriptor and
+ * a mapping per worker. */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>

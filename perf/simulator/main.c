@@ -13,7 +13,7 @@
 #include "perf/worker/window.h"
 #include "model.h"
 
-/* Send a progress report unless the socket is full. It is too short to be sent partially. */
+/* Send a progress report, or drop it if the socket is full. So small a send is never partial. */
 static void report_progress(void *unused, const struct run_view *view)
 {
 	static struct simulator_progress progress;

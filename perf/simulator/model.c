@@ -21,7 +21,7 @@ static struct distribution_random jitter;
 static bool charged;
 static struct virtual_timer charge_end;
 
-/* Measures the server's utilisation, excluding the time in which workers wind down a phase. */
+/* The server's busy time, counted only up to each phase's planned end, when the load falls off. */
 static struct {
 	struct virtual_timer end;
 	bool running;

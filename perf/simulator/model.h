@@ -7,9 +7,9 @@
 /* Start the simulated server; keeps ${run}. Operations take no time until model_charge_until(). */
 void model_begin(const struct run *run);
 
-/* Make operations take simulated time from now until ${until_ns}. Setup and shutdown take none:
- * otherwise thousands of workers connecting or closing at once would time out, and emptying a long
- * entry queue would take a quadratic number of heartbeats. */
+/* Make operations take simulated time from now until ${until_ns}. At other times they are instant.
+ * Otherwise thousands of workers that connect or close at once would time out. Also, while N queued
+ * workers finish one by one, the rest would send on the order of N^2 heartbeats. */
 void model_charge_until(int64_t until_ns);
 
 /* Measure the server's utilisation from now until ${end_ns} or model_end_phase(). */
@@ -19,8 +19,8 @@ void model_end_phase(void);
 /* Make the running worker spend the simulated time of one call. Returns ${result} unchanged. */
 int model_charge_call(int result);
 
-/* The server's counters, as in server_status.h. The harness reads them at the end of the measured
- * phase, so both also set the run's server_busy_ratio. */
+/* Read the simulated server's counters (see server_status.h). Both functions are called when the
+ * measurement ends, so they also store the server's utilisation in the run's result. */
 int model_messages(const char *endpoint, struct engine_messages *messages);
 void model_events(struct server_events *events);
 

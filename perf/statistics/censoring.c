@@ -5,8 +5,9 @@
 
 #include "statistics.h"
 
-/* A closed loop normally ends with items left in its buffer. They indicate a stall only if they
- * exceed this share of all items, or this multiple of the longest delivered item's latency. */
+/* A closed-loop run normally ends with some items still in its buffer. Treat that as a stall only
+ * if they are over 10 % of all items, or if one has waited over twice as long as the slowest
+ * delivered item. */
 static const double leftover_share_max = 0.1;
 static const double leftover_age_max = 2;
 
@@ -22,7 +23,7 @@ void censoring_merge(struct censoring *censoring, const struct censoring *other)
 	censoring->omitted += other->omitted;
 }
 
-/* The upper end of the bucket that holds the value of ${rank}, counted from 1. */
+/* Return the upper bound of the bucket that holds the ${rank}th smallest value (from 1). */
 static double bucket_end_ns(const struct histogram *histogram, double rank)
 {
 	size_t bucket = 0;
@@ -53,7 +54,9 @@ double censoring_ceiling_ns(const struct censoring *censoring, const struct hist
 	const double rank = statistics_rank(count + censoring->omitted, quantile);
 	if (censoring->leftovers)
 		return rank <= finished ? 0 : INFINITY;
-	/* At worst, each unfinished value recorded below the percentile really lies above it. */
+	/* An unfinished operation is recorded with its time so far, at least youngest_ns. If that
+	 * may be below the percentile, assume the worst: all of them really belong above it, which
+	 * moves the percentile up by `counted` positions. */
 	double ceiling_ns = bucket_end_ns(histogram, rank);
 	if (ceiling_ns > censoring->youngest_ns)
 		ceiling_ns = bucket_end_ns(histogram, rank + censoring->counted);

@@ -1,10 +1,6 @@
-/*
- * censoring.h: bounds the error that censored values cause. A value is censored if its operation or
- * item was skipped or did not finish, so that only a lower bound on it is known. Pure.
- *
- * A figure is either exact or a lower bound. Its ceiling says which: 0 if it is exact, and
- * otherwise the highest value that it could have, which may be INFINITY.
- */
+/* censoring.h: bounds the error that censored values cause. A latency is censored if its operation
+ * was skipped or did not finish, so that only a lower bound is known. The "ceiling" of a statistic
+ * is the highest value that it could have (perhaps INFINITY), or 0 if it is exact. Pure. */
 #ifndef PERF_CENSORING_H
 #define PERF_CENSORING_H
 
@@ -18,7 +14,6 @@ struct censoring {
 	bool leftovers;     /* the counted values are items left in a closed loop's buffer */
 };
 
-/* Add the censored values of another run to ${censoring}. */
 void censoring_merge(struct censoring *censoring, const struct censoring *other);
 
 /* Return the highest value that ${quantile} could really have, or 0 if censoring cannot change its

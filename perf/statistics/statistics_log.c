@@ -30,7 +30,8 @@ struct statistics_shift statistics_shift(const double *base, size_t base_count, 
 	return shift;
 }
 
-/* Sum the squared deviations of log(${inner}), counting both end values twice (winsorising). */
+/* Sum the squared deviations of the logarithms. ${inner} is a sorted sample without its minimum and
+ * maximum; each of those is replaced by a copy of its neighbour (winsorising). */
 static double winsorised_squares(const double *inner, size_t count)
 {
 	double squares = 0.0;

@@ -17,7 +17,7 @@ struct warnings {
 void warning_print(struct warnings *warnings, struct place place, const char *advice,
                    const char *format, ...) __attribute__((format(printf, 4, 5)));
 
-/* Print the warnings of rules_table.h for the points of ${scenario}: one for each rule and key. */
+/* Warn about the rules of rules_table.h that ${scenario} violates, once per rule and key. */
 void warning_print_rules(struct warnings *warnings, const struct matrix *matrix,
                          const struct scenario *scenario);
 

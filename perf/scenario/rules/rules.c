@@ -23,14 +23,15 @@
 #include "perf/statistics/statistics.h"
 #include "perf/trace/trace_shape.h"
 
-/* The shortest lease, in round trips. A client that reconnects needs a reply within a quarter of
- * its lease; the fifth round trip is the margin for scheduling. */
+/* The minimum lease, in round trips. A reconnecting client waits only a quarter of its lease for a
+ * reply, so the lease must last 4 round trips. The fifth allows for scheduling delays. */
 enum { LEASE_TRIPS = 5 };
 
 /* Limits on `rtt`: the HELLO reply times out after 1 s, and an encrypted handshake after 2 s. */
 enum { RTT_MAX_MS = 800, ENCRYPTED_RTT_MAX_MS = 600 };
 
-/* The library raises the tenure (a cached lock's time slice) to at least rtt / RTT_PER_TENURE. */
+/* A client may keep a cached lock for a time (`tenure`) while others wait. The library raises a
+ * nonzero tenure to at least the round-trip time divided by this number. */
 enum { RTT_PER_TENURE = 4 };
 
 #define SIMULATED_FAULTS (1U << FAULT_CONTROL | 1U << FAULT_KILL | 1U << FAULT_CUT)
@@ -88,7 +89,6 @@ static enum fault_kind first_fault(fault_set faults)
 	return (enum fault_kind)__builtin_ctz(faults);
 }
 
-/* The names of all faults in ${scenario} that affect the server, joined by "+". */
 static struct text server_faults(const struct scenario *scenario)
 {
 	const struct axis *axis = axis_of(scenario, "faults");
@@ -112,7 +112,8 @@ static bool has_server_options(const struct factors *run)
 	       strpbrk(run->server + strlen("tcp://"), separators) != NULL;
 }
 
-/* Return the first non-default `link` value whose encryption differs from ${run}'s, or NULL. */
+/* An existing server's endpoint decides the encryption, whatever the key `link` requests. Return
+ * the first non-default `link` value that is overruled in this way, or NULL. */
 static const char *ignored_link(const struct scenario *scenario, const struct factors *run)
 {
 	const struct axis *links = axis_of(scenario, "link");
@@ -142,8 +143,8 @@ static bool has_cpus(const char *text)
 	return true;
 }
 
-/* A lower bound on the sum of ${count} work times. The sum of 100 or more exponential times is
- * below half of its mean with a probability under 1e-8. */
+/* Return a lower bound on the sum of ${count} draws from the distribution ${work_time}. For 100 or
+ * more draws, half the expected sum is safe: exponential draws fall below it with p < 1e-8. */
 static double min_work_ns(const char *work_time, int64_t count)
 {
 	struct distribution work;
@@ -190,7 +191,6 @@ static const char *overlong_work(const struct factors *run)
 	return NULL;
 }
 
-/* A summary of the rate profile of an open-loop run. */
 struct load {
 	int64_t length_ns;
 	bool repeats, is_constant;
@@ -219,7 +219,7 @@ static bool performs(const struct factors *run, enum operation operation)
 		if (workload_operation(role) == operation && workload_count(run, role) > 0)
 			return true;
 	}
-	/* no role lists exits, but other operations include them */
+	/* Exits are in no role's list of operations, but occur as part of the listed ones. */
 	return operation == OPERATION_EXIT;
 }
 
@@ -237,7 +237,6 @@ static int64_t max_samples(const struct rule_input *input)
 	return (int64_t)ceil(arrivals + (run->arrival == ARRIVAL_POISSON ? 4 * sqrt(arrivals) : 0));
 }
 
-/* The details of a violated rule from rules_table.h. */
 struct rule {
 	const char *key, *message, *advice;
 	double severity;

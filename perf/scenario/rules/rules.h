@@ -22,7 +22,7 @@ enum consequence {
 
 /* The run settings to check. For the rules in RULES_NO_RESULT, only `factors` must be set. */
 struct rule_input {
-	const struct factors *factors; /* after matrix_settle(), except for RULE_INVALID */
+	const struct factors *factors; /* unused keys are reset, except for RULE_INVALID */
 	const struct scenario *scenario;
 	/* Only for RULE_WARNING: */
 	const char *title;

@@ -35,8 +35,8 @@ RULE(INVALID, "max_repetitions",
      HAS(TARGET) && run->max_repetitions > 0 && run->max_repetitions < run->repetitions,
      TEXT("max_repetitions = %s is less than repetitions = %s", VALUE("max_repetitions"),
           VALUE("repetitions")));
-/* Reject a size above the clock's limit, unless the scenario sweeps both clocks: a later rule then
- * marks only the oversized runs as unsupported. */
+/* The real and the virtual clock have different size limits. If the scenario uses both, a size may
+ * be valid for one, so accept the file; a later rule marks the other's runs as unsupported. */
 RULE(INVALID, oversized, oversized != NULL && scenario_axis(scenario, "clock")->value_count == 1,
      describe_size_limit(oversized).chars);
 
@@ -211,7 +211,7 @@ RULE(TIMES_OUT, "timeout", HAS(COUNTED) && bottleneck(run).min_ns > (double)time
           "scenario's timeout key or reduce items",
           EXACT_TIME(run->timeout_ns), bottleneck(run).key, TIME(bottleneck(run).min_ns)));
 
-/* Warnings about one combination of values. heed.c warns about settings that no run uses. */
+/* Warnings about a single run's settings. Those about keys that no run uses are in heed.c. */
 RULE(WARNING, "faults", HAS(INJECTS) && !APPLIES("faults"),
      TEXT("faults is ignored: scenario %s has runs in which no fault is injected", name),
      TEXT("It requires %s. Change the scenario, or set `faults = none`.",

@@ -1,7 +1,5 @@
-/*
- * lookalike.h: replaces Unicode characters that resemble ASCII ones. Word processors, web pages and
- * non-Latin keyboards produce them: no-break spaces, the dash in 0–3, full-width digits. Pure.
- */
+/* lookalike.h: replaces Unicode characters that resemble ASCII ones. Word processors, web pages and
+ * non-Latin keyboards produce them: no-break spaces, the dash in 0–3, full-width digits. Pure. */
 #ifndef PERF_LOOKALIKE_H
 #define PERF_LOOKALIKE_H
 

@@ -21,7 +21,6 @@ static bool normalise(char *text)
 	return true;
 }
 
-/* Append advice on number separators to the error message for the invalid ${text}. */
 static int advise(const struct key *key, const char *text, char wrong[KEYS_SENTENCE_BYTES])
 {
 	char advice[KEYS_SENTENCE_BYTES];

@@ -98,7 +98,8 @@ static void raise_default(struct scenario *scenario, const char *name, int64_t m
 		axis->values->number = MAX(axis->values->number, MIN(min_ns, DISTRIBUTION_MAX_NS));
 }
 
-/* Allow 10 times the latency limit, as single waits may far exceed a percentile or a mean. */
+/* Use 10 times the longest latency limit or work time. A limit on a percentile or a mean allows
+ * single operations to take much longer, and those must not time out. */
 void search_raise_defaults(struct scenario *scenario)
 {
 	if (scenario->search.key == NULL || scenario->trace != NULL ||
@@ -125,7 +126,8 @@ int64_t search_count(const struct scenario *scenario)
 	return count;
 }
 
-/* Convert a rank (0 is the best candidate) to an index into the ascending values, or back. */
+/* Convert between an index into the ascending values and a rank, which counts from the most
+ * desirable value. For `search = highest`, the two run in opposite directions. */
 static int64_t flip_rank(const struct scenario *scenario, int64_t index)
 {
 	return scenario->search.highest ? search_count(scenario) - 1 - index : index;

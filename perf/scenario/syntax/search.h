@@ -1,6 +1,6 @@
-/* search.h: the setting `search = lowest KEY` or `highest KEY`. The values listed for KEY are the
- * candidates. They are numbered by rank: rank 0 is the best possible answer (the lowest or highest
- * value), and higher ranks are assumed to meet the limits more easily. Pure. */
+/* search.h: the setting `search = lowest KEY` or `highest KEY`, which bisects KEY's listed values
+ * (the candidates) for the best one that meets `expect`. A rank numbers them from the best: with
+ * `lowest consumers` of 1..8, rank 0 is 1 consumer. Higher ranks should pass more easily. Pure. */
 #ifndef PERF_SEARCH_H
 #define PERF_SEARCH_H
 
@@ -17,11 +17,10 @@ struct search {
 /* Parse ${text} into ${search}->key and ->highest. Errors: EINVAL, with a message in ${wrong}. */
 int search_read(const char *text, struct search *search, char wrong[KEYS_SENTENCE_BYTES]);
 
-/* "lowest" or "highest". */
 const char *search_direction(const struct search *search);
 
-/* Check that the searched key has candidates, and that no other axis is too long to be swept.
- * Errors: EINVAL, with a message in ${wrong} and the setting to correct in *${place}. */
+/* Check that the searched key's values can be bisected, and that no other key has too many to run
+ * them all. Errors: EINVAL, with a message in ${wrong} and its source location in *${place}. */
 int search_check(const struct scenario *scenario, struct place *place,
                  char wrong[KEYS_SENTENCE_BYTES]);
 
@@ -33,11 +32,13 @@ struct search_limits {
 };
 struct search_limits search_limits(const struct scenario *scenario);
 
-/* Whether a latency limit is at least as long as the whole trace, which then acts as one burst. */
+/* Whether a latency limit is at least as long as the whole trace, such as 1 h for a 10 min trace.
+ * Jobs may then wait until all have arrived, so a growing backlog is not a failure. */
 bool search_is_one_burst(const struct scenario *scenario, const struct factors *factors,
                          double duration_ns);
 
-/* In a search without a trace, raise the defaults of drain and max_lag above the latency limits. */
+/* In a search without a trace, raise the default timeouts `drain` and `max_lag`, so that they do
+ * not abandon operations that the latency limits in `expect` would allow. */
 void search_raise_defaults(struct scenario *scenario);
 
 int64_t search_count(const struct scenario *scenario);

@@ -34,7 +34,6 @@ static bool find(const char *pattern, const char *text, char number[NUMBER_BYTES
 	return found;
 }
 
-/* Copy ${number} to ${text}, replacing each character of ${marks} with ${replacement}. */
 static void respell(const char *number, const char *marks, const char *replacement,
                     char text[2 * NUMBER_BYTES])
 {

@@ -1,7 +1,5 @@
-/*
- * separator.h: detects numbers that have a thousands separator or a decimal comma. Scenario files
- * allow neither: a comma separates list elements, and a dot is the decimal point. Pure.
- */
+/* separator.h: detects numbers that have a thousands separator or a decimal comma. Scenario files
+ * allow neither: a comma separates list elements, and a dot is the decimal point. Pure. */
 #ifndef PERF_SEPARATOR_H
 #define PERF_SEPARATOR_H
 

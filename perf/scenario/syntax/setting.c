@@ -3,7 +3,7 @@
 
 bool setting_all_listed(const struct scenario *scenario)
 {
-	/* Test only the keys that every version has written to resolved.ini. */
+	/* An older resolved.ini lacks newer keys, so test only those all versions write. */
 	static const char *const names[] = {
 		"engine",         "producers",    "consumers",   "items",       "capacity",
 		"payload",        "exit",         "transport",   "storage",     "poll_interval",

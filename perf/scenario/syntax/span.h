@@ -12,7 +12,6 @@ struct span {
 
 bool span_is_blank(char c);
 
-/* Whether ${c} is ';' or '#'. */
 bool span_opens_comment(char c);
 
 struct span span_trim(struct span span);

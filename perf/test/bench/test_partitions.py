@@ -33,7 +33,8 @@ def descendants(ancestor):
 
 def test_guarantees_hold_under_faults():
     require_namespaces()
-    # Omit the fault "split": it waits for a lease to expire, but a server that is starved of CPU keeps extending leases.
+    # Omit the fault "split". It ends only when a client's lease expires, and a server that is starved of CPU extends its leases,
+    # so on a busy machine the test could time out.
     result = subprocess.run([*COMMAND, "--repetitions", "1", "--faults", "both-leaders,cut-etcd,delete-key"],
                             stdout=subprocess.PIPE, text=True)
     true(result.returncode == 0 and result.stdout.endswith("\n7 passed, 0 failed\n"), result.stdout)

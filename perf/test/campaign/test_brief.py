@@ -48,8 +48,8 @@ def shown(place):
 
 
 def test_make_bench_prints_at_most_35_lines():
-    """Only the quality warnings and the number of progress lines depend on the machine. Substitute those of a busy machine, to
-    test the longest output."""
+    """The output's length depends on the machine only through the quality warnings and the progress lines. Test the worst case by
+    replacing both with what a busy machine would print."""
     with Place("") as place:
         printed = subprocess.run([PROGRAM, "run", "--brief", "--repetitions", "1", "-o", place.results, "configs/original.ini"],
                                  cwd=ROOT, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=True).stdout
@@ -60,7 +60,7 @@ def test_make_bench_prints_at_most_35_lines():
         answer = shown(place)
         assert all(part in answer for part in ("\nPASS ", "\n8x8 * ", "\nsteal: ", "\nload: ", "\nquota: ")), answer
         assert max(map(len, answer.splitlines())) <= 80, answer
-        progress = 3 * "progress\n" + re.sub(r".*original: \d of 6 runs\n", "", before)  # as many as a 150 s run prints
+        progress = 3 * "progress\n" + re.sub(r".*original: \d of 6 runs\n", "", before)  # a 150 s run prints three
         output = progress + answer + paths + "next (from the Makefile)\n"
         assert len(output.splitlines()) <= 35, output
         listed = dict(line.split() for line in paths.splitlines() if line)

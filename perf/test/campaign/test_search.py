@@ -155,7 +155,8 @@ def test_an_interrupted_search_resumes():
     whole = lead(run(BURST + "repetitions = 3").stdout)
     runs = len(read())
     LATEST.unlink()
-    # The harness blocks when its progress lines have filled the pipe, so it cannot finish before the signal.
+    # The search must still be running when SIGINT arrives. Give it a nearly full pipe as stderr, so that it blocks after a few
+    # progress lines.
     reader, writer = os.pipe()
     os.write(writer, b"\n" * (fcntl.fcntl(writer, fcntl.F_SETPIPE_SZ, 4096) - 600))
     with subprocess.Popen([PROGRAM, "run", "a.ini", "--no-plots"], cwd=folder, stdout=subprocess.PIPE, stderr=writer) as harness:

@@ -141,7 +141,7 @@ def test_the_timeline_counts_broadcasts_and_draws_every_median():
 
 
 def test_a_key_that_follows_an_axis_does_not_split_a_heat_map():
-    plot(results("open"), "heatmap")  # `exit` applies only to storage = variables
+    plot(results("open"), "heatmap")  # `exit` changes only along with `storage`, so it must not get separate maps
     same(len(column("heatmap", 0, "x")), 4)
 
 

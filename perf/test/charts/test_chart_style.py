@@ -180,7 +180,7 @@ def test_linear_panels_share_a_scale_unless_that_would_flatten_one():
 
 
 def engine_results(name, scenarios, rates=(100, 200)):
-    """Write results in which each scenario ran on dmonitor, with lending, and on Redis."""
+    """Write results in which each scenario ran on dmonitor with lock caching (lend = yes), and on Redis."""
     quoted = ('"' + scenario.replace('"', '""') + '"' for scenario in scenarios)
     return make_results(name, runs="scenario,point_id,status,workload,processes,exit_mode,engine,lend,ops_per_second\n" + "".join(
         f"{scenario},m{i},ok,lock,2,async,monitor,yes,{rates[0]}\n{scenario},r{i},ok,lock,2,async,redis,,{rates[1]}\n"

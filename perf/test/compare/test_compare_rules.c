@@ -86,8 +86,9 @@ static void every_test_is_corrected_for_the_number_of_rows(void **state)
 	assert_true(fabs(all.p_trimmed / one.p_trimmed - POINTS) < 1e-9);
 }
 
-/* The suite-wide test tolerates a factor of 1.15 as machine drift. With this much noise, a factor
- * of 1.3 differs significantly from 1 but not from 1.15, so it must not count as a change. */
+/* A machine's speed drifts, so the test across all benchmarks ignores a common factor of up to
+ * 1.15. With this much noise, a factor of 1.3 cannot be told from 1.15, so it must not count as a
+ * change, although it clearly differs from 1. */
 static void the_test_of_all_points_allows_for_drift(void **state)
 {
 	(void)state;

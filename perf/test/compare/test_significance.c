@@ -80,7 +80,7 @@ static double draw(enum noise noise, size_t point)
 		return exp(0.08 * normal / sqrt(-log(uniform())));
 	case BIMODAL:
 		return (uniform() < 0.5 ? 1.0 : 1.6) * exp(0.01 * normal);
-	default: /* every third point is noisy, and the quiet majority conceals that */
+	default: /* every third benchmark is far noisier than the others would suggest */
 		return exp((point % 3 == 0 ? 0.4 : 0.02) * normal);
 	}
 }

@@ -261,7 +261,9 @@ static void check_lost_and_surplus_slots(void)
 
 static void check_engine(void **state)
 {
-	/* Use "strict" except for NATS, because with "process" Redis may delay its writes. */
+	/* Items must survive a server crash. Redis needs "strict" for that, because with "process"
+	 * it may delay its writes. NATS uses "process": it supports "strict" only from version
+	 * 2.10. */
 	const char *const arguments[] = { "--durability",
 		                          *(int *)*state == ENGINE_NATS ? "process" : "strict",
 		                          NULL };

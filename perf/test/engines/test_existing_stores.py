@@ -156,8 +156,8 @@ def test_zookeeper():
         finish(start("zookeeper", f"{port}/read-only", "items = 1\n"), "not supported", "authentication")
         finish(start("zookeeper", port, "items = 1\nlease = 1 s\n"), "not supported", "lease = 4000 ms")
         finish(start("zookeeper", port, "items = 1\npayload = 1 MiB\n"), "not supported", "jute.maxbuffer")
-        # Use up the connection limit first. ZooKeeper counts connections with a delay, so a burst of workers alone might all get
-        # in.
+        # The workers must be refused for exceeding ZooKeeper's connection limit. It counts connections with a delay, so workers
+        # that connect at once might all be accepted. Therefore fill the limit with other connections first.
         with contextlib.ExitStack() as others:
             until(lambda: others.enter_context(socket.create_connection(("127.0.0.1", port))) and not nodes(), "it is full")
             finish(start("zookeeper", port, "items = 1\nconsumers = 17\n"), "not supported", "maxClientCnxns")

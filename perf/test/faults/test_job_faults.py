@@ -56,7 +56,8 @@ REPEATS = """
 
 
 def test_counts_match_the_diary_when_connections_and_the_server_fail():
-    """No worker is killed, so every delivery is a finished job."""
+    """The engine logs each put and get in a diary file. No worker is killed here, so each logged get is a finished job, and the
+    diary gives the true numbers of lost and repeated jobs."""
     for keys, column in (("faults = cut; ack = yes; engine_options = diary=diary", "jobs_repeated"),
                          ("faults = server; engine_options = diary=diary late=0.05", "jobs_lost")):
         row, = run(LOAD + keys)

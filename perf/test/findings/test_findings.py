@@ -141,7 +141,9 @@ def test_a_gain_that_levels_off_names_the_value():
     true("capacity = 16 is" in text and "above 16 bring no" in text, text)
     text = lead(plant(keys, lambda row: int(row["capacity"]) ** 0.25))
     true("capacity = 256 is" in text and "bring no" not in text, text)
-    last = {"1": 4.5, "2": 2}  # the speeds at capacity 256; their geometric mean, 3, looks like a plateau
+    # The speeds at capacity 256, by number of producers. One rises from 3 and the other falls, but their geometric mean stays 3.
+    # That must not be reported as a plateau.
+    last = {"1": 4.5, "2": 2}
     text = lead(plant(keys, lambda row: {"1": 1, "256": last[row["producers"]]}.get(row["capacity"], 3)))
     true("bring no" not in text, text)
 
