@@ -12,7 +12,8 @@
 #include "monitor/base/clock.h"
 #include "monitor/wire/zmtp.h"
 
-/* The most plaintext that is encrypted at once, and the largest output buffer kept while idle. */
+/* SEAL_BYTES: the most plaintext encrypted at once. IDLE_BUFFER_BYTES: the largest output buffer
+ * that an idle connection keeps. */
 enum { SEAL_BYTES = 256 << 10, IDLE_BUFFER_BYTES = 512 };
 
 /* ----- The BIO ----- */
@@ -154,7 +155,7 @@ static const char *rejection(const struct dmonitor_tls *tls, int alert)
 	case SSL_AD_CERTIFICATE_REQUIRED:
 		return "the crypto policy of one side does not permit its type of key";
 	case SSL_AD_UNKNOWN_CA:
-	case SSL_AD_DECRYPT_ERROR: /* our issuer only shares its name with a trusted CA */
+	case SSL_AD_DECRYPT_ERROR: /* the peer trusts a different CA with our CA's name */
 		return dmonitor_openssl_verdict(X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT);
 	case SSL_AD_UNSUPPORTED_CERTIFICATE:
 		return dmonitor_openssl_verdict(X509_V_ERR_INVALID_PURPOSE);
@@ -222,8 +223,9 @@ size_t dmonitor_tls_pending(const struct dmonitor_tls *tls)
 	return tls->header_bytes == sizeof(tls->header) ? tls->header_bytes + tls->body_bytes : 0;
 }
 
-/* Continue the handshake, and decrypt the input into ${plain}. Plaintext is shorter than its
- * ciphertext, so it always fits, and never overwrites unread input that is in the same buffer. */
+/* Continue the handshake, and decrypt the input into ${plain}. The input may be stored in the free
+ * space of ${plain} itself. That is safe because plaintext is shorter than its ciphertext, so the
+ * write position never catches up with the read position. */
 static int read_records(struct dmonitor_tls *tls, struct dmonitor_bytes *plain,
                         char fault[KEY_FAULT_BYTES])
 {

@@ -45,13 +45,14 @@ struct tls_status dmonitor_tls_context_status(const struct dmonitor_tls_context 
 /* Whether libcurl's ${ssl_version} names the library that this module has loaded. */
 bool dmonitor_tls_is_library(const char *ssl_version);
 
-/* Make libcurl's ${ssl_ctx} use the certificates of ${context} and verify ${host}. Returns the
- * version to pass to dmonitor_tls_context_report(), or NULL on failure. */
+/* Make libcurl's ${ssl_ctx} use the certificates of ${context} and verify ${host}. Returns an
+ * opaque id of the certificate used, for dmonitor_tls_context_report(), or NULL on failure. */
 const void *dmonitor_tls_context_apply(struct dmonitor_tls_context *context, void *ssl_ctx,
                                        const char *host);
 
-/* Record whether the peer ${accepted} this ${version} of our certificate. Returns whether there is
- * another version, which the next connection presents after a rejection. */
+/* Record whether the peer ${accepted} the certificate that ${version} identifies. After a renewal,
+ * a client has two certificates: the newest, and the last one accepted. If one is rejected, the
+ * next connection presents the other. Returns whether there is another one to try. */
 bool dmonitor_tls_context_report(struct dmonitor_tls_context *context, const void *version,
                                  bool accepted);
 
@@ -66,7 +67,8 @@ struct dmonitor_tls *dmonitor_tls_open(struct dmonitor_tls_context *context, con
                                        bool reconnects);
 void dmonitor_tls_close(struct dmonitor_tls **tls);
 
-/* Call dmonitor_tls_context_report() for ${tls}. An accepted client also stores its ticket. */
+/* Record whether the peer ${accepted} our certificate, as dmonitor_tls_context_report() does. If
+ * so, a client also saves the TLS session, so that its next connection can resume it. */
 bool dmonitor_tls_report(struct dmonitor_tls *tls, bool accepted);
 
 /* A server at its connection limit sends only this alert, the warning user_canceled. */
@@ -85,7 +87,7 @@ size_t dmonitor_tls_pending(const struct dmonitor_tls *tls);
 /**
  * dmonitor_tls_decrypt(tls, bytes, size_bytes, plain, fault):
  * Consume all received ${bytes}, and append all that can be decrypted to ${plain}. The bytes may be
- * in the free room of ${plain}, if they start dmonitor_tls_pending() bytes behind its end.
+ * in the free space of ${plain}, if a gap of dmonitor_tls_pending() bytes follows its data.
  *
  * Errors   EKEYREJECTED     the peer rejected our certificate
  *          EPROTONOSUPPORT  we rejected the peer's, or the handshake failed for another reason
@@ -110,7 +112,7 @@ ssize_t dmonitor_tls_send(struct dmonitor_tls *tls, int descriptor, const unsign
 
 struct tls_identity {
 	char name[KEY_NAME_BYTES];
-	char key[KEY_TEXT_BYTES]; /* looks up the permissions in dmonitor_keys_find() */
+	char key[KEY_TEXT_BYTES]; /* pass this to dmonitor_keys_find() for the permissions */
 	uint64_t fingerprint;     /* 64 bits of the SHA-256 digest of the identifying names */
 };
 

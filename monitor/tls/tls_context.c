@@ -240,8 +240,8 @@ static bool expect_host(X509_VERIFY_PARAM *rules, SSL *ssl, const char *given)
 	return openssl.X509_VERIFY_PARAM_set1_host(rules, host, 0) == 1;
 }
 
-/* Try to resume the last TLS session. Resumption does not verify the server, so the ticket must be
- * from the same host, and that host's certificate must not have expired. */
+/* Offer to resume the last TLS session. A resumed handshake does not check the server's
+ * certificate, so offer it only to the same host, and only until that certificate expires. */
 static void offer_ticket(struct dmonitor_tls *tls)
 {
 	struct dmonitor_tls_context *context = tls->context;
@@ -345,7 +345,8 @@ bool dmonitor_tls_report(struct dmonitor_tls *tls, bool accepted)
 	if (!enter())
 		return false;
 	const SSL_CTX *version = openssl.SSL_get_SSL_CTX(tls->ssl);
-	/* A session resumed from our previous certificate proves nothing about the current one. */
+	/* If this connection resumed a session that was made with our previous certificate, the
+	 * server never saw our current one, and so has neither accepted nor rejected it. */
 	const bool old = tls->old_ticket && openssl.SSL_session_reused(tls->ssl);
 
 	if (tls->host != NULL && version == context->files.loaded && !(old && accepted)) {

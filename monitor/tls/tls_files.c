@@ -18,9 +18,9 @@ enum { LOCATION_BYTES = 2 * PATH_MAX, TICKETS = 2048, TICKET_LIFETIME_S = 7 * 24
 
 static int (*system_policy)(const SSL *, const SSL_CTX *, int, int, int, void *, void *);
 
-/* OpenSSL's security callback: apply the system's policy, and also reject large finite-field
- * groups, with which any peer could occupy the server for many milliseconds. If ${data} is set,
- * collect the permitted key exchange groups in it. */
+/* OpenSSL calls this to ask whether an algorithm is allowed. Apply the system's policy, and also
+ * reject large finite-field Diffie-Hellman groups, with which any peer could keep the server busy
+ * for many milliseconds. If ${data} is set, collect the permitted key exchange groups in it. */
 static int policy(const SSL *ssl, const SSL_CTX *loaded, int operation, int bits, int nid,
                   void *other, void *data)
 {
@@ -39,8 +39,8 @@ static int policy(const SSL *ssl, const SSL_CTX *loaded, int operation, int bits
 	return 1;
 }
 
-/* Order the key exchange groups for resumed handshakes. If the first is P-384 or P-521, which are
- * as slow as RSA-4096, swap it with a faster one. Otherwise clear the list, to use the default. */
+/* Make resumed handshakes prefer a fast key exchange group. If the first choice is the slow P-384
+ * or P-521, swap it with X25519 or P-256. Without a swap, empty the list to keep the default. */
 static void order_groups(struct tls_files *files)
 {
 	const int first = files->groups[0];
@@ -55,8 +55,9 @@ static void order_groups(struct tls_files *files)
 	files->group_count = 0;
 }
 
-/* Whether a CRL in the ca= file revokes ${certificate} or its issuers, up to ${depth} levels up;
- * OpenSSL stops at the first trusted one. The file is trusted, so CRLs are not verified. */
+/* Whether a revocation list (CRL) in the ca= file revokes ${certificate} or an issuer up to
+ * ${depth} levels above it. We follow the issuers ourselves, because OpenSSL stops at the first
+ * trusted one. The file is trusted, so the signatures of its CRLs are not checked. */
 static bool is_revoked(X509_STORE_CTX *check, X509 *certificate, int depth)
 {
 	OPENSSL_STACK *lists = (OPENSSL_STACK *)openssl.X509_STORE_CTX_get1_crls(
@@ -90,8 +91,9 @@ static int refuse_passphrase(char *passphrase, int room_bytes, int writing, void
 	return -1;
 }
 
-/* Test in memory whether the crypto policy allows a ClientHello, and store its key exchange groups
- * in ${files}. If ${files} is NULL, also test that a server with our certificate can reply. */
+/* Start a handshake in memory, to test whether the system's crypto policy allows one. With
+ * ${files}, only create the ClientHello, and store its key exchange groups there. With NULL, also
+ * test that a server with our certificate can reply to it. */
 static bool can_greet(SSL_CTX *loaded, struct tls_files *files)
 {
 	SSL *client = openssl.SSL_new(loaded), *server = openssl.SSL_new(loaded);
@@ -278,7 +280,8 @@ struct tls_period dmonitor_tls_period(const STACK_OF(X509) * chain)
 	return all;
 }
 
-/* The period in which any CA in ca= is valid: an obsolete CA must not invalidate the file. */
+/* The period from the earliest start to the latest expiry of the CAs in the ca= file. One expired
+ * CA thus does not make the whole file count as expired. */
 static struct tls_period period_of_authorities(const SSL_CTX *loaded)
 {
 	OPENSSL_STACK *stack = (OPENSSL_STACK *)openssl.X509_STORE_get1_all_certs(
@@ -332,7 +335,7 @@ struct tls_status dmonitor_tls_context_status(const struct dmonitor_tls_context 
 
 /* ----- Replacement ----- */
 
-/* The number of hosts in ${other} for which ${certificate} is valid. */
+/* Count the host names and IP addresses of the certificate ${other} that ${certificate} covers. */
 static int count_hosts(X509 *certificate, const X509 *other)
 {
 	GENERAL_NAMES *names = openssl.X509_get_ext_d2i(other, NID_subject_alt_name, NULL, NULL);
@@ -377,8 +380,8 @@ static const char *regression(const struct dmonitor_tls_context *context, struct
 
 	if (files->warning != NULL && files->warning != old->warning)
 		return files->warning;
-	/* Refuse a chain only if it fails with both the old and the new ca=, so that an operator
-	 * can remove or revoke even the CA that issued it. */
+	/* An operator may remove or revoke the CA of the server's own certificate in the ca= file.
+	 * So a chain that fails with the new file is refused only if it fails with the old too. */
 	dmonitor_tls_verify(&by_old_ca, own, chain, true);
 	if (files->verdict != X509_V_OK && by_old_ca.verdict != X509_V_OK &&
 	    old->verdict == X509_V_OK)

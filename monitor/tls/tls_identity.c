@@ -58,8 +58,8 @@ static bool set_fingerprint(struct tls_identity *identity, const void *bytes, si
 	return true;
 }
 
-/* Derive the fingerprint and key of ${identity} from a certificate's names. The key must keep its
- * non-cryptographic hash, because sessions in the journals of release 0.4.0 refer to it. */
+/* Hash a certificate's names into the fingerprint and key of ${identity}. Do not change the key's
+ * hash function, weak as it is: journals of release 0.4.0 identify a session's owner by it. */
 static bool digest_names(const X509_NAME *subject, const GENERAL_NAMES *names,
                          struct tls_identity *identity)
 {

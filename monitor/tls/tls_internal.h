@@ -86,14 +86,14 @@ struct tls_files {
 	int chain_length;        /* certificates in our chain, excluding those from ca= */
 	uint64_t ca_digest;
 	const char *warning;                 /* a flaw in a server's certificate, or NULL */
-	int groups[TLS_GROUPS], group_count; /* key exchange order for resumption, if any */
+	int groups[TLS_GROUPS], group_count; /* key exchange groups to offer on resumption */
 };
 
 /* The period in which all certificates of ${chain} are valid. */
 struct tls_period dmonitor_tls_period(const STACK_OF(X509) * chain);
 
-/* Verify a ${server}'s or client's ${certificate} against ${files}->loaded, and describe its chain
- * in the other members. */
+/* Verify ${certificate} (a server's if ${server}) against the CAs in ${files}->loaded. Store the
+ * results in the members verdict, valid and chain_length of ${files}. */
 void dmonitor_tls_verify(struct tls_files *files, X509 *certificate, STACK_OF(X509) * intermediates,
                          bool server);
 
@@ -102,7 +102,6 @@ bool dmonitor_tls_update_files(struct dmonitor_tls_context *context, char fault[
 
 /* ----- tls_context.c ----- */
 
-/* Create and configure OpenSSL's connection object, ${tls}->ssl. Returns false on failure. */
 bool dmonitor_tls_create_ssl(struct dmonitor_tls *tls);
 
 enum { TLS_HOST_BYTES = 256 };
@@ -123,7 +122,7 @@ struct dmonitor_tls_context {
 	_Atomic int64_t retry_ns; /* when to retry unusable files; INT64_MAX: they loaded */
 	SSL_CTX *cache;           /* a server's first SSL_CTX, which caches all sessions */
 	SSL_CTX *accepted;        /* the latest files that a peer has accepted, or NULL */
-	int64_t fallback_ns;      /* until this time, a client presents the accepted certificate */
+	int64_t fallback_ns;      /* until then, a client uses `accepted` instead of `files` */
 	SSL_SESSION *ticket;      /* a client's last TLS session, for resumption; or NULL */
 	bool ticket_is_old;       /* the ticket was issued for our previous certificate */
 	char ticket_host[TLS_HOST_BYTES];

@@ -28,8 +28,8 @@ static void in_child(void)
 	calls = (pthread_rwlock_t)PTHREAD_RWLOCK_WRITER_NONRECURSIVE_INITIALIZER_NP;
 }
 
-/* Called when OpenSSL cleans up in exit(), which it does if the program initialised it first. Other
- * threads may still run, so wait for their OpenSSL calls and refuse new ones. */
+/* If the program initialised OpenSSL before we did, OpenSSL frees its state in exit() and calls
+ * this. Other threads may still run, so wait for their OpenSSL calls and refuse new ones. */
 static void note_shutdown(void)
 {
 	exclude_calls();
@@ -61,9 +61,10 @@ static bool find(void *library, const char *name, void *pointer)
 	return function != NULL;
 }
 
-/* Load libssl and look up its functions. If the program exports its own OpenSSL, RTLD_DEEPBIND
- * keeps libssl from calling that copy. Otherwise avoid the flag, as it bypasses an interposed
- * malloc(). Sanitizers reject the flag in dlopen(), hence dlmopen(). */
+/* Load libssl and look up its functions. If the program exports its own copy of OpenSSL, libssl
+ * would call into that copy; RTLD_DEEPBIND prevents this. Use the flag only then, because it also
+ * makes libssl bypass a replacement malloc(). Sanitizers reject the flag in dlopen(), so it is
+ * passed to dlmopen(). */
 static void *open_library(const char *name)
 {
 	bool exported = dlsym(RTLD_DEFAULT, "EVP_MD_CTX_new") != NULL;
@@ -85,7 +86,7 @@ static const char *initialise(void *library)
 	int (*at_exit)(void (*)(void));
 
 	openssl.OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, NULL);
-	/* Provoke an error, to check that libssl uses the same libcrypto as we do. */
+	/* Provoke an error in libssl. If our libcrypto does not see it, libssl uses another. */
 	openssl.SSL_CTX_new(NULL);
 	if (openssl.ERR_peek_error() == 0)
 		return "cannot use TLS: another library has bound libssl to the OpenSSL that this "

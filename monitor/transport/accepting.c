@@ -18,10 +18,11 @@
 #include "refusal.h"
 #include "server_log.h"
 
-/* The maximum connections per batch. Accepting may use a fifth of the server's time, so that
- * existing clients are still served. Each accept is also charged for its handshake and close. */
+/* The most connections accepted in one batch. New connections may use only a fifth of the server's
+ * time (accept_terms), including their handshake and close, so that clients are still served. */
 enum { ACCEPTED_AT_ONCE = 32, ACCEPTED_UNTHROTTLED = 1024 };
-/* A smaller batch for TLS. Its handshake takes 1 ms (RSA-4096: 6 ms), and is charged only later. */
+/* TLS uses smaller batches. Each handshake takes 1 ms (RSA-4096: 6 ms), but counts against the time
+ * limit only when it runs, after the whole batch has been accepted. */
 enum { TLS_AT_ONCE = 8 };
 #define CREDIT_NS         (50 * DMONITOR_NS_PER_MS)
 #define CREDIT_SPAN_NS    (20 * DMONITOR_NS_PER_S)
@@ -107,7 +108,7 @@ static void refuse_with_spare(struct dmonitor_transport *transport, const struct
 	transport->spare = open("/dev/null", O_RDONLY | O_CLOEXEC);
 }
 
-/* Stop polling the listeners until the next peers_look(), or resume polling them. */
+/* Stop or resume polling the listeners. A pause lasts until the next timer check, peers_look(). */
 static void set_paused(struct dmonitor_transport *transport, bool paused)
 {
 	transport->accepting_paused = paused;
@@ -126,7 +127,8 @@ void accepting_charge(struct dmonitor_transport *transport, int64_t cost_ns)
 		budget_charge(&transport->accepting, accept_terms, now_ns, cost_ns);
 }
 
-/* Without this credit, hundreds of TLS clients could not reconnect before their leases expire. */
+/* Allow extra CPU time for the handshake with which a disconnected TLS client will reconnect. If
+ * hundreds reconnect at once, the normal limit would delay them until their leases expire. */
 void accepting_expect_return(struct dmonitor_transport *transport, const struct peer *peer)
 {
 	const int64_t now_ns = dmonitor_clock_now_ns();
@@ -152,7 +154,7 @@ static int batch_size(const struct dmonitor_transport *transport, const struct l
 	return budget_allows(&transport->accepting, accept_terms, now_ns) ? TLS_AT_ONCE : 1;
 }
 
-/* The budget is charged in CPU time: a busy machine must not make accepting look expensive. */
+/* Measure the cost in CPU time. Elapsed time would include preemption by other processes. */
 void accepting_take(struct dmonitor_transport *transport, const struct source *source)
 {
 	const struct listener *listener = (const struct listener *)source;
@@ -220,8 +222,9 @@ void accepting_resume(struct dmonitor_transport *transport)
 			reopen(transport, at);
 }
 
-/* Close ${listener}, but reserve its port. With ${keeps_zeromq}, a libzmq listener only drops new
- * connection attempts: closing it would disconnect polling clients and end their sessions. */
+/* Close ${listener}, but reserve its port. Closing a libzmq listener also closes its connections,
+ * which ends the sessions of polling clients. With ${keeps_zeromq}, such a listener therefore stays
+ * open, and only drops new connection attempts. */
 static void stop_listening(struct dmonitor_transport *transport, struct listener *listener,
                            bool keeps_zeromq)
 {

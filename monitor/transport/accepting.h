@@ -4,13 +4,12 @@
 
 #include "peers.h"
 
-/* Accept the connections that wait at the listener ${source}. */
 void accepting_take(struct dmonitor_transport *transport, const struct source *source);
 
 /* Charge ${cost_ns} of CPU time to the budget for new connections. */
 void accepting_charge(struct dmonitor_transport *transport, int64_t cost_ns);
 
-/* If the disconnected ${peer} used TLS, extend the budget for its next handshake. */
+/* ${peer} has disconnected. If it used TLS, allow extra CPU time for its reconnect handshake. */
 void accepting_expect_return(struct dmonitor_transport *transport, const struct peer *peer);
 
 /* End a pause in accepting. The pause continues if an endpoint cannot be reopened. */

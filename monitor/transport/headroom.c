@@ -30,7 +30,7 @@ static int64_t left_bytes(unsigned resource, const char *field)
 
 void headroom_adopt_cgroup_limit(void)
 {
-	/* An eighth remains for the program's code, the socket buffers and the page cache. */
+	/* Leave an eighth of the cgroup's limit for code, socket buffers and the page cache. */
 	const int64_t bytes =
 	    cgroup_memory_bytes("") / 8 * 7 - used_bytes("RssAnon") + used_bytes("VmData");
 	struct rlimit limit;
@@ -63,7 +63,7 @@ static int64_t available_bytes(int64_t wanted)
 	while (count > 0)
 		free(blocks[--count]);
 	if (found < wanted)
-		malloc_trim(0); /* unmap the freed blocks, because libsodium maps its own memory */
+		malloc_trim(0); /* return the blocks to the kernel: libsodium uses mmap() */
 	return found < wanted ? 0 : found;
 }
 
@@ -106,7 +106,7 @@ bool headroom_admits(const struct dmonitor_core *core, const struct dmonitor_var
 
 	refuses = available == 0;
 	credit_bytes = MIN(available, MAX_BYTES) / 8;
-	/* Once half of the stored data is gone, the shortage is over, so log the next one. */
+	/* Log each shortage once. It counts as over when half of the stored data is gone. */
 	logged_bytes = stored < logged_bytes / 2 ? -1 : logged_bytes;
 	if (credit_bytes == 0 && logged_bytes < 0) {
 		fprintf(stderr, "monitor_server: out of memory; refusing new items and variables "

@@ -1,4 +1,4 @@
-/* headroom.h: keeps enough memory free for clients to drain a server that has run out of it. */
+/* headroom.h: reserves memory, so that clients can still remove data from a full server. */
 #ifndef DMONITOR_HEADROOM_H
 #define DMONITOR_HEADROOM_H
 

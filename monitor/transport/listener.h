@@ -44,7 +44,6 @@ int listener_reopen(const struct listener_address *address, int *descriptor);
 /* Start or stop dropping connection attempts at the listening TCP socket ${descriptor}. */
 void listener_drop_packets(int descriptor, bool drops);
 
-/* The message for an ${error} that listener_open() has returned for ${endpoint}. */
 const char *listener_error(const char *endpoint, int error);
 
 /* Write "user:NUMBER group:NUMBER" for the peer of an ipc connection, or "" for a TCP peer. */

@@ -23,7 +23,7 @@
 #define HANDSHAKE_NS (2 * DMONITOR_NS_PER_S)
 #define LINGER_NS    (500 * DMONITOR_NS_PER_MS)
 
-/* Replaces HANDSHAKE_NS once the server has done the costly signing of a TLS handshake. */
+/* A longer handshake limit for TLS once the server has replied, so its costly work is not lost. */
 #define ANSWERED_NS (5 * DMONITOR_NS_PER_S)
 
 /* Replaces LINGER_NS for a libzmq peer that has sent no request, and so has no reply to read. */
@@ -32,7 +32,8 @@
 /* The delay before the server disconnects a peer that has violated the protocol. */
 #define PENALTY_NS (400 * DMONITOR_NS_PER_MS)
 
-/* A peer paused for flooding is disconnected if more output than this is unread after the pause. */
+/* A peer that floods the server is paused. If it has more than this many bytes of replies unread
+ * when the pause ends, it is disconnected. */
 enum { UNREAD_BYTES = 4096 };
 
 /* If all incomplete messages together exceed MAX_INPUT_BYTES, the peer with the largest one is
@@ -42,8 +43,9 @@ enum {
 	MAX_VALID_BYTES = DMONITOR_MESSAGE_BYTES + DMONITOR_VARIABLE_BYTES + DMONITOR_FRAMES * 9
 };
 
-/* The minimum growth of an incomplete message, checked every --silent-ms. While all buffered input
- * exceeds MAX_INPUT_BYTES, the message must also grow by 1/TRICKLE_DIVISOR of its size. */
+/* A peer that sends a message too slowly is disconnected. In each period of --silent-ms, the
+ * message must grow at TRICKLE_BYTES_PER_S. While all peers' buffered input exceeds
+ * MAX_INPUT_BYTES, it must grow by a further 1/TRICKLE_DIVISOR of its size. */
 enum { TRICKLE_BYTES_PER_S = 32, TRICKLE_DIVISOR = 16 };
 
 int peers_watch(struct dmonitor_transport *transport, struct source *source, int operation,
@@ -283,8 +285,9 @@ static void pause_peer(struct dmonitor_transport *transport, struct peer *peer, 
 
 void peers_hold_up(struct dmonitor_transport *transport, struct peer *peer, int64_t now_ns)
 {
-	/* If an occasional heartbeat arrives in the middle of a long message, do not count the
-	 * unread rest of that message as a flood. */
+	/* Input that waits behind a request normally suggests a flood. But a heartbeat can arrive
+	 * between the parts of a long message, whose rest then waits behind it. Ignore the waiting
+	 * input in that case, unless the last check was within CHECK_NS. */
 	const bool overtook =
 	    peer->stream.parts.receiver.incomplete && now_ns - peer->backlog_checked_ns > CHECK_NS;
 	const size_t backlog_bytes =
@@ -332,7 +335,7 @@ static void check_silent(struct dmonitor_transport *transport, int64_t now_ns)
 		    peer->stream.tls != NULL && dmonitor_tls_has_answered(peer->stream.tls);
 
 		next = entry->next;
-		/* Spare a handshake that is complete, waits for the server, or still has time. */
+		/* Keep the peer if its handshake is done, is waiting for us, or has time left. */
 		if (peer->stream.ready || peer->unsent || stream_waiting(&peer->stream) != 0 ||
 		    (answered && now_ns - entry->since_ns < ANSWERED_NS))
 			continue;
@@ -354,8 +357,8 @@ void peers_note_incomplete(struct dmonitor_transport *transport, struct peer *pe
 	transport->look_ns = MIN(transport->look_ns, peer->incomplete_ns + CHECK_NS);
 }
 
-/* Whether the incomplete message of ${peer} has grown enough. Unread bytes count, because the
- * server may have been stalled. */
+/* Whether the incomplete message of ${peer} has grown enough since the last check. Bytes still in
+ * the socket count too, so that the peer is not blamed if the server was slow to read them. */
 static bool has_grown(const struct dmonitor_transport *transport, const struct peer *peer)
 {
 	size_t needed_bytes = (size_t)transport->gate.limits.silent_ms * TRICKLE_BYTES_PER_S / 1000;
@@ -366,8 +369,8 @@ static bool has_grown(const struct dmonitor_transport *transport, const struct p
 	       peer->incomplete_bytes + needed_bytes;
 }
 
-/* Apply the timers of ${peer}: its pause, the time to live of its PING, and the period in which its
- * incomplete message must grow. Unread bytes show that a peer is not silent. */
+/* Disconnect ${peer} if it left its replies unread during a pause, sent nothing within the time to
+ * live of its last PING, or is sending a message too slowly. Otherwise end an expired pause. */
 static void check_timers(struct dmonitor_transport *transport, struct peer *peer, int64_t now_ns)
 {
 	struct stream *stream = &peer->stream;

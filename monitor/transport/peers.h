@@ -67,8 +67,10 @@ struct dmonitor_transport {
 	struct peer *later;   /* paused peers, which are served only if turns is empty */
 	struct peer *gone;    /* peers whose close has not been reported to the server loop */
 	struct peer *leaving; /* peers whose close is reported, but whose sockets linger */
-	struct peer *unsent;  /* peers with output; FIFO, so a grant precedes the exit's reply */
-	struct peer *served;  /* the sender of the latest message */
+	/* Peers with output, in FIFO order. When a client exits a monitor, the next owner's grant
+	 * is thus sent before the reply to the exit. */
+	struct peer *unsent;
+	struct peer *served; /* the sender of the latest message */
 	size_t paused_count;
 	bool expiring;          /* some peer may have a timer for a PING or an incomplete message */
 	size_t kept_bytes;      /* buffered input of all peers */
@@ -128,8 +130,8 @@ void peers_note_incomplete(struct dmonitor_transport *transport, struct peer *pe
 /* Check the timers of all connections, and set look_ns to the time of the next check. */
 void peers_look(struct dmonitor_transport *transport, int64_t now_ns);
 
-/* Limits on buffered input. The first logs and returns whether ${peer} exceeds its own limit. The
- * second disconnects one peer if all together exceed theirs. */
+/* The first returns true, and logs it, if ${peer} has too much buffered input. The second
+ * disconnects one peer if all peers together have too much. */
 bool peers_keeps_too_much(const struct dmonitor_transport *transport, const struct peer *peer);
 void peers_look_at_kept(struct dmonitor_transport *transport);
 

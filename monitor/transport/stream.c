@@ -82,7 +82,8 @@ enum dmonitor_close stream_close_cause(const struct stream *stream, bool local)
 {
 	if (!stream->ended)
 		return DMONITOR_CLOSE_UNCLEAR;
-	/* Trust an EOF only on a plain socket: encryption does not protect against a forged FIN. */
+	/* An EOF counts as evidence that the client is gone. An attacker can forge a TCP FIN even
+	 * on an encrypted connection, so there an EOF counts only if the peer is local. */
 	if (stream->error == 0 && stream->descriptor >= 0 && stream->tls == NULL)
 		return DMONITOR_CLOSE_EOF;
 	return local &&
@@ -91,7 +92,6 @@ enum dmonitor_close stream_close_cause(const struct stream *stream, bool local)
 	           : DMONITOR_CLOSE_UNCLEAR;
 }
 
-/* The size of the message that is arriving in parts, so far. */
 static size_t assembled_bytes(const struct stream *stream)
 {
 	return stream->parts.receiver.incomplete ? stream->parts.receiver.message.end : 0;
@@ -160,7 +160,6 @@ void stream_refuse(struct stream *stream, const char *reason)
 	append(&stream->out, bytes, zmtp_write_error(bytes, reason));
 }
 
-/* Check the socket type in the peer's READY command, and reply with READY or ERROR. */
 static bool handle_ready(struct stream *stream, const struct zmtp_piece *ready)
 {
 	unsigned char bytes[ZMTP_COMMAND_BYTES];
@@ -197,7 +196,8 @@ static bool handle_command(struct stream *stream, const struct zmtp_piece *piece
 	}
 }
 
-/* Save a request's routing frames for its reply, and keep those of an unanswered earlier one. */
+/* Save a request's routing frames, which its reply must repeat. If the previous request still
+ * awaits its reply, move that request's frames to earlier_route. */
 static bool store_route(struct stream *stream, const unsigned char *bytes, size_t size_bytes)
 {
 	free(stream->replied ? stream->route.bytes : stream->earlier_route.bytes);
@@ -207,7 +207,6 @@ static bool store_route(struct stream *stream, const unsigned char *bytes, size_
 	return size_bytes <= sizeof(empty_frame) || append(&stream->route, bytes, size_bytes);
 }
 
-/* Split a complete ${message} into its route, its JSON text and its ${values}. */
 static bool collect(struct stream *stream, const unsigned char *message, size_t size_bytes,
                     struct dmonitor_frame *values, struct dmonitor_envelope *envelope)
 {
@@ -524,7 +523,7 @@ bool stream_owes(struct stream *stream, size_t size_bytes)
 	    dmonitor_bytes_size(&stream->out) + dmonitor_bytes_size(&stream->parts.sender.queue);
 	int queued = 0;
 
-	/* `written` is an upper bound on the kernel's queue, which usually saves the ioctl. */
+	/* The kernel holds at most `written` bytes. If even that is few enough, skip the ioctl. */
 	if (unsent + stream->written <= size_bytes)
 		return false;
 	/* Query libzmq before the kernel, so that bytes moving between them are not missed. */

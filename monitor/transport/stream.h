@@ -46,7 +46,6 @@ enum stream_piece { STREAM_NOTHING, STREAM_MESSAGE, STREAM_PROGRESS, STREAM_BROK
 /* Open a stream on the socket ${descriptor}, and queue the ZMTP greeting. Returns 0 or ENOMEM. */
 int stream_open(struct stream *stream, int descriptor);
 
-/* Open a stream on the libzmq connection ${zeromq}, whose socket is ${descriptor}. */
 void stream_open_zeromq(struct stream *stream, int descriptor, struct zeromq_link *zeromq);
 
 void stream_close(struct stream *stream);
@@ -71,7 +70,7 @@ void stream_stop(struct stream *stream);
 /* Classify how the connection ended. ${local}: the peer is on loopback or ipc. */
 enum dmonitor_close stream_close_cause(const struct stream *stream, bool local);
 
-/* Whether the last request had routing frames, as from a proxy, which rules out pushed replies. */
+/* Whether the last request came with routing frames, such as a ZeroMQ proxy adds. */
 bool stream_is_routed(const struct stream *stream);
 
 /* Append a reply to the output. Returns 0 or ENOMEM. */

@@ -1,15 +1,15 @@
-/*
- * zeromq.c: serves clients through a libzmq ROUTER socket, and authenticates them with ZAP.
+/* zeromq.c: serves clients through a libzmq ROUTER socket. For each handshake, libzmq asks us
+ * whether to admit the client, with a request in ZAP (ZeroMQ's authentication protocol).
  *
  * libzmq reports each message's descriptor, and its socket monitor reports accepted and closed
  * descriptors. Descriptors are reused, so a new connection must not be mistaken for an old one. The
  * server therefore handles all pending events before it admits a client with a ZAP reply.
  *
- * A ROUTER ignores a peer that announces the routing id of another one. The ZAP reply therefore
- * sets an empty Identity, which makes libzmq generate an id. This works only if libzmq parses the
- * reply after the client's own Identity, but with CURVE it parses a very prompt reply first. So the
- * reply waits for a barrier: an event which proves that libzmq's only I/O thread is past that step.
- */
+ * A client can choose its routing id (Identity), and a ROUTER ignores a client whose id is taken.
+ * Our ZAP reply therefore overwrites the id with an empty one, so that libzmq generates its own.
+ * With CURVE, a very prompt reply is parsed before the client's id, and so fails to overwrite it.
+ * We therefore first provoke an event from libzmq's only I/O thread, and reply when it arrives.
+ * This event, the "barrier", proves that the thread has finished parsing the client's id. */
 #include "zeromq.h"
 
 #include <errno.h>
@@ -43,7 +43,7 @@ struct zeromq_link {
 	struct peer *peer;         /* NULL before admission and after zeromq_hang_up() */
 	struct zeromq_link **list; /* the list that contains this link, or NULL */
 	struct zeromq_link *prev, *next;
-	/* The bytes of long frames that libzmq has not written, plus 1 while the link is open. */
+	/* Unwritten bytes of long frames, plus 1 while the link is open. At 0 the link is freed. */
 	atomic_size_t backlog;
 	size_t id_bytes; /* size of the routing id; 0 until the first message */
 	unsigned char id[UINT8_MAX];
@@ -56,9 +56,9 @@ struct zeromq {
 	struct zeromq_link *links;
 	struct zeromq_link *new_links; /* accepted links that have no peer yet */
 	struct zeromq_link *closing;   /* links to shut down */
-	struct zap_request *arrived;   /* ZAP requests that wait for the next barrier */
-	struct zap_request *held;      /* ZAP requests that wait for the current barrier */
-	int unbinding;                 /* the listening socket whose close is awaited */
+	struct zap_request *arrived;   /* authentication requests for the next barrier (see top) */
+	struct zap_request *held; /* those to answer when the current barrier's event arrives */
+	int unbinding;            /* the listening socket whose close is awaited */
 	bool barrier_passed;
 	bool handshake_failed; /* the previous event was a failed handshake */
 };
@@ -68,7 +68,8 @@ enum { LONG_FRAME_BYTES = 16 << 10 };
 
 static const char zap_endpoint[] = "inproc://zeromq.zap.01";
 static const char events_endpoint[] = "inproc://events";
-/* Connecting here always fails. The retry event that follows is the barrier described above. */
+/* Connecting here always fails, and libzmq's I/O thread then reports a retry event. That event
+ * serves as a barrier: it proves that the thread has finished its earlier work. */
 static const char barrier_endpoint[] = "ipc:///dev/null/barrier";
 
 enum {
@@ -204,7 +205,8 @@ static void free_long_frame(void *bytes, void *hint)
 	free(frame);
 }
 
-/* Send ${frame}. Only long frames count in the backlog; the high-water mark limits short ones. */
+/* Send ${frame}. Only long frames are added to link->backlog. Short ones need no accounting,
+ * because libzmq limits the number of queued messages. */
 static void send_frame(struct zeromq_link *link, const struct zmtp_piece *frame)
 {
 	void *router = link->zeromq->sockets[ROUTER];
@@ -260,7 +262,6 @@ int zeromq_flush(struct stream *stream)
 	return 0;
 }
 
-/* Move ${link} to ${list}, which may be NULL. */
 static void move(struct zeromq_link *link, struct zeromq_link **list)
 {
 	if (link->list != NULL)
@@ -316,7 +317,7 @@ static void note_connection(struct dmonitor_transport *transport, int descriptor
 	struct zeromq_link *link;
 
 	HASH_FIND_INT(zeromq->links, &descriptor, link);
-	/* A handshake that ends without a failure event means that the peer's ZMTP is too old. */
+	/* If a peer's ZMTP is too old, libzmq closes the new connection without a failure event. */
 	if (link != NULL && link->list == &zeromq->new_links && !zeromq->handshake_failed &&
 	    !transport->suspended)
 		refusal_log(REFUSAL_VERSION, -1);
@@ -361,8 +362,9 @@ void zeromq_hang_up(struct zeromq_link *link)
 	move(link, &link->zeromq->closing);
 }
 
-/* libzmq cannot close a single connection, so shut its socket down. Call take_events() first: it
- * removes links that had already ended, whose descriptors may now belong to other connections. */
+/* libzmq cannot close a single connection, so call shutdown() on its socket. Call take_events()
+ * first, to drop the links that libzmq has already closed. Their descriptor numbers may have been
+ * reused, and we would shut down another client's connection. */
 static void shut_down_closing(struct zeromq *zeromq)
 {
 	struct zeromq_link *link, *next;
@@ -383,8 +385,9 @@ void zeromq_shut_down(struct dmonitor_transport *transport, struct zeromq_link *
 	shut_down_closing(transport->zeromq);
 }
 
-/* Create a peer for each new link, and discard messages left by its descriptor's previous user.
- * This runs only on a ZAP request, so that a bare TCP connection cannot displace a client. */
+/* Create a peer for each new link, first discarding messages from any earlier connection with the
+ * same descriptor. At the connection limit, a new peer can displace another. So this runs only when
+ * a handshake reaches authentication (ZAP), and not on every TCP accept. */
 static void add_peers(struct dmonitor_transport *transport)
 {
 	struct zeromq_link *link, *next;
@@ -508,7 +511,7 @@ static bool configure(void *const sockets[SOCKETS])
 
 	return set_option(router, ZMQ_LINGER, 500) && set_option(router, ZMQ_ROUTER_MANDATORY, 1) &&
 	       set_option(router, ZMQ_HANDSHAKE_IVL, 2000) &&
-	       /* A connection to barrier_endpoint must get no message queue and no retry. */
+	       /* Our connects to barrier_endpoint are meant to fail: do not queue or retry. */
 	       set_option(router, ZMQ_IMMEDIATE, 1) &&
 	       set_option(router, ZMQ_RECONNECT_IVL, 24 * 3600 * 1000) &&
 	       zmq_setsockopt(router, ZMQ_MAXMSGSIZE, &frame_bytes, sizeof(frame_bytes)) == 0 &&

@@ -1,11 +1,9 @@
-/*
- * virtual.h: the real client library and the real server core in one thread, in virtual time.
+/* virtual.h: the real client library and the real server core in one thread, in virtual time.
  *
  * A program that links these files gets them in place of clock.c, client_keeper.c, and the files
- * that use sockets below client_link.c and stream.c. Each client is a fiber. Time passes only while
- * the main stack sleeps or calls virtual_step(), and it jumps from one timer to the next. A process
- * has one simulation at a time, and aborts if that runs out of memory.
- */
+ * that use sockets below client_link.c and stream.c. Each client is a fiber (coroutine). Time jumps
+ * from timer to timer, and only while the main program sleeps or calls virtual_step(). A process
+ * has one simulation at a time, and aborts if that runs out of memory. */
 #ifndef DMONITOR_VIRTUAL_H
 #define DMONITOR_VIRTUAL_H
 
@@ -22,8 +20,8 @@ enum virtual_direction { VIRTUAL_TO_SERVER, VIRTUAL_TO_CLIENT, VIRTUAL_DIRECTION
 enum virtual_packet_kind { VIRTUAL_MESSAGE, VIRTUAL_CONNECTED, VIRTUAL_CLOSED };
 
 /* A network bottleneck that connections share, with an unlimited FIFO buffer in each direction. A
- * connection with a path sends ZMTP bytes in TCP-sized segments, and splits long messages (see
- * parts.h). A connection without a path sends each message as one packet. */
+ * connection that uses one sends TCP-sized segments, and splits long messages (see parts.h). Any
+ * other connection sends each message as one packet. */
 struct virtual_path {
 	int64_t bytes_per_second; /* in each direction; a change affects later segments */
 	/* When the path is next free. Set a later time to simulate a stall. */
@@ -44,7 +42,7 @@ struct virtual_client {
 	struct virtual_path *path; /* the bottleneck for new connections, or NULL */
 	/* The simulation may set these members, and ${path}, to inject faults. */
 	int64_t drift_ppm;
-	int64_t slept_ns; /* suspended time, which only the boot clock counts */
+	int64_t slept_ns; /* time in system suspend, which only the boot clock counts */
 	int64_t stopped_until_ns;
 	int64_t refused_until_ns;
 };
@@ -102,7 +100,6 @@ void virtual_end(void);
 
 /* ----- Clients ----- */
 
-/* Initialise ${client}, which starts to run ${body} at ${start_ns}. */
 void virtual_client_start(struct virtual_client *client, fiber_body *body, void *argument,
                           int64_t start_ns);
 
@@ -148,7 +145,6 @@ void virtual_server_stop(void);
 /* Suspend the server until ${until_ns}; 0 resumes it. */
 void virtual_server_stall(int64_t until_ns);
 
-/* The total virtual time that the server has spent working. */
 int64_t virtual_server_busy_ns(void);
 
 /* The server's counters, which the caller frees. Reading them takes no time. */

@@ -33,7 +33,6 @@ void *virtual_need(void *memory);
 
 struct virtual_link *virtual_link_new(struct virtual_client *client);
 
-/* Open or close the server's end of ${link}. */
 void virtual_link_set_accepted(struct virtual_link *link, bool accepted);
 
 /* Close the server's end of every connection, without notifying the clients. */
@@ -47,7 +46,6 @@ void virtual_message_queue(struct virtual_packet **queue, struct virtual_link *l
 void virtual_frames_queue(struct virtual_packet **queue, struct virtual_link *link,
                           struct dmonitor_bytes *messages);
 
-/* Append the payload of ${packet} to ${bytes}. */
 void virtual_packet_read(const struct virtual_packet *packet, struct dmonitor_bytes *bytes);
 
 struct virtual_packet *virtual_packet_take(struct virtual_packet **queue);
@@ -57,7 +55,6 @@ void virtual_packets_free(struct virtual_packet **queue);
 void virtual_packet_send(struct virtual_packet *packet, enum virtual_direction direction,
                          int64_t departure_ns);
 
-/* Send a packet that reports the opening or closing of ${link}. */
 void virtual_link_notify(struct virtual_link *link, enum virtual_packet_kind kind,
                          enum virtual_direction direction);
 

@@ -18,7 +18,8 @@ static int open_link(struct dmonitor_address *where, struct dmonitor_link **link
 
 	(void)where;
 	made->base.way = &dmonitor_way_plain;
-	made->base.offered = made->path == NULL; /* true suppresses the offer to split messages */
+	/* Without a simulated bottleneck, never offer to split messages: mark the offer as sent. */
+	made->base.offered = made->path == NULL;
 	LL_PREPEND(client->links, made);
 	if (virtual_model->opened != NULL)
 		virtual_model->opened(made);
@@ -139,7 +140,8 @@ static int receive(struct dmonitor_link *base, int64_t due_ns, const sigset_t *s
 	int result;
 
 	(void)signals;
-	/* Wait 1 us if the deadline has passed, or a retry loop would freeze time. 0 only polls. */
+	/* Virtual time advances only during waits, so wait 1 us even if the deadline has passed.
+	 * Otherwise a retry loop would spin forever. A deadline of 0 means no wait at all. */
 	if (due_ns != 0 && due_ns <= dmonitor_clock_now_ns())
 		due_ns = dmonitor_clock_now_ns() + DMONITOR_NS_PER_US;
 	while (!client->crashed) {

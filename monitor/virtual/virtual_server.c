@@ -1,8 +1,6 @@
-/*
- * virtual_server.c: the server's loop around the real core. The server does one job at a time: it
+/* virtual_server.c: the server's loop around the real core. The server does one job at a time: it
  * serves the oldest packet, serves the core's timers, or commits and sends the pending replies.
- * Connections on a path use the real stream.c, for which this file replaces zeromq.c.
- */
+ * Bandwidth-limited connections use the real stream.c, for which this file replaces zeromq.c. */
 #include "virtual_internal.h"
 
 #include <stdlib.h>

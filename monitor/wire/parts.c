@@ -15,7 +15,8 @@ enum {
 	PART_BYTES_MIN = 1 << 10,
 	PART_BYTES_MAX = 8 << 10,
 	FAST_PART_BYTES_MAX = 96 << 10, /* takes under 1 s even if the link drops to 1 Mbit/s */
-	SUSTAINED_BYTES = 8 << 20,      /* trust the rate after this much; shapers allow bursts */
+	/* Trust a measured rate only after this much data: traffic shapers allow short bursts. */
+	SUSTAINED_BYTES = 8 << 20,
 	WHOLE_MS = 8, /* a message that takes less time than this to send is not split */
 	WINDOW_BYTES_MIN = 2 << 10,
 	WINDOW_BYTES_FIRST = 12 << 10, /* about TCP's initial window */
@@ -26,8 +27,9 @@ enum {
 	MESSAGE_BYTES_MAX = 2 * DMONITOR_FRAME_BYTES
 };
 
-/* The time that our parts may add to a round trip. It is less than half of the shortest lease, and
- * more than the 40 ms for which a proxy with Nagle's algorithm can hold an acknowledgement. */
+/* The delay that our parts may cause by queueing in the network. Heartbeats wait behind them, so it
+ * is under half of the shortest lease. It is over 40 ms, because a proxy with Nagle's algorithm can
+ * hold an acknowledgement for that long, which must not look like congestion. */
 #define QUEUEING_NS (80 * MS)
 /* The measured rate is discarded after the sender is idle for this long plus two round trips. */
 #define IDLE_NS (200 * MS)
@@ -245,7 +247,8 @@ bool dmonitor_parts_next(struct dmonitor_parts *parts, int64_t now_ns, struct dm
 	}
 	if (sender->asked > arrived)
 		return false;
-	/* The shrunken window is full, but no ack is pending. Request one to avoid a hang. */
+	/* The window is full, and only an ack can reopen it, but we have not requested one. This
+	 * can happen after the window shrinks. Send an empty part that requests an ack. */
 	sender->asked = sender->sent;
 	dmonitor_parts_mark(parts, part);
 	return true;
@@ -256,7 +259,9 @@ void dmonitor_parts_release(struct dmonitor_parts *parts)
 	parts->sender.window_bytes = SIZE_MAX;
 }
 
-/* Once per round trip, size the window so that it adds QUEUEING_NS to the base round-trip time. */
+/* Resize the window (the limit on unacknowledged bytes) once per round trip. Time beyond the
+ * shortest round trip, base_ns, is queueing delay. Grow the window while that delay is within
+ * QUEUEING_NS, and shrink it otherwise. */
 static void adjust_window(struct dmonitor_parts_sender *sender, int64_t now_ns)
 {
 	const int64_t rtt_ns = MAX(now_ns - sender->probe_ns, 1);
@@ -275,7 +280,7 @@ static void adjust_window(struct dmonitor_parts_sender *sender, int64_t now_ns)
 		wanted = MIN(MAX(wanted, window), 2 * window);
 	} else if (sender->messages > 0) { /* shrink, unless idleness may have delayed the ack */
 		wanted = window * allowed_ns / (double)rtt_ns;
-		/* A minimal window cannot cause this delay, so the base round trip has grown. */
+		/* The smallest window cannot cause this delay, so the network itself got slower. */
 		if (sender->window_bytes == WINDOW_BYTES_MIN)
 			sender->base_ns += queued_ns / 4;
 	}

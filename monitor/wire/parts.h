@@ -31,7 +31,7 @@ struct dmonitor_parts_sender {
 	uint64_t assumed;            /* bytes before this offset count as received without an ack */
 	size_t window_bytes;         /* the limit on bytes in transit */
 	int64_t sent_ns;             /* when the last part was sent */
-	uint64_t probe;              /* the offset whose acknowledgement is timed; 0: none */
+	uint64_t probe; /* the ack of this offset gives the next round-trip time; 0: none */
 	int64_t probe_ns;
 	int64_t base_ns; /* the round-trip time without our own queueing delay; 0: unknown */
 	uint64_t round;  /* the offset and time at which the current rate measurement began */
@@ -44,7 +44,7 @@ struct dmonitor_parts_receiver {
 	struct dmonitor_bytes message;
 	uint64_t received;
 	bool incomplete;  /* more parts will follow */
-	bool marked;      /* the last part was empty, which announces an overtaking message */
+	bool marked;      /* the last part was empty: the next message has skipped the queue */
 	bool overflow;    /* there was no memory for this message */
 	bool ack_due;     /* dmonitor_parts_next() returns an acknowledgement */
 	int64_t noted_ns; /* when the message began, or PARTS_SLOW was last returned */
@@ -84,7 +84,6 @@ void dmonitor_message_put(struct dmonitor_bytes *to, const char *text,
 size_t dmonitor_message_first_bytes(const struct dmonitor_bytes *bytes, size_t frame_bytes_max);
 
 void dmonitor_parts_fini(struct dmonitor_parts *parts);
-/* Free the buffers that are not in use. */
 void dmonitor_parts_tidy(struct dmonitor_parts *parts);
 
 bool dmonitor_parts_offered(struct dmonitor_frame envelope);
@@ -103,7 +102,8 @@ bool dmonitor_parts_queue(struct dmonitor_parts *parts, const char *text,
                           const struct dmonitor_variable *variables, int64_t now_ns);
 /* Get the next ${part} that may be sent, if any. It is valid until the next call for ${parts}. */
 bool dmonitor_parts_next(struct dmonitor_parts *parts, int64_t now_ns, struct dmonitor_part *part);
-/* Get the empty ${part} that must precede a message that overtakes the queue. */
+/* Get an empty ${part}. Send it before a message that skips the queue, such as a heartbeat, so that
+ * the receiver knows that the message is out of order. */
 void dmonitor_parts_mark(const struct dmonitor_parts *parts, struct dmonitor_part *part);
 /* Let the whole queue be sent without acknowledgements, because the connection is about to end. */
 void dmonitor_parts_release(struct dmonitor_parts *parts);

@@ -20,8 +20,8 @@ union address {
 	struct sockaddr_un path;
 };
 
-/* Append the boot ID and network namespace to a loopback address. Without them, the two ends of a
- * tunnel between hosts or containers could have the same address and port by chance. */
+/* Append the boot ID and network namespace to a loopback address. Every host and container has its
+ * own 127.0.0.1, so a tunnel between two could otherwise look like a direct connection. */
 static bool append_namespace(char text[TEXT_BYTES])
 {
 	const int file = open("/proc/sys/kernel/random/boot_id", O_RDONLY | O_CLOEXEC);
@@ -117,8 +117,9 @@ static bool is_local(union address address)
 	return local;
 }
 
-/* The server's address is included if it is on this machine, to detect a local proxy that has the
- * client's source address and port. A remote address is omitted, because NAT may change it. */
+/* Get the addresses that the server compares with its own view to detect a proxy. A proxy on this
+ * machine can have the client's source address and port by chance, so also report the address that
+ * the client connected to. Omit that one if it is remote, because NAT may change it. */
 void dmonitor_socket_ends(int descriptor, struct dmonitor_ends *ends)
 {
 	union address server;

@@ -7,8 +7,9 @@
 
 #include "wire.h"
 
-/* An address that matches no socket. A client sends it if its address is unknown, or to keep its
- * monitors after a disconnect until its lease expires. */
+/* An address that matches no socket, so that the server assumes a proxy. After a disconnect, the
+ * client then keeps its monitors until its lease expires. A client sends this if it wants that
+ * behaviour, or does not know its address. */
 #define DMONITOR_NO_ADDRESS "none"
 
 enum { DMONITOR_PEER_NAME_BYTES = 56 };

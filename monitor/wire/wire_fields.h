@@ -5,7 +5,8 @@
 
 #include "wire.h"
 
-/* Field types. DENIAL: a FLAG stored negated. AMOUNT: an INTEGER that stores 0 as DMONITOR_ZERO. */
+/* Field types. A DENIAL is a boolean that is stored negated. An AMOUNT is an integer whose 0 is
+ * stored as DMONITOR_ZERO, to distinguish it from an absent field. */
 enum kind { NAME, ID, SHORT_TEXT, INTEGER, AMOUNT, TOKEN, FLAG, DENIAL, NAMES };
 
 struct field {

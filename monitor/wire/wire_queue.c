@@ -1,5 +1,5 @@
-/* wire_queue.c: encodes and decodes queue items in messages. The JSON text has only the item count,
- * so it stays short for any batch, and is not rate-limited as an expensive request. */
+/* wire_queue.c: encodes and decodes queue items in messages. A request's JSON has only the number
+ * of items. Listing each item would make the JSON long, and the server rate-limits long JSON. */
 #include "wire_json.h"
 
 #include <errno.h>

@@ -14,7 +14,7 @@ enum {
 	DMONITOR_RESERVATIONS = 10000,    /* the maximum of reserved items per handle */
 	DMONITOR_ITEM_COST = 128,         /* overhead in bytes that is accounted for each item */
 	DMONITOR_MAX_RETRY_DELAY_MS = 3600000, /* the default of max_retry_delay_ms */
-	DMONITOR_ZERO = -1 /* an explicit 0 in a field in which 0 means absent */
+	DMONITOR_ZERO = -1 /* stands for a real 0 in fields where 0 means "not set" */
 };
 
 #define DMONITOR_DELAY_MAX_MS INT64_C(1000000000000)

@@ -1,10 +1,8 @@
-/*
- * wire_scan.h: strict parsing of a message into a tree of cJSON nodes.
+/* wire_scan.h: strict parsing of a message into a tree of cJSON nodes.
  *
- * The scanner validates every message, and builds the tree in the same pass. It leaves the tree to
- * cJSON only if the message has an escape sequence, a number other than 1 to 15 digits, or more
- * than DMONITOR_SCANNED_NODES values.
- */
+ * The scanner validates every message, and builds the tree in the same pass. cJSON builds the tree
+ * instead only if the message has an escape sequence, a number other than 1 to 15 digits, or more
+ * than DMONITOR_SCANNED_NODES values. */
 #ifndef DMONITOR_WIRE_SCAN_H
 #define DMONITOR_WIRE_SCAN_H
 

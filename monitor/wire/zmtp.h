@@ -9,8 +9,8 @@
 
 enum {
 	ZMTP_GREETING_BYTES = 64,
-	ZMTP_LIMIT_FLAG = 63, /* offset of a greeting byte; 1 there means too many connections */
-	ZMTP_HEAD_BYTES = 9,  /* the maximum size of a frame header */
+	ZMTP_LIMIT_FLAG = 63,     /* offset of the greeting byte that is 1 if the server is full */
+	ZMTP_HEAD_BYTES = 9,      /* the maximum size of a frame header */
 	ZMTP_COMMAND_BYTES = 512, /* enough for any command written here, or an error reason */
 	ZMTP_PONG_BYTES = 32      /* enough for any PONG */
 };
@@ -66,7 +66,6 @@ size_t zmtp_write_ready(unsigned char to[ZMTP_COMMAND_BYTES], const char *socket
 /* Write an ERROR, after which libzmq does not reconnect. RFC 37 allows no spaces in ${reason}. */
 size_t zmtp_write_error(unsigned char to[ZMTP_COMMAND_BYTES], const char *reason);
 size_t zmtp_write_pong(unsigned char to[ZMTP_PONG_BYTES], const struct zmtp_piece *ping);
-/* Write the header of a message frame whose payload has ${size_bytes}. */
 size_t zmtp_write_head(unsigned char to[ZMTP_HEAD_BYTES], size_t size_bytes, bool more);
 
 #endif

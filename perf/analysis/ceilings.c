@@ -63,7 +63,8 @@ static const struct histogram *read_histogram(struct ceilings_reader *reader, si
 	return reader->histogram.count > 0 ? &reader->histogram : NULL;
 }
 
-/* Store the upper bound of each inexact latency of ${row}. Returns whether there is any. */
+/* A latency in ${row} may be too low if operations were skipped or unfinished. For each such
+ * column, store the highest possible true value in ${ceilings}. Returns whether there is any. */
 static bool fill_row(struct ceilings_reader *reader, size_t row, const struct losses *losses,
                      double *ceilings)
 {
@@ -90,7 +91,7 @@ static bool fill_row(struct ceilings_reader *reader, size_t row, const struct lo
 			    read_histogram(reader, row, source, clock);
 			const struct censoring censoring =
 			    lower_bounds_censoring(losses, source, clock, histogram);
-			/* Without a histogram, skip columns that a non-empty lower_bounds omits. */
+			/* With no histogram, trust the run's list of inexact columns, if any. */
 			if (histogram != NULL || listed[0] == '\0' ||
 			    lower_bounds_lists(listed, column->name))
 				ceilings[index] =
@@ -155,8 +156,9 @@ bool ceilings_percentile(const struct ceilings *ceilings, size_t row, const stru
 	const struct censoring censoring =
 	    lower_bounds_censoring(&losses, source, clock, histogram);
 	*ceiling_ns = censoring_ceiling_ns(&censoring, histogram, column->quantile);
-	/* Clamp the bucket's midpoint to the observed range. The minimum is not stored, so in the
-	 * median's bucket use the stored median, which was already clamped. */
+	/* The histogram returns a bucket's midpoint, which may lie outside the measured range, so
+	 * clamp it. The results have the maximum but no minimum. Their median was clamped to the
+	 * minimum, though, so it is the lower limit for a percentile in the same bucket. */
 	const int64_t middle_ns = histogram_quantile(histogram, column->quantile);
 	const bool as_median = middle_ns == histogram_quantile(histogram, 0.5);
 	const double min_ns = as_median ? stored_ns(results, row, column, "p50") : 0;

@@ -1,6 +1,6 @@
-/* ceilings.h: computes ceilings, and percentiles that are not stored, from each run's histograms.
- * If operations were skipped or unfinished, a latency may be only a lower bound. Its ceiling is the
- * highest value that it could really have (see censoring.h). */
+/* ceilings.h: if a run skipped operations or left some unfinished, a measured latency may be too
+ * low. Its "ceiling" is the highest value that it could really have (see censoring.h). This module
+ * computes ceilings, and percentiles that the results lack, from each run's histograms. */
 #ifndef PERF_CEILINGS_H
 #define PERF_CEILINGS_H
 
@@ -8,22 +8,23 @@
 #include "perf/scenario/column.h"
 
 struct ceilings {
-	double **rows; /* by row and column; NULL for a run that has no censored values */
+	double **rows; /* upper bounds by row and column; a NULL row has only exact values */
 	size_t count;
 	bool any; /* some cell is a lower bound */
 	struct ceilings_reader *reader;
 };
 
-/* Find the ceilings of ${results}, using the histograms in ${folder} if readable. Both must outlive
- * ${ceilings}. Returns 0 or ENOMEM; call ceilings_free() in either case. */
+/* Find upper bounds for the inexact latencies in ${results}, using any histograms in ${folder}.
+ * Both must outlive ${ceilings}. Returns 0 or ENOMEM; call ceilings_free() in either case. */
 int ceilings_read(const struct csv_table *results, const char *folder, struct ceilings *ceilings);
 
-/* Return the ceiling of a cell, or 0 if it is exact or ${column} is -1. An empty cell has a ceiling
- * if its percentile exceeded HISTOGRAM_ROWS_OLD_END_NS, an earlier release's limit. */
+/* Return the highest value that the latency in a cell could really have, or 0 if the cell is exact
+ * or ${column} is -1. Earlier releases left a percentile's cell empty if the value was beyond their
+ * histograms' range of 73 minutes. For such a cell, return INFINITY. */
 double ceilings_get(const struct ceilings *ceilings, size_t row, int column);
 
-/* Compute the value (NAN: none) and the ceiling in ${row} of a percentile that is not stored.
- * Returns false if the run's histogram is missing or incomplete. */
+/* Compute a percentile that ${row} lacks from the run's histogram: its value (NAN: unknown) and its
+ * upper bound (0: it is exact). Returns false if the histogram is missing or incomplete. */
 bool ceilings_percentile(const struct ceilings *ceilings, size_t row, const struct column *column,
                          double *value_ns, double *ceiling_ns);
 

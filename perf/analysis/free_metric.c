@@ -28,7 +28,8 @@ static const char *const latencies[][3] = {
 	{ "enter_response_p50_ns", "enter_response_p99_ns", "enter_response_mean_ns" },
 };
 
-/* The first row of latencies[] with data for an open-loop ${point}; otherwise NULL. */
+/* The first row of latencies[] for which ${point} has data. NULL if there is none, or if ${point}
+ * is not an open loop (a workload with fixed arrival times). */
 static const char *const *latency_of(const struct run_set *set, const struct run_set_point *point)
 {
 	for (size_t i = 0; i < sizeof(latencies) / sizeof(*latencies); i++) {
@@ -53,7 +54,8 @@ static const char *choose(const struct run_set *set, const struct run_set_point 
 	                                                                 : "ops_per_second";
 }
 
-/* Choose each point's metric in ${scope}. A point with no successful run uses another's metric. */
+/* Choose the metric of each parameter combination (point) in the group ${scope}. A point with no
+ * successful run has no data to choose by, so it gets the metric of a point that has some. */
 static void choose_in_scope(struct run_set *set, const struct run_set_scope *scope, bool unsteady)
 {
 	const size_t *members = set->members + scope->first;

@@ -19,9 +19,10 @@ static bool has_jobs_under_faults(const struct run_set_point *point)
 	return point->producers > 0 && *faults != '\0' && strcmp(faults, "none") != 0;
 }
 
-/* Return the factors that must match for another point to share a grid row with ${point}. These
- * include durability, because `faults = server` can turn the journal on. Points of different
- * scenarios may differ only in their faults and fault timing. */
+/* A row of the table shows one configuration under different faults. Return the settings in which
+ * another parameter combination must equal ${point} to share its row. Durability is one, because
+ * `faults = server` can turn the journal on. A combination from a different scenario must match in
+ * everything but the faults, their interval and the run's duration. */
 static factor_set row_factors(const struct run_set *results, const struct run_set_point *point,
                               bool same_scenario)
 {

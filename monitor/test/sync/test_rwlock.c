@@ -265,8 +265,8 @@ static void message_counts_are_as_documented(void **state)
 	before = messages(*state);
 	assert_int_equal(dmonitor_rwlock_write(lock), 0);
 	assert_int_equal(dmonitor_rwlock_unlock(lock), 0);
-	/* The readers' closes removed the lock from the server, so this write costs as many
-	 * messages as a first use. */
+	/* Closing an idle lock deletes its state on the server, and the readers above did that.
+	 * This write must recreate the state, so it costs 6 messages instead of 4. */
 	assert_int_equal(messages(*state) - before, 6);
 	assert_int_equal(dmonitor_rwlock_close(&lock), 0);
 	assert_int_equal(dmonitor_disconnect(&session), 0);
@@ -491,15 +491,17 @@ static void closing_does_not_hide_a_writers_crash(void **state)
 	assert_int_equal(monitors(*state), 0);
 }
 
-/* The first two users of a new lock get it in FIFO order. The first one must create the variable
- * "readers" without releasing the lock's monitor, or the second would overtake it. */
+/* The first two users of a new lock get it in FIFO order. The first user has an extra step: it
+ * creates the lock's variable "readers". If it released the lock's monitor during that step, the
+ * second user would overtake it. */
 static void the_first_users_keep_their_order(void **state)
 {
 	struct user *users = live_shared(2 * sizeof(*users));
 	dmonitor_session *session;
 	dmonitor *monitor;
 
-	/* Children can only be forked while this process has no session, so they start stopped. */
+	/* This process cannot fork once it has a session. So fork both children now; each stops
+	 * itself until it gets SIGCONT below. */
 	for (int i = 0; i < 2; i++) {
 		users[i] = (struct user){ .writes = true };
 		users[i].process = live_fork(*state, stop_and_use, &users[i]);
@@ -527,8 +529,8 @@ static int start_full(void **state)
 	return live_start_with(state, arguments);
 }
 
-/* A server with no space to record a reader must refuse the lock, because writers would not wait
- * for that reader. */
+/* A writer waits only for the readers that are recorded on the server. If the server has no space
+ * for that record, locking must therefore fail. */
 static void a_full_server_refuses_the_lock(void **state)
 {
 	for (int kind = 0; kind < USERS; kind++) {
@@ -554,9 +556,10 @@ static dmonitor_rwlock *open_row(dmonitor_session *session, int number)
 	return lock;
 }
 
-/* The locks NAME (a table) and NAME/1, NAME/2 ... (its rows) must be independent, although the
- * table's readers use monitors with the rows' names. The test covers rows in their first write, in
- * a later write, being read and idle, in the table's session and in another. */
+/* A program may name one lock NAME (a table) and others NAME/1, NAME/2 ... (its rows). Internally,
+ * readers of NAME also use monitors named NAME/1, NAME/2 ... Despite this clash, the table and the
+ * rows must not block each other. i % 4 selects a row's state: write-locked for the first time,
+ * write-locked again, read-locked, or idle. */
 static void a_table_does_not_wait_for_its_rows(void **state)
 {
 	for (int shared = 0; shared < 2; shared++) {
@@ -612,9 +615,11 @@ static int write_row_and_crash(const char *endpoint, void *argument)
 	return dmonitor_rwlock_write(open_row(live_connect(endpoint, NULL), 1));
 }
 
-/* A writer of the lock NAME/1 (a row) crashes and leaves its variable "writer" behind. A 0.3.0
- * reader of the lock NAME (the table) may then hold the monitor NAME/1. The table's writer must
- * still wait for that reader, and the row's next holder must learn of the crash. */
+/* The monitor NAME/1 has two uses: writers of the lock NAME/1 (a row) hold it, and so can readers
+ * of the lock NAME (the table). A row writer sets the variable "writer" to show that it is not such
+ * a reader. Here it crashes, so the variable stays set. Then a table reader enters NAME/1, as
+ * release 0.3.0 would. The table's writer must wait for that reader despite the stale variable, and
+ * the row's next holder must still learn of the crash. */
 static void a_crashed_row_writer_is_reported_and_hides_no_reader(void **state)
 {
 	live_run(*state, write_row_and_crash, NULL, 1);
@@ -667,9 +672,10 @@ static void a_lost_lock_is_not_acquired_again(void **state)
 	}
 }
 
-/* A writer that waits for another writer or for a reader keeps its queue position when an eventfd
- * suspends its call. The interval of dmonitor_suspend_after() is long at that point, so the library
- * never passes the writer's grant to the next waiter. */
+/* A suspended call returns EINPROGRESS while its request stays queued. A writer whose call an
+ * eventfd suspends must keep its queue position, whether it waits for a writer or for a reader. If
+ * the lock is granted and the call is not repeated in time, the library passes the lock on. The
+ * test prevents that by setting a long interval with dmonitor_suspend_after(). */
 static void a_suspended_writer_keeps_its_place_until_it_withdraws(void **state)
 {
 	const struct dmonitor_options options = { .flags = DMONITOR_INTERRUPTIBLE };

@@ -298,8 +298,9 @@ static int start_small(void **state)
 	return live_start_with(state, arguments);
 }
 
-/* A full server refuses to open the semaphore, even with asynchronous exits. Handles that are
- * already open need no more space on the server, so they still work. */
+/* A server that has no space left refuses to open the semaphore. The client must see that error
+ * even with DMONITOR_ASYNC_EXIT, where exits do not wait for a reply. Handles that are already open
+ * need no more space, so they still work. */
 static void a_full_server_refuses_to_open_it(void **state)
 {
 	const struct dmonitor_options options = { .flags = DMONITOR_ASYNC_EXIT };
@@ -336,7 +337,9 @@ static void a_session_may_have_two_handles(void **state)
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
-/* The slots of exited clients are reused, even if no waiter ever checks for crashes. */
+/* Each handle records its permits in a slot on the server. Ten clients in turn exit without closing
+ * their handles. Each must reuse its predecessor's slot, so that the slot count, "seats", stays
+ * 1. */
 static void the_slots_of_exited_clients_are_reused(void **state)
 {
 	static const unsigned char one[8] = { 1 };
@@ -405,8 +408,9 @@ static void *exit_when_awaited(void *argument)
 	return NULL;
 }
 
-/* A release that waits for the semaphore's monitor keeps its queue position when it is interrupted.
- * A readable eventfd simulates the signal. */
+/* To release permits, a client must enter the semaphore's monitor, and may have to queue for it. A
+ * POSIX signal during that wait must not cost it its queue position. A readable eventfd simulates
+ * the signal. */
 static void a_signal_does_not_cost_a_release_its_place(void **state)
 {
 	const struct dmonitor_options options = { .flags = DMONITOR_INTERRUPTIBLE };

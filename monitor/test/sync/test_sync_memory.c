@@ -17,7 +17,6 @@
 
 enum { PERMITS = 3, SWEEP_MAX = 200 };
 
-/* One client's session and handles. */
 struct user {
 	dmonitor_session *session;
 	dmonitor_semaphore *semaphore;

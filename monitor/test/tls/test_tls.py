@@ -244,10 +244,11 @@ def test_a_session_resumes_only_under_its_name(programs):
 
 
 def test_sessions_survive_an_upgrade_from_0_4_0_and_a_rollback(programs):
-    """Each fixture is the journal of a 0.4.0 server that was stopped after one HELLO from ann."""
+    """Each .gz file is the journal of a 0.4.0 server that was stopped after the client "ann" had opened one session."""
     def stored(field, section):
-        """Return the values of `field` in one NUL-separated section of the journal's rows. The section matters because 0.4.0
-        rejects unknown fields in sections 0 and 1."""
+        """Return the values of `field` in the journal. Each row consists of NUL-separated sections, and only the one with the
+        index `section` is searched. A new field must be in section 2, because 0.4.0 rejects unknown fields in sections 0 and
+        1."""
         with contextlib.closing(sqlite3.connect(journal)) as database:
             rows = [(value + b"\0\0").split(b"\0")[section] for value, in database.execute("SELECT value FROM rows")]
         return re.findall(rf"{field}=(\w+)", b"".join(rows).decode())
@@ -255,7 +256,8 @@ def test_sessions_survive_an_upgrade_from_0_4_0_and_a_rollback(programs):
     permit("cert ann", "cert bob")
     for journal, keys, stranger in ("tls-subject", False, "namesake"), ("tls-cert", True, "bob"):
         Path(journal).write_bytes(gzip.decompress((ROOT / f"monitor/test/released/0.4.0/{journal}.gz").read_bytes()))
-        # Store the new file's inode, because the server discards the sessions of a journal that has been copied.
+        # A journal records its own inode. If that differs, the server takes the file for a copy and discards its sessions. So
+        # record the inode of the unpacked file.
         with contextlib.closing(sqlite3.connect(journal)) as database, database:
             database.execute("REPLACE INTO server VALUES ('file', ?)", ["{0.st_dev}:{0.st_ino}".format(os.stat(journal))])
         [session], [principal] = stored("secret", 0), stored("principal", 1)
@@ -386,8 +388,8 @@ def test_a_close_is_not_authenticated(programs):
 
 
 def test_a_remote_client_keeps_its_lease(programs):
-    """A remote TLS client must get the release rule `lease`, not `direct`, even if its HELLO has the address that the server
-    sees."""
+    """The reply to HELLO specifies when a disconnected client loses its monitors: at once (`direct`), or when its lease expires
+    (`lease`). A remote TLS client must get `lease`, even if the address in its HELLO shows that there is no proxy."""
     if WRAPPED not in os.environ:
         raise Skip("cannot create a network namespace")
     server = Server(programs, at=f"tls+tcp://{REMOTE}:*")
@@ -430,7 +432,8 @@ def test_the_manual(programs):
     setup, serve, use, *rotations = re.findall(r"```sh\n(.*?)```", page, re.S)
     os.mkdir("manual")
     os.chdir("manual")
-    # A holder keeps its session through all rotations, although the last reload disconnects it.
+    # One client holds a monitor while the certificates are replaced. It must keep its session throughout, although the server's
+    # last reload disconnects it.
     script = f"""{setup}
         {serve.strip()} --log --lease-ms 60000 >out 2>log & server=$!
         trap 'kill $server $holder 2>/dev/null; wait' EXIT

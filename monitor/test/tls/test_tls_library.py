@@ -55,8 +55,8 @@ assert getter.get() == 7""")
 
 
 def test_exit_after_the_program_has_initialised_openssl(programs):
-    """dmonitor_disconnect() must be safe after OpenSSL's cleanup. Exit handlers run in reverse order, so it is registered
-    first."""
+    """dmonitor_disconnect() must be safe after OpenSSL's exit handler has run. Exit handlers run in reverse order of
+    registration, so the script registers dmonitor_disconnect() as one before it initialises OpenSSL."""
     run_python(programs, """import ctypes, os
 from dmonitor._library import library
 libc = ctypes.CDLL(None)

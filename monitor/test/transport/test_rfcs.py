@@ -164,7 +164,8 @@ def test_library_uses_the_next_endpoint_after_an_error(programs):
 
 
 def test_library_accepts_a_large_ready_and_obeys_the_time_to_live(programs):
-    """The client polls, so it has no heartbeat timeout, and only the PING's time to live can make it close the connection."""
+    """A PING's time to live asks the receiver to disconnect if nothing more arrives within that time. The test uses a polling
+    client, which has no heartbeat timeout that could cause the disconnect instead."""
     listener, endpoint = listen()
     programs.start(sys.executable, "-c", CONNECT, endpoint, "5")
     peer = accept(listener, GREETING + ready(Socket_Type=b"ROUTER", X_Note=b"n" * 5000))

@@ -74,8 +74,9 @@ static void signal_and_sleep(struct simulation *simulation, int client)
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
-/* The waiter must wake within 1.5 time slices of the cached lock (100 us each), plus the delay of
- * two messages (up to 2 ms each). */
+/* A client may keep a cached lock for a time slice of 100 us while another client wants it. The
+ * waiter must wake within 1.5 such slices, plus the network delay of two messages (up to 2 ms
+ * each). */
 static void a_signal_is_delivered_soon(void **state)
 {
 	(void)state;

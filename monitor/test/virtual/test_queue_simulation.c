@@ -27,7 +27,7 @@ struct client {
 struct job {
 	enum { UNKNOWN, CONFIRMED, REFUSED } put;
 	uint64_t id;
-	uint64_t last_token;  /* the highest token of any delivery */
+	uint64_t last_token;  /* the highest fencing token with which it was delivered */
 	uint64_t final_token; /* the token of the delivery that certainly removed the item */
 	bool maybe_removed;
 };
@@ -314,8 +314,9 @@ static void a_long_job_is_not_redelivered(struct simulation *simulation,
 	}
 }
 
-/* The library resends a TAKE request after the call has failed, and the server delivers the item.
- * The item must return to the queue, and that delivery must not be counted. */
+/* Client 0's get fails during an outage. Afterwards the library resends the request, and the server
+ * delivers an item for which no caller is waiting. The item must return to the queue, and client 1
+ * must receive it with a delivery count of 1, not 2. */
 static void a_late_delivery_is_undone(struct simulation *simulation, const struct client *client,
                                       int number)
 {

@@ -62,7 +62,7 @@ static struct world {
 	enum virtual_direction fault_direction;
 	size_t fault_bytes;
 	int64_t fault_ns;
-	int64_t received_ns; /* when the core last got a message or progress from the slow path */
+	int64_t received_ns; /* when the core last heard from a client on the slow path */
 } world;
 
 static unsigned char data[MIB];
@@ -272,8 +272,8 @@ static void get_items(struct client *client)
 	assert_int_equal(get(client, 0), ETIMEDOUT);
 }
 
-/* Return the name of variable ${number}. If there are several, the names are padded so that the
- * maximum number of variables also reaches a monitor's size limit. */
+/* Return the name of variable ${number}. With several variables, each name has 58 digits, so that
+ * 16384 variables with 6-byte values total exactly 1 MiB, a monitor's size limit. */
 static const char *variable_name(size_t number)
 {
 	static char name[64];
@@ -329,7 +329,8 @@ static void assert_crossed_once(enum virtual_direction direction, size_t size_by
 	assert_in_range(world.slow.sent_bytes[direction], size_bytes, size_bytes + size_bytes / 20);
 }
 
-/* Upload ${size_bytes} and download them again. Neither direction leaves the link idle for long. */
+/* Upload ${size_bytes} and download them again. Each transfer must send the data only once, and
+ * take little more time than the link's bandwidth requires. */
 static void cross_once(script *upload, script *download, size_t size_bytes,
                        void (*complete)(struct client *client))
 {
@@ -420,7 +421,8 @@ static void write_in_the_background(struct client *client)
 
 	assert_int_equal(dmonitor_exit(client->monitor), 0);
 	assert_int_equal(ms_since(begin_ns), 20);
-	/* Only the background thread can continue the transfer and confirm the lease. */
+	/* This loop sends nothing itself, so the library's background thread must both finish the
+	 * upload and keep the lease renewed. */
 	for (; ms_since(begin_ns) < 3400; sleep_ms(1))
 		assert_true(dmonitor_remaining_ms(other) > LEASE_MS / 2);
 	assert_crossed_once(UP, MEDIUM);
@@ -546,8 +548,9 @@ static void a_timed_call_ends_after_a_long_stall(void **state)
 	finish_with_long_lease(start(&world.slow, put_until_it_stalls));
 }
 
-/* Upload and download with calls that return EINPROGRESS every SLICE_MS. The put's second call
- * takes longer, because its timeout expires in the middle and restarts that interval. */
+/* Upload and download with calls that return EINPROGRESS after SLICE_MS and are then repeated. The
+ * exception is the second call of put(): the put's timeout expires 50 ms into it and restarts the
+ * SLICE_MS timer, so that call takes 150 ms. */
 static void transfer_in_slices(struct client *client)
 {
 	enum { SLICE_MS = 100, TIMEOUT_MS = 150, WIRE_MS = MEDIUM * 1000 / MBIT };
@@ -682,8 +685,9 @@ static void reset_again_and_again(struct virtual_link *link)
 	strike_early(UP, reset_again_and_again);
 }
 
-/* Put an item while every upload is cut off. The call must eventually fail, because progress
- * extends its deadline only during the first four attempts. */
+/* Put an item while the network cuts off every upload partway. Each retry makes some progress, and
+ * progress extends the call's deadline. Only the first four attempts may extend it, or the call
+ * would never return. */
 static void put_in_vain(struct client *client)
 {
 	const int64_t begin_ns = virtual_now_ns(),
@@ -845,7 +849,8 @@ static void only_arriving_bytes_renew_the_lease(void **state)
 
 /* ----- A collapse of the bandwidth ----- */
 
-/* Transfer data over a fast link until both ends stop splitting long messages into parts. */
+/* Transfer data over a fast link. Once both ends have measured the high rate, they stop splitting
+ * long messages into parts. */
 static void speed_up(struct client *client)
 {
 	world.slow.bytes_per_second = FAST_BYTES_PER_S;
