@@ -230,8 +230,8 @@ struct dmonitor {
 			}
 		};
 
-		/* Return ${name} as a C string. Throw if it contains a NUL, where the C functions
-		 * would truncate it. */
+		/* Return ${name} as a C string. Throw if it contains a NUL, which would truncate
+		 * it. */
 		static const char *c_name(const std::string &name) {
 			if (name.find('\0') != std::string::npos)
 				throw error(EINVAL, "invalid name: it contains a NUL character after \"" +

@@ -55,9 +55,9 @@ DMONITOR_API void dmonitor_interrupt_on(int eventfd);
  * interrupted it. A call with a timeout of 0 is suspended only while a long message is in
  * transit, and no call is suspended in a session that polls or records a history.
  *
- * If the server grants a call that has been suspended for ${slice_ms} or more, the library
- * releases the monitor or returns the items, and the repeated call returns EINTR. Only
- * dmonitor_wait_for() keeps the monitor.
+ * A suspended call must not block other clients. So if the server grants one that has been
+ * suspended for ${slice_ms} or more, the library releases the monitor or gives the items back, and
+ * the repeated call returns EINTR. Only dmonitor_wait_for() keeps the monitor.
  *
  * Acquiring a read-write lock can be suspended too. A writer that is suspended while it waits for
  * readers keeps later clients waiting until its call is repeated. A session with a positive
@@ -98,9 +98,9 @@ DMONITOR_API dmonitor *dmonitor_rwlock_monitor(const struct dmonitor_rwlock *loc
  * unconfirmed. The result is 0 if the caller has not entered the monitor or the session is lost. */
 DMONITOR_API uint64_t dmonitor_latest_token(const dmonitor *monitor);
 
-/* If ${keep} is true, an exit through this handle does not clear the monitor's abandoned flag, so
- * the next owner sees it too. Use this if the caller repairs nothing after a crash. Return the
- * previous setting. ${monitor} must not be NULL. This has no effect in a polling session. */
+/* The abandoned flag tells an owner that an earlier owner crashed, and an exit normally clears it.
+ * With ${keep}, exits through this handle leave it set, so that the next owner can do the repairs.
+ * Return the previous setting. ${monitor} must not be NULL. No effect in a polling session. */
 DMONITOR_API bool dmonitor_keep_abandoned(dmonitor *monitor, bool keep);
 
 #ifdef __cplusplus

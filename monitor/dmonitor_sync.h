@@ -182,9 +182,9 @@ DMONITOR_API int dmonitor_barrier_close(dmonitor_barrier **barrier);
  * use of a lock that the server does not store yet costs one more round trip, as does writing a
  * lock whose name ends in a slash and a number.
  *
- * Each reader of NAME holds a monitor that the lock NAME/1, NAME/2 or so on also uses. Readers
- * avoid the numbers of locks that are in use, but a lock that comes into use later can wait for a
- * reader of NAME. Timeouts apply to that wait.
+ * The readers of a lock "db" use the names "db/1", "db/2" and so on internally, skipping those in
+ * use. So if you start to use a lock named "db/1" later, it may have to wait for a reader of "db".
+ * Timeouts apply to that wait.
  */
 
 /**

@@ -115,7 +115,8 @@ void item_admit(struct dmonitor_core *core, struct item *item)
 	const struct item *last = RB_MAX(item_tree, &item->queue->returned);
 
 	item_detach(core, item);
-	/* If a delayed item became ready while ${item} was blocked, put ${item} behind it. */
+	/* ${item} was waiting for room in the queue. If a delayed item became ready meanwhile, give
+	 * ${item} a new timestamp, so that it is delivered after that item. */
 	if (last != NULL && last->ready_ns > item->ready_ns)
 		item_stamp(core, item);
 	item_attach(core, item, DMONITOR_ITEM_READY, NULL);

@@ -65,7 +65,7 @@ static int read_handle(struct dmonitor_core *core, struct queue *queue, uint64_t
 	return 0;
 }
 
-/* Like item_attach(), but a ready item with a due time stays delayed until queues_restored(). */
+/* Like item_attach(), but load a ready item as delayed if it has a due time, even a past one. */
 static void attach(struct dmonitor_core *core, struct item *item, int state, struct handle *holder)
 {
 	core->queues.extended |= item->timed;
@@ -157,8 +157,9 @@ static int by_token(const struct item *a, const struct item *b)
 	return (a->token > b->token) - (a->token < b->token);
 }
 
-/* Mark as blocked the items that still wait for room in ${queue}. To save a write, the journal does
- * not store that state, so derive it from the range of item ids of each pending PUT. */
+/* Find the items that were waiting for room in ${queue}, and mark them as blocked. The journal does
+ * not store that state, to save a write. But a pending PUT has consecutive item ids from first_id:
+ * the first `count` items were accepted, so the rest are blocked. */
 static void block_items(struct dmonitor_core *core, struct queue *queue)
 {
 	const struct queue_wait *put = queue->waits[WAIT_PUT];

@@ -85,10 +85,11 @@ void queue_forget_last_take(struct dmonitor_core *core, struct session *session)
 	*last = (struct last_take){ .handle = NULL };
 }
 
-/* Whether the client of ${handle} may have died unnoticed, so that a delivery must not count
- * towards max_deliveries until the client confirms it. Confirmations (receipts) are costly, so a
- * recently active client is trusted, except with an item that is redelivered or has only one
- * attempt. A client that does not support receipts is trusted until it misses a heartbeat. */
+/* Whether the client of ${handle} must confirm a delivery before it counts towards max_deliveries.
+ * Otherwise a client that has died unnoticed would use up one of the item's attempts. Confirmations
+ * (receipts) are costly, so require one only if the client has been idle, or the item is being
+ * redelivered or has only one attempt. A client that cannot send receipts is presumed alive until
+ * it has been silent for half its lease. */
 static bool is_in_doubt(const struct dmonitor_core *core, const struct handle *handle,
                         int64_t deliveries)
 {

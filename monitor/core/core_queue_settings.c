@@ -82,8 +82,9 @@ bool dmonitor_core_would_specify(const struct dmonitor_core *core,
 	return false;
 }
 
-/* Set the setting ${index} to ${value}. An OPEN that specifies a former value must still succeed,
- * so remember the former values, as a min-max range that needs no allocation. */
+/* Set the setting ${index} to ${value}. Clients may still OPEN the queue with an earlier value, and
+ * must not be refused. A list of those values would need allocation, so keep only their minimum and
+ * maximum; OPEN accepts anything in between. */
 static void change(struct queue *queue, int index, int64_t value)
 {
 	const struct dmonitor_queue_settings before = queue_settings(queue);

@@ -159,7 +159,7 @@ static int read_role(void *object, const char *name, const char *text)
 	return 0;
 }
 
-/* Link ${place} into its monitor as owner, waiter or queued client, according to its state. */
+/* Link a client's ${place} (its state in one monitor) into that monitor, as owner or waiter. */
 static int put_place(struct place *place)
 {
 	struct monitor *monitor = place->monitor;
@@ -304,7 +304,7 @@ static void sort(struct dmonitor_core *core)
 	for (monitor = core->monitors; monitor != NULL; monitor = monitor->hh.next) {
 		HASH_ITER (hh, monitor->conditions, condition, next) {
 			DL_SORT(condition->waiters, by_ticket);
-			/* read_turn() may have created a condition that has no waiters. */
+			/* Free a condition that was named in the journal but has no waiters. */
 			if (condition->users == 0) {
 				HASH_DEL(monitor->conditions, condition);
 				free(condition);
@@ -350,7 +350,7 @@ static void apply_hold_limit(struct dmonitor_core *core)
 	}
 }
 
-/* End all sessions and invalidate their cached variables, as the journal may be outdated. */
+/* End all sessions, and invalidate the clients' variable caches. For an outdated journal. */
 static void end_all(struct dmonitor_core *core)
 {
 	struct session *session, *next;
@@ -378,15 +378,15 @@ void core_go_on(struct dmonitor_core *core, const struct dmonitor_event *start, 
 	queues_restored(core, shift_ns, start->downtime_ns);
 	apply_hold_limit(core);
 	core->stalled_ns = core->now_ns;
-	/* Start the expiry timers of the owners last. Failed waiters then expire before a failed
-	 * owner does, and so are not granted its monitor. */
+	/* Start the sessions' expiry timers, those of monitor owners last. If an owner and a waiter
+	 * have both died, the waiter then expires first, and is not granted the monitor. */
 	for (int owning = 0; owning < 2; owning++)
 		for (struct session *session = core->sessions; session != NULL;
 		     session = session->hh.next)
 			if (owns(session) == owning)
 				session_restored(core, session, start);
-	/* Grant the free monitors. A disconnected waiter that the previous server kept waiting may
-	 * qualify now, if this server has a different rule for disconnects. */
+	/* Grant the free monitors. The previous server may have kept one free until its first
+	 * waiter reconnects, and this server's options may not call for that wait. */
 	for (struct monitor *monitor = core->monitors; monitor != NULL; monitor = monitor->hh.next)
 		if (monitor->owner == NULL)
 			monitor_hand_over(core, monitor);

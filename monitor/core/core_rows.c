@@ -96,7 +96,8 @@ static void write_client(struct dmonitor_text *text, const struct session *sessi
 	free(reply);
 }
 
-/* A monitor's row also lists the conditions that have a pending `in_turn` broadcast. */
+/* Write ${monitor}'s fields, and each condition on which a broadcast is still waking the waiters
+ * one at a time (the protocol's `in_turn`). */
 static void write_monitor(struct dmonitor_text *text, const struct monitor *monitor)
 {
 	struct monitor stored = *monitor;
@@ -247,7 +248,8 @@ static int emit(struct sink *sink, bool gone)
 	return sink->key.failed || sink->value.failed ? ENOMEM : sink->take(sink->context, &row);
 }
 
-/* Emit the row with ${item}'s delivery state, if any. ${sink} must hold the item's own key. */
+/* Emit the row with ${item}'s delivery state, if any. Its key extends the item's key, which must
+ * already be in ${sink}. */
 static int emit_delivery(struct sink *sink, const struct item *item)
 {
 	const bool gone = item->row.gone;
@@ -346,8 +348,9 @@ static void free_object(struct row *row)
 
 enum { FOLDED_ROW = 1, FOLDED_BYTES = 2, FOLDED_STATE = 4 };
 
-/* Remember that ${row} is in the journal's log, so that the next fold (a merge of the log into the
- * database) writes it. Forget a deleted object that never reached the database. */
+/* Add ${row} to the list of objects that the next merge of the journal's log into its database must
+ * write. If the object was deleted and the database never had it, there is nothing to write, so
+ * take it off the list instead. */
 static void note_logged(struct rows *rows, struct row *row)
 {
 	if (row->slot == 0) {
@@ -400,8 +403,8 @@ void dmonitor_core_written(struct dmonitor_core *core)
 
 size_t dmonitor_core_unfolded_count(const struct dmonitor_core *core)
 {
-	/* Deleted items stay in memory until the log is merged into the database. Counting each 256
-	 * bytes of them as one object forces that merge before they exceed 1 MiB. */
+	/* The caller merges the log into the database when this count gets too high. Only then are
+	 * deleted items freed, so add 1 per 256 bytes of them, to keep them under 1 MiB. */
 	return core->rows.count + core->rows.logged_count + core->rows.retained_bytes / 256;
 }
 

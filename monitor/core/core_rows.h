@@ -29,7 +29,7 @@ struct rows {
 	size_t count, logged_count;
 	size_t retained_bytes; /* the size of the deleted items among the logged objects */
 	struct row *logged[DMONITOR_MAX_UNFOLDED]; /* in the log, but not yet in the database */
-	bool core_changed; /* the row "core" needs a commit even if no other row does */
+	bool core_changed; /* the global state (the row with the key "core") must be written */
 };
 
 static inline void row_changed(struct row *row)

@@ -5,9 +5,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* Limits on one transaction. By default etcd allows 128 operations, so rows go into nested
- * transactions of GROUP_ROWS each; at most GROUPS of those, to avoid a timeout. PIECE_BYTES of
- * data, once in base64, fit etcd's default request limit of 1.5 MiB. */
+/* Limits on one transaction. etcd allows 128 operations by default, but more if they are nested. So
+ * we send nested groups of GROUP_ROWS rows, and at most GROUPS groups to avoid a timeout.
+ * PIECE_BYTES of data, once in base64, fit etcd's default request limit of 1.5 MiB. */
 enum { GROUP_ROWS = 60, GROUPS = 20, PIECE_BYTES = 1100000 };
 
 enum { ROW_JSON_BYTES = 48 };
@@ -69,7 +69,7 @@ static bool shrink(struct store *store, int result)
 	return true;
 }
 
-/* Stage ${operations} under the key pieces/${number} without executing them, and free them. */
+/* Store the text of ${operations} in the key pieces/${number}, to be executed later; free it. */
 static int put_piece(struct store *store, size_t number, struct dmonitor_text *operations)
 {
 	struct dmonitor_text put = { .failed = operations->failed };
@@ -125,7 +125,7 @@ static int apply_pieces(struct store *store, const struct dmonitor_kept_row *row
 int etcd_changes_commit(struct store *store, const struct dmonitor_kept_row *rows)
 {
 	size_t pieces = 0;
-	/* Skip the write if an earlier call committed the rows and then ran out of memory. */
+	/* If leader.pieces > 0, this is a retry after ENOMEM: the rows are already staged. */
 	int result = store->leader.pieces > 0 ? 0 : write_rows(store, rows, &pieces);
 
 	if (result == 0 && pieces > 0) {

@@ -1,6 +1,7 @@
-/* etcd_changes.h: writes rows to etcd. A change too large for one transaction is first staged as
- * "pieces": lists of operations under NAME/pieces/. Writing their number to NAME/turn commits them
- * all atomically. Results are those of etcd_store.h, or EBADMSG for a corrupt piece. */
+/* etcd_changes.h: writes rows to etcd. A change too large for one transaction is split into
+ * "pieces", which are first stored under NAME/pieces/. One write of their count to NAME/turn
+ * commits them all, and only then are the real keys updated. Results are those of etcd_store.h, or
+ * EBADMSG for a corrupt piece. */
 #ifndef DMONITOR_ETCD_CHANGES_H
 #define DMONITOR_ETCD_CHANGES_H
 
@@ -27,7 +28,8 @@ struct etcd_pieces {
 	void *context;
 };
 
-/* If ${piece} is committed, pass its rows to the callback in the struct etcd_pieces ${context}. */
+/* Pass the rows in ${piece}, one stored part of a large change, to the callback in the struct
+ * etcd_pieces ${context}. Skip a piece that was never committed. */
 int etcd_changes_unpack(void *context, const struct dmonitor_row *piece);
 
 #endif

@@ -86,8 +86,9 @@ static int poll_and_lead(struct etcd_leader *leader)
 	return result != 0 ? result : etcd_lead(leader);
 }
 
-/* Become the leader, waiting for a crashed server's lease to expire. Return EBUSY if the current
- * leader writes twice: one write may be a crashed server's last, but two show that it is alive. */
+/* Become the leader. If another server leads, it may have crashed, so wait for its lease to expire.
+ * Return EBUSY if it writes twice meanwhile, which proves it alive. A single write could have been
+ * in transit when it crashed. */
 static int lock_journal(struct store *store, char *sentence)
 {
 	const int64_t begin_ns = dmonitor_clock_now_ns(), turns = store->leader.turn.version;

@@ -24,7 +24,8 @@ struct etcd_http {
 	CURL *curl;
 	CURLM *multi;
 	struct dmonitor_tls_context *tls; /* NULL: libcurl loads the certificate files itself */
-	const void *tls_version; /* the certificates used if this request has connected, or NULL */
+	/* which certificates this request's TLS handshake used, or NULL */
+	const void *tls_version;
 	char place[PLACE_BYTES]; /* http://HOST:PORT */
 	struct etcd_login own_login, *login;
 	etcd_wait_function *wait;
@@ -529,7 +530,8 @@ int etcd_http_ask(struct etcd_http *http, const char *path, const char *request,
 
 		if (result == 0)
 			result = post(http, path, request, response);
-		/* Also drop the token after timeouts: a rebuilt etcd hangs on old tokens. */
+		/* Drop the token if it has expired, or after three timeouts: a re-created etcd
+		 * cluster hangs on its predecessor's tokens instead of rejecting them. */
 		if (result == EKEYEXPIRED || (result == ETIMEDOUT && ++login->timeouts > 2))
 			etcd_login_set(login, NULL);
 		if (result != EKEYEXPIRED || !may_sign_in)

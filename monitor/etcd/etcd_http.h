@@ -47,8 +47,8 @@ void etcd_http_close(struct etcd_http *http); /* ${http} may be NULL */
 /* Whether to keep waiting for a request that has transferred no byte for ${stalled_ns}. */
 typedef bool etcd_wait_function(void *context, int64_t stalled_ns);
 
-/* Make ${http} one of several connections to a cluster. It shares the authentication token of
- * ${first}, calls ${wait} regularly during requests, and fails if its member has no leader. */
+/* Put ${http} in a group of connections to one cluster. It shares the login token of ${first}. Its
+ * requests call ${wait} regularly, and fail if the etcd node has no Raft leader. */
 void etcd_http_join(struct etcd_http *http, struct etcd_http *first, etcd_wait_function *wait,
                     void *context);
 

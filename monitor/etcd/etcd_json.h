@@ -42,13 +42,11 @@ struct etcd_key {
 
 struct etcd_key etcd_key_of(const cJSON *transaction, int number);
 
-/* Decode the key-value ${pair} and pass it to ${take} as a row, with NAME/${prefix} cut off the
- * key. The value ends in a NUL, or is NULL if ${deleted}. Returns ENOMEM, EINVAL or ${take}'s
- * result. */
+/* Decode the key-value ${pair} and pass it to ${take}, with NAME/${prefix} cut off the key. The
+ * value ends in a NUL, or is NULL if ${deleted}. Returns ENOMEM, EINVAL or ${take}'s result. */
 int etcd_take_pair(const cJSON *pair, const char *name, const char *prefix, bool deleted,
                    dmonitor_row_function *take, void *context);
 
-/* Call etcd_take_pair() for each pair in ${range}. */
 int etcd_take_range(const cJSON *range, const char *name, const char *prefix,
                     dmonitor_row_function *take, void *context);
 

@@ -145,14 +145,16 @@ int etcd_volunteer(struct etcd_leader *leader)
 	return commit(leader, &text, NULL);
 }
 
-/* Ignore a step-down request that predates the leader key: it was meant for an earlier leader. */
+/* Whether a standby has volunteered to take over after --step-down. Ignore a request that is older
+ * than the leader key: it was meant for an earlier leader. */
 bool etcd_has_successor(const struct etcd_leader *leader)
 {
 	return leader->step_down.revision > leader->claim.revision &&
 	       leader->step_down.value[0] != '\0';
 }
 
-/* Whether to let the standby chosen by --step-down lead. It may have died, so this times out. */
+/* Whether to stay out of the election because --step-down has chosen another standby. That standby
+ * may have died, so wait for it only until ETCD_FENCE_NS after the last leader's write. */
 static bool must_yield(const struct etcd_leader *leader)
 {
 	char process[PROCESS_BYTES];
@@ -232,7 +234,8 @@ static int set_fence(struct etcd_leader *leader)
 
 	if (leader->rival.revision > leader->turn.revision ||
 	    (leader->phase == ETCD_NO_PHASE && leader->server.revision != 0)) {
-		/* It may be a 0.2.0 server, which serves clients until it loses its lease. */
+		/* The previous leader may run release 0.2.0, which serves clients for as long as it
+		 * has its lease. So revoke the lease, and allow time for it to notice. */
 		result = revoke_lease(leader, leader->rival.lease);
 		leader->fence_ns = dmonitor_clock_boot_ns() + ETCD_FENCE_NS;
 	} else if (leader->phase != ETCD_STOPPED && leader->turn.revision != 0) {
@@ -264,8 +267,8 @@ void etcd_resign(struct etcd_leader *leader)
 
 	leader->leads = false;
 	leader->phase = ETCD_STOPPED;
-	/* Publish the phase "stopped", which lets the next leader serve clients at once. That is
-	 * safe only after fence_ns, when our own predecessor has certainly stopped replying. */
+	/* Write the phase "stopped", which tells the next leader that it need not wait before
+	 * serving. Skip that before fence_ns, when the leader before us may still be serving. */
 	if (led && dmonitor_clock_boot_ns() >= leader->fence_ns)
 		etcd_take_turn(leader, &(struct dmonitor_text){ .length = 0 });
 	revoke_lease(leader, leader->lease);
@@ -280,7 +283,8 @@ static int note_turn(struct etcd_leader *leader, const cJSON *response, const ch
 	if (cJSON_IsTrue(cJSON_GetObjectItem(response, "succeeded"))) {
 		leader->step_down = etcd_key_of(response, 0);
 	} else {
-		/* An earlier attempt may have succeeded, and its response been lost. */
+		/* The transaction's condition failed. That is still a success if etcd has our
+		 * value: an earlier attempt wrote it, and only the response was lost. */
 		const struct etcd_key turn = etcd_key_of(response, 1);
 
 		leader->rolled_back = turn.revision < leader->turn.revision;

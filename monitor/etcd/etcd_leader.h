@@ -30,9 +30,9 @@ struct etcd_leader {
 	struct etcd_members *members;
 	const char *name;
 	struct etcd_key claim, turn, server, step_down; /* as last read; claim is NAME/leader */
-	struct etcd_key rival;                          /* NAME/leader of the last other leader */
-	int64_t turn_seen_ns; /* when etcd_poll() last saw NAME/turn change */
-	size_t pieces;        /* number of committed keys in NAME/pieces/ to apply */
+	struct etcd_key rival; /* NAME/leader as last seen while another server led */
+	int64_t turn_seen_ns;  /* when etcd_poll() last saw NAME/turn change */
+	size_t pieces;         /* how many parts of a large committed change are in NAME/pieces/ */
 	enum etcd_phase phase;
 	int64_t lease;
 	int64_t renewed_ns; /* when the last successful renewal was sent */
@@ -61,8 +61,7 @@ void etcd_resign(struct etcd_leader *leader);
 /* Run ${operations} if we still lead. After a temporary error, retry with the same operations. */
 int etcd_take_turn(struct etcd_leader *leader, const struct dmonitor_text *operations);
 
-/* A handover: the operator requests it, a standby volunteers, and the leader checks for a
- * volunteer. */
+/* Handover: the operator requests it, a standby volunteers, and the leader checks for one. */
 int etcd_request_step_down(struct etcd_leader *leader);
 int etcd_volunteer(struct etcd_leader *leader);
 bool etcd_has_successor(const struct etcd_leader *leader);

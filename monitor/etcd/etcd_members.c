@@ -12,7 +12,8 @@
 
 enum { STALL_MS = 1000, PLACE_BYTES = 300 };
 
-/* The upload speed that timeouts allow for, because a buffering proxy hides the real progress. */
+/* A request's timeout grows by 1 ms per this many bytes. Behind a buffering proxy, a slow upload
+ * shows no progress, and would otherwise be taken for a stall. */
 enum { SLOWEST_BYTES_PER_MS = 50 };
 
 /* One connection to each member, for one request at a time. */
@@ -164,7 +165,7 @@ int etcd_members_renew(struct etcd_members *members, int64_t lease)
 	if (result == 0 && etcd_number(cJSON_GetObjectItem(response, "result"), "TTL") <= 0)
 		result = ESTALE;
 	cJSON_Delete(response);
-	if (result != 0) /* a pending request is probably lost too, so shorten its timeout */
+	if (result != 0) /* a concurrent request is probably stuck too: let it time out sooner */
 		members->requests.extra_ms = 0;
 	return result;
 }

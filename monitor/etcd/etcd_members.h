@@ -27,7 +27,6 @@ struct etcd_usage {
 
 struct etcd_usage etcd_members_usage(struct etcd_members *members);
 
-/* The last failure, from etcd_http_fault() and etcd_http_remedy(). */
 struct etcd_fault {
 	char text[1024];
 	const char *remedy;
@@ -35,7 +34,6 @@ struct etcd_fault {
 
 const struct etcd_fault *etcd_members_fault(const struct etcd_members *members);
 
-/* Limit the size of the responses to etcd_members_post(); see etcd_http_limit(). */
 void etcd_members_limit(struct etcd_members *members, size_t max_bytes);
 
 #endif

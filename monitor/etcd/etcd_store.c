@@ -13,8 +13,8 @@
 
 enum { NEARLY_FULL_PERCENT = 75 };
 
-/* Rows are read in pages, which grow to about 1/PAGES of the rows. etcd counts all remaining keys
- * for each page, so pages of a fixed size would take quadratic time. */
+/* Rows are read in about PAGES requests, however many there are. For each request, etcd counts all
+ * remaining keys, so a fixed page size would take quadratic time. */
 enum { PAGES = 16, FIRST_PAGE_ROWS = 1000 };
 
 /* One response is limited to PAGE_BYTES plus 1/PAGE_DIVISOR of the JSON that was read so far. */
@@ -125,8 +125,8 @@ void store_report(struct store *store, int result)
 		measure_usage(store);
 }
 
-/* If our credentials worked before, tolerate EACCES for GIVE_UP_NS: an operator may be editing a
- * role. Then give up, because only a restart can supply a new password. */
+/* EACCES is fatal at once only if our credentials have never worked. Otherwise an operator may be
+ * editing a role, so allow GIVE_UP_NS. Do not wait for ever: a new password needs a restart. */
 bool store_is_misconfigured(const struct store *store, int result)
 {
 	return result == EINVAL || result == EMSGSIZE || result == E2BIG ||
@@ -139,7 +139,8 @@ bool store_is_misconfigured(const struct store *store, int result)
 bool store_retry(struct store *store, int *result)
 {
 	const int64_t now_ns = dmonitor_clock_boot_ns();
-	/* Retry without a time limit if a standby that took over would get the same error. */
+	/* Giving up lets a standby take over. That is useless if etcd itself is down, full or
+	 * overloaded, so a server then retries without a time limit. */
 	const bool affects_all =
 	    store->renewal_result != 0 || *result == EDQUOT || *result == EBUSY;
 
@@ -213,7 +214,6 @@ int store_take_turn(struct store *store, struct dmonitor_text *operations)
 	return result;
 }
 
-/* Return the time since the last lease renewal or the last write, whichever is longer ago. */
 static int64_t unconfirmed_ns(const struct store *store)
 {
 	return age_ns(store->confirmed_ns < store->leader.renewed_ns ? store->confirmed_ns

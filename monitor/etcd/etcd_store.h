@@ -44,7 +44,7 @@ void store_pause(void);
 /* Renew the leader's lease when due; suspend the server if it lapses. ${context} is the store. */
 void store_renew(void *context);
 
-/* Confirm the leadership when due. After success, the server may reply to clients. */
+/* Check with etcd, if a check is due, that we still lead. On success we may reply to clients. */
 int store_keep_leading(struct store *store);
 
 /* Call etcd_take_turn() with retries, and free ${operations}, which may be NULL. */

@@ -26,7 +26,6 @@ static bool names_a_file(const char *name)
 	       strcmp(name, "ETCDCTL_KEY") == 0;
 }
 
-/* Whether each of the ${endpoints}, without its scheme, occurs in ${members}. */
 static bool are_members(const char *endpoints, const char *members)
 {
 	while (*endpoints != '\0') {
@@ -84,7 +83,6 @@ static int etcd_environment_check(const char *members, bool encrypted, char *sen
 	return 0;
 }
 
-/* Check that this server can use the journal. Returns 0, or an errno value and a message. */
 static int check_journal(struct store *store, char *sentence)
 {
 	const int result = store_read_format(store, &store->leader.server, sentence);
@@ -156,14 +154,15 @@ static int read_rows(struct journal *journal, struct dmonitor_core *core, char *
 		result = etcd_changes_recover(store);
 	if (result == 0)
 		result = store_read(store, "rows/", read_row, &loader);
-	/* Wait until the previous server can no longer renew the clients' leases. */
+	/* Wait until the previous server has certainly stopped replying to clients. */
 	while (result == 0 && dmonitor_clock_boot_ns() < store->leader.fence_ns) {
 		store_renew(store);
 		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + 10 * DMONITOR_NS_PER_MS);
 	}
 	if (result == 0)
 		result = store_keep_leading(store);
-	/* Force a write before the first reply; it fails if another server has taken over. */
+	/* Backdate our last write, so that another is due before the first reply to a client. That
+	 * write fails if another server took over while we were loading. */
 	store->leader.phase = ETCD_ACTIVE;
 	store->confirmed_ns -= ETCD_RENEW_NS;
 	journal->due_ns = 0;

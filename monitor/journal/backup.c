@@ -18,10 +18,9 @@
 
 #define PROGRESS_NS (2 * DMONITOR_NS_PER_S)
 
-/* A restore skips this many fencing tokens, which may have been issued since the backup. */
+/* A restore advances the fencing token by this much, past any issued since the backup. */
 #define TOKEN_MARGIN UINT64_C(1000000000)
 
-/* Passes rows to ${take}, and counts them for progress messages. */
 struct transfer {
 	dmonitor_row_function *take;
 	void *context;
@@ -214,7 +213,7 @@ int backup_restore(struct journal *journal, const char *journal_path, const char
 		    sentence, EINVAL,
 		    "%s is a backup; pass the backup to --restore and the journal to --journal",
 		    journal_path);
-	/* a limit could drop monitors marked as abandoned */
+	/* Lift the limit, or the core could drop idle monitors and their abandoned flags. */
 	unlimited.limits.monitors = INT32_MAX;
 	transfer.context = core = dmonitor_core_new(&unlimited);
 	if (core != NULL) {

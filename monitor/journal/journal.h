@@ -70,20 +70,19 @@ const char *journal_stale_reason(const struct journal *journal);
 /* Read all rows into ${core}. Returns 0, or an errno value with a message in ${sentence}. */
 int journal_read(struct journal *journal, struct dmonitor_core *core, char *sentence);
 
-/* A wrapper of dmonitor_core_read() that has the type dmonitor_row_function. */
 int journal_load_row(void *core, const struct dmonitor_row *row);
 
 /* Terminate all sessions of a ${core} that was loaded from a snapshot, and continue its fencing
  * tokens from ${token}. Returns NULL, or a message that says why the state is unusable. */
 const char *journal_end_sessions(struct dmonitor_core *core, uint64_t token);
 
-/* The size of the --record file at the journal's last commit; 0: there was no record. A standby
- * gets -1 while the journal is empty. */
+/* The size of the --record file at the journal's last commit, or 0 if there was no such file. A
+ * standby gets -1 while the journal is empty. */
 int64_t journal_record_bytes(const struct journal *journal);
 
-/* Commit the changes of ${core} and the size of the record, and check that this server still owns
- * the journal. Blocks while the disk is full or etcd is unreachable. Any other error terminates the
- * process, because no client may learn of an unwritten change. */
+/* Commit the changes of ${core} and the size of the --record file, and check that this server still
+ * owns the journal. Blocks while the disk is full or etcd is unreachable. Any other error
+ * terminates the process, because no client may learn of an unwritten change. */
 void journal_write(struct journal *journal, struct dmonitor_core *core, int64_t record_bytes);
 
 /* Reserve space for the items or variables in ${request}. Returns 0, ENOSPC, or EAGAIN: call

@@ -37,7 +37,7 @@ struct journal {
 	bool is_shared;
 };
 
-/* Exit after a fatal error. A normal shutdown would send the replies to unwritten changes. */
+/* Exit at once. A normal shutdown would send queued replies, confirming unwritten changes. */
 static inline _Noreturn void journal_exit(const struct journal *journal)
 {
 	journal->wishes.on_fatal_error();

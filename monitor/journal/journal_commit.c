@@ -24,7 +24,8 @@ static void *spare = MAP_FAILED;
 
 /* ----- Checks ----- */
 
-/* Return the checksum of the row "core", or -1; after a temporary error, the last known one. */
+/* Read the checksum of the row with the key "core", which identifies the database's last commit; -1
+ * if unreadable. If SQLite is only busy or out of memory, assume that it is unchanged. */
 static int64_t read_sum(struct file *file)
 {
 	const int step = sqlite3_step(file->read_sum);
@@ -71,7 +72,8 @@ static int try_to_fold(struct file *file, const struct dmonitor_core *core, int6
 		return result;
 	if (read_sum(file) != file->committed_sum)
 		return ESTALE;
-	if (log_is_empty(&file->log)) /* no append has synced the log's current header yet */
+	/* An append normally syncs the log's new header. If there was none, sync it here. */
+	if (log_is_empty(&file->log))
 		sync_log(file);
 	if (!database_set_number(database, "generation", file->log.generation + 1) ||
 	    (record_bytes != file->journal.record_bytes &&
@@ -153,7 +155,7 @@ static const char *fold(struct file *file, struct dmonitor_core *core, int64_t r
 
 /* ----- Commits ----- */
 
-/* Append the changes to the log. If this returns false, the caller must fold instead. */
+/* Append the changes to the log. False: the caller must write them to the database instead. */
 static bool append(struct file *file, struct dmonitor_core *core, int64_t record_bytes,
                    int64_t now_ns)
 {
@@ -161,8 +163,8 @@ static bool append(struct file *file, struct dmonitor_core *core, int64_t record
 	    dmonitor_core_unfolded_count(core) > file->max_unfolded)
 		return false;
 	if (now_ns >= file->check_ns) {
-		/* Do not append if the files are damaged, or if guard_stamp() has not taken effect
-		 * yet (a reader can delay it): recovery would ignore the log. */
+		/* Do not append to a log that recovery would ignore. It would if the files are
+		 * damaged, or if the main file still lacks the ID that guard_stamp() writes. */
 		if (find_damage(file) != NULL || !guard_is_stamped(&file->guard))
 			return false;
 		file->check_ns = now_ns + BUSY_CHECK_NS;
@@ -204,8 +206,8 @@ int commit_open(struct file *file, char *sentence)
 		return server_say(
 		    sentence, result, "cannot create %s for the journal: %s", database->log_path,
 		    result == EEXIST ? "another file has that name; rename it" : strerror(result));
-	/* Flag the main file with FORMAT_WITH_LOG, so that recovery notices missing -log and -wal
-	 * files. secure_delete = FAST avoids the I/O of zeroing deleted values. */
+	/* Record in the main file that a log is in use, so that recovery reports a missing log as
+	 * data loss. secure_delete = FAST avoids the I/O of zeroing deleted values. */
 	if (!database_run(database, "BEGIN IMMEDIATE") ||
 	    !database_set_number(database, "generation", generation) ||
 	    !database_run(database, "PRAGMA user_version = %d; COMMIT; PRAGMA secure_delete = FAST",

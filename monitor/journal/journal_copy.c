@@ -113,8 +113,9 @@ int copy_complete_rewrite(const char *path, char *sentence)
 	return result;
 }
 
-/* Rename first, and then delete the old -wal file; servers detect one that a crash leaves over. In
- * the opposite order, a crash would silently leave the old journal without its latest changes. */
+/* Rename first, and then delete the old -wal file. A crash in between leaves a mismatched -wal
+ * file, which the next server detects. In the opposite order, it would leave the old journal
+ * without its latest changes, and nothing would notice. */
 int copy_publish(struct copy *copy, char *sentence)
 {
 	const int result = rename(copy->partial, copy->path) != 0

@@ -27,7 +27,7 @@ int copy_finish(struct copy *copy, int format, char *sentence);
 /* Rename the finished file, and delete the -wal and -shm files of the one that it replaces. */
 int copy_publish(struct copy *copy, char *sentence);
 
-/* Finish the copy_publish() of a server that has crashed while it rewrote its own journal. */
+/* If a server crashed in copy_publish() just after the rename, delete the old -wal file now. */
 int copy_complete_rewrite(const char *path, char *sentence);
 
 /* Preserve the journal that the copy will replace as PATH.replaced-N, unless it is empty, and

@@ -19,7 +19,7 @@ enum { DATABASE_TIMEOUT_MS = 1000 };
 struct database {
 	const char *path; /* for messages */
 	char log_path[PATH_MAX + 4];
-	bool stamped; /* the result of guard_is_stamped() when the file was opened */
+	bool stamped; /* when opened, the file had the ID that guard_stamp() writes */
 	sqlite3 *sql;
 	sqlite3_stmt *put, *remove;
 	int format;       /* 0: the file is empty */

@@ -56,7 +56,8 @@ static bool recover(struct file *file, const struct recovery *recovery)
 	}
 	if (!database_run(database, "ROLLBACK; PRAGMA synchronous = FULL"))
 		return false;
-	/* Checkpoint, to free space and to rewrite data that a failed sync left only in RAM. */
+	/* Copy the -wal file into the main file. This frees space, and saves any data that an
+	 * earlier failed fsync left only in the page cache. */
 	database_checkpoint(database, 0);
 	if (!database_run(database, "BEGIN IMMEDIATE") || !database_prepare(database))
 		return false;
@@ -124,9 +125,8 @@ static int open_file(const char *path, const struct journal_wishes *wishes,
 	return 0;
 }
 
-/* Read the server's identity and the size of the --record file from the journal, without locking
- * it. Fail only if the file is another program's, has too new a format, or is not a regular
- * file. */
+/* Read the server's identity and the size of the --record file without locking the journal. Fail
+ * only if the file is another program's, has too new a format, or is not a regular file. */
 static int peek(struct file *file, char *sentence)
 {
 	struct database database;
@@ -191,7 +191,8 @@ static void identify(const struct journal *journal, char *text, size_t room_byte
 	char boot[64];
 
 	server_boot(boot, sizeof(boot));
-	/* With "kept" as the host name, clients do not check whether the server's PID exists. */
+	/* An identity normally starts with a host name, and clients on that host check that the
+	 * server's PID exists. This identity outlives the process, so put "kept" there. */
 	snprintf(text, room_bytes, "kept/%s/%s", boot, ((const struct file *)journal)->number);
 }
 
@@ -203,8 +204,8 @@ static int read_rows(struct journal *journal, struct dmonitor_core *core, char *
 	if (result == ENOMEM)
 		return server_say(sentence, result, "out of memory while loading journal %s",
 		                  file->path);
-	/* Convert a 0.2.0 file only after guard_stamp() has taken effect, which a reader can delay.
-	 * Otherwise the next start would mistake the converted file for a copy. */
+	/* Convert a 0.2.0 file to the new layout, but only once it has the ID that guard_stamp()
+	 * writes. The next start would take a new-layout file without that ID for a copy. */
 	if (result == 0 && guard_is_stamped(&file->guard) &&
 	    database_has_old_layout(&file->database))
 		database_migrate(&file->database);

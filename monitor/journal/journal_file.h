@@ -23,12 +23,13 @@ struct file {
 	struct guard guard;
 	struct log log;
 	struct space space;
-	size_t max_unfolded; /* with more changed objects, the log is merged into the database */
+	size_t max_unfolded; /* merge the log into the database above this many changed objects */
 	int64_t check_ns;    /* when a commit next checks the files for damage */
 	sqlite3_stmt *begin, *commit, *read_sum;
 	int64_t committed_sum;   /* checksum of the row "core"; -1: there is none yet */
 	char number[NOTE_BYTES]; /* the random part of the server's identity */
-	bool stale; /* the file may be outdated; cleared by the commit that ends its sessions */
+	/* the file may lack changes, and the end of its old sessions is not committed */
+	bool stale;
 	char path[];
 };
 
@@ -47,7 +48,7 @@ bool journal_check_lock(const struct file *file, char *sentence);
 /* Whether a second server has replaced our -log file, which unreliable file locks can allow. */
 bool journal_has_rival(const struct file *file);
 
-/* Create the log, mark the file as having one, and prepare for commit_write(). */
+/* Create the -log file, record its use in the database, and prepare for commit_write(). */
 int commit_open(struct file *file, char *sentence);
 
 /* Close the files. With ${tidy}, also delete an empty log and clear FORMAT_WITH_LOG. */

@@ -13,8 +13,8 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
-/* A stamp is a random SQLite schema version that identifies a journal file. Stamps are STAMP_STEP
- * apart, because SQLite adds 1 to the version at each schema change or VACUUM. */
+/* A stamp is a random ID for a journal file, stored as its SQLite schema version. SQLite adds 1 to
+ * that version at each schema change or VACUUM, so stamps are spaced STAMP_STEP apart. */
 enum { STAMP_MIN = 1 << 30, STAMP_STEP = 1 << 16, STAMPS = STAMP_MIN / STAMP_STEP };
 
 /* Use statx(2) without timestamps: reading them makes Linux update the inode at the next write. */
@@ -113,12 +113,14 @@ bool guard_has_foreign_wal(const struct guard *guard, struct database *database)
 		return false;
 	if (guard->version == 0)
 		return true;
-	/* An unstamped file in the current layout is a copy. The -wal file is its own only if a
-	 * server has started on it, and so has marked it as stale and recorded its inode. */
+	/* Servers stamp every new-layout file with an ID, so this one without it is a copy. The
+	 * -wal file belongs to it only if a server has since started on the copy. That server would
+	 * have set the metadata "stale", and "file" to the copy's inode. */
 	if (!database_has_old_layout(database))
 		return database_note(database, "stale", note)[0] == '\0' ||
 		       strcmp(database_note(database, "file", note), guard->inode) != 0;
-	/* For a 0.2.0 file, reject only a .backup copy (version 1) with a different inode. */
+	/* Release 0.2.0 wrote no ID. Recognise a copy by a changed inode together with schema
+	 * version 1, which sqlite3's .backup sets. */
 	return guard->version == 1 &&
 	       strcmp(database_note(database, "file", note), guard->inode) != 0;
 }

@@ -1,11 +1,10 @@
-/*
- * journal_guard.h: detects that a journal's files were replaced, truncated or deleted. SQLite would
+/* journal_guard.h: detects that a journal's files were replaced, truncated or deleted. SQLite would
  * keep writing to a deleted file, and would apply a leftover -wal file to any database of that
  * name.
  *
- * A journal in use has a stamp: a large random schema version in the header of a file in WAL mode.
- * SQLite's own copies lose it, because .backup resets the version and VACUUM INTO the mode.
- */
+ * To tell a journal from a copy, the server "stamps" it: it sets WAL mode, and stores a large
+ * random ID as the schema version. Copies made by SQLite lose the stamp, because .backup resets the
+ * version and VACUUM INTO turns WAL mode off. */
 #ifndef DMONITOR_JOURNAL_GUARD_H
 #define DMONITOR_JOURNAL_GUARD_H
 

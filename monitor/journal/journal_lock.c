@@ -14,8 +14,8 @@
 #include "monitor/base/descriptors.h"
 #include "monitor/transport/server_log.h"
 
-/* File systems on which a lock may be invisible through another mount. Journals are `refused` on
- * those where SQLite's shared memory is also separate on each machine. */
+/* File systems on which a lock taken through one mount may be invisible through another. `refused`:
+ * no journal is allowed there, as machines would not share SQLite's -shm memory. */
 static const struct file_system {
 	const char *name;
 	uint32_t magic;
@@ -110,9 +110,10 @@ int journal_lock(const char *path, bool wait, int *descriptor, char *sentence)
 	}
 }
 
-/* A server that uses the journal through FUSE or a similar mount creates the file PATH-shared, to
- * warn servers that use the underlying directory. A flag inside the database would be unsafe to
- * read, because SQLite's locks do not work across the mount either. */
+/* Two servers miss each other's locks if one opens the journal through a mount such as FUSE and the
+ * other opens it directly. Only the first can see the risk, so it creates the file PATH-shared to
+ * warn the second. A flag in the database could not be read safely, because SQLite's locks fail in
+ * the same way. */
 bool journal_check_lock(const struct file *file, char *sentence)
 {
 	const char *system = file_system_of(file->lock)->name;

@@ -39,7 +39,7 @@ static uint64_t sum_of(const char *record, size_t size_bytes, size_t offset)
 
 /* ----- Reading ----- */
 
-/* A header of zeros counts as a missing log, because a power failure can leave a new log so. */
+/* Treat an all-zero header as a missing log: a power failure just after creation can leave one. */
 int log_open(const char *path, int *descriptor, uint64_t *generation)
 {
 	const struct header zeros = { .generation = 0 };
@@ -64,7 +64,7 @@ struct window {
 	size_t start, end; /* offsets in the file */
 };
 
-/* Read ${size_bytes} at offset ${at}. Continue after a short read, which can hide an I/O error. */
+/* Read ${size_bytes} at offset ${at}. After a short read, read on to tell EOF from an error. */
 static int fill(struct window *window, size_t at, size_t size_bytes)
 {
 	ssize_t length = 1;
@@ -113,7 +113,6 @@ static const char *view_record(struct window *window, size_t at, uint64_t genera
 	return record != NULL && head->sum == sum_of(record, head->size_bytes, at) ? record : NULL;
 }
 
-/* Whether a valid record of ${generation} starts at or after offset ${at}. */
 static bool find_record(struct window *window, size_t at, uint64_t generation)
 {
 	struct record_head head;
@@ -198,7 +197,7 @@ static bool write_header(struct log *log, uint64_t generation)
 	return write_at(log, &header, sizeof(header), 0);
 }
 
-/* A write error is ignored, because recovery accepts a header that is one generation behind. */
+/* Ignore a write error: recovery also accepts a header with the previous generation number. */
 void log_restart(struct log *log)
 {
 	write_header(log, log->generation + 1);
@@ -252,9 +251,9 @@ void log_trim(struct log *log)
 		log->size_bytes = log->end;
 }
 
-/* Extend the log past ${end} with zeros, so that later syncs have no metadata to write. Write page
- * by page, because Linux would cache and sync one large write as a unit. Allocate twice the size,
- * as a reserve that log_trim() frees for the database when the disk is full. */
+/* Extend the log past ${end} with zeros, so that appends do not change the file's size and sync
+ * faster. Write page by page: Linux would cache one large write as a unit, and rewrite all of it at
+ * each sync. Also reserve as much space again, for log_trim() to free on a full disk. */
 static bool grow(struct log *log, size_t end)
 {
 	static const char zeros[PAGE_BYTES];

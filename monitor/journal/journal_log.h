@@ -49,9 +49,10 @@ void log_trim(struct log *log);
  * empty; EEXIST: the file is not a log. */
 int log_open(const char *path, int *descriptor, uint64_t *generation);
 
-/* Pass the rows of all records before the first invalid one to ${take}, and set ${record_bytes}
- * from each. Returns 0, an error of ${take} or of reading, or EINVAL for a malformed row. ENODATA:
- * a valid record follows an invalid one, which therefore is not a torn write. */
+/* Pass the rows of each commit to ${take}, and set *${record_bytes} to the --record size stored
+ * with it. Stop at the first invalid commit, normally a write torn by a crash. If a valid one
+ * follows it, the log is corrupt: return ENODATA. Otherwise return 0, an error of ${take} or of
+ * reading, or EINVAL for a malformed row. */
 int log_replay(int descriptor, uint64_t generation, dmonitor_row_function *take, void *context,
                int64_t *record_bytes);
 

@@ -29,8 +29,9 @@ bool recovery_follows_reboot(struct database *database)
 	return !was_synced(database) && has_rebooted(database);
 }
 
-/* Return why the log, whose generation is ${header}, does not match the database, or NULL if it
- * does. It may lag by one generation after a crash, and by more if unsynced writes were lost. */
+/* Return why the log does not match the database, or NULL if it does. Each merge increments a
+ * generation number, first in the database and then in the log's ${header}. So the log may be one
+ * behind after a crash, and further behind if unsynced writes were lost. */
 static const char *find_mismatch(struct database *database, uint64_t header,
                                  struct recovery *recovery)
 {
@@ -92,8 +93,8 @@ static int replay(struct database *database, struct recovery *recovery, const ch
 	return *loss == NULL ? result : 0;
 }
 
-/* Read the log between two database snapshots. If their generations differ, a running server has
- * merged the log into the database meanwhile, so use only the second snapshot. */
+/* Read the log, and the database's generation number before and after. If the number changed, a
+ * running server has merged the log into the database, so discard what we read from the log. */
 static int load(struct database *database, struct recovery *recovery, const char **loss,
                 char *sentence)
 {
@@ -128,8 +129,9 @@ int recovery_load(struct database *database, bool accept_loss, struct recovery *
 	*recovery = first;
 	if (result != 0 || loss == NULL)
 		return result;
-	/* Changes seem lost, but a running server's writes can cause that, so read again. If the
-	 * journal has advanced, this read has all that was acknowledged before the first. */
+	/* The log seems to have lost changes, but we may just have raced with a running server.
+	 * Read it again. If it has advanced, accept the second read even if that seems incomplete
+	 * too: it has everything that was acknowledged before this call. */
 	dmonitor_kept_forget(&first.rows);
 	*recovery = (struct recovery){ .rows = NULL };
 	database_run(database, "ROLLBACK");

@@ -1,5 +1,5 @@
-/* journal_space.c: divides a volume between a journal's database, -log and -wal files, so that
- * there is always room to commit the removal of data. See "Disk space" in DESIGN.md. */
+/* journal_space.c: budgets disk space for a journal's database, -log and -wal files. Deleting data
+ * also needs a commit, so room for one must always remain. See "Disk space" in DESIGN.md. */
 #include "journal_file.h"
 
 #include <errno.h>
@@ -13,7 +13,7 @@
 #include "monitor/transport/server_log.h"
 
 /* The -log and -wal files may each use 1/SHARES of the spare disk space; the next database write
- * and checkpoint need the rest. Writing one object can change two SQLite pages. */
+ * and checkpoint need the rest. OBJECT_BYTES is the space to allow for writing one object. */
 enum { SHARES = 8, PAGE_BYTES = 4096, OBJECT_BYTES = 2 * PAGE_BYTES };
 
 /* The estimated disk space of a row without client data. A delivered item has two rows. */
@@ -75,7 +75,7 @@ static struct usage measure(struct file *file)
 	return usage;
 }
 
-/* VACUUM the database if it is nearly empty and large compared with the volume's free space. */
+/* VACUUM the database if it is mostly free pages, and the disk needs the space they occupy. */
 static void shrink(struct file *file, struct usage *usage)
 {
 	if (usage->used > MIN(usage->main / 8, MAX_VACUUM_BYTES) ||

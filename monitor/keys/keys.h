@@ -87,12 +87,10 @@ void dmonitor_keys_of_cert(const char *name, size_t length, char key[KEY_TEXT_BY
 const struct key_client *dmonitor_keys_find_cert(const struct keys *keys, const char *name,
                                                  size_t length);
 
-/* Compute the lookup ${key} of a TLS client from a ${digest} of its certificate's names. This is
- * for a server without a key file: dmonitor_keys_find() gives such a key the default
- * permissions. */
+/* Compute the lookup ${key} of a TLS client from a ${digest} of its certificate's names, for a
+ * server without a key file. dmonitor_keys_find() gives such a key the default permissions. */
 void dmonitor_keys_of_subject(uint64_t digest, char key[KEY_TEXT_BYTES]);
 
-/* Whether ${key} is from dmonitor_keys_of_cert() or dmonitor_keys_of_subject(). */
 bool dmonitor_keys_is_tls(const char *key);
 
 /* Whether the key file applies to a client with ${key}, which is "" if it is unauthenticated. */

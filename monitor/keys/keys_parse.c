@@ -333,7 +333,8 @@ static bool is_utf16(const char *text, size_t size_bytes)
 	       (size_bytes >= 2 && (text[0] == '\0') != (text[1] == '\0'));
 }
 
-/* Parse all lines, ended by LF, CRLF or CR. After cat(1), any line may have a byte order mark. */
+/* Parse all lines, ended by LF, CRLF or CR. Any line may start with a byte order mark, because key
+ * files may have been concatenated. */
 static int read_lines(struct parser *parser, size_t size_bytes)
 {
 	int result = 0;

@@ -87,8 +87,8 @@ static bool has_wildcards(const char *word)
 	return strpbrk(word, "*?[\\") != NULL;
 }
 
-/* Whether the shell pattern ${word} matches the monitor ${name}. If dmonitor_name_map() has encoded
- * the name, also accept its original text, or a pattern for the part before the hash suffix. */
+/* Whether the shell pattern ${word} matches the monitor ${name}. A long or unusual name is stored
+ * as a readable prefix plus a hash. Then ${word} may be the original name, or match the prefix. */
 static bool matches(const char *word, const char *name)
 {
 	const int length = (int)strlen(name) - DMONITOR_NAME_SUFFIX_BYTES;

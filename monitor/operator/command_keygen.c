@@ -60,7 +60,6 @@ static int make_pair(char public_key[KEY_TEXT_BYTES], char secret[KEY_TEXT_BYTES
 	           : report(EXIT_NO, "cannot generate a key: %s", zmq_strerror(errno));
 }
 
-/* Check the name and the permissions in ${line}, and generate a key pair. */
 static int make_client(const struct command_line *line, struct client *client)
 {
 	char fault[KEY_FAULT_BYTES], *text = NULL;
@@ -100,7 +99,8 @@ static int make_client(const struct command_line *line, struct client *client)
 	return status;
 }
 
-/* Build a client's key file. Its public key is a comment: older libraries reject unknown lines. */
+/* Return the text of a client's key file. The client's public key goes in a # comment, because
+ * older libraries would reject a new kind of line. */
 static char *client_text(const struct client *client, const struct list *list)
 {
 	char server[KEY_TEXT_BYTES], *text = NULL;
@@ -137,7 +137,6 @@ static bool is_named(const struct key_client *client, const char *word)
 	       (strcmp(client->name, word) == 0 || strcmp(client->key, word) == 0);
 }
 
-/* The first client line from ${at} onwards whose name or public key is ${word}, or NULL. */
 static const struct key_client *find(const struct key_client *at, const char *word)
 {
 	while (at != NULL && !is_named(at, word))
@@ -226,7 +225,6 @@ static int add_keys(struct list *list, const struct client *client)
 	return 0;
 }
 
-/* Replace bytes ${begin} to ${end} of the key file's text in memory with ${replacement}. */
 static void splice_text(struct list *list, size_t begin, size_t end, const char *replacement)
 {
 	char *text = NULL;

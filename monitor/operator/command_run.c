@@ -13,7 +13,8 @@
 static void set_times(struct run_job *job, const struct command_line *line)
 {
 	job->lease_ns = (int64_t)(line->lease_s * 1000 + 0.5) * DMONITOR_NS_PER_MS;
-	/* Send SIGTERM at most half a lease before expiry, to leave time for lease renewals. */
+	/* SIGTERM is sent notice_ns before the lease expires. Cap that at half the lease, or it
+	 * could be sent before a healthy lease has had time to be renewed. */
 	job->notice_ns =
 	    job->kill_after_ns < job->lease_ns / 2 ? job->kill_after_ns : job->lease_ns / 2;
 	if (line->kill_after_s >= 0 && job->notice_ns < job->kill_after_ns)
@@ -35,8 +36,8 @@ static int end_by(int number)
 	return 128 + number;
 }
 
-/* Terminate and reap the command after the holder process was killed. This process shares the
- * holder's connection, so the monitor stays held until this process exits. */
+/* The child process that held the monitor was killed, so terminate and reap the command here. We
+ * share that child's server connection, so the monitor stays held until we exit. */
 static void take_over(struct run_job *job)
 {
 	pid_t ended;

@@ -11,7 +11,7 @@
 #include "show_text.h"
 #include "variables.h"
 
-/* monitor/sync stores up to this many 64-bit little-endian integers in a variable. */
+/* Semaphores and barriers store up to this many 64-bit little-endian integers in a variable. */
 enum { NUMBERS = 4 };
 
 /* Indexes into the variable that describes one participant of a semaphore or barrier: its in-use
@@ -48,7 +48,8 @@ static uint64_t read_number(const struct variables *variables, const char *varia
 	return numbers[0];
 }
 
-/* Return the number of participant slots, capped at the number of variables, as each needs one. */
+/* Return how many participant slots a semaphore or barrier has. Each slot is a variable, so a valid
+ * count cannot exceed the limit on variables. */
 static uint64_t count_slots(const struct variables *variables)
 {
 	const uint64_t count = read_number(variables, "seats");
@@ -129,9 +130,8 @@ static void show_barrier(const struct variables *variables, const struct snapsho
 	       arrived, parties, taken);
 }
 
-/* Print the permit holders of "semaphore:NAME" or the parties of "barrier:NAME", whichever ${line}
- * names. ${status} is the reply to STATUS with `names`. False: the monitor is neither, or its
- * variables cannot be read and the error has been printed. */
+/* If ${line} names a semaphore or barrier, print its permit holders or parties. ${status} is its
+ * STATUS reply. Returns false for any other monitor, or after printing an error. */
 static bool show_shared(const struct command_line *line, struct snapshot *snapshot,
                         const cJSON *status)
 {
@@ -174,7 +174,6 @@ static const char *release_rule(const cJSON *owner)
 	                                  : "grace: when the reconnect grace period expires";
 }
 
-/* Print the wait-for chain that starts at ${owner}, until it ends or a client repeats. */
 static void print_wait_chain(struct snapshot *snapshot, const cJSON *owner, bool may_search)
 {
 	const char *visited[MAX_CHAIN] = { reply_text(owner, "id") };
@@ -268,8 +267,9 @@ static void print_monitor(struct snapshot *snapshot, const cJSON *status)
 		printf("To release the monitor: dmonitor evict %s\n", SHOW_FIELD(owner, "id", 256));
 }
 
-/* Whether the owner has held the monitor for LONG_HOLD_MS, other than as a cached (lent) lock. For
- * a semaphore or barrier that is abnormal and blocks all other clients, so it is shown. */
+/* Whether the owner has held the monitor for LONG_HOLD_MS and is not just caching the lock
+ * ("lent"). A semaphore or barrier holds its monitor only briefly, so this reveals a stuck
+ * client. */
 static bool is_held_long(const cJSON *status)
 {
 	const cJSON *owner = snapshot_owner(status);
@@ -308,8 +308,7 @@ static cJSON *fetch_status(struct query *query, const char *name)
 }
 
 /* A semaphore, barrier or read-write lock with a long name is stored under a hashed name. Replace
- * *${name} with that name if only the hashed one is in use. Returns false after printing an
- * error. */
+ * *${name} with the hashed name if only that is in use. False: an error was printed. */
 static bool resolve(struct query *query, char **name)
 {
 	static char mapped[DMONITOR_NAME_BYTES + 1];

@@ -34,7 +34,6 @@ struct command_line {
 	char **words;
 };
 
-/* The exit status for a nonzero ${error} from the library. */
 int exit_status_of(int error);
 
 /* Print a line on stderr after the program's name, and return ${status}. */

@@ -82,8 +82,9 @@ bool descendants_contain_self(pid_t ancestor)
 	return is_below(getppid(), ancestor);
 }
 
-/* Linux keeps no record of a reaped process, so guess: take the descendant with the nearest lower
- * PID as its likely parent, and return true if that descendant has reaped a child. */
+/* If ${process} is gone and not in ${reaped}, Linux cannot tell us its parent, so guess. PIDs are
+ * assigned in increasing order, so the likeliest parent among our descendants has the nearest lower
+ * PID. Accept that one as the parent if it has ever reaped a child. */
 bool descendants_include(pid_t process, const struct process_facts reaped[REAPED_MAX])
 {
 	const pid_t parent = descendants_inspect(process).parent, self = getpid();
@@ -112,7 +113,7 @@ static bool is_among(pid_t process, const pid_t *processes, size_t count)
 	return false;
 }
 
-/* List the processes before signalling any, to spare those that a handler starts for cleanup. */
+/* List the processes first, so that cleanup commands started by a signal handler are spared. */
 void descendants_signal(int number, pid_t first, const pid_t *spared, size_t spared_count)
 {
 	enum { BATCH = 4096 };

@@ -84,8 +84,8 @@ int edited_file_prepare(struct edited_file *file, const char *text)
 		return result;
 	}
 	file->next_path = path;
-	/* Lock the new file too, so that other editors stay out after the rename, while the caller
-	 * commits a second file. */
+	/* Lock the new file too. After the rename, other processes will lock it instead of the old
+	 * one, and they must still wait: the caller may have a second file to update. */
 	if (flock(file->next, LOCK_EX) != 0 ||
 	    fchown(file->next, status.st_uid, status.st_gid) != 0)
 		return errno;

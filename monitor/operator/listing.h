@@ -23,7 +23,6 @@ int listing_of_clients(struct listing *listing, struct query *query, const char 
 /* Returns NULL if no entry has this ${key}. */
 const cJSON *listing_find(const struct listing *listing, const char *key);
 
-/* Print the entries as a JSON array, and return the exit status. */
 int listing_print(const struct listing *listing);
 
 #endif

@@ -1,6 +1,5 @@
 /* options.c: parses dmonitor's options. To add one, add a member to struct command_line and a row
- * to the table below. A row's scope lists the subcommands that use the option; the default is
- * all. */
+ * to the table below. A row's `scope` lists the subcommands that use it (default: all). */
 #include "options.h"
 
 #include <stdio.h>
@@ -36,7 +35,8 @@ static int read_integer(struct option_parser *parser)
 	return option_integer(parser);
 }
 
-/* Parse a queue limit. Store 0 (unlimited) as BOUNDED_BUFFER_NONE, or INT32_MAX for a capacity. */
+/* Parse a queue limit. The user's 0 means unlimited, but a stored 0 means "not given". So store
+ * BOUNDED_BUFFER_NONE instead, or INT32_MAX for a capacity. */
 static int read_limit(struct option_parser *parser)
 {
 	const int status = read_integer(parser);

@@ -67,7 +67,6 @@ static int store_frame(struct query *query, zmq_msg_t *message)
 	return 0;
 }
 
-/* Send ${envelope} and store the frames of its reply. Returns 0 or an errno value. */
 static int exchange(struct query *query, const char *envelope, int64_t due_ns)
 {
 	zmq_msg_t message;

@@ -56,7 +56,6 @@ const char *reply_text(const cJSON *object, const char *key);
 int64_t reply_number(const cJSON *object, const char *key);
 bool reply_flag(const cJSON *object, const char *key);
 
-/* Print ${json} as one line, and return the exit status. */
 int reply_print(const cJSON *json);
 
 #endif

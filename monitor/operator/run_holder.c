@@ -40,7 +40,8 @@ static int64_t within_lease_ns(const struct run_job *job, int64_t span_ms)
 	return span_ns < job->lease_ns / 10 ? span_ns : job->lease_ns / 10;
 }
 
-/* Whether to release the monitor as abandoned. If the command never ran, keep the flag as is. */
+/* Whether to flag the monitor as abandoned, which warns the next owner of half-done work. Do so if
+ * the command was cut short. If it never ran, pass on the flag that we received. */
 static bool leaves_abandoned(const struct run_job *job)
 {
 	if (!job->started)
@@ -69,8 +70,9 @@ static int acquire(const struct run_job *job, dmonitor_session **session, dmonit
 		.label = dmonitor_id_valid(label) ? label : NULL,
 		.connect_timeout_ms = time_limit_connect_ms(&limit),
 		.lease_ms = job->lease_ns / DMONITOR_NS_PER_MS,
-		/* If only this process has the socket, killing it closes the connection while the
-		 * command still runs. The server must then wait for the lease to expire. */
+		/* The server normally frees the monitor when the connection closes. If no other
+		 * process shares our socket, killing us would free it while the command still runs.
+		 * So in that case, have the server wait for the lease to expire. */
 		.flags = job->shares_descriptors ? 0 : DMONITOR_LEASE_ONLY,
 	};
 	int error;
@@ -209,7 +211,8 @@ static bool report_cause(const struct holder *holder)
 	return cause != RUN_NO_CAUSE;
 }
 
-/* Reap children. True once the command has exited and, if we terminated it, all descendants. */
+/* Reap children, and return whether the command has exited. If we terminated it, all its
+ * descendants must have exited too. */
 static bool reap(struct run_job *job)
 {
 	const pid_t starter = job->starter;
@@ -249,8 +252,9 @@ static void supervise(struct holder *holder)
 		report_cause(holder);
 }
 
-/* Have the session's thread release the monitor, and wait for it. Wait beyond RELEASE_MS only for a
- * clean release: if an abandoning release is lost, the lease's expiry has the same effect. */
+/* Have the session's thread release the monitor, and wait RELEASE_MS for that. If the command ended
+ * normally, wait as long as the lease lasts, because an expired lease would falsely tell the next
+ * owner that the command crashed. */
 static void release(struct holder *holder)
 {
 	const struct run_job *job = holder->job;
@@ -284,8 +288,9 @@ int run_holder(struct run_job *job)
 
 	if (starter == 0)
 		_exit(run_starter(job));
-	/* Leave our parent's process group, and its session too: otherwise the kernel would never
-	 * treat that group, which includes our child, as orphaned. */
+	/* Leave our parent's process group, in which our child stays. Leave the session too: the
+	 * kernel resumes a stopped group whose shell has died (an orphaned group) only if no member
+	 * has a parent elsewhere in the same session. */
 	setsid();
 	holder.job = job;
 	holder.failure = -1;

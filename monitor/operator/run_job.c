@@ -15,7 +15,7 @@
 #include "monitor/base/clock.h"
 #include "descendants.h"
 
-/* The timer and SIGKILL repeat at this interval, because a process may fork just before a kill. */
+/* SIGKILL is repeated at this interval, to catch a child forked just before the last kill. */
 enum { RETRY_MS = 20 };
 
 enum { KILL_AFTER_S = 5 };
@@ -162,8 +162,9 @@ int64_t run_now_ns(const struct run_job *job)
 	return job->counts_suspend ? dmonitor_clock_boot_ns() : dmonitor_clock_now_ns();
 }
 
-/* Arm a timer that wakes run_wait() at ${due_ns}, and repeats in case it is missed. Unlike a
- * timeout, it can count time in system suspend, and can resume a stopped holder with SIGCONT. */
+/* Arm a timer that wakes run_wait() at ${due_ns}, and repeats in case it is missed. A plain timeout
+ * would not count time in system suspend, nor wake a stopped process. The timer can do both: the
+ * process that holds the monitor has it send SIGCONT. */
 static void set_timer(const struct run_job *job, enum run_role role, int64_t due_ns)
 {
 	static struct {
@@ -263,7 +264,7 @@ int64_t run_enforce(struct run_job *job, enum run_role role)
 		return INT64_MAX;
 	if (kill_ns == 0) {
 		set_timer(job, role,
-		          deadline_ns - job->notice_ns); /* arm it before the command starts */
+		          deadline_ns - job->notice_ns); /* now, as the command may start next */
 		return deadline_ns - job->notice_ns;
 	}
 	if (deadline_ns != 0 && deadline_ns < kill_ns)

@@ -35,7 +35,8 @@ struct run_job {
 	sigset_t mask, ignored; /* the inherited signal state, restored for the command */
 	pid_t processes[RUN_ROLES];
 	bool shares_descriptors;
-	bool for_item; /* run by `dmonitor take`: no guard process, monitor or signal forwarding */
+	/* the job is for a queue item (`dmonitor take`): no monitor or signal relay */
+	bool for_item;
 	/* PIDs, so that these two can be signalled without /proc. 0: not started, or reaped. */
 	_Atomic pid_t starter, command;
 
@@ -95,7 +96,6 @@ void run_terminate(struct run_job *job, enum run_cause cause);
 /* Send the SIGTERM or SIGKILL that is due, and return when to call again. */
 int64_t run_enforce(struct run_job *job, enum run_role role);
 
-/* The main functions of the holder and starter processes. Each returns its exit status. */
 int run_holder(struct run_job *job);
 int run_starter(struct run_job *job);
 

@@ -13,9 +13,9 @@
 #include "monitor/base/clock.h"
 #include "nesting.h"
 
-/* One kill(1) or pkill(1) can signal several of our processes, but the command must get the signal
- * only once. So wait for duplicates before forwarding it: COLLECT_MS after a signal that our parent
- * relayed, or up to AWAIT_RELAY_MS after one that this process received directly. */
+/* One pkill(1) can signal several of our processes, which all relay the signal to this one. The
+ * command must get it only once, so wait for the copies before forwarding it: COLLECT_MS after a
+ * relayed copy, or up to AWAIT_RELAY_MS after a signal sent directly to this process. */
 enum { COLLECT_MS = 20, AWAIT_RELAY_MS = 1000 };
 
 struct starter {
@@ -49,7 +49,7 @@ static _Noreturn void execute(struct run_job *job)
 	char **words = job->line->words + 1;
 	int error;
 
-	/* Have the kernel kill the command if its parent dies, as no other process may be left. */
+	/* Have the kernel kill the command if its parent dies, in case all our processes die. */
 	prctl(PR_SET_PDEATHSIG, SIGKILL);
 	job->command = getpid();
 	if (getppid() != job->processes[RUN_STARTER] || job->kill_ns != 0)
@@ -88,12 +88,13 @@ static void collect(struct starter *starter, struct run_signal received)
 	arrival->at[received.first] = true;
 	if (arrival->due_ns == 0 || due_ns < arrival->due_ns)
 		arrival->due_ns = due_ns;
-	/* Ctrl-C does not count, because an interactive command may handle it and continue. */
+	/* Note a request to terminate. Ignore Ctrl-C, which an interactive command may survive. */
 	if (own && !received.from_terminal && asks_to_end(starter->job, received.number))
 		starter->interrupted = true;
 }
 
-/* Whether the signal was sent to a process group that includes the command. */
+/* Whether the command already got the signal, as a member of our process group. Infer that if our
+ * two processes in the group (guard, starter) got it, and the one outside (holder) did not. */
 static bool has_reached(const struct arrival *arrival, pid_t command)
 {
 	return arrival->at[RUN_GUARD] && arrival->at[RUN_STARTER] && !arrival->at[RUN_HOLDER] &&

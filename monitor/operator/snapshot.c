@@ -8,7 +8,7 @@
 
 #include "monitor/client/name_map.h"
 
-/* This many names of maximum length fit in one request, even if each is sent in two encodings. */
+/* This many names of maximum length fit in one request, even if their hashed forms are added. */
 enum { NAMES_PER_REQUEST = 200 };
 
 enum { THREAD_DIGITS = 16 };
@@ -100,7 +100,8 @@ void snapshot_sort(const struct snapshot *snapshot, int64_t (*value)(const cJSON
 	qsort(snapshot->monitors.entries, snapshot->monitors.count, sizeof(cJSON *), by_value);
 }
 
-/* For a per-thread client ID, PREFIX-HEX[+N], return its length without the +N; otherwise 0. */
+/* A thread's sessions have the client IDs PREFIX-HEX and PREFIX-HEX+N. Return the length of the
+ * common PREFIX-HEX part of ${id}, or 0 if it has neither form. */
 static size_t thread_length(const char *id)
 {
 	const char *dash = strrchr(id, '-'), *end;
@@ -184,7 +185,6 @@ struct edge {
 	size_t monitor;
 };
 
-/* The state of one monitor in the depth-first search. */
 struct node {
 	enum { UNSEEN, ON_PATH, DONE } state;
 	size_t edge, edge_end; /* the edges of its owner that remain to be followed */
@@ -197,7 +197,7 @@ static int by_id(const void *left, const void *right)
 	                               ((const struct edge *)right)->id);
 }
 
-/* Set ${node}'s edge range to those of the sorted ${edges} in which ${owner} is the waiter. */
+/* Point ${node} at the range of the sorted ${edges} that lists what ${owner} waits for. */
 static void find_edges(struct node *node, const char *owner, const struct edge *edges, size_t count)
 {
 	const struct edge key = { .id = owner };

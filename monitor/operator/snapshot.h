@@ -31,8 +31,8 @@ int64_t snapshot_held_ms(const cJSON *monitor);
 /* Sort the monitors by descending ${value}. snapshot_find() does not work afterwards. */
 void snapshot_sort(const struct snapshot *snapshot, int64_t (*value)(const cJSON *monitor));
 
-/* An actor is a single client, or all sessions of one thread. A thread's sessions have client IDs
- * of the forms PREFIX-HEX and PREFIX-HEX+N (HEX: 16 hexadecimal digits; N: a decimal number). */
+/* For deadlock detection, all sessions of one thread compare equal, as one "actor". Their client
+ * IDs are PREFIX-HEX or PREFIX-HEX+N (HEX: 16 hexadecimal digits; N: a decimal number). */
 bool snapshot_is_thread(const char *id);
 int snapshot_compare_actors(const char *left_id, const char *right_id);
 
@@ -44,8 +44,7 @@ const cJSON *snapshot_wait(struct snapshot *snapshot, const char *id,
                            char condition[DMONITOR_NAME_BYTES + 1]);
 
 /* Return a new JSON array of deadlocks, or NULL if out of memory. A deadlock is an array of
- * references to monitors that form a cycle: each monitor's owner waits to enter the next
- * monitor. */
+ * references to monitors that form a cycle: each one's owner waits to enter the next. */
 cJSON *snapshot_deadlocks(const struct snapshot *snapshot);
 
 #endif
