@@ -86,7 +86,8 @@ def processes_of(leader: int) -> set[int]:
 
 
 def signal_session(leader: int, number: int) -> None:
-    """Signal processes_of(leader). They are stopped first, so that none can fork or lose its parent unnoticed."""
+    """Send a signal to processes_of(leader). A running process could fork a child that we miss, or exit and leave children that
+    we cannot trace. So freeze them with SIGSTOP until a scan finds no new ones, then signal and resume them all."""
     def send(pids: set[int], number: int) -> None:
         for pid in pids:
             with suppress(OSError):
@@ -218,7 +219,8 @@ def run(jobs: list[Job]) -> dict[Job, Result]:
                 results[job] = Result(1, "", failed=1)
                 continue
             if job.lane is Lane.PATIENT and any(other.lane is Lane.ALONE for other in running):
-                # Run this job in the background. `exclusive` keeps shared jobs from starving it after the ALONE jobs end.
+                # Only background jobs may run beside an ALONE job, so make this one a background job. Its priority is then low,
+                # and the shared jobs that start later could starve it. `exclusive` lets them start only while a CPU is idle.
                 job.lane, job.exclusive, job.limit_seconds = Lane.BACKGROUND, True, Job.limit_seconds
             running[job] = Process(job, finished)
         # Lower the priority of background jobs only while another lane has a running job. At other times, a low priority would

@@ -14,7 +14,8 @@ import jobs
 import suite
 from jobs import Job, Lane, Result
 
-# The number of short tests that are queued after the mutation tests, to keep the CPUs busy while a mutant hangs.
+# This many short tests are queued after the mutation tests. A mutant (the code with a deliberate bug) may hang until its timeout,
+# and these tests use the idle CPUs meanwhile.
 SHORT_TESTS = 200
 
 
@@ -48,7 +49,8 @@ def full(bare: Job) -> list[Job]:
     fuzzers = make("fuzzers: build", "fuzzers", after=[packages])
     fuzzing = [make(f"fuzzers: {Path(source).stem}", "fuzz-" + Path(source).stem.removeprefix("fuzz_"), after=[fuzzers])
                for source in sorted(glob.glob("*/test/fuzz/fuzz_*.c"))]
-    # Fuzzers run for a fixed wall time, so they wait for the bare-system test, which leaves little CPU time idle.
+    # A fuzzer runs for a fixed wall time, so it tries fewer inputs on a busy machine. Start the fuzzers only after `bare`, the
+    # CPU-heavy job that builds and tests on a minimal Debian system.
     for job in fuzzing:
         job.waits_for = [bare]
     for job in tests:
@@ -91,7 +93,8 @@ def main() -> int:
     if subprocess.check_output(["git", "status", "--porcelain"]):
         print("The tree has uncommitted changes, so the last job will fail. The bare system tests HEAD.", flush=True)
     else:
-        # The bare system builds the same commit with the same compiler, so the other jobs can use its build.
+        # The job `bare` builds HEAD on a minimal Debian system with the same compiler. The tree has no changes, so have that
+        # build copied here for the other jobs to reuse.
         bare.environment = {"COPY_BUILD_TO": "build"}
     queue = {"gate": gate, "full": full}[tier](bare)
     for job in queue:

@@ -79,7 +79,8 @@ class Configuration:
 
 LOCALES = {"LOCPATH": os.path.abspath(f"{BUILD}/locale")}
 POLISH = Configuration(environment=LOCALES | {"LC_ALL": "pl_PL.UTF-8"}, targets=("locale",))
-# Each name is a tag in tests.txt. The address sanitizer gets no LOCPATH, because it reports glibc's copy of it as a leak.
+# A configuration runs the tests that are tagged with its name in tests.txt. Do not set LOCPATH with AddressSanitizer: glibc never
+# frees its copy of the value, which is reported as a leak.
 CONFIGURATIONS = {
     "check": Configuration(environment=LOCALES, targets=("optional-locale",)),
     "quick": Configuration(),
@@ -103,7 +104,8 @@ def make(name: str, *words: str, after: list[Job]) -> Job:
 
 
 def build_jobs(configuration: Configuration, targets: list[str], tests: list[Test], after: list[Job]) -> tuple[Job, Job]:
-    """Return two jobs: one builds the programs, the other the C tests. Python tests in the ALONE lane need only the first."""
+    """Return two jobs: one builds the programs, the other the C tests. They are separate so that the Python tests that must run
+    alone can start before the C tests are built."""
     build = configuration.build
     settings = {"B": build, "SANITIZE": configuration.sanitizer, "CFLAGS": configuration.flags}
     variables = [f"{name}={value}" for name, value in settings.items() if value]
@@ -141,7 +143,8 @@ def test_jobs(names: list[str], words: list[str], after: list[Job]) -> list[Job]
                 lane, [builds[build][0 if early else 1]], test.environment() | configuration.environment,
                 Job.limit_seconds if lane is Lane.BACKGROUND else TEST_LIMIT_SECONDS, has_cases="/fuzz_" not in test.source))
         if "address" in configuration.sanitizer and not words:
-            # The statistical tests of the timed workloads do not run under the sanitizer, so run those workloads here.
+            # The tests of the benchmark's timed workloads check statistics, and are not run with AddressSanitizer. Run a short
+            # benchmark instead, so that the sanitizer still covers that code.
             slow.append(Job(f"{name}: configs/smoke-windows.ini",
                             f"{build}/performance_test run --no-plots -o {build}/results configs/smoke-windows.ini".split(),
                             Lane.ALONE, [builds[build][0]], limit_seconds=TEST_LIMIT_SECONDS))

@@ -41,7 +41,6 @@ public:
 	/* Any std::chrono duration converts to this type. */
 	using duration = std::chrono::duration<double, std::milli>;
 
-	/* A reserved item. */
 	struct item {
 		std::string bytes;
 		std::uint64_t id;         /* identifies the item; unchanged when it is redelivered */
@@ -204,8 +203,9 @@ private:
 
 		return std::string(first, first + from.size_bytes);
 	}
-	/* Allocate a batch. The extra element keeps data() non-null, so that the library's error
-	 * for a ${max_count} of 0 is about the count. */
+	/* Allocate an array for a batch, plus one element. Without it, a ${max_count} of 0 would
+	 * make data() null, and the library would complain about the pointer instead of the
+	 * count. */
 	static std::vector<bounded_buffer_item> room_for(std::size_t max_count) {
 		return std::vector<bounded_buffer_item>(std::min<std::size_t>(max_count, BOUNDED_BUFFER_BATCH_MAX) + 1);
 	}

@@ -28,7 +28,7 @@ struct bounded_buffer {
 	uint64_t handle;                       /* the server's ID of a queue handle */
 	uint64_t reserved_token;               /* the first token of the last reservation, or 0 */
 	size_t reserved_count;
-	int64_t unsettled; /* at least the number of items still reserved through this handle */
+	int64_t unsettled; /* an upper bound on the items still reserved through this handle */
 };
 
 /* Store a field of a bounded_buffer_watch atomically and in program order, so that another process
@@ -38,13 +38,11 @@ static inline void publish(uint64_t *field, uint64_t value)
 	__atomic_store_n(field, value, __ATOMIC_RELEASE);
 }
 
-/* Validate an item to be put: 0, EINVAL or EMSGSIZE. */
 int handle_check_item(struct bounded_buffer *buffer, const void *item, size_t size_bytes);
 
 /* Report that the buffer exists in another ${storage}, and return EEXIST. */
 int handle_exists_elsewhere(const struct storage_place *place, const char *storage);
 
-/* Report that ${buffer} or another argument is NULL, and return EINVAL. */
 int handle_incomplete(const struct bounded_buffer *buffer);
 
 /* Store the buffer's item count in *${length}. Counting may stop once it reaches ${enough}. */

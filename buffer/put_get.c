@@ -1,5 +1,4 @@
-/*
- * put_get.c: put and get with the two conditions of a monitor. A storage holds the items.
+/* put_get.c: put and get with the two conditions of a monitor. A storage holds the items.
  *
  * No wakeup is lost. A woken client either performs its operation, or finds that another client has
  * already used the item or slot. If it exits for another reason, such as an item that is too large
@@ -9,8 +8,7 @@
  *
  * A wait that returns ETIMEDOUT has consumed no wakeup, because a waiter that was signalled before
  * its deadline gets 0. The client still checks the buffer once more, because the buffer may have
- * changed while the client was reacquiring the monitor.
- */
+ * changed while the client was reacquiring the monitor. */
 #include "queue.h"
 
 #include <errno.h>
@@ -19,8 +17,9 @@
 #include "monitor/client/explain.h"
 #include "monitor/client/ownership.h"
 
-/* The minimum timeout for entering the monitor. A put or get with a shorter timeout should fail
- * because the buffer is full or empty, not because another client briefly holds the monitor. */
+/* Allow at least this long for locking the buffer's monitor, even if the caller's timeout is
+ * shorter. Otherwise a put with a timeout of 0 could fail although the buffer has space, merely
+ * because another client holds the lock for a moment. */
 enum { ENTRY_MS_MIN = 100 };
 
 struct operation {
@@ -33,7 +32,6 @@ struct operation {
 	bool done;     /* the item has been transferred */
 };
 
-/* Record in buffer->watch that this client now holds the monitor, and with which fencing token. */
 static void publish_inside(struct bounded_buffer *buffer)
 {
 	publish(&buffer->watch->owned, dmonitor_latest_token(buffer->access.monitor));
@@ -45,9 +43,9 @@ static const char *awaited_by(const struct operation *operation)
 	return operation->put ? NOT_FULL : NOT_EMPTY;
 }
 
-/* Wake waiters, given that the buffer will hold ${length} items. Normally, signal ${condition}
- * unless it is NULL. If the monitor is lent (cached by this client), instead arrange to wake the
- * waiters that can make progress when the monitor goes back to the server. */
+/* Signal ${condition}, unless it is NULL. If this client caches the lock, it may do more puts and
+ * gets before any waiter can run. In that case, only record which waiters to wake on release:
+ * consumers if the new item count, ${length}, is above 0, and producers if it is below capacity. */
 static int wake_others(struct bounded_buffer *buffer, size_t length, const char *condition)
 {
 	const char *names[2];
@@ -101,8 +99,8 @@ static int await_ready(struct bounded_buffer *buffer, struct operation *operatio
 	}
 }
 
-/* Transfer the item. Signal first: the signal takes effect only at the exit, and if it fails for
- * lack of memory, the buffer is still unchanged. */
+/* Put or get the item. Signal the waiters first, so that the buffer is unchanged if signalling runs
+ * out of memory. They do not wake too early: signals are sent when we exit the monitor. */
 static int transfer(struct bounded_buffer *buffer, struct operation *operation)
 {
 	struct bounded_buffer_watch *watch = buffer->watch;
@@ -138,8 +136,8 @@ static int error_before_transfer(int error)
 	return error == ECONNABORTED ? ETIMEDOUT : error;
 }
 
-/* Return the result of an operation that has transferred its item. Unless the exit confirms that
- * this client still owned the monitor, the outcome is unknown. */
+/* Return the result of a put or get, given ${exit_error} from exiting the monitor afterwards. If
+ * the exit failed, we may have lost the lock earlier, so the transfer may or may not count. */
 static int outcome(struct bounded_buffer *buffer, struct operation *operation, int exit_error,
                    int64_t deadline_ns)
 {

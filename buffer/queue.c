@@ -265,7 +265,7 @@ int bounded_buffer_retry(bounded_buffer *buffer, uint64_t id, size_t *count)
 		*count = 0;
 	if (error != 0)
 		return error;
-	/* The ids only increase, so an item that fails again meanwhile is not retried twice. */
+	/* Start each batch after the last id, to skip retried items that have failed again. */
 	do {
 		error = call(buffer, &request, &outcome);
 		*count += (size_t)outcome.queue.count;

@@ -39,7 +39,6 @@ static bool read_text(const char *path, char *text, size_t room_bytes)
 	return true;
 }
 
-/* Parse a number that is followed by ${end}, and advance *${text} past both. */
 static bool read_number(const char **text, char end, uint64_t *number)
 {
 	char *rest;
@@ -62,7 +61,6 @@ static bool read_process(const char *text, struct process *process)
 	       process->number <= INT32_MAX;
 }
 
-/* The inode number of the namespace at ${path}; 0 if there is none. */
 static uint64_t namespace_at(const char *path)
 {
 	struct stat status;
@@ -105,8 +103,9 @@ static bool is_dead_or_replaced(const struct process *process)
 	        process->time_namespace == namespace_at("/proc/self/ns/time"));
 }
 
-/* Whether ${process} has certainly exited. Its PID can be checked only in the same PID namespace. A
- * reused namespace inode number is harmless: all processes of the old namespace have exited. */
+/* Whether ${process} has certainly exited. Its PID is meaningful only in its own PID namespace, so
+ * that must be ours. Ours may merely have reused the inode number of a destroyed namespace, but
+ * then the process has exited anyway, so true is never a wrong answer. */
 static bool has_ended(const struct process *process)
 {
 	if (process->pid_namespace == 0 ||

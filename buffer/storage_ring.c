@@ -12,8 +12,9 @@ int storage_ring_length(void *state, size_t enough, size_t *length)
 	int error;
 
 	(void)enough;
-	/* Record our fencing token in the ring even if the caller will only wait. A former owner of
-	 * the monitor could otherwise still change the ring, but could not wake the caller. */
+	/* Store our fencing token in the ring now, so that it rejects earlier lock owners.
+	 * Otherwise a client that has lost the lock could add an item after we found the ring
+	 * empty. It cannot signal without the lock, so we would keep waiting. */
 	if ((error = ring_enter(&memory->ring, dmonitor_latest_token(memory->monitor))) != 0)
 		return error;
 	return ring_length(&memory->ring, length);

@@ -104,8 +104,8 @@ static void each_item_is_delivered_once_with_mixed_lending(void **state)
 	}
 }
 
-/* Worker 0 uses lending, and puts an item for each of the other workers, which wait without
- * lending. It stays connected until they have received their items. */
+/* Worker 0 caches the lock (DMONITOR_LEND), and puts one item for each other worker. The others do
+ * not cache it, and wait for an item. Worker 0 stays connected until all have received theirs. */
 static int serve_or_wait(void *context, size_t index, struct worker *self)
 {
 	struct user user;
@@ -136,7 +136,8 @@ static void all_waiters_receive_a_borrowers_items(void **state)
 	assert_int_equal(deliveries[0], WORKERS - 1);
 }
 
-/* Entering a lent monitor does not contact the server, but bounded_buffer_length() must. */
+/* A client that caches the lock (DMONITOR_LEND) re-enters it without contacting the server.
+ * bounded_buffer_length() must still ask the server whether the client owns the lock. */
 static void the_length_is_that_of_the_server(void **state)
 {
 	struct user user;

@@ -156,8 +156,9 @@ static void a_queue_sees_a_buffer_in_variables_without_entering(void **state)
 	}
 }
 
-/* An unrelated monitor has the queue's name, and a variable named like a buffer's header. The
- * variable has the wrong size for a header, so the monitor must not be mistaken for a buffer. */
+/* Opening the queue "q" checks whether the monitor "q" stores a buffer, whose header would be in
+ * the variable "buffer". Here the monitor is an ordinary lock, and that variable has the wrong size
+ * for a header. The open must succeed without taking the lock or disturbing its owner. */
 static void an_open_leaves_a_lock_of_the_same_name_alone(void **state)
 {
 	static const char value[5000];

@@ -72,7 +72,8 @@ static void attempt_while_held(struct attempt *attempt, dmonitor *monitor)
 	assert_int_equal(pthread_join(thread, NULL), 0);
 }
 
-/* Retry, because on a busy machine the test may hold the monitor longer than the attempt waits. */
+/* Assert that ${attempt} succeeds although we briefly hold ${monitor}. On a busy machine we may
+ * hold it so long that the attempt times out, so allow several tries. */
 static void assert_succeeds(struct attempt *attempt, dmonitor *monitor)
 {
 	size_t length;

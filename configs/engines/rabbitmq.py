@@ -87,7 +87,8 @@ def launch(place: Any, log: IO[bytes]) -> tuple[subprocess.Popen[bytes], str, Ca
     path = os.environ["PATH"]
     found = shutil.which("rabbitmq-server")
     if not found or os.path.realpath(os.path.dirname(found)) in ("/usr/sbin", "/usr/bin"):
-        path = "/usr/lib/rabbitmq/bin:" + path  # the distribution's wrapper would use the system's directories
+        # Bypass the distribution's wrapper script, which would use the system-wide RabbitMQ directories.
+        path = "/usr/lib/rabbitmq/bin:" + path
     environment = {"PATH": path,
                    "LANG": "C.UTF-8",
                    "HOME": place.folder,  # Erlang creates a random cookie there

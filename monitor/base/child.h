@@ -1,7 +1,5 @@
-/*
- * child.h: running a function or another program in a child process. Every child receives a signal
- * when the thread that started it exits, so none outlives its parent.
- */
+/* child.h: running a function or another program in a child process. Every child receives a signal
+ * when the thread that started it exits, so none outlives its parent. */
 #ifndef DMONITOR_CHILD_H
 #define DMONITOR_CHILD_H
 
@@ -32,7 +30,6 @@ pid_t child_start(const struct child_program *program, int input, int output, in
 /* Wait for ${child} to exit. Returns its wait status, or -1 with errno. */
 int child_wait(pid_t child);
 
-/* Kill ${child} if it is still running, and return the result of child_wait(). */
 int child_stop(pid_t child);
 
 /* Run ${program} without input, and collect its stdout and, if ${with_errors}, its stderr. Returns

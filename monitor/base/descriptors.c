@@ -14,7 +14,7 @@ enum { OWN = 32, RESERVE = 256 };
 
 void descriptors_keep_standard(void)
 {
-	/* Open /dev/null in the wrong direction, so that using the stream still fails. */
+	/* Fill a closed stdin write-only, and the others read-only, so that I/O still fails. */
 	for (int i = STDIN_FILENO; i <= STDERR_FILENO; i++)
 		if (fcntl(i, F_GETFD) == -1 && errno == EBADF)
 			open("/dev/null", i == STDIN_FILENO ? O_WRONLY : O_RDONLY);

@@ -12,7 +12,6 @@ void descriptors_keep_standard(void);
 /* Raise the soft limit on open files to the hard limit, and return the limit now in effect. */
 int64_t descriptors_raise(void);
 
-/* The number of descriptors that a server needs for the given number of ${connections}. */
 int64_t descriptors_needed(int64_t connections);
 
 /* The maximum number of connections that a server can have with ${limit} descriptors; may be 0. */

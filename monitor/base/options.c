@@ -143,7 +143,6 @@ void options_set_defaults(struct option_parser *parser)
 			abort(); /* the table has an invalid default */
 }
 
-/* Build getopt_long()'s long and short option lists from ${rows}. */
 static void list_options(const struct option_row *rows, struct option *longs, char *shorts)
 {
 	for (int i = 0; rows[i].help != NULL; i++) {

@@ -1,8 +1,6 @@
-/*
- * options.h: the command-line parser of all programs, on top of getopt_long(3). A program has one
+/* options.h: the command-line parser of all programs, on top of getopt_long(3). A program has one
  * table. Each row defines an option's syntax, default and help; the scripts in docs/man/ generate
- * the man pages and the manual's tables from that help.
- */
+ * the man pages and the manual's tables from that help. */
 #ifndef DMONITOR_BASE_OPTIONS_H
 #define DMONITOR_BASE_OPTIONS_H
 
@@ -75,7 +73,6 @@ void options_set_defaults(struct option_parser *parser);
 /* Parse ${argv}, which may be reordered, into the target. Returns a status. */
 int options_read(struct option_parser *parser, int argc, char **argv);
 
-/* Whether the option called ${name}, such as "--seed", was on the command line. */
 bool options_given(const struct option_parser *parser, const char *name);
 
 /* Print a usage error and a pointer to --help. Returns OPTIONS_USAGE_ERROR. */
@@ -88,7 +85,6 @@ int options_expect(const struct option_parser *parser, const char *expected);
 /* For a reader: store ${value} in the member. Returns OPTIONS_CONTINUE. */
 int options_store(const struct option_parser *parser, uint64_t value);
 
-/* Print ${rows} on stdout, with the descriptions starting at ${column}. */
 void options_print_help(const struct option_row *rows, int column);
 
 #endif

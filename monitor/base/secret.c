@@ -23,8 +23,9 @@ bool dmonitor_secret_name(const char *name, size_t length)
 	return false;
 }
 
-/* Return the length of USER:PASSWORD before the '@' in a URL's ${authority}, or 0. A password may
- * contain '/', '?' or spaces, so search past those unless the text looks like HOST[:PORT]. */
+/* Return the length of USER:PASSWORD in ${authority}, the text after a URL's "//", or 0. The search
+ * for the '@' normally stops at '/', '?' or a space. A password may contain those, as in
+ * "bob:a/b@host", so search further if the text after the ':' does not look like a port. */
 static size_t userinfo_bytes(const char *authority, bool is_path)
 {
 	const char *end = authority + strcspn(authority, "[:@/ "), *next = strstr(authority, "://");
@@ -49,7 +50,8 @@ static size_t credentials_bytes(const char *text, const char *at)
 		return userinfo_bytes(at, at - text >= 6 && strncmp(at - 6, "ipc:", 4) == 0);
 	while (name < at && name > text && strchr("?&= ", name[-1]) == NULL)
 		name--;
-	/* In a TLS endpoint, even a mistyped or ipc one, key= is a file name and not a secret. */
+	/* key= is normally a secret, but in a TLS endpoint it is only a file name. Also accept
+	 * "ipc://" or "cert=" as a sign of such an endpoint, whose scheme may be mistyped. */
 	if (at - name == 4 && strncmp(name, "key=", 4) == 0 &&
 	    (memmem(text, (size_t)(name - text), "tls+tcp://", 10) != NULL ||
 	     memmem(text, (size_t)(name - text), "ipc://", 6) != NULL ||
@@ -77,8 +79,8 @@ bool dmonitor_secret_in_endpoint(const char *text)
 	return dmonitor_secret_in_url(text) || (!has_path && strchr(text, '@') != NULL);
 }
 
-/* Return the length of the longest value of a secret environment variable that starts at ${at}, or
- * 0. A value that is truncated by the end of the text also matches. */
+/* If the text at ${at} starts with the value of a secret environment variable, such as PGPASSWORD,
+ * return the longest match's length; else 0. A value cut off by the text's end also matches. */
 static size_t value_bytes(const char *at)
 {
 	size_t longest = 0;

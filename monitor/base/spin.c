@@ -6,23 +6,24 @@
 
 #include "clock.h"
 
-/* Spin only while the average wait is below SHORT_WAIT_NS. That exceeds the spin time, because a
- * measured wait may include wakeup latency. Samples are capped at LONG_WAIT_NS, so that a single
- * long wait does not turn spinning off. */
+/* Spin only while the average wait is below SHORT_WAIT_NS. This is above the spin time, because a
+ * wait in which the thread slept also includes the time to wake it, which spinning would save. A
+ * wait counts as at most LONG_WAIT_NS, so that one outlier does not turn spinning off. */
 enum {
 	SHORT_WAIT_NS = DMONITOR_SPIN_NS * 3 / 2,
 	LONG_WAIT_NS = DMONITOR_SPIN_NS * 6,
 	AVERAGED_WAITS = 8
 };
 
-/* With more clients than CPUs, waits are too long for spinning, but the reply often arrives while
- * the others run. A thread that waits at least once per BUSY_PERIOD_NS therefore yields once, which
- * saves about WAKEUP_NS if it need not sleep afterwards. */
+/* With more clients than CPUs, waits are too long for spinning. A busy thread (one that waits at
+ * least once per BUSY_PERIOD_NS) then calls sched_yield() once before it sleeps. The reply often
+ * arrives while other threads run, which avoids the sleep and saves about WAKEUP_NS. */
 enum { BUSY_PERIOD_NS = 1000000, LONG_PERIOD_NS = 4 * BUSY_PERIOD_NS, WAKEUP_NS = 20000 };
 
-/* sched_yield() can lose a whole time slice to a CPU-bound thread. Once such delays add up to
- * DELAY_ALLOWANCE_NS, spinning pauses to keep them within 1/DELAY_SHARE of the elapsed time. One
- * delay counts as at most DELAY_MAX_NS, because a longer one means that the process was stopped. */
+/* Spinning calls sched_yield(), which can lose a whole time slice to a CPU-bound thread. We
+ * tolerate DELAY_ALLOWANCE_NS of such delays. Beyond that, each delay turns spinning off for
+ * DELAY_SHARE times its length: 100 ms for a delay of 1 ms. A delay counts as at most DELAY_MAX_NS,
+ * because a longer one means that the process was stopped. */
 enum {
 	DELAY_MIN_NS = 500000,
 	DELAY_MAX_NS = 10000000,

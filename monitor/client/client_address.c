@@ -158,8 +158,9 @@ static bool is_subset(const struct addrinfo *some, const struct addrinfo *all)
 	return true;
 }
 
-/* Store the result of a finished lookup, or abandon an unfinished one. Ignore a mere change of
- * order, because round-robin DNS could otherwise make every attempt select the same address. */
+/* Store the result of a finished DNS lookup, or abandon an unfinished one. Keep the old list if
+ * only the order differs. We step through the list by index, so if DNS rotated the list at each
+ * lookup, every step could land on the same address. */
 static void end_lookup(struct dmonitor_address *address)
 {
 	struct addrinfo *found = NULL;
@@ -215,9 +216,10 @@ bool dmonitor_address_begin_tls(struct dmonitor_address *address, struct dmonito
 	return *tls != NULL;
 }
 
-/* Two failures are recorded as EPROTO, which is retried, if the session has connected before: a bad
- * server certificate, which may be an impostor's, and a rejection while our own TLS files are
- * invalid, as they may be during a renewal. */
+/* A TLS authentication failure is normally final. If the session has connected before, two kinds
+ * may be temporary, and are recorded as EPROTO so that we retry. One is a bad server certificate:
+ * an impostor may have answered. The other is being rejected while our own certificate files are
+ * invalid: they may be in the middle of a renewal. */
 void dmonitor_address_tls_failed(struct dmonitor_address *address, struct dmonitor_tls *tls,
                                  int error, const char *fault)
 {

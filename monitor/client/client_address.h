@@ -1,8 +1,6 @@
-/*
- * client_address.h: a session's endpoints, their addresses and their last connection errors. The
+/* client_address.h: a session's endpoints, their addresses and their last connection errors. The
  * endpoints form a ring, and a pointer into the ring selects the current endpoint and address. Host
- * names are resolved again for each connection, and the previous result is used meanwhile.
- */
+ * names are resolved again for each connection, and the previous result is used meanwhile. */
 #ifndef DMONITOR_CLIENT_ADDRESS_H
 #define DMONITOR_CLIENT_ADDRESS_H
 
@@ -48,8 +46,8 @@ const char *dmonitor_address_limit(const struct dmonitor_address *address);
 const char *dmonitor_address_tls_fault(const struct dmonitor_address *address,
                                        const char **endpoint);
 
-/* Start a lookup of the host name unless one is running. Return 0, EKEYREJECTED if the endpoint has
- * sent an ERROR, or an errno value if no lookup can start and no address is cached. */
+/* Start a DNS lookup unless one is running. Return 0, EKEYREJECTED if the server has rejected us
+ * with a ZMTP ERROR, or an errno value if no lookup can start and no address is cached. */
 int dmonitor_address_refresh(struct dmonitor_address *address);
 
 /* Return the current address, or NULL if none is known. The next refresh invalidates it. */

@@ -39,8 +39,9 @@ static int receive_once(dmonitor_session *session, int64_t due_ns, int64_t grace
 	return now_ns >= pause_ns ? EINPROGRESS : 0;
 }
 
-/* If the lease ran out during a long transfer, the server may already have revoked the grant in the
- * reply. Wait until a heartbeat has confirmed the session, and return 0 or ESTALE. */
+/* A large message can take longer to transfer than the session's lease lasts. The reply may then
+ * grant a lock that the server has since taken away. In that case, wait until the server answers a
+ * heartbeat. Return 0, or ESTALE if the session has expired. */
 static int await_confirmation(dmonitor_session *session)
 {
 	struct dmonitor_conversation *conversation = &session->conversation;
@@ -97,9 +98,9 @@ void dmonitor_send_receipt(dmonitor_session *session)
 
 	dmonitor_conversation_beat_now(conversation, dmonitor_lease_now_ns(session));
 	dmonitor_attend(session);
-	/* libzmq sends from another thread, so wait briefly for the heartbeat's reply: the program
-	 * might crash as soon as it processes the item. Keep signals blocked meanwhile, because
-	 * this call has already succeeded and cannot report EINTR. */
+	/* The heartbeat reports that a queue item has arrived, and must go out before the program
+	 * processes the item and perhaps crashes. libzmq sends from another thread, so wait briefly
+	 * for the reply. Block signals: it is too late to fail with EINTR. */
 	session->let_in = NULL;
 	while (dmonitor_address_of_zeromq(session->where) != NULL &&
 	       conversation->confirmed_ns < conversation->beat_sent_ns &&
@@ -137,8 +138,8 @@ struct limit dmonitor_limit_of(const dmonitor_session *session,
 	return limit;
 }
 
-/* Like dmonitor_await(), but if dmonitor_suspend_after() applies to the call, return EINPROGRESS
- * after session->slice_ms or on a signal. */
+/* Like dmonitor_await(). If the program has used dmonitor_suspend_after(), a blocking request
+ * returns EINPROGRESS after session->slice_ms or on a signal, and stays pending in the server. */
 static int await_slice(dmonitor_session *session, const struct limit *limit, int64_t due_ns,
                        int64_t grace_ms)
 {
@@ -146,7 +147,8 @@ static int await_slice(dmonitor_session *session, const struct limit *limit, int
 
 	if (session->slice_ms <= 0 || !dmonitor_action_has(limit->action, ACTION_WAITS))
 		return dmonitor_await(session, due_ns, grace_ms);
-	/* Suspend a request with a timeout of 0 only if a long message has been in transit. */
+	/* A request with a timeout of 0 (!keeps_place) is normally answered at once. Keep waiting
+	 * for it instead of returning EINPROGRESS, unless a large transfer has delayed it. */
 	do {
 		result =
 		    await_until(session, due_ns, grace_ms, dmonitor_deadline_ns(session->slice_ms));
@@ -156,8 +158,8 @@ static int await_slice(dmonitor_session *session, const struct limit *limit, int
 	return result;
 }
 
-/* Whether a reconnect or a long message may have delayed the request. The server would then time it
- * out too late, so the client must cancel it. */
+/* Whether a reconnect or a large transfer may have delayed the request. The server starts the
+ * timeout only when the request arrives, so the client must then cancel it at the real deadline. */
 static bool is_delayed(const dmonitor_session *session, const struct limit *limit)
 {
 	return limit->links == 0 || limit->links != current_link(session) ||
@@ -213,8 +215,8 @@ int dmonitor_say(dmonitor_session *session, struct dmonitor_request *request)
 
 	if (result == 0)
 		dmonitor_attend(session);
-	/* Wait for a queue's reply without sched_yield(): the queue's other clients are not blocked
-	 * by this one, and could keep the CPU for a long time. */
+	/* For a queue request, sleep without trying sched_yield() first. We hold no lock that would
+	 * block the other clients, so after a yield they could keep the CPU for long. */
 	if (session->link != NULL)
 		dmonitor_link_sleep_promptly(
 		    session->link, dmonitor_action_has(request->action, ACTION_ON_HANDLE));

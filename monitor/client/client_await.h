@@ -15,9 +15,9 @@ int64_t dmonitor_stall_end_ns(const dmonitor_session *session);
 /* Send ${request} as soon as possible: 0, ESTALE or ENOMEM. */
 int dmonitor_say(dmonitor_session *session, struct dmonitor_request *request);
 
-/* The following functions return 0, ESTALE, ETIMEDOUT at ${due_ns}, or EINTR. While a long message
- * is in transit, they time out no earlier than ${grace_ms} after its last progress, or than
- * dmonitor_stall_end_ns(). With a ${grace_ms} of 0, they ignore the transfer. */
+/* The following functions return 0, ESTALE, EINTR, or ETIMEDOUT at ${due_ns}. Unless ${grace_ms} is
+ * 0, a large message in transit postpones the timeout: to ${grace_ms} after its last progress or to
+ * dmonitor_stall_end_ns(), whichever is later. */
 
 /* Wait for the outcome of any request that an earlier call gave up on. Call before a new one. */
 int dmonitor_settle(dmonitor_session *session, int64_t due_ns, int64_t grace_ms);
@@ -34,10 +34,10 @@ int dmonitor_await_or_cancel(dmonitor_session *session, struct limit *limit, int
 
 /* client_suspend.c */
 
-/* Leave the request on the monitor or queue ${name} pending, and return EINPROGRESS. If the request
- * succeeds but the program does not resume the call, the library undoes it: it releases the monitor
- * or returns the items of the queue ${handle}, signals ${condition} unless that is "", and changes
- * the reply to "cancelled". */
+/* Return EINPROGRESS, and leave the request on the monitor or queue ${name} pending until the
+ * program repeats the call. If the request succeeds and the program does not come back, others
+ * would be blocked. The library then releases the monitor, or returns the items to the queue
+ * ${handle}. It passes the wakeup on to ${condition} (unless ""), and records "cancelled". */
 int dmonitor_suspend(dmonitor_session *session, const struct limit *limit, const char *name,
                      uint64_t handle, const char *condition);
 /* If a call of limit->action on ${name} is suspended, restore its *${limit} and return true. */

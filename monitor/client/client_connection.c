@@ -136,8 +136,8 @@ void dmonitor_connection_drop(dmonitor_session *session, int64_t now_ns)
 {
 	session->conversation.restarts += dmonitor_link_transfer(session->link).progress_ns != 0;
 	drop(session, &session->link);
-	/* If no HELLO was ever answered, close the retained connections too, so that the server
-	 * ends any session that it has created for us. */
+	/* No HELLO was answered, but one may have created a session that we cannot use. Close the
+	 * earlier connections too, so that the server ends that session. */
 	if (session->conversation.session[0] == '\0')
 		dmonitor_connection_release_earlier(session);
 	if (session->conversation.linked != DMONITOR_LINKED)
@@ -159,7 +159,6 @@ static void maintain_slow(dmonitor_session *session, int64_t now_ns)
 	}
 }
 
-/* Report the handshake's progress, drop an attempt that has timed out, and start the next one. */
 static void maintain_link(dmonitor_session *session, int64_t now_ns)
 {
 	struct dmonitor_conversation *conversation = &session->conversation;

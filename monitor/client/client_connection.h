@@ -1,5 +1,4 @@
-/*
- * client_connection.h: a session's connections. Only this module opens, replaces and closes them;
+/* client_connection.h: a session's connections. Only this module opens, replaces and closes them;
  * the others only use session->link. The session must be locked. A connection has these roles:
  *
  *   link      carries the session's requests and replies
@@ -7,10 +6,10 @@
  *   slow      an attempt that has timed out but continues, because its server may only be distant
  *   retained  has carried HELLO, and stays open even after it has lost its other role
  *
- * The server treats the close of a direct connection as a client crash, and the session may be
- * attached to any connection that has carried HELLO since the last welcome. These connections are
- * therefore retained until the server welcomes a later one, or until the program disconnects.
- */
+ * HELLO moves the session to the connection that carries it. If that connection closes, and has
+ * no proxy, the server assumes a client crash. While HELLOs are unanswered, we cannot know which
+ * connection has the session. So all candidates are retained until the server accepts a later
+ * HELLO, or until the program disconnects. */
 #ifndef DMONITOR_CLIENT_CONNECTION_H
 #define DMONITOR_CLIENT_CONNECTION_H
 
@@ -20,7 +19,6 @@
 /* The interval at which to poll a connection that is being established. */
 #define DMONITOR_MAKING_NS (20 * DMONITOR_NS_PER_MS)
 
-/* Open the link to the current address. Return an error of dmonitor_link_open(), or 0. */
 int dmonitor_connection_open(dmonitor_session *session);
 
 /* Close every connection. The server may then end the session as after a crash. */

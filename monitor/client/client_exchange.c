@@ -18,7 +18,7 @@
 /* How long one of several addresses may be silent before the others are tried. */
 #define SILENCE_NS DMONITOR_NS_PER_S
 
-/* Whether a signal interrupted dmonitor_connect(), the only call that need not await its reply. */
+/* Whether a signal interrupted dmonitor_connect(). Other calls must still wait for their reply. */
 static bool is_connect_interrupted(const dmonitor_session *session)
 {
 	return session->interrupted && session->conversation.server[0] == '\0';
@@ -38,7 +38,7 @@ static int receive_or_fail_over(dmonitor_session *session, int64_t search_ns, in
 	const int result = dmonitor_link_receive(session->link, checks ? check_ns : due_ns,
 	                                         session->let_in, reply);
 
-	/* An interrupted call cancels its request later, between two polls. */
+	/* Only note the signal. The caller cancels its request after this round trip. */
 	if (result == EINTR && session->let_in != NULL)
 		session->interrupted = true;
 	if (result != EAGAIN || !several || now_ns < search_ns)
@@ -114,9 +114,9 @@ static int round_trip(dmonitor_session *session, const char *text,
 	return result;
 }
 
-/* Before a long ${request} on a new connection, send a short one. Its reply shows whether the
- * server accepts messages split into parts. It also resumes the session before the reconnect grace
- * period expires. */
+/* Before a large ${request} on a new connection, send a small one. Its reply shows whether the
+ * server accepts messages in fragments. It also tells the server at once that we have reconnected;
+ * during a slow upload, the server might otherwise give up on the session. */
 static int negotiate_parts(dmonitor_session *session, const struct dmonitor_request *request,
                            int64_t due_ns)
 {

@@ -9,8 +9,8 @@
 
 #include "monitor/base/clock.h"
 
-/* How often to ask again for a process_id that a disconnected session still has. That session may
- * resume, or be evicted, long before its lease expires. */
+/* If the server refuses our process_id because a disconnected session has it, retry this often. Do
+ * not wait for that session's lease to expire: it may resume or be evicted much sooner. */
 enum { ID_RETRY_MS = 1000 };
 
 void dmonitor_set_process_id(dmonitor_session *session, const char *given)
@@ -57,8 +57,8 @@ static int64_t retry_id_in_use(dmonitor_session *session, const struct dmonitor_
 	const int64_t retry_ms = session->conversation.answer.retry_ms;
 	int64_t pause_ms = retry_ms < ID_RETRY_MS ? retry_ms : ID_RETRY_MS;
 
-	/* A generated ID can only be in use by our own earlier HELLO, whose reply was lost.
-	 * Generate another ID, unless a history file already contains this one. */
+	/* A generated ID is unique, so our own earlier HELLO, whose reply was lost, created that
+	 * session. Take a new ID and retry at once, unless the call log already has this ID. */
 	if (options->process_id == NULL && session->history == NULL) {
 		dmonitor_set_process_id(session, NULL);
 		pause_ms = 0;

@@ -1,14 +1,12 @@
-/*
- * client_kept.c: lock-free entry to and exit from a lent monitor. The program and the background
+/* client_kept.c: lock-free entry to and exit from a cached lock. The program and the background
  * thread share one atomic word, with a use count, a flag for contention, and one of these states:
  *
- *   AWAY     the monitor is not lent, or is being returned
+ *   AWAY     the monitor is not cached, or is being returned
  *   INSIDE   the program holds the monitor, and the background thread leaves it alone
  *   KEPT     the monitor is cached: the program may re-enter, or the thread may return it
  *
  * Both leave KEPT by compare-and-swap, so only one succeeds. The loan's other fields belong to the
- * program in the state INSIDE, and are otherwise protected by the session's lock.
- */
+ * program in the state INSIDE, and are otherwise protected by the session's lock. */
 #include "client.h"
 
 #include "monitor/base/clock.h"
@@ -25,7 +23,8 @@ bool dmonitor_kept_enter(dmonitor *monitor)
 	    !atomic_compare_exchange_strong_explicit(&loan->word, &word, word + DMONITOR_LOAN_ENTER,
 	                                             memory_order_acquire, memory_order_relaxed))
 		return false;
-	/* Read the clock only now: the process may have been stopped until its lease expired. */
+	/* Read the clock after taking the lock. If the process were paused between the two steps,
+	 * an earlier reading could hide that the session's lease has expired. */
 	now_ns = dmonitor_clock_now_ns();
 	if (now_ns >= atomic_load_explicit(&session->sound_ns, memory_order_relaxed) ||
 	    ((word & DMONITOR_LOAN_WANTED) != 0 && !dmonitor_loan_is_young(monitor, now_ns))) {

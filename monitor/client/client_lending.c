@@ -1,10 +1,8 @@
-/*
- * client_lending.c: client-side lock caching. A lent monitor stays with the session after an exit,
+/* client_lending.c: client-side lock caching. A lent monitor stays with the session after an exit,
  * so the program can re-enter it without a message until it is idle or other clients want it.
  *
  * The library returns such monitors before it sends an ENTER or a WAIT, because two sessions could
- * otherwise deadlock on each other's cached monitors.
- */
+ * otherwise deadlock on each other's cached monitors. */
 #include "client.h"
 
 #include <string.h>
@@ -21,16 +19,16 @@
  * process would mark it as abandoned, and stopping the process would block other clients. */
 #define IDLE_NS (5 * DMONITOR_NS_PER_MS)
 
-/* For this long after a monitor is lent to the session, the background thread wakes periodically,
- * so that the program need not wake it for each further loan. */
+/* The background thread must watch each cached lock, to release it when idle. For this long after a
+ * lock is cached, the thread wakes by itself, so the program need not wake it for the next. */
 #define RECENT_NS (50 * DMONITOR_NS_PER_MS)
 
-/* Asynchronous exits defer their writes until the monitor is returned, within these limits. The
- * size limit leaves room in the message for the changes of the next critical section. */
+/* While a lock is cached, asynchronous exits collect changed variables instead of sending them, up
+ * to this age and size. The size is small so that the next changes fit into the same message. */
 #define DEFER_NS (10 * DMONITOR_NS_PER_MS)
 enum { DEFERRED_BYTES = 4096 };
 
-/* After caching a monitor has not paid off, up to this many enters do not ask to cache it. */
+/* If a cached lock was never reused, up to this many later enters do not ask for caching. */
 enum { BACKOFF_MAX = 128 };
 
 static bool reenters_soon(const struct dmonitor_loan *loan)
@@ -107,7 +105,8 @@ void dmonitor_loan_end(dmonitor *monitor)
 	set_word(monitor, DMONITOR_LOAN_AWAY);
 }
 
-/* Whether a request may be sent. None may be pending, as the server keeps only its last reply. */
+/* Whether we may send a request. Earlier ones must be answered first: the server remembers only its
+ * last reply, so it could not repeat an earlier one that was lost. */
 static bool may_send(const dmonitor_session *session)
 {
 	return session->conversation.awaited_seq == 0 &&
@@ -131,7 +130,7 @@ bool dmonitor_loan_lasts(const dmonitor *monitor)
 	       may_send(monitor->session);
 }
 
-/* Defer this critical section's writes and signals. Return false if they must be sent now. */
+/* Keep this critical section's writes and signals to send later. False: they must be sent now. */
 static bool defer_changes(dmonitor *monitor, int64_t now_ns)
 {
 	struct dmonitor_values *values = &monitor->values;
@@ -162,8 +161,8 @@ bool dmonitor_loan_keeps(dmonitor *monitor)
 	uint64_t word = word_of(monitor);
 	int64_t now_ns;
 
-	/* Stop caching the monitor if its fencing tokens are used up, the session is lost, or
-	 * loading the variables failed, which only a new grant can repair. */
+	/* Stop caching the lock if its fencing tokens (one per enter) are used up or the session is
+	 * lost. Also stop if its variables failed to load: locking it anew fetches them again. */
 	if (word / DMONITOR_LOAN_USE >= loan->tokens || session->conversation.lost ||
 	    monitor->values.fault != 0)
 		return false;
@@ -255,7 +254,6 @@ int dmonitor_loans_return(dmonitor_session *session, bool only_unsent)
 	return result;
 }
 
-/* Whether the cached monitor's number of enters, ${uses}, has not changed for IDLE_NS. */
 static bool is_idle(struct dmonitor_loan *loan, uint64_t uses, int64_t now_ns)
 {
 	if (uses != loan->uses_seen) {

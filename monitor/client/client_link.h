@@ -1,7 +1,5 @@
-/*
- * client_link.h: the interface between client_link.c and its transports, a plain socket and libzmq.
- * The functions for the users of a connection are declared in client.h.
- */
+/* client_link.h: the interface between client_link.c and its transports, a plain socket and libzmq.
+ * The functions for the users of a connection are declared in client.h. */
 #ifndef DMONITOR_CLIENT_LINK_H
 #define DMONITOR_CLIENT_LINK_H
 
@@ -31,8 +29,8 @@ struct dmonitor_way {
 	dmonitor_spin_poll *has_input;
 };
 
-extern const struct dmonitor_way dmonitor_way_plain;  /* client_link_plain.c */
-extern const struct dmonitor_way dmonitor_way_zeromq; /* client_link_zeromq.c */
+extern const struct dmonitor_way dmonitor_way_plain;
+extern const struct dmonitor_way dmonitor_way_zeromq;
 
 /* The common state of a connection. It is the first member of each transport's structure. */
 struct dmonitor_link {
@@ -42,7 +40,7 @@ struct dmonitor_link {
 	struct dmonitor_spin spin;
 	struct dmonitor_parts parts;
 	bool offered;                  /* we have offered to split long messages into parts */
-	bool overtook;                 /* the last reply overtook an unfinished multi-part one */
+	bool overtook;                 /* the last reply arrived between the fragments of another */
 	bool broken;                   /* part of a message was lost; the link is unusable */
 	struct dmonitor_frame *frames; /* space for dmonitor_link_decode_frames() */
 	size_t frame_room;
@@ -60,12 +58,12 @@ int dmonitor_link_decode(struct dmonitor_link *link, struct dmonitor_frame envel
 /* Like dmonitor_link_decode(), for the ZMTP frames of one complete message. */
 int dmonitor_link_decode_frames(struct dmonitor_link *link, const unsigned char *bytes,
                                 size_t size_bytes, struct dmonitor_reply *reply);
-/* Record that ${size_bytes} of an incomplete message have arrived. Return EINPROGRESS if this
- * counts as progress, and EAGAIN otherwise. */
+/* Record that ${size_bytes} of an incomplete message have arrived. Return EINPROGRESS if the
+ * message is large and fragmenting is enabled, so that timeouts are extended; otherwise EAGAIN. */
 int dmonitor_link_note_incomplete(struct dmonitor_link *link, size_t size_bytes);
 
-/* Before accepting a reply, check the connection unless it was alive within this time. A suspended
- * process could otherwise act on an old reply after its session has ended. */
+/* While a process is paused, a reply can sit in its socket until after the session has ended. So
+ * before using a reply, check that the connection is open, unless it was checked this recently. */
 #define DMONITOR_TRUSTED_NS (10 * DMONITOR_NS_PER_MS)
 
 /* client_link_context.c: reserve room for one link in a ZeroMQ ${context}, and assign the link a

@@ -1,7 +1,5 @@
-/*
- * client_link_context.c: the ZeroMQ contexts that the links of a process share. Contexts do not
- * survive fork(), so a child ignores those that it inherited and creates its own.
- */
+/* client_link_context.c: the ZeroMQ contexts that the links of a process share. Contexts do not
+ * survive fork(), so a child ignores those that it inherited and creates its own. */
 #include "client_link.h"
 
 #include <errno.h>
@@ -14,9 +12,9 @@
 
 #include <utlist.h>
 
-/* Whenever a socket closes, libzmq scans an entry for each link of its context. Limiting the links
- * per context keeps that cost constant. A link has three sockets, which count until libzmq has
- * finished closing them, so the limit on sockets is generous. */
+/* Closing a socket takes libzmq time in proportion to the connections in its context, so limit them
+ * to CONTEXT_LINKS. Each needs only three sockets. CONTEXT_SOCKETS is much higher because libzmq
+ * closes sockets in the background, and counts them until it has finished. */
 enum { CONTEXT_LINKS = 256, CONTEXT_SOCKETS = 32 * CONTEXT_LINKS };
 
 struct context {

@@ -1,7 +1,5 @@
-/*
- * client_link_plain.c: a ZMTP DEALER connection over a socket, with or without TLS. The thread that
- * holds the session's lock performs the I/O. A link never reconnects.
- */
+/* client_link_plain.c: a ZMTP DEALER connection over a socket, with or without TLS. The thread that
+ * holds the session's lock performs the I/O. A link never reconnects. */
 #include "client_link.h"
 
 #include <errno.h>
@@ -33,7 +31,8 @@ struct plain {
 	bool error_recorded;  /* the cause of the failure is already stored in ${where} */
 	bool ended;           /* the connection has closed or failed */
 	int64_t alive_ns;     /* when the connection was last known to be alive */
-	int64_t expires_ns; /* when the server's last PING times out; 0 if input has followed it */
+	/* the server's last PING says to give up if it is silent until then; 0: no limit */
+	int64_t expires_ns;
 	struct dmonitor_bytes in, out;
 	size_t scanned; /* the bytes of an incomplete reply that have been parsed */
 };
@@ -46,9 +45,9 @@ enum { WAIT_S = 1 };
 
 /* ----- Connecting ----- */
 
-/* A CURVE server closes the connection as soon as it sees an unencrypted greeting, and its own
- * greeting may then be lost. After such a close, the next connection sends only these first bytes
- * until the server's greeting has arrived, so that the library can report the cause. */
+/* A server that requires CURVE encryption hangs up on our unencrypted greeting. Its own greeting,
+ * which would tell us why, may then be lost. So the next connection first sends only this many
+ * bytes, which do not yet reveal the lack of encryption, and waits for the server's greeting. */
 enum { VERSION_BYTES = 11 };
 
 /* Return the outcome of a non-blocking connect(2). A socket that connects to an unused local port
@@ -218,8 +217,8 @@ static void decrypt(struct plain *plain, const unsigned char *records, size_t si
 	fail_tls(plain, result, fault);
 }
 
-/* Return the buffered size of an incomplete TLS record. Decryption is in place, so read_in() leaves
- * a gap of this size for the record's plaintext. */
+/* Return how many bytes of an incomplete record the TLS layer holds from earlier reads. read_in()
+ * decrypts in place, so it leaves this much space before the new bytes for the extra plaintext. */
 static size_t undecrypted_bytes(const struct plain *plain)
 {
 	return plain->tls == NULL ? 0 : dmonitor_tls_pending(plain->tls);
@@ -293,7 +292,6 @@ static bool handle_command(struct plain *plain, const struct zmtp_piece *piece)
 	}
 }
 
-/* Parse the next buffered reply. Return EAGAIN, or the result of dmonitor_link_decode(). */
 static int take_reply(struct plain *plain, struct dmonitor_reply *reply)
 {
 	for (;;) {
@@ -378,7 +376,6 @@ static int event_fd(const struct dmonitor_link *link, short *events)
 	return plain->socket.fd;
 }
 
-/* Whether the connection was alive within the last DMONITOR_TRUSTED_NS. */
 static bool is_alive(struct plain *plain)
 {
 	const int64_t now_ns = dmonitor_clock_now_ns();

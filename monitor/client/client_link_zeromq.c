@@ -1,7 +1,5 @@
-/*
- * client_link_zeromq.c: a connection over libzmq: a DEALER socket that never reconnects, and a
- * socket monitor that reports the state of the connection.
- */
+/* client_link_zeromq.c: a connection over libzmq: a DEALER socket that never reconnects, and a
+ * socket monitor that reports the state of the connection. */
 #include "client_link.h"
 
 #include <errno.h>
@@ -26,11 +24,11 @@ struct zeromq {
 	void *events; /* receives the socket monitor's events */
 	int socket_fd;
 	int events_fd;
-	int connection_fd;             /* libzmq closes this descriptor when the connection ends */
-	int64_t checked_ns;            /* when the events were last read */
-	bool opened;                   /* the handshake has succeeded */
-	bool just_opened;              /* receive() has yet to report that sending is possible */
-	bool ended;                    /* the connection has closed or failed */
+	int connection_fd;  /* libzmq closes this descriptor when the connection ends */
+	int64_t checked_ns; /* when the events were last read */
+	bool opened;        /* the handshake has succeeded */
+	bool just_opened;   /* receive() has yet to report that sending is possible */
+	bool ended;
 	zmq_msg_t *values;             /* the value frames of the current reply */
 	struct dmonitor_frame *frames; /* pointers into values, for the decoder */
 	size_t value_room;
@@ -186,8 +184,9 @@ static bool has_ended(struct dmonitor_link *link)
 	return ((struct zeromq *)link)->ended;
 }
 
-/* Store the socket's addresses in ${ends}. libzmq may close the descriptor at any time, but reports
- * the disconnect first. So duplicate it, and trust the copy only if no disconnect is reported. */
+/* Store the socket's addresses in ${ends}. libzmq's thread may close the descriptor at any time,
+ * and another file may reuse its number. libzmq reports the disconnect before closing, so duplicate
+ * the descriptor: if no disconnect is reported by then, the copy is the right socket. */
 static void address(struct dmonitor_link *link, struct dmonitor_ends *ends)
 {
 	const struct zeromq *zeromq = (struct zeromq *)link;
@@ -279,7 +278,6 @@ static int take_values(struct zeromq *zeromq, bool more, size_t *count)
 	return result;
 }
 
-/* Receive a reply without waiting. Return EAGAIN, or the result of dmonitor_link_decode(). */
 static int take_reply(struct zeromq *zeromq, struct dmonitor_reply *reply)
 {
 	zmq_msg_t envelope;
@@ -309,7 +307,6 @@ static int take_reply(struct zeromq *zeromq, struct dmonitor_reply *reply)
 	return result;
 }
 
-/* Whether the connection was alive within the last DMONITOR_TRUSTED_NS. */
 static bool is_alive(struct zeromq *zeromq)
 {
 	if (dmonitor_clock_now_ns() - zeromq->checked_ns > DMONITOR_TRUSTED_NS)

@@ -9,7 +9,7 @@
 
 enum { GRACE_MS = 250 };
 
-/* Whether ${reply} is from a server without queries, which rejects one as a CHECK of token 0. */
+/* Whether an old server sent ${reply}. It mistakes a query for a check of token 0, which fails. */
 static bool is_legacy_reply(const struct dmonitor_reply *reply)
 {
 	return reply->code == DMONITOR_CODE_NOT_OWNER || reply->code == DMONITOR_CODE_STALE_TOKEN;
@@ -44,8 +44,9 @@ static int exchange(dmonitor *monitor, const char *variable, uint64_t token, boo
 		                            .timeout_ms = -1 };
 	int result;
 
-	/* An anonymous request names no session, so also send a heartbeat. That detects a lost
-	 * session, and resets the server's count of consecutive errors. */
+	/* The reply to a request without a session ID cannot show that our session is lost, so also
+	 * send a heartbeat. Old servers answer these requests with errors, and the heartbeat also
+	 * resets their count of our consecutive errors. */
 	if (anonymous) {
 		dmonitor_conversation_beat_now(&session->conversation,
 		                               dmonitor_lease_now_ns(session));
@@ -67,8 +68,8 @@ static int no_reply(const dmonitor *monitor)
 	                     monitor->name);
 }
 
-/* Query ${monitor}, and leave the reply in conversation.answer. A server before 0.3.0 reveals
- * another owner only to a request without a session, so fall back to such a request. */
+/* Ask for the state of ${monitor}, and leave the reply in conversation.answer. A server before
+ * 0.3.0 has no queries. Send it a CHECK without our session ID: its error then names the owner. */
 static int query(dmonitor *monitor, const char *variable, int64_t timeout_ms)
 {
 	dmonitor_session *session = monitor->session;

@@ -22,8 +22,8 @@ void dmonitor_section_track(dmonitor *monitor)
 	dmonitor_values_drop_savepoints(&monitor->values, 0);
 }
 
-/* Drop the deferred signals in ${list} after the first ${count}. The history file has already
- * logged them, so log the undo operation ${op} for each. */
+/* Cancel the unsent signals in ${list}, except the first ${count}. The call log (history file)
+ * already shows them, so log ${op} for each to show that it was cancelled. */
 static void withdraw(dmonitor *monitor, struct dmonitor_held_names *list, size_t count,
                      const char *op)
 {

@@ -4,8 +4,8 @@
 
 #include "client.h"
 
-/* A savepoint's record of an uncommitted change to a variable. The bytes are shared, not copied, so
- * a rollback never allocates. The outermost savepoint that refers to them owns them. */
+/* An uncommitted change to a variable, as of a savepoint. The value's bytes are not copied, so a
+ * rollback never allocates. If nested savepoints share the bytes, the outermost one owns them. */
 struct dmonitor_saved_change {
 	struct dmonitor_value *value; /* stays staged as long as the savepoint exists */
 	struct dmonitor_variable change;
@@ -20,8 +20,8 @@ struct dmonitor_savepoint {
 	struct dmonitor_saved_change changes[];
 };
 
-/* Record the start of the current critical section, unless that has been done. Call this before
- * deferring a signal. Doing it on demand keeps it off the fast path of a lent monitor. */
+/* Once per critical section, note how many unsent signals it began with, so that a rollback keeps
+ * those. Call this before adding a signal. Doing it at each enter would slow down cached locks. */
 void dmonitor_section_track(dmonitor *monitor);
 
 /* client_values.c: save the staged changes as ${level}; NULL: out of memory. */

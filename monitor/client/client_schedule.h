@@ -1,7 +1,5 @@
-/*
- * client_schedule.h: a priority queue of times. The background thread uses it to find the session
- * that is due next without visiting the others. The caller provides the locking.
- */
+/* client_schedule.h: a priority queue of times. The background thread uses it to find the session
+ * that is due next without visiting the others. The caller provides the locking. */
 #ifndef DMONITOR_CLIENT_SCHEDULE_H
 #define DMONITOR_CLIENT_SCHEDULE_H
 
@@ -11,7 +9,7 @@
 
 struct dmonitor_appointment {
 	_Atomic int64_t due_ns; /* may be read without the lock; INT64_MAX: never */
-	size_t index;           /* the position in the heap */
+	size_t index;
 };
 
 /* A zeroed schedule is empty. */

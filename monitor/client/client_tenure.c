@@ -1,11 +1,10 @@
-/* client_tenure.c: how long a client keeps a lent monitor that other clients want.
+/* client_tenure.c: how long a client keeps a cached lock that other clients want.
  *
- * A handover leaves the monitor unused for one round trip, and a client that has slept through a
- * long wait needs about 100 us to warm its caches. Two limits decide when to hand over: the time
- * slice (tenure_ns) and the average pause between enters (soon_ns). Both grow with the round-trip
- * time, or a slow network would force a handover after every use. On such a network, handing over
- * too early costs more than too late, so one long pause is ignored and one short pause resets the
- * average. */
+ * Handing the lock over is costly: it is unused for one round trip, and the next client needs
+ * about 100 us to warm its CPU caches. So the client keeps it for a time slice (tenure_ns), as
+ * long as its average pause between enters is below soon_ns. On a slow network a handover costs
+ * more, so both limits grow with the round-trip time. There, the average also errs towards
+ * keeping the lock: one long pause is ignored, and one short pause resets it. */
 #include "client.h"
 
 #include "monitor/base/clock.h"
@@ -49,7 +48,7 @@ void dmonitor_tenure_begin(dmonitor *monitor, bool wanted)
 	loan->tenure_ns = conversation->tenure_ns;
 	if (loan->tenure_ns > 0 && loan->tenure_ns < rtt->min_ns / RTT_PER_TENURE)
 		loan->tenure_ns = rtt->min_ns / RTT_PER_TENURE;
-	/* Measure the round trip with a heartbeat: a contended ENTER includes queueing time. */
+	/* Time a heartbeat to measure the round trip. ENTER's time includes the lock wait. */
 	if (wanted && loan->slow && rtt->probes < PROBES_PER_CONNECTION) {
 		rtt->probes++;
 		dmonitor_conversation_beat_now(conversation, loan->begin_ns);

@@ -17,10 +17,10 @@ enum { RETRIES_PER_LEASE = 20 };
 /* The timeout for HELLO. It doubles after each pass over the endpoints, to suit distant servers. */
 enum { HELLO_MS = 1000, DOUBLINGS = 5 };
 
-/* A dying server closes its connections just before its listener, and Linux drops a SYN silently
- * while the listener is closing. TCP would retransmit only after a second, so the first reconnect
- * times out after this time plus twice the previous connection's set-up time. Such a timeout does
- * not count as an attempt. */
+/* A client that reconnects at once to a dying server may reach its listening socket while that is
+ * closing. Linux drops the SYN silently, and TCP resends it only after a second. So give up the
+ * first reconnect early: after this time plus twice what the last connect took. This does not count
+ * as a failed attempt. */
 enum { FIRST_RECONNECT_MS = 50 };
 
 static uint64_t random_below(struct dmonitor_conversation *conversation, uint64_t below)

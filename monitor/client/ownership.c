@@ -25,8 +25,9 @@ static int write_polling(dmonitor *monitor)
 	return 0;
 }
 
-/* Send WRITE in a non-polling session, if the server supports it. Trying would get no usable reply
- * from an old server, so test tenure_ns, which servers announce since WRITE was added. */
+/* Send the changed variables with WRITE. An old server gives no usable reply to WRITE, so detect it
+ * first: it announces no tenure_ns, a setting added together with WRITE. The changes then go with
+ * the exit. Return ENOTSUP if that exit is asynchronous, and so cannot report a failure. */
 static int write_in_session(dmonitor *monitor)
 {
 	if (monitor->session->conversation.tenure_ns == 0)
@@ -75,7 +76,7 @@ int dmonitor_give_turns(dmonitor *monitor, const char *const *names, size_t coun
 
 	if (result != 0)
 		return result;
-	/* Decline if a history file is being recorded: it must show each signal as its own call. */
+	/* The lock must be cached. Also refuse if calls are logged: the log needs each signal. */
 	if (monitor->loan.tokens == 0 || monitor->session->history != NULL)
 		result = ENOTSUP;
 	else if (monitor->loan.waiting)

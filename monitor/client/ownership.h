@@ -4,17 +4,16 @@
 
 #include "monitor/dmonitor_binding.h"
 
-/* Replace the deferred signals of a lent monitor that the caller holds. When the monitor is
- * returned, the server wakes the waiters on the ${count} conditions ${names} one by one, each after
- * the previous one exits. One waiter can often do all the work, and each futile wakeup costs a
- * message and a context switch. Return 0, ENOMEM, or ENOTSUP if the monitor is not lent. */
+/* For a cached lock that the caller holds: discard its unsent signals. Instead, once the lock goes
+ * back to the server, wake all waiters on the ${count} conditions ${names}, each after the previous
+ * one exits. Waking them together would waste messages and context switches, as the first can often
+ * do all the work. Return 0, ENOMEM, or ENOTSUP if the lock is not cached. */
 int dmonitor_give_turns(dmonitor *monitor, const char *const *names, size_t count);
 
-/* Entering a lent monitor does not contact the server. If ${monitor} is lent, confirm its ownership
- * and its deferred writes with dmonitor_check(). Otherwise return 0. */
+/* A cached lock is entered without asking the server. If ${monitor} is cached, use dmonitor_check()
+ * to confirm that we still own it and that our writes are stored. Otherwise return 0. */
 int dmonitor_confirm(dmonitor *monitor);
 
-/* Whether dmonitor_withdraw() has been called for the session's suspended call. */
 bool dmonitor_is_withdrawn(dmonitor_session *session);
 
 /* Set a deadline for the session's following calls, in case the server is silent (INT64_MAX: never;

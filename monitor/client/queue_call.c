@@ -9,12 +9,12 @@
 #include "client_await.h"
 #include "ownership.h"
 
-/* How long to wait for the reply after a timeout or a signal. Giving up makes the outcome unknown,
- * so this is longer than for a monitor. */
+/* After a timeout or a signal, wait this much longer for the reply. The time is generous, because
+ * without the reply the caller cannot know whether, for example, its item was added. */
 enum { GRACE_MS = 1000 };
 
-/* The client cancels a request with a longer timeout itself, because clock drift could delay the
- * server's timeout by much of GRACE_MS. */
+/* The server normally times a request out. Over a longer timeout than this, its clock may drift so
+ * far from ours that its reply would miss GRACE_MS, so the client cancels the request itself. */
 enum { DRIFT_FREE_MS = 10000 };
 
 /* Whether ${request} can have an effect that remains after the session has ended. */
@@ -179,9 +179,10 @@ static int exchange(dmonitor_session *session, struct dmonitor_request *request,
 	return result == 0 ? 0 : explain_no_reply(session, request, result, true);
 }
 
-/* Send CLOSE and wait briefly; a missing reply is not an error. First wait for the UNDO of any call
- * that gave up, which needs the handle. If request->timeout_ms is 0, that wait can time out too: no
- * CLOSE is then sent, and the server keeps the handle until the session ends. */
+/* Send CLOSE and wait briefly; a missing reply is not an error. An earlier call that timed out may
+ * still receive items, and needs the handle to put them back, so wait for that first. If
+ * request->timeout_ms is 0, that wait is brief too. If it times out, no CLOSE is sent, and the
+ * server keeps the handle until the session ends. */
 static int close_handle(dmonitor_session *session, struct dmonitor_request *request)
 {
 	const int64_t due_ns = dmonitor_deadline_ns(session->unreachable ? 0 : GRACE_MS / 4);
@@ -217,7 +218,8 @@ static int call_locked(dmonitor_session *session, struct dmonitor_request *reque
 	if ((session->flags & DMONITOR_INTERRUPTIBLE) != 0 &&
 	    dmonitor_action_has(request->action, ACTION_WAITS))
 		dmonitor_signals_hold(session);
-	/* LIMIT for a TAKE means too many unread replies. We have read them by now, so retry. */
+	/* The server refuses a TAKE with LIMIT while too many of its replies to us are unread.
+	 * Those came before the refusal, so we have now read them and can retry. */
 	do
 		result = exchange(session, request, &limit);
 	while (result == 0 && request->action == DMONITOR_ACTION_TAKE &&

@@ -163,7 +163,6 @@ static int exchange(struct requester *requester, const char *request, int64_t du
 
 /* ----- With TLS, which libzmq lacks ----- */
 
-/* Try the current address until ${due_ns}, and return whether the handshake has succeeded. */
 static bool try_address(struct requester *requester, int64_t due_ns)
 {
 	struct dmonitor_reply unused;
@@ -171,7 +170,7 @@ static bool try_address(struct requester *requester, int64_t due_ns)
 	if (dmonitor_link_open(requester->where, DMONITOR_NO_SPIN, &requester->link) != 0)
 		return false;
 	requester->link->raw = &requester->frames;
-	requester->link->offered = true; /* prevents multi-part replies; we need raw frames */
+	requester->link->offered = true; /* skip our offer to accept fragmented replies */
 	while (!dmonitor_link_is_open(requester->link)) {
 		const int result = dmonitor_link_receive(requester->link, due_ns, NULL, &unused);
 

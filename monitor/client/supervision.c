@@ -25,7 +25,8 @@ void dmonitor_abandon(dmonitor_session **session)
 	for (dmonitor *monitor = ended->monitors; monitor != NULL; monitor = monitor->hh.next)
 		monitor->levels = 0;
 	ended->abandons = true;
-	/* An older server ignores `abandoned` in BYE, so skip BYE: the close then means a crash. */
+	/* An older server would treat our BYE as a clean exit. Mark the session as lost so that no
+	 * BYE is sent: the server then takes the closed connection for a crash. */
 	if (!ended->conversation.leased)
 		ended->conversation.lost = true;
 	dmonitor_session_end(ended);

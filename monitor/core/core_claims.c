@@ -83,8 +83,9 @@ static const struct session *client_of(const struct dmonitor_core *core,
 	return session != NULL && polls(session) ? session : NULL;
 }
 
-/* Whether ${event} comes from ${session}. A polling client whose requests are refused is never
- * attached to its new connection, so recognise it by its authentication key. */
+/* Whether ${event} comes from ${session}. Normally, compare connections. A polling client that has
+ * reconnected has no recorded connection until a request is accepted, so compare its key
+ * instead. */
 static bool is_sender(const struct session *session, const struct dmonitor_event *event)
 {
 	return session != NULL && (session->peer == event->peer ||
@@ -104,7 +105,7 @@ bool dmonitor_core_claim_of(const struct dmonitor_core *core, const struct dmoni
 	if (request->action == DMONITOR_ACTION_HELLO && session != NULL) {
 		if (!session_admits(session, event))
 			return false;
-		/* Report the pending request, because resuming the session could grant it. */
+		/* HELLO names no monitor, but resuming may grant the pending request, so use it. */
 		if (session->pending != NULL) {
 			describe(session->pending, false, claim);
 			return true;
@@ -114,7 +115,7 @@ bool dmonitor_core_claim_of(const struct dmonitor_core *core, const struct dmoni
 	}
 	if (!is_sender(session, event))
 		return false;
-	/* A client repeats a request only if it has not received the reply. */
+	/* If the client repeats a request that was granted, it has not received the grant. */
 	repeats = request->seq == session->seq && repeats_grant(session);
 	name = repeats ? session->reply.monitor_name : request->monitor_name;
 	place = name == NULL ? NULL : place_find(session, name);

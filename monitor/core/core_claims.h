@@ -1,7 +1,5 @@
-/*
- * core_claims.h: read-only views of the monitors that clients hold or wait for. The server compares
- * them with the clients' permissions, and withdraws a claim with DMONITOR_EVENT_REVOKE.
- */
+/* core_claims.h: read-only views of the monitors that clients hold or wait for. The server compares
+ * them with the clients' permissions, and withdraws a claim with DMONITOR_EVENT_REVOKE. */
 #ifndef DMONITOR_CORE_CLAIMS_H
 #define DMONITOR_CORE_CLAIMS_H
 
@@ -45,7 +43,7 @@ bool dmonitor_core_is_latest(const struct dmonitor_core *core, const struct dmon
 bool dmonitor_core_polls_outside(const struct dmonitor_core *core,
                                  const struct dmonitor_event *event);
 
-/* The request on ${peer} that waits for its process_id to become free, or NULL. */
+/* The request on ${peer} that is postponed because another client has its process_id, or NULL. */
 const struct dmonitor_request *dmonitor_core_deferred(const struct dmonitor_core *core,
                                                       dmonitor_peer peer);
 

@@ -1,13 +1,14 @@
 /* core_expiry.c: when a session ends without BYE.
  *
  * A closed connection does not prove that its client has gone: a proxy may have restarted. With
- * DMONITOR_RELEASE_LEASE or _DIRECT, a session therefore lasts until its lease expires, unless the
- * close is evidence of a crash. With _GRACE, it lasts for the reconnect grace period. */
+ * DMONITOR_RELEASE_LEASE, the session therefore lasts until its lease expires. With _DIRECT
+ * there is no proxy, so a close by the client counts as a crash and ends it sooner. With _GRACE,
+ * it lasts for the reconnect grace period. */
 #include "core_internal.h"
 
 #include <errno.h>
 
-/* How long a disconnected waiter holds up the clients behind it. */
+/* A waiter that disconnects has this long to return before later waiters may overtake it. */
 enum { OVERTAKE_MS = 50 };
 
 enum dmonitor_release session_release(const struct dmonitor_core *core,
@@ -48,8 +49,9 @@ void session_disconnected(struct dmonitor_core *core, struct session *session,
 	core_timer_set(core, &session->life, due_ns);
 }
 
-/* Start the expiry timer of a session loaded from the journal. Other waiters may overtake it only
- * after the grace period, not after OVERTAKE_MS, so that a restart preserves their order. */
+/* Start the expiry timer of a session restored after a server restart. A disconnected waiter is
+ * normally overtaken after OVERTAKE_MS. Now all clients are disconnected, so allow the whole
+ * reconnect grace period, or they would get the lock in the order in which they reconnect. */
 void session_restored(struct dmonitor_core *core, struct session *session,
                       const struct dmonitor_event *start)
 {
@@ -82,7 +84,8 @@ int session_life_due(struct dmonitor_core *core, struct session *session)
 		            session->peer != 0 ? DMONITOR_END_SILENT : DMONITOR_END_GONE);
 		return 0;
 	}
-	/* Re-arm for the lease's end, even if that has passed, so that timers fire in order. */
+	/* Set the timer to the lease's end. Even if that has passed, do not end the session here:
+	 * other overdue timers may be earlier, and must fire first. */
 	core_timer_set(core, &session->life, session->lease_end_ns);
 	if (session->absence == ABSENCE_SHORT) {
 		session->absence = ABSENCE_LONG;

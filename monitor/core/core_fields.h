@@ -8,9 +8,9 @@
 
 enum core_field_kind { CORE_TEXT, CORE_NUMBER, CORE_FLAG, CORE_WORD };
 
-/* A journal row has NUL-separated sections, because an older server rejects unknown fields but
- * ignores extra sections. 0.2.0 reads only section 0; 0.3.0 and 0.4.0 also read section 1. A field
- * table must list section 2 after section 1. */
+/* A journal row has NUL-separated sections, so that older servers can read it: they reject unknown
+ * fields, but ignore extra sections. Version 0.2.0 reads only section 0; 0.3.0 and 0.4.0 also read
+ * section 1. A table must list the fields of section 2 after those of section 1. */
 enum { CORE_SECTIONS = 3 };
 
 struct core_field {

@@ -38,7 +38,8 @@ static void scan_monitor(struct monitor *monitor, int64_t now_ns, struct dmonito
 	struct place *place;
 
 	*cost += OBJECT_COST;
-	/* The age of a woken waiter includes its wait on the condition, which is not contention. */
+	/* Find the longest wait for the lock. For a client woken from a condition, age_ns also
+	 * includes its wait for the signal, so cap it at the time the owner has held the lock. */
 	RB_FOREACH (place, line, &monitor->line) {
 		const int64_t age_ns = now_ns - place->since_ns;
 

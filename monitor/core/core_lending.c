@@ -5,15 +5,16 @@
 
 #include <string.h>
 
-/* A loan includes one fencing token for each critical section: at most LOAN_TOKENS, and at most
- * 1/LOANS_AHEAD of the available tokens, so that later loans get some too. */
+/* A client that caches a lock gets a range of fencing tokens in advance, one per enter. The range
+ * has at most LOAN_TOKENS, and 1/LOANS_AHEAD of those available, to leave some for others. */
 enum { LOAN_TOKENS = 1000000, LOANS_AHEAD = 8 };
 
-/* How long a try-lock waits to learn whether a lent monitor is in use. */
+/* How long a try-lock waits for a client that caches the lock to return it or report it in use. */
 enum { TRY_MS = 50 };
 
-/* Return how many fencing tokens may be issued now. A restarted server begins its tokens at the
- * wall-clock time in ns, so tokens must stay behind that clock to keep increasing. */
+/* Return how many fencing tokens may be issued now. Tokens must increase even across a restart, and
+ * a new server starts them at the wall-clock time in ns. So issue at most one per ns of uptime:
+ * then no token can exceed the next server's first one. */
 static uint64_t tokens_left(const struct dmonitor_core *core)
 {
 	const uint64_t end = core->first_token + (uint64_t)(core->now_ns - core->start_ns);
@@ -117,7 +118,7 @@ bool loan_try(struct dmonitor_core *core, struct place *place,
 	if (session->secret[0] == '\0') {
 		struct connection *connection = connection_find(core, session->peer);
 
-		/* A connection can have only one deferred reply. Fail if another request has it. */
+		/* We will reply later. A polling connection can await only one such reply. */
 		if ((connection->held != NULL && &connection->held->request != request) ||
 		    connection->try_ticket != 0)
 			return false;
@@ -144,7 +145,7 @@ void loan_answer_try(struct dmonitor_core *core, struct place *place, enum dmoni
 	if (session->secret[0] != '\0' || session->peer == 0)
 		return;
 	connection = connection_find(core, session->peer);
-	/* Do not reply if the client has reconnected: it would match this to another request. */
+	/* After a reconnect, the client would take this for the reply to a newer request. */
 	if (connection->try_ticket != place->ticket && !core->options.legacy_try_replies)
 		return;
 	connection->try_ticket = 0;

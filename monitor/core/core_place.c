@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Per polling client, how many already reported outcomes are kept in case it asks again. */
+/* A polling client may lose a reply and ask again, so keep this many of its past results. */
 enum { REPORTED_MAX = 64 };
 
 static int remnant_order(const struct monitor *a, const struct monitor *b)
@@ -132,8 +132,9 @@ static void reported_remove(struct place *place)
 	place->reported = false;
 }
 
-/* Discard the oldest remnants (unused monitors with an abandoned flag) and reported outcomes.
- * Without this, a program that uses each name once would accumulate them for ever. */
+/* Limit two kinds of leftover state, dropping the oldest: unused monitors kept only to report that
+ * their owner crashed (remnants), and results kept in case a polling client asks again. Both would
+ * grow for ever if a program used a new monitor name each time. */
 static void forget_oldest(struct dmonitor_core *core, struct session *session)
 {
 	while (core->remnant_count > core->options.limits.monitors)

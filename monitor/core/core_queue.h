@@ -55,8 +55,8 @@ struct queue_client {
 RB_HEAD(queue_tree, queue);
 
 struct queue_table {
-	struct queue *by_name;      /* the queues that have not been discarded */
-	struct queue_tree by_id;    /* all queues */
+	struct queue *by_name; /* the queues that have not been discarded */
+	struct queue_tree by_id;
 	struct handle *handles;     /* a hash table of all handles, by id */
 	struct queue *marked;       /* the queues that queues_serve() must visit after this event */
 	struct queue *garbage;      /* discarded queues whose items have not all been freed */

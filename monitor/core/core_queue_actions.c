@@ -159,7 +159,8 @@ static int do_put(const struct call *call)
 	if (items == NULL)
 		return ENOMEM;
 	add_items(call, items);
-	/* Free as many discarded bytes as were added: the memory limit does not count them. */
+	/* Items of discarded queues are freed gradually, and the memory limit ignores them. Free as
+	 * many bytes of them as we just added, so that real memory use stays within the limit. */
 	queues_sweep(core, bytes);
 	return 0;
 }

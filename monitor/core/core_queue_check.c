@@ -3,7 +3,6 @@
 
 #include <string.h>
 
-/* The totals that the check accumulates while it visits all items. */
 struct census {
 	struct dmonitor_item_totals queue, all;
 	uint64_t token;   /* the highest token that the core has issued */

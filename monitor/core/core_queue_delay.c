@@ -145,8 +145,9 @@ void dmonitor_core_note_wall(struct dmonitor_core *core, int64_t ahead_ns)
 
 	if (!table->extended)
 		return;
-	/* If the wall clock has jumped, mark any row as changed to force a journal commit of the
-	 * new offset. A restarted server would otherwise mistake the jump for downtime. */
+	/* The journal stores the wall clock's offset, from which a restarted server computes its
+	 * downtime. If the wall clock jumps, store the new offset, or the jump would count as
+	 * downtime and shift delayed items. Marking any row as changed forces that write. */
 	if (!RB_EMPTY(&table->delays) && (table->wall_ahead_ns < ahead_ns - NS_PER_MS ||
 	                                  table->wall_ahead_ns > ahead_ns + NS_PER_MS))
 		row_changed(&RB_ROOT(&table->by_id)->row);

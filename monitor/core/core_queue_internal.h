@@ -26,7 +26,7 @@ struct item {
 	unsigned size_bytes : 24;
 	unsigned state : 3;
 	unsigned was_failed : 1; /* the item was in the failed state when it was taken */
-	unsigned delivered : 1;  /* has a second journal row, after a delivery or item_stamp() */
+	unsigned delivered : 1;  /* its state needs a second journal row */
 	unsigned timed : 1;      /* a delay or item_stamp() has set ready_ns */
 	unsigned bytes_written : 1, state_written : 1; /* which of its two journal rows exist */
 	char bytes[];
@@ -58,7 +58,8 @@ struct queue {
 	uint64_t id; /* equals the id of the queue's first handle */
 	char name[DMONITOR_NAME_BYTES + 1];
 	struct dmonitor_queue_settings specified;
-	/* Per setting, the range of its values before any CONFIGURE. OPEN still accepts these. */
+	/* The range of values that each setting had before CONFIGURE requests changed it. OPEN
+	 * accepts these too, so that programs that pass an old value keep working. */
 	struct dmonitor_queue_settings former_min, former_max;
 	uint64_t shift_ns; /* core time minus queue time; keeps queue time valid across restarts */
 	bool discarded, marked;
@@ -108,9 +109,7 @@ bool queue_specify(const struct queue *queue, const struct dmonitor_request *req
 /* core_queue_delay.c */
 /* Add ${item}, which must be in no list or tree, to its queue's delayed items. */
 void item_delay(struct dmonitor_core *core, struct item *item, int64_t delay_ms);
-/* The retry delay after the latest delivery of ${item}. */
 int64_t item_retry_delay_ms(const struct item *item);
-/* Set the timer of ${queue} for its first delayed item. */
 void queue_schedule(struct dmonitor_core *core, struct queue *queue);
 
 /* core_queue.c: the lifetime of queues and handles. Functions that allocate may return NULL. */
@@ -124,7 +123,8 @@ struct handle *queue_handle_new(struct dmonitor_core *core, struct queue *queue,
                                 struct session *session, uint64_t id);
 void queue_handle_close(struct dmonitor_core *core, struct handle *handle);
 
-/* core_queue_items.c. Attaching adds an item to the list or tree and the totals for its state. */
+/* core_queue_items.c. item_attach() puts an item into the list or tree for ${state}, and counts
+ * it. */
 struct item *item_new(struct queue *queue, const void *bytes, size_t size_bytes);
 
 void item_attach(struct dmonitor_core *core, struct item *item, unsigned state,
@@ -133,7 +133,6 @@ void item_detach(struct dmonitor_core *core, struct item *item);
 void item_delete(struct dmonitor_core *core, struct item *item);
 /* Set ready_ns of the detached ${item} to now, so that it sorts after the items already ready. */
 void item_stamp(const struct dmonitor_core *core, struct item *item);
-/* Make ${item} ready after it has waited for capacity. */
 void item_admit(struct dmonitor_core *core, struct item *item);
 /* Return a delivered ${item} to its queue after ${delay_ms}, as RELEASE does. If it is ${unused},
  * the delivery does not count, and there is no delay. */
@@ -146,7 +145,6 @@ struct item *item_first_ready(struct queue *queue);
 struct item *item_any(struct queue *queue);
 
 /* core_queue_serve.c */
-/* Append the initialised ${wait} to the pending requests of the queue of ${handle}. */
 void queue_wait_link(struct dmonitor_core *core, struct queue_wait *wait, struct handle *handle);
 /* Remove the pending request and its blocked items, without a reply. */
 void queue_wait_drop(struct dmonitor_core *core, struct queue_wait *wait);
