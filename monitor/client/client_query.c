@@ -69,7 +69,7 @@ static int no_reply(const dmonitor *monitor)
 }
 
 /* Ask for the state of ${monitor}, and leave the reply in conversation.answer. A server before
- * 0.3.0 has no queries. Send it a CHECK without our session ID: its error then names the owner. */
+ * 0.3.0 has no queries. Send it a CHECK without our session ID: its error means locked or free. */
 static int query(dmonitor *monitor, const char *variable, int64_t timeout_ms)
 {
 	dmonitor_session *session = monitor->session;
