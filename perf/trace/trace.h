@@ -60,7 +60,7 @@ struct replay {
 	int64_t start_ns;          /* the time in the trace at which the window starts */
 	int64_t speed_ppm;
 	bool has_work, has_size; /* the run takes work times or item sizes from the trace */
-	double volume; /* arrivals per row; 1 after trace_shape() has applied trace_volume */
+	double volume; /* how often each row is replayed on average; 1 after trace_shape() */
 };
 
 struct replay replay_of(const struct factors *factors);

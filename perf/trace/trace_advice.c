@@ -171,7 +171,8 @@ void trace_file_advise(const struct trace_request *request, char *advice, size_t
 		trace_table_clean(field[1].name);
 		rate(field, i > 0 && trace_cell_kind(field[-1].value) == TRACE_DATE &&
 		                trace_cell_kind(field->value) == TRACE_DURATION);
-		/* In an access log, an integer is usually the HTTP status or the response size. */
+		/* Do not suggest an access log's integer as the work time: it is usually the HTTP
+		 * status or the response size. */
 		if (field->as_work == 1 && sample->table.layout.numbered && sample->count > 5 &&
 		    (i + 1 < sample->count ||
 		     matches(field[-1].value, "^(20[0-6]|30[1-8]|40[0-4]|50[0-4])$")))

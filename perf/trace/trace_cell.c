@@ -167,7 +167,6 @@ bool trace_cell_has_order(const char *cell, int numbers[2])
 
 static const char *read_date(const char **at, enum trace_order order, struct moment *moment)
 {
-	/* ISO 8601, and the formats of spreadsheets, web servers and Kibana. */
 	static const char *const dates[] = { "Y-M-D", "Y/M/D",  "D.M.Y", "D/b/Y",
 		                             "D-b-Y", "b D, Y", "YmdT",  NULL };
 	if (match_any(at, dates, moment))

@@ -23,7 +23,7 @@ bool trace_cell_has_order(const char *cell, int numbers[2]);
 enum trace_kind { TRACE_TEXT, TRACE_NUMBER, TRACE_DURATION, TRACE_DATE, TRACE_TIMESTAMP };
 enum trace_kind trace_cell_kind(const char *cell);
 
-/* The functions below return NULL, or an error text to print after the cell: "is negative". */
+/* These functions return NULL on success, or an error text such as "is negative". */
 
 /* Read a date and time as nanoseconds since 1970, in UTC if the cell has an offset. */
 const char *trace_cell_timestamp(const char *cell, enum trace_order order, int64_t *time_ns,

@@ -54,8 +54,9 @@ static bool read_term(enum trace_role role, const char *text, size_t length,
 	return length > 0;
 }
 
-/* Split ${text} into ${terms} at " + " and " - ". Returns their number, or 0 if a term is invalid
- * or there are more than two operands. The two terms of DATE + TIME count as one operand. */
+/* Split a column expression such as "end - start" into ${terms}. Returns their number, or 0 if a
+ * term is invalid or there are more than two operands. A date column plus a time-of-day column
+ * counts as one operand, so "date + time - duration" is valid. */
 static size_t read_terms(enum trace_role role, const char *text, struct trace_term *terms)
 {
 	size_t count = 0, times = 0;
@@ -105,7 +106,8 @@ struct style {
 	bool has_whole[TRACE_NAMES_MAX];      /* the column has a number without point or comma */
 	bool assumes_points[TRACE_NAMES_MAX]; /* take the point in an ambiguous 1.234 as decimal */
 	bool has_padded[TRACE_NAMES_MAX];     /* the column has trailing zeros, as in 0.120 */
-	uint32_t order_lines[2]; /* by enum trace_order: first line that fits only that order */
+	/* for month-first and day-first dates: the first line that proves that order, or 0 */
+	uint32_t order_lines[2];
 	int first_date[2];
 	bool several_dates;
 };
@@ -170,9 +172,10 @@ static void share_marks(struct style *style, char separator, bool converted)
 		all.point |= style->marks[i].point;
 		all.comma |= style->marks[i].comma;
 	}
-	/* 1.234 may mean 1234 if the file uses semicolons or was UTF-16, or if the column also has
-	 * integers such as 800. It cannot in a comma-separated file, because locales that group
-	 * digits with points use another field separator. */
+	/* If no cell reveals the decimal separator, 1.234 could also mean 1234, as in German.
+	 * Assume a decimal point in a comma-separated file, which such locales do not write. In
+	 * other files, assume it unless something hints at such a locale: semicolons, UTF-16, or
+	 * integers such as 800 in the same column. */
 	const bool localised = separator == ';' || converted;
 	for (size_t i = 0; i < TRACE_NAMES_MAX; i++) {
 		style->assumes_points[i] =
@@ -370,8 +373,9 @@ static uint64_t digest_number(uint64_t digest, int64_t number)
 	return digest_bytes(digest, &bytes, sizeof(bytes));
 }
 
-/* Whether concatenated files overlap in time, so that their sorted rows interleave. Without
- * headers, a new file is assumed wherever the timestamps jump against their usual direction. */
+/* Whether the log was concatenated from files that cover the same period. If so, the sorted rows
+ * often alternate between files. A file starts at each repeated header or, if there is none, where
+ * the time jumps back (forward, in a log that lists the newest row first). */
 static bool parts_overlap(const struct reader *reader)
 {
 	const struct trace *trace = reader->trace;
@@ -429,10 +433,10 @@ static int complete(const struct reader *reader)
 static int read_part(struct reader *reader)
 {
 	struct trace_table *table = &reader->table;
-	const char separator =
-	    (char)(table->layout.numbered && table->layout.separator == ' '
-	               ? ','
-	               : table->layout.separator); /* plain logs have no thousands separators */
+	/* A space-separated log has no thousands separators, so read its numbers as in CSV. */
+	const char separator = (char)(table->layout.numbered && table->layout.separator == ' '
+	                                  ? ','
+	                                  : table->layout.separator);
 	int failure = trace_table_read_part(table);
 	struct trace *larger =
 	    failure == 0 ? realloc(reader->trace, trace_bytes(table->rows)) : NULL;

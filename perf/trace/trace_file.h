@@ -29,13 +29,13 @@ struct trace_request {
 	struct trace_column columns[TRACE_ROLES];
 	int64_t bad_rows_ppm;
 	char *error; /* a buffer of TRACE_ERROR_BYTES */
-	/* Set by trace_file_parse() if the log seems to match `columns`, so that an error message
-	 * need not suggest other columns. */
+	/* Set by trace_file_parse() if `columns` seems to select the right columns. If it is false
+	 * after an error, the caller suggests other columns. */
 	bool keys_fit;
 };
 
-/* For each role: the name of its scenario key, and the column expression to give that key when
- * reading a file from trace_file_write(). */
+/* For the time, work and size: the scenario key that selects the column (such as trace_time), and
+ * the value that this key needs to read a file saved by trace_file_write(). */
 extern const char *const trace_keys[TRACE_ROLES];
 extern const char *const trace_written_columns[TRACE_ROLES];
 

@@ -9,8 +9,9 @@ enum { JSON_DEPTH_MAX = 100 };
 static struct trace_field fields[TRACE_FIELDS_MAX];
 static char json[3 * TRACE_JSON_BYTES_MAX + 1];
 
-/* Find the quote or bracket that closes the field at ${at}, or return NULL. Stray quotes are
- * tolerated within a line, but not in a row that spans lines, where they could hide other rows. */
+/* Find the quote or bracket that closes the field at ${at}, or return NULL. A quote in mid-field
+ * normally counts as text. Once the row has crossed a line end (*${joined}), such a quote makes the
+ * search fail, because an unclosed field may be swallowing the following rows. */
 static const char *find_close(const char *at, const char *ends, const char *blanks,
                               enum trace_quoting quoting, bool *joined)
 {
@@ -70,7 +71,7 @@ size_t trace_line_cell(const struct trace_line *line, size_t index, char cell[TR
 	for (; length > 0 && (*field == ' ' || *field == '\t'); length--)
 		field++;
 	size_t used = 0;
-	size_t decimals = 0; /* position in a fraction (1: its point or comma); 0 outside one */
+	size_t decimals = 0; /* 1 at a decimal separator, +1 per digit after it; otherwise 0 */
 	for (size_t i = 0; i < length && used < TRACE_CELL_BYTES - 1; i++) {
 		const bool digit = field[i] >= '0' && field[i] <= '9';
 		decimals = field[i] == '.' || field[i] == ',' ? 1
@@ -109,8 +110,9 @@ static bool is_unused(const char *key, size_t length, const char *const *paths, 
 	return count > 0 && memchr(key, '\\', length) == NULL;
 }
 
-/* Copy one object to json[], quoting numbers (cJSON would round epoch nanoseconds) and dropping
- * unused members (for speed). Stop at its end: a concatenated file may follow on the same line. */
+/* Copy the JSON object at ${text} to json[] for cJSON to parse. Put numbers in quotes, because
+ * cJSON's doubles would round nanosecond timestamps. For speed, drop members that ${paths} does not
+ * need. Stop at the closing brace, as another object may follow on the same line. */
 static const char *prepare(struct trace_line *line, const char *text, const char *const *paths,
                            size_t count)
 {

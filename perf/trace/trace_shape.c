@@ -16,8 +16,9 @@ static double draw(struct distribution_random *random)
 	return (double)(distribution_next(random) >> 11) * 0x1p-53;
 }
 
-/* How many times to replay ${row}. Below volume 1, rows are dropped at random, which preserves a
- * Poisson process. Above 1, a golden ratio sequence spreads the copies evenly over the rows. */
+/* How many times to replay ${row}; the mean is ${volume}. At 0.5, each row is kept with probability
+ * 0.5, so Poisson arrivals stay Poisson. At 1.5, half of the rows are replayed twice; multiples of
+ * the golden ratio select them, which spaces them evenly. */
 static size_t count_instances(size_t row, double volume, double chance)
 {
 	const double even = (double)(row * UINT64_C(0x9e3779b97f4a7c15) >> 11) * 0x1p-53;

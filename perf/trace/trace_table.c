@@ -164,8 +164,9 @@ static struct trace_layout read_header(struct trace_table *table, const char *te
 	return layout;
 }
 
-/* Find the line and separator that match the most column names. Prefer tabs, so that a one-column
- * file is not split at decimal commas. Try spaces last, as they also split prose titles. */
+/* Find the header: the line and separator that yield the most wanted column names. With a single
+ * column, all separators tie; choose the tab, which will not split a value such as 0,5. Spaces are
+ * the last resort, because a title sentence may contain a column name as a word. */
 static struct trace_layout find_header(struct trace_table *table, const char *text, size_t first,
                                        size_t last)
 {
@@ -273,8 +274,8 @@ static size_t rate_line(struct trace_table *table, const char *text)
 	       (bytes > 0 && table->line.count > 1 && table->layout.separator != ' ');
 }
 
-/* Score how well the current separator splits the first lines, and pick a *${typical} row. Take an
- * earlier line with the same field count as the header, unless that line holds data. */
+/* Score how well the current separator splits the first lines, and pick a *${typical} data row.
+ * Also look for the header: a line above that row with as many fields, but no data in them. */
 static size_t rate_layout(struct trace_table *table, const char **typical)
 {
 	struct trace_layout *layout = &table->layout;
@@ -422,7 +423,8 @@ static bool has_all_fields(const struct trace_table *table)
 	                                          line->filled <= table->layout.fields);
 }
 
-/* Whether a line of a headerless log is two rows run together, with a similar time in each half. */
+/* Whether a line of a headerless log is really two rows that lost the newline between them. Two
+ * rows of n fields then give 2n - 1 fields, with similar timestamps n - 1 fields apart. */
 static bool is_two_rows(const struct trace_table *table)
 {
 	const size_t half = table->layout.fields - 1, time = (size_t)table->layout.indices[0] - 1;

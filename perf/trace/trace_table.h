@@ -18,8 +18,8 @@ struct trace_layout {
 	long indices[TRACE_NAMES_MAX]; /* each name's column number (-1: last; 0: absent) */
 	size_t found;                  /* how many of the wanted names the header has */
 	const char *repeated;          /* a name that two columns have */
-	/* has_value: the line contains a number or date. after_value: such a value precedes the
-	 * first wanted column name. */
+	/* Signs that the supposed header contains data: it has a number or date (has_value), and
+	 * that value comes before the first wanted column name (after_value). */
 	bool has_value, after_value;
 };
 
@@ -50,8 +50,8 @@ struct trace_table {
 	size_t used, room;
 	size_t first_line, first_fields; /* line and field count of the first row after a header */
 	size_t rows, bad_rows, first_bad_line;
-	/* How many of the latest bad rows could be title lines. They no longer count as bad if a
-	 * header follows. */
+	/* How many of the latest bad rows look like prose. If a header follows, they were the title
+	 * of a concatenated file, and are subtracted from bad_rows. */
 	size_t titles;
 	struct trace_line line;
 };

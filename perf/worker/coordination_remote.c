@@ -70,8 +70,9 @@ static int add_totals(struct player *player, struct item_totals *totals)
 	return failure;
 }
 
-/* Run the warm-up and the measurement as two phases, as peers of release 0.3.0 require. The warm-up
- * always uses ending_handshake, which leaves the backlog in the buffer for the measurement. */
+/* Run the warm-up and the measurement with a pause between them, as peers of release 0.3.0 require.
+ * Stop the warm-up with ending_handshake, because that method does not empty the buffer: the
+ * measurement must start with the backlog that the warm-up built. */
 static int run_load_with_pause(struct player *player, int64_t start_ns)
 {
 	const struct window *window = player->window;

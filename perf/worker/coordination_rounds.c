@@ -6,8 +6,9 @@
 #include "roles.h"
 #include "rounds_guard.h"
 
-/* A consumer works off the backlog during the pause between rounds. Store when that work would have
- * ended without the pause, so that resume_work() can delay the consumer in the next round. */
+/* Consumers empty the buffer in the pause between rounds, which does not count as run time. The
+ * next round would get that work for free and show too low a latency. So store when the work would
+ * have ended without a pause; resume_work() makes the consumer sleep until then. */
 static void carry_work(const struct player *player)
 {
 	const struct rounds *rounds = player->window->rounds;

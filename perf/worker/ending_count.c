@@ -1,18 +1,17 @@
-/*
- * ending_count.c: ends a phase of an external engine by counting the items. Per-consumer quotas or
+/* ending_count.c: ends a phase of an external engine by counting the items. Per-consumer quotas or
  * sentinel items would not work, because the engine may reorder or prefetch items.
  *
- * Producers add a hash of each item to the balance of their buffer, and consumers subtract it, so a
- * repeated item cannot hide a missing one. After an empty get, a consumer stops if the producers
- * have finished, and the balance is 0 or it has received nothing for `drain`.
- */
+ * Each buffer has a checksum, the balance. Producers add a hash of each item and consumers subtract
+ * it, so it is 0 once every item has arrived. With a plain count, a duplicate could hide a loss.
+ * When a get times out after all producers have finished, the consumer stops if the balance is 0.
+ * Otherwise it gives up once it has received nothing for the scenario's `drain` time. */
 #include <errno.h>
 
 #include "perf/base/digest.h"
 #include "player.h"
 
-/* With an engine that repeats items or returns garbage for ever, no get is empty. Consumers
- * therefore also check the totals after this many deliveries. */
+/* Consumers normally check for the end of the phase when a get times out. A faulty engine that
+ * delivers items for ever never times out, so they also check once per this many deliveries. */
 enum { CHECK_ITEMS = 256 };
 
 /* Add the worker's new log entries to its buffer's shared totals; store the sums in *${total}. */
@@ -57,7 +56,7 @@ static int get_until(struct player *player, int64_t until_ns)
 {
 	struct actor *actor = &player->actor;
 	const struct audit_log *log = actor->log;
-	int64_t quiet_ns = 0; /* since when gets have timed out with all producers done; or 0 */
+	int64_t quiet_ns = 0; /* when gets began to time out after all producers finished; or 0 */
 
 	for (bool over = false; !over;) {
 		const int got = try_get(player);
@@ -78,7 +77,8 @@ static int get_until(struct player *player, int64_t until_ns)
 		over = finished && deliveries > 2 * total.produced + CHECK_ITEMS;
 		if (got == 0 && !over)
 			return 0;
-		/* Ignore the first timeout: that get may have begun before the last put. */
+		/* Measure the idle time from the end of the first get that timed out. While that
+		 * get was waiting, the producers may still have been running. */
 		if (got != ETIMEDOUT || !finished)
 			quiet_ns = 0;
 		else if (quiet_ns == 0)

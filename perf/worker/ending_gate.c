@@ -1,10 +1,9 @@
-/*
- * ending_gate.c: ends a closed loop at its deadline, and leaves the remaining items in the buffer.
+/* ending_gate.c: ends a closed loop at its deadline, and leaves the remaining items in the buffer.
  *
  * Each worker counts the calls that it starts in its gate, a counter in shared memory with its own
  * cache line. At the deadline every worker closes (freezes) all gates of its buffer, so all read
- * the same counts. The difference between puts and gets shows how many workers are blocked.
- */
+ * the same counts. These show how many workers need unblocking: after 10 puts and 12 gets, for
+ * example, two consumers are blocked on the empty buffer. */
 #include <sys/param.h>
 
 #include "player.h"
@@ -43,7 +42,6 @@ static int64_t close_gates(const struct player *player, enum workload_role role)
 	return (int64_t)started;
 }
 
-/* Divide ${items} among the workers with this role and buffer, and return this worker's share. */
 static uint64_t share(const struct player *player, int64_t items)
 {
 	const size_t buffers = workload_monitors(player->window->factors, player->seat.role);
@@ -53,7 +51,8 @@ static uint64_t share(const struct player *player, int64_t items)
 	                   player->seat.number / buffers);
 }
 
-/* Unblock the consumers: the producers together put one end marker for each unmatched get. */
+/* Each get beyond the number of puts is blocked. Put this producer's share of the sentinel items
+ * that unblock those gets. */
 static int release_consumers(struct player *player)
 {
 	const int64_t puts = close_gates(player, ROLE_PRODUCER);

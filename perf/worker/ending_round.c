@@ -20,7 +20,6 @@ static int put_mark(struct player *player)
 	}
 }
 
-/* The last producer of a buffer to finish puts an end mark for each consumer. */
 static int put_end_marks(struct player *player)
 {
 	struct worker_counts active;

@@ -51,7 +51,6 @@ static int64_t next_event(const struct item_flow *flow, struct stream *stream)
 	           stream->skips.postponed ? MIN(dropped_ns, flow->window_ns) : dropped_ns);
 }
 
-/* Sift the stream at index ${at} down a binary min-heap that is ordered by event time. */
 static void sift(struct stream **heap, size_t count, size_t at)
 {
 	for (size_t child; (child = 2 * at + 1) < count; at = child) {
@@ -70,8 +69,8 @@ static void hold_in_window(struct sweep *sweep, int64_t until_ns)
 	const int64_t window_ns = sweep->flow->window_ns;
 	const int64_t period_ns = sweep->flow->period_ns;
 	const int64_t from_ns = MAX(sweep->now_ns, 0);
-	/* If another round follows, also count the backlog after this round's end: the next round
-	 * starts with an empty buffer, and would miss it. */
+	/* Between rounds the buffer is emptied, so the next round never sees this round's leftover
+	 * items. Count their waiting time here, even past the end of this round. */
 	const int64_t to_ns = MIN(until_ns, window_ns + sweep->flow->later_ns);
 	if (to_ns <= from_ns)
 		return;

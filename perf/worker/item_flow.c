@@ -69,7 +69,8 @@ static void visit_gets(struct latencies *latencies, item_visitor *visit)
 	}
 }
 
-/* In order of preference: of several gets of one item, only the most preferred is measured. */
+/* After faults, several gets may return the same item. Only one is measured: the get whose kind
+ * comes first in this list. */
 enum get_kind { GET_CERTAIN, GET_DOUBTFUL, GET_KILLED, GET_KINDS };
 
 static enum get_kind kind_of(const struct item_flow_worker *consumer, size_t k)
@@ -79,9 +80,9 @@ static enum get_kind kind_of(const struct item_flow_worker *consumer, size_t k)
 	return consumer->log->doubts[k] == AUDIT_CERTAIN ? GET_CERTAIN : GET_DOUBTFUL;
 }
 
-/* The caller has excluded all items by negating their put timestamps. Restore the timestamp of each
- * item that a get of ${kind} received. If it is already restored, discard the get as a
- * duplicate. */
+/* Pair each get of ${kind} with the put of its item. A negative put timestamp means "not paired
+ * yet", and pairing makes it positive. If the put is already paired, the get is a duplicate: clear
+ * its timestamp so that it is not measured. */
 static void include_items(const struct item_flow *flow, enum get_kind kind,
                           struct item_result *result)
 {
@@ -160,8 +161,9 @@ static void add_delivery(struct latencies *latencies, int64_t due_ns, int64_t go
 	}
 }
 
-/* In a closed loop, count an item that was undelivered at the end of the window only if it waited
- * longer than all delivered items. This shows a late stall, but omits items that were just put. */
+/* Handle an item that is still in the buffer when a closed loop's measurement ends. Counting all
+ * such items would lower the latency, as some were only just put. Ignoring them would hide a stall
+ * near the end. So count the item only if it waited longer than every delivered item. */
 static void add_straggler(struct latencies *latencies, int64_t due_ns, int64_t got_ns,
                           int64_t work_ns)
 {
@@ -245,8 +247,9 @@ static void append_intervals(const struct item_flow *flow, const struct series_i
 	}
 }
 
-/* Discard the latencies of a prefilled run if they violate Little's law. Consumers get the
- * prefilled items first, so the latency of a short run only reflects the length of the run. */
+/* If the buffer was prefilled, the measured items queue behind the prefilled ones. A short run ends
+ * before most of them are delivered, so their latencies only reflect the run's length. Detect that
+ * with Little's law (mean backlog = throughput * mean latency), and discard them. */
 static void discard_artefact(struct item_result *result)
 {
 	const double implied_ns = (double)result->delivered * histogram_mean(&result->latency);

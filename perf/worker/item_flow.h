@@ -41,7 +41,8 @@ struct item_flow {
 	const struct item_flow_worker *workers; /* producers, then consumers */
 	size_t producers, consumers, buffers;
 	bool open, prefilled;
-	bool round; /* this is a round with faults, in which items due before start_ns also count */
+	/* one round of a run with faults; items overdue from earlier rounds count too */
+	bool round;
 	int64_t paused_ns; /* total pause between rounds so far; added to scheduled times */
 	int64_t later_ns;  /* how long the run continues after this round */
 	int64_t warmup_ns; /* the length of the warm-up, which ends at start_ns */
@@ -52,8 +53,8 @@ struct item_flow {
 	int64_t offset_ns;   /* the position of start_ns in the run's time series */
 };
 
-/* After faults, count the lost and repeated jobs. Also change the timestamps so that each item
- * either has exactly one timed get or is excluded, for example because its put had no effect. */
+/* Count the jobs that faults have lost or repeated. Also edit the timestamps so that the latency
+ * and backlog ignore duplicate gets, and puts whose item no consumer received. */
 void item_flow_exclude_doubtful(const struct item_flow *flow, struct item_result *result);
 
 /* Add the consumers' work time in one window to ${result}, including repeated and killed jobs. */

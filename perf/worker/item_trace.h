@@ -10,7 +10,6 @@
 
 struct window;
 
-/* The item timestamps and counters of one producer or consumer. */
 struct item_trace {
 	_Alignas(64) uint64_t gate; /* counts the puts or gets started; see ending_gate.c */
 	uint64_t total;    /* cached final sum of `gate` over the workers of this role and buffer */

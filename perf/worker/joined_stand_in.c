@@ -71,8 +71,8 @@ bool joined_pauses(const struct window *window)
 	return false;
 }
 
-/* Start the worker's next phase. In a timed run, the message has a delay that compensates for the
- * worker's network latency, so that all workers start together. */
+/* Tell the worker to start its next phase. Clocks differ, so a timed run sends how long to wait,
+ * not a start time. The message's travel time is subtracted, so that all workers start together. */
 static int start_phase(struct stand_in *stand_in, int64_t start_ns)
 {
 	const struct window *window = stand_in->window;
@@ -139,7 +139,8 @@ static int relay_phases(struct stand_in *stand_in, struct worker *self)
 
 static int take_part(struct stand_in *stand_in)
 {
-	/* Limit the result's size: encoding expands a 4-byte histogram bucket to at most 16. */
+	/* Reject oversized results. A valid one is at most 4 times its size in memory, because a
+	 * 4-byte histogram bucket is encoded in 16 bytes. */
 	const size_t max_bytes = 4 * stand_in->window->bytes;
 	const struct turn *received = &stand_in->received;
 	if (received->size_bytes == 0 || received->size_bytes > max_bytes - stand_in->parts_bytes)

@@ -46,12 +46,13 @@ static void transfer_instant(struct codec *codec, int64_t *instant_ns)
 		*instant_ns = (int64_t)(distance + (uint64_t)codec->start_ns);
 }
 
-/* The index values that terminate an encoded bucket list. They were the bucket counts up to release
- * 0.3.0. To avoid a clash, real indices from that value up are sent as index + 1. */
+/* A histogram is sent as (index, count) pairs, followed by one of these sentinel indices, which
+ * release 0.3.0 fixed. Histograms have since grown, so a real index can reach the sentinel. Every
+ * index from the sentinel up is therefore sent as index + 1. */
 enum { HISTOGRAM_END = 2368, SERIES_END = 624 };
 
-/* Encode or decode a bucket's *${index}. The value ${buckets} terminates the list, and is sent as
- * ${end}. Returns whether a bucket follows. */
+/* Encode or decode a bucket's *${index}. Returns false at the end of the list, which is the index
+ * ${buckets} in memory and the sentinel ${end} on the wire. */
 static bool transfer_index(struct codec *codec, uint64_t *index, uint64_t buckets, uint64_t end)
 {
 	uint64_t sent = *index == buckets ? end : *index + (*index >= end);

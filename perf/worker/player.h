@@ -52,7 +52,6 @@ struct player {
 /* Open a connection of the window's engine. On failure the worker's error has a message. */
 int player_open(const struct player *player, void **connection);
 
-/* Direct the worker's calls to ${engine} and ${connection}. */
 void player_use(struct player *player, const struct engine *engine, void *connection);
 
 /* Whether the worker is a producer or a consumer. */
@@ -69,7 +68,6 @@ static inline int player_wait(struct player *player, int64_t *start_ns)
 /* Set up the deadlines and arrivals of a window that starts at ${start_ns}, after any warm-up. */
 void player_begin(struct player *player, int64_t start_ns, int64_t duration_ns);
 
-/* Whether ${now_ns} is before the end of the window. */
 bool player_before_end(struct player *player, int64_t now_ns);
 
 /* Wait until the next call is due. Returns false if the phase is over or no operations remain. */
@@ -102,8 +100,8 @@ static inline void player_stamp(struct player *player, size_t first, size_t coun
 /* Put or get ${count} items, according to the worker's role, without measuring the calls. */
 int player_move(struct player *player, uint64_t count);
 
-/* Put ${count} marks with that ${number}. A mark is a control item, which is neither audited nor
- * measured. A consumer stops when it gets a mark whose number is its actor's end_mark. */
+/* Put ${count} marks with the given ${number}. A mark is a sentinel item, neither audited nor
+ * measured. It stops the consumer that gets it if ${number} equals that consumer's end_mark. */
 int player_put_marks(struct player *player, size_t count, uint32_t number);
 
 /* Store how many producers and consumers at this worker's buffer have not finished the phase. If

@@ -33,8 +33,9 @@ static int produce(struct player *player)
 	}
 }
 
-/* Seed the generator from the identity of ${item}, so that its work time is the same in all runs of
- * a search, whichever consumer gets it. Warm-up items are numbered separately. */
+/* Seed the generator from ${item}'s producer and number. The item then takes the same random work
+ * duration in every run of a search, whichever consumer gets it, so the runs are comparable.
+ * Numbering restarts after the warm-up, whose item count can vary between runs. */
 static void seed_work(struct player *player, const struct audit_entry *item)
 {
 	const struct window *window = player->window;

@@ -88,8 +88,8 @@ void rounds_log_lost(const struct window *window, size_t index)
 		doubt_latest(&window->own[index].log, AUDIT_LATE);
 }
 
-/* Whether the operation scheduled at ${due_ns} may start. Overdue operations may still start after
- * the end of the last round; earlier rounds leave them to the next round. */
+/* Whether the operation scheduled at ${due_ns} may start. When a round ends, overdue operations
+ * wait for the next round. The last round has no successor, so they may start until limit_ns. */
 static bool admits(const struct rounds *rounds, int64_t due_ns, int64_t now_ns)
 {
 	return atomic_load(&rounds->full) == 0 &&

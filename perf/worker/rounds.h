@@ -44,14 +44,14 @@ enum rounds_phase {
 
 /* The state of one worker that outlives its process. */
 struct rounds_worker {
-	uint64_t earlier;       /* the number of log entries in earlier rounds */
-	uint64_t unknown;       /* watch.unknown when the current operation started */
-	uint64_t replaced;      /* how often the worker was killed and replaced */
+	uint64_t earlier;  /* the number of log entries in earlier rounds */
+	uint64_t unknown;  /* the count of calls with unknown outcome, before the current call */
+	uint64_t replaced; /* how often the worker was killed and replaced */
 	uint64_t sessions_lost; /* how often it had to open a new session */
 	uint64_t failures;      /* consecutive failed calls to a third-party system */
 	uint64_t arrivals;      /* the open-loop arrivals that it has started or dropped */
 	int64_t due_ns;         /* when its latest call was due; 0 if no call needs repeating */
-	int64_t resume_ns;      /* when its think or work time ends, minus paused_ns; or 0 */
+	int64_t resume_ns;      /* when its think or work time ends, not counting pauses; or 0 */
 	/* After a fault, only an operation with a fencing token above this counts as recovery. */
 	_Atomic uint64_t awaited_token;
 };
@@ -80,16 +80,17 @@ struct rounds {
 /* Whether this round, which has ended, is the last one. */
 bool rounds_is_last(const struct rounds *rounds);
 
-/* The minimum length of a round, as a factor: a round must complete this many times as many
- * operations as are in progress at once. */
+/* A round must be long enough to complete this many operations for each one in progress. For
+ * example, a result of 50 with 10 operations in progress requires 500 operations. */
 uint64_t rounds_spacing(const struct factors *factors);
 
-/* The number of entries in a producer's or consumer's audit log. ${max_entries} limits the size
- * that rounds_spacing() calls for, but not the minimum size. */
+/* The capacity of a producer's or consumer's audit log: enough entries for one round, up to
+ * ${max_entries}. A minimum of at least ROUNDS_LOG_ENTRIES overrides that limit. */
 size_t rounds_log_room(const struct factors *factors, size_t max_entries);
 
-/* Consumers sleep at the start of a round to rebuild the backlog. Returns the sleep as a fraction
- * of the time spent emptying the buffer: 1, or less if closed-loop producers refill it faster. */
+/* The buffer is emptied between rounds, so consumers sleep at the start of a round until it has
+ * refilled. Returns that sleep as a fraction of the time that emptying took. It is 1 unless
+ * closed-loop producers outpace the consumers: 0.5 if they are twice as fast. */
 double rounds_refill_share(const struct factors *factors);
 
 /* How long an idle process of a long simulation may sleep before it checks on the round. */
@@ -109,12 +110,13 @@ void rounds_note_busy(struct rounds *rounds, int64_t from_ns, int64_t until_ns);
 /* Called when the log of worker ${index} is up to date. Ends the round if the log is half full. */
 void rounds_logged(const struct window *window, size_t index);
 
-/* The audit status of a put or get whose monitor exit was not confirmed. A buffer in shared memory
- * can be changed after the worker has lost the monitor; one in monitor variables cannot. */
+/* How to audit a put or get whose exit the server did not confirm; the worker may have lost the
+ * monitor. If the buffer is in monitor variables, the server may have rejected the change
+ * (AUDIT_UNCONFIRMED). In shared memory it took effect, but perhaps out of order (AUDIT_LATE). */
 enum audit_doubt rounds_unconfirmed(const struct window *window);
 
-/* Mark the latest entry of worker ${index} as unconfirmed if its exit was asynchronous and the
- * worker has not been granted the monitor since. */
+/* An asynchronous exit has no reply; only the worker's next grant of the monitor confirms it. If
+ * worker ${index} has had no such grant, mark its latest log entry as unconfirmed. */
 void rounds_doubt_open_exit(const struct window *window, size_t index);
 
 /* Mark the latest log entry of worker ${index} as doubtful, because its session was lost. */

@@ -56,8 +56,8 @@ static int connect_with_retries(struct guard *guard)
 	return failure;
 }
 
-/* Replace a lost session. The new one is opened first: if all workers lost their sessions at once,
- * the last close would remove the buffer's items. */
+/* Replace a lost session. Open the new connection before closing the old one. Otherwise all workers
+ * might have the buffer closed at the same moment, and the last close deletes its items. */
 static int reconnect(struct guard *guard)
 {
 	struct player *player = guard->player;
@@ -81,8 +81,9 @@ static void note_start(struct guard *guard)
 	guard->fault = atomic_load(&guard->player->window->rounds->armed);
 }
 
-/* Notify the harness if this is the first operation that proves recovery from the current fault.
- * One that began before the fault does not count: its grant may already have been in transit. */
+/* Notify the harness of the first operation that succeeds after a fault, which ends the recovery
+ * time. Ignore an operation that began before the fault: the server may have granted it the monitor
+ * beforehand, so its success does not prove recovery. */
 static void note_progress(const struct guard *guard, uint64_t token)
 {
 	struct rounds *rounds = guard->player->window->rounds;

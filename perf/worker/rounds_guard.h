@@ -13,7 +13,7 @@ struct guard {
 	void *connection; /* the real engine's connection */
 	struct player *player;
 	uint64_t token; /* the current fencing token, or 0 if it is unknown */
-	uint32_t fault; /* the value of rounds.armed when the current operation started */
+	uint32_t fault; /* the fault being timed when the current operation started, or 0 */
 };
 
 /* Connect, with retries, and make ${player} use ${guard}. Call guard_close() even on failure. */

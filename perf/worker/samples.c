@@ -101,8 +101,8 @@ size_t samples_choose(const struct samples *const *blocks, size_t count, uint64_
 		seen += blocks[i]->seen;
 	if (seen == 0)
 		return 0;
-	/* Every worker must contribute the same fraction of its operations, so the worker that
-	 * stored the smallest fraction limits the total. */
+	/* For a uniform sample, every worker must contribute the same fraction of its operations.
+	 * If one worker stored only 10 % of its operations, take at most 10 % from each. */
 	uint64_t total = max_rows;
 	for (size_t i = 0; i < count; i++) {
 		if (blocks[i]->seen == 0)

@@ -4,7 +4,6 @@
 #include "monitor/base/clock.h"
 #include "player.h"
 
-/* Return ${from_ns} plus ${count} random think times. */
 static int64_t draw_think_end(struct player *player, size_t count, int64_t from_ns)
 {
 	if (distribution_mean_ns(&player->think) <= 0)

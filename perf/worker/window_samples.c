@@ -27,7 +27,7 @@ static uint64_t room_of(const struct window *window, size_t index)
 	const struct factors *factors = window->factors;
 	if (!window_of_items(window))
 		return MIN(max_rows(window), TOTAL_ROOM / count_sampled(window));
-	/* With a fixed item count, the workers of a role do equal shares, so divide the rows. */
+	/* With a fixed item count, a role's workers are equally busy, so they get equal room. */
 	uint64_t peers = workload_count(factors, workload_seat(factors, index).role);
 	return MIN(window_share(window, factors->items, index), max_rows(window) / peers + 1);
 }

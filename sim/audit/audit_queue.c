@@ -1,5 +1,4 @@
-/*
- * audit_queue.c: replays the deliveries of a queue in the order of their tokens, and checks that
+/* audit_queue.c: replays the deliveries of a queue in the order of their tokens, and checks that
  *
  *   - each delivery has a new token, and the tokens of each consumer increase;
  *   - first deliveries are in FIFO order. Each put is logged with one token, issued when the whole
@@ -9,11 +8,11 @@
  *     consumer failed before an acknowledgement was confirmed;
  *   - every confirmed put is delivered, and so is every item that a failed consumer had reserved.
  *
- * An interrupted get may have received one batch that is in no log. The audit therefore tolerates
- * that many gaps in the delivery counts (with acknowledgements) or missing items (without them).
- * The server counts a delivery only when the client confirms receipt, so an interrupted get can
- * also cause a late first delivery or a repeated count.
- */
+ * A get that a fault interrupts may have received a batch of items without logging them. For each
+ * such get, the audit tolerates as many anomalies as a batch has items. Without acknowledgements,
+ * such an item is missing. With them, it is redelivered, and its delivery count skips a value. If
+ * the client never confirmed receipt, the server did not count the delivery. The item then returns
+ * with the same count, or looks like a first delivery that is out of order. */
 #include <errno.h>
 #include <stdlib.h>
 
@@ -39,7 +38,7 @@ struct replay {
 	uint64_t *firsts;   /* the tokens of the first deliveries */
 	size_t first_count;
 	uint64_t get_token, put_token; /* the highest tokens replayed so far */
-	uint64_t unlogged; /* how many more deliveries interrupted gets may have left unlogged */
+	uint64_t unlogged; /* how many more missing log entries interrupted gets can account for */
 };
 
 static int by_token(const void *left, const void *right)
@@ -69,7 +68,8 @@ static size_t list_spans(struct audit *audit, struct span *spans)
 	return count;
 }
 
-/* Attribute ${count} unlogged deliveries to interrupted gets. Returns false if that is too many. */
+/* A get that a fault interrupted may have received items without logging them. Deduct ${count}
+ * deliveries from the allowance for such items. Returns false if too little of it is left. */
 static bool explain(struct replay *replay, uint64_t count)
 {
 	if (count > replay->unlogged)

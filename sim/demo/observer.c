@@ -149,7 +149,8 @@ static int run_child(void *argument, size_t index, struct worker *self)
 		/* Skip to the latest request; the parent has stopped waiting for earlier ones. */
 		while (recv(fd, &response.request, sizeof(response.request), MSG_DONTWAIT) > 0)
 			continue;
-		/* Ignore errors: they give an unknown snapshot; workers report a bad endpoint. */
+		/* On an error the reply stays empty, which marks the snapshot as not known. There
+		 * is no need to report a bad endpoint here, because the workers do. */
 		zmq_msg_t reply;
 		zmq_msg_init(&reply);
 		requester_ask(&requester, request,

@@ -6,7 +6,7 @@
 
 #include "snapshot.h"
 
-/* Ends the display name at the start of a polling client's id. Such clients have no label. */
+/* A polling client has no label, so its id has the form NAME@..., and the demo displays NAME. */
 #define OBSERVER_NAME_END "@"
 
 struct observer;

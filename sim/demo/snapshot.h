@@ -14,7 +14,6 @@ enum {
 	SNAPSHOT_CONDITIONS = 2
 };
 
-/* The name on the server of each of the buffer's conditions. */
 static inline const char *snapshot_condition_name(size_t index)
 {
 	return index == 0 ? NOT_FULL : NOT_EMPTY;

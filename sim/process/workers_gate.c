@@ -12,7 +12,6 @@
 
 #include "monitor/base/clock.h"
 
-/* Wait for the common start. Returns false on timeout. */
 static bool await_start(const struct worker *self, int64_t timeout_ns)
 {
 	const struct timespec timeout = dmonitor_clock_timespec(timeout_ns);

@@ -19,7 +19,6 @@ struct worker {
 	bool waiting;        /* the worker has arrived at the barrier, but not yet seen it open */
 };
 
-/* Let the waiting workers start at ${start_ns}. */
 void workers_gate_open(struct gate *gate, int64_t start_ns);
 
 #endif

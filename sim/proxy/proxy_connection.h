@@ -34,7 +34,6 @@ uint32_t proxy_connection_events(const struct proxy_connection *connection, enum
 /* When the connection must be served even without an event; INT64_MAX: never. */
 int64_t proxy_connection_due_ns(const struct proxy_connection *connection);
 
-/* Whether nothing more will pass in either direction. */
 bool proxy_connection_over(const struct proxy_connection *connection);
 
 #endif

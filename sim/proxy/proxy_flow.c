@@ -64,9 +64,9 @@ static bool by_chance(struct proxy_network *network, uint64_t one_in)
 	return distribution_next(&network->faults) % one_in == 0;
 }
 
-/* Queue a message, applying the active fault. An opaque (encrypted or unknown) stream cannot lose
- * or repeat bytes and remain valid, so break the connection instead: before these bytes to imitate
- * a drop, or after them to imitate a duplicate, since the client then resends its request. */
+/* Queue a message, applying the active fault. Dropping or repeating bytes would corrupt an opaque
+ * (encrypted or unknown) stream, so break the connection instead. A break before the message loses
+ * it. A break after the message duplicates it, as the client reconnects and resends its request. */
 static int add_message(struct proxy_flow *flow, const unsigned char *bytes, size_t size_bytes,
                        int64_t due_ns, const struct proxy_fault *fault,
                        struct proxy_network *network)

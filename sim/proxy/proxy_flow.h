@@ -10,10 +10,9 @@
 #include "proxy_cut.h"
 #include "proxy_queue.h"
 
-/* What all flows of a proxy share. */
 struct proxy_network {
 	struct proxy_delay delay;
-	/* two generators, so jitter cannot alter faults */
+	/* Separate generators, so that adding jitter does not change the random faults. */
 	struct distribution_random faults, jitter;
 	volatile struct proxy_counts *counts;
 	int64_t now_ns;

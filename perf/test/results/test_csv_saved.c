@@ -192,7 +192,8 @@ static const struct {
 	  "import all columns as text, or use an English locale" },
 	{ "PK\3\4",
 	  "x.csv:1: the file is a workbook or ZIP archive; save it as CSV or extract it first" },
-	/* the extra field comes from a decimal comma, and is not a row name */
+	/* A decimal comma (0,5) gives each row one field more than the header. The reader must not
+	 * conclude that the first field is a row label without a heading. */
 	{ "producers,operations,total_duration_s\n1,200,0,5\n4,200,1,5\n",
 	  "x.csv:2: the line has 4 fields, but the header has 3 columns; a field that contains the "
 	  "separator, such as 0,5, must be quoted" },
@@ -277,7 +278,8 @@ static void rows_that_excel_has_cut_short_are_whole(void **state)
 	                    "x.csv:20: the line has 2 fields, but the header has 4 columns");
 }
 
-/* The rows are not in chronological order, as if a user had sorted them by throughput. */
+/* Run r3 retries the failed run r1, and so supersedes it. r3 comes first in the file, as it might
+ * after a user has sorted the rows by throughput. */
 static void a_superseded_run_is_detected_in_any_order(void **state)
 {
 	(void)state;

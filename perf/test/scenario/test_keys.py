@@ -1,5 +1,5 @@
-"""Tests of scenario keys: point_id values stay as released, ignored settings cause warnings, impossible parameter combinations
-are detected, and result columns that do not apply are empty."""
+"""Tests of scenario keys: each parameter combination keeps the ID (point_id) that earlier releases gave it, ignored settings
+cause warnings, impossible combinations are detected, and result columns that do not apply are empty."""
 import csv
 import glob
 import io

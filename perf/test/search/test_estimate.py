@@ -1,4 +1,5 @@
-"""Tests of the estimate, the periods, trace_volume, trace_spread, and the assumptions that an answer states."""
+"""Tests of capacity searches, such as "how many consumers are needed?": the estimate, the results per period, the keys
+trace_volume and trace_spread, and the assumptions printed with the answer."""
 import collections
 import csv
 import heapq

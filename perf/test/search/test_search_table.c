@@ -28,8 +28,8 @@ struct outcome {
 	int64_t next_rank;
 };
 
-/* Store ${count} ${runs} as the results of the easier of a search's two candidate values (100/s, or
- * 2 consumers), and return the search's verdict on them. */
+/* Set up a search with two candidate values. Store ${count} ${runs} as the results of the candidate
+ * that is easier to pass (100/s, or 2 consumers). Return the search's verdict on that candidate. */
 static struct outcome judge(const char *keys, const struct stored_run *runs, size_t count)
 {
 	char text[512], error[RUN_SET_ERROR_BYTES];
@@ -107,7 +107,8 @@ static void an_overload_in_any_repetition_fails_the_probe(void **state)
 	}
 }
 
-/* At 100 arrivals per second, the 2 consumers are busy exactly 100 % of the time. */
+/* 100 arrivals per second at 20 ms each keep 2 consumers busy exactly 100 % of the time. They can
+ * keep up with evenly spaced arrivals, but have no spare time to catch up after random bursts. */
 static void only_even_arrivals_pass_at_full_utilisation(void **state)
 {
 	static const struct {
@@ -135,8 +136,9 @@ static void a_lock_probe_tolerates_the_shortfall_that_chance_explains(void **sta
 	assert_int_equal(judge_pair(OPEN "workload = lock\n", close, behind), PROBE_FAILED);
 }
 
-/* In a closed loop, an unfinished item does not imply overload. But its true latency is unknown, so
- * the run must fail a limit on the maximum latency. */
+/* One item was still waiting when the run ended, so its recorded latency is only a lower bound. Its
+ * true latency might exceed the limit of 1 s, so the run must not pass. The test uses a closed
+ * loop, where an unfinished item does not already fail the run as overload. */
 static void a_lower_bound_does_not_meet_an_upper_limit(void **state)
 {
 	static const char keys[] = "duration = 10 s\nsearch = lowest consumers\nconsumers = 1, 2\n"

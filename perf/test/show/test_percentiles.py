@@ -70,8 +70,8 @@ def test_ranks_are_exact():
 
 
 def agree(path, *latencies):
-    """Check that the stored percentiles match the histograms. No column is named p50_0, so that spelling forces a computation of
-    p50."""
+    """Check that the stored percentiles match the histograms. Asking for NAME_p50_ns reads the stored column. NAME_p50_0_ns (50.0
+    %) is the same percentile, but has no column, so it is computed from the histogram."""
     names = [f"{latency}_p{percent}" for latency in latencies for percent in (50, 90, 99)]
     stored, computed = ([row | {"metric": ""} for row in shown(path, *(name + end for name in names))] for end in ("_ns", "_0_ns"))
     same(computed, stored)

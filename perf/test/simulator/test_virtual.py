@@ -99,7 +99,8 @@ def test_the_time_to_stop_many_consumers_is_not_measured():
     for row in simulate("storage = server; producers = 20; consumers = 600; rtt = 20 ms; mode = open; rate = 100/s; "
                         "duration = 20 s; lease = 1 h; faults = none, control; cost_server_message = 1 ms"):
         near(row, "operations", 4000, 0.03)
-        # Four messages per item. Without a warm-up, the first get of each consumer is measured too.
+        # Each item costs the server four messages of 1 ms, so 100 items/s keep it 40 % busy. The run with faults has no warm-up,
+        # so the initial gets of its 600 consumers are measured too.
         near(row, "server_busy_ratio", 0.40 if row["rounds"] == "" else 0.44, 0.06)
 
 
@@ -269,7 +270,8 @@ def test_a_run_that_cannot_fit_is_refused_or_stopped():
         for words in (["plan"], ["run", "-o", file.parent]):
             assert "simulating 100000 workers needs about" in tool(*words, file, code=2, within=small)
         assert os.listdir(file.parent) == ["a.ini"]
-    # The memory estimate ignores the speedup from lock caching (lend), so this run starts and then runs out of memory.
+    # Lock caching (lend) makes this run do more operations than the memory estimate assumes. The run therefore passes the check
+    # at the start, and runs out of memory later.
     with scenario("lend = yes; rtt = 20 ms; capacity = 50000; duration = 1 h; interval = 1 min") as file:
         assert "has used the available 57 MB" in tool("run", "-o", file.parent, file, code=1, within=small)
 

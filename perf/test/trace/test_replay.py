@@ -104,8 +104,8 @@ def test_speed_scales_the_gaps_and_start_selects_the_rows():
 
 
 def test_each_item_keeps_its_work_when_arrivals_are_skipped():
-    """The put of row 2 (counting from 0) blocks until row 3 exceeds max_lag and is skipped. The next item must get row 4's work
-    time."""
+    """Each row is (arrival time, work time). The third row's put blocks for so long that the fourth row is more than max_lag
+    late, and is skipped. The next item must get the fifth row's 30 s of work, not the skipped 100 s."""
     write([(0, 5), (0.1, 1), (0.2, 1), (0.3, 100), (20, 30)])
     row, = run(TRACE + "capacity = 1; max_lag = 1 s; duration = 60 s")
     same(row["ops_skipped"], "1")

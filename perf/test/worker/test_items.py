@@ -158,7 +158,7 @@ def test_items_samples_and_profiles_survive_kills():
 
 
 def test_a_round_does_not_wait_for_an_arrival_that_never_comes():
-    """A round that waited for the arrival would last more than 10 s."""
+    """No more arrivals are scheduled after 20 ms. A run that kept waiting for the next one would last more than 10 s."""
     true(float(rows(scenario="paused")[0]["total_duration_s"]) < 10, "the round outlasted its duration")
 
 

@@ -127,7 +127,8 @@ def test_a_closed_loop_is_steady_after_the_warm_up():
 
 
 def test_rounds_do_not_change_an_open_loop():
-    """With the small buffer, rounds end while the producer is blocked and far behind."""
+    """A run with faults is divided into rounds, with a pause for an audit after each. The pauses must not change the latencies,
+    even if a round ends while the producer is blocked and far behind schedule (capacity = 2)."""
     for row in run("mode = open; storage = server; rate_profile = 300/s for 5 s then 700/s for 10 s then 300/s; duration = 35 s; "
                    "producers = 1; consumers = 1; consume_time = 2400 us; capacity = 2, 10000; ack = yes; max_lag = 1 min; "
                    "faults = control; fault_interval = 5 s; cost_wakeup = 0; cost_server_message = 0; cost_server_kib = 0; "

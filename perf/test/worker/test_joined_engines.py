@@ -78,7 +78,8 @@ def test_an_engine_that_transfers_no_items_sends_no_log():
 
 
 def test_a_closed_loop_measures_only_its_window():
-    """The consumer empties the buffer after the window without working, and those gets do not count."""
+    """At 20 ms per item, about 10 gets fit into the measured 200 ms. Afterwards the consumer empties the buffer at full speed,
+    and those gets must not be counted."""
     with redis() as server, Harness(f"engine = redis\nserver = {server}\nduration = 200 ms\nwarmup_time = 0\n"
                                     "capacity = 100\nconsume_time = 20 ms\n", "--no-plots") as harness:
         finish(harness, join_all(harness.program.endpoint(), 1))

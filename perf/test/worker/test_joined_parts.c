@@ -73,8 +73,9 @@ static void assert_same_intervals(struct series *got, const struct series *expec
 	got->intervals = expected->intervals;
 }
 
-/* Released workers terminate a bucket list with their bucket count (2368 or 624). These terminators
- * must stay, although histograms now have more buckets. */
+/* Workers of earlier releases end an encoded histogram with their number of buckets (2368 or 624)
+ * as a sentinel. Histograms now have more buckets, for longer waits, but must keep those sentinels
+ * to stay compatible. */
 static void long_waits_travel_in_the_released_format(void **state)
 {
 	(void)state;

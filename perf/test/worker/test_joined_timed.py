@@ -42,8 +42,8 @@ def total(lines, operation):
 
 
 def arrivals(harness, operation):
-    """Count the response times of `operation`: one per scheduled arrival. The column `operations` is unsuitable, because after a
-    stall it includes operations from the warm-up."""
+    """Return how many arrivals of `operation` were scheduled, by counting the recorded response times. The column `operations`
+    could be too high: after a stall, it includes late operations from the warm-up."""
     return total([line for line in harness.rows("histograms.csv") if line["clock"] == "response"], operation)
 
 
@@ -109,7 +109,8 @@ def test_the_window_starts_with_the_items_of_the_warm_up():
     with Harness(keys, "--no-plots") as harness:
         workers = join_all(harness.program.endpoint(), 1)
         row, = finish(harness, workers)
-        # A few puts succeed at the end: the consumer makes room until the producer has also stopped, by its own clock.
+        # The count need not be 0. Each worker stops by its own clock. If the consumer stops first, it removes items to unblock
+        # the producer, whose next few puts are still measured.
         assert int(row["items"]) < 200, row
 
 
@@ -151,7 +152,8 @@ def misdirect(endpoint, number):
 
 def test_a_lock_that_excludes_nobody_fails_the_audit():
     keys = "workload = lock\nprocesses = 9\nduration = 500 ms\nwarmup_time = 0\nhold = 500 ms\n"
-    # Without `resume`, the server would wait for the leases of the workers behind the relays.
+    # A short reconnect grace period (`resume`) keeps the test fast. The server would otherwise wait for the leases of the workers
+    # behind the relays to expire.
     with Harness(keys + "resume = 100 ms\n", "--no-plots") as harness:
         endpoint = lockers_endpoint(harness)
         workers = [join(misdirect(endpoint, number).endpoint, "locker") for number in range(9)]
@@ -187,7 +189,8 @@ def test_a_killed_locker_fails_the_run_and_a_wrong_role_is_explained():
 
 
 def test_a_worker_behind_a_slow_link_joins():
-    """The relay's delay exceeds the 250 ms for which the library still awaits the reply to a timed enter after the timeout."""
+    """When a timed enter reaches its timeout, the library waits another 250 ms for the server's reply. The relay's delay of 280
+    ms is longer than that, but the worker must still be able to join."""
     with Server() as server, Harness(f"workload = lock\nprocesses = 1\n{SHORT}server = {server.tcp}\n") as harness:
         worker = join(Relay(server.tcp, 280).endpoint, "locker")
         with server.client() as client:

@@ -44,7 +44,6 @@ static void a_lock_is_measured_for_a_time(void **state)
 	assert_true(isnan(result->window.rate_achieved_ratio));
 	assert_int_equal(result->window.late, -1);
 	assert_int_equal(result->window.unfinished, 0);
-	/* Each worker has one result row, and the rows' operation counts add up to the total. */
 	struct fairness fairness;
 	uint64_t operations = 0;
 	assert_int_equal(result->line_count, 3);
@@ -63,7 +62,8 @@ static bool keeps_littles_law(const struct run_result *result)
 	return fabs(result->window.littles_law_ratio - 1) <= 0.002;
 }
 
-/* In a closed loop, operations, hold times and think times account for all of the time. */
+/* A closed-loop worker is always in a call, holding a monitor or thinking. The times recorded for
+ * these must therefore add up to the duration of the run. */
 static void littles_law_holds(void **state)
 {
 	static const char *const loads[] = {
@@ -339,7 +339,8 @@ static void a_window_lasts_beyond_its_last_arrival(void **state)
 	free_result(result);
 }
 
-/* Of 10 items, the consumer starts on 3 by the end of the drain. */
+/* 10 items arrive in 1 s, and each takes 1 s of work. The run continues for 2 s more (the drain),
+ * so the consumer starts 3 items and leaves 7 unfinished. */
 static void consumers_keep_their_pace_in_the_drain(void **state)
 {
 	(void)state;

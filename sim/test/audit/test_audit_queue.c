@@ -214,7 +214,8 @@ static void an_open_get_explains_uncounted_deliveries(void **state)
 	ACKED("P. Q. a1 b1 x1 y1 A.", .out_of_bounds = 1);
 	ACKED("P. a1 b? a1 b1 A.", 0);
 	ACKED("P. a1 A. b? a1 b1 A.", .doubled = 1);
-	/* the killed get explains only two of the three late items */
+	/* a, b and c all arrive after d. The killed get may have held up one batch of two items, so
+	 * the third counts as out of order. */
 	ACKED("P. a! P. d1 a1 b1 c1 A.", .out_of_order = 1);
 	PLAIN("P. a! b0 a0", .out_of_order = 1);
 }

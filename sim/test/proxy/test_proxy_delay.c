@@ -178,7 +178,8 @@ static void jitter_is_uniform_around_the_delay(void **state)
 	}
 }
 
-/* The clock does not advance, so no delayed data becomes due while the proxy reads. */
+/* Data that only waits for its network delay must not stop the proxy from reading: with the clock
+ * frozen, 16 MiB queue up. Reading must stop once data is due and the receiver's socket is full. */
 static void only_a_slow_receiver_limits_the_bandwidth(void **state)
 {
 	static const char block[32768];
