@@ -9,13 +9,13 @@
 
 struct job_grid {
 	const struct run_set *results;
-	const struct run_set_point **columns, **rows; /* the first point of each column or row */
+	const struct run_set_point **columns, **rows; /* a representative of each column or row */
 	const struct run_set_point **cells;           /* row by row; NULL: not run */
 	size_t column_count, row_count;
 	size_t counted; /* cells with a count of lost jobs */
 };
 
-/* Totals over a point's successful runs; NaN if no run succeeded or a run lacks the count. */
+/* Totals over the successful runs of one cell; NaN if there are none or one lacks the count. */
 struct job_counts {
 	double lost, repeated, faults;
 	size_t failed;    /* the number of failed runs */

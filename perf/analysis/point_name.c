@@ -9,7 +9,7 @@
 #include "monitor/base/suggest.h"
 #include "perf/base/units.h"
 
-/* Replace the % in ${title} with ${value}. For the value 1, drop the title's plural ending. */
+/* Replace the % in ${title} with ${value}: "% items" gives "4 items", but "1 item". */
 static void fill(const char *title, const char *value, char text[POINT_NAME_BYTES])
 {
 	const char *place = strchr(title, '%');
@@ -189,7 +189,7 @@ void point_name_value(const struct run_set_point *point, enum factor factor,
 		sentence(text, POINT_NAME_BYTES, "none");
 }
 
-/* The name of ${key} in the --by option. `--by workers` is taken: it means the worker counts. */
+/* The name of ${key} in --by. The key `workers` is renamed: `--by workers` means their number. */
 static const char *axis_name(const struct key *key)
 {
 	return strcmp(key->name, "workers") == 0 ? "workers_kind" : key->name;

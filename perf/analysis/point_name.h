@@ -45,10 +45,8 @@ enum factor point_name_find(const char *name, char error[RUN_SET_ERROR_BYTES]);
 /* The name of ${factor} as an argument of --by, or "" if it has none. */
 const char *point_name_axis(enum factor factor);
 
-/* The heading of a table column that shows ${factor}. */
 const char *point_name_heading(enum factor factor);
 
-/* Whether the values of ${factor} are numbers. */
 bool point_name_is_number(enum factor factor);
 
 /* If all points of ${point}'s scenario are simulated, return the bit of FACTOR_CLOCK, so that their

@@ -5,8 +5,9 @@
 #include "perf/results/csv_read.h"
 #include "perf/scenario/matrix/matrix.h"
 
-/* Append to ${matrix} each search probe that has a row in ${results}. With ${only_stored}, replace
- * the default first probe, because the search may have started elsewhere. Errors: ENOMEM. */
+/* Append to ${matrix} each probe (a value that a search has tried) with a row in ${results}.
+ * ${matrix} already has a default first probe per search, which may never have run. With
+ * ${only_stored}, the first stored probe replaces it. Errors: ENOMEM. */
 int probes_add(struct matrix *matrix, const struct csv_table *results, bool only_stored);
 
 #endif

@@ -10,8 +10,9 @@ enum factor run_set_find_axis(const struct run_set *set, const char *name,
 	const enum factor factor = point_name_find(name, error);
 	const struct key *key = factor_key(factor);
 	if (factor == FACTOR_WORKERS) {
-		/* The name "workers" means the worker counts, but also the key that selects forked
-		 * or joined workers. Choose that key if it varies and the counts do not. */
+		/* "workers" is ambiguous: it means the number of workers, but is also the key that
+		 * sets how they are started. Choose the key if it varies and the number does
+		 * not. */
 		const enum factor kind = factor_of_key(keys_find(KEY_OF_SCENARIO, "workers"));
 		const factor_set both = FACTOR_BIT(factor) | FACTOR_BIT(kind);
 		return (set->all.varying & both) == FACTOR_BIT(kind) ? kind : factor;

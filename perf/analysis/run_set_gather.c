@@ -50,7 +50,6 @@ static const char *worse_audit(const char *a, const char *b)
 	return b;
 }
 
-/* Classify the run in ${row} by its status and quality, and update the counters of ${point}. */
 static void count_run(struct run_set *set, bool with_suspect, const size_t *rows, size_t count,
                       size_t row, struct run_set_point *point)
 {
@@ -76,7 +75,7 @@ static void count_run(struct run_set *set, bool with_suspect, const size_t *rows
 	}
 }
 
-/* Order rows by repetition number, because comparisons group the nth runs of all points. */
+/* Order rows by repetition number. Comparisons rely on this to find the nth run of each point. */
 static int by_repetition(const void *left, const void *right, void *table)
 {
 	const size_t a = *(const size_t *)left;

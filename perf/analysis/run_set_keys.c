@@ -82,8 +82,8 @@ static int read_cell(struct run_set *set, const struct run_set_point *point, siz
 	return store(set, text, cell);
 }
 
-/* Fill an empty *${cell} from ${planned} if the scenario sweeps ${key}. Cells are empty for values
- * such as `none`, and for keys that older versions failed to record. */
+/* If the scenario lists several values for ${key}, fill the empty *${cell} with the value in
+ * ${planned}. The CSV file omits values such as `none`, and older versions omitted some keys. */
 static int read_swept(struct run_set *set, const struct point *planned, const struct key *key,
                       const char **cell)
 {

@@ -14,7 +14,8 @@ bool run_set_is_probe(const struct run_set_point *point)
 	return point->planned != NULL && point->planned->scenario->search.key != NULL;
 }
 
-/* Do not count overloaded runs of ${probe} as suspect: a search causes overload on purpose. */
+/* A capacity search overloads the system on purpose. If a run of ${probe}, one step of the search,
+ * was flagged as suspect (unreliable) and was overloaded, remove it from the suspect count. */
 static void excuse_overload(struct run_set *set, struct run_set_point *probe)
 {
 	for (size_t i = 0; i < probe->count; i++) {
@@ -53,8 +54,8 @@ int run_set_plan(struct run_set *set)
 	return 0;
 }
 
-/* Points that resolved.ini lacks sort last. The probes of a search stay together, in
- * ascending order. */
+/* Order points as in resolved.ini, with unlisted ones last. The values that one search has tried
+ * stay together, in ascending order. */
 static int compare_plans(const void *left, const void *right)
 {
 	const struct run_set_point *a = left;

@@ -30,7 +30,8 @@ static void print_value(const struct key *key, const char *cell, char text[KEYS_
 		keys_print(key, &(struct key_value){ .number = (int64_t)number }, text);
 }
 
-/* The key of column ${set}->told[${told}]; NULL if it is not sweepable or is a duplicate. */
+/* The key of the parameter column ${set}->told[${told}]. NULL if an earlier column has the same
+ * key, or if a scenario cannot list several values for it. */
 static const struct key *new_key(const struct run_set *set, size_t told)
 {
 	for (size_t i = 0; i < told; i++) {
@@ -145,10 +146,11 @@ size_t run_set_differences(const struct run_set *a, const struct run_set_point *
 		char text_b[KEYS_TEXT_BYTES];
 		if (cell_a == NULL || cell_b == NULL || strcmp(cell_a, cell_b) == 0)
 			continue;
-		/* Across schema versions, an empty cell does not prove a different setting. */
+		/* If the file formats differ, an empty cell may only mean "not recorded". */
 		if (strcmp(of_a->schema, of_b->schema) != 0 && (*cell_a == '\0' || *cell_b == '\0'))
 			continue;
-		/* Ignore other systems' storage: versions up to 0.3.0 wrote shared_memory there. */
+		/* `storage` applies only to dmonitor, but versions up to 0.3.0 also wrote
+		 * shared_memory for other systems. That is not a real difference. */
 		if (key->factor == FACTOR_STORAGE &&
 		    !run_set_is_dmonitor(cell_of(of_a, keys_find(KEY_OF_SCENARIO, "engine"))))
 			continue;

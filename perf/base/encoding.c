@@ -21,9 +21,9 @@ static const struct mark {
 	{ "\xFE\xFF", 2, "UTF-16BE" },     { "", 0, NULL }, /* matches any text */
 };
 
-/* Whether ${bytes} look like UTF-16 with each high byte at offset ${zero} (0 or 1). So that stray
- * NUL bytes do not count, the first character must be ASCII, as must at least two characters and an
- * eighth of the text. */
+/* Whether ${bytes} look like UTF-16, in which an ASCII character is a byte pair with a NUL at
+ * offset ${zero} (0 or 1). A few stray NULs must not suffice, so the first pair must be ASCII, as
+ * must at least two pairs and one eighth of all pairs. */
 static bool is_utf16(const char *bytes, size_t length, size_t zero)
 {
 	size_t ascii = 0;

@@ -80,7 +80,9 @@ struct factors {
 	bool auto_duration, auto_drain; /* not keys: the value was derived from the trace */
 	int64_t clock;                  /* enum run_clock */
 	struct costs costs;
-	bool is_probe; /* not a key: the run is part of a search, whose runs share work times */
+	/* Not a key: the run is one step of a search. Each item then gets the same random work
+	 * duration at every step, so that the steps are comparable. */
+	bool is_probe;
 	char produce_time[KEYS_TEXT_BYTES]; /* distribution.h defines the syntax */
 	char consume_time[KEYS_TEXT_BYTES];
 	char hold_time[KEYS_TEXT_BYTES];

@@ -34,8 +34,9 @@ class Trial:
         self.etcd_leader = self.active if both_leaders else random.choice(self.others)
         self.served = cluster.client_hosts  # the hosts whose clients must make progress while the fault lasts
         cluster.move_etcd_leader(self.etcd_leader)
-        # A new etcd leader extends all leases, so wait until the server has renewed its lease normally. The wait is random so
-        # that the fault does not always strike at the same point of the periodic timers.
+        # A new etcd leader extends all leases, which would lengthen the measured failover. Wait until the server's next renewal
+        # has reset its lease. The wait is random, so that the fault does not always strike in the same phase of the periodic
+        # timers.
         cluster.sleep(random.uniform(1, 2))
 
     def idle(self) -> None:

@@ -61,8 +61,9 @@ def queue(history: list[Event]) -> Iterator[str]:
     deliveries: dict[str, list[Event]] = {}
     for take in select(history, "take"):
         deliveries.setdefault(take.item, []).append(take)
-    # The server may not count a delivery to a consumer that loses its session. For each lost session, therefore, tolerate one
-    # repeated delivery number or one item out of order.
+    # Each redelivery of an item should have a higher delivery number. But if a consumer loses its session, the server may requeue
+    # its item without counting that delivery. The item then repeats a number, or seems to be delivered for the first time after
+    # later items. Tolerate one such anomaly per lost session.
     opened = [event.client for event in select(history, "open") if event.name == "consumer"]
     losses = len(opened) - len(set(opened))
     for takes in deliveries.values():
@@ -76,7 +77,9 @@ def queue(history: list[Event]) -> Iterator[str]:
     for put in select(history, "put"):
         if put.item not in deliveries:
             yield f"item {put.item}, put at {put.end:.2f} s, was lost"
-        elif (take := deliveries[put.item][0]).value == 1:  # otherwise the first delivery went to a lost session
+        # Check the order of first deliveries only. If the first recorded number is above 1, the real first delivery went to a
+        # session that was lost.
+        elif (take := deliveries[put.item][0]).value == 1:
             if take.token < previous.get(put.client, take).token:
                 losses -= 1
                 if losses < 0:

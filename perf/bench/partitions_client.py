@@ -75,7 +75,7 @@ def increment() -> None:
 
 
 def hold() -> None:
-    """Keep the monitor until the session is lost, so that every fault hits an owner and a queued client."""
+    """Hold the monitor until the session is lost. Two clients do this, so at any fault one owns it and the other waits."""
     with monitor:
         while True:
             record_ownership(current_token(), float("inf"))
@@ -98,7 +98,8 @@ def consume() -> None:
 
 
 def main() -> None:
-    # Record sessions by hooking the C call, because the package replaces some lost sessions without raising an exception.
+    # The Python package sometimes replaces a lost session without raising an exception. To record every session, hook the C
+    # function that opens one: ctypes calls errcheck after each call.
     library.dmonitor_connect.errcheck = record_session
     operation = {"counter": increment, "holder": hold, "producer": produce, "consumer": consume}[ROLE]
     start = now()
@@ -112,6 +113,6 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    # Avoid the main thread. There, reserve() uses repeated short waits and returns a late item to the queue, so the other
-    # consumer could receive items out of order.
+    # Avoid the main thread. There, reserve() splits its wait into short ones, so that signal handlers can run. An item that
+    # arrives just after a short wait has ended goes back to the queue, and the other consumer could receive it out of order.
     ThreadPoolExecutor().submit(main).result()

@@ -56,8 +56,8 @@ bool recovery_observe_futex(const struct recovery_process *process, enum recover
 	for (int i = 0; i < FIELDS; i++)
 		call[i] = strtoull(rest, &rest, 0);
 	free(text);
-	/* A wait for a robust mutex has FUTEX_WAITERS set in its value; a condition wait does
-	 * not. */
+	/* Both kinds of wait use futex(2). Only a wait for a robust mutex (RECOVERY_IN_LINE) passes
+	 * an expected value with the FUTEX_WAITERS bit. */
 	return call[NUMBER] == SYS_futex &&
 	       ((call[VALUE] & FUTEX_WAITERS) != 0) == (where == RECOVERY_IN_LINE);
 }

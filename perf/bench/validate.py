@@ -76,9 +76,10 @@ def against_runs(rows: list[Row]) -> list[Prediction]:
                                      ("latency", "put_p50_ns", 1e6), ("latency", "get_p50_ns", 1e6)):
             if not any(run[column] for run in runs):
                 continue
-            # Runs with client-side lock caching (`lend`) form a separate group: as on loopback, CPU time dominates, which the
-            # model only approximates. Buffer throughput stays grouped by round-trip time, because it depends on handing the lock
-            # over.
+            # Results are normally grouped by round-trip time (rtt). With client-side lock caching (`lend`), most operations skip
+            # the network, so CPU time dominates, which the simulator only approximates. Those results get a separate group
+            # without a tolerance. The exception is buffer throughput: producers and consumers must still pass the lock over the
+            # network.
             group = "in a loan" if runs[0]["lend"] == "yes" and (runs[0]["workload"] == "lock" or metric == "latency") else rtt
             real, simulated = (statistics.median(float(run[column]) / unit for run in runs
                                                  if run["clock"] == clock and run[column])

@@ -8,9 +8,9 @@
 #include "perf/results/suite_file.h"
 #include "one_run.h"
 
-/* With these settings, an operation is two requests and two replies. */
+/* With these settings, an operation (enter and exit) is two requests and two replies. */
 #define LOCK "workload = lock\nexit = confirmed\n"
-/* With these settings, an operation changes one item. */
+/* With these settings, an operation adds or removes one item on the server. */
 #define BATCHES "storage = server\nproducers = 4\nconsumers = 4\ncapacity = 1000\nbatch = 100\n"
 
 static const char *const scenarios[PROBES] = {

@@ -7,8 +7,8 @@
 #include "perf/scenario/rules/rules.h"
 #include "perf/scenario/simulated.h"
 
-/* The limit on runs that are started early. Results are saved in order, so an interrupt discards
- * the runs that have finished ahead of their turn. */
+/* The limit per CPU on runs that are started early. Results are saved in schedule order, so an
+ * interrupt loses every finished run that still waits for an earlier one. */
 enum { TRIALS_PER_CPU = 4 };
 
 /* Start the simulator process of ${trial} unless it has one. Returns false if the trial cannot run

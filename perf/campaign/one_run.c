@@ -31,7 +31,6 @@
 /* How long another system's server may take to start. */
 #define OTHER_SERVER_NS (60 * DMONITOR_NS_PER_S)
 
-/* Start a monitor_server at ${bind}. */
 static int start_own(struct run *run, const char *bind, char error[KEYS_SENTENCE_BYTES])
 {
 	char resume[32], tenure[32], journal[2 * KEYS_TEXT_BYTES] = "";
@@ -115,8 +114,9 @@ static int start_server(struct run *run)
 	if (!run->engine->needs_server)
 		return 0;
 	run->endpoint = factors->server;
-	/* Restore the user's keys only for dmonitor. When another system is measured, the workers'
-	 * rendezvous server may still need the generated keys. */
+	/* An earlier run may have replaced the user's encryption keys with generated ones. Undo
+	 * that only if dmonitor is measured. Otherwise a monitor_server that coordinates the
+	 * workers may still need the generated keys. */
 	if (run->engine->traits & ENGINE_LINKS)
 		monitor_keys_restore();
 	if (strcmp(factors->server, KEYS_SPAWN) != 0)
@@ -160,7 +160,6 @@ static int start_server(struct run *run)
 	return 0;
 }
 
-/* Reuse a warmed-up server, or start a new one. */
 static int find_server(struct run *run)
 {
 	struct warm_servers *warm = run->request->warm;
@@ -183,7 +182,8 @@ static void close_route(struct run *run)
 {
 	char error[KEYS_SENTENCE_BYTES];
 	if (run->route != NULL && route_report(run->route, &run->result->route, error) != 0) {
-		/* The route's failure caused any worker errors, so report it in their place. */
+		/* The network route failed, which explains any worker errors. run_fail() keeps only
+		 * the first failure, so clear the status to report this one instead. */
 		if (run->result->status == RUN_FAILED)
 			run->result->status = RUN_OK;
 		run_fail(run, "%s", error);
@@ -262,8 +262,8 @@ void run_once(const struct run_request *request, struct run_result *result)
 		simulator_run(&run);
 		return;
 	}
-	/* Remote workers meet at a monitor_server even when another system is measured. Start it
-	 * first, so that they can wait there while the other system starts. */
+	/* Remote workers are coordinated through a monitor_server even when another system is
+	 * measured. Start it first, so that they can connect while the other system starts. */
 	const bool apart = workload_meets_apart(request->factors);
 	struct run host = { .request = request,
 		            .result = result,

@@ -8,7 +8,6 @@
 #include "chart_series.h"
 #include "chart_metric.h"
 
-/* Order marks by x, then by their tie-breaker, and then by their order in the results. */
 static int by_position(const void *left, const void *right)
 {
 	const struct chart_mark *a = left, *b = right;
@@ -20,7 +19,7 @@ static int by_position(const void *left, const void *right)
 	return (a->point > b->point) - (a->point < b->point);
 }
 
-/* Whether x is the worker count, so that lines use the suite-wide numbers of chart_series.h. */
+/* Whether to number lines with chart_series.h, which gives a line one colour in all charts. */
 static bool has_suite_series(const struct chart_against *chart)
 {
 	return chart->axis == FACTOR_WORKERS;
@@ -37,8 +36,9 @@ static bool are_joined(const struct chart_against *chart, const struct run_set_p
 	                               : run_set_alike(a, b, FACTOR_BIT(chart->axis)));
 }
 
-/* Group ${mark}: set ->line to the index of the first mark on its line, and ->value to that of the
- * first mark with its x value. A worker axis uses the series and producer count instead. */
+/* Give ${mark}, a plotted point, two group IDs. ->line is the index of the first mark on the same
+ * line, and ->value that of the first mark with the same x value. If x is the worker count, the IDs
+ * are the series number and the producer count instead. */
 static void classify(const struct chart_against *chart, struct chart_mark *mark, factor_set across)
 {
 	const struct run_set_point *point = mark->point;
@@ -57,8 +57,8 @@ static void classify(const struct chart_against *chart, struct chart_mark *mark,
 	}
 }
 
-/* Limit the chart to the lines_max lines with the highest-priority points: renumber those lines and
- * drop all other marks. ${lines} is zeroed scratch space with an element per point. */
+/* Keep at most lines_max lines, those whose points come first in page->ranked. Renumber them from
+ * 0, and drop the other lines' marks. ${lines} is zeroed scratch space, one element per point. */
 static void keep_lines(struct chart_against *chart, size_t *lines)
 {
 	const size_t points = chart->results->count;

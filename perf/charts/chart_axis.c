@@ -80,8 +80,8 @@ static bool is_one_sided(const struct chart_against *chart)
 	return producers || consumers;
 }
 
-/* Set each mark's x from its worker count. Returns whether the counts have a natural order, as they
- * do if producers equal consumers, there is only a process count, or one role is constant. */
+/* Set each mark's x from its worker count. Returns whether the counts form a sequence, such as 1x1,
+ * 2x2, 4x4 or 1x1, 1x2, 1x4 (producers x consumers), or 1, 2, 4 processes. */
 static bool place_workers(const struct chart_against *chart)
 {
 	bool ordered = true, paired = true, alone = true;

@@ -5,17 +5,18 @@
 
 #include "chart_against.h"
 
-/* Choose the main chart's x axis: the swept factor that covers the most points. Prefer the worker
- * count if nothing is swept, or if it is some scenario's axis and has at least as many values. */
+/* Choose the main chart's x axis. Each scenario votes for its own best axis, with one vote per
+ * point. The worker count wins anyway if nothing varies, or if it gets a vote and has at least as
+ * many values as the winner. */
 enum factor chart_axis_main(const struct run_set *results);
 
 /* The x axis for the scenario ${scope}: the key that it varies most, or else ${main}. */
 enum factor chart_axis_of(const struct run_set *results, const struct run_set_scope *scope,
                           enum factor main);
 
-/* Return the x axes that get an extra chart file NAME-KEY: the scenarios' axes other than ${main}.
- * For compatibility with earlier releases, include ${main} if one of its scenarios has a fixed
- * worker count while another scenario varies that count. */
+/* Return the x axes that get an extra chart file, NAME-KEY: each scenario's own axis, unless it is
+ * ${main}. One exception keeps the files of earlier releases: if any scenario varies the worker
+ * count, the axes of the scenarios that do not are all included, even ${main}. */
 factor_set chart_axis_further(const struct run_set *results, enum factor main);
 
 /**

@@ -67,7 +67,7 @@ static void cut(const char *name, size_t bytes, size_t room, char text[POINT_NAM
 	snprintf(text, POINT_NAME_BYTES, "%.*s" GAP "%s", (int)head, name, name + tail);
 }
 
-/* Whether cut() gives no other scenario the same abbreviation, ${text}, as it gave ${name}. */
+/* Whether ${text}, the abbreviation of ${name}, differs from those of all other scenarios. */
 static bool is_unique(const struct run_set *results, const char *name, size_t bytes, size_t room,
                       const char *text)
 {

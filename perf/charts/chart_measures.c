@@ -102,8 +102,8 @@ static void write_items(struct chart_against *chart)
 		chart->marks[i].y[1] = chart->marks[i].y[2];
 	chart_page_time_ticks(chart->page, "y1", chart_against_range(chart, 0, 1), 1e6, false);
 	chart_page_time_ticks(chart->page, "y2", chart_against_range(chart, 0, 1), 1e6, false);
-	/* This chart may open the report for an open loop or a capacity sweep, but not for a rate
-	 * sweep, which the chart `load` shows. */
+	/* Let this chart come first in the report if arrivals have a set rate (open loop) or x is
+	 * the capacity. If x is the rate, leave that position to the chart `load`. */
 	chart->page->answers = chart->count > 1 && chart->axis != FACTOR_RATE &&
 	                       (chart_against_open(chart) > 0 || chart->axis == FACTOR_CAPACITY);
 	write_chart(chart, has_p50 ? "p50 item latency" : "mean item latency", 1e6,

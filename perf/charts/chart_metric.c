@@ -16,7 +16,8 @@ static double count_of(const struct run_set_point *point, const char *operation)
 struct spread chart_metric_throughput(const struct run_set *results,
                                       const struct run_set_point *point)
 {
-	/* Add the column to itself, because a delivered item is two operations: a put and a get. */
+	/* A delivered item is two operations, a put and a get. A metric is the sum of .column and
+	 * .more, so naming the column twice doubles it. */
 	const struct metric delivered = { .column = "items_per_second",
 		                          .more = "items_per_second" };
 	char ignored[RUN_SET_ERROR_BYTES];
@@ -124,8 +125,9 @@ static double cost_of(const struct run_set *results, const struct run_set_point 
 	return !isnan(cost) ? cost : point->count > 0 ? DBL_MAX : INFINITY;
 }
 
-/* Replace the cost in ${keys} of each of a scenario's ${members} with its display priority; see
- * chart_metric_rank(). Points without a successful run stay last. */
+/* On entry, ${keys} has cost_of() for each of a scenario's ${members}. Replace it with a display
+ * priority: 0 for the best point, 0.5 for the worst, 0.75 for each other engine's best, 1 for the
+ * second best, 1.5 for the second worst, and so on. Failed points stay at infinity. */
 static void rank_scenario(const struct run_set_point *points, size_t *members, size_t count,
                           double *keys)
 {

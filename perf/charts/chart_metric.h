@@ -11,9 +11,9 @@ struct spread chart_metric_throughput(const struct run_set *results,
 /* Whether every run achieved 95 % of the offered rate, with a steady backlog. */
 bool chart_metric_keeps_up(const struct run_set *results, const struct run_set_point *point);
 
-/* Choose the latency to plot; NULL without a histogram. An open loop uses the item latency or the
- * response time, because its gets mostly wait for arrivals. A closed loop uses the operation with
- * the highest p99. */
+/* Choose the latency to plot; NULL without a histogram. If arrivals have a set rate (open loop),
+ * the duration of a get is mostly idle waiting, so use the item latency or the response time.
+ * Otherwise use the operation with the highest p99. */
 const struct pooled_operation *chart_metric_latency(const struct run_set_point *point);
 
 /* Return ${quantile} of ${latency}, which may be NULL, computed as in the results table. An open

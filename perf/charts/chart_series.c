@@ -4,8 +4,9 @@
 #include <stdint.h>
 #include <stdlib.h>
 
-/* The factors that may vary within one series: the worker count, plus the item count and tied keys
- * (as in `consumers = @producers`) if they only follow other factors. */
+/* The factors that may vary along one line of a chart. The worker count always may. So may the item
+ * count and keys that copy another key (`consumers = @producers`), unless they are needed to
+ * distinguish the scenario's points. */
 static factor_set varying_within(const struct run_set_point *point)
 {
 	const factor_set tied = point->scope->swept & ~point->scope->listed & factor_rest(0);

@@ -15,7 +15,6 @@ struct option_uses {
 void ignored_options_note(struct option_uses *uses, const struct suite *suite,
                           const struct matrix *matrix);
 
-/* Warn about ${options} that none of the suites uses. */
 void ignored_options_warn(const struct campaign_options *options, const struct option_uses *uses);
 
 /* Warn about each of the ${count} KEY=VALUE ${overrides} that a later one replaces. */

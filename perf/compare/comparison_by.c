@@ -130,8 +130,9 @@ static void settings_free(struct settings *settings)
 	free(settings->points);
 }
 
-/* Whether ${point} cannot take ${other}'s value of ${key}, because the key does not apply or other
- * keys dictate it. To find out, assign the value and see whether matrix_settle() overrides it. */
+/* Whether ${point} is forced to differ from ${other} in ${key}, because the key does not apply to
+ * it or its other keys dictate the value. To find out, give a copy of ${point} the other value, and
+ * see whether matrix_settle(), which enforces those rules, changes it. */
 static bool settings_is_fixed(const struct settings *settings, const struct settings_point *point,
                               size_t key, const struct settings_point *other)
 {
@@ -143,15 +144,16 @@ static bool settings_is_fixed(const struct settings *settings, const struct sett
 	struct factors factors = point->factors;
 	keys_load(row, &factors, &own);
 	keys_load(row, &other->factors, &wanted);
-	/* An empty cell means that the key does not apply. Across scenarios it may also mean the
-	 * default value, so trust it there only if both values are equal. */
+	/* Within one scenario, an empty cell means that the key does not apply. Between scenarios
+	 * it may instead stand for the default, so accept it only if ${other} has that value. */
 	if (empty && (strcmp(point->point->scenario, other->point->scenario) == 0 ||
 	              keys_equal(row, &wanted, &own)))
 		return true;
 	keys_store(row, &wanted, &factors);
 	matrix_settle(&factors);
 	keys_load(row, &factors, &settled);
-	/* A worker-count column can have a value even if the workload ignores that key. */
+	/* The CSV file can have a worker count even for a workload that ignores that key. Treat
+	 * such a cell as empty. */
 	const bool derived = !settings->planned &&
 	                     point->factors.workload != other->factors.workload &&
 	                     !traits_apply(row, &point->factors);
@@ -265,8 +267,9 @@ static bool is_automatic(const struct settings *settings, const struct settings_
 	return row->or_auto && axis->value_count == 1 && axis->values->number == KEYS_AUTO;
 }
 
-/* Whether ${key} follows the compared key, as with `consumers = @producers`. Within a scenario,
- * resolved.ini records such ties; otherwise they are inferred from equal values. */
+/* Whether ${key} changes only because the compared key does, as with `consumers = @producers`.
+ * resolved.ini records this within a scenario. Otherwise assume it if the two keys are equal in
+ * both ${base} and ${new}. */
 static bool is_tied(const struct pairing *pairing, const struct settings_point *base,
                     const struct settings_point *new, size_t key)
 {
@@ -317,7 +320,7 @@ static size_t match(const struct pairing *pairing, const struct settings_point *
 	return guessed ? MATCH_GUESSED_TIE : MATCH_SCENARIO;
 }
 
-/* Whether ${key} varies among the points that share ${point}'s scenario and compared value. */
+/* Whether ${key} varies in ${point}'s scenario while the compared key stays as in ${point}. */
 static bool varies(const struct pairing *pairing, const struct settings_point *point, size_t key)
 {
 	for (size_t i = 0; i < pairing->count; i++) {
@@ -413,7 +416,7 @@ static int add_unmatched(struct pairing *pairing, const struct settings_point *n
 		for (size_t key = 0; key < settings->key_count; key++) {
 			if (key == pairing->axis || !differ(base, new, key))
 				continue;
-			differences++; /* independent keys get a much larger weight below */
+			differences++; /* a key that prevents the match adds much more below */
 			if (is_fixed(pairing, base, new, key) || is_tied(pairing, base, new, key))
 				continue;
 			append(names, sizeof(names), settings->keys[key].name);
@@ -449,9 +452,9 @@ static bool has_twin(const struct pairing *pairing, const struct settings_point 
 	return false;
 }
 
-/* Pair ${new} with its best matches, all of one scenario. There are several if a swept key applies
- * only to the reference, such as poll_interval with engine = monitor-poll. Without a match, ${new}
- * is reported as missing if one was ${expected}. */
+/* Pair ${new} with the best-matching points whose compared key is ${reference}, all from one
+ * scenario. Several can tie: engine = monitor has no poll_interval, so it matches monitor-poll at
+ * every interval. If there is no match although one is ${expected}, report that. */
 static int pair_point(struct pairing *pairing, const struct settings_point *new,
                       const char *reference, bool expected)
 {
@@ -485,8 +488,9 @@ static int pair_point(struct pairing *pairing, const struct settings_point *new,
 	return 0;
 }
 
-/* Pair each point with one that has the reference value ${chosen}. If that is "", use the first
- * value of the scenario's own sweep, else of the first sweep, else that of the first point. */
+/* Pair each point with a baseline point, whose compared key has the value ${chosen}. If ${chosen}
+ * is "", use the first value that the point's scenario lists. If that scenario does not vary the
+ * key, use the first scenario that does, or else the first point. */
 static int pair_all(struct pairing *pairing, const char *chosen)
 {
 	const struct settings_point *fallback = NULL;

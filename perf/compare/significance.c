@@ -12,11 +12,12 @@
  * or by falling into one histogram bucket. */
 static const double deviation_min = 0.05;
 
-/* Dropping the extreme runs hides some noise, so the trimmed test assumes at least 8 %. */
+/* The trimmed t test drops the extreme runs, which hides noise, so it assumes at least 8 %. */
 static const double trimmed_deviation_min = 0.08;
 
-/* Limits for the test that pools all points. It discounts 15 % of a change, because a machine's
- * speed can drift that much. It requires a 1.25-fold change, and 80 % of the points to agree. */
+/* Limits for the test for a change common to the whole suite. The change must be at least
+ * 1.25-fold, and 80 % of the points must move in its direction. It is divided by 1.15 before the
+ * test, because a machine's speed can drift that much by itself. */
 static const double suite_drift = 1.15, suite_factor_min = 1.25, suite_share_min = 0.8;
 static const double suite_deviation_min = 0.02;
 enum { SUITE_POINTS_MIN = 3 };
@@ -61,8 +62,10 @@ static double typical_deviation(const struct significance_row *rows, size_t coun
 	return statistics_median(scratch, found);
 }
 
-/* The probability that outliers explain ${row}'s change: that all runs of a side, or all but one,
- * stray from the median by half of that change. The outlier rate is estimated from all points. */
+/* The probability that ${row}'s change is only a streak of outliers. An outlier here is a run that
+ * is further from its median than half of that change. Count how common those are in all rows of
+ * this metric. Then compute the chance that all base runs or all new runs, except at most one, are
+ * outliers. */
 static double outlier_chance(const struct significance_row *rows, size_t count,
                              const struct significance_row *row)
 {
@@ -105,7 +108,8 @@ int significance_correct(const struct significance_row *rows, size_t count)
 			    statistics_shift_test(&evidence->shift, fmax(typical, deviation_min));
 			evidence->p_separated = fmin(1.0, p * (double)count);
 		}
-		/* A rate that fell to 0 has no logarithm, but is beyond any noise. */
+		/* The t test uses logarithms, so it cannot handle a rate that fell to 0. Such a
+		 * drop is certainly significant. */
 		if (evidence->separated && evidence->new_median == 0 &&
 		    metric->better == METRIC_MORE)
 			evidence->p_separated = 0;
@@ -129,8 +133,9 @@ struct suite_points {
 	double *scratch;
 };
 
-/* Estimate the change over all points. Noise may affect a whole round (the nth run of each point),
- * so each round gives only one sample: the median of the points' normalised values. */
+/* Estimate the change common to all points. A round is the nth run of every point. One disturbance
+ * can slow a whole round, so its runs are not independent. Reduce each round to one sample: divide
+ * each run by its point's typical value, and take the median. */
 static struct statistics_shift shift_of_rounds(const struct suite_points *suite)
 {
 	double levels[2][EVIDENCE_ROUNDS];
@@ -166,8 +171,7 @@ static void test_suite(const struct suite_points *suite, size_t metrics)
 	}
 }
 
-/* Fill ${suite} for the metric of row ${first}; leave it empty if an earlier row has that
- * metric. */
+/* Collect the points with the metric of row ${first}; none if an earlier row has that metric. */
 static void gather(const struct significance_row *rows, size_t count, size_t first,
                    struct suite_points *suite)
 {

@@ -1,7 +1,7 @@
-/* significance.h: computes the p-values of a comparison. The rank test assumes nothing about the
- * noise, but ignores the size of a change, so with few runs it cannot stay significant after the
- * multiple-testing correction. Three t tests decide those cases: on all runs, without the extreme
- * runs, and on all points pooled. Pure. */
+/* significance.h: computes the p-values of a comparison. The main test is a rank test, which
+ * assumes nothing about the noise. It sees only the order of the values, so with few runs even a
+ * huge change is not significant after the correction for multiple tests. Three t tests cover that
+ * case: on all runs, without the extreme runs, and on the whole suite. Pure. */
 #ifndef PERF_SIGNIFICANCE_H
 #define PERF_SIGNIFICANCE_H
 
@@ -32,8 +32,9 @@ int significance_correct(const struct significance_row *rows, size_t count);
 /* Test each metric for a change common to nearly all points, and set p_suite. Errors: ENOMEM. */
 int significance_pool(const struct significance_row *rows, size_t count);
 
-/* An outlier can stretch the confidence interval across the threshold. If only the tests that
- * ignore outliers are significant, recompute the interval without the extreme runs. */
+/* One outlier can widen the confidence interval until a real change no longer clearly exceeds
+ * ${rules}->threshold. If that is so, and a test that ignores outliers finds the change
+ * significant, recompute the interval without the extreme runs. */
 void significance_trim_interval(struct evidence *evidence, const struct verdict_rules *rules);
 
 /* Whether there are enough runs to reach significance ${alpha}, corrected for ${tests} tests. */

@@ -9,7 +9,7 @@ struct removal {
 	const struct factors *factors;
 	const char *endpoint;
 	bool unreached;    /* no worker had connected, so use a short timeout */
-	const char *trace; /* a worker's note on what to delete (engine_setup.trace), or "" */
+	const char *trace; /* a worker's engine_setup.trace, such as the server's ID, or "" */
 	bool orderly;      /* no worker was killed */
 	/* Describe the ${index}th buffer or set of monitors. Returns false after the last one. */
 	bool (*place)(const void *context, size_t index, char name[KEYS_TEXT_BYTES],

@@ -159,8 +159,9 @@ static int begin(struct sysv_monitor *monitor, int wanted)
 	return failure;
 }
 
-/* Release the lock and increment the semaphore ${made}. Also make begin()'s decrement of the
- * semaphore ${taken} permanent, so that the kernel no longer undoes it after a crash. */
+/* Release the lock and increment the semaphore ${made}. begin() decremented ${taken} with SEM_UNDO,
+ * which the kernel would revert when the process exits. To make that permanent, add 1 with SEM_UNDO
+ * and subtract 1 without it. */
 static int end(struct sysv_monitor *monitor, int taken, int made)
 {
 	return OPERATE(monitor->semaphores, UNDOABLE(taken, 1), CHANGE(taken, -1), CHANGE(made, 1),

@@ -66,8 +66,8 @@ int job_drain_await(struct torment *torment)
 		}
 		if (logged != before) {
 			active_ns = now_ns;
-			/* Once gets outnumber puts, jobs are being redelivered, perhaps for ever,
-			 * so stop extending the timeout. */
+			/* Progress restarts the timeout, unless gets (logged - puts) outnumber
+			 * puts: jobs are then being redelivered, perhaps for ever. */
 			logged_ns = logged <= 2 * puts ? now_ns : logged_ns;
 			torment->idle_ns = idle_ns;
 		}

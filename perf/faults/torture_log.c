@@ -9,7 +9,8 @@
 #include "sim/audit/item.h"
 #include "perf/worker/item_rows.h"
 
-/* The entry that the worker would have logged next. For a consumer, only the token is valid. */
+/* The entry that the worker would have logged next. A consumer's next item is unknown, so only the
+ * fencing token in its entry is valid. */
 static struct audit_entry next_entry(const struct window *window, size_t index)
 {
 	const struct window_worker *own = &window->own[index];
@@ -46,8 +47,9 @@ static int settle_ended(const struct window *window, size_t index)
 	                     confirmed ? AUDIT_CERTAIN : rounds_unconfirmed(window));
 }
 
-/* Account for a killed producer's last put. If the put was logged, record its scheduled time.
- * Otherwise it had no effect, so uncount its arrival, and the replacement worker repeats it. */
+/* Handle a producer that was killed during a put scheduled for due_ns. If the put is in the log,
+ * store that time with it. Otherwise the put had no effect: decrement the arrival counts, so that
+ * the replacement worker repeats it. */
 static void settle_due(const struct window *window, size_t index)
 {
 	struct window_worker *own = &window->own[index];
@@ -65,8 +67,8 @@ static void settle_due(const struct window *window, size_t index)
 	}
 }
 
-/* Record that a killed consumer's unfinished work ended no later than now. The end times of
- * unfinished items are stored as negative numbers, hence MAX(). */
+/* End a killed consumer's work now. An unfinished item holds its planned finish time, negated, so
+ * MAX() picks the earlier of that time and now. Finished items are positive and stay unchanged. */
 static void settle_work(const struct window *window, size_t index)
 {
 	const size_t count = window->own[index].log.count;

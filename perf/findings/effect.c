@@ -21,8 +21,7 @@ static bool belong_together(const struct comparison_row *row, const struct compa
 	       row->pair->base->scope == model->pair->base->scope;
 }
 
-/* Find the entry of ${effect}->means for ${row}'s value of the key; value_count if there is
- * none. */
+/* The index in ${effect}->means of ${row}'s value of the key; value_count if it is absent. */
 static size_t index_of(const struct effect *effect, const struct comparison_row *row)
 {
 	size_t index = 0;
@@ -35,7 +34,7 @@ static size_t index_of(const struct effect *effect, const struct comparison_row 
 /* Assume that runs vary by at least 5 %, because a few runs may agree closely by chance. */
 static const double deviation_min = 0.05;
 
-/* Ratios within this factor of each other count as alike, however precise they are. */
+/* Ratios within this factor of each other count as alike, even if they differ significantly. */
 static const double alike_factor = 1.25;
 
 /* Compare two samples on a log scale. Drop their extremes if those cause most of the variance. */
@@ -67,8 +66,8 @@ static bool has_value(const struct comparison_row *row, const struct comparison_
 	return mean == NULL || strcmp(row->pair->new_value, mean->pair->new_value) == 0;
 }
 
-/* Replace ${mean}, initially the first row of one key value, with the geometric mean of all rows of
- * that value. Averaging reveals an effect that is not significant in any single row. */
+/* One value of the key has a row for each setting of the other keys. Replace ${mean}, a copy of the
+ * first such row, with their geometric mean, which can be significant when no single row is. */
 static void average(const struct effect *effect, struct comparison_row *mean)
 {
 	const struct comparison *comparison = effect->comparison;
@@ -182,7 +181,8 @@ struct effect_range effect_summarise(const struct effect *effect, const struct c
 		range.lower_bounds |=
 		    row->spreads[0].ceiling.high > 0 || row->spreads[1].ceiling.high > 0;
 	}
-	/* Chance seldom moves one of n values by more than sqrt(2 ln n) standard errors. */
+	/* `chance` is the gap between the highest and lowest of n ratios that noise alone can
+	 * explain: each seldom strays by more than sqrt(2 ln n) standard errors. */
 	const double count = (double)range.count,
 	             chance = 2 * sqrt(2 * log(count)) * errors / count;
 	range.alike = range.count > 0 && !range.lower_bounds && isfinite(errors) &&
@@ -225,7 +225,8 @@ static struct evidence step_between(const struct comparison_row *from,
 	return step;
 }
 
-/* Whether ${to} improves on ${from} by at most ${factor}. Records a clear decline in ${plateau}. */
+/* Whether ${to} is not clearly better than ${from} by more than ${factor}. If it is clearly worse,
+ * and the worst so far, record that in ${plateau}. */
 static bool is_level(const struct comparison_row *from, const struct comparison_row *to,
                      double factor, struct effect_plateau *plateau)
 {
@@ -240,7 +241,7 @@ static bool is_level(const struct comparison_row *from, const struct comparison_
 	return !isnan(step.low) && !(better && (clear || size > log(factor * alike_factor)));
 }
 
-/* Whether gains stop at ${from}: no later value is much better, on average or at any setting. */
+/* Whether no key value after ${from} is much better, either on average or in any single row. */
 static bool is_plateau(const struct effect *effect, const struct comparison_row *from,
                        struct effect_plateau *plateau)
 {

@@ -9,8 +9,8 @@ struct effect {
 	const struct comparison *comparison;
 	const struct comparison_row **rows;
 	size_t count;
-	/* One row per value of the compared key, except the reference, in scenario order. If other
-	 * keys vary too, each repetition is the geometric mean over their settings. */
+	/* One row per value of the compared key, except the baseline value, in scenario order. If
+	 * other keys vary too, the row is the geometric mean over all their settings. */
 	struct comparison_row *means;
 	size_t value_count;
 	bool numeric; /* the key is a quantity or a work time */
@@ -49,9 +49,9 @@ struct effect_plateau {
 	double low, high; /* the range of plausible changes from the plateau to later values */
 };
 
-/* Find where gains level off: the first key value that beats the reference and that no later value
- * clearly beats. False if none precedes the last value, values are unordered, or runs are too
- * few. */
+/* Find where gains level off: the first key value that beats the baseline and that no later one
+ * clearly beats. Returns false if only the last value qualifies or none does, if the values do not
+ * ascend, or if there are too few runs. */
 bool effect_find_plateau(const struct effect *effect, struct effect_plateau *plateau);
 
 #endif

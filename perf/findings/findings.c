@@ -74,7 +74,8 @@ bool findings_leads(const struct findings *findings, size_t index)
 {
 	const enum finding_kind kind = findings->all[index].kind;
 	size_t first = 0;
-	/* Count figures from the first answer, so that both kinds share the LEADING_MAX limit. */
+	/* Only the first LEADING_MAX findings of a kind go above the tables. Figures share that
+	 * limit with answers, so count their position from the first answer. */
 	while (findings->all[first].kind < (kind == FINDING_FIGURE ? FINDING_ANSWER : kind))
 		first++;
 	return kind < FINDING_CAVEAT && index - first < LEADING_MAX;

@@ -63,8 +63,7 @@ void findings_of_estimate(struct findings *findings, const struct suite *suite,
 void findings_add(struct findings *findings, enum finding_kind kind, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
-/* The label of finding ${index}, such as "FAIL", or "". "PASS" is omitted if there is any
- * problem. */
+/* The label of finding ${index}, such as "FAIL", or "". Any problem suppresses "PASS". */
 const char *findings_label(const struct findings *findings, size_t index);
 
 /* Whether finding ${index} is printed above the tables. Long lists continue below them. */

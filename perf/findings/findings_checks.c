@@ -55,7 +55,7 @@ static size_t add_points(struct findings *findings, const struct check *checks, 
 		char text[FINDING_BYTES];
 		size_t found = 0;
 		double size = 0;
-		bool grave = false; /* at least 1.5 times worse, so PASS is ruled out */
+		bool grave = false; /* a change is over 1.5-fold at both ends of its interval */
 		for (; i < count && strcmp(checks[i].point, point) == 0; i++) {
 			if (!is_reported(&checks[i], verdict))
 				continue;

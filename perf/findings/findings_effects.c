@@ -230,7 +230,8 @@ static void add_effect(const struct effect *effect, void *context)
 	const struct effect_range all = effect_range(effect, NULL);
 	const struct pair *pair = all.highest->pair;
 	char text[FINDING_BYTES] = "";
-	/* Omit unclear timings under faults: such suites count lost jobs, and have few runs. */
+	/* With injected faults, omit an effect that has too few runs to be significant. Such suites
+	 * are meant to count lost jobs, not to measure speed. */
 	if (all.few_runs && all.clear == 0 &&
 	    run_set_column(&findings->results, pair->new, "faults_done").high > 0)
 		return;

@@ -51,7 +51,6 @@ struct check {
 
 void findings_add_checks(struct findings *findings, const struct check *checks, size_t count);
 
-/* Add the effects in a comparison of the values of one key. */
 void findings_add_effects_of(struct findings *findings, const struct comparison *comparison);
 
 #endif

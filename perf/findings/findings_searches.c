@@ -12,8 +12,9 @@
 #include "perf/scenario/trace_rules.h"
 #include "perf/search/search_text.h"
 
-/* Whether many closely spaced requests arrive (or finish, if ${at_finish}) in the same 10 ms of
- * each second. That reveals timestamps rounded to seconds, or assigned by a periodic log flush. */
+/* Whether many requests arrive (or finish, if ${at_finish}) at the same fraction of a second, to
+ * within 10 ms. That suggests timestamps that were rounded to seconds, or assigned by a periodic
+ * log flush. Only requests within 100 ms of the previous one count. */
 static bool crowds_in_seconds(const struct trace *trace, bool at_finish)
 {
 	enum { BINS = 200, BIN_NS = DMONITOR_NS_PER_S / BINS };
@@ -38,7 +39,8 @@ static int64_t rounding_ns(const struct trace *trace)
 		if (gap_ns > 0 && (min_gap_ns == 0 || gap_ns < min_gap_ns))
 			min_gap_ns = gap_ns;
 	}
-	/* If most timestamps repeat, use the smallest nonzero gap: clock ticks may be irregular. */
+	/* If most timestamps repeat, the log's clock ticks slowly, and not necessarily in round
+	 * units. Take the smallest nonzero gap as its tick. */
 	const int64_t step_ns = MAX(2 * ties > trace->count ? min_gap_ns : 0,
 	                            200 * close > trace->count ? trace->source.resolution_ns : 0);
 	return step_ns < DMONITOR_NS_PER_S / 4 &&
@@ -47,7 +49,8 @@ static int64_t rounding_ns(const struct trace *trace)
 	           : step_ns;
 }
 
-/* Warn if rounded timestamps change the estimate or, without an estimate, are very coarse. */
+/* Requests with the same rounded timestamp are replayed as a burst. Warn if spreading them out
+ * changes the search's estimated answer or, without an estimate, if the rounding is very coarse. */
 static void add_rounding(struct findings *findings, const struct suite *suite,
                          const struct point *point, const char *name)
 {
@@ -76,8 +79,9 @@ static void add_rounding(struct findings *findings, const struct suite *suite,
 	    other);
 }
 
-/* Whether the work times look rounded (many zeros, or varying whole seconds) so coarsely that
- * losing half a unit per row would hide more than 5 % of the work. */
+/* Whether the log's work durations are rounded too coarsely. Guess the rounding unit: the smallest
+ * nonzero duration if many are 0, or 1 s if they vary but are all whole seconds. Rounding down
+ * loses half a unit per row on average; return true if that exceeds 5 % of the total work. */
 static bool has_coarse_work(const struct trace *trace)
 {
 	int64_t min_ns = INT64_MAX;
@@ -130,8 +134,8 @@ static void add_log(struct findings *findings, const struct suite *suite, const 
 		             trace_name(&point->factors));
 }
 
-/* Return the length of the overload at the end of the measured window, or the whole window's length
- * if there is none. A short or small final burst does not count as an overload. */
+/* Return the length of the final stretch of the replay in which work arrives faster than it can be
+ * done. If there is none, or only a short or small burst, return the run's whole duration. */
 static int64_t final_span_ns(const struct factors *factors, int64_t limit_ns)
 {
 	const struct replay replay = replay_of(factors);

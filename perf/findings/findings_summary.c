@@ -131,8 +131,8 @@ void findings_add_summary(struct findings *findings)
 		add_range(findings, &metrics[i]);
 }
 
-/* Report the runs with the quality warning ${code}, as a minor detail if they are too few to move a
- * median. Skip oversubscription, for which the results table has a footnote. */
+/* Report the runs with the quality warning ${code}. It is a minor detail if it affects under a
+ * third of each point's runs. Skip CPU oversubscription, which has a footnote in the table. */
 static void add_suspects(struct findings *findings, enum quality_code code)
 {
 	const struct run_set *results = &findings->results;

@@ -45,7 +45,6 @@ static int expect(struct tube *tube, const char *word)
 	           : failure;
 }
 
-/* Send a stats command, and read the value of ${key} from its reply. */
 static int read_statistic(struct tube *tube, const char *command, const char *key, long *value)
 {
 	const char *body;

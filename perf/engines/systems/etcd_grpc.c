@@ -137,7 +137,6 @@ void etcd_grpc_close(struct etcd_grpc *grpc)
 	free(grpc);
 }
 
-/* Send the pending output of the HTTP/2 session. */
 static int flush(struct etcd_grpc *grpc)
 {
 	const uint8_t *bytes;
@@ -169,7 +168,6 @@ static int exchange(struct etcd_grpc *grpc)
 	           : ECONNABORTED;
 }
 
-/* Encode the JSON ${request} as a gRPC message, and append it to the output. */
 static int append_message(struct etcd_grpc *grpc, const char *request)
 {
 	if (grpc->sent_bytes == grpc->output.end)
@@ -223,8 +221,7 @@ static int call(struct etcd_grpc *grpc, const struct etcd_method *method, bool s
 	return grpc->stream > 0 ? 0 : ECONNABORTED;
 }
 
-/* Decode the next message into *${message}, which the caller frees; NULL if more input is
- * needed. */
+/* Decode the next message into *${message}, which the caller frees; NULL if it is incomplete. */
 static int take_message(struct etcd_grpc *grpc, cJSON **message)
 {
 	const unsigned char *bytes = grpc->input.bytes;

@@ -17,8 +17,7 @@ struct etcd_quota {
 void etcd_quota_init(struct etcd_quota *quota, const struct engine_setup *setup,
                      struct etcd_http *http);
 
-/* Call before each write request. Returns ENOTSUP, with ${error} set, if etcd is too full for
- * it. */
+/* Call before each write request. Returns ENOTSUP, with ${error} set, if etcd is too full. */
 int etcd_quota_spend(struct etcd_quota *quota, size_t request_bytes, char *error,
                      size_t error_bytes);
 

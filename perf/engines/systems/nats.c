@@ -1,16 +1,14 @@
-/*
- * nats.c: a bounded buffer as a stream of NATS JetStream: a work queue that deletes an item when
- * its consumer acknowledges it, and that refuses items beyond the capacity.
+/* nats.c: a bounded buffer as a stream of NATS JetStream: a work queue that deletes an item when
+ * its consumer acknowledges it, and that refuses items beyond the capacity. NATS does not announce
+ * free space, so a refused producer retries every poll_interval.
  *
- * NATS does not announce free space, so a refused producer retries every poll_interval.
- * A full stream could reject one item of a pipelined batch and accept the next, which would reorder
- * them. With batches the stream therefore has no limit, and a producer instead polls until its
- * items are within the capacity. The same holds in a run with faults, because a restarted server
- * can restore acknowledged items, which would fill the stream for good.
+ * In two cases the stream has no limit; a producer publishes first, and then polls until its items
+ * are within the capacity. With batches, a full stream could reject one item and accept the next,
+ * which would reorder them. With faults, a restarted server can restore items that were already
+ * acknowledged, and those would fill a limited stream for good.
  *
  * The engine speaks the text protocol itself. The official client hands each reply from one thread
- * to another, which takes longer than everything else.
- */
+ * to another, which takes longer than everything else. */
 #include "perf/engines/engines.h"
 
 #include <cjson/cJSON.h>
@@ -40,7 +38,8 @@ struct nats_message {
 	size_t size_bytes;
 };
 
-enum { REQUEST_BYTES = 1024 + KEYS_TEXT_BYTES, SPARE_REQUESTS = 512 /* for dead consumers */ };
+/* SPARE_REQUESTS is room on the server for the pending gets that killed consumers leave behind. */
+enum { REQUEST_BYTES = 1024 + KEYS_TEXT_BYTES, SPARE_REQUESTS = 512 };
 
 #define FULL "maximum messages exceeded" /* JetStream's error for a full stream */
 
@@ -74,7 +73,7 @@ struct nats_buffer {
 	char info[KEYS_TEXT_BYTES + 64];
 	int64_t published; /* the sequence number of this worker's last item */
 	int64_t delivered; /* the highest sequence number that is known to be delivered */
-	/* the buffer seemed full, so query `delivered` along with the next batch */
+	/* The buffer seemed full, so the next put also asks the server for `delivered`. */
 	bool near_full;
 	size_t reserved; /* the number of items in bodies and receipts */
 	char *bodies;    /* follows the receipts in the same allocation */
@@ -232,7 +231,8 @@ static int call_api(struct nats_buffer *buffer, const char *subject, const char 
 	return failure;
 }
 
-/* Call JetStream's API ${what}. EAGAIN: the stream or consumer exists already, or is absent. */
+/* Call the JetStream API ${what}. EAGAIN: the stream or consumer to create exists already, or the
+ * one to look up or delete does not exist. */
 static int manage(struct nats_buffer *buffer, const char *what, const char *request)
 {
 	enum { NO_CONSUMER = 10014, NAME_IN_USE = 10058, NO_STREAM = 10059, OVERLAP = 10065 };
@@ -265,9 +265,10 @@ static int await_consumer(struct nats_buffer *buffer)
 	return failure;
 }
 
-/* Create the stream and its JetStream consumer. Only the stream's creator adds the consumer: in
- * NATS 2.9, one added during the stream's creation never delivers. Each worker sends a unique
- * stream description, so that creation succeeds for exactly one worker. */
+/* Create the stream and its JetStream consumer (the server-side read position). In NATS 2.9, a
+ * consumer that is added while the stream is still being created never delivers. So one worker
+ * creates both, and the others wait. To elect it, each worker requests a different stream
+ * description: the server accepts only the first. */
 static int open_stream(struct nats_buffer *buffer, const struct factors *factors)
 {
 	char request[REQUEST_BYTES];

@@ -1,14 +1,14 @@
-/*
- * redis_batch.c: a buffer with batches or acknowledgements. The items are in a list or, with
+/* redis_batch.c: a buffer with batches or acknowledgements. The items are in a list or, with
  * acknowledgements, in a stream that has one consumer group. Every call is one pipeline.
  *
- * With batch = 1, the list of free slots bounds the buffer, as in redis.c. Larger batches would
- * double the server's work that way, and a consumer cannot know in advance how many slots to
- * return. A producer therefore appends its items at once and waits at its gate, a private list. A
- * script, which runs after every put and get, opens the gate when the items are within the
- * capacity. A stream does the same in a run with faults, where a get can time out in order to claim
- * the entries of failed consumers.
- */
+ * With batch = 1, a list of free slots bounds the buffer, as in redis.c: a put pops a slot and a
+ * get pushes one. For larger batches that would double the server's work. Also, a get is sent
+ * before the consumer knows how many items it will receive, and so how many slots to push. The same
+ * is true of a stream in a run with faults, where a get can time out with no item.
+ *
+ * In those cases a producer appends its items at once, and then blocks on a private list, its gate.
+ * A script runs after every put and get, and pushes to the gate once the producer's items are
+ * within the capacity. */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -20,7 +20,7 @@
 
 /* Lua script: wake the producers whose items now fit in the buffer. KEYS: the items; the waiting
  * puts, newest first. ARGV: the capacity; optionally a new put, "COUNT:GATE", where GATE is the
- * list on which its producer blocks. Avoid RPUSH: redis_link_messages() counts it as a request. */
+ * list on which its producer blocks. Avoid RPUSH: the benchmark counts it as a client request. */
 #define ADMIT(ready)                                                                               \
 	"if ARGV[2] then redis.call('LPUSH', KEYS[2], ARGV[2]) end "                               \
 	"local puts = redis.call('LRANGE', KEYS[2], 0, -1) "                                       \
@@ -33,22 +33,21 @@
 #define LIST_LENGTH "redis.call('LLEN', KEYS[1])"
 #define GROUP_LAG   "redis.call('XINFO', 'GROUPS', KEYS[1])[1][12]"
 
-/* Drop the entries before the oldest pending one, or else before the last delivered one. This is
- * cheaper than XDEL for each entry, and unlike MAXLEN it never drops an unacknowledged entry. */
+/* Lua script: drop the stream entries before the oldest unacknowledged one or, if there is none,
+ * before the last delivered one. XDEL per entry would be slower; MAXLEN could lose items. */
 #define TRIM                                                                                       \
 	"return redis.call('XTRIM', KEYS[1], 'MINID', '~', "                                       \
 	"redis.call('XPENDING', KEYS[1], 'all')[2] or "                                            \
 	"redis.call('XINFO', 'GROUPS', KEYS[1])[1][8])"
 
-/* Recompute the group's lag (undelivered entries), which Redis 7.0 loses when it reloads its
- * AOF. */
+/* Recompute the count of undelivered entries (lag), which Redis 7.0 loses on reloading its AOF. */
 #define RESTORE_LAG                                                                                \
 	"local last = redis.call('XINFO', 'GROUPS', KEYS[1])[1][8] "                               \
 	"return redis.call('XGROUP', 'SETID', KEYS[1], 'all', last, 'ENTRIESREAD', "               \
 	"redis.call('XINFO', 'STREAM', KEYS[1])[12] - "                                            \
 	"#redis.call('XRANGE', KEYS[1], '(' .. last, '+'))"
 
-enum { CLAIMS = 4 }; /* XAUTOCLAIM attempts per lease */
+enum { CLAIMS = 4 }; /* checks for dead consumers' entries (XAUTOCLAIM) per lease period */
 enum { TRIM_ITEMS = 1000, TRIM_BYTES = 1 << 20, WORDS_MAX = 3 + BOUNDED_BUFFER_BATCH_MAX };
 
 struct redis_batch {
@@ -57,7 +56,7 @@ struct redis_batch {
 	const struct factors *factors;
 	char client[32]; /* this worker's name in Redis; unique across restarts */
 	bool gated;
-	long long idle_ms;   /* the idle time after which a pending entry is claimed; 0: never */
+	long long idle_ms;   /* take over entries left unacknowledged for this long; 0: never */
 	int64_t claim_at_ns; /* the time of the next XAUTOCLAIM */
 	char admit[REDIS_LINK_SCRIPT_BYTES];
 	redisReply *fetched;        /* owns the items of the last get */

@@ -1,16 +1,14 @@
-/*
- * redis_lock.c: two locks that expire, so that clients recover from an owner's crash. redis-poll is
+/* redis_lock.c: two locks that expire, so that clients recover from an owner's crash. redis-poll is
  * the polling lock of the Redis manual. redis-lease adds the usual extensions: blocking waits,
  * fencing tokens and condition variables.
  *
- * redis-lease has a wake-up token: a list of one element, which waiters pop in FIFO order. A client
- * tries to lock when it has popped the token, or has waited so long that the owner may have
- * crashed. Only the lock decides ownership. Both commands are pipelined, because the server delays
- * the second while the first blocks, so an enter takes one round trip.
+ * In redis-lease, an unlock pushes one element, the wake-up token, to a list on which waiters block
+ * in FIFO order. Popping it does not grant the lock; it only tells the client to try. A crashed
+ * owner pushes nothing, so a client also tries after a timeout. The pop and the attempt are sent
+ * together, and Redis runs the attempt when the pop ends, so an enter takes one round trip.
  *
  * A condition's waiter increments a count and pops from the condition's list. A signal pushes one
- * element if the count is positive. The signal is lost if its receiver crashes.
- */
+ * element if the count is positive. The signal is lost if its receiver crashes. */
 #include "redis_connection.h"
 
 #include <errno.h>
@@ -21,7 +19,8 @@
 #include "monitor/base/clock.h"
 
 /* A worker loads each script once, and then calls it by its hash. A script returns 0 if the
- * caller's lock has expired. Scripts avoid the commands that are counted as client requests. */
+ * caller's lock has expired. The benchmark counts client requests from Redis's statistics for SET,
+ * RPUSH and others, so scripts use PSETEX and LPUSH to stay out of that count. */
 static const char *const scripts[REDIS_SCRIPTS] = {
 	/* KEYS: the lock, the last fencing token. ARGV: the owner's value, the lease. Returns the
 	   new token or, if the lock is held, its remaining lease as a negative number. */
@@ -39,7 +38,8 @@ static const char *const scripts[REDIS_SCRIPTS] = {
 	                  "if redis.call('LLEN', KEYS[2]) == 0 then "
 	                  "redis.call('LPUSH', KEYS[2], 1) end return 1",
 	/* Unlock, and register as a waiter. KEYS: as for REDIS_RELEASE, then the waiter counts and
-	 * the condition. If the lock has expired, wake the caller through the list ARGV[1]. */
+	 * the condition. The caller has already pipelined a BLPOP on the condition and on a list
+	 * named ARGV[1]. If its lock has expired, push to that list to end the wait. */
 	[REDIS_WAIT] =
 	    "if redis.call('GET', KEYS[1]) ~= ARGV[1] then "
 	    "redis.call('LPUSH', ARGV[1], 1) redis.call('EXPIRE', ARGV[1], 60) return 0 end "
@@ -98,8 +98,8 @@ int redis_poll_exit(void *connection, size_t monitor)
 	return failure == 0 && released == 0 ? ESTALE : failure;
 }
 
-/* Buffer the commands that acquire ${lock}: wait up to ${timeout_ms} for the wake-up token, then
- * try to lock even without it, because the owner may have crashed. */
+/* Buffer the commands that acquire ${lock}. First wait for the list element that an unlock pushes.
+ * A crashed owner never pushes it, so try to lock after ${timeout_ms} in any case. */
 static void append_enter(struct redis_connection *redis, const struct redis_place *lock,
                          int64_t timeout_ms)
 {

@@ -14,8 +14,7 @@ struct refusal {
 int refusal_explain(const struct engine_setup *setup, const struct refusal *table,
                     const char *reply);
 
-/* Return ${failure}. If it is nonzero and ${setup}->error is empty, write a generic message
- * there. */
+/* Return ${failure}. If it is nonzero, fill an empty ${setup}->error with a generic message. */
 int refusal_default(const struct engine_setup *setup, const char *system, int failure);
 
 #endif

@@ -62,7 +62,6 @@ void text_link_set_timeout(struct text_link *link, long seconds)
 	setsockopt(link->socket, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof(timeout));
 }
 
-/* Wait until the input has at least ${size_bytes}. */
 static int await_bytes(struct text_link *link, size_t size_bytes)
 {
 	struct dmonitor_bytes *in = &link->in;
