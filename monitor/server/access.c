@@ -23,8 +23,9 @@ static bool may_evict(const struct key_client *client, const char *id,
 	       !dmonitor_core_uses(core, id, prevents_eviction, &client);
 }
 
-/* Whether ${event} is a CHECK_AWAKENED from a non-owner, which needs no permission. A refusal would
- * make the library assume that it holds the monitor; the core replies not_waiting instead. */
+/* Whether ${event} polls for the end of a WAIT, from a client that does not hold the monitor. This
+ * needs no permission, so that the core can reply not_waiting. After a permission error, the client
+ * library would wrongly assume that it holds the monitor again. */
 static bool ends_revoked_wait(const struct dmonitor_event *event, const struct dmonitor_core *core)
 {
 	return event->request->action == DMONITOR_ACTION_CHECK_AWAKENED &&
@@ -149,8 +150,8 @@ void access_trim(const struct keys *keys, const char *key, const struct dmonitor
 	const struct key_client *client;
 	size_t kept = 0;
 
-	/* Report that a monitor has the same name as the queue only if the client may use that
-	 * monitor, because the library will try to inspect it. */
+	/* reply->namesake tells a client that a monitor has the same name as the queue it opens.
+	 * The client then reads that monitor, so clear the flag if it has no permission to. */
 	if (reply->namesake && request != NULL && request->action == DMONITOR_ACTION_OPEN)
 		reply->namesake = access_may(keys, key, KEY_USE, request->queue.name);
 	if ((list == NULL && queues == NULL) || !dmonitor_keys_concern(keys, key))

@@ -64,8 +64,8 @@ static void warn_of_key_file(const struct server_keys *keys)
 		             keys->path);
 }
 
-/* Whether the key file's ${line} looks like a truncated copy of its previous version, ${before}: it
- * has lost its permission list, or ends within a pattern. Either could grant more access. */
+/* Whether the key file's ${line} looks like a cut-off copy of its previous version, ${before}. That
+ * could grant more access: "use=a*b" becomes "use=a*", or the line loses all its restrictions. */
 static bool looks_truncated(const struct key_client *line, const struct key_client *before)
 {
 	for (int i = 0; i < KEY_RIGHTS && line->is_limited; i++) {
@@ -111,8 +111,7 @@ static void reload_key_file(struct server_keys *keys, struct dmonitor_transport 
 		dmonitor_keys_fini(&read);
 		return;
 	}
-	/* libzmq keeps the secret key that it had at bind time; rebinding would drop all
-	 * clients. */
+	/* A new secret key needs a new bind in libzmq, which would disconnect all clients. */
 	if (keys->listening && keys->encrypts && strcmp(read.secret, before.secret) != 0)
 		server_print(
 		    LOG_WARNS,
@@ -121,7 +120,7 @@ static void reload_key_file(struct server_keys *keys, struct dmonitor_transport 
 		    keys->path);
 	if (keys->listening)
 		memcpy(read.secret, before.secret, sizeof(read.secret));
-	/* Removing the last user must not open the ipc endpoints to everyone. */
+	/* A key file with no user or group opens ipc to all; a reload must not cause that. */
 	read.names_users = read.names_users || before.names_users;
 	keys->list = read;
 	dmonitor_transport_set_keys(transport, &keys->list);
@@ -202,7 +201,7 @@ static int note_endpoint(struct server_keys *keys, char *text)
 		                   "%s: this endpoint does not support \"%s\"; ipc:// and "
 		                   "curve+tcp:// take ?keys=FILE, and certificates need tls+tcp://",
 		                   text, option);
-	/* A plain endpoint needs no key file unless it had a ?keys= suffix, even an empty one. */
+	/* An unchanged length means no ?keys= suffix; a plain endpoint then needs no key file. */
 	if (!encrypted && strlen(text) == length)
 		return 0;
 	if (path == NULL || (keys->path != NULL && strcmp(path, keys->path) != 0))
@@ -326,7 +325,7 @@ void server_keys_close(struct server_keys *keys)
 	dmonitor_keys_fini(&keys->list);
 }
 
-/* Report whether a server that authenticates clients would leave ${bound} open to remote ones. */
+/* Print an error and return true if remote clients could bypass authentication via ${bound}. */
 static bool is_left_open(const struct server_keys *keys, const struct server_options *options,
                          const char *bound)
 {
@@ -407,7 +406,7 @@ int endpoints_check(const struct server_options *options, const struct server_ke
 			result = endpoint.host[0] == '\0'
 			             ? try_ipc(&endpoint)
 			             : try_tcp(&endpoint, text, bound, sizeof(bound));
-		/* Only warn: a floating IP address, for example, may arrive at the takeover. */
+		/* Only warn: the address (a floating IP, say) may be usable by the takeover. */
 		if (result == EADDRNOTAVAIL || result == ENODEV ||
 		    (result == EADDRINUSE && journal_place_is_shared(options->journal_path)))
 			server_print(LOG_WARNS,

@@ -8,14 +8,15 @@
 /* The interval between calls of grace_sample(). A gap of twice this means the server stalled. */
 #define SAMPLE_NS (50 * MS)
 
-/* Server delays extend the grace period only once they total this; a normal restart has less. */
+/* Ignore delays caused by the server until they add up to this; a normal restart causes less. */
 #define MIN_DELAY_NS (250 * MS)
 
 /* The maximum extension while no client reconnects. Without this limit, a flood of unrelated
  * connections could keep extending the grace period. */
 #define NO_PROGRESS_NS (6000 * MS)
 
-/* The minimum grace period after a suspension: twice the library's longest reconnect backoff. */
+/* The minimum grace period after a suspension, in which the server could not confirm that it is the
+ * leader. It is twice the longest pause between a client's attempts to reconnect. */
 #define RESUMED_NS (3000 * MS)
 
 /* The total extension is limited to this or to outage_ns, whichever is longer. */

@@ -23,7 +23,7 @@ struct grace {
 enum grace_change {
 	GRACE_UNCHANGED,
 	GRACE_EXTENDED, /* end_ns has moved */
-	GRACE_STALLED   /* end_ns has moved because the server stalled; leases restart too */
+	GRACE_STALLED   /* as above, but due to a server stall: the clients' leases restart too */
 };
 
 /* Begin the grace period of a server that has started at ${now_ns}. */

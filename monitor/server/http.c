@@ -12,7 +12,7 @@
 
 #include "monitor/base/clock.h"
 
-/* The limit on live connections. It leaves room for 12 that are shut down but not yet closed. */
+/* The limit on live connections. 12 more may be shut down and waiting to be closed. */
 enum { SLOTS = HTTP_CONNECTIONS - 12 };
 enum { IDLE_S = 10 };
 
@@ -116,8 +116,7 @@ struct http *http_new(int descriptor, const struct http_pages *pages)
 		close(descriptor);
 		return NULL;
 	}
-	/* Accept a connection only when it has data, so that it takes no slot before its
-	 * request. */
+	/* Accept only connections that have sent data, so that silent ones displace no others. */
 	setsockopt(descriptor, IPPROTO_TCP, TCP_DEFER_ACCEPT, &defer_s, sizeof(defer_s));
 	http->pages = *pages;
 	http->daemon = MHD_start_daemon(

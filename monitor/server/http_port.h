@@ -18,7 +18,6 @@ struct http_port {
 	int claim; /* the socket that is bound to claim_name, or -1 */
 };
 
-/* Whether ${address} has the form HOST:PORT. */
 bool http_port_is_valid(const char *address);
 
 /* Returns 0, or an error that has been reported. */

@@ -38,7 +38,6 @@ static void report(struct metrics_file *file, int error)
 	file->error = error;
 }
 
-/* Returns a descriptor, or -1 with errno. */
 static int create_temporary(const char *path, char name[PATH_MAX])
 {
 	if (snprintf(name, PATH_MAX, "%s.XXXXXX", path) < PATH_MAX)
@@ -48,8 +47,9 @@ static int create_temporary(const char *path, char name[PATH_MAX])
 }
 
 /* Return 0 if ${path} may be replaced, EBUSY if a running server wrote it, or EEXIST if it is not a
- * metrics file. A file that is not world-readable is opened only if ${at_start}: it could be our
- * journal, and closing any descriptor of the journal would drop SQLite's locks. */
+ * metrics file. Metrics files are world-readable. Any other file could be our journal, and opening
+ * and closing that would drop SQLite's locks. So such a file is opened only ${at_start}, before
+ * SQLite has opened the journal. */
 static int check_existing(const char *path, bool at_start)
 {
 	static const char head[] = "# HELP ";

@@ -24,16 +24,17 @@ static struct output {
 	atomic_bool running;
 	_Atomic int64_t dropped, unreported;
 	atomic_size_t used_bytes;
-	int64_t charged_ns; /* accept_lines() may wait for 1/WAIT_DIVISOR of the time since this */
+	int64_t charged_ns; /* accept_lines()'s wait budget is (now - this) / WAIT_DIVISOR */
 	char bytes[BUFFER_BYTES], line[LINE_BYTES];
 } outputs[2], *const errors = &outputs[1];
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER; /* for changes to the buffers */
 static bool has_blocked_thread;
 
-/* The stream's write callback: buffer ${text}, or drop it if it does not fit. Wait for the writer
- * thread if the buffer was empty, so that an event is logged before clients see it, or if a burst
- * has just half filled the buffer. Waits are limited to WAIT_NS each, and to a budget of
- * 1/WAIT_DIVISOR of the elapsed time; the budget's last WAIT_NS are reserved for bursts. */
+/* The stream's write callback: buffer ${text}, or drop it if it does not fit. Then wait up to
+ * WAIT_NS for the writer thread to empty the buffer, in two cases. (1) The buffer was empty:
+ * waiting gets an event logged before clients see it. (2) A burst has just half filled the buffer:
+ * waiting avoids dropping lines. So that slow output cannot stall the server, all waits share a
+ * budget of 1/WAIT_DIVISOR of the elapsed time. Case 1 leaves WAIT_NS of it for case 2. */
 static ssize_t accept_lines(void *context, const char *text, size_t size_bytes)
 {
 	struct output *output = context;

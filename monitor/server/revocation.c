@@ -30,8 +30,9 @@ static bool is_permitted(const struct keys *keys, const char *key,
 	       (claim->is_put && access_may(keys, key, KEY_PUT, claim->monitor_name));
 }
 
-/* Pass a REVOKE event to the core. Unless ${claim} is still pending, the event applies only to the
- * monitor, so that a permitted PUT on a queue of the same name continues. */
+/* Pass a REVOKE event to the core. If ${claim} is still waiting, the event also cancels the
+ * client's request on a queue of the same name. Otherwise that request continues, because it may be
+ * a PUT that is still permitted. */
 static int send_revoke(const struct revocation *revocation, const struct dmonitor_claim *claim,
                        const char *monitor_name, bool release)
 {
@@ -44,7 +45,8 @@ static int send_revoke(const struct revocation *revocation, const struct dmonito
 	return revocation->step(revocation->context, &event);
 }
 
-/* Phase 1: cancel ${claim} if it is still waiting, so that phase 2 cannot grant it a monitor. */
+/* Cancel ${claim} if it is still waiting. Call this for all forbidden claims before release(), or a
+ * released monitor could be granted to another client that has lost its permission. */
 static int dequeue(const struct revocation *revocation, const struct dmonitor_claim *claim)
 {
 	server_log(LOG_WARNS, "%s no longer has permission to use %s", claim->process_id,
@@ -54,8 +56,8 @@ static int dequeue(const struct revocation *revocation, const struct dmonitor_cl
 	           : 0;
 }
 
-/* Phase 2: take back a monitor that is lent, or whose grant is undelivered. If the session is in a
- * WAIT, close the session, because a WAIT cannot otherwise return without the monitor. */
+/* Take back a monitor that the client has cached (LENT), or whose grant it has not yet received. A
+ * WAIT must return with the monitor held, so it can be stopped only by closing the session. */
 static int release(const struct revocation *revocation, const struct dmonitor_claim *claim)
 {
 	if (claim->session_waits)
@@ -90,7 +92,8 @@ static void check_connection(void *context, uint64_t peer, const char *key)
 	const struct revocation *revocation = search->revocation;
 	const struct dmonitor_request *deferred = dmonitor_core_deferred(revocation->core, peer);
 
-	/* Disconnect if a deferred request is now forbidden: the core would run it unchecked. */
+	/* The core defers a request while its client ID is in use, and later runs it without a
+	 * permission check. So disconnect the client if such a request is now forbidden. */
 	if (deferred != NULL && deferred->monitor_name != NULL &&
 	    !access_may(revocation->keys, key, KEY_USE, deferred->monitor_name))
 		dmonitor_transport_drop(revocation->transport, peer);
@@ -149,8 +152,7 @@ void revocation_after_message(const struct revocation *revocation, const char *k
 		check_connection(&search, event->peer, key);
 		revoke_found(&search);
 	}
-	/* A client assumes that it has exited even if its EXIT is refused, so release the
-	 * monitor. */
+	/* A client treats even a refused EXIT as done, so release its monitor anyway. */
 	if (request->action == DMONITOR_ACTION_EXIT && request->error == DMONITOR_CODE_FORBIDDEN &&
 	    dmonitor_core_is_latest(revocation->core, event) &&
 	    dmonitor_core_claim_of(revocation->core, event, &claim) &&

@@ -22,8 +22,8 @@ struct revocation {
 void revocation_after_reload(const struct revocation *revocation);
 
 /* Call these before and after the core handles the message ${event} from the client with ${key}.
- * They check clients that were disconnected during a reload or a restart, and owners that exit. If
- * revocation_before_message() returns ENOMEM, the message must not be served. */
+ * They catch clients that were disconnected when the permissions changed, and release the monitor
+ * after a forbidden EXIT. If the first returns ENOMEM, do not serve the message. */
 int revocation_before_message(struct revocation *revocation, const char *key,
                               const struct dmonitor_event *event);
 void revocation_after_message(const struct revocation *revocation, const char *key,

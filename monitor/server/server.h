@@ -17,9 +17,9 @@ struct server {
 	struct server_state *state; /* the file that reserves fencing tokens, or NULL */
 	bool tokens_exhausted;      /* the state file cannot reserve tokens; the server must exit */
 	struct recorder *recorder;  /* NULL: nothing is recorded */
-	int64_t retry_ns;           /* when to retry a tick that ran out of memory; 0: never */
+	int64_t retry_ns;           /* when to rerun the core's timers after ENOMEM; 0: never */
 	struct journal *journal;    /* NULL: the state is not persistent */
-	int64_t ahead_ns;           /* core time minus our clock, after a takeover through etcd */
+	int64_t ahead_ns; /* added to our clock, so that time continues from the last leader's */
 	struct grace grace;
 	struct server_keys keys;
 	struct revocation revocation;

@@ -17,7 +17,7 @@
 #include "monitor/wire/parts.h"
 #include "view.h"
 
-/* The delay before a tick that ran out of memory is retried. */
+/* The delay before the core's timers run again after they ran out of memory. */
 #define RETRY_NS (10 * DMONITOR_NS_PER_MS)
 
 /* Whether ${reply} is an error that its client caused. LIMIT is not: others may have caused it. */
@@ -74,7 +74,7 @@ static int step_with(struct server *server, struct dmonitor_event *event,
 	if (event->now_ns == 0)
 		event->now_ns = core_now_ns(server);
 	result = dmonitor_core_step(server->core, event, &server->outbox);
-	/* No reply may carry a token that the state file has not reserved. */
+	/* Reserve fencing tokens on disk before sending them, so that a restart repeats none. */
 	if (server->state != NULL &&
 	    server_state_cover(server->state, dmonitor_core_token(server->core), sentence) != 0) {
 		server->tokens_exhausted = true;
@@ -82,7 +82,7 @@ static int step_with(struct server *server, struct dmonitor_event *event,
 	}
 	/* Record before sending, so that the record has every reply that a client has seen. */
 	recorder_note(server->recorder, event, envelope, result, &server->outbox);
-	/* Filter listings by permission only after recording: a replay knows no permissions. */
+	/* Hide what the client may not see only now: a replay of the record hides nothing. */
 	for (size_t i = 0; i < server->outbox.count && server->sender_key != NULL; i++)
 		access_trim(&server->keys.list, server->sender_key, event->request,
 		            &server->outbox.deliveries[i].reply);
@@ -97,8 +97,8 @@ int server_step(void *server, struct dmonitor_event *event)
 	return step_with(server, event, NULL);
 }
 
-/* Return a hash of the sender's key if its client ID must be tied to that key, or else 0. This
- * applies to TLS sessions, and to polling clients, which have no session secret. */
+/* Return a hash of the sender's key, with which the core stops other keys from acting as this
+ * client; or 0. It is used for TLS sessions, and for polling clients (they have no secret). */
 static uint64_t principal_of(const struct server *server, const struct dmonitor_arrival *arrival)
 {
 	const bool matters = arrival->request.action == DMONITOR_ACTION_HELLO
@@ -226,7 +226,7 @@ int server_serve(struct server *server)
 	if (dmonitor_core_disconnected(server->core) == 0) /* no session was restored */
 		server->grace.due_ns = INT64_MAX;
 	for (;;) {
-		/* On failure (out of memory), the request is lost, but timers must still run. */
+		/* If receiving fails (ENOMEM), the request is lost, but timers must still run. */
 		if (dmonitor_transport_next(server->transport, next_wakeup_ns(server), &arrival) !=
 		    0)
 			arrival.kind = DMONITOR_ARRIVAL_NONE;

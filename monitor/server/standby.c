@@ -53,7 +53,8 @@ static int check_record(const struct server *server, const char *path, char *sen
 	return access(path, W_OK) == 0 ? 0 : check_writable("record file", path, "", sentence);
 }
 
-/* Test-load the journal if the limits on variables were changed; no other limit can reject it. */
+/* Check that the journal fits this standby's limits, by loading it into a scratch core. Only the
+ * limits on variables can make loading fail, so skip this if they have their defaults. */
 static int check_limits(struct server *server, const struct server_options *options, char *sentence)
 {
 	const struct dmonitor_limits *limits = &options->core.limits;
@@ -109,7 +110,7 @@ static bool take_hangup(void)
 	return sigtimedwait(&hangup, NULL, &now) == SIGHUP;
 }
 
-/* Begin the takeover. Reload the keys, in case only the old server was told of a revocation. */
+/* Begin the takeover. Reload the key file: its last change may have reached only the old server. */
 static void take_over(struct server *server)
 {
 	server->health.role = SERVER_STARTING;
@@ -123,8 +124,7 @@ int standby_await_takeover(struct server *server, const struct server_options *o
 	bool ready = false;
 	int result;
 
-	/* Extend the start timeout now for a journal file: acquiring it may recover or convert
-	 * it. */
+	/* Extend systemd's start timeout: opening a journal file may recover or convert it. */
 	if (!journal_is_shared(server->journal))
 		server_log_notify(LOADING);
 	result = journal_acquire(server->journal, sentence);

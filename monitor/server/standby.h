@@ -1,4 +1,4 @@
-/* standby.h: a server that waits for the journal. */
+/* standby.h: waits until the active server releases the journal, and then takes over. */
 #ifndef DMONITOR_STANDBY_H
 #define DMONITOR_STANDBY_H
 

@@ -114,7 +114,7 @@ static bool page_is_stale(void *context, const char *path, int64_t arrival_ns)
 {
 	struct telemetry *telemetry = context;
 
-	/* Wait, or a request sent right after "listening" is printed could still see "starting". */
+	/* Delay the reply: the server prints "listening" just before its role becomes active. */
 	if (telemetry->health->role == SERVER_STARTING)
 		return true;
 	if (strcmp(path, "/metrics") != 0)
@@ -161,7 +161,7 @@ static void *run_http(void *context)
 
 	while (sleep_until(telemetry, due_ns)) {
 		due_ns = dmonitor_clock_now_ns() + PERIOD_NS;
-		/* judge() also updates excused_ns, so it must run in every period. */
+		/* Call judge() even without requests: it notes when the main loop may block. */
 		http_port_update(&telemetry->port, judge(telemetry).role == SERVER_ACTIVE);
 		if (telemetry->port.http != NULL)
 			http_serve(telemetry->port.http, due_ns, telemetry->stop);
@@ -236,7 +236,8 @@ int telemetry_open(const struct server_options *options, const struct server_hea
 		result = start_thread(made, run_http);
 	if (result == 0 && options->metrics_path != NULL) {
 		result = start_thread(made, run_file);
-		/* Wait for the thread to check the metrics file before the journal is opened. */
+		/* Let the thread inspect the metrics file before the journal is opened. If both are
+		 * the same file by mistake, closing it later would drop SQLite's locks. */
 		for (int i = 0; i < FILE_CHECK_MS && result == 0 && !made->file_checked; i++)
 			poll(NULL, 0, 1);
 	}

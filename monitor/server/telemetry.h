@@ -33,7 +33,6 @@ void telemetry_update(struct telemetry *telemetry, const struct dmonitor_core *c
 
 void telemetry_note_commit(struct telemetry *telemetry, int64_t duration_ns);
 
-/* Print the current metrics in the Prometheus text format. */
 void telemetry_print(struct telemetry *telemetry, const struct dmonitor_core *core,
                      int64_t core_now_ns, FILE *file);
 

@@ -24,7 +24,8 @@ enum { ROUND, COMPLETED, BROKEN, ROUND_LENGTH };
 struct dmonitor_barrier {
 	struct slots slots;
 	uint64_t parties;
-	uint64_t unconfirmed; /* the round of a wait that ended with ECONNABORTED; otherwise 0 */
+	/* If the last wait failed with ECONNABORTED, its round, which may have completed; or 0. */
+	uint64_t unconfirmed;
 };
 
 static int get_round(const dmonitor_barrier *barrier, uint64_t *round)
@@ -80,7 +81,6 @@ static int remove_failed(const dmonitor_barrier *barrier)
 	return error;
 }
 
-/* Wait until the round ${number} is over, or the barrier is broken. */
 static int await(const dmonitor_barrier *barrier, uint64_t number, uint64_t position,
                  int64_t deadline_ns)
 {
@@ -137,8 +137,8 @@ static int arrive_and_wait(dmonitor_barrier *barrier, int64_t deadline_ns, uint6
 	return error;
 }
 
-/* Whether the party in the first used slot has failed. This cheaply detects a barrier whose parties
- * were all killed, and whose name is now used again. */
+/* Whether the party in the first used slot has failed. A joining party uses this as a cheap hint
+ * that the barrier is left over from a group of processes that were all killed. */
 static bool first_party_failed(const dmonitor_barrier *barrier)
 {
 	uint64_t slot[LENGTH], count;

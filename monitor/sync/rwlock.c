@@ -7,15 +7,16 @@
  * live readers and for no failed one, while later clients queue behind it.
  *
  * The variable "readers" holds the highest number that may have a reader, and whether the next
- * holder must be notified that a writer died. It keeps the monitor on the server, so a handle that
- * closes removes it if the lock is idle. It exists whenever the lock is held: a client of 0.2.0
- * that has to create it overlooks that a writer died.
+ * holder must be notified that a writer died. The server never frees a monitor that has variables,
+ * so closing an idle lock removes "readers". It must exist while the lock is held, because a 0.2.0
+ * client that finds it missing does not check whether a writer died.
  *
- * NAME/NUMBER is also the shared monitor of the lock of that name, here called a sublock. The names
- * cannot change, because released programs rely on them. A reader therefore skips a number that is
- * busy or has "readers". A writer may skip a number only if no reader holds it, and a reader of an
- * older release can hold any number. So a sublock's writer stores its fencing token in the variable
- * "writer": while that token is current, the owner is not a reader.
+ * Names can collide: the monitor "a/1" serves reader 1 of the lock "a", but is also the shared
+ * monitor of a lock named "a/1", here called a sublock. Released programs rely on these names. So a
+ * reader of "a" skips a monitor that is busy or has "readers". A writer of "a" cannot do the same,
+ * because readers of older releases may hold such a monitor. Instead, the writer of "a/1" stores
+ * its fencing token in the variable "writer". If that is the current owner's token, the owner is
+ * not a reader, and the writer of "a" need not wait for it.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -29,7 +30,7 @@
 /* The fields of the variable "readers". */
 enum { COUNT, WRITER_DIED, LENGTH };
 
-/* How long a query waits for its reply after the deadline. */
+/* How long past the caller's deadline check_sublock_writer() waits for the server's reply. */
 enum { QUERY_GRACE_MS = 250 };
 
 enum use { NONE, READING, WRITING };
@@ -58,8 +59,10 @@ struct dmonitor_rwlock {
 	struct attempt attempt;
 };
 
-/* When write-locking a sublock, store the fencing token in "writer"; return true if this call did.
- * Skip this when re-entering a locally cached (lent) monitor, which must send no message. */
+/* A lock named "a/1" shares its monitor with reader 1 of the lock "a". When write-locking such a
+ * lock, store our fencing token in "writer", so that writers of "a" do not wait for us as a reader.
+ * Skip this when re-entering a monitor that is cached in the client, which must send no message.
+ * Returns true if this call stored the token. */
 static bool mark(dmonitor_rwlock *lock)
 {
 	if (!lock->is_sublock || lock->attempt.use != WRITING || lock->marked)
@@ -78,8 +81,8 @@ static void unmark(dmonitor_rwlock *lock)
 	lock->marked = false;
 }
 
-/* Read the variable "readers", and create it on the server if it is missing. Prefer
- * dmonitor_write_now() to shared_commit(), during which other clients can overtake the caller. */
+/* Read the variable "readers", and create it on the server if it is missing. shared_commit() is
+ * only a fallback: it briefly releases the monitor, so other clients can overtake the caller. */
 static int get_readers(dmonitor_rwlock *lock, uint64_t *readers)
 {
 	const struct shared *shared = &lock->shared;
@@ -112,7 +115,8 @@ static bool is_sublock(dmonitor *monitor)
 	return dmonitor_get(monitor, "readers", &value, &size_bytes) == 0;
 }
 
-/* Exit the monitor NAME/NUMBER. If it is a sublock, keep its abandoned flag for its next holder. */
+/* Exit the monitor NAME/NUMBER. If another lock has that name, keep the monitor's abandoned flag,
+ * so that the next holder of that lock still learns that its writer crashed. */
 static int exit_numbered(dmonitor_rwlock *lock, dmonitor *monitor)
 {
 	const bool sublock = is_sublock(monitor),
@@ -124,7 +128,8 @@ static int exit_numbered(dmonitor_rwlock *lock, dmonitor *monitor)
 	return error;
 }
 
-/* 0 if a sublock's writer holds ${monitor}, and EBUSY if a reader may hold it. */
+/* Find out who holds the busy ${monitor}, NAME/NUMBER. If "writer" has the owner's fencing token,
+ * it is the writer of another lock of that name: return 0. EBUSY: it may be one of our readers. */
 static int check_sublock_writer(dmonitor_rwlock *lock, dmonitor *monitor, int64_t deadline_ns)
 {
 	const int64_t left_ms = shared_left_ms(deadline_ns);
@@ -141,7 +146,7 @@ static int check_sublock_writer(dmonitor_rwlock *lock, dmonitor *monitor, int64_
 	                                                                                : EBUSY;
 }
 
-/* Whether the attempt has run out of time while skipping sublocks, whose number is unbounded. */
+/* Whether time ran out while skipping other locks named NAME/1, NAME/2...; there may be many. */
 static bool is_late(const dmonitor_rwlock *lock)
 {
 	return lock->attempt.met_sublock && dmonitor_clock_now_ns() > lock->attempt.skip_ns;
@@ -186,7 +191,7 @@ static int begin_to_read(dmonitor_rwlock *lock, uint64_t *count)
 		error = try_reader_monitor(lock, number);
 	while (error == EBUSY && !is_late(lock)) {
 		error = try_reader_monitor(lock, ++*count);
-		lock->attempt.met_sublock = true; /* only a sublock can make a new number busy */
+		lock->attempt.met_sublock = true; /* if we loop, another lock has that name */
 	}
 	return error;
 }
@@ -245,7 +250,6 @@ static int begin_to_write(dmonitor_rwlock *lock, uint64_t *count, int64_t deadli
 	return error;
 }
 
-/* Enter the shared monitor, and read its state. */
 static int enter(dmonitor_rwlock *lock)
 {
 	struct attempt *attempt = &lock->attempt;
@@ -315,7 +319,7 @@ static int check_unused(const dmonitor_rwlock *lock)
 	                        lock->shared.name);
 }
 
-/* Run a new or a suspended attempt until it ends or is suspended. */
+/* Start or resume acquiring the lock. EINPROGRESS: the attempt must be resumed later. */
 static int run(dmonitor_rwlock *lock, bool is_new)
 {
 	struct attempt *attempt = &lock->attempt;
@@ -443,9 +447,8 @@ int dmonitor_rwlock_unlock(dmonitor_rwlock *lock)
 	return error;
 }
 
-/* With the shared monitor held, drop the readers that have finished or crashed, and remove
- * "readers" if it has nothing left to report. Returns the number of a reader that still holds the
- * lock, or 0. */
+/* With the shared monitor held, forget finished and crashed readers. Remove "readers" if it records
+ * no reader and no crashed writer. Returns a remaining reader's number, or 0. */
 static uint64_t drop_readers(dmonitor_rwlock *lock)
 {
 	const struct shared *shared = &lock->shared;
@@ -459,9 +462,10 @@ static uint64_t drop_readers(dmonitor_rwlock *lock)
 	do
 		error = begin_to_write(lock, &readers[COUNT], 0);
 	while (error == EINTR);
-	/* Remove any "writer" left by a crash. Wait for confirmation: if the monitor is lent, the
-	 * server may still have our own token there, and our next reader would pass for a
-	 * writer. */
+	/* Remove "writer", which a crash may have left, and wait for the server to confirm that. If
+	 * this client caches the monitor, the server may still have our own token in "writer".
+	 * Should we next hold this monitor ("a/1") as a reader of the lock "a", writers of "a"
+	 * would see that token, conclude that we are not a reader, and not wait for us. */
 	if (lock->is_sublock && (dmonitor_unset(shared->monitor, "writer") != 0 ||
 	                         dmonitor_confirm(shared->monitor) != 0))
 		return 0;
@@ -472,9 +476,9 @@ static uint64_t drop_readers(dmonitor_rwlock *lock)
 	return error == EBUSY ? readers[COUNT] : 0;
 }
 
-/* Remove an idle lock from the server, without queuing. If a monitor is busy, its owner cleans up
- * when it closes. A reader that closes while we hold the shared monitor thus leaves the clean-up to
- * us, so check that reader again after exiting. */
+/* Remove an idle lock from the server. If one of its monitors is busy, do not wait: that monitor's
+ * owner cleans up when it closes. But a reader that closes while we hold the shared monitor gives
+ * up for the same reason. So after exiting, check that reader again, and repeat if it has gone. */
 static void clean_up(dmonitor_rwlock *lock)
 {
 	uint64_t reader;

@@ -5,8 +5,8 @@
  * request, grant or release therefore writes one slot, and cannot lose permits halfway. A client
  * that releases permits grants them to the waiters in FIFO order.
  *
- * A handle writes its slot from its local state. If the outcome of one write is unknown, the
- * handle's next call therefore corrects the slot.
+ * A handle counts its permits locally, and always writes the total to its slot, not a difference.
+ * So if a write may have been lost, the handle's next call corrects the slot.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -153,8 +153,8 @@ static int await(const dmonitor_semaphore *semaphore, int64_t deadline_ns)
 	}
 }
 
-/* Take a slot. First check two existing slots for participants that failed unnoticed while idle.
- * This keeps the number of slots close to the peak number of participants. */
+/* Take a slot. Before adding a new one, check two existing slots and free them if their owners have
+ * crashed. Otherwise the slots of clients that crash while idle would accumulate. */
 static int join(dmonitor_semaphore *semaphore)
 {
 	struct slots *slots = &semaphore->slots;
@@ -234,8 +234,8 @@ static int request(const dmonitor_semaphore *semaphore, unsigned permits, int64_
 		return shared_exit(&slots->shared, error);
 	}
 	error = shared_exit(&slots->shared, 0);
-	/* If an outage left the exit unconfirmed, still report success while our lease is valid:
-	 * the exit cannot be withdrawn, and the permits stay ours until the lease expires. */
+	/* We have the permits, even if the server became unreachable before it confirmed the exit.
+	 * They stay ours until our lease expires, so report success if the lease is still valid. */
 	return shared_has_given_up(&slots->shared) && dmonitor_remaining_ms(slots->monitor) > 0
 	           ? 0
 	           : error;
@@ -308,7 +308,8 @@ int dmonitor_semaphore_close(dmonitor_semaphore **address)
 		return 0;
 	struct shared *shared = &semaphore->slots.shared;
 
-	/* With no permits to return, give up during an outage: others will free our slot later. */
+	/* If we hold no permits, do not wait for an unreachable server: others can free our
+	 * slot. */
 	shared_begin(shared, semaphore->held == 0 ? dmonitor_clock_now_ns() : 0);
 	error = semaphore->held == 0 ? shared_enter(shared, shared->deadline_ns) : EBUSY;
 	if (error != 0 && !shared_has_given_up(shared))

@@ -43,7 +43,8 @@ void shared_end(struct shared *shared);
 /* Whether the deadline of shared_begin() has passed while the server is unreachable. */
 bool shared_has_given_up(const struct shared *shared);
 
-/* Enter the monitor by the deadline, but allow at least 100 ms: other clients hold it briefly. */
+/* Enter the monitor by the deadline, but wait at least 100 ms. Other clients hold it briefly to
+ * update the state, and that alone should not make a try-lock fail. */
 int shared_enter(const struct shared *shared, int64_t deadline_ns);
 
 /* Enter the monitor despite signals and outages, as a release must. The call fails if the session
@@ -65,8 +66,8 @@ int shared_get(const struct shared *shared, const char *name, uint64_t *numbers,
 int shared_set(const struct shared *shared, const char *name, const uint64_t *numbers,
                size_t count);
 
-/* Commit the changed variables, and report whether the server had space, which an asynchronous exit
- * would not. Use this if they grow. Other clients may hold the monitor during this call. */
+/* Send the changed variables to the server, and wait for the result. Use this if they grow, because
+ * an asynchronous exit would not report a lack of space. It briefly releases the monitor. */
 int shared_commit(const struct shared *shared);
 
 /* Set the error message for a timeout. Returns EBUSY if ${timeout_ms} is 0, or else ETIMEDOUT. */

@@ -24,8 +24,8 @@ static int release_monitor(struct slots *slots)
 	return error;
 }
 
-/* A client that crashed while opening may have entered the lowest free slot's monitor without
- * recording it. Enter and exit that abandoned monitor, or the server would keep it. */
+/* Clean up after a client that crashed between entering the lowest free slot's monitor and marking
+ * that slot as taken. The server keeps the abandoned monitor until a client enters and exits it. */
 static void clear_unrecorded_slot(const struct slots *slots)
 {
 	uint64_t number;
@@ -138,7 +138,7 @@ static bool any_alive(const struct slots *slots, uint64_t count)
 	return false;
 }
 
-/* Remove all variables. The slot count, "seats", goes first, so that leftovers are ignored. */
+/* Remove all variables, the slot count ("seats") first: without it, any leftovers are ignored. */
 static int remove_all(dmonitor *monitor)
 {
 	const char *name = NULL;
@@ -178,7 +178,7 @@ int slots_leave(struct slots *slots)
 	clear_unrecorded_slot(slots);
 	if ((error = slots_set(slots, slots->number, free_slot)) == 0)
 		error = trim(slots);
-	/* Release the slot before the shared monitor, or other clients would see a failure. */
+	/* Release the slot's monitor last: a taken slot with a free monitor looks like a crash. */
 	return error != 0 ? error : release_monitor(slots);
 }
 

@@ -31,7 +31,6 @@ int slots_open(struct slots *slots, dmonitor_session *session, const char *kind,
 /* Get the number of slots, whether free or taken. It is 0 for a new object. */
 int slots_count(const struct slots *slots, uint64_t *count);
 
-/* Read or write the fields of slot ${number}. */
 int slots_get(const struct slots *slots, uint64_t number, uint64_t *numbers);
 int slots_set(const struct slots *slots, uint64_t number, const uint64_t *numbers);
 
@@ -46,7 +45,7 @@ int slots_count_taken(const struct slots *slots, uint64_t *taken);
 int slots_check_setting(const struct slots *slots, const char *name, uint64_t number);
 
 /* Take the free slot ${number}, and commit all changed variables. After a failure, call
- * slots_leave(). test_install.sh uses this function's name to detect leaked symbols. */
+ * slots_leave(). Keep the name: test_install.sh checks that programs may define it too. */
 int seats_take(struct slots *slots, uint64_t number);
 
 /* Free this handle's slot. If no live participant remains, remove all variables of the object. */
@@ -59,9 +58,9 @@ int slots_close(struct slots *slots, int error);
 /* Whether the participant in slot ${number} has failed. Checking a live one costs two messages. */
 bool slots_has_failed(const struct slots *slots, uint64_t number);
 
-/* Wait on ${condition}. Returns ETIMEDOUT after ${left_ms}, or earlier when the caller should check
- * for failed participants. The check interval grows with the slot ${count}, as checks cost more,
- * and with the caller's queue ${position} (from 1), as only the first must check often. */
+/* Wait on ${condition} for at most ${left_ms}. ETIMEDOUT may come earlier, so that the caller can
+ * check for failed participants. This happens less often with a high slot ${count}, which makes
+ * checks costly, and at a later queue ${position} (from 1), since the first waiter checks too. */
 int slots_wait(const struct slots *slots, const char *condition, uint64_t count, uint64_t position,
                int64_t left_ms);
 

@@ -144,7 +144,8 @@ check "descriptors 0 to 2 closed" closed
 check "the harness without standard input and error" sh -c \
 	"timeout 20 '$build/performance_test' run --no-plots --progress never -o '$folder/closed-results' '$folder/few.ini' <&- 2>&-"
 
-# without_sigchld COMMAND...: run COMMAND with SIGCHLD ignored, so it must reset that signal to wait for its children.
+# without_sigchld COMMAND...: run COMMAND with SIGCHLD ignored. Unless COMMAND resets that signal, it cannot get its children's
+# exit statuses.
 without_sigchld()
 {
 	timeout 60 sh -c 'trap "" CHLD; exec "$@"' without_sigchld "$@"

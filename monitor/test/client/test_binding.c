@@ -180,7 +180,8 @@ static void only_later_signals_are_discarded(void **state)
 	enters(monitor);
 	OK(dmonitor_broadcast(monitor, "c"));
 	OK(dmonitor_rollback(monitor));
-	/* This exit takes the fast path, which must also invalidate the savepoint. */
+	/* The monitor is cached in the client, so this exit takes a shortcut. It must still
+	 * invalidate the savepoint. */
 	OK(dmonitor_savepoint(monitor, 0));
 	OK(dmonitor_signal(monitor, "c"));
 	exits(monitor);
@@ -314,9 +315,9 @@ static void a_wait_behind_an_abandoned_request_is_interrupted(void **state)
 
 /* ----- Suspended calls ----- */
 
-/* Assert that a readable eventfd makes ${call} return EINPROGRESS. Pass a long slice_ms to
- * connect_both(), so that the library's timer neither suspends the call nor passes its grant to the
- * next waiter. */
+/* Assert that a readable eventfd suspends ${call}: it returns EINPROGRESS. Pass a long slice_ms to
+ * connect_both(). After that time, the library suspends a call even without the eventfd, and gives
+ * up a monitor that is granted to a suspended call. */
 #define SUSPENDS(call)                                                                             \
 	do {                                                                                       \
 		OK(eventfd_write(event, 1));                                                       \

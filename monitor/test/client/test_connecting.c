@@ -270,7 +270,8 @@ static void the_server_starts_no_zeromq_thread(void **state)
 	char tasks[64];
 
 	snprintf(tasks, sizeof(tasks), "/proc/%d/task", live_server());
-	/* The count includes ".", "..", 2 log writers and TSan's thread. libzmq would add 2. */
+	/* Expect ".", "..", the main thread, 2 log writers and perhaps TSan's thread. If the server
+	 * used libzmq, there would be 2 more. */
 	assert_in_range(count_in(tasks), 5, 6);
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }

@@ -48,7 +48,7 @@ static void stop_server(dmonitor_session *session, int64_t lease_ms)
 	pthread_mutex_unlock(&session->lock);
 }
 
-/* Take the session's lock at a moment when ${monitor} is lent and not in use. */
+/* Return with the session's mutex held, and ${monitor} cached in the client but not entered. */
 static void lock_with_loan(dmonitor_session *session, dmonitor *monitor)
 {
 	for (;;) {
@@ -119,8 +119,8 @@ static void a_cached_lock_needs_no_mutex(void **state)
 	assert_int_equal(dmonitor_disconnect(&session), 0);
 }
 
-/* The test holds the session's mutex, so that the background thread cannot return the cached
- * monitor to the server. */
+/* A cached lock may be entered without checking the session only until the time sound_ns. The test
+ * holds the session's mutex, so that the background thread cannot return the lock to the server. */
 static void a_cached_lock_is_not_used_once_the_session_check_is_stale(void **state)
 {
 	dmonitor_session *session = live_connect(*state, NULL);
@@ -147,8 +147,9 @@ static void each_use_has_a_new_token_within_one_loan(void **state)
 	assert_true(first > 0 && dmonitor_loan(monitor) == first);
 	assert_int_equal(dmonitor_exit(monitor), 0);
 	assert_int_equal(dmonitor_enter(monitor), 0);
-	/* dmonitor_loan() still returns the first token, unless the client has returned the idle
-	 * monitor and received a new grant. */
+	/* Each enter gets a new fencing token, while dmonitor_loan() keeps the token of the
+	 * server's grant. That is still the first one, unless a delay made the client return the
+	 * monitor and request it again. */
 	assert_true(dmonitor_token(monitor) > first);
 	assert_true(dmonitor_loan(monitor) == first ||
 	            dmonitor_loan(monitor) == dmonitor_token(monitor));
@@ -201,7 +202,7 @@ static void a_try_lock_gets_a_cached_lock_only_if_it_is_idle(void **state)
 	assert_int_equal(dmonitor_disconnect(&other), 0);
 }
 
-/* Alternate between two lent monitors. The other process uses the opposite order. */
+/* Alternate between two monitors with lock caching. The other process uses the opposite order. */
 static int cross(const char *endpoint, void *argument)
 {
 	const char *const *names = argument;
@@ -349,7 +350,8 @@ static int64_t unreturned_grants(const char *endpoint)
 	return live_received(endpoint, "ENTER") - live_received(endpoint, "EXIT");
 }
 
-/* A killed borrower loses the monitor at once, and a stopped one when its lease expires. */
+/* A client that has cached a monitor loses it at once after SIGKILL, and at the end of its lease
+ * after SIGSTOP. */
 static void a_killed_or_stopped_borrower_loses_its_loan(void **state)
 {
 	static int signals[] = { SIGKILL, SIGSTOP };
@@ -433,8 +435,8 @@ static int write_pairs(const char *endpoint, void *argument)
 	return 1;
 }
 
-/* A borrower's writes reach the next owner, or are lost if it is killed. In both cases, each
- * critical section takes effect completely or not at all. */
+/* A client writes to a cached monitor. Its writes reach the next owner, or are lost if it is
+ * killed. In both cases, each critical section takes effect completely or not at all. */
 static void each_critical_section_is_atomic(void **state)
 {
 	int last = 0;
@@ -545,7 +547,8 @@ static int start_with_a_long_tenure(void **state)
 	return live_start_with(state, arguments);
 }
 
-/* The background thread's timer for a contended loan must not keep waking a blocked call. */
+/* If another client wants a cached monitor, a timer tells the background thread when to return it.
+ * Once that timer has expired, it must not make a call that waits for the server spin. */
 static void waiting_for_a_silent_server_uses_no_cpu(void **state)
 {
 	const pid_t waiter = live_fork(*state, live_wait, NULL);
@@ -580,7 +583,8 @@ static void a_cached_lock_is_lost_with_the_session(void **state)
 
 	borrow(monitor);
 	stop_server(session, 300);
-	/* Sleep between uses, so that the lease expires before the loan runs out of tokens. */
+	/* Each enter uses one of the fencing tokens that came with the cached lock. Sleep between
+	 * uses, so that the lease expires before they run out. */
 	while ((result = dmonitor_enter(monitor)) == 0) {
 		(void)dmonitor_exit(monitor);
 		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + DMONITOR_NS_PER_MS);
@@ -633,8 +637,9 @@ static void the_limits_of_a_loan_grow_with_the_round_trip_time(void **state)
 	}
 }
 
-/* One quick re-entry must be enough to make the client cache the monitor again. On a slow network,
- * uses can be seconds apart, so a moving average of the gaps would adapt too slowly. */
+/* A client stops caching a monitor whose uses are far apart. On a slow network, two uses in quick
+ * succession must turn caching on again. A moving average would take too long to forget the earlier
+ * gaps, which can be seconds. */
 static void on_a_slow_network_one_quick_reentry_restores_lending(void **state)
 {
 	static dmonitor_session session = { .rtt.min_ns = 20 * DMONITOR_NS_PER_MS,
@@ -664,8 +669,9 @@ static int64_t rtt_ns(dmonitor_session *session)
 	return min_ns;
 }
 
-/* Plant a wrong round-trip time, and expect an extra heartbeat to correct it. Nothing else can: the
- * client sends no request, and with a lease of an hour no regular heartbeat is due. */
+/* When another client wants a cached monitor, the library sends an extra heartbeat to measure the
+ * round-trip time. Store a wrong time, and expect it to be corrected. No other message can do that:
+ * the client sends no request, and with a lease of an hour no regular heartbeat is due. */
 static void a_contended_loan_measures_the_round_trip_time(void **state)
 {
 	const struct dmonitor_options options = { .lease_ms = 3600000 };

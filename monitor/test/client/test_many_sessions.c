@@ -1,4 +1,5 @@
-/* test_many_sessions.c: a process can have many sessions, and work for one ignores the others. */
+/* test_many_sessions.c: a process can have many sessions, and serving one of them does not access
+ * the memory of the others. */
 #include <fcntl.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -20,9 +21,9 @@ enum { SESSIONS = 400 };
 
 static const struct dmonitor_options idle = { .lease_ms = 3600000, .connect_timeout_ms = 60000 };
 
-/* While this is set, each new session is allocated in its own shared mapping. MADV_DONTNEED unmaps
- * such pages without losing their contents, so the page table shows which sessions were accessed
- * since. */
+/* While this is set, each new session is allocated in its own shared mapping, so that the test can
+ * detect accesses to it. MADV_DONTNEED removes the pages from the page table but keeps their
+ * contents. A page that is present again later must have been accessed. */
 static _Thread_local bool mapping;
 static dmonitor_session *mapped[SESSIONS];
 

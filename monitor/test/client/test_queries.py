@@ -16,7 +16,7 @@ from serving import has, options, status, with_server
 
 LIBRARY = ctypes.CDLL(os.path.join(BUILD, "libdmonitor.so"))
 ASYNC_EXIT, INTERRUPTIBLE = 2, 4
-CALLS = 2500  # more than --max-refused
+CALLS = 2500  # more than the number of refused requests after which the server disconnects a client (--max-refused)
 RESUMES = options("--resume-ms", "60000")
 
 
@@ -47,8 +47,8 @@ class Monitor:
 
 
 class Tap(Relay):
-    """Counts the bytes of replies. With `legacy`, it hides the fields that servers before 0.3.0 do not have.
-    If `fault` is set, its result replaces the next query."""
+    """A relay that counts the bytes of replies. With `legacy`, it imitates a server before 0.3.0 by hiding newer fields. If the
+    function `fault` is set, the relay forwards its result instead of the next query."""
 
     def __init__(self, server, legacy=False):
         self.legacy, self.fault, self.reply_bytes = legacy, None, 0
@@ -122,7 +122,8 @@ def test_queries_are_unlimited_and_change_nothing(server):
 
 
 def test_a_loan_is_not_recalled(server):
-    """The borrower is a raw protocol client, because the library would return an idle cached monitor after 10 ms."""
+    """A query must not make the server ask for a cached monitor back. A raw protocol client caches the monitor here, because the
+    library would return it after 10 idle ms."""
     with Push(server.tcp, "borrower", lease_ms=600000) as borrower:
         has(borrower.enter("m", lend=True), status="granted")
         same(Monitor(server.tcp).locked(), True)

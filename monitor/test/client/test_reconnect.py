@@ -31,7 +31,7 @@ ASYNC_EXIT, INTERRUPTIBLE, LEND, LEASE_ONLY, NO_SPIN = 2, 4, 8, 16, 32
 CLONE_NEWNET = 0x40000000
 HOUR_MS = 3600000
 TIMEOUT_MS = 20000
-BEYOND_GRACE_MS = 150  # three times the grace period of clients that send no address
+BEYOND_GRACE_MS = 150  # three times as long as the server waits for a client to reconnect if its HELLO had no address
 library.dmonitor_remaining_ms.restype = ctypes.c_int64
 
 
@@ -159,7 +159,9 @@ def test_a_holder_survives_a_proxy_restart(server):
 
 
 def test_a_local_proxy_may_get_the_same_source_port_as_the_client(server):
-    """Linux allows equal source ports if the destinations differ. To imitate that, the relay writes its port into HELLO."""
+    """The server detects a proxy by comparing the client's address in HELLO with the connection's source address. A local proxy
+    can get the client's source port by chance, and must still be detected. The relay imitates that by writing its own port into
+    HELLO."""
     def with_own_port(data):
         port = min({writer.get_extra_info("sockname")[1] for writer in relay.writers} - {relay.port})
         data, count = re.subn(rb'(?<="address":"127.0.0.1:)\d+', b"%d" % port, data)
@@ -174,7 +176,8 @@ def test_a_local_proxy_may_get_the_same_source_port_as_the_client(server):
 
 @own_sockets
 def test_hello_names_the_destination_only_if_it_is_local(_):
-    """HELLO omits the address of a remote server, because NAT can rewrite that address even if there is no proxy."""
+    """The server suspects a proxy if HELLO's server_address differs from its own address. NAT can cause the same difference, so
+    the client sends that field only to a server on its own machine."""
     def hello_to(server):
         connecting = in_background(Client, server.endpoint, connect_timeout_ms=TIMEOUT_MS)
         connection, hello = server.hello()
@@ -327,7 +330,8 @@ def is_closed(connection):
 
 
 def test_connections_that_carried_an_address_stay_open_until_the_next_welcome(_):
-    """The mock server stops replying. It completes the ZMTP handshake of each new connection, but does not reply to HELLO."""
+    """Once a HELLO has carried the client's address, the server may take the closing of that connection for a crash. So the
+    client must keep it open until a later HELLO is accepted. The mock server forces reconnections by not replying to HELLO."""
     server = Scripted()
     connecting = in_background(Client, server.endpoint)
     connection, hello = server.hello()
@@ -340,7 +344,8 @@ def test_connections_that_carried_an_address_stay_open_until_the_next_welcome(_)
         same(len(addressed) <= 4, True, "the number of descriptors is bounded")
         connection, hello = server.hello()
         same([is_closed(each) for each in addressed], [False] * len(addressed))
-    # Once one of the retained connections is closed, the client may send its address in a HELLO again.
+    # The client keeps only a few such connections open, and then stops sending its address. Close one, so that it sends the
+    # address again.
     addressed.pop().close()
     connection.close()
     while hello["address"] == "none":

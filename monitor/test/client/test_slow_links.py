@@ -149,8 +149,9 @@ def test_an_older_server_gets_whole_messages(programs):
 
 
 def test_the_bytes_of_a_whole_reply_count_as_progress(programs):
-    """The relay makes only the client believe that long messages are split into parts, and withholds the end of the unsplit
-    reply. A get with timeout 0 returns EINPROGRESS only if it counts the received bytes as progress."""
+    """A get with timeout 0 must return EINPROGRESS while its reply is still arriving, even if that reply is not split into parts.
+    The relay tells the client that the server can split messages, but hides the client's offer from the server. It then withholds
+    the end of the unsplit reply."""
     def edit(data):
         data = re.sub(rb'(?s)(.)(\{"status":"success".*)\}', lambda m: bytes([m[1][0] + len(OFFER) - 1]) + m[2] + OFFER, data)
         return data.partition(b"withheld")[0]

@@ -153,8 +153,8 @@ static void *before_guard_page(const void *bytes, size_t size_bytes)
 	return memcpy(pages + page_bytes - size_bytes, bytes, size_bytes);
 }
 
-/* Calling through this pointer reaches the library directly, as programs of the first release
- * do. */
+/* This pointer bypasses the header's inline wrapper, which passes the size of the options. Programs
+ * of the first release had no such wrapper. */
 static int (*volatile connect_released)(const char *, const struct dmonitor_options *,
                                         dmonitor_session **) = dmonitor_connect;
 

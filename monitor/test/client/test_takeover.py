@@ -107,7 +107,8 @@ def test_a_name_leads_past_a_paused_server(programs):
             return stack.enter_context(Owner(programs, kind[0], **kind[1]))
 
         owners = list(map(connect, kinds))
-        # A blocked relay looks like a paused server, but does not keep the journal locked.
+        # Imitate a paused server by freezing the relays. SIGSTOP would keep the journal locked, so the next server could not
+        # start.
         for relay in relays:
             relay.loop.call_soon_threadsafe(threading.Event().wait)
         first.kill()

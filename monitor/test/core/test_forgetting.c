@@ -141,8 +141,8 @@ static void reported_outcomes_do_not_accumulate(void **state)
 		                              : DMONITOR_STATUS_TIMEOUT);
 	assert_int_equal(ask("bob", DMONITOR_ACTION_CHECK_GRANT, 0, -1)->code,
 	                 DMONITOR_CODE_NOT_WAITING);
-	/* The limit also applies to a monitor for which the core still stores Bob's failed
-	 * ENTER. */
+	/* Bob may hold only two monitors. The third ENTER must fail, although the core already has
+	 * an entry for Bob and that monitor: the result of his earlier failed ENTER. */
 	EXPECT("bob", ENTER, 0, -1, GRANTED);
 	EXPECT("bob", ENTER, NAMES - 1, -1, GRANTED);
 	assert_int_equal(ask("bob", DMONITOR_ACTION_ENTER, NAMES - 2, -1)->code,
@@ -174,7 +174,8 @@ static void only_newer_abandoned_flags_displace_older_ones(void **state)
 		if (row % 100 == 95)
 			start();
 	}
-	/* Monitors that only store an abandoned flag do not count towards the limit. */
+	/* The monitors above remain only to report that their owners crashed. They do not count
+	 * towards the limit on monitors. */
 	for (int row = NAMES; row < NAMES + LIMIT; row++)
 		EXPECT("cat", ENTER, row, -1, GRANTED);
 	assert_int_equal(ask("cat", DMONITOR_ACTION_ENTER, 0, -1)->code, DMONITOR_CODE_LIMIT);
@@ -185,8 +186,9 @@ static void only_newer_abandoned_flags_displace_older_ones(void **state)
 		assert_int_equal(is_abandoned(row), row >= NAMES - LIMIT);
 }
 
-/* Without options.forgets, as in a replay of an older release, abandoned monitors count towards the
- * limit. A current server that loads such a full journal must accept new monitors. */
+/* Older releases (options.forgets = false) count the monitors of crashed owners towards the limit,
+ * so crashes can fill the server. A current server that loads such a journal must accept new
+ * monitors. */
 static void an_upgrade_frees_a_server_that_flags_have_filled(void **state)
 {
 	(void)state;

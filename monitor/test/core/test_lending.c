@@ -276,7 +276,8 @@ static void try_locks_in_old_records_replay_as_they_ran(void **state)
 	                 "[   42] ~b timeout m\n");
 }
 
-/* The server defers the request until an earlier session with the same client ID has expired. */
+/* The server defers b's try-lock until an earlier session with b's client ID has expired. It must
+ * then still ask client a to return the monitor that a has cached. */
 static void a_deferred_try_lock_still_recalls_a_loan(void **state)
 {
 	(void)state;
@@ -377,7 +378,9 @@ static void check_accepts_every_token_of_a_loan(void **state)
 	            "[   22] ~b owner m\n");
 }
 
-/* A restarted server takes its first token from the wall clock, so tokens must stay below it. */
+/* Each grant of a cached lock reserves a range of fencing tokens. A restarted server derives its
+ * first token from the clock, so the ranges must not run ahead of the clock, or tokens would
+ * repeat. */
 static void tokens_do_not_overtake_the_clock(void **state)
 {
 	(void)state;

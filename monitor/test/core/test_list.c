@@ -88,8 +88,8 @@ static void a_monitor_that_exists_throughout_is_listed(void **state)
 			if (number < FIRST)
 				seen[number] = true;
 		}
-		/* The limit of 100 counts monitors and owners alike. A page also finishes its last
-		 * hash bucket, so its size varies. */
+		/* Each monitor and each owner counts towards the 100 entries, so expect about 50
+		 * monitors. The number varies, because a page ends only between hash buckets. */
 		assert_in_range(list->count, 1, 100);
 		next = list->next;
 		pages++;

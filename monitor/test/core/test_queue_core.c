@@ -4,8 +4,8 @@
  * memory. An argument selects tests by name.
  *
  * The clients are a, b, c and d, and an item is one character. A trace lists the replies of one
- * step: the client, the status, and the count or the items. "/N" is the delivery count of a run,
- * and "?" asks for a receipt.
+ * step: the client, the status, and the count or the items. "/N" is the delivery count of a group
+ * of items, and "?" means that the server asks the client to confirm that they arrived.
  */
 #include <setjmp.h>
 #include <stdarg.h>

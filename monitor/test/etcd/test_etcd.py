@@ -72,7 +72,8 @@ WAITERS = 300
 
 
 def test_a_commit_may_be_larger_than_a_transaction(_):
-    """A broadcast to many waiters with a large value survives a crash, and the next server completes a half-applied commit."""
+    """One EXIT writes a large value and wakes many waiters, so its commit needs several etcd transactions. It must survive a
+    crash. The next server must also finish such a commit if it was only half applied."""
     with Etcd(servers=1) as etcd:
         etcd.start(0, "--restart-grace-ms", "300")
         etcd.serves(0)
@@ -109,7 +110,8 @@ def test_a_commit_may_be_larger_than_a_transaction(_):
 
 
 def test_a_piece_of_many_rows_fits_a_transaction(_):
-    """The size of a transaction includes the encoding overhead of each row."""
+    """The server splits a large commit into pieces that each fit one etcd transaction. It must count each row's encoding
+    overhead, which adds up over thousands of small rows."""
     with Etcd(servers=1) as etcd:
         etcd.start(0)
         etcd.serves(0)
@@ -268,8 +270,9 @@ def through(answer):
 
 
 def test_a_claim_that_comes_late_does_not_count(_):
-    """The server's first attempt to take the leader key reaches etcd late. That attempt's lease is no longer renewed, so relying
-    on it could lead to two leaders."""
+    """The server's first attempt to take the leader key seems to fail, but reaches etcd just before the second. The key then has
+    the first attempt's lease, which the server no longer renews. The server must not lead with that key: it would expire, and
+    allow a second leader."""
     with Etcd(servers=1) as etcd:
         claims, renewed = [], []
 

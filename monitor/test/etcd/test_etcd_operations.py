@@ -22,7 +22,7 @@ from test_etcd import dmonitor, through
 from test_etcd_client import enable_authentication, fails, read, refused, write
 
 PAGE = (ROOT / "docs/failover.md").read_text()
-TRUSTED_S = 1.9  # a server may reply to clients for this long after it has sent a successful commit to etcd
+TRUSTED_S = 1.9  # after sending a successful commit to etcd, a server assumes for this long that it is still the leader
 MANY = {f"v{i}": b"new" for i in range(1300)}  # more rows than one transaction takes
 
 
@@ -82,8 +82,9 @@ def test_the_lease_of_an_isolated_server_is_revoked(_):
 
 
 def test_a_released_server_loses_its_lease_with_its_key(_):
-    """A leader of release 0.2.0 checks only its etcd lease, so its successor must revoke that lease and wait TRUSTED_S. If that
-    successor fails, the next one must still wait."""
+    """A leader of release 0.2.0 does not notice that its leader key is deleted: it checks only its etcd lease. So its successor
+    must revoke that lease, and wait TRUSTED_S for the old leader to stop. Here the successor fails on a corrupt row, and the next
+    server must still wait."""
     with Etcd() as etcd:
         lease = {"ID": etcd.post("lease/grant", {"TTL": 600})["ID"]}
         etcd.post("kv/put", {"key": encode("test/leader"), "lease": lease["ID"]})
@@ -308,7 +309,8 @@ def test_a_server_without_a_standby_does_not_step_down(_):
 
 
 def test_a_restarted_server_yields_to_its_successor(_):
-    """The restarted server becomes the leader again only because the named successor never takes over."""
+    """A server that has stepped down and restarted must leave the chosen standby time to take over. That standby does not exist
+    here, so the server becomes the leader again after a delay."""
     with Etcd() as etcd:
         etcd.start(0)
         etcd.serves(0)

@@ -33,8 +33,9 @@ static struct dmonitor_text replay_log(const struct dmonitor_text *log, uint64_t
 	return rows;
 }
 
-/* Give each record a valid generation and checksum. Where that is impossible, erase the generation,
- * so that flipping one bit cannot make the record valid. */
+/* Give each record a valid generation number and checksum, so that the reader parses its contents.
+ * Stop at a record whose size is invalid, and zero its generation. Otherwise the bit that the test
+ * flips later could repair the size and make the record valid. */
 static void seal(const struct dmonitor_text *log)
 {
 	const uint64_t generation = GENERATION;

@@ -1,4 +1,5 @@
-"""Tests of the hold-off: a server that finds its journal stale grants nothing until the earlier leases have expired."""
+"""Tests of the hold-off. A journal that may lack recent changes, such as a restored copy, may not list all current owners. A
+server that loads one therefore grants nothing until their leases have expired."""
 import os
 import shutil
 import signal

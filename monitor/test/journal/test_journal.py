@@ -295,7 +295,8 @@ def test_a_full_disk_is_waited_for(_):
         ballast = f"/proc/{server.process.pid}/root{folder}/ballast"
         monitor = dmonitor.DistributedMonitor("stock", server.ipc)
         with monitor:
-            # overwriting this value later needs no more space, so the server will accept that write on a full disk
+            # Store a value of the same size first. The write below then does not grow the state, so the server accepts it and
+            # only afterwards finds the disk full.
             monitor.variables["items"] = "y" * 300000
         with open(ballast, "wb", buffering=0) as file:
             try:
@@ -430,8 +431,8 @@ def test_a_backlog_above_a_lowered_limit_can_be_drained(_):
 
 def test_a_restored_backup_has_the_items_that_were_reserved(_):
     def copy_with_a_reservation():
-        """Copy the journal while an item is reserved. The lease is short because a restored server waits it out before serving.
-        Returns the copy's path, or False if the lease expired too early."""
+        """Copy the journal while an item is reserved. A server that starts from the copy waits for the client's lease to expire,
+        so that lease is short. Returns the copy's path, or False if the lease expired too early."""
         name = os.urandom(4).hex()
         with Push(server.ipc, name, lease_ms=1000) as client:
             Queue(client, "q").ask("TAKE", reserve=True)

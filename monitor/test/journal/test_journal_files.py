@@ -96,11 +96,12 @@ def test_a_leftover_wal_file_is_not_applied_to_a_copy(programs):
         site.use("m", v=b"new")  # this change may be only in the -log file, which must not be applied to the restored copy
         site.kill()
         shell(site, restore + " copy $J")
-        # the invalid --state stops a server that wrongly accepts the journal
+        # --state names a directory, so a server that wrongly accepts the journal still exits instead of hanging the test.
         site.refuses("-wal is left over", "--state", directory)
         assert Path(site.journal).read_bytes() == copy
         os.remove(site.journal + "-wal")
-        site.refuses("not a regular file", "--state", directory)  # a failed start must not make the copy look current
+        # This start fails on --state. The next one must still recognise the journal as a restored copy.
+        site.refuses("not a regular file", "--state", directory)
         site.start("--restart-grace-ms", "60000")
         same((status(site)["sessions"], site.cli("get", "m", "v").splitlines()[-1]), (0, "old"), backup)
         assert status(site)["holdoff_ms"] > 5000, "the copy has the owner's lease"

@@ -58,7 +58,7 @@ ssize_t pread(int file, void *bytes, size_t size, off_t offset) {
 ssize_t pread64(int file, void *bytes, size_t size, off64_t offset) { return pread(file, bytes, size, offset); }
 """
 
-# Once a restore has written the new file, the status of the file that matches $FAIL cannot be read.
+# A preloaded library that makes stat calls fail for the file that matches $FAIL, once --restore has written the new journal.
 STAT_SHIM = r"""
 #include <dlfcn.h>
 #include <errno.h>
@@ -95,7 +95,7 @@ def suspended(programs, journal):
         if b"\nlast" not in Path(journal + "-wal").read_bytes():
             return site
         site.kill()
-        for name in glob.glob(journal + "*"):  # the server had already folded its log into the database
+        for name in glob.glob(journal + "*"):  # too late: the server had already moved "last" into the database
             os.remove(name)
     raise AssertionError("commits do not go to the log")
 
@@ -114,8 +114,8 @@ def checksum(offset, data):
 
 
 def prepend_records(path, sizes):
-    """Insert padding records of the given `sizes` at the start of the log. They all write one row, which one more record
-    deletes."""
+    """Insert padding records of the given `sizes` at the start of the log. Each writes the dummy row "x", and a final record
+    deletes that row, so the stored state is unchanged."""
     old = Path(path).read_bytes()
     log, at = bytearray(old[:16]), 16
     generation, = struct.unpack_from("=Q", old, 8)
@@ -164,7 +164,8 @@ def test_a_long_log_needs_little_memory(programs):
 
 
 def test_a_record_after_a_corrupt_one_is_found_at_any_distance(programs):
-    """The server searches the log in pieces of 64 KiB. Only one valid record follows, near the end of the first piece."""
+    """A valid record after a bad one shows that the log is corrupt, and not just cut short by a crash. The server searches for
+    one in reads of 64 KiB, so place the only valid record at various offsets around that boundary."""
     site = crashed(programs)
     original = Path("journal-log").read_bytes()
     for size in *range(65536 - 42, 65536 + 10, 3), 200000:
@@ -231,8 +232,8 @@ def test_a_shutdown_leaves_one_file_for_any_release(programs):
 
 
 def test_the_state_file_is_free_when_a_standby_gets_the_journal(programs):
-    """An exiting server must unlock the state file before the journal. It runs at idle priority on our CPU, so we try the state
-    file's lock as soon as the journal's is released."""
+    """An exiting server must unlock the state file before the journal, because a standby needs both. The test plays the standby.
+    The server runs at idle priority on the test's CPU, so the test preempts it as soon as it unlocks the journal."""
     os.sched_setaffinity(0, [min(os.sched_getaffinity(0))])
     site = Site(programs)
     for _ in range(3):

@@ -83,8 +83,8 @@ def read_trace():
 
 
 def run_traced(programs, sync):
-    """Run a workload on a traced server. Returns each successive state (variables, items), and the trace index of the reply that
-    acknowledged each."""
+    """Run a workload on a traced server. Returns the list of states (variables, items) that the server went through, and for each
+    state, the position in the trace of the reply that confirmed it."""
     site, states, acknowledged = Site(programs, programs.folder + "/disk/journal"), [({}, [])], [0]
 
     def confirm(values, items):

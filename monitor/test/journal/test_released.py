@@ -257,8 +257,8 @@ def adopt(journal):
 
 
 def load_as_stale(journal):
-    """Load a copied journal, which closes its sessions. Then run --restore, so that the next server need not wait for their
-    leases."""
+    """Start a server on a copied journal. It detects the copy, closes the stored sessions, and grants nothing until their leases
+    expire. Then run --restore, which spares the next server that wait."""
     with serving("--journal", journal) as server:
         found = status(server)
         assert found["sessions"] == 0 and found["holdoff_ms"] > 5000, found

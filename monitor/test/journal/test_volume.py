@@ -106,8 +106,8 @@ def test_the_server_does_not_fill_a_small_volume_with_its_own_files(programs):
 
 
 def test_scattered_changes_do_not_outgrow_the_volume(programs):
-    """Each small value is on a different SQLite page, so applying their changes to the database writes far more than the log
-    holds."""
+    """Each small value is on a different SQLite page. Changing them all takes little space in the log, but rewrites a whole page
+    per value when the log is applied to the database."""
     site = Volume(programs, "4m").start("--sync", "process")
     with Push(site.tcp, "client") as client:
         for number in range(350):

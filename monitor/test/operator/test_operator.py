@@ -239,7 +239,8 @@ def test_the_sessions_of_one_thread_are_one_actor(server):
         (thread + "0", thread + "0+1", False), (thread[:-1] + "g", thread[:-1] + "g+1", False),
         (thread, thread[:-1] + "0+1", False), (thread + "0", thread + "+1", False),
     )):
-        ids = [f"{number}{each}" for each in (holder, waiter, thread + "!")]  # "!" sorts before "+"
+        # The third ID is an unrelated client's. It sorts between THREAD and THREAD+1, the IDs of one thread's sessions.
+        ids = [f"{number}{each}" for each in (holder, waiter, thread + "!")]
         with Polling(server.tcp, ids[0]) as a, Polling(server.tcp, ids[1]) as b, Polling(server.tcp, ids[2]) as other:
             for client, monitor in (a, "1"), (other, "2"), (b, "2"), (other, "1"):
                 client.ask("ENTER", monitor)

@@ -232,8 +232,9 @@ def alone():
 
 
 def test_the_signals_of_a_job_use_up_its_delivery(server):
-    """A delivery counts if the job itself signals its worker. Some jobs first send SIGSTOP, so that the worker looks up the
-    signal's sender only after that sender has exited."""
+    """If a job signals its own worker (`dmonitor take`), the attempt must count towards the item's delivery limit. The worker
+    must therefore recognise the job as the sender. Some jobs make that harder: they stop the worker, so that the sender has
+    exited when the worker handles the signal."""
     for script in ("kill 0", "trap 'kill 0' EXIT", "kill -INT 0", "kill -HUP 0", "kill -QUIT 0", "kill -9 0", "kill $PPID",
                    "kill -9 $PPID", "kill -9 $worker", "kill -HUP $worker; kill $worker; sleep 50", "env kill 0",
                    "(kill 0; sleep 50) & wait", "kill -STOP $worker; trap '' TERM; kill 0",
@@ -432,7 +433,8 @@ def test_an_older_server_is_reported(server):
 
 
 def test_timeout_limits_every_wait(server):
-    """Each relay drops one action. The last two cases drop nothing, and are retried because a busy machine can still time out."""
+    """Each relay drops the requests of one action, so the command must time out with status 3. The final loop drops nothing and
+    waits on an empty queue. It retries, because on a busy machine a late reply also causes status 3."""
     def exit_status(action, words):
         relay = Relay(server.tcp, requests=lambda data: b"" if action in data else data)
         return command(relay, "--timeout", "0.05", *words.split()).returncode

@@ -106,7 +106,8 @@ def test_the_command_is_gone_before_the_lease_expires(server):
 
 
 def test_without_a_usable_proc_the_command_is_still_gone_before_the_lease_expires(server):
-    """The shell is process 1 of the new PID namespace, so that the namespace outlives the run."""
+    """A shell, not `dmonitor run`, is process 1 of the new PID namespace. When process 1 exits, the kernel kills all others,
+    which would hide a failure to kill the command."""
     if subprocess.run(["unshare", "-Urmpf", "mount", "-t", "tmpfs", "none", "/proc"], capture_output=True).returncode != 0:
         raise Skip("a run without /proc needs user namespaces")
     setups = {"missing": "mount -t tmpfs none /proc", "foreign": "true"}
@@ -212,7 +213,8 @@ def test_a_killed_run_frees_the_monitor_after_its_command_and_counts_as_a_crash(
 
 
 def test_a_run_without_spare_descriptors_still_terminates_descendants(server):
-    """At the lowest descriptor limit that lets `dmonitor run` start, it has none to spare. EOF shows that `sleep` was killed."""
+    """Raise the descriptor limit until `dmonitor run` just starts, and so has none to spare. It must still kill `sleep`, which
+    would otherwise keep the output pipes open until the timeout."""
     for limit in range(4, 32):
         done = subprocess.run(["prlimit", f"--nofile={limit}", TOOL, "--server", server.tcp, "run", "m", "sh", "-c",
                                "setsid -f sleep 40; kill -9 $$"], capture_output=True, timeout=30)

@@ -135,7 +135,7 @@ class Client:
 END
 mkfifo "$folder/fifo"
 printf '%s\n' '[engine mine]' 'file = engine.py' '[scenario s]' 'engine = mine' 'items = 1' 'warmup = 0' 'repetitions = 1' >"$folder/engine.ini"
-# engine_sees ROOT: an engine imports a module that is only next to ROOT's Python package.
+# engine_sees ROOT: a benchmark engine can import a module that exists only in the Python installation under ROOT.
 engine_sees()
 {
 	installed=$(find "$1" -name 'dmonitor-*.dist-info' | grep .) || return

@@ -420,7 +420,8 @@ def test_a_reported_loss_does_not_release_the_next_holders_lock(server):
 def test_another_thread_can_release_a_lock_on_purpose(server):
     lock = dmonitor.Lock("m", server.ipc)
     first, second = thread(), thread()
-    # The first release() applies to the first thread's evicted acquisition: it raises, and the second thread keeps the lock.
+    # Two threads acquire the lock, and the first loses it by eviction. release() calls are matched in that order: the first
+    # raises SessionLost, and leaves the second thread's lock held.
     for acquire in lock.acquire, lock.__enter__:
         first(lock.acquire)
         evict(server, "m")
@@ -429,7 +430,7 @@ def test_another_thread_can_release_a_lock_on_purpose(server):
         same(held(server), True)
         lock.release()
         same(held(server), False)
-    # A with block releases its own acquisition, so release() applies to the second thread's.
+    # Here the evicted thread used `with`, so only __exit__() ends its acquisition. release() frees the second thread's lock.
     first(lock.__enter__)
     evict(server, "m")
     second(lock.acquire)
@@ -539,7 +540,8 @@ def test_an_unnamed_object_that_a_child_may_use_survives_garbage_collection(serv
 
 
 def test_a_party_that_looks_for_crashes_does_not_break_a_finished_round(server):
-    """The barrier's action lasts until both waiters wake up to check for crashed parties."""
+    """Waiters wake up periodically to check for crashed parties. The barrier's action runs until both have done so. They get the
+    monitor only after the round has finished, and must then return normally."""
     def action():
         until(lambda: status(server, "m")["line_length"] == 2, "the waits time out")
 

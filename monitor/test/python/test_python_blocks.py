@@ -56,8 +56,8 @@ class Subject:
         return not dmonitor.Lock(name).locked()
 
     def check(self, ending, written):
-        """Check the state after the block has ended. `written` names the variables that a plain monitor would have: "ab" if the
-        block completed."""
+        """Check the state after the block has ended. `written` lists the variables expected without a rollback: "ab" if the block
+        completed. If it did not, a transaction must store nothing, and a reserved item must be back in its queue."""
         about = f"{self.module.__name__} {self.kind}, {ending.__name__}"
         until(self.is_free, f"{about}: it is released")
         if self.kind == "reserve":
@@ -434,7 +434,8 @@ def test_undoing_a_finished_transaction_is_logged(server):
 
 
 def test_overlapping_transactions_write_no_half(server):
-    """A consumer can start two generators in one thread, and the second then enters as a nested transaction."""
+    """Two generators in one thread each open a transaction, so the second is nested in the first. However their steps interleave,
+    each must store all of its writes or none."""
     def transfer(name):
         with bank.transaction():
             for step in "123":

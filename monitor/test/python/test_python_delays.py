@@ -127,7 +127,8 @@ def test_a_producer_needs_only_the_permission_put(_):
 def test_webhooks_outlast_an_outage_and_hold_up_no_others(server):
     hooks, sent = WorkQueue(name="hooks", server=server.ipc, retry_delay=0.05), []
     hooks.put_many(["down", "healthy"] * 20)
-    recovery = time.monotonic() + 0.3  # before any item uses up its five deliveries, which takes at least 0.75 s
+    # The receiver recovers before any item is given up: five deliveries with their retry delays take at least 0.75 s.
+    recovery = time.monotonic() + 0.3
     while len(sent) < 40:
         with contextlib.suppress(ConnectionRefusedError), hooks.reserve(timeout=15) as receiver:
             if receiver == "down" and (time.monotonic() < recovery or len(sent) < 20):

@@ -75,7 +75,8 @@ def workloads(server):
             nonlocal sent, received
             queue.put(number := next(numbers))
             sent += [number]
-            # map() avoids the gap between call and assignment, where Python 3.10 can run a signal handler
+            # With append(queue.get()), Python 3.10 could run a signal handler between the two calls and lose the item. With
+            # map(), both steps happen in C.
             received += map(queue.get, [False])
 
         def is_complete():
@@ -121,7 +122,8 @@ def at_point(number, work, handler):
     `work` ends before that."""
     def profile(frame, event, _):
         nonlocal number
-        # Skip the resumption of generators: there, a profiler's exception bypasses `try`, which a signal's would not.
+        # Skip the "call" events of resumed generators. An exception that the profiler raises there bypasses the generator's
+        # `try`, which cannot happen with a real signal.
         if event == "c_return" or (event == "call" and frame.f_code.co_name not in ("_exits", "<genexpr>", "remove")):
             number -= 1
             if number == -1:
@@ -242,9 +244,9 @@ def test_a_handler_ends_the_wait_that_it_interrupts(server):
 
 
 def waiters(server, queued_only=False):
-    """For each kind of wait: a call that waits, the number of waiters, the steps that let two waiters continue, and a query.
-
-    With `queued_only`, omit the calls that hold something while they wait, and puts, which take effect without the caller."""
+    """For each kind of blocking call, yield: a function that makes the call, a function that counts the blocked clients, a list
+    of functions that together unblock two of them, and a non-blocking call for a signal handler to make. `queued_only` omits
+    calls that hold a lock while they wait, and puts, which the server completes even while the caller is in a handler."""
     def line(name):
         return lambda: status(server, name)["line_length"]
 
@@ -304,7 +306,8 @@ def test_a_waiter_keeps_its_place_through_signals(server):
             wake()
         second.result(30)
 
-    dmonitor._session.SLICE_MS = 20000  # so that no handler exceeds the time slice on a slow machine
+    # A call can lose its queue position if a signal handler runs for longer than this, so allow for a slow machine.
+    dmonitor._session.SLICE_MS = 20000
     for wait, count, wakes, query in waiters(server):
         order, handled = [], []
         signal.signal(signal.SIGUSR1, lambda *_: handled.append(query()))
@@ -339,7 +342,8 @@ def test_the_main_thread_sends_one_request_and_notices_other_threads_signals(ser
 
 
 def test_a_long_handler_passes_the_turn_on(server):
-    """The handler waits for a thread that is queued behind the handler's own thread."""
+    """A signal handler interrupts the main thread's wait, and itself waits for a second thread that is queued behind. This would
+    deadlock unless the library lets the second thread go first."""
     def handler():
         second = background(wait, bool)
         until(lambda: count() == 2, "the second thread waits")

@@ -16,8 +16,8 @@ from test_python_primitives import use
 from test_python_work_queue import queues, reaches
 from dmonitor import aio
 
-# A program that enters `with` blocks, lets its worker threads exit, and then runs out of a resource. It keeps no idle sessions to
-# fall back on.
+# A program that enters `with` blocks, and runs out of threads or descriptors before it leaves them. It keeps no idle worker
+# threads or sessions, whose reuse would hide the shortage.
 SHORTAGE = """
 import asyncio, contextlib, dmonitor, os, resource, sys
 from dmonitor import _session, _workers, aio

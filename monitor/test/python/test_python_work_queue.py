@@ -87,7 +87,7 @@ def test_it_works_like_a_standard_queue(server):
     queue.put_nowait(None)
     raises(Full, queue.put_nowait, 3)
     began = time.monotonic()
-    raises(Full, queue.put, 3, timeout=0.6)  # longer than one time slice of a blocking call
+    raises(Full, queue.put, 3, timeout=0.6)  # longer than SLICE_MS, after which the C call returns and is resumed
     assert time.monotonic() - began > 0.59
     same((queue.qsize(), queue.empty(), queue.full(), queue.join(0.01)), (2, False, True, False))
     same([queue.get(), queue.get_nowait()], [{"a": 1}, None])
@@ -315,7 +315,8 @@ def test_ctrl_c_ends_every_wait(server):
     interrupted(lambda: work(queue), "consumers")
     interrupted(lambda: queue.put_many("ab"), "producers")
     interrupted(queue.join, "joiners")
-    # Signal another thread. Python's handler is then pending but the C call gets no EINTR, as if the signal came just before it.
+    # Send the signal to another thread, so that the blocked C call gets no EINTR. Python's handler must still run. The same
+    # situation arises if a signal arrives just before the call.
     interrupted(lambda: queue.put("c"), "producers", threading.get_ident)
     same(queue.get_many(9), ["a"])
 
@@ -363,7 +364,8 @@ def test_signals_at_any_moment_lose_no_item(server):
         try:
             armed = True
             signal.setitimer(signal.ITIMER_REAL, (1 + attempt % 200) / 1e6)
-            # map() avoids the gap between call and assignment, where Python 3.10 can run a signal handler
+            # With append(queue.get()), Python 3.10 could run a signal handler between the two calls and lose the item. With
+            # map(), both steps happen in C.
             taken += map(queue.get, [True])
             armed = False
         except KeyboardInterrupt:

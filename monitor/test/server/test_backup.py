@@ -230,8 +230,9 @@ def test_rows_can_be_inspected(programs):
 
 
 def test_tokens_start_above_every_source(programs):
-    """A server's first fencing token must exceed what the clock, the journal, a backup and the state files imply. In each step,
-    only one of these sources is high enough to keep the tokens increasing."""
+    """Fencing tokens must increase across restarts. A server takes its first token from the highest of several sources: the
+    clock, the journal, a backup and the state files. Each step sets the clock back by some years, so that only one source is high
+    enough."""
     programs.environment.update(clock_shim(programs.folder))
     tokens = []
 

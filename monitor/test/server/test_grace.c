@@ -11,8 +11,8 @@
 
 enum { MS = 1000000, CLIENTS = 10000, ALWAYS = 1000000 };
 
-/* The simulated load: until when the server is blocked, has a backlog, and sees clients reconnect.
- * All three start at time 0. */
+/* The simulated load. From time 0 until the respective time, the server is blocked, has connections
+ * waiting to be accepted, and sees clients reconnect. */
 struct conditions {
 	int64_t blocked_ms, backlog_ms;
 	int64_t returning_ms; /* one client reconnects every 100 ms */

@@ -152,7 +152,8 @@ def test_large_batches_of_items_do_not_share_a_commit(programs):
 
 
 def test_continuous_input_does_not_hold_replies_back(programs):
-    """SIGNAL requests change few journal rows, so only the limit on requests per group commit can force these syncs."""
+    """Replies wait for the journal's next sync, so the server must sync after a bounded number of requests even if more keep
+    arriving. The test sends SIGNALs, which change too few rows to trigger a sync by size."""
     trace, server = without_timers(programs)
     clients = {name: Client(server, name) for name in map(str, range(20))}
     with server.paused():

@@ -238,7 +238,8 @@ def test_a_standby_releases_the_address_to_the_active_server(programs):
 
 
 def test_a_slow_start_is_healthy_and_a_hung_loop_is_not(programs):
-    """File leases block the servers when they reserve fencing tokens: one at start-up, the other while it serves."""
+    """F_SETLEASE makes a server hang when it opens a new --state file to reserve fencing tokens. One server hangs at start-up,
+    the other while it serves."""
     def block(name):
         descriptor = os.open(f"{programs.folder}/{name}.new", os.O_RDONLY | os.O_CREAT)
         fcntl.fcntl(descriptor, fcntl.F_SETLEASE, fcntl.F_RDLCK)
@@ -273,7 +274,8 @@ def test_a_full_disk_is_reported(programs):
     file = ballast.with_name("m.prom")
     until(lambda: values_in(file).get("ready"), "the file")
     write = f"head -c 300000 /dev/urandom | exec '{BUILD}/dmonitor' --server {server.endpoint} set m x"
-    # overwriting this value later needs no more space, so the server will accept that write on a full disk
+    # Store a value of the same size first. The write below then does not grow the state, so the server accepts it and only
+    # afterwards finds the disk full.
     programs.run("/bin/sh", "-c", write)
     with contextlib.suppress(OSError):
         ballast.write_bytes(bytes(1 << 20))

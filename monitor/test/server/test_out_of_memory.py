@@ -135,7 +135,7 @@ def test_many_encrypted_clients_at_once(programs):
 
 
 def test_the_refusal_names_idle_consumers(programs):
-    """Each consumer's last batch stays in the server, although the queue is empty."""
+    """The server keeps the last batch that it sent to each consumer, so idle consumers use memory even if the queue is empty."""
     server = Server(programs, data_limit(16))
     jobs, consumers = server.queue(), []
     try:

@@ -31,11 +31,12 @@ BOTH, SESSION, POLLING = (False, True), (False,), (True,)
 ANY = {"use", "put", "see", "evict", "stop", "elsewhere"}
 CONDITION = {"condition_name": "c"}
 QUEUE = {"queue_name": "m/q", "handle": "1"}
-SETTINGS = {"capacity": 2**31 - 1, "item_max_bytes": 1 << 20, "max_deliveries": 5,  # OPEN stores even a default value
+# these are the defaults, but an OPEN that specifies one still stores it in the queue
+SETTINGS = {"capacity": 2**31 - 1, "item_max_bytes": 1 << 20, "max_deliveries": 5,
             "max_bytes": 0, "retry_delay_ms": 0, "max_retry_delay_ms": 3600000}
 
-# Columns: action, monitor, other fields, kinds of client, and the permissions that each allow the action. Rows run in order. The
-# client first enters the m/N monitors if it may, and another client, "victim", holds m/victim.
+# Columns: action, monitor, other fields, kinds of client, and permissions, any one of which allows the action. Rows run in order.
+# Beforehand, the client enters m/1, m/2, ... if it may, and another client, "victim", enters m/victim.
 ROWS = [
     ("HELLO", None, {"protocol": 2, "process_id": "newcomer"}, POLLING, ANY),
     ("ENTER", "m/free", VALUES, BOTH, {"use"}),
@@ -323,7 +324,8 @@ def test_a_request_that_waits_for_its_id_is_not_executed(_):
         observer.ask("EVICT", process_id=namesake.id)
         observer.ask("ENTER", "clock")
         sleeper = server.other(polls=False)
-        has(sleeper.ask("ENTER", "clock", timeout_ms=300), status="timeout")  # waits until the deferred ENTER would have run
+        # Let 300 ms pass on the server. By then the client's ENTER, which waited for its ID to become free, would have run.
+        has(sleeper.ask("ENTER", "clock", timeout_ms=300), status="timeout")
         has(observer.ask("ENTER", "m", timeout_ms=0), status="granted")
 
 
@@ -340,7 +342,7 @@ def test_another_key_cannot_release_a_monitor_with_a_refused_request(_):
 # ----- Queues -----
 
 def test_queues_lists_only_what_the_key_may_see(_):
-    """The first page has no visible queue."""
+    """120 hidden queues fill the first page of the listing, so the command must continue past an empty page."""
     with Guarded("curve", "see=m/*") as server:
         owner = server.other(polls=False)
         for name in [f"x/{number}" for number in range(120)] + ["m/q"]:

@@ -59,8 +59,8 @@ class Guarded:
     def change(self, how, rights):
         """Apply new rights by a reload, or by a crash and a restart from the journal."""
         if how == "reload":
-            # The rate-limited log may omit the reload, so wait until SIGHUP is no longer pending. The server then reloads before
-            # it serves another request.
+            # Do not wait for the log to report the reload, because its rate limit may drop that line. Wait until the server has
+            # taken the SIGHUP: it then reloads before it serves another request.
             self.permit(rights)
             self.process.send_signal(signal.SIGHUP)
             until(self.took_signals, "the server takes the signal")

@@ -1,6 +1,7 @@
 /* test_outage.c: while the server is unreachable, every call with a timeout returns, reports the
- * outage, and leaves no request behind. A call that kept blocking would return ESTALE instead. Each
- * call has its own thread and session, so that one outage tests them all. */
+ * outage, and leaves no request behind. A call that ignored its timeout would block until the
+ * session expired, and fail the test with ESTALE. Each call has its own thread and session, so that
+ * one outage tests them all. */
 #include <errno.h>
 #include <ftw.h>
 #include <pthread.h>

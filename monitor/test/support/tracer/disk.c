@@ -1,6 +1,7 @@
-/* disk.c: a preloaded library for test_power_loss.py. It appends every change to a file in the
- * directory DISK, every sync and every reply to the file TRACE, as a line "KIND NAME OFFSET SIZE"
- * and SIZE bytes. Syncs do nothing else. With BOOT, that file replaces the kernel's boot id. */
+/* disk.c: a preloaded library for test_power_loss.py. It logs every change to a file in the
+ * directory $DISK, every sync and every reply to the file $TRACE. An entry is a line "KIND NAME
+ * OFFSET SIZE" followed by SIZE bytes. Syncs are only logged, not performed. If $BOOT is set, the
+ * kernel's boot ID is read from that file instead, to imitate a reboot. */
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <limits.h>

@@ -1,6 +1,6 @@
-/* tracer.c: a preloaded library for test_hot_path.py. It appends a line to the file named by TRACE
- * before each sync, yield and reply; the line of a reply is its status. With STOPPED_CLOCK, the
- * monotonic clock keeps its first value. */
+/* tracer.c: a preloaded library for test_hot_path.py. It appends a line to the file $TRACE before
+ * each sync, yield and reply. For a reply, the line is the reply's status. If $STOPPED_CLOCK is
+ * set, the monotonic clock stands still. */
 #include <fcntl.h>
 #include <sched.h>
 #include <stdio.h>
