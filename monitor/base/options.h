@@ -82,7 +82,8 @@ int options_refuse(const struct option_parser *parser, const char *format, ...)
 /* For a reader: refuse the value with "--OPTION must be ${expected}, not VALUE". */
 int options_expect(const struct option_parser *parser, const char *expected);
 
-/* For a reader: store ${value} in the member. Returns OPTIONS_CONTINUE. */
+/* For an option's read callback: store ${value} in the struct member that the option sets. Returns
+ * OPTIONS_CONTINUE. */
 int options_store(const struct option_parser *parser, uint64_t value);
 
 void options_print_help(const struct option_row *rows, int column);

@@ -1,6 +1,6 @@
 /*
- * profile_parse.c: the syntax of rate profiles. It has no comma and no "..", so a profile is one
- * element of a list. The parser writes the standard spelling as it reads.
+ * profile_parse.c: the syntax of rate profiles. The syntax avoids commas and "..", which denote
+ * lists and ranges in a scenario file. The parser writes the standard spelling as it reads.
  *
  *   steps = step { "then" step }
  *   step  = RATE "for" TIME | RATE "to" RATE "over" TIME | N "times" "(" steps ")" | RATE

@@ -54,7 +54,8 @@ static void divide(struct periods *periods, const struct point *point, size_t fi
 	}
 }
 
-/* Whether ${consumers} miss a latency limit in any period in which more consumers could meet it. */
+/* Whether a pool of size ${consumers} misses a latency limit in any period. Periods in which no
+ * pool could meet the limit are ignored. Also stores the estimated latencies. */
 static bool any_misses(struct periods *periods, const struct point *point, size_t consumers)
 {
 	int64_t *free_ns = estimate_warm_up(point, consumers);

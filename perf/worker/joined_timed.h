@@ -9,7 +9,7 @@
 
 #include "window_shared.h"
 
-/* Encode ${own}, which does not change, and return the size. If ${bytes} is NULL, only compute the
+/* Encode ${own} without modifying it, and return the size. If ${bytes} is NULL, only compute the
  * size. ${start_ns} is the common start on the caller's clock. */
 size_t joined_timed_write(struct window_worker *own, int64_t start_ns, unsigned char *bytes);
 
