@@ -1,4 +1,4 @@
-/* expect_table.c: checks stored results against the `expect` conditions in their resolved.ini. */
+/* expect_table.c: resolved.ini says what is expected of which points, the CSV what came of it. */
 #include "expect_table.h"
 
 #include <errno.h>
@@ -20,7 +20,7 @@ struct expect_cell {
 	char text[UNITS_TEXT_BYTES];
 };
 
-/* Whether the value ${a} should replace the worst value that ${than} has recorded, if any. */
+/* Whether cell ${a} is further from what is wanted than the cell of ${than}, or that has none. */
 static bool is_worse(const char *a, bool undecided, const struct expect_verdict *than)
 {
 	const struct expectation *expectation = than->expectation;
@@ -42,8 +42,7 @@ static bool is_worse(const char *a, bool undecided, const struct expect_verdict 
 	       first < second;
 }
 
-/* ${cell} meets ${expectation}, but unfinished operations may put the true value anywhere up to
- * ${ceiling} (0 if ${cell} is exact). Return whether the true value could fail. */
+/* Whether a value up to ${ceiling} could break an ${expectation} that the lower bound meets. */
 static bool could_break(const struct expectation *expectation, const char *cell, double ceiling)
 {
 	double value;
@@ -67,7 +66,7 @@ static bool only_fills(const struct csv_table *results, size_t row,
 	       (stored_quality_codes(results, row) & QUALITY_ANY_BACKLOG);
 }
 
-/* Compute a percentile that the CSV file lacks from the run's histogram. ${table} owns the text. */
+/* The cell of a percentile that is not stored. It lives as long as ${table}. */
 static const char *compute_cell(struct expect_table *table, size_t row,
                                 struct expect_verdict *verdict, double *ceiling)
 {
@@ -134,10 +133,10 @@ void expect_table_judge(struct expect_table *table, struct expect_verdict *verdi
 static int judge_all(struct expect_table *table)
 {
 	const struct matrix *matrix = table->results->matrix;
-	size_t capacity = 0;
+	size_t most = 0;
 	for (size_t i = 0; i < matrix->point_count; i++)
-		capacity += matrix->points[i].scenario->expectations.count;
-	table->verdicts = calloc(capacity + 1, sizeof(*table->verdicts));
+		most += matrix->points[i].scenario->expectations.count;
+	table->verdicts = calloc(most + 1, sizeof(*table->verdicts));
 	table->by_point =
 	    (struct csv_index){ .table = &table->results->table,
 		                .columns = { csv_read_column(&table->results->table, "point_id") },
@@ -157,7 +156,7 @@ static int judge_all(struct expect_table *table)
 					                     .expectation =
 					                         &scenario->expectations.all[e] };
 				expect_table_judge(table, verdict);
-				/* Drop the verdict if the engine cannot run these settings. */
+				/* Nothing is expected of what an engine does not have. */
 				table->count -= verdict->lacking;
 				table->failed += !verdict->passed && !verdict->lacking;
 			}
@@ -175,8 +174,8 @@ int expect_table_make(const struct run_set *results, struct expect_table **table
 	return results->matrix != NULL ? judge_all(*table) : 0;
 }
 
-/* Print ${value} with three significant digits, or more if needed to tell it from ${limit}. */
-static void print_against_limit(double value, double limit, char text[UNITS_TEXT_BYTES])
+/* Three significant digits, or as many as distinguish ${value} from ${limit}. */
+static void print_beside_limit(double value, double limit, char text[UNITS_TEXT_BYTES])
 {
 	const double size = value != limit ? fmin(fabs(value) / 100, fabs(value - limit)) : 1e-6;
 	const int decimals = value != 0 ? (int)fmin(fmax(ceil(-log10(size)), 0), 12) : 0;
@@ -187,7 +186,7 @@ static void print_against_limit(double value, double limit, char text[UNITS_TEXT
 	text[length - (text[length - 1] == '.')] = '\0';
 }
 
-/* Whether to print a value in its limit's unit: "6 s" is clearer than "0.00167 h". */
+/* "6 s" is clearer than "0.00167 h", but a search keeps one unit for as long as it can. */
 static bool suits_unit(const struct expect_verdict *verdict, double in_unit)
 {
 	return in_unit == 0 ||
@@ -210,7 +209,7 @@ void expect_table_name(const struct expect_verdict *verdict, char *text, size_t 
 		sentence(text, room_bytes, "%s", verdict->cell);
 	} else if (limit > 0 && *unit != '\0' &&
 	           suits_unit(verdict, value / verdict->expectation->bound * limit)) {
-		print_against_limit(value / verdict->expectation->bound * limit, limit, time);
+		print_beside_limit(value / verdict->expectation->bound * limit, limit, time);
 		sentence(text, room_bytes, "%s%s%s", at_least, time, unit);
 	} else if (strcmp(column->unit, "ns") == 0) {
 		units_print_time(value, time);

@@ -1,4 +1,4 @@
-/* expect_table.h: checks stored runs against the `expect` conditions of their scenarios. */
+/* expect_table.h: whether the runs of a folder met what their scenarios expect, point by point. */
 #ifndef PERF_EXPECT_TABLE_H
 #define PERF_EXPECT_TABLE_H
 
@@ -9,29 +9,29 @@
 #include "perf/scenario/syntax/expect.h"
 #include "perf/statistics/statistics.h"
 
-/* The result of checking one `expect` condition at one point (parameter combination). */
+/* One expectation at one point. */
 struct expect_verdict {
 	const struct point *point;
 	const struct expectation *expectation;
-	size_t runs;      /* the runs that were checked, excluding interrupted runs */
-	size_t met;       /* the successful runs that met the expectation */
-	size_t waived;    /* runs counted as met because the fairness index does not apply */
-	const char *cell; /* the worst value of any run; NULL without runs */
-	size_t row;       /* the row that has the worst value */
-	bool at_least;    /* the worst value is only a lower bound */
-	bool undecided;   /* the lower bound passes, but the true value may not */
-	bool inflated;    /* ops_per_second passed only by counting puts of unconsumed items */
-	bool passed;      /* there are runs, and all met the expectation */
-	bool lacking;     /* the engine does not support this point */
+	size_t runs;      /* that were to meet it; those that were interrupted are not */
+	size_t met;       /* by so many; a run that failed meets nothing */
+	size_t waived;    /* of those: runs without a fairness index, because of fixed quotas */
+	const char *cell; /* the worst there is; NULL without runs */
+	size_t row;       /* of that cell */
+	bool at_least;    /* that cell is a lower bound */
+	bool undecided;   /* that lower bound meets it, but the true value may not */
+	bool inflated;    /* a run reached the operation rate only by filling its buffer */
+	bool passed;      /* there are runs, and all met it */
+	bool lacking;     /* the engine does not have what was to be run */
 	const char *unreadable; /* why a percentile could not be computed, or NULL */
 };
 
 struct expect_table {
 	const struct run_set *results;
-	struct csv_index by_point;       /* an index of all builds' result rows by point_id */
+	struct csv_index by_point;       /* the runs of all builds */
 	struct expect_verdict *verdicts; /* in the order of scenarios, expectations, points */
 	size_t count;
-	size_t failed;             /* the number of failed verdicts */
+	size_t failed;             /* of the verdicts */
 	struct expect_cell *cells; /* the computed percentiles */
 };
 
@@ -39,23 +39,23 @@ struct expect_table {
  * expect_table_free() whatever is returned. Errors: ENOMEM. */
 int expect_table_make(const struct run_set *results, struct expect_table **table);
 
-/* Fill in ${verdict}, whose point and expectation the caller has set. Use this for the runs of a
- * search: ${table} omits their verdicts, because a search tries failing values on purpose. */
+/* Fill in ${verdict}, which has only its point and expectation. The probes of a search are not
+ * among the verdicts of ${table}, because some of them are meant to fail. */
 void expect_table_judge(struct expect_table *table, struct expect_verdict *verdict);
 
 /* The verdicts on one expectation of one scenario, at all its points. */
 struct expect_group {
 	const struct expect_verdict *verdicts;
 	size_t count;
-	size_t passed, failed; /* numbers of points; points without runs count as neither */
+	size_t passed, failed; /* the others have no runs */
 	size_t waived;         /* points that have waived runs */
 	const struct expect_verdict *worst;
 };
 
-/* Advance ${group}, which starts zeroed, to the next group. Returns false after the last one. */
+/* The group after ${group}, the first one after one that is all zero. Returns whether there is. */
 bool expect_table_next(const struct expect_table *table, struct expect_group *group);
 
-/* Format the worst value in the unit of the limit: "61.2 ms", or "no value" for an empty cell. */
+/* "61.2 ms", in the unit in which the limit was written; "no value" of an empty cell. */
 void expect_table_name(const struct expect_verdict *verdict, char *text, size_t room_bytes);
 
 /* Why the cell of ${verdict} is empty. The result is ${text} or a constant. */

@@ -1,4 +1,4 @@
-/* compare.c: compares two sets of benchmark results, prints the verdicts and sets the exit code. */
+/* compare.c: see compare.h. */
 #include "compare.h"
 
 #include <errno.h>
@@ -19,23 +19,23 @@
 
 enum { BUILD_ID_BYTES = 128 };
 
-static int report_error(const struct compare_request *request, const char *error)
+static int complain(const struct compare_request *request, const char *error)
 {
 	fprintf(stderr, "%s: %s\n", request->program, error);
 	return EXIT_CODE_FAILED;
 }
 
-/* Select the only build whose ID starts with ${wanted} and is not ${except}; either may be NULL.
- * Returns -1 on success, and otherwise the exit code. */
-static int choose_build(const struct compare_request *request, const char *wanted,
-                        const char *except, const struct run_set *set, struct comparison_side *side)
+/* Choose the build of a side: the one that begins with ${wanted}, or the only one, ${but} apart;
+ * each may be NULL. */
+static int choose_build(const struct compare_request *request, const char *wanted, const char *but,
+                        const struct run_set *set, struct comparison_side *side)
 {
 	side->set = set;
 	side->build = NULL;
 	for (size_t i = 0; i < set->count; i++) {
 		const char *build = set->points[i].build;
 		if ((wanted != NULL && strncmp(build, wanted, strlen(wanted)) != 0) ||
-		    (except != NULL && strcmp(build, except) == 0))
+		    (but != NULL && strcmp(build, but) == 0))
 			continue;
 		if (side->build != NULL && strcmp(side->build, build) != 0) {
 			fprintf(stderr,
@@ -53,7 +53,7 @@ static int choose_build(const struct compare_request *request, const char *wante
 	return EXIT_CODE_USAGE;
 }
 
-/* Select both builds from one set of results. By default, its manifest names the baseline. */
+/* Of one set that holds two builds the manifest tells which is the base. */
 static int choose_builds(const struct compare_request *request, const struct run_set *set,
                          struct comparison_side *base, struct comparison_side *new)
 {
@@ -75,7 +75,7 @@ static int choose_builds(const struct compare_request *request, const struct run
 	return code >= 0 ? code : choose_build(request, request->new_build, base->build, set, new);
 }
 
-/* Select the build for --by. If no option names one, each build is compared separately. */
+/* With --by, either option selects a build. Without one, points match within each build. */
 static int choose_one_build(const struct compare_request *request, const struct run_set *set,
                             struct comparison_side *base, struct comparison_side *new)
 {
@@ -91,8 +91,7 @@ static int choose_one_build(const struct compare_request *request, const struct 
 	return code;
 }
 
-/* Read the file of this machine's normal run-to-run variation, unless it is disabled or is from
- * another machine. Returns -1 if there was no error, and otherwise the exit code. */
+/* Read the noise floor, unless it is not wanted or of no use. Returns -1, or the exit code. */
 static int read_noise(const struct compare_request *request, const struct comparison_side *new,
                       struct noise *noise)
 {
@@ -102,7 +101,7 @@ static int read_noise(const struct compare_request *request, const struct compar
 	if (strcmp(file, "none") == 0 || (request->noise_file == NULL && stat(file, &status) != 0))
 		return -1;
 	if (noise_read(file, noise, error) != 0)
-		return report_error(request, error);
+		return complain(request, error);
 	if (noise_is_of(noise, new->set->points[0].machine))
 		return -1;
 	fprintf(stderr, "%s: ignoring %s: its noise floor was measured on a different machine\n",
@@ -111,6 +110,7 @@ static int read_noise(const struct compare_request *request, const struct compar
 	return -1;
 }
 
+/* Write the CSV to ${path}. */
 static int write_file(const struct comparison *comparison, const char *path,
                       char error[RUN_SET_ERROR_BYTES])
 {
@@ -121,19 +121,19 @@ static int write_file(const struct comparison *comparison, const char *path,
 	return csv_write_close(file, path, error, RUN_SET_ERROR_BYTES);
 }
 
-/* Draw the comparison chart in ${dir}, and regenerate any HTML report there so that it is not
- * stale. Errors are printed, but do not change the exit status. */
-static void present(const struct compare_request *request, const char *dir)
+/* Draw the comparison in ${folder}, and update its report, which would contradict it otherwise.
+ * Errors are reported, but do not change the exit status. */
+static void present(const struct compare_request *request, const char *folder)
 {
 	char charts[PATH_MAX], report[PATH_MAX];
 	struct findings findings;
-	sentence(charts, sizeof(charts), "%s/" CHART_FOLDER_NAME, dir);
-	sentence(report, sizeof(report), "%s/" HTML_REPORT_NAME, dir);
+	sentence(charts, sizeof(charts), "%s/" CHART_FOLDER_NAME, folder);
+	sentence(report, sizeof(report), "%s/" HTML_REPORT_NAME, folder);
 	const bool has_report = access(report, F_OK) == 0;
 	if (!request->csv)
-		printf("All rows: %s/" COMPARISON_NAME "\n", dir);
+		printf("All rows: %s/" COMPARISON_NAME "\n", folder);
 	fflush(stdout); /* the verdicts come first, even if both streams go to one pipe */
-	if (!(request->plots || has_report) || findings_load(dir, &findings, stderr) != 0)
+	if (!(request->plots || has_report) || findings_load(folder, &findings, stderr) != 0)
 		return;
 	if (request->plots)
 		chart_draw(&findings, charts,
@@ -145,81 +145,79 @@ static void present(const struct compare_request *request, const char *dir)
 	findings_free(&findings);
 }
 
-/* Create a by-KEY directory, so that `compare --by` does not overwrite a comparison of builds. The
- * chart takes its caption from the run's manifest, so link that file into the directory. A failed
- * mkdir is reported later, when the CSV cannot be written. */
-static const char *make_by_dir(const struct compare_request *request, const char *parent,
-                               char dir[PATH_MAX])
+/* Create the directory for a comparison by a key, which must not replace a comparison of builds.
+ * The caption of its chart needs the manifest. Writing the CSV reports a failure. */
+static const char *make_by_folder(const struct compare_request *request, const char *parent,
+                                  char folder[PATH_MAX])
 {
 	char manifest[PATH_MAX];
 	char link[PATH_MAX];
-	sentence(dir, PATH_MAX, "%s/by-%s", parent, request->rules.by.key->name);
+	sentence(folder, PATH_MAX, "%s/by-%s", parent, request->rules.by.key->name);
 	sentence(manifest, sizeof(manifest), "%s/" MANIFEST_NAME, parent);
-	sentence(link, sizeof(link), "%s/" MANIFEST_NAME, dir);
-	if (mkdir(dir, 0777) == 0 && access(manifest, F_OK) == 0 &&
+	sentence(link, sizeof(link), "%s/" MANIFEST_NAME, folder);
+	if (mkdir(folder, 0777) == 0 && access(manifest, F_OK) == 0 &&
 	    symlink("../" MANIFEST_NAME, link) != 0)
 		fprintf(stderr, "%s: cannot create %s: %s\n", request->program, link,
 		        strerror(errno));
-	return dir;
+	return folder;
 }
 
-/* Write comparison.csv to the requested path, or else to the run directory, where a failed write is
- * only a warning. Returns -1 on success, and otherwise the exit code. */
+/* Write comparison.csv where it is wanted, or where charts will look for it: a folder that takes
+ * nothing is no failure. Returns -1, or the exit code. */
 static int write_csv(const struct compare_request *request, const struct comparison *comparison)
 {
-	const char *dir = comparison->new.set->path;
+	const char *folder = comparison->new.set->path;
 	char error[RUN_SET_ERROR_BYTES];
 	char path[PATH_MAX];
-	char by_dir[PATH_MAX];
+	char by_folder[PATH_MAX];
 	struct stat status;
 	if (request->output != NULL)
 		return write_file(comparison, request->output, error) == 0
 		           ? -1
-		           : report_error(request, error);
-	if (stat(dir, &status) != 0 || !S_ISDIR(status.st_mode))
+		           : complain(request, error);
+	if (stat(folder, &status) != 0 || !S_ISDIR(status.st_mode))
 		return -1;
 	if (request->rules.by.key != NULL)
-		dir = make_by_dir(request, dir, by_dir);
-	sentence(path, sizeof(path), "%s/" COMPARISON_NAME, dir);
+		folder = make_by_folder(request, folder, by_folder);
+	sentence(path, sizeof(path), "%s/" COMPARISON_NAME, folder);
 	if (write_file(comparison, path, error) != 0)
-		report_error(request, error);
+		complain(request, error);
 	else if (!request->quiet)
-		present(request, dir);
+		present(request, folder);
 	return -1;
 }
 
-static int report_few_runs(const struct compare_request *request,
-                           const struct comparison *comparison)
+static int complain_of_few_runs(const struct compare_request *request,
+                                const struct comparison *comparison)
 {
 	char error[RUN_SET_ERROR_BYTES];
 	const size_t runs = comparison_runs_needed(comparison);
 	if (runs == 0)
-		return report_error(request, "no change can be significant with --alpha 0");
+		return complain(request, "no change can be significant with --alpha 0");
 	sentence(
 	    error, sizeof(error),
 	    "too few runs to %s; each point needs %zu valid runs per side (run --repetitions %zu)",
 	    request->rules.by.key != NULL ? "compare the values" : "rule out a regression", runs,
 	    runs);
-	return report_error(request, error);
+	return complain(request, error);
 }
 
 static int exit_code_of(const struct compare_request *request, const struct comparison *comparison)
 {
 	const size_t *verdicts = comparison->verdicts;
 	const size_t open = verdicts[VERDICT_INCONCLUSIVE];
-	const size_t skipped = verdicts[VERDICT_NOT_COMPARABLE] + verdicts[VERDICT_MISSING];
+	const size_t aside = verdicts[VERDICT_NOT_COMPARABLE] + verdicts[VERDICT_MISSING];
 	if (verdicts[VERDICT_REGRESSED] > 0 && request->rules.by.key == NULL)
 		return EXIT_CODE_UNMET;
 	if (comparison->sensitive == 0 && comparison->too_few > 0)
-		return report_few_runs(request, comparison);
-	/* Two searches may have tested different values, leaving no runs to pair up. That is not an
-	 * error, because their final answers can still be compared. */
+		return complain_of_few_runs(request, comparison);
+	/* Two searches need not share a probe; their answers are the comparison. */
 	if (comparison->count == (request->rules.by.key != NULL ? verdicts[VERDICT_MISSING] : 0) &&
 	    search_table_applies(comparison->base.set->plan))
 		return request->strict ? EXIT_CODE_INCONCLUSIVE : EXIT_CODE_GOOD;
-	if (skipped == comparison->count)
-		return report_error(request, "none of the points could be compared");
-	return request->strict && open + skipped > 0 ? EXIT_CODE_INCONCLUSIVE : EXIT_CODE_GOOD;
+	if (aside == comparison->count)
+		return complain(request, "none of the points could be compared");
+	return request->strict && open + aside > 0 ? EXIT_CODE_INCONCLUSIVE : EXIT_CODE_GOOD;
 }
 
 static void add_base_searches(struct findings *findings, const struct run_set *base)
@@ -234,6 +232,7 @@ static void add_base_searches(struct findings *findings, const struct run_set *b
 	search_table_free(&searches);
 }
 
+/* The table of all rows appears only if the user has named a key or metrics. */
 static void print_text(const struct compare_request *request, const struct comparison *comparison,
                        struct findings *findings)
 {
@@ -252,7 +251,7 @@ static void print_text(const struct compare_request *request, const struct compa
 		findings_add(findings, FINDING_UNDECIDED,
 		             "No change could be significant with these runs and this alpha.");
 	if (findings->no_memory)
-		report_error(request, "out of memory");
+		complain(request, "out of memory");
 	const size_t lead = show_notes_findings(findings, SHOW_LEAD, "", TEXT_TABLE_TEXT, stdout);
 	if (request->rules.by.key != NULL || request->rules.metrics != NULL) {
 		fputs(lead > 0 ? "\n" : "", stdout);
@@ -275,14 +274,14 @@ static int compare_sides(struct compare_request *request, struct findings *findi
 	request->rules.noise = noise.table.text != NULL ? &noise : NULL;
 	const int failure = comparison_make(base, new, &request->rules, &comparison, error);
 	if (failure != 0) {
-		report_error(request, error);
+		complain(request, error);
 		code = failure == ENOENT ? EXIT_CODE_USAGE : EXIT_CODE_FAILED;
 	} else {
 		if (request->csv)
 			comparison_write(&comparison, stdout);
 		else if (!request->quiet)
 			print_text(request, &comparison, findings);
-		fflush(stdout); /* so that any error message appears after the table */
+		fflush(stdout); /* an error message follows the table */
 		int verdict = exit_code_of(request, &comparison);
 		code = write_csv(request, &comparison);
 		code = code < 0 ? verdict : exit_code_worse(code, verdict);
@@ -292,12 +291,12 @@ static int compare_sides(struct compare_request *request, struct findings *findi
 	return code;
 }
 
-/* Report a load error. The user may have named the parent of the run directories by mistake. */
-static int report_load_error(const struct compare_request *request, const char *path,
-                             const char *error)
+/* The directory of `run -o` holds run directories, and no results of its own. */
+static int complain_of_path(const struct compare_request *request, const char *path,
+                            const char *error)
 {
 	char latest[PATH_MAX];
-	const int code = report_error(request, error);
+	const int code = complain(request, error);
 	sentence(latest, sizeof(latest), "%s/latest", path);
 	if (access(latest, F_OK) == 0)
 		fprintf(stderr, "%s: did you mean %s?\n", request->program, latest);
@@ -315,7 +314,7 @@ int compare_carry_out(struct compare_request *request)
 	for (size_t i = 0; i < count && code < 0; i++) {
 		if (run_set_load(request->paths[i], request->with_suspect, &sides[i].results,
 		                 error) != 0)
-			code = report_load_error(request, request->paths[i], error);
+			code = complain_of_path(request, request->paths[i], error);
 	}
 	if (code < 0 && count == 1)
 		code = request->rules.by.key != NULL

@@ -46,7 +46,7 @@ class Folder:
             for operation, share in (("enter", 1), ("exit", 0.1)):
                 samples = sorted(int(latency() * share) for _ in range(max(count, 1)))
                 if stalled and start == 1_400_000_000:
-                    samples[-4:] = [290_000_000, 300_000_000, 310_000_000, 320_000_000]  # delayed by the stall
+                    samples[-4:] = [290_000_000, 300_000_000, 310_000_000, 320_000_000]  # who waited
                 self.series.append([run_id, scenario, point_id, phase, start, INTERVAL_NS, operation,
                                     clock, len(samples), samples[len(samples) // 2],
                                     samples[len(samples) * 99 // 100], samples[-1]])

@@ -20,14 +20,14 @@ QUANTILES = [("p50", 0.5), ("p90", 0.9), ("p99", 0.99), ("p99_9", 0.999)]
 
 
 def bucket(value_ns):
-    """Return the bounds of the value's bucket. As in perf/statistics/histogram.h, there are 64 buckets per power of two."""
+    """The bucket of a value, as in perf/statistics/histogram.h: 64 to a power of two."""
     width = 1 if value_ns < 128 else 1 << (value_ns.bit_length() - 7)
     low = value_ns // width * width
     return low, low + width
 
 
 def push_latency(dice, workers):
-    """Return a random latency: one round trip, the wait behind other workers, and occasionally a scheduling delay."""
+    """One round trip and a queue of the others; now and then the scheduler is late."""
     value = 45e3 + dice.expovariate(1 / 12e3) + dice.random() * 62e3 * (workers - 1)
     if dice.random() < 0.012:
         value += dice.expovariate(1 / 900e3)
@@ -35,7 +35,7 @@ def push_latency(dice, workers):
 
 
 def poll_latency(dice, workers, interval):
-    """Return a random latency for a polling client. The values cluster at multiples of the poll interval."""
+    """Some at once, the others only when a later poll finds the monitor free: a comb."""
     polls = 0
     while dice.random() < 0.30 + 0.04 * workers and polls < 40:
         polls += 1
