@@ -16,7 +16,7 @@ COMMAND = [sys.executable, partitions.__file__, BUILD]
 
 
 def require_namespaces():
-    if reason := partitions.obstacle(pathlib.Path(BUILD)):
+    if reason := partitions.missing_prerequisite(pathlib.Path(BUILD)):
         raise Skip(reason)
 
 
