@@ -294,13 +294,18 @@ def waiters(server, queued_only=False):
 
 
 def test_a_waiter_keeps_its_place_through_signals(server):
+    def has_handled(number):
+        # If a signal arrives just before a call blocks, Python runs its handler only after SLICE_MS or the next signal.
+        signal.pthread_kill(threading.main_thread().ident, signal.SIGUSR2)
+        return len(handled) == number
+
     def drive():
         until(lambda: count() == 1, "the main thread waits")
         second = background(wait, lambda: order.append("second"))
         until(lambda: count() == 2, "the second thread waits")
         for number in range(1, 4):
             signal.pthread_kill(threading.main_thread().ident, signal.SIGUSR1)
-            until(lambda: len(handled) == number, "the handler has run")
+            until(lambda: has_handled(number), "the handler has run")
         for number, wake in enumerate(wakes):
             until(lambda: len(order) == number, "the earlier waiter has finished")
             wake()
@@ -308,6 +313,7 @@ def test_a_waiter_keeps_its_place_through_signals(server):
 
     # A call can lose its queue position if a signal handler runs for longer than this, so allow for a slow machine.
     dmonitor._session.SLICE_MS = 20000
+    signal.signal(signal.SIGUSR2, lambda *_: None)
     for wait, count, wakes, query in waiters(server):
         order, handled = [], []
         signal.signal(signal.SIGUSR1, lambda *_: handled.append(query()))
