@@ -162,7 +162,7 @@ bool dmonitor_loan_keeps(dmonitor *monitor)
 	int64_t now_ns;
 
 	/* Stop caching the lock if its fencing tokens (one per enter) are used up or the session is
-	 * lost. Also stop if its variables failed to load: locking it anew fetches them again. */
+	 * lost. Also stop if its variables failed to load: the next lock fetches them again. */
 	if (word / DMONITOR_LOAN_USE >= loan->tokens || session->conversation.lost ||
 	    monitor->values.fault != 0)
 		return false;
