@@ -161,12 +161,12 @@ static void compare(struct exchange *exchange, const cJSON *expected, const cJSO
 	const cJSON *item;
 
 	if (cJSON_GetArraySize(expected) != cJSON_GetArraySize(got))
-		fail_msg("docs/protocol.md says %s, the server %s", line, text);
+		fail_msg("the exchange says %s, the server %s", line, text);
 	cJSON_ArrayForEach (item, expected) {
 		const cJSON *other = cJSON_GetObjectItemCaseSensitive(got, item->string);
 
 		if (other == NULL || (!is_mark(item) && !cJSON_Compare(item, other, true)))
-			fail_msg("docs/protocol.md says %s, the server %s", line, text);
+			fail_msg("the exchange says %s, the server %s", line, text);
 		if (is_mark(item))
 			bind_mark(exchange, item->valuestring, other);
 	}
@@ -189,10 +189,9 @@ static void hear(struct exchange *exchange, const char *name, const char *line)
 	while (i < exchange->answer_count && exchange->answers[i].to != peer)
 		i++;
 	if (i == exchange->answer_count)
-		fail_msg("docs/protocol.md says %s, the server nothing", line);
+		fail_msg("the exchange says %s, the server nothing", line);
 	if (strcmp(values_in(line), values_in(exchange->answers[i].text)) != 0)
-		fail_msg("docs/protocol.md says %s, the server %s", line,
-		         exchange->answers[i].text);
+		fail_msg("the exchange says %s, the server %s", line, exchange->answers[i].text);
 	expected = cJSON_Parse(line);
 	got = cJSON_Parse(exchange->answers[i].text);
 	assert_non_null(expected);
@@ -239,15 +238,14 @@ static void play_line(struct exchange *exchange, char *line)
 		hear(exchange, name, line + at);
 }
 
-static void each_exchange_of_the_page_is_what_happens(void **state)
+static void replay_exchanges(const char *path)
 {
-	FILE *page = fopen("docs/protocol.md", "r");
+	FILE *page = fopen(path, "r");
 	struct exchange exchange;
 	bool inside = false;
 	int exchanges = 0;
 	char line[4096];
 
-	(void)state;
 	assert_non_null(page);
 	while (fgets(line, sizeof(line), page) != NULL) {
 		if (strcmp(line, "```exchange\n") == 0) {
@@ -263,6 +261,18 @@ static void each_exchange_of_the_page_is_what_happens(void **state)
 	}
 	fclose(page);
 	assert_true(exchanges >= 6);
+}
+
+static void each_exchange_of_the_page_is_what_happens(void **state)
+{
+	(void)state;
+	replay_exchanges("docs/protocol.md");
+}
+
+static void the_longer_exchanges_match_the_server(void **state)
+{
+	(void)state;
+	replay_exchanges("monitor/test/wire/exchanges.txt");
 }
 
 /* ${word} stands in the page as `word`. */
@@ -301,6 +311,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(each_exchange_of_the_page_is_what_happens),
+		cmocka_unit_test(the_longer_exchanges_match_the_server),
 		cmocka_unit_test(the_page_explains_each_word),
 	};
 
