@@ -24,7 +24,7 @@ static const char usage[] =
     "  faults                       the faults that can be injected\n"
     "  SUBCOMMAND                   the options of a subcommand, such as run\n"
     "  KEY                          one scenario key, such as capacity\n\n"
-    "--markdown prints only the reference tables, formatted as Markdown.\n";
+    "--markdown prints only the reference lists, formatted as Markdown.\n";
 
 const struct option_row verb_help_options[] = { { .help = usage }, { .help = NULL } };
 

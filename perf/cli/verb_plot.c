@@ -22,9 +22,9 @@ const struct option_row verb_plot_options[] = {
 	  .help = "write the charts to DIR (default: charts/ in the directory of the CSV file)" },
 	{ "--chart", "LIST", option_text, MEMBER(choice.charts),
 	  .help =
-	      "draw only these charts (comma-separated): search, comparison, engines, throughput, "
-	      "load, percentiles, histogram, heatmap, polling, loans, storage, faults, jobs, "
-	      "timeline, network, items, backlog, fairness, breakdown, repetitions" },
+	      "draw only these charts (comma-separated): search, periods, comparison, engines, "
+	      "throughput, load, percentiles, histogram, heatmap, polling, loans, storage, faults, "
+	      "jobs, timeline, network, items, backlog, fairness, breakdown, repetitions" },
 	{ "--x", "KEY", option_text, MEMBER(choice.x),
 	  .help = "put this scenario key on the x axis of the throughput and items charts "
 	          "(default: the key with the most values)" },

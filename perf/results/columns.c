@@ -136,13 +136,22 @@ void columns_write_header(const char *name, FILE *out)
 	csv_write_end(out);
 }
 
-/* Whether column ${index} shares its description with the next one. */
-static bool described_with_next(const struct column_file *file, size_t index)
+/* The first of the columns that share an entry with column ${index}. They have equal descriptions,
+ * and are adjacent except in the main file, whose later schemas appended related columns. */
+static size_t entry_of(const struct column_file *file, size_t index)
 {
 	const struct column *column = &file->columns[index];
-	return index + 1 < file->count && column[0].type == column[1].type &&
-	       strcmp(column[0].unit, column[1].unit) == 0 &&
-	       strcmp(column[0].meaning, column[1].meaning) == 0;
+	const bool is_main = file->columns == columns_file(0).columns;
+	size_t first = index;
+	for (size_t i = index; i-- > 0;) {
+		const struct column *other = &file->columns[i];
+		if (other->type == column->type && strcmp(other->unit, column->unit) == 0 &&
+		    strcmp(other->meaning, column->meaning) == 0)
+			first = i;
+		else if (!is_main)
+			break;
+	}
+	return first;
 }
 
 void columns_help(const struct column_file *file, FILE *out)
@@ -160,15 +169,19 @@ void columns_help(const struct column_file *file, FILE *out)
 
 void columns_markdown(const struct column_file *file, FILE *out)
 {
-	const char *before = "| ";
-	fputs("| column | type | meaning |\n| --- | --- | --- |\n", out);
 	for (size_t i = 0; i < file->count; i++) {
 		const struct column *column = &file->columns[i];
-		const bool shared = described_with_next(file, i);
-		fprintf(out, "%s`%s`", before, column->name);
-		if (!shared)
-			fprintf(out, " | %s%s%s | %s |\n", type_name(column->type),
-			        column->unit[0] != '\0' ? ", " : "", column->unit, column->meaning);
-		before = shared ? ", " : "| ";
+		if (entry_of(file, i) != i)
+			continue;
+		for (size_t k = i; k < file->count; k++) {
+			if (entry_of(file, k) == i)
+				fprintf(out, "%s`%s`", k == i ? "- " : ", ", file->columns[k].name);
+		}
+		const char *suffix = strrchr(column->name, '_');
+		fprintf(out, " (%s", type_name(column->type));
+		if (column->unit[0] != '\0' &&
+		    (suffix == NULL || strcmp(suffix + 1, column->unit) != 0))
+			fprintf(out, ", %s", column->unit);
+		fprintf(out, "): %s\n", column->meaning);
 	}
 }

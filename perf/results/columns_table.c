@@ -25,7 +25,7 @@
 	.print = cells_torture,                                                                    \
 	.offset = offsetof(struct run_result, torture.by_kind) + (kind) * sizeof(int64_t)
 
-/* Adjacent columns with the same type, unit and meaning are described together. */
+/* Columns with the same type, unit and meaning are described together. */
 #define SAME_KEY      "the scenario key of that name"
 #define THE_KEY(name) "the scenario key `" name "`"
 #define RESPONSE_TIME "open loop: response time, from the scheduled start to completion"

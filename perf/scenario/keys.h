@@ -185,7 +185,7 @@ void keys_load(const struct key *key, const void *settings, struct key_value *va
  * keys: what they take, their bounds, their defaults, their meaning. */
 void keys_help(FILE *out);
 
-/* Print all keys as Markdown tables: the generated part of docs/scenarios.md. */
+/* Print all keys as Markdown lists: the generated part of docs/scenarios.md. */
 void keys_markdown(FILE *out);
 
 /* Print all about the keys called ${name}; false if there are none. */

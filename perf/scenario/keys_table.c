@@ -95,10 +95,10 @@ static const struct key scenario_keys[] = {
 	{ "rtt", SCENARIO(rtt_ns), TIME(0, DMONITOR_NS_PER_S), .or_none = true, .sweepable = true,
 	  .fallback = "none", .later = true, .factor = FACTOR_RTT, .title = "rtt %",
 	  .needs = TRAIT(SERVER),
-	  .help = "Round-trip time of a simulated network: a proxy delays data, connects and "
-	          "closes by half of it in each direction. `none` connects directly; 0 uses the "
-	          "proxy without a delay, which shows its own cost. It cannot be used with "
-	          "`workers = joined`." },
+	  .help = "Round-trip time of a simulated network: a proxy delays data, and the opening "
+	          "and closing of connections, by half of it each way. `none` connects directly; 0 "
+	          "uses the proxy without a delay, which shows its own cost. It cannot be used "
+	          "with `workers = joined`." },
 	{ "jitter", SCENARIO(jitter_ns), TIME(0, DMONITOR_NS_PER_S), .sweepable = true,
 	  .fallback = "0", .later = true, .factor = FACTOR_JITTER, .title = "jitter %",
 	  .needs = TRAIT(SERVER) | TRAIT(NETWORK), .random = true,
@@ -183,16 +183,17 @@ static const struct key scenario_keys[] = {
 	{ "ci_target", SCENARIO(ci_target_ppm), PERCENT(100), .not_factor = true, .fallback = "0",
 	  .help = "Target precision; 0 means none. A point is repeated, up to `max_repetitions` "
 	          "runs, until both ends of the 95 % confidence interval of its median throughput "
-	          "are within this percentage of the median. That takes at least 6 runs." },
+	          "are within this percentage of the median." },
 	{ "cooldown", SCENARIO(cooldown_ns), TIME(0, 3600 * DMONITOR_NS_PER_S), .not_factor = true,
 	  .fallback = "0", .help = "Idle time before each run except the suite's first." },
 	{ "server", SCENARIO(server), .type = KEY_SERVER, .fallback = KEYS_SPAWN,
 	  .needs = TRAIT(SERVER), .idle = KEYS_SPAWN,
-	  .help = "`spawn` starts a new server for each run. An endpoint selects a running server, "
-	          "whose CPU time and message counts the results omit. The dmonitor engines accept "
-	          "every endpoint of the library: commas form a failover list, not a sweep, and "
-	          "the prefix `zeromq+`, `curve+` or `tls+` sets `link`. Redis and Valkey accept "
-	          "`tls+`." },
+	  .help =
+	      "`spawn` starts a private server, which is new for each run except that ZooKeeper "
+	      "and external engines reuse theirs. An endpoint selects a running server, whose CPU "
+	      "time and message counts the results omit. The dmonitor engines accept every "
+	      "endpoint of the library: commas form a failover list, not a sweep, and the prefix "
+	      "`zeromq+`, `curve+` or `tls+` sets `link`. Redis and Valkey accept `tls+`." },
 	{ "timeout", SCENARIO(timeout_ns), TIME(DMONITOR_NS_PER_S, 86400 * DMONITOR_NS_PER_S),
 	  .not_factor = true, .fallback = "5 min", UNSETTLED(TRAIT(LOAD) | TRAIT(NO_FAULT_RUN)),
 	  .help = "A run fails if it takes longer, including start-up and warm-up. A measured "
@@ -207,7 +208,7 @@ static const struct key scenario_keys[] = {
 	{ "duration", SCENARIO(duration_ns), TIME(0, DISTRIBUTION_MAX_NS), .sweepable = true,
 	  .fallback = "0", .needs = TRAIT(LOAD),
 	  .help = "How long the workers run; 0 means until all items are consumed. With `faults`, "
-	          "`holders` or `record`, the run is a run with faults, which supports the "
+	          "`holders` or `record`, it counts as a run with faults, which supports the "
 	          "workloads `producer_consumer`, `lock` and `mixed`. Otherwise this is the "
 	          "measured window, between `warmup_time` and `drain`." },
 	{ "faults", SCENARIO(faults), .type = KEY_FAULTS, .sweepable = true, .fallback = "none",
@@ -228,23 +229,21 @@ static const struct key scenario_keys[] = {
 	  .help = "A worker's session expires if the server hears nothing for this time. With "
 	          "`faults`, other systems redeliver a job that is not acknowledged within it. For "
 	          "`engine = monitor`, it must be at least five times the sum of `rtt` and "
-	          "`jitter`. A simulated window with a trace or of more than 24 h uses 1 h in "
-	          "place of 5 s, to save heartbeats. `killed_holder` and `stopped_holder` wait "
+	          "`jitter`. To save heartbeats, a simulated window that replays a trace or "
+	          "exceeds 24 h uses 1 h instead of 5 s. `killed_holder` and `stopped_holder` wait "
 	          "this long, plus 2 s, for the lock." },
 	{ "resume", SCENARIO(resume_ns), TIME(DMONITOR_NS_PER_MS, 60 * DMONITOR_NS_PER_S),
 	  .multiple = DMONITOR_NS_PER_MS, .sweepable = true, .fallback = "50 ms",
 	  UNSETTLED(TRAIT(DMONITOR) | TRAIT(SPAWNED)),
 	  .help = "Reconnect grace period: the time that a disconnected worker has to resume its "
 	          "session. The default lets the harness choose: 50 ms plus five times the `rtt` "
-	          "in a run with faults, and otherwise the server's own release rules. Any other "
-	          "value is used as given." },
+	          "in a run with faults, and otherwise the server's own release rules." },
 	{ "record", SCENARIO(record), WORD(records), .sweepable = true, .fallback = "no",
 	  UNSETTLED(TRAIT(DMONITOR) | TRAIT(SPAWNED)), .idle = "no",
-	  .help =
-	      "`yes` records every event of the server and the calls of forked workers, in about 3 "
-	      "kB of disk space per operation. The run fails if `monitor_check` finds a rule "
-	      "violation in them. With a `duration`, it makes the run a run with faults, which "
-	      "requires `engine = monitor` and `workers = forked`." },
+	  .help = "`yes` records every event of the server and the calls of forked workers, in "
+	          "about 3 kB of disk space per operation. The run fails if `monitor_check` finds "
+	          "a rule violation in them. With a `duration`, it counts as a run with faults, "
+	          "which requires `engine = monitor` and `workers = forked`." },
 	{ "holders", SCENARIO(holders), COUNT(0, 1024), .sweepable = true, .fallback = "0",
 	  UNSETTLED(TRAIT(LOAD) | TRAIT(TIMED)),
 	  .help = "Number of additional processes that repeatedly hold the monitor, signal the "
@@ -373,8 +372,8 @@ static const struct key scenario_keys[] = {
 	  .help = "How long operations may continue after the measured window, before they count "
 	          "in `ops_unfinished`. `auto` leaves time for all the work of a trace, and is 2 s "
 	          "otherwise. A search raises the default to fit its limits. With an external "
-	          "engine, or `faults` on another system, a job is "
-	          "lost if it is still missing when nothing has been delivered for this time." },
+	          "engine or faults on another system, missing jobs count as lost after this time "
+	          "without a delivery." },
 	{ "interval", SCENARIO(interval_ns), TIME(DMONITOR_NS_PER_MS, DISTRIBUTION_MAX_NS),
 	  .or_auto = true, .not_factor = true, .fallback = "auto", .former = "100 ms",
 	  .needs = TRAIT(LOAD) | TRAIT(TIMED),
@@ -389,14 +388,14 @@ static const struct key scenario_keys[] = {
 	          "workers, library and server core in virtual time, where the `cost_` keys set "
 	          "how long their work takes. `performance_test calibrate` measures these costs." },
 	{ "cost_server_message", COST(server_message_ns, 0, "5 us"),
-	  .help = "Server time for each message that it receives or sends." },
+	  .help = "Server time per message received or sent." },
 	{ "cost_server_kib", COST(server_kib_ns, 0, "300 ns"),
 	  .help = "Additional server time for each KiB of a message, charged by the byte." },
 	{ "cost_client_call", COST(client_call_ns, 1, "100 ns"),
 	  .help = "Client time for each call, such as enter, exit, put or get, even if the call "
 	          "sends no message." },
 	{ "cost_client_message", COST(client_message_ns, 0, "7 us"),
-	  .help = "Client time for each message that it receives or sends." },
+	  .help = "Client time per message received or sent." },
 	{ "cost_wakeup", COST(wakeup_ns, 0, "60 us"),
 	  .help = "Time to wake the sleeping receiver of a message. It delays each message unless "
 	          "`rtt = none`, and occupies neither the server nor the client." },
@@ -448,7 +447,7 @@ static const struct key suite_keys[] = {
 	          "passed. `run --yes` ignores the limit." },
 	{ "quick", SUITE(quick), WORD(quicks), .fallback = "no",
 	  .help = "`yes` acts as `run --quick`: each point runs once, with at most 100 items, 10 "
-	          "warm-up items and a duration of 1 s, and its results are marked as quick." },
+	          "warm-up items and a duration of 1 s, and is marked as quick." },
 };
 
 static const struct key rule_keys[] = {
@@ -463,17 +462,15 @@ static const struct key rule_keys[] = {
 	          "files set is an error." },
 	{ "skip", KEY_OF_RULES, KEY_SKIPS, .fallback = "none",
 	  .help =
-	      "Omits every point that matches all pairs of a group; each pair names one value of "
-	      "an axis. Commas separate the groups. A group has up to 8 pairs, separated by "
-	      "spaces. `skip = producers=8 capacity=1, payload=1 KiB` omits the points with both 8 "
-	      "producers and capacity 1, and all points with 1 KiB items. `none` cancels an "
-	      "inherited value." },
+	      "Omits every point that matches a whole group of up to 8 axis values. `skip = "
+	      "producers=8 capacity=1, payload=1 KiB` omits the points with both 8 producers and "
+	      "capacity 1, and all points with 1 KiB items. `none` cancels an inherited value." },
 	{ "expect", KEY_OF_RULES, KEY_EXPECTATIONS, .fallback = "none",
 	  .help = "Conditions on result columns (see `performance_test help columns`) that every "
 	          "run must meet, such as `expect = audit, put_p99_ns <= 50 ms`. A latency can "
-	          "have any percentile, such as `item_latency_p95_ns`. The name of a "
-	          "text column alone means `COLUMN = ok`. An empty cell, such as a p99 of fewer "
-	          "than 1,000 operations, fails its condition. `run` prints PASS or FAIL for each, "
+	          "have any percentile, such as `item_latency_p95_ns`. The name of a text column "
+	          "alone means `COLUMN = ok`. An empty cell, such as a p99 of fewer than 1,000 "
+	          "operations, fails its condition. `run` prints PASS or FAIL for each condition, "
 	          "and exits with status 3 if one fails. `none` cancels an inherited value." },
 	{ "search", KEY_OF_RULES, KEY_SEARCH, .fallback = "none",
 	  .help = "Bisects a numeric axis for the lowest or highest value at which every run meets "

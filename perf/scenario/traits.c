@@ -96,10 +96,10 @@ void traits_settle(struct factors *factors)
 void traits_describe(uint64_t traits, char text[KEYS_SENTENCE_BYTES])
 {
 	uint64_t left = traits;
-	const char *joint = " ";
+	const char *joint = "";
 	for (enum trait trait = 0; trait < TRAITS; trait++)
 		left &= ~(traits >> trait & 1 ? wordings[trait].implies : 0);
-	sentence(text, KEYS_SENTENCE_BYTES, "runs with");
+	text[0] = '\0';
 	for (enum trait trait = 0; trait < TRAITS; trait++) {
 		if ((left >> trait & 1) == 0)
 			continue;

@@ -32,7 +32,7 @@ void traits_settle(struct factors *factors);
 /* Whether ${value} turns the key's feature off, so that ignoring it needs no warning. */
 bool traits_is_idle(const struct key *key, const struct key_value *value);
 
-/* Describe the runs that have all of ${traits}: "runs with `faults` and `mode = closed`". */
+/* Describe the runs that have all of ${traits}: "`faults` and `mode = closed`". */
 void traits_describe(uint64_t traits, char text[KEYS_SENTENCE_BYTES]);
 
 /* Return the lowest set bit of ${lacking}. */

@@ -70,8 +70,8 @@ ROW(TIMED, kind == RUN_OF_TIME || kind == RUN_WITH_FAULTS, "a `duration`", TRAIT
 ROW(WINDOW, kind == RUN_OF_TIME, "a `duration` without `faults`, `holders` or `record`",
     TRAIT(LOAD) | TRAIT(TIMED))
 ROW(DRAINS, HAS(WINDOW) || workload_of_jobs(run) || HAS(EXTERNAL),
-    "a `duration` without `faults`, `holders` or `record`, `faults` on another system, or an "
-    "external engine",
+    "an external engine, or `faults` on another system, or a plain `duration` (one without "
+    "`faults`, `holders` or `record`)",
     TRAIT(LOAD))
 ROW(FAULT_RUN, kind == RUN_WITH_FAULTS, "a `duration` and `faults`, `holders` or `record`",
     TRAIT(LOAD) | TRAIT(TIMED))

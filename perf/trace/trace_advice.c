@@ -152,9 +152,9 @@ static void suggest(const struct sample *sample, char *advice, size_t room)
 		sentence_append(
 		    advice, room,
 		    "No column looks like a duration; set trace_work or consume_time yourself.\n");
-	sentence_append(advice, room,
-	                "docs/capacity.md has the exact lines for Apache (in us), nginx, SWF and "
-	                "other formats.\n");
+	sentence_append(
+	    advice, room,
+	    "docs/logs.md has the exact lines for Apache (in us), nginx, SWF and other formats.\n");
 }
 
 void trace_file_advise(const struct trace_request *request, char *advice, size_t room)

@@ -55,12 +55,13 @@ static const char language[] =
     "  [suite]             settings for the whole file; at most once\n"
     "  [defaults]          default values for all scenarios; at most once\n"
     "  [scenario NAME]     one scenario; accepts the same keys as [defaults]\n"
-    "  [engine NAME]       an external engine: file = NAME.py or NAME.so, and any of\n"
+    "  [engine NAME]       an external engine: file = NAME.py or NAME.so, or\n"
+    "                      command = PROGRAM; and any of\n"
     "                      features = ack, bounded, ordered, lock, serverless\n"
     "  KEY = VALUE         one setting per line, unquoted; `then` joins two lines\n"
     "  ; TEXT, # TEXT      a comment, at the start of a line or after a space\n"
     "  500 us, 64 B, 10/s  times, sizes and rates need a unit, except for 0:\n"
-    "                      ns us ms s min h; B kB MB (1000) KiB MiB (1024);\n"
+    "                      ns us ms s min h d; B kB MB (1000) KiB MiB (1024);\n"
     "                      /s /min /h\n"
     "  1, 2, 4             a list, which makes the key an axis. A scenario has one\n"
     "                      point for each combination of the values of its axes,\n"
@@ -82,29 +83,28 @@ static const struct group {
 	    *names[GROUP_KEYS_MAX + 1]; /* NULL ends them; one that is no key is passed over */
 } groups[] = {
 	{ "Workload and engine",
-	  { "workload", "engine", "engine_options", "producers", "consumers", "processes",
-	    "monitors", "capacity", "payload", "storage", "batch", "ack", "exit", "transport",
-	    "link", "lend", "tenure", "durability", "journal" } },
-	{ "Network", { "rtt", "jitter" } },
+	  { "workload", "engine", "engine_options", "clock", "processes", "monitors", "exit",
+	    "lend", "tenure", "durability", "journal" } },
+	{ "Buffer",
+	  { "producers", "consumers", "capacity", "payload", "storage", "batch", "ack",
+	    "produce_time", "consume_time" } },
+	{ "Network", { "transport", "link", "poll_interval", "rtt", "jitter" } },
 	{ "Virtual time",
-	  { "clock", "cost_server_message", "cost_server_kib", "cost_client_call",
-	    "cost_client_message", "cost_wakeup", "cost_commit", "cost_commit_change",
-	    "cost_sync" } },
+	  { "cost_server_message", "cost_server_kib", "cost_client_call", "cost_client_message",
+	    "cost_wakeup", "cost_commit", "cost_commit_change", "cost_sync" } },
 	{ "Length of a run",
 	  { "items", "warmup", "prefill", "duration", "warmup_time", "drain", "interval",
 	    "samples" } },
-	{ "Load",
-	  { "poll_interval", "produce_time", "consume_time", "hold", "think", "mode", "arrival",
-	    "rate", "rate_profile", "max_lag" } },
+	{ "Load", { "mode", "hold", "think" } },
+	{ "Open loop", { "arrival", "rate", "rate_profile", "max_lag", "trace" } },
 	{ "Trace replay",
-	  { "trace", "trace_time", "trace_work", "trace_size", "trace_bad_rows", "trace_start",
+	  { "trace_time", "trace_work", "trace_size", "trace_bad_rows", "trace_start",
 	    "trace_speed", "trace_volume", "trace_spread" } },
 	{ "Repetitions and timeout",
 	  { "repetitions", "max_repetitions", "ci_target", "cooldown", "timeout" } },
 	{ "Placement of processes", { "server", "server_cpu", "worker_cpus", "workers" } },
-	{ "Fault injection",
-	  { "kills", "faults", "fault_interval", "overlap", "holders", "hold_time", "lease",
-	    "resume", "record" } },
+	{ "Fault injection", { "faults", "fault_interval", "overlap", "holders", "hold_time" } },
+	{ "Recovery and records", { "kills", "lease", "resume", "record" } },
 };
 enum { GROUPS = sizeof(groups) / sizeof(groups[0]) };
 
@@ -121,12 +121,13 @@ static const char *applies(const struct key *key, char text[KEYS_SENTENCE_BYTES]
 	if (key->needs == 0)
 		return "";
 	traits_describe(key->needs, runs);
-	sentence(text, KEYS_SENTENCE_BYTES, " Applies to %s.", runs);
+	sentence(text, KEYS_SENTENCE_BYTES, " Applies to runs with %s.", runs);
 	return text;
 }
 
-static void help_key(const struct key *key, FILE *out)
+static void help_key(const struct key *key, uint64_t shared, FILE *out)
 {
+	(void)shared;
 	char takes[KEYS_SENTENCE_BYTES];
 	char line[KEYS_SENTENCE_BYTES + KEYS_TEXT_BYTES];
 	keys_describe(key, takes);
@@ -138,14 +139,9 @@ static void help_key(const struct key *key, FILE *out)
 	paragraph_print(out, "", HELP_INDENT, "%s%s", key->help, applies(key, takes));
 }
 
-/* The type and range of ${key}, as a cell of a Markdown table. */
+/* The type and range of ${key}, in Markdown. The unit of a range shows its type. */
 static void markdown_values(const struct key *key, FILE *out)
 {
-	static const char *const types[] = {
-		[KEY_COUNT] = "whole number", [KEY_TIME] = "time",
-		[KEY_SIZE] = "size",          [KEY_RATE] = "rate",
-		[KEY_PERCENT] = "percentage", [KEY_DISTRIBUTION] = "time or distribution"
-	};
 	const struct key numbers = range_key(key);
 	char text[KEYS_SENTENCE_BYTES];
 	if (key->type == KEY_WORD) {
@@ -159,7 +155,7 @@ static void markdown_values(const struct key *key, FILE *out)
 		return;
 	}
 	keys_print(&numbers, &(struct key_value){ .number = numbers.minimum }, text);
-	fprintf(out, "%s, %s", types[key->type], text);
+	fprintf(out, "%s%s", key->type == KEY_DISTRIBUTION ? "time or distribution, " : "", text);
 	keys_print(&numbers, &(struct key_value){ .number = numbers.maximum }, text);
 	if (numbers.maximum == INT64_MAX)
 		fputs(" or more", out);
@@ -171,40 +167,47 @@ static void markdown_values(const struct key *key, FILE *out)
 	}
 }
 
-static void markdown_key(const struct key *key, FILE *out)
+static void markdown_key(const struct key *key, uint64_t shared, FILE *out)
 {
-	char text[KEYS_SENTENCE_BYTES];
-	fprintf(out, "| `%s` | ", key->name);
+	char runs[KEYS_SENTENCE_BYTES];
+	fprintf(out, "- **`%s`** (", key->name);
 	markdown_values(key, out);
 	if (defaults_to_suite(key))
-		fputs(" | the value in `[suite]`", out);
-	else if (key->fallback[0] == '\0')
-		fputs(" | not set", out);
-	else
-		fprintf(out, " | `%s`", key->fallback);
-	fprintf(out, " | %s | %s%s |\n", key->sweepable ? "yes" : "no", key->help,
-	        applies(key, text));
+		fputs("; default from `[suite]`", out);
+	else if (key->fallback[0] != '\0')
+		fprintf(out, "; default `%s`", key->fallback);
+	if (key->section == KEY_OF_SCENARIO && !key->sweepable)
+		fputs("; no axis", out);
+	fprintf(out, "). %s", key->help);
+	traits_describe(key->needs & ~shared, runs);
+	if (runs[0] != '\0')
+		fprintf(out, " *Only with* %s.", runs);
+	fputc('\n', out);
 }
 
-/* How the list of keys is printed: for a terminal or as Markdown. */
+/* How the list of keys is printed: for a terminal or as Markdown. ${shared} holds the traits that
+ * all keys under the heading need, which Markdown states only once. */
 struct format {
-	void (*heading)(const char *title, enum key_section section, FILE *out);
-	void (*key)(const struct key *key, FILE *out);
+	void (*heading)(const char *title, enum key_section section, uint64_t shared, FILE *out);
+	void (*key)(const struct key *key, uint64_t shared, FILE *out);
 };
 
-static void help_heading(const char *title, enum key_section section, FILE *out)
+static void help_heading(const char *title, enum key_section section, uint64_t shared, FILE *out)
 {
+	(void)shared;
 	fprintf(out, "\n%s (keys of %s):\n\n", title,
 	        section == KEY_OF_SUITE ? "[suite]" : "[defaults] and [scenario NAME]");
 }
 
-static void markdown_heading(const char *title, enum key_section section, FILE *out)
+static void markdown_heading(const char *title, enum key_section section, uint64_t shared,
+                             FILE *out)
 {
+	char runs[KEYS_SENTENCE_BYTES];
 	(void)section;
 	fprintf(out, "\n### %s\n\n", title);
-	fputs("| Key | Type and range | Default | Axis | Meaning |\n| --- | --- | --- | --- | --- "
-	      "|\n",
-	      out);
+	traits_describe(shared, runs);
+	if (runs[0] != '\0')
+		fprintf(out, "These keys apply only with %s.\n\n", runs);
 }
 
 static void help_section(const struct format *format, const char *title, enum key_section section,
@@ -212,18 +215,24 @@ static void help_section(const struct format *format, const char *title, enum ke
 {
 	size_t count;
 	const struct key *keys = keys_of(section, &count);
-	format->heading(title, section, out);
+	format->heading(title, section, 0, out);
 	for (size_t i = 0; i < count; i++)
-		format->key(&keys[i], out);
+		format->key(&keys[i], 0, out);
 }
 
 static void help_group(const struct format *format, const struct group *group, FILE *out)
 {
-	format->heading(group->title, KEY_OF_SCENARIO, out);
+	uint64_t shared = UINT64_MAX;
 	for (size_t i = 0; group->names[i] != NULL; i++) {
 		const struct key *key = keys_find(KEY_OF_SCENARIO, group->names[i]);
 		if (key != NULL)
-			format->key(key, out);
+			shared &= key->needs;
+	}
+	format->heading(group->title, KEY_OF_SCENARIO, shared, out);
+	for (size_t i = 0; group->names[i] != NULL; i++) {
+		const struct key *key = keys_find(KEY_OF_SCENARIO, group->names[i]);
+		if (key != NULL)
+			format->key(key, shared, out);
 	}
 }
 
@@ -248,8 +257,8 @@ static void help_others(const struct format *format, FILE *out)
 		if (is_grouped(&keys[i]))
 			continue;
 		if (!any)
-			format->heading("Further keys", KEY_OF_SCENARIO, out);
-		format->key(&keys[i], out);
+			format->heading("Further keys", KEY_OF_SCENARIO, 0, out);
+		format->key(&keys[i], 0, out);
 		any = true;
 	}
 }
@@ -264,7 +273,7 @@ bool keys_help_one(const char *name, FILE *out)
 		fputs(section == KEY_OF_SUITE ? "In [suite]:\n"
 		                              : "In [defaults] and [scenario NAME]:\n",
 		      out);
-		help_key(key, out);
+		help_key(key, 0, out);
 		found = true;
 	}
 	return found;

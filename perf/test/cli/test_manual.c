@@ -118,8 +118,6 @@ static void scenario_reference_matches_the_key_table(void **state)
 		size_t count;
 		const struct key *keys = keys_of(section, &count);
 		for (size_t i = 0; i < count; i++) {
-			/* A vertical bar would end the table cell. */
-			assert_null(strchr(keys[i].help, '|'));
 			if (strstr(tables, keys[i].help) == NULL)
 				fail_msg("the tables omit the key %s", keys[i].name);
 		}

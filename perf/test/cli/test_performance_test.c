@@ -150,7 +150,7 @@ static void the_command_line_is_checked(void **state)
 		{ { "help", "columns", NULL }, 0, "producers: Number of processes that put", "" },
 		{ { "help", "columns", "--markdown", NULL },
 		  0,
-		  "`put_p99_9_ns`, `put_max_ns` | integer, ns |",
+		  "`put_p99_9_ns`, `put_max_ns` (integer):",
 		  "" },
 		{ { "help", "poll_interval", NULL }, 0, "Time between two polling requests", "" },
 		{ { "help", "repetitions", NULL }, 0, "In [suite]:", "" },

@@ -581,7 +581,7 @@ def test_the_dictionary_names_the_columns():
         document = file.read()
     for name, header in headers.items():
         section = document.split(f"## {name}.csv\n")[1].split("\n## ")[0]
-        same([name for line in section.splitlines() if line.startswith("| `") for name in line.split("|")[1].split("`")[1::2]],
+        same([name for line in section.splitlines() if line.startswith("- `") for name in line.split("(")[0].split("`")[1::2]],
              next(csv.reader([header])), f"{name}.csv in docs/columns.md")
 
 

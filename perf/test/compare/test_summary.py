@@ -114,7 +114,7 @@ def test_a_summary_is_what_the_runs_say():
         same((wanted, wanted in seen), (wanted, True), "not all that is to be seen")
     with open(f"{ROOT}/docs/columns.md", encoding="utf-8") as file:
         section = file.read().split("## summary.csv\n")[1].split("\n## ")[0]
-    same([name for line in section.splitlines() if line.startswith("| `") for name in line.split("|")[1].split("`")[1::2]],
+    same([name for line in section.splitlines() if line.startswith("- `") for name in line.split("(")[0].split("`")[1::2]],
          list(summary[0]), "dictionary")
 
 

@@ -797,11 +797,16 @@ static void the_dictionary_is_the_table(void **state)
 		FILE *out = open_memstream(&expected, &length);
 		columns_markdown(&file, out);
 		fclose(out);
+		for (size_t k = 0; k < file.count; k++) {
+			char name[64];
+			snprintf(name, sizeof(name), "`%s`", file.columns[k].name);
+			assert_non_null(strstr(expected, name));
+		}
 		snprintf(heading, sizeof(heading), "\n## %s\n", file.name);
 		const char *section = strstr(dictionary, heading);
-		const char *table = section != NULL ? strstr(section, "\n| ") : NULL;
+		const char *table = section != NULL ? strstr(section, "\n- ") : NULL;
 		if (table == NULL || strncmp(table + 1, expected, length) != 0 ||
-		    table[1 + length] == '|')
+		    table[1 + length] == '-')
 			fail_msg("%s is out of date: under %s it must have what "
 			         "`performance_test help columns %s --markdown` prints",
 			         DICTIONARY, heading, file.name);

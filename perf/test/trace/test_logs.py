@@ -40,7 +40,7 @@ def digest(done):
 
 
 def formats():
-    table = (ROOT / "docs/capacity.md").read_text().split("## Common log formats")[1]
+    table = (ROOT / "docs/logs.md").read_text().split("## Common log formats")[1].split("\n## ")[0]
     rows = [line.split(" | ")[1:] for line in table.splitlines() if "| `trace_time" in line]
     true(len(rows) >= 10, "the table is missing")
     return [["\n".join(re.findall("`(.*?)`", cell)).replace("\\|", "|") + "\n" for cell in row] for row in rows]
@@ -114,7 +114,7 @@ def test_suggested_lines_can_be_pasted():
 
 def test_the_recipes_of_the_manual():
     expected = digest(plan("t,w\n0,45\n", KEYS))
-    keys, recipes = re.findall(r"```\w+\n(.*?)```", (ROOT / "docs/logs.md").read_text(), re.S)
+    keys, recipes = re.findall(r"```\w+\n(.*?)```", (ROOT / "docs/logs.md").read_text().split("## Pipes")[1], re.S)
     scenario(keys)
     write("app.log", "2026-01-31T10:00:01Z GET /health 1\n")
     write("app.log.1.gz", gzip.compress(b"2026-01-31T10:00:00Z GET /api/a 45\n"))
