@@ -120,7 +120,7 @@ enum arrival { ARRIVAL_CONSTANT, ARRIVAL_POISSON };
 #define SAMPLES_ALL INT64_MAX
 #define SAMPLES_MAX 1000000 /* rows per run */
 
-#define KEYS_SPAWN   "spawn" /* server: start a dedicated server for each run */
+#define KEYS_SPAWN   "spawn" /* server: the harness starts the server */
 #define KEYS_ANY_CPU "any"   /* server_cpu, worker_cpus: do not pin to CPUs */
 
 #endif
