@@ -241,11 +241,11 @@ $(PROGRAM_PAGES): $(B)/man/%: docs/man/% docs/man/mdoc.awk docs/man/help.awk $(B
 	{ $(B)/$(basename $*) --help; $(MORE_HELP) } | awk -f docs/man/mdoc.awk -f docs/man/help.awk - $< >$@
 
 header_of = $(filter %/$(patsubst lib%,%,$(1)).h,$(HEADERS))
-$(LIBRARY_PAGES): $(B)/man/%.3: $$(call header_of,$$*) docs/man/mdoc.awk docs/man/header.awk README.md docs/using.md
+$(LIBRARY_PAGES): $(B)/man/%.3: $$(call header_of,$$*) docs/man/mdoc.awk docs/man/header.awk docs/using.md
 	@mkdir -p $(@D)
 	awk -v page=$* -v also='$(notdir $(LIBRARY_PAGES)) monitor_server.8' \
 		-v date="$$(LC_ALL=C date -u -d "@$${SOURCE_DATE_EPOCH:-$$(stat -c %Y $<)}" '+%B %-d, %Y')" \
-		-f docs/man/mdoc.awk -f docs/man/header.awk $< README.md docs/using.md >$@
+		-f docs/man/mdoc.awk -f docs/man/header.awk $< docs/using.md >$@
 
 # Where one may not write, install(1) names a cause that is none.
 OR_SAY_HOW = || { echo 'Cannot write to $(INSTALLED). To install as root: sudo make $(MAKECMDGOALS); to install for one user:' \

@@ -2,7 +2,7 @@
 
 PACKAGES_ENGINES := redis-server postgresql zookeeper etcd-server nats-server beanstalkd
 PACKAGES_REFERENCE = $(PACKAGES_ENGINES) $(VALKEY) etcd-client python3-kazoo python3-redis python3-hiredis iproute2 util-linux \
-                  mount pngquant rabbitmq-server python3-pika python3-psycopg2
+                  mount pngquant rabbitmq-server python3-pika python3-psycopg2 python3-simpy3
 # Debian 12 has no Valkey.
 VALKEY = $(shell apt-cache pkgnames valkey-server 2>/dev/null | grep -x valkey-server)
 
@@ -70,7 +70,7 @@ hostile: packages ## measure throughput while other clients attack the server
 	@$(MAKE) $(PARALLEL) all $(B)/monitor/test/benchmark_hostile
 	$(B)/monitor/test/benchmark_hostile
 
-reference: build-all ## measure all published figures again (about 90 minutes; needs root)
+reference: build-all ## measure all published figures again (about 100 minutes; needs root)
 	@.ci/install-packages $(PACKAGES_REFERENCE)
 	@$(MAKE) -s packages-frameworks
 	/usr/bin/python3 perf/reference/measure.py $(B) $(STEPS)

@@ -15,6 +15,10 @@ import time
 from pathlib import Path
 from typing import NamedTuple
 
+sys.dont_write_bytecode = True
+
+import samples
+
 CONSUMERS, LIMIT_S = 64, 1
 SAMPLE_S = 0.1
 SCENARIO = f"""[scenario search]
@@ -34,6 +38,7 @@ expect = item_latency_p99_ns <= {LIMIT_S} s
 class Usage(NamedTuple):
     cpu_s: float
     wall_s: float
+    peak_mb: float
 
 
 def write_log(path: Path, rows: int, seed: int) -> None:
@@ -65,12 +70,12 @@ def measure(name: str, *command: object) -> tuple[Usage, str]:
             peak_bytes = max(peak_bytes, resident_bytes(process.pid))
         os.close(exited)
         _, process.returncode, used = os.wait4(process.pid, 0)
-        usage = Usage(used.ru_utime + used.ru_stime, time.monotonic() - began)
+        usage = Usage(used.ru_utime + used.ru_stime, time.monotonic() - began, max(peak_bytes, used.ru_maxrss * 1024) / 1e6)
         file.seek(0)
         output = file.read()
     if process.returncode != 0:
         sys.exit(f"{name} failed:\n{output}")
-    print(f"{name:20}{usage.cpu_s:10.2f}{usage.wall_s:10.2f}{max(peak_bytes, used.ru_maxrss * 1024) / 1e6:18.0f}", flush=True)
+    print(f"{name:20}{usage.cpu_s:10.2f}{usage.wall_s:10.2f}{usage.peak_mb:18.0f}", flush=True)
     return usage, output
 
 
@@ -95,7 +100,11 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--rows", type=int, default=1_000_000, help="the size of the log (default %(default)s)")
     parser.add_argument("--seed", type=int, default=1, help="the seed of the log (default %(default)s)")
     parser.add_argument("--baseline", type=Path, metavar="BUILD", help="also measure this build directory")
+    parser.add_argument("--repetitions", type=int, default=1, help="the number of runs of each search (default %(default)s)")
+    parser.add_argument("--csv", metavar="FILE", help="write the time and memory of each search to this file")
     options = parser.parse_args()
+    if options.repetitions < 1:
+        parser.error(f"--repetitions {options.repetitions}: expected at least 1")
     if options.rows < 1000:
         parser.error(f"--rows {options.rows}: a p99 needs at least 1000 rows")
     for build in options.build, options.baseline or options.build:
@@ -106,22 +115,29 @@ def parse_options() -> argparse.Namespace:
     return options
 
 
-def main() -> None:
-    options = parse_options()
-    print(f"{options.rows} rows, seed {options.seed}, CPUs: {len(os.sched_getaffinity(0))}")
+def compare(options: argparse.Namespace, log: Path, scenario: Path) -> list[dict[str, object]]:
+    """Run each search once, and return a sample for each."""
     print(f"{'Step':20}{'CPU (s)':>10}{'Wall (s)':>10}{'Peak memory (MB)':>18}", flush=True)
-    with tempfile.TemporaryDirectory() as directory:
-        log, scenario = Path(directory, "log.csv"), Path(directory, "search.ini")
-        write_log(log, options.rows, options.seed)
-        scenario.write_text(SCENARIO)
-        own, answer = search_with_harness("harness", options.build, scenario)
-        others = {"baseline": search_with_harness("baseline", options.baseline, scenario)} if options.baseline else {}
-        others["SimPy"] = search_with_simpy(log)
+    own, answer = search_with_harness("harness", options.build, scenario)
+    others = {"baseline": search_with_harness("baseline", options.baseline, scenario)} if options.baseline else {}
+    others["SimPy"] = search_with_simpy(log)
     for name, (usage, other_answer) in others.items():
         if other_answer != answer:
             sys.exit(f"the answers differ: the harness finds {answer} consumers, and {name} finds {other_answer}")
         print(f"run / {name}: {own.cpu_s / usage.cpu_s:.3f} of the CPU time, {own.wall_s / usage.wall_s:.3f} of the wall time")
     print(f"Every search finds {answer} consumers.")
+    return [{"program": name, "requests": options.rows, "consumers": answer, **usage._asdict()}
+            for name, (usage, _) in {"harness": (own, answer), **others}.items()]
+
+
+def main() -> None:
+    options = parse_options()
+    print(f"{options.rows} rows, seed {options.seed}, CPUs: {len(os.sched_getaffinity(0))}")
+    with tempfile.TemporaryDirectory() as directory:
+        log, scenario = Path(directory, "log.csv"), Path(directory, "search.ini")
+        write_log(log, options.rows, options.seed)
+        scenario.write_text(SCENARIO)
+        samples.write(options.csv, [row for _ in range(options.repetitions) for row in compare(options, log, scenario)])
 
 
 if __name__ == "__main__":

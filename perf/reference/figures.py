@@ -1,7 +1,9 @@
-"""A published figure: the median and the range of one column over some rows of the reference results."""
+"""A published figure (the median and the range of one column over some reference results), and the ratio of two figures."""
 import csv
+import functools
 import json
 import math
+import random
 import statistics
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -10,6 +12,7 @@ from measure import PROVENANCE, RUNS, SAMPLES
 
 Row = dict[str, str]
 RATE = "operations/s"
+RESAMPLES = 10_000
 SCALES = {"ns": 1, "µs": 1e-3, "ms": 1e-6, "s": 1e-9}  # the factors that convert nanoseconds to each unit
 # The columns that describe the mode of a run.
 SETTINGS = ("engine", "workload", "processes", "producers", "consumers", "storage", "capacity", "payload_bytes", "batch", "ack",
@@ -54,6 +57,38 @@ class Figure:
         if len(self.values) == 1:
             return self.median
         return f"{self.median} ({self.minimum}{' to ' if min(self.values) < 0 else '–'}{self.maximum})"
+
+
+@functools.cache
+def resampled_ranks(count: int, seed: int) -> list[tuple[int, int]]:
+    """Return the ranks of the two middle values in each bootstrap resample of `count` sorted values."""
+    generator = random.Random(seed)
+    resamples = (sorted(generator.choices(range(count), k=count)) for _ in range(RESAMPLES))
+    return [(ranks[(count - 1) // 2], ranks[count // 2]) for ranks in resamples]
+
+
+def resampled_medians(figure: Figure, seed: int) -> list[float]:
+    values = sorted(figure.values)
+    return [(values[low] + values[high]) / 2 for low, high in resampled_ranks(len(values), seed)]
+
+
+def ratio(ours: Figure | str, theirs: Figure | str) -> str:
+    """Return the ratio of the medians with its 95 % confidence interval, in bold if the other system is ahead.
+
+    The method is that of `performance_test compare`, which cannot read the samples of the standalone benchmarks.
+    """
+    if isinstance(ours, str) or isinstance(theirs, str) or ours == theirs:
+        return "–"
+    if len(ours.values) != len(theirs.values):
+        raise BadData(f"cannot compare {len(ours.values)} runs of {ours.settings} with {len(theirs.values)} runs of "
+                      f"{theirs.settings}; run `make reference STEPS={ours.step}`")
+    low, *_, high = statistics.quantiles((a / b for a, b in zip(resampled_medians(ours, 1), resampled_medians(theirs, 2))), n=40)
+    value = statistics.median(ours.values) / statistics.median(theirs.values)
+    decimals = 1 if value >= 10 else max(2, 1 - math.floor(math.log10(value)))
+    low, high = round(low, decimals), round(high, decimals)
+    text = f"{value:.{decimals}f} ({low:.{decimals}f}–{high:.{decimals}f})"
+    is_behind = high < 1 if ours.unit == RATE else low > 1
+    return f"**{text}**" if is_behind else text
 
 
 class Step:

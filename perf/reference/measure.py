@@ -24,7 +24,8 @@ BENCHMARKS = "/usr/bin/python3 perf/bench"
 PACKAGES = {"Redis": "redis-server", "PostgreSQL": "postgresql", "ZooKeeper": "zookeeper", "etcd": "etcd-server",
             "NATS": "nats-server", "beanstalkd": "beanstalkd", "RabbitMQ": "rabbitmq-server", "Python": "python3",
             "redis-py": "python3-redis", "libzmq": "libzmq5", "OpenSSL": "openssl", "glibc": "libc6",
-            "Celery": "python3-celery", "Kombu": "python3-kombu", "RQ": "python3-rq", "Sidekiq": "ruby-sidekiq"}
+            "Celery": "python3-celery", "Kombu": "python3-kombu", "RQ": "python3-rq", "Sidekiq": "ruby-sidekiq",
+            "SimPy": "python3-simpy3"}
 VERSION_COMMANDS = {"Redis": "redis-server --version", "Valkey": "valkey-server --version", "PostgreSQL": "postgres --version",
                     "etcd": "etcd --version", "NATS": "nats-server --version", "beanstalkd": "beanstalkd -v",
                     "BullMQ": "node -p require('bullmq/package.json').version"}
@@ -40,8 +41,8 @@ class Step(NamedTuple):
 # The step that needs privileges comes first, so that their absence is noticed at once.
 STEPS = {
     "partitions": Step(4, f"{BENCHMARKS}/partitions.py {{build}} --csv {{samples}}"),
-    "main": Step(35, f"{RUN} configs/reference.ini", (*SUITE, "summary.csv")),
-    "production": Step(3, f"{RUN} --repetitions 10 --set link=tls --set skip=journal=none configs/production.ini", SUITE),
+    "main": Step(40, f"{RUN} configs/reference.ini", (*SUITE, "summary.csv")),
+    "production": Step(4, f"{RUN} --repetitions 10 --set link=tls --set skip=journal=none configs/production.ini", SUITE),
     "no-spin": Step(0.5, f"env DMONITOR_NO_SPIN=1 {RUN} configs/spinning.ini", SUITE),
     "original": Step(0.2, f"{RUN} --repetitions 10 configs/original.ini", (*SUITE, "histograms.csv", "resolved.ini")),
     "polling": Step(3, f"{RUN} configs/polling.ini", (*SUITE, "histograms.csv")),
@@ -51,6 +52,9 @@ STEPS = {
     "frameworks": Step(15, f"{RUN} configs/frameworks.ini", (*SUITE, "resolved.ini")),
     "failover": Step(2, f"{BENCHMARKS}/failover.py {{build}} 10 {{samples}}"),
     "python": Step(0.5, f"{BENCHMARKS}/python_clients.py {{build}} {{samples}}"),
+    "program-call": Step(0.2, f"{RUN} perf/bench/program_call.ini", SUITE),
+    "search": Step(3, f"{BENCHMARKS}/search_speed.py {{build}} --rows 200000 --repetitions 6 --csv {{samples}}"),
+    "readme": Step(0.5, "/usr/bin/python3 perf/reference/readme.py {build} {samples}"),
     # A prediction that misses its tolerance (status 3) is published, because discarding it would bias the table.
     "validation": Step(10, f"{BENCHMARKS}/validate.py {{build}}", ("validation.csv", "costs.ini"), (0, 3)),
     "scale": Step(2.5, f"{BENCHMARKS}/scale.py {{build}} {{samples}}"),
@@ -122,7 +126,7 @@ def measure(name: str, build: str, directory: Path, build_info: dict[str, str]) 
             lines = [line for line in lines if b',"job",' not in line]
         if file in ("resolved.ini", "manifest.json"):  # make the paths of engines relative
             lines = [line.replace(b"= " + bytes(ROOT), b"= ../../..") for line in lines]
-        if file == RUNS and name in ("production", "job-safety", "frameworks"):  # drop needless quotes, to save space
+        if file.endswith(".csv"):  # drop needless quotes, to save space
             lines = [re.sub(rb'"(?:[^"]|"")*"', unquoted, line) for line in lines]
         (directory / file).write_bytes(b"".join(lines))
     provenance = {"command": step.command.format(build="build", samples=SAMPLES), "date": str(datetime.date.today()),

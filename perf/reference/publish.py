@@ -17,9 +17,9 @@ from pathlib import Path
 
 sys.dont_write_bytecode = True
 
-from figures import RATE, BadData, Figure, Step
-from measure import ROOT, RUNS, SAMPLES, STEPS
-from tables import Cell, Table, all_tables, headlines
+from figures import BadData, Figure, Step
+from measure import PROVENANCE, ROOT, RUNS, STEPS
+from tables import Table, all_tables, headlines
 
 REFERENCE = Path("results/reference")
 FIGURES = REFERENCE / "figures.csv"
@@ -38,12 +38,22 @@ def cells(table: Table) -> list[tuple[str, str, Figure]]:
             for heading, cell in zip(table.headings[1:], row) if isinstance(cell, Figure)]
 
 
+def render(table: Table, show: Callable[[Figure], str]) -> str:
+    columns = [[table.headings[0], *table.rows]]
+    for number, column in enumerate(zip(*table.rows.values())):
+        columns.append([table.headings[number + 1], *(show(cell) if isinstance(cell, Figure) else cell for cell in column)])
+        if number in table.ratios:
+            heading, ratios = table.ratios[number]
+            columns.append([heading, *ratios])
+    headings, *rows = zip(*columns)
+    return markdown(headings, rows)
+
+
 class Publication:
     def __init__(self, program: Path) -> None:
         self.program = program
         self.steps = {name: Step(REFERENCE, name, "validation.csv" if name == "validation" else "") for name in STEPS}
         self.tables = all_tables(REFERENCE)
-        self.comparisons: dict[str, str] = {}  # the CSV of `compare --by` for each step
         self.lines: dict[Figure, int] = {}  # the line number of each figure in figures.csv
         for table in self.tables.values():
             for label, heading, figure in cells(table):
@@ -73,35 +83,14 @@ class Publication:
                                  f"{figure.step}/{figure.file}", figure.column, " ".join(map(str, figure.lines))])
         return text.getvalue()
 
-    def ratio(self, ours: Cell, redis: Cell) -> str:
-        """Return the ratio of two throughputs and its confidence interval, from `compare --by`."""
-        if not (isinstance(ours, Figure) and isinstance(redis, Figure) and ours.unit == RATE):
-            return "–"
-        if ours.step not in self.comparisons:
-            self.comparisons[ours.step] = self.harness("compare", "--by", "engine=redis", "--metric", ours.column,
-                                                       "--noise", "none", "-o", "-", REFERENCE / ours.step)
-        points = {self.steps[figure.step].rows[figure.lines[0]]["point_id"] for figure in (ours, redis)}
-        for row in csv.DictReader(self.comparisons[ours.step].splitlines()):
-            if {row["point_id"], row["new_point_id"]} == points and row["base_n"] == row["new_n"] and row["ci_low"]:
-                return "{:.2f} ({:.2f}–{:.2f})".format(*(float(row[name]) for name in ("change_ratio", "ci_low", "ci_high")))
-        raise BadData(f"Redis has no matching runs for {ours.settings}; run `make reference STEPS={ours.step}`")
-
-    def table(self, table: Table, show: Callable[[Cell], str] = str) -> str:
-        if table.has_ratio:
-            table = Table(table.name, [*table.headings, "dmonitor / Redis (95 % confidence interval)"],
-                          {label: [*row, self.ratio(*row)] for label, row in table.rows.items()})
-        return markdown(table.headings, ([label, *map(show, row)] for label, row in table.rows.items()))
-
     def table_with_source(self, table: Table) -> str:
         figures = [figure for _, _, figure in cells(table)]
         counts = sorted({len(figure.values) for figure in figures})
-        spread = "One run" if counts == [1] else f"Median (min–max) of {counts[0]}{f' to {counts[-1]}' * (len(counts) > 1)} values"
-        return (f"{self.table(table)}\n\n{spread} per cell, from `make reference STEPS={figures[0].step}` "
-                f"([data](../{FIGURES}#L{self.lines[figures[0]]}-L{self.lines[figures[-1]]})).")
-
-    def link(self, cell: Cell) -> str:
-        """Return a cell of the README, linked to its row in figures.csv."""
-        return f"[{cell}]({FIGURES}#L{self.lines[cell]})" if isinstance(cell, Figure) else cell
+        values = f"{counts[0]}{f' to {counts[-1]}' * (len(counts) > 1)} values"
+        spread = "One run" if counts == [1] else f"Medians of {values}" if table.ratios else f"Median (min–max) of {values}"
+        shown = render(table, (lambda figure: figure.median) if table.ratios else str)
+        source = f"../{FIGURES}#L{self.lines[figures[0]]}-L{self.lines[figures[-1]]}"
+        return f"{shown}\n\n{spread}; step [`{figures[0].step}`]({source})."
 
     def method(self) -> str:
         """Return a Markdown table of the date, commit and machine; several tables if the steps differ in their setup."""
@@ -131,27 +120,23 @@ class Publication:
                 "intervals": f"```text\n{intervals}\n```",
                 "csv rows": "\n".join(["```text", *head, "```"])}
 
-    def lost_jobs(self, step: str, with_source: bool = True) -> str:
-        shown = self.harness("show", "--faults", REFERENCE / step)
-        # A wide table is printed in several parts.
-        grid = "\n\n".join(part for part in shown.split("\n\n") if part.startswith("configuration  "))
-        note = shown.partition(grid)[2].split("\n\n")[1]
-        table = "\n".join(["```text", grid, *re.findall(r"Lost means .*?\.(?= )", " ".join(note.split())), "```"])
+    def lost_jobs(self, step: str) -> str:
+        grid, note = self.harness("show", "--faults", "--format", "md", REFERENCE / step).partition("\n|")[2].split("\n\n")[:2]
         source = f"One run per cell, from `make reference STEPS={step}` ([data](../{REFERENCE}/{step}/{RUNS}))."
-        return f"{table}\n\n{source}" if with_source else table
+        return f"|{grid}\n\n" + "\n".join([*re.findall(r"Lost means .*?\.(?= )", note), source])
 
     def blocks(self) -> dict[str, str]:
         return {
             **{name: self.table_with_source(table) for name, table in self.tables.items()},
             **self.tutorial(),
-            "lost jobs in the README": self.lost_jobs("job-safety", with_source=False),
+            **{row["block"]: "```{language}\n{text}\n```".format(**row) for row in self.steps["readme"].rows.values()},
+            "lost jobs in the README": self.lost_jobs("job-safety").partition("\n\n")[0],
             "lost jobs": self.lost_jobs("job-safety"),
             "frameworks": self.lost_jobs("frameworks"),
-            "headlines": self.table(headlines(self.tables), self.link),
+            "headlines": render(headlines(self.tables), lambda figure: f"[{figure.median}]({FIGURES}#L{self.lines[figure]})"),
             "method": self.method(),
             "suspect runs": self.suspect_runs(),
-            "steps": markdown(["Step", "Command"], ([f"`{name}`", f"`{step.command.format(build='build', samples=SAMPLES)}`"]
-                                                    for name, step in STEPS.items()), "---"),
+            "steps": ", ".join(f"[`{name}`](../{REFERENCE}/{name}/{PROVENANCE})" for name in STEPS),
             "features": next(part for part in self.harness("show", "--systems", "--format", "md", REFERENCE / "main").split("\n\n")
                              if part.startswith("|")),
         }
@@ -168,7 +153,8 @@ class Publication:
             for page, text in texts.items()}}
 
     def draw_headline(self, directory: Path) -> None:
-        loopback, distant = self.tables["producers and consumers"].rows, self.tables["network queues"].rows
+        loopback = {**self.tables["producers and consumers"].rows, **self.tables["monitor buffers"].rows}
+        distant = self.tables["network queues"].rows
         with open(directory / "headline.dat", "w", encoding="utf-8") as data:
             for label in "dmonitor queue", "Redis list", "dmonitor buffer in variables":
                 for figure in loopback[label][1], *distant[label]:

@@ -3,7 +3,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from figures import Figure, Step
+from figures import Figure, Step, ratio
 
 Cell = Figure | str
 Where = Mapping[str, Any]
@@ -19,6 +19,7 @@ STORAGES = {"server": "dmonitor queue", "variables": "dmonitor buffer in variabl
             "shared_memory": "dmonitor buffer in shared memory"}
 PROCESSES: dict[str, Where] = {"1 process": {"processes": 1}, "8 processes": {"processes": 8}}
 PAIRS: dict[str, Where] = {"1 × 1": {"producers": 1}, "8 × 8": {"producers": 8}}
+WITH_REDIS: dict[str, Where] = {"dmonitor": {"engine": "monitor"}, "Redis": {"engine": "redis"}}
 NETWORKS = {f"RTT {rtt} ms": {"rtt_ns": rtt * MS} for rtt in RTTS_MS}
 
 
@@ -26,7 +27,25 @@ class Table(NamedTuple):
     name: str
     headings: Sequence[str]  # the first heading is above the row labels
     rows: Mapping[str, Sequence[Cell]]
-    has_ratio: bool = False  # each row has dmonitor and Redis, and is published with their ratio
+    ratios: Mapping[int, tuple[str, Sequence[str]]] = {}  # the heading and the cells of the ratios that follow a column
+
+
+def paired(table: Table) -> Table:
+    """Add ratios to a table whose first column is dmonitor, and whose other columns are other systems."""
+    return table._replace(ratios={column: ("Ratio", [ratio(row[0], row[column]) for row in table.rows.values()])
+                                  for column in range(1, len(table.headings) - 1)})
+
+
+def ranked(table: Table) -> Table:
+    """Add ratios to a table whose first row is dmonitor, and whose other rows are other systems."""
+    return table._replace(ratios={column: ("Ratio", [ratio(cells[0], cell) for cell in cells])
+                                  for column, cells in enumerate(zip(*table.rows.values()))})
+
+
+def against(table: Table, system: str, theirs: Sequence[Cell]) -> Table:
+    """Add ratios to a table whose rows are modes of dmonitor. `theirs` is the other system's row."""
+    return table._replace(ratios={column: (f"Ratio to {system}", [ratio(row[column], cell) for row in table.rows.values()])
+                                  for column, cell in enumerate(theirs)})
 
 
 def point(scenario: str, engine: str = "monitor", **where: object) -> Where:
@@ -41,57 +60,60 @@ def rates(step: Step, name: str, corner: str, rows: Mapping[str, Where], columns
 
 def locks(main: Step) -> Iterator[Table]:
     engines = [engine for engine in LOCKS if engine not in ("sysv", "local")]
-    yield rates(main, "lock", "Lock", {
+    yield ranked(rates(main, "lock", "Lock", {
         **{LOCKS[engine]: point("lock", engine) for engine in engines},
         **{f"{LOCKS[engine]}, without disk syncs": point("lock-no-sync", engine) for engine in ("zookeeper", "etcd-grpc")},
-    }, PROCESSES)
+    }, PROCESSES))
     yield Table("lock latency", ["Time to acquire the lock (µs)", "1 process, median", "1 process, p99", "8 processes, median",
                                  "8 processes, p99"],
                 {LOCKS[engine]: [main.figure(column, "µs", **point("lock", engine, processes=processes))
                                  for processes in (1, 8) for column in ("enter_p50_ns", "enter_p99_ns")]
                  for engine in ("monitor", "redis", "redis-lease", "postgresql")})
-    yield Table("wakeups", ["Condition variable", "Wakeups (operations/s)"],
-                {label: [main.rate("wake-up", engine=engine)] for engine, label in (
-                    ("monitor", "dmonitor"), ("redis", "Redis, emulated with lists"), ("syncmanager", "Python SyncManager"),
-                    ("local", "pthread, one machine only"))})
+    yield paired(Table("lock cpu", ["Server CPU time per operation (µs)", *WITH_REDIS], {
+        label: [main.figure("server_cpu_per_operation_ns", "µs", **point("lock", **system, **where))
+                for system in WITH_REDIS.values()] for label, where in PROCESSES.items()}))
+    yield ranked(rates(main, "wakeups", "Condition variable", {label: point("wake-up", engine) for engine, label in (
+        ("monitor", "dmonitor"), ("redis", "Redis, emulated with lists"), ("syncmanager", "Python SyncManager"),
+        ("local", "pthread, one machine only"))}, {"2 processes": {}}))
 
 
 def buffers(main: Step) -> Iterator[Table]:
-    yield rates(main, "producers and consumers", "Items of 64 B", {
-        **{label: point("queue" if storage == "server" else "buffer", storage=storage) for storage, label in STORAGES.items()},
-        **{label: point("queue", engine) for engine, label in QUEUES.items()},
-    }, PAIRS)
-    yield rates(main, "large items", "Items of 16 KiB", {
+    queues = rates(main, "producers and consumers", "Items of 64 B",
+                   {label: point("queue", engine) for engine, label in {"monitor": STORAGES["server"], **QUEUES}.items()}, PAIRS)
+    yield ranked(queues)
+    yield against(rates(main, "monitor buffers", "Items of 64 B", {
+        label: point("buffer", storage=storage) for storage, label in STORAGES.items() if storage != "server"
+    }, PAIRS), "Redis", queues.rows["Redis list"])
+    large = rates(main, "large items", "Items of 16 KiB", {
         **{label: point("large-items", storage=storage) for storage, label in STORAGES.items()},
         "Redis list": point("large-items", "redis"),
     }, PAIRS)
-    yield rates(main, "queues", "Queue", {
-        "dmonitor, acknowledged": point("acknowledgements"),
-        "Redis stream, acknowledged": point("acknowledgements", "redis"),
-        "beanstalkd, acknowledged": point("acknowledgements", "beanstalkd"),
-        "NATS JetStream, acknowledged": point("acknowledgements", "nats"),
-        "dmonitor, batches of 100": point("batches", ack="no"),
-        "Redis list, batches of 100": point("batches", "redis", ack="no"),
-        "dmonitor, acknowledged batches of 100": point("batches", ack="yes"),
-        "Redis stream, acknowledged batches of 100": point("batches", "redis", ack="yes"),
-    }, {"4 × 4": {}})
-    yield rates(main, "one machine", "Workload", {
+    yield against(large, "Redis", large.rows["Redis list"])
+    yield ranked(rates(main, "queues", "Acknowledged items", {label: point("acknowledgements", engine) for engine, label in (
+        ("monitor", "dmonitor"), ("redis", "Redis stream"), ("beanstalkd", "beanstalkd"), ("nats", "NATS JetStream"))
+    }, {"4 × 4": {}}))
+    yield paired(rates(main, "batches", "Batches of 100, 4 × 4", {
+        "Unacknowledged (Redis: list)": point("batches", ack="no"),
+        "Acknowledged (Redis: stream)": point("batches", ack="yes"),
+    }, WITH_REDIS))
+    yield paired(rates(main, "one machine", "Workload", {
         **{f"Lock, {label}": {"scenario": "lock-one-machine", **where} for label, where in PROCESSES.items()},
         **{f"Buffer, {label}": {"scenario": "buffer-one-machine", **where} for label, where in PAIRS.items()},
-    }, {"dmonitor": {"engine": "monitor"}, "System V": {"engine": "sysv"}, "pthread": {"engine": "local"}})
+    }, {"dmonitor": {"engine": "monitor"}, "System V": {"engine": "sysv"}, "pthread": {"engine": "local"}}))
 
 
 def networks(main: Step) -> Iterator[Table]:
-    yield rates(main, "network queues", "8 × 8", {
+    queues = rates(main, "network queues", "8 × 8", {
         "dmonitor queue": point("network-queue", storage="server"),
-        "Redis list": point("network-queue", "redis"),
         "dmonitor buffer in variables": point("network-queue", storage="variables"),
-        "dmonitor buffer in variables, asynchronous exits and lending": point("network-lent-buffer"),
+        "The same buffer, asynchronous exits and lending": point("network-lent-buffer"),
+        "Redis list": point("network-queue", "redis"),
     }, NETWORKS)
-    yield rates(main, "network locks", "Lock", {
-        f"{LOCKS[engine]}, {label}": point("network-lock", engine, **where)
-        for label, where in PROCESSES.items() for engine in ("monitor", "redis")
-    }, NETWORKS)
+    yield against(queues, "Redis", queues.rows["Redis list"])
+    yield paired(rates(main, "network locks", "Lock", {
+        f"{label}, {network}": point("network-lock", **where, **rtt)
+        for label, where in PROCESSES.items() for network, rtt in NETWORKS.items()
+    }, WITH_REDIS))
 
 
 def lending(main: Step) -> Iterator[Table]:
@@ -105,9 +127,10 @@ def lending(main: Step) -> Iterator[Table]:
              "Redis, list": point("lent-lock", "redis"),
              "dmonitor, tenure of 100 µs (default)": point("lent-lock", **lent),
              **{f"dmonitor, tenure of {tenure} ms": point("lent-lock", tenure_ns=tenure * MS) for tenure in (1, 10)}}
-    yield Table("longest wait", ["Longest wait for the lock (ms)", "8 processes", "32 processes"],
-                {label: [main.figure("longest_wait_ns", "ms", processes=processes, **where) for processes in (8, 32)]
-                 for label, where in modes.items()})
+    waits = Table("longest wait", ["Longest wait for the lock (ms)", "8 processes", "32 processes"],
+                  {label: [main.figure("longest_wait_ns", "ms", processes=processes, **where) for processes in (8, 32)]
+                   for label, where in modes.items()})
+    yield against(waits, "Redis", waits.rows["Redis, list"])
 
 
 def journals(main: Step, production: Step) -> Iterator[Table]:
@@ -117,22 +140,24 @@ def journals(main: Step, production: Step) -> Iterator[Table]:
         "Queue, 4 × 4, acknowledged batches of 100": ("batches", {})}
     for journal, durability, appendfsync in ("process", "process", "everysec"), ("full", "strict", "always"):
         systems = "dmonitor", f"Redis, `appendfsync {appendfsync}`"
-        yield Table(f"sync {journal}", [f"`--sync {journal}` (operations/s)", *systems],
-                    {label: [main.rate(f"journal-{kind}", journal=journal, link="plain", **where),
-                             main.rate(f"aof-{kind}", durability=durability, **where)]
-                     for label, (kind, where) in workloads.items()})
-        yield Table(f"production {journal}", [f"TLS and `--sync {journal}` (operations/s)", *systems],
-                    {label: [production.rate(f"{kind}-{journal}", engine=engine, link="tls", **where)
-                             for engine in ("monitor", "redis")]
-                     for label, (kind, where) in workloads.items()}, has_ratio=True)
-    yield rates(main, "etcd journal", "Workload",
-                {label: point(f"journal-{kind}", **where) for label, (kind, where) in workloads.items()},
-                {"Journal in etcd": {"journal": "etcd"}})
+        yield paired(Table(f"sync {journal}", [f"`--sync {journal}` (operations/s)", *systems], {
+            label: [main.rate(f"journal-{kind}", journal=journal, **where),
+                    main.rate(f"aof-{kind}", durability=durability, **where)]
+            for label, (kind, where) in workloads.items()}))
+        yield paired(Table(f"production {journal}", [f"TLS and `--sync {journal}` (operations/s)", *systems], {
+            label: [production.rate(f"{kind}-{journal}", link="tls", **system, **where) for system in WITH_REDIS.values()]
+            for label, (kind, where) in workloads.items()}))
+    etcd = rates(main, "etcd journal", "Workload",
+                 {label: point(f"journal-{kind}", **where) for label, (kind, where) in workloads.items()},
+                 {"Journal in etcd": {"journal": "etcd"}})
+    yield etcd._replace(ratios={0: ("Ratio to etcd's own lock or queue", [
+        "–" if kind == "batches" else ratio(etcd.rows[label][0], main.rate(kind, engine="etcd-grpc", **where))
+        for label, (kind, where) in workloads.items()])})
     yield rates(main, "journal and lending", "Asynchronous exits and lending", {"Lock, 8 processes": point("journal-lent-lock")},
                 {"`--sync process`": {"journal": "process"}, "`--sync full`": {"journal": "full"}, "etcd": {"journal": "etcd"}})
 
 
-def options(main: Step, no_spin: Step) -> Iterator[Table]:
+def options(main: Step, no_spin: Step, program: Step) -> Iterator[Table]:
     yield rates(main, "transports", "Workload", {
         **{f"Lock, {label}": point("link-lock", **where) for label, where in PROCESSES.items()},
         "Queue, 8 × 8": point("link-queue"),
@@ -142,6 +167,12 @@ def options(main: Step, no_spin: Step) -> Iterator[Table]:
         **{f"Lock, {label}": point("lock", **where) for label, where in PROCESSES.items()},
         **{f"Queue, {label}": point("queue", **where) for label, where in PAIRS.items()},
     }, {"Without spinning": {}})
+    yield paired(Table("spinning waits", ["Longest wait, with spinning (ms)", *WITH_REDIS], {
+        label: [main.figure("longest_wait_ns", "ms", **where, **system) for system in WITH_REDIS.values()]
+        for label, where in (("Lock, 1 process", {"scenario": "lock", "processes": 1}),
+                             ("Queue, 8 × 8", {"scenario": "queue", "producers": 8}))}))
+    yield Table("program call", ["Language of the program", "Time per call (µs)"],
+                {"Python": [program.figure("enter_p50_ns", "µs", scenario="call")]})
     yield rates(main, "overhead", "Engine `null`", {
         "Items of 64 B": point("overhead", "null", payload_bytes=64),
         "Items of 16 KiB": point("overhead", "null", payload_bytes=16384),
@@ -182,10 +213,17 @@ def server_failures(reference: Path) -> Iterator[Table]:
 
 
 def python(step: Step) -> Iterator[Table]:
-    yield Table("python", ["Client CPU time (µs)", "dmonitor", "redis-py"], {
+    yield paired(Table("python", ["Client CPU time (µs)", "dmonitor", "redis-py"], {
         "`{}`:{}".format(*row["case"].split(":")): [step.figure("cpu_us", "µs", case=row["case"], client=client)
                                                     for client in ("dmonitor", "redis-py")]
-        for row in step.rows.values()})
+        for row in step.rows.values()}))
+
+
+def search(step: Step) -> Iterator[Table]:
+    requests = int(next(iter(step.rows.values()))["requests"])
+    yield paired(Table("search", [f"Search over {requests:,} requests", "dmonitor", "SimPy"], {
+        f"{label} ({unit})": [step.figure(column, unit, program=program) for program in ("harness", "SimPy")]
+        for label, column, unit in (("Real time", "wall_s", "s"), ("CPU time", "cpu_s", "s"), ("Peak memory", "peak_mb", "MB"))}))
 
 
 def simulation(reference: Path) -> Iterator[Table]:
@@ -210,30 +248,20 @@ def all_tables(reference: Path) -> dict[str, Table]:
     main = Step(reference, "main")
     return {table.name: table for table in (
         *locks(main), *buffers(main), *networks(main), *lending(main), *journals(main, Step(reference, "production")),
-        *options(main, Step(reference, "no-spin")), *client_failures(main), *server_failures(reference),
-        *python(Step(reference, "python")), *simulation(reference),
-        rates(Step(reference, "original"), "original", "Scenario", {name: point(name) for name in ("1x1", "2x2", "4x4")},
-              {"Throughput": {}}))}
+        *options(main, Step(reference, "no-spin"), Step(reference, "program-call")), *client_failures(main),
+        *server_failures(reference), *python(Step(reference, "python")), *search(Step(reference, "search")),
+        *simulation(reference))}
 
 
 def headlines(tables: Mapping[str, Table]) -> Table:
     """Return the README's table, which repeats figures of the other tables."""
-    def pair(name: str, ours: str, theirs: str, column: int = 0) -> list[Cell]:
-        return [tables[name].rows[ours][column], tables[name].rows[theirs][column]]
-
-    def production(row: str, sync: str = "process") -> Sequence[Cell]:
-        return tables[f"production {sync}"].rows[row]
-
-    return Table("headlines", ["Operations per second", "dmonitor", "Redis"], {
-        "Lock, 8 processes (Redis: list lock)": pair("lock", "dmonitor", "Redis, list", 1),
-        "Queue, 8 producers and 8 consumers": pair("producers and consumers", STORAGES["server"], "Redis list", 1),
-        "Queue, 8 producers and 8 consumers, 20 ms round trip": pair("network queues", STORAGES["server"], "Redis list", 2),
-        "Production mode: lock, 8 processes": production("Lock, 8 processes"),
-        "Production mode: queue, 8 producers and 8 consumers": production("Queue, 8 × 8"),
-        "Production mode: acknowledged batches of 100, 4 producers and 4 consumers (Redis: stream)":
-            production("Queue, 4 × 4, acknowledged batches of 100"),
-        "Production mode with `--sync full` (Redis: `always`): queue, 8 producers and 8 consumers":
-            production("Queue, 8 × 8", "full"),
-        "**Milliseconds** until a killed owner's lock is free, on a direct connection (Redis: 2 s lease)":
-            pair("client failures", "dmonitor", "Redis, lease"),
-    }, has_ratio=True)
+    production, failures = tables["production process"].rows, tables["client failures"].rows
+    return paired(Table("headlines", ["Operations per second", *WITH_REDIS], {
+        "Production mode: lock, 8 processes (Redis: list lock)": production["Lock, 8 processes"],
+        "Production mode: queue, 8 producers and 8 consumers": production["Queue, 8 × 8"],
+        "Production mode: acknowledged batches of 100 (Redis: stream)": production["Queue, 4 × 4, acknowledged batches of 100"],
+        "Buffer guarded by a monitor, 8 producers and 8 consumers (Redis: list)":
+            [tables["monitor buffers"].rows[STORAGES["variables"]][1], tables["producers and consumers"].rows["Redis list"][1]],
+        "*Milliseconds* until a killed owner's lock is free (Redis: 2 s lease)":
+            [failures["dmonitor"][0], failures["Redis, lease"][0]],
+    }))

@@ -14,7 +14,7 @@ grep 'You need 10 consumers' answer results/latest/report.html
 test -s results/latest/report.html
 if command -v gnuplot; then ls results/latest/charts/*.png; fi
 
-# A real-time run needs the installed server and checker. The second scenario uses the trace path that the README gives.
+# A real-time run needs the installed server and checker. The second scenario names a shipped log by its path in the source tree.
 printf '%s\n' '[scenario real]' 'items = 10' 'record = yes' 'repetitions = 1' >real.ini
 printf '%s\n' '[scenario mine]' 'clock = virtual' 'trace = configs/synthetic-requests.csv' 'trace_time = timestamp' >mine.ini
 "$1" run --no-plots real.ini

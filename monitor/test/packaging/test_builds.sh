@@ -35,7 +35,7 @@ snippet()
 		sed "s|https://example.org/dmonitor.git|file://$folder/dmonitor|"
 }
 
-# project NAME: create a directory with the README's first program. Its path has spaces, which make handles badly.
+# project NAME: create a directory with the manual's first program. Its path has spaces, which make handles badly.
 project()
 {
 	project="$folder/projects of mine/$1"
@@ -53,7 +53,7 @@ with_cmake()
 
 runs()
 {
-	timeout 20 "$1" | grep -x 'visit [0-9]*'
+	timeout 20 "$1" | grep -x 'ticket [0-9]*'
 }
 
 : >"$folder/listening"
@@ -61,7 +61,7 @@ runs()
 server=$!
 pids=$server
 until grep -q listening "$folder/listening"; do kill -0 "$server" || exit 1; done
-awk '/^```c$/ { on = 1; next } /^```$/ { if (on) exit } on' README.md |
+awk '/^```c$/ { on = 1; next } /^```$/ { if (on) exit } on' docs/using.md |
 	sed "s|tcp://127.0.0.1:5555|ipc://@builds-$$|" >"$folder/program.c"
 
 # Copy the working tree, so that uncommitted changes are tested too.

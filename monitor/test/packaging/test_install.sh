@@ -1,6 +1,6 @@
 #!/bin/sh
 # test_install.sh BUILD: what `make install` puts somewhere can be used from there: by the programs
-# in the README, in docs/using.md and to copy, by C and C++, through pkg-config, statically, by a foreign-function interface.
+# in docs/using.md and to copy, by C and C++, through pkg-config, statically, by a foreign-function interface.
 set -u
 
 build=$1
@@ -28,21 +28,6 @@ static=$(pkg-config --static --cflags --libs dmonitor | sed 's/-ldmonitor/-l:lib
 server=$!
 pids=$server
 until grep -q listening "$folder/listening"; do kill -0 "$server" || exit 1; done
-
-# The first C program of the README, against this server.
-awk '/^```c$/ { on = 1; next } /^```$/ { if (on) exit } on' README.md |
-	sed "s|tcp://127.0.0.1:5555|ipc://@install-$$|" >"$folder/readme.c"
-# shellcheck disable=SC2086 # flags are words
-{
-	check "the README's program compiles without a warning" \
-		cc -Wall -Wextra -Werror -o "$folder/readme" "$folder/readme.c" $flags
-	for visit in 1 2; do
-		check "the README's program says what README says" \
-			[ "$(timeout 20 "$folder/readme")" = "$(awk "/^visit $visit\$/" README.md)" ]
-	done
-	check "it links with the static library" cc -o "$folder/static" "$folder/readme.c" $static
-	check "and runs so" timeout 20 "$folder/static"
-}
 
 # The file to copy and start from, as one would: two processes, one output.
 cp sim/classics/first_steps.c "$folder"
@@ -73,6 +58,9 @@ for run in "1" "1" "2 open" "2" "3 job" "3" "4"; do
 done >"$folder/said" 2>&1
 printf 'ticket 1\nticket 2\npassed\npassed\njob\ndownloading\n' >"$folder/wanted"
 check "they do what the page says" diff "$folder/wanted" "$folder/said"
+# shellcheck disable=SC2086 # flags are words
+check "the first links with the static library" cc -o "$folder/static" "$folder/page1.c" $static
+check "and runs so" timeout 20 "$folder/static"
 
 # The bounded buffer and the semaphore come with the library, and leave all other names to the program.
 cat >"$folder/buffer.c" <<'END'

@@ -1,4 +1,5 @@
 """A small run of `make bench-search`."""
+import csv
 import importlib.util
 import pathlib
 import subprocess
@@ -18,7 +19,9 @@ def benchmark(*words):
 
 
 def test_the_harness_and_simpy_agree():
-    done = benchmark(BUILD)
+    with tempfile.NamedTemporaryFile("r") as samples:
+        done = benchmark(BUILD, "--repetitions", "2", "--csv", samples.name)
+        assert [row["program"] for row in csv.DictReader(samples) if float(row["cpu_s"]) > 0] == ["harness", "SimPy"] * 2, done
     assert done.returncode == 0 and "run / SimPy: " in done.stdout and "Every search finds" in done.stdout, done
 
 

@@ -14,7 +14,7 @@ from runner import ROOT, main
 SOURCE_DIRECTORIES = ("monitor/", "buffer/", "sim/", "perf/", "configs/", "docs/", "plots/", "debian/", ".ci/", "test/")
 SOURCE_SUFFIXES = (".c", ".h", ".cc", ".hpp", ".py", ".sh", ".pml", ".gp", ".mk", ".awk")
 # Files that the manual names but the source tree does not contain: examples that the reader saves, and a system header.
-NOT_IN_THE_TREE = {"visit.c", "myredis.py", "adapter.py", "tickets.c", "worker.c", "bridge.cc", "sys/tree.h"}
+NOT_IN_THE_TREE = {"myredis.py", "adapter.py", "tickets.c", "worker.c", "bridge.cc", "sys/tree.h"}
 
 
 def pages(root):
@@ -90,10 +90,18 @@ def test_every_link_has_a_target():
     assert len(pages(ROOT)) > 20 and not broken(ROOT), broken(ROOT)
 
 
-def test_the_readme_links_to_every_page():
-    linked = {path for path, _ in links(os.path.join(ROOT, "README.md"))}
-    missing = set(glob.glob(os.path.join(ROOT, "docs", "*.md"))) - linked
-    assert not missing, missing
+def test_the_index_lists_every_page_once():
+    index = f"{ROOT}/docs/README.md"
+    linked = [path for path, _ in links(index)]
+    assert sorted([index, *linked]) == sorted(glob.glob(f"{ROOT}/docs/*.md")), linked
+    assert (index, "") in links(f"{ROOT}/README.md")
+
+
+def test_the_manual_stays_short():
+    manual = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", ROOT / "CHANGELOG.md", *ROOT.glob("docs/*.md")]
+    texts = [page.read_text("utf-8") for page in manual]
+    readme_lines, words = len(texts[0].splitlines()), sum(len(text.split()) for text in texts)
+    assert readme_lines <= 130 and words <= 92_000, (readme_lines, words)
 
 
 def test_the_installed_manual_has_its_pages_charts_and_scenarios():

@@ -1,6 +1,6 @@
 """Tests of two examples in the README: the benchmark matrix and the replay of a trace."""
-import os
 import shlex
+import shutil
 
 from checking import execute, folder, in_folder
 from external_runs import code_blocks, write
@@ -15,10 +15,11 @@ def test_its_matrix_names_the_effect_of_each_key():
     true("producers = " in answer and "capacity = " in answer, done.stdout)
 
 
-def test_its_scenario_gives_the_answer_that_it_shows():
-    os.symlink(ROOT / "configs", f"{folder}/configs")
-    write("mine.ini", code_blocks("README.md", "ini")[1])
-    command, answer = code_blocks("README.md", "console")[0].splitlines()
+def test_its_search_gives_the_answer_that_it_shows():
+    shutil.copy(ROOT / "configs/synthetic-access.log", f"{folder}/my.log")
+    example = code_blocks("README.md", "console")[0].replace("configs/synthetic-access.log", "my.log")
+    command, answer = example.replace("\\\n", "").splitlines()
+    true(answer.startswith("You need"), answer)
     done = execute(*shlex.split(command, comments=True)[2:], COLUMNS="200")
     same(done.returncode, 0, done.stderr)
     true(answer in " ".join(done.stdout.split()), done.stdout)

@@ -88,7 +88,7 @@ def test_each_figure_is_the_median_and_range_of_its_source_lines():
     true(len(figures) > 200, "too few figures")
     for figure in figures:
         column = figure["source_column"]
-        scale = 1 if column in ("cpu_us", "outage_s", "real_time_s") else scales.get(figure["unit"], 1)
+        scale = 1 if column.endswith(("_us", "_s")) else scales.get(figure["unit"], 1)
         values = [float(sources[figure["source"]][int(line)][column]) * scale for line in figure["source_lines"].split()]
         for name, value in ("median", statistics.median(values)), ("minimum", min(values)), ("maximum", max(values)):
             true(math.isclose(float(figure[name]), value, rel_tol=0.0051), f"{name} {value}: {figure}")
@@ -101,24 +101,49 @@ def test_each_figure_of_the_readme_links_to_its_row():
     table = readme.partition("<!-- headlines -->")[2].partition("<!-- end")[0]
     cells = [(system, cell.strip()) for line in table.strip().splitlines()[2:]
              for system, cell in zip(("dmonitor", "redis"), line.split("|")[2:4]) if re.search(r"\d", cell)]
-    true(len(cells) >= 12, table)
+    true(len(cells) >= 10, table)
     for system, cell in cells:
         text, line = re.fullmatch(r"\[(.*)\]\(results/reference/figures\.csv#L(\d+)\)", cell).groups()
         figure = figures[int(line)]
-        same(text.replace(",", ""), "{median} ({minimum}–{maximum})".format(**figure))
+        same(text.replace(",", ""), figure["median"])
         same("engine=redis" in figure["settings"], system == "redis", cell)
 
 
 def test_the_readme_compares_like_with_like():
     figures, readme = read(ROOT / "results/reference/figures.csv"), (ROOT / "README.md").read_text("utf-8")
-    rows = re.findall(r"^\| Production mode.*#L(\d+).*#L(\d+)\) \| ([\d.]+) \(([\d.]+)–([\d.]+)\)", readme, re.MULTILINE)
-    same(len(rows), 4)
+    rows = re.findall(r"^\| Production mode.*#L(\d+).*#L(\d+)\) \| \**([\d.]+) \(([\d.]+)–([\d.]+)\)", readme, re.MULTILINE)
+    same(len(rows), 3)
     for row in rows:
         ours, redis = (figures[int(line)] for line in row[:2])
         ratio, low, high = map(float, row[2:])
         true("link=tls" in ours["settings"] and "link=tls" in redis["settings"] and ours["runs"] == redis["runs"], row)
         true(low <= ratio <= high, row)
         true(math.isclose(ratio, float(ours["median"]) / float(redis["median"]), rel_tol=0.05), row)
+
+
+def published_ratios(block):
+    """The emphasis, the ratio and its interval, for each ratio of a table."""
+    table = (ROOT / "docs/results.md").read_text("utf-8").partition(f"<!-- {block} -->")[2].partition("<!-- end")[0]
+    return [(bool(bold), *map(float, numbers)) for bold, *numbers in re.findall(r"(\**)([\d.]+) \(([\d.]+)–([\d.]+)\)", table)]
+
+
+def test_the_ratios_and_intervals_agree_with_compare():
+    done = execute("compare", "--by", "engine=redis", "--metric", "ops_per_second", "-o", "-",
+                   str(ROOT / "results/reference/production"))
+    rows = {kind: [row for row in csv.DictReader(done.stdout.splitlines()) if row["scenario"].endswith(kind)]
+            for kind in ("process", "full")}
+    for kind, expected in rows.items():
+        same(len(expected), 5, done.stderr)
+        for (_, *numbers), row in zip(published_ratios(f"production {kind}"), expected, strict=True):
+            for number, column in zip(numbers, ("change_ratio", "ci_low", "ci_high")):
+                true(math.isclose(number, float(row[column]), rel_tol=0.04), (numbers, row))
+
+
+def test_a_ratio_is_bold_where_the_other_system_is_ahead():
+    rates = [(bold, high < 1) for block in ("lock", "one machine") for bold, _, _, high in published_ratios(block)]
+    times = [(bold, low > 1) for block in ("python", "search") for bold, _, low, _ in published_ratios(block)]
+    for cases in rates, times:
+        same(set(cases), {(True, True), (False, False)})
 
 
 def test_no_page_has_a_throughput_outside_the_generated_tables():
@@ -155,10 +180,15 @@ def test_tables_and_charts_are_regenerated_from_the_stored_data():
 
 def test_bad_data_is_explained_and_changes_nothing():
     def failed_run(tree):
-        replace(tree / "results/reference/no-spin" / RUNS, '"ok","","ok"', '"failed","a worker crashed","ok"')
+        replace(tree / "results/reference/no-spin" / RUNS, ",ok,,ok,", ",failed,a worker crashed,ok,")
+
+    def missing_run(tree):
+        samples = tree / "results/reference/search/samples.csv"
+        samples.write_text("".join(samples.read_text().splitlines(keepends=True)[:-1]))
 
     for damage, words in (
             (failed_run, (f"no-spin/{RUNS}:2", "a worker crashed", "STEPS=no-spin")),
+            (missing_run, ("6 runs", "5 runs", "STEPS=search")),
             (lambda tree: shutil.rmtree(tree / "results/reference/python"), ("STEPS=python",)),
             (lambda tree: replace(tree / "docs/results.md", "<!-- sync full -->", ""), ("<!-- sync full -->",)),
             (lambda tree: replace(tree / "docs/charts.md", "main/loans.png", "main/loans-2.png"), ("main/loans-2.png",)),
@@ -184,13 +214,13 @@ def test_a_system_that_is_not_installed_is_named():
         writer.writerows(rows)
     result = publish(tree)
     same(result.returncode, 0, result.stderr)
-    true("| Valkey list | not installed | not installed |" in (tree / "docs/results.md").read_text("utf-8"), "no such row")
+    true("| Valkey list | not installed | – | not installed |" in (tree / "docs/results.md").read_text("utf-8"), "no such row")
 
 
 def test_a_figure_cannot_be_published_twice():
     tree = copy_tree()
     replace(tree / "perf/reference/tables.py", 'point("batches", ack="yes")', 'point("batches", ack="no")')
-    refused(publish(tree, "--check"), "repeats a figure", "acknowledged batches")
+    refused(publish(tree, "--check"), "repeats a figure", "Acknowledged")
 
 
 def copy_tree_with_fake_harness():
