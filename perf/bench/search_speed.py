@@ -19,7 +19,7 @@ sys.dont_write_bytecode = True
 
 import samples
 
-CONSUMERS, LIMIT_S = 64, 1
+ROWS, CONSUMERS, LIMIT_S = 1_000_000, 64, 1
 SAMPLE_S = 0.1
 SCENARIO = f"""[scenario search]
 clock = virtual
@@ -97,7 +97,7 @@ def search_with_simpy(log: Path) -> tuple[Usage, str]:
 def parse_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("build", type=Path, help="the build directory")
-    parser.add_argument("--rows", type=int, default=1_000_000, help="the size of the log (default %(default)s)")
+    parser.add_argument("--rows", type=int, action="append", help=f"the size of the log; repeat for several (default {ROWS})")
     parser.add_argument("--seed", type=int, default=1, help="the seed of the log (default %(default)s)")
     parser.add_argument("--baseline", type=Path, metavar="BUILD", help="also measure this build directory")
     parser.add_argument("--repetitions", type=int, default=1, help="the number of runs of each search (default %(default)s)")
@@ -105,8 +105,8 @@ def parse_options() -> argparse.Namespace:
     options = parser.parse_args()
     if options.repetitions < 1:
         parser.error(f"--repetitions {options.repetitions}: expected at least 1")
-    if options.rows < 1000:
-        parser.error(f"--rows {options.rows}: a p99 needs at least 1000 rows")
+    if options.rows and min(options.rows) < 1000:
+        parser.error(f"--rows {min(options.rows)}: a p99 needs at least 1000 rows")
     for build in options.build, options.baseline or options.build:
         if not (build / "performance_test").is_file():
             parser.error(f"{build} does not contain performance_test; specify a build directory")
@@ -126,18 +126,22 @@ def compare(options: argparse.Namespace, log: Path, scenario: Path) -> list[dict
             sys.exit(f"the answers differ: the harness finds {answer} consumers, and {name} finds {other_answer}")
         print(f"run / {name}: {own.cpu_s / usage.cpu_s:.3f} of the CPU time, {own.wall_s / usage.wall_s:.3f} of the wall time")
     print(f"Every search finds {answer} consumers.")
-    return [{"program": name, "requests": options.rows, "consumers": answer, **usage._asdict()}
+    return [{"program": name, "consumers": answer, **usage._asdict()}
             for name, (usage, _) in {"harness": (own, answer), **others}.items()]
 
 
 def main() -> None:
     options = parse_options()
-    print(f"{options.rows} rows, seed {options.seed}, CPUs: {len(os.sched_getaffinity(0))}")
-    with tempfile.TemporaryDirectory() as directory:
-        log, scenario = Path(directory, "log.csv"), Path(directory, "search.ini")
-        write_log(log, options.rows, options.seed)
-        scenario.write_text(SCENARIO)
-        samples.write(options.csv, [row for _ in range(options.repetitions) for row in compare(options, log, scenario)])
+    measured = []
+    for rows in options.rows or [ROWS]:
+        print(f"{rows} rows, seed {options.seed}, CPUs: {len(os.sched_getaffinity(0))}")
+        with tempfile.TemporaryDirectory() as directory:
+            log, scenario = Path(directory, "log.csv"), Path(directory, "search.ini")
+            write_log(log, rows, options.seed)
+            scenario.write_text(SCENARIO)
+            for _ in range(options.repetitions):
+                measured += [{"requests": rows, **sample} for sample in compare(options, log, scenario)]
+    samples.write(options.csv, measured)
 
 
 if __name__ == "__main__":

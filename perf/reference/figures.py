@@ -84,7 +84,7 @@ def ratio(ours: Figure | str, theirs: Figure | str) -> str:
                       f"{theirs.settings}; run `make reference STEPS={ours.step}`")
     low, *_, high = statistics.quantiles((a / b for a, b in zip(resampled_medians(ours, 1), resampled_medians(theirs, 2))), n=40)
     value = statistics.median(ours.values) / statistics.median(theirs.values)
-    decimals = 1 if value >= 10 else max(2, 1 - math.floor(math.log10(value)))
+    decimals = max(0, (2 if value >= 1 else 1) - math.floor(math.log10(value)))
     low, high = round(low, decimals), round(high, decimals)
     text = f"{value:.{decimals}f} ({low:.{decimals}f}–{high:.{decimals}f})"
     is_behind = high < 1 if ours.unit == RATE else low > 1

@@ -53,7 +53,7 @@ STEPS = {
     "failover": Step(2, f"{BENCHMARKS}/failover.py {{build}} 10 {{samples}}"),
     "python": Step(0.5, f"{BENCHMARKS}/python_clients.py {{build}} {{samples}}"),
     "program-call": Step(0.2, f"{RUN} perf/bench/program_call.ini", SUITE),
-    "search": Step(3, f"{BENCHMARKS}/search_speed.py {{build}} --rows 200000 --repetitions 6 --csv {{samples}}"),
+    "search": Step(3, f"{BENCHMARKS}/search_speed.py {{build}} --rows 2000 --rows 200000 --repetitions 6 --csv {{samples}}"),
     "readme": Step(0.5, "/usr/bin/python3 perf/reference/readme.py {build} {samples}"),
     # A prediction that misses its tolerance (status 3) is published, because discarding it would bias the table.
     "validation": Step(10, f"{BENCHMARKS}/validate.py {{build}}", ("validation.csv", "costs.ini"), (0, 3)),

@@ -220,10 +220,11 @@ def python(step: Step) -> Iterator[Table]:
 
 
 def search(step: Step) -> Iterator[Table]:
-    requests = int(next(iter(step.rows.values()))["requests"])
-    yield paired(Table("search", [f"Search over {requests:,} requests", "dmonitor", "SimPy"], {
-        f"{label} ({unit})": [step.figure(column, unit, program=program) for program in ("harness", "SimPy")]
-        for label, column, unit in (("Real time", "wall_s", "s"), ("CPU time", "cpu_s", "s"), ("Peak memory", "peak_mb", "MB"))}))
+    measures = ("real time", "wall_s", "s"), ("CPU time", "cpu_s", "s"), ("peak memory", "peak_mb", "MB")
+    yield paired(Table("search", ["Requests in the log", "dmonitor", "SimPy"], {
+        f"{int(row['requests']):,}: {label} ({unit})": [step.figure(column, unit, requests=row["requests"], program=program)
+                                                        for program in ("harness", "SimPy")]
+        for row in step.rows.values() for label, column, unit in measures}))
 
 
 def simulation(reference: Path) -> Iterator[Table]:

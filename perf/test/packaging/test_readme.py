@@ -1,6 +1,7 @@
-"""Tests of two examples in the README: the benchmark matrix and the replay of a trace."""
+"""Tests of the examples in the README."""
 import shlex
 import shutil
+import textwrap
 
 from checking import execute, folder, in_folder
 from external_runs import code_blocks, write
@@ -23,6 +24,11 @@ def test_its_search_gives_the_answer_that_it_shows():
     done = execute(*shlex.split(command, comments=True)[2:], COLUMNS="200")
     same(done.returncode, 0, done.stderr)
     true(answer in " ".join(done.stdout.split()), done.stdout)
+
+
+def test_its_c_code_is_part_of_a_program_that_test_install_runs():
+    excerpt = textwrap.indent(code_blocks("README.md", "c")[0], "\t")
+    true(any(excerpt in program for program in code_blocks("docs/using.md", "c")), excerpt)
 
 
 if __name__ == "__main__":
