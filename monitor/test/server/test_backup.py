@@ -1,4 +1,4 @@
-"""Tests of monitor_server --backup and --restore. The procedures are read from docs/operating.md."""
+"""Tests of monitor_server --backup and --restore. The procedures are read from docs/journal.md."""
 import fcntl
 import glob
 import gzip

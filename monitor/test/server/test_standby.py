@@ -109,7 +109,7 @@ def test_a_standby_may_have_other_options(programs):
 
 def test_the_manuals_standby_takes_over_under_load(programs):
     site = Site(programs)
-    section = MANUAL.read_text().split("### Standby servers")[1].split("```")[1].replace("/var/lib/dmonitor/", "")
+    section = MANUAL.read_text().split("## Standby servers")[1].split("```")[1].replace("/var/lib/dmonitor/", "")
     first, second = (shlex.split(line) for line in re.findall(r"\$ monitor_server (.*) &", section))
     site.start(*first)
     counting = programs.start("/bin/sh", "-c", 'i=0; until [ -e done ]; do echo $((i += 1)); sleep .01; done | tee sent | "$@"',

@@ -13,7 +13,7 @@ from clients import Copy, Polling, writing
 from etcds import commands, free_ports, need_etcd
 from runner import BUILD, ROOT, until
 
-MANUAL = ROOT / "docs/operating.md"
+MANUAL = ROOT / "docs/journal.md"
 
 
 def sql(path, statement):
