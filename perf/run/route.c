@@ -60,8 +60,8 @@ static int start_proxy(struct route *route, const struct factors *factors, uint6
 {
 	route->links = workload_run_kind(factors) == RUN_OF_KILLS ? RECOVERY_PROCESSES
 	                                                          : workload_workers(factors);
-	int failure = proxy_start_delayed(route->server, route->links, seed, network_delay(factors),
-	                                  &route->proxy, error, KEYS_SENTENCE_BYTES);
+	int failure = proxy_start(route->server, route->links, seed, network_delay(factors),
+	                          &route->proxy, error, KEYS_SENTENCE_BYTES);
 	if (failure != 0 || !network_simulated(factors))
 		return failure;
 	failure = proxy_measure(route->proxy, &route->proxy_rtt_ns);

@@ -167,8 +167,8 @@ static int launch(struct proxy *proxy, uint64_t seed)
 	return error;
 }
 
-int proxy_start_delayed(const char *server, size_t links, uint64_t seed, struct proxy_delay delay,
-                        struct proxy **result, char *text, size_t room_bytes)
+int proxy_start(const char *server, size_t links, uint64_t seed, struct proxy_delay delay,
+                struct proxy **result, char *text, size_t room_bytes)
 {
 	struct proxy *proxy = calloc(1, sizeof(*proxy));
 	const char *wrong;
@@ -193,13 +193,6 @@ int proxy_start_delayed(const char *server, size_t links, uint64_t seed, struct 
 		snprintf(text, room_bytes, "cannot start the proxy: %s", strerror(error));
 	proxy_stop(&proxy);
 	return error;
-}
-
-int proxy_start(const char *server, size_t links, uint64_t seed, struct proxy **result, char *text,
-                size_t room_bytes)
-{
-	return proxy_start_delayed(server, links, seed, (struct proxy_delay){ 0, 0 }, result, text,
-	                           room_bytes);
 }
 
 int proxy_measure(struct proxy *proxy, int64_t *rtt_ns)

@@ -63,9 +63,10 @@ struct proxy_counts {
 };
 
 /**
- * proxy_start(server, links, seed, proxy, error, room_bytes):
+ * proxy_start(server, links, seed, delay, proxy, error, room_bytes):
  * Start a proxy with ${links} links, each on tcp://127.0.0.1:*, in front of ${server}, which is any
  * endpoint or list of endpoints that the library accepts. Random choices are drawn from ${seed}.
+ * Every link adds the network ${delay}.
  *
  * Owns     on 0 the caller owns *${proxy} until proxy_stop(). It is killed when the calling thread
  *          ends, however that ends.
@@ -73,12 +74,8 @@ struct proxy_counts {
  * Errors   EINVAL   ${server} is invalid, or its host is unknown
  *          others   those of fork(2), socket(2) and mmap(2); a sentence is in ${error}
  */
-int proxy_start(const char *server, size_t links, uint64_t seed, struct proxy **proxy, char *error,
-                size_t room_bytes);
-
-/* The same with a network delay. */
-int proxy_start_delayed(const char *server, size_t links, uint64_t seed, struct proxy_delay delay,
-                        struct proxy **proxy, char *error, size_t room_bytes);
+int proxy_start(const char *server, size_t links, uint64_t seed, struct proxy_delay delay,
+                struct proxy **proxy, char *error, size_t room_bytes);
 
 /* Measure the median round-trip time of a link that leads back to the caller. Call it before any
  * client connects. Blocks for about proxy_probe_ns(). Errors: those of proxy_probe(). */

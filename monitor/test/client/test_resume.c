@@ -49,7 +49,8 @@ static int start_with(const char *probation_ms)
 	resume_ms = probation_ms;
 	assert_int_equal(server_process_endpoint_for("ipc", bind, sizeof(bind)), 0);
 	start_server(bind);
-	if (proxy_start(direct, LINKS, 1, &proxy, sentence, sizeof(sentence)) != 0)
+	if (proxy_start(direct, LINKS, 1, (struct proxy_delay){ 0 }, &proxy, sentence,
+	                sizeof(sentence)) != 0)
 		fail_msg("%s", sentence);
 	return 0;
 }

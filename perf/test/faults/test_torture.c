@@ -918,9 +918,10 @@ static void lock_holder_that_reconnects_is_not_a_second_owner(void **state)
 	struct guard guard;
 	set_up_with(&fixture, "holders = 1\nlease = 30 s\n");
 	assert_int_equal(server_process_start(&options, &server, error, sizeof(error)), 0);
-	assert_int_equal(
-	    proxy_start(server_process_endpoint(server), 1, 1, &outage.proxy, error, sizeof(error)),
-	    0);
+	assert_int_equal(proxy_start(server_process_endpoint(server), 1, 1,
+	                             (struct proxy_delay){ 0 }, &outage.proxy, error,
+	                             sizeof(error)),
+	                 0);
 	struct route *route;
 	assert_int_equal(
 	    route_open_direct(fixture.window.factors, proxy_endpoint(outage.proxy, 0), &route), 0);

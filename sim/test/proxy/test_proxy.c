@@ -168,7 +168,8 @@ static void set_up(struct fixture *fixture, bool ipc)
 		    getsockname(fixture->listener, (struct sockaddr *)&address, &length), 0);
 		snprintf(endpoint, sizeof(endpoint), "tcp://127.0.0.1:%u", ntohs(tcp->sin_port));
 	}
-	if (proxy_start(endpoint, LINKS, 42, &fixture->proxy, sentence, sizeof(sentence)) != 0)
+	if (proxy_start(endpoint, LINKS, 42, (struct proxy_delay){ 0 }, &fixture->proxy, sentence,
+	                sizeof(sentence)) != 0)
 		fail_msg("%s", sentence);
 }
 
@@ -380,7 +381,8 @@ static void wrong_orders_and_servers_are_refused(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
-		assert_int_equal(proxy_start(bad[i], 1, 1, &none, sentence, sizeof(sentence)),
+		assert_int_equal(proxy_start(bad[i], 1, 1, (struct proxy_delay){ 0 }, &none,
+		                             sentence, sizeof(sentence)),
 		                 EINVAL);
 		assert_null(none);
 		assert_non_null(strstr(sentence, bad[i]));
@@ -404,8 +406,8 @@ static void proxy_dies_with_its_parent(void **state)
 	assert_int_equal(pipe(ends), 0);
 	parent = fork();
 	if (parent == 0) {
-		if (proxy_start("tcp://127.0.0.1:9", 1, 1, &proxy, sentence, sizeof(sentence)) !=
-		        0 ||
+		if (proxy_start("tcp://127.0.0.1:9", 1, 1, (struct proxy_delay){ 0 }, &proxy,
+		                sentence, sizeof(sentence)) != 0 ||
 		    proxy_order(proxy, PROXY_HEAL, 0, 0) != 0 || write(ends[1], "r", 1) != 1)
 			_exit(1);
 		pause();
@@ -435,8 +437,8 @@ static void monitor_is_held_through_a_cut(void **state)
 
 	(void)state;
 	if (server_process_start(&options, &server, sentence, sizeof(sentence)) != 0 ||
-	    proxy_start(server_process_endpoint(server), 1, 1, &proxy, sentence,
-	                sizeof(sentence)) != 0)
+	    proxy_start(server_process_endpoint(server), 1, 1, (struct proxy_delay){ 0 }, &proxy,
+	                sentence, sizeof(sentence)) != 0)
 		fail_msg("%s", sentence);
 	assert_int_equal(dmonitor_connect(proxy_endpoint(proxy, 0), NULL, &session), 0);
 	assert_int_equal(dmonitor_open(session, "m", 0, &monitor), 0);

@@ -70,9 +70,8 @@ static struct fixture set_up(int64_t rtt_ns, int64_t jitter_ns)
 
 	assert_int_equal(proxy_address_listen(&fixture.listener, &port), 0);
 	snprintf(endpoint, sizeof(endpoint), "tcp://127.0.0.1:%u", port);
-	assert_int_equal(proxy_start_delayed(endpoint, 1, 1,
-	                                     (struct proxy_delay){ rtt_ns, jitter_ns },
-	                                     &fixture.proxy, error, sizeof(error)),
+	assert_int_equal(proxy_start(endpoint, 1, 1, (struct proxy_delay){ rtt_ns, jitter_ns },
+	                             &fixture.proxy, error, sizeof(error)),
 	                 0);
 	connect_client(&fixture);
 	await(fixture.listener);
@@ -238,8 +237,8 @@ static void an_absent_server_closes_the_client(void **state)
 
 	(void)state;
 	snprintf(endpoint, sizeof(endpoint), "ipc://@test_proxy_delay-%ld", (long)getpid());
-	assert_int_equal(proxy_start_delayed(endpoint, 1, 1, (struct proxy_delay){ 10 * MS, 0 },
-	                                     &fixture.proxy, error, sizeof(error)),
+	assert_int_equal(proxy_start(endpoint, 1, 1, (struct proxy_delay){ 10 * MS, 0 },
+	                             &fixture.proxy, error, sizeof(error)),
 	                 0);
 	connect_client(&fixture);
 	assert_int_equal(get(fixture.client), -1);
