@@ -84,7 +84,7 @@ int job_drain_await(struct torment *torment)
 		if (workers_end(torment->run->workers, i) != 0 || keeps_failing(torment, i))
 			return run_fail_by_worker(torment->run);
 	}
-	if ((window->engine->traits & ENGINE_PROGRAM) && puts > 0 && before == puts)
+	if (window->plan.programs && puts > 0 && before == puts)
 		return run_fail(
 		    torment->run,
 		    "none of %zu jobs reached a handler; check that the producer and the consumer "

@@ -5,7 +5,6 @@
 #include <errno.h>
 #include <poll.h>
 #include <signal.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
@@ -16,7 +15,6 @@
 #include "monitor/base/sentence.h"
 #include "perf/run/route.h"
 #include "perf/scenario/simulated.h"
-#include "perf/worker/window_worker.h"
 
 #define LOOK_NS   (100 * DMONITOR_NS_PER_MS)
 #define GLANCE_NS (100 * DMONITOR_NS_PER_US)
@@ -43,7 +41,7 @@ int torment_stuck(struct torment *torment, const char *what)
 /* Count a program's start as work, so that the run does not look stuck. The worker limits it. */
 static void allow_for_starts(const struct window *window)
 {
-	for (size_t i = 0; (window->engine->traits & ENGINE_PROGRAM) && i < window->workers; i++)
+	for (size_t i = 0; window->plan.programs && i < window->workers; i++)
 		if (!window->own[i].rounds.ready && window->own[i].rounds.failures <= 1)
 			rounds_note_busy(window->rounds, 0, dmonitor_clock_now_ns());
 }
@@ -157,7 +155,7 @@ static void end_bouts(struct torment *torment, int64_t *due_ns)
 static int replace_terminated(struct torment *torment)
 {
 	const struct window *window = torment->window;
-	for (size_t i = 0; (window->engine->traits & ENGINE_PROGRAM) && i < window->workers; i++) {
+	for (size_t i = 0; window->plan.programs && i < window->workers; i++) {
 		const struct engine_program *program = &window->own[i].call.program;
 		if (program->terminated &&
 		    (program->exited || dmonitor_clock_now_ns() >= torment->bouts[i].until_ns) &&
@@ -210,12 +208,10 @@ static void sleep_until(const struct torment *torment, int64_t due_ns)
 		sleep_virtually(torment, due_ns);
 		return;
 	}
-	struct timespec left = { .tv_sec = left_ns / DMONITOR_NS_PER_S,
-		                 .tv_nsec = left_ns % DMONITOR_NS_PER_S };
-	uint64_t news;
-	if (ppoll(polled, 2, &left, NULL) > 0 && polled[0].revents != 0 &&
-	    read(torment->window->rounds->news_fd, &news, sizeof(news)) < 0)
-		return;
+	const struct timespec left = dmonitor_clock_timespec(left_ns);
+	eventfd_t news;
+	if (ppoll(polled, 2, &left, NULL) > 0 && polled[0].revents != 0)
+		(void)eventfd_read(torment->window->rounds->news_fd, &news);
 }
 
 /* Whether the workers that could show recovery merely wait for their next arrivals, or think or
@@ -266,7 +262,7 @@ static int check_stuck(struct torment *torment)
 	char victim[64] = "the server";
 	char what[KEYS_TEXT_BYTES];
 	if (!fault_of_server(fault->kind))
-		window_worker_name(torment->window, fault->victim, victim, sizeof(victim));
+		window_format_worker(torment->window, fault->victim, victim, sizeof(victim));
 	sentence(what, sizeof(what),
 	         "no worker made progress for %lld ms after the %s fault on %s (state: %s)",
 	         (long long)(limit_ns / DMONITOR_NS_PER_MS), fault_name(fault->kind), victim,

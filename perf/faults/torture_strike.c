@@ -83,8 +83,7 @@ static bool find_victim(const struct torment *torment, const struct fault *fault
 		return torment->run->server != NULL && !torment->bouts[*victim].lasts;
 	}
 	/* Programs start slowly, so a run has few faults. Aim three in four at the consumers. */
-	const bool consumers_only =
-	    (torment->window->engine->traits & ENGINE_PROGRAM) && fault->place != FAULT_OUTSIDE;
+	const bool consumers_only = torment->window->plan.programs && fault->place != FAULT_OUTSIDE;
 	const size_t first = consumers_only ? (size_t)torment->run->factors->producers : 0;
 	const enum fault_place wanted =
 	    consumers_only && fault->place == FAULT_QUEUED ? FAULT_HOLDING : fault->place;
@@ -272,7 +271,7 @@ int torment_strike(struct torment *torment, const struct fault *fault)
 	if (told == NULL)
 		return run_fail(torment->run, "cannot record the fault: out of memory");
 	if ((fault->kind == FAULT_KILL || fault->kind == FAULT_TERMINATE) &&
-	    (torment->window->engine->traits & ENGINE_PROGRAM))
+	    torment->window->plan.programs)
 		hold_replies(torment, victim);
 	size_t others = torment_lasting(torment);
 	enum fault_place place =

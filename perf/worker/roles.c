@@ -65,7 +65,7 @@ static int64_t work_ns(struct player *player, const struct audit_entry *item)
  * job is finished only if its handler is still there to receive the acknowledgement. */
 static int work(struct player *player)
 {
-	const bool has_handler = player->window->engine->traits & ENGINE_PROGRAM;
+	const bool has_handler = player->window->plan.programs;
 	const struct audit_log *log = player->actor.log;
 	const struct item_trace *traces = player->window->traces;
 	struct rounds *rounds = player->window->rounds;

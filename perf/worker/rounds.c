@@ -134,7 +134,7 @@ bool rounds_explain_error(const struct player *player)
 	if (window->rounds == NULL || !atomic_load(&window->rounds->struck))
 		return false;
 	/* The death of another worker does not explain why a program fails. */
-	return !(window->engine->traits & ENGINE_PROGRAM) || player->own->call.program.terminated ||
+	return !window->plan.programs || player->own->call.program.terminated ||
 	       (workload_faults(window->factors) & ~deaths) != 0;
 }
 

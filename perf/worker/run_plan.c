@@ -36,7 +36,8 @@ struct run_plan run_plan_choose(const struct factors *factors, const struct engi
 	struct run_plan plan = { .put_items = open ? 1 : (size_t)factors->batch,
 		                 .batch_calls = workload_has_batches(factors) || jobs_only,
 		                 .remote = factors->workers == WORKERS_JOINED,
-		                 .jobs_only = jobs_only };
+		                 .jobs_only = jobs_only,
+		                 .programs = engine->traits & ENGINE_PROGRAM };
 	if (workload_run_kind(factors) == RUN_WITH_FAULTS) {
 		plan.source = open ? source_open_in_rounds : source_closed_in_rounds;
 		plan.ending = jobs_only                     ? &ending_round_of_jobs

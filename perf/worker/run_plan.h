@@ -80,6 +80,7 @@ struct run_plan {
 	bool batch_calls; /* workers call put_many and get_many, even for single items */
 	bool remote;      /* the workers share neither memory nor a clock with the harness */
 	bool jobs_only;   /* the run has a single round, and audits only lost and repeated jobs */
+	bool programs;    /* each worker runs the engine's command as a separate program */
 	/* Consumers still spend the work time on items that they get after the measured window. The
 	 * last items of an open loop would otherwise show too low a latency. */
 	bool works_in_drain;

@@ -17,6 +17,11 @@
 #define HANG_NS     (500 * DMONITOR_NS_PER_MS)
 #define GET_HANG_NS (30 * DMONITOR_NS_PER_S)
 
+static void name_of(void *context, size_t index, char *text, size_t room_bytes)
+{
+	window_format_worker(context, index, text, room_bytes);
+}
+
 static const char *error_of(const void *context, size_t index)
 {
 	const struct window *window = context;
@@ -91,11 +96,11 @@ static bool hangs(void *context, bool overdue, char text[KEYS_SENTENCE_BYTES])
 		if (!(overdue ? age_ns > HANG_NS : gets && age_ns > GET_HANG_NS) ||
 		    (found && (call == ENGINE_CALL_PUT || call == ENGINE_CALL_LOCK)))
 			continue;
-		window_worker_name(context, i, worker, sizeof(worker));
+		window_format_worker(window, i, worker, sizeof(worker));
 		sentence(text, KEYS_SENTENCE_BYTES, "%s: %s has not returned for %.1f s%s", worker,
 		         engine_call_names[call], (double)age_ns / 1e9,
 		         gets ? "; it must return after its timeout if there is no item" : "");
-		if (window->engine->traits & ENGINE_PROGRAM)
+		if (window->plan.programs)
 			sentence_append(
 			    text, KEYS_SENTENCE_BYTES,
 			    ", because the program did not call; its output ends with: %s",
@@ -277,7 +282,7 @@ int window_open(struct run *run, const struct factors *factors, struct window *w
 	run->cast =
 	    (struct run_cast){ .count = window->workers,
 		               .work = window_worker,
-		               .name = window_worker_name,
+		               .name = name_of,
 		               .context = window,
 		               .error = error_of,
 		               .done = done,

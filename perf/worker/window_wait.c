@@ -7,7 +7,6 @@
 
 #include "monitor/base/clock.h"
 #include "window_court.h"
-#include "window_worker.h"
 
 /* Wait on ${condition}; *${awake_ns} gets when that was over. */
 static int wait_for(struct player *player, const char *condition, int64_t *awake_ns)

@@ -6,16 +6,10 @@
 #include <string.h>
 #include <sys/param.h>
 #include <sys/prctl.h>
-#include <unistd.h>
 
 #include "perf/base/cpus.h"
 #include "monitor/base/sentence.h"
 #include "item_rows.h"
-
-void window_worker_name(void *context, size_t index, char *text, size_t room_bytes)
-{
-	window_format_worker(context, index, text, room_bytes);
-}
 
 /* What it thinks, or works, and how long it holds; the texts were checked when they were read. */
 static void read_times(struct player *player)

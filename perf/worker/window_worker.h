@@ -8,10 +8,9 @@
 /*
  * Connect and touch all memory; then, each time at a common start: a warm-up of items if there is
  * one, filling the buffer and looking at it if it is to be filled, the measured window with its
- * timed warm-up, draining, and closing. The context of both is a struct window.
+ * timed warm-up, draining, and closing. The context is a struct window.
  */
 workers_run_function window_worker;
-workers_name_function window_worker_name;
 
 /* Run a worker that has its own ${barrier}. Returns 0, or an errno value with a message in the
  * worker's error. A failed barrier leaves no message. */
