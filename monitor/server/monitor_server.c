@@ -31,12 +31,11 @@ static int64_t connections_for(int64_t sessions)
 
 static int refuse(const char *option, int64_t asked, int64_t most, int64_t limit, int64_t reserved)
 {
-	fprintf(stderr,
-	        "monitor_server: %" PRId64 " connections need %" PRId64
-	        " file descriptors, but the process limit is %" PRId64
-	        "; raise the limit (" HOW_TO_RAISE "), or lower %s to %" PRId64 "\n",
-	        asked, descriptors_needed(asked) + reserved, limit, option, most);
-	return EMFILE;
+	return server_fail(EMFILE,
+	                   "%" PRId64 " connections need %" PRId64
+	                   " file descriptors, but the process limit is %" PRId64
+	                   "; raise the limit (" HOW_TO_RAISE "), or lower %s to %" PRId64,
+	                   asked, descriptors_needed(asked) + reserved, limit, option, most);
 }
 
 /* What was left open: the usual numbers, as far as ${most} connections allow. */
@@ -71,14 +70,13 @@ static int server_descriptors_share(struct server_options *options)
 	const int64_t reserved = options->http_address == NULL ? 0 : HTTP_DESCRIPTORS;
 	const int64_t limit = descriptors_raise(), most = descriptors_connections(limit - reserved);
 
-	if (most == 0) {
-		fprintf(stderr,
-		        "monitor_server: the process limit of %" PRId64
-		        " file descriptors is too low for even one client; raise the limit "
-		        "(" HOW_TO_RAISE ")\n",
-		        limit);
-		return EMFILE;
-	}
+	if (most == 0)
+		return server_fail(
+		    EMFILE,
+		    "the process limit of %" PRId64
+		    " file descriptors is too low for even one client; raise the limit "
+		    "(" HOW_TO_RAISE ")",
+		    limit);
 	if (options->gate.connections > most)
 		return refuse("--max-connections", options->gate.connections, most, limit,
 		              reserved);
@@ -128,15 +126,13 @@ static int read_journal(struct server *server)
 		return 0;
 	dmonitor_core_keep(server->core);
 	result = journal_read(server->journal, server->core, sentence);
-	if (result != 0) {
-		fprintf(stderr, "monitor_server: %s\n", sentence);
-	} else if (server->recorder != NULL && journal_record_bytes(server->journal) == 0 &&
-	           dmonitor_core_changed(server->core)) {
-		fprintf(stderr, "monitor_server: cannot start a record from a journal that already "
-		                "contains state; use --record with a new journal\n");
-		result = EINVAL;
-	}
-	return result;
+	if (result != 0)
+		return server_fail(result, "%s", sentence);
+	if (server->recorder != NULL && journal_record_bytes(server->journal) == 0 &&
+	    dmonitor_core_changed(server->core))
+		return server_fail(EINVAL, "cannot start a record from a journal that already "
+		                           "contains state; use --record with a new journal");
+	return 0;
 }
 
 static void warn_of_excess(int64_t size_bytes, int64_t limit_bytes, const char *option)
@@ -200,16 +196,15 @@ static int start(struct server *server, const struct server_options *options)
 	               "--max-all-variable-bytes");
 	warn_of_excess(totals.items.bytes, options->core.limits.queue_bytes, "--max-queue-bytes");
 	fault = result == 0 ? dmonitor_core_check(server->core) : NULL;
-	if (fault != NULL) {
-		fprintf(stderr,
-		        "monitor_server: journal %s is inconsistent or exceeds the configured "
-		        "limits: %s; restore it from a backup, or start with the limits that it "
-		        "was written with\n",
-		        dmonitor_secret_in_url(options->journal_path) ? "in etcd"
-		                                                      : options->journal_path,
-		        fault);
-		return EINVAL;
-	}
+	if (fault != NULL)
+		return server_fail(
+		    EINVAL,
+		    "journal %s is inconsistent or exceeds the configured "
+		    "limits: %s; restore it from a backup, or start with the limits that it "
+		    "was written with",
+		    dmonitor_secret_in_url(options->journal_path) ? "in etcd"
+		                                                  : options->journal_path,
+		    fault);
 	warn_of_holdoff(server, options->journal_path, event.now_ns);
 	if (result == 0)
 		dmonitor_transport_before_sending(server->transport, server_write_journal, server);
@@ -233,9 +228,7 @@ static int open_state(struct server *server, const struct server_options *option
 		first = reserved;
 	result = server_state_open(path, (uint64_t)options->state_block, first, &server->state,
 	                           sentence);
-	if (result != 0)
-		fprintf(stderr, "monitor_server: %s\n", sentence);
-	return result;
+	return result == 0 ? 0 : server_fail(result, "%s", sentence);
 }
 
 /* The same of the journal. */
@@ -253,9 +246,7 @@ static int open_journal(struct server *server, const struct server_options *opti
 	if (options->journal_path == NULL)
 		return 0;
 	result = journal_open(options->journal_path, &wishes, &server->journal, sentence);
-	if (result != 0)
-		fprintf(stderr, "monitor_server: %s\n", sentence);
-	return result;
+	return result == 0 ? 0 : server_fail(result, "%s", sentence);
 }
 
 /* The same of the record. */
@@ -294,9 +285,7 @@ static int open_core(struct server *server, const struct server_options *options
 		                                  .transport = server->transport,
 		                                  .step = server_step,
 		                                  .context = server };
-	if (result != 0)
-		fprintf(stderr, "monitor_server: cannot start: %s\n", strerror(result));
-	return result;
+	return result == 0 ? 0 : server_fail(result, "cannot start: %s", strerror(result));
 }
 
 static int run(struct server_options *options)

@@ -51,7 +51,7 @@ static char *resolve(const struct suite *suite)
 /* The server beside the baseline's program, as that finds it. */
 static void look_at_baseline(const char *program, struct provenance *provenance)
 {
-	char server[CAMPAIGN_PATH_BYTES];
+	char server[PATH_MAX];
 	const char *slash = strrchr(program, '/');
 	sentence(server, sizeof(server), "%.*s/monitor_server", (int)(slash - program), program);
 	provenance_look(program, server, provenance);
@@ -250,8 +250,8 @@ static int add_probes(struct campaign *campaign)
 static int stream_trial(struct campaign *campaign, struct trial *trial)
 {
 	FILE *out = campaign->options->rows;
-	char path[CAMPAIGN_PATH_BYTES];
-	sentence(path, sizeof(path), "%s/" REPORT_RESULTS_NAME, campaign->folder);
+	char path[PATH_MAX];
+	files_path(campaign->folder, REPORT_RESULTS_NAME, path);
 	FILE *in = fopen(path, "re");
 	int failure = 0;
 	bool good = in != NULL && fseek(in, 0, SEEK_END) == 0;

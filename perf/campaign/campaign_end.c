@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "monitor/base/clock.h"
+#include "monitor/base/files.h"
 #include "sim/process/interrupt.h"
 #include "perf/charts/chart.h"
 #include "perf/show/compare.h"
@@ -129,10 +130,10 @@ static bool write_report(const struct findings *findings, const char *path)
 static void write_files(const struct campaign *campaign, const struct findings *findings)
 {
 	const struct campaign_options *options = campaign->options;
-	char charts[CAMPAIGN_PATH_BYTES];
-	char report[CAMPAIGN_PATH_BYTES];
-	sentence(charts, sizeof(charts), "%s/" CHART_FOLDER_NAME, campaign->folder);
-	sentence(report, sizeof(report), "%s/" HTML_REPORT_NAME, campaign->folder);
+	char charts[PATH_MAX];
+	char report[PATH_MAX];
+	files_path(campaign->folder, CHART_FOLDER_NAME, charts);
+	files_path(campaign->folder, HTML_REPORT_NAME, report);
 	const bool wanted = options->plots && interrupt_pending() == 0;
 	const struct chart_choice choice = { .terse = true, .unlisted = true };
 	const bool drawn = wanted && schedule_count(campaign->schedule, TRIAL_GOOD) > 0 &&
@@ -152,7 +153,7 @@ static void write_files(const struct campaign *campaign, const struct findings *
 static void drop_stale_comparison(const struct campaign *campaign)
 {
 	char path[PATH_MAX];
-	sentence(path, sizeof(path), "%s/" COMPARISON_NAME, campaign->folder);
+	files_path(campaign->folder, COMPARISON_NAME, path);
 	if (campaign->options->baseline == NULL && campaign->ended[RUN_OK] > 0 && remove(path) == 0)
 		campaign_complain("removed the outdated " COMPARISON_NAME "; run compare again");
 }

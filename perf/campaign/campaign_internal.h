@@ -14,8 +14,6 @@
 /* In the run folder. */
 #define CAMPAIGN_BASELINE_NAME "manifest-baseline.json"
 
-enum { CAMPAIGN_PATH_BYTES = 4096 };
-
 struct campaign {
 	const struct suite *suite;
 	struct matrix *matrix; /* searches append their probes */

@@ -11,6 +11,7 @@
 
 #include "monitor/base/clock.h"
 #include "build_run.h"
+#include "monitor/base/files.h"
 #include "perf/results/report_tables.h"
 #include "sim/process/interrupt.h"
 #include "perf/results/csv_edit.h"
@@ -115,7 +116,6 @@ static void run_there(struct campaign *campaign, const struct trial *trial, cons
 		                             .stop_fd = options->stop_fd,
 		                             .watch = watch_run,
 		                             .watcher = campaign };
-	run_result_init(result);
 	int failure = build_run_find(own ? OWN_PROGRAM : options->baseline, &program);
 	request.program = program;
 	if (failure == 0) {
@@ -154,10 +154,10 @@ static void print_own(const struct row *row, char cells[OWN_COLUMNS][COLUMNS_CEL
 static int adopt_file(const struct campaign *campaign, const char *results, const char *name,
                       const struct csv_substitute *substitutes, char error[REPORT_ERROR_BYTES])
 {
-	char from[CAMPAIGN_PATH_BYTES];
-	char to[CAMPAIGN_PATH_BYTES];
-	sentence(from, sizeof(from), "%s/%s", results, name);
-	sentence(to, sizeof(to), "%s/%s", campaign->folder, name);
+	char from[PATH_MAX];
+	char to[PATH_MAX];
+	files_path(results, name, from);
+	files_path(campaign->folder, name, to);
 	if (access(from, F_OK) != 0 || access(to, F_OK) != 0)
 		return 0;
 	return csv_edit_append(from, to, substitutes, SUBSTITUTES, error);
@@ -170,10 +170,10 @@ static int adopt(const struct campaign *campaign, const char *results, const str
 {
 	char cells[OWN_COLUMNS][COLUMNS_CELL_BYTES];
 	struct csv_substitute substitutes[SUBSTITUTES];
-	char from[CAMPAIGN_PATH_BYTES];
+	char from[PATH_MAX];
 	const char *csv = campaign->options->csv;
 	print_own(row, cells, substitutes);
-	sentence(from, sizeof(from), "%s/" REPORT_RESULTS_NAME, results);
+	files_path(results, REPORT_RESULTS_NAME, from);
 	int failure = 0;
 	for (size_t i = 0; i < REPORT_TABLES && failure == 0; i++)
 		failure = adopt_file(campaign, results, report_tables[i].name, substitutes, error);
@@ -189,10 +189,10 @@ static int adopt(const struct campaign *campaign, const char *results, const str
 /* What the baseline's program says of itself and of what it was built with. */
 static void keep_manifest(const struct campaign *campaign, const char *results)
 {
-	char from[CAMPAIGN_PATH_BYTES];
-	char to[CAMPAIGN_PATH_BYTES];
-	sentence(from, sizeof(from), "%s/" MANIFEST_NAME, results);
-	sentence(to, sizeof(to), "%s/" CAMPAIGN_BASELINE_NAME, campaign->folder);
+	char from[PATH_MAX];
+	char to[PATH_MAX];
+	files_path(results, MANIFEST_NAME, from);
+	files_path(campaign->folder, CAMPAIGN_BASELINE_NAME, to);
 	if (access(to, F_OK) != 0)
 		(void)rename(from, to); /* an extra: without it only less is known */
 }
@@ -245,7 +245,7 @@ static void warn_of_samples(const struct row *row)
 static int run_trial(struct campaign *campaign, struct trial *trial, struct row *row,
                      struct run_result *result, char error[REPORT_ERROR_BYTES])
 {
-	char folder[CAMPAIGN_PATH_BYTES];
+	char folder[PATH_MAX];
 	char *results = NULL;
 	bool there = campaign->schedule->builds > 1;
 	sentence(folder, sizeof(folder), "%s/run-%04" PRId64, campaign->folder, row->order_index);
