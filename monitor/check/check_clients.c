@@ -66,8 +66,9 @@ static bool is_use_of(const struct hold *loan, uint64_t token)
 	return token > loan->token && token - loan->token < loan->tokens;
 }
 
-struct hold *check_hold_of(struct check_history *history, const struct client *client,
-                           uint64_t token)
+/* The hold in which ${client} used ${token}: a loan has several. */
+static struct hold *check_hold_of(struct check_history *history, const struct client *client,
+                                  uint64_t token)
 {
 	struct hold *hold = check_hold(history, token), *loan;
 

@@ -59,10 +59,6 @@ const char *check_no_memory(struct check_history *history);
 struct client *check_client(struct check_history *history, const char *id);
 struct hold *check_hold(struct check_history *history, uint64_t token);
 
-/* The one in which ${client} used ${token}: a loan has several. */
-struct hold *check_hold_of(struct check_history *history, const struct client *client,
-                           uint64_t token);
-
 /* The server has granted ${hold} as a loan of ${tokens}. */
 void check_loan(struct check_history *history, struct client *client, struct hold *hold,
                 uint64_t tokens);

@@ -204,11 +204,7 @@ static void *keep(void *argument)
 
 static void wake(const struct dmonitor_keeper *keeper)
 {
-	const uint64_t one = 1;
-
-	if (write(keeper->wakes, &one, sizeof(one)) < 0) {
-		/* It has been woken more often than it can count, and wakes. */
-	}
+	(void)eventfd_write(keeper->wakes, 1); /* fails only if the eventfd is already readable */
 }
 
 /* ----- Coming and going ----- */
@@ -397,8 +393,7 @@ static bool open_timer(dmonitor_session *session)
 void dmonitor_keeper_set_timer(dmonitor_session *session, int64_t at_ns)
 {
 	struct dmonitor_kept *kept = &session->kept;
-	const struct itimerspec when = { .it_value = { .tv_sec = at_ns / DMONITOR_NS_PER_S,
-		                                       .tv_nsec = at_ns % DMONITOR_NS_PER_S } };
+	const struct itimerspec when = { .it_value = dmonitor_clock_timespec(at_ns) };
 
 	/* Without one it looks a little later. */
 	if (at_ns == kept->timer_ns || kept->keeper == NULL || !open_timer(session))

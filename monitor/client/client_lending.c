@@ -5,7 +5,6 @@
  * otherwise deadlock on each other's cached monitors. */
 #include "client.h"
 
-#include <string.h>
 #include <sys/param.h>
 
 #include <utlist.h>

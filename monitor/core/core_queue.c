@@ -1,8 +1,6 @@
 /* core_queue.c: the creation and removal of queues and handles. */
 #include "core_queue_internal.h"
 
-#include <string.h>
-
 static int queue_order(const struct queue *a, const struct queue *b)
 {
 	return (a->id > b->id) - (a->id < b->id);

@@ -2,7 +2,6 @@
 #include "journal_recovery.h"
 
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 

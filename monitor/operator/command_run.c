@@ -1,7 +1,6 @@
 /* command_run.c: `dmonitor run`, a lock for shell scripts: its options, and the guard process. See
  * run_job.h for the design. */
 #include <errno.h>
-#include <stdio.h>
 #include <string.h>
 #include <sys/wait.h>
 #include <unistd.h>

@@ -1,7 +1,6 @@
 /* command_show.c: `dmonitor show`: a monitor's owner, its waiters, and what blocks the owner. */
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "monitor/base/suggest.h"

@@ -1,6 +1,4 @@
 /* command_take.c: `dmonitor take`: its options, and the loop that reserves items. */
-#include <errno.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "monitor/client/supervision.h"

@@ -1,6 +1,5 @@
 /* command_top.c: `dmonitor top`, which shows the longest holds and waits every second. */
 #include <stdio.h>
-#include <stdlib.h>
 #include <unistd.h>
 
 #include "monitor/base/clock.h"

@@ -7,7 +7,6 @@
 #include "monitor/client/name_map.h"
 #include "monitor/base/descriptors.h"
 #include "monitor/base/paragraph.h"
-#include "monitor/dmonitor.h"
 #include "monitor/base/standard_output.h"
 #include "commands.h"
 #include "options.h"

@@ -2,7 +2,6 @@
 #include "queue_client.h"
 
 #include <errno.h>
-#include <stdio.h>
 #include <unistd.h>
 
 #include "monitor/base/standard_output.h"

@@ -18,7 +18,6 @@ struct dmonitor_reference;
 struct dmonitor_reference_counts {
 	uint64_t events;
 	uint64_t clients;       /* sessions and polling clients that came */
-	uint64_t monitors;      /* that came into being, each time counted */
 	uint64_t monitors_most; /* that there were at a time */
 	uint64_t grants;
 	uint64_t waits;

@@ -200,7 +200,6 @@ enum dmonitor_status reference_enter(struct dmonitor_reference *reference, uint6
 		reference->monitors[reference->monitor_count] =
 		    (struct reference_monitor){ .forgotten = reference->token };
 		strcpy(reference->monitors[reference->monitor_count++].name, name);
-		reference->counts.monitors++;
 	}
 	if (place == NULL) {
 		if (!reference_grow(reference, (void **)&reference->places, reference->place_count,

@@ -10,8 +10,8 @@
 #include <unistd.h>
 
 #include "monitor/base/clock.h"
-#include "build_run.h"
 #include "monitor/base/files.h"
+#include "build_run.h"
 #include "perf/results/report_tables.h"
 #include "sim/process/interrupt.h"
 #include "perf/results/csv_edit.h"

@@ -3,7 +3,6 @@
  * a mapping per worker. */
 #include <errno.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include <uthash.h>
 

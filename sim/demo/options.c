@@ -8,7 +8,6 @@
 #include "buffer/bounded_buffer.h"
 #include "monitor/base/clock.h"
 #include "monitor/base/options.h"
-#include "sim/audit/actor.h"
 #include "sim/rendezvous/gathering.h"
 
 enum { WORKERS_MAX = 1000, ITEMS_MAX = 10 * 1000 * 1000 };

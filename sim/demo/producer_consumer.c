@@ -17,7 +17,6 @@
 
 #include "monitor/base/clock.h"
 #include "monitor/base/descriptors.h"
-#include "monitor/dmonitor.h"
 #include "crew.h"
 #include "sim/process/interrupt.h"
 #include "sim/rendezvous/joiner.h"

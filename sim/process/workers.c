@@ -224,7 +224,6 @@ static int sleep_until_news(struct workers *workers, int64_t deadline_ns)
 	const int64_t left_ns = deadline_ns - dmonitor_clock_now_ns();
 	const struct timespec left = dmonitor_clock_timespec(left_ns);
 	uint64_t news;
-	ssize_t ignored;
 
 	if (left_ns <= 0)
 		return ETIMEDOUT;
@@ -237,8 +236,7 @@ static int sleep_until_news(struct workers *workers, int64_t deadline_ns)
 		return errno == EINTR ? 0 : errno;
 	if (polled[0].revents != 0)
 		return EINTR;
-	ignored = read(workers->news_fd, &news, sizeof(news));
-	(void)ignored;
+	(void)eventfd_read(workers->news_fd, &news);
 	return 0;
 }
 

@@ -1,6 +1,5 @@
 /* gathering_joiner.c: the joiner's side: a place is found, and kept while the work lasts. */
 #include <errno.h>
-#include <inttypes.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
