@@ -29,7 +29,7 @@
  *                        after its timeout. If the server executed the request, the library rolls
  *                        it back, at the latest in the next call on the handle or in its close
  * Calls without a timeout, including release, unlock and close, wait until an outage ends or the
- * session is lost.
+ * session is lost, unless their description gives a limit.
  */
 #ifndef DMONITOR_SYNC_H
 #define DMONITOR_SYNC_H

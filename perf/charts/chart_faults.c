@@ -44,6 +44,7 @@ struct faults {
 	struct chart_range range_ns;
 	bool has_place[FAULT_PLACES];
 	bool other_systems; /* which have no monitors, sessions or grace period */
+	bool queues;        /* dmonitor's queues have no monitors either */
 };
 
 static enum fault_kind kind_called(const char *name)
@@ -110,6 +111,8 @@ static int take_line(struct faults *faults, size_t line)
 	const char *engine = faults->rows[row].point->factors[FACTOR_ENGINE].text;
 
 	faults->other_systems |= *engine && !run_set_is_dmonitor(engine);
+	faults->queues |=
+	    strcmp(faults->rows[row].point->factors[FACTOR_STORAGE].text, "server") == 0;
 	/* Less than 10 us is as good as at once, and would only stretch the axis. */
 	gone_on_ns = fmax(gone_on_ns, 1e4);
 	chart_range_add(&faults->range_ns, gone_on_ns);
@@ -167,7 +170,7 @@ static void write_places(struct faults *faults)
 		if (!faults->has_place[downwards[i]])
 			continue;
 		chart_page_entry(faults->page, "place_name", ++places,
-		                 names[downwards[i]][faults->other_systems]);
+		                 names[downwards[i]][faults->other_systems || faults->queues]);
 		chart_page_element(faults->page, "place_style", places, (double)i);
 		write_lane(faults, downwards[i], i, false);
 		write_lane(faults, downwards[i], i, true);

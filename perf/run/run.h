@@ -1,4 +1,4 @@
-/* run.h: the life of one run: a fresh server, workers, one common start, the audit, the numbers. */
+/* run.h: the life of one run: a server, workers, one common start, the audit, the numbers. */
 #ifndef PERF_RUN_H
 #define PERF_RUN_H
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""zookeeper.py: a standalone ZooKeeper server for one run."""
+"""zookeeper.py: a standalone ZooKeeper server."""
 
 import os
 import re

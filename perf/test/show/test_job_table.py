@@ -203,6 +203,13 @@ def test_charts_of_other_systems_under_faults_omit_what_only_dmonitor_has():
               os.path.exists(f"{folder}/out/latest/charts/polling.svg")], [engine != "nats"] * 3)
 
 
+def test_the_faults_chart_of_a_queue_names_no_monitor():
+    run("--no-plots", "--set", "storage=server")
+    succeed("plot", "--chart", "faults", "--format", "svg", "out/latest")
+    legend = re.findall(r"^place_name.*", pathlib.Path(folder, "out/latest/charts/faults.gp").read_text(), re.MULTILINE)
+    true(legend and not re.search("monitor|condition|entry queue", " ".join(legend)), legend)
+
+
 def test_results_of_an_external_engine_need_no_file():
     external_runs.write("e.py", "open('executed', 'w').close()\n" + pathlib.Path(external_runs.TOY).read_text())
     text = "[suite]\nrepetitions = 1\n[engine MyQueue]\nfile = e.py\n[scenario a]\nengine = MyQueue, local\nitems = 20\n"
