@@ -1,26 +1,27 @@
 #!/bin/sh
-# framework.sh NAME ROLE: run a framework's adapter, or name the missing package. Status 127 means "not supported".
-adapter=$(dirname "$0")/$1_worker
+# framework.sh ADAPTER ROLE: run a framework's adapter, or name the missing package. Status 127 means "not supported".
+# ADAPTER is a path, because the engine's digest covers only the scripts that its command names.
+name=$(basename "${1%_worker.*}")
 
-case $1 in
+case $name in
 celery | rq)
 	for python in /usr/bin/python3 python3; do
-		"$python" -c "from importlib.util import find_spec; exit(not (find_spec('$1') and find_spec('redis')))" 2>/dev/null &&
-			exec "$python" "$adapter.py" "$2"
+		"$python" -c "from importlib.util import find_spec; exit(not (find_spec('$name') and find_spec('redis')))" 2>/dev/null &&
+			exec "$python" "$@"
 	done
-	echo "install the packages python3-$1 and python3-redis"
+	echo "install the packages python3-$name and python3-redis"
 	;;
 sidekiq)
-	ruby -e 'gem "sidekiq"' 2>/dev/null && exec ruby "$adapter.rb" "$2"
+	ruby -e 'gem "sidekiq"' 2>/dev/null && exec ruby "$@"
 	echo "install the package ruby-sidekiq"
 	;;
 bullmq)
-	(cd "$(dirname "$0")" && node -e 'require.resolve("bullmq"), require.resolve("ioredis")') 2>/dev/null &&
-		exec node "$adapter.js" "$2"
+	(cd "$(dirname "$1")" && node -e 'require.resolve("bullmq"), require.resolve("ioredis")') 2>/dev/null &&
+		exec node "$@"
 	echo "run npm install --prefix DIR bullmq@6.9.0 ioredis@5.11.1 and set NODE_PATH=DIR/node_modules (an absolute path)"
 	;;
 *)
-	echo "unknown framework \"$1\": expected celery, rq, sidekiq or bullmq"
+	echo "unknown adapter \"$1\": expected celery_worker.py, rq_worker.py, sidekiq_worker.rb or bullmq_worker.js"
 	exit 2
 	;;
 esac

@@ -109,6 +109,17 @@ def test_a_missing_framework_is_not_supported_and_names_its_package():
         true(packages[name] in reason, reason)
 
 
+def test_resume_refuses_an_edited_adapter():
+    configs = install()
+    for name in LOGGING:
+        adapter, = configs.glob(f"engines/{name}_worker.*")
+        adapter.write_text("process.exit(127)" if name == "bullmq" else "exit(127)")  # ends the run at once
+        run(["run", "-s", name, configs / "frameworks.ini"], ["faults=kill", "consumers=1", "engine_options=none"])
+        adapter.write_text(adapter.read_text() + "\n")
+        done = subprocess.run([PROGRAM, "run", "--resume", "results/latest"], capture_output=True, text=True)
+        true(done.returncode == 2 and "has changed" in done.stderr, (name, done.stderr))
+
+
 def test_the_manual_leads_from_an_application_to_the_table():
     if importlib.util.find_spec("celery") is None:
         raise Skip("python3-celery is not installed")
