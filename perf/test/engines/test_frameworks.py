@@ -126,9 +126,10 @@ def test_the_manual_leads_from_an_application_to_the_table():
     Path("tasks.py").write_text('from celery import Celery\napp = Celery("tasks", broker="memory://")\n')
     Path("adapter.py").write_text(code_blocks(PAGE, "python")[0])
     Path("mine.ini").write_text(code_blocks(PAGE, "ini")[0])
-    shutil.copy(ROOT / "configs/engines/redis_server.py", ".")
-    rows = run(shlex.split(code_blocks(PAGE, "sh")[0], comments=True)[1:], ["consumers=2", "duration=4s", "drain=2s"],
-               PATH="/usr/bin:" + os.environ["PATH"])
+    copy, measure = (shlex.split(line.replace("~/dmonitor", shlex.quote(str(ROOT))), comments=True)
+                     for line in code_blocks(PAGE, "sh")[1].splitlines())
+    subprocess.run(copy, check=True)
+    rows = run(measure[1:], ["consumers=2", "duration=4s", "drain=2s"], PATH="/usr/bin:" + os.environ["PATH"])
     same(cells(rows, "faults", "status"), [("kill", "ok"), ("terminate", "ok")])
     true(all(int(row["faults_done"]) > 0 and int(row["items"]) > 0 for row in rows), rows)
 
