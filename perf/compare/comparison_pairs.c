@@ -136,6 +136,10 @@ static void refuse_empty(const char *side, const struct run_set_point *point, st
 		sentence_append(pair->refusal, sizeof(pair->refusal),
 		                "%s%s: the engine is not installed or does not support this point",
 		                used > 0 ? "; " : "", side);
+	else if (point->count == 0 && point->excluded == 1)
+		sentence_append(pair->refusal, sizeof(pair->refusal),
+		                "%s%s: the only run is excluded (%s)", used > 0 ? "; " : "", side,
+		                point->unwanted > 0 ? "suspect" : "not ok");
 	else if (point->count == 0)
 		sentence_append(pair->refusal, sizeof(pair->refusal),
 		                "%s%s: all %zu runs are excluded (%zu suspect, %zu not ok)",

@@ -234,7 +234,7 @@ static void print_side(const char *name, const struct comparison_side *side, FIL
 		        side->build[0] != '\0' ? side->build : "unknown");
 	if (commit[0] != '\0')
 		fprintf(out, " of commit %.*s", SHORT_ID, commit);
-	fprintf(out, "  %zu runs", counted);
+	fprintf(out, "  %zu run%s", counted, sentence_s(counted));
 	if (suspect > 0)
 		fprintf(out, ", %zu of them suspect", suspect);
 	if (excluded > 0)
@@ -263,9 +263,9 @@ static void print_rules(const struct comparison *comparison, FILE *out)
 	double floor = NAN;
 	for (size_t i = 0; i < comparison->count; i++)
 		floor = fmax(floor, comparison->rows[i].evidence.noise_floor);
-	fprintf(out, "rules %s, threshold %g %%, alpha %g over %zu tests\n      noise floor ",
+	fprintf(out, "rules %s, threshold %g %%, alpha %g over %zu test%s\n      noise floor ",
 	        machine_word(comparison), 100 * options->rules.threshold, options->rules.alpha,
-	        comparison->tests);
+	        comparison->tests, sentence_s(comparison->tests));
 	if (isnan(floor))
 		fputs("not measured (see `performance_test help noise`)\n", out);
 	else

@@ -43,8 +43,8 @@ void failures_describe(const struct failures *base, const struct failures *new,
 {
 	const char *reason = new->failed > 0 ? new->reason : base->reason;
 	const bool audit = is_larger_share(new->violated, new->runs, base->violated, base->runs);
-	sentence(text, room_bytes, "%zu of %zu runs %s (%s: %zu of %zu)%s%s",
-	         audit ? new->violated : new->failed, new->runs,
+	sentence(text, room_bytes, "%zu of %zu run%s %s (%s: %zu of %zu)%s%s",
+	         audit ? new->violated : new->failed, new->runs, sentence_s(new->runs),
 	         audit ? "violated the audit" : "failed", base_name,
 	         audit ? base->violated : base->failed, base->runs, reason[0] != '\0' ? ": " : "",
 	         reason);
