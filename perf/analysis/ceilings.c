@@ -54,8 +54,7 @@ static const struct histogram *read_histogram(struct ceilings_reader *reader, si
 	for (size_t i = 0; i < count; i++) {
 		if (strcmp(csv_read_text(&buckets->table, rows[i], buckets->operation), source) ==
 		        0 &&
-		    strcmp(histogram_rows_clock(buckets, rows[i]), operation_clock_name(clock)) ==
-		        0 &&
+		    histogram_rows_clock(buckets, rows[i]) == clock &&
 		    histogram_rows_add(buckets, rows[i], &reader->histogram, ignored,
 		                       sizeof(ignored)) != 0)
 			return NULL;
@@ -72,13 +71,11 @@ static bool fill_row(struct ceilings_reader *reader, size_t row, const struct lo
 	const char *listed = csv_read_cell(results, row, LOWER_BOUNDS_COLUMN);
 	const double calls =
 	    fmin(csv_read_value(results, row, "items"), csv_read_value(results, row, "operations"));
-	size_t count;
-	const struct column *all = columns_all(&count);
 	double longest_ns = 0;
 	bool any = false;
 	/* Iterate backwards, to read each maximum before the percentiles of the same latency. */
-	while (count-- > 0) {
-		const struct column *column = &all[count];
+	for (size_t i = all_column_count; i-- > 0;) {
+		const struct column *column = &all_columns[i];
 		enum operation_clock clock;
 		const char *source = lower_bounds_source(column, &clock);
 		const int index = source != NULL ? csv_read_column(results, column->name) : -1;

@@ -12,17 +12,16 @@ struct factor_table {
 
 static void fill(struct factor_table *table)
 {
-	size_t count, sharing[FACTORS] = { 0 };
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
+	size_t sharing[FACTORS] = { 0 };
 	enum factor next = FACTOR_OF_KEYS;
 
 	table->wholes = FACTOR_BIT(FACTOR_BUILD) | FACTOR_BIT(FACTOR_OTHER);
-	for (size_t i = 0; i < count; i++)
-		sharing[keys[i].factor] += keys[i].sweepable;
-	for (size_t i = 0; i < count; i++) {
-		const enum factor named = keys[i].factor;
+	KEYS_FOREACH (key)
+		sharing[key->factor] += key->sweepable;
+	for (size_t i = 0; i < scenario_key_count; i++) {
+		const enum factor named = scenario_keys[i].factor;
 
-		if (!keys[i].sweepable)
+		if (!scenario_keys[i].sweepable)
 			continue;
 		const enum factor own =
 		    named != FACTOR_NONE && sharing[named] == 1 ? named : next++;
@@ -30,9 +29,9 @@ static void fill(struct factor_table *table)
 
 		assert(own < FACTOR_OTHER);
 		table->of_key[i] = own;
-		table->key[own] = &keys[i];
+		table->key[own] = &scenario_keys[i];
 		if (!table->key[whole])
-			table->key[whole] = &keys[i];
+			table->key[whole] = &scenario_keys[i];
 		table->wholes |= FACTOR_BIT(whole);
 		table->parts[whole] |= own != whole ? FACTOR_BIT(own) : 0;
 		table->minor |= named == FACTOR_NONE ? FACTOR_BIT(own) : 0;
@@ -50,9 +49,7 @@ static const struct factor_table *table(void)
 
 enum factor factor_of_key(const struct key *key)
 {
-	size_t count;
-
-	return table()->of_key[key - keys_of(KEY_OF_SCENARIO, &count)];
+	return table()->of_key[key - scenario_keys];
 }
 
 const struct key *factor_key(enum factor factor)

@@ -3,15 +3,9 @@
 
 #include <string.h>
 
-static bool has_setting(const struct run_set_point *point, const char *key, const char *value)
-{
-	const char *cell = run_set_cell(point, keys_find(KEY_OF_SCENARIO, key));
-	return cell != NULL && strcmp(cell, value) == 0;
-}
-
 bool free_metric_is_open(const struct run_set_point *point)
 {
-	return has_setting(point, "mode", "open");
+	return strcmp(run_set_setting(point, "mode"), "open") == 0;
 }
 
 static size_t runs_with(const struct run_set *set, const struct run_set_point *point,

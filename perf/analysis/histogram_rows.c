@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <math.h>
+#include <string.h>
 #include <sys/param.h>
 
 #include "monitor/base/sentence.h"
@@ -41,9 +42,10 @@ int histogram_rows_read(const char *path, struct histogram_rows *rows, char *err
 	return failure;
 }
 
-const char *histogram_rows_clock(const struct histogram_rows *rows, size_t row)
+enum operation_clock histogram_rows_clock(const struct histogram_rows *rows, size_t row)
 {
-	return rows->clock >= 0 ? csv_read_text(&rows->table, row, rows->clock) : "service";
+	const char *name = csv_read_text(&rows->table, row, rows->clock);
+	return strcmp(name, "response") == 0 ? OPERATION_RESPONSE : OPERATION_SERVICE;
 }
 
 bool histogram_rows_truncated(const struct csv_table *results, size_t row)

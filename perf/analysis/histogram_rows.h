@@ -6,6 +6,7 @@
 #include <stddef.h>
 
 #include "perf/results/csv_read.h"
+#include "perf/scenario/operation.h"
 #include "perf/statistics/histogram.h"
 
 struct histogram_rows {
@@ -17,7 +18,7 @@ struct histogram_rows {
 int histogram_rows_read(const char *path, struct histogram_rows *rows, char *error, size_t room);
 
 /* What time a row's operations were taken from; "service" where the file knows no other. */
-const char *histogram_rows_clock(const struct histogram_rows *rows, size_t row);
+enum operation_clock histogram_rows_clock(const struct histogram_rows *rows, size_t row);
 
 /* Up to schema 10, histograms ended at 73 minutes. */
 #define HISTOGRAM_ROWS_OLD_END_NS 0x1p42

@@ -12,7 +12,7 @@
 
 static factor_set bit_of(const char *key)
 {
-	return FACTOR_BIT(factor_of_key(keys_find(KEY_OF_SCENARIO, key)));
+	return FACTOR_BIT(factor_of_key(keys_named(key)));
 }
 
 static bool has_jobs_under_faults(const struct run_set_point *point)
@@ -159,23 +159,14 @@ void job_grid_name(const struct job_grid *grid, size_t row, char name[POINT_NAME
 	point_name_join(named ? first->scenario : "", settings, name);
 }
 
-static double sum(const struct run_set *results, const struct run_set_point *point,
-                  const char *column)
-{
-	double total = point->count > 0 ? 0 : NAN;
-	for (size_t i = 0; i < point->count; i++)
-		total += csv_read_value(&results->table, point->rows[i], column);
-	return total;
-}
-
 struct job_counts job_grid_counts(const struct run_set *results, const struct run_set_point *point)
 {
 	if (point == NULL)
 		return (struct job_counts){ NAN, NAN, NAN, 0, "" };
-	struct job_counts counts = { sum(results, point, "jobs_lost"),
-		                     sum(results, point, "jobs_repeated"),
-		                     sum(results, point, "faults_done"), point->runs - point->count,
-		                     "" };
+	struct job_counts counts = { run_set_sum(results, point, "jobs_lost"),
+		                     run_set_sum(results, point, "jobs_repeated"),
+		                     run_set_sum(results, point, "faults_done"),
+		                     point->runs - point->count, "" };
 	const char *missing = point->runs == 0                                     ? "not supported"
 	                      : point->count == 0                                  ? "failed"
 	                      : isnan(counts.lost)                                 ? "not counted"

@@ -12,65 +12,50 @@
 	{                                                                                          \
 		.name = prefix "_" statistic "_ns", .label = words " " word, .unit = "ns",         \
 		.column = prefix "_" statistic "_ns", .better = METRIC_LESS, .usual = is_usual,    \
-		.operation = of, .clock = by, .quantile = q                                        \
+		.operation = of, .clock = OPERATION_##by, .quantile = q                            \
 	}
 
 /* All that a row says of how long an operation took. */
 #define LATENCIES(prefix, words, operation, clock, usual)                                          \
-	LATENCY(prefix, words, NULL, NULL, "mean", "mean", false, 0),                              \
+	LATENCY(prefix, words, NULL, SERVICE, "mean", "mean", false, 0),                           \
 	    LATENCY(prefix, words, operation, clock, "p50", "p50", usual, 0.5),                    \
 	    LATENCY(prefix, words, operation, clock, "p90", "p90", false, 0.9),                    \
 	    LATENCY(prefix, words, operation, clock, "p99", "p99", usual, 0.99),                   \
 	    LATENCY(prefix, words, operation, clock, "p99_9", "p99.9", false, 0.999),              \
-	    LATENCY(prefix, words, NULL, NULL, "max", "max", false, 0)
+	    LATENCY(prefix, words, NULL, SERVICE, "max", "max", false, 0)
 
 #define FLOW_LATENCIES(of, usual)                                                                  \
-	LATENCY(of "_latency", of " latency", NULL, NULL, "mean", "mean", false, 0),               \
-	    LATENCY(of "_latency", of " latency", of, "response", "p50", "p50", usual, 0.5),       \
-	    LATENCY(of "_latency", of " latency", of, "response", "p90", "p90", false, 0.9),       \
-	    LATENCY(of "_latency", of " latency", of, "response", "p99", "p99", usual, 0.99),      \
-	    LATENCY(of "_latency", of " latency", NULL, NULL, "max", "max", false, 0)
+	LATENCY(of "_latency", of " latency", NULL, SERVICE, "mean", "mean", false, 0),            \
+	    LATENCY(of "_latency", of " latency", of, RESPONSE, "p50", "p50", usual, 0.5),         \
+	    LATENCY(of "_latency", of " latency", of, RESPONSE, "p90", "p90", false, 0.9),         \
+	    LATENCY(of "_latency", of " latency", of, RESPONSE, "p99", "p99", usual, 0.99),        \
+	    LATENCY(of "_latency", of " latency", NULL, SERVICE, "max", "max", false, 0)
 
 /* A number of each run that stands in a column of its own. */
-#define COLUMN(column_name, words, unit_name, which_is)                                            \
+#define COLUMN(column_name, words, unit_name, ...)                                                 \
 	{                                                                                          \
 		.name = column_name, .label = words, .unit = unit_name, .column = column_name,     \
-		.better = which_is                                                                 \
+		.better = __VA_ARGS__                                                              \
 	}
 
-static const struct metric metrics[] = {
-	{ .name = "ops_per_second",
-	  .label = "throughput",
-	  .unit = "1/s",
-	  .column = "ops_per_second",
-	  .better = METRIC_MORE,
-	  .usual = true },
-	LATENCIES("put", "put", "put", "service", true),
-	LATENCIES("get", "get", "get", "service", true),
-	LATENCIES("enter", "enter", "enter", "service", true),
-	LATENCIES("exit", "exit", "exit", "service", false),
-	LATENCIES("wake", "wake", "wake", "service", true),
-	LATENCIES("broadcast", "broadcast", "broadcast", "service", true),
-	LATENCIES("put_response", "put response", "put", "response", true),
-	LATENCIES("enter_response", "enter response", "enter", "response", true),
-	LATENCIES("broadcast_response", "broadcast response", "broadcast", "response", true),
-	{ .name = "items_per_second",
-	  .label = "item rate",
-	  .unit = "1/s",
-	  .column = "items_per_second",
-	  .better = METRIC_MORE,
-	  .usual = true },
+const struct metric all_metrics[] = {
+	COLUMN("ops_per_second", "throughput", "1/s", METRIC_MORE, .usual = true),
+	LATENCIES("put", "put", "put", SERVICE, true),
+	LATENCIES("get", "get", "get", SERVICE, true),
+	LATENCIES("enter", "enter", "enter", SERVICE, true),
+	LATENCIES("exit", "exit", "exit", SERVICE, false),
+	LATENCIES("wake", "wake", "wake", SERVICE, true),
+	LATENCIES("broadcast", "broadcast", "broadcast", SERVICE, true),
+	LATENCIES("put_response", "put response", "put", RESPONSE, true),
+	LATENCIES("enter_response", "enter response", "enter", RESPONSE, true),
+	LATENCIES("broadcast_response", "broadcast response", "broadcast", RESPONSE, true),
+	COLUMN("items_per_second", "item rate", "1/s", METRIC_MORE, .usual = true),
 	FLOW_LATENCIES("item", true),
 	FLOW_LATENCIES("job", false),
 	COLUMN("consumer_busy_ratio", "consumers busy", "", METRIC_LESS),
 	COLUMN("backlog_mean", "backlog mean", "", METRIC_LESS),
 	COLUMN("backlog_max", "backlog max", "", METRIC_LESS),
-	{ .name = "gone_on_median_ns",
-	  .label = "recovery",
-	  .unit = "ns",
-	  .column = "gone_on_median_ns",
-	  .better = METRIC_LESS,
-	  .usual = true },
+	COLUMN("gone_on_median_ns", "recovery", "ns", METRIC_LESS, .usual = true),
 	COLUMN("lag_p99_ns", "lag p99", "ns", METRIC_LESS),
 	COLUMN("jain_index", "Jain index", "", METRIC_MORE),
 	COLUMN("longest_wait_ns", "longest wait", "ns", METRIC_LESS),
@@ -90,13 +75,8 @@ static const struct metric metrics[] = {
 	  .better = METRIC_LESS },
 };
 
-enum { METRICS = sizeof(metrics) / sizeof(metrics[0]) };
-
-const struct metric *metrics_all(size_t *count)
-{
-	*count = METRICS;
-	return metrics;
-}
+enum { METRICS = sizeof(all_metrics) / sizeof(all_metrics[0]) };
+const size_t all_metric_count = METRICS;
 
 /* The metric of a percentile without a stored column. Equal names give equal pointers. */
 static const struct metric *derive(const struct metric *stored, const struct column *column)
@@ -132,8 +112,8 @@ const struct metric *metrics_find(const char *name)
 	const bool derived = column != NULL && column->stored != NULL;
 	name = derived ? column->stored->name : column_canonical(name, room);
 	for (size_t i = 0; i < METRICS; i++) {
-		if (strcmp(metrics[i].name, name) == 0)
-			return derived ? derive(&metrics[i], column) : &metrics[i];
+		if (strcmp(all_metrics[i].name, name) == 0)
+			return derived ? derive(&all_metrics[i], column) : &all_metrics[i];
 	}
 	return NULL;
 }
@@ -142,7 +122,7 @@ const char *metrics_suggest(const char *name)
 {
 	const char *names[METRICS + 1] = { NULL };
 	for (size_t i = 0; i < METRICS; i++)
-		names[i] = metrics[i].name;
+		names[i] = all_metrics[i].name;
 	return suggest(name, names);
 }
 
@@ -154,7 +134,7 @@ const char *metrics_better(const struct metric *metric)
 void metrics_help(FILE *out)
 {
 	for (size_t i = 0; i < METRICS; i++) {
-		const struct metric *metric = &metrics[i];
+		const struct metric *metric = &all_metrics[i];
 		fprintf(out, "  %c %-29s %-4s %s is better: %s\n", metric->usual ? '*' : ' ',
 		        metric->name, metric->unit,
 		        metric->better == METRIC_MORE ? "higher" : "lower", metric->label);

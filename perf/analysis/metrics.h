@@ -9,6 +9,8 @@
 #include <stddef.h>
 #include <stdio.h>
 
+#include "perf/scenario/operation.h"
+
 enum metric_better { METRIC_MORE, METRIC_LESS };
 
 struct metric {
@@ -22,13 +24,14 @@ struct metric {
 	bool usual; /* compared where nobody says what to compare */
 	/* of a percentile: whose histogram it comes from, and which it is; else NULL and 0 */
 	const char *operation;
-	const char *clock;
+	enum operation_clock clock;
 	double quantile;
 	const struct metric *stored; /* as in struct column */
 };
 
-/* All metrics; *${count} gets their number. The first one every run that is good has. */
-const struct metric *metrics_all(size_t *count);
+/* All metrics. The first one every run that is good has. */
+extern const struct metric all_metrics[];
+extern const size_t all_metric_count;
 
 /* The metric with this canonical or printed name, or NULL. See column_find_printed(). */
 const struct metric *metrics_find(const char *name);

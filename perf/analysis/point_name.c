@@ -69,7 +69,7 @@ static void name_factor(const struct run_set_point *point, enum factor factor,
 {
 	/* If the point has a `journal` setting, show that in place of its durability. */
 	if (factor == FACTOR_DURABILITY && point->factors[factor].more[0] == '\0') {
-		const enum factor journal = factor_of_key(keys_find(KEY_OF_SCENARIO, "journal"));
+		const enum factor journal = factor_of_key(keys_named("journal"));
 		factor = point->factors[journal].text[0] != '\0' ? journal : factor;
 	}
 	const struct factor_value *value = &point->factors[factor];
@@ -151,20 +151,16 @@ void point_name_join(const char *name, const char *factors, char text[POINT_NAME
 
 void point_name_others(const struct run_set_point *point, char text[RUN_SET_TITLE_BYTES])
 {
-	size_t count;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
 	text[0] = '\0';
-	for (size_t i = 0; i < count && point->planned != NULL; i++) {
+	for (size_t i = 0; i < scenario_key_count && point->planned != NULL; i++) {
 		const char *cell = point->cells[i];
-		struct key_value value;
 		char words[KEYS_TEXT_BYTES];
 		char name[POINT_NAME_BYTES];
 		if (point->planned->scenario->axes[i].value_count < 2 ||
 		    (cell != NULL && *cell != '\0'))
 			continue;
-		keys_load(&keys[i], &point->planned->factors, &value);
-		keys_print(&keys[i], &value, words);
-		point_name_key(&keys[i], words, name);
+		keys_text(&scenario_keys[i], &point->planned->factors, words);
+		point_name_key(&scenario_keys[i], words, name);
 		sentence_append(text, RUN_SET_TITLE_BYTES, "%s%s", *text ? ", " : "", name);
 	}
 }
@@ -198,19 +194,17 @@ static const char *axis_name(const struct key *key)
 enum factor point_name_find(const char *name, char error[RUN_SET_ERROR_BYTES])
 {
 	const char *names[SCENARIO_KEYS_MAX + 3] = { "workers", "build" };
-	size_t count;
 	size_t known = 2;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
 	if (strcmp(name, "workers") == 0)
 		return FACTOR_WORKERS;
 	if (strcmp(name, "build") == 0)
 		return FACTOR_BUILD;
-	for (size_t i = 0; i < count; i++) {
-		if (!keys[i].sweepable)
+	for (size_t i = 0; i < scenario_key_count; i++) {
+		if (!scenario_keys[i].sweepable)
 			continue;
-		if (strcmp(axis_name(&keys[i]), name) == 0)
-			return factor_of_key(&keys[i]);
-		names[known++] = axis_name(&keys[i]);
+		if (strcmp(axis_name(&scenario_keys[i]), name) == 0)
+			return factor_of_key(&scenario_keys[i]);
+		names[known++] = axis_name(&scenario_keys[i]);
 	}
 	const struct key *key = keys_find_printed(name);
 	if (key != NULL && key->sweepable)

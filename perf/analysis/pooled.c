@@ -60,9 +60,7 @@ static int merge(struct run_set *set, const struct histogram_rows *rows,
 	for (size_t row = 0; row < rows->table.rows; row++) {
 		const char *run_id = csv_read_text(&rows->table, row, rows->run_id);
 		const char *operation = csv_read_text(&rows->table, row, rows->operation);
-		const bool response = strcmp(histogram_rows_clock(rows, row), "response") == 0;
-		const enum operation_clock clock =
-		    response ? OPERATION_RESPONSE : OPERATION_SERVICE;
+		const enum operation_clock clock = histogram_rows_clock(rows, row);
 		if (last_run == NULL || strcmp(run_id, last_run) != 0)
 			run = run_set_row(set, run_id);
 		last_run = run_id;
@@ -222,14 +220,14 @@ bool pooled_at_least(const struct run_set_point *point, const char *operation,
 	        censoring_ceiling_ns(&found->censoring, &found->histogram, quantile) > 0);
 }
 
-bool pooled_any_at_least(const struct run_set_point *point, double quantile)
+bool pooled_any_at_least(const struct run_set_point *point)
 {
 	for (size_t i = 0; i < point->pooled.count; i++) {
 		const struct pooled_operation *each = point->pooled.operations[i];
-		if (pooled_at_least(point, each->operation, each->clock, quantile))
+		if (pooled_at_least(point, each->operation, each->clock, 1))
 			return true;
 	}
-	return false;
+	return pooled_at_least(point, ITEM_RESULT_NAME, OPERATION_RESPONSE, 1);
 }
 
 double pooled_metric_ns(const struct run_set_point *point, const struct metric *metric,
@@ -238,12 +236,11 @@ double pooled_metric_ns(const struct run_set_point *point, const struct metric *
 	*at_least = false;
 	if (metric->operation == NULL)
 		return NAN;
-	const enum operation_clock clock =
-	    strcmp(metric->clock, "response") == 0 ? OPERATION_RESPONSE : OPERATION_SERVICE;
-	const struct pooled_operation *found = find(&point->pooled, metric->operation, clock);
+	const struct pooled_operation *found =
+	    find(&point->pooled, metric->operation, metric->clock);
 	if (found == NULL || isinf(found->censoring.omitted))
 		return NAN;
 	const double value_ns = pooled_ns(&found->histogram, metric->quantile);
-	*at_least = pooled_at_least(point, metric->operation, clock, metric->quantile);
+	*at_least = pooled_at_least(point, metric->operation, metric->clock, metric->quantile);
 	return value_ns < 0 ? NAN : value_ns;
 }

@@ -52,8 +52,8 @@ double pooled_ns(const struct histogram *histogram, double quantile);
 bool pooled_at_least(const struct run_set_point *point, const char *operation,
                      enum operation_clock clock, double quantile);
 
-/* The same of any operation of ${point}. */
-bool pooled_any_at_least(const struct run_set_point *point, double quantile);
+/* Whether the maximum of any operation of ${point}, or of its item latency, is a lower bound. */
+bool pooled_any_at_least(const struct run_set_point *point);
 
 /* The percentile that ${metric} is, in ns, and whether it is only a lower bound. NAN if it is no
  * percentile, or is not known. */

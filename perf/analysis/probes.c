@@ -11,9 +11,9 @@
 /* Read the value of ${key} from ${row}, in the unit of axis_number(); -1 if it is missing. */
 static int64_t number_in(const struct csv_table *results, size_t row, const struct key *key)
 {
-	size_t count;
-	const struct column *column = columns_all(&count);
-	while (--count > 0 && (column->key == NULL || strcmp(column->key, key->name) != 0))
+	const struct column *column = all_columns;
+	while (column + 1 < all_columns + all_column_count &&
+	       (column->key == NULL || strcmp(column->key, key->name) != 0))
 		column++;
 	if (key->type == KEY_DISTRIBUTION) {
 		struct key_value value;

@@ -17,15 +17,13 @@
 /* The columns that say what was run, whether they are there or not. */
 static void find_told(struct run_set *set)
 {
-	size_t count;
-	const struct column *columns = columns_all(&count);
-	for (size_t i = 0; i < count && set->told_count < RUN_SET_TOLD_MAX; i++) {
-		if (columns[i].key == NULL ||
-		    keys_find(KEY_OF_SCENARIO, columns[i].key)->not_factor)
+	for (size_t i = 0; i < all_column_count && set->told_count < RUN_SET_TOLD_MAX; i++) {
+		if (all_columns[i].key == NULL || keys_named(all_columns[i].key)->not_factor)
 			continue;
-		set->told[set->told_count].column = &columns[i];
-		set->told[set->told_count].key = keys_find(KEY_OF_SCENARIO, columns[i].key);
-		set->told[set->told_count++].index = csv_read_column(&set->table, columns[i].name);
+		set->told[set->told_count].column = &all_columns[i];
+		set->told[set->told_count].key = keys_named(all_columns[i].key);
+		set->told[set->told_count++].index =
+		    csv_read_column(&set->table, all_columns[i].name);
 	}
 }
 

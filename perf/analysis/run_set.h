@@ -193,6 +193,14 @@ int run_set_spread(const struct run_set *set, const struct run_set_point *point,
 struct spread run_set_column(const struct run_set *set, const struct run_set_point *point,
                              const char *column);
 
+/* The same for a metric. */
+struct spread run_set_metric(const struct run_set *set, const struct run_set_point *point,
+                             const struct metric *metric);
+
+/* The sum of ${column} over the good runs; NAN if there are none, or if one has no value. */
+double run_set_sum(const struct run_set *set, const struct run_set_point *point,
+                   const char *column);
+
 /* The cell of LOWER_BOUNDS_COLUMN for a row that has the columns median, ci_low, ci_high, minimum
  * and maximum. */
 void run_set_lower_bounds(const struct spread *spread, char cell[COLUMNS_CELL_BYTES]);
@@ -216,6 +224,9 @@ size_t run_set_differences(const struct run_set *a, const struct run_set_point *
 /* The value of ${key} at ${point}, in the form of the key's column: "" if the key
  * does not apply, NULL if neither a column nor resolved.ini has it. */
 const char *run_set_cell(const struct run_set_point *point, const struct key *key);
+
+/* The same for the key called ${name}, but "" in place of NULL. */
+const char *run_set_setting(const struct run_set_point *point, const char *name);
 
 /* The factor that --by and --x call ${name}. Returns FACTOR_NONE, with a message in ${error}, if
  * there is none or if these results do not record it. */

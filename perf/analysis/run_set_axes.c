@@ -13,7 +13,7 @@ enum factor run_set_find_axis(const struct run_set *set, const char *name,
 		/* "workers" is ambiguous: it means the number of workers, but is also the key that
 		 * sets how they are started. Choose the key if it varies and the number does
 		 * not. */
-		const enum factor kind = factor_of_key(keys_find(KEY_OF_SCENARIO, "workers"));
+		const enum factor kind = factor_of_key(keys_named("workers"));
 		const factor_set both = FACTOR_BIT(factor) | FACTOR_BIT(kind);
 		return (set->all.varying & both) == FACTOR_BIT(kind) ? kind : factor;
 	}

@@ -97,7 +97,7 @@ static void take_key(struct run_set_point *point, const struct key *key)
 
 static long long count_of(const struct run_set_point *point, const char *key)
 {
-	return (long long)point->factors[factor_of_key(keys_find(KEY_OF_SCENARIO, key))].number;
+	return (long long)point->factors[factor_of_key(keys_named(key))].number;
 }
 
 static int read_point(const struct run_set *set, struct run_set_point *point,
@@ -105,8 +105,6 @@ static int read_point(const struct run_set *set, struct run_set_point *point,
 {
 	static const char *const filled[] = { "producers", "consumers", "capacity" };
 	const struct csv_table *table = &set->table;
-	size_t count;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
 	for (enum factor factor = FACTOR_NONE; factor < FACTORS; factor++)
 		point->factors[factor] = (struct factor_value){ .text = "", .more = "" };
 	for (size_t i = 0; i < set->told_count; i++) {
@@ -116,9 +114,9 @@ static int read_point(const struct run_set *set, struct run_set_point *point,
 		                    RUN_SET_ERROR_BYTES) != 0)
 			return EINVAL;
 	}
-	for (size_t i = 0; i < count; i++) {
-		if (keys[i].sweepable)
-			take_key(point, &keys[i]);
+	KEYS_FOREACH (key) {
+		if (key->sweepable)
+			take_key(point, key);
 	}
 	const char *trace = csv_read_cell(table, point->first, "trace");
 	if (trace[0] != '\0')
@@ -222,14 +220,12 @@ static void name_twins(struct run_set *set, size_t *points)
 
 static void find_swept(const struct run_set *set, struct run_set_scope *scope)
 {
-	const struct point *planned = set->points[set->members[scope->first]].planned;
-	size_t count;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
-	for (size_t i = 0; i < count && planned != NULL; i++) {
-		if (!keys[i].sweepable ||
-		    scenario_values(planned->scenario, &keys[i])->value_count < 2)
+	const struct point *planned = run_set_member(set, scope, 0)->planned;
+	for (size_t i = 0; i < scenario_key_count && planned != NULL; i++) {
+		if (!scenario_keys[i].sweepable ||
+		    scenario_values(planned->scenario, &scenario_keys[i])->value_count < 2)
 			continue;
-		const enum factor factor = factor_of_key(&keys[i]);
+		const enum factor factor = factor_of_key(&scenario_keys[i]);
 		const factor_set own = FACTOR_BIT(factor) | FACTOR_BIT(factor_whole(factor));
 		scope->swept |= own;
 		scope->listed |= planned->scenario->axes[i].tied_to == NULL ? own : 0;
@@ -263,7 +259,7 @@ static void find_varying(struct run_set *set)
 		scope->telling = run_set_telling(set, scope, 0);
 		scope->varying &= ~factor_minor() | scope->swept | scope->telling;
 		if (set->simulated < set->count)
-			scope->marked = point_name_mark(&set->points[set->members[scope->first]]);
+			scope->marked = point_name_mark(run_set_member(set, scope, 0));
 		minor |= scope->varying & factor_minor();
 	}
 	set->all.varying = find_differing(set, &set->all) & factor_rest(factor_minor() & ~minor);
@@ -402,7 +398,7 @@ static factor_set find_telling(const struct run_set *set, const struct run_set_s
 	struct member *members = calloc(scope->count, sizeof(*members));
 	factor_set telling = 0;
 	for (size_t i = 0; i < scope->count && members != NULL; i++)
-		members[i].point = &set->points[set->members[scope->first + i]];
+		members[i].point = run_set_member(set, scope, i);
 	for (size_t turn = 0; turn < count; turn++) {
 		for (enum factor factor = FACTOR_NONE + 1; factor < FACTORS; factor++) {
 			if (turns[turn] & FACTOR_BIT(factor) &&
@@ -434,7 +430,7 @@ factor_set run_set_across(const struct run_set *set, const struct run_set_scope 
 {
 	const factor_set rest = candidates(scope, FACTOR_BIT(axis));
 	/* Points without a scenario are unrelated, so none of their factors follows another. */
-	const bool related = set->points[set->members[scope->first]].scenario[0] != '\0';
+	const bool related = run_set_member(set, scope, 0)->scenario[0] != '\0';
 	const factor_set independent = related ? rest & scope->listed : rest;
 	const factor_set turns[] = { independent, FACTOR_BIT(axis), rest & ~independent };
 	return find_telling(set, scope, turns, 3) & ~FACTOR_BIT(axis);
@@ -455,7 +451,7 @@ size_t run_set_axis(const struct run_set *set, const struct run_set_scope *scope
 	size_t count = 0;
 	bool cut = false;
 	for (size_t i = 0; i < scope->count; i++) {
-		const struct run_set_point *point = &set->points[set->members[scope->first + i]];
+		const struct run_set_point *point = run_set_member(set, scope, i);
 		const double number = point->factors[factor].number;
 		size_t at = count;
 		if (run_set_place(values, count, point, factor) < count)

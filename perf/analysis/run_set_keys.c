@@ -118,10 +118,8 @@ static int name_profile(struct run_set *set, const char **cell)
 /* Split a transport cell such as "zeromq+tcp" into the keys link (zeromq) and transport (tcp). */
 static int split_transport(struct run_set *set, struct run_set_point *point)
 {
-	size_t count;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
-	const struct key *link = keys_find(KEY_OF_SCENARIO, "link");
-	const char **transport = &point->cells[keys_find(KEY_OF_SCENARIO, "transport") - keys];
+	const struct key *link = keys_named("link");
+	const char **transport = &point->cells[keys_named("transport") - scenario_keys];
 	char text[KEYS_TEXT_BYTES];
 	if (*transport == NULL)
 		return 0;
@@ -132,32 +130,31 @@ static int split_transport(struct run_set *set, struct run_set_point *point)
 		sentence(text, sizeof(text), "%s", **transport != '\0' ? link->fallback : "");
 	point->transport = *transport;
 	*transport = plus != NULL ? plus + 1 : *transport;
-	return point->cells[link - keys] == NULL ? store(set, text, &point->cells[link - keys]) : 0;
+	const char **cell = &point->cells[link - scenario_keys];
+	return *cell == NULL ? store(set, text, cell) : 0;
 }
 
 int run_set_keys(struct run_set *set)
 {
-	size_t count;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
 	int failure = 0;
-	for (size_t k = 0; k < count; k++) {
-		const size_t told = find_column(set, &keys[k], false);
-		const size_t mean = find_column(set, &keys[k], true);
+	for (size_t k = 0; k < scenario_key_count; k++) {
+		const size_t told = find_column(set, &scenario_keys[k], false);
+		const size_t mean = find_column(set, &scenario_keys[k], true);
 		for (size_t i = 0; i < set->count && failure == 0; i++) {
 			struct run_set_point *point = &set->points[i];
 			const char **cell = &point->cells[k];
 			failure = read_cell(set, point, told, mean, cell);
 			if (failure == 0 && point->planned != NULL &&
-			    keys[k].factor == FACTOR_NONE && (*cell == NULL || **cell == '\0'))
-				failure = read_swept(set, point->planned, &keys[k], cell);
-			if (failure == 0 && keys[k].type == KEY_PROFILE)
+			    scenario_keys[k].factor == FACTOR_NONE &&
+			    (*cell == NULL || **cell == '\0'))
+				failure = read_swept(set, point->planned, &scenario_keys[k], cell);
+			if (failure == 0 && scenario_keys[k].type == KEY_PROFILE)
 				failure = name_profile(set, cell);
 		}
 	}
 	for (size_t i = 0; i < set->count && failure == 0; i++) {
-		const char *clock =
-		    run_set_cell(&set->points[i], keys_find(KEY_OF_SCENARIO, "clock"));
-		set->points[i].simulated = clock != NULL && strcmp(clock, "virtual") == 0;
+		const char *clock = run_set_setting(&set->points[i], "clock");
+		set->points[i].simulated = strcmp(clock, "virtual") == 0;
 		set->simulated += set->points[i].simulated;
 		failure = split_transport(set, &set->points[i]);
 	}
@@ -173,6 +170,11 @@ const char *run_set_simulated(const struct run_set *set)
 
 const char *run_set_cell(const struct run_set_point *point, const struct key *key)
 {
-	size_t count;
-	return point->cells[key - keys_of(KEY_OF_SCENARIO, &count)];
+	return point->cells[key - scenario_keys];
+}
+
+const char *run_set_setting(const struct run_set_point *point, const char *name)
+{
+	const char *cell = run_set_cell(point, keys_named(name));
+	return cell != NULL ? cell : "";
 }

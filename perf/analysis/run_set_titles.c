@@ -152,7 +152,7 @@ size_t run_set_differences(const struct run_set *a, const struct run_set_point *
 		/* `storage` applies only to dmonitor, but versions up to 0.3.0 also wrote
 		 * shared_memory for other systems. That is not a real difference. */
 		if (key->factor == FACTOR_STORAGE &&
-		    !run_set_is_dmonitor(cell_of(of_a, keys_find(KEY_OF_SCENARIO, "engine"))))
+		    !run_set_is_dmonitor(cell_of(of_a, keys_named("engine"))))
 			continue;
 		if (differences++ > 0)
 			continue;

@@ -94,15 +94,27 @@ int run_set_spread(const struct run_set *set, const struct run_set_point *point,
 	return failure;
 }
 
+struct spread run_set_metric(const struct run_set *set, const struct run_set_point *point,
+                             const struct metric *metric)
+{
+	struct spread spread;
+	char ignored[RUN_SET_ERROR_BYTES];
+	return run_set_spread(set, point, metric, &spread, ignored) == 0 ? spread
+	                                                                 : spread_of(NULL, 0);
+}
+
 struct spread run_set_column(const struct run_set *set, const struct run_set_point *point,
                              const char *column)
 {
-	const struct metric metric = { .column = column };
-	struct spread spread;
-	char ignored[RUN_SET_ERROR_BYTES];
-	if (run_set_spread(set, point, &metric, &spread, ignored) != 0)
-		spread = spread_of(NULL, 0);
-	return spread;
+	return run_set_metric(set, point, &(struct metric){ .column = column });
+}
+
+double run_set_sum(const struct run_set *set, const struct run_set_point *point, const char *column)
+{
+	double total = point->count > 0 ? 0 : NAN;
+	for (size_t i = 0; i < point->count; i++)
+		total += csv_read_value(&set->table, point->rows[i], column);
+	return total;
 }
 
 void run_set_lower_bounds(const struct spread *spread, char cell[COLUMNS_CELL_BYTES])

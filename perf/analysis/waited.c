@@ -10,12 +10,6 @@
 #include "perf/scenario/traits.h"
 #include "perf/scenario/workload.h"
 
-static const char *cell_of(const struct run_set_point *point, const char *key)
-{
-	const char *cell = run_set_cell(point, keys_find(KEY_OF_SCENARIO, key));
-	return cell != NULL ? cell : "";
-}
-
 static const char *append(char text[WAITED_BYTES], const char *prefix, double time_ns)
 {
 	char time[UNITS_TEXT_BYTES];
@@ -39,19 +33,19 @@ const char *waited_for_jobs(const struct run_set_point *point, char text[WAITED_
 {
 	if (point->planned != NULL)
 		return waited_in_run(&point->planned->factors, text);
-	const char *drain = cell_of(point, "drain");
+	const char *drain = run_set_setting(point, "drain");
 	*text = '\0';
 	return *drain != '\0' ? append(text, "at least drain = ", strtod(drain, NULL)) : text;
 }
 
 static bool kills_waiter(const struct run_set_point *point)
 {
-	return strcmp(cell_of(point, "workload"), "killed_waiter") == 0;
+	return strcmp(run_set_setting(point, "workload"), "killed_waiter") == 0;
 }
 
 const char *waited_for_recovery(const struct run_set_point *point, char text[WAITED_BYTES])
 {
-	const char *lease = kills_waiter(point) ? "0" : cell_of(point, "lease");
+	const char *lease = kills_waiter(point) ? "0" : run_set_setting(point, "lease");
 	*text = '\0';
 	if (point->planned != NULL)
 		return append(text, "",

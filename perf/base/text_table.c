@@ -372,10 +372,8 @@ void text_table_fold(struct text_table *table, char *text, size_t room_bytes)
 			used += (size_t)snprintf(text + used, room_bytes - used, "%s%s %s",
 			                         used ? ", " : "", cell(table, 0, column), value);
 	}
-	if (!folded || kept == columns) {
-		free(folded);
+	if (!folded)
 		return;
-	}
 	size_t count = 0;
 	for (size_t i = 0; i < table->count; i++) {
 		if (folded[i % columns])

@@ -556,9 +556,7 @@ int chart_draw_bare(const struct findings *findings, const struct chart_choice *
 		                   .columns = columns,
 		                   .visit = visit,
 		                   .context = context };
-	int result;
-
-	result = own_folder_make("/tmp", "charts", folder, sizeof(folder));
+	int result = own_folder_make("/tmp", "charts", folder, sizeof(folder));
 	if (result != 0) {
 		fprintf(report, "cannot create directory %s: %s\n", folder, strerror(result));
 		return 1;

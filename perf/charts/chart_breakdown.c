@@ -149,12 +149,8 @@ static void write_bars(struct breakdown *chart)
 		point_name_join(factors, chart->bars[i].operation, rest);
 		chart_fit(chart->results, chart->bars[i].point->scenario, rest, ROW_NAME_MAX, name);
 		chart_page_name(chart->page, "row_name", i + 1, name);
-		chart_page_entry(
-		    chart->page, "row_mark", i + 1,
-		    pooled_any_at_least(chart->bars[i].point, 1) ||
-		            pooled_at_least(chart->bars[i].point, "item", OPERATION_RESPONSE, 1)
-		        ? ">"
-		        : "");
+		chart_page_entry(chart->page, "row_mark", i + 1,
+		                 pooled_any_at_least(chart->bars[i].point) ? ">" : "");
 		for (enum part part = 0; part < PARTS; part++) {
 			sum_ns += chart->bars[i].part_ns[part];
 			used[part] |= chart->bars[i].part_ns[part] > 0;

@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "perf/results/manifest.h"
-#include "perf/run/item_result.h"
 #include "perf/statistics/statistics.h"
 #include "monitor/base/sentence.h"
 
@@ -46,8 +45,7 @@ void chart_caption_points(struct chart_page *page, const struct run_set_scope *s
 		by_run |= point->free_metric->operation && point->count > 1;
 		failed |= point->runs > point->count;
 		producers |= point->producers > 0;
-		bounds |= pooled_any_at_least(point, 1) ||
-		          pooled_at_least(point, ITEM_RESULT_NAME, OPERATION_RESPONSE, 1);
+		bounds |= pooled_any_at_least(point);
 	}
 	if (simulated > 0)
 		strcpy(text, simulated < scope->count ? "Partly simulated. " : "Simulated. ");

@@ -56,7 +56,6 @@ static struct spread spread_of(const struct engines *chart, size_t index, enum m
 	struct spread spread = { 0 };
 	const bool of_waiters = strcmp(point->factors[FACTOR_WORKLOAD].text, "killed_waiter") == 0;
 	const struct metric lost = { .column = "signals_lost", .over = "faults_kill" };
-	char error[RUN_SET_ERROR_BYTES];
 	double value;
 	bool at_least;
 
@@ -83,8 +82,8 @@ static struct spread spread_of(const struct engines *chart, size_t index, enum m
 	case STUCK: /* where signals are given, it is those that count */
 		return of_waiters ? spread : point->stuck;
 	default:
-		if (!of_waiters || run_set_spread(results, point, &lost, &spread, error) != 0)
-			return (struct spread){ 0 };
+		if (of_waiters)
+			spread = run_set_metric(results, point, &lost);
 		return chart_metric_scale(spread, 1.0 / RECOVERY_SIGNALS);
 	}
 }
@@ -219,19 +218,20 @@ static void write_panel(struct engines *chart, enum measure measure)
 	write_axis(chart, title->share, low / unit, high / unit);
 }
 
-/* How good system ${place} is at best in ${row}: the more, the better. -INFINITY: it is not there.
- */
-static double rate(const struct engines *chart, const struct chart_systems_row *row, size_t place)
+/* How good system ${place} is at best: the more, the better. -INFINITY: it is not there. */
+static double rate(const struct engines *chart, size_t place)
 {
 	double best = -INFINITY;
 
 	for (size_t i = 0; i < chart->results->count; i++) {
 		const struct run_set_point *point = &chart->results->points[i];
 
-		if (strcmp(point->scenario, row->scenario) != 0 || point->count == 0 ||
+		if (point->scope != chart->page->scenario->scope || point->count == 0 ||
 		    chart_systems_place(&chart->systems, point) != place)
 			continue;
-		const enum measure main = row->of_kills ? GONE_ON : chart->latency ? LATENCY : RATE;
+		const enum measure main = chart->row.of_kills ? GONE_ON
+		                          : chart->latency    ? LATENCY
+		                                              : RATE;
 		const struct spread value = spread_of(chart, i, main);
 
 		best = fmax(best, value.count == 0 ? -DBL_MAX
@@ -241,14 +241,14 @@ static double rate(const struct engines *chart, const struct chart_systems_row *
 	return best;
 }
 
-/* Give each system of ${row} its line; how many there are. */
-static size_t rank(struct engines *chart, const struct chart_systems_row *row)
+/* Give each system its line; how many there are. */
+static size_t rank(struct engines *chart)
 {
 	double rates[CHART_SYSTEMS_MAX];
 	size_t count = 0;
 
 	for (size_t i = 0; i < chart->systems.count; i++)
-		rates[i] = rate(chart, row, i);
+		rates[i] = rate(chart, i);
 	for (size_t i = 0; i < chart->systems.count; i++) {
 		chart->lines[i] = rates[i] > -INFINITY;
 		for (size_t k = 0; k < chart->systems.count && chart->lines[i] > 0; k++)
@@ -274,7 +274,7 @@ static void name_lines(const struct engines *chart, size_t lines)
 		chart_page_entry(chart->page, "line_name", line, name);
 		chart_page_element(chart->page, "is_dmonitor", line, own);
 		chart_page_element(chart->page, "never_recovered", line,
-		                   chart->row.of_kills && rate(chart, &chart->row, i) == -DBL_MAX);
+		                   chart->row.of_kills && rate(chart, i) == -DBL_MAX);
 		if (utf8_width(name) > longest)
 			longest = utf8_width(name);
 	}
@@ -427,7 +427,7 @@ bool chart_engines(const struct run_set *results, struct chart_page *page)
 		chart.by_mean |= point->count > 0 &&
 		                 run_set_column(results, point, chart.latency->column).count == 0;
 	}
-	name_lines(&chart, rank(&chart, &chart.row));
+	name_lines(&chart, rank(&chart));
 	write_texts(&chart);
 	const enum measure last = chart.row.of_kills ? LOST : MESSAGES;
 

@@ -12,7 +12,6 @@
 #include "monitor/base/sentence.h"
 #include "perf/results/quota.h"
 #include "chart_rows.h"
-#include "perf/results/columns.h"
 
 enum { ROLES_MAX = CHART_SERIES_MAX };
 

@@ -12,14 +12,13 @@
 #include <unistd.h>
 
 #include "monitor/base/child.h"
+#include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
 
 static bool has_scripts(const char *folder)
 {
 	char style[PATH_MAX];
-
-	return snprintf(style, sizeof(style), "%s/style.gp", folder) < (int)sizeof(style) &&
-	       access(style, R_OK) == 0;
+	return access(files_path(folder, "style.gp", style), R_OK) == 0;
 }
 
 int chart_gnuplot_scripts(char *folder, size_t room, char *error, size_t error_room)

@@ -29,7 +29,7 @@ static double lay_out(const struct chart_against *chart)
 	while (known > 0 && chart_against_range(chart, known - 1, known - 1).high == 0)
 		known--;
 	const double high = chart->marks[chart->count - 1].x;
-	const double unit_s = chart_page_rate_unit(chart->page, "rate", high);
+	const double unit_s = chart_page_rate_unit(chart->page, high);
 	chart_page_log_axis(chart->page, "rate", unit_s * chart->marks[0].x, unit_s * high);
 	chart_page_number(chart->page, "quantiles", (double)known);
 	return chart_page_time_axis(chart->page, "y", chart_against_range(chart, 0, QUANTILES - 1));

@@ -20,11 +20,8 @@ struct spread chart_metric_throughput(const struct run_set *results,
 	 * .more, so naming the column twice doubles it. */
 	const struct metric delivered = { .column = "items_per_second",
 		                          .more = "items_per_second" };
-	char ignored[RUN_SET_ERROR_BYTES];
-	struct spread rate;
-
-	if (!run_set_unsteady(results, point) ||
-	    run_set_spread(results, point, &delivered, &rate, ignored) != 0 || rate.count == 0)
+	struct spread rate = run_set_metric(results, point, &delivered);
+	if (!run_set_unsteady(results, point) || rate.count == 0)
 		return point->throughput;
 	const double locks = count_of(point, "enter");
 	const double locks_per_s = point->throughput.median * locks /
@@ -64,17 +61,15 @@ struct spread chart_metric_quantile(const struct run_set *results,
                                     const struct run_set_point *point,
                                     const struct pooled_operation *latency, double quantile)
 {
-	size_t count;
-	const struct metric *metrics = metrics_all(&count);
 	const double ns = latency ? pooled_ns(&latency->histogram, quantile) : -1;
 	struct spread spread = { ns < 0 ? 0 : point->count, ns, .bar_low = ns, .bar_high = ns };
 
-	for (size_t i = 0; i < count && latency && free_metric_is_open(point); i++) {
-		const struct metric *metric = &metrics[i];
+	for (size_t i = 0; i < all_metric_count && latency && free_metric_is_open(point); i++) {
+		const struct metric *metric = &all_metrics[i];
 
 		if (!metric->operation || metric->quantile != quantile ||
 		    strcmp(metric->operation, latency->operation) != 0 ||
-		    strcmp(metric->clock, operation_clock_name(latency->clock)) != 0)
+		    metric->clock != latency->clock)
 			continue;
 		const struct spread runs = run_set_column(results, point, metric->column);
 

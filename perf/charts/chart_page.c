@@ -2,7 +2,6 @@
 #include "chart_page.h"
 
 #include <math.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -10,7 +9,6 @@
 #include "monitor/base/sentence.h"
 #include "perf/analysis/point_name.h"
 #include "monitor/base/utf8.h"
-#include "perf/base/units.h"
 
 struct chart_owned {
 	struct chart_owned *next;
@@ -230,12 +228,12 @@ double chart_page_unit(struct chart_page *page, const char *name, double typical
 	return unit_ns;
 }
 
-double chart_page_rate_unit(struct chart_page *page, const char *name, double high_per_s)
+double chart_page_rate_unit(struct chart_page *page, double high_per_s)
 {
 	double unit_s;
 
-	chart_page_text(page, CHART_VARIABLE(name, "per"), units_of_rate(high_per_s, &unit_s));
-	chart_page_number(page, CHART_VARIABLE(name, "scale"), unit_s);
+	chart_page_text(page, "rate_per", units_of_rate(high_per_s, &unit_s));
+	chart_page_number(page, "rate_scale", unit_s);
 	return unit_s;
 }
 

@@ -161,9 +161,9 @@ void chart_page_print_number(double number, char text[UNITS_TEXT_BYTES]);
 void chart_page_print_time(const struct chart_page *page, double duration_ns,
                            char text[UNITS_TEXT_BYTES]);
 
-/* The unit for rates up to ${high_per_s}: sets NAME_per, and NAME_scale to its seconds, which it
+/* The unit for rates up to ${high_per_s}: sets rate_per, and rate_scale to its seconds, which it
  * returns. */
-double chart_page_rate_unit(struct chart_page *page, const char *name, double high_per_s);
+double chart_page_rate_unit(struct chart_page *page, double high_per_s);
 
 /* A logarithmic axis that shows ${ns} in a readable unit, whose ns it returns. */
 double chart_page_time_axis(struct chart_page *page, const char *name, struct chart_range ns);

@@ -67,8 +67,8 @@ static bool measure(const struct run_set *results, const struct run_set_point *p
  * items unless a scenario sweeps them independently. */
 static factor_set line_factors(const struct run_set_point *point)
 {
-	const factor_set lengths = FACTOR_BIT(FACTOR_ITEMS) |
-	                           FACTOR_BIT(factor_of_key(keys_find(KEY_OF_SCENARIO, "warmup")));
+	const factor_set lengths =
+	    FACTOR_BIT(FACTOR_ITEMS) | FACTOR_BIT(factor_of_key(keys_named("warmup")));
 
 	return factor_rest(FACTOR_BIT(FACTOR_POLL) | (lengths & ~point->scope->telling));
 }

@@ -14,16 +14,12 @@ static const enum factor choices[] = { FACTOR_STORAGE,   FACTOR_LEND, FACTOR_TEN
 static bool is_chosen(const struct run_set *results, const struct run_set_point *scenario,
                       enum factor factor)
 {
-	if (!(scenario->scope->varying & FACTOR_BIT(factor)))
-		return false;
-	for (size_t i = 0; i < results->count; i++) {
-		const struct run_set_point *a = &results->points[i];
-
-		for (size_t k = 0; k < i && strcmp(a->scenario, scenario->scenario) == 0; k++) {
-			const struct run_set_point *b = &results->points[k];
-
-			if (strcmp(a->scenario, b->scenario) == 0 &&
-			    run_set_same(a, b, FACTOR_ENGINE) && !run_set_same(a, b, factor))
+	const struct run_set_scope *scope = scenario->scope;
+	for (size_t i = 0; i < scope->count && (scope->varying & FACTOR_BIT(factor)); i++) {
+		const struct run_set_point *a = run_set_member(results, scope, i);
+		for (size_t k = 0; k < i; k++) {
+			const struct run_set_point *b = run_set_member(results, scope, k);
+			if (run_set_same(a, b, FACTOR_ENGINE) && !run_set_same(a, b, factor))
 				return true;
 		}
 	}

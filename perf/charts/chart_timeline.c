@@ -273,7 +273,7 @@ bool chart_timeline(const struct run_set *results, struct chart_page *page)
 		write_panel(&chart, &chart.panels[i]);
 		high = fmax(high, chart.highs[i]);
 	}
-	const double unit_s = chart_page_rate_unit(page, "rate", high);
+	const double unit_s = chart_page_rate_unit(page, high);
 
 	for (size_t i = 0; i < chart.count; i++) {
 		page->answers |= write_faults(page, &faults, &chart.panels[i]);

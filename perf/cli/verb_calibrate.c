@@ -81,16 +81,14 @@ static void print_cost(const struct calibration *calibration, const struct key *
 
 static void print_costs(const struct calibration *calibration, FILE *out)
 {
-	size_t count;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
 	struct machine machine;
 	machine_look("", &machine);
 	fprintf(out, HEADER "\n; %s, %lld CPUs\n; Median and range of %zu round%s\n",
 	        machine.cpu_model, (long long)machine.logical_cpus, calibration->count,
 	        sentence_s(calibration->count));
-	for (size_t i = 0; i < count; i++) {
-		if (keys[i].needs & TRAIT(VIRTUAL))
-			print_cost(calibration, &keys[i], out);
+	KEYS_FOREACH (key) {
+		if (key->needs & TRAIT(VIRTUAL))
+			print_cost(calibration, key, out);
 	}
 }
 

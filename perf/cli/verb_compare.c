@@ -10,15 +10,15 @@
 #include "perf/results/columns.h"
 #include "perf/show/compare.h"
 
-/* A number from ${least} to ${most} with ${unit} behind it. */
-static int read_number(const char *text, const char *unit, double least, double most, double *value)
+/* A number from 0 to ${most} with ${unit} behind it. */
+static int read_number(const char *text, const char *unit, double most, double *value)
 {
 	char *end;
 	if (text[strspn(text, "0123456789.")] != *unit && text[strspn(text, "0123456789.")] != ' ')
 		return EINVAL;
 	double read = strtod(text, &end);
 	end += strspn(end, " ");
-	if (end == text || strcmp(end, unit) != 0 || !(read >= least && read <= most))
+	if (end == text || strcmp(end, unit) != 0 || !(read >= 0 && read <= most))
 		return EINVAL;
 	*value = read;
 	return 0;
@@ -28,14 +28,12 @@ static int read_metrics(struct option_parser *parser)
 {
 	struct compare_request *request = parser->target;
 	char *list = parser->value;
-	size_t all_count;
 	size_t count = 0;
-	const struct metric *all = metrics_all(&all_count);
 	request->rules.metrics = request->metrics;
 	request->rules.named = strcmp(list, "all") != 0;
 	if (!request->rules.named) {
-		for (; count < all_count && count < COMPARE_METRICS_MAX; count++)
-			request->metrics[count] = &all[count];
+		for (; count < all_metric_count && count < COMPARE_METRICS_MAX; count++)
+			request->metrics[count] = &all_metrics[count];
 		return -1;
 	}
 	for (char *at = list, *name; (name = strsep(&at, ",")) != NULL;) {
@@ -68,7 +66,7 @@ static int read_threshold(struct option_parser *parser)
 {
 	struct compare_request *request = parser->target;
 	double percent;
-	if (read_number(parser->value, "%", 0, 1000, &percent) != 0)
+	if (read_number(parser->value, "%", 1000, &percent) != 0)
 		return options_expect(parser, "a percentage such as 5%");
 	request->rules.rules.threshold = percent / 100;
 	if (percent >= 100)
@@ -81,7 +79,7 @@ static int read_threshold(struct option_parser *parser)
 
 static int read_alpha(struct option_parser *parser)
 {
-	if (read_number(parser->value, "", 0, 1, parser->member) != 0)
+	if (read_number(parser->value, "", 1, parser->member) != 0)
 		return options_expect(parser, "a number from 0 to 1");
 	return OPTIONS_CONTINUE;
 }
@@ -89,12 +87,10 @@ static int read_alpha(struct option_parser *parser)
 static int refuse_key(const struct option_parser *parser, const char *name)
 {
 	const char *names[SCENARIO_KEYS_MAX + 1] = { NULL };
-	size_t count;
 	size_t known = 0;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
-	for (size_t i = 0; i < count; i++) {
-		if (!keys[i].not_factor)
-			names[known++] = keys[i].name;
+	KEYS_FOREACH (key) {
+		if (!key->not_factor)
+			names[known++] = key->name;
 	}
 	const char *meant = suggest(name, names);
 	if (meant == NULL)

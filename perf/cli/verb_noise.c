@@ -82,14 +82,12 @@ static int complain(const struct request *request, const char *error)
 /* What the floors of each metric that is usually compared are. */
 static void print_floors(const struct run_set *set, const struct noise *noise)
 {
-	size_t count;
-	const struct metric *metrics = metrics_all(&count);
 	for (size_t i = 0; i < set->count; i++) {
-		for (size_t k = 0; k < count; k++) {
-			double floor = noise_find(noise, set->points[i].id, &metrics[k]);
-			if (metrics[k].usual && floor >= 0)
+		for (size_t k = 0; k < all_metric_count; k++) {
+			double floor = noise_find(noise, set->points[i].id, &all_metrics[k]);
+			if (all_metrics[k].usual && floor >= 0)
 				printf("%-16s  %-40s  %-12s  %5.1f %%\n", set->points[i].scenario,
-				       set->points[i].title, metrics[k].label, 100 * floor);
+				       set->points[i].title, all_metrics[k].label, 100 * floor);
 		}
 	}
 }

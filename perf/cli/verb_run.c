@@ -26,7 +26,6 @@
 #include "perf/show/show_notes.h"
 #include "perf/results/prospects.h"
 #include "perf/results/report.h"
-#include "perf/campaign/resume.h"
 #include "perf/results/suite_file.h"
 #include "monitor/base/standard_output.h"
 #include "perf/engines/external/declared.h"

@@ -300,8 +300,6 @@ static int add_failures(struct maker *maker, const struct pair *pair)
 
 static int add_pair(struct maker *maker, struct pair *pair)
 {
-	size_t count;
-	const struct metric *all = metrics_all(&count);
 	const struct metric *const *wanted = maker->comparison->options->metrics;
 	const size_t before = maker->comparison->count;
 	int failure = add_failures(maker, pair);
@@ -322,9 +320,9 @@ static int add_pair(struct maker *maker, struct pair *pair)
 	    pair->paired && paired_identical(maker->comparison, &points[0], &points[1]);
 	for (size_t i = 0; wanted != NULL && wanted[i] != NULL && failure == 0; i++)
 		failure = add_metric(maker, pair, wanted[i]);
-	for (size_t i = 0; wanted == NULL && i < count && failure == 0; i++) {
-		if (all[i].usual && !is_idle_time(maker->comparison, pair, &all[i]))
-			failure = add_metric(maker, pair, &all[i]);
+	for (size_t i = 0; wanted == NULL && i < all_metric_count && failure == 0; i++) {
+		if (all_metrics[i].usual && !is_idle_time(maker->comparison, pair, &all_metrics[i]))
+			failure = add_metric(maker, pair, &all_metrics[i]);
 	}
 	if (failure == 0 && maker->comparison->count == before)
 		failure =

@@ -8,7 +8,6 @@
 #include <stdint.h>
 
 #include "noise.h"
-#include "perf/results/file_names.h"
 #include "perf/analysis/run_set.h"
 #include "verdict.h"
 

@@ -21,8 +21,6 @@ struct settings_point {
 struct settings {
 	struct settings_point *points; /* in the order of the scenario file, or else of the rows */
 	size_t count;
-	const struct key *keys; /* a key's index in this table is its index in values */
-	size_t key_count;
 	bool planned; /* the values come from resolved.ini */
 };
 
@@ -58,7 +56,6 @@ static void read_key(const struct settings *settings, const struct key *key,
                      struct settings_point *point, char text[KEYS_TEXT_BYTES])
 {
 	struct key_value value = { .number = 0 };
-	char wrong[KEYS_SENTENCE_BYTES];
 	const char *cell = run_set_cell(point->point, key);
 	if (cell == NULL)
 		cell = "";
@@ -74,7 +71,7 @@ static void read_key(const struct settings *settings, const struct key *key,
 	if (settings->planned || read_cell(key, cell, &value)) {
 		keys_print(key, &value, text);
 	} else {
-		keys_read(key, key->fallback, &value, wrong);
+		value = keys_default(key);
 		sentence(text, KEYS_TEXT_BYTES, "%s", cell);
 	}
 	keys_store(key, &value, &point->factors);
@@ -96,7 +93,6 @@ static int settings_read(const struct comparison_side *side, bool with_runs,
 	const struct run_set *set = side->set;
 	*settings = (struct settings){ .points = calloc(set->count, sizeof(*settings->points)),
 		                       .planned = true };
-	settings->keys = keys_of(KEY_OF_SCENARIO, &settings->key_count);
 	if (settings->points == NULL)
 		return ENOMEM;
 	for (size_t i = 0; i < set->count; i++) {
@@ -110,10 +106,10 @@ static int settings_read(const struct comparison_side *side, bool with_runs,
 		qsort(settings->points, settings->count, sizeof(*settings->points), by_plan);
 	for (size_t i = 0; i < settings->count; i++) {
 		struct settings_point *point = &settings->points[i];
-		for (size_t key = 0; key < settings->key_count; key++) {
+		for (size_t key = 0; key < scenario_key_count; key++) {
 			char text[KEYS_TEXT_BYTES];
-			read_key(settings, &settings->keys[key], point, text);
-			point->values[key] = strdup(settings->keys[key].not_factor ? "" : text);
+			read_key(settings, &scenario_keys[key], point, text);
+			point->values[key] = strdup(scenario_keys[key].not_factor ? "" : text);
 			if (point->values[key] == NULL)
 				return ENOMEM;
 		}
@@ -124,7 +120,7 @@ static int settings_read(const struct comparison_side *side, bool with_runs,
 static void settings_free(struct settings *settings)
 {
 	for (size_t i = 0; i < settings->count; i++) {
-		for (size_t key = 0; key < settings->key_count; key++)
+		for (size_t key = 0; key < scenario_key_count; key++)
 			free(settings->points[i].values[key]);
 	}
 	free(settings->points);
@@ -136,7 +132,7 @@ static void settings_free(struct settings *settings)
 static bool settings_is_fixed(const struct settings *settings, const struct settings_point *point,
                               size_t key, const struct settings_point *other)
 {
-	const struct key *row = &settings->keys[key];
+	const struct key *row = &scenario_keys[key];
 	const bool empty = point->values[key][0] == '\0';
 	struct key_value own;
 	struct key_value wanted;
@@ -222,12 +218,12 @@ static int refuse_unswept(struct pairing *pairing, const char *path,
                           char error[RUN_SET_ERROR_BYTES])
 {
 	const struct settings *settings = &pairing->settings;
-	const char *name = settings->keys[pairing->axis].name;
+	const char *name = scenario_keys[pairing->axis].name;
 	char swept[RUN_SET_ERROR_BYTES] = "";
-	for (size_t key = 0; key < settings->key_count; key++) {
+	for (size_t key = 0; key < scenario_key_count; key++) {
 		choose_axis(pairing, key);
 		if (pairing->count > 0)
-			append(swept, sizeof(swept), settings->keys[key].name);
+			append(swept, sizeof(swept), scenario_keys[key].name);
 	}
 	sentence(error, RUN_SET_ERROR_BYTES, "--by %s: %s does not sweep this key; %s%s%s", name,
 	         path, swept[0] != '\0' ? "the swept keys are: " : "it sweeps no key", swept,
@@ -250,7 +246,7 @@ static int check_reference(const struct pairing *pairing, const char *reference,
 	}
 	sentence(error, RUN_SET_ERROR_BYTES,
 	         "--by: %s has no point with %s = %s; choose one of: %s", path,
-	         pairing->settings.keys[pairing->axis].name, reference, values);
+	         scenario_keys[pairing->axis].name, reference, values);
 	return ENOENT;
 }
 
@@ -258,11 +254,10 @@ static int check_reference(const struct pairing *pairing, const char *reference,
 static bool is_automatic(const struct settings *settings, const struct settings_point *point,
                          size_t key)
 {
-	const struct key *row = &settings->keys[key];
-	const char *speed = run_set_cell(point->point, keys_find(KEY_OF_SCENARIO, "trace_speed"));
+	const struct key *row = &scenario_keys[key];
+	const char *speed = run_set_setting(point->point, "trace_speed");
 	if (!settings->planned)
-		return row->or_auto ||
-		       (strcmp(row->name, "duration") == 0 && speed != NULL && *speed != '\0');
+		return row->or_auto || (strcmp(row->name, "duration") == 0 && *speed != '\0');
 	const struct axis *axis = scenario_values(point->point->planned->scenario, row);
 	return row->or_auto && axis->value_count == 1 && axis->values->number == KEYS_AUTO;
 }
@@ -273,8 +268,8 @@ static bool is_automatic(const struct settings *settings, const struct settings_
 static bool is_tied(const struct pairing *pairing, const struct settings_point *base,
                     const struct settings_point *new, size_t key)
 {
-	const struct key *axis = &pairing->settings.keys[pairing->axis];
-	const struct key *other = &pairing->settings.keys[key];
+	const struct key *axis = &scenario_keys[pairing->axis];
+	const struct key *other = &scenario_keys[key];
 	/* Different systems need different servers, so `server` follows `engine`. */
 	if (axis->factor == FACTOR_ENGINE && other->type == KEY_SERVER)
 		return !run_set_is_dmonitor(base->values[pairing->axis]) ||
@@ -305,7 +300,7 @@ static size_t match(const struct pairing *pairing, const struct settings_point *
 	bool guessed = false;
 	if (!share_build(base, new))
 		return MATCH_NONE;
-	for (size_t key = 0; key < pairing->settings.key_count; key++) {
+	for (size_t key = 0; key < scenario_key_count; key++) {
 		if (key == pairing->axis || !differ(base, new, key))
 			continue;
 		differences++;
@@ -341,8 +336,8 @@ static void describe(const struct pairing *pairing, const struct settings_point 
 	if (!share_scenario(base, new))
 		sentence(pair->remark, sizeof(pair->remark), "reference from scenario %s",
 		         base->point->scenario);
-	for (size_t key = 0; key < settings->key_count; key++) {
-		const struct key *row = &settings->keys[key];
+	for (size_t key = 0; key < scenario_key_count; key++) {
+		const struct key *row = &scenario_keys[key];
 		if (key == pairing->axis || row->factor == FACTOR_CLOCK)
 			continue;
 		const bool differs = differ(base, new, key);
@@ -389,12 +384,12 @@ static struct pair *add_pair(struct pairing *pairing, const struct settings_poin
 	*pair = (struct pair){ .base = base != NULL ? base->point : NULL, .new = new->point };
 	sentence(pair->base_value, sizeof(pair->base_value), "%s", reference);
 	sentence(pair->new_value, sizeof(pair->new_value), "%s", new->values[pairing->axis]);
-	if (new->point->simulated && pairing->settings.keys[pairing->axis].factor != FACTOR_CLOCK)
+	if (new->point->simulated && scenario_keys[pairing->axis].factor != FACTOR_CLOCK)
 		append(pair->title, sizeof(pair->title), "simulated");
 	pair->context_start = (int)strlen(pair->title);
 	describe(pairing, base != NULL ? base : new, new, pair);
 	pair->context_end = (int)strlen(pair->title);
-	sentence(text, sizeof(text), "%s=%s vs %s", pairing->settings.keys[pairing->axis].name,
+	sentence(text, sizeof(text), "%s=%s vs %s", scenario_keys[pairing->axis].name,
 	         pair->new_value, reference);
 	append(pair->title, sizeof(pair->title), text);
 	return pair;
@@ -404,7 +399,6 @@ static struct pair *add_pair(struct pairing *pairing, const struct settings_poin
 static int add_unmatched(struct pairing *pairing, const struct settings_point *new,
                          const char *reference)
 {
-	const struct settings *settings = &pairing->settings;
 	size_t fewest = SIZE_MAX;
 	struct pair *pair = add_pair(pairing, NULL, new, reference);
 	for (size_t i = 0; i < pairing->count && pair != NULL; i++) {
@@ -413,24 +407,24 @@ static int add_unmatched(struct pairing *pairing, const struct settings_point *n
 		size_t differences = 0;
 		if (strcmp(base->values[pairing->axis], reference) != 0)
 			continue;
-		for (size_t key = 0; key < settings->key_count; key++) {
+		for (size_t key = 0; key < scenario_key_count; key++) {
 			if (key == pairing->axis || !differ(base, new, key))
 				continue;
 			differences++; /* a key that prevents the match adds much more below */
 			if (is_fixed(pairing, base, new, key) || is_tied(pairing, base, new, key))
 				continue;
-			append(names, sizeof(names), settings->keys[key].name);
-			differences += settings->key_count;
+			append(names, sizeof(names), scenario_keys[key].name);
+			differences += scenario_key_count;
 		}
 		if (!share_build(base, new)) {
 			append(names, sizeof(names), "the build");
-			differences += settings->key_count;
+			differences += scenario_key_count;
 		}
 		if (differences < fewest)
 			sentence(pair->refusal, sizeof(pair->refusal),
 			         "no matching point has %s = %s; the nearest, in scenario %s, also "
 			         "differs in %s",
-			         settings->keys[pairing->axis].name, reference,
+			         scenario_keys[pairing->axis].name, reference,
 			         base->point->scenario, names);
 		fewest = differences < fewest ? differences : fewest;
 	}
@@ -443,10 +437,10 @@ static bool has_twin(const struct pairing *pairing, const struct settings_point 
 	for (size_t i = 0; i < pairing->count && !pairing->settings.planned; i++) {
 		const struct settings_point *other = pairing->points[i];
 		size_t key = 0;
-		while (key < pairing->settings.key_count && !differ(point, other, key))
+		while (key < scenario_key_count && !differ(point, other, key))
 			key++;
 		if (other != point && share_scenario(point, other) && share_build(point, other) &&
-		    key == pairing->settings.key_count)
+		    key == scenario_key_count)
 			return true;
 	}
 	return false;
@@ -521,7 +515,7 @@ int comparison_pairs_by(const struct comparison_side *side, const struct compari
 	                  ? settings_read(side, by->effects_only, &pairing.settings)
 	                  : ENOMEM;
 	if (failure == 0) {
-		choose_axis(&pairing, (size_t)(by->key - pairing.settings.keys));
+		choose_axis(&pairing, (size_t)(by->key - scenario_keys));
 		if (pairing.count == 0)
 			failure = refuse_unswept(&pairing, side->set->path, error);
 		else if (by->reference[0] != '\0')

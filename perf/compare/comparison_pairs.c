@@ -37,18 +37,14 @@ static struct pair *add_pair(struct pairing *pairing, const struct run_set_point
 static void explain_id(const struct run_set_point *base, const struct run_set_point *new,
                        char reason[VERDICT_REASON_BYTES])
 {
-	size_t count;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
-	for (size_t i = 0; i < count && base->planned != NULL && new->planned != NULL; i++) {
-		struct key_value value;
+	for (size_t i = 0; i < scenario_key_count && base->planned != NULL && new->planned != NULL;
+	     i++) {
 		char texts[2][KEYS_TEXT_BYTES];
-		for (size_t side = 0; side < 2; side++) {
-			keys_load(&keys[i], &(side == 0 ? base : new)->planned->factors, &value);
-			keys_print(&keys[i], &value, texts[side]);
-		}
-		if (!keys[i].not_factor && strcmp(texts[0], texts[1]) != 0) {
+		keys_text(&scenario_keys[i], &base->planned->factors, texts[0]);
+		keys_text(&scenario_keys[i], &new->planned->factors, texts[1]);
+		if (!scenario_keys[i].not_factor && strcmp(texts[0], texts[1]) != 0) {
 			sentence(reason, VERDICT_REASON_BYTES, "%s: %s in base, %s in new",
-			         keys[i].name, texts[0], texts[1]);
+			         scenario_keys[i].name, texts[0], texts[1]);
 			return;
 		}
 	}

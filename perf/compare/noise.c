@@ -83,31 +83,28 @@ struct writer {
 };
 
 /* Metrics that too few runs have are left out. ENODATA: that were all. */
-static int write_rows(FILE *file, void *context, char *error, size_t room)
+static int write_rows(FILE *file, void *context, char *error)
 {
 	struct writer *writer = context;
-	size_t metric_count;
-	const struct metric *metrics = metrics_all(&metric_count);
-	(void)room;
 	columns_write_header(NOISE_NAME, file);
 	for (size_t i = 0; i < writer->set->count; i++) {
-		for (size_t k = 0; k < metric_count; k++) {
+		for (size_t k = 0; k < all_metric_count; k++) {
 			const struct run_set_point *point = &writer->set->points[i];
 			size_t count;
 			double floor;
-			if (run_set_values(writer->set, point, &metrics[k], writer->values, &count,
-			                   error) != 0)
+			if (run_set_values(writer->set, point, &all_metrics[k], writer->values,
+			                   &count, error) != 0)
 				return EINVAL;
 			/* Lower bounds often equal a limit, such as max_lag, and hide the noise. */
-			if (run_set_column(writer->set, point, metrics[k].column).ceiling.median >
-			    0)
+			if (run_set_column(writer->set, point, all_metrics[k].column)
+			        .ceiling.median > 0)
 				continue;
 			int failure = noise_floor(writer->values, count, SEED, &floor);
 			if (failure == ENOMEM)
 				return failure;
 			if (failure != 0)
 				continue;
-			write_row(file, point, &metrics[k], count, floor);
+			write_row(file, point, &all_metrics[k], count, floor);
 			writer->rows++;
 		}
 	}

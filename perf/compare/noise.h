@@ -8,7 +8,6 @@
 
 #include <stdint.h>
 
-#include "perf/results/file_names.h"
 #include "perf/analysis/run_set.h"
 
 /* As many runs as make two sides that can be compared. */

@@ -52,11 +52,9 @@ bool paired_identical(const struct comparison *comparison, const struct run_set_
 {
 	const struct csv_table *base_table = &comparison->base.set->table;
 	const struct csv_table *new_table = &comparison->new.set->table;
-	size_t count;
-	const struct metric *metrics = metrics_all(&count);
-	for (size_t k = 0; k < count; k++) {
-		const int of_base = csv_read_column(base_table, metrics[k].column);
-		const int of_new = csv_read_column(new_table, metrics[k].column);
+	for (size_t k = 0; k < all_metric_count; k++) {
+		const int of_base = csv_read_column(base_table, all_metrics[k].column);
+		const int of_new = csv_read_column(new_table, all_metrics[k].column);
 		for (size_t i = 0; i < base->count && of_base >= 0 && of_new >= 0; i++) {
 			if (strcmp(csv_read_text(base_table, base->rows[i], of_base),
 			           csv_read_text(new_table, new->rows[i], of_new)) != 0)

@@ -42,26 +42,24 @@ static void write_row(FILE *file, const struct run_set_point *point, const struc
 
 /* A metric that no run has gets no row, but for the first one, and for percentiles that only all
  * runs together are enough for. */
-static int write_rows(FILE *file, void *context, char *error, size_t room)
+static int write_rows(FILE *file, void *context, char *error)
 {
 	const struct run_set *set = *(const struct run_set **)context;
-	size_t metric_count;
-	const struct metric *metrics = metrics_all(&metric_count);
-	(void)room;
 	columns_write_header(SUMMARY_NAME, file);
 	for (size_t row = 0; row < set->table.rows; row++) {
 		const struct run_set_point *point = &set->points[set->run[row].point];
 		if (row != point->rows[0])
 			continue;
-		for (size_t k = 0; k < metric_count; k++) {
+		for (size_t k = 0; k < all_metric_count; k++) {
 			struct spread spread;
 			bool at_least;
-			const int failure = run_set_spread(set, point, &metrics[k], &spread, error);
+			const int failure =
+			    run_set_spread(set, point, &all_metrics[k], &spread, error);
 			if (failure != 0)
 				return failure;
-			const double pooled = pooled_metric_ns(point, &metrics[k], &at_least);
+			const double pooled = pooled_metric_ns(point, &all_metrics[k], &at_least);
 			if (spread.count > 0 || !isnan(pooled) || k == 0)
-				write_row(file, point, &metrics[k], &spread, pooled, at_least);
+				write_row(file, point, &all_metrics[k], &spread, pooled, at_least);
 		}
 	}
 	return 0;

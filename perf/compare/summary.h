@@ -2,7 +2,6 @@
 #ifndef PERF_SUMMARY_H
 #define PERF_SUMMARY_H
 
-#include "perf/results/file_names.h"
 #include "perf/analysis/run_set.h"
 
 /**

@@ -5,7 +5,6 @@
 #include <stdbool.h>
 
 #include "monitor/base/sentence.h"
-#include "perf/statistics/statistics.h"
 
 /* Nobody makes more runs than this. */
 enum { RUNS_MAX = 1000 };
@@ -99,14 +98,10 @@ enum verdict verdict_judge(const struct evidence *evidence, enum metric_better b
 	const bool more = evidence->low > threshold;
 	const bool less = evidence->high < -threshold;
 	reason[0] = '\0';
-	if (more || less) {
-		if (is_sure(evidence, rules, reason))
-			return more == (better == METRIC_MORE) ? VERDICT_IMPROVED
-			                                       : VERDICT_REGRESSED;
-		if (reason[0] != '\0')
-			return VERDICT_INCONCLUSIVE;
-		return leave_open(evidence, rules, tests, reason);
-	}
+	if ((more || less) && is_sure(evidence, rules, reason))
+		return more == (better == METRIC_MORE) ? VERDICT_IMPROVED : VERDICT_REGRESSED;
+	if (reason[0] != '\0')
+		return VERDICT_INCONCLUSIVE;
 	if (evidence->low >= -threshold && evidence->high <= threshold)
 		return VERDICT_EQUIVALENT;
 	return leave_open(evidence, rules, tests, reason);

@@ -64,13 +64,11 @@ static void add_setting(char text[FINDING_BYTES], const struct effect *effect, c
 {
 	const struct key *key = effect->comparison->options->by.key;
 	const struct point *planned = effect->means->pair->new->planned;
-	size_t count;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
-	for (size_t i = 0; i < count; i++) {
-		if (&keys[i] == key ||
-		    (planned != NULL && scenario_values(planned->scenario, &keys[i]) ==
+	for (size_t i = 0; i < scenario_key_count; i++) {
+		if (&scenario_keys[i] == key ||
+		    (planned != NULL && scenario_values(planned->scenario, &scenario_keys[i]) ==
 		                            scenario_values(planned->scenario, key)))
-			sentence_append(text, FINDING_BYTES, "%s = ", keys[i].name);
+			sentence_append(text, FINDING_BYTES, "%s = ", scenario_keys[i].name);
 	}
 	sentence_append(text, FINDING_BYTES, "%s", value);
 }
@@ -284,8 +282,7 @@ static size_t prominence(const struct run_set *results, const struct key *key)
 void findings_add_effects(struct findings *findings)
 {
 	const struct comparison_side side = { .set = &findings->results };
-	size_t count, left = 0, ranks[SCENARIO_KEYS_MAX] = { 0 };
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
+	size_t left = 0, ranks[SCENARIO_KEYS_MAX] = { 0 };
 	if (findings->results.count > POINTS_MAX) {
 		findings_add(
 		    findings, FINDING_ANSWER,
@@ -293,24 +290,24 @@ void findings_add_effects(struct findings *findings)
 		    POINTS_MAX);
 		return;
 	}
-	for (size_t i = 0; i < count; i++) {
-		ranks[i] = prominence(&findings->results, &keys[i]);
+	for (size_t i = 0; i < scenario_key_count; i++) {
+		ranks[i] = prominence(&findings->results, &scenario_keys[i]);
 		left += ranks[i] > 0;
 	}
 	char swept[FINDING_BYTES] = "";
 	while (left-- > 0) {
 		size_t next = 0;
-		for (size_t i = 1; i < count; i++)
+		for (size_t i = 1; i < scenario_key_count; i++)
 			next = ranks[i] > ranks[next] ? i : next;
 
 		sentence_append(swept, sizeof(swept), "%s%s",
 		                *swept == '\0' ? ""
 		                : left > 0     ? ", "
 		                               : " and ",
-		                keys[next].name);
+		                scenario_keys[next].name);
 		ranks[next] = 0;
 		const struct comparison_options options = {
-			.by = { &keys[next], .effects_only = true }, COMPARISON_DEFAULTS
+			.by = { &scenario_keys[next], .effects_only = true }, COMPARISON_DEFAULTS
 		};
 		struct comparison comparison;
 		char error[RUN_SET_ERROR_BYTES];
@@ -319,7 +316,8 @@ void findings_add_effects(struct findings *findings)
 			findings_add_effects_of(findings, &comparison);
 		else if (failure != ENOENT) /* ENOENT: only one value has runs */
 			findings_add(findings, FINDING_CAVEAT,
-			             "Cannot compare the values of %s: %s", keys[next].name, error);
+			             "Cannot compare the values of %s: %s",
+			             scenario_keys[next].name, error);
 		comparison_free(&comparison);
 	}
 	const struct suite *plan = findings->results.plan;

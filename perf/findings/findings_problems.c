@@ -177,7 +177,7 @@ static void add_recovery_limits(struct findings *findings)
 /* Name the engines that lack the link with which the rest of their scenario ran. */
 static void add_unequal_links(struct findings *findings, const struct run_set_scope *scope)
 {
-	const struct key *key = keys_find(KEY_OF_SCENARIO, "link");
+	const struct key *key = keys_named("link");
 	const struct run_set_point *engines[64];
 	const size_t count = run_set_axis(&findings->results, scope, FACTOR_ENGINE, engines, 64);
 	char plain[POINT_NAME_BYTES] = "";

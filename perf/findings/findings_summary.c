@@ -112,8 +112,6 @@ static void add_breakdowns(struct findings *findings)
 void findings_add_summary(struct findings *findings)
 {
 	const struct run_set *results = &findings->results;
-	size_t count;
-	const struct metric *metrics = metrics_all(&count);
 	if (results->plan != NULL && *results->plan->settings.description != '\0')
 		sentence(findings->question, FINDING_BYTES, "%s",
 		         results->plan->settings.description);
@@ -127,8 +125,8 @@ void findings_add_summary(struct findings *findings)
 		         *results->suite ? " of " : "", results->suite);
 	add_verdict(findings);
 	add_breakdowns(findings);
-	for (size_t i = 0; i < count; i++)
-		add_range(findings, &metrics[i]);
+	for (size_t i = 0; i < all_metric_count; i++)
+		add_range(findings, &all_metrics[i]);
 }
 
 /* Report the runs with the quality warning ${code}. It is a minor detail if it affects under a

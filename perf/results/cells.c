@@ -77,16 +77,14 @@ static bool passes_items(const struct row *row)
 
 bool cells_has_key(const struct column *column, const struct point *point)
 {
-	const struct key *key = keys_find(KEY_OF_SCENARIO, column->key);
-	struct key_value value;
+	const struct key *key = keys_named(column->key);
 	char text[KEYS_TEXT_BYTES];
 	if (column->when == 0)
 		return traits_apply(key, &point->factors);
 	if ((column->when & ~traits_of(&point->factors)) == 0)
 		return true;
 	/* In other runs, such a column omits only a default that all points share. */
-	keys_load(key, &point->factors, &value);
-	keys_print(key, &value, text);
+	keys_text(key, &point->factors, text);
 	return traits_apply(key, &point->factors) &&
 	       (strcmp(text, key->fallback) != 0 ||
 	        scenario_values(point->scenario, key)->value_count > 1);
@@ -95,7 +93,7 @@ bool cells_has_key(const struct column *column, const struct point *point)
 /* The value of a scenario key: numbers as they are, in the column's unit, the rest as words. */
 void cells_key(const struct column *column, const struct row *row, char *cell)
 {
-	const struct key *key = keys_find(KEY_OF_SCENARIO, column->key);
+	const struct key *key = keys_named(column->key);
 	struct key_value value;
 	if (!cells_has_key(column, row->point))
 		return;
@@ -349,7 +347,7 @@ void cells_mean_of_key(const struct column *column, const struct row *row, char 
 	struct distribution distribution;
 	struct key_value value;
 	char ignored[KEYS_TEXT_BYTES];
-	keys_load(keys_find(KEY_OF_SCENARIO, column->key), &row->point->factors, &value);
+	keys_load(keys_named(column->key), &row->point->factors, &value);
 	if (cells_has_key(column, row->point) &&
 	    distribution_parse(value.text, &distribution, ignored, sizeof(ignored)) == 0)
 		print_integer(distribution_mean_ns(&distribution), cell);

@@ -14,20 +14,16 @@
 
 const struct column *columns_find(const char *name)
 {
-	size_t count;
-	const struct column *columns = columns_all(&count);
-	for (size_t i = 0; i < count; i++) {
-		if (strcmp(columns[i].name, name) == 0)
-			return &columns[i];
+	for (size_t i = 0; i < all_column_count; i++) {
+		if (strcmp(all_columns[i].name, name) == 0)
+			return &all_columns[i];
 	}
 	return NULL;
 }
 
 const struct column *columns_find_printed(const char *name)
 {
-	struct column_table table;
-	table.columns = columns_all(&table.count);
-	return column_find_printed(&table, name);
+	return column_find_printed(&(struct column_table){ all_columns, all_column_count }, name);
 }
 
 /* Whether the ${length} bytes of ${name} are ${known}, as people write it, "Ops per second", of
@@ -163,7 +159,7 @@ void columns_help(const struct column_file *file, FILE *out)
 		paragraph_print(out, "", 6, "%s", column->meaning);
 		if (column->key != NULL)
 			paragraph_print(out, "", 6, "%s: %s", column->key,
-			                keys_find(KEY_OF_SCENARIO, column->key)->help);
+			                keys_named(column->key)->help);
 	}
 }
 

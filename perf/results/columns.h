@@ -50,8 +50,9 @@ bool columns_schemas_agree(const char *a, const char *b);
 /* Write the header of the file called ${name}. */
 void columns_write_header(const char *name, FILE *out);
 
-/* All columns of the results; *${count} gets their number. */
-const struct column *columns_all(size_t *count);
+/* All columns of the results. */
+extern const struct column all_columns[];
+extern const size_t all_column_count;
 
 /* The column called ${name}, or NULL. */
 const struct column *columns_find(const char *name);

@@ -258,12 +258,7 @@ enum { FILES = sizeof(files) / sizeof(files[0]) };
 
 struct column_file columns_file(size_t index)
 {
-	struct column_file file = { .name = NULL };
-	if (index == 0) {
-		file.name = REPORT_RESULTS_NAME;
-		file.columns = columns_all(&file.count);
-	} else if (index <= FILES) {
-		file = files[index - 1];
-	}
-	return file;
+	if (index == 0)
+		return (struct column_file){ REPORT_RESULTS_NAME, all_columns, all_column_count };
+	return index <= FILES ? files[index - 1] : (struct column_file){ .name = NULL };
 }

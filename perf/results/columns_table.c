@@ -42,7 +42,7 @@
 	"item latency: from the intended start of the put until a consumer starts on the item"
 #define JOB_LATENCY "job latency: the item latency plus the consumer's work on that item"
 
-static const struct column columns[] = {
+const struct column all_columns[] = {
 	{ "producers", COLUMN_INTEGER, "", SAME_KEY, KEY_IF("producers", TRAIT(ANY)) },
 	{ "consumers", COLUMN_INTEGER, "", SAME_KEY, KEY_IF("consumers", TRAIT(ANY)) },
 	{ "items_per_producer", COLUMN_INTEGER, "", THE_KEY("items"), KEY("items") },
@@ -504,8 +504,4 @@ static const struct column columns[] = {
 	{ "faults_terminate", COLUMN_INTEGER, "", FAULTS_OF_KIND, FAULTS(FAULT_TERMINATE) },
 };
 
-const struct column *columns_all(size_t *count)
-{
-	*count = sizeof(columns) / sizeof(columns[0]);
-	return columns;
-}
+const size_t all_column_count = sizeof(all_columns) / sizeof(all_columns[0]);

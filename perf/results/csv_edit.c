@@ -93,12 +93,11 @@ struct kept {
 	const void *context;
 };
 
-static int write_kept(FILE *file, void *context, char *error, size_t room)
+static int write_kept(FILE *file, void *context, char *error)
 {
 	const struct kept *kept = context;
 	const struct csv_table *table = kept->table;
 	(void)error;
-	(void)room;
 	write_header(table, file);
 	for (size_t row = 0; row < table->rows; row++) {
 		if (!kept->keep(table, row, kept->context))

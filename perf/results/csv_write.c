@@ -61,7 +61,7 @@ int csv_write_whole(const char *path, csv_writer *write, void *context, char *er
 	int failure = files_open_draft(&draft, path, ".new", "we");
 	if (failure != 0)
 		return files_explain(failure, draft.path, error, room);
-	failure = write(draft.file, context, error, room);
+	failure = write(draft.file, context, error);
 	if (failure == 0)
 		return files_explain(files_commit_draft(&draft), path, error, room);
 	files_discard_draft(&draft);

@@ -21,7 +21,7 @@ void csv_write_count(FILE *file, int64_t count); /* nothing where it is negative
 void csv_write_end(FILE *file);
 
 /* Write some of a file. Returns 0, or an errno value with a sentence in ${error}. */
-typedef int csv_writer(FILE *file, void *context, char *error, size_t room);
+typedef int csv_writer(FILE *file, void *context, char *error);
 
 /* Let ${write} write the file called ${path}, whole or not at all: a draft takes its name, and the
  * place of one that is there. Errors: of ${write}, and of writing; a sentence is in ${error}. */

@@ -156,9 +156,7 @@ static const struct histogram *histogram_of(const struct column *column,
 void lower_bounds_print(const struct column *column, const struct row *row, char *cell)
 {
 	const struct losses losses = lower_bounds_of_row(row);
-	size_t count;
-	const struct column *all = columns_all(&count);
-	for (column = all; column < all + count; column++) {
+	for (column = all_columns; column < all_columns + all_column_count; column++) {
 		char value[COLUMNS_CELL_BYTES];
 		enum operation_clock clock;
 		const char *source = lower_bounds_source(column, &clock);

@@ -2,7 +2,6 @@
  * and with which of its builds the others are compared. */
 #include <errno.h>
 #include <stdbool.h>
-#include <string.h>
 
 #include <cjson/cJSON.h>
 

@@ -72,8 +72,7 @@ static uint64_t needs_of(const struct column *column)
 {
 	uint64_t needs = 0;
 	if (column->key != NULL)
-		return column->when != 0 ? column->when
-		                         : keys_find(KEY_OF_SCENARIO, column->key)->needs;
+		return column->when != 0 ? column->when : keys_named(column->key)->needs;
 	for (size_t i = 0; i < sizeof(measurements) / sizeof(measurements[0]); i++) {
 		if (fnmatch(measurements[i].pattern, column->name, 0) == 0)
 			needs |= measurements[i].needs;

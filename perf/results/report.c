@@ -11,7 +11,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "csv_read.h"
 #include "csv_write.h"
 #include "monitor/base/files.h"
 #include "report_tables.h"
@@ -35,11 +34,9 @@ struct report {
 
 static void write_row(const struct output *output, const struct row *row)
 {
-	size_t count;
-	const struct column *columns = columns_all(&count);
 	for (size_t i = 0; i < output->columns; i++) {
 		char cell[COLUMNS_CELL_BYTES];
-		columns_print(&columns[i], row, cell);
+		columns_print(&all_columns[i], row, cell);
 		csv_write_cell(output->file, i == 0, cell);
 	}
 	csv_write_end(output->file);
@@ -84,19 +81,15 @@ static void close_output(struct output *output)
 /* Whether a table has the first columns of ours, and no others. */
 static bool has_first_columns(const struct csv_table *table)
 {
-	size_t count;
-	const struct column *columns = columns_all(&count);
-	bool same = table->columns <= count;
+	bool same = table->columns <= all_column_count;
 	for (size_t i = 0; i < table->columns && same; i++)
-		same = csv_read_column(table, columns[i].name) == (int)i;
+		same = csv_read_column(table, all_columns[i].name) == (int)i;
 	return same;
 }
 
 bool report_has_our_columns(const struct csv_table *table)
 {
-	size_t count;
-	columns_all(&count);
-	return table->columns == count && has_first_columns(table);
+	return table->columns == all_column_count && has_first_columns(table);
 }
 
 int report_visit_details(const char *folder, report_visitor *visit, const void *context,
@@ -151,8 +144,7 @@ static size_t count_columns(const char *path)
 {
 	char error[REPORT_ERROR_BYTES];
 	struct csv_table header;
-	size_t count;
-	columns_all(&count);
+	size_t count = all_column_count;
 	if (csv_read_header(path, &header, error, sizeof(error)) != 0)
 		return count;
 	if (header.columns >= RELEASED_COLUMNS && header.columns < count)
@@ -187,7 +179,7 @@ static int open_all(const char *folder, const char *csv, const char *mode, struc
 		return ENOMEM;
 	}
 	char path[PATH_MAX];
-	columns_all(&made->results.columns);
+	made->results.columns = all_column_count;
 	int failure = open_output(&made->results, files_path(folder, REPORT_RESULTS_NAME, path),
 	                          REPORT_RESULTS_NAME, mode, error);
 	if (failure == 0)

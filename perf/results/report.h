@@ -8,7 +8,6 @@
 #define PERF_REPORT_H
 
 #include <stdbool.h>
-#include <stddef.h>
 
 #include "columns.h"
 #include "csv_read.h"

@@ -20,21 +20,6 @@ static void begin_row(FILE *file, const struct row *row, bool with_point)
 		csv_write_text(file, row->point->id);
 }
 
-typedef void write_operation(FILE *file, const struct row *row, enum operation operation,
-                             enum operation_clock clock);
-
-/* Call ${write} for each operation and clock that the run has. */
-static void for_each(FILE *file, const struct row *row, write_operation *write)
-{
-	for (enum operation operation = 0; operation < OPERATIONS; operation++) {
-		for (enum operation_clock clock = 0; clock < OPERATION_CLOCKS; clock++) {
-			if (row->result->duration_ns >= 0 &&
-			    row->result->latency[operation][clock].count > 0)
-				write(file, row, operation, clock);
-		}
-	}
-}
-
 static void write_histogram(FILE *file, const struct row *row, const char *name,
                             enum operation_clock clock, const struct histogram *histogram)
 {
@@ -51,16 +36,15 @@ static void write_histogram(FILE *file, const struct row *row, const char *name,
 	}
 }
 
-static void write_buckets(FILE *file, const struct row *row, enum operation operation,
-                          enum operation_clock clock)
-{
-	write_histogram(file, row, operation_name(operation), clock,
-	                &row->result->latency[operation][clock]);
-}
-
 static void write_histograms(FILE *file, const struct row *row)
 {
-	for_each(file, row, write_buckets);
+	for (enum operation operation = 0; operation < OPERATIONS; operation++) {
+		for (enum operation_clock clock = 0; clock < OPERATION_CLOCKS; clock++) {
+			if (row->result->duration_ns >= 0)
+				write_histogram(file, row, operation_name(operation), clock,
+				                &row->result->latency[operation][clock]);
+		}
+	}
 	write_histogram(file, row, ITEM_RESULT_NAME, OPERATION_RESPONSE,
 	                &row->result->items.latency);
 	write_histogram(file, row, ITEM_RESULT_JOB_NAME, OPERATION_RESPONSE,
@@ -102,7 +86,13 @@ static void write_percentiles(FILE *file, const struct row *row, enum operation 
 
 static void write_operations(FILE *file, const struct row *row)
 {
-	for_each(file, row, write_percentiles);
+	for (enum operation operation = 0; operation < OPERATIONS; operation++) {
+		for (enum operation_clock clock = 0; clock < OPERATION_CLOCKS; clock++) {
+			if (row->result->duration_ns >= 0 &&
+			    row->result->latency[operation][clock].count > 0)
+				write_percentiles(file, row, operation, clock);
+		}
+	}
 }
 
 static void write_interval(FILE *file, const struct row *row, const char *name,

@@ -3,7 +3,6 @@
 #define PERF_REPORT_TABLES_H
 
 #include <stdbool.h>
-#include <stddef.h>
 #include <stdio.h>
 
 #include "columns.h"

@@ -65,10 +65,9 @@ int64_t samples_file_dropped(const struct factors *factors, const struct run_res
 
 void samples_file_requested_cell(const struct column *column, const struct row *row, char *cell)
 {
-	struct key_value value = { .number = row->point->factors.samples };
 	(void)column;
-	if (value.number > 0)
-		keys_print(keys_find(KEY_OF_SCENARIO, "samples"), &value, cell);
+	if (row->point->factors.samples > 0)
+		keys_text(keys_named("samples"), &row->point->factors, cell);
 }
 
 bool samples_file_is(const char *path)
@@ -88,9 +87,9 @@ bool samples_file_is(const char *path)
 	return same;
 }
 
-static int file_error(const char *path, char *error, size_t room)
+static int file_error(const char *path, char *error)
 {
-	return files_explain(errno != 0 ? errno : EIO, path, error, room);
+	return files_explain(errno != 0 ? errno : EIO, path, error, CSV_EDIT_ERROR_BYTES);
 }
 
 struct pass {
@@ -116,12 +115,12 @@ static bool is_kept(const struct pass *pass, const char *line, size_t length)
 }
 
 /* Copy the rows that are kept to ${out}, or only count them if it is NULL. */
-static int copy_rows(FILE *out, void *context, char *error, size_t room)
+static int copy_rows(FILE *out, void *context, char *error)
 {
 	struct pass *pass = context;
 	FILE *in = fopen(pass->path, "re");
 	if (in == NULL)
-		return file_error(pass->path, error, room);
+		return file_error(pass->path, error);
 	char *line = NULL;
 	size_t line_room = 0;
 	ssize_t length;
@@ -135,7 +134,7 @@ static int copy_rows(FILE *out, void *context, char *error, size_t room)
 		if (out != NULL && (!first || pass->header))
 			fputs(line, out);
 	}
-	int failure = feof(in) ? 0 : file_error(pass->path, error, room);
+	int failure = feof(in) ? 0 : file_error(pass->path, error);
 	free(line);
 	fclose(in);
 	return failure;
@@ -145,8 +144,8 @@ int samples_file_append(const char *from, const char *to, char error[CSV_EDIT_ER
 {
 	FILE *out = fopen(to, "ae");
 	if (out == NULL)
-		return file_error(to, error, CSV_EDIT_ERROR_BYTES);
-	int failure = copy_rows(out, &(struct pass){ .path = from }, error, CSV_EDIT_ERROR_BYTES);
+		return file_error(to, error);
+	int failure = copy_rows(out, &(struct pass){ .path = from }, error);
 	int close_failure = csv_write_close(out, to, error, CSV_EDIT_ERROR_BYTES);
 	return close_failure != 0 ? close_failure : failure;
 }
@@ -155,12 +154,11 @@ int samples_file_keep_runs(const char *path, samples_file_keep *keep, const void
                            char error[CSV_EDIT_ERROR_BYTES])
 {
 	struct pass pass = { .path = path, .keep = keep, .context = context, .header = true };
-	int failure = copy_rows(NULL, &pass, error, CSV_EDIT_ERROR_BYTES);
+	int failure = copy_rows(NULL, &pass, error);
 	if (failure != 0 || !pass.dropped)
 		return failure;
 	if (pass.gap)
 		return csv_write_whole(path, copy_rows, &pass, error, CSV_EDIT_ERROR_BYTES);
 	/* Only trailing rows are dropped, so truncate: unlike a copy, that needs no disk space. */
-	return truncate(path, pass.kept_bytes) == 0 ? 0
-	                                            : file_error(path, error, CSV_EDIT_ERROR_BYTES);
+	return truncate(path, pass.kept_bytes) == 0 ? 0 : file_error(path, error);
 }

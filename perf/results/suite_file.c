@@ -42,9 +42,8 @@ static char *read_file(const char *file, size_t *length)
 
 static struct scenario_terms terms(void)
 {
-	struct scenario_terms terms = { .ncpus = cpus_count() };
-	terms.columns.columns = columns_all(&terms.columns.count);
-	return terms;
+	return (struct scenario_terms){ .ncpus = cpus_count(),
+		                        .columns = { all_columns, all_column_count } };
 }
 
 static int read_suite(const char *file, bool stored, struct suite **suite,

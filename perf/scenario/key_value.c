@@ -61,11 +61,20 @@ static void describe_bounds(const struct key *key, char text[KEYS_SENTENCE_BYTES
 		         key->multiple > 0 ? ", a multiple of " : "", step, unit);
 }
 
+/* Report that ${text} is not a value of ${key}, and what is. Returns EINVAL. */
+static int refuse(const struct key *key, const char *text, char wrong[KEYS_SENTENCE_BYTES])
+{
+	char takes[KEYS_SENTENCE_BYTES];
+	keys_describe(key, takes);
+	return sentence(wrong, KEYS_SENTENCE_BYTES, "%s is \"%s\"; it must be %s%s", key->name,
+	                text, takes,
+	                key->type == KEY_SERVER ? "; see performance_test help server" : "");
+}
+
 static int read_number(const struct key *key, const char *text, struct key_value *value,
                        char wrong[KEYS_SENTENCE_BYTES])
 {
 	int64_t number = 0;
-	char reason[KEYS_SENTENCE_BYTES];
 	int failure = key->type == KEY_COUNT     ? units_read_count(text, &number)
 	              : key->type == KEY_SIZE    ? units_read_size(text, &number)
 	              : key->type == KEY_RATE    ? units_read_rate(text, &number)
@@ -79,11 +88,8 @@ static int read_number(const struct key *key, const char *text, struct key_value
 		    wrong, KEYS_SENTENCE_BYTES,
 		    "%s is \"%.256s\"; for a rate that changes, use the key rate_profile",
 		    key->name, text);
-	if (!good) {
-		describe_bounds(key, reason);
-		return sentence(wrong, KEYS_SENTENCE_BYTES, "%s is \"%s\"; it must be %s",
-		                key->name, text, reason);
-	}
+	if (!good)
+		return refuse(key, text, wrong);
 	value->number = number;
 	return 0;
 }
@@ -153,15 +159,12 @@ static int read_profile(const struct key *key, const char *text, struct key_valu
 static int read_samples(const struct key *key, const char *text, struct key_value *value,
                         char wrong[KEYS_SENTENCE_BYTES])
 {
-	char takes[KEYS_SENTENCE_BYTES];
 	if (strcmp(text, "all") == 0)
 		value->number = SAMPLES_ALL;
 	if (strcmp(text, "all") == 0 || strcmp(text, "none") == 0 ||
 	    (units_read_count(text, &value->number) == 0 && value->number <= SAMPLES_MAX))
 		return 0;
-	keys_describe(key, takes);
-	return sentence(wrong, KEYS_SENTENCE_BYTES, "%s is \"%s\"; it must be %s", key->name, text,
-	                takes);
+	return refuse(key, text, wrong);
 }
 
 static bool are_cpus(const char *text)
@@ -204,23 +207,17 @@ static int read_text(const struct key *key, const char *text, struct key_value *
 	    check_options(key, text, wrong) != 0)
 		return EINVAL;
 	if (key->type == KEY_NAME && !suite_name_is_good(text))
-		return sentence(wrong, KEYS_SENTENCE_BYTES,
-		                "%s is \"%s\"; it must be " SUITE_NAME_RULE, key->name, text);
+		return refuse(key, text, wrong);
 	if (key->type == KEY_SERVER && strstr(text, "://") == NULL && strcmp(text, KEYS_SPAWN) != 0)
-		return sentence(wrong, KEYS_SENTENCE_BYTES,
-		                "%s is \"%s\"; it must be spawn, or an endpoint such as "
-		                "tcp://HOST:PORT or ipc://PATH; see performance_test help server",
-		                key->name, text);
-	/* Released files may have any text after tcp:// or ipc://; obstacle.c checks that. */
+		return refuse(key, text, wrong);
+	/* Released files may have any text after tcp:// or ipc://; rules_table.h checks that. */
 	if (key->type == KEY_SERVER && strcmp(text, KEYS_SPAWN) != 0 &&
 	    strncmp(text, "tcp://", 6) != 0 && strncmp(text, "ipc://", 6) != 0 &&
 	    server_key_fault(text) != NULL)
 		return sentence(wrong, KEYS_SENTENCE_BYTES, "%s is \"%s\": %s", key->name, text,
 		                server_key_fault(text));
 	if (key->type == KEY_CPUS && !are_cpus(text))
-		return sentence(wrong, KEYS_SENTENCE_BYTES,
-		                "%s is \"%s\"; it must be \"any\" or a CPU list such as 0 or 0,2-3",
-		                key->name, text);
+		return refuse(key, text, wrong);
 	fault_set faults;
 	char reason[KEYS_TEXT_BYTES];
 	if (key->type == KEY_FAULTS && fault_parse(text, &faults, reason, sizeof(reason)) != 0)
@@ -240,13 +237,9 @@ int keys_read(const struct key *key, const char *text, struct key_value *value,
 		value->number = key->or_none ? KEYS_NONE : KEYS_AUTO;
 		return 0;
 	}
-	switch (key->type) {
-	case KEY_COUNT:
-	case KEY_TIME:
-	case KEY_SIZE:
-	case KEY_RATE:
-	case KEY_PERCENT:
+	if (keys_is_quantity(key))
 		return read_number(key, text, value, wrong);
+	switch (key->type) {
 	case KEY_WORD:
 		return read_word(key, text, value, wrong);
 	case KEY_DISTRIBUTION:
@@ -297,70 +290,48 @@ void keys_print(const struct key *key, const struct key_value *value, char text[
 	}
 }
 
+const char *keys_text(const struct key *key, const void *settings, char text[KEYS_TEXT_BYTES])
+{
+	struct key_value value;
+	keys_load(key, settings, &value);
+	keys_print(key, &value, text);
+	return text;
+}
+
+struct key_value keys_default(const struct key *key)
+{
+	struct key_value value;
+	char ignored[KEYS_SENTENCE_BYTES];
+	(void)keys_read(key, key->fallback, &value, ignored);
+	return value;
+}
+
 void keys_describe(const struct key *key, char text[KEYS_SENTENCE_BYTES])
 {
-	char words[KEYS_TEXT_BYTES];
-	switch (key->type) {
-	case KEY_COUNT:
-	case KEY_TIME:
-	case KEY_SIZE:
-	case KEY_RATE:
-	case KEY_PERCENT:
+	static const char *const forms[] = {
+		[KEY_DISTRIBUTION] = "a time, uniform(MIN, MAX), exp(MEAN) or lognormal(MEAN, "
+		                     "STANDARD_DEVIATION), where each argument is a time",
+		[KEY_NAME] = SUITE_NAME_RULE,
+		[KEY_SERVER] = "spawn, or an endpoint such as tcp://HOST:PORT or ipc://PATH",
+		[KEY_CPUS] = "\"any\" or a CPU list such as 0 or 0,2-3",
+		[KEY_FAULTS] = "none, all, or fault kinds joined by +, such as kill+cut",
+		[KEY_PROFILE] = "none, or steps joined by \"then\"",
+		[KEY_OPTIONS] = "none, or NAME=VALUE pairs separated by spaces",
+		[KEY_TEXT] = "any text",
+		[KEY_SCENARIO] = "the name of an earlier scenario in the file",
+		[KEY_FILES] = "one or more file names, separated by commas",
+		[KEY_SKIPS] = "groups of KEY=VALUE pairs, or none",
+		[KEY_SEARCH] = "lowest KEY, highest KEY or none",
+		[KEY_EXPECTATIONS] = "conditions of the form COLUMN or COLUMN OP VALUE (OP is =, "
+		                     "!=, <, <=, > or >=), or none",
+	};
+	if (keys_is_quantity(key))
 		describe_bounds(key, text);
-		break;
-	case KEY_WORD:
-		list_words(key->words, words);
-		sentence(text, KEYS_SENTENCE_BYTES, "one of: %s", words);
-		break;
-	case KEY_DISTRIBUTION:
-		sentence(text, KEYS_SENTENCE_BYTES,
-		         "a time, uniform(MIN, MAX), exp(MEAN) or lognormal(MEAN, "
-		         "STANDARD_DEVIATION), where each argument is a time");
-		break;
-	case KEY_NAME:
-		sentence(text, KEYS_SENTENCE_BYTES, SUITE_NAME_RULE);
-		break;
-	case KEY_SERVER:
-		sentence(text, KEYS_SENTENCE_BYTES,
-		         "spawn, or an endpoint such as tcp://HOST:PORT or ipc://PATH");
-		break;
-	case KEY_CPUS:
-		sentence(text, KEYS_SENTENCE_BYTES, "\"any\" or a CPU list such as 0 or 0,2-3");
-		break;
-	case KEY_FAULTS:
-		sentence(text, KEYS_SENTENCE_BYTES,
-		         "none, all, or fault kinds joined by +, such as kill+cut");
-		break;
-	case KEY_PROFILE:
-		sentence(text, KEYS_SENTENCE_BYTES, "none, or steps joined by \"then\"");
-		break;
-	case KEY_SAMPLES:
+	else if (key->type == KEY_WORD)
+		list_words(key->words, stpcpy(text, "one of: "));
+	else if (key->type == KEY_SAMPLES)
 		sentence(text, KEYS_SENTENCE_BYTES, "none, all, or a whole number up to %d",
 		         SAMPLES_MAX);
-		break;
-	case KEY_OPTIONS:
-		sentence(text, KEYS_SENTENCE_BYTES,
-		         "none, or NAME=VALUE pairs separated by spaces");
-		break;
-	case KEY_TEXT:
-		sentence(text, KEYS_SENTENCE_BYTES, "any text");
-		break;
-	case KEY_SCENARIO:
-		sentence(text, KEYS_SENTENCE_BYTES, "the name of an earlier scenario in the file");
-		break;
-	case KEY_FILES:
-		sentence(text, KEYS_SENTENCE_BYTES, "one or more file names, separated by commas");
-		break;
-	case KEY_SKIPS:
-		sentence(text, KEYS_SENTENCE_BYTES, "groups of KEY=VALUE pairs, or none");
-		break;
-	case KEY_SEARCH:
-		sentence(text, KEYS_SENTENCE_BYTES, "lowest KEY, highest KEY or none");
-		break;
-	case KEY_EXPECTATIONS:
-		sentence(text, KEYS_SENTENCE_BYTES,
-		         "conditions of the form COLUMN or COLUMN OP VALUE (OP is =, !=, <, <=, > "
-		         "or >=), or none");
-		break;
-	}
+	else
+		sentence(text, KEYS_SENTENCE_BYTES, "%s", forms[key->type]);
 }

@@ -16,18 +16,21 @@ const struct key *keys_find(enum key_section section, const char *name)
 	return NULL;
 }
 
+const struct key *keys_named(const char *name)
+{
+	return keys_find(KEY_OF_SCENARIO, name);
+}
+
 const struct key *keys_find_printed(const char *name)
 {
-	size_t count;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
-	for (size_t i = 0; i < count; i++) {
-		const char *title = keys[i].title != NULL ? keys[i].title : "";
+	KEYS_FOREACH (key) {
+		const char *title = key->title != NULL ? key->title : "";
 		const size_t length = strlen(name);
-		if ((keys[i].heading != NULL && strcasecmp(keys[i].heading, name) == 0) ||
+		if ((key->heading != NULL && strcasecmp(key->heading, name) == 0) ||
 		    (strncmp(title, name, length) == 0 && title[length] == '='))
-			return &keys[i];
+			return key;
 	}
-	return keys_find(KEY_OF_SCENARIO, name);
+	return keys_named(name);
 }
 
 const char *keys_suggest(enum key_section section, const char *name)

@@ -95,7 +95,7 @@ enum factor {
 	FACTOR_RATE,
 	FACTOR_SPEED,
 	FACTOR_VOLUME,
-	FACTOR_OF_KEYS,    /* the first of those that results/factor.h assigns to keys */
+	FACTOR_OF_KEYS,    /* the first of those that factor.h assigns to keys */
 	FACTOR_OTHER = 69, /* distinguishes points that no recorded key distinguishes */
 	FACTORS
 };
@@ -116,7 +116,7 @@ struct key {
 	const char *fallback;     /* the value where none is given, as one would write it */
 	const char *former; /* the fallback in a resolved.ini of release 0.3.0, if it differs */
 	const char *help;
-	enum factor factor;  /* FACTOR_NONE: results/factor.h assigns one, if it is sweepable */
+	enum factor factor;  /* FACTOR_NONE: factor.h assigns one, if it is sweepable */
 	const char *title;   /* a value in the name of a point, % being the value: "every %"; NULL:
 	                      * the   value of a word, and KEY=% of others */
 	const char *label;   /* the same in charts and tables, which know the factor by its place;
@@ -147,11 +147,22 @@ struct key_value {
  * or digit first. */
 bool keys_is_name(const char *text);
 
+/* The rows of KEY_OF_SCENARIO. Arrays with an element for each key have the same order. */
+extern const struct key scenario_keys[];
+extern const size_t scenario_key_count;
+
+#define KEYS_FOREACH(row)                                                                          \
+	for (const struct key *row = scenario_keys; (row) < scenario_keys + scenario_key_count;    \
+	     (row)++)
+
 /* The rows of one section; *${count} gets their number. */
 const struct key *keys_of(enum key_section section, size_t *count);
 
 /* The row of ${name}, or NULL. */
 const struct key *keys_find(enum key_section section, const char *name);
+
+/* The same for a scenario key. */
+const struct key *keys_named(const char *name);
 
 /* The scenario key with this name or table heading, such as "cap"; or NULL. */
 const struct key *keys_find_printed(const char *name);
@@ -180,6 +191,12 @@ bool keys_equal(const struct key *key, const struct key_value *a, const struct k
 /* Copy a value into, or out of, the struct suite_settings or struct factors at ${settings}. */
 void keys_store(const struct key *key, const struct key_value *value, void *settings);
 void keys_load(const struct key *key, const void *settings, struct key_value *value);
+
+/* Print the value that ${key} has in ${settings}. Returns ${text}. */
+const char *keys_text(const struct key *key, const void *settings, char text[KEYS_TEXT_BYTES]);
+
+/* The value of ${key} where none is given. */
+struct key_value keys_default(const struct key *key);
 
 /* Print all that one needs to know to write a scenario file: the language, an example, and all
  * keys: what they take, their bounds, their defaults, their meaning. */

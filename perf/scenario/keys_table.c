@@ -43,7 +43,7 @@ static const char *const modes[] = { "closed", "open", NULL };
 static const char *const clocks[] = { "real", "virtual", NULL };
 static const char *const arrivals[] = { "constant", "poisson", NULL };
 
-static const struct key scenario_keys[] = {
+const struct key scenario_keys[] = {
 	{ "engine", SCENARIO(engine), WORD(engine_names), .sweepable = true, .fallback = "monitor",
 	  .factor = FACTOR_ENGINE,
 	  .help = "The implementation to measure: dmonitor (`monitor`), another system or a "
@@ -478,6 +478,8 @@ static const struct key rule_keys[] = {
 	          "`consumers = 1 .. 64`. Each combination of the other axes has its own search." },
 };
 
+const size_t scenario_key_count = sizeof(scenario_keys) / sizeof(scenario_keys[0]);
+
 const struct key *keys_of(enum key_section section, size_t *count)
 {
 	switch (section) {
@@ -488,7 +490,7 @@ const struct key *keys_of(enum key_section section, size_t *count)
 		*count = sizeof(rule_keys) / sizeof(rule_keys[0]);
 		return rule_keys;
 	default:
-		*count = sizeof(scenario_keys) / sizeof(scenario_keys[0]);
+		*count = scenario_key_count;
 		return scenario_keys;
 	}
 }

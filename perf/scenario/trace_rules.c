@@ -76,15 +76,6 @@ static int64_t full_drain_ns(const struct factors *factors, const struct replay 
 	                     (double)DISTRIBUTION_MAX_NS);
 }
 
-static int64_t default_ns(const char *name)
-{
-	const struct key *key = keys_find(KEY_OF_SCENARIO, name);
-	struct key_value value;
-	char ignored[KEYS_SENTENCE_BYTES];
-	(void)keys_read(key, key->fallback, &value, ignored);
-	return value.number;
-}
-
 void trace_rules_settle(struct factors *factors)
 {
 	const struct replay replay = replay_of(factors);
@@ -94,9 +85,11 @@ void trace_rules_settle(struct factors *factors)
 	if (replays && factors->duration_ns == 0)
 		factors->duration_ns = rest_of_trace_ns(replay, factors->trace_spread_ns);
 	if (factors->drain_ns == KEYS_AUTO)
-		factors->drain_ns = replays ? full_drain_ns(factors, &replay) : default_ns("drain");
+		factors->drain_ns = replays ? full_drain_ns(factors, &replay)
+		                            : keys_default(keys_named("drain")).number;
 	if (factors->max_lag_ns == KEYS_AUTO)
-		factors->max_lag_ns = replays ? DISTRIBUTION_MAX_NS : default_ns("max_lag");
+		factors->max_lag_ns =
+		    replays ? DISTRIBUTION_MAX_NS : keys_default(keys_named("max_lag")).number;
 }
 
 void trace_rules_unsettle(struct factors *factors)

@@ -75,10 +75,8 @@ bool traits_is_idle(const struct key *key, const struct key_value *value)
 
 void traits_settle(struct factors *factors)
 {
-	size_t count;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
 	const uint64_t traits = traits_of(factors);
-	for (const struct key *key = keys; key < keys + count; key++) {
+	KEYS_FOREACH (key) {
 		struct key_value value = { 0 };
 		char wrong[KEYS_SENTENCE_BYTES];
 		if ((key->needs & ~key->kept_without & ~traits) == 0 ||
@@ -121,15 +119,11 @@ const char *traits_name(uint64_t lacking)
 
 bool traits_is_random(const struct factors *factors, uint64_t traits)
 {
-	size_t count;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
-	for (const struct key *key = keys; key < keys + count; key++) {
-		struct key_value value;
+	KEYS_FOREACH (key) {
 		char text[KEYS_TEXT_BYTES];
 		if ((key->needs & ~traits) != 0 || !(key->random || key->type == KEY_DISTRIBUTION))
 			continue;
-		keys_load(key, factors, &value);
-		keys_print(key, &value, text);
+		keys_text(key, factors, text);
 		if (key->random ? strcmp(text, key->fallback) != 0 : strchr(text, '(') != NULL)
 			return true;
 	}

@@ -35,7 +35,7 @@ static bool exceeds_consumers(const struct factors *factors)
 	    units_rate_per_s(factors->rate) * workload_mean_ns(factors->consume_time) / 1e9;
 	/* At exactly 100 % load, consumers keep up only if arrivals are evenly spaced. */
 	const double margin = factors->arrival == ARRIVAL_POISSON ? -1e-6 : 1e-6;
-	return traits_apply(keys_find(KEY_OF_SCENARIO, "rate"), factors) &&
+	return traits_apply(keys_named("rate"), factors) &&
 	       busy > (double)factors->consumers + margin;
 }
 

@@ -36,17 +36,13 @@ static bool is_other_axis(const struct scenario *scenario, const struct key *key
 
 void search_text_name(const struct point *probe, char text[SEARCH_TEXT_BYTES])
 {
-	size_t count;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
 	sentence(text, SEARCH_TEXT_BYTES, "%s", probe->scenario->name);
-	for (size_t i = 0; i < count; i++) {
-		struct key_value value;
+	KEYS_FOREACH (key) {
 		char printed[KEYS_TEXT_BYTES];
-		if (!is_other_axis(probe->scenario, &keys[i]))
+		if (!is_other_axis(probe->scenario, key))
 			continue;
-		keys_load(&keys[i], &probe->factors, &value);
-		keys_print(&keys[i], &value, printed);
-		sentence_append(text, SEARCH_TEXT_BYTES, ", %s = %s", keys[i].name, printed);
+		keys_text(key, &probe->factors, printed);
+		sentence_append(text, SEARCH_TEXT_BYTES, ", %s = %s", key->name, printed);
 	}
 }
 
@@ -340,22 +336,20 @@ static void write_neighbour(const struct probe_result *probe, FILE *file)
 	write_value(scenario->search.key, &value, file);
 }
 
-static int write_rows(FILE *file, void *context, char *error, size_t room)
+static int write_rows(FILE *file, void *context, char *error)
 {
 	const struct search_table *table = context;
 	const struct column_file fixed = columns_file_find(SEARCH_NAME);
-	size_t count;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
 	bool listed[SCENARIO_KEYS_MAX] = { false };
 	(void)error;
-	(void)room;
 	for (size_t i = 0; i < fixed.count; i++)
 		csv_write_cell(file, i == 0, fixed.columns[i].name);
-	for (size_t k = 0; k < count; k++) {
+	for (size_t k = 0; k < scenario_key_count; k++) {
 		for (size_t i = 0; i < table->count; i++)
-			listed[k] |= is_other_axis(table->answers[i].first->scenario, &keys[k]);
+			listed[k] |=
+			    is_other_axis(table->answers[i].first->scenario, &scenario_keys[k]);
 		if (listed[k])
-			csv_write_text(file, keys[k].name);
+			csv_write_text(file, scenario_keys[k].name);
 	}
 	csv_write_end(file);
 	for (size_t i = 0; i < table->count; i++) {
@@ -365,14 +359,14 @@ static int write_rows(FILE *file, void *context, char *error, size_t room)
 		csv_write_text(file, scenario->search.key->name);
 		write_neighbour(answer->passing, file);
 		write_neighbour(is_complete(answer) ? answer->failing : NULL, file);
-		for (size_t k = 0; k < count; k++) {
+		for (size_t k = 0; k < scenario_key_count; k++) {
 			struct key_value value;
-			keys_load(&keys[k], &answer->first->factors, &value);
-			if (listed[k] && scenario_values(scenario, &keys[k]) ==
+			keys_load(&scenario_keys[k], &answer->first->factors, &value);
+			if (listed[k] && scenario_values(scenario, &scenario_keys[k]) ==
 			                     scenario_values(scenario, scenario->search.key))
 				csv_write_text(file, "");
 			else if (listed[k])
-				write_value(&keys[k], &value, file);
+				write_value(&scenario_keys[k], &value, file);
 		}
 		csv_write_end(file);
 	}

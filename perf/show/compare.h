@@ -3,7 +3,6 @@
 #define PERF_COMPARE_H
 
 #include <stdbool.h>
-#include <stddef.h>
 
 #include "perf/compare/comparison.h"
 

@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <locale.h>
-#include <stdbool.h>
 
 #include "perf/charts/chart.h"
 #include "perf/analysis/point_name.h"
@@ -37,46 +36,6 @@ static const char *metric_by(const struct run_set *results, const struct show_ch
 	return recoveries && !rates ? "gone_on_median_ns" : "ops_per_second";
 }
 
-/* The table of metrics that was asked for. Returns 0, or an errno value with a sentence. */
-static int fill_metrics(const struct run_set *results, const struct show_choice *choice,
-                        struct text_table *table, char error[RUN_SET_ERROR_BYTES])
-{
-	bool for_people =
-	    choice->format == TEXT_TABLE_TEXT || choice->format == TEXT_TABLE_MARKDOWN;
-
-	if (choice->by) {
-		const enum factor axis = run_set_find_axis(results, choice->by, error);
-
-		if (axis == FACTOR_NONE)
-			return EINVAL;
-		return show_metrics_by(results, axis, metric_by(results, choice), for_people, table,
-		                       error);
-	}
-	return show_metrics(results, choice->metrics, for_people, table, error);
-}
-
-static int fill_systems(const struct run_set *results, struct text_table *table,
-                        char error[RUN_SET_ERROR_BYTES])
-{
-	if (show_systems(results, table))
-		return 0;
-	snprintf(error, RUN_SET_ERROR_BYTES,
-	         "%s: --systems needs a scenario that ran with more than one engine",
-	         results->table.path);
-	return EINVAL;
-}
-
-static int fill_faults(const struct run_set *results, bool for_people, struct text_table *table,
-                       char error[RUN_SET_ERROR_BYTES])
-{
-	show_faults(results, for_people, table);
-	if (table->count > table->columns || table->failed)
-		return 0;
-	return sentence(error, RUN_SET_ERROR_BYTES,
-	                "%s: --faults needs a scenario with producers and the key `faults`",
-	                results->table.path);
-}
-
 /* What the cells of a text table mean, unless it is the table of points. */
 static const char *explanation(const struct show_choice *choice)
 {
@@ -91,15 +50,33 @@ static const char *explanation(const struct show_choice *choice)
 	return "ci_low, ci_high: 95 % confidence interval of the median, given 6 or more runs.";
 }
 
+/* Fill the table that was asked for. Returns 0, ENOMEM, or an errno value with a message. */
 static int fill_chosen(const struct run_set *results, const struct show_choice *choice,
                        bool for_people, struct text_table *table, char error[RUN_SET_ERROR_BYTES])
 {
-	if (choice->faults)
-		return fill_faults(results, for_people, table, error);
+	if (choice->faults) {
+		show_faults(results, for_people, table);
+		if (table->count > table->columns || table->failed)
+			return 0;
+		return sentence(error, RUN_SET_ERROR_BYTES,
+		                "%s: --faults needs a scenario with producers and the key `faults`",
+		                results->table.path);
+	}
 	if (results->count == 0)
 		return show_comparison(results, table, error);
-	return choice->systems ? fill_systems(results, table, error)
-	                       : fill_metrics(results, choice, table, error);
+	if (choice->systems) {
+		if (show_systems(results, table))
+			return 0;
+		return sentence(error, RUN_SET_ERROR_BYTES,
+		                "%s: --systems needs a scenario that ran with more than one engine",
+		                results->table.path);
+	}
+	if (!choice->by)
+		return show_metrics(results, choice->metrics, for_people, table, error);
+	const enum factor axis = run_set_find_axis(results, choice->by, error);
+	if (axis == FACTOR_NONE)
+		return EINVAL;
+	return show_metrics_by(results, axis, metric_by(results, choice), for_people, table, error);
 }
 
 static bool is_of_points(const struct run_set *results, const struct show_choice *choice)

@@ -15,8 +15,7 @@ static int add_cell(const struct run_set *results, const struct run_set_point *p
 	struct spread spread;
 	char median[SHOW_METRICS_CELL_BYTES], low[SHOW_METRICS_CELL_BYTES],
 	    high[SHOW_METRICS_CELL_BYTES];
-	int failure =
-	    show_metrics_spread(results, (size_t)(point - results->points), metric, &spread, error);
+	int failure = show_metrics_spread(results, point, metric, &spread, error);
 
 	if (failure)
 		return failure;
@@ -52,7 +51,7 @@ static int add_cells(const struct run_set *results, enum factor factor, factor_s
 
 		for (size_t k = 0; k < first->scope->count && !found; k++) {
 			const struct run_set_point *point =
-			    &results->points[results->members[first->scope->first + k]];
+			    run_set_member(results, first->scope, k);
 
 			if (run_set_same(point, columns[i], factor) &&
 			    run_set_agree(point, first, across))
@@ -90,14 +89,11 @@ int show_metrics_by(const struct run_set *results, enum factor factor, const cha
 	char factors[POINT_NAME_BYTES], name[POINT_NAME_BYTES];
 	const struct run_set_scope *scope = NULL;
 	factor_set across = 0;
-	size_t count;
 	int failure = 0;
 
-	if (!columns) {
-		sentence(error, RUN_SET_ERROR_BYTES, "out of memory");
+	if (!columns)
 		return ENOMEM;
-	}
-	count = run_set_axis(results, &results->all, factor, columns, results->count);
+	const size_t count = run_set_axis(results, &results->all, factor, columns, results->count);
 	text_table_heading(table, "point", true);
 	table->keys = 1;
 	for (size_t i = 0; i < count; i++) {

@@ -2,8 +2,6 @@
 #ifndef PERF_SHOW_COMPARISON_H
 #define PERF_SHOW_COMPARISON_H
 
-#include <stddef.h>
-
 #include "perf/analysis/run_set.h"
 #include "perf/base/text_table.h"
 

@@ -57,12 +57,11 @@ const char *show_metrics_name(const char *name)
 	return metric ? metric->name : column ? column->name : name;
 }
 
-int show_metrics_spread(const struct run_set *results, size_t index, const char *metric,
-                        struct spread *spread, char error[RUN_SET_ERROR_BYTES])
+int show_metrics_spread(const struct run_set *results, const struct run_set_point *point,
+                        const char *metric, struct spread *spread, char error[RUN_SET_ERROR_BYTES])
 {
 	const struct metric *known = metrics_find(metric);
 	const struct metric *stored = known && known->stored ? known->stored : known;
-	int failure;
 
 	if (csv_read_column(&results->table, stored ? stored->column : metric) < 0) {
 		if (column_check_percentile(metric, error, RUN_SET_ERROR_BYTES) != 0)
@@ -79,19 +78,15 @@ int show_metrics_spread(const struct run_set *results, size_t index, const char 
 		free(names);
 		return EINVAL;
 	}
-	failure =
-	    run_set_spread(results, &results->points[index],
-	                   known ? known : &(struct metric){ .column = metric }, spread, error);
-	if (failure == ENOMEM)
-		sentence(error, RUN_SET_ERROR_BYTES, "out of memory");
-	return failure;
+	return run_set_spread(results, point, known ? known : &(struct metric){ .column = metric },
+	                      spread, error);
 }
 
 /* A row of the long table. */
-static void add_row(const struct run_set *results, size_t index, const char *metric,
-                    const struct spread *spread, bool for_people, struct text_table *table)
+static void add_row(const struct run_set *results, const struct run_set_point *point,
+                    const char *metric, const struct spread *spread, bool for_people,
+                    struct text_table *table)
 {
-	const struct run_set_point *point = &results->points[index];
 	const double values[] = { spread->median, spread->bar_low, spread->bar_high, spread->low,
 		                  spread->high };
 	const double ceilings[] = { spread->ceiling.median, spread->ceiling.bar_low,
@@ -128,44 +123,41 @@ static bool is_shown(const struct metric *metric)
 }
 
 /* The metrics of what is timed in the point's good runs: those of which one has a value. */
-static int add_own_rows(const struct run_set *results, size_t index, bool for_people,
-                        struct text_table *table, char error[RUN_SET_ERROR_BYTES])
+static int add_own_rows(const struct run_set *results, const struct run_set_point *point,
+                        bool for_people, struct text_table *table, char error[RUN_SET_ERROR_BYTES])
 {
-	size_t count;
-	const struct metric *metrics = metrics_all(&count);
-
-	for (size_t i = 0; i < count; i++) {
+	for (size_t i = 0; i < all_metric_count; i++) {
 		struct spread spread = { .count = 0 };
-		int failure;
 
-		if (!is_shown(&metrics[i]) ||
-		    csv_read_column(&results->table, metrics[i].column) < 0)
+		if (!is_shown(&all_metrics[i]) ||
+		    csv_read_column(&results->table, all_metrics[i].column) < 0)
 			continue;
-		failure = show_metrics_spread(results, index, metrics[i].name, &spread, error);
+		const int failure =
+		    show_metrics_spread(results, point, all_metrics[i].name, &spread, error);
 		if (failure)
 			return failure;
 		if (spread.count > 0 || i == 0)
-			add_row(results, index, metrics[i].name, &spread, for_people, table);
+			add_row(results, point, all_metrics[i].name, &spread, for_people, table);
 	}
 	return 0;
 }
 
 /* The metrics that somebody has asked for, whether there are values or not. */
-static int add_rows(const struct run_set *results, size_t index, const char *metrics,
-                    bool for_people, struct text_table *table, char error[RUN_SET_ERROR_BYTES])
+static int add_rows(const struct run_set *results, const struct run_set_point *point,
+                    const char *metrics, bool for_people, struct text_table *table,
+                    char error[RUN_SET_ERROR_BYTES])
 {
 	for (const char *entry = metrics; entry; entry = strchr(entry, ',')) {
 		struct spread spread;
 		char typed[METRIC_BYTES];
-		int failure;
 
 		entry += *entry == ',';
 		sentence(typed, sizeof(typed), "%.*s", (int)strcspn(entry, ","), entry);
 		const char *metric = show_metrics_name(typed);
-		failure = show_metrics_spread(results, index, metric, &spread, error);
+		const int failure = show_metrics_spread(results, point, metric, &spread, error);
 		if (failure)
 			return failure;
-		add_row(results, index, metric, &spread, for_people, table);
+		add_row(results, point, metric, &spread, for_people, table);
 	}
 	return 0;
 }
@@ -182,8 +174,9 @@ int show_metrics(const struct run_set *results, const char *metrics, bool for_pe
 		text_table_heading(table, headings[i], i < 4);
 	if (!for_people && results->ceilings.any)
 		text_table_heading(table, LOWER_BOUNDS_COLUMN, true);
-	for (size_t index = 0; index < results->count && !failure; index++)
-		failure = metrics ? add_rows(results, index, metrics, for_people, table, error)
-		                  : add_own_rows(results, index, for_people, table, error);
+	for (const struct run_set_point *point = results->points;
+	     point < results->points + results->count && !failure; point++)
+		failure = metrics ? add_rows(results, point, metrics, for_people, table, error)
+		                  : add_own_rows(results, point, for_people, table, error);
 	return failure;
 }

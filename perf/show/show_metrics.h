@@ -21,6 +21,7 @@ enum { SHOW_METRICS_CELL_BYTES = 96 };
  * in the point's runs. ${for_people}: three digits and a unit, instead of the number as it is.
  *
  * Errors   EINVAL  there is no such column, or it holds no numbers; a sentence is in ${error}
+ *          ENOMEM
  */
 int show_metrics(const struct run_set *results, const char *metrics, bool for_people,
                  struct text_table *table, char error[RUN_SET_ERROR_BYTES]);
@@ -32,9 +33,9 @@ void show_metrics_value(const char *metric, double value, bool for_people,
 /* The metric or column that tables print as ${name}; otherwise ${name} itself. */
 const char *show_metrics_name(const char *name);
 
-/* The spread of ${metric} at point number ${index}. Errors as above. */
-int show_metrics_spread(const struct run_set *results, size_t index, const char *metric,
-                        struct spread *spread, char error[RUN_SET_ERROR_BYTES]);
+/* The spread of ${metric} at ${point}. Errors as above. */
+int show_metrics_spread(const struct run_set *results, const struct run_set_point *point,
+                        const char *metric, struct spread *spread, char error[RUN_SET_ERROR_BYTES]);
 
 /* Fill ${table} with a column for each value of ${factor}. Errors as above. */
 int show_metrics_by(const struct run_set *results, enum factor factor, const char *metric,

@@ -70,9 +70,7 @@ static void print_setting(const struct run_set *results, const struct run_set_sc
 	const enum factor factor = factor_of_key(key);
 	const bool basic = FACTOR_BIT(factor_whole(factor)) &
 	                   (POINT_NAME_SIZE | FACTOR_BIT(FACTOR_ENGINE) | FACTOR_BIT(FACTOR_RATE));
-	struct key_value fallback;
-	char wrong[KEYS_SENTENCE_BYTES];
-	(void)keys_read(key, key->fallback, &fallback, wrong);
+	const struct key_value fallback = keys_default(key);
 	text[0] = '\0';
 	for (size_t i = 0; i < scope->count && strcmp(key->name, "link") == 0; i++) {
 		const struct run_set_point *point = run_set_member(results, scope, i);
@@ -109,9 +107,7 @@ static void print_setting(const struct run_set *results, const struct run_set_sc
 static void list_settings(const struct run_set *results, const struct run_set_scope *scope,
                           bool shared, factor_set shown, char text[FINDING_BYTES])
 {
-	size_t count;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
-	for (const struct key *key = keys; key < keys + count; key++) {
+	KEYS_FOREACH (key) {
 		const enum factor factor = factor_of_key(key);
 		char own[POINT_NAME_BYTES], other[POINT_NAME_BYTES];
 		bool same = true;

@@ -240,11 +240,8 @@ static void print_busy(const struct run_set_point *point, const struct column_sh
 static void print_sum(const struct run_set_point *point, const struct column_shown *column,
                       char cell[POINT_NAME_BYTES])
 {
-	double sum = 0;
-
-	for (size_t i = 0; i < point->count; i++)
-		sum += csv_read_value(&column->results->table, point->rows[i], column->metric);
-	if (point->count > 0 && !isnan(sum))
+	const double sum = run_set_sum(column->results, point, column->metric);
+	if (!isnan(sum))
 		snprintf(cell, POINT_NAME_BYTES, "%.0f", sum);
 }
 
@@ -462,18 +459,16 @@ int show_points(const struct run_set *results, bool all, enum text_table_format 
 {
 	struct layout layout = { results, .points = calloc(results->count + 1,
 		                                           sizeof(struct run_set_point *)) };
-	size_t count;
-	const struct metric *metrics = metrics_all(&count);
 	factor_set shown = 0, omitted = 0;
 	unsigned marks = 0;
 	int failure = layout.points ? 0 : ENOMEM;
 
-	for (size_t k = 0; k < (all ? 1 : 2 * count) && !failure; k++) {
+	for (size_t k = 0; k < (all ? 1 : 2 * all_metric_count) && !failure; k++) {
 		layout.rows = 0;
 		for (size_t i = 0; i < results->count; i++) {
 			const struct run_set_point *point = &results->points[i];
 
-			if (point->runs > 0 && (all || (point->free_metric == &metrics[k / 2] &&
+			if (point->runs > 0 && (all || (point->free_metric == &all_metrics[k / 2] &&
 			                                (point->producers > 0) == (k % 2 == 0) &&
 			                                !run_set_is_probe(point))))
 				layout.points[layout.rows++] = point;

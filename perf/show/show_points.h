@@ -20,8 +20,7 @@ void show_gone_on(const struct run_set_point *point, char cell[POINT_NAME_BYTES]
 
 /* Print a row for each point that is not a probe, with the figures that matter for its load, and
  * then the footnotes and settings. Points with different free metrics, or with and without items,
- * get separate tables. With
- * ${all}, one table has all points and figures. Errors: ENOMEM. */
+ * get separate tables. With ${all}, one table has all points and figures. Errors: ENOMEM. */
 int show_points(const struct run_set *results, bool all, enum text_table_format format, FILE *out);
 
 #endif

@@ -76,18 +76,16 @@ static void add_promises(const struct chart_systems *systems, struct text_table 
 }
 
 /* "51.2ms", "never"; "25% of signals lost" where only the first one was, of those after a death */
-static void name_deaths(const struct run_set *results, size_t index, char cell[POINT_NAME_BYTES])
+static void name_deaths(const struct run_set *results, const struct run_set_point *point,
+                        char cell[POINT_NAME_BYTES])
 {
 	const struct metric signals = { .column = "signals_lost", .over = "faults_kill" };
-	struct spread lost;
-	char error[RUN_SET_ERROR_BYTES];
-
-	if (run_set_spread(results, &results->points[index], &signals, &lost, error) == 0 &&
-	    lost.count > 0 && lost.median > 0 && lost.median <= 1)
+	const struct spread lost = run_set_metric(results, point, &signals);
+	if (lost.median > 0 && lost.median <= 1)
 		sentence(cell, POINT_NAME_BYTES, "%.0f%% of signals lost",
 		         100 * lost.median / RECOVERY_SIGNALS);
 	else
-		show_gone_on(&results->points[index], cell);
+		show_gone_on(point, cell);
 }
 
 /* "12.1k/s, 389us" */
@@ -105,40 +103,37 @@ static void name_work(const struct chart_systems *systems, const struct run_set_
 	         point->simulated ? " (simulated)" : "");
 }
 
-static void name_point(const struct run_set *results, const struct chart_systems *systems,
-                       size_t index, bool of_kills, char cell[POINT_NAME_BYTES])
+static void name_point(const struct chart_systems *systems, const struct run_set_point *point,
+                       bool of_kills, char cell[POINT_NAME_BYTES])
 {
-	const struct run_set_point *point = &results->points[index];
-
 	if (point->runs == 0)
 		sentence(cell, POINT_NAME_BYTES, "not supported");
 	else if (point->count == 0)
 		sentence(cell, POINT_NAME_BYTES, "failed");
 	else if (of_kills)
-		name_deaths(results, index, cell);
+		name_deaths(systems->results, point, cell);
 	else
 		name_work(systems, point, cell);
 }
 
 /* What system ${place} has made of a series; "": it has not played it. */
-static void name_cell(const struct run_set *results, const struct chart_systems *systems,
-                      const struct chart_systems_row *row, size_t series, size_t place,
-                      char cell[POINT_NAME_BYTES])
+static void name_cell(const struct chart_systems *systems, const struct chart_systems_row *row,
+                      size_t series, size_t place, char cell[POINT_NAME_BYTES])
 {
 	*cell = '\0';
-	for (size_t k = 0; k < results->count && *cell == '\0'; k++) {
-		const struct run_set_point *point = &results->points[k];
+	for (size_t k = 0; k < systems->results->count && *cell == '\0'; k++) {
+		const struct run_set_point *point = &systems->results->points[k];
 
 		if (strcmp(point->scenario, row->scenario) == 0 &&
 		    chart_systems_place(systems, point) == place &&
 		    chart_systems_series(row, point) == series)
-			name_point(results, systems, k, row->of_kills, cell);
+			name_point(systems, point, row->of_kills, cell);
 	}
 }
 
 /* A line for one series of a scenario. */
-static void add_series(const struct run_set *results, const struct chart_systems *systems,
-                       const struct chart_systems_row *row, size_t series, struct text_table *table)
+static void add_series(const struct chart_systems *systems, const struct chart_systems_row *row,
+                       size_t series, struct text_table *table)
 {
 	char factors[POINT_NAME_BYTES], name[POINT_NAME_BYTES];
 
@@ -148,7 +143,7 @@ static void add_series(const struct run_set *results, const struct chart_systems
 	for (size_t i = 0; i < systems->count; i++) {
 		if (!is_compared(systems->engines[i]))
 			continue;
-		name_cell(results, systems, row, series, i, name);
+		name_cell(systems, row, series, i, name);
 		text_table_cell(table, name);
 	}
 }
@@ -166,7 +161,7 @@ bool show_systems(const struct run_set *results, struct text_table *table)
 	add_promises(&systems, table);
 	for (size_t row = 0; row < systems.row_count; row++) {
 		for (size_t series = 0; series < systems.rows[row].series_count; series++)
-			add_series(results, &systems, &systems.rows[row], series, table);
+			add_series(&systems, &systems.rows[row], series, table);
 	}
 	chart_systems_free(&systems);
 	return systems.row_count > 0;
@@ -218,15 +213,14 @@ static void add_heading(const struct feature *feature, struct text_table *table)
 }
 
 /* A line for system ${place}, unless it has played none of it. */
-static void add_system(const struct run_set *results, const struct chart_systems *systems,
-                       const struct feature *features, size_t count, size_t place,
-                       struct text_table *table)
+static void add_system(const struct chart_systems *systems, const struct feature *features,
+                       size_t count, size_t place, struct text_table *table)
 {
 	char cells[CHART_SYSTEMS_ROWS_MAX + CHART_SERIES_MAX][POINT_NAME_BYTES];
 	bool any = false;
 
 	for (size_t i = 0; i < count; i++) {
-		name_cell(results, systems, features[i].row, features[i].series, place, cells[i]);
+		name_cell(systems, features[i].row, features[i].series, place, cells[i]);
 		any |= *cells[i] != '\0' && strcmp(cells[i], "not supported") != 0;
 	}
 	if (!any || !is_compared(systems->engines[place]))
@@ -286,7 +280,7 @@ int show_systems_apart(const struct run_set *results, enum text_table_format for
 		for (size_t i = 0; i < count; i++)
 			add_heading(&features[i], &table);
 		for (size_t i = 0; i < systems.count; i++)
-			add_system(results, &systems, features, count, i, &table);
+			add_system(&systems, features, count, i, &table);
 		fputc('\n', out);
 		failure = print_table(&table, format, out);
 	}

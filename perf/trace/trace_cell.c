@@ -3,7 +3,6 @@
 #include "trace_cell.h"
 
 #include <ctype.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>

@@ -36,8 +36,6 @@ static bool has_same_values(const struct key *key, const struct axis *a, const s
 static void survey_run(const struct scenario *scenario, const struct factors *said,
                        struct survey *survey)
 {
-	size_t count;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
 	struct factors settled = *said;
 	matrix_settle(&settled);
 	/* A run that is not supported ignores nothing; it is reported with its own reason. */
@@ -47,23 +45,24 @@ static void survey_run(const struct scenario *scenario, const struct factors *sa
 	                            : traits_of(&settled);
 	survey->has_runs = true;
 	survey->random |= traits_is_random(said, traits);
-	for (size_t i = 0; i < count; i++) {
+	for (size_t i = 0; i < scenario_key_count; i++) {
 		struct use *use = &survey->keys[i];
 		struct key_value value;
 		struct key_value actual;
-		const uint64_t lacking = keys[i].needs & ~traits;
-		keys_load(&keys[i], said, &value);
+		const uint64_t lacking = scenario_keys[i].needs & ~traits;
+		keys_load(&scenario_keys[i], said, &value);
 		if (lacking == 0) {
 			use->used = true;
 			for (const struct key *tie = scenario->axes[i].tied_to; tie != NULL;
-			     tie = scenario->axes[tie - keys].tied_to)
-				survey->keys[tie - keys].used = true;
+			     tie = scenario->axes[tie - scenario_keys].tied_to)
+				survey->keys[tie - scenario_keys].used = true;
 			continue;
 		}
 		if (use->used || traits_first(lacking) <= traits_first(use->lacking))
 			continue;
-		keys_load(&keys[i], &settled, &actual);
-		if (keys_equal(&keys[i], &value, &actual) && traits_is_idle(&keys[i], &value))
+		keys_load(&scenario_keys[i], &settled, &actual);
+		if (keys_equal(&scenario_keys[i], &value, &actual) &&
+		    traits_is_idle(&scenario_keys[i], &value))
 			continue;
 		use->ignored = true;
 		use->lacking = lacking;
@@ -91,8 +90,7 @@ static size_t all_scenarios(const struct suite *suite)
 /* Warn about key ${k} as scenario ${first} has it, unless a scenario with that setting uses it. */
 static void warn_of_key(struct warnings *warnings, struct survey *surveys, size_t first, size_t k)
 {
-	size_t count;
-	const struct key *key = &keys_of(KEY_OF_SCENARIO, &count)[k];
+	const struct key *key = &scenario_keys[k];
 	const struct suite *suite = warnings->suite;
 	const struct axis *setting = &suite->scenarios[first].axes[k];
 	uint64_t lacking = 0;
@@ -115,7 +113,7 @@ static void warn_of_key(struct warnings *warnings, struct survey *surveys, size_
 		return;
 	const bool needs_duration =
 	    traits_first(lacking) == TRAIT(OPEN) &&
-	    setting_is_default(keys_find(KEY_OF_SCENARIO, "duration"),
+	    setting_is_default(keys_named("duration"),
 	                       scenario_axis(&suite->scenarios[first], "duration"));
 	char advice[KEYS_SENTENCE_BYTES];
 	sentence(advice, sizeof(advice), "It requires %s%s. Change the scenario, or remove `%s`.",
@@ -127,20 +125,19 @@ static void warn_of_key(struct warnings *warnings, struct survey *surveys, size_
 
 static void warn_of_keys(struct warnings *warnings, struct survey *surveys)
 {
-	size_t count;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
 	for (size_t i = 0; i < warnings->suite->scenario_count; i++) {
 		/* The resolved.ini of a quick run has shortened values in unused keys too. */
 		const bool shortened =
 		    surveys[i].complete && warnings->suite->settings.quick == QUICK_YES;
-		for (size_t k = 0; k < count; k++) {
-			if (shortened && quick_caps(&keys[k]) &&
+		for (size_t k = 0; k < scenario_key_count; k++) {
+			if (shortened && quick_caps(&scenario_keys[k]) &&
 			    !warnings->suite->scenarios[i].axes[k].place.overridden)
 				continue;
 			/* rules_table.h is stricter about faults and link. */
-			if (surveys[i].keys[k].ignored && keys[k].type != KEY_FAULTS &&
-			    keys[k].offset != offsetof(struct factors, link) &&
-			    setting_is_explicit(&warnings->suite->scenarios[i], keys[k].name))
+			if (surveys[i].keys[k].ignored && scenario_keys[k].type != KEY_FAULTS &&
+			    scenario_keys[k].offset != offsetof(struct factors, link) &&
+			    setting_is_explicit(&warnings->suite->scenarios[i],
+			                        scenario_keys[k].name))
 				warn_of_key(warnings, surveys, i, k);
 		}
 	}
@@ -175,14 +172,13 @@ static void warn_of_default(struct warnings *warnings, const struct survey *surv
 
 static void warn_of_defaults(struct warnings *warnings, const struct survey *surveys)
 {
-	size_t count;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
 	const struct suite *suite = warnings->suite;
-	for (size_t k = 0; k < count; k++) {
-		const struct place shared = suite_place(suite, keys[k].name);
-		warn_of_default(warnings, surveys, &keys[k], shared);
+	for (size_t k = 0; k < scenario_key_count; k++) {
+		const struct place shared = suite_place(suite, scenario_keys[k].name);
+		warn_of_default(warnings, surveys, &scenario_keys[k], shared);
 		if (!place_equal(suite->defaults.keys[k], shared))
-			warn_of_default(warnings, surveys, &keys[k], suite->defaults.keys[k]);
+			warn_of_default(warnings, surveys, &scenario_keys[k],
+			                suite->defaults.keys[k]);
 	}
 	warn_of_default(warnings, surveys, keys_find(KEY_OF_RULES, "skip"), suite->defaults.skip);
 	warn_of_default(warnings, surveys, keys_find(KEY_OF_RULES, "expect"),
@@ -234,16 +230,15 @@ static void warn_of_seed(struct warnings *warnings, const struct survey *surveys
 /* A quick run shortens what the file says; a longer --set contradicts it. */
 static void warn_of_quick(struct warnings *warnings)
 {
-	size_t count;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
-	for (size_t k = 0; k < count; k++) {
+	for (size_t k = 0; k < scenario_key_count; k++) {
 		for (size_t i = 0; i < warnings->suite->scenario_count; i++) {
 			const struct axis *axis = &warnings->suite->scenarios[i].axes[k];
 			if (!axis->place.overridden || !axis->shortened)
 				continue;
 			warning_print(warnings, axis->place,
 			              "Remove `--quick` (or `quick = yes`) to use the given value.",
-			              "%s is ignored: a quick run replaces it", keys[k].name);
+			              "%s is ignored: a quick run replaces it",
+			              scenario_keys[k].name);
 			break;
 		}
 	}

@@ -14,6 +14,7 @@
 #include "perf/scenario/profile.h"
 #include "perf/scenario/server_key.h"
 #include "perf/scenario/rules/rules.h"
+#include "perf/scenario/syntax/setting.h"
 #include "perf/scenario/trace_rules.h"
 #include "perf/scenario/traits.h"
 #include "perf/scenario/workload.h"
@@ -22,41 +23,30 @@
  * old resolved.ini does, keeps its released IDs. */
 static const char *omitted_value(const struct point *point, const struct key *key)
 {
-	if (key->former == NULL || !traits_apply(key, &point->factors))
-		return key->fallback;
-	const struct axis *axis = scenario_values(point->scenario, key);
-	for (size_t i = 0; i < axis->value_count; i++) {
-		char text[KEYS_TEXT_BYTES];
-		keys_print(key, &axis->values[i], text);
-		if (strcmp(text, key->former) == 0)
-			return key->former;
-	}
-	return key->fallback;
+	const bool former = key->former != NULL && traits_apply(key, &point->factors) &&
+	                    setting_lists(key, scenario_values(point->scenario, key), key->former);
+	return former ? key->former : key->fallback;
 }
 
 static void identify(struct point *point)
 {
-	size_t count;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
 	uint64_t hash = digest_text(DIGEST_START, point->scenario->name);
 	struct factors said = point->factors;
 	trace_rules_unsettle(&said);
 	/* Released IDs of runs with faults have no drain. */
 	if (workload_of_jobs(&said) && scenario_axis(point->scenario, "drain")->value_count < 2)
 		said.drain_ns = 0;
-	for (size_t i = 0; i < count; i++) {
-		struct key_value value;
+	KEYS_FOREACH (key) {
 		char text[KEYS_TEXT_BYTES];
-		if (keys[i].not_factor)
+		if (key->not_factor)
 			continue;
-		keys_load(&keys[i], &said, &value);
-		keys_print(&keys[i], &value, text);
-		if (keys[i].later && strcmp(text, omitted_value(point, &keys[i])) == 0)
+		keys_text(key, &said, text);
+		if (key->later && strcmp(text, omitted_value(point, key)) == 0)
 			continue;
 		/* A trace counts by its digest, and not by the name of its file. */
-		if (keys[i].offset == offsetof(struct factors, trace))
+		if (key->offset == offsetof(struct factors, trace))
 			text[strcspn(text, "/")] = '\0';
-		hash = digest_text(digest_text(hash, keys[i].name), profile_text(text));
+		hash = digest_text(digest_text(hash, key->name), profile_text(text));
 	}
 	digest_print(hash, point->id);
 }
@@ -77,7 +67,7 @@ void matrix_settle(struct factors *factors)
 	server_key_settle(factors);
 	if (factors->journal == JOURNAL_NONE &&
 	    (workload_parse_faults(factors->faults) >> FAULT_SERVER & 1) &&
-	    traits_apply(keys_find(KEY_OF_SCENARIO, "journal"), factors))
+	    traits_apply(keys_named("journal"), factors))
 		factors->journal = JOURNAL_PROCESS;
 	if (factors->interval_ns == KEYS_AUTO)
 		factors->interval_ns = workload_auto_interval_ns(factors);
@@ -89,18 +79,16 @@ static bool choose(const struct scenario *scenario, size_t number,
 {
 	const struct axis *searched =
 	    candidate != NULL ? scenario_values(scenario, scenario->search.key) : NULL;
-	size_t count;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
 	size_t chosen[SCENARIO_KEYS_MAX];
-	for (size_t i = count; i-- > 0;) {
+	for (size_t i = scenario_key_count; i-- > 0;) {
 		const struct axis *axis = &scenario->axes[i];
 		size_t values = axis->tied_to == NULL && axis != searched ? axis->value_count : 1;
 		chosen[i] = number % values;
 		number /= values;
 	}
-	for (size_t i = 0; i < count; i++) {
-		const struct axis *values = scenario_values(scenario, &keys[i]);
-		keys_store(&keys[i],
+	KEYS_FOREACH (key) {
+		const struct axis *values = scenario_values(scenario, key);
+		keys_store(key,
 		           values == searched ? candidate
 		                              : &values->values[chosen[values - scenario->axes]],
 		           factors);
@@ -253,12 +241,10 @@ static int add_points(const struct suite *suite, const struct scenario *scenario
 			                          .combination = number } };
 		if (!choose(scenario, number, searched != NULL ? &neutral : NULL, &point.factors))
 			return 0;
-		if (number == MATRIX_COMBINATIONS_MAX) {
-			snprintf(error, SUITE_ERROR_BYTES,
-			         "%s: scenario %s has more than %d combinations of values",
-			         suite->file, scenario->name, MATRIX_COMBINATIONS_MAX);
-			return EINVAL;
-		}
+		if (number == MATRIX_COMBINATIONS_MAX)
+			return sentence(error, SUITE_ERROR_BYTES,
+			                "%s: scenario %s has more than %d combinations of values",
+			                suite->file, scenario->name, MATRIX_COMBINATIONS_MAX);
 		const char *blamed = NULL;
 		if (searched != NULL)
 			blamed = begin_search(&point, wrong);
@@ -276,11 +262,10 @@ static int add_points(const struct suite *suite, const struct scenario *scenario
 		matrix->skipped += point.id[0] == '\0';
 		if (point.id[0] == '\0' || has_point(matrix, &point))
 			continue;
-		if (matrix->point_count == MATRIX_POINTS_MAX) {
-			snprintf(error, SUITE_ERROR_BYTES, "%s: the suite has more than %d points",
-			         suite->file, MATRIX_POINTS_MAX);
-			return EINVAL;
-		}
+		if (matrix->point_count == MATRIX_POINTS_MAX)
+			return sentence(error, SUITE_ERROR_BYTES,
+			                "%s: the suite has more than %d points", suite->file,
+			                MATRIX_POINTS_MAX);
 		if (!make_room(matrix))
 			return ENOMEM;
 		matrix->points[matrix->point_count++] = point;
@@ -404,16 +389,12 @@ static bool is_titled(const struct key *key)
 /* Append the axes by which else the scenario's points differ; cut to fit. */
 static void append_axes(const struct point *point, char title[MATRIX_TITLE_BYTES])
 {
-	size_t count;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
-	for (size_t i = 0; i < count; i++) {
-		struct key_value value;
+	for (size_t i = 0; i < scenario_key_count; i++) {
 		char text[KEYS_TEXT_BYTES];
-		if (point->scenario->axes[i].value_count < 2 || is_titled(&keys[i]))
+		if (point->scenario->axes[i].value_count < 2 || is_titled(&scenario_keys[i]))
 			continue;
-		keys_load(&keys[i], &point->factors, &value);
-		keys_print(&keys[i], &value, text);
-		sentence_append(title, MATRIX_TITLE_BYTES, " %s=%s", keys[i].name, text);
+		keys_text(&scenario_keys[i], &point->factors, text);
+		sentence_append(title, MATRIX_TITLE_BYTES, " %s=%s", scenario_keys[i].name, text);
 	}
 }
 
@@ -424,10 +405,8 @@ void matrix_title(const struct point *point, char title[MATRIX_TITLE_BYTES])
 	char interval[KEYS_TEXT_BYTES] = "";
 	char work[KEYS_TEXT_BYTES];
 	const bool polls = engine->traits & ENGINE_POLLS;
-	if (polls) {
-		struct key_value value = { .number = factors->poll_interval_ns };
-		keys_print(keys_find(KEY_OF_SCENARIO, "poll_interval"), &value, interval);
-	}
+	if (polls)
+		keys_text(keys_named("poll_interval"), factors, interval);
 	tell_work(factors, work);
 	sentence(title, MATRIX_TITLE_BYTES, "%s %s%s%s%s%s", point->scenario->name,
 	         factors->clock == RUN_CLOCK_VIRTUAL ? "(simulated) " : "", work, engine->name,

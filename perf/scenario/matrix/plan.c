@@ -63,7 +63,8 @@ double plan_needed_ns(const struct factors *factors)
 	       (put_ns > get_ns ? put_ns : get_ns);
 }
 
-bool plan_times_out(const struct factors *factors)
+/* Whether the estimate exceeds the timeout of a run with a fixed number of items. */
+static bool plan_times_out(const struct factors *factors)
 {
 	return workload_run_kind(factors) == RUN_OF_ITEMS && factors->clock == RUN_CLOCK_REAL &&
 	       plan_needed_ns(factors) > (double)factors->timeout_ns;
@@ -205,20 +206,16 @@ static void write_header(FILE *out)
 {
 	static const char *const names[] = { "order_index", "suite",        "scenario", "point_id",
 		                             "repetition",  "estimated_ns", "point" };
-	size_t count;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
 	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
 		write_cell(out, i == 0, names[i]);
-	for (size_t i = 0; i < count; i++)
-		write_cell(out, false, keys[i].name);
+	KEYS_FOREACH (key)
+		write_cell(out, false, key->name);
 	write_cell(out, false, "cannot_run");
 	fputc('\n', out);
 }
 
 void plan_print_csv(const struct suite *suite, const struct matrix *matrix, bool header, FILE *out)
 {
-	size_t count;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
 	if (header)
 		write_header(out);
 	for (size_t i = 0; i < matrix->run_count; i++) {
@@ -233,12 +230,8 @@ void plan_print_csv(const struct suite *suite, const struct matrix *matrix, bool
 		write_number(out, false, run->repetition);
 		write_number(out, false, plan_run_ns(&point->factors));
 		write_cell(out, false, text);
-		for (size_t j = 0; j < count; j++) {
-			struct key_value value;
-			keys_load(&keys[j], &point->factors, &value);
-			keys_print(&keys[j], &value, text);
-			write_cell(out, false, profile_text(text));
-		}
+		KEYS_FOREACH (key)
+			write_cell(out, false, profile_text(keys_text(key, &point->factors, text)));
 		struct violation violation;
 		const bool runs = rules_check_run(&point->factors, &violation) == 0;
 		write_cell(out, false, runs ? "" : violation.message);

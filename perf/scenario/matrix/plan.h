@@ -15,9 +15,6 @@
  */
 double plan_needed_ns(const struct factors *factors);
 
-/* Whether that estimate exceeds the timeout of a run with a fixed number of items. */
-bool plan_times_out(const struct factors *factors);
-
 /* The estimate, or the timeout if that ends the run first. */
 int64_t plan_run_ns(const struct factors *factors);
 

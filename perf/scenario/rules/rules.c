@@ -58,22 +58,15 @@ static struct text format_time(void print(double, char[UNITS_TEXT_BYTES]), doubl
 	return text;
 }
 
-static const struct key *key_named(const char *name)
-{
-	return keys_find(KEY_OF_SCENARIO, name);
-}
-
 static const struct axis *axis_of(const struct scenario *scenario, const char *key)
 {
-	return scenario_values(scenario, key_named(key));
+	return scenario_values(scenario, keys_named(key));
 }
 
 static struct text format_value(const struct factors *run, const char *key)
 {
 	struct text text;
-	struct key_value value;
-	keys_load(key_named(key), run, &value);
-	keys_print(key_named(key), &value, text.chars);
+	keys_text(keys_named(key), run, text.chars);
 	return text;
 }
 
@@ -128,7 +121,7 @@ static const char *ignored_link(const struct scenario *scenario, const struct fa
 		    server_key_encryption(link) != server_key_encryption(run->link);
 		if ((by_server ? supported && overruled : !supported) &&
 		    !skip_matches(&scenario->skips, &asked))
-			return key_named("link")->words[link];
+			return keys_named("link")->words[link];
 	}
 	return NULL;
 }
@@ -205,7 +198,7 @@ static const char *overlong_work(const struct factors *run)
 {
 	static const char *const keys[] = { "hold", "think", "produce_time", "consume_time" };
 	for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
-		if (traits_apply(key_named(keys[i]), run) &&
+		if (traits_apply(keys_named(keys[i]), run) &&
 		    workload_mean_ns(format_value(run, keys[i]).chars) > (double)run->duration_ns)
 			return keys[i];
 	}
@@ -282,9 +275,9 @@ static void report(struct violation *violation, int row, struct rule rule)
 #define ENGINE_HAS(trait) ((engine->traits & ENGINE_##trait) != 0)
 #define WORKLOAD(kind)    (run->workload == WORKLOAD_##kind)
 #define STORAGE(kind)     (run->storage == BOUNDED_BUFFER_##kind)
-#define APPLIES(key)      ((key_named(key)->needs & ~traits) == 0)
+#define APPLIES(key)      ((keys_named(key)->needs & ~traits) == 0)
 #define EXPLICIT(key)     setting_is_explicit(scenario, key)
-#define LISTS(key, value) setting_lists(key_named(key), axis_of(scenario, key), value)
+#define LISTS(key, value) setting_lists(keys_named(key), axis_of(scenario, key), value)
 
 /* Shorthands for messages. */
 #define TEXT(...)      format_text(__VA_ARGS__).chars

@@ -231,7 +231,7 @@ RULE(TIMES_OUT, "timeout", HAS(COUNTED) && bottleneck(run).min_ns > (double)time
 RULE(WARNING, "faults", HAS(INJECTS) && !APPLIES("faults"),
      TEXT("faults is ignored: scenario %s has runs in which no fault is injected", name),
      TEXT("It requires %s. Change the scenario, or set `faults = none`.",
-          traits_name(key_named("faults")->needs & ~traits)));
+          traits_name(keys_named("faults")->needs & ~traits)));
 RULE(WARNING, "faults",
      HAS(FAULT_RUN) && !audits_jobs && !HAS(SPAWNED) && server_faults(scenario).chars[0] != '\0',
      TEXT("faults = %s is ignored: scenario %s uses an existing server",

@@ -15,7 +15,7 @@ enum { AXIS_VALUES_MAX = 256 };
 static int read_tie(const struct key *key, const char *name, struct axis *axis,
                     char wrong[KEYS_SENTENCE_BYTES])
 {
-	const struct key *other = keys_find(KEY_OF_SCENARIO, name);
+	const struct key *other = keys_named(name);
 	if (other == NULL) {
 		const char *meant = keys_suggest(KEY_OF_SCENARIO, name);
 		return sentence(wrong, KEYS_SENTENCE_BYTES, "%s refers to unknown key @%s%s%s%s",

@@ -2,8 +2,6 @@
 #ifndef PERF_EXPAND_H
 #define PERF_EXPAND_H
 
-#include <stddef.h>
-
 #include "perf/scenario/keys.h"
 
 enum { EXPAND_BYTES = 65536 };

@@ -13,7 +13,9 @@
 #include "span.h"
 #include "monitor/base/utf8.h"
 
-int ini_complain(struct ini_error *error, size_t line, const char *format, ...)
+/* Fill in *${error}, the sentence cut to fit. Always EINVAL, to be returned. */
+__attribute__((format(printf, 3, 4))) static int ini_complain(struct ini_error *error, size_t line,
+                                                              const char *format, ...)
 {
 	va_list arguments;
 	va_start(arguments, format);
@@ -21,12 +23,6 @@ int ini_complain(struct ini_error *error, size_t line, const char *format, ...)
 	vsnprintf(error->text, sizeof(error->text), format, arguments);
 	va_end(arguments);
 	return EINVAL;
-}
-
-/* Make room for one more element of ${size} bytes; the arrays here are short. */
-static void *grown(void *array, size_t count, size_t size)
-{
-	return reallocarray(array, count + 1, size);
 }
 
 static int check_bytes(struct span line, size_t number, struct ini_error *error)
@@ -74,7 +70,8 @@ static int add_section(struct ini *ini, struct span kind, struct span name, size
 			    error, number, "section [%s%s%s] is already defined on line %zu",
 			    other->kind, name.length > 0 ? " " : "", other->name, other->line);
 	}
-	struct ini_section *sections = grown(ini->sections, ini->section_count, sizeof(*sections));
+	struct ini_section *sections =
+	    reallocarray(ini->sections, ini->section_count + 1, sizeof(*sections));
 	if (sections == NULL)
 		return ENOMEM;
 	ini->sections = sections;
@@ -120,7 +117,7 @@ static int add_key(struct ini_section *section, struct span name, struct span va
 			return ini_complain(error, number, "%s is already set on line %zu",
 			                    section->keys[i].name, section->keys[i].place.line);
 	}
-	struct ini_key *keys = grown(section->keys, section->key_count, sizeof(*keys));
+	struct ini_key *keys = reallocarray(section->keys, section->key_count + 1, sizeof(*keys));
 	if (keys == NULL)
 		return ENOMEM;
 	section->keys = keys;

@@ -74,8 +74,4 @@ int ini_parse_keys(const char *text, size_t length, struct ini **ini, struct ini
 /* Free *${ini} and null it; it may be NULL. */
 void ini_free(struct ini **ini);
 
-/* Fill in *${error}, the sentence cut to fit. Always EINVAL, to be returned. */
-int ini_complain(struct ini_error *error, size_t line, const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
-
 #endif

@@ -54,14 +54,13 @@ static void shorten(struct axis *axis, const struct key *key, int64_t most)
 
 /* Fit the load to the shorter window, before the durations are lowered: a profile keeps its shape,
  * and a rate below 1/s is raised. */
-static void shorten_load(struct scenario *scenario, const struct key *keys)
+static void shorten_load(struct scenario *scenario)
 {
-	const struct key *rate = keys_find(KEY_OF_SCENARIO, "rate");
-	const struct key *profile = keys_find(KEY_OF_SCENARIO, "rate_profile");
-	const struct axis *durations =
-	    &scenario->axes[keys_find(KEY_OF_SCENARIO, "duration") - keys];
-	struct axis *rates = &scenario->axes[rate - keys];
-	struct axis *profiles = &scenario->axes[profile - keys];
+	const struct key *rate = keys_named("rate");
+	const struct key *profile = keys_named("rate_profile");
+	const struct axis *durations = scenario_axis(scenario, "duration");
+	struct axis *rates = &scenario->axes[rate - scenario_keys];
+	struct axis *profiles = &scenario->axes[profile - scenario_keys];
 	int64_t longest_ns = 0;
 	for (size_t i = 0; i < durations->value_count; i++) {
 		if (scenario->trace != NULL && durations->values[i].number == 0)
@@ -128,8 +127,6 @@ static bool keeps_window(const struct scenario *scenario)
 
 void quick_shorten(struct suite *suite)
 {
-	size_t count;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
 	suite->settings.quick = QUICK_YES;
 	suite->settings.repetitions = 1;
 	suite->settings.max_repetitions = 0;
@@ -139,11 +136,11 @@ void quick_shorten(struct suite *suite)
 		struct scenario *scenario = &suite->scenarios[i];
 		const bool keeps = keeps_window(scenario);
 		if (!keeps)
-			shorten_load(scenario, keys);
+			shorten_load(scenario);
 		for (size_t j = 0; j < sizeof(caps) / sizeof(caps[0]); j++) {
-			const struct key *key = keys_find(KEY_OF_SCENARIO, caps[j].key);
+			const struct key *key = keys_named(caps[j].key);
 			if (!keeps || !caps[j].of_window)
-				shorten(&scenario->axes[key - keys], key, caps[j].most);
+				shorten(&scenario->axes[key - scenario_keys], key, caps[j].most);
 		}
 	}
 	mark(suite);

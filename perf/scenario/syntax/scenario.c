@@ -52,8 +52,6 @@ int scenario_say(struct scenario *scenario, const struct key *key, const char *t
                  const struct scenario_terms *terms, struct place place,
                  char wrong[KEYS_SENTENCE_BYTES])
 {
-	size_t count;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
 	if (key->type == KEY_SEARCH) {
 		struct search search = { .place = place };
 		const int failure = search_read(text, &search, wrong);
@@ -66,7 +64,8 @@ int scenario_say(struct scenario *scenario, const struct key *key, const char *t
 	if (key->type == KEY_EXPECTATIONS)
 		return say_expectations(&scenario->expectations, text, &terms->columns, place,
 		                        wrong);
-	return say_axis(&scenario->axes[key - keys], key, text, terms->ncpus, place, wrong);
+	return say_axis(&scenario->axes[key - scenario_keys], key, text, terms->ncpus, place,
+	                wrong);
 }
 
 int scenario_copy(const struct scenario *scenario, struct scenario *copy)
@@ -82,41 +81,36 @@ int scenario_copy(const struct scenario *scenario, struct scenario *copy)
 
 const struct axis *scenario_axis(const struct scenario *scenario, const char *name)
 {
-	size_t count;
-	return &scenario->axes[keys_find(KEY_OF_SCENARIO, name) - keys_of(KEY_OF_SCENARIO, &count)];
+	return &scenario->axes[keys_named(name) - scenario_keys];
 }
 
 const struct axis *scenario_values(const struct scenario *scenario, const struct key *key)
 {
-	size_t count;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
-	const struct axis *axis = &scenario->axes[key - keys];
-	for (size_t i = 0; i < count && axis->tied_to != NULL; i++)
-		axis = &scenario->axes[axis->tied_to - keys];
+	const struct axis *axis = &scenario->axes[key - scenario_keys];
+	for (size_t i = 0; i < scenario_key_count && axis->tied_to != NULL; i++)
+		axis = &scenario->axes[axis->tied_to - scenario_keys];
 	return axis->tied_to == NULL ? axis : NULL;
 }
 
 int scenario_check_ties(const struct scenario *scenario, struct place *place,
                         char wrong[KEYS_SENTENCE_BYTES])
 {
-	size_t count;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
-	for (size_t i = 0; i < count; i++) {
+	for (size_t i = 0; i < scenario_key_count; i++) {
 		const struct axis *axis = &scenario->axes[i];
 		if (axis->tied_to == NULL)
 			continue;
 		*place = axis->place;
-		const struct axis *values = scenario_values(scenario, &keys[i]);
+		const struct axis *values = scenario_values(scenario, &scenario_keys[i]);
 		if (values == NULL) {
 			return sentence(wrong, KEYS_SENTENCE_BYTES,
 			                "%s refers to @%s, which creates a circular reference",
-			                keys[i].name, axis->tied_to->name);
+			                scenario_keys[i].name, axis->tied_to->name);
 		}
 		for (size_t j = 0; j < values->value_count; j++) {
 			char text[KEYS_TEXT_BYTES];
 			struct key_value value;
 			keys_print(axis->tied_to, &values->values[j], text);
-			if (keys_read(&keys[i], text, &value, wrong) != 0)
+			if (keys_read(&scenario_keys[i], text, &value, wrong) != 0)
 				return EINVAL;
 		}
 	}

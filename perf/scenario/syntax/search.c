@@ -24,8 +24,7 @@ static const char *find_axis_error(const struct axis *axis)
 		return "is changed by a quick run; remove --quick, or set search = none";
 	if (axis->value_count < 2)
 		return "has only one value; give it a list or a range of candidates, or set search "
-		       "= "
-		       "none";
+		       "= none";
 	if (axis->ranges[0].next < 0)
 		return "has a value that is not a number; remove `none` and random times from its "
 		       "list";
@@ -35,13 +34,11 @@ static const char *find_axis_error(const struct axis *axis)
 int search_check(const struct scenario *scenario, struct place *place,
                  char wrong[KEYS_SENTENCE_BYTES])
 {
-	size_t count;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
 	const struct key *key = scenario->search.key;
-	for (size_t i = 0; i < count; i++) {
+	for (size_t i = 0; i < scenario_key_count; i++) {
 		*place = scenario->axes[i].place;
-		if (scenario->axes[i].abridged && &keys[i] != key)
-			return axis_refuse_length(&keys[i], wrong);
+		if (scenario->axes[i].abridged && &scenario_keys[i] != key)
+			return axis_refuse_length(&scenario_keys[i], wrong);
 	}
 	*place = scenario->search.place;
 	const char *fault = key != NULL ? find_axis_error(axis_of(scenario)) : NULL;
@@ -81,7 +78,7 @@ bool search_is_one_burst(const struct scenario *scenario, const struct factors *
 /* Return the largest value that ${scenario} lists for the key ${name}; distributions use means. */
 static int64_t largest(const struct scenario *scenario, const char *name)
 {
-	const struct key *key = keys_find(KEY_OF_SCENARIO, name);
+	const struct key *key = keys_named(name);
 	const struct axis *axis = scenario_values(scenario, key);
 	int64_t found = 0;
 	for (const struct key_value *at = axis->values; at < axis->values + axis->value_count; at++)

@@ -19,7 +19,7 @@ int search_read(const char *text, struct search *search, char wrong[KEYS_SENTENC
 		    "search is \"%.256s\"; it must be lowest KEY, highest KEY or none, and "
 		    "a scenario can search only one key",
 		    text);
-	const struct key *key = keys_find(KEY_OF_SCENARIO, name);
+	const struct key *key = keys_named(name);
 	const char *meant = keys_suggest(KEY_OF_SCENARIO, name);
 	if (key == NULL)
 		return sentence(wrong, KEYS_SENTENCE_BYTES, "search: unknown key %s%s%s%s", name,

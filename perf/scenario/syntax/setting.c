@@ -44,6 +44,5 @@ bool setting_is_explicit(const struct scenario *scenario, const char *name)
 	const struct axis *axis = scenario_axis(scenario, name);
 	return axis->place.overridden ||
 	       (axis->place.line > 0 &&
-	        !(setting_all_listed(scenario) &&
-	          setting_is_default(keys_find(KEY_OF_SCENARIO, name), axis)));
+	        !(setting_all_listed(scenario) && setting_is_default(keys_named(name), axis)));
 }

@@ -7,13 +7,9 @@
 
 #include "perf/base/list.h"
 #include "range.h"
+#include "span.h"
 #include "monitor/base/sentence.h"
 #include "perf/scenario/profile.h"
-
-static bool is_blank(char c)
-{
-	return c == ' ' || c == '\t';
-}
 
 /* Where the value ends that begins at ${text}: before the last word in front of the next sign. */
 static const char *value_end(const char *text)
@@ -21,9 +17,9 @@ static const char *value_end(const char *text)
 	const char *end = strchr(text, '=');
 	if (end == NULL)
 		return text + strlen(text);
-	while (end > text && is_blank(end[-1]))
+	while (end > text && span_is_blank(end[-1]))
 		end--;
-	while (end > text && !is_blank(end[-1]))
+	while (end > text && !span_is_blank(end[-1]))
 		end--;
 	return end;
 }
@@ -31,16 +27,13 @@ static const char *value_end(const char *text)
 /* A copy of what lies between, without the blanks around it, in the room of a value. */
 static void cut(const char *from, const char *to, char text[KEYS_TEXT_BYTES])
 {
-	while (from < to && is_blank(*from))
-		from++;
-	while (to > from && is_blank(to[-1]))
-		to--;
-	snprintf(text, KEYS_TEXT_BYTES, "%.*s", (int)(to - from), from);
+	const struct span span = span_trim((struct span){ from, (size_t)(to - from) });
+	snprintf(text, KEYS_TEXT_BYTES, "%.*s", (int)span.length, span.at);
 }
 
 static int find_key(const char *name, const struct key **key, char wrong[KEYS_SENTENCE_BYTES])
 {
-	*key = keys_find(KEY_OF_SCENARIO, name);
+	*key = keys_named(name);
 	const char *meant = keys_suggest(KEY_OF_SCENARIO, name);
 	if (*key == NULL)
 		return sentence(wrong, KEYS_SENTENCE_BYTES, "skip: unknown key %s%s%s%s", name,

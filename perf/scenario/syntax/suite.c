@@ -15,7 +15,7 @@
 /* The row of a key that the command line can set, or NULL. */
 static const struct key *find_settable(const char *name)
 {
-	const struct key *key = keys_find(KEY_OF_SCENARIO, name);
+	const struct key *key = keys_named(name);
 	if (key == NULL)
 		key = keys_find(KEY_OF_SUITE, name);
 	if (key == NULL)
@@ -145,10 +145,8 @@ void suite_print(const struct suite *suite, FILE *out)
 		fprintf(out, "; %s\n\n", suite->settings.description);
 	fputs("[suite]\n", out);
 	for (size_t i = 0; i < count; i++) {
-		struct key_value value;
 		char text[KEYS_TEXT_BYTES];
-		keys_load(&keys[i], &suite->settings, &value);
-		keys_print(&keys[i], &value, text);
+		keys_text(&keys[i], &suite->settings, text);
 		if (text[0] != '\0' &&
 		    (!as_comment || strcmp(text, suite->settings.description) != 0))
 			fprintf(out, "%s = %s\n", keys[i].name, text);

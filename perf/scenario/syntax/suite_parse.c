@@ -17,20 +17,15 @@
 static int read_fallbacks(const struct suite_reader *reader, const struct suite *suite,
                           struct scenario *defaults)
 {
-	size_t count;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
-	for (size_t i = 0; i < count; i++) {
+	KEYS_FOREACH (key) {
 		char text[KEYS_TEXT_BYTES];
 		char wrong[KEYS_SENTENCE_BYTES];
-		snprintf(text, sizeof(text), "%s", keys[i].fallback);
-		const struct key *of_suite = keys_find(KEY_OF_SUITE, keys[i].name);
-		const struct place place = suite_place(suite, keys[i].name);
-		if (of_suite != NULL) {
-			struct key_value value;
-			keys_load(of_suite, &suite->settings, &value);
-			keys_print(of_suite, &value, text);
-		}
-		if (scenario_say(defaults, &keys[i], text, &suite->terms, place, wrong) != 0)
+		snprintf(text, sizeof(text), "%s", key->fallback);
+		const struct key *of_suite = keys_find(KEY_OF_SUITE, key->name);
+		const struct place place = suite_place(suite, key->name);
+		if (of_suite != NULL)
+			keys_text(of_suite, &suite->settings, text);
+		if (scenario_say(defaults, key, text, &suite->terms, place, wrong) != 0)
 			return suite_out_of_memory(reader);
 	}
 	return 0;
@@ -58,7 +53,7 @@ static int read_key(const struct suite_reader *reader, const char *kind,
 {
 	char text[EXPAND_BYTES];
 	char wrong[KEYS_SENTENCE_BYTES];
-	const struct key *key = keys_find(KEY_OF_SCENARIO, given->name);
+	const struct key *key = keys_named(given->name);
 	if (key == NULL)
 		key = keys_find(KEY_OF_RULES, given->name);
 	bool extends = key != NULL && key->type == KEY_SCENARIO;

@@ -123,10 +123,7 @@ int suite_read_settings(const struct suite_reader *reader, const struct ini_sect
 	size_t count;
 	const struct key *keys = keys_of(KEY_OF_SUITE, &count);
 	for (size_t i = 0; i < count; i++) {
-		struct key_value value = { 0 };
-		char wrong[KEYS_SENTENCE_BYTES];
-		if (keys[i].fallback[0] != '\0')
-			(void)keys_read(&keys[i], keys[i].fallback, &value, wrong);
+		const struct key_value value = keys_default(&keys[i]);
 		keys_store(&keys[i], &value, &suite->settings);
 	}
 	suite_name_of_file(suite->file, suite->settings.name);

@@ -43,8 +43,8 @@ static size_t write_results(const char *scenario, bool with_plan)
 	char error[SUITE_ERROR_BYTES], cell[COLUMNS_CELL_BYTES];
 	struct suite *suite = NULL;
 	struct matrix *matrix = NULL;
-	size_t count, points = 0;
-	const struct column *columns = columns_all(&count);
+	size_t count = all_column_count, points = 0;
+	const struct column *columns = all_columns;
 	FILE *file = create(SUITE_RESOLVED_NAME);
 	fprintf(file, "[suite]\nname = s\n[engine mine]\nfile = a.so\n[scenario a]\n%s\n",
 	        scenario);

@@ -356,8 +356,8 @@ def test_newly_failed_runs_are_a_regression():
             (good + failed, good + violated, "1 of 9 runs violated the audit (base: 0 of 9)"),
             (good + failed, good + many, "3 of 11 runs failed (base: 1 of 9)"),
             (good, good[8:] + many, "3 of 3 runs failed (base: 0 of 8)"),
-            (good[:1], failed, "1 of 1 runs failed (base: 0 of 1): a worker crashed"),
-            (good[8:], good[8:] + failed, "1 of 1 runs failed (base: 0 of 0): a worker crashed"),
+            (good[:1], failed, "1 of 1 run failed (base: 0 of 1): a worker crashed"),
+            (good[8:], good[8:] + failed, "1 of 1 run failed (base: 0 of 0): a worker crashed"),
             (good + failed, good + failed, None), (good + failed, good, None), (good, good + retried, None),
             (good, good + runs("a1", [1], status="interrupted"), None), (good, good[8:] + unsupported, None)):
         rows = compare(base, new, "--metric", "ops_per_second", code=3 if reason else 0)

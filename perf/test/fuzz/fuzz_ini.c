@@ -47,7 +47,7 @@ static char *read_and_print(const char *text, size_t length)
 	char error[SUITE_ERROR_BYTES] = "";
 	struct suite *suite = NULL;
 	struct suite_sources sources = { environment, included, { .ncpus = 3 } };
-	sources.terms.columns.columns = columns_all(&sources.terms.columns.count);
+	sources.terms.columns = (struct column_table){ all_columns, all_column_count };
 	if (suite_parse_from(&sources, "fuzz", text, length, &suite, error) != 0) {
 		/* an included file is named itself */
 		const char *colon = strchr(error, ':');

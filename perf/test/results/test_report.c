@@ -188,11 +188,9 @@ static void the_columns_are_those_of_the_contract(void **state)
 {
 	(void)state;
 	char names[8192] = "";
-	size_t count;
-	const struct column *columns = columns_all(&count);
-	for (size_t i = 0; i < count; i++) {
+	for (size_t i = 0; i < all_column_count; i++) {
 		size_t used = strlen(names);
-		snprintf(names + used, sizeof(names) - used, "%s,", columns[i].name);
+		snprintf(names + used, sizeof(names) - used, "%s,", all_columns[i].name);
 	}
 	assert_int_equal(strncmp(names, contract, strlen(contract)), 0);
 }
@@ -420,18 +418,16 @@ static void cells_are_of_their_columns_type(void **state)
 	struct fixture fixture;
 	set_up(&fixture, "[scenario a]\nengine = monitor-poll\npoll_interval = 10 ms\n");
 	struct cells *cells = write_and_read(&fixture, 1);
-	size_t count;
-	const struct column *columns = columns_all(&count);
-	assert_int_equal(cells->columns, count);
-	for (size_t i = 0; i < count; i++) {
-		const char *text = cells->cell[count + i];
-		assert_string_equal(cells->cell[i], columns[i].name);
+	assert_int_equal(cells->columns, all_column_count);
+	for (size_t i = 0; i < all_column_count; i++) {
+		const char *text = cells->cell[all_column_count + i];
+		assert_string_equal(cells->cell[i], all_columns[i].name);
 		if (text[0] == '\0')
 			continue;
-		if ((columns[i].type == COLUMN_INTEGER && !is_integer(text)) ||
-		    (columns[i].type == COLUMN_REAL && !is_real(text)) ||
-		    (columns[i].type == COLUMN_TIME && !is_time(text)))
-			fail_msg("%s is %s", columns[i].name, text);
+		if ((all_columns[i].type == COLUMN_INTEGER && !is_integer(text)) ||
+		    (all_columns[i].type == COLUMN_REAL && !is_real(text)) ||
+		    (all_columns[i].type == COLUMN_TIME && !is_time(text)))
+			fail_msg("%s is %s", all_columns[i].name, text);
 	}
 	assert_string_equal(cell(cells, 1, "poll_interval_ns"), "10000000");
 	assert_string_equal(cell(cells, 1, "exit_mode"), "confirmed");
@@ -662,16 +658,14 @@ static void rows_are_appended_under_one_header(void **state)
 static void a_file_of_the_first_release_keeps_its_columns(void **state)
 {
 	(void)state;
-	size_t count;
-	const struct column *columns = columns_all(&count);
 	struct fixture fixture;
 	set_up(&fixture, "[scenario a]\n");
 	const char *csv = support_path(fixture.folder, "all.csv");
 	FILE *out = fopen(csv, "wxe");
 	assert_non_null(out);
 	size_t released = 0;
-	while (strcmp(columns[released].name, "lend") != 0)
-		fprintf(out, "%s\"%s\"", released > 0 ? "," : "", columns[released].name),
+	while (strcmp(all_columns[released].name, "lend") != 0)
+		fprintf(out, "%s\"%s\"", released > 0 ? "," : "", all_columns[released].name),
 		    released++;
 	fputc('\n', out);
 	fclose(out);
@@ -687,12 +681,10 @@ static void a_file_of_the_first_release_keeps_its_columns(void **state)
 /* A header of our columns, in which ${from} stands as ${to}. */
 static void write_header_but(const char *file, const char *from, const char *to)
 {
-	size_t count;
-	const struct column *columns = columns_all(&count);
 	FILE *out = fopen(file, "wxe");
 	assert_non_null(out);
-	for (size_t i = 0; i < count; i++) {
-		const char *name = columns[i].name;
+	for (size_t i = 0; i < all_column_count; i++) {
+		const char *name = all_columns[i].name;
 		fprintf(out, "%s%s", i > 0 ? "," : "", strcmp(name, from) == 0 ? to : name);
 	}
 	fputc('\n', out);
@@ -750,17 +742,15 @@ static void what_another_program_has_saved_is_not_appended_to(void **state)
 		const char *end;
 		int expected;
 	} cases[] = { { ',', "\n", 0 }, { ';', "\n", EINVAL }, { ',', "", EINVAL } };
-	size_t count;
-	const struct column *columns = columns_all(&count);
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		char error[REPORT_ERROR_BYTES] = "";
 		char *folder = support_make_folder();
 		const char *csv = support_path(folder, "saved.csv");
 		FILE *file = fopen(csv, "we");
 		assert_non_null(file);
-		for (size_t k = 0; k < count; k++)
-			fprintf(file, "%s%c", columns[k].name,
-			        k + 1 < count ? cases[i].separator : ' ');
+		for (size_t k = 0; k < all_column_count; k++)
+			fprintf(file, "%s%c", all_columns[k].name,
+			        k + 1 < all_column_count ? cases[i].separator : ' ');
 		fputs(cases[i].end, file);
 		fclose(file);
 		assert_int_equal(report_check_csv(csv, error), cases[i].expected);

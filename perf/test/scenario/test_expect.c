@@ -19,8 +19,7 @@ static struct expectations read_all(const char *text)
 {
 	struct expectations expectations = { 0 };
 	char wrong[KEYS_SENTENCE_BYTES];
-	struct column_table columns;
-	columns.columns = columns_all(&columns.count);
+	const struct column_table columns = { all_columns, all_column_count };
 	if (expect_read(text, &columns, &expectations, wrong) != 0)
 		fail_msg("%s", wrong);
 	return expectations;

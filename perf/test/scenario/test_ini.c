@@ -306,6 +306,6 @@ int main(void)
 		cmocka_unit_test(every_good_file_is_read),
 		cmocka_unit_test(what_no_run_heeds_is_told),
 	};
-	sources.terms.columns.columns = columns_all(&sources.terms.columns.count);
+	sources.terms.columns = (struct column_table){ all_columns, all_column_count };
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -45,7 +45,7 @@ static char *included(const char *file, size_t *length)
 static struct suite *parse_on(const char *text, int64_t ncpus)
 {
 	struct suite_sources sources = { no_variables, included, { .ncpus = ncpus } };
-	sources.terms.columns.columns = columns_all(&sources.terms.columns.count);
+	sources.terms.columns = (struct column_table){ all_columns, all_column_count };
 	struct suite *suite = NULL;
 	char error[SUITE_ERROR_BYTES];
 	if (suite_parse_from(&sources, "dir/f.ini", text, strlen(text), &suite, error) != 0)
@@ -292,7 +292,7 @@ static void a_place_may_be_in_another_file(void **state)
 	static const char text[] = "[scenario a]\ninclude = common.ini\nconsumers = @items\n"
 	                           "items = 2000000\n";
 	struct suite_sources sources = { no_variables, included, { .ncpus = 1 } };
-	sources.terms.columns.columns = columns_all(&sources.terms.columns.count);
+	sources.terms.columns = (struct column_table){ all_columns, all_column_count };
 	struct suite *suite = NULL;
 	char error[SUITE_ERROR_BYTES];
 	assert_int_equal(suite_parse_from(&sources, "dir/f.ini", text, strlen(text), &suite, error),

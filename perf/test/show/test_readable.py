@@ -51,6 +51,16 @@ def test_advice_names_the_saturated_part():
         assert causes[row["scenario"]][1] in advice, row["quality_reasons"]
 
 
+def test_a_caveat_gives_its_advice_once():
+    run({"a": "items = 5"}, "--no-plots")
+    path = LATEST / "performance_results_distributed.csv"
+    row, = csv.DictReader(path.read_text().splitlines())
+    row.update(quality="suspect", quality_codes="rate", quality_reasons="rate: too low (add consumers or lower the rate)")
+    with open(path, "w", newline="") as file:
+        csv.writer(file).writerows([row.keys(), row.values()])
+    assert " ".join(execute("show").stdout.split()).count("lower the rate") == 1
+
+
 def test_a_slow_run_is_described_in_hours():
     output, _ = run({"a": "mode = open; rate = 30/h; duration = 12 h; lease = 1 h; storage = server; capacity = 1000; "
                           "consume_time = 3 min"}, "--no-plots")

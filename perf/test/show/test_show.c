@@ -329,8 +329,8 @@ static void every_metric_can_be_shown(void **state)
 	static char shown[TEXT_BYTES];
 	char *folder = support_make_folder(), *header = NULL;
 	const char *csv = support_path(folder, "runs.csv");
-	size_t count, length;
-	const struct metric *metrics = metrics_all(&count);
+	size_t count = all_metric_count, length;
+	const struct metric *metrics = all_metrics;
 	FILE *out = open_memstream(&header, &length);
 
 	(void)state;
