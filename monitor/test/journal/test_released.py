@@ -1,6 +1,7 @@
 """Tests that files written by earlier releases open without loss. released/write.py produced them.
 
-record-6, record-8 and schema-9 have formats that existed only between releases, from commits 5b339ba, f66ebe0 and e0347e2."""
+The directories record-6, record-8, schema-9, schema-12 and schema-13 have formats that existed only between releases. They are
+from the commits 5b339ba, f66ebe0, e0347e2, af970ef and 26036af."""
 import csv
 import ctypes
 import errno
@@ -10,6 +11,7 @@ import json
 import os
 import pathlib
 import re
+import shutil
 import subprocess
 import sys
 import time
@@ -17,10 +19,11 @@ from contextlib import contextmanager
 
 sys.dont_write_bytecode = True
 
+from certificates import Client, contains, files, make_certificates
 from clients import Polling, Push, Queue, writing
 from etcds import Etcd
 from programs import clock_shim
-from runner import BUILD, ROOT, main, same
+from runner import BUILD, ROOT, SCRATCH, main, same, until
 from serving import Server, has, queue_status, status, with_server
 
 import dmonitor
@@ -31,8 +34,10 @@ WITH_JOURNAL = VERSIONS[VERSIONS.index("0.2.0"):]
 WITH_QUEUE = VERSIONS[VERSIONS.index("0.3.0"):]
 WITH_STUDIES = WITH_DELAYS = VERSIONS[VERSIONS.index("0.4.0"):]
 WITH_RECORD = [*VERSIONS, "record-6", "record-8"]
-WITH_RESULTS = [*VERSIONS, "schema-9"]
-WITH_FAULTS = {"schema-9": ["real"], **dict.fromkeys(WITH_QUEUE, ["real", "simulated"])}  # each version's fault suites
+WITH_TLS = WITH_PRIMITIVES = WITH_CAMPAIGNS = VERSIONS[VERSIONS.index("0.5.0"):]
+WITH_RESULTS = [*VERSIONS, "schema-9", "schema-12", "schema-13"]
+# Each version's fault suites
+WITH_FAULTS = {"schema-9": ["real"], **dict.fromkeys([*WITH_QUEUE, "schema-12", "schema-13"], ["real", "simulated"])}
 RESULTS = "results/performance_results_distributed.csv"
 LIBRARY = ctypes.CDLL(f"{BUILD}/libdmonitor.so")
 
@@ -74,8 +79,8 @@ def output(program, *words, expected=0):
 
 
 @contextmanager
-def serving(*options, environment=None):
-    server = Server(f"{BUILD}/monitor_server", "--log", *options, environment=environment)
+def serving(*options, **settings):
+    server = Server(f"{BUILD}/monitor_server", "--log", *options, **settings)
     try:
         yield server
     finally:
@@ -297,12 +302,79 @@ def test_a_backup_restores_its_variables_and_items(server):
         check_journal("restored", "queue.json", with_sessions=False)
 
 
+@contextmanager
+def etcd_with(path):
+    with Etcd() as etcd:
+        for row in json.loads(read(path)):
+            assert etcd.post("kv/put", row)
+        yield etcd
+
+
 def test_an_etcd_journal_keeps_its_clients_variables_and_items(server):
     for version in unpacked(server, WITH_JOURNAL):
-        with Etcd() as etcd:
-            for row in json.loads(read("etcd.json")):
-                assert etcd.post("kv/put", row)
+        with etcd_with("etcd.json") as etcd:
             check_journal(etcd.journal, "etcd-queue.json" if version in WITH_QUEUE else None, with_sessions=True)
+
+
+def check_tls_session(name, journal, keys, stranger):
+    """Only a certificate with the owner's names resumes the session, which still holds its monitor."""
+    for path in pathlib.Path(SCRATCH).glob("*.*"):
+        shutil.copy(path, ".")
+    facts = json.loads(read("tls/sessions.json"))[name]
+    endpoint = "tls+tcp://127.0.0.1:*" + files("server") + keys
+    with serving("--journal", journal, "--bind", endpoint) as server:
+        server.address = "127.0.0.1", int(server.listening().rpartition(":")[2])
+        has(Client(server, stranger).hello(session=facts["session"]), code="session_lost")
+        owner = Client(server, "ann")
+        has(owner.hello(session=facts["session"]), resumed=True, last_seq=1)
+        has(owner.ask("EXIT", seq=2, monitor_name="m", **facts), status="success")
+
+
+def test_tls_sessions_in_a_journal_file_and_its_log_keep_their_owners(server):
+    for _ in unpacked(server, WITH_TLS):
+        same({path.name for path in pathlib.Path("tls").iterdir() if b"fingerprint=" in path.read_bytes()}, {"file", "killed-log"})
+        assert '"fingerprint"' in read("tls/record.jsonl") and "all rules hold" in output("monitor_check", "tls/record.jsonl")
+        for name, keys, stranger in ("file", "", "namesake"), ("killed", "&keys=tls/list", "bob"):
+            adopt(f"tls/{name}")
+            check_tls_session(name, f"tls/{name}", keys, stranger)
+
+
+def test_a_tls_session_in_etcd_keeps_its_owner(server):
+    for _ in unpacked(server, WITH_TLS):
+        with etcd_with("tls/etcd.json") as etcd:
+            check_tls_session("etcd", etcd.journal, "&keys=tls/list", "bob")
+
+
+def test_primitives_keep_their_holders_waiters_and_values(server):
+    for _ in unpacked(server, WITH_PRIMITIVES):
+        adopt("primitives/journal")
+        # If time passed, the stored waits would time out, and their absent clients would block the entry queues.
+        with serving("--journal", "primitives/journal", manual_clock=True) as restarted:
+            session, lock, barrier, at = connect(restarted), ctypes.c_void_p(), ctypes.c_void_p(), restarted.tcp
+            same(LIBRARY.dmonitor_rwlock_open(session, b"table", ctypes.byref(lock)), 0)
+            same(LIBRARY.dmonitor_rwlock_write_for(lock, ctypes.c_int64(0)), errno.EBUSY, "the reader holds the lock")
+            same(LIBRARY.dmonitor_rwlock_read(lock), 0)
+            same(LIBRARY.dmonitor_barrier_open(session, b"meeting", 2, ctypes.byref(barrier)), 0)
+            same(LIBRARY.dmonitor_barrier_wait_for(barrier, ctypes.c_int64(15000)), 0, "the first party has arrived")
+            same(dmonitor.Barrier(2, name="round", server=at).wait(15), 1)
+            assert dmonitor.Barrier(2, name="broken", server=at).broken
+            permits = dmonitor.BoundedSemaphore(2, name="bounded", server=at)
+            same([permits.acquire(blocking=False) for _ in range(2)], [True, False])
+            same(dmonitor.WorkQueue(name="jobs", server=at).get_nowait(), {"job": (1, b"\xff")})
+            with dmonitor.DistributedMonitor("settings", at) as settings:
+                same(dict(settings.variables), {"limits": {"rate": [1, 2.5, None]}})
+
+
+def test_a_history_agrees_with_its_record(server):
+    for _ in unpacked(server, WITH_PRIMITIVES):
+        os.chdir("primitives")
+        same(output("monitor_check", "record.jsonl", "--history", "history.jsonl"), read("verdict"))
+
+
+def test_a_metrics_file_is_recognised_and_replaced(server):
+    for _ in unpacked(server, WITH_PRIMITIVES):
+        with open("primitives/metrics") as old, serving("--metrics", old.name):
+            until(lambda: os.fstat(old.fileno()).st_nlink == 0, "the file is replaced")
 
 
 def test_key_files_still_authenticate(server):
@@ -391,5 +463,61 @@ def test_comparisons_and_noise_floors_are_reproduced_and_reported(server):
         assert "<svg" in read("compared/charts/comparison.svg")
 
 
+def findings(suite):
+    return " ".join(output("performance_test", "show", suite).split())
+
+
+def test_a_search_of_a_raw_log_keeps_its_answer_and_can_be_repeated(server):
+    for _ in unpacked(server, WITH_CAMPAIGNS):
+        contains(findings("raw-log"), "5 consumers", "78.1 ms", "1 of the 720 rows", "2026-01-31 10:00",
+                 "trace_volume = 200 %", "trace_spread = 1 s")
+        output("performance_test", "run", "--no-plots", "-o", "new", "raw-log/resolved.ini")
+        same_rows("new/latest/search.csv", "raw-log/search.csv")
+        same(*([(run["point_id"], run["operations"]) for run in rows(f"{suite}/performance_results_distributed.csv")]
+               for suite in ("new/latest", "raw-log")))
+
+
+def test_a_program_keeps_its_lost_jobs_without_its_script(server):
+    for _ in unpacked(server, WITH_CAMPAIGNS):
+        kill, terminate = rows("program/performance_results_distributed.csv")
+        kinds = [fault["fault"] for fault in rows("program/faults.csv")]
+        assert int(kill["jobs_lost"]) > 0 and int(terminate["faults_terminate"]) > 0
+        contains(findings("program"), "term=finish", "backlog:",
+                 f"{kill['jobs_lost']} / 0 ({kinds.count('kill')}) 0 / 0 ({kinds.count('terminate')})")
+
+
+def test_links_builds_and_merged_scenarios_stay_separate_points(server):
+    for _ in unpacked(server, WITH_CAMPAIGNS):
+        for suite in "redis", "builds", "united":
+            points = csv.DictReader(io.StringIO(output("performance_test", "show", "--format=csv", "--metric=operations", suite)))
+            same([float(point["median"]) for point in points], [20, 20], suite)
+        contains(findings("redis"), "plain", "tls", "Servers: Redis ")
+        contains(findings("builds"), "UNDECIDED", *(json.loads(read(f"builds/{name}.json"))["build"]["build_id"][:8]
+                                                    for name in ("manifest", "manifest-baseline")))
+        for number, run in enumerate(rows("united/performance_results_distributed.csv"), 1):
+            output("performance_test", "run", "--no-plots", "-o", "new", f"united/resolved-{number}.ini")
+            same([again["point_id"] for again in rows("new/latest/performance_results_distributed.csv")], [run["point_id"]])
+
+
+def test_calibrated_costs_apply_to_a_simulation(server):
+    for _ in unpacked(server, WITH_CAMPAIGNS):
+        pathlib.Path("a.ini").write_text("[suite]\nrepetitions = 1\n[scenario a]\ninclude = costs.ini\nclock = virtual\n")
+        output("performance_test", "run", "--no-plots", "-o", "new", "a.ini")
+        unit_ns = {"ns": 1, "us": 1e3, "ms": 1e6}
+        costs, used = ({key: round(float(number) * unit_ns[unit])
+                        for key, number, unit in re.findall(r"(cost_\w+) += (\S+) (\w+)", read(path))}
+                       for path in ("costs.ini", "new/latest/resolved.ini"))
+        assert len(costs) >= 8 and costs.items() <= used.items(), (costs, used)
+
+
+def test_an_unedited_chart_style_is_not_saved_as_an_edited_one(server):
+    for _ in unpacked(server, WITH_CAMPAIGNS):
+        with open(shutil.copytree(ROOT / "plots", "newer") + "/style.gp", "a") as style:
+            style.write("# a later release\n")
+        os.environ["DMONITOR_PLOTS"] = "newer"
+        output("performance_test", "plot", "--format=svg", "--chart", "throughput", "-o", ".", "results")
+        assert "a later release" in read("style.gp") and not os.path.exists("style.gp.1")
+
+
 if __name__ == "__main__":
-    main(with_server)
+    main(with_server, setup=make_certificates)

@@ -1,10 +1,11 @@
 """Write the files of one release, with that release's programs, for test_released.py to open.
 
-    /usr/bin/python3 write.py BUILD_DIRECTORY_OF_THE_RELEASE NAME [record] [results] [studies] [journals]
+    /usr/bin/python3 write.py BUILD_DIRECTORY_OF_THE_RELEASE NAME [PART...]
 
-NAME is the version, or the format of a commit between two releases. The default is all parts. The programs get only
-relative paths in a temporary directory, so that the files name no other directory. The files of 0.1.0 and 0.2.0 were
-written by an earlier version of this script, and studies need 0.4.0 or later.
+NAME is the version, or the format of a commit between two releases. The default is all parts in WRITERS. The programs run in a
+temporary directory, whose name is removed from the results. The files of 0.1.0 and 0.2.0 were written by an earlier version of
+this script. The part "studies" needs 0.4.0 or later, and the parts after "journals" need 0.5.0. The part "campaigns" compares
+two builds, so set PREVIOUS_BUILD to the absolute path of the previous release's build directory.
 """
 import ctypes
 import glob
@@ -16,15 +17,18 @@ import shutil
 import subprocess
 import sys
 import tempfile
+import threading
 import time
+from pathlib import Path
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(HERE) + "/support")
 
+import certificates
 from clients import Polling, Push, Queue, writing
 from etcds import Etcd
-from runner import BUILD, same, until
+from runner import BUILD, SCRATCH, same, until
 from serving import Server, has, queue_status, status
 
 import dmonitor
@@ -53,11 +57,30 @@ STUDIES = {
     "base": f"repetitions = 12\n{PAIR}",
     "compared": f"repetitions = 6\n{PAIR}",
 }
+# An nginx log with 4 requests of 300 ms in each second, and one bad row
+ACCESS_LOG = "".join(f'192.0.2.1 - - [31/Jan/2026:10:{number // 240:02}:{number // 4 % 60:02} +0100] "GET / HTTP/1.1" 200 512 '
+                     f'{"-" if number == 100 else "0.300"}\n' for number in range(720))
+RAW_LOG = ("repetitions = 1\n[scenario site]\nclock = virtual\nstorage = server\ncapacity = 100\ntrace = access.log.gz\n"
+           "trace_time = column 4\ntrace_work = column -1 * 1 s\ntrace_bad_rows = 1 %\ntrace_volume = 200 %\ntrace_spread = 1 s\n"
+           "interval = 10 s\nconsumers = 1 .. 16\nsearch = lowest consumers\nexpect = item p95 <= 10 ms\n")
+PROGRAM = ("repetitions = 1\n[engine toy]\ncommand = python3 -S toy_program.py\nfeatures = serverless\n[scenario jobs]\n"
+           "engine = toy\nengine_options = term=finish\nmode = open\nrate = 40/s\nduration = 2 s\nconsumers = 3\n"
+           "consume_time = 80 ms\nfaults = kill, terminate\nfault_interval = 50 ms\ndrain = 500 ms\n")
+SHORT = "repetitions = 1\n[scenario pair]\nproducers = 1\nconsumers = 1\nitems = 10\n"
 
 
 def keep_output(path, program, *words):
     with open(path, "w") as file:
         subprocess.run([f"{BUILD}/{program}", *words], stdout=file, check=True)
+
+
+def send_delayed_actions(client, queue):
+    if client.tell("DELAYED", queue_name="later").get("code") == "unknown_action":
+        return
+    has(queue.ask("PUT", b"unwanted", delay_ms=HOUR_MS), count=1)
+    first, second = client.tell("DELAYED", queue_name="later", count=10)["runs"]
+    for item, remove in (first, False), (second, True):
+        has(client.tell("DELAYED", queue_name="later", items=[f"{item['due']}:{item['id']}"], remove=remove), count=1)
 
 
 def send_queue_actions(server):
@@ -80,6 +103,7 @@ def send_queue_actions(server):
             later = Queue(dan, "later", retry_delay_ms=HOUR_MS)
             has(later.ask("PUT", b"soon", delay_ms=1), count=1)
             has(later.ask("RELEASE", token=later.ask("TAKE", reserve=True)["token"]), count=1)
+            send_delayed_actions(dan, later)
         has(queue.ask("ACK", token=queue.ask("TAKE", count=10, reserve=True)["token"], count=2), count=2)
         for action in "JOIN", "DISCARD", "CLOSE":
             has(queue.ask(action), status="success")
@@ -225,14 +249,14 @@ def record():
     keep_output("kept/verdict", "monitor_check", "kept/record.jsonl")
 
 
-def harness(*words):
-    subprocess.run(["performance_test", *words], check=True, env={"PATH": f"{BUILD}:/usr/bin"})
+def harness(*words, statuses=(0,)):
+    assert subprocess.run(["performance_test", *words], env={"PATH": f"{BUILD}:/usr/bin"}).returncode in statuses
 
 
-def run_suite(name, suite):
+def run_suite(name, suite, *options, **expected):
     with open(f"{name}.ini", "w") as file:
         file.write(f"[suite]\n{suite}")
-    harness("run", "--no-plots", "-o", "out", f"{name}.ini")
+    harness("run", "--no-plots", "-o", "out", *options, f"{name}.ini", **expected)
     shutil.copytree("out/latest", f"kept/{name}")
 
 
@@ -253,35 +277,124 @@ def studies():
     harness("compare", "--noise", "none", "--by", "consume_time", "-o", "kept/by-key.csv", "kept/base")
 
 
+def stopped_clock():
+    """Returns an environment in which the server's clock is stopped, so that it does not fold its log."""
+    subprocess.run(["cc", "-shared", "-fPIC", "-D_GNU_SOURCE", "-o", "tracer.so", f"{HERE}/../support/tracer/tracer.c"], check=True)
+    return {"LD_PRELOAD": "./tracer.so", "TRACE": os.devnull, "STOPPED_CLOCK": "1"}
+
+
+def keep_rows(etcd, path):
+    with open(path, "w") as rows:
+        json.dump([{"key": row["key"], "value": row.get("value", "")}
+                   for row in etcd.ask("kv/range", key="", range_end="\U0010ffff")["kvs"] if "lease" not in row], rows)
+
+
 def journals():
     server = fill_journal("kept/journal", "kept/queue.json")
     subprocess.run([SERVER, "--journal", "kept/journal", "--backup", "kept/backup"], check=True)
     assert not server.end()
 
     os.mkdir("kept/killed")
-    # While its clock is stopped, the server does not fold its log.
-    subprocess.run(["cc", "-shared", "-fPIC", "-D_GNU_SOURCE", "-o", "tracer.so", f"{HERE}/../support/tracer/tracer.c"], check=True)
-    server = fill_journal("kept/killed/journal", "kept/killed/queue.json",
-                          {"LD_PRELOAD": "./tracer.so", "TRACE": os.devnull, "STOPPED_CLOCK": "1"})
+    server = fill_journal("kept/killed/journal", "kept/killed/queue.json", stopped_clock())
     server.process.kill()
     same(server.end(), ["the server ended with -9"])
 
-    with Etcd() as etcd, open("kept/etcd.json", "w") as rows:
+    with Etcd() as etcd:
         assert not fill_journal(etcd.journal, "kept/etcd-queue.json").end()
-        json.dump([{"key": row["key"], "value": row.get("value", "")}
-                   for row in etcd.ask("kv/range", key="", range_end="\U0010ffff")["kvs"] if "lease" not in row], rows)
+        keep_rows(etcd, "kept/etcd.json")
     for name in [], ["ann"]:
         subprocess.run([f"{BUILD}/dmonitor", "keygen", "server.keys", *name], cwd="kept", check=True)
 
 
+def tls():
+    """Leaves journals in which a TLS client holds a monitor. The test issues new certificates with the same names."""
+    os.mkdir(SCRATCH)
+    certificates.make_certificates()
+    shutil.copytree(SCRATCH, ".", dirs_exist_ok=True)
+    shutil.rmtree(SCRATCH)
+    os.mkdir("kept/tls")
+    certificates.permit("cert ann", "cert bob")
+    shutil.copy("list", "kept/tls")
+    sessions = {}
+
+    def hold(name, keys, *options, environment=None):
+        server = Server(SERVER, "--log", "--bind", "tls+tcp://127.0.0.1:*" + certificates.files("server") + keys, *options,
+                        environment=environment)
+        server.address = "127.0.0.1", int(server.listening().rpartition(":")[2])
+        server.client = certificates.Client(server, "ann")
+        session = server.client.hello(lease_ms=HOUR_MS)["session"]
+        grant = server.client.ask("ENTER", session=session, seq=1, monitor_name="m")
+        sessions[name] = {"session": session, "token": grant["token"]}
+        return server
+
+    assert not hold("file", "", "--journal", "kept/tls/file", "--record", "kept/tls/record.jsonl").end()
+    server = hold("killed", "&keys=list", "--journal", "kept/tls/killed", environment=stopped_clock())
+    server.process.kill()
+    same(server.end(), ["the server ended with -9"])
+    with Etcd() as etcd:
+        assert not hold("etcd", "&keys=list", "--journal", etcd.journal).end()
+        keep_rows(etcd, "kept/tls/etcd.json")
+    Path("kept/tls/sessions.json").write_text(json.dumps(sessions))
+
+
+def primitives():
+    """Leaves the primitives that fill_journal() lacks in mid-use, with a record, a history of the C calls and a metrics file."""
+    os.mkdir("kept/primitives")
+    server = Server(SERVER, "--journal", "kept/primitives/journal", "--record", "kept/primitives/record.jsonl",
+                    "--metrics", "metrics")
+    library = ctypes.CDLL(f"{BUILD}/libdmonitor.so")
+    session, lock, barrier = (ctypes.c_void_p() for _ in range(3))
+    options = dmonitor._library.Options(process_id=b"reader", lease_ms=HOUR_MS, history_path=b"history.jsonl")
+    same(library.dmonitor_connect(server.tcp.encode(), ctypes.byref(options), ctypes.byref(session)), 0)
+    same(library.dmonitor_rwlock_open(session, b"table", ctypes.byref(lock)), 0)
+    same(library.dmonitor_rwlock_read(lock), 0)
+    same(library.dmonitor_barrier_open(session, b"meeting", 2, ctypes.byref(barrier)), 0)
+    with dmonitor.DistributedMonitor("settings", server.tcp) as settings:
+        settings.variables["limits"] = {"rate": [1, 2.5, None]}
+    dmonitor.WorkQueue(name="jobs", server=server.tcp).put({"job": (1, b"\xff")})
+    permits = dmonitor.BoundedSemaphore(2, name="bounded", server=server.tcp)
+    permits.acquire()
+    dmonitor.Barrier(2, name="broken", server=server.tcp).abort()
+    for wait in dmonitor.Barrier(2, name="round", server=server.tcp).wait, lambda: library.dmonitor_barrier_wait(barrier):
+        threading.Thread(target=wait, daemon=True).start()
+    until(lambda: all(status(server, name)["waiters_length"] for name in ("round", "barrier:meeting")), "both parties wait")
+    for name in "history.jsonl", "metrics":
+        shutil.copy(name, "kept/primitives")
+    assert not server.end()
+    os.chdir("kept/primitives")
+    keep_output("verdict", "monitor_check", "record.jsonl", "--history", "history.jsonl")
+    os.chdir("../..")
+
+
+def campaigns():
+    Path("access.log.gz").write_bytes(gzip.compress(ACCESS_LOG.encode(), mtime=0))
+    run_suite("raw-log", RAW_LOG)
+    shutil.copy(f"{BUILD}/../perf/test/support/toy_program.py", ".")
+    run_suite("program", PROGRAM)
+    run_suite("redis", SHORT + "engine = redis\nlink = plain, tls\n")
+    os.symlink(os.environ["PREVIOUS_BUILD"], "before")
+    run_suite("builds", SHORT, "--baseline-build", "before", statuses=[1])  # too few runs for a verdict
+    for capacity in "1", "2":
+        harness("run", "--no-plots", "-o", "halves", "--set", f"capacity={capacity}", "builds.ini")
+    harness("merge", "--no-plots", "-o", "out", *sorted(glob.glob("halves/builds-*")))
+    shutil.copytree("out/latest", "kept/united")
+    harness("plot", "--format=svg", "--chart", "throughput", "out/latest")
+    shutil.copy("out/latest/charts/style.gp", "kept")
+    harness("calibrate", "--quick", "-o", "kept/costs.ini")
+
+
+WRITERS = {part.__name__: part for part in (record, results, studies, journals, tls, campaigns, primitives)}
 os.chdir(scratch := tempfile.mkdtemp())
 os.mkdir("kept")
-for part in PARTS or ("record", "results", "studies", "journals"):
-    {"record": record, "results": results, "studies": studies, "journals": journals}[part]()
+for part in PARTS or WRITERS:
+    WRITERS[part]()
 for name in glob.glob("**", root_dir="kept", recursive=True):
     if os.path.isfile(f"kept/{name}") and not name.endswith(".lock"):
+        content = Path("kept", name).read_bytes()
+        if name.endswith((".ini", ".json")):
+            content = content.replace(os.path.realpath("before").encode(), b"before").replace(scratch.encode(), b".")
+        assert not any(directory.encode() in content for directory in (scratch, BUILD)), f"{name} has a path of this machine"
         os.makedirs(os.path.dirname(path := f"{HERE}/{NAME}/{name}.gz"), exist_ok=True)
-        with open(f"kept/{name}", "rb") as plain, open(path, "wb") as packed:
-            packed.write(gzip.compress(plain.read(), mtime=0))
+        Path(path).write_bytes(gzip.compress(content, mtime=0))
 shutil.rmtree(scratch)
 os._exit(0)  # the library's sessions would wait for servers that have exited

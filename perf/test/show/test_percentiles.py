@@ -89,7 +89,7 @@ def test_computed_and_stored_percentiles_agree():
 
 
 def test_results_of_earlier_releases_have_any_percentile():
-    for release in "0.1.0", "0.2.0", "0.3.0", "0.4.0":
+    for release in "0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0":
         path = shutil.copytree(RELEASED / release / "results", pathlib.Path(folder, release))
         for packed in path.glob("*.gz"):
             packed.with_suffix("").write_bytes(gzip.decompress(packed.read_bytes()))
