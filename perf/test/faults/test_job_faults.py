@@ -111,7 +111,7 @@ def test_all_faults_means_those_that_apply():
     row, = run(LOAD + "faults = all; lease = 200 ms; ack = yes")
     same(cells([row], "jobs_lost", "faults_drop", "faults_duplicate"), [("0", "0", "0")])
     true(int(row["faults_done"]) > 0 and int(row["items"]) > 0, row)
-    for keys, cause in (("faults = drop", "only dmonitor's messages"),
+    for keys, cause in (("faults = drop", "requires engine = monitor"),
                         ("server = tcp://127.0.0.1:1; faults = stall", "never stops"),
                         ("engine = sysv; faults = cut", "has no server"),
                         ("engine = null; faults = kill", "transfers no items"), ("faults = kill; holders = 1", "engine = monitor"),
