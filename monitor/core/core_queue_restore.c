@@ -207,7 +207,7 @@ void queues_restored(struct dmonitor_core *core, int64_t shift_ns, int64_t downt
 	queues_promote(core, INT64_MAX);
 }
 
-#define NEEDS_FORMAT_3 "a rollback to 0.3.0 is prevented by queue %s, which has "
+#define NEEDS_FORMAT_3 "only if you want to downgrade to 0.3.0: queue %s has "
 
 static void name_timed_items(struct dmonitor_text *causes, const char *name,
                              struct item_tree *items, const char *kind, const char *option)
@@ -257,7 +257,7 @@ void dmonitor_core_lower_format(struct dmonitor_core *core, struct dmonitor_text
 		table->wall_ahead_ns = 0;
 	RB_FOREACH (queue, queue_tree, &table->by_id)
 		dmonitor_text_print(causes,
-		                    "a rollback to 0.2.0 is prevented by queue %s; drain it, and "
-		                    "then run: dmonitor discard %s\n",
+		                    "only if you want to downgrade to 0.2.0, which has no queues: "
+		                    "drain queue %s, and then delete it: dmonitor discard %s\n",
 		                    queue->name, queue->name);
 }

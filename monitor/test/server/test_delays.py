@@ -77,7 +77,8 @@ def test_a_restore_names_what_prevents_a_rollback(programs):
         output = subprocess.check_output([f"{BUILD}/monitor_server", "--journal", release, "--restore", "dmonitor.backup"],
                                          text=True)
         same(int.from_bytes(Path(release).read_bytes()[60:64], "big"), expected_format, "SQLite's user_version")
-        return [line.split(": dmonitor ")[1] for line in output.splitlines() if f"rollback to {release}" in line]
+        return [line.split(": dmonitor ")[1] for line in output.splitlines()
+                if line.startswith(f"only if you want to downgrade to {release}")]
 
     site = Site(programs).start()
     put(site, 1, 1)
