@@ -25,6 +25,7 @@ struct zeromq {
 	int socket_fd;
 	int events_fd;
 	int connection_fd;  /* libzmq closes this descriptor when the connection ends */
+	int64_t started_ns; /* when we began to connect */
 	int64_t checked_ns; /* when the events were last read */
 	bool opened;        /* the handshake has succeeded */
 	bool just_opened;   /* receive() has yet to report that sending is possible */
@@ -83,6 +84,9 @@ static int open_events(struct zeromq *zeromq, uint64_t number)
 
 static void handle_event(struct zeromq *zeromq, uint16_t event, uint32_t value)
 {
+	/* A server hangs up on a wrong key at once, but after 2 s if its loop is blocked. */
+	const bool late = zeromq->checked_ns - zeromq->started_ns > 1900 * DMONITOR_NS_PER_MS;
+
 	if (event == ZMQ_EVENT_CONNECTED) {
 		zeromq->connection_fd = (int)value;
 		return;
@@ -93,7 +97,7 @@ static void handle_event(struct zeromq *zeromq, uint16_t event, uint32_t value)
 	else if (event == ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL)
 		dmonitor_address_failed(zeromq->where, EPROTONOSUPPORT);
 	else if (event == ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL)
-		dmonitor_address_failed(zeromq->where, ENOKEY);
+		dmonitor_address_failed(zeromq->where, late ? ETIMEDOUT : ENOKEY);
 	else if (event == ZMQ_EVENT_HANDSHAKE_SUCCEEDED)
 		dmonitor_address_reached(zeromq->where);
 	zeromq->just_opened = event == ZMQ_EVENT_HANDSHAKE_SUCCEEDED;
@@ -146,6 +150,7 @@ static int open_zeromq(struct dmonitor_address *where, struct dmonitor_link **li
 		return ENOMEM;
 	made->link.way = &dmonitor_way_zeromq;
 	made->where = where;
+	made->started_ns = dmonitor_clock_now_ns();
 	made->connection_fd = made->socket_fd = made->events_fd = -1;
 	if ((result = dmonitor_context_acquire(&made->context, &number)) != 0) {
 		free(made);

@@ -122,6 +122,16 @@ def test_scattered_changes_do_not_outgrow_the_volume(programs):
     assert "cannot write" not in programs.log()
 
 
+def test_a_full_volume_is_not_reported_as_a_wrong_key(programs):
+    site = Volume(programs, "16m")
+    site.tcp = "curve+tcp://127.0.0.1:*?keys=keys"
+    site.active = site.launch()
+    endpoint = site.active.stdout.readline().split()[1]
+    site.fill()
+    programs.run("dmonitor", "--server", endpoint + "?keys=ann.keys", "put", "q", "x", status=3)
+    site.kill()
+
+
 def test_the_server_continues_when_another_program_fills_the_volume(programs):
     """The journal's files already have enough spare space, as long as the state does not grow."""
     site = Volume(programs, "16m").start("--sync", "process")
