@@ -28,8 +28,8 @@
  *
  * After ETIMEDOUT, dmonitor_unreachable() tells an outage from a full or empty buffer. During an
  * outage, a call ends about a second after its timeout at the latest. A buffer that is not a queue
- * has two exceptions. A call that has already transferred its item waits for the confirmation until
- * the session resumes or is lost. A call that has waited must also reacquire the monitor.
+ * has one exception: a call that has already transferred its item waits for the confirmation until
+ * the session resumes or is lost.
  *
  * With DMONITOR_INTERRUPTIBLE, put and get may return EINTR; no item was transferred in that case.
  *

@@ -202,6 +202,17 @@ static int complain_of_few_runs(const struct compare_request *request,
 	return complain(request, error);
 }
 
+static bool share_a_point(const struct comparison *comparison)
+{
+	for (size_t i = 0; i < comparison->count; i++) {
+		const struct pair *pair = comparison->rows[i].pair;
+		if (pair->base != NULL &&
+		    pair->new != NULL &&strcmp(pair->base->id, pair->new->id) == 0)
+			return true;
+	}
+	return false;
+}
+
 static int exit_code_of(const struct compare_request *request, const struct comparison *comparison)
 {
 	const size_t *verdicts = comparison->verdicts;
@@ -215,6 +226,11 @@ static int exit_code_of(const struct compare_request *request, const struct comp
 	if (comparison->count == (request->rules.by.key != NULL ? verdicts[VERDICT_MISSING] : 0) &&
 	    search_table_applies(comparison->base.set->plan))
 		return request->strict ? EXIT_CODE_INCONCLUSIVE : EXIT_CODE_GOOD;
+	if (aside == comparison->count && request->paths[1] != NULL && !share_a_point(comparison))
+		return complain(
+		    request, "none of the points could be compared, because their settings differ; "
+		             "to see what a changed setting costs, repeat this command with "
+		             "`merge` in place of `compare`");
 	if (aside == comparison->count)
 		return complain(request, "none of the points could be compared");
 	return request->strict && open + aside > 0 ? EXIT_CODE_INCONCLUSIVE : EXIT_CODE_GOOD;

@@ -218,13 +218,13 @@ unset PKG_CONFIG_PATH PKG_CONFIG_SYSROOT_DIR LD_LIBRARY_PATH
 into install-lib PREFIX="$(realpath --relative-to=. "$folder")/all alone" >"$folder/log" 2>&1 || cat "$folder/log"
 eval "$(grep '^	export ' "$folder/log")"
 check "make says what programs need to be built" sh -c \
-	"cd '$folder' && eval \"cc -o alone readme.c \$(pkg-config --cflags --libs dmonitor)\""
+	"cd '$folder' && eval \"cc -o alone page1.c \$(pkg-config --cflags --libs dmonitor)\""
 check "and to run" sh -c "cd / && timeout 20 '$folder/alone'"
 
 # A file stands where the folder should be: root, too, may not write there.
 refused()
 {
-	! into install-lib PREFIX="$folder/readme.c" >"$folder/refused" 2>&1 && cat "$folder/refused" &&
+	! into install-lib PREFIX="$folder/page1.c" >"$folder/refused" 2>&1 && cat "$folder/refused" &&
 		grep -q "sudo make install-lib; .* PREFIX=" "$folder/refused"
 }
 check "who may not write there is told what to do" refused

@@ -1,4 +1,5 @@
 """Tests of the examples in the README."""
+import re
 import shlex
 import shutil
 import textwrap
@@ -14,6 +15,16 @@ def test_its_matrix_names_the_effect_of_each_key():
     same(done.returncode, 0, done.stderr)
     answer = done.stdout.split("\n\n")[1]
     true("producers = " in answer and "capacity = " in answer, done.stdout)
+
+
+def test_compare_explains_how_to_find_the_cost_of_an_edit_to_its_matrix():
+    for side, work in ("base", "100 us"), ("new", "500 us"):
+        write("matrix.ini", code_blocks("README.md", "ini")[0].replace("100 us", work))
+        same(execute("run", "--no-plots", "--set", "clock=virtual", "--repetitions", "3", "-o", side, "matrix.ini").returncode, 0)
+    done = execute("compare", "base/latest", "new/latest")
+    true(done.returncode == 1 and "`merge` in place of `compare`" in done.stderr, done)
+    done = execute("merge", "--no-plots", "base/latest", "new/latest")
+    true(re.search(r"consume_time = exp\(500 us\) is (on average )?0\.\d+x", " ".join(done.stdout.split())), done)
 
 
 def test_its_search_gives_the_answer_that_it_shows():
