@@ -474,8 +474,10 @@ static int choose_terms(struct reader *reader)
 			return trace_table_fail(
 			    table, 1, "%s is neither a column nor two valid terms joined by + or -",
 			    trace_keys[role]);
-		for (size_t i = 0; i < (whole ? 1 : column->count); i++)
+		for (size_t i = 0; i < (whole ? 1 : column->count); i++) {
+			table->keys[count] = trace_keys[role];
 			reader->terms[count++] = whole ? &column->whole : &column->terms[i];
+		}
 		reader->starts[role + 1] = count;
 	}
 	for (table->name_count = 0; table->name_count < count; table->name_count++)
@@ -510,12 +512,16 @@ static int read_log(struct reader *reader, struct trace_request *request)
 		request->error[0] = '\0';
 		return complete(reader);
 	}
-	if (bad < all)
+	if (10 * bad <= 9 * all)
 		sentence_append(
 		    request->error, TRACE_ERROR_BYTES,
 		    ". The log has %zu bad row%s in %zu; trace_bad_rows = %zu %% would skip %s",
 		    bad, sentence_s(bad), all, (100 * bad + all - 1) / all,
 		    bad == 1 ? "it" : "them");
+	else if (bad < all)
+		sentence_append(request->error, TRACE_ERROR_BYTES,
+		                ". The log has %zu bad rows in %zu, so a column is probably wrong",
+		                bad, all);
 	else
 		sentence_append(request->error, TRACE_ERROR_BYTES, ". No row can be read");
 	return EINVAL;

@@ -189,17 +189,21 @@ static struct trace_layout find_header(struct trace_table *table, const char *te
 	return spaced.found > best.found || in_row ? spaced : best;
 }
 
+static int report_missing(const struct trace_table *table, size_t line, size_t name)
+{
+	return trace_table_fail(
+	    table, line,
+	    table->at == NULL ? "no header line has the column \"%s\", which %s names"
+	                      : "another header begins here, which lacks the column \"%s\" of %s; "
+	                        "rename its column, or remove that part of the file",
+	    table->names[name], table->keys[name]);
+}
+
 static int use_header(struct trace_table *table, const struct trace_layout *layout)
 {
 	for (size_t i = 0; i < table->name_count; i++) {
 		if (layout->indices[i] == 0)
-			return trace_table_fail(
-			    table, layout->line,
-			    table->at == NULL
-			        ? "no header line has the column \"%s\""
-			        : "another header begins here, which lacks the column \"%s\"; "
-			          "rename its column, or remove that part of the file",
-			    table->names[i]);
+			return report_missing(table, layout->line, i);
 	}
 	if (layout->repeated != NULL)
 		return trace_table_fail(table, layout->line,
@@ -362,7 +366,8 @@ int trace_table_open(struct trace_table *table)
 		layout->indices[i] =
 		    layout->json ? (long)i + 1 : strtol(table->names[i] + prefix, &end, 10);
 		if (end != NULL && (prefix == 0 || *end != '\0'))
-			return use_header(table, &header);
+			return header.indices[i] == 0 ? report_missing(table, header.line, i)
+			                              : use_header(table, &header);
 		if (layout->header != NULL || layout->indices[i] == 0)
 			return trace_table_fail(
 			    table, layout->line, "\"%s\" cannot be used: %s", table->names[i],

@@ -35,6 +35,7 @@ struct trace_table {
 	/* Set by the caller, who also frees ${cells}. */
 	const struct trace_request *request;
 	const char *names[TRACE_NAMES_MAX]; /* the wanted columns, starting with the time */
+	const char *keys[TRACE_NAMES_MAX];  /* the scenario key that names each column */
 	bool of_day[TRACE_NAMES_MAX];       /* the column is the preceding date's time of day */
 	size_t name_count;
 	/* The layout of the current part of the log. A header with another layout ends a part. */

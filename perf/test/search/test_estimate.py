@@ -251,6 +251,15 @@ def test_any_part_of_a_year_can_be_selected():
     assert "0 to 744 h" in run(REPLAY + "duration = 32 d", code=2)
 
 
+def test_a_log_without_durations_blames_the_work_column():
+    lines = (f"host [05/Jan/2026:09:00:{i:02} +0000] {'curl' if i else 7}\n" for i in range(20))
+    pathlib.Path(folder, "plain.log").write_text("".join(lines))
+    plan = "plan", "capacity", "--set=trace=plain.log", "--set=trace_time=column 2"
+    assert 'the column "duration_ms", which trace_work names' in tool(*plan, code=2)
+    assert "19 bad rows in 20, so a column is probably wrong" in tool(*plan, "--set=trace_work=column -1 * 1 s", code=2)
+    assert "20 rows" in tool(*plan, "--set=trace_work=none", "--set=consume_time=1 s")
+
+
 def test_the_tutorial_prints_what_it_shows():
     page = (ROOT / "docs/capacity.md").read_text()
     pathlib.Path(folder, "mine.ini").write_text(re.search(r"```ini\n(.*?)```", page, re.S)[1])
