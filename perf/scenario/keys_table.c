@@ -227,7 +227,8 @@ const struct key scenario_keys[] = {
 	  .multiple = DMONITOR_NS_PER_MS, .sweepable = true, .fallback = "5 s",
 	  UNSETTLED(TRAIT(LEASED)),
 	  .help = "A worker's session expires if the server hears nothing for this time. With "
-	          "`faults`, other systems redeliver a job that is not acknowledged within it. For "
+	          "`faults`, other systems redeliver a job that is not acknowledged within it. It "
+	          "is also the grace period of the fault `terminate`, from SIGTERM to SIGKILL. For "
 	          "`engine = monitor`, it must be at least five times the sum of `rtt` and "
 	          "`jitter`. To save heartbeats, a simulated window that replays a trace or "
 	          "exceeds 24 h uses 1 h instead of 5 s. `killed_holder` and `stopped_holder` wait "

@@ -44,8 +44,8 @@ ROW(LEASED,
     (ENGINE_HAS(LEASES) && !plain_buffer) || redelivers || has_lasting_faults ||
         WORKLOAD(KILLED_HOLDER) || WORKLOAD(STOPPED_HOLDER),
     "leases (`monitor`, `postgresql`, `zookeeper`, the etcd engines, or the locks of `redis-poll`, "
-    "`redis-lease` and `valkey`), redelivery after `faults`, or the workload `killed_holder` or "
-    "`stopped_holder`")
+    "`redis-lease` and `valkey`), redelivery after `faults`, a fault whose length it sets (such as "
+    "`terminate`), or the workload `killed_holder` or `stopped_holder`")
 /* This includes an in-memory server if `durability` is requested: its start script then either
  * enables logging to disk or fails. */
 ROW(DURABLE,
