@@ -123,7 +123,8 @@ def test_resume_refuses_an_edited_adapter():
 def test_the_manual_leads_from_an_application_to_the_table():
     if importlib.util.find_spec("celery") is None:
         raise Skip("python3-celery is not installed")
-    Path("tasks.py").write_text('from celery import Celery\napp = Celery("tasks", broker="memory://")\n')
+    Path("tasks.py").write_text('from celery import Celery\napp = Celery("tasks", broker="memory://")\n'
+                                'app.conf.broker_read_url = app.conf.broker_write_url = "memory://"\n')
     Path("adapter.py").write_text(code_blocks(PAGE, "python")[0])
     Path("mine.ini").write_text(code_blocks(PAGE, "ini")[0])
     copy, measure = (shlex.split(line.replace("~/dmonitor", shlex.quote(str(ROOT))), comments=True)
