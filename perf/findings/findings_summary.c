@@ -153,8 +153,6 @@ static void add_suspects(struct findings *findings, enum quality_code code)
 		runs += own;
 		matters |= own > 0 && 3 * own >= point->count;
 	}
-	if (code == QUALITY_RATE && strstr(example, " the rate)") != NULL)
-		remedy = NULL; /* the message ends with this advice already */
 	if (*example != '\0' && code != QUALITY_OVERSUBSCRIPTION)
 		findings_add(findings, matters ? FINDING_CAVEAT : FINDING_DETAIL,
 		             "%s%s%s (%zu of %zu run%s).", example, remedy != NULL ? "; " : "",

@@ -18,7 +18,7 @@ const struct quality_kind quality_kinds[QUALITY_CODES] = {
 	[QUALITY_QUOTA] = { "quota", "raise the container's CPU limit" },
 	[QUALITY_CLOCK] = { "clock", "select the clock source tsc" },
 	[QUALITY_OVERSUBSCRIPTION] = { "oversubscription", "use fewer workers or more CPUs" },
-	[QUALITY_RATE] = { "rate", "lower the rate" },
+	[QUALITY_RATE] = { "rate", NULL },
 	[QUALITY_GENERATOR] = { "generator", "raise duration, or use fewer workers" },
 	[QUALITY_HARNESS] = { "harness", "raise duration or items" },
 	[QUALITY_DRIFT] = { "drift", "raise warmup_time and duration" },
@@ -150,6 +150,12 @@ static const char *remedy(const struct quality_idle *idle, struct quality *quali
 	           : "add consumers or lower the rate";
 }
 
+static const char *rate_remedy(const struct quality_items *items, struct quality *quality)
+{
+	return items->puts > 0 && !items->idle.lockers ? remedy(&items->idle, quality)
+	                                               : "lower the rate";
+}
+
 /* Was the load the one that was wanted? */
 static void judge_load(const struct quality_facts *facts, struct quality *quality)
 {
@@ -161,12 +167,12 @@ static void judge_load(const struct quality_facts *facts, struct quality *qualit
 	/* These reasons include the remedy already. */
 	const uint32_t advised = QUALITY_BIT(QUALITY_BACKLOG_GROWTH) |
 	                         (items->unfinished > 0 ? QUALITY_BIT(QUALITY_ITEM_LATENCY) : 0);
-	const bool advises = items->puts > 0 && !items->idle.lockers && !(quality->codes & advised);
+	const bool advises = !(quality->codes & advised);
 	if (facts->rate_achieved_ratio < QUALITY_RATE_MIN)
 		quality_suspect(quality, QUALITY_RATE,
 		                "rate: only %.3g %% of the target rate was achieved%s%s%s",
 		                100 * facts->rate_achieved_ratio, advises ? " (" : "",
-		                advises ? remedy(&items->idle, quality) : "", advises ? ")" : "");
+		                advises ? rate_remedy(items, quality) : "", advises ? ")" : "");
 	if (fabs(facts->littles_law_ratio - 1) > QUALITY_LITTLE_MAX)
 		quality_suspect(quality, QUALITY_GENERATOR,
 		                "generator: operations, hold time and think time account for %.3g "

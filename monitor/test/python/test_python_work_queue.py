@@ -165,7 +165,7 @@ def test_settings_last_until_close_or_garbage_collection(server):
     queue.put(2)
     with queue.reserve():
         queue.close()
-    same(queues(server), [])
+    until(lambda: not queues(server), "the reservation's handle is closed in the background")
 
 
 def test_an_item_fails_after_five_deliveries_and_can_be_retried(server):

@@ -66,7 +66,7 @@ static void each_limit_has_two_sides(void **state)
 		{ FACT(harness_cpu_ratio), 0.04, 0.06,
 		  "harness: the harness process used 6 % of one CPU" },
 		{ FACT(rate_achieved_ratio), 0.96, 0.94,
-		  "rate: only 94 % of the target rate was achieved" },
+		  "rate: only 94 % of the target rate was achieved (lower the rate)" },
 		{ FACT(littles_law_ratio), 1.04, 1.06,
 		  "generator: operations, hold time and think time account for 106 % of the "
 		  "workers' time" },
