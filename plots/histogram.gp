@@ -22,7 +22,9 @@ do for [format in formats] {
 	small = relative(15)
 	set xtics () font small
 	set for [i = 1:x_ticks] xtics add (x_text[i] x_tick[i])
-	set ytics 1, (y_high > 1e5 ? 100 : 10) font small format "%.0s%c"
+	# List the ticks, because gnuplot 6 adds a step instead of multiplying by it if the range is short.
+	set ytics () font small
+	set for [i = 0:floor(log10(y_high)):(y_high > 1e5 ? 2 : 1)] ytics add (gprintf("%.0s%c", 10.0 ** i) 10.0 ** i)
 	do for [row = 1:rows] {
 		top = head + (row - 1) * panel_height
 		do for [side = 1:(note[2 * row] eq "" ? 1 : 2)] {
