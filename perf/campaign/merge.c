@@ -152,7 +152,8 @@ static int check_runs(const struct csv_table *results, size_t count, bool by_see
 			    error, MERGE_ERROR_BYTES,
 			    by_seed ? "the simulated run with seed %s is identical in %s and %s; "
 			              "for further repetitions, run the suite with another seed"
-			            : "run %s appears in both %s and %s",
+			            : "run %s appears in both %s and %s; if neither is a copy, "
+			              "the suites started in the same second, so run one again",
 			    runs[i].id, runs[i - 1].path, runs[i].path);
 	}
 	free(runs);

@@ -149,9 +149,9 @@ static void suggest(const struct sample *sample, char *advice, size_t room)
 		    "web servers log its completion; then write:\n  ; trace_time = %s - %s\n",
 		    work->term, time->term, work->term);
 	else
-		sentence_append(
-		    advice, room,
-		    "No column looks like a duration; set trace_work or consume_time yourself.\n");
+		sentence_append(advice, room,
+		                "No column looks like a duration; set trace_work yourself, or set "
+		                "trace_work = none and a consume_time.\n");
 	sentence_append(
 	    advice, room,
 	    "docs/logs.md has the exact lines for Apache (in us), nginx, SWF and other formats.\n");

@@ -145,8 +145,7 @@ RULE(NO_FEATURE, "engine", impossible_faults && !HAS(SERVER), BAD_FAULT("it has 
 RULE(NO_FEATURE, "engine",
      impossible_faults != 0 && fault_of_server(first_fault(impossible_faults)),
      BAD_FAULT("the harness never stops a server that it did not start"));
-RULE(NO_FEATURE, "engine", impossible_faults,
-     BAD_FAULT("this fault requires engine = monitor"));
+RULE(NO_FEATURE, "engine", impossible_faults, BAD_FAULT("this fault requires engine = monitor"));
 RULE(NO_FEATURE, "engine", HAS(PROGRAM) && HAS(SPAWNED) && engine->server == NULL,
      TEXT("the engine %s has no file with launch(); add one, set server = tcp://HOST:PORT, or add "
           "the feature serverless",
