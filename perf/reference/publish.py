@@ -88,7 +88,7 @@ class Publication:
         counts = sorted({len(figure.values) for figure in figures})
         values = f"{counts[0]}{f' to {counts[-1]}' * (len(counts) > 1)} values"
         spread = "One run" if counts == [1] else f"Medians of {values}" if table.ratios else f"Median (min–max) of {values}"
-        shown = render(table, (lambda figure: figure.median) if table.ratios else str)
+        shown = render(table, lambda figure: figure.median if table.ratios else str(figure))
         source = f"../{FIGURES}#L{self.lines[figures[0]]}-L{self.lines[figures[-1]]}"
         return f"{shown}\n\n{spread}; step [`{figures[0].step}`]({source})."
 

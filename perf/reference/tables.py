@@ -20,7 +20,7 @@ STORAGES = {"server": "dmonitor queue", "variables": "dmonitor buffer in variabl
 PROCESSES: dict[str, Where] = {"1 process": {"processes": 1}, "8 processes": {"processes": 8}}
 PAIRS: dict[str, Where] = {"1 × 1": {"producers": 1}, "8 × 8": {"producers": 8}}
 WITH_REDIS: dict[str, Where] = {"dmonitor": {"engine": "monitor"}, "Redis": {"engine": "redis"}}
-NETWORKS = {f"RTT {rtt} ms": {"rtt_ns": rtt * MS} for rtt in RTTS_MS}
+NETWORKS: dict[str, Where] = {f"RTT {rtt} ms": {"rtt_ns": rtt * MS} for rtt in RTTS_MS}
 
 
 class Table(NamedTuple):
@@ -69,9 +69,6 @@ def locks(main: Step) -> Iterator[Table]:
                 {LOCKS[engine]: [main.figure(column, "µs", **point("lock", engine, processes=processes))
                                  for processes in (1, 8) for column in ("enter_p50_ns", "enter_p99_ns")]
                  for engine in ("monitor", "redis", "redis-lease", "postgresql")})
-    yield paired(Table("lock cpu", ["Server CPU time per operation (µs)", *WITH_REDIS], {
-        label: [main.figure("server_cpu_per_operation_ns", "µs", **point("lock", **system, **where))
-                for system in WITH_REDIS.values()] for label, where in PROCESSES.items()}))
     yield ranked(rates(main, "wakeups", "Condition variable", {label: point("wake-up", engine) for engine, label in (
         ("monitor", "dmonitor"), ("redis", "Redis, emulated with lists"), ("syncmanager", "Python SyncManager"),
         ("local", "pthread, one machine only"))}, {"2 processes": {}}))
@@ -263,6 +260,6 @@ def headlines(tables: Mapping[str, Table]) -> Table:
         "Production mode: acknowledged batches of 100 (Redis: stream)": production["Queue, 4 × 4, acknowledged batches of 100"],
         "Buffer guarded by a monitor, 8 producers and 8 consumers (Redis: list)":
             [tables["monitor buffers"].rows[STORAGES["variables"]][1], tables["producers and consumers"].rows["Redis list"][1]],
-        "*Milliseconds* until a killed owner's lock is free (Redis: 2 s lease)":
+        "*Milliseconds* until a killed owner's lock is free, on a direct plain connection (Redis: waits for its 2 s lease)":
             [failures["dmonitor"][0], failures["Redis, lease"][0]],
     }))
