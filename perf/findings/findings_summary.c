@@ -134,7 +134,10 @@ void findings_add_summary(struct findings *findings)
 static void add_suspects(struct findings *findings, enum quality_code code)
 {
 	const struct run_set *results = &findings->results;
-	const char *remedy = quality_kinds[code].remedy;
+	/* Results that have reason codes store the remedy for a missed rate in their message. */
+	const bool advised =
+	    code == QUALITY_RATE && csv_read_column(&results->table, "quality_codes") >= 0;
+	const char *remedy = advised ? NULL : quality_kinds[code].remedy;
 	char example[QUALITY_REASONS_BYTES] = "";
 	size_t runs = 0;
 	bool matters = false;

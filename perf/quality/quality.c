@@ -18,7 +18,7 @@ const struct quality_kind quality_kinds[QUALITY_CODES] = {
 	[QUALITY_QUOTA] = { "quota", "raise the container's CPU limit" },
 	[QUALITY_CLOCK] = { "clock", "select the clock source tsc" },
 	[QUALITY_OVERSUBSCRIPTION] = { "oversubscription", "use fewer workers or more CPUs" },
-	[QUALITY_RATE] = { "rate", NULL },
+	[QUALITY_RATE] = { "rate", "lower the rate" },
 	[QUALITY_GENERATOR] = { "generator", "raise duration, or use fewer workers" },
 	[QUALITY_HARNESS] = { "harness", "raise duration or items" },
 	[QUALITY_DRIFT] = { "drift", "raise warmup_time and duration" },
@@ -153,7 +153,7 @@ static const char *remedy(const struct quality_idle *idle, struct quality *quali
 static const char *rate_remedy(const struct quality_items *items, struct quality *quality)
 {
 	return items->puts > 0 && !items->idle.lockers ? remedy(&items->idle, quality)
-	                                               : "lower the rate";
+	                                               : quality_kinds[QUALITY_RATE].remedy;
 }
 
 /* Was the load the one that was wanted? */
