@@ -186,7 +186,7 @@ def name_of(pid):
         with open(f"/proc/{pid}/stat") as file:
             name, state = re.fullmatch(r"\d+ \((.*)\) (\w) .*", file.read().strip()).groups()
             return name if state != "Z" else None
-    except FileNotFoundError:
+    except (FileNotFoundError, ProcessLookupError):
         return None
 
 
