@@ -36,7 +36,7 @@ static void warn_of_key_file(const struct server_keys *keys)
 {
 	const struct key_client *unused = NULL;
 
-	if (keys->guards_ipc && !keys->list.names_users)
+	if (keys->path != NULL && keys->has_ipc && !keys->list.names_users)
 		server_print(
 		    LOG_WARNS,
 		    "warning: key file %s has no user or group line, so every "
@@ -211,7 +211,6 @@ static int note_endpoint(struct server_keys *keys, char *text)
 		                   text);
 	keys->path = path;
 	keys->encrypts = keys->encrypts || encrypted;
-	keys->guards_ipc = keys->guards_ipc || !encrypted;
 	return 0;
 }
 
@@ -268,7 +267,6 @@ static int open_default_keys(struct server_keys *keys, struct dmonitor_transport
 		return server_fail(result, "DMONITOR_KEYS: %s", fault);
 	if (keys->list.server[0] == '\0' || keys->list.clients != NULL) {
 		keys->path = path;
-		keys->guards_ipc = keys->has_ipc;
 		dmonitor_transport_set_keys(transport, &keys->list);
 	} else if (keys->has_tls) {
 		return server_fail(

@@ -9,7 +9,6 @@
 struct server_keys {
 	const char *path; /* the key file; NULL: there is none */
 	struct keys list;
-	bool guards_ipc;        /* an ipc endpoint uses the key file */
 	bool has_ipc, encrypts; /* there is an ipc endpoint; there is a CURVE endpoint */
 	bool has_tls;
 	struct dmonitor_tls_context **tls; /* by endpoint; NULL for those without TLS */

@@ -87,6 +87,14 @@ def test_a_client_without_a_valid_key_gets_an_error(_):
         refused(dmonitor.Lock("m", server.of("ann")).acquire, "chmod 600")
 
 
+def test_an_open_ipc_socket_of_an_encrypted_server_gets_a_warning(_):
+    with tempfile.TemporaryDirectory() as folder:
+        for options in (), ("--bind", f"ipc://{folder}/socket"):
+            with Guarded("ann", options=options) as server:
+                pass
+            same("the ipc socket has full access" in server.log, bool(options), server.log)
+
+
 def test_a_revoked_client_is_disconnected(_):
     with Guarded("ann", "bob") as server:
         held = dmonitor.DistributedMonitor("m", server.of("bob"))
