@@ -569,7 +569,7 @@ def test_folders_are_put_together():
         assert "resolved.ini" in os.listdir(one.latest())
         # A run that is there twice would count twice.
         merge(one, 2, f"run {rows[0]['run_id']} appears in both ", folders=[folders[0], folders[0]])
-        merge(one, 2, " appears in both ", folders=[merged, folders[0]])
+        merge(one, 2, "if neither is a copy, the suites started in the same second", folders=[merged, folders[0]])
         merge(one, 2, "expected the run directories to merge", folders=[])
         merge(one, 1, "/nowhere", folders=[merged, "/nowhere"])
 

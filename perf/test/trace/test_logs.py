@@ -112,6 +112,14 @@ def test_suggested_lines_can_be_pasted():
     true(re.search(r"bytes +512\n.*\n  trace_time = epoch \* 1 ms\n  trace_work = duration_us \* 1 us", advice), advice)
 
 
+def test_the_advice_for_a_log_without_durations_works():
+    write("log", "timestamp\n2026-01-31T10:00:00Z\n2026-01-31T10:00:01Z\n")
+    command = "plan", "--format", "csv", "capacity", "--set", "trace=log"
+    done = execute(*command)
+    true(done.returncode == 2 and "trace_work = none and a consume_time" in done.stderr, done.stderr)
+    digest(execute(*command, "--set", "trace_work=none", "--set", "consume_time=1 ms"))
+
+
 def test_the_recipes_of_the_manual():
     expected = digest(plan("t,w\n0,45\n", KEYS))
     keys, recipes = re.findall(r"```\w+\n(.*?)```", (ROOT / "docs/logs.md").read_text().split("## Pipes")[1], re.S)
