@@ -13,7 +13,7 @@
 /* More operations than a worker can do in a second with a server; and more than all may do in a
  * run, which then fails: 1 GiB. Room in a log costs no memory until it is written. */
 #define LOG_ENTRIES_PER_S       100000
-#define LOG_ENTRIES_PER_S_LOCAL 1000000 /* without a server, or with a queue */
+#define LOG_ENTRIES_PER_S_LOCAL 1000000 /* without a server, or with a queue or a lent monitor */
 #define LOG_ENTRIES_LEAST       65536
 #define LOG_ENTRIES_MOST        (64 << 20)
 #define LOG_ENTRIES_SIMULATED   (256 << 20) /* for each role */
@@ -137,7 +137,8 @@ static size_t log_room(const struct window *window, size_t index)
 	if (window->load.replay.trace != NULL)
 		return window->load.replay.trace->count + 1;
 	int64_t lasts_ns = factors->warmup_ns + factors->duration_ns + factors->drain_ns;
-	bool fast = !window->engine->needs_server || workload_has_queue(factors);
+	bool fast = !window->engine->needs_server || workload_has_queue(factors) ||
+	            factors->lend == LEND_YES;
 	size_t per_s =
 	    (size_t)factors->batch * (fast ? LOG_ENTRIES_PER_S_LOCAL : LOG_ENTRIES_PER_S);
 	size_t wanted = LOG_ENTRIES_LEAST + ceiling(lasts_ns, DMONITOR_NS_PER_S) * per_s;

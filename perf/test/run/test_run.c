@@ -394,6 +394,17 @@ static void a_wrong_answer_is_a_violation(void **state)
 	window_fini(&window);
 }
 
+/* A lent monitor needs no message for a put, so a worker can be as fast as with a local lock. */
+static void the_log_of_a_lent_buffer_holds_a_million_puts_per_second(void **state)
+{
+	(void)state;
+	struct factors factors = support_factors("lend = yes\nduration = 10 s\n");
+	struct window window = { .factors = &factors, .engine = engine_of(factors.engine) };
+	assert_int_equal(window_init(&window), 0);
+	assert_true(window.own[0].log.room >= 10000000);
+	window_fini(&window);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -412,6 +423,7 @@ int main(void)
 		cmocka_unit_test(a_run_can_be_interrupted),
 		cmocka_unit_test(cpus_that_are_not_there_fail_the_run),
 		cmocka_unit_test(a_wrong_answer_is_a_violation),
+		cmocka_unit_test(the_log_of_a_lent_buffer_holds_a_million_puts_per_second),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
