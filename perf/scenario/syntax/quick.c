@@ -5,8 +5,10 @@
 
 #include "monitor/base/clock.h"
 #include "perf/base/units.h"
+#include "perf/engines/engine.h"
 #include "perf/scenario/profile.h"
 #include "perf/scenario/suite_name.h"
+#include "perf/scenario/workload.h"
 #include "perf/trace/trace.h"
 
 #define SUFFIX "-quick"
@@ -125,6 +127,22 @@ static bool keeps_window(const struct scenario *scenario)
 	return duration->values[0].number > 0 && duration->values[0].number <= 5 * DURATION_NS;
 }
 
+/* With faults or an external engine, a shorter drain would count late items as lost. */
+static bool keeps_drain(const struct scenario *scenario)
+{
+	const struct axis *faults = scenario_axis(scenario, "faults");
+	const struct axis *engines = scenario_axis(scenario, "engine");
+	for (size_t i = 0; i < engines->value_count; i++) {
+		if (engine_of(engines->values[i].number)->traits & ENGINE_EXTERNAL)
+			return true;
+	}
+	for (size_t i = 0; i < faults->value_count; i++) {
+		if (workload_parse_faults(faults->values[i].text) != 0)
+			return true;
+	}
+	return false;
+}
+
 void quick_shorten(struct suite *suite)
 {
 	suite->settings.quick = QUICK_YES;
@@ -139,6 +157,8 @@ void quick_shorten(struct suite *suite)
 			shorten_load(scenario);
 		for (size_t j = 0; j < sizeof(caps) / sizeof(caps[0]); j++) {
 			const struct key *key = keys_named(caps[j].key);
+			if (strcmp(key->name, "drain") == 0 && keeps_drain(scenario))
+				continue;
 			if (!keeps || !caps[j].of_window)
 				shorten(&scenario->axes[key - scenario_keys], key, caps[j].most);
 		}

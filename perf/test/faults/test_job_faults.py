@@ -107,6 +107,15 @@ def test_waiting_for_a_late_job_does_not_lower_the_throughput():
     true(int(row["item_latency_max_ns"]) >= 1.2e9, f"no job was late: {row}")
 
 
+def test_a_quick_run_waits_for_a_late_job():
+    for load in "items = 5; warmup = 0", "mode = open; rate = 100/s; duration = 200 ms; faults = kill; fault_interval = 1 h":
+        scenario(load + "; drain = 3 s; engine_options = late=2")
+        done = execute("run", "--quick", "-o", "out", "--no-plots", "a.ini")
+        row, = read()
+        true(done.returncode == 0 and row["jobs_lost"] in ("", "0"), done.stdout)
+        true(int(row["item_latency_max_ns"]) >= 2e9, f"no job was late: {row}")
+
+
 def test_all_faults_means_those_that_apply():
     row, = run(LOAD + "faults = all; lease = 200 ms; ack = yes")
     same(cells([row], "jobs_lost", "faults_drop", "faults_duplicate"), [("0", "0", "0")])

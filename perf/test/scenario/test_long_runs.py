@@ -41,6 +41,12 @@ def test_the_default_interval_is_100_ms_wherever_that_fits():
     assert "to 744 h" in tool("plan", "duration = 745 h", code=2).stderr
 
 
+def test_quick_shortens_the_drain_only_without_faults():
+    for faults, drain in ("none", "1 s"), ("kill", "1 min"):
+        keys = f"duration = 1 min; drain = 1 min; engine = monitor-poll; faults = {faults}"
+        assert planned(keys, "--set", "quick=yes")[0]["drain"] == drain, keys
+
+
 def test_a_month_is_simulated_with_default_keys():
     done = tool("run", SIMULATED + "duration = 31 d; rate = 1/h; consume_time = 10 min", "--no-plots")
     row, = read()
