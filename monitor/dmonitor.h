@@ -243,6 +243,8 @@ DMONITOR_API int dmonitor_enter_for(dmonitor *monitor, int64_t timeout_ms);
  *          EACCES        the client has lost its permission to use this monitor; the monitor is
  *                        released, but no variable is written and no signal is delivered
  *          ECONNABORTED  the server did not confirm the exit; the monitor is released anyway
+ *          ESTALE        if the session was lost during the call, the server may still have written
+ *                        the variables
  */
 DMONITOR_API int dmonitor_exit(dmonitor *monitor);
 

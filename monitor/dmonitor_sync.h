@@ -54,9 +54,9 @@ typedef struct dmonitor_rwlock dmonitor_rwlock;       /* one reader or writer of
  *
  * Acquire and release each enter and exit a monitor once. That costs 3 messages with an
  * asynchronous exit or 4 with a confirmed exit, plus 2 if the caller has to wait. The first waiter
- * checks every 100 ms whether the permit holders are alive, at a cost of 2 messages per holder; the
- * other waiters check less often. Each call scans all open handles of the semaphore, so it suits
- * hundreds of handles, not many thousands.
+ * checks every 100 ms, plus 1 ms per participant, whether the permit holders are alive, at a cost
+ * of 2 messages per holder; the other waiters check less often. Each call scans all open handles of
+ * the semaphore, so it suits hundreds of handles, not many thousands.
  */
 
 /**

@@ -2,7 +2,7 @@
 
 The package is a client of monitor_server, which must be running. All
 processes that use the same name on the same server share one object.
-All classes share one namespace, so give each object a different name.
+Most classes share one namespace, so give each object a different name.
 
 Lock, RLock, Condition, Semaphore, BoundedSemaphore, Event, Barrier and
 Queue take the same arguments as the classes in the modules threading

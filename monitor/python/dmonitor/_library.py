@@ -34,9 +34,10 @@ class SessionLost(Error, ConnectionError):
 
     The server restarted without a journal, was unreachable for too long, or
     evicted this client. The error message gives the cause if it is known.
-    The monitors and locks of that session are no longer held, and the
-    changes of the current critical section were not written. The next call
-    opens a new session.
+    The monitors and locks of that session are no longer held. The changes
+    of the current critical section were not written, unless an exit or a
+    wait had already sent them; then check the state before you retry. The
+    next call opens a new session.
     """
 
 
