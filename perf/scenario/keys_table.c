@@ -448,7 +448,8 @@ static const struct key suite_keys[] = {
 	          "passed. `run --yes` ignores the limit." },
 	{ "quick", SUITE(quick), WORD(quicks), .fallback = "no",
 	  .help = "`yes` acts as `run --quick`: each point runs once, with at most 100 items, 10 "
-	          "warm-up items and a duration of 1 s, and is marked as quick." },
+	          "warm-up items and a duration of 1 s, and is marked as quick. `drain` is "
+	          "at most 1 s, unless the scenario has faults or an external engine." },
 };
 
 static const struct key rule_keys[] = {
