@@ -17,8 +17,9 @@ $(if $(word 2,$(B)),$(error the name of the build directory must not contain a s
 
 $(if $(filter ~%,$(PREFIX)),$(error the shell did not expand the ~ in PREFIX=$(PREFIX); use $$HOME instead))
 
-# make -j clean all must not build while it cleans.
-ifneq ($(filter clean,$(MAKECMDGOALS)),)
+# make -j clean all must not build while it cleans. The other goals start their own parallel build, which must not
+# overlap with another goal's.
+ifneq ($(filter clean bench check demo docs,$(MAKECMDGOALS)),)
 .NOTPARALLEL:
 endif
 

@@ -168,6 +168,7 @@ only_clean_is_serial()
 	is_serial clean help && ! is_serial help
 }
 check "make -j runs nothing in parallel with clean" only_clean_is_serial
+check "make -j bench check does not start two builds in one directory" is_serial bench check
 
 echo "$passed passed, $failed failed, $skipped skipped"
 [ "$failed" -eq 0 ]
