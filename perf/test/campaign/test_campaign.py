@@ -217,10 +217,8 @@ def test_who_interrupts_twice_does_not_wait():
         until(lambda: not blocks(pid, signal.SIGINT), "the first is heard")
         program.signal(signal.SIGINT)
         program.ends(-signal.SIGINT)
-        # The kernel continues an orphaned process group itself. A second SIGCONT could cancel the stop that
+        # The server gets SIGCONT when the last reader of its output exits. A second SIGCONT could cancel the stop that
         # LeakSanitizer waits for when the server exits.
-        if is_stopped(server):
-            os.kill(server, signal.SIGCONT)
         until(lambda: not any(name_of(child) for child in children), "nothing is left")
 
 
