@@ -3,6 +3,8 @@
 
 #include <dirent.h>
 #include <errno.h>
+#include <glob.h>
+#include <limits.h>
 #include <sched.h>
 #include <signal.h>
 #include <stdio.h>
@@ -211,6 +213,20 @@ static void reap_child(pid_t child, void *reaped)
 	*(bool *)reaped |= kill(child, SIGKILL) == 0 && child_wait(child) != -1;
 }
 
+/* Delete the socket of a ${worker} that was killed between binding and unlinking it. */
+static void remove_socket(pid_t worker)
+{
+	const char *parent = getenv("TMPDIR");
+	char pattern[PATH_MAX];
+	glob_t found = { 0 };
+
+	snprintf(pattern, sizeof(pattern), "%s/dmonitor-socket-%d-*",
+	         parent != NULL && *parent != '\0' ? parent : "/tmp", (int)worker);
+	if (glob(pattern, 0, NULL, &found) == 0)
+		unlink(found.gl_pathv[0]);
+	globfree(&found);
+}
+
 /* The guardian's body. All signals are blocked. */
 static _Noreturn void guard(pid_t child, sigset_t *signals)
 {
@@ -228,6 +244,7 @@ static _Noreturn void guard(pid_t child, sigset_t *signals)
 		each_child(getpid(), NULL, reap_child, &reaped);
 	}
 	kill(-child, SIGKILL); /* for kernels that do not list children */
+	remove_socket(child);
 	if (WIFSIGNALED(status)) {
 		prctl(PR_SET_DUMPABLE, 0UL); /* keep the child's core file */
 		signal(WTERMSIG(status), SIG_DFL);

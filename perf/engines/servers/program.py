@@ -16,7 +16,6 @@ import signal
 import socket
 import subprocess
 import sys
-import tempfile
 import termios
 import threading
 import time
@@ -94,13 +93,15 @@ class Switchboard:
 
     def __init__(self) -> None:
         self.listener = socket.socket(socket.AF_UNIX)
-        # The socket's file is deleted at once and reached through /proc. A killed worker then leaves nothing behind, only this user
-        # can connect, and the path fits into a socket address however long TMPDIR is.
-        with tempfile.TemporaryDirectory() as directory:
-            parent = os.open(directory, os.O_PATH)
-            self.listener.bind(f"/proc/self/fd/{parent}/socket")
-            self.file = os.open("socket", os.O_PATH, dir_fd=parent)
-            os.close(parent)
+        # The socket's file is deleted at once and reached through /proc. Only this user can then connect, and the path fits into
+        # a socket address however long TMPDIR is. If the worker is killed first, its guardian (process_tree.c) deletes the file.
+        name = f"dmonitor-socket-{os.getpid()}-{os.urandom(8).hex()}"
+        parent = os.open(os.environ.get("TMPDIR") or "/tmp", os.O_PATH)
+        os.fchmod(self.listener.fileno(), 0o600)
+        self.listener.bind(f"/proc/self/fd/{parent}/{name}")
+        self.file = os.open(name, os.O_PATH, dir_fd=parent)
+        os.unlink(name, dir_fd=parent)
+        os.close(parent)
         self.path = f"/proc/{os.getpid()}/fd/{self.file}"
         self.listener.listen(socket.SOMAXCONN)
         self.poller = select.poll()

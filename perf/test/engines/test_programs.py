@@ -143,6 +143,17 @@ def test_a_failing_program_is_reported_with_its_output():
     contains(run("items = 1", "toy.py", status=1)[0]["status_reason"], "cannot run toy.py", "./")
 
 
+def test_a_worker_that_is_killed_while_it_creates_its_socket_leaves_no_file():
+    write("hook/sitecustomize.py", "import os, sys\ndef hook(event, args):\n"
+          "    if event == 'os.remove' and 'socket' in args[0]:\n"
+          f"        open('{folder}/s/log', 'a', 1).write(f'mode {{os.stat(args[0], dir_fd=args[1]).st_mode & 0o77}}\\n')\n"
+          "        os.kill(os.getpid(), 9)\nsys.addaudithook(hook)\n")
+    os.mkdir(f"{folder}/tmp")
+    run("items = 1", status=1, PYTHONPATH=f"{folder}/hook", TMPDIR=f"{folder}/tmp")
+    same(os.listdir(f"{folder}/tmp"), [])
+    same(set(logged("mode")), {"0"}, "the worker was killed, and other users had no access to its socket")
+
+
 def test_the_kill_of_another_worker_does_not_excuse_an_exit():
     row, = run("faults = kill; mode = open; rate = 20/s; duration = 40 s; engine_options = crash=1", status=1)
     contains(row["status_reason"], "status 1", "out of order")
