@@ -13,7 +13,6 @@ from ._arguments import OVERDUE_SECONDS, after_interruption, deadline_of, defaul
 from ._caller import Caller, Hold, blocking, current, is_running, releasing
 from ._interruption import complete
 from ._library import AlreadyInside, Error, NotInside, failure, library
-from ._origin import Origin
 from ._session import Use
 from ._visit import Visit
 from ._workers import checkpoint
@@ -116,7 +115,7 @@ class Monitor:
         must end A's acquisition, and leave B holding the lock."""
         if own := self.own(caller):
             visit = own[-1]
-            if visit.holds and visit.exclusive and not self._any_thread and (jobs := visit.other_jobs(entering=False)):
+            if visit.holds and visit.exclusive and not self._any_thread and (jobs := visit.other_jobs()):
                 # This thread holds the monitor, but acquired it for a different thread pool job or asyncio task. Allow access
                 # only if the holder runs in an event loop. Even then, refuse if a task has a transaction open, because its
                 # rollback would undo the caller's changes, or if the caller would release the holder's acquisition.
@@ -227,8 +226,6 @@ class Monitor:
         visit.key, visit.source, hold = self.key, self, visit.caller.hold
         if hold is not None and hold.monitor is self:
             visit.movable = hold.movable
-        elif not self._any_thread:
-            visit.origin = Origin(acquires=True)
         try:
             if not blocking(enter, visit.key, deadline):
                 visit.close()

@@ -1,4 +1,4 @@
-"""Identifies the thread pool job or task that acquired a lock, so that the thread's next job does not inherit the lock.
+"""Identifies the thread pool job or task that entered a `with` block, so that the thread's next job does not inherit its lock.
 
 No pool has a public interface that identifies its jobs, so this module reads the stack.
 """
@@ -8,7 +8,6 @@ import time
 import weakref
 from contextvars import ContextVar
 from inspect import CO_ASYNC_GENERATOR, CO_COROUTINE, CO_GENERATOR
-from itertools import islice, pairwise
 from traceback import walk_tb
 from types import CodeType, FrameType
 from typing import Any
@@ -16,9 +15,7 @@ from typing import Any
 GENERATOR = CO_GENERATOR | CO_ASYNC_GENERATOR
 SUSPENDS = GENERATOR | CO_COROUTINE
 AWAIT_SECONDS = 5  # how long _awaiting_task() waits for the task that submitted a job to start awaiting it
-# In Python 3.11 and 3.12, the bytecode offset (f_lasti) of a single call site can vary by this many bytes.
-_CALL_BYTES = {(3, 11): 12, (3, 12): 6}.get(sys.version_info[:2], 0)
-_RUNNERS = {"run", "_run", "worker", "call_fixture_func", "_inlineCallbacks"}
+_RUNNERS = {"run", "_run", "worker", "thread_handler", "call_fixture_func", "_inlineCallbacks"}
 _inherited: ContextVar[tuple["weakref.ref[Origin]", ...]] = ContextVar("dmonitor", default=())
 
 
@@ -39,30 +36,23 @@ def _awaiting_task(future: Any) -> Any:
     return next((owner for owner in owners if hasattr(owner, "get_coro")), None)
 
 
-def _is_one_call(code: Any, first: int, last: int) -> bool:
-    return last - first <= _CALL_BYTES and len({*islice(code.co_positions(), first // 2, last // 2 + 1)}) == 1
-
-
-def _is_resumed(code: CodeType) -> bool:
-    return bool(code.co_flags & SUSPENDS) or code.co_name == "__next__"
-
-
 class Origin:
     """Identifies the calling job or task. It stores no frame, because that could keep a generator and its lock alive."""
 
     request: Any = None  # in anyio's thread pool (used by FastAPI), a weak reference to the task that submitted the job
     task = 0  # the id() of the task's outermost frame
     in_loop = False  # the code runs in a task or callback of an event loop
+    _asgi_loop: Any = None  # in asgiref's pool (used by Django), a weak reference to the event loop that submitted the job
     _fixture = False  # the code runs in a pytest fixture, whose locks the tests may use
 
     def __init__(self, acquires: bool = False) -> None:
         self._jobs: list[object] = []  # the enclosing thread pool jobs, innermost first
-        self._calls: list[tuple[CodeType, int]] = []  # each frame's code and instruction offset, innermost first
-        self._generators: dict[tuple[int, CodeType], int] = {}  # the stack depth of each generator in the innermost job or task
+        self._calls: list[CodeType] = []  # the functions on the stack
+        self._generators: set[tuple[int, CodeType]] = set()  # the running generators of the innermost job or task
         frame: FrameType | None = sys._getframe(1)
         calls, task_depth = self._calls, 0
         while frame is not None:
-            calls.append((code := frame.f_code, frame.f_lasti))
+            calls.append(code := frame.f_code)
             if code.co_flags & SUSPENDS:
                 if not (self._jobs or self.in_loop) and (not self.task or task_depth == len(calls) - 1):
                     task_depth = len(calls)
@@ -71,13 +61,13 @@ class Origin:
                     # Record the generator, unless it is a scheduler that runs the task, as in Trio. A scheduler is on every
                     # task's stack, so it would make all tasks look like the same job.
                     elif not (self.task and code.co_flags & CO_GENERATOR):
-                        self._generators[id(frame), code] = task_depth
+                        self._generators.add((id(frame), code))
             elif code.co_name in _RUNNERS:
                 self._inspect(frame)
             frame = frame.f_back
         running_loop = getattr(sys.modules.get("asyncio"), "_get_running_loop", None)  # asyncio may be only partly imported
         self.in_loop = bool(self.task or (running_loop and running_loop()))
-        if acquires and self.in_loop:
+        if acquires and (self.in_loop or self._asgi_loop):
             _inherited.set((*[other for other in _inherited.get() if other()], weakref.ref(self)))
 
     def _inspect(self, frame: FrameType) -> None:
@@ -86,6 +76,8 @@ class Origin:
             self._fixture = True
         elif module == "asyncio.events":
             self.in_loop = True
+        elif module == "asgiref.sync" and (loop := _local(frame, "loop")):
+            self._asgi_loop = self._asgi_loop or weakref.ref(loop)
         elif module == "twisted.internet.defer":
             self.task = self.task or id(_local(frame, "gen"))
         elif module in ("concurrent.futures.thread", "asgiref.current_thread_executor"):
@@ -101,39 +93,18 @@ class Origin:
     def is_other_job(self, earlier: "Origin") -> bool:
         """Whether this code runs in a different job or task than `earlier`. Resuming a generator of `earlier`, or running in a
         task that it created, counts as the same job."""
-        if earlier._fixture or not self._generators.keys().isdisjoint(earlier._generators):
+        if earlier._fixture or not self._generators.isdisjoint(earlier._generators):
             return False
+        inherits = weakref.ref(earlier) in _inherited.get()
         if earlier.in_loop and self.in_loop:
-            return weakref.ref(earlier) not in _inherited.get()
+            return not inherits
+        # asgiref copies a job's context variables back to the task that awaited it, so that task's next job inherits them.
+        if inherits and self._asgi_loop and self._asgi_loop == earlier._asgi_loop:
+            return False
         return bool(earlier._jobs and self._jobs) and earlier._jobs[0] not in self._jobs
-
-    def is_dispatched_after(self, earlier: "Origin", is_transaction: bool) -> bool:
-        """Guess whether this thread has moved on to a new job since `earlier`, in a thread pool that _inspect() does not know. A
-        pool calls all its jobs from one line, such as `job()`. So compare the two call stacks from the outside in, and look for a
-        call site that now calls a different function."""
-        if earlier._fixture or earlier.request or not (is_transaction or earlier._generators):
-            return False
-        if self.task and earlier.task and self.task != earlier.task:
-            return False
-        shared = ((earlier._generators[key], depth) for key, depth in self._generators.items() if key in earlier._generators)
-        old_depth, depth = next(shared, (None, None))
-        before = earlier._calls[:old_depth][::-1]
-        for index, ((old, old_offset), (new, offset)) in enumerate(zip(before, self._calls[:depth][::-1])):
-            if old is not new:
-                streams = any(
-                    code.co_flags & GENERATOR and outer.co_name not in ("__enter__", "__aenter__")
-                    for (outer, _), (code, _) in pairwise(before[index:])
-                )
-                # The interactive prompt, ExitStack, and zip() or map() over generators also call different functions from one
-                # call site. Do not mistake them for a thread pool.
-                is_job = index > 0 and new.co_name not in ("<module>", "__enter__") and not _is_resumed(new)
-                return is_job and (is_transaction or (streams and not _is_resumed(old)))
-            if offset != old_offset and not _is_one_call(new, *sorted((offset, old_offset))):
-                break
-        return False
 
     def has_failed(self) -> bool:
         """Whether the current exception was raised in, or has passed through, the code that entered the block. Test this by
         looking in its traceback for a function that was on the stack at entry."""
         failed = {frame.f_code for frame, _ in walk_tb(sys.exc_info()[2])}
-        return self._fixture or any(code in failed and not code.co_flags & GENERATOR for code, _ in self._calls)
+        return self._fixture or any(code in failed and not code.co_flags & GENERATOR for code in self._calls)

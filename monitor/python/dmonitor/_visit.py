@@ -41,7 +41,6 @@ class Visit(Use):
     recursions = 0  # further acquisitions by recursion or nested transactions
     pinned = False  # only the acquiring caller is expected to release this visit
     is_block = False  # a `with` statement acquired the monitor, and will release it
-    origin: Origin | None = None  # the job that acquired the monitor, if no `with` statement did
     exclusive = True
     stays_lost = False  # after the lock is lost, a recursive acquire() raises the error instead of acquiring the lock afresh
     waiting = False  # the owner is still acquiring or waiting, so other threads must not release this visit
@@ -266,20 +265,14 @@ class Visit(Use):
             raise self._failure(error)
         return None if name is None else name.decode()
 
-    def other_jobs(self, entering: bool = True) -> list[Origin]:
-        """Return the jobs or tasks, other than the current one, for which this thread holds the monitor. An example is an earlier
-        thread pool job that left a generator suspended inside a `with` block. If the caller is `entering` the monitor, also count
-        a job that called acquire() directly, and jobs that is_dispatched_after() can only guess at."""
-        holds, explicit = [hold for hold in self.holds if hold.caller and hold.origin], entering and self.origin
-        if not holds and not explicit:
+    def other_jobs(self) -> list[Origin]:
+        """Return the jobs or tasks, other than the current one, that have a `with` block open on this acquisition. An example is
+        an earlier thread pool job that left a generator suspended inside a block."""
+        holds = [hold for hold in self.holds if hold.caller and hold.origin]
+        if not holds:
             return []
         now = Origin()
-        others = [
-            hold.origin for hold in holds
-            if now.is_other_job(hold.origin) or (entering and now.is_dispatched_after(hold.origin, hold in self.transactions))
-        ]
-        if explicit and now.is_other_job(explicit):
-            others.append(explicit)
+        others = [hold.origin for hold in holds if now.is_other_job(hold.origin)]
         return [] if others and is_running(holds) else others
 
     def belongs_elsewhere(self, others: list[Origin]) -> bool:

@@ -1,6 +1,7 @@
-"""Tests of ownership: a job (a pool's work item, a task or a callback) does not inherit the locks of another job in the same
-thread, whereas a semaphore's permit belongs to the whole process."""
+"""Tests of ownership: a job (a pool's work item, a task or a callback) does not inherit the `with` blocks of another job in the
+same thread, whereas an explicit acquire() belongs to the thread, and a semaphore's permit to the whole process."""
 import asyncio
+import cmd
 import contextlib
 import heapq
 import itertools
@@ -94,26 +95,44 @@ def test_the_next_job_cannot_continue_a_block(server):
         check_refusal(server, pool())
 
 
-def test_any_dispatcher_separates_its_jobs(server):
-    def loop(jobs):
-        for job in jobs:
-            job()
+def test_the_functions_of_one_job_or_an_unknown_pool_nest(server):
+    def loop(steps):
+        for step in steps:
+            step()
 
-    def pool(jobs):
-        list(map(handwritten(), jobs))
+    def commands(steps):
+        shell = cmd.Cmd()
+        for shell.do_step in [lambda _, step=step: step() for step in steps]:
+            shell.onecmd("step")
 
     use(server)
-    dispatchers = (loop, pool, lambda jobs: list(map(here, jobs)), lambda jobs: list(job() for job in jobs),
-                   lambda jobs: ThreadPool(1).map(here, jobs, 2))
-    for run, dispatch, kind in itertools.product((here, in_new_thread), dispatchers, REENTRANT):
+    dispatchers = (loop, commands, lambda steps: list(map(handwritten(), steps)), lambda steps: list(map(here, steps)),
+                   lambda steps: list(step() for step in steps), lambda steps: ThreadPool(1).map(here, steps, len(steps)))
+    for run, dispatch, kind in itertools.product((here, executor()), dispatchers, REENTRANT):
         subject, stack = Subject(server, dmonitor, kind), contextlib.ExitStack()
-        first, second = subject.steps(), subject.steps()
-        ways = [(lambda: next(first), first)]
-        if kind == "transaction":
-            ways += [(partial(next, second), second), (partial(stack.enter_context, subject.block()), stack)]
-        for begin, opened in ways:
-            with contextlib.closing(opened):
-                raises(AlreadyInside, run, dispatch, [begin, partial(enter, subject)])
+        steps = subject.steps()
+        run(dispatch, [partial(stack.enter_context, subject.block()), partial(enter, subject), stack.close])
+        run(dispatch, [partial(next, steps), partial(enter, subject), partial(next, steps, None)])
+        subject.check(dispatch, "ab")
+
+
+def test_a_generators_consumer_nests_in_its_block(server):
+    def consume(_):
+        enter(subject)
+        return 0
+
+    async def in_task(function, *arguments):
+        function(*arguments)
+
+    use(server)
+    consumers = (lambda steps: list(map(consume, steps)), lambda steps: max(steps, key=consume),
+                 lambda steps: list(filter(consume, (each for each in steps))),
+                 lambda steps: list(itertools.groupby(steps, consume)))
+    runs = here, executor(), thread_pool(), lambda *call: asyncio.run(in_task(*call))
+    for run, consumer, kind in itertools.product(runs, consumers, REENTRANT):
+        subject = Subject(server, dmonitor, kind)
+        run(consumer, subject.steps())
+        subject.check(consumer, "ab")
 
 
 def test_undoing_a_commit_of_an_unknown_owner_is_logged(server):
@@ -145,15 +164,53 @@ def test_the_next_job_of_asgiref_cannot_continue_a_block(server):
     check_refusal(server, async_to_sync(run))
 
 
-def test_the_next_job_can_only_finish_an_explicit_acquisition(server):
+def test_the_calls_of_one_asgi_request_share_its_block(server):
+    try:
+        from asgiref.sync import sync_to_async
+    except ImportError:
+        raise Skip("asgiref is not installed")
+
+    async def other_request(opened):
+        await opened.wait()
+        await sync_to_async(raises)(AlreadyInside, enter, subject)
+
+    async def request():  # as Django calls a middleware's hooks and the view
+        other = asyncio.create_task(other_request(opened := asyncio.Event()))
+        await sync_to_async(stack.enter_context)(subject.block())
+        await sync_to_async(enter)(subject)
+        await sync_to_async(subject.write)("ab")
+        opened.set()
+        await other
+        await sync_to_async(stack.close)()
+
     use(server)
-    lock, bank = dmonitor.RLock("lock"), dmonitor.DistributedMonitor("bank")
-    for run in executor(), thread_pool(), to_thread():
-        run(lock.acquire), run(bank.enter)
-        raises(AlreadyInside, run, lock.acquire)
-        same(run(lock.acquire, False), False)
-        raises(AlreadyInside, run, bank.transaction().__enter__)
-        run(bank.variables.clear), run(bank.exit), run(lock.release)
+    for kind in REENTRANT:
+        subject, stack = Subject(server, dmonitor, kind), contextlib.ExitStack()
+        asyncio.run(request())
+        subject.check(request, "ab")
+
+
+def test_an_explicit_acquisition_belongs_to_its_thread(server):
+    def in_task(function, *arguments):
+        async def call():
+            return function(*arguments)
+
+        return asyncio.run(call())
+
+    def store():
+        with bank.transaction(), lock, prices.write():
+            bank.variables["calls"] = bank.variables.get("calls", 0) + 1
+
+    use(server)
+    lock, bank, prices = dmonitor.RLock("lock"), dmonitor.DistributedMonitor("bank"), dmonitor.ReadWriteLock("prices")
+    for run in executor(), thread_pool(), to_thread(), in_task:
+        run(lock.acquire), run(bank.enter), run(prices.acquire_write)
+        run(store)
+        same((run(lock.acquire, False), in_new_thread(lock.acquire, False)), (True, False))
+        run(lock.release), run(lock.release), run(bank.exit), run(prices.release)
+        assert not lock.locked()
+    with bank:
+        same(bank.variables["calls"], 4)
 
 
 def test_another_task_cannot_continue_a_block(server):
@@ -286,8 +343,6 @@ def test_the_owner_enters_again(server):
         for steps in streams * 2:
             here(next, steps, None)
             enter(subject)
-        if subject.kind != "transaction":
-            list(map(lambda _: enter(subject), subject.steps()))
         with manager(subject):
             asyncio.run(in_task(subject))
 
