@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
 #include <unistd.h>
@@ -16,6 +17,7 @@ enum { ID_RETRY_MS = 1000 };
 void dmonitor_set_process_id(dmonitor_session *session, const char *given)
 {
 	char host[64] = "host";
+	const char *worker = getenv("DMONITOR_WORKER");
 	uint64_t random = 0;
 
 	if (given != NULL) {
@@ -27,6 +29,9 @@ void dmonitor_set_process_id(dmonitor_session *session, const char *given)
 		strcpy(host, "host");
 	if (getrandom(&random, sizeof(random), 0) < 0)
 		random = (uint64_t)dmonitor_clock_now_ns();
+	/* Share the ID's first digits with an enclosing `dmonitor take`; see core_workers.h. */
+	if (worker != NULL)
+		random = strtoull(worker, NULL, 16) << 32 | (uint32_t)random;
 	snprintf(session->process_id, sizeof(session->process_id), "%s-%ld-%016llx", host,
 	         (long)getpid(), (unsigned long long)random);
 }

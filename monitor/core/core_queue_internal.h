@@ -39,6 +39,9 @@ _Static_assert(sizeof(struct item) + 24 <= DMONITOR_ITEM_COST, "an item costs mo
 RB_HEAD(item_tree, item);
 RB_PROTOTYPE(item_tree, item, node, item_order)
 
+/* What an item counts in a worker's credit, in addition to its size: about its journal rows. */
+enum { CREDIT_ITEM_COST = 640 };
+
 struct handle {
 	struct row row;
 	UT_hash_handle hh; /* links the core's table of handles */
@@ -49,6 +52,7 @@ struct handle {
 	struct handle *session_prev, *session_next;
 	struct item_tree reserved;
 	int64_t reserved_count;
+	int64_t credit_bytes; /* see core_workers.h; it affects no reply of the core */
 };
 
 struct queue {

@@ -115,7 +115,7 @@ void journal_write(struct journal *journal, struct dmonitor_core *core, int64_t 
 	journal->commit_ns = 0;
 }
 
-int journal_admit(struct journal *journal, const struct dmonitor_core *core,
+int journal_admit(struct journal *journal, struct dmonitor_core *core,
                   const struct dmonitor_request *request)
 {
 	return journal->backend->admit == NULL ? 0

@@ -87,7 +87,7 @@ void journal_write(struct journal *journal, struct dmonitor_core *core, int64_t 
 
 /* Reserve space for the items or variables in ${request}. Returns 0, ENOSPC, or EAGAIN: call
  * journal_check_soon() and journal_write(), which measure the space, and then try again. */
-int journal_admit(struct journal *journal, const struct dmonitor_core *core,
+int journal_admit(struct journal *journal, struct dmonitor_core *core,
                   const struct dmonitor_request *request);
 
 /* Make the next journal_write() check the journal even if nothing has changed. */

@@ -15,7 +15,7 @@ struct journal_backend {
 	void (*identity)(const struct journal *journal, char *text, size_t room_bytes);
 	int (*read)(struct journal *journal, struct dmonitor_core *core, char *sentence);
 	void (*write)(struct journal *journal, struct dmonitor_core *core, int64_t record_bytes);
-	int (*admit)(struct journal *journal, const struct dmonitor_core *core,
+	int (*admit)(struct journal *journal, struct dmonitor_core *core,
 	             const struct dmonitor_request *request); /* NULL: no space check */
 	int (*dump)(struct journal *journal, dmonitor_row_function *take, void *context,
 	            int *format, char *sentence);

@@ -5,12 +5,14 @@
 #include "journal_guard.h"
 #include "journal_recovery.h"
 #include "journal_backend.h"
+#include "journal_reserve.h"
 
 /* Disk space accounting, which space_fit() updates. Initialise all members to zero. */
 struct space {
 	int64_t quota_bytes, share_bytes;
 	int64_t item_bytes, variable_bytes; /* from dmonitor_core_totals() */
 	int64_t admitted_bytes;             /* reserved by space_admit() since the last update */
+	struct reserve reserve;
 	bool wal_is_too_large, copy_fits;
 	int64_t refusal_ns, reader_ns; /* the earliest times of the next warnings */
 	int64_t vacuum_ns, move_ns;    /* earliest next VACUUM, and next move to a new file */
@@ -67,7 +69,7 @@ void space_fit(struct file *file, const struct dmonitor_core *core, bool full);
 /* Whether the journal must move to a new file, because a long read has bloated the -wal file. */
 bool space_is_held_by_reader(struct file *file);
 
-int space_admit(struct journal *journal, const struct dmonitor_core *core,
+int space_admit(struct journal *journal, struct dmonitor_core *core,
                 const struct dmonitor_request *request);
 
 #endif

@@ -4,6 +4,8 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <libgen.h>
+#include <string.h>
 #include <sys/param.h>
 #include <sys/resource.h>
 #include <sys/statvfs.h>
@@ -53,6 +55,23 @@ struct usage {
 	int64_t max_file;
 };
 
+/* Return the free bytes for the journal's files, or -1 if the file system does not report them. Ask
+ * the directory too, because Linux reports a project quota only there. */
+static int64_t free_bytes(const struct file *file)
+{
+	char path[PATH_MAX];
+	struct statvfs disk;
+	int64_t bytes = -1;
+
+	memcpy(path, file->guard.real_path, sizeof(path));
+	if (fstatvfs(file->lock, &disk) == 0 && disk.f_blocks > 0)
+		bytes = (int64_t)(disk.f_bavail * disk.f_frsize);
+	if (statvfs(dirname(path), &disk) == 0 && disk.f_blocks > 0 &&
+	    (bytes < 0 || (int64_t)(disk.f_bavail * disk.f_frsize) < bytes))
+		bytes = (int64_t)(disk.f_bavail * disk.f_frsize);
+	return bytes;
+}
+
 static struct usage measure(struct file *file)
 {
 	struct database *database = &file->database;
@@ -60,16 +79,17 @@ static struct usage measure(struct file *file)
 	const off_t size_bytes = (off_t)file->guard.main.size_bytes;
 	struct usage usage = { .main = database_number(database, "PRAGMA page_count") * page_bytes,
 		               .available = INT64_MAX / 8 };
-	struct statvfs disk;
 	struct rlimit limit;
 
 	usage.used = usage.main - database_number(database, "PRAGMA freelist_count") * page_bytes;
 	/* Preallocate the main file, so that a checkpoint can succeed even on a full disk. */
 	if (usage.main > size_bytes)
 		fallocate(file->lock, FALLOC_FL_KEEP_SIZE, size_bytes, usage.main - size_bytes);
-	if (fstatvfs(file->lock, &disk) == 0 && disk.f_blocks > 0)
-		usage.available = (int64_t)(disk.f_bavail * disk.f_frsize +
-		                            file->guard.wal.size_bytes + 2 * file->log.size_bytes);
+	const int64_t disk_bytes = free_bytes(file);
+
+	if (disk_bytes >= 0)
+		usage.available =
+		    disk_bytes + (int64_t)(file->guard.wal.size_bytes + 2 * file->log.size_bytes);
 	getrlimit(RLIMIT_FSIZE, &limit);
 	usage.max_file = (int64_t)MIN(limit.rlim_cur, INT64_MAX);
 	return usage;
@@ -151,13 +171,23 @@ bool space_is_held_by_reader(struct file *file)
 	return space->copy_fits;
 }
 
-int space_admit(struct journal *journal, const struct dmonitor_core *core,
+/* Estimate the disk space of ${items}, without the unused parts of pages. */
+static int64_t disk_bytes_of(const struct dmonitor_item_totals *items)
+{
+	int64_t bytes = items->bytes;
+
+	for (int state = 0; state < DMONITOR_ITEM_STATES; state++)
+		bytes += items->counts[state] * (2 * ROW_BYTES - DMONITOR_ITEM_COST);
+	return bytes;
+}
+
+int space_admit(struct journal *journal, struct dmonitor_core *core,
                 const struct dmonitor_request *request)
 {
 	struct file *file = (struct file *)journal;
 	struct space *space = &file->space;
 	const int64_t size_bytes = journal->wishes.health->size_bytes;
-	int64_t room_bytes = space->quota_bytes - size_bytes, cost_bytes = 0;
+	int64_t cost_bytes = 0;
 	struct dmonitor_totals totals;
 
 	/* Estimate the disk space of each value, including the unused rest of its last page. */
@@ -165,19 +195,26 @@ int space_admit(struct journal *journal, const struct dmonitor_core *core,
 	     change = change->next)
 		cost_bytes += (int64_t)(change->size_bytes + MIN(change->size_bytes, PAGE_BYTES)) +
 		              (int64_t)2 * ROW_BYTES;
-	/* Let small variables exceed the quota by an eighth, so that semaphores, barriers and
-	 * read-write locks keep working when queue items have filled the journal. */
-	if (request->action != DMONITOR_ACTION_PUT && cost_bytes <= PAGE_BYTES)
-		room_bytes = space->quota_bytes / 8 + MAX(room_bytes, -space->variable_bytes);
-	if (space->admitted_bytes > 0 &&
-	    space->admitted_bytes + cost_bytes > MIN(room_bytes, space->share_bytes))
+	if (space->quota_bytes == 0 ||
+	    (space->admitted_bytes > 0 && space->admitted_bytes + cost_bytes > space->share_bytes))
 		return EAGAIN;
-	if (cost_bytes <= room_bytes) {
+	if (size_bytes + space->admitted_bytes + cost_bytes <= space->quota_bytes) {
+		space->reserve = (struct reserve){ 0 };
 		space->admitted_bytes += cost_bytes;
 		return 0;
 	}
 	dmonitor_core_totals(core, &totals);
-	if (space->quota_bytes == 0 || totals.items.bytes != space->item_bytes ||
+	const struct reserve_demand demand = { .cost = cost_bytes,
+		                               .items = disk_bytes_of(&totals.items),
+		                               .variables = totals.variable_bytes,
+		                               .quota = space->quota_bytes };
+
+	if (reserve_admit(&space->reserve, core, request, &demand)) {
+		space->admitted_bytes += cost_bytes;
+		return 0;
+	}
+	/* Refuse only after a measurement of the current data. */
+	if (space->admitted_bytes > 0 || totals.items.bytes != space->item_bytes ||
 	    totals.variable_bytes != space->variable_bytes)
 		return EAGAIN;
 	if (is_due(&space->refusal_ns))

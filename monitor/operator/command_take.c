@@ -1,5 +1,9 @@
 /* command_take.c: `dmonitor take`: its options, and the loop that reserves items. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/random.h>
 
 #include "monitor/client/supervision.h"
 #include "descendants.h"
@@ -37,6 +41,19 @@ static int take(struct queue_client *client)
 	return status != 0 ? status : failure;
 }
 
+/* Give the client IDs of this process and its commands common digits, so that the server lets the
+ * commands store their results even above the journal's quota. */
+static void name_worker(void)
+{
+	char digits[sizeof("ffffffff")];
+	uint32_t random;
+
+	if (getrandom(&random, sizeof(random), 0) < 0)
+		return;
+	snprintf(digits, sizeof(digits), "%08" PRIx32, random);
+	setenv("DMONITOR_WORKER", digits, 1);
+}
+
 int command_take(const struct command_line *line)
 {
 	const bool executes = line->count > 1;
@@ -71,8 +88,10 @@ int command_take(const struct command_line *line)
 		report(0, "warning: --kill-after has no effect without a COMMAND");
 	if (line->delayed)
 		return take_delayed(line, line->id, true);
-	if (executes)
+	if (executes) {
 		descendants_reserve();
+		name_worker();
+	}
 	return queue_client_run(line, executes ? basename(line->words[1]) : NULL,
 	                        line->peek ? take_peek : take);
 }

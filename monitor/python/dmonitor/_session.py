@@ -171,7 +171,9 @@ class Group:
 
     def __init__(self) -> None:
         self.idle: list[Session] = []
-        self._id = b"%s-%d-%s" % (_printable(os.uname().nodename), os.getpid(), os.urandom(8).hex().encode())
+        # As in the C library's default ID, share the first digits with an enclosing `dmonitor take`.
+        digits = _printable(os.environ.get("DMONITOR_WORKER", ""))[:8] + os.urandom(8).hex().encode()
+        self._id = b"%s-%d-%s" % (_printable(os.uname().nodename), os.getpid(), digits[:16])
 
     def next_id(self) -> bytes:
         with _caller.process.lock:

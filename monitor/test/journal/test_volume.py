@@ -1,5 +1,6 @@
 """Tests of a journal file on a small volume, and on a file system whose locks do not reach other mounts."""
 import errno
+import itertools
 import os
 import re
 import shutil
@@ -47,6 +48,15 @@ int unlink(const char *path) {
 }
 """
 
+# As with a project quota, a regular file reports more free space than its directory.
+PROJECT_SHIM = """
+#include <sys/statvfs.h>
+int fstatvfs(int file, struct statvfs *disk) {
+    *disk = (struct statvfs){ .f_frsize = 4096, .f_blocks = 1 << 20, .f_bavail = 1 << 20 };
+    return 0;
+}
+"""
+
 # Each process behaves as if it had its own FUSE mount.
 FUSE_SHIM = """
 #include <sys/vfs.h>
@@ -82,13 +92,18 @@ class Volume(Site):
             found = dict(re.findall(r"^dmonitor_journal_(\w+)_bytes (.*)", reply.read().decode(), re.M))
         return float(found["size"]) / float(found["quota"])
 
-    def queue(self, **settings):
-        return closing(dmonitor.WorkQueue(name="q", server=self.tcp, serializer=None, **settings))
+    def queue(self, name="q", **settings):
+        return closing(dmonitor.WorkQueue(name=name, server=self.tcp, serializer=None, **settings))
 
     def pause_reader(self):
         reader = self.programs.start(*self.enter, sys.executable, "-uc", READER)
         same(reader.stdout.readline(), "\n")
         return reader
+
+    def crowd(self, share):
+        """Let another file take this share of the free space, which puts a full journal above its quota."""
+        Path(self.path, "ballast").write_bytes(bytes(int(shutil.disk_usage(self.path).free * share)))
+        until(lambda: self.usage() > 1.1, "the server notices the other file")
 
     def fill(self):
         self.programs.run("/bin/sh", "-c", f"cat /dev/zero >>{self.path}/ballast", status=1)
@@ -113,8 +128,7 @@ def test_scattered_changes_do_not_outgrow_the_volume(programs):
         for number in range(350):
             client.enter(f"m{number // 10}")
             client.exit(f"m{number // 10}", **writing({f"large{number}": bytes(3000), f"small{number}": b"0"}))
-        Path(site.path, "ballast").write_bytes(bytes(shutil.disk_usage(site.path).free * 3 // 4))
-        until(lambda: site.usage() > 1, "the server notices the other file")
+        site.crowd(0.75)
         for number in range(35):
             client.enter(f"m{number}")
             client.exit(f"m{number}", **writing({f"small{number * 10 + each}": b"1" for each in range(10)}))
@@ -200,6 +214,115 @@ def test_every_item_of_a_full_volume_can_be_reserved_and_fail_at_once(programs):
     site.use("semaphore", counter=b"1")
     with site.queue() as queue:
         take(queue, count)
+    assert "cannot write" not in programs.log()
+
+
+def is_refused(function, *arguments):
+    try:
+        function(*arguments)
+        return False
+    except dmonitor.NoRoom:
+        return True
+
+
+def backlog_above_quota(programs, size, share=0.25):
+    """Return a server whose queue q exceeds the quota, and the number of its items."""
+    site = Volume(programs, "8m").start("--sync", "process")
+    with site.queue() as queue:
+        count = len(put_until_refused(queue, size))
+    site.crowd(share)
+    return site, count
+
+
+def test_workers_with_results_drain_a_backlog_above_the_quota(programs):
+    """With a share of 0.8, the journal is as full as 0.4.0, which had no quota, could leave it."""
+    for job_bytes, result_bytes, share in (100000, 500, 0.25), (100000, 60000, 0.8), (3000, 20000, 0.5):
+        site, count = backlog_above_quota(programs, job_bytes, share)
+        site.restart("--sync", "process")
+        with site.queue() as jobs, site.queue("results") as results:
+            assert is_refused(results.put, b"without a reserved item")
+            with jobs.reserve(), dmonitor.DistributedMonitor("m", site.tcp) as monitor:
+                monitor.raw["result"] = bytes(result_bytes)
+                programs.run("dmonitor", "--server", site.tcp, "put", "results", "from another process", status=1)
+            for _ in range(count - 1):
+                with jobs.reserve(timeout=20):
+                    results.put(bytes(result_bytes))
+                results.get(timeout=20)
+            same(jobs.qsize(), 0)
+        site.stop()
+    assert "cannot write" not in programs.log()
+
+
+def test_the_command_of_take_stores_its_result_above_the_quota(programs):
+    site, _ = backlog_above_quota(programs, 100000)
+    programs.environment.update(DMONITOR_SERVER=site.tcp, PYTHONPATH=BUILD + "/python", PYTHONDONTWRITEBYTECODE="1")
+    site.cli("take", "q", "--", BUILD + "/dmonitor", "put", "results", "done")
+    site.cli("take", "q", "--", sys.executable, "-c", "import dmonitor; dmonitor.Queue(name='r').put(bytes(20000))")
+    assert site.usage() > 1 and site.cli("take", "results") == "done"
+
+
+def test_the_reserve_is_bounded_and_a_greedy_worker_stops_no_other(programs):
+    for size in 1, 500, 2100, 50000:
+        site, count = backlog_above_quota(programs, 100000)
+        before = site.usage()
+        with site.queue() as jobs, site.queue("results") as results, site.queue("more") as more:
+            with jobs.reserve() as job:
+                for queue in jobs, more:
+                    while not is_refused(queue.put, bytes(size)):
+                        assert site.usage() < 2 * before, "the reserve has no limit"
+                with jobs.reserve():
+                    results.put(job[:50000])
+            use_every_lock(site, "after a greedy worker")
+        site.stop()
+    assert "cannot write" not in programs.log()
+
+
+def use_every_lock(site, name):
+    """Use new locks that keep variables in the server."""
+    with dmonitor.Semaphore(10, name=name + "/semaphore", server=site.tcp):
+        with dmonitor.BoundedSemaphore(2, name=name + "/bounded", server=site.tcp):
+            with dmonitor.ReadWriteLock(name, site.tcp).read():
+                dmonitor.Event(name + "/event", site.tcp).set()
+    barrier = dmonitor.Barrier(2, name=name + "/barrier", server=site.tcp)
+    with ThreadPoolExecutor(2) as pool:
+        same(sorted(pool.map(barrier.wait, [20, 20])), [0, 1])
+    barrier.abort()
+
+
+def test_locks_work_when_variables_have_filled_the_journal(programs):
+    def store(number, size):
+        with dmonitor.DistributedMonitor(f"m{number}", site.tcp) as monitor:
+            monitor.raw["data"] = bytes(size)
+
+    site, numbers = Volume(programs, "4m").start("--sync", "process"), itertools.count()
+    for size in 100000, 1000, 1:
+        while not is_refused(store, next(numbers), size):
+            assert site.usage() < 2
+    use_every_lock(site, "at the quota")
+    site.crowd(0.8)
+    use_every_lock(site, "far above the quota")
+    site.restart()
+    use_every_lock(site, "after a restart")
+    assert "cannot write" not in programs.log()
+
+
+def test_a_short_queue_works_when_variables_have_filled_the_journal(programs):
+    site = Volume(programs, "4m").start("--sync", "process")
+    for number in range(12):
+        site.use(f"m{number}", v=bytes(100000))
+    site.crowd(0.5)
+    with site.queue() as queue:
+        for _ in range(3):
+            items = put_until_refused(queue, 20000)
+            assert 1 < len(items) < 8 and take(queue, len(items)) == items
+
+
+def test_the_quota_follows_the_directorys_limit(programs):
+    programs.environment.update(programs.shim(PROJECT_SHIM))
+    site = Volume(programs, "4m").start()
+    with site.queue() as queue:
+        items = put_until_refused(queue, 100000)
+        assert take(queue, len(items)) == items
     assert "cannot write" not in programs.log()
 
 

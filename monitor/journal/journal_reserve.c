@@ -1,0 +1,99 @@
+#include "journal_reserve.h"
+
+#include <string.h>
+#include <sys/param.h>
+
+#include "monitor/core/core_workers.h"
+
+/* The size of each part as a divisor of the quota, and the minimum for a nearly full volume. */
+static const int DIVISORS[RESERVE_PARTS] = {
+	[RESERVE_LOCKS] = 32, [RESERVE_RESULTS] = 4, [RESERVE_GENERAL] = 8
+};
+enum { MIN_PART_BYTES = 16 << 10 };
+
+/* The highest cost of a small write, which is enough for a value of 1 KiB. */
+enum { SMALL_COST_BYTES = 4096 };
+
+/* The lock variables, whose formats are fixed by released clients. The C library's locks have their
+ * own monitors. Python's use ordinary ones, so their variables are recognised by name and size. */
+static const char *const C_LOCKS[] = { "semaphore:", "barrier:", "rwlock:" };
+static const char *const PYTHON_VARIABLES[] = { "value", "set", "round", "broken", "reset" };
+enum { LOCK_VALUE_BYTES = 48 };
+
+static bool is_lock_variable(const char *monitor, const struct dmonitor_variable *variable)
+{
+	/* A BoundedSemaphore's list of held permits has no fixed size. */
+	if (variable->unset || strcmp(variable->name, "taken") == 0)
+		return true;
+	if (variable->size_bytes > LOCK_VALUE_BYTES)
+		return false;
+	for (size_t i = 0; i < sizeof(C_LOCKS) / sizeof(*C_LOCKS); i++)
+		if (strncmp(monitor, C_LOCKS[i], strlen(C_LOCKS[i])) == 0)
+			return true;
+	for (size_t i = 0; i < sizeof(PYTHON_VARIABLES) / sizeof(*PYTHON_VARIABLES); i++)
+		if (strcmp(variable->name, PYTHON_VARIABLES[i]) == 0)
+			return true;
+	return false;
+}
+
+static bool is_for_a_lock(const struct dmonitor_request *request)
+{
+	if (request->action == DMONITOR_ACTION_PUT || request->monitor_name == NULL)
+		return false;
+	for (const struct dmonitor_variable *change = request->changes; change != NULL;
+	     change = change->next)
+		if (!is_lock_variable(request->monitor_name, change))
+			return false;
+	return true;
+}
+
+/* Charge the data's growth since the latest request to the part that admitted it, or refill the
+ * parts if the data has shrunk. */
+static void settle(struct reserve *reserve, int64_t data_bytes)
+{
+	int64_t freed_bytes = reserve->data_bytes - data_bytes;
+
+	if (freed_bytes < 0 && reserve->admitted)
+		reserve->used_bytes[reserve->latest] -= freed_bytes;
+	for (int part = 0; part < RESERVE_PARTS && freed_bytes > 0; part++) {
+		const int64_t refund_bytes = MIN(freed_bytes, reserve->used_bytes[part]);
+
+		reserve->used_bytes[part] -= refund_bytes;
+		freed_bytes -= refund_bytes;
+	}
+	reserve->data_bytes = data_bytes;
+}
+
+static bool has_room(const struct reserve *reserve, enum reserve_part part,
+                     const struct reserve_demand *demand)
+{
+	return reserve->used_bytes[part] + demand->cost <=
+	       MAX(demand->quota / DIVISORS[part], MIN_PART_BYTES);
+}
+
+/* Whether any client may use the general part for this request. It then keeps the queues working in
+ * a journal that variables have filled, and small variables in one that items have filled. */
+static bool is_small(const struct dmonitor_request *request, const struct reserve_demand *demand)
+{
+	if (request->action == DMONITOR_ACTION_PUT)
+		return demand->items + demand->cost <= demand->quota / DIVISORS[RESERVE_GENERAL];
+	return demand->cost <= SMALL_COST_BYTES;
+}
+
+bool reserve_admit(struct reserve *reserve, struct dmonitor_core *core,
+                   const struct dmonitor_request *request, const struct reserve_demand *demand)
+{
+	settle(reserve, demand->items + demand->variables);
+	reserve->admitted = true;
+	if (has_room(reserve, RESERVE_LOCKS, demand) && is_for_a_lock(request))
+		reserve->latest = RESERVE_LOCKS;
+	else if (has_room(reserve, RESERVE_RESULTS, demand) &&
+	         dmonitor_core_spend_credit(core, request))
+		reserve->latest = RESERVE_RESULTS;
+	else if (has_room(reserve, RESERVE_GENERAL, demand) &&
+	         (is_small(request, demand) || dmonitor_core_is_worker(core, request)))
+		reserve->latest = RESERVE_GENERAL;
+	else
+		reserve->admitted = false;
+	return reserve->admitted;
+}
