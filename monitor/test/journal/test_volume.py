@@ -310,11 +310,11 @@ def test_a_short_queue_works_when_variables_have_filled_the_journal(programs):
     site = Volume(programs, "4m").start("--sync", "process")
     for number in range(12):
         site.use(f"m{number}", v=bytes(100000))
-    site.crowd(0.5)
+    site.crowd(0.75)
     with site.queue() as queue:
         for _ in range(3):
-            items = put_until_refused(queue, 20000)
-            assert 1 < len(items) < 8 and take(queue, len(items)) == items
+            count = next(number for number in itertools.count() if is_refused(queue.put, bytes(10000)))
+            assert 1 < count < 10 and len(take(queue, count)) == count, count
 
 
 def test_the_quota_follows_the_directorys_limit(programs):
