@@ -135,8 +135,8 @@ class Monitor:
 
     def _held_by_other_job(self) -> str:
         return (
-            f"another job or task of this thread still holds {self.name}: finish its block or release it within that job,"
-            " or use dmonitor.Lock or dmonitor.aio, which do not belong to a thread"
+            f"another job or task of this thread holds {self.name} in an unfinished `with` block: to share it with the whole"
+            " thread, use acquire() or enter() there; to wait for it, use dmonitor.Lock or dmonitor.aio"
         )
 
     def inside(self) -> bool:

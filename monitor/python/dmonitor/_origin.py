@@ -15,7 +15,7 @@ from typing import Any
 GENERATOR = CO_GENERATOR | CO_ASYNC_GENERATOR
 SUSPENDS = GENERATOR | CO_COROUTINE
 AWAIT_SECONDS = 5  # how long _awaiting_task() waits for the task that submitted a job to start awaiting it
-_RUNNERS = {"run", "_run", "worker", "thread_handler", "call_fixture_func", "_inlineCallbacks"}
+_RUNNERS = {"run", "_run", "worker", "thread_handler", "call_fixture_func", "lifespan", "_inlineCallbacks"}
 _inherited: ContextVar[tuple["weakref.ref[Origin]", ...]] = ContextVar("dmonitor", default=())
 
 
@@ -43,7 +43,7 @@ class Origin:
     task = 0  # the id() of the task's outermost frame
     in_loop = False  # the code runs in a task or callback of an event loop
     _asgi_loop: Any = None  # in asgiref's pool (used by Django), a weak reference to the event loop that submitted the job
-    _fixture = False  # the code runs in a pytest fixture, whose locks the tests may use
+    _fixture = False  # the code runs in a pytest fixture or Starlette's lifespan, whose blocks all tests or requests share
 
     def __init__(self, acquires: bool = False) -> None:
         self._jobs: list[object] = []  # the enclosing thread pool jobs, innermost first
@@ -62,7 +62,7 @@ class Origin:
                     # task's stack, so it would make all tasks look like the same job.
                     elif not (self.task and code.co_flags & CO_GENERATOR):
                         self._generators.add((id(frame), code))
-            elif code.co_name in _RUNNERS:
+            if code.co_name in _RUNNERS:
                 self._inspect(frame)
             frame = frame.f_back
         running_loop = getattr(sys.modules.get("asyncio"), "_get_running_loop", None)  # asyncio may be only partly imported
@@ -72,7 +72,7 @@ class Origin:
 
     def _inspect(self, frame: FrameType) -> None:
         module = frame.f_globals.get("__name__")
-        if module == "_pytest.fixtures":
+        if module in ("_pytest.fixtures", "starlette.routing"):
             self._fixture = True
         elif module == "asyncio.events":
             self.in_loop = True
@@ -89,6 +89,11 @@ class Origin:
             task = _awaiting_task(future)
             self._jobs.append(weakref.ref(task or future))
             self.request = self._jobs[0] if task and not self.task else None
+
+    @property
+    def is_callback(self) -> bool:
+        """Whether the code runs in an event loop, but outside any task or generator."""
+        return self.in_loop and not (self.task or self._generators)
 
     def is_other_job(self, earlier: "Origin") -> bool:
         """Whether this code runs in a different job or task than `earlier`. Resuming a generator of `earlier`, or running in a

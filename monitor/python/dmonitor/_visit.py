@@ -272,7 +272,9 @@ class Visit(Use):
         if not holds:
             return []
         now = Origin()
-        others = [hold.origin for hold in holds if now.is_other_job(hold.origin)]
+        # A callback nests in a lock, as with threading. It must not join a transaction, whose rollback would undo its changes.
+        protected = [hold for hold in holds if hold in self.transactions or not now.is_callback]
+        others = [hold.origin for hold in protected if now.is_other_job(hold.origin)]
         return [] if others and is_running(holds) else others
 
     def belongs_elsewhere(self, others: list[Origin]) -> bool:

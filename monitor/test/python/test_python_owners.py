@@ -271,6 +271,45 @@ def test_another_callback_cannot_continue_a_transaction(server):
     same(errors, [AlreadyInside])
 
 
+def test_a_callback_nests_in_a_tasks_lock_but_not_in_its_transaction(server):
+    async def holder():
+        (loop := asyncio.get_running_loop()).set_exception_handler(lambda _, context: errors.append(type(context["exception"])))
+        loop.call_soon(enter, subject)
+        with subject.block():
+            await asyncio.sleep(0)
+
+    use(server)
+    for kind in REENTRANT:
+        subject, errors = Subject(server, dmonitor, kind), []
+        asyncio.run(holder())
+        same(errors, [AlreadyInside] if kind == "transaction" else [], kind)
+
+
+def test_requests_share_the_block_of_their_lifespan(server):
+    try:
+        from starlette.applications import Starlette
+    except ImportError:
+        raise Skip("starlette is not installed")
+
+    @contextlib.asynccontextmanager
+    async def lifespan(_):
+        with subject.block():
+            yield
+
+    async def serve():
+        events, replies = asyncio.Queue(), asyncio.Queue()
+        application = asyncio.create_task(Starlette(lifespan=lifespan)({"type": "lifespan"}, events.get, replies.put))
+        events.put_nowait({"type": "lifespan.startup"})
+        same(await replies.get(), {"type": "lifespan.startup.complete"})
+        enter(subject)
+        events.put_nowait({"type": "lifespan.shutdown"})
+        await application
+
+    use(server)
+    subject = Subject(server, dmonitor, "RLock")
+    asyncio.run(serve())
+
+
 def test_a_request_waits_while_a_stream_enters_again_in_another_thread(server):
     try:
         from anyio.to_thread import run_sync
