@@ -168,9 +168,13 @@ static int acquire(struct journal *journal, char *sentence)
 	const bool waiting = file->lock >= 0;
 	const bool existed = access(file->path, F_OK) == 0;
 	const int result = journal_lock(file->path, waiting, &file->lock, sentence);
+	const bool takes_over = result == 0 && journal->wishes.standby;
 
-	if (!waiting && (result == 0 || result == EBUSY) && !journal_check_lock(file, sentence))
+	if (!waiting && (result == 0 || result == EBUSY) &&
+	    !journal_check_lock(file, takes_over, sentence))
 		return EINVAL;
+	if (result == 0)
+		journal_note_holder(file);
 	if (result == 0 && existed)
 		warn_of_storage(file);
 	if (result == 0 && copy_complete_rewrite(file->path, sentence) != 0)
@@ -309,7 +313,8 @@ static int replace(struct journal *journal, const struct dmonitor_core *core, ch
 		                  file->path);
 	if (result != 0)
 		return result;
-	journal_check_lock(file, sentence);
+	journal_check_lock(file, false, sentence);
+	journal_note_holder(file);
 	result = peek(file, sentence);
 	if (result == 0 || result == ENOTSUP)
 		result = install(file, core, FOR_RESTORE, sentence);

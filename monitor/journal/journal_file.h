@@ -44,8 +44,12 @@ struct file {
  */
 int journal_lock(const char *path, bool wait, int *descriptor, char *sentence);
 
-/* Warn if the file system's locks are unreliable; for a standby, return false and a message. */
-bool journal_check_lock(const struct file *file, char *sentence);
+/* Warn if the file system's locks are unreliable. If a standby ${takes_over} without having seen
+ * another server's lock, and such a server may be running, return false and a message instead. */
+bool journal_check_lock(const struct file *file, bool takes_over, char *sentence);
+
+/* If locks are unreliable, record in the -shared file that this process now holds the lock. */
+void journal_note_holder(const struct file *file);
 
 /* Whether a second server has replaced our -log file, which unreliable file locks can allow. */
 bool journal_has_rival(const struct file *file);

@@ -6,13 +6,17 @@
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/file.h>
+#include <sys/stat.h>
 #include <sys/time.h>
 #include <sys/vfs.h>
 #include <unistd.h>
 
 #include "monitor/base/descriptors.h"
+#include "monitor/base/kernel_files.h"
 #include "monitor/transport/server_log.h"
+#include "server_identity.h"
 
 /* File systems on which a lock taken through one mount may be invisible through another. `refused`:
  * no journal is allowed there, as machines would not share SQLite's -shm memory. */
@@ -110,38 +114,87 @@ int journal_lock(const char *path, bool wait, int *descriptor, char *sentence)
 	}
 }
 
+enum { NAME_BYTES = PATH_MAX + 8, HOLDER_BYTES = 128 };
+
+static const char *auxiliary(const struct file *file, const char *suffix, char name[NAME_BYTES])
+{
+	char path[PATH_MAX];
+
+	snprintf(name, NAME_BYTES, "%s%s", realpath(file->path, path) ? path : file->path, suffix);
+	return name;
+}
+
+/* Write "BOOT-ID PID-NAMESPACE ", which identifies the scope of our process IDs. */
+static bool pid_scope(char scope[HOLDER_BYTES])
+{
+	struct stat status = { .st_ino = 0 };
+	const bool known = stat("/proc/self/ns/pid", &status) == 0;
+	char boot[64];
+
+	server_boot(boot, sizeof(boot));
+	snprintf(scope, HOLDER_BYTES, "%s %ju ", boot, (uintmax_t)status.st_ino);
+	return known;
+}
+
+/* Whether the process that ${marker} names ran on this machine, and has exited. */
+static bool holder_has_exited(const char *marker)
+{
+	char holder[HOLDER_BYTES], scope[HOLDER_BYTES];
+
+	if (!pid_scope(scope) || !kernel_files_line("", marker, scope, holder, sizeof(holder)))
+		return false;
+	return kill((pid_t)strtol(holder, NULL, 10), 0) != 0 && errno == ESRCH;
+}
+
 /* Two servers miss each other's locks if one opens the journal through a mount such as FUSE and the
  * other opens it directly. Only the first can see the risk, so it creates the file PATH-shared to
  * warn the second. A flag in the database could not be read safely, because SQLite's locks fail in
  * the same way. */
-bool journal_check_lock(const struct file *file, char *sentence)
+void journal_note_holder(const struct file *file)
+{
+	const int create = file_system_of(file->lock)->name != NULL ? O_CREAT : 0;
+	char name[NAME_BYTES], scope[HOLDER_BYTES];
+	const int marker = open(auxiliary(file, "-shared", name),
+	                        O_WRONLY | O_TRUNC | O_NOFOLLOW | O_CLOEXEC | create, 0600);
+
+	if (marker < 0)
+		return;
+	if (pid_scope(scope))
+		dprintf(marker, "%s%ld\n", scope, (long)getpid());
+	close(marker);
+}
+
+bool journal_check_lock(const struct file *file, bool takes_over, char *sentence)
 {
 	const char *system = file_system_of(file->lock)->name;
-	const bool standby = file->journal.wishes.standby;
-	char path[PATH_MAX], marker[PATH_MAX + 8], cause[SERVER_SENTENCE_BYTES];
-	int created;
+	char marker[NAME_BYTES], log[NAME_BYTES], cause[SERVER_SENTENCE_BYTES];
+	const bool is_marked = access(auxiliary(file, "-shared", marker), F_OK) == 0;
 
-	snprintf(marker, sizeof(marker), "%s-shared",
-	         realpath(file->path, path) ? path : file->path);
+	if (file->journal.wishes.one_mount || (system == NULL && !is_marked))
+		return true;
 	if (system != NULL)
 		server_say(cause, 0, "is on a %s file system", system);
-	else if (access(marker, F_OK) == 0)
+	else
 		server_say(cause, 0,
 		           "is also used through FUSE or a similar file system (if not, delete %s)",
 		           marker);
-	else
-		return true;
-	server_say(
-	    sentence, EINVAL,
-	    "journal %s %s, where locks do not exclude a server on another mount, %s; use a local "
-	    "file system, or an etcd journal for several machines",
-	    file->path, cause,
-	    standby ? "so --standby is refused" : "and a second server can corrupt it");
-	if (standby)
+	/* Only a running or crashed server leaves a -log file. */
+	if (takes_over && access(auxiliary(file, "-log", log), F_OK) == 0 &&
+	    !holder_has_exited(marker)) {
+		server_say(sentence, EINVAL,
+		           "journal %s %s, and its last server has either crashed or is running on "
+		           "another mount, so --standby is refused; pass --assume-one-mount if all "
+		           "servers "
+		           "use the same mount, or else use an etcd journal",
+		           file->path, cause);
 		return false;
-	server_print(LOG_WARNS, "warning: %s", sentence);
-	if ((created = open(marker, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600)) >= 0)
-		close(created);
+	}
+	server_print(
+	    LOG_WARNS,
+	    "warning: journal %s %s, where a server on another mount can miss the lock and "
+	    "corrupt it; pass --assume-one-mount if all servers use the same mount, or else use "
+	    "an etcd journal",
+	    file->path, cause);
 	return true;
 }
 

@@ -158,6 +158,9 @@ static const struct option_row rows[] = {
 	{ "--standby", NULL, option_on, MEMBER(standby), .scope = with_journal,
 	  .help = "if another server is using the journal file, wait until it exits and then take "
 	          "over" },
+	{ "--assume-one-mount", NULL, option_on, MEMBER(one_mount), .scope = with_journal,
+	  .help = "declare that all servers open the journal file through the same mount, so that "
+	          "its lock is reliable even on FUSE and similar file systems" },
 	{ "--sync", "MODE", option_word, MEMBER(unsynced), OPTION_WORDS("full", "process"),
 	  .initial = "full", .scope = with_journal,
 	  .help = "durability of a journal file. With 'full', acknowledged changes survive a power "

@@ -413,5 +413,24 @@ def test_without_reliable_locks_only_one_server_stays_active(programs):
     same(site.use("m")["found"], {"v": b"kept"})
 
 
+def test_a_standby_works_on_one_fuse_mount(programs):
+    site = Site(programs)
+    programs.environment.update(programs.shim(FUSE_SHIM.replace("int flock", "int unused")))
+    site.start("--standby").use("m", v=b"kept")
+    for _ in range(2):
+        standby = site.standby()
+        site.kill()
+        site.await_active(standby)
+    for end in site.kill, site.stop:
+        end()
+        same(site.start("--standby").use("m")["found"], {"v": b"kept"})
+    site.kill()
+    Path("journal-shared").write_text("another-boot " + Path("journal-shared").read_text().partition(" ")[2])
+    site.refuses("--standby is refused; pass --assume-one-mount", "--standby")
+    os.truncate("log", 0)
+    same(site.start("--standby", "--assume-one-mount").use("m")["found"], {"v": b"kept"})
+    assert "FUSE" not in programs.log()
+
+
 if __name__ == "__main__":
     main(with_programs)
