@@ -33,9 +33,10 @@ struct key_client {
 	char name[KEY_CERT_NAME_BYTES];
 	char *patterns[KEY_RIGHTS]; /* comma-separated wildcards for each permission, or NULL */
 	bool may_stop;
-	bool has_key;    /* from a "client" line of the key file */
-	bool has_cert;   /* from a "cert" line */
-	bool is_limited; /* the line lists permissions */
+	bool has_key;       /* from a "client" line of the key file */
+	bool has_cert;      /* from a "cert" line */
+	bool is_limited;    /* the line lists permissions */
+	bool seems_limited; /* it lists none, but its comment or name looks like one */
 	size_t line;
 	struct {
 		size_t begin, key, name_end, rights_end, end;

@@ -196,6 +196,39 @@ static bool begins_with_right(const char *text)
 	return false;
 }
 
+/* Whether ${comment} has the word "stop", or the name of another permission and then "=". */
+static bool mentions_right(const char *comment)
+{
+	for (const char *at = comment; *at != '\0'; at++) {
+		size_t length = 0;
+
+		while (isalnum((unsigned char)at[length]))
+			length++;
+		if (length == 0)
+			continue;
+		const bool has_value = at[length + strspn(at + length, blanks)] == '=';
+
+		if (length == strlen("stop") && strncasecmp(at, "stop", length) == 0)
+			return true;
+		for (int i = 0; i < KEY_RIGHTS && has_value; i++)
+			if (length == strlen(rights[i]) - 1 &&
+			    strncasecmp(at, rights[i], length) == 0)
+				return true;
+		at += length - 1;
+	}
+	return false;
+}
+
+/* Whether a client's ${name} seems to have absorbed a permission, through a missing name or space.
+ */
+static bool hides_right(const char *name)
+{
+	const char *comment = strpbrk(name, "#;");
+
+	return strcmp(name, "stop") == 0 || strchr(name, '=') != NULL ||
+	       (comment != NULL && mentions_right(comment));
+}
+
 static int read_name(struct parser *parser, struct key_client *client)
 {
 	const size_t max_length = (client->has_cert ? KEY_CERT_NAME_BYTES : KEY_NAME_BYTES) - 1;
@@ -294,6 +327,10 @@ static int read_client(struct parser *parser, const char *kind)
 		result = refuse(
 		    parser, "without the permission in the comment, this line would grant "
 		            "use=* and see=*; comment out the whole line, or list the permissions");
+	/* Earlier releases accepted all other forms, so those get only a warning. */
+	if (result == 0 && !client->is_limited)
+		client->seems_limited = mentions_right(word) || mentions_right(parser->rest) ||
+		                        (client->has_key && hides_right(client->name));
 	for (int i = KEY_USE; i <= KEY_SEE && result == 0 && !client->is_limited; i++)
 		result = add_patterns(&client->patterns[i], "*");
 	if (word[0] == '\0' && parser->word_end == parser->line_end)

@@ -43,9 +43,17 @@ static void warn_of_key_file(const struct server_keys *keys)
 		    "process that can open the ipc socket has full access; add a line such as "
 		    "\"user root\" to restrict access",
 		    keys->path);
-	for (const struct key_client *at = keys->list.clients; at != NULL; at = at->next)
+	for (const struct key_client *at = keys->list.clients; at != NULL; at = at->next) {
 		if (at->has_key ? !keys->encrypts : at->has_cert ? !keys->has_tls : !keys->has_ipc)
 			unused = at;
+		if (at->seems_limited)
+			server_print(
+			    LOG_WARNS,
+			    "warning: %s, line %zu: a permission in a comment or name has no "
+			    "effect, so %s gets use=* and see=*; list the permissions after "
+			    "the name, or comment out the whole line",
+			    keys->path, at->line, at->name);
+	}
 	if (unused != NULL)
 		server_print(LOG_WARNS,
 		             "warning: %s, line %zu: %s lines have no effect without %s "
@@ -185,6 +193,25 @@ void server_keys_refresh(struct server_keys *keys, struct dmonitor_transport *tr
 	       keys->path != NULL && (stat(keys->path, &status) != 0 || S_ISREG(status.st_mode)));
 }
 
+/* Refuse an option in the endpoint ${text}, which would become part of a socket's path. A path may
+ * contain "?", "&" and "=", but a "?" is more likely a mistyped option, and so gets a warning. */
+static int check_options(const char *text)
+{
+	for (const char *at = text; (at = strpbrk(at, "?&")) != NULL; at++)
+		if (at[1 + strcspn(at + 1, "=/")] == '=')
+			return server_fail(
+			    EINVAL,
+			    "%s: this endpoint does not support \"%s\"; ipc:// and "
+			    "curve+tcp:// take ?keys=FILE, and certificates need tls+tcp://",
+			    text, at);
+	if (strchr(text, '?') != NULL)
+		server_print(LOG_WARNS,
+		             "warning: %s: \"%s\" is not an option, and restricts no client; "
+		             "for a key file, append ?keys=FILE",
+		             text, strchr(text, '?'));
+	return 0;
+}
+
 /* Cut the key file's path off the endpoint ${text}, and note what the endpoint needs. Returns 0, or
  * prints an error and returns EINVAL. */
 static int note_endpoint(struct server_keys *keys, char *text)
@@ -194,13 +221,8 @@ static int note_endpoint(struct server_keys *keys, char *text)
 	const bool encrypted = endpoint_is_encrypted(text);
 
 	keys->has_ipc = keys->has_ipc || strstr(text, "ipc://") != NULL;
-	const char *option = strpbrk(text, "?&");
-
-	if (option != NULL && strchr(option, '=') != NULL)
-		return server_fail(EINVAL,
-		                   "%s: this endpoint does not support \"%s\"; ipc:// and "
-		                   "curve+tcp:// take ?keys=FILE, and certificates need tls+tcp://",
-		                   text, option);
+	if (check_options(text) != 0)
+		return EINVAL;
 	/* An unchanged length means no ?keys= suffix; a plain endpoint then needs no key file. */
 	if (!encrypted && strlen(text) == length)
 		return 0;

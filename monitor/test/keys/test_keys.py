@@ -3,6 +3,7 @@ import errno
 import grp
 import os
 import pwd
+import re
 import resource
 import signal
 import subprocess
@@ -347,6 +348,7 @@ def test_bad_files_are_refused_with_line_and_cause(plain):
         (f"client {KEY} ann #use=a", "comment out the whole line"),
         (f"user {user} # see=a", "comment out the whole line"),
         (f"user {user} # put=a", "comment out the whole line"),
+        (f"user {user} ; put=a", 'invalid permission ";"'),
         (f"client {KEY} put=a", 'a name before the permission "put=a"'),
         (f"client {KEY} ann put", "expected use=PATTERN, put=PATTERN, see="),
         ("user 4294967295", "no such user"),
@@ -380,6 +382,22 @@ def test_bad_files_are_refused_with_line_and_cause(plain):
                 failed(done, *needles)
                 same(HASH_SECRET[1:9] in done.stderr, False, done.stderr)
             refused(dmonitor.Lock("m", endpoint).acquire, *needles)
+
+
+def test_a_permission_without_effect_gets_a_warning(_):
+    doubtful = ["ann ## put=a", "ann # # put=a", "ann # stop", "ann #stop", "ann # for now: put=a", "ann # (see=a)", "ann # PUT=a",
+                "ann # use = a", "ann #only evict=a", "stop", "ann#stop", "annput=a"]
+    harmless = ["ann", "bus-stop", "ann # input=3, nonstop use; see the wiki", "ann put=a ## use=b", "ann stop # stop"]
+    with Guarded("ann") as server:
+        start = read(server.list)
+        lines = [f"client {number:040} {rest}" for number, rest in enumerate(doubtful + harmless)]
+        write(server.list, start + "".join(line + "\n" for line in ["user 0 ## put=a", "cert a ## put=a", *lines]).encode())
+        reloaded = reload(server)
+        restart(server)
+    first = start.count(b"\n") + 1
+    for log in reloaded, server.log:
+        warned = re.findall(r"line (\d+): a permission in a comment or name has no effect", log)
+        same(sorted(map(int, warned)), list(range(first, first + 2 + len(doubtful))), log)
 
 
 def test_unusable_key_files_are_refused(_):

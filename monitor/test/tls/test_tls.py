@@ -152,6 +152,10 @@ def test_an_option_does_not_become_part_of_a_socket_name(programs):
         server = programs.start("monitor_server", "--bind", endpoint)
         contains(server.stdout.readline(), "does not support")
         programs.finish(server, 1)
+    os.makedirs("R&D/stage=test")
+    for endpoint, warns in ("ipc://R&D/stage=test/s", False), ("ipc://s?keys:list", True):
+        programs.run("dmonitor", "--server", programs.serve(endpoint), "ping")
+        same("is not an option" in programs.log(), warns)
 
 
 def test_host_names(programs):
