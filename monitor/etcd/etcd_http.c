@@ -250,6 +250,11 @@ bool etcd_http_user_is_ignored(const struct etcd_http *http)
 	return http->login->disabled;
 }
 
+const char *etcd_http_tls_warning(const struct etcd_http *http)
+{
+	return http->tls == NULL ? "" : dmonitor_tls_context_status(http->tls).misplaced;
+}
+
 static CURLcode transfer(struct etcd_http *http)
 {
 	curl_off_t moved_bytes = -1, sent_bytes;

@@ -64,6 +64,9 @@ int etcd_http_refusal(struct etcd_http *http, int code, const char *message);
 /* Whether a user is configured but etcd has authentication disabled. */
 bool etcd_http_user_is_ignored(const struct etcd_http *http);
 
+/* A warning about ignored or misplaced contents of the TLS files, or "". */
+const char *etcd_http_tls_warning(const struct etcd_http *http);
+
 /* GET ${path}. *${text} is valid until the next request. */
 int etcd_http_get(struct etcd_http *http, const char *path, const char **text);
 

@@ -63,6 +63,10 @@ static int open_channel(struct etcd_members *members, struct channel *channel, c
 		         list, has_port ? "" : ":2379");
 		if (etcd_http_open(place, &channel->connections[i]) != 0)
 			return ENOMEM;
+		const char *warning = etcd_http_tls_warning(channel->connections[i]);
+
+		if (channel == &members->requests && i == 0 && warning[0] != '\0')
+			server_print(LOG_WARNS, "warning: TLS files for etcd: %s", warning);
 		etcd_http_join(channel->connections[i], members->requests.connections[0],
 		               keep_waiting, channel);
 		list += length + 1;

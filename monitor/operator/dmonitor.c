@@ -2,12 +2,15 @@
 #include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "monitor/client/name_map.h"
 #include "monitor/base/descriptors.h"
 #include "monitor/base/paragraph.h"
 #include "monitor/base/standard_output.h"
+#include "monitor/tls/tls.h"
+#include "monitor/wire/endpoint.h"
 #include "commands.h"
 #include "options.h"
 
@@ -138,6 +141,28 @@ int report(int status, const char *format, ...)
 	return status;
 }
 
+/* Warn about ignored contents of the TLS files of the ${endpoints}, because the library never
+ * prints. Errors are left to the connection attempt, which reuses the loaded files. */
+static void warn_of_tls_files(const char *endpoints)
+{
+	char *list = strdup(endpoints), *rest = list, fault[KEY_FAULT_BYTES];
+	bool warned = false;
+
+	for (char *endpoint; !warned && (endpoint = endpoint_cut(&rest)) != NULL;) {
+		struct dmonitor_tls_context *tls;
+
+		if (!endpoint_is_tls(endpoint) ||
+		    dmonitor_tls_context_open(endpoint_cut_tls(endpoint, endpoints), false, &tls,
+		                              fault) != 0)
+			continue;
+		warned = dmonitor_tls_context_status(tls).misplaced[0] != '\0';
+		if (warned)
+			report(0, "warning: %s", dmonitor_tls_context_status(tls).misplaced);
+		dmonitor_tls_context_close(&tls);
+	}
+	free(list);
+}
+
 static int run(const struct command *command, struct command_line *line)
 {
 	/* Reject options that select items: ignoring them would delete the whole queue. */
@@ -169,6 +194,7 @@ static int run(const struct command *command, struct command_line *line)
 		if (dmonitor_name_map(line->words[0], wire_name) == wire_name)
 			line->words[0] = wire_name;
 	}
+	warn_of_tls_files(line->server);
 	return command->handler(line);
 }
 

@@ -148,6 +148,8 @@ static void warn_of_tls_files(struct tls_status tls)
 		    tls.paths[TLS_CERT], tls.untimely);
 	if (tls.warning != NULL)
 		server_print(LOG_WARNS, "warning: cert=%s: %s", tls.paths[TLS_CERT], tls.warning);
+	if (tls.misplaced[0] != '\0')
+		server_print(LOG_WARNS, "warning: %s", tls.misplaced);
 	if (stat(tls.paths[TLS_KEY], &status) == 0 && (status.st_mode & S_IRWXO) != 0)
 		server_print(
 		    LOG_WARNS,
@@ -164,18 +166,21 @@ static void reload(struct server_keys *keys, struct dmonitor_transport *transpor
 	for (size_t i = 0; i < keys->tls_count; i++) {
 		if (keys->tls[i] == NULL)
 			continue;
-		if (!dmonitor_tls_context_reload(keys->tls[i], fault)) {
-			fprintf(stderr,
-			        "monitor_server: %s; keeping the previous certificates, key and "
-			        "ca= (with its CRLs)\n",
-			        fault);
-			continue;
-		}
+		const enum tls_update updated =
+		    dmonitor_tls_context_reload(keys->tls[i], keys->any_renewal, fault);
 		const struct tls_status tls = dmonitor_tls_context_status(keys->tls[i]);
 
-		warn_of_tls_files(tls);
-		server_log(LOG_NOTES, "reloaded certificate %s, its key and the authorities in %s",
-		           tls.paths[TLS_CERT], tls.paths[TLS_CA]);
+		if (updated != TLS_UPDATED_NOTHING)
+			warn_of_tls_files(tls);
+		if (updated == TLS_UPDATED_ALL)
+			server_log(LOG_NOTES,
+			           "reloaded certificate %s, its key and the authorities in %s",
+			           tls.paths[TLS_CERT], tls.paths[TLS_CA]);
+		else
+			server_print(
+			    LOG_FAILS, "%s; keeping the previous %s (with its CRLs)", fault,
+			    updated == TLS_UPDATED_CA ? "certificate and key, but using the new ca="
+			                              : "certificates, key and ca=");
 	}
 	dmonitor_transport_check_certificates(transport);
 }
@@ -311,6 +316,7 @@ int server_keys_open(const struct server_options *options, struct dmonitor_trans
 	if (keys->tls == NULL)
 		return server_fail(ENOMEM, "cannot start: %s", strerror(ENOMEM));
 	keys->tls_count = options->endpoint_count;
+	keys->any_renewal = options->any_renewal;
 	for (size_t i = 0; i < options->endpoint_count && result == 0; i++)
 		result = endpoint_is_tls(options->endpoints[i])
 		             ? note_tls_endpoint(keys, options->endpoints[i], &keys->tls[i])

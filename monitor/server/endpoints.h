@@ -13,7 +13,8 @@ struct server_keys {
 	bool has_tls;
 	struct dmonitor_tls_context **tls; /* by endpoint; NULL for those without TLS */
 	size_t tls_count;
-	bool listening; /* the endpoints are bound, so the secret key can no longer change */
+	bool any_renewal; /* --allow-any-renewal */
+	bool listening;   /* the endpoints are bound, so the secret key can no longer change */
 };
 
 /* Load the key file and the TLS certificates, and print any error. The key file is read only once

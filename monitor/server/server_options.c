@@ -91,6 +91,10 @@ static const struct option_row rows[] = {
 	{ "--allow-plain", NULL, option_on, MEMBER(allow_plain),
 	  .help = "let a server that uses a key file or TLS also listen on unauthenticated, "
 	          "non-loopback TCP endpoints" },
+	{ "--allow-any-renewal", NULL, option_on, MEMBER(any_renewal),
+	  .help =
+	      "on a reload, use the server's new TLS certificate even if clients would probably "
+	      "reject it, as after a change of its authority or host names" },
 	{ "--lease-ms", INTEGER(core.lease_ms, 200, 3600000), .initial = "5000",
 	  .help = "time in ms without a message or heartbeat after which a session expires, unless "
 	          "its client requests a different lease" },

@@ -27,6 +27,7 @@ struct server_options {
 	int64_t grace_ms;         /* how long clients may then take to come back */
 	const char *metrics_path; /* counters for Prometheus; NULL: nowhere */
 	const char *http_address; /* NULL: no HTTP endpoint */
+	bool any_renewal;         /* a reload accepts every certificate that loads */
 	bool allow_plain;         /* to other machines, though others need keys */
 	bool no_spin;             /* sleep as soon as there is no input */
 	bool log;                 /* tell of ends, though journald may not read it */

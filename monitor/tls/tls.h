@@ -25,19 +25,24 @@ int dmonitor_tls_context_of(const char *const paths[TLS_FILES], enum tls_role ro
                             struct dmonitor_tls_context **context, char fault[KEY_FAULT_BYTES]);
 void dmonitor_tls_context_close(struct dmonitor_tls_context **context);
 
-/* Reload a server's certificate, key and CA files. If they are unusable, return false and keep the
- * previous ones. Clients reload automatically for each connection. */
-bool dmonitor_tls_context_reload(struct dmonitor_tls_context *context, char fault[KEY_FAULT_BYTES]);
+enum tls_update { TLS_UPDATED_NOTHING, TLS_UPDATED_CA, TLS_UPDATED_ALL };
+
+/* Reload a server's certificate, key and CA files. If some are unfit, keep the previous ones and
+ * set ${fault}; a changed CA file still replaces its predecessor if it is fit. With ${force}, every
+ * certificate that loads is fit. Clients reload automatically for each connection. */
+enum tls_update dmonitor_tls_context_reload(struct dmonitor_tls_context *context, bool force,
+                                            char fault[KEY_FAULT_BYTES]);
 
 /* Whether the last reload failed, so that the previous certificate files are still in use. */
 bool dmonitor_tls_context_is_stale(const struct dmonitor_tls_context *context);
 
-/* The state of the certificate files that a server is using. */
+/* The state of the certificate files that are in use. */
 struct tls_status {
-	char *const *paths;   /* indexed by enum tls_file; the entry for keys= may be NULL */
-	int64_t expiry_s;     /* when the certificate chain or ca= expires, in Unix time */
-	const char *untimely; /* "has expired", "is not yet valid" or NULL */
-	const char *warning;  /* another reason for clients to reject the certificate, or NULL */
+	char *const *paths;    /* indexed by enum tls_file; the entry for keys= may be NULL */
+	int64_t expiry_s;      /* when the certificate chain or ca= expires, in Unix time */
+	const char *untimely;  /* "has expired", "is not yet valid" or NULL */
+	const char *warning;   /* another reason for clients to reject the certificate, or NULL */
+	const char *misplaced; /* a warning about ignored or misplaced contents of a file, or "" */
 };
 
 struct tls_status dmonitor_tls_context_status(const struct dmonitor_tls_context *context);

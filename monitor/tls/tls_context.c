@@ -3,6 +3,7 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
+#include <limits.h>
 #include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
@@ -126,7 +127,8 @@ static int find_or_load(const char *const paths[TLS_FILES], enum tls_role role,
 	if (found != NULL) {
 		DL_DELETE(contexts, found);
 		DL_PREPEND(contexts, found);
-	} else if (result == 0 && !dmonitor_tls_update_files(made, fault)) {
+	} else if (result == 0 &&
+	           dmonitor_tls_update_files(made, false, fault) != TLS_UPDATED_ALL) {
 		result = EACCES;
 	}
 	DL_PREPEND(contexts, made);
@@ -187,16 +189,17 @@ void dmonitor_tls_context_close(struct dmonitor_tls_context **context)
 	*context = NULL;
 }
 
-bool dmonitor_tls_context_reload(struct dmonitor_tls_context *context, char fault[KEY_FAULT_BYTES])
+enum tls_update dmonitor_tls_context_reload(struct dmonitor_tls_context *context, bool force,
+                                            char fault[KEY_FAULT_BYTES])
 {
-	bool loaded = false;
+	enum tls_update updated = TLS_UPDATED_NOTHING;
 
 	strcpy(fault, "OpenSSL has been shut down");
 	if (enter()) {
-		loaded = dmonitor_tls_update_files(context, fault);
+		updated = dmonitor_tls_update_files(context, force, fault);
 		leave();
 	}
-	return loaded;
+	return updated;
 }
 
 bool dmonitor_tls_context_is_stale(const struct dmonitor_tls_context *context)
@@ -211,7 +214,7 @@ static SSL_CTX *choose_version(struct dmonitor_tls_context *context)
 {
 	char unused[KEY_FAULT_BYTES];
 
-	dmonitor_tls_update_files(context, unused);
+	dmonitor_tls_update_files(context, false, unused);
 	return context->accepted != NULL && dmonitor_clock_now_ns() < context->fallback_ns
 	           ? context->accepted
 	           : context->files.loaded;
@@ -293,14 +296,10 @@ bool dmonitor_tls_is_library(const char *ssl_version)
 const void *dmonitor_tls_context_apply(struct dmonitor_tls_context *context, void *ssl_ctx,
                                        const char *host)
 {
-	STACK_OF(X509) *chain = NULL;
-
 	if (!enter())
 		return NULL;
 	SSL_CTX *version = choose_version(context);
-	X509 *own = openssl.SSL_CTX_get0_certificate(version);
 
-	openssl.SSL_CTX_ctrl(version, SSL_CTRL_GET_CHAIN_CERTS, 0, (void *)&chain);
 	if (context->paths[TLS_CA] != NULL) {
 		X509_STORE *store = openssl.SSL_CTX_get_cert_store(context->files.loaded);
 
@@ -308,8 +307,7 @@ const void *dmonitor_tls_context_apply(struct dmonitor_tls_context *context, voi
 		openssl.SSL_CTX_ctrl(ssl_ctx, SSL_CTRL_SET_CHAIN_CERT_STORE, 1, store);
 	}
 	if (!expect_host(openssl.SSL_CTX_get0_param(ssl_ctx), NULL, host) ||
-	    (own != NULL && !openssl.SSL_CTX_use_cert_and_key(
-	                        ssl_ctx, own, openssl.SSL_CTX_get0_privatekey(version), chain, 1)))
+	    !dmonitor_tls_copy_identity(ssl_ctx, version))
 		version = NULL;
 	leave();
 	return version;
@@ -357,7 +355,8 @@ bool dmonitor_tls_report(struct dmonitor_tls *tls, bool accepted)
 		context->ticket_until_s =
 		    openssl.SSL_session_reused(tls->ssl)
 		        ? tls->until_s
-		        : dmonitor_tls_period(openssl.SSL_get0_verified_chain(tls->ssl)).until_s;
+		        : dmonitor_tls_period(openssl.SSL_get0_verified_chain(tls->ssl), INT_MAX)
+		              .until_s;
 		snprintf(context->ticket_host, sizeof(context->ticket_host), "%s", tls->host);
 	}
 	leave();

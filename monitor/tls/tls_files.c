@@ -146,9 +146,13 @@ static bool configure(SSL_CTX *loaded, enum tls_role role, struct tls_files *fil
 
 /* ----- Reading ----- */
 
-/* Load the CA, certificate or key ${file} from ${path}. Returns NULL or an error message. */
-static const char *load_file(SSL_CTX *loaded, enum tls_file file, const char *path)
+/* Load the CA, certificate or key ${file} from ${path}, and describe its contents in ${bundle}.
+ * Returns NULL or an error message. */
+static const char *load_file(SSL_CTX *loaded, enum tls_file file, const char *path,
+                             struct tls_bundle *bundle)
 {
+	static const char no_certificate[] =
+	    "it has no certificate in PEM format, or a damaged one";
 	struct stat status;
 	bool encrypted = false;
 	int result;
@@ -157,10 +161,16 @@ static const char *load_file(SSL_CTX *loaded, enum tls_file file, const char *pa
 		return strerror(errno);
 	if (!S_ISREG(status.st_mode)) /* a pipe could block, and cannot be read again */
 		return "it is not a regular file";
-	openssl.SSL_CTX_set_default_passwd_cb_userdata(loaded, &encrypted);
+	result = dmonitor_tls_read_bundle(path, openssl.SSL_CTX_get_cert_store(loaded),
+	                                  file == TLS_CA, bundle);
+	if (result != 0)
+		return strerror(result);
+	if (bundle->is_damaged)
+		return "a certificate or revocation list in it is damaged or incomplete";
 	if (file == TLS_CA)
-		result = openssl.SSL_CTX_load_verify_file(loaded, path);
-	else if (file == TLS_CERT)
+		return bundle->has_block ? NULL : no_certificate;
+	openssl.SSL_CTX_set_default_passwd_cb_userdata(loaded, &encrypted);
+	if (file == TLS_CERT)
 		result = openssl.SSL_CTX_use_certificate_chain_file(loaded, path);
 	else
 		result = openssl.SSL_CTX_use_PrivateKey_file(loaded, path, SSL_FILETYPE_PEM) == 1 &&
@@ -179,7 +189,7 @@ static const char *load_file(SSL_CTX *loaded, enum tls_file file, const char *pa
 		           : "it has no private key in PEM format";
 	return result == ERR_LIB_SSL
 	           ? "its key or signature is too weak or unsupported" TLS_SEE_POLICY
-	           : "it has no certificate in PEM format, or a damaged one";
+	           : no_certificate;
 }
 
 static const char *locate(const struct dmonitor_tls_context *context, enum tls_file file,
@@ -191,19 +201,8 @@ static const char *locate(const struct dmonitor_tls_context *context, enum tls_f
 	return room;
 }
 
-/* Whether ${text} is truncated within a "-----BEGIN" line, which OpenSSL would silently ignore. */
-static bool is_cut(const char *text, size_t length)
-{
-	const char *newline = memrchr(text, '\n', length);
-	const size_t rest = newline == NULL ? 0 : (size_t)(text + length - newline) - 1;
-
-	return rest > 0 && memcmp(newline + 1, "-----BEGIN", MIN(rest, 10)) == 0;
-}
-
-/* Hash the contents of the context's readable files whose index is below ${end}. If a file is
- * truncated, set ${cut} to its path. */
-static uint64_t digest_files(const struct dmonitor_tls_context *context, enum tls_file end,
-                             const char **cut)
+/* Hash the contents of the context's readable files whose index is below ${end}. */
+static uint64_t digest_files(const struct dmonitor_tls_context *context, enum tls_file end)
 {
 	char room[LOCATION_BYTES];
 	uint64_t digest = 0;
@@ -220,34 +219,83 @@ static uint64_t digest_files(const struct dmonitor_tls_context *context, enum tl
 			continue;
 		while ((length = read(descriptor, room, sizeof(room))) > 0)
 			digest = dmonitor_digest(digest, room, (size_t)length);
-		length = pread(descriptor, room, 64, MAX(status.st_size - 64, 0));
-		if (length > 0 && is_cut(room, (size_t)length))
-			*cut = context->paths[file];
 		close(descriptor);
 		explicit_bzero(room, sizeof(room));
 	}
 	return digest;
 }
 
-/* Load the TLS files into a new SSL_CTX, ${files}->loaded. The caller frees it even on failure. */
-static bool load_files(const struct dmonitor_tls_context *context, struct tls_files *files,
-                       char fault[KEY_FAULT_BYTES])
+/* Note in ${files} what is wrong with the ${bundle} that was read from the context's ${file}. */
+static void note_contents(const struct dmonitor_tls_context *context, enum tls_file file,
+                          const struct tls_bundle *bundle, struct tls_files *files)
 {
-	const char *cause = NULL;
+	const char *path = context->paths[file], *ca = context->paths[TLS_CA];
+	const bool is_stray = bundle->has_list && (ca == NULL || strcmp(path, ca) != 0);
+
+	files->has_stray_list |= is_stray;
+	if (bundle->is_cut)
+		files->cut = path;
+	if (files->misplaced[0] != '\0')
+		return;
+	if (bundle->ignored != NULL)
+		snprintf(files->misplaced, KEY_FAULT_BYTES,
+		         "%s%.300s, line %zu: ignoring %s; remove it, or replace it with a "
+		         "certificate or revocation list in PEM format",
+		         tls_options[file], path, bundle->line, bundle->ignored);
+	else if (is_stray)
+		snprintf(files->misplaced, KEY_FAULT_BYTES,
+		         "%s%.300s contains a revocation list; move it to ca=", tls_options[file],
+		         path);
+}
+
+/* Load the files whose index is below ${end} into a new SSL_CTX, ${files}->loaded. The caller frees
+ * it even on failure. */
+static bool load_files(const struct dmonitor_tls_context *context, enum tls_file end,
+                       struct tls_files *files, char fault[KEY_FAULT_BYTES])
+{
 	char room[LOCATION_BYTES];
 
 	files->loaded = openssl.SSL_CTX_new(openssl.TLS_method());
 	if (files->loaded == NULL || !configure(files->loaded, context->role, files)) {
-		cause = dmonitor_openssl_reason();
-		snprintf(fault, KEY_FAULT_BYTES, "cannot set up TLS 1.3: %s" TLS_SEE_POLICY, cause);
+		snprintf(fault, KEY_FAULT_BYTES, "cannot set up TLS 1.3: %s" TLS_SEE_POLICY,
+		         dmonitor_openssl_reason());
+		return false;
 	}
-	for (enum tls_file file = 0; file < TLS_KEYS && cause == NULL; file++)
-		if (context->paths[file] != NULL &&
-		    (cause = load_file(files->loaded, file, locate(context, file, room))) != NULL)
+	order_groups(files);
+	for (enum tls_file file = 0; file < end; file++) {
+		struct tls_bundle bundle = { .ignored = NULL };
+
+		if (context->paths[file] == NULL)
+			continue;
+		const char *cause =
+		    load_file(files->loaded, file, locate(context, file, room), &bundle);
+
+		if (cause != NULL) {
 			snprintf(fault, KEY_FAULT_BYTES, "cannot use %s%.300s: %s",
 			         tls_options[file], context->paths[file], cause);
-	order_groups(files);
-	return cause == NULL;
+			return false;
+		}
+		note_contents(context, file, &bundle, files);
+	}
+	return true;
+}
+
+/* The certificates that follow our own. */
+static STACK_OF(X509) * intermediates_of(SSL_CTX *loaded)
+{
+	STACK_OF(X509) *chain = NULL;
+
+	openssl.SSL_CTX_ctrl(loaded, SSL_CTRL_GET_CHAIN_CERTS, 0, (void *)&chain);
+	return chain;
+}
+
+bool dmonitor_tls_copy_identity(SSL_CTX *to, SSL_CTX *from)
+{
+	X509 *own = openssl.SSL_CTX_get0_certificate(from);
+
+	return own == NULL ||
+	       openssl.SSL_CTX_use_cert_and_key(to, own, openssl.SSL_CTX_get0_privatekey(from),
+	                                        intermediates_of(from), 1);
 }
 
 /* ----- Validity ----- */
@@ -270,12 +318,12 @@ static struct tls_period overlap(struct tls_period a, struct tls_period b)
 	return (struct tls_period){ MAX(a.from_s, b.from_s), MIN(a.until_s, b.until_s) };
 }
 
-struct tls_period dmonitor_tls_period(const STACK_OF(X509) * chain)
+struct tls_period dmonitor_tls_period(const STACK_OF(X509) * chain, int count)
 {
 	const OPENSSL_STACK *stack = (const OPENSSL_STACK *)chain;
 	struct tls_period all = { 0, INT64_MAX };
 
-	for (int i = 0; i < openssl.OPENSSL_sk_num(stack); i++)
+	for (int i = 0; i < count && i < openssl.OPENSSL_sk_num(stack); i++)
 		all = overlap(all, period_of(openssl.OPENSSL_sk_value(stack, i)));
 	return all;
 }
@@ -312,8 +360,13 @@ void dmonitor_tls_verify(struct tls_files *files, X509 *certificate, STACK_OF(X5
 		    openssl.X509_verify_cert(check) == 1
 		        ? X509_V_OK
 		        : MAX(openssl.X509_STORE_CTX_get_error(check), X509_V_ERR_UNSPECIFIED);
-		files->valid = dmonitor_tls_period(openssl.X509_STORE_CTX_get0_chain(check));
-		files->chain_length = openssl.X509_STORE_CTX_get_num_untrusted(check);
+		const STACK_OF(X509) *chain = openssl.X509_STORE_CTX_get0_chain(check);
+		const int length = openssl.OPENSSL_sk_num((const OPENSSL_STACK *)chain);
+		const bool anchored = openssl.X509_STORE_CTX_get_num_untrusted(check) < length;
+
+		/* If ca= has no authority of this chain, peers may trust one anywhere in it. So
+		 * count only the certificate and its issuer, and no expired cross-signature. */
+		files->valid = dmonitor_tls_period(chain, anchored ? length : 2);
 	}
 	openssl.X509_STORE_CTX_free(check);
 }
@@ -330,7 +383,8 @@ static const char *untimely(struct tls_period valid)
 struct tls_status dmonitor_tls_context_status(const struct dmonitor_tls_context *context)
 {
 	return (struct tls_status){ context->paths, context->files.valid.until_s,
-		                    untimely(context->files.valid), context->files.warning };
+		                    untimely(context->files.valid), context->files.warning,
+		                    context->files.misplaced };
 }
 
 /* ----- Replacement ----- */
@@ -370,8 +424,7 @@ static const char *flaw(SSL_CTX *loaded, X509 *own)
 
 /* Return why clients would probably reject the server's new ${files}, or NULL. Only servers need
  * this check: a rejected client can fall back to its previous certificate. */
-static const char *regression(const struct dmonitor_tls_context *context, struct tls_files *files,
-                              STACK_OF(X509) * chain)
+static const char *regression(const struct dmonitor_tls_context *context, struct tls_files *files)
 {
 	const struct tls_files *old = &context->files;
 	struct tls_files by_old_ca = { .loaded = old->loaded };
@@ -382,12 +435,10 @@ static const char *regression(const struct dmonitor_tls_context *context, struct
 		return files->warning;
 	/* An operator may remove or revoke the CA of the server's own certificate in the ca= file.
 	 * So a chain that fails with the new file is refused only if it fails with the old too. */
-	dmonitor_tls_verify(&by_old_ca, own, chain, true);
+	dmonitor_tls_verify(&by_old_ca, own, intermediates_of(files->loaded), true);
 	if (files->verdict != X509_V_OK && by_old_ca.verdict != X509_V_OK &&
 	    old->verdict == X509_V_OK)
 		return dmonitor_openssl_verdict(files->verdict);
-	if (files->verdict != X509_V_OK && files->chain_length < old->chain_length)
-		return "its chain is shorter than before, so an intermediate may be missing";
 	if (count_hosts(own, previous) >= count_hosts(previous, previous))
 		return NULL;
 	files->warning =
@@ -398,69 +449,129 @@ static const char *regression(const struct dmonitor_tls_context *context, struct
 	return NULL;
 }
 
-/* Verify the newly loaded ${files}, and return whether they may replace those in use. */
-static bool assess(const struct dmonitor_tls_context *context, struct tls_files *files,
-                   char fault[KEY_FAULT_BYTES])
+/* If the server's new certificate comes without the intermediate that issued it, keep sending the
+ * previous intermediates. Clients may need them, and can ignore them if not. */
+static void complete_chain(struct tls_files *files, SSL_CTX *previous)
+{
+	STACK_OF(X509) *chain = intermediates_of(previous);
+	X509 *issuer = openssl.OPENSSL_sk_value((OPENSSL_STACK *)chain, 0);
+	X509 *own = openssl.SSL_CTX_get0_certificate(files->loaded);
+
+	if (files->verdict == X509_V_OK || issuer == NULL ||
+	    openssl.OPENSSL_sk_num((OPENSSL_STACK *)intermediates_of(files->loaded)) > 0 ||
+	    openssl.X509_check_issued(issuer, own) != X509_V_OK ||
+	    openssl.X509_check_issued(issuer, issuer) == X509_V_OK)
+		return;
+	openssl.SSL_CTX_ctrl(files->loaded, SSL_CTRL_CHAIN, 1, chain);
+	files->warning = "an intermediate may be missing, so the server sends the previous ones "
+	                 "until it restarts; append them to the file if clients need them";
+}
+
+/* Verify our own certificate in the newly loaded ${files}, and note their validity and flaws. */
+static void inspect(const struct dmonitor_tls_context *context, struct tls_files *files)
 {
 	X509 *own = openssl.SSL_CTX_get0_certificate(files->loaded);
-	STACK_OF(X509) *chain = NULL;
-	const char *cause;
 
-	openssl.SSL_CTX_ctrl(files->loaded, SSL_CTRL_GET_CHAIN_CERTS, 0, (void *)&chain);
 	if (own != NULL)
-		dmonitor_tls_verify(files, own, chain, context->role == TLS_SERVER);
+		dmonitor_tls_verify(files, own, intermediates_of(files->loaded),
+		                    context->role == TLS_SERVER);
 	if (context->paths[TLS_CA] != NULL)
 		files->valid = overlap(files->valid, period_of_authorities(files->loaded));
 	if (context->role == TLS_SERVER)
 		files->warning = flaw(files->loaded, own);
-	if (context->files.loaded == NULL || untimely(context->files.valid) != NULL)
-		return true;
-	cause = untimely(files->valid);
-	if (context->role != TLS_SERVER)
-		return cause == NULL;
-	if (cause != NULL)
-		snprintf(fault, KEY_FAULT_BYTES,
-		         "the certificate %.200s %s (or an authority in it or in %.200s)",
-		         context->paths[TLS_CERT], cause, context->paths[TLS_CA]);
-	else if ((cause = regression(context, files, chain)) != NULL)
-		snprintf(fault, KEY_FAULT_BYTES,
-		         "cannot use cert=%.300s: %s (if this is intended, restart the server)",
-		         context->paths[TLS_CERT], cause);
-	return cause == NULL;
 }
 
-/* Loading costs more than a handshake, so a client reloads only if the files have changed. It also
- * retries unusable files once per second, because a certificate may become valid with time. */
-bool dmonitor_tls_update_files(struct dmonitor_tls_context *context, char fault[KEY_FAULT_BYTES])
+#define HOW_TO_FORCE                                                                               \
+	" (if this is intended, restart the server, or run it with --allow-any-renewal)"
+
+/* Whether the newly loaded ${files} may replace those in use. */
+static bool may_replace(const struct dmonitor_tls_context *context, struct tls_files *files,
+                        bool force, char fault[KEY_FAULT_BYTES])
 {
-	const char *cut = NULL;
-	const uint64_t digest = digest_files(context, TLS_KEYS, &cut);
-	struct tls_files files = { .valid.until_s = INT64_MAX };
+	const char *cause = untimely(files->valid);
 
-	if (context->role != TLS_SERVER && digest == context->digest &&
-	    dmonitor_clock_now_ns() < context->retry_ns)
+	if (files->cut != NULL) {
+		snprintf(fault, KEY_FAULT_BYTES, "%.300s is half-written", files->cut);
+		return false;
+	}
+	if (untimely(context->files.valid) != NULL)
 		return true;
-	context->digest = digest;
-	context->retry_ns = dmonitor_clock_now_ns() + DMONITOR_NS_PER_S;
-	openssl.ERR_clear_error();
-	files.ca_digest = digest_files(context, TLS_CERT, &cut);
-	bool fit = load_files(context, &files, fault) && assess(context, &files, fault);
+	if (context->role != TLS_SERVER)
+		return cause == NULL;
+	if (cause != NULL && !force) {
+		snprintf(
+		    fault, KEY_FAULT_BYTES,
+		    "the certificate %.180s %s, or an authority in it or in %.180s" HOW_TO_FORCE,
+		    context->paths[TLS_CERT], cause, context->paths[TLS_CA]);
+		return false;
+	}
+	cause = regression(context, files);
+	if (cause != NULL && !force) {
+		snprintf(fault, KEY_FAULT_BYTES, "cannot use cert=%.280s: %s" HOW_TO_FORCE,
+		         context->paths[TLS_CERT], cause);
+		return false;
+	}
+	if (cause != NULL)
+		files->warning = cause;
+	complete_chain(files, context->files.loaded);
+	return true;
+}
 
-	if (fit && context->files.loaded != NULL &&
-	    (digest_files(context, TLS_KEYS, &cut) != digest || cut != NULL)) {
-		snprintf(fault, KEY_FAULT_BYTES, "%.300s is half-written",
-		         cut != NULL ? cut : "a TLS file");
-		fit = false;
+/* Load the files whose index is below ${end}, and use them if they are fit. With TLS_CERT as the
+ * ${end}, the certificate and key in use stay. */
+static bool replace_files(struct dmonitor_tls_context *context, enum tls_file end, bool force,
+                          char fault[KEY_FAULT_BYTES])
+{
+	const uint64_t digest = digest_files(context, end);
+	struct tls_files files = { .valid.until_s = INT64_MAX,
+		                   .ca_digest = digest_files(context, TLS_CERT) };
+
+	openssl.ERR_clear_error();
+	bool fit =
+	    load_files(context, end, &files, fault) &&
+	    (end != TLS_CERT || dmonitor_tls_copy_identity(files.loaded, context->files.loaded));
+
+	if (fit)
+		inspect(context, &files);
+	if (fit && context->files.loaded != NULL) {
+		if (digest_files(context, end) != digest)
+			files.cut = "a TLS file";
+		fit = may_replace(context, &files, force, fault);
 	}
 	openssl.ERR_clear_error();
 	openssl.SSL_CTX_free(fit ? context->files.loaded : files.loaded);
 	if (!fit)
 		return false;
-	if (files.ca_digest != context->files.ca_digest)
+	if (files.ca_digest != context->files.ca_digest || files.has_stray_list)
 		context->ticket_until_s = 0;
 	context->ticket_is_old = true;
 	context->files = files;
-	context->retry_ns = INT64_MAX;
 	context->fallback_ns = 0;
 	return true;
+}
+
+/* Loading costs more than a handshake, so a client reloads only if the files have changed. It also
+ * retries unusable files once per second, because a certificate may become valid with time. */
+enum tls_update dmonitor_tls_update_files(struct dmonitor_tls_context *context, bool force,
+                                          char fault[KEY_FAULT_BYTES])
+{
+	const uint64_t digest = digest_files(context, TLS_KEYS);
+	char unused[KEY_FAULT_BYTES];
+
+	if (context->role != TLS_SERVER && digest == context->digest &&
+	    dmonitor_clock_now_ns() < context->retry_ns)
+		return TLS_UPDATED_ALL;
+	context->digest = digest;
+	context->retry_ns = dmonitor_clock_now_ns() + DMONITOR_NS_PER_S;
+	if (replace_files(context, TLS_KEYS, force, fault)) {
+		context->retry_ns = INT64_MAX;
+		return TLS_UPDATED_ALL;
+	}
+	/* An unfit certificate must not delay a revocation. But loading only ca= would drop the
+	 * CRLs of the other files. */
+	if (context->files.loaded != NULL && !context->files.has_stray_list &&
+	    digest_files(context, TLS_CERT) != context->files.ca_digest &&
+	    replace_files(context, TLS_CERT, force, unused))
+		return TLS_UPDATED_CA;
+	return TLS_UPDATED_NOTHING;
 }

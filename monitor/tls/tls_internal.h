@@ -20,7 +20,7 @@
 	F(OPENSSL_sk_value) F(OPENSSL_version_major) F(SSL_CTX_check_private_key) F(SSL_CTX_ctrl) \
 	F(SSL_CTX_free) F(SSL_CTX_get0_certificate) F(SSL_CTX_get0_param) \
 	F(SSL_CTX_get0_privatekey) F(SSL_CTX_get_cert_store) F(SSL_CTX_get_security_callback) \
-	F(SSL_CTX_load_verify_file) F(SSL_CTX_new) F(SSL_CTX_set_default_passwd_cb) \
+	F(SSL_CTX_new) F(SSL_CTX_set_default_passwd_cb) \
 	F(SSL_CTX_set_default_passwd_cb_userdata) F(SSL_CTX_set_num_tickets) \
 	F(SSL_CTX_set_options) F(SSL_CTX_set_security_callback) F(SSL_CTX_set_session_id_context) \
 	F(SSL_CTX_set_timeout) F(SSL_CTX_set_verify) F(SSL_CTX_up_ref) \
@@ -44,7 +44,9 @@
 	F(X509_check_ip) F(X509_check_purpose) F(X509_free) F(X509_get0_notAfter) \
 	F(X509_get0_notBefore) F(X509_get_ext_d2i) F(X509_get_issuer_name) \
 	F(X509_get_subject_name) F(X509_verify_cert) F(X509_verify_cert_error_string) \
-	F(i2d_GENERAL_NAMES) F(i2d_X509_NAME) F(EVP_Q_digest)
+	F(i2d_GENERAL_NAMES) F(i2d_X509_NAME) F(EVP_Q_digest) F(ASN1_get_object) F(BIO_ctrl) \
+	F(BIO_free) F(BIO_new_mem_buf) F(PEM_read_bio) F(X509_STORE_add_cert) \
+	F(X509_STORE_add_crl) F(X509_check_issued) F(d2i_X509) F(d2i_X509_AUX) F(d2i_X509_CRL)
 /* clang-format on */
 
 extern struct dmonitor_openssl {
@@ -69,6 +71,23 @@ const char *dmonitor_openssl_reason(void);
 /* What the verification ${error} says about a certificate, such as "has expired". */
 const char *dmonitor_openssl_verdict(long error);
 
+/* ----- tls_bundle.c ----- */
+
+/* What a file contains. */
+struct tls_bundle {
+	bool has_block;      /* a PEM block with an authority or a CRL */
+	bool has_list;       /* a CRL in any format */
+	bool is_damaged;     /* an authority or CRL cannot be loaded */
+	bool is_cut;         /* the file ends within a "-----BEGIN" line or a DER object */
+	const char *ignored; /* describes the first part that has no effect, or NULL */
+	size_t line;         /* where that part begins */
+};
+
+/* Add all CRLs in the file ${path} to ${store} and, if it lists ${authorities}, its certificates in
+ * PEM format. Returns 0 or an errno value. */
+int dmonitor_tls_read_bundle(const char *path, X509_STORE *store, bool authorities,
+                             struct tls_bundle *bundle);
+
 /* ----- tls_files.c ----- */
 
 /* A period of validity, in Unix time. */
@@ -83,22 +102,28 @@ struct tls_files {
 	SSL_CTX *loaded;
 	struct tls_period valid; /* when both our chain and ca= are valid */
 	int verdict;             /* result of verifying our chain against ca=; may be an error */
-	int chain_length;        /* certificates in our chain, excluding those from ca= */
 	uint64_t ca_digest;
+	bool has_stray_list;                 /* a file other than ca= has a CRL */
+	const char *cut;                     /* the path of a truncated file, or NULL */
+	char misplaced[KEY_FAULT_BYTES];     /* see struct tls_status */
 	const char *warning;                 /* a flaw in a server's certificate, or NULL */
 	int groups[TLS_GROUPS], group_count; /* key exchange groups to offer on resumption */
 };
 
-/* The period in which all certificates of ${chain} are valid. */
-struct tls_period dmonitor_tls_period(const STACK_OF(X509) * chain);
+/* The period in which the first ${count} certificates of ${chain} are all valid. */
+struct tls_period dmonitor_tls_period(const STACK_OF(X509) * chain, int count);
 
 /* Verify ${certificate} (a server's if ${server}) against the CAs in ${files}->loaded. Store the
- * results in the members verdict, valid and chain_length of ${files}. */
+ * results in the members verdict and valid of ${files}. */
 void dmonitor_tls_verify(struct tls_files *files, X509 *certificate, STACK_OF(X509) * intermediates,
                          bool server);
 
-/* Replace ${context}->files if the files have changed and are fit for use. */
-bool dmonitor_tls_update_files(struct dmonitor_tls_context *context, char fault[KEY_FAULT_BYTES]);
+/* Make ${to} use the certificate, intermediates and key of ${from}, if that has any. */
+bool dmonitor_tls_copy_identity(SSL_CTX *to, SSL_CTX *from);
+
+/* Replace ${context}->files as dmonitor_tls_context_reload() describes. */
+enum tls_update dmonitor_tls_update_files(struct dmonitor_tls_context *context, bool force,
+                                          char fault[KEY_FAULT_BYTES]);
 
 /* ----- tls_context.c ----- */
 

@@ -227,7 +227,10 @@ def test_bad_replacements_are_not_used_and_a_common_name_is_not_a_host(server):
         restart_member()
         relay = Relay(f"etcds://127.0.0.1:{etcd.encrypted}")
         etcd.journal = relay.endpoint + "/test"
+        with open("trusted", "ab") as trusted:
+            trusted.write(bytes(9))
         etcd.start(0, environment=credentials)
+        etcd.logs(0, "ignoring binary data")
         etcd.serves(0)
         for damage in (lambda: shutil.copy("other.key", "client.key"), lambda: issue("client", "ca", days=-1),
                        lambda: issue("client", "other"), lambda: os.truncate("trusted", 100), lambda: os.remove("client")):

@@ -92,8 +92,9 @@ def files(name, ca="ca", folder=""):
 def with_certificates(test):
     """Fixture: call `test` with a Programs object, in a working directory that has a copy of all certificates."""
     def prepare(programs):
+        suffixes = ".pem", ".key", ".der", ".p7b"
         shutil.copytree(SCRATCH, programs.folder, dirs_exist_ok=True,
-                        ignore=lambda _, names: [name for name in names if not name.endswith((".pem", ".key"))])
+                        ignore=lambda _, names: [name for name in names if not name.endswith(suffixes)])
         os.chdir(programs.folder)
         del programs.environment["DMONITOR_KEYS"]
         test(programs)

@@ -1,6 +1,7 @@
 """Tests of replaced TLS files and of resumed handshakes, in the server and in a running client."""
 import ctypes
 import os
+import shutil
 import ssl
 import sys
 import time
@@ -71,7 +72,72 @@ def test_the_server_can_stop_trusting_its_own_authority(programs):
 def test_a_cut_chain_is_noticed_without_its_root(programs):
     server = Server(programs, name="chained", ca="other")
     os.truncate("chained.pem", Path("chained.pem").read_text().rindex("-----BEGIN"))
-    server.reload("an intermediate may be missing")
+    for _ in range(2):
+        server.reload("an intermediate may be missing")
+        server.command("renewed", "ping")
+
+
+def presented(server):
+    """The common name of the server's certificate, as a client of the authority "other" sees it."""
+    return Client(server, "renewed").socket.getpeercert()["subject"][0][0][1]
+
+
+def install(*names):
+    concatenate("own.pem", *(name + ".pem" for name in names), folder=".")
+    shutil.copy(names[0] + ".key", "own.key")
+
+
+def test_every_valid_renewal_takes_effect(programs):
+    """ca= has only the clients' authority, so the server cannot verify its own chain."""
+    install("chained", "ca")
+    server = Server(programs, name="own", ca="other")
+    for chain in ("sibling middle", "chained cross", "sibling middle", "chained expired-cross", "server", "deep lower middle cross",
+                  "server", "deep lower middle", "server ca", "direct"):
+        install(*chain.split())
+        server.reload()
+        same(presented(server), chain.split()[0])
+    true("warning" not in programs.log(), programs.log())
+    for chain in "server cross", "direct":
+        install(*chain.split())
+        server.reload()
+        same(presented(server), chain.split()[0])
+    for name in "stranger", "renewed-server":
+        install(name)
+        server.reload()
+
+
+def test_the_operator_can_force_a_renewal(programs):
+    for name, cause in ("renewed-server", "unknown authority"), ("bob", "wrong name"), ("early", "is not yet valid"):
+        for options, outcome in ((), "--allow-any-renewal"), (["--allow-any-renewal"], "reloaded certificate"):
+            install("server")
+            server = Server(programs, *options, name="own")
+            server.command("ann", "ping")
+            os.truncate("log", 0)
+            install(name)
+            server.reload(outcome)
+            contains(programs.log(), cause)
+            server.command("ann", "ping", status=1 if options else 0)
+
+
+def test_a_refused_certificate_delays_no_revocation(programs):
+    for spoil in lambda: replace("own", "expired"), lambda: replace("own", "stranger"), Path("own.key").unlink:
+        restore()
+        server = Server(programs, name="own", ca="trusted")
+        clients = [Client(server, name) for name in ("namesake", "renewed")]
+        spoil()
+        concatenate("trusted.pem", "ca.pem", "crl.pem", folder=".")
+        server.reload("keeping the previous certificate and key, but using the new ca=")
+        true(all(client.is_closed() for client in clients), "the revocation and the removal of an authority apply")
+        server.command("ann", "ping")
+
+
+def test_a_client_with_an_unfit_certificate_follows_its_authorities(programs):
+    restore()
+    endpoint = Server(programs, name="chained").at + files("own", "trusted")
+    same(connect(endpoint), "")
+    replace("own", "expired")
+    concatenate("trusted.pem", "ca.pem", "no-middle.pem", folder=".")
+    contains(connect(endpoint), "the server's certificate is invalid: it has been revoked")
 
 
 def test_a_client_keeps_working_files(programs):
@@ -154,6 +220,63 @@ def test_every_revocation_list_applies_to_the_whole_chain(programs):
         concatenate("trusted.pem", "ca.pem", *(each + ".pem" for each in trusted.split()), folder=".")
         error = connect(Server(programs, ca="trusted").at + files(name))
         true("revoked" in error if revoked else error == "", f"{trusted}: {error}")
+
+
+def join(target, *parts):
+    Path(target).write_bytes(b"".join(part if isinstance(part, bytes) else Path(part).read_bytes() for part in parts))
+
+
+def test_a_revocation_list_applies_in_any_format_and_place(programs):
+    """The list revokes the certificate "chained", which is first a client's and then a server's."""
+    restore()
+    server, revoked = Server(programs, ca="trusted"), Server(programs, name="chained")
+    for parts in (("ca.pem", "no-middle.der"), ("no-middle.der", "ca.pem"), ("other.pem", "no-middle.der", "ca.pem"),
+                  ("ca.pem", "empty.der", "no-middle.der"), ("ca.pem", "empty.der", "no-middle.pem"),
+                  ("ca.pem", "other.der", "no-middle.pem"), ("ca.pem", "no-middle.p7b"), ("ca.pem", b"# list\n", "no-middle.der")):
+        restore()
+        server.reload()
+        client = Client(server, "chained")
+        join("trusted.pem", *parts)
+        server.reload()
+        true(client.is_closed(), parts)
+        server.command("ann", "ping")
+        contains(connect(revoked.at + files("ann", "trusted")), "the server's certificate is invalid: it has been revoked")
+    for crl in "no-middle.pem", "no-middle.der":
+        replace("own", "direct")
+        same(connect(revoked.at + files("own")), "")
+        join("own.pem", "direct.pem", crl)
+        contains(connect(revoked.at + files("own")), "it has been revoked")
+        contains(connect(Server(programs, name="own").at + files("chained")), "it has been revoked")
+    contains(programs.log(), "warning: cert=own.pem contains a revocation list")
+
+
+def test_a_half_written_der_list_undoes_no_revocation(programs):
+    join("trusted.pem", "ca.pem", "crl.der")
+    server = Server(programs, ca="trusted")
+    for size in 100, 2:
+        join("trusted.pem", "ca.pem", Path("crl.der").read_bytes()[:size])
+        server.reload("trusted.pem is half-written")
+        contains(connect(server.at + files("namesake")), "it has been revoked")
+
+
+def test_ignored_contents_get_a_warning(programs):
+    crl = Path("crl.pem").read_bytes()
+    join("trusted.pem", b"\xef\xbb\xbf", "ca.pem", b"# ----- caf\xc3\xa9 0x00 -----\r\n", "ann.key", "empty.der", "other.pem")
+    server = Server(programs, ca="trusted")
+    true("warning" not in programs.log() + server.command("renewed", "ping"), programs.log())
+    line = Path("ca.pem").read_text().count("\n") + 1
+    for part, cause in (("other.der", "binary data"), (b"\0" * 9, "binary data"), ("no-middle.p7b", "an unknown"),
+                        (b"  " + crl.replace(b"\n", b"\n  "), "an incomplete"), (crl.partition(b"\n")[2], "an incomplete"),
+                        (crl.replace(b"CRL-----", b"CRL---", 1), "an incomplete"),
+                        (b"# " + Path("other.pem").read_bytes(), "an incomplete")):
+        warning = f"warning: ca=trusted.pem, line {line}: ignoring {cause}"
+        join("trusted.pem", "ca.pem", part)
+        server.reload(warning)
+        contains(server.command("ann", "ping", ca="trusted"), warning)
+        contains(connect(server.at + files("renewed")), "unknown authority")
+    join("trusted.pem", "ca.pem", "empty.der", crl[:-40])
+    Server(programs, ca="trusted")
+    contains(programs.log(), "ignoring a damaged PEM block")
 
 
 def test_a_ticket_outlives_a_reload_but_not_a_revocation(programs):
@@ -264,6 +387,16 @@ def set_up():
         if name:
             openssl(*authority, "-revoke", name + ".pem")
         openssl(*authority, "-gencrl", "-crldays", "1", "-out", crl + ".pem")
+        openssl("crl", "-in", crl + ".pem", "-outform", "DER", "-out", crl + ".der")
+    openssl("crl2pkcs7", "-in", "no-middle.pem", "-out", "no-middle.p7b")
+    openssl("x509", "-in", "other.pem", "-outform", "DER", "-out", "other.der")
+    for name, by in ("sibling", "middle"), ("direct", "ca"), ("renewed-server", "other"):
+        issue(name, HERE, by=by)
+    # Cross-sign the root "ca" with another root.
+    openssl("x509", "-x509toreq", "-copy_extensions", "copy", "-in", "ca.pem", "-key", "ca.key", "-out", "request")
+    for name, dates in ("cross", ""), ("expired-cross", "-startdate 20200101000000Z -enddate 20200102000000Z"):
+        openssl(*f"ca -batch -notext -config config -in request -cert obsolete.pem -keyfile obsolete.key {dates}".split(),
+                "-out", name + ".pem")
 
 
 if __name__ == "__main__":
