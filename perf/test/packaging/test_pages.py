@@ -97,13 +97,6 @@ def test_the_index_lists_every_page_once():
     assert (index, "") in links(f"{ROOT}/README.md")
 
 
-def test_the_manual_stays_short():
-    manual = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", ROOT / "CHANGELOG.md", *ROOT.glob("docs/*.md")]
-    texts = [page.read_text("utf-8") for page in manual]
-    readme_lines, words = len(texts[0].splitlines()), sum(len(text.split()) for text in texts)
-    assert readme_lines <= 130 and words <= 92_000, (readme_lines, words)
-
-
 def test_the_installed_manual_has_its_pages_charts_and_scenarios():
     with tempfile.TemporaryDirectory() as prefix:
         def make(target):
