@@ -19,6 +19,8 @@ SHOWN_LINES = 60
 PASSED_CASE = re.compile(r"(ok|run) +\S|\[ +OK \]")
 # Matches a line from report_line(). Such lines also appear in the output of a job that runs other jobs.
 REPORT_LINE = re.compile(r"^(?:ok|FAILED) +\d+ +([\d.]+) s +([\d.]+) s CPU  (.*)", re.M)
+# Matches cmocka's report of a failed group fixture. Its totals omit both kinds, and its exit status omits a failed teardown.
+FAILED_FIXTURE = re.compile(r"\[  FAILED  \] (GROUP (?:SETUP|TEARDOWN))")
 
 
 class Lane(enum.Enum):
@@ -62,7 +64,7 @@ def count_cases(job: Job, result: Result) -> Result:
         counts = [sum(map(int, re.findall(rf"^\[  {word} *\] (?:.*: )?(\d+) test", result.output, re.M)))
                   for word in ("PASSED", "FAILED", "SKIPPED")]
     result.passed, result.failed, result.skipped = counts
-    if result.status != 0:
+    if result.status != 0 or FAILED_FIXTURE.search(result.output):
         result.failed = result.failed or 1
     elif job.has_cases and not any(counts):
         result.failed = 1

@@ -1,8 +1,10 @@
 """The job queue, the selection of tests, and the lint's rules for components, from .ci/."""
 import contextlib
 import io
+import itertools
 import os
 import pathlib
+import runpy
 import shutil
 import signal
 import subprocess
@@ -81,6 +83,37 @@ def test_a_job_fails_by_its_status_its_count_or_by_running_nothing():
                 shell("kill -SEGV $$"), Job("absent", ["./no-such-program"])):
         status, output = run(job)
         assert status == 1 and output.endswith("\n0 passed, 1 failed\n"), output
+
+
+GROUP = """
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <cmocka.h>
+void passes(void **state) {}
+int succeeds(void **state) { return 0; }
+int fails(void **state) { return -1; }
+int asserts(void **state) { fail(); return 0; }
+int main(void)
+{
+    const struct CMUnitTest tests[] = { cmocka_unit_test(passes) };
+    return cmocka_run_group_tests(tests, SETUP, TEARDOWN);
+}
+"""
+
+
+def test_a_failed_group_fixture_fails_the_job_and_kills_a_mutant():
+    mutants, test = runpy.run_path(str(ROOT / ".ci/mutants")), suite.Test("monitor/test/test_group.c", [], [])
+    with tempfile.TemporaryDirectory() as tree:
+        program = pathlib.Path(tree, test.program("build"))
+        program.parent.mkdir(parents=True)
+        for setup, teardown in itertools.product(("succeeds", "fails", "asserts"), repeat=2):
+            subprocess.run(["cc", f"-DSETUP={setup}", f"-DTEARDOWN={teardown}", "-o", program, "-xc", "-", "-lcmocka"],
+                           input=GROUP, text=True, check=True)
+            status, output = run(Job("group", [str(program)], has_cases=True))
+            failure = mutants["Copy"](pathlib.Path(tree)).run(test, 60)[0]
+            same((not status, not failure), (setup == teardown == "succeeds",) * 2, f"{setup}, {teardown}: {output}")
 
 
 def test_a_job_that_hangs_or_leaves_a_process_is_stopped():

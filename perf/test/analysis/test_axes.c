@@ -333,6 +333,7 @@ static int remove_folder(void **state)
 	(void)state;
 	unlink(support_path(folder, SUITE_RESOLVED_NAME));
 	unlink(support_path(folder, REPORT_RESULTS_NAME));
+	unlink(support_path(folder, "trace.csv"));
 	return rmdir(folder);
 }
 
