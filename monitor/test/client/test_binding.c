@@ -74,7 +74,7 @@ static void rollback_needs_ownership_but_no_message(void **state)
 	monitor = hold(*state, &brief, 0);
 	sets(monitor, "a", "1");
 	OK(dmonitor_savepoint(monitor, 0));
-	kill(live_server(), SIGKILL);
+	live_kill_server();
 	assert_int_equal(dmonitor_wait(monitor, "c"), ESTALE);
 	assert_int_equal(dmonitor_rollback(monitor), ESTALE);
 }

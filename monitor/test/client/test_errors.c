@@ -166,7 +166,7 @@ static void the_loss_of_a_session_is_explained(void **state)
 	assert_int_equal(dmonitor_enter(door), 0);
 	assert_int_equal(dmonitor_enter(closed), 0);
 	explained(session, dmonitor_enter(door), EDEADLK, "already holds");
-	kill(live_server(), SIGKILL);
+	live_kill_server();
 	explained(session, dmonitor_close(&closed), ESTALE, "lost while using monitor closed");
 	explained(session, dmonitor_exit(door), ESTALE, "lost while using monitor door");
 	explained(NULL, dmonitor_disconnect(&session), ESTALE, "lost");

@@ -36,7 +36,7 @@ static void nobody_hangs_when_the_server_dies(void **state)
 
 	dmonitor_exit(theirs); /* if the lease has expired, that frees the monitor too */
 	mine = live_hold_briefly(*state, LEASE_MS, "m", &a);
-	kill(live_server(), SIGKILL);
+	live_kill_server();
 	assert_int_equal(dmonitor_enter(theirs), ESTALE);
 	assert_int_equal(dmonitor_wait(mine, "c"), ESTALE);
 	assert_false(dmonitor_entered(mine));

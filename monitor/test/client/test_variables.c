@@ -668,7 +668,7 @@ static void with_the_session_what_was_set_is_lost(void **state)
 		monitor = live_hold_briefly(*state, 200, "lost", &session);
 	}
 	assert_int_equal(result, 0);
-	kill(live_server(), SIGKILL);
+	live_kill_server();
 	while (dmonitor_get(monitor, "a", &value, &size) == 0)
 		continue;
 	assert_int_equal(dmonitor_last_result(monitor), ESTALE);

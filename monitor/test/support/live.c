@@ -24,6 +24,7 @@
 #include "status.h"
 
 static struct server_process *server;
+static bool killed; /* by live_kill_server() */
 
 /* What endpoints begin with where both ends go over libzmq. */
 static const char *way(void)
@@ -36,6 +37,7 @@ static int start(void **state, const char *transport, const char *const *argumen
 	char bind[160], sentence[512];
 	const struct server_process_options options = { .bind = bind, .arguments = arguments };
 
+	killed = false;
 	strcpy(bind, way());
 	assert_int_equal(server_process_endpoint_for(transport, bind + strlen(bind), 128), 0);
 	if (server_process_start(&options, &server, sentence, sizeof(sentence)) != 0)
@@ -59,14 +61,20 @@ int live_start_ipc(void **state)
 	return start(state, "ipc", NULL);
 }
 
-/* A test may have killed the server; all others end it well. */
 int live_stop(void **state)
 {
 	char sentence[512];
 
-	server_process_stop(&server, sentence, sizeof(sentence));
 	free(*state);
+	if (server_process_stop(&server, sentence, sizeof(sentence)) != 0 && !killed)
+		fail_msg("%s", sentence);
 	return 0;
+}
+
+void live_kill_server(void)
+{
+	assert_int_equal(kill(live_server(), SIGKILL), 0);
+	killed = true;
 }
 
 pid_t live_server(void)
@@ -78,6 +86,7 @@ void live_restart(void)
 {
 	char error[512];
 
+	killed = false;
 	if (server_process_restart(server, error, sizeof(error)) != 0)
 		fail_msg("%s", error);
 }

@@ -21,6 +21,9 @@ int live_start_with(void **state, const char *const *arguments);
 
 pid_t live_server(void);
 
+/* Send SIGKILL to the server. Otherwise live_stop() fails unless the server shuts down cleanly. */
+void live_kill_server(void);
+
 /* Kill the server, and start it again at the same endpoint. */
 void live_restart(void);
 

@@ -501,7 +501,7 @@ static void a_lost_session_is_reported(void **state)
 	dmonitor_semaphore *semaphore = open_s(session, PERMITS);
 
 	assert_int_equal(dmonitor_semaphore_acquire(semaphore, 1), 0);
-	assert_int_equal(kill(live_server(), SIGKILL), 0);
+	live_kill_server();
 	assert_int_equal(dmonitor_semaphore_acquire(semaphore, 1), ESTALE);
 	assert_non_null(strstr(dmonitor_error(session), "session lost"));
 	assert_int_equal(dmonitor_semaphore_release(semaphore, 1), ESTALE);
