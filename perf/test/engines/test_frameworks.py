@@ -19,20 +19,22 @@ PYTHON_LOG = '''def log(name, job):
     with open(name, "a") as file:
         file.write(job + "\\n")
 def handler(job):
+    log("started", job)
     call(job)
     log("finished", job)
 def call('''
-# The edits that make each adapter log its jobs in the files "enqueued" and "finished".
+# The edits that make each adapter log its jobs in the files "enqueued", "started" and "finished".
 LOGGING = {
     "celery": {"def call(": PYTHON_LOG, "task(call)": "task(handler)", "delay(job)": 'delay(job); log("enqueued", job)'},
     "rq": {"def call(": PYTHON_LOG, "__main__.call": "__main__.handler", "else None)": 'else None); log("enqueued", job)'},
     "sidekiq": {"def call(": 'def log(name, job) = File.write(name, job + "\\n", mode: "a")\ndef call(',
-                "call(job)": '(call(job); log("finished", job))', "async(job)": 'async(job); log("enqueued", job)'},
+                "call(job)": '(log("started", job); call(job); log("finished", job))',
+                "async(job)": 'async(job); log("enqueued", job)'},
     "bullmq": {"function call(": 'const log = (name, job) => require("fs").appendFileSync(name, job + "\\n");\nfunction call(',
-               "call(job.data)": 'call(job.data).then(() => log("finished", job.data))',
+               "call(job.data)": '(log("started", job.data), call(job.data).then(() => log("finished", job.data)))',
                '"job", job)': '"job", job).then(() => log("enqueued", job))'},
 }
-BUSY = ["consumers=2", "duration=10s", "fault_interval=700ms"]  # the consumers are then rarely idle
+BUSY = ["consumers=2", "fault_interval=700ms"]  # the consumers are then rarely idle
 
 
 def in_own_directory(test):
@@ -72,21 +74,26 @@ def counts_equal_the_log(name, losses, *settings):
     for old, new in LOGGING[name].items():
         same(adapter.read_text().count(old), 1, old)
         adapter.write_text(adapter.read_text().replace(old, new))
-    # A run is repeated if chance spoils it: all faults can miss the jobs, and one can fall between a reply and its log line.
-    for _ in range(3):
-        row, = run(["run", "-s", name, configs / "frameworks.ini"], [*BUSY, *settings], NODE_PATH=f"{ROOT}/build/node/node_modules")
+    # A run is repeated, with more time, only if all faults miss the jobs.
+    for seconds in 10, 20, 40:
+        row, = run(["run", "-s", name, configs / "frameworks.ini"], [*BUSY, f"duration={seconds}s", *settings],
+                   NODE_PATH=f"{ROOT}/build/node/node_modules")
         if row["status"] == "not supported":
             raise Skip(row["status_reason"])
-        enqueued, finished = take_log(configs / "enqueued"), take_log(configs / "finished")
-        logged = len(enqueued.keys() - finished.keys()), sum(count > 1 for count in finished.values())
-        counted = int(row["jobs_lost"]), int(row["jobs_repeated"])
-        if int(row["faults_done"]) > 0 and counted == logged and logged[0] in losses:
-            return
-        print(f"{name}: lost and repeated after {row['faults_done']} faults: {counted} in the results, {logged} in the log")
-    raise AssertionError(f"expected equal counts, and a number of lost jobs in {losses}")
+        enqueued, started, finished = (take_log(configs / event) for event in ("enqueued", "started", "finished"))
+        lost = enqueued.keys() - finished.keys()
+        same((int(row["jobs_lost"]), int(row["jobs_repeated"])), (len(lost), finished.total() - len(finished)),
+             f"lost and repeated jobs in the results and in the log, after {row['faults_done']} faults")
+        true(len(lost & started.keys()) < losses.stop and (losses != NONE or not lost), f"too many jobs were lost: {lost}")
+        # A terminated worker finishes its job, so only the harness knows whether the signal arrived during one.
+        if started - finished if row["faults"] == "kill" else "holding" in Path("results/latest/faults.csv").read_text():
+            return true(len(lost) >= losses.start, "no job was lost")
+    raise AssertionError("no fault hit a job")
 
 
-NONE, RARE, SOME = range(1), range(2), range(1, 100)  # Celery and RQ lose a job if they are killed right after the fetch
+# How many jobs may be lost after their handler has started. Celery and RQ lose a job if they are killed right after a fetch, which
+# can also be that of a redelivery.
+NONE, RARE, SOME = range(1), range(2), range(1, 100)
 CASES = {
     "rq_retries_killed_jobs": ("rq", RARE, "faults=kill", "engine_options=retries=3"),
     "rq_does_not_finish_killed_jobs": ("rq", SOME, "faults=kill", "engine_options=retries=0", "drain=3s"),
@@ -94,8 +101,8 @@ CASES = {
     "celery_redelivers_with_late_acks": ("celery", RARE, "faults=kill", "engine_options=acks_late=yes"),
     "sidekiq_loses_killed_jobs": ("sidekiq", SOME, "faults=kill"),
     "sidekiq_finishes_its_jobs_when_terminated": ("sidekiq", NONE, "faults=terminate"),
-    "bullmq_redelivers_killed_jobs": ("bullmq", NONE, "faults=kill", "engine_options=close=no stalls=3", "duration=3s"),
-    "bullmq_closes_when_terminated": ("bullmq", NONE, "faults=terminate", "engine_options=close=yes stalls=1", "duration=3s"),
+    "bullmq_redelivers_killed_jobs": ("bullmq", NONE, "faults=kill", "engine_options=close=no stalls=3"),
+    "bullmq_closes_when_terminated": ("bullmq", NONE, "faults=terminate", "engine_options=close=yes stalls=1"),
 }
 
 
