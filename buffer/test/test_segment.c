@@ -245,6 +245,19 @@ static void segment_whose_server_lived_when_it_looked_gone_is_kept(void **state)
 	assert_true(is_kept(&segment));
 }
 
+/* The name of a segment, and whether this process has unlinked it. */
+static const char *watched_name;
+static bool unlinked_here;
+
+int __real_shm_unlink(const char *name);
+int __wrap_shm_unlink(const char *name);
+
+int __wrap_shm_unlink(const char *name)
+{
+	unlinked_here |= watched_name != NULL && strcmp(name, watched_name) == 0;
+	return __real_shm_unlink(name);
+}
+
 /* Nor does what is known here count against a server that the caller has just heard. Other
  * processes of this machine that clean up at the same moment have not heard it, and remove the
  * segment. */
@@ -257,7 +270,10 @@ static void segment_of_the_callers_own_server_is_kept(void **state)
 	for (int i = 0; i < 100 && !kept; i++) {
 		make_segment(&segment, host, ANOTHER_BOOT, getpid(), start_ticks_of(getpid()),
 		             here);
+		watched_name = segment.name;
 		segment_clean(segment.server_id);
+		watched_name = NULL;
+		assert_false(unlinked_here);
 		kept = segment_linked(segment.fd);
 		assert_true(is_removed(&segment));
 	}

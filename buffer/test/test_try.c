@@ -15,8 +15,12 @@
 
 #include "buffer/bounded_buffer.h"
 #include "buffer/test/support/live.h"
+#include "monitor/base/clock.h"
 
 #define NAME "tried"
+
+/* How long a call with a shorter timeout waits to enter the monitor. */
+enum { ENTRY_MS = 100 };
 
 /* A call that another thread makes, on a session of its own. */
 struct attempt {
@@ -58,9 +62,10 @@ static void *make_attempt(void *context)
 }
 
 /* Run ${attempt} in a thread while holding ${monitor}. Release the monitor as soon as the thread is
- * in its entry queue. */
-static void attempt_while_held(struct attempt *attempt, dmonitor *monitor)
+ * in its entry queue. Return whether all this took less than ENTRY_MS. */
+static bool attempt_while_held(struct attempt *attempt, dmonitor *monitor)
 {
+	const int64_t late_ns = dmonitor_clock_now_ns() + ENTRY_MS * DMONITOR_NS_PER_MS;
 	pthread_t thread;
 
 	atomic_store(&attempt->done, false);
@@ -70,17 +75,18 @@ static void attempt_while_held(struct attempt *attempt, dmonitor *monitor)
 		continue;
 	assert_int_equal(dmonitor_exit(monitor), 0);
 	assert_int_equal(pthread_join(thread, NULL), 0);
+	return dmonitor_clock_now_ns() < late_ns;
 }
 
 /* Assert that ${attempt} succeeds although we briefly hold ${monitor}. On a busy machine we may
- * hold it so long that the attempt times out, so allow several tries. */
+ * hold it so long that the attempt times out, so repeat a failure that took that long. */
 static void assert_succeeds(struct attempt *attempt, dmonitor *monitor)
 {
 	size_t length;
 
-	attempt_while_held(attempt, monitor);
-	for (int i = 0; i < 50 && attempt->result != 0; i++)
-		attempt_while_held(attempt, monitor);
+	for (int i = 0; i < 50; i++)
+		if (attempt_while_held(attempt, monitor) || attempt->result == 0)
+			break;
 	assert_int_equal(attempt->result, 0);
 	assert_int_equal(bounded_buffer_length(attempt->buffer, &length), 0);
 	assert_int_equal(length, attempt->put ? 1 : 0);

@@ -189,10 +189,17 @@ static void a_try_lock_gets_a_cached_lock_only_if_it_is_idle(void **state)
 	dmonitor_session *session = live_connect(*state, NULL), *other = live_connect(*state, NULL);
 	dmonitor *monitor = live_open(session, "m", DMONITOR_LEND);
 	dmonitor *wanted = live_open(other, "m", 0);
+	int64_t late_ns;
+	int result;
 
-	borrow(monitor);
-	while (dmonitor_enter_for(wanted, 0) != 0)
-		continue; /* a busy machine may return the cached monitor too late */
+	/* The server waits 50 ms for the cached monitor. Start again only if a busy machine has
+	 * used up that time. */
+	do {
+		borrow(monitor);
+		late_ns = dmonitor_clock_now_ns() + 50 * DMONITOR_NS_PER_MS;
+		result = dmonitor_enter_for(wanted, 0);
+	} while (result != 0 && dmonitor_clock_now_ns() >= late_ns);
+	assert_int_equal(result, 0);
 	assert_int_equal(dmonitor_exit(wanted), 0);
 	borrow(monitor);
 	assert_int_equal(dmonitor_enter(monitor), 0);

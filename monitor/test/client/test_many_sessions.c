@@ -87,7 +87,7 @@ static bool live_through_a_heartbeat(const char *endpoint)
 static void the_life_of_one_session_touches_few_others(void **state)
 {
 	const int pagemap = open("/proc/self/pagemap", O_RDONLY | O_CLOEXEC);
-	int accessed = SESSIONS;
+	int accessed = -1;
 
 	if (pagemap < 0)
 		skip();
@@ -95,11 +95,15 @@ static void the_life_of_one_session_touches_few_others(void **state)
 	for (int i = 0; i < SESSIONS; i++)
 		mapped[i] = live_connect(*state, &idle);
 	mapping = false;
-	/* Retry, because an attempt that makes a hash table grow accesses every session. */
-	for (int attempt = 0; attempt < 5 && accessed > SESSIONS / 4; attempt++) {
+	/* An attempt that makes the hash table grow accesses every session, so it is not counted.
+	 */
+	for (int attempt = 0; attempt < 5 && accessed < 0; attempt++) {
+		const UT_hash_table *table = mapped[0]->kept.hh.tbl;
+		const unsigned buckets = table->num_buckets;
+
 		for (int i = 0; i < SESSIONS; i++)
 			madvise(mapped[i], sizeof(dmonitor_session), MADV_DONTNEED);
-		if (live_through_a_heartbeat(*state))
+		if (live_through_a_heartbeat(*state) && table->num_buckets == buckets)
 			accessed = count_accessed(pagemap);
 	}
 	mapping = true;

@@ -117,21 +117,23 @@ CASES = {f"{case.__name__}_over_{prefix.rstrip('+') or 'tcp'}": functools.partia
 
 
 def test_commands_wait_for_transfers(programs):
-    """Each transfer takes longer than the timeout. A busy machine can also exceed the timeout before the transfer begins, so a
-    command may need another attempt."""
+    """Each transfer takes longer than the timeout. A busy machine can also exceed the timeout before the transfer begins. Only
+    then is a command repeated."""
     def completes(action):
         name = f"{action}{next(attempts)}"
         client, writes = Client(server, name), action in ("set", "put")
         if not writes:
             (client.write if action == "get" else client.put)(value)
         words = ("m" + name, "v") if action in ("set", "get") else (name,)
-        result = subprocess.run([BUILD + "/dmonitor", action, "--server", Relay(server, bytes_per_second=MBIT).endpoint,
-                                 "--timeout", "1", *words], input=value * writes, stdout=subprocess.PIPE)
+        relay = Relay(server, bytes_per_second=MBIT)
+        result = subprocess.run([BUILD + "/dmonitor", action, "--server", relay.endpoint, "--timeout", "2", *words],
+                                input=value * writes, stdout=subprocess.PIPE)
+        true(result.returncode == 0 or max(relay.carried) < 10_000, f"{action} failed after transferring {relay.carried} bytes")
         if result.returncode == 0:
             true({"set": client.read, "put": client.get}.get(action, lambda: result.stdout)() == value, f"{action} moved the value")
         return result.returncode == 0
 
-    server, attempts, value = serve(programs), itertools.count(), os.urandom(300_000)
+    server, attempts, value = serve(programs), itertools.count(), os.urandom(500_000)
     together(*(functools.partial(until, functools.partial(completes, action), action + " succeeds", 30)
                for action in ("set", "get", "put", "take")))
 

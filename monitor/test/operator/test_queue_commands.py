@@ -433,18 +433,18 @@ def test_an_older_server_is_reported(server):
 
 
 def test_timeout_limits_every_wait(server):
-    """Each relay drops the requests of one action, so the command must time out with status 3. The final loop drops nothing and
-    waits on an empty queue. It retries, because on a busy machine a late reply also causes status 3."""
-    def exit_status(action, words):
+    """Each relay drops the requests of one action, so the command must time out with status 3. The last commands lose nothing
+    and wait on an empty queue. Their timeout is longer, because a late reply also causes status 3."""
+    def exit_status(action, words, timeout="0.05"):
         relay = Relay(server.tcp, requests=lambda data: b"" if action in data else data)
-        return command(relay, "--timeout", "0.05", *words.split()).returncode
+        return command(relay, "--timeout", timeout, *words.split()).returncode
 
     cases = {b"OPEN": "put q a", b"PUT": "put q a", b"TAKE": "take q --follow", b"RETRY": "retry q", b"DISCARD": "discard other",
              b"JOIN": "join q", b"failed": "take q --failed --peek"}
     with ThreadPoolExecutor(len(cases)) as pool:
         same(list(pool.map(exit_status, cases, cases.values())), [3] * len(cases))
-    for words, wanted in ("take idle --follow", 0), ("take idle --busy-status 9", 9):
-        until(lambda: exit_status(b"nothing", words) == wanted, words)
+        idle = "take idle --follow", "take idle --busy-status 9"
+        same(list(pool.map(lambda words: exit_status(b"nothing", words, "3"), idle)), [0, 9])
 
 
 def test_mistakes_are_named(server):

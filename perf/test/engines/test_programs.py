@@ -118,9 +118,10 @@ def test_kills_that_interrupt_no_job_are_pointed_out():
     for _ in range(5):  # a kill may hit one of the two jobs
         declare("faults = kill; fault_interval = 200 ms; mode = open; rate = 2/s; duration = 1 s; drain = 100 ms")
         output = harness("run", "-o", "out", "--no-plots", "s/a.ini")
-        if "Do faults lose or repeat jobs? UNDECIDED No fault interrupted a job" in output:
-            return
-    raise AssertionError("no warning")
+        places = {fault["victim_place"] for fault in read(name="faults")}
+        if places and "holding" not in places and not logged("put") - logged("done"):
+            return contains(output, "Do faults lose or repeat jobs? UNDECIDED No fault interrupted a job")
+    raise AssertionError("no run had kills that missed all jobs")
 
 
 def test_a_second_handler_waits_and_the_run_warns():

@@ -61,9 +61,14 @@ def test_open_loop_batches_the_items_that_are_due():
 
 
 def test_killed_consumers_cause_redeliveries():
-    # Try up to 10 times, because on a busy machine a run may end before any consumer is killed.
-    true(any(int(run(**FAULTS, faults="kill", ack="yes", consumers=4 + attempt)[0]["redeliveries"]) for attempt in range(10)),
-         "no item was delivered again")
+    # A busy machine can leave too few kills of working consumers. One is not enough: it can follow the acknowledgement.
+    for seconds in 0.5, 2, 8:
+        row, = run(**FAULTS | {"duration": f"{seconds} s"}, faults="kill", ack="yes", consumers=4)
+        kills = sum(fault["victim_place"] == "holding" and int(fault["victim"]) >= int(row["producers"])
+                    for fault in row["faults.csv"])
+        if kills >= 5:
+            return true(int(row["redeliveries"]) > 0, f"no item was delivered again after {kills} kills")
+    raise AssertionError("too few consumers were killed at work")
 
 
 def test_audit_holds_under_other_faults():

@@ -1,12 +1,20 @@
 """The accuracy of the workers' sleeps. It depends on the kernel's scheduler, so it cannot be simulated and runs alone."""
 import contextlib
 import os
+import statistics
+import time
+from concurrent.futures import ThreadPoolExecutor
 
 from joining import Program, no_program_left, until
 from runner import Skip, main
 from test_proofs import read, results_of, scenario
 
-TRIES = 3  # a busy machine can spoil a run, but a defect spoils all
+
+def oversleep_ns():
+    """Sleep as long as a worker does, and return how late this machine wakes the sleeper."""
+    due_ns = time.monotonic_ns() + 10_000_000
+    time.sleep(0.01)
+    return time.monotonic_ns() - due_ns
 
 
 def test_no_sleep_is_stretched_and_lag_is_small():
@@ -31,12 +39,13 @@ def test_no_sleep_is_stretched_and_lag_is_small():
             until(program.children, "the start of the run")
         program.process.terminate()
         program.ends(143)
-    with scenario(text.format("2 s")) as (folder, file):
-        lags = []
-        while len(lags) < TRIES and not any(lag < 1_000_000 for lag in lags):
-            row, = read(results_of(folder, "results", file))
-            lags.append(int(row["lag_p50_ns"]))
-        assert min(lags) < 1_000_000, lags
+    with scenario(text.format("2 s")) as (folder, file), ThreadPoolExecutor() as pool:
+        results, delays = pool.submit(results_of, folder, "results", file), []
+        while not results.done():
+            delays.append(oversleep_ns())
+        row, = read(results.result())
+        machine_ns = statistics.quantiles(delays, n=10)[-1]
+        assert int(row["lag_p50_ns"]) < machine_ns + 1_000_000, (row["lag_p50_ns"], machine_ns)
     if os.geteuid() != 0:
         raise Skip("only root can read the workers' timer slack")
 

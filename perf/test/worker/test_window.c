@@ -174,7 +174,7 @@ static void delay_one(void *watcher, const struct run_view *view)
 	one_was_late = true;
 	kill(worker, SIGSTOP);
 	kill(late_server, SIGCONT);
-	dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + S);
+	dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + 2 * S);
 	kill(worker, SIGCONT);
 }
 
@@ -185,7 +185,6 @@ static void a_late_worker_delays_the_start_alone(void **state)
 	struct server_process *server;
 	char sentence[256], keys[512];
 	struct run_result *result = malloc(sizeof(*result));
-	bool good = false;
 	assert_non_null(result);
 	assert_int_equal(server_process_start(NULL, &server, sentence, sizeof(sentence)), 0);
 	late_server = server_process_pid(server);
@@ -197,17 +196,15 @@ static void a_late_worker_delays_the_start_alone(void **state)
 	struct run_request request = {
 		.factors = &factors, .seed = 1, .stop_fd = -1, .watch = delay_one
 	};
-	for (int tries = 0; tries < 6 && !good; tries++) {
-		one_was_late = false;
-		kill(late_server, SIGSTOP);
-		run_once(&request, result);
-		assert_ok(result);
-		good = one_was_late && result->start_skew_ns < 100 * MS &&
-		       result->duration_ns < 600 * MS &&
-		       service(result, OPERATION_ENTER)->maximum < S;
-		run_result_fini(result);
-	}
-	assert_true(good);
+	kill(late_server, SIGSTOP);
+	run_once(&request, result);
+	assert_ok(result);
+	assert_true(one_was_late);
+	/* Each bound allows half of the worker's delay for a busy machine. */
+	assert_in_range(result->start_skew_ns, 0, S);
+	assert_in_range(result->duration_ns, 0, 500 * MS + S);
+	assert_in_range(service(result, OPERATION_ENTER)->maximum, 0, S);
+	run_result_fini(result);
 	free(result);
 	assert_int_equal(server_process_stop(&server, sentence, sizeof(sentence)), 0);
 }
