@@ -10,7 +10,8 @@ PACKAGES_CI    := $(PACKAGES_GATE) $(PACKAGES_ENGINES) libclang-rt-dev llvm spin
                   chromium poppler-utils cmake meson ninja-build \
                   openmpi-bin openssh-client openssh-server parallel etcd-client python3-gevent gunicorn pngquant \
                   rabbitmq-server python3-pika python3-psycopg2 python3-redis python3-simpy3 \
-                  python3-asgiref python3-starlette
+                  python3-asgiref python3-starlette \
+                  qemu-system-x86 e2fsprogs xfsprogs
 
 TEST_SRC := $(wildcard */test/test_*.c */test/*/test_*.c)
 FUZZ_SRC := $(wildcard */test/fuzz/fuzz_*.c)
@@ -60,6 +61,10 @@ locale:
 	@.ci/make-locale $(B)/locale || { echo "cannot generate the locale pl_PL.UTF-8; install the package locales"; exit 1; }
 optional-locale:
 	@.ci/make-locale $(B)/locale || true
+
+# The kernel and the shell of the machine in test_power_loss_qemu.py, which is skipped without them.
+optional-guest:
+	@test -d $(B)/guest || monitor/test/journal/qemu/unpack.sh $(B)/guest || true
 
 # Every run of the harness calls git status, which reads all files of a fresh clone until the index has been refreshed.
 git-index:
@@ -172,4 +177,4 @@ check-fresh: ## run make bench and make check (or TARGETS) on a bare system
 
 .PHONY: tests packages-test packages-gate packages-ci quick build-tests check check-extras check-long check-zeromq programs-asan programs-tsan \
 	check-asan check-tsan check-valgrind check-clang mutants fuzzers fuzz $(FUZZ_NAMES:%=fuzz-%) fuzz-coverage model \
-	locale optional-locale git-index packages-deb lint format check-deb check-fresh
+	locale optional-locale optional-guest git-index packages-deb lint format check-deb check-fresh
