@@ -184,8 +184,7 @@ bool journal_check_lock(const struct file *file, bool takes_over, char *sentence
 		server_say(sentence, EINVAL,
 		           "journal %s %s, and its last server has either crashed or is running on "
 		           "another mount, so --standby is refused; pass --assume-one-mount if all "
-		           "servers "
-		           "use the same mount, or else use an etcd journal",
+		           "servers use the same mount, or else use an etcd journal",
 		           file->path, cause);
 		return false;
 	}

@@ -219,8 +219,7 @@ static bool mentions_right(const char *comment)
 	return false;
 }
 
-/* Whether a client's ${name} seems to have absorbed a permission, through a missing name or space.
- */
+/* Whether a client's ${name} seems to include a permission, through a missing name or space. */
 static bool hides_right(const char *name)
 {
 	const char *comment = strpbrk(name, "#;");

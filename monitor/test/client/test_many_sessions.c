@@ -95,8 +95,7 @@ static void the_life_of_one_session_touches_few_others(void **state)
 	for (int i = 0; i < SESSIONS; i++)
 		mapped[i] = live_connect(*state, &idle);
 	mapping = false;
-	/* An attempt that makes the hash table grow accesses every session, so it is not counted.
-	 */
+	/* Do not count an attempt that makes the hash table grow, which accesses every session. */
 	for (int attempt = 0; attempt < 5 && accessed < 0; attempt++) {
 		const UT_hash_table *table = mapped[0]->kept.hh.tbl;
 		const unsigned buckets = table->num_buckets;
