@@ -61,6 +61,7 @@ def full(bare: Job) -> list[Job]:
         bare, packages, *(job for job in tests if job.command[0] == "make"), deb, fuzzers, *fuzzing,
         *(Job(f"configs/{name}.ini", ["build/performance_test", "run", f"configs/{name}.ini"], Lane.ALONE, [programs])
           for name in ("smoke", "smoke-windows", "smoke-torture")),
+        Job("tests of earlier releases", [".ci/check-released"], Lane.ALONE, [programs]),
         make("model", "model", after=[packages]),
         *static_checks(packages, programs),
         Job("Debian packages: test", [".ci/try-packages", "build-ci/deb"], after=[deb]),

@@ -162,6 +162,52 @@ def test_the_full_tier_runs_every_check_of_the_gate_and_every_row():
           and tuple(test.command("build")) not in full], [])
 
 
+OLD_TEST = "monitor/test/operator/test_old.py"
+OLD_CASES = "from runner import *\ndef test_good(): pass\ndef test_bad(): 1 / 0\ndef test_absent(): raise Skip('no')\nmain()\n"
+
+
+def check_released(exceptions, old=OLD_CASES, current="", current_support=""):
+    """Run a release that has one test. Return the exit status, and the edits of the exceptions that the output proposes."""
+    script = runpy.run_path(str(ROOT / ".ci/check-released"))
+    runner = (ROOT / "monitor/test/support/runner.py").read_text()
+    with tempfile.TemporaryDirectory() as directory, contextlib.redirect_stdout(io.StringIO()) as output:
+        for tree, test, support in ("old", old, ""), ("current", current, current_support):
+            for path, text in {".ci/tests.txt": f"{OLD_TEST}: check\n", OLD_TEST: test,
+                               "monitor/test/support/runner.py": runner + support}.items():
+                os.makedirs(os.path.dirname(f"{directory}/{tree}/{path}"), exist_ok=True)
+                pathlib.Path(directory, tree, path).write_text(text)
+        listed = script["read_exceptions"]("".join(f"1.0 {OLD_TEST}{case}  # why\n" for case in exceptions))
+        with contextlib.chdir(f"{directory}/current"):
+            status = script["check"]({"1.0": pathlib.Path(directory, "old")}, listed, [])
+    return status, [line.replace(f"1.0 {OLD_TEST}", "") for line in output.getvalue().splitlines() if line[:2] in ("+ ", "- ")]
+
+
+def test_exactly_the_listed_cases_of_a_release_must_fail():
+    same(check_released([]), (1, ["+ :bad  # REASON"]))
+    same(check_released([":bad", ":absent"]), (0, []))
+    same(check_released([":bad", ":good", ":unknown"]), (1, ["- :good", "- :unknown"]))
+    same(check_released([":bad", ".gone:bad"]), (1, ["- .gone:bad"]))
+
+
+def test_a_released_test_that_stops_early_fails():
+    for old in "import no_such_module", "", "print('FAIL bad'); exit(1)":
+        same(check_released([":bad"], old), (1, ["+ :(file)  # REASON"]), old)
+
+
+def test_a_released_test_is_omitted_only_if_a_current_one_is_identical():
+    same(check_released([], current=OLD_CASES), (0, []))
+    same(check_released([], current=OLD_CASES, current_support="# changed"), (1, ["+ :bad  # REASON"]))
+    same(check_released([":bad", ":good"], current=OLD_CASES), (1, ["- :good"]))
+
+
+def test_an_exception_needs_a_reason():
+    read_exceptions = runpy.run_path(str(ROOT / ".ci/check-released"))["read_exceptions"]
+    read_exceptions((ROOT / ".ci/released-exceptions.txt").read_text())
+    for reason in "", "  #", "  # REASON":
+        with contextlib.suppress(SystemExit):
+            raise AssertionError(read_exceptions(f"1.0 {OLD_TEST}:bad{reason}"))
+
+
 def test_the_lint_enforces_the_table_of_components():
     table = "monitor/base - a\nmonitor/core - b\n\tpure core.c\nsim - c\n\tinclude monitor/core/open.h\n\tinclude zmq.h z*.c\n"
     sources = {
