@@ -1,4 +1,4 @@
-"""Tests of the Python package together with the packages and servers of 0.2.0 and 0.3.0, built from the git history."""
+"""Tests of the Python package together with the packages and servers of 0.2.0, 0.3.0 and 0.5.0, built from the git history."""
 import errno
 import os
 import signal
@@ -14,8 +14,8 @@ from runner import SCRATCH, Skip, main, same, until
 from serving import Kept, Server, has, queue_status, with_server
 from test_python import dmonitor
 
-RELEASED, WITH_QUEUES = SCRATCH + "/0.2.0", SCRATCH + "/0.3.0"
-COMMITS = {RELEASED: "4650036", WITH_QUEUES: "5edce7a"}
+RELEASED, WITH_QUEUES, PREVIOUS = SCRATCH + "/0.2.0", SCRATCH + "/0.3.0", SCRATCH + "/0.5.0"
+COMMITS = {RELEASED: "4650036", WITH_QUEUES: "5edce7a", PREVIOUS: "0414e65"}
 
 # Both versions run this at the same time, on objects that the other version has pickled.
 WORK = """
@@ -39,7 +39,7 @@ def work(first, marker, *shared):
 """
 
 
-def cooperate(server):
+def cooperate(server, release):
     os.environ["DMONITOR_SERVER"] = server.ipc
     marker, ours = server.folder + "/inside", {}
     exec(WORK, ours)
@@ -50,7 +50,7 @@ work(False, {marker!r}, *Queue(name="new").get())
 Lock("held").acquire()
 Event("done").wait()
 """
-    old = subprocess.Popen([sys.executable, "-c", code], env={**os.environ, "PYTHONPATH": f"{RELEASED}/build/python"})
+    old = subprocess.Popen([sys.executable, "-c", code], env={**os.environ, "PYTHONPATH": f"{release}/build/python"})
     ours["work"](False, marker, *dmonitor.Queue(name="old").get())
     dmonitor.Queue(name="new").put(made := ours["objects"]())
     ours["work"](True, marker, *made)
@@ -60,16 +60,28 @@ Event("done").wait()
     same((old.wait(), dmonitor.Event("done").is_set()), (0, True))
 
 
+def cooperate_on_the_server_of(release):
+    server = Server(f"{release}/build/monitor_server")
+    try:
+        cooperate(server, release)
+    finally:
+        same(server.end(), [])
+
+
 def test_old_and_new_programs_share_objects(server):
-    cooperate(server)
+    cooperate(server, RELEASED)
 
 
 def test_they_also_do_on_an_old_server(_):
-    server = Server(f"{RELEASED}/build/monitor_server")
-    try:
-        cooperate(server)
-    finally:
-        same(server.end(), [])
+    cooperate_on_the_server_of(RELEASED)
+
+
+def test_programs_of_the_previous_release_share_objects_with_new_ones(server):
+    cooperate(server, PREVIOUS)
+
+
+def test_they_also_do_on_the_previous_server(_):
+    cooperate_on_the_server_of(PREVIOUS)
 
 
 def test_an_old_consumer_receives_delayed_and_retried_items(server):
@@ -134,7 +146,8 @@ def test_an_old_server_never_ignores_a_delay_even_after_a_rollback(_):
 
 def build_releases():
     for folder, commit in COMMITS.items():
-        archive = subprocess.run(["git", "archive", commit, "Makefile", "monitor", "buffer"], capture_output=True)
+        included = [".ci", "perf/bench/benchmarks.mk"] if folder == PREVIOUS else []  # by its Makefile
+        archive = subprocess.run(["git", "archive", commit, "Makefile", "monitor", "buffer", *included], capture_output=True)
         if archive.returncode != 0:
             raise Skip(f"the history does not have commit {commit}")
         os.mkdir(folder)
