@@ -17,7 +17,7 @@ from typing import Any
 
 from . import _caller, _session
 from ._arguments import after_interruption, deadline_of, encode, final, milliseconds, time_left
-from ._caller import releasing
+from ._caller import blocking, releasing
 from ._library import Error, NotConfirmed, failure, library, unpack_items
 from ._workers import Job, checkpoint, thread
 
@@ -199,6 +199,12 @@ class Pool:
             return self.idle.pop()
         except IndexError:
             return None
+
+    def close(self) -> None:
+        """Close the idle connections. Also wait briefly for the queue's garbage-collected ones, which keep its settings."""
+        while connection := self.pop():
+            blocking(connection.close)
+        blocking(partial(_await_disconnects, self.arguments[0], 1))
 
 
 connections: weakref.WeakValueDictionary[int, Connection] = weakref.WeakValueDictionary()

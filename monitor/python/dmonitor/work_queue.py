@@ -354,8 +354,8 @@ class WorkQueue(QueueBase[T]):
         progress finish normally, and a later call connects again.
         """
         pool, self._pool = self._pool, None
-        while pool and (connection := pool.pop()):
-            blocking(connection.close)
+        if pool:
+            pool.close()
 
 
 class Reservation(Block[T]):
@@ -474,6 +474,8 @@ class Reservation(Block[T]):
             if results and results[0] != errno.ENOTSUP:
                 self._held = connection.holder = None
                 pool.idle += [connection]
+        if self._queue._pool is None:  # the queue was closed during the block
+            pool.close()
 
     def _delay_ms(self, delay: float | None) -> list[int]:
         if delay is not None and self._flags:

@@ -156,7 +156,6 @@ def test_settings_last_until_close_or_garbage_collection(server):
     other.put(1)
     same((other.full(), queue.full(), other.full(), other.get()), (False, True, True, 1))
     del other
-    until(lambda: queues(server)[0]["handles"] == 1, "the dropped object is closed in the background")
     with raises(dmonitor.Error) as conflict:
         jobs(server, 2).qsize()
     same(conflict.exception.errno, errno.EEXIST)
@@ -165,7 +164,7 @@ def test_settings_last_until_close_or_garbage_collection(server):
     queue.put(2)
     with queue.reserve():
         queue.close()
-    until(lambda: not queues(server), "the reservation's handle is closed in the background")
+    same(queues(server), [])
 
 
 def test_an_item_fails_after_five_deliveries_and_can_be_retried(server):
