@@ -25,6 +25,7 @@ struct journal_wishes {
 	bool sync;      /* commits survive a power failure, not only a crash of the server */
 	bool standby;   /* wait if another server has the file; with etcd, all servers wait */
 	bool one_mount; /* all servers use the same mount, so locks work even on FUSE */
+	bool no_quota;  /* the data of a journal file may fill its volume */
 	struct journal_health *health; /* must outlive the journal */
 	/* Called before the journal calls _exit(), so that the server can flush its log. */
 	void (*on_fatal_error)(void);

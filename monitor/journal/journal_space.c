@@ -125,6 +125,8 @@ void space_fit(struct file *file, const struct dmonitor_core *core, bool full)
 	space->quota_bytes = MIN((usage.main + usage.available) / 5 * 2,
 	                         MIN(usage.available, usage.max_file) / 3 * 2) +
 	                     1;
+	if (file->journal.wishes.no_quota)
+		space->quota_bytes = INT64_MAX / 8;
 	health->quota_bytes = space->quota_bytes < INT64_MAX / 32 ? space->quota_bytes : 0;
 	space->item_bytes = totals.items.bytes;
 	space->variable_bytes = totals.variable_bytes;

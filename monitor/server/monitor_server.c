@@ -237,6 +237,7 @@ static int open_journal(struct server *server, const struct server_options *opti
 	const struct journal_wishes wishes = { .sync = !options->unsynced,
 		                               .standby = options->standby,
 		                               .one_mount = options->one_mount,
+		                               .no_quota = options->no_quota,
 		                               .health = &server->health.journal,
 		                               .on_fatal_error = outputs_finish,
 		                               .suspend = suspend,

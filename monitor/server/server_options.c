@@ -165,6 +165,10 @@ static const struct option_row rows[] = {
 	{ "--assume-one-mount", NULL, option_on, MEMBER(one_mount), .scope = with_journal,
 	  .help = "declare that all servers open the journal file through the same mount, so that "
 	          "its lock is reliable even on FUSE and similar file systems" },
+	{ "--no-quota", NULL, option_on, MEMBER(no_quota), .scope = with_journal,
+	  .help =
+	      "let the data of a journal file fill its whole volume, instead of 40% of it. On a "
+	      "full volume, the server stops replying until space is freed" },
 	{ "--sync", "MODE", option_word, MEMBER(unsynced), OPTION_WORDS("full", "process"),
 	  .initial = "full", .scope = with_journal,
 	  .help = "durability of a journal file. With 'full', acknowledged changes survive a power "
@@ -304,8 +308,11 @@ static const char *why_unused(const struct option_row *row, const struct server_
 		return "without --state or a journal file";
 	if (options->journal_path == NULL)
 		return row->scope == with_journal ? "without --journal" : NULL;
-	if (strcmp(row->name, "--sync") == 0 && options->unsynced &&
-	    journal_place_is_shared(options->journal_path))
+	const bool is_for_files = (strcmp(row->name, "--sync") == 0 && options->unsynced) ||
+	                          strcmp(row->name, "--no-quota") == 0 ||
+	                          strcmp(row->name, "--assume-one-mount") == 0;
+
+	if (is_for_files && journal_place_is_shared(options->journal_path))
 		return "with an etcd journal";
 	return NULL;
 }

@@ -22,7 +22,7 @@ struct server_options {
 	const char *record;       /* where to write what happens; NULL: nowhere */
 	const char *journal_path; /* what the next start goes on by; NULL: nothing */
 	bool standby;             /* where another server has that, wait for its end */
-	bool one_mount;           /* see struct journal_wishes */
+	bool one_mount, no_quota; /* see struct journal_wishes */
 	bool unsynced;            /* which need not survive the machine */
 	int64_t grace_ms;         /* how long clients may then take to come back */
 	const char *metrics_path; /* counters for Prometheus; NULL: nowhere */

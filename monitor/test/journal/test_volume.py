@@ -317,6 +317,14 @@ def test_a_short_queue_works_when_variables_have_filled_the_journal(programs):
             assert 1 < count < 10 and len(take(queue, count)) == count, count
 
 
+def test_the_operator_can_disable_the_quota(programs):
+    site = Volume(programs, "8m").start("--no-quota", "--sync", "process")
+    with site.queue() as queue:
+        for _ in range(55):
+            queue.put(bytes(100000), timeout=20)
+        same(len(take(queue, 55)), 55)
+
+
 def test_the_quota_follows_the_directorys_limit(programs):
     programs.environment.update(programs.shim(PROJECT_SHIM))
     site = Volume(programs, "4m").start()
