@@ -9,7 +9,7 @@
 
 /* Disk space accounting, which space_fit() updates. Initialise all members to zero. */
 struct space {
-	int64_t quota_bytes, share_bytes;
+	int64_t quota_bytes, share_bytes, free_bytes;
 	int64_t item_bytes, variable_bytes; /* from dmonitor_core_totals() */
 	int64_t admitted_bytes;             /* reserved by space_admit() since the last update */
 	struct reserve reserve;

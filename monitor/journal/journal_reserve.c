@@ -5,10 +5,7 @@
 
 #include "monitor/core/core_workers.h"
 
-/* The size of each part as a divisor of the quota, and the minimum for a nearly full volume. */
-static const int DIVISORS[RESERVE_PARTS] = {
-	[RESERVE_LOCKS] = 32, [RESERVE_RESULTS] = 4, [RESERVE_GENERAL] = 8
-};
+/* The size of a part on a nearly full volume. */
 enum { MIN_PART_BYTES = 16 << 10 };
 
 /* The highest cost of a small write, which is enough for a value of 1 KiB. */
@@ -17,7 +14,7 @@ enum { SMALL_COST_BYTES = 4096 };
 /* The lock variables, whose formats are fixed by released clients. The C library's locks have their
  * own monitors. Python's use ordinary ones, so their variables are recognised by name and size. */
 static const char *const C_LOCKS[] = { "semaphore:", "barrier:", "rwlock:" };
-static const char *const PYTHON_VARIABLES[] = { "value", "set", "round", "broken", "reset" };
+static const char *const PYTHON_VARIABLES[] = { "value", "round", "broken", "reset" };
 enum { LOCK_VALUE_BYTES = 48 };
 
 static bool is_lock_variable(const char *monitor, const struct dmonitor_variable *variable)
@@ -47,28 +44,55 @@ static bool is_for_a_lock(const struct dmonitor_request *request)
 	return true;
 }
 
-/* Charge the data's growth since the latest request to the part that admitted it, or refill the
- * parts if the data has shrunk. */
+static bool is_for_an_event(const struct dmonitor_request *request)
+{
+	const struct dmonitor_variable *change = request->changes;
+
+	return request->action != DMONITOR_ACTION_PUT && change->next == NULL &&
+	       strcmp(change->name, "set") == 0 && change->size_bytes <= LOCK_VALUE_BYTES;
+}
+
+/* Refill ${part} from ${freed_bytes}, and return the rest. A negative amount is a charge. */
+static int64_t refill(struct reserve *reserve, int part, int64_t freed_bytes)
+{
+	const int64_t refund_bytes = MIN(freed_bytes, reserve->used_bytes[part]);
+
+	reserve->used_bytes[part] -= refund_bytes;
+	return freed_bytes - refund_bytes;
+}
+
+/* Charge the data's growth since the latest request to the part that admitted it. If the data has
+ * shrunk, refill that part first, because its clients have probably deleted their own data. */
 static void settle(struct reserve *reserve, int64_t data_bytes)
 {
 	int64_t freed_bytes = reserve->data_bytes - data_bytes;
 
-	if (freed_bytes < 0 && reserve->admitted)
-		reserve->used_bytes[reserve->latest] -= freed_bytes;
-	for (int part = 0; part < RESERVE_PARTS && freed_bytes > 0; part++) {
-		const int64_t refund_bytes = MIN(freed_bytes, reserve->used_bytes[part]);
-
-		reserve->used_bytes[part] -= refund_bytes;
-		freed_bytes -= refund_bytes;
-	}
+	if (reserve->admitted)
+		freed_bytes = refill(reserve, (int)reserve->latest, freed_bytes);
+	for (int part = 0; part < RESERVE_PARTS && freed_bytes > 0; part++)
+		freed_bytes = refill(reserve, part, freed_bytes);
 	reserve->data_bytes = data_bytes;
+}
+
+/* The limit for the bytes that ${part} has used. */
+static int64_t limit_of(enum reserve_part part, const struct reserve_demand *demand)
+{
+	switch (part) {
+	case RESERVE_LOCKS:
+	case RESERVE_EVENTS:
+		return demand->quota / 32;
+	case RESERVE_RESULTS: /* half of what was free, because acknowledgements soon refill it */
+		return demand->free - demand->cost;
+	default: /* each restart refills this part, so also keep some space free */
+		return MIN(demand->quota / 8, demand->free - demand->size / 4);
+	}
 }
 
 static bool has_room(const struct reserve *reserve, enum reserve_part part,
                      const struct reserve_demand *demand)
 {
 	return reserve->used_bytes[part] + demand->cost <=
-	       MAX(demand->quota / DIVISORS[part], MIN_PART_BYTES);
+	       MAX(limit_of(part, demand), MIN_PART_BYTES);
 }
 
 /* Whether any client may use the general part for this request. It then keeps the queues working in
@@ -76,7 +100,7 @@ static bool has_room(const struct reserve *reserve, enum reserve_part part,
 static bool is_small(const struct dmonitor_request *request, const struct reserve_demand *demand)
 {
 	if (request->action == DMONITOR_ACTION_PUT)
-		return demand->items + demand->cost <= demand->quota / DIVISORS[RESERVE_GENERAL];
+		return demand->items + demand->cost <= limit_of(RESERVE_GENERAL, demand);
 	return demand->cost <= SMALL_COST_BYTES;
 }
 
@@ -87,6 +111,8 @@ bool reserve_admit(struct reserve *reserve, struct dmonitor_core *core,
 	reserve->admitted = true;
 	if (has_room(reserve, RESERVE_LOCKS, demand) && is_for_a_lock(request))
 		reserve->latest = RESERVE_LOCKS;
+	else if (has_room(reserve, RESERVE_EVENTS, demand) && is_for_an_event(request))
+		reserve->latest = RESERVE_EVENTS;
 	else if (has_room(reserve, RESERVE_RESULTS, demand) &&
 	         dmonitor_core_spend_credit(core, request))
 		reserve->latest = RESERVE_RESULTS;

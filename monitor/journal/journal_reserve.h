@@ -1,6 +1,6 @@
 /* journal_reserve.h: decides which writes may exceed a journal file's quota. Pure.
  *
- * The reserve has three parts, so that one kind of write cannot use up the space of another. Each
+ * The reserve has several parts, so that one kind of write cannot use up the space of another. Each
  * part limits the growth of the data, not its size, so it is also available to a journal that is
  * far above its quota. Deleting data refills the parts. */
 #ifndef DMONITOR_JOURNAL_RESERVE_H
@@ -9,8 +9,9 @@
 #include "monitor/core/core.h"
 
 enum reserve_part {
-	RESERVE_LOCKS,   /* the variables of semaphores, barriers, events and read-write locks */
+	RESERVE_LOCKS,   /* the variables of semaphores, barriers and read-write locks */
 	RESERVE_RESULTS, /* a worker's writes, up to the size of the items that it has reserved */
+	RESERVE_EVENTS,  /* the variables of events, which outlast their clients and can pile up */
 	RESERVE_GENERAL, /* a worker's other writes, and small writes of any client */
 	RESERVE_PARTS
 };
@@ -25,7 +26,8 @@ struct reserve {
 
 /* The disk space that a request needs, and the journal's state before it. All are in bytes. */
 struct reserve_demand {
-	int64_t cost, items, variables, quota;
+	int64_t cost, items, variables;
+	int64_t quota, size, free; /* `free` includes the unused pages of the file */
 };
 
 /* Whether the reserve has room for ${request}. Call this before the core processes it. */

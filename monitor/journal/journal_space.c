@@ -128,6 +128,7 @@ void space_fit(struct file *file, const struct dmonitor_core *core, bool full)
 	if (file->journal.wishes.no_quota)
 		space->quota_bytes = INT64_MAX / 8;
 	health->quota_bytes = space->quota_bytes < INT64_MAX / 32 ? space->quota_bytes : 0;
+	space->free_bytes = MIN(usage.main + usage.available, usage.max_file) - usage.used;
 	space->item_bytes = totals.items.bytes;
 	space->variable_bytes = totals.variable_bytes;
 	space->admitted_bytes = 0;
@@ -209,7 +210,9 @@ int space_admit(struct journal *journal, struct dmonitor_core *core,
 	const struct reserve_demand demand = { .cost = cost_bytes,
 		                               .items = disk_bytes_of(&totals.items),
 		                               .variables = totals.variable_bytes,
-		                               .quota = space->quota_bytes };
+		                               .quota = space->quota_bytes,
+		                               .size = size_bytes,
+		                               .free = space->free_bytes - space->admitted_bytes };
 
 	if (reserve_admit(&space->reserve, core, request, &demand)) {
 		space->admitted_bytes += cost_bytes;
@@ -220,11 +223,12 @@ int space_admit(struct journal *journal, struct dmonitor_core *core,
 	    totals.variable_bytes != space->variable_bytes)
 		return EAGAIN;
 	if (is_due(&space->refusal_ns))
-		server_print(
-		    LOG_WARNS,
-		    "warning: journal %s uses %.1f of the %.1f MB that its volume "
-		    "allows; refusing items and variables that do not fit, until clients remove "
-		    "data or the volume has more free space",
-		    file->path, (double)size_bytes / 1e6, (double)space->quota_bytes / 1e6);
+		server_print(LOG_WARNS,
+		             "warning: journal %s uses %.1f of the %.1f MB that its volume "
+		             "allows; refusing items and variables that would exceed that, until "
+		             "clients remove "
+		             "data or the volume has more free space",
+		             file->path, (double)size_bytes / 1e6,
+		             (double)space->quota_bytes / 1e6);
 	return ENOSPC;
 }

@@ -196,7 +196,7 @@ static bool begins_with_right(const char *text)
 	return false;
 }
 
-/* Whether ${comment} has the word "stop", or the name of another permission and then "=". */
+/* Whether ${comment} has the word "stop", or the name of another permission and then "=" or ":". */
 static bool mentions_right(const char *comment)
 {
 	for (const char *at = comment; *at != '\0'; at++) {
@@ -206,7 +206,8 @@ static bool mentions_right(const char *comment)
 			length++;
 		if (length == 0)
 			continue;
-		const bool has_value = at[length + strspn(at + length, blanks)] == '=';
+		const char after = at[length + strspn(at + length, blanks)];
+		const bool has_value = after == '=' || after == ':';
 
 		if (length == strlen("stop") && strncasecmp(at, "stop", length) == 0)
 			return true;

@@ -199,7 +199,7 @@ void server_keys_refresh(struct server_keys *keys, struct dmonitor_transport *tr
 }
 
 /* Refuse an option in the endpoint ${text}, which would become part of a socket's path. A path may
- * contain "?", "&" and "=", but a "?" is more likely a mistyped option, and so gets a warning. */
+ * contain "?", "&" and "=", but "?" or "keys=" is likely a mistyped option, and gets a warning. */
 static int check_options(const char *text)
 {
 	for (const char *at = text; (at = strpbrk(at, "?&")) != NULL; at++)
@@ -209,11 +209,13 @@ static int check_options(const char *text)
 			    "%s: this endpoint does not support \"%s\"; ipc:// and "
 			    "curve+tcp:// take ?keys=FILE, and certificates need tls+tcp://",
 			    text, at);
-	if (strchr(text, '?') != NULL)
+	const char *stray = strchr(text, '?') != NULL ? strchr(text, '?') : strstr(text, "keys=");
+
+	if (stray != NULL)
 		server_print(LOG_WARNS,
 		             "warning: %s: \"%s\" is not an option, and restricts no client; "
 		             "for a key file, append ?keys=FILE",
-		             text, strchr(text, '?'));
+		             text, stray);
 	return 0;
 }
 
@@ -321,6 +323,8 @@ int server_keys_open(const struct server_options *options, struct dmonitor_trans
 		result = endpoint_is_tls(options->endpoints[i])
 		             ? note_tls_endpoint(keys, options->endpoints[i], &keys->tls[i])
 		             : note_endpoint(keys, options->endpoints[i]);
+	if (result == 0 && keys->any_renewal && !keys->has_tls)
+		server_print(LOG_WARNS, "warning: --allow-any-renewal has no effect without TLS");
 	if (result == 0 && keys->path == NULL)
 		return open_default_keys(keys, transport);
 	if (result != 0 || (result = check_tls_keys(options, keys)) != 0)

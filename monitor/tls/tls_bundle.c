@@ -63,17 +63,30 @@ static long add_list(const struct reader *reader, const unsigned char *der, long
 	return end - der;
 }
 
+/* Add the CRLs anywhere in ${der}, which may be a container such as PKCS #7. False: it has none. */
+static bool add_lists(const struct reader *reader, const unsigned char *der, long size_bytes)
+{
+	bool found = false;
+
+	for (long at = 0, used; at < size_bytes; at += MAX(used, 1)) {
+		used = add_list(reader, der + at, size_bytes - at);
+		found |= used > 0;
+	}
+	return found;
+}
+
 /* Use the contents of a PEM block. Only in an ${authority} are certificates added to the store. */
 static void use_block(const struct reader *reader, const char *label, const unsigned char *der,
                       long size_bytes, bool authority)
 {
 	struct tls_bundle *bundle = reader->bundle;
 	const bool has_trust = strcmp(label, PEM_STRING_X509_TRUSTED) == 0;
+	const bool is_certificate = has_trust || strcmp(label, PEM_STRING_X509) == 0 ||
+	                            strcmp(label, PEM_STRING_X509_OLD) == 0;
 
-	if (has_trust || strcmp(label, PEM_STRING_X509) == 0 ||
-	    strcmp(label, PEM_STRING_X509_OLD) == 0) {
-		if (!authority)
-			return;
+	if (strstr(label, "PRIVATE KEY") != NULL || strstr(label, "PARAMETERS") != NULL)
+		return;
+	if (is_certificate && authority) {
 		X509 *own =
 		    (has_trust ? openssl.d2i_X509_AUX : openssl.d2i_X509)(NULL, &der, size_bytes);
 
@@ -81,15 +94,12 @@ static void use_block(const struct reader *reader, const char *label, const unsi
 			note_damage(reader);
 		bundle->has_block = true;
 		openssl.X509_free(own);
-	} else if (add_list(reader, der, size_bytes) > 0) {
+	} else if (add_lists(reader, der, size_bytes)) {
 		bundle->has_block = true;
-	} else if (strstr(label, "PRIVATE KEY") == NULL && strstr(label, "PARAMETERS") == NULL) {
+	} else if (!is_certificate) {
 		if (authority && strcmp(label, PEM_STRING_X509_CRL) == 0)
 			note_damage(reader);
 		note_ignored(reader, "an unknown or damaged PEM block");
-		/* A container such as PKCS #7 may hold lists, and a library cannot warn. */
-		for (long i = 1; i < size_bytes; i++)
-			add_list(reader, der + i, size_bytes - i);
 	}
 }
 
@@ -166,6 +176,9 @@ static void read_text(struct reader *reader, bool authorities)
 		reader->after_list = used > 0 && *at == 0x30;
 		reader->at += MAX(used, 1);
 	}
+	reader->at = strstr(reader->text, "Certificate Revocation List (CRL):");
+	if (reader->at != NULL && !reader->bundle->has_list)
+		note_ignored(reader, "the printout of a revocation list");
 }
 
 int dmonitor_tls_read_bundle(const char *path, X509_STORE *store, bool authorities,

@@ -481,9 +481,6 @@ static void inspect(const struct dmonitor_tls_context *context, struct tls_files
 		files->warning = flaw(files->loaded, own);
 }
 
-#define HOW_TO_FORCE                                                                               \
-	" (if this is intended, restart the server, or run it with --allow-any-renewal)"
-
 /* Whether the newly loaded ${files} may replace those in use. */
 static bool may_replace(const struct dmonitor_tls_context *context, struct tls_files *files,
                         bool force, char fault[KEY_FAULT_BYTES])
@@ -501,13 +498,17 @@ static bool may_replace(const struct dmonitor_tls_context *context, struct tls_f
 	if (cause != NULL && !force) {
 		snprintf(
 		    fault, KEY_FAULT_BYTES,
-		    "the certificate %.180s %s, or an authority in it or in %.180s" HOW_TO_FORCE,
+		    "the certificate %.180s %s (or an authority in it or in %.180s), which only "
+		    "--allow-any-renewal accepts",
 		    context->paths[TLS_CERT], cause, context->paths[TLS_CA]);
 		return false;
 	}
 	cause = regression(context, files);
 	if (cause != NULL && !force) {
-		snprintf(fault, KEY_FAULT_BYTES, "cannot use cert=%.280s: %s" HOW_TO_FORCE,
+		snprintf(fault, KEY_FAULT_BYTES,
+		         "cannot use cert=%.280s: %s (if this is intended, restart the server, or "
+		         "run it "
+		         "with --allow-any-renewal)",
 		         context->paths[TLS_CERT], cause);
 		return false;
 	}

@@ -8,7 +8,7 @@ import signal
 import sys
 import urllib.request
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import closing
+from contextlib import ExitStack, closing
 from pathlib import Path
 
 sys.dont_write_bytecode = True
@@ -156,10 +156,10 @@ def test_the_server_continues_when_another_program_fills_the_volume(programs):
     site.stop()
 
 
-def put_until_refused(queue, size):
+def put_until_refused(queue, size, batch_bytes=200000):
     items = []
     while True:
-        batch = [os.urandom(size) for _ in range(min(1000, max(1, 200000 // size)))]
+        batch = [os.urandom(size) for _ in range(min(1000, max(1, batch_bytes // size)))]
         try:
             queue.put_many(batch, timeout=20)
         except dmonitor.Error as error:
@@ -253,6 +253,28 @@ def test_workers_with_results_drain_a_backlog_above_the_quota(programs):
     assert "cannot write" not in programs.log()
 
 
+def test_many_workers_store_large_results_at_once(programs):
+    site = Volume(programs, "16m").start("--sync", "process")
+    with site.queue() as jobs, site.queue("results") as results:
+        count = len(put_until_refused(jobs, 100000))
+        with ExitStack() as workers:
+            for _ in range(count * 2 // 3):
+                results.put(workers.enter_context(jobs.reserve()))
+            assert site.usage() > 1.3
+        same(jobs.qsize() + results.qsize(), count)
+    assert "cannot write" not in programs.log()
+
+
+def test_restarts_do_not_let_a_worker_fill_the_volume(programs):
+    site = Volume(programs, "2m").start("--sync", "process")
+    with site.queue() as jobs, site.queue("results") as results:
+        put_until_refused(jobs, 20000)
+        with jobs.reserve():
+            while put_until_refused(results, 30000, batch_bytes=1):
+                site.restart("--sync", "process")
+                assert os.path.getsize(site.path + "/journal") < 0.85 * (2 << 20)
+
+
 def test_the_command_of_take_stores_its_result_above_the_quota(programs):
     site, _ = backlog_above_quota(programs, 100000)
     programs.environment.update(DMONITOR_SERVER=site.tcp, PYTHONPATH=BUILD + "/python", PYTHONDONTWRITEBYTECODE="1")
@@ -282,7 +304,7 @@ def use_every_lock(site, name):
     with dmonitor.Semaphore(10, name=name + "/semaphore", server=site.tcp):
         with dmonitor.BoundedSemaphore(2, name=name + "/bounded", server=site.tcp):
             with dmonitor.ReadWriteLock(name, site.tcp).read():
-                dmonitor.Event(name + "/event", site.tcp).set()
+                pass
     barrier = dmonitor.Barrier(2, name=name + "/barrier", server=site.tcp)
     with ThreadPoolExecutor(2) as pool:
         same(sorted(pool.map(barrier.wait, [20, 20])), [0, 1])
@@ -298,6 +320,8 @@ def test_locks_work_when_variables_have_filled_the_journal(programs):
     for size in 100000, 1000, 1:
         while not is_refused(store, next(numbers), size):
             assert site.usage() < 2
+    events = next(count for count in itertools.count() if is_refused(dmonitor.Event(f"event{count}", site.tcp).set))
+    assert events > 50
     use_every_lock(site, "at the quota")
     site.crowd(0.8)
     use_every_lock(site, "far above the quota")
@@ -313,8 +337,8 @@ def test_a_short_queue_works_when_variables_have_filled_the_journal(programs):
     site.crowd(0.75)
     with site.queue() as queue:
         for _ in range(3):
-            count = next(number for number in itertools.count() if is_refused(queue.put, bytes(10000)))
-            assert 1 < count < 10 and len(take(queue, count)) == count, count
+            items = put_until_refused(queue, 10000, batch_bytes=1)
+            assert 1 < len(items) < 10 and take(queue, len(items)) == items, len(items)
 
 
 def test_the_operator_can_disable_the_quota(programs):

@@ -386,7 +386,7 @@ def test_bad_files_are_refused_with_line_and_cause(plain):
 
 def test_a_permission_without_effect_gets_a_warning(_):
     doubtful = ["ann ## put=a", "ann # # put=a", "ann # stop", "ann #stop", "ann # for now: put=a", "ann # (see=a)", "ann # PUT=a",
-                "ann # use = a", "ann #only evict=a", "stop", "ann#stop", "annput=a"]
+                "ann # use = a", "ann #only evict=a", "ann # put: a", "stop", "ann#stop", "annput=a"]
     harmless = ["ann", "bus-stop", "ann # input=3, nonstop use; see the wiki", "ann put=a ## use=b", "ann stop # stop"]
     with Guarded("ann") as server:
         start = read(server.list)

@@ -635,6 +635,26 @@ static void a_refused_open_leaves_nothing(void **state)
 	assert_int_equal(live_length(*state, MONITOR, "monitors"), 0);
 }
 
+static int start_without_variables(void **state)
+{
+	static const char *const arguments[] = { "--max-all-variable-bytes", "1", NULL };
+
+	return live_start_with(state, arguments);
+}
+
+static void a_refused_open_names_the_limit(void **state)
+{
+	dmonitor_session *session = live_connect(*state, NULL);
+	dmonitor_semaphore *semaphore;
+	dmonitor_barrier *barrier;
+
+	assert_int_equal(dmonitor_semaphore_open(session, "s", 1, &semaphore), ENOSPC);
+	assert_non_null(strstr(dmonitor_error(session), "variables in all monitors"));
+	assert_int_equal(dmonitor_barrier_open(session, "b", 2, &barrier), ENOSPC);
+	assert_non_null(strstr(dmonitor_error(session), "variables in all monitors"));
+	assert_int_equal(dmonitor_disconnect(&session), 0);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, live_start_tcp, live_stop)
 
 int main(void)
@@ -651,6 +671,8 @@ int main(void)
 		TEST(acquire_and_release_cost_four_messages_each),
 		cmocka_unit_test_setup_teardown(a_full_server_refuses_to_open_it, start_small,
 		                                live_stop),
+		cmocka_unit_test_setup_teardown(a_refused_open_names_the_limit,
+		                                start_without_variables, live_stop),
 		TEST(a_session_may_have_two_handles),
 		TEST(the_slots_of_exited_clients_are_reused),
 		TEST(a_signal_handler_interrupts_an_acquisition),

@@ -153,9 +153,11 @@ def test_an_option_does_not_become_part_of_a_socket_name(programs):
         contains(server.stdout.readline(), "does not support")
         programs.finish(server, 1)
     os.makedirs("R&D/stage=test")
-    for endpoint, warns in ("ipc://R&D/stage=test/s", False), ("ipc://s?keys:list", True):
+    for endpoint, warnings in ("ipc://R&D/stage=test/s", 0), ("ipc://s?keys:list", 1), ("ipc://s;keys=list", 2):
         programs.run("dmonitor", "--server", programs.serve(endpoint), "ping")
-        same("is not an option" in programs.log(), warns)
+        same(programs.log().count("is not an option"), warnings)
+    programs.serve("ipc://plain", "--allow-any-renewal")
+    contains(programs.log(), "--allow-any-renewal has no effect")
 
 
 def test_host_names(programs):

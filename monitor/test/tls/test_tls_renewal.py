@@ -1,4 +1,5 @@
 """Tests of replaced TLS files and of resumed handshakes, in the server and in a running client."""
+import base64
 import ctypes
 import os
 import shutil
@@ -230,7 +231,9 @@ def test_a_revocation_list_applies_in_any_format_and_place(programs):
     """The list revokes the certificate "chained", which is first a client's and then a server's."""
     restore()
     server, revoked = Server(programs, ca="trusted"), Server(programs, name="chained")
-    for parts in (("ca.pem", "no-middle.der"), ("no-middle.der", "ca.pem"), ("other.pem", "no-middle.der", "ca.pem"),
+    two = base64.encodebytes(Path("empty.der").read_bytes() + Path("no-middle.der").read_bytes())
+    for parts in (("ca.pem", b"-----BEGIN X509 CRL-----\n" + two + b"-----END X509 CRL-----\n"),
+                  ("ca.pem", "no-middle.der"), ("no-middle.der", "ca.pem"), ("other.pem", "no-middle.der", "ca.pem"),
                   ("ca.pem", "empty.der", "no-middle.der"), ("ca.pem", "empty.der", "no-middle.pem"),
                   ("ca.pem", "other.der", "no-middle.pem"), ("ca.pem", "no-middle.p7b"), ("ca.pem", b"# list\n", "no-middle.der")):
         restore()
@@ -261,11 +264,14 @@ def test_a_half_written_der_list_undoes_no_revocation(programs):
 
 def test_ignored_contents_get_a_warning(programs):
     crl = Path("crl.pem").read_bytes()
-    join("trusted.pem", b"\xef\xbb\xbf", "ca.pem", b"# ----- caf\xc3\xa9 0x00 -----\r\n", "ann.key", "empty.der", "other.pem")
+    join("trusted.pem", b"\xef\xbb\xbf", "ca.pem", b"# ----- caf\xc3\xa9 0x00 -----\r\n", "ann.key", "empty.der", "other.pem",
+         "no-middle.p7b")
     server = Server(programs, ca="trusted")
     true("warning" not in programs.log() + server.command("renewed", "ping"), programs.log())
     line = Path("ca.pem").read_text().count("\n") + 1
-    for part, cause in (("other.der", "binary data"), (b"\0" * 9, "binary data"), ("no-middle.p7b", "an unknown"),
+    for part, cause in (("other.der", "binary data"), (b"\0" * 9, "binary data"),
+                        (Path("other.pem").read_bytes().replace(b"CERTIFICATE", b"OTHER"), "an unknown"),
+                        (b"Certificate Revocation List (CRL):\n", "the printout"),
                         (b"  " + crl.replace(b"\n", b"\n  "), "an incomplete"), (crl.partition(b"\n")[2], "an incomplete"),
                         (crl.replace(b"CRL-----", b"CRL---", 1), "an incomplete"),
                         (b"# " + Path("other.pem").read_bytes(), "an incomplete")):
