@@ -109,6 +109,17 @@ static void shrink(struct file *file, struct usage *usage)
 	*usage = measure(file);
 }
 
+/* The database's free pages count as space for data, unless so little is left outside the database
+ * that a commit may not fit. The result is never 0, which means "not measured yet". */
+static int64_t quota_of(const struct usage *usage)
+{
+	int64_t bytes = MIN((usage->main + usage->available) / 5 * 2, usage->max_file / 3 * 2);
+
+	if (usage->available < REQUEST_BYTES)
+		bytes = MIN(bytes, usage->available / 3 * 2);
+	return bytes + 1;
+}
+
 void space_fit(struct file *file, const struct dmonitor_core *core, bool full)
 {
 	struct journal_health *health = file->journal.wishes.health;
@@ -122,11 +133,7 @@ void space_fit(struct file *file, const struct dmonitor_core *core, bool full)
 	health->size_bytes =
 	    usage.used + ROW_BYTES * (items[DMONITOR_ITEM_BLOCKED] + items[DMONITOR_ITEM_READY] +
 	                              items[DMONITOR_ITEM_DELAYED]);
-	space->quota_bytes = MIN((usage.main + usage.available) / 5 * 2,
-	                         MIN(usage.available, usage.max_file) / 3 * 2) +
-	                     1;
-	if (file->journal.wishes.no_quota)
-		space->quota_bytes = INT64_MAX / 8;
+	space->quota_bytes = file->journal.wishes.no_quota ? INT64_MAX / 8 : quota_of(&usage);
 	health->quota_bytes = space->quota_bytes < INT64_MAX / 32 ? space->quota_bytes : 0;
 	space->free_bytes = MIN(usage.main + usage.available, usage.max_file) - usage.used;
 	space->item_bytes = totals.items.bytes;

@@ -349,6 +349,17 @@ def test_the_operator_can_disable_the_quota(programs):
         same(len(take(queue, 55)), 55)
 
 
+def test_a_file_that_was_once_larger_keeps_its_quota(programs):
+    site = Volume(programs, "24m").start("--no-quota", "--sync", "process")
+    with site.queue() as queue:
+        for _ in range(180):
+            queue.put(bytes(100000), timeout=20)
+        take(queue, 130)
+        site.restart("--sync", "process")
+        assert 30 < (added := len(put_until_refused(queue, 100000))) < 60, added
+    assert "cannot write" not in programs.log()
+
+
 def test_the_quota_follows_the_directorys_limit(programs):
     programs.environment.update(programs.shim(PROJECT_SHIM))
     site = Volume(programs, "4m").start()
