@@ -233,8 +233,7 @@ int space_admit(struct journal *journal, struct dmonitor_core *core,
 		server_print(LOG_WARNS,
 		             "warning: journal %s uses %.1f of the %.1f MB that its volume "
 		             "allows; refusing items and variables that would exceed that, until "
-		             "clients remove "
-		             "data or the volume has more free space",
+		             "clients remove data or the volume has more free space",
 		             file->path, (double)size_bytes / 1e6,
 		             (double)space->quota_bytes / 1e6);
 	return ENOSPC;
