@@ -74,7 +74,8 @@ static void settle(struct reserve *reserve, int64_t data_bytes)
 	reserve->data_bytes = data_bytes;
 }
 
-/* The limit for the bytes that ${part} has used. */
+/* The limit for the bytes that ${part} has used. Each restart refills the parts, so the two large
+ * ones also keep some space free. */
 static int64_t limit_of(enum reserve_part part, const struct reserve_demand *demand)
 {
 	switch (part) {
@@ -82,8 +83,8 @@ static int64_t limit_of(enum reserve_part part, const struct reserve_demand *dem
 	case RESERVE_EVENTS:
 		return demand->quota / 32;
 	case RESERVE_RESULTS: /* half of what was free, because acknowledgements soon refill it */
-		return demand->free - demand->cost;
-	default: /* each restart refills this part, so also keep some space free */
+		return demand->free - demand->cost - MIN(demand->size / 8, REQUEST_BYTES);
+	default:
 		return MIN(demand->quota / 8, demand->free - demand->size / 4);
 	}
 }
@@ -91,6 +92,9 @@ static int64_t limit_of(enum reserve_part part, const struct reserve_demand *dem
 static bool has_room(const struct reserve *reserve, enum reserve_part part,
                      const struct reserve_demand *demand)
 {
+	/* On a nearly full volume, admit one result at a time. */
+	if (part == RESERVE_RESULTS && reserve->used_bytes[part] == 0)
+		return 2 * demand->cost <= demand->free;
 	return reserve->used_bytes[part] + demand->cost <=
 	       MAX(limit_of(part, demand), MIN_PART_BYTES);
 }

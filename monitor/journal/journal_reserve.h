@@ -8,6 +8,9 @@
 
 #include "monitor/core/core.h"
 
+/* The disk space that the largest request needs in the -wal file, the main file and a copy. */
+enum { REQUEST_BYTES = 4 << 20 };
+
 enum reserve_part {
 	RESERVE_LOCKS,   /* the variables of semaphores, barriers and read-write locks */
 	RESERVE_RESULTS, /* a worker's writes, up to the size of the items that it has reserved */

@@ -21,9 +21,6 @@ enum { SHARES = 8, PAGE_BYTES = 4096, OBJECT_BYTES = 2 * PAGE_BYTES };
 /* The estimated disk space of a row without client data. A delivered item has two rows. */
 enum { ROW_BYTES = 320 };
 
-/* The disk space that the largest request needs in the -wal file, the main file and a copy. */
-enum { REQUEST_BYTES = 4 << 20 };
-
 enum { MAX_VACUUM_BYTES = 8 << 20, LARGE_WAL_BYTES = 1 << 30 };
 
 /* The minimum interval between warnings, and between attempts to vacuum or move the journal. */

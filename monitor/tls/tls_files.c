@@ -382,8 +382,12 @@ static const char *untimely(struct tls_period valid)
 
 struct tls_status dmonitor_tls_context_status(const struct dmonitor_tls_context *context)
 {
+	const char *warning = context->files.warning;
+
+	if (warning == NULL && context->files.verdict == X509_V_ERR_CERT_REVOKED)
+		warning = dmonitor_openssl_verdict(X509_V_ERR_CERT_REVOKED);
 	return (struct tls_status){ context->paths, context->files.valid.until_s,
-		                    untimely(context->files.valid), context->files.warning,
+		                    untimely(context->files.valid), warning,
 		                    context->files.misplaced };
 }
 

@@ -135,8 +135,8 @@ class Monitor:
 
     def _held_by_other_job(self) -> str:
         return (
-            f"another job or task of this thread holds {self.name} in an unfinished `with` block: to share it with the whole"
-            " thread, use acquire() or enter() there; to wait for it, use dmonitor.Lock or dmonitor.aio"
+            f"another job or task of this thread holds {self.name} in an unfinished `with` block: finish that block first,"
+            " or use dmonitor.aio, whose tasks wait for each other; to share a lock with the whole thread, use acquire()"
         )
 
     def inside(self) -> bool:

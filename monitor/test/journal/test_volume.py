@@ -8,7 +8,7 @@ import signal
 import sys
 import urllib.request
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack, closing
+from contextlib import ExitStack, closing, suppress
 from pathlib import Path
 
 sys.dont_write_bytecode = True
@@ -273,6 +273,21 @@ def test_restarts_do_not_let_a_worker_fill_the_volume(programs):
             while put_until_refused(results, 30000, batch_bytes=1):
                 site.restart("--sync", "process")
                 assert os.path.getsize(site.path + "/journal") < 0.85 * (2 << 20)
+
+
+def test_restarts_do_not_let_failing_workers_fill_the_volume(programs):
+    site = Volume(programs, "4m").start("--sync", "process")
+    with site.queue(max_deliveries=1000) as jobs, site.queue("results") as results:
+        put_until_refused(jobs, 20000)
+        for _ in range(8):
+            with suppress(dmonitor.NoRoom):
+                while True:
+                    with suppress(KeyError), jobs.reserve(timeout=20) as job:
+                        results.put(job, timeout=20)
+                        raise KeyError
+            site.restart("--sync", "process")
+        assert os.path.getsize(site.path + "/journal") < 0.93 * (4 << 20)
+    assert "cannot write" not in programs.log()
 
 
 def test_the_command_of_take_stores_its_result_above_the_quota(programs):

@@ -214,6 +214,12 @@ def test_a_revocation_list_applies(programs):
     server.command("renewed", "ping")
 
 
+def test_a_server_warns_that_its_own_certificate_is_revoked(programs):
+    join("trusted.pem", "ca.pem", "no-middle.pem")
+    Server(programs, name="chained", ca="trusted")
+    contains(programs.log(), "warning: cert=chained.pem: it has been revoked")
+
+
 def test_every_revocation_list_applies_to_the_whole_chain(programs):
     for trusted, name, revoked in (("middle no-middle", "chained", True), ("no-middle", "chained", True),
                                    ("middle lower no-middle", "deep", True), ("middle empty", "chained", False),
