@@ -18,6 +18,7 @@
 #include "monitor/core/core_claims.h"
 #include "monitor/core/core_clients.h"
 #include "monitor/core/core_gauges.h"
+#include "monitor/core/core_workers.h"
 #include "monitor/reference/reference.h"
 #include "monitor/wire/wire_text.h"
 #include "monitor/test/support/failing_malloc.h"
@@ -29,7 +30,8 @@
 enum { CLIENTS = 6, EVENTS_MAX = 2000, VALUES_MAX = 8 };
 
 /* The first half of the clients say HELLO, the others poll; two of each half share an id. */
-static const char *const ids[CLIENTS] = { "ann", "bob", "bob", "dan", "eve", "ann" };
+#define ANN "ann-1-0123456789abcdef" /* in the form of a default ID */
+static const char *const ids[CLIENTS] = { ANN, "bob", "bob", "dan", "eve", ANN };
 
 struct client {
 	dmonitor_peer peer; /* 0: it has no connection */
@@ -237,6 +239,10 @@ static void check_claims(struct dmonitor_core *core, const struct dmonitor_event
 		MUST(memcmp(&event->request->queue.settings, &(struct dmonitor_queue_settings){ 0 },
 		            sizeof(event->request->queue.settings)) != 0);
 	MUST(deferred == NULL || deferred->process_id != NULL);
+	/* Only this core spends credit, so comparing the two shows that credit affects no reply. */
+	const bool is_worker = dmonitor_core_is_worker(core, event->request);
+
+	MUST(!dmonitor_core_spend_credit(core, event->request) || is_worker);
 	if (dmonitor_core_is_latest(core, event) && event->request->session != NULL)
 		MUST(!dmonitor_core_is_elsewhere(core, event));
 	if (!dmonitor_core_claim_of(core, event, &claim))
