@@ -142,8 +142,9 @@ class Process:
 
     def stop(self, reason: str) -> None:
         """Stop the job: with SIGTERM on the first call, so that it can clean up, and with SIGKILL on later calls."""
-        signal_session(self.child.pid, signal.SIGKILL if self.note else signal.SIGTERM)
-        self.note = self.note or f"\n{reason}\n"
+        number = signal.SIGKILL if self.note else signal.SIGTERM
+        self.note = self.note or f"\n{reason}\n"  # before the signal, because collect() reads it as soon as the job exits
+        signal_session(self.child.pid, number)
         self.deadline = time.monotonic() + 10
 
 

@@ -10,6 +10,8 @@ import signal
 import subprocess
 import sys
 import tempfile
+from queue import SimpleQueue
+from unittest import mock
 
 sys.dont_write_bytecode = True
 
@@ -120,6 +122,20 @@ def test_a_job_that_hangs_or_leaves_a_process_is_stopped():
     for script in "exec sleep 600", "sleep 600 &", "timeout 600 sleep 600 &":
         status, output = run(shell(script, limit_seconds=0))
         assert status == 1 and "stopped after" in output, output
+
+
+def test_a_stopped_job_fails_even_if_it_exits_before_stop_returns():
+    finished, results, send = SimpleQueue(), [], jobs.signal_session
+
+    def send_and_collect(leader, number):
+        send(leader, signal.SIGKILL)
+        results.append(finished.get(timeout=30)[1])
+
+    process = jobs.Process(shell("sleep 600 &"), finished)
+    os.waitid(os.P_PID, process.child.pid, os.WEXITED | os.WNOWAIT)
+    with mock.patch.object(jobs, "signal_session", send_and_collect):
+        process.stop("too slow")
+    same((results[0].status, results[0].output), (1, "\ntoo slow\n"))
 
 
 def test_a_killed_job_leaves_no_process_in_another_session():
