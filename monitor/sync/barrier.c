@@ -7,7 +7,6 @@
  */
 #include <errno.h>
 #include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "monitor/base/clock.h"
@@ -197,17 +196,8 @@ int dmonitor_barrier_open(dmonitor_session *session, const char *name, unsigned 
 	barrier->parties = parties;
 	barrier->slots.length = LENGTH;
 	error = slots_open(&barrier->slots, session, "barrier", name);
-	if (error == 0) {
-		if ((error = join(barrier)) != 0 && barrier->slots.number != 0) {
-			char cause[SHARED_MESSAGE_BYTES]; /* the clean-up can overwrite the message
-			                                   */
-
-			snprintf(cause, sizeof(cause), "%s", dmonitor_error(session));
-			slots_leave(&barrier->slots);
-			dmonitor_explain(session, error, "%s", cause);
-		}
-		error = shared_exit(&barrier->slots.shared, error);
-	}
+	if (error == 0)
+		error = shared_exit(&barrier->slots.shared, join(barrier));
 	if (error == 0) {
 		*result = barrier;
 		return 0;

@@ -207,17 +207,8 @@ int dmonitor_semaphore_open(dmonitor_session *session, const char *name, unsigne
 	semaphore->permits = permits;
 	semaphore->slots.length = LENGTH;
 	error = slots_open(&semaphore->slots, session, "semaphore", name);
-	if (error == 0) {
-		if ((error = join(semaphore)) != 0 && semaphore->slots.number != 0) {
-			char cause[SHARED_MESSAGE_BYTES]; /* the clean-up can overwrite the message
-			                                   */
-
-			snprintf(cause, sizeof(cause), "%s", dmonitor_error(session));
-			leave(semaphore);
-			dmonitor_explain(session, error, "%s", cause);
-		}
-		error = shared_exit(&semaphore->slots.shared, error);
-	}
+	if (error == 0)
+		error = shared_exit(&semaphore->slots.shared, join(semaphore));
 	if (error == 0) {
 		*result = semaphore;
 		return 0;

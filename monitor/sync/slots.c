@@ -5,7 +5,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-enum { CHECK_INTERVAL_MS = 100 };
+enum { CHECK_INTERVAL_MS = 100, MESSAGE_BYTES = 512 };
 
 static const uint64_t free_slot[SHARED_NUMBERS_MAX];
 
@@ -112,7 +112,7 @@ int slots_check_setting(const struct slots *slots, const char *name, uint64_t nu
 	return error != 0 && error != ENOENT ? error : shared_set(shared, name, &number, 1);
 }
 
-int seats_take(struct slots *slots, uint64_t number)
+static int take_slot(struct slots *slots, uint64_t number)
 {
 	static const uint64_t taken[SHARED_NUMBERS_MAX] = { [SLOT_TAKEN] = 1 };
 	uint64_t count;
@@ -124,6 +124,19 @@ int seats_take(struct slots *slots, uint64_t number)
 	    (error = slots_count(slots, &count)) == 0 && number > count)
 		error = shared_set(&slots->shared, "seats", &number, 1);
 	return error != 0 ? error : shared_commit(&slots->shared);
+}
+
+int seats_take(struct slots *slots, uint64_t number)
+{
+	const int error = take_slot(slots, number);
+	char cause[MESSAGE_BYTES];
+
+	if (error == 0)
+		return 0;
+	/* The clean-up can overwrite the error message. */
+	snprintf(cause, sizeof(cause), "%s", dmonitor_error(slots->shared.session));
+	slots_leave(slots);
+	return dmonitor_explain(slots->shared.session, error, "%s", cause);
 }
 
 /* Whether any of the first ${count} slots has a live participant, or cannot be read. */

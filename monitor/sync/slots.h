@@ -44,8 +44,8 @@ int slots_count_taken(const struct slots *slots, uint64_t *taken);
  * no participants. EEXIST: the participants use a different value. */
 int slots_check_setting(const struct slots *slots, const char *name, uint64_t number);
 
-/* Take the free slot ${number}, and commit all changed variables. After a failure, call
- * slots_leave(). Keep the name: test_install.sh checks that programs may define it too. */
+/* Take the free slot ${number}, and commit all changed variables. A failure leaves the slot free.
+ * Keep the name: test_install.sh checks that programs may define it too. */
 int seats_take(struct slots *slots, uint64_t number);
 
 /* Free this handle's slot. If no live participant remains, remove all variables of the object. */
