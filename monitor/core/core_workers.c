@@ -4,23 +4,14 @@
 
 #include "core_queue_internal.h"
 
-/* A default client ID is HOST-PID-RANDOM. `dmonitor take` passes the first half of its RANDOM to
- * its command, in DMONITOR_WORKER. */
-enum { RANDOM_DIGITS = 16, WORKER_DIGITS = 8 };
-
-/* Return the RANDOM part of the client ${id}, or NULL if it is not a default ID. */
-static const char *random_part(const char *id)
-{
-	const char *dash = strrchr(id, '-');
-
-	if (dash == NULL || strspn(dash + 1, "0123456789abcdef") != RANDOM_DIGITS)
-		return NULL;
-	return dash + 1;
-}
+/* `dmonitor take` passes this many digits of its client ID's random part to its command, in
+ * DMONITOR_WORKER. */
+enum { WORKER_DIGITS = 8 };
 
 static bool is_same_worker(const struct session *a, const struct session *b)
 {
-	const char *random_a = random_part(a->id), *random_b = random_part(b->id);
+	const char *random_a = dmonitor_id_random_part(a->id);
+	const char *random_b = dmonitor_id_random_part(b->id);
 
 	if (random_a == NULL || random_b == NULL)
 		return a == b;

@@ -7,11 +7,10 @@
 #include <string.h>
 
 #include "monitor/client/name_map.h"
+#include "monitor/wire/wire.h"
 
 /* This many names of maximum length fit in one request, even if their hashed forms are added. */
 enum { NAMES_PER_REQUEST = 200 };
-
-enum { THREAD_DIGITS = 16 };
 
 bool snapshot_add_all(struct snapshot *snapshot)
 {
@@ -100,30 +99,17 @@ void snapshot_sort(const struct snapshot *snapshot, int64_t (*value)(const cJSON
 	qsort(snapshot->monitors.entries, snapshot->monitors.count, sizeof(cJSON *), by_value);
 }
 
-/* A thread's sessions have the client IDs PREFIX-HEX and PREFIX-HEX+N. Return the length of the
- * common PREFIX-HEX part of ${id}, or 0 if it has neither form. */
-static size_t thread_length(const char *id)
-{
-	const char *dash = strrchr(id, '-'), *end;
-	size_t digits;
-
-	if (dash == NULL || strspn(dash + 1, "0123456789abcdef") != THREAD_DIGITS)
-		return 0;
-	end = dash + 1 + THREAD_DIGITS;
-	digits = *end == '+' ? strspn(end + 1, "0123456789") : 0;
-	return end[digits == 0 ? 0 : 1 + digits] == '\0' ? (size_t)(end - id) : 0;
-}
-
 bool snapshot_is_thread(const char *id)
 {
-	return thread_length(id) > 0;
+	return dmonitor_id_random_part(id) != NULL;
 }
 
+/* The length of the part of ${id} that all sessions of one thread have in common. */
 static size_t actor_length(const char *id)
 {
-	const size_t length = thread_length(id);
+	const char *random = dmonitor_id_random_part(id);
 
-	return length > 0 ? length : strlen(id);
+	return random != NULL ? (size_t)(random - id) + DMONITOR_ID_RANDOM_DIGITS : strlen(id);
 }
 
 int snapshot_compare_actors(const char *left_id, const char *right_id)

@@ -427,6 +427,11 @@ void dmonitor_reply_fini(struct dmonitor_reply *reply);
 bool dmonitor_name_valid(const char *name);
 bool dmonitor_id_valid(const char *id);
 
+/* A default client ID is HOST-PID-RANDOM, and a thread's additional sessions append +N. Return the
+ * start of RANDOM in ${id}, or NULL if the ID has another form. */
+enum { DMONITOR_ID_RANDOM_DIGITS = 16 };
+const char *dmonitor_id_random_part(const char *id);
+
 /*
  * Whether ${text} is one strict JSON value, as RFC 8259 has it, at most DMONITOR_DEPTH deep: what
  * cJSON lets pass (junk behind the value, control characters, bad UTF-8, U+0000, leading zeros)

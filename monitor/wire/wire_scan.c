@@ -385,3 +385,17 @@ bool dmonitor_id_valid(const char *id)
 	}
 	return true;
 }
+
+const char *dmonitor_id_random_part(const char *id)
+{
+	const char *dash = strrchr(id, '-');
+
+	if (dash == NULL || strspn(dash + 1, "0123456789abcdef") != DMONITOR_ID_RANDOM_DIGITS)
+		return NULL;
+	const char *suffix = dash + 1 + DMONITOR_ID_RANDOM_DIGITS;
+	const size_t digits = *suffix == '+' ? strspn(suffix + 1, "0123456789") : 0;
+
+	if (digits > 0)
+		suffix += 1 + digits;
+	return *suffix == '\0' ? dash + 1 : NULL;
+}

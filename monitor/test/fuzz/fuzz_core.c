@@ -30,7 +30,7 @@
 enum { CLIENTS = 6, EVENTS_MAX = 2000, VALUES_MAX = 8 };
 
 /* The first half of the clients say HELLO, the others poll; two of each half share an id. */
-#define ANN "ann-1-0123456789abcdef" /* in the form of a default ID */
+#define ANN "ann-1-0123456789abcdef+1" /* in the form of a default ID */
 static const char *const ids[CLIENTS] = { ANN, "bob", "bob", "dan", "eve", ANN };
 
 struct client {

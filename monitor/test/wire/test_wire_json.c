@@ -556,6 +556,23 @@ static void an_id_holds_nothing_that_moves_or_hides_text(void **state)
 	}
 }
 
+static void only_a_default_id_has_a_random_part(void **state)
+{
+	static const char *const others[] = { "ann",
+		                              "a-1-0123456789abcde",
+		                              "a-1-0123456789abcdef0",
+		                              "a-1-0123456789abcdefg",
+		                              "a-1-0123456789abcdef+",
+		                              "a-1-0123456789abcdef+2x" };
+
+	(void)state;
+	assert_string_equal(dmonitor_id_random_part("a-b-1-0123456789abcdef"), "0123456789abcdef");
+	assert_string_equal(dmonitor_id_random_part("a-1-0123456789abcdef+12"),
+	                    "0123456789abcdef+12");
+	for (size_t i = 0; i < sizeof(others) / sizeof(*others); i++)
+		assert_null(dmonitor_id_random_part(others[i]));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -571,6 +588,7 @@ int main(void)
 		cmocka_unit_test(each_byte_is_in_the_alphabet_of_names_or_not),
 		cmocka_unit_test(an_id_is_1_to_255_bytes),
 		cmocka_unit_test(an_id_holds_nothing_that_moves_or_hides_text),
+		cmocka_unit_test(only_a_default_id_has_a_random_part),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
