@@ -61,3 +61,16 @@ bool dmonitor_core_spend_credit(struct dmonitor_core *core, const struct dmonito
 		handle->credit_bytes -= bytes;
 	return handle != NULL;
 }
+
+bool dmonitor_core_puts_into_empty_queue(const struct dmonitor_core *core,
+                                         const struct dmonitor_request *request)
+{
+	const struct handle *target = queue_handle_find(core, request->queue.handle);
+
+	if (request->action != DMONITOR_ACTION_PUT || target == NULL)
+		return false;
+	for (int state = 0; state < DMONITOR_ITEM_STATES; state++)
+		if (state != DMONITOR_ITEM_FAILED && target->queue->items.counts[state] > 0)
+			return false;
+	return true;
+}

@@ -17,4 +17,8 @@ bool dmonitor_core_is_worker(const struct dmonitor_core *core,
  * credit does not cover puts into the item's own queue, which a producer thread could use up. */
 bool dmonitor_core_spend_credit(struct dmonitor_core *core, const struct dmonitor_request *request);
 
+/* Whether ${request} is a put into a queue that has no items, except for failed ones. */
+bool dmonitor_core_puts_into_empty_queue(const struct dmonitor_core *core,
+                                         const struct dmonitor_request *request);
+
 #endif

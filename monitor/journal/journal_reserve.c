@@ -8,6 +8,17 @@
 /* The size of a part on a nearly full volume. */
 enum { MIN_PART_BYTES = 16 << 10 };
 
+/* The free space that a write must leave, so that the server can still start and delete data.
+ * Unlike the parts, these floors are not affected by a restart. More urgent writes have lower
+ * floors. */
+static const int64_t FLOOR_BYTES[RESERVE_PARTS] = {
+	[RESERVE_LOCKS] = 64 << 10,
+	[RESERVE_EVENTS] = 112 << 10,
+	[RESERVE_RESULTS] = 128 << 10,
+	[RESERVE_GENERAL] = 128 << 10,
+};
+enum { EMPTY_QUEUE_FLOOR_BYTES = 96 << 10 };
+
 /* The highest cost of a small write, which is enough for a value of 1 KiB. */
 enum { SMALL_COST_BYTES = 4096 };
 
@@ -92,11 +103,25 @@ static int64_t limit_of(enum reserve_part part, const struct reserve_demand *dem
 static bool has_room(const struct reserve *reserve, enum reserve_part part,
                      const struct reserve_demand *demand)
 {
+	/* Allow for the data in the -wal file, in the main file, and in the next stage's result. */
+	if (demand->free - 3 * demand->cost < FLOOR_BYTES[part])
+		return false;
 	/* On a nearly full volume, admit one result at a time. */
 	if (part == RESERVE_RESULTS && reserve->used_bytes[part] == 0)
-		return 2 * demand->cost <= demand->free;
+		return true;
 	return reserve->used_bytes[part] + demand->cost <=
 	       MAX(limit_of(part, demand), MIN_PART_BYTES);
+}
+
+/* An empty queue accepts a result even if the part is used up. Otherwise a pipeline would deadlock
+ * once an early stage has filled the part, because the next stage could not pass any item on. */
+static bool has_room_for_result(const struct reserve *reserve, const struct dmonitor_core *core,
+                                const struct dmonitor_request *request,
+                                const struct reserve_demand *demand)
+{
+	if (dmonitor_core_puts_into_empty_queue(core, request))
+		return demand->free - 2 * demand->cost >= EMPTY_QUEUE_FLOOR_BYTES;
+	return has_room(reserve, RESERVE_RESULTS, demand);
 }
 
 /* Whether any client may use the general part for this request. It then keeps the queues working in
@@ -117,7 +142,7 @@ bool reserve_admit(struct reserve *reserve, struct dmonitor_core *core,
 		reserve->latest = RESERVE_LOCKS;
 	else if (has_room(reserve, RESERVE_EVENTS, demand) && is_for_an_event(request))
 		reserve->latest = RESERVE_EVENTS;
-	else if (has_room(reserve, RESERVE_RESULTS, demand) &&
+	else if (has_room_for_result(reserve, core, request, demand) &&
 	         dmonitor_core_spend_credit(core, request))
 		reserve->latest = RESERVE_RESULTS;
 	else if (has_room(reserve, RESERVE_GENERAL, demand) &&

@@ -243,6 +243,8 @@ static void check_claims(struct dmonitor_core *core, const struct dmonitor_event
 	const bool is_worker = dmonitor_core_is_worker(core, event->request);
 
 	MUST(!dmonitor_core_spend_credit(core, event->request) || is_worker);
+	if (dmonitor_core_puts_into_empty_queue(core, event->request))
+		MUST(event->request->action == DMONITOR_ACTION_PUT);
 	if (dmonitor_core_is_latest(core, event) && event->request->session != NULL)
 		MUST(!dmonitor_core_is_elsewhere(core, event));
 	if (!dmonitor_core_claim_of(core, event, &claim))

@@ -275,18 +275,53 @@ def test_restarts_do_not_let_a_worker_fill_the_volume(programs):
                 assert os.path.getsize(site.path + "/journal") < 0.85 * (2 << 20)
 
 
+def store_and_fail_until_refused(jobs, results):
+    for count in itertools.count():
+        with suppress(KeyError), jobs.reserve(timeout=20) as job:
+            refused = is_refused(results.put, job, True, 20)
+            raise KeyError
+        if refused:
+            return count
+
+
+def drain_pipeline(jobs, results, finals):
+    """Move every item to the last queue and consume it there, the later stage first. Return the number of items."""
+    for count in itertools.count():
+        if results.empty():
+            if jobs.empty():
+                return count
+            with jobs.reserve(timeout=20) as job:
+                results.put(job, timeout=20)
+        with results.reserve(timeout=20) as result:
+            finals.put(result, timeout=20)
+        with finals.reserve(timeout=20):
+            pass
+
+
 def test_restarts_do_not_let_failing_workers_fill_the_volume(programs):
-    site = Volume(programs, "4m").start("--sync", "process")
-    with site.queue(max_deliveries=1000) as jobs, site.queue("results") as results:
-        put_until_refused(jobs, 20000)
-        for _ in range(8):
-            with suppress(dmonitor.NoRoom):
-                while True:
-                    with suppress(KeyError), jobs.reserve(timeout=20) as job:
-                        results.put(job, timeout=20)
-                        raise KeyError
-            site.restart("--sync", "process")
-        assert os.path.getsize(site.path + "/journal") < 0.93 * (4 << 20)
+    for mebibytes, size in (1, 2100), (4, 20000), (4, 300000):
+        site = Volume(programs, f"{mebibytes}m").start("--sync", "process")
+        with site.queue(max_deliveries=10000) as jobs, site.queue("results") as results, site.queue("finals") as finals:
+            count = len(put_until_refused(jobs, size))
+            for restarts in itertools.count(1):
+                count += (stored := store_and_fail_until_refused(jobs, results))
+                site.restart("--sync", "process")
+                free = (mebibytes << 20) - os.path.getsize(site.path + "/journal")
+                assert free > (0.07 * (mebibytes << 20) if restarts <= 8 else 100000), (size, restarts, free)
+                if stored == 0:
+                    break
+            use_every_lock(site, "with a full reserve")
+            dmonitor.Event("full", site.tcp).set()
+            same(drain_pipeline(jobs, results, finals), count)
+        site.stop()
+    assert "cannot write" not in programs.log()
+
+
+def test_a_pipeline_drains_after_failing_workers_have_used_up_the_reserve(programs):
+    site = Volume(programs, "8m").start("--sync", "process")
+    with site.queue(max_deliveries=1000) as jobs, site.queue("results") as results, site.queue("finals") as finals:
+        count = len(put_until_refused(jobs, 200000)) + store_and_fail_until_refused(jobs, results)
+        same(drain_pipeline(jobs, results, finals), count)
     assert "cannot write" not in programs.log()
 
 
