@@ -244,6 +244,7 @@ def test_workers_with_results_drain_a_backlog_above_the_quota(programs):
             with jobs.reserve(), dmonitor.DistributedMonitor("m", site.tcp) as monitor:
                 monitor.raw["result"] = bytes(result_bytes)
                 programs.run("dmonitor", "--server", site.tcp, "put", "results", "from another process", status=1)
+                results.put(b"an empty queue would be exempt from the limit")
             for _ in range(count - 1):
                 with jobs.reserve(timeout=20):
                     results.put(bytes(result_bytes))
@@ -334,11 +335,12 @@ def test_the_command_of_take_stores_its_result_above_the_quota(programs):
 
 
 def test_the_reserve_is_bounded_and_a_greedy_worker_stops_no_other(programs):
-    for size in 1, 500, 2100, 50000:
+    for size in 50000, 2100, 500, 1:
         site, count = backlog_above_quota(programs, 100000)
         before = site.usage()
         with site.queue() as jobs, site.queue("results") as results, site.queue("more") as more:
             with jobs.reserve() as job:
+                results.put(b"an empty queue would be exempt from the limit")
                 for queue in jobs, more:
                     while not is_refused(queue.put, bytes(size)):
                         assert site.usage() < 2 * before, "the reserve has no limit"
