@@ -205,6 +205,12 @@ def test_exactly_the_listed_cases_of_a_release_must_fail():
     same(check_released([":bad", ".gone:bad"]), (1, ["- .gone:bad"]))
 
 
+def test_a_released_case_is_recognised_after_an_unfinished_line():
+    old = r"print('    cut offFAIL bad\n    details\n1 passed, 1 failed'); exit(1)"
+    same(check_released([":bad"], old), (0, []))
+    same(check_released([], old), (1, ["+ :bad  # REASON"]))
+
+
 def test_a_released_test_that_stops_early_fails():
     for old in "import no_such_module", "", "print('FAIL bad'); exit(1)":
         same(check_released([":bad"], old), (1, ["+ :(file)  # REASON"]), old)
