@@ -9,7 +9,7 @@
 #include "perf/base/cpus.h"
 #include "perf/engines/engine.h"
 #include "perf/machine/machine.h"
-#include "perf/scenario/profile.h"
+#include "perf/scenario/demand.h"
 #include "perf/scenario/trace_rules.h"
 #include "perf/scenario/workload.h"
 
@@ -74,7 +74,7 @@ static bool is_steady(const struct factors *factors)
 	struct profile profile;
 	if (!profile_applies(factors))
 		return replay_of(factors).trace == NULL;
-	profile_of(factors, &profile);
+	demand_profile(factors, &profile);
 	struct profile_extremes rates = profile_extremes(&profile, factors->duration_ns);
 	return rates.low_per_s == rates.high_per_s;
 }
@@ -97,7 +97,7 @@ static struct quality_idle idle_of(const struct factors *factors, const struct r
 	    run_ns;
 	const double work = items->window_ns > 0
 	                        ? items->work_ns / (double)items->window_ns
-	                        : workload_mean_ns(factors->consume_time) *
+	                        : demand_work(factors, ROLE_CONSUMER).mean_ns *
 	                              (double)run_result_items(result, OPERATION_GET) /
 	                              fmax(run_ns, window_ns) / (double)factors->consumers;
 	/* The monitor is held for one round trip, and a confirmed exit makes a call take two. */

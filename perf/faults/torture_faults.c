@@ -14,6 +14,7 @@
 #include "monitor/base/clock.h"
 #include "monitor/base/sentence.h"
 #include "perf/run/route.h"
+#include "perf/scenario/demand.h"
 #include "perf/scenario/simulated.h"
 
 #define LOOK_NS   (100 * DMONITOR_NS_PER_MS)
@@ -230,9 +231,9 @@ static bool is_idle(const struct torment *torment)
 		    (victim == window->workers || window_share_monitor(window, victim, i)))
 			return false;
 	}
-	return factors->mode == MODE_OPEN ||
-	       workload_mean_ns(factors->think) + workload_mean_ns(factors->produce_time) >
-	           (double)STUCK_NS / 20;
+	const double pause_ns =
+	    demand_work(factors, ROLE_LOCKER).mean_ns + demand_work(factors, ROLE_PRODUCER).mean_ns;
+	return factors->mode == MODE_OPEN || pause_ns > (double)STUCK_NS / 20;
 }
 
 /* When the latest fault of all ended, or will end. */

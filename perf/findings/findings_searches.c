@@ -9,6 +9,7 @@
 
 #include "monitor/base/clock.h"
 #include "perf/base/units.h"
+#include "perf/scenario/demand.h"
 #include "perf/scenario/trace_rules.h"
 #include "perf/search/search_text.h"
 
@@ -148,7 +149,7 @@ static int64_t final_span_ns(const struct factors *factors, int64_t limit_ns)
 	for (size_t count = 1; count <= end - first; count += 1 + count / 100) {
 		const int64_t from_ns = replay_time_ns(&replay, end - count);
 		const double left_ns =
-		    trace_rules_work_ns(factors, from_ns, end_ns) - (double)(end_ns - from_ns);
+		    demand_busy_ns(factors, from_ns, end_ns) - (double)(end_ns - from_ns);
 		if (left_ns > max_left_ns) {
 			max_left_ns = left_ns;
 			span_ns = end_ns - from_ns;
@@ -170,8 +171,7 @@ static bool add_excess(struct findings *findings, const struct point *point, con
 	const int64_t end_ns = factors->duration_ns,
 	              limit_ns = search_limits(point->scenario).longest_ns;
 	const int64_t span_ns = final_span_ns(factors, limit_ns);
-	const double load =
-	    trace_rules_work_ns(factors, end_ns - span_ns, end_ns) / (double)span_ns;
+	const double load = demand_utilisation(factors, end_ns - span_ns, end_ns);
 	char span[UNITS_TEXT_BYTES];
 	units_print_time((double)span_ns, span);
 	if (load > 1)

@@ -5,6 +5,7 @@
 
 #include "monitor/base/sentence.h"
 #include "perf/base/digest.h"
+#include "perf/scenario/demand.h"
 #include "perf/scenario/workload.h"
 
 #define NS_PER_S 1e9
@@ -13,7 +14,7 @@ static void print_rate(const struct row *row, bool peak, char *cell)
 {
 	int64_t duration_ns = row->point->factors.duration_ns;
 	struct profile profile;
-	profile_of(&row->point->factors, &profile);
+	demand_profile(&row->point->factors, &profile);
 	if (profile.count == 0 || duration_ns == 0)
 		return;
 	sentence(cell, COLUMNS_CELL_BYTES, "%.9g",

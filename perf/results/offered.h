@@ -12,7 +12,7 @@ column_print offered_trace_digest_cell;
 column_print offered_sizes_cut_cell;
 
 /* Return the mean offered rate of ${interval}'s operation during that interval, or NAN in
- * closed-loop mode. ${profile} must come from profile_of(${factors}). */
+ * closed-loop mode. ${profile} must come from demand_profile(${factors}). */
 double offered_per_s(const struct factors *factors, const struct profile *profile,
                      const struct window_interval *interval);
 

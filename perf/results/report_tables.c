@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <math.h>
 
+#include "perf/scenario/demand.h"
 #include "cells.h"
 #include "csv_write.h"
 #include "lower_bounds.h"
@@ -125,7 +126,7 @@ static void write_intervals(FILE *file, const struct row *row)
 	const struct window_result *window = &row->result->window;
 	const struct item_result *items = &row->result->items;
 	struct profile profile;
-	profile_of(&row->point->factors, &profile);
+	demand_profile(&row->point->factors, &profile);
 	for (size_t i = 0; i < window->interval_count; i++) {
 		const struct item_interval interval = { window->intervals[i], NAN, -1 };
 		write_interval(file, row, operation_name(interval.latency.operation), &profile,

@@ -68,13 +68,6 @@ void profile_shorten(char text[KEYS_TEXT_BYTES], double scale, int64_t min_rate)
 /* Whether the arrivals of a run follow its rate_profile instead of its rate. */
 bool profile_applies(const struct factors *factors);
 
-/* Set ${profile} to the run's arrival rate. A constant rate gives one endless step. A closed loop
- * gives no steps, and such a profile must not be passed to the functions below. */
-void profile_of(const struct factors *factors, struct profile *profile);
-
-/* A few words for the load of an open-loop run: "500/s", or "100/s..2000/s" for a profile. */
-void profile_title(const struct factors *factors, char text[KEYS_TEXT_BYTES]);
-
 bool profile_repeats(const struct profile *profile);
 
 /* The expected number of arrivals from the start until ${until_ns}. */

@@ -292,39 +292,3 @@ void profile_shorten(char text[KEYS_TEXT_BYTES], double scale, int64_t min_rate)
 		}
 	}
 }
-
-void profile_of(const struct factors *factors, struct profile *profile)
-{
-	char canonical[KEYS_TEXT_BYTES];
-	char error[KEYS_TEXT_BYTES];
-	if (profile_applies(factors) && profile_named(factors->rate_profile) != NULL) {
-		*profile = *profile_named(factors->rate_profile);
-		return;
-	}
-	if (profile_applies(factors) &&
-	    profile_parse(factors->rate_profile, profile, canonical, error) == 0)
-		return;
-	double per_s = units_rate_per_s(factors->rate);
-	*profile = (struct profile){ .count = factors->mode == MODE_OPEN ? 1 : 0,
-		                     .replay = replay_of(factors),
-		                     .steps = { { .from_per_s = per_s, .to_per_s = per_s } } };
-}
-
-void profile_title(const struct factors *factors, char text[KEYS_TEXT_BYTES])
-{
-	struct profile profile;
-	profile_of(factors, &profile);
-	if (profile.replay.trace != NULL) {
-		sentence(text, KEYS_TEXT_BYTES, "%.40s", trace_name(factors));
-		return;
-	}
-	struct profile_extremes rates = profile_extremes(&profile, factors->duration_ns);
-	double unit_s;
-	const char *unit = units_of_rate(rates.high_per_s, &unit_s);
-	if (profile_applies(factors))
-		sentence(text, KEYS_TEXT_BYTES, "%.*g%s..%.*g%s", rates.low_per_s < 1 ? 3 : 8,
-		         rates.low_per_s * unit_s, unit, rates.high_per_s < 1 ? 3 : 8,
-		         rates.high_per_s * unit_s, unit);
-	else
-		units_print_set_rate(factors->rate, text);
-}

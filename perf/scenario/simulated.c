@@ -5,8 +5,8 @@
 
 #include "monitor/base/clock.h"
 #include "perf/engines/engine.h"
+#include "demand.h"
 #include "network.h"
-#include "profile.h"
 #include "workload.h"
 
 /* Timeouts are extended by the time that all workers need to enter their monitor this many times:
@@ -43,7 +43,7 @@ int64_t simulated_slack_ns(const struct factors *factors)
 		return 0;
 	const double queued =
 	    (double)workload_workers(factors) / (double)workload_monitors(factors, ROLE_PRODUCER);
-	const double turn_ns = simulated_request_ns(factors) + workload_mean_ns(factors->hold) +
+	const double turn_ns = simulated_request_ns(factors) + demand_hold(factors).mean_ns +
 	                       (double)factors->poll_interval_ns;
 	return (int64_t)fmin(SLACK_TURNS * queued * turn_ns, YEAR_NS);
 }
@@ -69,22 +69,21 @@ static double count_operations(const struct factors *factors, double call_ns, do
 		return 2 * (double)((factors->items + factors->warmup) * factors->producers);
 	const bool queue = workload_has_queue(factors);
 	const double batch = queue ? fmin((double)factors->batch, (double)factors->capacity) : 1;
-	const double use_ns = call_ns / batch + workload_mean_ns(factors->hold);
+	const double use_ns = call_ns / batch + demand_hold(factors).mean_ns;
+	const struct demand_time job = demand_work(factors, ROLE_CONSUMER);
+	const double put_ns = use_ns + demand_work(factors, ROLE_PRODUCER).mean_ns;
+	const double get_ns = use_ns + (job.traced ? 0 : job.mean_ns);
+	const double lock_ns = use_ns + demand_work(factors, ROLE_LOCKER).mean_ns;
 	const double items =
-	    fmin((double)factors->producers / (use_ns + workload_mean_ns(factors->produce_time)),
-	         (double)factors->consumers / (use_ns + workload_mean_ns(factors->consume_time)));
-	double per_ns =
-	    2 * items + (double)factors->processes / (use_ns + workload_mean_ns(factors->think));
+	    fmin((double)factors->producers / put_ns, (double)factors->consumers / get_ns);
+	double per_ns = 2 * items + (double)factors->processes / lock_ns;
 	if (!queue)
 		per_ns = fmin(per_ns, (double)factors->monitors / use_ns);
 	per_ns = fmin(per_ns, batch / fmax(server_ns, 1));
-	if (factors->mode == MODE_OPEN) {
-		struct profile load;
-		profile_of(factors, &load);
+	if (factors->mode == MODE_OPEN)
 		per_ns = fmin(per_ns, (factors->producers > 0 ? 2 : 1) *
-		                          profile_arrivals(&load, factors->duration_ns) /
+		                          demand_arrivals(factors, 0, factors->duration_ns) /
 		                          (double)factors->duration_ns);
-	}
 	return per_ns * (double)(factors->warmup_ns + factors->duration_ns);
 }
 
@@ -112,9 +111,9 @@ static double count_idle_requests(const struct factors *factors)
 	const double interval_ns = (double)factors->poll_interval_ns;
 	if (interval_ns == 0)
 		return workers * 3 * span_ns / (double)simulated_lease_ns(factors);
-	const double thinking =
-	    2 * (workload_mean_ns(factors->think) + workload_mean_ns(factors->produce_time)) /
-	    interval_ns;
+	const double pause_ns =
+	    demand_work(factors, ROLE_LOCKER).mean_ns + demand_work(factors, ROLE_PRODUCER).mean_ns;
+	const double thinking = 2 * pause_ns / interval_ns;
 	const double queued =
 	    factors->mode == MODE_OPEN ? 0 : fmax(workers / monitors - thinking, 0);
 	return monitors * queued * (span_ns / interval_ns + queued);

@@ -6,6 +6,7 @@
 #include "monitor/base/clock.h"
 #include "sim/distribution.h"
 #include "perf/trace/trace.h"
+#include "demand.h"
 #include "traits.h"
 #include "workload.h"
 
@@ -13,13 +14,6 @@
 
 /* A generous time for one put or get without a network delay. */
 #define CALL_NS DMONITOR_NS_PER_MS
-
-static double count_rows(const struct replay *replay, int64_t from_ns, int64_t until_ns)
-{
-	return (double)(replay_rows_before(replay, until_ns) -
-	                replay_rows_before(replay, from_ns)) *
-	       replay->volume;
-}
 
 static int64_t rest_of_trace_ns(struct replay replay, int64_t spread_ns)
 {
@@ -32,45 +26,31 @@ static int64_t rest_of_trace_ns(struct replay replay, int64_t spread_ns)
 	return last_ns < 0 ? step_ns : (last_ns / step_ns + 1) * step_ns;
 }
 
-double trace_rules_work_ns(const struct factors *factors, int64_t from_ns, int64_t until_ns)
-{
-	const struct replay replay = replay_of(factors);
-	if (replay.trace == NULL || workload_count(factors, ROLE_CONSUMER) == 0)
-		return 0;
-	const size_t first = replay_rows_before(&replay, from_ns);
-	const size_t end = replay_rows_before(&replay, until_ns);
-	const double work_ns =
-	    replay.has_work ? trace_total_work_ns(replay.trace, first, end)
-	                    : (double)(end - first) * workload_mean_ns(factors->consume_time);
-	return work_ns * replay.volume / (double)factors->consumers;
-}
-
 bool trace_rules_overloads(const struct factors *factors)
 {
-	const struct replay replay = replay_of(factors);
+	if (replay_of(factors).trace == NULL)
+		return false;
 	const int64_t window_ns = factors->duration_ns, early_ns = window_ns - window_ns / 10;
-	const double work_ns = trace_rules_work_ns(factors, 0, window_ns);
+	const double work_ns = demand_busy_ns(factors, 0, window_ns);
 	return factors->workload == WORKLOAD_PRODUCER_CONSUMER && work_ns > (double)window_ns &&
-	       trace_rules_work_ns(factors, 0, early_ns) > (double)early_ns &&
+	       demand_busy_ns(factors, 0, early_ns) > (double)early_ns &&
 	       10 * work_ns * (double)factors->consumers <
-	           (double)window_ns * count_rows(&replay, 0, window_ns);
+	           (double)window_ns * demand_arrivals(factors, 0, window_ns);
 }
 
 /* Return how long to wait for unfinished items after the measurement: twice the time to process all
  * trace rows. A long limit costs nothing, because a run ends with its last item. */
-static int64_t full_drain_ns(const struct factors *factors, const struct replay *replay)
+static int64_t full_drain_ns(const struct factors *factors)
 {
-	const double rows = count_rows(replay, -factors->warmup_ns, factors->duration_ns);
-	const double work_ns =
-	    trace_rules_work_ns(factors, -factors->warmup_ns, factors->duration_ns);
-	const double longest_ns = replay->has_work ? (double)replay->trace->max_work_ns
-	                                           : 20 * workload_mean_ns(factors->consume_time);
+	const double rows = demand_arrivals(factors, -factors->warmup_ns, factors->duration_ns);
+	const double work_ns = demand_busy_ns(factors, -factors->warmup_ns, factors->duration_ns);
+	const double longest_ns = demand_work(factors, ROLE_CONSUMER).max_ns;
 	const double last_batch_ns = fmin((double)factors->batch * longest_ns,
 	                                  work_ns * (double)factors->consumers + longest_ns);
 	const bool polls = traits_of(factors) & TRAIT(POLLS_HERE);
 	const double call_ns = (double)CALL_NS + fmax((double)factors->rtt_ns, 0) * 2 +
 	                       (polls ? (double)factors->poll_interval_ns : 0) +
-	                       workload_mean_ns(factors->hold);
+	                       demand_hold(factors).mean_ns;
 	const double drain_ns = 2 * (work_ns + last_batch_ns + rows * call_ns);
 	return (int64_t)fmin(floor(drain_ns / (double)MINUTE_NS + 1) * (double)MINUTE_NS,
 	                     (double)DISTRIBUTION_MAX_NS);
@@ -85,8 +65,8 @@ void trace_rules_settle(struct factors *factors)
 	if (replays && factors->duration_ns == 0)
 		factors->duration_ns = rest_of_trace_ns(replay, factors->trace_spread_ns);
 	if (factors->drain_ns == KEYS_AUTO)
-		factors->drain_ns = replays ? full_drain_ns(factors, &replay)
-		                            : keys_default(keys_named("drain")).number;
+		factors->drain_ns =
+		    replays ? full_drain_ns(factors) : keys_default(keys_named("drain")).number;
 	if (factors->max_lag_ns == KEYS_AUTO)
 		factors->max_lag_ns =
 		    replays ? DISTRIBUTION_MAX_NS : keys_default(keys_named("max_lag")).number;

@@ -10,9 +10,6 @@ void trace_rules_settle(struct factors *factors);
 /* Reset a computed duration and drain to 0 and `auto`, so that they do not affect the point_id. */
 void trace_rules_unsettle(struct factors *factors);
 
-/* Return the work time per consumer of the trace rows between these times; 0 without a trace. */
-double trace_rules_work_ns(const struct factors *factors, int64_t from_ns, int64_t until_ns);
-
 /* Whether the trace brings more work than the consumers can do in the run's duration. The first 90
  * % must be overloaded too, to rule out a final burst. False if the duration is less than ten times
  * a job's mean work time. */

@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "monitor/base/clock.h"
-#include "sim/distribution.h"
 #include "perf/engines/engine.h"
 #include "perf/statistics/series.h"
 
@@ -183,15 +182,6 @@ size_t workload_monitors(const struct factors *factors, enum workload_role role)
 {
 	bool buffer = role == ROLE_PRODUCER || role == ROLE_CONSUMER || role == ROLE_HOLDER;
 	return buffer && factors->workload == WORKLOAD_MIXED ? 1 : (size_t)factors->monitors;
-}
-
-double workload_mean_ns(const char *text)
-{
-	struct distribution distribution;
-	char ignored[KEYS_TEXT_BYTES];
-	if (distribution_parse(text, &distribution, ignored, sizeof(ignored)) != 0)
-		return 0;
-	return (double)distribution_mean_ns(&distribution);
 }
 
 int64_t workload_intervals(const struct factors *factors, int64_t interval_ns)

@@ -108,7 +108,4 @@ bool workload_intervals_fit(const struct factors *factors, int64_t interval_ns);
  * that fits. It depends on the workers, warmup_time, duration and drain. */
 int64_t workload_auto_interval_ns(const struct factors *factors);
 
-/* The mean of a key such as `hold` or `think`. */
-double workload_mean_ns(const char *text);
-
 #endif

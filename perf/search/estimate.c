@@ -8,6 +8,7 @@
 
 #include "sim/distribution.h"
 #include "perf/results/cells.h"
+#include "perf/scenario/demand.h"
 #include "perf/scenario/simulated.h"
 #include "perf/scenario/trace_rules.h"
 #include "perf/scenario/workload.h"
@@ -77,18 +78,17 @@ struct estimate estimate_serve(const struct point *point, size_t first, size_t e
 	const int64_t call_ns = (int64_t)simulated_request_ns(factors);
 	const int64_t put_gap_ns = call_ns / factors->producers / factors->batch;
 	struct histogram latencies[LATENCIES];
-	struct distribution work = { .low_ns = 0 };
+	const struct demand_time work = demand_work(factors, ROLE_CONSUMER);
 	struct distribution_random random;
-	char ignored[KEYS_SENTENCE_BYTES];
-	(void)distribution_parse(factors->consume_time, &work, ignored, sizeof(ignored));
 	distribution_seed(&random, 0, first);
 	histogram_init(&latencies[WAIT]);
 	histogram_init(&latencies[JOB]);
 	int64_t put_ns = -put_gap_ns;
 	for (size_t row = first; row < end; row++) {
 		const int64_t due_ns = replay_time_ns(&replay, row) + factors->warmup_ns;
-		const int64_t work_ns = replay.has_work ? replay.trace->rows[row].work_ns
-		                                        : distribution_draw(&work, &random);
+		const int64_t work_ns = work.traced
+		                            ? demand_row_ns(factors, &replay.trace->rows[row])
+		                            : distribution_draw(&work.distribution, &random);
 		put_ns = MAX(due_ns, put_ns + put_gap_ns);
 		const int64_t start_ns = MAX(put_ns, consumers > 0 ? free_ns[0] : 0) + call_ns;
 		/* Cap the wait to fit the histogram. A capped wait still exceeds every limit. */

@@ -9,6 +9,7 @@
 
 #include "monitor/base/clock.h"
 #include "monitor/base/sentence.h"
+#include "perf/scenario/demand.h"
 #include "perf/trace/trace_shape.h"
 
 #define MINUTE_NS (60 * DMONITOR_NS_PER_S)
@@ -165,7 +166,7 @@ struct periods *periods_make(const struct search_table *table, const struct sear
 	const struct point *passing = answer->passing != NULL ? answer->passing->point : NULL;
 	if (passing == NULL || answer->next >= 0 || !search_is_of(passing->scenario, "consumers") ||
 	    !estimate_applies(passing) || passing->factors.batch > 1 ||
-	    strchr(passing->factors.consume_time, '(') != NULL)
+	    demand_work(&passing->factors, ROLE_CONSUMER).random)
 		return NULL;
 	struct periods *periods = calloc(1, sizeof(*periods));
 	const char *seed =

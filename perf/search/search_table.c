@@ -11,6 +11,7 @@
 #include "perf/base/units.h"
 #include "perf/results/stored_quality.h"
 #include "perf/results/columns.h"
+#include "perf/scenario/demand.h"
 #include "perf/scenario/traits.h"
 #include "perf/scenario/workload.h"
 
@@ -32,7 +33,7 @@ static bool falls_behind(const struct csv_table *results, size_t row)
 static bool exceeds_consumers(const struct factors *factors)
 {
 	const double busy =
-	    units_rate_per_s(factors->rate) * workload_mean_ns(factors->consume_time) / 1e9;
+	    demand_utilisation(factors, 0, factors->duration_ns) * (double)factors->consumers;
 	/* At exactly 100 % load, consumers keep up only if arrivals are evenly spaced. */
 	const double margin = factors->arrival == ARRIVAL_POISSON ? -1e-6 : 1e-6;
 	return traits_apply(keys_named("rate"), factors) &&

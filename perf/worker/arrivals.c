@@ -5,6 +5,7 @@
 
 #include "monitor/base/clock.h"
 #include "perf/base/units.h"
+#include "perf/scenario/demand.h"
 
 __extension__ typedef unsigned __int128 wide;
 
@@ -35,7 +36,8 @@ void arrivals_init(struct arrivals *arrivals, const struct factors *factors,
 	arrivals->gap.kind = DISTRIBUTION_EXPONENTIAL;
 	if (profile_applies(factors))
 		arrivals->profile = load;
-	set_rate(arrivals, (uint64_t)(profile_applies(factors) ? UNITS_RATE_PER_S : factors->rate));
+	set_rate(arrivals,
+	         (uint64_t)(profile_applies(factors) ? UNITS_RATE_PER_S : demand_rate(factors)));
 	distribution_seed(&arrivals->random, seed, number);
 	arrivals->replay = load != NULL && load->replay.trace != NULL ? &load->replay : NULL;
 	arrivals_rewind(arrivals, 0);

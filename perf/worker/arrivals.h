@@ -29,7 +29,7 @@ struct arrivals {
 };
 
 /* Begin at ${start_ns}; random arrivals are the same ones for the same ${seed}. ${load} is from
- * profile_of(), and is borrowed. */
+ * demand_profile(), and is borrowed. */
 void arrivals_init(struct arrivals *arrivals, const struct factors *factors,
                    const struct profile *load, uint64_t sharers, uint64_t number, uint64_t seed,
                    int64_t start_ns);

@@ -3,6 +3,8 @@
 
 #include <sys/param.h>
 
+#include "perf/scenario/demand.h"
+
 /* The size of the item-to-row table. It has spare slots, as killed producers skip item numbers. */
 static size_t count_slots(const struct window *window)
 {
@@ -42,7 +44,7 @@ static const struct trace_row *row_of(const struct window *window, size_t buffer
 
 int64_t item_rows_work_ns(const struct window *window, size_t buffer, struct item item)
 {
-	return row_of(window, buffer, item)->work_ns;
+	return demand_row_ns(window->factors, row_of(window, buffer, item));
 }
 
 size_t item_rows_size_bytes(const struct window *window, size_t buffer, struct item item)

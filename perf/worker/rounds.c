@@ -4,6 +4,7 @@
 #include <sys/param.h>
 
 #include "monitor/base/clock.h"
+#include "perf/scenario/demand.h"
 #include "player.h"
 
 /* How often a worker that waits for an arrival checks whether the round has ended. */
@@ -142,8 +143,8 @@ double rounds_refill_share(const struct factors *factors)
 {
 	const double trip_ns = (double)MAX(factors->rtt_ns, 0);
 	const double put_ns =
-	    (workload_mean_ns(factors->produce_time) + trip_ns) / (double)factors->producers;
+	    (demand_work(factors, ROLE_PRODUCER).mean_ns + trip_ns) / (double)factors->producers;
 	const double get_ns =
-	    (workload_mean_ns(factors->consume_time) + trip_ns) / (double)factors->consumers;
+	    (demand_work(factors, ROLE_CONSUMER).mean_ns + trip_ns) / (double)factors->consumers;
 	return factors->mode == MODE_OPEN || put_ns > get_ns ? 1 : put_ns > 0 ? put_ns / get_ns : 0;
 }

@@ -7,6 +7,7 @@
 #include <sys/param.h>
 
 #include "monitor/base/clock.h"
+#include "perf/scenario/demand.h"
 #include "item_rows.h"
 #include "window_samples.h"
 
@@ -201,7 +202,7 @@ int window_init(struct window *window)
 	window->monitors = (size_t)factors->monitors;
 	window->clocks = factors->mode == MODE_OPEN ? OPERATION_CLOCKS : 1;
 	window->intervals_each = window->clocks * intervals_of_clock(window);
-	profile_of(factors, &window->load);
+	demand_profile(factors, &window->load);
 	window->own = NULL;
 	lay_out(window);
 	void *memory =

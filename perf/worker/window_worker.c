@@ -9,19 +9,15 @@
 
 #include "perf/base/cpus.h"
 #include "monitor/base/sentence.h"
+#include "perf/scenario/demand.h"
 #include "item_rows.h"
 
-/* What it thinks, or works, and how long it holds; the texts were checked when they were read. */
+/* What it thinks, or works, and how long it holds. */
 static void read_times(struct player *player)
 {
 	const struct factors *factors = player->window->factors;
-	char ignored[KEYS_TEXT_BYTES];
-	const char *think = player->seat.role == ROLE_PRODUCER   ? factors->produce_time
-	                    : player->seat.role == ROLE_CONSUMER ? factors->consume_time
-	                    : player->seat.role == ROLE_HOLDER   ? factors->hold_time
-	                                                         : factors->think;
-	(void)distribution_parse(think, &player->think, ignored, sizeof(ignored));
-	(void)distribution_parse(factors->hold, &player->hold, ignored, sizeof(ignored));
+	player->think = demand_work(factors, player->seat.role).distribution;
+	player->hold = demand_hold(factors).distribution;
 	/* In a run with faults, each replacement of a killed worker has a new stream. */
 	uint64_t stream = player->window->rounds == NULL
 	                      ? player->index

@@ -11,7 +11,7 @@
 #include "perf/engines/engine.h"
 #include "monitor/base/sentence.h"
 #include "perf/base/units.h"
-#include "perf/scenario/profile.h"
+#include "perf/scenario/demand.h"
 #include "perf/scenario/server_key.h"
 #include "perf/scenario/rules/rules.h"
 #include "perf/scenario/syntax/setting.h"
@@ -333,6 +333,26 @@ int64_t matrix_seed(const struct suite *suite, const struct point *point, int64_
 	return (int64_t)(hash >> 1);
 }
 
+/* A few words for the load of an open-loop run: "500/s", or "100/s..2000/s" for a profile. */
+static void title_load(const struct factors *factors, char text[KEYS_TEXT_BYTES])
+{
+	struct profile profile;
+	demand_profile(factors, &profile);
+	if (profile.replay.trace != NULL) {
+		sentence(text, KEYS_TEXT_BYTES, "%.40s", trace_name(factors));
+		return;
+	}
+	struct profile_extremes rates = profile_extremes(&profile, factors->duration_ns);
+	double unit_s;
+	const char *unit = units_of_rate(rates.high_per_s, &unit_s);
+	if (profile_applies(factors))
+		sentence(text, KEYS_TEXT_BYTES, "%.*g%s..%.*g%s", rates.low_per_s < 1 ? 3 : 8,
+		         rates.low_per_s * unit_s, unit, rates.high_per_s < 1 ? 3 : 8,
+		         rates.high_per_s * unit_s, unit);
+	else
+		units_print_set_rate(demand_rate(factors), text);
+}
+
 /* Who works in ${factors}, and until when. */
 static void tell_work(const struct factors *factors, char text[KEYS_TEXT_BYTES])
 {
@@ -347,7 +367,7 @@ static void tell_work(const struct factors *factors, char text[KEYS_TEXT_BYTES])
 		                workload_names[factors->workload], factors->processes,
 		                factors->monitors);
 	if (factors->mode == MODE_OPEN) {
-		profile_title(factors, rate);
+		title_load(factors, rate);
 		strcat(rate, " ");
 	}
 	switch (workload_run_kind(factors)) {

@@ -10,11 +10,10 @@
 #include "monitor/base/clock.h"
 #include "perf/engines/engine.h"
 #include "monitor/base/sentence.h"
+#include "perf/scenario/demand.h"
 #include "perf/scenario/network.h"
 #include "perf/scenario/rules/rules.h"
-#include "perf/scenario/profile.h"
 #include "perf/scenario/simulated.h"
-#include "perf/scenario/trace_rules.h"
 #include "perf/scenario/traits.h"
 #include "perf/scenario/workload.h"
 
@@ -49,16 +48,20 @@ double plan_needed_ns(const struct factors *factors)
 		return start_ns + (double)(factors->kills * factors->lease_ns);
 	if (workload_of_jobs(factors))
 		return start_ns + (double)(factors->duration_ns + traits_quiet_ns(factors));
-	if (kind != RUN_OF_ITEMS)
-		return start_ns + fmax((double)(factors->duration_ns +
-		                                (kind == RUN_OF_TIME ? factors->warmup_ns : 0)),
-		                       fmin(trace_rules_work_ns(factors, -factors->warmup_ns,
-		                                                factors->duration_ns),
-		                            (double)(factors->duration_ns + factors->drain_ns)));
+	if (kind != RUN_OF_ITEMS) {
+		const int64_t warmup_ns = kind == RUN_OF_TIME ? factors->warmup_ns : 0;
+		double busy_ns = 0;
+		if (replay_of(factors).trace != NULL)
+			busy_ns =
+			    demand_busy_ns(factors, -factors->warmup_ns, factors->duration_ns);
+		busy_ns = fmin(busy_ns, (double)(factors->duration_ns + factors->drain_ns));
+		return start_ns + fmax((double)(factors->duration_ns + warmup_ns), busy_ns);
+	}
 	double own = (double)(factors->items + factors->warmup);
 	double all = own * (double)factors->producers;
-	double put_ns = own * workload_mean_ns(factors->produce_time);
-	double get_ns = all / (double)factors->consumers * workload_mean_ns(factors->consume_time);
+	double put_ns = own * demand_work(factors, ROLE_PRODUCER).mean_ns;
+	double get_ns =
+	    all / (double)factors->consumers * demand_work(factors, ROLE_CONSUMER).mean_ns;
 	return start_ns + 2 * all * (double)operation_ns(factors) +
 	       (put_ns > get_ns ? put_ns : get_ns);
 }

@@ -12,8 +12,8 @@
 #include "perf/base/cpus.h"
 #include "perf/base/units.h"
 #include "perf/engines/engine.h"
+#include "perf/scenario/demand.h"
 #include "perf/scenario/network.h"
-#include "perf/scenario/profile.h"
 #include "perf/scenario/server_key.h"
 #include "perf/scenario/simulated.h"
 #include "perf/scenario/syntax/setting.h"
@@ -157,14 +157,10 @@ static bool has_cpus(const char *text)
 	return true;
 }
 
-/* Return a lower bound on the sum of ${count} draws from the distribution ${work_time}. For 100 or
+/* Return a lower bound on the sum of ${count} draws from the distribution ${work}. For 100 or
  * more draws, half the expected sum is safe: exponential draws fall below it with p < 1e-8. */
-static double min_work_ns(const char *work_time, int64_t count)
+static double min_work_ns(struct distribution work, int64_t count)
 {
-	struct distribution work;
-	char error[KEYS_SENTENCE_BYTES];
-	if (distribution_parse(work_time, &work, error, sizeof(error)) != 0)
-		return 0;
 	if (work.kind == DISTRIBUTION_LOGNORMAL) /* rare values may dominate the mean */
 		return 0;
 	double each_ns = work.kind == DISTRIBUTION_EXPONENTIAL ? 0 : (double)work.low_ns;
@@ -184,9 +180,9 @@ struct bottleneck {
 static struct bottleneck bottleneck(const struct factors *run)
 {
 	const int64_t puts = run->items + run->warmup;
-	const double put_ns = min_work_ns(run->produce_time, puts);
-	const double get_ns =
-	    min_work_ns(run->consume_time, puts * run->producers / run->consumers);
+	const double put_ns = min_work_ns(demand_work(run, ROLE_PRODUCER).distribution, puts);
+	const double get_ns = min_work_ns(demand_work(run, ROLE_CONSUMER).distribution,
+	                                  puts * run->producers / run->consumers);
 	if (network_min_ns(run) >= fmax(put_ns, get_ns))
 		return (struct bottleneck){ "rtt", network_min_ns(run) };
 	return (struct bottleneck){ put_ns > get_ns ? "produce_time" : "consume_time",
@@ -197,9 +193,12 @@ static struct bottleneck bottleneck(const struct factors *run)
 static const char *overlong_work(const struct factors *run)
 {
 	static const char *const keys[] = { "hold", "think", "produce_time", "consume_time" };
+	const struct demand_time times[] = { demand_hold(run), demand_work(run, ROLE_LOCKER),
+		                             demand_work(run, ROLE_PRODUCER),
+		                             demand_work(run, ROLE_CONSUMER) };
 	for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
 		if (traits_apply(keys_named(keys[i]), run) &&
-		    workload_mean_ns(format_value(run, keys[i]).chars) > (double)run->duration_ns)
+		    times[i].mean_ns > (double)run->duration_ns)
 			return keys[i];
 	}
 	return NULL;
@@ -216,7 +215,7 @@ struct load {
 static struct load load_of(const struct factors *run)
 {
 	struct profile profile;
-	profile_of(run, &profile);
+	demand_profile(run, &profile);
 	struct load load = { .length_ns = profile.length_ns, .repeats = profile_repeats(&profile) };
 	load.is_constant = load.repeats && profile.count == 1 &&
 	                   profile.steps->from_per_s == profile.steps->to_per_s;
@@ -319,6 +318,7 @@ unsigned rules_find(unsigned consequences, const struct rule_input *input, int a
 	const char *name = warns ? scenario->name : "";
 	const char *rate_key = HAS(NO_PROFILE) ? "rate" : "rate_profile";
 	const struct load load = warns && HAS(OPEN) ? load_of(run) : (struct load){ 0 };
+	const struct demand_time job = demand_work(run, ROLE_CONSUMER);
 	const size_t cut_items = warns ? replay_sizes_cut(run) : 0;
 	struct violation cause;
 	const unsigned prevented = warns ? rules_check_run(run, &cause) : 0;

@@ -312,8 +312,7 @@ RULE(WARNING, "warmup_time",
      "They start without a backlog. To compare them with the others, set `warmup_time = 0`.");
 RULE(WARNING, "drain",
      HAS(OPEN) && run->is_probe && APPLIES("drain") && !EXPLICIT("drain") &&
-         10 * fmax(workload_mean_ns(run->consume_time), workload_mean_ns(run->hold)) >
-             (double)run->drain_ns,
+         10 * fmax(job.traced ? 0 : job.mean_ns, demand_hold(run).mean_ns) > (double)run->drain_ns,
      TEXT("drain is short for the search in scenario %s: it lasts fewer than ten jobs", name),
      "A probe fails if anything is still waiting then. Set `drain` to a time that no wait should "
      "exceed.");

@@ -7,8 +7,8 @@
 
 #include "monitor/base/sentence.h"
 #include "sim/distribution.h"
+#include "perf/scenario/demand.h"
 #include "scenario.h"
-#include "perf/scenario/workload.h"
 
 static const struct axis *axis_of(const struct scenario *scenario)
 {
@@ -75,17 +75,39 @@ bool search_is_one_burst(const struct scenario *scenario, const struct factors *
 	return factors->auto_duration && (double)search_limits(scenario).longest_ns >= duration_ns;
 }
 
-/* Return the largest value that ${scenario} lists for the key ${name}; distributions use means. */
+/* Return the largest value that ${scenario} lists for the key ${name}. */
 static int64_t largest(const struct scenario *scenario, const char *name)
 {
-	const struct key *key = keys_named(name);
-	const struct axis *axis = scenario_values(scenario, key);
+	const struct axis *axis = scenario_values(scenario, keys_named(name));
 	int64_t found = 0;
 	for (const struct key_value *at = axis->values; at < axis->values + axis->value_count; at++)
-		found =
-		    MAX(found, key->type == KEY_DISTRIBUTION ? (int64_t)workload_mean_ns(at->text)
-		                                             : at->number);
+		found = MAX(found, at->number);
 	return found;
+}
+
+static double job_ns(const struct factors *factors)
+{
+	return demand_work(factors, ROLE_CONSUMER).mean_ns + demand_hold(factors).mean_ns;
+}
+
+/* Return the longest mean job of any point of ${scenario}. There may be too many points to try, so
+ * maximise one key at a time. Repeat that, because a factor has no effect while a time is 0. */
+static int64_t longest_job_ns(const struct scenario *scenario)
+{
+	struct factors longest = { 0 };
+	KEYS_FOREACH (key)
+		keys_store(key, scenario_values(scenario, key)->values, &longest);
+	for (size_t i = 0; i < 2 * scenario_key_count; i++) {
+		const struct key *key = &scenario_keys[i % scenario_key_count];
+		const struct axis *axis = scenario_values(scenario, key);
+		struct factors tried = longest;
+		for (size_t k = 1; k < axis->value_count; k++) {
+			keys_store(key, &axis->values[k], &tried);
+			if (job_ns(&tried) > job_ns(&longest))
+				longest = tried;
+		}
+	}
+	return (int64_t)job_ns(&longest);
 }
 
 static void raise_default(struct scenario *scenario, const char *name, int64_t min_ns)
@@ -102,7 +124,7 @@ void search_raise_defaults(struct scenario *scenario)
 	if (scenario->search.key == NULL || scenario->trace != NULL ||
 	    largest(scenario, "duration") == 0)
 		return;
-	const int64_t work_ns = largest(scenario, "consume_time") + largest(scenario, "hold");
+	const int64_t work_ns = longest_job_ns(scenario);
 	const int64_t min_ns = 10 * MAX(search_limits(scenario).longest_ns, work_ns);
 	raise_default(scenario, "drain", min_ns);
 	if (largest(scenario, "mode") == MODE_OPEN)

@@ -14,6 +14,7 @@
 #include "perf/base/units.h"
 #include "perf/campaign/run_quality.h"
 #include "perf/results/offered.h"
+#include "perf/scenario/demand.h"
 #include "perf/worker/arrivals.h"
 #include "perf/test/support/support.h"
 
@@ -69,7 +70,7 @@ static void count_arrivals(const struct factors *factors, bool warmup, int64_t c
 	for (uint64_t number = 0; number < WORKERS; number++) {
 		struct arrivals arrivals;
 		struct profile load;
-		profile_of(factors, &load);
+		demand_profile(factors, &load);
 		arrivals_init(&arrivals, factors, &load, WORKERS, number, 7, 5 * S);
 		if (warmup)
 			arrivals_hold(&arrivals, SECONDS * S);
@@ -126,7 +127,7 @@ static void arrivals_follow_the_load(void **state)
 		assert_memory_equal(counts, cases[i].counts, sizeof(counts));
 		factors.arrival = ARRIVAL_POISSON;
 		count_arrivals(&factors, cases[i].warmup, counts);
-		profile_of(&factors, &profile);
+		demand_profile(&factors, &profile);
 		for (int64_t k = 0; k < SECONDS && profile_applies(&factors); k++) {
 			double mean = (double)cases[i].counts[k];
 			assert_true(fabs((double)counts[k] - mean) <= 4 * sqrt(mean));
@@ -152,7 +153,7 @@ static void whole_rates_keep_their_arrival_times(void **state)
 		struct arrivals poisson;
 		int64_t sum_ns = 0;
 		struct profile load;
-		profile_of(&factors, &load);
+		demand_profile(&factors, &load);
 		arrivals_init(&constant, &factors, &load, 3, 1, 7, 0);
 		factors.arrival = ARRIVAL_POISSON;
 		arrivals_init(&poisson, &factors, &load, 3, 1, 7, 0);
@@ -171,7 +172,7 @@ static void the_peak_is_within_the_window(void **state)
 	struct factors factors = open_loop("rate_profile = 100/s to 500/s over 4 s then 9000/s");
 	struct profile profile;
 	(void)state;
-	profile_of(&factors, &profile);
+	demand_profile(&factors, &profile);
 	assert_true(profile_extremes(&profile, S).high_per_s == 200);
 	assert_true(profile_extremes(&profile, 4 * S).high_per_s == 500);
 	assert_true(profile_extremes(&profile, 5 * S).high_per_s == 9000);
@@ -219,7 +220,7 @@ static void each_broadcast_offers_a_wakeup_to_every_listener(void **state)
 		                                .length_ns = S,
 		                                .operation = OPERATION_WAKE };
 	struct profile profile;
-	profile_of(&factors, &profile);
+	demand_profile(&factors, &profile);
 	assert_true(fabs(offered_per_s(&factors, &profile, &second) - 300) < 1e-6);
 }
 

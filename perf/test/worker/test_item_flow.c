@@ -12,6 +12,7 @@
 
 #include "monitor/base/clock.h"
 #include "perf/quality/quality.h"
+#include "perf/scenario/demand.h"
 #include "perf/worker/item_flow.h"
 #include "perf/test/support/support.h"
 
@@ -84,7 +85,7 @@ static const struct item_result *simulate(const char *keys, uint64_t seed, int64
 	int64_t free_ns = START;
 	begin(1);
 	static struct profile load;
-	profile_of(&factors, &load);
+	demand_profile(&factors, &load);
 	arrivals_init(&schedule, &factors, &load, 1, 0, seed, START);
 	struct arrivals arrivals = schedule;
 	run.flow.open = true;
