@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "monitor/base/sentence.h"
+#include "free_metric.h"
 #include "perf/results/stored_quality.h"
 #include "perf/results/lower_bounds.h"
 #include "perf/statistics/statistics.h"
@@ -142,7 +143,10 @@ size_t run_set_runs_with(const struct run_set *set, const struct run_set_point *
 
 bool run_set_unsteady(const struct run_set *set, const struct run_set_point *point)
 {
-	return run_set_runs_with(set, point, QUALITY_ANY_BACKLOG) > 0;
+	/* With work, a closed loop's throughput is sustainable even while its buffer fills. */
+	return run_set_runs_with(set, point, QUALITY_ANY_BACKLOG) > 0 &&
+	       (free_metric_is_open(point) ||
+	        run_set_column(set, point, "ops_correction_ratio").count == 0);
 }
 
 bool run_set_servers(const struct run_set *set, char *text, size_t room_bytes)

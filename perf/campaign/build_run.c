@@ -228,6 +228,7 @@ static int read_row(const char *results, struct run_result *result)
 	sentence(result->reason, sizeof(result->reason), "%s",
 	         csv_read_cell(&table, 0, "status_reason"));
 	result->quality = stored_quality_read(&table, 0);
+	result->rates.operations_per_s = csv_read_value(&table, 0, "ops_per_second");
 	if (duration_s >= 0)
 		result->duration_ns = llround(duration_s * (double)DMONITOR_NS_PER_S);
 	if (operations >= 0)

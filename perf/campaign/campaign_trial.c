@@ -199,9 +199,14 @@ static void keep_manifest(const struct campaign *campaign, const char *results)
 
 /* What speaks against a run beside what the run itself has found; and a run in which nothing has
  * happened is no good one. */
-static void judge(const struct campaign *campaign, struct run_result *result)
+static void judge(const struct campaign *campaign, const struct factors *factors,
+                  struct run_result *result)
 {
-	if (result->status == RUN_OK && (result->operations == 0 || result->duration_ns <= 0)) {
+	/* A closed loop's window may lie within one job. The run's quality reports that. */
+	const bool short_window = factors->mode == MODE_CLOSED &&
+	                          (result->quality.codes & QUALITY_BIT(QUALITY_FEW_CYCLES));
+	const bool idle = result->operations == 0 && !short_window;
+	if (result->status == RUN_OK && (idle || result->duration_ns <= 0)) {
 		result->status = RUN_FAILED;
 		sentence(result->reason, sizeof(result->reason), "no operation was completed");
 	}
@@ -222,10 +227,7 @@ static void note(struct campaign *campaign, struct trial *trial, struct run_resu
 		return;
 	}
 	bool good = result->status == RUN_OK;
-	schedule_note(campaign->schedule, trial, good,
-	              good ? (double)result->operations * (double)DMONITOR_NS_PER_S /
-	                         (double)result->duration_ns
-	                   : 0);
+	schedule_note(campaign->schedule, trial, good, result->rates.operations_per_s);
 	if (good && schedule_missed(campaign->schedule, point))
 		quality_suspect(&result->quality, QUALITY_CI_TARGET, "ci_target missed");
 }
@@ -255,7 +257,7 @@ static int run_trial(struct campaign *campaign, struct trial *trial, struct row 
 	} else {
 		run_here(campaign, row, result);
 	}
-	judge(campaign, result);
+	judge(campaign, &row->point->factors, result);
 	note(campaign, trial, result);
 	progress_end(&campaign->progress, result);
 	warn_of_samples(row);

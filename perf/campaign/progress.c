@@ -300,10 +300,9 @@ static void print_end(const struct progress *progress, const struct run_result *
 	const struct factors *factors = &progress->schedule->matrix->points[point].factors;
 	add_head(progress, line);
 	sentence_append(line, LINE_BYTES, "  %s", columns_status(result->status));
-	if (result->duration_ns > 0 && workload_run_kind(factors) != RUN_OF_KILLS) {
+	if (result->rates.operations_per_s >= 0) {
 		sentence_append(line, LINE_BYTES, " ");
-		add_rate(line, (double)result->operations * (double)DMONITOR_NS_PER_S /
-		                   (double)result->duration_ns);
+		add_rate(line, result->rates.operations_per_s);
 	}
 	if (result->items.jobs_lost + result->items.jobs_repeated > 0)
 		sentence_append(line, LINE_BYTES, "  jobs: %lld lost, %lld repeated",

@@ -181,7 +181,7 @@ static int take_row(const struct resume *resume, const struct csv_table *table, 
 	double throughput;
 	int failure = csv_read_number(table, row, csv_read_column(table, "ops_per_second"),
 	                              &throughput, error, RESUME_ERROR_BYTES);
-	bool good = strcmp(csv_read_cell(table, row, "status"), "ok") == 0 && throughput > 0;
+	bool good = strcmp(csv_read_cell(table, row, "status"), "ok") == 0;
 	if (failure == 0 && good && trial->state != TRIAL_GOOD)
 		schedule_note(resume->schedule, trial, true, throughput);
 	return failure;

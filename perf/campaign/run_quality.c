@@ -12,6 +12,7 @@
 #include "perf/scenario/demand.h"
 #include "perf/scenario/trace_rules.h"
 #include "perf/scenario/workload.h"
+#include "perf/worker/throughput.h"
 
 /* Per completed operation. More would reach the 99th percentile. */
 #define UNFINISHED_MAX 0.01
@@ -43,6 +44,7 @@ static struct quality_items items_of(const struct factors *factors, const struct
 	const bool traced = items->window_ns > 0;
 	struct quality_items facts = {
 		.open = factors->mode == MODE_OPEN,
+		.has_work = throughput_has_work(factors),
 		.window_s = (double)(traced ? items->window_ns : factors->duration_ns) / second_ns,
 		.warmup_s = kind == RUN_OF_TIME ? (double)factors->warmup_ns / second_ns : INFINITY,
 		.arrived = (double)items->arrived,
@@ -152,7 +154,8 @@ void run_quality_judge(const struct factors *factors, const struct provenance *p
 	facts.rate_achieved_ratio = result->window.rate_achieved_ratio;
 	if (real)
 		facts.littles_law_ratio = result->window.littles_law_ratio;
-	else if (result->window.littles_law_ratio < 1 - QUALITY_LITTLE_MAX)
+	else if (result->window.littles_law_ratio < 1 - QUALITY_LITTLE_MAX &&
+	         !throughput_has_work(factors))
 		quality_suspect(&result->quality, QUALITY_WINDOW,
 		                "window: workers were idle for %.3g %% of the time, while the last "
 		                "operations completed (raise duration)",

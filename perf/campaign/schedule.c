@@ -181,7 +181,7 @@ void schedule_note(struct schedule *schedule, struct trial *trial, bool good, do
 	struct tally *tally = tally_of(schedule, point, trial->build);
 	trial->state = good ? TRIAL_GOOD : TRIAL_BAD;
 	tally->done++;
-	if (good)
+	if (good && !isnan(throughput))
 		tally->throughputs[tally->good++] = throughput;
 	if (factors_of(schedule, point)->ci_target_ppm > 0 && !wants_more(schedule, point))
 		spare(schedule, point);

@@ -11,6 +11,7 @@
 #include "paired.h"
 #include "perf/analysis/free_metric.h"
 #include "perf/base/digest.h"
+#include "perf/results/columns.h"
 #include "significance.h"
 #include "monitor/base/sentence.h"
 #include "perf/analysis/job_grid.h"
@@ -189,19 +190,53 @@ static bool is_inflated(const struct comparison *comparison, const struct pair *
 	       !has_column(&comparison->new, pair->new, "enter_mean_ns");
 }
 
+/* Whether the rates of ${point} are corrected for the edges of its runs, unlike those of ${other}.
+ */
+static bool is_redefined(const struct comparison_side *side, const struct run_set_point *point,
+                         const struct run_set_point *other)
+{
+	const long schema = strtol(other->schema, NULL, 10);
+	return schema > 0 && schema < COLUMNS_SCHEMA_OF_EDGES &&
+	       has_column(side, point, "ops_correction_ratio");
+}
+
+/* How to read ${metric} on one ${side} of ${pair}, so that both sides have the same definition. */
+static struct metric as_compared(const struct pair *pair, size_t side, const struct metric *metric)
+{
+	const bool operations = metric == metrics_find("ops_per_second");
+	const bool items =
+	    metric == metrics_find("items_per_second") || (operations && pair->inflated);
+	struct metric read = *metric;
+	if (operations && pair->inflated)
+		read.column = read.more = "items_per_second";
+	if (pair->redefined[side] && (items || operations))
+		read.over = items ? "items_correction_ratio" : "ops_correction_ratio";
+	return read;
+}
+
+/* Whether ${metric} depends on when a run of items ends, and the two sides define that differently.
+ */
+static bool depends_on_end(const struct pair *pair, const struct metric *metric)
+{
+	if (!(pair->redefined[0] || pair->redefined[1]) ||
+	    *run_set_setting(pair->new, "items") == '\0')
+		return false;
+	const bool batches = strtol(run_set_setting(pair->new, "batch"), NULL, 10) > 1;
+	return metric == metrics_find("consumer_busy_ratio") ||
+	       metric == metrics_find("backlog_mean") ||
+	       (batches && strstr(metric->name, "_latency_") != NULL);
+}
+
 /* A row is open, as INCONCLUSIVE, until all p values are there. */
 static int add_metric(struct maker *maker, const struct pair *pair, const struct metric *metric)
 {
-	static const struct metric delivered = { .column = "items_per_second",
-		                                 .more = "items_per_second" };
-	const struct metric *read =
-	    pair->inflated && strcmp(metric->name, "ops_per_second") == 0 ? &delivered : metric;
+	const struct metric read[] = { as_compared(pair, 0, metric), as_compared(pair, 1, metric) };
 	struct spread base = { .count = 0 }, new = { .count = 0 };
-	int failure = take_sample(maker, &maker->comparison->base, &maker->points[0], read, &base,
-	                          maker->base);
+	int failure = take_sample(maker, &maker->comparison->base, &maker->points[0], &read[0],
+	                          &base, maker->base);
 	if (failure == 0)
-		failure = take_sample(maker, &maker->comparison->new, &maker->points[1], read, &new,
-		                      maker->new);
+		failure = take_sample(maker, &maker->comparison->new, &maker->points[1], &read[1],
+		                      &new, maker->new);
 	const bool absent = base.count + new.count == 0;
 	if (failure != 0 || (absent && (!maker->comparison->options->named ||
 	                                belongs_elsewhere(maker->comparison, pair, metric))))
@@ -249,6 +284,13 @@ static int add_metric(struct maker *maker, const struct pair *pair, const struct
 		row->verdict = VERDICT_MISSING;
 		sentence(row->reason, sizeof(row->reason), "no value in the %s runs",
 		         base.count == 0 ? "base" : "new");
+		return 0;
+	}
+	if (depends_on_end(pair, metric)) {
+		sentence(row->reason, sizeof(row->reason),
+		         "results before schema %d omit the last jobs from this metric; measure "
+		         "them again",
+		         COLUMNS_SCHEMA_OF_EDGES);
 		return 0;
 	}
 	if (evidence->base_median == 0.0 && evidence->new_median != 0.0) {
@@ -312,6 +354,12 @@ static int add_pair(struct maker *maker, struct pair *pair)
 		sentence_append(pair->remark, sizeof(pair->remark),
 		                "%sthroughput counts only delivered items",
 		                *pair->remark ? "; " : "");
+	pair->redefined[0] = is_redefined(&maker->comparison->base, pair->base, pair->new);
+	pair->redefined[1] = is_redefined(&maker->comparison->new, pair->new, pair->base);
+	if (pair->redefined[0] || pair->redefined[1])
+		sentence_append(pair->remark, sizeof(pair->remark),
+		                "%sthroughput is compared as defined before schema %d",
+		                *pair->remark ? "; " : "", COLUMNS_SCHEMA_OF_EDGES);
 	struct run_set_point *points = maker->points;
 	points[0] = *pair->base;
 	points[1] = *pair->new;

@@ -33,9 +33,10 @@ struct pair {
 	    context_end; /* where the title names other keys than comparison_by.key */
 	char refusal[VERDICT_REASON_BYTES]; /* why they cannot be compared; "" if they can */
 	char remark[VERDICT_REASON_BYTES];  /* what every verdict on them has to say */
-	bool inflated;  /* a backlog changed, so the throughput is taken as twice the item rate */
-	bool paired;    /* the runs are simulated with the same seeds; see paired.h */
-	bool identical; /* and agree in every metric */
+	bool inflated; /* a backlog changed, so the throughput is taken as twice the item rate */
+	bool redefined[2]; /* only the base or the new side corrects its rates for the edges */
+	bool paired;       /* the runs are simulated with the same seeds; see paired.h */
+	bool identical;    /* and agree in every metric */
 	char base_value[KEYS_TEXT_BYTES], new_value[KEYS_TEXT_BYTES]; /* of comparison_by.key */
 };
 

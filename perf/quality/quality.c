@@ -37,6 +37,8 @@ const struct quality_kind quality_kinds[QUALITY_CODES] = {
 	[QUALITY_BYPASS] = { "bypass", "check that jobs use the given host and port" },
 	[QUALITY_QUICK] = { "quick", "run without --quick" },
 	[QUALITY_CI_TARGET] = { "ci_target", "raise max_repetitions" },
+	[QUALITY_FEW_CYCLES] = { "few_cycles", NULL },
+	[QUALITY_UTILISATION] = { "utilisation", "report this bug in the harness" },
 	[QUALITY_OTHER] = { "other", NULL },
 	[QUALITY_BOTTLENECK_GENERATOR] = { "bottleneck_generator", NULL },
 	[QUALITY_BOTTLENECK_SYSTEM] = { "bottleneck_system", NULL },
@@ -254,11 +256,11 @@ static void judge_items(const struct quality_items *items, struct quality *quali
 		                "backlog: grew by %.0f items, because %s items%s "
 		                "arrived and %s items%s were delivered (%s)",
 		                items->last - items->first, arrived, per, delivered, per,
-		                items->open
-		                    ? remedy(&items->idle, quality)
-		                    : "the buffer was still filling, which inflates "
-		                      "ops_per_second: raise warmup_time or lower capacity");
-	else if (imbalance > 2 && imbalance > QUALITY_IMBALANCE_MAX * items->operations)
+		                items->open ? remedy(&items->idle, quality)
+		                            : "the buffer was still filling, so this is not a "
+		                              "steady state: raise warmup_time or lower capacity");
+	else if ((items->open || !items->has_work) && imbalance > 2 &&
+	         imbalance > QUALITY_IMBALANCE_MAX * items->operations)
 		quality_suspect(quality, QUALITY_BACKLOG_IMBALANCE,
 		                "backlog: the buffer was %s (%.0f puts, %.0f gets), so "
 		                "ops_per_second is not a sustained rate (raise duration)",

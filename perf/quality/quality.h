@@ -56,6 +56,8 @@ enum quality_code {
 	QUALITY_BYPASS,
 	QUALITY_QUICK,
 	QUALITY_CI_TARGET,
+	QUALITY_FEW_CYCLES,
+	QUALITY_UTILISATION,
 	QUALITY_OTHER, /* a stored reason that this version does not know */
 	/* These have no message: they add the cause to one of the reasons above. */
 	QUALITY_BOTTLENECK_GENERATOR, /* the load generator saturated the CPUs */
@@ -108,6 +110,7 @@ struct quality_idle {
 /* The items of a run. A rule does not apply if its numbers are 0. */
 struct quality_items {
 	bool open;
+	bool has_work;                 /* the throughput then counts only delivered items */
 	double puts, gets, operations; /* as counted in ops_per_second */
 	double window_s, warmup_s;
 	double arrived, delivered;  /* in the window */

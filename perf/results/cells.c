@@ -233,33 +233,13 @@ void cells_number(const struct column *column, const struct row *row, char *cell
 	}
 }
 
-/* An amount divided by the time in which it accrued. */
+/* An amount divided by the window in which items were traced. */
 void cells_per_time(const struct column *column, const struct row *row, char *cell)
 {
-	const struct run_result *result = row->result;
-	const struct item_result *items = &result->items;
-	const double second_ns = (double)DMONITOR_NS_PER_S;
-	const double gets = (double)run_result_items(result, OPERATION_GET);
-	/* Counting gets needs no shared clock, so the item rate also has a value without a trace.
-	 */
-	const bool counted =
-	    items->window_ns <= 0 && gets > 0 && engine_of(row->point->factors.engine)->audited;
-	const struct {
-		const char *column;
-		double amount;
-		int64_t time_ns;
-	} rates[] = {
-		{ "ops_per_second", (double)result->operations * second_ns,
-		  kind_of(row) != RUN_OF_KILLS ? result->duration_ns : 0 },
-		{ "items_per_second", (counted ? gets : (double)items->delivered) * second_ns,
-		  counted ? result->duration_ns : items->window_ns },
-		{ "consumer_busy_ratio", items->work_ns, items->window_ns },
-		{ "backlog_mean", items->backlog_ns, items->window_ns },
-	};
-	for (size_t i = 0; i < sizeof(rates) / sizeof(rates[0]); i++) {
-		if (rates[i].time_ns > 0 && strcmp(rates[i].column, column->name) == 0)
-			print_real(rates[i].amount / (double)rates[i].time_ns, cell);
-	}
+	double amount;
+	memcpy(&amount, (const char *)row->result + column->offset, sizeof(amount));
+	if (row->result->items.window_ns > 0)
+		print_real(amount / (double)row->result->items.window_ns, cell);
 }
 
 void cells_item_latency(const struct column *column, const struct row *row, char *cell)

@@ -40,6 +40,9 @@
 	"jain_index"
 #define ITEM_LATENCY                                                                               \
 	"item latency: from the intended start of the put until a consumer starts on the item"
+#define CORRECTION                                                                                 \
+	"with work or pauses: ops_per_second and items_per_second, divided by their values as "    \
+	"schema 14 and earlier defined them"
 #define JOB_LATENCY "job latency: the item latency plus the consumer's work on that item"
 
 const struct column all_columns[] = {
@@ -48,12 +51,14 @@ const struct column all_columns[] = {
 	{ "items_per_producer", COLUMN_INTEGER, "", THE_KEY("items"), KEY("items") },
 	{ "capacity", COLUMN_INTEGER, "items", SAME_KEY, KEY_IF("capacity", TRAIT(BUFFER)) },
 	{ "total_duration_s", COLUMN_REAL, "s",
-	  "time from the common start to the end of the last operation; in an open loop, at least "
+	  "time from the common start to the end of the last operation or, in a run of items, of "
+	  "the last work. In an open loop or with work, at least "
 	  "the length of the window",
 	  .print = cells_total_duration },
 	{ "ops_per_second", COLUMN_REAL, "1/s",
-	  "throughput: operations / total_duration_s. A put and a get count as two operations",
-	  .print = cells_per_time },
+	  "throughput: operations / total_duration_s, corrected for the edges of the window in a "
+	  "timed run with work or pauses. A put and a get count as two operations",
+	  .print = cells_ratio, .offset = offsetof(struct run_result, rates.operations_per_s) },
 	{ "avg_latency_ms", COLUMN_REAL, "ms",
 	  "mean latency of all operations; for enter/exit pairs, that of the enter call",
 	  .print = cells_avg_latency },
@@ -355,8 +360,8 @@ const struct column all_columns[] = {
 	/* Items */
 	{ "items_per_second", COLUMN_REAL, "1/s",
 	  "items delivered to consumers per second of the measurement window, or of "
-	  "total_duration_s without one",
-	  .print = cells_per_time },
+	  "total_duration_s without one; corrected like ops_per_second",
+	  .print = cells_ratio, .offset = offsetof(struct run_result, rates.items_per_s) },
 	{ "item_latency_mean_ns", COLUMN_INTEGER, "ns", ITEM_LATENCY, .print = cells_item_latency,
 	  .quantile = CELLS_LATENCY_MEAN },
 	{ "item_latency_p50_ns", COLUMN_INTEGER, "ns", ITEM_LATENCY, .print = cells_item_latency,
@@ -374,7 +379,7 @@ const struct column all_columns[] = {
 	{ "backlog_mean", COLUMN_REAL, "items",
 	  "time average of the backlog: the items in all buffers, plus those that are due but not "
 	  "yet put",
-	  .print = cells_per_time },
+	  .print = cells_per_time, .offset = offsetof(struct run_result, items.backlog_ns) },
 	{ "backlog_max", COLUMN_INTEGER, "items", "largest backlog in the measured phase",
 	  .print = cells_number },
 
@@ -459,7 +464,7 @@ const struct column all_columns[] = {
 	{ "consumer_busy_ratio", COLUMN_REAL, "",
 	  "share of the measured phase in which the average consumer worked on items, without its "
 	  "gets",
-	  .print = cells_per_time },
+	  .print = cells_per_time, .offset = offsetof(struct run_result, items.work_ns) },
 	{ "jobs_lost", COLUMN_INTEGER, "",
 	  "jobs whose put was confirmed, but whose work no consumer finished. With other systems, "
 	  "the harness waits until nothing has been delivered for drain (with faults, plus lease "
@@ -502,6 +507,14 @@ const struct column all_columns[] = {
 	  "name and version of another system's server, if the harness started it",
 	  .print = cells_text },
 	{ "faults_terminate", COLUMN_INTEGER, "", FAULTS_OF_KIND, FAULTS(FAULT_TERMINATE) },
+
+	{ "duration_needed_ns", COLUMN_INTEGER, "ns",
+	  "if the window was too short to give a throughput: a `duration` that is long enough",
+	  .print = cells_result, .offset = offsetof(struct run_result, duration_needed_ns) },
+	{ "ops_correction_ratio", COLUMN_REAL, "", CORRECTION, .print = cells_ratio,
+	  .offset = offsetof(struct run_result, correction.operations_per_s) },
+	{ "items_correction_ratio", COLUMN_REAL, "", CORRECTION, .print = cells_ratio,
+	  .offset = offsetof(struct run_result, correction.items_per_s) },
 };
 
 const size_t all_column_count = sizeof(all_columns) / sizeof(all_columns[0]);

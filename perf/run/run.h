@@ -58,6 +58,11 @@ struct run_request {
 	void *watcher;             /* for watch and invite */
 };
 
+/* NAN if unknown. */
+struct run_rates {
+	double operations_per_s, items_per_s;
+};
+
 /* -1 where a number is not known. */
 struct run_result {
 	enum run_status status;
@@ -66,8 +71,11 @@ struct run_result {
 	enum run_audit audit;             /* RUN_AUDIT_NONE: it did not come to it */
 	struct audit_result audited;      /* valid unless audit is NONE or UNCHECKED */
 	uint64_t operations;              /* measured: puts and gets, or what the workload does */
-	int64_t duration_ns;   /* from the common start to the end of the last operation */
-	int64_t start_skew_ns; /* from the common start to the last worker's start */
+	int64_t duration_ns; /* from the common start to the end of the last operation or work */
+	struct run_rates rates;
+	struct run_rates correction; /* with work: the rates, divided by plain counts per second */
+	int64_t duration_needed_ns;  /* if the window was too short for the rates */
+	int64_t start_skew_ns;       /* from the common start to the last worker's start */
 	struct histogram latency[OPERATIONS][OPERATION_CLOCKS];
 	uint64_t extra_items[OPERATIONS]; /* of those calls, beyond one per call */
 	char server_version[SERVER_VERSION_BYTES];

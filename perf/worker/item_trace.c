@@ -42,6 +42,18 @@ void item_traces_clear(const struct window *window, size_t index, size_t count)
 		memset(window->traces[index].finishes, 0, count * sizeof(int64_t));
 }
 
+double item_traces_delivered(const struct window *window, int64_t start_ns, int64_t end_ns)
+{
+	const size_t count = count_traced(window);
+	double delivered = 0;
+	for (size_t i = workload_count(window->factors, ROLE_PRODUCER); i < count; i++) {
+		const int64_t *stamps = window->traces[i].stamps;
+		for (size_t k = 0; k < window->own[i].log.count; k++)
+			delivered += stamps[k] >= start_ns && stamps[k] <= end_ns;
+	}
+	return delivered;
+}
+
 /* Return the arrival schedule of producer ${index}. The first call starts it at ${start_ns}. */
 static const struct arrivals *replay(const struct window *window, size_t index,
                                      enum item_phase phase, int64_t start_ns)

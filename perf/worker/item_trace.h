@@ -33,6 +33,9 @@ void item_traces_clear(const struct window *window, size_t index, size_t count);
 void item_traces_collect(const struct window *window, int64_t start_ns, int64_t window_ns,
                          int64_t drain_ns, struct item_result *result);
 
+/* The number of items on which a consumer started from ${start_ns} to ${end_ns}, if traced. */
+double item_traces_delivered(const struct window *window, int64_t start_ns, int64_t end_ns);
+
 /* If items are not traced, estimate the growth of the backlog from the time series in ${counts}. */
 void item_traces_estimate(const struct window *window, const struct window_result *counts,
                           struct item_result *result);

@@ -54,6 +54,11 @@ static inline const char *joined_protocol(const struct factors *factors)
  * have, the stand-ins say it instead of JOINED_GO, and the load runs without that pause. */
 #define JOINED_STEADY "steady"
 
+/* The stand-in's reply to each part of the results. Workers up to 0.5.0 ignore the word. Later ones
+ * follow a timed result with this message and joined_timed_write_work(), which a coordinator up to
+ * 0.5.0 would reject. */
+#define JOINED_WORK "work"
+
 /* What a consumer adds to that count; a producer adds 1. */
 #define JOINED_CONSUMER_UNIT UINT32_C(65536)
 

@@ -132,6 +132,7 @@ static int relay_phases(struct stand_in *stand_in, struct worker *self)
 			return failure;
 		/* In a timed run, the worker's result later overwrites this estimate. */
 		own->tally.last_end_ns = dmonitor_clock_now_ns();
+		own->tally.work_end_ns = own->tally.last_end_ns - own->joined.round_trip_ns / 2;
 		own->joined.elapsed_ns = own->tally.last_end_ns - first_start_ns;
 		stand_in->measured_start_ns = start_ns;
 	}
@@ -160,6 +161,8 @@ static int take_message(struct stand_in *stand_in)
 	const struct turn *received = &stand_in->received;
 	if (has_received(stand_in, JOINED_RESULT))
 		return joined_result_read(received->bytes, received->size_bytes, stand_in->own);
+	if (has_received(stand_in, JOINED_WORK))
+		return joined_timed_read_work(received->bytes, received->size_bytes, stand_in->own);
 	if (has_received(stand_in, JOINED_LOG))
 		return logbook_read(received->bytes, received->size_bytes, &stand_in->own->log);
 	return has_received(stand_in, JOINED_PART) ? take_part(stand_in) : EPROTO;
@@ -181,8 +184,8 @@ static int take_results(struct stand_in *stand_in)
 	while (!has_received(stand_in, JOINED_DONE)) {
 		if ((failure = take_message(stand_in)) != 0)
 			return refuse_results(stand_in, failure);
-		failure =
-		    gathering_ask(&stand_in->place, "more", &stand_in->received, stand_in->error);
+		failure = gathering_ask(&stand_in->place, JOINED_WORK, &stand_in->received,
+		                        stand_in->error);
 		if (failure != 0)
 			return failure;
 	}

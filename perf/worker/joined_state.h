@@ -13,6 +13,7 @@ struct joined_state {
 	char host[WORKER_LINE_HOST_BYTES];
 	bool batches;  /* the encoded result includes the item counts of batches */
 	bool external; /* the encoded result includes the number of corrupt items */
+	bool has_work; /* the worker has sent JOINED_WORK */
 	char greeting[TURNS_WORD_BYTES];
 	int64_t round_trip_ns;
 	int64_t first_start_ns; /* when the first phase started; only worker 0's field is used */

@@ -214,3 +214,36 @@ int joined_timed_read(const unsigned char *bytes, size_t size_bytes, int64_t sta
 	transfer_worker(&codec, own);
 	return codec.malformed || codec.at != size_bytes ? EPROTO : 0;
 }
+
+static void transfer_sum(struct codec *codec, double *sum)
+{
+	uint64_t packed = histogram_pack_sum(*sum);
+	transfer_count(codec, &packed);
+	*sum = histogram_unpack_sum(packed);
+}
+
+static void transfer_work(struct codec *codec, struct tally *tally)
+{
+	for (enum work_kind kind = 0; kind < WORK_KINDS; kind++) {
+		transfer_sum(codec, &tally->work[kind].items);
+		transfer_sum(codec, &tally->work[kind].length_ns);
+		transfer_sum(codec, &tally->work[kind].inside_ns);
+	}
+}
+
+void joined_timed_write_work(struct window_worker *own, unsigned char bytes[JOINED_WORK_BYTES])
+{
+	struct codec codec = { .reading = false };
+	codec.out = bytes;
+	transfer_work(&codec, &own->tally);
+}
+
+int joined_timed_read_work(const unsigned char *bytes, size_t size_bytes, struct window_worker *own)
+{
+	struct codec codec = { .reading = true, .in = bytes, .size_bytes = size_bytes };
+	if (size_bytes != JOINED_WORK_BYTES)
+		return EPROTO;
+	transfer_work(&codec, &own->tally);
+	own->joined.has_work = true;
+	return 0;
+}

@@ -145,12 +145,19 @@ static int send_result(struct window_worker *own, const struct remote_link *line
 	}
 	size = line->timed ? joined_timed_write(own, line->measured_start_ns, bytes)
 	                   : joined_result_write(own, bytes);
-	for (size_t at = 0; failure == 0 && at < size; at += TURNS_BYTES_MAX)
-		failure = gathering_tell(
-		    line->place, line->timed ? JOINED_PART : JOINED_RESULT, bytes + at,
-		    size - at < TURNS_BYTES_MAX ? size - at : TURNS_BYTES_MAX, line->error);
+	struct turn part = { .size_bytes = 0 }, reply = part;
+	sentence(part.word, sizeof(part.word), "%s", line->timed ? JOINED_PART : JOINED_RESULT);
+	for (size_t at = 0; failure == 0 && at < size; at += TURNS_BYTES_MAX) {
+		part.bytes = bytes + at;
+		part.size_bytes = MIN(size - at, TURNS_BYTES_MAX);
+		failure = gathering_await_reply(line->place, &part, &reply, line->error);
+	}
 	free(bytes);
-	return failure;
+	if (failure != 0 || !line->timed || strcmp(reply.word, JOINED_WORK) != 0)
+		return failure;
+	unsigned char work[JOINED_WORK_BYTES];
+	joined_timed_write_work(own, work);
+	return gathering_tell(line->place, JOINED_WORK, work, sizeof(work), line->error);
 }
 
 static int tell(const struct window *window, const struct remote_link *line)

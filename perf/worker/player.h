@@ -84,6 +84,14 @@ static inline bool player_next(struct player *player, size_t count, int64_t *due
 void player_end(struct player *player, int64_t due_ns, int64_t begin_ns, int64_t end_ns,
                 size_t items);
 
+/* Record the work or pause for ${items} items with its drawn length, even if it is cut short. */
+static inline void player_add_work(struct player *player, enum work_kind kind, int64_t from_ns,
+                                   int64_t until_ns, size_t items)
+{
+	work_sums_add(&player->tally->work[kind], player->tally->start_ns, player->end_ns, from_ns,
+	              until_ns, (int64_t)items);
+}
+
 /* Save the worker's wait counts and CPU time, so that the warm-up's share can be subtracted. */
 void player_save_baseline(struct player *player, int64_t now_ns);
 

@@ -75,6 +75,7 @@ static int work(struct player *player)
 		const int64_t length_ns = work_ns(player, k < log->room ? &log->entries[k] : NULL);
 		if (length_ns <= 0 && !has_handler) {
 			player_stamp(player, k, 1, start_ns);
+			player_add_work(player, WORK_PAUSE, start_ns, start_ns, 1);
 			continue;
 		}
 		/* Start from the previous item's deadline, so that oversleeping does not add up. */
@@ -96,6 +97,9 @@ static int work(struct player *player)
 		if (failure != 0) /* after a fault, an interrupted handler is a result */
 			return rounds_explain_error(player) ? 0 : failure;
 		*finish = start_ns = until_ns > end_ns ? until_ns : dmonitor_clock_now_ns();
+		player_add_work(player, WORK_PAUSE, from_ns, until_ns, 1);
+		if (length_ns > 0)
+			player->tally->work_end_ns = start_ns;
 	}
 	if (player->actor.count > 0)
 		player->free_ns = start_ns;

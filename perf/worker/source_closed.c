@@ -17,6 +17,8 @@ bool source_closed(struct player *player, size_t count, int64_t *due_ns, int64_t
 {
 	int64_t now_ns = dmonitor_clock_now_ns();
 	int64_t until_ns = draw_think_end(player, count, now_ns);
+	if (until_ns > now_ns)
+		player_add_work(player, WORK_PAUSE, now_ns, until_ns, count);
 	until_ns = MIN(until_ns, player->end_ns);
 	if (until_ns > now_ns) {
 		dmonitor_clock_sleep_until(until_ns);

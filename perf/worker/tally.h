@@ -23,6 +23,7 @@
 #include "perf/scenario/operation.h"
 #include "perf/statistics/series.h"
 #include "samples.h"
+#include "work_sums.h"
 
 struct tally {
 	int64_t start_ns;
@@ -51,6 +52,8 @@ struct tally {
 	int64_t last_end_ns;
 	int64_t longest_ns; /* that an operation took from when it was meant to begin */
 	int64_t busy_ns;    /* time that is accounted for: operations, holding, drawn thinking */
+	struct work_sums work[WORK_KINDS];
+	int64_t work_end_ns; /* when a consumer finished its latest work; 0 without any */
 	struct series series[OPERATION_CLOCKS]; /* may have no intervals */
 	struct histogram service;
 	struct histogram second;   /* of another operation that belongs to each: exits */

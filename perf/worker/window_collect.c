@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "throughput.h"
 #include "window_samples.h"
 
 /* What many workers' tallies come to. */
@@ -16,6 +17,8 @@ struct sums {
 	uint64_t arrived;
 	uint64_t in_time;
 	double busy_ns; /* thousands of workers for weeks would overflow an integer */
+	int64_t work_end_ns;
+	struct throughput_input work;
 };
 
 static void add_latencies(const struct tally *tally, enum workload_role role,
@@ -49,6 +52,16 @@ static void add_worker(const struct window_worker *own, enum workload_role role,
 	sums->arrived += tally->arrived;
 	sums->in_time += tally->open ? tally->in_time : 0;
 	sums->busy_ns += (double)tally->busy_ns;
+}
+
+static void add_work(const struct tally *tally, struct throughput_role *role)
+{
+	role->completed += (double)tally->in_time;
+	for (enum work_kind kind = 0; kind < WORK_KINDS; kind++) {
+		role->work[kind].items += tally->work[kind].items;
+		role->work[kind].length_ns += tally->work[kind].length_ns;
+		role->work[kind].inside_ns += tally->work[kind].inside_ns;
+	}
 }
 
 static void write_lines(const struct window *window, struct run_result *result)
@@ -181,6 +194,9 @@ static struct sums collect_workers(const struct window *window, int64_t start_ns
 	for (size_t i = 0; i < window->workers; i++) {
 		enum workload_role role = workload_seat(window->factors, i).role;
 		add_worker(&window->own[i], role, start_ns, result, &sums);
+		add_work(&window->own[i].tally, &sums.work.roles[role]);
+		sums.work_end_ns = MAX(sums.work_end_ns, window->own[i].tally.work_end_ns);
+		sums.work.incomplete |= window->plan.remote && !window->own[i].joined.has_work;
 	}
 	for (size_t i = 0; i < window_recorders(window); i++) {
 		enum workload_role role;
@@ -212,12 +228,21 @@ static void collect_timed(const struct window *window, const struct sums *sums,
 void window_collect(const struct window *window, int64_t start_ns, struct run_result *result)
 {
 	const struct factors *factors = window->factors;
-	const struct sums sums = collect_workers(window, start_ns, result);
+	struct sums sums = collect_workers(window, start_ns, result);
 	const bool timed = !window_of_items(window);
+	sums.work.last_call_ns = sums.duration_ns;
+	if (throughput_has_work(factors) && timed) {
+		sums.duration_ns = MAX(sums.duration_ns, factors->duration_ns);
+	} else if (throughput_has_work(factors)) {
+		sums.work.early_items =
+		    item_traces_delivered(window, start_ns, start_ns + sums.duration_ns);
+		sums.duration_ns = MAX(sums.duration_ns, sums.work_end_ns - start_ns);
+	}
 	const struct span span = { start_ns, timed ? factors->duration_ns : sums.duration_ns,
 		                   factors->drain_ns };
 	result->duration_ns = sums.duration_ns;
 	item_traces_collect(window, start_ns, span.duration_ns, span.drain_ns, &result->items);
+	throughput_measure(factors, &sums.work, result);
 	if (!timed)
 		return;
 	collect_timed(window, &sums, &span, result);
@@ -233,9 +258,11 @@ void window_collect_rounds(const struct window *window, int64_t end_ns, struct r
 {
 	const int64_t start_ns = window->rounds->first_start_ns;
 	const int64_t interval_ns = window->factors->interval_ns;
-	const struct sums sums = collect_workers(window, start_ns, result);
+	struct sums sums = collect_workers(window, start_ns, result);
 	/* Use whole intervals, because a very short last one would show as a spike. */
 	const struct span span = { start_ns, ((end_ns - start_ns) / interval_ns + 1) * interval_ns,
 		                   0 };
 	collect_timed(window, &sums, &span, result);
+	sums.work.last_call_ns = result->duration_ns;
+	throughput_measure(window->factors, &sums.work, result);
 }

@@ -71,6 +71,7 @@ void court_hold(struct player *player, int64_t *now_ns)
 	if (hold_ns <= 0)
 		return;
 	player->own->held_ns += hold_ns;
+	player_add_work(player, WORK_HOLD, *now_ns, *now_ns + hold_ns, 1);
 	rounds_note_busy(player->window->rounds, *now_ns, *now_ns + hold_ns);
 	dmonitor_clock_sleep_until(*now_ns + hold_ns);
 	*now_ns = dmonitor_clock_now_ns();

@@ -1,0 +1,277 @@
+/* throughput.c: see throughput.h, and docs/metrics.md for the definitions. */
+#include "throughput.h"
+
+#include <math.h>
+
+#include "monitor/base/clock.h"
+#include "perf/base/units.h"
+#include "perf/scenario/demand.h"
+#include "perf/scenario/profile.h"
+
+/* The edges of a window may change a rate by this share, which is one cycle in CYCLES_MIN. */
+#define EDGE_ERROR_MAX 0.05
+#define CYCLES_MIN     (1 / EDGE_ERROR_MAX)
+
+/* The law is exact, but the clocks of remote workers may run at slightly different speeds. */
+#define LAW_TOLERANCE 1.01
+
+#define SECOND_NS ((double)DMONITOR_NS_PER_S)
+
+/* A step that every item or operation passes: the producers, the consumers, a lock, or the workers
+ * that think and take that lock. */
+struct stage {
+	double servers; /* how many can work at once */
+	double mean_ns; /* the work for one item, according to the scenario */
+	double batch;   /* the mean number of items per call */
+	bool random;
+	struct work_sums sums;
+};
+
+struct meter {
+	const struct factors *factors;
+	const struct throughput_input *input;
+	const struct run_result *result;
+	double window_ns;
+	double needed_ns; /* a window that is certainly long enough */
+	bool violated;    /* the utilisation law does not hold */
+};
+
+static struct stage stage_of(const struct meter *meter, enum workload_role role,
+                             enum work_kind kind)
+{
+	const struct factors *factors = meter->factors;
+	const struct throughput_role *measured = &meter->input->roles[role];
+	const enum operation operation = workload_operation(role);
+	const uint64_t calls = meter->result->latency[operation][OPERATION_SERVICE].count;
+	const struct demand_time work =
+	    kind == WORK_HOLD ? demand_hold(factors) : demand_work(factors, role);
+	struct stage stage = { .servers = (double)workload_count(factors, role),
+		               .mean_ns = work.mean_ns,
+		               .batch = 1,
+		               .random = work.random,
+		               .sums = measured->work[kind] };
+	if (role == ROLE_PRODUCER || role == ROLE_CONSUMER)
+		stage.batch = (double)factors->batch;
+	if (role == ROLE_CONSUMER && calls > 0)
+		stage.batch = (double)run_result_items(meter->result, operation) / (double)calls;
+	if ((stage.mean_ns == 0 && role != ROLE_CONSUMER) || meter->input->incomplete)
+		stage.sums = (struct work_sums){ measured->completed,
+			                         .length_ns = measured->completed * stage.mean_ns };
+	return stage;
+}
+
+/* The items per second that ${stage} would reach if it were never idle. */
+static double capacity_of(const struct stage *stage)
+{
+	if (stage->sums.length_ns <= 0)
+		return INFINITY;
+	return stage->servers * stage->sums.items * SECOND_NS / stage->sums.length_ns;
+}
+
+static double utilisation_of(const struct meter *meter, const struct stage *stage)
+{
+	return stage->sums.inside_ns / stage->servers / meter->window_ns;
+}
+
+static void check_law(struct meter *meter, struct stage stage)
+{
+	meter->violated |= utilisation_of(meter, &stage) > LAW_TOLERANCE;
+}
+
+/* Whether ${stage} was busy throughout, and did enough work for its mean to be known. */
+static bool is_saturated(const struct meter *meter, const struct stage *stage)
+{
+	const double jobs = stage->servers * meter->window_ns / stage->mean_ns;
+	return utilisation_of(meter, stage) >= 1 - EDGE_ERROR_MAX && stage->sums.length_ns > 0 &&
+	       (!stage->random || jobs >= CYCLES_MIN);
+}
+
+/* The stage that limits the rate. If items piled up behind ${first}, it was not that one. */
+static const struct stage *bottleneck_of(const struct stage *first, const struct stage *last)
+{
+	const double in_progress = 2 * first->servers * first->batch;
+	const bool slower = first->mean_ns * last->servers > last->mean_ns * first->servers;
+	return slower && first->sums.items - last->sums.items <= in_progress ? first : last;
+}
+
+/* The rate at which items pass two stages in a timed run; NAN if the window is too short. */
+static double rate_through(struct meter *meter, const struct stage *first, const struct stage *last)
+{
+	const struct factors *factors = meter->factors;
+	const double counted = last->sums.items * SECOND_NS / meter->window_ns;
+	const double work_ns = fmax(first->mean_ns * first->batch, last->mean_ns * last->batch);
+	if (work_ns == 0)
+		return counted;
+	const double cycle_ns =
+	    work_ns + fmax((double)factors->rtt_ns, 0) + fmax((double)factors->poll_interval_ns, 0);
+	const double cycles = meter->window_ns / cycle_ns;
+	const struct stage *bottleneck = bottleneck_of(first, last);
+	check_law(meter, *first);
+	check_law(meter, *last);
+	meter->needed_ns = fmax(meter->needed_ns, CYCLES_MIN * cycle_ns);
+	if (is_saturated(meter, bottleneck) && cycles >= 1)
+		return utilisation_of(meter, bottleneck) * capacity_of(bottleneck);
+	/* If the workers keep up with a schedule, the schedule sets the rate, and not their cycles.
+	 */
+	const bool keeps_up = factors->mode == MODE_OPEN && counted > 0 &&
+	                      counted <= capacity_of(last) && !is_saturated(meter, last);
+	if (cycles < CYCLES_MIN && !keeps_up)
+		return NAN;
+	return fmin(counted, fmin(capacity_of(first), capacity_of(last)));
+}
+
+/* The rate of the workers of ${role}, which think, or hold a monitor, or both. */
+static double rate_of_monitors(struct meter *meter, enum workload_role role)
+{
+	const struct factors *factors = meter->factors;
+	struct stage workers = stage_of(meter, role, WORK_PAUSE);
+	struct stage lock = stage_of(meter, role, WORK_HOLD);
+	if (role == ROLE_PLAYER)
+		lock.servers /= 2;
+	if (engine_of(factors->engine)->audited) /* the other engines do not exclude each other */
+		lock.servers = fmin(lock.servers, (double)workload_monitors(factors, role));
+	if (workers.mean_ns > 0) {
+		workers.mean_ns += lock.mean_ns;
+		workers.random |= lock.random;
+		workers.sums.inside_ns += lock.sums.inside_ns;
+		workers.sums.length_ns +=
+		    workers.sums.items * lock.sums.length_ns / fmax(lock.sums.items, 1);
+	}
+	return rate_through(meter, &workers, &lock);
+}
+
+static void measure_window(struct meter *meter, struct run_rates *rates)
+{
+	const struct factors *factors = meter->factors;
+	const struct stage producers = stage_of(meter, ROLE_PRODUCER, WORK_PAUSE);
+	const struct stage consumers = stage_of(meter, ROLE_CONSUMER, WORK_PAUSE);
+	if (producers.servers > 0 && engine_of(factors->engine)->audited) {
+		rates->items_per_s = rate_through(meter, &producers, &consumers);
+		rates->operations_per_s = 2 * rates->items_per_s;
+	} else { /* no items pass, so the roles are independent */
+		rates->operations_per_s = rate_through(meter, &producers, &producers) +
+		                          rate_through(meter, &consumers, &consumers);
+	}
+	for (enum workload_role role = ROLE_LOCKER; role <= ROLE_BROADCASTER; role++) {
+		if (workload_count(factors, role) > 0)
+			rates->operations_per_s += rate_of_monitors(meter, role);
+	}
+}
+
+/* A run with faults empties its buffer, so its counts are complete. Its duration omits the last
+ * jobs, so allow at least the time that the consumers need for all their work. */
+static void measure_rounds(const struct meter *meter, struct run_rates *rates)
+{
+	const struct run_result *result = meter->result;
+	const struct stage consumers = stage_of(meter, ROLE_CONSUMER, WORK_PAUSE);
+	if (consumers.servers == 0)
+		return;
+	const double time_s =
+	    fmax(meter->window_ns, consumers.sums.length_ns / consumers.servers) / SECOND_NS;
+	const double gets = (double)run_result_items(result, OPERATION_GET);
+	rates->operations_per_s = (double)result->operations / time_s;
+	if (meter->factors->mode == MODE_CLOSED)
+		rates->items_per_s = (gets - (double)result->items.jobs_repeated) / time_s;
+	else if (rates->items_per_s > capacity_of(&consumers))
+		rates->items_per_s = capacity_of(&consumers);
+}
+
+/* The window that a schedule needs, or 0 if this one is long enough. */
+static double needed_by_arrivals_ns(const struct factors *factors)
+{
+	const double window_ns = (double)factors->duration_ns;
+	if (factors->mode != MODE_OPEN || profile_applies(factors))
+		return 0;
+	if (replay_of(factors).trace != NULL) {
+		/* The automatic duration of a trace is rounded up to a millisecond. */
+		const double work_ns = demand_work(factors, ROLE_CONSUMER).mean_ns;
+		const double min_ns = fmax(CYCLES_MIN * DMONITOR_NS_PER_MS, work_ns);
+		return window_ns < min_ns ? min_ns : 0;
+	}
+	const double arrivals = demand_arrivals(factors, 0, factors->duration_ns);
+	if (factors->arrival == ARRIVAL_POISSON ||
+	    fabs(round(arrivals) - arrivals) <= EDGE_ERROR_MAX * arrivals)
+		return 0;
+	return CYCLES_MIN * window_ns / arrivals;
+}
+
+static void report_short_window(double needed_ns, struct run_result *result)
+{
+	char needed[UNITS_TEXT_BYTES];
+	const double step_ns = pow(10, fmax(floor(log10(needed_ns)) - 1, 0));
+	result->duration_needed_ns =
+	    (int64_t)fmin(ceil(needed_ns / step_ns) * step_ns, (double)DISTRIBUTION_MAX_NS);
+	units_print_set_time((double)result->duration_needed_ns, needed);
+	quality_suspect(
+	    &result->quality, QUALITY_FEW_CYCLES,
+	    "few cycles: the window is too short to give a throughput (raise duration to %s)",
+	    needed);
+}
+
+static struct run_rates count_calls(const struct factors *factors, const struct run_result *result,
+                                    int64_t duration_ns)
+{
+	const struct item_result *items = &result->items;
+	const double gets = (double)run_result_items(result, OPERATION_GET);
+	struct run_rates rates = { (double)result->operations * SECOND_NS / (double)duration_ns,
+		                   NAN };
+	if (items->window_ns > 0)
+		rates.items_per_s = (double)items->delivered * SECOND_NS / (double)items->window_ns;
+	else if (gets > 0 && engine_of(factors->engine)->audited) /* remote workers */
+		rates.items_per_s = gets * SECOND_NS / (double)duration_ns;
+	return rates;
+}
+
+bool throughput_has_work(const struct factors *factors)
+{
+	for (enum workload_role role = 0; role <= ROLE_BROADCASTER; role++) {
+		if (workload_count(factors, role) > 0 && demand_work(factors, role).mean_ns > 0)
+			return true;
+	}
+	return demand_hold(factors).mean_ns > 0;
+}
+
+/* Replace the counted rates of ${result}, and store the factors between the two definitions. */
+static void correct(struct meter *meter, struct run_result *result)
+{
+	const struct throughput_input *input = meter->input;
+	const enum run_kind kind = workload_run_kind(meter->factors);
+	struct run_rates counted = count_calls(meter->factors, result, input->last_call_ns);
+	if (kind == RUN_OF_TIME) {
+		meter->window_ns = (double)meter->factors->duration_ns;
+		measure_window(meter, &result->rates);
+	} else if (kind == RUN_WITH_FAULTS) {
+		measure_rounds(meter, &result->rates);
+	} else {
+		check_law(meter, stage_of(meter, ROLE_PRODUCER, WORK_PAUSE));
+		check_law(meter, stage_of(meter, ROLE_CONSUMER, WORK_PAUSE));
+		if (result->items.window_ns > 0)
+			counted.items_per_s =
+			    input->early_items * SECOND_NS / (double)input->last_call_ns;
+	}
+	result->correction =
+	    (struct run_rates){ result->rates.operations_per_s / counted.operations_per_s,
+		                result->rates.items_per_s / counted.items_per_s };
+}
+
+void throughput_measure(const struct factors *factors, const struct throughput_input *input,
+                        struct run_result *result)
+{
+	const double for_arrivals_ns = needed_by_arrivals_ns(factors);
+	struct meter meter = { factors,         input, result, (double)result->duration_ns,
+		               for_arrivals_ns, false };
+	if (result->duration_ns <= 0)
+		return;
+	result->rates = count_calls(factors, result, result->duration_ns);
+	if (throughput_has_work(factors))
+		correct(&meter, result);
+	if (meter.violated)
+		quality_suspect(&result->quality, QUALITY_UTILISATION,
+		                "utilisation: the workers did more work than they had time for, so "
+		                "the throughput is omitted");
+	else if (for_arrivals_ns > 0 || isnan(result->rates.operations_per_s))
+		report_short_window(meter.needed_ns, result);
+	else
+		return;
+	result->rates = result->correction = (struct run_rates){ NAN, NAN };
+}
