@@ -54,11 +54,11 @@ static void choose_in_scope(struct run_set *set, const struct run_set_scope *sco
 {
 	const size_t *members = set->members + scope->first;
 	const struct run_set_point *measured = &set->points[members[0]];
-	bool has_p99 = true;
+	bool has_p99 = false;
 	for (size_t i = 0; i < scope->count; i++) {
 		const struct run_set_point *point = &set->points[members[i]];
 		const char *const *latency = latency_of(set, point);
-		has_p99 &= latency == NULL || runs_with(set, point, latency[1]) == point->count;
+		has_p99 |= latency != NULL && runs_with(set, point, latency[1]) == point->count;
 		measured = point->count > 0 ? point : measured;
 	}
 	for (size_t i = 0; i < scope->count; i++) {

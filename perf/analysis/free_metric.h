@@ -9,7 +9,7 @@
 bool free_metric_is_open(const struct run_set_point *point);
 
 /* Set the metric by which each parameter combination is judged. Crash tests use the recovery time.
- * Workloads with fixed arrival times use the p99 latency, or the p50 if some runs of the scenario
+ * Workloads with fixed arrival times use the p99 latency, or the p50 if all points of the scenario
  * are too short for a p99. The rest use operations per second. That rate is not sustainable while a
  * buffer fills or empties, so if that happened in any of them, they use items per second. */
 void free_metric_choose(struct run_set *set);

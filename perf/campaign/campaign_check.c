@@ -1,6 +1,7 @@
 /* campaign_check.c: what is wrong with a campaign before its first run. */
 #include "campaign.h"
 
+#include "perf/analysis/answer_metrics.h"
 #include "perf/machine/machine.h"
 #include "perf/scenario/rules/rules.h"
 #include "perf/scenario/matrix/plan.h"
@@ -93,10 +94,26 @@ static int check_memory(const struct suite *suite, const struct matrix *matrix,
 	return 0;
 }
 
+static int check_answer_metrics(const struct suite *suite, char error[SUITE_ERROR_BYTES])
+{
+	const struct place place = suite_place(suite, "answer_metrics");
+	struct answer_metrics metrics;
+	char wrong[KEYS_SENTENCE_BYTES];
+	if (answer_metrics_read(suite->settings.answer_metrics, &metrics, wrong, sizeof(wrong)) ==
+	    0)
+		return 0;
+	if (place.line == 0)
+		return sentence(error, SUITE_ERROR_BYTES, "--set %s", wrong);
+	return sentence(error, SUITE_ERROR_BYTES, "%s:%zu: %s",
+	                place.file != NULL ? place.file : suite->file, place.line, wrong);
+}
+
 int campaign_check(const struct suite *suite, const struct matrix *matrix,
                    const struct campaign_options *options, char error[SUITE_ERROR_BYTES])
 {
 	int failure = suite_check_engines(suite, error);
+	if (failure == 0)
+		failure = check_answer_metrics(suite, error);
 	if (failure == 0)
 		failure = check_invitation(suite, matrix, options, error);
 	if (failure == 0)

@@ -167,6 +167,7 @@ void campaign_present(struct campaign *campaign)
 	if (findings_load(campaign->folder, &findings, stderr) == 0) {
 		conclude(campaign, &findings);
 		findings_add_effects(&findings);
+		findings_write_answer(&findings, stderr);
 		if (campaign->options->progress != PROGRESS_NEVER)
 			fputc('\n', stderr);
 		show_findings(&findings, stdout, stderr);

@@ -25,6 +25,7 @@ static void present(const char *folder, bool plots)
 	    search_text_write(&findings.searches, error) != 0)
 		fprintf(stderr, "performance_test merge: %s\n", error);
 	findings_add_effects(&findings);
+	findings_write_answer(&findings, stderr);
 	show_findings(&findings, stdout, stderr);
 	printf("\nresults  %s/" REPORT_RESULTS_NAME "\n", folder);
 	run_set_beside(&findings.results, CHART_FOLDER_NAME, charts);

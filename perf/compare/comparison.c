@@ -117,6 +117,16 @@ static int find_interval(const struct maker *maker, uint64_t seed, struct eviden
 	return failure;
 }
 
+/* The answer needs no other intervals than these, and each takes thousands of resamples. */
+static bool is_quoted(const struct answer_metrics *quoted, const struct metric *metric)
+{
+	for (size_t i = 0; i < quoted->count * ANSWER_CHOICES; i++) {
+		if (quoted->topics[i / ANSWER_CHOICES][i % ANSWER_CHOICES] == metric)
+			return true;
+	}
+	return false;
+}
+
 /* Where both medians are 0 nothing changed; where only the base's is, no ratio tells how much. */
 static int weigh(struct maker *maker, const struct pair *pair, const struct metric *metric,
                  struct evidence *evidence)
@@ -130,7 +140,7 @@ static int weigh(struct maker *maker, const struct pair *pair, const struct metr
 		evidence->p = NAN;
 		return failure;
 	}
-	if (failure == 0 && (!options->by.effects_only || metric == pair->new->free_metric))
+	if (failure == 0 && (options->by.scope == NULL || is_quoted(options->by.quoted, metric)))
 		failure = find_interval(maker, seed_of(options->seed, pair->base->id, metric->name),
 		                        evidence);
 	if (failure != 0)
@@ -177,6 +187,12 @@ static bool is_idle_time(const struct comparison *comparison, const struct pair 
 	       (free_metric_is_open(pair->base) || free_metric_is_open(pair->new)) &&
 	       has_column(&comparison->base, pair->base, "item_latency_p50_ns") &&
 	       has_column(&comparison->new, pair->new, "item_latency_p50_ns");
+}
+
+static bool is_default(const struct comparison *comparison, const struct pair *pair,
+                       const struct metric *metric)
+{
+	return metric->usual && !is_idle_time(comparison, pair, metric);
 }
 
 /* Whether the operation rate of a side includes puts that only filled a buffer, or gets that
@@ -343,6 +359,7 @@ static int add_failures(struct maker *maker, const struct pair *pair)
 static int add_pair(struct maker *maker, struct pair *pair)
 {
 	const struct metric *const *wanted = maker->comparison->options->metrics;
+	const struct answer_metrics *quoted = maker->comparison->options->by.quoted;
 	const size_t before = maker->comparison->count;
 	int failure = add_failures(maker, pair);
 	if (pair->base == NULL || pair->new == NULL || pair->refusal[0] != '\0')
@@ -369,8 +386,15 @@ static int add_pair(struct maker *maker, struct pair *pair)
 	for (size_t i = 0; wanted != NULL && wanted[i] != NULL && failure == 0; i++)
 		failure = add_metric(maker, pair, wanted[i]);
 	for (size_t i = 0; wanted == NULL && i < all_metric_count && failure == 0; i++) {
-		if (all_metrics[i].usual && !is_idle_time(maker->comparison, pair, &all_metrics[i]))
+		if (is_default(maker->comparison, pair, &all_metrics[i]))
 			failure = add_metric(maker, pair, &all_metrics[i]);
+	}
+	for (size_t i = 0; quoted != NULL && i < quoted->count * ANSWER_CHOICES && failure == 0;
+	     i++) {
+		const struct metric *metric =
+		    quoted->topics[i / ANSWER_CHOICES][i % ANSWER_CHOICES];
+		if (metric != NULL && !is_default(maker->comparison, pair, metric))
+			failure = add_metric(maker, pair, metric);
 	}
 	if (failure == 0 && maker->comparison->count == before)
 		failure =
@@ -462,9 +486,9 @@ static void judge_row(struct comparison *comparison, struct comparison_row *row)
 	    row->verdict == VERDICT_REGRESSED &&
 	    ((evidence->base_n >= STATISTICS_TRIM_MIN && evidence->new_n >= STATISTICS_TRIM_MIN) ||
 	     fabs(log1p(evidence->change)) >= log(DRASTIC_FACTOR));
-	const bool enough =
-	    evidence->paired ||
-	    (comparison->options->by.key != NULL ? !isnan(evidence->low) : !has_few_runs(evidence));
+	const bool enough = evidence->paired || (comparison_is_within(&comparison->options->by)
+	                                             ? !isnan(evidence->low)
+	                                             : !has_few_runs(evidence));
 	if (!enough && !clear) {
 		refuse_few_runs(comparison, row);
 		return;
@@ -510,6 +534,22 @@ static void remark_on_jobs(const struct run_set *base, const struct run_set *new
 	                waited[1]);
 }
 
+static int find_pairs(struct comparison *comparison, size_t *count, char error[RUN_SET_ERROR_BYTES])
+{
+	const struct comparison_by *by = &comparison->options->by;
+	if (by->key != NULL)
+		return comparison_pairs_by(&comparison->new, by, &comparison->pairs, count, error);
+	if (by->points[0] == NULL)
+		return comparison_pairs(&comparison->base, &comparison->new, &comparison->pairs,
+		                        count);
+	comparison->pairs = malloc(sizeof(*comparison->pairs));
+	if (comparison->pairs == NULL)
+		return ENOMEM;
+	*comparison->pairs = (struct pair){ .base = by->points[0], .new = by->points[1] };
+	*count = 1;
+	return 0;
+}
+
 int comparison_make(const struct comparison_side *base, const struct comparison_side *new,
                     const struct comparison_options *options, struct comparison *comparison,
                     char error[RUN_SET_ERROR_BYTES])
@@ -523,10 +563,7 @@ int comparison_make(const struct comparison_side *base, const struct comparison_
 	maker.rows = calloc(base->set->runs + new->set->runs + 1, sizeof(*maker.rows));
 	int failure = maker.base != NULL && maker.new != NULL &&maker.rows != NULL ? 0 : ENOMEM;
 	if (failure == 0)
-		failure = options->by.key != NULL
-		              ? comparison_pairs_by(new, &options->by, &comparison->pairs,
-		                                    &pair_count, error)
-		              : comparison_pairs(base, new, &comparison->pairs, &pair_count);
+		failure = find_pairs(comparison, &pair_count, error);
 	for (size_t i = 0; i < pair_count && failure == 0; i++) {
 		comparison_pairs_check(&comparison->pairs[i], options->cross_machine);
 		remark_on_jobs(base->set, new->set, &comparison->pairs[i]);

@@ -8,7 +8,7 @@
 #include <stdint.h>
 
 #include "noise.h"
-#include "perf/analysis/run_set.h"
+#include "perf/analysis/answer_metrics.h"
 #include "verdict.h"
 
 /* One side: the runs of one build. */
@@ -22,9 +22,19 @@ struct comparison_side {
 struct comparison_by {
 	const struct key *key;           /* NULL: two builds are compared instead */
 	char reference[KEYS_TEXT_BYTES]; /* as keys_print() prints it; "": the first value */
-	/* Skip the points without runs, and the intervals of all but the free metric. */
-	bool effects_only;
+	/* The findings use the remaining members, which may be NULL. */
+	const struct run_set_scope *scope; /* compare only the points of this scenario */
+	const struct metric *needs;        /* and only those that have this metric */
+	const struct answer_metrics
+	    *quoted; /* add these metrics, and skip the points without runs */
+	const struct run_set_point *points[2]; /* instead of a key: the only pair */
 };
+
+/* Whether both sides of a comparison are the same results. */
+static inline bool comparison_is_within(const struct comparison_by *by)
+{
+	return by->key != NULL || by->points[0] != NULL;
+}
 
 struct pair {
 	const struct run_set_point *base, *new; /* NULL: missing there */

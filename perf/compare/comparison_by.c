@@ -86,8 +86,17 @@ static int by_plan(const void *left, const void *right)
 	return a != b ? (a > b) - (a < b) : (first > second) - (first < second);
 }
 
+static bool is_selected(const struct comparison_side *side, const struct comparison_by *by,
+                        const struct run_set_point *point)
+{
+	return (side->build == NULL || strcmp(point->build, side->build) == 0) &&
+	       (by->scope == NULL || point->scope == by->scope) &&
+	       (by->quoted == NULL || point->count > 0) &&
+	       (by->needs == NULL || run_set_metric(side->set, point, by->needs).count > 0);
+}
+
 /* Read the points of ${side}. Call settings_free() even on failure. Errors: ENOMEM. */
-static int settings_read(const struct comparison_side *side, bool with_runs,
+static int settings_read(const struct comparison_side *side, const struct comparison_by *by,
                          struct settings *settings)
 {
 	const struct run_set *set = side->set;
@@ -96,8 +105,7 @@ static int settings_read(const struct comparison_side *side, bool with_runs,
 	if (settings->points == NULL)
 		return ENOMEM;
 	for (size_t i = 0; i < set->count; i++) {
-		if ((side->build != NULL && strcmp(set->points[i].build, side->build) != 0) ||
-		    (with_runs && set->points[i].count == 0))
+		if (!is_selected(side, by, &set->points[i]))
 			continue;
 		settings->points[settings->count++].point = &set->points[i];
 		settings->planned = settings->planned && set->points[i].planned != NULL;
@@ -511,9 +519,7 @@ int comparison_pairs_by(const struct comparison_side *side, const struct compari
 {
 	struct pairing pairing = { .points =
 		                       calloc(side->set->count, sizeof(struct settings_point *)) };
-	int failure = pairing.points != NULL
-	                  ? settings_read(side, by->effects_only, &pairing.settings)
-	                  : ENOMEM;
+	int failure = pairing.points != NULL ? settings_read(side, by, &pairing.settings) : ENOMEM;
 	if (failure == 0) {
 		choose_axis(&pairing, (size_t)(by->key - scenario_keys));
 		if (pairing.count == 0)

@@ -11,7 +11,7 @@
 static bool is_deterministic(const struct run_set *set, const struct run_set_point *point)
 {
 	const struct spread own = run_set_column(set, point, point->free_metric->column);
-	return point->planned != NULL && own.low == own.high &&
+	return point->planned != NULL && !(own.low < own.high) &&
 	       !traits_is_random(&point->planned->factors, traits_of(&point->planned->factors));
 }
 
@@ -24,7 +24,8 @@ bool paired_match(const struct comparison *comparison, struct run_set_point *bas
 	size_t count = 0;
 	if (!base->simulated || !new->simulated || new_seed < 0)
 		return false;
-	if (comparison->options->by.key != NULL && is_deterministic(comparison->base.set, base) &&
+	if (comparison_is_within(&comparison->options->by) &&
+	    is_deterministic(comparison->base.set, base) &&
 	    is_deterministic(comparison->new.set, new)) {
 		base->count = new->count = base->count < new->count ? base->count : new->count;
 		return true;

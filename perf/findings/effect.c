@@ -7,18 +7,10 @@
 #include <string.h>
 #include <sys/param.h>
 
-static bool is_relevant(const struct comparison_row *row)
+bool effect_same_scenarios(const struct pair *a, const struct pair *b)
 {
-	return isfinite(row->evidence.change) && row->evidence.base_median > 0 &&
-	       row->metric == row->pair->new->free_metric &&
-	       row->metric == row->pair->base->free_metric && !run_set_is_probe(row->pair->new);
-}
-
-static bool belong_together(const struct comparison_row *row, const struct comparison_row *model)
-{
-	return is_relevant(row) && row->metric == model->metric &&
-	       row->pair->new->scope == model->pair->new->scope &&
-	       row->pair->base->scope == model->pair->base->scope;
+	return a->base != NULL && b->base != NULL && a->new->scope == b->new->scope &&
+	       a->base->scope == b->base->scope;
 }
 
 /* The index in ${effect}->means of ${row}'s value of the key; value_count if it is absent. */
@@ -33,9 +25,6 @@ static size_t index_of(const struct effect *effect, const struct comparison_row 
 
 /* Assume that runs vary by at least 5 %, because a few runs may agree closely by chance. */
 static const double deviation_min = 0.05;
-
-/* Ratios within this factor of each other count as alike, even if they differ significantly. */
-static const double alike_factor = 1.25;
 
 /* Compare two samples on a log scale. Drop their extremes if those cause most of the variance. */
 static struct statistics_shift robust_shift(const double *base, const double *new, size_t runs)
@@ -61,7 +50,7 @@ static void set_interval(struct evidence *evidence)
 	    evidence->paired || high - 1 < evidence->change ? evidence->change : high - 1;
 }
 
-static bool has_value(const struct comparison_row *row, const struct comparison_row *mean)
+bool effect_has_value(const struct comparison_row *row, const struct comparison_row *mean)
 {
 	return mean == NULL || strcmp(row->pair->new_value, mean->pair->new_value) == 0;
 }
@@ -73,9 +62,12 @@ static void average(const struct effect *effect, struct comparison_row *mean)
 	const struct comparison *comparison = effect->comparison;
 	const struct effect_range range = effect_range(effect, mean);
 	const double count = (double)range.count;
-	struct evidence all = {
-		.p_corrected = NAN, .p_trimmed = NAN, .p_suite = NAN, .paired = true
-	};
+	struct evidence all = { .base_median = NAN,
+		                .new_median = NAN,
+		                .p_corrected = NAN,
+		                .p_trimmed = NAN,
+		                .p_suite = NAN,
+		                .paired = true };
 	size_t runs = EVIDENCE_ROUNDS;
 	if (range.count == 1)
 		return;
@@ -83,7 +75,7 @@ static void average(const struct effect *effect, struct comparison_row *mean)
 		all.rounds[0][k] = all.rounds[1][k] = 1;
 	for (size_t i = 0; i < effect->count; i++) {
 		const struct evidence *own = &effect->rows[i]->evidence;
-		if (!has_value(effect->rows[i], mean))
+		if (!effect_has_value(effect->rows[i], mean))
 			continue;
 		runs = MIN(runs, MIN(own->base_n, own->new_n));
 		for (size_t k = 0; k < 2 * runs; k++)
@@ -109,46 +101,61 @@ static void average(const struct effect *effect, struct comparison_row *mean)
 	                                    tests, mean->reason);
 }
 
-/* Fill ${effect} from the rows with the same scenarios and metric as ${first}. Returns false if
- * such a row precedes ${first}, because the group has then been handled already. */
-static bool gather(struct effect *effect, const struct comparison_row *first)
+/* A value of the compared key as a number; -1 if it is a word. */
+static int64_t number_of(const struct effect *effect, const char *text)
 {
-	const struct comparison *comparison = effect->comparison;
-	effect->count = effect->value_count = 0;
+	const struct key *key = effect->comparison->options->by.key;
+	struct key_value value;
+	char ignored[KEYS_SENTENCE_BYTES];
+	return effect->numeric && keys_read(key, text, &value, ignored) == 0
+	           ? axis_number(key, &value)
+	           : -1;
+}
+
+static void insert_value(struct effect *effect, const struct comparison_row *row)
+{
+	const int64_t number = number_of(effect, row->pair->new_value);
+	struct comparison_row *at = effect->means + effect->value_count++;
+	for (; at > effect->means && number_of(effect, at[-1].pair->new_value) > number; at--)
+		*at = at[-1];
+	*at = *row;
+}
+
+int effect_init(struct effect *effect, const struct comparison *comparison,
+                const struct pair *model, const struct metric *metric)
+{
+	const struct key *key = comparison->options->by.key;
+	size_t pairs = 0;
+	*effect =
+	    (struct effect){ .comparison = comparison,
+		             .rows = calloc(comparison->count + 1, sizeof(struct comparison_row *)),
+		             .means = calloc(comparison->count + 1, sizeof(*effect->means)),
+		             .numeric = keys_is_quantity(key) || key->type == KEY_DISTRIBUTION };
+	if (effect->rows == NULL || effect->means == NULL)
+		return ENOMEM;
 	for (size_t i = 0; i < comparison->count; i++) {
 		const struct comparison_row *row = &comparison->rows[i];
-		if (!belong_together(row, first))
+		if (!effect_same_scenarios(row->pair, model))
 			continue;
-		if (row < first)
-			return false;
+		pairs += i == 0 || row[-1].pair != row->pair;
+		if (row->metric != metric || !isfinite(row->evidence.change) ||
+		    row->evidence.base_median <= 0)
+			continue;
 		effect->rows[effect->count++] = row;
 		if (index_of(effect, row) == effect->value_count)
-			effect->means[effect->value_count++] = *row;
+			insert_value(effect, row);
 	}
 	for (size_t i = 0; i < effect->value_count; i++)
 		average(effect, &effect->means[i]);
-	effect->varied = first->pair->new->scope->count > effect->value_count + 1;
-	return true;
+	effect->varied = model->new->scope->count > effect->value_count + 1;
+	effect->complete = effect->count == pairs;
+	return 0;
 }
 
-int effect_visit(const struct comparison *comparison,
-                 void (*visit)(const struct effect *effect, void *context), void *context)
+void effect_fini(struct effect *effect)
 {
-	const struct key *key = comparison->options->by.key;
-	struct effect effect = { .comparison = comparison,
-		                 .rows =
-		                     calloc(comparison->count + 1, sizeof(struct comparison_row *)),
-		                 .means = calloc(comparison->count + 1, sizeof(*effect.means)),
-		                 .numeric =
-		                     keys_is_quantity(key) || key->type == KEY_DISTRIBUTION };
-	const int failure = effect.rows != NULL && effect.means != NULL ? 0 : ENOMEM;
-	for (size_t i = 0; i < comparison->count && failure == 0; i++) {
-		if (is_relevant(&comparison->rows[i]) && gather(&effect, &comparison->rows[i]))
-			visit(&effect, context);
-	}
-	free(effect.rows);
-	free(effect.means);
-	return failure;
+	free(effect->rows);
+	free(effect->means);
 }
 
 bool effect_is_clear(const struct comparison_row *row)
@@ -156,44 +163,29 @@ bool effect_is_clear(const struct comparison_row *row)
 	return row->verdict == VERDICT_IMPROVED || row->verdict == VERDICT_REGRESSED;
 }
 
-struct effect_range effect_summarise(const struct effect *effect, const struct comparison_row *mean,
-                                     bool of_means)
+struct effect_range effect_range(const struct effect *effect, const struct comparison_row *mean)
 {
-	struct effect_range range = { .low = NAN, .high = NAN };
-	double errors = 0; /* the sum of the standard errors of the logarithms */
-	for (size_t i = 0; i < (of_means ? effect->value_count : effect->count); i++) {
-		const struct comparison_row *row = of_means ? &effect->means[i] : effect->rows[i];
+	const double threshold = effect->comparison->options->rules.threshold;
+	struct effect_range range = { .count = 0 };
+	for (size_t i = 0; i < effect->count; i++) {
+		const struct comparison_row *row = effect->rows[i];
 		const struct evidence *evidence = &row->evidence;
-		if (!has_value(row, mean))
+		if (!effect_has_value(row, mean))
 			continue;
 		if (range.lowest == NULL || evidence->change < range.lowest->evidence.change)
 			range.lowest = row;
 		if (range.highest == NULL || evidence->change >= range.highest->evidence.change)
 			range.highest = row;
-		range.low = fmin(range.low, evidence->low);
-		range.high = fmax(range.high, evidence->high);
 		range.count++;
-		errors += (log1p(evidence->high) - log1p(evidence->low)) / 4;
 		range.clear += effect_is_clear(row);
-		range.equivalent += row->verdict == VERDICT_EQUIVALENT;
 		range.few_runs |= !evidence->paired &&
 		                  MIN(evidence->base_n, evidence->new_n) < STATISTICS_RUNS_MIN;
 		range.lower_bounds |=
 		    row->spreads[0].ceiling.high > 0 || row->spreads[1].ceiling.high > 0;
 	}
-	/* `chance` is the gap between the highest and lowest of n ratios that noise alone can
-	 * explain: each seldom strays by more than sqrt(2 ln n) standard errors. */
-	const double count = (double)range.count,
-	             chance = 2 * sqrt(2 * log(count)) * errors / count;
-	range.alike = range.count > 0 && !range.lower_bounds && isfinite(errors) &&
-	              log1p(range.highest->evidence.change) - log1p(range.lowest->evidence.change) <
-	                  fmax(chance, log(alike_factor));
+	range.differ = range.count > 1 && 1 + range.highest->evidence.low >
+	                                      (1 + range.lowest->evidence.high) * (1 + threshold);
 	return range;
-}
-
-struct effect_range effect_range(const struct effect *effect, const struct comparison_row *mean)
-{
-	return effect_summarise(effect, mean, false);
 }
 
 const struct comparison_row *effect_strongest(const struct effect *effect, enum verdict verdict)
@@ -204,92 +196,76 @@ const struct comparison_row *effect_strongest(const struct effect *effect, enum 
 		const struct comparison_row *row =
 		    i < effect->count ? effect->rows[i] : &effect->means[i - effect->count];
 		const double size = fabs(log1p(row->evidence.change));
-		if (row->verdict == verdict && size > largest) {
-			strongest = &effect->means[index_of(effect, row)];
+		const struct comparison_row *mean = &effect->means[index_of(effect, row)];
+		/* Of equal changes, take the lowest value. */
+		if (row->verdict == verdict &&
+		    (size > largest || (size == largest && mean < strongest))) {
+			strongest = mean;
 			largest = size;
 		}
 	}
 	return strongest;
 }
 
-/* Estimate the change from row ${from} to row ${to}, which must have the same reference. */
-static struct evidence step_between(const struct comparison_row *from,
-                                    const struct comparison_row *to)
+bool effect_is_significant(const struct effect *effect)
+{
+	return effect_strongest(effect, VERDICT_IMPROVED) != NULL ||
+	       effect_strongest(effect, VERDICT_REGRESSED) != NULL;
+}
+
+struct evidence effect_step(const struct comparison_row *from, const struct comparison_row *to)
 {
 	const struct evidence *a = &from->evidence, *b = &to->evidence;
 	const size_t runs = MIN(MIN(a->new_n, b->new_n), EVIDENCE_ROUNDS);
-	struct evidence step = { .change = (1 + b->change) / (1 + a->change) - 1,
+	struct evidence step = { .base_median = a->new_median,
+		                 .new_median = b->new_median,
+		                 .change = (1 + b->change) / (1 + a->change) - 1,
 		                 .paired = a->paired && b->paired };
 	step.shift = robust_shift(a->rounds[1], b->rounds[1], runs);
 	set_interval(&step);
 	return step;
 }
 
-/* Whether ${to} is not clearly better than ${from} by more than ${factor}. If it is clearly worse,
- * and the worst so far, record that in ${plateau}. */
-static bool is_level(const struct comparison_row *from, const struct comparison_row *to,
-                     double factor, struct effect_plateau *plateau)
+bool effect_follows(const struct effect *effect, const struct comparison_row *from,
+                    const struct comparison_row *to)
 {
-	const struct evidence step = step_between(from, to);
-	const double size = fabs(log1p(step.change));
-	const bool clear = (step.low > 0 || step.high < 0) && size > log(factor);
-	const bool better = (step.change > 0) == (from->metric->better == METRIC_MORE);
-	if (clear && !better && size > log(alike_factor) && size > fabs(log1p(plateau->decline))) {
-		plateau->worst = to->pair->new_value;
-		plateau->decline = step.change;
-	}
-	return !isnan(step.low) && !(better && (clear || size > log(factor * alike_factor)));
+	return to->pair->base == from->pair->base &&
+	       number_of(effect, to->pair->new_value) > number_of(effect, from->pair->new_value);
 }
 
-/* Whether no key value after ${from} is much better, either on average or in any single row. */
-static bool is_plateau(const struct effect *effect, const struct comparison_row *from,
-                       struct effect_plateau *plateau)
+/* Whether all higher values of the key are equivalent to that of ${from}. */
+static bool is_level(const struct effect *effect, const struct comparison_row *from)
 {
 	const double threshold = effect->comparison->options->rules.threshold;
-	bool level = true;
-	*plateau = (struct effect_plateau){ from, .low = NAN, .high = NAN };
-	for (const struct comparison_row *to = from + 1; to < effect->means + effect->value_count;
-	     to++) {
-		const struct evidence step = step_between(from, to);
-		level &= is_level(from, to, 1 + threshold, plateau);
-		plateau->low = fmin(plateau->low, step.low);
-		plateau->high = fmax(plateau->high, step.high);
-	}
-	for (size_t i = 0; i < effect->count && level; i++) {
-		const struct comparison_row *row = effect->rows[i];
-		for (size_t k = i + 1; k < effect->count && has_value(row, from); k++) {
-			if (effect->rows[k]->pair->base == row->pair->base)
-				level &= is_level(row, effect->rows[k], alike_factor, plateau);
-		}
-	}
-	return level && !isnan(plateau->low);
-}
-
-/* Whether the key's values ascend, and all have the same number of rows. */
-static bool is_series(const struct effect *effect)
-{
-	const struct key *key = effect->comparison->options->by.key;
-	int64_t previous = -1;
-	for (size_t i = 0; i < effect->value_count; i++) {
-		struct key_value value;
-		char wrong[KEYS_SENTENCE_BYTES];
-		if (keys_read(key, effect->means[i].pair->new_value, &value, wrong) != 0 ||
-		    axis_number(key, &value) <= previous ||
-		    effect_range(effect, &effect->means[i]).count * effect->value_count !=
-		        effect->count)
+	size_t higher = 0;
+	for (size_t i = 0; i < effect->count; i++) {
+		if (!effect_follows(effect, from, effect->rows[i]))
+			continue;
+		const struct evidence step = effect_step(from, effect->rows[i]);
+		if (!(step.low >= -threshold && step.high <= threshold))
 			return false;
-		previous = axis_number(key, &value);
+		higher++;
 	}
-	return true;
+	return index_of(effect, from) + 1 + higher == effect->value_count;
 }
 
-bool effect_find_plateau(const struct effect *effect, struct effect_plateau *plateau)
+/* Neighbouring values such as 31 and 32 are equivalent even under linear scaling. A plateau
+ * therefore needs two higher values, which at least double the key. */
+const struct comparison_row *effect_find_plateau(const struct effect *effect)
 {
-	const bool usable = !effect_range(effect, NULL).lower_bounds && is_series(effect);
-	for (size_t i = 0; usable && i < effect->value_count; i++) {
-		if (effect->means[i].verdict == VERDICT_IMPROVED &&
-		    is_plateau(effect, &effect->means[i], plateau))
-			return true;
+	const struct comparison_row *last = &effect->means[effect->value_count - 1];
+	if (!effect->complete || effect_range(effect, NULL).lower_bounds)
+		return NULL;
+	for (const struct comparison_row *mean = effect->means; last - mean >= 2; mean++) {
+		const int64_t number = number_of(effect, mean->pair->new_value);
+		bool level = mean->verdict == VERDICT_IMPROVED &&
+		             number > number_of(effect, mean->pair->base_value) &&
+		             number <= number_of(effect, last->pair->new_value) / 2;
+		for (size_t i = 0; i < effect->count && level; i++)
+			level = !effect_has_value(effect->rows[i], mean) ||
+			        is_level(effect, effect->rows[i]);
+		if (level)
+			return mean;
 	}
-	return false;
+	return NULL;
 }

@@ -27,8 +27,11 @@ static void set_alert(struct findings *findings)
 void findings_add(struct findings *findings, enum finding_kind kind, const char *format, ...)
 {
 	struct finding *all = reallocarray(findings->all, findings->count + 1, sizeof(*all));
-	struct finding added = { .kind = kind };
+	struct finding added = { .kind = kind,
+		                 .first_claim = findings->stated_claims,
+		                 .end_claim = findings->claim_count };
 	va_list arguments;
+	findings->stated_claims = findings->claim_count;
 	findings->all = all != NULL ? all : findings->all;
 	va_start(arguments, format);
 	findings->no_memory |= all == NULL || vasprintf(&added.text, format, arguments) < 0;
@@ -51,6 +54,31 @@ void findings_add(struct findings *findings, enum finding_kind kind, const char 
 		set_alert(findings);
 }
 
+void findings_claim(struct findings *findings, struct claim claim)
+{
+	struct claim *claims =
+	    reallocarray(findings->claims, findings->claim_count + 1, sizeof(*claims));
+	findings->no_memory |= claims == NULL;
+	if (claims == NULL)
+		return;
+	findings->claims = claims;
+	claims[findings->claim_count++] = claim;
+}
+
+void findings_claim_points(struct findings *findings, const char *reference_id, const char *id)
+{
+	if (findings->no_memory)
+		return;
+	struct claim *claim = &findings->claims[findings->claim_count - 1];
+	struct claim_points *points =
+	    reallocarray(claim->points, claim->point_count + 1, sizeof(*points));
+	findings->no_memory |= points == NULL;
+	if (points == NULL)
+		return;
+	claim->points = points;
+	points[claim->point_count++] = (struct claim_points){ { reference_id, id } };
+}
+
 void findings_rank(struct findings *findings, enum finding_kind kind, double size)
 {
 	if (findings->no_memory)
@@ -58,7 +86,8 @@ void findings_rank(struct findings *findings, enum finding_kind kind, double siz
 	struct finding *at = findings->all + findings->count - 1;
 	while (at->kind != kind)
 		at--;
-	const struct finding ranked = { kind, at->text, size };
+	at->size = size;
+	const struct finding ranked = *at;
 	for (; at > findings->all && at[-1].kind == kind && at[-1].size < size; at--)
 		*at = at[-1];
 	*at = ranked;

@@ -1,5 +1,6 @@
 /* findings.h: the conclusions (findings) from one set of results, worst first. The terminal output,
- * the report and the chart captions all print from this list. Only findings_load.c reads files. */
+ * the report and the chart captions all print from this list. Only findings_load.c and
+ * answer_file.c use files. */
 #ifndef PERF_FINDINGS_H
 #define PERF_FINDINGS_H
 
@@ -26,9 +27,11 @@ enum { FINDING_BYTES = 2048, FINDINGS_ALERT_BYTES = 100, FINDINGS_PERIODS_MAX = 
 struct finding {
 	enum finding_kind kind;
 	char *text;
-	double size; /* orders the findings of one kind, largest first */
+	double size;                   /* orders the findings of one kind, largest first */
+	size_t first_claim, end_claim; /* its part of findings.claims */
 };
 
+struct claim;
 struct comparison;
 
 /* The members point to each other, so this struct must not be moved or copied. */
@@ -39,6 +42,9 @@ struct findings {
 	size_t period_count;
 	struct finding *all;
 	size_t count;
+	struct claim *claims;
+	size_t claim_count;
+	size_t stated_claims; /* the later ones belong to the next finding */
 	char question[FINDING_BYTES];
 	/* The worst problem in one short line, "FAIL: 2 of 12 runs failed"; "" if there is none. */
 	char alert[FINDINGS_ALERT_BYTES];
@@ -49,8 +55,14 @@ struct findings {
  * findings_add_effects(). Returns 0, or 1 with a message on ${errors} and nothing to free. */
 int findings_load(const char *path, struct findings *findings, FILE *errors);
 
-/* Add how each swept key affects the results. This is slow, and never adds a problem finding. */
+/* Add the main figures, and how each swept key affects them. This is slow, and never adds a problem
+ * finding. */
 void findings_add_effects(struct findings *findings);
+
+#define FINDINGS_ANSWER_NAME "answer.json"
+
+/* Store all findings and claims in the run directory. A failure is reported on ${errors}. */
+void findings_write_answer(const struct findings *findings, FILE *errors);
 
 /* Add the findings of `compare`. ${findings}->results must hold the new side of ${comparison}. */
 void findings_of_comparison(struct findings *findings, const struct comparison *comparison);

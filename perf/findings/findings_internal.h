@@ -2,6 +2,8 @@
 #ifndef PERF_FINDINGS_INTERNAL_H
 #define PERF_FINDINGS_INTERNAL_H
 
+#include "claim.h"
+#include "effect.h"
 #include "findings.h"
 #include "monitor/base/sentence.h"
 #include "perf/analysis/point_name.h"
@@ -9,6 +11,16 @@
 
 /* Set the ${size} of the newest finding of ${kind}, and move that finding before smaller ones. */
 void findings_rank(struct findings *findings, enum finding_kind kind, double size);
+
+/* Store a claim of the next finding, and add a pair of points to the latest claim. The IDs must
+ * live as long as the findings. */
+void findings_claim(struct findings *findings, struct claim claim);
+void findings_claim_points(struct findings *findings, const char *reference_id, const char *id);
+
+/* Store the claims of ${effect}, and append its sentence to ${text}. With ${advises}, explain what
+ * an inconclusive effect needs. */
+void effect_describe(struct findings *findings, const struct effect *effect, bool advises,
+                     char text[FINDING_BYTES]);
 
 /* A list of points that names only the first few. */
 struct point_list {
@@ -30,9 +42,10 @@ void findings_print_pair(const struct metric *metric, const double values[2],
                          const bool at_least[2], char texts[2][POINT_NAME_BYTES]);
 
 /* Problems are failed or missing runs, unmet expectations, failed searches and lost jobs. The
- * summary, which `compare` omits, is the overall verdict and the main figures. */
+ * summary, which `compare` omits, is the overall verdict. */
 void findings_add_problems(struct findings *findings);
 void findings_add_summary(struct findings *findings);
+void findings_add_ranges(struct findings *findings);
 void findings_add_caveats(struct findings *findings);
 
 /* Add the findings on searches and trace replays. findings_add_problems() calls this. */

@@ -122,6 +122,9 @@ void findings_free(struct findings *findings)
 		free(findings->all[i].text);
 	for (size_t i = 0; i < findings->period_count; i++)
 		free(findings->periods[i]);
+	for (size_t i = 0; i < findings->claim_count; i++)
+		free(findings->claims[i].points);
+	free(findings->claims);
 	free(findings->all);
 	search_table_free(&findings->searches);
 	run_set_free(&findings->results);

@@ -316,6 +316,19 @@ static void add_replays(struct findings *findings)
 	}
 }
 
+static void claim_answer(struct findings *findings, const struct search_answer *answer)
+{
+	const struct scenario *scenario = answer->first->scenario;
+	const bool found = answer->passing != NULL && answer->next < 0;
+	const struct point *point = found ? answer->passing->point : answer->first;
+	struct claim claim = { CLAIM_SEARCH, .scenario = scenario->name,
+		               .key = scenario->search.key };
+	if (found)
+		keys_text(claim.key, &point->factors, claim.values[1]);
+	findings_claim(findings, claim);
+	findings_claim_points(findings, NULL, point->id);
+}
+
 void findings_add_searches(struct findings *findings)
 {
 	const struct search_table *searches = &findings->searches;
@@ -325,6 +338,7 @@ void findings_add_searches(struct findings *findings)
 	for (size_t i = 0; i < searches->count; i++) {
 		const struct search_answer *answer = &searches->answers[i];
 		search_text_sentence(answer, named, text);
+		claim_answer(findings, answer);
 		findings_add(findings,
 		             answer->next >= 0               ? FINDING_UNDECIDED
 		             : search_table_is_unmet(answer) ? FINDING_FAIL

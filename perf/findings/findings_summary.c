@@ -1,11 +1,11 @@
-/* findings_summary.c: the report's title, overall verdict, main figures and caveats. Pure. */
+/* findings_summary.c: the report's title, overall verdict and caveats. Pure. */
 #include "findings_internal.h"
 
-#include <ctype.h>
 #include <math.h>
 #include <string.h>
 
 #include "perf/analysis/free_metric.h"
+#include "perf/base/units.h"
 #include "perf/results/stored_quality.h"
 
 static void add_verdict(struct findings *findings)
@@ -35,51 +35,28 @@ static void add_verdict(struct findings *findings)
 		             audit);
 }
 
-/* Add a finding such as "Throughput ranges from 15.4k (2x2) to 16.8k ops/s (1x1)." */
-static void add_range(struct findings *findings, const struct metric *metric)
+/* Report the points whose window was too short, with a duration that is long enough for all. */
+static void add_short_windows(struct findings *findings)
 {
 	const struct run_set *results = &findings->results;
-	const struct run_set_point *ends[2] = { NULL, NULL };
-	double values[2] = { INFINITY, -INFINITY };
-	bool at_least[2] = { false, false };
-	size_t covered = 0, all = 0;
-	char texts[2][POINT_NAME_BYTES], names[2][POINT_NAME_BYTES];
-	for (size_t i = 0; i < 2 * results->count; i++) {
-		const struct run_set_point *point = &results->points[i / 2];
-		const size_t end = i % 2;
-		all += point->count > 0 ? end : 0;
-		/* Skip runs with faults, whose timings depend on when the faults struck. */
-		if (point->free_metric != metric || run_set_is_probe(point) ||
-		    (point->throughput.count > 0 &&
-		     run_set_column(results, point, "faults_done").high > 0))
+	struct point_list points = { .count = 0 };
+	char name[POINT_NAME_BYTES], needed[UNITS_TEXT_BYTES];
+	double needed_ns = 0;
+	for (size_t i = 0; i < results->count; i++) {
+		const struct run_set_point *point = &results->points[i];
+		const struct spread own = run_set_column(results, point, "duration_needed_ns");
+		if (own.count == 0 || run_set_is_probe(point))
 			continue;
-		const struct spread own = run_set_column(results, point, metric->column);
-		covered += own.count > 0 ? end : 0;
-		if (end == 0 ? own.median < values[0] : own.median > values[1]) {
-			ends[end] = point;
-			values[end] = own.median;
-			at_least[end] = own.ceiling.median > 0;
-		}
+		needed_ns = fmax(needed_ns, own.high);
+		point_list_add(&points, findings_name(results, point, name));
 	}
-	if (ends[0] == NULL || ends[1] == NULL)
-		return;
-	findings_print_pair(metric, values, at_least, texts);
-	char subject[POINT_NAME_BYTES];
-	if (covered == all)
-		sentence(subject, sizeof(subject), "%c%s", toupper(*metric->label),
-		         metric->label + 1);
-	else if (covered == 1)
-		sentence(subject, sizeof(subject), "At %s, the %s",
-		         findings_name(results, ends[0], names[0]), metric->label);
-	else
-		sentence(subject, sizeof(subject), "At %zu of the %zu points, the %s", covered, all,
-		         metric->label);
-	if (ends[0] == ends[1])
-		findings_add(findings, FINDING_FIGURE, "%s is %s.", subject, texts[1]);
-	else
-		findings_add(findings, FINDING_FIGURE, "%s ranges from %s (%s) to %s (%s).",
-		             subject, texts[0], findings_name(results, ends[0], names[0]), texts[1],
-		             findings_name(results, ends[1], names[1]));
+	units_print_set_time(needed_ns, needed);
+	if (points.count > 0)
+		findings_add(findings, FINDING_LIMIT,
+		             "At %zu point%s (%s), runs were too short to give a throughput. Raise "
+		             "duration to %s.",
+		             points.count, sentence_s(points.count), point_list_end(&points),
+		             needed);
 }
 
 /* Report overloaded and stuck points, whose latency or recovery time would be misleading. */
@@ -94,8 +71,12 @@ static void add_breakdowns(struct findings *findings)
 		                                        QUALITY_BIT(QUALITY_BACKLOG_GROWTH) |
 		                                            QUALITY_BIT(QUALITY_RATE));
 		if (free_metric_is_open(point) && !run_set_is_probe(point) &&
-		    2 * behind > point->count)
+		    2 * behind > point->count) {
 			point_list_add(&overloaded, findings_name(results, point, name));
+			findings_claim(findings, (struct claim){ CLAIM_OVERLOAD,
+			                                         .scenario = point->scenario });
+			findings_claim_points(findings, NULL, point->id);
+		}
 		if (point->stuck.high > 0)
 			point_list_add(&stuck, findings_name(results, point, name));
 	}
@@ -125,8 +106,7 @@ void findings_add_summary(struct findings *findings)
 		         *results->suite ? " of " : "", results->suite);
 	add_verdict(findings);
 	add_breakdowns(findings);
-	for (size_t i = 0; i < all_metric_count; i++)
-		add_range(findings, &all_metrics[i]);
+	add_short_windows(findings);
 }
 
 /* Report the runs with the quality warning ${code}. It is a minor detail if it affects under a
@@ -154,7 +134,9 @@ static void add_suspects(struct findings *findings, enum quality_code code)
 				stored_quality_message(&results->table, row, code, example);
 		}
 		runs += own;
-		matters |= own > 0 && 3 * own >= point->count;
+		/* add_short_windows() has reported the other points with too few cycles. */
+		if (code != QUALITY_FEW_CYCLES || run_set_is_probe(point))
+			matters |= own > 0 && 3 * own >= point->count;
 	}
 	if (*example != '\0' && code != QUALITY_OVERSUBSCRIPTION)
 		findings_add(findings, matters ? FINDING_CAVEAT : FINDING_DETAIL,

@@ -17,6 +17,7 @@ struct suite_settings {
 	int64_t schema; /* of the language */
 	char name[KEYS_TEXT_BYTES];
 	char description[KEYS_TEXT_BYTES];
+	char answer_metrics[KEYS_TEXT_BYTES];
 	int64_t order; /* enum order */
 	int64_t seed;
 	int64_t repetitions;

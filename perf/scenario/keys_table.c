@@ -426,6 +426,10 @@ static const struct key suite_keys[] = {
 	{ "description", SUITE(description), .type = KEY_TEXT, .fallback = "",
 	  .help = "The question that heads every output; by default the file's first comment "
 	          "paragraph, if that has a question mark." },
+	{ "answer_metrics", SUITE(answer_metrics), .type = KEY_TEXT, .fallback = "",
+	  .help = "Up to six metrics that answer the question, such as `jain_index, longest wait`; "
+	          "see `performance_test help metrics`. By default, the answer covers throughput "
+	          "and latency." },
 	{ "order", SUITE(order), WORD(orders), .fallback = "interleaved",
 	  .help = "Order of the runs. `interleaved` runs every point once before it repeats any, "
 	          "so that changes in the machine's speed affect all points equally. `random` also "

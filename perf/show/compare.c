@@ -125,23 +125,28 @@ static int write_file(const struct comparison *comparison, const char *path,
  * Errors are reported, but do not change the exit status. */
 static void present(const struct compare_request *request, const char *folder)
 {
-	char charts[PATH_MAX], report[PATH_MAX];
+	char charts[PATH_MAX], report[PATH_MAX], answer[PATH_MAX];
 	struct findings findings;
 	sentence(charts, sizeof(charts), "%s/" CHART_FOLDER_NAME, folder);
 	sentence(report, sizeof(report), "%s/" HTML_REPORT_NAME, folder);
+	sentence(answer, sizeof(answer), "%s/" FINDINGS_ANSWER_NAME, folder);
+	const bool has_answer = access(answer, F_OK) == 0;
 	const bool has_report = access(report, F_OK) == 0;
 	if (!request->csv)
 		printf("All rows: %s/" COMPARISON_NAME "\n", folder);
 	fflush(stdout); /* the verdicts come first, even if both streams go to one pipe */
-	if (!(request->plots || has_report) || findings_load(folder, &findings, stderr) != 0)
+	if (!(request->plots || has_report || has_answer) ||
+	    findings_load(folder, &findings, stderr) != 0)
 		return;
 	if (request->plots)
 		chart_draw(&findings, charts,
 		           &(struct chart_choice){ .charts = "comparison", .terse = true }, stderr);
-	if (has_report) {
+	if (has_report || has_answer)
 		findings_add_effects(&findings);
+	if (has_answer)
+		findings_write_answer(&findings, stderr);
+	if (has_report)
 		html_report_write(&findings, report, stderr);
-	}
 	findings_free(&findings);
 }
 

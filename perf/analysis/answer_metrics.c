@@ -1,0 +1,111 @@
+/* answer_metrics.c: see answer_metrics.h. */
+#include "answer_metrics.h"
+
+#include <string.h>
+
+#include "free_metric.h"
+#include "monitor/base/sentence.h"
+
+int answer_metrics_read(const char *text, struct answer_metrics *metrics, char *error, size_t room)
+{
+	struct answer_metrics read = { .named = true };
+	for (text += strspn(text, ", \t"); *text != '\0'; text += strspn(text, ", \t")) {
+		char name[KEYS_TEXT_BYTES];
+		const size_t length = strcspn(text, ",");
+		sentence(name, sizeof(name), "%.*s", (int)length, text);
+		const struct metric *metric = metrics_find(name);
+		if (metric == NULL)
+			return sentence(error, room,
+			                "answer_metrics: unknown metric \"%s\"; see "
+			                "`performance_test help metrics`",
+			                name);
+		if (read.count == ANSWER_TOPICS_MAX)
+			return sentence(error, room, "answer_metrics: name at most %d metrics",
+			                ANSWER_TOPICS_MAX);
+		for (size_t i = 0; i < read.count; i++) {
+			if (read.topics[i][0] == metric)
+				return sentence(error, room, "answer_metrics: \"%s\" appears twice",
+				                name);
+		}
+		read.topics[read.count++][0] = metric;
+		text += length;
+	}
+	*metrics = read;
+	return 0;
+}
+
+struct chooser {
+	const struct run_set *set;
+	const struct run_set_scope *scope;
+	struct answer_metrics chosen;
+};
+
+/* Add the ${choices} that some point has as a topic. Returns false if there are none. */
+static bool add_topic(struct chooser *chooser, const struct metric *const *choices, size_t count)
+{
+	struct answer_metrics *chosen = &chooser->chosen;
+	size_t found = 0;
+	for (size_t k = 0; k < count; k++) {
+		bool present = false;
+		for (size_t i = 0; i < chooser->scope->count && !present; i++) {
+			const struct run_set_point *point =
+			    run_set_member(chooser->set, chooser->scope, i);
+			present = run_set_metric(chooser->set, point, choices[k]).count > 0;
+		}
+		if (present)
+			chosen->topics[chosen->count][found++] = choices[k];
+	}
+	chosen->count += found > 0;
+	return found > 0;
+}
+
+static bool add_metric(struct chooser *chooser, const char *name)
+{
+	const struct metric *metric = metrics_find(name);
+	return add_topic(chooser, &metric, 1);
+}
+
+static bool add_latency(struct chooser *chooser, const char *operation, bool response)
+{
+	static const char *const statistics[ANSWER_CHOICES] = { "p99", "p50", "mean" };
+	const struct metric *choices[ANSWER_CHOICES];
+	for (size_t k = 0; k < ANSWER_CHOICES; k++) {
+		char name[COLUMN_NAME_BYTES];
+		sentence(name, sizeof(name), "%s%s %s", operation, response ? " response" : "",
+		         statistics[k]);
+		choices[k] = metrics_find(name);
+	}
+	return add_topic(chooser, choices, ANSWER_CHOICES);
+}
+
+static void add_defaults(struct chooser *chooser)
+{
+	bool open = true;
+	for (size_t i = 0; i < chooser->scope->count; i++)
+		open &= free_metric_is_open(run_set_member(chooser->set, chooser->scope, i));
+	if (!open && !add_metric(chooser, "throughput"))
+		add_metric(chooser, "recovery");
+	if (!add_latency(chooser, "item", false))
+		add_latency(chooser, "put", open);
+	add_latency(chooser, "enter", open);
+	if (!add_latency(chooser, "broadcast", open))
+		add_latency(chooser, "wake", false);
+	if (open)
+		add_metric(chooser, "throughput");
+}
+
+struct answer_metrics answer_metrics_of(const struct run_set *set,
+                                        const struct run_set_scope *scope)
+{
+	struct chooser chooser = { .set = set, .scope = scope };
+	struct answer_metrics named = { .count = 0 };
+	char ignored[KEYS_SENTENCE_BYTES]; /* `run` has checked the key */
+	if (set->plan != NULL)
+		(void)answer_metrics_read(set->plan->settings.answer_metrics, &named, ignored,
+		                          sizeof(ignored));
+	for (size_t i = 0; i < named.count; i++)
+		chooser.chosen.named |= add_topic(&chooser, named.topics[i], 1);
+	if (!chooser.chosen.named)
+		add_defaults(&chooser);
+	return chooser.chosen;
+}

@@ -1,0 +1,129 @@
+/* answer_file.c: writes the findings and their claims to answer.json; see docs/answers.md. */
+#include "findings_internal.h"
+
+#include <cjson/cJSON.h>
+#include <errno.h>
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "monitor/base/files.h"
+
+enum { ANSWER_FORMAT = 1 };
+
+static const char *const finding_kinds[FINDING_DETAIL + 1] = { "fail",      "regressed", "lost",
+	                                                       "undecided", "pass",      "answer",
+	                                                       "condition", "limit",     "figure",
+	                                                       "caveat",    "detail" };
+static const char *const claim_kinds[CLAIM_OVERLOAD + 1] = { "effect", "plateau", "range", "search",
+	                                                     "overload" };
+
+/* Add ${item} to an object, or to an array if ${name} is NULL. Returns it, or clears *${ok}. */
+static cJSON *add(bool *ok, cJSON *parent, const char *name, cJSON *item)
+{
+	if (name != NULL ? cJSON_AddItemToObject(parent, name, item)
+	                 : cJSON_AddItemToArray(parent, item))
+		return item;
+	cJSON_Delete(item);
+	*ok = false;
+	return NULL;
+}
+
+static cJSON *text_or_null(const char *text)
+{
+	return text != NULL && *text != '\0' ? cJSON_CreateString(text) : cJSON_CreateNull();
+}
+
+static cJSON *numbers_or_null(double first, double second)
+{
+	const double both[] = { first, second };
+	return isnan(first) ? cJSON_CreateNull() : cJSON_CreateDoubleArray(both, 2);
+}
+
+static void add_pair(bool *ok, cJSON *parent, const char *name, cJSON *first, cJSON *second)
+{
+	cJSON *pair = add(ok, parent, name, cJSON_CreateArray());
+	add(ok, pair, NULL, first);
+	add(ok, pair, NULL, second);
+}
+
+static void add_figures(bool *ok, cJSON *object, const struct claim *claim)
+{
+	static const char *const names[] = { "metric", "unit",     "medians", "lower_bounds",
+		                             "ratio",  "interval", "verdict" };
+	if (claim->metric == NULL) {
+		for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
+			add(ok, object, names[i], cJSON_CreateNull());
+		return;
+	}
+	add(ok, object, "metric", cJSON_CreateString(claim->metric->name));
+	add(ok, object, "unit", cJSON_CreateString(claim->metric->unit));
+	add(ok, object, "medians", numbers_or_null(claim->medians[0], claim->medians[1]));
+	add_pair(ok, object, "lower_bounds", cJSON_CreateBool(claim->at_least[0]),
+	         cJSON_CreateBool(claim->at_least[1]));
+	add(ok, object, "ratio", cJSON_CreateNumber(claim->ratio));
+	add(ok, object, "interval", numbers_or_null(claim->low, claim->high));
+	add(ok, object, "verdict", cJSON_CreateString(claim_verdict(claim)));
+}
+
+static void add_claim(bool *ok, cJSON *object, const struct claim *claim, size_t finding)
+{
+	add(ok, object, "kind", cJSON_CreateString(claim_kinds[claim->kind]));
+	add(ok, object, "finding", cJSON_CreateNumber((double)finding));
+	add(ok, object, "scenario", text_or_null(claim->scenario));
+	add(ok, object, "key", text_or_null(claim->key != NULL ? claim->key->name : NULL));
+	if (claim->key != NULL)
+		add_pair(ok, object, "values", text_or_null(claim->values[0]),
+		         text_or_null(claim->values[1]));
+	else
+		add(ok, object, "values", cJSON_CreateNull());
+	cJSON *points = add(ok, object, "points", cJSON_CreateArray());
+	for (size_t i = 0; i < claim->point_count; i++)
+		add_pair(ok, points, NULL, text_or_null(claim->points[i].ids[0]),
+		         text_or_null(claim->points[i].ids[1]));
+	add_figures(ok, object, claim);
+}
+
+/* Returns the text of the file, which the caller frees, or NULL if memory runs out. */
+static char *print_answer(const struct findings *findings)
+{
+	const bool judged = findings->count > 0 && findings->all->kind <= FINDING_PASS;
+	bool ok = !findings->no_memory;
+	cJSON *root = cJSON_CreateObject();
+	add(&ok, root, "format", cJSON_CreateNumber(ANSWER_FORMAT));
+	add(&ok, root, "question", cJSON_CreateString(findings->question));
+	add(&ok, root, "verdict",
+	    cJSON_CreateString(judged ? findings_label(findings, 0) : "UNDECIDED"));
+	cJSON *sentences = add(&ok, root, "findings", cJSON_CreateArray());
+	cJSON *claims = add(&ok, root, "claims", cJSON_CreateArray());
+	for (size_t i = 0; i < findings->count; i++) {
+		const struct finding *finding = &findings->all[i];
+		cJSON *object = add(&ok, sentences, NULL, cJSON_CreateObject());
+		add(&ok, object, "kind", cJSON_CreateString(finding_kinds[finding->kind]));
+		add(&ok, object, "text", cJSON_CreateString(finding->text));
+		for (size_t k = finding->first_claim; k < finding->end_claim; k++)
+			add_claim(&ok, add(&ok, claims, NULL, cJSON_CreateObject()),
+			          &findings->claims[k], i);
+	}
+	char *text = ok ? cJSON_Print(root) : NULL;
+	cJSON_Delete(root);
+	return text;
+}
+
+void findings_write_answer(const struct findings *findings, FILE *errors)
+{
+	char path[PATH_MAX];
+	struct files_draft draft;
+	char *text = print_answer(findings);
+	run_set_beside(&findings->results, FINDINGS_ANSWER_NAME, path);
+	int failure = text != NULL ? files_open_draft(&draft, path, ".new", "we") : ENOMEM;
+	if (failure == 0) {
+		fprintf(draft.file, "%s\n", text);
+		failure = files_commit_draft(&draft);
+	}
+	free(text);
+	if (failure == 0)
+		return;
+	fprintf(errors, "cannot write %s: %s\n", path, strerror(failure));
+	(void)remove(path); /* an earlier verdict may no longer hold */
+}
