@@ -131,6 +131,8 @@ static const char *remedy(const struct quality_idle *idle, struct quality *quali
 		return "items waited in one consumer's batch while others were idle: lower batch";
 	if (least > 0.5 && idle->holders)
 		return "no worker was saturated, so the holders held the items up: lower hold_time";
+	if (idle->lock == least && idle->holders)
+		return "the buffer's lock was saturated: lower holders or the rate";
 	if (least > 0.5 && idle->faults)
 		return "no worker was saturated, so faults held the items up: raise fault_interval";
 	if (least > 0.5 && !idle->bursts)

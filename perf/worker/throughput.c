@@ -23,7 +23,7 @@ struct stage {
 	double servers; /* how many can work at once */
 	double mean_ns; /* the work for one item, according to the scenario */
 	double batch;   /* the mean number of items per call */
-	bool random;
+	bool random, exponential;
 	struct work_sums sums;
 };
 
@@ -49,6 +49,8 @@ static struct stage stage_of(const struct meter *meter, enum workload_role role,
 		               .mean_ns = work.mean_ns,
 		               .batch = 1,
 		               .random = work.random,
+		               .exponential = work.random &&
+		                              work.distribution.kind == DISTRIBUTION_EXPONENTIAL,
 		               .sums = measured->work[kind] };
 	if (role == ROLE_PRODUCER || role == ROLE_CONSUMER)
 		stage.batch = (double)factors->batch;
@@ -58,6 +60,15 @@ static struct stage stage_of(const struct meter *meter, enum workload_role role,
 		stage.sums = (struct work_sums){ measured->completed,
 			                         .length_ns = measured->completed * stage.mean_ns };
 	return stage;
+}
+
+/* The work between two calls. Workers can stay in step, so their number does not shorten it, except
+ * with exponential times, which are memoryless. */
+static double cycle_of_ns(const struct stage *stage)
+{
+	if (stage->exponential && stage->batch == 1)
+		return stage->mean_ns / stage->servers;
+	return stage->mean_ns * stage->batch;
 }
 
 /* The items per second that ${stage} would reach if it were never idle. */
@@ -99,7 +110,7 @@ static double rate_through(struct meter *meter, const struct stage *first, const
 {
 	const struct factors *factors = meter->factors;
 	const double counted = last->sums.items * SECOND_NS / meter->window_ns;
-	const double work_ns = fmax(first->mean_ns * first->batch, last->mean_ns * last->batch);
+	const double work_ns = fmax(cycle_of_ns(first), cycle_of_ns(last));
 	if (work_ns == 0)
 		return counted;
 	const double cycle_ns =

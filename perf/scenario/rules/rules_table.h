@@ -291,7 +291,7 @@ RULE(WARNING, "lease",
 RULE(WARNING, overlong_work(run), HAS(TIMED) && overlong_work(run),
      TEXT("%s = %s is longer than duration in scenario %s", overlong_work(run),
           VALUE(overlong_work(run)), name),
-     "A worker completes about one operation at most, so the throughput means nothing. Raise "
+     "A worker completes about one operation at most, which may be too few for a throughput. Raise "
      "`duration`.");
 /* The estimate may be off by a factor of two, so warn only if it is at least twice the timeout. */
 RULE(WARNING, "timeout",
