@@ -17,7 +17,7 @@ def measure(build, clients):
     with tempfile.TemporaryDirectory() as output:
         began = time.monotonic()
         run = subprocess.Popen([f"{build}/performance_test", "run", "--no-plots", "--progress", "never", "-o", output,
-                                "--set", f"processes={clients}", CONFIG], stdout=subprocess.DEVNULL)
+                                "--repetitions", "1", "--set", f"processes={clients}", CONFIG], stdout=subprocess.DEVNULL)
         _, run.returncode, usage = os.wait4(run.pid, 0)
         seconds = time.monotonic() - began
     if run.returncode:

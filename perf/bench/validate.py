@@ -129,7 +129,7 @@ def validate(program: str) -> int:
     subprocess.run([program, "calibrate", "-o", str(costs)], stdout=subprocess.DEVNULL, check=True)
     print(costs.read_text(), flush=True)
     settings = [line.split(";")[0].replace(" ", "") for line in costs.read_text().splitlines()]
-    theory = run("queueing.ini")
+    theory = run("queueing.ini", "--repetitions", "1")
     runs = run("validation.ini", *(f"--set={setting}" for setting in settings if setting))
     costs.rename(runs / "costs.ini")
     return evaluate(runs, theory, runs)

@@ -147,7 +147,7 @@ int effect_init(struct effect *effect, const struct comparison *comparison,
 	}
 	for (size_t i = 0; i < effect->value_count; i++)
 		average(effect, &effect->means[i]);
-	effect->varied = model->new->scope->count > effect->value_count + 1;
+	effect->varied = model->context_end > model->context_start;
 	effect->complete = effect->count == pairs;
 	return 0;
 }

@@ -57,7 +57,8 @@ static bool is_speed(const struct comparison_row *row)
 }
 
 /* Append "33.7x [18.6, 71.3]", for the ${first} ratio of a sentence also "as fast as monitor", and
- * then the other ${settings} and an unclear verdict, as in "(p=4, inconclusive)". */
+ * then the other ${settings} and an unclear verdict, as in "(p=4, inconclusive)", or else a
+ * latency's medians. */
 static void add_ratio(const struct writer *writer, const struct comparison_row *row, bool first,
                       bool settings)
 {
@@ -74,6 +75,12 @@ static void add_ratio(const struct writer *writer, const struct comparison_row *
 		         pair->title + pair->context_start);
 	point_name_join(context + strspn(context, ", "),
 	                effect_is_clear(row) ? "" : claim_verdict(&claim), all);
+	if (!settings && effect_is_clear(row) && claim.metric->better == METRIC_LESS &&
+	    !isnan(claim.medians[0])) {
+		char medians[2][POINT_NAME_BYTES];
+		findings_print_pair(claim.metric, claim.medians, claim.at_least, medians);
+		sentence(all, sizeof(all), "%s -> %s", medians[0], medians[1]);
+	}
 	if (*all != '\0')
 		APPEND(writer, " (%s)", all);
 }

@@ -126,34 +126,6 @@ void findings_add_effects_of(struct findings *findings, const struct comparison 
 	}
 }
 
-/* Add the effect of ${key} within ${scope}, or between scenarios if that is NULL. */
-static void compare_values(struct findings *findings, const struct key *key,
-                           const struct run_set_scope *scope)
-{
-	const struct comparison_side side = { .set = &findings->results };
-	const struct answer_metrics metrics =
-	    answer_metrics_of(side.set, scope != NULL ? scope : &side.set->all);
-	const struct comparison_options options = {
-		.by = { key, .scope = scope, .quoted = &metrics }, COMPARISON_DEFAULTS
-	};
-	struct comparison comparison;
-	char error[RUN_SET_ERROR_BYTES];
-	if ((scope != NULL ? scope->count : side.set->count) > POINTS_MAX) {
-		findings_add(
-		    findings, FINDING_LIMIT,
-		    "With more than %d points, use `compare --by KEY` for the effect of a key.",
-		    POINTS_MAX);
-		return;
-	}
-	const int failure = comparison_make(&side, &side, &options, &comparison, error);
-	if (failure == 0)
-		findings_add_effects_of(findings, &comparison);
-	else if (failure != ENOENT) /* ENOENT: only one value has runs */
-		findings_add(findings, FINDING_CAVEAT, "Cannot compare the values of %s: %s",
-		             key->name, error);
-	comparison_free(&comparison);
-}
-
 /* The number of values that ${key} has in ${scope}; 0 in a search. */
 static size_t count_values(const struct run_set *results, const struct run_set_scope *scope,
                            const struct key *key)
@@ -164,6 +136,43 @@ static size_t count_values(const struct run_set *results, const struct run_set_s
 	if (point->planned != NULL)
 		return scenario_axis(point->planned->scenario, key->name)->value_count;
 	return run_set_axis(results, scope, factor_of_key(key), values, POINTS_MAX);
+}
+
+static size_t count_swept_keys(const struct run_set *results, const struct run_set_scope *scope)
+{
+	size_t count = 0;
+	for (size_t i = 0; i < scenario_key_count; i++)
+		count += count_values(results, scope, &scenario_keys[i]) > 1;
+	return count;
+}
+
+/* Add the effect of ${key} within ${scope}, or between scenarios if that is NULL. */
+static void compare_values(struct findings *findings, const struct key *key,
+                           const struct run_set_scope *scope)
+{
+	const struct comparison_side side = { .set = &findings->results };
+	const struct answer_metrics metrics =
+	    answer_metrics_of(side.set, scope != NULL ? scope : &side.set->all);
+	struct comparison_options options = { .by = { key, .scope = scope, .quoted = &metrics },
+		                              COMPARISON_DEFAULTS };
+	struct comparison comparison;
+	char error[RUN_SET_ERROR_BYTES];
+	if ((scope != NULL ? scope->count : side.set->count) > POINTS_MAX) {
+		findings_add(
+		    findings, FINDING_LIMIT,
+		    "With more than %d points, use `compare --by KEY` for the effect of a key.",
+		    POINTS_MAX);
+		return;
+	}
+	if (scope != NULL)
+		options.rules.alpha /= (double)count_swept_keys(side.set, scope);
+	const int failure = comparison_make(&side, &side, &options, &comparison, error);
+	if (failure == 0)
+		findings_add_effects_of(findings, &comparison);
+	else if (failure != ENOENT) /* ENOENT: only one value has runs */
+		findings_add(findings, FINDING_CAVEAT, "Cannot compare the values of %s: %s",
+		             key->name, error);
+	comparison_free(&comparison);
 }
 
 /* Each scenario is a separate family of tests, so that its claims do not depend on the others. */

@@ -58,9 +58,9 @@ STEPS = {
     # A prediction that misses its tolerance (status 3) is published, because discarding it would bias the table.
     "validation": Step(10, f"{BENCHMARKS}/validate.py {{build}}", ("validation.csv", "costs.ini"), (0, 3)),
     "scale": Step(2.5, f"{BENCHMARKS}/scale.py {{build}} {{samples}}"),
-    "virtual-saturation": Step(3, f"{RUN} configs/virtual-saturation.ini", SUITE),
+    "virtual-saturation": Step(3, f"{RUN} --repetitions 1 configs/virtual-saturation.ini", SUITE),
     "virtual-distance": Step(1, f"{RUN} configs/virtual-distance.ini", SUITE),
-    "virtual-polling": Step(3, f"{RUN} configs/virtual-polling.ini", SUITE),
+    "virtual-polling": Step(3, f"{RUN} --repetitions 1 configs/virtual-polling.ini", SUITE),
 }
 
 

@@ -105,50 +105,63 @@ static const struct stage *bottleneck_of(const struct stage *first, const struct
 	return slower && first->sums.items - last->sums.items <= in_progress ? first : last;
 }
 
+/* The number of cycles in the scenario's duration; infinite without work. Also notes the duration
+ * that CYCLES_MIN would need. */
+static double count_cycles(struct meter *meter, const struct stage *first, const struct stage *last)
+{
+	const struct factors *factors = meter->factors;
+	const double work_ns = fmax(cycle_of_ns(first), cycle_of_ns(last));
+	if (work_ns == 0)
+		return INFINITY;
+	const double cycle_ns =
+	    work_ns + (double)(MAX(factors->rtt_ns, 0) + MAX(factors->poll_interval_ns, 0));
+	meter->needed_ns = fmax(meter->needed_ns, CYCLES_MIN * cycle_ns);
+	return (double)factors->duration_ns / cycle_ns;
+}
+
 /* The rate at which items pass two stages in a timed run; NAN if the window is too short. */
 static double rate_through(struct meter *meter, const struct stage *first, const struct stage *last)
 {
-	const struct factors *factors = meter->factors;
 	const double counted = last->sums.items * SECOND_NS / meter->window_ns;
-	const double work_ns = fmax(cycle_of_ns(first), cycle_of_ns(last));
-	if (work_ns == 0)
-		return counted;
-	const double cycle_ns =
-	    work_ns + fmax((double)factors->rtt_ns, 0) + fmax((double)factors->poll_interval_ns, 0);
-	const double cycles = meter->window_ns / cycle_ns;
+	const double cycles = count_cycles(meter, first, last);
 	const struct stage *bottleneck = bottleneck_of(first, last);
 	check_law(meter, *first);
 	check_law(meter, *last);
-	meter->needed_ns = fmax(meter->needed_ns, CYCLES_MIN * cycle_ns);
 	if (is_saturated(meter, bottleneck) && cycles >= 1)
 		return utilisation_of(meter, bottleneck) * capacity_of(bottleneck);
 	/* If the workers keep up with a schedule, the schedule sets the rate, and not their cycles.
 	 */
-	const bool keeps_up = factors->mode == MODE_OPEN && counted > 0 &&
+	const bool keeps_up = meter->factors->mode == MODE_OPEN && counted > 0 &&
 	                      counted <= capacity_of(last) && !is_saturated(meter, last);
 	if (cycles < CYCLES_MIN && !keeps_up)
 		return NAN;
 	return fmin(counted, fmin(capacity_of(first), capacity_of(last)));
 }
 
-/* The rate of the workers of ${role}, which think, or hold a monitor, or both. */
-static double rate_of_monitors(struct meter *meter, enum workload_role role)
+/* The monitors that the workers of ${role} hold. */
+static struct stage lock_of(const struct meter *meter, enum workload_role role)
 {
-	const struct factors *factors = meter->factors;
-	struct stage workers = stage_of(meter, role, WORK_PAUSE);
 	struct stage lock = stage_of(meter, role, WORK_HOLD);
 	if (role == ROLE_PLAYER)
 		lock.servers /= 2;
-	if (engine_of(factors->engine)->audited) /* the other engines do not exclude each other */
-		lock.servers = fmin(lock.servers, (double)workload_monitors(factors, role));
-	if (workers.mean_ns > 0) {
-		workers.mean_ns += lock.mean_ns;
-		workers.random |= lock.random;
-		workers.sums.inside_ns += lock.sums.inside_ns;
-		workers.sums.length_ns +=
-		    workers.sums.items * lock.sums.length_ns / fmax(lock.sums.items, 1);
-	}
-	return rate_through(meter, &workers, &lock);
+	if (engine_of(meter->factors->engine)->audited) /* the others have no mutual exclusion */
+		lock.servers = fmin(lock.servers, (double)workload_monitors(meter->factors, role));
+	return lock;
+}
+
+/* Workers that think are a stage too, whose work includes holding the ${lock}. */
+static struct stage thinkers_of(const struct meter *meter, enum workload_role role,
+                                const struct stage *lock)
+{
+	struct stage workers = stage_of(meter, role, WORK_PAUSE);
+	if (workers.mean_ns == 0)
+		return workers;
+	workers.mean_ns += lock->mean_ns;
+	workers.random |= lock->random;
+	workers.sums.inside_ns += lock->sums.inside_ns;
+	workers.sums.length_ns +=
+	    workers.sums.items * lock->sums.length_ns / fmax(lock->sums.items, 1);
+	return workers;
 }
 
 static void measure_window(struct meter *meter, struct run_rates *rates)
@@ -164,27 +177,42 @@ static void measure_window(struct meter *meter, struct run_rates *rates)
 		                          rate_through(meter, &consumers, &consumers);
 	}
 	for (enum workload_role role = ROLE_LOCKER; role <= ROLE_BROADCASTER; role++) {
-		if (workload_count(factors, role) > 0)
-			rates->operations_per_s += rate_of_monitors(meter, role);
+		const struct stage lock = lock_of(meter, role);
+		const struct stage workers = thinkers_of(meter, role, &lock);
+		if (workers.servers > 0)
+			rates->operations_per_s += rate_through(meter, &workers, &lock);
 	}
 }
 
-/* A run with faults empties its buffer, so its counts are complete. Its duration omits the last
- * jobs, so allow at least the time that the consumers need for all their work. */
-static void measure_rounds(const struct meter *meter, struct run_rates *rates)
+/* The item rate of a run with faults. A closed loop's buffer is emptied, so all items count. */
+static double item_rate_of_rounds(const struct meter *meter, const struct stage *consumers)
 {
 	const struct run_result *result = meter->result;
-	const struct stage consumers = stage_of(meter, ROLE_CONSUMER, WORK_PAUSE);
-	if (consumers.servers == 0)
-		return;
-	const double time_s =
-	    fmax(meter->window_ns, consumers.sums.length_ns / consumers.servers) / SECOND_NS;
 	const double gets = (double)run_result_items(result, OPERATION_GET);
-	rates->operations_per_s = (double)result->operations / time_s;
+	double rate = result->rates.items_per_s;
 	if (meter->factors->mode == MODE_CLOSED)
-		rates->items_per_s = (gets - (double)result->items.jobs_repeated) / time_s;
-	else if (rates->items_per_s > capacity_of(&consumers))
-		rates->items_per_s = capacity_of(&consumers);
+		rate = (gets - (double)result->items.jobs_repeated) * SECOND_NS / meter->window_ns;
+	return fmin(rate, capacity_of(consumers));
+}
+
+/* The rounds of a run with faults have no fixed window, so its rates are counts within the law. */
+static void measure_rounds(struct meter *meter, struct run_rates *rates)
+{
+	const struct stage producers = stage_of(meter, ROLE_PRODUCER, WORK_PAUSE);
+	const struct stage consumers = stage_of(meter, ROLE_CONSUMER, WORK_PAUSE);
+	const struct stage lock = lock_of(meter, ROLE_LOCKER);
+	const struct stage lockers = thinkers_of(meter, ROLE_LOCKER, &lock);
+	const double load_ns = (double)meter->result->items.window_ns;
+	const double cycles =
+	    fmin(count_cycles(meter, &producers, &consumers), count_cycles(meter, &lockers, &lock));
+	if (load_ns > 0) {
+		rates->items_per_s = item_rate_of_rounds(meter, &consumers);
+		rates->operations_per_s =
+		    2 * rates->items_per_s +
+		    meter->input->roles[ROLE_LOCKER].completed * SECOND_NS / load_ns;
+	}
+	if (meter->factors->mode == MODE_CLOSED && cycles < CYCLES_MIN)
+		rates->operations_per_s = NAN;
 }
 
 /* The window that a schedule needs, or 0 if this one is long enough. */

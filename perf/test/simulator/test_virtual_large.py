@@ -16,7 +16,8 @@ from test_virtual import near, read, scenario, simulate
 
 def peak_kib(file, folder):
     """Run without the time limit of a short test, and return the largest resident size."""
-    process = subprocess.Popen([f"{BUILD}/performance_test", "run", "--no-plots", "-o", folder, file], stdout=subprocess.DEVNULL)
+    process = subprocess.Popen([f"{BUILD}/performance_test", "run", "--no-plots", "--repetitions", "1", "-o", folder, file],
+                               stdout=subprocess.DEVNULL)
     _, process.returncode, usage = os.wait4(process.pid, 0)
     assert process.returncode == 0
     return usage.ru_maxrss
