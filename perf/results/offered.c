@@ -59,15 +59,12 @@ void offered_sizes_cut_cell(const struct column *column, const struct row *row, 
 /* Return the average number of ${operation}s that one scheduled arrival causes. */
 static double share_of(const struct factors *factors, enum operation operation)
 {
-	double sharers =
-	    (double)(workload_count(factors, ROLE_PRODUCER) + workload_count(factors, ROLE_LOCKER) +
-	             workload_count(factors, ROLE_BROADCASTER));
 	enum workload_role role = operation == OPERATION_WAKE        ? ROLE_LISTENER
 	                          : operation == OPERATION_BROADCAST ? ROLE_BROADCASTER
 	                          : operation == OPERATION_PUT || operation == OPERATION_GET
 	                              ? ROLE_PRODUCER
 	                              : ROLE_LOCKER;
-	return (double)workload_count(factors, role) / sharers;
+	return demand_share(factors, role);
 }
 
 double offered_per_s(const struct factors *factors, const struct profile *profile,

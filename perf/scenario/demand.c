@@ -125,16 +125,29 @@ double demand_arrivals(const struct factors *factors, int64_t from_ns, int64_t u
 	return arrivals_until(&profile, until_ns) - arrivals_until(&profile, from_ns);
 }
 
+double demand_share(const struct factors *factors, enum workload_role role)
+{
+	const size_t sharers = workload_count(factors, ROLE_PRODUCER) +
+	                       workload_count(factors, ROLE_LOCKER) +
+	                       workload_count(factors, ROLE_BROADCASTER);
+	const size_t workers =
+	    workload_count(factors, role == ROLE_CONSUMER ? ROLE_PRODUCER : role);
+	return (double)workers / (double)sharers;
+}
+
 double demand_busy_ns(const struct factors *factors, int64_t from_ns, int64_t until_ns)
 {
 	const struct replay replay = replay_of(factors);
 	const double consumers = (double)workload_count(factors, ROLE_CONSUMER);
 	if (consumers == 0)
 		return 0;
+	double work_ns;
 	if (replay.has_work)
-		return rows_between(factors, from_ns, until_ns).work_ns * replay.volume / consumers;
-	const double items = demand_arrivals(factors, from_ns, until_ns);
-	return items * consumer_work(factors).mean_ns / consumers;
+		work_ns = rows_between(factors, from_ns, until_ns).work_ns * replay.volume;
+	else
+		work_ns =
+		    demand_arrivals(factors, from_ns, until_ns) * consumer_work(factors).mean_ns;
+	return work_ns * demand_share(factors, ROLE_CONSUMER) / consumers;
 }
 
 double demand_utilisation(const struct factors *factors, int64_t from_ns, int64_t until_ns)

@@ -40,6 +40,9 @@ void demand_profile(const struct factors *factors, struct profile *profile);
 /* The expected number of arrivals in a period, for all workers together; 0 in a closed loop. */
 double demand_arrivals(const struct factors *factors, int64_t from_ns, int64_t until_ns);
 
+/* The operations of ${role} per arrival. Producers, lockers and broadcasters share the arrivals. */
+double demand_share(const struct factors *factors, enum workload_role role);
+
 /* The expected work per consumer that arrives in a period; 0 in a closed loop. */
 double demand_busy_ns(const struct factors *factors, int64_t from_ns, int64_t until_ns);
 

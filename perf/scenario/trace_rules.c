@@ -43,7 +43,11 @@ bool trace_rules_overloads(const struct factors *factors)
 static int64_t full_drain_ns(const struct factors *factors)
 {
 	const double rows = demand_arrivals(factors, -factors->warmup_ns, factors->duration_ns);
-	const double work_ns = demand_busy_ns(factors, -factors->warmup_ns, factors->duration_ns);
+	/* In a mixed workload, the producers' share of the rows may have all the work. */
+	struct factors no_lockers = *factors;
+	no_lockers.processes = 0;
+	const double work_ns =
+	    demand_busy_ns(&no_lockers, -factors->warmup_ns, factors->duration_ns);
 	const double longest_ns = demand_work(factors, ROLE_CONSUMER).max_ns;
 	const double last_batch_ns = fmin((double)factors->batch * longest_ns,
 	                                  work_ns * (double)factors->consumers + longest_ns);

@@ -106,12 +106,25 @@ static void a_trace_gives_the_arrivals_and_optionally_the_work(void **state)
 	test_free(trace);
 }
 
+static void arrivals_of_lockers_bring_no_work(void **state)
+{
+	(void)state;
+	struct factors factors = open_loop();
+	set(&factors, "workload", "mixed");
+	set(&factors, "processes", "3");
+	set(&factors, "rate", "4/s");
+	assert_near(demand_arrivals(&factors, 0, 10 * S), 40);
+	assert_near(demand_share(&factors, ROLE_LOCKER), 0.75);
+	assert_near(demand_utilisation(&factors, 0, 10 * S), 0.5);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(each_role_has_its_own_time),
 		cmocka_unit_test(rates_and_profiles_give_arrivals_and_utilisation),
 		cmocka_unit_test(a_trace_gives_the_arrivals_and_optionally_the_work),
+		cmocka_unit_test(arrivals_of_lockers_bring_no_work),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
