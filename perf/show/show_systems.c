@@ -98,7 +98,7 @@ static void name_work(const struct chart_systems *systems, const struct run_set_
 
 	units_print_throughput(point->throughput.median, rate);
 	show_time_marked(p99_ns, at_least, time, sizeof(time));
-	sentence(cell, POINT_NAME_BYTES, "%s%s%s%s%s", rate, strchr(rate, '/') ? "" : "/s",
+	sentence(cell, POINT_NAME_BYTES, "%s%s%s%s%s", rate, strpbrk(rate, "/-") ? "" : "/s",
 	         p99_ns >= 0 ? ", " : "", p99_ns >= 0 ? time : "",
 	         point->simulated ? " (simulated)" : "");
 }
