@@ -3,8 +3,8 @@
 load "style.gp"
 
 title = "Backlog: ".suite
-question = "Items waiting during a run (a rising line means that items arrive faster than they are delivered)"
-bars = "For each point, the chart shows the run with the largest backlog. Grey: warm-up and drain." \
+question = "Waiting items and their latency during a run"
+bars = "For each point, the chart shows the run with the largest backlog.".grey_note(panels) \
 	.(backlog_shared ? "" : " The backlog panels use different scales.")
 panel_height = 525
 panel_rows = (panels + 1) / 2
@@ -57,7 +57,7 @@ do for [format in formats] {
 		set xlabel "time since the measurement began".in_unit(x_unit) offset 0, 0.3
 		set key at screen along(left_edge[side] + panel_width), screen below(top + 245) right center horizontal maxrows 1 samplen 1.2 width 1
 		plot "backlog.dat" index panel - 1 using (column("time")):(column("max")) with lines lt 6 title "max", \
-			"" index panel - 1 using (column("time")):(column("p50")) with lines lt 1 title "p50"
+			"" index panel - 1 using (column("time")):(column("p50")) with lines lt 1 title if_shown("p50", "p50")
 	}
 	@finish
 }

@@ -4,7 +4,7 @@ load "style.gp"
 
 title = "Latency breakdown: ".suite
 question = "Components of the mean time per operation or item"
-bars = "Each bar shows means over all operations of one point." \
+bars = "Each bar stacks the mean times of one point.".(part_name[4] eq "" ? "" : " Hold: as configured.") \
 	.(part_name[1] eq "" ? "" : " Start delay: time from the scheduled start to the actual start.")
 row_height = 36
 panel_height = 150 + row_height * rows

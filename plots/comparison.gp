@@ -3,7 +3,7 @@
 load "style.gp"
 
 title = "Comparison: ".suite
-question = "Change of each metric from the baseline to the new results: regressions first, then by size"
+question = "Change of each metric from the baseline to the new results".(shows("regressed") ? ": regressions first, then by size" : ", largest first")
 bars = "Marker: ".(by_key ne "" ? "ratio of the medians" : "change of the median").". Error bar: its 95 % confidence interval." \
 	.(beyond ? by_key ne "" ? " Arrow: the interval has no upper bound." : sprintf(" Arrow: the interval extends beyond %g %%.", beyond) : "") \
 	.(threshold > 0 ? " Grey band: changes below the threshold." : "")." ".both \
@@ -65,7 +65,7 @@ do for [format in formats] {
 		for [k = 2:3] "" index 3 using (k <= rings(format) ? column("change") : NaN):(column("row")) \
 			with points lc rgb quiet pt mark[4] ps marker(ring(1.5, k)) notitle, \
 		for [i = 1:4] "" index i - 1 using (column("change")):(column("row")) \
-			with points lt colour[i] lc rgb (i == 4 ? quiet : word(colours, colour[i])) pt mark[i] title verdict[i]
+			with points lt colour[i] lc rgb (i == 4 ? quiet : word(colours, colour[i])) pt mark[i] title if_shown(verdict[i], verdict[i])
 	@framed
 	@finish
 }

@@ -3,11 +3,13 @@
 
 load "style.gp"
 
-title = "Systems compared".(scenario eq "" ? "" : " in scenario ".scenario).": ".suite
-drawable(text) = nameless && format eq "png" ? "Systems compared (no font can display the name)" : text
+subject = lines > 1 ? "Systems compared" : "One system"
+title = subject.(scenario eq "" ? "" : " in scenario ".scenario).": ".suite
+drawable(text) = nameless && format eq "png" ? subject." (no font can display the name)" : text
 settings = settings eq "" ? "" : "Settings: ".settings
 if (bare && settings ne "") { question = question." ".settings }
-bars = "Marker: median of the runs. ".bar." Systems are ordered by their best median in the first panel.".limits.ring_note.workers_note
+bars = "Marker: median of the runs".if_shown("p99", "; p99 pools them").". ".bar \
+	.(lines > 1 ? if_shown("order", " Systems are ordered by their best median in the first panel.") : "").limits.ring_note.workers_note
 
 text_line = as_text ? 2.1 * width / columns : 0 # in pixels
 legend_step = as_text ? (longest + 6.0) * width / columns : 50 + 10 * (longest > 50 ? 50 : longest)

@@ -3,9 +3,9 @@
 load "style.gp"
 
 title = "Fairness: ".suite
-question = "Operations completed and longest wait per worker (equal bars within a role are fair)"
-bars = "Each point's run with the longest wait. Jain's index is 1 for equal counts (n/a: fixed or random shares)." \
-	.(has_producers ? " A consumer's wait includes idle time." : "") \
+question = (shows("bars") ? "Operations completed and longest" : "Longest")." wait per worker"
+bars = "Each point's run with the longest wait.".if_shown("index", " Jain's index is 1 for equal counts (n/a: fixed or random shares).") \
+	.(has_producers ? " A consumer's wait includes any idle time." : "") \
 	.(operations_shared ? "" : " The operation counts use different scales.")
 panel_height = 445
 panel_rows = (panels + 1) / 2

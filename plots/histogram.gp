@@ -5,7 +5,7 @@ load "style.gp"
 title = "Latency histograms: ".suite
 question = "Number of operations by latency; all panels use the same logarithmic scales"
 bars = "Each panel pools the operations of all runs of one point; n is their number.".workers_note \
-	.(polled ? " Dashed lines: the first multiples of the poll interval." : "")
+	.((sum [i = 1:2 * rows] (poll_lines[i] * poll[i] > x_low)) > 0 ? " Dashed lines: the first multiples of the poll interval." : "")
 panel_height = 300
 height = head + foot + rows * panel_height
 

@@ -6,12 +6,12 @@ if (name eq "network") {
 	title = "Network: ".suite
 	question = "Throughput (higher is better) and latency (lower is better) by round-trip time"
 	bars = "Marker: median of the runs. ".bar \
-		.(tick_name[1] eq "none" ? " none: a direct connection." : "")." Latency: of a put, get or enter" \
-		.(open_loop ? "; in an open loop, item latency or response time." : ".").ring_note
+		.(tick_name[1] eq "none" ? " none: a direct connection." : "").if_shown("closed", " Closed-loop latency: of an operation.") \
+		.if_shown("open", " Open-loop latency: item latency or response time.").ring_note
 } else {
 	title = "Item latency".(name eq "items" ? "" : " by ".x_name).": ".suite
 	question = "Time from the intended start of a put until a consumer starts on it (lower is better)"
-	bars = pooling_note.(by_run ? " ".bar : "")." A p50 needs 20 items, and a p99 1,000.".ring_note
+	bars = (shows("p50") ? pooling_note.(by_run ? " ".bar : "") : "Mean: median of the runs. ".bar)." A p50 needs 20 items, and a p99 1,000.".ring_note
 }
 # Room for slanted tick labels, of which the longest has x_slanted characters.
 slant_height = as_text ? 0 : 6 * x_slanted

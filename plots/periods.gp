@@ -5,7 +5,8 @@ load "style.gp"
 title = "Consumers by period: ".suite
 question = "How many consumers does each period need to meet the limit?"
 bars = "Estimates from an ideal FIFO queue; in a schedule, add consumers one period early and remove them one period late. "
-bars = bars."Dates: time zone of the first row. Red: the answer misses the limit.".(exists("hopeless") ? " Cross: no number of consumers meets it." : "")
+bars = bars."Any dates use the time zone of the first row.".if_shown("missed", (on_paper ? " Black" : " Red").": the answer misses the limit.") \
+	.if_shown("cross", " Cross: no number of consumers meets the limit.")
 panel_height = 430
 height = head + foot + panels * panel_height
 
@@ -36,8 +37,8 @@ do for [format in formats] {
 		set xtics font size
 		set boxwidth (periods[panel] > 100 ? 1.0 : 0.8)
 		plot "periods.dat" index panel - 1 using (column("labelled") > 0 ? column("x") : -1):(0):xtic(folded(strcol("period"))) with dots notitle, \
-			"" index panel - 1 using (column("x")):(bar(0)) with boxes lc rgb pass_colour title "limit met", \
-			"" index panel - 1 using (column("x")):(bar(1)) with boxes lc rgb fail_colour title "limit missed", \
+			"" index panel - 1 using (column("x")):(bar(0)) with boxes lc rgb pass_colour title if_shown("met", "limit met"), \
+			"" index panel - 1 using (column("x")):(bar(1)) with boxes lc rgb fail_colour title if_shown("missed", "limit missed"), \
 			"" index panel - 1 using (column("x")):(strcol("consumers") eq "nan" ? 1.04 * high[panel] : NaN) \
 				with points lc rgb fail_colour pt 2 ps marker(1.5) notitle, \
 			pool[panel] with lines lc rgb "#404040" lw 2 dt 2 title sprintf("answer: %d", int(pool[panel]))

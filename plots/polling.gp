@@ -2,9 +2,10 @@
 
 load "style.gp"
 
-title = "Polling compared with push: ".suite
-question = "Latency and messages per operation by poll interval (lower is better)"
-bars = "Filled marker: the median run's p50. ".bar." Hollow marker: p99 latency. Dashed line: dmonitor's push mode (thin: its p99)."
+title = "Polling".if_shown("push", " compared with push").": ".suite
+question = "Latency".(has_messages ? " and messages per operation" : "")." by poll interval (lower is better)"
+bars = "Filled marker: median of the runs (latency: p50). ".bar.if_shown("p99", " Hollow marker: p99 latency.") \
+	.if_shown("push", " Dashed line: dmonitor's push mode".if_shown("push p99", " (thin: its p99)").".")
 panel_height = 460 + 26 * series
 height = head + foot + panel_height
 
@@ -49,7 +50,8 @@ do for [format in formats] {
 			plot for [i = 1:series] "polling.dat" index 3 * (i - 1) + 2 \
 					using (column("interval")):(column("median")):(column("low")):(column("high")) \
 					with yerrorlines lt i notitle, \
-				for [i = 1:series] messages_push[i] with lines lt i dt (12, 7) title "push, ".push_name[i]
+				for [i = 1:series] messages_push[i] with lines lt i dt (12, 7) \
+					title (p50_push[i] > 0 || messages_push[i] > 0 ? "push, ".push_name[i] : "")
 		}
 		@framed
 	}

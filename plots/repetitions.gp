@@ -2,8 +2,8 @@
 
 load "style.gp"
 
-title = "Drift between runs: ".suite
-question = "The ".quantity." of each run in execution order (a flat line means that the machine was stable)"
+title = "Variation between runs: ".suite
+question = "The ".quantity." of each run in execution order"
 bars = "Dot: one run.".(suspects ? " Hollow dot: a suspect run." : "") \
 	.(each ne "" ? sprintf(" Solid line: median of each group of %s consecutive runs.", each) : "")
 has_legend = series > 1 && !as_text # text has no colours

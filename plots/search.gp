@@ -3,8 +3,8 @@
 load "style.gp"
 
 title = "Capacity search: ".suite
-question = "Which values meet the limit and sustain the load?"
-bars = "Marker: the worst run of a probe; a triangle is a lower bound. A probe also fails if it is overloaded or misses another limit."
+question = "Which values ".if_shown("limit", "meet the limit and ")."sustain the load?"
+bars = "Marker: the worst run of a probe".if_shown("triangle", "; a triangle is a lower bound").". A probe fails if it is overloaded or misses any limit."
 panel_height = 450
 height = head + foot + panels * panel_height
 
@@ -56,12 +56,12 @@ do for [format in formats] {
 		plot for [i = 1:limited] limit[panel] with lines lc rgb "#404040" lw 2 dt 2 title "limit", \
 			for [side in "1 -1"] "search.dat" index panel - 1 using (column("x")):(measured(0)):(label(side)):xtic(strcol("candidate")) \
 				with labels offset 0, side * 0.9 font fitting(15, probes[panel], 12) notitle, \
-			"" index panel - 1 using (column("x")):(where("pass", 0)) with points lc rgb pass_colour pt (as_text ? 15 : 7) ps marker(2) title "passes", \
+			"" index panel - 1 using (column("x")):(where("pass", 0)) with points lc rgb pass_colour pt (as_text ? 15 : 7) ps marker(2) title if_shown("pass", "passes"), \
 			"" index panel - 1 using (column("x")):(where("pass", 1)) with points lc rgb pass_colour pt (as_text ? 15 : 9) ps marker(2.4) notitle, \
-			"" index panel - 1 using (column("x")):(where("fail", 0)) with points lc rgb fail_colour pt (as_text ? 24 : 5) ps marker(1.8) title "fails", \
+			"" index panel - 1 using (column("x")):(where("fail", 0)) with points lc rgb fail_colour pt (as_text ? 24 : 5) ps marker(1.8) title if_shown("fail", "fails"), \
 			"" index panel - 1 using (column("x")):(where("fail", 1)) with points lc rgb fail_colour pt (as_text ? 24 : 9) ps marker(2.4) notitle, \
 			"" index panel - 1 using (column("x")):(strcol("outcome") eq "pass" || strcol("outcome") eq "fail" ? NaN : measured(0)) \
-				with points lc rgb quiet pt 6 ps marker(2) title "undecided"
+				with points lc rgb quiet pt 6 ps marker(2) title if_shown("undecided", "undecided")
 		@framed
 	}
 	@finish

@@ -93,10 +93,15 @@ nameless = suite_characters ne "" && system("fc-list ':charset=".suite_character
 before(text) = strstrt(text, suite) > 1 ? text[1:strstrt(text, suite) - 1] : ""
 drawable(text) = nameless && format eq "png" ? before(text)."(no font can display the suite name)" : text
 
+# Titles, legends and captions mention an optional element only if the chart has it.
+shows(feature) = strstrt(features, "[".feature."]") > 0
+if_shown(feature, text) = shows(feature) ? text : ""
+# For time series, which are grey outside the measurement window.
+grey_note(panels) = x_low < 0 || (sum [i = 1:panels] (measured_end[i] < x_high)) > 0 ? " Grey: outside the measurement window." : ""
 # For charts whose labels contain worker counts.
 workers_note = has_producers ? " 2x4: 2 producers, 4 consumers." : ""
-# For the charts that draw rings, if the results have lower bounds.
-ring_note = strstrt(runs, "lower bounds") ? " A ring marks a lower bound." : ""
+# For the charts that draw rings.
+ring_note = if_shown("ring", " A ring marks a lower bound.")
 
 # For the charts that draw single percentiles.
 pooling_note = !exists("by_run") || !by_run ? "Percentiles pool all runs." \

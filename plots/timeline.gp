@@ -3,8 +3,8 @@
 load "style.gp"
 
 title = "Timeline: ".suite
-question = "Throughput and latency during a run (a gap in the throughput is a stall, or a pause in the load)"
-bars = "Each point's run with the highest latency. Grey: warm-up and drain." \
+question = "Throughput and latency during a run"
+bars = "Each point's run with the highest latency.".grey_note(panels) \
 	.((sum [i = 1:panels] faults[i]) > 0 ? " Triangle: a fault." : "") \
 	.(has_producers ? " A delivered item counts as a put and a get." : "") \
 	.(rate_shared ? "" : " The throughput panels use different scales.")
@@ -66,8 +66,8 @@ do for [format in formats] {
 		set xlabel "time since the measurement began".in_unit(x_unit) offset 0, 0.3
 		set key at screen along(left_edge[side] + panel_width), screen below(top + 245) right center horizontal maxrows 1 samplen 1.2
 		plot "timeline.dat" index panel - 1 using (column("start")):(column("max")) with steps lt 6 title "max", \
-			"" index panel - 1 using (column("start")):(column("p99")) with steps lt 2 title "p99", \
-			"" index panel - 1 using (column("start")):(column("p50")) with steps lt 1 title "p50"
+			"" index panel - 1 using (column("start")):(column("p99")) with steps lt 2 title if_shown("p99", "p99"), \
+			"" index panel - 1 using (column("start")):(column("p50")) with steps lt 1 title if_shown("p50", "p50")
 	}
 	@finish
 }

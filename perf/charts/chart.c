@@ -192,9 +192,7 @@ static void set_common(const struct drawing *drawing, struct chart_page *page)
 	chart_page_number(page, "on_paper", drawing->choice->print);
 	chart_page_number(page, "bare", drawing->visit != NULL);
 	chart_page_number(page, "columns", (double)drawing->columns);
-	chart_page_text(page, "suite", chart_caption_suite(results, caption));
 	chart_page_characters(page, results->suite);
-	chart_caption_points(page, &results->all);
 	chart_caption_machine(results, caption);
 	chart_page_text(page, "machine", caption);
 }
@@ -217,6 +215,7 @@ static int make_page(const struct drawing *drawing, const struct chart *chart,
 		                    : chart_against(page, chart->against);
 		if (made && page->dull && is_for_report(drawing))
 			made = chart_page_skip(page, page->dull);
+		chart_caption_write(page);
 		chart_page_number(page, "longest", (double)page->longest);
 		chart_page_text(page, "left_out", made ? page->reason : "");
 		if (!chart_page_end(page) ||

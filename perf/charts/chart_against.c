@@ -127,6 +127,8 @@ bool chart_against(struct chart_page *page, const struct chart_kind *kind)
 
 	if (chart.count == 0)
 		return *page->reason ? false : chart_page_skip(page, kind->nothing);
+	for (size_t i = 0; i < chart.count; i++)
+		chart_page_draws(page, chart.marks[i].point, kind->column);
 	kind->write(&chart);
 	return true;
 }
@@ -160,6 +162,7 @@ void chart_against_block(const struct chart_against *chart, size_t line, size_t 
 		if (apart)
 			fputc('\n', chart->page->data); /* a blank line makes a gap in gnuplot */
 		apart = chart_axis_is_apart(chart, mark);
+		chart_page_feature(chart->page, "ring", y->ceiling.median > 0);
 		chart_page_row(chart->page, 10,
 		               (double[]){ mark->x + mark->aside, y->median / unit,
 		                           y->bar_low / unit, y->bar_high / unit, (double)y->count,

@@ -27,9 +27,10 @@ struct chart_against {
 };
 
 struct chart_kind {
-	enum factor axis; /* the x axis; FACTOR_NONE: chosen by chart_axis.h */
-	bool by_series;   /* each line is a series; see chart_series.h */
-	size_t lines_max; /* 0: no limit */
+	enum factor axis;   /* the x axis; FACTOR_NONE: chosen by chart_axis.h */
+	bool by_series;     /* each line is a series; see chart_series.h */
+	size_t lines_max;   /* 0: no limit */
+	const char *column; /* runs without a value in this column are not drawn; may be NULL */
 	/* Store the y values of ${point} in ${y}. Returns false to omit the point. */
 	bool (*measure)(const struct run_set *results, const struct run_set_point *point,
 	                struct spread *y);

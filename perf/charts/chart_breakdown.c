@@ -145,6 +145,7 @@ static void write_bars(struct breakdown *chart)
 		char factors[POINT_NAME_BYTES], rest[POINT_NAME_BYTES], name[POINT_NAME_BYTES];
 		double sum_ns = 0;
 
+		chart_page_draws(chart->page, chart->bars[i].point, NULL);
 		point_name(chart->bars[i].point, factors);
 		point_name_join(factors, chart->bars[i].operation, rest);
 		chart_fit(chart->results, chart->bars[i].point->scenario, rest, ROW_NAME_MAX, name);

@@ -3,15 +3,23 @@
 
 #include <string.h>
 
+#include "perf/analysis/free_metric.h"
 #include "perf/results/manifest.h"
+#include "perf/results/stored_quality.h"
 #include "perf/statistics/statistics.h"
 #include "monitor/base/sentence.h"
 
-const char *chart_caption_suite(const struct run_set *results, char text[CHART_CAPTION_BYTES])
+static const char *name_suite(const struct run_set *results, const char *mark,
+                              char text[CHART_CAPTION_BYTES])
 {
 	sentence(text, CHART_CAPTION_BYTES, "%s%s", *results->suite ? results->suite : "results",
-	         run_set_simulated(results));
+	         mark);
 	return text;
+}
+
+const char *chart_caption_suite(const struct run_set *results, char text[CHART_CAPTION_BYTES])
+{
+	return name_suite(results, run_set_simulated(results), text);
 }
 
 /* An error bar is the median's 95 % confidence interval, if a point has enough ${runs}. */
@@ -30,33 +38,77 @@ static void describe_bars(struct chart_page *page, struct chart_range runs)
 	chart_page_text(page, "bar", text);
 }
 
-void chart_caption_points(struct chart_page *page, const struct run_set_scope *scope)
+struct drawn_runs {
+	size_t count, simulated, disturbed;
+	uint32_t disturbances;                  /* a set of QUALITY_BIT() */
+	bool failed, bounds, producers, by_run; /* true of any of their points */
+};
+
+static struct drawn_runs count_drawn(const struct chart_page *page)
 {
-	char text[CHART_CAPTION_BYTES] = "";
-	struct chart_range runs = { 0 };
-	bool failed = false, bounds = false, producers = false, by_run = false;
-	size_t simulated = 0;
+	const struct run_set *results = page->results;
+	struct drawn_runs drawn = { 0 };
 
-	for (size_t i = 0; i < scope->count; i++) {
-		const struct run_set_point *point = run_set_member(page->results, scope, i);
+	for (size_t row = 0; row < results->table.rows; row++) {
+		if (!page->drawn[row])
+			continue;
+		const struct run_set_point *point = &results->points[results->run[row].point];
+		const uint32_t codes =
+		    stored_quality_codes(&results->table, row) & QUALITY_ANY_DISTURBANCE;
 
-		chart_range_add(&runs, (double)point->count);
-		simulated += point->simulated;
-		by_run |= point->free_metric->operation && point->count > 1;
-		failed |= point->runs > point->count;
-		producers |= point->producers > 0;
-		bounds |= pooled_any_at_least(point);
+		drawn.count++;
+		drawn.simulated += point->simulated;
+		drawn.disturbed += codes != 0;
+		drawn.disturbances |= codes;
+		drawn.by_run |= free_metric_is_open(point) && point->count > 1;
+		drawn.failed |= point->runs > point->count;
+		drawn.producers |= point->producers > 0;
+		drawn.bounds |= !page->without_latency && pooled_any_at_least(point);
 	}
-	if (simulated > 0)
-		strcpy(text, simulated < scope->count ? "Partly simulated. " : "Simulated. ");
+	return drawn;
+}
+
+static void append_disturbances(const struct drawn_runs *drawn, char text[CHART_CAPTION_BYTES])
+{
+	const char *separator = " (";
+
+	sentence_append(text, CHART_CAPTION_BYTES, " The machine disturbed %zu of %zu run%s",
+	                drawn->disturbed, drawn->count, sentence_s(drawn->count));
+	for (enum quality_code code = 0; code < QUALITY_CODES; code++) {
+		if (!(drawn->disturbances & QUALITY_BIT(code)))
+			continue;
+		sentence_append(text, CHART_CAPTION_BYTES, "%s%s", separator,
+		                quality_kinds[code].name);
+		separator = ", ";
+	}
+	sentence_append(text, CHART_CAPTION_BYTES, ").");
+}
+
+void chart_caption_write(struct chart_page *page)
+{
+	const struct drawn_runs drawn = count_drawn(page);
+	const struct chart_range runs = page->runs;
+	const char *mark = drawn.count == 0 ? run_set_simulated(page->results) : "";
+	char text[CHART_CAPTION_BYTES] = "";
+
+	if (drawn.simulated > 0) {
+		const bool partly = drawn.simulated < drawn.count;
+
+		strcpy(text, partly ? "Partly simulated. " : "Simulated. ");
+		mark = partly ? " (partly simulated)" : " (simulated)";
+	}
 	if (runs.low < runs.high)
 		sentence_append(text, sizeof(text), "%.0f to ", runs.low);
 	sentence_append(text, sizeof(text), "%.0f run%s per point%s.%s", runs.high,
-	                sentence_s((size_t)runs.high), failed ? ", without failed runs" : "",
-	                bounds ? " Some latencies are only lower bounds." : "");
-	chart_page_text(page, "runs", scope->count > 0 ? text : "");
-	chart_page_number(page, "has_producers", producers);
-	chart_page_number(page, "by_run", by_run);
+	                sentence_s((size_t)runs.high), drawn.failed ? ", without failed runs" : "",
+	                drawn.bounds ? " Some latencies are only lower bounds." : "");
+	if (2 * drawn.disturbed > drawn.count)
+		append_disturbances(&drawn, text);
+	chart_page_text(page, "runs", drawn.count > 0 ? text : "");
+	chart_page_text(page, "suite", name_suite(page->results, mark, text));
+	chart_page_text(page, "features", page->features);
+	chart_page_number(page, "has_producers", drawn.producers);
+	chart_page_number(page, "by_run", drawn.by_run);
 	describe_bars(page, runs);
 }
 

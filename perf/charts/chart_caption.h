@@ -10,8 +10,9 @@
 
 enum { CHART_CAPTION_BYTES = 256 };
 
-/* Describe the points of ${scope} in the script's variables runs, bar, has_producers and by_run. */
-void chart_caption_points(struct chart_page *page, const struct run_set_scope *scope);
+/* Describe what the writer has drawn in the script's variables suite, runs, bar, features,
+ * has_producers and by_run. */
+void chart_caption_write(struct chart_page *page);
 
 /* Machine, commit and date from the manifest; else the date alone. */
 void chart_caption_machine(const struct run_set *results, char text[CHART_CAPTION_BYTES]);

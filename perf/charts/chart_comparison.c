@@ -14,6 +14,7 @@
 
 #include "chart_fit.h"
 #include "perf/analysis/metrics.h"
+#include "monitor/base/sentence.h"
 #include "monitor/base/utf8.h"
 
 enum { ROWS_MAX = 40, ROW_NAME_MAX = 52 };
@@ -125,6 +126,11 @@ static void write_verdict(struct comparison *chart, const char *verdict, size_t 
 
 		if (strcmp(csv_read_cell(chart->table, change->row, "verdict"), verdict) != 0)
 			continue;
+		chart_page_feature(chart->page, verdict, true);
+		chart_page_draws_id(chart->page,
+		                    csv_read_cell(chart->table, change->row, "point_id"));
+		chart_page_draws_id(chart->page,
+		                    csv_read_cell(chart->table, change->row, "new_point_id"));
 		fprintf(chart->page->data, "%.6g,%zu,%.6g,%.6g\n", clip(chart, change->percent),
 		        i + 1, clip(chart, change->low), clip(chart, change->high));
 	}
@@ -183,18 +189,30 @@ static void lay_out(struct comparison *chart, size_t rows)
 	chart_page_number(chart->page, "threshold", threshold);
 }
 
+/* Append the range of the run counts in ${column}, and ${side}. */
+static void append_runs(const struct comparison *chart, size_t rows, const char *column,
+                        const char *side, char text[POINT_NAME_BYTES])
+{
+	struct chart_range runs = { 0 };
+
+	for (size_t i = 0; i < rows; i++)
+		chart_range_add(&runs, csv_read_value(chart->table, chart->changes[i].row, column));
+	if (runs.low < runs.high)
+		sentence_append(text, POINT_NAME_BYTES, " %.0f to", runs.low);
+	sentence_append(text, POINT_NAME_BYTES, " %.0f %s", runs.high, side);
+}
+
 static void write_rows(struct comparison *chart)
 {
 	size_t rows = chart->count < ROWS_MAX ? chart->count : ROWS_MAX;
-	char runs[POINT_NAME_BYTES];
+	char runs[POINT_NAME_BYTES] = "Runs:";
 	const char *by = csv_read_cell(chart->table, 0, "by_key");
 
 	chart->page->answers = true;
 	lay_out(chart, rows);
 	chart_page_text(chart->page, "by_key", by);
-	snprintf(runs, sizeof(runs), "Runs: %s new, %s baseline.",
-	         csv_read_cell(chart->table, chart->changes[0].row, "new_n"),
-	         csv_read_cell(chart->table, chart->changes[0].row, "base_n"));
+	append_runs(chart, rows, "new_n", "new,", runs);
+	append_runs(chart, rows, "base_n", "baseline.", runs);
 	chart_page_text(chart->page, "both", runs);
 	chart_page_number(chart->page, "rows", (double)rows);
 	chart_page_number(chart->page, "without", (double)chart->without);

@@ -9,7 +9,6 @@
 #include <math.h>
 #include <string.h>
 
-#include "chart_caption.h"
 #include "perf/analysis/waited.h"
 #include "perf/recovery/recovery_attempt.h"
 #include "monitor/base/sentence.h"
@@ -114,6 +113,8 @@ static void write_marks(const struct engines *chart, size_t series, enum measure
 
 		if (mark.count == 0 || chart_systems_series(&chart->row, point) != series)
 			continue;
+		chart_page_draws(chart->page, point, measure == RATE ? "ops_per_second" : NULL);
+		chart_page_feature(chart->page, "ring", mark.ceiling.median > 0);
 		fprintf(chart->page->data, "%.3f,%.6g,%.6g,%.6g,%d\n",
 		        (double)chart->lines[chart_systems_place(&chart->systems, point)] + aside,
 		        mark.median / unit, mark.bar_low / unit, mark.bar_high / unit,
@@ -183,6 +184,14 @@ static void write_axis(const struct engines *chart, bool share, double low, doub
 	chart_page_element(chart->page, "x_high", chart->panels, high);
 }
 
+/* The measure by which the systems are ordered. */
+static enum measure main_measure(const struct engines *chart)
+{
+	if (chart->row.of_kills)
+		return GONE_ON;
+	return chart->latency ? LATENCY : RATE;
+}
+
 /* A measure without values has no panel. */
 static void write_panel(struct engines *chart, enum measure measure)
 {
@@ -212,6 +221,8 @@ static void write_panel(struct engines *chart, enum measure measure)
 
 	for (size_t series = 0; series < chart->row.series_count; series++)
 		write_marks(chart, series, measure, stored);
+	chart_page_feature(chart->page, "order", measure == main_measure(chart));
+	chart_page_feature(chart->page, "p99", measure == P99);
 	chart_page_entry(chart->page, "panel_title", ++chart->panels, text);
 	chart_page_element(chart->page, "x_scale", chart->panels, stored / unit);
 	chart_page_element(chart->page, "is_time", chart->panels, title->time);
@@ -229,9 +240,7 @@ static double rate(const struct engines *chart, size_t place)
 		if (point->scope != chart->page->scenario->scope || point->count == 0 ||
 		    chart_systems_place(&chart->systems, point) != place)
 			continue;
-		const enum measure main = chart->row.of_kills ? GONE_ON
-		                          : chart->latency    ? LATENCY
-		                                              : RATE;
+		const enum measure main = main_measure(chart);
 		const struct spread value = spread_of(chart, i, main);
 
 		best = fmax(best, value.count == 0 ? -DBL_MAX
@@ -389,7 +398,6 @@ static void write_texts(const struct engines *chart)
 	chart_page_text(page, "limits", text);
 	name_settings(chart->results, row, text);
 	chart_page_text(page, "settings", text);
-	chart_caption_points(page, page->scenario->scope);
 	chart_page_number(page, "series", (double)row->series_count);
 	for (size_t i = 0; i < row->series_count; i++) {
 		chart_systems_name(row, i, text);

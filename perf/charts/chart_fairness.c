@@ -117,6 +117,7 @@ static void write_texts(struct shares *chart, const struct worker *workers, size
 			sentence_append(note, sizeof(note), judged ? "%s %s %.3f" : "%s %s n/a",
 			                *note ? "," : "Jain's index:", workers[first].role, index);
 	}
+	chart_page_feature(chart->page, "index", *note != '\0');
 	chart_page_entry(chart->page, "note", panel, note);
 	chart_page_entry(chart->page, "panel_roles", panel, label);
 }
@@ -164,6 +165,7 @@ static void write_panel(struct shares *chart, const struct worker *workers, size
 		chart->by_chance |= workers[i].by_chance;
 		most = chart->by_chance ? 0 : fmax(most, workers[i].operations);
 	}
+	chart_page_feature(chart->page, "bars", !chart->by_chance);
 	chart_page_element(chart->page, "has_bars", panel, !chart->by_chance);
 	chart->operations_high[panel - 1] = most;
 	chart_page_element(chart->page, "workers", panel, (double)count);

@@ -117,6 +117,7 @@ static int take_line(struct faults *faults, size_t line)
 	gone_on_ns = fmax(gone_on_ns, 1e4);
 	chart_range_add(&faults->range_ns, gone_on_ns);
 	faults->has_place[place] = true;
+	chart_page_draws_run(faults->page, run);
 	faults->samples[faults->count++] = (struct sample){ row, place, gone_on_ns };
 	return 0;
 }
@@ -245,6 +246,7 @@ bool chart_faults(const struct run_set *results, struct chart_page *page)
 	write_rows(&faults);
 	write_places(&faults);
 	page->answers = true;
+	page->without_latency = true;
 	chart_page_crop(page, faults.count, faults.count + faults.left_out, "faults");
 	return faults.count > 0 ||
 	       chart_page_skip(page, "faults.csv has no recovery time from a successful run");

@@ -194,6 +194,7 @@ static void write_cells(struct heatmap *chart, const struct grid *grid, enum sha
 	                   grid->x.factor != FACTOR_WORKLOAD && grid->y.factor != FACTOR_WORKLOAD;
 	const bool rate = is_rate(grid, metric);
 	char title[POINT_NAME_BYTES], name[UNITS_TEXT_BYTES];
+	size_t cells = 0;
 	double scale = 1 / chart->unit_ns;
 	struct chart_range range = { 0 };
 
@@ -222,6 +223,9 @@ static void write_cells(struct heatmap *chart, const struct grid *grid, enum sha
 
 		if (!(value.median > 0))
 			continue;
+		chart_page_draws(chart->page, point, rate ? "ops_per_second" : NULL);
+		chart_page_feature(chart->page, "slowest", !rate && !free_metric_is_open(point));
+		cells++;
 		(rate ? units_print_thousands : chart_page_print_number)(value.median * scale,
 		                                                         name);
 		fprintf(chart->page->data, "%zu,%zu,%.4g,%d,%s%s\n",
@@ -229,6 +233,8 @@ static void write_cells(struct heatmap *chart, const struct grid *grid, enum sha
 		        run_set_place(grid->y.values, grid->y.count, point, grid->y.factor) + 1,
 		        bad, bad > DARK_PERCENT, value.ceiling.median > 0 ? ">" : "", name);
 	}
+	chart_page_feature(chart->page, "empty",
+	                   cells > 0 && cells < grid->x.count * grid->y.count);
 }
 
 /* One unit for all latencies of the chart, in which the lowest has digits if the highest fits. */

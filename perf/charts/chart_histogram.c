@@ -86,8 +86,6 @@ static void write_panel(struct histograms *chart, const struct chart_distributio
 	chart_page_entry(chart->page, "note", panel, note);
 	chart_page_element(chart->page, "poll", panel, poll_ns / chart->unit_ns);
 	chart_page_element(chart->page, "poll_lines", panel, lines);
-	if (lines > 0)
-		chart_page_number(chart->page, "polled", 1);
 }
 
 /* The point's name and, as scenarios may be called anything, its size. */
@@ -133,7 +131,6 @@ bool chart_histogram(const struct run_set *results, struct chart_page *page)
 
 	chart.unit_ns = chart_page_time_axis(page, "x", ns);
 	chart_page_number(page, "rows", (double)chart.found.count);
-	chart_page_number(page, "polled", 0);
 	for (size_t i = 0; i < chart.found.count; i++)
 		write_row(&chart, i);
 	chart_page_number(page, "y_high", fmax(10, 1.5 * chart.fullest));

@@ -24,8 +24,10 @@ bool chart_jobs(const struct run_set *results, struct chart_page *page)
 		job_grid_name(&grid, y, name);
 		chart_page_name(page, "row_name", y + 1, name);
 		for (size_t x = 0; x < grid.column_count; x++) {
-			const struct job_counts counts =
-			    job_grid_counts(results, grid.cells[y * grid.column_count + x]);
+			const struct run_set_point *point = grid.cells[y * grid.column_count + x];
+			const struct job_counts counts = job_grid_counts(results, point);
+			if (point)
+				chart_page_draws(page, point, NULL);
 			if (*counts.outcome != '\0') /* fmax() turns an unknown count into -1 */
 				fprintf(page->data, "%zu,%zu,%.0f,%.0f,%.0f,%zu,%s\n", x + 1, y + 1,
 				        fmax(counts.lost, -1), fmax(counts.repeated, -1),
@@ -33,6 +35,7 @@ bool chart_jobs(const struct run_set *results, struct chart_page *page)
 		}
 	}
 	page->answers = true;
+	page->without_latency = true;
 	job_grid_fini(&grid);
 	return counted || chart_page_skip(page, "no successful run counted jobs under faults");
 }

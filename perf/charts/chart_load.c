@@ -55,6 +55,7 @@ static void write_curve(const struct chart_against *chart, size_t family, size_t
 			if (mark->line != family || value_ns < 0 ||
 			    (block != LINE && sustained != (block == SUSTAINED)))
 				continue;
+			chart_page_feature(chart->page, "hollow", block == HOLLOW);
 			fprintf(chart->page->data, "%.10g,%.6g,%.6g\n", mark->x, value_ns / unit_ns,
 			        achieved);
 		}

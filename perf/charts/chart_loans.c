@@ -4,8 +4,6 @@
 
 #include <math.h>
 
-#include "chart_caption.h"
-
 static bool compares_tenures(const struct run_set *results, const struct run_set_scope *scope)
 {
 	double low_ns = INFINITY, high_ns = -1;
@@ -40,8 +38,6 @@ static void write_chart(struct chart_against *chart)
 
 	for (size_t i = 0; i < chart->count; i++)
 		several |= chart->marks[i].point->scope != scope;
-	if (!several)
-		chart_caption_points(chart->page, scope);
 	chart->page->answers = true;
 	chart_against_ticks(chart, 1.2);
 	chart_against_legends(chart, several);

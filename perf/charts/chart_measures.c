@@ -61,7 +61,8 @@ static void write_network(struct chart_against *chart)
 	const struct chart_range rates = chart_against_range(chart, 0, 0);
 
 	chart->page->answers = chart->page->axis == FACTOR_RTT;
-	chart_page_number(chart->page, "open_loop", chart_against_open(chart) > 0);
+	chart_page_feature(chart->page, "open", chart_against_open(chart) > 0);
+	chart_page_feature(chart->page, "closed", chart_against_open(chart) < chart->count);
 	chart_page_log_axis(chart->page, "y1", rates.low, rates.high);
 	chart_page_text(chart->page, "y1_unit", "operations/s");
 	chart_page_time_ticks(chart->page, "y2", chart_against_range(chart, 1, 1), 1e6, false);
@@ -72,6 +73,7 @@ const struct chart_kind chart_network = {
 	.axis = FACTOR_RTT,
 	.by_series = true,
 	.lines_max = CHART_LINES_MAX,
+	.column = "ops_per_second",
 	.measure = measure_network,
 	.write = write_network,
 	.nothing = "no scenario measures throughput at more than one rtt",
@@ -100,6 +102,7 @@ static void write_items(struct chart_against *chart)
 		    run_set_column(chart->results, chart->marks[i].point, "item_latency_mean_ns"));
 	for (size_t i = 0; i < chart->count && !has_p99; i++)
 		chart->marks[i].y[1] = chart->marks[i].y[2];
+	chart_page_feature(chart->page, "p50", has_p50);
 	chart_page_time_ticks(chart->page, "y1", chart_against_range(chart, 0, 1), 1e6, false);
 	chart_page_time_ticks(chart->page, "y2", chart_against_range(chart, 0, 1), 1e6, false);
 	/* Let this chart come first in the report if arrivals have a set rate (open loop) or x is

@@ -121,6 +121,45 @@ void chart_page_series(struct chart_page *page, size_t index, const char *name, 
 		strcpy(page->legend + used, line);
 }
 
+void chart_page_draws(struct chart_page *page, const struct run_set_point *point,
+                      const char *column)
+{
+	size_t runs = 0;
+
+	for (size_t i = 0; i < point->count; i++) {
+		if (column && isnan(csv_read_value(&page->results->table, point->rows[i], column)))
+			continue;
+		page->drawn[point->rows[i]] = true;
+		runs++;
+	}
+	chart_range_add(&page->runs, (double)runs);
+}
+
+void chart_page_draws_id(struct chart_page *page, const char *id)
+{
+	for (size_t i = 0; i < page->results->count; i++) {
+		if (strcmp(page->results->points[i].id, id) == 0)
+			chart_page_draws(page, &page->results->points[i], NULL);
+	}
+}
+
+void chart_page_draws_run(struct chart_page *page, size_t row)
+{
+	const struct run_set *results = page->results;
+
+	page->drawn[row] = true;
+	chart_range_add(&page->runs, (double)results->points[results->run[row].point].count);
+}
+
+void chart_page_feature(struct chart_page *page, const char *name, bool drawn)
+{
+	char entry[32];
+
+	sentence(entry, sizeof(entry), "[%s]", name);
+	if (drawn && !strstr(page->features, entry))
+		sentence_append(page->features, sizeof(page->features), "%s", entry);
+}
+
 bool chart_page_skip(struct chart_page *page, const char *reason)
 {
 	snprintf(page->reason, sizeof(page->reason), "%s", reason);
@@ -180,7 +219,12 @@ void chart_page_block(struct chart_page *page, const char *title, const char *he
 bool chart_page_begin(struct chart_page *page)
 {
 	page->elements = open_memstream(&page->elements_text, &page->elements_bytes);
-	return page->elements != NULL;
+	if (!page->elements)
+		return false;
+	page->drawn = chart_page_alloc(page, page->results->table.rows, sizeof(*page->drawn));
+	if (!page->drawn)
+		chart_page_end(page);
+	return page->drawn != NULL;
 }
 
 bool chart_page_end(struct chart_page *page)

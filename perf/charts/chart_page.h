@@ -60,6 +60,11 @@ struct chart_page {
 	    main; /* unless FACTOR_NONE, only scenarios whose chart_axis_of() is axis are shown */
 	const struct run_set_point *scenario; /* on a page per scenario: one of its points */
 	char legend[CHART_LEGEND_BYTES];      /* as in struct chart_bare */
+	/* What the writer has drawn, which the title, the legend and the caption describe: */
+	bool *drawn;                       /* by row of the results */
+	struct chart_range runs;           /* per point */
+	char features[CHART_REASON_BYTES]; /* see chart_page_feature() */
+	bool without_latency;
 };
 
 /* Make one chart's data and variables. Returns whether the chart applies to these results; if not,
@@ -96,6 +101,21 @@ void chart_page_number(struct chart_page *page, const char *name, double value);
 void chart_page_text(struct chart_page *page, const char *name, const char *text);
 void chart_page_element(struct chart_page *page, const char *name, size_t index, double value);
 void chart_page_entry(struct chart_page *page, const char *name, size_t index, const char *text);
+
+/* Record that the chart draws the successful runs of ${point} that have a value in ${column}, or
+ * all of them if that is NULL. */
+void chart_page_draws(struct chart_page *page, const struct run_set_point *point,
+                      const char *column);
+
+/* The same for all successful runs with the point_id ${id}, of any build. */
+void chart_page_draws_id(struct chart_page *page, const char *id);
+
+/* Record that the chart draws the run in ${row} of the results. */
+void chart_page_draws_run(struct chart_page *page, size_t row);
+
+/* Record an optional element of the chart, such as a "ring", if it is ${drawn}. The script asks for
+ * it with shows() or if_shown(). */
+void chart_page_feature(struct chart_page *page, const char *name, bool drawn);
 
 /* "NAME_${ending}", which lasts as long as the enclosing block. */
 #define CHART_VARIABLE(name, ending) chart_page_variable(name, ending, (char[32]){ "" })

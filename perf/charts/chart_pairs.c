@@ -132,6 +132,8 @@ bool chart_pairs_find(const struct run_set *results, struct chart_page *page,
 	}
 	chart_page_keep(page, needs, CHART_POINTS_MAX, "distributions");
 	for (size_t i = 0; i < results->count; i++) {
+		if (needs[i] > 0)
+			chart_page_draws(page, &results->points[i], NULL);
 		for (size_t k = 0; k < found->pair_count && needs[i] > 0; k++)
 			add_row(found, (struct chart_distribution){ &results->points[i],
 			                                            .pair = &found->pairs[k] });

@@ -38,6 +38,7 @@ static void write_curve(struct chart_page *page, const struct run_set_point *poi
 	const struct histogram *histogram = pooled_find(point, operation, clock);
 
 	chart_page_block(page, title, "x,quantile,latency");
+	chart_page_feature(page, "ring", histogram && pooled_at_least(point, operation, clock, 1));
 	for (int step = 0; step < DECADES * STEPS_PER_DECADE; step++) {
 		double x = pow(10, (double)step / STEPS_PER_DECADE);
 		double value = pooled_ns(histogram, 1 - 1 / x);

@@ -16,13 +16,15 @@ static void write_panel(const struct periods *periods, size_t panel, struct char
 	chart_page_block(page, "periods", "x,period,labelled,requests,consumers,missed");
 	for (size_t i = 0; i < periods->count; i++) {
 		const struct period *period = &periods->all[i];
-		if (period->hopeless)
-			chart_page_number(page, "hopeless", 1);
+		chart_page_feature(page, "cross", period->hopeless);
+		chart_page_feature(page, period->actual.ratio > 1 ? "missed" : "met",
+		                   !period->hopeless);
 		fprintf(page->data, "%zu,%s,%d,%zu,%.0f,%d\n", i + 1,
 		        periods_name(periods, i, name), (periods->number + (int64_t)i) % *step == 0,
 		        period->end - period->first,
 		        period->hopeless ? NAN : (double)period->needed, period->actual.ratio > 1);
 	}
+	chart_page_draws_id(page, periods->answer->passing->point->id);
 	chart_page_element(page, "periods", panel, (double)periods->count);
 	chart_page_element(page, "pool", panel,
 	                   (double)periods->answer->passing->point->factors.consumers);
@@ -41,6 +43,7 @@ bool chart_periods(const struct run_set *results, struct chart_page *page)
 	if (panels == FINDINGS_PERIODS_MAX)
 		chart_page_crop(page, panels, page->findings->searches.count, "searches");
 	page->answers = true;
+	page->without_latency = true;
 	chart_page_number(page, "panels", (double)panels);
 	for (size_t i = 0; i < panels; i++)
 		write_panel(page->findings->periods[i], i + 1, page);

@@ -97,7 +97,7 @@ static const struct run_set_point *find_push(const struct chart_against *chart, 
 		const struct run_set_point *point = &chart->results->points[i];
 
 		if (strcmp(point->factors[FACTOR_ENGINE].text, "monitor") == 0 &&
-		    point->factors[FACTOR_POLL].number <= 0 && point->throughput.count > 0 &&
+		    point->factors[FACTOR_POLL].number <= 0 && point->count > 0 &&
 		    run_set_agree(poll, point, families_differ_in) &&
 		    (!push || likeness(poll, point) > likeness(poll, push)))
 			push = point;
@@ -122,6 +122,10 @@ static double lay_out(const struct chart_against *chart, const struct chart_agai
 	}
 	chart_range_add(&ns, chart_against_range(pushes, P50, P99).low);
 	chart_range_add(&ns, chart_against_range(pushes, P50, P99).high);
+	chart_page_feature(chart->page, "p99", chart_against_range(chart, P99, P99).high > 0);
+	chart_page_feature(chart->page, "push",
+	                   chart_against_range(pushes, P50, MESSAGES).high > 0);
+	chart_page_feature(chart->page, "push p99", chart_against_range(pushes, P99, P99).high > 0);
 	chart_page_text(chart->page, "operation", operation);
 	chart_page_number(chart->page, "has_messages", messages > 0);
 	chart_page_number(chart->page, "messages_high", messages > 0 ? 1.1 * messages : 1);
@@ -173,8 +177,11 @@ static void write_chart(struct chart_against *chart)
 	for (size_t i = 0; i < chart->count; i++)
 		chart->marks[i].x /= interval_unit_ns;
 	for (size_t i = 0; i < families; i++) {
-		if ((pushes[i].point = find_push(chart, i)))
-			latency_of(chart->results, pushes[i].point, pushes[i].y);
+		pushes[i].point = find_push(chart, i);
+		if (!pushes[i].point)
+			continue;
+		latency_of(chart->results, pushes[i].point, pushes[i].y);
+		chart_page_draws(chart->page, pushes[i].point, NULL);
 	}
 	const double unit_ns =
 	    lay_out(chart, &(struct chart_against){ .marks = pushes, .count = families });
@@ -187,7 +194,8 @@ static void write_chart(struct chart_against *chart)
 		const struct run_set_point *first = chart_against_first(chart, i);
 		const bool own = run_set_is_dmonitor(first->factors[FACTOR_ENGINE].text);
 
-		point_name_factors(first, named & ~FACTOR_BIT(FACTOR_ENGINE), name);
+		point_name_factors(pushes[i].point ? pushes[i].point : first,
+		                   named & ~FACTOR_BIT(FACTOR_ENGINE), name);
 		chart_page_entry(chart->page, "push_name", i + 1, name);
 		point_name_factors(first, named | (own ? 0 : FACTOR_BIT(FACTOR_ENGINE)), name);
 		chart_page_series(chart->page, i + 1, name, i + 1, i + 1);

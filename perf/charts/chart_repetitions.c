@@ -51,6 +51,7 @@ static void gather(struct repetitions *chart, bool open)
 		    (point->free_metric->better == METRIC_LESS) != open ||
 		    all.count < RUNS_TO_TELL || !(all.median > 0))
 			continue;
+		chart_page_draws(chart->page, point, column);
 		for (size_t k = 0; k < point->count; k++) {
 			const size_t row = point->rows[k];
 			const double value = csv_read_value(&results->table, row, column);
@@ -65,6 +66,7 @@ static void gather(struct repetitions *chart, bool open)
 		}
 	}
 	qsort(chart->dots, chart->count, sizeof(*chart->dots), by_order);
+	chart->page->without_latency = !open;
 	chart_page_text(chart->page, "quantity", open ? "latency" : "throughput");
 }
 
@@ -169,7 +171,8 @@ bool chart_repetitions(const struct run_set *results, struct chart_page *page)
 	if (results->simulated == results->count)
 		page->dull = "simulated runs do not depend on the speed of the machine";
 	if (chart.count == 0)
-		return chart_page_skip(page, "needs a point with at least 3 successful runs");
+		return chart_page_skip(page, "needs a point with at least 3 successful runs that "
+		                             "have a throughput or, in an open loop, a latency");
 	lay_out(&chart);
 	write_series(&chart);
 	write_steps(&chart);

@@ -78,6 +78,7 @@ size_t chart_rows_worst(struct chart_page *page, const struct chart_rows *rows,
 				chosen[panel->count++] = row;
 		}
 		chosen += panel->count;
+		chart_page_draws_run(page, panel->run);
 		chart_fit_point(results, panel->point, panel->name);
 		chart_page_entry(page, "panel_name", count, panel->name);
 	}

@@ -56,6 +56,11 @@ static void write_panel(const struct search_table *table, size_t index, struct c
 		low = fmin(low, value);
 		high = fmax(high, value);
 		const bool bound = verdict.at_least;
+		const bool decided =
+		    probe->outcome == PROBE_PASSED || probe->outcome == PROBE_FAILED;
+		chart_page_draws_id(page, probe->point->id);
+		chart_page_feature(page, decided ? search_text_outcome(probe) : "undecided", true);
+		chart_page_feature(page, "triangle", decided && bound);
 		(time && !isnan(value) ? chart_page_print_number
 		                       : units_print_thousands)(value / unit, text);
 		fprintf(page->data, "%zu,\"%s\",%s,%.9g,%d,\"%s%s\"\n", i + 1,
@@ -63,6 +68,7 @@ static void write_panel(const struct search_table *table, size_t index, struct c
 		        bound, bound ? ">" : "", text);
 	}
 	const size_t panel = index + 1;
+	chart_page_feature(page, "limit", !isnan(limit.bound));
 	chart_page_element(page, "probes", panel, (double)answer->count);
 	chart_page_element(page, "low", panel, isnan(low) ? 0 : low);
 	chart_page_element(page, "high", panel, isnan(high) ? 1 : high);

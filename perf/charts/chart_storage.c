@@ -126,6 +126,11 @@ static void write_panel(const struct chart_against *chart, size_t index, double 
 
 	point_name_factors(chart->marks[0].point, panel->fixed, fixed);
 	lay_out(chart, index, fixed);
+	for (size_t i = 0; i < chart->count; i++) {
+		chart_page_draws(chart->page, chart->marks[i].point, NULL);
+		chart_page_draws(chart->page, other_of(chart->results, chart->marks[i].point),
+		                 NULL);
+	}
 	for (size_t storage = 0; storage < STORAGES; storage++) {
 		snprintf(title, sizeof(title), "%s, %s", storages[storage], fixed);
 		chart_against_block(chart, chart->marks->line, storage, unit_ns, title,
@@ -176,6 +181,7 @@ bool chart_storage(const struct run_set *results, struct chart_page *page)
 	const double unit_ns = lay_out_costs(charts, count);
 
 	page->answers = true;
+	page->without_latency = true;
 	chart_page_number(page, "panels", (double)count);
 	for (size_t i = 0; i < count; i++)
 		write_panel(&charts[i], i + 1, unit_ns);

@@ -7,6 +7,7 @@
 #include <math.h>
 
 #include "chart_metric.h"
+#include "monitor/base/sentence.h"
 
 /* Where the fastest is so many times as fast as the slowest, a linear axis would hide the slow
  * ones. */
@@ -101,6 +102,26 @@ static bool keeps_up(const struct chart_against *chart)
 	return true;
 }
 
+/* A successful run has no throughput if, for example, its window was too short. */
+static void note_omitted(const struct chart_against *chart)
+{
+	struct chart_page *page = chart->page;
+	size_t omitted = 0;
+
+	for (size_t i = 0; i < chart->results->count; i++) {
+		const struct run_set_point *point = &chart->results->points[i];
+
+		if (point->count > 0 && point->throughput.count == 0)
+			omitted +=
+			    page->main == FACTOR_NONE ||
+			    chart_axis_of(chart->results, point->scope, page->main) == chart->axis;
+	}
+	if (omitted > 0)
+		sentence_append(page->reason, sizeof(page->reason),
+		                "%sNot shown: %zu point%s without a throughput.",
+		                *page->reason ? " " : "", omitted, sentence_s(omitted));
+}
+
 static void write_chart(struct chart_against *chart)
 {
 	const double unit = lay_out(chart);
@@ -116,6 +137,8 @@ static void write_chart(struct chart_against *chart)
 	for (size_t series = 0; series < chart->lines; series++)
 		write_series(chart, unit, series);
 	write_unsteady(chart, unit);
+	note_omitted(chart);
+	chart->page->without_latency = true;
 	if (open == chart->count && keeps_up(chart))
 		chart->page->dull = "the throughput is the offered load, which the scenario fixes";
 }
@@ -124,6 +147,7 @@ const struct chart_kind chart_throughput = {
 	.axis = FACTOR_NONE,
 	.by_series = true,
 	.lines_max = CHART_LINES_MAX,
+	.column = "ops_per_second",
 	.measure = measure,
 	.write = write_chart,
 	.nothing = "no successful run has a throughput value",

@@ -130,6 +130,8 @@ static void write_row(struct timeline *chart, const struct chart_panel *panel,
 	               (double[]){ start_ns / 1e9, end_ns / 1e9, rate, interval->p50_ns / 1e6,
 	                           interval->p99_ns / 1e6, interval->max_ns / 1e6,
 	                           interval->offered_per_s });
+	chart_page_feature(chart->page, "p50", interval->p50_ns > 0);
+	chart_page_feature(chart->page, "p99", interval->p99_ns > 0);
 	*high = fmax(*high, fmax(rate, interval->offered_per_s));
 	chart_range_add(&chart->latency_ns, interval->p50_ns);
 	chart_range_add(&chart->latency_ns, interval->max_ns);
@@ -313,6 +315,7 @@ static double write_backlog(struct timeline *chart, const struct chart_panel *pa
 		chart_page_row(chart->page, 6, row);
 		chart_range_add(&chart->latency_ns, p50_ns);
 		chart_range_add(&chart->latency_ns, max_ns);
+		chart_page_feature(chart->page, "p50", p50_ns > 0);
 		high = fmax(high, peak);
 	}
 	return high;

@@ -65,6 +65,11 @@ enum quality_code {
 
 /* A set of codes is a uint32_t with these bits. */
 #define QUALITY_BIT(code) (UINT32_C(1) << (code))
+#define QUALITY_ANY_DISTURBANCE                                                                    \
+	(QUALITY_BIT(QUALITY_BUILD) | QUALITY_BIT(QUALITY_STEAL) | QUALITY_BIT(QUALITY_LOAD) |     \
+	 QUALITY_BIT(QUALITY_QUOTA) | QUALITY_BIT(QUALITY_CLOCK) |                                 \
+	 QUALITY_BIT(QUALITY_OVERSUBSCRIPTION) | QUALITY_BIT(QUALITY_HARNESS) |                    \
+	 QUALITY_BIT(QUALITY_SUSPENDED))
 #define QUALITY_ANY_BACKLOG                                                                        \
 	(QUALITY_BIT(QUALITY_BACKLOG_GROWTH) | QUALITY_BIT(QUALITY_BACKLOG_IMBALANCE))
 

@@ -23,6 +23,10 @@ SUITES = {
                 "consume_time = exp(1 ms); storage = server; consumers = 1, 2; repetitions = 3",
     "short": OPEN.replace("200/s", "5/s, 8/s") + "engine = monitor, monitor-poll; poll_interval = 1 ms",
     "many": OPEN.replace("10 ms", "100 ms") + "storage = server; consumers = 1 .. 14",
+    "poll": "engine = monitor-poll; poll_interval = 1 ms, 10 ms; items = 30",
+    "search": OPEN + "storage = server; consumers = 1 .. 8; search = lowest consumers",
+    "six": "engine = monitor, monitor-poll; poll_interval = 1 ms; rtt = 200 us, 300 us; duration = 200 ms; warmup_time = 0; "
+           "repetitions = 6; [scenario b]; items = 30; repetitions = 2",
     "broadcast": "workload = broadcast; processes = 8; duration = 1 s; rtt = 1 ms",
     "think": "workload = lock; processes = 8; duration = 1 s; think = exp(100 ms)",
     "faults": OPEN + "consumers = 4; storage = server; ack = yes; faults = kill; fault_interval = 200 ms",
@@ -57,6 +61,22 @@ def words(chart):
 def column(chart, block, name):
     lines = (CHARTS / f"{chart}.dat").read_text("utf-8").split("\n\n\n")[block].splitlines()[1:]
     return [float(row[name]) for row in csv.DictReader(lines)]
+
+
+def prose(chart):
+    return " ".join(words(chart).split())
+
+
+def edited_results(suite, selects, **cells):
+    """Copy the results of a suite, and set cells in the selected runs."""
+    copy = pathlib.Path(shutil.copytree(results(suite), folder + "/edited", dirs_exist_ok=True))
+    path = copy / "performance_results_distributed.csv"
+    rows = list(csv.DictReader(path.read_text().splitlines()))
+    with path.open("w") as file:
+        writer = csv.DictWriter(file, rows[0])
+        writer.writeheader()
+        writer.writerows(row | cells if selects(row) else row for row in rows)
+    return copy
 
 
 def test_a_matrix_is_legible_and_complete():
@@ -175,6 +195,63 @@ def test_a_caption_has_two_lines_and_starts_with_the_alert():
     placed = sorted((round(box[3].imag), box[3].real, text) for text, _, box in texts((CHARTS / "throughput.svg").read_text()))
     caption = placed[[text for _, _, text in placed].index("producers x consumers") + 1:]
     true(caption[0][2].startswith("FAIL") and len({y for y, _, _ in caption}) <= 2, caption)
+
+
+def test_texts_mention_only_what_is_drawn():
+    wrong = []
+    for suite, chart, present, absent in (
+            ("poll", "polling", "Polling: ", "push|Hollow"),
+            ("engines", "polling", "compared with push.*Dashed line", "thin"),
+            ("engines", "network", "Open-loop latency", "Closed|put, get"),
+            ("kept-up", "load", "by offered rate", "saturated|Hollow"),
+            ("open", "load", "Hollow marker", "saturated"),
+            ("open", "heatmap", "p50 item latency", "Empty|slowest"),
+            ("open", "backlog", "Grey", "means that"),
+            ("short", "timeline", "max", "stall|p50|p99"),
+            ("repeated", "repetitions", "execution order", "machine|Drift"),
+            ("think", "fairness", "Longest wait", "bars|Operations completed"),
+            ("search", "search", "passes.*fails", "undecided|meet the limit")):
+        plot(results(suite), chart)
+        if not re.search(present, prose(chart)) or re.search(absent, prose(chart)):
+            wrong.append((suite, chart))
+    same(wrong, [])
+
+
+def test_one_system_is_not_a_comparison():
+    plot(edited_results("six", lambda row: row["engine"] != "monitor", status="failed"), "engines")
+    true(not re.search("compared|ordered", prose("engines")), prose("engines"))
+
+
+def test_a_caption_describes_only_the_drawn_runs():
+    plot(edited_results("six", lambda row: row["scenario"] == "b", clock="real", quality_codes="load"), "network,histogram")
+    true("Simulated. 6 runs per point." in prose("network") and not re.search("partly|disturbed", prose("network")), prose("network"))
+    true("Partly simulated. 2 to 6 runs per point." in prose("histogram"), prose("histogram"))
+
+
+def test_a_caption_says_if_most_drawn_runs_were_disturbed():
+    for runs, codes, expected in (4, "steal drift load", ["16 of 24 runs (steal, load)"]), (3, "load", []), (6, "drift", []):
+        plot(edited_results("six", lambda row: int(row["repetition"]) <= runs, quality_codes=codes), "network")
+        same(re.findall(r"disturbed (.*?)\.", prose("network")), expected)
+
+
+def test_every_chart_reports_disturbed_runs():
+    for suite, charts in (("faults", "jobs,faults,load,breakdown"), ("search", "search"), ("think", "fairness"),
+                          ("six", "engines,throughput,items,percentiles,histogram,heatmap,polling,repetitions,backlog,timeline")):
+        plot(edited_results(suite, lambda row: True, quality_codes="load"), charts)
+        same([chart for chart in charts.split(",") if "disturbed" not in prose(chart)], [])
+    true("4 of 4 runs" in prose("timeline"), "the timeline draws one run of each point")
+
+
+def test_a_missing_throughput_is_not_drawn_or_counted():
+    empty = {"ops_per_second": "", "items_per_second": ""}
+    plot(edited_results("six", lambda row: row["engine"] == "monitor" or int(row["repetition"]) > 3, **empty), "throughput,polling")
+    true(re.search("minimum to maximum.* 3 runs per point.* points without a throughput", prose("throughput")), prose("throughput"))
+    true("push, " in prose("polling"), "the latency of push is known")
+    path = edited_results("six", lambda row: True, **empty)
+    succeed("report", "-o", "report.html", path)
+    page = re.sub("<[^>]*>", " ", pathlib.Path(folder, "report.html").read_text("utf-8"))
+    for text in page, *(execute("show", *view, str(path)).stdout for view in ([], ["--by", "rtt"], ["--systems"])):
+        same(re.findall(r"(?i)\bnan\b|\binf\b|\b0 ops|-/s|ordered by", text), [])
 
 
 def test_an_edited_style_is_used_or_saved():
