@@ -98,6 +98,7 @@ static const struct run_set_point *find_push(const struct chart_against *chart, 
 
 		if (strcmp(point->factors[FACTOR_ENGINE].text, "monitor") == 0 &&
 		    point->factors[FACTOR_POLL].number <= 0 && point->count > 0 &&
+		    free_metric_is_open(poll) == free_metric_is_open(point) &&
 		    run_set_agree(poll, point, families_differ_in) &&
 		    (!push || likeness(poll, point) > likeness(poll, push)))
 			push = point;

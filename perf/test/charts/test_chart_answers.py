@@ -23,7 +23,8 @@ SUITES = {
                 "consume_time = exp(1 ms); storage = server; consumers = 1, 2; repetitions = 3",
     "short": OPEN.replace("200/s", "5/s, 8/s") + "engine = monitor, monitor-poll; poll_interval = 1 ms",
     "many": OPEN.replace("10 ms", "100 ms") + "storage = server; consumers = 1 .. 14",
-    "poll": "engine = monitor-poll; poll_interval = 1 ms, 10 ms; items = 30",
+    "poll": "engine = monitor-poll; poll_interval = 1 ms, 10 ms; items = 30; "
+            "[scenario b]; mode = open; rate = 99/s; duration = 1 s",
     "search": OPEN + "storage = server; consumers = 1 .. 8; search = lowest consumers",
     "six": "engine = monitor, monitor-poll; poll_interval = 1 ms; rtt = 200 us, 300 us; duration = 200 ms; warmup_time = 0; "
            "repetitions = 6; [scenario b]; items = 30; repetitions = 2",
@@ -224,7 +225,8 @@ def test_one_system_is_not_a_comparison():
 
 def test_a_caption_describes_only_the_drawn_runs():
     plot(edited_results("six", lambda row: row["scenario"] == "b", clock="real", quality_codes="load"), "network,histogram")
-    true("Simulated. 6 runs per point." in prose("network") and not re.search("partly|disturbed", prose("network")), prose("network"))
+    text = prose("network")
+    true("Simulated. 6 runs per point." in text and not re.search("partly|disturbed", text), text)
     true("Partly simulated. 2 to 6 runs per point." in prose("histogram"), prose("histogram"))
 
 
