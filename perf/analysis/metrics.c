@@ -10,7 +10,7 @@
 
 #define LATENCY(prefix, words, of, by, statistic, word, is_usual, q)                               \
 	{                                                                                          \
-		.name = prefix "_" statistic "_ns", .label = words " " word, .unit = "ns",         \
+		.name = prefix "_" statistic "_ns", .label = words " " word,                       \
 		.column = prefix "_" statistic "_ns", .better = METRIC_LESS, .usual = is_usual,    \
 		.operation = of, .clock = OPERATION_##by, .quantile = q                            \
 	}
@@ -32,14 +32,13 @@
 	    LATENCY(of "_latency", of " latency", NULL, SERVICE, "max", "max", false, 0)
 
 /* A number of each run that stands in a column of its own. */
-#define COLUMN(column_name, words, unit_name, ...)                                                 \
+#define COLUMN(column_name, words, ...)                                                            \
 	{                                                                                          \
-		.name = column_name, .label = words, .unit = unit_name, .column = column_name,     \
-		.better = __VA_ARGS__                                                              \
+		.name = column_name, .label = words, .column = column_name, .better = __VA_ARGS__  \
 	}
 
 const struct metric all_metrics[] = {
-	COLUMN("ops_per_second", "throughput", "1/s", METRIC_MORE, .usual = true),
+	COLUMN("ops_per_second", "throughput", METRIC_MORE, .usual = true),
 	LATENCIES("put", "put", "put", SERVICE, true),
 	LATENCIES("get", "get", "get", SERVICE, true),
 	LATENCIES("enter", "enter", "enter", SERVICE, true),
@@ -49,27 +48,25 @@ const struct metric all_metrics[] = {
 	LATENCIES("put_response", "put response", "put", RESPONSE, true),
 	LATENCIES("enter_response", "enter response", "enter", RESPONSE, true),
 	LATENCIES("broadcast_response", "broadcast response", "broadcast", RESPONSE, true),
-	COLUMN("items_per_second", "item rate", "1/s", METRIC_MORE, .usual = true),
+	COLUMN("items_per_second", "item rate", METRIC_MORE, .usual = true),
 	FLOW_LATENCIES("item", true),
 	FLOW_LATENCIES("job", false),
-	COLUMN("consumer_busy_ratio", "consumers busy", "", METRIC_LESS),
-	COLUMN("backlog_mean", "backlog mean", "", METRIC_LESS),
-	COLUMN("backlog_max", "backlog max", "", METRIC_LESS),
-	COLUMN("gone_on_median_ns", "recovery", "ns", METRIC_LESS, .usual = true),
-	COLUMN("lag_p99_ns", "lag p99", "ns", METRIC_LESS),
-	COLUMN("jain_index", "Jain index", "", METRIC_MORE),
-	COLUMN("longest_wait_ns", "longest wait", "ns", METRIC_LESS),
-	COLUMN("futile_wakeups_per_operation", "futile/op", "", METRIC_LESS),
-	COLUMN("messages_per_operation", "messages/op", "", METRIC_LESS),
+	COLUMN("consumer_busy_ratio", "consumers busy", METRIC_LESS),
+	COLUMN("backlog_mean", "backlog mean", METRIC_LESS),
+	COLUMN("backlog_max", "backlog max", METRIC_LESS),
+	COLUMN("gone_on_median_ns", "recovery", METRIC_LESS, .usual = true),
+	COLUMN("lag_p99_ns", "lag p99", METRIC_LESS),
+	COLUMN("jain_index", "Jain index", METRIC_MORE),
+	COLUMN("longest_wait_ns", "longest wait", METRIC_LESS),
+	COLUMN("futile_wakeups_per_operation", "futile/op", METRIC_LESS),
+	COLUMN("messages_per_operation", "messages/op", METRIC_LESS),
 	{ .name = "server_cpu_per_operation_ns",
 	  .label = "server CPU/op",
-	  .unit = "ns",
 	  .column = "server_cpu_ns",
 	  .over = "operations",
 	  .better = METRIC_LESS },
 	{ .name = "workers_cpu_per_operation_ns",
 	  .label = "workers CPU/op",
-	  .unit = "ns",
 	  .column = "workers_cpu_ns",
 	  .over = "operations",
 	  .better = METRIC_LESS },
@@ -126,6 +123,17 @@ const char *metrics_suggest(const char *name)
 	return suggest(name, names);
 }
 
+const struct column *metrics_column(const struct metric *metric)
+{
+	return columns_find_printed(metric->column);
+}
+
+const char *metrics_unit(const struct metric *metric)
+{
+	const enum column_unit unit = metrics_column(metric)->unit;
+	return unit == UNIT_ITEMS ? "" : column_units[unit].name;
+}
+
 const char *metrics_better(const struct metric *metric)
 {
 	return metric->better == METRIC_MORE ? "more" : "less";
@@ -136,7 +144,7 @@ void metrics_help(FILE *out)
 	for (size_t i = 0; i < METRICS; i++) {
 		const struct metric *metric = &all_metrics[i];
 		fprintf(out, "  %c %-29s %-4s %s is better: %s\n", metric->usual ? '*' : ' ',
-		        metric->name, metric->unit,
+		        metric->name, metrics_unit(metric),
 		        metric->better == METRIC_MORE ? "higher" : "lower", metric->label);
 	}
 	fputs("\n"

@@ -1,6 +1,6 @@
 /*
- * metrics.h: the one table of what a run is judged by: in which column of its row it stands, in
- * which unit, and whether more of it is better. Summaries, comparisons and noise go by it.
+ * metrics.h: the one table of what a run is judged by: in which column of its row it stands,
+ * and whether more of it is better. Summaries, comparisons and noise go by it.
  */
 #ifndef PERF_METRICS_H
 #define PERF_METRICS_H
@@ -9,14 +9,13 @@
 #include <stddef.h>
 #include <stdio.h>
 
-#include "perf/scenario/operation.h"
+#include "perf/scenario/column.h"
 
 enum metric_better { METRIC_MORE, METRIC_LESS };
 
 struct metric {
 	const char *name;   /* the column, but for "over"; ends in the unit */
 	const char *label;  /* for people */
-	const char *unit;   /* ns, 1/s, or "": a mere number */
 	const char *column; /* in which each run has its value */
 	const char *more;   /* a column to add to it, or NULL */
 	const char *over;   /* a column to divide it by, or NULL */
@@ -38,6 +37,12 @@ const struct metric *metrics_find(const char *name);
 
 /* The one that it was probably meant to be, or NULL. */
 const char *metrics_suggest(const char *name);
+
+/* The column that gives ${metric} its quantity and unit. */
+const struct column *metrics_column(const struct metric *metric);
+
+/* The unit's name in result files, where a count has none. */
+const char *metrics_unit(const struct metric *metric);
 
 /* "more" or "less" */
 const char *metrics_better(const struct metric *metric);

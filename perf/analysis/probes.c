@@ -21,9 +21,9 @@ static int64_t number_in(const struct csv_table *results, size_t row, const stru
 		         csv_read_cell(results, row, column->name));
 		return axis_number(key, &value);
 	}
-	const double unit = key->type == KEY_RATE            ? (double)UNITS_RATE_PER_S
-	                    : strcmp(column->unit, "%") == 0 ? UNITS_PPM_PER_PERCENT
-	                                                     : 1;
+	const double unit = key->type == KEY_RATE          ? (double)UNITS_RATE_PER_S
+	                    : column->unit == UNIT_PERCENT ? UNITS_PPM_PER_PERCENT
+	                                                   : 1;
 	const double number = csv_read_value(results, row, column->name) * unit;
 	return number >= 0 && number < 1e18 ? llround(number) : -1;
 }

@@ -235,13 +235,6 @@ void units_print_per_s(double per_s, char text[UNITS_TEXT_BYTES])
 	sentence_append(text, UNITS_TEXT_BYTES, "%s", unit);
 }
 
-void units_print_throughput(double per_s, char text[UNITS_TEXT_BYTES])
-{
-	double unit_s;
-	(void)units_of_rate(per_s, &unit_s);
-	(unit_s > 1 ? units_print_per_s : units_print_thousands)(per_s, text);
-}
-
 void units_print_thousands(double number, char text[UNITS_TEXT_BYTES])
 {
 	if (isnan(number))

@@ -60,9 +60,6 @@ const char *units_of_rate(double per_s, double *unit_s);
 /* A measured rate to three digits: "1520/s", "0.5/s", "30/h". */
 void units_print_per_s(double per_s, char text[UNITS_TEXT_BYTES]);
 
-/* The same under a heading that says "per second": "1.52k", "0.5", "30/h". */
-void units_print_throughput(double per_s, char text[UNITS_TEXT_BYTES]);
-
 /* At least three digits, without an exponent: 0.00833, 12.4, 8700. */
 void units_print_number(double number, char text[UNITS_TEXT_BYTES]);
 

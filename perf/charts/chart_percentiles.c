@@ -97,7 +97,8 @@ struct percentiles {
 /* Add ${limit} if it is an upper limit of a latency, unless it is already there. */
 static void add_bound(struct percentiles *chart, const struct expectation *limit)
 {
-	if (limit->column->print != cells_latency || limit->column->quantile > CELLS_LATENCY_MAX ||
+	if (limit->column->quantity != QUANTITY_CALL_LATENCY ||
+	    limit->column->quantile > CELLS_LATENCY_MAX ||
 	    (limit->relation != EXPECT_LE && limit->relation != EXPECT_LT))
 		return;
 	for (size_t i = 0; i < chart->bound_count; i++) {

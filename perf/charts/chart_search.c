@@ -1,7 +1,6 @@
 /* chart_search.c: writes the data for plots/search.gp: one panel per search, with the values that
  * it tried. These cluster near the answer, so they are drawn evenly spaced and not to scale. */
 #include <math.h>
-#include <string.h>
 
 #include "chart_page.h"
 #include "perf/base/decimal.h"
@@ -35,7 +34,7 @@ static void write_panel(const struct search_table *table, size_t index, struct c
 	char text[SEARCH_TEXT_BYTES] = "";
 	double low = limit.bound, high = limit.bound;
 
-	const bool time = strcmp(limit.column->unit, "ns") == 0;
+	const bool time = limit.column->unit == UNIT_NS;
 	double unit = 1;
 
 	chart_page_entry(page, "unit_name", index + 1,

@@ -136,7 +136,7 @@ static int weigh(struct maker *maker, const struct pair *pair, const struct metr
 		return failure;
 	if (options->noise != NULL)
 		evidence->noise_floor = noise_find(options->noise, pair->base->id, metric);
-	if (strcmp(metric->unit, "ns") == 0)
+	if (metrics_column(metric)->unit == UNIT_NS)
 		evidence->clock_floor = CLOCK_PAIRS *
 		                        fmax(clock_cost_ns(&comparison->base, pair->base),
 		                             clock_cost_ns(&comparison->new, pair->new)) /
@@ -172,7 +172,7 @@ static bool belongs_elsewhere(const struct comparison *comparison, const struct 
 static bool is_idle_time(const struct comparison *comparison, const struct pair *pair,
                          const struct metric *metric)
 {
-	return strncmp(metric->name, "get_", 4) == 0 &&
+	return metrics_column(metric)->operation == OPERATION_GET &&
 	       (free_metric_is_open(pair->base) || free_metric_is_open(pair->new)) &&
 	       has_column(&comparison->base, pair->base, "item_latency_p50_ns") &&
 	       has_column(&comparison->new, pair->new, "item_latency_p50_ns");
@@ -209,8 +209,10 @@ static int add_metric(struct maker *maker, const struct pair *pair, const struct
 	const bool stuck =
 	    !absent && new.count == 0 && strcmp(metric->name, "gone_on_median_ns") == 0 &&
 	    run_set_column(maker->comparison->new.set, pair->new, "kills_stuck").low > 0;
+	const enum column_quantity quantity = metrics_column(metric)->quantity;
 	/* Older versions do not measure items, also if they run as --baseline-build. */
-	if (maker->comparison->options->metrics == NULL && strncmp(metric->name, "item", 4) == 0 &&
+	if (maker->comparison->options->metrics == NULL &&
+	    (quantity == QUANTITY_ITEM_RATE || quantity == QUANTITY_ITEM_LATENCY) &&
 	    (base.count == 0 || new.count == 0))
 		return 0;
 	struct comparison_row *row = add_row(maker, pair, metric, VERDICT_NOT_COMPARABLE);

@@ -12,7 +12,7 @@
 #include "monitor/base/paragraph.h"
 #include "monitor/base/sentence.h"
 #include "perf/base/text_table.h"
-#include "perf/base/units.h"
+#include "perf/results/figure.h"
 
 enum { SHORT_ID = 12, NOTES_MAX = 32 };
 
@@ -30,23 +30,6 @@ static bool is_by(const struct comparison *comparison)
 const struct run_set_point *comparison_point(const struct pair *pair)
 {
 	return pair->new != NULL ? pair->new : pair->base;
-}
-
-/* In the unit that fits: 4.83 ms, 5100/s, 12.4k/s; "-" without a value. */
-static void print_value(const struct metric *metric, double value, char text[POINT_NAME_BYTES])
-{
-	const char *per = metric->unit[0] == '1' ? metric->unit + 1 : "";
-	if (!isfinite(value)) {
-		sentence(text, POINT_NAME_BYTES, "-");
-	} else if (strcmp(metric->unit, "ns") == 0 && value >= 0) {
-		units_print_time(value, text);
-	} else if (per[0] == '/' && value < 0.1) {
-		units_print_per_s(value, text);
-	} else if (value >= 9999.5) { /* which four digits would make 1e+04 */
-		sentence(text, POINT_NAME_BYTES, "%.4gk%s", value / 1000, per);
-	} else {
-		sentence(text, POINT_NAME_BYTES, "%.4g%s", value, per);
-	}
 }
 
 /* The reason of ${row} without the remark that all rows of its pair have. */
@@ -147,7 +130,8 @@ static char *format_table(const struct comparison *comparison, struct notes *not
 			continue;
 		text_table_format_cell(&table, "  %s", row->metric->label);
 		for (size_t side = 0; side < 2; side++) {
-			print_value(row->metric, row->spreads[side].median, value);
+			figure_print(metrics_column(row->metric), row->spreads[side].median,
+			             row->spreads[side].median, FIGURE_PRECISE, value);
 			text_table_format_cell(&table, "%s%s", is_lower_bound(row, side) ? ">" : "",
 			                       value);
 		}
@@ -352,7 +336,7 @@ static void write_row(const struct comparison *comparison, const struct comparis
 	csv_write_text(out, (pair->base != NULL ? pair->base : pair->new)->id);
 	csv_write_text(out, pair->title);
 	csv_write_text(out, row->metric != NULL ? row->metric->name : "");
-	csv_write_text(out, row->metric != NULL ? row->metric->unit : "");
+	csv_write_text(out, row->metric != NULL ? metrics_unit(row->metric) : "");
 	csv_write_count(out, (int64_t)evidence->base_n);
 	csv_write_count(out, (int64_t)evidence->new_n);
 	csv_write_number(out, evidence->base_median);

@@ -70,7 +70,7 @@ static void write_row(FILE *file, const struct run_set_point *point, const struc
 	csv_write_text(file, point->id);
 	csv_write_text(file, point->title);
 	csv_write_text(file, metric->name);
-	csv_write_text(file, metric->unit);
+	csv_write_text(file, metrics_unit(metric));
 	csv_write_count(file, (int64_t)runs);
 	csv_write_number(file, floor);
 	csv_write_end(file);

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "perf/base/units.h"
+#include "perf/results/figure.h"
 
 enum { NAMED_MAX = 3, LEADING_MAX = 5 };
 
@@ -115,25 +115,14 @@ const char *findings_name(const struct run_set *results, const struct run_set_po
 void findings_print_pair(const struct metric *metric, const double values[2],
                          const bool at_least[2], char texts[2][POINT_NAME_BYTES])
 {
-	const double high = fmax(values[0], values[1]);
-	const bool time = strcmp(metric->unit, "ns") == 0, rate = strcmp(metric->unit, "1/s") == 0;
-	double size = 1;
-	const char *unit =
-	    time   ? units_of_time(fmax(sqrt(values[0] * values[1]), high / 1000), &size)
-	    : rate ? units_of_rate(high, &size)
-	           : "";
-	const char *noun = time                                            ? " "
-	                   : !rate                                         ? ""
-	                   : strcmp(metric->name, "items_per_second") == 0 ? " items"
-	                                                                   : " ops";
+	const struct column *column = metrics_column(metric);
+	double typical = fmax(values[0], values[1]);
+	if (column_units[column->unit].ns > 0)
+		typical = fmax(sqrt(values[0] * values[1]), typical / 1000);
 	for (size_t i = 0; i < 2; i++) {
-		char number[UNITS_TEXT_BYTES];
-		if (time)
-			units_print_number(values[i] / size, number);
-		else
-			units_print_thousands(values[i] * size, number);
-		sentence(texts[i], POINT_NAME_BYTES, "%s%s", at_least[i] ? ">" : "", number);
-		if (i == 1 || time)
-			sentence_append(texts[i], POINT_NAME_BYTES, "%s%s", noun, unit);
+		char figure[UNITS_TEXT_BYTES];
+		figure_print(column, values[i], typical, i == 0 ? FIGURE_FIRST : FIGURE_SENTENCE,
+		             figure);
+		sentence(texts[i], POINT_NAME_BYTES, "%s%s", at_least[i] ? ">" : "", figure);
 	}
 }

@@ -198,7 +198,7 @@ static void add_floor(struct findings *findings, const struct point *point, cons
 	if (best.ratio > 1)
 		findings_add(findings, FINDING_CONDITION,
 		             "%sNo number of consumers can help, because %s.", name,
-		             strstr(best.limit->column->name, "job_") != NULL
+		             best.limit->column->quantity == QUANTITY_JOB_LATENCY
 		                 ? "the work and the calls alone exceed the limit"
 		                 : "the puts alone exceed the limit; add producers, or reduce rtt");
 }

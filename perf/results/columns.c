@@ -141,7 +141,7 @@ static size_t entry_of(const struct column_file *file, size_t index)
 	size_t first = index;
 	for (size_t i = index; i-- > 0;) {
 		const struct column *other = &file->columns[i];
-		if (other->type == column->type && strcmp(other->unit, column->unit) == 0 &&
+		if (other->type == column->type && other->unit == column->unit &&
 		    strcmp(other->meaning, column->meaning) == 0)
 			first = i;
 		else if (!is_main)
@@ -155,7 +155,7 @@ void columns_help(const struct column_file *file, FILE *out)
 	for (size_t i = 0; i < file->count; i++) {
 		const struct column *column = &file->columns[i];
 		fprintf(out, "  %-23s %s%s%s\n", column->name, type_name(column->type),
-		        column->unit[0] != '\0' ? ", " : "", column->unit);
+		        column->unit != UNIT_NONE ? ", " : "", column_units[column->unit].name);
 		paragraph_print(out, "", 6, "%s", column->meaning);
 		if (column->key != NULL)
 			paragraph_print(out, "", 6, "%s: %s", column->key,
@@ -173,11 +173,11 @@ void columns_markdown(const struct column_file *file, FILE *out)
 			if (entry_of(file, k) == i)
 				fprintf(out, "%s`%s`", k == i ? "- " : ", ", file->columns[k].name);
 		}
+		const char *unit = column_units[column->unit].name;
 		const char *suffix = strrchr(column->name, '_');
 		fprintf(out, " (%s", type_name(column->type));
-		if (column->unit[0] != '\0' &&
-		    (suffix == NULL || strcmp(suffix + 1, column->unit) != 0))
-			fprintf(out, ", %s", column->unit);
+		if (*unit != '\0' && (suffix == NULL || strcmp(suffix + 1, unit) != 0))
+			fprintf(out, ", %s", unit);
 		fprintf(out, "): %s\n", column->meaning);
 	}
 }

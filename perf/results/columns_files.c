@@ -5,13 +5,14 @@
 #include "lower_bounds.h"
 #include "report.h"
 
-#define CELL(text, is, of, what)                                                                   \
+#define CELL(text, is, of, in, what)                                                               \
 	{                                                                                          \
-		.name = text, .type = is, .unit = of, .meaning = what                              \
+		.name = text, .type = is, .quantity = QUANTITY_##of, .unit = UNIT_##in,            \
+		.meaning = what                                                                    \
 	}
-#define TEXT(name, what)          CELL(name, COLUMN_TEXT, "", what)
-#define INTEGER(name, unit, what) CELL(name, COLUMN_INTEGER, unit, what)
-#define REAL(name, unit, what)    CELL(name, COLUMN_REAL, unit, what)
+#define TEXT(name, what)                    CELL(name, COLUMN_TEXT, NONE, NONE, what)
+#define INTEGER(name, quantity, unit, what) CELL(name, COLUMN_INTEGER, quantity, unit, what)
+#define REAL(name, quantity, unit, what)    CELL(name, COLUMN_REAL, quantity, unit, what)
 
 /* Columns that share their description with another file or with their neighbours. */
 #define AS_IN_RESULTS(name) TEXT(name, "as in " REPORT_RESULTS_NAME)
@@ -25,13 +26,14 @@
 	TEXT("operation",                                                                          \
 	     "as in " REPORT_OPERATIONS_NAME                                                       \
 	     ", or item or job for item and job latency, whose clock is always response")
-#define CLOCK                AS_IN(REPORT_OPERATIONS_NAME, "clock")
-#define LATENCY(name)        INTEGER(name, "ns", "latency")
-#define COARSE_LATENCY(name) INTEGER(name, "ns", "latency; these percentiles are accurate to 3.2 %")
+#define CLOCK         AS_IN(REPORT_OPERATIONS_NAME, "clock")
+#define LATENCY(name) INTEGER(name, TIME, NS, "latency")
+#define COARSE_LATENCY(name)                                                                       \
+	INTEGER(name, TIME, NS, "latency; these percentiles are accurate to 3.2 %")
 #define OF_MEDIAN(name)                                                                            \
-	REAL(name, "as `unit`", "confidence interval of the median; empty with fewer than 6 runs")
+	REAL(name, NONE, OF_ROW, "confidence interval of the median; empty with fewer than 6 runs")
 #define OF_CHANGE(name)                                                                            \
-	REAL(name, "",                                                                             \
+	REAL(name, RATIO, NONE,                                                                    \
 	     "95 % confidence interval of `change_ratio`; empty if there is no such bound or the " \
 	     "point was not compared")
 
@@ -40,9 +42,9 @@ static const struct column histograms[] = {
 	SCENARIO,
 	OPERATION_OR_ITEM,
 	CLOCK,
-	INTEGER("low_ns", "ns", "lower bound of the bucket (inclusive)"),
-	INTEGER("high_ns", "ns", "upper bound of the bucket (exclusive)"),
-	INTEGER("count", "", "number of operations in the bucket"),
+	INTEGER("low_ns", TIME, NS, "lower bound of the bucket (inclusive)"),
+	INTEGER("high_ns", TIME, NS, "upper bound of the bucket (exclusive)"),
+	INTEGER("count", COUNT, NONE, "number of operations in the bucket"),
 };
 
 static const struct column operations[] = {
@@ -52,7 +54,7 @@ static const struct column operations[] = {
 	OPERATION,
 	TEXT("clock", "service: latency from the actual start of the operation. response (open "
 	              "loop only): from its scheduled start"),
-	INTEGER("count", "", "number of measured operations; a batch counts once"),
+	INTEGER("count", COUNT, NONE, "number of measured operations; a batch counts once"),
 	LATENCY("mean_ns"),
 	LATENCY("p50_ns"),
 	LATENCY("p90_ns"),
@@ -69,22 +71,23 @@ static const struct column timeseries[] = {
 	POINT,
 	TEXT("phase", "warmup, measured (the measurement window), or drain (after the window, "
 	              "while its last operations complete)"),
-	INTEGER("start_ns", "ns",
+	INTEGER("start_ns", TIME, NS,
 	        "start of the sampling interval, relative to the common start; negative "
 	        "during the warm-up"),
-	INTEGER("length_ns", "ns", "length of the sampling interval"),
+	INTEGER("length_ns", TIME, NS, "length of the sampling interval"),
 	OPERATION_OR_ITEM,
 	CLOCK,
-	INTEGER("count", "",
+	INTEGER("count", COUNT, NONE,
 	        "number of operations that completed in the interval, counting each item of a "
 	        "batch; can be 0"),
 	COARSE_LATENCY("p50_ns"),
 	COARSE_LATENCY("p99_ns"),
 	COARSE_LATENCY("max_ns"),
-	REAL("backlog_mean", "items", "time average of the backlog; only in rows of the type item"),
-	INTEGER("backlog_max", "items", "largest backlog; only in rows of the type item"),
+	REAL("backlog_mean", BACKLOG, ITEMS,
+	     "time average of the backlog; only in rows of the type item"),
+	INTEGER("backlog_max", BACKLOG, ITEMS, "largest backlog; only in rows of the type item"),
 	REAL(
-	    "offered_per_s", "1/s",
+	    "offered_per_s", RATE, PER_S,
 	    "open loop: mean rate at which operations of this type were to arrive in the interval. "
 	    "Each put offers one get, and each broadcast one wake per waiter"),
 };
@@ -93,16 +96,16 @@ static const struct column workers[] = {
 	RUN,
 	SCENARIO,
 	POINT,
-	INTEGER("worker", "", "index of the worker within its role, starting at 0"),
+	INTEGER("worker", COUNT, NONE, "index of the worker within its role, starting at 0"),
 	TEXT("role", "producer, consumer, locker (enters and exits), player (ping_pong workload), "
 	             "broadcaster, listener (waits for broadcasts) or lock-holder"),
-	INTEGER("operations", "", "number of operations that the worker completed"),
+	INTEGER("operations", COUNT, NONE, "number of operations that the worker completed"),
 	LATENCY("mean_ns"),
 	LATENCY("p99_ns"),
 	LATENCY("max_ns"),
-	INTEGER("longest_wait_ns", "ns", "as in " REPORT_RESULTS_NAME ", for this worker"),
-	INTEGER("cpu_ns", "ns", "CPU time of the worker process in the measured phase"),
-	INTEGER("lateness_ns", "ns",
+	INTEGER("longest_wait_ns", TIME, NS, "as in " REPORT_RESULTS_NAME ", for this worker"),
+	INTEGER("cpu_ns", CPU_TIME, NS, "CPU time of the worker process in the measured phase"),
+	INTEGER("lateness_ns", TIME, NS,
 	        "delay between the common start and the actual start of this worker"),
 	TEXT("host", "name of the worker's machine; bytes other than letters, digits, dots, "
 	             "underscores and inner hyphens are written as %XX"),
@@ -116,30 +119,31 @@ static const struct column faults[] = {
 	     "state of the fault's target: outside (not in any call), queued (in "
 	     "the entry queue, or granted the monitor but not yet notified), holding (owns the "
 	     "monitor), or waiting (on a condition, until it holds the monitor again)"),
-	INTEGER("victim", "",
+	INTEGER("victim", COUNT, NONE,
 	        "index of the victim, starting at 0: producers first, then consumers, lockers, "
 	        "lock-holders and the server"),
-	INTEGER("others", "",
+	INTEGER("others", COUNT, NONE,
 	        "number of other faults that were active at the same time and may have delayed "
 	        "recovery"),
-	INTEGER("at_ns", "ns",
+	INTEGER("at_ns", TIME, NS,
 	        "start of the fault, relative to the common start of the first round"),
-	INTEGER("length_ns", "ns", "duration of the fault; 0 for an instantaneous fault"),
-	INTEGER("gone_on_ns", "ns",
+	INTEGER("length_ns", TIME, NS, "duration of the fault; 0 for an instantaneous fault"),
+	INTEGER("gone_on_ns", TIME, NS,
 	        "recovery time; empty if no other process completed an operation"),
 };
 
 static const struct column samples[] = {
 	RUN,
-	INTEGER("worker", "", "as in " REPORT_WORKERS_NAME),
+	INTEGER("worker", COUNT, NONE, "as in " REPORT_WORKERS_NAME),
 	AS_IN(REPORT_WORKERS_NAME, "role"),
 	OPERATION,
-	INTEGER("start_ns", "ns", "start of the operation, relative to the common start"),
-	INTEGER("latency_ns", "ns", "service time: from `start_ns` until the operation completed"),
-	INTEGER("scheduled_ns", "ns",
+	INTEGER("start_ns", TIME, NS, "start of the operation, relative to the common start"),
+	INTEGER("latency_ns", TIME, NS,
+	        "service time: from `start_ns` until the operation completed"),
+	INTEGER("scheduled_ns", TIME, NS,
 	        "intended start, relative to the common start; only for operations that "
 	        "arrive in open-loop mode"),
-	INTEGER("response_ns", "ns",
+	INTEGER("response_ns", TIME, NS,
 	        "response time: from `scheduled_ns` until the operation completed"),
 	TEXT("outcome", "completed; unfinished (still in progress at the end of the drain, so the "
 	                "times are lower bounds); or not started (still waiting for its worker "
@@ -156,22 +160,22 @@ static const struct column summary[] = {
 	TEXT("metric", "name of the metric; `performance_test help metrics` lists the metrics"),
 	TEXT("unit", "unit of the metric"),
 	TEXT("better", "more if higher values are better, less if lower values are better"),
-	INTEGER("n", "", "number of successful runs that have a value for the metric"),
-	REAL("median", "as `unit`", "median across the runs"),
+	INTEGER("n", COUNT, NONE, "number of successful runs that have a value for the metric"),
+	REAL("median", NONE, OF_ROW, "median across the runs"),
 	OF_MEDIAN("ci_low"),
 	OF_MEDIAN("ci_high"),
 	REAL(
-	    "ci_level", "",
+	    "ci_level", RATIO, NONE,
 	    "confidence level: the minimum probability that the interval contains the true median"),
-	REAL("cv", "", "coefficient of variation: standard deviation / mean"),
-	REAL("minimum", "as `unit`", "extremes across the runs"),
-	REAL("maximum", "as `unit`", "extremes across the runs"),
-	INTEGER("suspect_runs", "",
+	REAL("cv", RATIO, NONE, "coefficient of variation: standard deviation / mean"),
+	REAL("minimum", NONE, OF_ROW, "extremes across the runs"),
+	REAL("maximum", NONE, OF_ROW, "extremes across the runs"),
+	INTEGER("suspect_runs", COUNT, NONE,
 	        "number of successful runs that are marked suspect; the statistics include them"),
-	INTEGER("excluded_runs", "",
+	INTEGER("excluded_runs", COUNT, NONE,
 	        "number of runs whose status is not ok and that were not rerun; the statistics "
 	        "exclude them"),
-	REAL("pooled", "ns",
+	REAL("pooled", TIME, NS,
 	     "for a percentile metric, that percentile over the combined operations of all "
 	     "successful runs"),
 	LOWER_BOUNDS,
@@ -184,32 +188,35 @@ static const struct column comparison[] = {
 	AS_IN(SUMMARY_NAME, "point"),
 	TEXT("metric", "as in summary.csv; empty if the row applies to the whole point"),
 	TEXT("unit", "unit of the medians"),
-	INTEGER("base_n", "", "number of runs of that side with a value"),
-	INTEGER("new_n", "", "number of runs of that side with a value"),
-	REAL("base_median", "as `unit`", "median of that side"),
-	REAL("new_median", "as `unit`", "median of that side"),
-	REAL("change_ratio", "", "`new_median` / `base_median`; 1.05 is an increase of 5 %"),
+	INTEGER("base_n", COUNT, NONE, "number of runs of that side with a value"),
+	INTEGER("new_n", COUNT, NONE, "number of runs of that side with a value"),
+	REAL("base_median", NONE, OF_ROW, "median of that side"),
+	REAL("new_median", NONE, OF_ROW, "median of that side"),
+	REAL("change_ratio", RATIO, NONE,
+	     "`new_median` / `base_median`; 1.05 is an increase of 5 %"),
 	OF_CHANGE("ci_low"),
 	OF_CHANGE("ci_high"),
-	REAL("p_value", "", "p-value of the two-sided Mann-Whitney U test"),
-	REAL("p_corrected", "", "p-value after Holm's correction for multiple comparisons"),
-	REAL("noise_floor_ratio", "",
+	REAL("p_value", RATIO, NONE, "p-value of the two-sided Mann-Whitney U test"),
+	REAL("p_corrected", RATIO, NONE,
+	     "p-value after Holm's correction for multiple comparisons"),
+	REAL("noise_floor_ratio", RATIO, NONE,
 	     "noise floor: relative changes up to this size also occur between runs of the same "
 	     "build (0.05 is 5 %); empty if it was not measured"),
-	REAL("threshold_ratio", "", "relative changes up to this size count as negligible"),
+	REAL("threshold_ratio", RATIO, NONE,
+	     "relative changes up to this size count as negligible"),
 	TEXT("verdict", "regressed, improved, equivalent, inconclusive, not comparable or missing; "
 	                "with `--by`, cost and gain replace the first two"),
 	TEXT("reason", "explanation of the verdict, if it needs one"),
-	REAL("p_separated", "",
+	REAL("p_separated", RATIO, NONE,
 	     "p-value of the t test on logarithms, after Bonferroni's correction; empty if the "
 	     "ranges of the two sides overlap"),
 	TEXT("by_key", "with `--by`: the key whose values are compared"),
 	TEXT("base_value", "with `--by`: the reference value of the key"),
 	TEXT("new_value", "with `--by`: the value that is compared with the reference"),
 	TEXT("new_point_id", "identifier of the point on the new side; empty if it is missing"),
-	REAL("p_trimmed", "",
+	REAL("p_trimmed", RATIO, NONE,
 	     "like `p_separated`, but without the lowest and the highest run of each side"),
-	REAL("p_suite", "",
+	REAL("p_suite", RATIO, NONE,
 	     "corrected p-value of the change in this metric at all points together; empty unless "
 	     "nearly all points changed in the same direction"),
 	LOWER_BOUNDS,
@@ -224,8 +231,8 @@ static const struct column noise[] = {
 	AS_IN(SUMMARY_NAME, "point"),
 	AS_IN(SUMMARY_NAME, "metric"),
 	AS_IN(SUMMARY_NAME, "unit"),
-	INTEGER("runs", "", "total number of runs"),
-	REAL("floor_ratio", "",
+	INTEGER("runs", COUNT, NONE, "total number of runs"),
+	REAL("floor_ratio", RATIO, NONE,
 	     "noise floor: when the runs are split at random into two halves, 95 % of the relative "
 	     "differences between the halves are below this value"),
 };
@@ -233,9 +240,9 @@ static const struct column noise[] = {
 static const struct column search[] = {
 	SCENARIO,
 	TEXT("key", "the searched key"),
-	REAL("passing", "", "the best value that passed; empty if none did"),
+	REAL("passing", NONE, NONE, "the best value that passed; empty if none did"),
 	REAL(
-	    "failing", "",
+	    "failing", NONE, NONE,
 	    "its neighbour, which failed; if no value passed, the last value of the axis. Empty at "
 	    "the end of the axis, and if the search is incomplete"),
 };

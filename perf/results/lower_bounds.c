@@ -64,7 +64,7 @@ const char *lower_bounds_source(const struct column *column, enum operation_cloc
 		return ITEM_RESULT_JOB_NAME;
 	if (column->print == cells_lag || is(column->name, "longest_wait_ns"))
 		return LAG;
-	if (is(column->name, "backlog_mean") || is(column->name, "backlog_max"))
+	if (column->quantity == QUANTITY_BACKLOG)
 		return BACKLOG;
 	return column->print == cells_avg_latency ? CALLS : NULL;
 }

@@ -10,6 +10,14 @@
 #include "monitor/base/sentence.h"
 #include "perf/base/units.h"
 
+const struct unit_definition column_units[] = {
+	[UNIT_NONE] = { .name = "" },          [UNIT_ITEMS] = { .name = "items" },
+	[UNIT_PERCENT] = { .name = "%" },      [UNIT_BYTES] = { "bytes", .bytes = 1 },
+	[UNIT_KIB] = { "KiB", .bytes = 1024 }, [UNIT_PER_S] = { .name = "1/s" },
+	[UNIT_NS] = { "ns", .ns = 1 },         [UNIT_MS] = { "ms", .ns = 1e6 },
+	[UNIT_S] = { "s", .ns = 1e9 },         [UNIT_OF_ROW] = { .name = "as `unit`" },
+};
+
 /* Table headings, in lower case and with underscores for spaces, and their columns. */
 static const char *const aliases[][2] = {
 	{ "throughput", "ops_per_second" },

@@ -18,6 +18,42 @@ enum column_type {
 	COLUMN_TIME     /* 2026-01-31T12:34:56.789Z */
 };
 
+/* What a column measures. A column has the most specific quantity that applies. */
+enum column_quantity {
+	QUANTITY_NONE, /* text, or a figure whose quantity depends on the row */
+	QUANTITY_COUNT,
+	QUANTITY_BACKLOG,
+	QUANTITY_RATIO,
+	QUANTITY_SIZE,
+	QUANTITY_RATE,
+	QUANTITY_OPERATION_RATE,
+	QUANTITY_ITEM_RATE,
+	QUANTITY_TIME,
+	QUANTITY_CPU_TIME,
+	QUANTITY_CALL_LATENCY, /* of the column's `operation` */
+	QUANTITY_ITEM_LATENCY,
+	QUANTITY_JOB_LATENCY,
+	QUANTITY_LAG
+};
+
+enum column_unit {
+	UNIT_NONE,
+	UNIT_ITEMS,
+	UNIT_PERCENT,
+	UNIT_BYTES,
+	UNIT_KIB,
+	UNIT_PER_S,
+	UNIT_NS,
+	UNIT_MS,
+	UNIT_S,
+	UNIT_OF_ROW /* given by the row's cell `unit` */
+};
+
+extern const struct unit_definition {
+	const char *name;
+	double ns, bytes; /* in one unit; 0 unless it is a unit of time or size, respectively */
+} column_units[];
+
 struct column;
 
 /* Print the column's value for ${row} into the empty ${cell} of COLUMNS_CELL_BYTES. The cell stays
@@ -27,7 +63,8 @@ typedef void column_print(const struct column *column, const struct row *row, ch
 struct column {
 	const char *name; /* the name ends with the unit */
 	enum column_type type;
-	const char *unit;
+	enum column_quantity quantity;
+	enum column_unit unit;
 	const char *meaning;
 	column_print *print; /* NULL if the file's writer formats the cell itself */
 	/* The parameters of the print function: */

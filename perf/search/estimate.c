@@ -3,7 +3,6 @@
 
 #include <math.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/param.h>
 
 #include "sim/distribution.h"
@@ -21,9 +20,9 @@ static enum latency latency_of(const struct expectation *limit)
 {
 	if (limit->relation != EXPECT_LE && limit->relation != EXPECT_LT)
 		return LATENCIES;
-	return strstr(limit->column->name, "item_latency_") != NULL  ? WAIT
-	       : strstr(limit->column->name, "job_latency_") != NULL ? JOB
-	                                                             : LATENCIES;
+	if (limit->column->quantity == QUANTITY_ITEM_LATENCY)
+		return WAIT;
+	return limit->column->quantity == QUANTITY_JOB_LATENCY ? JOB : LATENCIES;
 }
 
 bool estimate_applies(const struct point *point)

@@ -12,7 +12,7 @@
 #include "perf/results/quota.h"
 #include "monitor/base/sentence.h"
 #include "perf/analysis/superseded.h"
-#include "perf/base/units.h"
+#include "perf/results/figure.h"
 #include "perf/results/stored_quality.h"
 
 struct expect_cell {
@@ -59,7 +59,7 @@ static bool only_fills(const struct csv_table *results, size_t row,
                        const struct expect_verdict *verdict)
 {
 	const struct expectation *limit = verdict->expectation;
-	return strcmp(limit->column->name, "ops_per_second") == 0 &&
+	return limit->column->quantity == QUANTITY_OPERATION_RATE &&
 	       (limit->relation == EXPECT_GE || limit->relation == EXPECT_GT) &&
 	       verdict->point->factors.processes == 0 &&
 	       2 * csv_read_value(results, row, "items_per_second") < limit->bound &&
@@ -211,22 +211,9 @@ void expect_table_name(const struct expect_verdict *verdict, char *text, size_t 
 	           suits_unit(verdict, value / verdict->expectation->bound * limit)) {
 		print_beside_limit(value / verdict->expectation->bound * limit, limit, time);
 		sentence(text, room_bytes, "%s%s%s", at_least, time, unit);
-	} else if (strcmp(column->unit, "ns") == 0) {
-		units_print_time(value, time);
-		sentence(text, room_bytes, "%s%s", at_least, time);
-	} else if (strcmp(column->unit, "s") == 0 || strcmp(column->unit, "ms") == 0) {
-		units_print_time(value * (column->unit[0] == 's' ? 1e9 : 1e6), time);
-		sentence(text, room_bytes, "%s%s", at_least, time);
-	} else if (strcmp(column->unit, "1/s") == 0 && value < 0.1) {
-		units_print_per_s(value, time);
-		sentence(text, room_bytes, "%s", time);
-	} else if (strcmp(column->unit, "1/s") == 0) {
-		bool thousands = value >= 10000;
-		sentence(text, room_bytes, "%.4g%s/s", thousands ? value / 1000 : value,
-		         thousands ? "k" : "");
 	} else {
-		sentence(text, room_bytes, value < 9999.5 ? "%s%.4g%s%s" : "%s%.0f%s%s", at_least,
-		         value, column->unit[0] != '\0' ? " " : "", column->unit);
+		sentence(text, room_bytes, "%s%s", at_least,
+		         figure_print(column, value, value, FIGURE_PRECISE, time));
 	}
 }
 

@@ -72,8 +72,10 @@ static const char *find_overload(const struct csv_table *results, size_t row,
 static bool must_fit(const struct scenario *scenario)
 {
 	for (size_t i = 0; i < scenario->expectations.count; i++) {
-		const char *name = scenario->expectations.all[i].column->name;
-		if (strncmp(name, "put_", 4) == 0 || strncmp(name, "lag_", 4) == 0)
+		const struct column *column = scenario->expectations.all[i].column;
+		if (column->quantity == QUANTITY_LAG ||
+		    (column->quantity == QUANTITY_CALL_LATENCY &&
+		     column->operation == OPERATION_PUT))
 			return false;
 	}
 	return search_is_of(scenario, "capacity");

@@ -2,6 +2,7 @@
 #include "show_metrics.h"
 
 #include <errno.h>
+#include <fnmatch.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,29 +12,26 @@
 #include "perf/results/lower_bounds.h"
 #include "show_points.h"
 #include "monitor/base/suggest.h"
-#include "perf/base/units.h"
+#include "perf/results/figure.h"
 #include "perf/results/columns.h"
 
 enum { METRIC_BYTES = 64 };
 
-static bool ends_in(const char *text, const char *ending)
-{
-	size_t length = strlen(text), tail = strlen(ending);
-
-	return length >= tail && strcmp(text + length - tail, ending) == 0;
-}
-
 void show_metrics_value(const char *metric, double value, bool for_people,
                         char text[SHOW_METRICS_CELL_BYTES])
 {
+	const struct metric *known = metrics_find(metric);
+	const struct column *column = known ? metrics_column(known) : columns_find(metric);
+	/* A column that the user added is in no table, so only its name can mark it as a time. */
+	const struct column added = { .unit =
+		                          fnmatch("*_ns", metric, 0) == 0 ? UNIT_NS : UNIT_NONE };
+	char figure[UNITS_TEXT_BYTES];
+
+	figure_print(column ? column : &added, value, value, FIGURE_CELL, figure);
 	if (!for_people)
 		snprintf(text, SHOW_METRICS_CELL_BYTES, "%.9g", value);
-	else if (ends_in(metric, "_ns"))
-		show_time(value, text, SHOW_METRICS_CELL_BYTES);
-	else if (ends_in(metric, "_per_second") || ends_in(metric, "_per_s"))
-		units_print_throughput(value, text);
 	else
-		units_print_thousands(value, text);
+		show_dense(figure, text, SHOW_METRICS_CELL_BYTES);
 }
 
 void show_metrics_marked(const struct run_set *results, const struct run_set_point *point,

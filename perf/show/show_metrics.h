@@ -26,7 +26,7 @@ enum { SHOW_METRICS_CELL_BYTES = 96 };
 int show_metrics(const struct run_set *results, const char *metrics, bool for_people,
                  struct text_table *table, char error[RUN_SET_ERROR_BYTES]);
 
-/* A value of ${metric}: to three digits in the unit that fits, as its name tells; or as it is. */
+/* A value of ${metric}: to three digits in the unit that fits; or as it is. */
 void show_metrics_value(const char *metric, double value, bool for_people,
                         char text[SHOW_METRICS_CELL_BYTES]);
 

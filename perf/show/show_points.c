@@ -8,7 +8,7 @@
 #include <stdlib.h>
 
 #include "perf/analysis/waited.h"
-#include "perf/base/units.h"
+#include "perf/results/figure.h"
 #include "monitor/base/paragraph.h"
 #include "monitor/base/sentence.h"
 #include "monitor/base/utf8.h"
@@ -16,8 +16,7 @@
 #include "perf/quality/quality.h"
 #include "show_notes.h"
 
-/* "10 ms" as "10ms". */
-static void print_dense(const char *time, char *text, size_t room)
+void show_dense(const char *time, char *text, size_t room)
 {
 	const char *space = strchr(time, ' ');
 
@@ -31,7 +30,7 @@ void show_time(double duration_ns, char *text, size_t room)
 
 	if (duration_ns >= 0)
 		units_print_time(duration_ns, time);
-	print_dense(time, text, room);
+	show_dense(time, text, room);
 }
 
 void show_time_marked(double duration_ns, bool at_least, char *text, size_t room)
@@ -58,7 +57,7 @@ struct column_shown {
 	int loads;
 	bool unless_zero; /* omitted if it is 0 at all points */
 	bool left;        /* flush left, as words are */
-	bool hourly;      /* all its rates are too low to be read per second */
+	double highest;   /* median, which decides the unit of all its rates */
 	enum factor factor;
 	const struct run_set *results;
 };
@@ -96,7 +95,7 @@ static void print_factor(const struct run_set_point *point, const struct column_
 	if (factor == FACTOR_POLL) {
 		if (number >= 0)
 			units_print_set_time(number, time);
-		print_dense(time, cell, POINT_NAME_BYTES);
+		show_dense(time, cell, POINT_NAME_BYTES);
 	} else if (factor_minor() & FACTOR_BIT(factor) || factor_whole(factor) != factor) {
 		point_name_value(point, factor, cell);
 	} else if (named_by_heading & FACTOR_BIT(factor)) {
@@ -128,14 +127,12 @@ static void print_suspects(const struct run_set_point *point, const struct colum
 static void print_value(const struct column_shown *column, double value, bool at_least,
                         char cell[POINT_NAME_BYTES])
 {
-	const char *unit = metrics_find(column->metric)->unit;
-	const bool hourly = column->hourly && strcmp(unit, "1/s") == 0;
+	const struct column *source = metrics_column(metrics_find(column->metric));
+	const double typical = source->unit == UNIT_PER_S ? column->highest : value;
 	char text[UNITS_TEXT_BYTES];
 
-	(strcmp(unit, "ns") == 0 ? units_print_time
-	                         : units_print_thousands)(hourly ? 3600 * value : value, text);
-	sentence_append(cell, POINT_NAME_BYTES, "%s%s%s", at_least ? ">" : "", text,
-	                hourly ? "/h" : "");
+	sentence_append(cell, POINT_NAME_BYTES, "%s%s", at_least ? ">" : "",
+	                figure_print(source, value, typical, FIGURE_CELL, text));
 }
 
 static void print_range(const struct run_set_point *point, const struct column_shown *column,
@@ -319,14 +316,11 @@ static bool add_column(struct layout *layout, struct column_shown column, size_t
 	char first[POINT_NAME_BYTES], other[POINT_NAME_BYTES];
 	size_t width = strlen(column.heading);
 	bool filled = false, constant = room != SIZE_MAX && layout->rows > 2 && column.loads;
-	double highest = 0, unit_s;
 
 	for (size_t i = 0; i < layout->rows && column.metric; i++)
-		highest =
-		    fmax(highest,
+		column.highest =
+		    fmax(column.highest,
 		         run_set_column(layout->results, layout->points[i], column.metric).median);
-	(void)units_of_rate(highest, &unit_s);
-	column.hourly = unit_s > 1;
 	column.results = layout->results;
 	column.left |= layout->count == 0;
 	for (size_t i = 0; i < layout->rows; i++) {

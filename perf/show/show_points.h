@@ -23,4 +23,7 @@ void show_gone_on(const struct run_set_point *point, char cell[POINT_NAME_BYTES]
  * get separate tables. With ${all}, one table has all points and figures. Errors: ENOMEM. */
 int show_points(const struct run_set *results, bool all, enum text_table_format format, FILE *out);
 
+/* Copy "10 ms" as "10ms". */
+void show_dense(const char *time, char *text, size_t room);
+
 #endif

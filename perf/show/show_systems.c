@@ -8,7 +8,7 @@
 #include "perf/recovery/recovery_attempt.h"
 #include "monitor/base/sentence.h"
 #include "show_points.h"
-#include "perf/base/units.h"
+#include "perf/results/figure.h"
 
 /* The engine called ${name}; NULL for one that this program does not know. */
 static const struct engine *engine_called(const char *name)
@@ -96,7 +96,8 @@ static void name_work(const struct chart_systems *systems, const struct run_set_
 	const double p99_ns = chart_systems_p99_ns(systems, point, &at_least);
 	char rate[UNITS_TEXT_BYTES], time[UNITS_TEXT_BYTES];
 
-	units_print_throughput(point->throughput.median, rate);
+	figure_print(metrics_column(metrics_find("ops_per_second")), point->throughput.median,
+	             point->throughput.median, FIGURE_CELL, rate);
 	show_time_marked(p99_ns, at_least, time, sizeof(time));
 	sentence(cell, POINT_NAME_BYTES, "%s%s%s%s%s", rate, strpbrk(rate, "/-") ? "" : "/s",
 	         p99_ns >= 0 ? ", " : "", p99_ns >= 0 ? time : "",

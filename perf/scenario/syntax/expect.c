@@ -47,26 +47,6 @@ static int unknown_column(const struct column_table *table, const char *name,
 	return EINVAL;
 }
 
-/* Nanoseconds in one of the column's unit of time; 0 if it is another unit. */
-static double unit_ns(const struct column *column)
-{
-	static const struct {
-		const char *unit;
-		double ns;
-	} units[] = { { "ns", 1 }, { "us", 1e3 }, { "ms", 1e6 }, { "s", 1e9 } };
-	for (size_t i = 0; i < sizeof(units) / sizeof(units[0]); i++) {
-		if (strcmp(units[i].unit, column->unit) == 0)
-			return units[i].ns;
-	}
-	return 0;
-}
-
-/* Bytes in one of the column's unit of size; 0 if it is another unit. */
-static double unit_bytes(const struct column *column)
-{
-	return strcmp(column->unit, "bytes") == 0 ? 1 : strcmp(column->unit, "KiB") == 0 ? 1024 : 0;
-}
-
 /* Read ${text}, a number and ${suffix}, with blanks between or without. */
 static int read_with(const char *text, const char *suffix, double *value)
 {
@@ -81,26 +61,26 @@ static int read_with(const char *text, const char *suffix, double *value)
 	return decimal_read(number, value);
 }
 
-/* A number alone is in the unit that the column's name tells. */
+/* A number alone is in the column's unit. */
 static int read_number(const struct column *column, const char *text, double *bound)
 {
 	char reason[KEYS_SENTENCE_BYTES];
 	int64_t number;
 	if (decimal_read(text, bound) == 0)
 		return 0;
-	if (unit_ns(column) > 0) {
+	if (column_units[column->unit].ns > 0) {
 		int failure = distribution_parse_duration(text, &number, reason, sizeof(reason));
-		*bound = failure == 0 ? (double)number / unit_ns(column) : 0;
+		*bound = failure == 0 ? (double)number / column_units[column->unit].ns : 0;
 		return failure;
 	}
-	if (unit_bytes(column) > 0) {
+	if (column_units[column->unit].bytes > 0) {
 		int failure = units_read_size(text, &number);
-		*bound = failure == 0 ? (double)number / unit_bytes(column) : 0;
+		*bound = failure == 0 ? (double)number / column_units[column->unit].bytes : 0;
 		return failure;
 	}
-	if (strcmp(column->unit, "1/s") == 0)
+	if (column->unit == UNIT_PER_S)
 		return read_with(text, "/s", bound);
-	if (column->type == COLUMN_REAL && column->unit[0] == '\0' &&
+	if (column->type == COLUMN_REAL && column->unit == UNIT_NONE &&
 	    read_with(text, "%", bound) == 0) {
 		*bound /= 100;
 		return 0;
@@ -111,11 +91,11 @@ static int read_number(const struct column *column, const char *text, double *bo
 /* What a bound of the column looks like, as in "it must be ...". */
 static const char *describe_bound(const struct column *column)
 {
-	if (unit_ns(column) > 0)
+	if (column_units[column->unit].ns > 0)
 		return "a time, such as 50 ms";
-	if (unit_bytes(column) > 0)
+	if (column_units[column->unit].bytes > 0)
 		return "a size, such as 64 KiB";
-	if (strcmp(column->unit, "1/s") == 0)
+	if (column->unit == UNIT_PER_S)
 		return "a rate per second, such as 500/s or 500";
 	return column->type == COLUMN_REAL ? "a number, such as 0.5 or 50 %" : "a whole number";
 }

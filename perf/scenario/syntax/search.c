@@ -58,8 +58,8 @@ struct search_limits search_limits(const struct scenario *scenario)
 	for (size_t i = 0; i < scenario->expectations.count; i++) {
 		const struct expectation *limit = &scenario->expectations.all[i];
 		const int64_t bound_ns = (int64_t)fmin(fmax(limit->bound, 1), DISTRIBUTION_MAX_NS);
-		if (strcmp(limit->column->unit, "ns") != 0 || limit->column->key != NULL ||
-		    strstr(limit->column->name, "cpu") != NULL ||
+		if (limit->column->unit != UNIT_NS || limit->column->key != NULL ||
+		    limit->column->quantity == QUANTITY_CPU_TIME ||
 		    (limit->relation != EXPECT_LE && limit->relation != EXPECT_LT))
 			continue;
 		found.shortest_ns =
