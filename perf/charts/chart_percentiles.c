@@ -38,6 +38,7 @@ static void write_curve(struct chart_page *page, const struct run_set_point *poi
 	const struct histogram *histogram = pooled_find(point, operation, clock);
 
 	chart_page_block(page, title, "x,quantile,latency");
+	chart_page_feature(page, "ring", histogram && pooled_at_least(point, operation, clock, 1));
 	for (int step = 0; step < DECADES * STEPS_PER_DECADE; step++) {
 		double x = pow(10, (double)step / STEPS_PER_DECADE);
 		double value = pooled_ns(histogram, 1 - 1 / x);
@@ -96,7 +97,8 @@ struct percentiles {
 /* Add ${limit} if it is an upper limit of a latency, unless it is already there. */
 static void add_bound(struct percentiles *chart, const struct expectation *limit)
 {
-	if (limit->column->print != cells_latency || limit->column->quantile > CELLS_LATENCY_MAX ||
+	if (limit->column->quantity != QUANTITY_CALL_LATENCY ||
+	    limit->column->quantile > CELLS_LATENCY_MAX ||
 	    (limit->relation != EXPECT_LE && limit->relation != EXPECT_LT))
 		return;
 	for (size_t i = 0; i < chart->bound_count; i++) {

@@ -57,7 +57,7 @@ static void add_figures(bool *ok, cJSON *object, const struct claim *claim)
 		return;
 	}
 	add(ok, object, "metric", cJSON_CreateString(claim->metric->name));
-	add(ok, object, "unit", cJSON_CreateString(claim->metric->unit));
+	add(ok, object, "unit", cJSON_CreateString(metrics_unit(claim->metric)));
 	add(ok, object, "medians", numbers_or_null(claim->medians[0], claim->medians[1]));
 	add_pair(ok, object, "lower_bounds", cJSON_CreateBool(claim->at_least[0]),
 	         cJSON_CreateBool(claim->at_least[1]));
