@@ -61,6 +61,7 @@ static struct quality_items items_of(const struct factors *factors, const struct
 	facts.gets = (double)run_result_items(result, OPERATION_GET) - (double)items->jobs_repeated;
 	facts.operations = (double)result->operations;
 	facts.first = (double)items->backlog_first;
+	facts.arrived_first = (double)items->arrived_first;
 	facts.middle = (double)items->backlog_middle;
 	facts.last = (double)items->backlog_last;
 	facts.replays = replay_of(factors).trace != NULL;

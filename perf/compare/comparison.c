@@ -237,10 +237,11 @@ static bool depends_on_end(const struct pair *pair, const struct metric *metric)
 	if (!(pair->redefined[0] || pair->redefined[1]) ||
 	    *run_set_setting(pair->new, "items") == '\0')
 		return false;
+	const enum column_quantity quantity = metrics_column(metric)->quantity;
 	const bool batches = strtol(run_set_setting(pair->new, "batch"), NULL, 10) > 1;
 	return metric == metrics_find("consumer_busy_ratio") ||
 	       metric == metrics_find("backlog_mean") ||
-	       (batches && strstr(metric->name, "_latency_") != NULL);
+	       (batches && (quantity == QUANTITY_ITEM_LATENCY || quantity == QUANTITY_JOB_LATENCY));
 }
 
 /* A row is open, as INCONCLUSIVE, until all p values are there. */

@@ -24,7 +24,7 @@ struct comparison_by {
 	char reference[KEYS_TEXT_BYTES]; /* as keys_print() prints it; "": the first value */
 	/* The findings use the remaining members, which may be NULL. */
 	const struct run_set_scope *scope; /* compare only the points of this scenario */
-	const struct metric *needs;        /* and only those that have this metric */
+	const struct metric *needs;        /* and only those with this metric, against the lowest */
 	const struct answer_metrics
 	    *quoted; /* add these metrics, and skip the points without runs */
 	const struct run_set_point *points[2]; /* instead of a key: the only pair */

@@ -514,6 +514,25 @@ static int pair_all(struct pairing *pairing, const char *chosen)
 	return failure;
 }
 
+/* The lowest value of a numeric key, or "" for another key. */
+static const char *lowest_value(const struct pairing *pairing)
+{
+	const struct key *key = &scenario_keys[pairing->axis];
+	const char *lowest = "";
+	int64_t min = INT64_MAX;
+	if (!keys_is_quantity(key) && key->type != KEY_DISTRIBUTION)
+		return "";
+	for (size_t i = 0; i < pairing->count; i++) {
+		struct key_value value;
+		keys_load(key, &pairing->points[i]->factors, &value);
+		if (axis_number(key, &value) < min) {
+			min = axis_number(key, &value);
+			lowest = pairing->points[i]->values[pairing->axis];
+		}
+	}
+	return lowest;
+}
+
 int comparison_pairs_by(const struct comparison_side *side, const struct comparison_by *by,
                         struct pair **pairs, size_t *count, char error[RUN_SET_ERROR_BYTES])
 {
@@ -528,7 +547,8 @@ int comparison_pairs_by(const struct comparison_side *side, const struct compari
 			failure = check_reference(&pairing, by->reference, side->set->path, error);
 	}
 	if (failure == 0)
-		failure = pair_all(&pairing, by->reference);
+		failure =
+		    pair_all(&pairing, by->needs != NULL ? lowest_value(&pairing) : by->reference);
 	if (failure == 0) {
 		*pairs = pairing.pairs;
 		*count = pairing.pair_count;

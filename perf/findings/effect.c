@@ -163,6 +163,11 @@ bool effect_is_clear(const struct comparison_row *row)
 	return row->verdict == VERDICT_IMPROVED || row->verdict == VERDICT_REGRESSED;
 }
 
+static double size_of(const struct comparison_row *row)
+{
+	return fabs(log1p(row->evidence.change));
+}
+
 struct effect_range effect_range(const struct effect *effect, const struct comparison_row *mean)
 {
 	const double threshold = effect->comparison->options->rules.threshold;
@@ -177,7 +182,9 @@ struct effect_range effect_range(const struct effect *effect, const struct compa
 		if (range.highest == NULL || evidence->change >= range.highest->evidence.change)
 			range.highest = row;
 		range.count++;
-		range.clear += effect_is_clear(row);
+		if (effect_is_clear(row) &&
+		    (range.clear == NULL || size_of(row) > size_of(range.clear)))
+			range.clear = row;
 		range.few_runs |= !evidence->paired &&
 		                  MIN(evidence->base_n, evidence->new_n) < STATISTICS_RUNS_MIN;
 		range.lower_bounds |=
@@ -195,7 +202,7 @@ const struct comparison_row *effect_strongest(const struct effect *effect, enum 
 	for (size_t i = 0; i < effect->count + effect->value_count; i++) {
 		const struct comparison_row *row =
 		    i < effect->count ? effect->rows[i] : &effect->means[i - effect->count];
-		const double size = fabs(log1p(row->evidence.change));
+		const double size = size_of(row);
 		const struct comparison_row *mean = &effect->means[index_of(effect, row)];
 		/* Of equal changes, take the lowest value. */
 		if (row->verdict == verdict &&

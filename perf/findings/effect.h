@@ -35,7 +35,8 @@ bool effect_has_value(const struct comparison_row *row, const struct comparison_
 
 struct effect_range {
 	const struct comparison_row *lowest, *highest; /* the rows with the extreme ratios */
-	size_t count, clear;                           /* all rows, and the significant ones */
+	const struct comparison_row *clear;            /* the largest significant change, or NULL */
+	size_t count;
 	bool differ; /* the extreme ratios' intervals are more than the threshold apart */
 	bool few_runs, lower_bounds; /* some row has too few runs, or only a lower bound */
 };

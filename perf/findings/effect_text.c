@@ -90,7 +90,7 @@ static void add_ratio(const struct writer *writer, const struct comparison_row *
 static void add_value(const struct writer *writer, const struct comparison_row *mean, bool first)
 {
 	const struct effect_range range = effect_range(writer->effect, mean);
-	const bool hides = range.clear > 0 && (range.differ || !effect_is_clear(mean));
+	const bool hides = range.clear != NULL && (range.differ || !effect_is_clear(mean));
 	if (first)
 		add_setting(writer, mean->pair->new_value);
 	else
@@ -98,6 +98,9 @@ static void add_value(const struct writer *writer, const struct comparison_row *
 	APPEND(writer, " %s ", is_speed(mean) ? "is" : "has");
 	if (range.count == 1) {
 		add_ratio(writer, mean, first, writer->effect->varied);
+	} else if (hides && !effect_is_clear(range.lowest) && !effect_is_clear(range.highest)) {
+		store_row(writer, CLAIM_EFFECT, range.clear);
+		add_ratio(writer, range.clear, first, true);
 	} else if (hides || range.lower_bounds) {
 		store_row(writer, CLAIM_EFFECT, range.lowest);
 		store_row(writer, CLAIM_EFFECT, range.highest);

@@ -145,11 +145,14 @@ void findings_print_pair(const struct metric *metric, const double values[2],
                          const bool at_least[2], char texts[2][POINT_NAME_BYTES])
 {
 	const struct column *column = metrics_column(metric);
-	double typical = fmax(values[0], values[1]);
-	if (column_units[column->unit].ns > 0)
-		typical = fmax(sqrt(values[0] * values[1]), typical / 1000);
+	const bool time = column_units[column->unit].ns > 0;
+	const double high = fmax(values[0], values[1]);
+	const bool distant = high > 1000 * fmin(values[0], values[1]);
 	for (size_t i = 0; i < 2; i++) {
 		char figure[UNITS_TEXT_BYTES];
+		double typical = high;
+		if (time)
+			typical = distant ? values[i] : sqrt(values[0] * values[1]);
 		figure_print(column, values[i], typical, i == 0 ? FIGURE_FIRST : FIGURE_SENTENCE,
 		             figure);
 		sentence(texts[i], POINT_NAME_BYTES, "%s%s", at_least[i] ? ">" : "", figure);

@@ -37,7 +37,8 @@ const char *point_list_end(struct point_list *list);
 const char *findings_name(const struct run_set *results, const struct run_set_point *point,
                           char name[POINT_NAME_BYTES]);
 
-/* Print two values of ${metric} in one unit: "15.4k" and "7.7k ops/s". A lower bound gets ">". */
+/* Print two values of ${metric} in one unit, unless they are distant times: "15.4k" and "7.7k
+ * ops/s". A lower bound gets ">". */
 void findings_print_pair(const struct metric *metric, const double values[2],
                          const bool at_least[2], char texts[2][POINT_NAME_BYTES]);
 

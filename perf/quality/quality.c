@@ -160,6 +160,12 @@ static const char *rate_remedy(const struct quality_items *items, struct quality
 	                                               : quality_kinds[QUALITY_RATE].remedy;
 }
 
+/* A window that is too short for a rate supports no conclusion from rates, unless work was left. */
+static bool is_only_short(const struct quality_items *items, const struct quality *quality)
+{
+	return (quality->codes & QUALITY_BIT(QUALITY_FEW_CYCLES)) && items->unfinished == 0;
+}
+
 /* Was the load the one that was wanted? */
 static void judge_load(const struct quality_facts *facts, struct quality *quality)
 {
@@ -172,7 +178,8 @@ static void judge_load(const struct quality_facts *facts, struct quality *qualit
 	const uint32_t advised = QUALITY_BIT(QUALITY_BACKLOG_GROWTH) |
 	                         (items->unfinished > 0 ? QUALITY_BIT(QUALITY_ITEM_LATENCY) : 0);
 	const bool advises = !(quality->codes & advised);
-	if (facts->rate_achieved_ratio < QUALITY_RATE_MIN)
+	if (facts->rate_achieved_ratio < QUALITY_RATE_MIN &&
+	    !(items->replays && is_only_short(items, quality)))
 		quality_suspect(quality, QUALITY_RATE,
 		                "rate: only %.3g %% of the target rate was achieved%s%s%s",
 		                100 * facts->rate_achieved_ratio, advises ? " (" : "",
@@ -223,7 +230,8 @@ static bool backlog_grows(const struct quality_items *items)
 
 static void judge_littles_law(const struct quality_items *items, struct quality *quality)
 {
-	if (!(items->latency_mean_s > 0 && items->backlog_mean > 0))
+	if (is_only_short(items, quality) ||
+	    !(items->latency_mean_s > 0 && items->backlog_mean > 0))
 		return;
 	const double ratio =
 	    items->delivered / items->window_s * items->latency_mean_s / items->backlog_mean;
@@ -234,7 +242,7 @@ static void judge_littles_law(const struct quality_items *items, struct quality 
 		advice = remedy(&items->idle, quality);
 	else if (!items->open &&
 	         items->warmup_s * items->delivered < items->backlog_mean * items->window_s)
-		advice = "raise warmup_time and duration, or lower capacity";
+		advice = "raise warmup_time and duration";
 	quality_suspect(
 	    quality, QUALITY_ITEM_LATENCY,
 	    "item latency: not a steady state, because items/s x mean latency is %.1f %% "
@@ -257,7 +265,8 @@ static void judge_items(const struct quality_items *items, struct quality *quali
 		quality_suspect(quality, QUALITY_BACKLOG_GROWTH,
 		                "backlog: grew by %.0f items, because %s items%s "
 		                "arrived and %s items%s were delivered (%s)",
-		                items->last - items->first, arrived, per, delivered, per,
+		                items->last - items->first + items->arrived_first, arrived, per,
+		                delivered, per,
 		                items->open ? remedy(&items->idle, quality)
 		                            : "the buffer was still filling, so this is not a "
 		                              "steady state: raise warmup_time or lower capacity");

@@ -120,6 +120,7 @@ struct quality_items {
 	double window_s, warmup_s;
 	double arrived, delivered;  /* in the window */
 	double first, middle, last; /* the backlog at these points of the window */
+	double arrived_first;       /* the arrivals that `first` includes */
 	double fall;                /* its largest decrease from an earlier peak */
 	bool replays;               /* a trace */
 	bool overloaded;            /* by the work of a trace, even if the backlog also fell */

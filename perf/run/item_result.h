@@ -22,9 +22,10 @@ struct item_interval {
 
 /* Item statistics over the window (the measured period). All zero until item_flow_add(). */
 struct item_result {
-	int64_t window_ns; /* 0: items were not traced */
-	int64_t arrived;   /* items that became due in the window */
-	int64_t delivered; /* items on which a consumer started in the window */
+	int64_t window_ns;     /* 0: items were not traced */
+	int64_t arrived;       /* items that became due in the window */
+	int64_t arrived_first; /* those due at its very start, which backlog_first includes */
+	int64_t delivered;     /* items on which a consumer started in the window */
 	struct histogram latency, job_latency;
 	int64_t unfinished; /* unfinished items; their recorded latencies are lower bounds */
 	int64_t jobs_lost;  /* confirmed puts whose work no consumer finished, because of a fault */

@@ -45,7 +45,7 @@ static void describe_bounds(const struct key *key, char text[KEYS_SENTENCE_BYTES
 		unit = ", with a unit: B, kB, MB, KiB or MiB";
 	} else if (key->type == KEY_RATE) {
 		what = "a rate";
-		unit = ", such as 500/s, 0.5/s or 6/min, with at most three decimals";
+		unit = ", such as 500/s, 0.5/s or 6/min";
 	} else if (key->type == KEY_PERCENT) {
 		what = "a percentage";
 		unit = ", with a % sign";

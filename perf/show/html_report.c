@@ -143,10 +143,13 @@ int html_report(const char *results, const char *path, FILE *errors)
 	locale_t c_locale = newlocale(LC_ALL_MASK, "C", (locale_t)0);
 	locale_t before = uselocale(c_locale);
 	struct findings findings;
+	char usual[PATH_MAX];
 	int result = findings_load(results, &findings, errors);
 
 	if (result == 0) {
 		findings_add_effects(&findings);
+		if (strcmp(path, run_set_beside(&findings.results, HTML_REPORT_NAME, usual)) == 0)
+			findings_write_answer(&findings, errors);
 		result = html_report_write(&findings, path, errors);
 		findings_free(&findings);
 	}

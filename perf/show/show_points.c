@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <stdlib.h>
 
+#include "perf/analysis/answer_metrics.h"
 #include "perf/analysis/waited.h"
 #include "perf/results/figure.h"
 #include "monitor/base/paragraph.h"
@@ -165,7 +166,7 @@ static void print_metric(const struct run_set_point *point, const struct column_
                          char cell[POINT_NAME_BYTES])
 {
 	const struct metric *metric = metrics_find(column->metric);
-	const struct spread own = run_set_column(column->results, point, metric->column);
+	const struct spread own = run_set_metric(column->results, point, metric);
 	bool at_least;
 	double value = pooled_metric_ns(point, metric, &at_least);
 
@@ -290,7 +291,7 @@ struct layout {
 	const struct run_set *results;
 	const struct run_set_point **points;
 	size_t rows;
-	struct column_shown columns[FACTORS + MEASURES + 5];
+	struct column_shown columns[FACTORS + MEASURES + ANSWER_TOPICS_MAX + 5];
 	size_t count, keys, width;
 	factor_set shown;
 };
@@ -309,14 +310,18 @@ static bool print_at(const struct run_set_point *point, const struct column_show
 	return crowded;
 }
 
-/* Add ${column}, unless it is empty or would make the table wider than ${room}. With limited room,
- * a column that has one value in many rows is omitted too. */
+/* Add ${column}, unless it is a duplicate, is empty or would make the table wider than ${room}.
+ * With limited room, a column that has one value in many rows is omitted too. */
 static bool add_column(struct layout *layout, struct column_shown column, size_t room)
 {
 	char first[POINT_NAME_BYTES], other[POINT_NAME_BYTES];
 	size_t width = strlen(column.heading);
 	bool filled = false, constant = room != SIZE_MAX && layout->rows > 2 && column.loads;
 
+	for (size_t i = 0; i < layout->count && column.metric; i++) {
+		if (strcmp(layout->columns[i].heading, column.heading) == 0)
+			return false;
+	}
 	for (size_t i = 0; i < layout->rows && column.metric; i++)
 		column.highest =
 		    fmax(column.highest,
@@ -399,6 +404,26 @@ static void choose_keys(struct layout *layout, bool all)
 	layout->keys = layout->count;
 }
 
+/* Add the metrics that the suite names, except ${lead}, which follows with its interval. */
+static void add_named(struct layout *layout, const char *lead)
+{
+	const struct answer_metrics metrics =
+	    answer_metrics_of(layout->results, &layout->results->all);
+
+	for (size_t i = 0; i < metrics.count && metrics.named; i++) {
+		const struct metric *metric = metrics.topics[i][0];
+		struct column_shown column = { metric->label, print_metric,
+			                       .metric = metric->name };
+
+		for (size_t k = 0; k < MEASURES; k++) {
+			if (measures[k].metric && strcmp(measures[k].metric, metric->name) == 0)
+				column = measures[k];
+		}
+		if (strcmp(metric->name, lead) != 0)
+			add_column(layout, column, SIZE_MAX);
+	}
+}
+
 static void choose_figures(struct layout *layout, bool all)
 {
 	const char *lead = layout->points[0]->free_metric->name;
@@ -410,6 +435,7 @@ static void choose_figures(struct layout *layout, bool all)
 		first++;
 	if (all || layout->results->runs_ok < layout->results->runs)
 		add_column(layout, (struct column_shown){ "runs", .print = print_runs }, SIZE_MAX);
+	add_named(layout, lead);
 	add_column(layout, measures[first], SIZE_MAX);
 	if (!add_column(layout, (struct column_shown){ "95 % CI", print_interval, .metric = lead },
 	                room) ||

@@ -124,6 +124,8 @@ static void count_event(struct sweep *sweep, const struct stream *stream)
 	if (stream->at_ns < 0 || stream->at_ns > flow->window_ns + flow->later_ns)
 		return;
 	sweep->result->arrived += arrives;
+	sweep->result->arrived_first +=
+	    arrives && stream->at_ns == 0 && sweep->result->window_ns == 0;
 	sweep->result->delivered += stream->source == GETS;
 }
 

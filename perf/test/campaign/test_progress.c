@@ -1,5 +1,6 @@
 /* test_progress.c: what is told while a matrix runs, and how long it is said to take. */
 #include <setjmp.h>
+#include <math.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -112,10 +113,10 @@ static void end(struct fixture *fixture, enum run_status status, const char *rea
 {
 	struct run_result *result = calloc(1, sizeof(*result));
 	assert_non_null(result);
-	*result = (struct run_result){ .status = status, .duration_ns = -1 };
+	*result = (struct run_result){ .status = status, .duration_ns = -1, .rates = { NAN, NAN } };
 	if (status == RUN_OK) {
 		result->duration_ns = S / 2;
-		result->operations = 100;
+		result->rates.operations_per_s = 200;
 	}
 	snprintf(result->reason, sizeof(result->reason), "%s", reason);
 	if (quality[0] != '\0')

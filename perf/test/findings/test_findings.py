@@ -4,6 +4,7 @@ import csv
 import functools
 import html
 import io
+import json
 import math
 import os
 import random
@@ -86,10 +87,18 @@ def reported(place):
     return stored_verdict(place)
 
 
-def claims(text):
-    """Return the ratios in the text that are not marked as inconclusive or equivalent."""
-    return [float(ratio) for ratio, rest in re.findall(r"([\d.]+)x \[[\d., ]+\][^(;.]*(\([^)]*\))?", text)
-            if "inconclusive" not in rest and "equivalent" not in rest]
+def claims(place, kind="effect", metric=None):
+    reported(place)
+    answer = json.loads(Path(folder, place, "answer.json").read_text())
+    return [claim for claim in answer["claims"] if claim["kind"] == kind and metric in (None, claim["metric"])]
+
+
+def significant(place, kind="effect", metric="ops_per_second"):
+    return [claim for claim in claims(place, kind, metric) if claim["verdict"] in ("gain", "cost")]
+
+
+def ratios(place):
+    return [round(claim["ratio"], 1) for claim in significant(place)]
 
 
 def test_planted_effects_are_reported_alike_everywhere():
@@ -105,11 +114,12 @@ def test_planted_effects_are_reported_alike_everywhere():
             with open(f"{folder}/{place}/by-{key}/comparison.csv", newline="") as file:
                 clear = {row["new_value"] for row in csv.DictReader(file) if row["verdict"] in ("cost", "gain")}
             same(clear, set() if size == 1 else {last}, text)
-            same([abs(ratio / truth - 1) < 0.08 for ratio in claims(text)], [True] * len(clear), text)
+            found = significant(place, metric="item_latency_p99_ns" if key == "rate" else "ops_per_second")
+            same([abs(claim["ratio"] / truth - 1) < 0.08 for claim in found], [True] * len(clear), text)
             for low, high in re.findall(r"\[([\d.]+), ([\d.]+)\]", text):
                 true(float(high) / float(low) < 1.2, text)
             true(size == 1 or re.search(re.escape(last) + r" (is|has) ", text), text)
-            same("item latency p99" in text, key == "rate", text)
+            same("item latency p99" in text, key == "rate" or size != 1, text)
 
 
 def test_at_most_five_percent_of_suites_invent_an_effect():
@@ -117,14 +127,15 @@ def test_at_most_five_percent_of_suites_invent_an_effect():
               "producers = 1, 2\nconsumers = 1, 2\ncapacity = 1, 10\nlend = no, yes\nitems = 2\nclock = virtual"]
     for keys in suites:
         count = 40 * SCALE
-        alarms = sum(bool(claims(lead(plant(keys, runs=(2, 3, 6, 10)[seed % 4], noise=0.4, seed=seed)))) for seed in range(count))
+        places = (plant(keys, runs=(2, 3, 6, 10)[seed % 4], noise=0.4, seed=seed) for seed in range(count))
+        alarms = sum(bool(significant(place, metric=None)) for place in places)
         print(f"{alarms} of {count} suites report an effect: {keys.splitlines()[0]}")
         true(alarms <= 0.05 * count, f"{alarms} of {count}")
 
 
 def test_too_few_runs_give_the_observation_and_no_denial():
     text = lead(plant("engine = monitor, sysv, local\nitems = 2", lambda row: 30 if row["engine"] == "local" else 1, 1, 0))
-    true("30.0x with local" in text and "--repetitions 6" in text and not claims(text), text)
+    true("30.0x with local" in text and "--repetitions 6" in text and not ratios("new"), text)
 
 
 def test_no_difference_is_claimed_only_with_its_size():
@@ -136,21 +147,40 @@ def test_no_difference_is_claimed_only_with_its_size():
 
 
 def test_a_gain_that_levels_off_names_the_value():
-    keys = "capacity = 1 .. 256 * 4\nproducers = 1, 2\nitems = 2\nclock = virtual"
-    text = lead(plant(keys, lambda row: min(int(row["capacity"]), 16) ** 0.25))
-    true("capacity = 16 is" in text and "above 16 bring no" in text, text)
-    text = lead(plant(keys, lambda row: int(row["capacity"]) ** 0.25))
-    true("capacity = 256 is" in text and "bring no" not in text, text)
-    # The speeds at capacity 256, by number of producers. One rises from 3 and the other falls, but their geometric mean stays 3.
-    # That must not be reported as a plateau.
-    last = {"1": 4.5, "2": 2}
-    text = lead(plant(keys, lambda row: {"1": 1, "256": last[row["producers"]]}.get(row["capacity"], 3)))
-    true("bring no" not in text, text)
+    def plateau(speed, noise=0.01, values="1 .. 256 * 4"):
+        place = plant(f"capacity = {values}\nproducers = 1, 2\nitems = 2\nclock = virtual",
+                      lambda row: speed(int(row["capacity"]), row["producers"]), noise=noise)
+        return {claim["values"][0] for claim in claims(place, "plateau", "ops_per_second")}
+    same(plateau(lambda capacity, _: min(capacity, 16) ** 0.25, values="1, 256, 4, 64, 16"), {"16"})
+    true("above 16 bring no" in lead("new"), lead("new"))
+    same(plateau(lambda capacity, _: min(capacity, 16) ** 0.25, noise=0.15), set(), "too noisy to show equivalence")
+    same(plateau(lambda capacity, _: capacity ** 0.25), set())
+    same(plateau(lambda capacity, _: capacity, 0.001, "1, 100, 101, 102"), set(), "linear scaling")
+    same(plateau(lambda capacity, producers: {1: 1, 256: 4.5 if producers == "1" else 2}.get(capacity, 3)), set(),
+         "only the geometric mean is level")
 
 
 def test_a_decline_after_a_peak_is_not_called_level():
     text = lead(plant("capacity = 1 .. 256 * 4\nitems = 2\nclock = virtual", lambda row: 3 if row["capacity"] == "16" else 1))
-    true("capacity = 16 is" in text and "clearly worse" in text, text)
+    true("capacity = 16 is" in text and "256 is" in text and not claims("new", "plateau"), text)
+
+
+def test_points_are_ranked_only_if_they_differ():
+    keys = "items = 2" + "".join(f"\n[scenario {name}]\nitems = 2\nrepetitions = 1" for name in "tuv")
+    place = plant(keys, noise=0.1, edit=lambda row: row["scenario"] == "u" and row.update(put_p50_ns=8 * row["put_p50_ns"]))
+    same([claim["metric"] for claim in significant(place, "range", None)], ["put_p50_ns"])
+    true(re.search(r"Throughput ranges [^(]* no ranking. Put p50 ranges .*\(u\)", lead(place)), lead(place))
+
+
+def test_a_suite_names_the_metrics_of_its_answer():
+    Path(folder, "s.ini").write_text("[suite]\nanswer_metrics = longest wait, jain_index, recovery\nrepetitions = 1\n[scenario s]\n"
+                                     "clock = virtual\nworkload = lock\nprocesses = 2, 5\nhold = 1 s\nduration = 100 s\ndrain = 9 s\n")
+    text = output("run", "--no-plots", "s.ini")
+    true("workers longest wait Jain index" in text and "names gone_on_median_ns, but" in text, text)
+    same([(claim["metric"], round(claim["ratio"], 1)) for claim in claims("results/latest")],
+         [("longest_wait_ns", 4), ("jain_index", 1)])
+    done = execute("run", "--set", "answer_metrics=jain_index, speed", "s.ini")
+    true(done.returncode == 2 and 'unknown metric "speed"' in done.stderr, done)
 
 
 def test_a_stalled_run_does_not_move_the_average():
@@ -175,9 +205,13 @@ def test_puts_that_fill_a_buffer_decide_no_comparison_or_search():
     output("run", "--no-plots", "s.ini")
     text = output("compare", "--by", "capacity", "--metric", "throughput", "--format", "csv", "--no-plots", "results/latest")
     true('"equivalent"' in text, text)
-    text = output("run", "--no-plots", "--set", "search=lowest capacity", "--set", "expect=throughput >= 10000", "s.ini", code=3)
+    output("run", "--no-plots", "--set", "capacity=100000", "--set", "expect=throughput >= 2001", "s.ini", code=3)
+    # Without work, the throughput is a plain count: eight producers outrun one consumer.
+    outrun = ["run", "--no-plots", "--set", "consume_time=0", "--set", "producers=8", "--set", "rtt=1ms", "--set",
+              "expect=throughput >= 5000", "s.ini"]
+    text = output(*outrun, "--set", "search=lowest capacity", code=3)
     true("the consumers do not reach" in text, text)
-    text = output("run", "--no-plots", "--set", "capacity=100000", "--set", "expect=throughput >= 10000", "s.ini", code=3)
+    text = output(*outrun, "--set", "capacity=100000", code=3)
     true("only filled the buffer" in text, text)
 
 
@@ -199,13 +233,13 @@ def test_a_resumed_suite_drops_its_outdated_comparison():
 def test_opposite_effects_do_not_cancel():
     place = plant("capacity = 1, 10\nlend = no, yes\nitems = 2\nclock = virtual",
                   lambda row: 1 if row["capacity"] == "1" else 2 if row["lend"] == "yes" else 0.5, noise=0.001)
-    same(claims(lead(place))[:2], [0.5, 2])
+    same(ratios(place)[:2], [0.5, 2])
 
 
 def test_a_reference_without_runs_does_not_hide_the_others():
     place = plant("engine = monitor, sysv, local\nitems = 2", lambda row: 3 if row["engine"] == "local" else 1, noise=0.001,
                   edit=lambda row: row["engine"] == "monitor" and row.update(status="not supported", status_reason="absent"))
-    true(claims(lead(place)) == [3] and "as fast as sysv" in lead(place), lead(place))
+    true(ratios(place) == [3] and "as fast as sysv" in lead(place), lead(place))
 
 
 def test_a_filling_buffer_is_judged_by_what_consumers_received():
@@ -214,7 +248,7 @@ def test_a_filling_buffer_is_judged_by_what_consumers_received():
             row.update(items_per_second=row["items_per_second"] / 9, quality="suspect", quality_codes="backlog_growth",
                        quality_reasons="any wording")
     text = lead(plant("capacity = 1, 10\nitems = 2\nclock = virtual", lambda row: 9 if row["capacity"] == "10" else 1, edit=fill))
-    true(not claims(text) and "items/s" in text and "ops/s" not in text, text)
+    true(not ratios("new") and "items/s" in text and "ops/s" not in text, text)
 
 
 def test_every_problem_leads_every_output():
@@ -235,6 +269,7 @@ def test_every_problem_leads_every_output():
         texts = [output("compare", "--no-plots", "base", "new", code=code), lead("new"), stored_verdict("new"),
                  output("show", "--format", "md", "new").replace("**", "").replace("\\", ""),
                  output("compare", "--no-plots", "--by", "capacity", "new")]
+        same(json.loads(Path(folder, "new/answer.json").read_text())["verdict"], start.split()[0])
         for text in texts:
             true(text.startswith(start) and "PASS" not in text, f"{start}: {text}")
         output("plot", "--chart", "throughput", "--format", "svg", "new")

@@ -136,6 +136,7 @@ static void set_up(struct fixture *fixture, const char *text)
 	result->audit = RUN_AUDIT_OK;
 	result->started_at_ns = INT64_C(1700000000123456789);
 	result->operations = 4000;
+	result->rates = (struct run_rates){ 2000, NAN };
 	result->duration_ns =
 	    INT64_C(2000000001); /* the nanosecond shows in the one, not in the other */
 	result->start_skew_ns = 77;
