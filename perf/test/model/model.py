@@ -1,0 +1,172 @@
+"""A discrete-event model of bounded FIFO queues and FIFO locks. It follows the manual, and must not copy the harness's code.
+
+Each worker is a generator. It yields a time to sleep, or a deque in which it waits until another worker wakes it."""
+import collections
+import dataclasses
+import heapq
+import itertools
+import math
+
+import arrivals
+
+
+@dataclasses.dataclass(slots=True)
+class Job:
+    """An item, or one use of a lock."""
+    due: float
+    work: float
+    started: float = math.inf
+    sent: float = math.inf  # when its put or exit returned
+    skipped: bool = False
+    prefilled: bool = False
+
+
+class Queue:
+    def __init__(self):
+        self.ready, self.getters, self.putters, self.blocked = (collections.deque() for _ in range(4))
+
+
+class Run:
+    """One run, whose results are `items` and `enters`. A message takes about `cost` in addition to the network's delay."""
+
+    def __init__(self, s, random, cost):
+        self.s, self.random, self.cost = s, random, cost
+        self.now = -s.warmup_time if s.is_timed else 0
+        self.end = s.window if s.is_timed else math.inf
+        self.items, self.enters, self.events, self.order = [], [], [], itertools.count()
+        for worker in self.workers():
+            self.wake(worker)
+        while self.events:
+            self.now, _, worker, value = heapq.heappop(self.events)
+            try:
+                wish = worker.send(value)
+            except StopIteration:
+                continue
+            if isinstance(wish, collections.deque):
+                wish.append(worker)
+            else:
+                self.wake(worker, after=wish)
+
+    def workers(self):
+        s = self.s
+        producers = s.producers * s.has_buffer
+        due, sources = arrivals.schedule(s, self.random) if s.is_open else [], producers + s.lockers
+        shares = [collections.deque() for _ in range(sources)]
+        first = sum(time < 0 for time, _ in due) * (not s.trace)
+        for index, row in enumerate(due):
+            turn = self.random.randrange(sources) if s.arrival == "poisson" else index - first * (index >= first)
+            shares[turn % sources].append(Job(*row))
+        queues, locks = ([Queue() for _ in range(s.monitors)] for _ in range(2))
+        if s.prefill == "half":
+            self.items += [Job(0, s.consume_time.draw(self.random), sent=0, prefilled=True) for _ in range(s.capacity // 2)]
+            queues[0].ready += self.items
+        for index in range(producers):
+            yield (self.open_producer if s.is_open else self.closed_producer)(queues[index % s.buffers], shares[index])
+        for index in range(s.consumers * s.has_buffer):
+            quota = math.inf if s.is_timed else len(range(index, producers * s.items, s.consumers))
+            yield self.consumer(queues[index % s.buffers], quota)
+        for lock in locks:
+            lock.ready.append("token")
+        for index in range(s.lockers):
+            yield self.locker(locks[index % s.monitors], shares[producers + index])
+
+    def wake(self, worker, value=None, after=0):
+        heapq.heappush(self.events, (self.now + after, next(self.order), worker, value))
+
+    def message(self):
+        chance = 2 * self.random.random() - 1
+        return (self.s.rtt + self.s.jitter * chance) / 2 + self.cost * (1 + chance / 2)
+
+    def settle(self, queue):
+        """Move items from blocked puts into the queue, and from there to waiting gets."""
+        while True:
+            if queue.blocked and len(queue.ready) < self.s.capacity:
+                queue.ready.append(queue.blocked[0].pop(0))
+                if not queue.blocked[0]:
+                    queue.blocked.popleft()
+                    self.wake(queue.putters.popleft())
+            elif queue.ready and queue.getters:
+                waiting, limit = queue.getters.popleft()
+                self.wake(waiting.pop(), [queue.ready.popleft() for _ in range(min(limit, len(queue.ready)))])
+            else:
+                return
+
+    def serve(self, queue, delay=0, returned=()):
+        """Settle the queue once the caller has begun to wait."""
+        def server():
+            queue.ready += returned
+            self.settle(queue)
+            yield from ()
+        self.wake(server(), after=delay)
+
+    def put(self, queue, jobs):
+        yield self.message()
+        queue.blocked.append(list(jobs))
+        self.serve(queue)
+        yield queue.putters
+        yield self.message()
+        for job in jobs:
+            job.sent = self.now
+
+    def get(self, queue, limit):
+        yield self.message()
+        queue.getters.append((waiting := collections.deque(), limit))
+        self.serve(queue)
+        jobs = yield waiting
+        yield self.message()
+        return jobs
+
+    def next_due(self, share, limit):
+        """Wait for the next arrival, and take up to `limit` of those that are due. Skips those that are too late."""
+        yield max(0, share[0].due - self.now)
+        jobs = []
+        while share and len(jobs) < limit and share[0].due <= self.now + 1e-10:
+            job = share.popleft()
+            job.skipped = self.now - job.due > self.s.max_lag
+            jobs += [job] * (not job.skipped)
+        return jobs
+
+    def open_producer(self, queue, share):
+        self.items += share
+        while share:
+            if jobs := (yield from self.next_due(share, self.s.batch)):
+                yield from self.put(queue, jobs)
+
+    def closed_producer(self, queue, _):
+        s = self.s
+        left = math.inf if s.is_timed else s.items
+        while count := min(s.batch, left):
+            yield sum(s.produce_time.draw(self.random) for _ in range(count))
+            if self.now >= self.end:
+                return
+            jobs = [Job(self.now, s.consume_time.draw(self.random)) for _ in range(count)]
+            self.items += jobs
+            left -= count
+            yield from self.put(queue, jobs)
+
+    def consumer(self, queue, quota):
+        while quota:
+            for job in (yield from self.get(queue, min(self.s.batch, quota))):
+                job.started = self.now
+                quota -= 1
+                yield job.work
+
+    def locker(self, lock, share):
+        """A lock is a queue with one token."""
+        s = self.s
+        self.enters += share
+        while share or not s.is_open:
+            if s.is_open:
+                jobs = yield from self.next_due(share, 1)
+            else:
+                yield s.think.draw(self.random)
+                if self.now >= self.end:
+                    return
+                self.enters += (jobs := [Job(self.now, 0)])
+            for job in jobs:
+                token = yield from self.get(lock, 1)
+                job.started, job.work = self.now, s.hold.draw(self.random)
+                yield job.work
+                self.serve(lock, delay := self.message(), token)
+                yield delay + self.message() if s.exit == "confirmed" else 0
+                job.sent = self.now
