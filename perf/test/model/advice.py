@@ -31,7 +31,7 @@ def changed(s, key, factor):
         return dict(rate_profile=tuple(Step(first * factor, last * factor, length / factor)
                                        for first, last, length in s.rate_profile), duration=s.duration / factor)
     if key == "rate":
-        return dict(rate=max(value * factor, 0.0003), duration=s.duration / factor) if s.is_open else {}
+        return dict(rate=max(value * factor, 0.001), duration=s.duration / factor) if s.is_open else {}
     if key in COUNTS:
         return {} if value == 1 and factor < 1 else {key: max(1, min(round(value * factor), COUNTS[key]))}
     if key in ("duration", "warmup_time", "drain", "max_lag"):

@@ -1,5 +1,6 @@
 """Checks the claims of answer.json against the model's true ratios."""
 import collections
+import functools
 import math
 import statistics
 
@@ -34,6 +35,7 @@ def points_of(s, rows):
     return points
 
 
+@functools.lru_cache
 def true_range(truth, metric):
     """A range that contains the median of a metric over all seeds, or None if the model does not determine it."""
     s = truth.s
@@ -41,7 +43,7 @@ def true_range(truth, metric):
         items, enters = truth.long_run
         rate, error = items if metric == "items_per_second" else 2 * items + enters, 1.001 + 0.15 * s.variation
         return rate / error, rate * error
-    values = truth.values(metric, 30 if s.is_random else 4)
+    values = truth.values(metric, 24 if s.is_random else 3)
     if None in values or "latency" in metric and any(truth.values("stalled")):
         return None
     if metric in figures.RATES and s.is_open:

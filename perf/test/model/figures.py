@@ -3,7 +3,7 @@ import math
 
 import arrivals
 from harness import is_lower_bound, median
-from truth import Truth, limits
+from truth import RATE_DEFINITIONS, Truth, limits
 
 RATES = "ops_per_second", "items_per_second"
 STATISTICS = "mean", "p50", "p90", "p99", "max"
@@ -34,7 +34,7 @@ def may_lack_rate(truth):
     if not s.is_timed or not (s.is_open or s.cycle):
         return False
     even = s.is_open and not s.trace and s.arrival == "constant"
-    return s.window < 20 * s.cycle - 1e-7 or even and min(truth.values("arrivals")) <= 20
+    return s.window < 20 * max(s.cycle, 0.001 * bool(s.trace)) - 1e-7 or even and min(truth.values("arrivals")) <= 20
 
 
 def sustained(truth, column):
@@ -68,8 +68,8 @@ def open_rate(truth, column, value):
         if value * s.window > 1.05 * arrived:
             yield f"{column} is {value:.6g}, which is more than arrives"
     elif not truth.admits(column, value / 1.05, value / 0.95):
-        # Busy workers may count a job that the window cuts with the part inside it.
-        ends = [*truth.span(column), *truth.span(column.replace("per_second", "progress")) * (load > 0.9 or s.is_random)]
+        ways = RATE_DEFINITIONS if load > 0.9 or s.is_random else RATE_DEFINITIONS[:1]
+        ends = [end for way in ways for end in truth.span(column.replace("per_second", way))]
         ends += sustained(truth, column) if load > 1 and s.variation else []
         if not min(ends) * 0.95 <= value <= max(ends) * 1.05:
             yield differs(column, value, (min(ends), max(ends))) + f" at a load of {load:.3g}"
@@ -96,6 +96,9 @@ def rates(truth, rows):
             yield f"{column} is {value:.6g}, but the workers have time for only {limit:.6g}"
         elif s.clock == "real":
             continue
+        elif s.trace_work and column == "items_per_second" and value > 1.05 * limit and is_modelled(truth) and not any(
+                truth.admits(name, value / 1.05, math.inf) for name in ("items_possible", "items_progress")):
+            yield differs(column, value, truth.span("items_possible")) + " for the work on the delivered items"
         elif not s.is_timed:
             if is_modelled(truth) and not truth.admits(column, value):
                 yield differs(column, value, truth.span(column))

@@ -14,6 +14,11 @@ MAX_JOBS = 400  # in a window, to save CPU time
 CHEAP_MESSAGES = dict.fromkeys(COSTS, 1e-8)
 
 
+def coarse(rate):
+    """A rate has at most three decimals, also after invariance.py has divided it by 4."""
+    return round(rate * 250) / 250
+
+
 class Generator(random.Random):
     """Draws one scenario. A `plain` one has no network, holders or polling, and almost free messages."""
 
@@ -101,14 +106,14 @@ class Generator(random.Random):
 
     def profile(self, rate, duration):
         def step(length, *factors):
-            first, last = (round(self.about(rate * self.choice(factors)), 3) for _ in range(2))
+            first, last = (coarse(self.about(rate * self.choice(factors))) for _ in range(2))
             return Step(first, last if self.chance(0.3) and length < math.inf else first, self.about(length))
         steps = [step(duration * self.pick(0.05, 0.2, 0.6), *factors) for factors in ((1, 2, 4), (0, 0, 0.3))]
         return tuple(self.sample(steps, 2) + [step(math.inf, 0, 0.5)] * self.chance(0.4))
 
     def open(self, workload=None, counts=(1, 2.5, 6, 15, 30, 100, 100, MAX_JOBS)):
         s, rate = self.served(workload)
-        rate = round(self.about(rate), 3)
+        rate = coarse(self.about(rate))
         duration = self.about(self.choice(counts) / rate)
         load = self.some(0.35, rate_profile=self.profile(rate, duration)) or dict(rate=rate)
         s = self.edges(s.but(mode="open", duration=duration, **load, **self.some(0.6 * self.is_random, arrival="poisson")))
@@ -159,7 +164,7 @@ class Generator(random.Random):
         axes = {key: [s.keys[key] * factor for factor in (1, 0.3, 1.02)] for key in ("consume_time", "hold") if key in s.keys}
         axes |= dict(processes=counts) if s.has_lock else dict(consumers=counts, producers=counts, capacity=[1, 10, 100])
         axes |= self.some(s.storage == "server" and not s.is_timed, batch=[1, 5, 25])
-        axes |= self.some("rate" in s.keys, rate=[round(s.rate * factor, 6) for factor in (0.5, 2.8, 4)])
+        axes |= self.some("rate" in s.keys, rate=[coarse(s.rate * factor) for factor in (0.5, 2.8, 4)])
         if s.has_buffer and self.chance(0.4 if s.is_random else 0.05):
             axes = dict(payload=["8 B", "16 B", "32 B"])
         first, *others = self.sample(sorted(axes), len(axes))
@@ -181,7 +186,7 @@ class Generator(random.Random):
             column = f"{self.pick('item', 'job')}_latency_{self.pick('mean', 'max', *['p50', 'p90'] * bool(s.trace))}_ns"
             expect = f"{column} <= {s.job * self.pick(0.3, 1.3, 3.3, 9.3) * 1e9:.0f}"
             searches += [("highest", "trace_speed", [round(factor, 2) for factor in factors])] * bool(s.trace)
-            searches += [("highest", "rate", [round(s.rate * factor, 6) for factor in factors[6:]])] * ("rate" in s.keys)
+            searches += [("highest", "rate", sorted({round(s.rate * factor, 3) for factor in factors[6:]}))] * ("rate" in s.keys)
             if s.consume_time.mean and not s.variation:
                 searches += [("highest", "consume_time", [Work(round(s.job * factor, 6)) for factor in factors])]
         goal, key, values = self.choice(searches)

@@ -20,8 +20,9 @@ TIME = rf"[\d.]+ (?:{'|'.join(UNITS)})\b"
 
 def suite_text(scenarios):
     engine = f"[engine toy]\nfile = {TOY}\nfeatures = ack\n" * any(s.engine == "toy" for s in scenarios)
-    return (f"[suite]\nseed = {SEED}\nrepetitions = 1\n{engine}[defaults]\nclock = virtual\nlease = 1 h\ntimeout = 24 h\n"
-            + "".join(map(str, scenarios)))
+    metrics = "".join(f"answer_metrics = {s.answer_metrics}\n" for s in scenarios if "answer_metrics" in s.keys)
+    return (f"[suite]\nseed = {SEED}\nrepetitions = 1\n{metrics}{engine}"
+            "[defaults]\nclock = virtual\nlease = 1 h\ntimeout = 24 h\n" + "".join(map(str, scenarios)))
 
 
 def by_scenario(rows):

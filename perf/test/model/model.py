@@ -31,6 +31,7 @@ class Run:
 
     def __init__(self, s, random, cost):
         self.s, self.random, self.cost = s, random, cost
+        self.put_share, self.disorder = random.choice((0.2, 1, 2)), random.choice((0, 0.5, 1))  # these decide ties
         self.now = -s.warmup_time if s.is_timed else 0
         self.end = s.window if s.is_timed else math.inf
         self.items, self.enters, self.events, self.order = [], [], [], itertools.count()
@@ -73,9 +74,9 @@ class Run:
     def wake(self, worker, value=None, after=0):
         heapq.heappush(self.events, (self.now + after, next(self.order), worker, value))
 
-    def message(self):
+    def message(self, share=1):
         chance = 2 * self.random.random() - 1
-        return (self.s.rtt + self.s.jitter * chance) / 2 + self.cost * (1 + chance / 2)
+        return (self.s.rtt + self.s.jitter * chance) / 2 + self.cost * share * (1 + chance * self.disorder)
 
     def settle(self, queue):
         """Move items from blocked puts into the queue, and from there to waiting gets."""
@@ -100,7 +101,7 @@ class Run:
         self.wake(server(), after=delay)
 
     def put(self, queue, jobs):
-        yield self.message()
+        yield self.message(self.put_share)
         queue.blocked.append(list(jobs))
         self.serve(queue)
         yield queue.putters

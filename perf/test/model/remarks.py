@@ -41,7 +41,8 @@ def reasons(truth, row):
         yield f"duration_needed_ns is {needed:.6g}"
     if is_modelled(truth) and not s.is_random:
         for name, value, error in quoted_figures(s, row):
-            if not truth.admits(name, value - error, value + error):
+            lowest = "achieved_without_warmup" if name == "achieved" else name
+            if not (truth.admits(lowest, -math.inf, value + error) and truth.admits(name, value - error, math.inf)):
                 yield f"{differs(name, value, truth.span(name))} in: {text}"
 
 

@@ -8,7 +8,7 @@ def time_text(seconds):
 
 
 def rate_text(rate):
-    return f"{rate:.6f}/s"
+    return f"{round(rate, 3)}/s"
 
 
 class Work(NamedTuple):
@@ -87,7 +87,8 @@ class Scenario:
 
     @property
     def variation(self):
-        return max(getattr(self, key).variation for key in WORKS)
+        works = (getattr(self, key) for key in WORKS)
+        return max((work[0] if isinstance(work, list) else work).variation for work in works)
 
     @property
     def is_random(self):
@@ -124,4 +125,5 @@ class Scenario:
         return "time,work\n" + "".join(f"{time:.9f},{work:.9f}\n" for time, work in self.trace)
 
     def __str__(self):
-        return f"[scenario {self.name}]\n" + "".join(f"{key} = {self.value_text(key, value)}\n" for key, value in self.keys.items())
+        return f"[scenario {self.name}]\n" + "".join(f"{key} = {self.value_text(key, value)}\n" for key, value in self.keys.items()
+                                                     if key != "answer_metrics")

@@ -6,6 +6,10 @@ import statistics
 
 from model import Run
 
+# A window's jobs per second: those that start in it; each weighted by the share of its work in it; and those that start in it,
+# but over the time that the workers need for them, if that is longer. The three differ only by the window's edges.
+RATE_DEFINITIONS = "per_second", "progress", "possible"
+TENURE = 1e-4
 PERCENTILES = {"p50": 0.5, "p90": 0.9, "p99": 0.99}
 
 
@@ -23,10 +27,11 @@ def overlap(spans, end):
     return sum(max(0, min(last, end) - max(first, 0)) for first, last in spans) / end
 
 
-def progress(jobs, end):
-    """The jobs per second, of which each counts with the share of its work that lies between 0 and `end`."""
-    return sum(max(0, min(job.started + job.work, end) - max(job.started, 0)) / job.work if job.work else 0 <= job.started <= end
-               for job in jobs) / end
+def rates(name, jobs, workers, end):
+    works = [job.work for job in jobs if 0 <= job.started <= end]
+    progress = sum(max(0, min(job.started + job.work, end) - max(job.started, 0)) / job.work for job in jobs if job.work)
+    return {f"{name}_per_second": len(works) / end, f"{name}_progress": (progress + works.count(0)) / end,
+            f"{name}_possible": len(works) / max(end, sum(works) / workers)}
 
 
 def buffer_figures(s, items):
@@ -36,21 +41,19 @@ def buffer_figures(s, items):
     waits = [(job.due, job.due + s.max_lag if job.skipped else job.started) for job in items]
     longest = max((job.started - job.due for job in measured), default=0)
     return {
-        "total_duration_s": end, "items_per_second": len(delivered) / end,
-        "backlog_mean": overlap(waits, end), "items_progress": progress(items, end),
+        "total_duration_s": end, **rates("items", items, s.consumers, end),
+        "backlog_mean": overlap(waits, end),
         "consumer_busy_ratio": overlap(((job.started, job.started + job.work) for job in items), end) / s.consumers,
         "growth": sum(first < end < last for first, last in waits) - sum(first < 0 < last for first, last in waits),
         "arrival_rate": sum(job.due >= 0 for job in items) / end,
-        "load": sum(job.work for job in items if job.due >= 0) / end / s.consumers,
         "stalled": s.is_timed and not s.is_open and any(job.started > end and end + s.rtt - job.due > longest for job in items),
         **latencies("item_latency", (job.started - job.due for job in measured)),
         **latencies("job_latency", (job.started - job.due + job.work for job in measured))}
 
 
 def lock_figures(s, enters):
-    waits = [job.started - job.due for job in enters if (job.due if s.is_open else job.sent) >= 0]
-    return {"enters_per_second": sum(0 <= job.started <= s.window for job in enters) / s.window,
-            "enters_progress": progress(enters, s.window),
+    waits = [job.started - job.due for job in enters if (job.due if s.is_open else job.started) >= 0]
+    return {**rates("enters", enters, min(s.monitors, s.lockers), s.window),
             "lock_busy": overlap(((job.started, job.started + job.work) for job in enters), s.window) / min(s.monitors, s.lockers),
             **latencies("enter_response" if s.is_open else "enter", waits if s.workload in ("lock", "mixed") else [])}
 
@@ -59,12 +62,13 @@ def figures(s, run):
     """The figures of one run of the model, under the names of the harness's columns where it has them."""
     found = (buffer_figures(s, run.items) if s.has_buffer else {}) | (lock_figures(s, run.enters) if s.has_lock else {})
     due = [job for job in run.items + run.enters if job.due >= 0]
-    return found | {"ops_per_second": 2 * found.get("items_per_second", 0) + found.get("enters_per_second", 0),
-                    "ops_progress": 2 * found.get("items_progress", 0) + found.get("enters_progress", 0),
-                    "arrivals": len(due), "all_arrivals": len(run.items + run.enters),
+    returns = [(job, job.sent) for job in run.items] + [(job, job.started) for job in run.enters]
+    found |= {f"ops_{way}": 2 * found.get(f"items_{way}", 0) + found.get(f"enters_{way}", 0) for way in RATE_DEFINITIONS}
+    return found | {"arrivals": len(due), "all_arrivals": len(run.items + run.enters),
                     "ops_skipped": sum(job.skipped for job in due),
-                    "achieved": sum(0 <= job.sent <= s.window for job in run.items + run.enters) / max(1, len(due)),
-                    "unfinished": sum(max(job.started, job.sent) > s.window + s.drain for job in run.items + run.enters)}
+                    "achieved": sum(0 <= time <= s.window for _, time in returns) / max(1, len(due)),
+                    "achieved_without_warmup": sum(job.due >= 0 and time <= s.window for job, time in returns) / max(1, len(due)),
+                    "unfinished": sum(max(job.started, job.sent) >= s.window + s.drain for job in run.items + run.enters)}
 
 
 def rate_of(workers, seconds):
@@ -91,7 +95,8 @@ class Truth:
         self.workers = (s.producers + s.consumers) * s.has_buffer + s.processes * s.has_lock
         # The longest delay of a call, apart from the network, if all workers call at once.
         self.overhead = (self.workers + s.batch) * (12 * s.keys.get("cost_server_message", 5e-6)
-                                                    + 2 * bool(s.rtt) * s.keys.get("cost_wakeup", 6e-5))
+                                                    + 2 * bool(s.rtt) * s.keys.get("cost_wakeup", 6e-5)
+                                                    + TENURE * (s.lend == "yes"))
 
     def values(self, column, count=3):
         while len(self.runs) < count:
@@ -124,9 +129,10 @@ class Truth:
     def long_run(self):
         """The items and the enters per second that the workers sustain in a closed loop."""
         s = self.s
-        if not s.is_random and s.batch == 1 and not s.rtt:
+        one_sided = not (s.job and s.produce_time.mean or s.hold.mean and s.think.mean)
+        if (one_sided or not s.is_random) and s.batch == 1 and not s.rtt:
             return limits(s)
         s = s.but(mode=None, trace=None, trace_work=None, consume_time=s.consume_time._replace(mean=s.job), holders=None,
-                  warmup_time=20 * s.cycle, duration=max(150 * s.cycle, 4 * s.window * s.is_random))
+                  warmup_time=20 * s.cycle, duration=max(100 * s.cycle, 3 * s.window * s.is_random))
         found = figures(s, Run(s, self.random, self.overhead / 1000))
-        return found.get("items_per_second", 0), found.get("enters_per_second", 0)
+        return found.get("items_progress", 0), found.get("enters_progress", 0)
