@@ -1,13 +1,13 @@
 """Follows the advice in a run's remarks. Each alternative must be possible, and enough of it must remove the remark."""
 import re
 
+from generator import effort
 from harness import Results, median
 from scenario import Step
-from truth import limits
 
 FACTORS = 4, 30, 300, 5000
-MAX_JOBS = 20000
-COUNTS = {"producers": 1000, "consumers": 1000, "processes": 1000, "monitors": 1000, "batch": 1000, "capacity": 10000,
+MAX_EFFORT = 6000
+COUNTS = {"producers": 500, "consumers": 500, "processes": 1000, "monitors": 1000, "batch": 1000, "capacity": 10000,
           "items": 10000}  # the highest value to try
 KEYS = "|".join([*COUNTS, "duration", "warmup_time", "drain", "max_lag", "hold_time", "hold", "poll_interval", "rate",
                  "trace_speed", "storage"])
@@ -41,10 +41,7 @@ def changed(s, key, factor):
 
 
 def is_affordable(s):
-    length = s.window + s.warmup_time
-    rate = max([max(step[:2]) for step in s.rate_profile] or [s.rate]) if s.is_open else sum(limits(s))
-    background = s.holders / (s.hold_time.mean or 1) + (s.consumers / s.poll_interval if s.poll_interval else 0)
-    return length < 2e6 and length * (rate * (not s.trace) + background) < MAX_JOBS
+    return s.window + s.warmup_time < 2e6 and effort(s) < MAX_EFFORT
 
 
 def follow(s, code, remedy):

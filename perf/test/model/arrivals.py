@@ -41,8 +41,9 @@ def spaced(profile, start, s, random):
 
 
 def replayed(s, random):
+    reach = random.choice((0, 1, 2, 5, 10))  # the manual does not say how many neighbours a row has
     for index, (time, work) in enumerate(s.trace):
-        neighbours = s.trace[max(0, index - 1):index + 2]
+        neighbours = s.trace[max(0, index - reach):index + reach + 1]
         for copy in range(int(s.trace_volume + random.random())):
             moved = random.uniform(neighbours[0][0], neighbours[-1][0]) if copy else time
             due = (moved + random.uniform(0, s.trace_spread) - s.trace_start) / s.trace_speed

@@ -3,7 +3,7 @@ import math
 
 import arrivals
 from harness import is_lower_bound, median
-from truth import RATE_DEFINITIONS, Truth, limits
+from truth import RATE_DEFINITIONS, Truth, limits, rate_of
 
 RATES = "ops_per_second", "items_per_second"
 STATISTICS = "mean", "p50", "p90", "p99", "max"
@@ -75,20 +75,29 @@ def open_rate(truth, column, value):
             yield differs(column, value, (min(ends), max(ends))) + f" at a load of {load:.3g}"
 
 
-def rates(truth, rows):
+def presence(truth, rows):
     s = truth.s
+    moves_items = s.has_buffer and s.engine != "null"
     for row in rows:
         codes = row["quality_codes"].split()
-        empty = [not row[column] for column in RATES[:1 + s.has_buffer]]
+        empty = [not row[column] for column in RATES[:1 + moves_items]]
         if "utilisation" in codes:
             yield "the harness reports a violation of the utilisation law"
         elif len({*empty, "few_cycles" in codes, bool(row.get("duration_needed_ns"))}) > 1:
             yield "empty rates, few_cycles and duration_needed_ns do not occur together"
         elif any(empty) and not may_lack_rate(truth):
-            yield f"the rate is empty, although the window has {s.window / (s.cycle or math.nan):.3g} cycles"
-        elif not any(empty) and not s.has_lock and not math.isclose(float(row[RATES[0]]), 2 * float(row[RATES[1]]), rel_tol=1e-6):
+            yield f"the rate is empty, although the window has {s.window:.6g} s and a cycle {s.cycle:.6g} s"
+        elif not any(empty) and moves_items and not s.has_lock \
+                and not math.isclose(float(row[RATES[0]]), 2 * float(row[RATES[1]]), rel_tol=1e-6):
             yield "ops_per_second is not twice items_per_second"
+
+
+def rates(truth, rows):
+    s = truth.s
     items, enters = limits(s)
+    if s.engine == "null":  # no worker waits for another
+        items = (rate_of(s.producers, s.produce_time.mean) + rate_of(s.consumers, s.job)) / 2 if s.has_buffer else 0
+        enters = rate_of(s.lockers, s.hold.mean + s.think.mean)
     for column, limit in zip(RATES, (2 * items + enters, items)):
         if (value := median(rows, column)) is None:
             continue
@@ -161,6 +170,7 @@ def check(truth, rows):
         if not all("no operation" in reason for reason in failed) or not (may_be_idle or 0 in truth.values("arrivals")):
             yield f"a run failed: {failed[0]}"
         return
+    yield from presence(truth, rows)
     yield from rates(truth, rows)
     yield from laws(s, rows[0])
     if is_modelled(truth):

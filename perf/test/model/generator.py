@@ -19,6 +19,15 @@ def coarse(rate):
     return round(rate * 250) / 250
 
 
+def effort(s):
+    """Roughly the number of jobs, polls and heartbeats in a point's runs, to which its CPU time is proportional."""
+    length, workers = s.window + s.warmup_time, s.producers + s.consumers + s.processes
+    rate = max([max(step[:2]) for step in s.rate_profile] or [s.rate]) if s.is_open else sum(limits(s))
+    jobs = len(s.trace) or (length * rate if s.is_timed else s.producers * s.items)
+    background = s.holders / (s.hold_time.mean or 1) + workers / (s.poll_interval or 1000) / 4
+    return s.repetitions * (jobs + max(length, jobs / sum(limits(s))) * background + 5 * workers + 300)
+
+
 class Generator(random.Random):
     """Draws one scenario. A `plain` one has no network, holders or polling, and almost free messages."""
 
@@ -78,6 +87,8 @@ class Generator(random.Random):
                 s = s.but(**self.pick(*[{}] * 5, dict(exit="confirmed"), dict(lend="yes"),
                                       self.some(0.3, engine="monitor-poll", poll_interval=self.unit / 10),
                                       self.some(s.is_timed and s.workload not in ("ping_pong", "broadcast"), **holders)))
+        if s.poll_interval and effort(s) > 2000:
+            s = s.but(engine=None, poll_interval=None)
         return s.but(repetitions=3 if s.is_random else None)
 
     def items(self):
@@ -170,7 +181,9 @@ class Generator(random.Random):
         first, *others = self.sample(sorted(axes), len(axes))
         axes = {first: axes[first]} | {key: axes[key][:2] for key in others[:self.chance(0.2)]}
         metrics = self.some(0.15 * s.has_buffer, answer_metrics="backlog_mean, job_latency_max_ns")
-        return s.but(**axes, **metrics, repetitions=self.pick(1, 3, 6, 6, 6) if s.is_random else None)
+        s = s.but(**metrics, repetitions=self.pick(1, 3, 6, 6, 6) if s.is_random else None)
+        points = (s.but(**dict(zip(axes, values))) for values in itertools.product(*axes.values()))
+        return s.but(**axes) if sum(map(effort, points)) < (10000 if s.is_random else 5000) else self.sweep()
 
     def search(self):
         """A search with one limit."""

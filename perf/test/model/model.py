@@ -54,6 +54,8 @@ class Run:
         due, sources = arrivals.schedule(s, self.random) if s.is_open else [], producers + s.lockers
         shares = [collections.deque() for _ in range(sources)]
         first = sum(time < 0 for time, _ in due) * (not s.trace)
+        if s.trace_start:  # any worker may have the first turn
+            first = -self.random.randrange(sources)
         for index, row in enumerate(due):
             turn = self.random.randrange(sources) if s.arrival == "poisson" else index - first * (index >= first)
             shares[turn % sources].append(Job(*row))

@@ -7,18 +7,23 @@ from harness import seconds
 from truth import Truth, limits
 
 
-def outcomes(s):
-    """Whether a point may pass, and whether it may fail. Near a limit, both are true."""
+def prepare(s):
     column, _, limit = s.expect.split()
-    truth, limit = Truth(s.but(max_lag=math.inf)), float(limit)
+    return Truth(s.but(max_lag=math.inf)), column, float(limit), s.rate / limits(s)[0] if "rate" in s.keys else 0
+
+
+def may_pass(s):
+    truth, column, limit, load = prepare(s)
+    return load < 1.001 and truth.admits(column, 0, limit) if s.is_open else sustained(truth, column)[1] >= limit
+
+
+def may_fail(s):
+    truth, column, limit, load = prepare(s)
     if not s.is_open:
-        low, high = sustained(truth, column)
-        return high >= limit, low < limit
-    load = s.rate / limits(s)[0] if "rate" in s.keys else 0
+        return sustained(truth, column)[0] < limit
     drain = math.inf if s.trace else 10 * max(limit, s.job * 1e9)
-    return (load < 1.001 and truth.admits(column, 0, limit),
-            load > 0.999 or truth.admits(column, limit, math.inf) or truth.may("growth", lambda count: count > 10)
-            or truth.admits("item_latency_max_ns", drain, math.inf))
+    return load > 0.999 or any(truth.span(name, count)[1] > bound for count in (1, 6, 30, None)
+                               for name, bound in ((column, limit), ("growth", 10.5), ("item_latency_max_ns", drain)))
 
 
 def boundary(s, what, number):
@@ -27,10 +32,10 @@ def boundary(s, what, number):
     values = sorted(s.keys[key], reverse=goal == "highest")
     distances = [abs(getattr(value, "mean", value) - (number or 0)) for value in values]
     index = len(values) if number is None else distances.index(min(distances))
-    if index < len(values) and not outcomes(s.but(**{key: values[index]}))[0]:
+    if index < len(values) and not may_pass(s.but(**{key: values[index]})):
         yield f"the {what} is {key} = {number}, which fails in the model"
     # The worst of several random runs decides, so a stricter answer than the model's typical one is not an error.
-    if index > 2 * s.is_random and not outcomes(s.but(**{key: (better := values[index - 1 - 2 * s.is_random])}))[1]:
+    if index > 2 * s.is_random and not may_fail(s.but(**{key: (better := values[index - 1 - 2 * s.is_random])})):
         yield f"the {what} is {key} = {number}, but {better} passes in the model"
 
 
