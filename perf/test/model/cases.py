@@ -34,7 +34,8 @@ def check_points(kind, numbers):
 
 def check_claims(numbers):
     gambles = []
-    for s in draw("sweep", numbers, plain=True):
+    for number in numbers:
+        s, = draw("sweep", [number], plain=True, is_random=number % 3 == 0)
         yield from ((s, complaint) for complaint in claims.check(s, Results([s]), gambles))
     print(f"{sum(map(bool, gambles))} of {len(gambles)} verdicts on random runs are false")
     yield from claims.excess(gambles)
@@ -54,11 +55,12 @@ def check_invariance(numbers):
 
 
 # Each case with its percentage of the scenarios.
-CASES = {kind: (functools.partial(check_points, kind), share) for kind, share in dict(items=18, timed=28, open=22, trace=15).items()}
+CASES = {kind: (functools.partial(check_points, kind), share)
+         for kind, share in dict(items=18, timed=28, open=22, trace=15).items()}
 CASES |= dict(claims=(check_claims, 7), searches=(check_searches, 4), advice=(check_advice, 5), invariance=(check_invariance, 1))
 
 
-def cases(default_count, table=CASES, part_size=1000):
+def cases(default_count, table=CASES, part_size=500):
     """The cases for runner.main(). A large count is split into parts, so that no case exceeds the runner's time limit."""
     count = int(os.environ.get("MODEL_COUNT", default_count))
     parts = -(-count // part_size)

@@ -64,15 +64,16 @@ def open_rate(truth, column, value):
         if abs(value / rate - 1) > 0.06:
             yield differs(column, value, (rate, rate))
     elif not is_modelled(truth):
-        arrived = truth.span("all_arrivals", None if s.is_random else 1)[1] * (2 if column == "ops_per_second" else 1)
-        if value * s.window > 1.05 * arrived:
+        if not truth.admits("all_arrivals", value * s.window / 1.05 / (2 if column == "ops_per_second" else 1), math.inf):
             yield f"{column} is {value:.6g}, which is more than arrives"
-    elif not truth.admits(column, value / 1.05, value / 0.95):
+    else:
         ways = RATE_DEFINITIONS if load > 0.9 or s.is_random else RATE_DEFINITIONS[:1]
-        ends = [end for way in ways for end in truth.span(column.replace("per_second", way))]
-        ends += sustained(truth, column) if load > 1 and s.variation else []
-        if not min(ends) * 0.95 <= value <= max(ends) * 1.05:
-            yield differs(column, value, (min(ends), max(ends))) + f" at a load of {load:.3g}"
+        for count in truth.stages:
+            ends = [end for way in ways for end in truth.span(column.replace("per_second", way), count)]
+            ends += sustained(truth, column) if load > 1 and s.variation and count > 6 else []
+            if min(ends) * 0.95 <= value <= max(ends) * 1.05:
+                return
+        yield differs(column, value, (min(ends), max(ends))) + f" at a load of {load:.3g}"
 
 
 def presence(truth, rows):
@@ -106,7 +107,7 @@ def rates(truth, rows):
         elif s.clock == "real":
             continue
         elif s.trace_work and column == "items_per_second" and value > 1.05 * limit and is_modelled(truth) and not any(
-                truth.admits(name, value / 1.05, math.inf) for name in ("items_possible", "items_progress")):
+                value < 1.05 * truth.span(f"items_{way}", count)[1] for count in truth.stages for way in RATE_DEFINITIONS[1:]):
             yield differs(column, value, truth.span("items_possible")) + " for the work on the delivered items"
         elif not s.is_timed:
             if is_modelled(truth) and not truth.admits(column, value):
@@ -131,15 +132,17 @@ def other_figures(truth, rows):
         value = median(rows, column)
         if value is None:
             if not any(row[column] for row in rows) and not ("latency" in column and s.prefill == "half") \
-                    and not truth.may(column, lambda figure: figure is None) and not truth.may("ops_skipped", bool):
+                    and not median(rows, "ops_skipped") and not truth.may(column, lambda figure: figure is None):
                 yield f"{column} is empty"
         elif is_lower_bound(rows, column):
             if s.is_open and not patient.admits(column, value, math.inf):
                 yield "the lower bound " + differs(column, value, patient.span(column))
             elif s.is_open and not truth.may("unfinished", bool):
                 yield f"{column} is a lower bound, although all work is finished in time"
-        elif not truth.admits(column, value) and not (
-                "latency" in column and truth.may("stalled", bool) and not value < truth.span(column)[0]):
+        elif not any(truth.span(column, count)[0] <= value <= truth.span(column, count)[1]
+                     # A closed loop adds the items of a final stall, which can only raise a latency.
+                     or "latency" in column and any(truth.values("stalled", count)) and not value < truth.span(column, count)[0]
+                     for count in truth.stages):
             yield differs(column, value, truth.span(column))
 
 

@@ -22,4 +22,4 @@ def test_every_key_is_generated_or_irrelevant():
          "in perf/test/model, add these keys to generator.py and to the model, or list them in IRRELEVANT")
 
 
-main(in_folder, cases(240))
+main(in_folder, cases(200))

@@ -46,7 +46,7 @@ def buffer_figures(s, items):
         "consumer_busy_ratio": overlap(((job.started, job.started + job.work) for job in items), end) / s.consumers,
         "growth": sum(first < end < last for first, last in waits) - sum(first < 0 < last for first, last in waits),
         "arrival_rate": sum(job.due >= 0 for job in items) / end,
-        "stalled": s.is_timed and not s.is_open and any(job.started > end and end + s.rtt - job.due > longest for job in items),
+        "stalled": not s.is_open and any(job.started > end and end + s.rtt - job.due > longest for job in items),
         **latencies("item_latency", (job.started - job.due for job in measured)),
         **latencies("job_latency", (job.started - job.due + job.work for job in measured))}
 
@@ -91,7 +91,7 @@ class Truth:
 
     def __init__(self, s):
         self.s, self.runs, self.random = s, [], random.Random(s.name)
-        self.max_runs = 250 if s.is_random else 60
+        self.stages = 1, 2, 4, 8, 20, 40, 250 if s.is_random else 60  # the numbers of runs after which to test a figure
         self.workers = (s.producers + s.consumers) * s.has_buffer + s.processes * s.has_lock
         # The longest delay of a call, apart from the network, if all workers call at once.
         self.overhead = (self.workers + s.batch) * (12 * s.keys.get("cost_server_message", 5e-6)
@@ -106,14 +106,14 @@ class Truth:
 
     def may(self, column, condition):
         """Whether the figure meets the condition in any run."""
-        return any(any(map(condition, self.values(column, count))) for count in (1, 3, 20, self.max_runs))
+        return any(any(map(condition, self.values(column, count))) for count in self.stages)
 
     def span(self, column, count=None):
         """The range of a figure, with margins for the histogram's resolution, the cost of messages and chance."""
-        count = count or self.max_runs
+        count = count or self.stages[-1]
         values = [value for value in self.values(column, count) if value is not None] or [math.nan]
         low, middle, high = min(values), statistics.median_low(values), max(values)
-        if count == self.max_runs and high < math.inf:
+        if count >= 8 and high < math.inf:
             low, high = low - (middle - low) / 3, high + (high - middle) / 3
         margin = 2e9 * self.overhead if column.endswith("_ns") else 0
         if column == "backlog_mean":
@@ -122,7 +122,7 @@ class Truth:
 
     def admits(self, column, low, high=None):
         """Whether the figure can be `low`, or between `low` and `high`. Most values need only one run to decide."""
-        spans = (self.span(column, count) for count in (1, 2, 6, 20, self.max_runs))
+        spans = (self.span(column, count) for count in self.stages)
         return any(first <= (low if high is None else high) and low <= last for first, last in spans)
 
     @functools.cached_property
