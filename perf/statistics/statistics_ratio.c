@@ -47,12 +47,13 @@ static double ratio_of(double over, double under)
 	return over == 0.0 ? 1.0 : INFINITY;
 }
 
-/* Interpolated between neighbours, unless one of them is infinite. */
-static double quantile(const double *sorted, size_t count, double q)
+/* Interpolated between neighbours, unless one of them is infinite. Reorders ${values}. */
+static double quantile(double *values, size_t count, double q)
 {
-	size_t above = (size_t)ceil(q * (double)(count - 1));
-	return isfinite(sorted[above]) ? gsl_stats_quantile_from_sorted_data(sorted, 1, count, q)
-	                               : sorted[above];
+	const double rank = q * (double)(count - 1), weight = rank - floor(rank);
+	const double below = gsl_stats_select(values, 1, count, (size_t)floor(rank));
+	const double above = gsl_stats_select(values, 1, count, (size_t)ceil(rank));
+	return isfinite(above) ? (1 - weight) * below + weight * above : above;
 }
 
 int statistics_ratio_interval(const double *base, size_t base_count, const double *new,
@@ -71,7 +72,6 @@ int statistics_ratio_interval(const double *base, size_t base_count, const doubl
 		ratios[i] = ratio_of(draw_median(new, new_count, drawn, &random), under);
 	}
 	if (failure == 0) {
-		statistics_sort(ratios, STATISTICS_RESAMPLES);
 		*low = quantile(ratios, STATISTICS_RESAMPLES, (1.0 - level) / 2.0);
 		*high = quantile(ratios, STATISTICS_RESAMPLES, (1.0 + level) / 2.0);
 	}

@@ -48,7 +48,7 @@ static struct stage stage_of(const struct meter *meter, enum workload_role role,
 	struct stage stage = { .servers = (double)workload_count(factors, role),
 		               .mean_ns = work.mean_ns,
 		               .batch = 1,
-		               .random = work.random,
+		               .random = work.random || work.traced,
 		               .exponential = work.random &&
 		                              work.distribution.kind == DISTRIBUTION_EXPONENTIAL,
 		               .sums = measured->work[kind] };

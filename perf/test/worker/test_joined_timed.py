@@ -47,6 +47,15 @@ def arrivals(harness, operation):
     return total([line for line in harness.rows("histograms.csv") if line["clock"] == "response"], operation)
 
 
+def test_remote_workers_report_their_work():
+    # The window has 1.5 cycles, which give a rate only if the consumer reports that it was always busy.
+    for keys in "duration = 3 s\nwarmup_time = 1 s\n", "items = 1\nbatch = 2\n":
+        with Harness(keys + "consume_time = 2 s\n", "--no-plots") as harness:
+            endpoint = harness.program.endpoint()
+            row, = finish(harness, [join(endpoint, role) for role in ("producer", "consumer")])
+            assert 0 < float(row["ops_per_second"]) <= 1.01, row
+
+
 def test_other_clocks_and_hosts_distort_nothing():
     if subprocess.run([*elsewhere("a", DAY), "/bin/true"], capture_output=True).returncode != 0:
         raise Skip("no time namespaces here")

@@ -1,0 +1,59 @@
+"""Tests of the rates of runs with work: examples with known answers, and their use by other commands. perf/test/model/ covers
+random scenarios."""
+import csv
+import shutil
+
+from joining import no_program_left
+from runner import main
+from test_virtual import RESULTS, near, read, results_of, scenario, simulate, tool
+
+POOL = "storage = server; capacity = 100; "
+
+
+def test_a_run_of_items_includes_its_last_jobs():
+    for row in simulate(POOL + "consumers = 4, 100; batch = 1, 25; consume_time = 1 s"):
+        near(row, "ops_per_second", 2 * int(row["consumers"]))
+
+
+def test_a_timed_rate_does_not_depend_on_the_cut():
+    for load in ("consume_time = 200 ms", "produce_time = 200 ms", "workload = lock; hold = 100 ms",
+                 "workload = lock; think = 200 ms"):
+        for row in simulate(f"{load}; duration = 250 ms, 390 ms, 1 s, 1010 ms; warmup_time = 0, 170 ms"):
+            near(row, "ops_per_second", 10)
+
+
+def test_a_short_window_has_no_rate_and_is_not_repeated():
+    with scenario("consume_time = 10 s; duration = 1 s") as file:
+        folder = results_of(file)
+        assert "Raise duration to 200 s" in " ".join(tool("show", folder).split())
+        tool("run", "--no-plots", "--resume", folder)
+        row, = read(folder)
+    assert (row["status"], row["ops_per_second"], row["items_per_second"]) == ("ok", "", ""), row
+
+
+def test_many_independent_clients_need_no_long_window():
+    row, = simulate("workload = lock; processes = 1000; think = exp(2 s); rtt = 4 ms; duration = 2 s; lease = 1 min")
+    near(row, "ops_per_second", 250, 0.06)
+
+
+def test_the_corrected_definition_is_not_a_change_in_speed():
+    # The rates that release 0.5.0 reports for these scenarios.
+    for keys, operations, items in (("consumers = 4; batch = 10; consume_time = 100 ms", 99.9918726, 41.9965865),
+                                    ("consume_time = 200 ms; duration = 1 s", 10.9996787, 5)):
+        with scenario(POOL + keys) as file:
+            new = results_of(file)
+            row, = read(new)
+            assert float(row["ops_per_second"]) < 0.9 * operations, row
+            old = shutil.copytree(new, file.parent / "old")
+            for speed, verdict, code in (1, "equivalent", 0), (1.2, "regressed", 3):
+                with open(old / RESULTS, "w", newline="") as out:
+                    writer = csv.DictWriter(out, list(row)[:list(row).index("duration_needed_ns")], extrasaction="ignore")
+                    writer.writeheader()
+                    writer.writerow(row | {"schema_version": 14, "ops_per_second": speed * operations,
+                                           "items_per_second": speed * items})
+                tool("compare", "--no-plots", "--threshold", "0.1%", old, new, code=code)
+                assert [line["verdict"] for line in read(new, "comparison.csv") if line["unit"] == "1/s"] == [verdict] * 2
+
+
+if __name__ == "__main__":
+    main(no_program_left)

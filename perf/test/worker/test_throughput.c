@@ -1,0 +1,61 @@
+/* test_throughput.c: the cases of throughput.h that no correct, current worker produces. */
+#include <math.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "perf/results/suite_file.h"
+#include "perf/worker/throughput.h"
+
+static struct run_result result;
+
+/* Measure 10 s in which the consumers report ${jobs} jobs of 1 s. */
+static void measure(const char *scenario, double jobs, bool incomplete)
+{
+	struct throughput_input input = { .incomplete = incomplete, .last_call_ns = 10000000000 };
+	struct factors factors;
+	char error[SUITE_ERROR_BYTES];
+	assert_int_equal(suite_factors(scenario, &factors, error), 0);
+	input.roles[ROLE_CONSUMER] =
+	    (struct throughput_role){ { { jobs, jobs * 1e9, jobs * 1e9 } }, jobs };
+	run_result_init(&result);
+	result.duration_ns = input.last_call_ns;
+	result.operations = (uint64_t)(2 * jobs);
+	throughput_measure(&factors, &input, &result);
+}
+
+static void a_rate_that_violates_the_law_is_omitted(void **state)
+{
+	const char *const scenarios[] = { "[scenario a]\nconsume_time = 1 s\n",
+		                          "[scenario a]\nconsume_time = 1 s\nduration = 10 s\n" };
+	(void)state;
+	for (size_t i = 0; i < 2; i++) {
+		measure(scenarios[i], 10, false);
+		assert_true(result.rates.operations_per_s == 2 && result.quality.codes == 0);
+		measure(scenarios[i], 11, false);
+		assert_true(isnan(result.rates.operations_per_s) &&
+		            isnan(result.rates.items_per_s));
+		assert_int_equal(result.quality.codes, QUALITY_BIT(QUALITY_UTILISATION));
+	}
+}
+
+static void older_remote_workers_need_a_long_window(void **state)
+{
+	(void)state;
+	measure("[scenario a]\nconsume_time = 1 s\nduration = 10 s\n", 10, true);
+	assert_int_equal(result.duration_needed_ns, 20000000000);
+	measure("[scenario a]\nconsume_time = 500 ms\nduration = 10 s\n", 21, true);
+	assert_true(result.rates.items_per_s == 2);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_rate_that_violates_the_law_is_omitted),
+		cmocka_unit_test(older_remote_workers_need_a_long_window),
+	};
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
