@@ -40,19 +40,23 @@ struct chooser {
 	struct answer_metrics chosen;
 };
 
+static size_t count_points(const struct chooser *chooser, const struct metric *metric)
+{
+	size_t count = 0;
+	for (size_t i = 0; i < chooser->scope->count; i++) {
+		const struct run_set_point *point = run_set_member(chooser->set, chooser->scope, i);
+		count += run_set_metric(chooser->set, point, metric).count > 0;
+	}
+	return count;
+}
+
 /* Add the ${choices} that some point has as a topic. Returns false if there are none. */
 static bool add_topic(struct chooser *chooser, const struct metric *const *choices, size_t count)
 {
 	struct answer_metrics *chosen = &chooser->chosen;
 	size_t found = 0;
 	for (size_t k = 0; k < count; k++) {
-		bool present = false;
-		for (size_t i = 0; i < chooser->scope->count && !present; i++) {
-			const struct run_set_point *point =
-			    run_set_member(chooser->set, chooser->scope, i);
-			present = run_set_metric(chooser->set, point, choices[k]).count > 0;
-		}
-		if (present)
+		if (count_points(chooser, choices[k]) > 0)
 			chosen->topics[chosen->count][found++] = choices[k];
 	}
 	chosen->count += found > 0;
@@ -75,7 +79,9 @@ static bool add_latency(struct chooser *chooser, const char *operation, bool res
 		         statistics[k]);
 		choices[k] = metrics_find(name);
 	}
-	return add_topic(chooser, choices, ANSWER_CHOICES);
+	/* The mean only stands in for a missing p99. */
+	const bool has_p99 = count_points(chooser, choices[0]) >= count_points(chooser, choices[2]);
+	return add_topic(chooser, choices, has_p99 ? 2 : 3);
 }
 
 static void add_defaults(struct chooser *chooser)

@@ -50,9 +50,6 @@ static bool choose(struct findings *findings, const struct comparison *compariso
 	bool significant = false;
 	for (size_t k = 0; k < ANSWER_CHOICES && choices[k] != NULL; k++) {
 		const struct effect *effect = &candidates[k].effect;
-		/* The mean only stands in for a missing p99. */
-		if (k == ANSWER_CHOICES - 1 && candidates->effect.complete)
-			break;
 		findings->no_memory |=
 		    candidate_init(&candidates[k], comparison, model, choices[k]) != 0;
 		if (effect->count == 0)

@@ -112,6 +112,10 @@ static void add_range(struct findings *findings, const struct metric *metric,
 	else
 		sentence(subject, sizeof(subject), "At %zu of the %zu points, the %s",
 		         found.covered, found.all, metric->label);
+	/* The table of a closed loop pools the runs instead, so its percentiles differ. */
+	if (metric->quantile > 0 && found.points[0]->count > 1 &&
+	    !free_metric_is_open(found.points[0]))
+		sentence_append(subject, sizeof(subject), " of the median run");
 	if (significant)
 		findings_add(findings, kind, "%s ranges from %s (%s) to %s (%s).", subject,
 		             texts[0], names[0], texts[1], names[1]);

@@ -169,7 +169,7 @@ def test_points_are_ranked_only_if_they_differ():
     keys = "items = 2" + "".join(f"\n[scenario {name}]\nitems = 2\nrepetitions = 1" for name in "tuv")
     place = plant(keys, noise=0.1, edit=lambda row: row["scenario"] == "u" and row.update(put_p50_ns=8 * row["put_p50_ns"]))
     same([claim["metric"] for claim in significant(place, "range", None)], ["put_p50_ns"])
-    true(re.search(r"Throughput ranges [^(]* no ranking. Put p50 ranges .*\(u\)", lead(place)), lead(place))
+    true(re.search(r"Throughput ranges [^(]* no ranking. Put p50 .*\(u\)", lead(place)), lead(place))
 
 
 def test_a_suite_names_the_metrics_of_its_answer():

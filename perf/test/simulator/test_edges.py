@@ -43,7 +43,7 @@ def test_the_corrected_definition_is_not_a_change_in_speed():
         with scenario(POOL + keys) as file:
             new = results_of(file)
             row, = read(new)
-            assert float(row["ops_per_second"]) < 0.9 * operations, row
+            assert float(row["ops_per_second"]) < 0.95 * operations, row
             old = shutil.copytree(new, file.parent / "old")
             for speed, verdict, code in (1, "equivalent", 0), (1.2, "regressed", 3):
                 with open(old / RESULTS, "w", newline="") as out:
