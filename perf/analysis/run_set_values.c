@@ -146,7 +146,8 @@ bool run_set_unsteady(const struct run_set *set, const struct run_set_point *poi
 	/* With work, a closed loop's throughput is sustainable even while its buffer fills. */
 	return run_set_runs_with(set, point, QUALITY_ANY_BACKLOG) > 0 &&
 	       (free_metric_is_open(point) ||
-	        run_set_column(set, point, "ops_correction_ratio").count == 0);
+	        run_set_column(set, point, "ops_correction_ratio").count <
+	            run_set_column(set, point, "ops_per_second").count);
 }
 
 bool run_set_servers(const struct run_set *set, char *text, size_t room_bytes)

@@ -46,6 +46,11 @@ static void tell_missed(const struct campaign *campaign, size_t index)
 	char title[MATRIX_TITLE_BYTES];
 	keys_print(key, &target, text);
 	matrix_title(point, title);
+	if (precision.runs == 0) {
+		fprintf(stderr, "performance_test: ci_target missed: %s: no run has a throughput\n",
+		        title);
+		return;
+	}
 	fprintf(stderr, "performance_test: ci_target missed: %s: after %zu successful runs, ",
 	        title, precision.runs);
 	if (isnan(precision.reach_ratio))

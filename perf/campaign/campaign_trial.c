@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <poll.h>
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -228,7 +229,8 @@ static void note(struct campaign *campaign, struct trial *trial, struct run_resu
 	}
 	bool good = result->status == RUN_OK;
 	schedule_note(campaign->schedule, trial, good, result->rates.operations_per_s);
-	if (good && schedule_missed(campaign->schedule, point))
+	if (good && !isnan(result->rates.operations_per_s) &&
+	    schedule_missed(campaign->schedule, point))
 		quality_suspect(&result->quality, QUALITY_CI_TARGET, "ci_target missed");
 }
 

@@ -11,7 +11,6 @@
 #include "paired.h"
 #include "perf/analysis/free_metric.h"
 #include "perf/base/digest.h"
-#include "perf/results/columns.h"
 #include "significance.h"
 #include "monitor/base/sentence.h"
 #include "perf/analysis/job_grid.h"
@@ -206,14 +205,21 @@ static bool is_inflated(const struct comparison *comparison, const struct pair *
 	       !has_column(&comparison->new, pair->new, "enter_mean_ns");
 }
 
-/* Whether the rates of ${point} are corrected for the edges of its runs, unlike those of ${other}.
- */
-static bool is_redefined(const struct comparison_side *side, const struct run_set_point *point,
-                         const struct run_set_point *other)
+/* Note if only one side corrects its rates for the edges of a run. The schema does not show that,
+ * because the rows of a baseline build are stored in the current one. */
+static void find_redefinition(const struct comparison *comparison, struct pair *pair)
 {
-	const long schema = strtol(other->schema, NULL, 10);
-	return schema > 0 && schema < COLUMNS_SCHEMA_OF_EDGES &&
-	       has_column(side, point, "ops_correction_ratio");
+	const bool base = has_column(&comparison->base, pair->base, "ops_correction_ratio");
+	const bool new = has_column(&comparison->new, pair->new, "ops_correction_ratio");
+	if (base == new || comparison_is_within(&comparison->options->by) ||
+	    !has_column(&comparison->base, pair->base, "ops_per_second") ||
+	    !has_column(&comparison->new, pair->new, "ops_per_second"))
+		return;
+	pair->redefined[0] = base;
+	pair->redefined[1] = new;
+	sentence_append(pair->remark, sizeof(pair->remark),
+	                "%sboth throughputs use the definition of release 0.5.0",
+	                *pair->remark ? "; " : "");
 }
 
 /* How to read ${metric} on one ${side} of ${pair}, so that both sides have the same definition. */
@@ -307,9 +313,7 @@ static int add_metric(struct maker *maker, const struct pair *pair, const struct
 	}
 	if (depends_on_end(pair, metric)) {
 		sentence(row->reason, sizeof(row->reason),
-		         "results before schema %d omit the last jobs from this metric; measure "
-		         "them again",
-		         COLUMNS_SCHEMA_OF_EDGES);
+		         "releases up to 0.5.0 omit the last jobs from this metric");
 		return 0;
 	}
 	if (evidence->base_median == 0.0 && evidence->new_median != 0.0) {
@@ -374,12 +378,7 @@ static int add_pair(struct maker *maker, struct pair *pair)
 		sentence_append(pair->remark, sizeof(pair->remark),
 		                "%sthroughput counts only delivered items",
 		                *pair->remark ? "; " : "");
-	pair->redefined[0] = is_redefined(&maker->comparison->base, pair->base, pair->new);
-	pair->redefined[1] = is_redefined(&maker->comparison->new, pair->new, pair->base);
-	if (pair->redefined[0] || pair->redefined[1])
-		sentence_append(pair->remark, sizeof(pair->remark),
-		                "%sthroughput is compared as defined before schema %d",
-		                *pair->remark ? "; " : "", COLUMNS_SCHEMA_OF_EDGES);
+	find_redefinition(maker->comparison, pair);
 	struct run_set_point *points = maker->points;
 	points[0] = *pair->base;
 	points[1] = *pair->new;

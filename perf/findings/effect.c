@@ -240,15 +240,20 @@ bool effect_follows(const struct effect *effect, const struct comparison_row *fr
 	       number_of(effect, to->pair->new_value) > number_of(effect, from->pair->new_value);
 }
 
-/* Whether all higher values of the key are equivalent to that of ${from}. */
+/* Whether all higher values of the key are equivalent to that of ${from}, and no lower one looks
+ * better. */
 static bool is_level(const struct effect *effect, const struct comparison_row *from)
 {
 	const double threshold = effect->comparison->options->rules.threshold;
 	size_t higher = 0;
 	for (size_t i = 0; i < effect->count; i++) {
-		if (!effect_follows(effect, from, effect->rows[i]))
+		if (effect->rows[i]->pair->base != from->pair->base)
 			continue;
 		const struct evidence step = effect_step(from, effect->rows[i]);
+		const double gain =
+		    from->metric->better == METRIC_MORE ? step.change : -step.change;
+		if (!effect_follows(effect, from, effect->rows[i]) && gain <= threshold)
+			continue;
 		if (!(step.low >= -threshold && step.high <= threshold))
 			return false;
 		higher++;
@@ -256,14 +261,14 @@ static bool is_level(const struct effect *effect, const struct comparison_row *f
 	return index_of(effect, from) + 1 + higher == effect->value_count;
 }
 
-/* Neighbouring values such as 31 and 32 are equivalent even under linear scaling. A plateau
- * therefore needs two higher values, which at least double the key. */
+/* Neighbouring values such as 31 and 32 are equivalent even under linear scaling, so a plateau must
+ * extend to twice its first value. */
 const struct comparison_row *effect_find_plateau(const struct effect *effect)
 {
 	const struct comparison_row *last = &effect->means[effect->value_count - 1];
 	if (!effect->complete || effect_range(effect, NULL).lower_bounds)
 		return NULL;
-	for (const struct comparison_row *mean = effect->means; last - mean >= 2; mean++) {
+	for (const struct comparison_row *mean = effect->means; mean < last; mean++) {
 		const int64_t number = number_of(effect, mean->pair->new_value);
 		bool level = mean->verdict == VERDICT_IMPROVED &&
 		             number > number_of(effect, mean->pair->base_value) &&

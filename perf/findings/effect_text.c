@@ -134,9 +134,12 @@ static void add_plateau(const struct writer *writer, const struct comparison_row
 				store_step(writer, effect->rows[i], effect->rows[k]);
 		}
 	}
-	APPEND(writer, ". Values above %s bring no further gain (within %g %%, up to %s)",
-	       plateau->pair->new_value, 100 * effect->comparison->options->rules.threshold,
-	       effect->means[effect->value_count - 1].pair->new_value);
+	APPEND(
+	    writer,
+	    ". The measured values above %s bring no further gain in %s (within %g %%, up to %s)",
+	    plateau->pair->new_value, plateau->metric->label,
+	    100 * effect->comparison->options->rules.threshold,
+	    effect->means[effect->value_count - 1].pair->new_value);
 }
 
 static bool lists_values(const struct effect *effect)

@@ -123,10 +123,12 @@ static void add_expectation(struct findings *findings, const struct expect_group
 	else if (worst->cell != NULL && worst->expectation->column->type != COLUMN_TEXT)
 		findings_add(findings, FINDING_FIGURE, "%s is met in every run of %s (worst: %s).",
 		             limit, worst->point->scenario->name, value);
+	const bool rate = worst->expectation->column->unit == UNIT_PER_S;
 	if (group->waived > 0)
 		findings_add(findings, FINDING_CAVEAT,
-		             "%s was not checked at %zu point%s, where " QUOTA_REASON ".", limit,
-		             group->waived, sentence_s(group->waived));
+		             "%s was not checked at %zu point%s, where %s.", limit, group->waived,
+		             sentence_s(group->waived),
+		             rate ? "--quick made the window too short" : QUOTA_REASON);
 }
 
 /* Lead with the names of all rows of the job table that lost jobs. */

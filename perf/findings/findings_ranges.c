@@ -3,6 +3,7 @@
 
 #include <ctype.h>
 #include <math.h>
+#include <string.h>
 
 #include "perf/analysis/answer_metrics.h"
 #include "perf/analysis/free_metric.h"
@@ -86,6 +87,15 @@ static bool judge(const struct run_set *results, struct extremes *found)
 	return significant;
 }
 
+/* Whether the lower median would be printed like the ${higher} one. */
+static bool look_equal(const struct claim *claim, const char *higher)
+{
+	char swapped[2][POINT_NAME_BYTES];
+	findings_print_pair(claim->metric, (double[]){ claim->medians[1], claim->medians[0] },
+	                    claim->at_least, swapped);
+	return strcmp(swapped[1], higher) == 0;
+}
+
 /* Add a finding such as "Throughput ranges from 5.4k (2x2) to 16.8k ops/s (1x1)." */
 static void add_range(struct findings *findings, const struct metric *metric,
                       enum coverage coverage)
@@ -108,7 +118,8 @@ static void add_range(struct findings *findings, const struct metric *metric,
 		sentence(subject, sizeof(subject), "%c%s", toupper(*metric->label),
 		         metric->label + 1);
 	else if (found.covered == 1)
-		sentence(subject, sizeof(subject), "At %s, the %s", names[0], metric->label);
+		sentence(subject, sizeof(subject), "At one point (%s), the %s", names[0],
+		         metric->label);
 	else
 		sentence(subject, sizeof(subject), "At %zu of the %zu points, the %s",
 		         found.covered, found.all, metric->label);
@@ -119,8 +130,7 @@ static void add_range(struct findings *findings, const struct metric *metric,
 	if (significant)
 		findings_add(findings, kind, "%s ranges from %s (%s) to %s (%s).", subject,
 		             texts[0], names[0], texts[1], names[1]);
-	else if (found.claim.ratio < 1.001 ||
-	         found.points[0] == found.points[1]) /* three digits are printed */
+	else if (look_equal(&found.claim, texts[1]))
 		findings_add(findings, kind, "%s is %s.", subject, texts[1]);
 	else if (found.claim.verdict == VERDICT_EQUIVALENT)
 		findings_add(findings, kind, "%s ranges from %s to %s.", subject, texts[0],

@@ -41,6 +41,7 @@ static void add_short_windows(struct findings *findings)
 	const struct run_set *results = &findings->results;
 	struct point_list points = { .count = 0 };
 	char name[POINT_NAME_BYTES], needed[UNITS_TEXT_BYTES];
+	char remedy[POINT_NAME_BYTES] = "Run without --quick";
 	double needed_ns = 0;
 	for (size_t i = 0; i < results->count; i++) {
 		const struct run_set_point *point = &results->points[i];
@@ -51,12 +52,13 @@ static void add_short_windows(struct findings *findings)
 		point_list_add(&points, findings_name(results, point, name));
 	}
 	units_print_set_time(needed_ns, needed);
+	if (results->plan == NULL || results->plan->settings.quick != QUICK_YES)
+		sentence(remedy, sizeof(remedy), "Raise duration to %s", needed);
 	if (points.count > 0)
 		findings_add(findings, FINDING_LIMIT,
-		             "At %zu point%s (%s), runs were too short to give a throughput. Raise "
-		             "duration to %s.",
+		             "At %zu point%s (%s), runs were too short to give a throughput. %s.",
 		             points.count, sentence_s(points.count), point_list_end(&points),
-		             needed);
+		             remedy);
 }
 
 /* Report overloaded and stuck points, whose latency or recovery time would be misleading. */

@@ -163,7 +163,8 @@ static const char *rate_remedy(const struct quality_items *items, struct quality
 /* A window that is too short for a rate supports no conclusion from rates, unless work was left. */
 static bool is_only_short(const struct quality_items *items, const struct quality *quality)
 {
-	return (quality->codes & QUALITY_BIT(QUALITY_FEW_CYCLES)) && items->unfinished == 0;
+	return (quality->codes & QUALITY_BIT(QUALITY_FEW_CYCLES)) &&
+	       !(items->open && items->unfinished > 0);
 }
 
 /* Was the load the one that was wanted? */

@@ -18,9 +18,6 @@
 
 enum { COLUMNS_SCHEMA_VERSION = 15, COLUMNS_RUN_ID_BYTES = 144 };
 
-/* The first schema whose rates are corrected for the edges of a run; see worker/throughput.h. */
-enum { COLUMNS_SCHEMA_OF_EDGES = 15 };
-
 /* One run and all that is said about it. */
 struct row {
 	const struct suite *suite;

@@ -66,6 +66,19 @@ static bool only_fills(const struct csv_table *results, size_t row,
 	       (stored_quality_codes(results, row) & QUALITY_ANY_BACKLOG);
 }
 
+/* Whether the scenario fixes the fairness index, or --quick left too short a window for a rate. */
+static bool is_waived(const struct csv_table *results, size_t row,
+                      const struct expect_verdict *verdict)
+{
+	const struct column *column = verdict->expectation->column;
+	const uint32_t shortened = QUALITY_BIT(QUALITY_QUICK) | QUALITY_BIT(QUALITY_FEW_CYCLES);
+	if (column->quantity == QUANTITY_OPERATION_RATE || column->quantity == QUANTITY_ITEM_RATE)
+		return !verdict->point->factors.is_probe &&
+		       (stored_quality_codes(results, row) & shortened) == shortened;
+	return strcmp(column->name, QUOTA_COLUMN) == 0 &&
+	       quota_free_roles_of_row(results, row) == 0;
+}
+
 /* The cell of a percentile that is not stored. It lives as long as ${table}. */
 static const char *compute_cell(struct expect_table *table, size_t row,
                                 struct expect_verdict *verdict, double *ceiling)
@@ -106,8 +119,7 @@ void expect_table_judge(struct expect_table *table, struct expect_verdict *verdi
 		if (!good && superseded(results, rows, count, row))
 			continue;
 		verdict->runs++;
-		if (good && strcmp(verdict->expectation->column->name, QUOTA_COLUMN) == 0 &&
-		    quota_free_roles_of_row(results, row) == 0) {
+		if (good && is_waived(results, row, verdict)) {
 			verdict->met++;
 			verdict->waived++;
 			continue;

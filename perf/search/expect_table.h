@@ -13,16 +13,16 @@
 struct expect_verdict {
 	const struct point *point;
 	const struct expectation *expectation;
-	size_t runs;      /* that were to meet it; those that were interrupted are not */
-	size_t met;       /* by so many; a run that failed meets nothing */
-	size_t waived;    /* of those: runs without a fairness index, because of fixed quotas */
-	const char *cell; /* the worst there is; NULL without runs */
-	size_t row;       /* of that cell */
-	bool at_least;    /* that cell is a lower bound */
-	bool undecided;   /* that lower bound meets it, but the true value may not */
-	bool inflated;    /* a run reached the operation rate only by filling its buffer */
-	bool passed;      /* there are runs, and all met it */
-	bool lacking;     /* the engine does not have what was to be run */
+	size_t runs;            /* that were to meet it; those that were interrupted are not */
+	size_t met;             /* by so many; a run that failed meets nothing */
+	size_t waived;          /* of those: runs that cannot have a fairness index or a rate */
+	const char *cell;       /* the worst there is; NULL without runs */
+	size_t row;             /* of that cell */
+	bool at_least;          /* that cell is a lower bound */
+	bool undecided;         /* that lower bound meets it, but the true value may not */
+	bool inflated;          /* a run reached the operation rate only by filling its buffer */
+	bool passed;            /* there are runs, and all met it */
+	bool lacking;           /* the engine does not have what was to be run */
 	const char *unreadable; /* why a percentile could not be computed, or NULL */
 };
 

@@ -311,7 +311,8 @@ static bool print_at(const struct run_set_point *point, const struct column_show
 }
 
 /* Add ${column}, unless it is a duplicate, is empty or would make the table wider than ${room}.
- * With limited room, a column that has one value in many rows is omitted too. */
+ * With limited room, a column that has one value in many rows is omitted too, unless it is the
+ * first figure. */
 static bool add_column(struct layout *layout, struct column_shown column, size_t room)
 {
 	char first[POINT_NAME_BYTES], other[POINT_NAME_BYTES];
@@ -336,7 +337,7 @@ static bool add_column(struct layout *layout, struct column_shown column, size_t
 		constant &= strcmp(cell, first) == 0;
 		width = utf8_width(cell) > width ? utf8_width(cell) : width;
 	}
-	if (!filled || constant || layout->width + width > room)
+	if (!filled || (constant && layout->count > layout->keys) || layout->width + width > room)
 		return false;
 	layout->columns[layout->count++] = column;
 	layout->width += width + 2;

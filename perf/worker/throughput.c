@@ -20,9 +20,10 @@
 /* A step that every item or operation passes: the producers, the consumers, a lock, or the workers
  * that think and take that lock. */
 struct stage {
-	double servers; /* how many can work at once */
-	double mean_ns; /* the work for one item, according to the scenario */
-	double batch;   /* the mean number of items per call */
+	double servers;   /* how many can work at once */
+	double mean_ns;   /* the work for one item, according to the scenario */
+	double batch;     /* the mean number of items per call */
+	double completed; /* its operations in the window */
 	bool random, exponential;
 	struct work_sums sums;
 };
@@ -48,6 +49,7 @@ static struct stage stage_of(const struct meter *meter, enum workload_role role,
 	struct stage stage = { .servers = (double)workload_count(factors, role),
 		               .mean_ns = work.mean_ns,
 		               .batch = 1,
+		               .completed = measured->completed,
 		               .random = work.random || work.traced,
 		               .exponential = work.random &&
 		                              work.distribution.kind == DISTRIBUTION_EXPONENTIAL,
@@ -97,12 +99,13 @@ static bool is_saturated(const struct meter *meter, const struct stage *stage)
 	       (!stage->random || jobs >= CYCLES_MIN);
 }
 
-/* The stage that limits the rate. If items piled up behind ${first}, it was not that one. */
+/* The stage that limits the rate. The first does so only if it has more work, and the last has kept
+ * up with a whole cycle of it. Slow calls can prevent that even without any work. */
 static const struct stage *bottleneck_of(const struct stage *first, const struct stage *last)
 {
-	const double in_progress = 2 * first->servers * first->batch;
 	const bool slower = first->mean_ns * last->servers > last->mean_ns * first->servers;
-	return slower && first->sums.items - last->sums.items <= in_progress ? first : last;
+	const double supplied = fmax(first->completed, first->servers * first->batch);
+	return slower && last->sums.items >= (1 - EDGE_ERROR_MAX) * supplied ? first : last;
 }
 
 /* The number of cycles in the scenario's duration; infinite without work. Also notes the duration
@@ -172,9 +175,10 @@ static void measure_window(struct meter *meter, struct run_rates *rates)
 	if (producers.servers > 0 && engine_of(factors->engine)->audited) {
 		rates->items_per_s = rate_through(meter, &producers, &consumers);
 		rates->operations_per_s = 2 * rates->items_per_s;
-	} else { /* no items pass, so the roles are independent */
-		rates->operations_per_s = rate_through(meter, &producers, &producers) +
-		                          rate_through(meter, &consumers, &consumers);
+	} else { /* no items pass, so neither role waits for the slower one */
+		const double puts = rate_through(meter, &producers, &producers);
+		const double gets = rate_through(meter, &consumers, &consumers);
+		rates->operations_per_s = isnan(puts + gets) ? NAN : 2 * fmin(puts, gets);
 	}
 	for (enum workload_role role = ROLE_LOCKER; role <= ROLE_BROADCASTER; role++) {
 		const struct stage lock = lock_of(meter, role);
@@ -228,7 +232,7 @@ static double needed_by_arrivals_ns(const struct factors *factors)
 		return window_ns < min_ns ? min_ns : 0;
 	}
 	const double arrivals = demand_arrivals(factors, 0, factors->duration_ns);
-	if (factors->arrival == ARRIVAL_POISSON ||
+	if (!throughput_has_work(factors) || factors->arrival == ARRIVAL_POISSON ||
 	    fabs(round(arrivals) - arrivals) <= EDGE_ERROR_MAX * arrivals)
 		return 0;
 	return CYCLES_MIN * window_ns / arrivals;

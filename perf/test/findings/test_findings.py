@@ -154,6 +154,7 @@ def test_a_gain_that_levels_off_names_the_value():
     same(plateau(lambda capacity, _: min(capacity, 16) ** 0.25, values="1, 256, 4, 64, 16"), {"16"})
     true("above 16 bring no" in lead("new"), lead("new"))
     same(plateau(lambda capacity, _: min(capacity, 16) ** 0.25, noise=0.15), set(), "too noisy to show equivalence")
+    same(plateau(lambda capacity, _: {1: 1, 4: 3}.get(capacity, 2)), set(), "level, but below the peak")
     same(plateau(lambda capacity, _: capacity ** 0.25), set())
     same(plateau(lambda capacity, _: capacity, 0.001, "1, 100, 101, 102"), set(), "linear scaling")
     same(plateau(lambda capacity, producers: {1: 1, 256: 4.5 if producers == "1" else 2}.get(capacity, 3)), set(),
@@ -217,7 +218,7 @@ def test_puts_that_fill_a_buffer_decide_no_comparison_or_search():
 
 def test_a_range_says_which_points_it_covers():
     text = lead(plant(f"items = 2\nclock = virtual\n[scenario t]\nrepetitions = 1\n{OPEN}"))
-    true("At s, the throughput is" in text and "At t, the item latency p99 is" in text, text)
+    true("(s), the throughput is" in text and "(t), the item latency p99 is" in text, text)
 
 
 def test_a_resumed_suite_drops_its_outdated_comparison():

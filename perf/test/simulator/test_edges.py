@@ -31,6 +31,20 @@ def test_a_short_window_has_no_rate_and_is_not_repeated():
     assert (row["status"], row["ops_per_second"], row["items_per_second"]) == ("ok", "", ""), row
 
 
+def test_busy_workers_do_not_set_a_rate_that_round_trips_prevent():
+    for load, limit in (("storage = server; capacity = 10000; producers = 100; produce_time = 1 s", 100),
+                        ("workload = lock; processes = 100; think = 1 s", 50)):
+        for row in simulate(f"{load}; rtt = 20 ms; duration = 1030 ms, 3 s, 21 s; warmup_time = 0, 1 s"):
+            if row["ops_per_second"] or int(row["duration_ns"]) > 20e9:
+                near(row, "ops_per_second", limit, 0.06)
+
+
+def test_a_quick_run_does_not_fail_for_its_short_window():
+    with scenario("consume_time = 2 s; duration = 1 min; expect = throughput >= 0.9") as file:
+        assert "Run without --quick" in " ".join(tool("show", results_of(file, "--quick")).split())
+        tool("run", "--no-plots", "-o", file.parent, "--set", "duration=1s", file, code=3)
+
+
 def test_many_independent_clients_need_no_long_window():
     row, = simulate("workload = lock; processes = 1000; think = exp(2 s); rtt = 4 ms; duration = 2 s; lease = 1 min")
     near(row, "ops_per_second", 250, 0.06)
@@ -49,8 +63,7 @@ def test_the_corrected_definition_is_not_a_change_in_speed():
                 with open(old / RESULTS, "w", newline="") as out:
                     writer = csv.DictWriter(out, list(row)[:list(row).index("duration_needed_ns")], extrasaction="ignore")
                     writer.writeheader()
-                    writer.writerow(row | {"schema_version": 14, "ops_per_second": speed * operations,
-                                           "items_per_second": speed * items})
+                    writer.writerow(row | {"ops_per_second": speed * operations, "items_per_second": speed * items})
                 tool("compare", "--no-plots", "--threshold", "0.1%", old, new, code=code)
                 assert [line["verdict"] for line in read(new, "comparison.csv") if line["unit"] == "1/s"] == [verdict] * 2
 
