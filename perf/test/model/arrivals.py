@@ -46,7 +46,7 @@ def replayed(s, random):
         neighbours = s.trace[max(0, index - reach):index + reach + 1]
         for copy in range(int(s.trace_volume + random.random())):
             moved = random.uniform(neighbours[0][0], neighbours[-1][0]) if copy else time
-            due = (moved + random.uniform(0, s.trace_spread) - s.trace_start) / s.trace_speed
+            due = round((moved + random.uniform(0, s.trace_spread) - s.trace_start) / s.trace_speed, 9)
             if -s.warmup_time <= due < s.window:
                 yield due, work if s.trace_work else s.consume_time.draw(random)
 

@@ -9,7 +9,7 @@ import invariance
 import remarks
 import searches
 from generator import Generator
-from harness import SEED, Results, report
+from harness import SEED, Results, median, report
 from truth import Truth
 
 SUITE_SIZE = 25
@@ -27,7 +27,9 @@ def in_suites(scenarios, check):
 
 def check_points(kind, numbers):
     def check(s, results):
-        truth = Truth(s)
+        window = (median(results.rows[s.name], "duration_ns") or 0) / 1e9
+        is_rounded = s.trace and abs(window - s.window) < 0.0011 + s.window / 1000  # the default duration of a trace
+        truth = Truth(s.but(duration=window) if is_rounded else s)
         return [*figures.check(truth, results.rows[s.name]), *remarks.check(truth, results)]
     return in_suites(draw(kind, numbers), check)
 

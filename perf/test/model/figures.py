@@ -26,7 +26,9 @@ def has_races(s):
 
 
 def is_modelled(truth):
-    return truth.s.clock == "virtual" and not unmodelled_delay(truth) and not has_races(truth.s)
+    """Whether the model predicts the latencies. The workers of a lent buffer overtake each other."""
+    s = truth.s
+    return s.clock == "virtual" and not (unmodelled_delay(truth) or has_races(s) or s.has_buffer and s.lend == "yes")
 
 
 def may_lack_rate(truth):
@@ -169,7 +171,8 @@ def laws(s, row):
 def check(truth, rows):
     s = truth.s
     if failed := [row["status_reason"] for row in rows if row["status"] != "ok"]:
-        may_be_idle = may_lack_rate(truth) or s.clock == "real" or s.is_random and truth.may("arrivals", lambda count: count < 5)
+        may_be_idle = (may_lack_rate(truth) or s.clock == "real" or s.window < 2 * s.processes * (s.rtt + s.poll_interval)
+                       or s.is_random and truth.may("arrivals", lambda count: count < 5))
         if not all("no operation" in reason for reason in failed) or not (may_be_idle or 0 in truth.values("arrivals")):
             yield f"a run failed: {failed[0]}"
         return

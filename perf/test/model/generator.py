@@ -144,6 +144,8 @@ class Generator(random.Random):
         if not self.plain:
             s = s.but(**self.some(0.2, trace_start=self.about(rows[-1][0] / 3), warmup_time=self.about(self.pick(0, s.window / 7))))
             s = s.but(**self.some(0.3, duration=self.about(max(s.window, self.unit) * self.pick(0.5, 2, 10))))
+        if not any(0 <= time - s.trace_start < s.window * s.trace_speed for time, _ in rows):
+            return self.trace(workload, counts)
         return self.finish(s)
 
     def any(self):

@@ -124,6 +124,8 @@ class Run:
         yield max(0, share[0].due - self.now)
         jobs = []
         while share and len(jobs) < limit and share[0].due <= self.now + 1e-10:
+            if jobs and jobs[0].due < 0 <= share[0].due:  # a call belongs either to the warm-up or to the window
+                break
             job = share.popleft()
             job.skipped = self.now - job.due > self.s.max_lag
             jobs += [job] * (not job.skipped)

@@ -22,6 +22,7 @@ def may_fail(s):
     if not s.is_open:
         return sustained(truth, column)[0] < limit
     drain = math.inf if s.trace else 10 * max(limit, s.job * 1e9)
+    load = len(s.trace) / s.window / limits(s)[0] if s.trace else load
     return load > 0.999 or any(truth.span(name, count)[1] > bound for count in truth.stages
                                for name, bound in ((column, limit), ("growth", 10.5), ("item_latency_max_ns", drain)))
 

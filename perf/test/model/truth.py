@@ -39,6 +39,7 @@ def buffer_figures(s, items):
     delivered = [job for job in items if 0 <= job.started <= end]
     measured = [job for job in items if job.due >= 0] if s.is_open else [job for job in delivered if not job.prefilled]
     waits = [(job.due, job.due + s.max_lag if job.skipped else job.started) for job in items]
+    last_call = end + s.rtt + (s.batch - 1) * s.job
     longest = max((job.started - job.due for job in measured), default=0)
     return {
         "total_duration_s": end, **rates("items", items, s.consumers, end),
@@ -46,7 +47,7 @@ def buffer_figures(s, items):
         "consumer_busy_ratio": overlap(((job.started, job.started + job.work) for job in items), end) / s.consumers,
         "growth": sum(first < end < last for first, last in waits) - sum(first < 0 < last for first, last in waits),
         "arrival_rate": sum(job.due >= 0 for job in items) / end,
-        "stalled": not s.is_open and any(job.started > end and end + s.rtt - job.due > longest for job in items),
+        "stalled": not s.is_open and any(job.started > end and last_call - job.due > longest for job in items),
         **latencies("item_latency", (job.started - job.due for job in measured)),
         **latencies("job_latency", (job.started - job.due + job.work for job in measured))}
 
