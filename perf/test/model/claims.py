@@ -10,6 +10,7 @@ from scenario import Work
 from truth import Truth
 
 MEMBERS = set("kind finding scenario key values points metric unit medians lower_bounds ratio interval verdict".split())
+TIE_RUNS = 200  # enough runs of the model to try the orders of simultaneous events
 Point = collections.namedtuple("Point", "truth rows")
 
 
@@ -36,14 +37,14 @@ def points_of(s, rows):
 
 
 @functools.lru_cache
-def true_range(truth, metric):
+def true_range(truth, metric, runs):
     """A range that contains the median of a metric over all seeds, or None if the model does not determine it."""
     s = truth.s
     if metric in figures.RATES and s.is_timed and not s.is_open:
         items, enters = truth.long_run
         rate, error = items if metric == "items_per_second" else 2 * items + enters, 1.001 + 0.15 * s.variation
         return rate / error, rate * error
-    values = truth.values(metric, 24 if s.is_random else 3)
+    values = truth.values(metric, 24 if s.is_random else runs)
     if None in values or "latency" in metric and any(truth.values("stalled")):
         return None
     if metric in figures.RATES and s.is_open:
@@ -54,9 +55,9 @@ def true_range(truth, metric):
     return max(low - margin, 1e-12), max(high + margin, 1e-12)
 
 
-def true_ratio(pairs, metric):
+def true_ratio(pairs, metric, runs=2):
     """The range of the geometric mean of the pairs' ratios."""
-    ranges = [[true_range(point.truth, metric) for point in pair] for pair in pairs]
+    ranges = [[true_range(point.truth, metric, runs) for point in pair] for pair in pairs]
     if not all(map(all, ranges)):
         return 0, math.inf
     same = all(str(first.truth.s.but(payload=None)) == str(second.truth.s.but(payload=None)) for first, second in pairs)
@@ -73,6 +74,12 @@ def is_false(claim, low, high):
     if claim["verdict"] == "equivalent":
         return low > 1.08 or high < 1 / 1.08
     return high <= 1 if claim["verdict"] == verdict_of(claim["metric"], True) else low >= 1
+
+
+def is_inexact(claim, low, high):
+    """Each side of a ratio may be off by 5 %."""
+    return is_false(claim, low, high) or (claim["ratio"] and not any(claim["lower_bounds"] or ())
+                                          and not low / 1.11 <= claim["ratio"] <= high * 1.11)
 
 
 def arithmetic(claim, pairs):
@@ -119,16 +126,19 @@ def omissions(s, claims, points):
     if others or s.is_random and s.repetitions < 6:
         return
     reference, = (point for point in points.values() if point.truth.s.keys[key] == values[0])
+    reported = {(claim["metric"], claim["verdict"]) for claim in claims if claim["kind"] == "effect"}
     large = 4 if s.is_random else 1.3
     for pair in ((reference, point) for point in points.values()):
         for family in families(s, pair):
             metrics = [metric for metric in family if all(median(point.rows, metric) for point in pair)]
             if family[0] not in metrics or not all(is_clear(point.rows, metric) for point in pair for metric in metrics):
                 continue
-            ends = [end for metric in metrics for end in true_ratio([pair], metric)]
-            verdict = verdict_of(metrics[0], min(ends) > 1)
-            if (min(ends) > large or max(ends) < 1 / large) and not any(
-                    claim["kind"] == "effect" and claim["metric"] in family and claim["verdict"] == verdict for claim in claims):
+            for runs in 2, TIE_RUNS:
+                ends = [end for metric in metrics for end in true_ratio([pair], metric, runs)]
+                verdict = verdict_of(metrics[0], min(ends) > 1)
+                if min(ends) < large and max(ends) > 1 / large or any((metric, verdict) in reported for metric in family):
+                    break
+            else:
                 yield f"the answer omits the {verdict} of {key} = {pair[1].truth.s.keys[key]}: {ends[0]:.3g} times the {metrics[0]}"
 
 
@@ -153,11 +163,12 @@ def check(s, results, gambles):
             yield from (f"{text}, but {complaint}" for complaint in arithmetic(claim, pairs))
             if claim["verdict"] != "inconclusive":
                 low, high = true_ratio(pairs, claim["metric"])
+                if not s.is_random and is_inexact(claim, low, high):
+                    low, high = true_ratio(pairs, claim["metric"], TIE_RUNS)
                 complaint = f"{text}, but the true ratio is {low:.4g} to {high:.4g}"
                 if s.is_random:
                     gambles.append((s, complaint) if is_false(claim, low, high) else None)
-                elif is_false(claim, low, high) or claim["ratio"] and not any(claim["lower_bounds"] or ()) \
-                        and not low / 1.11 <= claim["ratio"] <= high * 1.11:
+                elif is_inexact(claim, low, high):
                     yield complaint
     yield from plateaus(s, claims, points)
     yield from omissions(s, claims, points)

@@ -16,8 +16,9 @@ def differs(column, value, span):
 def unmodelled_delay(truth):
     """The longest time for which holders, polls and a monitor's round trips delay an operation. The model omits them."""
     s = truth.s
-    simple = s.lend == "no" and (s.storage == "server" or s.workload == "lock")
-    return 4 * (s.holders * s.hold_time.mean + s.poll_interval + s.rtt * (not simple or s.holders > 0 or s.poll_interval > 0))
+    simple = s.lend == "no" and not s.holders and not s.poll_interval and (s.storage == "server" or s.workload == "lock")
+    calls = 4 + 2 * s.processes * (s.workload == "broadcast")
+    return calls * (s.holders * s.hold_time.mean + s.poll_interval + s.rtt * (not simple))
 
 
 def has_races(s):
@@ -121,6 +122,8 @@ def rates(truth, rows):
 
 
 def modelled_columns(s):
+    if s.trace_volume > 1:  # the waits depend on the exact times of the copies, which the manual does not specify
+        return ["consumer_busy_ratio"] * s.has_buffer
     names = ["item_latency", "job_latency"] * s.has_buffer
     names += ["enter_response" if s.is_open else "enter"] * (s.workload in ("lock", "mixed"))
     return ([f"{name}_{statistic}_ns" for name in names for statistic in STATISTICS] + ["total_duration_s"] * (not s.is_timed)
@@ -171,7 +174,8 @@ def laws(s, row):
 def check(truth, rows):
     s = truth.s
     if failed := [row["status_reason"] for row in rows if row["status"] != "ok"]:
-        may_be_idle = (may_lack_rate(truth) or s.clock == "real" or s.window < 2 * s.processes * (s.rtt + s.poll_interval)
+        turn = s.processes * (2 * (s.rtt + s.poll_interval) + s.hold.mean * (s.workload == "ping_pong"))  # of all processes
+        may_be_idle = (may_lack_rate(truth) or s.clock == "real" or s.window < turn * (1 + s.variation)
                        or s.is_random and truth.may("arrivals", lambda count: count < 5))
         if not all("no operation" in reason for reason in failed) or not (may_be_idle or 0 in truth.values("arrivals")):
             yield f"a run failed: {failed[0]}"

@@ -76,7 +76,7 @@ class Generator(random.Random):
 
     def finish(self, s):
         """Add the keys that delay calls."""
-        if self.plain or self.chance(0.5):
+        if self.plain or self.chance(0.5) or s.workload == "broadcast":
             s = s.but(**CHEAP_MESSAGES)
         if not self.plain:
             if self.chance(0.12):

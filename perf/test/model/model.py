@@ -31,12 +31,13 @@ class Run:
 
     def __init__(self, s, random, cost):
         self.s, self.random, self.cost = s, random, cost
-        self.put_share, self.disorder = random.choice((0.2, 1, 2)), random.choice((0, 0.5, 1))  # these decide ties
+        self.put_share, self.disorder = random.choice((0.2, 1, 2)), random.choice((0, 0.5, 3, 12))  # these decide ties
         self.now = -s.warmup_time if s.is_timed else 0
         self.end = s.window if s.is_timed else math.inf
         self.items, self.enters, self.events, self.order = [], [], [], itertools.count()
+        stagger = cost * random.choice((0, 0, 8)) * self.disorder / 12
         for worker in self.workers():
-            self.wake(worker)
+            self.wake(worker, after=stagger * random.random())
         while self.events:
             self.now, _, worker, value = heapq.heappop(self.events)
             try:
@@ -78,7 +79,7 @@ class Run:
 
     def message(self, share=1):
         chance = 2 * self.random.random() - 1
-        return (self.s.rtt + self.s.jitter * chance) / 2 + self.cost * share * (1 + chance * self.disorder)
+        return (self.s.rtt + self.s.jitter * chance) / 2 + self.cost * share * self.random.random() ** self.disorder
 
     def settle(self, queue):
         """Move items from blocked puts into the queue, and from there to waiting gets."""

@@ -51,10 +51,12 @@ def quoted_settings(s, text):
     for key, time in re.findall(rf"(\w+) = (?:exp\(|lognormal\()?({TIME})[^:=]* longer than duration in scenario {s.name}\b", text):
         yield f"{key}, which is said to exceed duration,", seconds(time), max(s.keys[key].mean, s.window), 0
     for count, none in re.findall(rf'only {NUMBER} arrivals? per run of "{s.name} [^"]*"(?:, and none in {NUMBER} %)?', text):
-        expected = arrivals.mean_rate(list(arrivals.steps(s))) * s.window
+        rows = sum(0 <= time - s.trace_start < s.window * s.trace_speed for time, _ in s.trace)
+        expected = rows * s.trace_volume if s.trace else arrivals.mean_rate(list(arrivals.steps(s))) * s.window
         yield "the number of arrivals", float(count), expected, rounding(count)
         if none:
-            yield "the percentage of empty runs", float(none), 100 * math.exp(-expected), rounding(none)
+            chance = (1 - s.trace_volume) ** rows if s.trace else math.exp(-expected)
+            yield "the percentage of empty runs", float(none), 100 * chance, rounding(none)
     for length, window in re.findall(rf"lasts ({TIME})[^:]* duration is ({TIME}) in scenario {s.name}\b", text):
         yield "the profile's length", seconds(length), sum(step.length for step in s.rate_profile if step.length < math.inf), 0
         yield "the duration", seconds(window), s.window, 0

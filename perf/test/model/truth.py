@@ -92,7 +92,7 @@ class Truth:
 
     def __init__(self, s):
         self.s, self.runs, self.random = s, [], random.Random(s.name)
-        self.stages = 1, 2, 4, 8, 20, 40, 250 if s.is_random else 60  # the numbers of runs after which to test a figure
+        self.stages = 1, 2, 4, 8, 20, 40, 300  # the numbers of runs after which to test a figure
         self.workers = (s.producers + s.consumers) * s.has_buffer + s.processes * s.has_lock
         # The longest delay of a call, apart from the network, if all workers call at once.
         self.overhead = (self.workers + s.batch) * (12 * s.keys.get("cost_server_message", 5e-6)
