@@ -58,7 +58,7 @@ def check_invariance(numbers):
 
 # Each case with its percentage of the scenarios.
 CASES = {kind: (functools.partial(check_points, kind), share)
-         for kind, share in dict(items=18, timed=28, open=22, trace=15).items()}
+         for kind, share in dict(items=18, timed=24, distant=4, open=22, trace=15).items()}
 CASES |= dict(claims=(check_claims, 7), searches=(check_searches, 4), advice=(check_advice, 5), invariance=(check_invariance, 1))
 
 

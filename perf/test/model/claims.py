@@ -106,7 +106,7 @@ def plateaus(s, claims, points):
         start, value = (points[point].truth.s.keys[claim["key"]] for point in claim["points"][0])
         levels[claim["key"], start] |= {value} if claim["verdict"] == "equivalent" else set()
     for (key, start), level in levels.items():
-        if key != "payload" and (level != {value for value in s.keys[key] if value > start} or len(level) < 2
+        if key != "payload" and (level != {value for value in s.keys[key] if value > start} or not level
                                  or max(level) < start * 2):
             yield f"a plateau from {key} = {start} rests only on {sorted(level)}"
 

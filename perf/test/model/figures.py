@@ -36,7 +36,7 @@ def may_lack_rate(truth):
     s = truth.s
     if not s.is_timed or not (s.is_open or s.cycle):
         return False
-    even = s.is_open and not s.trace and s.arrival == "constant"
+    even = s.is_open and s.cycle and not s.trace and s.arrival == "constant"
     return s.window < 20 * max(s.cycle, 0.001 * bool(s.trace)) - 1e-7 or even and min(truth.values("arrivals")) <= 20
 
 
@@ -51,7 +51,7 @@ def sustained(truth, column):
             error = 0.015 if not s.is_random and not s.has_rounds and min(truth.values(busy)) > 0.999 else 0.06
             delay = unmodelled_delay(truth) + 2 * truth.overhead / truth.workers + has_races(s) * (s.job + s.produce_time.mean)
             low += weight / (1 / rate + delay) * (1 - error) / chance
-            high += weight * (rate if is_modelled(truth) else limit) * (1 + error) * chance
+            high += weight * (limit if has_races(s) or s.lend == "yes" or s.holders else rate) * (1 + error) * chance
     return low, high
 
 
@@ -62,7 +62,7 @@ def open_rate(truth, column, value):
     offered = max(truth.values("arrivals")) / s.window if s.trace else arrivals.mean_rate(list(arrivals.steps(s)))
     load = max(offered * workers / sources / limit for workers, limit in zip((s.producers, s.lockers), limits(s)) if limit)
     if not (s.is_random or s.trace or s.rate_profile or s.rtt or s.workload == "mixed" or s.monitors > 1 or s.batch > 1
-            or unmodelled_delay(truth) or s.has_rounds):
+            or unmodelled_delay(truth) or s.has_rounds or not s.cycle):
         rate = s.rate / max(1, load) * (2 if s.has_buffer and column == "ops_per_second" else 1)
         if abs(value / rate - 1) > 0.06:
             yield differs(column, value, (rate, rate))
@@ -100,7 +100,7 @@ def rates(truth, rows):
     s = truth.s
     items, enters = limits(s)
     if s.engine == "null":  # no worker waits for another
-        items = (rate_of(s.producers, s.produce_time.mean) + rate_of(s.consumers, s.job)) / 2 if s.has_buffer else 0
+        items = min(rate_of(s.producers, s.produce_time.mean), rate_of(s.consumers, s.job)) if s.has_buffer else 0
         enters = rate_of(s.lockers, s.hold.mean + s.think.mean)
     for column, limit in zip(RATES, (2 * items + enters, items)):
         if (value := median(rows, column)) is None:

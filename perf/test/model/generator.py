@@ -107,6 +107,16 @@ class Generator(random.Random):
             return self.timed(cycles)
         return self.finish(self.edges(s.but(duration=self.about(duration))))
 
+    def distant(self):
+        """A closed loop of many workers, whose bottleneck is the round trip of a single partner or lock."""
+        self.unit, many = self.pick(0.1, 1), self.pick(8, 20, 40)
+        queue, work = dict(storage=self.pick("server", "server", "variables"), capacity=self.pick(10, 10000, 10000)), self.work(1)
+        s = Scenario(self.name, **self.pick(*[dict(queue, producers=many, produce_time=work)] * 2,
+                                            dict(queue, consumers=many, consume_time=work),
+                                            dict(workload="lock", processes=many, think=work)))
+        s = s.but(rtt=self.about(work.mean / many * self.pick(0.7, 1.3, 2, 3)), repetitions=3 if s.is_random else None)
+        return self.edges(s.but(duration=self.about(s.cycle * self.pick(1.2, 2, 2, 5, 26)), **CHEAP_MESSAGES))
+
     def served(self, workload):
         """The workers of an open loop, and a rate that leaves them idle, busy or overloaded."""
         s = self.workers(workload or self.pick(*["producer_consumer"] * 7, "lock", "lock", "mixed", "broadcast"))
@@ -166,11 +176,12 @@ class Generator(random.Random):
             s = s.but(**self.pick({}, dict(record="yes"), self.some(s.is_timed, holders=1)))
         return s.but(clock="real", engine=engine, drain=None, **dict.fromkeys(COSTS))
 
-    def sweep(self):
+    def sweep(self, repetitions=None):
         """A scenario with one or two axes. `payload` has no effect, so any difference that it makes is noise."""
+        repetitions = repetitions or self.pick(1, 3, 6, 6, 6, 6)
         s = self.pick(self.items, *[lambda: self.timed((26, 60))] * 2, lambda: self.open(counts=(60, 200, MAX_JOBS)))()
         if s.workload not in ("producer_consumer", "lock"):
-            return self.sweep()
+            return self.sweep(repetitions)
         s = s.but(monitors=None, prefill=None, **self.some(s.is_timed, drain=9000 * self.unit),
                   **self.some(s.is_open, max_lag=9000 * self.unit))
         counts = self.pick([1, 2], [4, 1, 2], [1, 2, 4, 8, 16], [1, 2, 4, 8, 16], [1, 8, 22, 23, 24])
@@ -178,14 +189,14 @@ class Generator(random.Random):
         axes |= dict(processes=counts) if s.has_lock else dict(consumers=counts, producers=counts, capacity=[1, 10, 100])
         axes |= self.some(s.storage == "server" and not s.is_timed, batch=[1, 5, 25])
         axes |= self.some("rate" in s.keys, rate=[coarse(s.rate * factor) for factor in (0.5, 2.8, 4)])
-        if s.has_buffer and self.chance(0.4 if s.is_random else 0.05):
+        if s.has_buffer and self.chance(0.3 if s.is_random else 0.05):
             axes = dict(payload=["8 B", "16 B", "32 B"])
         first, *others = self.sample(sorted(axes), len(axes))
         axes = {first: axes[first]} | {key: axes[key][:2] for key in others[:self.chance(0.2)]}
         metrics = self.some(0.15 * s.has_buffer, answer_metrics="backlog_mean, job_latency_max_ns")
-        s = s.but(**metrics, repetitions=self.pick(1, 3, 6, 6, 6) if s.is_random else None)
+        s = s.but(**metrics, repetitions=repetitions if s.is_random else None)
         points = (s.but(**dict(zip(axes, values))) for values in itertools.product(*axes.values()))
-        return s.but(**axes) if sum(map(effort, points)) < (10000 if s.is_random else 5000) else self.sweep()
+        return s.but(**axes) if sum(map(effort, points)) < (10000 if s.is_random else 5000) else self.sweep(repetitions)
 
     def search(self):
         """A search with one limit."""
