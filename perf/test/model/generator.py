@@ -109,12 +109,12 @@ class Generator(random.Random):
 
     def distant(self):
         """A closed loop of many workers, whose bottleneck is the round trip of a single partner or lock."""
-        self.unit, many = self.pick(0.1, 1), self.pick(8, 20, 40)
+        self.unit, many = self.pick(0.1, 1), self.pick(10, 50, 50)
         queue, work = dict(storage=self.pick("server", "server", "variables"), capacity=self.pick(10, 10000, 10000)), self.work(1)
-        s = Scenario(self.name, **self.pick(*[dict(queue, producers=many, produce_time=work)] * 2,
+        s = Scenario(self.name, **self.pick(*[dict(queue, producers=many, produce_time=work)] * 3,
                                             dict(queue, consumers=many, consume_time=work),
                                             dict(workload="lock", processes=many, think=work)))
-        s = s.but(rtt=self.about(work.mean / many * self.pick(0.7, 1.3, 2, 3)), repetitions=3 if s.is_random else None)
+        s = s.but(rtt=self.about(work.mean / many * self.pick(0.7, 1.4, 1.4, 2)), repetitions=3 if s.is_random else None)
         return self.edges(s.but(duration=self.about(s.cycle * self.pick(1.2, 2, 2, 5, 26)), **CHEAP_MESSAGES))
 
     def served(self, workload):
