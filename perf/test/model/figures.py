@@ -17,7 +17,8 @@ def unmodelled_delay(truth):
     """The longest time for which holders, polls and a monitor's round trips delay an operation. The model omits them."""
     s = truth.s
     simple = s.lend == "no" and not s.holders and not s.poll_interval and (s.storage == "server" or s.workload == "lock")
-    calls = 4 + 2 * s.processes * (s.workload == "broadcast")
+    # While a monitor's buffer fills, each get queues behind all producers.
+    calls = 4 + 2 * s.processes * (s.workload == "broadcast") + s.producers * s.has_buffer
     return calls * (s.holders * s.hold_time.mean + s.poll_interval + s.rtt * (not simple))
 
 
@@ -70,7 +71,8 @@ def open_rate(truth, column, value):
         if not truth.admits("all_arrivals", value * s.window / 1.05 / (2 if column == "ops_per_second" else 1), math.inf):
             yield f"{column} is {value:.6g}, which is more than arrives"
     else:
-        ways = RATE_DEFINITIONS if load > 0.9 or s.is_random else RATE_DEFINITIONS[:1]
+        busy = max(truth.values(name, 1)[0] or 0 for name in ("consumer_busy_ratio", "lock_busy"))
+        ways = RATE_DEFINITIONS if max(load, busy) > 0.9 or s.is_random else RATE_DEFINITIONS[:1]
         for count in truth.stages:
             ends = [end for way in ways for end in truth.span(column.replace("per_second", way), count)]
             ends += sustained(truth, column) if load > 1 and s.variation and count > 6 else []
