@@ -4,6 +4,7 @@ import re
 from generator import effort
 from harness import Results, median
 from scenario import Step
+from truth import limits
 
 FACTORS = 4, 30, 300, 5000
 MAX_EFFORT = 6000
@@ -58,6 +59,8 @@ def follow(s, code, remedy):
             yield f'{code}: after "{remedy}", {row["status_reason"]}'
         if (code, remedy) not in alternatives(row):
             return
+    if better.trace_speed < s.trace_speed and s.trace[-1][0] and len(s.trace) / better.window > sum(limits(s)):
+        return  # even the slowest replay that was tried overloads the workers
     yield f'{code}: "{remedy}" is still advised with {changes}: {row["quality_reasons"]}'
 
 

@@ -11,7 +11,7 @@ IRRELEVANT = """schema name description order seed max_repetitions ci_target coo
     engine_options tenure durability journal transport link cost_commit cost_commit_change cost_sync interval samples trace_size
     trace_bad_rows timeout server server_cpu worker_cpus workers faults fault_interval overlap kills lease resume""".split()
 MAX_JOBS = 400  # in a window, to save CPU time
-CHEAP_MESSAGES = dict.fromkeys(COSTS, 1e-8)
+CHEAP_MESSAGES = dict.fromkeys(COSTS, 1e-8) | dict(cost_server_kib=0)  # a cost per byte is rounded, and so does not scale
 
 
 def coarse(rate):

@@ -17,13 +17,17 @@ def slower(key, value):
 
 
 def effects(suite, s):
-    """The ratio of each claim on `s`. Points are named by the ranks of their values, which no change affects."""
-    results = Results(suite)
-    ranks = {name: tuple(sorted(values).index(point.truth.s.keys[key]) for key, values in axes(s).items())
-             for name, point in points_of(s, results.rows[s.name]).items()}
-    return {(claim["kind"], claim["key"], claim["metric"], claim["verdict"],
-             *sorted((ranks[reference], ranks[point]) for reference, point in claim["points"])): claim["ratio"] or 0
-            for claim in results.claims[s.name] if claim["kind"] in ("effect", "plateau")}
+    """The ratio of each claim on `s`. Values are named by their ranks, which no change affects. The other keys' settings are
+    left out, because the answer may quote any of several that have the same ratio."""
+    results, found = Results(suite), {}
+    points = points_of(s, results.rows[s.name])
+    for claim in sorted(results.claims[s.name], key=lambda claim: claim["ratio"] or 0):
+        if claim["kind"] in ("effect", "plateau"):
+            key = claim["key"]
+            ranks = tuple(sorted(s.keys[key]).index(points[point].truth.s.keys[key]) for point in claim["points"][0])
+            name = claim["kind"], key, ranks, claim["metric"], claim["verdict"]
+            found[name, sum(earlier == name for earlier, _ in found)] = claim["ratio"] or 0
+    return found
 
 
 def check(s, other):
