@@ -9,7 +9,7 @@ import invariance
 import remarks
 import searches
 from generator import Generator
-from harness import SEED, Results, report
+from harness import SEED, Results, median, report
 from truth import Truth
 
 SUITE_SIZE = 25
@@ -27,7 +27,9 @@ def in_suites(scenarios, check):
 
 def check_points(kind, numbers):
     def check(s, results):
-        truth = Truth(s)
+        window = (median(results.rows[s.name], "duration_ns") or 0) / 1e9
+        is_rounded = s.trace and abs(window - s.window) < 0.0011 + s.window / 1000  # the default duration of a trace
+        truth = Truth(s.but(duration=window) if is_rounded else s)
         return [*figures.check(truth, results.rows[s.name]), *remarks.check(truth, results)]
     return in_suites(draw(kind, numbers), check)
 
@@ -56,7 +58,7 @@ def check_invariance(numbers):
 
 # Each case with its percentage of the scenarios.
 CASES = {kind: (functools.partial(check_points, kind), share)
-         for kind, share in dict(items=18, timed=28, open=22, trace=15).items()}
+         for kind, share in dict(items=18, timed=24, distant=4, open=22, trace=15).items()}
 CASES |= dict(claims=(check_claims, 7), searches=(check_searches, 4), advice=(check_advice, 5), invariance=(check_invariance, 1))
 
 

@@ -16,8 +16,10 @@ def differs(column, value, span):
 def unmodelled_delay(truth):
     """The longest time for which holders, polls and a monitor's round trips delay an operation. The model omits them."""
     s = truth.s
-    simple = s.lend == "no" and (s.storage == "server" or s.workload == "lock")
-    return 4 * (s.holders * s.hold_time.mean + s.poll_interval + s.rtt * (not simple or s.holders > 0 or s.poll_interval > 0))
+    simple = s.lend == "no" and not s.holders and not s.poll_interval and (s.storage == "server" or s.workload == "lock")
+    # While a monitor's buffer fills, each get queues behind all producers.
+    calls = 4 + 2 * s.processes * (s.workload == "broadcast") + s.producers * s.has_buffer
+    return calls * (s.holders * s.hold_time.mean + s.poll_interval + s.rtt * (not simple))
 
 
 def has_races(s):
@@ -26,14 +28,16 @@ def has_races(s):
 
 
 def is_modelled(truth):
-    return truth.s.clock == "virtual" and not unmodelled_delay(truth) and not has_races(truth.s)
+    """Whether the model predicts the latencies. The workers of a lent buffer overtake each other."""
+    s = truth.s
+    return s.clock == "virtual" and not (unmodelled_delay(truth) or has_races(s) or s.has_buffer and s.lend == "yes")
 
 
 def may_lack_rate(truth):
     s = truth.s
     if not s.is_timed or not (s.is_open or s.cycle):
         return False
-    even = s.is_open and not s.trace and s.arrival == "constant"
+    even = s.is_open and s.cycle and not s.trace and s.arrival == "constant"
     return s.window < 20 * max(s.cycle, 0.001 * bool(s.trace)) - 1e-7 or even and min(truth.values("arrivals")) <= 20
 
 
@@ -48,7 +52,7 @@ def sustained(truth, column):
             error = 0.015 if not s.is_random and not s.has_rounds and min(truth.values(busy)) > 0.999 else 0.06
             delay = unmodelled_delay(truth) + 2 * truth.overhead / truth.workers + has_races(s) * (s.job + s.produce_time.mean)
             low += weight / (1 / rate + delay) * (1 - error) / chance
-            high += weight * (rate if is_modelled(truth) else limit) * (1 + error) * chance
+            high += weight * (limit if has_races(s) or s.lend == "yes" or s.holders else rate) * (1 + error) * chance
     return low, high
 
 
@@ -59,7 +63,7 @@ def open_rate(truth, column, value):
     offered = max(truth.values("arrivals")) / s.window if s.trace else arrivals.mean_rate(list(arrivals.steps(s)))
     load = max(offered * workers / sources / limit for workers, limit in zip((s.producers, s.lockers), limits(s)) if limit)
     if not (s.is_random or s.trace or s.rate_profile or s.rtt or s.workload == "mixed" or s.monitors > 1 or s.batch > 1
-            or unmodelled_delay(truth) or s.has_rounds):
+            or unmodelled_delay(truth) or s.has_rounds or not s.cycle):
         rate = s.rate / max(1, load) * (2 if s.has_buffer and column == "ops_per_second" else 1)
         if abs(value / rate - 1) > 0.06:
             yield differs(column, value, (rate, rate))
@@ -67,7 +71,8 @@ def open_rate(truth, column, value):
         if not truth.admits("all_arrivals", value * s.window / 1.05 / (2 if column == "ops_per_second" else 1), math.inf):
             yield f"{column} is {value:.6g}, which is more than arrives"
     else:
-        ways = RATE_DEFINITIONS if load > 0.9 or s.is_random else RATE_DEFINITIONS[:1]
+        busy = max(truth.values(name, 1)[0] or 0 for name in ("consumer_busy_ratio", "lock_busy"))
+        ways = RATE_DEFINITIONS if max(load, busy) > 0.9 or s.is_random else RATE_DEFINITIONS[:1]
         for count in truth.stages:
             ends = [end for way in ways for end in truth.span(column.replace("per_second", way), count)]
             ends += sustained(truth, column) if load > 1 and s.variation and count > 6 else []
@@ -97,7 +102,7 @@ def rates(truth, rows):
     s = truth.s
     items, enters = limits(s)
     if s.engine == "null":  # no worker waits for another
-        items = (rate_of(s.producers, s.produce_time.mean) + rate_of(s.consumers, s.job)) / 2 if s.has_buffer else 0
+        items = min(rate_of(s.producers, s.produce_time.mean), rate_of(s.consumers, s.job)) if s.has_buffer else 0
         enters = rate_of(s.lockers, s.hold.mean + s.think.mean)
     for column, limit in zip(RATES, (2 * items + enters, items)):
         if (value := median(rows, column)) is None:
@@ -119,6 +124,8 @@ def rates(truth, rows):
 
 
 def modelled_columns(s):
+    if s.trace_volume > 1:  # the waits depend on the exact times of the copies, which the manual does not specify
+        return ["consumer_busy_ratio"] * s.has_buffer
     names = ["item_latency", "job_latency"] * s.has_buffer
     names += ["enter_response" if s.is_open else "enter"] * (s.workload in ("lock", "mixed"))
     return ([f"{name}_{statistic}_ns" for name in names for statistic in STATISTICS] + ["total_duration_s"] * (not s.is_timed)
@@ -169,7 +176,9 @@ def laws(s, row):
 def check(truth, rows):
     s = truth.s
     if failed := [row["status_reason"] for row in rows if row["status"] != "ok"]:
-        may_be_idle = may_lack_rate(truth) or s.clock == "real" or s.is_random and truth.may("arrivals", lambda count: count < 5)
+        turn = s.processes * (2 * (s.rtt + s.poll_interval) + s.hold.mean * (s.workload == "ping_pong"))  # of all processes
+        may_be_idle = (may_lack_rate(truth) or s.clock == "real" or s.window < turn * (1 + s.variation)
+                       or s.is_random and truth.may("arrivals", lambda count: count < 5))
         if not all("no operation" in reason for reason in failed) or not (may_be_idle or 0 in truth.values("arrivals")):
             yield f"a run failed: {failed[0]}"
         return

@@ -39,6 +39,7 @@ def buffer_figures(s, items):
     delivered = [job for job in items if 0 <= job.started <= end]
     measured = [job for job in items if job.due >= 0] if s.is_open else [job for job in delivered if not job.prefilled]
     waits = [(job.due, job.due + s.max_lag if job.skipped else job.started) for job in items]
+    last_call = end + s.rtt + (s.batch - 1) * s.job
     longest = max((job.started - job.due for job in measured), default=0)
     return {
         "total_duration_s": end, **rates("items", items, s.consumers, end),
@@ -46,7 +47,7 @@ def buffer_figures(s, items):
         "consumer_busy_ratio": overlap(((job.started, job.started + job.work) for job in items), end) / s.consumers,
         "growth": sum(first < end < last for first, last in waits) - sum(first < 0 < last for first, last in waits),
         "arrival_rate": sum(job.due >= 0 for job in items) / end,
-        "stalled": not s.is_open and any(job.started > end and end + s.rtt - job.due > longest for job in items),
+        "stalled": not s.is_open and any(job.started > end and last_call - job.due > longest for job in items),
         **latencies("item_latency", (job.started - job.due for job in measured)),
         **latencies("job_latency", (job.started - job.due + job.work for job in measured))}
 
@@ -91,7 +92,7 @@ class Truth:
 
     def __init__(self, s):
         self.s, self.runs, self.random = s, [], random.Random(s.name)
-        self.stages = 1, 2, 4, 8, 20, 40, 250 if s.is_random else 60  # the numbers of runs after which to test a figure
+        self.stages = 1, 2, 4, 8, 20, 40, 300  # the numbers of runs after which to test a figure
         self.workers = (s.producers + s.consumers) * s.has_buffer + s.processes * s.has_lock
         # The longest delay of a call, apart from the network, if all workers call at once.
         self.overhead = (self.workers + s.batch) * (12 * s.keys.get("cost_server_message", 5e-6)
