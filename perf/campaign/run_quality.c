@@ -126,6 +126,18 @@ static struct quality_idle idle_of(const struct factors *factors, const struct r
 	};
 }
 
+/* A trace's window ends with its last arrivals, which no system can complete in time. Returns their
+ * share, unless the run left operations undone. */
+static double final_share(const struct factors *factors, const struct run_result *result)
+{
+	const int64_t end_ns = factors->duration_ns;
+	const int64_t rounding_ns = MAX(DMONITOR_NS_PER_MS, end_ns / 1000);
+	if (!factors->auto_duration || result->window.skipped > 0 || result->window.unfinished > 0)
+		return 0;
+	return demand_arrivals(factors, end_ns - rounding_ns, end_ns) /
+	       demand_arrivals(factors, 0, end_ns);
+}
+
 void run_quality_judge(const struct factors *factors, const struct provenance *provenance,
                        struct run_result *result)
 {
@@ -152,7 +164,8 @@ void run_quality_judge(const struct factors *factors, const struct provenance *p
 		facts.drift_change = resources->drift_change;
 		facts.drift_t = resources->drift_t;
 	}
-	facts.rate_achieved_ratio = result->window.rate_achieved_ratio;
+	if (result->window.rate_achieved_ratio + final_share(factors, result) < QUALITY_RATE_MIN)
+		facts.rate_achieved_ratio = result->window.rate_achieved_ratio;
 	if (real)
 		facts.littles_law_ratio = result->window.littles_law_ratio;
 	else if (result->window.littles_law_ratio < 1 - QUALITY_LITTLE_MAX &&

@@ -92,6 +92,25 @@ static void add_breakdowns(struct findings *findings)
 		             sentence_s(stuck.count), point_list_end(&stuck));
 }
 
+/* Whether two builds measured the same point, but only one has corrected its throughput. */
+static bool mixes_definitions(const struct run_set *results)
+{
+	for (const struct run_set_point *point = results->points;
+	     point < results->points + results->count; point++) {
+		if (point->throughput.count == 0 ||
+		    run_set_column(results, point, "ops_correction_ratio").count > 0)
+			continue;
+		for (size_t i = 0; i < point->scope->count; i++) {
+			const struct run_set_point *other =
+			    run_set_member(results, point->scope, i);
+			if (strcmp(other->id, point->id) == 0 &&
+			    run_set_column(results, other, "ops_correction_ratio").count > 0)
+				return true;
+		}
+	}
+	return false;
+}
+
 void findings_add_summary(struct findings *findings)
 {
 	const struct run_set *results = &findings->results;
@@ -109,6 +128,11 @@ void findings_add_summary(struct findings *findings)
 	add_verdict(findings);
 	add_breakdowns(findings);
 	add_short_windows(findings);
+	if (mixes_definitions(results))
+		findings_add(findings, FINDING_LIMIT,
+		             "One build predates 0.6.0, and its throughput with work or pauses is "
+		             "not corrected for the edges of a run. Only the check for regressions "
+		             "allows for that.");
 }
 
 /* Report the runs with the quality warning ${code}. It is a minor detail if it affects under a

@@ -23,6 +23,7 @@ struct stage {
 	double servers;   /* how many can work at once */
 	double mean_ns;   /* the work for one item, according to the scenario */
 	double batch;     /* the mean number of items per call */
+	double call_ns;   /* the round trips and polls of one call */
 	double completed; /* its operations in the window */
 	bool random, exponential;
 	struct work_sums sums;
@@ -37,6 +38,20 @@ struct meter {
 	bool violated;    /* the utilisation law does not hold */
 };
 
+/* A closed loop's put or get in a monitor can wait behind those of all other workers, so that puts
+ * and gets alternate in long phases. */
+static double call_ns(const struct factors *factors, enum workload_role role)
+{
+	const double trip_ns =
+	    (double)(MAX(factors->rtt_ns, 0) + MAX(factors->poll_interval_ns, 0));
+	const bool in_monitor =
+	    (engine_of(factors->engine)->traits & ENGINE_STORES) && !workload_has_queue(factors);
+	if (role > ROLE_CONSUMER || !in_monitor || factors->mode == MODE_OPEN)
+		return trip_ns;
+	return trip_ns * (double)(factors->producers + factors->consumers) /
+	       (double)workload_monitors(factors, role);
+}
+
 static struct stage stage_of(const struct meter *meter, enum workload_role role,
                              enum work_kind kind)
 {
@@ -49,6 +64,7 @@ static struct stage stage_of(const struct meter *meter, enum workload_role role,
 	struct stage stage = { .servers = (double)workload_count(factors, role),
 		               .mean_ns = work.mean_ns,
 		               .batch = 1,
+		               .call_ns = call_ns(factors, role),
 		               .completed = measured->completed,
 		               .random = work.random || work.traced,
 		               .exponential = work.random &&
@@ -99,11 +115,12 @@ static bool is_saturated(const struct meter *meter, const struct stage *stage)
 	       (!stage->random || jobs >= CYCLES_MIN);
 }
 
-/* The stage that limits the rate. The first does so only if it has more work, and the last has kept
+/* The stage that limits the rate. The first does so only if it is slower, and the last has kept
  * up with a whole cycle of it. Slow calls can prevent that even without any work. */
 static const struct stage *bottleneck_of(const struct stage *first, const struct stage *last)
 {
-	const bool slower = first->mean_ns * last->servers > last->mean_ns * first->servers;
+	const double item_ns = last->mean_ns + last->call_ns / last->batch;
+	const bool slower = first->mean_ns * last->servers > item_ns * first->servers;
 	const double supplied = fmax(first->completed, first->servers * first->batch);
 	return slower && last->sums.items >= (1 - EDGE_ERROR_MAX) * supplied ? first : last;
 }
@@ -116,10 +133,17 @@ static double count_cycles(struct meter *meter, const struct stage *first, const
 	const double work_ns = fmax(cycle_of_ns(first), cycle_of_ns(last));
 	if (work_ns == 0)
 		return INFINITY;
-	const double cycle_ns =
-	    work_ns + (double)(MAX(factors->rtt_ns, 0) + MAX(factors->poll_interval_ns, 0));
+	const double cycle_ns = work_ns + last->call_ns;
 	meter->needed_ns = fmax(meter->needed_ns, CYCLES_MIN * cycle_ns);
 	return (double)factors->duration_ns / cycle_ns;
+}
+
+/* One very long job lowers a ${rate} that is derived from the mean length. However, each worker has
+ * finished all jobs that it started in the window, except its last. */
+static double at_least_finished(const struct meter *meter, const struct stage *stage, double rate)
+{
+	const double finished = stage->sums.items - stage->servers * stage->batch;
+	return fmax(rate, finished * SECOND_NS / meter->window_ns);
 }
 
 /* The rate at which items pass two stages in a timed run; NAN if the window is too short. */
@@ -131,14 +155,17 @@ static double rate_through(struct meter *meter, const struct stage *first, const
 	check_law(meter, *first);
 	check_law(meter, *last);
 	if (is_saturated(meter, bottleneck) && cycles >= 1)
-		return utilisation_of(meter, bottleneck) * capacity_of(bottleneck);
-	/* If the workers keep up with a schedule, the schedule sets the rate, and not their cycles.
-	 */
+		return at_least_finished(
+		    meter, bottleneck, utilisation_of(meter, bottleneck) * capacity_of(bottleneck));
+	const double possible = fmin(at_least_finished(meter, first, capacity_of(first)),
+	                             at_least_finished(meter, last, capacity_of(last)));
+	/* If the workers keep up with a schedule, the schedule sets the rate. */
 	const bool keeps_up = meter->factors->mode == MODE_OPEN && counted > 0 &&
-	                      counted <= capacity_of(last) && !is_saturated(meter, last);
+	                      possible >= (1 - EDGE_ERROR_MAX) * counted &&
+	                      !is_saturated(meter, last);
 	if (cycles < CYCLES_MIN && !keeps_up)
 		return NAN;
-	return fmin(counted, fmin(capacity_of(first), capacity_of(last)));
+	return fmin(counted, possible);
 }
 
 /* The monitors that the workers of ${role} hold. */
@@ -196,7 +223,13 @@ static double item_rate_of_rounds(const struct meter *meter, const struct stage 
 	double rate = result->rates.items_per_s;
 	if (meter->factors->mode == MODE_CLOSED)
 		rate = (gets - (double)result->items.jobs_repeated) * SECOND_NS / meter->window_ns;
-	return fmin(rate, capacity_of(consumers));
+	/* See at_least_finished(). Beyond the drain's limit, however, a closed loop skips its work.
+	 */
+	const double finished = (double)result->items.delivered - consumers->servers;
+	const double min_rate = meter->factors->mode == MODE_OPEN
+	                            ? finished * SECOND_NS / (double)result->items.window_ns
+	                            : 0;
+	return fmax(min_rate, fmin(rate, capacity_of(consumers)));
 }
 
 /* The rounds of a run with faults have no fixed window, so its rates are counts within the law. */

@@ -107,8 +107,10 @@ class Scenario:
 
     @property
     def cycle(self):
-        return self.rtt + self.poll_interval + max(self.batch * max(self.job, self.produce_time.mean),
-                                                   self.hold.mean + self.think.mean)
+        call = self.rtt + self.poll_interval
+        if self.workload in ("producer_consumer", "mixed") and self.storage != "server" and self.mode == "closed":
+            call *= (self.producers + self.consumers) / (1 if self.workload == "mixed" else self.monitors)
+        return call + max(self.batch * max(self.job, self.produce_time.mean), self.hold.mean + self.think.mean)
 
     def value_text(self, key, value):
         if isinstance(value, list):

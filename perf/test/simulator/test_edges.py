@@ -39,6 +39,28 @@ def test_busy_workers_do_not_set_a_rate_that_round_trips_prevent():
                 near(row, "ops_per_second", limit, 0.06)
 
 
+def test_a_rate_is_right_or_empty_behind_a_backlog_or_an_entry_queue():
+    for keys, rate in (("storage = server; capacity = 10000; producers = 50; produce_time = 94 ms; rtt = 2.5 ms; "
+                        "warmup_time = 447 ms; duration = 128 ms, 2 s", 756),
+                       ("producers = 50; consumers = 50; capacity = 100; consume_time = 10 ms; rtt = 20 ms; "
+                        "duration = 1 s, 41 s", 49.6)):
+        short, long = simulate(keys)
+        near(short if short["ops_per_second"] else long, "ops_per_second", rate, 0.05)
+
+
+def test_one_long_job_does_not_lower_the_rate_of_idle_consumers():
+    with scenario(POOL + "trace = log.csv; trace_time = at * 100 ms; trace_work = work * 1 ms; consumers = 2, 8") as file:
+        (file.parent / "log.csv").write_text("at,work\n" + "".join(f"{i},{300000 if i == 500 else 10}\n" for i in range(600)))
+        for row in read(results_of(file)):
+            near(row, "items_per_second", 10)
+
+
+def test_pauses_at_the_end_of_a_round_count():
+    row, = simulate("workload = lock; monitors = 2; think = exp(10 s); duration = 2000 s; holders = 1; hold_time = 0.5 s; "
+                    "rtt = 10 ms")
+    near(row, "ops_per_second", 0.2, 0.15)
+
+
 def test_a_quick_run_does_not_fail_for_its_short_window():
     with scenario("consume_time = 2 s; duration = 1 min; expect = throughput >= 0.9") as file:
         assert "Run without --quick" in " ".join(tool("show", results_of(file, "--quick")).split())
