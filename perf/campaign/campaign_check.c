@@ -94,18 +94,29 @@ static int check_memory(const struct suite *suite, const struct matrix *matrix,
 	return 0;
 }
 
-static int check_answer_metrics(const struct suite *suite, char error[SUITE_ERROR_BYTES])
+static int refuse_setting(const struct suite *suite, const char *name, const char *wrong,
+                          char error[SUITE_ERROR_BYTES])
 {
-	const struct place place = suite_place(suite, "answer_metrics");
-	struct answer_metrics metrics;
-	char wrong[KEYS_SENTENCE_BYTES];
-	if (answer_metrics_read(suite->settings.answer_metrics, &metrics, wrong, sizeof(wrong)) ==
-	    0)
-		return 0;
+	const struct place place = suite_place(suite, name);
 	if (place.line == 0)
 		return sentence(error, SUITE_ERROR_BYTES, "--set %s", wrong);
 	return sentence(error, SUITE_ERROR_BYTES, "%s:%zu: %s",
 	                place.file != NULL ? place.file : suite->file, place.line, wrong);
+}
+
+static int check_answer(const struct suite *suite, char error[SUITE_ERROR_BYTES])
+{
+	const char *key = suite->settings.answer_key;
+	struct answer_metrics metrics;
+	char wrong[KEYS_SENTENCE_BYTES];
+	if (answer_metrics_read(suite->settings.answer_metrics, &metrics, wrong, sizeof(wrong)) !=
+	    0)
+		return refuse_setting(suite, "answer_metrics", wrong, error);
+	if (*key == '\0' || keys_find(KEY_OF_SCENARIO, key) != NULL)
+		return 0;
+	sentence(wrong, sizeof(wrong),
+	         "answer_key: unknown scenario key \"%s\"; see `performance_test help keys`", key);
+	return refuse_setting(suite, "answer_key", wrong, error);
 }
 
 int campaign_check(const struct suite *suite, const struct matrix *matrix,
@@ -113,7 +124,7 @@ int campaign_check(const struct suite *suite, const struct matrix *matrix,
 {
 	int failure = suite_check_engines(suite, error);
 	if (failure == 0)
-		failure = check_answer_metrics(suite, error);
+		failure = check_answer(suite, error);
 	if (failure == 0)
 		failure = check_invitation(suite, matrix, options, error);
 	if (failure == 0)

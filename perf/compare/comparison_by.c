@@ -394,7 +394,9 @@ static struct pair *add_pair(struct pairing *pairing, const struct settings_poin
 	sentence(pair->new_value, sizeof(pair->new_value), "%s", new->values[pairing->axis]);
 	if (new->point->simulated && scenario_keys[pairing->axis].factor != FACTOR_CLOCK)
 		append(pair->title, sizeof(pair->title), "simulated");
-	pair->context_start = (int)strlen(pair->title);
+	/* "simulated" belongs to the other keys' settings if the clock is one of them. */
+	if (!varies(pairing, new, (size_t)(keys_named("clock") - scenario_keys)))
+		pair->context_start = (int)strlen(pair->title);
 	describe(pairing, base != NULL ? base : new, new, pair);
 	pair->context_end = (int)strlen(pair->title);
 	sentence(text, sizeof(text), "%s=%s vs %s", scenario_keys[pairing->axis].name,

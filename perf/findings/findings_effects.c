@@ -195,7 +195,7 @@ static size_t prominence(const struct run_set *results, const struct key *key)
 	const enum factor factor = factor_of_key(key);
 	size_t max = 0;
 	if (factor == FACTOR_ENGINE)
-		return results->all.varying & FACTOR_BIT(factor) ? SIZE_MAX : 0;
+		return results->all.varying & FACTOR_BIT(factor) ? SIZE_MAX - 1 : 0;
 	for (size_t i = 0; i < results->scope_count; i++)
 		max = MAX(max, count_values(results, &results->scopes[i], key));
 	/* In a tie, the worker counts rank lower, because they are seldom a suite's subject. */
@@ -204,11 +204,20 @@ static size_t prominence(const struct run_set *results, const struct key *key)
 
 void findings_add_effects(struct findings *findings)
 {
+	const struct suite *plan = findings->results.plan;
 	size_t left = 0, ranks[SCENARIO_KEYS_MAX] = { 0 };
 	findings_add_ranges(findings);
 	for (size_t i = 0; i < scenario_key_count; i++) {
 		ranks[i] = prominence(&findings->results, &scenario_keys[i]);
 		left += ranks[i] > 0;
+		if (plan == NULL || strcmp(plan->settings.answer_key, scenario_keys[i].name) != 0)
+			continue;
+		if (ranks[i] > 0)
+			ranks[i] = SIZE_MAX;
+		else
+			findings_add(findings, FINDING_CAVEAT,
+			             "answer_key names %s, but no scenario sweeps it.",
+			             scenario_keys[i].name);
 	}
 	char swept[FINDING_BYTES] = "";
 	while (left-- > 0) {
@@ -224,7 +233,6 @@ void findings_add_effects(struct findings *findings)
 		ranks[next] = 0;
 		add_key(findings, &scenario_keys[next]);
 	}
-	const struct suite *plan = findings->results.plan;
 	if (plan == NULL || *plan->settings.description != '\0')
 		return;
 	bool counts_jobs = true;

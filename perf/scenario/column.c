@@ -32,6 +32,7 @@ static const char *const aliases[][2] = {
 	{ "workers_cpu/op", "workers_cpu_per_operation_ns" },
 	{ "backlog", "backlog_mean" },
 	{ "recovery", "gone_on_median_ns" },
+	{ "longest_recovery", "gone_on_max_ns" },
 	{ "longest_wait", "longest_wait_ns" },
 	{ "lost", "jobs_lost" },
 	{ "repeated", "jobs_repeated" },

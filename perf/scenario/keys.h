@@ -18,6 +18,7 @@ struct suite_settings {
 	char name[KEYS_TEXT_BYTES];
 	char description[KEYS_TEXT_BYTES];
 	char answer_metrics[KEYS_TEXT_BYTES];
+	char answer_key[KEYS_TEXT_BYTES];
 	int64_t order; /* enum order */
 	int64_t seed;
 	int64_t repetitions;

@@ -430,6 +430,9 @@ static const struct key suite_keys[] = {
 	  .help = "Up to six metrics that answer the question, such as `jain_index, longest wait`; "
 	          "see `performance_test help metrics`. By default, the answer covers throughput "
 	          "and latency." },
+	{ "answer_key", SUITE(answer_key), .type = KEY_TEXT, .fallback = "",
+	  .help = "The swept key whose effect the answer gives first; by default `engine`, or else "
+	          "the key with the most values." },
 	{ "order", SUITE(order), WORD(orders), .fallback = "interleaved",
 	  .help = "Order of the runs. `interleaved` runs every point once before it repeats any, "
 	          "so that changes in the machine's speed affect all points equally. `random` also "

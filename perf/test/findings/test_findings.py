@@ -184,6 +184,12 @@ def test_a_suite_names_the_metrics_of_its_answer():
     true(done.returncode == 2 and 'unknown metric "speed"' in done.stderr, done)
 
 
+def test_a_suite_names_the_key_that_leads_its_answer():
+    keys = "capacity = 1, 2, 3\nlend = no, yes\nitems = 2\nclock = virtual"
+    same([claims(plant(keys + suite))[0]["key"] for suite in ("", "\n[suite]\nanswer_key = lend")], ["capacity", "lend"])
+    same(execute("plan", "--set", "answer_key=lent", "smoke").returncode, 2)
+
+
 def test_a_stalled_run_does_not_move_the_average():
     text = lead(plant("capacity = 1, 10\nlend = no, yes\nitems = 2\nclock = virtual", noise=0.005,
                       edit=lambda row: row["run_id"] == "r3" and row.update(ops_per_second=10)))
