@@ -175,7 +175,8 @@ def test_points_are_ranked_only_if_they_differ():
 
 def test_a_suite_names_the_metrics_of_its_answer():
     Path(folder, "s.ini").write_text("[suite]\nanswer_metrics = longest wait, jain_index, recovery\nrepetitions = 1\n[scenario s]\n"
-                                     "clock = virtual\nworkload = lock\nprocesses = 2, 5\nhold = 1 s\nduration = 100 s\ndrain = 9 s\n")
+                                     "clock = virtual\nworkload = lock\nprocesses = 2, 5\nhold = 1 s\n"
+                                     "duration = 100 s\ndrain = 9 s\n")
     text = output("run", "--no-plots", "s.ini")
     true("workers longest wait Jain index" in text and "names gone_on_median_ns, but" in text, text)
     same([(claim["metric"], round(claim["ratio"], 1)) for claim in claims("results/latest")],
