@@ -55,7 +55,7 @@ const struct metric all_metrics[] = {
 	COLUMN("backlog_mean", "backlog mean", METRIC_LESS),
 	COLUMN("backlog_max", "backlog max", METRIC_LESS),
 	COLUMN("gone_on_median_ns", "recovery", METRIC_LESS, .usual = true),
-	COLUMN("gone_on_max_ns", "longest recovery", METRIC_LESS),
+	COLUMN("gone_on_max_ns", "longest recovery", METRIC_LESS, .on_request = true),
 	COLUMN("lag_p99_ns", "lag p99", METRIC_LESS),
 	COLUMN("jain_index", "Jain index", METRIC_MORE),
 	COLUMN("longest_wait_ns", "longest wait", METRIC_LESS),

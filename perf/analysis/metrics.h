@@ -20,7 +20,8 @@ struct metric {
 	const char *more;   /* a column to add to it, or NULL */
 	const char *over;   /* a column to divide it by, or NULL */
 	enum metric_better better;
-	bool usual; /* compared where nobody says what to compare */
+	bool usual;      /* compared where nobody says what to compare */
+	bool on_request; /* summary.csv omits it, so that stored results keep their rows */
 	/* of a percentile: whose histogram it comes from, and which it is; else NULL and 0 */
 	const char *operation;
 	enum operation_clock clock;

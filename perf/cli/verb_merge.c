@@ -6,7 +6,9 @@
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
+#include "monitor/base/files.h"
 #include "perf/charts/chart.h"
 #include "perf/base/exit_code.h"
 #include "perf/campaign/merge.h"
@@ -14,7 +16,18 @@
 #include "perf/show/show.h"
 #include "perf/compare/summary.h"
 
-static void present(const char *folder, bool plots)
+/* Merged results have the same files as their parts, which may be from an earlier release. */
+static bool has_answer(const char *const *folders, size_t count)
+{
+	char path[PATH_MAX];
+	for (size_t i = 0; i < count; i++) {
+		if (access(files_path(folders[i], FINDINGS_ANSWER_NAME, path), F_OK) == 0)
+			return true;
+	}
+	return false;
+}
+
+static void present(const char *folder, bool plots, bool answer)
 {
 	char error[RUN_SET_ERROR_BYTES];
 	char charts[PATH_MAX];
@@ -25,7 +38,8 @@ static void present(const char *folder, bool plots)
 	    search_text_write(&findings.searches, error) != 0)
 		fprintf(stderr, "performance_test merge: %s\n", error);
 	findings_add_effects(&findings);
-	findings_write_answer(&findings, stderr);
+	if (answer)
+		findings_write_answer(&findings, stderr);
 	show_findings(&findings, stdout, stderr);
 	printf("\nresults  %s/" REPORT_RESULTS_NAME "\n", folder);
 	run_set_beside(&findings.results, CHART_FOLDER_NAME, charts);
@@ -44,7 +58,7 @@ static int merge(const char *const *folders, size_t count, const char *parent, b
 		fprintf(stderr, "performance_test merge: %s\n", error);
 		return failure == EINVAL ? EXIT_CODE_USAGE : EXIT_CODE_FAILED;
 	}
-	present(folder, plots);
+	present(folder, plots, has_answer(folders, count));
 	free(folder);
 	return EXIT_CODE_GOOD;
 }

@@ -53,6 +53,8 @@ static int write_rows(FILE *file, void *context, char *error)
 		for (size_t k = 0; k < all_metric_count; k++) {
 			struct spread spread;
 			bool at_least;
+			if (all_metrics[k].on_request)
+				continue;
 			const int failure =
 			    run_set_spread(set, point, &all_metrics[k], &spread, error);
 			if (failure != 0)

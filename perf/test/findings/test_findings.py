@@ -312,7 +312,8 @@ def test_keys_that_the_harness_derives_do_not_prevent_a_comparison():
         alone = shutil.copy(f"{folder}/results/latest/{RESULTS}", f"{folder}/alone.csv")
         for place in ["results/latest"] + [alone] * (key != "trace_start"):  # trace_start has no CSV column
             done = execute("compare", "--by", key, "--format", "csv", "--no-plots", place)
-            true(done.returncode == 0 and next(csv.DictReader(io.StringIO(done.stdout)))["change_ratio"], f"{key}: {done}")
+            changes = {row["metric"]: row["change_ratio"] for row in csv.DictReader(io.StringIO(done.stdout))}
+            true(done.returncode == 0 and changes["item_latency_p50_ns"], f"{key}: {done}")
 
 
 def test_the_settings_include_the_work_times():
