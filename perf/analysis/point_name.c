@@ -28,11 +28,6 @@ void point_name_key(const struct key *key, const char *value, char text[POINT_NA
 		sentence(text, POINT_NAME_BYTES, "%s=%s", key->name, value);
 }
 
-static bool is_number(const struct key *key)
-{
-	return keys_is_quantity(key) || key->type == KEY_DISTRIBUTION;
-}
-
 static void print_number(const struct key *key, double number, char text[UNITS_TEXT_BYTES])
 {
 	if (key->type == KEY_TIME || key->type == KEY_DISTRIBUTION)
@@ -91,7 +86,7 @@ static void name_factor(const struct run_set_point *point, enum factor factor,
 	if (value->text[0] != '\0')
 		sentence(words, sizeof(words), "%s%s%s", value->text,
 		         value->more[0] != '\0' ? " " : "", value->more);
-	else if (is_number(key) && value->number >= 0)
+	else if (keys_is_numeric(key) && value->number >= 0)
 		print_number(key, value->number, words);
 	else if (key->or_none && (point->scope->varying & FACTOR_BIT(factor)) != 0)
 		sentence(words, sizeof(words), "none");
@@ -177,7 +172,7 @@ void point_name_value(const struct run_set_point *point, enum factor factor,
 		sentence(text, POINT_NAME_BYTES, "%s", value->text);
 	else if (key->type == KEY_SIZE && value->number >= 0)
 		units_print_size((int64_t)value->number, text);
-	else if (is_number(key) && value->number >= 0)
+	else if (keys_is_numeric(key) && value->number >= 0)
 		print_number(key, value->number, text);
 	else if (key->default_unsaid)
 		sentence(text, POINT_NAME_BYTES, "%s", key->fallback);
@@ -239,5 +234,5 @@ const char *point_name_heading(enum factor factor)
 bool point_name_is_number(enum factor factor)
 {
 	const struct key *key = factor_key(factor);
-	return key != NULL && is_number(key);
+	return key != NULL && keys_is_numeric(key);
 }

@@ -522,7 +522,7 @@ static const char *lowest_value(const struct pairing *pairing)
 	const struct key *key = &scenario_keys[pairing->axis];
 	const char *lowest = "";
 	int64_t min = INT64_MAX;
-	if (!keys_is_quantity(key) && key->type != KEY_DISTRIBUTION)
+	if (!keys_is_numeric(key))
 		return "";
 	for (size_t i = 0; i < pairing->count; i++) {
 		struct key_value value;

@@ -130,7 +130,7 @@ int effect_init(struct effect *effect, const struct comparison *comparison,
 	    (struct effect){ .comparison = comparison,
 		             .rows = calloc(comparison->count + 1, sizeof(struct comparison_row *)),
 		             .means = calloc(comparison->count + 1, sizeof(*effect->means)),
-		             .numeric = keys_is_quantity(key) || key->type == KEY_DISTRIBUTION };
+		             .numeric = keys_is_numeric(key) };
 	if (effect->rows == NULL || effect->means == NULL)
 		return ENOMEM;
 	for (size_t i = 0; i < comparison->count; i++) {

@@ -55,6 +55,11 @@ bool keys_is_quantity(const struct key *key)
 	return is_number(key) && key->type != KEY_WORD && key->type != KEY_SAMPLES;
 }
 
+bool keys_is_numeric(const struct key *key)
+{
+	return keys_is_quantity(key) || key->type == KEY_DISTRIBUTION;
+}
+
 bool keys_equal(const struct key *key, const struct key_value *a, const struct key_value *b)
 {
 	return is_number(key) ? a->number == b->number : strcmp(a->text, b->text) == 0;

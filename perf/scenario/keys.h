@@ -188,6 +188,9 @@ void keys_print(const struct key *key, const struct key_value *value, char text[
 /* Whether it takes numbers that can be counted through: no words, no text. */
 bool keys_is_quantity(const struct key *key);
 
+/* Whether it is a quantity or a work time, whose values have an order. */
+bool keys_is_numeric(const struct key *key);
+
 bool keys_equal(const struct key *key, const struct key_value *a, const struct key_value *b);
 
 /* Copy a value into, or out of, the struct suite_settings or struct factors at ${settings}. */

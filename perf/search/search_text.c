@@ -317,7 +317,7 @@ static void write_value(const struct key *key, const struct key_value *value, FI
 	const int64_t number = axis_number(key, value);
 	char text[KEYS_TEXT_BYTES];
 	keys_print(key, value, text);
-	if (number >= 0 && (keys_is_quantity(key) || key->type == KEY_DISTRIBUTION))
+	if (number >= 0 && keys_is_numeric(key))
 		sentence(text, sizeof(text), "%.16g",
 		         key->type == KEY_RATE      ? units_rate_per_s(number)
 		         : key->type == KEY_PERCENT ? (double)number / UNITS_PPM_PER_PERCENT

@@ -138,12 +138,16 @@ static double count_cycles(struct meter *meter, const struct stage *first, const
 	return (double)factors->duration_ns / cycle_ns;
 }
 
-/* One very long job lowers a ${rate} that is derived from the mean length. However, each worker has
- * finished all jobs that it started in the window, except its last. */
+/* Each worker has finished all jobs that it ${started} in a window, except its last batch. */
+static double finished_per_s(const struct stage *stage, double started, double window_ns)
+{
+	return (started - stage->servers * stage->batch) * SECOND_NS / window_ns;
+}
+
+/* One very long job lowers a ${rate} that is derived from the mean length. */
 static double at_least_finished(const struct meter *meter, const struct stage *stage, double rate)
 {
-	const double finished = stage->sums.items - stage->servers * stage->batch;
-	return fmax(rate, finished * SECOND_NS / meter->window_ns);
+	return fmax(rate, finished_per_s(stage, stage->sums.items, meter->window_ns));
 }
 
 /* The rate at which items pass two stages in a timed run; NAN if the window is too short. */
@@ -219,17 +223,17 @@ static void measure_window(struct meter *meter, struct run_rates *rates)
 static double item_rate_of_rounds(const struct meter *meter, const struct stage *consumers)
 {
 	const struct run_result *result = meter->result;
-	const double gets = (double)run_result_items(result, OPERATION_GET);
-	double rate = result->rates.items_per_s;
-	if (meter->factors->mode == MODE_CLOSED)
-		rate = (gets - (double)result->items.jobs_repeated) * SECOND_NS / meter->window_ns;
-	/* See at_least_finished(). Beyond the drain's limit, however, a closed loop skips its work.
+	const struct item_result *items = &result->items;
+	const double capacity = capacity_of(consumers);
+	if (meter->factors->mode == MODE_OPEN)
+		return fmax(
+		    fmin(result->rates.items_per_s, capacity),
+		    finished_per_s(consumers, (double)items->delivered, (double)items->window_ns));
+	/* Beyond the drain's limit, the consumers skip their work, so a get is not a finished job.
 	 */
-	const double finished = (double)result->items.delivered - consumers->servers;
-	const double min_rate = meter->factors->mode == MODE_OPEN
-	                            ? finished * SECOND_NS / (double)result->items.window_ns
-	                            : 0;
-	return fmax(min_rate, fmin(rate, capacity_of(consumers)));
+	const double gets = (double)run_result_items(result, OPERATION_GET);
+	return fmin(fmax(gets - (double)items->jobs_repeated, 0) * SECOND_NS / meter->window_ns,
+	            capacity);
 }
 
 /* The rounds of a run with faults have no fixed window, so its rates are counts within the law. */

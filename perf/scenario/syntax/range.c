@@ -17,7 +17,7 @@ static const char *skip_blanks(const char *text)
 
 bool range_is(const struct key *key, const char *text)
 {
-	bool quantity = keys_is_quantity(key) || key->type == KEY_DISTRIBUTION;
+	bool quantity = keys_is_numeric(key);
 	return key->sweepable && quantity && strstr(text, "..") != NULL;
 }
 

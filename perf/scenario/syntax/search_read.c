@@ -25,7 +25,7 @@ int search_read(const char *text, struct search *search, char wrong[KEYS_SENTENC
 		return sentence(wrong, KEYS_SENTENCE_BYTES, "search: unknown key %s%s%s%s", name,
 		                meant != NULL ? "; did you mean " : "", meant != NULL ? meant : "",
 		                meant != NULL ? "?" : "");
-	if (!key->sweepable || !(keys_is_quantity(key) || key->type == KEY_DISTRIBUTION))
+	if (!key->sweepable || !keys_is_numeric(key))
 		return sentence(
 		    wrong, KEYS_SENTENCE_BYTES,
 		    "search: %s is not a numeric axis; choose a key such as consumers or rate",

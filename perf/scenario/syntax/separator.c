@@ -112,7 +112,7 @@ bool separator_advise(const struct key *key, const char *text, char advice[KEYS_
 	bool rule = key->type == KEY_SKIPS || key->type == KEY_EXPECTATIONS;
 	bool rates = key->type == KEY_RATE || key->type == KEY_PROFILE;
 	bool count = key->type == KEY_COUNT || rates || key->type == KEY_SAMPLES;
-	if (!rule && !count && !keys_is_quantity(key) && key->type != KEY_DISTRIBUTION)
+	if (!rule && !count && !keys_is_numeric(key))
 		return false;
 	const char *marks = ", _";
 	bool is_whole = find(THOUSANDS("[, _]"), text, number);

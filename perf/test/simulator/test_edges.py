@@ -90,5 +90,17 @@ def test_the_corrected_definition_is_not_a_change_in_speed():
                 assert [line["verdict"] for line in read(new, "comparison.csv") if line["unit"] == "1/s"] == [verdict] * 2
 
 
+def test_a_table_with_both_definitions_says_so():
+    with scenario(POOL + "consume_time = 200 ms; duration = 1 s") as file:
+        folder = results_of(file)
+        row, = read(folder)
+        for correction, is_mixed in (row["ops_correction_ratio"], False), ("", True):
+            with open(folder / RESULTS, "w", newline="") as out:
+                writer = csv.DictWriter(out, list(row))
+                writer.writeheader()
+                writer.writerows([row, row | {"build_id": "0" * 16, "ops_correction_ratio": correction}])
+            assert ("not corrected for the edges" in " ".join(tool("show", folder).split())) == is_mixed
+
+
 if __name__ == "__main__":
     main(no_program_left)
