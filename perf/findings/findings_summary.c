@@ -43,17 +43,22 @@ static void add_short_windows(struct findings *findings)
 	char name[POINT_NAME_BYTES], needed[UNITS_TEXT_BYTES];
 	char remedy[POINT_NAME_BYTES] = "Run without --quick";
 	double needed_ns = 0;
+	bool whole_trace = false;
 	for (size_t i = 0; i < results->count; i++) {
 		const struct run_set_point *point = &results->points[i];
 		const struct spread own = run_set_column(results, point, "duration_needed_ns");
 		if (own.count == 0 || run_set_is_probe(point))
 			continue;
 		needed_ns = fmax(needed_ns, own.high);
+		whole_trace |= point->planned != NULL && point->planned->factors.auto_duration;
 		point_list_add(&points, findings_name(results, point, name));
 	}
 	units_print_set_time(needed_ns, needed);
 	if (results->plan == NULL || results->plan->settings.quick != QUICK_YES)
-		sentence(remedy, sizeof(remedy), "Raise duration to %s", needed);
+		sentence(remedy, sizeof(remedy), "Raise duration to %s%s", needed,
+		         whole_trace
+		             ? ", with a trace of that length, because idle time lowers the rate"
+		             : "");
 	if (points.count > 0)
 		findings_add(findings, FINDING_LIMIT,
 		             "At %zu point%s (%s), runs were too short to give a throughput. %s.",
@@ -92,8 +97,8 @@ static void add_breakdowns(struct findings *findings)
 		             sentence_s(stuck.count), point_list_end(&stuck));
 }
 
-/* Whether two builds measured the same point, but only one has corrected its throughput. */
-static bool mixes_definitions(const struct run_set *results)
+/* A build that has not corrected a point's throughput although another build has; or NULL. */
+static const char *uncorrected_build(const struct run_set *results)
 {
 	for (const struct run_set_point *point = results->points;
 	     point < results->points + results->count; point++) {
@@ -105,10 +110,10 @@ static bool mixes_definitions(const struct run_set *results)
 			    run_set_member(results, point->scope, i);
 			if (strcmp(other->id, point->id) == 0 &&
 			    run_set_column(results, other, "ops_correction_ratio").count > 0)
-				return true;
+				return point->build;
 		}
 	}
-	return false;
+	return NULL;
 }
 
 void findings_add_summary(struct findings *findings)
@@ -128,11 +133,13 @@ void findings_add_summary(struct findings *findings)
 	add_verdict(findings);
 	add_breakdowns(findings);
 	add_short_windows(findings);
-	if (mixes_definitions(results))
-		findings_add(findings, FINDING_LIMIT,
-		             "One build predates 0.6.0, and its throughput with work or pauses is "
-		             "not corrected for the edges of a run. Only the check for regressions "
-		             "allows for that.");
+	const char *build = uncorrected_build(results);
+	if (build != NULL)
+		findings_add(
+		    findings, FINDING_LIMIT,
+		    "The throughput of the older build %.8s is not corrected for the edges of a "
+		    "run. Only the check for regressions allows for that.",
+		    build);
 }
 
 /* Report the runs with the quality warning ${code}. It is a minor detail if it affects under a

@@ -171,6 +171,8 @@ static void add_straggler(struct latencies *latencies, int64_t due_ns, int64_t g
 	const int64_t limit_ns = flow->window_ns + flow->drain_ns;
 	if (got_ns != ITEM_UNTIMED && got_ns <= flow->window_ns)
 		return;
+	if (got_ns == ITEM_UNTIMED)
+		work_ns = flow->mean_work_ns;
 	int64_t seen_ns = got_ns == ITEM_UNTIMED ? flow->window_ns : got_ns;
 	seen_ns = seen_ns < limit_ns ? seen_ns : limit_ns;
 	if (seen_ns - due_ns > latencies->longest_ns)

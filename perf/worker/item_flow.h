@@ -41,6 +41,7 @@ struct item_flow {
 	const struct item_flow_worker *workers; /* producers, then consumers */
 	size_t producers, consumers, buffers;
 	bool open, prefilled;
+	int64_t mean_work_ns; /* stands in for the work on an item that was never started */
 	/* one round of a run with faults; items overdue from earlier rounds count too */
 	bool round;
 	int64_t paused_ns; /* total pause between rounds so far; added to scheduled times */

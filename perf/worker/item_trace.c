@@ -5,6 +5,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "perf/scenario/demand.h"
 #include "window_shared.h"
 
 /* The number of workers that record item timestamps: all producers and consumers, or none. */
@@ -106,6 +107,7 @@ void item_traces_collect(const struct window *window, int64_t start_ns, int64_t 
 		.buffers = workload_monitors(factors, ROLE_PRODUCER),
 		.open = factors->mode == MODE_OPEN,
 		.prefilled = factors->prefill == PREFILL_HALF && window_of_items(window),
+		.mean_work_ns = (int64_t)demand_work(factors, ROLE_CONSUMER).mean_ns,
 		.warmup_ns = factors->warmup_ns,
 		.start_ns = start_ns,
 		.window_ns = window_ns,

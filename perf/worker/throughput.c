@@ -20,9 +20,10 @@
 /* A step that every item or operation passes: the producers, the consumers, a lock, or the workers
  * that think and take that lock. */
 struct stage {
-	double servers;   /* how many can work at once */
-	double mean_ns;   /* the work for one item, according to the scenario */
-	double batch;     /* the mean number of items per call */
+	double servers; /* how many can work at once */
+	double mean_ns; /* the work for one item, according to the scenario */
+	double batch;   /* the mean number of items per call */
+	double max_batch;
 	double call_ns;   /* the round trips and polls of one call */
 	double completed; /* its operations in the window */
 	bool random, exponential;
@@ -72,6 +73,7 @@ static struct stage stage_of(const struct meter *meter, enum workload_role role,
 		               .sums = measured->work[kind] };
 	if (role == ROLE_PRODUCER || role == ROLE_CONSUMER)
 		stage.batch = (double)factors->batch;
+	stage.max_batch = stage.batch;
 	if (role == ROLE_CONSUMER && calls > 0)
 		stage.batch = (double)run_result_items(meter->result, operation) / (double)calls;
 	if ((stage.mean_ns == 0 && role != ROLE_CONSUMER) || meter->input->incomplete)
@@ -82,11 +84,11 @@ static struct stage stage_of(const struct meter *meter, enum workload_role role,
 
 /* The work between two calls. Workers can stay in step, so their number does not shorten it, except
  * with exponential times, which are memoryless. */
-static double cycle_of_ns(const struct stage *stage)
+static double cycle_of_ns(const struct stage *stage, double batch)
 {
-	if (stage->exponential && stage->batch == 1)
+	if (stage->exponential && batch == 1)
 		return stage->mean_ns / stage->servers;
-	return stage->mean_ns * stage->batch;
+	return stage->mean_ns * batch;
 }
 
 /* The items per second that ${stage} would reach if it were never idle. */
@@ -126,16 +128,17 @@ static const struct stage *bottleneck_of(const struct stage *first, const struct
 }
 
 /* The number of cycles in the scenario's duration; infinite without work. Also notes the duration
- * that CYCLES_MIN would need. */
+ * that CYCLES_MIN would need, even if the batches of a longer run are fuller. */
 static double count_cycles(struct meter *meter, const struct stage *first, const struct stage *last)
 {
 	const struct factors *factors = meter->factors;
-	const double work_ns = fmax(cycle_of_ns(first), cycle_of_ns(last));
+	const double work_ns =
+	    fmax(cycle_of_ns(first, first->batch), cycle_of_ns(last, last->batch));
 	if (work_ns == 0)
 		return INFINITY;
-	const double cycle_ns = work_ns + last->call_ns;
+	const double cycle_ns = fmax(work_ns, cycle_of_ns(last, last->max_batch)) + last->call_ns;
 	meter->needed_ns = fmax(meter->needed_ns, CYCLES_MIN * cycle_ns);
-	return (double)factors->duration_ns / cycle_ns;
+	return (double)factors->duration_ns / (work_ns + last->call_ns);
 }
 
 /* Each worker has finished all jobs that it ${started} in a window, except its last batch. */
@@ -256,10 +259,29 @@ static void measure_rounds(struct meter *meter, struct run_rates *rates)
 		rates->operations_per_s = NAN;
 }
 
-/* The window that a schedule needs, or 0 if this one is long enough. */
-static double needed_by_arrivals_ns(const struct factors *factors)
+static bool is_near(double count, double expected)
 {
-	const double window_ns = (double)factors->duration_ns;
+	return fabs(count - expected) <= EDGE_ERROR_MAX * expected;
+}
+
+/* The evenly spaced arrivals that a window needs, or 0 if the ${expected} number is enough. In a
+ * mixed workload, each turn of the workers starts with the producers, who need their share too. */
+static double arrivals_needed(const struct factors *factors, double expected)
+{
+	const double count = round(expected);
+	if (factors->workload != WORKLOAD_MIXED)
+		return is_near(count, expected) ? 0 : CYCLES_MIN;
+	const double producers = (double)factors->producers;
+	const double turn = producers + (double)factors->processes;
+	const double puts = floor(count / turn) * producers + fmin(fmod(count, turn), producers);
+	return is_near(count, expected) && is_near(puts, expected * producers / turn)
+	           ? 0
+	           : CYCLES_MIN * turn;
+}
+
+/* The window that a schedule needs, or 0 if this one is long enough. */
+static double needed_by_arrivals_ns(const struct factors *factors, double window_ns)
+{
 	if (factors->mode != MODE_OPEN || profile_applies(factors))
 		return 0;
 	if (replay_of(factors).trace != NULL) {
@@ -268,11 +290,19 @@ static double needed_by_arrivals_ns(const struct factors *factors)
 		const double min_ns = fmax(CYCLES_MIN * DMONITOR_NS_PER_MS, work_ns);
 		return window_ns < min_ns ? min_ns : 0;
 	}
-	const double arrivals = demand_arrivals(factors, 0, factors->duration_ns);
-	if (!throughput_has_work(factors) || factors->arrival == ARRIVAL_POISSON ||
-	    fabs(round(arrivals) - arrivals) <= EDGE_ERROR_MAX * arrivals)
+	if (!throughput_has_work(factors) || factors->arrival == ARRIVAL_POISSON)
 		return 0;
-	return CYCLES_MIN * window_ns / arrivals;
+	const double expected = demand_arrivals(factors, 0, (int64_t)window_ns);
+	return arrivals_needed(factors, expected) * window_ns / expected;
+}
+
+/* Likewise for the holders, which can all get a monitor before another worker does. */
+static double needed_by_holders_ns(const struct factors *factors)
+{
+	const double holders = ceil((double)workload_count(factors, ROLE_HOLDER) /
+	                            fmax((double)workload_monitors(factors, ROLE_HOLDER), 1));
+	const double needed_ns = CYCLES_MIN * holders * demand_work(factors, ROLE_HOLDER).mean_ns;
+	return needed_ns > (double)factors->duration_ns ? needed_ns : 0;
 }
 
 static void report_short_window(double needed_ns, struct run_result *result)
@@ -337,9 +367,12 @@ static void correct(struct meter *meter, struct run_result *result)
 void throughput_measure(const struct factors *factors, const struct throughput_input *input,
                         struct run_result *result)
 {
-	const double for_arrivals_ns = needed_by_arrivals_ns(factors);
-	struct meter meter = { factors,         input, result, (double)result->duration_ns,
-		               for_arrivals_ns, false };
+	const double needed_ns = fmax(
+	    needed_by_arrivals_ns(factors, (double)(factors->duration_ns + input->extension_ns)),
+	    needed_by_holders_ns(factors));
+	struct meter meter = {
+		factors, input, result, (double)result->duration_ns, needed_ns, false
+	};
 	if (result->duration_ns <= 0)
 		return;
 	result->rates = count_calls(factors, result, result->duration_ns);
@@ -349,7 +382,7 @@ void throughput_measure(const struct factors *factors, const struct throughput_i
 		quality_suspect(&result->quality, QUALITY_UTILISATION,
 		                "utilisation: the workers did more work than they had time for, so "
 		                "the throughput is omitted");
-	else if (for_arrivals_ns > 0 || isnan(result->rates.operations_per_s))
+	else if (needed_ns > 0 || isnan(result->rates.operations_per_s))
 		report_short_window(meter.needed_ns, result);
 	else
 		return;

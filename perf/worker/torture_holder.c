@@ -24,7 +24,11 @@ static void hold(struct player *player, uint64_t *seen, size_t movers)
 	struct rounds *rounds = window->rounds;
 	for (size_t i = 0; i < movers; i++)
 		seen[i] = progress_of(window, i);
-	actor_work(&player->think, &player->random);
+	const int64_t from_ns = dmonitor_clock_now_ns();
+	const int64_t until_ns = from_ns + distribution_draw(&player->think, &player->random);
+	rounds_note_busy(rounds, from_ns, until_ns);
+	if (until_ns > from_ns)
+		dmonitor_clock_sleep_until(until_ns);
 	for (size_t i = 0; i < movers; i++) {
 		if (progress_of(window, i) <= seen[i] ||
 		    !window_share_monitor(window, player->index, i) ||
@@ -59,16 +63,27 @@ static int enter_and_hold(struct player *player, uint64_t *seen, size_t movers)
 	return failure;
 }
 
+/* Wait for the end of the pause, which continues in the next round. Returns false if the round
+ * ends. */
+static bool await_turn(struct player *player)
+{
+	const int64_t due_ns = player->own->rounds.resume_ns + player->paused_ns;
+	return rounds_await_arrival(player, due_ns, dmonitor_clock_now_ns()) &&
+	       atomic_load(&player->window->rounds->phase) == ROUNDS_RUN;
+}
+
 int torture_hold_and_rest(struct player *player)
 {
 	const struct window *window = player->window;
 	size_t movers = window_loggers(window);
 	uint64_t *seen = calloc(movers + 1, sizeof(*seen));
 	int failure = seen == NULL ? ENOMEM : 0;
-	while (failure == 0 && atomic_load(&window->rounds->phase) == ROUNDS_RUN) {
+	while (failure == 0 && await_turn(player)) {
 		failure = enter_and_hold(player, seen, movers);
 		if (failure == 0)
-			actor_work(&player->think, &player->random);
+			player->own->rounds.resume_ns =
+			    dmonitor_clock_now_ns() - player->paused_ns +
+			    distribution_draw(&player->think, &player->random);
 	}
 	free(seen);
 	return failure;

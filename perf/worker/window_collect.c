@@ -264,6 +264,7 @@ void window_collect_rounds(const struct window *window, int64_t end_ns, struct r
 		                   0 };
 	collect_timed(window, &sums, &span, result);
 	sums.work.last_call_ns = result->duration_ns;
+	sums.work.extension_ns = MAX(window->rounds->end_ns - window->rounds->planned_end_ns, 0);
 	/* The pauses after a round's last operation are part of the load. */
 	if (result->duration_ns > 0 && throughput_has_work(window->factors))
 		result->duration_ns = MAX(result->duration_ns, window->rounds->end_ns - start_ns -

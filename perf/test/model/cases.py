@@ -40,6 +40,8 @@ def check_claims(numbers):
         s, = draw("sweep", [number], plain=True, is_random=number % 3 == 0)
         yield from ((s, complaint) for complaint in claims.check(s, Results([s]), gambles))
     print(f"{sum(map(bool, gambles))} of {len(gambles)} verdicts on random runs are false")
+    for s, complaint in filter(None, gambles):
+        print(f"  {s.name}: {complaint}")
     yield from claims.excess(gambles)
 
 

@@ -38,7 +38,9 @@ def may_lack_rate(truth):
     if not s.is_timed or not (s.is_open or s.cycle):
         return False
     even = s.is_open and s.cycle and not s.trace and s.arrival == "constant"
-    return s.window < 20 * max(s.cycle, 0.001 * bool(s.trace)) - 1e-7 or even and min(truth.values("arrivals")) <= 20
+    turn = s.producers + s.processes if s.workload == "mixed" else 1
+    return (s.window < 20 * max(s.cycle, 0.001 * bool(s.trace), s.holders * s.hold_time.mean) - 1e-7
+            or even and min(truth.values("arrivals")) <= 20 * turn)
 
 
 def sustained(truth, column):

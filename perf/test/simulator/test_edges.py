@@ -61,6 +61,32 @@ def test_pauses_at_the_end_of_a_round_count():
     near(row, "ops_per_second", 0.2, 0.15)
 
 
+def test_a_holder_blocks_half_of_the_time():
+    keys = "workload = lock; processes = 1; think = 10 ms; hold = 1 ms; holders = 1; "
+    for row in simulate(keys + "hold_time = 400 ms, 1 s, 2 s, 3 s; duration = 1 min"):
+        near(row, "ops_per_second", 0.5 / 0.011, 0.03)
+    row, = simulate(keys + "hold_time = 2 s; duration = 5 s")
+    assert (row["ops_per_second"], float(row["duration_needed_ns"])) == ("", 40e9), row
+
+
+def test_few_arrivals_give_no_rate_with_a_fault_or_with_lockers():
+    for keys in "rate = 1/s; faults = control; duration = 2 s", "rate = 4/s; workload = mixed; processes = 3; duration = 2500 ms":
+        for row in simulate(f"mode = open; consumers = 8; consume_time = 400 ms; {keys}, 20 s"):
+            if row["items_per_second"] or int(row["duration_ns"]) > 19e9:
+                near(row, "items_per_second", 1, 0.05)
+
+
+def test_the_advised_duration_allows_for_fuller_batches():
+    keys = "producers = 10; consumers = 4; capacity = 100; batch = 4; consume_time = 10 ms; rtt = 20 ms; duration = "
+    short, = simulate(keys + "2 s")
+    assert simulate(keys + short["duration_needed_ns"] + " ns")[0]["ops_per_second"]
+
+
+def test_the_job_latency_of_a_stalled_item_includes_work():
+    row, = simulate("storage = server; consumers = 50; consume_time = 100 ms; rtt = 1.4 ms; duration = 202.8 ms; warmup_time = 0")
+    near(row, "job_latency_mean_ns", float(row["item_latency_mean_ns"]) + 100e6)
+
+
 def test_a_quick_run_does_not_fail_for_its_short_window():
     with scenario("consume_time = 2 s; duration = 1 min; expect = throughput >= 0.9") as file:
         assert "Run without --quick" in " ".join(tool("show", results_of(file, "--quick")).split())
