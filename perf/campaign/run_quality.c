@@ -106,6 +106,7 @@ static struct quality_idle idle_of(const struct factors *factors, const struct r
 	/* The monitor is held for one round trip, and a confirmed exit makes a call take two. */
 	const double held = (double)(puts->count + gets->count) * call / buffers /
 	                    (factors->exit_mode == EXIT_CONFIRMED ? 2 : 1);
+	const bool in_monitor = (traits & ENGINE_STORES) && !workload_has_queue(factors);
 	return (struct quality_idle){
 		.consumers = 1 - work - (double)gets->count * call / (double)factors->consumers,
 		.consumers_work = 1 - work,
@@ -114,12 +115,13 @@ static struct quality_idle idle_of(const struct factors *factors, const struct r
 		    1 - fmax(result->server_busy_ratio, (double)result->server_cpu_ns / run_ns),
 		.cpus =
 		    1 - (double)(result->workers_cpu_ns + result->server_cpu_ns) / run_ns / cpus,
-		.lock = (traits & ENGINE_STORES) && !workload_has_queue(factors) ? 1 - held : 1,
+		.lock = in_monitor ? 1 - held : 1,
 		.polls = traits & ENGINE_POLLS,
 		.bursts = !is_steady(factors),
 		.filled = (double)items->backlog_max > (double)factors->capacity * buffers,
 		.faults = strcmp(factors->faults, "none") != 0,
 		.holders = workload_count(factors, ROLE_HOLDER) > 0,
+		.batch_at_limit = in_monitor || factors->batch >= factors->capacity,
 		.hoards = factors->consumers > 1 && work > 0 &&
 		          run_result_items(result, OPERATION_GET) > 2 * gets->count,
 		.lockers = workload_count(factors, ROLE_LOCKER) > 0,

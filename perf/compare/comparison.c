@@ -482,7 +482,10 @@ static void judge_row(struct comparison *comparison, struct comparison_row *row)
 		row->verdict = VERDICT_INCONCLUSIVE;
 		sentence(reason, sizeof(reason),
 		         "some runs have only lower bounds, because operations or items were "
-		         "skipped or unfinished; lower the load, or raise drain or max_lag");
+		         "skipped or unfinished; %s",
+		         free_metric_is_open(row->pair->new)
+		             ? "lower the load, or raise drain or max_lag"
+		             : "raise duration");
 	}
 	const bool clear =
 	    row->verdict == VERDICT_REGRESSED &&

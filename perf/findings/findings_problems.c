@@ -117,9 +117,10 @@ static void add_expectation(struct findings *findings, const struct expect_group
 		    findings, FINDING_FAIL,
 		    "%s is not met at %zu of %zu point%s (worst: %s): %s.%s", limit, group->failed,
 		    judged, sentence_s(judged), value, point_list_end(&points),
-		    worst->at_least ? " Operations or items were skipped or unfinished; lower the "
-		                      "load, or raise drain or max_lag."
-		                    : why);
+		    worst->at_least
+		        ? " Operations or items were skipped or unfinished; lower the "
+		          "load, or raise drain or max_lag. In a closed loop, raise duration."
+		        : why);
 	else if (worst->cell != NULL && worst->expectation->column->type != COLUMN_TEXT)
 		findings_add(findings, FINDING_FIGURE, "%s is met in every run of %s (worst: %s).",
 		             limit, worst->point->scenario->name, value);

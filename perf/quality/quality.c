@@ -143,15 +143,17 @@ static const char *remedy(const struct quality_idle *idle, struct quality *quali
 		                   : bottleneck(quality, QUALITY_BOTTLENECK_SYSTEM,
 		                                "the buffer's lock was saturated: set storage = "
 		                                "server or lower the rate");
+	if (idle->producers == least && idle->batch_at_limit)
+		return "each producer can wait for only one put at a time: add producers";
 	if (idle->producers == least)
 		return "each producer can wait for only one put at a time: add producers or raise "
 		       "batch";
 	if (idle->bursts && idle->filled)
 		return "a burst filled the buffer: add consumers or raise capacity";
-	return 1 - idle->consumers_work < (1 - idle->consumers) / 2
-	           ? "each consumer can wait for only one get at a time: add consumers or raise "
-	             "batch"
-	           : "add consumers or lower the rate";
+	if (1 - idle->consumers_work < (1 - idle->consumers) / 2 && !idle->batch_at_limit)
+		return "each consumer can wait for only one get at a time: add consumers or raise "
+		       "batch";
+	return "add consumers or lower the rate";
 }
 
 static const char *rate_remedy(const struct quality_items *items, struct quality *quality)

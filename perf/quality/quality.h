@@ -108,8 +108,9 @@ struct quality_idle {
 	bool bursts; /* the rate changes, so that a mean can hide saturation */
 	bool filled; /* the backlog exceeded the capacity */
 	bool faults, holders;
-	bool hoards;  /* a consumer's batch can keep items from the other consumers */
-	bool lockers; /* other workers share the rate, and may have missed it */
+	bool batch_at_limit; /* a larger batch would save no round trips */
+	bool hoards;         /* a consumer's batch can keep items from the other consumers */
+	bool lockers;        /* other workers share the rate, and may have missed it */
 };
 
 /* The items of a run. A rule does not apply if its numbers are 0. */

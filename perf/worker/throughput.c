@@ -26,6 +26,7 @@ struct stage {
 	double max_batch;
 	double call_ns;   /* the round trips and polls of one call */
 	double completed; /* its operations in the window */
+	double scheduled; /* its evenly spaced arrivals in the window, if any */
 	bool random, exponential;
 	struct work_sums sums;
 };
@@ -53,6 +54,12 @@ static double call_ns(const struct factors *factors, enum workload_role role)
 	       (double)workload_monitors(factors, role);
 }
 
+static bool has_even_arrivals(const struct factors *factors)
+{
+	return factors->mode == MODE_OPEN && factors->arrival != ARRIVAL_POISSON &&
+	       !profile_applies(factors) && replay_of(factors).trace == NULL;
+}
+
 static struct stage stage_of(const struct meter *meter, enum workload_role role,
                              enum work_kind kind)
 {
@@ -74,6 +81,9 @@ static struct stage stage_of(const struct meter *meter, enum workload_role role,
 	if (role == ROLE_PRODUCER || role == ROLE_CONSUMER)
 		stage.batch = (double)factors->batch;
 	stage.max_batch = stage.batch;
+	if (has_even_arrivals(factors))
+		stage.scheduled =
+		    demand_arrivals(factors, 0, factors->duration_ns) * demand_share(factors, role);
 	if (role == ROLE_CONSUMER && calls > 0)
 		stage.batch = (double)run_result_items(meter->result, operation) / (double)calls;
 	if ((stage.mean_ns == 0 && role != ROLE_CONSUMER) || meter->input->incomplete)
@@ -141,16 +151,12 @@ static double count_cycles(struct meter *meter, const struct stage *first, const
 	return (double)factors->duration_ns / (work_ns + last->call_ns);
 }
 
-/* Each worker has finished all jobs that it ${started} in a window, except its last batch. */
-static double finished_per_s(const struct stage *stage, double started, double window_ns)
-{
-	return (started - stage->servers * stage->batch) * SECOND_NS / window_ns;
-}
-
-/* One very long job lowers a ${rate} that is derived from the mean length. */
+/* One very long job lowers a ${rate} that is derived from the mean length. However, each worker has
+ * finished all jobs that it started in the window, except its last. */
 static double at_least_finished(const struct meter *meter, const struct stage *stage, double rate)
 {
-	return fmax(rate, finished_per_s(stage, stage->sums.items, meter->window_ns));
+	const double finished = stage->sums.items - stage->servers * stage->batch;
+	return fmax(rate, finished * SECOND_NS / meter->window_ns);
 }
 
 /* The rate at which items pass two stages in a timed run; NAN if the window is too short. */
@@ -169,6 +175,7 @@ static double rate_through(struct meter *meter, const struct stage *first, const
 	/* If the workers keep up with a schedule, the schedule sets the rate. */
 	const bool keeps_up = meter->factors->mode == MODE_OPEN && counted > 0 &&
 	                      possible >= (1 - EDGE_ERROR_MAX) * counted &&
+	                      last->sums.items >= (1 - EDGE_ERROR_MAX) * last->scheduled &&
 	                      !is_saturated(meter, last);
 	if (cycles < CYCLES_MIN && !keeps_up)
 		return NAN;
@@ -222,24 +229,8 @@ static void measure_window(struct meter *meter, struct run_rates *rates)
 	}
 }
 
-/* The item rate of a run with faults. A closed loop's buffer is emptied, so all items count. */
-static double item_rate_of_rounds(const struct meter *meter, const struct stage *consumers)
-{
-	const struct run_result *result = meter->result;
-	const struct item_result *items = &result->items;
-	const double capacity = capacity_of(consumers);
-	if (meter->factors->mode == MODE_OPEN)
-		return fmax(
-		    fmin(result->rates.items_per_s, capacity),
-		    finished_per_s(consumers, (double)items->delivered, (double)items->window_ns));
-	/* Beyond the drain's limit, the consumers skip their work, so a get is not a finished job.
-	 */
-	const double gets = (double)run_result_items(result, OPERATION_GET);
-	return fmin(fmax(gets - (double)items->jobs_repeated, 0) * SECOND_NS / meter->window_ns,
-	            capacity);
-}
-
-/* The rounds of a run with faults have no fixed window, so its rates are counts within the law. */
+/* The rounds of a run with faults have no fixed window, so its rates are counts within the law.
+ * They exclude the emptying of the buffer, which no fault or holder slows down. */
 static void measure_rounds(struct meter *meter, struct run_rates *rates)
 {
 	const struct stage producers = stage_of(meter, ROLE_PRODUCER, WORK_PAUSE);
@@ -250,7 +241,12 @@ static void measure_rounds(struct meter *meter, struct run_rates *rates)
 	const double cycles =
 	    fmin(count_cycles(meter, &producers, &consumers), count_cycles(meter, &lockers, &lock));
 	if (load_ns > 0) {
-		rates->items_per_s = item_rate_of_rounds(meter, &consumers);
+		struct stage during_load = consumers;
+		during_load.sums.items = (double)meter->result->items.delivered;
+		during_load.batch *= (double)meter->result->torture.rounds; /* each has last jobs */
+		meter->window_ns = load_ns;
+		rates->items_per_s = at_least_finished(
+		    meter, &during_load, fmin(rates->items_per_s, capacity_of(&consumers)));
 		rates->operations_per_s =
 		    2 * rates->items_per_s +
 		    meter->input->roles[ROLE_LOCKER].completed * SECOND_NS / load_ns;
@@ -282,15 +278,13 @@ static double arrivals_needed(const struct factors *factors, double expected)
 /* The window that a schedule needs, or 0 if this one is long enough. */
 static double needed_by_arrivals_ns(const struct factors *factors, double window_ns)
 {
-	if (factors->mode != MODE_OPEN || profile_applies(factors))
-		return 0;
 	if (replay_of(factors).trace != NULL) {
 		/* The automatic duration of a trace is rounded up to a millisecond. */
 		const double work_ns = demand_work(factors, ROLE_CONSUMER).mean_ns;
 		const double min_ns = fmax(CYCLES_MIN * DMONITOR_NS_PER_MS, work_ns);
 		return window_ns < min_ns ? min_ns : 0;
 	}
-	if (!throughput_has_work(factors) || factors->arrival == ARRIVAL_POISSON)
+	if (!throughput_has_work(factors) || !has_even_arrivals(factors))
 		return 0;
 	const double expected = demand_arrivals(factors, 0, (int64_t)window_ns);
 	return arrivals_needed(factors, expected) * window_ns / expected;

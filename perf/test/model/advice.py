@@ -1,10 +1,11 @@
 """Follows the advice in a run's remarks. Each alternative must be possible, and enough of it must remove the remark."""
+import collections
 import re
 
 from generator import effort
 from harness import Results, median
 from scenario import Step
-from truth import limits
+from truth import Truth, limits
 
 FACTORS = 4, 30, 300, 5000
 MAX_EFFORT = 6000
@@ -27,7 +28,9 @@ def changed(s, key, factor):
     if key == "storage":
         return {} if s.holders or s.engine != "monitor" or value == "server" else dict(storage="server")
     if key == "rate" and s.trace:
-        return changed(s, "trace_speed", factor)
+        together = max(collections.Counter(time for time, _ in s.trace).values())  # no speed separates these rows
+        thinned = dict(trace_volume=max(factor, 0.1 / together)) if together > 1 else {}
+        return changed(s, "trace_speed", factor) | thinned
     if key == "rate" and s.rate_profile:
         return dict(rate_profile=tuple(Step(first * factor, last * factor, length / factor)
                                        for first, last, length in s.rate_profile), duration=s.duration / factor)
@@ -67,7 +70,8 @@ def follow(s, code, remedy):
 def check(s, row):
     needed = median([row], "duration_needed_ns")
     if needed and is_affordable(longer := s.but(duration=needed / 1e9)):
-        if not median(Results([longer]).rows[s.name], "ops_per_second"):
+        has_load = not s.is_open or Truth(longer).values("arrivals", 1)[0]  # a profile may end before its first arrival
+        if has_load and not median(Results([longer]).rows[s.name], "ops_per_second"):
             yield f"the advised duration of {longer.duration} s gives no rate"
     for code, remedy in alternatives(row):
         yield from follow(s, code, remedy)

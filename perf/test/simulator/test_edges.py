@@ -69,6 +69,18 @@ def test_a_holder_blocks_half_of_the_time():
     assert (row["ops_per_second"], float(row["duration_needed_ns"])) == ("", 40e9), row
 
 
+def test_emptying_the_buffer_without_the_holder_does_not_count():
+    for row in simulate("consumers = 4; consume_time = 100 ms; holders = 1; hold_time = 500 ms; capacity = 2, 1000; "
+                        "duration = 10 s, 2 min"):
+        near(row, "items_per_second", 20, 0.05)
+
+
+def test_a_short_overloaded_schedule_does_not_keep_up():
+    short, long = simulate("workload = lock; processes = 5; hold = 18 ms; mode = open; rate = 62/s; warmup_time = 0; "
+                           "duration = 97 ms, 400 ms")
+    near(short if short["ops_per_second"] else long, "ops_per_second", 1 / 0.018, 0.05)
+
+
 def test_few_arrivals_give_no_rate_with_a_fault_or_with_lockers():
     for keys in "rate = 1/s; faults = control; duration = 2 s", "rate = 4/s; workload = mixed; processes = 3; duration = 2500 ms":
         for row in simulate(f"mode = open; consumers = 8; consume_time = 400 ms; {keys}, 20 s"):
