@@ -64,6 +64,9 @@ static struct quality_items items_of(const struct factors *factors, const struct
 	facts.arrived_first = (double)items->arrived_first;
 	facts.middle = (double)items->backlog_middle;
 	facts.last = (double)items->backlog_last;
+	facts.mostly_blocked =
+	    items->backlog_last >
+	    2 * factors->capacity * (int64_t)workload_monitors(factors, ROLE_PRODUCER);
 	facts.replays = replay_of(factors).trace != NULL;
 	facts.overloaded = trace_rules_overloads(factors);
 	facts.fall = (double)items->backlog_fall;

@@ -253,12 +253,25 @@ static void judge_littles_law(const struct quality_items *items, struct quality 
 	    100 * ratio, advice);
 }
 
+static const char *growth_remedy(const struct quality_items *items, struct quality *quality)
+{
+	if (items->open)
+		return remedy(&items->idle, quality);
+	if (items->mostly_blocked)
+		return "blocked puts were still piling up, so this is not a steady state: raise "
+		       "warmup_time";
+	return "the buffer was still filling, so this is not a steady state: raise warmup_time or "
+	       "lower capacity";
+}
+
 /* Was the buffer in a steady state? Only the first reason that applies is given. */
 static void judge_items(const struct quality_items *items, struct quality *quality)
 {
 	/* In an open loop, a surplus of puts is the offered load and not a distortion. */
 	const double imbalance =
 	    items->open ? items->gets - items->puts : fabs(items->puts - items->gets);
+	/* Gets during the drain can outnumber the puts although the backlog grew in the window. */
+	const bool may_distort = !items->has_work || (items->open && items->last <= items->first);
 	char arrived[UNITS_TEXT_BYTES], delivered[UNITS_TEXT_BYTES];
 	double unit_s;
 	const char *per = units_of_rate(items->arrived / items->window_s, &unit_s);
@@ -269,11 +282,8 @@ static void judge_items(const struct quality_items *items, struct quality *quali
 		                "backlog: grew by %.0f items, because %s items%s "
 		                "arrived and %s items%s were delivered (%s)",
 		                items->last - items->first + items->arrived_first, arrived, per,
-		                delivered, per,
-		                items->open ? remedy(&items->idle, quality)
-		                            : "the buffer was still filling, so this is not a "
-		                              "steady state: raise warmup_time or lower capacity");
-	else if ((items->open || !items->has_work) && imbalance > 2 &&
+		                delivered, per, growth_remedy(items, quality));
+	else if (may_distort && imbalance > 2 &&
 	         imbalance > QUALITY_IMBALANCE_MAX * items->operations)
 		quality_suspect(quality, QUALITY_BACKLOG_IMBALANCE,
 		                "backlog: the buffer was %s (%.0f puts, %.0f gets), so "

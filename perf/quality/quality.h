@@ -123,6 +123,7 @@ struct quality_items {
 	double first, middle, last; /* the backlog at these points of the window */
 	double arrived_first;       /* the arrivals that `first` includes */
 	double fall;                /* its largest decrease from an earlier peak */
+	bool mostly_blocked;        /* most of the last backlog did not fit in the buffers */
 	bool replays;               /* a trace */
 	bool overloaded;            /* by the work of a trace, even if the backlog also fell */
 	double low_rise; /* of its low point, from the first to the last period of the load */

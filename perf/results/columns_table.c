@@ -236,7 +236,7 @@ const struct column all_columns[] = {
 	  "latency",
 	  RESULT(window.unfinished) },
 	{ "rate_achieved_ratio", FRACTION,
-	  "open loop: operations completed in the window / operations scheduled in it",
+	  "open loop: share of the operations scheduled in the window that completed in it",
 	  RATIO(window.rate_achieved_ratio) },
 	LATENCIES("enter", OPERATION_ENTER, OPERATION_SERVICE,
 	          "enter latency: the time until the worker holds the monitor"),

@@ -157,7 +157,8 @@ def check(s, results, gambles):
             yield f"a claim is malformed: {claim}"
         elif claim["kind"] == "overload":
             truth = pairs[0][1].truth
-            if not s.is_random and not truth.may("growth", lambda count: (count or 0) > 0) and min(truth.values("achieved")) > 0.96:
+            if not s.is_random and not truth.may("growth", lambda count: (count or 0) > 0) \
+                    and min(truth.values("achieved_without_warmup")) > 0.96:
                 yield f"{text}, but the model sustains the load"
         else:
             yield from (f"{text}, but {complaint}" for complaint in arithmetic(claim, pairs))

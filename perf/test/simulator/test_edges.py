@@ -81,6 +81,14 @@ def test_a_short_overloaded_schedule_does_not_keep_up():
     near(short if short["ops_per_second"] else long, "ops_per_second", 1 / 0.018, 0.05)
 
 
+def test_remarks_on_the_backlog_name_its_cause():
+    row, = simulate("producers = 8; consumers = 2; capacity = 1; consume_time = 1 s; mode = open; duration = 1.7 s; drain = 1 min; "
+                    "rate_profile = 35/s for 350 ms then 0/s; warmup_time = 500 ms; max_lag = 1 min")
+    assert "backlog_imbalance" not in row["quality_codes"], row
+    row, = simulate("storage = server; producers = 8; batch = 25; produce_time = 1 s; consume_time = 1 s; duration = 325 s")
+    assert "backlog_growth" in row["quality_codes"] and "capacity" not in row["quality_reasons"], row
+
+
 def test_few_arrivals_give_no_rate_with_a_fault_or_with_lockers():
     for keys in "rate = 1/s; faults = control; duration = 2 s", "rate = 4/s; workload = mixed; processes = 3; duration = 2500 ms":
         for row in simulate(f"mode = open; consumers = 8; consume_time = 400 ms; {keys}, 20 s"):
