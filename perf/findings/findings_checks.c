@@ -123,14 +123,14 @@ static void add_unchecked(struct findings *findings, const struct check *checks,
 		}
 		char looks[POINT_NAME_BYTES] = "", figure[POINT_NAME_BYTES] = "";
 		if (checks[i].metric != NULL)
-			sentence(figure, sizeof(figure), "; %s%s", found > 1 ? "for example, " : "",
-			         checks[i].metric->label);
+			sentence(figure, sizeof(figure), ", %s the %s",
+			         found > 1 ? "such as" : "namely", checks[i].metric->label);
 		if (worse > 0)
 			sentence(looks, sizeof(looks),
 			         " In %zu of them, the median is worse by more than %g %%.", worse,
 			         100 * checks[i].threshold);
 		findings_add(findings, worse > 0 ? FINDING_UNDECIDED : kind,
-		             "%zu %s%s could not be checked for a regression (%s%s): %s.%s", found,
+		             "%zu %s%s could not be checked for a regression (%s)%s: %s.%s", found,
 		             checks[i].metric != NULL ? "figure" : "point", sentence_s(found),
 		             point_list_end(&points), figure, checks[i].reason, looks);
 	}

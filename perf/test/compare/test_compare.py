@@ -310,6 +310,7 @@ def test_what_was_not_checked_is_said():
     text = " ".join(execute("compare", "base.csv", "new.csv").stdout.split())
     same(re.findall(r"for a regression \((.*?)\)", text), ["a, capacity 2", "a, capacity 3"], text)
     same(text.count("the median is worse"), 1, text)
+    true("namely the throughput" in text, text)
     named = ("--strict", "--metric", "put_p99_ns,ops_per_second")
     same(compare(base, base, *named, code=4)["a1", "put_p99_ns"]["verdict"], "not comparable")
     long = runs("a4", STEADY, put_p99_ns="9")
