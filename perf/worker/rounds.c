@@ -141,10 +141,14 @@ bool rounds_explain_error(const struct player *player)
 
 double rounds_refill_share(const struct factors *factors)
 {
+	if (factors->mode == MODE_OPEN)
+		return 1;
+	if (workload_count(factors, ROLE_PRODUCER) == 0)
+		return 0;
 	const double trip_ns = (double)MAX(factors->rtt_ns, 0);
 	const double put_ns =
 	    (demand_work(factors, ROLE_PRODUCER).mean_ns + trip_ns) / (double)factors->producers;
 	const double get_ns =
 	    (demand_work(factors, ROLE_CONSUMER).mean_ns + trip_ns) / (double)factors->consumers;
-	return factors->mode == MODE_OPEN || put_ns > get_ns ? 1 : put_ns > 0 ? put_ns / get_ns : 0;
+	return put_ns > 0 ? put_ns / MAX(put_ns, get_ns) : 0;
 }
