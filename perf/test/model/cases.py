@@ -45,6 +45,11 @@ def check_claims(numbers):
     yield from claims.excess(gambles)
 
 
+def check_scaling(numbers):
+    for s in draw("scaling", numbers, plain=True, is_random=False):
+        yield from ((s, complaint) for complaint in claims.check(s, Results([s]), []))
+
+
 def check_searches(numbers):
     return in_suites(draw("search", numbers, plain=True), searches.check)
 
@@ -60,8 +65,9 @@ def check_invariance(numbers):
 
 # Each case with its percentage of the scenarios.
 CASES = {kind: (functools.partial(check_points, kind), share)
-         for kind, share in dict(items=18, timed=24, distant=4, open=22, trace=15).items()}
-CASES |= dict(claims=(check_claims, 7), searches=(check_searches, 4), advice=(check_advice, 5), invariance=(check_invariance, 1))
+         for kind, share in dict(items=17, timed=24, distant=4, open=22, trace=15).items()}
+CASES |= dict(claims=(check_claims, 7), searches=(check_searches, 4), advice=(check_advice, 5), invariance=(check_invariance, 1),
+              scaling=(check_scaling, 1))
 
 
 def cases(default_count, table=CASES, part_size=500):

@@ -199,6 +199,13 @@ class Generator(random.Random):
         points = (s.but(**dict(zip(axes, values))) for values in itertools.product(*axes.values()))
         return s.but(**axes) if sum(map(effort, points)) < (10000 if s.is_random else 5000) else self.sweep(repetitions)
 
+    def scaling(self):
+        """A sweep of consumers, whose gain may end at the producer's rate."""
+        work = self.work(1)
+        pause = self.some(0.5, produce_time=work * self.pick(0.125, 0.25, 0.5))
+        s = self.finish(Scenario(self.name, storage="server", consume_time=work, items=self.pick(48, 100), **pause))
+        return s.but(consumers=[1, 2, 4, 8, 16])
+
     def search(self):
         """A search with one limit."""
         s = self.pick(self.open, self.trace)("producer_consumer", counts=(120, 250)) if self.chance(0.8) else self.timed((26,))
