@@ -113,6 +113,18 @@ def test_a_quick_run_does_not_fail_for_its_short_window():
         tool("run", "--no-plots", "-o", file.parent, "--set", "duration=1s", file, code=3)
 
 
+def test_a_short_trace_needs_more_rows_and_not_only_a_longer_window():
+    with scenario(POOL + "trace = log.csv; trace_time = at * 1 us") as file:
+        (file.parent / "log.csv").write_text("at\n" + "".join(f"{100 * i}\n" for i in range(12)))
+        assert "with a trace of that length" in " ".join(tool("show", results_of(file)).split())
+
+
+def test_a_longer_window_removes_the_lower_bound_of_a_closed_loop():
+    with scenario(POOL + "consume_time = 100 ms; duration = 3 s; warmup_time = 0; expect = item_latency_p50 <= 1 min") as file:
+        assert "raise duration" in " ".join(tool("run", "--no-plots", "-o", file.parent, file, code=3).split())
+        results_of(file, "--set", "duration=1h")
+
+
 def test_many_independent_clients_need_no_long_window():
     row, = simulate("workload = lock; processes = 1000; think = exp(2 s); rtt = 4 ms; duration = 2 s; lease = 1 min")
     near(row, "ops_per_second", 250, 0.06)
