@@ -109,7 +109,7 @@ static struct quality_idle idle_of(const struct factors *factors, const struct r
 	/* The monitor is held for one round trip, and a confirmed exit makes a call take two. */
 	const double held = (double)(puts->count + gets->count) * call / buffers /
 	                    (factors->exit_mode == EXIT_CONFIRMED ? 2 : 1);
-	const bool in_monitor = (traits & ENGINE_STORES) && !workload_has_queue(factors);
+	const bool in_monitor = workload_has_monitor_buffer(factors);
 	return (struct quality_idle){
 		.consumers = 1 - work - (double)gets->count * call / (double)factors->consumers,
 		.consumers_work = 1 - work,

@@ -47,6 +47,11 @@ bool workload_has_queue(const struct factors *factors)
 	       (engine_of(factors->engine)->traits & ENGINE_STORES);
 }
 
+bool workload_has_monitor_buffer(const struct factors *factors)
+{
+	return (engine_of(factors->engine)->traits & ENGINE_STORES) && !workload_has_queue(factors);
+}
+
 bool workload_has_batches(const struct factors *factors)
 {
 	return has_buffer(factors) &&

@@ -53,6 +53,9 @@ bool workload_meets_apart(const struct factors *factors);
 /* Whether the run's buffers are queues of a monitor_server. */
 bool workload_has_queue(const struct factors *factors);
 
+/* Whether each put and get enters a monitor of a monitor_server. */
+bool workload_has_monitor_buffer(const struct factors *factors);
+
 /* Whether producers and consumers use the engine's put_many and get_many. */
 bool workload_has_batches(const struct factors *factors);
 

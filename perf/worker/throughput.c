@@ -46,9 +46,8 @@ static double call_ns(const struct factors *factors, enum workload_role role)
 {
 	const double trip_ns =
 	    (double)(MAX(factors->rtt_ns, 0) + MAX(factors->poll_interval_ns, 0));
-	const bool in_monitor =
-	    (engine_of(factors->engine)->traits & ENGINE_STORES) && !workload_has_queue(factors);
-	if (role > ROLE_CONSUMER || !in_monitor || factors->mode == MODE_OPEN)
+	if (role > ROLE_CONSUMER || !workload_has_monitor_buffer(factors) ||
+	    factors->mode == MODE_OPEN)
 		return trip_ns;
 	return trip_ns * (double)(factors->producers + factors->consumers) /
 	       (double)workload_monitors(factors, role);
@@ -241,12 +240,12 @@ static void measure_rounds(struct meter *meter, struct run_rates *rates)
 	const double cycles =
 	    fmin(count_cycles(meter, &producers, &consumers), count_cycles(meter, &lockers, &lock));
 	if (load_ns > 0) {
-		struct stage during_load = consumers;
-		during_load.sums.items = (double)meter->result->items.delivered;
-		during_load.batch *= (double)meter->result->torture.rounds; /* each has last jobs */
-		meter->window_ns = load_ns;
-		rates->items_per_s = at_least_finished(
-		    meter, &during_load, fmin(rates->items_per_s, capacity_of(&consumers)));
+		/* As in at_least_finished(), but each round has its last jobs. */
+		const double last_jobs =
+		    consumers.servers * consumers.batch * (double)meter->result->torture.rounds;
+		const double finished = (double)meter->result->items.delivered - last_jobs;
+		rates->items_per_s = fmax(fmin(rates->items_per_s, capacity_of(&consumers)),
+		                          finished * SECOND_NS / load_ns);
 		rates->operations_per_s =
 		    2 * rates->items_per_s +
 		    meter->input->roles[ROLE_LOCKER].completed * SECOND_NS / load_ns;
