@@ -105,8 +105,9 @@ void build_run_print(const char *suite, const struct point *point, int64_t seed,
 	fputs("[suite]\n", out);
 	if (keys_is_name(suite)) /* an older build refuses others */
 		fprintf(out, "name = %s\n", suite);
-	fprintf(out, "seed = %" PRId64 "\nrepetitions = 1\n\n[scenario %s]\n", seed,
-	        point->scenario->name);
+	fprintf(out, "seed = %" PRId64 "\nrepetitions = 1\n", seed);
+	suite_print_engine(point->factors.engine, out);
+	fprintf(out, "\n[scenario %s]\n", point->scenario->name);
 	for (size_t i = 0; i < count; i++) {
 		struct key_value value;
 		char text[KEYS_TEXT_BYTES];

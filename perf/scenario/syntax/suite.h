@@ -79,4 +79,7 @@ int suite_check_engines(const struct suite *suite, char error[SUITE_ERROR_BYTES]
 /* Free *${suite} and null it; it may be NULL. */
 void suite_free(struct suite **suite);
 
+/* Print the section that declares the engine ${kind}; nothing for a built-in engine. */
+void suite_print_engine(int64_t kind, FILE *out);
+
 #endif

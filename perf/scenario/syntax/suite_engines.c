@@ -124,18 +124,23 @@ static void print_path(const char *key, const char *path, FILE *out)
 	}
 }
 
+void suite_print_engine(int64_t kind, FILE *out)
+{
+	const struct declaration *declaration = declared_of(kind);
+	if (declaration == NULL)
+		return;
+	fprintf(out, "\n[engine %s]", declaration->name);
+	if (declaration->command[0] != '\0')
+		fprintf(out, "\ncommand = %s", declaration->command);
+	print_path("directory", declaration->directory, out);
+	print_path("file", declaration->file, out);
+	fprintf(out, "\nfeatures = %s\ndigest = %s\n", declaration->features, declaration->digest);
+}
+
 void suite_print_engines(const struct suite *suite, FILE *out)
 {
 	for (int64_t kind = ENGINE_KINDS; engine_names[kind] != NULL; kind++) {
-		const struct declaration *declaration = declared_of(kind);
-		if (!uses(suite, kind))
-			continue;
-		fprintf(out, "\n[engine %s]", declaration->name);
-		if (declaration->command[0] != '\0')
-			fprintf(out, "\ncommand = %s", declaration->command);
-		print_path("directory", declaration->directory, out);
-		print_path("file", declaration->file, out);
-		fprintf(out, "\nfeatures = %s\ndigest = %s\n", declaration->features,
-		        declaration->digest);
+		if (uses(suite, kind))
+			suite_print_engine(kind, out);
 	}
 }
