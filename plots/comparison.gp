@@ -4,7 +4,7 @@ load "style.gp"
 
 title = "Comparison: ".suite
 question = "Change of each metric from the baseline to the new results".(shows("regressed") ? ": regressions first, then by size" : ", largest first")
-bars = "Marker: ".(by_key ne "" ? "ratio of the medians" : "change of the median").". Error bar: its 95 % confidence interval." \
+bars = "Marker: ".(by_key ne "" ? "estimated ratio" : "estimated change").". Error bar: its 95 % confidence interval." \
 	.(beyond ? by_key ne "" ? " Arrow: the interval has no upper bound." : sprintf(" Arrow: the interval extends beyond %g %%.", beyond) : "") \
 	.(threshold > 0 ? " Grey band: changes below the threshold." : "")." ".both \
 	.(without ? sprintf(" Rows that could not be compared: %d.", without) : "")
@@ -26,7 +26,7 @@ band_low = -threshold
 band_high = threshold
 if (by_key ne "") { # x is the decimal logarithm of the ratio
 	title = "Comparison by ".by_key
-	question = "Each metric relative to its median at the reference value of ".by_key.", largest change first"
+	question = "Each metric relative to the reference value of ".by_key.", largest change first"
 	set xlabel "ratio to the reference value (logarithmic)"
 	set xrange [x_low:x_high]
 	set xtics ("1x" 0)

@@ -184,7 +184,11 @@ int run_set_values(const struct run_set *set, const struct run_set_point *point,
                    const struct metric *metric, double *values, size_t *count,
                    char error[RUN_SET_ERROR_BYTES]);
 
-/* Their spread: of count 0 where there is no such column. Errors as above, and ENOMEM. */
+/* The value in one ${row}; NAN if it has none. */
+double run_set_value(const struct run_set *set, size_t row, const struct metric *metric);
+
+/* The spread of a point's values: of count 0 where there is no such column. Errors as above, and
+ * ENOMEM. */
 int run_set_spread(const struct run_set *set, const struct run_set_point *point,
                    const struct metric *metric, struct spread *spread,
                    char error[RUN_SET_ERROR_BYTES]);

@@ -56,6 +56,16 @@ int run_set_values(const struct run_set *set, const struct run_set_point *point,
 	return read_values(set, point, metric, false, values, count, error);
 }
 
+double run_set_value(const struct run_set *set, size_t row, const struct metric *metric)
+{
+	const struct run_set_point run = { .rows = &row, .count = 1 };
+	char ignored[RUN_SET_ERROR_BYTES];
+	double value = NAN;
+	size_t count;
+	(void)read_values(set, &run, metric, false, &value, &count, ignored);
+	return value;
+}
+
 static struct spread spread_of(double *values, size_t count)
 {
 	struct spread spread = { .count = count, .variation = statistics_variation(values, count) };

@@ -8,6 +8,7 @@
 
 #include "comparison_pairs.h"
 #include "failures.h"
+#include "interleaved.h"
 #include "paired.h"
 #include "perf/analysis/free_metric.h"
 #include "perf/base/digest.h"
@@ -29,6 +30,7 @@ struct maker {
 	double *base, *new;             /* the values of one metric; room for those of any point */
 	struct run_set_point points[2]; /* of the current pair; see paired_match() */
 	size_t *rows;                   /* room for theirs */
+	struct interleaved runs;        /* of the current pair */
 	char *error;
 };
 
@@ -128,23 +130,27 @@ static bool is_quoted(const struct answer_metrics *quoted, const struct metric *
 
 /* Where both medians are 0 nothing changed; where only the base's is, no ratio tells how much. */
 static int weigh(struct maker *maker, const struct pair *pair, const struct metric *metric,
-                 struct evidence *evidence)
+                 const struct metric read[2], struct evidence *evidence)
 {
 	const struct comparison *comparison = maker->comparison;
 	const struct comparison_options *options = comparison->options;
 	int failure = significance_test(evidence, maker->base, maker->new);
-	if (evidence->paired) {
+	if (evidence->method == METHOD_SEEDS) {
 		evidence->low = fmin(evidence->low, evidence->change);
 		evidence->high = fmax(evidence->high, evidence->change);
 		evidence->p = NAN;
 		return failure;
 	}
-	if (failure == 0 && (options->by.scope == NULL || is_quoted(options->by.quoted, metric)))
+	interleaved_weigh(&maker->runs, read, evidence);
+	const bool unpaired = evidence->method == METHOD_UNPAIRED;
+	if (failure == 0 && unpaired &&
+	    (options->by.scope == NULL || is_quoted(options->by.quoted, metric)))
 		failure = find_interval(maker, seed_of(options->seed, pair->base->id, metric->name),
 		                        evidence);
 	if (failure != 0)
 		return failure;
-	if (options->noise != NULL)
+	/* The noise floor includes the drift that pairs exclude. */
+	if (options->noise != NULL && (unpaired || options->noise_named))
 		evidence->noise_floor = noise_find(options->noise, pair->base->id, metric);
 	if (metrics_column(metric)->unit == UNIT_NS)
 		evidence->clock_floor = CLOCK_PAIRS *
@@ -283,8 +289,8 @@ static int add_metric(struct maker *maker, const struct pair *pair, const struct
 	row->spreads[1] = new;
 	/* before the values are sorted */
 	significance_record(evidence, maker->base, maker->new);
-	evidence->paired = pair->paired && base.count == new.count &&base.count > 0;
-	if (evidence->paired && paired_interval(evidence, maker->base, maker->new) != 0)
+	if (pair->paired && base.count == new.count &&base.count > 0 &&
+	    paired_interval(evidence, maker->base, maker->new) != 0)
 		return ENOMEM;
 	evidence->base_median = statistics_median(maker->base, base.count);
 	evidence->new_median = statistics_median(maker->new, new.count);
@@ -322,7 +328,7 @@ static int add_metric(struct maker *maker, const struct pair *pair, const struct
 		return 0;
 	}
 	row->verdict = VERDICT_INCONCLUSIVE;
-	return weigh(maker, pair, metric, evidence);
+	return weigh(maker, pair, metric, read, evidence);
 }
 
 /* A point that is not compared has one row, for all of its metrics, with a reason if it is there.
@@ -385,6 +391,8 @@ static int add_pair(struct maker *maker, struct pair *pair)
 	pair->paired = paired_match(maker->comparison, &points[0], &points[1], maker->rows);
 	pair->identical =
 	    pair->paired && paired_identical(maker->comparison, &points[0], &points[1]);
+	if (failure == 0)
+		failure = interleaved_match(maker->comparison, pair, &maker->runs);
 	for (size_t i = 0; wanted != NULL && wanted[i] != NULL && failure == 0; i++)
 		failure = add_metric(maker, pair, wanted[i]);
 	for (size_t i = 0; wanted == NULL && i < all_metric_count && failure == 0; i++) {
@@ -401,6 +409,7 @@ static int add_pair(struct maker *maker, struct pair *pair)
 	if (failure == 0 && maker->comparison->count == before)
 		failure =
 		    add_refused(maker, pair, "neither side has a value for the selected metrics");
+	interleaved_free(&maker->runs);
 	return failure;
 }
 
@@ -412,7 +421,7 @@ static int correct(struct comparison *comparison)
 		return ENOMEM;
 	for (size_t i = 0; i < comparison->count; i++) {
 		struct comparison_row *row = &comparison->rows[i];
-		if (row->verdict == VERDICT_INCONCLUSIVE && !row->evidence.paired)
+		if (row->verdict == VERDICT_INCONCLUSIVE && row->evidence.method != METHOD_SEEDS)
 			tested[comparison->tests++] =
 			    (struct significance_row){ &row->evidence, row->metric };
 	}
@@ -454,8 +463,8 @@ static double hidden_factor(const struct spread *spread, bool paired)
 static bool is_hidden(const struct comparison_row *row, const struct verdict_rules *rules)
 {
 	const struct evidence *evidence = &row->evidence;
-	const double base = hidden_factor(&row->spreads[0], evidence->paired);
-	const double new = hidden_factor(&row->spreads[1], evidence->paired);
+	const double base = hidden_factor(&row->spreads[0], evidence->method != METHOD_UNPAIRED);
+	const double new = hidden_factor(&row->spreads[1], evidence->method != METHOD_UNPAIRED);
 	const double low = (1 + evidence->low) / base - 1, high = (1 + evidence->high) * new - 1;
 	if (row->pair->identical || (base == 1 && new == 1))
 		return false;
@@ -491,18 +500,20 @@ static void judge_row(struct comparison *comparison, struct comparison_row *row)
 	    row->verdict == VERDICT_REGRESSED &&
 	    ((evidence->base_n >= STATISTICS_TRIM_MIN && evidence->new_n >= STATISTICS_TRIM_MIN) ||
 	     fabs(log1p(evidence->change)) >= log(DRASTIC_FACTOR));
-	const bool enough = evidence->paired || (comparison_is_within(&comparison->options->by)
-	                                             ? !isnan(evidence->low)
-	                                             : !has_few_runs(evidence));
+	const bool enough =
+	    evidence->method == METHOD_SEEDS ||
+	    (comparison_is_within(&comparison->options->by) ? !isnan(evidence->low)
+	                                                    : !has_few_runs(evidence));
 	if (!enough && !clear) {
 		refuse_few_runs(comparison, row);
 		return;
 	}
-	if (evidence->paired || significance_is_possible(evidence, rules->alpha, comparison->tests))
+	if (evidence->method == METHOD_SEEDS ||
+	    significance_is_possible(evidence, rules->alpha, comparison->tests))
 		comparison->sensitive++;
 	else
 		comparison->too_few++;
-	if (row->verdict == VERDICT_INCONCLUSIVE && !hidden && !evidence->paired)
+	if (row->verdict == VERDICT_INCONCLUSIVE && !hidden && evidence->method != METHOD_SEEDS)
 		row->runs_needed = verdict_runs_needed(evidence, rules, comparison->tests);
 	if (!enough)
 		sentence(reason, sizeof(reason),

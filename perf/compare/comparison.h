@@ -56,6 +56,7 @@ struct comparison_options {
 	const struct metric *const *metrics; /* NULL ends them; NULL: the usual ones */
 	bool named;                /* the user listed the metrics, and so expects a row for each */
 	const struct noise *noise; /* or NULL */
+	bool noise_named;          /* the user named its file, so it also applies to pairs */
 	bool cross_machine;        /* compare runs of different machines all the same */
 	uint64_t seed;             /* of the bootstrap */
 };

@@ -278,14 +278,20 @@ static void print_unpaired(const struct comparison *comparison, FILE *out)
 
 static void print_legend(const struct comparison *comparison, const struct notes *notes, FILE *out)
 {
-	bool estimates = false, bounds = false, paired = false;
+	bool estimates = false, bounds = false, paired = false, interleaved = false;
 	for (size_t i = 0; i < comparison->count; i++) {
 		const struct comparison_row *row = &comparison->rows[i];
 		estimates |= row->runs_needed > 0;
 		bounds |= is_lower_bound(row, 0) || is_lower_bound(row, 1);
-		paired |= row->evidence.paired;
+		interleaved |= row->evidence.method >= METHOD_PAIRS;
+		paired |= row->evidence.method == METHOD_SEEDS;
 	}
-	if (is_by(comparison))
+	if (interleaved)
+		paragraph_print(out, "", 0,
+		                "The values are medians. Where the runs form pairs, the %s and its "
+		                "confidence interval (CI) come from the ratios within the pairs.",
+		                is_by(comparison) ? "ratio" : "change");
+	else if (is_by(comparison))
 		fputs("ratio: median at the value / median at the reference value\n"
 		      "95 % CI: confidence interval of the ratio\n",
 		      out);
@@ -363,6 +369,8 @@ static void write_row(const struct comparison *comparison, const struct comparis
 			lower_bounds_add(bounds, side == 0 ? "base_median" : "new_median");
 	}
 	csv_write_text(out, bounds);
+	csv_write_text(out, isnan(evidence->change) ? "" : verdict_method(evidence->method));
+	csv_write_count(out, (int64_t)evidence->pairs);
 	csv_write_end(out);
 }
 

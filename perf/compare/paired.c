@@ -73,6 +73,8 @@ int paired_interval(struct evidence *evidence, const double *base, const double 
 		return ENOMEM;
 	for (size_t i = 0; i < count; i++)
 		changes[i] = new[i] == base[i] ? 0 : new[i] / base[i] - 1;
+	evidence->method = METHOD_SEEDS;
+	evidence->pairs = count;
 	statistics_sort(changes, count);
 	/* Fall back to the full range if there are too few runs for a confidence interval. */
 	evidence->low = changes[0];

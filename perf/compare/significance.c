@@ -12,6 +12,9 @@
  * or by falling into one histogram bucket. */
 static const double deviation_min = 0.05;
 
+/* The same for the ratios of pairs, which cannot be more precise than a histogram bucket. */
+static const double pair_deviation_min = 0.01;
+
 /* The trimmed t test drops the extreme runs, which hides noise, so it assumes at least 8 %. */
 static const double trimmed_deviation_min = 0.08;
 
@@ -47,15 +50,35 @@ int significance_test(struct evidence *evidence, const double *base, const doubl
 	return statistics_rank_test(base, base_n, new, new_n, &evidence->p);
 }
 
+void significance_test_pairs(struct evidence *evidence, double *logs, size_t count)
+{
+	double low, high;
+	evidence->method = METHOD_PAIRS;
+	evidence->pairs = count;
+	evidence->of_pairs = statistics_shift_paired(logs, count);
+	statistics_shift_interval(&evidence->of_pairs, STATISTICS_LEVEL, &low, &high);
+	evidence->change = exp(evidence->of_pairs.mean) - 1;
+	evidence->low = low - 1;
+	evidence->high = high - 1;
+}
+
+enum shift_kind { SHIFT_WHOLE, SHIFT_TRIMMED, SHIFT_OF_PAIRS };
+
+static double deviation_of(const struct evidence *evidence, enum shift_kind kind)
+{
+	if (kind == SHIFT_OF_PAIRS)
+		return evidence->method == METHOD_PAIRS ? evidence->of_pairs.deviation : NAN;
+	return (kind == SHIFT_TRIMMED ? evidence->trimmed : evidence->shift).deviation;
+}
+
 /* The median standard deviation of ${metric} over all points. The few runs of a single point can
  * understate the noise, for example if run times are bimodal. */
 static double typical_deviation(const struct significance_row *rows, size_t count,
-                                const struct metric *metric, bool trimmed, double *scratch)
+                                const struct metric *metric, enum shift_kind kind, double *scratch)
 {
 	size_t found = 0;
 	for (size_t i = 0; i < count; i++) {
-		const struct evidence *evidence = rows[i].evidence;
-		const double deviation = (trimmed ? evidence->trimmed : evidence->shift).deviation;
+		const double deviation = deviation_of(rows[i].evidence, kind);
 		if (rows[i].metric == metric && !isnan(deviation))
 			scratch[found++] = deviation;
 	}
@@ -87,11 +110,43 @@ static double outlier_chance(const struct significance_row *rows, size_t count,
 	return 2 * gsl_cdf_binomial_Q(side_n - 2, outliers / runs, side_n);
 }
 
+/* The same for the ratios of pairs, half of whose outliers point in each direction. */
+static double outlier_chance_of_pairs(const struct significance_row *rows, size_t count,
+                                      const struct significance_row *row)
+{
+	const unsigned own_pairs = (unsigned)row->evidence->pairs;
+	const double distance = fabs(row->evidence->of_pairs.mean) / 2;
+	double outliers = 0, pairs = 0;
+	for (size_t i = 0; i < count; i++) {
+		const struct evidence *evidence = rows[i].evidence;
+		if (rows[i].metric != row->metric)
+			continue;
+		const double low = exp(evidence->of_pairs.mean - distance);
+		const double high = exp(evidence->of_pairs.mean + distance);
+		for (size_t k = 0; k < MIN(evidence->pairs, EVIDENCE_ROUNDS); k++) {
+			const double ratio = evidence->rounds[1][k] / evidence->rounds[0][k];
+			outliers += ratio < low || ratio > high;
+			pairs++;
+		}
+	}
+	return 2 * gsl_cdf_binomial_Q(own_pairs - 2, outliers / pairs / 2, own_pairs);
+}
+
 int significance_correct(const struct significance_row *rows, size_t count)
 {
 	double *scratch = calloc(count + 1, sizeof(*scratch));
 	if (scratch == NULL)
 		return ENOMEM;
+	for (size_t i = 0; i < count; i++) {
+		struct evidence *evidence = rows[i].evidence;
+		if (evidence->method != METHOD_PAIRS)
+			continue;
+		const double typical =
+		    typical_deviation(rows, count, rows[i].metric, SHIFT_OF_PAIRS, scratch);
+		evidence->p =
+		    statistics_shift_test(&evidence->of_pairs, fmax(typical, pair_deviation_min));
+		evidence->p = fmax(evidence->p, outlier_chance_of_pairs(rows, count, &rows[i]));
+	}
 	for (size_t i = 0; i < count; i++)
 		scratch[i] = rows[i].evidence->p;
 	const int failure = statistics_holm(scratch, count);
@@ -101,12 +156,16 @@ int significance_correct(const struct significance_row *rows, size_t count)
 		struct evidence *evidence = rows[i].evidence;
 		const struct metric *metric = rows[i].metric;
 		evidence->p_separated = evidence->p_trimmed = evidence->p_suite = NAN;
+		/* Pairs can find what the tests below miss, so both kinds get half of alpha. */
+		const double kinds = evidence->method == METHOD_PAIRS ? 2 : 1;
+		const double tests = kinds * (double)count;
+		evidence->p_corrected = fmin(1.0, kinds * evidence->p_corrected);
 		if (evidence->separated && !isnan(evidence->shift.mean)) {
 			const double typical =
-			    typical_deviation(rows, count, metric, false, scratch);
+			    typical_deviation(rows, count, metric, SHIFT_WHOLE, scratch);
 			const double p =
 			    statistics_shift_test(&evidence->shift, fmax(typical, deviation_min));
-			evidence->p_separated = fmin(1.0, p * (double)count);
+			evidence->p_separated = fmin(1.0, p * tests);
 		}
 		/* The t test uses logarithms, so it cannot handle a rate that fell to 0. Such a
 		 * drop is certainly significant. */
@@ -115,11 +174,11 @@ int significance_correct(const struct significance_row *rows, size_t count)
 			evidence->p_separated = 0;
 		if (evidence->apart) {
 			const double typical =
-			    typical_deviation(rows, count, metric, true, scratch);
+			    typical_deviation(rows, count, metric, SHIFT_TRIMMED, scratch);
 			const double p = statistics_shift_test(
 			    &evidence->trimmed, fmax(typical, trimmed_deviation_min));
-			evidence->p_trimmed = fmin(
-			    1.0, fmax(p, outlier_chance(rows, count, &rows[i])) * (double)count);
+			evidence->p_trimmed =
+			    fmin(1.0, fmax(p, outlier_chance(rows, count, &rows[i])) * tests);
 		}
 	}
 	free(scratch);
@@ -213,9 +272,9 @@ void significance_trim_interval(struct evidence *evidence, const struct verdict_
 {
 	double low;
 	double high;
-	if (!evidence->apart || !(fmin(evidence->p_trimmed, evidence->p_suite) < rules->alpha) ||
-	    evidence->separated || evidence->low > rules->threshold ||
-	    evidence->high < -rules->threshold)
+	if (evidence->method == METHOD_PAIRS || !evidence->apart ||
+	    !(fmin(evidence->p_trimmed, evidence->p_suite) < rules->alpha) || evidence->separated ||
+	    evidence->low > rules->threshold || evidence->high < -rules->threshold)
 		return;
 	statistics_shift_interval(&evidence->trimmed, STATISTICS_LEVEL, &low, &high);
 	evidence->low = fmin(low - 1.0, evidence->change);

@@ -1,6 +1,6 @@
-/* significance.h: computes the p-values of a comparison. The main test is a rank test, which
- * assumes nothing about the noise. It sees only the order of the values, so with few runs even a
- * huge change is not significant after the correction for multiple tests. Three t tests cover that
+/* significance.h: computes the p-values of a comparison. The main test is a t test for pairs,
+ * and otherwise a rank test. With few runs, neither finds even a huge change significant after the
+ * correction for multiple tests. Three t tests cover that
  * case: on all runs, without the extreme runs, and on the whole suite. Pure. */
 #ifndef PERF_SIGNIFICANCE_H
 #define PERF_SIGNIFICANCE_H
@@ -18,6 +18,10 @@ void significance_record(struct evidence *evidence, const double *base, const do
  * Errors   ENOMEM
  */
 int significance_test(struct evidence *evidence, const double *base, const double *new);
+
+/* Then replace the change and its interval by those of ${count} pairs, which significance_correct()
+ * will test. ${logs} has the logarithms of their ratios, and is overwritten. */
+void significance_test_pairs(struct evidence *evidence, double *logs, size_t count);
 
 /* One tested metric of one point. */
 struct significance_row {

@@ -21,6 +21,11 @@ static double shrinkage(const struct evidence *evidence, double threshold)
 	return fmax(up / (threshold - evidence->change), down / (threshold + evidence->change));
 }
 
+const struct statistics_shift *verdict_shift(const struct evidence *evidence)
+{
+	return evidence->method == METHOD_PAIRS ? &evidence->of_pairs : &evidence->shift;
+}
+
 /* About how many runs a side would decide; more than RUNS_MAX: too many. */
 static size_t runs_needed(const struct evidence *evidence, const struct verdict_rules *rules,
                           size_t tests)
@@ -37,7 +42,7 @@ static size_t runs_needed(const struct evidence *evidence, const struct verdict_
 	       statistics_rank_test_least(runs, runs) * (double)tests >= rules->alpha)
 		runs++;
 	/* The rank test reaches that p-value only if the runs of the two sides do not overlap. */
-	for (struct statistics_shift shift = evidence->shift;
+	for (struct statistics_shift shift = *verdict_shift(evidence);
 	     runs <= RUNS_MAX && !evidence->separated && shift.deviation > 0; runs++) {
 		shift.mean = log1p(evidence->change);
 		shift.base_count = shift.new_count = runs;
@@ -51,7 +56,7 @@ static enum verdict leave_open(const struct evidence *evidence, const struct ver
                                size_t tests, char reason[VERDICT_REASON_BYTES])
 {
 	const size_t runs = runs_needed(evidence, rules, tests);
-	if (evidence->paired)
+	if (evidence->method == METHOD_SEEDS)
 		sentence(reason, VERDICT_REASON_BYTES,
 		         "the change depends too much on the seed; more runs may decide");
 	else if (runs > RUNS_MAX &&
@@ -86,7 +91,8 @@ static bool is_sure(const struct evidence *evidence, const struct verdict_rules 
 	else if (size <= evidence->clock_floor)
 		sentence(reason, VERDICT_REASON_BYTES,
 		         "the change is less than 5 times the timer overhead");
-	return reason[0] == '\0' && (evidence->paired || verdict_p(evidence) < rules->alpha);
+	return reason[0] == '\0' &&
+	       (evidence->method == METHOD_SEEDS || verdict_p(evidence) < rules->alpha);
 }
 
 enum verdict verdict_judge(const struct evidence *evidence, enum metric_better better,
@@ -126,4 +132,12 @@ const char *verdict_word(enum verdict verdict)
 		                             [VERDICT_NOT_COMPARABLE] = "not comparable",
 		                             [VERDICT_MISSING] = "missing" };
 	return words[verdict];
+}
+
+const char *verdict_method(enum method method)
+{
+	static const char *const words[] = {
+		[METHOD_UNPAIRED] = "unpaired", [METHOD_SEEDS] = "seeds", [METHOD_PAIRS] = "pairs"
+	};
+	return words[method];
 }

@@ -18,16 +18,24 @@ enum verdict {
 
 enum { VERDICTS = VERDICT_MISSING + 1, VERDICT_REASON_BYTES = 256, EVIDENCE_ROUNDS = 32 };
 
+/* How a change and its interval are estimated. */
+enum method {
+	METHOD_UNPAIRED,
+	METHOD_SEEDS, /* simulated runs, which need no test; see paired.h */
+	METHOD_PAIRS  /* see interleaved.h */
+};
+
 /* What is known of one metric at one point. Changes are relative: 0.05 is 5 % more. */
 struct evidence {
 	size_t base_n, new_n;
 	double base_median, new_median;
-	double change, low, high; /* of the median, and its interval */
-	double p, p_corrected;    /* of the rank test, before and after Holm's correction */
-	bool paired;              /* the interval is that of paired.h, and needs no test */
+	enum method method;
+	size_t pairs;             /* the number of pairs that the method has used */
+	double change, low, high; /* the estimate, and its confidence interval */
+	double p, p_corrected;    /* of the main test, before and after Holm's correction */
 	bool separated;           /* the ranges of the two sides do not overlap */
 	bool apart;               /* the same without the lowest and highest run of each side */
-	struct statistics_shift shift, trimmed;
+	struct statistics_shift shift, trimmed, of_pairs;
 	double rounds[2]
 	             [EVIDENCE_ROUNDS]; /* the first runs of the base and the new side, in order */
 	double p_separated; /* of the t test, corrected; NAN unless the sides are separated */
@@ -59,6 +67,9 @@ enum verdict verdict_judge(const struct evidence *evidence, enum metric_better b
                            const struct verdict_rules *rules, size_t tests,
                            char reason[VERDICT_REASON_BYTES]);
 
+/* The shift that belongs to the method of ${evidence}. */
+const struct statistics_shift *verdict_shift(const struct evidence *evidence);
+
 /* The smallest of the corrected p-values. */
 double verdict_p(const struct evidence *evidence);
 
@@ -69,5 +80,8 @@ size_t verdict_runs_needed(const struct evidence *evidence, const struct verdict
 
 /* "regressed", "not comparable" and so on. */
 const char *verdict_word(enum verdict verdict);
+
+/* The value of the column `method`. */
+const char *verdict_method(enum method method);
 
 #endif

@@ -26,6 +26,27 @@ static size_t index_of(const struct effect *effect, const struct comparison_row 
 /* Assume that runs vary by at least 5 %, because a few runs may agree closely by chance. */
 static const double deviation_min = 0.05;
 
+/* The method for an estimate that combines two others. */
+static enum method common_method(enum method a, enum method b)
+{
+	return a == b ? a : METHOD_UNPAIRED;
+}
+
+/* The number of values in the rounds of ${evidence}. */
+static size_t count_rounds(const struct evidence *evidence)
+{
+	const size_t runs = MIN(evidence->base_n, evidence->new_n);
+	return MIN(evidence->method == METHOD_PAIRS ? evidence->pairs : runs, EVIDENCE_ROUNDS);
+}
+
+static struct statistics_shift paired_shift(const double *base, const double *new, size_t runs)
+{
+	double logs[EVIDENCE_ROUNDS];
+	for (size_t i = 0; i < runs; i++)
+		logs[i] = new[i] == base[i] ? 0 : log(new[i] / base[i]);
+	return statistics_shift_paired(logs, runs);
+}
+
 /* Compare two samples on a log scale. Drop their extremes if those cause most of the variance. */
 static struct statistics_shift robust_shift(const double *base, const double *new, size_t runs)
 {
@@ -40,14 +61,18 @@ static struct statistics_shift robust_shift(const double *base, const double *ne
 	return trimmed.deviation < whole.deviation / 2 ? trimmed : whole;
 }
 
-/* Set the confidence interval of ${evidence}, widened to include the observed change. */
-static void set_interval(struct evidence *evidence)
+/* Set the shifts of ${evidence}, and its confidence interval, widened to include its change. */
+static void set_interval(struct evidence *evidence, const double *base, const double *new,
+                         size_t runs)
 {
+	const bool exact = evidence->method == METHOD_SEEDS;
 	double low, high;
-	statistics_shift_interval(&evidence->shift, STATISTICS_LEVEL, &low, &high);
-	evidence->low = evidence->paired || low - 1 > evidence->change ? evidence->change : low - 1;
-	evidence->high =
-	    evidence->paired || high - 1 < evidence->change ? evidence->change : high - 1;
+	evidence->shift = robust_shift(base, new, runs);
+	if (evidence->method == METHOD_PAIRS)
+		evidence->of_pairs = paired_shift(base, new, runs);
+	statistics_shift_interval(verdict_shift(evidence), STATISTICS_LEVEL, &low, &high);
+	evidence->low = exact || low - 1 > evidence->change ? evidence->change : low - 1;
+	evidence->high = exact || high - 1 < evidence->change ? evidence->change : high - 1;
 }
 
 bool effect_has_value(const struct comparison_row *row, const struct comparison_row *mean)
@@ -67,7 +92,7 @@ static void average(const struct effect *effect, struct comparison_row *mean)
 		                .p_corrected = NAN,
 		                .p_trimmed = NAN,
 		                .p_suite = NAN,
-		                .paired = true };
+		                .method = mean->evidence.method };
 	size_t runs = EVIDENCE_ROUNDS;
 	if (range.count == 1)
 		return;
@@ -77,22 +102,25 @@ static void average(const struct effect *effect, struct comparison_row *mean)
 		const struct evidence *own = &effect->rows[i]->evidence;
 		if (!effect_has_value(effect->rows[i], mean))
 			continue;
-		runs = MIN(runs, MIN(own->base_n, own->new_n));
+		runs = MIN(runs, count_rounds(own));
 		for (size_t k = 0; k < 2 * runs; k++)
 			all.rounds[k % 2][k / 2] *= pow(own->rounds[k % 2][k / 2], 1 / count);
 
 		all.change += log1p(own->change) / count;
-		all.paired &= own->paired;
+		all.method = common_method(all.method, own->method);
 		all.noise_floor = fmax(all.noise_floor, fmax(own->noise_floor, own->clock_floor));
 	}
 	const size_t tests = MAX(comparison->tests / range.count, 1);
 	all.base_n = all.new_n = runs;
 
-	all.shift = robust_shift(all.rounds[0], all.rounds[1], runs);
 	all.change = expm1(all.change);
+	set_interval(&all, all.rounds[0], all.rounds[1], runs);
 	all.p_separated =
 	    statistics_shift_test(&all.shift, deviation_min / sqrt(count)) * (double)tests;
-	set_interval(&all);
+	if (all.method == METHOD_PAIRS)
+		all.p_corrected =
+		    statistics_shift_test(&all.of_pairs, deviation_min / sqrt(count)) *
+		    (double)tests;
 	mean->evidence = all;
 	mean->runs_needed = verdict_runs_needed(&all, &comparison->options->rules, tests);
 	mean->verdict = range.lower_bounds || isnan(all.low)
@@ -185,7 +213,7 @@ struct effect_range effect_range(const struct effect *effect, const struct compa
 		if (effect_is_clear(row) &&
 		    (range.clear == NULL || size_of(row) > size_of(range.clear)))
 			range.clear = row;
-		range.few_runs |= !evidence->paired &&
+		range.few_runs |= evidence->method != METHOD_SEEDS &&
 		                  MIN(evidence->base_n, evidence->new_n) < STATISTICS_RUNS_MIN;
 		range.lower_bounds |=
 		    row->spreads[0].ceiling.high > 0 || row->spreads[1].ceiling.high > 0;
@@ -223,13 +251,12 @@ bool effect_is_significant(const struct effect *effect)
 struct evidence effect_step(const struct comparison_row *from, const struct comparison_row *to)
 {
 	const struct evidence *a = &from->evidence, *b = &to->evidence;
-	const size_t runs = MIN(MIN(a->new_n, b->new_n), EVIDENCE_ROUNDS);
+	const size_t runs = MIN(count_rounds(a), count_rounds(b));
 	struct evidence step = { .base_median = a->new_median,
 		                 .new_median = b->new_median,
 		                 .change = (1 + b->change) / (1 + a->change) - 1,
-		                 .paired = a->paired && b->paired };
-	step.shift = robust_shift(a->rounds[1], b->rounds[1], runs);
-	set_interval(&step);
+		                 .method = common_method(a->method, b->method) };
+	set_interval(&step, a->rounds[1], b->rounds[1], runs);
 	return step;
 }
 

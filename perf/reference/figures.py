@@ -1,6 +1,8 @@
 """A published figure (the median and the range of one column over some reference results), and the ratio of two figures."""
 import csv
+import ctypes.util
 import functools
+import itertools
 import json
 import math
 import random
@@ -13,6 +15,7 @@ from measure import PROVENANCE, RUNS, SAMPLES
 Row = dict[str, str]
 RATE = "operations/s"
 RESAMPLES = 10_000
+PAIRS_MIN = 6
 SCALES = {"ns": 1, "µs": 1e-3, "ms": 1e-6, "s": 1e-9}  # the factors that convert nanoseconds to each unit
 # The columns that describe the mode of a run.
 SETTINGS = ("engine", "workload", "processes", "producers", "consumers", "storage", "capacity", "payload_bytes", "batch", "ack",
@@ -72,8 +75,38 @@ def resampled_medians(figure: Figure, seed: int) -> list[float]:
     return [(values[low] + values[high]) / 2 for low, high in resampled_ranks(len(values), seed)]
 
 
+def unpaired_ratio(ours: Figure, theirs: Figure) -> tuple[float, float, float]:
+    """Return the ratio of the medians, and the ends of its bootstrap interval."""
+    low, *_, high = statistics.quantiles((a / b for a, b in zip(resampled_medians(ours, 1), resampled_medians(theirs, 2))), n=40)
+    return statistics.median(ours.values) / statistics.median(theirs.values), low, high
+
+
+@functools.cache
+def students_quantile(degrees_of_freedom: int) -> float:
+    """Return the factor of a 95 % confidence interval."""
+    inverse = ctypes.CDLL(ctypes.util.find_library("gsl")).gsl_cdf_tdist_Qinv
+    inverse.restype = ctypes.c_double
+    return float(inverse(ctypes.c_double(0.025), ctypes.c_double(degrees_of_freedom)))
+
+
+def paired_ratio(ours: Figure, theirs: Figure) -> tuple[float, float, float]:
+    """Return the trimmed geometric mean of the pairs' ratios, and the ends of its interval."""
+    logs = sorted(math.log(a / b) for a, b in zip(ours.values, theirs.values))
+    cut = max(len(logs) // 10, 1)
+    kept = logs[cut:-cut]
+    squares = statistics.pvariance(kept + cut * [kept[0], kept[-1]]) * len(logs)
+    margin = students_quantile(len(kept) - 1) * math.sqrt(squares / len(kept) / (len(kept) - 1))
+    mean = statistics.fmean(kept)
+    return math.exp(mean), math.exp(mean - margin), math.exp(mean + margin)
+
+
+def form_pairs(ours: Figure, theirs: Figure) -> bool:
+    return (ours.step == theirs.step and len(ours.lines) >= PAIRS_MIN
+            and all(max(pair) < min(later) for pair, later in itertools.pairwise(zip(ours.lines, theirs.lines))))
+
+
 def ratio(ours: Figure | str, theirs: Figure | str) -> str:
-    """Return the ratio of the medians with its 95 % confidence interval, in bold if the other system is ahead.
+    """Return the ratio with its 95 % confidence interval, in bold if the other system is ahead.
 
     The method is that of `performance_test compare`, which cannot read the samples of the standalone benchmarks.
     """
@@ -82,8 +115,7 @@ def ratio(ours: Figure | str, theirs: Figure | str) -> str:
     if len(ours.values) != len(theirs.values):
         raise BadData(f"cannot compare {len(ours.values)} runs of {ours.settings} with {len(theirs.values)} runs of "
                       f"{theirs.settings}; run `make reference STEPS={ours.step}`")
-    low, *_, high = statistics.quantiles((a / b for a, b in zip(resampled_medians(ours, 1), resampled_medians(theirs, 2))), n=40)
-    value = statistics.median(ours.values) / statistics.median(theirs.values)
+    value, low, high = paired_ratio(ours, theirs) if form_pairs(ours, theirs) else unpaired_ratio(ours, theirs)
     decimals = max(0, (2 if value >= 1 else 1) - math.floor(math.log10(value)))
     low, high = round(low, decimals), round(high, decimals)
     text = f"{value:.{decimals}f} ({low:.{decimals}f}–{high:.{decimals}f})"

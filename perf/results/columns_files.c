@@ -193,10 +193,12 @@ static const struct column comparison[] = {
 	REAL("base_median", NONE, OF_ROW, "median of that side"),
 	REAL("new_median", NONE, OF_ROW, "median of that side"),
 	REAL("change_ratio", RATIO, NONE,
-	     "`new_median` / `base_median`; 1.05 is an increase of 5 %"),
+	     "`new_median` / `base_median`, or the geometric mean of the ratios within pairs of "
+	     "real runs; 1.05 is an increase of 5 %"),
 	OF_CHANGE("ci_low"),
 	OF_CHANGE("ci_high"),
-	REAL("p_value", RATIO, NONE, "p-value of the two-sided Mann-Whitney U test"),
+	REAL("p_value", RATIO, NONE,
+	     "p-value of the two-sided Mann-Whitney U test, or of the t test for pairs"),
 	REAL("p_corrected", RATIO, NONE,
 	     "p-value after Holm's correction for multiple comparisons"),
 	REAL("noise_floor_ratio", RATIO, NONE,
@@ -220,6 +222,9 @@ static const struct column comparison[] = {
 	     "corrected p-value of the change in this metric at all points together; empty unless "
 	     "nearly all points changed in the same direction"),
 	LOWER_BOUNDS,
+	TEXT("method", "how the change was estimated: unpaired, pairs (interleaved runs) or seeds "
+	               "(simulated pairs)"),
+	INTEGER("pairs", COUNT, NONE, "number of pairs that the method used"),
 };
 
 static const struct column noise[] = {

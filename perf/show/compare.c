@@ -293,6 +293,7 @@ static int compare_sides(struct compare_request *request, struct findings *findi
 	if (code >= 0)
 		return code;
 	request->rules.noise = noise.table.text != NULL ? &noise : NULL;
+	request->rules.noise_named = request->noise_file != NULL;
 	const int failure = comparison_make(base, new, &request->rules, &comparison, error);
 	if (failure != 0) {
 		complain(request, error);

@@ -81,6 +81,7 @@ struct statistics_shift {
 	double mean;      /* of the new logarithms, minus that of the base */
 	double deviation; /* pooled standard deviation of the logarithms */
 	size_t base_count, new_count;
+	bool paired; /* the deviation is that of the differences within pairs */
 };
 
 /* Mean and deviation are NAN if a side has fewer than two values, or one that is not positive. */
@@ -92,6 +93,10 @@ struct statistics_shift statistics_shift(const double *base, size_t base_count, 
 enum { STATISTICS_TRIM_MIN = 5 };
 struct statistics_shift statistics_shift_trimmed(const double *base, size_t base_count,
                                                  const double *new, size_t new_count);
+
+/* The same from the logarithms of the ratios of at least STATISTICS_TRIM_MIN pairs, which it
+ * overwrites. It trims a tenth of them, and at least one, at each end. */
+struct statistics_shift statistics_shift_paired(double *logs, size_t count);
 
 /* The p-value of Student's two-sided t test, with a standard deviation of at least
  * ${min_deviation}. NAN if ${shift} is undefined. */

@@ -20,7 +20,7 @@ static double log_mean(const double *values, size_t count, double *squares)
 struct statistics_shift statistics_shift(const double *base, size_t base_count, const double *new,
                                          size_t new_count)
 {
-	struct statistics_shift shift = { NAN, NAN, base_count, new_count };
+	struct statistics_shift shift = { NAN, NAN, base_count, new_count, false };
 	double squares = 0.0;
 	if (base_count < 2 || new_count < 2)
 		return shift;
@@ -45,7 +45,7 @@ struct statistics_shift statistics_shift_trimmed(const double *base, size_t base
                                                  const double *new, size_t new_count)
 {
 	if (base_count < STATISTICS_TRIM_MIN || new_count < STATISTICS_TRIM_MIN)
-		return (struct statistics_shift){ NAN, NAN, base_count, new_count };
+		return (struct statistics_shift){ NAN, NAN, base_count, new_count, false };
 	struct statistics_shift shift =
 	    statistics_shift(base + 1, base_count - 2, new + 1, new_count - 2);
 	shift.deviation = sqrt((winsorised_squares(base + 1, shift.base_count) +
@@ -56,14 +56,16 @@ struct statistics_shift statistics_shift_trimmed(const double *base, size_t base
 
 static double standard_error(const struct statistics_shift *shift, double min_deviation)
 {
+	const double of_base = shift->paired ? 0.0 : 1.0 / (double)shift->base_count;
 	return fmax(shift->deviation, min_deviation) *
-	       sqrt(1.0 / (double)shift->base_count + 1.0 / (double)shift->new_count);
+	       sqrt(of_base + 1.0 / (double)shift->new_count);
 }
 
 /* Assume that both samples have the smaller size, which is conservative if the variances differ. */
 static double degrees_of_freedom(const struct statistics_shift *shift)
 {
-	return 2.0 * (fmin((double)shift->base_count, (double)shift->new_count) - 1.0);
+	const double samples = shift->paired ? 1.0 : 2.0;
+	return samples * (fmin((double)shift->base_count, (double)shift->new_count) - 1.0);
 }
 
 double statistics_shift_test(const struct statistics_shift *shift, double min_deviation)

@@ -37,6 +37,7 @@ struct experiment {
 	double stall; /* if not 0, the factor by which the first round of the base is slower */
 };
 
+static bool in_pairs; /* the runs of all experiments are interleaved */
 static struct distribution_random stream;
 static double pool[6][POOL_RUNS]; /* real latencies, which vary by about 17 % */
 
@@ -106,6 +107,8 @@ static enum verdict judge(struct test *test, size_t tests)
 	char reason[VERDICT_REASON_BYTES];
 	if (!(verdict_p(evidence) < rules.alpha))
 		return VERDICT_INCONCLUSIVE;
+	if (in_pairs)
+		return verdict_judge(evidence, METRIC_LESS, &rules, tests, reason);
 	assert_int_equal(statistics_ratio_interval(
 	                     test->values[0], evidence->base_n, test->values[1], evidence->new_n,
 	                     STATISTICS_LEVEL, 1, &evidence->low, &evidence->high),
@@ -143,10 +146,15 @@ static bool raises_alarm(const struct experiment *experiment)
 		}
 		test->evidence = (struct evidence){ .base_n = runs, .new_n = runs };
 		significance_record(&test->evidence, test->values[0], test->values[1]);
+		double logs[RUNS_MAX];
+		for (size_t run = 0; run < runs; run++)
+			logs[run] = log(test->values[1][run] / test->values[0][run]);
 		statistics_sort(test->values[0], runs);
 		statistics_sort(test->values[1], runs);
 		assert_int_equal(
 		    significance_test(&test->evidence, test->values[0], test->values[1]), 0);
+		if (in_pairs)
+			significance_test_pairs(&test->evidence, logs, runs);
 		rows[i] = (struct significance_row){ &test->evidence,
 			                             metrics_find(metric_names[i % METRICS]) };
 	}
@@ -208,6 +216,15 @@ static void a_large_slowdown_of_one_metric_at_one_point_is_found(void **state)
 	for (enum noise noise = 0; noise < NOISES; noise++)
 		assert_true(alarm_percent((struct experiment){ 20, 6, noise, 16, ONE_TEST, 0 },
 		                          20) >= (noise == STALLS ? 40 : 90));
+}
+
+static void pairs_keep_the_false_alarms_rare_and_find_large_slowdowns(void **state)
+{
+	in_pairs = true;
+	identical_builds_raise_at_most_five_percent_false_alarms(state);
+	assert_true(alarm_percent((struct experiment){ 120, 6, MEASURED, 3, ONE_TEST, 0 }, 20) >=
+	            90);
+	in_pairs = false;
 }
 
 static void neither_a_stalled_round_nor_many_points_hide_a_slowdown(void **state)
@@ -295,6 +312,7 @@ int main(void)
 		cmocka_unit_test(a_large_slowdown_of_one_metric_at_one_point_is_found),
 		cmocka_unit_test(neither_a_stalled_round_nor_many_points_hide_a_slowdown),
 		cmocka_unit_test(every_shipped_benchmark_finds_a_fourfold_slowdown),
+		cmocka_unit_test(pairs_keep_the_false_alarms_rare_and_find_large_slowdowns),
 	};
 	return cmocka_run_group_tests(tests, read_pool, NULL);
 }
