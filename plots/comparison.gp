@@ -4,7 +4,7 @@ load "style.gp"
 
 title = "Comparison: ".suite
 question = "Change of each metric from the baseline to the new results".(shows("regressed") ? ": regressions first, then by size" : ", largest first")
-bars = "Marker: ".(by_key ne "" ? "estimated ratio" : "estimated change").". Error bar: its 95 % confidence interval." \
+bars = "Marker: ".(by_key ne "" ? "estimated ratio" : "estimated change").". Error bar: its ".(sequential ? "sequential" : "95 %")." confidence interval." \
 	.(beyond ? by_key ne "" ? " Arrow: the interval has no upper bound." : sprintf(" Arrow: the interval extends beyond %g %%.", beyond) : "") \
 	.(threshold > 0 ? " Grey band: changes below the threshold." : "")." ".both \
 	.(without ? sprintf(" Rows that could not be compared: %d.", without) : "")
@@ -21,7 +21,7 @@ set xtics add ("0" 0)
 set border 1
 array colour[4] = [6, 5, 4, 1]
 array mark[4] = [9, 11, 7, 6]
-array verdict[4] = ["regressed", "improved", "equivalent", "inconclusive"]
+array verdict[4] = ["regressed", "improved", passed, "inconclusive"]
 band_low = -threshold
 band_high = threshold
 if (by_key ne "") { # x is the decimal logarithm of the ratio

@@ -71,6 +71,14 @@ const struct metric all_metrics[] = {
 	  .column = "workers_cpu_ns",
 	  .over = "operations",
 	  .better = METRIC_LESS },
+	{ .name = "cpu_per_operation_ns",
+	  .label = "CPU/op",
+	  .column = "workers_cpu_ns",
+	  .more = "server_cpu_ns",
+	  .more_is_optional = true,
+	  .over = "operations",
+	  .better = METRIC_LESS,
+	  .on_request = true },
 };
 
 enum { METRICS = sizeof(all_metrics) / sizeof(all_metrics[0]) };

@@ -14,11 +14,12 @@
 enum metric_better { METRIC_MORE, METRIC_LESS };
 
 struct metric {
-	const char *name;   /* the column, but for "over"; ends in the unit */
-	const char *label;  /* for people */
-	const char *column; /* in which each run has its value */
-	const char *more;   /* a column to add to it, or NULL */
-	const char *over;   /* a column to divide it by, or NULL */
+	const char *name;      /* the column, but for "over"; ends in the unit */
+	const char *label;     /* for people */
+	const char *column;    /* in which each run has its value */
+	const char *more;      /* a column to add to it, or NULL */
+	bool more_is_optional; /* an empty cell in it counts as 0 */
+	const char *over;      /* a column to divide it by, or NULL */
 	enum metric_better better;
 	bool usual;      /* compared where nobody says what to compare */
 	bool on_request; /* summary.csv omits it, so that stored results keep their rows */

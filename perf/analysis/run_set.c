@@ -223,3 +223,11 @@ size_t run_set_row(const struct run_set *set, const char *run_id)
 		return SIZE_MAX;
 	return set->run[rows[0]].good ? rows[0] : SIZE_MAX;
 }
+
+bool run_set_is_against(const struct run_set *set)
+{
+	size_t marked = 0;
+	for (size_t i = 0; i < set->count; i++)
+		marked += *set->points[i].pairing != '\0';
+	return marked > 0 && marked == set->count;
+}

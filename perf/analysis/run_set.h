@@ -60,6 +60,7 @@ struct run_set_point {
 	const char *id, *build, *commit;
 	const char *suite, *scenario;
 	const char *machine, *schema, *server;
+	const char *pairing, *pairing_reason; /* see results/pairing.h */
 	const char *mixed; /* a column that ought to be alike in all its runs and is not, or NULL */
 	const size_t *rows; /* of the table: its good runs, in their order, then the others */
 	size_t count, all;  /* good ones, and others too */
@@ -95,7 +96,7 @@ struct run_set_point {
 struct run_set_run {
 	size_t point;
 	bool good;       /* its numbers count */
-	bool superseded; /* it was not good, and was done again */
+	bool superseded; /* it was not good or took turns, and was done again */
 	bool excused;    /* an overloaded probe, which does not count as suspect */
 	bool lacking;    /* its engine has no such thing, or is not there */
 };
@@ -159,6 +160,9 @@ static inline const struct run_set_point *run_set_member(const struct run_set *s
 
 /* Whether ${point} belongs to a search. */
 bool run_set_is_probe(const struct run_set_point *point);
+
+/* Whether all runs come from `run --against`. */
+bool run_set_is_against(const struct run_set *set);
 
 /* For a title: "", " (simulated)" or " (partly simulated)". */
 const char *run_set_simulated(const struct run_set *set);

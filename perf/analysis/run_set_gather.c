@@ -6,6 +6,7 @@
 #include "perf/results/columns.h"
 #include "run_set.h"
 #include "superseded.h"
+#include "perf/results/pairing.h"
 
 /* Choose the columns that identify a point: point_id and build_id, so that each build has separate
  * points. In a file without point_id, use the columns of all scenario keys. */
@@ -58,7 +59,9 @@ static void count_run(struct run_set *set, bool with_suspect, const size_t *rows
 	const char *status = csv_read_cell(table, row, "status");
 	const char *audit = csv_read_cell(table, row, "audit");
 	run->good = set->legacy || (strcmp(status, "ok") == 0 && strcmp(audit, "violated") != 0);
-	run->superseded = !run->good && superseded(table, rows, count, row);
+	const bool other_method = strcmp(csv_read_cell(table, row, "pairing"), point->pairing) != 0;
+	run->good &= !other_method;
+	run->superseded = other_method || (!run->good && superseded(table, rows, count, row));
 	if (run->superseded)
 		return;
 	run->lacking = strcmp(status, columns_status(RUN_NOT_SUPPORTED)) == 0;
@@ -85,6 +88,18 @@ static int by_repetition(const void *left, const void *right, void *table)
 	return difference < 0 ? -1 : difference > 0 ? 1 : (a > b) - (a < b);
 }
 
+/* The row that describes a point. If `run --against` has changed to whole runs, only those count.
+ */
+static size_t find_first(const struct csv_table *table, const size_t *rows, size_t count)
+{
+	const int pairing = csv_read_column(table, "pairing");
+	for (size_t i = 0; i < count; i++) {
+		if (strcmp(csv_read_text(table, rows[i], pairing), PAIRING_WHOLE) == 0)
+			return rows[i];
+	}
+	return rows[0];
+}
+
 /* Build ${point} from ${count} rows. Moves the usable runs to the front of ${rows}. */
 static void describe(struct run_set *set, bool with_suspect, size_t *rows, size_t count,
                      struct run_set_point *point)
@@ -101,7 +116,9 @@ static void describe(struct run_set *set, bool with_suspect, size_t *rows, size_
 	point->server = "";
 	point->rows = rows;
 	point->all = count;
-	point->first = rows[0];
+	point->first = find_first(table, rows, count);
+	point->pairing = csv_read_cell(table, point->first, "pairing");
+	point->pairing_reason = csv_read_cell(table, point->first, "pairing_reason");
 	for (size_t i = 0; i < count; i++)
 		count_run(set, with_suspect, rows, count, rows[i], point);
 	for (size_t i = 0; i < count; i++) {

@@ -2,6 +2,7 @@
 #include "text_table.h"
 
 #include <ctype.h>
+#include <ctype.h>
 #include <errno.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -232,14 +233,39 @@ static void print_json(const struct text_table *table, size_t rows, FILE *out)
 	fputs(rows > 1 ? "\n]\n" : "]\n", out);
 }
 
+/* Whether the character ${at}, within ${text}, could be markup. The exceptions keep names such as
+ * put_p50_ns, intervals and a footnote mark readable in the source. */
+static bool is_markup(const char *text, const char *at)
+{
+	if (*at == '_')
+		return at == text || !isalnum((unsigned char)at[-1]) ||
+		       !isalnum((unsigned char)at[1]);
+	if (*at == '[')
+		return strstr(at, "](") != NULL || strstr(at, "]:") != NULL;
+	if (*at == '*')
+		return at[1] != '\0' || strchr(text, '*') != at;
+	return strchr("\\`|<&~$#", *at) != NULL;
+}
+
+void text_table_escape_markdown(FILE *out, const char *text)
+{
+	for (const char *at = text; *at != '\0'; at++) {
+		if (is_markup(text, at))
+			fputc('\\', out);
+		fputc((unsigned char)*at < ' ' ? ' ' : *at, out);
+		/* No escape prevents a mention in a pull request, but an invisible word joiner
+		 * does. */
+		if (*at == '@')
+			fputs("&#8288;", out);
+	}
+}
+
 static void print_markdown(const struct text_table *table, size_t rows, FILE *out)
 {
 	for (size_t row = 0; row < rows; row++) {
 		for (size_t column = 0; column < table->columns; column++) {
 			fputs("| ", out);
-			for (const char *text = shown(table, row, column); *text; text++)
-				fprintf(out, strchr("|\\", *text) ? "\\%c" : "%c",
-				        *text == '\n' ? ' ' : *text);
+			text_table_escape_markdown(out, shown(table, row, column));
 			fputs(" ", out);
 		}
 		fputs("|\n", out);

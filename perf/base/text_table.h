@@ -54,4 +54,7 @@ void text_table_free(struct text_table *table);
 /* Print ${text} so that a browser shows it as it is, in attributes too. */
 void text_table_escape(FILE *out, const char *text);
 
+/* The same for a paragraph or a table cell in Markdown. */
+void text_table_escape_markdown(FILE *out, const char *text);
+
 #endif

@@ -36,7 +36,7 @@
 /* How often the harness looks up while the child works. */
 #define LOOK_MS 100
 
-enum { ARGUMENTS_MAX = 9 };
+enum { ARGUMENTS_MAX = 11 };
 
 int build_run_find(const char *path, char **program)
 {
@@ -143,21 +143,28 @@ static void leave_process_group(void)
 	interrupt_release();
 }
 
-static int start(const struct build_run_request *request, const char *scenario, const char *output,
-                 pid_t *child)
+static int start(const struct build_run_request *request, int input, pid_t *child)
 {
+	char scenario[PATH_MAX], output[PATH_MAX];
 	const char *arguments[ARGUMENTS_MAX] = { request->program, "run",       scenario, "-o",
 		                                 request->folder,  "--no-plots" };
+	size_t count = 6;
+	files_path(request->folder, SCENARIO_NAME, scenario);
+	files_path(request->folder, OUTPUT_NAME, output);
 	if (request->server_program != NULL) {
-		arguments[6] = "--server-program";
-		arguments[7] = request->server_program;
+		arguments[count++] = "--server-program";
+		arguments[count++] = request->server_program;
+	}
+	if (request->role != SIDE_NONE) {
+		arguments[count++] = "--side";
+		arguments[count] = side_roles[request->role];
 	}
 	const struct child_program program = { arguments, SIGTERM, .prepare = leave_process_group };
 	int fd = open(output, O_WRONLY | O_CREAT | O_CLOEXEC, 0666);
 	if (fd < 0)
 		return errno;
 	fflush(NULL);
-	*child = child_start(&program, CHILD_NULL, fd, fd);
+	*child = child_start(&program, input, fd, fd);
 	int failure = *child < 0 ? errno : 0;
 	close(fd);
 	return failure;
@@ -250,7 +257,7 @@ static void read_end(const struct build_run_request *request, int wait_status, c
 {
 	int code = WIFEXITED(wait_status) ? WEXITSTATUS(wait_status) : 128 + WTERMSIG(wait_status);
 	char latest[PATH_MAX];
-	files_path(request->folder, LATEST_NAME, latest);
+	files_path(request->folder, request->role == SIDE_NONE ? LATEST_NAME : ".", latest);
 	if ((code <= 1 || code > 128) && read_row(latest, result) == 0 &&
 	    (*results = strdup(latest)) != NULL)
 		return;
@@ -261,22 +268,43 @@ static void read_end(const struct build_run_request *request, int wait_status, c
 	         request->program, code, last);
 }
 
-void build_run_once(const struct build_run_request *request, struct run_result *result,
-                    char **results)
+pid_t build_run_start(const struct build_run_request *request, int input, struct run_result *result)
 {
-	char scenario[PATH_MAX], output[PATH_MAX];
+	char scenario[PATH_MAX];
 	pid_t child = -1;
 	run_result_init(result);
-	*results = NULL;
-	files_path(request->folder, OUTPUT_NAME, output);
 	int failure = write_scenario(request, files_path(request->folder, SCENARIO_NAME, scenario));
 	if (failure == 0)
-		failure = start(request, scenario, output, &child);
-	if (failure == 0) {
-		read_end(request, await(request, child), output, result, results);
-	} else {
+		failure = start(request, input, &child);
+	if (failure != 0) {
 		result->status = RUN_FAILED;
 		sentence(result->reason, sizeof(result->reason), "cannot run %s: %s",
 		         request->program, strerror(failure));
 	}
+	return child;
+}
+
+void build_run_finish(const struct build_run_request *request, pid_t child,
+                      struct run_result *result, char **results)
+{
+	char output[PATH_MAX];
+	*results = NULL;
+	if (child > 0)
+		read_end(request, await(request, child),
+		         files_path(request->folder, OUTPUT_NAME, output), result, results);
+}
+
+void build_run_once(const struct build_run_request *request, struct run_result *result,
+                    char **results)
+{
+	build_run_finish(request, build_run_start(request, CHILD_NULL, result), result, results);
+}
+
+bool build_run_knows_sides(const char *program)
+{
+	const char *arguments[] = {
+		program, "run", "--side", side_roles[SIDE_ALONE], "--help", NULL
+	};
+	char ignored[KEYS_TEXT_BYTES];
+	return child_first_line(arguments, ignored, sizeof(ignored)) == 0;
 }

@@ -6,17 +6,23 @@
 #ifndef PERF_BUILD_RUN_H
 #define PERF_BUILD_RUN_H
 
+#include <limits.h>
+
 #include "perf/scenario/matrix/matrix.h"
 #include "perf/run/run.h"
+#include "side.h"
+
+#define BUILD_RUN_OWN_PROGRAM "/proc/self/exe"
 
 struct build_run_request {
 	const char *program;        /* performance_test of the build */
 	const char *server_program; /* NULL: where that finds it */
-	const char *folder;         /* to be made, for all files of this run */
+	char folder[PATH_MAX];      /* to be made, for all files of this run */
 	const char *suite;          /* its name */
 	const struct point *point;
 	int64_t seed;
-	int stop_fd; /* the run is interrupted when it can be read */
+	enum side_role role; /* SIDE_NONE: an ordinary `run`, which every release has */
+	int stop_fd;         /* the run is interrupted when it can be read */
 	run_watch *watch;
 	void *watcher;
 };
@@ -40,6 +46,16 @@ int build_run_find(const char *path, char **program);
  */
 void build_run_once(const struct build_run_request *request, struct run_result *result,
                     char **results);
+
+/* The two halves of build_run_once(), for runs that overlap. ${input} becomes the child's stdin. If
+ * the child cannot start, its pid is -1 and *${result} has the reason. */
+pid_t build_run_start(const struct build_run_request *request, int input,
+                      struct run_result *result);
+void build_run_finish(const struct build_run_request *request, pid_t child,
+                      struct run_result *result, char **results);
+
+/* Whether ${program} has `run --side`. */
+bool build_run_knows_sides(const char *program);
 
 /* Print the scenario file of one run of ${point}: only what it does not say by default, so that
  * programs that know fewer keys understand it. */

@@ -18,6 +18,8 @@
 #include "resume.h"
 #include "run_folder.h"
 #include "monitor/base/sentence.h"
+#include "perf/results/pairing.h"
+#include "perf/show/compare.h"
 
 enum { ERROR_BYTES = 1024 };
 
@@ -57,6 +59,37 @@ static void look_at_baseline(const char *program, struct provenance *provenance)
 	provenance_look(program, server, provenance);
 }
 
+static void mark_side(const char *prefix, struct provenance *provenance)
+{
+	const struct provenance plain = *provenance;
+	sentence(provenance->build_id, sizeof(provenance->build_id), "%s%s", prefix,
+	         plain.build_id);
+}
+
+static int identify_builds(struct campaign *campaign, char error[ERROR_BYTES])
+{
+	const struct campaign_options *options = campaign->options;
+	struct provenance *own = &campaign->builds[SCHEDULE_OWN],
+	                  *baseline = &campaign->builds[SCHEDULE_BASELINE];
+	provenance_look(NULL, options->server_program, own);
+	if (options->baseline == NULL)
+		return 0;
+	*baseline = *own;
+	if (options->against.suite == NULL)
+		look_at_baseline(options->baseline, baseline);
+	if (options->against.request != NULL) {
+		mark_side(PAIRING_NEW, own);
+		mark_side(PAIRING_BASE, baseline);
+	}
+	if (strcmp(own->build_id, baseline->build_id) == 0)
+		return sentence(
+		    error, ERROR_BYTES,
+		    "%s: the baseline is the same build as this program; choose another build",
+		    options->baseline);
+	return files_explain(build_run_find(BUILD_RUN_OWN_PROGRAM, &campaign->program),
+	                     BUILD_RUN_OWN_PROGRAM, error, ERROR_BYTES);
+}
+
 /* All that is to be known before anything is made or changed. */
 static int prepare(struct campaign *campaign, char error[ERROR_BYTES])
 {
@@ -66,22 +99,19 @@ static int prepare(struct campaign *campaign, char error[ERROR_BYTES])
 		                        .command = options->command,
 		                        .started_at_ns = dmonitor_clock_wall_ns(),
 		                        .provenance = campaign->builds };
-	provenance_look(NULL, options->server_program, &campaign->builds[SCHEDULE_OWN]);
-	if (options->baseline != NULL)
-		look_at_baseline(options->baseline, &campaign->builds[SCHEDULE_BASELINE]);
-	if (options->baseline != NULL && strcmp(campaign->builds[SCHEDULE_OWN].build_id,
-	                                        campaign->builds[SCHEDULE_BASELINE].build_id) == 0)
-		return sentence(
-		    error, ERROR_BYTES,
-		    "%s: the baseline is the same build as this program; choose another build",
-		    options->baseline);
+	int failure = identify_builds(campaign, error);
+	if (failure != 0)
+		return failure;
 	sentence(error, ERROR_BYTES, "out of memory");
+	if (options->against.suite != NULL &&
+	    (campaign->old_scenario_text = resolve(options->against.suite)) == NULL)
+		return ENOMEM;
 	campaign->scenario_text = resolve(campaign->suite);
 	facts.simulated = true;
 	for (size_t i = 0; i < campaign->matrix->point_count; i++)
 		facts.simulated &= campaign->matrix->points[i].factors.clock == RUN_CLOCK_VIRTUAL;
 	facts.scenario_text = campaign->scenario_text;
-	int failure = campaign->scenario_text != NULL ? 0 : ENOMEM;
+	failure = campaign->scenario_text != NULL ? 0 : ENOMEM;
 	if (failure == 0)
 		failure = schedule_new(campaign->matrix, options->baseline != NULL ? 2 : 1,
 		                       &campaign->schedule);
@@ -93,6 +123,8 @@ static int prepare(struct campaign *campaign, char error[ERROR_BYTES])
 	if (failure == 0 && options->resume != NULL) {
 		struct resume resume = { .folder = options->resume,
 			                 .scenario_text = campaign->scenario_text,
+			                 .old_scenario_text = campaign->old_scenario_text,
+			                 .against = options->against.request != NULL,
 			                 .manifest = campaign->manifest,
 			                 .builds = campaign->builds,
 			                 .matrix = campaign->matrix,
@@ -102,18 +134,42 @@ static int prepare(struct campaign *campaign, char error[ERROR_BYTES])
 	return failure;
 }
 
+static int write_manifest(struct campaign *campaign, char error[ERROR_BYTES])
+{
+	struct manifest_baseline rules;
+	char path[PATH_MAX];
+	if (campaign->options->against.request != NULL) {
+		/* Further pairs or other rules outdate an earlier verdict. */
+		(void)remove(files_path(campaign->folder, COMPARISON_NAME, path));
+		compare_store_rules(campaign->options->against.request, &rules);
+		if (manifest_set_rules(campaign->manifest, &rules) != 0)
+			return files_explain(ENOMEM, MANIFEST_NAME, error, ERROR_BYTES);
+	}
+	return manifest_write(campaign->manifest, campaign->folder, error);
+}
+
+static int save_suite(const struct suite *suite, const char *text, const char *folder,
+                      const char *name, char error[ERROR_BYTES])
+{
+	int failure = files_create(folder, name, text, error, ERROR_BYTES);
+	for (size_t i = 0; i < suite->scenario_count && failure == 0; i++)
+		failure = suite_trace_save(&suite->scenarios[i], folder, error);
+	return failure;
+}
+
 /* A new folder, with all that is known already. */
 static int make_folder(struct campaign *campaign, char error[ERROR_BYTES])
 {
 	int failure = run_folder_make(campaign->options->parent, campaign->suite->settings.name,
 	                              dmonitor_clock_wall_ns(), &campaign->folder, error);
 	if (failure == 0)
-		failure = files_create(campaign->folder, SUITE_RESOLVED_NAME,
-		                       campaign->scenario_text, error, ERROR_BYTES);
-	for (size_t i = 0; i < campaign->suite->scenario_count && failure == 0; i++)
-		failure = suite_trace_save(&campaign->suite->scenarios[i], campaign->folder, error);
+		failure = save_suite(campaign->suite, campaign->scenario_text, campaign->folder,
+		                     SUITE_RESOLVED_NAME, error);
+	if (failure == 0 && campaign->old_scenario_text != NULL)
+		failure = save_suite(campaign->options->against.suite, campaign->old_scenario_text,
+		                     campaign->folder, CAMPAIGN_OLD_SUITE_NAME, error);
 	if (failure == 0)
-		failure = manifest_write(campaign->manifest, campaign->folder, error);
+		failure = write_manifest(campaign, error);
 	if (failure == 0)
 		failure =
 		    report_open(campaign->folder, campaign->options->csv, &campaign->report, error);
@@ -135,7 +191,7 @@ static int open_folder(struct campaign *campaign, char error[ERROR_BYTES])
 		         failure == EPROTO ? "not a valid manifest" : strerror(failure));
 	}
 	if (failure == 0)
-		failure = manifest_write(campaign->manifest, campaign->folder, error);
+		failure = write_manifest(campaign, error);
 	if (failure == 0)
 		failure = report_go_on(campaign->folder, campaign->options->csv, &campaign->report,
 		                       error);
@@ -195,6 +251,11 @@ static bool has_failed(const struct campaign *campaign)
 	return true;
 }
 
+bool campaign_must_stop(const struct campaign *campaign)
+{
+	return interrupt_pending() != 0 || has_failed(campaign) || is_over(campaign);
+}
+
 static void report_probe(const struct campaign *campaign, const struct search_table *table,
                          const struct point *point)
 {
@@ -245,29 +306,6 @@ static int add_probes(struct campaign *campaign)
 	return failure;
 }
 
-/* Do ${trial}, and copy what it appends to the results to `--csv -`. A reader that has exited does
- * not stop the suite. */
-static int stream_trial(struct campaign *campaign, struct trial *trial)
-{
-	FILE *out = campaign->options->rows;
-	char path[PATH_MAX];
-	files_path(campaign->folder, REPORT_RESULTS_NAME, path);
-	FILE *in = fopen(path, "re");
-	int failure = 0;
-	bool good = in != NULL && fseek(in, 0, SEEK_END) == 0;
-	if (good) {
-		failure = campaign_trial(campaign, trial);
-		for (int byte; (byte = getc(in)) != EOF;)
-			putc(byte, out);
-		good = fflush(out) == 0 || errno == EPIPE;
-	}
-	if (!good)
-		perror("performance_test: cannot copy the results to stdout");
-	if (in != NULL)
-		fclose(in);
-	return good ? failure : EIO;
-}
-
 static int do_trials(struct campaign *campaign)
 {
 	struct trial *trial;
@@ -276,17 +314,20 @@ static int do_trials(struct campaign *campaign)
 	campaign->cpus = machine_cpus(&machine);
 	int failure = add_probes(campaign);
 	campaign->began_ns = dmonitor_clock_now_ns();
-	while (failure == 0 && interrupt_pending() == 0 &&
-	       (trial = schedule_next(campaign->schedule)) != NULL && !has_failed(campaign) &&
-	       !is_over(campaign)) {
+	while (failure == 0 && (trial = schedule_next(campaign->schedule)) != NULL &&
+	       !campaign_must_stop(campaign)) {
 		campaign_simulate(campaign);
-		failure = campaign->options->rows != NULL ? stream_trial(campaign, trial)
-		                                          : campaign_trial(campaign, trial);
+		failure = campaign_trial(campaign, trial);
 		if (failure == 0)
 			failure = add_probes(campaign);
 	}
 	for (size_t i = 0; i < campaign->schedule->trial_count; i++)
 		simulator_stop(&campaign->schedule->trials[i].simulator);
+	const struct schedule *schedule = campaign->schedule;
+	campaign->counts.planned = schedule->trial_count - schedule_count(schedule, TRIAL_SPARED);
+	campaign->counts.good = schedule_count(schedule, TRIAL_GOOD);
+	campaign->counts.bad = schedule_count(schedule, TRIAL_BAD);
+	campaign->counts.left = schedule_count(schedule, TRIAL_TO_DO);
 	return failure;
 }
 
@@ -319,15 +360,18 @@ static void print_plan(const struct campaign *campaign)
 
 static int exit_code(const struct campaign *campaign, int failure)
 {
-	const struct schedule *schedule = campaign->schedule;
+	const bool regressed = campaign->verdict == EXIT_CODE_UNMET;
 	if (interrupt_pending() != 0)
 		return EXIT_CODE_SIGNALLED + interrupt_pending();
-	if (failure != 0 || schedule_next(schedule) != NULL ||
-	    schedule_count(schedule, TRIAL_BAD) > 0 || schedule_count(schedule, TRIAL_GOOD) == 0)
+	/* As in `compare`, runs that fail only in the new version are a regression. */
+	if (failure == 0 && regressed && campaign->options->against.request != NULL)
+		return EXIT_CODE_UNMET;
+	if (failure != 0 || campaign->counts.left + campaign->counts.bad > 0 ||
+	    campaign->counts.good == 0)
 		return EXIT_CODE_FAILED;
 	if (campaign->unmet)
 		return EXIT_CODE_UNMET;
-	return campaign->uncompared ? EXIT_CODE_FAILED : EXIT_CODE_GOOD;
+	return campaign->verdict == EXIT_CODE_USAGE ? EXIT_CODE_FAILED : campaign->verdict;
 }
 
 /* From the folder on. Returns the exit code. */
@@ -336,7 +380,8 @@ static int carry_out(struct campaign *campaign)
 	int failure = begin(campaign);
 	if (failure != 0)
 		return EXIT_CODE_FAILED;
-	failure = do_trials(campaign);
+	failure = campaign->options->against.request != NULL ? campaign_against(campaign)
+	                                                     : do_trials(campaign);
 	int manifest_failure = campaign_end_manifest(campaign);
 	campaign_present(campaign);
 	return exit_code(campaign, failure != 0 ? failure : manifest_failure);
@@ -356,6 +401,8 @@ int campaign_run(const struct suite *suite, struct matrix *matrix,
 		campaign_complain(error);
 		code = failure == EINVAL || options->resume != NULL ? EXIT_CODE_USAGE
 		                                                    : EXIT_CODE_FAILED;
+	} else if (options->dry_run && options->against.request != NULL) {
+		campaign_against_describe(&campaign, stdout);
 	} else if (options->dry_run) {
 		print_plan(&campaign);
 	} else {
@@ -367,6 +414,8 @@ int campaign_run(const struct suite *suite, struct matrix *matrix,
 	manifest_free(&campaign.manifest);
 	schedule_free(&campaign.schedule);
 	free(campaign.scenario_text);
+	free(campaign.old_scenario_text);
+	free(campaign.program);
 	free(campaign.folder);
 	return code;
 }

@@ -9,7 +9,20 @@
 #include "perf/scenario/matrix/matrix.h"
 #include "progress.h"
 
+/* In the run directory: the resolved scenario file that `run --against` named. */
+#define CAMPAIGN_OLD_SUITE_NAME "resolved-base.ini"
+
+/* The settings of `run --against`. The old side's program is campaign_options.baseline. */
+struct against {
+	const struct compare_request *request; /* the rules; NULL without the option */
+	const struct suite *suite;             /* the old side's; NULL if it runs the same file */
+	const struct matrix *matrix;
+	int64_t budget_ns; /* 0: the default */
+	bool knows_sides;  /* the old program has `run --side` */
+};
+
 struct campaign_options {
+	struct against against;
 	const char *parent; /* folder of the run folder */
 	const char *resume; /* the run folder of before in which to go on; NULL: a new one */
 	const char *csv;    /* to append all rows to as well; NULL: none */

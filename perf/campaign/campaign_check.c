@@ -23,18 +23,39 @@ static int check_invitation(const struct suite *suite, const struct matrix *matr
 static int check_baseline(const struct suite *suite, const struct matrix *matrix,
                           const struct campaign_options *options, char error[SUITE_ERROR_BYTES])
 {
+	const char *option = options->against.request != NULL ? "--against" : "--baseline-build";
 	bool joined = false;
 	for (size_t i = 0; i < matrix->point_count; i++)
 		joined |= matrix->points[i].factors.workers == WORKERS_JOINED;
 	if (options->baseline != NULL && search_table_applies(suite))
 		return sentence(error, SUITE_ERROR_BYTES,
-		                "%s: --baseline-build cannot be used with search; run each build "
+		                "%s: %s cannot be used with search; run each build "
 		                "separately, and compare the two directories",
-		                suite->file);
+		                suite->file, option);
 	if (options->baseline == NULL || (!joined && options->invitation.bind == NULL))
 		return 0;
-	return sentence(error, SUITE_ERROR_BYTES, "%s: --baseline-build cannot be used with %s",
-	                suite->file, joined ? "workers = joined" : "--bind");
+	return sentence(error, SUITE_ERROR_BYTES, "%s: %s cannot be used with %s", suite->file,
+	                option, joined ? "workers = joined" : "--bind");
+}
+
+static int check_common_points(const struct suite *suite, const struct matrix *matrix,
+                               const struct against *against, char error[SUITE_ERROR_BYTES])
+{
+	char difference[KEYS_SENTENCE_BYTES] = "";
+	if (against->matrix == NULL || matrix->point_count == 0)
+		return 0;
+	for (size_t i = 0; i < matrix->point_count; i++) {
+		if (matrix_find(against->matrix, matrix->points[i].id) != NULL)
+			return 0;
+	}
+	const bool found = against->matrix->point_count > 0 &&
+	                   matrix_difference(against->matrix->points, matrix->points, difference,
+	                                     sizeof(difference));
+	return sentence(
+	    error, SUITE_ERROR_BYTES,
+	    "%s and %s have no point in common (%s); only their [engine] sections may differ",
+	    against->suite->file, suite->file,
+	    found ? difference : "the scenarios have different names");
 }
 
 /* A target that no number of runs can meet would always be missed. */
@@ -64,7 +85,8 @@ static int check_total(const struct suite *suite, const struct matrix *matrix,
 	int64_t total_ns = plan_matrix_ns(matrix);
 	if (options->baseline != NULL)
 		total_ns *= 2;
-	if (limit_ns == 0 || total_ns <= limit_ns || options->yes || options->resume != NULL)
+	if (limit_ns == 0 || total_ns <= limit_ns || options->yes || options->resume != NULL ||
+	    options->against.request != NULL)
 		return 0;
 	plan_print_time(total_ns, wanted);
 	plan_print_time(limit_ns, limit);
@@ -129,6 +151,8 @@ int campaign_check(const struct suite *suite, const struct matrix *matrix,
 		failure = check_invitation(suite, matrix, options, error);
 	if (failure == 0)
 		failure = check_baseline(suite, matrix, options, error);
+	if (failure == 0)
+		failure = check_common_points(suite, matrix, &options->against, error);
 	if (failure == 0)
 		failure = check_targets(suite, matrix, error);
 	if (failure == 0)

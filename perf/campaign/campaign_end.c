@@ -19,13 +19,11 @@
 
 int campaign_end_manifest(struct campaign *campaign)
 {
-	const struct schedule *schedule = campaign->schedule;
 	char error[MANIFEST_ERROR_BYTES] = "out of memory";
-	size_t planned = schedule->trial_count - schedule_count(schedule, TRIAL_SPARED);
 	struct manifest_end end = { .ended_at_ns = dmonitor_clock_wall_ns(),
-		                    .runs_planned = (int64_t)planned,
-		                    .runs_ok = (int64_t)schedule_count(schedule, TRIAL_GOOD),
-		                    .runs_failed = (int64_t)schedule_count(schedule, TRIAL_BAD),
+		                    .runs_planned = (int64_t)campaign->counts.planned,
+		                    .runs_ok = (int64_t)campaign->counts.good,
+		                    .runs_failed = (int64_t)campaign->counts.bad,
 		                    .runs_interrupted = campaign->ended[RUN_INTERRUPTED] };
 	int failure = manifest_finish(campaign->manifest, &end);
 	if (failure == 0)
@@ -66,8 +64,8 @@ static void tell_missed(const struct campaign *campaign, size_t index)
 static void tell_left(const struct campaign *campaign)
 {
 	const size_t ahead = matrix_runs_ahead(campaign->matrix);
-	size_t left = schedule_count(campaign->schedule, TRIAL_TO_DO) + ahead;
-	size_t bad = schedule_count(campaign->schedule, TRIAL_BAD);
+	size_t left = campaign->counts.left + ahead;
+	size_t bad = campaign->counts.bad;
 	if (left + bad == 0)
 		return;
 	fputs("performance_test: ", stderr);
@@ -86,9 +84,7 @@ static void conclude(struct campaign *campaign, struct findings *findings)
 {
 	struct search_table *searches = &findings->searches;
 	char error[RUN_SET_ERROR_BYTES];
-	if (schedule_count(campaign->schedule, TRIAL_GOOD) +
-	            schedule_count(campaign->schedule, TRIAL_BAD) >
-	        0 &&
+	if (campaign->counts.good + campaign->counts.bad > 0 &&
 	    summary_write(&findings->results, error) != 0)
 		campaign_complain(error);
 	campaign->unmet |= findings->results.matrix == NULL || searches->expected->failed > 0;
@@ -101,20 +97,18 @@ static void conclude(struct campaign *campaign, struct findings *findings)
 }
 
 /* Two builds in one folder: the verdicts, by the rules of `performance_test compare`. Of a part of
- * the runs there is none. */
+ * the runs there is none, except with --against. */
 static void compare_builds(struct campaign *campaign)
 {
-	struct compare_request request = compare_request_of("performance_test");
-	if (campaign->options->baseline == NULL || interrupt_pending() != 0 ||
-	    schedule_count(campaign->schedule, TRIAL_GOOD) == 0)
+	const struct compare_request *against = campaign->options->against.request;
+	struct compare_request request =
+	    against != NULL ? *against : compare_request_of("performance_test");
+	if (campaign->options->baseline == NULL || (interrupt_pending() != 0 && against == NULL) ||
+	    campaign->counts.good == 0)
 		return;
 	request.quiet = true;
 	request.paths[0] = campaign->folder;
-	const int code = compare_carry_out(&request);
-	if (code == EXIT_CODE_UNMET)
-		campaign->unmet = true;
-	else if (code != EXIT_CODE_GOOD)
-		campaign->uncompared = true;
+	campaign->verdict = compare_carry_out(&request);
 }
 
 /* Whether the report was written, with or without charts. Their failures have been reported. */
@@ -141,7 +135,7 @@ static void write_files(const struct campaign *campaign, const struct findings *
 	files_path(campaign->folder, HTML_REPORT_NAME, report);
 	const bool wanted = options->plots && interrupt_pending() == 0;
 	const struct chart_choice choice = { .terse = true, .unlisted = true };
-	const bool drawn = wanted && schedule_count(campaign->schedule, TRIAL_GOOD) > 0 &&
+	const bool drawn = wanted && campaign->counts.good > 0 &&
 	                   chart_draw(findings, charts, &choice, stderr) == 0;
 	const bool reported = wanted && interrupt_pending() == 0 && write_report(findings, report);
 

@@ -10,6 +10,8 @@
 #include "perf/results/report.h"
 #include "schedule.h"
 #include "warm_server.h"
+#include "build_run.h"
+#include "pair_plan.h"
 
 /* In the run folder. */
 #define CAMPAIGN_BASELINE_NAME "manifest-baseline.json"
@@ -18,7 +20,9 @@ struct campaign {
 	const struct suite *suite;
 	struct matrix *matrix; /* searches append their probes */
 	const struct campaign_options *options;
-	char *scenario_text; /* resolved */
+	char *scenario_text;     /* resolved */
+	char *old_scenario_text; /* likewise, of against.suite; or NULL */
+	char *program;           /* this one, if builds are compared */
 	char *folder;
 	struct manifest *manifest;
 	struct report *report;
@@ -31,9 +35,12 @@ struct campaign {
 	double cpus;             /* that simulators may use */
 	int64_t available_bytes; /* of memory, measured while no simulator existed */
 	int64_t began_ns;
-	bool unmet;      /* an expectation, or it is not known; or it regressed */
-	bool uncompared; /* the comparison with the baseline could not rule out a regression */
-	int64_t order;   /* order_index of the last run */
+	bool unmet;  /* an expectation, or it is not known */
+	int verdict; /* the exit status of the comparison with the baseline */
+	struct {
+		size_t planned, good, bad, left;
+	} counts;                           /* of all runs, once the last has ended */
+	int64_t order;                      /* order_index of the last run */
 	int64_t ended[RUN_INTERRUPTED + 1]; /* runs of this session, by status */
 };
 
@@ -43,6 +50,30 @@ void campaign_complain(const char *error);
 /* campaign_trial.c: wait for the machine to cool down, do one trial, and note it. Errors: what it
  * has measured cannot be kept; it has complained. */
 int campaign_trial(struct campaign *campaign, struct trial *trial);
+
+/* The steps of a trial that campaign_pair.c shares. campaign_row() takes the next order_index.
+ * campaign_store() adopts the files in ${results}, or writes ${row} if that is NULL. */
+void campaign_cool_down(const struct campaign *campaign, const struct factors *factors);
+struct row campaign_row(struct campaign *campaign, const struct point *point, size_t build,
+                        int64_t repetition);
+void campaign_request(struct campaign *campaign, const struct row *row, size_t build,
+                      struct build_run_request *request);
+void campaign_judge(const struct campaign *campaign, const struct factors *factors,
+                    struct run_result *result);
+int campaign_store(const struct campaign *campaign, const struct row *row, size_t build,
+                   const char *results, char error[REPORT_ERROR_BYTES]);
+
+/* Whether a signal, --fail-fast or max_total ends the campaign. Reports the last two. */
+bool campaign_must_stop(const struct campaign *campaign);
+
+/* campaign_against.c: print the plan of `run --against`; do its runs. Errors: as campaign_trial().
+ */
+void campaign_against_describe(const struct campaign *campaign, FILE *out);
+int campaign_against(struct campaign *campaign);
+
+/* campaign_pair.c: run each build's point, of which one may be NULL. Errors: likewise. */
+int campaign_pair(struct campaign *campaign, const struct point *const points[SCHEDULE_BUILDS_MAX],
+                  const struct pair_plan *plan);
 
 /* campaign_simulate.c: start the simulators of the next trials, as far as CPUs and memory allow,
  * and stop those that are not needed or no longer fit. A failure is left to campaign_trial(). */

@@ -8,14 +8,10 @@
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "monitor/base/clock.h"
-#include "monitor/base/files.h"
 #include "build_run.h"
-#include "perf/results/report_tables.h"
 #include "sim/process/interrupt.h"
-#include "perf/results/csv_edit.h"
 #include "perf/results/samples_file.h"
 #include "perf/scenario/rules/rules.h"
 #include "perf/trace/trace_shape.h"
@@ -24,8 +20,6 @@
 #include "run_quality.h"
 #include "monitor/base/secret.h"
 #include "monitor/base/sentence.h"
-
-#define OWN_PROGRAM "/proc/self/exe"
 
 static void invite(void *watcher, const char *endpoint)
 {
@@ -42,7 +36,7 @@ static void watch_run(void *watcher, const struct run_view *view)
 }
 
 /* Idle before all runs of this session but the first. */
-static void cool_down(const struct campaign *campaign, const struct factors *factors)
+void campaign_cool_down(const struct campaign *campaign, const struct factors *factors)
 {
 	struct pollfd stop = { .fd = campaign->options->stop_fd, .events = POLLIN };
 	int64_t due_ns = dmonitor_clock_now_ns() + factors->cooldown_ns;
@@ -102,106 +96,30 @@ static void run_here(struct campaign *campaign, const struct row *row, struct ru
 	run_quality_judge(factors, &row->provenance, result);
 }
 
-/* Run by the program of the trial's build, in ${folder}. */
-static void run_there(struct campaign *campaign, const struct trial *trial, const struct row *row,
-                      const char *folder, struct run_result *result, char **results)
+void campaign_request(struct campaign *campaign, const struct row *row, size_t build,
+                      struct build_run_request *request)
 {
 	const struct campaign_options *options = campaign->options;
-	bool own = trial->build == SCHEDULE_OWN;
-	char *program = NULL;
-	struct build_run_request request = { .server_program = own ? options->server_program : NULL,
-		                             .folder = folder,
-		                             .suite = campaign->suite->settings.name,
-		                             .point = row->point,
-		                             .seed = row->seed,
-		                             .stop_fd = options->stop_fd,
-		                             .watch = watch_run,
-		                             .watcher = campaign };
-	int failure = build_run_find(own ? OWN_PROGRAM : options->baseline, &program);
-	request.program = program;
-	if (failure == 0) {
-		build_run_once(&request, result, results);
-	} else {
-		result->status = RUN_FAILED;
-		sentence(result->reason, sizeof(result->reason), "%s: %s",
-		         own ? OWN_PROGRAM : options->baseline, strerror(failure));
-	}
-	free(program);
-}
-
-/* What only this campaign can say of a run that another process has done. */
-static const char *const own_columns[] = {
-	"schema_version",  "suite",         "scenario",   "point_id",     "repetition", "run_id",
-	"order_index",     "build_id",      "machine_id", "git_commit",   "git_dirty",  "quality",
-	"quality_reasons", "quality_codes", "status",     "status_reason"
-};
-enum { OWN_COLUMNS = sizeof(own_columns) / sizeof(own_columns[0]), SUBSTITUTES };
-
-/* The cells of ${row} in those columns. */
-static void print_own(const struct row *row, char cells[OWN_COLUMNS][COLUMNS_CELL_BYTES],
-                      struct csv_substitute substitutes[SUBSTITUTES])
-{
-	for (size_t i = 0; i < OWN_COLUMNS; i++) {
-		substitutes[i] =
-		    (struct csv_substitute){ .column = own_columns[i], .text = cells[i] };
-		columns_print(columns_find(own_columns[i]), row, cells[i]);
-	}
-	/* Before there was open loop, all was service. */
-	substitutes[OWN_COLUMNS] =
-	    (struct csv_substitute){ .column = "clock", .text = "service", .if_missing = true };
-}
-
-/* Append the rows of file ${name} in ${results} to ours of that name, if both are there. */
-static int adopt_file(const struct campaign *campaign, const char *results, const char *name,
-                      const struct csv_substitute *substitutes, char error[REPORT_ERROR_BYTES])
-{
-	char from[PATH_MAX];
-	char to[PATH_MAX];
-	files_path(results, name, from);
-	files_path(campaign->folder, name, to);
-	if (access(from, F_OK) != 0 || access(to, F_OK) != 0)
-		return 0;
-	return csv_edit_append(from, to, substitutes, SUBSTITUTES, error);
-}
-
-/* Take over the numbers of a run that lie in ${results}. The row comes last: it stands for all that
- * the other files hold of its run. */
-static int adopt(const struct campaign *campaign, const char *results, const struct row *row,
-                 char error[REPORT_ERROR_BYTES])
-{
-	char cells[OWN_COLUMNS][COLUMNS_CELL_BYTES];
-	struct csv_substitute substitutes[SUBSTITUTES];
-	char from[PATH_MAX];
-	const char *csv = campaign->options->csv;
-	print_own(row, cells, substitutes);
-	files_path(results, REPORT_RESULTS_NAME, from);
-	int failure = 0;
-	for (size_t i = 0; i < REPORT_TABLES && failure == 0; i++)
-		failure = adopt_file(campaign, results, report_tables[i].name, substitutes, error);
-	/* In the results themselves, `clock` is the scenario key. */
-	substitutes[OWN_COLUMNS].text = "real";
-	if (failure == 0)
-		failure = adopt_file(campaign, results, REPORT_RESULTS_NAME, substitutes, error);
-	if (failure == 0 && csv != NULL)
-		failure = csv_edit_append(from, csv, substitutes, SUBSTITUTES, error);
-	return failure;
-}
-
-/* What the baseline's program says of itself and of what it was built with. */
-static void keep_manifest(const struct campaign *campaign, const char *results)
-{
-	char from[PATH_MAX];
-	char to[PATH_MAX];
-	files_path(results, MANIFEST_NAME, from);
-	files_path(campaign->folder, CAMPAIGN_BASELINE_NAME, to);
-	if (access(to, F_OK) != 0)
-		(void)rename(from, to); /* an extra: without it only less is known */
+	const bool own = build == SCHEDULE_OWN || options->against.suite != NULL;
+	*request =
+	    (struct build_run_request){ .program = own ? campaign->program : options->baseline,
+		                        .server_program = own ? options->server_program : NULL,
+		                        .suite = campaign->suite->settings.name,
+		                        .point = row->point,
+		                        .seed = row->seed,
+		                        .role = SIDE_NONE,
+		                        .stop_fd = options->stop_fd,
+		                        .watch = watch_run,
+		                        .watcher = campaign };
+	sentence(request->folder, sizeof(request->folder), "%s/run-%04" PRId64, campaign->folder,
+	         row->order_index);
+	(void)run_folder_remove(request->folder); /* of a run that a crash has ended */
 }
 
 /* What speaks against a run beside what the run itself has found; and a run in which nothing has
  * happened is no good one. */
-static void judge(const struct campaign *campaign, const struct factors *factors,
-                  struct run_result *result)
+void campaign_judge(const struct campaign *campaign, const struct factors *factors,
+                    struct run_result *result)
 {
 	/* A closed loop's window may lie within one job. The run's quality reports that. */
 	const bool short_window = factors->mode == MODE_CLOSED &&
@@ -234,43 +152,42 @@ static void note(struct campaign *campaign, struct trial *trial, struct run_resu
 		quality_suspect(&result->quality, QUALITY_CI_TARGET, "ci_target missed");
 }
 
-static void warn_of_samples(const struct row *row)
-{
-	const struct samples_result *samples = &row->result->samples;
-	if (samples->dropped > 0)
-		fprintf(stderr,
-		        "performance_test: warning: run %s exceeds the size limit of samples.csv, "
-		        "which has a uniform sample of %zu rows instead of %" PRId64
-		        "; request fewer samples or shorten the run\n",
-		        row->run_id, samples->count, (int64_t)samples->count + samples->dropped);
-}
-
 /* The run of ${trial}, by whom it is to be done; what it comes to goes on the disk. */
 static int run_trial(struct campaign *campaign, struct trial *trial, struct row *row,
                      struct run_result *result, char error[REPORT_ERROR_BYTES])
 {
-	char folder[PATH_MAX];
+	struct build_run_request request;
 	char *results = NULL;
 	bool there = campaign->schedule->builds > 1;
-	sentence(folder, sizeof(folder), "%s/run-%04" PRId64, campaign->folder, row->order_index);
 	if (there) {
-		(void)run_folder_remove(folder); /* of a run that a crash has ended */
-		run_there(campaign, trial, row, folder, result, &results);
+		campaign_request(campaign, row, trial->build, &request);
+		build_run_once(&request, result, &results);
 	} else {
 		run_here(campaign, row, result);
 	}
-	judge(campaign, &row->point->factors, result);
+	campaign_judge(campaign, &row->point->factors, result);
 	note(campaign, trial, result);
 	progress_end(&campaign->progress, result);
-	warn_of_samples(row);
-	int failure = results != NULL ? adopt(campaign, results, row, error)
-	                              : report_add(campaign->report, row, error);
-	if (results != NULL && trial->build == SCHEDULE_BASELINE)
-		keep_manifest(campaign, results);
+	int failure = campaign_store(campaign, row, trial->build, results, error);
 	if (there && failure == 0)
-		(void)run_folder_remove(folder);
+		(void)run_folder_remove(request.folder);
 	free(results);
 	return failure;
+}
+
+struct row campaign_row(struct campaign *campaign, const struct point *point, size_t build,
+                        int64_t repetition)
+{
+	struct row row = { .suite = campaign->suite,
+		           .point = point,
+		           .provenance = campaign->builds[build],
+		           .repetition = repetition,
+		           .order_index = ++campaign->order,
+		           .seed = matrix_seed(campaign->suite, point, repetition) };
+	sentence(row.run_id, sizeof(row.run_id), "%s-%04" PRId64 "%s",
+	         run_folder_name(campaign->folder), row.order_index,
+	         point->factors.clock == RUN_CLOCK_VIRTUAL ? "-simulated" : "");
+	return row;
 }
 
 int campaign_trial(struct campaign *campaign, struct trial *trial)
@@ -282,17 +199,9 @@ int campaign_trial(struct campaign *campaign, struct trial *trial)
 		campaign_complain("out of memory");
 		return ENOMEM;
 	}
-	cool_down(campaign, &point->factors);
-	struct row row = { .suite = campaign->suite,
-		           .point = point,
-		           .result = result,
-		           .provenance = campaign->builds[trial->build],
-		           .repetition = planned->repetition,
-		           .order_index = ++campaign->order,
-		           .seed = matrix_seed(campaign->suite, point, planned->repetition) };
-	sentence(row.run_id, sizeof(row.run_id), "%s-%04" PRId64 "%s",
-	         run_folder_name(campaign->folder), row.order_index,
-	         point->factors.clock == RUN_CLOCK_VIRTUAL ? "-simulated" : "");
+	campaign_cool_down(campaign, &point->factors);
+	struct row row = campaign_row(campaign, point, trial->build, planned->repetition);
+	row.result = result;
 	progress_begin(&campaign->progress, trial);
 	char error[REPORT_ERROR_BYTES];
 	struct point replayed = *point;

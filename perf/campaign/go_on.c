@@ -5,6 +5,7 @@
 
 #include "sim/process/shell_word.h"
 #include "monitor/base/sentence.h"
+#include "perf/show/compare.h"
 
 static void print_option(const char *name, const char *value, FILE *out)
 {
@@ -19,7 +20,10 @@ void go_on_print(const struct campaign_options *options, const char *folder, FIL
 	fputs("performance_test run", out);
 	print_option("--resume", folder, out);
 	print_option("--csv", options->rows != NULL ? "-" : options->csv, out);
-	print_option("--baseline-build", options->baseline, out);
+	if (options->against.request == NULL)
+		print_option("--baseline-build", options->baseline, out);
+	else if (options->against.request->strict)
+		fputs(" --strict", out);
 	print_option("--server-program", options->server_program, out);
 	print_option("--bind", options->invitation.bind, out);
 	print_option("--gathering", options->invitation.gathering, out);

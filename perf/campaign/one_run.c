@@ -279,6 +279,7 @@ void run_once(const struct run_request *request, struct run_result *result)
 	if ((!apart || start_server(&host) == 0) && begin_recording(&run) == 0 &&
 	    begin_journal(&run) == 0 && find_server(&run) == 0 && open_route(&run) == 0) {
 		enum run_kind kind = workload_run_kind(request->factors);
+		run.turns = request->turns;
 		sentence(result->server_version, sizeof(result->server_version), "%s",
 		         server_process_version(run.etcd != NULL ? run.etcd : run.server));
 		if (request->factors->workers == WORKERS_JOINED)

@@ -29,8 +29,9 @@
  * one and quadruple twice. */
 #define BRIEF_NS (30 * DMONITOR_NS_PER_S)
 
-/* A simulation's real duration is not known in advance, so it also reports to a pipe. */
-#define SIMULATION_NS (5 * DMONITOR_NS_PER_S)
+/* The duration of a simulation or of `run --against` is not known in advance, so these also report
+ * to a pipe. */
+#define PIPE_NS (5 * DMONITOR_NS_PER_S)
 
 enum { LINE_BYTES = 1024 };
 
@@ -237,7 +238,7 @@ static bool is_due(const struct progress *progress, const struct run_view *view,
 		return now_ns - progress->drawn_ns >= REDRAW_NS;
 	const int64_t since_ns = progress->drawn_ns != 0 ? progress->drawn_ns : progress->began_ns;
 	return view->virtual_ns > 0 && progress->mode != PROGRESS_NEVER &&
-	       now_ns - since_ns >= (progress->brief != NULL ? BRIEF_NS : SIMULATION_NS);
+	       now_ns - since_ns >= (progress->brief != NULL ? BRIEF_NS : PIPE_NS);
 }
 
 void progress_watch(void *watcher, const struct run_view *view)
@@ -339,8 +340,7 @@ void progress_end(struct progress *progress, const struct run_result *result)
 	size_t point = account_of(progress, progress->trial);
 	progress->spent_ns[point] += dmonitor_clock_now_ns() - progress->began_ns;
 	progress->ended[point]++;
-	if (progress->redraws)
-		fputs("\r\033[K", progress->out);
+	progress_clear(progress);
 	/* On a terminal only what went wrong is worth a line that stays. */
 	const bool shown = progress->mode != PROGRESS_NEVER;
 	const bool piped = shown && !progress->redraws;
@@ -352,4 +352,36 @@ void progress_end(struct progress *progress, const struct run_result *result)
 	    (piped || (shown && progress->number == count_runs(progress))))
 		print_step(progress, dmonitor_clock_now_ns());
 	fflush(progress->out);
+}
+
+void progress_watch_pair(void *watcher, const struct run_view *view)
+{
+	struct progress *progress = watcher;
+	const int64_t now_ns = dmonitor_clock_now_ns();
+	const int64_t piped_ns = progress->brief != NULL ? BRIEF_NS : PIPE_NS;
+	char line[LINE_BYTES] = "up to ";
+	(void)view;
+	if (progress->mode == PROGRESS_NEVER ||
+	    now_ns - progress->drawn_ns < (progress->redraws ? REDRAW_NS : piped_ns))
+		return;
+	progress->drawn_ns = now_ns;
+	add_left(line, MAX(progress->budget_end_ns - now_ns, 0));
+	sentence_append(line, LINE_BYTES, "%s", progress->round);
+	if (progress->redraws)
+		cut(line, width_of(progress));
+	fprintf(progress->out, progress->redraws ? "\r\033[K%s" : "%s\n", line);
+	fflush(progress->out);
+}
+
+void progress_pair(struct progress *progress, const char *text, int64_t end_ns)
+{
+	sentence(progress->round, sizeof(progress->round), "%s", text);
+	progress->budget_end_ns = end_ns;
+	progress_watch_pair(progress, NULL);
+}
+
+void progress_clear(const struct progress *progress)
+{
+	if (progress->redraws)
+		fputs("\r\033[K", progress->out);
 }

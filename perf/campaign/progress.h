@@ -33,6 +33,7 @@ struct progress {
 	const struct trial *trial; /* the present one */
 	size_t number;             /* it is the so-many-th */
 	int64_t began_ns;          /* the present trial */
+	int64_t budget_end_ns;     /* see progress_pair() */
 	int64_t drawn_ns;          /* the last time */
 	char round[PROGRESS_ROUND_BYTES];
 	int64_t round_began_ns; /* when it was first seen; that much was done by then: */
@@ -55,6 +56,12 @@ void progress_end(struct progress *progress, const struct run_result *result);
 /* Print the ${outcome} of a search's probe, which replaces the lines of its successful runs. */
 void progress_probe(const struct progress *progress, const struct point *probe,
                     const char *outcome);
+
+/* `run --against` has no schedule. It announces each pair with a ${text}, and with the time at
+ * which its budget ends; progress_clear() follows the last pair. */
+void progress_pair(struct progress *progress, const char *text, int64_t end_ns);
+run_watch progress_watch_pair;
+void progress_clear(const struct progress *progress);
 
 /* How long the trials that are still to be done will take, by what those of the same point took, or
  * else by plan.h, and as much longer as the others took. */

@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "monitor/base/files.h"
 #include "perf/analysis/probes.h"
@@ -12,6 +13,7 @@
 #include "perf/scenario/syntax/ini.h"
 #include "perf/results/report.h"
 #include "monitor/base/sentence.h"
+#include "campaign.h"
 
 /* Facts of the manifest that tell machines and builds apart, the most telling first. */
 static const char *const machine_facts[] = { "cpu_model", "logical_cpus", "virtualisation",
@@ -21,11 +23,12 @@ static const char *const build_facts[] = {
 };
 
 /* Read the scenario that ${folder} was begun with. */
-static int read_scenario(const char *folder, struct ini **ini, char error[RESUME_ERROR_BYTES])
+static int read_scenario(const char *folder, const char *name, struct ini **ini,
+                         char error[RESUME_ERROR_BYTES])
 {
 	char path[PATH_MAX];
 	struct ini_error wrong;
-	char *text = files_read(files_path(folder, SUITE_RESOLVED_NAME, path));
+	char *text = files_read(files_path(folder, name, path));
 	int failure = text != NULL ? 0 : errno;
 	if (failure != 0)
 		sentence(error, RESUME_ERROR_BYTES, "%s: %s", path,
@@ -85,16 +88,16 @@ static bool is_part(const struct ini *ours, const struct ini *theirs, const char
 	return true;
 }
 
-static int check_scenario(const struct resume *resume, char error[RESUME_ERROR_BYTES])
+static int check_scenario(const struct resume *resume, const char *name, const char *text,
+                          char error[RESUME_ERROR_BYTES])
 {
 	struct ini *ours = NULL;
 	struct ini *theirs = NULL;
 	struct ini_error wrong;
 	char what[INI_SENTENCE_BYTES];
-	int failure = read_scenario(resume->folder, &theirs, error);
+	int failure = read_scenario(resume->folder, name, &theirs, error);
 	if (failure == 0) {
-		failure =
-		    ini_parse(resume->scenario_text, strlen(resume->scenario_text), &ours, &wrong);
+		failure = ini_parse(text, strlen(text), &ours, &wrong);
 		if (failure != 0)
 			sentence(error, RESUME_ERROR_BYTES, "%s", wrong.text);
 	}
@@ -166,6 +169,11 @@ static int check_origin(const struct resume *resume, const struct csv_table *tab
 static int take_row(const struct resume *resume, const struct csv_table *table, size_t row,
                     int64_t *last_order, char error[RESUME_ERROR_BYTES])
 {
+	int64_t order = strtoll(csv_read_cell(table, row, "order_index"), NULL, 10);
+	if (order > *last_order)
+		*last_order = order;
+	if (resume->against)
+		return 0;
 	int build = build_of(resume, csv_read_cell(table, row, "build_id"));
 	int64_t repetition = strtoll(csv_read_cell(table, row, "repetition"), NULL, 10);
 	const char *point_id = csv_read_cell(table, row, "point_id");
@@ -175,9 +183,6 @@ static int take_row(const struct resume *resume, const struct csv_table *table, 
 		                "%s:%zu: repetition %" PRId64
 		                " of point %s does not belong to this suite",
 		                table->path, table->lines[row + 1], repetition, point_id);
-	int64_t order = strtoll(csv_read_cell(table, row, "order_index"), NULL, 10);
-	if (order > *last_order)
-		*last_order = order;
 	double throughput;
 	int failure = csv_read_number(table, row, csv_read_column(table, "ops_per_second"),
 	                              &throughput, error, RESUME_ERROR_BYTES);
@@ -200,7 +205,17 @@ int resume_take(const struct resume *resume, int64_t *last_order, char error[RES
 	for (size_t row = 0; row < table.rows && failure == 0; row++)
 		failure = check_origin(resume, &table, row, error);
 	if (failure == 0)
-		failure = check_scenario(resume, error);
+		failure = check_scenario(resume, SUITE_RESOLVED_NAME, resume->scenario_text, error);
+	char path[PATH_MAX];
+	if (failure == 0 && resume->old_scenario_text != NULL)
+		failure = check_scenario(resume, CAMPAIGN_OLD_SUITE_NAME, resume->old_scenario_text,
+		                         error);
+	else if (failure == 0 &&
+	         access(files_path(resume->folder, CAMPAIGN_OLD_SUITE_NAME, path), F_OK) == 0)
+		failure = sentence(error, RESUME_ERROR_BYTES,
+		                   "%s: cannot resume against a build, because the old side was a "
+		                   "scenario file; omit --against",
+		                   resume->folder);
 	if (failure == 0)
 		failure = probes_add(resume->matrix, &table, false);
 	if (failure == 0)

@@ -17,6 +17,8 @@ enum { RESUME_ERROR_BYTES = 1024 };
 struct resume {
 	const char *folder;
 	const char *scenario_text;       /* resolved */
+	const char *old_scenario_text;   /* likewise, of `run --against FILE`; or NULL */
+	bool against;                    /* the runs are not those of the schedule */
 	const struct manifest *manifest; /* tells what a difference comes from */
 	const struct provenance *builds; /* one for each build of the schedule */
 	struct matrix *matrix;           /* of the schedule; gains the probes that the folder has */

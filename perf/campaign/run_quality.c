@@ -28,14 +28,6 @@ static double cpus_of(const struct factors *factors, const struct machine *machi
 	return fmin(cpus, CPU_COUNT(&own));
 }
 
-/* Whether nobody but the harness has started what takes part in a run. */
-static bool is_all_ours(const struct factors *factors)
-{
-	bool server =
-	    strcmp(factors->server, KEYS_SPAWN) == 0 || !engine_of(factors->engine)->needs_server;
-	return server && factors->workers != WORKERS_JOINED;
-}
-
 static struct quality_items items_of(const struct factors *factors, const struct run_result *result)
 {
 	const struct item_result *items = &result->items;
@@ -156,7 +148,7 @@ void run_quality_judge(const struct factors *factors, const struct provenance *p
 	machine_look("", &machine);
 	facts.online_cpus = (double)machine.logical_cpus;
 	facts.host_steal_ratio = resources->host_steal_ratio;
-	if (is_all_ours(factors))
+	if (workload_is_self_contained(factors))
 		facts.others_cpu_ratio = resources->others_cpu_ratio;
 	facts.harness_cpu_ratio = resources->harness_cpu_ratio;
 	facts.throttled_ns = resources->throttled_ns;

@@ -503,8 +503,12 @@ static int draw_all(struct drawing *drawing)
 		fprintf(drawing->report, "%s\n", error);
 		drawing->failed++;
 	} else {
+		const char *wanted = drawing->choice->charts;
+
+		if (wanted == NULL && run_set_is_against(&drawing->findings->results))
+			wanted = "comparison";
 		for (size_t i = 0; i < CHARTS; i++) {
-			if (is_listed(charts[i].name, drawing->choice->charts))
+			if (is_listed(charts[i].name, wanted))
 				add_chart(drawing, &charts[i]);
 		}
 		if (is_for_report(drawing))

@@ -16,6 +16,7 @@
 #include "perf/analysis/metrics.h"
 #include "monitor/base/sentence.h"
 #include "monitor/base/utf8.h"
+#include "perf/compare/verdict.h"
 
 enum { ROWS_MAX = 40, ROW_NAME_MAX = 52 };
 
@@ -84,8 +85,8 @@ static void gather(struct comparison *chart)
 
 static const char *const verdicts[] = { "regressed", "improved", "equivalent", "inconclusive" };
 static const char *const by_verdicts[] = { "cost", "gain", "equivalent", "inconclusive" };
-
-enum { VERDICTS = sizeof(verdicts) / sizeof(*verdicts) };
+static const char *const against_verdicts[] = { "regressed", "improved", VERDICT_NOT_SLOWER,
+	                                        "inconclusive" };
 
 /* The name of a row at the left, and what it says at the right. */
 static void name_row(struct comparison *chart, size_t index)
@@ -219,8 +220,19 @@ static void write_rows(struct comparison *chart)
 	for (size_t i = 0; i < rows; i++)
 		name_row(chart, i);
 	chart_page_crop(chart->page, rows, chart->count, "changes");
-	for (size_t i = 0; i < VERDICTS; i++)
-		write_verdict(chart, (by[0] != '\0' ? by_verdicts : verdicts)[i], rows);
+	const char *const *words = by[0] != '\0' ? by_verdicts : verdicts;
+	bool sequential = false;
+
+	for (size_t row = 0; row < chart->table->rows; row++) {
+		sequential |= strcmp(csv_read_cell(chart->table, row, "method"),
+		                     verdict_method(METHOD_SEQUENTIAL)) == 0;
+		if (strcmp(csv_read_cell(chart->table, row, "verdict"), VERDICT_NOT_SLOWER) == 0)
+			words = against_verdicts;
+	}
+	chart_page_number(chart->page, "sequential", sequential);
+	chart_page_text(chart->page, "passed", words[VERDICT_EQUIVALENT]);
+	for (size_t i = 0; i <= VERDICT_INCONCLUSIVE; i++)
+		write_verdict(chart, words[i], rows);
 	write_beyond(chart, rows);
 }
 

@@ -1,88 +1,12 @@
 /* verb_compare.c: compare: whether something got worse, as the command line asks it. */
 #include "verbs.h"
 
-#include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "perf/charts/chart.h"
 #include "monitor/base/suggest.h"
-#include "perf/results/columns.h"
 #include "perf/show/compare.h"
-
-/* A number from 0 to ${most} with ${unit} behind it. */
-static int read_number(const char *text, const char *unit, double most, double *value)
-{
-	char *end;
-	if (text[strspn(text, "0123456789.")] != *unit && text[strspn(text, "0123456789.")] != ' ')
-		return EINVAL;
-	double read = strtod(text, &end);
-	end += strspn(end, " ");
-	if (end == text || strcmp(end, unit) != 0 || !(read >= 0 && read <= most))
-		return EINVAL;
-	*value = read;
-	return 0;
-}
-
-static int read_metrics(struct option_parser *parser)
-{
-	struct compare_request *request = parser->target;
-	char *list = parser->value;
-	size_t count = 0;
-	request->rules.metrics = request->metrics;
-	request->rules.named = strcmp(list, "all") != 0;
-	if (!request->rules.named) {
-		for (; count < all_metric_count && count < COMPARE_METRICS_MAX; count++)
-			request->metrics[count] = &all_metrics[count];
-		return -1;
-	}
-	for (char *at = list, *name; (name = strsep(&at, ",")) != NULL;) {
-		const struct metric *metric = metrics_find(name);
-		const char *meant = metrics_suggest(name);
-		const struct column *column = columns_find_printed(name);
-		char error[RUN_SET_ERROR_BYTES];
-		if (column_check_percentile(name, error, sizeof(error)) != 0)
-			return options_refuse(parser, "%s", error);
-		if (metric == NULL && column != NULL)
-			return options_refuse(
-			    parser,
-			    "the column %s cannot be compared; use it in expect or show --metric, "
-			    "or see `performance_test help metrics`",
-			    column->name);
-		if (metric == NULL && meant != NULL)
-			return options_refuse(parser, "unknown metric \"%s\"; did you mean %s?",
-			                      name, meant);
-		if (metric == NULL || count == COMPARE_METRICS_MAX)
-			return options_refuse(
-			    parser,
-			    "--metric takes names from `performance_test help metrics`, not \"%s\"",
-			    name);
-		request->metrics[count++] = metric;
-	}
-	return -1;
-}
-
-static int read_threshold(struct option_parser *parser)
-{
-	struct compare_request *request = parser->target;
-	double percent;
-	if (read_number(parser->value, "%", 1000, &percent) != 0)
-		return options_expect(parser, "a percentage such as 5%");
-	request->rules.rules.threshold = percent / 100;
-	if (percent >= 100)
-		fprintf(stderr,
-		        "%s: warning: nothing can fall by more than %g %%, so throughput cannot "
-		        "regress; to catch the same factor in throughput, use --threshold %.3g%%\n",
-		        request->program, percent, 100 * percent / (100 + percent));
-	return -1;
-}
-
-static int read_alpha(struct option_parser *parser)
-{
-	if (read_number(parser->value, "", 1, parser->member) != 0)
-		return options_expect(parser, "a number from 0 to 1");
-	return OPTIONS_CONTINUE;
-}
+#include "rule_options.h"
 
 static int refuse_key(const struct option_parser *parser, const char *name)
 {
@@ -133,8 +57,9 @@ const struct option_row verb_compare_options[] = {
 	      "       performance_test compare [OPTION]... --by KEY[=VALUE] RESULTS\n"
 	      "Report, for each point and metric, whether NEW is better or worse than BASE.\n"
 	      "BASE and NEW are run directories or CSV files. RESULTS contains runs of two\n"
-	      "builds (see run --baseline-build); its manifest or --base-build identifies the\n"
-	      "baseline. With --by, report what each value of a scenario key costs or gains.\n\n"
+	      "versions (see run --against and --baseline-build); its manifest or --base-build\n"
+	      "identifies the baseline. With --by, report what each value of a scenario key\n"
+	      "costs or gains.\n\n"
 	      "Verdicts:\n"
 	      "  regressed       the whole confidence interval of the change is worse than the\n"
 	      "                  threshold, a p-value (corrected for multiple tests) is below\n"
@@ -143,24 +68,26 @@ const struct option_row verb_compare_options[] = {
 	      "  improved        the same conditions hold for a change for the better\n"
 	      "  cost, gain      with --by, in place of regressed and improved\n"
 	      "  equivalent      the whole confidence interval is within the threshold\n"
+	      "  not slower      after run --against: none of it is worse than the threshold\n"
 	      "  inconclusive    none of the above applies, or a lower bound leaves it open\n"
 	      "  not comparable  a parameter, the machine or the columns differ, or a side has\n"
 	      "                  fewer than 6 valid runs (2 with --by); a regression is still\n"
 	      "                  reported with 5 runs, or with 2 if it is 3 times worse\n"
 	      "  missing         only one side has results\n\n"
-	      "Simulated runs with the same seed are compared in pairs, which needs no p-value\n"
-	      "and only one run per side.\n\n"
+	      "Interleaved runs of one suite are compared in pairs. So are simulated runs with\n"
+	      "the same seed, which need no p-value and only one run per side. After\n"
+	      "run --against, its threshold, alpha and metrics are the defaults.\n\n"
 	      "Options:\n" },
 	{ "--by", "KEY[=VALUE]", read_by, MEMBER(rules.by),
 	  .help =
 	      "compare each other value of KEY with VALUE (default: the first value), at points "
 	      "that agree in all other keys; the CSV and the chart go to RESULTS/by-KEY" },
-	{ "--threshold", "PERCENT", read_threshold,
+	{ "--threshold", "PERCENT", rule_options_threshold,
 	  .help = "smallest change that matters (default: 5%)" },
-	{ "--alpha", "P", read_alpha, MEMBER(rules.rules.alpha),
+	{ "--alpha", "P", rule_options_alpha,
 	  .help = "significance level: the accepted probability of any false alarm in the "
 	          "comparison (default: 0.05)" },
-	{ "--metric", "LIST", read_metrics,
+	{ "--metric", "LIST", rule_options_metrics,
 	  .help = "comma-separated metrics, or \"all\" (default: those marked * in "
 	          "`performance_test help metrics`)" },
 	{ "--noise", "FILE", option_text, MEMBER(noise_file),
@@ -180,8 +107,8 @@ const struct option_row verb_compare_options[] = {
 	  .help = "seed for the bootstrap resampling (default: 1)" },
 	{ "--strict", NULL, option_on, MEMBER(strict),
 	  .help = "exit with status 4 if any verdict is inconclusive, not comparable or missing" },
-	{ "--format", "FORMAT", option_word, MEMBER(csv), OPTION_WORDS("text", "csv"),
-	  .initial = "text", .help = "text or csv" },
+	{ "--format", "FORMAT", option_word, MEMBER(format), .words = text_table_formats,
+	  .initial = "text", .help = "text, csv, json, or md (Markdown for a pull request)" },
 	{ "--output", "FILE", option_text, MEMBER(output), .letter = 'o',
 	  .default_help = "if NEW is a directory, write NEW/" COMPARISON_NAME
 	                  " and a chart in NEW/" CHART_FOLDER_NAME,
@@ -204,7 +131,12 @@ int verb_compare(int argc, char **argv)
 	if (code >= 0)
 		return code;
 	if (request.output != NULL && strcmp(request.output, "-") == 0) {
-		request.csv = true;
+		if (request.format > TEXT_TABLE_CSV)
+			return options_refuse(&parser,
+			                      "--output - prints CSV, and conflicts with --format "
+			                      "%s; omit one of them",
+			                      text_table_formats[request.format]);
+		request.format = TEXT_TABLE_CSV;
 		request.output = "/dev/null";
 	}
 	const int count = parser.operand_count;

@@ -1,5 +1,7 @@
 /* verb_run.c: run and plan: both read all scenario files before anything else happens. */
 #include "ignored_options.h"
+#include "rule_options.h"
+#include "run_against.h"
 #include "verbs.h"
 
 #include <dirent.h>
@@ -41,6 +43,8 @@ struct arguments {
 	size_t override_count;
 	bool csv; /* of a plan */
 	struct campaign_options campaign;
+	struct against_arguments against;
+	enum side_role side;
 	bool quick;
 	char *baseline; /* of campaign */
 	char *resumed;  /* the scenario file in campaign's folder */
@@ -90,6 +94,7 @@ static int find_baseline(struct option_parser *parser)
 }
 
 #define MEMBER(name) OPTION_MEMBER(struct arguments, name)
+#define AGAINST      .scope = "with --against"
 
 /* The options that run and plan share. */
 #define SCENARIO_OPTION                                                                            \
@@ -135,6 +140,23 @@ const struct option_row verb_run_options[] = {
 	{ "--resume", "DIR", option_directory, MEMBER(campaign.resume),
 	  .help = "do the missing runs of run directory DIR and repeat the failed ones. FILE is "
 	          "optional. The scenario, the programs and the machine must be unchanged" },
+	{ "--against", "OLD", option_text, MEMBER(against.path),
+	  .help = "check whether FILE's version is slower than OLD: a scenario file with the old "
+	          "engines, or an old build directory. Pairs of runs are added until the verdict "
+	          "is known" },
+	{ "--budget", "TIME", run_against_budget, MEMBER(campaign.against.budget_ns), AGAINST,
+	  .help = "start no further pair after TIME (default: 60s per point)" },
+	{ "--threshold", "PERCENT", rule_options_threshold, MEMBER(against.request), AGAINST,
+	  .help = "smallest slowdown that matters (default: 5%)" },
+	{ "--alpha", "P", rule_options_alpha, MEMBER(against.request), AGAINST,
+	  .help = "accepted probability of any wrong verdict (default: 0.05)" },
+	{ "--metric", "LIST", rule_options_metrics, MEMBER(against.request), AGAINST,
+	  .help = "comma-separated metrics (default: throughput and CPU/op; also median latency in "
+	          "an open loop, and recovery after faults)" },
+	{ "--strict", NULL, option_on, MEMBER(against.request.strict), AGAINST,
+	  .help = "exit with status 4 if a check has no verdict" },
+	{ "--side", "ROLE", option_word, MEMBER(side), .words = side_roles,
+	  .help = "internal: do one run of a pair for --against" },
 	{ "--baseline-build", "PATH", find_baseline,
 	  .help =
 	      "compare with another performance_test (the program or its directory). Both builds "
@@ -155,7 +177,7 @@ const struct option_row verb_run_options[] = {
 	      "nothing was measured, or there were too few runs to compare with the baseline;\n"
 	      "2 invalid command line or scenario, and nothing was run;\n"
 	      "3 an expectation was not met, a search found no passing value, or a result\n"
-	      "regressed from the baseline;\n"
+	      "regressed from the baseline; 4 see --strict;\n"
 	      "130 or 143 interrupted by SIGINT or SIGTERM. The first signal keeps the results\n"
 	      "so far, and --resume continues the suite; a second one exits immediately.\n" },
 	{ .help = NULL },
@@ -277,6 +299,8 @@ static int read_arguments(int argc, char **argv, const struct option_row *rows,
 {
 	struct option_parser parser = { argv[0], rows, arguments, .has_operands = true };
 	int code = options_read(&parser, argc, argv);
+	if (code < 0 && rows == verb_run_options)
+		code = run_against_settle(&parser, &arguments->against, &arguments->campaign);
 	if (code >= 0)
 		return code;
 	arguments->files = parser.operands;
@@ -304,7 +328,7 @@ static void note_few_runs(const struct job *job, const struct campaign_options *
 		    matrix_most_repetitions(factors) < fewest)
 			fewest = matrix_most_repetitions(factors);
 	}
-	if (fewest < STATISTICS_RUNS_MIN)
+	if (fewest < STATISTICS_RUNS_MIN && options->against.request == NULL)
 		fprintf(stderr, "%s: %s needs %d runs per point, not %d; use --repetitions %d%s\n",
 		        job->suite->settings.name,
 		        baseline ? "warning: ruling out a regression" : "note: compare",
@@ -344,10 +368,6 @@ static int load(const char *file, const struct arguments *arguments, struct job 
 			list_shipped();
 		return failure;
 	}
-	if (!arguments->campaign.brief)
-		suite_trace_describe(job->suite, stderr);
-	heed_warn(job->suite, job->matrix, stderr);
-	prospects_warn(job->suite, job->matrix, stderr);
 	return 0;
 }
 
@@ -357,6 +377,10 @@ static int load_all(const struct arguments *arguments, struct job *jobs)
 	for (size_t i = 0; i < arguments->file_count; i++) {
 		if (load(arguments->files[i], arguments, &jobs[i]) != 0)
 			return EXIT_CODE_USAGE;
+		if (!arguments->campaign.brief)
+			suite_trace_describe(jobs[i].suite, stderr);
+		heed_warn(jobs[i].suite, jobs[i].matrix, stderr);
+		prospects_warn(jobs[i].suite, jobs[i].matrix, stderr);
 		ignored_options_note(&uses, jobs[i].suite, jobs[i].matrix);
 	}
 	suite_trace_release_texts();
@@ -414,6 +438,8 @@ static int run_all(const struct arguments *arguments, const struct job *jobs)
 		        strerror(failure));
 		return EXIT_CODE_FAILED;
 	}
+	if (arguments->side != SIDE_NONE && jobs->matrix->point_count > 0)
+		return side_run(jobs->suite, jobs->matrix->points, arguments->side, &options);
 	int worst = EXIT_CODE_GOOD;
 	size_t begun = 0;
 	while (begun < arguments->file_count && worst < EXIT_CODE_SIGNALLED) {
@@ -477,6 +503,7 @@ static int with_jobs(struct arguments *arguments,
 static void free_arguments(struct arguments *arguments)
 {
 	free(arguments->baseline);
+	free(arguments->against.program);
 	free(arguments->resumed);
 	for (size_t i = 0; i < arguments->override_count; i++)
 		free(arguments->overrides[i]);
@@ -484,7 +511,10 @@ static void free_arguments(struct arguments *arguments)
 
 int verb_run(int argc, char **argv)
 {
-	struct arguments arguments = { .campaign = { .plots = true } };
+	struct arguments arguments = { .campaign = { .plots = true },
+		                       .against.request = compare_request_of("performance_test"),
+		                       .side = SIDE_NONE };
+	struct job old = { NULL, NULL };
 	/* getopt_long orders argv anew; the manifest wants it as a shell would be given it, and
 	 * argv[0] is program and verb in one */
 	const char **command = calloc((size_t)argc + 2, sizeof(*command));
@@ -496,8 +526,15 @@ int verb_run(int argc, char **argv)
 		command[i + 1] = argv[i];
 	arguments.campaign.command = command;
 	int code = read_arguments(argc, argv, verb_run_options, &arguments);
+	if (code < 0 && *arguments.against.file != '\0' &&
+	    load(arguments.against.file, &arguments, &old) != 0)
+		code = EXIT_CODE_USAGE;
+	arguments.campaign.against.suite = old.suite;
+	arguments.campaign.against.matrix = old.matrix;
 	if (code < 0)
 		code = with_jobs(&arguments, run_all);
+	matrix_free(&old.matrix);
+	suite_free(&old.suite);
 	free_arguments(&arguments);
 	free(command);
 	return code;

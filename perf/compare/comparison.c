@@ -1,4 +1,4 @@
-/* comparison.c: from pairs of points to evidence, and, when all of it is there, to verdicts. */
+/* comparison.c: from pairs of points to evidence. */
 #include "comparison.h"
 
 #include <errno.h>
@@ -17,12 +17,13 @@
 #include "perf/analysis/job_grid.h"
 #include "perf/analysis/waited.h"
 #include "perf/statistics/statistics.h"
+#include "sequential.h"
+#include "perf/results/pairing.h"
+#include "conditions.h"
+#include "perf/machine/machine.h"
 
 /* A difference below this many pairs of clock readings is not told from their cost. */
 enum { CLOCK_PAIRS = 5 };
-
-/* With fewer than STATISTICS_TRIM_MIN runs, only a change by this factor can be a regression. */
-enum { DRASTIC_FACTOR = 3 };
 
 struct maker {
 	struct comparison *comparison;
@@ -92,11 +93,6 @@ static uint64_t seed_of(uint64_t seed, const char *id, const char *metric)
 	return digest_bytes(of_point, metric, strlen(metric));
 }
 
-static bool has_few_runs(const struct evidence *evidence)
-{
-	return evidence->base_n < STATISTICS_RUNS_MIN || evidence->new_n < STATISTICS_RUNS_MIN;
-}
-
 /* The bootstrap's interval is too narrow with few runs; Student's takes its place, widened to
  * include the ratio of the medians. */
 static int find_interval(const struct maker *maker, uint64_t seed, struct evidence *evidence)
@@ -104,7 +100,7 @@ static int find_interval(const struct maker *maker, uint64_t seed, struct eviden
 	double low = NAN;
 	double high = NAN;
 	int failure = 0;
-	if (!has_few_runs(evidence)) {
+	if (!verdict_has_few_runs(evidence)) {
 		failure =
 		    statistics_ratio_interval(maker->base, evidence->base_n, maker->new,
 		                              evidence->new_n, STATISTICS_LEVEL, seed, &low, &high);
@@ -134,6 +130,10 @@ static int weigh(struct maker *maker, const struct pair *pair, const struct metr
 {
 	const struct comparison *comparison = maker->comparison;
 	const struct comparison_options *options = comparison->options;
+	if (comparison->against && evidence->method != METHOD_SEEDS) {
+		sequential_weigh(&maker->runs, read, evidence);
+		return 0;
+	}
 	int failure = significance_test(evidence, maker->base, maker->new);
 	if (evidence->method == METHOD_SEEDS) {
 		evidence->low = fmin(evidence->low, evidence->change);
@@ -197,6 +197,8 @@ static bool is_idle_time(const struct comparison *comparison, const struct pair 
 static bool is_default(const struct comparison *comparison, const struct pair *pair,
                        const struct metric *metric)
 {
+	if (comparison->against && !pair->new->simulated)
+		return sequential_is_default(pair->new, metric);
 	return metric->usual && !is_idle_time(comparison, pair, metric);
 }
 
@@ -256,6 +258,15 @@ static bool depends_on_end(const struct pair *pair, const struct metric *metric)
 	       (batches && (quantity == QUANTITY_ITEM_LATENCY || quantity == QUANTITY_JOB_LATENCY));
 }
 
+/* Whether most of the base's kills had a recovery, and not just one by chance. */
+static bool usually_recovers(const struct comparison_side *side, const struct run_set_point *point,
+                             size_t runs_with_recovery)
+{
+	const double stuck = run_set_sum(side->set, point, "kills_stuck");
+	return 2 * runs_with_recovery > point->count &&
+	       !(2 * stuck >= run_set_sum(side->set, point, "faults_done"));
+}
+
 /* A row is open, as INCONCLUSIVE, until all p values are there. */
 static int add_metric(struct maker *maker, const struct pair *pair, const struct metric *metric)
 {
@@ -272,12 +283,16 @@ static int add_metric(struct maker *maker, const struct pair *pair, const struct
 		return failure;
 	const bool stuck =
 	    !absent && new.count == 0 && strcmp(metric->name, "gone_on_median_ns") == 0 &&
-	    run_set_column(maker->comparison->new.set, pair->new, "kills_stuck").low > 0;
+	    run_set_column(maker->comparison->new.set, pair->new, "kills_stuck").low > 0 &&
+	    usually_recovers(&maker->comparison->base, pair->base, base.count);
 	const enum column_quantity quantity = metrics_column(metric)->quantity;
 	/* Older versions do not measure items, also if they run as --baseline-build. */
 	if (maker->comparison->options->metrics == NULL &&
 	    (quantity == QUANTITY_ITEM_RATE || quantity == QUANTITY_ITEM_LATENCY) &&
-	    (base.count == 0 || new.count == 0))
+	    ((base.count == 0 &&
+	      !has_column(&maker->comparison->base, pair->base, "item_latency_mean_ns")) ||
+	     (new.count == 0 &&
+	      !has_column(&maker->comparison->new, pair->new, "item_latency_mean_ns"))))
 		return 0;
 	struct comparison_row *row = add_row(maker, pair, metric, VERDICT_NOT_COMPARABLE);
 	if (row == NULL)
@@ -359,7 +374,7 @@ static int add_failures(struct maker *maker, const struct pair *pair)
 	       : !failures_increased(&base, &new))
 		return 0;
 	if (pair->base != NULL && !comparison->options->cross_machine &&
-	    strcmp(pair->base->machine, pair->new->machine) != 0)
+	    !machine_ids_agree(pair->base->machine, pair->new->machine))
 		return 0;
 	struct comparison_row *row =
 	    add_row(maker, pair, NULL, by ? VERDICT_NOT_COMPARABLE : VERDICT_REGRESSED);
@@ -413,126 +428,6 @@ static int add_pair(struct maker *maker, struct pair *pair)
 	return failure;
 }
 
-/* The correction is over all rows: one false alarm among them is one too many. */
-static int correct(struct comparison *comparison)
-{
-	struct significance_row *tested = calloc(comparison->count + 1, sizeof(*tested));
-	if (tested == NULL)
-		return ENOMEM;
-	for (size_t i = 0; i < comparison->count; i++) {
-		struct comparison_row *row = &comparison->rows[i];
-		if (row->verdict == VERDICT_INCONCLUSIVE && row->evidence.method != METHOD_SEEDS)
-			tested[comparison->tests++] =
-			    (struct significance_row){ &row->evidence, row->metric };
-	}
-	int failure = significance_correct(tested, comparison->tests);
-	if (failure == 0 && comparison->options->by.key == NULL)
-		failure = significance_pool(tested, comparison->tests);
-	free(tested);
-	return failure;
-}
-
-/* Keep the medians and their ratio, but nothing that suggests a verdict. */
-static void refuse_few_runs(struct comparison *comparison, struct comparison_row *row)
-{
-	struct evidence *evidence = &row->evidence;
-	const bool single = evidence->base_n == 1 || evidence->new_n == 1;
-	evidence->low = evidence->high = NAN;
-	evidence->p = evidence->p_corrected = evidence->p_separated = NAN;
-	evidence->p_trimmed = evidence->p_suite = NAN;
-	row->verdict = VERDICT_NOT_COMPARABLE;
-	sentence(row->reason, sizeof(row->reason),
-	         "%zu base and %zu new runs are valid; a verdict needs %d of each",
-	         evidence->base_n, evidence->new_n,
-	         comparison->options->by.key != NULL && single ? 2 : STATISTICS_RUNS_MIN);
-	comparison->too_few++;
-}
-
-/* The factor by which the true values of a side may exceed the measured ones. Any run of a paired
- * side can decide the interval. */
-static double hidden_factor(const struct spread *spread, bool paired)
-{
-	const struct spread_ceilings *ceiling = &spread->ceiling;
-	const double upper =
-	    paired ? ceiling->high / spread->high : ceiling->bar_high / spread->bar_high;
-	return fmax(fmax(1, upper),
-	            fmax(ceiling->bar_low / spread->bar_low, ceiling->median / spread->median));
-}
-
-/* Whether the verdict of ${row} depends on what its lower bounds hide. */
-static bool is_hidden(const struct comparison_row *row, const struct verdict_rules *rules)
-{
-	const struct evidence *evidence = &row->evidence;
-	const double base = hidden_factor(&row->spreads[0], evidence->method != METHOD_UNPAIRED);
-	const double new = hidden_factor(&row->spreads[1], evidence->method != METHOD_UNPAIRED);
-	const double low = (1 + evidence->low) / base - 1, high = (1 + evidence->high) * new - 1;
-	if (row->pair->identical || (base == 1 && new == 1))
-		return false;
-	if (row->verdict == VERDICT_REGRESSED)
-		return !(low > rules->threshold);
-	if (row->verdict == VERDICT_IMPROVED)
-		return !(high < -rules->threshold);
-	if (row->verdict == VERDICT_EQUIVALENT)
-		return !(low >= -rules->threshold && high <= rules->threshold);
-	return isinf(base) || isinf(new);
-}
-
-static void judge_row(struct comparison *comparison, struct comparison_row *row)
-{
-	const struct verdict_rules *rules = &comparison->options->rules;
-	const struct evidence *evidence = &row->evidence;
-	const char *remark = row->pair->remark;
-	char reason[VERDICT_REASON_BYTES];
-	significance_trim_interval(&row->evidence, rules);
-	row->verdict =
-	    verdict_judge(evidence, row->metric->better, rules, comparison->tests, reason);
-	const bool hidden = is_hidden(row, rules);
-	if (hidden) {
-		row->verdict = VERDICT_INCONCLUSIVE;
-		sentence(reason, sizeof(reason),
-		         "some runs have only lower bounds, because operations or items were "
-		         "skipped or unfinished; %s",
-		         free_metric_is_open(row->pair->new)
-		             ? "lower the load, or raise drain or max_lag"
-		             : "raise duration");
-	}
-	const bool clear =
-	    row->verdict == VERDICT_REGRESSED &&
-	    ((evidence->base_n >= STATISTICS_TRIM_MIN && evidence->new_n >= STATISTICS_TRIM_MIN) ||
-	     fabs(log1p(evidence->change)) >= log(DRASTIC_FACTOR));
-	const bool enough =
-	    evidence->method == METHOD_SEEDS ||
-	    (comparison_is_within(&comparison->options->by) ? !isnan(evidence->low)
-	                                                    : !has_few_runs(evidence));
-	if (!enough && !clear) {
-		refuse_few_runs(comparison, row);
-		return;
-	}
-	if (evidence->method == METHOD_SEEDS ||
-	    significance_is_possible(evidence, rules->alpha, comparison->tests))
-		comparison->sensitive++;
-	else
-		comparison->too_few++;
-	if (row->verdict == VERDICT_INCONCLUSIVE && !hidden && evidence->method != METHOD_SEEDS)
-		row->runs_needed = verdict_runs_needed(evidence, rules, comparison->tests);
-	if (!enough)
-		sentence(reason, sizeof(reason),
-		         "the regression is clear even with fewer than %d runs",
-		         STATISTICS_RUNS_MIN);
-	sentence(row->reason, sizeof(row->reason), "%s%s%s", remark,
-	         remark[0] != '\0' && reason[0] != '\0' ? "; " : "", reason);
-}
-
-static void judge(struct comparison *comparison)
-{
-	for (size_t i = 0; i < comparison->count; i++) {
-		struct comparison_row *row = &comparison->rows[i];
-		if (row->verdict == VERDICT_INCONCLUSIVE)
-			judge_row(comparison, row);
-		comparison->verdicts[row->verdict]++;
-	}
-}
-
 /* Counts that are usually 0 have no relative change, but a gain in speed must not hide them. */
 static void remark_on_jobs(const struct run_set *base, const struct run_set *new, struct pair *pair)
 {
@@ -566,6 +461,16 @@ static int find_pairs(struct comparison *comparison, size_t *count, char error[R
 	return 0;
 }
 
+static bool has_prefix(const char *text, const char *prefix)
+{
+	return text != NULL && strncmp(text, prefix, strlen(prefix)) == 0;
+}
+
+static bool is_against(const struct comparison_side *a, const struct comparison_side *b)
+{
+	return has_prefix(a->build, PAIRING_BASE) && has_prefix(b->build, PAIRING_NEW);
+}
+
 int comparison_make(const struct comparison_side *base, const struct comparison_side *new,
                     const struct comparison_options *options, struct comparison *comparison,
                     char error[RUN_SET_ERROR_BYTES])
@@ -573,6 +478,14 @@ int comparison_make(const struct comparison_side *base, const struct comparison_
 	size_t pair_count = 0;
 	struct maker maker = { .comparison = comparison, .error = error };
 	*comparison = (struct comparison){ .base = *base, .new = *new, .options = options };
+	comparison->against = is_against(base, new) || is_against(new, base);
+	comparison->separate = base->set != new->set && !comparison->against;
+	if (comparison->separate) {
+		comparison->cpus[0] = conditions_cpus(base->set).low;
+		comparison->cpus[1] = conditions_cpus(new->set).low;
+		comparison->unmatched = comparison_pairs_lone_probes(base, new) +
+		                        comparison_pairs_lone_probes(new, base);
+	}
 	sentence(error, RUN_SET_ERROR_BYTES, "out of memory");
 	maker.base = calloc(base->set->runs + 1, sizeof(double));
 	maker.new = calloc(new->set->runs + 1, sizeof(double));
@@ -586,10 +499,8 @@ int comparison_make(const struct comparison_side *base, const struct comparison_
 		failure = add_pair(&maker, &comparison->pairs[i]);
 	}
 	if (failure == 0)
-		failure = correct(comparison);
-	if (failure == 0)
-		judge(comparison);
-	else
+		failure = comparison_judge(comparison);
+	if (failure != 0)
 		comparison_free(comparison);
 	free(maker.base);
 	free(maker.new);
@@ -628,5 +539,17 @@ const char *comparison_word(const struct comparison *comparison, enum verdict ve
 		return "cost";
 	if (comparison->options->by.key != NULL && verdict == VERDICT_IMPROVED)
 		return "gain";
+	if (comparison->against && verdict == VERDICT_EQUIVALENT)
+		return VERDICT_NOT_SLOWER;
 	return verdict_word(verdict);
+}
+
+size_t comparison_count_method(const struct comparison *comparison, enum method method)
+{
+	size_t count = 0;
+	for (size_t i = 0; i < comparison->count; i++) {
+		const struct evidence *evidence = &comparison->rows[i].evidence;
+		count += evidence->method == method && !isnan(evidence->change);
+	}
+	return count;
 }

@@ -80,6 +80,10 @@ struct comparison {
 	struct pair *pairs;
 	struct comparison_row *rows; /* in the order of the base's points, then of the other's */
 	size_t count;
+	bool against;              /* the sides are those of one `run --against` */
+	bool separate;             /* the sides are different suites */
+	double cpus[2];            /* that each of those could use; NAN if unknown */
+	size_t unmatched;          /* probes that only one side has tried, which get no row */
 	size_t tests;              /* how many p values were corrected for each other */
 	size_t sensitive;          /* rows with enough runs to rule out a regression */
 	size_t too_few;            /* rows that have values on both sides, but not enough */
@@ -108,6 +112,10 @@ int comparison_make(const struct comparison_side *base, const struct comparison_
                     const struct comparison_options *options, struct comparison *comparison,
                     char error[RUN_SET_ERROR_BYTES]);
 
+/* The last step of comparison_make(): judge the rows that are still inconclusive. Errors: ENOMEM.
+ */
+int comparison_judge(struct comparison *comparison);
+
 void comparison_free(struct comparison *comparison);
 
 /* The runs per side that a comparison needs if it has no sensitive row; 0 if none would do. */
@@ -128,5 +136,13 @@ void comparison_print_sides(const struct comparison *comparison, FILE *out);
 
 /* Print it as CSV. */
 void comparison_write(const struct comparison *comparison, FILE *out);
+int comparison_write_file(const struct comparison *comparison, const char *path,
+                          char error[RUN_SET_ERROR_BYTES]);
+
+/* The number of rows whose change was estimated with ${method}. */
+size_t comparison_count_method(const struct comparison *comparison, enum method method);
+
+/* Whether a comparison.csv has sequential intervals. */
+bool comparison_file_is_sequential(const struct csv_table *table);
 
 #endif

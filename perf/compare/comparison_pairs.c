@@ -7,6 +7,8 @@
 
 #include "monitor/base/sentence.h"
 #include "perf/results/columns.h"
+#include "perf/results/pairing.h"
+#include "perf/machine/machine.h"
 
 struct pairing {
 	const struct comparison_side *base, *new;
@@ -37,17 +39,9 @@ static struct pair *add_pair(struct pairing *pairing, const struct run_set_point
 static void explain_id(const struct run_set_point *base, const struct run_set_point *new,
                        char reason[VERDICT_REASON_BYTES])
 {
-	for (size_t i = 0; i < scenario_key_count && base->planned != NULL && new->planned != NULL;
-	     i++) {
-		char texts[2][KEYS_TEXT_BYTES];
-		keys_text(&scenario_keys[i], &base->planned->factors, texts[0]);
-		keys_text(&scenario_keys[i], &new->planned->factors, texts[1]);
-		if (!scenario_keys[i].not_factor && strcmp(texts[0], texts[1]) != 0) {
-			sentence(reason, VERDICT_REASON_BYTES, "%s: %s in base, %s in new",
-			         scenario_keys[i].name, texts[0], texts[1]);
-			return;
-		}
-	}
+	if (base->planned != NULL && new->planned != NULL &&
+	    matrix_difference(base->planned, new->planned, reason, VERDICT_REASON_BYTES))
+		return;
 	sentence(reason, VERDICT_REASON_BYTES,
 	         "point_id differs although all columns match: the scenarios differ in a key that "
 	         "is ignored or has no column, or the two versions have different scenario keys");
@@ -149,6 +143,10 @@ void comparison_pairs_check(struct pair *pair, bool cross_machine)
 		return;
 	refuse_mixed("base", pair->base, cross_machine, pair);
 	refuse_mixed("new", pair->new, cross_machine, pair);
+	if ((strcmp(pair->base->pairing, PAIRING_TURNS) == 0) !=
+	    (strcmp(pair->new->pairing, PAIRING_TURNS) == 0))
+		sentence(pair->refusal, sizeof(pair->refusal),
+		         "only one side took turns in `run --against`, which changes its speed");
 	if (!columns_schemas_agree(pair->base->schema, pair->new->schema))
 		sentence(pair->refusal, sizeof(pair->refusal),
 		         "schema_version: %s in base, %s in new", known(pair->base->schema),
@@ -163,16 +161,16 @@ void comparison_pairs_check(struct pair *pair, bool cross_machine)
 		sentence_append(pair->remark, sizeof(pair->remark),
 		                "%sdifferent servers: %s in base, %s in new",
 		                *pair->remark ? "; " : "", pair->base->server, pair->new->server);
-	if (strcmp(pair->base->machine, pair->new->machine) == 0)
+	if (machine_ids_agree(pair->base->machine, pair->new->machine))
 		return;
 	if (cross_machine)
 		sentence_append(pair->remark, sizeof(pair->remark),
-		                "%sdifferent machines: %.16s in base, %.16s in new",
+		                "%sdifferent machines: %.32s in base, %.32s in new",
 		                *pair->remark ? "; " : "", known(pair->base->machine),
 		                known(pair->new->machine));
 	else if (pair->refusal[0] == '\0')
 		sentence(pair->refusal, sizeof(pair->refusal),
-		         "machine_id: %.16s in base, %.16s in new", known(pair->base->machine),
+		         "machine_id: %.32s in base, %.32s in new", known(pair->base->machine),
 		         known(pair->new->machine));
 }
 
@@ -194,4 +192,16 @@ int comparison_pairs(const struct comparison_side *base, const struct comparison
 	*pairs = pairing.pairs;
 	*count = pairing.count;
 	return 0;
+}
+
+size_t comparison_pairs_lone_probes(const struct comparison_side *side,
+                                    const struct comparison_side *other)
+{
+	size_t count = 0;
+	for (size_t i = 0; i < side->set->count; i++) {
+		const struct run_set_point *point = &side->set->points[i];
+		count += is_of(side, point) && run_set_is_probe(point) &&
+		         run_set_find(other->set, point->id, other->build) == NULL;
+	}
+	return count;
 }

@@ -31,4 +31,8 @@ int comparison_pairs_by(const struct comparison_side *side, const struct compari
 /* Refuse ${pair} if its machines or schemas differ, or if a side has no valid run. */
 void comparison_pairs_check(struct pair *pair, bool cross_machine);
 
+/* The number of ${side}'s probes that ${other} lacks. */
+size_t comparison_pairs_lone_probes(const struct comparison_side *side,
+                                    const struct comparison_side *other);
+
 #endif

@@ -1,4 +1,5 @@
 /* comparison_print.c: the table for people, and the same for programs. Words carry the verdict. */
+#include <errno.h>
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,6 +14,8 @@
 #include "monitor/base/sentence.h"
 #include "perf/base/text_table.h"
 #include "perf/results/figure.h"
+#include "perf/machine/machine.h"
+#include "monitor/base/files.h"
 
 enum { SHORT_ID = 12, NOTES_MAX = 32 };
 
@@ -114,8 +117,9 @@ static bool is_lower_bound(const struct comparison_row *row, size_t side)
  * frees the text, which is NULL if memory ran out. */
 static char *format_table(const struct comparison *comparison, struct notes *notes)
 {
-	static const char *const headings[2][6] = {
-		{ "  metric", "base", "new", "change", "95 % CI", "verdict" },
+	const char *interval = comparison->against ? "CI" : "95 % CI";
+	const char *const headings[2][6] = {
+		{ "  metric", "base", "new", "change", interval, "verdict" },
 		{ "  metric", "reference", "value", "ratio", "95 % CI", "verdict" }
 	};
 	struct text_table table = { .roomy = false };
@@ -235,7 +239,7 @@ static const char *machine_word(const struct comparison *comparison)
 {
 	const char *base = comparison->base.set->points[0].machine;
 	const char *new = comparison->new.set->points[0].machine;
-	if (strcmp(base, new) != 0)
+	if (!machine_ids_agree(base, new))
 		return "different machines";
 	return base[0] != '\0' ? "same machine" : "unknown machine";
 }
@@ -247,13 +251,13 @@ static void print_rules(const struct comparison *comparison, FILE *out)
 	double floor = NAN;
 	for (size_t i = 0; i < comparison->count; i++)
 		floor = fmax(floor, comparison->rows[i].evidence.noise_floor);
-	fprintf(out, "rules %s, threshold %g %%, alpha %g over %zu test%s\n      noise floor ",
+	fprintf(out, "rules %s, threshold %g %%, alpha %g over %zu test%s\n",
 	        machine_word(comparison), 100 * options->rules.threshold, options->rules.alpha,
 	        comparison->tests, sentence_s(comparison->tests));
-	if (isnan(floor))
-		fputs("not measured (see `performance_test help noise`)\n", out);
-	else
-		fprintf(out, "up to %.1f %%\n", 100 * floor);
+	if (!isnan(floor))
+		fprintf(out, "      noise floor up to %.1f %%\n", 100 * floor);
+	else if (comparison_count_method(comparison, METHOD_UNPAIRED) > 0)
+		fputs("      noise floor not measured (see `performance_test help noise`)\n", out);
 }
 
 /* No point is left out silently. */
@@ -379,4 +383,24 @@ void comparison_write(const struct comparison *comparison, FILE *out)
 	columns_write_header(COMPARISON_NAME, out);
 	for (size_t i = 0; i < comparison->count; i++)
 		write_row(comparison, &comparison->rows[i], out);
+}
+
+bool comparison_file_is_sequential(const struct csv_table *table)
+{
+	for (size_t row = 0; row < table->rows; row++) {
+		if (strcmp(csv_read_cell(table, row, "method"),
+		           verdict_method(METHOD_SEQUENTIAL)) == 0)
+			return true;
+	}
+	return false;
+}
+
+int comparison_write_file(const struct comparison *comparison, const char *path,
+                          char error[RUN_SET_ERROR_BYTES])
+{
+	FILE *file = fopen(path, "we");
+	if (file == NULL)
+		return files_explain(errno, path, error, RUN_SET_ERROR_BYTES);
+	comparison_write(comparison, file);
+	return csv_write_close(file, path, error, RUN_SET_ERROR_BYTES);
 }

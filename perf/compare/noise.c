@@ -13,6 +13,7 @@
 #include "perf/results/csv_write.h"
 #include "monitor/base/sentence.h"
 #include "perf/statistics/statistics.h"
+#include "perf/machine/machine.h"
 
 enum { SEED = 1 };
 
@@ -158,7 +159,7 @@ void noise_free(struct noise *noise)
 bool noise_is_of(const struct noise *noise, const char *machine)
 {
 	for (size_t row = 0; row < noise->table.rows; row++) {
-		if (strcmp(csv_read_text(&noise->table, row, noise->machine), machine) != 0)
+		if (!machine_ids_agree(csv_read_text(&noise->table, row, noise->machine), machine))
 			return false;
 	}
 	return true;

@@ -1,4 +1,4 @@
-/* significance.c: tests whether measured changes exceed the noise; see docs/regressions.md. */
+/* significance.c: tests whether measured changes exceed the noise; see docs/comparing.md. */
 #include "significance.h"
 
 #include <errno.h>

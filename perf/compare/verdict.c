@@ -136,8 +136,14 @@ const char *verdict_word(enum verdict verdict)
 
 const char *verdict_method(enum method method)
 {
-	static const char *const words[] = {
-		[METHOD_UNPAIRED] = "unpaired", [METHOD_SEEDS] = "seeds", [METHOD_PAIRS] = "pairs"
-	};
+	static const char *const words[] = { [METHOD_UNPAIRED] = "unpaired",
+		                             [METHOD_SEEDS] = "seeds",
+		                             [METHOD_PAIRS] = "pairs",
+		                             [METHOD_SEQUENTIAL] = "sequential" };
 	return words[method];
+}
+
+bool verdict_has_few_runs(const struct evidence *evidence)
+{
+	return evidence->base_n < STATISTICS_RUNS_MIN || evidence->new_n < STATISTICS_RUNS_MIN;
 }

@@ -18,11 +18,16 @@ enum verdict {
 
 enum { VERDICTS = VERDICT_MISSING + 1, VERDICT_REASON_BYTES = 256, EVIDENCE_ROUNDS = 32 };
 
+/* The word for VERDICT_EQUIVALENT in `run --against`, which asks only about changes for the worse.
+ */
+#define VERDICT_NOT_SLOWER "not slower"
+
 /* How a change and its interval are estimated. */
 enum method {
 	METHOD_UNPAIRED,
-	METHOD_SEEDS, /* simulated runs, which need no test; see paired.h */
-	METHOD_PAIRS  /* see interleaved.h */
+	METHOD_SEEDS,     /* simulated runs, which need no test; see paired.h */
+	METHOD_PAIRS,     /* see interleaved.h */
+	METHOD_SEQUENTIAL /* see sequential.h */
 };
 
 /* What is known of one metric at one point. Changes are relative: 0.05 is 5 % more. */
@@ -43,6 +48,11 @@ struct evidence {
 	double p_suite; /* of all points together, corrected; NAN unless nearly all changed alike */
 	double noise_floor; /* changes up to it happen without a cause; NAN: not measured */
 	double clock_floor; /* changes up to it are in the cost of the clock; NAN: unknown */
+
+	/* Only for METHOD_SEQUENTIAL: */
+	struct statistics_sequence all_pairs, long_pairs; /* the logarithms of their ratios */
+	bool needs_long;                                  /* only the long pairs count */
+	double period_s; /* the time that another pair would take; NAN if unknown */
 };
 
 struct verdict_rules {
@@ -83,5 +93,8 @@ const char *verdict_word(enum verdict verdict);
 
 /* The value of the column `method`. */
 const char *verdict_method(enum method method);
+
+/* Whether a side has fewer than STATISTICS_RUNS_MIN values. */
+bool verdict_has_few_runs(const struct evidence *evidence);
 
 #endif

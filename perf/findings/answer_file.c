@@ -84,16 +84,9 @@ static void add_claim(bool *ok, cJSON *object, const struct claim *claim, size_t
 	add_figures(ok, object, claim);
 }
 
-/* Returns the text of the file, which the caller frees, or NULL if memory runs out. */
-static char *print_answer(const struct findings *findings)
+bool findings_add_to_json(const struct findings *findings, struct cJSON *root)
 {
-	const bool judged = findings->count > 0 && findings->all->kind <= FINDING_PASS;
-	bool ok = !findings->no_memory;
-	cJSON *root = cJSON_CreateObject();
-	add(&ok, root, "format", cJSON_CreateNumber(ANSWER_FORMAT));
-	add(&ok, root, "question", cJSON_CreateString(findings->question));
-	add(&ok, root, "verdict",
-	    cJSON_CreateString(judged ? findings_label(findings, 0) : "UNDECIDED"));
+	bool ok = true;
 	cJSON *sentences = add(&ok, root, "findings", cJSON_CreateArray());
 	cJSON *claims = add(&ok, root, "claims", cJSON_CreateArray());
 	for (size_t i = 0; i < findings->count; i++) {
@@ -105,7 +98,18 @@ static char *print_answer(const struct findings *findings)
 			add_claim(&ok, add(&ok, claims, NULL, cJSON_CreateObject()),
 			          &findings->claims[k], i);
 	}
-	char *text = ok ? cJSON_Print(root) : NULL;
+	return ok;
+}
+
+/* Returns the text of the file, which the caller frees, or NULL if memory runs out. */
+static char *print_answer(const struct findings *findings)
+{
+	bool ok = !findings->no_memory;
+	cJSON *root = cJSON_CreateObject();
+	add(&ok, root, "format", cJSON_CreateNumber(ANSWER_FORMAT));
+	add(&ok, root, "question", cJSON_CreateString(findings->question));
+	add(&ok, root, "verdict", cJSON_CreateString(findings_verdict(findings)));
+	char *text = ok && findings_add_to_json(findings, root) ? cJSON_Print(root) : NULL;
 	cJSON_Delete(root);
 	return text;
 }

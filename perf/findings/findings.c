@@ -100,6 +100,12 @@ const char *findings_label(const struct findings *findings, size_t index)
 	return kind == FINDING_PASS && findings->all->kind < FINDING_PASS ? "" : labels[kind];
 }
 
+const char *findings_verdict(const struct findings *findings)
+{
+	const bool judged = findings->count > 0 && findings->all->kind <= FINDING_PASS;
+	return labels[judged ? findings->all->kind : FINDING_UNDECIDED];
+}
+
 bool findings_leads(const struct findings *findings, size_t index)
 {
 	const enum finding_kind kind = findings->all[index].kind;

@@ -31,6 +31,7 @@ struct finding {
 	size_t first_claim, end_claim; /* its part of findings.claims */
 };
 
+struct cJSON;
 struct claim;
 struct comparison;
 
@@ -63,6 +64,12 @@ void findings_add_effects(struct findings *findings);
 
 /* Store all findings and claims in the run directory. A failure is reported on ${errors}. */
 void findings_write_answer(const struct findings *findings, FILE *errors);
+
+/* Add the members "findings" and "claims" of that file to ${root}. Returns false without memory. */
+bool findings_add_to_json(const struct findings *findings, struct cJSON *root);
+
+/* The label of the worst finding, such as "PASS"; "UNDECIDED" if none has a label. */
+const char *findings_verdict(const struct findings *findings);
 
 /* Add the findings of `compare`. ${findings}->results must hold the new side of ${comparison}. */
 void findings_of_comparison(struct findings *findings, const struct comparison *comparison);

@@ -18,70 +18,85 @@ static double worst_case(const struct check *check)
 	                         : fmax(badness(check, check->low), badness(check, high));
 }
 
-/* Whether to list ${check} under ${verdict}. An inconclusive check is listed only if its whole
- * confidence interval is worse than the threshold. */
-static bool is_reported(const struct check *check, enum verdict verdict)
+/* Whether to list ${check} under ${verdict}. Unless it is of `run --against`, an inconclusive check
+ * is listed only if its whole confidence interval is worse than the threshold. */
+static bool is_reported(const struct check *check, enum verdict verdict, bool against)
 {
 	return check->verdict == verdict &&
-	       (verdict != VERDICT_INCONCLUSIVE ||
+	       (verdict != VERDICT_INCONCLUSIVE || (against && !check->at_least[1]) ||
 	        fmin(badness(check, check->low), badness(check, check->high)) > check->threshold);
 }
 
 /* Format a check, such as "2x2: throughput 15.4k -> 7.7k ops/s, -50 % [-58, -42]". */
-static void describe(const struct check *check, char text[FINDING_BYTES])
+static void describe(const struct check *check, bool with_medians, char text[FINDING_BYTES])
 {
 	char medians[2][POINT_NAME_BYTES];
-	const int decimals = fabs(check->change) < 0.1;
+	const int decimals = fabs(check->change) < (with_medians ? 0.1 : 1);
 	if (check->metric == NULL || isnan(check->change)) {
 		sentence(text, FINDING_BYTES, "%s: %s", check->point, check->reason);
 		return;
 	}
 	findings_print_pair(check->metric, check->medians, check->at_least, medians);
-	sentence(text, FINDING_BYTES, "%s: %s %s -> %s, %+.*f %% [%+.*f, %+.*f]", check->point,
-	         check->metric->label, medians[0], medians[1], decimals, 100 * check->change,
-	         decimals, 100 * check->low, decimals,
-	         isnan(check->high) ? INFINITY : 100 * check->high);
+	sentence(text, FINDING_BYTES, "%s: %s", check->point, check->metric->label);
+	if (with_medians)
+		sentence_append(text, FINDING_BYTES, " %s -> %s,", medians[0], medians[1]);
+	sentence_append(text, FINDING_BYTES, " %+.*f %% [%+.*f, %+.*f]", decimals,
+	                100 * check->change, decimals, 100 * check->low, decimals,
+	                isnan(check->high) ? INFINITY : 100 * check->high);
 	if (*check->reason != '\0')
 		sentence_append(text, FINDING_BYTES, " (%s)", check->reason);
 }
 
-/* Add a finding for each point that has checks with ${verdict}, and return the number of checks. */
-static size_t add_points(struct findings *findings, const struct check *checks, size_t count,
-                         enum verdict verdict, const char *prefix)
+/* Add a finding if any of the ${count} checks of one point has ${verdict}. */
+static void add_point(struct findings *findings, const struct check *checks, size_t count,
+                      enum verdict verdict, const char *prefix)
 {
-	size_t total = 0;
-	for (size_t i = 0; i < count;) {
-		const char *point = checks[i].point;
-		char text[FINDING_BYTES];
-		size_t found = 0;
-		double size = 0;
-		bool grave = false; /* a change is over 1.5-fold at both ends of its interval */
-		for (; i < count && strcmp(checks[i].point, point) == 0; i++) {
-			if (!is_reported(&checks[i], verdict))
-				continue;
-			grave |= fmin(fabs(log1p(checks[i].low)), fabs(log1p(checks[i].high))) >
-			         log(1.5);
-			if (found == 0)
-				size = isnan(checks[i].change) ? INFINITY
-				                               : fabs(log1p(checks[i].change));
-			if (found++ == 0)
-				describe(&checks[i], text);
-			else if (checks[i].metric != NULL)
-				sentence_append(text, sizeof(text), "%s%s",
-				                found == 2 ? "; also " : ", ",
-				                checks[i].metric->label);
-		}
-		if (found > 0)
-			findings_add(findings,
-			             verdict == VERDICT_REGRESSED               ? FINDING_REGRESSED
-			             : verdict == VERDICT_INCONCLUSIVE && grave ? FINDING_UNDECIDED
-			                                                        : FINDING_ANSWER,
-			             "%s%s", prefix, text);
-		if (found > 0 && verdict == VERDICT_REGRESSED)
-			findings_rank(findings, FINDING_REGRESSED, size);
-		total += found;
+	const bool against = run_set_is_against(&findings->results);
+	const bool undecided = against && verdict == VERDICT_INCONCLUSIVE;
+	const struct check *leader = NULL;
+	const char *separator = "; also ";
+	char text[FINDING_BYTES];
+	bool grave = false; /* a change is over 1.5-fold at both ends of its interval */
+	for (const struct check *check = checks; check < checks + count; check++) {
+		if (undecided && check->verdict == VERDICT_REGRESSED)
+			return;
+		if (!is_reported(check, verdict, against))
+			continue;
+		grave |= fmin(fabs(log1p(check->low)), fabs(log1p(check->high))) > log(1.5);
+		if (leader == NULL || (undecided && worst_case(check) > worst_case(leader)))
+			leader = check;
 	}
-	return total;
+	if (leader == NULL)
+		return;
+	describe(leader, !against, text);
+	for (const struct check *check = checks; check < checks + count; check++) {
+		if (check == leader || check->metric == NULL ||
+		    !is_reported(check, verdict, against))
+			continue;
+		sentence_append(text, sizeof(text), "%s%s", separator, check->metric->label);
+		separator = ", ";
+	}
+	enum finding_kind kind = FINDING_ANSWER;
+	if (verdict == VERDICT_REGRESSED)
+		kind = FINDING_REGRESSED;
+	else if (undecided || (verdict == VERDICT_INCONCLUSIVE && grave))
+		kind = FINDING_UNDECIDED;
+	if (against && kind == FINDING_REGRESSED && leader->metric != NULL)
+		prefix = "Slower at ";
+	findings_add(findings, kind, "%s%s", prefix, text);
+	if (kind == FINDING_REGRESSED)
+		findings_rank(findings, kind,
+		              isnan(leader->change) ? INFINITY : fabs(log1p(leader->change)));
+}
+
+static void add_points(struct findings *findings, const struct check *checks, size_t count,
+                       enum verdict verdict, const char *prefix)
+{
+	for (size_t first = 0, end = 0; first < count; first = end) {
+		while (end < count && strcmp(checks[end].point, checks[first].point) == 0)
+			end++;
+		add_point(findings, checks + first, end - first, verdict, prefix);
+	}
 }
 
 /* Whether ${check} failed to test for a regression: the sides are not comparable, or the new value
@@ -136,13 +151,43 @@ static void add_unchecked(struct findings *findings, const struct check *checks,
 	}
 }
 
-void findings_add_checks(struct findings *findings, const struct check *checks, size_t count)
+/* `run --against` passes only if every check does. */
+static void add_against(struct findings *findings, const struct check *checks, size_t count)
 {
-	const size_t regressed = add_points(findings, checks, count, VERDICT_REGRESSED, "");
-	const struct check *weakest[2] = { NULL, NULL }; /* indexed by enum metric_better */
-	char missed[FINDING_BYTES] = "";
+	const struct check *weakest = checks;
+	char text[FINDING_BYTES];
 	size_t passed = 0;
 	for (const struct check *check = checks; check < checks + count; check++) {
+		passed +=
+		    check->verdict == VERDICT_EQUIVALENT || check->verdict == VERDICT_IMPROVED;
+		if (worst_case(check) > worst_case(weakest))
+			weakest = check;
+	}
+	add_points(findings, checks, count, VERDICT_REGRESSED, "");
+	add_points(findings, checks, count, VERDICT_INCONCLUSIVE, "");
+	add_unchecked(findings, checks, count, FINDING_UNDECIDED);
+	if (passed == count && count > 0) {
+		describe(weakest, false, text);
+		findings_add(
+		    findings, FINDING_PASS,
+		    "The new version is not slower by more than %g %%. The closest check is %s.",
+		    100 * checks->threshold, text);
+	}
+	add_points(findings, checks, count, VERDICT_IMPROVED, "Improved at ");
+}
+
+void findings_add_checks(struct findings *findings, const struct check *checks, size_t count)
+{
+	if (run_set_is_against(&findings->results)) {
+		add_against(findings, checks, count);
+		return;
+	}
+	add_points(findings, checks, count, VERDICT_REGRESSED, "");
+	const struct check *weakest[2] = { NULL, NULL }; /* indexed by enum metric_better */
+	char missed[FINDING_BYTES] = "";
+	size_t passed = 0, regressed = 0;
+	for (const struct check *check = checks; check < checks + count; check++) {
+		regressed += check->verdict == VERDICT_REGRESSED;
 		if (check->verdict == VERDICT_REGRESSED || is_unchecked(check) ||
 		    check->metric == NULL)
 			continue;

@@ -67,4 +67,7 @@ void findings_add_checks(struct findings *findings, const struct check *checks, 
 
 void findings_add_effects_of(struct findings *findings, const struct comparison *comparison);
 
+/* Report the method of `run --against`. findings_add_problems() calls this. */
+void findings_add_pairing(struct findings *findings);
+
 #endif

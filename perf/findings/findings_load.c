@@ -1,12 +1,14 @@
 /* findings_load.c: loads results and stored comparisons, and collects the findings on them. */
 #include "findings_internal.h"
 
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "perf/results/lower_bounds.h"
 #include "perf/results/manifest.h"
+#include "perf/compare/conditions.h"
 
 static void read_check(const struct csv_table *table, size_t row, struct check *check)
 {
@@ -22,6 +24,8 @@ static void read_check(const struct csv_table *table, size_t row, struct check *
 	while (check->verdict < VERDICT_MISSING &&
 	       strcmp(verdict_word(check->verdict), csv_read_cell(table, row, "verdict")) != 0)
 		check->verdict++;
+	if (strcmp(csv_read_cell(table, row, "verdict"), VERDICT_NOT_SLOWER) == 0)
+		check->verdict = VERDICT_EQUIVALENT;
 	for (size_t i = 0; i < 2; i++) {
 		check->medians[i] = csv_read_value(table, row, sides[i]);
 		check->at_least[i] =
@@ -33,8 +37,13 @@ static void add_stored_comparison(struct findings *findings)
 {
 	char path[PATH_MAX], error[RUN_SET_ERROR_BYTES];
 	struct csv_table table;
-	if (access(run_set_beside(&findings->results, COMPARISON_NAME, path), F_OK) != 0)
+	if (access(run_set_beside(&findings->results, COMPARISON_NAME, path), F_OK) != 0) {
+		if (run_set_is_against(&findings->results) && findings->results.runs_ok > 0)
+			findings_add(findings, FINDING_UNDECIDED,
+			             "No verdict is stored; use `compare`, or continue with `run "
+			             "--resume`.");
 		return;
+	}
 	if (csv_read(path, &table, error, sizeof(error)) != 0) {
 		findings_add(findings, FINDING_UNDECIDED, "Cannot read the stored comparison: %s",
 		             error);
@@ -57,6 +66,38 @@ static void add_warning(const char *name, const char *value, void *findings)
 		findings_add(findings, FINDING_DETAIL, "%s", value);
 }
 
+static void add_mixed_cpus(struct findings *findings, const struct run_set *results,
+                           const char *side)
+{
+	const struct cpu_range cpus = conditions_cpus(results);
+	if (cpus.low < cpus.high && results->simulated < results->count)
+		findings_add(findings, FINDING_LIMIT,
+		             "The %sfigures combine runs that were allowed from %g to %g CPUs.",
+		             side, cpus.low, cpus.high);
+}
+
+static void add_separate_suites(struct findings *findings, const struct comparison *comparison)
+{
+	const double *cpus = comparison->cpus;
+	if (comparison->unmatched > 0)
+		findings_add(
+		    findings, FINDING_ANSWER,
+		    "%zu probe%s could not be checked, because only one side tried that value.",
+		    comparison->unmatched, sentence_s(comparison->unmatched));
+	if (comparison_count_method(comparison, METHOD_UNPAIRED) == 0 ||
+	    findings->results.simulated == findings->results.count)
+		return;
+	if (islessgreater(cpus[0], cpus[1]))
+		findings_add(findings, FINDING_LIMIT,
+		             "The base was allowed %g CPU%s, and the new runs %g.", cpus[0],
+		             cpus[0] == 1 ? "" : "s", cpus[1]);
+	add_mixed_cpus(findings, comparison->base.set, "base's ");
+	add_mixed_cpus(findings, comparison->new.set, "new ");
+	findings_add(
+	    findings, FINDING_LIMIT,
+	    "The intervals exclude drift between the suites; `run --against` avoids drift.");
+}
+
 int findings_load(const char *path, struct findings *findings, FILE *errors)
 {
 	char text[PATH_MAX];
@@ -74,6 +115,7 @@ int findings_load(const char *path, struct findings *findings, FILE *errors)
 		findings_add(findings, FINDING_ANSWER,
 		             "Expectations were not checked, because the merged directories have "
 		             "different scenarios.");
+	add_mixed_cpus(findings, results, "");
 	findings_add_caveats(findings);
 	(void)manifest_visit(run_set_beside(results, MANIFEST_NAME, text), add_warning, findings);
 	if (!findings->no_memory)
@@ -113,6 +155,8 @@ void findings_of_comparison(struct findings *findings, const struct comparison *
 		                checks[i].point);
 	}
 	findings_add_checks(findings, checks, comparison->count);
+	if (comparison->separate)
+		add_separate_suites(findings, comparison);
 	free(checks);
 }
 

@@ -66,6 +66,8 @@ static void add_missing_runs(struct findings *findings)
 	}
 	for (size_t i = 0; i < results->count; i++) {
 		const struct run_set_point *point = &results->points[i];
+		if (*point->pairing != '\0') /* it has no planned number of runs */
+			continue;
 		if (point->planned == NULL && results->matrix != NULL) {
 			add_unjudged(findings);
 			return;
@@ -293,6 +295,7 @@ void findings_add_problems(struct findings *findings)
 	add_missing_faults(findings);
 	add_recovery_limits(findings);
 	add_missing_runs(findings);
+	findings_add_pairing(findings);
 	if (*findings->results.plan_error != '\0')
 		findings_add(findings, FINDING_UNDECIDED,
 		             "Cannot evaluate the expectations of the scenarios: %s",

@@ -30,9 +30,9 @@ static void add_verdict(struct findings *findings)
 	else if (in_order)
 		sentence(audit, sizeof(audit), "; no item was lost, repeated or reordered");
 	if (results->runs > 0 && results->runs_ok == results->runs)
-		findings_add(findings, FINDING_PASS, "%zu of %zu run%s%s%s.", results->runs,
-		             results->runs, sentence_s(results->runs), run_set_simulated(results),
-		             audit);
+		findings_add(findings, run_set_is_against(results) ? FINDING_FIGURE : FINDING_PASS,
+		             "%zu of %zu run%s%s%s.", results->runs, results->runs,
+		             sentence_s(results->runs), run_set_simulated(results), audit);
 }
 
 /* Report the points whose window was too short, with a duration that is long enough for all. */
@@ -119,7 +119,9 @@ static const char *uncorrected_build(const struct run_set *results)
 void findings_add_summary(struct findings *findings)
 {
 	const struct run_set *results = &findings->results;
-	if (results->plan != NULL && *results->plan->settings.description != '\0')
+	if (run_set_is_against(results))
+		sentence(findings->question, FINDING_BYTES, "Is the new version slower?");
+	else if (results->plan != NULL && *results->plan->settings.description != '\0')
 		sentence(findings->question, FINDING_BYTES, "%s",
 		         results->plan->settings.description);
 	else if (findings->searches.count > 0 && results->plan->scenario_count == 1)

@@ -2,9 +2,11 @@
 #include "machine.h"
 
 #include <inttypes.h>
+#include <limits.h>
 #include <math.h>
 #include <sched.h>
 #include <stdbool.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
@@ -78,11 +80,41 @@ double machine_load_average(const char *root)
 	return strtod(text, NULL);
 }
 
+/* Name a processor whose /proc/cpuinfo has no model name. ARM, POWER, RISC-V and s390 use these
+ * fields. One machine can have several kinds of core. */
+static void derive_cpu_model(const char *root, struct machine *machine)
+{
+	static const char *const fields[] = { "CPU implementer", "CPU variant", "CPU part",
+		                              "cpu\t",           "uarch",       "mvendorid",
+		                              "marchid",         "machine  " };
+	char path[PATH_MAX], line[MACHINE_TEXT_BYTES], entry[MACHINE_TEXT_BYTES];
+	sentence(path, sizeof(path), "%s/proc/cpuinfo", root);
+	FILE *in = fopen(path, "re");
+	if (in == NULL)
+		return;
+	while (fgets(line, sizeof(line), in) != NULL) {
+		const char *colon = strchr(line, ':');
+		for (size_t i = 0; i < sizeof(fields) / sizeof(*fields) && colon != NULL; i++) {
+			const char *name = fields[i] + strspn(fields[i], "CPU ");
+			sentence(entry, sizeof(entry), "%.*s%.*s", (int)strcspn(name, " \t"), name,
+			         (int)strcspn(colon + 1, "\n"), colon + 1);
+			if (strncmp(line, fields[i], strlen(fields[i])) == 0 &&
+			    strstr(machine->cpu_model, entry) == NULL)
+				sentence_append(machine->cpu_model, MACHINE_TEXT_BYTES, "%s%s",
+				                *machine->cpu_model ? ", " : "", entry);
+		}
+	}
+	fclose(in);
+	machine->model_is_derived = *machine->cpu_model != '\0';
+}
+
 void machine_look(const char *root, struct machine *machine)
 {
 	*machine = (struct machine){ .allowed_cpus = -1, .memory_bytes = -1, .open_files_max = -1 };
 	kernel_files_line(root, "/proc/cpuinfo", "model name", machine->cpu_model,
 	                  MACHINE_TEXT_BYTES);
+	if (*machine->cpu_model == '\0')
+		derive_cpu_model(root, machine);
 	machine->logical_cpus = sysconf(_SC_NPROCESSORS_ONLN);
 	machine->numa_nodes = count_nodes(root);
 	struct sysinfo memory;
@@ -105,16 +137,29 @@ void machine_look(const char *root, struct machine *machine)
 	look_at_limits(root, machine);
 }
 
-void machine_identify(const struct machine *machine, char id[DIGEST_TEXT_BYTES])
+void machine_identify(const struct machine *machine, char id[MACHINE_ID_BYTES])
 {
 	char size[64];
 	/* What the kernel keeps for itself differs a little from boot to boot. */
 	sentence(size, sizeof(size), "%" PRId64 " CPUs, %" PRId64 " GiB", machine->logical_cpus,
 	         (machine->memory_bytes + BYTES_PER_GIB / 2) / BYTES_PER_GIB);
-	uint64_t digest = digest_text(DIGEST_START, machine->cpu_model);
+	uint64_t digest =
+	    digest_text(DIGEST_START, machine->model_is_derived ? "" : machine->cpu_model);
 	digest = digest_text(digest, size);
 	digest = digest_text(digest, machine->virtualisation);
 	digest_print(digest_text(digest, machine->label), id);
+	/* Releases up to 0.5.0 did not know a derived model. Their ID stays as a prefix. */
+	if (machine->model_is_derived)
+		sentence_append(id, MACHINE_ID_BYTES, "-%08" PRIx32,
+		                (uint32_t)digest_text(DIGEST_START, machine->cpu_model));
+}
+
+bool machine_ids_agree(const char *a, const char *b)
+{
+	const size_t old_bytes = DIGEST_TEXT_BYTES - 1;
+	if (strlen(a) == old_bytes || strlen(b) == old_bytes)
+		return strncmp(a, b, old_bytes) == 0;
+	return strcmp(a, b) == 0;
 }
 
 bool machine_is_busy(const struct machine *machine)

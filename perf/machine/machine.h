@@ -10,13 +10,14 @@
 /* Names this machine among others that look alike. */
 #define MACHINE_LABEL_VARIABLE "PERFORMANCE_TEST_MACHINE"
 
-enum { MACHINE_TEXT_BYTES = 256 };
+enum { MACHINE_ID_BYTES = 32, MACHINE_TEXT_BYTES = 256 };
 
 struct machine {
 	char cpu_model[MACHINE_TEXT_BYTES];
-	int64_t logical_cpus; /* online */
-	int64_t allowed_cpus; /* that this process may run on */
-	double quota_cpus;    /* CPUs' worth of time that its cgroups let it have; NAN: no limit */
+	bool model_is_derived; /* from other fields, because the kernel gives no model name */
+	int64_t logical_cpus;  /* online */
+	int64_t allowed_cpus;  /* that this process may run on */
+	double quota_cpus;     /* CPUs' worth of time that its cgroups let it have; NAN: no limit */
 	int64_t numa_nodes;
 	int64_t memory_bytes;
 	char kernel[MACHINE_TEXT_BYTES];
@@ -41,7 +42,7 @@ bool machine_is_busy(const struct machine *machine);
 
 /* A hash of what stays the same from boot to boot: CPU model, CPUs, memory in GiB, virtualisation
  * and label. Neither kernel nor anything measured: those are to be compared, not to forbid it. */
-void machine_identify(const struct machine *machine, char id[DIGEST_TEXT_BYTES]);
+void machine_identify(const struct machine *machine, char id[MACHINE_ID_BYTES]);
 
 /* How many processes can run at once: the least of its CPUs, those that this process may use, and
  * the quota. At least a part of one. */
@@ -50,5 +51,8 @@ double machine_cpus(const struct machine *machine);
 /* The memory that a new process can use: nine tenths of the free memory, of the cgroup's limit or
  * of `ulimit -m`, whichever is lowest. */
 int64_t machine_available_bytes(const char *root);
+
+/* Whether two IDs can belong to one machine, although one may come from an older release. */
+bool machine_ids_agree(const char *a, const char *b);
 
 #endif

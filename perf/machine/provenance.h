@@ -9,11 +9,12 @@
 
 #include "build_info.h"
 #include "perf/base/digest.h"
+#include "machine.h"
 
 /* "" where it is not known. */
 struct provenance {
-	char build_id[DIGEST_TEXT_BYTES];   /* of the bytes of harness and server */
-	char machine_id[DIGEST_TEXT_BYTES]; /* machine_identify() */
+	char build_id[2 * DIGEST_TEXT_BYTES]; /* of the bytes of harness and server */
+	char machine_id[MACHINE_ID_BYTES];    /* machine_identify() */
 	char git_commit[BUILD_INFO_COMMIT_BYTES];
 	bool git_dirty;
 	bool sanitized; /* one of the programs was built with a sanitizer */

@@ -187,9 +187,11 @@ void cells_text(const struct column *column, const struct row *row, char *cell)
 		{ "quality_codes", measured(row) ? codes : "" },
 		{ "engine_digest", declaration != NULL ? declaration->digest : "" },
 		{ "server_version", result->server_version },
+		{ "pairing", row->pairing },
+		{ "pairing_reason", row->pairing_reason },
 	};
 	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
-		if (strcmp(texts[i].column, column->name) == 0)
+		if (strcmp(texts[i].column, column->name) == 0 && texts[i].text != NULL)
 			print_text(texts[i].text, cell);
 	}
 }

@@ -11,6 +11,7 @@
 #include "csv_write.h"
 #include "monitor/base/paragraph.h"
 #include "monitor/base/sentence.h"
+#include "perf/run/timeshare.h"
 
 const struct column *columns_find(const char *name)
 {
@@ -88,7 +89,8 @@ void columns_print(const struct column *column, const struct row *row,
                    char cell[COLUMNS_CELL_BYTES])
 {
 	cell[0] = '\0';
-	column->print(column, row, cell);
+	if (row->result == NULL || !timeshare_hides(column, row->result))
+		column->print(column, row, cell);
 	if (column->type != COLUMN_TEXT || cell[0] == '\0' || strchr("=+-@\t\r", cell[0]) == NULL)
 		return;
 	/* A spreadsheet would take it for a formula. */

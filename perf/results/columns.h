@@ -16,7 +16,7 @@
 #include "perf/machine/provenance.h"
 #include "perf/run/run.h"
 
-enum { COLUMNS_SCHEMA_VERSION = 15, COLUMNS_RUN_ID_BYTES = 144 };
+enum { COLUMNS_SCHEMA_VERSION = 16, COLUMNS_RUN_ID_BYTES = 144 };
 
 /* One run and all that is said about it. */
 struct row {
@@ -27,7 +27,8 @@ struct row {
 	int64_t repetition;
 	int64_t order_index; /* its place in the order of runs, from 1 */
 	int64_t seed;
-	char run_id[COLUMNS_RUN_ID_BYTES]; /* unique among all runs */
+	const char *pairing, *pairing_reason; /* see pairing.h; NULL without `run --against` */
+	char run_id[COLUMNS_RUN_ID_BYTES];    /* unique among all runs */
 };
 
 /* The columns of one file of numbers. */

@@ -207,7 +207,8 @@ static const struct column comparison[] = {
 	REAL("threshold_ratio", RATIO, NONE,
 	     "relative changes up to this size count as negligible"),
 	TEXT("verdict", "regressed, improved, equivalent, inconclusive, not comparable or missing; "
-	                "with `--by`, cost and gain replace the first two"),
+	                "with `--by`, cost and gain replace the first two, and with `run "
+	                "--against`, not slower replaces the third"),
 	TEXT("reason", "explanation of the verdict, if it needs one"),
 	REAL("p_separated", RATIO, NONE,
 	     "p-value of the t test on logarithms, after Bonferroni's correction; empty if the "
@@ -222,8 +223,8 @@ static const struct column comparison[] = {
 	     "corrected p-value of the change in this metric at all points together; empty unless "
 	     "nearly all points changed in the same direction"),
 	LOWER_BOUNDS,
-	TEXT("method", "how the change was estimated: unpaired, pairs (interleaved runs) or seeds "
-	               "(simulated pairs)"),
+	TEXT("method", "how the change was estimated: unpaired, pairs (interleaved runs), "
+	               "sequential (`run --against`) or seeds (simulated pairs)"),
 	INTEGER("pairs", COUNT, NONE, "number of pairs that the method used"),
 };
 

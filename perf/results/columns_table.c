@@ -505,6 +505,15 @@ const struct column all_columns[] = {
 	  RESULT(duration_needed_ns) },
 	{ "ops_correction_ratio", FRACTION, CORRECTION, RATIO(correction.operations_per_s) },
 	{ "items_correction_ratio", FRACTION, CORRECTION, RATIO(correction.items_per_s) },
+
+	/* run --against */
+	{ "pairing", TEXT,
+	  "with `run --against`: `turns` if the two versions took turns, or `whole` if whole runs "
+	  "alternated",
+	  .print = cells_text },
+	{ "pairing_reason", TEXT, "why the versions could not take turns", .print = cells_text },
+	{ "turns", COUNT, "number of the run's turns, whose total length is total_duration_s",
+	  RESULT(turns) },
 };
 
 const size_t all_column_count = sizeof(all_columns) / sizeof(all_columns[0]);

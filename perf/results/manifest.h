@@ -5,6 +5,7 @@
 #ifndef PERF_MANIFEST_H
 #define PERF_MANIFEST_H
 
+#include <limits.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -13,7 +14,7 @@
 
 #define MANIFEST_NAME "manifest.json"
 
-enum { MANIFEST_ERROR_BYTES = 1024, MANIFEST_SCHEMA_VERSION = 2 };
+enum { MANIFEST_ERROR_BYTES = 1024, MANIFEST_METRICS_BYTES = 8192, MANIFEST_SCHEMA_VERSION = 2 };
 
 struct cJSON;
 
@@ -98,9 +99,21 @@ int manifest_write(const struct manifest *manifest, const char *folder,
  */
 int manifest_caption(const char *path, char *text, size_t room_bytes);
 
-/* Write the "build_id" of the "baseline" that the manifest at ${path} names. Errors: those of
- * fopen(3); EPROTO if it names none. */
-int manifest_baseline(const char *path, char *build_id, size_t room_bytes);
+/* The side that a suite was compared with, and the rules of `run --against`. */
+struct manifest_baseline {
+	char build_id[128];
+	char program[PATH_MAX];
+	bool has_rules;
+	double threshold, alpha;
+	char metrics[MANIFEST_METRICS_BYTES]; /* as for --metric; "" for the default */
+};
+
+/* Read it from the manifest at ${path}. Errors: those of fopen(3); EPROTO if it names none. */
+int manifest_baseline(const char *path, struct manifest_baseline *baseline);
+
+/* Store the threshold, alpha and metrics of ${rules}, in place of earlier ones. ENOMEM. */
+int manifest_set_rules(struct manifest *manifest, const struct manifest_baseline *rules);
+
 /* Gets one fact of a manifest: "machine.cpu_model", "AMD EPYC". Each entry of a list comes by
  * itself, all under the list's name. */
 typedef void manifest_visitor(const char *name, const char *value, void *context);
@@ -114,5 +127,9 @@ int manifest_visit(const char *path, manifest_visitor *visit, void *context);
 
 /* Free *${manifest} and null it; it may be NULL. */
 void manifest_free(struct manifest **manifest);
+
+/* The range of the numbers of CPUs, within their quota, that the sessions in the manifest at
+ * ${path} could use; NAN if unknown. */
+void manifest_cpus(const char *path, double *low, double *high);
 
 #endif

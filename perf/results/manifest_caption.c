@@ -1,6 +1,7 @@
 /* manifest_caption.c: what the manifest beside a measurement says of it: in one line, or in full;
  * and with which of its builds the others are compared. */
 #include <errno.h>
+#include <math.h>
 #include <stdbool.h>
 
 #include <cjson/cJSON.h>
@@ -77,20 +78,51 @@ int manifest_visit(const char *path, manifest_visitor *visit, void *context)
 	return 0;
 }
 
-int manifest_baseline(const char *path, char *build_id, size_t room_bytes)
+int manifest_baseline(const char *path, struct manifest_baseline *baseline)
 {
 	cJSON *root = NULL;
-	const cJSON *build;
 	int result = manifest_read(path, &root);
 
+	*baseline = (struct manifest_baseline){ .has_rules = false };
 	if (result != 0)
 		return result;
-	build = cJSON_GetObjectItemCaseSensitive(cJSON_GetObjectItemCaseSensitive(root, "baseline"),
-	                                         "build_id");
-	if (cJSON_IsString(build))
-		snprintf(build_id, room_bytes, "%s", build->valuestring);
-	else
-		result = EPROTO;
+	const cJSON *side = cJSON_GetObjectItem(root, "baseline");
+	const cJSON *rules = cJSON_GetObjectItem(root, "against");
+	const char *build = cJSON_GetStringValue(cJSON_GetObjectItem(side, "build_id"));
+	const char *metrics = cJSON_GetStringValue(cJSON_GetObjectItem(rules, "metrics"));
+
+	result = build != NULL ? 0 : EPROTO;
+	snprintf(baseline->build_id, sizeof(baseline->build_id), "%s", build != NULL ? build : "");
+	snprintf(baseline->program, sizeof(baseline->program), "%s",
+	         string_at(root, "baseline", "program"));
+	snprintf(baseline->metrics, sizeof(baseline->metrics), "%s",
+	         metrics != NULL ? metrics : "");
+	baseline->threshold = cJSON_GetNumberValue(cJSON_GetObjectItem(rules, "threshold_ratio"));
+	baseline->alpha = cJSON_GetNumberValue(cJSON_GetObjectItem(rules, "alpha"));
+	baseline->has_rules = baseline->threshold >= 0 && baseline->alpha > 0;
 	cJSON_Delete(root);
 	return result;
+}
+
+static void widen_cpus(const cJSON *item, double *low, double *high)
+{
+	const double allowed = cJSON_GetNumberValue(cJSON_GetObjectItem(item, "allowed_cpus"));
+	const double quota = cJSON_GetNumberValue(cJSON_GetObjectItem(item, "quota_cpus"));
+	const double cpus = quota > 0 ? fmin(allowed, quota) : allowed;
+	const cJSON *child;
+
+	*low = fmin(*low, cpus);
+	*high = fmax(*high, cpus);
+	cJSON_ArrayForEach (child, item)
+		widen_cpus(child, low, high);
+}
+
+void manifest_cpus(const char *path, double *low, double *high)
+{
+	cJSON *root = NULL;
+
+	*low = *high = NAN;
+	if (manifest_read(path, &root) == 0)
+		widen_cpus(root, low, high);
+	cJSON_Delete(root);
 }

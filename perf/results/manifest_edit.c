@@ -40,6 +40,17 @@ int manifest_add_baseline(struct manifest *manifest, const char *program,
 	return good ? 0 : ENOMEM;
 }
 
+int manifest_set_rules(struct manifest *manifest, const struct manifest_baseline *rules)
+{
+	cJSON_DeleteItemFromObjectCaseSensitive(manifest->root, "against");
+	cJSON *object = cJSON_AddObjectToObject(manifest->root, "against");
+	const bool good =
+	    cJSON_AddNumberToObject(object, "threshold_ratio", rules->threshold) != NULL &&
+	    cJSON_AddNumberToObject(object, "alpha", rules->alpha) != NULL &&
+	    cJSON_AddStringToObject(object, "metrics", rules->metrics) != NULL;
+	return good ? 0 : ENOMEM;
+}
+
 int manifest_go_on(struct manifest *manifest, const char *folder)
 {
 	cJSON *before = NULL;

@@ -269,3 +269,31 @@ void report_close(struct report **report)
 	free(*report);
 	*report = NULL;
 }
+
+static void write_results(FILE *file, const struct row *row)
+{
+	write_row(&(struct output){ .file = file, .columns = all_column_count }, row);
+}
+
+static int write_table(const char *folder, const struct report_table *table, const struct row *row,
+                       char error[REPORT_ERROR_BYTES])
+{
+	char path[PATH_MAX];
+	FILE *file = fopen(files_path(folder, table->name, path), "wxe");
+	if (file == NULL)
+		return files_explain(errno, path, error, REPORT_ERROR_BYTES);
+	columns_write_header(table->name, file);
+	table->write(file, row);
+	const int failure = ferror(file) ? errno : 0;
+	return files_explain(fclose(file) != 0 ? errno : failure, path, error, REPORT_ERROR_BYTES);
+}
+
+int report_write_one(const char *folder, const struct row *row, bool with_details,
+                     char error[REPORT_ERROR_BYTES])
+{
+	static const struct report_table results = { REPORT_RESULTS_NAME, write_results, false };
+	int failure = 0;
+	for (size_t i = 0; i < REPORT_TABLES && with_details && failure == 0; i++)
+		failure = write_table(folder, &report_tables[i], row, error);
+	return failure != 0 ? failure : write_table(folder, &results, row, error);
+}

@@ -61,4 +61,9 @@ int report_add(struct report *report, const struct row *row, char error[REPORT_E
 /* Close the files, free *${report} and null it; it may be NULL. */
 void report_close(struct report **report);
 
+/* Write one run to new, temporary files in ${folder}, without syncing them. The files other than
+ * the results exist only ${with_details}. Errors: as report_open(). */
+int report_write_one(const char *folder, const struct row *row, bool with_details,
+                     char error[REPORT_ERROR_BYTES]);
+
 #endif

@@ -21,6 +21,7 @@
 #include "perf/scenario/profile.h"
 #include "perf/scenario/simulated.h"
 #include "perf/scenario/traits.h"
+#include "timeshare.h"
 
 /* How often the harness looks up while the workers work. */
 #define LOOK_NS (100 * DMONITOR_NS_PER_MS)
@@ -107,6 +108,7 @@ int run_fail_by_worker(struct run *run)
 int run_stop_server(struct run *run)
 {
 	char error[KEYS_SENTENCE_BYTES];
+	timeshare_end(run->turns, run->result);
 	if (server_process_stop(&run->server, error, sizeof(error)) == 0)
 		return 0;
 	return run_fail(run, "%s", error);
@@ -240,6 +242,15 @@ static int64_t descendants_cpu_ns(const struct run *run)
 	return sum_ns;
 }
 
+static int start_load(struct run *run, int64_t *start_ns)
+{
+	*start_ns = dmonitor_clock_now_ns() + RUN_START_LEAD_NS;
+	const int failure = run->turns != NULL ? timeshare_begin(run->turns, run, start_ns) : 0;
+	if (failure == 0)
+		workers_go(run->workers, *start_ns);
+	return failure;
+}
+
 int run_measure(struct run *run, int64_t warmup_ns, int64_t delay_ns, int64_t *start_ns)
 {
 	struct run_result *result = run->result;
@@ -248,8 +259,8 @@ int run_measure(struct run *run, int64_t warmup_ns, int64_t delay_ns, int64_t *s
 	struct engine_messages after = { 0 };
 	uint64_t done_before = 0;
 	int failure = count_messages(run, &before);
-	if (failure == 0 && warmup_ns > 0) {
-		*start_ns = run_go(run, RUN_START_LEAD_NS) + warmup_ns;
+	if (failure == 0 && warmup_ns > 0 && (failure = start_load(run, start_ns)) == 0) {
+		*start_ns += warmup_ns;
 		/* The readings that follow must not disturb the window. */
 		failure = await_warmup(run, *start_ns + delay_ns - RUN_START_LEAD_NS);
 		/* Under a changing load, an operation may need more or fewer messages than in the
@@ -268,11 +279,12 @@ int run_measure(struct run *run, int64_t warmup_ns, int64_t delay_ns, int64_t *s
 		return failure;
 	int64_t cpu_before = run->server != NULL ? server_process_cpu_ns(run->server) : -1;
 	const int64_t descendants_before = descendants_cpu_ns(run);
-	if (warmup_ns == 0)
-		*start_ns = run_go(run, RUN_START_LEAD_NS);
+	if (warmup_ns == 0 && (failure = start_load(run, start_ns)) != 0)
+		return failure;
 	if (run->factors->duration_ns > 0)
 		run->resources.drift_end_ns = *start_ns + run->factors->duration_ns;
 	failure = run_await(run, workers_await_ready, RUN_MEASURING);
+	timeshare_end(run->turns, result);
 	if (failure != 0)
 		return failure;
 	int64_t cpu_after = run->server != NULL ? server_process_cpu_ns(run->server) : -1;

@@ -43,11 +43,12 @@ typedef void run_invite(void *watcher, const char *endpoint);
 struct run_request {
 	const struct factors *factors;
 	int64_t seed;
-	struct warm_servers *warm;     /* campaign/warm_server.h; NULL: none is kept */
-	struct simulator *simulator;   /* which may have started this run already; or NULL */
-	const char *server_program;    /* NULL: where server_process.h finds it */
-	const char *bind;              /* where a spawned server listens; NULL: where it likes */
-	const char *gathering;         /* where workers join; NULL: the usual place */
+	struct warm_servers *warm;   /* campaign/warm_server.h; NULL: none is kept */
+	struct simulator *simulator; /* which may have started this run already; or NULL */
+	struct timeshare *turns;     /* see timeshare.h; NULL: the run has the machine to itself */
+	const char *server_program;  /* NULL: where server_process.h finds it */
+	const char *bind;            /* where a spawned server listens; NULL: where it likes */
+	const char *gathering;       /* where workers join; NULL: the usual place */
 	const struct factors *meeting; /* of their rendezvous server; see invitation_meeting() */
 	bool more;                     /* another run with remote workers follows this one */
 	run_invite *invite;            /* NULL where no workers join */
@@ -72,6 +73,7 @@ struct run_result {
 	struct audit_result audited;      /* valid unless audit is NONE or UNCHECKED */
 	uint64_t operations;              /* measured: puts and gets, or what the workload does */
 	int64_t duration_ns; /* from the common start to the end of the last operation or work */
+	int64_t turns, turns_ns; /* the number and total length of its turns in the window */
 	struct run_rates rates;
 	struct run_rates correction; /* with work: the rates, divided by plain counts per second */
 	int64_t duration_needed_ns;  /* if the window was too short for the rates */

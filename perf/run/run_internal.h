@@ -21,6 +21,8 @@ struct run_cast {
 	uint64_t (*done)(const void *context);        /* operations so far, while they work */
 	uint64_t (*warmup_done)(const void *context); /* likewise, of a timed warm-up */
 	int64_t (*p99_ns)(const void *context);       /* as run_view has it; NULL: never known */
+	/* The time since which every active worker has completed an operation; only for turns. */
+	int64_t (*progressed_ns)(const void *context);
 	/* Whether a call of an external engine hangs; ${text} says which. If the run is ${overdue},
 	 * any call does. NULL: that is not known. */
 	bool (*hangs)(void *context, bool overdue, char text[KEYS_SENTENCE_BYTES]);
@@ -48,6 +50,7 @@ struct run {
 	struct server_process *server;           /* NULL: somebody else's, or none */
 	const struct run_simulation *simulation; /* NULL in a real run */
 	struct workers *workers;
+	struct timeshare *turns;       /* the request's, once the server has been warmed up */
 	bool warming_up;               /* in a timed warm-up */
 	struct recording *recording;   /* NULL: none is wanted */
 	char journal[KEYS_TEXT_BYTES]; /* the folder of the server's; "": none is wanted there */

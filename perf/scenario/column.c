@@ -28,6 +28,7 @@ static const char *const aliases[][2] = {
 	{ "msg/op", "messages_per_operation" },
 	{ "messages/op", "messages_per_operation" },
 	{ "futile/op", "futile_wakeups_per_operation" },
+	{ "cpu/op", "cpu_per_operation_ns" },
 	{ "server_cpu/op", "server_cpu_per_operation_ns" },
 	{ "workers_cpu/op", "workers_cpu_per_operation_ns" },
 	{ "backlog", "backlog_mean" },

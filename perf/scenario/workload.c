@@ -238,3 +238,10 @@ int64_t workload_auto_interval_ns(const struct factors *factors)
 		i++;
 	return round_ms[i] * DMONITOR_NS_PER_MS;
 }
+
+bool workload_is_self_contained(const struct factors *factors)
+{
+	bool server =
+	    strcmp(factors->server, KEYS_SPAWN) == 0 || !engine_of(factors->engine)->needs_server;
+	return server && factors->workers != WORKERS_JOINED;
+}

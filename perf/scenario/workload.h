@@ -111,4 +111,7 @@ bool workload_intervals_fit(const struct factors *factors, int64_t interval_ns);
  * that fits. It depends on the workers, warmup_time, duration and drain. */
 int64_t workload_auto_interval_ns(const struct factors *factors);
 
+/* Whether the harness starts all processes that take part in a run. */
+bool workload_is_self_contained(const struct factors *factors);
+
 #endif

@@ -9,15 +9,13 @@
 
 #include "monitor/base/files.h"
 #include "perf/charts/chart.h"
-#include "perf/results/csv_write.h"
 #include "perf/base/exit_code.h"
 #include "perf/results/manifest.h"
 #include "monitor/base/sentence.h"
 #include "html_report.h"
-#include "show_notes.h"
 #include "perf/search/search_text.h"
-
-enum { BUILD_ID_BYTES = 128 };
+#include "perf/results/pairing.h"
+#include "compare_output.h"
 
 static int complain(const struct compare_request *request, const char *error)
 {
@@ -54,22 +52,23 @@ static int choose_build(const struct compare_request *request, const char *wante
 }
 
 /* Of one set that holds two builds the manifest tells which is the base. */
-static int choose_builds(const struct compare_request *request, const struct run_set *set,
+static int choose_builds(struct compare_request *request, const struct run_set *set,
                          struct comparison_side *base, struct comparison_side *new)
 {
-	char baseline[BUILD_ID_BYTES];
+	struct manifest_baseline baseline;
+	char path[PATH_MAX];
+	const bool named =
+	    manifest_baseline(run_set_beside(set, MANIFEST_NAME, path), &baseline) == 0;
 	const char *wanted = request->base_build;
+	compare_recall_rules(request, &baseline);
+	if (wanted == NULL && (named || run_set_is_against(set)))
+		wanted = named ? baseline.build_id : PAIRING_BASE;
 	if (wanted == NULL) {
-		char path[PATH_MAX];
-		if (manifest_baseline(run_set_beside(set, MANIFEST_NAME, path), baseline,
-		                      sizeof(baseline)) != 0) {
-			fprintf(stderr,
-			        "%s: %s has no baseline build to compare with; specify two sets of "
-			        "results (BASE NEW) or use --base-build\n",
-			        request->program, set->path);
-			return EXIT_CODE_USAGE;
-		}
-		wanted = baseline;
+		fprintf(stderr,
+		        "%s: %s has no baseline build to compare with; specify two sets of "
+		        "results (BASE NEW) or use --base-build\n",
+		        request->program, set->path);
+		return EXIT_CODE_USAGE;
 	}
 	int code = choose_build(request, wanted, NULL, set, base);
 	return code >= 0 ? code : choose_build(request, request->new_build, base->build, set, new);
@@ -110,17 +109,6 @@ static int read_noise(const struct compare_request *request, const struct compar
 	return -1;
 }
 
-/* Write the CSV to ${path}. */
-static int write_file(const struct comparison *comparison, const char *path,
-                      char error[RUN_SET_ERROR_BYTES])
-{
-	FILE *file = fopen(path, "we");
-	if (file == NULL)
-		return files_explain(errno, path, error, RUN_SET_ERROR_BYTES);
-	comparison_write(comparison, file);
-	return csv_write_close(file, path, error, RUN_SET_ERROR_BYTES);
-}
-
 /* Draw the comparison in ${folder}, and update its report, which would contradict it otherwise.
  * Errors are reported, but do not change the exit status. */
 static void present(const struct compare_request *request, const char *folder)
@@ -132,7 +120,7 @@ static void present(const struct compare_request *request, const char *folder)
 	sentence(answer, sizeof(answer), "%s/" FINDINGS_ANSWER_NAME, folder);
 	const bool has_answer = access(answer, F_OK) == 0;
 	const bool has_report = access(report, F_OK) == 0;
-	if (!request->csv)
+	if (request->format == TEXT_TABLE_TEXT)
 		printf("All rows: %s/" COMPARISON_NAME "\n", folder);
 	fflush(stdout); /* the verdicts come first, even if both streams go to one pipe */
 	if (!(request->plots || has_report || has_answer) ||
@@ -177,7 +165,7 @@ static int write_csv(const struct compare_request *request, const struct compari
 	char by_folder[PATH_MAX];
 	struct stat status;
 	if (request->output != NULL)
-		return write_file(comparison, request->output, error) == 0
+		return comparison_write_file(comparison, request->output, error) == 0
 		           ? -1
 		           : complain(request, error);
 	if (stat(folder, &status) != 0 || !S_ISDIR(status.st_mode))
@@ -185,7 +173,7 @@ static int write_csv(const struct compare_request *request, const struct compari
 	if (request->rules.by.key != NULL)
 		folder = make_by_folder(request, folder, by_folder);
 	sentence(path, sizeof(path), "%s/" COMPARISON_NAME, folder);
-	if (write_file(comparison, path, error) != 0)
+	if (comparison_write_file(comparison, path, error) != 0)
 		complain(request, error);
 	else if (!request->quiet)
 		present(request, folder);
@@ -221,7 +209,7 @@ static bool share_a_point(const struct comparison *comparison)
 static int exit_code_of(const struct compare_request *request, const struct comparison *comparison)
 {
 	const size_t *verdicts = comparison->verdicts;
-	const size_t open = verdicts[VERDICT_INCONCLUSIVE];
+	const size_t open = verdicts[VERDICT_INCONCLUSIVE] + comparison->unmatched;
 	const size_t aside = verdicts[VERDICT_NOT_COMPARABLE] + verdicts[VERDICT_MISSING];
 	if (verdicts[VERDICT_REGRESSED] > 0 && request->rules.by.key == NULL)
 		return EXIT_CODE_UNMET;
@@ -241,48 +229,6 @@ static int exit_code_of(const struct compare_request *request, const struct comp
 	return request->strict && open + aside > 0 ? EXIT_CODE_INCONCLUSIVE : EXIT_CODE_GOOD;
 }
 
-static void add_base_searches(struct findings *findings, const struct run_set *base)
-{
-	struct search_table searches;
-	char text[SEARCH_TEXT_BYTES];
-	findings->no_memory |= search_table_make(base, &searches) != 0;
-	for (size_t i = 0; i < searches.count; i++) {
-		search_text_sentence(&searches.answers[i], true, text);
-		findings_add(findings, FINDING_ANSWER, "In the base, %s", text);
-	}
-	search_table_free(&searches);
-}
-
-/* The table of all rows appears only if the user has named a key or metrics. */
-static void print_text(const struct compare_request *request, const struct comparison *comparison,
-                       struct findings *findings)
-{
-	const size_t *verdicts = comparison->verdicts;
-	const size_t open = verdicts[VERDICT_INCONCLUSIVE] + verdicts[VERDICT_NOT_COMPARABLE] +
-	                    verdicts[VERDICT_MISSING];
-	findings_of_comparison(findings, comparison);
-	if (request->paths[1] != NULL)
-		add_base_searches(findings, comparison->base.set);
-	if (open > 0 && request->strict)
-		findings_add(findings, FINDING_UNDECIDED,
-		             "%zu of %zu checks have no verdict, which --strict does not accept.",
-		             open, comparison->count);
-	else if (comparison->sensitive == 0 &&
-	         verdicts[VERDICT_INCONCLUSIVE] + verdicts[VERDICT_EQUIVALENT] > 0)
-		findings_add(findings, FINDING_UNDECIDED,
-		             "No change could be significant with these runs and this alpha.");
-	if (findings->no_memory)
-		complain(request, "out of memory");
-	const size_t lead = show_notes_findings(findings, SHOW_LEAD, "", TEXT_TABLE_TEXT, stdout);
-	if (request->rules.by.key != NULL || request->rules.metrics != NULL) {
-		fputs(lead > 0 ? "\n" : "", stdout);
-		comparison_print(comparison, stdout);
-	}
-	show_notes_findings(findings, SHOW_REST, "\n", TEXT_TABLE_TEXT, stdout);
-	fputc('\n', stdout);
-	comparison_print_sides(comparison, stdout);
-}
-
 static int compare_sides(struct compare_request *request, struct findings *findings,
                          const struct comparison_side *base, const struct comparison_side *new)
 {
@@ -299,12 +245,15 @@ static int compare_sides(struct compare_request *request, struct findings *findi
 		complain(request, error);
 		code = failure == ENOENT ? EXIT_CODE_USAGE : EXIT_CODE_FAILED;
 	} else {
-		if (request->csv)
-			comparison_write(&comparison, stdout);
-		else if (!request->quiet)
-			print_text(request, &comparison, findings);
+		if (comparison.against && request->rules.noise_named &&
+		    request->rules.noise != NULL)
+			complain(request, "warning: --noise is ignored, because `run --against` "
+			                  "measures the noise itself");
+		const bool printed =
+		    request->quiet || compare_output(request, &comparison, findings, error) == 0;
 		fflush(stdout); /* an error message follows the table */
-		int verdict = exit_code_of(request, &comparison);
+		int verdict =
+		    printed ? exit_code_of(request, &comparison) : complain(request, error);
 		code = write_csv(request, &comparison);
 		code = code < 0 ? verdict : exit_code_worse(code, verdict);
 		comparison_free(&comparison);
@@ -351,11 +300,4 @@ int compare_carry_out(struct compare_request *request)
 	findings_free(&sides[0]);
 	findings_free(&sides[1]);
 	return code;
-}
-
-struct compare_request compare_request_of(const char *program)
-{
-	return (struct compare_request){ .program = program,
-		                         .rules = { COMPARISON_DEFAULTS },
-		                         .with_suspect = true };
 }

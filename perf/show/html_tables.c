@@ -36,7 +36,7 @@ void html_comparison(const struct run_set *results, FILE *page)
 	struct text_table table = { 0 };
 	char error[SENTENCE_BYTES];
 
-	if (show_comparison(results, &table, error) == 0) {
+	if (show_comparison(results, true, &table, error) == 0) {
 		fputs("<details id=\"compared\"><summary>All rows of the comparison</summary>\n",
 		      page);
 		html_table(page, &table);

@@ -63,7 +63,7 @@ static int fill_chosen(const struct run_set *results, const struct show_choice *
 		                results->table.path);
 	}
 	if (results->count == 0)
-		return show_comparison(results, table, error);
+		return show_comparison(results, true, table, error);
 	if (choice->systems) {
 		if (show_systems(results, table))
 			return 0;
@@ -140,11 +140,29 @@ static int print_chosen(struct findings *findings, const struct show_choice *cho
 	return failure ? 1 : 0;
 }
 
+/* The findings report a missing or unreadable comparison. */
+static int show_checks(const struct run_set *results, enum text_table_format format, FILE *out)
+{
+	struct text_table checks = { .keys = 2 };
+	char ignored[RUN_SET_ERROR_BYTES];
+
+	if (show_comparison(results, false, &checks, ignored) != 0)
+		return 0;
+	fputc('\n', out);
+	const int failure = text_table_print(&checks, format, out);
+	show_notes_paragraph(
+	    "base, new: medians. change, interval: from the ratios within the pairs.", format, out);
+	text_table_free(&checks);
+	return failure;
+}
+
 int show_evidence(const struct findings *findings, enum text_table_format format, FILE *out)
 {
 	struct text_table probes = { .roomy = true }, jobs = { 0 };
 	int failure = 0;
 
+	if (run_set_is_against(&findings->results))
+		return show_checks(&findings->results, format, out);
 	if (findings->searches.count > 0) {
 		search_text_probes(&findings->searches, &probes);
 		fputc('\n', out);

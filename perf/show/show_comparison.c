@@ -8,6 +8,7 @@
 #include "perf/analysis/metrics.h"
 #include "perf/results/lower_bounds.h"
 #include "show_metrics.h"
+#include "perf/compare/comparison.h"
 
 /* A ratio, where 1 is no change, in percent. */
 static double percent(const struct csv_table *table, size_t row, const char *column)
@@ -55,18 +56,34 @@ static void add_row(struct text_table *cells, const struct csv_table *table, siz
 	else
 		text_table_format_cell(cells, "[%+.1f, %+.1f]", low, high);
 	text_table_cell(cells, csv_read_cell(table, row, "verdict"));
-	text_table_cell(cells, csv_read_cell(table, row, "reason"));
 }
 
-int show_comparison(const struct run_set *results, struct text_table *cells,
-                    char error[RUN_SET_ERROR_BYTES])
+void show_comparison_rows(const struct csv_table *table, size_t rows, bool with_reasons,
+                          struct text_table *cells)
 {
-	static const struct heading {
+	/* The level of a sequential interval depends on alpha and on the number of checks. */
+	const char *interval = comparison_file_is_sequential(table) ? "interval" : "95 % CI";
+	const struct heading {
 		const char *text;
 		bool left;
-	} headings[] = { { "point", true },   { "metric", true },  { "base", false },
-		         { "new", false },    { "change", false }, { "95 % CI", false },
-		         { "verdict", true }, { "reason", true } };
+	} headings[] = { { "point", true },  { "metric", true },  { "base", false },
+		         { "new", false },   { "change", false }, { interval, false },
+		         { "verdict", true } };
+
+	for (size_t i = 0; i < sizeof(headings) / sizeof(*headings); i++)
+		text_table_heading(cells, headings[i].text, headings[i].left);
+	if (with_reasons)
+		text_table_heading(cells, "reason", true);
+	for (size_t row = 0; row < rows; row++) {
+		add_row(cells, table, row);
+		if (with_reasons)
+			text_table_cell(cells, csv_read_cell(table, row, "reason"));
+	}
+}
+
+int show_comparison(const struct run_set *results, bool with_reasons, struct text_table *cells,
+                    char error[RUN_SET_ERROR_BYTES])
+{
 	char path[PATH_MAX];
 	struct csv_table table;
 
@@ -74,10 +91,7 @@ int show_comparison(const struct run_set *results, struct text_table *cells,
 	                             RUN_SET_ERROR_BYTES);
 	if (failure)
 		return failure;
-	for (size_t i = 0; i < sizeof(headings) / sizeof(*headings); i++)
-		text_table_heading(cells, headings[i].text, headings[i].left);
-	for (size_t row = 0; row < table.rows; row++)
-		add_row(cells, &table, row);
+	show_comparison_rows(&table, table.rows, with_reasons, cells);
 	csv_read_free(&table);
 	return 0;
 }

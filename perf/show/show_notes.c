@@ -20,8 +20,9 @@ static void print_labelled(const char *label, const char *style, const char *tex
 		fputs("</p>\n", out);
 	} else {
 		fprintf(out, *label ? "\n**%s** " : "\n%s", label);
-		for (; *text; text++)
-			fprintf(out, strchr("\\`*<>[", *text) ? "\\%c" : "%c", *text);
+		if (strspn(text, ">-+") > 0) /* a quotation or a list */
+			fputc('\\', out);
+		text_table_escape_markdown(out, text);
 		fputc('\n', out);
 	}
 }

@@ -106,6 +106,20 @@ double statistics_shift_test(const struct statistics_shift *shift, double min_de
 void statistics_shift_interval(const struct statistics_shift *shift, double level, double *low,
                                double *high);
 
+/* A sample that grows until it allows a verdict. It starts as all zero. */
+struct statistics_sequence {
+	size_t count;
+	double mean, squares; /* the sum of the squared deviations from the mean */
+};
+
+void statistics_sequence_add(struct statistics_sequence *sequence, double value);
+
+/* The half-width of the confidence interval of the mean, for ${count} values with the variance of
+ * ${sequence}; infinite for too few. For normal values, the probability that the interval ever
+ * misses the true mean, at any count, is at most ${alpha}. */
+double statistics_sequence_margin(const struct statistics_sequence *sequence, size_t count,
+                                  double alpha);
+
 /* Holm's correction: raise each of the ${count} values so that all of those that are then below
  * some alpha hold together with an error of at most alpha. NAN is no test, and does not count.
  * Errors: ENOMEM. */

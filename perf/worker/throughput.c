@@ -357,6 +357,16 @@ static void correct(struct meter *meter, struct run_result *result)
 		                result->rates.items_per_s / counted.items_per_s };
 }
 
+/* A run that took turns had only part of its window. Its work is too short to need a correction. */
+static void count_turns(const struct factors *factors, struct run_result *result)
+{
+	result->duration_ns = result->turns_ns;
+	result->rates = count_calls(factors, result, result->turns_ns);
+	if (result->items.window_ns > 0)
+		result->rates.items_per_s *=
+		    (double)result->items.window_ns / (double)result->turns_ns;
+}
+
 void throughput_measure(const struct factors *factors, const struct throughput_input *input,
                         struct run_result *result)
 {
@@ -366,7 +376,9 @@ void throughput_measure(const struct factors *factors, const struct throughput_i
 	struct meter meter = {
 		factors, input, result, (double)result->duration_ns, needed_ns, false
 	};
-	if (result->duration_ns <= 0)
+	if (result->turns >= 0)
+		count_turns(factors, result);
+	if (result->turns >= 0 || result->duration_ns <= 0)
 		return;
 	result->rates = count_calls(factors, result, result->duration_ns);
 	if (throughput_has_work(factors))

@@ -11,6 +11,7 @@
 #include "perf/base/units.h"
 #include "window_collect.h"
 #include "window_worker.h"
+#include "perf/run/timeshare.h"
 
 /* When a run times out, a call of an external engine hangs if it has taken this long. A get has a
  * timeout, so it fails the run sooner. */
@@ -50,6 +51,19 @@ static uint64_t done(const void *context)
 static uint64_t warmup_done(const void *context)
 {
 	return count_operations(context, true);
+}
+
+static int64_t progressed_ns(const void *context)
+{
+	const struct window *window = context;
+	int64_t earliest_ns = INT64_MAX;
+	for (size_t i = 0; i < window->workers; i++) {
+		const struct tally *tally = &window->own[i].tally;
+		const int64_t end_ns = __atomic_load_n(&tally->last_end_ns, __ATOMIC_RELAXED);
+		if (__atomic_load_n(&tally->done, __ATOMIC_RELAXED) > 0 && end_ns < earliest_ns)
+			earliest_ns = end_ns;
+	}
+	return earliest_ns;
 }
 
 /* Of the interval before the present one: in that nothing ends any more. */
@@ -287,6 +301,7 @@ int window_open(struct run *run, const struct factors *factors, struct window *w
 		               .error = error_of,
 		               .done = done,
 		               .warmup_done = warmup_done,
+		               .progressed_ns = progressed_ns,
 		               .p99_ns = window_of_items(window) ? NULL : p99_ns,
 		               .hangs = window->engine->traits & ENGINE_EXTERNAL ? hangs : NULL };
 	return 0;
@@ -318,6 +333,7 @@ void window_close(struct run *run, struct window *window)
 {
 	if (run->result->status == RUN_FAILED && run->result->audit != RUN_AUDIT_VIOLATED)
 		audit_failed_run(run, window);
+	timeshare_end(run->turns, run->result);
 	workers_free(&run->workers);
 	bool overlapped = false;
 	for (size_t i = 0; i < window->workers; i++)

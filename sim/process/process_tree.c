@@ -144,6 +144,35 @@ bool process_tree_is_busy(pid_t root)
 	return busy;
 }
 
+void process_list_add(struct process_list *list, pid_t process)
+{
+	for (size_t i = 0; i < list->count; i++)
+		if (list->pids[i] == process)
+			return;
+	pid_t *pids = process > 0 ? reallocarray(list->pids, list->count + 1, sizeof(*pids)) : NULL;
+
+	if (pids == NULL)
+		return;
+	pids[list->count++] = process;
+	list->pids = pids;
+}
+
+static void list_tree(pid_t root, void *list)
+{
+	process_list_add(list, root);
+	each_child(root, NULL, list_tree, list);
+}
+
+static void list_descendants(pid_t root, void *list)
+{
+	each_child(root, NULL, list_tree, list);
+}
+
+void process_list_add_below_children(struct process_list *list)
+{
+	each_child(getpid(), NULL, list_descendants, list);
+}
+
 /* One pass over a tree. */
 struct pass {
 	int64_t elapsed_ns; /* since the first pass */

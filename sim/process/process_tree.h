@@ -29,4 +29,16 @@ void process_tree_signal_descendants(pid_t root, int number);
  * the fork fails, it exits with the errno value. */
 void process_tree_guard(void);
 
+/* The caller zeroes it, and finally frees `pids`. */
+struct process_list {
+	pid_t *pids;
+	size_t count;
+};
+
+/* Add ${process}, unless it is listed or not positive, or memory runs out. */
+void process_list_add(struct process_list *list, pid_t process);
+
+/* Add all descendants of the caller's children. */
+void process_list_add_below_children(struct process_list *list);
+
 #endif

@@ -104,12 +104,27 @@ bool matrix_choose(const struct scenario *scenario, size_t number, struct factor
 	return choose(scenario, number, NULL, factors);
 }
 
-static bool has_point(const struct matrix *matrix, const struct point *point)
+const struct point *matrix_find(const struct matrix *matrix, const char *id)
 {
 	for (size_t i = 0; i < matrix->point_count; i++) {
-		const struct point *other = &matrix->points[i];
-		if (other->scenario == point->scenario && strcmp(other->id, point->id) == 0)
+		if (strcmp(matrix->points[i].id, id) == 0)
+			return &matrix->points[i];
+	}
+	return NULL;
+}
+
+bool matrix_difference(const struct point *base, const struct point *new, char *text,
+                       size_t room_bytes)
+{
+	KEYS_FOREACH (key) {
+		char values[2][KEYS_TEXT_BYTES];
+		keys_text(key, &base->factors, values[0]);
+		keys_text(key, &new->factors, values[1]);
+		if (!key->not_factor && strcmp(values[0], values[1]) != 0) {
+			sentence(text, room_bytes, "%s: %s in base, %s in new", key->name,
+			         values[0], values[1]);
 			return true;
+		}
 	}
 	return false;
 }
@@ -260,7 +275,7 @@ static int add_points(const struct suite *suite, const struct scenario *scenario
 			                text, error);
 		}
 		matrix->skipped += point.id[0] == '\0';
-		if (point.id[0] == '\0' || has_point(matrix, &point))
+		if (point.id[0] == '\0' || matrix_find(matrix, point.id) != NULL)
 			continue;
 		if (matrix->point_count == MATRIX_POINTS_MAX)
 			return sentence(error, SUITE_ERROR_BYTES,
@@ -281,7 +296,7 @@ bool matrix_is_search(const struct matrix *matrix, size_t index)
 int matrix_add_probe(struct matrix *matrix, const struct point *probe)
 {
 	const int64_t repetitions = matrix_most_repetitions(&probe->factors);
-	if (has_point(matrix, probe))
+	if (matrix_find(matrix, probe->id) != NULL)
 		return 0;
 	struct planned_run *runs =
 	    reallocarray(matrix->runs, matrix->run_count + (size_t)repetitions, sizeof(*runs));

@@ -107,4 +107,11 @@ void matrix_title(const struct point *point, char title[MATRIX_TITLE_BYTES]);
 /* Free *${matrix} and null it; it may be NULL. */
 void matrix_free(struct matrix **matrix);
 
+/* The point with that ${id}, or NULL. */
+const struct point *matrix_find(const struct matrix *matrix, const char *id);
+
+/* Whether two points differ in a key. ${text} gets the first: "capacity: 10 in base, 16 in new". */
+bool matrix_difference(const struct point *base, const struct point *new, char *text,
+                       size_t room_bytes);
+
 #endif

@@ -84,6 +84,28 @@ static void a_machine_tells_what_it_is(void **state)
 	support_remove_folder(root);
 }
 
+static void processors_without_a_model_name_differ_but_match_their_former_id(void **state)
+{
+	static const char *const texts[] = { "processor\t: 0\n",
+		                             "CPU implementer\t: 0x41\nCPU part\t: 0xd0c\n",
+		                             "cpu\t\t: POWER9\n", "uarch\t\t: sifive,u74-mc\n",
+		                             "CPU implementer\t: 0x41\nCPU part\t: 0xd0c\nCPU "
+		                             "implementer\t: 0x41\nCPU part\t: 0xd40\n" };
+	char ids[5][MACHINE_ID_BYTES];
+	struct machine machine;
+	char *root = support_make_folder();
+	(void)state;
+	for (size_t i = 0; i < 5; i++) {
+		tell(root, "/proc/cpuinfo", texts[i]);
+		machine_look(root, &machine);
+		machine_identify(&machine, ids[i]);
+		for (size_t k = 0; k < i; k++)
+			assert_int_equal(machine_ids_agree(ids[k], ids[i]), k == 0);
+	}
+	assert_string_equal(machine.cpu_model, "implementer 0x41, part 0xd0c, part 0xd40");
+	support_remove_folder(root);
+}
+
 static void what_is_not_told_is_not_made_up(void **state)
 {
 	(void)state;
@@ -214,6 +236,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(lines_and_numbers_are_found),
 		cmocka_unit_test(a_machine_tells_what_it_is),
+		cmocka_unit_test(processors_without_a_model_name_differ_but_match_their_former_id),
 		cmocka_unit_test(what_is_not_told_is_not_made_up),
 		cmocka_unit_test(the_tightest_quota_of_all_above_holds),
 		cmocka_unit_test(the_least_limit_is_how_many_run),

@@ -96,8 +96,8 @@ static void a_machine_is_known_by_what_stays(void **state)
 		                         .virtualisation = "KVM",
 		                         .kernel = "Linux 6.1",
 		                         .load_average_1min = 0.5 };
-	char id[DIGEST_TEXT_BYTES];
-	char other_id[DIGEST_TEXT_BYTES];
+	char id[MACHINE_ID_BYTES];
+	char other_id[MACHINE_ID_BYTES];
 	machine_identify(&machine, id);
 
 	struct machine same = machine;

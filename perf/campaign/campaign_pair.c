@@ -1,0 +1,115 @@
+/* campaign_pair.c: does and stores one pair of runs of `run --against`. */
+#include "campaign_internal.h"
+
+#include <errno.h>
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "build_run.h"
+#include "perf/results/pairing.h"
+#include "run_folder.h"
+#include "sim/process/interrupt.h"
+
+struct side {
+	size_t build;
+	struct row row;
+	struct run_result result;
+	struct build_run_request request;
+	char *results;
+};
+
+static void prepare(struct campaign *campaign, const struct point *point,
+                    const struct pair_plan *plan, struct side *side)
+{
+	side->row = campaign_row(campaign, point, side->build, plan->repetition);
+	side->row.result = &side->result;
+	side->row.pairing = *plan->why_whole != '\0' ? PAIRING_WHOLE : PAIRING_TURNS;
+	side->row.pairing_reason = plan->why_whole;
+	campaign_request(campaign, &side->row, side->build, &side->request);
+	side->request.watch = progress_watch_pair;
+	side->request.watcher = &campaign->progress;
+	if (campaign->options->against.knows_sides)
+		side->request.role = SIDE_ALONE;
+}
+
+static int take_turns(const struct campaign *campaign, struct side sides[2])
+{
+	int sockets[2];
+	pid_t children[2];
+	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, sockets) != 0) {
+		perror("performance_test: cannot connect the two sides");
+		return EIO;
+	}
+	campaign_cool_down(campaign, &sides->row.point->factors);
+	for (size_t i = 0; i < 2; i++) {
+		sides[i].request.role = i == 0 ? SIDE_FIRST : SIDE_SECOND;
+		children[i] = build_run_start(&sides[i].request, sockets[i], &sides[i].result);
+		close(sockets[i]);
+	}
+	for (size_t i = 0; i < 2; i++)
+		build_run_finish(&sides[i].request, children[i], &sides[i].result,
+		                 &sides[i].results);
+	return 0;
+}
+
+static void alternate(const struct campaign *campaign, struct side *sides, size_t count)
+{
+	for (struct side *side = sides; side < sides + count && interrupt_pending() == 0; side++) {
+		campaign_cool_down(campaign, &side->row.point->factors);
+		build_run_once(&side->request, &side->result, &side->results);
+	}
+}
+
+static int store(struct campaign *campaign, const struct pair_plan *plan, struct side *side)
+{
+	char error[REPORT_ERROR_BYTES];
+	/* After a failure in the first turns, the point continues with whole runs. */
+	const bool tentative = *plan->why_whole == '\0' && plan->repetition == 1;
+	campaign_judge(campaign, &side->row.point->factors, &side->result);
+	campaign->ended[side->result.status] += side->result.status == RUN_OK || !tentative;
+	const int failure = campaign_store(campaign, &side->row, side->build, side->results, error);
+	if (failure != 0)
+		campaign_complain(error);
+	return failure;
+}
+
+int campaign_pair(struct campaign *campaign, const struct point *const points[SCHEDULE_BUILDS_MAX],
+                  const struct pair_plan *plan)
+{
+	struct side *sides = calloc(SCHEDULE_BUILDS_MAX, sizeof(*sides));
+	size_t count = 0;
+	int failure = 0;
+	if (sides == NULL) {
+		campaign_complain("out of memory");
+		return ENOMEM;
+	}
+	for (size_t i = 0; i < SCHEDULE_BUILDS_MAX; i++) {
+		const size_t build =
+		    (i + (size_t)plan->repetition) % SCHEDULE_BUILDS_MAX; /* ABBA */
+		if (points[build] == NULL)
+			continue;
+		sides[count].build = build;
+		prepare(campaign, points[build], plan, &sides[count++]);
+	}
+	if (count == SCHEDULE_BUILDS_MAX && *plan->why_whole == '\0')
+		failure = take_turns(campaign, sides);
+	else
+		alternate(campaign, sides, count);
+	const bool interrupted = interrupt_pending() != 0;
+	if (interrupted) { /* half a pair is of no use */
+		campaign->order -= (int64_t)count;
+		campaign->counts.left += count;
+	}
+	for (size_t i = 0; i < count; i++) {
+		if (failure == 0 && !interrupted)
+			failure = store(campaign, plan, &sides[i]);
+		(void)run_folder_remove(sides[i].request.folder);
+		run_result_fini(&sides[i].result);
+		free(sides[i].results);
+	}
+	free(sides);
+	return failure;
+}

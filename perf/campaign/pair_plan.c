@@ -1,0 +1,211 @@
+/* pair_plan.c: see pair_plan.h. */
+#include "pair_plan.h"
+
+#include <math.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "monitor/base/sentence.h"
+#include "perf/compare/failures.h"
+#include "perf/results/pairing.h"
+#include "perf/run/timeshare.h"
+#include "perf/scenario/demand.h"
+#include "perf/scenario/traits.h"
+
+/* Turns that waits extend to this mean length are too few in a short pair. */
+#define MEAN_TURN_MAX_NS (5 * TURN_LENGTH_NS)
+
+/* A side that keeps fewer CPUs busy spends its time on sleeps or disks. */
+#define IDLE_CPUS 0.25
+
+/* Each side of a long pair gets at most this share of the point's budget. */
+#define LONG_SHARE 0.1
+
+static double longest_wait_ns(const struct factors *factors)
+{
+	double wait_ns = fmax(demand_hold(factors).mean_ns, (double)factors->poll_interval_ns);
+	for (enum workload_role role = 0; role <= ROLE_BROADCASTER; role++) {
+		if (workload_count(factors, role) > 0)
+			wait_ns = fmax(wait_ns, demand_work(factors, role).mean_ns *
+			                            (double)MAX(factors->batch, 1));
+	}
+	return wait_ns;
+}
+
+static bool expects_a_speed(const struct scenario *scenario)
+{
+	for (size_t i = 0; i < scenario->expectations.count; i++) {
+		const struct column *column = scenario->expectations.all[i].column;
+		if (column->quantity != QUANTITY_COUNT && column->quantity != QUANTITY_NONE)
+			return true;
+	}
+	return false;
+}
+
+static const char *obstacle_to_turns(const struct point *point)
+{
+	const struct factors *factors = &point->factors;
+	const uint64_t traits = traits_of(factors);
+	if (traits & TRAIT(VIRTUAL))
+		return "simulated runs have no noise";
+	if (traits & TRAIT(COUNTED))
+		return "the runs have a number of items; set a duration for a faster verdict";
+	if (!(traits & TRAIT(WINDOW)))
+		return "pauses would distort a run with faults, holders or a record; remove those "
+		       "for a faster verdict";
+	if (traits & TRAIT(OPEN))
+		return "arrivals would continue during a pause; set mode = closed for a faster "
+		       "verdict";
+	if ((traits & TRAIT(SERVER)) && !(traits & TRAIT(SPAWNED)))
+		return "an existing server cannot be paused; set server = spawn for a faster "
+		       "verdict";
+	if (traits & TRAIT(NETWORK))
+		return "network delays would continue during a pause; remove rtt for a faster "
+		       "verdict";
+	if (factors->journal > JOURNAL_PROCESS)
+		return "the disk would continue during a pause; set journal = process for a faster "
+		       "verdict";
+	if (longest_wait_ns(factors) > (double)TURN_WAIT_NS)
+		return "work and polling intervals would continue during a pause; reduce them to 1 "
+		       "ms for a faster verdict";
+	if ((traits & TRAIT(LEASED)) && factors->lease_ns < 4 * TURN_LENGTH_MAX_NS)
+		return "a lease could expire during a pause; raise lease to 1 s for a faster "
+		       "verdict";
+	if ((traits & TRAIT(SAMPLED)) || expects_a_speed(point->scenario))
+		return "pauses would distort the samples or expect; remove that key for a faster "
+		       "verdict";
+	return "";
+}
+
+static void blame_metric(const struct metric *metric, struct pair_plan *plan)
+{
+	sentence(plan->why_whole, sizeof(plan->why_whole),
+	         "pauses would distort the %s; omit it from --metric for a faster verdict",
+	         metric->label);
+}
+
+struct pair_plan pair_plan_first(const struct point *point, const struct metric *const *metrics)
+{
+	struct pair_plan plan = { .wanted = true, .repetition = 1, .is_long = true };
+	sentence(plan.why_whole, sizeof(plan.why_whole), "%s", obstacle_to_turns(point));
+	for (; metrics != NULL && *metrics != NULL && *plan.why_whole == '\0'; metrics++) {
+		if (timeshare_falsifies(metrics_column(*metrics)))
+			blame_metric(*metrics, &plan);
+	}
+	return plan;
+}
+
+static bool makes_call(const struct factors *factors, const struct column *column)
+{
+	const enum operation operation =
+	    column->operation == OPERATION_EXIT ? OPERATION_ENTER : column->operation;
+	bool found = false;
+	for (enum workload_role role = 0; role < WORKLOAD_ROLES; role++)
+		found |= workload_count(factors, role) > 0 && workload_operation(role) == operation;
+	return found && column->quantity == QUANTITY_CALL_LATENCY &&
+	       column->clock == OPERATION_SERVICE;
+}
+
+/* A turn outlasts an occasional wait. If every call waits, however, some always span the pause. */
+static bool mostly_waits(const struct run_set *set, const struct run_set_point *side,
+                         const struct factors *factors)
+{
+	const double own_ns = 1e9 * run_set_sum(set, side, "total_duration_s");
+	const double cpu_ns = run_set_sum(set, side, "workers_cpu_ns") +
+	                      fmax(run_set_sum(set, side, "server_cpu_ns"), 0);
+	const double turns = run_set_sum(set, side, "turns");
+	const double calls = run_set_sum(set, side, "operations") / (double)MAX(factors->batch, 1) /
+	                     (double)workload_workers(factors);
+	return own_ns / turns > (double)MEAN_TURN_MAX_NS ||
+	       (cpu_ns < IDLE_CPUS * own_ns && calls < TURN_CALLS_MIN * turns);
+}
+
+/* Give up the turns if the runs of one ${side} show that they do not suit it. */
+static void review_turns(const struct point *point, const struct comparison *stored,
+                         const struct run_set_point *side, struct pair_plan *plan)
+{
+	const struct run_set *set = stored->new.set;
+	const struct failures failures = failures_count(set, side);
+	/* The two sides may share a file or a port, or an engine may not tolerate EINTR. */
+	if (failures.failed > 0 && side->count == 0)
+		sentence(plan->why_whole, sizeof(plan->why_whole),
+		         "a run failed while taking turns: %s", failures.reason);
+	else if (mostly_waits(set, side, &point->factors))
+		sentence(plan->why_whole, sizeof(plan->why_whole),
+		         "the operations wait too long for turns; a shorter duration and "
+		         "warmup_time give a faster verdict");
+	for (const struct metric *const *metric = stored->options->metrics;
+	     metric != NULL && *metric != NULL && *plan->why_whole == '\0'; metric++) {
+		if (makes_call(&point->factors, metrics_column(*metric)) &&
+		    2 * run_set_metric(set, side, *metric).count < side->count)
+			blame_metric(*metric, plan);
+	}
+}
+
+/* Want another pair while a check of ${side} is undecided and none has regressed. */
+static void review_checks(const struct comparison *stored, const struct run_set_point *side,
+                          struct pair_plan *plan)
+{
+	bool regressed = false;
+	plan->wanted = plan->is_long = false;
+	for (size_t i = 0; i < stored->count; i++) {
+		const struct comparison_row *row = &stored->rows[i];
+		if (row->pair->new != side)
+			continue;
+		regressed |= row->verdict == VERDICT_REGRESSED;
+		if (row->verdict != VERDICT_INCONCLUSIVE)
+			continue;
+		plan->wanted = true;
+		plan->is_long |= row->evidence.needs_long;
+	}
+	plan->wanted &= !regressed;
+}
+
+void pair_plan_next(const struct point *point, const struct comparison *stored, bool retries,
+                    struct pair_plan *plan)
+{
+	const struct run_set *set = stored->new.set;
+	const struct run_set_point *sides[] = { run_set_find(set, point->id, stored->base.build),
+		                                run_set_find(set, point->id, stored->new.build) };
+	bool failed = false, took_turns = false;
+	double last = 0;
+	if (sides[0] == NULL || sides[1] == NULL)
+		return;
+	for (size_t i = 0; i < 2; i++) {
+		took_turns |= strcmp(sides[i]->pairing, PAIRING_TURNS) == 0;
+		failed |= sides[i]->count == 0 || sides[i]->count < sides[i]->runs;
+		if (strcmp(sides[i]->pairing, PAIRING_WHOLE) == 0)
+			sentence(plan->why_whole, sizeof(plan->why_whole), "%s",
+			         sides[i]->pairing_reason);
+		else if (*plan->why_whole == '\0')
+			review_turns(point, stored, sides[i], plan);
+		for (size_t k = 0; k < sides[i]->all; k++)
+			last = fmax(last,
+			            csv_read_value(&set->table, sides[i]->rows[k], "repetition"));
+	}
+	plan->repetition = (int64_t)last + (failed ? 0 : 1);
+	if (took_turns && *plan->why_whole != '\0')
+		return;
+	if (failed)
+		plan->wanted = retries;
+	else if (sides[1]->simulated)
+		plan->wanted = plan->repetition <= point->factors.repetitions;
+	else
+		review_checks(stored, sides[1], plan);
+}
+
+void pair_plan_shorten(const struct pair_plan *plan, int64_t budget_ns, struct factors *factors)
+{
+	if (*plan->why_whole != '\0')
+		return;
+	const double run_ns = (double)(factors->warmup_ns + factors->duration_ns);
+	const double scale = plan->is_long ? fmin(LONG_SHARE * (double)budget_ns / run_ns, 1) : 0;
+	const int64_t warmup_ns = llround(scale * (double)factors->warmup_ns);
+	const int64_t duration_ns = llround(scale * (double)factors->duration_ns);
+	/* A long pair must stay longer than a short one, however small the budget is. */
+	const int64_t length = plan->is_long ? 2 : 1;
+	factors->warmup_ns =
+	    MIN(factors->warmup_ns, MAX(warmup_ns, length * PAIRING_SHORT_WARMUP_NS));
+	factors->duration_ns =
+	    MIN(factors->duration_ns, MAX(duration_ns, length * PAIRING_SHORT_NS));
+}

@@ -1,0 +1,25 @@
+/* pair_plan.h: decides what the next pair of a point in `run --against` is. It depends only on the
+ * scenario and the stored rows, so a resumed comparison needs no other state. Pure. */
+#ifndef PERF_PAIR_PLAN_H
+#define PERF_PAIR_PLAN_H
+
+#include "perf/compare/comparison.h"
+
+struct pair_plan {
+	bool wanted;
+	int64_t repetition;
+	bool is_long; /* with turns: use the scenario's duration and warm-up */
+	char why_whole[VERDICT_REASON_BYTES]; /* why the runs cannot take turns; "" if they can */
+};
+
+/* Plan the first pair of ${point}. ${metrics} is as in struct comparison_options. */
+struct pair_plan pair_plan_first(const struct point *point, const struct metric *const *metrics);
+
+/* Update a first ${plan} from the stored runs of ${point}. If ${retries}, repeat a failed pair. */
+void pair_plan_next(const struct point *point, const struct comparison *stored, bool retries,
+                    struct pair_plan *plan);
+
+/* Shorten ${factors} for ${plan}, given the time that the point may use. */
+void pair_plan_shorten(const struct pair_plan *plan, int64_t budget_ns, struct factors *factors);
+
+#endif

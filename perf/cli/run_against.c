@@ -1,0 +1,93 @@
+/* run_against.c: see run_against.h. */
+#include "run_against.h"
+
+#include <errno.h>
+#include <fnmatch.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "ignored_options.h"
+#include "monitor/base/files.h"
+#include "monitor/base/sentence.h"
+#include "perf/campaign/build_run.h"
+#include "perf/results/manifest.h"
+#include "sim/distribution.h"
+
+int run_against_budget(struct option_parser *parser)
+{
+	char ignored[KEYS_SENTENCE_BYTES];
+	int64_t *budget_ns = parser->member;
+	if (distribution_parse_duration(parser->value, budget_ns, ignored, sizeof(ignored)) != 0 ||
+	    *budget_ns <= 0)
+		return options_expect(parser, "a time such as 30s or 5min");
+	return OPTIONS_CONTINUE;
+}
+
+static int refuse_rules(const struct option_parser *parser)
+{
+	static const char *const names[] = { "--budget", "--threshold", "--alpha", "--metric",
+		                             "--strict" };
+	for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++) {
+		if (options_given(parser, names[i]))
+			return options_refuse(parser, "%s needs --against", names[i]);
+	}
+	return OPTIONS_CONTINUE;
+}
+
+/* Find out whether ${path} is a build or a scenario file. */
+static int find_old_side(const struct option_parser *parser, const char *path,
+                         struct against_arguments *arguments)
+{
+	if (fnmatch("*.ini", path, 0) == 0 ||
+	    (access(path, X_OK) != 0 && (errno != ENOENT || strchr(path, '/') == NULL))) {
+		sentence(arguments->file, sizeof(arguments->file), "%s", path);
+		path = BUILD_RUN_OWN_PROGRAM;
+	}
+	if (*arguments->file != '\0' && parser->operand_count > 1)
+		return options_refuse(parser, "--against %s needs exactly one new scenario file",
+		                      arguments->file);
+	const int failure = build_run_find(path, &arguments->program);
+	if (failure != 0)
+		return options_refuse(parser,
+		                      "--against: cannot find a performance_test at %s (%s); name "
+		                      "the old scenario file or build directory",
+		                      path, strerror(failure));
+	return OPTIONS_CONTINUE;
+}
+
+int run_against_settle(const struct option_parser *parser, struct against_arguments *arguments,
+                       struct campaign_options *options)
+{
+	struct manifest_baseline stored = { .has_rules = false };
+	char path[PATH_MAX];
+	const char *old = arguments->path;
+	if (options->resume != NULL)
+		(void)manifest_baseline(files_path(options->resume, MANIFEST_NAME, path), &stored);
+	if (old == NULL && stored.has_rules)
+		old = access(files_path(options->resume, CAMPAIGN_OLD_SUITE_NAME, path), F_OK) == 0
+		          ? path
+		          : stored.program;
+	if (old == NULL)
+		return refuse_rules(parser);
+	if (options->resume != NULL && !stored.has_rules)
+		return options_refuse(
+		    parser, "%s was not started with --against; omit that option or --resume",
+		    options->resume);
+	if (options->baseline != NULL)
+		return options_refuse(parser, "use either --against or --baseline-build");
+	if (arguments->request.rules.rules.alpha == 0)
+		return options_refuse(parser, "no verdict is possible with --alpha 0");
+	const int status = find_old_side(parser, old, arguments);
+	if (status != OPTIONS_CONTINUE)
+		return status;
+	if (options_given(parser, "--repetitions"))
+		ignored_options_print("--repetitions", "",
+		                      "on the real clock, --against runs until it has a verdict",
+		                      "Limit the time with --budget.");
+	compare_recall_rules(&arguments->request, &stored);
+	options->baseline = arguments->program;
+	options->against.request = &arguments->request;
+	options->against.knows_sides = build_run_knows_sides(arguments->program);
+	return OPTIONS_CONTINUE;
+}

@@ -1,0 +1,147 @@
+/* sequential.c: see sequential.h, and docs/regressions.md for the method. */
+#include "sequential.h"
+
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "monitor/base/sentence.h"
+#include "perf/analysis/free_metric.h"
+#include "perf/results/pairing.h"
+#include "perf/scenario/matrix/plan.h"
+
+/* No time is estimated for a verdict that would need more pairs. */
+enum { PAIRS_MAX = 20000 };
+
+bool sequential_is_default(const struct run_set_point *point, const struct metric *metric)
+{
+	const struct column *column = metrics_column(metric);
+	if (metric == metrics_find("gone_on_median_ns"))
+		return true;
+	if (*run_set_setting(point, "kills") != '\0')
+		return false;
+	if (column->quantity == QUANTITY_OPERATION_RATE ||
+	    metric == metrics_find("cpu_per_operation_ns"))
+		return true;
+	return free_metric_is_open(point) && metric->usual && metric->quantile == 0.5 &&
+	       metric->clock == OPERATION_RESPONSE;
+}
+
+static bool is_long(const struct csv_table *table, size_t row)
+{
+	return csv_read_value(table, row, "duration_ns") > (double)PAIRING_SHORT_NS ||
+	       csv_read_value(table, row, "warmup_ns") > (double)PAIRING_SHORT_WARMUP_NS;
+}
+
+static double started_s(const struct csv_table *table, size_t row)
+{
+	struct tm time = { 0 };
+	const char *rest = strptime(csv_read_cell(table, row, "started_at_utc"), "%FT%T", &time);
+	return rest != NULL ? (double)timegm(&time) + strtod(rest, NULL) : NAN;
+}
+
+/* The typical time from one pair to the next, which includes the pairs of other points. */
+static double period_s(const struct interleaved *runs)
+{
+	const struct csv_table *table = &runs->sets[1]->table;
+	size_t count = 0;
+	for (size_t i = 0; i + 1 < runs->count; i++) {
+		runs->logs[count] = started_s(table, runs->pairs[i].rows[1]) -
+		                    started_s(table, runs->pairs[i + 1].rows[1]);
+		count += runs->logs[count] > 0;
+	}
+	return statistics_median(runs->logs, count);
+}
+
+void sequential_weigh(const struct interleaved *runs, const struct metric metrics[2],
+                      struct evidence *evidence)
+{
+	const struct csv_table *table = &runs->sets[1]->table;
+	evidence->method = METHOD_SEQUENTIAL;
+	evidence->period_s = period_s(runs);
+	for (size_t i = 0; i < runs->count; i++) {
+		double values[2];
+		const double change = interleaved_read(runs, i, metrics, values);
+		if (isnan(change))
+			continue;
+		statistics_sequence_add(&evidence->all_pairs, change);
+		if (is_long(table, runs->pairs[i].rows[1]))
+			statistics_sequence_add(&evidence->long_pairs, change);
+	}
+}
+
+/* How far the logarithm ${change} lies beyond the threshold; negative if it is acceptable. */
+static double excess(double change, enum metric_better better, double threshold)
+{
+	if (better == METRIC_MORE)
+		return log1p(-fmin(threshold, 1)) - change;
+	return change - log1p(threshold);
+}
+
+/* Explain an interval that includes the threshold, which lies at ${distance} from the estimate. */
+static void estimate_time(const struct statistics_sequence *pairs, double distance, double alpha,
+                          double period, char reason[VERDICT_REASON_BYTES])
+{
+	char time[32];
+	size_t needed = pairs->count + 1;
+	while (needed <= PAIRS_MAX &&
+	       !(statistics_sequence_margin(pairs, needed, alpha) < distance))
+		needed++;
+	if (needed > PAIRS_MAX) {
+		sentence(reason, VERDICT_REASON_BYTES,
+		         "the change is too close to the threshold for a verdict at this alpha");
+		return;
+	}
+	const size_t more = needed - pairs->count;
+	sentence(reason, VERDICT_REASON_BYTES, "a verdict needs %s %zu more pair%s",
+	         pairs->count > 1 ? "about" : "at least", more, sentence_s(more));
+	if (isnan(period))
+		return;
+	plan_print_time((int64_t)(fmin(ceil((double)more * period), 1e9) * 1e9), time);
+	sentence_append(reason, VERDICT_REASON_BYTES, ", or %s", time);
+}
+
+enum verdict sequential_judge(struct evidence *evidence, enum metric_better better,
+                              const struct verdict_rules *rules, size_t checks,
+                              char reason[VERDICT_REASON_BYTES])
+{
+	const double alpha = rules->alpha / (double)checks;
+	const struct statistics_sequence *pairs = &evidence->all_pairs;
+	double margin = statistics_sequence_margin(pairs, pairs->count, alpha);
+	double beyond = excess(pairs->mean, better, rules->threshold);
+	const double long_beyond = excess(evidence->long_pairs.mean, better, rules->threshold);
+	/* Short pairs miss what takes time to appear, so their verdict needs the long pairs'
+	 * support. */
+	evidence->needs_long = fabs(beyond) > margin && evidence->long_pairs.count > 0 &&
+	                       (beyond > 0) != (long_beyond > 0);
+	if (evidence->needs_long) {
+		pairs = &evidence->long_pairs;
+		margin = statistics_sequence_margin(pairs, pairs->count, alpha);
+		beyond = long_beyond;
+	}
+	evidence->pairs = pairs->count;
+	evidence->change = pairs->count > 0 ? expm1(pairs->mean) : NAN;
+	evidence->low = expm1(pairs->mean - margin);
+	evidence->high = expm1(pairs->mean + margin);
+	reason[0] = '\0';
+	if (!isfinite(pairs->mean)) {
+		evidence->change = NAN;
+		sentence(reason, VERDICT_REASON_BYTES, "a value is 0, so the ratio is undefined");
+		return VERDICT_NOT_COMPARABLE;
+	}
+	const bool decided = fabs(beyond) > margin;
+	if (!decided)
+		estimate_time(pairs, fabs(beyond), alpha,
+		              evidence->needs_long ? NAN : evidence->period_s, reason);
+	if (evidence->needs_long)
+		sentence_append(reason, VERDICT_REASON_BYTES,
+		                "%sonly the long pairs count, because the short ones disagree",
+		                decided ? "" : "; ");
+	if (!decided)
+		return VERDICT_INCONCLUSIVE;
+	if (beyond > 0)
+		return VERDICT_REGRESSED;
+	const double gain = better == METRIC_MORE ? evidence->low : -evidence->high;
+	return gain > rules->threshold ? VERDICT_IMPROVED : VERDICT_EQUIVALENT;
+}

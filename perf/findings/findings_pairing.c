@@ -1,0 +1,65 @@
+/* findings_pairing.c: reports how `run --against` has measured each point. Pure. */
+#include "findings_internal.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "perf/base/units.h"
+#include "perf/results/pairing.h"
+
+static bool is_new_side(const struct run_set_point *point)
+{
+	return strncmp(point->build, PAIRING_NEW, strlen(PAIRING_NEW)) == 0 && point->count > 0;
+}
+
+static void add_turns(struct findings *findings, const struct point_list *points,
+                      double shortest_ns, double longest_ns)
+{
+	char from[UNITS_TEXT_BYTES], to[UNITS_TEXT_BYTES];
+	const bool differ = shortest_ns < longest_ns;
+	units_print_set_time(shortest_ns, from);
+	units_print_set_time(longest_ns, to);
+	findings_add(findings, FINDING_CONDITION,
+	             "At %zu point%s, the versions took turns, with %s%s%s per run. The verdict "
+	             "does not cover tail latency or longer runs.",
+	             points->count, sentence_s(points->count), differ ? from : "",
+	             differ ? " to " : "", to);
+}
+
+/* Report all points that have the same method as ${model}, for the same reason. */
+static void add_method(struct findings *findings, const struct run_set_point *model)
+{
+	const struct run_set *results = &findings->results;
+	struct point_list points = { .count = 0 };
+	double shortest_ns = NAN, longest_ns = NAN;
+	for (const struct run_set_point *point = results->points;
+	     point < results->points + results->count; point++) {
+		char name[POINT_NAME_BYTES];
+		if (!is_new_side(point) ||
+		    strcmp(point->pairing_reason, model->pairing_reason) != 0)
+			continue;
+		if (point < model)
+			return;
+		const struct spread duration = run_set_column(results, point, "duration_ns");
+		shortest_ns = fmin(shortest_ns, duration.low);
+		longest_ns = fmax(longest_ns, duration.high);
+		point_name_join(point->scenario, point->title, name);
+		point_list_add(&points, name);
+	}
+	if (strcmp(model->pairing, PAIRING_TURNS) == 0)
+		add_turns(findings, &points, shortest_ns, longest_ns);
+	else
+		findings_add(findings, FINDING_CONDITION,
+		             "At %zu point%s (%s), whole runs alternated, because %s.",
+		             points.count, sentence_s(points.count), point_list_end(&points),
+		             model->pairing_reason);
+}
+
+void findings_add_pairing(struct findings *findings)
+{
+	const struct run_set *results = &findings->results;
+	for (size_t i = 0; i < results->count && run_set_is_against(results); i++) {
+		if (is_new_side(&results->points[i]))
+			add_method(findings, &results->points[i]);
+	}
+}

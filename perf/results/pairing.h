@@ -1,0 +1,20 @@
+/* pairing.h: how `run --against` marks its rows. */
+#ifndef PERF_PAIRING_H
+#define PERF_PAIRING_H
+
+#include "monitor/base/clock.h"
+
+/* The values of the column `pairing`, which is empty in the rows of other commands. */
+#define PAIRING_TURNS "turns"
+#define PAIRING_WHOLE "whole"
+
+/* The prefixes of build_id. They tell identical sides apart, and keep every command from pooling
+ * these runs with others. */
+#define PAIRING_BASE "base-"
+#define PAIRING_NEW  "new-"
+
+/* The time that each side gets in a short pair of runs that take turns. */
+#define PAIRING_SHORT_NS        (250 * DMONITOR_NS_PER_MS)
+#define PAIRING_SHORT_WARMUP_NS (20 * DMONITOR_NS_PER_MS)
+
+#endif

@@ -1,0 +1,162 @@
+/* timeshare.c: a thread of the harness passes the turns, while the main thread supervises the run.
+ */
+#include "timeshare.h"
+
+#include <poll.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+#include <sys/socket.h>
+
+#include "run_internal.h"
+
+/* The harness's other children are guardians and launchers. They are never stopped, so that they
+ * can clean up if the harness is killed. */
+static void list_processes(struct timeshare *turns)
+{
+	const struct run *run = turns->run;
+	turns->processes.count = 0;
+	for (size_t i = 0; i < run->cast.count; i++)
+		process_list_add(&turns->processes, workers_pid(run->workers, i));
+	if (run->server != NULL)
+		process_list_add(&turns->processes, server_process_pid(run->server));
+	process_list_add_below_children(&turns->processes);
+}
+
+static void signal_all(const struct timeshare *turns, int number)
+{
+	for (size_t i = 0; i < turns->processes.count; i++)
+		kill(turns->processes.pids[i], number);
+}
+
+static bool is_over(const struct timeshare *turns)
+{
+	return __atomic_load_n(&turns->cancelled, __ATOMIC_RELAXED) ||
+	       dmonitor_clock_now_ns() >= turns->window_end_ns;
+}
+
+/* Sleeps and disks continue during a pause, so a wait that spanned one would cost too little. The
+ * turn therefore lasts until the operations that were already waiting at ${due_ns} have ended. */
+static void await_end_of_turn(const struct timeshare *turns, int64_t due_ns)
+{
+	const struct run_cast *cast = &turns->run->cast;
+	const int64_t limit_ns = due_ns - TURN_LENGTH_NS + TURN_LENGTH_MAX_NS;
+	dmonitor_clock_sleep_until(MIN(due_ns, turns->window_end_ns));
+	while (cast->progressed_ns(cast->context) < due_ns - TURN_WAIT_NS && !is_over(turns) &&
+	       dmonitor_clock_now_ns() < limit_ns)
+		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + TURN_WAIT_NS);
+}
+
+static void take_turn(struct timeshare *turns)
+{
+	/* A fixed length would always hold the same whole number of slightly different sleeps. */
+	const int64_t length_ns = TURN_LENGTH_NS / 2 + arc4random_uniform(TURN_LENGTH_NS);
+	const int64_t began_ns = dmonitor_clock_now_ns();
+	signal_all(turns, SIGCONT);
+	await_end_of_turn(turns, began_ns + length_ns);
+	const int64_t ended_ns = MIN(dmonitor_clock_now_ns(), turns->window_end_ns);
+	signal_all(turns, SIGSTOP);
+	if (ended_ns > turns->window_start_ns) {
+		turns->own_ns += ended_ns - MAX(began_ns, turns->window_start_ns);
+		turns->count++;
+	}
+	if (turns->run->engine->traits & ENGINE_EXTERNAL) { /* which may fork at any time */
+		list_processes(turns);
+		signal_all(turns, SIGSTOP);
+	}
+	(void)send(turns->partner_fd, "", 1, MSG_NOSIGNAL);
+}
+
+static void await_turn(const struct timeshare *turns)
+{
+	struct pollfd partner = { .fd = turns->partner_fd, .events = POLLIN };
+	char token;
+	if (poll(&partner, 1, dmonitor_clock_milliseconds_to(turns->window_end_ns)) == 1)
+		(void)recv(turns->partner_fd, &token, 1, 0);
+}
+
+static void *take_turns(void *context)
+{
+	struct timeshare *turns = context;
+	list_processes(turns);
+	dmonitor_clock_sleep_until(turns->start_ns - TURN_LENGTH_NS);
+	signal_all(turns, SIGSTOP);
+	dmonitor_clock_sleep_until(turns->start_ns);
+	if (!turns->goes_first)
+		await_turn(turns);
+	while (!is_over(turns)) {
+		take_turn(turns);
+		await_turn(turns);
+	}
+	signal_all(turns, SIGCONT);
+	return NULL;
+}
+
+int timeshare_begin(struct timeshare *turns, struct run *run, int64_t *start_ns)
+{
+	struct pollfd polled[] = { { .fd = turns->partner_fd, .events = POLLIN },
+		                   { .fd = run->request->stop_fd, .events = POLLIN } };
+	int64_t other_ns;
+	(void)send(turns->partner_fd, start_ns, sizeof(*start_ns), MSG_NOSIGNAL);
+	if (poll(polled, 2, -1) < 0 || polled[1].revents != 0)
+		return run_fail(run, "interrupted");
+	if (recv(turns->partner_fd, &other_ns, sizeof(other_ns), MSG_WAITALL) != sizeof(other_ns))
+		other_ns = dmonitor_clock_now_ns() + RUN_START_LEAD_NS;
+	turns->start_ns = MAX(*start_ns, other_ns);
+	run->deadline_ns += turns->start_ns - *start_ns;
+	*start_ns = turns->start_ns;
+	turns->window_start_ns = turns->start_ns + run->factors->warmup_ns;
+	turns->window_end_ns = turns->window_start_ns + run->factors->duration_ns;
+	turns->run = run;
+	const int failure = pthread_create(&turns->thread, NULL, take_turns, turns);
+	if (failure == 0)
+		return 0;
+	turns->run = NULL;
+	return run_fail(run, "cannot start the thread for the turns: %s", strerror(failure));
+}
+
+void timeshare_end(struct timeshare *turns, struct run_result *result)
+{
+	if (turns == NULL || turns->run == NULL)
+		return;
+	__atomic_store_n(&turns->cancelled, true, __ATOMIC_RELAXED);
+	shutdown(turns->partner_fd, SHUT_RDWR);
+	pthread_join(turns->thread, NULL);
+	turns->run = NULL;
+	free(turns->processes.pids);
+	result->turns = turns->count;
+	result->turns_ns = turns->own_ns;
+}
+
+bool timeshare_falsifies(const struct column *column)
+{
+	static const char *const others[] = { "avg_latency_ms",      "start_skew_ns",
+		                              "longest_wait_ns",     "longest_wait_worker",
+		                              "consumer_busy_ratio", "lower_bounds" };
+	for (size_t i = 0; i < sizeof(others) / sizeof(*others); i++) {
+		if (strcmp(column->name, others[i]) == 0)
+			return true;
+	}
+	if (column->quantity == QUANTITY_CALL_LATENCY)
+		return column->quantile != 0.5;
+	return column->quantity == QUANTITY_ITEM_LATENCY ||
+	       column->quantity == QUANTITY_JOB_LATENCY;
+}
+
+bool timeshare_hides(const struct column *column, const struct run_result *result)
+{
+	size_t callers = 0;
+	if (result->turns < 0)
+		return false;
+	if (timeshare_falsifies(column))
+		return true;
+	if (column->quantity != QUANTITY_CALL_LATENCY)
+		return false;
+	const enum operation operation =
+	    column->operation == OPERATION_EXIT ? OPERATION_ENTER : column->operation;
+	for (size_t i = 0; i < result->line_count; i++)
+		callers += workload_operation(result->lines[i].seat.role) == operation;
+	return result->latency[column->operation][column->clock].count <
+	       TURN_CALLS_MIN * callers * (uint64_t)result->turns;
+}

@@ -1,0 +1,53 @@
+/* timeshare.h: lets two runs share the machine by taking turns, so that both meet the same noise.
+ *
+ * Each run has its own harness, which stops and continues only its own workers and server. The two
+ * harnesses may belong to different releases, so this protocol on their socket must stay: each
+ * sends its earliest start (int64_t, nanoseconds of CLOCK_MONOTONIC), and both take the later one.
+ * From then on, one byte passes the turn. */
+#ifndef PERF_TIMESHARE_H
+#define PERF_TIMESHARE_H
+
+#include <pthread.h>
+
+#include "monitor/base/clock.h"
+#include "perf/scenario/column.h"
+#include "sim/process/process_tree.h"
+
+#define TURN_LENGTH_NS (10 * DMONITOR_NS_PER_MS)
+/* A turn is extended while an operation has been waiting for longer than this, up to a limit. */
+#define TURN_WAIT_NS       DMONITOR_NS_PER_MS
+#define TURN_LENGTH_MAX_NS (250 * DMONITOR_NS_PER_MS)
+
+/* With fewer calls per worker and turn, too many of them span a pause. */
+enum { TURN_CALLS_MIN = 10 };
+
+struct run;
+struct run_result;
+
+/* The caller sets the first two members, and zeroes the others. */
+struct timeshare {
+	int partner_fd;
+	bool goes_first;
+
+	const struct run *run; /* NULL unless the thread exists */
+	pthread_t thread;
+	bool cancelled;
+	struct process_list processes;
+	int64_t start_ns, window_start_ns, window_end_ns;
+	int64_t own_ns, count; /* the total length and the number of its turns in the window */
+};
+
+/* Wait for the partner, replace *${start_ns} by the common start, and take turns from then until
+ * the end of the window. If the partner fails, the run continues alone. Returns as run_fail(). */
+int timeshare_begin(struct timeshare *turns, struct run *run, int64_t *start_ns);
+
+/* Let all processes continue, and store the time that the run had in *${result}. */
+void timeshare_end(struct timeshare *turns, struct run_result *result);
+
+/* Whether pauses falsify ${column}. A call's median survives if few calls span a pause. */
+bool timeshare_falsifies(const struct column *column);
+
+/* Whether a run's row must leave ${column} empty because the run took turns. */
+bool timeshare_hides(const struct column *column, const struct run_result *result);
+
+#endif

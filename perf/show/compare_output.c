@@ -1,0 +1,167 @@
+/* compare_output.c: see compare_output.h. */
+#include "compare_output.h"
+
+#include <cjson/cJSON.h>
+#include <errno.h>
+#include <stdlib.h>
+#include <sys/mman.h>
+#include <sys/param.h>
+#include <unistd.h>
+
+#include "monitor/base/files.h"
+#include "monitor/base/sentence.h"
+#include "perf/results/columns.h"
+#include "perf/search/search_text.h"
+#include "show_comparison.h"
+#include "show_notes.h"
+
+/* A comment on a pull request has room for about 64 kB. */
+enum { MARKDOWN_ROWS_MAX = 100 };
+
+static void add_base_searches(struct findings *findings, const struct run_set *base)
+{
+	struct search_table searches;
+	char text[SEARCH_TEXT_BYTES];
+	findings->no_memory |= search_table_make(base, &searches) != 0;
+	for (size_t i = 0; i < searches.count; i++) {
+		search_text_sentence(&searches.answers[i], true, text);
+		findings_add(findings, FINDING_ANSWER, "In the base, %s", text);
+	}
+	search_table_free(&searches);
+}
+
+static void conclude(const struct compare_request *request, const struct comparison *comparison,
+                     struct findings *findings)
+{
+	const size_t *verdicts = comparison->verdicts;
+	const size_t open = verdicts[VERDICT_INCONCLUSIVE] + verdicts[VERDICT_NOT_COMPARABLE] +
+	                    verdicts[VERDICT_MISSING] + comparison->unmatched;
+	findings_of_comparison(findings, comparison);
+	if (request->paths[1] != NULL)
+		add_base_searches(findings, comparison->base.set);
+	if (open > 0 && request->strict)
+		findings_add(findings, FINDING_UNDECIDED,
+		             "%zu of %zu checks have no verdict, which --strict does not accept.",
+		             open, comparison->count + comparison->unmatched);
+	else if (comparison->sensitive == 0 &&
+	         verdicts[VERDICT_INCONCLUSIVE] + verdicts[VERDICT_EQUIVALENT] > 0)
+		findings_add(findings, FINDING_UNDECIDED,
+		             "No change could be significant with these runs and this alpha.");
+}
+
+/* The table of all rows appears only if the user has named a key or metrics, or after `run
+ * --against`. */
+static void print_text(const struct compare_request *request, const struct comparison *comparison,
+                       const struct findings *findings)
+{
+	const size_t lead = show_notes_findings(findings, SHOW_LEAD, "", TEXT_TABLE_TEXT, stdout);
+	if (request->rules.by.key != NULL || request->rules.metrics != NULL ||
+	    comparison->against) {
+		fputs(lead > 0 ? "\n" : "", stdout);
+		comparison_print(comparison, stdout);
+	}
+	show_notes_findings(findings, SHOW_REST, "\n", TEXT_TABLE_TEXT, stdout);
+	fputc('\n', stdout);
+	comparison_print_sides(comparison, stdout);
+}
+
+/* Get the cells of comparison.csv, which may not be stored anywhere. */
+static int tabulate(const struct comparison *comparison, struct csv_table *table,
+                    char error[RUN_SET_ERROR_BYTES])
+{
+	char path[PATH_MAX];
+	const int fd = memfd_create(COMPARISON_NAME, MFD_CLOEXEC);
+	if (fd < 0)
+		return files_explain(errno, COMPARISON_NAME, error, RUN_SET_ERROR_BYTES);
+	sentence(path, sizeof(path), "/proc/self/fd/%d", fd);
+	int failure = comparison_write_file(comparison, path, error);
+	if (failure == 0)
+		failure = csv_read(path, table, error, RUN_SET_ERROR_BYTES);
+	close(fd);
+	return failure;
+}
+
+static int print_markdown(const struct comparison *comparison, const struct findings *findings,
+                          const struct csv_table *table)
+{
+	const struct verdict_rules *rules = &comparison->options->rules;
+	const size_t rows = MIN(table->rows, MARKDOWN_ROWS_MAX);
+	struct text_table cells = { 0 };
+	if (comparison->options->by.key == NULL)
+		printf("### Performance: %s\n", findings_verdict(findings));
+	show_notes_findings(findings, SHOW_LEAD, "", TEXT_TABLE_MARKDOWN, stdout);
+	fputc('\n', stdout);
+	show_comparison_rows(table, rows, true, &cells);
+	const int failure = text_table_print(&cells, TEXT_TABLE_MARKDOWN, stdout);
+	text_table_free(&cells);
+	if (rows < table->rows)
+		printf("\nThe table has the first %zu of the %zu rows of " COMPARISON_NAME ".\n",
+		       rows, table->rows);
+	show_notes_findings(findings, SHOW_REST, "", TEXT_TABLE_MARKDOWN, stdout);
+	printf("\nBase and new are medians. The threshold is %g %%, and alpha is %g.\n",
+	       100 * rules->threshold, rules->alpha);
+	return failure;
+}
+
+static bool add_check(cJSON *checks, const struct csv_table *table, size_t row)
+{
+	const struct column_file file = columns_file_find(COMPARISON_NAME);
+	cJSON *check = cJSON_CreateObject();
+	bool ok = cJSON_AddItemToArray(checks, check);
+	for (size_t i = 0; i < file.count && ok; i++) {
+		const char *name = file.columns[i].name;
+		if (file.columns[i].type == COLUMN_TEXT)
+			ok = cJSON_AddStringToObject(check, name,
+			                             csv_read_cell(table, row, name)) != NULL;
+		else
+			ok = cJSON_AddNumberToObject(check, name,
+			                             csv_read_value(table, row, name)) != NULL;
+	}
+	return ok;
+}
+
+static int print_json(const struct comparison *comparison, const struct findings *findings,
+                      const struct csv_table *table)
+{
+	cJSON *root = cJSON_CreateObject();
+	const cJSON *verdict =
+	    comparison->options->by.key != NULL
+	        ? cJSON_AddNullToObject(root, "verdict")
+	        : cJSON_AddStringToObject(root, "verdict", findings_verdict(findings));
+	bool ok = verdict != NULL && findings_add_to_json(findings, root);
+	cJSON *checks = cJSON_AddArrayToObject(root, "checks");
+	ok &= checks != NULL;
+	for (size_t row = 0; row < table->rows && ok; row++)
+		ok = add_check(checks, table, row);
+	char *text = ok ? cJSON_Print(root) : NULL;
+	cJSON_Delete(root);
+	if (text == NULL)
+		return ENOMEM;
+	puts(text);
+	free(text);
+	return 0;
+}
+
+int compare_output(const struct compare_request *request, const struct comparison *comparison,
+                   struct findings *findings, char error[RUN_SET_ERROR_BYTES])
+{
+	struct csv_table table = { 0 };
+	if (request->format == TEXT_TABLE_CSV) {
+		comparison_write(comparison, stdout);
+		return 0;
+	}
+	conclude(request, comparison, findings);
+	if (findings->no_memory)
+		return sentence(error, RUN_SET_ERROR_BYTES, "out of memory");
+	if (request->format == TEXT_TABLE_TEXT) {
+		print_text(request, comparison, findings);
+		return 0;
+	}
+	int failure = tabulate(comparison, &table, error);
+	if (failure != 0)
+		return failure;
+	failure = (request->format == TEXT_TABLE_JSON ? print_json : print_markdown)(
+	    comparison, findings, &table);
+	csv_read_free(&table);
+	return files_explain(failure, "cannot print the comparison", error, RUN_SET_ERROR_BYTES);
+}

@@ -1,0 +1,247 @@
+"""`run --against` with real processes. The planted changes are far larger than any noise; `make bench-regression` measures small
+ones."""
+import contextlib
+import itertools
+import os
+import shutil
+import signal
+import subprocess
+from pathlib import Path
+
+from checking import PROGRAM, execute, folder, in_folder, unwrapped
+from runner import BUILD, ROOT, main, process_fields, same, until
+from stored_runs import checks, read, tool
+
+ENGINE = """import fcntl, os, subprocess, time
+class Client:
+    def __init__(self, setup):
+        self.log, self.calls = open("{folder}/log", "a", buffering=1), 0
+        {start}
+    def lock(self):
+        self.calls += 1
+        {call}
+    def unlock(self):
+        pass
+"""
+LOCK = "[scenario s]\nworkload = lock\nprocesses = 1\nduration = 100 ms\nwarmup_time = 0\n"
+WORK = "sum(range(1000))"
+ONE_PAIR = ("--budget", "1ms")
+LENIENT = ("--threshold", "1000%", "--metric", "CPU/op")
+LATEST = "results/latest"
+
+
+def version(side, call=WORK, start="", keys=""):
+    place = Path(folder, side)
+    place.mkdir(exist_ok=True)
+    (place / "mine.py").write_text(ENGINE.format(folder=folder, start=start, call=call))
+    (place / "mine.ini").write_text(f"[engine mine]\nfile = mine.py\nfeatures = lock, serverless\n{LOCK}engine = mine\n{keys}\n")
+
+
+def both(**parts):
+    for side in "old", "new":
+        version(side, **parts)
+
+
+def against(*options, code=0):
+    return unwrapped(tool("run", "--no-plots", "--against", "old/mine.ini", "new/mine.ini", *options, code=code))
+
+
+def builtin(keys, *options, old=BUILD, code=0):
+    Path(folder, "s.ini").write_text("[scenario s]\n" + keys.replace("; ", "\n") + "\n")
+    return unwrapped(tool("run", "--no-plots", "--against", old, "s.ini", *options, code=code))
+
+
+def column(name):
+    return [row[name] for row in read(LATEST)]
+
+
+def test_every_command_gives_the_verdict_of_the_run():
+    version("old")
+    version("new", "sum(range(30000))")
+    verdict = against("--threshold", "20%", "--metric", "CPU/op", code=3).split("? ")[1].split("]")[0]
+    assert verdict.startswith("REGRESSED Slower at s: CPU/op +"), verdict
+    rows, stored = read(LATEST), read(LATEST, "comparison.csv")
+    same([row["build_id"].split("-")[0] for row in rows[:4]], ["base", "new", "new", "base"])
+    same(checks(LATEST, code=3), stored)
+    assert verdict in unwrapped(tool("show", LATEST)) and verdict in unwrapped(tool("run", "--resume", LATEST, code=3))
+    same(read(LATEST), rows)
+    assert verdict.removeprefix("REGRESSED") in Path(folder, LATEST, "report.html").read_text()
+    assert "sequential" in Path(folder, LATEST, "charts/comparison.svg").read_text()
+
+
+def test_identical_builds_pass():
+    assert "PASS The new version is not slower" in builtin("duration = 200 ms; warmup_time = 0", *LENIENT, "--strict")
+
+
+def test_an_undecided_run_continues_with_the_same_sides():
+    both()
+    assert "UNDECIDED" in against(*ONE_PAIR, *LENIENT)
+    against(*ONE_PAIR, *LENIENT, "--strict", code=4)
+    tool("run", "--no-plots", "--strict", "--resume", LATEST)
+    same(column("repetition")[:4], ["1", "1", "2", "2"])
+    tool("run", "--resume", LATEST, "--against", BUILD, code=2)
+    version("old", "pass")
+    assert "has changed" in execute("run", "--resume", LATEST).stderr
+    tool("run", "--resume", LATEST, "--against", "old/mine.ini", code=2)
+
+
+def test_the_sides_take_turns_and_store_no_tail():
+    for side in "old", "new":
+        version(side, f"print('{side}', file=self.log)")
+    against("--budget", "10s", "--set", "duration=1s", "--set", "max_total=500ms", code=1)
+    rows = read(LATEST)
+    changes = len(list(itertools.groupby(Path(folder, "log").read_text().split())))
+    assert changes > 4 and sum(float(row["total_duration_s"]) for row in rows) <= 2, (changes, rows)
+    for row in rows:
+        assert abs(float(row["ops_per_second"]) * float(row["total_duration_s"]) - int(row["operations"])) < 1, row
+        assert row["enter_p50_ns"] and not any(row[name] for name in ("enter_p99_ns", "enter_mean_ns", "longest_wait_ns")), row
+    same(read(LATEST, "histograms.csv"), [])
+
+
+def test_only_the_first_pair_is_long():
+    version("old")
+    version("new", "sum(range(30000))")
+    against("--set", "duration=600ms", code=3)
+    same(column("duration_ns")[:4], 2 * ["600000000"] + 2 * ["250000000"])
+
+
+def test_a_turn_outlasts_a_long_wait():
+    version("old")
+    version("new", "time.sleep(0.2 * (self.calls > 1))")
+    against(*ONE_PAIR, "--set", "duration=500ms")
+    assert int(column("turns")[1]) < 15, read(LATEST)  # 50 turns of 10 ms would fit
+
+
+def test_an_engine_that_always_waits_gets_whole_runs():
+    version("old", "time.sleep(0.003)")
+    version("new", "time.sleep(0.06)")
+    assert "wait too long" in against("--metric", "throughput", code=3)
+    same(column("pairing")[:4], 2 * ["turns"] + 2 * ["whole"])
+
+
+def test_sides_that_cannot_coexist_get_whole_runs():
+    both(start="fcntl.flock(self.log, fcntl.LOCK_EX | fcntl.LOCK_NB)", keys="expect = operations >= 1")
+    text = against(*LENIENT, "--fail-fast")
+    assert "PASS" in text and "failed while taking turns" in text and "BlockingIOError" in text, text
+
+
+def test_a_new_failure_is_a_regression_and_is_retried():
+    version("old")
+    version("new", start=f"assert os.path.exists('{folder}/repaired')")
+    against(*LENIENT, code=3)
+    Path(folder, "repaired").touch()
+    tool("run", "--no-plots", "--resume", LATEST)
+    version("old", start="assert False")
+    against(code=1)
+
+
+def test_points_that_turns_would_distort_get_whole_runs():
+    for keys, cause in (("mode = open; rate = 100/s", "arrivals"), ("faults = kill", "faults"), ("rtt = 1 ms", "rtt"),
+                        ("server = ipc://unused", "existing server"), ("journal = full", "disk"), ("consume_time = 5 ms", "work"),
+                        ("lease = 500 ms", "lease"), ("expect = put_p99 <= 1 s", "expect")):
+        assert cause in builtin("duration = 1 s; " + keys, "--dry-run").split("whole runs")[1], keys
+    assert "distort the put p99" in builtin("duration = 1 s", "--dry-run", "--metric", "put_p99")
+    assert builtin("duration = 1 s", "--dry-run", "--metric", "put_p50").endswith("turns")
+    assert "set a duration" in builtin("items = 20", *ONE_PAIR)
+    assert all(column("put_max_ns")) and read(LATEST, "histograms.csv")
+
+
+def test_an_open_loop_is_judged_by_its_latency():
+    builtin("mode = open; rate = 500/s; duration = 200 ms; warmup_time = 0", *ONE_PAIR)
+    assert "item_latency_p50_ns" in [check["metric"] for check in checks(LATEST)]
+
+
+def test_simulated_points_need_only_their_repetitions():
+    builtin("clock = virtual; consume_time = exp(1 ms); repetitions = 2", "--strict")
+    same(column("repetition"), ["1", "1", "2", "2"])
+
+
+def old_build():
+    """A build that lacks `run --side`, as 0.5.0 does."""
+    program = Path(folder, "performance_test")
+    program.write_text(f'#!/bin/sh\ncase "$*" in *--side*) exit 2; esac\nexec {PROGRAM} "$@"\n')
+    program.chmod(0o755)
+    return folder
+
+
+def test_an_older_build_gets_whole_runs():
+    assert "0.5.0" in builtin("duration = 200 ms; warmup_time = 0", *ONE_PAIR, old=old_build())
+    same(column("pairing"), ["whole", "whole"])
+
+
+def test_a_baseline_build_runs_an_external_engine():
+    both()
+    tool("run", "--no-plots", "--baseline-build", old_build(), "--repetitions", "1", "new/mine.ini", code=1)
+    same(column("status"), ["ok", "ok"])
+
+
+def test_programs_and_c_engines_take_turns():
+    subprocess.run(["cc", "-shared", "-fPIC", f"-I{ROOT}/perf/engines", "-o", f"{folder}/mq.so",
+                    f"{ROOT}/configs/engines/posix_mq.c"], check=True)
+    Path(folder, "mq.ini").write_text("[engine mq]\nfile = mq.so\nfeatures = serverless, bounded\n"
+                                      "[scenario s]\nengine = mq\nduration = 200 ms\nwarmup_time = 0\n")
+    for file in "mq.ini", f"{ROOT}/perf/bench/program_call.ini":
+        tool("run", "--no-plots", *ONE_PAIR, "--against", file, file)
+        assert all(int(turns) > 0 for turns in column("turns")), read(LATEST)
+
+
+def test_points_of_only_one_side_are_reported():
+    version("old", keys="hold = 0, 1 us")
+    version("new", keys="hold = 0, 2 us, 3 us")
+    against(*LENIENT, "--strict", code=4)
+    same([check["verdict"] for check in checks(LATEST)], ["not slower", "not comparable", "missing"])
+    version("new", keys="hold = 2 us")
+    assert "no point in common (hold:" in execute("run", "--against", "old/mine.ini", "new/mine.ini").stderr
+
+
+def test_wrong_use_starts_nothing():
+    both()
+    for words in (["--threshold", "2%"], ["--against", "no/such"], ["--against", "no.ini"], ["--against", BUILD, "--budget", "5"],
+                  ["--against", BUILD, "--baseline-build", BUILD], ["--against", "old/mine.ini", "old/mine.ini"]):
+        tool("run", *words, "new/mine.ini", code=2)
+    assert not Path(folder, "results").exists()
+
+
+def processes():
+    found = {}
+    for name in filter(str.isdigit, os.listdir("/proc")):
+        with contextlib.suppress(OSError):
+            found[int(name)] = process_fields(name)
+    return found
+
+
+def states(pids):
+    return [fields[0] for pid, fields in processes().items() if pid in pids]
+
+
+def family(pid):
+    parents = {child: fields[1] for child, fields in processes().items()}
+    found = [pid]
+    for member in found:
+        found += [child for child, parent in parents.items() if int(parent) == member]
+    return found[1:]
+
+
+def test_no_process_stays_stopped():
+    both(start="self.child = subprocess.Popen(['sleep', '600'])")
+    Path(folder, "s.ini").write_text(LOCK)
+    for file, (number, to_sides) in itertools.product(("s.ini", "new/mine.ini"), (
+            (signal.SIGINT, False), (signal.SIGSTOP, False), (signal.SIGKILL, False), (signal.SIGKILL, True))):
+        shutil.rmtree(Path(folder, "results"), ignore_errors=True)
+        with subprocess.Popen([PROGRAM, "run", "--set", "duration=1s", "--against", file, file], cwd=folder, process_group=0,
+                              stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as harness:
+            try:
+                until(lambda: states(family(harness.pid)).count("T") >= 2, "a paused side")
+                members = family(harness.pid)
+                os.killpg(harness.pid, number)
+                for pid in members[:2] if to_sides else ():
+                    with contextlib.suppress(ProcessLookupError):
+                        os.kill(pid, signal.SIGKILL)
+                until(lambda: set(states(members)) <= {"Z"}, f"the end after {number!r}")
+                assert number != signal.SIGINT or harness.wait() == 130
+            finally:
+                harness.kill()
+
+
+if __name__ == "__main__":
+    main(in_folder)

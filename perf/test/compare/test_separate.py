@@ -1,0 +1,91 @@
+"""Separate suites raise no alarm that their own records explain; and the formats for CI."""
+import json
+import re
+from pathlib import Path
+
+from checking import folder, in_folder, unwrapped
+from runner import main, same
+from stored_runs import checks, store, tool
+
+NOISE = [1, 1.02, 0.97, 1.01, 0.99, 1.03, 0.98, 1.0]
+
+
+def suite(name, speed=1, process=None, metric="ops_per_second", **columns):
+    return store(name, [{metric: 1000 * speed * factor, "repetition": number} | columns for number, factor in enumerate(NOISE)],
+                 process=process)
+
+
+def test_load_explains_a_slowdown_up_to_a_limit():
+    for column in "others_cpu_ratio", "host_steal_ratio":
+        for base, new, speed, verdict in ((0, 0.6, 0.5, "inconclusive"), (0.6, 0, 2, "inconclusive"), (0, 0.1, 0.5, "regressed"),
+                                          (0.6, 0.6, 0.5, "regressed"), (0.6, 0, 0.5, "regressed")):
+            found, = checks("--strict", suite("a", **{column: base}), suite("b", speed, **{column: new}),
+                            code=3 if verdict == "regressed" else 4)
+            same((found["verdict"], "other load" in found["reason"]), (verdict, verdict == "inconclusive"))
+
+
+def test_load_explains_any_tail_but_no_count():
+    for metric, code in ("put_p99_ns", 0), ("put_p50_ns", 3), ("put_mean_ns", 3), ("messages_per_operation", 3):
+        checks("--metric", metric, suite("a", metric=metric), suite("b", 20, metric=metric, others_cpu_ratio=0.2), code=code)
+
+
+def test_different_cpus_are_named_and_not_refused():
+    two = suite("a", process=dict(allowed_cpus=2))
+    for process in dict(allowed_cpus=1), dict(allowed_cpus=2, quota_cpus=1):
+        text = unwrapped(tool("compare", "--no-plots", "--strict", two, suite("b", 1, process)))
+        assert "allowed 2 CPUs, and the new runs 1" in text and "exclude drift" in text, text
+        assert "the CPUs can explain" in checks(two, suite("b", 0.5, process))[0]["reason"]
+        checks(two, suite("b", 0.05, process), code=3)
+    for name in "ab":
+        Path(folder, name, "resolved.ini").write_text("[scenario s]\n")
+    assert "allowed from 1 to 2 CPUs" in unwrapped(tool("merge", "--no-plots", "a", "b"))
+
+
+def test_a_chance_recovery_in_the_base_is_not_a_regression():
+    stuck, recovered = dict(kills_stuck=1, faults_done=1), dict(kills_stuck=0, faults_done=1, gone_on_median_ns=1000)
+    for count, code in (1, 1), (5, 3):
+        checks(store("a", count * [recovered] + (6 - count) * [stuck]), store("b", 6 * [stuck]), code=code)
+
+
+def test_unmatched_checks_fail_strict():
+    checks("--strict", suite("a", item_latency_mean_ns=1, item_latency_p99_ns=5), suite("b", item_latency_mean_ns=1), code=4)
+    for name, values in ("a", "1, 2"), ("b", "2"):
+        Path(folder, "s.ini").write_text(f"[scenario s]\nclock = virtual\nconsumers = {values}, 3\nconsume_time = 1 s\n"
+                                         "search = lowest consumers\nexpect = throughput >= 3\nrepetitions = 1\n")
+        tool("run", "--no-plots", "-o", name, "s.ini")
+    assert "1 probe could not be checked" in tool("compare", "--no-plots", "--strict", "a/latest", "b/latest", code=4)
+
+
+def test_an_older_machine_id_still_compares():
+    old = "0123456789abcdef"
+    for base, code in (old, 0), (old + "-11111111", 0), (old + "-22222222", 1), (old[::-1], 1):
+        checks(suite("a", machine_id=base), suite("b", machine_id=old + "-11111111"), code=code)
+
+
+TEXT = 'a|b <img src=x> [c](http://d) *e* _f_ `g` @team "h" &amp;\n# i'
+
+
+def failure(*options):
+    return tool("compare", "--no-plots", *options, suite("a", scenario="007"),
+                suite("b", scenario="007", status="failed", status_reason=TEXT), code=3)
+
+
+def test_markdown_starts_with_the_verdict_and_keeps_text_inert():
+    for speed, code, label in (1, 0, "PASS"), (0.5, 3, "REGRESSED"):
+        text = tool("compare", "--no-plots", "--format", "md", suite("a"), suite("b", speed), code=code)
+        assert text.startswith(f"### Performance: {label}\n") and "| s | throughput |" in text, text
+    text = failure("--format", "md")
+    same(re.findall(r"a\|b|<img|\[c\]|\*e|_f|`g|@team|&amp|\n# i", re.sub(r"\\.", "", text)), [])
+    assert TEXT.replace("\n", " ") in text.replace("\\", "").replace("&#8288;", ""), text
+
+
+def test_json_starts_with_the_verdict_and_has_typed_cells():
+    answer = json.loads(failure("--format", "json"))
+    check, = answer["checks"]
+    same((next(iter(answer.items())), check["scenario"], check["base_n"], check["ci_low"]), (("verdict", "FAIL"), "007", 8, None))
+    assert check["reason"].endswith(TEXT), check
+    tool("compare", "--format", "json", "-o", "-", "a", "b", code=2)
+
+
+if __name__ == "__main__":
+    main(in_folder)
