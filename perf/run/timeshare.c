@@ -147,7 +147,7 @@ bool timeshare_falsifies(const struct column *column)
 bool timeshare_hides(const struct column *column, const struct run_result *result)
 {
 	size_t callers = 0;
-	if (result->turns < 0)
+	if (result->turns <= 0)
 		return false;
 	if (timeshare_falsifies(column))
 		return true;

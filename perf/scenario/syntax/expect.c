@@ -148,7 +148,8 @@ static int read_one(const char *text, const struct column_table *columns,
 		name_bytes = printed_bytes;
 	else if (column_check_percentile(name, wrong, KEYS_SENTENCE_BYTES) != 0)
 		return EINVAL;
-	else if (strcmp(column_canonical(name, room), "workers_cpu_per_operation_ns") == 0)
+	else if (strcmp(column_canonical(name, room), "workers_cpu_per_operation_ns") == 0 ||
+	         strcmp(column_canonical(name, room), "cpu_per_operation_ns") == 0)
 		return sentence(wrong, KEYS_SENTENCE_BYTES,
 		                "expect: %s is not a column; use the total, workers_cpu_ns", name);
 	const char *rest = text + name_bytes;

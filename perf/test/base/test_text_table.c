@@ -63,7 +63,7 @@ static void markdown_keeps_its_bars(void **state)
 {
 	(void)state;
 	check(TEXT_TABLE_MARKDOWN, "| name | µs |\n| --- | ---: |\n"
-	                           "| a \"b\" <c> \\| \\\\ & d | 12.5 |\n| - | 007 |\n"
+	                           "| a \"b\" \\<c> \\| \\\\ \\& d | 12.5 |\n| - | 007 |\n"
 	                           "| x y | -1e-07 |\n");
 }
 

@@ -30,8 +30,9 @@ def test_printed_names_can_be_typed_back():
         assert names[label] in execute("compare", "--no-plots", "--format", "csv", "--by", "cap", "--metric", label, LATEST).stdout
     assert "jobs_lost" in call("compare", "--metric", "lost", LATEST, code=2).stderr
     assert "1x1" in call("show", "--by", "PxC").stdout
-    assert "workers_cpu_ns" in run(SIMULATED + "expect = workers CPU/op < 1", code=2).stderr
-    del names["workers CPU/op"]
+    for label in "workers CPU/op", "CPU/op":
+        assert "workers_cpu_ns" in run(SIMULATED + f"expect = {label} < 1", code=2).stderr
+        del names[label]
     names |= {"ops/s": "ops_per_second", "put99": "put_p99_ns", "item99": "item_latency_p99_ns", "job p99": "job_latency_p99_ns",
               "lost": "jobs_lost", "server busy": "server_busy_ratio", "backlog": "backlog_mean"}
     run(SIMULATED + "expect = " + ", ".join(f"{label} < 0" for label in names), code=3)

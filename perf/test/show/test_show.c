@@ -346,7 +346,8 @@ static void every_metric_can_be_shown(void **state)
 		assert_true(!metrics[i].over || columns_find(metrics[i].over));
 		wish = (struct show_choice){ .metrics = metrics[i].name, .format = TEXT_TABLE_CSV };
 		assert_int_equal(run(show_wish, csv, shown), 0);
-		assert_non_null(strstr(shown, metrics[i].over ? ",\"1\",\"1\"," : ",\"1\",\"7\","));
+		const char *quotient = metrics[i].more ? ",\"1\",\"2\"," : ",\"1\",\"1\",";
+		assert_non_null(strstr(shown, metrics[i].over ? quotient : ",\"1\",\"7\","));
 	}
 	free(header);
 	support_remove_folder(folder);
