@@ -15,7 +15,7 @@ if (as_text) { height = 2.1 * width / columns * (rows + 10.5) } # a line for eac
 
 set xrange [-x_high:x_high]
 set yrange [rows + (as_text ? 1 : 0.5):(as_text ? 0 : 0.5)]
-set xlabel "change from the baseline [%]"
+set xlabel "change from the baseline [%]".(as_text ? "" : "; a lower rate or a higher time is worse")
 set xtics x_step format "%+g"
 set xtics add ("0" 0)
 set border 1

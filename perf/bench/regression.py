@@ -122,7 +122,8 @@ def measure(build: Path, step: str, trials: int, wanted: list[str], path: Path) 
                 seconds = time.monotonic() - began
             with path.open("a", newline="") as file:
                 csv.writer(file, lineterminator="\n").writerow([step, method, f"{seconds:.1f}", *outcome])
-            print(f"{step} {number}/{trials} {method}: {outcome.verdict}, {outcome.ratio - 1:+.1%}, {seconds:.0f} s", file=sys.stderr)
+            print(f"{step} {number}/{trials} {method}: {outcome.verdict}, {outcome.ratio - 1:+.1%}, {seconds:.0f} s",
+                  file=sys.stderr)
 
 
 def summarise(step: str, method: str, trials: list[dict[str, str]]) -> list[object]:

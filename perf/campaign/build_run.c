@@ -263,6 +263,13 @@ static void read_end(const struct build_run_request *request, int wait_status, c
 		return;
 	char last[KEYS_SENTENCE_BYTES] = "no output";
 	read_last_line(output, last);
+	if (code == SIDE_CANNOT_STORE && request->role != SIDE_NONE) {
+		result->status = RUN_INTERRUPTED;
+		sentence(result->reason, sizeof(result->reason),
+		         "cannot store a run in %s (%s); check the free space", request->folder,
+		         last);
+		return;
+	}
 	result->status = RUN_FAILED;
 	sentence(result->reason, sizeof(result->reason), "%s exited with status %d: %s",
 	         request->program, code, last);
@@ -277,7 +284,7 @@ pid_t build_run_start(const struct build_run_request *request, int input, struct
 	if (failure == 0)
 		failure = start(request, input, &child);
 	if (failure != 0) {
-		result->status = RUN_FAILED;
+		result->status = request->role == SIDE_NONE ? RUN_FAILED : RUN_INTERRUPTED;
 		sentence(result->reason, sizeof(result->reason), "cannot run %s: %s",
 		         request->program, strerror(failure));
 	}

@@ -42,6 +42,8 @@ int build_run_find(const char *path, char **program);
  * whatever comes. *${results}, which the caller frees, gets the folder in which its files lie; NULL
  * where it did not come to that. When it returns no process that it started is left.
  *
+ * A side that cannot be started or stored counts as interrupted, and not as failed.
+ *
  * Blocks   as long as the run lasts.
  */
 void build_run_once(const struct build_run_request *request, struct run_result *result,

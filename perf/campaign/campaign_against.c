@@ -8,11 +8,11 @@
 
 #include "monitor/base/paragraph.h"
 #include "monitor/base/sentence.h"
-#include "perf/compare/failures.h"
 #include "perf/scenario/matrix/plan.h"
 #include "perf/show/compare.h"
 #include "sim/process/interrupt.h"
 #include "monitor/base/clock.h"
+#include "perf/base/units.h"
 
 #define BUDGET_PER_POINT_NS (60 * DMONITOR_NS_PER_S)
 
@@ -49,38 +49,69 @@ static struct pair_plan first_plan(const struct campaign *campaign, const struct
 	return plan;
 }
 
+/* The settings of ${point} in a pair with ${plan}. */
+static struct factors factors_in(const struct campaign *campaign, const struct point *point,
+                                 const struct pair_plan *plan)
+{
+	struct factors factors = point->factors;
+	pair_plan_shorten(plan, total_budget_ns(campaign) / (int64_t)campaign->matrix->point_count,
+	                  &factors);
+	return factors;
+}
+
+static void describe_point(const struct campaign *campaign, const struct point *point, FILE *out)
+{
+	const struct pair_plan plan = first_plan(campaign, point);
+	char title[MATRIX_TITLE_BYTES], duration[UNITS_TEXT_BYTES];
+	matrix_title(point, title);
+	units_print_set_time((double)factors_in(campaign, point, &plan).duration_ns, duration);
+	if (*plan.why_whole != '\0')
+		paragraph_print(out, "", 2, "%s: whole runs, because %s", title, plan.why_whole);
+	else
+		paragraph_print(out, "", 2, "%s: runs of up to %s take turns", title, duration);
+}
+
+/* The time for the fewest pairs that allow a verdict, without starting and stopping. */
+static int64_t minimum_time_ns(const struct campaign *campaign, const struct point *point)
+{
+	struct pair_plan plan = first_plan(campaign, point);
+	int64_t sum_ns = 0;
+	for (int i = 0; i < STATISTICS_RUNS_MIN && point->factors.clock == RUN_CLOCK_REAL; i++) {
+		const struct factors factors = factors_in(campaign, point, &plan);
+		sum_ns += 2 * (factors.warmup_ns + factors.duration_ns);
+		plan.is_long = false;
+	}
+	return sum_ns;
+}
+
 void campaign_against_describe(const struct campaign *campaign, FILE *out)
 {
 	const struct matrix *matrix = campaign->matrix;
-	char budget[32], needed[32], title[MATRIX_TITLE_BYTES];
-	int64_t round_ns = 0;
-	plan_print_time(total_budget_ns(campaign), budget);
+	char time[32];
+	double needed_ns = 0;
+	bool external = false;
+	plan_print_time(total_budget_ns(campaign), time);
 	paragraph_print(out, "", 0,
 	                "%s: comparing %zu point%s for up to %s. The number of runs depends on the "
 	                "verdict, not on repetitions or ci_target.",
 	                campaign->suite->settings.name, matrix->point_count,
-	                sentence_s(matrix->point_count), budget);
+	                sentence_s(matrix->point_count), time);
 	for (size_t i = 0; i < matrix->point_count; i++) {
-		struct pair_plan plan = first_plan(campaign, &matrix->points[i]);
-		struct factors factors = matrix->points[i].factors;
-		matrix_title(&matrix->points[i], title);
 		if (campaign->options->dry_run)
-			paragraph_print(out, "", 2, "%s: %s%s", title,
-			                *plan.why_whole ? "whole runs, because " : "turns",
-			                plan.why_whole);
-		plan.is_long = false;
-		pair_plan_shorten(&plan, 0, &factors);
-		round_ns += factors.clock == RUN_CLOCK_REAL
-		                ? 2 * (factors.warmup_ns + factors.duration_ns)
-		                : 0;
+			describe_point(campaign, &matrix->points[i], out);
+		needed_ns += (double)minimum_time_ns(campaign, &matrix->points[i]);
+		external |= engine_of(matrix->points[i].factors.engine)->traits & ENGINE_EXTERNAL;
 	}
-	if (round_ns <= total_budget_ns(campaign) / STATISTICS_RUNS_MIN)
-		return;
-	plan_print_time(round_ns, needed);
-	paragraph_print(out, "", 0,
-	                "warning: one pair of runs at every point takes %s, and a verdict needs at "
-	                "least %d pairs; raise --budget, or lower duration and warmup_time",
-	                needed, STATISTICS_RUNS_MIN);
+	if (external && campaign->options->against.suite == NULL)
+		paragraph_print(out, "", 0,
+		                "warning: both builds run the same external engine; to compare two "
+		                "versions of it, give --against the old scenario file");
+	plan_print_time((int64_t)fmin(needed_ns, 1e18), time);
+	if (needed_ns > (double)total_budget_ns(campaign))
+		paragraph_print(out, "", 0,
+		                "warning: a verdict needs at least %s; raise --budget, or lower "
+		                "duration and warmup_time",
+		                time);
 }
 
 static void release(struct stored *stored)
@@ -152,8 +183,7 @@ static int advance(struct campaign *campaign, const struct stored *stored,
 		has_runs = has_runs && run_set_find(&stored->results, point->id,
 		                                    campaign->builds[build].build_id) != NULL;
 		copies[build] = *sides[build];
-		pair_plan_shorten(&plan, budget_ns / (int64_t)campaign->matrix->point_count,
-		                  &copies[build].factors);
+		copies[build].factors = factors_in(campaign, sides[build], &plan);
 		sides[build] = &copies[build];
 	}
 	/* Every point gets a first pair, so that none is missing from the verdict. */
@@ -184,8 +214,7 @@ static int do_round(struct campaign *campaign, const struct stored *stored, bool
 int campaign_against(struct campaign *campaign)
 {
 	struct stored stored = { .results.count = 0 };
-	if (campaign->options->progress != PROGRESS_NEVER)
-		campaign_against_describe(campaign, stderr);
+	campaign_against_describe(campaign, stderr);
 	campaign->began_ns = dmonitor_clock_now_ns();
 	int failure = reload(campaign, &stored);
 	for (int64_t before = -1;

@@ -66,8 +66,7 @@ static void alternate(const struct campaign *campaign, struct side *sides, size_
 static int store(struct campaign *campaign, const struct pair_plan *plan, struct side *side)
 {
 	char error[REPORT_ERROR_BYTES];
-	/* After a failure in the first turns, the point continues with whole runs. */
-	const bool tentative = *plan->why_whole == '\0' && plan->repetition == 1;
+	const bool tentative = *plan->why_whole == '\0' && plan->repetition <= PAIR_PLAN_ATTEMPTS;
 	campaign_judge(campaign, &side->row.point->factors, &side->result);
 	campaign->ended[side->result.status] += side->result.status == RUN_OK || !tentative;
 	const int failure = campaign_store(campaign, &side->row, side->build, side->results, error);
@@ -98,6 +97,12 @@ int campaign_pair(struct campaign *campaign, const struct point *const points[SC
 		failure = take_turns(campaign, sides);
 	else
 		alternate(campaign, sides, count);
+	for (size_t i = 0; i < count && failure == 0; i++) {
+		if (sides[i].result.status != RUN_INTERRUPTED || interrupt_pending() != 0)
+			continue;
+		campaign_complain(sides[i].result.reason);
+		failure = EIO;
+	}
 	const bool interrupted = interrupt_pending() != 0;
 	if (interrupted) { /* half a pair is of no use */
 		campaign->order -= (int64_t)count;

@@ -18,8 +18,8 @@
 /* A side that keeps fewer CPUs busy spends its time on sleeps or disks. */
 #define IDLE_CPUS 0.25
 
-/* Each side of a long pair gets at most this share of the point's budget. */
-#define LONG_SHARE 0.1
+/* Each side of a long pair is measured for at most the point's budget divided by this. */
+enum { LONG_DIVISOR = 20 };
 
 static double longest_wait_ns(const struct factors *factors)
 {
@@ -54,7 +54,7 @@ static const char *obstacle_to_turns(const struct point *point)
 		return "pauses would distort a run with faults, holders or a record; remove those "
 		       "for a faster verdict";
 	if (traits & TRAIT(OPEN))
-		return "arrivals would continue during a pause; set mode = closed for a faster "
+		return "arrivals would continue during a pause; a closed loop gives a faster "
 		       "verdict";
 	if ((traits & TRAIT(SERVER)) && !(traits & TRAIT(SPAWNED)))
 		return "an existing server cannot be paused; set server = spawn for a faster "
@@ -125,12 +125,7 @@ static void review_turns(const struct point *point, const struct comparison *sto
                          const struct run_set_point *side, struct pair_plan *plan)
 {
 	const struct run_set *set = stored->new.set;
-	const struct failures failures = failures_count(set, side);
-	/* The two sides may share a file or a port, or an engine may not tolerate EINTR. */
-	if (failures.failed > 0 && side->count == 0)
-		sentence(plan->why_whole, sizeof(plan->why_whole),
-		         "a run failed while taking turns: %s", failures.reason);
-	else if (mostly_waits(set, side, &point->factors))
+	if (mostly_waits(set, side, &point->factors))
 		sentence(plan->why_whole, sizeof(plan->why_whole),
 		         "the operations wait too long for turns; a shorter duration and "
 		         "warmup_time give a faster verdict");
@@ -156,9 +151,52 @@ static void review_checks(const struct comparison *stored, const struct run_set_
 		if (row->verdict != VERDICT_INCONCLUSIVE)
 			continue;
 		plan->wanted = true;
-		plan->is_long |= row->evidence.needs_long;
+		/* Short pairs continue too, because they may disagree only by chance. */
+		plan->is_long |= row->evidence.needs_long && plan->repetition % 2 == 1;
 	}
 	plan->wanted &= !regressed;
+}
+
+/* The repetitions of a point's runs that count; NAN where there are none. */
+struct history {
+	double last, first_failed, last_failed;
+};
+
+static void add_history(const struct run_set *set, const struct run_set_point *side,
+                        struct history *history)
+{
+	for (size_t i = 0; i < side->all; i++) {
+		const struct run_set_run *run = &set->run[side->rows[i]];
+		const double repetition = csv_read_value(&set->table, side->rows[i], "repetition");
+		if (run->superseded)
+			continue;
+		history->last = fmax(history->last, repetition);
+		if (run->good)
+			continue;
+		history->first_failed = fmin(history->first_failed, repetition);
+		history->last_failed = fmax(history->last_failed, repetition);
+	}
+}
+
+/* A failure normally ends a point. However, turns can cause one: the sides may share a file or a
+ * port, or an engine may not tolerate EINTR. Unlike a rare crash, that happens in every pair. */
+static void review_failure(const struct run_set *set, const struct run_set_point *const sides[2],
+                           const struct history *history, bool retries, struct pair_plan *plan)
+{
+	const struct failures base = failures_count(set, sides[0]),
+	                      new = failures_count(set, sides[1]);
+	const bool suspects_turns = *plan->why_whole == '\0' && history->first_failed == 1 &&
+	                            history->last_failed == history->last &&
+	                            base.failed + new.failed > 0 &&
+	                            (new.violated == 0 || base.violated > 0);
+	if (suspects_turns && history->last < PAIR_PLAN_ATTEMPTS)
+		return;
+	if (suspects_turns)
+		sentence(plan->why_whole, sizeof(plan->why_whole),
+		         "runs failed while taking turns: %s",
+		         base.failed > 0 ? base.reason : new.reason);
+	plan->wanted = suspects_turns || retries;
+	plan->repetition = (int64_t)history->first_failed;
 }
 
 void pair_plan_next(const struct point *point, const struct comparison *stored, bool retries,
@@ -167,27 +205,27 @@ void pair_plan_next(const struct point *point, const struct comparison *stored, 
 	const struct run_set *set = stored->new.set;
 	const struct run_set_point *sides[] = { run_set_find(set, point->id, stored->base.build),
 		                                run_set_find(set, point->id, stored->new.build) };
-	bool failed = false, took_turns = false;
-	double last = 0;
+	struct history history = { 0, NAN, NAN };
+	bool took_turns = false;
 	if (sides[0] == NULL || sides[1] == NULL)
 		return;
 	for (size_t i = 0; i < 2; i++) {
-		took_turns |= strcmp(sides[i]->pairing, PAIRING_TURNS) == 0;
-		failed |= sides[i]->count == 0 || sides[i]->count < sides[i]->runs;
+		add_history(set, sides[i], &history);
 		if (strcmp(sides[i]->pairing, PAIRING_WHOLE) == 0)
 			sentence(plan->why_whole, sizeof(plan->why_whole), "%s",
 			         sides[i]->pairing_reason);
-		else if (*plan->why_whole == '\0')
-			review_turns(point, stored, sides[i], plan);
-		for (size_t k = 0; k < sides[i]->all; k++)
-			last = fmax(last,
-			            csv_read_value(&set->table, sides[i]->rows[k], "repetition"));
+		else
+			took_turns = true;
 	}
-	plan->repetition = (int64_t)last + (failed ? 0 : 1);
-	if (took_turns && *plan->why_whole != '\0')
+	plan->repetition = (int64_t)history.last + 1;
+	if (!isnan(history.first_failed)) {
+		review_failure(set, sides, &history, retries, plan);
 		return;
-	if (failed)
-		plan->wanted = retries;
+	}
+	for (size_t i = 0; i < 2 && *plan->why_whole == '\0'; i++)
+		review_turns(point, stored, sides[i], plan);
+	if (took_turns && *plan->why_whole != '\0')
+		plan->repetition = 1;
 	else if (sides[1]->simulated)
 		plan->wanted = plan->repetition <= point->factors.repetitions;
 	else
@@ -198,14 +236,11 @@ void pair_plan_shorten(const struct pair_plan *plan, int64_t budget_ns, struct f
 {
 	if (*plan->why_whole != '\0')
 		return;
-	const double run_ns = (double)(factors->warmup_ns + factors->duration_ns);
-	const double scale = plan->is_long ? fmin(LONG_SHARE * (double)budget_ns / run_ns, 1) : 0;
-	const int64_t warmup_ns = llround(scale * (double)factors->warmup_ns);
-	const int64_t duration_ns = llround(scale * (double)factors->duration_ns);
-	/* A long pair must stay longer than a short one, however small the budget is. */
-	const int64_t length = plan->is_long ? 2 : 1;
-	factors->warmup_ns =
-	    MIN(factors->warmup_ns, MAX(warmup_ns, length * PAIRING_SHORT_WARMUP_NS));
-	factors->duration_ns =
-	    MIN(factors->duration_ns, MAX(duration_ns, length * PAIRING_SHORT_NS));
+	if (plan->is_long) {
+		const int64_t lengths = MAX(budget_ns / LONG_DIVISOR / PAIRING_SHORT_NS, 4);
+		factors->duration_ns = MIN(factors->duration_ns, lengths * PAIRING_SHORT_NS);
+	} else {
+		factors->warmup_ns = MIN(factors->warmup_ns, PAIRING_SHORT_WARMUP_NS);
+		factors->duration_ns = MIN(factors->duration_ns, PAIRING_SHORT_NS);
+	}
 }

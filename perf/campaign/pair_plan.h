@@ -5,6 +5,9 @@
 
 #include "perf/compare/comparison.h"
 
+/* If this many of a point's first pairs fail in turns, it continues with whole runs. */
+enum { PAIR_PLAN_ATTEMPTS = 2 };
+
 struct pair_plan {
 	bool wanted;
 	int64_t repetition;

@@ -80,5 +80,7 @@ int side_run(const struct suite *suite, const struct point *point, enum side_rol
 		campaign_complain(error);
 	free(shaped);
 	close(turns.partner_fd);
-	return failure == 0 && result.status == RUN_OK ? EXIT_CODE_GOOD : EXIT_CODE_FAILED;
+	if (failure != 0)
+		return SIDE_CANNOT_STORE;
+	return result.status == RUN_OK ? EXIT_CODE_GOOD : EXIT_CODE_FAILED;
 }

@@ -8,6 +8,9 @@
 /* With SIDE_FIRST and SIDE_SECOND, stdin is the socket of timeshare.h. */
 enum side_role { SIDE_ALONE, SIDE_FIRST, SIDE_SECOND, SIDE_NONE };
 
+/* The exit status if the rows cannot be stored, which is not the fault of the measured version. */
+enum { SIDE_CANNOT_STORE = 74 };
+
 extern const char *const side_roles[];
 
 /* Run ${point} once, and write its files to ${options}->parent. Returns the exit status. */

@@ -313,7 +313,10 @@ static int add_metric(struct maker *maker, const struct pair *pair, const struct
 		char need[STATISTICS_NEED_BYTES];
 		sentence(row->reason, sizeof(row->reason),
 		         "neither side has a value for this metric");
-		if (metric->quantile > 0.5)
+		if (strcmp(pair->new->pairing, PAIRING_TURNS) == 0)
+			sentence_append(row->reason, sizeof(row->reason),
+			                " in runs that took turns");
+		else if (metric->quantile > 0.5)
 			sentence_append(row->reason, sizeof(row->reason), "; %s",
 			                statistics_need(metric->quantile, need));
 		return 0;
@@ -461,14 +464,9 @@ static int find_pairs(struct comparison *comparison, size_t *count, char error[R
 	return 0;
 }
 
-static bool has_prefix(const char *text, const char *prefix)
-{
-	return text != NULL && strncmp(text, prefix, strlen(prefix)) == 0;
-}
-
 static bool is_against(const struct comparison_side *a, const struct comparison_side *b)
 {
-	return has_prefix(a->build, PAIRING_BASE) && has_prefix(b->build, PAIRING_NEW);
+	return pairing_is(a->build, PAIRING_BASE) && pairing_is(b->build, PAIRING_NEW);
 }
 
 int comparison_make(const struct comparison_side *base, const struct comparison_side *new,

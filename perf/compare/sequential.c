@@ -14,6 +14,9 @@
 /* No time is estimated for a verdict that would need more pairs. */
 enum { PAIRS_MAX = 20000 };
 
+/* Long and short pairs often differ by this factor through noise alone. */
+#define DISAGREEMENT_MIN 1.1
+
 bool sequential_is_default(const struct run_set_point *point, const struct metric *metric)
 {
 	const struct column *column = metrics_column(metric);
@@ -42,14 +45,15 @@ static double started_s(const struct csv_table *table, size_t row)
 }
 
 /* The typical time from one pair to the next, which includes the pairs of other points. */
-static double period_s(const struct interleaved *runs)
+static double period_s(const struct interleaved *runs, bool only_long)
 {
 	const struct csv_table *table = &runs->sets[1]->table;
 	size_t count = 0;
 	for (size_t i = 0; i + 1 < runs->count; i++) {
 		runs->logs[count] = started_s(table, runs->pairs[i].rows[1]) -
 		                    started_s(table, runs->pairs[i + 1].rows[1]);
-		count += runs->logs[count] > 0;
+		count += runs->logs[count] > 0 &&
+		         (!only_long || is_long(table, runs->pairs[i + 1].rows[1]));
 	}
 	return statistics_median(runs->logs, count);
 }
@@ -59,7 +63,8 @@ void sequential_weigh(const struct interleaved *runs, const struct metric metric
 {
 	const struct csv_table *table = &runs->sets[1]->table;
 	evidence->method = METHOD_SEQUENTIAL;
-	evidence->period_s = period_s(runs);
+	evidence->period_s = period_s(runs, false);
+	evidence->long_period_s = period_s(runs, true);
 	for (size_t i = 0; i < runs->count; i++) {
 		double values[2];
 		const double change = interleaved_read(runs, i, metrics, values);
@@ -68,6 +73,8 @@ void sequential_weigh(const struct interleaved *runs, const struct metric metric
 		statistics_sequence_add(&evidence->all_pairs, change);
 		if (is_long(table, runs->pairs[i].rows[1]))
 			statistics_sequence_add(&evidence->long_pairs, change);
+		else
+			statistics_sequence_add(&evidence->short_pairs, change);
 	}
 }
 
@@ -84,8 +91,9 @@ static void estimate_time(const struct statistics_sequence *pairs, double distan
                           double period, char reason[VERDICT_REASON_BYTES])
 {
 	char time[32];
-	size_t needed = pairs->count + 1;
-	while (needed <= PAIRS_MAX &&
+	const bool known = pairs->count >= STATISTICS_RUNS_MIN; /* whether the variance is */
+	size_t needed = known ? pairs->count + 1 : STATISTICS_RUNS_MIN;
+	while (known && needed <= PAIRS_MAX &&
 	       !(statistics_sequence_margin(pairs, needed, alpha) < distance))
 		needed++;
 	if (needed > PAIRS_MAX) {
@@ -95,11 +103,21 @@ static void estimate_time(const struct statistics_sequence *pairs, double distan
 	}
 	const size_t more = needed - pairs->count;
 	sentence(reason, VERDICT_REASON_BYTES, "a verdict needs %s %zu more pair%s",
-	         pairs->count > 1 ? "about" : "at least", more, sentence_s(more));
+	         known ? "about" : "at least", more, sentence_s(more));
 	if (isnan(period))
 		return;
 	plan_print_time((int64_t)(fmin(ceil((double)more * period), 1e9) * 1e9), time);
 	sentence_append(reason, VERDICT_REASON_BYTES, ", or %s", time);
+}
+
+/* Short pairs see a cold engine, and miss what takes time to appear. Return whether they differ
+ * from the long pairs by enough to matter, given the ${distance} of those from the threshold. */
+static bool lengths_disagree(const struct evidence *evidence, double distance)
+{
+	const double difference = fabs(evidence->short_pairs.mean - evidence->long_pairs.mean);
+	return evidence->short_pairs.count > 0 &&
+	       evidence->all_pairs.count >= STATISTICS_RUNS_MIN &&
+	       difference > fmax(distance, log(DISAGREEMENT_MIN));
 }
 
 enum verdict sequential_judge(struct evidence *evidence, enum metric_better better,
@@ -111,10 +129,9 @@ enum verdict sequential_judge(struct evidence *evidence, enum metric_better bett
 	double margin = statistics_sequence_margin(pairs, pairs->count, alpha);
 	double beyond = excess(pairs->mean, better, rules->threshold);
 	const double long_beyond = excess(evidence->long_pairs.mean, better, rules->threshold);
-	/* Short pairs miss what takes time to appear, so their verdict needs the long pairs'
-	 * support. */
-	evidence->needs_long = fabs(beyond) > margin && evidence->long_pairs.count > 0 &&
-	                       (beyond > 0) != (long_beyond > 0);
+	const bool contradicted = fabs(beyond) > margin && (beyond > 0) != (long_beyond > 0);
+	evidence->needs_long = evidence->long_pairs.count > 0 &&
+	                       (contradicted || lengths_disagree(evidence, fabs(long_beyond)));
 	if (evidence->needs_long) {
 		pairs = &evidence->long_pairs;
 		margin = statistics_sequence_margin(pairs, pairs->count, alpha);
@@ -133,7 +150,8 @@ enum verdict sequential_judge(struct evidence *evidence, enum metric_better bett
 	const bool decided = fabs(beyond) > margin;
 	if (!decided)
 		estimate_time(pairs, fabs(beyond), alpha,
-		              evidence->needs_long ? NAN : evidence->period_s, reason);
+		              evidence->needs_long ? evidence->long_period_s : evidence->period_s,
+		              reason);
 	if (evidence->needs_long)
 		sentence_append(reason, VERDICT_REASON_BYTES,
 		                "%sonly the long pairs count, because the short ones disagree",

@@ -50,9 +50,10 @@ struct evidence {
 	double clock_floor; /* changes up to it are in the cost of the clock; NAN: unknown */
 
 	/* Only for METHOD_SEQUENTIAL: */
-	struct statistics_sequence all_pairs, long_pairs; /* the logarithms of their ratios */
-	bool needs_long;                                  /* only the long pairs count */
-	double period_s; /* the time that another pair would take; NAN if unknown */
+	struct statistics_sequence all_pairs, long_pairs,
+	    short_pairs;                /* the logarithms of their ratios */
+	bool needs_long;                /* only the long pairs count */
+	double period_s, long_period_s; /* the time that another pair would take; NAN if unknown */
 };
 
 struct verdict_rules {

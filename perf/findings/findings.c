@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "perf/results/figure.h"
+#include "perf/results/pairing.h"
 
 enum { NAMED_MAX = 3, LEADING_MAX = 5 };
 
@@ -136,6 +137,13 @@ const char *findings_name(const struct run_set *results, const struct run_set_po
                           char name[POINT_NAME_BYTES])
 {
 	char settings[POINT_NAME_BYTES];
+	if (*point->pairing != '\0') {
+		point_name_join(point->scenario, point->title, settings);
+		point_name_join(
+		    settings, pairing_is(point->build, PAIRING_NEW) ? "new version" : "old version",
+		    name);
+		return name;
+	}
 	if (results->measured)
 		point_name_factors(point, point->scope->telling | point->scope->marked, settings);
 	else

@@ -18,6 +18,13 @@ static double worst_case(const struct check *check)
 	                         : fmax(badness(check, check->low), badness(check, high));
 }
 
+/* The same as a factor, so that a drop and a rise can be compared. */
+static double worst_factor(const struct check *check)
+{
+	const double worst = worst_case(check);
+	return badness(check, 1) > 0 ? 1 + worst : 1 / (1 - fmin(worst, 1));
+}
+
 /* Whether to list ${check} under ${verdict}. Unless it is of `run --against`, an inconclusive check
  * is listed only if its whole confidence interval is worse than the threshold. */
 static bool is_reported(const struct check *check, enum verdict verdict, bool against)
@@ -63,7 +70,7 @@ static void add_point(struct findings *findings, const struct check *checks, siz
 		if (!is_reported(check, verdict, against))
 			continue;
 		grave |= fmin(fabs(log1p(check->low)), fabs(log1p(check->high))) > log(1.5);
-		if (leader == NULL || (undecided && worst_case(check) > worst_case(leader)))
+		if (leader == NULL || (undecided && worst_factor(check) > worst_factor(leader)))
 			leader = check;
 	}
 	if (leader == NULL)

@@ -93,9 +93,9 @@ static void add_separate_suites(struct findings *findings, const struct comparis
 		             cpus[0] == 1 ? "" : "s", cpus[1]);
 	add_mixed_cpus(findings, comparison->base.set, "base's ");
 	add_mixed_cpus(findings, comparison->new.set, "new ");
-	findings_add(
-	    findings, FINDING_LIMIT,
-	    "The intervals exclude drift between the suites; `run --against` avoids drift.");
+	findings_add(findings, FINDING_LIMIT,
+	             "The intervals exclude drift: a change in the machine's speed between the "
+	             "suites looks like a real one. Use run --against to avoid that.");
 }
 
 int findings_load(const char *path, struct findings *findings, FILE *errors)

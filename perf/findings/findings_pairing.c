@@ -9,7 +9,7 @@
 
 static bool is_new_side(const struct run_set_point *point)
 {
-	return strncmp(point->build, PAIRING_NEW, strlen(PAIRING_NEW)) == 0 && point->count > 0;
+	return pairing_is(point->build, PAIRING_NEW) && point->count > 0;
 }
 
 static void add_turns(struct findings *findings, const struct point_list *points,

@@ -105,7 +105,8 @@ static void add_expectation(struct findings *findings, const struct expect_group
 			continue;
 		(void)csv_index_find(&findings->searches.expected->by_point, verdict->point->id,
 		                     &rows);
-		findings_name(results, &results->points[results->run[rows[0]].point], name);
+		const size_t row = verdict->cell != NULL ? verdict->row : rows[0];
+		findings_name(results, &results->points[results->run[row].point], name);
 		sentence_append(name, sizeof(name), " in %zu of %zu run%s",
 		                verdict->runs - verdict->met, verdict->runs,
 		                sentence_s(verdict->runs));

@@ -2,6 +2,9 @@
 #ifndef PERF_PAIRING_H
 #define PERF_PAIRING_H
 
+#include <stdbool.h>
+#include <string.h>
+
 #include "monitor/base/clock.h"
 
 /* The values of the column `pairing`, which is empty in the rows of other commands. */
@@ -12,6 +15,11 @@
  * these runs with others. */
 #define PAIRING_BASE "base-"
 #define PAIRING_NEW  "new-"
+
+static inline bool pairing_is(const char *build_id, const char *prefix)
+{
+	return build_id != NULL && strncmp(build_id, prefix, strlen(prefix)) == 0;
+}
 
 /* The time that each side gets in a short pair of runs that take turns. */
 #define PAIRING_SHORT_NS        (250 * DMONITOR_NS_PER_MS)

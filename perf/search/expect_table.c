@@ -14,6 +14,7 @@
 #include "perf/analysis/superseded.h"
 #include "perf/results/figure.h"
 #include "perf/results/stored_quality.h"
+#include "perf/results/pairing.h"
 
 struct expect_cell {
 	struct expect_cell *next;
@@ -113,7 +114,8 @@ void expect_table_judge(struct expect_table *table, struct expect_verdict *verdi
 		const char *word = csv_read_text(results, row, status);
 		const char *cell = csv_read_text(results, row, column);
 		bool good = strcmp(word, columns_status(RUN_OK)) == 0;
-		if (strcmp(word, columns_status(RUN_INTERRUPTED)) == 0)
+		if (strcmp(word, columns_status(RUN_INTERRUPTED)) == 0 ||
+		    pairing_is(csv_read_cell(results, row, "build_id"), PAIRING_BASE))
 			continue;
 		verdict->lacking |= strcmp(word, columns_status(RUN_NOT_SUPPORTED)) == 0;
 		if (!good && superseded(results, rows, count, row))

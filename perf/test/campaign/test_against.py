@@ -10,7 +10,7 @@ from pathlib import Path
 
 from checking import PROGRAM, execute, folder, in_folder, unwrapped
 from runner import BUILD, ROOT, main, process_fields, same, until
-from stored_runs import checks, read, tool
+from stored_runs import RESULTS, checks, read, tool
 
 ENGINE = """import fcntl, os, subprocess, time
 class Client:
@@ -101,8 +101,9 @@ def test_the_sides_take_turns_and_store_no_tail():
 def test_only_the_first_pair_is_long():
     version("old")
     version("new", "sum(range(30000))")
-    against("--set", "duration=600ms", code=3)
-    same(column("duration_ns")[:4], 2 * ["600000000"] + 2 * ["250000000"])
+    against("--set", "duration=1h", "--set", "warmup_time=100ms", "--budget", "20s", code=3)
+    same(column("duration_ns")[:4], 2 * ["1000000000"] + 2 * ["250000000"])
+    same(column("warmup_ns")[:4], 2 * ["100000000"] + 2 * ["20000000"])
 
 
 def test_a_turn_outlasts_a_long_wait():
@@ -123,6 +124,26 @@ def test_sides_that_cannot_coexist_get_whole_runs():
     both(start="fcntl.flock(self.log, fcntl.LOCK_EX | fcntl.LOCK_NB)", keys="expect = operations >= 1")
     text = against(*LENIENT, "--fail-fast")
     assert "PASS" in text and "failed while taking turns" in text and "BlockingIOError" in text, text
+
+
+def test_a_single_failure_in_the_first_pair_counts():
+    version("old")
+    version("new", start=f"os.path.exists('{folder}/once') or (os.mkdir('{folder}/once'), os.abort())")
+    assert "new version (1 of 2 runs)" in against(*LENIENT, code=3)
+
+
+def test_a_run_that_cannot_be_stored_is_not_a_regression():
+    version("old")
+    version("new", start=f"os.mkdir('{folder}/{LATEST}/run-0002/{RESULTS}')")
+    against(code=1)
+    same(read(LATEST), [])
+
+
+def test_only_the_new_version_has_to_meet_expectations():
+    for slow, code in ("old", 0), ("new", 3):
+        both(keys="expect = enter_p50 <= 50 ms")
+        version(slow, "time.sleep(0.1)", keys="expect = enter_p50 <= 50 ms")
+        against(*ONE_PAIR, "--set", "duration=300ms", code=code)
 
 
 def test_a_new_failure_is_a_regression_and_is_retried():

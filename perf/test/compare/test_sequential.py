@@ -50,7 +50,8 @@ def test_the_rules_of_the_run_are_the_defaults():
 
 
 def test_short_pairs_do_not_overrule_long_ones():
-    for short, long, count, verdict in (1, 0.8, 1, "inconclusive"), (0.8, 1, 1, "inconclusive"), (1.05, 0.85, 8, "regressed"):
+    for short, long, count, verdict in ((1, 0.92, 1, "inconclusive"), (0.92, 0.96, 1, "inconclusive"),
+                                        (0.4, 0.92, 1, "inconclusive"), (1, 0.7, 8, "regressed")):
         rows = pairs(long, count, duration_ns=10**9) + pairs(short, 50, count + 1)
         found = checks(store("r", rows), code=3 * (verdict == "regressed"))[0]
         same((found["verdict"], found["pairs"]), (verdict, str(count)))
