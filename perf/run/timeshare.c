@@ -3,6 +3,7 @@
 #include "timeshare.h"
 
 #include <poll.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -30,6 +31,44 @@ static void signal_all(const struct timeshare *turns, int number)
 		kill(turns->processes.pids[i], number);
 }
 
+/* Stop ${process} on the CPU with this ${index} among those that it may use, counted cyclically. */
+static void stop_on_cpu(pid_t process, size_t index)
+{
+	cpu_set_t allowed, chosen;
+	CPU_ZERO(&chosen);
+	if (sched_getaffinity(process, sizeof(allowed), &allowed) != 0 || CPU_COUNT(&allowed) < 2) {
+		kill(process, SIGSTOP);
+		return;
+	}
+	index %= (size_t)CPU_COUNT(&allowed);
+	size_t cpu = 0;
+	while (!CPU_ISSET(cpu, &allowed) || index-- > 0)
+		cpu++;
+	CPU_SET(cpu, &chosen);
+	(void)sched_setaffinity(process, sizeof(chosen), &chosen);
+	kill(process, SIGSTOP);
+	(void)sched_setaffinity(process, sizeof(allowed), &allowed);
+}
+
+/* The speed depends greatly on which processes share a CPU, and the scheduler often keeps that for
+ * a whole run. So spread them again in each turn. Both sides draw the same random placements. */
+static void stop_and_shuffle(struct timeshare *turns)
+{
+	pid_t *pids = turns->processes.pids;
+	const size_t count = turns->processes.count;
+	const size_t offset = distribution_next(&turns->random) % 2;
+	for (size_t i = 0; i < count; i++) {
+		/* The workers stop first, so that a side with more processes gains no time. */
+		const size_t end =
+		    i < turns->run->cast.count ? MIN(turns->run->cast.count, count) : count;
+		const size_t other = i + distribution_next(&turns->random) % (end - i);
+		const pid_t process = pids[other];
+		pids[other] = pids[i];
+		pids[i] = process;
+		stop_on_cpu(process, offset + i);
+	}
+}
+
 static bool is_over(const struct timeshare *turns)
 {
 	return __atomic_load_n(&turns->cancelled, __ATOMIC_RELAXED) ||
@@ -51,12 +90,13 @@ static void await_end_of_turn(const struct timeshare *turns, int64_t due_ns)
 static void take_turn(struct timeshare *turns)
 {
 	/* A fixed length would always hold the same whole number of slightly different sleeps. */
-	const int64_t length_ns = TURN_LENGTH_NS / 2 + arc4random_uniform(TURN_LENGTH_NS);
+	const int64_t length_ns =
+	    TURN_LENGTH_NS / 2 + (int64_t)(distribution_next(&turns->random) % TURN_LENGTH_NS);
 	const int64_t began_ns = dmonitor_clock_now_ns();
 	signal_all(turns, SIGCONT);
 	await_end_of_turn(turns, began_ns + length_ns);
 	const int64_t ended_ns = MIN(dmonitor_clock_now_ns(), turns->window_end_ns);
-	signal_all(turns, SIGSTOP);
+	stop_and_shuffle(turns);
 	if (ended_ns > turns->window_start_ns) {
 		turns->own_ns += ended_ns - MAX(began_ns, turns->window_start_ns);
 		turns->count++;
@@ -108,6 +148,7 @@ int timeshare_begin(struct timeshare *turns, struct run *run, int64_t *start_ns)
 	*start_ns = turns->start_ns;
 	turns->window_start_ns = turns->start_ns + run->factors->warmup_ns;
 	turns->window_end_ns = turns->window_start_ns + run->factors->duration_ns;
+	distribution_seed(&turns->random, (uint64_t)turns->start_ns, 0);
 	turns->run = run;
 	const int failure = pthread_create(&turns->thread, NULL, take_turns, turns);
 	if (failure == 0)

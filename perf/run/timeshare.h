@@ -12,6 +12,7 @@
 #include "monitor/base/clock.h"
 #include "perf/scenario/column.h"
 #include "sim/process/process_tree.h"
+#include "sim/distribution.h"
 
 #define TURN_LENGTH_NS (10 * DMONITOR_NS_PER_MS)
 /* A turn is extended while an operation has been waiting for longer than this, up to a limit. */
@@ -32,6 +33,7 @@ struct timeshare {
 	const struct run *run; /* NULL unless the thread exists */
 	pthread_t thread;
 	bool cancelled;
+	struct distribution_random random;
 	struct process_list processes;
 	int64_t start_ns, window_start_ns, window_end_ns;
 	int64_t own_ns, count; /* the total length and the number of its turns in the window */

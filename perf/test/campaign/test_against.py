@@ -98,6 +98,14 @@ def test_the_sides_take_turns_and_store_no_tail():
     same(read(LATEST, "histograms.csv"), [])
 
 
+def test_the_turns_leave_each_process_its_own_cpus():
+    allowed = os.sched_getaffinity(0)
+    for cpus in allowed, {max(allowed)}:
+        both(start=f"os.sched_setaffinity(0, {cpus}); self.close = lambda: print(os.sched_getaffinity(0) == {cpus}, file=self.log)")
+        against(*ONE_PAIR)
+    same(set(Path(folder, "log").read_text().split()), {"True"})
+
+
 def test_only_the_first_pair_is_long():
     version("old")
     version("new", "sum(range(30000))")
