@@ -141,7 +141,7 @@ static void review_turns(const struct point *point, const struct comparison *sto
 static void review_checks(const struct comparison *stored, const struct run_set_point *side,
                           struct pair_plan *plan)
 {
-	bool regressed = false;
+	bool regressed = false, stalls = false;
 	plan->wanted = plan->is_long = false;
 	for (size_t i = 0; i < stored->count; i++) {
 		const struct comparison_row *row = &stored->rows[i];
@@ -151,10 +151,17 @@ static void review_checks(const struct comparison *stored, const struct run_set_
 		if (row->verdict != VERDICT_INCONCLUSIVE)
 			continue;
 		plan->wanted = true;
+		stalls |= row->evidence.stalls && row->evidence.stalled_pairs >= PAIR_PLAN_ATTEMPTS;
 		/* Short pairs continue too, because they may disagree only by chance. */
 		plan->is_long |= row->evidence.needs_long && plan->repetition % 2 == 1;
 	}
 	plan->wanted &= !regressed;
+	if (!stalls)
+		return;
+	plan->repetition = 1;
+	sentence(plan->why_whole, sizeof(plan->why_whole),
+	         "only the new version stalls for much longer than a turn; check for sleeps and "
+	         "timeouts");
 }
 
 /* The repetitions of a point's runs that count; NAN where there are none. */
@@ -237,8 +244,11 @@ void pair_plan_shorten(const struct pair_plan *plan, int64_t budget_ns, struct f
 	if (*plan->why_whole != '\0')
 		return;
 	if (plan->is_long) {
-		const int64_t lengths = MAX(budget_ns / LONG_DIVISOR / PAIRING_SHORT_NS, 4);
-		factors->duration_ns = MIN(factors->duration_ns, lengths * PAIRING_SHORT_NS);
+		const int64_t limit_ns =
+		    budget_ns / LONG_DIVISOR / PAIRING_SHORT_NS * PAIRING_SHORT_NS;
+		/* Turns are slower, and would not reach all operations of a brief ordinary run. */
+		const int64_t minimum_ns = MIN(2 * factors->duration_ns, DMONITOR_NS_PER_S);
+		factors->duration_ns = MAX(MIN(factors->duration_ns, limit_ns), minimum_ns);
 	} else {
 		factors->warmup_ns = MIN(factors->warmup_ns, PAIRING_SHORT_WARMUP_NS);
 		factors->duration_ns = MIN(factors->duration_ns, PAIRING_SHORT_NS);

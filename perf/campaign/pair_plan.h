@@ -5,7 +5,7 @@
 
 #include "perf/compare/comparison.h"
 
-/* If this many of a point's first pairs fail in turns, it continues with whole runs. */
+/* If this many of a point's long pairs fail or stall, it continues with whole runs. */
 enum { PAIR_PLAN_ATTEMPTS = 2 };
 
 struct pair_plan {

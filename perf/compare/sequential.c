@@ -17,6 +17,9 @@ enum { PAIRS_MAX = 20000 };
 /* Long and short pairs often differ by this factor through noise alone. */
 #define DISAGREEMENT_MIN 1.1
 
+/* Only a stall extends a turn to this length. */
+#define STALL_NS (30 * DMONITOR_NS_PER_MS)
+
 bool sequential_is_default(const struct run_set_point *point, const struct metric *metric)
 {
 	const struct column *column = metrics_column(metric);
@@ -35,6 +38,15 @@ static bool is_long(const struct csv_table *table, size_t row)
 {
 	return csv_read_value(table, row, "duration_ns") > (double)PAIRING_SHORT_NS ||
 	       csv_read_value(table, row, "warmup_ns") > (double)PAIRING_SHORT_WARMUP_NS;
+}
+
+static bool has_new_stall(const struct interleaved *runs, size_t index)
+{
+	const struct metric longest[2] = { { .column = "longest_turn_ns" },
+		                           { .column = "longest_turn_ns" } };
+	double turns_ns[2];
+	return interleaved_read(runs, index, longest, turns_ns) > log(2) &&
+	       turns_ns[1] > (double)STALL_NS;
 }
 
 static double started_s(const struct csv_table *table, size_t row)
@@ -71,10 +83,10 @@ void sequential_weigh(const struct interleaved *runs, const struct metric metric
 		if (isnan(change))
 			continue;
 		statistics_sequence_add(&evidence->all_pairs, change);
-		if (is_long(table, runs->pairs[i].rows[1]))
-			statistics_sequence_add(&evidence->long_pairs, change);
-		else
-			statistics_sequence_add(&evidence->short_pairs, change);
+		const bool long_pair = is_long(table, runs->pairs[i].rows[1]);
+		statistics_sequence_add(long_pair ? &evidence->long_pairs : &evidence->short_pairs,
+		                        change);
+		evidence->stalled_pairs += long_pair && has_new_stall(runs, i);
 	}
 }
 
@@ -160,6 +172,14 @@ enum verdict sequential_judge(struct evidence *evidence, enum metric_better bett
 		return VERDICT_INCONCLUSIVE;
 	if (beyond > 0)
 		return VERDICT_REGRESSED;
+	/* Turns contain too few rare stalls to measure their cost. */
+	if (2 * evidence->stalled_pairs > evidence->long_pairs.count) {
+		evidence->stalls = evidence->needs_long = true;
+		sentence(
+		    reason, VERDICT_REASON_BYTES,
+		    "only the new version stalled, so a verdict needs longer runs and more time");
+		return VERDICT_INCONCLUSIVE;
+	}
 	const double gain = better == METRIC_MORE ? evidence->low : -evidence->high;
 	return gain > rules->threshold ? VERDICT_IMPROVED : VERDICT_EQUIVALENT;
 }

@@ -52,6 +52,8 @@ struct evidence {
 	/* Only for METHOD_SEQUENTIAL: */
 	struct statistics_sequence all_pairs, long_pairs,
 	    short_pairs;                /* the logarithms of their ratios */
+	size_t stalled_pairs;           /* long pairs in which only the new side stalled */
+	bool stalls;                    /* that prevents a pass */
 	bool needs_long;                /* only the long pairs count */
 	double period_s, long_period_s; /* the time that another pair would take; NAN if unknown */
 };

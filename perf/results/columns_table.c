@@ -514,6 +514,9 @@ const struct column all_columns[] = {
 	{ "pairing_reason", TEXT, "why the versions could not take turns", .print = cells_text },
 	{ "turns", COUNT, "number of the run's turns, whose total length is total_duration_s",
 	  RESULT(turns) },
+	{ "longest_turn_ns", NS(TIME),
+	  "length of its longest turn, which a waiting operation extends",
+	  RESULT(longest_turn_ns) },
 };
 
 const size_t all_column_count = sizeof(all_columns) / sizeof(all_columns[0]);

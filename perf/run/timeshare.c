@@ -99,6 +99,7 @@ static void take_turn(struct timeshare *turns)
 	stop_and_shuffle(turns);
 	if (ended_ns > turns->window_start_ns) {
 		turns->own_ns += ended_ns - MAX(began_ns, turns->window_start_ns);
+		turns->longest_ns = MAX(turns->longest_ns, ended_ns - began_ns);
 		turns->count++;
 	}
 	if (turns->run->engine->traits & ENGINE_EXTERNAL) { /* which may fork at any time */
@@ -167,6 +168,7 @@ void timeshare_end(struct timeshare *turns, struct run_result *result)
 	turns->run = NULL;
 	free(turns->processes.pids);
 	result->turns = turns->count;
+	result->longest_turn_ns = turns->longest_ns;
 	result->turns_ns = turns->own_ns;
 }
 

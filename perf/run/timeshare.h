@@ -37,6 +37,7 @@ struct timeshare {
 	struct process_list processes;
 	int64_t start_ns, window_start_ns, window_end_ns;
 	int64_t own_ns, count; /* the total length and the number of its turns in the window */
+	int64_t longest_ns;
 };
 
 /* Wait for the partner, replace *${start_ns} by the common start, and take turns from then until

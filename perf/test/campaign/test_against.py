@@ -117,8 +117,9 @@ def test_only_the_first_pair_is_long():
 def test_a_turn_outlasts_a_long_wait():
     version("old")
     version("new", "time.sleep(0.2 * (self.calls > 1))")
-    against(*ONE_PAIR, "--set", "duration=500ms")
+    against(*ONE_PAIR, "--set", "duration=250ms")
     assert int(column("turns")[1]) < 15, read(LATEST)  # 50 turns of 10 ms would fit
+    assert int(column("longest_turn_ns")[1]) > 100e6, read(LATEST)
 
 
 def test_an_engine_that_always_waits_gets_whole_runs():

@@ -57,6 +57,13 @@ def test_short_pairs_do_not_overrule_long_ones():
         same((found["verdict"], found["pairs"]), (verdict, str(count)))
 
 
+def test_a_stall_of_only_the_new_version_prevents_a_pass():
+    for old_ms, later, verdict in (15, 0, "inconclusive"), (50, 0, "not slower"), (15, 1, "not slower"):
+        rows = pairs(1, 1 + later, duration_ns=10**9) + pairs(1, 20, 3)
+        rows[0]["longest_turn_ns"], rows[1]["longest_turn_ns"] = old_ms * 10**6, 55 * 10**6
+        same(checks(store("r", rows))[0]["verdict"], verdict)
+
+
 def test_whole_runs_replace_the_turns():
     found = checks(store("r", pairs(1) + pairs(0.8, 10, 21, pairing="whole")), code=3)[0]
     same((found["pairs"], found["new_n"]), ("10", "10"))
