@@ -2,6 +2,7 @@
 #include "spin.h"
 
 #include <sched.h>
+#include <stdlib.h>
 #include <sys/param.h>
 
 #include "clock.h"
@@ -31,8 +32,18 @@ enum {
 	DELAY_SHARE = 100
 };
 
+static int64_t pause_min_ns = INT64_MAX;
+
+__attribute__((constructor)) static void look_for_turns(void)
+{
+	if (getenv(DMONITOR_SPIN_TURNS_VARIABLE) != NULL)
+		pause_min_ns = DMONITOR_SPIN_PAUSE_NS;
+}
+
 static void charge_delay(struct dmonitor_spin *spin, int64_t now_ns)
 {
+	if (now_ns - spin->begin_ns >= pause_min_ns)
+		return;
 	if (spin->repaid_ns < now_ns)
 		spin->repaid_ns = now_ns;
 	spin->repaid_ns += MIN(now_ns - spin->begin_ns, DELAY_MAX_NS) * DELAY_SHARE;

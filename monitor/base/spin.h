@@ -10,6 +10,12 @@
 
 enum { DMONITOR_SPIN_NS = 50000 }; /* the maximum spinning time per wait */
 
+/* `performance_test run --against` sets this variable for processes that it pauses regularly, for
+ * at least this time. Such a delay does not turn spinning off, because a busy CPU did not cause it.
+ */
+#define DMONITOR_SPIN_TURNS_VARIABLE "DMONITOR_TAKES_TURNS"
+enum { DMONITOR_SPIN_PAUSE_NS = 5000000 };
+
 /* The history of one thread's or connection's waits. Start with all members zero. */
 struct dmonitor_spin {
 	bool disabled;

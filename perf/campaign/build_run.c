@@ -27,6 +27,7 @@
 #include "perf/scenario/syntax/suite_trace.h"
 #include "perf/scenario/trace_rules.h"
 #include "perf/scenario/traits.h"
+#include "monitor/base/spin.h"
 
 #define PROGRAM_NAME  "performance_test"
 #define SCENARIO_NAME "run.ini"
@@ -143,6 +144,12 @@ static void leave_process_group(void)
 	interrupt_release();
 }
 
+static void prepare_for_turns(void)
+{
+	leave_process_group();
+	setenv(DMONITOR_SPIN_TURNS_VARIABLE, "1", 1);
+}
+
 static int start(const struct build_run_request *request, int input, pid_t *child)
 {
 	char scenario[PATH_MAX], output[PATH_MAX];
@@ -159,7 +166,10 @@ static int start(const struct build_run_request *request, int input, pid_t *chil
 		arguments[count++] = "--side";
 		arguments[count] = side_roles[request->role];
 	}
-	const struct child_program program = { arguments, SIGTERM, .prepare = leave_process_group };
+	const bool turns = request->role == SIDE_FIRST || request->role == SIDE_SECOND;
+	const struct child_program program = { arguments, SIGTERM,
+		                               .prepare = turns ? prepare_for_turns
+		                                                : leave_process_group };
 	int fd = open(output, O_WRONLY | O_CREAT | O_CLOEXEC, 0666);
 	if (fd < 0)
 		return errno;

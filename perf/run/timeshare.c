@@ -11,6 +11,9 @@
 #include <sys/socket.h>
 
 #include "run_internal.h"
+#include "monitor/base/spin.h"
+
+_Static_assert(TURN_LENGTH_NS / 2 >= DMONITOR_SPIN_PAUSE_NS, "a pause must not turn spinning off");
 
 /* The harness's other children are guardians and launchers. They are never stopped, so that they
  * can clean up if the harness is killed. */
@@ -31,42 +34,39 @@ static void signal_all(const struct timeshare *turns, int number)
 		kill(turns->processes.pids[i], number);
 }
 
-/* Stop ${process} on the CPU with this ${index} among those that it may use, counted cyclically. */
-static void stop_on_cpu(pid_t process, size_t index)
+/* Wake ${process} on ${cpu}, if it may use that one. The scheduler can then move it as usual. */
+static void continue_on(pid_t process, int cpu)
 {
 	cpu_set_t allowed, chosen;
-	CPU_ZERO(&chosen);
-	if (sched_getaffinity(process, sizeof(allowed), &allowed) != 0 || CPU_COUNT(&allowed) < 2) {
-		kill(process, SIGSTOP);
+	if (cpu < 0 || sched_getaffinity(process, sizeof(allowed), &allowed) != 0 ||
+	    !CPU_ISSET((size_t)cpu, &allowed)) {
+		kill(process, SIGCONT);
 		return;
 	}
-	index %= (size_t)CPU_COUNT(&allowed);
-	size_t cpu = 0;
-	while (!CPU_ISSET(cpu, &allowed) || index-- > 0)
-		cpu++;
-	CPU_SET(cpu, &chosen);
+	CPU_ZERO(&chosen);
+	CPU_SET((size_t)cpu, &chosen);
 	(void)sched_setaffinity(process, sizeof(chosen), &chosen);
-	kill(process, SIGSTOP);
+	kill(process, SIGCONT);
 	(void)sched_setaffinity(process, sizeof(allowed), &allowed);
 }
 
-/* The speed depends greatly on which processes share a CPU, and the scheduler often keeps that for
- * a whole run. So spread them again in each turn. Both sides draw the same random placements. */
-static void stop_and_shuffle(struct timeshare *turns)
+/* The speed depends greatly on which processes share a CPU, and the scheduler can keep one
+ * placement for a whole run. So take over the partner's. The first turns are exempt, because a
+ * thread that an engine starts on first use could inherit the temporary affinity. */
+static void continue_all(const struct timeshare *turns)
 {
-	pid_t *pids = turns->processes.pids;
-	const size_t count = turns->processes.count;
-	const size_t offset = distribution_next(&turns->random) % 2;
-	for (size_t i = 0; i < count; i++) {
-		/* The workers stop first, so that a side with more processes gains no time. */
-		const size_t end =
-		    i < turns->run->cast.count ? MIN(turns->run->cast.count, count) : count;
-		const size_t other = i + distribution_next(&turns->random) % (end - i);
-		const pid_t process = pids[other];
-		pids[other] = pids[i];
-		pids[i] = process;
-		stop_on_cpu(process, offset + i);
-	}
+	for (size_t i = 0; i < turns->processes.count; i++)
+		continue_on(turns->processes.pids[i],
+		            turns->count > 0 && i < TIMESHARE_PLACES ? turns->cpus[i] : -1);
+}
+
+static void pass_turn(struct timeshare *turns)
+{
+	for (size_t i = 0; i < TIMESHARE_PLACES; i++)
+		turns->cpus[i] = i < turns->processes.count
+		                     ? process_tree_last_cpu(turns->processes.pids[i])
+		                     : -1;
+	(void)send(turns->partner_fd, turns->cpus, sizeof(turns->cpus), MSG_NOSIGNAL);
 }
 
 static bool is_over(const struct timeshare *turns)
@@ -93,10 +93,10 @@ static void take_turn(struct timeshare *turns)
 	const int64_t length_ns =
 	    TURN_LENGTH_NS / 2 + (int64_t)(distribution_next(&turns->random) % TURN_LENGTH_NS);
 	const int64_t began_ns = dmonitor_clock_now_ns();
-	signal_all(turns, SIGCONT);
+	continue_all(turns);
 	await_end_of_turn(turns, began_ns + length_ns);
 	const int64_t ended_ns = MIN(dmonitor_clock_now_ns(), turns->window_end_ns);
-	stop_and_shuffle(turns);
+	signal_all(turns, SIGSTOP);
 	if (ended_ns > turns->window_start_ns) {
 		turns->own_ns += ended_ns - MAX(began_ns, turns->window_start_ns);
 		turns->longest_ns = MAX(turns->longest_ns, ended_ns - began_ns);
@@ -106,15 +106,14 @@ static void take_turn(struct timeshare *turns)
 		list_processes(turns);
 		signal_all(turns, SIGSTOP);
 	}
-	(void)send(turns->partner_fd, "", 1, MSG_NOSIGNAL);
+	pass_turn(turns);
 }
 
-static void await_turn(const struct timeshare *turns)
+static void await_turn(struct timeshare *turns)
 {
 	struct pollfd partner = { .fd = turns->partner_fd, .events = POLLIN };
-	char token;
 	if (poll(&partner, 1, dmonitor_clock_milliseconds_to(turns->window_end_ns)) == 1)
-		(void)recv(turns->partner_fd, &token, 1, 0);
+		(void)recv(turns->partner_fd, turns->cpus, sizeof(turns->cpus), MSG_WAITALL);
 }
 
 static void *take_turns(void *context)

@@ -3,7 +3,7 @@
  * Each run has its own harness, which stops and continues only its own workers and server. The two
  * harnesses may belong to different releases, so this protocol on their socket must stay: each
  * sends its earliest start (int64_t, nanoseconds of CLOCK_MONOTONIC), and both take the later one.
- * From then on, one byte passes the turn. */
+ * From then on, the array `cpus` passes the turn. */
 #ifndef PERF_TIMESHARE_H
 #define PERF_TIMESHARE_H
 
@@ -22,6 +22,8 @@
 /* With fewer calls per worker and turn, too many of them span a pause. */
 enum { TURN_CALLS_MIN = 10 };
 
+enum { TIMESHARE_PLACES = 64 };
+
 struct run;
 struct run_result;
 
@@ -34,7 +36,8 @@ struct timeshare {
 	pthread_t thread;
 	bool cancelled;
 	struct distribution_random random;
-	struct process_list processes;
+	struct process_list processes;  /* the workers, the server, and then their descendants */
+	int32_t cpus[TIMESHARE_PLACES]; /* on which each ended the latest turn; -1 if unknown */
 	int64_t start_ns, window_start_ns, window_end_ns;
 	int64_t own_ns, count; /* the total length and the number of its turns in the window */
 	int64_t longest_ns;

@@ -24,9 +24,12 @@
 #define STOP_NS            (2 * DMONITOR_NS_PER_S)
 #define UNINTERRUPTIBLE_NS (20 * DMONITOR_NS_PER_MS)
 
+enum { CPU_FIELD = 39 }; /* of /proc/PID/stat */
+
 struct task {
 	char state;             /* as in ps(1); 'X' if the task does not exist */
 	long long reaped_ticks; /* the CPU time of the children that its process has reaped */
+	int cpu;                /* on which it ran last, or -1 */
 };
 
 static FILE *open_task(pid_t process, pid_t thread, const char *name)
@@ -40,7 +43,7 @@ static FILE *open_task(pid_t process, pid_t thread, const char *name)
 static struct task read_task(pid_t process, pid_t thread)
 {
 	FILE *file = open_task(process, thread, "stat");
-	char text[512] = "", state = 'X';
+	char text[1024] = "", state = 'X';
 	long long user = 0, system = 0;
 
 	if (file != NULL) {
@@ -51,7 +54,15 @@ static struct task read_task(pid_t process, pid_t thread)
 	if (after_name != NULL)
 		sscanf(after_name, ") %c %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %lld %lld",
 		       &state, &user, &system);
-	return (struct task){ state, user + system };
+	const char *field = after_name;
+	for (int number = 2; field != NULL && number < CPU_FIELD; number++)
+		field = strchr(field + 1, ' ');
+	return (struct task){ state, user + system, field != NULL ? atoi(field) : -1 };
+}
+
+int process_tree_last_cpu(pid_t process)
+{
+	return read_task(process, process).cpu;
 }
 
 /* Call ${visit_thread}, unless it is NULL, for each thread of ${parent}, and then ${visit} for each

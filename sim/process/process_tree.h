@@ -14,6 +14,9 @@ int64_t process_tree_cpu_ns(pid_t root);
  * does not tell. */
 pid_t process_tree_child(pid_t parent);
 
+/* The CPU on which its main thread ran last, or -1. */
+int process_tree_last_cpu(pid_t process);
+
 bool process_tree_has_exited(pid_t process);
 
 /* Whether a thread in the tree is runnable, or waits for a disk. */

@@ -87,8 +87,8 @@ def test_an_undecided_run_continues_with_the_same_sides():
 
 def test_the_sides_take_turns_and_store_no_tail():
     for side in "old", "new":
-        version(side, f"print('{side}', file=self.log)")
-    against("--budget", "10s", "--set", "duration=1s", "--set", "max_total=500ms", code=1)
+        version(side, f"print('{side}', file=self.log)", start="os.environ['DMONITOR_TAKES_TURNS']")
+    against(*ONE_PAIR, "--set", "duration=1s")
     rows = read(LATEST)
     changes = len(list(itertools.groupby(Path(folder, "log").read_text().split())))
     assert changes > 4 and sum(float(row["total_duration_s"]) for row in rows) <= 2, (changes, rows)
