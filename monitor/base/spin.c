@@ -32,17 +32,16 @@ enum {
 	DELAY_SHARE = 100
 };
 
-static int64_t pause_min_ns = INT64_MAX;
+static bool takes_turns;
 
-__attribute__((constructor)) static void look_for_turns(void)
+__attribute__((constructor)) void dmonitor_spin_read_environment(void)
 {
-	if (getenv(DMONITOR_SPIN_TURNS_VARIABLE) != NULL)
-		pause_min_ns = DMONITOR_SPIN_PAUSE_NS;
+	takes_turns = getenv(DMONITOR_SPIN_TURNS_VARIABLE) != NULL;
 }
 
 static void charge_delay(struct dmonitor_spin *spin, int64_t now_ns)
 {
-	if (now_ns - spin->begin_ns >= pause_min_ns)
+	if (takes_turns && now_ns - spin->begin_ns >= DMONITOR_SPIN_PAUSE_NS)
 		return;
 	if (spin->repaid_ns < now_ns)
 		spin->repaid_ns = now_ns;

@@ -16,6 +16,9 @@ enum { DMONITOR_SPIN_NS = 50000 }; /* the maximum spinning time per wait */
 #define DMONITOR_SPIN_TURNS_VARIABLE "DMONITOR_TAKES_TURNS"
 enum { DMONITOR_SPIN_PAUSE_NS = 5000000 };
 
+/* Read that variable. This happens at start-up. */
+void dmonitor_spin_read_environment(void);
+
 /* The history of one thread's or connection's waits. Start with all members zero. */
 struct dmonitor_spin {
 	bool disabled;

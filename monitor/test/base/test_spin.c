@@ -3,6 +3,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdlib.h>
 
 #include <cmocka.h>
 
@@ -125,6 +126,20 @@ static void spinning_resumes_soon_after_the_process_was_stopped(void **state)
 	assert_int_equal(spun_ns(1, 20 * US), 20 * US);
 }
 
+static void only_an_announced_pause_leaves_spinning_on(void **state)
+{
+	setenv(DMONITOR_SPIN_TURNS_VARIABLE, "1", 1);
+	for (int64_t announced = 1; announced >= 0; announced--) {
+		dmonitor_spin_read_environment();
+		unsetenv(DMONITOR_SPIN_TURNS_VARIABLE);
+		reset(state);
+		yield_ns = 10 * MS;
+		spun_ns(1, 20 * US);
+		yield_ns = US;
+		assert_int_equal(spun_ns(1, 20 * US), announced * 20 * US);
+	}
+}
+
 static void spinning_does_not_pass_a_deadline(void **state)
 {
 	const int64_t due_ns = now_ns + 10 * US;
@@ -149,6 +164,7 @@ int main(void)
 		cmocka_unit_test_setup(useful_yields_make_up_for_an_occasional_delay, reset),
 		cmocka_unit_test_setup(spinning_resumes_soon_after_the_process_was_stopped, reset),
 		cmocka_unit_test_setup(spinning_does_not_pass_a_deadline, reset),
+		cmocka_unit_test(only_an_announced_pause_leaves_spinning_on),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
