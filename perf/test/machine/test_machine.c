@@ -89,8 +89,8 @@ static void processors_without_a_model_name_differ_but_match_their_former_id(voi
 	static const char *const texts[] = { "processor\t: 0\n",
 		                             "CPU implementer\t: 0x41\nCPU part\t: 0xd0c\n",
 		                             "cpu\t\t: POWER9\n", "uarch\t\t: sifive,u74-mc\n",
-		                             "CPU implementer\t: 0x41\nCPU part\t: 0xd0c\nCPU "
-		                             "implementer\t: 0x41\nCPU part\t: 0xd40\n" };
+		                             ("CPU implementer\t: 0x41\nCPU part\t: 0xd0c\n"
+		                              "CPU implementer\t: 0x41\nCPU part\t: 0xd40\n") };
 	char ids[5][MACHINE_ID_BYTES];
 	struct machine machine;
 	char *root = support_make_folder();

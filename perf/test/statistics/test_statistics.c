@@ -207,7 +207,7 @@ static void the_t_test_has_the_critical_values_of_the_tables(void **state)
 		const size_t base_count = cases[i].base_count, new_count = cases[i].new_count;
 		const double error = 0.1 * sqrt(1 / (double)base_count + 1 / (double)new_count);
 		const struct statistics_shift shift = { cases[i].critical * error, 0.1, base_count,
-			                                new_count };
+			                                new_count, false };
 		double low, high;
 		assert_true(fabs(statistics_shift_test(&shift, 0) - 0.05) < 1e-4);
 		statistics_shift_interval(&shift, 0.95, &low, &high);
