@@ -9,7 +9,7 @@ PACKAGES_GATE  := $(PACKAGES_TEST) clang clang-format clang-tidy shellcheck flak
 PACKAGES_CI    := $(PACKAGES_GATE) $(PACKAGES_ENGINES) libclang-rt-dev llvm spin tcc valgrind \
                   chromium poppler-utils cmake meson ninja-build \
                   openmpi-bin openssh-client openssh-server parallel etcd-client python3-gevent gunicorn pngquant \
-                  rabbitmq-server python3-pika python3-psycopg2 python3-redis python3-simpy3 \
+                  rabbitmq-server python3-pika python3-psycopg2 python3-redis python3-simpy3 hyperfine \
                   python3-asgiref python3-starlette \
                   qemu-system-x86 e2fsprogs xfsprogs
 

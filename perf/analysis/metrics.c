@@ -78,7 +78,8 @@ const struct metric all_metrics[] = {
 	  .more_is_optional = true,
 	  .over = "operations",
 	  .better = METRIC_LESS,
-	  .on_request = true },
+	  .on_request = true,
+	  .parts = { "workers_cpu_per_operation_ns", "server_cpu_per_operation_ns" } },
 };
 
 enum { METRICS = sizeof(all_metrics) / sizeof(all_metrics[0]) };

@@ -23,6 +23,9 @@ struct metric {
 	enum metric_better better;
 	bool usual;      /* compared where nobody says what to compare */
 	bool on_request; /* summary.csv omits it, so that stored results keep their rows */
+	/* The names of two metrics whose sum it is, or NULL. noise.csv and `--metric all` have
+	 * those. */
+	const char *parts[2];
 	/* of a percentile: whose histogram it comes from, and which it is; else NULL and 0 */
 	const char *operation;
 	enum operation_clock clock;

@@ -62,12 +62,13 @@ bench-search: build-all ## compare a capacity search with the same study in SimP
 	@.ci/install-packages python3-simpy3
 	/usr/bin/python3 perf/bench/search_speed.py $(B) $(OPTIONS)
 
+planted-server: $(B)/planted_server
 $(B)/planted_server: $(call objects,monitor_server) $(call object,perf/bench/planted_server.c) $(SERVER_ARCHIVES)
 	$(CC) $(ALL_LDFLAGS) -Wl,--wrap=dmonitor_core_step -o $@ $^ $(LIBS_SERVER)
 
 bench-regression: build-all ## count how often planted slowdowns are found (about 3 hours)
 	@.ci/install-packages python3 hyperfine
-	@$(MAKE) -s $(B)/planted_server
+	@$(MAKE) -s planted-server
 	/usr/bin/python3 perf/bench/regression.py $(B) $(OPTIONS)
 
 partitions: build-all ## check and time failover under kills, pauses and partitions
@@ -89,4 +90,4 @@ plots: build-all ## regenerate the manual's tables and charts from results/refer
 	/usr/bin/python3 perf/reference/publish.py $(B)
 
 .PHONY: engines packages-frameworks frameworks microbench validate recovery failover bench-python bench-search bench-regression \
-	partitions hostile reference plots
+	planted-server partitions hostile reference plots

@@ -97,13 +97,8 @@ struct pair_plan pair_plan_first(const struct point *point, const struct metric 
 
 static bool makes_call(const struct factors *factors, const struct column *column)
 {
-	const enum operation operation =
-	    column->operation == OPERATION_EXIT ? OPERATION_ENTER : column->operation;
-	bool found = false;
-	for (enum workload_role role = 0; role < WORKLOAD_ROLES; role++)
-		found |= workload_count(factors, role) > 0 && workload_operation(role) == operation;
-	return found && column->quantity == QUANTITY_CALL_LATENCY &&
-	       column->clock == OPERATION_SERVICE;
+	return column->quantity == QUANTITY_CALL_LATENCY && column->clock == OPERATION_SERVICE &&
+	       workload_callers(factors, column->operation) > 0;
 }
 
 /* A turn outlasts an occasional wait. If every call waits, however, some always span the pause. */

@@ -221,15 +221,12 @@ static void write_rows(struct comparison *chart)
 		name_row(chart, i);
 	chart_page_crop(chart->page, rows, chart->count, "changes");
 	const char *const *words = by[0] != '\0' ? by_verdicts : verdicts;
-	bool sequential = false;
 
 	for (size_t row = 0; row < chart->table->rows; row++) {
-		sequential |= strcmp(csv_read_cell(chart->table, row, "method"),
-		                     verdict_method(METHOD_SEQUENTIAL)) == 0;
 		if (strcmp(csv_read_cell(chart->table, row, "verdict"), VERDICT_NOT_SLOWER) == 0)
 			words = against_verdicts;
 	}
-	chart_page_number(chart->page, "sequential", sequential);
+	chart_page_number(chart->page, "sequential", verdict_file_is_sequential(chart->table));
 	chart_page_text(chart->page, "passed", words[VERDICT_EQUIVALENT]);
 	for (size_t i = 0; i <= VERDICT_INCONCLUSIVE; i++)
 		write_verdict(chart, words[i], rows);

@@ -142,7 +142,4 @@ int comparison_write_file(const struct comparison *comparison, const char *path,
 /* The number of rows whose change was estimated with ${method}. */
 size_t comparison_count_method(const struct comparison *comparison, enum method method);
 
-/* Whether a comparison.csv has sequential intervals. */
-bool comparison_file_is_sequential(const struct csv_table *table);
-
 #endif

@@ -385,16 +385,6 @@ void comparison_write(const struct comparison *comparison, FILE *out)
 		write_row(comparison, &comparison->rows[i], out);
 }
 
-bool comparison_file_is_sequential(const struct csv_table *table)
-{
-	for (size_t row = 0; row < table->rows; row++) {
-		if (strcmp(csv_read_cell(table, row, "method"),
-		           verdict_method(METHOD_SEQUENTIAL)) == 0)
-			return true;
-	}
-	return false;
-}
-
 int comparison_write_file(const struct comparison *comparison, const char *path,
                           char error[RUN_SET_ERROR_BYTES])
 {

@@ -93,6 +93,8 @@ static int write_rows(FILE *file, void *context, char *error)
 			const struct run_set_point *point = &writer->set->points[i];
 			size_t count;
 			double floor;
+			if (all_metrics[k].parts[0] != NULL)
+				continue;
 			if (run_set_values(writer->set, point, &all_metrics[k], writer->values,
 			                   &count, error) != 0)
 				return EINVAL;
@@ -168,6 +170,9 @@ bool noise_is_of(const struct noise *noise, const char *machine)
 double noise_find(const struct noise *noise, const char *id, const struct metric *metric)
 {
 	double greatest = NAN;
+	if (metric->parts[0] != NULL)
+		return fmax(noise_find(noise, id, metrics_find(metric->parts[0])),
+		            noise_find(noise, id, metrics_find(metric->parts[1])));
 	metric = metric->stored != NULL ? metric->stored : metric;
 	for (size_t row = 0; row < noise->table.rows; row++) {
 		if (strcmp(csv_read_text(&noise->table, row, noise->metric), metric->name) != 0)

@@ -2,6 +2,7 @@
 #include "verdict.h"
 
 #include <math.h>
+#include <string.h>
 #include <stdbool.h>
 
 #include "monitor/base/sentence.h"
@@ -146,4 +147,14 @@ const char *verdict_method(enum method method)
 bool verdict_has_few_runs(const struct evidence *evidence)
 {
 	return evidence->base_n < STATISTICS_RUNS_MIN || evidence->new_n < STATISTICS_RUNS_MIN;
+}
+
+bool verdict_file_is_sequential(const struct csv_table *table)
+{
+	for (size_t row = 0; row < table->rows; row++) {
+		if (strcmp(csv_read_cell(table, row, "method"),
+		           verdict_method(METHOD_SEQUENTIAL)) == 0)
+			return true;
+	}
+	return false;
 }

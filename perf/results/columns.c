@@ -89,7 +89,7 @@ void columns_print(const struct column *column, const struct row *row,
                    char cell[COLUMNS_CELL_BYTES])
 {
 	cell[0] = '\0';
-	if (row->result == NULL || !timeshare_hides(column, row->result))
+	if (row->result == NULL || !timeshare_hides(column, &row->point->factors, row->result))
 		column->print(column, row, cell);
 	if (column->type != COLUMN_TEXT || cell[0] == '\0' || strchr("=+-@\t\r", cell[0]) == NULL)
 		return;

@@ -186,19 +186,16 @@ bool timeshare_falsifies(const struct column *column)
 	       column->quantity == QUANTITY_JOB_LATENCY;
 }
 
-bool timeshare_hides(const struct column *column, const struct run_result *result)
+bool timeshare_hides(const struct column *column, const struct factors *factors,
+                     const struct run_result *result)
 {
-	size_t callers = 0;
 	if (result->turns <= 0)
 		return false;
 	if (timeshare_falsifies(column))
 		return true;
 	if (column->quantity != QUANTITY_CALL_LATENCY)
 		return false;
-	const enum operation operation =
-	    column->operation == OPERATION_EXIT ? OPERATION_ENTER : column->operation;
-	for (size_t i = 0; i < result->line_count; i++)
-		callers += workload_operation(result->lines[i].seat.role) == operation;
+	const size_t callers = workload_callers(factors, column->operation);
 	return result->latency[column->operation][column->clock].count <
 	       TURN_CALLS_MIN * callers * (uint64_t)result->turns;
 }

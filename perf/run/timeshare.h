@@ -24,6 +24,7 @@ enum { TURN_CALLS_MIN = 10 };
 
 enum { TIMESHARE_PLACES = 64 };
 
+struct factors;
 struct run;
 struct run_result;
 
@@ -54,6 +55,7 @@ void timeshare_end(struct timeshare *turns, struct run_result *result);
 bool timeshare_falsifies(const struct column *column);
 
 /* Whether a run's row must leave ${column} empty because the run took turns. */
-bool timeshare_hides(const struct column *column, const struct run_result *result);
+bool timeshare_hides(const struct column *column, const struct factors *factors,
+                     const struct run_result *result);
 
 #endif

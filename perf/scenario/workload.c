@@ -171,6 +171,17 @@ enum operation workload_operation(enum workload_role role)
 	return roles[role].operation;
 }
 
+size_t workload_callers(const struct factors *factors, enum operation operation)
+{
+	const enum operation first = operation == OPERATION_EXIT ? OPERATION_ENTER : operation;
+	size_t callers = 0;
+	for (enum workload_role role = 0; role < WORKLOAD_ROLES; role++) {
+		if (workload_operation(role) == first)
+			callers += workload_count(factors, role);
+	}
+	return callers;
+}
+
 bool workload_counts(enum workload_role role)
 {
 	return role != ROLE_LISTENER && role != ROLE_HOLDER;

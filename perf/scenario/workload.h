@@ -87,6 +87,9 @@ const char *workload_role_name(enum workload_role role);
 /* What a role does. */
 enum operation workload_operation(enum workload_role role);
 
+/* The number of workers that call ${operation}. */
+size_t workload_callers(const struct factors *factors, enum operation operation);
+
 /* Whether what it does is an operation of the run: listeners are part of a broadcast. */
 bool workload_counts(enum workload_role role);
 

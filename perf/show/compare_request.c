@@ -17,9 +17,10 @@ const char *compare_select_metrics(struct compare_request *request, char *list)
 	size_t count = 0;
 	request->rules.metrics = request->metrics;
 	request->rules.named = strcmp(list, "all") != 0;
-	for (; !request->rules.named && count < all_metric_count && count < COMPARE_METRICS_MAX;
-	     count++)
-		request->metrics[count] = &all_metrics[count];
+	for (size_t i = 0; !request->rules.named && i < all_metric_count; i++) {
+		if (all_metrics[i].parts[0] == NULL && count < COMPARE_METRICS_MAX)
+			request->metrics[count++] = &all_metrics[i];
+	}
 	for (const char *name; request->rules.named && (name = strsep(&list, ",")) != NULL;
 	     count++) {
 		if (count == COMPARE_METRICS_MAX ||

@@ -8,7 +8,7 @@
 #include "perf/analysis/metrics.h"
 #include "perf/results/lower_bounds.h"
 #include "show_metrics.h"
-#include "perf/compare/comparison.h"
+#include "perf/compare/verdict.h"
 
 /* A ratio, where 1 is no change, in percent. */
 static double percent(const struct csv_table *table, size_t row, const char *column)
@@ -62,7 +62,7 @@ void show_comparison_rows(const struct csv_table *table, size_t rows, bool with_
                           struct text_table *cells)
 {
 	/* The level of a sequential interval depends on alpha and on the number of checks. */
-	const char *interval = comparison_file_is_sequential(table) ? "interval" : "95 % CI";
+	const char *interval = verdict_file_is_sequential(table) ? "interval" : "95 % CI";
 	const struct heading {
 		const char *text;
 		bool left;

@@ -457,10 +457,22 @@ def test_comparisons_and_noise_floors_are_reproduced_and_reported(server):
         same_rows("new/noise.csv", "noise.csv")
         output("performance_test", "compare", "--noise", "noise.csv", "-o", "new/comparison.csv", "base", "compared")
         same_rows("new/comparison.csv", "compared/comparison.csv")
-        output("performance_test", "compare", "--noise", "none", "--by", "consume_time", "-o", "new/by-key.csv", "base")
-        same_rows("new/by-key.csv", "by-key.csv")
         output("performance_test", "plot", "--format=svg", "--chart", "comparison", "compared")
         assert "<svg" in read("compared/charts/comparison.svg")
+
+
+def test_comparisons_by_a_key_differ_only_through_pairs(server):
+    command = ("performance_test", "compare", "--noise", "none", "--by", "consume_time", "-o", "new.csv", "base")
+    for _ in unpacked(server, WITH_STUDIES):
+        output(*command)
+        for new, old in zip(rows("new.csv"), rows("by-key.csv"), strict=True):
+            same((new["method"], new["base_median"], new["new_median"]), ("pairs", old["base_median"], old["new_median"]))
+            assert old["verdict"] in (new["verdict"], "inconclusive"), (new, old)
+        unordered = read("base/performance_results_distributed.csv").replace("order_index", "ignored")
+        with open("base/performance_results_distributed.csv", "w") as file:
+            file.write(unordered)
+        output(*command)
+        same_rows("new.csv", "by-key.csv")
 
 
 def findings(suite):

@@ -5,12 +5,13 @@ import itertools
 import os
 import shutil
 import signal
+import statistics
 import subprocess
 from pathlib import Path
 
 from checking import PROGRAM, execute, folder, in_folder, unwrapped
 from runner import BUILD, ROOT, main, process_fields, same, until
-from stored_runs import RESULTS, checks, read, tool
+from stored_runs import RESULTS, checks, read, tool, write
 
 ENGINE = """import fcntl, os, subprocess, time
 class Client:
@@ -106,6 +107,15 @@ def test_the_turns_leave_each_process_its_own_cpus():
     same(set(Path(folder, "log").read_text().split()), {"True"})
 
 
+def test_a_turn_starts_on_the_cpu_of_the_other_side():
+    version("new", start="import ctypes, signal; cpu = ctypes.CDLL(None).sched_getcpu; "
+                         "signal.signal(signal.SIGCONT, lambda *_: os.write(self.log.fileno(), b'%d ' % cpu()))")
+    for cpu in sorted(os.sched_getaffinity(0))[:2]:
+        version("old", start=f"os.sched_setaffinity(0, [{cpu}]); self.log.truncate(0)")
+        against(*ONE_PAIR, "--set", "duration=1s")
+        same(statistics.mode(Path(folder, "log").read_text().split()), str(cpu))
+
+
 def test_only_the_first_pair_is_long():
     version("old")
     version("new", "sum(range(30000))")
@@ -127,6 +137,15 @@ def test_an_engine_that_always_waits_gets_whole_runs():
     version("new", "time.sleep(0.06)")
     assert "wait too long" in against("--metric", "throughput", code=3)
     same(column("pairing")[:4], 2 * ["turns"] + 2 * ["whole"])
+
+
+def test_a_version_that_stalls_gets_whole_runs():
+    both()
+    against(*LENIENT)
+    write(LATEST, [row | dict(duration_ns=10**9, longest_turn_ns=10**8 if row["build_id"].startswith("new") else 10**7)
+                   for row in read(LATEST)])
+    assert "only the new version stalls" in unwrapped(tool("run", "--no-plots", "--resume", LATEST))
+    same(column("pairing")[-1], "whole")
 
 
 def test_sides_that_cannot_coexist_get_whole_runs():

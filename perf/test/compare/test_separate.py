@@ -62,6 +62,14 @@ def test_an_older_machine_id_still_compares():
         checks(suite("a", machine_id=base), suite("b", machine_id=old + "-11111111"), code=code)
 
 
+def test_the_total_cpu_time_has_the_noise_floor_of_its_parts():
+    sides = [suite(name, time, metric="workers_cpu_ns", operations=1) for name, time in (("a", 1), ("b", 2))]
+    Path(folder, "noise.csv").write_text("point_id,metric,floor_ratio\np,workers_cpu_per_operation_ns,1.5\n")
+    checks("--metric", "CPU/op", *sides, code=3)
+    checks("--metric", "CPU/op", "--noise", "noise.csv", *sides)
+    same([check["metric"] for check in checks("--metric", "all", *sides, code=3)], ["workers_cpu_per_operation_ns"])
+
+
 TEXT = 'a|b <img src=x> [c](http://d) *e* _f_ `g` @team "h" &amp;\n# i'
 
 

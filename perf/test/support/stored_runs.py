@@ -9,6 +9,13 @@ from runner import same
 RESULTS = "performance_results_distributed.csv"
 
 
+def write(place, rows):
+    with open(Path(folder, place, RESULTS), "w", newline="", encoding="utf-8") as file:
+        writer = csv.DictWriter(file, list(dict.fromkeys(column for row in rows for column in row)), lineterminator="\n")
+        writer.writeheader()
+        writer.writerows(rows)
+
+
 def store(name, rows, **manifest):
     """Write rows in the order in which they ran. Returns the name."""
     place = Path(folder, name)
@@ -16,10 +23,7 @@ def store(name, rows, **manifest):
     rows = [dict(scenario="s", point_id="p", status="ok", build_id="b", engine="monitor", producers=1, consumers=1, capacity=10,
                  items_per_producer=100, order_index=number, run_id=f"{name}-{number:04}") | row
             for number, row in enumerate(rows, 1)]
-    with open(place / RESULTS, "w", newline="", encoding="utf-8") as file:
-        writer = csv.DictWriter(file, list(dict.fromkeys(column for row in rows for column in row)))
-        writer.writeheader()
-        writer.writerows(rows)
+    write(name, rows)
     (place / "manifest.json").write_text(json.dumps(manifest))
     return name
 
