@@ -8,8 +8,8 @@
 #include "perf/scenario/workload.h"
 
 /* Workers wait for each other, so one that lacks a CPU delays all. Their speed can therefore fall
- * with this power of the available CPU time. */
-#define SENSITIVITY 3
+ * with this power of the available CPU time. Buffers and locks on two CPUs reach about 1.7. */
+#define SENSITIVITY 2
 
 /* A smaller difference in the available share of the CPU time is within the accuracy of its
  * records. */

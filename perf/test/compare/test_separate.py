@@ -35,7 +35,7 @@ def test_different_cpus_are_named_and_not_refused():
         text = unwrapped(tool("compare", "--no-plots", "--strict", two, suite("b", 1, process)))
         assert "allowed 2 CPUs, and the new runs 1" in text and "exclude drift" in text, text
         assert "the CPUs can explain" in checks(two, suite("b", 0.5, process))[0]["reason"]
-        checks(two, suite("b", 0.05, process), code=3)
+        checks(two, suite("b", 0.2, process), code=3)
     for name in "ab":
         Path(folder, name, "resolved.ini").write_text("[scenario s]\n")
     assert "allowed from 1 to 2 CPUs" in unwrapped(tool("merge", "--no-plots", "a", "b"))
