@@ -6,7 +6,7 @@ title = "Comparison: ".suite
 question = "Change of each metric from the baseline to the new results".(shows("regressed") ? ": regressions first, then by size" : ", largest first")
 bars = "Marker: ".(by_key ne "" ? "estimate of the ratio" : "estimate of the change").". Error bar: its ".(sequential ? "sequential" : "95 %")." confidence interval." \
 	.(beyond ? by_key ne "" ? " Arrow: the interval has no upper bound." : sprintf(" Arrow: the interval extends beyond %g %%.", beyond) : "") \
-	.(threshold > 0 ? " Grey band: changes below the threshold." : "")." ".both \
+	.(threshold > 0 ? sprintf(" Grey band: changes below the threshold of %g %%.", threshold) : "")." ".both \
 	.(without ? sprintf(" Rows that could not be compared: %d.", without) : "")
 row_height = 34
 panel_height = 150 + row_height * rows

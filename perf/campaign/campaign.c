@@ -360,11 +360,9 @@ static void print_plan(const struct campaign *campaign)
 
 static int exit_code(const struct campaign *campaign, int failure)
 {
-	const bool regressed = campaign->verdict == EXIT_CODE_UNMET;
 	if (interrupt_pending() != 0)
 		return EXIT_CODE_SIGNALLED + interrupt_pending();
-	/* As in `compare`, runs that fail only in the new version are a regression. */
-	if (failure == 0 && regressed && campaign->options->against.request != NULL)
+	if (failure == 0 && campaign_has_regressed(campaign))
 		return EXIT_CODE_UNMET;
 	if (failure != 0 || campaign->counts.left + campaign->counts.bad > 0 ||
 	    campaign->counts.good == 0)

@@ -61,12 +61,17 @@ static void tell_missed(const struct campaign *campaign, size_t index)
 	fprintf(stderr, "; the target is %s\n", text);
 }
 
+bool campaign_has_regressed(const struct campaign *campaign)
+{
+	return campaign->options->against.request != NULL && campaign->verdict == EXIT_CODE_UNMET;
+}
+
 static void tell_left(const struct campaign *campaign)
 {
 	const size_t ahead = matrix_runs_ahead(campaign->matrix);
 	size_t left = campaign->counts.left + ahead;
 	size_t bad = campaign->counts.bad;
-	if (left + bad == 0)
+	if (left == 0 && (bad == 0 || campaign_has_regressed(campaign)))
 		return;
 	fputs("performance_test: ", stderr);
 	if (left > 0)

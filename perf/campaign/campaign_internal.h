@@ -83,4 +83,7 @@ void campaign_simulate(struct campaign *campaign);
 int campaign_end_manifest(struct campaign *campaign);
 void campaign_present(struct campaign *campaign);
 
+/* Whether `run --against` has found a regression, which includes new failures. */
+bool campaign_has_regressed(const struct campaign *campaign);
+
 #endif

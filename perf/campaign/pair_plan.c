@@ -18,9 +18,6 @@
 /* A side that keeps fewer CPUs busy spends its time on sleeps or disks. */
 #define IDLE_CPUS 0.25
 
-/* Each side of a long pair is measured for at most the point's budget divided by this. */
-enum { LONG_DIVISOR = 20 };
-
 static double longest_wait_ns(const struct factors *factors)
 {
 	double wait_ns = fmax(demand_hold(factors).mean_ns, (double)factors->poll_interval_ns);
@@ -32,11 +29,14 @@ static double longest_wait_ns(const struct factors *factors)
 	return wait_ns;
 }
 
+/* A count depends on the length of the run too, unless it is compared with 0. */
 static bool expects_a_speed(const struct scenario *scenario)
 {
 	for (size_t i = 0; i < scenario->expectations.count; i++) {
-		const struct column *column = scenario->expectations.all[i].column;
-		if (column->quantity != QUANTITY_COUNT && column->quantity != QUANTITY_NONE)
+		const struct expectation *expectation = &scenario->expectations.all[i];
+		const struct column *column = expectation->column;
+		if (expectation->bound != 0 ||
+		    (column->quantity != QUANTITY_COUNT && column->quantity != QUANTITY_NONE))
 			return true;
 	}
 	return false;
@@ -197,7 +197,8 @@ static void review_failure(const struct run_set *set, const struct run_set_point
 		sentence(plan->why_whole, sizeof(plan->why_whole),
 		         "runs failed while taking turns: %s",
 		         base.failed > 0 ? base.reason : new.reason);
-	plan->wanted = suspects_turns || retries;
+	/* A retry would hide a rare failure of the new version. */
+	plan->wanted = suspects_turns || (retries && !failures_increased(&base, &new));
 	plan->repetition = (int64_t)history->first_failed;
 }
 
@@ -240,7 +241,7 @@ void pair_plan_shorten(const struct pair_plan *plan, int64_t budget_ns, struct f
 		return;
 	if (plan->is_long) {
 		const int64_t limit_ns =
-		    budget_ns / LONG_DIVISOR / PAIRING_SHORT_NS * PAIRING_SHORT_NS;
+		    budget_ns / PAIRING_LONG_DIVISOR / PAIRING_SHORT_NS * PAIRING_SHORT_NS;
 		/* Turns are slower, and would not reach all operations of a brief ordinary run. */
 		const int64_t minimum_ns = MIN(2 * factors->duration_ns, DMONITOR_NS_PER_S);
 		factors->duration_ns = MAX(MIN(factors->duration_ns, limit_ns), minimum_ns);

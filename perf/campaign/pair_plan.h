@@ -18,7 +18,8 @@ struct pair_plan {
 /* Plan the first pair of ${point}. ${metrics} is as in struct comparison_options. */
 struct pair_plan pair_plan_first(const struct point *point, const struct metric *const *metrics);
 
-/* Update a first ${plan} from the stored runs of ${point}. If ${retries}, repeat a failed pair. */
+/* Update a first ${plan} from the stored runs of ${point}. If ${retries}, repeat a failed pair,
+ * unless the failure is a regression. */
 void pair_plan_next(const struct point *point, const struct comparison *stored, bool retries,
                     struct pair_plan *plan);
 

@@ -186,7 +186,7 @@ static void lay_out(struct comparison *chart, size_t rows)
 		lay_out_ratios(chart, rows);
 	else
 		chart_page_number(chart->page, "x_high", away);
-	chart_page_number(chart->page, "x_step", chart_page_step(1.8 * away));
+	chart_page_number(chart->page, "x_step", chart_page_step(1.6 * away));
 	chart_page_number(chart->page, "threshold", threshold);
 }
 

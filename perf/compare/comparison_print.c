@@ -101,7 +101,7 @@ static void add_change(struct text_table *table, const struct evidence *evidence
 		text_table_format_cell(table, "%+.*f %%", decimals, 100 * evidence->change);
 	else
 		text_table_cell(table, "");
-	if (!isnan(evidence->low))
+	if (verdict_has_interval(evidence->low, evidence->high))
 		text_table_format_cell(table, "[%+.*f, %+.*f]", decimals, 100 * evidence->low,
 		                       decimals, 100 * evidence->high);
 	else

@@ -70,6 +70,19 @@ static double period_s(const struct interleaved *runs, bool only_long)
 	return statistics_median(runs->logs, count);
 }
 
+static double long_median(const struct interleaved *runs, const struct metric metrics[2],
+                          size_t side)
+{
+	size_t count = 0;
+	for (size_t i = 0; i < runs->count; i++) {
+		double values[2];
+		if (is_long(&runs->sets[1]->table, runs->pairs[i].rows[1]) &&
+		    !isnan(interleaved_read(runs, i, metrics, values)))
+			runs->logs[count++] = values[side];
+	}
+	return statistics_median(runs->logs, count);
+}
+
 void sequential_weigh(const struct interleaved *runs, const struct metric metrics[2],
                       struct evidence *evidence)
 {
@@ -77,6 +90,8 @@ void sequential_weigh(const struct interleaved *runs, const struct metric metric
 	evidence->method = METHOD_SEQUENTIAL;
 	evidence->period_s = period_s(runs, false);
 	evidence->long_period_s = period_s(runs, true);
+	for (size_t side = 0; side < 2; side++)
+		evidence->long_medians[side] = long_median(runs, metrics, side);
 	for (size_t i = 0; i < runs->count; i++) {
 		double values[2];
 		const double change = interleaved_read(runs, i, metrics, values);
@@ -109,8 +124,9 @@ static void estimate_time(const struct statistics_sequence *pairs, double distan
 	       !(statistics_sequence_margin(pairs, needed, alpha) < distance))
 		needed++;
 	if (needed > PAIRS_MAX) {
-		sentence(reason, VERDICT_REASON_BYTES,
-		         "the change is too close to the threshold for a verdict at this alpha");
+		sentence(
+		    reason, VERDICT_REASON_BYTES,
+		    "the estimate is too close to the threshold to predict the time for a verdict");
 		return;
 	}
 	const size_t more = needed - pairs->count;
@@ -148,6 +164,8 @@ enum verdict sequential_judge(struct evidence *evidence, enum metric_better bett
 		pairs = &evidence->long_pairs;
 		margin = statistics_sequence_margin(pairs, pairs->count, alpha);
 		beyond = long_beyond;
+		evidence->base_median = evidence->long_medians[0];
+		evidence->new_median = evidence->long_medians[1];
 	}
 	evidence->pairs = pairs->count;
 	evidence->change = pairs->count > 0 ? expm1(pairs->mean) : NAN;

@@ -158,3 +158,8 @@ bool verdict_file_is_sequential(const struct csv_table *table)
 	}
 	return false;
 }
+
+bool verdict_has_interval(double low, double high)
+{
+	return low > -1 || isfinite(high);
+}

@@ -53,6 +53,7 @@ struct evidence {
 	/* Only for METHOD_SEQUENTIAL: */
 	struct statistics_sequence all_pairs, long_pairs,
 	    short_pairs;                /* the logarithms of their ratios */
+	double long_medians[2];         /* of the base and the new side in the long pairs */
 	size_t stalled_pairs;           /* long pairs in which only the new side stalled */
 	bool stalls;                    /* that prevents a pass */
 	bool needs_long;                /* only the long pairs count */
@@ -103,5 +104,8 @@ bool verdict_has_few_runs(const struct evidence *evidence);
 
 /* Whether a comparison.csv has sequential intervals. */
 bool verdict_file_is_sequential(const struct csv_table *table);
+
+/* Whether an interval of relative changes excludes any value. With too few pairs, it does not. */
+bool verdict_has_interval(double low, double high);
 
 #endif

@@ -47,9 +47,10 @@ static void describe(const struct check *check, bool with_medians, char text[FIN
 	sentence(text, FINDING_BYTES, "%s: %s", check->point, check->metric->label);
 	if (with_medians)
 		sentence_append(text, FINDING_BYTES, " %s -> %s,", medians[0], medians[1]);
-	sentence_append(text, FINDING_BYTES, " %+.*f %% [%+.*f, %+.*f]", decimals,
-	                100 * check->change, decimals, 100 * check->low, decimals,
-	                isnan(check->high) ? INFINITY : 100 * check->high);
+	sentence_append(text, FINDING_BYTES, " %+.*f %%", decimals, 100 * check->change);
+	if (verdict_has_interval(check->low, check->high))
+		sentence_append(text, FINDING_BYTES, " [%+.*f, %+.*f]", decimals, 100 * check->low,
+		                decimals, isnan(check->high) ? INFINITY : 100 * check->high);
 	if (*check->reason != '\0')
 		sentence_append(text, FINDING_BYTES, " (%s)", check->reason);
 }

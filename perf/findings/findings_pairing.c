@@ -21,7 +21,7 @@ static void add_turns(struct findings *findings, const struct point_list *points
 	units_print_set_time(longest_ns, to);
 	findings_add(findings, FINDING_CONDITION,
 	             "At %zu point%s, the versions took turns, with %s%s%s per run. The verdict "
-	             "does not cover tail latency or longer runs.",
+	             "does not cover tail latency, longer runs or rare events.",
 	             points->count, sentence_s(points->count), differ ? from : "",
 	             differ ? " to " : "", to);
 }
@@ -55,6 +55,30 @@ static void add_method(struct findings *findings, const struct run_set_point *mo
 		             model->pairing_reason);
 }
 
+/* Report the longest duration that the budget did not allow. */
+static void add_shortened(struct findings *findings)
+{
+	const struct run_set *results = &findings->results;
+	char duration[UNITS_TEXT_BYTES];
+	double missed_ns = 0, points = 0;
+	for (const struct run_set_point *point = results->points;
+	     point < results->points + results->count; point++) {
+		points += pairing_is(point->build, PAIRING_NEW);
+		if (point->planned == NULL || strcmp(point->pairing, PAIRING_TURNS) != 0)
+			continue;
+		const double planned_ns = (double)point->planned->factors.duration_ns;
+		if (run_set_column(results, point, "duration_ns").high < planned_ns)
+			missed_ns = fmax(missed_ns, planned_ns);
+	}
+	if (missed_ns == 0)
+		return;
+	units_print_set_time(missed_ns, duration);
+	findings_add(findings, FINDING_CONDITION,
+	             "The budget was too small for the scenario's duration of %s; to cover it, "
+	             "start again with --budget %.0fs.",
+	             duration, PAIRING_LONG_DIVISOR * points * ceil(missed_ns / 1e9));
+}
+
 void findings_add_pairing(struct findings *findings)
 {
 	const struct run_set *results = &findings->results;
@@ -62,4 +86,5 @@ void findings_add_pairing(struct findings *findings)
 		if (is_new_side(&results->points[i]))
 			add_method(findings, &results->points[i]);
 	}
+	add_shortened(findings);
 }

@@ -25,4 +25,7 @@ static inline bool pairing_is(const char *build_id, const char *prefix)
 #define PAIRING_SHORT_NS        (250 * DMONITOR_NS_PER_MS)
 #define PAIRING_SHORT_WARMUP_NS (20 * DMONITOR_NS_PER_MS)
 
+/* Each side of a long pair is measured for at most the point's budget divided by this. */
+enum { PAIRING_LONG_DIVISOR = 10 };
+
 #endif

@@ -37,9 +37,9 @@ static void signal_all(const struct timeshare *turns, int number)
 /* Wake ${process} on ${cpu}, if it may use that one. The scheduler can then move it as usual. */
 static void continue_on(pid_t process, int cpu)
 {
-	cpu_set_t allowed, chosen;
+	cpu_set_t allowed, chosen, current;
 	if (cpu < 0 || sched_getaffinity(process, sizeof(allowed), &allowed) != 0 ||
-	    !CPU_ISSET((size_t)cpu, &allowed)) {
+	    !CPU_ISSET((size_t)cpu, &allowed) || CPU_COUNT(&allowed) == 1) {
 		kill(process, SIGCONT);
 		return;
 	}
@@ -47,7 +47,10 @@ static void continue_on(pid_t process, int cpu)
 	CPU_SET((size_t)cpu, &chosen);
 	(void)sched_setaffinity(process, sizeof(chosen), &chosen);
 	kill(process, SIGCONT);
-	(void)sched_setaffinity(process, sizeof(allowed), &allowed);
+	/* The process may already have chosen another affinity itself. */
+	if (sched_getaffinity(process, sizeof(current), &current) == 0 &&
+	    CPU_EQUAL(&current, &chosen))
+		(void)sched_setaffinity(process, sizeof(allowed), &allowed);
 }
 
 /* The speed depends greatly on which processes share a CPU, and the scheduler can keep one

@@ -229,6 +229,21 @@ static int exit_code_of(const struct compare_request *request, const struct comp
 	return request->strict && open + aside > 0 ? EXIT_CODE_INCONCLUSIVE : EXIT_CODE_GOOD;
 }
 
+/* The verdict of `run --against` also covers expectations, and failures of the old version. */
+static int exit_code_against(const struct compare_request *request, const struct run_set *results,
+                             int code)
+{
+	struct expect_table *table;
+	const int failure = expect_table_make(results, &table);
+	const bool unmet = failure == 0 && table->failed > 0;
+	expect_table_free(&table);
+	if (failure != 0)
+		return complain(request, "out of memory");
+	if (code == EXIT_CODE_UNMET || unmet)
+		return EXIT_CODE_UNMET;
+	return results->runs_ok < results->runs ? EXIT_CODE_FAILED : code;
+}
+
 static int compare_sides(struct compare_request *request, struct findings *findings,
                          const struct comparison_side *base, const struct comparison_side *new)
 {
@@ -254,6 +269,8 @@ static int compare_sides(struct compare_request *request, struct findings *findi
 		fflush(stdout); /* an error message follows the table */
 		int verdict =
 		    printed ? exit_code_of(request, &comparison) : complain(request, error);
+		if (comparison.against)
+			verdict = exit_code_against(request, new->set, verdict);
 		code = write_csv(request, &comparison);
 		code = code < 0 ? verdict : exit_code_worse(code, verdict);
 		comparison_free(&comparison);

@@ -49,7 +49,7 @@ static void add_row(struct text_table *cells, const struct csv_table *table, siz
 		text_table_cell(cells, "");
 	else
 		text_table_format_cell(cells, "%+.1f %%", change);
-	if (isnan(low))
+	if (!verdict_has_interval(low / 100, high / 100))
 		text_table_cell(cells, "");
 	else if (isnan(high)) /* of a base that is 0 in some samples */
 		text_table_format_cell(cells, "[%+.1f, +inf]", low);

@@ -107,6 +107,13 @@ def test_the_turns_leave_each_process_its_own_cpus():
     same(set(Path(folder, "log").read_text().split()), {"True"})
 
 
+def test_an_engine_can_change_its_affinity():
+    both(start="self.cpus = sorted(os.sched_getaffinity(0)); os.sched_setaffinity(0, self.cpus[:1])",
+         call=f"own = {{self.cpus[-(self.calls % 2)]}}; os.sched_setaffinity(0, own); {WORK}; "
+              "assert os.sched_getaffinity(0) == own")
+    against(*ONE_PAIR, "--set", "duration=1s")
+
+
 def test_a_turn_starts_on_the_cpu_of_the_other_side():
     version("new", start="import ctypes, signal; cpu = ctypes.CDLL(None).sched_getcpu; "
                          "signal.signal(signal.SIGCONT, lambda *_: os.write(self.log.fileno(), b'%d ' % cpu()))")
@@ -119,8 +126,9 @@ def test_a_turn_starts_on_the_cpu_of_the_other_side():
 def test_only_the_first_pair_is_long():
     version("old")
     version("new", "sum(range(30000))")
-    against("--set", "duration=1h", "--set", "warmup_time=100ms", "--budget", "20s", code=3)
-    same(column("duration_ns")[:4], 2 * ["1000000000"] + 2 * ["250000000"])
+    text = against("--set", "duration=1h", "--set", "warmup_time=100ms", "--budget", "20s", code=3)
+    assert "start again with --budget 36000s" in text, text
+    same(column("duration_ns")[:4], 2 * ["2000000000"] + 2 * ["250000000"])
     same(column("warmup_ns")[:4], 2 * ["100000000"] + 2 * ["20000000"])
 
 
@@ -149,7 +157,7 @@ def test_a_version_that_stalls_gets_whole_runs():
 
 
 def test_sides_that_cannot_coexist_get_whole_runs():
-    both(start="fcntl.flock(self.log, fcntl.LOCK_EX | fcntl.LOCK_NB)", keys="expect = operations >= 1")
+    both(start="fcntl.flock(self.log, fcntl.LOCK_EX | fcntl.LOCK_NB)", keys="expect = operations > 0")
     text = against(*LENIENT, "--fail-fast")
     assert "PASS" in text and "failed while taking turns" in text and "BlockingIOError" in text, text
 
@@ -172,22 +180,23 @@ def test_only_the_new_version_has_to_meet_expectations():
         both(keys="expect = enter_p50 <= 50 ms")
         version(slow, "time.sleep(0.1)", keys="expect = enter_p50 <= 50 ms")
         against(*ONE_PAIR, "--set", "duration=300ms", code=code)
+        checks(LATEST, code=code)
 
 
-def test_a_new_failure_is_a_regression_and_is_retried():
-    version("old")
-    version("new", start=f"assert os.path.exists('{folder}/repaired')")
-    against(*LENIENT, code=3)
-    Path(folder, "repaired").touch()
-    tool("run", "--no-plots", "--resume", LATEST)
-    version("old", start="assert False")
-    against(code=1)
+def test_only_a_failure_of_the_old_version_is_retried():
+    for side, first, resumed in ("new", 3, 3), ("old", 1, 0):
+        both()
+        version(side, start=f"assert os.path.exists('{folder}/{side}/repaired')")
+        against(*LENIENT, code=first)
+        checks(LATEST, code=first)
+        Path(folder, side, "repaired").touch()
+        tool("run", "--no-plots", "--resume", LATEST, code=resumed)
 
 
 def test_points_that_turns_would_distort_get_whole_runs():
     for keys, cause in (("mode = open; rate = 100/s", "arrivals"), ("faults = kill", "faults"), ("rtt = 1 ms", "rtt"),
                         ("server = ipc://unused", "existing server"), ("journal = full", "disk"), ("consume_time = 5 ms", "work"),
-                        ("lease = 500 ms", "lease"), ("expect = put_p99 <= 1 s", "expect")):
+                        ("lease = 500 ms", "lease"), ("expect = put_p99 <= 1 s", "expect"), ("expect = operations > 9", "expect")):
         assert cause in builtin("duration = 1 s; " + keys, "--dry-run").split("whole runs")[1], keys
     assert "distort the put p99" in builtin("duration = 1 s", "--dry-run", "--metric", "put_p99")
     assert builtin("duration = 1 s", "--dry-run", "--metric", "put_p50").endswith("turns")

@@ -55,6 +55,18 @@ def test_short_pairs_do_not_overrule_long_ones():
         rows = pairs(long, count, duration_ns=10**9) + pairs(short, 50, count + 1)
         found = checks(store("r", rows), code=3 * (verdict == "regressed"))[0]
         same((found["verdict"], found["pairs"]), (verdict, str(count)))
+        assert math.isclose(float(found["new_median"]) / float(found["base_median"]), long, rel_tol=0.03), found
+
+
+def test_too_few_pairs_print_no_interval():
+    for text in tool("compare", "--no-plots", store("r", pairs(0.5, 3))), tool("show", "r"):
+        assert "-50.0 %" in text and "[" not in text, text
+
+
+def test_a_failure_of_the_old_version_has_the_status_of_the_run():
+    rows = pairs(1)
+    rows[-2]["status"] = "failed"
+    checks(store("r", rows), code=1)
 
 
 def test_a_stall_of_only_the_new_version_prevents_a_pass():
