@@ -66,7 +66,7 @@ planted-server: $(B)/planted_server
 $(B)/planted_server: $(call objects,monitor_server) $(call object,perf/bench/planted_server.c) $(SERVER_ARCHIVES)
 	$(CC) $(ALL_LDFLAGS) -Wl,--wrap=dmonitor_core_step -o $@ $^ $(LIBS_SERVER)
 
-bench-regression: build-all ## count how often planted slowdowns are found (about 3 hours)
+bench-regression: build-all ## count how often planted slowdowns are found (about 4 hours)
 	@.ci/install-packages python3 hyperfine
 	@$(MAKE) -s planted-server
 	/usr/bin/python3 perf/bench/regression.py $(B) $(OPTIONS)
