@@ -66,8 +66,8 @@ static void explain_end(struct workers *workers, size_t index)
 		snprintf(workers->error, sizeof(workers->error), "%s was killed by signal %d (%s)",
 		         name, WTERMSIG(status), strsignal(WTERMSIG(status)));
 	else if (WEXITSTATUS(status) != 0)
-		snprintf(workers->error, sizeof(workers->error), "%s failed: %s", name,
-		         strerror(WEXITSTATUS(status)));
+		snprintf(workers->error, sizeof(workers->error), "%s failed: %s (exit status %d)",
+		         name, strerror(WEXITSTATUS(status)), WEXITSTATUS(status));
 	else
 		snprintf(workers->error, sizeof(workers->error),
 		         "%s exited before the other workers were ready", name);

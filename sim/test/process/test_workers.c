@@ -177,7 +177,8 @@ static void failure_before_the_start_is_told_at_once(void **state)
 
 	(void)state;
 	assert_int_equal(workers_await_ready(workers, -1), ECHILD);
-	assert_string_equal(workers_error(workers), "worker 1 failed: No such file or directory");
+	assert_string_equal(workers_error(workers),
+	                    "worker 1 failed: No such file or directory (exit status 2)");
 	workers_free(&workers);
 }
 
@@ -199,7 +200,8 @@ static void failure_after_the_start_is_told_while_others_still_run(void **state)
 	assert_int_equal(workers_await_ready(workers, long_ns), 0);
 	workers_go(workers, 0);
 	assert_int_equal(workers_await_end(workers, -1), ECHILD);
-	assert_string_equal(workers_error(workers), "worker 2 failed: Protocol error");
+	assert_string_equal(workers_error(workers),
+	                    "worker 2 failed: Protocol error (exit status 71)");
 	workers_free(&workers);
 }
 
@@ -439,7 +441,8 @@ static void stopped_worker_may_still_fail(void **state)
 	while ((error = workers_check(workers)) == 0)
 		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + DMONITOR_NS_PER_MS);
 	assert_int_equal(error, ECHILD);
-	assert_string_equal(workers_error(workers), "worker 1 failed: Protocol error");
+	assert_string_equal(workers_error(workers),
+	                    "worker 1 failed: Protocol error (exit status 71)");
 	workers_free(&workers);
 }
 
@@ -483,7 +486,8 @@ static void failure_of_who_is_not_needed_is_told(void **state)
 	assert_int_equal(workers_await_ready(workers, long_ns), 0);
 	workers_go(workers, dmonitor_clock_now_ns());
 	assert_int_equal(workers_await_end(workers, long_ns), ECHILD);
-	assert_string_equal(workers_error(workers), "worker 1 failed: Protocol error");
+	assert_string_equal(workers_error(workers),
+	                    "worker 1 failed: Protocol error (exit status 71)");
 	workers_free(&workers);
 }
 
