@@ -75,7 +75,6 @@ const struct metric all_metrics[] = {
 	  .label = "CPU/op",
 	  .column = "workers_cpu_ns",
 	  .more = "server_cpu_ns",
-	  .more_is_optional = true,
 	  .over = "operations",
 	  .better = METRIC_LESS,
 	  .on_request = true,

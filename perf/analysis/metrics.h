@@ -14,17 +14,16 @@
 enum metric_better { METRIC_MORE, METRIC_LESS };
 
 struct metric {
-	const char *name;      /* the column, but for "over"; ends in the unit */
-	const char *label;     /* for people */
-	const char *column;    /* in which each run has its value */
-	const char *more;      /* a column to add to it, or NULL */
-	bool more_is_optional; /* an empty cell in it counts as 0 */
-	const char *over;      /* a column to divide it by, or NULL */
+	const char *name;   /* the column, but for "over"; ends in the unit */
+	const char *label;  /* for people */
+	const char *column; /* in which each run has its value */
+	const char *more;   /* a column to add to it, or NULL */
+	const char *over;   /* a column to divide it by, or NULL */
 	enum metric_better better;
 	bool usual;      /* compared where nobody says what to compare */
 	bool on_request; /* summary.csv omits it, so that stored results keep their rows */
-	/* The names of two metrics whose sum it is, or NULL. noise.csv and `--metric all` have
-	 * those. */
+	/* The names of two metrics whose sum it is, or NULL. The second counts as 0 in a run that
+	 * lacks it. noise.csv and `--metric all` have the parts instead of the sum. */
 	const char *parts[2];
 	/* of a percentile: whose histogram it comes from, and which it is; else NULL and 0 */
 	const char *operation;

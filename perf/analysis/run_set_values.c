@@ -41,7 +41,7 @@ static int read_values(const struct run_set *set, const struct run_set_point *po
 			                set->folder, absent->name, CEILINGS_NO_HISTOGRAM);
 		if (isnan(cells[0]) && ceiling > 0)
 			cells[0] = HISTOGRAM_ROWS_OLD_END_NS;
-		if (isnan(cells[1]) && metric->more_is_optional)
+		if (isnan(cells[1]) && metric->parts[1] != NULL)
 			cells[1] = 0;
 		const double value = (cells[0] + cells[1]) / cells[2];
 		if (isfinite(value))

@@ -2,7 +2,6 @@
 #include "text_table.h"
 
 #include <ctype.h>
-#include <ctype.h>
 #include <errno.h>
 #include <stdarg.h>
 #include <stdlib.h>

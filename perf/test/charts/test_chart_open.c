@@ -592,7 +592,8 @@ static void a_wild_interval_is_cut_with_an_arrow_and_scenarios_tell_rows_apart(v
 	assert_true(has("comparison.gp", "row_name[2] = 'b, 4x4, put p99'\n"));
 	assert_true(has("comparison.gp", "row_name[3] = 'a, 4x4, put p99'\n"));
 	assert_true(has("comparison.gp", "row_note[1] = '+400.0 %  regressed'\n"));
-	assert_true(has("comparison.svg", "Arrow: the interval extends beyond 100 %"));
+	assert_true(has("comparison.gp", "beyond = 100\n"));
+	assert_true(has("comparison.svg", "Arrow:"));
 }
 
 static void a_file_or_a_column_that_is_not_there_is_the_reason(void **state)
