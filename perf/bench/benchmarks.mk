@@ -2,7 +2,7 @@
 
 PACKAGES_ENGINES := redis-server postgresql zookeeper etcd-server nats-server beanstalkd
 PACKAGES_REFERENCE = $(PACKAGES_ENGINES) $(VALKEY) etcd-client python3-kazoo python3-redis python3-hiredis iproute2 util-linux \
-                  mount pngquant rabbitmq-server python3-pika python3-psycopg2 python3-simpy3
+                  mount pngquant rabbitmq-server python3-pika python3-psycopg2 python3-simpy3 hyperfine
 # Debian 12 has no Valkey.
 VALKEY = $(shell apt-cache pkgnames valkey-server 2>/dev/null | grep -x valkey-server)
 
@@ -79,9 +79,9 @@ hostile: packages ## measure throughput while other clients attack the server
 	@$(MAKE) $(PARALLEL) all $(B)/monitor/test/benchmark_hostile
 	$(B)/monitor/test/benchmark_hostile
 
-reference: build-all ## measure all published figures again (about 100 minutes; needs root)
+reference: build-all ## measure all published figures again (about 4 hours; needs root)
 	@.ci/install-packages $(PACKAGES_REFERENCE)
-	@$(MAKE) -s packages-frameworks
+	@$(MAKE) -s packages-frameworks planted-server
 	/usr/bin/python3 perf/reference/measure.py $(B) $(STEPS)
 	/usr/bin/python3 perf/reference/publish.py $(B)
 

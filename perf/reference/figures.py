@@ -14,6 +14,7 @@ from measure import PROVENANCE, RUNS, SAMPLES
 
 Row = dict[str, str]
 RATE = "operations/s"
+MAIN_FILES = (SAMPLES, "validation.csv", "trials.csv")  # of the steps that are not suites
 RESAMPLES = 10_000
 PAIRS_MIN = 6
 SCALES = {"ns": 1, "µs": 1e-3, "ms": 1e-6, "s": 1e-9}  # the factors that convert nanoseconds to each unit
@@ -128,7 +129,7 @@ class Step:
 
     def __init__(self, reference: Path, name: str, file: str = "") -> None:
         self.name = name
-        self.file = file or (SAMPLES if (reference / name / SAMPLES).exists() else RUNS)
+        self.file = file or next((usual for usual in MAIN_FILES if (reference / name / usual).exists()), RUNS)
         try:
             self.provenance: dict[str, str] = json.loads((reference / name / PROVENANCE).read_text(encoding="utf-8"))
             with open(reference / name / self.file, newline="", encoding="utf-8") as stream:

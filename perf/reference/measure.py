@@ -25,7 +25,7 @@ PACKAGES = {"Redis": "redis-server", "PostgreSQL": "postgresql", "ZooKeeper": "z
             "NATS": "nats-server", "beanstalkd": "beanstalkd", "RabbitMQ": "rabbitmq-server", "Python": "python3",
             "redis-py": "python3-redis", "libzmq": "libzmq5", "OpenSSL": "openssl", "glibc": "libc6",
             "Celery": "python3-celery", "Kombu": "python3-kombu", "RQ": "python3-rq", "Sidekiq": "ruby-sidekiq",
-            "SimPy": "python3-simpy3"}
+            "SimPy": "python3-simpy3", "hyperfine": "hyperfine"}
 VERSION_COMMANDS = {"Redis": "redis-server --version", "Valkey": "valkey-server --version", "PostgreSQL": "postgres --version",
                     "etcd": "etcd --version", "NATS": "nats-server --version", "beanstalkd": "beanstalkd -v",
                     "BullMQ": "node -p require('bullmq/package.json').version"}
@@ -34,7 +34,7 @@ VERSION_COMMANDS = {"Redis": "redis-server --version", "Valkey": "valkey-server 
 class Step(NamedTuple):
     minutes: float
     command: str
-    files: tuple[str, ...] = ()  # the files to copy from the run directory; none if the command writes {samples}
+    files: tuple[str, ...] = ()  # the files to copy from the run directory; none if the command has {samples} or {directory}
     statuses: tuple[int, ...] = (0,)  # the exit statuses of a complete measurement
 
 
@@ -61,6 +61,7 @@ STEPS = {
     "virtual-saturation": Step(3, f"{RUN} --repetitions 1 configs/virtual-saturation.ini", SUITE),
     "virtual-distance": Step(1, f"{RUN} configs/virtual-distance.ini", SUITE),
     "virtual-polling": Step(3, f"{RUN} --repetitions 1 configs/virtual-polling.ini", SUITE),
+    "regression": Step(120, f"{BENCHMARKS}/regression.py {{build}} --trials 10 --output {{directory}}"),
 }
 
 
@@ -112,7 +113,7 @@ def measure(name: str, build: str, directory: Path, build_info: dict[str, str]) 
     step = STEPS[name]
     shutil.rmtree(directory, ignore_errors=True)
     directory.mkdir(parents=True)
-    command = step.command.format(build=shlex.quote(build), samples=directory / SAMPLES)
+    command = step.command.format(build=shlex.quote(build), samples=directory / SAMPLES, directory=directory)
     advice = "results/reference is unchanged. Run the same command again to continue with this step."
     if (status := subprocess.call(shlex.split(command))) not in step.statuses:
         sys.exit(f"measure: step {name} failed with status {status}: {command}\n{advice}")
@@ -129,8 +130,8 @@ def measure(name: str, build: str, directory: Path, build_info: dict[str, str]) 
         if file.endswith(".csv"):  # drop needless quotes, to save space
             lines = [re.sub(rb'"(?:[^"]|"")*"', unquoted, line) for line in lines]
         (directory / file).write_bytes(b"".join(lines))
-    provenance = {"command": step.command.format(build="build", samples=SAMPLES), "date": str(datetime.date.today()),
-                  **build_info}
+    provenance = {"command": step.command.format(build="build", samples=SAMPLES, directory=f"results/{name}"),
+                  "date": str(datetime.date.today()), **build_info}
     (directory / PROVENANCE).write_text(json.dumps(provenance, indent="\t") + "\n")
 
 

@@ -52,7 +52,7 @@ def render(table: Table, show: Callable[[Figure], str]) -> str:
 class Publication:
     def __init__(self, program: Path) -> None:
         self.program = program
-        self.steps = {name: Step(REFERENCE, name, "validation.csv" if name == "validation" else "") for name in STEPS}
+        self.steps = {name: Step(REFERENCE, name) for name in STEPS}
         self.tables = all_tables(REFERENCE)
         self.lines: dict[Figure, int] = {}  # the line number of each figure in figures.csv
         for table in self.tables.values():

@@ -225,7 +225,7 @@ def search(step: Step) -> Iterator[Table]:
 
 
 def simulation(reference: Path) -> Iterator[Table]:
-    validation, scale = Step(reference, "validation", "validation.csv"), Step(reference, "scale")
+    validation, scale = Step(reference, "validation"), Step(reference, "scale")
     groups = {**{f"`rtt = {rtt} ms`": f"{rtt} ms" for rtt in RTTS_MS}, "Loopback (reported only)": "loopback",
               "Calls within a loan, any network (reported only)": "in a loan"}
     yield Table("accuracy", ["Error of the prediction (%)", "Throughput", "Median latency"], {
@@ -242,13 +242,31 @@ def simulation(reference: Path) -> Iterator[Table]:
                 {"No journal": {"journal": "none"}, "`journal = full`": {"journal": "full"}})
 
 
+def regressions(step: Step) -> Iterator[Table]:
+    def verdicts(name: str, method: str) -> str:
+        found = [row["verdict"] for row in step.select(step=name).values() if row["method"] == method]
+        return " / ".join(str(found.count(verdict)) for verdict in ("slower", "not slower", "undecided")) if found else "–"
+
+    plants = {"same-5": "Nothing; 5 %", "same-2": "Nothing; 2 %", "same-loaded": "Nothing, with other load; 2 %",
+              "work-10": "10 % by CPU work; 5 %", "sleeps-10": "10 % by 1 ms sleeps; 5 %", "serial-10": "10 % by a lock; 5 %",
+              "work-5": "5 % by CPU work; 2 %", "stalls-10": "10 % by 50 ms sleeps; 5 %"}
+    names = {f"{label}; {target}": f"{target}/{plant}" for plant, label in plants.items() for target in ("server", "engine")}
+    headings = ["Planted; threshold; target", "`--against`", "Its time (s)", "Its estimate (% of the old throughput)",
+                "Separate suites", "hyperfine"]
+    yield Table("regressions", headings, {
+        label: [verdicts(name, "against"), step.figure("seconds", "s", step=name, method="against"),
+                step.figure("ratio", "%", 100, step=name, method="against"),
+                verdicts(name, "separate"), verdicts(name, "hyperfine")]
+        for label, name in names.items() if name != "server/serial-10"})  # the server has only one thread
+
+
 def all_tables(reference: Path) -> dict[str, Table]:
     main = Step(reference, "main")
     return {table.name: table for table in (
         *locks(main), *buffers(main), *networks(main), *lending(main), *journals(main, Step(reference, "production")),
         *options(main, Step(reference, "no-spin"), Step(reference, "program-call")), *client_failures(main),
         *server_failures(reference), *python(Step(reference, "python")), *search(Step(reference, "search")),
-        *simulation(reference))}
+        *simulation(reference), *regressions(Step(reference, "regression")))}
 
 
 def headlines(tables: Mapping[str, Table]) -> Table:

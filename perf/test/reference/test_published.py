@@ -88,7 +88,7 @@ def test_each_figure_is_the_median_and_range_of_its_source_lines():
     true(len(figures) > 200, "too few figures")
     for figure in figures:
         column = figure["source_column"]
-        scale = 1 if column.endswith(("_us", "_s")) else scales.get(figure["unit"], 1)
+        scale = 1 if column.endswith(("_us", "_s", "seconds")) else scales.get(figure["unit"], 1)
         values = [float(sources[figure["source"]][int(line)][column]) * scale for line in figure["source_lines"].split()]
         for name, value in ("median", statistics.median(values)), ("minimum", min(values)), ("maximum", max(values)):
             true(math.isclose(float(figure[name]), value, rel_tol=0.0051), f"{name} {value}: {figure}")
