@@ -159,9 +159,10 @@ static void review_checks(const struct comparison *stored, const struct run_set_
 	         "timeouts");
 }
 
-/* The repetitions of a point's runs that count; NAN where there are none. */
+/* A summary of a point's runs that count. */
 struct history {
-	double last, first_failed, last_failed;
+	double last, first_failed, last_failed; /* repetitions; NAN where there are none */
+	double longest_ns;
 };
 
 static void add_history(const struct run_set *set, const struct run_set_point *side,
@@ -173,6 +174,8 @@ static void add_history(const struct run_set *set, const struct run_set_point *s
 		if (run->superseded)
 			continue;
 		history->last = fmax(history->last, repetition);
+		history->longest_ns = fmax(
+		    history->longest_ns, csv_read_value(&set->table, side->rows[i], "duration_ns"));
 		if (run->good)
 			continue;
 		history->first_failed = fmin(history->first_failed, repetition);
@@ -208,7 +211,7 @@ void pair_plan_next(const struct point *point, const struct comparison *stored, 
 	const struct run_set *set = stored->new.set;
 	const struct run_set_point *sides[] = { run_set_find(set, point->id, stored->base.build),
 		                                run_set_find(set, point->id, stored->new.build) };
-	struct history history = { 0, NAN, NAN };
+	struct history history = { .first_failed = NAN, .last_failed = NAN };
 	bool took_turns = false;
 	if (sides[0] == NULL || sides[1] == NULL)
 		return;
@@ -221,6 +224,7 @@ void pair_plan_next(const struct point *point, const struct comparison *stored, 
 			took_turns = true;
 	}
 	plan->repetition = (int64_t)history.last + 1;
+	plan->long_ns = (int64_t)history.longest_ns;
 	if (!isnan(history.first_failed)) {
 		review_failure(set, sides, &history, retries, plan);
 		return;
@@ -239,7 +243,10 @@ void pair_plan_shorten(const struct pair_plan *plan, int64_t budget_ns, struct f
 {
 	if (*plan->why_whole != '\0')
 		return;
-	if (plan->is_long) {
+	if (plan->is_long && plan->long_ns > 0) {
+		/* Long pairs are pooled, so the budget of --resume must not change their length. */
+		factors->duration_ns = plan->long_ns;
+	} else if (plan->is_long) {
 		const int64_t limit_ns =
 		    budget_ns / PAIRING_LONG_DIVISOR / PAIRING_SHORT_NS * PAIRING_SHORT_NS;
 		/* Turns are slower, and would not reach all operations of a brief ordinary run. */

@@ -134,8 +134,10 @@ static char *format_table(const struct comparison *comparison, struct notes *not
 			continue;
 		text_table_format_cell(&table, "  %s", row->metric->label);
 		for (size_t side = 0; side < 2; side++) {
-			figure_print(metrics_column(row->metric), row->spreads[side].median,
-			             row->spreads[side].median, FIGURE_PRECISE, value);
+			const double median =
+			    side == 0 ? row->evidence.base_median : row->evidence.new_median;
+			figure_print(metrics_column(row->metric), median, median, FIGURE_PRECISE,
+			             value);
 			text_table_format_cell(&table, "%s%s", is_lower_bound(row, side) ? ">" : "",
 			                       value);
 		}

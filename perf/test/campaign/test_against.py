@@ -147,13 +147,26 @@ def test_an_engine_that_always_waits_gets_whole_runs():
     same(column("pairing")[:4], 2 * ["turns"] + 2 * ["whole"])
 
 
+def resume_after_stalls():
+    """Make each stored pair a long one in which only the new version stalled, and resume."""
+    write(LATEST, [row | dict(duration_ns=10**9, longest_turn_ns=10**8 if row["build_id"].startswith("new") else 10**7)
+                   for row in read(LATEST)])
+    return unwrapped(tool("run", "--no-plots", "--resume", LATEST, "--budget", "60s"))
+
+
 def test_a_version_that_stalls_gets_whole_runs():
     both()
     against(*LENIENT)
-    write(LATEST, [row | dict(duration_ns=10**9, longest_turn_ns=10**8 if row["build_id"].startswith("new") else 10**7)
-                   for row in read(LATEST)])
-    assert "only the new version stalls" in unwrapped(tool("run", "--no-plots", "--resume", LATEST))
+    assert "only the new version stalls" in resume_after_stalls()
     same(column("pairing")[-1], "whole")
+
+
+def test_another_budget_does_not_change_the_length_of_long_pairs():
+    both()
+    against("--set", "duration=2s", *LENIENT, *ONE_PAIR)
+    resume_after_stalls()
+    lengths = [int(row["duration_ns"]) for row in read(LATEST)[2:] if row["pairing"] == "turns"]
+    same(max(lengths), 10**9)
 
 
 def test_sides_that_cannot_coexist_get_whole_runs():

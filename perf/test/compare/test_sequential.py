@@ -56,6 +56,8 @@ def test_short_pairs_do_not_overrule_long_ones():
         found = checks(store("r", rows), code=3 * (verdict == "regressed"))[0]
         same((found["verdict"], found["pairs"]), (verdict, str(count)))
         assert math.isclose(float(found["new_median"]) / float(found["base_median"]), long, rel_tol=0.03), found
+    text = tool("compare", "--no-plots", "r", code=3)
+    assert f"{float(found['new_median']):.0f}/s" in text, text
 
 
 def test_too_few_pairs_print_no_interval():
