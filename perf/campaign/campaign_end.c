@@ -8,14 +8,10 @@
 #include "monitor/base/clock.h"
 #include "monitor/base/files.h"
 #include "sim/process/interrupt.h"
-#include "perf/charts/chart.h"
 #include "perf/show/compare.h"
 #include "go_on.h"
 #include "monitor/base/sentence.h"
-#include "perf/show/html_report.h"
-#include "perf/search/search_text.h"
-#include "perf/show/show.h"
-#include "perf/compare/summary.h"
+#include "conclusion.h"
 
 int campaign_end_manifest(struct campaign *campaign)
 {
@@ -83,24 +79,6 @@ static void tell_left(const struct campaign *campaign)
 	go_on_print(campaign->options, campaign->folder, stderr);
 }
 
-/* Write summary.csv and search.csv. A search without a passing point counts as an unmet
- * expectation. */
-static void conclude(struct campaign *campaign, struct findings *findings)
-{
-	struct search_table *searches = &findings->searches;
-	char error[RUN_SET_ERROR_BYTES];
-	if (campaign->counts.good + campaign->counts.bad > 0 &&
-	    summary_write(&findings->results, error) != 0)
-		campaign_complain(error);
-	campaign->unmet |= findings->results.matrix == NULL || searches->expected->failed > 0;
-	for (size_t i = 0; i < searches->count; i++)
-		campaign->unmet |= search_table_is_unmet(&searches->answers[i]);
-	if (search_text_write(searches, error) != 0) {
-		campaign_complain(error);
-		campaign->unmet = true;
-	}
-}
-
 /* Two builds in one folder: the verdicts, by the rules of `performance_test compare`. Of a part of
  * the runs there is none, except with --against. */
 static void compare_builds(struct campaign *campaign)
@@ -116,43 +94,6 @@ static void compare_builds(struct campaign *campaign)
 	campaign->verdict = compare_carry_out(&request);
 }
 
-/* Whether the report was written, with or without charts. Their failures have been reported. */
-static bool write_report(const struct findings *findings, const char *path)
-{
-	FILE *nowhere = fopen("/dev/null", "we");
-	(void)remove(path); /* of an earlier session */
-	(void)html_report_write(findings, path, nowhere != NULL ? nowhere : stderr);
-	if (nowhere != NULL)
-		fclose(nowhere);
-	if (access(path, F_OK) == 0)
-		return true;
-	campaign_complain("report.html was not completed; retry with `performance_test report`");
-	return false;
-}
-
-/* Draw the charts and write the report; then list the files. */
-static void write_files(const struct campaign *campaign, const struct findings *findings)
-{
-	const struct campaign_options *options = campaign->options;
-	char charts[PATH_MAX];
-	char report[PATH_MAX];
-	files_path(campaign->folder, CHART_FOLDER_NAME, charts);
-	files_path(campaign->folder, HTML_REPORT_NAME, report);
-	const bool wanted = options->plots && interrupt_pending() == 0;
-	const struct chart_choice choice = { .terse = true, .unlisted = true };
-	const bool drawn = wanted && campaign->counts.good > 0 &&
-	                   chart_draw(findings, charts, &choice, stderr) == 0;
-	const bool reported = wanted && interrupt_pending() == 0 && write_report(findings, report);
-
-	printf("\nresults  %s/" REPORT_RESULTS_NAME "\n", campaign->folder);
-	if (options->csv != NULL)
-		printf("also in  %s\n", options->csv);
-	if (drawn)
-		printf("charts   %s\n", charts);
-	if (reported)
-		printf("report   %s\n", report);
-}
-
 /* A comparison that was made before a suite was resumed does not describe the added runs. */
 static void drop_stale_comparison(const struct campaign *campaign)
 {
@@ -165,22 +106,16 @@ static void drop_stale_comparison(const struct campaign *campaign)
 /* Only the verdicts change the exit code. */
 void campaign_present(struct campaign *campaign)
 {
-	struct findings findings;
+	const struct campaign_options *options = campaign->options;
+	const struct conclusion_request request = { .folder = campaign->folder,
+		                                    .csv = options->csv,
+		                                    .charts = options->plots,
+		                                    .report = options->plots };
 	drop_stale_comparison(campaign);
 	compare_builds(campaign);
-	if (findings_load(campaign->folder, &findings, stderr) == 0) {
-		conclude(campaign, &findings);
-		findings_add_effects(&findings);
-		findings_write_answer(&findings, stderr);
-		if (campaign->options->progress != PROGRESS_NEVER)
-			fputc('\n', stderr);
-		show_findings(&findings, stdout, stderr);
-		fflush(stdout);
-		write_files(campaign, &findings);
-		findings_free(&findings);
-	} else {
-		campaign->unmet = true;
-	}
+	if (options->progress != PROGRESS_NEVER)
+		fputc('\n', stderr);
+	campaign->unmet = conclusion_draw(&request).unmet;
 	fflush(stdout);
 	for (size_t i = 0; i < campaign->matrix->point_count; i++) {
 		if (schedule_missed(campaign->schedule, i))

@@ -9,12 +9,10 @@
 #include <unistd.h>
 
 #include "monitor/base/files.h"
-#include "perf/charts/chart.h"
 #include "perf/base/exit_code.h"
+#include "perf/campaign/conclusion.h"
 #include "perf/campaign/merge.h"
-#include "perf/search/search_text.h"
-#include "perf/show/show.h"
-#include "perf/compare/summary.h"
+#include "perf/findings/findings.h"
 
 /* Merged results have the same files as their parts, which may be from an earlier release. */
 static bool has_answer(const char *const *folders, size_t count)
@@ -27,28 +25,6 @@ static bool has_answer(const char *const *folders, size_t count)
 	return false;
 }
 
-static void present(const char *folder, bool plots, bool answer)
-{
-	char error[RUN_SET_ERROR_BYTES];
-	char charts[PATH_MAX];
-	struct findings findings;
-	if (findings_load(folder, &findings, stderr) != 0)
-		return;
-	if (summary_write(&findings.results, error) != 0 ||
-	    search_text_write(&findings.searches, error) != 0)
-		fprintf(stderr, "performance_test merge: %s\n", error);
-	findings_add_effects(&findings);
-	if (answer)
-		findings_write_answer(&findings, stderr);
-	show_findings(&findings, stdout, stderr);
-	printf("\nresults  %s/" REPORT_RESULTS_NAME "\n", folder);
-	run_set_beside(&findings.results, CHART_FOLDER_NAME, charts);
-	if (plots &&
-	    chart_draw(&findings, charts, &(struct chart_choice){ .terse = true }, stderr) == 0)
-		printf("charts   %s\n", charts);
-	findings_free(&findings);
-}
-
 static int merge(const char *const *folders, size_t count, const char *parent, bool plots)
 {
 	char error[MERGE_ERROR_BYTES];
@@ -58,7 +34,9 @@ static int merge(const char *const *folders, size_t count, const char *parent, b
 		fprintf(stderr, "performance_test merge: %s\n", error);
 		return failure == EINVAL ? EXIT_CODE_USAGE : EXIT_CODE_FAILED;
 	}
-	present(folder, plots, has_answer(folders, count));
+	const bool older = !has_answer(folders, count);
+	conclusion_draw(&(struct conclusion_request){ folder, .charts = plots,
+	                                              .report = plots && !older, .older = older });
 	free(folder);
 	return EXIT_CODE_GOOD;
 }

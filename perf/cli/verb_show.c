@@ -39,6 +39,9 @@ const struct option_row verb_show_options[] = {
 	{ "--faults", NULL, option_on, MEMBER(table.faults),
 	  .help = "print the jobs that each configuration lost and repeated under each kind of "
 	          "fault; csv and json have a row for each combination" },
+	{ "--table", NULL, option_on, MEMBER(table.csv_table),
+	  .help = "print the table as in table.csv: one row per point, for spreadsheets and shell "
+	          "tools" },
 	{ "--format", "FORMAT", option_text, MEMBER(format),
 	  .help = "text, csv, json or md (default: text)" },
 	{ "--chart", "LIST", option_text, MEMBER(charts),
@@ -64,6 +67,11 @@ static int check(const char *program, struct wish *wish)
 	if (!text_table_formats[format])
 		snprintf(error, sizeof(error), "--format takes text, csv, json or md, not \"%s\"",
 		         wish->format);
+	else if (wish->table.csv_table &&
+	         (wish->charts || wish->table.by || wish->table.metrics || wish->table.systems ||
+	          wish->table.faults || (wish->format && format != TEXT_TABLE_CSV)))
+		snprintf(error, sizeof(error),
+		         "--table prints CSV, and cannot be combined with other options");
 	else if (wish->charts && (wish->format || wish->table.by || wish->table.metrics))
 		snprintf(error, sizeof(error), "--chart cannot be combined with other options");
 	else if (wish->table.systems && (wish->charts || wish->table.by || wish->table.metrics))

@@ -49,6 +49,7 @@ struct findings {
 	char question[FINDING_BYTES];
 	/* The worst problem in one short line, "FAIL: 2 of 12 runs failed"; "" if there is none. */
 	char alert[FINDINGS_ALERT_BYTES];
+	bool incomplete; /* runs are missing */
 	bool no_memory;
 };
 

@@ -77,6 +77,7 @@ static void add_missing_runs(struct findings *findings)
 		const int64_t done = (int64_t)failures_count(results, point).runs;
 		missing += point->lacking == 0 && wanted > done ? wanted - done : 0;
 	}
+	findings->incomplete |= missing > 0;
 	if (missing > 0)
 		findings_add(findings, FINDING_UNDECIDED,
 		             "The results are incomplete: %lld run%s missing (see run --resume).",

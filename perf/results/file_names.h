@@ -10,6 +10,7 @@
 #define REPORT_FAULTS_NAME     "faults.csv"
 #define REPORT_SAMPLES_NAME    "samples.csv"
 #define SUMMARY_NAME           "summary.csv"
+#define TABLE_NAME             "table.csv"
 #define SEARCH_NAME            "search.csv"
 #define COMPARISON_NAME        "comparison.csv"
 #define NOISE_NAME             "noise.csv"

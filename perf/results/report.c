@@ -102,7 +102,8 @@ int report_visit_details(const char *folder, report_visitor *visit, const void *
 		return files_explain(errno, folder, error, REPORT_ERROR_BYTES);
 	for (const struct dirent *entry; failure == 0 && (entry = readdir(entries)) != NULL;) {
 		const char *name = entry->d_name;
-		if (fnmatch("?*.csv", name, 0) == 0 && strcmp(name, REPORT_RESULTS_NAME) != 0)
+		if (fnmatch("?*.csv", name, 0) == 0 && strcmp(name, REPORT_RESULTS_NAME) != 0 &&
+		    strcmp(name, TABLE_NAME) != 0)
 			failure = visit(files_path(folder, name, path), context, error);
 	}
 	closedir(entries);

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "monitor/base/files.h"
 #include "monitor/dmonitor.h"
@@ -19,6 +20,7 @@
 #include "show.h"
 #include "show_notes.h"
 #include "show_points.h"
+#include "table_file.h"
 
 enum { SENTENCE_BYTES = 1024 };
 
@@ -138,6 +140,17 @@ int html_report_write(const struct findings *findings, const char *path, FILE *e
 	return failure == 0 ? drawn : 1;
 }
 
+/* Older results gain a table.csv. An existing one may be the user's own file, so it stays. */
+static void write_data_files(const struct findings *findings, FILE *errors)
+{
+	char path[PATH_MAX];
+
+	findings_write_answer(findings, errors);
+	if (findings->results.count > 0 &&
+	    access(run_set_beside(&findings->results, TABLE_NAME, path), F_OK) != 0)
+		(void)table_file_write(findings, errors);
+}
+
 int html_report(const char *results, const char *path, FILE *errors)
 {
 	locale_t c_locale = newlocale(LC_ALL_MASK, "C", (locale_t)0);
@@ -149,7 +162,7 @@ int html_report(const char *results, const char *path, FILE *errors)
 	if (result == 0) {
 		findings_add_effects(&findings);
 		if (strcmp(path, run_set_beside(&findings.results, HTML_REPORT_NAME, usual)) == 0)
-			findings_write_answer(&findings, errors);
+			write_data_files(&findings, errors);
 		result = html_report_write(&findings, path, errors);
 		findings_free(&findings);
 	}

@@ -16,6 +16,7 @@
 #include "show_notes.h"
 #include "show_points.h"
 #include "show_systems.h"
+#include "table_file.h"
 
 /* The metric of --by: for people the free one, if all points share it. Programs get the throughput
  * unless there is only a recovery time. */
@@ -98,8 +99,6 @@ static int print_for_people(const struct findings *findings, const struct show_c
 	                        out) > 0 ||
 	    explained)
 		fputc('\n', out);
-	if (is_of_points(results, choice))
-		return show_points(results, true, choice->format, out);
 	if (explained && choice->by)
 		fprintf(out, "%s by %s:\n", metric_by(results, choice), choice->by);
 	const int failure = choice->systems && results->count > 0
@@ -118,6 +117,18 @@ static int print_for_people(const struct findings *findings, const struct show_c
 	return failure;
 }
 
+static int print_csv_table(const struct findings *findings, FILE *out, FILE *errors)
+{
+	if (findings->results.count == 0)
+		fprintf(errors, "%s: --table needs runs, not only a comparison\n",
+		        findings->results.path);
+	else if (table_file_print(findings, out) != 0)
+		fputs("out of memory\n", errors);
+	else
+		return 0;
+	return 1;
+}
+
 static int print_chosen(struct findings *findings, const struct show_choice *choice, FILE *out,
                         FILE *errors)
 {
@@ -126,9 +137,11 @@ static int print_chosen(struct findings *findings, const struct show_choice *cho
 	struct text_table table = { 0 };
 	char error[RUN_SET_ERROR_BYTES];
 
-	if (choice->format == TEXT_TABLE_TEXT && is_of_points(&findings->results, choice)) {
+	if (choice->csv_table)
+		return print_csv_table(findings, out, errors);
+	if (for_people && is_of_points(&findings->results, choice)) {
 		findings_add_effects(findings);
-		return show_findings(findings, out, errors);
+		return show_findings(findings, choice->format, out, errors);
 	}
 	int failure = fill_chosen(&findings->results, choice, for_people, &table, error);
 	if (!failure)
@@ -178,14 +191,27 @@ int show_evidence(const struct findings *findings, enum text_table_format format
 	return failure ? failure : show_points(&findings->results, false, format, out);
 }
 
-int show_findings(const struct findings *findings, FILE *out, FILE *errors)
+int show_findings(const struct findings *findings, enum text_table_format format, FILE *out,
+                  FILE *errors)
 {
-	show_notes_paragraph(findings->question, TEXT_TABLE_TEXT, out);
-	show_notes_findings(findings, SHOW_LEAD, "\n", TEXT_TABLE_TEXT, out);
-	const bool failed =
-	    show_evidence(findings, TEXT_TABLE_TEXT, out) != 0 || findings->no_memory;
-	show_notes_findings(findings, SHOW_REST, "\n", TEXT_TABLE_TEXT, out);
-	show_notes_findings(findings, SHOW_CAVEATS, "\n", TEXT_TABLE_TEXT, out);
+	bool failed = findings->no_memory;
+	const char *gap = "";
+
+	if (format == TEXT_TABLE_MARKDOWN) {
+		fputs("## ", out);
+		text_table_escape_markdown(out, findings->question);
+		fputc('\n', out);
+		show_notes_findings(findings, SHOW_LEAD, gap, format, out);
+		fputc('\n', out);
+		failed |= show_points(&findings->results, true, format, out) != 0;
+	} else {
+		gap = "\n";
+		show_notes_paragraph(findings->question, format, out);
+		show_notes_findings(findings, SHOW_LEAD, gap, format, out);
+		failed |= show_evidence(findings, format, out) != 0;
+	}
+	show_notes_findings(findings, SHOW_REST, gap, format, out);
+	show_notes_findings(findings, SHOW_CAVEATS, gap, format, out);
 	if (failed)
 		fputs("out of memory\n", errors);
 	return failed ? 1 : 0;

@@ -23,6 +23,7 @@ struct show_choice {
 	const char *by;      /* the factor whose values are columns; then of one metric */
 	bool systems;        /* instead: features down, systems across */
 	bool faults;         /* instead: lost and repeated jobs by configuration and fault */
+	bool csv_table;      /* instead: the contents of table.csv */
 	enum text_table_format format;
 };
 
@@ -37,7 +38,9 @@ int show_charts(const char *results, const char *charts, size_t columns, FILE *o
 /* The tables that support the findings: of probes, of jobs and of points. Errors: ENOMEM. */
 int show_evidence(const struct findings *findings, enum text_table_format format, FILE *out);
 
-/* The output of `run` and `show`: question, answer, evidence and caveats. Returns 0 or 1. */
-int show_findings(const struct findings *findings, FILE *out, FILE *errors);
+/* The output of `run` and `show`: question, answer, evidence and caveats, as text or Markdown.
+ * Returns 0 or 1. */
+int show_findings(const struct findings *findings, enum text_table_format format, FILE *out,
+                  FILE *errors);
 
 #endif

@@ -16,6 +16,7 @@
 #include "perf/analysis/free_metric.h"
 #include "perf/quality/quality.h"
 #include "show_notes.h"
+#include "point_figure.h"
 
 void show_dense(const char *time, char *text, size_t room)
 {
@@ -40,9 +41,6 @@ void show_time_marked(double duration_ns, bool at_least, char *text, size_t room
 	show_time(duration_ns, text + at_least, room - at_least);
 }
 
-/* The loads for which the main table has a column. */
-enum { CLOSED = 1, OPEN = 2, ANY = CLOSED | OPEN };
-
 /* Wider parameter columns leave too little room for the figures, so one name replaces them. */
 enum { KEYS_WIDTH_MAX = 44 };
 
@@ -54,11 +52,9 @@ typedef void print_cell(const struct run_set_point *point, const struct column_s
 struct column_shown {
 	const char *heading;
 	print_cell *print;
-	const char *metric;
-	int loads;
-	bool unless_zero; /* omitted if it is 0 at all points */
-	bool left;        /* flush left, as words are */
-	double highest;   /* median, which decides the unit of all its rates */
+	struct point_figure figure;
+	bool left;      /* flush left, as words are */
+	double highest; /* median, which decides the unit of all its rates */
 	enum factor factor;
 	const struct run_set *results;
 };
@@ -128,7 +124,7 @@ static void print_suspects(const struct run_set_point *point, const struct colum
 static void print_value(const struct column_shown *column, double value, bool at_least,
                         char cell[POINT_NAME_BYTES])
 {
-	const struct column *source = metrics_column(metrics_find(column->metric));
+	const struct column *source = metrics_column(metrics_find(column->figure.metric));
 	const double typical = source->unit == UNIT_PER_S ? column->highest : value;
 	char text[UNITS_TEXT_BYTES];
 
@@ -139,7 +135,7 @@ static void print_value(const struct column_shown *column, double value, bool at
 static void print_range(const struct run_set_point *point, const struct column_shown *column,
                         char cell[POINT_NAME_BYTES])
 {
-	const struct spread own = run_set_column(column->results, point, column->metric);
+	const struct spread own = run_set_column(column->results, point, column->figure.metric);
 
 	if (own.count < 2)
 		return;
@@ -151,55 +147,13 @@ static void print_range(const struct run_set_point *point, const struct column_s
 static void print_interval(const struct run_set_point *point, const struct column_shown *column,
                            char cell[POINT_NAME_BYTES])
 {
-	const struct spread own = run_set_column(column->results, point, column->metric);
+	const struct spread own = run_set_column(column->results, point, column->figure.metric);
 
 	if (!own.interval)
 		return;
 	print_value(column, own.bar_low, own.ceiling.bar_low > 0, cell);
 	sentence_append(cell, POINT_NAME_BYTES, "..");
 	print_value(column, own.bar_high, own.ceiling.bar_high > 0, cell);
-}
-
-/* A percentile covers the operations of all runs. Any other figure is the median of the runs, and
- * so are the percentiles of an open loop, because its findings compare runs. */
-static void print_metric(const struct run_set_point *point, const struct column_shown *column,
-                         char cell[POINT_NAME_BYTES])
-{
-	const struct metric *metric = metrics_find(column->metric);
-	const struct spread own = run_set_metric(column->results, point, metric);
-	bool at_least;
-	double value = pooled_metric_ns(point, metric, &at_least);
-
-	if (isnan(value) || (free_metric_is_open(point) && own.count == point->count)) {
-		value = own.median;
-		at_least = own.ceiling.median > 0;
-	}
-	if (!isnan(value))
-		print_value(column, value, at_least, cell);
-}
-
-static void print_rate(const struct run_set_point *point, const struct column_shown *column,
-                       char cell[POINT_NAME_BYTES])
-{
-	print_metric(point, column, cell);
-	if (*cell && run_set_unsteady(column->results, point))
-		sentence_append(cell, POINT_NAME_BYTES, "!");
-}
-
-/* In an open loop, the duration of a get is mostly idle time. */
-static void print_get(const struct run_set_point *point, const struct column_shown *column,
-                      char cell[POINT_NAME_BYTES])
-{
-	if (!free_metric_is_open(point))
-		print_metric(point, column, cell);
-}
-
-/* Without work, the job latency repeats the item latency. */
-static void print_job(const struct run_set_point *point, const struct column_shown *column,
-                      char cell[POINT_NAME_BYTES])
-{
-	if (run_set_column(column->results, point, "consumer_busy_ratio").median > 0)
-		print_metric(point, column, cell);
 }
 
 void show_gone_on(const struct run_set_point *point, char cell[POINT_NAME_BYTES])
@@ -219,28 +173,29 @@ void show_gone_on(const struct run_set_point *point, char cell[POINT_NAME_BYTES]
 		snprintf(cell, POINT_NAME_BYTES, "%s", time);
 }
 
-static void print_gone_on(const struct run_set_point *point, const struct column_shown *column,
-                          char cell[POINT_NAME_BYTES])
+static void print_figure(const struct run_set_point *point, const struct column_shown *column,
+                         char cell[POINT_NAME_BYTES])
 {
-	(void)column;
-	show_gone_on(point, cell);
+	const enum point_figure_kind kind = column->figure.kind;
+	const struct point_value own = point_figure_value(column->results, point, &column->figure);
+
+	if (kind == POINT_FIGURE_RECOVERY)
+		show_gone_on(point, cell);
+	else if (isnan(own.value))
+		return;
+	else if (kind == POINT_FIGURE_BUSY)
+		snprintf(cell, POINT_NAME_BYTES, "%.0f%%", 100 * own.value);
+	else if (kind == POINT_FIGURE_SUM)
+		snprintf(cell, POINT_NAME_BYTES, "%.0f", own.value);
+	else
+		print_value(column, own.value, own.at_least, cell);
+	if (kind == POINT_FIGURE_RATE && run_set_unsteady(column->results, point))
+		sentence_append(cell, POINT_NAME_BYTES, "!");
 }
 
-static void print_busy(const struct run_set_point *point, const struct column_shown *column,
-                       char cell[POINT_NAME_BYTES])
+static struct column_shown column_of(struct point_figure figure)
 {
-	const struct spread busy = run_set_column(column->results, point, column->metric);
-
-	if (busy.count > 0)
-		snprintf(cell, POINT_NAME_BYTES, "%.0f%%", 100 * busy.median);
-}
-
-static void print_sum(const struct run_set_point *point, const struct column_shown *column,
-                      char cell[POINT_NAME_BYTES])
-{
-	const double sum = run_set_sum(column->results, point, column->metric);
-	if (!isnan(sum))
-		snprintf(cell, POINT_NAME_BYTES, "%.0f", sum);
+	return (struct column_shown){ figure.heading, print_figure, .figure = figure };
 }
 
 static void print_audit(const struct run_set_point *point, const struct column_shown *column,
@@ -250,48 +205,12 @@ static void print_audit(const struct run_set_point *point, const struct column_s
 	snprintf(cell, POINT_NAME_BYTES, "%s", point->audit ? point->audit : "");
 }
 
-/* In order of importance: the main table has the free metric, and as many others as fit a line. */
-static const struct column_shown measures[] = {
-	{ "ops/s", print_rate, "ops_per_second", .loads = 0 },
-	{ "items/s", print_metric, "items_per_second", .loads = OPEN },
-	{ "lost", print_sum, "jobs_lost", .loads = ANY, .unless_zero = true },
-	{ "repeated", print_sum, "jobs_repeated", .loads = ANY, .unless_zero = true },
-	{ "recovery", print_gone_on, "gone_on_median_ns", .loads = ANY },
-	{ "put p50", print_metric, "put_p50_ns", .loads = CLOSED },
-	{ "put p99", print_metric, "put_p99_ns", .loads = CLOSED },
-	{ "item p50", print_metric, "item_latency_p50_ns", .loads = OPEN },
-	{ "item p99", print_metric, "item_latency_p99_ns", .loads = ANY },
-	{ "job p99", print_job, "job_latency_p99_ns", .loads = OPEN },
-	{ "backlog", print_metric, "backlog_mean", .loads = OPEN },
-	{ "consumers busy", print_busy, "consumer_busy_ratio", .loads = OPEN, .unless_zero = true },
-	{ "enter p50", print_metric, "enter_p50_ns", .loads = CLOSED },
-	{ "enter p99", print_metric, "enter_p99_ns", .loads = CLOSED },
-	{ "broadcast p50", print_metric, "broadcast_p50_ns", .loads = CLOSED },
-	{ "broadcast p99", print_metric, "broadcast_p99_ns", .loads = CLOSED },
-	{ "wake p50", print_metric, "wake_p50_ns", .loads = CLOSED },
-	{ "wake p99", print_metric, "wake_p99_ns", .loads = CLOSED },
-	{ "put response p50", print_metric, "put_response_p50_ns", .loads = 0 },
-	{ "put response p99", print_metric, "put_response_p99_ns", .loads = 0 },
-	{ "enter response p50", print_metric, "enter_response_p50_ns", .loads = OPEN },
-	{ "enter response p99", print_metric, "enter_response_p99_ns", .loads = OPEN },
-	{ "broadcast response p50", print_metric, "broadcast_response_p50_ns", .loads = OPEN },
-	{ "broadcast response p99", print_metric, "broadcast_response_p99_ns", .loads = OPEN },
-	{ "get p50", print_get, "get_p50_ns", .loads = 0 },
-	{ "get p99", print_get, "get_p99_ns", .loads = 0 },
-	{ "msg/op", print_metric, "messages_per_operation", .loads = ANY },
-	{ "server busy", print_busy, "server_busy_ratio", .loads = ANY },
-	{ "suspect", print_suspects, NULL, .loads = 0, .unless_zero = true },
-	{ "audit", print_audit, NULL, .loads = 0 },
-};
-
-enum { MEASURES = sizeof(measures) / sizeof(*measures) };
-
 /* The rows and columns of one table. */
 struct layout {
 	const struct run_set *results;
 	const struct run_set_point **points;
 	size_t rows;
-	struct column_shown columns[FACTORS + MEASURES + ANSWER_TOPICS_MAX + 5];
+	struct column_shown columns[FACTORS + POINT_FIGURES + ANSWER_TOPICS_MAX + 7];
 	size_t count, keys, width;
 	factor_set shown;
 };
@@ -317,23 +236,24 @@ static bool add_column(struct layout *layout, struct column_shown column, size_t
 {
 	char first[POINT_NAME_BYTES], other[POINT_NAME_BYTES];
 	size_t width = strlen(column.heading);
-	bool filled = false, constant = room != SIZE_MAX && layout->rows > 2 && column.loads;
+	bool filled = false, constant = room != SIZE_MAX && layout->rows > 2 && column.figure.loads;
 
-	for (size_t i = 0; i < layout->count && column.metric; i++) {
+	for (size_t i = 0; i < layout->count && column.figure.metric; i++) {
 		if (strcmp(layout->columns[i].heading, column.heading) == 0)
 			return false;
 	}
-	for (size_t i = 0; i < layout->rows && column.metric; i++)
+	for (size_t i = 0; i < layout->rows && column.figure.metric; i++)
 		column.highest =
 		    fmax(column.highest,
-		         run_set_column(layout->results, layout->points[i], column.metric).median);
+		         run_set_column(layout->results, layout->points[i], column.figure.metric)
+		             .median);
 	column.results = layout->results;
 	column.left |= layout->count == 0;
 	for (size_t i = 0; i < layout->rows; i++) {
 		char *cell = i == 0 ? first : other;
 
 		print_at(layout->points[i], &column, layout->count == 0, cell);
-		filled |= *cell && !(column.unless_zero && *cell == '0');
+		filled |= *cell && !(column.figure.unless_zero && *cell == '0');
 		constant &= strcmp(cell, first) == 0;
 		width = utf8_width(cell) > width ? utf8_width(cell) : width;
 	}
@@ -413,43 +333,46 @@ static void add_named(struct layout *layout, const char *lead)
 
 	for (size_t i = 0; i < metrics.count && metrics.named; i++) {
 		const struct metric *metric = metrics.topics[i][0];
-		struct column_shown column = { metric->label, print_metric,
-			                       .metric = metric->name };
 
-		for (size_t k = 0; k < MEASURES; k++) {
-			if (measures[k].metric && strcmp(measures[k].metric, metric->name) == 0)
-				column = measures[k];
-		}
 		if (strcmp(metric->name, lead) != 0)
-			add_column(layout, column, SIZE_MAX);
+			add_column(layout, column_of(point_figure_of(metric)), SIZE_MAX);
 	}
 }
 
 static void choose_figures(struct layout *layout, bool all)
 {
 	const char *lead = layout->points[0]->free_metric->name;
-	const int load = free_metric_is_open(layout->points[0]) ? OPEN : CLOSED;
+	const int load =
+	    free_metric_is_open(layout->points[0]) ? POINT_FIGURE_OPEN : POINT_FIGURE_CLOSED;
 	const size_t room = all ? SIZE_MAX : PARAGRAPH_WIDTH;
 	size_t first = 0;
 
-	while (strcmp(measures[first].metric, lead) != 0)
+	while (strcmp(point_figures[first].metric, lead) != 0)
 		first++;
 	if (all || layout->results->runs_ok < layout->results->runs)
 		add_column(layout, (struct column_shown){ "runs", .print = print_runs }, SIZE_MAX);
 	add_named(layout, lead);
-	add_column(layout, measures[first], SIZE_MAX);
-	if (!add_column(layout, (struct column_shown){ "95 % CI", print_interval, .metric = lead },
+	add_column(layout, column_of(point_figures[first]), SIZE_MAX);
+	if (!add_column(layout,
+	                (struct column_shown){ "95 % CI", print_interval, .figure.metric = lead },
 	                room) ||
 	    all)
-		add_column(layout, (struct column_shown){ "min..max", print_range, .metric = lead },
+		add_column(layout,
+		           (struct column_shown){ "min..max", print_range, .figure.metric = lead },
 		           room);
-	for (size_t i = 0; i < MEASURES; i++) {
+	for (size_t i = 0; i < POINT_FIGURES; i++) {
 		/* Without items, the rate that an open loop reached is that of its operations. */
 		const bool rate = i == 0 && layout->points[0]->producers <= 0;
 
-		if (i != first && (all || rate || measures[i].loads & load))
-			add_column(layout, measures[i], room);
+		if (i != first && (all || rate || point_figures[i].loads & load))
+			add_column(layout, column_of(point_figures[i]), room);
 	}
+	if (!all)
+		return;
+	add_column(layout,
+	           (struct column_shown){ "suspect", print_suspects, .figure.unless_zero = true },
+	           room);
+	add_column(layout, (struct column_shown){ "audit", .print = print_audit }, room);
 }
 
 /* Print the table, and add its marks to *${marks}. */

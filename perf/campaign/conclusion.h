@@ -1,0 +1,23 @@
+/* conclusion.h: the end of `run` and `merge`: judges a run directory, prints its answer, and writes
+ * the files that are derived from its runs. */
+#ifndef PERF_CONCLUSION_H
+#define PERF_CONCLUSION_H
+
+#include <stdbool.h>
+
+struct conclusion_request {
+	const char *folder;
+	const char *csv; /* a further file that has the rows, or NULL */
+	bool charts, report;
+	bool older; /* write only the files that the results of release 0.5.0 have */
+};
+
+struct conclusion {
+	bool failed; /* a run failed or is missing, or none succeeded */
+	bool unmet;  /* an expectation or a search failed, or they could not be checked */
+};
+
+/* Errors are reported on stderr. */
+struct conclusion conclusion_draw(const struct conclusion_request *request);
+
+#endif

@@ -1,0 +1,44 @@
+/* point_figure.h: the figures in the table of points, and their values. The printed table and
+ * table.csv both read them here. Pure. */
+#ifndef PERF_POINT_FIGURE_H
+#define PERF_POINT_FIGURE_H
+
+#include "perf/analysis/run_set.h"
+
+enum point_figure_kind {
+	POINT_FIGURE_METRIC,
+	POINT_FIGURE_RATE, /* of operations, which may not be sustainable */
+	POINT_FIGURE_GET,  /* omitted in an open loop, where a get is mostly idle time */
+	POINT_FIGURE_JOB,  /* omitted without work, where it repeats the item latency */
+	POINT_FIGURE_SUM,  /* over the runs */
+	POINT_FIGURE_BUSY,
+	POINT_FIGURE_RECOVERY
+};
+
+enum { POINT_FIGURE_CLOSED = 1, POINT_FIGURE_OPEN = 2, POINT_FIGURES = 28 };
+
+struct point_figure {
+	const char *heading;
+	const char *metric; /* or a column of the results */
+	int loads;          /* for which the terminal shows it: closed loops, open loops or both */
+	enum point_figure_kind kind;
+	bool unless_zero; /* omitted if it is 0 at all points */
+};
+
+/* In order of importance. */
+extern const struct point_figure point_figures[POINT_FIGURES];
+
+/* The entry of point_figures for ${metric}, or else a plain figure. */
+struct point_figure point_figure_of(const struct metric *metric);
+
+struct point_value {
+	double value;  /* NAN if the point has none */
+	bool at_least; /* it is a lower bound */
+	bool pooled;   /* it covers the operations of all runs, and is not their median */
+};
+
+struct point_value point_figure_value(const struct run_set *results,
+                                      const struct run_set_point *point,
+                                      const struct point_figure *figure);
+
+#endif
