@@ -2,6 +2,7 @@
 #include "files.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -31,7 +32,8 @@ int files_create(const char *directory, const char *name, const char *text, char
 	if (file == NULL)
 		return files_explain(errno, path, error, room);
 	const int failure = fputs(text, file) < 0 ? errno : 0;
-	return files_explain(fclose(file) != 0 ? errno : failure, path, error, room);
+	const int unsaved = files_close(file);
+	return files_explain(failure != 0 ? failure : unsaved, path, error, room);
 }
 
 char *files_read(const char *path)
@@ -78,6 +80,16 @@ int files_sync(FILE *file)
 	    (fsync(fileno(file)) != 0 && errno != EINVAL && errno != EROFS))
 		return errno != 0 ? errno : EIO;
 	return 0;
+}
+
+int files_sync_folder(const char *path)
+{
+	const int folder = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (folder < 0)
+		return errno;
+	const int failure = fsync(folder) == 0 ? 0 : errno;
+	close(folder);
+	return failure;
 }
 
 int files_close(FILE *file)

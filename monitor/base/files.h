@@ -12,7 +12,8 @@ const char *files_path(const char *directory, const char *name, char path[PATH_M
 /* If the errno value ${failure} is not 0, write "PATH: REASON" to ${error}. Returns ${failure}. */
 int files_explain(int failure, const char *path, char *error, size_t room);
 
-/* Create ${directory}/${name} with ${text}. Returns 0, or an errno with a message in ${error}. */
+/* Create ${directory}/${name} with ${text}, and flush it to disk. Returns 0, or an errno with a
+ * message in ${error}. */
 int files_create(const char *directory, const char *name, const char *text, char *error,
                  size_t room);
 
@@ -25,6 +26,9 @@ int files_make_folder(const char *path);
 /* Flush ${file} to disk; files_close() also closes it. Return 0, or an errno if a write failed. */
 int files_sync(FILE *file);
 int files_close(FILE *file);
+
+/* Flush the entries of the directory ${path} to disk. Returns 0 or an errno value. */
+int files_sync_folder(const char *path);
 
 /* A temporary file that replaces another one atomically when it is complete. */
 struct files_draft {

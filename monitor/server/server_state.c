@@ -1,5 +1,6 @@
 /* server_state.c: the file by which tokens rise over every restart. */
 #include "server_state.h"
+#include "monitor/base/files.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -67,16 +68,8 @@ static int write_temporary(const struct server_state *state, const char *line)
 static int sync_folder(const struct server_state *state)
 {
 	char path[PATH_MAX];
-	const int folder =
-	    open(dirname(strcpy(path, state->path)), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	int result = 0;
 
-	if (folder < 0)
-		return errno;
-	if (fsync(folder) != 0)
-		result = errno;
-	close(folder);
-	return result;
+	return files_sync_folder(dirname(strcpy(path, state->path)));
 }
 
 static int reserve(struct server_state *state, uint64_t reserved)

@@ -62,6 +62,8 @@ struct run_set_point {
 	const char *machine, *schema, *server;
 	const char *pairing, *pairing_reason; /* see results/pairing.h */
 	const char *mixed; /* a column that ought to be alike in all its runs and is not, or NULL */
+	/* If it ran on several machines: a hash of which one did each repetition. Otherwise 0. */
+	uint64_t machines;
 	const size_t *rows; /* of the table: its good runs, in their order, then the others */
 	size_t count, all;  /* good ones, and others too */
 	size_t first;       /* row */
@@ -116,6 +118,7 @@ struct run_set {
 	struct csv_index by_point, by_run_id;
 	struct suite *plan; /* resolved.ini, if it is there */
 	struct matrix *matrix;
+	bool is_shard; /* one of several; the matrix then has only the points with runs */
 	char plan_error[SUITE_ERROR_BYTES]; /* why an existing resolved.ini is unusable, or "" */
 	struct {
 		const struct column *column;
@@ -285,6 +288,10 @@ size_t run_set_axis(const struct run_set *set, const struct run_set_scope *scope
 /* The place among ${count} ${values} of the one that ${point} has; ${count} if it is not there. */
 size_t run_set_place(const struct run_set_point *const *values, size_t count,
                      const struct run_set_point *point, enum factor factor);
+
+/* Fill in the plan and matrix of ${set} from the file ${name} in its directory. If that is missing
+ * or invalid, the matrix stays NULL; see plan_error. Errors: ENOMEM. */
+int run_set_read_plan(struct run_set *set, const char *name);
 
 /* For run_set_load() and run_set_load_measured(): make points of rows; sort them; read
  * resolved.ini, put the points in its order; find their scopes; give them titles, or read their

@@ -7,6 +7,7 @@
 #include "run_set.h"
 #include "superseded.h"
 #include "perf/results/pairing.h"
+#include "perf/base/digest.h"
 
 /* Choose the columns that identify a point: point_id and build_id, so that each build has separate
  * points. In a file without point_id, use the columns of all scenario keys. */
@@ -27,17 +28,33 @@ static struct csv_index identity_of(const struct run_set *set)
 /* Return the name of a column in which the runs differ so that they are not comparable, or NULL. */
 static const char *find_mixed(const struct csv_table *table, const size_t *rows, size_t count)
 {
-	const int machine = csv_read_column(table, "machine_id");
 	const int schema = csv_read_column(table, "schema_version");
 	for (size_t k = 1; k < count; k++) {
-		if (strcmp(csv_read_text(table, rows[k], machine),
-		           csv_read_text(table, rows[0], machine)) != 0)
-			return "machine_id";
 		if (!columns_schemas_agree(csv_read_text(table, rows[k], schema),
 		                           csv_read_text(table, rows[0], schema)))
 			return "schema_version";
 	}
 	return NULL;
+}
+
+/* See run_set_point.machines. A simulation does not depend on the machine. */
+static uint64_t hash_machines(const struct run_set *set, const struct run_set_point *point)
+{
+	const struct csv_table *table = &set->table;
+	uint64_t sum = 0;
+	bool several = false;
+	if (strcmp(csv_read_cell(table, point->first, "clock"), "virtual") == 0)
+		return 0;
+	for (size_t i = 0; i < point->all; i++) {
+		const size_t row = point->rows[i];
+		const char *machine = csv_read_cell(table, row, "machine_id");
+		several |= strcmp(machine, point->machine) != 0;
+		if (!set->run[row].superseded)
+			sum += digest_text(
+			    digest_text(DIGEST_START, csv_read_cell(table, row, "repetition")),
+			    machine);
+	}
+	return several ? sum : 0;
 }
 
 /* Return the worse of two audit results. They are "" if the file has no audit column. */
@@ -133,6 +150,7 @@ static void describe(struct run_set *set, bool with_suspect, size_t *rows, size_
 		rows[point->count++] = row;
 	}
 	qsort_r(rows, point->count, sizeof(*rows), by_repetition, &set->table);
+	point->machines = hash_machines(set, point);
 	point->excluded = point->runs + point->lacking - point->count;
 	set->runs += point->runs;
 	set->runs_ok += point->count;

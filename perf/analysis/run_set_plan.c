@@ -2,12 +2,14 @@
  * plan supplies the keys that have no CSV column, and a stable order for the points. */
 #include <errno.h>
 #include <stdint.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "probes.h"
 #include "run_set.h"
 #include "perf/results/stored_quality.h"
 #include "perf/results/suite_file.h"
+#include "perf/results/manifest_shards.h"
 
 bool run_set_is_probe(const struct run_set_point *point)
 {
@@ -43,11 +45,10 @@ static bool predates_redis_tls(const struct csv_table *table)
 	return found;
 }
 
-/* A missing or incompatible resolved.ini is not an error; the points then have no plan. */
-int run_set_plan(struct run_set *set)
+int run_set_read_plan(struct run_set *set, const char *name)
 {
 	char error[SUITE_ERROR_BYTES];
-	int failure = suite_read_resolved(set->folder, &set->plan, error);
+	int failure = suite_read_resolved(set->folder, name, &set->plan, error);
 	const bool is_old = failure == 0 && predates_redis_tls(&set->table);
 	for (size_t i = 0; is_old && i < set->plan->scenario_count; i++)
 		set->plan->scenarios[i].predates_redis_tls = true;
@@ -56,7 +57,32 @@ int run_set_plan(struct run_set *set)
 			memcpy(set->plan_error, error, sizeof(error));
 		return 0;
 	}
-	if (probes_add(set->matrix, &set->table, true) != 0)
+	return probes_add(set->matrix, &set->table, true);
+}
+
+/* A shard is judged by the points that it has run. Dividing the matrix again would not do, because
+ * another release may divide it differently. */
+static int keep_stored_points(struct run_set *set)
+{
+	bool *stored = calloc(set->matrix->point_count + 1, sizeof(*stored));
+	size_t *rows;
+	if (stored == NULL)
+		return ENOMEM;
+	for (size_t i = 0; i < set->matrix->point_count; i++)
+		stored[i] = csv_index_find(&set->by_point, set->matrix->points[i].id, &rows) > 0;
+	const int failure = matrix_keep_points(set->matrix, stored);
+	free(stored);
+	return failure;
+}
+
+/* A missing or incompatible resolved.ini is not an error; the points then have no plan. */
+int run_set_plan(struct run_set *set)
+{
+	set->is_shard = manifest_shard_of(set->folder).count > 1;
+	const int failure = run_set_read_plan(set, SUITE_RESOLVED_NAME);
+	if (failure != 0 || set->matrix == NULL)
+		return failure;
+	if (set->is_shard && keep_stored_points(set) != 0)
 		return ENOMEM;
 	for (size_t i = 0; i < set->matrix->point_count; i++) {
 		const struct point *planned = &set->matrix->points[i];

@@ -10,7 +10,7 @@
 
 /* Whether one of ${count} ${rows}, those of its point, is of the same repetition and build as
  * ${row} and later: never in a table that does not name the points and the repetitions. For a row
- * that is not good. */
+ * that is not good. A run of a separately started suite never replaces a failed one. */
 bool superseded(const struct csv_table *runs, const size_t *rows, size_t count, size_t row);
 
 #endif

@@ -20,6 +20,7 @@
 #include "monitor/base/sentence.h"
 #include "perf/results/pairing.h"
 #include "perf/show/compare.h"
+#include "perf/results/manifest_shards.h"
 
 enum { ERROR_BYTES = 1024 };
 
@@ -117,6 +118,8 @@ static int prepare(struct campaign *campaign, char error[ERROR_BYTES])
 		                       &campaign->schedule);
 	if (failure == 0)
 		failure = manifest_new(&facts, stderr, &campaign->manifest);
+	if (failure == 0 && options->shard.count > 0)
+		failure = manifest_add_shard(campaign->manifest, options->shard);
 	if (failure == 0 && options->baseline != NULL)
 		failure = manifest_add_baseline(campaign->manifest, options->baseline,
 		                                &campaign->builds[SCHEDULE_BASELINE]);
@@ -137,7 +140,13 @@ static int prepare(struct campaign *campaign, char error[ERROR_BYTES])
 static int write_manifest(struct campaign *campaign, char error[ERROR_BYTES])
 {
 	struct manifest_baseline rules;
-	char path[PATH_MAX];
+	char path[PATH_MAX], prefix[COLUMNS_RUN_ID_BYTES], tag[RUN_FOLDER_TAG_BYTES];
+	/* Suites that start in the same second may have the same directory name. */
+	sentence(prefix, sizeof(prefix), "%.128s-%s", run_folder_name(campaign->folder),
+	         run_folder_tag(tag));
+	campaign->id_prefix = manifest_run_id_prefix(campaign->manifest, prefix);
+	if (campaign->id_prefix == NULL)
+		return files_explain(ENOMEM, MANIFEST_NAME, error, ERROR_BYTES);
 	if (campaign->options->against.request != NULL) {
 		/* Further pairs or other rules outdate an earlier verdict. */
 		(void)remove(files_path(campaign->folder, COMPARISON_NAME, path));
@@ -183,8 +192,6 @@ static int open_folder(struct campaign *campaign, char error[ERROR_BYTES])
 	if (campaign->folder == NULL)
 		return files_explain(errno, campaign->options->resume, error, ERROR_BYTES);
 	int failure = resume_mend(campaign->folder, error);
-	if (failure == 0)
-		failure = run_folder_go_on(campaign->folder, error);
 	if (failure == 0) {
 		failure = manifest_go_on(campaign->manifest, campaign->folder);
 		sentence(error, ERROR_BYTES, "%s/" MANIFEST_NAME ": %s", campaign->folder,
@@ -214,6 +221,8 @@ static int begin(struct campaign *campaign)
 	                                                : make_folder(campaign, error);
 	if (failure == 0 && wants_samples(campaign->matrix))
 		failure = report_open_optional(campaign->report, campaign->folder, error);
+	if (failure == 0)
+		failure = run_folder_go_on(campaign->folder, error);
 	if (failure == 0) {
 		sentence(error, sizeof(error), "out of memory");
 		failure = progress_init(&campaign->progress, campaign->schedule,
@@ -277,7 +286,8 @@ static int add_probes(struct campaign *campaign)
 	struct run_set results = { .count = 0 };
 	struct search_table table = { .count = 0 };
 	char error[RUN_SET_ERROR_BYTES];
-	if (schedule_next(campaign->schedule) != NULL || !search_table_applies(campaign->suite))
+	if (schedule_next(campaign->schedule) != NULL || finished == 0 ||
+	    !search_table_applies(campaign->suite))
 		return 0;
 	int failure = run_set_load(campaign->folder, true, &results, error);
 	if (failure == 0 && results.matrix == NULL)
@@ -364,8 +374,9 @@ static int exit_code(const struct campaign *campaign, int failure)
 		return EXIT_CODE_SIGNALLED + interrupt_pending();
 	if (failure == 0 && campaign_has_regressed(campaign))
 		return EXIT_CODE_UNMET;
-	if (failure != 0 || campaign->counts.left + campaign->counts.bad > 0 ||
-	    campaign->counts.good == 0)
+	/* A shard may have no runs, or only unsupported ones. */
+	const bool nothing = campaign->counts.good == 0 && campaign->options->shard.count <= 1;
+	if (failure != 0 || campaign->counts.left + campaign->counts.bad > 0 || nothing)
 		return EXIT_CODE_FAILED;
 	if (campaign->unmet)
 		return EXIT_CODE_UNMET;

@@ -8,6 +8,7 @@
 #include "perf/run/invitation.h"
 #include "perf/scenario/matrix/matrix.h"
 #include "progress.h"
+#include "perf/scenario/matrix/shard.h"
 
 /* In the run directory: the resolved scenario file that `run --against` named. */
 #define CAMPAIGN_OLD_SUITE_NAME "resolved-base.ini"
@@ -23,6 +24,7 @@ struct against {
 
 struct campaign_options {
 	struct against against;
+	struct shard shard;
 	const char *parent; /* folder of the run folder */
 	const char *resume; /* the run folder of before in which to go on; NULL: a new one */
 	const char *csv;    /* to append all rows to as well; NULL: none */

@@ -12,6 +12,7 @@
 #include "go_on.h"
 #include "monitor/base/sentence.h"
 #include "conclusion.h"
+#include "perf/results/manifest_shards.h"
 
 int campaign_end_manifest(struct campaign *campaign)
 {
@@ -22,6 +23,10 @@ int campaign_end_manifest(struct campaign *campaign)
 		                    .runs_failed = (int64_t)campaign->counts.bad,
 		                    .runs_interrupted = campaign->ended[RUN_INTERRUPTED] };
 	int failure = manifest_finish(campaign->manifest, &end);
+	if (failure == 0)
+		failure = manifest_finish_shard(
+		    campaign->manifest,
+		    campaign->counts.left + matrix_runs_ahead(campaign->matrix) == 0);
 	if (failure == 0)
 		failure = manifest_write(campaign->manifest, campaign->folder, error);
 	if (failure != 0)
@@ -87,7 +92,7 @@ static void compare_builds(struct campaign *campaign)
 	struct compare_request request =
 	    against != NULL ? *against : compare_request_of("performance_test");
 	if (campaign->options->baseline == NULL || (interrupt_pending() != 0 && against == NULL) ||
-	    campaign->counts.good == 0)
+	    campaign->counts.good == 0 || campaign->options->shard.count > 1)
 		return;
 	request.quiet = true;
 	request.paths[0] = campaign->folder;
@@ -107,10 +112,15 @@ static void drop_stale_comparison(const struct campaign *campaign)
 void campaign_present(struct campaign *campaign)
 {
 	const struct campaign_options *options = campaign->options;
-	const struct conclusion_request request = { .folder = campaign->folder,
-		                                    .csv = options->csv,
-		                                    .charts = options->plots,
-		                                    .report = options->plots };
+	const bool plots = options->plots && options->shard.count <= 1;
+	const struct conclusion_request request = { campaign->folder, options->csv, .charts = plots,
+		                                    .report = plots };
+	if (campaign->matrix->run_count == 0) {
+		printf("Shard %zu of %zu has no runs; merge it with the others all the "
+		       "same.\n\nresults  %s/" REPORT_RESULTS_NAME "\n",
+		       options->shard.index, options->shard.count, campaign->folder);
+		return;
+	}
 	drop_stale_comparison(campaign);
 	compare_builds(campaign);
 	if (options->progress != PROGRESS_NEVER)

@@ -25,6 +25,7 @@ struct campaign {
 	char *program;           /* this one, if builds are compared */
 	char *folder;
 	struct manifest *manifest;
+	const char *id_prefix; /* of its run IDs; the manifest owns it */
 	struct report *report;
 	struct provenance builds[SCHEDULE_BUILDS_MAX];
 	struct schedule *schedule;

@@ -184,9 +184,8 @@ struct row campaign_row(struct campaign *campaign, const struct point *point, si
 		           .repetition = repetition,
 		           .order_index = ++campaign->order,
 		           .seed = matrix_seed(campaign->suite, point, repetition) };
-	sentence(row.run_id, sizeof(row.run_id), "%s-%04" PRId64 "%s",
-	         run_folder_name(campaign->folder), row.order_index,
-	         point->factors.clock == RUN_CLOCK_VIRTUAL ? "-simulated" : "");
+	sentence(row.run_id, sizeof(row.run_id), "%s-%04" PRId64 "%s", campaign->id_prefix,
+	         row.order_index, point->factors.clock == RUN_CLOCK_VIRTUAL ? "-simulated" : "");
 	return row;
 }
 

@@ -10,10 +10,10 @@
 #include "monitor/base/files.h"
 #include "perf/analysis/probes.h"
 #include "perf/results/csv_read.h"
-#include "perf/scenario/syntax/ini.h"
 #include "perf/results/report.h"
 #include "monitor/base/sentence.h"
 #include "campaign.h"
+#include "scenario_diff.h"
 
 /* Facts of the manifest that tell machines and builds apart, the most telling first. */
 static const char *const machine_facts[] = { "cpu_model", "logical_cpus", "virtualisation",
@@ -22,94 +22,19 @@ static const char *const build_facts[] = {
 	"version", "commit", "dirty", "compiler", "flags", NULL
 };
 
-/* Read the scenario that ${folder} was begun with. */
-static int read_scenario(const char *folder, const char *name, struct ini **ini,
-                         char error[RESUME_ERROR_BYTES])
-{
-	char path[PATH_MAX];
-	struct ini_error wrong;
-	char *text = files_read(files_path(folder, name, path));
-	int failure = text != NULL ? 0 : errno;
-	if (failure != 0)
-		sentence(error, RESUME_ERROR_BYTES, "%s: %s", path,
-		         failure == EPROTO ? "the file is empty" : strerror(failure));
-	else if (ini_parse(text, strlen(text), ini, &wrong) != 0)
-		failure =
-		    sentence(error, RESUME_ERROR_BYTES, "%s:%zu: %s", path, wrong.line, wrong.text);
-	free(text);
-	return failure;
-}
-
-static const struct ini_section *find_section(const struct ini *ini,
-                                              const struct ini_section *wanted)
-{
-	for (size_t i = 0; i < ini->section_count; i++) {
-		if (strcmp(ini->sections[i].kind, wanted->kind) == 0 &&
-		    strcmp(ini->sections[i].name, wanted->name) == 0)
-			return &ini->sections[i];
-	}
-	return NULL;
-}
-
-static const char *find_value(const struct ini_section *section, const char *name)
-{
-	for (size_t i = 0; i < section->key_count; i++) {
-		if (strcmp(section->keys[i].name, name) == 0)
-			return section->keys[i].value;
-	}
-	return NULL;
-}
-
-/* Whether all that ${ours} says is said in ${theirs}; else the first difference is in ${text}.
- * ${there} and ${here} name the two. */
-static bool is_part(const struct ini *ours, const struct ini *theirs, const char *here,
-                    const char *there, char text[INI_SENTENCE_BYTES])
-{
-	for (size_t i = 0; i < ours->section_count; i++) {
-		const struct ini_section *section = &ours->sections[i];
-		const struct ini_section *other = find_section(theirs, section);
-		const char *blank = section->name[0] != '\0' ? " " : "";
-		if (other == NULL) {
-			sentence(text, INI_SENTENCE_BYTES, "[%s%s%s] exists only %s", section->kind,
-			         blank, section->name, here);
-			return false;
-		}
-		for (size_t j = 0; j < section->key_count; j++) {
-			const struct ini_key *key = &section->keys[j];
-			const char *value = find_value(other, key->name);
-			if (value != NULL && strcmp(value, key->value) == 0)
-				continue;
-			sentence(text, INI_SENTENCE_BYTES, "[%s%s%s] %s is %s %s and %s %s",
-			         section->kind, blank, section->name, key->name, key->value, here,
-			         value != NULL ? value : "not set", there);
-			return false;
-		}
-	}
-	return true;
-}
-
 static int check_scenario(const struct resume *resume, const char *name, const char *text,
                           char error[RESUME_ERROR_BYTES])
 {
-	struct ini *ours = NULL;
-	struct ini *theirs = NULL;
-	struct ini_error wrong;
-	char what[INI_SENTENCE_BYTES];
-	int failure = read_scenario(resume->folder, name, &theirs, error);
-	if (failure == 0) {
-		failure = ini_parse(text, strlen(text), &ours, &wrong);
-		if (failure != 0)
-			sentence(error, RESUME_ERROR_BYTES, "%s", wrong.text);
-	}
-	if (failure == 0 &&
-	    (!is_part(ours, theirs, "in the given scenario", "in the saved scenario", what) ||
-	     !is_part(theirs, ours, "in the saved scenario", "in the given scenario", what)))
-		failure = sentence(error, RESUME_ERROR_BYTES,
-		                   "%s: cannot resume with a different scenario: %s",
-		                   resume->folder, what);
-	ini_free(&ours);
-	ini_free(&theirs);
-	return failure;
+	char difference[RESUME_ERROR_BYTES];
+	const struct scenario_diff diff = { text, resume->folder, name,
+		                            .here = "in the given scenario",
+		                            .there = "in the saved scenario" };
+	const int failure = scenario_diff_find(&diff, difference, error);
+	if (failure != 0 || *difference == '\0')
+		return failure;
+	return sentence(error, RESUME_ERROR_BYTES,
+	                "%s: cannot resume with a different scenario: %s", resume->folder,
+	                difference);
 }
 
 static int read_results(const char *folder, struct csv_table *table, char error[RESUME_ERROR_BYTES])
@@ -158,7 +83,8 @@ static int check_origin(const struct resume *resume, const struct csv_table *tab
 	const struct provenance *own = &resume->builds[SCHEDULE_OWN];
 	const char *machine_id = csv_read_cell(table, row, "machine_id");
 	const char *build_id = csv_read_cell(table, row, "build_id");
-	if (strcmp(machine_id, own->machine_id) != 0)
+	const bool simulated = strcmp(csv_read_cell(table, row, "clock"), "virtual") == 0;
+	if (!simulated && strcmp(machine_id, own->machine_id) != 0)
 		return tell_other(resume, "machine", machine_id, own->machine_id, machine_facts,
 		                  error);
 	if (build_of(resume, build_id) < 0)

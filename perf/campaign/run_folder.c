@@ -3,9 +3,11 @@
 
 #include <errno.h>
 #include <ftw.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/random.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
@@ -20,6 +22,15 @@ const char *run_folder_name(const char *folder)
 {
 	const char *slash = strrchr(folder, '/');
 	return slash != NULL ? slash + 1 : folder;
+}
+
+const char *run_folder_tag(char tag[RUN_FOLDER_TAG_BYTES])
+{
+	uint64_t random;
+	if (getrandom(&random, sizeof(random), GRND_NONBLOCK) != sizeof(random))
+		random = (uint64_t)dmonitor_clock_now_ns();
+	sentence(tag, RUN_FOLDER_TAG_BYTES, "%08" PRIx32, (uint32_t)random);
+	return tag;
 }
 
 /* Make ${parent}/${name}, or ${name}-2 and so on where that is taken. */
@@ -47,8 +58,9 @@ static int make_new(const char *parent, const char *name, char **folder)
 /* Let ${parent}/latest point to ${name}: at every instant it points to some folder. */
 static int point_latest(const char *parent, const char *name)
 {
-	char latest[PATH_MAX], draft[PATH_MAX + 32];
-	sentence(draft, sizeof(draft), "%s/latest.%ld", parent, (long)getpid());
+	char latest[PATH_MAX], draft[PATH_MAX + 32], tag[RUN_FOLDER_TAG_BYTES];
+	/* Process IDs are not unique on a shared file system. */
+	sentence(draft, sizeof(draft), "%s/latest.%s", parent, run_folder_tag(tag));
 	if (symlink(name, draft) != 0)
 		return errno;
 	const int failure = rename(draft, files_path(parent, "latest", latest)) == 0 ? 0 : errno;
@@ -76,13 +88,6 @@ int run_folder_make(const char *parent, const char *suite, int64_t wall_ns, char
 		         parent, name, strerror(failure));
 		return failure;
 	}
-	failure = point_latest(parent, run_folder_name(made));
-	if (failure != 0) {
-		sentence(error, RUN_FOLDER_ERROR_BYTES, "cannot link %s/latest to %s: %s", parent,
-		         run_folder_name(made), strerror(failure));
-		free(made);
-		return failure;
-	}
 	*folder = made;
 	return 0;
 }
@@ -93,8 +98,10 @@ int run_folder_go_on(const char *folder, char error[RUN_FOLDER_ERROR_BYTES])
 	int failure = realpath(folder, whole) == NULL ? errno : 0;
 	if (failure == 0) {
 		char *slash = strrchr(whole, '/');
+		(void)files_sync_folder(whole); /* not every file system can */
 		*slash = '\0';
 		failure = point_latest(whole, slash + 1);
+		(void)files_sync_folder(whole);
 	}
 	if (failure != 0)
 		sentence(error, RUN_FOLDER_ERROR_BYTES, "%s: cannot update the link \"latest\": %s",

@@ -65,7 +65,11 @@ int schedule_grow(struct schedule *schedule)
 	schedule->tallies = tallies;
 	while (schedule->tally_count < tally_count)
 		tallies[schedule->tally_count++] = (struct tally){ .good = 0 };
-	double *room = reallocarray(schedule->throughputs, trial_count, sizeof(*room));
+	size_t repetitions = 1; /* a shard has trials for only some of them */
+	for (size_t point = 0; point < schedule->matrix->point_count; point++)
+		repetitions += (size_t)matrix_most_repetitions(factors_of(schedule, point));
+	double *room =
+	    reallocarray(schedule->throughputs, repetitions * schedule->builds, sizeof(*room));
 	if (room == NULL)
 		return ENOMEM;
 	schedule->throughputs = room;

@@ -13,6 +13,9 @@
 #include "perf/campaign/conclusion.h"
 #include "perf/campaign/merge.h"
 #include "perf/findings/findings.h"
+#include "perf/show/compare.h"
+#include "monitor/base/paragraph.h"
+#include "monitor/base/sentence.h"
 
 /* Merged results have the same files as their parts, which may be from an earlier release. */
 static bool has_answer(const char *const *folders, size_t count)
@@ -25,20 +28,72 @@ static bool has_answer(const char *const *folders, size_t count)
 	return false;
 }
 
+/* "Shards 1, 3 of 4 ran on node7 (...)." for each machine. */
+static void print_machines(const struct stored_shards *shards)
+{
+	for (size_t i = 0; i < shards->count; i++) {
+		const struct stored_shard *own = &shards->all[i];
+		char list[FINDING_BYTES] = "";
+		size_t listed = 0;
+		for (size_t k = 0; k < shards->count; k++) {
+			if (strcmp(shards->all[k].machines, own->machines) != 0)
+				continue;
+			if (k < i) /* already printed */
+				break;
+			sentence_append(list, sizeof(list), "%s%zu", listed++ > 0 ? ", " : "",
+			                shards->all[k].shard.index);
+		}
+		if (listed > 0)
+			paragraph_print(stdout, "", 0, "Shard%s %s of %zu ran on %s.",
+			                sentence_s(listed), list, own->shard.count, own->machines);
+	}
+}
+
+/* Compare two builds that ran together, as `run` does. Returns the exit status. */
+static int compare_builds(const char *folder)
+{
+	struct compare_request request = compare_request_of("performance_test merge");
+	struct manifest_baseline baseline;
+	char path[PATH_MAX];
+	if (manifest_baseline(files_path(folder, MANIFEST_NAME, path), &baseline) != 0)
+		return EXIT_CODE_GOOD;
+	request.quiet = true;
+	request.paths[0] = folder;
+	const int code = compare_carry_out(&request);
+	return code == EXIT_CODE_USAGE ? EXIT_CODE_FAILED : code;
+}
+
+/* Returns the exit status that one run of the whole suite would have. */
+static int present(const char *folder, bool plots, bool older)
+{
+	const struct conclusion_request request = { folder, .charts = plots,
+		                                    .report = plots && !older, .older = older };
+	const int verdict = compare_builds(folder);
+	const struct conclusion conclusion = conclusion_draw(&request);
+	if (conclusion.failed)
+		return EXIT_CODE_FAILED;
+	return conclusion.unmet ? EXIT_CODE_UNMET : verdict;
+}
+
 static int merge(const char *const *folders, size_t count, const char *parent, bool plots)
 {
 	char error[MERGE_ERROR_BYTES];
-	char *folder = NULL;
-	int failure = merge_folders(folders, count, parent, &folder, error);
+	struct merged merged;
+	int code = EXIT_CODE_GOOD;
+	const int failure = merge_folders(folders, count, parent, &merged, error);
 	if (failure != 0) {
 		fprintf(stderr, "performance_test merge: %s\n", error);
-		return failure == EINVAL ? EXIT_CODE_USAGE : EXIT_CODE_FAILED;
+		code = failure == EINVAL ? EXIT_CODE_USAGE : EXIT_CODE_FAILED;
+	} else if (merged.shards.count > 0) {
+		print_machines(&merged.shards);
+		putchar('\n');
+		code = present(merged.folder, plots, false);
+	} else {
+		(void)present(merged.folder, plots, !has_answer(folders, count));
 	}
-	const bool older = !has_answer(folders, count);
-	conclusion_draw(&(struct conclusion_request){ folder, .charts = plots,
-	                                              .report = plots && !older, .older = older });
-	free(folder);
-	return EXIT_CODE_GOOD;
+	free(merged.folder);
+	free(merged.shards.all);
+	return code;
 }
 
 struct request {
@@ -49,17 +104,20 @@ struct request {
 #define MEMBER(name) OPTION_MEMBER(struct request, name)
 
 const struct option_row verb_merge_options[] = {
-	{ .help = "Usage: performance_test merge [OPTION]... DIR...\n"
-	          "Combine the runs of several run directories into a new run directory. All DIRs\n"
-	          "must have the same suite, machine, programs and columns. If they do not, merge\n"
-	          "reports the difference and creates nothing.\n\n" },
+	{ .help =
+	      "Usage: performance_test merge [OPTION]... DIR...\n"
+	      "Combine the runs of several run directories into a new run directory. All DIRs\n"
+	      "must have the same suite, machine, programs and columns. If they do not, merge\n"
+	      "reports the difference and creates nothing. The parts of `run --shard` may come\n"
+	      "from different machines.\n\n" },
 	{ "--output", "DIR", option_directory, MEMBER(parent), .letter = 'o', .initial = "results",
 	  .help = "create the new directory in DIR" },
-	{ "--no-plots", NULL, option_off, MEMBER(plots), .help = "do not draw charts" },
+	{ "--no-plots", NULL, option_off, MEMBER(plots), .help = "write no charts and no report" },
 	{ VERB_HELP_OPTION },
 	{ .help =
 	      "\nExit status: 0 merged; 1 a file could not be read or written; 2 invalid command\n"
-	      "line, or the directories are incompatible.\n" },
+	      "line, or the directories are incompatible. Merged shards have the status of one\n"
+	      "whole run: 1 if a run failed or is missing, 3 if an expectation is not met.\n" },
 	{ .help = NULL },
 };
 

@@ -33,6 +33,7 @@
 #include "perf/engines/external/declared.h"
 #include "perf/scenario/workload.h"
 #include "perf/statistics/statistics.h"
+#include "perf/results/manifest_shards.h"
 
 enum { OVERRIDES_MAX = 64 };
 
@@ -55,7 +56,13 @@ struct arguments {
 struct job {
 	struct suite *suite;
 	struct matrix *matrix;
+	struct matrix *whole; /* with --shard: the matrix of all shards; else NULL */
 };
+
+static const struct matrix *whole_of(const struct job *job)
+{
+	return job->whole != NULL ? job->whole : job->matrix;
+}
 
 /* --set KEY=VALUE, or --KEY VALUE */
 static int add_override(struct option_parser *parser)
@@ -93,6 +100,16 @@ static int find_baseline(struct option_parser *parser)
 	                      parser->value, strerror(failure));
 }
 
+static int read_shard(struct option_parser *parser)
+{
+	char expected[KEYS_SENTENCE_BYTES];
+	if (shard_parse(parser->value, parser->member))
+		return OPTIONS_CONTINUE;
+	sentence(expected, sizeof(expected), "I/N, such as 2/4, with I from 1 to N and N up to %d",
+	         SHARDS_MAX);
+	return options_expect(parser, expected);
+}
+
 #define MEMBER(name) OPTION_MEMBER(struct arguments, name)
 #define AGAINST      .scope = "with --against"
 
@@ -105,6 +122,10 @@ static int find_baseline(struct option_parser *parser)
 	    .help = "override a key in every scenario; can be repeated"
 #define REPETITIONS_OPTION                                                                         \
 	"--repetitions", "N", add_override, .help = "the same as --set repetitions=N"
+#define SHARD_OPTION                                                                               \
+	"--shard", "I/N", read_shard, MEMBER(campaign.shard),                                      \
+	    .help =                                                                                \
+	        "select part I of N balanced parts, counting from 1; merge combines their results"
 
 const struct option_row verb_run_options[] = {
 	{ .help =
@@ -115,6 +136,7 @@ const struct option_row verb_run_options[] = {
 	{ SCENARIO_OPTION },
 	{ SET_OPTION },
 	{ REPETITIONS_OPTION },
+	{ SHARD_OPTION },
 	{ "--output", "DIR", option_directory, MEMBER(campaign.parent), .letter = 'o',
 	  .help = "create the run directories in DIR (default: results)" },
 	{ "--csv", "FILE", option_text, MEMBER(campaign.csv),
@@ -139,7 +161,8 @@ const struct option_row verb_run_options[] = {
 	  .help = "stop after the first failed run" },
 	{ "--resume", "DIR", option_directory, MEMBER(campaign.resume),
 	  .help = "do the missing runs of run directory DIR and repeat the failed ones. FILE is "
-	          "optional. The scenario, the programs and the machine must be unchanged" },
+	          "optional. The scenario, the programs and, for real runs, the machine must be "
+	          "unchanged" },
 	{ "--against", "OLD", option_text, MEMBER(against.path),
 	  .help = "check whether FILE's version is slower than OLD: a scenario file with the old "
 	          "engines, or an old build directory. Pairs of runs are added until the verdict "
@@ -191,6 +214,7 @@ const struct option_row verb_plan_options[] = {
 	{ SCENARIO_OPTION },
 	{ SET_OPTION },
 	{ REPETITIONS_OPTION },
+	{ SHARD_OPTION },
 	{ "--format", "FORMAT", option_word, MEMBER(csv), OPTION_WORDS("text", "csv"),
 	  .help = "text (default), or csv: one row per run, with every key" },
 	{ VERB_HELP_OPTION },
@@ -243,7 +267,7 @@ static void describe_shipped(const char *directory, const char *name)
 {
 	char path[PATH_MAX], error[SUITE_ERROR_BYTES], time[32], needs[KEYS_TEXT_BYTES] = "";
 	bool named[ENGINE_KINDS + DECLARED_MAX] = { false };
-	struct job job = { NULL, NULL };
+	struct job job = { .suite = NULL };
 	sentence(path, sizeof(path), "%s/%s.ini", directory, name);
 	if (suite_read(path, &job.suite, error) == 0 &&
 	    suite_trace_load(job.suite, false, error) == 0 &&
@@ -293,6 +317,25 @@ static void list_shipped(void)
 	paragraph_print(stderr, "", 2, "%s", names);
 }
 
+/* A resumed directory keeps its shard. */
+static int settle_shard(const struct option_parser *parser, struct campaign_options *options)
+{
+	const struct shard given = options->shard;
+	if (given.count > 0 && options->against.request != NULL)
+		return options_refuse(
+		    parser, "--shard cannot divide --against, which chooses each pair from the "
+		            "earlier ones; use --baseline-build, or one job for each --scenario");
+	if (options->resume == NULL)
+		return OPTIONS_CONTINUE;
+	options->shard = manifest_shard_of(options->resume);
+	if (given.count == 0 ||
+	    (given.index == options->shard.index && given.count == options->shard.count))
+		return OPTIONS_CONTINUE;
+	return options_refuse(
+	    parser, "%s was not started with --shard %zu/%zu; omit that option or --resume",
+	    options->resume, given.index, given.count);
+}
+
 /* Returns -1 to go on, else the exit code. */
 static int read_arguments(int argc, char **argv, const struct option_row *rows,
                           struct arguments *arguments)
@@ -301,6 +344,8 @@ static int read_arguments(int argc, char **argv, const struct option_row *rows,
 	int code = options_read(&parser, argc, argv);
 	if (code < 0 && rows == verb_run_options)
 		code = run_against_settle(&parser, &arguments->against, &arguments->campaign);
+	if (code < 0)
+		code = settle_shard(&parser, &arguments->campaign);
 	if (code >= 0)
 		return code;
 	arguments->files = parser.operands;
@@ -357,6 +402,10 @@ static int load(const char *file, const struct arguments *arguments, struct job 
 		quick_shorten(job->suite);
 	if (failure == 0)
 		failure = matrix_expand(job->suite, &job->matrix, error);
+	if (failure == 0 && arguments->campaign.shard.count > 1)
+		failure = matrix_expand(job->suite, &job->whole, error);
+	if (failure == 0)
+		failure = shard_select(job->suite, arguments->campaign.shard, job->matrix, error);
 	if (failure == 0 && estimate_choose_probes(job->suite, job->matrix) != 0)
 		failure = sentence(error, sizeof(error), "%s: out of memory", file);
 	if (failure == 0)
@@ -379,9 +428,9 @@ static int load_all(const struct arguments *arguments, struct job *jobs)
 			return EXIT_CODE_USAGE;
 		if (!arguments->campaign.brief)
 			suite_trace_describe(jobs[i].suite, stderr);
-		heed_warn(jobs[i].suite, jobs[i].matrix, stderr);
-		prospects_warn(jobs[i].suite, jobs[i].matrix, stderr);
-		ignored_options_note(&uses, jobs[i].suite, jobs[i].matrix);
+		heed_warn(jobs[i].suite, whole_of(&jobs[i]), stderr);
+		prospects_warn(jobs[i].suite, whole_of(&jobs[i]), stderr);
+		ignored_options_note(&uses, jobs[i].suite, whole_of(&jobs[i]));
 	}
 	suite_trace_release_texts();
 	ignored_options_warn_repeated(arguments->overrides, arguments->by_own_option,
@@ -395,8 +444,8 @@ static int load_all(const struct arguments *arguments, struct job *jobs)
 static void complain_of_nothing(const struct job *job)
 {
 	fprintf(stderr, "%s: nothing to measure: %s\n", job->suite->file,
-	        job->matrix->run_count == 0 ? "the skip rules exclude every point"
-	                                    : "no point can run");
+	        whole_of(job)->run_count == 0 ? "the skip rules exclude every point"
+	                                      : "no point can run");
 }
 
 static void print_estimates(const struct job *job, bool conditions, FILE *out)
@@ -444,7 +493,7 @@ static int run_all(const struct arguments *arguments, const struct job *jobs)
 	size_t begun = 0;
 	while (begun < arguments->file_count && worst < EXIT_CODE_SIGNALLED) {
 		const struct job *job = &jobs[begun++];
-		if (job->matrix->run_count == 0) {
+		if (whole_of(job)->run_count == 0) {
 			complain_of_nothing(job);
 			worst = exit_code_worse(worst, EXIT_CODE_FAILED);
 			continue;
@@ -472,7 +521,7 @@ static int plan_all(const struct arguments *arguments, const struct job *jobs)
 			plan_print_csv(job->suite, job->matrix, i == 0, stdout);
 		else
 			plan_print(job->suite, job->matrix, stdout);
-		if (plan_measures(job->matrix))
+		if (plan_measures(whole_of(job)))
 			continue;
 		complain_of_nothing(job);
 		code = EXIT_CODE_FAILED;
@@ -494,6 +543,7 @@ static int with_jobs(struct arguments *arguments,
 		code = with_all(arguments, jobs);
 	for (size_t i = 0; i < arguments->file_count; i++) {
 		matrix_free(&jobs[i].matrix);
+		matrix_free(&jobs[i].whole);
 		suite_free(&jobs[i].suite);
 	}
 	free(jobs);
@@ -514,7 +564,7 @@ int verb_run(int argc, char **argv)
 	struct arguments arguments = { .campaign = { .plots = true },
 		                       .against.request = compare_request_of("performance_test"),
 		                       .side = SIDE_NONE };
-	struct job old = { NULL, NULL };
+	struct job old = { .suite = NULL };
 	/* getopt_long orders argv anew; the manifest wants it as a shell would be given it, and
 	 * argv[0] is program and verb in one */
 	const char **command = calloc((size_t)argc + 2, sizeof(*command));

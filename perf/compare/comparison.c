@@ -377,7 +377,7 @@ static int add_failures(struct maker *maker, const struct pair *pair)
 	       : !failures_increased(&base, &new))
 		return 0;
 	if (pair->base != NULL && !comparison->options->cross_machine &&
-	    !machine_ids_agree(pair->base->machine, pair->new->machine))
+	    !comparison_pairs_same_machines(pair))
 		return 0;
 	struct comparison_row *row =
 	    add_row(maker, pair, NULL, by ? VERDICT_NOT_COMPARABLE : VERDICT_REGRESSED);

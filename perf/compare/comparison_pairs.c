@@ -110,12 +110,23 @@ static const char *known(const char *name)
 	return name[0] != '\0' ? name : "unknown";
 }
 
-static void refuse_mixed(const char *side, const struct run_set_point *point, bool cross_machine,
+static void refuse_mixed(const char *side, const struct run_set_point *point, bool any_machines,
                          struct pair *pair)
 {
-	if (point->mixed != NULL && !(cross_machine && strcmp(point->mixed, "machine_id") == 0))
+	const char *column = point->machines != 0 && !any_machines ? "machine_id" : point->mixed;
+	if (column != NULL)
 		sentence(pair->refusal, sizeof(pair->refusal),
-		         "%s: the runs of this point differ in %s", side, point->mixed);
+		         "%s: the runs of this point differ in %s", side, column);
+}
+
+bool comparison_pairs_same_machines(const struct pair *pair)
+{
+	const struct run_set_point *base = pair->base, *new = pair->new;
+	if (base->simulated && new->simulated)
+		return true;
+	if (base->machines != 0 || new->machines != 0)
+		return base->machines == new->machines;
+	return machine_ids_agree(base->machine, new->machine);
 }
 
 /* Of a point no run may be left: "base: all 8 runs are excluded (8 suspect, 0 not ok)". */
@@ -141,8 +152,9 @@ void comparison_pairs_check(struct pair *pair, bool cross_machine)
 {
 	if (pair->base == NULL || pair->new == NULL || pair->refusal[0] != '\0')
 		return;
-	refuse_mixed("base", pair->base, cross_machine, pair);
-	refuse_mixed("new", pair->new, cross_machine, pair);
+	const bool same_machines = comparison_pairs_same_machines(pair);
+	refuse_mixed("base", pair->base, cross_machine || same_machines, pair);
+	refuse_mixed("new", pair->new, cross_machine || same_machines, pair);
 	if ((strcmp(pair->base->pairing, PAIRING_TURNS) == 0) !=
 	    (strcmp(pair->new->pairing, PAIRING_TURNS) == 0))
 		sentence(pair->refusal, sizeof(pair->refusal),
@@ -161,7 +173,7 @@ void comparison_pairs_check(struct pair *pair, bool cross_machine)
 		sentence_append(pair->remark, sizeof(pair->remark),
 		                "%sdifferent servers: %s in base, %s in new",
 		                *pair->remark ? "; " : "", pair->base->server, pair->new->server);
-	if (machine_ids_agree(pair->base->machine, pair->new->machine))
+	if (same_machines)
 		return;
 	if (cross_machine)
 		sentence_append(pair->remark, sizeof(pair->remark),

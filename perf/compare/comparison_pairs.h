@@ -35,4 +35,8 @@ void comparison_pairs_check(struct pair *pair, bool cross_machine);
 size_t comparison_pairs_lone_probes(const struct comparison_side *side,
                                     const struct comparison_side *other);
 
+/* Whether machines cannot explain a difference: both points are simulated, or they met the same
+ * machine in each repetition. */
+bool comparison_pairs_same_machines(const struct pair *pair);
+
 #endif

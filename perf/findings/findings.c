@@ -39,9 +39,9 @@ void findings_add(struct findings *findings, enum finding_kind kind, const char 
 	va_end(arguments);
 	if (added.text == NULL)
 		return;
-	for (size_t i = 0; i < findings->count && (kind == FINDING_CONDITION ||
-	                                           kind == FINDING_LIMIT || kind == FINDING_CAVEAT);
-	     i++) {
+	const bool once = kind == FINDING_FAIL || kind == FINDING_CONDITION ||
+	                  kind == FINDING_LIMIT || kind == FINDING_CAVEAT;
+	for (size_t i = 0; i < findings->count && once; i++) {
 		if (strcmp(all[i].text, added.text) == 0) {
 			free(added.text);
 			return;

@@ -1,6 +1,6 @@
 /* findings.h: the conclusions (findings) from one set of results, worst first. The terminal output,
- * the report and the chart captions all print from this list. Only findings_load.c and
- * answer_file.c use files. */
+ * the report and the chart captions all print from this list. Only findings_load.c,
+ * findings_parts.c and answer_file.c use files. */
 #ifndef PERF_FINDINGS_H
 #define PERF_FINDINGS_H
 
@@ -79,8 +79,8 @@ void findings_of_comparison(struct findings *findings, const struct comparison *
 void findings_of_estimate(struct findings *findings, const struct suite *suite,
                           const struct point *probe, bool conditions);
 
-/* Add a finding after the others of its kind, unless it repeats a condition, limit or caveat. A
- * failure sets no_memory. */
+/* Add a finding after the others of its kind, unless it repeats a failure, condition, limit or
+ * caveat. A failure sets no_memory. */
 void findings_add(struct findings *findings, enum finding_kind kind, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 

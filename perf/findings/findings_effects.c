@@ -206,7 +206,7 @@ void findings_add_effects(struct findings *findings)
 {
 	const struct suite *plan = findings->results.plan;
 	size_t left = 0, ranks[SCENARIO_KEYS_MAX] = { 0 };
-	if (run_set_is_against(&findings->results))
+	if (run_set_is_against(&findings->results) || findings->results.is_shard)
 		return;
 	findings_add_ranges(findings);
 	for (size_t i = 0; i < scenario_key_count; i++) {

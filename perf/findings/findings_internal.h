@@ -52,6 +52,17 @@ void findings_add_caveats(struct findings *findings);
 /* Add the findings on searches and trace replays. findings_add_problems() calls this. */
 void findings_add_searches(struct findings *findings);
 
+enum finding_kind findings_kind_of_search(const struct search_answer *answer);
+void findings_add_expectation(struct findings *findings, const struct expect_group *group);
+
+/* The number of runs that the matrix of ${results} requires and the results lack. */
+size_t findings_count_missing(const struct run_set *results);
+
+/* Report missing and unfinished shards; judge a merge of different scenarios by each one's
+ * expectations and searches. findings_add_problems() calls both. */
+void findings_add_shards(struct findings *findings);
+void findings_add_merged_plans(struct findings *findings);
+
 /* A row of a comparison of two builds, whether it was just made or read from comparison.csv. */
 struct check {
 	char point[POINT_NAME_BYTES];

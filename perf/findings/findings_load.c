@@ -110,11 +110,6 @@ int findings_load(const char *path, struct findings *findings, FILE *errors)
 	findings_add_problems(findings);
 	findings_add_summary(findings);
 	add_stored_comparison(findings);
-	if (results->plan == NULL &&
-	    access(run_set_beside(results, "resolved-1.ini", text), F_OK) == 0)
-		findings_add(findings, FINDING_ANSWER,
-		             "Expectations were not checked, because the merged directories have "
-		             "different scenarios.");
 	add_mixed_cpus(findings, results, "");
 	findings_add_caveats(findings);
 	(void)manifest_visit(run_set_beside(results, MANIFEST_NAME, text), add_warning, findings);

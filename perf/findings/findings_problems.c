@@ -1,4 +1,4 @@
-/* findings_problems.c: failed and missing runs, expectations and lost jobs. Pure. */
+/* findings_problems.c: failed and missing runs, expectations and lost jobs. */
 #include "findings_internal.h"
 
 #include <math.h>
@@ -54,40 +54,86 @@ static void add_unjudged(struct findings *findings)
 		             count, sentence_s(count));
 }
 
+/* `--resume` repeats failed runs, but a fault that shows only sometimes must not vanish with them.
+ */
+static void add_replaced_runs(struct findings *findings)
+{
+	const struct csv_table *table = &findings->results.table;
+	size_t count = 0, quoted = 0;
+	for (size_t row = 0; row < table->rows; row++) {
+		if (!findings->results.run[row].superseded ||
+		    *csv_read_cell(table, row, "pairing") != '\0' ||
+		    strcmp(csv_read_cell(table, row, "status"), "failed") != 0)
+			continue;
+		if (count++ == 0 || strcmp(csv_read_cell(table, row, "audit"), "violated") == 0)
+			quoted = row;
+	}
+	if (count > 0)
+		findings_add(
+		    findings, FINDING_LIMIT,
+		    "The verdict omits %zu unsuccessful run%s that --resume repeated. In %s: %s",
+		    count, sentence_s(count), csv_read_cell(table, quoted, "scenario"),
+		    csv_read_cell(table, quoted, "status_reason"));
+}
+
+size_t findings_count_missing(const struct run_set *results)
+{
+	size_t missing = 0;
+	for (size_t i = 0; i < results->matrix->point_count; i++) {
+		const struct point *planned = &results->matrix->points[i];
+		const size_t wanted = (size_t)planned->factors.repetitions;
+		size_t *rows;
+		const size_t count = csv_index_find(&results->by_point, planned->id, &rows);
+		if (count == 0)
+			missing += wanted;
+		for (size_t k = 0; k < count;) { /* once for each build */
+			const struct run_set_point *point =
+			    &results->points[results->run[rows[k]].point];
+			const size_t done = failures_count(results, point).runs;
+			/* `run --against` has no planned number of runs. */
+			if (*point->pairing == '\0' && point->lacking == 0 && done < wanted)
+				missing += wanted - done;
+			k += point->all;
+		}
+	}
+	return missing;
+}
+
+static size_t count_interrupted(const struct run_set *results)
+{
+	size_t count = 0;
+	for (size_t i = 0; i < results->count; i++) {
+		const struct run_set_point *point = &results->points[i];
+		if (*point->pairing == '\0' && point->lacking == 0)
+			count += point->runs - failures_count(results, point).runs;
+	}
+	return count;
+}
+
 static void add_missing_runs(struct findings *findings)
 {
 	const struct run_set *results = &findings->results;
-	int64_t missing = 0;
-	for (size_t i = 0; results->matrix != NULL && i < results->matrix->point_count; i++) {
-		const struct point *planned = &results->matrix->points[i];
-		size_t *rows;
-		if (csv_index_find(&findings->searches.expected->by_point, planned->id, &rows) == 0)
-			missing += planned->factors.repetitions;
-	}
-	for (size_t i = 0; i < results->count; i++) {
-		const struct run_set_point *point = &results->points[i];
-		if (*point->pairing != '\0') /* it has no planned number of runs */
-			continue;
-		if (point->planned == NULL && results->matrix != NULL) {
+	if (results->is_shard || findings->incomplete) /* findings_add_shards() reports them */
+		return;
+	for (size_t i = 0; i < results->count && results->matrix != NULL; i++) {
+		if (results->points[i].planned == NULL && *results->points[i].pairing == '\0') {
 			add_unjudged(findings);
 			return;
 		}
-		const int64_t wanted = point->planned != NULL ? point->planned->factors.repetitions
-		                                              : (int64_t)point->runs;
-		const int64_t done = (int64_t)failures_count(results, point).runs;
-		missing += point->lacking == 0 && wanted > done ? wanted - done : 0;
 	}
-	findings->incomplete |= missing > 0;
+	const size_t missing =
+	    results->matrix != NULL ? findings_count_missing(results) : count_interrupted(results);
+	findings->incomplete = missing > 0;
 	if (missing > 0)
 		findings_add(findings, FINDING_UNDECIDED,
-		             "The results are incomplete: %lld run%s missing (see run --resume).",
-		             (long long)missing, missing == 1 ? " is" : "s are");
+		             "The results are incomplete: %zu run%s missing (see run --resume).",
+		             missing, missing == 1 ? " is" : "s are");
 	else if (results->runs == 0 && results->count > 0)
 		findings_add(findings, FINDING_FAIL,
 		             "Nothing was measured, because no point is supported.");
 }
 
-static void add_expectation(struct findings *findings, const struct expect_group *group)
+void findings_add_expectation(struct findings *findings, const struct expect_group *group)
 {
 	const struct run_set *results = &findings->results;
 	const struct expect_verdict *worst = group->worst;
@@ -104,8 +150,7 @@ static void add_expectation(struct findings *findings, const struct expect_group
 		size_t *rows;
 		if (verdict->met == verdict->runs)
 			continue;
-		(void)csv_index_find(&findings->searches.expected->by_point, verdict->point->id,
-		                     &rows);
+		(void)csv_index_find(&results->by_point, verdict->point->id, &rows);
 		const size_t row = verdict->cell != NULL ? verdict->row : rows[0];
 		findings_name(results, &results->points[results->run[row].point], name);
 		sentence_append(name, sizeof(name), " in %zu of %zu run%s",
@@ -288,15 +333,18 @@ void findings_add_problems(struct findings *findings)
 		return;
 	}
 	add_failed_runs(findings);
+	add_replaced_runs(findings);
+	findings_add_shards(findings);
 	for (size_t i = 0; i < findings->results.scope_count; i++)
 		add_unequal_links(findings, &findings->results.scopes[i]);
 	while (expect_table_next(findings->searches.expected, &group))
-		add_expectation(findings, &group);
+		findings_add_expectation(findings, &group);
 	findings_add_searches(findings);
 	add_jobs(findings);
 	add_missing_faults(findings);
 	add_recovery_limits(findings);
 	add_missing_runs(findings);
+	findings_add_merged_plans(findings);
 	findings_add_pairing(findings);
 	if (*findings->results.plan_error != '\0')
 		findings_add(findings, FINDING_UNDECIDED,

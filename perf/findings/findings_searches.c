@@ -329,6 +329,13 @@ static void claim_answer(struct findings *findings, const struct search_answer *
 	findings_claim_points(findings, NULL, point->id);
 }
 
+enum finding_kind findings_kind_of_search(const struct search_answer *answer)
+{
+	if (answer->next >= 0)
+		return FINDING_UNDECIDED;
+	return search_table_is_unmet(answer) ? FINDING_FAIL : FINDING_ANSWER;
+}
+
 void findings_add_searches(struct findings *findings)
 {
 	const struct search_table *searches = &findings->searches;
@@ -339,11 +346,7 @@ void findings_add_searches(struct findings *findings)
 		const struct search_answer *answer = &searches->answers[i];
 		search_text_sentence(answer, named, text);
 		claim_answer(findings, answer);
-		findings_add(findings,
-		             answer->next >= 0               ? FINDING_UNDECIDED
-		             : search_table_is_unmet(answer) ? FINDING_FAIL
-		                                             : FINDING_ANSWER,
-		             "%s", text);
+		findings_add(findings, findings_kind_of_search(answer), "%s", text);
 		if (named) {
 			search_text_name(answer->first, name);
 			sentence_append(name, sizeof(name), ": ");

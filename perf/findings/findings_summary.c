@@ -204,6 +204,10 @@ void findings_add_caveats(struct findings *findings)
 		lacking += results->points[i].runs == 0;
 		if (*why != '\0' && first == i)
 			findings_add(findings, FINDING_CAVEAT, "Not supported: %s", why);
+		if (results->points[i].machines != 0)
+			findings_add(findings, FINDING_LIMIT,
+			             "The figures combine runs that differ in machine_id, so they "
+			             "describe no single machine.");
 		if (results->points[i].mixed != NULL)
 			findings_add(findings, FINDING_CAVEAT,
 			             "The figures combine runs that differ in %s.",

@@ -17,6 +17,7 @@ struct csv_substitute {
 	const char *column;
 	const char *text;
 	bool if_missing; /* only where rows have no such column */
+	bool is_prefix;  /* the text precedes the cell */
 };
 
 /* Whether ${path} is a CSV file with the column ${name}. */
@@ -47,5 +48,8 @@ typedef bool csv_edit_keep(const struct csv_table *table, size_t row, const void
  */
 int csv_edit_keep_rows(const char *path, csv_edit_keep *keep, const void *context,
                        char error[CSV_EDIT_ERROR_BYTES]);
+
+/* Sort the rows of ${path} stably by the integers in ${column}. Errors: as csv_edit_append(). */
+int csv_edit_sort(const char *path, const char *column, char error[CSV_EDIT_ERROR_BYTES]);
 
 #endif

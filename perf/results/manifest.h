@@ -79,9 +79,15 @@ int manifest_go_on(struct manifest *manifest, const char *folder);
 void manifest_difference(const struct manifest *manifest, const char *folder, const char *group,
                          const char *const *names, char *text, size_t room_bytes);
 
-/* Write into ${output} the manifest of ${count} run folders' runs put together: that of the first,
- * with all of them in "merged". Errors: any errno value, with a sentence in ${error}. */
-int manifest_merge(const char *const *folders, size_t count, const char *output,
+/* The prefix of the directory's run IDs. ${proposed} is stored if ${manifest} has none yet. The
+ * result lives as long as ${manifest}; NULL without memory. */
+const char *manifest_run_id_prefix(struct manifest *manifest, const char *proposed);
+
+/* Write the manifest of ${count} merged run directories to ${output}. It is that of the first, with
+ * the times, counts and warnings of all, and all manifests in "merged". ${shards} is N for the
+ * parts of `run --shard I/N`, and otherwise 0. Errors: any errno value, with a message in ${error}.
+ */
+int manifest_merge(const char *const *folders, size_t count, size_t shards, const char *output,
                    char error[MANIFEST_ERROR_BYTES]);
 
 /* Note the end. ENOMEM. */

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <math.h>
 #include <stdbool.h>
+#include <string.h>
 
 #include <cjson/cJSON.h>
 
@@ -17,6 +18,16 @@ static const char *string_at(const cJSON *root, const char *group, const char *k
 	const cJSON *item = cJSON_GetObjectItemCaseSensitive(object, key);
 
 	return cJSON_IsString(item) ? item->valuestring : "unknown";
+}
+
+static bool has_other_machine(const cJSON *root, const char *id)
+{
+	bool found = strcmp(string_at(root, "machine", "machine_id"), id) != 0;
+	const cJSON *part;
+
+	cJSON_ArrayForEach (part, cJSON_GetObjectItem(root, "merged"))
+		found |= has_other_machine(cJSON_GetObjectItem(part, "manifest"), id);
+	return found;
 }
 
 int manifest_caption(const char *path, char *text, size_t room_bytes)
@@ -35,10 +46,12 @@ int manifest_caption(const char *path, char *text, size_t room_bytes)
 		cJSON_Delete(root);
 		return EPROTO;
 	}
-	snprintf(text, room_bytes, "%s, %.0f CPUs; commit %.8s%s; %.10s",
+	const bool others = has_other_machine(root, string_at(root, "machine", "machine_id"));
+
+	snprintf(text, room_bytes, "%s, %.0f CPUs%s; commit %.8s%s; %.10s",
 	         string_at(root, "machine", "cpu_model"), cpus->valuedouble,
-	         string_at(root, "build", "commit"), cJSON_IsTrue(dirty) ? " (modified)" : "",
-	         string_at(root, NULL, "started_at_utc"));
+	         others ? ", and other machines" : "", string_at(root, "build", "commit"),
+	         cJSON_IsTrue(dirty) ? " (modified)" : "", string_at(root, NULL, "started_at_utc"));
 	cJSON_Delete(root);
 	return 0;
 }

@@ -51,6 +51,21 @@ int manifest_set_rules(struct manifest *manifest, const struct manifest_baseline
 	return good ? 0 : ENOMEM;
 }
 
+/* Add the warnings of another session or part that ${root} does not have yet. ENOMEM. */
+static int add_warnings(const cJSON *root, const cJSON *other)
+{
+	cJSON *all = cJSON_GetObjectItem(root, "warnings");
+	const cJSON *warning, *known;
+	cJSON_ArrayForEach (warning, cJSON_GetObjectItem(other, "warnings")) {
+		bool is_new = all != NULL;
+		cJSON_ArrayForEach (known, all)
+			is_new &= !cJSON_Compare(known, warning, true);
+		if (is_new && !cJSON_AddItemToArray(all, cJSON_Duplicate(warning, true)))
+			return ENOMEM;
+	}
+	return 0;
+}
+
 int manifest_go_on(struct manifest *manifest, const char *folder)
 {
 	cJSON *before = NULL;
@@ -62,12 +77,23 @@ int manifest_go_on(struct manifest *manifest, const char *folder)
 		resumed = cJSON_AddArrayToObject(before, "resumed");
 	/* it is the same one, that is checked */
 	cJSON_DeleteItemFromObjectCaseSensitive(manifest->root, "scenario");
-	if (resumed == NULL || !cJSON_AddItemToArray(resumed, manifest->root)) {
+	if (resumed == NULL || add_warnings(before, manifest->root) != 0 ||
+	    !cJSON_AddItemToArray(resumed, manifest->root)) {
 		cJSON_Delete(before);
 		return ENOMEM;
 	}
+	/* Resuming merged shards does the runs of the missing ones. */
+	cJSON_DeleteItemFromObject(before, "shard_count");
 	manifest->root = before;
 	return 0;
+}
+
+const char *manifest_run_id_prefix(struct manifest *manifest, const char *proposed)
+{
+	const cJSON *prefix = cJSON_GetObjectItem(manifest->root, "run_id_prefix");
+	if (!cJSON_IsString(prefix))
+		prefix = cJSON_AddStringToObject(manifest->root, "run_id_prefix", proposed);
+	return cJSON_GetStringValue(prefix);
 }
 
 /* One value of a group as text, to be freed; NULL where there is none. */
@@ -115,7 +141,39 @@ static int add_part(cJSON *merged, const char *folder)
 	return failure;
 }
 
-int manifest_merge(const char *const *folders, size_t count, const char *output,
+/* A part that was killed has no counts and no end, and then neither has the whole. */
+static void add_totals(cJSON *root, const cJSON *part)
+{
+	static const char *const names[] = { "started_at_utc", "ended_at_utc", "runs_planned",
+		                             "runs_ok",        "runs_failed",  "runs_interrupted" };
+	for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++) {
+		cJSON *total = cJSON_GetObjectItem(root, names[i]);
+		const cJSON *own = cJSON_GetObjectItem(part, names[i]);
+		const bool wants_earliest = i == 0;
+		if (cJSON_IsNumber(total) && cJSON_IsNumber(own))
+			cJSON_SetNumberHelper(total, total->valuedouble + own->valuedouble);
+		else if (!cJSON_IsString(total) || !cJSON_IsString(own))
+			cJSON_DeleteItemFromObject(root, names[i]);
+		else if ((strcmp(own->valuestring, total->valuestring) < 0) == wants_earliest)
+			cJSON_SetValuestring(total, own->valuestring);
+	}
+}
+
+static int start_merged(cJSON *root, size_t shards, cJSON **merged)
+{
+	static const char *const of_one_part[] = { "merged", "resumed", "shard", "shard_count",
+		                                   "run_id_prefix" };
+	for (size_t i = 0; i < sizeof(of_one_part) / sizeof(*of_one_part); i++) {
+		while (cJSON_HasObjectItem(root, of_one_part[i])) /* 0.5.0 repeated "merged" */
+			cJSON_DeleteItemFromObject(root, of_one_part[i]);
+	}
+	if (shards > 0 && cJSON_AddNumberToObject(root, "shard_count", (double)shards) == NULL)
+		return ENOMEM;
+	*merged = cJSON_AddArrayToObject(root, "merged");
+	return *merged != NULL ? 0 : ENOMEM;
+}
+
+int manifest_merge(const char *const *folders, size_t count, size_t shards, const char *output,
                    char error[MANIFEST_ERROR_BYTES])
 {
 	struct manifest manifest = { NULL };
@@ -123,10 +181,16 @@ int manifest_merge(const char *const *folders, size_t count, const char *output,
 	int failure = read_in(at, &manifest.root);
 	cJSON *merged = NULL;
 	if (failure == 0)
-		merged = cJSON_AddArrayToObject(manifest.root, "merged");
+		failure = start_merged(manifest.root, shards, &merged);
 	for (size_t i = 0; i < count && failure == 0; i++) {
 		at = folders[i];
-		failure = merged != NULL ? add_part(merged, at) : ENOMEM;
+		failure = add_part(merged, at);
+		if (failure != 0 || i == 0)
+			continue;
+		const cJSON *part =
+		    cJSON_GetObjectItem(cJSON_GetArrayItem(merged, (int)i), "manifest");
+		add_totals(manifest.root, part);
+		failure = add_warnings(manifest.root, part);
 	}
 	if (failure != 0)
 		sentence(error, MANIFEST_ERROR_BYTES, "%s/" MANIFEST_NAME ": %s", at,

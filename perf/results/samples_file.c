@@ -96,9 +96,10 @@ struct pass {
 	const char *path;
 	samples_file_keep *keep; /* NULL keeps all runs */
 	const void *context;
-	bool header;      /* copy the header too */
-	off_t kept_bytes; /* the size of the header and the retained rows */
-	bool gap;         /* a retained row follows a dropped row */
+	const char *id_prefix; /* to insert before each run_id, or NULL */
+	bool header;           /* copy the header too */
+	off_t kept_bytes;      /* the size of the header and the retained rows */
+	bool gap;              /* a retained row follows a dropped row */
 	bool dropped;
 };
 
@@ -131,8 +132,10 @@ static int copy_rows(FILE *out, void *context, char *error)
 		}
 		pass->gap |= pass->dropped;
 		pass->kept_bytes += length;
+		const int quote = line[0] == '"';
 		if (out != NULL && (!first || pass->header))
-			fputs(line, out);
+			fprintf(out, "%.*s%s%s", quote, line,
+			        pass->id_prefix != NULL ? pass->id_prefix : "", line + quote);
 	}
 	int failure = feof(in) ? 0 : file_error(pass->path, error);
 	free(line);
@@ -140,12 +143,13 @@ static int copy_rows(FILE *out, void *context, char *error)
 	return failure;
 }
 
-int samples_file_append(const char *from, const char *to, char error[CSV_EDIT_ERROR_BYTES])
+int samples_file_append(const char *from, const char *to, const char *id_prefix,
+                        char error[CSV_EDIT_ERROR_BYTES])
 {
 	FILE *out = fopen(to, "ae");
 	if (out == NULL)
 		return file_error(to, error);
-	int failure = copy_rows(out, &(struct pass){ .path = from }, error);
+	int failure = copy_rows(out, &(struct pass){ .path = from, .id_prefix = id_prefix }, error);
 	int close_failure = csv_write_close(out, to, error, CSV_EDIT_ERROR_BYTES);
 	return close_failure != 0 ? close_failure : failure;
 }

@@ -17,8 +17,9 @@ column_print samples_file_requested_cell;
  * require such a file. Their errors are those of csv_edit_append(). */
 bool samples_file_is(const char *path);
 
-/* Append the complete rows of ${from} to ${to}. */
-int samples_file_append(const char *from, const char *to, char error[CSV_EDIT_ERROR_BYTES]);
+/* Append the complete rows of ${from} to ${to}, with ${id_prefix} before each run_id. */
+int samples_file_append(const char *from, const char *to, const char *id_prefix,
+                        char error[CSV_EDIT_ERROR_BYTES]);
 
 /* Keep only the complete rows of the runs for which ${keep} returns true. */
 typedef bool samples_file_keep(const char *run_id, const void *context);

@@ -65,11 +65,11 @@ int suite_read(const char *file, struct suite **suite, char error[SUITE_ERROR_BY
 	return read_suite(file, false, suite, error);
 }
 
-int suite_read_resolved(const char *folder, struct suite **suite, char error[SUITE_ERROR_BYTES])
+int suite_read_resolved(const char *folder, const char *name, struct suite **suite,
+                        char error[SUITE_ERROR_BYTES])
 {
 	char path[PATH_MAX];
-	sentence(path, sizeof(path), "%s/" SUITE_RESOLVED_NAME, folder);
-	int failure = read_suite(path, true, suite, error);
+	int failure = read_suite(files_path(folder, name, path), true, suite, error);
 	if (failure == 0 && (failure = suite_trace_load(*suite, true, error)) != 0)
 		suite_free(suite);
 	return failure;

@@ -14,7 +14,8 @@ int suite_read(const char *file, struct suite **suite, char error[SUITE_ERROR_BY
 /* Parse ${text}, and set ${factors} to the settings of its first run. Errors: as suite_parse(). */
 int suite_factors(const char *text, struct factors *factors, char error[SUITE_ERROR_BYTES]);
 
-/* Read the resolved.ini of the run directory ${folder}, and its traces. */
-int suite_read_resolved(const char *folder, struct suite **suite, char error[SUITE_ERROR_BYTES]);
+/* Read the resolved scenario file ${name} of the run directory ${folder}, and its traces. */
+int suite_read_resolved(const char *folder, const char *name, struct suite **suite,
+                        char error[SUITE_ERROR_BYTES]);
 
 #endif

@@ -312,6 +312,32 @@ int matrix_add_probe(struct matrix *matrix, const struct point *probe)
 	return 0;
 }
 
+int matrix_keep_points(struct matrix *matrix, const bool *wanted)
+{
+	size_t *indices = calloc(matrix->point_count + 1, sizeof(*indices));
+	size_t points = 0, runs = 0;
+	if (indices == NULL)
+		return ENOMEM;
+	for (size_t i = 0; i < matrix->point_count; i++) {
+		if (!wanted[i])
+			continue;
+		struct point point = matrix->points[i];
+		indices[i] = points;
+		point.probe.first = indices[point.probe.first];
+		matrix->points[points++] = point;
+	}
+	for (size_t i = 0; i < matrix->run_count; i++) {
+		const struct planned_run run = matrix->runs[i];
+		if (wanted[run.point])
+			matrix->runs[runs++] =
+			    (struct planned_run){ indices[run.point], run.repetition };
+	}
+	matrix->point_count = points;
+	matrix->run_count = runs;
+	free(indices);
+	return 0;
+}
+
 size_t matrix_runs_ahead(const struct matrix *matrix)
 {
 	int64_t runs = 0;

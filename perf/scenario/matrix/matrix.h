@@ -77,6 +77,10 @@ bool matrix_probe_between(const struct point *other, int64_t low, int64_t high,
 /* Append ${probe} and its runs, unless the matrix has it. This may move the points. ENOMEM. */
 int matrix_add_probe(struct matrix *matrix, const struct point *probe);
 
+/* Remove the points that are not ${wanted}, and their runs. The first probe of a search must stay
+ * if any other does. ENOMEM. */
+int matrix_keep_points(struct matrix *matrix, const bool *wanted);
+
 /* The runs that the searches expect to add. */
 size_t matrix_runs_ahead(const struct matrix *matrix);
 

@@ -157,8 +157,10 @@ void plan_print(const struct suite *suite, const struct matrix *matrix, FILE *ou
 		        sentence_s(matrix->skipped));
 	for (size_t i = 0; i < matrix->point_count; i++) {
 		const struct point *point = &matrix->points[i];
-		int64_t runs = matrix_most_repetitions(&point->factors);
+		int64_t runs = 0;
 		char title[MATRIX_TITLE_BYTES];
+		for (size_t k = 0; k < matrix->run_count; k++)
+			runs += matrix->runs[k].point == i;
 		matrix_title(point, title);
 		plan_print_time(plan_run_ns(&point->factors), time);
 		fprintf(out, "%5" PRId64 " run%s of %6s  %s  %s\n", runs, runs == 1 ? " " : "s",

@@ -16,6 +16,9 @@
 /* What suite_print() leaves in the folder of a run. */
 #define SUITE_RESOLVED_NAME "resolved.ini"
 
+/* The format of their names in a merge of different scenarios. The numbers start at 1. */
+#define SUITE_PART_NAME "resolved-%zu.ini"
+
 enum { SUITE_ERROR_BYTES = 1024 };
 
 /* What a scenario file draws on from outside of it. */

@@ -295,13 +295,13 @@ void suite_trace_describe(const struct suite *suite, FILE *out)
 int suite_trace_save(const struct scenario *scenario, const char *directory,
                      char error[SUITE_ERROR_BYTES])
 {
-	char path[PATH_MAX];
+	char folder[PATH_MAX], path[PATH_MAX];
 	struct files_draft draft;
 	if (scenario->trace == NULL || scenario->trace->missing)
 		return 0;
 	const char *name = scenario_axis(scenario, "trace")->values[0].text;
-	sentence(path, sizeof(path), "%s/%.*s", directory, (int)strcspn(name, "/"), name);
-	int failure = files_make_folder(path);
+	sentence(folder, sizeof(folder), "%s/%.*s", directory, (int)strcspn(name, "/"), name);
+	int failure = files_make_folder(folder);
 	sentence(path, sizeof(path), "%s/%s", directory, name);
 	if (failure == 0 && access(path, F_OK) == 0)
 		return 0;
@@ -310,6 +310,7 @@ int suite_trace_save(const struct scenario *scenario, const char *directory,
 	if (failure == 0) {
 		trace_file_write(scenario->trace, draft.file);
 		failure = files_commit_draft(&draft);
+		(void)files_sync_folder(folder); /* not every file system can */
 	}
 	struct cached *copy = failure == 0 ? find_cached(scenario, path) : NULL;
 	if (copy != NULL)

@@ -52,7 +52,7 @@ static size_t write_results(const char *scenario, bool with_plan)
 	file = create("trace.csv");
 	fputs("t\n0\n1\n", file);
 	fclose(file);
-	if (suite_read_resolved(folder, &suite, error) == 0 &&
+	if (suite_read_resolved(folder, SUITE_RESOLVED_NAME, &suite, error) == 0 &&
 	    matrix_expand(suite, &matrix, error) == 0)
 		points = matrix->point_count;
 	file = create(REPORT_RESULTS_NAME);

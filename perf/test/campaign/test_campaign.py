@@ -555,7 +555,7 @@ def test_folders_are_put_together():
         folders, rows = [one.latest()], one.rows()
         one.run(0, options=("-s", "b"))
         folders, rows = folders + [one.latest()], rows + one.rows()
-        merge(one, 0, "PASS  4 of 4 runs", "\na  ", "\nb  ", "Expectations were not checked", folders=folders)
+        merge(one, 0, "PASS  4 of 4 runs", "\na  ", "\nb  ", folders=folders)
         assert one.latest() not in folders and one.rows() == rows
         assert histogram_counts(one) == {row["run_id"]: int(row["operations"]) for row in rows}
         assert [part["folder"] for part in one.manifest()["merged"]] == folders
@@ -567,7 +567,7 @@ def test_folders_are_put_together():
         assert "resolved.ini" in os.listdir(one.latest())
         # A run that is there twice would count twice.
         merge(one, 2, f"run {rows[0]['run_id']} appears in both ", folders=[folders[0], folders[0]])
-        merge(one, 2, "if neither is a copy, the suites started in the same second", folders=[merged, folders[0]])
+        merge(one, 2, "; omit the copy", folders=[merged, folders[0]])
         merge(one, 2, "expected the run directories to merge", folders=[])
         merge(one, 1, "/nowhere", folders=[merged, "/nowhere"])
 

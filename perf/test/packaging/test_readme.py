@@ -3,7 +3,6 @@ import re
 import shlex
 import shutil
 import textwrap
-import time
 
 from checking import execute, folder, in_folder
 from external_runs import code_blocks, write
@@ -20,9 +19,6 @@ def test_its_matrix_names_the_effect_of_each_key():
 
 def test_compare_explains_how_to_find_the_cost_of_an_edit_to_its_matrix():
     for side, work in ("base", "100 us"), ("new", "500 us"):
-        second = int(time.time())
-        while time.time() < second + 1.1:  # suites that start in the same second have the same run IDs
-            time.sleep(0.05)
         write("matrix.ini", code_blocks("README.md", "ini")[0].replace("100 us", work))
         same(execute("run", "--no-plots", "--set", "clock=virtual", "--repetitions", "3", "-o", side, "matrix.ini").returncode, 0)
     done = execute("compare", "base/latest", "new/latest")

@@ -176,9 +176,11 @@ static void run_folders_are_new_and_latest_is_the_last(void **state)
 	char *second = NULL;
 	assert_int_equal(run_folder_make(parent, "suite", NOON_NS, &first, error), 0);
 	assert_string_equal(run_folder_name(first), "suite-20231114T221320Z");
+	assert_int_equal(run_folder_go_on(first, error), 0);
 	latest_points_to(parent, first);
 	assert_int_equal(run_folder_make(parent, "suite", NOON_NS, &second, error), 0);
 	assert_string_equal(run_folder_name(second), "suite-20231114T221320Z-2");
+	assert_int_equal(run_folder_go_on(second, error), 0);
 	latest_points_to(parent, second);
 	free(first);
 	free(second);
@@ -193,9 +195,10 @@ static void a_folder_called_latest_is_left_alone(void **state)
 	char *parent = support_make_folder();
 	char *folder = NULL;
 	assert_int_equal(mkdir(support_path(parent, "latest"), 0700), 0);
-	assert_int_not_equal(run_folder_make(parent, "suite", NOON_NS, &folder, error), 0);
-	assert_null(folder);
-	assert_non_null(strstr(error, "/latest to suite-20231114T221320Z"));
+	assert_int_equal(run_folder_make(parent, "suite", NOON_NS, &folder, error), 0);
+	assert_int_not_equal(run_folder_go_on(folder, error), 0);
+	assert_non_null(strstr(error, "suite-20231114T221320Z: cannot update the link \"latest\""));
+	free(folder);
 	support_remove_folder(parent);
 }
 

@@ -39,7 +39,7 @@ static struct outcome judge(const char *keys, const struct stored_run *runs, siz
 	struct point probe;
 	snprintf(text, sizeof(text), "[suite]\nrepetitions = 2\n[scenario a]\n%s", keys);
 	support_write_file(support_path(folder, SUITE_RESOLVED_NAME), text);
-	if (suite_read_resolved(folder, &suite, error) != 0 ||
+	if (suite_read_resolved(folder, SUITE_RESOLVED_NAME, &suite, error) != 0 ||
 	    matrix_expand(suite, &matrix, error) != 0)
 		fail_msg("%s", error);
 	assert_true(matrix_probe(&matrix->points[0], 1, &probe));

@@ -1,0 +1,145 @@
+/* findings_parts.c: findings on results that are a part of a suite, or were merged from parts. */
+#include "findings_internal.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "perf/results/manifest_shards.h"
+#include "perf/search/search_text.h"
+
+enum shard_state { SHARD_MISSING, SHARD_UNFINISHED, SHARD_FINISHED };
+
+/* List the shards in ${state} as "2,5-7", which is also the syntax of `sbatch --array`. Returns
+ * their number. The last of the ${states} is a finished sentinel. */
+static size_t list_shards(const enum shard_state *states, size_t count, enum shard_state state,
+                          char text[FINDING_BYTES])
+{
+	size_t listed = 0;
+	*text = '\0';
+	for (size_t i = 0; i < count; i++) {
+		if (states[i] != state)
+			continue;
+		if (i == 0 || states[i - 1] != state)
+			sentence_append(text, FINDING_BYTES, "%s%zu", listed > 0 ? "," : "", i + 1);
+		else if (states[i + 1] != state)
+			sentence_append(text, FINDING_BYTES, "-%zu", i + 1);
+		listed++;
+	}
+	return listed;
+}
+
+static void add_merged_shards(struct findings *findings, const struct stored_shards *shards)
+{
+	static const char *const problems[] = {
+		[SHARD_MISSING] = "missing; use run --shard, and merge again",
+		[SHARD_UNFINISHED] = "unfinished; use run --resume, and merge again"
+	};
+	const size_t count = shards->all->shard.count;
+	enum shard_state states[SHARDS_MAX + 1] = { SHARD_MISSING };
+	char list[FINDING_BYTES];
+	for (size_t i = 0; i < shards->count; i++)
+		states[shards->all[i].shard.index - 1] =
+		    shards->all[i].finished ? SHARD_FINISHED : SHARD_UNFINISHED;
+	states[count] = SHARD_FINISHED;
+	for (enum shard_state state = SHARD_MISSING; state < SHARD_FINISHED; state++) {
+		const size_t listed = list_shards(states, count, state, list);
+		if (listed == 0)
+			continue;
+		findings->incomplete = true;
+		findings_add(findings, FINDING_UNDECIDED, "Shard%s %s of %zu %s %s.",
+		             sentence_s(listed), list, count, listed == 1 ? "is" : "are",
+		             problems[state]);
+	}
+}
+
+void findings_add_shards(struct findings *findings)
+{
+	struct stored_shards shards = { .count = 0 };
+	findings->no_memory |= manifest_shards_read(findings->results.folder, &shards) != 0;
+	const struct stored_shard *first = shards.all;
+	if (first != NULL && first->merged) {
+		add_merged_shards(findings, &shards);
+	} else if (first != NULL && findings->results.is_shard) {
+		findings_add(findings, FINDING_LIMIT,
+		             "This is only shard %zu of %zu. For the answer and the charts, merge "
+		             "all shards.",
+		             first->shard.index, first->shard.count);
+		if (!first->finished)
+			findings_add(findings, FINDING_UNDECIDED,
+			             "The shard is unfinished (see run --resume).");
+	}
+	free(shards.all);
+}
+
+static const char *id_of(const struct probe_result *probe)
+{
+	return probe != NULL ? probe->point->id : "";
+}
+
+static bool has_answer(const struct search_table *table, const struct search_answer *answer)
+{
+	for (size_t i = 0; i < table->count; i++) {
+		const struct search_answer *known = &table->answers[i];
+		if (strcmp(known->first->probe.seed_id, answer->first->probe.seed_id) == 0 &&
+		    strcmp(id_of(known->passing), id_of(answer->passing)) == 0 &&
+		    strcmp(id_of(known->failing), id_of(answer->failing)) == 0)
+			return true;
+	}
+	return false;
+}
+
+/* Judge all runs by the plan in ${view}, which was read from the file ${name}. */
+static void judge_part(struct findings *findings, const struct run_set *view, const char *name)
+{
+	struct search_table table;
+	struct expect_group group = { .verdicts = NULL };
+	char text[SEARCH_TEXT_BYTES];
+	findings->no_memory |= search_table_make(view, &table) != 0;
+	while (!findings->no_memory && expect_table_next(table.expected, &group)) {
+		if (group.failed > 0)
+			findings_add_expectation(findings, &group);
+	}
+	for (size_t i = 0; i < table.count; i++) {
+		const struct search_answer *answer = &table.answers[i];
+		search_text_sentence(answer, true, text);
+		if (!has_answer(&findings->searches, answer))
+			findings_add(findings, findings_kind_of_search(answer),
+			             "With the settings of %s, %s", name, text);
+	}
+	const size_t missing = findings_count_missing(view);
+	if (missing > 0)
+		findings_add(findings, FINDING_UNDECIDED,
+		             "The results are incomplete: %zu run%s of %s %s missing. Resume that "
+		             "part, and merge again.",
+		             missing, sentence_s(missing), name, missing == 1 ? "is" : "are");
+	search_table_free(&table);
+}
+
+void findings_add_merged_plans(struct findings *findings)
+{
+	size_t expectations = 0;
+	for (size_t part = 1; findings->results.count > 0 && !findings->no_memory; part++) {
+		char name[NAME_MAX], path[PATH_MAX];
+		struct run_set view = findings->results;
+		view.plan = NULL;
+		view.matrix = NULL;
+		sentence(name, sizeof(name), SUITE_PART_NAME, part);
+		if (access(run_set_beside(&view, name, path), F_OK) != 0)
+			break;
+		findings->no_memory |= run_set_read_plan(&view, name) != 0;
+		if (view.matrix == NULL)
+			findings_add(findings, FINDING_UNDECIDED,
+			             "Cannot evaluate the expectations of the scenarios: %s",
+			             view.plan_error);
+		else
+			judge_part(findings, &view, name);
+		for (size_t i = 0; view.matrix != NULL && i < view.plan->scenario_count; i++)
+			expectations += view.plan->scenarios[i].expectations.count;
+		matrix_free(&view.matrix);
+		suite_free(&view.plan);
+	}
+	if (expectations > 0 && *findings->alert == '\0')
+		findings_add(findings, FINDING_FIGURE,
+		             "The expectations of all merged parts are met.");
+}

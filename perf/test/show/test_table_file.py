@@ -1,0 +1,109 @@
+"""Tests of table.csv: it has the printed figures, and simple tools can read it."""
+import os
+import re
+import statistics
+import subprocess
+import sys
+from pathlib import Path
+
+sys.dont_write_bytecode = True
+
+from checking import execute, folder, in_folder, table_rows
+from runner import main, same
+from stored_runs import read, store, tool
+
+TABLE = Path(folder, "results/latest/table.csv")
+MANUAL = Path(__file__).resolve().parents[3] / "docs/table.md"
+SWEEP = "producers = 1, 2; capacity = 1, 10; items = 200; consume_time = exp(100 us); repetitions = 6"
+
+
+def split(text):
+    """Read it as awk does, and check the rules that hold for every table."""
+    header, *lines = [line.split(",") for line in text.splitlines()]
+    assert not re.search(r'[";\t\r]', text) and len(set(header)) == len(header), text
+    assert all(len(line) == len(header) for line in lines) and all(map(any, zip(*lines))), text
+    return [dict(zip(header, line)) for line in lines]
+
+
+def run(keys):
+    Path(folder, "a.ini").write_text("[defaults]\nclock = virtual\nrepetitions = 1\n[scenario a]\n" + keys.replace("; ", "\n"))
+    assert re.search(r"(?m)^table +results/a-\S+/table.csv$", tool("run", "--no-plots", "a.ini"))
+    return split(TABLE.read_text())
+
+
+def cells(rows, *columns):
+    return [",".join(row[column] for column in columns) for row in rows]
+
+
+def test_it_has_the_printed_figures():
+    rows = run(SWEEP)
+    same(list(rows[0])[:6], "scenario producers capacity ops_per_second ops_per_second_ci_low ops_per_second_ci_high".split())
+    markdown = tool("show", "--format", "md")
+    assert re.match(r"## How does the throughput depend on .*\n\n\*\*PASS\*\* 24 of 24 runs.*\n\n[^|]*capacity = 1", markdown), markdown
+    for row, printed in zip(rows, table_rows(markdown), strict=True):
+        runs = [run for run in read(TABLE.parent) if (run["producers"], run["capacity"]) == (row["producers"], row["capacity"])]
+        rates = [float(run["ops_per_second"]) for run in runs]
+        for suffix, expected in ("", statistics.median(rates)), ("_ci_low", min(rates)), ("_ci_high", max(rates)):
+            same(row[f"ops_per_second{suffix}"], f"{expected:.6g}")
+        assert not any(run["put_p99_ns"] for run in runs)
+        same(f"{float(row['put_p99_us']):.3g} us", printed["put p99"])
+
+
+def test_the_manuals_commands_work():
+    rows = run(SWEEP)
+    script = re.search(r"```sh\n(.*?)```", MANUAL.read_text(), re.S)[1]
+    output = subprocess.run(["sh", "-ec", script], cwd=folder, capture_output=True, text=True, env=os.environ | dict(LC_ALL="C"))
+    same((output.returncode, output.stderr), (0, ""))
+    lines = output.stdout.splitlines()
+    assert ",".join(max(rows, key=lambda row: float(row["ops_per_second"])).values()) in lines, lines
+    assert f"10 {rows[3]['ops_per_second']}" in lines and (TABLE.parent / "throughput.svg").stat().st_size > 0, lines
+
+
+def test_keys_are_numbers_in_one_unit():
+    same(cells(run("items = 5; consume_time = 500 ns, uniform(1 s, 3 s)"), "consume_time_us", "consume_time_kind"),
+         ["0.5,", "2000000,uniform(1 s 3 s)"])
+    same(cells(run("items = 5; rtt = none, 2 ms; payload = 8 B, 1 KiB"), "payload_bytes", "rtt_us", "rtt_kind"),
+         ["8,0,none", "8,2000,", "1024,0,none", "1024,2000,"])
+    same(cells(run("mode = open; duration = 20 s; rate = 30/min, 5/s"), "rate_per_second"), ["0.5", "5"])
+    same(cells(run("producers = 1, 2; consumers = @producers; [scenario b]; capacity = 3"),
+               "scenario", "producers", "consumers", "capacity"), ["a,1,1,10", "a,2,2,10", "b,1,1,3"])
+
+
+def test_marks_become_notes():
+    calm, overloaded = run("mode = open; duration = 2 s; drain = 10 ms; capacity = 1000; consume_time = 10 ms; rate = 50/s, 400/s")
+    same((calm["notes"], calm["lower_bounds"], overloaded["notes"]), ("simulated", "", "simulated unsustainable"))
+    assert "item_latency_p50_us" in overloaded["lower_bounds"].split() and float(overloaded["item_latency_p50_us"]) > 0
+
+
+def test_a_search_has_a_row_for_each_probe():
+    rows = run("items = 24; consume_time = 50 ms; consumers = 1 .. 3; search = lowest consumers; expect = ops_per_second >= 70")
+    same(cells(rows, "consumers", "search_result"), ["1,fail", "2,pass"])
+    same([round(float(row["ops_per_second_worst"])) for row in rows], [40, 80])
+
+
+def test_text_stays_text_and_failures_have_no_figures():
+    texts = {"=1+1": "'=1+1", ' "@SUM(A1)': "'@SUM(A1)", "a,=b;=c\t=d\n=e": "a =b =c =d =e", "-x": "'-x", "+x": "'+x", "#ż": "'#ż"}
+    runs = [dict(scenario=text, point_id=f"p{number}", ops_per_second=1e-7 if number else 5, status="ok" if number else "failed")
+            for number, text in enumerate(texts)]
+    rows = split(tool("show", "--table", store("stored", runs)))
+    same(cells(rows, "scenario"), list(texts.values()))
+    same(cells(rows[:2], "ops_per_second", "runs", "runs_ok"), [",1,0", "0.0000001,1,1"])
+
+
+def test_stored_results_gain_it():
+    run("capacity = 1, 2")
+    text = TABLE.read_text()
+    same(tool("show", "--table"), text)
+    tool("show", "--table", "--format", "json", code=2)
+    TABLE.unlink()
+    execute("report", PATH="")  # without gnuplot, which is slow
+    same(TABLE.read_text(), text)
+    TABLE.write_text('my "notes')
+    execute("report", PATH="")
+    same(TABLE.read_text(), 'my "notes')
+    tool("run", "--no-plots", "--resume", TABLE.parent)
+    same(TABLE.read_text(), text)
+
+
+if __name__ == "__main__":
+    main(in_folder)
