@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "monitor/base/shell_quote.h"
 #include "monitor/wire/bytes.h"
 
 enum { MAX_MIB = 64, WRITER_MS = 3000 };
@@ -32,6 +33,8 @@ static int refuse(const char *path, const char *cause, char fault[KEY_FAULT_BYTE
 
 static int check_status(const struct stat *status, const char *path, char fault[KEY_FAULT_BYTES])
 {
+	char word[KEY_FAULT_BYTES];
+
 	if (S_ISDIR(status->st_mode))
 		return refuse(path, "is a directory; specify a file in it", fault);
 	if (!S_ISREG(status->st_mode) && !S_ISFIFO(status->st_mode))
@@ -41,7 +44,7 @@ static int check_status(const struct stat *status, const char *path, char fault[
 	snprintf(fault, KEY_FAULT_BYTES,
 	         "key file %s is accessible to all users (mode %04o); run chmod 600 %s, or mount "
 	         "it with mode 0400 or 0440",
-	         path, status->st_mode & ALLPERMS, path);
+	         path, status->st_mode & ALLPERMS, dmonitor_shell_quote(path, word, sizeof(word)));
 	return EACCES;
 }
 

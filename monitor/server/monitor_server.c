@@ -1,6 +1,7 @@
 /* monitor_server.c: the program: start-up, recovery from the journal, and shutdown. */
 #include <errno.h>
 #include <inttypes.h>
+#include <limits.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -8,6 +9,7 @@
 
 #include "monitor/base/clock.h"
 #include "monitor/base/secret.h"
+#include "monitor/base/shell_quote.h"
 #include "monitor/core/core_gauges.h"
 #include "monitor/base/descriptors.h"
 #include "monitor/base/standard_output.h"
@@ -149,7 +151,9 @@ static void warn_of_holdoff(const struct server *server, const char *path, int64
 {
 	const char *reason = journal_stale_reason(server->journal);
 	const int64_t holdoff_ms = dmonitor_core_holdoff_ms(server->core, now_ns);
+	char word[PATH_MAX];
 
+	dmonitor_shell_quote(path, word, sizeof(word));
 	if (holdoff_ms != 0)
 		server_print(LOG_WARNS,
 		             "warning: journal %s %s; granting no monitor or item for "
@@ -158,7 +162,7 @@ static void warn_of_holdoff(const struct server *server, const char *path, int64
 		             "of them is running, you can stop the server and skip the wait with: "
 		             "monitor_server --journal %s --restore %s",
 		             path, reason != NULL ? reason : "was stale at an earlier start",
-		             holdoff_ms, path, path);
+		             holdoff_ms, word, word);
 }
 
 static int start(struct server *server, const struct server_options *options)

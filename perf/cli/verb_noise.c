@@ -128,9 +128,9 @@ static int measure(const struct request *request, const char *results)
 static void tell_what_follows(const struct request *request, const char *folder)
 {
 	fprintf(stderr,
-	        "%s: after completing the runs, compute the noise floor with: performance_test "
-	        "noise --output ",
-	        request->program);
+	        "%s: after completing the runs, compute the noise floor with: ", request->program);
+	shell_word_print_program(stderr);
+	fputs(" noise --output ", stderr);
 	shell_word_print(stderr, request->parent);
 	fputs(" -- ", stderr);
 	shell_word_print(stderr, folder);

@@ -1,23 +1,25 @@
-/* shell_word.c: quotes a word for the shell. Within single quotes, only ' needs escaping. */
+/* shell_word.c: prints the words of a shell command. */
 #include "shell_word.h"
 
+#include <errno.h>
+#include <stdlib.h>
 #include <string.h>
+
+#include "monitor/base/shell_quote.h"
 
 void shell_word_print(FILE *out, const char *word)
 {
-	static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
-	                            "0123456789_./:@%+,=-";
+	const size_t room_bytes = SHELL_QUOTE_BYTES(strlen(word));
+	char *text = malloc(room_bytes);
 
-	if (*word != '\0' && strspn(word, plain) == strlen(word)) {
-		fputs(word, out);
-		return;
-	}
-	fputc('\'', out);
-	for (; *word != '\0'; word++) {
-		if (*word == '\'')
-			fputs("'\\''", out);
-		else
-			fputc(*word, out);
-	}
-	fputc('\'', out);
+	fputs(text != NULL ? dmonitor_shell_quote(word, text, room_bytes) : "(out of memory)", out);
+	free(text);
+}
+
+void shell_word_print_program(FILE *out)
+{
+	if (program_invocation_name[0] == '/')
+		shell_word_print(out, program_invocation_short_name);
+	else
+		shell_word_print(out, program_invocation_name);
 }
