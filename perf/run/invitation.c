@@ -7,6 +7,7 @@
 #include "monitor/wire/endpoint.h"
 #include "monitor/keys/keys.h"
 #include "sim/rendezvous/gathering.h"
+#include "sim/rendezvous/join_command.h"
 #include "sim/process/shell_word.h"
 #include "perf/engines/external/declared.h"
 #include "perf/engines/monitor_keys.h"
@@ -46,25 +47,13 @@ void invitation_meeting(const struct invitation *invitation, const struct matrix
 	}
 }
 
-/* Whether only this machine can reach ${endpoint}. */
-static bool is_local(const char *endpoint)
-{
-	static const char *const starts[] = { "ipc:", "tcp://127.",
-		                              "tcp://localhost:", "tcp://[::1]" };
-	for (size_t i = 0; i < sizeof(starts) / sizeof(starts[0]); i++) {
-		if (strncmp(server_key_bare(endpoint), starts[i], strlen(starts[i])) == 0)
-			return true;
-	}
-	return false;
-}
-
 /* The private servers of other systems have no authentication, so they listen only on loopback. */
 static int check_reach(const char *bind, const struct point *point, const struct factors *meeting,
                        char error[KEYS_SENTENCE_BYTES])
 {
 	const char *endpoint = spawns(meeting) ? bind : meeting->server;
 	if (!workload_meets_apart(&point->factors) || !spawns(&point->factors) ||
-	    endpoint == NULL || is_local(endpoint))
+	    endpoint == NULL || join_command_is_local(endpoint))
 		return 0;
 	return sentence(error, KEYS_SENTENCE_BYTES,
 	                "scenario %s: remote workers cannot reach the private server of %s, which "
@@ -99,7 +88,7 @@ static int check_bind(const char *bind, const struct point *point, char error[KE
 		                point->scenario->name, factors->server);
 	const int64_t link = server_key_link(bind);
 	const char *bare = server_key_bare(bind);
-	if (link == LINK_TLS || (factors->link == LINK_TLS && !is_local(bind)))
+	if (link == LINK_TLS || (factors->link == LINK_TLS && !join_command_is_local(bind)))
 		return refuse_tls(point, error);
 	if (link != LINK_PLAIN && link != factors->link)
 		return sentence(
@@ -245,23 +234,19 @@ void invitation_print(struct invitation *invitation, const struct matrix *matrix
 {
 	/* The consumers come last, so that scripts can wait for their line. */
 	static const enum workload_role roles[] = { ROLE_LOCKER, ROLE_PRODUCER, ROLE_CONSUMER };
-	const char *gathering = invitation->gathering;
+	const struct join_command command = { "join", endpoint, invitation->gathering };
 	if (strcmp(invitation->endpoint, endpoint) == 0)
 		return;
 	sentence(invitation->endpoint, sizeof(invitation->endpoint), "%s", endpoint);
 	if (server_key_link(endpoint) == LINK_CURVE)
 		fputs("each worker needs a client key file: use ?keys=FILE or DMONITOR_KEYS\n",
 		      out);
-	fputs("waiting for workers; run these commands on any machine:\n", out);
+	join_command_print_heading(&command, out);
 	for (size_t i = 0; i < sizeof(roles) / sizeof(roles[0]); i++) {
 		if (most(matrix, roles[i]) == 0)
 			continue;
-		fprintf(out, "%6zu %-5s  performance_test join ", most(matrix, roles[i]),
-		        most(matrix, roles[i]) == 1 ? "time" : "times");
-		shell_word_print(out, endpoint);
-		fprintf(out, " --role %s%s%s", workload_role_name(roles[i]),
-		        gathering != NULL ? " --gathering " : "",
-		        gathering != NULL ? gathering : "");
+		join_command_print(&command, workload_role_name(roles[i]), most(matrix, roles[i]),
+		                   out);
 		print_engines(matrix, out);
 		fputc('\n', out);
 	}

@@ -19,6 +19,7 @@
 #include "monitor/base/descriptors.h"
 #include "crew.h"
 #include "sim/process/interrupt.h"
+#include "sim/rendezvous/join_command.h"
 #include "sim/rendezvous/joiner.h"
 #include "killer.h"
 #include "observer.h"
@@ -26,7 +27,6 @@
 #include "sim/process/own_folder.h"
 #include "screen.h"
 #include "sim/process/server_process.h"
-#include "sim/process/shell_word.h"
 #include "monitor/base/standard_output.h"
 #include "sim/process/workers.h"
 
@@ -124,27 +124,17 @@ static int report(const struct crew *crew, int64_t duration_ns)
 	return audit_ok(&result) ? 0 : EXIT_WRONG;
 }
 
-/* Print how to start workers elsewhere. Where the server listens everywhere, they need a name of
- * this machine. */
 static void print_invitation(const struct options *options, const char *endpoint)
 {
-	const bool other = strcmp(options->gathering, OPTIONS_GATHERING) != 0;
-	char host[128] = "HOST", reached[256];
+	const bool named = strcmp(options->gathering, OPTIONS_GATHERING) != 0;
+	const struct join_command command = { "--join", endpoint,
+		                              named ? options->gathering : NULL };
 
-	snprintf(reached, sizeof(reached), "%s", endpoint);
-	if (strstr(endpoint, "tcp://0.0.0.0:") == endpoint ||
-	    strstr(endpoint, "tcp://[::]:") == endpoint) {
-		gethostname(host, sizeof(host) - 1);
-		snprintf(reached, sizeof(reached), "tcp://%s%s", host, strrchr(endpoint, ':'));
-	}
-	printf("waiting for workers; start them on any machine that can reach the server:\n");
-	for (int i = 0; i < 2; i++) {
-		printf("%6" PRIu64 " times  producer_consumer --join ",
-		       i == 0 ? options->producers : options->consumers);
-		shell_word_print(stdout, reached);
-		printf(" --role %s%s%s\n", i == 0 ? "producer" : "consumer",
-		       other ? " --gathering " : "", other ? options->gathering : "");
-	}
+	join_command_print_heading(&command, stdout);
+	join_command_print(&command, "producer", options->producers, stdout);
+	putchar('\n');
+	join_command_print(&command, "consumer", options->consumers, stdout);
+	putchar('\n');
 }
 
 /* Wait until all have joined, however long it takes, and say who is missing. */
@@ -317,7 +307,23 @@ static int run_crew(const struct options *options, const char *endpoint,
 	return status;
 }
 
-static void print_plan(const struct options *options)
+/* Users of the dmonitor command or the Python package may expect DMONITOR_SERVER to apply. */
+static void print_server(const struct options *options, const char *endpoint, FILE *out)
+{
+	const char *variable = getenv("DMONITOR_SERVER");
+
+	fputs("server: ", out);
+	join_command_print_endpoint(endpoint, out);
+	if (options->server == NULL && options->join == NULL)
+		fputs(" (private; --server selects a running one)", out);
+	fputc('\n', out);
+	if (variable != NULL && variable[0] != '\0' && strcmp(variable, endpoint) != 0)
+		fprintf(out,
+		        "DMONITOR_SERVER is set but not used; to use it: %s \"$DMONITOR_SERVER\"\n",
+		        options->join != NULL ? "--join" : "--server");
+}
+
+static void print_plan(const struct options *options, const char *endpoint)
 {
 	char produce[64], consume[64];
 
@@ -334,6 +340,7 @@ static void print_plan(const struct options *options)
 		printf("the buffer is a queue in the server; batch size %" PRIu64
 		       ", %s acknowledgements\n",
 		       options->batch, options->ack ? "with" : "without");
+	print_server(options, endpoint, stdout);
 	printf("\n");
 }
 
@@ -377,7 +384,7 @@ static int run(const struct options *options, int stop_fd)
 		}
 		endpoint = server_process_endpoint(server);
 	}
-	print_plan(options);
+	print_plan(options, endpoint);
 	status = run_crew(options, endpoint, server, stop_fd);
 	if (server_process_stop(&server, sentence, sizeof(sentence)) != 0 && status == 0)
 		status = complain(sentence);
@@ -404,6 +411,7 @@ static int join(const struct options *options, int stop_fd)
 		                          .stop_fd = stop_fd };
 	struct joiner_result result;
 
+	print_server(options, options->join, stderr);
 	return joiner_run(&plan, &result) == 0 ? 0 : complain(result.error);
 }
 

@@ -1,5 +1,6 @@
 """Tests of `make demo` and of --show-monitor, whose output must match the server's own state."""
 import json
+import os
 import re
 import shlex
 import signal
@@ -7,7 +8,7 @@ import sys
 
 sys.dont_write_bytecode = True
 
-from joining import Program, Server, no_program_left, until
+from joining import Program, Server, no_program_left, status, until
 from runner import ROOT, main
 
 SHOW = ("producer_consumer", "--show-monitor")
@@ -120,6 +121,25 @@ def test_make_demo_is_watchable_and_shows_both_conditions():
                  "not_empty: consumer "):
         assert any(text in snapshot for snapshot in snapshots(demo)), (text, demo.said)
     assert snapshots(demo)[-1] in (IDLE, UNKNOWN), demo.ending
+
+
+def test_every_mode_names_its_server():
+    quick = "producer_consumer", "--producers", "1", "--consumers", "1", "--items", "1", "--consume-time", "0"
+    with Server() as server:
+        os.environ["DMONITOR_SERVER"] = server.tcp
+        for options in (), ("--storage", "server"), ("--transport", "ipc"):
+            Program(*quick, *options).ends(0, "\nserver: ", "(private; ", "DMONITOR_SERVER is set but not used",
+                                           '--server "$DMONITOR_SERVER"')
+        assert status(server.tcp)["grants"] == 0
+        programs = [Program(*quick, "--server", server.tcp), Program(*quick, "--server", server.tcp, "--gather")]
+        programs += [Program("producer_consumer", "--join", server.tcp, "--role", role) for role in ("producer", "consumer")]
+        for program in programs:
+            program.ends(0, f"server: {server.tcp}\n")
+            assert "DMONITOR_SERVER" not in program.said, program.said
+    os.environ["DMONITOR_SERVER"] = ""
+    demo = Program(*quick)
+    demo.ends(0, "\nserver: tcp://127.0.0.1:", "--server")
+    assert "DMONITOR_SERVER" not in demo.said, demo.said
 
 
 if __name__ == "__main__":
