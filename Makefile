@@ -39,7 +39,7 @@ PACKAGES_LIB   := gcc libc6-dev make pkg-config libzmq3-dev libcjson-dev uthash-
 PACKAGES_CLIENTS := libcurl4-openssl-dev libnghttp2-dev libhiredis-dev libpq-dev libzookeeper-mt-dev python3-dev
 PACKAGES_BUILD := $(PACKAGES_LIB) $(PACKAGES_CLIENTS) libcsv-dev libbsd-dev libgsl-dev libsqlite3-dev sqlite3 \
                   libmicrohttpd-dev zlib1g-dev gnuplot-nox openssl
-PACKAGES_DEB   := $(PACKAGES_BUILD) build-essential debhelper dh-python lintian
+PACKAGES_DEB   := $(PACKAGES_BUILD) build-essential debhelper dh-python lintian architecture-properties
 
 accepted    = $(shell $(CC) -Werror $(1) -E -xc /dev/null >/dev/null 2>&1 && echo $(1))
 # Integer constants are enumerators here. Recent clang warns about every use of one with a floating-point number.
@@ -97,7 +97,15 @@ PROGRAMS := $(addprefix $(B)/,monitor_server monitor_check dmonitor producer_con
 CLASSICS := $(patsubst sim/%.c,$(B)/%,$(call sources,classics))
 MODULES  := $(patsubst %,$(B)/engines/%.so,$(ENGINES) $(JOURNALS))
 
-all: $(PROGRAMS) $(CLASSICS) $(B)/libdmonitor.so $(B)/python $(MODULES) ## build the programs and libraries into build/
+all: require-64-bit $(PROGRAMS) $(CLASSICS) $(B)/libdmonitor.so $(B)/python $(MODULES) ## build the programs and libraries into build/
+
+# The harness and the demo compute with 128-bit integers. Until a compiler is installed, the system's word size decides.
+POINTER_BYTES = $(lastword $(shell echo __SIZEOF_POINTER__ | $(CC) $(CPPFLAGS) $(CFLAGS) -E -P -xc - 2>/dev/null || \
+                echo $$(($$(getconf LONG_BIT) / 8))))
+require-64-bit:
+	@$(if $(filter 4,$(POINTER_BYTES)),$(error the benchmark harness and the demo need a 64-bit system, but this is a \
+		32-bit build; docs/installing.md lists the parts that build on 32 bits))
+$(call object,$(filter sim/% perf/%,$(call assigned,row:%))): | require-64-bit
 
 # CMake and meson leave a file there, which is newer once their flags have changed: make does not see that by itself.
 $(B)/obj/%.o: %.c $(wildcard $(B)/flags)
@@ -180,14 +188,19 @@ packages: ## install the Debian packages that the build needs
 packages-lib: ## install only those that the C library needs
 	@.ci/install-packages $(PACKAGES_LIB)
 
+HAS_GNUPLOT := gnuplot --version >/dev/null 2>&1
+
 # The Makefile detects the installed libraries when it starts, so the build needs a new make.
-build-all: packages
+build-all: require-64-bit
+	@.ci/install-packages $$($(HAS_GNUPLOT) || echo --optional gnuplot-nox) $(filter-out gnuplot-nox,$(PACKAGES_BUILD))
 	@$(PROGRESS) "Building the programs (V=1 shows the commands)"
 	@$(MAKE) $(PARALLEL) all
 
 # The main job, from a fresh clone.
 bench: build-all ## run the scenarios in CONFIG; write CSV, charts and a report
 	$(B)/performance_test run --brief $(CONFIG)
+	@$(HAS_GNUPLOT) || printf '%s\n' 'charts   need gnuplot (Debian package: gnuplot-nox); install it, and then run:' \
+		'         $(B)/performance_test plot && $(B)/performance_test report'
 	@echo 'next     make demo; $(B)/performance_test run   (lists more scenarios)'
 
 demo: build-all ## watch producers and consumers share a bounded buffer
@@ -338,7 +351,7 @@ uninstall: ## remove the files that make install installed
 clean: ## remove the build directories
 	rm -rf build build-asan build-ci build-fuzz build-gate build-tsan
 
-deb: ## build Debian packages into build/deb/
+deb: require-64-bit ## build Debian packages into build/deb/
 	@.ci/install-packages $(PACKAGES_DEB)
 	@.ci/make-deb $(B)/deb
 	@printf '%s\n' '' 'To install them:' '	sudo apt install $(abspath $(B)/deb)/*.deb'
@@ -360,7 +373,8 @@ help: ## print this list
 include perf/bench/benchmarks.mk .ci/tests.mk
 
 .PHONY: all packages packages-lib build-all bench demo docs library headers install install-docs install-lib install-python \
-	install-directories install-monitor_server install-dmonitor install-performance_test uninstall uninstall-python clean deb help
+	install-directories install-monitor_server install-dmonitor install-performance_test uninstall uninstall-python clean deb help \
+	require-64-bit
 # Without this, make spends most of its start-up looking for built-in rules for each dependency file.
 .SUFFIXES:
 .DELETE_ON_ERROR:

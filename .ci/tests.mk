@@ -44,14 +44,14 @@ $(call object,$(TEST_SRC)): ALL_CFLAGS += -O0 -U_FORTIFY_SOURCE
 
 tests: all $(TEST_PROGRAMS)
 
-packages-test: ## install those that the tests need
+packages-test: require-64-bit ## install those that the tests need
 	@.ci/install-packages $(PACKAGES_TEST)
 
 packages-gate:
 	@.ci/install-packages $(PACKAGES_GATE)
 
 # In Debian 12, promtool is part of the package prometheus.
-packages-ci:
+packages-ci: require-64-bit
 	@.ci/install-packages $(PACKAGES_CI)
 	@.ci/install-packages lib$$(py3versions -d)-testsuite
 	@command -v promtool >/dev/null || .ci/install-packages $$(apt-cache pkgnames promtool | grep -x promtool || echo prometheus)

@@ -1,6 +1,6 @@
 #!/bin/sh
 # dmonitor placeholder
-# pip installs this script in place of a program whose build dependencies are missing. It runs the next program of that name.
+# pip installs this script in place of a program that it cannot build. It runs the next program of that name.
 # It uses only the shell's built-in commands, because PATH may have no others.
 
 # Execute $1 unless it is missing or another placeholder. A wrapper script, such as a pyenv shim, may run this script again, so
@@ -27,8 +27,5 @@ while [ -n "$remaining" ]; do
 	directory=${remaining%%:*} remaining=${remaining#*:}
 	run_if_real "${directory:-.}/@NAME@" "$@"
 done
-printf '%s\n' >&2 \
-	"@NAME@: pip could not build this program, and PATH has no other. To build it on Debian:" \
-	"  sudo apt install @PACKAGES@" \
-	"  pip install --force-reinstall --no-cache-dir git+URL    # pip freeze shows the URL"
+printf '%s\n' >&2 "@NAME@: pip could not build this program, and PATH has no other. @OBSTACLE@"
 exit 127

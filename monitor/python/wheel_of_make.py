@@ -93,6 +93,17 @@ def _set_interpreters(engines: Path) -> None:
             script.write_bytes(os.fsencode(f"#!/usr/bin/env -S PYTHONDONTWRITEBYTECODE=1 {shlex.quote(python)}\n") + rest)
 
 
+def _obstacle(make: list[str], part: str) -> str:
+    """Tell the user what a key of PROGRAMS needs. Return "" if it can be built."""
+    if part == "performance_test" and subprocess.run([*make, "require-64-bit"], capture_output=True).returncode != 0:
+        return "It needs a 64-bit system."
+    packages = subprocess.check_output([*make, "-s", f"missing-{part}"], text=True).split()
+    if not packages:
+        return ""
+    return (f"To build it on Debian:\n  sudo apt install {' '.join(packages)}\n"
+            "  pip install --force-reinstall --no-cache-dir git+URL    # pip freeze shows the URL")
+
+
 def _build(build: Path, root: Path, data: Path) -> None:
     """Fill `root` with the wheel's files. `data` is the directory in it that pip copies into the environment."""
     if not shutil.which("make") or not shutil.which(shlex.split(os.environ.get("CC") or "gcc")[0]):
@@ -105,8 +116,8 @@ def _build(build: Path, root: Path, data: Path) -> None:
             raise SystemExit("cannot build dmonitor: see the errors above")
 
     run("headers")  # fails with a list of packages to install if the library's build dependencies are missing
-    missing = {name: subprocess.check_output([*make, "-s", f"missing-{name}"], text=True).split() for name in PROGRAMS}
-    buildable = [name for name in PROGRAMS if not missing[name]]
+    obstacles = {name: _obstacle(make, name) for name in PROGRAMS}
+    buildable = [name for name in PROGRAMS if not obstacles[name]]
     if "performance_test" in buildable:
         make.append("PYTHON_LDFLAGS=" + shlex.join(_embed_this_python(build)).replace("$", "$$"))
     print("Building the library", *buildable, sep=", ", flush=True)
@@ -116,10 +127,10 @@ def _build(build: Path, root: Path, data: Path) -> None:
     _set_interpreters(prefix / "share/dmonitor/engines")
     scripts = (prefix / "bin").rename(data / "scripts")
     placeholder = Path("monitor/python/placeholder.sh").read_text()
-    for part, packages in missing.items():
-        for name in PROGRAMS[part] if packages else ():
-            print(f"{name} is only a placeholder, because these packages are missing:", *packages, flush=True)
-            (scripts / name).write_text(placeholder.replace("@NAME@", name).replace("@PACKAGES@", " ".join(packages)))
+    for part, obstacle in obstacles.items():
+        for name in PROGRAMS[part] if obstacle else ():
+            print(f"{name} is only a placeholder. {obstacle}", flush=True)
+            (scripts / name).write_text(placeholder.replace("@NAME@", name).replace("@OBSTACLE@", obstacle))
             (scripts / name).chmod(0o755)
 
 

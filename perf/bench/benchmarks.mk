@@ -2,7 +2,7 @@
 
 PACKAGES_ENGINES := redis-server postgresql zookeeper etcd-server nats-server beanstalkd
 PACKAGES_REFERENCE = $(PACKAGES_ENGINES) $(VALKEY) etcd-client python3-kazoo python3-redis python3-hiredis iproute2 util-linux \
-                  mount pngquant rabbitmq-server python3-pika python3-psycopg2 python3-simpy3 hyperfine
+                  mount gnuplot-nox pngquant rabbitmq-server python3-pika python3-psycopg2 python3-simpy3 hyperfine
 # Debian 12 has no Valkey.
 VALKEY = $(shell apt-cache pkgnames valkey-server 2>/dev/null | grep -x valkey-server)
 
@@ -86,7 +86,7 @@ reference: build-all ## measure all published figures again (about 4 hours; need
 	/usr/bin/python3 perf/reference/publish.py $(B)
 
 plots: build-all ## regenerate the manual's tables and charts from results/reference
-	@.ci/install-packages python3 pngquant
+	@.ci/install-packages python3 gnuplot-nox pngquant
 	/usr/bin/python3 perf/reference/publish.py $(B)
 
 .PHONY: engines packages-frameworks frameworks microbench validate recovery failover bench-python bench-search bench-regression \

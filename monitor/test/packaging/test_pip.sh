@@ -24,7 +24,7 @@ git -C "$folder/source" -c core.compression=0 add -A
 git -C "$folder/source" -c user.name=test -c user.email=test@localhost commit -qm "as it is"
 
 # A compiler wrapper that saves minutes by copying object files from BUILD, except those that depend on the Python version. It
-# fails for headers and libraries that match $ABSENT, and for the source file $BROKEN.
+# fails for headers and libraries that match $ABSENT, and for the source file $BROKEN. $POINTER is its pointer size in bytes.
 cat >"$folder/cc" <<END
 #!/bin/sh
 for word; do
@@ -32,6 +32,7 @@ for word; do
 	case \$word in */obj/*.o) object=\$word ;; esac
 done
 case " \$* " in
+*" -E -P "*) echo "\${POINTER:-8}" ;;
 *" -E "*) read -r line; case \$line in *"<"\${ABSENT:-none}*) exit 1 ;; esac; echo "\$line" | gcc "\$@" ;;
 */external/python*.c* | */syncmanager.c*) exec gcc "\$@" -O0 ;;
 *" -c "*) exec cp "$build/obj/\${object#*/obj/}" "\$object" ;;
@@ -85,6 +86,8 @@ check "a compile error fails the installation" \
 	fails 1 "access.c: error" with BROKEN=monitor/server/access.c pip install "$folder/source"
 check "pip installs without GSL" with ABSENT=gsl pip install --no-compile --target "$folder/no gsl" "$folder/source"
 check "pip installs without SQLite" with ABSENT=sqlite3 pip install --no-compile --target "$folder/no sqlite" "$folder/source"
+check "pip installs on a 32-bit system" with POINTER=4 pip install --no-compile --target "$folder/32" "$folder/source"
+check "there, the harness names what it needs" fails 127 "64-bit system" env PATH="$folder/32/bin" performance_test
 check "pip builds a wheel" pip wheel -w "$folder" "git+file://$folder/source"
 
 # Make the system's Python look like conda's, with its own C++ library and only a static libpython.

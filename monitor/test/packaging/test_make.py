@@ -1,0 +1,86 @@
+"""The Makefile on limited systems: with a 32-bit compiler, or without a way to install gnuplot."""
+import os
+import pathlib
+import platform
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+
+sys.dont_write_bytecode = True
+
+from runner import BUILD, ROOT, Skip, main, same
+
+TOOLS = "sh make awk sed grep find nproc env tail echo gcc pkg-config getconf".split()
+# The stand-ins for Debian's tools: all packages but $MISSING are installed, and apt-get fails for those that match $UNAVAILABLE.
+STAND_INS = {"dpkg-query": 'for name; do case " $MISSING " in *" $name "*) ;; *) printf "installed:%s " "$name" ;; esac; done',
+             "apt-get": 'case "$*" in *$UNAVAILABLE*) exit 100 ;; esac', "id": "echo $USER_ID"}
+
+
+def run(*command, cwd=ROOT, **variables):
+    done = subprocess.run(command, cwd=cwd, env={**os.environ, "MAKEFLAGS": "", "MAKELEVEL": "0", **variables},
+                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    return done.returncode, done.stdout
+
+
+def need_m32():
+    if platform.machine() != "x86_64":
+        raise Skip("gcc -m32 needs x86-64")
+
+
+def test_a_32_bit_build_stops_with_one_message(work):
+    need_m32()
+    for arguments in (["CC=gcc -m32"], ["CFLAGS=-m32", "-j4", "-k"], ["CFLAGS=-m32", "bench"],
+                      ["CFLAGS=-m32", "-j4", "install", f"PREFIX={work}"], ["CFLAGS=-m32", "-j4", f"{work}/producer_consumer"]):
+        status, output = run("make", f"B={work}", *arguments)
+        same((status, output.count("\n"), "64-bit" in output, os.listdir(work)), (2, 1, True, []), f"{arguments}: {output}")
+
+
+def test_the_library_and_the_server_are_not_refused_on_32_bits(work):
+    need_m32()
+    status, output = run("make", "--dry-run", f"B={work}", "CFLAGS=-m32", "clean", "help", "library", f"{work}/python",
+                         "install-lib", "install-python", "install-docs", "install-monitor_server", "install-dmonitor")
+    same(status, 0, output[-1000:])
+
+
+def bench_without_gnuplot(work, **variables):
+    """Run `make bench` in `work`, with the programs that are already built."""
+    tools = work / "bin"
+    tools.mkdir()
+    for name in TOOLS:
+        (tools / name).symlink_to(shutil.which(name))
+    for name, text in STAND_INS.items():
+        (tools / name).write_text(f"#!/bin/sh\n{text}\n")
+        (tools / name).chmod(0o755)
+    for name in "Makefile", ".ci", "monitor", "perf":
+        (work / name).symlink_to(ROOT / name)
+    (work / "a.ini").write_text("[suite]\nrepetitions = 1\n[scenario a]\nitems = 10\n")
+    return run("make", "bench", "MAKE=:", f"B={BUILD}", "CONFIG=a.ini", cwd=work, PATH=str(tools), **variables)
+
+
+def test_bench_without_root_measures_and_the_charts_can_follow(work):
+    status, output = bench_without_gnuplot(work, MISSING="gnuplot-nox", USER_ID="1000")
+    same((status, "PASS" in output, list(work.glob("results/latest/charts/*.svg"))), (0, True, []), output)
+    status, output = run("sh", "-c", re.search(r".*performance_test plot.*", output)[0], cwd=work)
+    same(status, 0, output)
+    assert list(work.glob("results/latest/charts/*.svg")) and "<svg" in (work / "results/latest/report.html").read_text()
+
+
+def test_bench_measures_if_apt_can_install_all_but_gnuplot(work):
+    status, output = bench_without_gnuplot(work, MISSING="gnuplot-nox libgsl-dev", USER_ID="0", UNAVAILABLE="gnuplot")
+    same((status, "Installing: libgsl-dev\n" in output, "PASS" in output), (0, True, True), output)
+
+
+def test_bench_stops_if_a_library_is_missing_too(work):
+    status, output = bench_without_gnuplot(work, MISSING="gnuplot-nox libgsl-dev", USER_ID="1000")
+    same((status, re.findall("apt-get install (.*)", output), "PASS" in output), (2, ["libgsl-dev gnuplot-nox"], False), output)
+
+
+def in_directory(test):
+    with tempfile.TemporaryDirectory() as work:
+        test(pathlib.Path(work))
+
+
+if __name__ == "__main__":
+    main(in_directory)
