@@ -10,7 +10,7 @@ PACKAGES_CI    := $(PACKAGES_GATE) $(PACKAGES_ENGINES) libclang-rt-dev llvm spin
                   chromium poppler-utils cmake meson ninja-build \
                   openmpi-bin openssh-client openssh-server parallel etcd-client python3-gevent gunicorn pngquant \
                   rabbitmq-server python3-pika python3-psycopg2 python3-redis python3-simpy3 hyperfine \
-                  python3-asgiref python3-starlette \
+                  python3-asgiref python3-starlette slurmctld slurmd slurm-client munge \
                   qemu-system-x86 e2fsprogs xfsprogs
 
 TEST_SRC := $(wildcard */test/test_*.c */test/*/test_*.c)

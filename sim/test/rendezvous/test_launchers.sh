@@ -77,6 +77,25 @@ demo()
 	return $status
 }
 
+# one_fails HEADING: if rank 3 fails while the others wait, the command below HEADING must fail, and terminate them.
+one_fails()
+{
+	rm -f "$folder/waiting"
+	: >"$folder/waiting"
+	mv "$folder/bin/worker" "$folder/worker"
+	cat >"$folder/bin/worker" <<-END
+		#!/bin/sh
+		[ \$2 = 3 ] || exec flock --shared $folder/waiting sh -c 'echo >>$folder/waiting; exec sleep 60'
+		until [ \$(wc -l <$folder/waiting) = 3 ]; do sleep 0.1; done
+		exit 1
+	END
+	chmod +x "$folder/bin/worker"
+	typed "$1" unused
+	status=$?
+	mv "$folder/worker" "$folder/bin/worker"
+	[ $status = 1 ] && [ -s "$folder/waiting" ] && flock --timeout 20 "$folder/waiting" true
+}
+
 # all_pieces: check that the MPI example of docs/launching.md processes each piece of work exactly once.
 all_pieces()
 {
@@ -95,21 +114,24 @@ all_pieces()
 
 if ! ssh b true >"$folder/log" 2>&1; then
 	echo "skipped: mpirun, ssh and GNU parallel: no sshd lets this user in ($(tail -n 1 "$folder/log"))"
-	skipped=4
+	skipped=7
 else
 	check "ssh starts the demo's workers" demo ssh
+	check "ssh fails if a worker fails" one_fails ssh
 	if mpirun --version 2>/dev/null | grep -q 'Open MPI'; then
 		check "mpirun starts them" demo mpirun
+		check "mpirun fails if a worker fails" one_fails mpirun
 		check "mpirun starts a program of one's own" all_pieces
 	else
 		echo "skipped: mpirun (package openmpi-bin)"
-		skipped=2
+		skipped=3
 	fi
 	if parallel --version 2>/dev/null | grep -q 'GNU parallel'; then
 		check "GNU parallel starts them" demo "GNU parallel"
+		check "GNU parallel fails if a worker fails" one_fails "GNU parallel"
 	else
 		echo "skipped: GNU parallel (package parallel)"
-		skipped=$((skipped + 1))
+		skipped=$((skipped + 2))
 	fi
 fi
 [ -z "$made" ] || rmdir "$made"
