@@ -4,14 +4,15 @@ SECONDS ?= 30
 TESTS   :=
 COMMA   := ,
 
-PACKAGES_TEST  := $(PACKAGES_BUILD) g++ git jq libcmocka-dev openssl python3 python3-zmq locales iproute2 util-linux mount
+PACKAGES_TEST  := $(PACKAGES_BUILD) g++ git jq libcmocka-dev openssl python3 python3-zmq locales iproute2 util-linux mount \
+                  bsdextrautils
 PACKAGES_GATE  := $(PACKAGES_TEST) clang clang-format clang-tidy shellcheck flake8 mypy mandoc binutils abigail-tools
 PACKAGES_CI    := $(PACKAGES_GATE) $(PACKAGES_ENGINES) libclang-rt-dev llvm spin tcc valgrind \
                   chromium poppler-utils cmake meson ninja-build \
                   openmpi-bin openssh-client openssh-server parallel etcd-client python3-gevent gunicorn pngquant \
                   rabbitmq-server python3-pika python3-psycopg2 python3-redis python3-simpy3 hyperfine \
                   python3-asgiref python3-starlette slurmctld slurmd slurm-client munge \
-                  qemu-system-x86 e2fsprogs xfsprogs
+                  qemu-system-x86 e2fsprogs xfsprogs python3-pandas
 
 TEST_SRC := $(wildcard */test/test_*.c */test/*/test_*.c)
 FUZZ_SRC := $(wildcard */test/fuzz/fuzz_*.c)

@@ -12,6 +12,7 @@
 #include "perf/show/show.h"
 #include "perf/show/table_file.h"
 #include "sim/process/interrupt.h"
+#include "sim/process/shell_word.h"
 
 /* Write summary.csv and search.csv. A search without a passing point counts as an unmet
  * expectation. */
@@ -46,7 +47,11 @@ static bool write_report(const struct findings *findings, const char *path)
 		fclose(nowhere);
 	if (access(path, F_OK) == 0)
 		return true;
-	campaign_complain("report.html was not completed; retry with `performance_test report`");
+	fputs("performance_test: report.html was not completed; to retry: ", stderr);
+	shell_word_print_program(stderr);
+	fputs(" report ", stderr);
+	shell_word_print(stderr, findings->results.folder);
+	fputc('\n', stderr);
 	return false;
 }
 

@@ -17,7 +17,8 @@ static void print_option(const char *name, const char *value, FILE *out)
 
 void go_on_print(const struct campaign_options *options, const char *folder, FILE *out)
 {
-	fputs("performance_test run", out);
+	shell_word_print_program(out);
+	fputs(" run", out);
 	print_option("--resume", folder, out);
 	print_option("--csv", options->rows != NULL ? "-" : options->csv, out);
 	if (options->against.request == NULL)
@@ -51,10 +52,11 @@ void go_on_print_files(const struct campaign_options *options, char *const *file
 	const size_t left = count - begun;
 	fprintf(out, "performance_test: %zu scenario file%s %s not started; to run %s: ", left,
 	        sentence_s(left), left == 1 ? "was" : "were", left == 1 ? "it" : "them");
-	for (size_t i = 0; command[i] != NULL; i++) {
+	shell_word_print_program(out);
+	for (size_t i = 1; command[i] != NULL; i++) {
 		if (is_among(command[i], files, begun))
 			continue;
-		fputs(i > 0 ? " " : "", out);
+		fputc(' ', out);
 		shell_word_print(out, command[i]);
 	}
 	fputc('\n', out);

@@ -2,6 +2,7 @@
 #include "ignored_options.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "perf/scenario/traits.h"
@@ -18,12 +19,20 @@ void ignored_options_note(struct option_uses *uses, const struct suite *suite,
 {
 	const uint64_t own_server = TRAIT(DMONITOR) | TRAIT(SPAWNED);
 	uses->limited |= suite->settings.max_total_ns > 0;
-	for (size_t i = 0; i < matrix->point_count; i++)
-		uses->spawns |= (own_server & ~traits_of(&matrix->points[i].factors)) == 0;
+	for (size_t i = 0; i < matrix->point_count; i++) {
+		const struct factors *factors = &matrix->points[i].factors;
+		const bool spawns = (own_server & ~traits_of(factors)) == 0;
+		uses->spawns |= spawns;
+		uses->spawns_real |= spawns && factors->clock == RUN_CLOCK_REAL;
+	}
 }
 
 void ignored_options_warn(const struct campaign_options *options, const struct option_uses *uses)
 {
+	const char *server = getenv("DMONITOR_SERVER");
+	if (server != NULL && *server != '\0' && uses->spawns_real && options->resume == NULL)
+		ignored_options_print("DMONITOR_SERVER", "", "each run starts its own server",
+		                      "To use that server, add --set server=\"$DMONITOR_SERVER\".");
 	if (options->server_program != NULL && !uses->spawns)
 		ignored_options_print("--server-program", options->server_program,
 		                      "no run starts a monitor_server", "Remove the option.");

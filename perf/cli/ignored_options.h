@@ -8,8 +8,9 @@
 
 /* The features that any suite on the command line uses. Initialise it with zeros. */
 struct option_uses {
-	bool spawns;  /* a run starts a monitor_server */
-	bool limited; /* a suite has a max_total */
+	bool spawns;      /* a run starts a monitor_server */
+	bool spawns_real; /* and that run is not simulated */
+	bool limited;     /* a suite has a max_total */
 };
 
 void ignored_options_note(struct option_uses *uses, const struct suite *suite,

@@ -32,7 +32,7 @@ const struct option_row verb_show_options[] = {
 	          "latencies that the runs measured" },
 	{ "--by", "AXIS", option_text, MEMBER(table.by),
 	  .help = "print one metric, with a column for each value of AXIS: any scenario key that "
-	          "can be swept, workers (the numbers of workers) or build" },
+	          "can be swept, workers (the numbers of workers), build or commit" },
 	{ "--systems", NULL, option_on, MEMBER(table.systems),
 	  .help = "compare the engines' guarantees and their results on the same workloads; csv "
 	          "and json have a row for each feature and a column for each engine" },

@@ -64,7 +64,7 @@ def test_make_bench_prints_at_most_35_lines():
         output = progress + answer + paths + "next (from the Makefile)\n"
         assert len(output.splitlines()) <= 35, output
         listed = dict(line.split() for line in paths.splitlines() if line)
-        assert list(listed) == ["results", "charts", "report"] and all(map(os.path.exists, listed.values())), listed
+        assert list(listed) == ["results", "table", "charts", "report"] and all(map(os.path.exists, listed.values())), listed
         with open(listed["report"]) as report:
             assert "<svg" in report.read()
 

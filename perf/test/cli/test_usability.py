@@ -71,6 +71,12 @@ def test_a_dash_is_standard_output():
     assert not pathlib.Path(folder, "-").exists()
 
 
+def test_an_unused_server_variable_is_reported():
+    for setting, unused in ("items=1", True), ("clock=virtual", False), ("server=ipc://s", False):
+        done = execute("plan", "--set", setting, "original", DMONITOR_SERVER="ipc://s")
+        assert ("DMONITOR_SERVER is ignored" in done.stderr) == unused and done.returncode == 0, done
+
+
 def test_a_search_reports_each_probe():
     lines = run(SIMULATED + "capacity = 1 .. 3\nsearch = lowest capacity\nexpect = capacity >= 2\n").stderr
     assert re.findall(r"(?m)^.* left  (\w+)  capacity = (\d)", lines) == [("pass", "2"), ("fail", "1")], lines

@@ -275,7 +275,7 @@ def test_every_problem_leads_every_output():
         resolved.write_text(resolved.read_text().replace("repetitions = 1\n", "repetitions = 8\n"))
         same(reported("new").split()[0], start.split()[0] if cells else "PASS")
         texts = [output("compare", "--no-plots", "base", "new", code=code), lead("new"), stored_verdict("new"),
-                 output("show", "--format", "md", "new").replace("**", "").replace("\\", ""),
+                 output("show", "--format", "md", "new").partition("capacity? ")[2].replace("**", "").replace("\\", ""),
                  output("compare", "--no-plots", "--by", "capacity", "new")]
         same(json.loads(Path(folder, "new/answer.json").read_text())["verdict"], start.split()[0])
         for text in texts:

@@ -1,4 +1,5 @@
 """Tests of table.csv: it has the printed figures, and simple tools can read it."""
+import importlib.util
 import os
 import re
 import statistics
@@ -9,11 +10,11 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 
 from checking import execute, folder, in_folder, table_rows
-from runner import main, same
+from runner import ROOT, Skip, main, same
 from stored_runs import read, store, tool
 
 TABLE = Path(folder, "results/latest/table.csv")
-MANUAL = Path(__file__).resolve().parents[3] / "docs/table.md"
+MANUAL = ROOT / "docs/table.md"
 SWEEP = "producers = 1, 2; capacity = 1, 10; items = 200; consume_time = exp(100 us); repetitions = 6"
 
 
@@ -57,6 +58,16 @@ def test_the_manuals_commands_work():
     lines = output.stdout.splitlines()
     assert ",".join(max(rows, key=lambda row: float(row["ops_per_second"])).values()) in lines, lines
     assert f"10 {rows[3]['ops_per_second']}" in lines and (TABLE.parent / "throughput.svg").stat().st_size > 0, lines
+
+
+def test_the_manuals_pandas_example_works():
+    if importlib.util.find_spec("pandas") is None:
+        raise Skip("pandas is not installed")
+    rows, names = run(SWEEP), {}
+    os.chdir(folder)
+    exec(re.search(r"```python\n(.*?)```", MANUAL.read_text(), re.S)[1], names)
+    same(names["throughput"][2][10], float(rows[3]["ops_per_second"]))
+    same(list(names["table"].select_dtypes(exclude="number")), ["scenario", "audit", "notes"])
 
 
 def test_keys_are_numbers_in_one_unit():

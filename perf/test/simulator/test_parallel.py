@@ -69,7 +69,7 @@ def test_results_do_not_depend_on_the_cpus():
                      cpus=cpus, suite=suite) as (program, folder):
             program.ends(0)
             assert len(read(folder)) == 14
-            return [row | {"run_id": row["run_id"].removeprefix(folder.resolve().name), "started_at_utc": ""}
+            return [row | {"run_id": row["run_id"].removeprefix(folder.resolve().name).split("-", 2)[2], "started_at_utc": ""}
                     for row in read(folder) + read(folder, "histograms.csv")]
     # A cooldown prevents a simulator from starting before the previous run ends, so the first suite runs serially.
     for serial, parallel in zip(results(1, "cooldown = 1 ns"), results(2, ""), strict=True):

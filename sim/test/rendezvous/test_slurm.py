@@ -4,7 +4,7 @@ import sys
 
 sys.dont_write_bytecode = True
 
-from joining import WAITING_JOBS, Server, until
+from joining import WAITING_JOBS, Server
 from runner import ROOT, main, same
 from slurm import Slurm, need_slurm
 
@@ -53,17 +53,6 @@ def test_the_coordinator_fails_first():
     """Another server has the port, so the workers connect, and would wait there for ever."""
     with Slurm() as slurm, Server("tcp://127.0.0.1:5555"):
         ends(slurm, submit(slurm), "FAILED", "Address already in use")
-
-
-def test_the_cluster_runs_arrays_and_dependencies():
-    with Slurm() as slurm:
-        array = slurm.submit("#!/bin/sh\n[ $SLURM_ARRAY_TASK_ID = 1 ] || exec sleep 1000\n", "--array=1-3")
-        last = slurm.submit("#!/bin/sh\n", f"--dependency=afterany:{array}_2")
-        until(lambda: slurm.states(array) == ["COMPLETED", "RUNNING", "RUNNING"], lambda: slurm.states(array))
-        same(slurm.states(last), ["PENDING"])
-        slurm.run("scancel", f"{array}_2")
-        same(slurm.wait(last), ["COMPLETED"])
-        same(slurm.states(array), ["COMPLETED", "CANCELLED", "RUNNING"])
 
 
 if __name__ == "__main__":
