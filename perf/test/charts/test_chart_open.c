@@ -71,6 +71,30 @@ static bool has(const char *name, const char *text)
 	return found;
 }
 
+/* Whether the SVG file ${name} displays ${sentence}, which may be wrapped over several lines. */
+static bool displays(const char *name, const char *sentence)
+{
+	char *content = support_read_file(support_path(output, name), NULL);
+	size_t length = 0;
+	bool in_tag = false;
+
+	for (const char *at = content; *at; at++) {
+		const char character = *at;
+
+		in_tag |= character == '<';
+		if (!in_tag && !strchr(" \t\n", character))
+			content[length++] = character;
+		else if (length > 0 && content[length - 1] != ' ')
+			content[length++] = ' ';
+		in_tag &= character != '>';
+	}
+	content[length] = '\0';
+	const bool found = strstr(content, sentence) != NULL;
+
+	free(content);
+	return found;
+}
+
 /* Block ${index} of NAME.dat, its title and header included; the caller frees it. */
 static char *block(const char *name, size_t index)
 {
@@ -593,7 +617,7 @@ static void a_wild_interval_is_cut_with_an_arrow_and_scenarios_tell_rows_apart(v
 	assert_true(has("comparison.gp", "row_name[3] = 'a, 4x4, put p99'\n"));
 	assert_true(has("comparison.gp", "row_note[1] = '+400.0 %  regressed'\n"));
 	assert_true(has("comparison.gp", "beyond = 100\n"));
-	assert_true(has("comparison.svg", "Arrow:"));
+	assert_true(displays("comparison.svg", "Arrow: the interval extends beyond 100 %"));
 }
 
 static void a_file_or_a_column_that_is_not_there_is_the_reason(void **state)
