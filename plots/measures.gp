@@ -11,7 +11,7 @@ if (name eq "network") {
 } else {
 	title = "Item latency".(name eq "items" ? "" : " by ".x_name).": ".suite
 	question = "Time from the intended start of a put until a consumer starts on it (lower is better)"
-	bars = (shows("p50") ? pooling_note.(by_run ? " ".bar : "") : "Mean: median of the runs. ".bar)." A p50 needs 20 items, and a p99 1,000.".ring_note
+	bars = (shows("p50") ? pooling_note.(by_run ? " ".bar : "") : "Mean: median of the runs. ".bar)." A p50 needs 20 items, and a p99 1,000.".ring_note.roles_note
 }
 # Room for slanted tick labels, of which the longest has x_slanted characters.
 slant_height = as_text ? 0 : 6 * x_slanted

@@ -5,7 +5,7 @@ load "style.gp"
 title = "Throughput".(name eq "throughput" ? "" : " by ".x_name).": ".suite
 question = "Operations per ".(y_unit eq "operations/h" ? "hour" : "second")." by ".x_name \
 	.(open_loop ? " (in an open loop, the scenario sets the offered load)" : " (higher is better)")
-bars = "Marker: median of the runs. ".bar \
+bars = "Marker: median of the runs. ".bar.roles_note \
 	.(unsteady ? " Ring: the backlog was not steady, so only delivered items count, each as a put and a get." : "")
 # Room for slanted tick labels, of which the longest has x_slanted characters.
 slant_height = as_text ? 0 : 6 * x_slanted

@@ -50,6 +50,7 @@ struct run_set_scope {
 	size_t first, count; /* of run_set.members */
 	factor_set varying;  /* the factors in which they differ */
 	factor_set telling;  /* the first ones that tell them apart */
+	factor_set axes;     /* the same, with a compound split if its parts are crossed */
 	factor_set swept;    /* for which resolved.ini has several values */
 	factor_set listed;   /* the same, without those that are tied to another key */
 	factor_set marked;   /* FACTOR_CLOCK if all are simulated, unlike the rest of the set */
@@ -243,6 +244,11 @@ const char *run_set_setting(const struct run_set_point *point, const char *name)
  * there is none or if these results do not record it. */
 enum factor run_set_find_axis(const struct run_set *set, const char *name,
                               char error[RUN_SET_ERROR_BYTES]);
+
+/* Whether ${a} and ${b} are crossed in ${scope}: they apply to the same points, and neither
+ * determines the other. */
+bool run_set_crossed(const struct run_set *set, const struct run_set_scope *scope, enum factor a,
+                     enum factor b);
 
 /* The best x axis among the factors that ${scope} sweeps: the key with the most values.
  * FACTOR_NONE if it sweeps nothing. */

@@ -65,7 +65,7 @@ enum factor run_set_narrow(const struct run_set *set, const struct run_set_scope
  * numeric factors. The engine scores lowest, because it is better shown as separate series. */
 static size_t rank(const struct run_set *set, const struct run_set_scope *scope, enum factor factor)
 {
-	if (factor == FACTOR_WORKERS)
+	if (factor_whole(factor) == FACTOR_WORKERS)
 		return 3 * count_values(set, scope, widest_part(set, scope, factor)) + 2;
 	return factor == FACTOR_ENGINE
 	           ? 1
@@ -75,7 +75,7 @@ static size_t rank(const struct run_set *set, const struct run_set_scope *scope,
 enum factor run_set_swept(const struct run_set *set, const struct run_set_scope *scope)
 {
 	const factor_set swept =
-	    scope->telling & ~FACTOR_BIT(FACTOR_BUILD) & ~FACTOR_BIT(FACTOR_OTHER);
+	    scope->axes & ~FACTOR_BIT(FACTOR_BUILD) & ~FACTOR_BIT(FACTOR_OTHER);
 	enum factor best = FACTOR_NONE;
 	size_t best_rank = 0;
 	for (enum factor factor = FACTOR_NONE + 1; factor < FACTORS; factor++) {

@@ -247,6 +247,92 @@ static factor_set find_differing(const struct run_set *set, const struct run_set
 	return differing;
 }
 
+/* A point, and the number of the group of those that nothing tells it from so far. */
+struct member {
+	const struct run_set_point *point;
+	size_t group;
+};
+
+static int by_group(const void *left, const void *right, void *context)
+{
+	const struct member *a = left;
+	const struct member *b = right;
+	const enum factor factor = *(const enum factor *)context;
+	const size_t x = a->point->factors[factor].same;
+	const size_t y = b->point->factors[factor].same;
+	if (a->group != b->group)
+		return a->group < b->group ? -1 : 1;
+	return (x > y) - (x < y);
+}
+
+/* Split the groups of ${members} by ${factor}. Returns whether any group was split. */
+static bool split_groups(struct member *members, size_t count, enum factor factor)
+{
+	size_t groups = 0;
+	bool any = false;
+	qsort_r(members, count, sizeof(*members), by_group, &factor);
+	size_t before = members[0].group;
+	members[0].group = 0;
+	for (size_t i = 1; i < count; i++) {
+		const bool split = members[i].group == before &&
+		                   !run_set_same(members[i - 1].point, members[i].point, factor);
+		any |= split;
+		groups += split || members[i].group != before;
+		before = members[i].group;
+		members[i].group = groups;
+	}
+	return any;
+}
+
+/* Split ${scope} by one factor after another, taking ${count} sets of them in turn. Returns the
+ * factors that split a group. */
+static factor_set find_telling(const struct run_set *set, const struct run_set_scope *scope,
+                               const factor_set *turns, size_t count)
+{
+	struct member *members = calloc(scope->count, sizeof(*members));
+	factor_set telling = 0;
+	for (size_t i = 0; i < scope->count && members != NULL; i++)
+		members[i].point = run_set_member(set, scope, i);
+	for (size_t turn = 0; turn < count; turn++) {
+		for (enum factor factor = FACTOR_NONE + 1; factor < FACTORS; factor++) {
+			if (turns[turn] & FACTOR_BIT(factor) &&
+			    (members == NULL || split_groups(members, scope->count, factor)))
+				telling |= FACTOR_BIT(factor);
+		}
+	}
+	free(members);
+	return telling;
+}
+
+static bool has_crossed_parts(const struct run_set *set, const struct run_set_scope *scope,
+                              enum factor whole)
+{
+	for (enum factor a = FACTOR_OF_KEYS; a < FACTORS; a++) {
+		for (enum factor b = a + 1; b < FACTORS; b++) {
+			if (factor_whole(a) == whole && factor_whole(b) == whole &&
+			    run_set_crossed(set, scope, a, b))
+				return true;
+		}
+	}
+	return false;
+}
+
+static factor_set find_axes(const struct run_set *set, const struct run_set_scope *scope)
+{
+	factor_set axes = scope->telling;
+	/* Points without a scenario are not a matrix if further settings vary with them. */
+	if (run_set_member(set, scope, 0)->scenario[0] == '\0' && scope->varying != scope->telling)
+		return axes;
+	for (enum factor whole = FACTOR_NONE + 1; whole < FACTOR_OF_KEYS; whole++) {
+		if (axes & FACTOR_BIT(whole) && has_crossed_parts(set, scope, whole))
+			axes = (axes & ~FACTOR_BIT(whole)) | factor_parts(whole);
+	}
+	if (axes == scope->telling)
+		return axes;
+	const factor_set turns[] = { axes & scope->listed, axes & ~scope->listed };
+	return find_telling(set, scope, turns, 2);
+}
+
 /* A minor factor varies only if a scenario sweeps it, or if it is needed to tell the points of a
  * scenario apart. */
 static void find_varying(struct run_set *set)
@@ -257,6 +343,7 @@ static void find_varying(struct run_set *set)
 		find_swept(set, scope);
 		scope->varying = find_differing(set, scope) & factor_rest(0);
 		scope->telling = run_set_telling(set, scope, 0);
+		scope->axes = find_axes(set, scope);
 		scope->varying &= ~factor_minor() | scope->swept | scope->telling;
 		if (set->simulated < set->count)
 			scope->marked = point_name_mark(run_set_member(set, scope, 0));
@@ -353,63 +440,6 @@ bool run_set_alike(const struct run_set_point *a, const struct run_set_point *b,
 	return run_set_agree(a, b, factor_rest(except | unswept));
 }
 
-/* A point, and the number of the group of those that nothing tells it from so far. */
-struct member {
-	const struct run_set_point *point;
-	size_t group;
-};
-
-static int by_group(const void *left, const void *right, void *context)
-{
-	const struct member *a = left;
-	const struct member *b = right;
-	const enum factor factor = *(const enum factor *)context;
-	const size_t x = a->point->factors[factor].same;
-	const size_t y = b->point->factors[factor].same;
-	if (a->group != b->group)
-		return a->group < b->group ? -1 : 1;
-	return (x > y) - (x < y);
-}
-
-/* Split the groups of ${members} by ${factor}. Returns whether any group was split. */
-static bool split_groups(struct member *members, size_t count, enum factor factor)
-{
-	size_t groups = 0;
-	bool any = false;
-	qsort_r(members, count, sizeof(*members), by_group, &factor);
-	size_t before = members[0].group;
-	members[0].group = 0;
-	for (size_t i = 1; i < count; i++) {
-		const bool split = members[i].group == before &&
-		                   !run_set_same(members[i - 1].point, members[i].point, factor);
-		any |= split;
-		groups += split || members[i].group != before;
-		before = members[i].group;
-		members[i].group = groups;
-	}
-	return any;
-}
-
-/* Split ${scope} by one factor after another, taking ${count} sets of them in turn. Returns the
- * factors that split a group. */
-static factor_set find_telling(const struct run_set *set, const struct run_set_scope *scope,
-                               const factor_set *turns, size_t count)
-{
-	struct member *members = calloc(scope->count, sizeof(*members));
-	factor_set telling = 0;
-	for (size_t i = 0; i < scope->count && members != NULL; i++)
-		members[i].point = run_set_member(set, scope, i);
-	for (size_t turn = 0; turn < count; turn++) {
-		for (enum factor factor = FACTOR_NONE + 1; factor < FACTORS; factor++) {
-			if (turns[turn] & FACTOR_BIT(factor) &&
-			    (members == NULL || split_groups(members, scope->count, factor)))
-				telling |= FACTOR_BIT(factor);
-		}
-	}
-	free(members);
-	return telling;
-}
-
 /* The factors apart from ${except} that may vary in ${scope}. */
 static factor_set candidates(const struct run_set_scope *scope, factor_set except)
 {
@@ -434,6 +464,25 @@ factor_set run_set_across(const struct run_set *set, const struct run_set_scope 
 	const factor_set independent = related ? rest & scope->listed : rest;
 	const factor_set turns[] = { independent, FACTOR_BIT(axis), rest & ~independent };
 	return find_telling(set, scope, turns, 3) & ~FACTOR_BIT(axis);
+}
+
+/* Whether points that agree in ${a} always agree in ${b}. */
+static bool determines(const struct run_set *set, const struct run_set_scope *scope, enum factor a,
+                       enum factor b)
+{
+	const factor_set turns[] = { FACTOR_BIT(a), FACTOR_BIT(b) };
+	return !(find_telling(set, scope, turns, 2) & FACTOR_BIT(b));
+}
+
+bool run_set_crossed(const struct run_set *set, const struct run_set_scope *scope, enum factor a,
+                     enum factor b)
+{
+	for (size_t i = 0; i < scope->count; i++) {
+		const struct factor_value *values = run_set_member(set, scope, i)->factors;
+		if ((values[a].number < 0) != (values[b].number < 0))
+			return false;
+	}
+	return !determines(set, scope, a, b) && !determines(set, scope, b, a);
 }
 
 size_t run_set_place(const struct run_set_point *const *values, size_t count,

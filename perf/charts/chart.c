@@ -432,13 +432,15 @@ static void add_chart(struct drawing *drawing, const struct chart *chart)
 
 	if (has_any_axis(chart) || chart->per_scenario)
 		chart_files_remove_pages(drawing->folder, chart->name);
-	if (paged && drawing->axis != FACTOR_WORKERS)
+	if (paged)
 		page.main = drawing->axis;
 	add_page(drawing, chart, &page);
 	for (enum factor axis = FACTOR_NONE + 1; axis < FACTORS; axis++) {
 		if (!(further & FACTOR_BIT(axis)) || (axis == drawing->axis && drawing->visit))
 			continue;
-		chart_files_name_page(chart->name, point_name_axis(axis), axis, name);
+		const char *key = chart_axis_page_name(axis, further | FACTOR_BIT(drawing->axis));
+
+		chart_files_name_page(chart->name, key, axis, name);
 		page = (struct chart_page){ .name = name, .axis = axis, .main = drawing->axis };
 		add_page(drawing, chart, &page);
 	}

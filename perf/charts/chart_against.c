@@ -97,12 +97,13 @@ struct chart_against chart_against_find(struct chart_page *page, const struct ch
 		const struct run_set_point *point = &results->points[i];
 		const bool new_scope = i == 0 || point->scope != point[-1].scope;
 
-		if (new_scope && page->main != FACTOR_NONE)
-			on_page = chart_axis_of(results, point->scope, page->main) == axis;
+		if (new_scope)
+			on_page = chart_axis_shows(page, point->scope);
 		if (new_scope && kind->by_series)
 			across = run_set_across(results, point->scope, axis);
 		if (!on_page || point->count == 0 || !kind->measure(results, point, marks[i].y))
 			continue;
+		chart_page_feature(page, "roles", across & factor_parts(FACTOR_WORKERS));
 		marks[i].point = point;
 		marks[i].x = point->factors[axis].number;
 		classify(&chart, &marks[i], across);

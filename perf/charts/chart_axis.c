@@ -26,12 +26,15 @@ enum factor chart_axis_main(const struct run_set *results)
 	return best;
 }
 
-enum factor chart_axis_of(const struct run_set *results, const struct run_set_scope *scope,
-                          enum factor main)
+bool chart_axis_shows(const struct chart_page *page, const struct run_set_scope *scope)
 {
-	const enum factor swept = run_set_swept(results, scope);
+	if (page->main == FACTOR_NONE)
+		return true;
+	if (page->axis == FACTOR_WORKERS && page->main == FACTOR_WORKERS)
+		return !(scope->axes & factor_parts(FACTOR_WORKERS));
+	const enum factor swept = run_set_swept(page->results, scope);
 
-	return swept == FACTOR_NONE ? main : swept;
+	return page->axis == (swept == FACTOR_NONE ? page->main : swept);
 }
 
 factor_set chart_axis_further(const struct run_set *results, enum factor main)
@@ -50,6 +53,13 @@ factor_set chart_axis_further(const struct run_set *results, enum factor main)
 			without_workers |= axis;
 	}
 	return (axes & ~FACTOR_BIT(main)) | (workers ? without_workers : 0);
+}
+
+const char *chart_axis_page_name(enum factor axis, factor_set all)
+{
+	const factor_set workers = FACTOR_BIT(FACTOR_WORKERS) | factor_parts(FACTOR_WORKERS);
+
+	return point_name_axis((all & workers) == FACTOR_BIT(axis) ? FACTOR_WORKERS : axis);
 }
 
 static double number_of(const struct chart_against *chart, size_t mark)

@@ -10,14 +10,19 @@
  * many values as the winner. */
 enum factor chart_axis_main(const struct run_set *results);
 
-/* The x axis for the scenario ${scope}: the key that it varies most, or else ${main}. */
-enum factor chart_axis_of(const struct run_set *results, const struct run_set_scope *scope,
-                          enum factor main);
+/* Whether ${page} shows the scenario ${scope}. A scenario is on the page of the key that it varies
+ * most, or else on the main page. A main page by worker count shows all scenarios except matrices
+ * such as producers by consumers, whose points have no order on that axis. */
+bool chart_axis_shows(const struct chart_page *page, const struct run_set_scope *scope);
 
 /* Return the x axes that get an extra chart file, NAME-KEY: each scenario's own axis, unless it is
  * ${main}. One exception keeps the files of earlier releases: if any scenario varies the worker
  * count, the axes of the scenarios that do not are all included, even ${main}. */
 factor_set chart_axis_further(const struct run_set *results, enum factor main);
+
+/* The KEY of the file NAME-KEY for ${axis}, one of ${all} the axes of a chart. If only one of them
+ * counts workers, its KEY is "workers", even if it counts only producers or consumers. */
+const char *chart_axis_page_name(enum factor axis, factor_set all);
 
 /**
  * chart_axis_lay_out(chart, characters):

@@ -35,6 +35,7 @@ struct heatmap {
 	struct chart_page *page;
 	struct grid grids[GRIDS_MAX];
 	size_t count, all;
+	const char *obstacle; /* why a scenario with several swept keys has no grid */
 	const char *time_unit;
 	double unit_ns;
 };
@@ -56,8 +57,7 @@ static struct spread value_of(const struct heatmap *chart, const struct grid *gr
 /* The factors that tell the grids of a scenario apart. Those that follow an axis do not. */
 static factor_set fixed_in(const struct grid *grid)
 {
-	return grid->first->scope->telling & ~FACTOR_BIT(grid->x.factor) &
-	       ~FACTOR_BIT(grid->y.factor);
+	return grid->first->scope->axes & ~FACTOR_BIT(grid->x.factor) & ~FACTOR_BIT(grid->y.factor);
 }
 
 static bool is_in_grid(const struct grid *grid, const struct run_set_point *point)
@@ -66,30 +66,84 @@ static bool is_in_grid(const struct grid *grid, const struct run_set_point *poin
 	       run_set_agree(grid->first, point, fixed_in(grid));
 }
 
-/* The factors of a scenario with the most values and the second most: those are x and y, or y and x
- * if the cells would be narrow. Returns false if there are no two that fit, or if most cells would
- * be empty. */
-static bool choose_axes(const struct run_set *results, const struct run_set_scope *scope,
+/* Whether ${a} makes a better axis than ${b}: it has more values, or wins a tie as a worker count.
+ */
+static bool is_better(const struct grid_axis *a, const struct grid_axis *b)
+{
+	const factor_set workers = factor_parts(FACTOR_WORKERS);
+
+	if (a->count != b->count)
+		return a->count > b->count;
+	return (workers & FACTOR_BIT(a->factor)) && !(workers & FACTOR_BIT(b->factor));
+}
+
+/* The two best factors of a scenario become x and y, or y and x if the cells would be narrow. */
+static void choose_axes(const struct run_set *results, const struct run_set_scope *scope,
                         struct grid *grid)
 {
 	grid->x = grid->y = (struct grid_axis){ .factor = FACTOR_NONE };
 	for (enum factor factor = 0; factor < FACTORS; factor++) {
 		struct grid_axis axis = { .factor = factor };
 
-		if (!(scope->telling & FACTOR_BIT(factor)))
+		if (!(scope->axes & FACTOR_BIT(factor)))
 			continue;
 		axis.count = run_set_axis(results, scope, factor, axis.values, SIDE_MAX);
-		if (axis.count > grid->x.count) {
+		if (is_better(&axis, &grid->x)) {
 			grid->y = grid->x;
 			grid->x = axis;
-		} else if (axis.count > grid->y.count) {
+		} else if (is_better(&axis, &grid->y)) {
 			grid->y = axis;
 		}
 	}
 	if (grid->x.count > COLUMNS_WIDE)
 		*grid = (struct grid){ .x = grid->y, .y = grid->x };
-	return grid->x.count > 1 && grid->x.count <= COLUMNS_MAX && grid->y.count > 1 &&
-	       grid->y.count <= SIDE_MAX && 2 * scope->count > grid->x.count * grid->y.count;
+}
+
+static size_t count_swept_keys(const struct run_set *results, const struct run_set_scope *scope)
+{
+	const struct run_set_point *value;
+	size_t count = 0;
+
+	KEYS_FOREACH (key) {
+		const enum factor factor = factor_of_key(key);
+
+		if (scope->swept & FACTOR_BIT(factor))
+			count += run_set_axis(results, scope, factor, &value, 1) > 1;
+	}
+	return count;
+}
+
+/* A matrix may have any number of gaps, from `skip` or an interruption. Other points, such as the
+ * probes of a search, must fill most cells. */
+static bool is_too_sparse(const struct run_set *results, const struct run_set_scope *scope,
+                          const struct grid *grid)
+{
+	const factor_set axes = FACTOR_BIT(grid->x.factor) | FACTOR_BIT(grid->y.factor);
+	const bool is_matrix = (scope->listed & axes) == axes &&
+	                       !run_set_is_probe(run_set_member(results, scope, 0)) &&
+	                       run_set_crossed(results, scope, grid->x.factor, grid->y.factor);
+
+	return !is_matrix && 2 * scope->count <= grid->x.count * grid->y.count;
+}
+
+/* Whether the axes of ${grid} can be drawn. */
+static bool check_axes(struct heatmap *chart, const struct run_set_scope *scope,
+                       const struct grid *grid)
+{
+	if (grid->x.count < 2 || grid->y.count < 2) {
+		if (count_swept_keys(chart->results, scope) > 1)
+			chart->obstacle = "the swept keys vary together; sweep two independently";
+		return false;
+	}
+	if (grid->x.count > COLUMNS_MAX || grid->y.count > SIDE_MAX) {
+		chart->obstacle = "the swept keys have too many values; the limit is 16 by 64";
+		return false;
+	}
+	if (is_too_sparse(chart->results, scope, grid)) {
+		chart->obstacle = "at least half of the combinations of the swept keys have no run";
+		return false;
+	}
+	return true;
 }
 
 /* Extend ${range} to a metric over all of a grid. */
@@ -137,15 +191,20 @@ static void find_grids(struct heatmap *chart)
 
 		if (scope != point->scope) {
 			scope = point->scope;
-			has_axes = choose_axes(chart->results, scope, &grid);
+			choose_axes(chart->results, scope, &grid);
+			has_axes = check_axes(chart, scope, &grid);
 		}
 		if (!has_axes)
 			continue;
 		grid.first = point;
 		for (size_t k = 0; k < i && !known; k++)
 			known = is_in_grid(&grid, &chart->results->points[chart->page->ranked[k]]);
-		if (!known)
-			add_range(chart, &grid, MAIN, &range);
+		if (known)
+			continue;
+		add_range(chart, &grid, MAIN, &range);
+		if (range.high == 0)
+			chart->obstacle =
+			    "no cell has a throughput or, in an open loop, a median latency";
 		if (range.high == 0 || chart->all++ >= GRIDS_MAX)
 			continue;
 		size_t at = chart->count++;
@@ -259,6 +318,9 @@ static void write_grid(struct heatmap *chart, size_t index)
 	point_name_factors(grid->first, fixed_in(grid), factors);
 	chart_fit(chart->results, grid->first->scenario, factors, CHART_NAME_MAX, name);
 	chart_page_entry(chart->page, "grid_name", index + 1, name);
+	chart_page_feature(chart->page, "workers",
+	                   grid->first->scope->axes & FACTOR_BIT(FACTOR_WORKERS));
+	chart_page_feature(chart->page, "roles", fixed_in(grid) & factor_parts(FACTOR_WORKERS));
 	write_axis(chart, "x", index, &grid->x);
 	write_axis(chart, "y", index, &grid->y);
 	for (enum shade metric = MAIN; metric < METRICS; metric++)
@@ -270,6 +332,8 @@ bool chart_heatmap(const struct run_set *results, struct chart_page *page)
 	struct heatmap chart = { .results = results, .page = page };
 
 	find_grids(&chart);
+	if (chart.count == 0 && chart.obstacle)
+		return chart_page_skip(page, chart.obstacle);
 	if (chart.count == 0)
 		return chart_page_skip(page, "needs two swept keys, with at most 16 and 64 values, "
 		                             "and a throughput or a median latency");

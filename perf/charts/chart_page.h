@@ -56,8 +56,7 @@ struct chart_page {
 	bool answers;     /* the chart suits these results well enough to lead their report */
 	const char *dull; /* why the report omits a chart that applies, or NULL */
 	enum factor axis; /* for a chart that can have any x axis; see chart_axis.h */
-	enum factor
-	    main; /* unless FACTOR_NONE, only scenarios whose chart_axis_of() is axis are shown */
+	enum factor main; /* the main page's axis; FACTOR_NONE: this page shows all scenarios */
 	const struct run_set_point *scenario; /* on a page per scenario: one of its points */
 	char legend[CHART_LEGEND_BYTES];      /* as in struct chart_bare */
 	/* What the writer has drawn, which the title, the legend and the caption describe: */

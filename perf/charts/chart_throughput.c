@@ -46,14 +46,15 @@ static double lay_out(const struct chart_against *chart)
 
 static void write_series(const struct chart_against *chart, double unit, size_t series)
 {
-	const bool by_workers = chart->axis == FACTOR_WORKERS;
-	char name[POINT_NAME_BYTES];
+	const bool has_value = chart->axis != FACTOR_WORKERS;
+	const bool has_workers = factor_whole(chart->axis) == FACTOR_WORKERS;
+	char name[POINT_NAME_BYTES], header[64];
 	bool apart = false;
 
 	chart_against_name(chart, series, true, name);
-	chart_page_block(chart->page, name,
-	                 by_workers ? "x,median,low,high,runs,producers,consumers"
-	                            : "x,median,low,high,runs,value");
+	sentence(header, sizeof(header), "x,median,low,high,runs%s%s", has_value ? ",value" : "",
+	         has_workers ? ",producers,consumers" : "");
+	chart_page_block(chart->page, name, header);
 	for (size_t i = 0; i < chart->count; i++) {
 		const struct chart_mark *mark = &chart->marks[i];
 		FILE *data = chart->page->data;
@@ -67,11 +68,11 @@ static void write_series(const struct chart_against *chart, double unit, size_t 
 		        mark->y->median / unit, mark->y->bar_low / unit, mark->y->bar_high / unit,
 		        mark->y->count);
 		point_name_value(mark->point, chart->axis, name);
-		if (by_workers)
-			fprintf(data, ",%lld,%lld\n", mark->point->producers,
-			        mark->point->consumers);
-		else
-			fprintf(data, ",\"%s\"\n", name);
+		if (has_value)
+			fprintf(data, ",\"%s\"", name);
+		if (has_workers)
+			fprintf(data, ",%lld,%lld", mark->point->producers, mark->point->consumers);
+		fputc('\n', data);
 	}
 }
 
@@ -112,9 +113,7 @@ static void note_omitted(const struct chart_against *chart)
 		const struct run_set_point *point = &chart->results->points[i];
 
 		if (point->count > 0 && point->throughput.count == 0)
-			omitted +=
-			    page->main == FACTOR_NONE ||
-			    chart_axis_of(chart->results, point->scope, page->main) == chart->axis;
+			omitted += chart_axis_shows(page, point->scope);
 	}
 	if (omitted > 0)
 		sentence_append(page->reason, sizeof(page->reason),
