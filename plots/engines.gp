@@ -5,7 +5,7 @@ load "style.gp"
 
 subject = lines > 1 ? "Systems compared" : "One system"
 title = subject.(scenario eq "" ? "" : " in scenario ".scenario).": ".suite
-drawable(text) = nameless && format eq "png" ? subject." (no font can display the name)" : text
+drawable(text) = hides_name(format) ? subject." (no font can display the name)" : text
 settings = settings eq "" ? "" : "Settings: ".settings
 if (bare && settings ne "") { question = question." ".settings }
 bars = "Marker: median of the runs".if_shown("p99", "; p99 pools them").". ".bar \

@@ -68,8 +68,11 @@ along(pixels) = real(pixels) / width
 
 svg(height) = sprintf("set terminal svg size %d,%d noenhanced font 'DejaVu Sans,18' background rgb 'white'", width, height)
 png(height) = sprintf("set terminal pngcairo size %d,%d noenhanced font 'DejaVu Sans,13.5' background rgb 'white'", width, height)
+# The layout of the PNG at 144 pixels per inch.
+pdf(height) = sprintf("set terminal pdfcairo size %.4fin,%.4fin noenhanced font 'DejaVu Sans,13.5' background rgb 'white' \
+	fontscale 0.5 pointscale 0.5", (width + 0.1) / 144, (height + 0.1) / 144)
 txt(height) = sprintf("set terminal dumb size %d,%d noenhanced", columns, height * columns / width / 2.1)
-terminal(height) = format eq "svg" ? svg(height) : format eq "png" ? png(height) : txt(height)
+terminal(height) = format eq "svg" ? svg(height) : format eq "png" ? png(height) : format eq "pdf" ? pdf(height) : txt(height)
 # In a legend of text bars would overprint the marks of the next line: there a series has two plots,
 # one with its bars, and one with its name. Each gets its title from here.
 barred(title) = as_text ? "" : title
@@ -88,10 +91,11 @@ relative(size) = sprintf(",%g", format eq "svg" ? size : size * 0.75)
 # The same, but smaller where there are more characters than there is room for.
 fitting(size, characters, room) = relative(characters > room ? 1.0 * size * room / characters : size)
 
-# A character that no font has makes pngcairo blacken the page, so a PNG goes without such a name.
+# A character that no font has makes cairo blacken the page, so a PNG or PDF goes without such a name.
 nameless = suite_characters ne "" && system("fc-list ':charset=".suite_characters."' family 2>/dev/null") eq ""
+hides_name(format) = nameless && (format eq "png" || format eq "pdf")
 before(text) = strstrt(text, suite) > 1 ? text[1:strstrt(text, suite) - 1] : ""
-drawable(text) = nameless && format eq "png" ? before(text)."(no font can display the suite name)" : text
+drawable(text) = hides_name(format) ? before(text)."(no font can display the suite name)" : text
 
 # Titles, legends and captions mention an optional element only if the chart has it.
 shows(feature) = strstrt(features, "[".feature."]") > 0

@@ -68,6 +68,8 @@ static const char *const leaders[] = { "comparison",  "periods", "search",  "job
 	                               "throughput",  "loans",   "items",   "backlog",
 	                               "percentiles", "heatmap" };
 
+static const char *const formats[] = { "svg", "png", "pdf", NULL };
+
 /* A page whose script is written, on its way through gnuplot. */
 struct job {
 	struct job *next;
@@ -89,6 +91,7 @@ struct drawing {
 	enum factor axis; /* of the charts that can have any */
 	const char *folder;
 	char scripts[PATH_MAX];
+	char formats[16]; /* separated by spaces */
 	FILE *report;
 	size_t columns;       /* of a chart as text */
 	chart_visitor *visit; /* then it is drawn bare */
@@ -157,7 +160,6 @@ static int check_axis(const struct chart_choice *choice, char *error, size_t roo
 
 int chart_check(const struct chart_choice *choice, char *error, size_t room)
 {
-	static const char *const formats[] = { "svg", "png", NULL };
 	const char *names[CHARTS + 1] = { NULL };
 	int failure;
 
@@ -169,15 +171,25 @@ int chart_check(const struct chart_choice *choice, char *error, size_t room)
 	return failure ? failure : check_list(choice->formats, "format", formats, error, room);
 }
 
-/* The formats in which this drawing is done, with spaces between. */
-static const char *formats_of(const struct drawing *drawing)
+static void choose_formats(struct drawing *drawing)
 {
-	bool svg = is_listed("svg", drawing->choice->formats);
-	bool png = is_listed("png", drawing->choice->formats);
+	const char *wanted = drawing->choice->formats ? drawing->choice->formats : "svg,png";
 
-	if (drawing->visit)
-		return drawing->columns ? "txt" : "svg";
-	return svg && png ? "svg png" : svg ? "svg" : "png";
+	if (drawing->visit) {
+		strcpy(drawing->formats, drawing->columns ? "txt" : "svg");
+		return;
+	}
+	for (const char *const *format = formats; *format; format++) {
+		if (is_listed(*format, wanted))
+			sentence_append(drawing->formats, sizeof(drawing->formats), "%s%s",
+			                *drawing->formats ? " " : "", *format);
+	}
+}
+
+/* An export to PDF keeps the SVG and PNG files. Any other drawing replaces all files of a chart. */
+static bool is_export(const struct drawing *drawing)
+{
+	return strcmp(drawing->formats, "pdf") == 0;
 }
 
 static void set_common(const struct drawing *drawing, struct chart_page *page)
@@ -188,7 +200,7 @@ static void set_common(const struct drawing *drawing, struct chart_page *page)
 	chart_files_write_heading(page->variables, page->name);
 	chart_page_text(page, "name", page->name);
 	chart_page_text(page, "alert", drawing->findings->alert);
-	chart_page_text(page, "formats", formats_of(drawing));
+	chart_page_text(page, "formats", drawing->formats);
 	chart_page_number(page, "on_paper", drawing->choice->print);
 	chart_page_number(page, "bare", drawing->visit != NULL);
 	chart_page_number(page, "columns", (double)drawing->columns);
@@ -237,7 +249,7 @@ static bool is_whole(const struct drawing *drawing, const char *name)
 	char ending[8];
 	int length;
 
-	for (const char *rest = formats_of(drawing); sscanf(rest, "%7s%n", ending, &length) == 1;
+	for (const char *rest = drawing->formats; sscanf(rest, "%7s%n", ending, &length) == 1;
 	     rest += length) {
 		if (!chart_files_is_drawn(drawing->folder, name, ending))
 			return false;
@@ -247,8 +259,6 @@ static bool is_whole(const struct drawing *drawing, const char *name)
 
 static void report_drawn(struct drawing *drawing, const struct chart_page *page)
 {
-	const char *formats = formats_of(drawing), *second = strchr(formats, ' ');
-
 	if (drawing->choice->unlisted)
 		return;
 	if (drawing->choice->terse) {
@@ -256,9 +266,14 @@ static void report_drawn(struct drawing *drawing, const struct chart_page *page)
 		drawing->listing = true;
 		return;
 	}
-	fprintf(drawing->report, "%s: %s/%s.%.*s%s%s%s%s\n", page->name, drawing->folder,
-	        page->name, (int)strcspn(formats, " "), formats, second ? " and ." : "",
-	        second ? second + 1 : "", *page->reason ? "; " : "", page->reason);
+	fprintf(drawing->report, "%s: %s/%s.", page->name, drawing->folder, page->name);
+	for (const char *at = drawing->formats; *at; at++) {
+		if (*at == ' ')
+			fputs(strchr(at + 1, ' ') ? ", ." : " and .", drawing->report);
+		else
+			fputc(*at, drawing->report);
+	}
+	fprintf(drawing->report, "%s%s\n", *page->reason ? "; " : "", page->reason);
 }
 
 /* Show a chart that was drawn bare, with the words that its script has left. */
@@ -279,7 +294,7 @@ static void visit_drawn(const struct drawing *drawing, const struct chart_page *
 			*next++ = '\0';
 	}
 	sentence(picture, sizeof(picture), "%s/%s.%s", drawing->folder, page->name,
-	         formats_of(drawing));
+	         drawing->formats);
 	drawing->visit(&(struct chart_bare){ page->name, picture, words[0], words[1], words[2],
 	                                     words[3], words[4], words[5], page->legend,
 	                                     .leads = leads },
@@ -332,7 +347,10 @@ static void add_page(struct drawing *drawing, const struct chart *chart,
 	job->page.series = drawing->series;
 	job->page.as_text = drawing->columns > 0;
 	job->page.ranked = drawing->ranked;
-	chart_files_remove(drawing->folder, job->name);
+	if (is_export(drawing))
+		chart_files_remove_one(drawing->folder, job->name, "pdf");
+	else
+		chart_files_remove(drawing->folder, job->name);
 	job->made = make_page(drawing, chart, &job->page);
 	job->error = errno;
 	if (job->made == 0)
@@ -430,7 +448,7 @@ static void add_chart(struct drawing *drawing, const struct chart *chart)
 		                   .axis = drawing->axis,
 		                   .scenario = scenario };
 
-	if (has_any_axis(chart) || chart->per_scenario)
+	if ((has_any_axis(chart) || chart->per_scenario) && !is_export(drawing))
 		chart_files_remove_pages(drawing->folder, chart->name);
 	if (paged)
 		page.main = drawing->axis;
@@ -462,6 +480,9 @@ static int prepare(struct drawing *drawing, char *error, size_t room)
 
 	if (chart_gnuplot_scripts(drawing->scripts, sizeof(drawing->scripts), error, room) ||
 	    chart_gnuplot_run("/", "/dev/null", error, room))
+		return -1;
+	choose_formats(drawing);
+	if (strstr(drawing->formats, "pdf") && chart_gnuplot_check_pdf(error, room))
 		return -1;
 	drawing->series = chart_series_number(&drawing->findings->results);
 	drawing->ranked = chart_metric_rank(&drawing->findings->results);

@@ -1,6 +1,6 @@
 /*
  * chart.h: pictures of results, drawn by gnuplot from the scripts in plots/. What is aggregated is
- * aggregated here; the scripts only draw. Each picture is an SVG and a PNG file, and beside them
+ * aggregated here; the scripts only draw. Each picture has a file per format, and beside them
  * lie NAME.gp and NAME.dat: "gnuplot NAME.gp" in that folder draws them again.
  */
 #ifndef PERF_CHART_H
@@ -14,10 +14,10 @@
 
 #define CHART_FOLDER_NAME "charts" /* in a run folder */
 
-/* What is drawn, and how. All zero: every chart, in both formats, for a screen. */
+/* What is drawn, and how. All zero: every chart, as SVG and PNG, for a screen. */
 struct chart_choice {
 	const char *charts;  /* names with commas between */
-	const char *formats; /* likewise, of svg and png */
+	const char *formats; /* likewise, of svg, png and pdf */
 	const char *x;       /* the key on the x axis; NULL: the one that is swept */
 	bool print;          /* for paper: greys and dashes instead of colours */
 	bool terse;          /* say only which were drawn, in one line, and what went wrong */

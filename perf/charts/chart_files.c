@@ -162,17 +162,20 @@ bool chart_files_install_style(const char *from, const char *folder, FILE *repor
 	return good;
 }
 
+void chart_files_remove_one(const char *folder, const char *name, const char *ending)
+{
+	char path[PATH_MAX];
+
+	if (snprintf(path, sizeof(path), "%s/%s.%s", folder, name, ending) < (int)sizeof(path))
+		unlink(path);
+}
+
 void chart_files_remove(const char *folder, const char *name)
 {
-	static const char *const endings[] = { "svg", "png", "txt", "words", "gp", "dat" };
+	static const char *const endings[] = { "svg", "png", "pdf", "txt", "words", "gp", "dat" };
 
-	for (size_t i = 0; i < sizeof(endings) / sizeof(*endings); i++) {
-		char path[PATH_MAX];
-
-		if (snprintf(path, sizeof(path), "%s/%s.%s", folder, name, endings[i]) <
-		    (int)sizeof(path))
-			unlink(path);
-	}
+	for (size_t i = 0; i < sizeof(endings) / sizeof(*endings); i++)
+		chart_files_remove_one(folder, name, endings[i]);
 }
 
 bool chart_files_is_drawn(const char *folder, const char *name, const char *ending)

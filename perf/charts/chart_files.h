@@ -31,6 +31,9 @@ bool chart_files_copy_script(const char *from, const char *name, FILE *to);
  * it is saved first, with a line on ${report}. Sets errno on failure. */
 bool chart_files_install_style(const char *from, const char *folder, FILE *report);
 
+/* Remove ${folder}/${name}.${ending}. */
+void chart_files_remove_one(const char *folder, const char *name, const char *ending);
+
 /* Remove all that a chart called ${name} can have left in ${folder}. */
 void chart_files_remove(const char *folder, const char *name);
 

@@ -70,9 +70,8 @@ static void join_words(char *output, char *line, size_t room)
 		sentence_append(line, room, "%s%s", *line ? " " : "", word);
 }
 
-struct chart_gnuplot chart_gnuplot_start(const char *folder, const char *argument)
+static struct chart_gnuplot start(const char *folder, const char *const *arguments)
 {
-	const char *const arguments[] = { "gnuplot", "-d", argument, NULL };
 	const struct child_program gnuplot = { arguments, .prepare = set_environment,
 		                               .directory = folder };
 	/* Unlike a pipe, a file never blocks a child for which the caller is not yet waiting. */
@@ -80,6 +79,13 @@ struct chart_gnuplot chart_gnuplot_start(const char *folder, const char *argumen
 	const pid_t child = output < 0 ? -1 : child_start(&gnuplot, CHILD_NULL, output, output);
 
 	return (struct chart_gnuplot){ child, output, errno };
+}
+
+struct chart_gnuplot chart_gnuplot_start(const char *folder, const char *argument)
+{
+	const char *const arguments[] = { "gnuplot", "-d", argument, NULL };
+
+	return start(folder, arguments);
 }
 
 int chart_gnuplot_finish(struct chart_gnuplot started, char *said, size_t room)
@@ -114,4 +120,18 @@ int chart_gnuplot_finish(struct chart_gnuplot started, char *said, size_t room)
 int chart_gnuplot_run(const char *folder, const char *argument, char *said, size_t room)
 {
 	return chart_gnuplot_finish(chart_gnuplot_start(folder, argument), said, room);
+}
+
+int chart_gnuplot_check_pdf(char *error, size_t room)
+{
+	const char *const arguments[] = { "gnuplot", "-d", "-e", "set terminal pdfcairo", NULL };
+	const int failure = chart_gnuplot_finish(start("/", arguments), error, room);
+
+	/* An unknown terminal is an error or only a warning, depending on the version. */
+	if (failure == EINVAL || strstr(error, "terminal type"))
+		return sentence(
+		    error, room,
+		    "cannot write PDF: this gnuplot has no pdfcairo terminal; install one "
+		    "that does (Debian package: gnuplot-nox), or use --format svg");
+	return failure;
 }

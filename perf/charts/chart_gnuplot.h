@@ -33,4 +33,7 @@ struct chart_gnuplot {
 struct chart_gnuplot chart_gnuplot_start(const char *folder, const char *argument);
 int chart_gnuplot_finish(struct chart_gnuplot started, char *said, size_t room);
 
+/* Check that gnuplot can write PDF. Returns 0, or an errno value with a message in ${error}. */
+int chart_gnuplot_check_pdf(char *error, size_t room);
+
 #endif

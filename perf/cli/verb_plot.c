@@ -29,7 +29,7 @@ const struct option_row verb_plot_options[] = {
 	  .help = "put this scenario key on the x axis of the throughput and items charts "
 	          "(default: the key with the most values)" },
 	{ "--format", "LIST", option_text, MEMBER(choice.formats),
-	  .help = "svg, png or svg,png (default: both)" },
+	  .help = "svg, png or pdf, comma-separated (default: svg,png)" },
 	{ "--style", "STYLE", option_word, MEMBER(choice.print), OPTION_WORDS("screen", "print"),
 	  .initial = "screen", .help = "screen (colour) or print (greyscale)" },
 	{ VERB_HELP_OPTION },

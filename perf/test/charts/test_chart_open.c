@@ -160,7 +160,7 @@ static void a_chart_that_there_is_not_is_refused_with_what_was_meant(void **stat
 	assert_string_equal(error, "unknown chart \"throughputt\"; did you mean throughput?");
 	choice = (struct chart_choice){ .charts = "load", .formats = "png,gif" };
 	assert_int_not_equal(chart_check(&choice, error, sizeof(error)), 0);
-	assert_string_equal(error, "unknown format \"gif\"; expected one of: svg, png");
+	assert_string_equal(error, "unknown format \"gif\"; expected one of: svg, png, pdf");
 	choice = (struct chart_choice){ .charts = "load,timeline", .formats = "png" };
 	assert_int_equal(chart_check(&choice, error, sizeof(error)), 0);
 }
