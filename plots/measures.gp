@@ -14,7 +14,7 @@ if (name eq "network") {
 	bars = (shows("p50") ? pooling_note.(by_run ? " ".bar : "") : "Mean: median of the runs. ".bar)." A p50 needs 20 items, and a p99 1,000.".ring_note.roles_note
 }
 # Room for slanted tick labels, of which the longest has x_slanted characters.
-slant_height = as_text ? 0 : 6 * x_slanted
+slant_height = as_text ? 0 : ceil(10 * sin(x_angle * pi / 180)) * x_slanted
 legend = has_legend ? legend_below(per_panel) : 0
 panel_height = 440 + slant_height + legend
 array left_edge[2] = [105, 695]
@@ -29,7 +29,7 @@ do for [format in formats] {
 	letters = fitting(18, longest, 48)
 	set xtics () font "".relative(15)
 	set for [i = 1:ticks] xtics add (literal(tick_name[i]) tick_at[i])
-	if (slant_height > 0) { set xtics rotate by 35 right }
+	if (slant_height > 0) { set xtics rotate by x_angle right }
 	do for [panel = 1:panels] {
 		first = (panel - 1) * per_panel + 1
 		last = panel * per_panel < series ? panel * per_panel : series

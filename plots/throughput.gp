@@ -8,7 +8,7 @@ question = "Operations per ".(y_unit eq "operations/h" ? "hour" : "second")." by
 bars = "Marker: median of the runs. ".bar.roles_note \
 	.(unsteady ? " Ring: the backlog was not steady, so only delivered items count, each as a put and a get." : "")
 # Room for slanted tick labels, of which the longest has x_slanted characters.
-slant_height = as_text ? 0 : 6 * x_slanted
+slant_height = as_text ? 0 : ceil(10 * sin(x_angle * pi / 180)) * x_slanted
 panel_height = 490 + slant_height
 legend = has_legend ? legend_width : 30
 height = head + foot + panels * panel_height
@@ -48,7 +48,7 @@ do for [format in formats] {
 		set label 5 "throughput [".y_unit.(logarithmic ? ", log scale]" : "]") at screen along(50), screen below(top + 14) left font relative(18)
 		set xtics ()
 		set for [i = 1:ticks] xtics add (literal(tick_name[i]) tick_at[i])
-		if (slant_height > 0) { set xtics rotate by 35 right font "".relative(15) }
+		if (slant_height > 0) { set xtics rotate by x_angle right font "".relative(15) }
 		set xlabel x_label
 		if (joined) {
 			plot for [i = first:last] name.".dat" index i - 1 \

@@ -73,6 +73,8 @@ static void name_factor(const struct run_set_point *point, enum factor factor,
 	text[0] = '\0';
 	if (factor == FACTOR_WORKERS)
 		name_workers(point, text);
+	else if (factor == FACTOR_BUILD && point->commit_label[0] != '\0')
+		sentence(text, POINT_NAME_BYTES, "commit %s", point->commit_label);
 	else if (factor == FACTOR_BUILD && value->text[0] != '\0')
 		sentence(text, POINT_NAME_BYTES, "build %.8s", value->text);
 	else if (factor == FACTOR_OTHER)
@@ -166,7 +168,9 @@ void point_name_value(const struct run_set_point *point, enum factor factor,
 	const struct factor_value *value = &point->factors[factor];
 	const struct key *key = factor_key(factor);
 	text[0] = '\0';
-	if (key == NULL || factor_parts(factor) != 0)
+	if (factor == FACTOR_BUILD && point->commit_label[0] != '\0')
+		sentence(text, POINT_NAME_BYTES, "%s", point->commit_label);
+	else if (key == NULL || factor_parts(factor) != 0)
 		name_factor(point, factor, text);
 	else if (value->text[0] != '\0')
 		sentence(text, POINT_NAME_BYTES, "%s", value->text);
@@ -188,11 +192,11 @@ static const char *axis_name(const struct key *key)
 
 enum factor point_name_find(const char *name, char error[RUN_SET_ERROR_BYTES])
 {
-	const char *names[SCENARIO_KEYS_MAX + 3] = { "workers", "build" };
-	size_t known = 2;
+	const char *names[SCENARIO_KEYS_MAX + 4] = { "workers", "build", "commit" };
+	size_t known = 3;
 	if (strcmp(name, "workers") == 0)
 		return FACTOR_WORKERS;
-	if (strcmp(name, "build") == 0)
+	if (strcmp(name, "build") == 0 || strcmp(name, "commit") == 0)
 		return FACTOR_BUILD;
 	for (size_t i = 0; i < scenario_key_count; i++) {
 		if (!scenario_keys[i].sweepable)

@@ -38,8 +38,8 @@ void point_name_others(const struct run_set_point *point, char text[RUN_SET_TITL
 void point_name_value(const struct run_set_point *point, enum factor factor,
                       char text[POINT_NAME_BYTES]);
 
-/* Look up an argument of --by: a key, "workers" or "build". Returns FACTOR_NONE, with a message in
- * ${error}, for any other name. If results are loaded, use run_set_find_axis() instead. */
+/* Look up an argument of --by: a key, "workers", "build" or "commit". Returns FACTOR_NONE, with a
+ * message in ${error}, for any other name. If results are loaded, use run_set_find_axis(). */
 enum factor point_name_find(const char *name, char error[RUN_SET_ERROR_BYTES]);
 
 /* The name of ${factor} as an argument of --by, or "" if it has none. */

@@ -21,6 +21,7 @@
 
 enum {
 	RUN_SET_TITLE_BYTES = 256,
+	RUN_SET_COMMIT_BYTES = 32,
 	RUN_SET_ERROR_BYTES = 1024,
 	RUN_SET_TOLD_MAX = CSV_INDEX_COLUMNS_MAX
 };
@@ -93,6 +94,7 @@ struct run_set_point {
 	struct spread stuck;              /* of all kills those after which nobody did */
 	char others[RUN_SET_TITLE_BYTES]; /* the text of FACTOR_OTHER */
 	struct pooled pooled;
+	char commit_label[RUN_SET_COMMIT_BYTES]; /* unique to its build; "" without a commit */
 };
 
 /* A row of the table. */
@@ -132,6 +134,7 @@ struct run_set {
 	size_t *members; /* points, scenario by scenario; then again, in their own order */
 	struct run_set_scope *scopes, all;
 	size_t scope_count;
+	size_t builds;   /* distinct values of build_id, if measured */
 	bool measured;   /* by run_set_load_measured() */
 	bool histograms; /* there are some, and they are in the points */
 };
@@ -301,7 +304,7 @@ int run_set_read_plan(struct run_set *set, const char *name);
 
 /* For run_set_load() and run_set_load_measured(): make points of rows; sort them; read
  * resolved.ini, put the points in its order; find their scopes; give them titles, or read their
- * factors. */
+ * builds and factors. */
 int run_set_gather(struct run_set *set, bool with_suspect);
 void run_set_sort(struct run_set *set, int (*compare)(const void *, const void *));
 int run_set_plan(struct run_set *set);
@@ -310,6 +313,7 @@ int run_set_keys(struct run_set *set);
 void run_set_keys_free(struct run_set *set);
 int run_set_scopes(struct run_set *set);
 int run_set_titles(struct run_set *set);
+int run_set_builds(struct run_set *set);
 int run_set_factors(struct run_set *set, char error[RUN_SET_ERROR_BYTES]);
 
 /* Write the distinct values of server_version, separated by commas. Returns whether there are any.

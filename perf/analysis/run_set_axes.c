@@ -67,6 +67,8 @@ static size_t rank(const struct run_set *set, const struct run_set_scope *scope,
 {
 	if (factor_whole(factor) == FACTOR_WORKERS)
 		return 3 * count_values(set, scope, widest_part(set, scope, factor)) + 2;
+	if (factor == FACTOR_BUILD) /* loses a tie with any key */
+		return 3 * (count_values(set, scope, factor) - 1) + 2;
 	return factor == FACTOR_ENGINE
 	           ? 1
 	           : 3 * count_values(set, scope, factor) + point_name_is_number(factor);
@@ -74,8 +76,7 @@ static size_t rank(const struct run_set *set, const struct run_set_scope *scope,
 
 enum factor run_set_swept(const struct run_set *set, const struct run_set_scope *scope)
 {
-	const factor_set swept =
-	    scope->axes & ~FACTOR_BIT(FACTOR_BUILD) & ~FACTOR_BIT(FACTOR_OTHER);
+	const factor_set swept = scope->axes & ~FACTOR_BIT(FACTOR_OTHER);
 	enum factor best = FACTOR_NONE;
 	size_t best_rank = 0;
 	for (enum factor factor = FACTOR_NONE + 1; factor < FACTORS; factor++) {

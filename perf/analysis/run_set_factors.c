@@ -135,7 +135,6 @@ static int read_point(const struct run_set *set, struct run_set_point *point,
 	}
 	if (set->simulated > 0)
 		point->factors[FACTOR_CLOCK].text = point->simulated ? "simulated" : "real";
-	point->factors[FACTOR_BUILD].text = point->build;
 	point->factors[FACTOR_OTHER].text = point->others;
 	settle(point);
 	return 0;
@@ -405,6 +404,8 @@ int run_set_factors(struct run_set *set, char error[RUN_SET_ERROR_BYTES])
 	}
 	for (size_t i = 0; i < set->scope_count; i++)
 		pair_with_queue(set, &set->scopes[i]);
+	if (run_set_builds(set) != 0)
+		return ENOMEM;
 	size_t *points = calloc(set->count, sizeof(*points));
 	if (points == NULL)
 		return ENOMEM;

@@ -62,6 +62,15 @@ const char *chart_axis_page_name(enum factor axis, factor_set all)
 	return point_name_axis((all & workers) == FACTOR_BIT(axis) ? FACTOR_WORKERS : axis);
 }
 
+const char *chart_axis_title(const struct run_set *results, enum factor axis)
+{
+	for (size_t i = 0; i < results->count && axis == FACTOR_BUILD; i++) {
+		if (results->points[i].commit_label[0] != '\0')
+			return "commit";
+	}
+	return point_name_axis(axis);
+}
+
 static double number_of(const struct chart_against *chart, size_t mark)
 {
 	return chart->marks[mark].point->factors[chart->axis].number;
@@ -218,6 +227,10 @@ static void write_ticks(const struct chart_against *chart, bool upright, size_t 
 {
 	const double low = chart->marks[0].x - 0.5, high = chart->marks[chart->count - 1].x + 0.5;
 	const double character = (high - low) / (double)characters;
+	/* A reader cannot infer an omitted commit, so make room with vertical labels. */
+	const double slanted_width = 2.6 * character;
+	const bool vertical = chart->axis == FACTOR_BUILD && slanted_width > 1;
+	const double distance = vertical ? 1.55 * character : slanted_width;
 	double free_from = -INFINITY, labelled = -INFINITY;
 	size_t ticks = 0, slanted = 0, longest = 0;
 
@@ -234,7 +247,7 @@ static void write_ticks(const struct chart_against *chart, bool upright, size_t 
 		const bool fits = mark->x - half >= free_from;
 
 		longest = strlen(name) > longest ? strlen(name) : longest;
-		if (upright ? !fits : mark->x < labelled + 2.6 * character) {
+		if (upright ? !fits : mark->x < labelled + distance) {
 			name[0] = '\0';
 		} else {
 			labelled = mark->x;
@@ -246,6 +259,7 @@ static void write_ticks(const struct chart_against *chart, bool upright, size_t 
 	}
 	chart_page_number(chart->page, "ticks", (double)ticks);
 	chart_page_number(chart->page, "x_slanted", slanted > 0 ? (double)longest : 0);
+	chart_page_number(chart->page, "x_angle", vertical ? 90 : 35);
 	chart_page_number(chart->page, "x_low", low);
 	chart_page_number(chart->page, "x_high", high);
 }
@@ -271,13 +285,17 @@ static double aside(const struct chart_against *chart, size_t index)
 
 void chart_axis_lay_out(const struct chart_against *chart, size_t characters)
 {
-	const char *name = point_name_axis(chart->axis);
+	const char *name = chart_axis_title(chart->results, chart->axis);
 	char label[POINT_NAME_BYTES];
 	bool ordered;
 
 	if (chart->axis == FACTOR_WORKERS) {
 		ordered = place_workers(chart);
 		name = "number of workers";
+	} else if (chart->axis == FACTOR_BUILD) {
+		ordered = true;
+		place_categories(chart);
+		chart_page_text(chart->page, "x_label", name);
 	} else {
 		ordered = is_numeric(chart);
 		if (!ordered)

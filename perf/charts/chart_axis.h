@@ -24,13 +24,16 @@ factor_set chart_axis_further(const struct run_set *results, enum factor main);
  * counts workers, its KEY is "workers", even if it counts only producers or consumers. */
 const char *chart_axis_page_name(enum factor axis, factor_set all);
 
+/* The title of ${axis}: its key, or "commit" for builds that have commits. */
+const char *chart_axis_title(const struct run_set *results, enum factor axis);
+
 /**
  * chart_axis_lay_out(chart, characters):
  * Replace the x of each mark with its position; neighbouring values are about 1 apart. Numbers are
  * placed on a linear or logarithmic scale, whichever spaces them more evenly, with `none` to their
  * left. Other values are categories. Sets the script's x_name, x_label, x_low, x_high, x_slanted,
- * ticks, tick_at, tick_name and joined, which is 1 if lines may join the marks. The axis is
- * ${characters} wide.
+ * x_angle, ticks, tick_at, tick_name and joined, which is 1 if lines may join the marks. The axis
+ * is ${characters} wide.
  */
 void chart_axis_lay_out(const struct chart_against *chart, size_t characters);
 

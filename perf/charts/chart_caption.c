@@ -112,6 +112,20 @@ void chart_caption_write(struct chart_page *page)
 	describe_bars(page, runs);
 }
 
+static void describe_builds(const struct run_set *results, char text[CHART_CAPTION_BYTES])
+{
+	const char *machine = results->points[0].machine;
+	bool one_machine = true;
+
+	for (size_t i = 1; i < results->count; i++)
+		one_machine &= strcmp(results->points[i].machine, machine) == 0;
+	sentence(text, CHART_CAPTION_BYTES, "%zu builds", results->builds);
+	if (!one_machine)
+		sentence_append(text, CHART_CAPTION_BYTES, ", run on different machines");
+	else if (*machine)
+		sentence_append(text, CHART_CAPTION_BYTES, ", run on machine %s", machine);
+}
+
 void chart_caption_machine(const struct run_set *results, char text[CHART_CAPTION_BYTES])
 {
 	const struct csv_table *table = &results->table;
@@ -120,7 +134,11 @@ void chart_caption_machine(const struct run_set *results, char text[CHART_CAPTIO
 	char path[PATH_MAX];
 
 	if (manifest_caption(run_set_beside(results, MANIFEST_NAME, path), text,
-	                     CHART_CAPTION_BYTES) != 0)
+	                     CHART_CAPTION_BYTES) == 0)
+		return;
+	if (results->builds > 1)
+		describe_builds(results, text);
+	else
 		snprintf(text, CHART_CAPTION_BYTES, "%s%.10s%smachine and commit unknown",
 		         *started ? (results->simulated > 0 ? "Run on " : "Measured on ") : "",
 		         started, *started ? "; " : "");

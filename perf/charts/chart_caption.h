@@ -14,7 +14,7 @@ enum { CHART_CAPTION_BYTES = 256 };
  * has_producers and by_run. */
 void chart_caption_write(struct chart_page *page);
 
-/* Machine, commit and date from the manifest; else the date alone. */
+/* Machine, commit and date from the manifest; else the number of builds, or the date alone. */
 void chart_caption_machine(const struct run_set *results, char text[CHART_CAPTION_BYTES]);
 
 /* The suite's name for a title, with a mark if it is simulated. Returns ${text}. */

@@ -8,6 +8,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "chart_axis.h"
 #include "chart_fit.h"
 #include "perf/base/units.h"
 #include "monitor/base/utf8.h"
@@ -240,7 +241,8 @@ static void write_axis(const struct heatmap *chart, const char *prefix, size_t a
 			longest = utf8_width(name);
 	}
 	chart_page_element(page, CHART_VARIABLE(prefix, "count"), at + 1, (double)axis->count);
-	chart_page_entry(page, CHART_VARIABLE(prefix, "title"), at + 1, point_name_axis(key));
+	chart_page_entry(page, CHART_VARIABLE(prefix, "title"), at + 1,
+	                 chart_axis_title(chart->results, key));
 	chart_page_element(page, CHART_VARIABLE(prefix, "longest"), at + 1, (double)longest);
 }
 

@@ -26,8 +26,9 @@ const struct option_row verb_plot_options[] = {
 	      "throughput, load, percentiles, histogram, heatmap, polling, loans, storage, faults, "
 	      "jobs, timeline, network, items, backlog, fairness, breakdown, repetitions" },
 	{ "--x", "KEY", option_text, MEMBER(choice.x),
-	  .help = "put this scenario key on the x axis of the throughput and items charts "
-	          "(default: the key with the most values)" },
+	  .help =
+	      "put this scenario key, or commit, on the x axis of the throughput and items charts "
+	      "(default: the key with the most values)" },
 	{ "--format", "LIST", option_text, MEMBER(choice.formats),
 	  .help = "svg, png or pdf, comma-separated (default: svg,png)" },
 	{ "--style", "STYLE", option_word, MEMBER(choice.print), OPTION_WORDS("screen", "print"),
