@@ -63,7 +63,7 @@ static void print_settings(const cJSON *queue, bool has_delays)
 		       (double)reply_number(queue, "max_retry_delay_ms") / 1000);
 }
 
-static void print_details(const cJSON *queue, const char *name)
+static void print_details(const struct command_line *line, const cJSON *queue, const char *name)
 {
 	const cJSON *holder;
 	char number[SHOWN_NUMBER];
@@ -84,9 +84,11 @@ static void print_details(const cJSON *queue, const char *name)
 	       reply_number(queue, "joiners"));
 	print_settings(queue, reply_member(queue, "delayed") != NULL); /* absent before 0.4.0 */
 	if (reply_number(queue, "failed") > 0)
-		printf("To list the failed items: dmonitor take %s --failed --peek\n", name);
+		show_command(line, "To list the failed items: dmonitor take", name,
+		             " --failed --peek");
 	if (reply_number(queue, "delayed") > 0)
-		printf("To list the delayed items: dmonitor take %s --delayed --peek\n", name);
+		show_command(line, "To list the delayed items: dmonitor take", name,
+		             " --delayed --peek");
 }
 
 /* Numbers in names are compared by value, so that q2 comes before q10. */
@@ -96,21 +98,21 @@ static int by_name(const void *left, const void *right)
 	                  reply_text(*(cJSON *const *)right, "name"));
 }
 
-static int print(const struct listing *queues, const char *name, bool json)
+static int print(const struct listing *queues, const char *name, const struct command_line *line)
 {
 	if (name != NULL && queues->count == 0) {
-		if (json)
+		if (line->json)
 			puts("null");
 		else
 			printf("Queue %s has no items and no clients.\n", name);
 		return EXIT_NO;
 	}
-	if (json)
+	if (line->json)
 		return name == NULL ? listing_print(queues) : reply_print(queues->entries[0]);
 	if (name == NULL)
 		print_table(queues);
 	else
-		print_details(queues->entries[0], name);
+		print_details(line, queues->entries[0], name);
 	return 0;
 }
 
@@ -126,7 +128,7 @@ int command_queues(const struct command_line *line)
 	if (queues.count > 0)
 		qsort(queues.entries, queues.count, sizeof(cJSON *), by_name);
 	if (status == 0)
-		status = print(&queues, name, line->json);
+		status = print(&queues, name, line);
 	listing_fini(&queues);
 	return status;
 }

@@ -240,7 +240,8 @@ static void print_variables(const cJSON *status)
 	}
 }
 
-static void print_monitor(struct snapshot *snapshot, const cJSON *status)
+static void print_monitor(const struct command_line *line, struct snapshot *snapshot,
+                          const cJSON *status)
 {
 	const cJSON *owner = snapshot_owner(status);
 	const bool lent = reply_flag(owner, "lent");
@@ -263,7 +264,8 @@ static void print_monitor(struct snapshot *snapshot, const cJSON *status)
 	              reply_number(status, "waiters_length"));
 	print_variables(status);
 	if (cJSON_IsObject(owner) && !lent)
-		printf("To release the monitor: dmonitor evict %s\n", SHOW_FIELD(owner, "id", 256));
+		show_command(line, "To release the monitor: dmonitor evict",
+		             SHOW_FIELD(owner, "id", 256), "");
 }
 
 /* Whether the owner has held the monitor for LONG_HOLD_MS and is not just caching the lock
@@ -342,7 +344,7 @@ int command_show(const struct command_line *line)
 	} else if (!used) {
 		print_unused(&snapshot, line->words[0], status);
 	} else if (!show_shared(line, &snapshot, status) || is_held_long(status)) {
-		print_monitor(&snapshot, status);
+		print_monitor(line, &snapshot, status);
 	}
 	if (!line->json && reply_flag(status, "abandoned"))
 		puts("abandoned  the last owner crashed; the next owner will be notified");

@@ -2,7 +2,11 @@
 #include "show_text.h"
 
 #include <inttypes.h>
+#include <limits.h>
 #include <stdio.h>
+
+#include "commands.h"
+#include "monitor/base/shell_quote.h"
 
 const char *show_text(const char *text, char *room, size_t room_bytes)
 {
@@ -45,4 +49,15 @@ const char *show_size(int64_t bytes, char room[SHOWN_NUMBER])
 	else
 		snprintf(room, SHOWN_NUMBER, "%.1f MiB", (double)bytes / (1024.0 * 1024));
 	return room;
+}
+
+void show_command(const struct command_line *line, const char *start, const char *operand,
+                  const char *options)
+{
+	char word[SHELL_QUOTE_BYTES(PATH_MAX)];
+
+	printf("%s %s%s", start, dmonitor_shell_quote(operand, word, sizeof(word)), options);
+	if (options_given(&line->parser, "--server"))
+		printf(" --server %s", dmonitor_shell_quote(line->server, word, sizeof(word)));
+	putchar('\n');
 }

@@ -21,4 +21,10 @@ const char *show_span(int64_t span_ms, char room[SHOWN_NUMBER]);
 /* Format a size, such as "12 B", "1.2 KiB" or "1.0 MiB". */
 const char *show_size(int64_t bytes, char room[SHOWN_NUMBER]);
 
+struct command_line;
+
+/* Print "${start} ${operand}${options}" as a command to copy, with the --server of ${line}. */
+void show_command(const struct command_line *line, const char *start, const char *operand,
+                  const char *options);
+
 #endif

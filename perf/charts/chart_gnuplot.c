@@ -124,11 +124,12 @@ int chart_gnuplot_run(const char *folder, const char *argument, char *said, size
 
 int chart_gnuplot_check_pdf(char *error, size_t room)
 {
-	const char *const arguments[] = { "gnuplot", "-d", "-e", "set terminal pdfcairo", NULL };
+	const char *const arguments[] = { "gnuplot", "-d", "-e",
+		                          "exit status strstrt(GPVAL_TERMINALS, 'pdfcairo') == 0",
+		                          NULL };
 	const int failure = chart_gnuplot_finish(start("/", arguments), error, room);
 
-	/* An unknown terminal is an error or only a warning, depending on the version. */
-	if (failure == EINVAL || strstr(error, "terminal type"))
+	if (failure == EINVAL)
 		return sentence(
 		    error, room,
 		    "cannot write PDF: this gnuplot has no pdfcairo terminal; install one "

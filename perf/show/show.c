@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <locale.h>
+#include <string.h>
 
 #include "perf/charts/chart.h"
 #include "perf/analysis/point_name.h"
@@ -117,6 +118,13 @@ static int print_for_people(const struct findings *findings, const struct show_c
 	return failure;
 }
 
+/* Programs select the columns and rows of CSV and JSON by these names. */
+static void name_builds_by_id(struct run_set *results)
+{
+	for (size_t i = 0; i < results->count; i++)
+		results->points[i].commit_label[0] = '\0';
+}
+
 static int print_csv_table(const struct findings *findings, FILE *out, FILE *errors)
 {
 	if (findings->results.count == 0)
@@ -143,6 +151,8 @@ static int print_chosen(struct findings *findings, const struct show_choice *cho
 		findings_add_effects(findings);
 		return show_findings(findings, choice->format, out, errors);
 	}
+	if (!for_people && (choice->by == NULL || strcmp(choice->by, "commit") != 0))
+		name_builds_by_id(&findings->results);
 	int failure = fill_chosen(&findings->results, choice, for_people, &table, error);
 	if (!failure)
 		failure = for_people ? print_for_people(findings, choice, &table, out)

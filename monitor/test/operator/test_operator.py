@@ -53,6 +53,7 @@ def test_a_hung_owner_is_found_explained_and_evicted(server):
     shown = stdout(server, "show", "stock")
     same("it is busy or hung" in shown, True, shown)
     freeing = shown.splitlines()[-1].removeprefix("To release the monitor: dmonitor ").split()
+    same(freeing[-2:], ["--server", server.tcp])
     stdout(server, *freeing)
     same(waiting.stdout.readline(), "free\n")
     for process in hung, waiting:

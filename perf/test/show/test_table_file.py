@@ -101,6 +101,14 @@ def test_text_stays_text_and_failures_have_no_figures():
     same(cells(rows[:2], "ops_per_second", "runs", "runs_ok"), [",1,0", "0.0000001,1,1"])
 
 
+def test_programs_get_builds_by_their_ids():
+    place = store("builds", [dict(build_id=f"b{number}", git_commit=f"c{number}", ops_per_second=1) for number in (1, 2)])
+    same(cells(split(tool("show", "--table", place)), "build_id", "git_commit"), ["b1,c1", "b2,c2"])
+    for options in (), ("--by", "build"):
+        assert "build b2" in tool("show", "--format", "csv", *options, place)
+    assert "commit c2" in tool("show", "--format", "csv", "--by", "commit", place)
+
+
 def test_stored_results_gain_it():
     run("capacity = 1, 2")
     text = TABLE.read_text()
