@@ -6,7 +6,7 @@ title = "Heat map: ".suite
 question = "Results for each combination of two parameters (darker is worse)"
 has(text) = (sum [i = 1:2 * grids] strstrt(metric[i], text)) > 0
 bars = (has("throughput") ? "Throughput: median of the runs. " : "") \
-	.(has("latency") ? if_shown("slowest", "Closed-loop latency: of the slowest operation. ").pooling_note." " : "") \
+	.(has("latency") ? if_shown("slowest", "Closed-loop latency: of the slowest kind of call. ").pooling_note." " : "") \
 	."Colours are per panel.".if_shown("empty", " Empty: no successful run, or too little data.").if_shown("workers", workers_note).roles_note
 cell_height = 40
 # Panels with many columns are drawn one below the other.

@@ -75,7 +75,7 @@ static int merge(struct run_set *set, const struct histogram_rows *rows,
 		if (histogram_rows_add(rows, row, &merged->histogram, error, RUN_SET_ERROR_BYTES) !=
 		    0)
 			return EINVAL;
-		set->histograms = true;
+		set->histograms = set->run[run].pooled = true;
 	}
 	return 0;
 }

@@ -48,13 +48,14 @@ struct factor_value {
 
 /* Points among which names are to tell one from another: of one scenario, or all. */
 struct run_set_scope {
-	size_t first, count; /* of run_set.members */
-	factor_set varying;  /* the factors in which they differ */
-	factor_set telling;  /* the first ones that tell them apart */
-	factor_set axes;     /* the same, with a compound split if its parts are crossed */
-	factor_set swept;    /* for which resolved.ini has several values */
-	factor_set listed;   /* the same, without those that are tied to another key */
-	factor_set marked;   /* FACTOR_CLOCK if all are simulated, unlike the rest of the set */
+	size_t first, count;  /* of run_set.members */
+	factor_set varying;   /* the factors in which they differ */
+	factor_set differing; /* the same, with all minor factors and parts of compounds */
+	factor_set telling;   /* the first ones that tell them apart */
+	factor_set axes;      /* the same, with a compound split if its parts are crossed */
+	factor_set swept;     /* for which resolved.ini has several values */
+	factor_set listed;    /* the same, without those that are tied to another key */
+	factor_set marked;    /* FACTOR_CLOCK if all are simulated, unlike the rest of the set */
 };
 
 /* All strings live as long as the set; "" where the table does not say. */
@@ -102,6 +103,7 @@ struct run_set_run {
 	size_t point;
 	bool good;       /* its numbers count */
 	bool superseded; /* it was not good or took turns, and was done again */
+	bool pooled;     /* histograms.csv has rows for it */
 	bool excused;    /* an overloaded probe, which does not count as suspect */
 	bool lacking;    /* its engine has no such thing, or is not there */
 };

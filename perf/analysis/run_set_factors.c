@@ -340,7 +340,8 @@ static void find_varying(struct run_set *set)
 	for (size_t i = 0; i < set->scope_count; i++) {
 		struct run_set_scope *scope = &set->scopes[i];
 		find_swept(set, scope);
-		scope->varying = find_differing(set, scope) & factor_rest(0);
+		scope->differing = find_differing(set, scope);
+		scope->varying = scope->differing & factor_rest(0);
 		scope->telling = run_set_telling(set, scope, 0);
 		scope->axes = find_axes(set, scope);
 		scope->varying &= ~factor_minor() | scope->swept | scope->telling;

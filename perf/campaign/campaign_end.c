@@ -116,8 +116,8 @@ void campaign_present(struct campaign *campaign)
 	const struct conclusion_request request = { campaign->folder, options->csv, .charts = plots,
 		                                    .report = plots };
 	if (campaign->matrix->run_count == 0) {
-		printf("Shard %zu of %zu has no runs; merge it with the others all the "
-		       "same.\n\nresults  %s/" REPORT_RESULTS_NAME "\n",
+		printf("Shard %zu of %zu has no runs, but merge still needs its "
+		       "directory.\n\nresults  %s/" REPORT_RESULTS_NAME "\n",
 		       options->shard.index, options->shard.count, campaign->folder);
 		return;
 	}

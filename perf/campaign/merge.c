@@ -21,6 +21,13 @@ static int read_all(struct merge *merge)
 		char path[PATH_MAX];
 		files_path(merge->folders[i], REPORT_RESULTS_NAME, path);
 		failure = csv_read(path, &merge->results[i], merge->error, MERGE_ERROR_BYTES);
+		if (failure == ENOENT &&
+		    access(files_path(merge->folders[i], "latest", path), F_OK) == 0)
+			sentence_append(merge->error, MERGE_ERROR_BYTES, "; did you mean %s?",
+			                path);
+		else if (failure == EINVAL)
+			sentence_append(merge->error, MERGE_ERROR_BYTES,
+			                "; after a crash, run --resume repairs the directory");
 		if (i == 0 || merge->first->rows == 0)
 			merge->first = &merge->results[i];
 	}

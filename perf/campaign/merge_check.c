@@ -58,10 +58,21 @@ static int check_versions(const struct csv_table *one, const struct csv_table *o
 	return 0;
 }
 
-static bool has_build(const struct csv_table *table, const char *build_id)
+static bool has_cell(const struct csv_table *table, const char *column, const char *text)
 {
+	const int index = csv_read_column(table, column);
 	for (size_t row = 0; row < table->rows; row++) {
-		if (strcmp(csv_read_cell(table, row, "build_id"), build_id) == 0)
+		if (strcmp(csv_read_text(table, row, index), text) == 0)
+			return true;
+	}
+	return false;
+}
+
+/* Either side may be merged shards, with several machines. */
+static bool share_a_machine(const struct csv_table *one, const struct csv_table *other)
+{
+	for (size_t row = 0; row < one->rows; row++) {
+		if (has_cell(other, "machine_id", csv_read_cell(one, row, "machine_id")))
 			return true;
 	}
 	return false;
@@ -73,7 +84,7 @@ static int check_builds(const struct csv_table *one, const struct csv_table *oth
 {
 	for (size_t row = 0; row < one->rows && other->rows > 0; row++) {
 		const char *build_id = csv_read_cell(one, row, "build_id");
-		if (!has_build(other, build_id))
+		if (!has_cell(other, "build_id", build_id))
 			return sentence(error, MERGE_ERROR_BYTES,
 			                "%s has runs of build %s, but %s has none; run all parts "
 			                "with the same programs",
@@ -240,10 +251,11 @@ static int find_shards(const struct merge *merge)
 			partial = merge->folders[i];
 	}
 	if (partial != NULL && undivided != NULL)
-		return sentence(
-		    merge->error, MERGE_ERROR_BYTES,
-		    "%s holds a shard, but %s does not; merge the shards on their own first",
-		    partial, undivided);
+		return sentence(merge->error, MERGE_ERROR_BYTES,
+		                "%s holds a shard, but %s/" MANIFEST_NAME
+		                " does not describe one; restore that file if it is damaged, or "
+		                "else merge the shards on their own first",
+		                partial, undivided);
 	if (partial == NULL && merge->count > 1)
 		shards->count = 0;
 	return 0;
@@ -279,7 +291,7 @@ static int check_part(const struct merge *merge, size_t index)
 		failure = check_common(first, own, "schema_version", "schema", merge->error);
 	if (failure == 0)
 		failure = check_common(first, own, "suite", "suite", merge->error);
-	if (failure == 0 && merge->shards->count == 0)
+	if (failure == 0 && merge->shards->count == 0 && !share_a_machine(first, own))
 		failure = check_common(first, own, "machine_id", "machine", merge->error);
 	if (failure == 0)
 		failure = check_builds(first, own, merge->error);

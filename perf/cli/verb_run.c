@@ -34,6 +34,7 @@
 #include "perf/scenario/workload.h"
 #include "perf/statistics/statistics.h"
 #include "perf/results/manifest_shards.h"
+#include "monitor/base/files.h"
 
 enum { OVERRIDES_MAX = 64 };
 
@@ -231,6 +232,16 @@ static int read_resumed(const char *program, struct arguments *arguments)
 {
 	if (arguments->file_count > 1) {
 		fprintf(stderr, "%s: --resume accepts at most one scenario file\n", program);
+		return EXIT_CODE_USAGE;
+	}
+	char name[NAME_MAX], path[PATH_MAX];
+	sentence(name, sizeof(name), SUITE_PART_NAME, (size_t)1);
+	if (access(files_path(arguments->campaign.resume, SUITE_RESOLVED_NAME, path), F_OK) != 0 &&
+	    access(files_path(arguments->campaign.resume, name, path), F_OK) == 0) {
+		fprintf(stderr,
+		        "%s: %s is a merge of different scenarios; resume its parts, and merge "
+		        "them again\n",
+		        program, arguments->campaign.resume);
 		return EXIT_CODE_USAGE;
 	}
 	if (arguments->file_count == 1)

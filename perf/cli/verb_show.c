@@ -112,6 +112,8 @@ int verb_show(int argc, char **argv)
 		return worst;
 	if (check(argv[0], &wish) != 0)
 		return EXIT_CODE_USAGE;
+	if (wish.table.csv_table && parser.operand_count > 1)
+		return options_refuse(&parser, "--table prints one table; merge the results first");
 	worst = EXIT_CODE_GOOD;
 	int i = 0;
 	do {

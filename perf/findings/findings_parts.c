@@ -32,8 +32,9 @@ static size_t list_shards(const enum shard_state *states, size_t count, enum sha
 static void add_merged_shards(struct findings *findings, const struct stored_shards *shards)
 {
 	static const char *const problems[] = {
-		[SHARD_MISSING] = "missing; use run --shard, and merge again",
-		[SHARD_UNFINISHED] = "unfinished; use run --resume, and merge again"
+		[SHARD_MISSING] = "missing. Run the missing shards, and merge again",
+		[SHARD_UNFINISHED] =
+		    "unfinished. Use run --resume with a shard's directory, and merge again"
 	};
 	const size_t count = shards->all->shard.count;
 	enum shard_state states[SHARDS_MAX + 1] = { SHARD_MISSING };
@@ -53,6 +54,25 @@ static void add_merged_shards(struct findings *findings, const struct stored_sha
 	}
 }
 
+/* After an incomplete copy of a part, the pooled percentiles would silently omit its runs. */
+static void add_lost_histograms(struct findings *findings, enum finding_kind kind)
+{
+	const struct run_set *results = &findings->results;
+	size_t lost = 0;
+	for (size_t row = 0; row < results->table.rows && results->histograms; row++) {
+		const struct run_set_run *run = &results->run[row];
+		lost += run->good && !run->pooled && *results->points[run->point].pairing == '\0' &&
+		        csv_read_value(&results->table, row, "avg_latency_ms") > 0;
+	}
+	if (lost == 0)
+		return;
+	findings->incomplete |= kind == FINDING_UNDECIDED;
+	findings_add(findings, kind,
+	             REPORT_HISTOGRAMS_NAME " lacks %zu of %zu runs, so percentiles omit them. "
+	                                    "Check that all files were copied in full.",
+	             lost, results->runs_ok);
+}
+
 void findings_add_shards(struct findings *findings)
 {
 	struct stored_shards shards = { .count = 0 };
@@ -69,6 +89,7 @@ void findings_add_shards(struct findings *findings)
 			findings_add(findings, FINDING_UNDECIDED,
 			             "The shard is unfinished (see run --resume).");
 	}
+	add_lost_histograms(findings, first != NULL ? FINDING_UNDECIDED : FINDING_CAVEAT);
 	free(shards.all);
 }
 
@@ -95,6 +116,8 @@ static void judge_part(struct findings *findings, const struct run_set *view, co
 	struct search_table table;
 	struct expect_group group = { .verdicts = NULL };
 	char text[SEARCH_TEXT_BYTES];
+	if (*findings->question == '\0')
+		sentence(findings->question, FINDING_BYTES, "%s", view->plan->settings.description);
 	findings->no_memory |= search_table_make(view, &table) != 0;
 	while (!findings->no_memory && expect_table_next(table.expected, &group)) {
 		if (group.failed > 0)

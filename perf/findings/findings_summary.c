@@ -129,7 +129,7 @@ void findings_add_summary(struct findings *findings)
 		         "What is the %s value of %s that passes?",
 		         search_direction(&results->plan->scenarios->search),
 		         results->plan->scenarios->search.key->name);
-	else
+	else if (*findings->question == '\0') /* no merged part has one either */
 		sentence(findings->question, FINDING_BYTES, "Results%s%s",
 		         *results->suite ? " of " : "", results->suite);
 	add_verdict(findings);

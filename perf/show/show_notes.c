@@ -99,6 +99,8 @@ static void print_setting(const struct run_set *results, const struct run_set_sc
 			               (keys_is_quantity(key) &&
 			                point->factors[factor].number == (double)fallback.number)))
 				text[0] = '\0';
+			if (*text != '\0' && scope->differing & factor_minor() & FACTOR_BIT(factor))
+				sentence(text, POINT_NAME_BYTES, "several values");
 		}
 	}
 }

@@ -93,6 +93,9 @@ static void print_factor(const struct run_set_point *point, const struct column_
 		if (number >= 0)
 			units_print_set_time(number, time);
 		show_dense(time, cell, POINT_NAME_BYTES);
+	} else if (factor == FACTOR_BUILD && *point->commit_label) {
+		sentence(cell, POINT_NAME_BYTES, "%.8s (commit %.*s)", point->build,
+		         (int)strcspn(point->commit_label, " "), point->commit_label);
 	} else if (factor_minor() & FACTOR_BIT(factor) || factor_whole(factor) != factor) {
 		point_name_value(point, factor, cell);
 	} else if (named_by_heading & FACTOR_BIT(factor)) {

@@ -17,6 +17,7 @@
 #include "perf/search/search_text.h"
 #include "point_figure.h"
 #include "sheet.h"
+#include "perf/compare/failures.h"
 
 enum { FIGURE_DIGITS = 6, EXACT_DIGITS = 15, NS_PER_US = 1000 };
 
@@ -36,7 +37,10 @@ static bool is_listed(const struct run_set *results, const struct key *key)
 	for (size_t i = 0; i < results->count; i++) {
 		const struct run_set_point *point = &results->points[i];
 		const char *cell = cell_of(point, key);
-		if (point->scope->swept & FACTOR_BIT(factor))
+		/* Without a plan, any difference within a scenario may be deliberate. */
+		const factor_set swept =
+		    point->planned != NULL ? point->scope->swept : point->scope->differing;
+		if (swept & FACTOR_BIT(factor))
 			return true;
 		if (*cell == '\0' && !(point->scope->telling & whole))
 			continue;
@@ -75,15 +79,24 @@ static double number_of(const struct run_set_point *point, const struct key *key
 		number = point->factors[factor_of_key(key)].number;
 	else if (decimal_read(cell, &number) != 0)
 		return NAN;
-	if (number < 0)
+	if (number < 0 || (number == 0 && key->minimum > 0))
 		return NAN;
 	return key->type == KEY_TIME || key->type == KEY_DISTRIBUTION ? number / NS_PER_US : number;
+}
+
+/* The word or distribution of a numeric key; "" for a plain number. */
+static const char *kind_of(const struct run_set_point *point, const struct key *key)
+{
+	if (key->or_none && *cell_of(point, key) == '\0')
+		return "none";
+	return point->factors[factor_of_key(key)].text;
 }
 
 /* A numeric key gets a second column if a number does not say everything, as for exp(1 ms). */
 static void add_key(struct sheet *sheet, const struct run_set *results, const struct key *key)
 {
 	char name[SHEET_NAME_BYTES], kind[SHEET_NAME_BYTES];
+	bool has_kinds = false;
 	sentence(name, sizeof(name), "%s%s", key->name, unit_of(key));
 	sentence(kind, sizeof(kind), "%s_kind", key->name);
 	for (size_t i = 0; i < results->count; i++) {
@@ -93,10 +106,14 @@ static void add_key(struct sheet *sheet, const struct run_set *results, const st
 			continue;
 		}
 		sheet_number(sheet, i, name, number_of(point, key), EXACT_DIGITS);
-		if (key->or_none && *cell_of(point, key) == '\0')
-			sheet_text(sheet, i, kind, "none");
-		else
-			sheet_text(sheet, i, kind, point->factors[factor_of_key(key)].text);
+		has_kinds |= *kind_of(point, key) != '\0';
+	}
+	for (size_t i = 0; i < results->count && has_kinds; i++) {
+		const struct run_set_point *point = &results->points[i];
+		const char *text = kind_of(point, key);
+		if (*text == '\0' && !isnan(number_of(point, key)))
+			text = "constant";
+		sheet_text(sheet, i, kind, text);
 	}
 }
 
@@ -255,14 +272,32 @@ static void add_runs(struct sheet *sheet, const struct run_set *results)
 		sheet_number(sheet, i, "runs_suspect", (double)point->suspect, EXACT_DIGITS);
 		if (point->audit != NULL)
 			sheet_text(sheet, i, "audit", point->audit);
-		if (point->simulated)
-			sheet_text(sheet, i, "notes", "simulated");
-		if (point->runs == 0)
-			sheet_text(sheet, i, "notes", "unsupported");
-		if (run_set_unsteady(results, point))
-			sheet_text(sheet, i, "notes", "unsustainable");
-		if (run_set_runs_with(results, point, QUALITY_BIT(QUALITY_OVERSUBSCRIPTION)) > 0)
-			sheet_text(sheet, i, "notes", "oversubscribed");
+	}
+}
+
+static void add_notes(struct sheet *sheet, const struct run_set *results, size_t row)
+{
+	const struct run_set_point *point = &results->points[row];
+	const struct failures done = failures_count(results, point);
+	const bool has_target =
+	    point->planned != NULL && *point->pairing == '\0' && point->lacking == 0;
+	const struct {
+		const char *word;
+		bool applies;
+	} notes[] = {
+		{ "simulated", point->simulated },
+		{ "quick", run_set_runs_with(results, point, QUALITY_BIT(QUALITY_QUICK)) > 0 },
+		{ "unsupported", point->runs == 0 },
+		{ "failed", done.failed > 0 },
+		{ "incomplete",
+		  has_target && (int64_t)done.runs < point->planned->factors.repetitions },
+		{ "unsustainable", run_set_unsteady(results, point) },
+		{ "oversubscribed",
+		  run_set_runs_with(results, point, QUALITY_BIT(QUALITY_OVERSUBSCRIPTION)) > 0 },
+	};
+	for (size_t i = 0; i < sizeof(notes) / sizeof(*notes); i++) {
+		if (notes[i].applies)
+			sheet_text(sheet, row, "notes", notes[i].word);
 	}
 }
 
@@ -275,6 +310,8 @@ int table_file_print(const struct findings *findings, FILE *out)
 		add_probes(&sheet, results, &findings->searches.answers[i]);
 	add_figures(&sheet, results);
 	add_runs(&sheet, results);
+	for (size_t row = 0; row < results->count; row++)
+		add_notes(&sheet, results, row);
 	sheet_move_last(&sheet, LOWER_BOUNDS_COLUMN);
 	const int failure = sheet_print(&sheet, out);
 	sheet_fini(&sheet);

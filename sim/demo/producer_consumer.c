@@ -315,7 +315,7 @@ static void print_server(const struct options *options, const char *endpoint, FI
 	fputs("server: ", out);
 	join_command_print_endpoint(endpoint, out);
 	if (options->server == NULL && options->join == NULL)
-		fputs(" (private; --server selects a running one)", out);
+		fputs(" (started for this run; --server selects a running one)", out);
 	fputc('\n', out);
 	if (variable != NULL && variable[0] != '\0' && strcmp(variable, endpoint) != 0)
 		fprintf(out,

@@ -69,6 +69,13 @@ def test_each_part_keeps_its_expectations():
     assert "UNDECIDED  Cannot evaluate" in tool("show", "merged/latest")
 
 
+def test_differing_settings_and_the_question_are_kept():
+    text = merge(part("a", "description=Why?"), part("b", "description=Why?", "capacity=2", "cost_server_message=50us"))
+    assert text.startswith("Why?") and "cost_server_message = several values" in text, text
+    same([row["cost_server_message_us"] for row in read("merged/latest", "table.csv")], ["5", "50"])
+    assert "resume its parts" in execute("run", "--resume", "merged/latest").stderr
+
+
 def test_each_part_keeps_its_search():
     text = merge(part("fast", *SEARCH, "consume_time=50 ms"), part("mid", *SEARCH, "consume_time=70 ms"),
                  part("slow", *SEARCH, "consume_time=1 s", code=3))
@@ -104,7 +111,8 @@ def test_a_regression_and_warnings_are_kept():
     merge(part("other", "capacity=1"), new)
     same(verdict(), "REGRESSED")
     merged = json.loads(Path(folder, "merged/latest/manifest.json").read_text())
-    same((merged["warnings"], merged["started_at_utc"]), (["the clock is slow"], json.loads(manifest.read_text())["started_at_utc"]))
+    same(merged["warnings"], ["the clock is slow"])
+    same(merged["started_at_utc"], json.loads(manifest.read_text())["started_at_utc"])
 
 
 def test_resume_reports_the_failure_that_it_replaces():
@@ -132,7 +140,8 @@ def test_released_results_with_equal_ids_keep_their_details():
     merge("merged/latest", parts[2])
     rows = read("merged/latest")
     for row in rows:
-        puts = {name: [line for line in read("merged/latest", name) if (line["run_id"], line["operation"]) == (row["run_id"], "put")]
+        puts = {name: [line for line in read("merged/latest", name)
+                       if (line["run_id"], line["operation"]) == (row["run_id"], "put")]
                 for name in ("histograms.csv", "samples.csv")}
         same([sum(int(line["count"]) for line in puts["histograms.csv"]), len(puts["samples.csv"])], [int(row["items"])] * 2)
         assert row["run_id"].endswith("-simulated")

@@ -108,7 +108,8 @@ def test_a_shard_is_judged_by_its_own_runs():
 
 
 def test_the_work_is_balanced_and_done_once():
-    scenario("[scenario a]\nclock = virtual\nrepetitions = 1\nitems = 1000 .. 30000 + 1000\nproducers = 1, 2, 8\nlease = 5 s, 6 s\n")
+    scenario("[scenario a]\nclock = virtual\nrepetitions = 1\nitems = 1000 .. 30000 + 1000\n"
+             "producers = 1, 2, 8\nlease = 5 s, 6 s\n")
     whole = planned()
     for count in 2, 7:
         parts = [planned("--shard", f"{index + 1}/{count}") for index in range(count)]
@@ -145,6 +146,7 @@ def test_merge_names_missing_and_repeated_shards():
     parts = shards(5)
     assert "UNDECIDED Shards 1,3-5 of 5 are missing" in merge(parts[1], code=1)
     assert "UNDECIDED Shard 1 of 5 is missing" in merge("merged/latest", *parts[2:], code=1)
+    assert "simulated incomplete" in [row["notes"] for row in read("merged/latest", "table.csv")]
     lacking = os.path.realpath(f"{folder}/merged/latest")
     merge(lacking, parts[0])
     equals_whole()
@@ -174,6 +176,24 @@ def test_a_killed_shard_is_named_and_resumed_on_another_machine():
     equals_whole()
     manifest = json.loads(Path(folder, "merged/latest/manifest.json").read_text())
     same((manifest["runs_planned"], manifest["runs_ok"]), (8, 8))
+
+
+def test_merged_shards_merge_with_a_whole_run():
+    scenario(SWEEP)
+    merge(*shards(2))
+    assert "PASS 24 of 24 runs" in merge("merged/latest", shard(1, 1, "--set", "seed=2"))
+
+
+def test_damage_is_named():
+    scenario(SWEEP + "repetitions = 2\n")
+    first, second = shards(2)
+    assert "did you mean part2/1/latest?" in merge("part2/1", "part2/2", code=1)
+    Path(folder, second, "histograms.csv").unlink()
+    assert "UNDECIDED histograms.csv lacks 4 of 8 runs" in merge(first, second, code=1)
+    Path(folder, second, "manifest.json").write_text("{")
+    assert "manifest.json does not describe one" in merge(first, second, code=2)
+    os.truncate(Path(folder, first, RESULTS), Path(folder, first, RESULTS).stat().st_size - 50)
+    assert "run --resume repairs" in merge(first, code=2)
 
 
 def test_a_failed_run_fails_the_merge():

@@ -40,7 +40,7 @@ def test_it_has_the_printed_figures():
     rows = run(SWEEP)
     same(list(rows[0])[:6], "scenario producers capacity ops_per_second ops_per_second_ci_low ops_per_second_ci_high".split())
     markdown = tool("show", "--format", "md")
-    assert re.match(r"## How does the throughput depend on .*\n\n\*\*PASS\*\* 24 of 24 runs.*\n\n[^|]*capacity = 1", markdown), markdown
+    assert re.match(r"## How does .*\n\n\*\*PASS\*\* 24 of 24 runs.*\n\n[^|]*capacity = 1", markdown), markdown
     for row, printed in zip(rows, table_rows(markdown), strict=True):
         runs = [run for run in read(TABLE.parent) if (run["producers"], run["capacity"]) == (row["producers"], row["capacity"])]
         rates = [float(run["ops_per_second"]) for run in runs]
@@ -72,12 +72,14 @@ def test_the_manuals_pandas_example_works():
 
 def test_keys_are_numbers_in_one_unit():
     same(cells(run("items = 5; consume_time = 500 ns, uniform(1 s, 3 s)"), "consume_time_us", "consume_time_kind"),
-         ["0.5,", "2000000,uniform(1 s 3 s)"])
+         ["0.5,constant", "2000000,uniform(1 s 3 s)"])
     same(cells(run("items = 5; rtt = none, 2 ms; payload = 8 B, 1 KiB"), "payload_bytes", "rtt_us", "rtt_kind"),
-         ["8,0,none", "8,2000,", "1024,0,none", "1024,2000,"])
+         ["8,0,none", "8,2000,constant", "1024,0,none", "1024,2000,constant"])
     same(cells(run("mode = open; duration = 20 s; rate = 30/min, 5/s"), "rate_per_second"), ["0.5", "5"])
     same(cells(run("producers = 1, 2; consumers = @producers; [scenario b]; capacity = 3"),
                "scenario", "producers", "consumers", "capacity"), ["a,1,1,10", "a,2,2,10", "b,1,1,3"])
+    same(cells(run("workload = producer_consumer, lock; duration = 10 ms; warmup_time = 0; producers = 1, 2"), "producers"),
+         ["1", "", "2"])
 
 
 def test_marks_become_notes():
@@ -98,7 +100,7 @@ def test_text_stays_text_and_failures_have_no_figures():
             for number, text in enumerate(texts)]
     rows = split(tool("show", "--table", store("stored", runs)))
     same(cells(rows, "scenario"), list(texts.values()))
-    same(cells(rows[:2], "ops_per_second", "runs", "runs_ok"), [",1,0", "0.0000001,1,1"])
+    same(cells(rows[:2], "ops_per_second", "runs", "runs_ok", "notes"), [",1,0,failed", "0.0000001,1,1,"])
 
 
 def test_programs_get_builds_by_their_ids():
@@ -114,6 +116,7 @@ def test_stored_results_gain_it():
     text = TABLE.read_text()
     same(tool("show", "--table"), text)
     tool("show", "--table", "--format", "json", code=2)
+    tool("show", "--table", TABLE.parent, TABLE.parent, code=2)
     TABLE.unlink()
     execute("report", PATH="")  # without gnuplot, which is slow
     same(TABLE.read_text(), text)

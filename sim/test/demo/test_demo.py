@@ -128,7 +128,7 @@ def test_every_mode_names_its_server():
     with Server() as server:
         os.environ["DMONITOR_SERVER"] = server.tcp
         for options in (), ("--storage", "server"), ("--transport", "ipc"):
-            Program(*quick, *options).ends(0, "\nserver: ", "(private; ", "DMONITOR_SERVER is set but not used",
+            Program(*quick, *options).ends(0, "\nserver: ", "(started for", "DMONITOR_SERVER is set but not used",
                                            '--server "$DMONITOR_SERVER"')
         assert status(server.tcp)["grants"] == 0
         programs = [Program(*quick, "--server", server.tcp), Program(*quick, "--server", server.tcp, "--gather")]
