@@ -78,6 +78,16 @@ static bool share_a_machine(const struct csv_table *one, const struct csv_table 
 	return false;
 }
 
+static bool is_linked_to_first(const struct merge *merge, const struct csv_table *own)
+{
+	for (size_t i = 0; i < merge->count; i++) {
+		if (share_a_machine(merge->first, &merge->results[i]) &&
+		    share_a_machine(&merge->results[i], own))
+			return true;
+	}
+	return false;
+}
+
 /* Whether every build of ${one} is in ${other}, if that has rows at all. */
 static int check_builds(const struct csv_table *one, const struct csv_table *other,
                         char error[MERGE_ERROR_BYTES])
@@ -291,7 +301,7 @@ static int check_part(const struct merge *merge, size_t index)
 		failure = check_common(first, own, "schema_version", "schema", merge->error);
 	if (failure == 0)
 		failure = check_common(first, own, "suite", "suite", merge->error);
-	if (failure == 0 && merge->shards->count == 0 && !share_a_machine(first, own))
+	if (failure == 0 && merge->shards->count == 0 && !is_linked_to_first(merge, own))
 		failure = check_common(first, own, "machine_id", "machine", merge->error);
 	if (failure == 0)
 		failure = check_builds(first, own, merge->error);

@@ -58,9 +58,10 @@ void findings_add_expectation(struct findings *findings, const struct expect_gro
 /* The number of runs that the matrix of ${results} requires and the results lack. */
 size_t findings_count_missing(const struct run_set *results);
 
-/* Report missing and unfinished shards; judge a merge of different scenarios by each one's
- * expectations and searches. findings_add_problems() calls both. */
+/* Report missing shards and histograms; judge a merge of different scenarios by each one's
+ * expectations and searches. findings_add_problems() calls these. */
 void findings_add_shards(struct findings *findings);
+void findings_add_lost_histograms(struct findings *findings);
 void findings_add_merged_plans(struct findings *findings);
 
 /* A row of a comparison of two builds, whether it was just made or read from comparison.csv. */

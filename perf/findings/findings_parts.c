@@ -55,22 +55,25 @@ static void add_merged_shards(struct findings *findings, const struct stored_sha
 }
 
 /* After an incomplete copy of a part, the pooled percentiles would silently omit its runs. */
-static void add_lost_histograms(struct findings *findings, enum finding_kind kind)
+void findings_add_lost_histograms(struct findings *findings)
 {
 	const struct run_set *results = &findings->results;
-	size_t lost = 0;
+	size_t lost = 0, last = 0;
 	for (size_t row = 0; row < results->table.rows && results->histograms; row++) {
 		const struct run_set_run *run = &results->run[row];
-		lost += run->good && !run->pooled && *results->points[run->point].pairing == '\0' &&
-		        csv_read_value(&results->table, row, "avg_latency_ms") > 0;
+		if (run->good && !run->pooled && *results->points[run->point].pairing == '\0' &&
+		    csv_read_value(&results->table, row, "avg_latency_ms") > 0) {
+			lost++;
+			last = row;
+		}
 	}
 	if (lost == 0)
 		return;
-	findings->incomplete |= kind == FINDING_UNDECIDED;
-	findings_add(findings, kind,
-	             REPORT_HISTOGRAMS_NAME " lacks %zu of %zu runs, so percentiles omit them. "
-	                                    "Check that all files were copied in full.",
-	             lost, results->runs_ok);
+	findings->incomplete = true;
+	findings_add(findings, FINDING_UNDECIDED,
+	             REPORT_HISTOGRAMS_NAME " lacks %zu of %zu runs, such as %s, so percentiles "
+	                                    "omit them. Check that all files were copied in full.",
+	             lost, results->runs_ok, csv_read_cell(&results->table, last, "run_id"));
 }
 
 void findings_add_shards(struct findings *findings)
@@ -89,7 +92,6 @@ void findings_add_shards(struct findings *findings)
 			findings_add(findings, FINDING_UNDECIDED,
 			             "The shard is unfinished (see run --resume).");
 	}
-	add_lost_histograms(findings, first != NULL ? FINDING_UNDECIDED : FINDING_CAVEAT);
 	free(shards.all);
 }
 

@@ -301,8 +301,13 @@ static void add_keys(struct layout *layout, factor_set more)
 
 	layout->count = layout->width = 0;
 	layout->shown = 0;
-	for (size_t i = 0; i < layout->rows; i++)
-		swept |= layout->points[i]->scope->telling | layout->points[i]->scope->marked;
+	for (size_t i = 0; i < layout->rows; i++) {
+		const struct run_set_scope *scope = layout->points[i]->scope;
+
+		swept |= scope->telling | scope->marked;
+		if (layout->points[i]->planned == NULL) /* merged parts may differ in any key */
+			swept |= scope->differing & factor_minor();
+	}
 	if (layout->results->scope_count > 1 || swept == 0)
 		add_column(layout,
 		           (struct column_shown){ "scenario", print_scenario, .left = true },

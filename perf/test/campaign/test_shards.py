@@ -181,7 +181,8 @@ def test_a_killed_shard_is_named_and_resumed_on_another_machine():
 def test_merged_shards_merge_with_a_whole_run():
     scenario(SWEEP)
     merge(*shards(2))
-    assert "PASS 24 of 24 runs" in merge("merged/latest", shard(1, 1, "--set", "seed=2"))
+    call("run", "--no-plots", "--set", "seed=3", "a.ini", PERFORMANCE_TEST_MACHINE="node2")
+    assert "PASS 36 of 36 runs" in merge(shard(1, 1, "--set", "seed=2"), "results/latest", "merged/latest")
 
 
 def test_damage_is_named():
@@ -190,6 +191,7 @@ def test_damage_is_named():
     assert "did you mean part2/1/latest?" in merge("part2/1", "part2/2", code=1)
     Path(folder, second, "histograms.csv").unlink()
     assert "UNDECIDED histograms.csv lacks 4 of 8 runs" in merge(first, second, code=1)
+    assert "UNDECIDED histograms.csv lacks 4 of 16" in merge("merged/latest", shard(1, 1, "--set", "seed=2"))
     Path(folder, second, "manifest.json").write_text("{")
     assert "manifest.json does not describe one" in merge(first, second, code=2)
     os.truncate(Path(folder, first, RESULTS), Path(folder, first, RESULTS).stat().st_size - 50)
