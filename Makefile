@@ -17,11 +17,16 @@ $(if $(word 2,$(B)),$(error the name of the build directory must not contain a s
 
 $(if $(filter ~%,$(PREFIX)),$(error the shell did not expand the ~ in PREFIX=$(PREFIX); use $$HOME instead))
 
-# make -j clean all must not build while it cleans. The other goals start their own parallel build, which must not
-# overlap with another goal's.
-ifneq ($(filter clean bench check demo docs,$(MAKECMDGOALS)),)
-.NOTPARALLEL:
-endif
+# Most goals install packages, start a nested make or delete files, so with -j they would interfere with each other. Unless
+# all goals only build, each gets a make of its own, one after the other.
+BUILD_GOALS := all tests library headers install% planted-server locale optional-% git-index $(B)/% build/%
+ifneq ($(and $(word 2,$(MAKECMDGOALS)),$(filter-out $(BUILD_GOALS),$(MAKECMDGOALS))),)
+.PHONY: $(MAKECMDGOALS) each-goal
+$(sort $(MAKECMDGOALS)): each-goal
+	@:
+each-goal:
+	@for goal in $(MAKECMDGOALS); do $(MAKE) --no-print-directory "$$goal" || exit; done
+else
 
 # The build prints progress instead of commands. V=1 prints the commands, and make -s prints nothing.
 ifneq ($(V),1)
@@ -381,3 +386,5 @@ include perf/bench/benchmarks.mk .ci/tests.mk
 .SECONDARY:
 
 -include $(shell find $(B)/obj -name '*.d' 2>/dev/null)
+
+endif # of the goals that run one after the other

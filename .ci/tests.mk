@@ -174,7 +174,8 @@ SUITE ?=
 packages-deb:
 	@.ci/install-packages $(PACKAGES_DEB) mmdebstrap iproute2
 
-check-deb: packages-deb $(if $(SUITE),,deb) ## test the Debian packages on a bare system
+check-deb: packages-deb ## test the Debian packages on a bare system
+	@$(if $(SUITE),,$(MAKE) --no-print-directory deb)
 	@.ci/try-packages $(B)/deb $(SUITE)
 
 check-fresh: ## run make bench and make check (or TARGETS) on a bare system

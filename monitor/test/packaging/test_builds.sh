@@ -158,17 +158,5 @@ tilde_is_refused()
 }
 check "a PREFIX with an unexpanded ~ is refused" tilde_is_refused
 
-# is_serial ARGUMENT...: the Makefile disables parallel jobs for these arguments. -qp prints the rules without running them.
-is_serial()
-{
-	make -qp B="$folder/serial" "$@" 2>/dev/null | grep -q '^\.NOTPARALLEL:'
-}
-only_clean_is_serial()
-{
-	is_serial clean help && ! is_serial help
-}
-check "make -j runs nothing in parallel with clean" only_clean_is_serial
-check "make -j bench check does not start two builds in one directory" is_serial bench check
-
 echo "$passed passed, $failed failed, $skipped skipped"
 [ "$failed" -eq 0 ]

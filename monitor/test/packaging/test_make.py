@@ -1,4 +1,4 @@
-"""The Makefile on limited systems: with a 32-bit compiler, or without a way to install gnuplot."""
+"""The Makefile with several goals, with a 32-bit compiler, and without a way to install gnuplot."""
 import os
 import pathlib
 import platform
@@ -22,6 +22,23 @@ def run(*command, cwd=ROOT, **variables):
     done = subprocess.run(command, cwd=cwd, env={**os.environ, "MAKEFLAGS": "", "MAKELEVEL": "0", **variables},
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
     return done.returncode, done.stdout
+
+
+def nested_goals(work, *goals):
+    """Run make -j with a stand-in for the nested make, which fails for `clean`. Return the status and the stand-in's log."""
+    (work / "make").write_text(f'#!/bin/sh\necho "start $2" >>{work}/log\n[ "$2" != clean ] || exit 1\n'
+                               f'sleep 0.05\necho "end $2" >>{work}/log\n')
+    (work / "make").chmod(0o755)
+    (work / "log").write_text("")
+    status, _ = run("make", "-j4", "--dry-run", f"MAKE={work}/make", f"B={work}/build", *goals)
+    return status, (work / "log").read_text().splitlines()
+
+
+def test_goals_that_could_interfere_run_one_after_the_other(work):
+    for goals in ("all", "plots"), ("bench", "check"), ("reference", "all", "lint"):
+        same(nested_goals(work, *goals), (0, [f"{event} {goal}" for goal in goals for event in ("start", "end")]))
+    same(nested_goals(work, "clean", "all"), (2, ["start clean"]), "a failed goal stops the next one")
+    same(nested_goals(work, "library", f"{work}/build/dmonitor"), (0, []), "goals that only build share one make")
 
 
 def need_m32():
