@@ -3,7 +3,6 @@
 
 #include <dirent.h>
 #include <errno.h>
-#include <glob.h>
 #include <limits.h>
 #include <sched.h>
 #include <signal.h>
@@ -11,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
+#include <sys/random.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -247,22 +247,22 @@ static void reap_child(pid_t child, void *reaped)
 	*(bool *)reaped |= kill(child, SIGKILL) == 0 && child_wait(child) != -1;
 }
 
-/* Delete the socket of a ${worker} that was killed between binding and unlinking it. */
-static void remove_socket(pid_t worker)
+/* Choose the child's scratch file, and pass its name on. Other users cannot guess the name. */
+static int name_scratch_file(char path[PATH_MAX])
 {
 	const char *parent = getenv("TMPDIR");
-	char pattern[PATH_MAX];
-	glob_t found = { 0 };
+	unsigned long long number;
 
-	snprintf(pattern, sizeof(pattern), "%s/dmonitor-socket-%d-*",
-	         parent != NULL && *parent != '\0' ? parent : "/tmp", (int)worker);
-	if (glob(pattern, 0, NULL, &found) == 0)
-		unlink(found.gl_pathv[0]);
-	globfree(&found);
+	if (parent == NULL || parent[0] == '\0')
+		parent = "/tmp";
+	if (getrandom(&number, sizeof(number), 0) == -1)
+		return errno;
+	snprintf(path, PATH_MAX, "%s/dmonitor-scratch-%016llx", parent, number);
+	return setenv("DMONITOR_SCRATCH_FILE", path, 1) == 0 ? 0 : errno;
 }
 
 /* The guardian's body. All signals are blocked. */
-static _Noreturn void guard(pid_t child, sigset_t *signals)
+static _Noreturn void guard(pid_t child, sigset_t *signals, const char *scratch_file)
 {
 	int status = 0;
 
@@ -278,7 +278,7 @@ static _Noreturn void guard(pid_t child, sigset_t *signals)
 		each_child(getpid(), NULL, reap_child, &reaped);
 	}
 	kill(-child, SIGKILL); /* for kernels that do not list children */
-	remove_socket(child);
+	unlink(scratch_file);
 	if (WIFSIGNALED(status)) {
 		prctl(PR_SET_DUMPABLE, 0UL); /* keep the child's core file */
 		signal(WTERMSIG(status), SIG_DFL);
@@ -292,7 +292,11 @@ static _Noreturn void guard(pid_t child, sigset_t *signals)
 void process_tree_guard(void)
 {
 	sigset_t all, before;
+	char scratch_file[PATH_MAX];
+	const int error = name_scratch_file(scratch_file);
 
+	if (error != 0)
+		_exit(error);
 	sigfillset(&all);
 	sigprocmask(SIG_SETMASK, &all, &before);
 	prctl(PR_SET_PDEATHSIG, SIGTERM);
@@ -303,7 +307,7 @@ void process_tree_guard(void)
 	if (child == -1)
 		_exit(errno);
 	if (child != 0)
-		guard(child, &all);
+		guard(child, &all, scratch_file);
 	setpgid(0, 0);
 	sigprocmask(SIG_SETMASK, &before, NULL);
 }

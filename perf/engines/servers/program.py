@@ -99,9 +99,9 @@ class Switchboard:
         self.state = state
         self.listener = socket.socket(socket.AF_UNIX)
         # The socket's file is deleted at once and reached through /proc. Only this user can then connect, and the path fits into
-        # a socket address however long TMPDIR is. If the worker is killed first, its guardian (process_tree.c) deletes the file.
-        name = f"dmonitor-socket-{os.getpid()}-{os.urandom(8).hex()}"
-        parent = os.open(os.environ.get("TMPDIR") or "/tmp", os.O_PATH)
+        # a socket address however long TMPDIR is. It is the worker's scratch file (process_tree.h), so a kill cannot leave it behind.
+        directory, name = os.path.split(os.environ["DMONITOR_SCRATCH_FILE"])
+        parent = os.open(directory, os.O_PATH)
         os.fchmod(self.listener.fileno(), 0o600)
         self.listener.bind(f"/proc/self/fd/{parent}/{name}")
         self.file = os.open(name, os.O_PATH, dir_fd=parent)

@@ -112,7 +112,7 @@ def test_a_failing_program_is_reported_with_its_output():
 
 def test_a_worker_that_is_killed_while_it_creates_its_socket_leaves_no_file():
     write("hook/sitecustomize.py", "import os, sys\ndef hook(event, args):\n"
-          "    if event == 'os.remove' and 'socket' in args[0]:\n"
+          "    if event == 'os.remove' and 'scratch' in args[0]:\n"
           f"        open('{folder}/s/log', 'a', 1).write(f'mode {{os.stat(args[0], dir_fd=args[1]).st_mode & 0o77}}\\n')\n"
           "        os.kill(os.getpid(), 9)\nsys.addaudithook(hook)\n")
     os.mkdir(f"{folder}/tmp")
