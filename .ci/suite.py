@@ -84,7 +84,7 @@ POLISH = Configuration(environment=LOCALES | {"LC_ALL": "pl_PL.UTF-8"}, targets=
 CONFIGURATIONS = {
     "check": Configuration(environment=LOCALES, targets=("optional-locale",)),
     "quick": Configuration(),
-    "extras": Configuration(targets=("optional-guest", "planted-server")),
+    "extras": Configuration(targets=("optional-guest", "optional-actionlint", "planted-server")),
     "long": POLISH,
     "locale": POLISH,
     "zeromq": Configuration(environment={"WAY": "zeromq+"}),

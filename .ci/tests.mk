@@ -67,6 +67,11 @@ optional-locale:
 optional-guest:
 	@test -d $(B)/guest || monitor/test/journal/qemu/unpack.sh $(B)/guest || true
 
+# Debian 12 has no actionlint, but conda-forge does. test_workflows.py is skipped without it.
+optional-actionlint:
+	@command -v actionlint >/dev/null || test -d $(B)/actionlint || ! command -v micromamba >/dev/null || \
+		micromamba create --quiet --yes --prefix $(abspath $(B))/actionlint --channel conda-forge actionlint || true
+
 # Every run of the harness calls git status, which reads all files of a fresh clone until the index has been refreshed.
 git-index:
 	@git update-index -q --refresh 2>/dev/null || true
@@ -183,4 +188,4 @@ check-fresh: ## run make bench and make check (or TARGETS) on a bare system
 
 .PHONY: tests packages-test packages-gate packages-ci quick build-tests check check-extras check-long check-zeromq programs-asan programs-tsan \
 	check-asan check-tsan check-valgrind check-clang mutants fuzzers fuzz $(FUZZ_NAMES:%=fuzz-%) fuzz-coverage model \
-	locale optional-locale optional-guest git-index packages-deb lint format check-deb check-fresh check-released
+	locale optional-locale optional-guest optional-actionlint git-index packages-deb lint format check-deb check-fresh check-released
