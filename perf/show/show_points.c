@@ -26,7 +26,7 @@ void show_dense(const char *time, char *text, size_t room)
 	         space ? space + 1 : "");
 }
 
-void show_time(double duration_ns, char *text, size_t room)
+static void show_time(double duration_ns, char *text, size_t room)
 {
 	char time[UNITS_TEXT_BYTES] = "-";
 

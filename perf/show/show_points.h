@@ -8,10 +8,8 @@
 #include "perf/analysis/point_name.h"
 #include "perf/base/text_table.h"
 
-/* A duration without the space before its unit; "-" below 0. */
-void show_time(double duration_ns, char *text, size_t room);
-
-/* The same, with ">" in front if it is only a lower bound. */
+/* A duration without the space before its unit; "-" below 0. It has ">" in front if it is only a
+ * lower bound. */
 void show_time_marked(double duration_ns, bool at_least, char *text, size_t room);
 
 /* How soon others went on after a worker was hit: "51.2ms", "never (waited 7 s)" or both; "" if
