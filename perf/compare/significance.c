@@ -1,4 +1,4 @@
-/* significance.c: tests whether measured changes exceed the noise; see docs/comparing.md. */
+/* significance.c: tests whether measured changes exceed the noise; see docs/metrics.md. */
 #include "significance.h"
 
 #include <errno.h>

@@ -12,7 +12,7 @@
 
 enum { QUALITY_REASONS_BYTES = 768 };
 
-/* A run is suspect beyond these. Why these values: docs/quality.md. */
+/* A run is suspect beyond these. Why these values: docs/metrics.md. */
 #define QUALITY_STEAL_MAX           0.02
 #define QUALITY_OTHERS_CPUS_MAX     0.5
 #define QUALITY_THROTTLED_MAX_NS    INT64_C(1000000)

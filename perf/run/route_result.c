@@ -1,4 +1,4 @@
-/* route_result.c: checks the proxy's accuracy. docs/quality.md explains the thresholds. */
+/* route_result.c: checks the proxy's accuracy. docs/metrics.md explains the thresholds. */
 #include "route_result.h"
 
 #include <math.h>

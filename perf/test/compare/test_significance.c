@@ -172,7 +172,7 @@ static bool raises_alarm(const struct experiment *experiment)
 }
 
 /* Return the percentage of simulated ${comparisons} that raise an alarm. The environment variable
- * SIMULATION_SCALE multiplies their number, to produce the figures in docs/comparing.md. */
+ * SIMULATION_SCALE multiplies their number, to produce the figures in docs/metrics.md. */
 static double alarm_percent(struct experiment experiment, size_t comparisons)
 {
 	const char *scale = getenv("SIMULATION_SCALE");

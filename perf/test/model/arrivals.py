@@ -1,4 +1,4 @@
-"""The arrivals of an open loop, as docs/latency.md, docs/scenarios.md and docs/logs.md define them. The window starts at 0."""
+"""The arrivals of an open loop, as docs/metrics.md, docs/scenarios.md and docs/logs.md define them. The window starts at 0."""
 import itertools
 import math
 
