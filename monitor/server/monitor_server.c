@@ -262,7 +262,8 @@ static int open_record(struct server *server, const struct server_options *optio
 
 	if (options->record == NULL)
 		return 0;
-	if (server->journal != NULL && journal_record_bytes(server->journal) > 0)
+	const bool continues = server->journal != NULL && journal_record_bytes(server->journal) > 0;
+	if (continues)
 		result = recorder_go_on(options->record, journal_record_bytes(server->journal),
 		                        &options->core, &server->recorder);
 	else
@@ -271,6 +272,11 @@ static int open_record(struct server *server, const struct server_options *optio
 		fprintf(stderr,
 		        "monitor_server: record file %s already exists; remove it or choose a "
 		        "different --record\n",
+		        options->record);
+	else if (result == EINVAL && continues)
+		fprintf(stderr,
+		        "monitor_server: cannot open record file %s: it lacks events that the "
+		        "journal has, as after a power failure; start without --record\n",
 		        options->record);
 	else if (result != 0)
 		fprintf(stderr, "monitor_server: cannot open record file %s: %s\n", options->record,

@@ -171,10 +171,10 @@ static const struct option_row rows[] = {
 	      "full volume, the server stops replying until space is freed" },
 	{ "--sync", "MODE", option_word, MEMBER(unsynced), OPTION_WORDS("full", "process"),
 	  .initial = "full", .scope = with_journal,
-	  .help = "durability of a journal file. With 'full', acknowledged changes survive a power "
-	          "failure. 'process' is faster, but they survive only a crash of the server "
-	          "process: a power failure loses all sessions and possibly the last seconds of "
-	          "variable changes" },
+	  .help = "durability of a journal file. With 'full', changes that the server has "
+	          "confirmed survive a power failure. With 'process', which is faster, they "
+	          "survive a crash of the server, but a power failure or kernel crash can lose "
+	          "them, including puts and acknowledgements, and any reboot ends all sessions" },
 	{ "--restart-grace-ms", INTEGER(grace_ms, 100, 3600000), .initial = "3000",
 	  .scope = with_journal,
 	  .help = "time in ms that clients have to reconnect after a restart, unless their lease "

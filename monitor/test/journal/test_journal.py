@@ -340,7 +340,7 @@ def test_a_record_continues_across_restarts(_):
                               check=False)
         same((done.returncode, "all rules hold" in done.stdout), (0, True), done.stdout + done.stderr)
         os.truncate(record, 100)
-        server.refused("cannot open record file")
+        server.refused("cannot open record file", "lacks events", "without --record")
 
 
 def test_a_server_that_is_killed_again_and_again_loses_nothing(_):
