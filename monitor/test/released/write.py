@@ -4,8 +4,8 @@
 
 NAME is the version, or the format of a commit between two releases. The default is all parts in WRITERS. The programs run in a
 temporary directory, whose name is removed from the results. The files of 0.1.0 and 0.2.0 were written by an earlier version of
-this script. The part "studies" needs 0.4.0 or later, and the parts after "journals" need 0.5.0. The part "campaigns" compares
-two builds, so set PREVIOUS_BUILD to the absolute path of the previous release's build directory.
+this script. The part "studies" needs 0.4.0 or later, the parts after "journals" need 0.5.0, and "matrices" needs 0.6.0.
+The part "campaigns" compares two builds, so set PREVIOUS_BUILD to the absolute path of the previous release's build directory.
 """
 import ctypes
 import glob
@@ -67,6 +67,9 @@ PROGRAM = ("repetitions = 1\n[engine toy]\ncommand = python3 -S toy_program.py\n
            "engine = toy\nengine_options = term=finish\nmode = open\nrate = 40/s\nduration = 2 s\nconsumers = 3\n"
            "consume_time = 80 ms\nfaults = kill, terminate\nfault_interval = 50 ms\ndrain = 500 ms\n")
 SHORT = "repetitions = 1\n[scenario pair]\nproducers = 1\nconsumers = 1\nitems = 10\n"
+MATRIX = "repetitions = 2\n[scenario pool]\nclock = virtual\nconsumers = 1, 2\nconsume_time = 4 ms\nduration = 200 ms\n"
+VERSION = ("[engine fifo]\nfile = {side}.py\nfeatures = serverless, bounded\n[scenario mine]\nengine = fifo\ncapacity = 16\n"
+           "payload = 1 KiB\nduration = 200 ms\nwarmup_time = 20 ms\n")
 
 
 def keep_output(path, program, *words):
@@ -383,7 +386,21 @@ def campaigns():
     harness("calibrate", "--quick", "-o", "kept/costs.ini")
 
 
-WRITERS = {part.__name__: part for part in (record, results, studies, journals, tls, campaigns, primitives)}
+def matrices():
+    """Leaves the shards of a matrix, their merge, and a comparison in which the new version is slower."""
+    for shard in "1", "2":
+        run_suite("matrix", MATRIX, "--shard", f"{shard}/2")
+        os.rename("kept/matrix", f"kept/shard-{shard}")
+    harness("merge", "--no-plots", "-o", "out", "kept/shard-1", "kept/shard-2")
+    shutil.copytree("out/latest", "kept/matrix")
+    engine = Path(f"{BUILD}/../perf/bench/planted_engine.py").read_text()
+    Path("old.py").write_text(engine)
+    Path("new.py").write_text(engine.replace("BASE_ROUNDS = 3000", "BASE_ROUNDS = 6000"))
+    Path("old.ini").write_text(VERSION.format(side="old"))
+    run_suite("against", VERSION.format(side="new"), "--against", "old.ini", statuses=[3])
+
+
+WRITERS = {part.__name__: part for part in (record, results, studies, journals, tls, campaigns, primitives, matrices)}
 os.chdir(scratch := tempfile.mkdtemp())
 os.mkdir("kept")
 for part in PARTS or WRITERS:
