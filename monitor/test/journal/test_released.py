@@ -1,7 +1,7 @@
 """Tests that files written by earlier releases open without loss. released/write.py produced them.
 
-The directories record-6, record-8, schema-9, schema-12 and schema-13 have formats that existed only between releases. They are
-from the commits 5b339ba, f66ebe0, e0347e2, af970ef and 26036af."""
+The directories record-6 and record-8, and schema-9, -12, -13, -15 and -16, have formats that existed only between releases. They
+are from the commits 5b339ba, f66ebe0, e0347e2, af970ef, 26036af, 878f4ce and 3b67081."""
 import csv
 import ctypes
 import errno
@@ -35,9 +35,11 @@ WITH_QUEUE = VERSIONS[VERSIONS.index("0.3.0"):]
 WITH_STUDIES = WITH_DELAYS = VERSIONS[VERSIONS.index("0.4.0"):]
 WITH_RECORD = [*VERSIONS, "record-6", "record-8"]
 WITH_TLS = WITH_PRIMITIVES = WITH_CAMPAIGNS = VERSIONS[VERSIONS.index("0.5.0"):]
-WITH_RESULTS = [*VERSIONS, "schema-9", "schema-12", "schema-13"]
+WITH_MATRICES = VERSIONS[VERSIONS.index("0.6.0"):]
+LATER_SCHEMAS = ["schema-12", "schema-13", "schema-15", "schema-16"]
+WITH_RESULTS = [*VERSIONS, "schema-9", *LATER_SCHEMAS]
 # Each version's fault suites
-WITH_FAULTS = {"schema-9": ["real"], **dict.fromkeys([*WITH_QUEUE, "schema-12", "schema-13"], ["real", "simulated"])}
+WITH_FAULTS = {"schema-9": ["real"], **dict.fromkeys([*WITH_QUEUE, *LATER_SCHEMAS], ["real", "simulated"])}
 RESULTS = "results/performance_results_distributed.csv"
 LIBRARY = ctypes.CDLL(f"{BUILD}/libdmonitor.so")
 
@@ -398,17 +400,20 @@ def test_results_are_shown_reported_and_extended(server):
 
 
 def test_merge_reproduces_every_file_of_the_results(server):
-    """`merge` copies the rows of the runs, and recalculates summary.csv from their values."""
+    """`merge` copies the rows of the runs, and recalculates the summary, the table and the answer from their values."""
     for version in unpacked(server, WITH_FAULTS):
         for suite in map(pathlib.Path, ("results", *WITH_FAULTS[version])):
             output("performance_test", "merge", "--no-plots", "-o", "merged", suite)
-            same(sorted(os.listdir("merged/latest")), sorted(os.listdir(suite)))
+            added = {"table.csv"} if version == "schema-15" else set()
+            same(set(os.listdir("merged/latest")), set(os.listdir(suite)) | added)
             for path in suite.iterdir():
                 merged = read(f"merged/latest/{path.name}")
                 if path.name == "manifest.json":
                     same(json.loads(merged)["merged"][0]["manifest"], json.loads(read(path)))
-                elif path.name == "summary.csv":
-                    same_rows("merged/latest/summary.csv", path)
+                elif path.name == "answer.json":
+                    same(json.loads(merged)["verdict"], json.loads(read(path))["verdict"])
+                elif path.name in ("summary.csv", "table.csv"):
+                    same_rows(f"merged/latest/{path.name}", path)
                 else:
                     same(merged, read(path), f"{version}/{path}")
 
@@ -463,8 +468,11 @@ def test_comparisons_and_noise_floors_are_reproduced_and_reported(server):
 
 def test_comparisons_by_a_key_differ_only_through_pairs(server):
     command = ("performance_test", "compare", "--noise", "none", "--by", "consume_time", "-o", "new.csv", "base")
-    for _ in unpacked(server, WITH_STUDIES):
+    for version in unpacked(server, WITH_STUDIES):
         output(*command)
+        if version in WITH_MATRICES:  # these releases compare in pairs themselves
+            same_rows("new.csv", "by-key.csv")
+            continue
         for new, old in zip(rows("new.csv"), rows("by-key.csv"), strict=True):
             same((new["method"], new["base_median"], new["new_median"]), ("pairs", old["base_median"], old["new_median"]))
             assert old["verdict"] in (new["verdict"], "inconclusive"), (new, old)
@@ -509,6 +517,27 @@ def test_links_builds_and_merged_scenarios_stay_separate_points(server):
         for number, run in enumerate(rows("united/performance_results_distributed.csv"), 1):
             output("performance_test", "run", "--no-plots", "-o", "new", f"united/resolved-{number}.ini")
             same([again["point_id"] for again in rows("new/latest/performance_results_distributed.csv")], [run["point_id"]])
+
+
+def verdict_and_claims(suite):
+    answer = json.loads(read(f"{suite}/answer.json"))
+    assert answer["claims"], answer
+    return answer["verdict"], answer["claims"]
+
+
+def test_shards_merge_into_the_same_table_and_claims(server):
+    for _ in unpacked(server, WITH_MATRICES):
+        output("performance_test", "merge", "--no-plots", "-o", "new", "shard-1", "shard-2")
+        same_rows("new/latest/table.csv", "matrix/table.csv")
+        same(verdict_and_claims("new/latest"), verdict_and_claims("matrix"))
+        output("performance_test", "merge", "--no-plots", "-o", "new", "shard-1", expected=1)
+
+
+def test_a_comparison_by_turns_keeps_its_verdict_without_its_engines(server):
+    for _ in unpacked(server, WITH_MATRICES):
+        contains(findings("against"), "REGRESSED")
+        output("performance_test", "compare", "-o", "new.csv", "against", expected=3)
+        same_rows("new.csv", "against/comparison.csv")
 
 
 def test_calibrated_costs_apply_to_a_simulation(server):

@@ -1,6 +1,6 @@
 #!/bin/sh
 # test_interface.sh BUILD: programs built with any release run with this libdmonitor.so. interface.abi describes the library of
-# release 0.5.0, whose interface includes those of the earlier releases. After a release passes this test, update the file with
+# 0.5.0 and 0.6.0, whose interface includes those of the earlier releases. After a release passes this test, update it with
 #     abidw --suppr interface.suppr --exported-interfaces-only --no-comp-dir-path --no-corpus-path \
 #         --no-show-locs --no-elf-needed --type-id-style hash --out-file interface.abi libdmonitor.so
 set -u

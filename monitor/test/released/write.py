@@ -409,7 +409,8 @@ for name in glob.glob("**", root_dir="kept", recursive=True):
     if os.path.isfile(f"kept/{name}") and not name.endswith(".lock"):
         content = Path("kept", name).read_bytes()
         if name.endswith((".ini", ".json")):
-            content = content.replace(os.path.realpath("before").encode(), b"before").replace(scratch.encode(), b".")
+            for directory, relative in (os.path.realpath("before"), "before"), (scratch, "."), (BUILD, "build"):
+                content = content.replace(directory.encode(), relative.encode())
         assert not any(directory.encode() in content for directory in (scratch, BUILD)), f"{name} has a path of this machine"
         os.makedirs(os.path.dirname(path := f"{HERE}/{NAME}/{name}.gz"), exist_ok=True)
         Path(path).write_bytes(gzip.compress(content, mtime=0))
