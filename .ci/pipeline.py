@@ -26,7 +26,6 @@ def make(name: str, *words: str, after: list[Job]) -> Job:
 
 def static_checks(packages: Job, programs: Job) -> list[Job]:
     return [Job("linters", [".ci/lint-new"], Lane.BACKGROUND, [packages]),
-            make("clang's warnings", "check-clang", after=[packages]),
             Job("lint", [".ci/lint", "build"], Lane.BACKGROUND, [programs])]
 
 
@@ -64,6 +63,7 @@ def full(bare: Job) -> list[Job]:
         Job("tests of earlier releases", [".ci/check-released"], Lane.ALONE, [programs]),
         make("model", "model", after=[packages]),
         *static_checks(packages, programs),
+        make("clang's warnings", "check-clang", after=[packages]),
         Job("Debian packages: test", [".ci/try-packages", "build-ci/deb"], after=[deb]),
         *runs[:-SHORT_TESTS],
         Job("mutants", [".ci/mutants"], after=[programs], exclusive=True),
