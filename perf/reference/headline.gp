@@ -1,5 +1,5 @@
-# The RTT chart. publish.py sets the variable machine and writes headline.dat, which has one block per line of the
-# chart, and in it the median, the minimum and the maximum for loopback and for 1, 5 and 20 ms.
+# The RTT chart. publish.py sets the variable machine and writes producers-consumers.dat, which has one block per
+# line of the chart, and in it the median, the minimum and the maximum for loopback and for 1, 5 and 20 ms.
 set terminal pngcairo size 1200,700 noenhanced font "DejaVu Sans,15" background rgb "white"
 set output "producers-consumers.png"
 
@@ -28,7 +28,7 @@ set bars 0.8
 set pointintervalbox 0.01
 
 # Redis has a wide line behind the queue's, so that both remain visible where they coincide.
-plot "headline.dat" index 1 using 0:1:2:3 with yerrorbars lc rgb theirs lw 2 ps 0 notitle, \
+plot "producers-consumers.dat" index 1 using 0:1:2:3 with yerrorbars lc rgb theirs lw 2 ps 0 notitle, \
 	"" index 1 using 0:1 with linespoints lc rgb theirs lw 9 pt 5 ps 2.6 title "Redis list", \
 	"" index 0 using 0:1:2:3 with yerrorbars lc rgb ours lw 2 ps 0 notitle, \
 	"" index 0 using 0:1 with linespoints lc rgb ours lw 3 pt 7 ps 1.7 title "dmonitor queue", \

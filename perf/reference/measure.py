@@ -17,7 +17,8 @@ from pathlib import Path
 from typing import NamedTuple
 
 ROOT = Path(__file__).resolve().parents[2]
-RUNS, SAMPLES, PROVENANCE = "performance_results_distributed.csv", "samples.csv", "provenance.json"
+RUNS, SAMPLES = "performance_results_distributed.csv", "samples.csv"
+PROVENANCE, STARTED = "provenance.json", "started.json"  # the first replaces the second when a step is complete
 SUITE = (RUNS, "manifest.json")
 RUN = "{build}/performance_test run --brief --no-plots"
 BENCHMARKS = "/usr/bin/python3 perf/bench"
@@ -42,7 +43,10 @@ class Step(NamedTuple):
 STEPS = {
     "partitions": Step(4, f"{BENCHMARKS}/partitions.py {{build}} --csv {{samples}}"),
     "main": Step(40, f"{RUN} configs/reference.ini", (*SUITE, "summary.csv")),
-    "production": Step(4, f"{RUN} --repetitions 10 --set link=tls --set skip=journal=none configs/production.ini", SUITE),
+    # The README's ratios come from this step. Many short rounds narrow their intervals more than a few long ones.
+    "production": Step(10, f"{RUN} --repetitions 30 --set duration=250ms --set warmup_time=100ms --set link=tls "
+                          "--set skip=journal=none configs/production.ini", SUITE),
+    "consumers": Step(2, f"{RUN} configs/consumers.ini", (*SUITE, "resolved.ini")),
     "no-spin": Step(0.5, f"env DMONITOR_NO_SPIN=1 {RUN} configs/spinning.ini", SUITE),
     "original": Step(0.2, f"{RUN} --repetitions 10 configs/original.ini", (*SUITE, "histograms.csv", "resolved.ini")),
     "polling": Step(3, f"{RUN} configs/polling.ini", (*SUITE, "histograms.csv")),
@@ -54,7 +58,6 @@ STEPS = {
     "python": Step(0.5, f"{BENCHMARKS}/python_clients.py {{build}} {{samples}}"),
     "program-call": Step(0.2, f"{RUN} perf/bench/program_call.ini", SUITE),
     "search": Step(3, f"{BENCHMARKS}/search_speed.py {{build}} --rows 2000 --rows 200000 --repetitions 6 --csv {{samples}}"),
-    "readme": Step(0.5, "/usr/bin/python3 perf/reference/readme.py {build} {samples}"),
     # A prediction that misses its tolerance (status 3) is published, because discarding it would bias the table.
     "validation": Step(10, f"{BENCHMARKS}/validate.py {{build}}", ("validation.csv", "costs.ini"), (0, 3)),
     "scale": Step(2.5, f"{BENCHMARKS}/scale.py {{build}} {{samples}}"),
@@ -92,10 +95,9 @@ def describe_software() -> str:
     return ", ".join(f"{name} {search(r'^(?:[0-9]+:)?([0-9.]+)', version)}" for name, version in versions.items() if version)
 
 
-def is_complete(directory: Path, build_info: dict[str, str]) -> bool:
-    """Whether this build has already measured the step on this machine."""
-    path = directory / PROVENANCE
-    return path.exists() and build_info.items() <= json.loads(path.read_text()).items()
+def is_current(provenance: Path, build_info: dict[str, str]) -> bool:
+    """Whether this build wrote the file on this machine."""
+    return provenance.exists() and build_info.items() <= json.loads(provenance.read_text()).items()
 
 
 def is_disturbed(runs: Path) -> bool:
@@ -111,8 +113,13 @@ def unquoted(cell: re.Match[bytes]) -> bytes:
 
 def measure(name: str, build: str, directory: Path, build_info: dict[str, str]) -> None:
     step = STEPS[name]
-    shutil.rmtree(directory, ignore_errors=True)
-    directory.mkdir(parents=True)
+    # A command that manages the whole directory resumes by itself.
+    if "{directory}" not in step.command or not is_current(directory / STARTED, build_info):
+        shutil.rmtree(directory, ignore_errors=True)
+        directory.mkdir(parents=True)
+    provenance = {"command": step.command.format(build="build", samples=SAMPLES, directory=f"results/{name}"),
+                  "date": str(datetime.date.today()), **build_info}
+    (directory / STARTED).write_text(json.dumps(provenance, indent="\t") + "\n")
     command = step.command.format(build=shlex.quote(build), samples=directory / SAMPLES, directory=directory)
     advice = "results/reference is unchanged. Run the same command again to continue with this step."
     if (status := subprocess.call(shlex.split(command))) not in step.statuses:
@@ -130,9 +137,7 @@ def measure(name: str, build: str, directory: Path, build_info: dict[str, str]) 
         if file.endswith(".csv"):  # drop needless quotes, to save space
             lines = [re.sub(rb'"(?:[^"]|"")*"', unquoted, line) for line in lines]
         (directory / file).write_bytes(b"".join(lines))
-    provenance = {"command": step.command.format(build="build", samples=SAMPLES, directory=f"results/{name}"),
-                  "date": str(datetime.date.today()), **build_info}
-    (directory / PROVENANCE).write_text(json.dumps(provenance, indent="\t") + "\n")
+    (directory / STARTED).rename(directory / PROVENANCE)
 
 
 def main() -> None:
@@ -156,7 +161,7 @@ def main() -> None:
         sys.exit("measure: nothing was measured. Correct the failed checks above, and run the command again.")
 
     staging, reference = Path("results/next"), Path("results/reference")
-    pending = [name for name in names if not is_complete(staging / name, build_info)]
+    pending = [name for name in names if not is_current(staging / name / PROVENANCE, build_info)]
     for number, name in enumerate(pending):
         minutes = sum(STEPS[later].minutes for later in pending[number:])
         print(f"\n== Step {number + 1} of {len(pending)}: {name} (about {max(minutes, 1):.0f} min to go)", flush=True)

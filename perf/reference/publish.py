@@ -1,28 +1,33 @@
 """Generate results/reference/figures.csv, the manual's tables and its charts from results/reference.
 
 `make plots` runs this program. It replaces each block from "<!-- NAME -->" to "<!-- end of NAME -->" that it knows, and
-draws each chart plots/STEP/NAME.png that a page shows.
+draws each chart plots/STEP/NAME.png that a page shows. It keeps an existing chart whose data is unchanged, because every new
+version of a picture stays in the repository's history. To redraw a chart anyway, delete it.
 """
 import argparse
 import csv
+import hashlib
 import io
 import os
 import re
 import shutil
+import statistics
 import subprocess
 import sys
 import tempfile
+import textwrap
 from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
 
 sys.dont_write_bytecode = True
 
-from figures import BadData, Figure, Step
+from figures import BadData, Figure, Row, Step
 from measure import PROVENANCE, ROOT, RUNS, STEPS
 from tables import Table, all_tables, headlines
 
 REFERENCE = Path("results/reference")
 FIGURES = REFERENCE / "figures.csv"
+DRAWN = REFERENCE / "charts.txt"  # each chart, with the SHA-256 of the data from which it was drawn
 HEADLINE_CHART = Path("plots/producers-consumers.png")
 BLOCK = re.compile(r"^(<!-- ([^\n]+) -->\n)(.*?)(^<!-- end of \2 -->)", re.DOTALL | re.MULTILINE)
 IMAGE = re.compile(r"!\[[^]]*\]\((?:\.\./)?(plots/[^)]+)\)")
@@ -115,10 +120,26 @@ class Publication:
         shown = self.harness("show", original)
         intervals = self.harness("show", "--metric", "ops_per_second,put_p50_ns", original)
         head = (",".join(line.split(",")[:7]) for line in (original / RUNS).read_text(encoding="utf-8").split("\n")[:4])
-        return {"first output": "```text\n{}\n```".format(shown.partition("\nSettings")[0]),
-                "original": f"```text\n{shown}\n```",
+        return {"original": f"```text\n{shown}\n```",
                 "intervals": f"```text\n{intervals}\n```",
                 "csv rows": "\n".join(["```text", *head, "```"])}
+
+    def first_output(self) -> str:
+        question, answer, *_ = self.harness("show", REFERENCE / "consumers").split("\n\n")
+        return f"```text\n{question}\n\n{answer}\n```"
+
+    def regression_headline(self) -> str:
+        def trials(plant: str) -> list[Row]:
+            return [row for row in self.steps["regression"].rows.values() if row["method"] == "against" and plant in row["step"]]
+
+        def slower(rows: list[Row]) -> str:
+            return f"{sum(row['verdict'] == 'slower' for row in rows)} of {len(rows)} trials"
+
+        planted = trials("/work-10")
+        seconds = statistics.median(float(row["seconds"]) for row in planted)
+        return textwrap.fill(f"In our [benchmark](docs/results.md#finding-regressions), it found a 10 % slowdown from extra "
+                             f"computation in {slower(planted)}, in a median of {seconds:.0f} seconds. It raised a false alarm "
+                             f"in {slower(trials('/same-'))} with an unchanged version.", 120, break_on_hyphens=False)
 
     def lost_jobs(self, step: str) -> str:
         grid, note = self.harness("show", "--faults", "--format", "md", REFERENCE / step).partition("\n|")[2].split("\n\n")[:2]
@@ -129,8 +150,8 @@ class Publication:
         return {
             **{name: self.table_with_source(table) for name, table in self.tables.items()},
             **self.tutorial(),
-            **{row["block"]: "```{language}\n{text}\n```".format(**row) for row in self.steps["readme"].rows.values()},
-            "lost jobs in the README": self.lost_jobs("job-safety").partition("\n\n")[0],
+            "first output": self.first_output(),
+            "regression headline": self.regression_headline(),
             "lost jobs": self.lost_jobs("job-safety"),
             "frameworks": self.lost_jobs("frameworks"),
             "headlines": render(headlines(self.tables), lambda figure: f"[{figure.median}]({FIGURES}#L{self.lines[figure]})"),
@@ -155,7 +176,7 @@ class Publication:
     def draw_headline(self, directory: Path) -> None:
         loopback = {**self.tables["producers and consumers"].rows, **self.tables["monitor buffers"].rows}
         distant = self.tables["network queues"].rows
-        with open(directory / "headline.dat", "w", encoding="utf-8") as data:
+        with open(directory / f"{HEADLINE_CHART.stem}.dat", "w", encoding="utf-8") as data:
             for label in "dmonitor queue", "Redis list", "dmonitor buffer in variables":
                 for figure in loopback[label][1], *distant[label]:
                     if not isinstance(figure, Figure):
@@ -167,7 +188,7 @@ class Publication:
                        cwd=directory, check=True)
 
     def draw(self) -> None:
-        """Redraw the charts that the manual shows, and replace the subdirectories of plots/ with them."""
+        """Draw the charts that the manual shows in a temporary directory, and store them."""
         with tempfile.TemporaryDirectory() as name:
             drawn, charts = Path(name), shown_charts()
             self.draw_headline(drawn)
@@ -176,21 +197,31 @@ class Publication:
                 if step == "validation":
                     shutil.copytree(REFERENCE / step, drawn / step)
                     subprocess.run(["gnuplot", ROOT / "perf/bench/validate.gp"], cwd=drawn / step, check=True)
+                    (drawn / step / "validation.csv").rename(drawn / step / "validation.dat")
                 else:
                     kinds = ",".join({chart.stem.split("-")[0] for chart in charts if chart.parent.name == step})
                     self.harness("plot", "--chart", kinds, "--format", "png", "-o", drawn / step, REFERENCE / step)
             for chart in charts:
                 if not (drawn / chart.relative_to("plots")).exists():
                     raise BadData(f"a page shows {chart}, but {REFERENCE / chart.parent.name} gives no such chart")
-            # A palette makes the files three times smaller.
-            subprocess.run(["pngquant", "--nofs", "--force", "--ext", ".png",
-                            *(drawn / chart.relative_to("plots") for chart in charts)], check=True)
-            for old in Path("plots").glob("*/"):
-                if old.is_dir():
-                    shutil.rmtree(old)
-            for chart in charts:
-                chart.parent.mkdir(exist_ok=True)
-                shutil.copyfile(drawn / chart.relative_to("plots"), chart)
+            store({chart: drawn / chart.relative_to("plots") for chart in charts})
+
+
+def store(pictures: dict[Path, Path]) -> None:
+    """Copy each new picture to its chart, unless the data beside it is unchanged. Delete all other charts."""
+    # A palette makes the files three times smaller.
+    subprocess.run(["pngquant", "--nofs", "--force", "--ext", ".png", *pictures.values()], check=True)
+    before = DRAWN.read_text().splitlines() if DRAWN.exists() else []
+    lines = []
+    for chart, picture in sorted(pictures.items()):
+        lines.append(f"{chart} {hashlib.sha256(picture.with_suffix('.dat').read_bytes()).hexdigest()}")
+        if lines[-1] not in before or not chart.exists():
+            chart.parent.mkdir(exist_ok=True)
+            shutil.copyfile(picture, chart)
+            print(f"Updated {chart}")
+    DRAWN.write_text("".join(f"{line}\n" for line in lines))
+    for unused in set(Path("plots").glob("*/*.png")) - set(pictures):
+        unused.unlink()
 
 
 def pages() -> list[Path]:

@@ -144,6 +144,9 @@ def journals(main: Step, production: Step) -> Iterator[Table]:
         yield paired(Table(f"production {journal}", [f"TLS and `--sync {journal}` (operations/s)", *systems], {
             label: [production.rate(f"{kind}-{journal}", link="tls", **system, **where) for system in WITH_REDIS.values()]
             for label, (kind, where) in workloads.items()}))
+    buffer = rates(production, "production buffer", "TLS and `--sync process`", {STORAGES["variables"]: point("buffer")},
+                   {"8 × 8": {}})
+    yield against(buffer, "Redis", [production.rate("queue-process", engine="redis", producers=8)])
     etcd = rates(main, "etcd journal", "Workload",
                  {label: point(f"journal-{kind}", **where) for label, (kind, where) in workloads.items()},
                  {"Journal in etcd": {"journal": "etcd"}})
@@ -271,13 +274,10 @@ def all_tables(reference: Path) -> dict[str, Table]:
 
 def headlines(tables: Mapping[str, Table]) -> Table:
     """Return the README's table, which repeats figures of the other tables."""
-    production, failures = tables["production process"].rows, tables["client failures"].rows
+    production = tables["production process"].rows
     return paired(Table("headlines", ["Operations per second", *WITH_REDIS], {
-        "Production mode: lock, 8 processes (Redis: list lock)": production["Lock, 8 processes"],
-        "Production mode: queue, 8 producers and 8 consumers": production["Queue, 8 × 8"],
-        "Production mode: acknowledged batches of 100 (Redis: stream)": production["Queue, 4 × 4, acknowledged batches of 100"],
-        "Buffer guarded by a monitor, 8 producers and 8 consumers (Redis: list)":
-            [tables["monitor buffers"].rows[STORAGES["variables"]][1], tables["producers and consumers"].rows["Redis list"][1]],
-        "*Milliseconds* until a killed owner's lock is free, on a direct plain connection (Redis: waits for its 2 s lease)":
-            [failures["dmonitor"][0], failures["Redis, lease"][0]],
+        "Lock, 8 processes": production["Lock, 8 processes"],
+        "Queue with acknowledged batches of 100": production["Queue, 4 × 4, acknowledged batches of 100"],
+        "Buffer guarded by a monitor (Redis: list)":
+            [tables["production buffer"].rows[STORAGES["variables"]][0], production["Queue, 8 × 8"][1]],
     }))

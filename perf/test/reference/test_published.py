@@ -101,7 +101,7 @@ def test_each_figure_of_the_readme_links_to_its_row():
     table = readme.partition("<!-- headlines -->")[2].partition("<!-- end")[0]
     cells = [(system, cell.strip()) for line in table.strip().splitlines()[2:]
              for system, cell in zip(("dmonitor", "redis"), line.split("|")[2:4]) if re.search(r"\d", cell)]
-    true(len(cells) >= 10, table)
+    same(len(cells), 6, table)
     for system, cell in cells:
         text, line = re.fullmatch(r"\[(.*)\]\(results/reference/figures\.csv#L(\d+)\)", cell).groups()
         figure = figures[int(line)]
@@ -111,14 +111,15 @@ def test_each_figure_of_the_readme_links_to_its_row():
 
 def test_the_readme_compares_like_with_like():
     figures, readme = read(ROOT / "results/reference/figures.csv"), (ROOT / "README.md").read_text("utf-8")
-    rows = re.findall(r"^\| Production mode.*#L(\d+).*#L(\d+)\) \| \**([\d.]+) \(([\d.]+)–([\d.]+)\)", readme, re.MULTILINE)
+    rows = re.findall(r"^\| .*#L(\d+).*#L(\d+)\) \| \**([\d.]+) \(([\d.]+)–([\d.]+)\)", readme, re.MULTILINE)
     same(len(rows), 3)
     for row in rows:
         ours, redis = (figures[int(line)] for line in row[:2])
         ratio, low, high = map(float, row[2:])
         true("link=tls" in ours["settings"] and "link=tls" in redis["settings"] and ours["runs"] == redis["runs"], row)
         true(low <= ratio <= high, row)
-        true([ratio, low, high] in [numbers for _, *numbers in published_ratios("production process")], row)
+        published = [*published_ratios("production process"), *published_ratios("production buffer")]
+        true([ratio, low, high] in [numbers for _, *numbers in published], row)
 
 
 def published_ratios(block):
@@ -169,13 +170,27 @@ def test_tables_and_charts_are_regenerated_from_the_stored_data():
     for path in *charts, "results/reference/figures.csv":
         (tree / path).unlink()
     (tree / "plots/main/unused.png").touch()
-    replace(tree / "README.md", "lease) | [", "lease) | [9")
+    replace(tree / "README.md", "processes | [", "processes | [9")
     result = publish(tree)
     same(result.returncode, 0, result.stderr)
     same({path.relative_to(tree) for path in tree.glob("plots/**/*.png") if path.stat().st_size > 5000}, charts)
     true(not (tree / "plots/main/unused.png").exists(), "a chart that no page shows was kept")
     for path in "README.md", "results/reference/figures.csv":
         same((tree / path).read_bytes(), (ROOT / path).read_bytes(), path)
+
+
+def test_a_chart_is_replaced_only_if_its_data_changed():
+    if not shutil.which("pngquant"):
+        raise Skip("pngquant is not installed")
+    tree = copy_tree()
+    charts = {str(path.relative_to(tree)): path for path in tree.glob("plots/**/*.png")}
+    for path in charts.values():
+        path.write_bytes(b"old")
+    runs = tree / "results/reference/consumers" / RUNS
+    runs.write_text("".join(runs.read_text().splitlines(keepends=True)[:-8]))
+    result = publish(tree)
+    same(result.returncode, 0, result.stderr)
+    same([name for name, path in charts.items() if path.read_bytes() != b"old"], ["plots/consumers/throughput.png"])
 
 
 def test_bad_data_is_explained_and_changes_nothing():
@@ -242,6 +257,19 @@ def test_a_missed_prediction_is_published_but_a_failed_validation_is_not():
     (tree / "perf/bench/validate.py").write_text("raise SystemExit(3)")
     same(run(tree, "measure.py", "fake", "validation").returncode, 0)
     same((tree / "results/reference/validation/validation.csv").read_text(), "quality_codes\n")
+
+
+def test_an_interrupted_regression_step_keeps_its_trials_for_the_same_commit():
+    tree = copy_tree_with_fake_harness()
+    (tree / "perf/bench/regression.py").write_text(
+        "import sys\ntrials = open(sys.argv[-1] + '/trials.csv', 'a')\ntrials.write(open('commit').read()[0])\n"
+        "sys.exit(trials.tell() < 2)")
+    for commit in "1111111", "2222222":
+        (tree / "commit").write_text(commit)
+        refused(run(tree, "measure.py", "fake", "regression"), "step regression failed")
+    same(run(tree, "measure.py", "fake", "regression").returncode, 0)
+    same({path.name: path.read_text()[:2] for path in (tree / "results/reference/regression").iterdir()},
+         {"trials.csv": "22", "provenance.json": "{\n"})
 
 
 def test_a_failed_measurement_keeps_the_old_results_and_is_continued():
