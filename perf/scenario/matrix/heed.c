@@ -227,6 +227,25 @@ static void warn_of_seed(struct warnings *warnings, const struct survey *surveys
 	              "seed is ignored: nothing in the suite is chosen at random");
 }
 
+/* Declaring an engine does not select it, so the runs would measure dmonitor instead. */
+static void warn_of_engine(struct warnings *warnings)
+{
+	const struct suite *suite = warnings->suite;
+	if (suite->declared_engine[0] == '\0')
+		return;
+	for (size_t i = 0; i < all_scenarios(suite); i++) {
+		const struct place place = scenario_axis(&suite->scenarios[i], "engine")->place;
+		if (place.line > 0 || place.overridden)
+			return;
+	}
+	char advice[KEYS_SENTENCE_BYTES];
+	sentence(advice, sizeof(advice), "Add `engine = %s` to a scenario.",
+	         suite->declared_engine);
+	warning_print(warnings, (struct place){ 0 }, advice,
+	              "[engine %s] is ignored: no scenario selects it, so dmonitor is measured",
+	              suite->declared_engine);
+}
+
 /* A quick run shortens what the file says; a longer --set contradicts it. */
 static void warn_of_quick(struct warnings *warnings)
 {
@@ -259,6 +278,7 @@ size_t heed_warn(const struct suite *suite, const struct matrix *matrix, FILE *o
 	}
 	for (size_t i = 0; i < all_scenarios(suite); i++)
 		survey_scenario(&suite->scenarios[i], &surveys[i]);
+	warn_of_engine(&warnings);
 	warn_of_quick(&warnings);
 	warn_of_seed(&warnings, surveys);
 	warn_of_defaults(&warnings, surveys);

@@ -45,6 +45,7 @@ struct suite {
 	} defaults; /* where the values that scenarios start with were set */
 	char
 	    *remarks; /* lines on values that may be meant otherwise than they were read; or NULL */
+	char declared_engine[KEYS_NAME_BYTES]; /* of the last [engine NAME] section, or "" */
 	char trace_advice[8192]; /* lines to print after an error of suite_trace_load() */
 };
 

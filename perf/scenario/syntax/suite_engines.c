@@ -79,6 +79,7 @@ int suite_read_engine(const struct suite_reader *reader, const struct ini_sectio
 	if (declaration.digest[0] == '\0' &&
 	    declared_digest(&declaration, true, declaration.digest) != 0)
 		strcpy(declaration.digest, "none");
+	strcpy(reader->suite->declared_engine, declaration.name);
 	const int failure = declared_add(&declaration, wrong);
 	if (failure == EINVAL)
 		return suite_complain(reader, place, "[engine %s]: %s", section->name, wrong);

@@ -239,5 +239,13 @@ def test_bad_declarations_and_options_are_refused():
         contains(" ".join(execute("plan", "a.ini").stderr.split()), warning)
 
 
+def test_a_declared_engine_that_no_scenario_selects_gets_a_warning():
+    write("idle.py", IDLE)
+    for selection, options, warns in ("", [], True), ("engine = idle", [], False), ("", ["--set", "engine=monitor"], False):
+        write("unused.ini", f"[engine idle]\nfile = idle.py\nfeatures = serverless\n[scenario a]\n{selection}\n")
+        done = execute("plan", *options, "unused.ini")
+        same((done.returncode, "`engine = idle`" in " ".join(done.stderr.split())), (0, warns), done.stderr)
+
+
 if __name__ == "__main__":
     main(fixture=in_folder)
