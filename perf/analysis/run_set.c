@@ -11,6 +11,7 @@
 #include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
 #include "perf/results/columns.h"
+#include "perf/results/manifest.h"
 #include "perf/results/quota.h"
 #include "free_metric.h"
 
@@ -48,9 +49,17 @@ static int find_table(const char *path, struct run_set *set, char **table)
 	set->folder = folder          ? strdup(path)
 	              : slash != NULL ? strndup(path, (size_t)(slash - path))
 	                              : strdup(".");
-	if (asprintf(table, "%s%s", path, folder ? "/" REPORT_RESULTS_NAME : "") < 0)
+	if (set->path == NULL || set->folder == NULL)
+		return ENOMEM;
+	/* A run directory's table.csv only summarises its runs, so it stands for the directory. */
+	char manifest[PATH_MAX];
+	const bool is_summary = strcmp(basename(path), TABLE_NAME) == 0 &&
+	                        access(run_set_beside(set, MANIFEST_NAME, manifest), F_OK) == 0;
+	if (!folder && !is_summary)
+		*table = strdup(path);
+	else if (asprintf(table, "%s/" REPORT_RESULTS_NAME, set->folder) < 0)
 		*table = NULL;
-	return set->path != NULL && set->folder != NULL && *table != NULL ? 0 : ENOMEM;
+	return *table != NULL ? 0 : ENOMEM;
 }
 
 /* Columns without which nothing can be shown, and one suite only. */

@@ -22,7 +22,7 @@ def test_its_commands_run_a_matrix_and_print_and_plot_the_result():
     true("consumers = " in answer and "rtt = " in answer, done.stdout)
     table = subprocess.check_output(inspect, cwd=folder, text=True).splitlines()
     true(len(table) == 1 + 8 and "ops_per_second" in table[0].split(","), table)
-    same(execute(*plot[1:], "--chart", "throughput", f"{folder}/results/latest").returncode, 0)
+    same(execute(*plot[1:], "--chart", "throughput", inspect[-1]).returncode, 0)
     true(os.path.exists(f"{folder}/results/latest/charts/throughput.pdf"), "no chart")
     same(demo, ["make", "demo"])
 
