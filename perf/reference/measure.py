@@ -45,7 +45,7 @@ STEPS = {
     "main": Step(40, f"{RUN} configs/reference.ini", (*SUITE, "summary.csv")),
     # The README's ratios come from this step. Many short rounds narrow their intervals more than a few long ones.
     "production": Step(10, f"{RUN} --repetitions 30 --set duration=250ms --set warmup_time=100ms --set link=tls "
-                          "--set skip=journal=none configs/production.ini", SUITE),
+                       "--set skip=journal=none configs/production.ini", SUITE),
     "consumers": Step(2, f"{RUN} configs/consumers.ini", (*SUITE, "resolved.ini")),
     "no-spin": Step(0.5, f"env DMONITOR_NO_SPIN=1 {RUN} configs/spinning.ini", SUITE),
     "original": Step(0.2, f"{RUN} --repetitions 10 configs/original.ini", (*SUITE, "histograms.csv", "resolved.ini")),

@@ -99,7 +99,7 @@ class Switchboard:
         self.state = state
         self.listener = socket.socket(socket.AF_UNIX)
         # The socket's file is deleted at once and reached through /proc. Only this user can then connect, and the path fits into
-        # a socket address however long TMPDIR is. It is the worker's scratch file (process_tree.h), so a kill cannot leave it behind.
+        # a socket address however long TMPDIR is. If the worker is killed first, its guardian deletes it (process_tree.h).
         directory, name = os.path.split(os.environ["DMONITOR_SCRATCH_FILE"])
         parent = os.open(directory, os.O_PATH)
         os.fchmod(self.listener.fileno(), 0o600)
