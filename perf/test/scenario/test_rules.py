@@ -12,12 +12,13 @@ from checking import PROGRAM
 from runner import ROOT, main, same, true
 
 EXAMPLES = [block.splitlines() for block in (ROOT / "perf/test/corpus/rules.txt").read_text().split("\n\n")[1:]]
-ENGINES = "; [engine py]; file = e.py; [engine c]; file = e.so; [engine program]; command = p\n"
+ENGINES = "; [engine py]; file = e.py; [engine c]; file = e.so; [engine program]; command = p"
 
 
 def plan(keys, program=PROGRAM):
+    engines = ENGINES if re.search(r"\bengine =", keys) else ""  # declarations without a selection cause a warning
     with tempfile.TemporaryDirectory() as folder:
-        for name, text in (("s.ini", "[scenario a]; " + keys + ENGINES), ("e.py", ""), ("e.so", ""),
+        for name, text in (("s.ini", f"[scenario a]; {keys}{engines}\n"), ("e.py", ""), ("e.so", ""),
                            ("t.csv", "t,n\n0,9\n10,9000\n"), ("big.csv", "t\n" + "1\n2\n" * 5001)):
             pathlib.Path(folder, name).write_text(text.replace("; ", "\n"))
         return subprocess.run([program, "plan", "s.ini"], cwd=folder, capture_output=True, text=True, timeout=120)
