@@ -21,6 +21,7 @@ RUNS, SAMPLES = "performance_results_distributed.csv", "samples.csv"
 PROVENANCE, STARTED = "provenance.json", "started.json"  # the first replaces the second when a step is complete
 SUITE = (RUNS, "manifest.json")
 RUN = "{build}/performance_test run --brief --no-plots"
+PRODUCTION = f"{RUN} --set duration=250ms --set warmup_time=100ms --set link=tls"
 BENCHMARKS = "/usr/bin/python3 perf/bench"
 PACKAGES = {"Redis": "redis-server", "PostgreSQL": "postgresql", "ZooKeeper": "zookeeper", "etcd": "etcd-server",
             "NATS": "nats-server", "beanstalkd": "beanstalkd", "RabbitMQ": "rabbitmq-server", "Python": "python3",
@@ -44,8 +45,9 @@ STEPS = {
     "partitions": Step(4, f"{BENCHMARKS}/partitions.py {{build}} --csv {{samples}}"),
     "main": Step(40, f"{RUN} configs/reference.ini", (*SUITE, "summary.csv")),
     # The README's ratios come from this step. Many short rounds narrow their intervals more than a few long ones.
-    "production": Step(10, f"{RUN} --repetitions 30 --set duration=250ms --set warmup_time=100ms --set link=tls "
-                       "--set skip=journal=none configs/production.ini", SUITE),
+    "production": Step(11, f"{PRODUCTION} --repetitions 64 --set skip=journal=none,journal=full configs/production.ini", SUITE),
+    "production-full": Step(3, f"{PRODUCTION} --repetitions 16 --set skip=journal=none,journal=process configs/production.ini",
+                            SUITE),
     "consumers": Step(2, f"{RUN} configs/consumers.ini", (*SUITE, "resolved.ini")),
     "no-spin": Step(0.5, f"env DMONITOR_NO_SPIN=1 {RUN} configs/spinning.ini", SUITE),
     "original": Step(0.2, f"{RUN} --repetitions 10 configs/original.ini", (*SUITE, "histograms.csv", "resolved.ini")),

@@ -130,19 +130,20 @@ def lending(main: Step) -> Iterator[Table]:
     yield against(waits, "Redis", waits.rows["Redis, list"])
 
 
-def journals(main: Step, production: Step) -> Iterator[Table]:
+def journals(main: Step, production: Step, production_full: Step) -> Iterator[Table]:
     workloads: dict[str, tuple[str, Where]] = {
         **{f"Lock, {label}": ("lock", where) for label, where in PROCESSES.items()},
         **{f"Queue, {label}": ("queue", where) for label, where in PAIRS.items()},
         "Queue, 4 × 4, acknowledged batches of 100": ("batches", {})}
-    for journal, durability, appendfsync in ("process", "process", "everysec"), ("full", "strict", "always"):
+    for journal, durability, appendfsync, tls in (("process", "process", "everysec", production),
+                                                  ("full", "strict", "always", production_full)):
         systems = "dmonitor", f"Redis, `appendfsync {appendfsync}`"
         yield paired(Table(f"sync {journal}", [f"`--sync {journal}` (operations/s)", *systems], {
             label: [main.rate(f"journal-{kind}", journal=journal, **where),
                     main.rate(f"aof-{kind}", durability=durability, **where)]
             for label, (kind, where) in workloads.items()}))
         yield paired(Table(f"production {journal}", [f"TLS and `--sync {journal}` (operations/s)", *systems], {
-            label: [production.rate(f"{kind}-{journal}", link="tls", **system, **where) for system in WITH_REDIS.values()]
+            label: [tls.rate(f"{kind}-{journal}", link="tls", **system, **where) for system in WITH_REDIS.values()]
             for label, (kind, where) in workloads.items()}))
     buffer = rates(production, "production buffer", "TLS and `--sync process`", {STORAGES["variables"]: point("buffer")},
                    {"8 × 8": {}})
@@ -266,7 +267,8 @@ def regressions(step: Step) -> Iterator[Table]:
 def all_tables(reference: Path) -> dict[str, Table]:
     main = Step(reference, "main")
     return {table.name: table for table in (
-        *locks(main), *buffers(main), *networks(main), *lending(main), *journals(main, Step(reference, "production")),
+        *locks(main), *buffers(main), *networks(main), *lending(main),
+        *journals(main, Step(reference, "production"), Step(reference, "production-full")),
         *options(main, Step(reference, "no-spin"), Step(reference, "program-call")), *client_failures(main),
         *server_failures(reference), *python(Step(reference, "python")), *search(Step(reference, "search")),
         *simulation(reference), *regressions(Step(reference, "regression")))}
@@ -276,8 +278,8 @@ def headlines(tables: Mapping[str, Table]) -> Table:
     """Return the README's table, which repeats figures of the other tables."""
     production = tables["production process"].rows
     return paired(Table("headlines", ["Operations per second", *WITH_REDIS], {
-        "Lock, 8 processes": production["Lock, 8 processes"],
-        "Queue with acknowledged batches of 100": production["Queue, 4 × 4, acknowledged batches of 100"],
+        "Lock, 8 processes (Redis: list)": production["Lock, 8 processes"],
+        "Queue with acknowledged batches of 100 (Redis: stream)": production["Queue, 4 × 4, acknowledged batches of 100"],
         "Buffer guarded by a monitor (Redis: list)":
             [tables["production buffer"].rows[STORAGES["variables"]][0], production["Queue, 8 × 8"][1]],
     }))

@@ -129,11 +129,10 @@ def published_ratios(block):
 
 
 def test_the_ratios_and_intervals_agree_with_compare():
-    done = execute("compare", "--by", "engine=redis", "--metric", "ops_per_second", "-o", "-",
-                   str(ROOT / "results/reference/production"))
-    rows = {kind: [row for row in csv.DictReader(done.stdout.splitlines()) if row["scenario"].endswith(kind)]
-            for kind in ("process", "full")}
-    for kind, expected in rows.items():
+    for kind, step in ("process", "production"), ("full", "production-full"):
+        done = execute("compare", "--by", "engine=redis", "--metric", "ops_per_second", "-o", "-",
+                       str(ROOT / "results/reference" / step))
+        expected = [row for row in csv.DictReader(done.stdout.splitlines()) if row["scenario"].endswith(kind)]
         same(len(expected), 5, done.stderr)
         for (_, *numbers), row in zip(published_ratios(f"production {kind}"), expected, strict=True):
             for number, column in zip(numbers, ("change_ratio", "ci_low", "ci_high")):
