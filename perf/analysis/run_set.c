@@ -168,6 +168,9 @@ static int load(const char *path, bool with_suspect, bool measured, struct run_s
 	if (failure == 0 && !(measured && is_comparison(table, set)))
 		failure = read_runs(table, with_suspect, measured, set, error);
 	free(table);
+	char latest[PATH_MAX];
+	if (failure == ENOENT && access(files_path(path, "latest", latest), F_OK) == 0)
+		sentence_append(error, RUN_SET_ERROR_BYTES, "; did you mean %s?", latest);
 	if (failure == ENOMEM)
 		sentence(error, RUN_SET_ERROR_BYTES, "%s: out of memory", path);
 	if (failure != 0)

@@ -234,6 +234,14 @@ static int read_resumed(const char *program, struct arguments *arguments)
 		fprintf(stderr, "%s: --resume accepts at most one scenario file\n", program);
 		return EXIT_CODE_USAGE;
 	}
+	struct stat status;
+	if (stat(arguments->campaign.resume, &status) == 0 && !S_ISDIR(status.st_mode)) {
+		fprintf(
+		    stderr,
+		    "%s: --resume needs a run directory, such as results/latest; %s is a file\n",
+		    program, arguments->campaign.resume);
+		return EXIT_CODE_USAGE;
+	}
 	char name[NAME_MAX], path[PATH_MAX];
 	sentence(name, sizeof(name), SUITE_PART_NAME, (size_t)1);
 	if (access(files_path(arguments->campaign.resume, SUITE_RESOLVED_NAME, path), F_OK) != 0 &&
@@ -365,6 +373,11 @@ static int read_arguments(int argc, char **argv, const struct option_row *rows,
 		return read_resumed(argv[0], arguments);
 	if (arguments->file_count > 0)
 		return -1;
+	if (arguments->against.path != NULL)
+		return options_refuse(&parser,
+		                      "--against names only the old version; add the scenario file "
+		                      "of the new one: --against %s FILE",
+		                      arguments->against.path);
 	fprintf(stderr, "%s: no scenario file given; try the name original\n", argv[0]);
 	list_shipped();
 	return EXIT_CODE_USAGE;

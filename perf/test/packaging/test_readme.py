@@ -24,6 +24,7 @@ def test_its_commands_run_a_matrix_and_print_and_plot_the_result():
     true(len(table) == 1 + 8 and "ops_per_second" in table[0].split(","), table)
     same(execute(*plot[1:], "--chart", "throughput", inspect[-1]).returncode, 0)
     true(os.path.exists(f"{folder}/results/latest/charts/throughput.pdf"), "no chart")
+    true(f"did you mean {folder}/results/latest?" in execute("plot", f"{folder}/results").stderr, "no hint")
     same(demo, ["make", "demo"])
 
 
