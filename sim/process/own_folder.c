@@ -7,11 +7,17 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-int own_folder_make(const char *fallback, const char *name, char *path, size_t room_bytes)
+const char *own_folder_parent(const char *fallback)
 {
 	const char *parent = getenv("TMPDIR");
-	const int length = snprintf(path, room_bytes, "%s/%s-XXXXXX",
-	                            parent == NULL || parent[0] == '\0' ? fallback : parent, name);
+
+	return parent == NULL || parent[0] == '\0' ? fallback : parent;
+}
+
+int own_folder_make(const char *fallback, const char *name, char *path, size_t room_bytes)
+{
+	const int length =
+	    snprintf(path, room_bytes, "%s/%s-XXXXXX", own_folder_parent(fallback), name);
 
 	if (length < 0 || (size_t)length >= room_bytes)
 		return ENAMETOOLONG;

@@ -4,6 +4,9 @@
 
 #include <stddef.h>
 
+/* $TMPDIR, or ${fallback} if that is unset or empty. */
+const char *own_folder_parent(const char *fallback);
+
 /* Create a directory ${name}-XXXXXX in $TMPDIR, or else in ${fallback}, and write its path to
  * ${path}. Errors: ENAMETOOLONG, and those of mkdtemp(3). */
 int own_folder_make(const char *fallback, const char *name, char *path, size_t room_bytes);

@@ -17,6 +17,7 @@
 
 #include "monitor/base/child.h"
 #include "monitor/base/clock.h"
+#include "own_folder.h"
 
 #define RETRY_NS (20 * DMONITOR_NS_PER_US)
 /* How long a thread may take to stop. In an uninterruptible sleep it may never do so: vfork()
@@ -250,14 +251,11 @@ static void reap_child(pid_t child, void *reaped)
 /* Choose the child's scratch file, and pass its name on. Other users cannot guess the name. */
 static int name_scratch_file(char path[PATH_MAX])
 {
-	const char *parent = getenv("TMPDIR");
 	unsigned long long number;
 
-	if (parent == NULL || parent[0] == '\0')
-		parent = "/tmp";
 	if (getrandom(&number, sizeof(number), 0) == -1)
 		return errno;
-	snprintf(path, PATH_MAX, "%s/dmonitor-scratch-%016llx", parent, number);
+	snprintf(path, PATH_MAX, "%s/dmonitor-scratch-%016llx", own_folder_parent("/tmp"), number);
 	return setenv("DMONITOR_SCRATCH_FILE", path, 1) == 0 ? 0 : errno;
 }
 
