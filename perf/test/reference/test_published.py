@@ -169,7 +169,7 @@ def test_tables_and_charts_are_regenerated_from_the_stored_data():
     for path in *charts, "results/reference/figures.csv":
         (tree / path).unlink()
     (tree / "plots/main/unused.png").touch()
-    replace(tree / "README.md", "processes | [", "processes | [9")
+    replace(tree / "README.md", "list) | [", "list) | [9")
     result = publish(tree)
     same(result.returncode, 0, result.stderr)
     same({path.relative_to(tree) for path in tree.glob("plots/**/*.png") if path.stat().st_size > 5000}, charts)
