@@ -1,5 +1,6 @@
 /* performance_test.c: the program: finds the verb and leaves the rest to it. */
 #include <errno.h>
+#include <fnmatch.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -47,7 +48,9 @@ static int unknown_verb(const char *name)
 {
 	const char *meant = verbs_suggest(name);
 	fprintf(stderr, "performance_test: unknown subcommand \"%s\"", name);
-	if (meant != NULL)
+	if (fnmatch("*.ini", name, 0) == 0)
+		fprintf(stderr, "; did you mean run %s?\n", name);
+	else if (meant != NULL)
 		fprintf(stderr, "; did you mean %s?\n", meant);
 	else
 		fputs("; see performance_test --help\n", stderr);

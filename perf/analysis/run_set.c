@@ -2,6 +2,7 @@
 #include "run_set.h"
 
 #include <errno.h>
+#include <fnmatch.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
@@ -74,9 +75,14 @@ static int check_shown(const struct run_set *set, char error[RUN_SET_ERROR_BYTES
 	 */
 	const bool itemless = csv_read_column(table, "processes") >= 0;
 	for (size_t i = itemless ? count - 1 : 0; i < count; i++) {
-		if (csv_read_column(table, required[i]) < 0)
-			return sentence(error, RUN_SET_ERROR_BYTES, "%s:1: missing column \"%s\"",
-			                table->path, required[i]);
+		if (csv_read_column(table, required[i]) >= 0)
+			continue;
+		if (csv_read_column(table, "runs_ok") >= 0)
+			return sentence(error, RUN_SET_ERROR_BYTES,
+			                "%s only summarises runs; name its run directory instead",
+			                table->path);
+		return sentence(error, RUN_SET_ERROR_BYTES, "%s:1: missing column \"%s\"",
+		                table->path, required[i]);
 	}
 	for (size_t row = 1; row < table->rows; row++) {
 		if (strcmp(csv_read_text(table, row, suite), csv_read_text(table, 0, suite)) != 0)
@@ -171,6 +177,12 @@ static int load(const char *path, bool with_suspect, bool measured, struct run_s
 	char latest[PATH_MAX];
 	if (failure == ENOENT && access(files_path(path, "latest", latest), F_OK) == 0)
 		sentence_append(error, RUN_SET_ERROR_BYTES, "; did you mean %s?", latest);
+	if (failure == EINVAL && fnmatch("*.ini", path, 0) == 0)
+		sentence(
+		    error, RUN_SET_ERROR_BYTES,
+		    "%s is a scenario file, not a result; run it first, or compare two versions "
+		    "with run --against",
+		    path);
 	if (failure == ENOMEM)
 		sentence(error, RUN_SET_ERROR_BYTES, "%s: out of memory", path);
 	if (failure != 0)

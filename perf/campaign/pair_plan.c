@@ -155,8 +155,8 @@ static void review_checks(const struct comparison *stored, const struct run_set_
 		return;
 	plan->repetition = 1;
 	sentence(plan->why_whole, sizeof(plan->why_whole),
-	         "only the new version stalls for much longer than a turn; check for sleeps and "
-	         "timeouts");
+	         "only the new version stalls for much longer than a turn; the cause can be its "
+	         "sleeps and timeouts, or other load on the machine");
 }
 
 /* A summary of a point's runs that count. */

@@ -189,8 +189,8 @@ static void judge_load(const struct quality_facts *facts, struct quality *qualit
 		                advises ? rate_remedy(items, quality) : "", advises ? ")" : "");
 	if (fabs(facts->littles_law_ratio - 1) > QUALITY_LITTLE_MAX)
 		quality_suspect(quality, QUALITY_GENERATOR,
-		                "generator: operations, hold time and think time account for %.3g "
-		                "%% of the workers' time",
+		                "generator: the timed operations and the pauses account for %.3g "
+		                "%% of the workers' time instead of 100 %%",
 		                100 * facts->littles_law_ratio);
 	if (facts->harness_cpu_ratio > QUALITY_HARNESS_MAX)
 		quality_suspect(quality, QUALITY_HARNESS,

@@ -106,7 +106,8 @@ def connect(client: Any, host: str, port: int, name: str, role: str, options: st
 
 def method(client: Any, name: str) -> Callable[..., Any]:
     def missing(*_: Any) -> None:
-        raise NotImplementedError(f"the class Client has no method {name}")
+        hint = "; to measure its lock, set workload = lock" if name in ("put", "get") and hasattr(client, "lock") else ""
+        raise NotImplementedError(f"the class Client has no method {name}{hint}")
 
     return getattr(client, name, missing)
 

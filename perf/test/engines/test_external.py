@@ -102,6 +102,7 @@ def test_a_hang_names_its_call():
 def test_mistakes_in_the_file_are_named():
     for source, cause in (("x = (\n", "e.py:1: SyntaxError"), ("x = 1\n", "does not define a class Client"),
                           (IDLE.replace("def put", "def send"), "has no method put"),
+                          (IDLE.replace("def put", "def lock"), "set workload = lock"),
                           (IDLE + "    def get(self, timeout): return 'text'\n", "must return bytes or None, not str"),
                           (IDLE + "    def get(self, timeout): return b''\n", "corrupt"),
                           (IDLE + "    def get(self, timeout): return bytes(1 << 20)\n", "corrupt"),

@@ -2,6 +2,7 @@
 import os
 import re
 import shlex
+import shutil
 import subprocess
 import textwrap
 
@@ -25,6 +26,8 @@ def test_its_commands_run_a_matrix_and_print_and_plot_the_result():
     same(execute(*plot[1:], "--chart", "throughput", inspect[-1]).returncode, 0)
     true(os.path.exists(f"{folder}/results/latest/charts/throughput.pdf"), "no chart")
     true(f"did you mean {folder}/results/latest?" in execute("plot", f"{folder}/results").stderr, "no hint")
+    copy = shutil.copy(f"{folder}/results/latest/table.csv", f"{folder}/copy.csv")
+    true("name its run directory" in execute("plot", copy).stderr, "no hint")
     same(demo, ["make", "demo"])
 
 
