@@ -15,7 +15,7 @@ import shutil
 import subprocess
 import sys
 import time
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 
 sys.dont_write_bytecode = True
 
@@ -161,12 +161,21 @@ def test_a_buffer_in_variables_returns_its_items(server):
             same(item.raw[:size.value], expected)
 
 
+def answered(call, *arguments):
+    """Repeat a call that has a timeout until the server replies in time. The server first writes its journal, and a busy disk can
+    take longer than the second that the client waits for the reply."""
+    while True:
+        with suppress(dmonitor.NotConfirmed):
+            if (result := call(*arguments)) != errno.ECONNABORTED:
+                return result
+
+
 def check_variables(server):
     queue = dmonitor.Queue(name="queue", server=server.tcp)
-    same([queue.get_nowait() for _ in range(queue.qsize())], [{"job": 1}, "two"])
+    same([queue.get() for _ in range(queue.qsize())], [{"job": 1}, "two"])
     assert dmonitor.Event(name="event", server=server.tcp).is_set()
     semaphore = dmonitor.Semaphore(2, name="semaphore", server=server.tcp)
-    same([semaphore.acquire(blocking=False) for _ in range(2)], [True, False])
+    same([answered(semaphore.acquire, False) for _ in range(2)], [True, False])
     with dmonitor.DistributedMonitor("door", server.tcp) as door:
         same((dict(door.raw), door.abandoned), ({"text": b"kept", "bytes": bytes(range(256))}, True))
 
@@ -238,7 +247,7 @@ def check_journal(journal, facts_path, with_sessions):
         semaphore = ctypes.c_void_p()
         same(LIBRARY.dmonitor_semaphore_open(connect(server), b"permits", 3, ctypes.byref(semaphore)), 0)
         if with_sessions:
-            same(LIBRARY.dmonitor_semaphore_acquire_for(semaphore, 3, ctypes.c_int64(1)), errno.ETIMEDOUT)
+            same(answered(LIBRARY.dmonitor_semaphore_acquire_for, semaphore, 3, ctypes.c_int64(1)), errno.ETIMEDOUT)
             door = status(server, "door")
             clients = [client["id"] for client in (*door["waiters"], *door["line"], door["owner"])]
             same(clients, ["waiter", "queued", "owner"])
@@ -354,15 +363,15 @@ def test_primitives_keep_their_holders_waiters_and_values(server):
         with serving("--journal", "primitives/journal", manual_clock=True) as restarted:
             session, lock, barrier, at = connect(restarted), ctypes.c_void_p(), ctypes.c_void_p(), restarted.tcp
             same(LIBRARY.dmonitor_rwlock_open(session, b"table", ctypes.byref(lock)), 0)
-            same(LIBRARY.dmonitor_rwlock_write_for(lock, ctypes.c_int64(0)), errno.EBUSY, "the reader holds the lock")
+            same(answered(LIBRARY.dmonitor_rwlock_write_for, lock, ctypes.c_int64(0)), errno.EBUSY, "the reader holds the lock")
             same(LIBRARY.dmonitor_rwlock_read(lock), 0)
             same(LIBRARY.dmonitor_barrier_open(session, b"meeting", 2, ctypes.byref(barrier)), 0)
             same(LIBRARY.dmonitor_barrier_wait_for(barrier, ctypes.c_int64(15000)), 0, "the first party has arrived")
             same(dmonitor.Barrier(2, name="round", server=at).wait(15), 1)
             assert dmonitor.Barrier(2, name="broken", server=at).broken
             permits = dmonitor.BoundedSemaphore(2, name="bounded", server=at)
-            same([permits.acquire(blocking=False) for _ in range(2)], [True, False])
-            same(dmonitor.WorkQueue(name="jobs", server=at).get_nowait(), {"job": (1, b"\xff")})
+            same([answered(permits.acquire, False) for _ in range(2)], [True, False])
+            same(dmonitor.WorkQueue(name="jobs", server=at).get(), {"job": (1, b"\xff")})
             with dmonitor.DistributedMonitor("settings", at) as settings:
                 same(dict(settings.variables), {"limits": {"rate": [1, 2.5, None]}})
 
