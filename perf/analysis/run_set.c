@@ -79,7 +79,8 @@ static int check_shown(const struct run_set *set, char error[RUN_SET_ERROR_BYTES
 			continue;
 		if (csv_read_column(table, "runs_ok") >= 0)
 			return sentence(error, RUN_SET_ERROR_BYTES,
-			                "%s only summarises runs; name its run directory instead",
+			                "%s only summarises runs; name the run directory that it "
+			                "came from, such as results/latest",
 			                table->path);
 		return sentence(error, RUN_SET_ERROR_BYTES, "%s:1: missing column \"%s\"",
 		                table->path, required[i]);
@@ -165,6 +166,13 @@ static int read_runs(const char *table, bool with_suspect, bool measured, struct
 	return failure != 0 ? failure : run_set_titles(set);
 }
 
+void run_set_suggest_latest(const char *path, char *error, size_t size)
+{
+	char latest[PATH_MAX];
+	if (access(files_path(path, "latest", latest), F_OK) == 0)
+		sentence_append(error, size, "; did you mean %s?", latest);
+}
+
 static int load(const char *path, bool with_suspect, bool measured, struct run_set *set,
                 char error[RUN_SET_ERROR_BYTES])
 {
@@ -174,9 +182,8 @@ static int load(const char *path, bool with_suspect, bool measured, struct run_s
 	if (failure == 0 && !(measured && is_comparison(table, set)))
 		failure = read_runs(table, with_suspect, measured, set, error);
 	free(table);
-	char latest[PATH_MAX];
-	if (failure == ENOENT && access(files_path(path, "latest", latest), F_OK) == 0)
-		sentence_append(error, RUN_SET_ERROR_BYTES, "; did you mean %s?", latest);
+	if (failure == ENOENT)
+		run_set_suggest_latest(path, error, RUN_SET_ERROR_BYTES);
 	if (failure == EINVAL && fnmatch("*.ini", path, 0) == 0)
 		sentence(
 		    error, RUN_SET_ERROR_BYTES,

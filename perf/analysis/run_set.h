@@ -183,6 +183,9 @@ const struct run_set_point *run_set_find(const struct run_set *set, const char *
 /* Print the path of the file called ${name} beside the table, and return it. */
 const char *run_set_beside(const struct run_set *set, const char *name, char path[PATH_MAX]);
 
+/* If ${path} is a parent of run directories, append a suggestion of its `latest` to ${error}. */
+void run_set_suggest_latest(const char *path, char *error, size_t size);
+
 /* The row of the run called ${run_id}; SIZE_MAX if there is none, or if it is not a good one. */
 size_t run_set_row(const struct run_set *set, const char *run_id);
 

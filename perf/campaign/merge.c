@@ -10,6 +10,7 @@
 #include "monitor/base/clock.h"
 #include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
+#include "perf/analysis/run_set.h"
 #include "perf/compare/comparison.h"
 #include "perf/results/csv_edit.h"
 #include "perf/results/samples_file.h"
@@ -21,10 +22,8 @@ static int read_all(struct merge *merge)
 		char path[PATH_MAX];
 		files_path(merge->folders[i], REPORT_RESULTS_NAME, path);
 		failure = csv_read(path, &merge->results[i], merge->error, MERGE_ERROR_BYTES);
-		if (failure == ENOENT &&
-		    access(files_path(merge->folders[i], "latest", path), F_OK) == 0)
-			sentence_append(merge->error, MERGE_ERROR_BYTES, "; did you mean %s?",
-			                path);
+		if (failure == ENOENT)
+			run_set_suggest_latest(merge->folders[i], merge->error, MERGE_ERROR_BYTES);
 		else if (failure == EINVAL)
 			sentence_append(merge->error, MERGE_ERROR_BYTES,
 			                "; after a crash, run --resume repairs the directory");

@@ -48,6 +48,12 @@ static int find_old_side(const struct option_parser *parser, const char *path,
 		return options_refuse(parser, "--against %s needs exactly one new scenario file",
 		                      arguments->file);
 	const int failure = build_run_find(path, &arguments->program);
+	if (failure == ENOENT && access(path, F_OK) == 0)
+		return options_refuse(parser,
+		                      "--against: the directory %s has no performance_test; name a "
+		                      "build directory, or two scenario files: --against OLD.ini "
+		                      "NEW.ini",
+		                      path);
 	if (failure != 0)
 		return options_refuse(parser,
 		                      "--against: cannot find a performance_test at %s (%s); name "

@@ -279,18 +279,6 @@ static int compare_sides(struct compare_request *request, struct findings *findi
 	return code;
 }
 
-/* The directory of `run -o` holds run directories, and no results of its own. */
-static int complain_of_path(const struct compare_request *request, const char *path,
-                            const char *error)
-{
-	char latest[PATH_MAX];
-	const int code = complain(request, error);
-	sentence(latest, sizeof(latest), "%s/latest", path);
-	if (access(latest, F_OK) == 0)
-		fprintf(stderr, "%s: did you mean %s?\n", request->program, latest);
-	return code;
-}
-
 int compare_carry_out(struct compare_request *request)
 {
 	const size_t count = request->paths[1] != NULL ? 2 : 1;
@@ -302,7 +290,7 @@ int compare_carry_out(struct compare_request *request)
 	for (size_t i = 0; i < count && code < 0; i++) {
 		if (run_set_load(request->paths[i], request->with_suspect, &sides[i].results,
 		                 error) != 0)
-			code = complain_of_path(request, request->paths[i], error);
+			code = complain(request, error);
 	}
 	if (code < 0 && count == 1)
 		code = request->rules.by.key != NULL

@@ -118,6 +118,7 @@ static void the_command_line_is_checked(void **state)
 		  "is a scenario file, not a result" },
 		{ { "run", NULL }, 2, "", "no scenario file given" },
 		{ { "run", "--against", "old.ini", NULL }, 2, "", "--against old.ini FILE" },
+		{ { "run", "--against", "configs", "configs", NULL }, 2, "", "OLD.ini NEW.ini" },
 		{ { "run", "--resume", "configs/smoke.ini", NULL },
 		  2,
 		  "",

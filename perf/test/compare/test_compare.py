@@ -319,7 +319,7 @@ def test_what_was_not_checked_is_said():
     compare(short, short, *named, code=4)
     true("cannot regress" in execute("compare", "--threshold", "100%", "base.csv", "new.csv").stderr, "threshold")
     os.makedirs(os.path.join(folder, "parent/latest"))
-    true("did you mean parent/latest?" in execute("compare", "parent", "parent").stderr, "latest")
+    same(execute("compare", "parent", "parent").stderr.count("did you mean parent/latest?"), 1)
 
 
 def test_item_latency_replaces_get_in_an_open_loop():

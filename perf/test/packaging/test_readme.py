@@ -27,7 +27,7 @@ def test_its_commands_run_a_matrix_and_print_and_plot_the_result():
     true(os.path.exists(f"{folder}/results/latest/charts/throughput.pdf"), "no chart")
     true(f"did you mean {folder}/results/latest?" in execute("plot", f"{folder}/results").stderr, "no hint")
     copy = shutil.copy(f"{folder}/results/latest/table.csv", f"{folder}/copy.csv")
-    true("name its run directory" in execute("plot", copy).stderr, "no hint")
+    true("name the run directory that it came from" in execute("plot", copy).stderr, "no hint")
     same(demo, ["make", "demo"])
 
 
