@@ -60,11 +60,12 @@ static int tell_other(const struct resume *resume, const char *what, const char 
 {
 	char fact[RESUME_ERROR_BYTES / 2];
 	manifest_difference(resume->manifest, resume->folder, what, facts, fact, sizeof(fact));
-	return sentence(error, RESUME_ERROR_BYTES,
-	                "%s: cannot resume %s a different %s: %s%s%s_id was %s and is now %s; "
-	                "omit --resume to start a new run",
-	                resume->folder, strcmp(what, "machine") == 0 ? "on" : "with", what, fact,
-	                fact[0] != '\0' ? "; " : "", what, theirs, ours);
+	return sentence(
+	    error, RESUME_ERROR_BYTES,
+	    "%s: cannot resume %s a different %s: %s%s%s_id was %s and is now %s; "
+	    "resume with the original one, or start a new run: performance_test run FILE",
+	    resume->folder, strcmp(what, "machine") == 0 ? "on" : "with", what, fact,
+	    fact[0] != '\0' ? "; " : "", what, theirs, ours);
 }
 
 /* The build of the schedule that a row is of; -1: none. */

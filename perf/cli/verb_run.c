@@ -414,6 +414,8 @@ static int load(const char *file, const struct arguments *arguments, struct job 
 		file = own;
 	int failure = suite_read(file, &job->suite, error);
 	const bool unknown_name = strchr(file, '/') == NULL && access(file, F_OK) != 0;
+	struct stat status;
+	const bool is_directory = stat(file, &status) == 0 && S_ISDIR(status.st_mode);
 	if (failure == 0 && arguments->scenario != NULL)
 		failure = suite_select(job->suite, arguments->scenario, error);
 	for (size_t i = 0; i < arguments->override_count && failure == 0; i++)
@@ -437,6 +439,8 @@ static int load(const char *file, const struct arguments *arguments, struct job 
 	if (failure != 0) {
 		fprintf(stderr, "%s\n%s", error,
 		        job->suite != NULL ? job->suite->trace_advice : "");
+		if (is_directory)
+			fputs("Name a scenario file (*.ini) instead of a directory.\n", stderr);
 		if (unknown_name)
 			list_shipped();
 		return failure;

@@ -272,7 +272,7 @@ def test_another_campaign_is_refused_and_its_difference_named():
         refused("[suite] name is a-quick in the given scenario and a in the saved", options=("--quick",))
         with environment(PERFORMANCE_TEST_MACHINE="another"):
             refused("cannot resume on a different machine: ", "and is now \"another\"; machine_id was ")
-        refused("cannot resume with a different build: ", "build_id was ", "omit --resume",
+        refused("cannot resume with a different build: ", "build_id was ", "performance_test run FILE",
                 options=("--server-program", os.path.join(other, "monitor_server")))
         point = place.rows()[0]["point_id"]
         with open(os.path.join(folder, RESULTS)) as file:

@@ -128,6 +128,7 @@ static void the_command_line_is_checked(void **state)
 		{ { "run", "--help", NULL }, 0, "130 or 143", "" },
 		{ { "run", "/nonexistent.ini", NULL }, 2, "", "/nonexistent.ini: No such file" },
 		{ { "run", "/", NULL }, 2, "", "/: Is a directory" },
+		{ { "run", "configs", NULL }, 2, "", "Name a scenario file" },
 		{ { "plan", "configs/smoke.ini", "-s", "psuh", NULL },
 		  2,
 		  "",
