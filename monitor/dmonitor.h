@@ -50,7 +50,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define DMONITOR_VERSION "0.6.0"
+#define DMONITOR_VERSION "0.7.0"
 
 #if defined(__GNUC__)
 #define DMONITOR_API __attribute__((visibility("default")))

@@ -1,4 +1,4 @@
-"""Tests of the Python package together with the packages and servers of 0.2.0, 0.3.0 and 0.5.0, built from the git history."""
+"""Tests of the Python package together with the packages and servers of 0.2.0, 0.3.0 and 0.6.0, built from the git history."""
 import errno
 import os
 import signal
@@ -14,8 +14,8 @@ from runner import SCRATCH, Skip, main, same, until
 from serving import Kept, Server, has, queue_status, with_server
 from test_python import dmonitor
 
-RELEASED, WITH_QUEUES, PREVIOUS = SCRATCH + "/0.2.0", SCRATCH + "/0.3.0", SCRATCH + "/0.5.0"
-COMMITS = {RELEASED: "4650036", WITH_QUEUES: "5edce7a", PREVIOUS: "0414e65"}
+RELEASED, WITH_QUEUES, PREVIOUS = SCRATCH + "/0.2.0", SCRATCH + "/0.3.0", SCRATCH + "/0.6.0"
+COMMITS = {RELEASED: "4650036", WITH_QUEUES: "5edce7a", PREVIOUS: "07000b7"}
 
 # Both versions run this at the same time, on objects that the other version has pickled.
 WORK = """
