@@ -227,7 +227,7 @@ void run_set_lower_bounds(const struct spread *spread, char cell[COLUMNS_CELL_BY
 
 /* The number of good runs of ${point} that have any of ${codes}, a set of QUALITY_BIT(). */
 size_t run_set_runs_with(const struct run_set *set, const struct run_set_point *point,
-                         uint32_t codes);
+                         uint64_t codes);
 
 /* Whether a good run of ${point} is suspect because of its backlog: the buffer was not in a steady
  * state, so the operation rate cannot be sustained. */

@@ -21,7 +21,7 @@ bool run_set_is_probe(const struct run_set_point *point)
 static void excuse_overload(struct run_set *set, struct run_set_point *probe)
 {
 	for (size_t i = 0; i < probe->count; i++) {
-		const uint32_t codes = stored_quality_codes(&set->table, probe->rows[i]);
+		const uint64_t codes = stored_quality_codes(&set->table, probe->rows[i]);
 		if (probe->suspect == 0 || probe->planned->factors.mode != MODE_OPEN ||
 		    !(codes & (QUALITY_ANY_BACKLOG | QUALITY_BIT(QUALITY_RATE))))
 			continue;

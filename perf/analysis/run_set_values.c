@@ -145,7 +145,7 @@ void run_set_lower_bounds(const struct spread *spread, char cell[COLUMNS_CELL_BY
 }
 
 size_t run_set_runs_with(const struct run_set *set, const struct run_set_point *point,
-                         uint32_t codes)
+                         uint64_t codes)
 {
 	size_t runs = 0;
 	for (size_t i = 0; i < point->count; i++)

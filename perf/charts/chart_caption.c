@@ -40,7 +40,7 @@ static void describe_bars(struct chart_page *page, struct chart_range runs)
 
 struct drawn_runs {
 	size_t count, simulated, disturbed;
-	uint32_t disturbances;                  /* a set of QUALITY_BIT() */
+	uint64_t disturbances;                  /* a set of QUALITY_BIT() */
 	bool failed, bounds, producers, by_run; /* true of any of their points */
 };
 
@@ -53,7 +53,7 @@ static struct drawn_runs count_drawn(const struct chart_page *page)
 		if (!page->drawn[row])
 			continue;
 		const struct run_set_point *point = &results->points[results->run[row].point];
-		const uint32_t codes =
+		const uint64_t codes =
 		    stored_quality_codes(&results->table, row) & QUALITY_ANY_DISTURBANCE;
 
 		drawn.count++;

@@ -178,7 +178,7 @@ static void judge_load(const struct quality_facts *facts, struct quality *qualit
 		                (long long)facts->workers, facts->cpus);
 	const struct quality_items *items = &facts->items;
 	/* These reasons include the remedy already. */
-	const uint32_t advised = QUALITY_BIT(QUALITY_BACKLOG_GROWTH) |
+	const uint64_t advised = QUALITY_BIT(QUALITY_BACKLOG_GROWTH) |
 	                         (items->unfinished > 0 ? QUALITY_BIT(QUALITY_ITEM_LATENCY) : 0);
 	const bool advises = !(quality->codes & advised);
 	if (facts->rate_achieved_ratio < QUALITY_RATE_MIN &&

@@ -65,8 +65,9 @@ enum quality_code {
 	QUALITY_CODES
 };
 
-/* A set of codes is a uint32_t with these bits. */
-#define QUALITY_BIT(code) (UINT32_C(1) << (code))
+/* A set of codes is a uint64_t with these bits. Files store the codes by name. */
+_Static_assert(QUALITY_CODES <= 64, "a set of quality codes needs more than 64 bits");
+#define QUALITY_BIT(code) (UINT64_C(1) << (code))
 #define QUALITY_ANY_DISTURBANCE                                                                    \
 	(QUALITY_BIT(QUALITY_BUILD) | QUALITY_BIT(QUALITY_STEAL) | QUALITY_BIT(QUALITY_LOAD) |     \
 	 QUALITY_BIT(QUALITY_QUOTA) | QUALITY_BIT(QUALITY_CLOCK) |                                 \
@@ -85,7 +86,7 @@ struct quality {
 	char reasons[QUALITY_REASONS_BYTES];    /* messages, separated by "; " */
 	enum quality_code order[QUALITY_CODES]; /* the code of each message */
 	size_t count;
-	uint32_t codes;
+	uint64_t codes;
 };
 
 /* Add a reason. If its message does not fit, only its code is kept. */

@@ -13,7 +13,7 @@ static void append(char *cell, enum quality_code code)
 
 void stored_quality_print(const struct quality *quality, char cell[QUALITY_REASONS_BYTES])
 {
-	uint32_t rest = quality->codes;
+	uint64_t rest = quality->codes;
 	cell[0] = '\0';
 	for (size_t i = 0; i < quality->count; i++) {
 		append(cell, quality->order[i]);
@@ -38,7 +38,7 @@ static enum quality_code code_named(const char *text)
 
 /* Return the quality code for a warning ${message} from a file without codes (schema 11 or older),
  * and add any bottleneck that it names to *${codes}. The strings must match those old files. */
-static enum quality_code parse_old(const char *message, uint32_t *codes)
+static enum quality_code parse_old(const char *message, uint64_t *codes)
 {
 	static const char *const starts[QUALITY_CODES] = {
 		[QUALITY_BACKLOG_GROWTH] = "backlog: grew", [QUALITY_BACKLOG_IMBALANCE] = "backlog",
@@ -76,7 +76,7 @@ struct quality stored_quality_read(const struct csv_table *results, size_t row)
 	return quality;
 }
 
-uint32_t stored_quality_codes(const struct csv_table *results, size_t row)
+uint64_t stored_quality_codes(const struct csv_table *results, size_t row)
 {
 	return stored_quality_read(results, row).codes;
 }

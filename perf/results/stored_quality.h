@@ -11,7 +11,7 @@ void stored_quality_print(const struct quality *quality, char cell[QUALITY_REASO
 struct quality stored_quality_read(const struct csv_table *results, size_t row);
 
 /* The warning codes of ${row}, as a set of QUALITY_BIT(). */
-uint32_t stored_quality_codes(const struct csv_table *results, size_t row);
+uint64_t stored_quality_codes(const struct csv_table *results, size_t row);
 
 /* Copy the message of ${code} in ${row} to ${message}, and return it; "" if there is none. */
 const char *stored_quality_message(const struct csv_table *results, size_t row,

@@ -72,7 +72,7 @@ static bool is_waived(const struct csv_table *results, size_t row,
                       const struct expect_verdict *verdict)
 {
 	const struct column *column = verdict->expectation->column;
-	const uint32_t shortened = QUALITY_BIT(QUALITY_QUICK) | QUALITY_BIT(QUALITY_FEW_CYCLES);
+	const uint64_t shortened = QUALITY_BIT(QUALITY_QUICK) | QUALITY_BIT(QUALITY_FEW_CYCLES);
 	if (column->quantity == QUANTITY_OPERATION_RATE || column->quantity == QUANTITY_ITEM_RATE)
 		return !verdict->point->factors.is_probe &&
 		       (stored_quality_codes(results, row) & shortened) == shortened;

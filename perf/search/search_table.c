@@ -85,7 +85,7 @@ static bool must_fit(const struct scenario *scenario)
 static bool is_generator_limited(const struct csv_table *results, size_t row,
                                  const struct factors *factors)
 {
-	const uint32_t codes = stored_quality_codes(results, row);
+	const uint64_t codes = stored_quality_codes(results, row);
 	if (codes & QUALITY_BIT(QUALITY_BOTTLENECK_GENERATOR))
 		return true;
 	if (codes & QUALITY_BIT(QUALITY_BOTTLENECK_SYSTEM))

@@ -127,7 +127,7 @@ static void builds_clocks_and_quotas_are_judged(void **state)
 static void only_a_saturated_part_is_a_bottleneck(void **state)
 {
 	(void)state;
-	const uint32_t found[] = { 0, QUALITY_BIT(QUALITY_BOTTLENECK_SYSTEM),
+	const uint64_t found[] = { 0, QUALITY_BIT(QUALITY_BOTTLENECK_SYSTEM),
 		                   QUALITY_BIT(QUALITY_BOTTLENECK_GENERATOR) };
 	for (size_t i = 0; i < 3; i++) {
 		struct quality quality = { .reasons = "" };
