@@ -1,5 +1,5 @@
-"""`run --against` with real processes. The planted changes are far larger than any noise; `make bench-regression` measures small
-ones."""
+"""`run --against` with real processes. The planted changes are far larger than the noise of their metric; `make bench-regression`
+measures small ones."""
 import contextlib
 import itertools
 import os
@@ -70,8 +70,29 @@ def test_every_command_gives_the_verdict_of_the_run():
     assert "sequential" in Path(folder, LATEST, "charts/comparison.svg").read_text()
 
 
+def metered_version(side, cpu_us):
+    """Each call spins until the worker has used `cpu_us` of CPU time per call, so other load does not change CPU/op."""
+    version(side, start="self.due = None",
+            call=f"self.due = (self.due or time.process_time()) + {cpu_us}e-6\n"
+                 "        while time.process_time() < self.due: pass")
+
+
 def test_identical_builds_pass():
+    def verdict(old, code):
+        return unwrapped(tool("run", "--no-plots", "--strict", "--metric", "CPU/op", "--budget", "10min", "--against", old,
+                              "new/mine.ini", code=code))
+
+    metered_version("new", 220)
+    assert "PASS The new version is not slower" in verdict(BUILD, code=0)
+    same(column("pairing")[0], "turns")
+
+    metered_version("old", 200)  # the same options, with the default threshold of 5 %, detect a slowdown by 10 %
+    assert "REGRESSED" in verdict("old/mine.ini", code=3)
+
+
+def test_a_builtin_engine_takes_turns_until_a_verdict():
     assert "PASS The new version is not slower" in builtin("duration = 200 ms; warmup_time = 0", *LENIENT, "--strict")
+    same(column("pairing")[0], "turns")
 
 
 def test_an_undecided_run_continues_with_the_same_sides():
