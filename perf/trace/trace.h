@@ -28,6 +28,7 @@ struct trace_source {
 	size_t skipped;        /* the number of invalid rows that were skipped */
 	bool overlaps;         /* the log was concatenated from files that overlap in time */
 	bool several_zones;    /* the log's UTC offset changes */
+	bool split_at_spaces;  /* the log looks like a table, but the keys fit only its words */
 	bool assumes_day_first; /* no date shows the order of day and month */
 	size_t shifted_line;    /* where a column may first be another field or unit, or 0 */
 };

@@ -35,14 +35,14 @@ static void take_sample(struct sample *sample, const char *text)
 {
 	struct trace_layout layout;
 	struct trace_line line;
-	const char *row = trace_layout_guess(text, false, &layout);
+	const char *row = trace_layout_guess(text, false, false, &layout);
 	for (size_t i = 0; layout.json && i < TRACE_TITLE_LINES_MAX; i++) {
 		cJSON *object = trace_line_json(&line, text + strspn(text, "\r\n"), NULL, 0);
 		add_members(sample, object, "");
 		cJSON_Delete(object);
 		text = line.end;
 	}
-	if (layout.json || *row == '\0' || csv_text_other_format(text) != NULL)
+	if (layout.json || *row == '\0' || (*text != '{' && csv_text_other_format(text) != NULL))
 		return;
 	trace_layout_split(&layout, &line, row);
 	for (size_t i = 0; i < line.count && i < TRACE_SAMPLES_MAX; sample->count = ++i) {

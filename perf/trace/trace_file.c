@@ -2,6 +2,7 @@
  * pass detects the number and date formats, and the second converts the cells. */
 #include "trace_file.h"
 
+#include <ctype.h>
 #include <endian.h>
 #include <errno.h>
 #include <inttypes.h>
@@ -122,7 +123,8 @@ struct reader {
 	char joined[2 * TRACE_CELL_BYTES];  /* a date cell joined with its time cell */
 	uint32_t line;
 	struct style style;
-	bool doubtful; /* a cell is ambiguous: fail, even if bad rows may be skipped */
+	bool doubtful;         /* a cell is ambiguous: fail, even if bad rows may be skipped */
+	size_t misplaced_rows; /* the bad rows that suggest another separator */
 	bool has_zone;
 	struct trace_zone zone;      /* the time zone of the latest timestamp */
 	int64_t stamp_ns, offset_ns; /* the current row's timestamp and UTC offset */
@@ -372,6 +374,19 @@ static void read_source(const char *text, struct trace_source *source)
 	}
 }
 
+/* Whether term ${i}, which cannot be read, may count the words of the line instead of its cells. */
+static bool is_misplaced(const struct reader *reader, enum trace_role role, size_t i)
+{
+	const struct trace_layout *layout = &reader->table.layout;
+	const char *cell = reader->cells[i];
+	if (role == TRACE_TIME || (size_t)labs(layout->indices[i]) > layout->fields)
+		return true;
+	if (trace_cell_kind(cell) != TRACE_TEXT || csv_value_is_missing(cell))
+		return false;
+	const bool is_word = isalpha((unsigned char)*cell) && strpbrk(cell, "0123456789") == NULL;
+	return is_word || strchr(cell, ' ') != NULL;
+}
+
 static int convert_row(struct reader *reader)
 {
 	int64_t values[TRACE_ROLES] = { 0 };
@@ -381,6 +396,8 @@ static int convert_row(struct reader *reader)
 		if (cause == NULL)
 			continue;
 		const char *name = reader->terms[i]->name;
+		reader->misplaced_rows +=
+		    reader->table.layout.has_rival && is_misplaced(reader, role, i);
 		if (trace_table_reject(&reader->table, reader->line) || reader->doubtful)
 			trace_table_fail(&reader->table, reader->line,
 			                 reader->table.layout.numbered
@@ -570,20 +587,46 @@ static int read_log(struct reader *reader, struct trace_request *request)
 	return EINVAL;
 }
 
-int trace_file_parse(struct trace_request *request, struct trace **trace)
+/* Sets *${misplaced} if the log is a table, but the keys seem to count other columns. */
+static int parse(struct trace_request *request, bool ignore_tables, struct trace **trace,
+                 bool *misplaced)
 {
 	struct reader *reader = calloc(1, sizeof(*reader));
 	if (reader == NULL)
 		return ENOMEM;
+	reader->table.ignore_tables = ignore_tables;
 	reader->trace = calloc(1, trace_bytes(0));
 	const int failure = reader->trace != NULL ? read_log(reader, request) : ENOMEM;
-	if (failure == 0)
+	*misplaced = 10 * reader->misplaced_rows > 9 * reader->table.rows;
+	if (failure == 0) {
 		*trace = reader->trace;
-	else
+		(*trace)->source.split_at_spaces =
+		    ignore_tables && reader->table.layout.separator == ' ';
+	} else {
 		free(reader->trace);
+	}
 	free(reader->table.cells);
 	free(reader);
 	return failure;
+}
+
+int trace_file_parse(struct trace_request *request, struct trace **trace)
+{
+	bool misplaced = false;
+	const int failure = parse(request, false, trace, &misplaced);
+	if (failure != EINVAL || !misplaced)
+		return failure;
+
+	/* The values may be words in the cells, as in "TIME<tab>INFO<tab>done in 45ms". */
+	char error[TRACE_ERROR_BYTES] = "";
+	struct trace_request by_words = *request;
+	by_words.error = error;
+	const int second_failure = parse(&by_words, true, trace, &misplaced);
+	if (second_failure == EINVAL && !by_words.keys_fit)
+		return failure;
+	request->keys_fit = by_words.keys_fit;
+	sentence(request->error, TRACE_ERROR_BYTES, "%s", error);
+	return second_failure;
 }
 
 void trace_file_write(const struct trace *trace, FILE *out)

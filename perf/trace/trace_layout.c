@@ -1,8 +1,62 @@
-/* trace_layout.c: tries each separator, and keeps the one that yields the most values. */
+/* trace_layout.c: tries each separator. One that divides the lines into a table is preferred, so
+ * that the text in the cells does not matter. Otherwise the one that yields the most values wins.
+ */
 #include "trace_layout.h"
 
 #include "trace_cell.h"
 #include "trace_text.h"
+
+#define DIGITS "0123456789"
+
+enum {
+	CELLS_RATED_MAX = 1000,
+	EPOCH_DIGITS_MIN = 10,
+	DATE_RATING = 1000,
+	/* Enough lines for the rows to outnumber the longest title. */
+	TABLE_LINES_MAX = 3 * TRACE_TITLE_LINES_MAX,
+	/* A separator that occurs only inside a cell rarely leaves a value at the ends of the line,
+	 * so the values there count this many times. */
+	EDGE_WEIGHT = 4
+};
+
+/* Whether the line is a ruler or a row count, as psql, mysql and sacct print them. */
+static bool is_decoration(const char *text)
+{
+	const char *after = text + strspn(text, "(" DIGITS);
+	if (*after == ' ' && after > text)
+		return starts(after, *text == '(' ? " row" : " rows in set") > 0 &&
+		       strchr(")t ", text[strcspn(text, "\r\n") - 1]) != NULL;
+	return starts(text + (*text == '+'), "--") &&
+	       strchr("\r\n", text[strspn(text, "-+| ")]) != NULL;
+}
+
+static size_t count_literal_fields(const char *text, char separator)
+{
+	size_t count = 1;
+	for (const char *end = next_line(text); text < end; text++)
+		count += *text == separator;
+	return count;
+}
+
+/* Whether the quotes in the row at ${text}, which is split into ${line}, are just text. That is so
+ * if they fail as quoting, while the row and the next line have the right number of separators. */
+static bool has_literal_quotes(const struct trace_layout *layout, const struct trace_line *line,
+                               const char *text)
+{
+	/* Most programs that write tabs or pipes never quote a field. */
+	const bool rarely_quoted = layout->separator == '\t' || layout->separator == '|';
+	const bool merges_fields = line->joined || line->count < layout->named_fields;
+	if (line->defect == NULL && !line->stray_quote && !(rarely_quoted && merges_fields))
+		return false;
+
+	const size_t count = count_literal_fields(text, layout->separator);
+	if (layout->separator == ' ' || (layout->fields > 0 && count != layout->fields))
+		return false;
+
+	const char *next = next_line(text);
+	return strchr("\r\n", *next) != NULL || is_decoration(next) ||
+	       count_literal_fields(next, layout->separator) == count;
+}
 
 void trace_layout_split(const struct trace_layout *layout, struct trace_line *line,
                         const char *text)
@@ -11,16 +65,8 @@ void trace_layout_split(const struct trace_layout *layout, struct trace_line *li
 	trace_line_split(line, text + prefix, (char)(prefix > 0 ? ' ' : layout->separator),
 	                 layout->numbered && layout->separator == ' ' ? TRACE_LOG
 	                                                              : TRACE_MANY_LINES);
-}
-
-/* Whether the line is a ruler or a row count, as psql, mysql and sacct print them. */
-static bool is_decoration(const char *text)
-{
-	const char *after = text + strspn(text, "(0123456789");
-	if (*after == ' ' && after > text)
-		return starts(after, *text == '(' ? " row" : " rows in set") > 0;
-	return starts(text + (*text == '+'), "--") &&
-	       strchr("\r\n", text[strspn(text, "-+| ")]) != NULL;
+	if (prefix == 0 && has_literal_quotes(layout, line, text))
+		trace_line_split(line, text, layout->separator, TRACE_LITERAL);
 }
 
 bool trace_layout_is_comment(const struct trace_layout *layout, const char *text)
@@ -34,86 +80,202 @@ bool trace_layout_is_comment(const struct trace_layout *layout, const char *text
 	return layout->numbered && layout->separator == ' ' && text[strspn(text, " \t")] == ';';
 }
 
-/* Score how well the current separator splits a line into values. A timestamp counts most. */
-static size_t rate_line(const struct trace_layout *layout, struct trace_line *line,
-                        const char *text)
-{
-	char cell[TRACE_CELL_BYTES];
-	size_t bytes = 0, dates = 0;
-	trace_layout_split(layout, line, text);
-	for (size_t i = 0; i < line->count && i < 1000 && *text != '#'; i++) {
-		const size_t length = trace_line_cell(line, i, cell);
-		const enum trace_kind kind = trace_cell_kind(cell);
-		bytes += kind != TRACE_TEXT && cell[0] != '-' ? length + 1 : 0;
-		dates |= kind >= TRACE_DATE ||
-		         (kind == TRACE_NUMBER && strspn(cell, "0123456789") >= 10);
-	}
-	return 1000 * dates + 2 * bytes +
-	       (bytes > 0 && line->count > 1 && layout->separator != ' ');
-}
+/* What a separator finds in one line. A value is a whole field with a number, duration or date. */
+struct survey {
+	size_t fields, filled; /* as in struct trace_line */
+	size_t values, bytes;
+	size_t edge_bytes; /* of the values in the first and the last field */
+	bool starts_with_value;
+	bool has_date; /* with or without a time of day, or as an epoch time */
+	bool has_timestamp, has_clock;
+};
 
-/* Score how well the current separator splits the first lines, and pick a *${typical} data row.
- * Also look for the header: a line above that row with as many fields, but no data in them. */
-static size_t rate_layout(struct trace_layout *layout, const char *start, bool by_number,
-                          const char **typical)
+static struct survey survey_line(char separator, const char *text)
 {
 	struct trace_line line;
-	size_t sum = 0, best = 0, lines = 0, objects = 0, votes = 0;
-	for (const char *text = start; *text != '\0' && lines < TRACE_TITLE_LINES_MAX;
-	     text = next_line(text)) {
-		if (trace_layout_is_comment(layout, text))
+	trace_layout_split(&(struct trace_layout){ separator, .numbered = true }, &line, text);
+	struct survey survey = { .fields = line.count, .filled = line.filled };
+	if (separator == ' ' && *text == '#')
+		return survey;
+
+	for (size_t i = 0; i < line.count && i < CELLS_RATED_MAX; i++) {
+		char cell[TRACE_CELL_BYTES];
+		const size_t bytes = trace_line_cell(&line, i, cell) + 1;
+		const enum trace_kind kind = trace_cell_kind(cell);
+		if (kind == TRACE_TEXT || *cell == '-')
 			continue;
-		const char *brace = text + strspn(text, "[ \t");
-		objects +=
-		    (*brace == '{' && strchr("\"\r\n", brace[1 + (brace[1] == ' ')]) != NULL) ||
-		    starts(text, "[[[");
-		const size_t rating = rate_line(layout, &line, text);
-		lines++;
-		sum += rating;
-		/* A majority vote finds the usual number of fields. */
-		if (rating > 0 && (votes == 0 || (line.count == layout->fields && rating > best))) {
-			best = rating;
-			*typical = text;
-			layout->fields = line.count;
-		}
-		if (rating > 0)
-			votes = line.count == layout->fields ? votes + 1 : votes - 1;
+
+		const bool epoch = kind == TRACE_NUMBER && strspn(cell, DIGITS) >= EPOCH_DIGITS_MIN;
+		survey.values++;
+		survey.bytes += bytes;
+		survey.edge_bytes += i == 0 || i + 1 == line.filled ? bytes : 0;
+		survey.starts_with_value |= i == 0;
+		survey.has_date |= epoch || kind >= TRACE_DATE;
+		survey.has_timestamp |= kind == TRACE_TIMESTAMP || (epoch && i == 0);
+		survey.has_clock |= kind == TRACE_DURATION && strchr(cell, ':') != NULL;
 	}
-	layout->json =
-	    objects > 0 && (4 * objects >= lines || (strchr("{[", *start) != NULL && !by_number));
-	lines = 0;
-	for (const char *text = start; best > 0 && text < *typical; text = next_line(text)) {
-		const size_t rating = rate_line(layout, &line, text);
-		lines++;
-		if (trace_layout_is_comment(layout, text) || line.count != layout->fields)
+	return survey;
+}
+
+/* Score how well a separator splits a line into values. A date counts most. */
+static size_t rate_line(char separator, const struct survey *survey)
+{
+	const bool wins_ties = survey->values > 0 && survey->fields > 1 && separator != ' ';
+	return (survey->has_date ? DATE_RATING : 0) + 2 * survey->bytes + wins_ties;
+}
+
+static bool is_json(const char *text, char separator)
+{
+	const char *brace = text + strspn(text, "[ \t");
+	if (*brace != '{' || strchr("\"\r\n", brace[1 + (brace[1] == ' ')]) == NULL)
+		return starts(text, "[[[") > 0;
+
+	/* An object may also be the first cell of a row. */
+	struct trace_line line;
+	cJSON_Delete(trace_line_json(&line, text, NULL, 0));
+	return separator == ' ' || *line.end != separator ||
+	       strchr("{\r\n", line.end[1 + strspn(line.end + 1, " \t")]) != NULL;
+}
+
+/* A separator, and how well it splits the first lines. */
+struct candidate {
+	struct trace_layout layout;
+	const char *typical; /* a data row with the usual number of fields */
+	size_t rating;
+};
+
+/* Look for a line above the typical row that has as many fields, but hardly any data in them. */
+static void find_header(struct candidate *candidate, const char *text)
+{
+	struct trace_layout *layout = &candidate->layout;
+	const char separator = layout->separator;
+	const struct survey row = survey_line(separator, candidate->typical);
+	for (size_t number = 1; text < candidate->typical; text = next_line(text), number++) {
+		const struct survey line = survey_line(separator, text);
+		if (trace_layout_is_comment(layout, text) || line.fields != layout->fields)
 			continue;
-		if (4 * rating > best || starts_value(text) || *text == '-')
+
+		const bool has_data =
+		    4 * rate_line(separator, &line) > rate_line(separator, &row) ||
+		    2 * line.values >= row.values;
+		if (has_data || starts_value(text) || *text == '-')
 			break;
 		if (layout->header == NULL || starts(text, FIELDS) ||
 		    line.filled > layout->named_fields) {
 			layout->header = text;
-			layout->line = lines;
+			layout->line = number;
 			layout->named_fields = line.filled;
 		}
 	}
-	return sum;
 }
 
-const char *trace_layout_guess(const char *text, bool by_number, struct trace_layout *layout)
+static struct candidate try_separator(char separator, const char *start, bool by_number)
 {
-	struct trace_layout best = { .line = 1 };
-	const char *row = text, *typical = row;
-	size_t highest = 0;
+	struct candidate candidate = { { separator, .numbered = true, .line = 1 }, start, 0 };
+	struct trace_layout *layout = &candidate.layout;
+	size_t best = 0, lines = 0, objects = 0, votes = 0;
+	for (const char *text = start; *text != '\0' && lines < TRACE_TITLE_LINES_MAX;
+	     text = next_line(text)) {
+		if (trace_layout_is_comment(layout, text))
+			continue;
+		const struct survey line = survey_line(separator, text);
+		const size_t rating = rate_line(separator, &line);
+		lines++;
+		objects += is_json(text, separator);
+		candidate.rating += rating;
+		/* A majority vote finds the usual number of fields. */
+		if (rating > 0 &&
+		    (votes == 0 || (line.fields == layout->fields && rating > best))) {
+			best = rating;
+			candidate.typical = text;
+			layout->fields = line.fields;
+		}
+		if (rating > 0)
+			votes = line.fields == layout->fields ? votes + 1 : votes - 1;
+	}
+
+	layout->json =
+	    objects > 0 && (4 * objects >= lines || (strchr("{[", *start) != NULL && !by_number));
+	find_header(&candidate, start);
+	return candidate;
+}
+
+/* Whether the first comma of a line may be a decimal comma between words, as in the Python log line
+ * "2026-01-31 10:00:00,123 INFO" or in "1,5 2,5". */
+static bool has_decimal_comma(const char *text)
+{
+	const char *comma = text + strcspn(text, ",\r\n");
+	const size_t decimals = *comma == ',' ? strspn(comma + 1, DIGITS) : 0;
+	if (decimals == 0 || strchr(" ]:", comma[1 + decimals]) == NULL)
+		return false;
+	const struct survey words = survey_line(' ', text);
+	return decimals % 3 == 0 || words.values == words.fields;
+}
+
+/* Whether the ${cells} of the line at ${text} can describe a request. They cannot if its time is
+ * only a word in one of them, as in an access log whose URLs or user agents all contain commas. */
+static bool holds_request(const struct survey *cells, const char *text)
+{
+	if (cells->has_date || cells->starts_with_value)
+		return true;
+	const struct survey words = survey_line(' ', text);
+	if (words.has_timestamp || (words.has_date && words.has_clock))
+		return false;
+	return cells->values > 1 || cells->edge_bytes > 0;
+}
+
+/* Score ${candidate} as the separator of a table; 0 unless most lines have as many fields. */
+static size_t rate_table(const struct candidate *candidate, const char *text)
+{
+	const struct trace_layout *layout = &candidate->layout;
+	const struct survey row = survey_line(layout->separator, candidate->typical);
+	if (layout->separator == ' ' || layout->fields < 2 ||
+	    !holds_request(&row, candidate->typical))
+		return 0;
+
+	size_t lines = 0, rows = 0, decimal_rows = 0, rating = 0;
+	for (; *text != '\0' && lines < TABLE_LINES_MAX; text = next_line(text)) {
+		if (strchr("\r\n", *text) != NULL || trace_layout_is_comment(layout, text))
+			continue;
+		const struct survey line = survey_line(layout->separator, text);
+		lines++;
+		if (line.fields != layout->fields)
+			continue;
+		rows++;
+		decimal_rows += layout->separator == ',' && has_decimal_comma(text);
+		rating += line.bytes + (EDGE_WEIGHT - 1) * line.edge_bytes;
+	}
+	if (2 * rows <= lines || decimal_rows == rows)
+		return 0;
+
+	/* Cells often contain the other separators, but hardly ever tabs. */
+	return layout->separator == '\t' && row.values > 1 ? SIZE_MAX : rating;
+}
+
+const char *trace_layout_guess(const char *text, bool by_number, bool ignore_tables,
+                               struct trace_layout *layout)
+{
+	struct candidate best = { .typical = NULL }, table = best;
+	size_t best_table_rating = 0;
 	for (const char *separator = "\t;|, "; *separator != '\0'; separator++) {
-		*layout = (struct trace_layout){ *separator, .numbered = true, .line = 1 };
-		const size_t rating = 1 + rate_layout(layout, text, by_number, &row);
-		if (rating > highest) {
-			highest = rating;
-			best = *layout;
-			typical = row;
+		const struct candidate next = try_separator(*separator, text, by_number);
+		const size_t table_rating = ignore_tables ? 0 : rate_table(&next, text);
+		if (best.typical == NULL || next.rating > best.rating)
+			best = next;
+		if (table_rating > best_table_rating) {
+			best_table_rating = table_rating;
+			table = next;
 		}
 	}
-	best.numbered = best.header == NULL && !best.json;
-	*layout = best;
-	return typical;
+
+	if (table.typical != NULL && table.layout.separator != best.layout.separator) {
+		/* Releases up to 0.6 accept column numbers here, with the header as a bad row. */
+		if (by_number && best.layout.header == NULL)
+			table.layout.header = NULL;
+		best = table;
+		best.layout.has_rival = true;
+	}
+	*layout = best.layout;
+	layout->numbered = layout->header == NULL && !layout->json;
+	return best.typical;
 }

@@ -11,6 +11,7 @@ struct trace_layout {
 	char separator;
 	bool json, numbered; /* no header: JSON lines, or columns chosen by number */
 	bool ragged;         /* rows may differ in their number of fields */
+	bool has_rival;      /* the log is a table, but another separator yields more values */
 	const char *header;
 	size_t line;                   /* the line number of the header */
 	size_t fields, named_fields;   /* field counts, with and without trailing unnamed ones */
@@ -23,8 +24,10 @@ struct trace_layout {
 };
 
 /* Guess the layout from the first lines of ${text}, and return a typical row. If the user names
- * columns ${by_number}, a few JSON lines do not make it a JSON log. */
-const char *trace_layout_guess(const char *text, bool by_number, struct trace_layout *layout);
+ * columns ${by_number}, a few JSON lines do not make it a JSON log. With ${ignore_tables}, choose
+ * the separator that yields the most values, even if another one gives a table. */
+const char *trace_layout_guess(const char *text, bool by_number, bool ignore_tables,
+                               struct trace_layout *layout);
 
 /* Split the row at ${text} with the separator and quoting of ${layout}. */
 void trace_layout_split(const struct trace_layout *layout, struct trace_line *line,

@@ -10,25 +10,36 @@ static struct trace_field fields[TRACE_FIELDS_MAX];
 static char json[3 * TRACE_JSON_BYTES_MAX + 1];
 
 /* Find the quote or bracket that closes the field at ${at}, or return NULL. A quote in mid-field
- * normally counts as text. Once the row has crossed a line end (*${joined}), such a quote makes the
- * search fail, because an unclosed field may be swallowing the following rows. */
-static const char *find_close(const char *at, const char *ends, const char *blanks,
-                              enum trace_quoting quoting, bool *joined)
+ * normally counts as text. Once the row has crossed a line end (${line}->joined), such a quote
+ * makes the search fail, because an unclosed field may be swallowing the following rows. */
+static const char *find_close(struct trace_line *line, const char *at, const char *ends,
+                              const char *blanks, enum trace_quoting quoting)
 {
 	const char *stops = *at == '[' ? "]\r\n" : quoting == TRACE_LOG ? "\"\\\r\n" : "\"\r\n";
 	for (at++; *(at += strcspn(at, stops)) != '\0'; at++) {
 		if (*at == '\r' || *at == '\n')
-			*joined = true;
+			line->joined = true;
 		else if (*at == '\\' || (*at == '"' && at[1] == '"'))
 			at += at[1] == '"' || at[1] == '\\';
 		else if (*at == ']' || strchr(ends, at[1 + strspn(at + 1, blanks)]) != NULL)
 			return at;
-		else if (*joined)
+		else if (line->joined)
 			break;
-		if (*joined && quoting != TRACE_MANY_LINES)
+		else
+			line->stray_quote = true;
+		if (line->joined && quoting != TRACE_MANY_LINES)
 			break;
 	}
 	return NULL;
+}
+
+/* Whether a quote at the start of the field at ${at} encloses the field. */
+static bool is_quoted(const char *at, const char *ends, enum trace_quoting quoting)
+{
+	if (*at != '"' || quoting != TRACE_LITERAL)
+		return *at == '"';
+	const size_t length = strcspn(at, ends);
+	return length > 1 && memchr(at + 1, '"', length - 1) == at + length - 1;
 }
 
 void trace_line_split(struct trace_line *line, const char *text, char separator,
@@ -39,14 +50,12 @@ void trace_line_split(struct trace_line *line, const char *text, char separator,
 	                     : separator == ' '   ? "\t"
 	                     : separator == '\t'  ? " "
 	                                          : " \t";
-	bool joined = false;
-	line->fields = fields;
-	line->count = line->filled = 0;
-	line->defect = NULL;
+	*line = (struct trace_line){ .fields = fields };
 	do {
 		text += *text <= ' ' ? strspn(text, blanks) : 0;
-		const bool opens = *text == '"' || (*text == '[' && quoting == TRACE_LOG);
-		const char *close = opens ? find_close(text, ends, blanks, quoting, &joined) : NULL;
+		const bool opens =
+		    is_quoted(text, ends, quoting) || (*text == '[' && quoting == TRACE_LOG);
+		const char *close = opens ? find_close(line, text, ends, blanks, quoting) : NULL;
 		if (opens && close == NULL)
 			line->defect = "a quoted field is not closed properly; double each "
 			               "quotation mark inside it";

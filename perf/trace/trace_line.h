@@ -10,12 +10,15 @@ enum { TRACE_CELL_BYTES = 256, TRACE_FIELDS_MAX = 1 << 16, TRACE_JSON_BYTES_MAX 
 enum trace_quoting {
 	TRACE_ONE_LINE,   /* CSV quoting, within one line */
 	TRACE_MANY_LINES, /* a quoted field may also contain line ends */
+	TRACE_LITERAL,    /* every separator ends a field, even between quotes */
 	TRACE_LOG         /* a backslash escapes, and [...] is one field */
 };
 
 struct trace_line {
 	const char *end;
 	const char *defect;   /* why the row cannot be read, or NULL */
+	bool joined;          /* a quoted field continues after a line end */
+	bool stray_quote;     /* a quoted field contains a quote that is not doubled */
 	size_t count, filled; /* field counts, with and without trailing empty fields */
 	struct trace_field {
 		const char *text;

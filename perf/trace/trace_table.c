@@ -100,7 +100,8 @@ static size_t copy_named(struct trace_table *table, size_t name, char cell[TRACE
 	size_t index = field_of(table, name);
 	const size_t length = trace_line_cell(&table->line, index, cell);
 	char word[TRACE_CELL_BYTES], *label = table->labels[name];
-	char *equals = raw && isalpha((unsigned char)*cell) ? strchr(cell, '=') : NULL;
+	char *equals =
+	    table->layout.numbered && isalpha((unsigned char)*cell) ? strchr(cell, '=') : NULL;
 	char *quote = equals != NULL && equals[1] == '"' ? strchr(equals + 2, '"') : NULL;
 	if (quote != NULL && quote[1] == '\0') { /* as in urt="0.060" */
 		*quote = '\0';
@@ -113,7 +114,7 @@ static size_t copy_named(struct trace_table *table, size_t name, char cell[TRACE
 	for (bool more = table->of_day[name] && !table->layout.json; more;)
 		more = trace_line_cell(&table->line, ++index, word) > 0 &&
 		       !isdigit((unsigned char)*word) && extend_time(cell, word, raw);
-	return raw || table->of_day[name] ? strlen(cell) : length;
+	return table->layout.numbered || table->of_day[name] ? strlen(cell) : length;
 }
 
 /* Compare a header cell with ${name}. Ignore a leading "#", which NumPy writes before headers. */
@@ -133,6 +134,8 @@ static struct trace_layout read_header(struct trace_table *table, const char *te
 	           twice[TRACE_NAMES_MAX] = { MATCH_NONE };
 	char cell[TRACE_CELL_BYTES];
 	trace_line_split(&table->line, text + starts(text, FIELDS), separator, TRACE_ONE_LINE);
+	if (table->line.defect != NULL && separator != ' ')
+		trace_line_split(&table->line, text, separator, TRACE_LITERAL);
 	while (layout.fields < table->line.count) {
 		if (trace_line_cell(&table->line, layout.fields++, cell) > 0)
 			layout.named_fields = layout.fields;
@@ -234,7 +237,8 @@ int trace_table_open(struct trace_table *table)
 	if (header.found == table->name_count && !starts(text, "{\"") &&
 	    !starts(header.header, "{\""))
 		return use_header(table, &header);
-	(void)trace_layout_guess(text, starts(table->names[0], "column "), layout);
+	(void)trace_layout_guess(text, starts(table->names[0], "column "), table->ignore_tables,
+	                         layout);
 	if (layout->json)
 		*layout = (struct trace_layout){ ',', .json = true };
 	header.line = header.found > 0 ? header.line : layout->line;
@@ -350,11 +354,15 @@ static char *copy_row(struct trace_table *table, const char *text, bool *usual)
 /* If the line is the header of a concatenated file, switch to its layout; else return ENOENT. */
 static int try_header(struct trace_table *table, const char *text, size_t number, bool known_title)
 {
-	const struct trace_layout *old = &table->layout,
-	                          next = find_header(table, text, number, number);
+	const struct trace_layout *old = &table->layout;
+	const bool is_row =
+	    old->separator != ' ' && old->fields > 1 && table->line.count == old->fields;
+	const struct trace_layout next = find_header(table, text, number, number);
 	const bool complete = next.found == table->name_count;
 	if (starts(text, FIELDS))
 		return use_header(table, &next);
+	if (is_row && next.separator != old->separator)
+		return ENOENT; /* a cell contains column names */
 	const bool prose = next.separator == ' ';
 	if (next.found == 0 || ((prose || !complete) &&
 	                        (known_title || (*text == '#' && (prose || *old->header != '#')))))

@@ -297,6 +297,147 @@ static void columns_have_numbers_without_a_header(void **state)
 	check_cases(cases, COUNT(cases));
 }
 
+/* Read a table with a time, a work and a ${cell} at ${position}. */
+static void check_table(char separator, const char *cell, size_t position, bool has_header,
+                        const char *epoch)
+{
+	const size_t time = position == 0 ? 1 : 0, work = position == 2 ? 1 : 2;
+	char text[1024] = "", keys[2][32];
+	for (size_t row = has_header ? 0 : 1; row <= 3; row++) {
+		char cells[3][64] = { "" };
+		sentence(cells[time], sizeof(*cells), "%s%zu.25", epoch, row);
+		sentence(cells[work], sizeof(*cells), "%zu.5", row);
+		sentence(cells[position], sizeof(*cells), "%s", cell);
+		for (size_t i = 0; row == 0 && i < 3; i++)
+			sentence(cells[i], sizeof(*cells), "field %zu", i + 1);
+		sentence_append(text, sizeof(text), "%s%c%s%c%s\n", cells[0], separator, cells[1],
+		                separator, cells[2]);
+	}
+	const char *prefix = has_header ? "field" : "column";
+	sentence(keys[0], sizeof(*keys), "%s %zu * 1 s", prefix, time + 1);
+	sentence(keys[1], sizeof(*keys), "%s %zu * 1 ms", prefix, work + 1);
+	const char *result = parse(text, strlen(text), keys[0], keys[1]);
+	if (strcmp(result, "0/1.5 1000/2.5 2000/3.5") != 0 || source.split_at_spaces)
+		fail_msg("%sgives %s", text, result);
+}
+
+static void no_cell_changes_how_a_table_is_split(void **state)
+{
+	static const char *const cells[] = {
+		"",
+		"-",
+		"7",
+		"shard 7",
+		"7 of 16 shards",
+		"resize 1920 1080 took 45ms",
+		"backup 2026-01-31",
+		"run 1769853600 again",
+		"align (3)",
+		"[a",
+		"[1 2] 3",
+		"n=7 m=8",
+		"\"open",
+		"5\" disk 2",
+		"\"my job\" 7",
+		"\"a\" 1 \"b\" 2",
+		"\"",
+		"it's 7",
+		"a\\",
+		"a,1,2,b",
+		"a;10;20;b",
+		"a|1|2|b",
+		"ids 1001, 1002, 1003 done",
+		"#12 fix 3",
+		"(2 rows) 7",
+		"{\"id\":7}",
+	};
+	(void)state;
+	for (const char *separator = "\t,;|"; *separator != '\0'; separator++) {
+		for (size_t i = 0; i < 12 * COUNT(cells); i++) {
+			const char *cell = cells[i / 12];
+			/* In CSV, two single quotes are a valid field that contains a line end. */
+			const bool is_csv_quoting =
+			    strcmp(cell, "\"") == 0 && strchr(",;", *separator);
+			if (strchr(cell, *separator) == NULL && !is_csv_quoting)
+				check_table(*separator, cell, i % 3, i % 2 == 0,
+				            i % 12 < 6 ? "176985360" : "");
+		}
+	}
+}
+
+static void quotes_are_text_only_where_they_fail_as_quoting(void **state)
+{
+	static const char *const cases[][4] = {
+		{ "t\tx\tw\n1\t\"a\tb\"\t5\n3\t\"c\nd\"\t7\n", "t * 1 s", "w * 1 ms",
+		  "0/5 2000/7" },
+		{ "t\tx\tw\n1\t\"a\t5\n3\tb\"\t7\n", "t * 1 s", "w * 1 ms", "0/5 2000/7" },
+		{ "t|x|w|y\n1|\"a|5|b\"\n3|c|\"7\"|\"d\n", "t * 1 s", "w * 1 ms", "0/5 2000/7" },
+		{ "t\t\"x\" y\tw\n1\ta\t5\n3\tb\t7\n", "t * 1 s", "w * 1 ms", "0/5 2000/7" },
+		{ "1\t\"a\" 2\t5\t\"b\"\n3\t\"c\" 4\t7\t\"d\"\n", "column 1 * 1 s",
+		  "column 3 * 1 ms", "0/5 2000/7" },
+		{ "1,\"a,2,b\",5\n3,\"c,4,d\",7\n", "column 1 * 1 s", "column 3 * 1 ms",
+		  "0/5 2000/7" },
+	};
+	(void)state;
+	check_cases(cases, COUNT(cases));
+
+	bad_rows_ppm = 500000;
+	assert_string_equal(
+	    parse_numbers("t\tx\twork time\n1\ta\t5\n2\tb,t,work time,c\t-\n3\ta\t7\n"),
+	    "0/5 2000/7");
+	bad_rows_ppm = 0;
+}
+
+static void raw_logs_keep_their_column_numbers(void **state)
+{
+	/* The text before and after the second of each line, and the keys. */
+	static const struct {
+		const char *before, *after, *time, *work;
+		bool looks_like_table;
+	} cases[] = {
+		{ "::1 - - [31/Jan/2026:10:00:0",
+		  " +0000] \"GET /?box=1,2,3,4 HTTP/1.1\" 200 \"A (B; 10; 20; C)\" 5", "column 4",
+		  "column -1 * 1 ms", false },
+		{ "lb: [31/Jan/2026:10:00:0", ".100] web 5 {a|1|2|b}", "column 2",
+		  "column 4 * 1 ms", false },
+		{ "2026-01-31 10:00:0", ",123 INFO done, took 5", "column 1 + column 2",
+		  "column -1 * 1 ms", false },
+		{ "[GIN] 2026/01/31 - 10:00:0", " | 200 | 5ms | GET", "column 2 + column 4",
+		  "column 8", false },
+		{ "", ",5 5,0", "column 1 * 1 s", "column -1 * 1 ms", false },
+		{ "2026-01-31T10:00:0", "Z\tINFO\tdone in 5ms", "column 1", "column -1", true },
+		{ "2026-01-31 10:00:0", " | INFO | took 5", "column 1 + column 2",
+		  "column 7 * 1 ms", true },
+		{ "176985360", "\tshard 7\t5", "column 1 * 1 s", "column 4 * 1 ms", true },
+		{ "176985360", "\tGET 5\tok", "column 1 * 1 s", "column 3 * 1 ms", true },
+	};
+	(void)state;
+	for (size_t i = 0; i < COUNT(cases); i++) {
+		char text[512] = "";
+		for (int second = 1; second <= 2; second++)
+			sentence_append(text, sizeof(text), "%s%d%s\n", cases[i].before, second,
+			                cases[i].after);
+		const char *result = parse(text, strlen(text), cases[i].time, cases[i].work);
+		if (strcmp(result, "0/5 1000/5") != 0 ||
+		    source.split_at_spaces != cases[i].looks_like_table)
+			fail_msg("%sgives %s", text, result);
+	}
+}
+
+static void a_word_never_replaces_an_unreadable_cell(void **state)
+{
+	static const char *const cases[][4] = {
+		{ "1769853600\tshard 7\tNULL\n", "column 1 * 1 s", "column 3 * 1 s",
+		  "missing value" },
+		{ "1769853600\tshard 7\tPT3S\n", "column 1 * 1 s", "column 3 * 1 s",
+		  "not a number" },
+		{ "1769853600\tshard 7\t3 ms\n", "column 1 * 1 s", "column 3 * 1 s",
+		  "needs no unit" },
+	};
+	(void)state;
+	check_cases(cases, COUNT(cases));
+}
+
 static void terms_are_combined(void **state)
 {
 	static const char *const cases[][4] = {
@@ -464,6 +605,10 @@ int main(void)
 		cmocka_unit_test(doubtful_timestamps_are_refused),
 		cmocka_unit_test(joined_files_are_read_or_refused),
 		cmocka_unit_test(columns_have_numbers_without_a_header),
+		cmocka_unit_test(no_cell_changes_how_a_table_is_split),
+		cmocka_unit_test(quotes_are_text_only_where_they_fail_as_quoting),
+		cmocka_unit_test(raw_logs_keep_their_column_numbers),
+		cmocka_unit_test(a_word_never_replaces_an_unreadable_cell),
 		cmocka_unit_test(terms_are_combined),
 		cmocka_unit_test(bad_rows_are_counted),
 		cmocka_unit_test(a_list_of_times_is_a_bad_row),
