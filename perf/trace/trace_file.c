@@ -22,6 +22,7 @@
 
 #define DAY_NS    (86400 * DMONITOR_NS_PER_S)
 #define LATEST_NS (DAY_NS * 365 * 285)
+#define BAD_CELL  "%s%s%s: \"%.80s\" %s"
 #define SOURCE    "# has_dates first_ns resolution_ns skipped overlaps zones:"
 #define DOUBTS    " day_first shifted_line:"
 
@@ -207,6 +208,18 @@ static const char *doubt(struct reader *reader, const char *cause)
 	return cause;
 }
 
+static bool is_readable_without_unit(const struct reader *reader, size_t i)
+{
+	const enum trace_kind kind = trace_cell_kind(reader->cells[i]);
+	if (kind < TRACE_DURATION || i >= reader->starts[TRACE_SIZE])
+		return false;
+	if (i == 0)
+		return kind != TRACE_DURATION;
+	const bool is_whole_work =
+	    reader->starts[TRACE_WORK] == i && reader->starts[TRACE_SIZE] == i + 1;
+	return kind == TRACE_DURATION || !is_whole_work;
+}
+
 static const char *read_number(struct reader *reader, size_t i, int64_t *value)
 {
 	static const struct csv_marks point = { .point = true }, comma = { .comma = true };
@@ -235,7 +248,7 @@ static const char *read_number(struct reader *reader, size_t i, int64_t *value)
 		if (reader->table.shifted_line == 0 && !marks->comma)
 			reader->table.shifted_line = reader->line; /* the unit may have changed */
 	}
-	if (cause != NULL && trace_cell_kind(cell) >= TRACE_DURATION)
+	if (cause != NULL && is_readable_without_unit(reader, i))
 		return "is a date, time or duration, which needs no unit; remove the unit from the "
 		       "key";
 	if (cause == NULL && *value > TRACE_DAYS_MAX * DAY_NS && strstr(cell, "E+") != NULL &&
@@ -387,24 +400,31 @@ static bool is_misplaced(const struct reader *reader, enum trace_role role, size
 	return is_word || strchr(cell, ' ') != NULL;
 }
 
+/* Reject the current row, whose term ${i} is unreadable. Errors: EINVAL if it cannot be skipped. */
+static int reject_row(struct reader *reader, enum trace_role role, size_t i, const char *cause)
+{
+	struct trace_table *table = &reader->table;
+	const char *name = reader->terms[i]->name, *cell = reader->cells[i];
+	const char *open = table->layout.numbered ? "" : "column \"",
+	           *close = table->layout.numbered ? "" : "\"";
+	if (reader->doubtful)
+		return trace_table_fail(table, reader->line, BAD_CELL, open, name, close, cell,
+		                        cause);
+
+	reader->misplaced_rows += table->layout.has_rival && is_misplaced(reader, role, i);
+	trace_table_reject(table, reader->line, trace_rejects_kind(cause, i, cell), BAD_CELL, open,
+	                   name, close, cell, cause);
+	return 0;
+}
+
 static int convert_row(struct reader *reader)
 {
 	int64_t values[TRACE_ROLES] = { 0 };
 	for (enum trace_role role = 0; role < TRACE_ROLES; role++) {
 		size_t i = 0;
 		const char *cause = read_role(reader, role, &i, &values[role]);
-		if (cause == NULL)
-			continue;
-		const char *name = reader->terms[i]->name;
-		reader->misplaced_rows +=
-		    reader->table.layout.has_rival && is_misplaced(reader, role, i);
-		if (trace_table_reject(&reader->table, reader->line) || reader->doubtful)
-			trace_table_fail(&reader->table, reader->line,
-			                 reader->table.layout.numbered
-			                     ? "%s: \"%.80s\" %s"
-			                     : "column \"%s\": \"%.80s\" %s",
-			                 name, reader->cells[i], cause);
-		return reader->doubtful ? EINVAL : 0;
+		if (cause != NULL)
+			return reject_row(reader, role, i, cause);
 	}
 	note_time(reader, reader->stamp_ns, values[TRACE_TIME]);
 	const int64_t size = values[TRACE_SIZE];
@@ -568,10 +588,10 @@ static int read_log(struct reader *reader, struct trace_request *request)
 		                                       "no rows follow the header line");
 	request->keys_fit = 2 * bad < all;
 	if (bad < all &&
-	    (uint64_t)bad * 100 * UNITS_PPM_PER_PERCENT <= all * (uint64_t)request->bad_rows_ppm) {
-		request->error[0] = '\0';
+	    (uint64_t)bad * 100 * UNITS_PPM_PER_PERCENT <= all * (uint64_t)request->bad_rows_ppm)
 		return complete(reader);
-	}
+
+	sentence(request->error, TRACE_ERROR_BYTES, "%s", trace_rejects_typical(&table->rejects));
 	if (10 * bad <= 9 * all)
 		sentence_append(
 		    request->error, TRACE_ERROR_BYTES,

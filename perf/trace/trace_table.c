@@ -32,24 +32,40 @@ void trace_table_clean(char *text)
 	}
 }
 
+__attribute__((format(printf, 4, 0))) static void write_message(char error[TRACE_ERROR_BYTES],
+                                                                const char *path, size_t line,
+                                                                const char *format,
+                                                                va_list arguments)
+{
+	sentence(error, TRACE_ERROR_BYTES, "%s:%zu: ", path, line);
+	const size_t used = strlen(error);
+	vsnprintf(error + used, TRACE_ERROR_BYTES - used, format, arguments);
+	trace_table_clean(error);
+}
+
 int trace_table_fail(const struct trace_table *table, size_t line, const char *format, ...)
 {
 	va_list arguments;
-	char *error = table->request->error;
-	sentence(error, TRACE_ERROR_BYTES, "%s:%zu: ", table->request->path, line);
-	const size_t used = strlen(error);
 	va_start(arguments, format);
-	vsnprintf(error + used, TRACE_ERROR_BYTES - used, format, arguments);
+	write_message(table->request->error, table->request->path, line, format, arguments);
 	va_end(arguments);
-	trace_table_clean(error);
 	return EINVAL;
 }
 
-bool trace_table_reject(struct trace_table *table, size_t line)
+void trace_table_reject(struct trace_table *table, size_t line, uint64_t kind, const char *format,
+                        ...)
 {
-	const bool earliest = table->bad_rows++ == 0 || line < table->first_bad_line;
-	table->first_bad_line = earliest ? line : table->first_bad_line;
-	return earliest;
+	if (table->banner_end == 0 || line < table->banner_end)
+		kind = TRACE_BANNER;
+	table->bad_rows++;
+	char *message = trace_rejects_add(&table->rejects, kind, line);
+	if (message == NULL)
+		return;
+
+	va_list arguments;
+	va_start(arguments, format);
+	write_message(message, table->request->path, line, format, arguments);
+	va_end(arguments);
 }
 
 void trace_joints_add(struct trace_joints *joints, size_t line)
@@ -212,6 +228,8 @@ static int use_header(struct trace_table *table, const struct trace_layout *layo
 	table->at = next_line(layout->header);
 	table->number = layout->line + 1;
 	table->bad_rows -= table->titles < TRACE_TITLE_LINES_MAX ? table->titles : 0;
+	if (table->bad_rows == 0)
+		memset(&table->rejects, 0, sizeof(table->rejects));
 	table->first_line = table->titles = 0;
 	return 0;
 }
@@ -453,6 +471,24 @@ size_t trace_table_shifted_line(const struct trace_table *table)
 	return table->shifted_line;
 }
 
+/* Reject a line of ${count} fields for its ${defect} or, if that is NULL, for that count. */
+static void reject_line(struct trace_table *table, size_t number, size_t count, const char *defect)
+{
+	if (defect != NULL) {
+		trace_table_reject(table, number, trace_rejects_kind(defect, 0, ""), "%s", defect);
+		return;
+	}
+
+	const bool is_title = table->titles > 0 && count == 1;
+	const bool differs = table->first_line > 0 && count != table->first_fields;
+	trace_table_reject(table, number, is_title ? TRACE_BANNER : count,
+	                   "the line has %zu field%s instead of %zu; complete or remove the "
+	                   "line, quote each field that contains the separator, and end each "
+	                   "joined file with a newline",
+	                   count, sentence_s(count),
+	                   differs ? table->first_fields : table->layout.fields);
+}
+
 static int read_row(struct trace_table *table, const char *text)
 {
 	const struct trace_line *line = &table->line;
@@ -466,6 +502,9 @@ static int read_row(struct trace_table *table, const char *text)
 	int failure = advance(table, text);
 	if (failure != 0 || (line->filled == 0 && defect == NULL))
 		return failure;
+	if (table->banner_end == 0 && defect == NULL &&
+	    (!table->layout.numbered || count == table->layout.fields))
+		table->banner_end = number;
 	const bool titled = !(usual && fits) && table->layout.header != NULL;
 	const bool known_title = titled && line->fields[0].length > 2 &&
 	                         !starts_value(line->fields[0].text) &&
@@ -500,19 +539,11 @@ static int read_row(struct trace_table *table, const char *text)
 		table->first_fields = count;
 		table->used = (size_t)(end - table->cells);
 		table->rows++;
-	} else if (!trace_table_reject(table, number))
-		return 0;
-	else if (defect != NULL || fits)
-		trace_table_fail(table, number, "%s", fits ? "the line is not a request" : defect);
-	else
-		trace_table_fail(table, number,
-		                 "the line has %zu field%s instead of %zu; complete or remove the "
-		                 "line, quote each field that contains the separator, and end each "
-		                 "joined file with a newline",
-		                 count, sentence_s(count),
-		                 table->first_line > 0 && count != table->first_fields
-		                     ? table->first_fields
-		                     : table->layout.fields);
+	} else if (fits) {
+		trace_table_reject(table, number, TRACE_BANNER, "the line is not a request");
+	} else {
+		reject_line(table, number, count, defect);
+	}
 	return 0;
 }
 

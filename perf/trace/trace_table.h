@@ -5,6 +5,7 @@
 
 #include "trace_file.h"
 #include "trace_layout.h"
+#include "trace_rejects.h"
 
 /* Line numbers at which a concatenated file may begin. Only the first few are stored. */
 enum { TRACE_JOINTS_MAX = 64 };
@@ -41,7 +42,9 @@ struct trace_table {
 	char *cells; /* for each row: its uint32_t line number, then a string per wanted column */
 	size_t used, room;
 	size_t first_line, first_fields; /* line and field count of the first row after a header */
-	size_t rows, bad_rows, first_bad_line;
+	size_t rows, bad_rows;
+	size_t banner_end; /* the first line with the usual number of fields, or 0 before it */
+	struct trace_rejects rejects;
 	/* How many of the latest bad rows look like prose. If a header follows, they were the title
 	 * of a concatenated file, and are subtracted from bad_rows. */
 	size_t titles;
@@ -55,8 +58,9 @@ void trace_table_clean(char *text);
 int trace_table_fail(const struct trace_table *table, size_t line, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
-/* Count a bad row. Returns true if it is the earliest so far; the caller then writes the error. */
-bool trace_table_reject(struct trace_table *table, size_t line);
+/* Count a bad row, and keep its message in ${table}->rejects if that lacks one of this ${kind}. */
+void trace_table_reject(struct trace_table *table, size_t line, uint64_t kind, const char *format,
+                        ...) __attribute__((format(printf, 4, 5)));
 
 /* Whether the header or an early JSON object has ${name}. */
 bool trace_table_has(struct trace_table *table, const char *name);

@@ -479,6 +479,44 @@ static void bad_rows_are_counted(void **state)
 	                       "log:2: two lines"));
 }
 
+static void a_refusal_cites_a_typical_row(void **state)
+{
+	static const char *const cases[][4] = {
+		{ "Starting\nnode: web1\non: x86\nGET [Mon Feb 2 02:40:00 2026] 5\nGET [Mon Feb 2 "
+		  "02:40:01 2026] 7\n",
+		  "column 2", "column 3 * 1 ms", "log:4: column 2: \"Mon Feb 2" },
+		{ "server is starting\nGET [Mon 02:40:00] 5\nGET [Mon 02:40:01] 7\n", "column 2",
+		  "column 3 * 1 ms", "log:2: column 2: \"Mon 02" },
+		{ "Starting\nReady\n1769853600 5\n1769853601 -\n", "column 1 * 1 s",
+		  "column 2 * 1 ms", "log:4: column 2" },
+		{ "Starting\nReady\n1769853600 5\n", "column 1 * 1 s", "column 2 * 1 ms",
+		  "log:1: column 1" },
+		{ "Starting\nReady\n{\"t\":\"noon\",\"w\":5}\n", "t", "w * 1 ms",
+		  "log:3: column \"t\"" },
+		{ "t,w\nUTC,ms\n1,-1\n2,5x\n3,7x\n", "t * 1 s", "w * 1 ms",
+		  "log:4: column \"w\": \"5x\"" },
+		{ "t,w\n1,5\nsep=;\nt;w\n3;-7\n", "t * 1 s", "w * 1 ms", "log:5: column \"w\"" },
+	};
+	(void)state;
+	for (size_t i = 0; i < COUNT(cases); i++) {
+		const char *error =
+		    parse(cases[i][0], strlen(cases[i][0]), cases[i][1], cases[i][2]);
+		if (strncmp(error, cases[i][3], strlen(cases[i][3])) != 0)
+			fail_msg("expected %s, but got %s", cases[i][3], error);
+	}
+}
+
+static void removing_the_unit_is_advised_only_if_it_helps(void **state)
+{
+	static const char *const cases[][4] = {
+		{ "t,w\n1,5ms\n", "t * 1 s", "w * 1 ms", "remove the unit" },
+		{ "t,w\n10:00:00,5\n", "t * 1 s", "w * 1 ms", "is not a number" },
+		{ "t,w\n1,2026-01-31 10:00\n", "t * 1 s", "w * 1 ms", "is not a number" },
+	};
+	(void)state;
+	check_cases(cases, COUNT(cases));
+}
+
 static void the_source_has_local_time_and_resolution(void **state)
 {
 	const char *text = "t,w\n1970-01-01T00:00:14+02,1ms\n1970-01-01T00:00:10+02,5ms\n1970-01-"
@@ -611,6 +649,8 @@ int main(void)
 		cmocka_unit_test(a_word_never_replaces_an_unreadable_cell),
 		cmocka_unit_test(terms_are_combined),
 		cmocka_unit_test(bad_rows_are_counted),
+		cmocka_unit_test(a_refusal_cites_a_typical_row),
+		cmocka_unit_test(removing_the_unit_is_advised_only_if_it_helps),
 		cmocka_unit_test(a_list_of_times_is_a_bad_row),
 		cmocka_unit_test(a_lasting_jump_of_the_work_is_noted),
 		cmocka_unit_test(doubts_are_noted_only_where_they_apply),
