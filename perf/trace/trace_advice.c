@@ -3,8 +3,10 @@
 #include <string.h>
 
 #include "monitor/base/sentence.h"
+#include "trace_cell.h"
 #include "trace_guess.h"
 #include "trace_table.h"
+#include "trace_text.h"
 
 enum { LISTED_MAX = 50 };
 
@@ -31,6 +33,24 @@ static void add_members(struct sample *sample, const cJSON *object, const char *
 	}
 }
 
+/* The last of the comments that begin a table if it names the columns, as NumPy does; or NULL. */
+static const char *find_commented_header(const struct trace_layout *layout, const char *text)
+{
+	if (*text != '#' || layout->separator == ' ' || layout->fields < 2)
+		return NULL;
+	while (starts(next_line(text), "# "))
+		text = next_line(text);
+
+	struct trace_line line;
+	char cell[TRACE_CELL_BYTES];
+	trace_layout_split(layout, &line, text);
+	for (size_t i = 0; i < line.count; i++) {
+		if (trace_line_cell(&line, i, cell) > 0 && trace_cell_kind(cell) != TRACE_TEXT)
+			return NULL;
+	}
+	return line.count == layout->fields ? text : NULL;
+}
+
 static void take_sample(struct sample *sample, const char *text)
 {
 	struct trace_layout layout;
@@ -47,12 +67,18 @@ static void take_sample(struct sample *sample, const char *text)
 	trace_layout_split(&layout, &line, row);
 	for (size_t i = 0; i < line.count && i < TRACE_SAMPLES_MAX; sample->count = ++i) {
 		trace_line_cell(&line, i, sample->fields[i].value);
+		sample->fields[i].follows_word = i > 0 && layout.separator == ' ';
 		const bool last = i > 1 && i + 1 == line.count && layout.separator == ' ';
 		sentence(sample->fields[i].name, TRACE_CELL_BYTES, "column %d",
 		         last ? -1 : (int)i + 1);
 	}
-	trace_layout_split(&layout, &line, layout.numbered ? "" : layout.header);
-	for (size_t i = 0; i < sample->count && !layout.numbered; i++)
+	const char *header = layout.numbered ? find_commented_header(&layout, text) : layout.header;
+	if (header == NULL)
+		return;
+
+	trace_layout_split(&layout, &line,
+	                   header + (starts(header, FIELDS) ? 0 : strspn(header, "#")));
+	for (size_t i = 0; i < sample->count; i++)
 		trace_line_cell(&line, i, sample->fields[i].name);
 }
 

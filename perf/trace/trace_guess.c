@@ -94,6 +94,7 @@ static void read_word(struct column *column, const char *word, size_t length)
 static void read_name(struct column *column, const char *name, const char *end)
 {
 	static const char breaks[] = " _-.@()[]=" DIGITS;
+	const char *factor = strstr(name, "10");
 	for (const char *at; (name += strspn(name, breaks)) < end; name = at) {
 		at = name + 1;
 		while (strchr(breaks, *at) == NULL &&
@@ -101,6 +102,8 @@ static void read_name(struct column *column, const char *name, const char *end)
 			at++;
 		read_word(column, name, (size_t)(at - name));
 	}
+	if (factor != NULL && factor < end) /* as in duration_100ns */
+		column->unit = NULL;
 }
 
 static bool means_length(enum meaning meaning)
@@ -116,14 +119,20 @@ static enum form form_of_number(struct column *column, const char *value, bool f
 	    digits >= 10 && digits <= 19 && digits % 3 == 1 && (*value == '1' || *value == '2');
 	if (means_length(meaning))
 		return column->unit != NULL ? FORM_LENGTH : FORM_WITHOUT_UNIT;
-	/* An unnamed integer could also be an ID or a size. */
-	if (epoch && (meaning > NEUTRAL || first || value[digits] != '\0')) {
-		column->unit = units[(digits - 10) / 3].name;
+	/* An integer could also be an ID or a size, unless it is the first column and has no name.
+	 */
+	const bool may_be_time =
+	    meaning > NEUTRAL || (first && meaning == UNNAMED) || value[digits] != '\0';
+	const char *epoch_unit = epoch ? units[(digits - 10) / 3].name : NULL;
+	if (epoch && may_be_time && (column->unit == NULL || column->unit == epoch_unit)) {
+		column->unit = epoch_unit;
 		return FORM_INSTANT;
 	}
-	/* A relative time needs a unit in its name, but queued_ms is a wait. */
-	if (column->unit != NULL &&
-	    (meaning == STAMP || (meaning == ARRIVAL && strcasestr(column->name, "queue") == NULL)))
+	/* A relative time needs a unit in its name, but queued_ms and requested_hours are lengths.
+	 */
+	const bool arrives =
+	    strcasestr(column->name, "arriv") != NULL || strcasestr(column->name, "submi") != NULL;
+	if (column->unit != NULL && (meaning == STAMP || (meaning == ARRIVAL && arrives)))
 		return FORM_INSTANT;
 	const bool fraction = value[digits] == '.' && strchr(value + digits + 1, '.') == NULL;
 	return meaning == UNNAMED && fraction ? FORM_WITHOUT_UNIT : FORM_OTHER;
@@ -136,7 +145,7 @@ static bool is_time_of_day(const char *value)
 	return strchr(value, ':') != NULL && trace_cell_kind(joined) == TRACE_TIMESTAMP;
 }
 
-/* Without a header, a word before a duration is its name, as in "db 4ms" or "retrying in 30s". */
+/* Among words, the one before a duration is its name, as in "db 4ms" or "retrying in 30s". */
 static bool is_labelled_otherwise(const struct trace_sample *sample)
 {
 	struct column label = { .meaning = UNNAMED };
@@ -147,9 +156,33 @@ static bool is_labelled_otherwise(const struct trace_sample *sample)
 	return !means_length(label.meaning);
 }
 
-/* ${date} is the latest column that has a date without a time, or NULL. */
+/* For each meaning, the latest column that has a date without a time, or NULL. */
+struct dates {
+	const struct trace_sample *of[MEANINGS];
+	enum meaning latest;
+};
+
+/* Join the time of day in ${column} with the date of the same event or, if one of the two names
+ * shows no event, with the latest date. So end_date is never joined with start_time. */
+static void join_date(struct column *column, const struct trace_sample *sample,
+                      const struct dates *dates)
+{
+	const struct trace_sample *date = dates->of[dates->latest];
+	if (column->meaning > STAMP && dates->of[column->meaning] != NULL)
+		date = dates->of[column->meaning];
+	else if (column->meaning > STAMP && dates->latest > STAMP)
+		return;
+	if (date == NULL || (column->meaning == UNNAMED && date + 1 != sample))
+		return;
+
+	if (column->meaning <= STAMP && dates->latest > STAMP)
+		column->meaning = dates->latest;
+	column->form = FORM_INSTANT;
+	column->date = date->name;
+}
+
 static struct column classify(const struct trace_sample *sample, bool first,
-                              const struct trace_sample *date)
+                              const struct dates *dates)
 {
 	struct column column = { .name = sample->name };
 	const char *value = sample->value, *equals = strchr(value, '=');
@@ -173,12 +206,11 @@ static struct column classify(const struct trace_sample *sample, bool first,
 		column.form = FORM_DATE;
 	} else if (kind == TRACE_DURATION &&
 	           (means_length(column.meaning) || value[strlen(value) - 1] == 's')) {
-		if (column.meaning != UNNAMED || first || !is_labelled_otherwise(sample))
+		if (column.meaning != UNNAMED || !sample->follows_word ||
+		    !is_labelled_otherwise(sample))
 			column.form = FORM_LENGTH;
-	} else if (date != NULL && is_time_of_day(value) &&
-	           (column.meaning != UNNAMED || date + 1 == sample)) {
-		column.form = FORM_INSTANT;
-		column.date = date->name;
+	} else if (is_time_of_day(value)) {
+		join_date(&column, sample, dates);
 	}
 	return column;
 }
@@ -256,11 +288,13 @@ static void choose_keys(const struct candidates *all, struct trace_guess *guess)
 void trace_guess_keys(const struct trace_sample *samples, size_t count, struct trace_guess *guess)
 {
 	struct candidates all = { .has_wait = false };
-	const struct trace_sample *date = NULL;
+	struct dates dates = { .latest = UNNAMED };
 	for (size_t i = 0; i < count; i++) {
-		const struct column column = classify(&samples[i], i == 0, date);
-		if (column.form == FORM_DATE)
-			date = column.meaning < UNKNOWN ? &samples[i] : NULL;
+		const struct column column = classify(&samples[i], i == 0, &dates);
+		if (column.form == FORM_DATE) {
+			dates.of[column.meaning] = &samples[i];
+			dates.latest = column.meaning;
+		}
 		if (all.counts[column.form][column.meaning]++ == 0)
 			all.first[column.form][column.meaning] = column;
 		all.has_wait |= column.meaning == WAIT && isdigit((unsigned char)*samples[i].value);

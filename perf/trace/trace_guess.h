@@ -10,6 +10,7 @@ enum { TRACE_SAMPLES_MAX = 200, TRACE_GUESS_BYTES = 5 * TRACE_CELL_BYTES };
 /* A column, which is called "column N" if the log has no header, and a typical value. */
 struct trace_sample {
 	char name[TRACE_CELL_BYTES], value[TRACE_CELL_BYTES];
+	bool follows_word; /* only spaces separate the value from the previous column */
 };
 
 struct trace_guess {

@@ -119,6 +119,31 @@ static const char *const cases[][3] = {
 	  "finished_at - Duration (minutes) * 1 min", "Duration (minutes) * 1 min" },
 	/* a wait */
 	{ "ts,queued_ms,wait_ms,latency_ms\n2026-01-31T10:00:00Z,3,3,5", "ts", "" },
+	/* tables whose cells have numbers, quotes and other separators */
+	{ "task_id\tname\tsubmit\trealtime\n7\tALIGN (1 of 3)\t2026-01-31 10:00:00.120\t1m 3s",
+	  "submit", "realtime" },
+	{ "Seq\tStarttime\tJobRuntime\tCommand\n1\t1769853600.120\t     2.003\t\"my job\" 7 1920 "
+	  "1080",
+	  "Starttime * 1 s", "" },
+	{ "JobName|End|Elapsed\nfold 1 2 3|2026-01-31T10:00:00|00:00:02", "End - Elapsed",
+	  "Elapsed" },
+	{ "end_time;bytes;status;runtime_s\n1769853600;512;200 OK 7 8;3",
+	  "end_time * 1 s - runtime_s * 1 s", "runtime_s * 1 s" },
+	{ "1769853600\tbuild\t45ms", "column 1 * 1 s", "column 3" },
+	/* NumPy */
+	{ "# made today\n# finished,duration_ms\n1769853600.5,45",
+	  "finished * 1 s - duration_ms * 1 ms", "duration_ms * 1 ms" },
+	/* units in names */
+	{ "timestamp_us,duration_100ns\n1500000000,45", "timestamp_us * 1 us", "" },
+	{ "queued_ns,time_ns,requested_hours\n1500000000,1500000000,4", "", "" },
+	/* an ID */
+	{ "job,runtime_s\n1769853600,3", "", "runtime_s * 1 s" },
+	/* the dates of several events */
+	{ "start_date,end_date,start_time,end_time\n2026-01-31,2026-02-01,23:00:00,01:00:00",
+	  "start_date + start_time", "end_date + end_time - start_date + start_time" },
+	{ "end_date,start_time\n2026-02-01,23:00:00", "", "" },
+	{ "end_date,time,duration_s\n2026-02-01,23:00:00,5", "end_date + time - duration_s * 1 s",
+	  "duration_s * 1 s" },
 };
 
 static void suggestions_are_right_or_absent(void **state)
