@@ -152,7 +152,12 @@ static void find_header(struct candidate *candidate, const char *text)
 	const struct survey row = survey_line(separator, candidate->typical);
 	for (size_t number = 1; text < candidate->typical; text = next_line(text), number++) {
 		const struct survey line = survey_line(separator, text);
-		if (trace_layout_is_comment(layout, text) || line.fields != layout->fields)
+		if (trace_layout_is_comment(layout, text) || line.fields == 0)
+			continue;
+		/* Any line of a banner may happen to have as many words as a row. */
+		if (separator == ' ' && line.fields != layout->fields && line.values == 0)
+			layout->header = NULL;
+		if (line.fields != layout->fields)
 			continue;
 
 		const bool has_data =
@@ -197,6 +202,9 @@ static struct candidate try_separator(char separator, const char *start, bool by
 	layout->json =
 	    objects > 0 && (4 * objects >= lines || (strchr("{[", *start) != NULL && !by_number));
 	find_header(&candidate, start);
+	/* Words above numbered columns may be a banner, which trace_bad_rows can skip. */
+	if (by_number && separator == ' ' && !starts(layout->header, FIELDS))
+		layout->header = NULL;
 	return candidate;
 }
 

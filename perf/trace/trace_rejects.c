@@ -1,7 +1,6 @@
 /* trace_rejects.c: counts a fixed number of kinds. A new kind replaces the rarest one. */
 #include "trace_rejects.h"
 
-#include <ctype.h>
 #include <string.h>
 
 #include "perf/base/digest.h"
@@ -10,7 +9,7 @@ uint64_t trace_rejects_kind(const char *cause, size_t term, const char *cell)
 {
 	/* A rough shape tells a date in an unknown notation from a word, which has the same cause.
 	 */
-	const uint8_t shape[] = { (uint8_t)term, isdigit((unsigned char)*cell) != 0,
+	const uint8_t shape[] = { (uint8_t)term, strpbrk(cell, "0123456789") != NULL,
 		                  strchr(cell, ':') != NULL, strchr(cell, ' ') != NULL };
 	return digest_bytes(digest_text(DIGEST_START, cause), shape, sizeof(shape));
 }

@@ -130,6 +130,8 @@ static const char *const cases[][3] = {
 	{ "end_time;bytes;status;runtime_s\n1769853600;512;200 OK 7 8;3",
 	  "end_time * 1 s - runtime_s * 1 s", "runtime_s * 1 s" },
 	{ "1769853600\tbuild\t45ms", "column 1 * 1 s", "column 3" },
+	/* a banner with as many words as a row */
+	{ "server ready\nlistening on a port\n1769853600.5 45ms", "column 1 * 1 s", "column 2" },
 	/* NumPy */
 	{ "# made today\n# finished,duration_ms\n1769853600.5,45",
 	  "finished * 1 s - duration_ms * 1 ms", "duration_ms * 1 ms" },
