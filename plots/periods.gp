@@ -6,7 +6,8 @@ title = "Consumers by period: ".suite
 question = "How many consumers does each period need to meet the limit?"
 bars = "Estimates from an ideal FIFO queue; in a schedule, add consumers one period early and remove them one period late. "
 bars = bars."Any dates use the time zone of the first row.".if_shown("missed", (on_paper ? " Black" : " Red").": the answer misses the limit.") \
-	.if_shown("cross", " Cross: no number of consumers meets the limit.")
+	.if_shown("cross", " Cross: no number of consumers meets the limit.") \
+	.if_shown("day_first", " The log's dates are assumed to have the day first.")
 panel_height = 430
 height = head + foot + panels * panel_height
 

@@ -24,6 +24,8 @@ static void write_panel(const struct periods *periods, size_t panel, struct char
 		        period->end - period->first,
 		        period->hopeless ? NAN : (double)period->needed, period->actual.ratio > 1);
 	}
+	chart_page_feature(page, "day_first",
+	                   periods->answer->first->scenario->trace->source.assumes_day_first);
 	chart_page_draws_id(page, periods->answer->passing->point->id);
 	chart_page_element(page, "periods", panel, (double)periods->count);
 	chart_page_element(page, "pool", panel,

@@ -10,6 +10,7 @@
 #include "monitor/base/clock.h"
 #include "perf/base/units.h"
 #include "perf/scenario/demand.h"
+#include "perf/scenario/simulated.h"
 #include "perf/scenario/trace_rules.h"
 #include "perf/search/search_text.h"
 #include "perf/trace/trace_queueing.h"
@@ -62,6 +63,7 @@ static void add_rounding(struct findings *findings, const struct suite *suite,
 	    (double)step_ns / (double)(limit_ns > 0 ? limit_ns : DMONITOR_NS_PER_S);
 	char step[UNITS_TEXT_BYTES], other[SEARCH_TEXT_BYTES] = "";
 	if (step_ns <= point->factors.trace_spread_ns || share <= 0.01 ||
+	    step_ns > keys_named("trace_spread")->maximum ||
 	    search_is_of(point->scenario, "trace_spread"))
 		return;
 	const int64_t rank = estimate_rank(suite, point, step_ns);
@@ -155,8 +157,9 @@ static void add_reading(struct findings *findings, const struct trace_source *so
 		             source->shifted_line, log);
 	if (source->assumes_day_first)
 		findings_add(findings, FINDING_CONDITION,
-		             "The dates in %s are ambiguous, and the day is assumed to come before "
-		             "the month. If that is wrong, write them as in 2026-01-31.",
+		             "No date in %s shows the order of day and month, so the day is "
+		             "assumed to come before "
+		             "the month. If that is wrong, write the dates as in 2026-01-31.",
 		             log);
 }
 
@@ -234,25 +237,36 @@ static bool add_excess(struct findings *findings, const struct point *point, con
 	              limit_ns = search_limits(point->scenario).longest_ns;
 	const int64_t span_ns = final_span_ns(factors, limit_ns);
 	const double load = demand_utilisation(factors, end_ns - span_ns, end_ns);
-	char span[UNITS_TEXT_BYTES];
+	if (load <= 1)
+		return false;
+
+	/* No pool can use more consumers than there are requests. */
+	const double needed = ceil(load * (double)factors->consumers);
+	char span[UNITS_TEXT_BYTES], need[KEYS_TEXT_BYTES] = "";
+	if (needed <=
+	    fmin(demand_arrivals(factors, 0, end_ns), (double)keys_named("consumers")->maximum))
+		sentence(need, sizeof(need), ": that load needs at least %.0f consumers", needed);
+
+	const struct replay replay = replay_of(factors);
+	const struct trace *trace = replay.trace;
+	const bool log_continues = replay_rows_before(&replay, end_ns) < trace->count;
 	units_print_time((double)span_ns, span);
-	if (load > 1)
-		findings_add(findings, FINDING_CONDITION,
-		             "%sThis holds only if the traffic stops where the log ends, as a "
-		             "batch does. If it continues as in the last %s%s, a pool of %" PRId64
-		             " cannot keep up: that load needs at least %.0f consumers. In that "
-		             "case, use a longer log.",
-		             name, span, span_ns < limit_ns ? " (shorter than the limit)" : "",
-		             factors->consumers, ceil(load * (double)factors->consumers));
-	const struct trace *trace = factors->trace_rows;
+	findings_add(findings, FINDING_CONDITION,
+	             "%sThis holds only if the traffic stops where the %s ends, as a "
+	             "batch does. If it continues as in the last %s%s, a pool of %" PRId64
+	             " cannot keep up%s. In that case, %s.",
+	             name, log_continues ? "replay" : "log", span,
+	             span_ns < limit_ns ? " (shorter than the limit)" : "", factors->consumers,
+	             need, log_continues ? "raise duration" : "use a longer log");
+
 	units_print_time((double)trace->max_work_ns, span);
-	if (load > 1 &&
+	if (trace->count > 2 &&
 	    2 * (double)trace->max_work_ns > trace_total_work_ns(trace, 0, trace->count))
 		findings_add(
 		    findings, FINDING_CONDITION,
 		    "One job of %s is most of the work in %s. If it is an error, remove its row.",
 		    span, trace_name(factors));
-	return load > 1;
+	return true;
 }
 
 /* For a search in which no value passes, report if even unlimited consumers would fail. */
@@ -265,12 +279,34 @@ static void add_floor(struct findings *findings, const struct point *point, cons
 	const struct estimate best =
 	    estimate_serve(point, replay_rows_before(&replay, 0),
 	                   replay_rows_before(&replay, point->factors.duration_ns), NULL, 0);
-	if (best.ratio > 1)
-		findings_add(findings, FINDING_CONDITION,
-		             "%sNo number of consumers can help, because %s.", name,
-		             best.limit->column->quantity == QUANTITY_JOB_LATENCY
-		                 ? "the work and the calls alone exceed the limit"
-		                 : "the puts alone exceed the limit; add producers, or reduce rtt");
+	if (best.ratio <= 1)
+		return;
+
+	const struct factors *factors = &point->factors;
+	const char *cause = "the puts alone exceed the limit", *remedy = "raise the limit";
+	if (best.limit->column->quantity == QUANTITY_JOB_LATENCY)
+		cause = "the work and the calls alone exceed the limit";
+	else if (simulated_request_ns(factors) > best.limit->bound)
+		cause = "a single call exceeds the limit";
+	else if (search_text_can_add(factors, factors->producers))
+		remedy = "add producers";
+	findings_add(findings, FINDING_CONDITION,
+	             "%sNo number of consumers can help, because %s; %s%s.", name, cause, remedy,
+	             factors->rtt_ns > 0 ? ", or reduce rtt" : "");
+}
+
+static void add_cut(struct findings *findings, const struct probe_result *failing, const char *name)
+{
+	const struct key *key = keys_named(failing->cut_by);
+	struct key_value value;
+	char remedy[KEYS_TEXT_BYTES] = "";
+	keys_load(key, &failing->point->factors, &value);
+	if (value.number < key->maximum)
+		sentence(remedy, sizeof(remedy), " Raise %s, unless it is a deadline.", key->name);
+	findings_add(findings, FINDING_CONDITION,
+	             "%sThe value of %s decides this answer, because it ends the failing run "
+	             "before any limit is missed.%s",
+	             name, key->name, remedy);
 }
 
 static void add_conditions(struct findings *findings, const struct search_answer *answer,
@@ -280,10 +316,7 @@ static void add_conditions(struct findings *findings, const struct search_answer
 	const struct point *point = passing != NULL ? passing->point : answer->first;
 	add_log(findings, findings->results.plan, point, name);
 	if (failing != NULL && failing->cut_by != NULL)
-		findings_add(findings, FINDING_CONDITION,
-		             "%sThe value of %s decides this answer, because it ends the failing "
-		             "run before any limit is missed. Raise %s, unless it is a deadline.",
-		             name, failing->cut_by, failing->cut_by);
+		add_cut(findings, failing, name);
 	if (passing == NULL) {
 		add_floor(findings, point, name);
 		return;

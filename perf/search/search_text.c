@@ -12,6 +12,7 @@
 #include "perf/results/columns.h"
 #include "perf/results/csv_write.h"
 #include "perf/results/file_names.h"
+#include "perf/scenario/workload.h"
 
 const char *search_text_value(const struct probe_result *probe, char text[KEYS_TEXT_BYTES])
 {
@@ -232,6 +233,21 @@ static void add_evidence(const struct search_answer *answer, char text[SEARCH_TE
 	}
 }
 
+bool search_text_can_add(const struct factors *factors, int64_t workers)
+{
+	return workers < (factors->clock == RUN_CLOCK_REAL ? REAL_WORKERS_MAX
+	                                                   : keys_named("producers")->maximum);
+}
+
+static void add_generator(const struct factors *factors, char text[SEARCH_TEXT_BYTES])
+{
+	const bool puts = factors->producers > 0;
+	sentence_append(text, SEARCH_TEXT_BYTES, "; the load generator was the limit");
+	if (search_text_can_add(factors, puts ? factors->producers : factors->processes))
+		sentence_append(text, SEARCH_TEXT_BYTES, " (add %s)",
+		                puts ? "producers" : "processes and monitors");
+}
+
 void search_text_sentence(const struct search_answer *answer, bool named,
                           char text[SEARCH_TEXT_BYTES])
 {
@@ -252,9 +268,7 @@ void search_text_sentence(const struct search_answer *answer, bool named,
 		                evidence_of(answer->overshooting, part));
 	}
 	if (blames_generator(answer))
-		sentence_append(
-		    text, SEARCH_TEXT_BYTES, "; the load generator was the limit (add %s)",
-		    answer->first->factors.producers > 0 ? "producers" : "processes and monitors");
+		add_generator(&answer->first->factors, text);
 	if (is_too_close(answer->passing) || is_too_close(answer->failing))
 		sentence_append(
 		    text, SEARCH_TEXT_BYTES,

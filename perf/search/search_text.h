@@ -28,4 +28,7 @@ void search_text_probes(const struct search_table *table, struct text_table *pro
 /* Write search.csv if there is a search. Errors: any errno value, with a message in ${error}. */
 int search_text_write(struct search_table *table, char error[RUN_SET_ERROR_BYTES]);
 
+/* Whether a run with ${factors} supports more workers of one role than ${workers}. */
+bool search_text_can_add(const struct factors *factors, int64_t workers);
+
 #endif

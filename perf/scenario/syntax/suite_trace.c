@@ -288,6 +288,8 @@ void suite_trace_describe(const struct suite *suite, FILE *out)
 		if (trace->source.skipped > 0)
 			fprintf(out, "; %zu bad row%s skipped", trace->source.skipped,
 			        sentence_s(trace->source.skipped));
+		if (trace->source.assumes_day_first)
+			fputs("; the order of day and month is assumed to be day first", out);
 		if (trace->source.split_at_spaces)
 			fputs("; columns are counted by spaces, because the keys do not fit the "
 			      "table's cells",

@@ -237,6 +237,27 @@ def test_a_short_sample_does_not_hide_an_overload():
     assert "cannot be checked" in tool("show")
 
 
+def test_a_batch_is_not_said_to_need_more_consumers_than_it_has_jobs():
+    keys = SIZING + "expect = item_latency_max_ns <= 30 s"
+    for rows in [(0, 5)] * 40, [(k / 100, 5) for k in range(40)], [(0, 5)]:
+        log(rows)
+        text = run(keys)
+        assert "holds only if the traffic stops" in text and not re.search("needs at least|remove its row", text), text
+
+
+def test_remedies_are_possible():
+    log([(k / 50, 0.23) for k in range(1000)])
+    assert "In that case, raise duration" in run(REPLAY + "consumers = 4; duration = 0.5 s; expect = item_latency_max_ns <= 1 min")
+    log([(0, 1)] * 40)
+    for limit, rtt, remedy in (("1 us", "none", "a single call exceeds the limit; raise the limit."),
+                               ("200 us", "none", "puts alone exceed the limit; add producers."),
+                               ("50 ms", "10 ms", "puts alone exceed the limit; add producers, or reduce rtt.")):
+        text = run(SIZING + f"rtt = {rtt}; expect = item_latency_max_ns <= {limit}", code=3)
+        assert remedy in text, text
+    log([(MONDAY + k // 4 * 40 * 86400, 0.5) for k in range(12)])
+    assert "set trace_spread" not in run(SIZING + "expect = item_latency_max_ns <= 0.1 s")
+
+
 def test_the_lowest_capacity_holds_the_waiting_requests():
     log([(job // 50 * 10 + job % 50 / 1000, 0.1) for job in range(200)])
     keys = SIZING + "expect = item_latency_max_ns <= 1.5 s"

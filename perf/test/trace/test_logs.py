@@ -115,6 +115,18 @@ def test_doubts_about_the_reading_stay_with_the_results():
         true("line 2 of log differs from other lines" in text and "day is assumed to come before" in text, text)
 
 
+def test_every_output_with_a_span_or_date_names_an_assumed_order():
+    for date, assumed in ("03/04/2026", True), ("03.04.2026", True), ("03/14/2026", False):
+        rows = "".join(f"{date} 09:0{n}:00 AM,5\n" for n in range(4))
+        done = plan("t,w\n" + rows, KEYS.replace("t * 1 s", "t") + "consumers = 1 .. 2\nsearch = lowest consumers\n"
+                    "expect = item_latency_max_ns <= 1 s")
+        execute("run", "--no-plots", "mine.ini")
+        execute("plot", "--chart", "periods", "--format", "svg")
+        chart = re.sub("<.*?>", " ", pathlib.Path(folder, "results/latest/charts/periods.svg").read_text())
+        for text in done.stderr, execute("show").stdout, chart:
+            same(bool(re.search("day first|order of day and month", " ".join(text.split()))), assumed, text)
+
+
 def test_suggested_lines_can_be_pasted():
     for keys in "", "trace_time = absent":
         complete = 0
