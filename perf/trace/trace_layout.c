@@ -45,8 +45,10 @@ static bool has_literal_quotes(const struct trace_layout *layout, const struct t
 {
 	/* Most programs that write tabs or pipes never quote a field. */
 	const bool rarely_quoted = layout->separator == '\t' || layout->separator == '|';
-	const bool merges_fields = line->joined || line->count < layout->named_fields;
-	if (line->defect == NULL && !line->stray_quote && !(rarely_quoted && merges_fields))
+	const bool too_short = line->count < layout->named_fields;
+	const bool merges_fields =
+	    rarely_quoted ? line->joined || too_short : line->joined && too_short;
+	if (line->defect == NULL && !line->stray_quote && !merges_fields)
 		return false;
 
 	const size_t count = count_literal_fields(text, layout->separator);
@@ -133,8 +135,9 @@ static bool is_json(const char *text, char separator)
 	/* An object may also be the first cell of a row. */
 	struct trace_line line;
 	cJSON_Delete(trace_line_json(&line, text, NULL, 0));
-	return separator == ' ' || *line.end != separator ||
-	       strchr("{\r\n", line.end[1 + strspn(line.end + 1, " \t")]) != NULL;
+	const char *rest = line.end + strspn(line.end, ",] \t");
+	return separator == ' ' || strchr("{\r\n", *rest) != NULL ||
+	       count_literal_fields(line.end, separator) == 1;
 }
 
 /* A separator, and how well it splits the first lines. */
@@ -208,23 +211,30 @@ static struct candidate try_separator(char separator, const char *start, bool by
 	return candidate;
 }
 
-/* Whether the first comma of a line may be a decimal comma between words, as in the Python log line
- * "2026-01-31 10:00:00,123 INFO" or in "1,5 2,5". */
-static bool has_decimal_comma(const char *text)
+/* Whether the first comma of a line with these ${cells} may be a decimal comma between words, as in
+ * the Python log line "2026-01-31 10:00:00,123 INFO", in microseconds, or in "1,5 2,5". */
+static bool has_decimal_comma(const struct survey *cells, const char *text)
 {
 	const char *comma = text + strcspn(text, ",\r\n");
 	const size_t decimals = *comma == ',' ? strspn(comma + 1, DIGITS) : 0;
 	if (decimals == 0 || strchr(" ]:", comma[1 + decimals]) == NULL)
 		return false;
+	if (decimals >= 6 || (decimals == 3 && cells->values == 1))
+		return true;
 	const struct survey words = survey_line(' ', text);
-	return decimals % 3 == 0 || words.values == words.fields;
+	return words.values == words.fields;
 }
 
 /* Whether the ${cells} of the line at ${text} can describe a request. They cannot if its time is
  * only a word in one of them, as in an access log whose URLs or user agents all contain commas. */
-static bool holds_request(const struct survey *cells, const char *text)
+static bool holds_request(const struct trace_layout *layout, const struct survey *cells,
+                          const char *text)
 {
 	if (cells->has_date || cells->starts_with_value)
+		return true;
+	const bool is_clear =
+	    layout->separator == '\t' || layout->header != NULL || cells->edge_bytes > 0;
+	if (cells->values > 1 && is_clear)
 		return true;
 	const struct survey words = survey_line(' ', text);
 	if (words.has_timestamp || (words.has_date && words.has_clock))
@@ -238,7 +248,7 @@ static size_t rate_table(const struct candidate *candidate, const char *text)
 	const struct trace_layout *layout = &candidate->layout;
 	const struct survey row = survey_line(layout->separator, candidate->typical);
 	if (layout->separator == ' ' || layout->fields < 2 ||
-	    !holds_request(&row, candidate->typical))
+	    !holds_request(layout, &row, candidate->typical))
 		return 0;
 
 	size_t lines = 0, rows = 0, decimal_rows = 0, rating = 0;
@@ -250,7 +260,7 @@ static size_t rate_table(const struct candidate *candidate, const char *text)
 		if (line.fields != layout->fields)
 			continue;
 		rows++;
-		decimal_rows += layout->separator == ',' && has_decimal_comma(text);
+		decimal_rows += layout->separator == ',' && has_decimal_comma(&line, text);
 		rating += line.bytes + (EDGE_WEIGHT - 1) * line.edge_bytes;
 	}
 	if (2 * rows <= lines || decimal_rows == rows)

@@ -348,6 +348,9 @@ static void no_cell_changes_how_a_table_is_split(void **state)
 		"a|1|2|b",
 		"ids 1001, 1002, 1003 done",
 		"#12 fix 3",
+		"100 items",
+		"as of 2026-01-31T10:00:00Z 7",
+		"{\"a\":1} 7",
 		"(2 rows) 7",
 		"{\"id\":7}",
 	};
@@ -375,6 +378,7 @@ static void quotes_are_text_only_where_they_fail_as_quoting(void **state)
 		{ "t\t\"x\" y\tw\n1\ta\t5\n3\tb\t7\n", "t * 1 s", "w * 1 ms", "0/5 2000/7" },
 		{ "1\t\"a\" 2\t5\t\"b\"\n3\t\"c\" 4\t7\t\"d\"\n", "column 1 * 1 s",
 		  "column 3 * 1 ms", "0/5 2000/7" },
+		{ "t,x,w,y\n1,\"a,5,b\n3,c,7,d\"\n", "t * 1 s", "w * 1 ms", "0/5 2000/7" },
 		{ "1,\"a,2,b\",5\n3,\"c,4,d\",7\n", "column 1 * 1 s", "column 3 * 1 ms",
 		  "0/5 2000/7" },
 	};
