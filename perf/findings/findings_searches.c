@@ -158,8 +158,8 @@ static void add_reading(struct findings *findings, const struct trace_source *so
 	if (source->assumes_day_first)
 		findings_add(findings, FINDING_CONDITION,
 		             "No date in %s shows the order of day and month, so the day is "
-		             "assumed to come before "
-		             "the month. If that is wrong, write the dates as in 2026-01-31.",
+		             "assumed to come before the month. If that is wrong, write the dates "
+		             "as in 2026-01-31.",
 		             log);
 }
 

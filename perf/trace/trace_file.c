@@ -208,6 +208,7 @@ static const char *doubt(struct reader *reader, const char *cause)
 	return cause;
 }
 
+/* Whether term ${i} would be readable without its unit. A size always needs one. */
 static bool is_readable_without_unit(const struct reader *reader, size_t i)
 {
 	const enum trace_kind kind = trace_cell_kind(reader->cells[i]);

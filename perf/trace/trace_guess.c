@@ -119,8 +119,7 @@ static enum form form_of_number(struct column *column, const char *value, bool f
 	    digits >= 10 && digits <= 19 && digits % 3 == 1 && (*value == '1' || *value == '2');
 	if (means_length(meaning))
 		return column->unit != NULL ? FORM_LENGTH : FORM_WITHOUT_UNIT;
-	/* An integer could also be an ID or a size, unless it is the first column and has no name.
-	 */
+	/* An integer could also be an ID or a size, except in an unnamed first column. */
 	const bool may_be_time =
 	    meaning > NEUTRAL || (first && meaning == UNNAMED) || value[digits] != '\0';
 	const char *epoch_unit = epoch ? units[(digits - 10) / 3].name : NULL;
@@ -128,8 +127,7 @@ static enum form form_of_number(struct column *column, const char *value, bool f
 		column->unit = epoch_unit;
 		return FORM_INSTANT;
 	}
-	/* A relative time needs a unit in its name, but queued_ms and requested_hours are lengths.
-	 */
+	/* A relative time needs a unit in its name, but queued_ms is a wait. */
 	const bool arrives =
 	    strcasestr(column->name, "arriv") != NULL || strcasestr(column->name, "submi") != NULL;
 	if (column->unit != NULL && (meaning == STAMP || (meaning == ARRIVAL && arrives)))

@@ -1,6 +1,5 @@
-/* trace_layout.c: tries each separator. One that divides the lines into a table is preferred, so
- * that the text in the cells does not matter. Otherwise the one that yields the most values wins.
- */
+/* trace_layout.c: tries each separator. One that divides the lines into a table wins, whatever its
+ * cells contain. Otherwise the one that yields the most values wins. */
 #include "trace_layout.h"
 
 #include "trace_cell.h"
@@ -287,7 +286,7 @@ const char *trace_layout_guess(const char *text, bool by_number, bool ignore_tab
 	}
 
 	if (table.typical != NULL && table.layout.separator != best.layout.separator) {
-		/* Releases up to 0.6 accept column numbers here, with the header as a bad row. */
+		/* Column numbers stay valid, as with the rival; the header is a bad row. */
 		if (by_number && best.layout.header == NULL)
 			table.layout.header = NULL;
 		best = table;

@@ -277,6 +277,8 @@ int trace_table_open(struct trace_table *table)
 		layout->ragged |=
 		    layout->indices[i] < 0 || layout->separator == ' ' || layout->json;
 	}
+	/* A log that could also be read by words may append fields after further tabs. */
+	layout->ragged |= layout->has_rival && layout->separator == '\t';
 	layout->named_fields = layout->fields;
 	table->at = text;
 	table->number = 1;
@@ -373,8 +375,9 @@ static char *copy_row(struct trace_table *table, const char *text, bool *usual)
 static int try_header(struct trace_table *table, const char *text, size_t number, bool known_title)
 {
 	const struct trace_layout *old = &table->layout;
+	const char *time = table->cells + table->used + sizeof(uint32_t);
 	const bool is_row =
-	    old->separator != ' ' && old->fields > 1 && table->line.count == old->fields;
+	    old->separator != ' ' && table->line.count == old->fields && starts_value(time);
 	const struct trace_layout next = find_header(table, text, number, number);
 	const bool complete = next.found == table->name_count;
 	if (starts(text, FIELDS))

@@ -320,6 +320,7 @@ unsigned rules_find(unsigned consequences, const struct rule_input *input, int a
 	const struct load load = warns && HAS(OPEN) ? load_of(run) : (struct load){ 0 };
 	const struct demand_time job = demand_work(run, ROLE_CONSUMER);
 	const size_t cut_items = warns ? replay_sizes_cut(run) : 0;
+	const bool longest_lease = warns && simulated_lease_ns(run) == keys_named("lease")->maximum;
 	const bool slow_heartbeats =
 	    warns && HAS(VIRTUAL) && run->engine == ENGINE_MONITOR &&
 	    simulated_idle_ns(run) > fmax(20.0 * DMONITOR_NS_PER_S, simulated_real_ns(run) / 2);

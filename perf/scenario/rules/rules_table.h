@@ -282,7 +282,7 @@ RULE(WARNING, "rate_profile", load.is_cut,
 RULE(WARNING, "rate_profile", load.is_constant,
      TEXT("rate_profile = %s is a constant rate in scenario %s", run->rate_profile, name),
      "Join steps with `then`; a comma starts another profile.");
-RULE(WARNING, "trace_volume", replays &&HAS(OPEN) && load.arrivals < 0.999,
+RULE(WARNING, "trace_volume", HAS(OPEN) && replays && load.arrivals < 0.999,
      TEXT("trace_volume leaves only %.2g arrivals per run of \"%s\"", load.arrivals, input->title),
      "A run without an operation fails. Raise `trace_volume`.", -load.arrivals);
 RULE(WARNING, rate_key,
@@ -294,11 +294,11 @@ RULE(WARNING, rate_key,
 RULE(WARNING, "lease", simulated_is_long(run) && EXPLICIT("lease") && LISTS("lease", "5 s"),
      TEXT("lease = 5 s is ignored: scenario %s simulates a trace or more than 24 h", name),
      "It uses 1 h, to save heartbeats. Remove `lease`, or set another value.");
-RULE(WARNING, "lease", slow_heartbeats &&simulated_lease_ns(run) < keys_named("lease")->maximum,
+RULE(WARNING, "lease", !longest_lease && slow_heartbeats,
      TEXT("lease is short for scenario %s: simulating heartbeats takes about %s per run", name,
           TIME(simulated_idle_ns(run))),
      "Raise `lease`, up to 1 h, to simulate fewer of them.", simulated_idle_ns(run));
-RULE(WARNING, "duration", slow_heartbeats &&simulated_lease_ns(run) == keys_named("lease")->maximum,
+RULE(WARNING, "duration", (longest_lease && slow_heartbeats),
      TEXT("scenario %s is slow: simulating the heartbeats of %zu workers takes about %s per run",
           name, workload_workers(run), TIME(simulated_idle_ns(run))),
      "To save time, simulate fewer workers or a shorter `duration`.", simulated_idle_ns(run));

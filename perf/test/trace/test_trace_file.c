@@ -257,6 +257,7 @@ static void joined_files_are_read_or_refused(void **state)
 		{ "{\"x\": [1, {\"w\": 2}], \"t\": 1, \"w\": 5, \"y\": "
 		  "{}}\r\n{\"\\u0074\":3,\"w\":7}",
 		  "t * 1 s", "w * 1 ms", "0/5 2000/7" },
+		{ "t,w\n1,5\nt;w;x, y\n3;7;a\n", "t * 1 s", "w * 1 ms", "0/5 2000/7" },
 		{ "t,w\n1,5\nt,x\n3,7\n", "t * 1 s", "w * 1 ms", "log:3: another header" },
 		{ "t,w\n1,5\nx,w\n3,7\n", "t * 1 s", "w * 1 ms", "log:3: another header" },
 		{ "#Fields: t w\n1 5\n#Fields: a b\n3 7\n", "t * 1 s", "w * 1 ms",
@@ -280,6 +281,8 @@ static void columns_have_numbers_without_a_header(void **state)
 		{ "1,5;5\n3,5;7\n", "column 1 * 1 s", "column 2 * 1 ms", "0/5 2000/7" },
 		{ "; a, b\n;\n  1  5 -1\n 3\t7\n", "column 1 * 1 s", "column 2 * 1 ms",
 		  "0/5 2000/7" },
+		{ "1\t5\tGET 200\n1\t5\tGET 200\n3\t7\tGET 200\tslow\n", "column 1 * 1 s",
+		  "column 2 * 1 ms", "0/5 0/5 2000/7" },
 		{ "# t,w\n1\t5\n3\t7\n", "column 1 * 1 s", "column 2 * 1 ms", "0/5 2000/7" },
 		{ "column 2,column 1\n5,1\n7,3\n", "column 1 * 1 s", "column 2 * 1 ms",
 		  "0/5 2000/7" },
