@@ -46,6 +46,13 @@ int64_t cpus_count(void)
 	return sched_getaffinity(0, sizeof(cpus), &cpus) == 0 ? CPU_COUNT(&cpus) : 1;
 }
 
+void cpus_add(const char *text, cpu_set_t *cpus)
+{
+	cpu_set_t added;
+	if (cpus_read(text, &added) == 0 || sched_getaffinity(0, sizeof(added), &added) == 0)
+		CPU_OR(cpus, cpus, &added);
+}
+
 int cpus_stay_on(const char *text, cpu_set_t *before)
 {
 	cpu_set_t cpus;

@@ -11,6 +11,9 @@ int64_t cpus_count(void);
 /* Read ${text} into *${cpus}. Returns 0, or EINVAL: something else, or a CPU above CPU_SETSIZE. */
 int cpus_read(const char *text, cpu_set_t *cpus);
 
+/* Add the CPUs that ${text} selects to *${cpus}. "any" selects those of the calling thread. */
+void cpus_add(const char *text, cpu_set_t *cpus);
+
 /**
  * cpus_stay_on(text, before):
  * Keep the calling thread, and what it starts from now on, on the CPUs of ${text}; "any" changes

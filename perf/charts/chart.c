@@ -24,6 +24,7 @@
 #include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
 #include "monitor/base/suggest.h"
+#include "perf/base/cpus.h"
 #include "chart_metric.h"
 
 enum { SENTENCE_BYTES = 1024, WORDS = 6, WORDS_BYTES = 2048, LEADERS_MAX = 3, RUNNING_MAX = 16 };
@@ -413,8 +414,8 @@ static void finish_job(struct drawing *drawing, const struct job *job)
  * at the head of the queue seldom leaves a CPU idle. */
 static void run_jobs(struct drawing *drawing)
 {
-	const long cpus = sysconf(_SC_NPROCESSORS_ONLN);
-	const long most = cpus < 1 || 2 * cpus > RUNNING_MAX ? RUNNING_MAX : 2 * cpus;
+	const long cpus = cpus_count();
+	const long most = 2 * cpus > RUNNING_MAX ? RUNNING_MAX : 2 * cpus;
 	struct job *next = drawing->jobs;
 	long running = 0;
 

@@ -21,6 +21,7 @@
 #include "perf/campaign/one_run.h"
 #include "perf/campaign/run_quality.h"
 #include "monitor/base/sentence.h"
+#include "perf/base/cpus.h"
 #include "perf/statistics/statistics.h"
 #include "perf/results/suite_file.h"
 
@@ -40,15 +41,18 @@ static void watch_idle(struct check_facts *facts)
 	struct cgroup cgroup;
 	struct cpu_times first;
 	struct cpu_times last;
+	cpu_set_t cpus;
+	CPU_ZERO(&cpus);
+	cpus_add(KEYS_ANY_CPU, &cpus);
 	cgroup_look("", &cgroup);
 	int64_t throttled_ns = cgroup_throttled_ns("", &cgroup);
 	int64_t end_ns = dmonitor_clock_now_ns() + WATCH_NS;
 	int64_t own_ns = dmonitor_clock_cpu_ns(getpid());
-	bool known = cpu_times_read("", &first);
+	bool known = cpu_times_read("", &cpus, &first);
 	timer_cost_measure(&facts->timer);
 	timer_lateness_measure(SLEEPS, DMONITOR_NS_PER_MS, &facts->sleeper);
 	dmonitor_clock_sleep_until(end_ns);
-	known = known && cpu_times_read("", &last);
+	known = known && cpu_times_read("", &cpus, &last);
 	own_ns = dmonitor_clock_cpu_ns(getpid()) - own_ns;
 	facts->steal_ratio = facts->others_ratio = NAN;
 	if (known) {

@@ -162,9 +162,15 @@ bool machine_ids_agree(const char *a, const char *b)
 	return strcmp(a, b) == 0;
 }
 
+bool machine_is_partitioned(const struct machine *machine)
+{
+	return machine->allowed_cpus > 0 && machine->allowed_cpus < machine->logical_cpus;
+}
+
 bool machine_is_busy(const struct machine *machine)
 {
-	return machine->load_average_1min > (double)machine->logical_cpus / 2;
+	return !machine_is_partitioned(machine) &&
+	       machine->load_average_1min > (double)machine->logical_cpus / 2;
 }
 
 double machine_cpus(const struct machine *machine)

@@ -37,6 +37,10 @@ void machine_look(const char *root, struct machine *machine);
 /* Its load average over a minute, by now; NAN where it is not told. */
 double machine_load_average(const char *root);
 
+/* Whether this process may use only some of the CPUs. The load average covers all of them, and
+ * then does not show whether a measurement is disturbed. */
+bool machine_is_partitioned(const struct machine *machine);
+
 /* Whether the load average is too high for undisturbed measurements. */
 bool machine_is_busy(const struct machine *machine);
 

@@ -25,6 +25,7 @@ enum {
 
 struct note {
 	int64_t now_ns;
+	cpu_set_t watched;
 	struct cpu_times cpus;
 	int64_t own_ns; /* -1: unknown */
 };
@@ -48,46 +49,53 @@ static int64_t own_cpu_ns(void)
 	       nanoseconds(reaped.ru_stime);
 }
 
-static bool take(struct note *note)
+static bool take(const cpu_set_t *cpus, struct note *note)
 {
-	*note = (struct note){ .now_ns = dmonitor_clock_now_ns(), .own_ns = own_cpu_ns() };
-	return cpu_times_read("", &note->cpus);
+	*note = (struct note){ .now_ns = dmonitor_clock_now_ns(),
+		               .watched = *cpus,
+		               .own_ns = own_cpu_ns() };
+	return cpu_times_read("", cpus, &note->cpus);
 }
 
 /* Something begins that neighbours_look() is to tell of. Remembered for the whole process, whose
  * main thread alone may call this and start children. */
-static void neighbours_note(void)
+static void neighbours_note(const cpu_set_t *cpus)
 {
-	if (take(&notes[noted % NOTES]))
+	if (take(cpus, &notes[noted % NOTES]))
 		noted++;
 }
 
-/* The latest note that is old enough, or the oldest; NULL: there is none. */
-static const struct note *find(int64_t now_ns)
+/* Among the notes on the same CPUs as ${now}, the latest that is old enough, or else the oldest.
+ * NULL if there is none. */
+static const struct note *find(const struct note *now)
 {
 	const struct note *found = NULL;
 	for (size_t back = 1; back <= noted && back <= NOTES; back++) {
-		found = &notes[(noted - back) % NOTES];
-		if (now_ns - found->now_ns >= WINDOW_NS)
+		const struct note *note = &notes[(noted - back) % NOTES];
+		if (!CPU_EQUAL(&note->watched, &now->watched))
+			break; /* our own time since then includes other CPUs */
+		found = note;
+		if (now->now_ns - found->now_ns >= WINDOW_NS)
 			break;
 	}
 	return found;
 }
 
 /* Since the latest neighbours_note() that is half a second ago; else since the first one. */
-static void neighbours_look(struct resources *resources)
+static void neighbours_look(const cpu_set_t *cpus, struct resources *resources)
 {
 	struct note now;
 	resources->host_steal_ratio = resources->others_cpu_ratio = NAN;
-	if (!take(&now))
+	if (!take(cpus, &now))
 		return;
-	const struct note *then = find(now.now_ns);
+	const struct note *then = find(&now);
 	if (then == NULL)
 		return;
 	struct cpu_times spent = cpu_times_between(&then->cpus, &now.cpus);
 	int64_t all_ns = cpu_times_all_ns(&spent);
 	if (all_ns < TICKS_MIN * cpu_times_tick_ns())
 		return;
+	resources->watched_cpus = spent.cpus;
 	resources->host_steal_ratio = (double)spent.steal_ns / (double)all_ns;
 	if (then->own_ns < 0 || now.own_ns < 0)
 		return;
@@ -124,19 +132,19 @@ void resources_init(struct resources *resources)
 }
 
 void resources_begin(struct resources_watch *watch, pid_t server, const struct workers *workers,
-                     size_t worker_count, struct resources *resources)
+                     size_t worker_count, const cpu_set_t *cpus, struct resources *resources)
 {
 	struct timer_cost timer;
 	timer_cost_measure(&timer);
 	resources->load_avg_1m = machine_load_average("");
 	resources->timer_pair_p50_ns = timer.pair_p50_ns;
-	*watch = (struct resources_watch){ .server = server,
-		                           .workers = workers,
-		                           .worker_count = worker_count };
+	*watch = (struct resources_watch){
+		.server = server, .workers = workers, .worker_count = worker_count, .cpus = *cpus
+	};
 	cgroup_look("", &watch->cgroup);
 	watch->throttled_ns = cgroup_throttled_ns("", &watch->cgroup);
 	watch->ours_known = add_ours(watch, &watch->ours);
-	neighbours_note();
+	neighbours_note(cpus);
 	watch->harness_cpu_ns = dmonitor_clock_cpu_ns(getpid());
 	watch->began_ns = dmonitor_clock_now_ns();
 }
@@ -173,7 +181,7 @@ void resources_end(const struct resources_watch *watch, struct resources *resour
 	int64_t throttled_ns = cgroup_throttled_ns("", &watch->cgroup);
 	if (throttled_ns >= 0 && watch->throttled_ns >= 0)
 		resources->throttled_ns = throttled_ns - watch->throttled_ns;
-	neighbours_look(resources);
+	neighbours_look(&watch->cpus, resources);
 	if (watch->ours_known && add_ours(watch, &ours))
 		tell_ours(watch, &ours, resources);
 	struct drift_line line;

@@ -5,6 +5,7 @@
 #ifndef PERF_RESOURCES_H
 #define PERF_RESOURCES_H
 
+#include <sched.h>
 #include <stdint.h>
 #include <sys/types.h>
 
@@ -13,8 +14,9 @@
 #include "perf/statistics/drift.h"
 #include "process_usage.h"
 
-/* NAN or -1 where it is not known. Ratios of CPU time are of the time of all CPUs. */
+/* NAN or -1 where it is not known. Ratios of CPU time refer to the CPUs that the run may use. */
 struct resources {
+	int watched_cpus; /* the number of those CPUs; 0 if the first two ratios are unknown */
 	double host_steal_ratio;  /* of a virtual machine, what its host gave to others */
 	double others_cpu_ratio;  /* used by processes that the harness has not started */
 	double cpu_wait_ratio;    /* of the time in which server and workers could have run, what
@@ -36,6 +38,7 @@ struct resources_watch {
 	pid_t server;
 	const struct workers *workers;
 	size_t worker_count;
+	cpu_set_t cpus;
 	int64_t began_ns;
 	struct process_usage ours;
 	bool ours_known;
@@ -50,9 +53,9 @@ struct resources_watch {
 void resources_init(struct resources *resources);
 
 /* Begin. ${server}: -1 without one of one's own; ${workers}: NULL where they are not the same ones
- * throughout, or not here. */
+ * throughout, or not here; ${cpus}: the CPUs that they may use. */
 void resources_begin(struct resources_watch *watch, pid_t server, const struct workers *workers,
-                     size_t worker_count, struct resources *resources);
+                     size_t worker_count, const cpu_set_t *cpus, struct resources *resources);
 
 /* In between, every so often: so many operations have been done. */
 void resources_look(struct resources_watch *watch, uint64_t done);

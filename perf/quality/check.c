@@ -52,6 +52,8 @@ static void judge_number(const struct limit *limit, struct check_result *result)
 static size_t judge_numbers(const struct check_facts *facts, struct check_result *results)
 {
 	const struct machine *machine = &facts->machine;
+	const bool partitioned = machine_is_partitioned(machine);
+	const double cpus = (double)(partitioned ? machine->allowed_cpus : machine->logical_cpus);
 	const struct limit limits[] = {
 		{ "cost of two clock reads", KNOWN(facts->timer.pair_p50_ns), "ns",
 		  (double)QUALITY_TIMER_MAX_NS, 1000, false,
@@ -67,11 +69,8 @@ static size_t judge_numbers(const struct check_facts *facts, struct check_result
 		  10, false,
 		  "the hypervisor is giving this virtual machine's CPU time to other guests" },
 		{ "load from other processes", 100 * facts->others_ratio, "% of CPU time",
-		  100 * QUALITY_OTHERS_CPUS_MAX / (double)machine->logical_cpus, 50, false,
+		  100 * QUALITY_OTHERS_CPUS_MAX / cpus, 50, false,
 		  "stop other busy processes; top lists them" },
-		{ "load average", machine->load_average_1min / (double)machine->logical_cpus,
-		  "per CPU", 0.5, 2, false,
-		  "wait until the load average from earlier work has dropped" },
 		{ "CPUs", machine_cpus(machine), "usable", 2, 1, true,
 		  "the server and the workers share a CPU, so every latency includes scheduling "
 		  "delay" },
@@ -79,8 +78,12 @@ static size_t judge_numbers(const struct check_facts *facts, struct check_result
 		  "the cgroup's CPU quota was exhausted; raise the quota" },
 		{ "open files", KNOWN(machine->open_files_max), "allowed", 256, 64, true,
 		  "raise the limit with ulimit -n" },
+		{ "load average", machine->load_average_1min / cpus, "per CPU", 0.5, 2, false,
+		  "wait until the load average from earlier work has dropped" },
 	};
 	size_t count = sizeof(limits) / sizeof(limits[0]);
+	if (partitioned)
+		count--; /* omit the load average, which includes the other CPUs */
 	for (size_t i = 0; i < count; i++)
 		judge_number(&limits[i], &results[i]);
 	return count;

@@ -299,11 +299,13 @@ const struct column all_columns[] = {
 	{ "quality_reasons", TEXT, "reasons why the run is suspect, separated by semicolons",
 	  .print = cells_text },
 	{ "host_steal_ratio", FRACTION,
-	  "steal time: share of all CPU time that the hypervisor gave to other guests in the "
+	  "steal time: share of the usable CPUs' time that the hypervisor gave to other guests in "
+	  "the "
 	  "measured phase, or in the last 0.5 s if the phase is shorter",
 	  RATIO(resources.host_steal_ratio) },
 	{ "others_cpu_ratio", FRACTION,
-	  "share of all CPU time that other programs used, in the period of host_steal_ratio",
+	  "share of the usable CPUs' time that other programs used, in the period of "
+	  "host_steal_ratio",
 	  RATIO(resources.others_cpu_ratio) },
 	{ "cpu_wait_ratio", FRACTION,
 	  "fraction of their runnable time that the server and the workers spent waiting for a CPU",

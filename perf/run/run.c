@@ -17,6 +17,7 @@
 #include "sim/process/workers.h"
 #include "run_internal.h"
 #include "monitor/base/sentence.h"
+#include "perf/base/cpus.h"
 #include "perf/scenario/network.h"
 #include "perf/scenario/profile.h"
 #include "perf/scenario/simulated.h"
@@ -210,10 +211,16 @@ static void note_messages(const struct run *run, const struct engine_messages *b
 
 void run_watch_resources(struct run *run, const struct workers *workers)
 {
+	if (run->simulation != NULL)
+		return;
+
 	pid_t server = run->server != NULL ? server_process_pid(run->server) : -1;
-	if (run->simulation == NULL)
-		resources_begin(&run->resources, server, workers, run->cast.count,
-		                &run->result->resources);
+	cpu_set_t cpus;
+	CPU_ZERO(&cpus);
+	cpus_add(run->factors->worker_cpus, &cpus);
+	cpus_add(run->factors->server_cpu, &cpus);
+	resources_begin(&run->resources, server, workers, run->cast.count, &cpus,
+	                &run->result->resources);
 }
 
 /* Wait until ${end_ns}, while the workers warm up. */

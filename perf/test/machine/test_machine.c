@@ -15,12 +15,20 @@
 
 #include "monitor/base/clock.h"
 #include "monitor/base/cgroup.h"
+#include "perf/base/cpus.h"
 #include "perf/machine/cpu_times.h"
 #include "monitor/base/kernel_files.h"
 #include "perf/machine/machine.h"
 #include "perf/machine/process_usage.h"
 #include "perf/machine/timer.h"
 #include "perf/test/support/support.h"
+
+static const cpu_set_t *cpus_of(const char *text)
+{
+	static cpu_set_t cpus;
+	assert_int_equal(cpus_read(text, &cpus), 0);
+	return &cpus;
+}
 
 /* Write ${text} to ${root}${path}, whose folders are made. */
 static void tell(const char *root, const char *path, const char *text)
@@ -121,7 +129,7 @@ static void what_is_not_told_is_not_made_up(void **state)
 	assert_int_equal(machine.numa_nodes, -1);
 	assert_true(isnan(machine.load_average_1min));
 	assert_true(isnan(machine.quota_cpus));
-	assert_false(cpu_times_read(root, &times));
+	assert_false(cpu_times_read(root, cpus_of("0"), &times));
 	support_remove_folder(root);
 }
 
@@ -172,6 +180,37 @@ static void the_least_limit_is_how_many_run(void **state)
 	assert_true(fabs(machine_cpus(&machine) - 8) < 1e-9);
 }
 
+static void only_the_chosen_cpus_are_counted(void **state)
+{
+	(void)state;
+	struct cpu_times times;
+	char *root = support_make_folder();
+	tell(root, "/proc/stat",
+	     "cpu  1111 0 0 0 0 0 0 2222\ncpu0 1 0 0 0 0 0 0 2\ncpu1 10 0 0 0 0 0 0 20\n"
+	     "cpu2 100 0 0 0 0 0 0 200\ncpu12 1000 0 0 0 0 0 0 2000\nintr 5\n");
+	assert_true(cpu_times_read(root, cpus_of("1,12"), &times));
+	assert_int_equal(times.cpus, 2);
+	assert_int_equal(times.busy_ns, 1010 * cpu_times_tick_ns());
+	assert_int_equal(times.steal_ns, 2020 * cpu_times_tick_ns());
+
+	/* A container that has renumbered its four CPUs. */
+	assert_true(cpu_times_read(root, cpus_of("2-5"), &times));
+	assert_int_equal(times.cpus, 4);
+	assert_int_equal(times.busy_ns, 1111 * cpu_times_tick_ns());
+	support_remove_folder(root);
+}
+
+static void the_load_average_of_other_cpus_is_ignored(void **state)
+{
+	(void)state;
+	struct machine machine = { .logical_cpus = 64,
+		                   .allowed_cpus = 64,
+		                   .load_average_1min = 40 };
+	assert_true(machine_is_busy(&machine));
+	machine.allowed_cpus = 2;
+	assert_false(machine_is_busy(&machine));
+}
+
 static void the_cpus_time_is_busy_idle_or_stolen(void **state)
 {
 	(void)state;
@@ -179,18 +218,18 @@ static void the_cpus_time_is_busy_idle_or_stolen(void **state)
 	struct cpu_times last;
 	char *root = support_make_folder();
 	/* user nice system idle iowait irq softirq steal guest guest_nice */
-	tell(root, "/proc/stat", "cpu  10 20 30 400 50 6 7 80 9 9\ncpu0 1 1 1 1 1 1 1 1 1 1\n");
-	assert_true(cpu_times_read(root, &first));
-	tell(root, "/proc/stat", "cpu  11 22 33 404 55 12 14 88 99 99\n");
-	assert_true(cpu_times_read(root, &last));
+	tell(root, "/proc/stat", "cpu  1 1 1 1 1 1 1 1 1 1\ncpu0 10 20 30 400 50 6 7 80 9 9\n");
+	assert_true(cpu_times_read(root, cpus_of("0"), &first));
+	tell(root, "/proc/stat", "cpu0 11 22 33 404 55 12 14 88 99 99\n");
+	assert_true(cpu_times_read(root, cpus_of("0"), &last));
 	struct cpu_times spent = cpu_times_between(&first, &last);
 	int64_t tick_ns = cpu_times_tick_ns();
 	assert_int_equal(spent.busy_ns, (1 + 2 + 3 + 6 + 7) * tick_ns);
 	assert_int_equal(spent.idle_ns, (4 + 5) * tick_ns);
 	assert_int_equal(spent.steal_ns, 8 * tick_ns);
 	assert_int_equal(cpu_times_all_ns(&spent), 36 * tick_ns);
-	tell(root, "/proc/stat", "cpu  11 22 33\n");
-	assert_false(cpu_times_read(root, &last));
+	tell(root, "/proc/stat", "cpu0 11 22 33\n");
+	assert_false(cpu_times_read(root, cpus_of("0"), &last));
 	support_remove_folder(root);
 }
 
@@ -240,6 +279,8 @@ int main(void)
 		cmocka_unit_test(what_is_not_told_is_not_made_up),
 		cmocka_unit_test(the_tightest_quota_of_all_above_holds),
 		cmocka_unit_test(the_least_limit_is_how_many_run),
+		cmocka_unit_test(only_the_chosen_cpus_are_counted),
+		cmocka_unit_test(the_load_average_of_other_cpus_is_ignored),
 		cmocka_unit_test(the_cpus_time_is_busy_idle_or_stolen),
 		cmocka_unit_test(a_process_is_asked_for_all_its_threads),
 		cmocka_unit_test(clock_and_sleeper_are_measured),

@@ -132,19 +132,20 @@ static struct {
 	int64_t others_ns, idle_ns;
 } scripted;
 
-bool __real_cpu_times_read(const char *root, struct cpu_times *times);
-bool __wrap_cpu_times_read(const char *root, struct cpu_times *times);
+bool __real_cpu_times_read(const char *root, const cpu_set_t *cpus, struct cpu_times *times);
+bool __wrap_cpu_times_read(const char *root, const cpu_set_t *cpus, struct cpu_times *times);
 
-bool __wrap_cpu_times_read(const char *root, struct cpu_times *times)
+bool __wrap_cpu_times_read(const char *root, const cpu_set_t *cpus, struct cpu_times *times)
 {
 	static struct cpu_times added;
 	struct rusage reaped;
 	if (!scripted.in_use)
-		return __real_cpu_times_read(root, times);
+		return __real_cpu_times_read(root, cpus, times);
 	assert_int_equal(getrusage(RUSAGE_CHILDREN, &reaped), 0);
 	added.busy_ns += scripted.others_ns;
 	added.idle_ns += scripted.idle_ns;
 	*times = added;
+	times->cpus = CPU_COUNT(cpus);
 	times->busy_ns += process_tree_cpu_ns(getpid()) +
 	                  (reaped.ru_utime.tv_sec + reaped.ru_stime.tv_sec) * DMONITOR_NS_PER_S +
 	                  (reaped.ru_utime.tv_usec + reaped.ru_stime.tv_usec) * DMONITOR_NS_PER_US;
