@@ -3,13 +3,16 @@
 #include <fnmatch.h>
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "monitor/base/descriptors.h"
+#include "monitor/base/own_file.h"
 #include "monitor/dmonitor.h"
 #include "monitor/base/standard_output.h"
 #include "perf/machine/build_info.h"
 #include "perf/campaign/campaign.h"
+#include "perf/campaign/run_folder.h"
 #include "perf/results/columns.h"
 #include "perf/cli/verbs.h"
 
@@ -28,6 +31,34 @@ static int flushed(int code)
 	return exit_code_worse(code, EXIT_CODE_FAILED);
 }
 
+/* Let every path argument, also in the form --OPTION=PATH, follow a `latest` that is not a symbolic
+ * link. The new arguments are never freed. */
+static void follow_latest(int argc, char **argv)
+{
+	for (int i = 2; i < argc; i++) {
+		const char *equals = argv[i][0] == '-' ? strchr(argv[i], '=') : NULL;
+		const char *path = equals != NULL ? equals + 1 : argv[i];
+		char followed[PATH_MAX];
+		char *argument;
+		if (run_folder_follow(path, followed) != path &&
+		    asprintf(&argument, "%.*s%s", (int)(path - argv[i]), argv[i], followed) >= 0)
+			argv[i] = argument;
+	}
+}
+
+/* Without root, make unpacks missing programs such as gnuplot into the build directory. */
+static void find_unpacked_programs(void)
+{
+	const char *path = getenv("PATH");
+	char directory[PATH_MAX];
+	char *extended;
+	if (path == NULL || own_file_of_engine("deps/bin", directory, sizeof(directory)) != 0 ||
+	    asprintf(&extended, "%s:%s", path, directory) < 0)
+		return;
+	setenv("PATH", extended, 1);
+	free(extended);
+}
+
 /* Who only prints ends as any program does when nobody reads on. Who measures or writes files does
  * that all the same, and its exit code tells of it. A handler, unlike SIG_IGN, is no business of
  * the programs that are started. */
@@ -37,6 +68,8 @@ static int run_verb(const struct verb *verb, int argc, char **argv)
 	const struct sigaction going_on = { .sa_handler = go_on, .sa_flags = SA_RESTART };
 	snprintf(name, sizeof(name), "performance_test %s", verb->name);
 	argv[1] = name;
+	follow_latest(argc, argv);
+	find_unpacked_programs();
 	if (verb->leaves_files)
 		sigaction(SIGPIPE, &going_on, NULL);
 	int code = verb->run(argc - 1, argv + 1);

@@ -9,8 +9,8 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/pidfd.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -28,6 +28,7 @@
 #include "perf/scenario/trace_rules.h"
 #include "perf/scenario/traits.h"
 #include "monitor/base/spin.h"
+#include "run_folder.h"
 
 #define PROGRAM_NAME  "performance_test"
 #define SCENARIO_NAME "run.ini"
@@ -184,7 +185,9 @@ static int start(const struct build_run_request *request, int input, pid_t *chil
 static int await(const struct build_run_request *request, pid_t child)
 {
 	int wait_status = 0;
-	struct pollfd polled[] = { { .fd = pidfd_open(child, 0), .events = POLLIN },
+	/* glibc has no wrapper before 2.36. */
+	struct pollfd polled[] = { { .fd = (int)syscall(SYS_pidfd_open, child, 0),
+		                     .events = POLLIN },
 		                   { .fd = request->stop_fd, .events = POLLIN } };
 	while (waitpid(child, &wait_status, WNOHANG) == 0) {
 		if (poll(polled, 2, LOOK_MS) > 0 && polled[1].revents != 0) {
@@ -267,9 +270,11 @@ static void read_end(const struct build_run_request *request, int wait_status, c
 {
 	int code = WIFEXITED(wait_status) ? WEXITSTATUS(wait_status) : 128 + WTERMSIG(wait_status);
 	char latest[PATH_MAX];
+	char followed[PATH_MAX];
 	files_path(request->folder, request->role == SIDE_NONE ? LATEST_NAME : ".", latest);
-	if ((code <= 1 || code > 128) && read_row(latest, result) == 0 &&
-	    (*results = strdup(latest)) != NULL)
+	const char *folder = run_folder_follow(latest, followed);
+	if ((code <= 1 || code > 128) && read_row(folder, result) == 0 &&
+	    (*results = strdup(folder)) != NULL)
 		return;
 	char last[KEYS_SENTENCE_BYTES] = "no output";
 	read_last_line(output, last);

@@ -95,14 +95,16 @@ static int start_other(struct run *run, const char *system, const char *name, co
 	return server_process_start(&options, server, error, KEYS_SENTENCE_BYTES);
 }
 
-/* Set ${variable} to a random key unless it is set. The server and the workers inherit it. */
-static void generate_secret(const char *variable)
+/* Set ${variable} to a random key unless it is set. The server and the workers inherit it.
+ * Returns 0 or an errno value. */
+static int generate_secret(const char *variable)
 {
 	uint64_t key[2];
 	char text[40];
-	arc4random_buf(key, sizeof(key));
+	if (getentropy(key, sizeof(key)) != 0)
+		return errno;
 	sentence(text, sizeof(text), "%016" PRIx64 "%016" PRIx64, key[0], key[1]);
-	setenv(variable, text, 0);
+	return setenv(variable, text, 0) == 0 ? 0 : errno;
 }
 
 static int start_server(struct run *run)
@@ -136,8 +138,10 @@ static int start_server(struct run *run)
 	if (factors->link == LINK_TLS &&
 	    monitor_keys_certify(endpoint, sizeof(endpoint), error) != 0)
 		return run_fail(run, "%s", error);
-	if (run->engine->secret_variable != NULL)
-		generate_secret(run->engine->secret_variable);
+	if (run->engine->secret_variable != NULL &&
+	    (failure = generate_secret(run->engine->secret_variable)) != 0)
+		return run_fail(run, "cannot create a secret for the server: %s",
+		                strerror(failure));
 	cpu_set_t before;
 	if (cpus_stay_on(factors->server_cpu, &before) != 0)
 		return run_fail(run, "this machine has no CPU %s for the server",

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <ftw.h>
 #include <inttypes.h>
+#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -15,6 +16,8 @@
 #include "monitor/base/clock.h"
 #include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
+
+#define LATEST "latest"
 
 enum { NAMESAKES_MAX = 1000 };
 
@@ -55,15 +58,28 @@ static int make_new(const char *parent, const char *name, char **folder)
 	return EEXIST;
 }
 
+/* Create a symbolic link to ${name}. If the file system has none, create a file with the name. */
+static int make_pointer(const char *name, const char *path)
+{
+	if (symlink(name, path) == 0)
+		return 0;
+
+	FILE *file = fopen(path, "wxe");
+	if (file == NULL)
+		return errno;
+	fprintf(file, "%s\n", name);
+	return files_close(file);
+}
+
 /* Let ${parent}/latest point to ${name}: at every instant it points to some folder. */
 static int point_latest(const char *parent, const char *name)
 {
 	char latest[PATH_MAX], draft[PATH_MAX + 32], tag[RUN_FOLDER_TAG_BYTES];
 	/* Process IDs are not unique on a shared file system. */
 	sentence(draft, sizeof(draft), "%s/latest.%s", parent, run_folder_tag(tag));
-	if (symlink(name, draft) != 0)
-		return errno;
-	const int failure = rename(draft, files_path(parent, "latest", latest)) == 0 ? 0 : errno;
+	int failure = make_pointer(name, draft);
+	if (failure == 0 && rename(draft, files_path(parent, LATEST, latest)) != 0)
+		failure = errno;
 	if (failure != 0)
 		unlink(draft);
 	return failure;
@@ -107,6 +123,44 @@ int run_folder_go_on(const char *folder, char error[RUN_FOLDER_ERROR_BYTES])
 		sentence(error, RUN_FOLDER_ERROR_BYTES, "%s: cannot update the link \"latest\": %s",
 		         folder, strerror(failure));
 	return failure;
+}
+
+/* Read the directory name that make_pointer() wrote to the file ${path}. */
+static bool read_pointer(const char *path, char name[NAME_MAX + 2])
+{
+	struct stat status;
+	if (lstat(path, &status) != 0 || !S_ISREG(status.st_mode))
+		return false;
+
+	FILE *file = fopen(path, "re");
+	if (file == NULL)
+		return false;
+	const bool has_line = fgets(name, NAME_MAX + 2, file) != NULL;
+	fclose(file);
+	if (has_line)
+		name[strcspn(name, "\r\n")] = '\0';
+	return has_line && name[0] != '\0';
+}
+
+const char *run_folder_follow(const char *path, char followed[PATH_MAX])
+{
+	for (const char *at = path; (at = strstr(at, LATEST)) != NULL; at++) {
+		const char *rest = at + strlen(LATEST);
+		const bool is_component =
+		    (at == path || at[-1] == '/') && (*rest == '/' || *rest == '\0');
+		char name[NAME_MAX + 2];
+		sentence(followed, PATH_MAX, "%.*s", (int)(rest - path), path);
+		if (!is_component || !read_pointer(followed, name))
+			continue;
+
+		/* Any other file of that name, such as a CSV file, keeps its meaning. */
+		sentence(followed, PATH_MAX, "%.*s%s/", (int)(at - path), path, name);
+		if (access(followed, F_OK) != 0)
+			continue;
+		sentence(followed, PATH_MAX, "%.*s%s%s", (int)(at - path), path, name, rest);
+		return followed;
+	}
+	return path;
 }
 
 static int remove_one(const char *path, const struct stat *status, int type, struct FTW *walk)

@@ -2,6 +2,7 @@
 #ifndef PERF_RUN_FOLDER_H
 #define PERF_RUN_FOLDER_H
 
+#include <limits.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -24,6 +25,11 @@ int run_folder_make(const char *parent, const char *suite, int64_t wall_ns, char
 /* Flush the entries of ${folder} to disk, and point the link `latest` beside it to it. Call this
  * once the directory can be resumed. Errors: as above. */
 int run_folder_go_on(const char *folder, char error[RUN_FOLDER_ERROR_BYTES]);
+
+/* On a file system without symbolic links, `latest` is a file that contains the directory's name.
+ * If ${path} leads through such a file, write the real path to ${followed} and return that.
+ * Otherwise return ${path}. */
+const char *run_folder_follow(const char *path, char followed[PATH_MAX]);
 
 /* Remove ${folder} and all that is in it. Errors: any errno value. */
 int run_folder_remove(const char *folder);

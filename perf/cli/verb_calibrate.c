@@ -130,7 +130,8 @@ const struct option_row verb_calibrate_options[] = {
 	      "Usage: performance_test calibrate [OPTION]...\n"
 	      "Measure the cost_ keys of simulated runs (clock = virtual) on this machine, and\n"
 	      "write them to a file for a scenario's include key. This takes about 30 seconds.\n"
-	      "Keep the machine idle meanwhile. The journal is measured in /var/tmp.\n\n" },
+	      "Keep the machine idle meanwhile. The journal is measured in TMPDIR or "
+	      "/var/tmp.\n\n" },
 	{ "--output", "FILE", option_text, MEMBER(path), .letter = 'o', .initial = "costs.ini",
 	  .help = "write to FILE (- for stdout), which is replaced only if calibrate wrote it" },
 	{ "--quick", NULL, option_on, MEMBER(quick),

@@ -13,6 +13,7 @@
 #include "perf/analysis/run_set.h"
 #include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
+#include "perf/campaign/run_folder.h"
 
 #define AS_FOR_RUN   "as for `performance_test run`"
 #define NOISE_FOLDER "noise" /* for runs that nobody wants to find as the latest ones */
@@ -143,6 +144,7 @@ static int run_and_measure(struct request *request)
 	char repetitions[32];
 	char parent[PATH_MAX];
 	char latest[PATH_MAX + sizeof("/latest")];
+	char followed[PATH_MAX];
 	char before[PATH_MAX] = "";
 	char folder[PATH_MAX];
 	sentence(repetitions, sizeof(repetitions), "%lld", 2 * (long long)request->pairs);
@@ -159,10 +161,11 @@ static int run_and_measure(struct request *request)
 	if (request->full)
 		return complain(request, "too many options");
 	sentence(latest, sizeof(latest), "%s/latest", parent);
-	if (realpath(latest, before) == NULL)
+	if (realpath(run_folder_follow(latest, followed), before) == NULL)
 		before[0] = '\0';
 	int code = verb_run(request->run_count, request->run);
-	const bool there = realpath(latest, folder) != NULL && strcmp(folder, before) != 0;
+	const bool there = realpath(run_folder_follow(latest, followed), folder) != NULL &&
+	                   strcmp(folder, before) != 0;
 	if (code != EXIT_CODE_GOOD && code != EXIT_CODE_UNMET) {
 		if (there)
 			tell_what_follows(request, folder);

@@ -118,7 +118,7 @@ int verb_show(int argc, char **argv)
 	int i = 0;
 	do {
 		const char *results =
-		    i < parser.operand_count ? parser.operands[i] : RUN_FOLDER_LATEST;
+		    i < parser.operand_count ? parser.operands[i] : verbs_latest();
 		int code = wish.charts ? show_charts(results, wish.charts, columns_of_terminal(),
 		                                     stdout, stderr)
 		                       : show_chosen(results, &wish.table, stdout, stderr);

@@ -79,10 +79,16 @@ void verbs_usage(FILE *out)
 	      out);
 }
 
+const char *verbs_latest(void)
+{
+	static char followed[PATH_MAX];
+	return run_folder_follow(RUN_FOLDER_LATEST, followed);
+}
+
 const char *verbs_results(const struct option_parser *parser)
 {
 	if (parser->operand_count <= 1)
-		return parser->operand_count == 1 ? parser->operands[0] : RUN_FOLDER_LATEST;
+		return parser->operand_count == 1 ? parser->operands[0] : verbs_latest();
 	options_refuse(parser, "too many arguments: expected one run directory or CSV file");
 	return NULL;
 }

@@ -41,6 +41,9 @@ int verb_report(int argc, char **argv);
 int verb_calibrate(int argc, char **argv);
 int verb_help(int argc, char **argv);
 
+/* The path of the latest results in the default directory. */
+const char *verbs_latest(void);
+
 /* The results that a verb is about, its only operand, or the latest; NULL, with a complaint, if
  * there are more. */
 const char *verbs_results(const struct option_parser *parser);

@@ -6,6 +6,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -28,9 +30,11 @@ static bool replaced;
  * process. Returns its descriptor, or -1 with errno. */
 static int create_private(char path[PATH_BYTES])
 {
-	const int descriptor = open("/tmp", O_TMPFILE | O_RDWR | O_CLOEXEC, 0600);
-	if (descriptor >= 0)
-		snprintf(path, PATH_BYTES, "/proc/%d/fd/%d", getpid(), descriptor);
+	const int descriptor = memfd_create("keys", MFD_CLOEXEC);
+	if (descriptor < 0)
+		return -1;
+	(void)fchmod(descriptor, 0600); /* the server refuses a key that other users can read */
+	snprintf(path, PATH_BYTES, "/proc/%d/fd/%d", getpid(), descriptor);
 	return descriptor;
 }
 

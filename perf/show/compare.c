@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <limits.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -148,10 +149,19 @@ static const char *make_by_folder(const struct compare_request *request, const c
 	sentence(folder, PATH_MAX, "%s/by-%s", parent, request->rules.by.key->name);
 	sentence(manifest, sizeof(manifest), "%s/" MANIFEST_NAME, parent);
 	sentence(link, sizeof(link), "%s/" MANIFEST_NAME, folder);
-	if (mkdir(folder, 0777) == 0 && access(manifest, F_OK) == 0 &&
-	    symlink("../" MANIFEST_NAME, link) != 0)
-		fprintf(stderr, "%s: cannot create %s: %s\n", request->program, link,
-		        strerror(errno));
+	if (mkdir(folder, 0777) != 0 || access(manifest, F_OK) != 0 ||
+	    symlink("../" MANIFEST_NAME, link) == 0)
+		return folder;
+
+	/* Some file systems have no symbolic links. */
+	char error[RUN_SET_ERROR_BYTES];
+	char *text = files_read(manifest);
+	const int failure = text == NULL
+	                        ? files_explain(errno, manifest, error, sizeof(error))
+	                        : files_create(folder, MANIFEST_NAME, text, error, sizeof(error));
+	if (failure != 0)
+		fprintf(stderr, "%s: %s\n", request->program, error);
+	free(text);
 	return folder;
 }
 
