@@ -19,7 +19,7 @@ $(if $(filter ~%,$(PREFIX)),$(error the shell did not expand the ~ in PREFIX=$(P
 
 # Most goals install packages, start a nested make or delete files, so with -j they would interfere with each other. Unless
 # all goals only build, each gets a make of its own, one after the other.
-BUILD_GOALS := all tests library headers install% planted-server locale optional-% git-index $(B)/% build/%
+BUILD_GOALS := all tests library headers install% list-left-out planted-server locale optional-% git-index $(B)/% build/%
 ifneq ($(and $(word 2,$(MAKECMDGOALS)),$(filter-out $(BUILD_GOALS),$(MAKECMDGOALS))),)
 .PHONY: $(MAKECMDGOALS) each-goal
 $(sort $(MAKECMDGOALS)): each-goal
@@ -38,13 +38,39 @@ PARALLEL = --no-print-directory $(if $(filter -j%,$(MAKEFLAGS)),,-j$(shell nproc
 
 VERSION := $(shell sed -n 's/^\#define DMONITOR_VERSION "\(.*\)"/\1/p' monitor/dmonitor.h)
 
-# Names that both Debian 12 and 13 have.
-PACKAGES_LIB   := gcc libc6-dev make pkg-config libzmq3-dev libcjson-dev uthash-dev libssl-dev
-# Client libraries for the etcd journal and for the engines that measure other systems.
-PACKAGES_CLIENTS := libcurl4-openssl-dev libnghttp2-dev libhiredis-dev libpq-dev libzookeeper-mt-dev python3-dev
-PACKAGES_BUILD := $(PACKAGES_LIB) $(PACKAGES_CLIENTS) libcsv-dev libbsd-dev libgsl-dev libsqlite3-dev sqlite3 \
-                  libmicrohttpd-dev zlib1g-dev gnuplot-nox openssl
-PACKAGES_DEB   := $(PACKAGES_BUILD) build-essential debhelper dh-python lintian architecture-properties
+# A copy from Windows or from a ZIP file has lost the scripts' permission to execute.
+$(shell test -x .ci/install-packages || grep -rlIs '^#!/' .ci debian monitor sim perf | xargs chmod +x 2>/dev/null)
+
+# Without root, .ci/provide-packages unpacks the missing packages into $(B)/deps. Its script `run` adds them to all search paths.
+UNPACKED := $(wildcard $(B)/deps/run)
+SHELL    := $(strip $(UNPACKED) /bin/sh)
+COMPILER  = $(CC) $(CPPFLAGS) $(CFLAGS) $(LDFLAGS)
+# $(call provide_packages,REQUIRED,OPTIONAL)
+provide_packages = sh .ci/provide-packages $(B)/deps '$(1)' '$(2)' '$(PACKAGES_EXTRA)' $(COMPILER)
+
+# What each part needs to be built. `make -s missing-PART` prints the packages whose headers are missing.
+needs_of_library          := libzmq3-dev libcjson-dev uthash-dev libssl-dev
+needs_of_dmonitor         := $(needs_of_library)
+needs_of_monitor_server   := $(needs_of_library) libbsd-dev libsqlite3-dev libmicrohttpd-dev
+needs_of_performance_test := $(needs_of_monitor_server) libcsv-dev zlib1g-dev libgsl-dev
+missing_packages = sh .ci/missing-packages --headers '$(needs_of_$(1))' $(CC) $(CPPFLAGS) $(CFLAGS)
+
+# The engines for other systems, and the server's journal in etcd. Each is a library, which is built if its needs are met.
+needs_of_redis        := libhiredis-dev
+needs_of_postgresql   := libpq-dev
+needs_of_etcd         := libcurl4-openssl-dev libnghttp2-dev
+needs_of_python       := python3-dev
+needs_of_zookeeper    := libzookeeper-mt-dev
+needs_of_journal_etcd := libcurl4-openssl-dev
+OTHERS := redis postgresql etcd python zookeeper
+
+# Names that both Debian 12 and 13 have. .ci/missing-packages says how to find the contents of each.
+PACKAGES_LIB      := gcc libc6-dev make pkg-config $(needs_of_library)
+PACKAGES_REQUIRED := gcc libc6-dev $(needs_of_performance_test)
+PACKAGES_CLIENTS  := $(sort $(foreach engine,$(OTHERS),$(needs_of_$(engine))))
+PACKAGES_EXTRA    := $(PACKAGES_CLIENTS) make pkg-config sqlite3
+PACKAGES_BUILD    := $(PACKAGES_REQUIRED) $(PACKAGES_EXTRA) gnuplot-nox openssl
+PACKAGES_DEB      := $(PACKAGES_BUILD) build-essential debhelper dh-python lintian architecture-properties
 
 accepted    = $(shell $(CC) -Werror $(1) -E -xc /dev/null >/dev/null 2>&1 && echo $(1))
 # Integer constants are enumerators here. Recent clang warns about every use of one with a floating-point number.
@@ -56,31 +82,24 @@ TUNING := $(call accepted,-mstringop-strategy=libcall)
 ALL_CFLAGS := -std=c11 -iquote . -D_GNU_SOURCE -DHASH_NONFATAL_OOM=1 -DPREFIX='"$(PREFIX)"' $(WARNINGS) -fPIC -fvisibility=hidden \
               -pthread -MMD -MP $(if $(filter 1,$(WERROR)),-Werror) \
               $(if $(SANITIZE),-fsanitize=$(SANITIZE) -fno-sanitize-recover=all -fno-omit-frame-pointer) $(CPPFLAGS) $(CFLAGS)
-ALL_LDFLAGS  = -pthread $(if $(SANITIZE),-fsanitize=$(SANITIZE)) $(LDFLAGS)
+# The programs find unpacked libraries by DT_RPATH, which unlike DT_RUNPATH also covers the libraries' own dependencies.
+ALL_LDFLAGS  = -pthread $(if $(SANITIZE),-fsanitize=$(SANITIZE)) $(LDFLAGS) \
+               $(if $(UNPACKED),-Xlinker --disable-new-dtags -Xlinker -rpath="$$UNPACKED_LIBRARIES")
 
 LIBS_CLIENT := -Wl,--as-needed -lzmq -lcjson -lm -lrt
 LIBS_SERVER := $(LIBS_CLIENT) -lsqlite3 -lmicrohttpd
 LIBS        := $(LIBS_SERVER) -lcsv -lz -lgsl -lgslcblas
 
-# What each part needs to be built, as HEADER=PACKAGE. `make -s missing-PART` prints the packages that are not installed.
-needs_of_library          := zmq.h=libzmq3-dev cjson/cJSON.h=libcjson-dev uthash.h=uthash-dev openssl/ssl.h=libssl-dev
-needs_of_dmonitor         := $(needs_of_library)
-needs_of_monitor_server   := $(needs_of_library) bsd/sys/tree.h=libbsd-dev sqlite3.h=libsqlite3-dev microhttpd.h=libmicrohttpd-dev
-needs_of_performance_test := $(needs_of_monitor_server) csv.h=libcsv-dev zlib.h=zlib1g-dev gsl/gsl_cdf.h=libgsl-dev
-missing_packages = for need in $(needs_of_$(1)); do \
-	echo "\#include <$${need%=*}>" | $(CC) $(CPPFLAGS) $(CFLAGS) -E -xc - >/dev/null 2>&1 || echo "$${need\#*=}"; done
-
-# The harness's engines over other systems, each a library of its own, built where what it needs is installed.
+# The engines' names in pkg-config.
 package_of_redis       := hiredis
 package_of_postgresql  := libpq
 package_of_etcd        := libcurl libnghttp2
 package_of_python      := python3-embed
-OTHERS     := redis postgresql etcd python
-ENGINES    := $(foreach engine,$(OTHERS),$(if $(shell pkg-config --exists $(package_of_$(engine)) 2>/dev/null && echo yes),$(engine))) \
-              $(if $(wildcard /usr/include/zookeeper/zookeeper.h),zookeeper)
-
-# The server's journal in etcd, the same.
-JOURNALS   := $(shell pkg-config --exists libcurl 2>/dev/null && echo journal_etcd)
+MISSING_CLIENTS := $(shell sh .ci/missing-packages '$(PACKAGES_CLIENTS)' $(COMPILER))
+buildable = $(foreach module,$(1),$(if $(filter $(MISSING_CLIENTS),$(needs_of_$(module))),,$(module)))
+ENGINES  := $(call buildable,$(OTHERS))
+JOURNALS := $(call buildable,journal_etcd)
+LEFT_OUT := $(filter-out $(ENGINES),$(OTHERS))
 
 # $(call sources,TARGET): the C files that .ci/components.txt assigns to TARGET. A "build" line overrides the row.
 # A build that does not need some directories lists them in OMITTED.
@@ -138,16 +157,19 @@ $(B)/obj/buffer.o $(B)/obj/sync.o:
 	$(CC) $(CFLAGS) -fno-lto -r -nostdlib -o $@ $^
 	$$($(CC) -print-prog-name=objcopy) --localize-hidden $@
 
+# $(call link_or_copy,TARGET,LINK): some shared folders have no symbolic links.
+link_or_copy = ln -sf $(1) $(2) 2>/dev/null || cp --remove-destination $(dir $(2))$(1) $(2)
+
 $(B)/libdmonitor.so: $(call objects,libdmonitor.a buffer.a sync.o)
 	$(CC) -shared -Wl,-soname,libdmonitor.so.0 -Wl,-z,defs,-z,nodelete $(ALL_LDFLAGS) -o $@ $^ -lzmq -lcjson -lm
-	@ln -sf libdmonitor.so $(B)/libdmonitor.so.0
+	@$(call link_or_copy,libdmonitor.so,$(B)/libdmonitor.so.0)
 
 # The package for Python, to be used from here (PYTHONPATH=build/python): it finds the library beside itself.
 PYTHON_SRC := $(wildcard monitor/python/dmonitor/*.py) monitor/python/dmonitor/py.typed
 $(B)/python: $(PYTHON_SRC) $(B)/libdmonitor.so
 	@mkdir -p $@/dmonitor
 	cp $(PYTHON_SRC) $@/dmonitor
-	@ln -sf ../../libdmonitor.so $@/dmonitor/libdmonitor.so.0
+	@$(call link_or_copy,../../libdmonitor.so,$@/dmonitor/libdmonitor.so.0)
 	@touch $@
 
 # The command and the server can be built without the libraries that only other programs use.
@@ -193,13 +215,16 @@ packages: ## install the Debian packages that the build needs
 packages-lib: ## install only those that the C library needs
 	@.ci/install-packages $(PACKAGES_LIB)
 
-HAS_GNUPLOT := gnuplot --version >/dev/null 2>&1
+HAS_GNUPLOT := PATH=$$PATH:$(B)/deps/bin gnuplot --version >/dev/null 2>&1
 
 # The Makefile detects the installed libraries when it starts, so the build needs a new make.
 build-all: require-64-bit
-	@.ci/install-packages $$($(HAS_GNUPLOT) || echo --optional gnuplot-nox) $(filter-out gnuplot-nox,$(PACKAGES_BUILD))
+	@$(call provide_packages,$(PACKAGES_REQUIRED),gnuplot-nox openssl)
 	@$(PROGRESS) "Building the programs (V=1 shows the commands)"
-	@$(MAKE) $(PARALLEL) all
+	@$(MAKE) $(PARALLEL) all list-left-out
+
+list-left-out:
+	@$(if $(LEFT_OUT),$(PROGRESS) "Leaving out these optional engines: $(LEFT_OUT). They need: $(MISSING_CLIENTS)")
 
 # The main job, from a fresh clone.
 bench: build-all ## run the scenarios in CONFIG; write CSV, charts and a report
@@ -346,7 +371,7 @@ uninstall-python: ## remove the Python package
 
 uninstall: ## remove the files that make install installed
 	rm -f $(patsubst %,'$(INSTALLED)'/%,bin/monitor_server bin/monitor_check bin/dmonitor bin/producer_consumer bin/performance_test \
-		$(addprefix $(ENGINEDIR)/,echo_server simulator $(notdir $(wildcard perf/engines/servers/*.py)) $(OTHERS:=.so) zookeeper.so journal_etcd.so) \
+		$(addprefix $(ENGINEDIR)/,echo_server simulator $(notdir $(wildcard perf/engines/servers/*.py)) $(OTHERS:=.so) journal_etcd.so) \
 		$(addprefix include/,$(notdir $(HEADERS))) $(LIBDIR)/libdmonitor.* $(LIBDIR)/pkgconfig/dmonitor.pc \
 		$(foreach page,$(PROGRAM_PAGES),share/man/man$(patsubst .%,%,$(suffix $(page)))/$(notdir $(page))) \
 		$(addprefix share/man/man3/,$(notdir $(LIBRARY_PAGES)) dmonitor_* DMONITOR_* bounded_buffer_*))
@@ -364,7 +389,8 @@ deb: require-64-bit ## build Debian packages into build/deb/
 help: ## print this list
 	@sed -n 's/^\([a-z-]*\):.*## \(.*\)/\1\t\2/p' Makefile perf/bench/benchmarks.mk .ci/tests.mk | expand -t 18
 	@echo
-	@echo "Targets install missing packages, through sudo unless you are root. Tests that"
+	@echo "Targets install missing packages, through sudo unless you are root. Without"
+	@echo "root, bench, demo and check unpack them into build/deps instead. Tests that"
 	@echo "create namespaces need root (in a container: --privileged); without it they are"
 	@echo "listed as skipped."
 	@echo
@@ -379,7 +405,7 @@ include perf/bench/benchmarks.mk .ci/tests.mk
 
 .PHONY: all packages packages-lib build-all bench demo docs library headers install install-docs install-lib install-python \
 	install-directories install-monitor_server install-dmonitor install-performance_test uninstall uninstall-python clean deb help \
-	require-64-bit
+	require-64-bit list-left-out
 # Without this, make spends most of its start-up looking for built-in rules for each dependency file.
 .SUFFIXES:
 .DELETE_ON_ERROR:

@@ -30,7 +30,7 @@ def static_checks(packages: Job, programs: Job) -> list[Job]:
 
 
 def gate(bare: Job) -> list[Job]:
-    """Return the jobs of the fast tier: the checks that find the most faults per minute, within 15 minutes on two idle cores."""
+    """Return the jobs of the fast tier: the checks that find the most faults per minute, within 20 minutes on two idle cores."""
     packages = make("packages", "-j1", "packages-gate", after=[])
     programs = suite.make("build: programs", "all", "git-index", after=[packages])
     programs.waits_for, programs.silent_cases = [bare], 0
@@ -60,6 +60,7 @@ def full(bare: Job) -> list[Job]:
         bare, packages, *(job for job in tests if job.command[0] == "make"), deb, fuzzers, *fuzzing,
         *(Job(f"configs/{name}.ini", ["build/performance_test", "run", f"configs/{name}.ini"], Lane.ALONE, [programs])
           for name in ("smoke", "smoke-windows", "smoke-torture")),
+        Job("make bench and make demo without root", [".ci/try-without-root"], waits_for=[bare]),
         Job("tests of earlier releases", [".ci/check-released"], Lane.ALONE, [programs]),
         make("model", "model", after=[packages]),
         *static_checks(packages, programs),

@@ -3,6 +3,8 @@ import dataclasses
 import glob
 import os
 import re
+import shlex
+import subprocess
 import sys
 from pathlib import Path
 
@@ -28,19 +30,24 @@ class Test:
     def needs_only_the_server(self) -> bool:
         return self.source.startswith("monitor/") and self.source.endswith(".c") and "/record/" not in self.source
 
+    @property
+    def needed_packages(self) -> set[str]:
+        return {name for tag in self.tags if tag.startswith("needs=") for name in tag.removeprefix("needs=").split(",")}
+
     def program(self, build: str) -> str:
         """Return the path of a C test's executable: TOP/.../NAME.c is built as BUILD/TOP/test/NAME."""
         return f"{build}/{self.source.split('/')[0]}/test/{Path(self.source).stem}"
 
     def command(self, build: str) -> list[str]:
         if self.source.endswith(".py"):
-            return ["/usr/bin/python3", self.source, f"{build}/monitor_server", *self.case.removeprefix("test_").split()]
+            return [sys.executable, self.source, f"{build}/monitor_server", *self.case.removeprefix("test_").split()]
         if self.source.endswith(".sh"):
             return ["sh", self.source, build]
         return [self.program(build), *(path for word in self.arguments for path in sorted(glob.glob(word)) or [word])]
 
     def environment(self, tree: Path = Path.cwd()) -> dict[str, str]:
-        return {"PYTHONPATH": ":".join(map(str, [*tree.glob("*/test/support"), tree / "perf/bench"])), "CASES": self.case}
+        unpacked = Path(BUILD).absolute().glob("deps/root/usr/lib/python3/dist-packages")
+        return {"PYTHONPATH": ":".join(map(str, [*tree.glob("*/test/support"), tree / "perf/bench", *unpacked])), "CASES": self.case}
 
     def is_named(self, word: str) -> bool:
         """Whether the word is this test's file, with or without its directory and suffix, or a directory that it tests."""
@@ -117,9 +124,23 @@ def build_jobs(configuration: Configuration, targets: list[str], tests: list[Tes
     return first, second
 
 
+def missing_packages(tests: list[Test]) -> set[str]:
+    """Return the packages that the tests need, and that this machine lacks. The Makefile passes its compiler in COMPILER."""
+    names = " ".join({name for test in tests for name in test.needed_packages})
+    compiler = shlex.split(os.environ.get("COMPILER", "gcc"))
+    return set(subprocess.check_output(["sh", ".ci/missing-packages", names, *compiler], text=True).split()) if names else set()
+
+
+def skipping_job(test: Test, packages: set[str]) -> Job:
+    return Job(test.name, ["printf", "skipped: %s, which needs %s\\n0 passed, 0 failed, 1 skipped\\n", test.name,
+                           " and ".join(sorted(packages))])
+
+
 def test_jobs(names: list[str], words: list[str], after: list[Job]) -> list[Job]:
-    """The builds and tests of these configurations, narrowed by `words`. The builds wait for the jobs in `after`."""
+    """The builds and tests of these configurations, narrowed by `words`. The builds wait for the jobs in `after`, which install
+    all packages. Without such jobs, a test that needs a missing package is skipped."""
     selected = {name: select(name, words) for name in names}
+    missing = set() if after else missing_packages([test for tests in selected.values() for test in tests])
     for word in words:
         if not any(select(name, [word]) for name in names):
             others = sorted({tag for tag in CONFIGURATIONS if select(tag, [word])})
@@ -136,6 +157,9 @@ def test_jobs(names: list[str], words: list[str], after: list[Job]) -> list[Job]
             builds[build] = build_jobs(configuration, [target for other in sharing for target in CONFIGURATIONS[other].targets],
                                        [test for other in sharing for test in selected[other]], after)
         for test in tests:
+            if lacking := test.needed_packages & missing:
+                fast.append(skipping_job(test, lacking))
+                continue
             lane = next((LANES[tag] for tag in test.tags if tag in LANES), Lane.SHARED)
             early = lane is Lane.ALONE and test.source.endswith(".py")
             (slow if "slow" in test.tags else fast).append(Job(

@@ -4,8 +4,10 @@ SECONDS ?= 30
 TESTS   :=
 COMMA   := ,
 
-PACKAGES_TEST  := $(PACKAGES_BUILD) g++ git jq libcmocka-dev openssl python3 python3-zmq locales iproute2 util-linux mount \
-                  bsdextrautils
+# No test runs without the first list. A test that needs a missing package of the second is skipped.
+TESTS_REQUIRE  := libcmocka-dev python3 git
+TESTS_CAN_USE  := gnuplot-nox openssl sqlite3 pkg-config g++ jq python3-zmq locales iproute2 util-linux mount bsdextrautils
+PACKAGES_TEST  := $(sort $(PACKAGES_BUILD) $(TESTS_REQUIRE) $(TESTS_CAN_USE))
 PACKAGES_GATE  := $(PACKAGES_TEST) clang clang-format clang-tidy shellcheck flake8 mypy mandoc binutils abigail-tools
 PACKAGES_CI    := $(PACKAGES_GATE) $(PACKAGES_ENGINES) libclang-rt-dev llvm spin tcc valgrind \
                   chromium poppler-utils cmake meson ninja-build \
@@ -45,8 +47,8 @@ $(call object,$(TEST_SRC)): ALL_CFLAGS += -O0 -U_FORTIFY_SOURCE
 
 tests: all $(TEST_PROGRAMS)
 
-packages-test: require-64-bit ## install those that the tests need
-	@.ci/install-packages $(PACKAGES_TEST)
+packages-test: require-64-bit ## install or unpack those that the tests need
+	@$(call provide_packages,$(PACKAGES_REQUIRED) $(TESTS_REQUIRE),$(TESTS_CAN_USE))
 
 packages-gate:
 	@.ci/install-packages $(PACKAGES_GATE)
@@ -77,7 +79,10 @@ git-index:
 	@git update-index -q --refresh 2>/dev/null || true
 
 # tests.txt lists the tests that each of these targets builds and runs. TESTS selects some of them; see .ci/run-tests.
-run_tests = B=$(B) exec .ci/run-tests $(1) $(foreach test,$(TESTS),'$(test)')
+# Their prerequisite may have unpacked packages since this make started.
+WITH_PYTHON = $$(ls $(B)/deps/run 2>/dev/null) $$(ls /usr/bin/python3 2>/dev/null || echo python3) -B
+export COMPILER
+run_tests = B=$(B) exec $(WITH_PYTHON) .ci/run-tests $(1) $(foreach test,$(TESTS),'$(test)')
 
 quick: packages-test ## run the fastest tests (seconds)
 	@$(call run_tests,quick)

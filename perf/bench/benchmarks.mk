@@ -15,7 +15,11 @@ $(BENCHMARKS): $(B)/obj/perf/bench/$$(@F).o $(ARCHIVES)
 	@mkdir -p $(@D)
 	$(CC) $(ALL_LDFLAGS) -o $@ $(LINKED)
 
-engines: build-all ## benchmark against Redis, PostgreSQL, ZooKeeper, etcd and more
+# Unlike build-all, this leaves out no engine.
+build-engines: packages
+	@$(MAKE) --no-print-directory build-all
+
+engines: build-engines ## benchmark against Redis, PostgreSQL, ZooKeeper, etcd and more
 	@.ci/install-packages $(PACKAGES_ENGINES) $(VALKEY)
 	$(B)/performance_test run configs/engines.ini
 
@@ -39,7 +43,7 @@ packages-frameworks:
 	@$(MAKE) -s build/node/installed build/bullmq-5.7.13/installed build/bullmq-5.7.14/installed || \
 		echo "cannot install BullMQ with npm; continuing without it"
 
-frameworks: build-all ## count the jobs that Celery, RQ, Sidekiq and BullMQ lose
+frameworks: build-engines ## count the jobs that Celery, RQ, Sidekiq and BullMQ lose
 	@$(MAKE) -s packages-frameworks
 	NODE_PATH='$(CURDIR)/build/node/node_modules' $(B)/performance_test run configs/frameworks.ini
 
@@ -59,7 +63,7 @@ validate: build-all ## compare simulated runs with real runs and queueing theory
 recovery: build-all ## measure the recovery time after a client crash
 	$(B)/recovery
 
-failover: build-all ## measure the outage after a server, etcd or ZooKeeper crashes
+failover: build-engines ## measure the outage after a server, etcd or ZooKeeper crashes
 	@.ci/install-packages etcd-server etcd-client zookeeper python3-kazoo
 	/usr/bin/python3 perf/bench/failover.py $(B)
 
@@ -75,12 +79,12 @@ planted-server: $(B)/planted_server
 $(B)/planted_server: $(call objects,monitor_server) $(call object,perf/bench/planted_server.c) $(SERVER_ARCHIVES)
 	$(CC) $(ALL_LDFLAGS) -Wl,--wrap=dmonitor_core_step -o $@ $^ $(LIBS_SERVER)
 
-bench-regression: build-all ## count how often planted slowdowns are found (about 4 hours)
+bench-regression: build-engines ## count how often planted slowdowns are found (about 4 hours)
 	@.ci/install-packages python3 hyperfine
 	@$(MAKE) -s planted-server
 	/usr/bin/python3 perf/bench/regression.py $(B) $(OPTIONS)
 
-partitions: build-all ## check and time failover under kills, pauses and partitions
+partitions: build-engines ## check and time failover under kills, pauses and partitions
 	@.ci/install-packages python3 etcd-server iproute2 util-linux mount
 	/usr/bin/python3 perf/bench/partitions.py $(B) $(OPTIONS)
 
@@ -88,7 +92,7 @@ hostile: packages ## measure throughput while other clients attack the server
 	@$(MAKE) $(PARALLEL) all $(B)/monitor/test/benchmark_hostile
 	$(B)/monitor/test/benchmark_hostile
 
-reference: build-all ## measure all published figures again (about 4 hours; needs root)
+reference: build-engines ## measure all published figures again (about 4 hours; needs root)
 	@.ci/install-packages $(PACKAGES_REFERENCE)
 	@$(MAKE) -s packages-frameworks planted-server
 	/usr/bin/python3 perf/reference/measure.py $(B) $(STEPS)
@@ -98,5 +102,5 @@ plots: build-all ## regenerate the manual's tables and charts from results/refer
 	@.ci/install-packages python3 gnuplot-nox pngquant
 	/usr/bin/python3 perf/reference/publish.py $(B)
 
-.PHONY: engines packages-frameworks frameworks microbench validate recovery failover bench-python bench-search bench-regression \
+.PHONY: build-engines engines packages-frameworks frameworks microbench validate recovery failover bench-python bench-search bench-regression \
 	planted-server partitions hostile reference plots

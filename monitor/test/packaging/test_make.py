@@ -1,4 +1,4 @@
-"""The Makefile with several goals, with a 32-bit compiler, and without a way to install gnuplot."""
+"""The Makefile with several goals, with a 32-bit compiler, in a checkout from Windows, and without a way to install gnuplot."""
 import os
 import pathlib
 import platform
@@ -12,10 +12,7 @@ sys.dont_write_bytecode = True
 
 from runner import BUILD, ROOT, Skip, main, same
 
-TOOLS = "sh make awk sed grep find nproc env tail echo gcc pkg-config getconf".split()
-# The stand-ins for Debian's tools: all packages but $MISSING are installed, and apt-get fails for those that match $UNAVAILABLE.
-STAND_INS = {"dpkg-query": 'for name; do case " $MISSING " in *" $name "*) ;; *) printf "installed:%s " "$name" ;; esac; done',
-             "apt-get": 'case "$*" in *$UNAVAILABLE*) exit 100 ;; esac', "id": "echo $USER_ID"}
+TOOLS = "sh make awk sed grep find nproc env tail echo gcc as ld pkg-config getconf".split()
 
 
 def run(*command, cwd=ROOT, **variables):
@@ -61,37 +58,60 @@ def test_the_library_and_the_server_are_not_refused_on_32_bits(work):
     same(status, 0, output[-1000:])
 
 
-def bench_without_gnuplot(work, **variables):
+def bench_without_gnuplot(work):
     """Run `make bench` in `work`, with the programs that are already built."""
     tools = work / "bin"
     tools.mkdir()
     for name in TOOLS:
         (tools / name).symlink_to(shutil.which(name))
-    for name, text in STAND_INS.items():
-        (tools / name).write_text(f"#!/bin/sh\n{text}\n")
-        (tools / name).chmod(0o755)
     for name in "Makefile", ".ci", "monitor", "perf":
         (work / name).symlink_to(ROOT / name)
     (work / "a.ini").write_text("[suite]\nrepetitions = 1\n[scenario a]\nitems = 10\n")
-    return run("make", "bench", "MAKE=:", f"B={BUILD}", "CONFIG=a.ini", cwd=work, PATH=str(tools), **variables)
+    return run("make", "bench", "MAKE=:", f"B={BUILD}", "CONFIG=a.ini", cwd=work, PATH=str(tools))
 
 
-def test_bench_without_root_measures_and_the_charts_can_follow(work):
-    status, output = bench_without_gnuplot(work, MISSING="gnuplot-nox", USER_ID="1000")
+def test_bench_without_gnuplot_measures_and_the_charts_can_follow(work):
+    if os.path.exists(f"{BUILD}/deps/bin/gnuplot"):
+        raise Skip("the harness would find the unpacked gnuplot")
+    status, output = bench_without_gnuplot(work)
     same((status, "PASS" in output, list(work.glob("results/latest/charts/*.svg"))), (0, True, []), output)
     status, output = run("sh", "-c", re.search(r".*performance_test plot.*", output)[0], cwd=work)
     same(status, 0, output)
     assert list(work.glob("results/latest/charts/*.svg")) and "<svg" in (work / "results/latest/report.html").read_text()
 
 
-def test_bench_measures_if_apt_can_install_all_but_gnuplot(work):
-    status, output = bench_without_gnuplot(work, MISSING="gnuplot-nox libgsl-dev", USER_ID="0", UNAVAILABLE="gnuplot")
-    same((status, "Installing: libgsl-dev\n" in output, "PASS" in output), (0, True, True), output)
+def tracked_files():
+    status, output = run("git", "ls-files", "-z")
+    if status != 0:
+        raise Skip("this is not a git checkout")
+    return output.split("\0")[:-1]
 
 
-def test_bench_stops_if_a_library_is_missing_too(work):
-    status, output = bench_without_gnuplot(work, MISSING="gnuplot-nox libgsl-dev", USER_ID="1000")
-    same((status, re.findall("apt-get install (.*)", output), "PASS" in output), (2, ["libgsl-dev gnuplot-nox"], False), output)
+def test_windows_can_check_out_every_file(_):
+    names = tracked_files()
+    same([name for name in names if re.search(r'(?i)[<>:"|?*\\]|[. ](/|$)|(^|/)(aux|con|nul|prn|com\d|lpt\d)([./]|$)', name)], [])
+    same(len({name.lower() for name in names}), len(names), "no two names differ only in case")
+
+
+def test_a_checkout_made_on_windows_has_working_scripts(work):
+    scripts = [".ci/install-packages", ".ci/run-tests", "perf/engines/servers/redis.py"]
+    names = [name for name in tracked_files() if name.startswith(".ci/") or name.endswith(("Makefile", ".mk", "/dmonitor.h"))]
+    same(run("git", "-c", "core.autocrlf=true", "checkout-index", f"--prefix={work}/", *{*names, *scripts}), (0, ""))
+    for name in scripts:
+        (work / name).chmod(0o644)
+    same(run("make", "-s", "missing-library", cwd=work), (0, ""))
+    for name in scripts:
+        same((b"\r" in (work / name).read_bytes(), os.access(work / name, os.X_OK)), (False, True), name)
+
+
+def test_the_library_is_copied_where_links_fail(work):
+    (work / "ln").write_text("#!/bin/sh\nexit 1\n")
+    (work / "ln").chmod(0o755)
+    shutil.copy(f"{BUILD}/libdmonitor.so", work)
+    status, output = run("make", f"B={work}", f"--old-file={work}/libdmonitor.so", f"{work}/python",
+                         PATH=f"{work}:{os.environ['PATH']}")
+    same(status, 0, output)
+    same((work / "python/dmonitor/libdmonitor.so.0").read_bytes(), (work / "libdmonitor.so").read_bytes())
 
 
 def in_directory(test):

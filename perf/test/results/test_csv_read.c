@@ -34,7 +34,7 @@ static const struct bad_file {
 	                           "mark and quote the whole field" },
 	{ "quote_inside.csv", ":2: unescaped quotation mark in a field; double the quotation mark "
 	                      "and quote the whole field" },
-	{ "nul.csv", ":2: the line contains a NUL byte" },
+	{ "nul-byte.csv", ":2: the line contains a NUL byte" },
 	{ "latin1.csv", ":2: \"?\" is not valid UTF-8; save the file as \"CSV UTF-8\"" },
 	{ "short_after_two_lines.csv", ":4: the line has 1 field, but the header has 2 columns" },
 };
@@ -72,7 +72,7 @@ static void a_sentence_is_cut_to_the_room_it_has(void **state)
 	char error[12];
 
 	(void)state;
-	assert_int_equal(csv_read(FOLDER "nul.csv", &table, error, sizeof(error)), EINVAL);
+	assert_int_equal(csv_read(FOLDER "nul-byte.csv", &table, error, sizeof(error)), EINVAL);
 	assert_int_equal(strlen(error), sizeof(error) - 1);
 }
 
