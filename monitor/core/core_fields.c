@@ -50,6 +50,7 @@ const struct core_field core_core_fields[] = {
 	{ "timer", NUMBER(dmonitor_core, timer_serial) },
 	{ "wall_ahead_ns", NUMBER(dmonitor_core, queues.wall_ahead_ns) },
 	{ "holdoff_due_ns", NUMBER(dmonitor_core, holdoff.due_ns), .section = 1 },
+	{ "reserve_base_bytes", NUMBER(dmonitor_core, queues.reserve_base_bytes), .section = 3 },
 	{ .name = NULL },
 };
 

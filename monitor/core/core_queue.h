@@ -67,6 +67,10 @@ struct queue_table {
 	int64_t wall_ahead_ns;      /* the wall clock minus the core's monotonic clock */
 	size_t waits;
 	struct dmonitor_item_totals items;
+	/* The size above which the workers' reserve begins: --max-queue-bytes, or the smallest size
+	 * of the items since they exceeded a lowered limit. 0 if the last put was within the limit.
+	 * It is journalled, so that a restart does not refill the reserve. */
+	int64_t reserve_base_bytes;
 	bool used;     /* at least one queue has been created */
 	bool extended; /* a delay or byte limit has been used, or was in the journal */
 };

@@ -150,7 +150,8 @@ static int do_put(const struct call *call)
 		         settings.max_bytes);
 		return 0;
 	}
-	if (core->queues.items.bytes + bytes > core->options.limits.queue_bytes)
+	if (core->queues.items.bytes + bytes > core->options.limits.queue_bytes &&
+	    !call->request->uses_reserve)
 		return refuse_limit(call, "bytes in all queues (--max-queue-bytes)",
 		                    core->options.limits.queue_bytes);
 	if (call->request->shortage != NULL)

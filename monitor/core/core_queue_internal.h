@@ -3,6 +3,7 @@
 #define DMONITOR_CORE_QUEUE_INTERNAL_H
 
 #include "core_internal.h"
+#include "core_workers.h"
 
 /* The state of an item that a TAKE has removed, but that is kept for a resend or an UNDO. */
 enum { ITEM_REMOVED = DMONITOR_ITEM_STATES };
@@ -52,7 +53,7 @@ struct handle {
 	struct handle *session_prev, *session_next;
 	struct item_tree reserved;
 	int64_t reserved_count;
-	int64_t credit_bytes; /* see core_workers.h; it affects no reply of the core */
+	int64_t credit_bytes[WORKER_LIMITS]; /* see core_workers.h; no step of the core reads it */
 };
 
 struct queue {

@@ -42,10 +42,13 @@ static void count(struct dmonitor_core *core, const struct item *item, int64_t s
 
 	if (item->state == DMONITOR_ITEM_RESERVED) {
 		item->holder->reserved_count += sign;
-		if (sign > 0)
-			item->holder->credit_bytes += item->size_bytes + CREDIT_ITEM_COST;
-		else if (item->holder->reserved_count == 0)
-			item->holder->credit_bytes = 0;
+		for (int limit = 0; limit < WORKER_LIMITS; limit++) {
+			if (sign > 0)
+				item->holder->credit_bytes[limit] +=
+				    item->size_bytes + CREDIT_ITEM_COST;
+			else if (item->holder->reserved_count == 0)
+				item->holder->credit_bytes[limit] = 0;
+		}
 		queue->reserved_bytes += bytes;
 	} else if (item->state == ITEM_REMOVED || queue->discarded) {
 		return;

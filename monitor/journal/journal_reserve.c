@@ -143,7 +143,7 @@ bool reserve_admit(struct reserve *reserve, struct dmonitor_core *core,
 	else if (has_room(reserve, RESERVE_EVENTS, demand) && is_for_an_event(request))
 		reserve->latest = RESERVE_EVENTS;
 	else if (has_room_for_result(reserve, core, request, demand) &&
-	         dmonitor_core_spend_credit(core, request))
+	         dmonitor_core_spend_credit(core, request, WORKER_DISK))
 		reserve->latest = RESERVE_RESULTS;
 	else if (has_room(reserve, RESERVE_GENERAL, demand) &&
 	         (is_small(request, demand) || dmonitor_core_is_worker(core, request)))

@@ -112,6 +112,8 @@ static void add_message(struct dmonitor_text *text, const struct dmonitor_event 
 		dmonitor_text_print(text, ",\"over_budget\":%zu", envelope->size_bytes);
 	if (envelope->out_of_memory)
 		dmonitor_text_print(text, ",\"out_of_memory\":true");
+	if (envelope->uses_reserve)
+		dmonitor_text_print(text, ",\"uses_reserve\":true");
 	if (envelope->forbidden != NULL) {
 		dmonitor_text_print(text, ",\"forbidden\":");
 		dmonitor_text_add_string(text, envelope->forbidden, strlen(envelope->forbidden));

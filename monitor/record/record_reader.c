@@ -252,6 +252,7 @@ static const char *read_request(struct record_reader *reader, struct record_valu
 		dmonitor_request_refuse(request, DMONITOR_CODE_FORBIDDEN, "%s", forbidden);
 	if (record_bool(record_field(object, "out_of_memory")))
 		request->shortage = "The server is out of memory or disk space";
+	request->uses_reserve = record_bool(record_field(object, "uses_reserve"));
 	/* What was said in turn is read into the same room. */
 	if (result == 0)
 		result = dmonitor_request_keep_values(request);

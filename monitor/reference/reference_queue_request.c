@@ -189,7 +189,7 @@ static struct dmonitor_reply put(struct dmonitor_reference *reference,
 		    (long long)max_bytes);
 		return reply;
 	}
-	if (dmonitor_reference_items(reference).bytes + bytes > limit)
+	if (dmonitor_reference_items(reference).bytes + bytes > limit && !request->uses_reserve)
 		return at_limit(reference, request, limit,
 		                "bytes in all queues (--max-queue-bytes)");
 	if (request->shortage != NULL)

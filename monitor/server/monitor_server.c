@@ -140,11 +140,11 @@ static int read_journal(struct server *server)
 static void warn_of_excess(int64_t size_bytes, int64_t limit_bytes, const char *option)
 {
 	if (size_bytes > limit_bytes)
-		server_print(
-		    LOG_WARNS,
-		    "warning: the journal holds %" PRId64 " bytes, more than %s %" PRId64
-		    "; clients cannot add data until you raise the limit or they remove some",
-		    size_bytes, option, limit_bytes);
+		server_print(LOG_WARNS,
+		             "warning: the journal holds %" PRId64 " bytes, more than %s %" PRId64
+		             "; clients cannot add data until you raise the limit or they remove "
+		             "some, but workers can still put their results into queues",
+		             size_bytes, option, limit_bytes);
 }
 
 static void warn_of_holdoff(const struct server *server, const char *path, int64_t now_ns)

@@ -11,6 +11,7 @@
 #include "monitor/base/clock.h"
 #include "access.h"
 #include "origin.h"
+#include "monitor/core/core_workers.h"
 #include "monitor/core/pacing.h"
 #include "monitor/transport/headroom.h"
 #include "monitor/transport/server_log.h"
@@ -109,7 +110,8 @@ static uint64_t principal_of(const struct server *server, const struct dmonitor_
 	return matters ? dmonitor_digest(0, arrival->key, strlen(arrival->key)) : 0;
 }
 
-/* Set request->shortage if its data does not fit on disk or in memory. May commit the journal. */
+/* Set request->shortage if its data does not fit on disk or in memory, and request->uses_reserve if
+ * it may exceed --max-queue-bytes. May commit the journal. */
 static void admit(struct server *server, struct dmonitor_arrival *arrival)
 {
 	struct dmonitor_request *request = &arrival->request;
@@ -123,10 +125,13 @@ static void admit(struct server *server, struct dmonitor_arrival *arrival)
 	if (result != 0)
 		request->shortage =
 		    "The server's journal has reached its quota of disk space; enlarge its volume";
-	else if (!headroom_admits(server->core, request->changes))
+	else if (!headroom_admits(server->core, request))
 		request->shortage =
 		    "The server is out of memory; close idle consumers, or raise its memory limit";
 	arrival->envelope.out_of_memory = request->shortage != NULL;
+
+	request->uses_reserve = dmonitor_core_admit_to_reserve(server->core, request);
+	arrival->envelope.uses_reserve = request->uses_reserve;
 }
 
 static void serve_message(struct server *server, struct dmonitor_arrival *arrival)

@@ -231,7 +231,8 @@ static const struct option_row rows[] = {
 	{ "--max-queue-bytes", INTEGER(core.limits.queue_bytes, 1, INT64_C(1) << 50),
 	  .default_help = DEFAULT_BYTES_HELP,
 	  .help = "maximum bytes of items in all queues, in any state, counting 128 extra bytes "
-	          "per item; up to 2^50. Only puts are refused" },
+	          "per item; up to 2^50. Only puts are refused, and workers may exceed the limit "
+	          "to store their results" },
 
 	{ .help = "\nThe server closes a connection that exceeds one of these limits:\n" },
 	{ "--max-connections", INTEGER(gate.connections, 1, 2000000),

@@ -9,6 +9,7 @@
 #include "monitor/base/cgroup.h"
 #include "monitor/base/kernel_files.h"
 #include "monitor/core/core_gauges.h"
+#include "monitor/core/core_workers.h"
 
 enum { MIN_BYTES = 6 << 20, MAX_BYTES = 64 << 20 }; /* bounds of the memory kept free */
 enum { BLOCK_BYTES = 1088 << 10 };                  /* holds the longest message */
@@ -87,31 +88,77 @@ bool headroom_allows_transfer(size_t size_bytes)
 	return unchecked_bytes < BLOCK_BYTES / 2;
 }
 
-bool headroom_admits(const struct dmonitor_core *core, const struct dmonitor_variable *changes)
+/* How many bytes requests of each rank may add before the free memory is measured again. */
+static int64_t allowance_bytes[WORKER_RANKS];
+
+/* The memory that a request of ${rank} must leave free while the server holds ${stored_bytes}. */
+static int64_t kept_bytes(enum worker_rank rank, int64_t stored_bytes)
 {
-	static int64_t credit_bytes, logged_bytes = -1;
-	static bool refuses;
-	struct dmonitor_totals totals;
-
-	for (; changes != NULL; changes = changes->next)
-		credit_bytes -= (int64_t)changes->size_bytes + 2 * DMONITOR_VARIABLE_COST;
-	if (credit_bytes > 0)
-		return true;
-	dmonitor_core_totals(core, &totals);
-	const int64_t stored = totals.items.bytes + totals.variable_bytes;
+	/* How much of the memory above the floor each rank may use, in eighths. */
+	static const int64_t EIGHTHS[WORKER_RANKS] = { [RANK_WORKER] = 3,
+		                                       [RANK_WORKER_EMPTY_QUEUE] = 4,
+		                                       [RANK_CREDIT] = 6,
+		                                       [RANK_CREDIT_EMPTY_QUEUE] = 7 };
 	const int64_t min_bytes = has_zeromq ? 2 * MIN_BYTES : MIN_BYTES; /* for libzmq's copies */
-	const int64_t margin_bytes = refuses ? BLOCK_BYTES / 4 : 0;       /* hysteresis */
-	const int64_t available =
-	    available_bytes(MIN(min_bytes + margin_bytes + stored / 2, MAX_BYTES));
+	const int64_t floor_bytes = min_bytes - MIN_BYTES / 2;
+	const int64_t all_bytes = MIN(min_bytes + stored_bytes / 2, MAX_BYTES);
 
-	refuses = available == 0;
-	credit_bytes = MIN(available, MAX_BYTES) / 8;
-	/* Log each shortage once. It counts as over when half of the stored data is gone. */
-	logged_bytes = stored < logged_bytes / 2 ? -1 : logged_bytes;
-	if (credit_bytes == 0 && logged_bytes < 0) {
+	return all_bytes - (all_bytes - floor_bytes) * EIGHTHS[rank] / 8;
+}
+
+/* Measure the free memory, and return whether a request of ${rank} may add data. */
+static bool renew_allowance(enum worker_rank rank, int64_t stored_bytes)
+{
+	static bool refuses[WORKER_RANKS];
+	const int64_t margin_bytes = refuses[rank] ? BLOCK_BYTES / 4 : 0; /* hysteresis */
+	const int64_t available =
+	    available_bytes(MIN(kept_bytes(rank, stored_bytes) + margin_bytes, MAX_BYTES));
+
+	refuses[rank] = available == 0;
+	allowance_bytes[rank] = MIN(available, MAX_BYTES) / 8;
+	return !refuses[rank];
+}
+
+/* Log each shortage once. It counts as over when half of the stored data is gone. */
+static void log_shortage(bool is_short, int64_t stored_bytes)
+{
+	static int64_t logged_bytes = -1;
+
+	if (stored_bytes < logged_bytes / 2)
+		logged_bytes = -1;
+	if (is_short && logged_bytes < 0) {
 		fprintf(stderr, "monitor_server: out of memory; refusing new items and variables "
 		                "until clients remove some or the memory limit is raised\n");
-		logged_bytes = stored;
+		logged_bytes = stored_bytes;
 	}
-	return credit_bytes > 0;
+}
+
+bool headroom_admits(struct dmonitor_core *core, const struct dmonitor_request *request)
+{
+	struct dmonitor_totals totals;
+	int64_t cost_bytes = 0;
+
+	for (const struct dmonitor_variable *data = request->changes; data != NULL;
+	     data = data->next)
+		cost_bytes += (int64_t)data->size_bytes + 2 * DMONITOR_VARIABLE_COST;
+	for (int rank = 0; rank < WORKER_RANKS; rank++)
+		allowance_bytes[rank] -= cost_bytes;
+	if (allowance_bytes[RANK_NO_WORKER] > 0)
+		return true;
+
+	const enum worker_rank rank = dmonitor_core_worker_rank(core, request, WORKER_MEMORY);
+
+	if (allowance_bytes[rank] <= 0) {
+		dmonitor_core_totals(core, &totals);
+		const int64_t stored_bytes = totals.items.bytes + totals.variable_bytes;
+		const bool is_short = !renew_allowance(RANK_NO_WORKER, stored_bytes);
+
+		log_shortage(is_short, stored_bytes);
+		if (!is_short)
+			return true;
+		if (rank == RANK_NO_WORKER || !renew_allowance(rank, stored_bytes))
+			return false;
+	}
+	dmonitor_core_spend_credit(core, request, WORKER_MEMORY);
+	return true;
 }

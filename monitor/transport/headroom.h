@@ -10,7 +10,8 @@ void headroom_adopt_cgroup_limit(void);
 void headroom_share_with_zeromq(void);
 /* Whether libzmq still has enough memory if messages in transit take ${size_bytes} more. */
 bool headroom_allows_transfer(size_t size_bytes);
-/* Whether there is memory to add the items or variables in ${changes} to ${core}. */
-bool headroom_admits(const struct dmonitor_core *core, const struct dmonitor_variable *changes);
+/* Whether there is memory to add the items or variables of ${request} to ${core}. Workers may
+ * use part of the memory that is otherwise kept free. */
+bool headroom_admits(struct dmonitor_core *core, const struct dmonitor_request *request);
 
 #endif

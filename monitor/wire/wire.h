@@ -229,6 +229,7 @@ struct dmonitor_request {
 	struct dmonitor_queue_request queue;
 	bool wants_variables; /* variables_since is there */
 	const char *shortage; /* not on the wire: NULL, or why the server cannot store more data */
+	bool uses_reserve;    /* not on the wire: the server lets this PUT exceed queue_bytes */
 	uint64_t variables_since;
 	struct dmonitor_variable
 	    *changes;    /* set and unset; their bytes live as long as the frames */

@@ -12,6 +12,7 @@ struct dmonitor_envelope {
 	const struct dmonitor_frame *values; /* the value frames, at most DMONITOR_FRAMES */
 	bool over_budget;                    /* the sender has exceeded a rate limit */
 	bool out_of_memory;                  /* the server is short of memory for this request */
+	bool uses_reserve;                   /* the server lets this PUT exceed queue_bytes */
 	const char *forbidden;               /* why the request is not permitted; NULL: it is */
 };
 

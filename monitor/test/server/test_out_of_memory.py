@@ -5,6 +5,7 @@ import queue
 import resource
 import subprocess
 import sys
+from contextlib import suppress
 from pathlib import Path
 
 sys.dont_write_bytecode = True
@@ -109,6 +110,50 @@ def test_the_largest_items_under_a_data_limit(programs):
 
 def test_a_journal_and_a_restart_under_the_same_limit(programs):
     fill_and_drain(Server(programs, data_limit(32), PLAIN, *JOURNAL), 100_000, 10)
+
+
+def is_refused(results, item):
+    try:
+        results.put(item, timeout=20)
+    except dmonitor.NoRoom:
+        return True
+    return False
+
+
+def test_workers_with_results_drain_a_full_server(programs):
+    for job_bytes, result_bytes, count in (100_000, 500, 1), (MIB, 900_000, 1), (10, 500, 1000):
+        server = Server(programs, data_limit(32))
+        jobs, results = server.queue(), server.queue("results")
+        stored = fill([jobs], job_bytes, count)
+        fill([server.queue("filler")], 300, 10)
+        assert is_refused(results, b"without a reserved item")
+        for _ in range(min(stored, 200)):
+            with jobs.reserve(timeout=20):
+                results.put(b"x" * result_bytes, timeout=20)
+
+
+def test_greedy_and_failing_workers_leave_enough_memory(programs):
+    """They leave enough for other workers, and for a restart under the same limit."""
+    for size, limit, endpoint in (50_000, data_limit(40), PLAIN), (MIB, data_limit(48), PLAIN), (50_000, address_limit(80), CURVE):
+        server = Server(programs, limit, endpoint, "--journal", f"journal{len(programs.started)}", "--sync", "process")
+        jobs = dmonitor.WorkQueue(name="jobs", server=server.endpoint, serializer=None, max_deliveries=10000)
+        results, finals = server.queue("results"), server.queue("finals")
+        count = fill([jobs], size)
+        with jobs.reserve():
+            count += fill([results], size) - 1
+        for failures in itertools.count():
+            assert failures * size < 100 * MIB, "the reserve has no limit"
+            with suppress(KeyError), jobs.reserve(timeout=20) as job:
+                refused = is_refused(results, job)
+                raise KeyError
+            if refused:
+                break
+        assert failures > 0, "the greedy worker has stopped the others"
+
+        with results.reserve(timeout=20) as result:
+            finals.put(result, timeout=20)
+        server.restart()
+        same(sum(map(drain, (jobs, results, finals))), count + failures)
 
 
 def test_an_encrypted_endpoint(programs):
