@@ -5,6 +5,7 @@
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -36,19 +37,48 @@ int files_create(const char *directory, const char *name, const char *text, char
 	return files_explain(failure != 0 ? failure : unsaved, path, error, room);
 }
 
+ssize_t files_read_until(FILE *file, int delimiter, size_t max_bytes, char **text, size_t *room)
+{
+	size_t length = 0;
+	int byte = EOF;
+
+	while (byte != delimiter && (byte = getc_unlocked(file)) != EOF) {
+		if (length == max_bytes) {
+			errno = EFBIG;
+			return -1;
+		}
+		if (length + 2 > *room) {
+			const size_t larger_room = MIN(2 * *room + BUFSIZ, max_bytes + 1);
+			char *larger = realloc(*text, larger_room);
+
+			if (larger == NULL)
+				return -1;
+			*text = larger;
+			*room = larger_room;
+		}
+		(*text)[length++] = (char)byte;
+	}
+
+	if (length > 0)
+		(*text)[length] = '\0';
+	return ferror(file) ? -1 : (ssize_t)length;
+}
+
 char *files_read(const char *path)
 {
+	enum { MAX_BYTES = 256 << 20 };
 	char *text = NULL;
 	size_t room = 0;
 	FILE *file = fopen(path, "re");
 	if (file == NULL)
 		return NULL;
-	const ssize_t length = getdelim(&text, &room, '\0', file); /* no NUL, so reads it all */
+	const ssize_t length = files_read_until(file, '\0', MAX_BYTES, &text, &room);
+	const int failure = length < 0 ? errno : EPROTO;
 	fclose(file);
 	if (length > 0)
 		return text;
 	free(text);
-	errno = EPROTO;
+	errno = failure;
 	return NULL;
 }
 

@@ -4,6 +4,7 @@
 
 #include <limits.h>
 #include <stdio.h>
+#include <sys/types.h>
 
 /* Write "${directory}/${name}" to ${path}, and return it. A path that is too long becomes "", so
  * that it cannot name another file. */
@@ -17,7 +18,12 @@ int files_explain(int failure, const char *path, char *error, size_t room);
 int files_create(const char *directory, const char *name, const char *text, char *error,
                  size_t room);
 
-/* Read a text file into a string that the caller frees. NULL with errno set; EPROTO if empty. */
+/* Like getdelim(3), but return 0 at the end of ${file}, and fail with EFBIG instead of reading more
+ * than ${max_bytes}. */
+ssize_t files_read_until(FILE *file, int delimiter, size_t max_bytes, char **text, size_t *room);
+
+/* Read a text file into a string that the caller frees. NULL with errno set: EPROTO if the file is
+ * empty, and EFBIG if it exceeds 256 MiB. */
 char *files_read(const char *path);
 
 /* Create the directory ${path} and any missing parents. Returns 0 or an errno value. */

@@ -3,8 +3,10 @@
 
 #include <errno.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/stat.h>
 
+#include "monitor/base/files.h"
 #include "monitor/record/record_fields.h"
 
 int history_reader_open(struct history_reader *reader, const char *path)
@@ -58,12 +60,19 @@ static const char *read_line(struct record_value object, struct history_line *li
 int history_reader_next(struct history_reader *reader, struct history_line *line,
                         const char **fault)
 {
-	const ssize_t length = getline(&reader->text, &reader->text_room, reader->file);
+	enum { MAX_LINE_BYTES = 16 << 20 };
+	const ssize_t length =
+	    files_read_until(reader->file, '\n', MAX_LINE_BYTES, &reader->text, &reader->text_room);
 	struct record_value object;
 
-	if (length <= 0 || reader->text[length - 1] != '\n')
+	if (length == 0 || (length > 0 && reader->text[length - 1] != '\n'))
 		return 0;
 	reader->number++;
+	if (length < 0) {
+		*fault = errno == EFBIG ? "invalid history line: it is longer than 16 MiB"
+		                        : strerror(errno);
+		return -1;
+	}
 	object = record_object(reader->text, (size_t)length, fault);
 	if (object.text != NULL)
 		*fault = read_line(object, line);

@@ -90,7 +90,10 @@ int dmonitor_keys_load(int descriptor, const char *path, char **text, size_t *si
 			continue;
 	fcntl(descriptor, F_SETFL, fcntl(descriptor, F_GETFL) & ~O_NONBLOCK);
 	result = read_all(descriptor, &all);
-	if (result != 0)
+	if (result == EFBIG)
+		snprintf(fault, KEY_FAULT_BYTES, "%s: %s; a key file must be smaller than %d MiB",
+		         path, strerror(result), MAX_MIB);
+	else if (result != 0)
 		fail(result, path, fault);
 	else if (S_ISFIFO(status.st_mode) && all.end == 0)
 		result = refuse(path,

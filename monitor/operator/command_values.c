@@ -59,6 +59,9 @@ int command_get(const struct command_line *line)
 	return status;
 }
 
+/* More than any value can have, so that the error for a slightly larger one can give its size. */
+enum { MAX_INPUT_BYTES = 2 * DMONITOR_VARIABLE_BYTES };
+
 /* Read stdin before entering the monitor, so that slow input does not block other clients. */
 int command_set(const struct command_line *line)
 {
@@ -73,14 +76,21 @@ int command_set(const struct command_line *line)
 		change.bytes = line->words[2];
 		change.size_bytes = strlen(line->words[2]);
 	} else {
-		while (!feof(stdin) && !ferror(stdin))
+		while (!feof(stdin) && !ferror(stdin) && !input.failed &&
+		       input.length <= MAX_INPUT_BYTES)
 			dmonitor_text_add(&input, part, fread(part, 1, sizeof(part), stdin));
 		change.bytes = input.length > 0 ? input.bytes : "";
 		change.size_bytes = input.length;
 	}
-	status = input.failed || ferror(stdin)
-	             ? report(EXIT_NO, "cannot read stdin: %s", strerror(errno))
-	             : variables_write(line, &change, 1);
+	if (input.failed || ferror(stdin))
+		status = report(EXIT_NO, "cannot read stdin: %s", strerror(errno));
+	else if (input.length > MAX_INPUT_BYTES)
+		status = report(exit_status_of(EMSGSIZE),
+		                "cannot set variable %s of %s: stdin exceeds 1 MiB, the highest "
+		                "--max-variable-bytes; store the data elsewhere and set its name",
+		                change.name, line->words[0]);
+	else
+		status = variables_write(line, &change, 1);
 	dmonitor_text_fini(&input);
 	return status;
 }

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "monitor/base/files.h"
 #include "monitor/wire/bytes.h"
 #include "record_fields.h"
 #include "record_legacy.h"
@@ -30,23 +31,31 @@ struct record_reader {
 /* Of the records that the first release wrote. */
 enum { OLDEST_VERSION = 2 };
 
+/* An event's line contains all its replies, each with up to 2 MiB of hexadecimal digits. */
+enum { MAX_HEADER_BYTES = 4096, MAX_LINE_BYTES = 1 << 30 };
+
+#define NO_HEADER "the first line is not a monitor_server record header"
+
 static bool is_whole(const struct record_line *line)
 {
 	return line->length > 0 && line->text[line->length - 1] == '\n';
 }
 
-/* The next line of the file; false: there is none. */
-static bool next_text(struct record_reader *reader)
+/* Read the next line, of at most ${max_bytes}. Return 0, ENODATA at the end, or an errno value. */
+static int next_text(struct record_reader *reader, size_t max_bytes)
 {
-	const ssize_t length = getline(&reader->text, &reader->text_room, reader->file);
+	const ssize_t length =
+	    files_read_until(reader->file, '\n', max_bytes, &reader->text, &reader->text_room);
 
-	if (length <= 0)
-		return false;
+	if (length == 0)
+		return ENODATA;
 	reader->line.number++;
+	if (length < 0)
+		return errno;
 	reader->line.text = reader->text;
 	reader->line.length = (size_t)length;
 	reader->read_bytes += (uint64_t)length;
-	return true;
+	return 0;
 }
 
 static const char *header_fault(const struct record_line *line, int64_t *version)
@@ -57,11 +66,24 @@ static const char *header_fault(const struct record_line *line, int64_t *version
 	if (is_whole(line))
 		header = record_object(line->text, line->length, &fault);
 	if (!record_is(record_field(header, "record"), "monitor_server"))
-		return "the first line is not a monitor_server record header";
+		return NO_HEADER;
 	record_integer(record_field(header, "version"), version);
 	return *version >= OLDEST_VERSION && *version <= DMONITOR_RECORD_VERSION
 	           ? NULL
 	           : "unsupported record format version";
+}
+
+static int read_header(struct record_reader *reader, const char **fault)
+{
+	const int result = next_text(reader, MAX_HEADER_BYTES);
+
+	if (result == 0)
+		*fault = header_fault(&reader->line, &reader->line.version);
+	else if (result == ENODATA)
+		*fault = "the file is empty";
+	else if (result == EFBIG)
+		*fault = NO_HEADER;
+	return *fault == NULL ? result : EPROTO;
 }
 
 int record_reader_open(const char *path, struct record_reader **reader, const char **fault)
@@ -80,11 +102,8 @@ int record_reader_open(const char *path, struct record_reader **reader, const ch
 		result = EISDIR;
 	else if (S_ISREG(status.st_mode))
 		made->all_bytes = (uint64_t)status.st_size;
-	if (result == 0) {
-		*fault = next_text(made) ? header_fault(&made->line, &made->line.version)
-		                         : "the file is empty";
-		result = *fault == NULL ? 0 : EPROTO;
-	}
+	if (result == 0)
+		result = read_header(made, fault);
 	if (result != 0) {
 		record_reader_close(&made);
 		return result;
@@ -389,8 +408,14 @@ enum record_kind record_reader_next(struct record_reader *reader, struct record_
 
 	*at = line;
 	forget_line(line);
-	if (!next_text(reader))
+	const int result = next_text(reader, MAX_LINE_BYTES);
+
+	if (result == ENODATA)
 		return RECORD_OVER;
+	if (result != 0) {
+		line->fault = result == EFBIG ? "the line is longer than 1 GiB" : strerror(result);
+		return RECORD_BROKEN;
+	}
 	if (!is_whole(line))
 		return RECORD_TORN;
 	object = record_object(line->text, line->length, &line->fault);

@@ -163,6 +163,8 @@ static const char *load_file(SSL_CTX *loaded, enum tls_file file, const char *pa
 		return "it is not a regular file";
 	result = dmonitor_tls_read_bundle(path, openssl.SSL_CTX_get_cert_store(loaded),
 	                                  file == TLS_CA, bundle);
+	if (result == EFBIG)
+		return "it is larger than 256 MiB; specify a file in PEM format";
 	if (result != 0)
 		return strerror(result);
 	if (bundle->is_damaged)
@@ -210,9 +212,9 @@ static uint64_t digest_files(const struct dmonitor_tls_context *context, enum tl
 	for (enum tls_file file = 0; file < end; file++) {
 		const char *path = context->paths[file] == NULL ? "" : locate(context, file, room);
 		struct stat status;
-		const int descriptor = stat(path, &status) == 0 && S_ISREG(status.st_mode)
-		                           ? open(path, O_RDONLY | O_CLOEXEC)
-		                           : -1;
+		const bool is_usable = stat(path, &status) == 0 && S_ISREG(status.st_mode) &&
+		                       status.st_size <= TLS_FILE_BYTES;
+		const int descriptor = is_usable ? open(path, O_RDONLY | O_CLOEXEC) : -1;
 		ssize_t length;
 
 		if (descriptor < 0)

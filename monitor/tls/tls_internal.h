@@ -83,6 +83,9 @@ struct tls_bundle {
 	size_t line;         /* where that part begins */
 };
 
+/* The largest file of certificates, keys or CRLs that is read. */
+enum { TLS_FILE_BYTES = 256 << 20 };
+
 /* Add all CRLs in the file ${path} to ${store} and, if it lists ${authorities}, its certificates in
  * PEM format. Returns 0 or an errno value. */
 int dmonitor_tls_read_bundle(const char *path, X509_STORE *store, bool authorities,

@@ -5,25 +5,39 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
+#include <sys/stat.h>
 
 #include "encoding.h"
 
-enum { FIRST_BYTES = 1 << 16 };
+enum { CHUNK_BYTES = 1 << 16, LINE_BYTES_MAX = 16 << 20, STREAM_BYTES_MAX = 1 << 30 };
 
 static int read_bytes(FILE *file, size_t max_bytes, struct csv_text *text)
 {
-	size_t room = 0;
+	struct stat status;
+	const bool may_be_endless = fstat(fileno(file), &status) != 0 || !S_ISREG(status.st_mode);
+	size_t room = 0, line_bytes = 0;
 	size_t got = 1;
 	while (got > 0 && text->length < max_bytes) {
 		if (text->length == room) {
-			room = room > 0 ? 2 * room : FIRST_BYTES;
+			room = room > 0 ? 2 * room : CHUNK_BYTES;
 			char *larger = realloc(text->bytes, room + 1);
 			if (larger == NULL)
 				return ENOMEM;
 			text->bytes = larger;
 		}
-		got = fread(text->bytes + text->length, 1, room - text->length, file);
+
+		char *chunk = text->bytes + text->length;
+		got = fread(chunk, 1, MIN(room - text->length, CHUNK_BYTES), file);
 		text->length += got;
+
+		const bool ends_line =
+		    memchr(chunk, '\n', got) != NULL || memchr(chunk, '\r', got) != NULL;
+		line_bytes = ends_line ? 0 : line_bytes + got;
+		if (line_bytes > LINE_BYTES_MAX)
+			return EMSGSIZE;
+		if (may_be_endless && text->length >= STREAM_BYTES_MAX)
+			return EFBIG;
 	}
 	text->bytes[text->length] = '\0';
 	return ferror(file) ? errno : 0;

@@ -16,7 +16,10 @@ struct csv_text {
  * Read ${path}, and stop once ${max_bytes} are read. Legacy code pages are not converted.
  *
  * Owns     on 0 the caller frees ${text}->bytes.
- * Errors   EILSEQ  invalid UTF-16 or UTF-32; any other errno value: the read failed
+ * Errors   EILSEQ    invalid UTF-16 or UTF-32
+ *          EMSGSIZE  a line is longer than 16 MiB
+ *          EFBIG     a pipe or a device has delivered 1 GiB
+ *          others    the read failed
  */
 int csv_text_read(const char *path, size_t max_bytes, struct csv_text *text);
 

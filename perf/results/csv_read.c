@@ -105,6 +105,13 @@ static int read_extent(const char *path, enum csv_extent extent, struct csv_tabl
 		failure = csv_complain(&complaint, 1,
 		                       "the file is not valid UTF-16, or its encoding is unknown; "
 		                       "save it as \"CSV UTF-8\"");
+	if (failure == EMSGSIZE)
+		failure = csv_complain(&complaint, 1,
+		                       "the file is not CSV: it has a line of more than 16 MiB");
+	if (failure == EFBIG)
+		failure = csv_complain(
+		    &complaint, 1,
+		    "a pipe must deliver less than 1 GiB; save larger results in a file");
 	if (failure == 0 && csv_text_other_format(text.bytes) != NULL)
 		failure = csv_complain(&complaint, 1,
 		                       "the file is %s; save it as CSV or extract it first",

@@ -13,7 +13,7 @@
 #include "csv_write.h"
 #include "file_names.h"
 
-enum { HEADER_BYTES = 256 };
+enum { HEADER_BYTES = 256, LINE_BYTES_MAX = 16 << 20 };
 
 /* Write a time, or an empty cell unless ${known}. -1 cannot stand for "unknown", because a time
  * from another machine's clock can be negative. */
@@ -121,7 +121,9 @@ static int copy_rows(FILE *out, void *context, char *error)
 	char *line = NULL;
 	size_t line_room = 0;
 	ssize_t length;
-	for (bool first = true; (length = getline(&line, &line_room, in)) > 0; first = false) {
+	for (bool first = true;
+	     (length = files_read_until(in, '\n', LINE_BYTES_MAX, &line, &line_room)) > 0;
+	     first = false) {
 		if (!first && !is_kept(pass, line, (size_t)length)) {
 			pass->dropped = true;
 			continue;

@@ -51,6 +51,11 @@ static int read_suite(const char *file, bool stored, struct suite **suite,
 {
 	size_t length = 0;
 	char *text = read_file(file, &length);
+	if (text == NULL && errno == EFBIG) {
+		sentence(error, SUITE_ERROR_BYTES, "%s: %s; a scenario file has at most 1 MiB",
+		         file, strerror(EFBIG));
+		return EFBIG;
+	}
 	if (text == NULL)
 		return files_explain(errno, file, error, SUITE_ERROR_BYTES);
 	struct suite_sources sources = { process_environment, read_file, terms() };

@@ -876,6 +876,17 @@ def test_a_history_that_is_none(server):
     must_say(history.record, 2, "No such file", histories=["/nowhere/history"])
 
 
+@recorded
+def test_an_oversized_line_is_not_read_to_its_end(server):
+    history = History(server)
+    for words, message in ((["/dev/stdin"], b"not a monitor_server record header"),
+                           ([history.record, "--history", "/dev/stdin"], b"/dev/stdin:1: invalid history line")):
+        with subprocess.Popen(["head", "-c", "64M", "/dev/zero"], stdout=subprocess.PIPE) as source:
+            done = subprocess.run([CHECK, *words], stdin=source.stdout, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+            same((done.returncode, message in done.stdout), (2, True), done.stdout)
+            same(source.stdout.read(1), b"\0", "some input remains")
+
+
 if __name__ == "__main__":
     if sys.argv[1:2] == [USE_LIBRARY]:
         sys.exit(use_library(*sys.argv[2:]))

@@ -7,6 +7,7 @@ import re
 import signal
 import subprocess
 import sys
+import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 
@@ -404,6 +405,16 @@ def test_show_reports_a_pending_abandoned_flag(server):
         same(shown(monitor), (True, True), monitor)
         same(is_abandoned(server, monitor), True)
         same(shown(monitor), (False, None), monitor)
+
+
+def test_oversized_input_is_not_read_to_its_end(server):
+    with tempfile.TemporaryFile() as huge:
+        huge.truncate(64 << 20)
+        for words in ("set", "m", "x"), ("put", "q"), ("put", "q", "--lines"):
+            huge.seek(0)
+            done = command(server, *words, stdin=huge)
+            same((done.returncode, "1 MiB" in done.stderr), (1, True), done.stderr)
+            same(os.lseek(huge.fileno(), 0, os.SEEK_CUR) < 4 << 20, True, f"{words} stops reading")
 
 
 def test_set_and_unset_leave_abandoned_for_the_next_owner(server):

@@ -95,11 +95,15 @@ def test_peers_without_tls(programs):
 
 def test_bad_files_and_options(programs):
     os.mkfifo("pipe")
+    Path("huge").touch()
+    os.truncate("huge", 1 << 40)
     for query, cause in (("", '"ca=" is missing'), ("?ca=ca.pem&cert=ann.pem", '"key=" is missing'),
                          (files("ann") + "&verify=no", '"verify=no" is not supported'),
                          (files("ann") + "&ca=ca.pem", '"ca=" is repeated'), ("?ca=&cert=ann.pem", '"ca=" names no file'),
                          (files("ann", "none"), "ca=none.pem: No such file"), ("?ca=ca.key&cert=a&key=a", "no certificate in PEM"),
                          ("?ca=ca.pem&cert=pipe&key=a", "cert=pipe: it is not a regular file"),
+                         ("?ca=huge&cert=ann.pem&key=ann.key", "ca=huge: it is larger than 256 MiB"),
+                         ("?ca=ca.pem&cert=ann.pem&key=huge", "key=huge: it is larger than 256 MiB"),
                          ("?ca=ca.pem&cert=ann.pem&key=ann.pem", "no private key in PEM"),
                          ("?ca=ca.pem&cert=ann.pem&key=bob.key", "key=bob.key: the key does not match"),
                          ("?ca=ca.pem&cert=ann.pem&key=locked.key", "key=locked.key: the key is encrypted")):

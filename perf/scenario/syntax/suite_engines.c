@@ -76,8 +76,15 @@ int suite_read_engine(const struct suite_reader *reader, const struct ini_sectio
 		    section->name, section->name);
 	/* Hash the engine's file, unless stored results supplied the digest. Tolerate a missing
 	 * file here: it is an error only if a run uses the engine. */
-	if (declaration.digest[0] == '\0' &&
-	    declared_digest(&declaration, true, declaration.digest) != 0)
+	const int unread = declaration.digest[0] == '\0'
+	                       ? declared_digest(&declaration, true, declaration.digest)
+	                       : 0;
+	if (unread == EFBIG)
+		return suite_complain(reader, place,
+		                      "[engine %s]: its file or script is a device or has 2 GiB or "
+		                      "more; check the path",
+		                      section->name);
+	if (unread != 0)
 		strcpy(declaration.digest, "none");
 	strcpy(reader->suite->declared_engine, declaration.name);
 	const int failure = declared_add(&declaration, wrong);

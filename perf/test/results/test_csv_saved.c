@@ -219,6 +219,16 @@ static void a_damaged_file_is_refused_with_the_cause(void **state)
 	}
 }
 
+static void an_endless_line_is_refused(void **state)
+{
+	(void)state;
+	struct csv_table table;
+	char error[512];
+	assert_int_equal(csv_read("/dev/zero", &table, error, sizeof(error)), EINVAL);
+	assert_string_equal(error,
+	                    "/dev/zero:1: the file is not CSV: it has a line of more than 16 MiB");
+}
+
 /* An invalid cell causes no error until it is read as a number. */
 static void an_invalid_number_is_refused_when_it_is_read(void **state)
 {
@@ -302,6 +312,7 @@ int main(void)
 		cmocka_unit_test(a_resaved_file_has_the_original_values),
 		cmocka_unit_test(the_digits_of_a_measurement_stay),
 		cmocka_unit_test(a_damaged_file_is_refused_with_the_cause),
+		cmocka_unit_test(an_endless_line_is_refused),
 		cmocka_unit_test(an_invalid_number_is_refused_when_it_is_read),
 		cmocka_unit_test(rows_that_excel_has_cut_short_are_whole),
 		cmocka_unit_test(a_superseded_run_is_detected_in_any_order),
