@@ -388,6 +388,10 @@ int dmonitor_name_fault(dmonitor_session *session, const char *kind, const char 
 /* Why a session is lost, as far as the library knows. */
 const char *dmonitor_loss_cause(const dmonitor_session *session);
 
+/* For a call that got no reply: if a TLS error prevents reconnecting, append that error to the
+ * session's message. Return ${result}. */
+int dmonitor_add_tls_fault(dmonitor_session *session, int result);
+
 /* 0 if ${reply} has the status ${expected}; otherwise an errno value, with its message. */
 int dmonitor_expect(dmonitor *monitor, const struct dmonitor_reply *reply,
                     enum dmonitor_status expected);

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include <utlist.h>
 
@@ -26,6 +27,7 @@ struct dmonitor_address {
 	enum address_limit limit;
 	bool has_served;                 /* some endpoint of the list has been reached */
 	char tls_fault[KEY_FAULT_BYTES]; /* the last TLS error message, or "" */
+	uint64_t failed_otherwise; /* a bit for each address that has since failed without TLS */
 	char port[8];
 	struct addrinfo path;   /* the address of an ipc endpoint */
 	struct addrinfo *found; /* the addresses of a TCP endpoint */
@@ -235,6 +237,7 @@ void dmonitor_address_tls_failed(struct dmonitor_address *address, struct dmonit
 	if (rejected && dmonitor_tls_report(tls, false) && !retries && !address->tls_retried)
 		retries = address->tls_retried = true;
 	snprintf(address->tls_fault, sizeof(address->tls_fault), "%s", fault);
+	address->failed_otherwise = 0;
 	dmonitor_address_failed(address, retries ? EPROTO : error);
 }
 
@@ -341,6 +344,19 @@ const char *dmonitor_address_refusal(const struct dmonitor_address *address)
 	return NULL;
 }
 
+/* Note a failure that has no TLS cause, and return whether an earlier TLS error still applies. It
+ * does until every address has failed otherwise, because the server may listen on only one. */
+static bool keeps_tls_fault(struct dmonitor_address *address)
+{
+	enum { BITS = 64 };
+
+	if (address->error != EPROTO || address->tls_fault[0] == '\0')
+		return false;
+	address->failed_otherwise |= UINT64_C(1) << address->index % BITS;
+	return (unsigned)__builtin_popcountll(address->failed_otherwise) <
+	       MIN(address->count, BITS);
+}
+
 void dmonitor_address_failed(struct dmonitor_address *address, int error)
 {
 	const bool several = address->count > 1;
@@ -348,6 +364,8 @@ void dmonitor_address_failed(struct dmonitor_address *address, int error)
 	if (!several && error != ENOKEY)
 		address->limit = LIMIT_NONE;
 	if (several && is_rejection(address->error))
+		return;
+	if (error != EPROTO && !is_rejection(error) && keeps_tls_fault(address))
 		return;
 	/* If this machine lacks IPv6 or IPv4, keep the more useful error of another address. */
 	if (several && address->error != 0 && (error == EADDRNOTAVAIL || error == ENETUNREACH))

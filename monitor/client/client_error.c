@@ -110,6 +110,18 @@ const char *dmonitor_loss_cause(const dmonitor_session *session)
 	           : "the server closed the session or did not reply before the lease expired";
 }
 
+int dmonitor_add_tls_fault(dmonitor_session *session, int result)
+{
+	const char *endpoint = NULL;
+	const char *fault = dmonitor_address_tls_fault(session->where, &endpoint);
+	const size_t length = strlen(session->error);
+
+	if (fault != NULL)
+		snprintf(session->error + length, DMONITOR_ERROR_BYTES - length,
+		         "; cannot reconnect to %s: %s", endpoint, fault);
+	return result;
+}
+
 int dmonitor_expect(dmonitor *monitor, const struct dmonitor_reply *reply,
                     enum dmonitor_status expected)
 {

@@ -46,7 +46,8 @@ static int stop_awaiting(dmonitor_session *session)
 		dmonitor_conversation_drop_query(&session->conversation);
 	session->conversation.awaited_seq = 0;
 	session->unreachable = true;
-	return dmonitor_fail(session, ECONNABORTED, "the server did not reply in time");
+	dmonitor_fail(session, ECONNABORTED, "the server did not reply in time");
+	return dmonitor_add_tls_fault(session, ECONNABORTED);
 }
 
 /* Send ${request} and await the ${expected} reply, normally for as long as the session lives. */
@@ -131,11 +132,12 @@ static int disconnect(dmonitor_session *session, int64_t due_ns)
 /* What it means for an enter that hearing its answer ended by ${result}. */
 static int not_in_time(const dmonitor *monitor, int result)
 {
-	if (result == ETIMEDOUT)
-		return dmonitor_fail(
-		    monitor->session, ECONNABORTED,
-		    "the server did not reply in time to the request to enter monitor %s",
-		    monitor->name);
+	if (result == ETIMEDOUT) {
+		dmonitor_fail(monitor->session, ECONNABORTED,
+		              "the server did not reply in time to the request to enter monitor %s",
+		              monitor->name);
+		return dmonitor_add_tls_fault(monitor->session, ECONNABORTED);
+	}
 	return result == EINTR ? dmonitor_ended_early(monitor, NULL, EINTR) : result;
 }
 
@@ -366,7 +368,8 @@ static int wait_on(dmonitor *monitor, const char *condition, int64_t timeout_ms)
 		dmonitor_conversation_give_up(&session->conversation, monitor->name);
 		strcpy(session->conversation.given_up_condition, forwarded);
 		session->conversation.given_up_holds = true;
-		return leave_wait(monitor, ECONNABORTED, "the server did not reply in time");
+		leave_wait(monitor, ECONNABORTED, "the server did not reply in time");
+		return dmonitor_add_tls_fault(session, ECONNABORTED);
 	}
 	if (result == 0 && answer->status == DMONITOR_STATUS_CANCELLED && may_leave)
 		return leave_wait(monitor, ECANCELED, "the call was suspended for too long");

@@ -63,9 +63,9 @@ static int exchange(dmonitor *monitor, const char *variable, uint64_t token, boo
 static int no_reply(const dmonitor *monitor)
 {
 	monitor->session->unreachable = true;
-	return dmonitor_fail(monitor->session, ECONNABORTED,
-	                     "the server did not reply in time to a query of monitor %s",
-	                     monitor->name);
+	dmonitor_fail(monitor->session, ECONNABORTED,
+	              "the server did not reply in time to a query of monitor %s", monitor->name);
+	return dmonitor_add_tls_fault(monitor->session, ECONNABORTED);
 }
 
 /* Ask for the state of ${monitor}, and leave the reply in conversation.answer. A server before

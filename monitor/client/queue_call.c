@@ -50,6 +50,8 @@ static int explain_no_reply(dmonitor_session *session, const struct dmonitor_req
 		dmonitor_fail(session, result, "%s while waiting for the server of queue %s%s",
 		              result == EINTR ? "interrupted by a signal handler" : "timed out",
 		              name, suffix);
+	if (result == ETIMEDOUT)
+		dmonitor_add_tls_fault(session, result);
 	return unknown ? ECONNABORTED : result;
 }
 

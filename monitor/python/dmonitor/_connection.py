@@ -104,7 +104,8 @@ class Connection:
                 return True
             if error == errno.ETIMEDOUT:
                 if library.dmonitor_unreachable(self.session.pointer):
-                    raise NotConfirmed(errno.ECONNABORTED, f"the server of queue {self._name} is unreachable; nothing was changed")
+                    cause = library.dmonitor_error(self.session.pointer).decode(errors="replace")
+                    raise NotConfirmed(errno.ECONNABORTED, f"the server is unreachable, and nothing was changed: {cause}")
                 return False
             if error == errno.ENOENT and reconnect:  # the queue was discarded, so open it again
                 library.bounded_buffer_close(byref(self.handle))

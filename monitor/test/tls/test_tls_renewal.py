@@ -12,6 +12,7 @@ sys.dont_write_bytecode = True
 
 from certificates import (AUTHORITY, HERE, Client, Server, concatenate, contains, files, issue, issue_now, make_certificates,
                           openssl, permit, replace, with_certificates)
+from programs import need_ipv6
 from relay import Relay
 from runner import SCRATCH, main, same, true, until
 
@@ -370,6 +371,57 @@ def test_a_rejected_client_waits_for_its_half_written_files(programs):
         relay.reset()
         until(lambda: sum(hellos) > 4, "the client keeps trying")
         replace("own", "ann")
+
+
+def error_of(call):
+    try:
+        call()
+    except dmonitor.Error as error:
+        return str(error)
+    return ""
+
+
+def test_a_refusal_at_another_address_hides_no_certificate_error(programs):
+    """localhost has two addresses, and the server listens on one. It returns from a restart with a bad certificate."""
+    def check(host, certificate, cause):
+        options = "--journal", f"{host}-{certificate}", "--outage-ms", "60000", "--lease-ms", "60000"
+        at = programs.serve(f"tls+tcp://{host}:*" + files("server"), *options)
+        endpoint = at.replace(host, "localhost") + files("ann")
+        jobs, lock = dmonitor.WorkQueue(name="jobs", server=endpoint), dmonitor.Lock("m", endpoint)
+        jobs.put(1)
+        programs.started[-1].kill()
+        programs.started[-1].wait()
+        programs.serve(at + files(certificate), *options)
+
+        until(lambda: cause in error_of(lambda: jobs.put(2, timeout=0)), f"a put names the cause: {cause}")
+        contains(error_of(lambda: lock.acquire(timeout=0.1)), cause)
+        programs.started[-1].kill()
+        until(lambda: cause not in error_of(lambda: jobs.put(2, timeout=0)), "the cause is no longer named")
+
+    need_ipv6()
+    check("127.0.0.1", "expired", "it has expired")
+    check("[::1]", "expired", "it has expired")
+    check("127.0.0.1", "early", "not yet valid")
+    check("[::1]", "bob", "wrong name")
+    check("127.0.0.1", "stranger", "unknown authority")
+
+
+def test_a_refusal_at_another_address_hides_no_rejection_of_the_client(programs):
+    need_ipv6()
+    for host in "127.0.0.1", "[::1]":
+        options = "--journal", host, "--outage-ms", "60000"
+        at = programs.serve(f"tls+tcp://{host}:*" + files("server"), *options)
+        expiry = time.time() + 3
+        issue_now("own", HERE, name="ann", dates=time.strftime("-enddate %Y%m%d%H%M%SZ", time.gmtime(expiry)))
+        endpoint = at.replace(host, "localhost") + files("own")
+        jobs = dmonitor.WorkQueue(name="jobs", server=endpoint)
+        jobs.put(1)
+        until(lambda: "it has expired" in connect(endpoint), "a new session names the cause")
+
+        programs.started[-1].kill()
+        programs.started[-1].wait()
+        programs.serve(at + files("server"), *options)
+        until(lambda: "it has expired" in error_of(lambda: jobs.put(2, timeout=0)), "a put names the cause")
 
 
 def test_the_expiry_metric_follows_the_loaded_files(programs):
