@@ -195,22 +195,26 @@ def test_the_full_tier_runs_every_check_of_the_gate_and_every_row():
 
 
 OLD_TEST = "monitor/test/operator/test_old.py"
+RUNNER = "monitor/test/support/runner.py"
 OLD_CASES = "from runner import *\ndef test_good(): pass\ndef test_bad(): 1 / 0\ndef test_absent(): raise Skip('no')\nmain()\n"
 
 
-def check_released(exceptions, old=OLD_CASES, current="", current_support=""):
-    """Run a release that has one test. Return the exit status, and the edits of the exceptions that the output proposes."""
+def check_released(exceptions, old=OLD_CASES, current=None, patches="", words=()):
+    """Run a release that has one test. `current` has the files in which the current tree differs from it.
+    Return the exit status, and the edits of the exceptions that the output proposes."""
     script = runpy.run_path(str(ROOT / ".ci/check-released"))
-    runner = (ROOT / "monitor/test/support/runner.py").read_text()
+    files = {".ci/tests.txt": f"{OLD_TEST}: check\n", OLD_TEST: old, "configs/a.ini": "", "docs/a.md": "",
+             RUNNER: (ROOT / RUNNER).read_text()}
     with tempfile.TemporaryDirectory() as directory, contextlib.redirect_stdout(io.StringIO()) as output:
-        for tree, test, support in ("old", old, ""), ("current", current, current_support):
-            for path, text in {".ci/tests.txt": f"{OLD_TEST}: check\n", OLD_TEST: test,
-                               "monitor/test/support/runner.py": runner + support}.items():
+        for tree, changes in ("old", {}), ("current", {OLD_TEST: ""} if current is None else current):
+            for path, text in (files | changes).items():
                 os.makedirs(os.path.dirname(f"{directory}/{tree}/{path}"), exist_ok=True)
                 pathlib.Path(directory, tree, path).write_text(text)
+        trees = {"1.0": pathlib.Path(directory, "old")}
+        script["apply_patches"](patches, trees)
         listed = script["read_exceptions"]("".join(f"1.0 {OLD_TEST}{case}  # why\n" for case in exceptions))
         with contextlib.chdir(f"{directory}/current"):
-            status = script["check"]({"1.0": pathlib.Path(directory, "old")}, listed, [])
+            status = script["check"](trees, listed, list(words))
     return status, [line.replace(f"1.0 {OLD_TEST}", "") for line in output.getvalue().splitlines() if line[:2] in ("+ ", "- ")]
 
 
@@ -232,10 +236,39 @@ def test_a_released_test_that_stops_early_fails():
         same(check_released([":bad"], old), (1, ["+ :(file)  # REASON"]), old)
 
 
-def test_a_released_test_is_omitted_only_if_a_current_one_is_identical():
-    same(check_released([], current=OLD_CASES), (0, []))
-    same(check_released([], current=OLD_CASES, current_support="# changed"), (1, ["+ :bad  # REASON"]))
-    same(check_released([":bad", ":good"], current=OLD_CASES), (1, ["- :good"]))
+def test_a_released_test_is_omitted_only_if_an_identical_one_runs_in_the_full_tier():
+    old = OLD_CASES + "# reads configs and a.md"
+    for current in {}, {"configs/added.ini": ""}:
+        same(check_released([], old, current), (0, []), current)
+    for current in ({RUNNER: "# changed"}, {"configs/a.ini": "# changed"}, {"docs/a.md": "changed"},
+                    {".ci/tests.txt": f"{OLD_TEST}: quick mutants\n"}, {".ci/tests.txt": f"{OLD_TEST}:good: check\n"},
+                    {".ci/tests.txt": "monitor/test/operator/test_new.py: check\n",
+                     "monitor/test/operator/test_new.py": "import test_old  # reads configs and a.md"}):
+        same(check_released([], old, current), (1, ["+ :bad  # REASON"]), current)
+    same(check_released([":bad", ":good"], old, {}), (1, ["- :good"]))
+
+
+def test_released_cases_can_be_selected():
+    same(check_released([":bad"], words=["1.0", "test_old:good"]), (0, []))
+    same(check_released([], words=["test_old:b*"]), (1, ["+ :bad  # REASON"]))
+
+
+def test_the_rest_of_a_patched_case_must_pass():
+    old = "from runner import *\ndef test_case():\n    assert 'old' == 'new'\n    assert 1 == 2\nmain()\n"
+    wording = f"# A comment.\n\n1.0 {OLD_TEST}  # why\n- 'old'\n+ 'new'\n"
+    same(check_released([], old, patches=wording), (1, ["+ :case  # REASON"]))
+    same(check_released([], old, patches=wording + "-     assert 1 == 2\n- main()\n+     pass\n+\n+ main()\n"), (0, []))
+
+
+def test_a_patch_must_have_a_reason_and_apply_exactly_once():
+    good = f"1.0 {OLD_TEST}  # why\n- 1 / 0\n+ pass\n"
+    same(check_released([], patches=good), (0, []))
+    for edit in (("1 / 0", "nowhere"), ("1 / 0", "def test_"), ("pass", "pass\n- 1 / 0\n+"), ("+ pass\n", ""), ("- 1 / 0\n", ""),
+                 ("1.0", "2.0"), ("old", "gone"), ("  # why", ""), ("why", "REASON")):
+        try:
+            raise AssertionError(edit, check_released([], patches="\n" + good.replace(*edit)))
+        except SystemExit as refusal:
+            assert refusal.code.startswith(".ci/released-patches.txt:2: "), refusal
 
 
 def test_an_exception_needs_a_reason():
