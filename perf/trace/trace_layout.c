@@ -131,12 +131,14 @@ static bool is_json(const char *text, char separator)
 	if (*brace != '{' || strchr("\"\r\n", brace[1 + (brace[1] == ' ')]) == NULL)
 		return starts(text, "[[[") > 0;
 
-	/* An object may also be the first cell of a row. */
+	if (separator == ' ' || count_literal_fields(text, separator) == 1)
+		return true;
+
+	/* An object may also be the first cell of a row. Only its end matters, not its members. */
 	struct trace_line line;
-	cJSON_Delete(trace_line_json(&line, text, NULL, 0));
+	cJSON_Delete(trace_line_json(&line, text, &(const char *){ "" }, 1));
 	const char *rest = line.end + strspn(line.end, ",] \t");
-	return separator == ' ' || strchr("{\r\n", *rest) != NULL ||
-	       count_literal_fields(line.end, separator) == 1;
+	return strchr("{\r\n", *rest) != NULL || count_literal_fields(line.end, separator) == 1;
 }
 
 /* A separator, and how well it splits the first lines. */
