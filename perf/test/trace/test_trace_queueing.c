@@ -26,12 +26,19 @@ struct model {
 
 static const size_t pools[] = { 1, 2, 8, 50, WORKERS_MAX };
 
+static struct trace_queueing find_in(struct trace *trace)
+{
+	struct trace_queueing signs;
+	assert_int_equal(trace_sort(trace), 0);
+	assert_int_equal(trace_queueing_find(trace, 0, trace->count, &signs), 0);
+	return signs;
+}
+
 /* The log has each request's rounded end and its duration. The mean work is 1 s. */
 static struct trace_queueing examine(struct model model, enum log kind)
 {
 	unsigned short seed[3] = { 1, 2, 3 };
 	double free_s[WORKERS_MAX] = { 0 }, now_s = 10;
-	struct trace_queueing signs;
 	struct trace *trace = calloc(1, trace_bytes(2 * (size_t)ROWS));
 	assert_non_null(trace);
 	for (size_t i = 0; i < ROWS; i++) {
@@ -61,8 +68,7 @@ static struct trace_queueing examine(struct model model, enum log kind)
 	}
 	trace->rows[trace->count - 1].work_ns = INT64_C(300) * 86400 * 1000 * MS; /* an outlier */
 	trace->source.resolution_ns = model.tick_ns;
-	assert_int_equal(trace_sort(trace), 0);
-	assert_int_equal(trace_queueing_find(trace, 0, trace->count, &signs), 0);
+	const struct trace_queueing signs = find_in(trace);
 	free(trace);
 	return signs;
 }
@@ -124,12 +130,60 @@ static void logs_without_a_queue_show_nothing(void **state)
 	}
 }
 
+/* The pool is full only in the last quarter, and one absurd duration makes the first look busier.
+ */
+static void a_long_log_is_examined_where_it_is_busy(void **state)
+{
+	enum { COUNT = 1000000 };
+	unsigned short seed[3] = { 1, 2, 3 };
+	struct trace *trace = calloc(1, trace_bytes(COUNT));
+	int64_t now_ns = 0;
+	(void)state;
+	assert_non_null(trace);
+
+	for (; trace->count < COUNT; trace->count++) {
+		const int64_t work_ns = (int64_t)((1 + erand48(seed)) * MS);
+		trace->rows[trace->count] = (struct trace_row){ now_ns, .work_ns = work_ns };
+		now_ns += trace->count < COUNT * 3 / 4
+		              ? (int64_t)(-log(1 - erand48(seed)) * 20 * MS)
+		              : work_ns;
+	}
+	trace->rows[0].work_ns = now_ns;
+	trace->source.resolution_ns = 1;
+	assert_int_equal(find_in(trace).pool, 1);
+	free(trace);
+}
+
+static void uniform_and_tiny_logs_show_nothing(void **state)
+{
+	static const int64_t lengths_ns[] = { 0, 1, MS, INT64_C(86400000) * MS };
+	enum { LENGTHS = sizeof(lengths_ns) / sizeof(lengths_ns[0]), COUNT_MAX = 256 };
+	struct trace *trace = calloc(1, trace_bytes(COUNT_MAX));
+	(void)state;
+	assert_non_null(trace);
+
+	for (size_t i = 0; i < (size_t)LENGTHS * LENGTHS; i++) {
+		const int64_t gap_ns = lengths_ns[i / LENGTHS], work_ns = lengths_ns[i % LENGTHS];
+		trace->source.resolution_ns = gap_ns;
+		for (trace->count = 1; trace->count <= COUNT_MAX; trace->count *= 2) {
+			for (size_t row = 0; row < trace->count; row++)
+				trace->rows[row] =
+				    (struct trace_row){ (int64_t)row * gap_ns, .work_ns = work_ns };
+			const struct trace_queueing signs = find_in(trace);
+			assert_true(signs.pool == 0 && signs.growth == 0);
+		}
+	}
+	free(trace);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_full_pool_shows_in_both_logs),
 		cmocka_unit_test(fast_requests_and_pauses_do_not_hide_a_full_pool),
 		cmocka_unit_test(logs_without_a_queue_show_nothing),
+		cmocka_unit_test(a_long_log_is_examined_where_it_is_busy),
+		cmocka_unit_test(uniform_and_tiny_logs_show_nothing),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
