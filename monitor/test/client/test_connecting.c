@@ -28,6 +28,7 @@
 
 #include "monitor/client/client.h"
 #include "monitor/test/support/live.h"
+#include "monitor/test/support/temporary.h"
 
 /* ----- The resolver ----- */
 
@@ -345,7 +346,8 @@ static void a_denied_socket_is_reported(void **state)
 	char endpoint[128];
 
 	(void)state;
-	snprintf(address.sun_path, sizeof(address.sun_path), "/tmp/dmonitor-%d", (int)getpid());
+	snprintf(address.sun_path, sizeof(address.sun_path), "%s/dmonitor-%d", temporary_parent(),
+	         (int)getpid());
 	snprintf(endpoint, sizeof(endpoint), "ipc://%s", address.sun_path);
 	assert_int_equal(bind(server, (struct sockaddr *)&address, sizeof(address)), 0);
 	assert_int_equal(listen(server, 1), 0);

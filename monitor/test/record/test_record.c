@@ -25,16 +25,17 @@
 #include "monitor/dmonitor.h"
 #include "monitor/record/recorder.h"
 #include "monitor/test/support/live.h"
+#include "monitor/test/support/temporary.h"
 
 enum { WORKERS = 8, VICTIMS = 3, MONITORS = 3, ROUNDS = 150 };
 
 /* A server of its own for each test, on tcp and ipc, and a folder for what is recorded. */
 struct run {
-	char folder[64];
-	char record[96];
-	char history[96];
-	char errors[96];
-	char said[96];
+	char folder[TEMPORARY_PATH_BYTES];
+	char record[TEMPORARY_PATH_BYTES + 32];
+	char history[TEMPORARY_PATH_BYTES + 32];
+	char errors[TEMPORARY_PATH_BYTES + 32];
+	char said[TEMPORARY_PATH_BYTES + 32];
 	char ipc[128];
 	struct server_process *server;
 	int64_t *rounds; /* shared: of each worker */
@@ -62,8 +63,7 @@ static int begin(void **state)
 {
 	struct run *run = calloc(1, sizeof(*run));
 
-	strcpy(run->folder, "/tmp/monitor-record-XXXXXX");
-	assert_non_null(mkdtemp(run->folder));
+	assert_true(temporary_directory(run->folder));
 	snprintf(run->record, sizeof(run->record), "%s/record", run->folder);
 	snprintf(run->history, sizeof(run->history), "%s/history", run->folder);
 	snprintf(run->errors, sizeof(run->errors), "%s/errors", run->folder);

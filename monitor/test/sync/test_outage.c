@@ -22,6 +22,7 @@
 #include "monitor/dmonitor_binding.h"
 #include "monitor/dmonitor_sync.h"
 #include "monitor/test/support/live.h"
+#include "monitor/test/support/temporary.h"
 
 #define OK(call) assert_int_equal(call, 0)
 
@@ -344,14 +345,14 @@ static void an_unconfirmed_exit_ends_a_call(void **state)
 	}
 }
 
-static char folder[] = "/tmp/monitor-outage-XXXXXX";
+static char folder[TEMPORARY_PATH_BYTES];
 
 static int start_with_journal(void **state)
 {
 	static char journal[sizeof(folder) + 16];
 	static const char *const arguments[] = { "--journal", journal, "--sync", "process", NULL };
 
-	assert_non_null(mkdtemp(folder));
+	assert_true(temporary_directory(folder));
 	snprintf(journal, sizeof(journal), "%s/journal", folder);
 	return live_start_with(state, arguments);
 }

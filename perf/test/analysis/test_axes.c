@@ -21,13 +21,14 @@
 #include "perf/results/suite_file.h"
 #include "perf/show/show_metrics.h"
 #include "perf/test/support/support.h"
+#include "monitor/test/support/temporary.h"
 
 #define COUNT(array) (sizeof(array) / sizeof(*(array)))
 #define TIMED        "duration = 1 s\n"
 #define OPEN         TIMED "mode = open\n"
 #define LOCK         TIMED "workload = lock\n"
 
-static char folder[] = "/tmp/test_axes-XXXXXX";
+static char folder[TEMPORARY_PATH_BYTES];
 
 static FILE *create(const char *name)
 {
@@ -325,7 +326,7 @@ static void fairness_is_reported_only_where_workers_compete(void **state)
 static int make_folder(void **state)
 {
 	(void)state;
-	return mkdtemp(folder) != NULL ? 0 : -1;
+	return temporary_directory(folder) ? 0 : -1;
 }
 
 static int remove_folder(void **state)

@@ -15,10 +15,11 @@
 #include <unistd.h>
 
 #include "perf/analysis/run_set.h"
+#include "monitor/test/support/temporary.h"
 
 enum { POINTS = 5, RUNS = 7, SAMPLES = 300, SEED = 20260105 };
 
-static char folder[] = "/tmp/test_chart_results.XXXXXX";
+static char folder[TEMPORARY_PATH_BYTES];
 
 /* The truth: each run's throughput, whether it was good, and the latencies of its puts. */
 static struct truth {
@@ -76,7 +77,7 @@ static int write_runs(void **state)
 	FILE *csv, *histograms;
 
 	(void)state;
-	if (!mkdtemp(folder))
+	if (!temporary_directory(folder))
 		return -1;
 	csv = create("performance_results_distributed.csv");
 	histograms = create("histograms.csv");

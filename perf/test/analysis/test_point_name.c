@@ -12,8 +12,9 @@
 
 #include "perf/analysis/point_name.h"
 #include "perf/results/suite_file.h"
+#include "monitor/test/support/temporary.h"
 
-static char folder[] = "/tmp/test_point_name.XXXXXX";
+static char folder[TEMPORARY_PATH_BYTES];
 
 static FILE *create(const char *name)
 {
@@ -105,7 +106,7 @@ static void the_point_id_is_the_fallback(void **state)
 static int make_folder(void **state)
 {
 	(void)state;
-	return mkdtemp(folder) != NULL ? 0 : -1;
+	return temporary_directory(folder) ? 0 : -1;
 }
 
 static int remove_folder(void **state)

@@ -20,19 +20,20 @@
 #include "perf/charts/chart_gnuplot.h"
 #include "perf/analysis/run_set.h"
 #include "perf/test/support/support.h"
+#include "monitor/test/support/temporary.h"
 
 #define CORPUS "perf/test/corpus/csv/"
 
 enum { TEXT_BYTES = 1 << 20 };
 
-static char folder[] = "/tmp/test_chart.XXXXXX";
+static char folder[TEMPORARY_PATH_BYTES];
 static char text[TEXT_BYTES]; /* of the file read last */
 
 static int make_folder(void **state)
 {
 	(void)state;
 	setenv("DMONITOR_PLOTS", "plots", 0);
-	return mkdtemp(folder) ? 0 : -1;
+	return temporary_directory(folder) ? 0 : -1;
 }
 
 static void path_of(const char *name, char path[256])
@@ -50,7 +51,7 @@ static int remove_folder(void **state)
 /* Draw, and leave what was reported in ${text}. */
 static int draw_chosen(const char *results, const char *output, const struct chart_choice *choice)
 {
-	FILE *report = tmpfile();
+	FILE *report = temporary_file();
 	size_t length;
 	int result;
 

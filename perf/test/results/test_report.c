@@ -18,6 +18,7 @@
 #include "perf/results/suite_file.h"
 #include "perf/results/report.h"
 #include "perf/test/support/support.h"
+#include "monitor/test/support/temporary.h"
 
 #define DICTIONARY "docs/columns.md"
 
@@ -828,7 +829,7 @@ static void reasons_are_read_by_code_or_from_old_messages(void **state)
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		char path[64], text[QUALITY_REASONS_BYTES];
 		struct csv_table table;
-		FILE *file = tmpfile();
+		FILE *file = temporary_file();
 		fprintf(file, "status,quality_reasons,quality_codes\nok,%s\n", cases[i].cells);
 		fflush(file);
 		snprintf(path, sizeof(path), "/proc/self/fd/%d", fileno(file));

@@ -13,6 +13,7 @@
 #include "perf/charts/chart_gnuplot.h"
 #include "perf/scenario/suite_name.h"
 #include "perf/test/support/support.h"
+#include "monitor/test/support/temporary.h"
 
 static void a_suite_is_named_after_its_file(void **state)
 {
@@ -86,7 +87,7 @@ static void check_title(const char *suite, const char *png)
 	         suite, suite);
 	support_write_file(support_path(directory, "results.csv"), text);
 	setenv("DMONITOR_PLOTS", "plots", 0);
-	FILE *report = tmpfile();
+	FILE *report = temporary_file();
 	assert_non_null(report);
 	assert_int_equal(
 	    chart_draw_path(support_path(directory, "results.csv"), directory, NULL, report), 0);

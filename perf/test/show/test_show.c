@@ -16,6 +16,7 @@
 #include "perf/analysis/metrics.h"
 #include "perf/show/show.h"
 #include "perf/test/support/support.h"
+#include "monitor/test/support/temporary.h"
 
 #define CORPUS "perf/test/corpus/csv/"
 
@@ -40,7 +41,7 @@ static void take(FILE *file, char text[TEXT_BYTES])
 static int run(shower *show, const char *results, char text[TEXT_BYTES])
 {
 	static char other[TEXT_BYTES];
-	FILE *out = tmpfile(), *errors = tmpfile();
+	FILE *out = temporary_file(), *errors = temporary_file();
 	int result;
 
 	assert_non_null(out);
@@ -373,7 +374,7 @@ static void a_column_or_an_axis_that_there_is_not_is_told(void **state)
 static void a_chart_is_text_as_wide_as_the_terminal(void **state)
 {
 	static char shown[TEXT_BYTES];
-	FILE *out = tmpfile(), *errors = tmpfile();
+	FILE *out = temporary_file(), *errors = temporary_file();
 	size_t widest = 0;
 
 	(void)state;

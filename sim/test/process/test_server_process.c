@@ -22,15 +22,16 @@
 #include "sim/process/process_tree.h"
 #include "sim/process/server_process.h"
 #include "sim/test/support/orphan.h"
+#include "monitor/test/support/temporary.h"
 
-static char folder[] = "/tmp/test_server_process-XXXXXX";
-static char script[64];
+static char folder[TEMPORARY_PATH_BYTES];
+static char script[TEMPORARY_PATH_BYTES + 32];
 static char sentence[512];
 
 static int make_folder(void **state)
 {
 	(void)state;
-	if (mkdtemp(folder) == NULL)
+	if (!temporary_directory(folder))
 		return 1;
 	snprintf(script, sizeof(script), "%s/server", folder);
 	return 0;
@@ -302,7 +303,7 @@ static void await_state(pid_t process, char letter)
 static void stall_and_cpu_time_cover_the_whole_tree(void **state)
 {
 	struct server_process *server = start_script(
-	    "trap : TERM; /usr/bin/python3 -c 'import os, threading, time\n"
+	    "trap : TERM; python3 -c 'import os, threading, time\n"
 	    "def start():\n"
 	    "    if os.fork() != 0: os.wait(); return\n"
 	    "    while time.process_time() < 0.2: pass\n"
