@@ -1,5 +1,5 @@
 /* trace_queueing.c: compares a trace with what chance would give. docs/log-rules.md explains the
- * three tests, and test_trace_queueing_rates.c measures the effect of each constant.
+ * three tests, and test_trace_queueing_rates.c measures how often they are right.
  * All times are in ns. A level is a number of jobs in progress. */
 #include "trace_queueing.h"
 
@@ -21,12 +21,14 @@ enum {
 	SCALE_STEP = 4, /* the ratio of two lengths that a test tries */
 };
 
-/* Shares of the typical duration, which is a high quantile because static files may be many. */
+/* The typical duration is a high quantile, because most requests may be for static files. */
 #define TYPICAL_QUANTILE 0.9
-#define COARSE_TICK      0.05
-#define FINEST_DETAIL    1e-4
-#define BYPASSING_WORK   0.01 /* shorter requests may have bypassed the pool */
-#define PAUSE_MAX        0.25 /* between two jobs of a worker */
+
+/* Shares of the typical duration. */
+#define COARSE_TICK    0.05
+#define FINEST_DETAIL  1e-4
+#define BYPASSING_WORK 0.01 /* shorter requests may have bypassed the pool */
+#define PAUSE_MAX      0.25 /* between two jobs of a worker */
 
 /* The quantiles of the level that count as few and as many jobs. */
 #define FEW_QUANTILE  0.1
