@@ -42,7 +42,7 @@ enum {
 #define CEILING_SHARE_MIN 0.8 /* the flat level, relative to the level of many jobs */
 #define GROWTH_MIN        1.2
 #define GAIN_MIN          10.0
-#define GAIN_PER_ROW_MIN  0.002
+#define GAIN_PER_ROW_MIN  0.015 /* bins alone can gain half of this if durations have spikes */
 
 /* A slow period is at least this long. Shorter ones would also explain the waits in a queue. */
 #define PERIOD_ROWS_MIN  64
