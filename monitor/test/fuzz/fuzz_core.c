@@ -242,7 +242,8 @@ static void check_claims(struct dmonitor_core *core, const struct dmonitor_event
 	/* Only this core spends credit, so comparing the two shows that credit affects no reply. */
 	const bool is_worker = dmonitor_core_is_worker(core, event->request);
 
-	MUST(!dmonitor_core_spend_credit(core, event->request) || is_worker);
+	for (enum worker_limit limit = 0; limit < WORKER_LIMITS; limit++)
+		MUST(!dmonitor_core_spend_credit(core, event->request, limit) || is_worker);
 	if (dmonitor_core_puts_into_empty_queue(core, event->request))
 		MUST(event->request->action == DMONITOR_ACTION_PUT);
 	if (dmonitor_core_is_latest(core, event) && event->request->session != NULL)
