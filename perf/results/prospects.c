@@ -48,6 +48,7 @@ static const struct {
 	{ "littles_law_ratio", TRAIT(TIMED) | TRAIT(CLOSED) },
 	{ "wakeups", TRAIT(TIMED) },
 	{ "futile_wakeups*", TRAIT(TIMED) },
+	{ "*cpu_per_operation_ns", TRAIT(REAL) },
 	{ "server_*", TRAIT(SERVER) | TRAIT(SPAWNED) },
 	{ "messages_per_operation", TRAIT(SERVER) | TRAIT(SPAWNED) },
 	{ "rtt_measured_ns", TRAIT(NETWORK) },

@@ -23,6 +23,7 @@ static const char *const aliases[][2] = {
 	{ "throughput", "ops_per_second" },
 	{ "ops/s", "ops_per_second" },
 	{ "op/s", "ops_per_second" },
+	{ "operations/s", "ops_per_second" },
 	{ "item_rate", "items_per_second" },
 	{ "items/s", "items_per_second" },
 	{ "msg/op", "messages_per_operation" },
@@ -45,6 +46,15 @@ static const char *const aliases[][2] = {
 	{ "bytes", "payload_bytes" },
 	{ "poll", "poll_interval_ns" },
 };
+
+/* The metrics that are computed from other columns (analysis/metrics.c), and not stored. */
+static const struct column computed_columns[] = {
+	{ "workers_cpu_per_operation_ns", COLUMN_REAL, QUANTITY_CPU_TIME, UNIT_NS,
+	  .computed = true },
+	{ "cpu_per_operation_ns", COLUMN_REAL, QUANTITY_CPU_TIME, UNIT_NS, .computed = true },
+};
+static const struct column_table computed = { computed_columns, sizeof(computed_columns) /
+	                                                            sizeof(*computed_columns) };
 
 /* If ${name} ends with a percentile such as "_p99_5" plus ${ending}, point to it; else NULL. */
 static const char *find_percentile(const char *name, const char *ending)
@@ -143,6 +153,8 @@ const struct column *column_find_printed(const struct column_table *table, const
 	char room[COLUMN_NAME_BYTES];
 	const char *name = find(table, printed) != NULL ? printed : column_canonical(printed, room);
 	const struct column *column = find(table, name);
+	if (column == NULL)
+		column = find(&computed, name);
 	return column != NULL ? column : derive(table, name);
 }
 

@@ -2,6 +2,7 @@
 #ifndef PERF_COLUMN_H
 #define PERF_COLUMN_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -77,6 +78,7 @@ struct column {
 	enum operation_clock clock;
 	/* In a column made on demand, such as put_p97_ns: its template, put_p90_ns. */
 	const struct column *stored;
+	bool computed; /* no file has it; the metric of this name gives its value */
 };
 
 struct column_table {

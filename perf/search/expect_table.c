@@ -80,13 +80,15 @@ static bool is_waived(const struct csv_table *results, size_t row,
 	       quota_free_roles_of_row(results, row) == 0;
 }
 
-/* The cell of a percentile that is not stored. It lives as long as ${table}. */
+/* The cell of a percentile or CPU time that is not stored. It lives as long as ${table}. */
 static const char *compute_cell(struct expect_table *table, size_t row,
                                 struct expect_verdict *verdict, double *ceiling)
 {
+	const struct column *column = verdict->expectation->column;
 	double value_ns;
-	if (!ceilings_percentile(&table->results->ceilings, row, verdict->expectation->column,
-	                         &value_ns, ceiling))
+	if (column->computed)
+		value_ns = run_set_value(table->results, row, metrics_find(column->name));
+	else if (!ceilings_percentile(&table->results->ceilings, row, column, &value_ns, ceiling))
 		verdict->unreadable = CEILINGS_NO_HISTOGRAM;
 	if (isnan(value_ns))
 		return "";
@@ -106,7 +108,8 @@ void expect_table_judge(struct expect_table *table, struct expect_verdict *verdi
 	const struct csv_index *by_point = &table->by_point;
 	const struct csv_table *results = by_point->table;
 	int status = csv_read_column(results, "status");
-	int column = csv_read_column(results, verdict->expectation->column->name);
+	const struct column *limited = verdict->expectation->column;
+	int column = csv_read_column(results, limited->name);
 	size_t *rows;
 	const size_t count = csv_index_find(by_point, verdict->point->id, &rows);
 	for (size_t i = 0; i < count; i++) {
@@ -128,7 +131,7 @@ void expect_table_judge(struct expect_table *table, struct expect_verdict *verdi
 			continue;
 		}
 		double ceiling = good ? ceilings_get(&table->results->ceilings, row, column) : 0;
-		if (column < 0 && verdict->expectation->column->stored != NULL)
+		if (column < 0 && (limited->stored != NULL || limited->computed))
 			cell = compute_cell(table, row, verdict, &ceiling);
 		const bool holds = good && expect_holds(verdict->expectation, cell);
 		const bool undecided = holds && could_break(verdict->expectation, cell, ceiling);

@@ -136,11 +136,26 @@ static int read_bound(struct expectation *expectation, char wrong[KEYS_SENTENCE_
 	return 0;
 }
 
+/* Tables print the name or heading of a key, whereas its column may have a unit, as in rtt_ns. */
+static const struct column *find_column(const struct column_table *table, const char *name)
+{
+	const struct column *column = column_find_printed(table, name);
+	for (size_t i = 0; i < table->count && column == NULL; i++) {
+		if (table->columns[i].key == NULL)
+			continue;
+		const struct key *key = keys_named(table->columns[i].key);
+		if (strcmp(key->name, name) == 0 ||
+		    (key->heading != NULL && strcmp(key->heading, name) == 0))
+			column = &table->columns[i];
+	}
+	return column;
+}
+
 /* Read one expectation. */
 static int read_one(const char *text, const struct column_table *columns,
                     struct expectation *expectation, char wrong[KEYS_SENTENCE_BYTES])
 {
-	char name[KEYS_NAME_BYTES], room[COLUMN_NAME_BYTES];
+	char name[KEYS_NAME_BYTES];
 	size_t name_bytes = strspn(text, "abcdefghijklmnopqrstuvwxyz0123456789_");
 	const size_t printed_bytes = span_trim((struct span){ text, strcspn(text, "<>=!") }).length;
 	snprintf(name, sizeof(name), "%.*s", (int)printed_bytes, text);
@@ -148,17 +163,12 @@ static int read_one(const char *text, const struct column_table *columns,
 		name_bytes = printed_bytes;
 	else if (column_check_percentile(name, wrong, KEYS_SENTENCE_BYTES) != 0)
 		return EINVAL;
-	else if (strcmp(column_canonical(name, room), "workers_cpu_per_operation_ns") == 0 ||
-	         strcmp(column_canonical(name, room), "cpu_per_operation_ns") == 0)
-		return sentence(wrong, KEYS_SENTENCE_BYTES,
-		                "expect: %s is not a column; use the total, workers_cpu_ns", name);
 	const char *rest = text + name_bytes;
 	if (name_bytes == 0 || name_bytes >= sizeof(name))
 		return sentence(wrong, KEYS_SENTENCE_BYTES,
 		                "expect: \"%.80s\" does not start with a column name", text);
 	snprintf(name, sizeof(name), "%.*s", (int)name_bytes, text);
-	*expectation =
-	    (struct expectation){ .column = column_find_printed(columns, name), .text = "ok" };
+	*expectation = (struct expectation){ .column = find_column(columns, name), .text = "ok" };
 	if (expectation->column == NULL)
 		return unknown_column(columns, name, wrong);
 	rest += strspn(rest, " \t");

@@ -1,4 +1,5 @@
 """Tests of the command line as a new user meets it: names, questions, pipes, help and advance notices."""
+import csv
 import pathlib
 import re
 import sys
@@ -30,13 +31,31 @@ def test_printed_names_can_be_typed_back():
         assert names[label] in execute("compare", "--no-plots", "--format", "csv", "--by", "cap", "--metric", label, LATEST).stdout
     assert "jobs_lost" in call("compare", "--metric", "lost", LATEST, code=2).stderr
     assert "1x1" in call("show", "--by", "PxC").stdout
-    for label in "workers CPU/op", "CPU/op":
-        assert "workers_cpu_ns" in run(SIMULATED + f"expect = {label} < 1", code=2).stderr
-        del names[label]
     names |= {"ops/s": "ops_per_second", "put99": "put_p99_ns", "item99": "item_latency_p99_ns", "job p99": "job_latency_p99_ns",
-              "lost": "jobs_lost", "server busy": "server_busy_ratio", "backlog": "backlog_mean"}
+              "lost": "jobs_lost", "server busy": "server_busy_ratio", "backlog": "backlog_mean",
+              "operations/s": "ops_per_second", "rtt": "rtt_ns", "rate": "rate_target_per_s", "speed": "trace_speed_percent"}
     run(SIMULATED + "expect = " + ", ".join(f"{label} < 0" for label in names), code=3)
     assert ", ".join(f"{name} < 0" for name in names.values()) in (LATEST / "resolved.ini").read_text()
+
+
+def test_cpu_time_per_operation_is_checked_in_runs_and_searches():
+    real = SIMULATED.replace("clock = virtual", "warmup = 0")
+    run(real + "expect = CPU/op <= 1 s, workers CPU/op <= 1 s")
+    path = LATEST / "performance_results_distributed.csv"
+    row, = csv.DictReader(path.open())
+    row |= {"operations": 40, "workers_cpu_ns": 1200000, "server_cpu_ns": 800000}
+    with path.open("w") as file:
+        csv.writer(file).writerows([row, row.values()])
+    plan = (LATEST / "resolved.ini").read_text()
+    for total, workers, failed in (50, 30, []), (49, 30, ["50 us"]), (50, 29, ["30 us"]):
+        (LATEST / "resolved.ini").write_text(plan.replace("<= 1 s,", f"<= {total} us,").replace("<= 1 s", f"<= {workers} us"))
+        output = " ".join(call("show").stdout.split())
+        assert ("FAIL" in output) == bool(failed) and all(value in output for value in failed), output
+
+    search = real + "capacity = 1, 2\nsearch = lowest capacity\n"
+    assert "pass  capacity = 1" in run(search + "expect = CPU/op <= 1 s").stderr
+    assert "pass  capacity" not in run(search + "expect = CPU/op <= 1 ns", code=3).stderr
+    assert "can never be met" in run(SIMULATED + "expect = CPU/op <= 1 s", code=3).stderr
 
 
 def test_the_opening_question_survives_in_resolved_ini():
