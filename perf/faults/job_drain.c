@@ -6,19 +6,6 @@
 #include "perf/scenario/traits.h"
 #include "torture_faults.h"
 
-#define POLL_NS (50 * DMONITOR_NS_PER_MS)
-
-static bool is_idle(const struct torment *torment, size_t index)
-{
-	const struct window *window = torment->window;
-	const struct workload_seat seat = workload_seat(window->factors, index);
-	const size_t buffer = seat.number % workload_monitors(window->factors, seat.role);
-	if (seat.role == ROLE_CONSUMER)
-		return torment_place_of(torment, index) == FAULT_WAITING;
-	return window_count_finished(window, buffer).producers ==
-	       window_members(window, seat.role, buffer);
-}
-
 /* Whether each consumer of an external engine has started a call after ${since_ns}. A consumer that
  * hangs in its get would otherwise count as idle, and its jobs as lost. */
 static bool keep_polling(const struct torment *torment, int64_t since_ns)
@@ -27,7 +14,8 @@ static bool keep_polling(const struct torment *torment, int64_t since_ns)
 		return true;
 	for (size_t i = (size_t)torment->run->factors->producers; i < torment->window->workers;
 	     i++) {
-		if (torment->window->own[i].call_seen_ns <= since_ns)
+		if (torment->window->own[i].call_seen_ns <= since_ns &&
+		    !job_watch_holds_probe(torment, i))
 			return false;
 	}
 	return true;
@@ -43,63 +31,64 @@ static bool keeps_failing(const struct torment *torment, size_t index)
 	           window->rounds->end_ns - DMONITOR_NS_PER_S;
 }
 
+static int await_quiet(struct torment *torment, struct job_drain *drain)
+{
+	const struct rounds *rounds = torment->window->rounds;
+	const int64_t quiet_ns = traits_quiet_ns(torment->run->factors);
+	drain->progress_ns = drain->now_ns;
+	do {
+		if (job_watch_poll(torment, drain) != 0)
+			return ECANCELED;
+		const int64_t progress_ns = MAX(drain->progress_ns, atomic_load(&rounds->busy_ns));
+		if (drain->now_ns > progress_ns + 2 * quiet_ns + HEALING_NS)
+			return torment_stuck(torment,
+			                     drain->gets > drain->puts
+			                         ? "timeout while jobs were still being repeated"
+			                         : "timeout while waiting for the last jobs");
+	} while (drain->now_ns <= drain->active_ns + quiet_ns ||
+	         !keep_polling(torment, drain->active_ns));
+	return 0;
+}
+
+/* A job that arrives during the check shows that the drain was not over. */
+static int check_consumers(struct torment *torment, struct job_drain *drain)
+{
+	const size_t gets = drain->gets;
+	const int failure = job_probe_consumers(torment, drain);
+	if (failure != 0 || drain->gets == gets || torment->run->result->status != RUN_OK)
+		return failure;
+	return await_quiet(torment, drain);
+}
+
 int job_drain_await(struct torment *torment)
 {
 	const struct window *window = torment->window;
-	const struct factors *factors = torment->run->factors;
-	const int64_t quiet_ns = traits_quiet_ns(factors);
-	int64_t now_ns = dmonitor_clock_now_ns(), active_ns = now_ns, logged_ns = now_ns;
-	int64_t idle_ns = 0;
-	size_t before = 0, puts = 0;
-	do {
-		const int64_t polled_ns = now_ns;
-		size_t logged = 0;
-		dmonitor_clock_sleep_until(now_ns + POLL_NS);
-		if (torment_look(torment) != 0)
-			return ECANCELED;
-		now_ns = dmonitor_clock_now_ns();
-		for (size_t i = 0; i < window->workers; i++) {
-			logged += __atomic_load_n(&window->own[i].log.count, __ATOMIC_RELAXED);
-			puts = i < (size_t)factors->producers ? logged : puts;
-			active_ns = is_idle(torment, i) ? active_ns : now_ns;
-		}
-		if (logged != before) {
-			active_ns = now_ns;
-			/* Progress restarts the timeout, unless gets (logged - puts) outnumber
-			 * puts: jobs are then being redelivered, perhaps for ever. */
-			logged_ns = logged <= 2 * puts ? now_ns : logged_ns;
-			torment->idle_ns = idle_ns;
-		}
-		idle_ns += active_ns < now_ns ? now_ns - polled_ns : 0;
-		before = logged;
-		if (now_ns > MAX(logged_ns, atomic_load(&window->rounds->busy_ns)) + 2 * quiet_ns +
-		                 HEALING_NS)
-			return torment_stuck(torment,
-			                     logged > 2 * puts
-			                         ? "timeout while jobs were still being repeated"
-			                         : "timeout while waiting for the last jobs");
-	} while (now_ns <= active_ns + quiet_ns || !keep_polling(torment, active_ns));
+	const int64_t now_ns = dmonitor_clock_now_ns();
+	struct job_drain drain = { .now_ns = now_ns, .active_ns = now_ns };
+	int failure = await_quiet(torment, &drain);
+	if (failure != 0)
+		return failure;
+
 	for (size_t i = 0; i < window->workers; i++) {
 		if (keeps_failing(torment, i)) {
 			(void)workers_end(torment->run->workers, i);
 			return run_fail_by_worker(torment->run);
 		}
 	}
-	if (window->plan.programs && puts > 0 && before == puts)
+	if (window->plan.programs && drain.puts > 0 && drain.gets == 0)
 		return run_fail(
 		    torment->run,
 		    "none of %zu jobs reached a handler; check that the producer and the consumer "
 		    "use the same queue, that the handler is call(job), and that drain exceeds any "
 		    "polling interval%s",
-		    puts,
+		    drain.puts,
 		    torment->run->result->torture.fault_total > 0
 		        ? "; if faults = none works, an early fault has stopped all consumers"
 		        : "");
 	for (size_t i = 0; i < window->workers; i++)
 		torment_count_cpu(torment, i);
-	int failure = 0;
-	if (torment->run->result->torture.fault_total > 0 && before > puts) /* a job has arrived */
-		failure = job_probe_consumers(torment);
+	if (torment->run->result->torture.fault_total > 0 && drain.gets > 0)
+		failure = check_consumers(torment, &drain);
 	for (size_t i = 0; i < window->workers; i++) {
 		if (workers_end(torment->run->workers, i) != 0)
 			failure = run_fail_by_worker(torment->run);

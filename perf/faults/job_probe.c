@@ -4,6 +4,9 @@
  * The producers put probe jobs, which are not counted. A consumer keeps its second one unfinished,
  * so that a queue that favours it has to use the others. If that is not enough, as with unlimited
  * prefetching or a single active consumer, the harness kills the consumers that have a job.
+ *
+ * A consumer that has never had a job may be healthy, and serve a shard to which no job is routed.
+ * It gets a short time to take one, and is then reported as unchecked instead of stuck.
  */
 #include <errno.h>
 #include <sys/param.h>
@@ -14,7 +17,7 @@
 #include "perf/scenario/traits.h"
 #include "torture_faults.h"
 
-#define POLL_NS     (20 * DMONITOR_NS_PER_MS)
+#define UNUSED_NS   (2 * DMONITOR_NS_PER_S)  /* for consumers that have never had a job */
 #define HOLD_NS     (10 * DMONITOR_NS_PER_S) /* until consumers that have a job are killed */
 #define CLEAN_UP_NS (5 * DMONITOR_NS_PER_S)
 #define ACK_NS      (100 * DMONITOR_NS_PER_MS) /* for the last acknowledgements */
@@ -29,6 +32,48 @@ static bool lacks_job(const struct window *window, size_t index)
 {
 	return is_consumer(window, index) &&
 	       window->own[index].rounds.probe_gets < ROUNDS_PROBE_GETS;
+}
+
+static bool has_had_job(const struct window *window, size_t index)
+{
+	const struct window_worker *own = &window->own[index];
+	return is_consumer(window, index) &&
+	       (__atomic_load_n(&own->log.count, __ATOMIC_RELAXED) > 0 || own->rounds.probes > 0);
+}
+
+/* Whether consumer ${index} has never had a job, whereas another consumer of its queue has. */
+static bool is_unused(const struct window *window, size_t index)
+{
+	if (!is_consumer(window, index) || has_had_job(window, index))
+		return false;
+	for (size_t i = 0; i < window->workers; i++) {
+		if (window_share_monitor(window, index, i) && has_had_job(window, i))
+			return true;
+	}
+	return false;
+}
+
+static bool is_overdue(const struct window *window, size_t index)
+{
+	return lacks_job(window, index) && !is_unused(window, index);
+}
+
+typedef bool worker_test(const struct window *window, size_t index);
+
+/* Count the workers that pass ${test}. Name the first ones in ${names}, unless that is NULL. */
+static size_t list_workers(const struct window *window, worker_test *test, char *names)
+{
+	char name[KEYS_NAME_BYTES];
+	size_t count = 0;
+	for (size_t i = 0; i < window->workers; i++) {
+		if (!test(window, i) || count++ >= NAMES_MAX || names == NULL)
+			continue;
+		window_format_worker(window, i, name, sizeof(name));
+		sentence_append(names, KEYS_TEXT_BYTES, "%s%s", count > 1 ? ", " : "", name);
+	}
+	if (count > NAMES_MAX && names != NULL)
+		sentence_append(names, KEYS_TEXT_BYTES, " and %zu more", count - NAMES_MAX);
+	return count;
 }
 
 /* The gets that the consumers have yet to complete. */
@@ -60,6 +105,8 @@ static bool is_clean(const struct torment *torment)
 	const struct window *window = torment->window;
 	for (size_t i = 0; i < window->workers; i++) {
 		const enum fault_place place = torment_place_of(torment, i);
+		if (job_watch_holds_probe(torment, i))
+			continue;
 		if (place == FAULT_HOLDING || place == FAULT_QUEUED ||
 		    (!is_consumer(window, i) && has_backlog(window, i)))
 			return false;
@@ -67,75 +114,83 @@ static bool is_clean(const struct torment *torment)
 	return true;
 }
 
-static int pause_and_look(struct torment *torment)
+/* When a consumer last received an ordinary job, or was last seen working on a long one. */
+static int64_t last_job_ns(const struct window *window, const struct job_drain *drain)
 {
-	dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + POLL_NS);
-	return torment_look(torment);
+	const int64_t busy_ns = atomic_load(&window->rounds->busy_ns);
+	return MAX(drain->progress_ns, MIN(busy_ns, drain->active_ns));
 }
 
 /* Wait until all consumers hold a job, or none has taken a job for ${timeout_ns}. */
-static int await_consumers(struct torment *torment, int64_t timeout_ns, bool kills)
+static int await_consumers(struct torment *torment, struct job_drain *drain, int64_t timeout_ns,
+                           bool kills)
 {
 	const struct window *window = torment->window;
 	size_t lacking = count_lacking(window);
-	int64_t deadline_ns = dmonitor_clock_now_ns() + timeout_ns;
-	while (lacking > 0 && dmonitor_clock_now_ns() < deadline_ns) {
-		for (size_t i = 0; kills && i < window->workers; i++) {
-			if (is_consumer(window, i) && !lacks_job(window, i) &&
+	int64_t probed_ns = drain->now_ns;
+	while (lacking > 0) {
+		const bool overdue = list_workers(window, is_overdue, NULL) > 0;
+		const int64_t waited_ns =
+		    drain->now_ns - MAX(probed_ns, last_job_ns(window, drain));
+		if (waited_ns >= (overdue ? timeout_ns : UNUSED_NS))
+			break;
+
+		for (size_t i = 0; kills && overdue && i < window->workers; i++) {
+			if (job_watch_holds_probe(torment, i) &&
 			    workers_end(torment->run->workers, i) != 0)
 				return run_fail_by_worker(torment->run);
 		}
-		if (pause_and_look(torment) != 0)
+		if (job_watch_poll(torment, drain) != 0)
 			return ECANCELED;
+
 		const size_t before = lacking;
 		lacking = count_lacking(window);
 		if (lacking < before)
-			deadline_ns = dmonitor_clock_now_ns() + timeout_ns;
+			probed_ns = drain->now_ns;
 	}
 	return 0;
 }
 
 /* Let the consumers finish the probe jobs, so that none stays in the user's queue. */
-static int clean_up(struct torment *torment)
+static int clean_up(struct torment *torment, struct job_drain *drain)
 {
-	const int64_t deadline_ns = dmonitor_clock_now_ns() + CLEAN_UP_NS;
+	const int64_t deadline_ns = drain->now_ns + CLEAN_UP_NS;
 	atomic_store(&torment->window->rounds->probe, ROUNDS_PROBE_FINISH);
-	while (!is_clean(torment) && dmonitor_clock_now_ns() < deadline_ns) {
-		if (pause_and_look(torment) != 0)
+	while (!is_clean(torment) && drain->now_ns < deadline_ns) {
+		if (job_watch_poll(torment, drain) != 0)
 			return ECANCELED;
 	}
-	dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + ACK_NS +
-	                           MAX(torment->run->factors->rtt_ns, 0));
+
+	const int64_t end_ns = drain->now_ns + ACK_NS + MAX(torment->run->factors->rtt_ns, 0);
+	while (drain->now_ns < end_ns) {
+		if (job_watch_poll(torment, drain) != 0)
+			return ECANCELED;
+	}
 	return 0;
 }
 
 static void report_stuck(const struct torment *torment, int64_t waited_ns)
 {
 	const struct window *window = torment->window;
-	char names[KEYS_TEXT_BYTES] = "", name[KEYS_NAME_BYTES], waited[UNITS_TEXT_BYTES];
-	const char *output = "";
-	size_t stuck = 0;
+	char names[KEYS_TEXT_BYTES] = "", waited[UNITS_TEXT_BYTES];
+	const char *output = NULL;
 	units_print_set_time((double)waited_ns, waited);
 	for (size_t i = 0; i < window->workers; i++) {
-		if (!lacks_job(window, i))
+		if (!is_overdue(window, i))
 			continue;
 		if (!has_backlog(window, i)) {
 			run_fail(torment->run, "after the faults, no producer put a job within %s",
 			         waited);
 			return;
 		}
-		window_format_worker(window, i, name, sizeof(name));
-		if (stuck == 0)
+		if (output == NULL)
 			output = window->own[i].call.program.output;
-		if (stuck < NAMES_MAX)
-			sentence_append(names, sizeof(names), "%s%s", stuck > 0 ? ", " : "", name);
-		stuck++;
 	}
-	torment->run->result->torture.consumers_stuck = (int64_t)stuck;
-	if (stuck > NAMES_MAX)
-		sentence_append(names, sizeof(names), " and %zu more", stuck - NAMES_MAX);
+
+	const size_t stuck = list_workers(window, is_overdue, names);
 	const int64_t consumers = window->factors->consumers;
-	if (stuck > 0)
+	torment->run->result->torture.consumers_stuck = (int64_t)stuck;
+	if (stuck > 0 && output != NULL)
 		run_fail(torment->run,
 		         "%zu of %lld consumer%s stopped taking jobs after the faults (%s): new "
 		         "jobs waited for %s%s; raise drain if recovery takes longer%s%s",
@@ -144,19 +199,28 @@ static void report_stuck(const struct torment *torment, int64_t waited_ns)
 		         *output != '\0' ? "; the first one's output ends with: " : "", output);
 }
 
-int job_probe_consumers(struct torment *torment)
+static void report_unused(const struct torment *torment)
 {
+	char names[KEYS_TEXT_BYTES] = "";
+	if (list_workers(torment->window, is_unused, names) > 0)
+		quality_suspect(&torment->run->result->quality, QUALITY_UNUSED_CONSUMERS,
+		                "%s never had a job, so the run cannot tell idle from stuck",
+		                names);
+}
+
+int job_probe_consumers(struct torment *torment, struct job_drain *drain)
+{
+	const struct window *window = torment->window;
 	const int64_t timeout_ns =
 	    MAX(traits_quiet_ns(torment->run->factors), HEALING_NS - HOLD_NS);
-	atomic_store(&torment->window->rounds->probe, ROUNDS_PROBE_HOLD);
-	int failure = await_consumers(torment, HOLD_NS, false);
+	atomic_store(&window->rounds->probe, ROUNDS_PROBE_HOLD);
+	int failure = await_consumers(torment, drain, HOLD_NS, false);
+	if (failure == 0 && list_workers(window, is_overdue, NULL) > 0)
+		failure = await_consumers(torment, drain, timeout_ns, true);
 	if (failure != 0)
 		return failure;
-	if (count_lacking(torment->window) == 0)
-		failure = clean_up(torment);
-	else
-		failure = await_consumers(torment, timeout_ns, true);
-	if (failure == 0)
-		report_stuck(torment, HOLD_NS + timeout_ns);
-	return failure;
+
+	report_stuck(torment, HOLD_NS + timeout_ns);
+	report_unused(torment);
+	return torment->run->result->status == RUN_OK ? clean_up(torment, drain) : 0;
 }

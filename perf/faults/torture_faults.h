@@ -69,13 +69,28 @@ enum fault_place torment_place_of(const struct torment *torment, size_t index);
 /* Fail by ${what}, and say where everybody is. */
 int torment_stuck(struct torment *torment, const char *what);
 
+/* What the harness has seen of another system's jobs since the load ended. */
+struct job_drain {
+	size_t puts, gets; /* in the workers' logs, which omit probe jobs */
+	int64_t now_ns;
+	int64_t active_ns;   /* when a worker was last seen not to be idle */
+	int64_t progress_ns; /* when the logs last grew, unless gets outnumbered puts */
+	int64_t idle_ns;     /* the total time in which all workers were idle */
+};
+
 /* Wait until the producers have finished and no consumer has received a job for `drain`, plus the
- * redelivery timeout if that is known. Then probe the consumers, and kill all workers.
- * Errors: ECANCELED. */
+ * redelivery timeout if that is known. Then probe the consumers, wait again if jobs have arrived
+ * meanwhile, and kill all workers. Errors: ECANCELED. */
 int job_drain_await(struct torment *torment);
 
-/* Fail the run if a consumer takes no job. That returns 0, because the job counts remain valid.
- * Errors: ECANCELED. */
-int job_probe_consumers(struct torment *torment);
+/* Sleep briefly, and update ${drain}. Errors: ECANCELED. */
+int job_watch_poll(struct torment *torment, struct job_drain *drain);
+
+/* Whether worker ${index} keeps a probe job unfinished, or was killed while it did. */
+bool job_watch_holds_probe(const struct torment *torment, size_t index);
+
+/* Fail the run if a consumer has stopped taking jobs. That returns 0, because the job counts remain
+ * valid. Errors: ECANCELED. */
+int job_probe_consumers(struct torment *torment, struct job_drain *drain);
 
 #endif

@@ -85,7 +85,9 @@ static void add_safe_points(struct findings *findings, bool others_lost)
 		if (jobs.lost != 0 || jobs.unknown > 0 || !(jobs.faults > 0) || jobs.failed > 0)
 			continue;
 		safe++;
-		probed += run_set_sum(results, &results->points[i], "consumers_stuck") == 0;
+		probed += run_set_sum(results, &results->points[i], "consumers_stuck") == 0 &&
+		          run_set_runs_with(results, &results->points[i],
+		                            QUALITY_BIT(QUALITY_UNUSED_CONSUMERS)) == 0;
 		faults += jobs.faults;
 		add_kinds(results, &results->points[i], by_kind);
 		interrupted += jobs.faults_on_jobs; /* NaN in older results */

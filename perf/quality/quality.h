@@ -58,6 +58,7 @@ enum quality_code {
 	QUALITY_CI_TARGET,
 	QUALITY_FEW_CYCLES,
 	QUALITY_UTILISATION,
+	QUALITY_UNUSED_CONSUMERS,
 	QUALITY_OTHER, /* a stored reason that this version does not know */
 	/* These have no message: they add the cause to one of the reasons above. */
 	QUALITY_BOTTLENECK_GENERATOR, /* the load generator saturated the CPUs */

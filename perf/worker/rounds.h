@@ -63,7 +63,7 @@ struct rounds_worker {
 	_Atomic bool ready;     /* it has connected, and its program, if any, has started */
 	_Atomic bool replying;  /* it is replying to a program's handler, or logging the outcome */
 	_Atomic int64_t probes; /* the probe jobs that it has put or taken */
-	_Atomic uint32_t probe_gets; /* the gets that returned them */
+	_Atomic uint32_t probe_gets; /* the gets that returned only such jobs */
 	/* After a fault, only an operation with a fencing token above this counts as recovery. */
 	_Atomic uint64_t awaited_token;
 };

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <signal.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "monitor/base/clock.h"
@@ -364,16 +365,32 @@ static int job_put(void *context, struct bounded_buffer_item *items, size_t coun
 	return end_job_call(guard, failure, "put failed");
 }
 
-/* If the harness is probing the consumers, report the ${count} jobs of a get and return true. An
- * ordinary job that arrives now has missed the drain, so it is not logged either. */
-static bool takes_probe(const struct guard *guard, size_t count)
+static bool is_probe(const struct bounded_buffer_item *job)
+{
+	struct item item = { 0, 0 };
+	memcpy(&item, job->bytes, MIN(job->size_bytes, sizeof(item)));
+	return item.producer == ITEM_MARK;
+}
+
+/* Report the probe jobs among the ${count} jobs of a get, and return true if there are no others.
+ * An ordinary job that arrives during the check is logged and finished as usual. */
+static bool takes_probes(const struct guard *guard, const struct bounded_buffer_item *jobs,
+                         size_t count)
 {
 	const struct rounds *rounds = guard->player->window->rounds;
+	struct rounds_worker *own = &guard->player->own->rounds;
 	if (atomic_load(&rounds->probe) == ROUNDS_PROBE_NONE || count == 0)
 		return false;
+
+	size_t probes = 0;
+	for (size_t i = 0; i < count; i++)
+		probes += is_probe(&jobs[i]);
 	set_phase(guard, BOUNDED_BUFFER_INSIDE);
-	guard->player->own->rounds.probes += (int64_t)count;
-	if (++guard->player->own->rounds.probe_gets >= ROUNDS_PROBE_GETS)
+	own->probes += (int64_t)probes;
+	if (probes < count)
+		return false;
+
+	if (++own->probe_gets >= ROUNDS_PROBE_GETS)
 		rounds_await_probe_change(rounds, ROUNDS_PROBE_HOLD);
 	return true;
 }
@@ -394,7 +411,7 @@ static int job_get(void *context, struct bounded_buffer_item *items, size_t max_
 		              : guard->real->get(guard->connection, actor->bytes, actor->item_bytes,
 		                                 &items->size_bytes);
 	} while ((failure == ETIMEDOUT && (guard->real->traits & ENGINE_EXTERNAL)) ||
-	         (failure == 0 && takes_probe(guard, *count)));
+	         (failure == 0 && takes_probes(guard, items, *count)));
 	*count = failure == 0 ? *count : 0;
 	set_phase(guard, BOUNDED_BUFFER_INSIDE);
 	return end_job_call(guard, failure, "get failed");

@@ -53,6 +53,88 @@ REPEATS = """
             open("stuck", "w").close()
         return self.last
 """
+# Two consumers share a queue. The first one to connect takes jobs as usual, and TAKES decides for the other one.
+PAIR = """
+import os, time, toy
+launch = toy.launch
+class Client(toy.Client):
+    second, gets = None, 0
+    def get(self, timeout):
+        if self.second is None:
+            try:
+                self.second = bool(os.mkdir("first"))
+            except FileExistsError:
+                self.second = True
+        if self.second and not (TAKES):
+            open("stuck", "w").close()
+            return time.sleep(0.01)
+        item = super().get(0.05)
+        self.gets += bool(item)
+        return item
+"""
+# The consumer backs off after its first job, until the first probe job is put. It then gets its first job again.
+BACKS_OFF = """
+import os, time, toy
+launch = toy.launch
+class Client(toy.Client):
+    first = None
+    def put(self, item):
+        super().put(item)
+        if item.startswith(b"\\xff" * 4):
+            open("probing", "w").close()
+    def get(self, timeout):
+        if not self.first:
+            self.first = super().get(0.05)
+            return self.first
+        if not os.path.exists("probing"):
+            return time.sleep(0.01)
+        if not hasattr(self, "jobs"):
+            self.jobs = [self.first]
+            while len([job for job in self.jobs if job[0] == 255]) < 2:
+                self.jobs += filter(None, [super().get(0.05)])
+            self.jobs.sort(key=lambda job: ORDER * job[0])
+        return self.jobs.pop(0) if self.jobs else super().get(0.05)
+"""
+PROBED = "mode = open; rate = 20/s; duration = 1 s; consume_time = 100 ms; drain = 300 ms; "
+PROBED += "faults = pause; fault_interval = 50 ms; lease = 200 ms; "
+
+
+def fast_clock():
+    subprocess.run("cc -shared -fPIC -o skip.so -xc -".split(), input=FAST_CLOCK, text=True, cwd=folder, check=True)
+    return folder + "/skip.so"
+
+
+def test_a_consumer_that_never_had_a_job_only_gets_a_warning():
+    scenario("")
+    write("idle.py", PAIR.replace("TAKES", "False"))
+    row, = run(PROBED + "consumers = 2; engine_options = diary=diary", file="idle.py")
+    same(cells([row], "jobs_lost", "consumers_stuck"), [("0", "0")])
+    answer = " ".join(execute("show", "out/latest").stdout.split())
+    true("unused_consumers" in row["quality_codes"] and "never had a job" in answer and "All consumers" not in answer, answer)
+    probes = [item for _, item in diary("put") if item.startswith("ffffffff")]
+    true(0 < len(probes) < 16 * 10, f"the producer put 16 probe jobs per second, and {len(probes)} in total")
+
+
+def test_a_consumer_that_has_had_a_job_must_take_another():
+    scenario("")
+    write("stops.py", PAIR.replace("TAKES", "self.gets == 0").replace('open("stuck", "w").close()', "self.await_probes()") + """
+    def await_probes(self):
+        if open("diary").read().count("consumer ffffffff") >= 2:
+            open("stuck", "w").close()
+""")
+    row, = run(PROBED + "consumers = 2; engine_options = diary=diary", file="stops.py", status=1, LD_PRELOAD=fast_clock())
+    same(row["consumers_stuck"], "1", row["status_reason"])
+
+
+def test_jobs_that_arrive_during_the_check_are_finished_or_repeated():
+    """The late jobs arrive before the probe jobs, or after them. They take longer than the check's clean-up."""
+    scenario("")
+    for order, work in ("1", "100 ms"), ("-1", "300 ms"):
+        write("late.py", BACKS_OFF.replace("ORDER", order))
+        row, = run(PROBED.replace("100 ms", work) + "consumers = 1", file="late.py")
+        same(cells([row], "jobs_lost", "jobs_repeated", "consumers_stuck"), [("0", "1", "0")])
+        true(int(row["items"]) > 1, f"no job was late: {row}")
+        os.unlink(folder + "/probing")
 
 
 def test_counts_match_the_diary_when_connections_and_the_server_fail():
@@ -140,14 +222,14 @@ def test_all_faults_means_those_that_apply():
 def test_a_get_that_hangs_or_repeats_for_ever_fails_the_run():
     """The harness must give up after 30 s plus twice `drain`, here 50 s. FAST_CLOCK skips most of that wait, but only while the
     stuck engine is running."""
-    subprocess.run("cc -shared -fPIC -o skip.so -xc -".split(), input=FAST_CLOCK, text=True, cwd=folder, check=True)
+    library = fast_clock()
     scenario("")
     for body, cause in (HANGS, "get has not returned"), (REPEATS, "still being repeated"):
         write("stuck.py", "import time, toy\nlaunch = toy.launch\nclass Client(toy.Client):\n    last, gets = None, 0\n"
               "    def get(self, timeout):" + body)
         scenario("mode = open; rate = 1/s; duration = 1 s; drain = 10 s; faults = control; fault_interval = 1 h", file="stuck.py")
         began = time.monotonic()
-        done = execute("run", "-o", "out", "--no-plots", "a.ini", LD_PRELOAD=folder + "/skip.so")
+        done = execute("run", "-o", "out", "--no-plots", "a.ini", LD_PRELOAD=library)
         true(done.returncode == 1 and cause in done.stderr, done.stdout + done.stderr)
         skipped_s = int(re.findall(r"skipped (\d+) ns", done.stderr)[-1]) / 1e9
         true(skipped_s + time.monotonic() - began > 50, f"the harness gave up early: it skipped only {skipped_s} s")
