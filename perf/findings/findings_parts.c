@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "perf/results/manifest_shards.h"
+#include "perf/scenario/traits.h"
 #include "perf/search/search_text.h"
 
 enum shard_state { SHARD_MISSING, SHARD_UNFINISHED, SHARD_FINISHED };
@@ -141,8 +142,76 @@ static void judge_part(struct findings *findings, const struct run_set *view, co
 	search_table_free(&table);
 }
 
+/* The choice of samples changes no figure, so it does not count. */
+static bool draws_at_random(const struct point *planned)
+{
+	struct factors factors = planned->factors;
+	factors.samples = 0;
+	return traits_is_random(&factors, traits_of(&factors));
+}
+
+/* Set the elements of ${random} for the points that draw at random, according to ${view}'s plan. */
+static void mark_random_points(const struct run_set *view, bool *random)
+{
+	for (size_t i = 0; view->matrix != NULL && i < view->matrix->point_count; i++) {
+		const struct point *planned = &view->matrix->points[i];
+		size_t *rows;
+		const size_t count = csv_index_find(&view->by_point, planned->id, &rows);
+		const bool draws = count > 0 && draws_at_random(planned);
+		for (size_t k = 0; k < count && draws; k++)
+			random[view->run[rows[k]].point] = true;
+	}
+}
+
+static bool is_same(const struct csv_table *table, const struct run_set_point *point, size_t a,
+                    size_t b, int column)
+{
+	return strcmp(csv_read_text(table, point->rows[a], column),
+	              csv_read_text(table, point->rows[b], column)) == 0;
+}
+
+/* The successful runs of ${point} that have the seed of an earlier one. They are sorted by their
+ * repetition, from which the seed is derived. */
+static size_t count_repeated_seeds(const struct csv_table *table, const struct run_set_point *point)
+{
+	const int seed = csv_read_column(table, "seed");
+	const int repetition = csv_read_column(table, "repetition");
+	size_t repeated = 0;
+	for (size_t i = 1; i < point->count && seed >= 0; i++) {
+		bool found = false;
+		for (size_t k = i; k-- > 0 && !found && is_same(table, point, i, k, repetition);)
+			found = is_same(table, point, i, k, seed);
+		repeated += found;
+	}
+	return repeated;
+}
+
+static void add_repeated_seeds(struct findings *findings, const bool *random)
+{
+	const struct run_set *results = &findings->results;
+	size_t repeated = 0;
+	for (size_t i = 0; i < results->count; i++) {
+		if (random[i])
+			repeated += count_repeated_seeds(&results->table, &results->points[i]);
+	}
+	if (repeated > 0)
+		findings_add(
+		    findings, FINDING_LIMIT,
+		    "%zu of %zu runs repeat%s the random draws of another run with the same "
+		    "seed, so the results may look more certain than they are. For further "
+		    "repetitions, run the suite with another seed (--set seed=N).",
+		    repeated, results->runs_ok, repeated == 1 ? "s" : "");
+}
+
 void findings_add_merged_plans(struct findings *findings)
 {
+	bool *random = calloc(findings->results.count + 1, sizeof(*random));
+	if (random == NULL) {
+		findings->no_memory = true;
+		return;
+	}
+	mark_random_points(&findings->results, random);
+
 	size_t expectations = 0;
 	for (size_t part = 1; findings->results.count > 0 && !findings->no_memory; part++) {
 		char name[NAME_MAX], path[PATH_MAX];
@@ -161,10 +230,14 @@ void findings_add_merged_plans(struct findings *findings)
 			judge_part(findings, &view, name);
 		for (size_t i = 0; view.matrix != NULL && i < view.plan->scenario_count; i++)
 			expectations += view.plan->scenarios[i].expectations.count;
+		mark_random_points(&view, random);
 		matrix_free(&view.matrix);
 		suite_free(&view.plan);
 	}
 	if (expectations > 0 && *findings->alert == '\0')
 		findings_add(findings, FINDING_FIGURE,
 		             "The expectations of all merged parts are met.");
+
+	add_repeated_seeds(findings, random);
+	free(random);
 }

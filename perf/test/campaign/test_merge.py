@@ -90,6 +90,20 @@ def test_probes_with_equal_seeds_are_not_copies():
     merge(*parts)
 
 
+def test_repeated_random_draws_get_a_warning():
+    fixed = "clock=real", "items=2", "warmup=0", "engine=local"
+    drawn = *fixed, "consume_time=exp(100 us)"
+    first, again, other = part("a", *drawn), part("b", *drawn), part("c", *drawn, "seed=2")
+    assert "2 of 4 runs repeat the random draws" in merge(first, again)
+    same((verdict(), len(read("merged/latest"))), ("PASS", 4))
+    assert "2 of 6 runs repeat the random draws" in merge(first, other, again)
+    assert "random draws" not in merge(first, other)
+    assert "random draws" not in merge(part("d", *fixed, "samples=2"), part("e", *fixed, "samples=2"))
+    for shard in "12":
+        tool("run", "--no-plots", "-o", shard, f"--shard={shard}/2", *(f"--set={setting}" for setting in drawn), "a.ini")
+    assert "random draws" not in merge("1/latest", "2/latest")
+
+
 def test_missing_runs_stay_missing():
     short = part("short", "capacity=1, 2")
     write(short, read(short)[:1])
