@@ -10,6 +10,7 @@
 #include "perf/results/lower_bounds.h"
 #include "perf/statistics/statistics.h"
 #include "histogram_rows.h"
+#include "rate_definition.h"
 #include "run_set.h"
 
 /* Store ${metric} of each run of ${point} in ${values}. If only a range is known for a value, store
@@ -43,6 +44,8 @@ static int read_values(const struct run_set *set, const struct run_set_point *po
 			cells[0] = HISTOGRAM_ROWS_OLD_END_NS;
 		if (isnan(cells[1]) && metric->parts[1] != NULL)
 			cells[1] = 0;
+		if (cells[2] < metric->over_min)
+			cells[2] = metric->over_min;
 		const double value = (cells[0] + cells[1]) / cells[2];
 		if (isfinite(value))
 			values[found++] = ceilings && ceiling > 0 ? ceiling : value;
@@ -156,10 +159,11 @@ size_t run_set_runs_with(const struct run_set *set, const struct run_set_point *
 bool run_set_unsteady(const struct run_set *set, const struct run_set_point *point)
 {
 	/* With work, a closed loop's throughput is sustainable even while its buffer fills. */
-	return run_set_runs_with(set, point, QUALITY_ANY_BACKLOG) > 0 &&
-	       (free_metric_is_open(point) ||
-	        run_set_column(set, point, "ops_correction_ratio").count <
-	            run_set_column(set, point, "ops_per_second").count);
+	if (run_set_runs_with(set, point, QUALITY_ANY_BACKLOG) == 0)
+		return false;
+	return free_metric_is_open(point) ||
+	       (run_set_column(set, point, "ops_per_second").count > 0 &&
+	        rate_definition_of(set, point) == RATES_COUNTED);
 }
 
 bool run_set_versions(const struct run_set *set, const char *name, char *text, size_t room_bytes)

@@ -12,7 +12,8 @@
 #include "perf/results/csv_edit.h"
 #include "perf/results/report_tables.h"
 
-/* What only this campaign can say of a run that another process has done. */
+/* What only this campaign can say of a run that another process has done. schema_version must be
+ * first; see adopt(). */
 static const char *const own_columns[] = { "schema_version",  "suite",         "scenario",
 	                                   "point_id",        "repetition",    "run_id",
 	                                   "order_index",     "build_id",      "machine_id",
@@ -66,9 +67,12 @@ static int adopt(const struct campaign *campaign, const char *results, const str
 	substitutes[OWN_COLUMNS].text = "real";
 	if (failure == 0)
 		failure = adopt_file(campaign, results, REPORT_RESULTS_NAME, substitutes, error);
-	if (failure == 0 && csv != NULL)
-		failure = csv_edit_append(from, csv, substitutes, SUBSTITUTES, error);
-	return failure;
+	if (failure != 0 || csv == NULL)
+		return failure;
+
+	/* In an older file, only the row's own schema_version shows how it defines throughput. */
+	const size_t first = csv_edit_has(csv, COLUMNS_OPS_CORRECTION) ? 0 : 1;
+	return csv_edit_append(from, csv, substitutes + first, SUBSTITUTES - first, error);
 }
 
 /* What the baseline's program says of itself and of what it was built with. */

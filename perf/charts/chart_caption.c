@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "perf/analysis/free_metric.h"
+#include "perf/analysis/rate_definition.h"
 #include "perf/results/manifest.h"
 #include "perf/results/stored_quality.h"
 #include "perf/statistics/statistics.h"
@@ -102,6 +103,8 @@ void chart_caption_write(struct chart_page *page)
 	sentence_append(text, sizeof(text), "%.0f run%s per point%s.%s", runs.high,
 	                sentence_s((size_t)runs.high), drawn.failed ? ", without failed runs" : "",
 	                drawn.bounds ? " Some latencies are only lower bounds." : "");
+	if (rate_definition_older_build(page->results) != NULL)
+		sentence_append(text, sizeof(text), " The builds define throughput differently.");
 	if (2 * drawn.disturbed > drawn.count)
 		append_disturbances(&drawn, text);
 	chart_page_text(page, "runs", drawn.count > 0 ? text : "");

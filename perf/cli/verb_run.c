@@ -27,6 +27,8 @@
 #include "perf/search/estimate.h"
 #include "perf/show/show_notes.h"
 #include "perf/results/prospects.h"
+#include "perf/results/csv_edit.h"
+#include "perf/worker/throughput.h"
 #include "perf/results/report.h"
 #include "perf/results/suite_file.h"
 #include "monitor/base/standard_output.h"
@@ -489,6 +491,19 @@ static void print_estimates(const struct job *job, bool conditions, FILE *out)
 	}
 }
 
+static void warn_of_older_csv(const char *csv, const struct matrix *matrix)
+{
+	bool has_work = false;
+	for (size_t i = 0; i < matrix->point_count; i++)
+		has_work |= throughput_has_work(&matrix->points[i].factors);
+	if (has_work && csv_edit_has(csv, "point_id") && !csv_edit_has(csv, COLUMNS_OPS_CORRECTION))
+		fprintf(stderr,
+		        "performance_test: warning: %s is from release 0.5.0 or earlier, which "
+		        "defined throughput with work or pauses differently; compare allows for "
+		        "that, but other programs may show a step\n",
+		        csv);
+}
+
 static int run_all(const struct arguments *arguments, const struct job *jobs)
 {
 	struct campaign_options options = arguments->campaign;
@@ -526,6 +541,8 @@ static int run_all(const struct arguments *arguments, const struct job *jobs)
 			worst = exit_code_worse(worst, EXIT_CODE_FAILED);
 			continue;
 		}
+		if (options.csv != NULL)
+			warn_of_older_csv(options.csv, job->matrix);
 		print_estimates(job, false, stderr);
 		int code = campaign_run(job->suite, job->matrix, &options);
 		worst = exit_code_worse(code, worst);

@@ -18,6 +18,7 @@
 #include "perf/analysis/waited.h"
 #include "perf/statistics/statistics.h"
 #include "sequential.h"
+#include "perf/results/columns.h"
 #include "perf/results/pairing.h"
 #include "conditions.h"
 #include "perf/machine/machine.h"
@@ -213,43 +214,81 @@ static bool is_inflated(const struct comparison *comparison, const struct pair *
 	       !has_column(&comparison->new, pair->new, "enter_mean_ns");
 }
 
-/* Note if only one side corrects its rates for the edges of a run. The schema does not show that,
- * because the rows of a baseline build are stored in the current one. */
+static bool has_appended_side(const struct pair *pair)
+{
+	return pair->rates[0] == RATES_APPENDED || pair->rates[1] == RATES_APPENDED;
+}
+
+static bool is_run_of_items(const struct pair *pair)
+{
+	return *run_set_setting(pair->new, "items") != '\0';
+}
+
+/* Note if only one side corrects its rates for the edges of a run. */
 static void find_redefinition(const struct comparison *comparison, struct pair *pair)
 {
-	const bool base = has_column(&comparison->base, pair->base, "ops_correction_ratio");
-	const bool new = has_column(&comparison->new, pair->new, "ops_correction_ratio");
-	if (base == new || comparison_is_within(&comparison->options->by) ||
+	if (comparison_is_within(&comparison->options->by) ||
 	    !has_column(&comparison->base, pair->base, "ops_per_second") ||
 	    !has_column(&comparison->new, pair->new, "ops_per_second"))
 		return;
-	pair->redefined[0] = base;
-	pair->redefined[1] = new;
-	sentence_append(pair->remark, sizeof(pair->remark),
-	                "%sboth throughputs use the definition of release 0.5.0",
-	                *pair->remark ? "; " : "");
+	const enum rate_definition base = rate_definition_of(comparison->base.set, pair->base);
+	const enum rate_definition new = rate_definition_of(comparison->new.set, pair->new);
+	if ((base == RATES_COUNTED) == (new == RATES_COUNTED))
+		return;
+
+	pair->rates[0] = base;
+	pair->rates[1] = new;
+	sentence_append(pair->remark, sizeof(pair->remark), "%s%s", *pair->remark ? "; " : "",
+	                has_appended_side(pair)
+	                    ? "only one side corrects its rates for the edges of a run"
+	                    : "both throughputs use the definition of release 0.5.0");
+}
+
+static bool counts_items(const struct pair *pair, const struct metric *metric)
+{
+	return metric == metrics_find("items_per_second") ||
+	       (metric == metrics_find("ops_per_second") && pair->inflated);
 }
 
 /* How to read ${metric} on one ${side} of ${pair}, so that both sides have the same definition. */
 static struct metric as_compared(const struct pair *pair, size_t side, const struct metric *metric)
 {
 	const bool operations = metric == metrics_find("ops_per_second");
-	const bool items =
-	    metric == metrics_find("items_per_second") || (operations && pair->inflated);
+	const bool items = counts_items(pair, metric);
 	struct metric read = *metric;
 	if (operations && pair->inflated)
 		read.column = read.more = "items_per_second";
-	if (pair->redefined[side] && (items || operations))
-		read.over = items ? "items_correction_ratio" : "ops_correction_ratio";
+	if (pair->rates[side] == RATES_CORRECTED && (items || operations))
+		read.over = items ? "items_correction_ratio" : COLUMNS_OPS_CORRECTION;
+
+	/* Without the ratios, the older side's duration is extended to the window instead. */
+	if (has_appended_side(pair) && operations && !items && !is_run_of_items(pair)) {
+		read.column = "operations";
+		read.over = "total_duration_s";
+		read.over_min = strtod(run_set_setting(pair->new, "duration"), NULL) / 1e9;
+	}
 	return read;
+}
+
+/* The difference between the definitions of ${metric} that as_compared() cannot remove. */
+static double gap_of(const struct comparison *comparison, const struct pair *pair,
+                     const struct metric *metric)
+{
+	/* Releases also differ in whether a round includes the operations at its very end. */
+	const bool exact =
+	    !is_run_of_items(pair) && !has_column(&comparison->new, pair->new, "rounds");
+	const bool operations = metric == metrics_find("ops_per_second");
+	if (!has_appended_side(pair) || !(counts_items(pair, metric) || (operations && !exact)))
+		return 0;
+	return fmax(rate_definition_gap(comparison->base.set, pair->base),
+	            rate_definition_gap(comparison->new.set, pair->new));
 }
 
 /* Whether ${metric} depends on when a run of items ends, and the two sides define that differently.
  */
 static bool depends_on_end(const struct pair *pair, const struct metric *metric)
 {
-	if (!(pair->redefined[0] || pair->redefined[1]) ||
-	    *run_set_setting(pair->new, "items") == '\0')
+	if (pair->rates[0] == pair->rates[1] || !is_run_of_items(pair))
 		return false;
 	const enum column_quantity quantity = metrics_column(metric)->quantity;
 	const bool batches = strtol(run_set_setting(pair->new, "batch"), NULL, 10) > 1;
@@ -302,6 +341,7 @@ static int add_metric(struct maker *maker, const struct pair *pair, const struct
 	evidence->new_n = new.count;
 	row->spreads[0] = base;
 	row->spreads[1] = new;
+	row->gap = gap_of(maker->comparison, pair, metric);
 	/* before the values are sorted */
 	significance_record(evidence, maker->base, maker->new);
 	if (pair->paired && base.count == new.count &&base.count > 0 &&

@@ -7,6 +7,7 @@
 
 #include <stdint.h>
 
+#include "perf/analysis/rate_definition.h"
 #include "noise.h"
 #include "perf/analysis/answer_metrics.h"
 #include "verdict.h"
@@ -44,9 +45,10 @@ struct pair {
 	char refusal[VERDICT_REASON_BYTES]; /* why they cannot be compared; "" if they can */
 	char remark[VERDICT_REASON_BYTES];  /* what every verdict on them has to say */
 	bool inflated; /* a backlog changed, so the throughput is taken as twice the item rate */
-	bool redefined[2]; /* only the base or the new side corrects its rates for the edges */
-	bool paired;       /* the runs are simulated with the same seeds; see paired.h */
-	bool identical;    /* and agree in every metric */
+	/* Of the base and the new side, if they differ; otherwise both are RATES_COUNTED. */
+	enum rate_definition rates[2];
+	bool paired;    /* the runs are simulated with the same seeds; see paired.h */
+	bool identical; /* and agree in every metric */
 	char base_value[KEYS_TEXT_BYTES], new_value[KEYS_TEXT_BYTES]; /* of comparison_by.key */
 };
 
@@ -69,7 +71,8 @@ struct comparison_row {
 	const struct metric *metric; /* NULL: all that the point has */
 	struct evidence evidence;    /* of a row that is judged */
 	enum verdict verdict;
-	struct spread spreads[2];          /* of the base and the new side, for their ceilings */
+	struct spread spreads[2]; /* of the base and the new side, for their ceilings */
+	double gap; /* the share by which differing definitions alone can change the metric */
 	size_t runs_needed;                /* per side, to decide an inconclusive row; 0: unknown */
 	char reason[VERDICT_REASON_BYTES]; /* or "" */
 };

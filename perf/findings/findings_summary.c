@@ -4,6 +4,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "perf/analysis/rate_definition.h"
 #include "perf/analysis/free_metric.h"
 #include "perf/base/units.h"
 #include "perf/results/stored_quality.h"
@@ -97,25 +98,6 @@ static void add_breakdowns(struct findings *findings)
 		             sentence_s(stuck.count), point_list_end(&stuck));
 }
 
-/* A build that has not corrected a point's throughput although another build has; or NULL. */
-static const char *uncorrected_build(const struct run_set *results)
-{
-	for (const struct run_set_point *point = results->points;
-	     point < results->points + results->count; point++) {
-		if (point->throughput.count == 0 ||
-		    run_set_column(results, point, "ops_correction_ratio").count > 0)
-			continue;
-		for (size_t i = 0; i < point->scope->count; i++) {
-			const struct run_set_point *other =
-			    run_set_member(results, point->scope, i);
-			if (strcmp(other->id, point->id) == 0 &&
-			    run_set_column(results, other, "ops_correction_ratio").count > 0)
-				return point->build;
-		}
-	}
-	return NULL;
-}
-
 void findings_add_summary(struct findings *findings)
 {
 	const struct run_set *results = &findings->results;
@@ -135,7 +117,7 @@ void findings_add_summary(struct findings *findings)
 	add_verdict(findings);
 	add_breakdowns(findings);
 	add_short_windows(findings);
-	const char *build = uncorrected_build(results);
+	const char *build = rate_definition_older_build(results);
 	if (build != NULL)
 		findings_add(
 		    findings, FINDING_LIMIT,

@@ -18,6 +18,9 @@
 
 enum { COLUMNS_SCHEMA_VERSION = 17, COLUMNS_RUN_ID_BYTES = 192 };
 
+/* The column that files of release 0.5.0 and earlier lack; see analysis/rate_definition.h. */
+#define COLUMNS_OPS_CORRECTION "ops_correction_ratio"
+
 /* One run and all that is said about it. */
 struct row {
 	const struct suite *suite;

@@ -505,7 +505,7 @@ const struct column all_columns[] = {
 	{ "duration_needed_ns", NS(TIME),
 	  "if the window was too short to give a throughput: a `duration` that is long enough",
 	  RESULT(duration_needed_ns) },
-	{ "ops_correction_ratio", FRACTION, CORRECTION, RATIO(correction.operations_per_s) },
+	{ COLUMNS_OPS_CORRECTION, FRACTION, CORRECTION, RATIO(correction.operations_per_s) },
 	{ "items_correction_ratio", FRACTION, CORRECTION, RATIO(correction.items_per_s) },
 
 	/* run --against */
@@ -531,7 +531,7 @@ const struct column all_columns[] = {
 	  "program received the reply",
 	  .print = cells_number },
 	{ "consumers_stuck", COUNT,
-	  "consumers that took no job after the faults, which fails the run",
+	  "consumers that stopped taking jobs after the faults, which fails the run",
 	  TORTURE(consumers_stuck) },
 	{ "engine_version", TEXT, "version that an engine's command reported",
 	  .print = cells_text },

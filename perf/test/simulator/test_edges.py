@@ -1,6 +1,7 @@
 """Tests of the rates of runs with work: examples with known answers, and their use by other commands. perf/test/model/ covers
 random scenarios."""
 import csv
+import itertools
 import shutil
 
 from joining import no_program_left
@@ -146,6 +147,47 @@ def test_the_corrected_definition_is_not_a_change_in_speed():
                     writer.writerow(row | {"ops_per_second": speed * operations, "items_per_second": speed * items})
                 tool("compare", "--no-plots", "--threshold", "0.1%", old, new, code=code)
                 assert [line["verdict"] for line in read(new, "comparison.csv") if line["unit"] == "1/s"] == [verdict] * 2
+
+
+def as_released(row, columns, speed):
+    """The row that an earlier release stores for the same run, or for one with `speed` times as many operations per second."""
+    old = row | {"schema_version": 14, "build_id": "old"}
+    for rate, ratio in ("ops_per_second", "ops_correction_ratio"), ("items_per_second", "items_correction_ratio"):
+        old[rate] = row[rate] and speed * float(row[rate]) / float(row[ratio])
+    if row["duration_ns"]:
+        old["operations"] = speed * int(row["operations"])
+    old["total_duration_s"] = int(old["operations"]) / old["ops_per_second"]
+    return {name: old[name] for name in list(row)[:columns]}
+
+
+def test_rows_appended_to_an_older_file_show_only_real_changes():
+    released = 172, 244  # the number of columns in 0.1.0 and 0.5.0
+    for keys, widths, unchanged in (
+            ("workload = lock; processes = 8; hold = 1 ms; think = 100 ms; duration = 1 s", released, "equivalent"),
+            (POOL + "consumers = 4; batch = 5; items = 100; consume_time = 100 ms", [244], "inconclusive"),
+            (POOL + "items = 10; consume_time = 100 ms", released, "inconclusive"),
+            (POOL + "items = 500; consume_time = 100 ms", [244], "equivalent"),
+            (POOL + "consume_time = 200 ms; duration = 1 s", [244], None)):
+        with scenario(keys) as file:
+            folder, history = results_of(file).resolve(), file.parent / "history.csv"
+            row, = read(folder)
+            for columns, speed in itertools.product(widths, (1, 2)):
+                old = as_released(row, columns, speed)
+                with open(history, "w", newline="") as out:
+                    rows = [(old | {"repetition": n + 1, "run_id": f"old-{n}"}).values() for n in range(6)]
+                    csv.writer(out, lineterminator="\n").writerows([old, *rows])
+                tool("run", "--no-plots", "-o", file.parent / "again", "--repetitions", "6", "--csv", history, file)
+                code = 3 if speed > 1 else 0
+                tool("compare", "--no-plots", "--base-build", "old", "-o", file.parent / "c.csv", history, code=code)
+                verdict = read(file.parent, "c.csv")[0]["verdict"]
+                assert verdict == ("regressed" if speed > 1 else unchanged or verdict), (keys, columns, speed, verdict)
+            assert "not corrected for the edges" in " ".join(tool("show", history).split())
+
+            # The appended rows have the same definition as a run directory.
+            lines = history.read_text().splitlines(keepends=True)
+            history.write_text("".join(lines[:1] + lines[7:]))
+            tool("compare", "--no-plots", "--threshold", "0.1%", "-o", file.parent / "c.csv", history, folder)
+            assert read(file.parent, "c.csv")[0]["verdict"] == "equivalent" and "!" not in tool("show", history)
 
 
 def test_a_table_with_both_definitions_says_so():
