@@ -46,6 +46,11 @@ def test_standby_consumers_are_not_accused():
     same((verdict, row["consumers_stuck"]), ("PASS", "0"), row["status_reason"])
 
 
+def test_standby_consumers_that_have_had_a_job_take_over_in_the_check():
+    row, verdict, _ = judge(FAULTS.replace("40/s", "10/s") + "faults = kill; engine_options = requeue=1 active=1")
+    same((verdict, row["consumers_stuck"]), ("PASS", "0"), row["status_reason"])
+
+
 def test_slow_consumers_are_not_accused_even_if_a_probe_job_exceeds_a_time_limit():
     row, verdict, _ = judge(FAULTS.replace("40/s", "10/s") + "faults = oom; engine_options = fork=1 requeue=1 slow=1 limit=0.3")
     same((verdict, row["sessions_lost"]), ("PASS", "0"), row["status_reason"])
