@@ -199,15 +199,6 @@ static void report_stuck(const struct torment *torment, int64_t waited_ns)
 		         *output != '\0' ? "; the first one's output ends with: " : "", output);
 }
 
-static void report_unused(const struct torment *torment)
-{
-	char names[KEYS_TEXT_BYTES] = "";
-	if (list_workers(torment->window, is_unused, names) > 0)
-		quality_suspect(&torment->run->result->quality, QUALITY_UNUSED_CONSUMERS,
-		                "%s never had a job, so the run cannot tell idle from stuck",
-		                names);
-}
-
 int job_probe_consumers(struct torment *torment, struct job_drain *drain)
 {
 	const struct window *window = torment->window;
@@ -221,6 +212,7 @@ int job_probe_consumers(struct torment *torment, struct job_drain *drain)
 		return failure;
 
 	report_stuck(torment, HOLD_NS + timeout_ns);
-	report_unused(torment);
+	if (list_workers(window, is_unused, NULL) > 0)
+		torment->run->result->quality.codes |= QUALITY_BIT(QUALITY_UNUSED_CONSUMERS);
 	return torment->run->result->status == RUN_OK ? clean_up(torment, drain) : 0;
 }

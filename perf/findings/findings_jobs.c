@@ -233,9 +233,29 @@ static void add_restarts(struct findings *findings)
 		             total, sentence_s((size_t)total), point_list_end(&points));
 }
 
+static void add_unused_consumers(struct findings *findings)
+{
+	const struct run_set *results = &findings->results;
+	struct point_list points = { .count = 0 };
+	char name[POINT_NAME_BYTES];
+	for (size_t i = 0; i < results->count; i++) {
+		const struct run_set_point *point = &results->points[i];
+		if (run_set_runs_with(results, point, QUALITY_BIT(QUALITY_UNUSED_CONSUMERS)) > 0)
+			point_list_add(&points, findings_name(results, point, name));
+	}
+	if (points.count > 0)
+		findings_add(
+		    findings, FINDING_LIMIT,
+		    "A consumer never had a job (%s), so it may have been idle or stuck. "
+		    "To test it, spread the jobs over all consumers, for example with more "
+		    "producers.",
+		    point_list_end(&points));
+}
+
 void findings_add_jobs(struct findings *findings)
 {
 	add_counts(findings);
 	add_restarts(findings);
+	add_unused_consumers(findings);
 	add_missing_faults(findings);
 }

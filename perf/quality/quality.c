@@ -39,10 +39,10 @@ const struct quality_kind quality_kinds[QUALITY_CODES] = {
 	[QUALITY_CI_TARGET] = { "ci_target", "raise max_repetitions" },
 	[QUALITY_FEW_CYCLES] = { "few_cycles", NULL },
 	[QUALITY_UTILISATION] = { "utilisation", "report this bug in the harness" },
-	[QUALITY_UNUSED_CONSUMERS] = { "unused_consumers", "spread the jobs over all consumers" },
 	[QUALITY_OTHER] = { "other", NULL },
 	[QUALITY_BOTTLENECK_GENERATOR] = { "bottleneck_generator", NULL },
 	[QUALITY_BOTTLENECK_SYSTEM] = { "bottleneck_system", NULL },
+	[QUALITY_UNUSED_CONSUMERS] = { "unused_consumers", NULL },
 };
 
 void quality_suspect(struct quality *quality, enum quality_code code, const char *format, ...)

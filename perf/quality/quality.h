@@ -58,11 +58,12 @@ enum quality_code {
 	QUALITY_CI_TARGET,
 	QUALITY_FEW_CYCLES,
 	QUALITY_UTILISATION,
-	QUALITY_UNUSED_CONSUMERS,
 	QUALITY_OTHER, /* a stored reason that this version does not know */
 	/* These have no message: they add the cause to one of the reasons above. */
 	QUALITY_BOTTLENECK_GENERATOR, /* the load generator saturated the CPUs */
 	QUALITY_BOTTLENECK_SYSTEM,    /* the server or the buffer's lock was saturated */
+	/* A consumer never had a job. This has no message either, so the run is not suspect. */
+	QUALITY_UNUSED_CONSUMERS,
 	QUALITY_CODES
 };
 

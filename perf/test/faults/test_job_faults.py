@@ -111,6 +111,7 @@ def test_a_consumer_that_never_had_a_job_only_gets_a_warning():
     same(cells([row], "jobs_lost", "consumers_stuck"), [("0", "0")])
     answer = " ".join(execute("show", "out/latest").stdout.split())
     true("unused_consumers" in row["quality_codes"] and "never had a job" in answer and "All consumers" not in answer, answer)
+    true("never" not in row["quality_reasons"], "expect = quality = ok must still be possible")
     probes = [item for _, item in diary("put") if item.startswith("ffffffff")]
     true(0 < len(probes) < 16 * 10, f"the producer put 16 probe jobs per second, and {len(probes)} in total")
 
