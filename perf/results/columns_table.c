@@ -300,8 +300,7 @@ const struct column all_columns[] = {
 	  .print = cells_text },
 	{ "host_steal_ratio", FRACTION,
 	  "steal time: share of the usable CPUs' time that the hypervisor gave to other guests in "
-	  "the "
-	  "measured phase, or in the last 0.5 s if the phase is shorter",
+	  "the measured phase, or in the last 0.5 s if the phase is shorter",
 	  RATIO(resources.host_steal_ratio) },
 	{ "others_cpu_ratio", FRACTION,
 	  "share of the usable CPUs' time that other programs used, in the period of "
