@@ -5,8 +5,8 @@ TESTS   :=
 COMMA   := ,
 
 # No test runs without the first list. A test that needs a missing package of the second is skipped.
-TESTS_REQUIRE  := libcmocka-dev python3 git
-TESTS_CAN_USE  := gnuplot-nox openssl sqlite3 pkg-config g++ jq python3-zmq locales iproute2 util-linux mount bsdextrautils
+TESTS_REQUIRE  := libcmocka-dev python3 git util-linux
+TESTS_CAN_USE  := gnuplot-nox openssl sqlite3 pkg-config g++ jq python3-zmq locales iproute2 mount bsdextrautils
 PACKAGES_TEST  := $(sort $(PACKAGES_BUILD) $(TESTS_REQUIRE) $(TESTS_CAN_USE))
 PACKAGES_GATE  := $(PACKAGES_TEST) clang clang-format clang-tidy shellcheck flake8 mypy mandoc binutils abigail-tools
 PACKAGES_CI    := $(PACKAGES_GATE) $(PACKAGES_ENGINES) libclang-rt-dev llvm spin tcc valgrind \

@@ -240,7 +240,7 @@ static void find_redefinition(const struct comparison *comparison, struct pair *
 	pair->rates[1] = new;
 	sentence_append(pair->remark, sizeof(pair->remark), "%s%s", *pair->remark ? "; " : "",
 	                has_appended_side(pair)
-	                    ? "only one side corrects its rates for the edges of a run"
+	                    ? "the two sides define throughput differently"
 	                    : "both throughputs use the definition of release 0.5.0");
 }
 

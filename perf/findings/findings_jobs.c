@@ -244,12 +244,11 @@ static void add_unused_consumers(struct findings *findings)
 			point_list_add(&points, findings_name(results, point, name));
 	}
 	if (points.count > 0)
-		findings_add(
-		    findings, FINDING_LIMIT,
-		    "A consumer never had a job (%s), so it may have been idle or stuck. "
-		    "To test it, spread the jobs over all consumers, for example with more "
-		    "producers.",
-		    point_list_end(&points));
+		findings_add(findings, FINDING_LIMIT,
+		             "A consumer never had a job (%s), so it may have been idle or stuck. "
+		             "To test it, give it a job before the first fault: raise rate or "
+		             "fault_interval, or add producers if each feeds one shard.",
+		             point_list_end(&points));
 }
 
 void findings_add_jobs(struct findings *findings)

@@ -602,7 +602,7 @@ def test_a_hangup_does_not_end_the_server(server):
 
 def test_bash_completes_its_words(server):
     script = """
-PATH=%s:$PATH
+PATH='%s':$PATH
 source monitor/operator/dmonitor.completion
 complete_last() { COMPREPLY=(); COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); _dmonitor; wait $!; echo "${COMPREPLY[@]}"; }
 complete_last dmonitor dea

@@ -62,7 +62,7 @@ def bench_without_gnuplot(work):
     """Run `make bench` in `work`, with the programs that are already built."""
     tools = work / "bin"
     tools.mkdir()
-    for name in TOOLS:
+    for name in filter(shutil.which, TOOLS):
         (tools / name).symlink_to(shutil.which(name))
     for name in "Makefile", ".ci", "monitor", "perf":
         (work / name).symlink_to(ROOT / name)

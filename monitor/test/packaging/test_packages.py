@@ -12,7 +12,7 @@ sys.dont_write_bytecode = True
 from runner import ROOT, Skip, main, same
 
 TOOLS = ("sh make awk sed grep find xargs nproc env tail echo gcc as ld pkg-config getconf cat ls mkdir mktemp rm mv cp ln chmod stat "
-         "realpath readlink true tar openssl").split()
+         "realpath readlink true tar").split()
 # All packages but $MISSING are installed. One source is broken. An installation fails if it matches $UNAVAILABLE, or if the lock
 # is held and apt may not wait. A download copies the archives in $WORK/mirror.
 STAND_INS = {
@@ -37,7 +37,7 @@ class Machine:
         for name in TOOLS:
             if path := shutil.which(name, path="/usr/bin:/bin") or shutil.which(name):
                 (self.tools / name).symlink_to(path)
-        for name, text in (STAND_INS | {"gnuplot": ""}).items():
+        for name, text in (STAND_INS | {"gnuplot": "", "openssl": ""}).items():
             self.script(name, text)
         (work / "mirror").mkdir()
         (work / "log").write_text("")

@@ -26,7 +26,7 @@ class OddPlace(Place):
 
 def paste(line):
     """Run the command line in a shell."""
-    return Program("/bin/sh", "-c", f'PATH={BUILD}:$PATH\n{line}')
+    return Program("/bin/sh", "-c", f'PATH="{BUILD}":$PATH\n{line}')
 
 
 def printed(program, begin):

@@ -29,6 +29,7 @@
 #include "perf/faults/torture_log.h"
 #include "perf/worker/rounds_guard.h"
 #include "perf/test/support/support.h"
+#include "sim/process/own_folder.h"
 
 enum { PRODUCER = 0, CONSUMER = 1 };
 
@@ -565,6 +566,15 @@ static void recorded_run_is_checked(void **state)
 	free_result(result);
 }
 
+/* Set TMPDIR to ${folder}, or with NULL back to the previous directory. */
+static void use_tmpdir(const char *folder)
+{
+	static char previous[PATH_MAX];
+	if (folder != NULL)
+		snprintf(previous, sizeof(previous), "%s", own_folder_parent("/tmp"));
+	setenv("TMPDIR", folder != NULL ? folder : previous, 1);
+}
+
 /* A server that writes its record, beside a checker that likes none. */
 static void broken_rule_fails_the_run_and_the_record_stays(void **state)
 {
@@ -587,9 +597,9 @@ static void broken_rule_fails_the_run_and_the_record_stays(void **state)
 	};
 	struct run_result *result = malloc(sizeof(*result));
 	assert_non_null(result);
-	setenv("TMPDIR", folder, 1);
+	use_tmpdir(folder);
 	run_once(&request, result);
-	unsetenv("TMPDIR");
+	use_tmpdir(NULL);
 	assert_int_equal(result->status, RUN_FAILED);
 	assert_int_equal(result->audit, RUN_AUDIT_OK);
 	assert_non_null(strstr(result->reason, "at event 5"));
@@ -600,9 +610,9 @@ static void broken_rule_fails_the_run_and_the_record_stays(void **state)
 	free_result(result);
 	result = malloc(sizeof(*result));
 	assert_non_null(result);
-	setenv("TMPDIR", folder, 1);
+	use_tmpdir(folder);
 	run_once(&request, result);
-	unsetenv("TMPDIR");
+	use_tmpdir(NULL);
 	assert_int_equal(result->status, RUN_FAILED);
 	assert_non_null(
 	    strstr(result->reason, "cannot run monitor_check from the server's directory"));
@@ -630,9 +640,9 @@ static void workers_record_their_calls_without_a_duration(void **state)
 	};
 	struct run_result *result = malloc(sizeof(*result));
 	assert_non_null(result);
-	setenv("TMPDIR", folder, 1);
+	use_tmpdir(folder);
 	run_once(&request, result);
-	unsetenv("TMPDIR");
+	use_tmpdir(NULL);
 	assert_string_equal(result->reason, "");
 	free_result(result);
 	support_remove_folder(folder);
