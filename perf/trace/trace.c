@@ -56,6 +56,20 @@ double trace_total_work_ns(const struct trace *trace, size_t first, size_t end)
 	return last->earlier_work_ns + (double)last->work_ns - trace->rows[first].earlier_work_ns;
 }
 
+const char *trace_separator_name(char separator)
+{
+	switch (separator) {
+	case ',':
+		return "commas";
+	case ';':
+		return "semicolons";
+	case '|':
+		return "pipes";
+	default:
+		return "tabs";
+	}
+}
+
 const char *trace_name(const struct factors *factors)
 {
 	const char *slash = strrchr(factors->trace, '/');

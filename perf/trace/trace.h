@@ -31,6 +31,8 @@ struct trace_source {
 	bool split_at_spaces;  /* the log looks like a table, but the keys fit only its words */
 	bool assumes_day_first; /* no date shows the order of day and month */
 	size_t shifted_line;    /* where a column may first be another field or unit, or 0 */
+	size_t commented_rows;  /* the number of comments that look like rows */
+	char guessed_separator; /* the separator if another one fits as well; otherwise 0 */
 };
 
 /* A parsed request log. It is one block without pointers, so it can be sent to the simulator. */
@@ -53,6 +55,9 @@ int trace_sort(struct trace *trace);
 
 /* The total work time of the rows [${first}, ${end}). */
 double trace_total_work_ns(const struct trace *trace, size_t first, size_t end);
+
+/* The name of a table's ${separator} in the plural, such as "commas". */
+const char *trace_separator_name(char separator);
 
 /* The name of a run's trace file, without its directory. */
 const char *trace_name(const struct factors *factors);

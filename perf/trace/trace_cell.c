@@ -176,9 +176,11 @@ bool trace_cell_is_dotted(const char *cell, int numbers[2])
 
 static const char *read_date(const char **at, enum trace_order order, struct moment *moment)
 {
-	static const char *const dates[] = { "Y-M-D", "Y/M/D",  "D.M.Y", "D/b/Y",
-		                             "D-b-Y", "b D, Y", "YmdT",  NULL };
+	static const char *const dates[] = { "Y-M-D",  "Y/M/D", "D/b/Y", "D-b-Y",
+		                             "b D, Y", "YmdT",  NULL };
 	if (match_any(at, dates, moment))
+		return NULL;
+	if (match(at, order == TRACE_MONTH_FIRST ? "M.D.Y" : "D.M.Y", moment))
 		return NULL;
 	if (!match_any(at, unordered_dates, moment))
 		return match(at, "H:i", moment) ? "has no date" USE_ISO
@@ -192,6 +194,15 @@ static const char *read_date(const char **at, enum trace_order order, struct mom
 		moment->day = day;
 	}
 	return NULL;
+}
+
+/* Whether ${text} is what Celery writes after the time, as in ": INFO/MainProcess". */
+static bool is_log_level(const char *text)
+{
+	if (strncmp(text, ": ", 2) != 0)
+		return false;
+	const size_t letters = strspn(text + 2, CAPITALS);
+	return letters > 0 && text[2 + letters] == '/' && strpbrk(text + 2, " \t,;|") == NULL;
 }
 
 const char *trace_cell_timestamp(const char *cell, enum trace_order order, int64_t *time_ns,
@@ -212,7 +223,7 @@ const char *trace_cell_timestamp(const char *cell, enum trace_order order, int64
 	moment.second = moment.second < 0 ? 0 : moment.second;
 	read_half_of_day(&at, &moment);
 	const int sign = read_zone(&at, &moment, zone->name);
-	if (at[*at == ']'] != '\0')
+	if (at[*at == ']'] != '\0' && !is_log_level(at))
 		return "has unexpected text after the time" USE_ISO;
 	if (!is_valid(&moment))
 		return "is not a valid date and time";
@@ -336,7 +347,7 @@ const char *trace_cell_duration(const char *cell, int64_t *duration_ns)
 		sum_ns += *duration_ns;
 		at = name + strlen(units[i].name);
 		at += strspn(at, ", ");
-	} while (*at != '\0');
+	} while (at[*at == ':'] != '\0'); /* as in "succeeded in 0.3s: None" */
 	*duration_ns = (int64_t)(cell[0] == '-' ? -sum_ns : sum_ns);
 	return sum_ns > INT64_MAX ? TOO_LARGE : NULL;
 }

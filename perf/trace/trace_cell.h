@@ -20,7 +20,7 @@ enum trace_order { TRACE_MONTH_FIRST, TRACE_DAY_FIRST, TRACE_ORDER_UNKNOWN };
 /* Whether ${cell} starts with a date like 03/04/2026. ${numbers} receives the 3 and the 4. */
 bool trace_cell_has_order(const char *cell, int numbers[2]);
 
-/* Likewise for a date such as 03.04.2026, which is always read with the day first. */
+/* Likewise for a date such as 03.04.2026, in which the day usually comes first. */
 bool trace_cell_is_dotted(const char *cell, int numbers[2]);
 
 enum trace_kind { TRACE_TEXT, TRACE_NUMBER, TRACE_DURATION, TRACE_DATE, TRACE_TIMESTAMP };

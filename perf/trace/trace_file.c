@@ -25,6 +25,7 @@
 #define BAD_CELL  "%s%s%s: \"%.80s\" %s"
 #define SOURCE    "# has_dates first_ns resolution_ns skipped overlaps zones:"
 #define DOUBTS    " day_first shifted_line:"
+#define GUESSES   " commented_rows separator:"
 
 const char *const trace_keys[TRACE_ROLES] = { "trace_time", "trace_work", "trace_size" };
 const char *const trace_written_columns[TRACE_ROLES] = { "time_ns * 1 ns", "work_ns * 1 ns",
@@ -106,7 +107,7 @@ int trace_column_read(enum trace_role role, const char *text, struct trace_colum
 
 /* The number formats (per column) and the date format detected in a range of rows. */
 struct style {
-	int max_dotted_day; /* of the dates such as 03.04.2026 whose order matters */
+	int max_dotted[2]; /* the highest first and second numbers of dates such as 03.04.2026 */
 	struct csv_marks marks[TRACE_NAMES_MAX];
 	bool has_whole[TRACE_NAMES_MAX];      /* the column has a number without point or comma */
 	bool assumes_points[TRACE_NAMES_MAX]; /* take the point in an ambiguous 1.234 as decimal */
@@ -167,8 +168,11 @@ static void survey_cell(struct reader *reader, size_t i)
 		    style->has_whole[i] || (strpbrk(cell, ".,") == NULL && strcmp(cell, "0") != 0 &&
 		                            *cell != '-' && csv_value_is_number(cell));
 	} else if (trace_cell_is_dotted(cell, date)) {
-		if (date[0] != date[1])
-			style->max_dotted_day = MAX(style->max_dotted_day, date[0]);
+		/* Equal or impossible numbers show nothing about the order. */
+		if (date[0] == date[1] || MIN(date[0], date[1]) > 12 || MAX(date[0], date[1]) > 31)
+			return;
+		style->max_dotted[0] = MAX(style->max_dotted[0], date[0]);
+		style->max_dotted[1] = MAX(style->max_dotted[1], date[1]);
 	} else if (trace_cell_has_order(cell, date)) {
 		if (style->first_date[0] == 0)
 			memcpy(style->first_date, date, sizeof(date));
@@ -259,19 +263,33 @@ static const char *read_number(struct reader *reader, size_t i, int64_t *value)
 	return cause;
 }
 
+static enum trace_order find_order(const struct style *style, bool is_dotted)
+{
+	if (is_dotted)
+		return style->max_dotted[0] <= 12 && style->max_dotted[1] > 12 ? TRACE_MONTH_FIRST
+		                                                               : TRACE_DAY_FIRST;
+	if (style->order_lines[TRACE_MONTH_FIRST] > 0)
+		return TRACE_MONTH_FIRST;
+	/* If all rows have the same date, the order of day and month does not change the replay. */
+	if (style->order_lines[TRACE_DAY_FIRST] > 0 || !style->several_dates)
+		return TRACE_DAY_FIRST;
+	return TRACE_ORDER_UNKNOWN;
+}
+
 static const char *read_timestamp(struct reader *reader, const char *cell, int64_t *time_ns)
 {
-	const struct style *style = &reader->style;
 	struct trace_zone zone;
-	/* If all rows have the same date, the order of day and month does not change the replay. */
-	const enum trace_order order =
-	    style->order_lines[TRACE_MONTH_FIRST] > 0 ? TRACE_MONTH_FIRST
-	    : style->order_lines[TRACE_DAY_FIRST] > 0 || !style->several_dates
-	        ? TRACE_DAY_FIRST
-	        : TRACE_ORDER_UNKNOWN;
-	const char *cause = trace_cell_timestamp(cell, order, time_ns, &zone);
+	int date[2];
+	const bool is_dotted = trace_cell_is_dotted(cell, date);
+	const char *cause =
+	    trace_cell_timestamp(cell, find_order(&reader->style, is_dotted), time_ns, &zone);
+	if (cause != NULL && trace_cell_kind(cell) != TRACE_TIMESTAMP)
+		return cause;
+	if (cause != NULL && is_dotted)
+		return "differs from other rows in the order of day and month; write dates as in "
+		       "2026-01-31";
 	if (cause != NULL)
-		return trace_cell_kind(cell) == TRACE_TIMESTAMP ? doubt(reader, cause) : cause;
+		return doubt(reader, cause);
 	if (reader->has_zone && strcmp(reader->zone.name, zone.name) != 0)
 		return doubt(reader, "is ambiguous: its time zone cannot be related to that of the "
 		                     "first row; give every time an offset such as +01:00");
@@ -386,6 +404,10 @@ static void read_source(const char *text, struct trace_source *source)
 		source->assumes_day_first = numbers[0] != 0;
 		source->shifted_line = (size_t)numbers[1];
 	}
+	if (read_numbers(&text, GUESSES, numbers, 2)) {
+		source->commented_rows = (size_t)numbers[0];
+		source->guessed_separator = (char)numbers[1];
+	}
 }
 
 /* Whether term ${i}, which cannot be read, may count the words of the line instead of its cells. */
@@ -398,7 +420,7 @@ static bool is_misplaced(const struct reader *reader, enum trace_role role, size
 	if (trace_cell_kind(cell) != TRACE_TEXT || csv_value_is_missing(cell))
 		return false;
 	const bool is_word = isalpha((unsigned char)*cell) && strpbrk(cell, "0123456789") == NULL;
-	return is_word || strchr(cell, ' ') != NULL;
+	return is_word || strpbrk(cell, layout->is_ambiguous ? " \t;|" : " ") != NULL;
 }
 
 /* Reject the current row, whose term ${i} is unreadable. Errors: EINVAL if it cannot be skipped. */
@@ -490,6 +512,9 @@ static int complete(const struct reader *reader)
 	trace->source.has_dates = reader->terms[0]->unit == 0 || (year >= 1990 && year < 2100);
 	trace->source.overlaps = parts_overlap(reader);
 	trace->source.skipped = reader->table.bad_rows;
+	trace->source.commented_rows = reader->table.commented_rows;
+	if (reader->table.layout.is_ambiguous)
+		trace->source.guessed_separator = reader->table.layout.separator;
 	read_source(reader->table.request->text.bytes, &trace->source);
 	trace->has_work = reader->starts[TRACE_WORK + 1] > reader->starts[TRACE_WORK];
 	trace->has_size = reader->starts[TRACE_SIZE + 1] > reader->starts[TRACE_SIZE];
@@ -534,8 +559,8 @@ static int read_part(struct reader *reader)
 		    MIN(lines[0], lines[1]));
 	larger->source.assumes_day_first |=
 	    lines[0] + lines[1] == 0 && reader->style.first_date[0] != reader->style.first_date[1];
-	larger->source.assumes_day_first |=
-	    reader->style.max_dotted_day > 0 && reader->style.max_dotted_day <= 12;
+	const int max_dotted = MAX(reader->style.max_dotted[0], reader->style.max_dotted[1]);
+	larger->source.assumes_day_first |= max_dotted > 0 && max_dotted <= 12;
 	share_marks(&reader->style, separator, table->request->text.converted);
 	for (size_t at = 0; failure == 0 && next_row(reader, &at);)
 		failure = convert_row(reader);
@@ -583,10 +608,15 @@ static int read_log(struct reader *reader, struct trace_request *request)
 	while (failure == 0 && *table->at != '\0')
 		failure = read_part(reader);
 	const size_t bad = table->bad_rows, all = bad + reader->trace->count;
-	if (failure != 0 || all == 0)
-		return failure != 0 ? failure
-		                    : trace_table_fail(table, table->layout.line,
-		                                       "no rows follow the header line");
+	if (failure != 0)
+		return failure;
+	if (all == 0 && table->layout.numbered)
+		return trace_table_fail(table, 1,
+		                        "the log has only comments; if lines that begin with \"# "
+		                        "\" are rows, add a header line");
+	if (all == 0)
+		return trace_table_fail(table, table->layout.line,
+		                        "no rows follow the header line");
 	request->keys_fit = 2 * bad < all;
 	if (bad < all &&
 	    (uint64_t)bad * 100 * UNITS_PPM_PER_PERCENT <= all * (uint64_t)request->bad_rows_ppm)
@@ -652,11 +682,14 @@ int trace_file_parse(struct trace_request *request, struct trace **trace)
 
 void trace_file_write(const struct trace *trace, FILE *out)
 {
-	fprintf(out, SOURCE " %d %" PRId64 " %" PRId64 " %zu %d %d" DOUBTS " %d %zu\n",
+	fprintf(out, SOURCE " %d %" PRId64 " %" PRId64 " %zu %d %d" DOUBTS " %d %zu",
 	        trace->source.has_dates, trace->source.first_ns, trace->source.resolution_ns,
 	        trace->source.skipped, trace->source.overlaps, trace->source.several_zones,
 	        trace->source.assumes_day_first, trace->source.shifted_line);
-	fprintf(out, "time_ns%s%s\n", trace->has_work ? ",work_ns" : "",
+	if (trace->source.commented_rows > 0 || trace->source.guessed_separator != '\0')
+		fprintf(out, GUESSES " %zu %d", trace->source.commented_rows,
+		        trace->source.guessed_separator);
+	fprintf(out, "\ntime_ns%s%s\n", trace->has_work ? ",work_ns" : "",
 	        trace->has_size ? ",size_bytes" : "");
 	for (const struct trace_row *row = trace->rows; row < trace->rows + trace->count; row++) {
 		fprintf(out, "%" PRId64, row->time_ns);

@@ -54,8 +54,17 @@ static bool has_literal_quotes(const struct trace_layout *layout, const struct t
 	if (layout->separator == ' ' || (layout->fields > 0 && count != layout->fields))
 		return false;
 
+	/* A cell may really span lines. Then the next line does not begin like a row, or the row
+	 * has more fields than its first line. */
 	const char *next = next_line(text);
-	return strchr("\r\n", *next) != NULL || is_decoration(next) ||
+	const bool is_enclosed = line->joined && line->defect == NULL && !line->stray_quote;
+	const bool gains_fields = layout->fields == 0 && line->count > count;
+	const bool continues = line->count == count && starts_value(text) && !starts_value(next);
+	if (is_enclosed && (gains_fields || continues))
+		return false;
+
+	next += strspn(next, "\r\n");
+	return *next == '\0' || is_decoration(next) ||
 	       count_literal_fields(next, layout->separator) == count;
 }
 
@@ -83,6 +92,7 @@ bool trace_layout_is_comment(const struct trace_layout *layout, const char *text
 
 /* What a separator finds in one line. A value is a whole field with a number, duration or date. */
 struct survey {
+	const char *next;      /* the next row; a quoted field may span several lines */
 	size_t fields, filled; /* as in struct trace_line */
 	size_t values, bytes;
 	size_t edge_bytes; /* of the values in the first and the last field */
@@ -95,7 +105,7 @@ static struct survey survey_line(char separator, const char *text)
 {
 	struct trace_line line;
 	trace_layout_split(&(struct trace_layout){ separator, .numbered = true }, &line, text);
-	struct survey survey = { .fields = line.count, .filled = line.filled };
+	struct survey survey = { next_line(line.end), .fields = line.count, .filled = line.filled };
 	if (separator == ' ' && *text == '#')
 		return survey;
 
@@ -146,6 +156,7 @@ struct candidate {
 	struct trace_layout layout;
 	const char *typical; /* a data row with the usual number of fields */
 	size_t rating;
+	size_t rows; /* set by rate_table(): how many rows have the usual number of fields */
 };
 
 /* Look for a line above the typical row that has as many fields, but hardly any data in them. */
@@ -180,15 +191,17 @@ static void find_header(struct candidate *candidate, const char *text)
 
 static struct candidate try_separator(char separator, const char *start, bool by_number)
 {
-	struct candidate candidate = { { separator, .numbered = true, .line = 1 }, start, 0 };
+	struct candidate candidate = { { separator, .numbered = true, .line = 1 }, start, 0, 0 };
 	struct trace_layout *layout = &candidate.layout;
 	size_t best = 0, lines = 0, objects = 0, votes = 0;
-	for (const char *text = start; *text != '\0' && lines < TRACE_TITLE_LINES_MAX;
-	     text = next_line(text)) {
+	for (const char *text = start, *next; *text != '\0' && lines < TRACE_TITLE_LINES_MAX;
+	     text = next) {
+		next = next_line(text);
 		if (trace_layout_is_comment(layout, text))
 			continue;
 		const struct survey line = survey_line(separator, text);
 		const size_t rating = rate_line(separator, &line);
+		next = line.next;
 		lines++;
 		objects += is_json(text, separator);
 		candidate.rating += rating;
@@ -243,8 +256,14 @@ static bool holds_request(const struct trace_layout *layout, const struct survey
 	return cells->values > 1 || cells->edge_bytes > 0;
 }
 
+static bool has_date_between_punctuation(const char *text)
+{
+	return survey_line(',', text).has_date || survey_line(';', text).has_date ||
+	       survey_line('|', text).has_date;
+}
+
 /* Score ${candidate} as the separator of a table; 0 unless most lines have as many fields. */
-static size_t rate_table(const struct candidate *candidate, const char *text)
+static size_t rate_table(struct candidate *candidate, const char *text)
 {
 	const struct trace_layout *layout = &candidate->layout;
 	const struct survey row = survey_line(layout->separator, candidate->typical);
@@ -253,41 +272,112 @@ static size_t rate_table(const struct candidate *candidate, const char *text)
 		return 0;
 
 	size_t lines = 0, rows = 0, decimal_rows = 0, rating = 0;
-	for (; *text != '\0' && lines < TABLE_LINES_MAX; text = next_line(text)) {
+	for (const char *next; *text != '\0' && lines < TABLE_LINES_MAX; text = next) {
+		next = next_line(text);
 		if (strchr("\r\n", *text) != NULL || trace_layout_is_comment(layout, text))
 			continue;
 		const struct survey line = survey_line(layout->separator, text);
+		next = line.next;
 		lines++;
 		if (line.fields != layout->fields)
 			continue;
 		rows++;
 		decimal_rows += layout->separator == ',' && has_decimal_comma(&line, text);
 		rating += line.bytes + (EDGE_WEIGHT - 1) * line.edge_bytes;
+		rating += line.starts_with_value && line.has_timestamp ? DATE_RATING : 0;
 	}
 	if (2 * rows <= lines || decimal_rows == rows)
 		return 0;
 
+	candidate->rows = rows;
 	/* Cells often contain the other separators, but hardly ever tabs. */
-	return layout->separator == '\t' && row.values > 1 ? SIZE_MAX : rating;
+	if (layout->separator != '\t' || row.values < 2)
+		return rating;
+	const bool misses_date = !row.has_date && has_date_between_punctuation(candidate->typical);
+	return misses_date ? rating : SIZE_MAX;
+}
+
+/* Whether the ${commas} make as good a table as ${other}, for which the first one is a decimal
+ * comma. "10,7;8;9,300" may be 10, a list and 300, or else 10.7, 8 and 9.3. */
+static bool are_commas_ambiguous(const struct candidate *commas, const struct candidate *other)
+{
+	if (commas->rows < other->rows)
+		return false;
+	const struct survey row = survey_line(',', other->typical);
+	const struct survey other_row = survey_line(other->layout.separator, other->typical);
+	return row.starts_with_value && other_row.starts_with_value && row.values > 1 &&
+	       (row.has_date || !other_row.has_date);
+}
+
+/* Whether ${cell}, which follows a comma, may be one cell although it contains ${separator}. */
+static bool may_be_list(const char *cell, char separator, bool follows_date)
+{
+	/* Decimal commas hardly ever come with pipes, and never follow a word. */
+	if (separator == '|' || !isdigit((unsigned char)cell[strlen(cell) - 1]))
+		return true;
+	/* Two numbers after a numeric time are more likely its fraction and the work. */
+	const bool is_numeric = cell[strspn(cell, DIGITS " \t;")] == '\0';
+	return is_numeric && (follows_date || count_literal_fields(cell, separator) > 2);
+}
+
+/* Whether the text after each first comma is more likely one cell that contains ${separator} than
+ * a decimal fraction and further cells. */
+static bool has_lists(const struct trace_layout *commas, char separator, const char *text)
+{
+	size_t rows = 0, zeros = 0, uniform = 0, subsecond = 0, padded = 0, tenths = 0;
+	for (size_t i = 0; *text != '\0' && i < TABLE_LINES_MAX; i++, text = next_line(text)) {
+		struct trace_line line;
+		char cell[TRACE_CELL_BYTES];
+		trace_layout_split(commas, &line, text);
+		const size_t length = trace_line_cell(&line, 1, cell);
+		const size_t digits = strspn(cell, DIGITS);
+		const size_t entries = count_literal_fields(cell, separator);
+		if (line.count != commas->fields || entries == 1 || digits == 0)
+			continue;
+		if (!may_be_list(cell, separator, memchr(text, ':', line.fields[0].length) != NULL))
+			return false;
+
+		rows++;
+		zeros += *cell == '0';
+		padded += *cell == '0' && digits > 1;
+		tenths += digits == 1;
+		subsecond += digits % 3 == 0;
+		uniform += length + 1 == entries * (digits + 1) &&
+		           cell[strspn(cell, DIGITS "\t;|")] == '\0';
+	}
+
+	/* Some fractions begin with 0, whereas IDs of one width are all padded or all unpadded. */
+	if (uniform == rows)
+		return padded == 0 || padded == rows;
+	const bool counts_tenths = tenths == rows && zeros > 0 && zeros < rows;
+	return padded == 0 && subsecond < rows && !counts_tenths;
 }
 
 const char *trace_layout_guess(const char *text, bool by_number, bool ignore_tables,
                                struct trace_layout *layout)
 {
-	struct candidate best = { .typical = NULL }, table = best;
-	size_t best_table_rating = 0;
+	struct candidate best = { .typical = NULL }, table = best, commas = best;
+	size_t best_table_rating = 0, commas_rating = 0;
 	for (const char *separator = "\t;|, "; *separator != '\0'; separator++) {
-		const struct candidate next = try_separator(*separator, text, by_number);
-		const size_t table_rating = ignore_tables ? 0 : rate_table(&next, text);
+		struct candidate next = try_separator(*separator, text, by_number);
+		const size_t table_rating = rate_table(&next, text);
 		if (best.typical == NULL || next.rating > best.rating)
 			best = next;
-		if (table_rating > best_table_rating) {
+		if (*separator == ',') {
+			commas_rating = table_rating;
+			commas = next;
+		} else if (table_rating > best_table_rating) {
 			best_table_rating = table_rating;
 			table = next;
 		}
 	}
 
-	if (table.typical != NULL && table.layout.separator != best.layout.separator) {
+	const bool is_ambiguous = table.typical != NULL && are_commas_ambiguous(&commas, &table);
+	if (commas_rating > best_table_rating ||
+	    (is_ambiguous && has_lists(&commas.layout, table.layout.separator, text)))
+		table = commas;
+	if (!ignore_tables && table.typical != NULL &&
+	    table.layout.separator != best.layout.separator) {
 		/* Column numbers stay valid, as with the rival; the header is a bad row. */
 		if (by_number && best.layout.header == NULL)
 			table.layout.header = NULL;
@@ -295,6 +385,7 @@ const char *trace_layout_guess(const char *text, bool by_number, bool ignore_tab
 		best.layout.has_rival = true;
 	}
 	*layout = best.layout;
+	layout->is_ambiguous = is_ambiguous && layout->separator != ' ';
 	layout->numbered = layout->header == NULL && !layout->json;
 	return best.typical;
 }

@@ -12,6 +12,7 @@ struct trace_layout {
 	bool json, numbered; /* no header: JSON lines, or columns chosen by number */
 	bool ragged;         /* rows may differ in their number of fields */
 	bool has_rival;      /* the log is a table, but another separator yields more values */
+	bool is_ambiguous;   /* its commas could be either separators or decimal commas */
 	const char *header;
 	size_t line;                   /* the line number of the header */
 	size_t fields, named_fields;   /* field counts, with and without trailing unnamed ones */

@@ -550,6 +550,19 @@ static int read_row(struct trace_table *table, const char *text)
 	return 0;
 }
 
+/* Whether the comment at ${text} has the fields and the time of a row, as "# 12 fix,10,5" does. */
+static bool looks_like_row(struct trace_table *table, const char *text)
+{
+	if (*text != '#' || !table->layout.numbered)
+		return false;
+
+	char time[TRACE_CELL_BYTES];
+	trace_layout_split(&table->layout, &table->line, text);
+	trace_line_cell(&table->line, field_of(table, 0), time);
+	const bool fits = table->line.count == table->layout.fields;
+	return fits && trace_cell_kind(time) != TRACE_TEXT;
+}
+
 int trace_table_read_part(struct trace_table *table)
 {
 	const struct trace_layout layout = table->layout;
@@ -569,10 +582,12 @@ int trace_table_read_part(struct trace_table *table)
 			table->number += *table->at++ == table->line_end;
 		const char *text = table->at + starts(table->at, "\xef\xbb\xbf");
 		if (strchr("\r\n", text[strspn(text, " \t")]) != NULL ||
-		    trace_layout_is_comment(&table->layout, text))
+		    trace_layout_is_comment(&table->layout, text)) {
+			table->commented_rows += looks_like_row(table, text);
 			table->at = text + strcspn(text, "\r\n");
-		else
+		} else {
 			failure = read_row(table, text);
+		}
 		if (table->rows > TRACE_ROWS_MAX || table->bad_rows > TRACE_ROWS_MAX)
 			failure = trace_table_fail(table, table->number,
 			                           "a trace can have at most 10,000,000 rows; "

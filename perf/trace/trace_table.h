@@ -42,7 +42,7 @@ struct trace_table {
 	char *cells; /* for each row: its uint32_t line number, then a string per wanted column */
 	size_t used, room;
 	size_t first_line, first_fields; /* line and field count of the first row after a header */
-	size_t rows, bad_rows;
+	size_t rows, bad_rows, commented_rows;
 	size_t banner_end; /* the first line with the usual number of fields, or 0 before it */
 	struct trace_rejects rejects;
 	/* How many of the latest bad rows look like prose. If a header follows, they were the title

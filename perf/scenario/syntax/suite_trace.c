@@ -288,6 +288,13 @@ void suite_trace_describe(const struct suite *suite, FILE *out)
 		if (trace->source.skipped > 0)
 			fprintf(out, "; %zu bad row%s skipped", trace->source.skipped,
 			        sentence_s(trace->source.skipped));
+		if (trace->source.commented_rows > 0)
+			fprintf(
+			    out, "; %zu possible row%s ignored, because \"# \" begins a comment",
+			    trace->source.commented_rows, sentence_s(trace->source.commented_rows));
+		if (trace->source.guessed_separator != '\0')
+			fprintf(out, "; columns are split at %s, but another separator also fits",
+			        trace_separator_name(trace->source.guessed_separator));
 		if (trace->source.assumes_day_first)
 			fputs("; the order of day and month is assumed to be day first", out);
 		if (trace->source.split_at_spaces)

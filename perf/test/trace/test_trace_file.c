@@ -376,6 +376,8 @@ static void quotes_are_text_only_where_they_fail_as_quoting(void **state)
 	static const char *const cases[][4] = {
 		{ "t\tx\tw\n1\t\"a\tb\"\t5\n3\t\"c\nd\"\t7\n", "t * 1 s", "w * 1 ms",
 		  "0/5 2000/7" },
+		{ "1|\"a|x\nb|y\"|5\n3|\"a|x\nb|y\"|7\n", "column 1 * 1 s", "column 3 * 1 ms",
+		  "0/5 2000/7" },
 		{ "t\tx\tw\n1\t\"a\t5\n3\tb\"\t7\n", "t * 1 s", "w * 1 ms", "0/5 2000/7" },
 		{ "t|x|w|y\n1|\"a|5|b\"\n3|c|\"7\"|\"d\n", "t * 1 s", "w * 1 ms", "0/5 2000/7" },
 		{ "t\t\"x\" y\tw\n1\ta\t5\n3\tb\t7\n", "t * 1 s", "w * 1 ms", "0/5 2000/7" },
@@ -395,6 +397,97 @@ static void quotes_are_text_only_where_they_fail_as_quoting(void **state)
 	bad_rows_ppm = 0;
 }
 
+static void a_list_in_a_cell_is_told_from_decimal_commas(void **state)
+{
+	/* Two rows, in which "|" stands for each separator but the comma. */
+	static const struct {
+		const char *text, *time, *work, *rows;
+		bool is_guess;
+	} cases[] = {
+		{ "2026-03-04 10:00:10,7|8|9|10,300\n2026-03-04 10:00:11,7|8|9|10,300\n",
+		  "column 1", "column 3 * 1 ms", "0/300 1000/300", true },
+		{ "1770000010,123|4|56,300\n1770000011,7|8|9,300\n", "column 1 * 1 s",
+		  "column -1 * 1 ms", "0/300 1000/300", true },
+		{ "10,001|002|003,300,ok\n11,004|005|006,300,ok\n", "column 1 * 1 s",
+		  "column 3 * 1 ms", "0/300 1000/300", true },
+		{ "1770000010,7|a|9|b,300\n1770000011,7|a|9|b,300\n", "column 1 * 1 s",
+		  "column 3 * 1 ms", "0/300 1000/300", true },
+		{ "2026-03-04 10:00:10,7|8,300\n2026-03-04 10:00:11,7|8,300\n", "column 1",
+		  "column 3 * 1 ms", "0/300 1000/300", true },
+		{ "7|8|9|10,1770000010,300\n7|8|9|10,1770000011,300\n", "column 2 * 1 s",
+		  "column 3 * 1 ms", "0/300 1000/300", false },
+		{ "2026-03-04 10:00:10,125|200|1,5\n2026-03-04 10:00:11,250|200|2,5\n", "column 1",
+		  "column 3 * 1 ms", "0/1.5 1125/2.5", true },
+		{ "10,5|200|1,5\n11,0|200|2,5\n", "column 1 * 1 s", "column 3 * 1 ms",
+		  "0/1.5 500/2.5", true },
+		{ "10,125|200|100,5\n11,025|200|200,5\n", "column 1 * 1 s", "column 3 * 1 ms",
+		  "0/100.5 900/200.5", true },
+		{ "10,25|200|1,5\n11,05|200|2,5\n", "column 1 * 1 s", "column 3 * 1 ms",
+		  "0/1.5 800/2.5", true },
+		{ "10,5|200|1,5\n11,5|200|2,5\n12|200|3,5\n", "column 1 * 1 s", "column 3 * 1 ms",
+		  "0/1.5 1000/2.5 1500/3.5", false },
+		{ "10,5|200|1,5\n11,5|200|2,5\n", "column 1 * 1 s", "column 2 * 1 ms",
+		  "0/200 1000/200", true },
+	};
+	(void)state;
+	for (size_t i = 0; i < 3 * COUNT(cases); i++) {
+		char text[128];
+		sentence(text, sizeof(text), "%s", cases[i / 3].text);
+		for (char *at = text; (at = strchr(at, '|')) != NULL; at++)
+			*at = "|;\t"[i % 3];
+		const char *result =
+		    parse(text, strlen(text), cases[i / 3].time, cases[i / 3].work);
+		if (strcmp(result, cases[i / 3].rows) != 0 ||
+		    (source.guessed_separator != '\0') != cases[i / 3].is_guess)
+			fail_msg("%sgives %s", text, result);
+	}
+
+	static const char *const decimals[][4] = {
+		{ "10,5;1,5\n11,5;2,5\n", "column 1 * 1 s", "column -1 * 1 ms", "0/1.5 1000/2.5" },
+		{ "10,5\ta\t1,5\n11,5\ta\t2,5\n", "column 1 * 1 s", "column 3 * 1 ms",
+		  "0/1.5 1000/2.5" },
+	};
+	check_cases(decimals, COUNT(decimals));
+}
+
+static void most_rows_may_have_a_cell_of_several_lines(void **state)
+{
+	static const char *const cells[] = { "\"a\nb\"", "\"a\r\nb\"", "\"1\n2\n3\"",
+		                             "\"a\n\nb\"" };
+	(void)state;
+	for (const char *separator = "\t,;|"; *separator != '\0'; separator++) {
+		for (size_t i = 0; i < 12 * COUNT(cells); i++)
+			check_table(*separator, cells[i / 12], i % 3, i % 2 == 0,
+			            i % 12 < 6 ? "176985360" : "");
+	}
+}
+
+static void comments_that_look_like_rows_are_counted(void **state)
+{
+	const char *text = "# name,time,ms\n# 12 fix,10,5\njob,11,7\n# restart\n# 13 fix,12,5\n";
+	(void)state;
+	assert_string_equal(parse(text, strlen(text), "column 2 * 1 s", "column 3 * 1 ms"), "0/7");
+	assert_int_equal(source.commented_rows, 2);
+
+	text = "# 12 fix,10,5\n";
+	assert_non_null(strstr(parse(text, strlen(text), "column 2 * 1 s", "none"), "comment"));
+}
+
+static void dotted_dates_may_show_that_the_month_is_first(void **state)
+{
+	static const char *const cases[][4] = {
+		{ "t\n03.12.2026 10:00\n03.13.2026 10:00\n", "t", "none", "0/0 86400000/0" },
+		{ "03.13.2026 10:00,5\n", "column 1", "column 2 * 1 ms", "0/5" },
+	};
+	(void)state;
+	check_cases(cases, COUNT(cases));
+	parse(cases[0][0], strlen(cases[0][0]), "t", "none");
+	assert_false(source.assumes_day_first);
+
+	const char *mixed = "t\n13.03.2026 10:00\n03.14.2026 10:00\n";
+	assert_non_null(strstr(parse(mixed, strlen(mixed), "t", "none"), "order of day and month"));
+}
+
 static void raw_logs_keep_their_column_numbers(void **state)
 {
 	/* The text before and after the second of each line, and the keys. */
@@ -411,6 +504,13 @@ static void raw_logs_keep_their_column_numbers(void **state)
 		  "column -1 * 1 ms", false },
 		{ "[GIN] 2026/01/31 - 10:00:0", " | 200 | 5ms | GET", "column 2 + column 4",
 		  "column 8", false },
+		{ "[2026-01-31 10:00:0", ",123: INFO/Worker-1] Task a[b] succeeded in 0.005s: None",
+		  "column 1", "column -2", false },
+		{ "[2026-01-31 10:00:0",
+		  ",123: INFO/Worker-1] Task a[b] succeeded in 0.005s: (1, 2, 3)", "column 1",
+		  "column 6", true },
+		{ "[2026-01-31 10:00:0", ",123: INFO/Worker-1] done,5", "column 1",
+		  "column 3 * 1 ms", false },
 		{ "", ",5 5,0", "column 1 * 1 s", "column -1 * 1 ms", false },
 		{ "2026-01-31T10:00:0", "Z\tINFO\tdone in 5ms", "column 1", "column -1", true },
 		{ "2026-01-31 10:00:0", " | INFO | took 5", "column 1 + column 2",
@@ -652,6 +752,10 @@ int main(void)
 		cmocka_unit_test(columns_have_numbers_without_a_header),
 		cmocka_unit_test(no_cell_changes_how_a_table_is_split),
 		cmocka_unit_test(quotes_are_text_only_where_they_fail_as_quoting),
+		cmocka_unit_test(a_list_in_a_cell_is_told_from_decimal_commas),
+		cmocka_unit_test(most_rows_may_have_a_cell_of_several_lines),
+		cmocka_unit_test(comments_that_look_like_rows_are_counted),
+		cmocka_unit_test(dotted_dates_may_show_that_the_month_is_first),
 		cmocka_unit_test(raw_logs_keep_their_column_numbers),
 		cmocka_unit_test(a_word_never_replaces_an_unreadable_cell),
 		cmocka_unit_test(terms_are_combined),
