@@ -118,21 +118,28 @@ static void add_queueing(struct findings *findings, const struct factors *factor
 	findings->examined[0] = rows + first;
 	findings->examined[1] = rows + end;
 	findings->no_memory |= trace_queueing_find(replay.trace, first, end, &signs) != 0;
-	if (signs.pool > 0)
+	if (signs.pool > 0 && signs.growth > 0)
+		findings_add(
+		    findings, FINDING_CONDITION,
+		    "Warning: this replay may show the wrong number of consumers. In %s, many "
+		    "requests begin just as a slot of a full pool of about %zu becomes free, and "
+		    "the durations seem to include waiting in a queue. %s",
+		    trace_name(factors), signs.pool, remedy);
+	else if (signs.pool > 0)
 		findings_add(
 		    findings, FINDING_CONDITION,
 		    "Warning: you may need more consumers than this replay shows. In %s, many "
 		    "requests begin just as a slot of a full pool of about %zu becomes free, so "
-		    "the times look like starts after a queue, not arrivals. If your pool is much "
-		    "smaller, the durations include a wait in a full backlog instead, and you may "
-		    "need far fewer. %s",
-		    trace_name(factors), signs.pool, remedy);
-	if (signs.growth > 0)
+		    "the times look like starts after a queue, not arrivals. %s%s",
+		    trace_name(factors), signs.pool, remedy,
+		    signs.pool > 2 ? " If your pool is much smaller, see \"Signs of queueing\" in "
+		                     "docs/logs.md."
+		                   : "");
+	else if (signs.growth > 0)
 		findings_add(findings, FINDING_CONDITION,
 		             "Warning: you may need far fewer consumers than this replay shows. In "
 		             "%s, durations are %.1f times as long with many requests in progress "
-		             "as with few, so "
-		             "they seem to include waiting in a queue. %s",
+		             "as with few, so they seem to include waiting in a queue. %s",
 		             trace_name(factors), signs.growth, remedy);
 	if (signs.coarse && signs.pool == 0 && signs.growth == 0 && factors->is_probe)
 		findings_add(
@@ -155,6 +162,17 @@ static void add_reading(struct findings *findings, const struct trace_source *so
 		             "decimals or order of magnitude, so a column may mix different values "
 		             "or units. If the format changed, use only the lines of one format.",
 		             source->shifted_line, log);
+	if (source->commented_rows > 0)
+		findings_add(
+		    findings, FINDING_CONDITION,
+		    "The replay omits %zu possible row%s of %s, because \"# \" begins a "
+		    "comment. To replay such lines, add a header line and name the columns.",
+		    source->commented_rows, sentence_s(source->commented_rows), log);
+	if (source->guessed_separator != '\0')
+		findings_add(findings, FINDING_CONDITION,
+		             "The columns of %s are split at %s, but another separator also fits. "
+		             "If that is wrong, add a header line and name the columns.",
+		             log, trace_separator_name(source->guessed_separator));
 	if (source->assumes_day_first)
 		findings_add(findings, FINDING_CONDITION,
 		             "No date in %s shows the order of day and month, so the day is "
@@ -493,10 +511,11 @@ void findings_of_estimate(struct findings *findings, const struct suite *suite,
 	char name[SEARCH_TEXT_BYTES], value[SEARCH_TEXT_BYTES];
 	search_text_name(probe, name);
 	search_text_candidate(probe, probe->probe.rank, value);
-	findings_add(findings, FINDING_ANSWER,
-	             "Estimate for %s: %s%s%s (from an ideal FIFO queue).", name,
-	             passes ? "" : "no value passes, not even ", value,
-	             probe->probe.rank == 0 ? ", where the range of values ends" : "");
+	if (passes && probe->probe.rank == 0)
+		sentence_append(value, sizeof(value), ", the %s value that the scenario lists",
+		                search_direction(&probe->scenario->search));
+	findings_add(findings, FINDING_ANSWER, "Estimate for %s: %s%s (from an ideal FIFO queue).",
+	             name, passes ? "" : "no value passes, not even ", value);
 	if (conditions)
 		add_log(findings, suite, probe, "");
 	if (conditions && passes)

@@ -219,10 +219,12 @@ static void add_evidence(const struct search_answer *answer, char text[SEARCH_TE
 		                passing != NULL ? "the load is sustained" : shown->overload);
 	if (passing == NULL) {
 		sentence_append(text, SEARCH_TEXT_BYTES, "%s", measured ? ")" : "");
+	} else if (failing == NULL && is_complete(answer)) {
+		sentence_append(text, SEARCH_TEXT_BYTES,
+		                "%sthis is the %s value that the scenario lists)", separator,
+		                search_direction(&answer->first->scenario->search));
 	} else if (failing == NULL) {
-		sentence_append(text, SEARCH_TEXT_BYTES, "%s%s)", separator,
-		                is_complete(answer) ? "the range of values ends here"
-		                                    : "no value has failed");
+		sentence_append(text, SEARCH_TEXT_BYTES, "%sno value has failed)", separator);
 	} else if (failing->overload != NULL) {
 		sentence_append(text, SEARCH_TEXT_BYTES, "%swith %s, %s)", separator, setting,
 		                failing->overload);

@@ -136,7 +136,20 @@ def test_every_output_warns_about_the_logs_of_a_full_pool():
         tool("report")
         for text in texts + [(LATEST / name).read_text() for name in ("answer.json", "report.html")]:
             assert warning in text, text
+            assert "need more" not in text or "far fewer" not in text, text
         assert "Warning" not in tool("plan", "a.ini", "--set=trace_start=100 s")
+
+
+def test_the_answer_keeps_the_doubts_about_a_log_without_a_header():
+    with open(f"{folder}/log.csv", "w") as out:
+        out.write("".join(f"{k},7|8|9,1\n" for k in range(20)))
+    keys = "trace_time=column 1 * 1 s", "trace_work=column 3 * 1 s"
+    run(SIZING + "expect = item_latency_max_ns <= 5 s", *keys)
+    assert "split at commas, but another" in tool("show") and "the lowest value that the scenario lists" in tool("show")
+    with open(f"{folder}/log.csv", "w") as out:
+        out.write("job,1,1\n# 12 fix,2,1\njob,3,1\n")
+    run(SIZING + "expect = item_latency_max_ns <= 5 s", "trace_time=column 2 * 1 s", keys[1])
+    assert "omits 1 possible row of log.csv" in tool("show")
 
 
 def test_the_answer_counts_the_skipped_rows():
