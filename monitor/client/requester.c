@@ -182,6 +182,29 @@ static bool try_address(struct requester *requester, int64_t due_ns)
 	return true;
 }
 
+/* If authentication has failed at any endpoint, store the cause. Return ${result}. */
+static int explain(struct requester *requester, int result)
+{
+	const char *endpoint = requester->endpoints;
+	const char *cause = dmonitor_address_key_fault(requester->where, &endpoint);
+
+	if (cause != NULL)
+		sentence(requester->fault, sizeof(requester->fault),
+		         "authentication failed at %s: %s", endpoint, cause);
+	return result;
+}
+
+/* Wait between two passes over the endpoints. Wait longer after a certificate error: repeated
+ * handshakes would keep that server too busy to show its certificate to other clients. */
+static void pause_until_next_pass(const struct requester *requester, int64_t due_ns)
+{
+	const int64_t pause_ms =
+	    dmonitor_address_tls_fault(requester->where, NULL) != NULL ? 250 : 20;
+	const int64_t end_ns = dmonitor_clock_now_ns() + pause_ms * DMONITOR_NS_PER_MS;
+
+	dmonitor_clock_sleep_until(MIN(due_ns, end_ns));
+}
+
 static int open_link(struct requester *requester, int64_t due_ns)
 {
 	int64_t timeout_ns = 250 * DMONITOR_NS_PER_MS;
@@ -200,22 +223,15 @@ static int open_link(struct requester *requester, int64_t due_ns)
 		if (try_address(requester, MIN(due_ns, end_ns)))
 			return 0;
 		if (dmonitor_address_refuses(requester->where))
-			break;
+			return explain(requester, ENOKEY);
 		if (dmonitor_clock_now_ns() >= due_ns)
-			return ETIMEDOUT;
+			return explain(requester, ETIMEDOUT);
 		if (dmonitor_clock_now_ns() >= end_ns)
 			timeout_ns *= 2;
 		else if (attempts % dmonitor_address_count(requester->where) == 0)
-			dmonitor_clock_sleep_until(dmonitor_clock_now_ns() +
-			                           20 * DMONITOR_NS_PER_MS);
+			pause_until_next_pass(requester, due_ns);
 		dmonitor_address_advance(&requester->where);
 	}
-	const char *endpoint = requester->endpoints;
-	const char *cause = dmonitor_address_key_fault(requester->where, &endpoint);
-
-	sentence(requester->fault, sizeof(requester->fault), "authentication failed at %s: %s",
-	         endpoint, cause);
-	return ENOKEY;
 }
 
 static int exchange_over_link(struct requester *requester, const char *request, int64_t due_ns,
@@ -279,6 +295,7 @@ int requester_ask(struct requester *requester, const char *request, int64_t due_
 {
 	int error;
 
+	requester->fault[0] = '\0';
 	if (strstr(requester->endpoints, "tls+tcp://") != NULL)
 		error = exchange_over_link(requester, request, due_ns, reply);
 	else if ((error = requester->socket == NULL ? open_socket(requester) : 0) == 0)

@@ -34,7 +34,8 @@ struct requester {
  * initialised message ${reply}. requester_next() returns any further frames. While the reply is
  * arriving over TCP, the time that was left until ${due_ns} starts again with each byte.
  *
- * Errors   ETIMEDOUT  no reply by ${due_ns}; the next call reconnects
+ * Errors   ETIMEDOUT  no reply by ${due_ns}; the next call reconnects. If an endpoint has failed
+ *                     TLS authentication, ${requester}->fault says why, and is otherwise empty
  *          EINVAL     an endpoint is invalid, as described in ${requester}->fault
  *          ENOKEY     an endpoint has no usable key file, or TLS authentication failed; see fault
  *          ENOMEM

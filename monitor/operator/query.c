@@ -102,7 +102,7 @@ static cJSON *send_once(struct query *query, const cJSON *request, int64_t due_n
 	               : cJSON_ParseWithLength(query->frames[0].bytes, query->frames[0].size_bytes);
 
 	free(envelope);
-	if (error == EINVAL || error == ENOKEY) {
+	if (error != 0 && query->requester.fault[0] != '\0') {
 		report(0, "%s", query->requester.fault);
 		query->status = error == EINVAL ? EXIT_BAD_USAGE : EXIT_NO;
 	} else if (reply == NULL) {

@@ -424,6 +424,59 @@ def test_a_refusal_at_another_address_hides_no_rejection_of_the_client(programs)
         until(lambda: "it has expired" in error_of(lambda: jobs.put(2, timeout=0)), "a put names the cause")
 
 
+def answer_once(endpoint):
+    """Return a relay that forwards nothing after a client has rejected the server's certificate, like an overloaded server."""
+    def forward(data):
+        is_client_hello = data[0] == 0x16
+        if not is_client_hello:
+            relay.silent = True
+        return data
+
+    relay = Relay(endpoint, requests=forward)
+    return relay
+
+
+def test_a_stopped_or_silent_server_hides_no_certificate_error_from_a_command(programs):
+    expired = programs.serve("tls+tcp://127.0.0.1:*" + files("expired"))
+    stopped, silent = Relay(expired), Relay(expired)
+    stopped.stop()
+    silent.silent = True
+
+    commands = []
+    for host, words in ("127.0.0.1", ["ping"]), ("localhost", ["ping"]), ("localhost", ["get", "m", "v"]), ("localhost", ["put", "q"]):
+        for servers in (answer_once(expired), stopped), (stopped, answer_once(expired)), (silent, answer_once(expired)):
+            endpoints = ",".join(server.endpoint for server in servers).replace("127.0.0.1", host) + files("ann")
+            commands.append(programs.start("dmonitor", "--server", endpoints, "--timeout", "4", *words))
+    for command in commands:
+        contains(command.stdout.read(), "it has expired")
+        same(command.wait(), 1)
+
+
+def test_a_stopped_or_silent_server_hides_no_certificate_error_on_reconnection(programs):
+    for host, state in ("127.0.0.1", "stopped"), ("localhost", "stopped"), ("localhost", "silent"):
+        options = "--journal", f"{host}-{state}", "--outage-ms", "60000", "--lease-ms", "60000"
+        at = programs.serve("tls+tcp://127.0.0.1:*" + files("server"), *options)
+        first, second = answer_once(at), Relay(at)
+        endpoints = f"{second.endpoint},{first.endpoint}".replace("127.0.0.1", host) + files("ann")
+        first.stop()
+        jobs = dmonitor.WorkQueue(name="jobs", server=endpoints)
+        jobs.put(1)
+
+        second.stop()
+        programs.started[-1].kill()
+        programs.started[-1].wait()
+        programs.serve(at + files("expired"), *options)
+        if state == "silent":
+            second.silent = True
+            second.start()
+        first.start()
+
+        until(lambda: "it has expired" in error_of(lambda: jobs.put(2, timeout=0)), "a put names the cause")
+        attempts = first.accepted
+        until(lambda: first.accepted > attempts, "the client has tried the whole list again")
+        contains(error_of(lambda: jobs.put(2, timeout=0)), "it has expired")
+
+
 def test_the_expiry_metric_follows_the_loaded_files(programs):
     restore()
     server = Server(programs, name="own")
