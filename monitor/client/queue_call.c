@@ -85,10 +85,13 @@ static int explain_error(dmonitor_session *session, const struct dmonitor_reques
 		                     "release some first",
 		                     DMONITOR_RESERVATIONS, name);
 	if (reply->code == DMONITOR_CODE_LIMIT && request->action == DMONITOR_ACTION_PUT)
-		return dmonitor_fail(session, ENOSPC,
-		                     "cannot put into queue %s: %s. To make room, consume items, "
-		                     "or delete failed or delayed ones",
-		                     name, reply->message);
+		return dmonitor_fail(
+		    session, ENOSPC,
+		    "cannot put into queue %s: %s. Wait for consumers to make room, "
+		    "delete failed or delayed items, or raise the limit. A worker "
+		    "should keep its job and retry the put, because releasing the "
+		    "job uses up a delivery",
+		    name, reply->message);
 	return dmonitor_refused(session, reply);
 }
 

@@ -134,6 +134,23 @@ def test_a_pipeline_that_enlarges_its_items_drains(programs):
         same(stored(site), 0)
 
 
+def test_a_worker_that_follows_the_advice_of_its_error_loses_no_job(programs):
+    site = backlog(Site(programs))
+    jobs, results = (dmonitor.WorkQueue(name=name, server=site.tcp, serializer=None) for name in ("jobs", "results"))
+    refusals = 0
+    for _ in range(JOBS):
+        with (reservation := jobs.reserve()) as job:
+            try:
+                results.put(2 * job)
+            except dmonitor.NoRoom as error:
+                true("A worker should keep its job and retry the put" in str(error), error)
+                refusals += 1
+                results.get()
+                results.put(2 * job)
+            same(reservation.deliveries, 1)
+    true(refusals > 0, "the results have used up the reserve")
+
+
 def test_the_limits_of_a_queue_stay_exact(programs):
     site = backlog(Site(programs))
     with worker(site) as queue:
