@@ -443,7 +443,7 @@ def test_a_stopped_or_silent_server_hides_no_certificate_error_from_a_command(pr
     silent.silent = True
 
     commands = []
-    for host, words in ("127.0.0.1", ["ping"]), ("localhost", ["ping"]), ("localhost", ["get", "m", "v"]), ("localhost", ["put", "q"]):
+    for host, *words in map(str.split, ("127.0.0.1 ping", "localhost ping", "localhost get m v", "localhost put q")):
         for servers in (answer_once(expired), stopped), (stopped, answer_once(expired)), (silent, answer_once(expired)):
             endpoints = ",".join(server.endpoint for server in servers).replace("127.0.0.1", host) + files("ann")
             commands.append(programs.start("dmonitor", "--server", endpoints, "--timeout", "4", *words))
