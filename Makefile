@@ -68,8 +68,9 @@ OTHERS := redis postgresql etcd python zookeeper
 PACKAGES_LIB      := gcc libc6-dev make pkg-config $(needs_of_library)
 PACKAGES_REQUIRED := gcc libc6-dev $(needs_of_performance_test)
 PACKAGES_CLIENTS  := $(sort $(foreach engine,$(OTHERS),$(needs_of_$(engine))))
-PACKAGES_EXTRA    := $(PACKAGES_CLIENTS) make pkg-config sqlite3
-PACKAGES_BUILD    := $(PACKAGES_REQUIRED) $(PACKAGES_EXTRA) gnuplot-nox openssl
+PACKAGES_OPTIONAL := gnuplot-nox openssl pkg-config python3-dev
+PACKAGES_EXTRA    := $(PACKAGES_CLIENTS) make sqlite3
+PACKAGES_BUILD    := $(PACKAGES_REQUIRED) $(PACKAGES_OPTIONAL) $(PACKAGES_EXTRA)
 PACKAGES_DEB      := $(PACKAGES_BUILD) build-essential debhelper dh-python lintian architecture-properties
 
 accepted    = $(shell $(CC) -Werror $(1) -E -xc /dev/null >/dev/null 2>&1 && echo $(1))
@@ -219,7 +220,7 @@ HAS_GNUPLOT := PATH=$$PATH:$(B)/deps/bin gnuplot --version >/dev/null 2>&1
 
 # The Makefile detects the installed libraries when it starts, so the build needs a new make.
 build-all: require-64-bit
-	@$(call provide_packages,$(PACKAGES_REQUIRED),gnuplot-nox openssl)
+	@$(call provide_packages,$(PACKAGES_REQUIRED),$(PACKAGES_OPTIONAL))
 	@$(PROGRESS) "Building the programs (V=1 shows the commands)"
 	@$(MAKE) $(PARALLEL) all list-left-out
 

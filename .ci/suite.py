@@ -47,7 +47,8 @@ class Test:
 
     def environment(self, tree: Path = Path.cwd()) -> dict[str, str]:
         unpacked = Path(BUILD).absolute().glob("deps/root/usr/lib/python3/dist-packages")
-        return {"PYTHONPATH": ":".join(map(str, [*tree.glob("*/test/support"), tree / "perf/bench", *unpacked])), "CASES": self.case}
+        directories = [*tree.glob("*/test/support"), tree / "perf/bench", *unpacked]
+        return {"PYTHONPATH": ":".join(map(str, directories)), "CASES": self.case}
 
     def is_named(self, word: str) -> bool:
         """Whether the word is this test's file, with or without its directory and suffix, or a directory that it tests."""

@@ -6,7 +6,7 @@ COMMA   := ,
 
 # No test runs without the first list. A test that needs a missing package of the second is skipped.
 TESTS_REQUIRE  := libcmocka-dev python3 git util-linux
-TESTS_CAN_USE  := gnuplot-nox openssl sqlite3 pkg-config g++ jq python3-zmq locales iproute2 mount bsdextrautils
+TESTS_CAN_USE  := $(PACKAGES_OPTIONAL) sqlite3 g++ jq python3-zmq locales iproute2 mount bsdextrautils
 PACKAGES_TEST  := $(sort $(PACKAGES_BUILD) $(TESTS_REQUIRE) $(TESTS_CAN_USE))
 PACKAGES_GATE  := $(PACKAGES_TEST) clang clang-format clang-tidy shellcheck flake8 mypy mandoc binutils abigail-tools
 PACKAGES_CI    := $(PACKAGES_GATE) $(PACKAGES_ENGINES) libclang-rt-dev llvm spin tcc valgrind \
@@ -47,7 +47,7 @@ $(call object,$(TEST_SRC)): ALL_CFLAGS += -O0 -U_FORTIFY_SOURCE
 
 tests: all $(TEST_PROGRAMS)
 
-packages-test: require-64-bit ## install or unpack those that the tests need
+packages-test: require-64-bit ## install or unpack the packages that the tests need
 	@$(call provide_packages,$(PACKAGES_REQUIRED) $(TESTS_REQUIRE),$(TESTS_CAN_USE))
 
 packages-gate:

@@ -46,9 +46,13 @@ static void follow_latest(int argc, char **argv)
 	}
 }
 
-/* Without root, make unpacks missing programs such as gnuplot into the build directory. */
+/* Without root, make unpacks missing programs such as gnuplot into the build directory. Its
+ * script deps/run sets UNPACKED_ROOT, and has already added them to PATH. */
 static void find_unpacked_programs(void)
 {
+	if (getenv("UNPACKED_ROOT") != NULL)
+		return;
+
 	const char *path = getenv("PATH");
 	char directory[PATH_MAX];
 	char *extended;

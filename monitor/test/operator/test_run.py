@@ -440,7 +440,8 @@ def test_set_and_unset_do_not_wait_for_an_enclosing_run(server):
 
 
 def test_run_is_known_by_its_command(server):
-    same("  sh, for " in stdout(server, "run", "m", "sh", "-c", f"{BUILD}/dmonitor --server {server.tcp} show m; true"), True)
+    same("  sh, for " in stdout(server, "run", "m", "sh", "-c", f"'{BUILD}/dmonitor' --server {server.tcp} show m; true"),
+         True)
 
 
 if __name__ == "__main__":

@@ -71,8 +71,8 @@ def bench_without_gnuplot(work):
 
 
 def test_bench_without_gnuplot_measures_and_the_charts_can_follow(work):
-    if os.path.exists(f"{BUILD}/deps/bin/gnuplot"):
-        raise Skip("the harness would find the unpacked gnuplot")
+    if os.path.exists(f"{BUILD}/deps"):
+        raise Skip("make would find the unpacked gnuplot")
     status, output = bench_without_gnuplot(work)
     same((status, "PASS" in output, list(work.glob("results/latest/charts/*.svg"))), (0, True, []), output)
     status, output = run("sh", "-c", re.search(r".*performance_test plot.*", output)[0], cwd=work)

@@ -11,8 +11,8 @@ sys.dont_write_bytecode = True
 
 from runner import ROOT, Skip, main, same
 
-TOOLS = ("sh make awk sed grep find xargs nproc env tail echo gcc as ld pkg-config getconf cat ls mkdir mktemp rm mv cp ln chmod stat "
-         "realpath readlink true tar").split()
+TOOLS = ("sh make awk sed grep find xargs nproc env tail echo gcc as ld pkg-config getconf cat ls mkdir mktemp rm mv cp ln "
+         "chmod stat realpath readlink true tar head").split()
 # All packages but $MISSING are installed. One source is broken. An installation fails if it matches $UNAVAILABLE, or if the lock
 # is held and apt may not wait. A download copies the archives in $WORK/mirror.
 STAND_INS = {
@@ -52,10 +52,10 @@ class Machine:
             (self.tools / name).unlink()
 
     def hide(self, header):
-        """Make a header unusable, until a stand-in installs it or an unpacked package defines UNPACKED_HEADER."""
+        """Make a header unusable, until a stand-in installs it or a package with real.h is unpacked."""
         path = self.work / "hidden" / header
         path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_text(f"#include_next <{header}>\n#ifndef UNPACKED_HEADER\n#error hidden\n#endif\n")
+        path.write_text("#include <real.h>\n")
 
     def offer(self, package, files, links={}):
         """Build a package for the mirror."""
@@ -88,7 +88,7 @@ class Machine:
 def offer_csv_and_gnuplot(machine):
     machine.hide("csv.h")
     machine.remove("gnuplot")
-    machine.offer("libcsv-dev", {"usr/include/real.h": "#define UNPACKED_HEADER\n"},
+    machine.offer("libcsv-dev", {"usr/include/real.h": "", "usr/a.h": "", "usr/A.h": ""},
                   {"usr/include/csv.h": "/usr/include/real.h", "usr/bin/installed": "sh", "usr/bin/dangling": "nothing"})
     machine.offer("gnuplot-nox", {"usr/bin/gnuplot-nox": "#!/bin/sh\necho unpacked\n"})
     machine.offer("upgraded", {"usr/lib/libupgraded.so": ""})
@@ -99,14 +99,14 @@ def check_unpacked(machine, **variables):
     same(status, 0, output)
     deps = machine.work / "build/deps"
     same(subprocess.check_output([deps / "bin/gnuplot"], text=True), "unpacked\n")
-    same([(deps / "root/usr" / name).exists() for name in ("bin/installed", "bin/dangling", "lib/libupgraded.so")],
-         [True, False, False])
+    names = "include/csv.h", "bin/installed", "bin/dangling", "lib/libupgraded.so"
+    same([(deps / "root/usr" / name).exists() for name in names], [True, True, False, False])
     same(machine.make("-s", "missing-performance_test"), (0, ""))
 
 
 def test_without_root_missing_packages_are_unpacked_once(machine):
     offer_csv_and_gnuplot(machine)
-    check_unpacked(machine)
+    check_unpacked(machine, CDPATH=".:/")
     check_unpacked(machine)
     download, = machine.actions("download")
     same(("libcsv-dev gnuplot-nox" in download, "libgsl-dev" in download), (True, False), download)
@@ -123,6 +123,15 @@ def test_packages_are_unpacked_without_symbolic_links(machine):
     machine.script("ln", f'case $* in *$WORK/build*) exit 1 ;; esac; exec {shutil.which("ln")} "$@"')
     check_unpacked(machine)
     same([path for path in (machine.work / "build").rglob("*") if path.is_symlink()], [])
+    same(len(list(machine.work.glob("build/deps/root/usr/[aA].h"))), 1, "such a file system may ignore case")
+
+
+def test_a_failed_download_names_its_cause(machine):
+    machine.hide("csv.h")
+    machine.script("apt-get", 'case " $* " in *" update "*) echo "W: no route" ;; *) echo "E: unknown package"; exit 100 ;; esac')
+    status, output = machine.make("build-all")
+    same((status, "W: no route" in output, "check the network" in output), (2, True, True), output)
+    assert "set TMPDIR" in machine.make("build-all", TMPDIR=f"{machine.work}/absent")[1]
 
 
 def test_headers_decide_and_not_dpkg(machine):

@@ -68,7 +68,7 @@ def test_pdf_is_added_on_request_and_never_left_stale():
 
 def test_a_missing_terminal_is_reported_once():
     gnuplot = pathlib.Path(folder, "gnuplot")
-    gnuplot.write_text(f'#!/bin/bash\nexec {shutil.which("gnuplot")} "${{@/pdfcairo/absent}}"\n')
+    gnuplot.write_text(f'#!/bin/bash\nexec "{shutil.which("gnuplot")}" "${{@/pdfcairo/absent}}"\n')
     gnuplot.chmod(0o755)
     done = execute("plot", "--format", "pdf", "-o", CHARTS, OPEN, PATH=folder + ":" + os.environ["PATH"])
     same((done.returncode, len(done.stderr.splitlines()), CHARTS.exists()), (1, 1, False), done.stderr)

@@ -107,7 +107,7 @@ def test_tmpdir_replaces_a_read_only_tmp():
     confined = ["unshare", "--map-root-user", "--mount", "sh", "-c", script, folder]
     if subprocess.run([*confined, "true"], capture_output=True).returncode != 0:
         raise Skip("cannot mount in a namespace")
-    write("[defaults]\nitems = 10\nrepetitions = 1\n[scenario links]\nlink = curve, tls\n[scenario journal]\ndurability = process\n")
+    write("[defaults]\nitems = 10\nrepetitions = 1\n[scenario links]\nlink = curve, tls\n[scenario disk]\ndurability = process\n")
     done = subprocess.run([*confined, PROGRAM, "run", "a.ini"], capture_output=True, text=True)
     same((done.returncode, [row["status"] for row in rows("results/latest")]), (0, ["ok"] * 3), done)
 

@@ -582,7 +582,7 @@ static void broken_rule_fails_the_run_and_the_record_stays(void **state)
 	char *folder = support_make_folder();
 	char script[1024];
 	char server[512];
-	snprintf(script, sizeof(script), "#!/bin/sh\nexec %s \"$@\"\n",
+	snprintf(script, sizeof(script), "#!/bin/sh\nexec '%s' \"$@\"\n",
 	         support_program("monitor_server"));
 	snprintf(server, sizeof(server), "%s", support_path(folder, "monitor_server"));
 	support_write_file(server, script);
@@ -629,7 +629,7 @@ static void workers_record_their_calls_without_a_duration(void **state)
 	snprintf(server, sizeof(server), "%s", support_path(folder, "monitor_server"));
 	assert_int_equal(
 	    symlink(realpath(support_program("monitor_server"), (char[PATH_MAX]){ 0 }), server), 0);
-	snprintf(script, sizeof(script), "#!/bin/sh\ntest $# = 3 && exec %s \"$@\"\n",
+	snprintf(script, sizeof(script), "#!/bin/sh\ntest $# = 3 && exec '%s' \"$@\"\n",
 	         support_program("monitor_check"));
 	support_write_file(support_path(folder, "monitor_check"), script);
 	assert_int_equal(chmod(support_path(folder, "monitor_check"), 0700), 0);
