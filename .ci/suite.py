@@ -1,4 +1,5 @@
 """The rows of tests.txt, and the jobs that build and run them in each configuration."""
+import contextlib
 import dataclasses
 import glob
 import os
@@ -6,6 +7,7 @@ import re
 import shlex
 import subprocess
 import sys
+from collections.abc import Iterator
 from pathlib import Path
 
 from jobs import CPUS, Job, Lane
@@ -55,6 +57,17 @@ class Test:
         stem = self.source.rpartition(".")[0]
         return (any(f"/{path}".endswith(f"/{word}") for path in (self.source, stem))
                 or any(path.startswith(word.rstrip("/") + "/") for path in (self.source, self.source.replace("/test/", "/"))))
+
+
+@contextlib.contextmanager
+def working_directory(path: str | Path) -> Iterator[None]:
+    """Like contextlib.chdir(), which Python 3.10 lacks."""
+    previous = os.getcwd()
+    os.chdir(path)
+    try:
+        yield
+    finally:
+        os.chdir(previous)
 
 
 def read_tests() -> list[Test]:

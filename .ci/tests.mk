@@ -80,9 +80,8 @@ git-index:
 
 # tests.txt lists the tests that each of these targets builds and runs. TESTS selects some of them; see .ci/run-tests.
 # Their prerequisite may have unpacked packages since this make started.
-WITH_PYTHON = $$(ls $(B)/deps/run 2>/dev/null) $$(ls /usr/bin/python3 2>/dev/null || echo python3) -B
+run_tests = B=$(B) exec $$(ls $(B)/deps/run 2>/dev/null) .ci/python .ci/run-tests $(1) $(foreach test,$(TESTS),'$(test)')
 export COMPILER
-run_tests = B=$(B) exec $(WITH_PYTHON) .ci/run-tests $(1) $(foreach test,$(TESTS),'$(test)')
 
 quick: packages-test ## run the fastest tests (seconds)
 	@$(call run_tests,quick)

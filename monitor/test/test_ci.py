@@ -213,7 +213,7 @@ def check_released(exceptions, old=OLD_CASES, current=None, patches="", words=()
         trees = {"1.0": pathlib.Path(directory, "old")}
         script["apply_patches"](patches, trees)
         listed = script["read_exceptions"]("".join(f"1.0 {OLD_TEST}{case}  # why\n" for case in exceptions))
-        with contextlib.chdir(f"{directory}/current"):
+        with suite.working_directory(f"{directory}/current"):
             status = script["check"](trees, listed, list(words))
     return status, [line.replace(f"1.0 {OLD_TEST}", "") for line in output.getvalue().splitlines() if line[:2] in ("+ ", "- ")]
 
@@ -289,7 +289,7 @@ def test_the_lint_enforces_the_table_of_components():
         "sim/bad.c": '#include <zmq.h>\n#include "monitor/core/core.h"\n#include "../monitor/base/up.h"\n',
         "sim/new/new.c": "",
     }
-    with tempfile.TemporaryDirectory() as tree, contextlib.chdir(tree):
+    with tempfile.TemporaryDirectory() as tree, suite.working_directory(tree):
         subprocess.run([shutil.which("git"), "init", "-q"], env={}, check=True)
         for path, text in {**sources, ".ci/components.txt": table}.items():
             os.makedirs(os.path.dirname(path), exist_ok=True)
@@ -309,7 +309,7 @@ def test_the_lint_enforces_the_table_of_components():
 
 
 def test_the_lint_rejects_merge_conflict_markers():
-    with tempfile.TemporaryDirectory() as tree, contextlib.chdir(tree):
+    with tempfile.TemporaryDirectory() as tree, suite.working_directory(tree):
         subprocess.run([shutil.which("git"), "init", "-q"], env={}, check=True)
         pathlib.Path("empty.c").touch()
         pathlib.Path("notes.txt").write_text("<" * 7 + " HEAD\n" + "=" * 8 + "\n")

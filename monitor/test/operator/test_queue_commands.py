@@ -192,7 +192,8 @@ def test_a_long_job_is_not_redelivered(server):
 
 
 def test_a_killed_worker_loses_its_item_and_its_command(server):
-    worker = working(server, "--kill-after", "0.05", "--lease", "5", script="trap '' TERM; setsid sleep 50 & ", process_group=0)
+    worker = working(server, "--kill-after", "0.05", "--lease", "5", script="trap '' TERM; setsid sleep 50 & ",
+                     preexec_fn=os.setpgrp)
     worker.kill()
     finish(worker, -signal.SIGKILL)
     reaches(server, ready=2)
@@ -217,8 +218,8 @@ def test_one_signal_lets_the_command_finish_and_two_terminate_it(server):
 
 
 def test_an_interrupt_of_the_process_group_uses_no_delivery(server):
-    worker = working(server, "--follow", script="trap 'exit 1' INT; ", process_group=0,
-                     preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL))
+    worker = working(server, "--follow", script="trap 'exit 1' INT; ",
+                     preexec_fn=lambda: (os.setpgrp(), signal.signal(signal.SIGINT, signal.SIG_DFL)))
     os.killpg(worker.pid, signal.SIGINT)
     finish(worker, -signal.SIGINT)
     same(deliveries(server), [("a", 1), ("b", 1)])

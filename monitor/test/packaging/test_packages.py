@@ -186,6 +186,13 @@ def test_make_packages_asks_dpkg_and_needs_root(machine):
     same((status, re.findall("apt-get install (.*)", output)), (2, ["libzookeeper-mt-dev"]), output)
 
 
+def test_make_check_needs_a_recent_python(machine):
+    machine.remove("apt-get", "dpkg-query")
+    (machine.work / "sitecustomize.py").write_text("import sys\nsys.version_info = (3, 9)\n")
+    status, output = machine.make("packages-test", PYTHONPATH=str(machine.work))
+    same((status, "python3 (version 3.10 or later)" in output, "g++" in output), (2, True, False), output)
+
+
 def on_a_machine(test):
     with tempfile.TemporaryDirectory() as work:
         test(Machine(pathlib.Path(work)))

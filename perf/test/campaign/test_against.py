@@ -320,7 +320,7 @@ def test_no_process_stays_stopped():
     for file, (number, to_sides) in itertools.product(("s.ini", "new/mine.ini"), (
             (signal.SIGINT, False), (signal.SIGSTOP, False), (signal.SIGKILL, False), (signal.SIGKILL, True))):
         shutil.rmtree(Path(folder, "results"), ignore_errors=True)
-        with subprocess.Popen([PROGRAM, "run", "--set", "duration=1s", "--against", file, file], cwd=folder, process_group=0,
+        with subprocess.Popen([PROGRAM, "run", "--set", "duration=1s", "--against", file, file], cwd=folder, preexec_fn=os.setpgrp,
                               stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as harness:
             try:
                 until(lambda: states(family(harness.pid)).count("T") >= 2, "a paused side")

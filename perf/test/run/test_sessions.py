@@ -35,7 +35,7 @@ def running(engine, keys="duration = 60 s"):
     path = pathlib.Path(folder, "sessions.ini")
     path.write_text(f"[scenario a]\nengine = {engine}\nrepetitions = 1\nproduce_time = 10 ms\n{keys}\n")
     with subprocess.Popen([PROGRAM, "run", path, "-o", folder, "--no-plots"], stdout=subprocess.DEVNULL,
-                          stderr=subprocess.DEVNULL, process_group=0) as harness:
+                          stderr=subprocess.DEVNULL, preexec_fn=os.setpgrp) as harness:
         try:
             until(lambda: find(harness, SERVERS[engine]), "the server starts")
             yield harness, find(harness, SERVERS[engine])
