@@ -204,7 +204,7 @@ for page in man1/monitor_check.1 man1/producer_consumer.1 man8/monitor_server.8;
 done
 check "the shipped scenarios run" "$(dirname "$0")/run_shipped.sh" "$root/bin/performance_test"
 check "a first make install also installs the modules that it has yet to build" \
-	sh -c "make -n B='$folder/unbuilt' install | grep -q '^install .*unbuilt/engines/python.so'"
+	env -u PKG_CONFIG_SYSROOT_DIR sh -c "make -n B='$folder/unbuilt' install | grep -q '^install .*unbuilt/engines/python.so'"
 for script in "$root"/share/dmonitor/engines/*.py; do
 	[ "${script##*/}" != external.py ] || continue # it needs an engine
 	check "the installed ${script##*/} finds its modules" sh -c "/usr/bin/python3 -B '$script' --help >/dev/null"
