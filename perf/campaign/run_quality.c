@@ -146,7 +146,7 @@ void run_quality_judge(const struct factors *factors, const struct provenance *p
 		return;
 	quality_facts_init(&facts);
 	machine_look("", &machine);
-	facts.online_cpus = resources->watched_cpus;
+	facts.watched_cpus = resources->watched_cpus;
 	facts.host_steal_ratio = resources->host_steal_ratio;
 	if (workload_is_self_contained(factors))
 		facts.others_cpu_ratio = resources->others_cpu_ratio;

@@ -78,7 +78,7 @@ void quality_facts_init(struct quality_facts *facts)
 		                         .littles_law_ratio = NAN,
 		                         .drift_change = NAN,
 		                         .drift_t = NAN,
-		                         .online_cpus = NAN,
+		                         .watched_cpus = NAN,
 		                         .cpus = NAN,
 		                         .workers = -1,
 		                         .throttled_ns = -1,
@@ -93,7 +93,7 @@ static void judge_machine(const struct quality_facts *facts, struct quality *qua
 		quality_suspect(quality, QUALITY_STEAL,
 		                "steal: the hypervisor took %.1f %% of the CPU time",
 		                100 * facts->host_steal_ratio);
-	if (facts->others_cpu_ratio * facts->online_cpus > QUALITY_OTHERS_CPUS_MAX)
+	if (facts->others_cpu_ratio * facts->watched_cpus > QUALITY_OTHERS_CPUS_MAX)
 		quality_suspect(quality, QUALITY_LOAD,
 		                "load: other programs used %.0f %% of the CPU time",
 		                100 * facts->others_cpu_ratio);

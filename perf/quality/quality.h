@@ -144,10 +144,10 @@ struct quality_facts {
 	double littles_law_ratio;   /* closed loop: operations and pauses / workers x window */
 	double drift_change;        /* of the rate from beginning to end of the window */
 	double drift_t;             /* the same in its standard errors */
-	double online_cpus;
-	double cpus;          /* that the workers can use */
-	int64_t workers;      /* on this machine */
-	int64_t throttled_ns; /* waited for a CPU quota */
+	double watched_cpus;        /* the CPUs that others_cpu_ratio covers */
+	double cpus;                /* that the workers can use */
+	int64_t workers;            /* on this machine */
+	int64_t throttled_ns;       /* waited for a CPU quota */
 	int64_t timer_pair_p50_ns;
 	struct quality_items items;
 	const char *build_warning; /* build_info_warning() */

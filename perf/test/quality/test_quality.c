@@ -85,7 +85,7 @@ static void each_limit_has_two_sides(void **state)
 		struct quality_facts facts;
 		quality_facts_init(&facts);
 		facts.workers = 4;
-		facts.online_cpus = 8; /* of which half of one may be others' */
+		facts.watched_cpus = 8; /* of which half of one may be others' */
 		if (cases[i].offset == FACT(drift_change))
 			facts.drift_t = -5;
 		if (cases[i].offset == FACT(drift_t))

@@ -1,4 +1,5 @@
 /* support.c: programs under test, in sessions of their own so that what they leave can be found. */
+#include "monitor/test/support/temporary.h"
 #include "perf/results/suite_file.h"
 #include "support.h"
 
@@ -42,9 +43,8 @@ const char *support_program(const char *name)
 
 char *support_make_folder(void)
 {
-	const char *parent = getenv("TMPDIR");
 	char *folder;
-	assert_true(asprintf(&folder, "%s/perf-test-XXXXXX", parent != NULL ? parent : "/tmp") > 0);
+	assert_true(asprintf(&folder, "%s/perf-test-XXXXXX", temporary_parent()) > 0);
 	assert_non_null(mkdtemp(folder));
 	return folder;
 }

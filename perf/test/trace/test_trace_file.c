@@ -304,7 +304,8 @@ static void columns_have_numbers_without_a_header(void **state)
 static void check_table(char separator, const char *cell, size_t position, bool has_header,
                         const char *epoch)
 {
-	const size_t time = position == 0 ? 1 : 0, work = position == 2 ? 1 : 2;
+	const size_t time = position == 0 ? 1 : 0;
+	const size_t work = position == 2 ? 1 : 2;
 	char text[1024] = "", keys[2][32];
 	for (size_t row = has_header ? 0 : 1; row <= 3; row++) {
 		char cells[3][64] = { "" };

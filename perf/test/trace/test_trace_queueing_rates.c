@@ -149,7 +149,8 @@ static void make_decoy(const struct model *model, const struct job *traffic, str
 		const size_t leader = i - i % model->group;
 		const bool in_batch =
 		    inside && (model->decoy == LONG_BATCH || model->decoy == SHORT_BATCH);
-		now += (traffic[i].time - traffic[i > 0 ? i - 1 : 0].time) / (in_batch ? 5 : 1);
+		const double gap = i > 0 ? traffic[i].time - traffic[i - 1].time : 0;
+		now += in_batch ? gap / 5 : gap;
 		jobs[i] = (struct job){ now, traffic[i].duration };
 
 		switch (model->decoy) {
