@@ -102,6 +102,7 @@ def check_unpacked(machine, **variables):
     names = "include/csv.h", "bin/installed", "bin/dangling", "lib/libupgraded.so"
     same([(deps / "root/usr" / name).exists() for name in names], [True, True, False, False])
     same(machine.make("-s", "missing-performance_test"), (0, ""))
+    return output
 
 
 def test_without_root_missing_packages_are_unpacked_once(machine):
@@ -115,7 +116,14 @@ def test_without_root_missing_packages_are_unpacked_once(machine):
 
 def test_packages_are_unpacked_if_root_cannot_install_them(machine):
     offer_csv_and_gnuplot(machine)
-    check_unpacked(machine, USER_ID="0", UNAVAILABLE="install")
+    output = check_unpacked(machine, USER_ID="0", UNAVAILABLE="install")
+    same(("As root" in output, "you need not install anything" in output), (False, True), output)
+
+
+def test_a_failed_installation_is_not_called_harmless_if_unpacking_fails_too(machine):
+    machine.remove("gnuplot")
+    status, output = machine.make("build-all", MISSING="gnuplot-nox", USER_ID="0", UNAVAILABLE="install")
+    same((status, "need not" in output, re.findall("apt-get install (.*)", output)), (0, False, ["gnuplot-nox"]), output)
 
 
 def test_packages_are_unpacked_without_symbolic_links(machine):
