@@ -388,15 +388,24 @@ bool dmonitor_address_refuses(const struct dmonitor_address *address)
 const char *dmonitor_address_tls_fault(const struct dmonitor_address *address,
                                        const char **endpoint)
 {
+	static _Thread_local char faults[KEY_FAULT_BYTES];
 	const struct dmonitor_address *at;
 
-	CDL_FOREACH (address, at)
-		if (at->tls_fault[0] != '\0' && (is_rejection(at->error) || at->error == EPROTO)) {
-			if (endpoint != NULL)
-				*endpoint = at->text;
-			return at->tls_fault;
-		}
-	return NULL;
+	faults[0] = '\0';
+	CDL_FOREACH (address, at) {
+		if (at->tls_fault[0] == '\0' || (!is_rejection(at->error) && at->error != EPROTO))
+			continue;
+		const size_t used = strlen(faults);
+
+		if (used == 0 && endpoint != NULL)
+			*endpoint = at->text;
+		if (used == 0)
+			strcpy(faults, at->tls_fault);
+		else if (strstr(faults, at->tls_fault) == NULL)
+			snprintf(faults + used, sizeof(faults) - used, "; at %s: %.400s", at->text,
+			         at->tls_fault);
+	}
+	return faults[0] != '\0' ? faults : NULL;
 }
 
 static const char *key_fault(const struct dmonitor_address *address)

@@ -42,7 +42,8 @@ void dmonitor_address_note_limit(struct dmonitor_address *address, enum address_
 const char *dmonitor_address_limit(const struct dmonitor_address *address);
 
 /* If an endpoint's last connection failed because of TLS, return the error message and store that
- * endpoint, without its options, in the optional *${endpoint}. Otherwise return NULL. */
+ * endpoint, without its options, in the optional *${endpoint}. Otherwise return NULL. The message
+ * also lists the different errors of other endpoints, and is valid until the thread's next call. */
 const char *dmonitor_address_tls_fault(const struct dmonitor_address *address,
                                        const char **endpoint);
 

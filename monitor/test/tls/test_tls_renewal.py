@@ -424,6 +424,18 @@ def test_a_refusal_at_another_address_hides_no_rejection_of_the_client(programs)
         until(lambda: "it has expired" in error_of(lambda: jobs.put(2, timeout=0)), "a put names the cause")
 
 
+def test_the_error_of_one_server_hides_no_certificate_error_of_another(programs):
+    expired = programs.serve("tls+tcp://127.0.0.1:*" + files("expired"))
+    plain = "tls+" + programs.serve("tcp://127.0.0.1:*")
+    misnamed = programs.serve("tls+tcp://127.0.0.1:*" + files("bob"))
+    for other, cause in (plain, "does not use TLS"), (misnamed, "wrong name"):
+        for servers in (expired, other), (other, expired):
+            endpoints = ",".join(servers) + files("ann")
+            for error in connect(endpoints), programs.start("dmonitor", "--server", endpoints, "ping").stdout.read():
+                contains(error, f"at {expired}: the server's certificate is invalid: it has expired")
+                contains(error, cause)
+
+
 def answer_once(endpoint):
     """Return a relay that forwards nothing after a client has rejected the server's certificate, like an overloaded server."""
     def forward(data):
