@@ -63,6 +63,8 @@ const char *trace_separator_name(char separator)
 		return "commas";
 	case ';':
 		return "semicolons";
+	case ' ':
+		return "spaces";
 	case '|':
 		return "pipes";
 	default:

@@ -1,6 +1,7 @@
 /* trace_advice.c: lists the columns of a log's typical row, and prints the keys guessed from it. */
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "monitor/base/sentence.h"
 #include "trace_cell.h"
@@ -55,7 +56,7 @@ static void take_sample(struct sample *sample, const char *text)
 {
 	struct trace_layout layout;
 	struct trace_line line;
-	const char *row = trace_layout_guess(text, false, false, &layout);
+	const char *row = trace_layout_guess(text, false, TRACE_LIKELIEST, &layout);
 	for (size_t i = 0; layout.json && i < TRACE_TITLE_LINES_MAX; i++) {
 		cJSON *object = trace_line_json(&line, text + strspn(text, "\r\n"), NULL, 0);
 		add_members(sample, object, "");
@@ -82,7 +83,35 @@ static void take_sample(struct sample *sample, const char *text)
 		trace_line_cell(&line, i, sample->fields[i].name);
 }
 
-static void print_guess(const struct trace_guess *guess, char *advice, size_t room)
+/* Whether the user has set ${work} to a column that the log may have. */
+static bool is_chosen(const struct trace_column *work, const struct sample *sample)
+{
+	const char *name = work->terms[0].name;
+	for (size_t i = 0; i < sample->count && work->count > 0; i++) {
+		if (starts(name, "column ") || strcasecmp(name, sample->fields[i].name) == 0)
+			return true;
+	}
+	return false;
+}
+
+static void print_missing_work(const struct trace_guess *guess, char *advice, size_t room)
+{
+	sentence_append(advice, room,
+	                "No column is clearly the work; set trace_work yourself, as in COLUMN * 1 "
+	                "ms, or set trace_work = none and a consume_time.\n");
+	if (guess->with_wait != NULL)
+		sentence_append(advice, room,
+		                "\"%s\" may include the wait that the log also records. If it does "
+		                "not, use it as the work; if it does, subtract the wait.\n",
+		                guess->with_wait);
+	if (guess->without_unit != NULL)
+		sentence_append(advice, room,
+		                "If \"%s\" is the work, look up its unit, and append * 1 s, * 1 "
+		                "ms, * 1 us or * 1 ns.\n",
+		                guess->without_unit);
+}
+
+static void print_guess(const struct trace_guess *guess, bool has_work, char *advice, size_t room)
 {
 	if (*guess->time != '\0' || *guess->work != '\0')
 		sentence_append(advice, room,
@@ -91,19 +120,17 @@ static void print_guess(const struct trace_guess *guess, char *advice, size_t ro
 		sentence_append(advice, room, "  trace_time = %s\n", guess->time);
 	if (*guess->work != '\0')
 		sentence_append(advice, room, "  trace_work = %s\n", guess->work);
+	if (guess->subtracted_date != NULL)
+		sentence_append(advice, room,
+		                "A date + its time of day is one value, so trace_work subtracts "
+		                "both %s and %s.\n",
+		                guess->subtracted_date, guess->subtracted_time);
 	if (*guess->time == '\0')
 		sentence_append(advice, room,
 		                "No column is clearly the arrival; set trace_time yourself. A "
 		                "number needs its unit, as in COLUMN * 1 s.\n");
-	if (*guess->work == '\0')
-		sentence_append(advice, room,
-		                "No column looks like a duration with a known unit; set trace_work "
-		                "yourself, or set trace_work = none and a consume_time.\n");
-	if (guess->without_unit != NULL)
-		sentence_append(advice, room,
-		                "If \"%s\" is the work, look up its unit, and append * 1 s, * 1 "
-		                "ms, * 1 us or * 1 ns.\n",
-		                guess->without_unit);
+	if (*guess->work == '\0' && !has_work)
+		print_missing_work(guess, advice, room);
 	if (guess->may_be_end)
 		sentence_append(advice, room,
 		                "If the time is a request's completion, as in most web servers, "
@@ -133,6 +160,6 @@ void trace_file_advise(const struct trace_request *request, char *advice, size_t
 	}
 	trace_guess_keys(sample->fields, sample->count, &guess);
 	if (sample->count > 0)
-		print_guess(&guess, advice, room);
+		print_guess(&guess, is_chosen(&request->columns[TRACE_WORK], sample), advice, room);
 	free(sample);
 }

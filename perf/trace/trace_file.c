@@ -420,7 +420,7 @@ static bool is_misplaced(const struct reader *reader, enum trace_role role, size
 	if (trace_cell_kind(cell) != TRACE_TEXT || csv_value_is_missing(cell))
 		return false;
 	const bool is_word = isalpha((unsigned char)*cell) && strpbrk(cell, "0123456789") == NULL;
-	return is_word || strpbrk(cell, layout->is_ambiguous ? " \t;|" : " ") != NULL;
+	return is_word || strchr(cell, ' ') != NULL;
 }
 
 /* Reject the current row, whose term ${i} is unreadable. Errors: EINVAL if it cannot be skipped. */
@@ -513,7 +513,7 @@ static int complete(const struct reader *reader)
 	trace->source.overlaps = parts_overlap(reader);
 	trace->source.skipped = reader->table.bad_rows;
 	trace->source.commented_rows = reader->table.commented_rows;
-	if (reader->table.layout.is_ambiguous)
+	if (reader->table.layout.alternative != '\0')
 		trace->source.guessed_separator = reader->table.layout.separator;
 	read_source(reader->table.request->text.bytes, &trace->source);
 	trace->has_work = reader->starts[TRACE_WORK + 1] > reader->starts[TRACE_WORK];
@@ -617,13 +617,13 @@ static int read_log(struct reader *reader, struct trace_request *request)
 	if (all == 0)
 		return trace_table_fail(table, table->layout.line,
 		                        "no rows follow the header line");
-	request->keys_fit = 2 * bad < all;
+	request->keys_fit = 10 * bad <= 9 * all;
 	if (bad < all &&
 	    (uint64_t)bad * 100 * UNITS_PPM_PER_PERCENT <= all * (uint64_t)request->bad_rows_ppm)
 		return complete(reader);
 
 	sentence(request->error, TRACE_ERROR_BYTES, "%s", trace_rejects_typical(&table->rejects));
-	if (10 * bad <= 9 * all)
+	if (request->keys_fit)
 		sentence_append(
 		    request->error, TRACE_ERROR_BYTES,
 		    ". The log has %zu bad row%s in %zu; trace_bad_rows = %zu %% would skip %s",
@@ -638,21 +638,33 @@ static int read_log(struct reader *reader, struct trace_request *request)
 	return EINVAL;
 }
 
-/* Sets *${misplaced} if the log is a table, but the keys seem to count other columns. */
-static int parse(struct trace_request *request, bool ignore_tables, struct trace **trace,
-                 bool *misplaced)
+/* Sets ${worth_trying} for each other reading that the keys may fit if they do not fit this one. */
+static int parse(struct trace_request *request, enum trace_reading reading, struct trace **trace,
+                 bool worth_trying[TRACE_READINGS])
 {
 	struct reader *reader = calloc(1, sizeof(*reader));
 	if (reader == NULL)
 		return ENOMEM;
-	reader->table.ignore_tables = ignore_tables;
+	const struct trace_layout *layout = &reader->table.layout;
+	reader->table.reading = reading;
 	reader->trace = calloc(1, trace_bytes(0));
 	const int failure = reader->trace != NULL ? read_log(reader, request) : ENOMEM;
-	*misplaced = 10 * reader->misplaced_rows > 9 * reader->table.rows;
+
+	const bool is_ambiguous = layout->numbered && layout->alternative != '\0';
+	worth_trying[TRACE_ALTERNATIVE] |= is_ambiguous && !request->keys_fit;
+	/* The values may be words in the cells, as in "TIME<tab>INFO<tab>done in 45ms". */
+	worth_trying[TRACE_MOST_VALUES] |= 10 * reader->misplaced_rows > 9 * reader->table.rows;
+	if (failure == EINVAL && is_ambiguous)
+		sentence_append(request->error, TRACE_ERROR_BYTES,
+		                ". The columns are split at %s, but %s also fit; to choose, add a "
+		                "header line and name the columns",
+		                trace_separator_name(layout->separator),
+		                trace_separator_name(layout->alternative));
+
 	if (failure == 0) {
 		*trace = reader->trace;
 		(*trace)->source.split_at_spaces =
-		    ignore_tables && reader->table.layout.separator == ' ';
+		    reading == TRACE_MOST_VALUES && layout->separator == ' ';
 	} else {
 		free(reader->trace);
 	}
@@ -663,21 +675,23 @@ static int parse(struct trace_request *request, bool ignore_tables, struct trace
 
 int trace_file_parse(struct trace_request *request, struct trace **trace)
 {
-	bool misplaced = false;
-	const int failure = parse(request, false, trace, &misplaced);
-	if (failure != EINVAL || !misplaced)
-		return failure;
+	bool worth_trying[TRACE_READINGS] = { false };
+	const int failure = parse(request, TRACE_LIKELIEST, trace, worth_trying);
+	for (enum trace_reading next = 0; failure == EINVAL && next < TRACE_READINGS; next++) {
+		if (!worth_trying[next])
+			continue;
 
-	/* The values may be words in the cells, as in "TIME<tab>INFO<tab>done in 45ms". */
-	char error[TRACE_ERROR_BYTES] = "";
-	struct trace_request by_words = *request;
-	by_words.error = error;
-	const int second_failure = parse(&by_words, true, trace, &misplaced);
-	if (second_failure == EINVAL && !by_words.keys_fit)
-		return failure;
-	request->keys_fit = by_words.keys_fit;
-	sentence(request->error, TRACE_ERROR_BYTES, "%s", error);
-	return second_failure;
+		char error[TRACE_ERROR_BYTES] = "";
+		struct trace_request retry = *request;
+		retry.error = error;
+		const int next_failure = parse(&retry, next, trace, worth_trying);
+		if (next_failure == EINVAL && !retry.keys_fit)
+			continue;
+		request->keys_fit = retry.keys_fit;
+		sentence(request->error, TRACE_ERROR_BYTES, "%s", error);
+		return next_failure;
+	}
+	return failure;
 }
 
 void trace_file_write(const struct trace *trace, FILE *out)

@@ -267,15 +267,20 @@ static void choose_keys(const struct candidates *all, struct trace_guess *guess)
 	    CHOOSE(all, FORM_WITHOUT_UNIT, WORK, DURATION, LATENCY, UNNAMED);
 	/* If the log records a wait, a mere "duration" may include it. */
 	const bool waits = all->has_wait || (start != NULL && end != NULL && start != time);
-	if (work != NULL && ((waits && work->meaning != WORK) ||
-	                     (likely != NULL && likely->meaning > work->meaning)))
+	const bool may_include_wait = work != NULL && waits && work->meaning != WORK;
+	if (may_include_wait)
+		guess->with_wait = work->name;
+	if (may_include_wait || (work != NULL && likely != NULL && likely->meaning > work->meaning))
 		work = NULL;
-	if (work != NULL)
+	if (work != NULL) {
 		append_term(guess->work, work);
-	else if (start != NULL && end != NULL && (start != time || !waits))
+	} else if (start != NULL && end != NULL && (start != time || !waits)) {
 		write_difference(guess->work, end, start);
-	else if (likely != NULL)
+		guess->subtracted_date = start->date;
+		guess->subtracted_time = start->name;
+	} else if (likely != NULL) {
 		guess->without_unit = likely->name;
+	}
 	if (time != NULL)
 		append_term(guess->time, time);
 	else if (end != NULL && work != NULL && !waits)

@@ -16,7 +16,10 @@ struct trace_sample {
 struct trace_guess {
 	char time[TRACE_GUESS_BYTES], work[TRACE_GUESS_BYTES];
 	const char *without_unit; /* the name of the likely work if its unit is unknown, or NULL */
-	bool may_be_end;          /* the time's name does not show which event it records */
+	const char *with_wait;    /* the name of a duration that may include a wait, or NULL */
+	/* The names of the start's date and time of day if ${work} subtracts both, or NULL. */
+	const char *subtracted_date, *subtracted_time;
+	bool may_be_end; /* the time's name does not show which event it records */
 };
 
 void trace_guess_keys(const struct trace_sample *samples, size_t count, struct trace_guess *guess);

@@ -2,6 +2,8 @@
  * cells contain. Otherwise the one that yields the most values wins. */
 #include "trace_layout.h"
 
+#include <sys/param.h>
+
 #include "trace_cell.h"
 #include "trace_text.h"
 
@@ -15,7 +17,10 @@ enum {
 	TABLE_LINES_MAX = 3 * TRACE_TITLE_LINES_MAX,
 	/* A separator that occurs only inside a cell rarely leaves a value at the ends of the line,
 	 * so the values there count this many times. */
-	EDGE_WEIGHT = 4
+	EDGE_WEIGHT = 4,
+	/* Fewer rows may by chance have equal fractions, or no fraction that begins with 0. */
+	EQUAL_FRACTIONS_MIN = 3,
+	NONZERO_FRACTIONS_MIN = 30
 };
 
 /* Whether the line is a ruler or a row count, as psql, mysql and sacct print them. */
@@ -96,7 +101,7 @@ struct survey {
 	size_t fields, filled; /* as in struct trace_line */
 	size_t values, bytes;
 	size_t edge_bytes; /* of the values in the first and the last field */
-	bool starts_with_value;
+	bool starts_with_value, ends_with_value;
 	bool has_date; /* with or without a time of day, or as an epoch time */
 	bool has_timestamp, has_clock;
 };
@@ -121,6 +126,7 @@ static struct survey survey_line(char separator, const char *text)
 		survey.bytes += bytes;
 		survey.edge_bytes += i == 0 || i + 1 == line.filled ? bytes : 0;
 		survey.starts_with_value |= i == 0;
+		survey.ends_with_value |= i + 1 == line.filled;
 		survey.has_date |= epoch || kind >= TRACE_DATE;
 		survey.has_timestamp |= kind == TRACE_TIMESTAMP || (epoch && i == 0);
 		survey.has_clock |= kind == TRACE_DURATION && strchr(cell, ':') != NULL;
@@ -286,10 +292,10 @@ static size_t rate_table(struct candidate *candidate, const char *text)
 		rating += line.bytes + (EDGE_WEIGHT - 1) * line.edge_bytes;
 		rating += line.starts_with_value && line.has_timestamp ? DATE_RATING : 0;
 	}
+	candidate->rows = 2 * rows > lines ? rows : 0;
 	if (2 * rows <= lines || decimal_rows == rows)
 		return 0;
 
-	candidate->rows = rows;
 	/* Cells often contain the other separators, but hardly ever tabs. */
 	if (layout->separator != '\t' || row.values < 2)
 		return rating;
@@ -301,7 +307,7 @@ static size_t rate_table(struct candidate *candidate, const char *text)
  * comma. "10,7;8;9,300" may be 10, a list and 300, or else 10.7, 8 and 9.3. */
 static bool are_commas_ambiguous(const struct candidate *commas, const struct candidate *other)
 {
-	if (commas->rows < other->rows)
+	if (commas->rows == 0 || commas->rows < other->rows)
 		return false;
 	const struct survey row = survey_line(',', other->typical);
 	const struct survey other_row = survey_line(other->layout.separator, other->typical);
@@ -353,10 +359,99 @@ static bool has_lists(const struct trace_layout *commas, char separator, const c
 	return padded == 0 && subsecond < rows && !counts_tenths;
 }
 
-const char *trace_layout_guess(const char *text, bool by_number, bool ignore_tables,
+/* Whether a row of ${commas} may also be words between two decimal numbers, as "1,5 GET 2,5" is. */
+static bool may_enclose_words(const struct candidate *commas)
+{
+	const char *comma = commas->typical + strcspn(commas->typical, ",");
+	const size_t decimals = *comma == ',' ? strspn(comma + 1, DIGITS) : 0;
+	if (commas->layout.fields < 3 || decimals == 0 || comma[1 + decimals] != ' ')
+		return false;
+	return survey_line(' ', commas->typical).ends_with_value;
+}
+
+/* The digits after one comma of each row, which may be decimal fractions. */
+struct fractions {
+	const char *first; /* those of the first row */
+	size_t min_digits, max_digits;
+	size_t leading_zeros; /* how many begin with 0 */
+	bool vary;
+	bool is_padded, has_trailing_zero; /* as in 05 and in 50, but not in a lone 0 */
+	bool has_odd;                      /* some fraction is not a multiple of a quarter */
+};
+
+static void add_fraction(struct fractions *all, const char *fraction)
+{
+	const size_t digits = strspn(fraction, DIGITS);
+	if (all->first == NULL)
+		*all = (struct fractions){ fraction, .min_digits = digits };
+	all->min_digits = MIN(all->min_digits, digits);
+	all->max_digits = MAX(all->max_digits, digits);
+	all->vary |=
+	    all->min_digits < all->max_digits || strncmp(fraction, all->first, digits) != 0;
+	all->leading_zeros += *fraction == '0';
+	all->is_padded |= digits > 1 && *fraction == '0';
+	all->has_trailing_zero |= digits > 1 && fraction[digits - 1] == '0';
+
+	const size_t quarters =
+	    starts(fraction, "25") + starts(fraction, "5") + starts(fraction, "75");
+	all->has_odd |= quarters + strspn(fraction + quarters, "0") < digits;
+}
+
+/* A program either prints a fixed number of decimals, or omits the trailing zeros. */
+static bool are_ragged(const struct fractions *fractions)
+{
+	return fractions->min_digits < fractions->max_digits && fractions->has_trailing_zero;
+}
+
+enum comma_use { COMMAS_UNCLEAR, COMMAS_SEPARATE, COMMAS_DECIMAL };
+
+/* Judge by the digits after the first and the last comma of each row. */
+static enum comma_use judge_commas(const struct trace_layout *commas, const char *text)
+{
+	struct fractions first = { NULL }, last = first;
+	size_t rows = 0, below_one = 0;
+	for (size_t i = 0; *text != '\0' && i < TABLE_LINES_MAX; i++, text = next_line(text)) {
+		if (trace_layout_is_comment(commas, text) ||
+		    count_literal_fields(text, ',') != commas->fields)
+			continue;
+		const char *comma = strchr(text, ',');
+		const char *last_comma = memrchr(text, ',', (size_t)(next_line(text) - text));
+		const char *whole = last_comma;
+		while (whole > comma && isdigit((unsigned char)whole[-1]))
+			whole--;
+		/* There are no two fractions to judge in "10,7|8,300,007" or "10,7|a,300". */
+		if (whole == last_comma || whole[-1] == ',' || !isdigit((unsigned char)comma[1]) ||
+		    !isdigit((unsigned char)last_comma[1]))
+			continue;
+
+		rows++;
+		add_fraction(&first, comma + 1);
+		add_fraction(&last, last_comma + 1);
+		below_one += starts(whole, "0,") > 0;
+	}
+
+	if (last.is_padded)
+		return COMMAS_DECIMAL;
+	if (!first.is_padded && (are_ragged(&first) || are_ragged(&last)))
+		return COMMAS_SEPARATE;
+	if (below_one == rows)
+		return first.vary ? COMMAS_DECIMAL : COMMAS_UNCLEAR;
+
+	/* A log rarely has more decimals in its work than in its time. */
+	const bool last_is_longer = first.min_digits < last.max_digits;
+	if (first.leading_zeros > 0)
+		return 2 * first.leading_zeros < rows && !last_is_longer ? COMMAS_DECIMAL
+		                                                         : COMMAS_UNCLEAR;
+	const bool never_changes = !first.vary && rows >= EQUAL_FRACTIONS_MIN;
+	const bool avoids_zero =
+	    rows >= NONZERO_FRACTIONS_MIN && first.max_digits < last.min_digits;
+	return first.has_odd && (never_changes || avoids_zero) ? COMMAS_SEPARATE : COMMAS_UNCLEAR;
+}
+
+const char *trace_layout_guess(const char *text, bool by_number, enum trace_reading reading,
                                struct trace_layout *layout)
 {
-	struct candidate best = { .typical = NULL }, table = best, commas = best;
+	struct candidate best = { .typical = NULL }, table = best, commas = best, words = best;
 	size_t best_table_rating = 0, commas_rating = 0;
 	for (const char *separator = "\t;|, "; *separator != '\0'; separator++) {
 		struct candidate next = try_separator(*separator, text, by_number);
@@ -366,17 +461,34 @@ const char *trace_layout_guess(const char *text, bool by_number, bool ignore_tab
 		if (*separator == ',') {
 			commas_rating = table_rating;
 			commas = next;
+		} else if (*separator == ' ') {
+			words = next;
 		} else if (table_rating > best_table_rating) {
 			best_table_rating = table_rating;
 			table = next;
 		}
 	}
 
-	const bool is_ambiguous = table.typical != NULL && are_commas_ambiguous(&commas, &table);
-	if (commas_rating > best_table_rating ||
-	    (is_ambiguous && has_lists(&commas.layout, table.layout.separator, text)))
-		table = commas;
-	if (!ignore_tables && table.typical != NULL &&
+	/* The reading in which the commas are decimal commas: another table, or words. */
+	const bool is_table = table.typical != NULL;
+	const struct candidate other = is_table ? table : words;
+	const char separator = other.layout.separator;
+	const bool words_fit =
+	    commas_rating > 0 ? may_enclose_words(&commas) : best.layout.separator == ' ';
+	const bool is_ambiguous = (is_table || words_fit) && are_commas_ambiguous(&commas, &other);
+	bool at_commas = commas_rating > best_table_rating;
+	if (is_ambiguous) {
+		const enum comma_use use = judge_commas(&commas.layout, text);
+		if (use != COMMAS_UNCLEAR)
+			at_commas = use == COMMAS_SEPARATE;
+		else if (is_table)
+			at_commas |= has_lists(&commas.layout, separator, text);
+		at_commas ^= reading == TRACE_ALTERNATIVE;
+	}
+	if (at_commas || is_ambiguous)
+		table = at_commas ? commas : other;
+
+	if (reading != TRACE_MOST_VALUES && table.typical != NULL &&
 	    table.layout.separator != best.layout.separator) {
 		/* Column numbers stay valid, as with the rival; the header is a bad row. */
 		if (by_number && best.layout.header == NULL)
@@ -385,7 +497,8 @@ const char *trace_layout_guess(const char *text, bool by_number, bool ignore_tab
 		best.layout.has_rival = true;
 	}
 	*layout = best.layout;
-	layout->is_ambiguous = is_ambiguous && layout->separator != ' ';
+	if (is_ambiguous && reading != TRACE_MOST_VALUES)
+		layout->alternative = (char)(at_commas ? separator : ',');
 	layout->numbered = layout->header == NULL && !layout->json;
 	return best.typical;
 }

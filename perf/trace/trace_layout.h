@@ -12,7 +12,7 @@ struct trace_layout {
 	bool json, numbered; /* no header: JSON lines, or columns chosen by number */
 	bool ragged;         /* rows may differ in their number of fields */
 	bool has_rival;      /* the log is a table, but another separator yields more values */
-	bool is_ambiguous;   /* its commas could be either separators or decimal commas */
+	char alternative;    /* the other separator if the commas may be decimal commas; or 0 */
 	const char *header;
 	size_t line;                   /* the line number of the header */
 	size_t fields, named_fields;   /* field counts, with and without trailing unnamed ones */
@@ -24,10 +24,16 @@ struct trace_layout {
 	bool has_value, after_value;
 };
 
+enum trace_reading {
+	TRACE_LIKELIEST,
+	TRACE_ALTERNATIVE, /* the other reading of ambiguous commas */
+	TRACE_MOST_VALUES, /* the separator with the most values, even if another gives a table */
+	TRACE_READINGS
+};
+
 /* Guess the layout from the first lines of ${text}, and return a typical row. If the user names
- * columns ${by_number}, a few JSON lines do not make it a JSON log. With ${ignore_tables}, choose
- * the separator that yields the most values, even if another one gives a table. */
-const char *trace_layout_guess(const char *text, bool by_number, bool ignore_tables,
+ * columns ${by_number}, a few JSON lines do not make it a JSON log. */
+const char *trace_layout_guess(const char *text, bool by_number, enum trace_reading reading,
                                struct trace_layout *layout);
 
 /* Split the row at ${text} with the separator and quoting of ${layout}. */

@@ -228,6 +228,17 @@ cJSON *trace_line_json(struct trace_line *line, const char *text, const char *co
 	return object;
 }
 
+static const char *text_of(const cJSON *item)
+{
+	if (cJSON_IsString(item))
+		return item->valuestring;
+	if (cJSON_IsBool(item))
+		return cJSON_IsTrue(item) ? "true" : "false";
+	if (cJSON_IsNull(item))
+		return "null";
+	return cJSON_IsArray(item) ? "[...]" : "{...}";
+}
+
 /* NOLINTNEXTLINE(misc-no-recursion): JSON_DEPTH_MAX is the limit. */
 const char *trace_line_member(const cJSON *object, const char *path)
 {
@@ -238,7 +249,7 @@ const char *trace_line_member(const cJSON *object, const char *path)
 		if (strncmp(path, item->string, length) != 0)
 			continue;
 		if (path[length] == '\0')
-			return item->valuestring;
+			return text_of(item);
 		if (path[length] == '.' && found == NULL)
 			found = trace_line_member(item, path + length + 1);
 	}

@@ -48,7 +48,7 @@ struct trace_neighbours trace_line_neighbours(const struct trace_line *line, siz
 cJSON *trace_line_json(struct trace_line *line, const char *text, const char *const *paths,
                        size_t count);
 
-/* The string at a key or a path such as http.ms, or NULL. */
+/* The value at a key or a path such as http.ms, as text; NULL if it is absent. */
 const char *trace_line_member(const cJSON *object, const char *path);
 
 #endif

@@ -255,8 +255,7 @@ int trace_table_open(struct trace_table *table)
 	if (header.found == table->name_count && !starts(text, "{\"") &&
 	    !starts(header.header, "{\""))
 		return use_header(table, &header);
-	(void)trace_layout_guess(text, starts(table->names[0], "column "), table->ignore_tables,
-	                         layout);
+	(void)trace_layout_guess(text, starts(table->names[0], "column "), table->reading, layout);
 	if (layout->json)
 		*layout = (struct trace_layout){ ',', .json = true };
 	header.line = header.found > 0 ? header.line : layout->line;

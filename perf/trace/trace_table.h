@@ -22,7 +22,7 @@ struct trace_table {
 	const char *keys[TRACE_NAMES_MAX];  /* the scenario key that names each column */
 	bool of_day[TRACE_NAMES_MAX];       /* the column is the preceding date's time of day */
 	size_t name_count;
-	bool ignore_tables; /* for trace_layout_guess() */
+	enum trace_reading reading; /* for trace_layout_guess() */
 	/* The layout of the current part of the log. A header with another layout ends a part. */
 	struct trace_layout layout;
 	struct trace_joints headers;                    /* the lines of all headers but the first */

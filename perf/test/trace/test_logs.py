@@ -151,6 +151,73 @@ def test_the_advice_for_a_log_without_durations_works():
     digest(execute(*command, "--set", "trace_work=none", "--set", "consume_time=1 ms"))
 
 
+def summary(cells, work, time="column 1 * 1 s", start="17700000"):
+    """What `plan` prints for 40 rows, in which cells(second) follows the time and a comma."""
+    log = "".join(f"{start}{second},{cells(second)}\n" for second in range(10, 50))
+    return plan(log, f"trace_time = {time}\ntrace_work = {work} * 1 ms").stderr
+
+
+def test_numbers_in_a_cell_are_not_read_as_decimal_fractions():
+    lists = (lambda i: "7 8 9,300", lambda i: "555 8748,300", lambda i: "1 2,300", lambda i: f"{i % 7 + 1} {i % 5},300",
+             lambda i: f"{i - 5} {i},300", lambda i: f"{i * 11} {i},{50 if i % 2 else 550}", lambda i: f"{i - 10} 7,{i % 2 * 600}")
+    for blank in " ;\t|":
+        for cells in lists:
+            for work in "column 3", "column -1":
+                for time in ("column 1 * 1 s", "17700000"), ("column 1", "2026-03-04 10:00:"):
+                    text = summary(lambda i: cells(i).replace(" ", blank), work, *time)
+                    true("mean work 300 ms; columns are split at commas, but another" in text, (blank, cells(10), text))
+    true("mean work 300 ms" in summary(lambda i: "7|8|9,300,007", "column -2"), "a padded ID is not a fraction")
+
+
+def test_decimal_commas_are_kept_unless_the_keys_fit_only_the_commas():
+    fractions = lambda i: "5", lambda i: "000", lambda i: i % 10, lambda i: f"{i * 37 % 1000:03}", lambda i: (5, 25, 75)[i % 3]
+    for blank, name in (" ", "spaces"), (";", "semicolons"), ("\t", "tabs"):
+        for fraction in fractions:
+            for work, mean in ("column 2", "2.5"), ("column -1", "2.5"), ("column 3", "500"):
+                text = summary(lambda i: f"{fraction(i)}{blank}2,500" if mean == "500" else f"{fraction(i)}{blank}2,50", work)
+                separator = "commas" if mean == "500" else name
+                true(f"mean work {mean} ms; columns are split at {separator}, but another" in text, (fraction(10), work, text))
+        for work in "0,300", "2,050":
+            true(f"split at {name}" in summary(lambda i: f"123{blank}{work}", "column -1"), work)
+        text = summary(lambda i: f"7{blank}8,300", "column 4")
+        true(f"split at commas, but {name} also fit" in text, text)
+
+
+def test_words_between_decimal_commas_are_told_from_text_in_a_cell():
+    for cells, mean, name in ((lambda i: f"{i * 37 % 1000:03} GET 2,5", "2.5", "spaces"), (lambda i: "5 GET 2,05", "2.05", "spaces"),
+                              (lambda i: f"{i % 9 + 1} GET 0,5", "0.5", "spaces"), (lambda i: "5 retries 0,300", "300", "commas"),
+                              (lambda i: f"{i % 10} of 16,300", "300", "commas"), (lambda i: f"{i:03} of 120,300", "300", "commas")):
+        text = summary(cells, "column -1").replace("500 us", "0.5 ms")
+        true(f"mean work {mean} ms; columns are split at {name}, but another" in text, (cells(10), text))
+
+
+def test_a_plain_csv_file_has_no_other_separator():
+    for cells in "300", "200,300", " 200, 300", "shard 7,300", "200 OK,300":
+        for time in ("column 1 * 1 s", "17700000"), ("column 1", "2026-03-04 10:00:"):
+            same(summary(lambda i: cells, "column -1", *time), "log: 40 rows over 39 s, mean work 300 ms\n", cells)
+
+
+def test_advice_gives_the_true_reason():
+    advice = plan("time,wait_ms,duration_ms\n2026-03-04 10:00:10,20,300\n", "").stderr
+    true('"duration_ms" may include' in advice and "looks like a duration" not in advice, advice)
+    advice = plan("start_date,start_time,end_date,end_time\n2026-03-04,10:00:10,2026-03-04,10:00:12\n", "").stderr
+    true("subtracts both start_date and start_time" in advice, advice)
+
+
+def test_a_refusal_of_cells_does_not_ask_for_keys_that_are_set():
+    error = plan("t,w\n1,5\n2,-\n3,-\n", KEYS).stderr
+    true("would skip them" in error and "trace_time" not in error and "trace_work" not in error, error)
+    for log, keys in ("t,w\n1,-\n", KEYS), ("1770000010,-\n", "trace_time = column 1 * 1 s\ntrace_work = column 2 * 1 ms"):
+        error = plan(log, keys).stderr
+        true("No row can be read" in error and "set trace_work" not in error, error)
+
+
+def test_a_json_value_is_cited_as_written():
+    for value, cited in ("null", "null"), ("true", "true"), ("false", "false"), ("[5]", "[...]"), ('{"a":5}', "{...}"):
+        error = plan(f'{{"t":1,"w":5}}\n{{"t":2,"w":{value}}}\n', KEYS).stderr
+        true(f'column "w": "{cited}" is' in error, error)
+
+
 def test_the_recipes_of_the_manual():
     expected = digest(plan("t,w\n0,45\n", KEYS))
     keys, recipes = re.findall(r"```\w+\n(.*?)```", (ROOT / "docs/logs.md").read_text().split("## Pipes")[1], re.S)

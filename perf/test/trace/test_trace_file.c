@@ -444,6 +444,10 @@ static void a_list_in_a_cell_is_told_from_decimal_commas(void **state)
 	}
 
 	static const char *const decimals[][4] = {
+		{ "10,7 8,300\n11,7 8,300\n12,7 8,300\n", "column 1 * 1 s", "column -1 * 1 ms",
+		  "0/300 1000/300 2000/300" },
+		{ "10,7 8,300\n11,3 8,45\n", "column 1 * 1 s", "column -1 * 1 ms",
+		  "0/300 1000/45" },
 		{ "10,5;1,5\n11,5;2,5\n", "column 1 * 1 s", "column -1 * 1 ms", "0/1.5 1000/2.5" },
 		{ "10,5\ta\t1,5\n11,5\ta\t2,5\n", "column 1 * 1 s", "column 3 * 1 ms",
 		  "0/1.5 1000/2.5" },
