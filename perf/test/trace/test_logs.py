@@ -170,7 +170,7 @@ def test_numbers_in_a_cell_are_not_read_as_decimal_fractions():
 
 
 def test_decimal_commas_are_kept_unless_the_keys_fit_only_the_commas():
-    fractions = lambda i: "5", lambda i: "000", lambda i: i % 10, lambda i: f"{i * 37 % 1000:03}", lambda i: (5, 25, 75)[i % 3]
+    fractions = [lambda i: "5", lambda i: "000", lambda i: i % 10, lambda i: f"{i * 37 % 1000:03}", lambda i: (5, 25, 75)[i % 3]]
     for blank, name in (" ", "spaces"), (";", "semicolons"), ("\t", "tabs"):
         for fraction in fractions:
             for work, mean in ("column 2", "2.5"), ("column -1", "2.5"), ("column 3", "500"):
@@ -184,9 +184,10 @@ def test_decimal_commas_are_kept_unless_the_keys_fit_only_the_commas():
 
 
 def test_words_between_decimal_commas_are_told_from_text_in_a_cell():
-    for cells, mean, name in ((lambda i: f"{i * 37 % 1000:03} GET 2,5", "2.5", "spaces"), (lambda i: "5 GET 2,05", "2.05", "spaces"),
-                              (lambda i: f"{i % 9 + 1} GET 0,5", "0.5", "spaces"), (lambda i: "5 retries 0,300", "300", "commas"),
-                              (lambda i: f"{i % 10} of 16,300", "300", "commas"), (lambda i: f"{i:03} of 120,300", "300", "commas")):
+    cases = ((lambda i: f"{i * 37 % 1000:03} GET 2,5", "2.5", "spaces"), (lambda i: "5 GET 2,05", "2.05", "spaces"),
+             (lambda i: f"{i % 9 + 1} GET 0,5", "0.5", "spaces"), (lambda i: "5 retries 0,300", "300", "commas"),
+             (lambda i: f"{i % 10} of 16,300", "300", "commas"), (lambda i: f"{i:03} of 120,300", "300", "commas"))
+    for cells, mean, name in cases:
         text = summary(cells, "column -1").replace("500 us", "0.5 ms")
         true(f"mean work {mean} ms; columns are split at {name}, but another" in text, (cells(10), text))
 
