@@ -408,7 +408,7 @@ enum comma_use { COMMAS_UNCLEAR, COMMAS_SEPARATE, COMMAS_DECIMAL };
 /* Judge by the digits after the first and the last comma of each row. */
 static enum comma_use judge_commas(const struct trace_layout *commas, const char *text)
 {
-	struct fractions first = { NULL }, last = first;
+	struct fractions first = { .first = NULL }, last = first;
 	size_t rows = 0, below_one = 0;
 	for (size_t i = 0; *text != '\0' && i < TABLE_LINES_MAX; i++, text = next_line(text)) {
 		if (trace_layout_is_comment(commas, text) ||
