@@ -1,4 +1,5 @@
 """The keys rtt and jitter, from the scenario file to the results and the chart. Only lower bounds of delays are checked."""
+import contextlib
 import csv
 import io
 import os
@@ -81,12 +82,20 @@ def test_an_existing_server_is_delayed():
 def test_localhost_is_both_loopback_addresses():
     need_ipv6()
     program = os.path.join(os.path.dirname(PROGRAM), "monitor_server")
-    with subprocess.Popen([program, "--bind", "tcp://[::1]:*"], stdout=subprocess.PIPE, text=True) as server:
-        try:
-            endpoint = server.stdout.readline().split()[1]
-            run("localhost", f"server = {endpoint.replace('[::1]', 'localhost')}\nrtt = 0\nitems = 2\n")
-        finally:
-            server.terminate()
+    for _ in range(10):
+        with subprocess.Popen([program, "--bind", "tcp://[::1]:*"], stdout=subprocess.PIPE, text=True) as server, \
+                socket.socket() as refusing:
+            try:
+                port = int(server.stdout.readline().split()[1].rpartition(":")[2])
+                # The proxy tries 127.0.0.1 first, where another program could listen on the same port.
+                with contextlib.suppress(OSError):
+                    refusing.bind(("127.0.0.1", port))
+                if refusing.getsockname()[1] == port:
+                    run("localhost", f"server = tcp://localhost:{port}\nrtt = 0\nitems = 2\n")
+                    return
+            finally:
+                server.terminate()
+    raise AssertionError("no port was free on both loopback addresses")
 
 
 def test_errors_name_the_server_and_the_cause():
