@@ -242,6 +242,11 @@ static void check_claims(struct dmonitor_core *core, const struct dmonitor_event
 	/* Only this core spends credit, so comparing the two shows that credit affects no reply. */
 	const bool is_worker = dmonitor_core_is_worker(core, event->request);
 
+	MUST((dmonitor_core_worker_rank(core, event->request, WORKER_MEMORY) != RANK_NO_WORKER) ==
+	     is_worker);
+	if (dmonitor_core_admit_to_reserve(core, event->request))
+		MUST(event->request->action == DMONITOR_ACTION_PUT &&
+		     (is_worker || event->request->changes == NULL));
 	for (enum worker_limit limit = 0; limit < WORKER_LIMITS; limit++)
 		MUST(!dmonitor_core_spend_credit(core, event->request, limit) || is_worker);
 	if (dmonitor_core_puts_into_empty_queue(core, event->request))
