@@ -37,6 +37,11 @@ int64_t dmonitor_clock_cpu_ns(pid_t process)
 	return read_ns(clock);
 }
 
+int64_t dmonitor_clock_thread_cpu_ns(void)
+{
+	return read_ns(CLOCK_THREAD_CPUTIME_ID);
+}
+
 int dmonitor_clock_milliseconds_to(int64_t due_ns)
 {
 	int64_t left_ns;

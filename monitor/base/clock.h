@@ -25,6 +25,9 @@ int64_t dmonitor_clock_wall_ns(void);
 /* CPU time that ${process} has used so far in all its threads; -1 if it is gone. */
 int64_t dmonitor_clock_cpu_ns(pid_t process);
 
+/* CPU time that the calling thread has used so far. This is a system call. */
+int64_t dmonitor_clock_thread_cpu_ns(void);
+
 /* Milliseconds from now to ${due_ns}, as poll() and libzmq want them: rounded up, 0 if it has come,
  * -1 for INT64_MAX, which is never. */
 int dmonitor_clock_milliseconds_to(int64_t due_ns);

@@ -123,6 +123,11 @@ int64_t dmonitor_clock_wall_ns(void)
 	return dmonitor_clock_now_ns();
 }
 
+int64_t dmonitor_clock_thread_cpu_ns(void)
+{
+	return 0;
+}
+
 int64_t dmonitor_clock_cpu_ns(pid_t process)
 {
 	(void)process;

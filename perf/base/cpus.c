@@ -53,6 +53,14 @@ void cpus_add(const char *text, cpu_set_t *cpus)
 		CPU_OR(cpus, cpus, &added);
 }
 
+int cpus_selected(const char *text)
+{
+	cpu_set_t cpus;
+	CPU_ZERO(&cpus);
+	cpus_add(text, &cpus);
+	return CPU_COUNT(&cpus);
+}
+
 int cpus_stay_on(const char *text, cpu_set_t *before)
 {
 	cpu_set_t cpus;

@@ -14,6 +14,9 @@ int cpus_read(const char *text, cpu_set_t *cpus);
 /* Add the CPUs that ${text} selects to *${cpus}. "any" selects those of the calling thread. */
 void cpus_add(const char *text, cpu_set_t *cpus);
 
+/* The number of CPUs that ${text} selects. */
+int cpus_selected(const char *text);
+
 /**
  * cpus_stay_on(text, before):
  * Keep the calling thread, and what it starts from now on, on the CPUs of ${text}; "any" changes

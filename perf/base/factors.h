@@ -79,6 +79,7 @@ struct factors {
 	const struct trace *trace_rows; /* not a key: the loaded trace, or NULL */
 	bool auto_duration, auto_drain; /* not keys: the value was derived from the trace */
 	int64_t clock;                  /* enum run_clock */
+	int64_t work;                   /* enum work_mode */
 	struct costs costs;
 	/* Not a key: the run is one step of a search. Each item then gets the same random work
 	 * duration at every step, so that the steps are comparable. */
@@ -101,6 +102,7 @@ struct factors {
 };
 
 enum run_clock { RUN_CLOCK_REAL, RUN_CLOCK_VIRTUAL };
+enum work_mode { WORK_MODE_SLEEP, WORK_MODE_CPU };
 enum exit_mode { EXIT_ASYNC, EXIT_CONFIRMED };
 enum workers_kind { WORKERS_FORKED, WORKERS_JOINED };
 enum prefill { PREFILL_NONE, PREFILL_HALF };

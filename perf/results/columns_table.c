@@ -534,6 +534,8 @@ const struct column all_columns[] = {
 	  TORTURE(consumers_stuck) },
 	{ "engine_version", TEXT, "version that an engine's command reported",
 	  .print = cells_text },
+
+	{ "work", TEXT, SAME_KEY, KEY("work") },
 };
 
 const size_t all_column_count = sizeof(all_columns) / sizeof(all_columns[0]);

@@ -78,6 +78,11 @@ struct demand_time demand_hold(const struct factors *factors)
 	return parse_time(factors->hold, 1);
 }
 
+bool demand_burns_cpu(const struct factors *factors)
+{
+	return factors->work == WORK_MODE_CPU;
+}
+
 int64_t demand_row_ns(const struct factors *factors, const struct trace_row *row)
 {
 	return scaled_ns(row->work_ns, consumer_scale(factors));

@@ -27,6 +27,9 @@ struct demand_time demand_work(const struct factors *factors, enum workload_role
 /* How long a locker or a player of ping_pong holds its monitor. */
 struct demand_time demand_hold(const struct factors *factors);
 
+/* Whether the times above are CPU time instead of sleeps. A holder's time is always a sleep. */
+bool demand_burns_cpu(const struct factors *factors);
+
 /* A consumer's work for one ${row} of the run's trace. */
 int64_t demand_row_ns(const struct factors *factors, const struct trace_row *row);
 

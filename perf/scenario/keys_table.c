@@ -41,6 +41,7 @@ static const char *const prefills[] = { "none", "half", NULL };
 static const char *const exits[] = { "async", "confirmed", NULL };
 static const char *const modes[] = { "closed", "open", NULL };
 static const char *const clocks[] = { "real", "virtual", NULL };
+static const char *const works[] = { "sleep", "cpu", NULL };
 static const char *const arrivals[] = { "constant", "poisson", NULL };
 
 const struct key scenario_keys[] = {
@@ -160,10 +161,17 @@ const struct key scenario_keys[] = {
 	  .kept_without = TRAIT(POLLS_HERE), .help = "Time between two polling requests." },
 	{ "produce_time", SCENARIO(produce_time), .type = KEY_DISTRIBUTION, .sweepable = true,
 	  .fallback = "0", .needs = TRAIT(BUFFER) | TRAIT(CLOSED), .kept_in = TRAIT(KILLS),
-	  .help = "A producer's simulated work before each put." },
+	  .help = "A producer's work before each put: a sleep, unless `work = cpu`." },
 	{ "consume_time", SCENARIO(consume_time), .type = KEY_DISTRIBUTION, .sweepable = true,
 	  .fallback = "0", .needs = TRAIT(BUFFER) | TRAIT(NO_TRACE_WORK), .kept_in = TRAIT(KILLS),
-	  .help = "A consumer's simulated work after each get." },
+	  .help = "A consumer's work after each get: a sleep, unless `work = cpu`." },
+	{ "work", SCENARIO(work), WORD(works), .sweepable = true, .fallback = "sleep",
+	  .later = true, .title = "work=%", .default_unsaid = true, .needs = TRAIT(WORK),
+	  .idle = "sleep",
+	  .help = "How workers spend their work times. `sleep` needs no CPU, like a wait for I/O, "
+	          "so any number of workers can work at once. `cpu` uses that much CPU time, so "
+	          "the work takes longer when workers outnumber the CPUs; it requires `clock = "
+	          "real`. The `holders` always sleep." },
 	{ "warmup", SCENARIO(warmup), COUNT(0, 10000000), .sweepable = true, .fallback = "0",
 	  .needs = TRAIT(LOAD) | TRAIT(COUNTED), .kept_in = TRAIT(FAULT_RUN),
 	  .help = "Number of items that each producer puts in an unmeasured warm-up, after which "
@@ -276,11 +284,11 @@ const struct key scenario_keys[] = {
 	{ "hold", SCENARIO(hold), .type = KEY_DISTRIBUTION, .sweepable = true, .fallback = "0",
 	  .factor = FACTOR_HOLD, .label = "hold %", .needs = TRAIT(HOLDS),
 	  .help = "How long a process holds the monitor each time it enters or, in `ping_pong`, "
-	          "before it wakes its partner." },
+	          "before it wakes its partner. It sleeps, unless `work = cpu`." },
 	{ "think", SCENARIO(think), .type = KEY_DISTRIBUTION, .sweepable = true, .fallback = "0",
 	  .factor = FACTOR_THINK, .label = "think %", .needs = TRAIT(THINKS) | TRAIT(CLOSED),
-	  .help = "How long a process pauses before each enter. Producers and consumers use "
-	          "`produce_time` and `consume_time` instead." },
+	  .help = "How long a process pauses before each enter. It sleeps, unless `work = cpu`. "
+	          "Producers and consumers use `produce_time` and `consume_time` instead." },
 	{ "kills", SCENARIO(kills), COUNT(1, 1000), .sweepable = true, .fallback = "3",
 	  .needs = TRAIT(KILLS),
 	  .help = "Number of processes that a run kills or stops, one after another." },

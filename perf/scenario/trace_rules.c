@@ -65,7 +65,9 @@ static int64_t full_drain_ns(const struct factors *factors)
 	const double call_ns = (double)CALL_NS + fmax((double)factors->rtt_ns, 0) * 2 +
 	                       (polls ? (double)factors->poll_interval_ns : 0) +
 	                       demand_hold(factors).mean_ns;
-	const double drain_ns = 2 * (work_ns + last_batch_ns + rows * call_ns);
+	/* The drain is part of the point_id, so assume one CPU instead of counting them. */
+	const double sharers = demand_burns_cpu(factors) ? (double)factors->consumers : 1;
+	const double drain_ns = 2 * (work_ns * sharers + last_batch_ns + rows * call_ns);
 	return (int64_t)fmin(floor(drain_ns / (double)MINUTE_NS + 1) * (double)MINUTE_NS,
 	                     (double)longest_wait_ns(factors));
 }

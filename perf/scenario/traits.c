@@ -23,6 +23,7 @@ static const struct wording {
 #define HAS(trait)        ((traits & TRAIT(trait)) != 0)
 #define ENGINE_HAS(trait) ((engine->traits & ENGINE_##trait) != 0)
 #define WORKLOAD(kind)    (run->workload == WORKLOAD_##kind)
+#define NONZERO(time)     (strcmp(run->time, "0") != 0)
 
 uint64_t traits_of(const struct factors *run)
 {

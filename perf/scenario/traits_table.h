@@ -86,6 +86,11 @@ ROW(TRACE, HAS(OPEN) && run->trace[0] != '\0' && strcmp(run->trace, TRACE_NONE) 
 ROW(NO_TRACE, !HAS(TRACE), "`trace = none`")
 ROW(NO_TRACE_WORK, !HAS(TRACE) || !HAS(AUDITED) || strcmp(run->trace_work, TRACE_NONE) == 0,
     "`trace_work = none`")
+ROW(WORK,
+    (HAS(BUFFER) && (NONZERO(consume_time) || !HAS(NO_TRACE_WORK))) ||
+        (HAS(BUFFER) && HAS(CLOSED) && NONZERO(produce_time)) || (HAS(HOLDS) && NONZERO(hold)) ||
+        (HAS(THINKS) && HAS(CLOSED) && NONZERO(think)),
+    "a `produce_time`, `consume_time`, `trace_work`, `hold` or `think`")
 ROW(NO_PROFILE, !profile_applies(run), "`rate_profile = none`")
 ROW(ROOMY, HAS(BUFFER) && run->capacity > 1, "a `capacity` of at least 2")
 ROW(TARGET, run->ci_target_ppm > 0, "a `ci_target`")

@@ -89,6 +89,20 @@ void item_traces_estimate(const struct window *window, const struct window_resul
 		item_backlog_estimate(&flow, counts, result);
 }
 
+/* How long a job takes. Work on a CPU takes longer than drawn if it has to wait for one. */
+static int64_t mean_work_ns(const struct window *window)
+{
+	const struct factors *factors = window->factors;
+	double items = 0, length_ns = 0;
+	for (size_t i = (size_t)factors->producers; i < count_traced(window); i++) {
+		items += window->own[i].tally.work[WORK_PAUSE].items;
+		length_ns += window->own[i].tally.work[WORK_PAUSE].length_ns;
+	}
+	if (demand_burns_cpu(factors) && items > 0)
+		return (int64_t)(length_ns / items);
+	return (int64_t)demand_work(factors, ROLE_CONSUMER).mean_ns;
+}
+
 void item_traces_collect(const struct window *window, int64_t start_ns, int64_t window_ns,
                          int64_t drain_ns, struct item_result *result)
 {
@@ -107,7 +121,7 @@ void item_traces_collect(const struct window *window, int64_t start_ns, int64_t 
 		.buffers = workload_monitors(factors, ROLE_PRODUCER),
 		.open = factors->mode == MODE_OPEN,
 		.prefilled = factors->prefill == PREFILL_HALF && window_of_items(window),
-		.mean_work_ns = (int64_t)demand_work(factors, ROLE_CONSUMER).mean_ns,
+		.mean_work_ns = mean_work_ns(window),
 		.warmup_ns = factors->warmup_ns,
 		.start_ns = start_ns,
 		.window_ns = window_ns,

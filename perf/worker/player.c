@@ -1,6 +1,7 @@
 /* player.c: the basic steps of a worker. */
 #include "player.h"
 
+#include <math.h>
 #include <sys/param.h>
 #include <unistd.h>
 
@@ -120,6 +121,22 @@ void player_end(struct player *player, int64_t due_ns, int64_t begin_ns, int64_t
 	tally_end_batch(player->tally, due_ns, begin_ns, end_ns, items);
 	if (player->tally->in_warmup && items > 0)
 		player_save_baseline(player, end_ns);
+}
+
+int64_t player_burn(struct player *player, int64_t from_ns, int64_t cpu_ns, int64_t limit_ns)
+{
+	const struct engine_program *program = &player->own->call.program;
+	int64_t now_ns = from_ns;
+	while (cpu_ns > 0 && now_ns < limit_ns) {
+		if (program->handler > 0 && program->killed_handler == program->handler)
+			break;
+		rounds_note_busy(player->window->rounds, from_ns, MIN(now_ns + cpu_ns, limit_ns));
+		now_ns = burn_cpu(&player->burn, &cpu_ns, now_ns,
+		                  MIN(now_ns + ROUNDS_POLL_NS, limit_ns));
+	}
+	const double rest_ns =
+	    fmin(burn_projected_ns(&player->burn, cpu_ns), (double)PLAYER_ENDLESS_NS);
+	return MIN(now_ns + (int64_t)ceil(rest_ns), 2 * PLAYER_ENDLESS_NS);
 }
 
 int player_move(struct player *player, uint64_t count)

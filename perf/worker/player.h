@@ -4,6 +4,7 @@
 #define PERF_PLAYER_H
 
 #include "sim/audit/actor.h"
+#include "burn.h"
 #include "window_shared.h"
 
 /* The duration of a phase that has no deadline. Adding a clock reading cannot overflow. */
@@ -32,6 +33,8 @@ struct player {
 	struct distribution hold;
 	struct distribution think; /* the think time, or the work time for each item */
 	struct distribution_random random;
+	bool burns; /* these times are CPU time instead of sleeps */
+	struct burn burn;
 
 	int64_t end_ns;        /* the end of the measured window */
 	int64_t work_limit_ns; /* after this time a consumer skips its work */
@@ -84,7 +87,11 @@ static inline bool player_next(struct player *player, size_t count, int64_t *due
 void player_end(struct player *player, int64_t due_ns, int64_t begin_ns, int64_t end_ns,
                 size_t items);
 
-/* Record the work or pause for ${items} items with its drawn length, even if it is cut short. */
+/* Use ${cpu_ns} of CPU time from the clock reading ${from_ns} on, and return when that ended. If
+ * ${limit_ns} or the death of a program's handler cuts it short, the end is a projection. */
+int64_t player_burn(struct player *player, int64_t from_ns, int64_t cpu_ns, int64_t limit_ns);
+
+/* Record the work or pause for ${items} items with its whole length, even if it is cut short. */
 static inline void player_add_work(struct player *player, enum work_kind kind, int64_t from_ns,
                                    int64_t until_ns, size_t items)
 {

@@ -65,7 +65,7 @@ static int64_t work_ns(struct player *player, const struct audit_entry *item)
  */
 static int64_t sleep_for_job(const struct player *player, int64_t until_ns)
 {
-	const int64_t poll_ns = 20 * DMONITOR_NS_PER_MS;
+	const int64_t poll_ns = ROUNDS_POLL_NS;
 	const struct engine_program *program = &player->own->call.program;
 	int64_t now_ns;
 	while (program->under_faults && program->handler > 0 &&
@@ -98,8 +98,8 @@ static int reply_to_handler(struct player *player, int64_t *finish)
 	return failure;
 }
 
-/* Sleep for the work time of each item of the latest get. After work_limit_ns the consumer no
- * longer sleeps, and only records when it would have started and finished each item. A program's
+/* Spend the work time of each item of the latest get. After work_limit_ns the consumer no
+ * longer works, and only records when it would have started and finished each item. A program's
  * job is finished only if its handler is still there to receive the acknowledgement. */
 static int work(struct player *player)
 {
@@ -123,10 +123,14 @@ static int work(struct player *player)
 		                                  ? &traces[player->index].finishes[k]
 		                                  : &ignored_ns;
 		/* The finish time stays negative until the work is done, so that a killed consumer
-		 * never appears to have finished. */
-		__atomic_store_n(finish, -until_ns, __ATOMIC_SEQ_CST);
+		 * never appears to have finished. The end of work on a CPU is not known yet. */
+		__atomic_store_n(finish, player->burns ? -PLAYER_ENDLESS_NS : -until_ns,
+		                 __ATOMIC_SEQ_CST);
 		player_stamp(player, k, 1, start_ns);
-		if (length_ns > 0 && from_ns < end_ns) {
+		if (player->burns) {
+			until_ns = player_burn(player, from_ns, length_ns, end_ns);
+			tally_spend(player->tally, MIN(from_ns, end_ns), MIN(until_ns, end_ns));
+		} else if (length_ns > 0 && from_ns < end_ns) {
 			rounds_note_busy(rounds, player->actor.end_ns, MIN(until_ns, end_ns));
 			tally_spend(player->tally, from_ns,
 			            sleep_for_job(player, MIN(until_ns, end_ns)));

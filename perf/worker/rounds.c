@@ -7,8 +7,7 @@
 #include "perf/scenario/demand.h"
 #include "player.h"
 
-/* How often a worker that waits for an arrival checks whether the round has ended. */
-#define POLL_NS (20 * DMONITOR_NS_PER_MS)
+/* Beyond this many workers, each checks less often whether the round has ended. */
 enum { POLLING_WORKERS = 1024 };
 
 bool rounds_is_last(const struct rounds *rounds)
@@ -117,21 +116,21 @@ bool rounds_await_arrival(struct player *player, int64_t due_ns, int64_t now_ns)
 	const struct window *window = player->window;
 	const struct rounds *rounds = window->rounds;
 	/* With many workers, poll less often. That costs little, as a round rarely ends early. */
-	const int64_t rare_ns = MAX(POLL_NS * (int64_t)(window->workers / POLLING_WORKERS),
+	const int64_t rare_ns = MAX(ROUNDS_POLL_NS * (int64_t)(window->workers / POLLING_WORKERS),
 	                            rounds_idle_ns(window->factors));
 	for (;; now_ns = dmonitor_clock_now_ns()) {
 		const bool admitted = admits(rounds, due_ns, now_ns);
 		if (!admitted || now_ns >= due_ns)
 			return admitted;
 		const int64_t next_ns = MIN(now_ns + rare_ns, rounds->planned_end_ns);
-		dmonitor_clock_sleep_until(MIN(MAX(now_ns + POLL_NS, next_ns), due_ns));
+		dmonitor_clock_sleep_until(MIN(MAX(now_ns + ROUNDS_POLL_NS, next_ns), due_ns));
 	}
 }
 
 void rounds_await_probe_change(const struct rounds *rounds, enum rounds_probe stage)
 {
 	while (atomic_load(&rounds->probe) == stage)
-		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + POLL_NS);
+		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + ROUNDS_POLL_NS);
 }
 
 bool rounds_explain_error(const struct player *player)

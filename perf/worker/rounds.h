@@ -31,6 +31,9 @@ struct window;
 /* Work that is shorter than this cannot be mistaken for a stall. */
 #define ROUNDS_LONG_WORK_NS (500 * DMONITOR_NS_PER_MS)
 
+/* How often a waiting or working worker checks the state of the round. */
+#define ROUNDS_POLL_NS (20 * DMONITOR_NS_PER_MS)
+
 enum {
 	ROUNDS_LOG_ENTRIES = 1 << 17, /* the minimum capacity of a worker's log */
 	ROUNDS_OVERLAPS = 64,
@@ -60,6 +63,7 @@ struct rounds_worker {
 	uint64_t arrivals;      /* the open-loop arrivals that it has started or dropped */
 	int64_t due_ns;         /* when its latest call was due; 0 if no call needs repeating */
 	int64_t resume_ns;      /* when its think or work time ends, not counting pauses; or 0 */
+	int64_t think_cpu_ns;   /* with `work = cpu`: the rest of its think time; or 0 */
 	_Atomic bool ready;     /* it has connected, and its program, if any, has started */
 	_Atomic bool replying;  /* it is replying to a program's handler, or logging the outcome */
 	_Atomic int64_t probes; /* the probe jobs that it has put or taken */

@@ -21,7 +21,7 @@
  * that think and take that lock. */
 struct stage {
 	double servers; /* how many can work at once */
-	double mean_ns; /* the work for one item, according to the scenario */
+	double mean_ns; /* the work for one item, including any waits for a CPU */
 	double batch;   /* the mean number of items per call */
 	double max_batch;
 	double call_ns;   /* the round trips and polls of one call */
@@ -59,6 +59,14 @@ static bool has_even_arrivals(const struct factors *factors)
 	       !profile_applies(factors) && replay_of(factors).trace == NULL;
 }
 
+/* The mean time that work on a CPU took. If none started in the window, this is a lower bound. */
+static double elapsed_mean_ns(const struct stage *stage)
+{
+	if (stage->sums.items > 0)
+		return stage->sums.length_ns / stage->sums.items;
+	return stage->sums.inside_ns / fmax(stage->servers, 1);
+}
+
 static struct stage stage_of(const struct meter *meter, enum workload_role role,
                              enum work_kind kind)
 {
@@ -85,6 +93,8 @@ static struct stage stage_of(const struct meter *meter, enum workload_role role,
 		    demand_arrivals(factors, 0, factors->duration_ns) * demand_share(factors, role);
 	if (role == ROLE_CONSUMER && calls > 0)
 		stage.batch = (double)run_result_items(meter->result, operation) / (double)calls;
+	if (demand_burns_cpu(factors))
+		stage.mean_ns = fmax(stage.mean_ns, elapsed_mean_ns(&stage));
 	if ((stage.mean_ns == 0 && role != ROLE_CONSUMER) || meter->input->incomplete)
 		stage.sums = (struct work_sums){ measured->completed,
 			                         .length_ns = measured->completed * stage.mean_ns };

@@ -70,9 +70,12 @@ void court_hold(struct player *player, int64_t *now_ns)
 	int64_t hold_ns = distribution_draw(&player->hold, &player->random);
 	if (hold_ns <= 0)
 		return;
+	if (player->burns)
+		hold_ns = player_burn(player, *now_ns, hold_ns, PLAYER_ENDLESS_NS) - *now_ns;
 	player->own->held_ns += hold_ns;
 	player_add_work(player, WORK_HOLD, *now_ns, *now_ns + hold_ns, 1);
 	rounds_note_busy(player->window->rounds, *now_ns, *now_ns + hold_ns);
-	dmonitor_clock_sleep_until(*now_ns + hold_ns);
+	if (!player->burns)
+		dmonitor_clock_sleep_until(*now_ns + hold_ns);
 	*now_ns = dmonitor_clock_now_ns();
 }

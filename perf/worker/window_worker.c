@@ -18,6 +18,7 @@ static void read_times(struct player *player)
 	const struct factors *factors = player->window->factors;
 	player->think = demand_work(factors, player->seat.role).distribution;
 	player->hold = demand_hold(factors).distribution;
+	player->burns = demand_burns_cpu(factors);
 	/* In a run with faults, each replacement of a killed worker has a new stream. */
 	uint64_t stream = player->window->rounds == NULL
 	                      ? player->index

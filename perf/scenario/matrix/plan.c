@@ -8,6 +8,7 @@
 #include <csv.h>
 
 #include "monitor/base/clock.h"
+#include "perf/base/cpus.h"
 #include "perf/engines/engine.h"
 #include "monitor/base/sentence.h"
 #include "perf/scenario/demand.h"
@@ -62,8 +63,13 @@ double plan_needed_ns(const struct factors *factors)
 	double put_ns = own * demand_work(factors, ROLE_PRODUCER).mean_ns;
 	double get_ns =
 	    all / (double)factors->consumers * demand_work(factors, ROLE_CONSUMER).mean_ns;
-	return start_ns + 2 * all * (double)operation_ns(factors) +
-	       (put_ns > get_ns ? put_ns : get_ns);
+	double work_ns = fmax(put_ns, get_ns);
+	if (demand_burns_cpu(factors) && factors->workers == WORKERS_FORKED) {
+		const double cpu_ns =
+		    put_ns * (double)factors->producers + get_ns * (double)factors->consumers;
+		work_ns = fmax(work_ns, cpu_ns / cpus_selected(factors->worker_cpus));
+	}
+	return start_ns + 2 * all * (double)operation_ns(factors) + work_ns;
 }
 
 /* Whether the estimate exceeds the timeout of a run with a fixed number of items. */

@@ -175,14 +175,21 @@ struct bottleneck {
 	double min_ns;
 };
 
-/* For a run with a fixed item count, find which of rtt, produce_time and consume_time takes the
- * most time. Returns that key and the minimum run time that it implies. */
+/* For a run with a fixed item count, find which of rtt, produce_time, consume_time and the work on
+ * too few CPUs takes the most time. Returns that key and the minimum run time that it implies. */
 static struct bottleneck bottleneck(const struct factors *run)
 {
 	const int64_t puts = run->items + run->warmup;
 	const double put_ns = min_work_ns(demand_work(run, ROLE_PRODUCER).distribution, puts);
 	const double get_ns = min_work_ns(demand_work(run, ROLE_CONSUMER).distribution,
 	                                  puts * run->producers / run->consumers);
+	if (demand_burns_cpu(run) && run->workers == WORKERS_FORKED) {
+		const double shared_ns =
+		    (put_ns * (double)run->producers + get_ns * (double)run->consumers) /
+		    cpus_selected(run->worker_cpus);
+		if (shared_ns > fmax(network_min_ns(run), fmax(put_ns, get_ns)))
+			return (struct bottleneck){ "work = cpu", shared_ns };
+	}
 	if (network_min_ns(run) >= fmax(put_ns, get_ns))
 		return (struct bottleneck){ "rtt", network_min_ns(run) };
 	return (struct bottleneck){ put_ns > get_ns ? "produce_time" : "consume_time",

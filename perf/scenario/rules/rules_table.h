@@ -124,6 +124,9 @@ RULE(UNSUPPORTED, "journal", HAS(VIRTUAL) && run->journal == JOURNAL_ETCD,
      "clock = virtual supports only journal = none, process or full");
 RULE(UNSUPPORTED, "record", HAS(VIRTUAL) && run->record == RECORD_YES,
      "clock = virtual supports only record = no");
+RULE(UNSUPPORTED, "work", HAS(VIRTUAL) && demand_burns_cpu(run),
+     "clock = virtual supports only work = sleep, because it does not simulate CPUs; set clock = "
+     "real");
 
 /* Engines. */
 RULE(NO_ENGINE, "engine", engine->absent != NULL, engine->absent);

@@ -95,7 +95,7 @@ static const struct group {
 	{ "Length of a run",
 	  { "items", "warmup", "prefill", "duration", "warmup_time", "drain", "interval",
 	    "samples" } },
-	{ "Load", { "mode", "hold", "think" } },
+	{ "Load", { "mode", "hold", "think", "work" } },
 	{ "Open loop", { "arrival", "rate", "rate_profile", "max_lag", "trace" } },
 	{ "Trace replay",
 	  { "trace_time", "trace_work", "trace_size", "trace_bad_rows", "trace_start",

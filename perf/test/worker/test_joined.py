@@ -80,6 +80,15 @@ def test_a_row_like_any_other():
         assert os.path.exists(harness.result("charts/throughput.svg")), os.listdir(harness.result("."))
 
 
+def test_remote_workers_can_work_on_the_cpu():
+    with Harness("items = 10\nconsume_time = 10 ms\nwork = cpu\n", "--bind", "tcp://127.0.0.1:*", "--no-plots") as harness:
+        workers = join_all(harness.program.endpoint(), 1)
+        for program in (harness.program, *workers):
+            program.ends(0)
+        row, = harness.rows()
+        assert int(row["workers_cpu_ns"]) >= 100_000_000, row
+
+
 def test_on_a_terminal_it_is_said_who_is_missing():
     ours, terminal = os.openpty()
     with Server() as server, Harness(f"items = 50\nproducers = 2\nserver = {server.tcp}\n", "--no-plots",

@@ -8,6 +8,7 @@
 #include <cmocka.h>
 
 #include "perf/results/suite_file.h"
+#include "perf/worker/burn.h"
 #include "perf/worker/throughput.h"
 
 static struct run_result result;
@@ -51,11 +52,29 @@ static void older_remote_workers_need_a_long_window(void **state)
 	assert_true(result.rates.items_per_s == 2);
 }
 
+/* Jobs of 10 ms that took 1 s each: the window holds 10 cycles instead of 1,000. */
+static void cycles_on_a_cpu_have_their_elapsed_length(void **state)
+{
+	(void)state;
+	measure("[scenario a]\nconsume_time = 10 ms\nwork = cpu\nduration = 10 s\n", 5, false);
+	assert_int_equal(result.quality.codes, QUALITY_BIT(QUALITY_FEW_CYCLES));
+	assert_int_equal(result.duration_needed_ns, 20000000000);
+}
+
+static void interrupted_work_continues_at_its_mean_speed(void **state)
+{
+	(void)state;
+	assert_true(burn_projected_ns(&(struct burn){ .cpu_ns = 5, .elapsed_ns = 20 }, 7) == 28);
+	assert_true(burn_projected_ns(&(struct burn){ .cpu_ns = 0 }, 7) == 7);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_rate_that_violates_the_law_is_omitted),
 		cmocka_unit_test(older_remote_workers_need_a_long_window),
+		cmocka_unit_test(cycles_on_a_cpu_have_their_elapsed_length),
+		cmocka_unit_test(interrupted_work_continues_at_its_mean_speed),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
