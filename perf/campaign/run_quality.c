@@ -36,6 +36,8 @@ static struct quality_items items_of(const struct factors *factors, const struct
 	const bool traced = items->window_ns > 0;
 	struct quality_items facts = {
 		.open = factors->mode == MODE_OPEN,
+		.counted = kind == RUN_OF_ITEMS,
+		.unbounded = engine_of(factors->engine)->traits & ENGINE_UNBOUNDED,
 		.has_work = throughput_has_work(factors),
 		.window_s = (double)(traced ? items->window_ns : factors->duration_ns) / second_ns,
 		.warmup_s = kind == RUN_OF_TIME ? (double)factors->warmup_ns / second_ns : INFINITY,

@@ -134,7 +134,7 @@ static void add_suspects(struct findings *findings, enum quality_code code)
 	/* Results that have reason codes store the remedy for a missed rate in their message. */
 	const bool advised =
 	    code == QUALITY_RATE && csv_read_column(&results->table, "quality_codes") >= 0;
-	const char *remedy = advised ? NULL : quality_kinds[code].remedy;
+	char remedies[QUALITY_REASONS_BYTES] = "";
 	char example[QUALITY_REASONS_BYTES] = "";
 	size_t runs = 0;
 	bool matters = false;
@@ -149,6 +149,10 @@ static void add_suspects(struct findings *findings, enum quality_code code)
 			own++;
 			if (*example == '\0')
 				stored_quality_message(&results->table, row, code, example);
+			const char *remedy = stored_quality_remedy(&results->table, row, code);
+			if (!advised && remedy != NULL && strstr(remedies, remedy) == NULL)
+				sentence_append(remedies, sizeof(remedies), "%s%s",
+				                *remedies != '\0' ? ", or " : "; ", remedy);
 		}
 		runs += own;
 		/* add_short_windows() has reported the other points with too few cycles. */
@@ -157,8 +161,7 @@ static void add_suspects(struct findings *findings, enum quality_code code)
 	}
 	if (*example != '\0' && code != QUALITY_OVERSUBSCRIPTION)
 		findings_add(findings, matters ? FINDING_CAVEAT : FINDING_DETAIL,
-		             "%s%s%s (%zu of %zu run%s).", example, remedy != NULL ? "; " : "",
-		             remedy != NULL ? remedy : "", runs, results->runs_ok,
+		             "%s%s (%zu of %zu run%s).", example, remedies, runs, results->runs_ok,
 		             sentence_s(results->runs_ok));
 }
 

@@ -156,6 +156,12 @@ void resources_look(struct resources_watch *watch, uint64_t done)
 		drift_add(&watch->drift, now_ns, done);
 }
 
+void resources_look_steady(struct resources_watch *watch, uint64_t delivered)
+{
+	if (watch->workers != NULL)
+		drift_add(&watch->steady, dmonitor_clock_now_ns(), delivered);
+}
+
 /* What server and workers had, and waited for. */
 static void tell_ours(const struct resources_watch *watch, const struct process_usage *ours,
                       struct resources *resources)
@@ -185,8 +191,9 @@ void resources_end(const struct resources_watch *watch, struct resources *resour
 	if (watch->ours_known && add_ours(watch, &ours))
 		tell_ours(watch, &ours, resources);
 	struct drift_line line;
-	if (drift_line(&watch->drift, &line)) {
+	if (drift_line(&watch->drift, &line))
 		resources->window_slope_per_s = line.slope_per_s;
+	if (drift_line(watch->of_items ? &watch->steady : &watch->drift, &line)) {
 		resources->drift_change = line.change;
 		resources->drift_t = line.t;
 	}

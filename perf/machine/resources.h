@@ -29,7 +29,7 @@ struct resources {
 	int64_t server_max_rss_kib;
 	int64_t timer_pair_p50_ns;
 	double window_slope_per_s; /* of the rate of operations: struct drift_line */
-	double drift_change;
+	double drift_change;       /* these two cover only the steady part of a run of items */
 	double drift_t;
 };
 
@@ -46,6 +46,8 @@ struct resources_watch {
 	struct cgroup cgroup;
 	int64_t throttled_ns;
 	struct drift drift;
+	bool of_items; /* the drift is judged by `steady` instead */
+	struct drift steady;
 	int64_t drift_end_ns; /* later looks belong to the drain; 0: there is no such time */
 };
 
@@ -59,6 +61,9 @@ void resources_begin(struct resources_watch *watch, pid_t server, const struct w
 
 /* In between, every so often: so many operations have been done. */
 void resources_look(struct resources_watch *watch, uint64_t done);
+
+/* Likewise in the steady part of a run of items, with the number of ${delivered} items. */
+void resources_look_steady(struct resources_watch *watch, uint64_t delivered);
 
 /* The end, while server and workers still live. It does nothing without resources_begin(). */
 void resources_end(const struct resources_watch *watch, struct resources *resources);

@@ -20,7 +20,7 @@ const struct quality_kind quality_kinds[QUALITY_CODES] = {
 	[QUALITY_OVERSUBSCRIPTION] = { "oversubscription", "use fewer workers or more CPUs" },
 	[QUALITY_RATE] = { "rate", "lower the rate" },
 	[QUALITY_GENERATOR] = { "generator", "raise duration, or use fewer workers" },
-	[QUALITY_HARNESS] = { "harness", "raise duration or items" },
+	[QUALITY_HARNESS] = { "harness", "raise duration" },
 	[QUALITY_DRIFT] = { "drift", "raise warmup_time and duration" },
 	[QUALITY_BACKLOG_GROWTH] = { "backlog_growth", NULL },
 	[QUALITY_BACKLOG_IMBALANCE] = { "backlog_imbalance", NULL },
@@ -200,8 +200,11 @@ static void judge_load(const struct quality_facts *facts, struct quality *qualit
 	if (fabs(facts->drift_change) > QUALITY_DRIFT_MAX &&
 	    fabs(facts->drift_t) > QUALITY_DRIFT_T_MIN)
 		quality_suspect(quality, QUALITY_DRIFT,
-		                "drift: throughput changed by %+.0f %% during the measurement",
-		                100 * facts->drift_change);
+		                "drift: throughput %s from %.0f %% to %.0f %% of its mean during "
+		                "the measurement",
+		                facts->drift_change < 0 ? "fell" : "rose",
+		                fmax(100 - 50 * facts->drift_change, 0),
+		                fmax(100 + 50 * facts->drift_change, 0));
 }
 
 /* Random arrivals move the backlog by about the square root of their number. */
@@ -241,7 +244,7 @@ static void judge_littles_law(const struct quality_items *items, struct quality 
 	    items->delivered / items->window_s * items->latency_mean_s / items->backlog_mean;
 	if (fabs(ratio - 1) <= QUALITY_LITTLE_ERROR_MAX)
 		return;
-	const char *advice = "raise duration";
+	const char *advice = items->counted ? "raise items" : "raise duration";
 	if (items->open && items->unfinished > 0)
 		advice = remedy(&items->idle, quality);
 	else if (!items->open &&
@@ -258,6 +261,9 @@ static const char *growth_remedy(const struct quality_items *items, struct quali
 {
 	if (items->open)
 		return remedy(&items->idle, quality);
+	if (items->unbounded)
+		return "the producers outpace the consumers, and the engine is not bounded: set "
+		       "mode = open";
 	if (items->mostly_blocked)
 		return "blocked puts were still piling up, so this is not a steady state: raise "
 		       "warmup_time";

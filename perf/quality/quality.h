@@ -119,6 +119,8 @@ struct quality_idle {
 /* The items of a run. A rule does not apply if its numbers are 0. */
 struct quality_items {
 	bool open;
+	bool counted;                  /* the run has `items` instead of a `duration` */
+	bool unbounded;                /* the engine has no `capacity` */
 	bool has_work;                 /* the throughput then counts only delivered items */
 	double puts, gets, operations; /* as counted in ops_per_second */
 	double window_s, warmup_s;

@@ -91,3 +91,26 @@ const char *stored_quality_message(const struct csv_table *results, size_t row,
 	snprintf(message, QUALITY_REASONS_BYTES, "%.*s", (int)strcspn(at, ";"), at);
 	return message;
 }
+
+/* The cell of a key is empty if the run does not have that key. */
+static bool has_key(const struct csv_table *results, size_t row, const char *column)
+{
+	return *csv_read_cell(results, row, column) != '\0';
+}
+
+const char *stored_quality_remedy(const struct csv_table *results, size_t row,
+                                  enum quality_code code)
+{
+	const bool counted = has_key(results, row, "items_per_producer");
+	if (code == QUALITY_HARNESS && counted)
+		return "raise items";
+	if (code == QUALITY_DRIFT && counted)
+		return "raise warmup and items";
+	if (code == QUALITY_DRIFT && !has_key(results, row, "warmup_ns"))
+		return "raise duration";
+	if (code == QUALITY_IDLE_VICTIMS && !has_key(results, row, "consume_time"))
+		return "raise duration";
+	if (code == QUALITY_IDLE_VICTIMS && !has_key(results, row, "rate_target_per_s"))
+		return "raise consume_time or duration";
+	return quality_kinds[code].remedy;
+}

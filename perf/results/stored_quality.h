@@ -17,4 +17,8 @@ uint64_t stored_quality_codes(const struct csv_table *results, size_t row);
 const char *stored_quality_message(const struct csv_table *results, size_t row,
                                    enum quality_code code, char message[QUALITY_REASONS_BYTES]);
 
+/* The remedy of quality_kinds for ${code}, but with only the keys that the run in ${row} has. */
+const char *stored_quality_remedy(const struct csv_table *results, size_t row,
+                                  enum quality_code code);
+
 #endif

@@ -137,6 +137,11 @@ int run_look(struct run *run, const char *round)
 	if (run->server != NULL && server_process_ended(run->server))
 		return run_stop_server(run);
 	resources_look(&run->resources, run->cast.done(run->cast.context));
+	if (run->resources.of_items) {
+		const uint64_t delivered = run->cast.steady_items(run->cast.context);
+		if (delivered > 0)
+			resources_look_steady(&run->resources, delivered);
+	}
 	show(run, round);
 	return 0;
 }
@@ -288,6 +293,7 @@ int run_measure(struct run *run, int64_t warmup_ns, int64_t delay_ns, int64_t *s
 	const int64_t descendants_before = descendants_cpu_ns(run);
 	if (warmup_ns == 0 && (failure = start_load(run, start_ns)) != 0)
 		return failure;
+	run->resources.of_items = run->simulation == NULL && cast->steady_items != NULL;
 	if (run->factors->duration_ns > 0)
 		run->resources.drift_end_ns = *start_ns + run->factors->duration_ns;
 	failure = run_await(run, workers_await_ready, RUN_MEASURING);

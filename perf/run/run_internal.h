@@ -21,6 +21,9 @@ struct run_cast {
 	uint64_t (*done)(const void *context);        /* operations so far, while they work */
 	uint64_t (*warmup_done)(const void *context); /* likewise, of a timed warm-up */
 	int64_t (*p99_ns)(const void *context);       /* as run_view has it; NULL: never known */
+	/* The items delivered so far, or 0 outside the steady part; NULL unless it is a run of
+	 * items. */
+	uint64_t (*steady_items)(void *context);
 	/* The time since which every active worker has completed an operation; only for turns. */
 	int64_t (*progressed_ns)(const void *context);
 	/* Whether a call of an external engine hangs; ${text} says which. If the run is ${overdue},

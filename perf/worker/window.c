@@ -53,6 +53,32 @@ static uint64_t warmup_done(const void *context)
 	return count_operations(context, true);
 }
 
+/* The steady part of a run of items starts when each consumer can have had its first get. It ends
+ * when a consumer has had its share, or when items run short after a producer has finished. */
+static uint64_t steady_items(void *context)
+{
+	struct window *window = context;
+	const struct factors *factors = window->factors;
+	uint64_t puts = 0, gets = 0;
+	bool producer_finished = false;
+	for (size_t i = 0; i < window_loggers(window); i++) {
+		const uint64_t count =
+		    __atomic_load_n(&window->own[i].tally.done, __ATOMIC_RELAXED);
+		const bool finished = count >= window_share(window, factors->items, i);
+		if (workload_seat(factors, i).role == ROLE_PRODUCER) {
+			puts += count;
+			producer_finished |= finished;
+		} else {
+			gets += count;
+			window->winding_down |= finished;
+		}
+	}
+
+	const uint64_t consumers = (uint64_t)factors->consumers;
+	window->winding_down |= producer_finished && puts < gets + consumers;
+	return gets < consumers || window->winding_down ? 0 : gets;
+}
+
 static int64_t progressed_ns(const void *context)
 {
 	const struct window *window = context;
@@ -301,6 +327,7 @@ int window_open(struct run *run, const struct factors *factors, struct window *w
 		               .error = error_of,
 		               .done = done,
 		               .warmup_done = warmup_done,
+		               .steady_items = window_of_items(window) ? steady_items : NULL,
 		               .progressed_ns = progressed_ns,
 		               .p99_ns = window_of_items(window) ? NULL : p99_ns,
 		               .hangs = window->engine->traits & ENGINE_EXTERNAL ? hangs : NULL };

@@ -110,6 +110,7 @@ struct window {
 	unsigned char *payloads;
 	void *samples; /* the workers' blocks; see window_samples.h */
 	size_t bytes;
+	bool winding_down; /* the harness has seen the end of a run of items begin */
 };
 
 /* Map the memory, all zero; the caller has filled in factors and what the engine needs. On 0 the

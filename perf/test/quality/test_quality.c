@@ -74,10 +74,14 @@ static void each_limit_has_two_sides(void **state)
 		  "generator: the timed operations and the pauses account for 90 % of the "
 		  "workers' time instead of 100 %" },
 		{ FACT(cpus), 2, 1, "oversubscription: 4 workers on 1 CPUs" },
-		{ FACT(drift_change), -0.19, -0.25,
-		  "drift: throughput changed by -25 % during the measurement" },
+		{ FACT(drift_change), -0.19, -0.22,
+		  "drift: throughput fell from 111 % to 89 % of its mean during the measurement" },
+		{ FACT(drift_change), -0.19, -2.98,
+		  "drift: throughput fell from 249 % to 0 % of its mean during the measurement" },
+		{ FACT(drift_change), 0.19, 2.2,
+		  "drift: throughput rose from 0 % to 210 % of its mean during the measurement" },
 		{ FACT(drift_t), 3.9, 4.1,
-		  "drift: throughput changed by +50 % during the measurement" },
+		  "drift: throughput rose from 75 % to 125 % of its mean during the measurement" },
 	};
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct quality good = { .reasons = "" };

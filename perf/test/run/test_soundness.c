@@ -257,7 +257,7 @@ void __wrap_drift_add(struct drift *drift, int64_t now_ns, uint64_t done)
 static void a_pace_that_changes_is_named(void **state)
 {
 	(void)state;
-	static const char keys[] = "engine = null\nitems = 500\nproduce_time = 1 ms\n";
+	static const char keys[] = "engine = local\nitems = 500\nproduce_time = 1 ms\n";
 	struct run_result *result = run(keys, &plain);
 	assert_null(strstr(result->quality.reasons, "drift: "));
 	free_result(result);
@@ -266,8 +266,26 @@ static void a_pace_that_changes_is_named(void **state)
 	result = run(keys, &plain);
 	pace.slowing = 0;
 	assert_in_range(pace.observed, 1, 1000);
-	assert_suspect(result, "drift: throughput changed by -49 %");
+	assert_suspect(result, "drift: throughput fell from 125 % to 75 % of its mean");
 	assert_true(result->resources.window_slope_per_s < 0);
+	free_result(result);
+}
+
+/* The regression always gets a falling rate, so any look that counts as steady gives drift. */
+static void the_start_and_end_of_a_run_of_items_are_not_drift(void **state)
+{
+	(void)state;
+	pace.slowing = 20;
+	/* The producer fills the buffer at once, and each consumer has its only job. */
+	struct run_result *result =
+	    run("engine = local\nitems = 4\nconsumers = 4\nconsume_time = 300 ms\n", &plain);
+	assert_null(strstr(result->quality.reasons, "drift: "));
+	assert_true(result->resources.window_slope_per_s < 0);
+	free_result(result);
+	/* The producer finishes at once here too, but the consumer then has steady work. */
+	result = run("engine = local\nitems = 500\ncapacity = 500\nconsume_time = 1 ms\n", &plain);
+	pace.slowing = 0;
+	assert_suspect(result, "drift: ");
 	free_result(result);
 }
 
@@ -339,6 +357,7 @@ int main(void)
 		cmocka_unit_test_teardown(ones_own_load_is_no_neighbour, use_the_real_machine),
 		cmocka_unit_test(too_many_workers_are_named),
 		cmocka_unit_test(a_pace_that_changes_is_named),
+		cmocka_unit_test(the_start_and_end_of_a_run_of_items_are_not_drift),
 		cmocka_unit_test(a_rate_that_is_not_reached_is_named),
 		cmocka_unit_test(a_generator_that_is_the_bottleneck_is_named),
 		cmocka_unit_test(a_sanitizer_is_named),

@@ -123,9 +123,41 @@ static void suspect_runs_are_counted_by_reason(void **state)
 	assert_int_equal(run(show_table, folder, text), 0);
 	assert_says(text, "load: by 30 %; stop the other programs (3 of 4 runs)");
 	assert_says(text, "ci_target missed; raise max_repetitions (1 of 4 runs)");
-	assert_says(text, "drift: by 3 %; raise warmup_time and duration (1 of 4 runs)");
+	assert_says(text, "drift: by 3 %; raise warmup and items (1 of 4 runs)");
 	assert_null(strstr(text, "steal"));
 	support_remove_folder(folder);
+}
+
+static void remedies_name_only_the_keys_of_their_runs(void **state)
+{
+#define ROW(cells, code) "1,1,1,ok,5,suspect," cells "," code ": x\n"
+	static const char *const cases[][2] = {
+		{ ROW("a,,1000,,", "drift"), "x; raise warmup_time and duration (" },
+		{ ROW("a,,,,", "drift"), "x; raise duration (" },
+		{ ROW("a,,0,,", "drift") ROW("b,9,,,", "drift"),
+		  "x; raise warmup_time and duration, or raise warmup and items (" },
+		{ ROW("a,9,,,", "harness"), "x; raise items (" },
+		{ ROW("a,,0,,", "harness"), "x; raise duration (" },
+		{ ROW("a,,,1 ms,5", "idle_victims"), "x; raise consume_time, rate or duration (" },
+		{ ROW("a,,,1 ms,", "idle_victims"), "x; raise consume_time or duration (" },
+		{ ROW("a,,,,", "idle_victims"), "x; raise duration (" },
+	};
+	static char rows[TEXT_BYTES], text[TEXT_BYTES];
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		char *folder = support_make_folder();
+		snprintf(rows, sizeof(rows),
+		         "producers,consumers,capacity,status,ops_per_second,quality,point_id,"
+		         "items_per_producer,"
+		         "warmup_ns,consume_time,rate_target_per_s,quality_reasons\n%s",
+		         cases[i][0]);
+		support_write_file(support_path(folder, "performance_results_distributed.csv"),
+		                   rows);
+		assert_int_equal(run(show_table, folder, text), 0);
+		assert_says(text, cases[i][1]);
+		support_remove_folder(folder);
+	}
 }
 
 /* Six runs of each: of engines one is ten times as fast, of capacities none can be told apart. */
@@ -452,6 +484,7 @@ int main(void)
 		cmocka_unit_test(engines_and_intervals_are_columns_where_they_differ),
 		cmocka_unit_test(a_file_of_seven_columns_is_shown_with_its_gaps),
 		cmocka_unit_test(suspect_runs_are_counted_by_reason),
+		cmocka_unit_test(remedies_name_only_the_keys_of_their_runs),
 		cmocka_unit_test(what_matters_is_named_and_noise_is_called_so),
 		cmocka_unit_test(the_locale_changes_nothing),
 		cmocka_unit_test(any_column_has_a_median_and_an_interval),

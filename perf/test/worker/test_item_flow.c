@@ -257,6 +257,8 @@ static void each_rule_has_two_sides(void **state)
 		const char *reason;
 	} cases[] = {
 		{ { .window_s = 1, .arrived = 300, .middle = 100, .last = 100 }, "still filling" },
+		{ { .unbounded = true, .window_s = 1, .arrived = 300, .middle = 100, .last = 100 },
+		  "not bounded: set mode = open)" },
 		{ { .window_s = 1, .arrived = 300, .middle = 15, .last = 15 }, NULL },
 		{ { .window_s = 1, .arrived = 1e5, .middle = 1000, .last = 2000 },
 		  "backlog: grew" },
