@@ -68,8 +68,7 @@ static const char *obstacle_to_turns(const struct point *point)
 	const bool long_waits = longest_wait_ns(factors) > (double)TURN_WAIT_NS;
 	if (long_waits && demand_burns_cpu(factors))
 		return "work and polling intervals are too long for a turn; reduce them to 1 ms "
-		       "for a "
-		       "faster verdict";
+		       "for a faster verdict";
 	if (long_waits)
 		return "work and polling intervals would continue during a pause; reduce them to 1 "
 		       "ms for a faster verdict";

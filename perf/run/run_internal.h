@@ -21,8 +21,7 @@ struct run_cast {
 	uint64_t (*done)(const void *context);        /* operations so far, while they work */
 	uint64_t (*warmup_done)(const void *context); /* likewise, of a timed warm-up */
 	int64_t (*p99_ns)(const void *context);       /* as run_view has it; NULL: never known */
-	/* The items delivered so far, or 0 outside the steady part; NULL unless it is a run of
-	 * items. */
+	/* Only in a run of items: the deliveries so far, or 0 outside its steady part. */
 	uint64_t (*steady_items)(void *context);
 	/* The time since which every active worker has completed an operation; only for turns. */
 	int64_t (*progressed_ns)(const void *context);

@@ -65,14 +65,13 @@ static int64_t work_ns(struct player *player, const struct audit_entry *item)
  */
 static int64_t sleep_for_job(const struct player *player, int64_t until_ns)
 {
-	const int64_t poll_ns = ROUNDS_POLL_NS;
 	const struct engine_program *program = &player->own->call.program;
 	int64_t now_ns;
 	while (program->under_faults && program->handler > 0 &&
-	       (now_ns = dmonitor_clock_now_ns()) + poll_ns < until_ns) {
+	       (now_ns = dmonitor_clock_now_ns()) + ROUNDS_POLL_NS < until_ns) {
 		if (program->killed_handler == program->handler)
 			return now_ns;
-		dmonitor_clock_sleep_until(now_ns + poll_ns);
+		dmonitor_clock_sleep_until(now_ns + ROUNDS_POLL_NS);
 	}
 	dmonitor_clock_sleep_until(until_ns);
 	return until_ns;
