@@ -65,10 +65,10 @@ bool dmonitor_spin_begin(struct dmonitor_spin *spin, int64_t due_ns, dmonitor_sp
 {
 	int64_t now_ns = dmonitor_clock_now_ns();
 
-	if (spin->disabled || due_ns <= now_ns + DMONITOR_SPIN_NS)
+	if (due_ns <= now_ns + DMONITOR_SPIN_NS)
 		return false;
 	spin->begin_ns = now_ns;
-	if (spin->repaid_ns - now_ns >= DELAY_ALLOWANCE_NS * DELAY_SHARE)
+	if (spin->disabled || spin->repaid_ns - now_ns >= DELAY_ALLOWANCE_NS * DELAY_SHARE)
 		return false;
 	if (spin->mean_ns >= SHORT_WAIT_NS) {
 		if (spin->period_ns < BUSY_PERIOD_NS && !spin->sleeps_promptly)
@@ -100,6 +100,8 @@ void dmonitor_spin_end(struct dmonitor_spin *spin)
 	now_ns = dmonitor_clock_now_ns();
 	add_to_average(&spin->mean_ns, now_ns - spin->begin_ns, LONG_WAIT_NS);
 	add_to_average(&spin->period_ns, now_ns - spin->end_ns, LONG_PERIOD_NS);
+	if (spin->end_ns != 0)
+		spin->busy_ns += spin->begin_ns - spin->end_ns;
 	spin->end_ns = now_ns;
 	spin->begin_ns = 0;
 }

@@ -27,6 +27,7 @@ struct dmonitor_spin {
 	int64_t mean_ns;      /* a moving average of the waits' durations */
 	int64_t end_ns;       /* when the previous wait ended */
 	int64_t period_ns;    /* a moving average of the time between the ends of two waits */
+	int64_t busy_ns;      /* the total time between the waits so far */
 	/* Each slow sched_yield() adds a penalty to this time. Spinning is off while the time is
 	 * far in the future. */
 	int64_t repaid_ns;

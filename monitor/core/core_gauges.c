@@ -24,6 +24,7 @@ void dmonitor_core_totals(const struct dmonitor_core *core, struct dmonitor_tota
 		.resumed = core->resumed,
 		.loans = core->loans,
 		.recalls = core->recalls,
+		.held_ns = core->held_ns,
 	};
 	memcpy(totals->received, core->received, sizeof(totals->received));
 	memcpy(totals->sent, core->sent, sizeof(totals->sent));

@@ -9,6 +9,7 @@ struct dmonitor_totals {
 	int64_t sessions, monitors, monitors_in_use, variable_bytes, queues, queue_waiters;
 	struct dmonitor_item_totals items;
 	uint64_t grants, abandonments, resumed, loans, recalls;
+	double held_ns;
 	uint64_t received[DMONITOR_ACTION_COUNT];
 	uint64_t sent[DMONITOR_STATUS_COUNT];
 	uint64_t errors[DMONITOR_CODE_COUNT];

@@ -229,6 +229,7 @@ struct dmonitor_core {
 	uint64_t resumed;
 	uint64_t loans;
 	uint64_t recalls;
+	double held_ns; /* the total length of all finished ownerships; an integer would overflow */
 	const char *limit_of; /* the limit that stood against it last: of what, and how much */
 	int64_t limit_at;
 	dmonitor_origin_function *find_origin; /* may be NULL */

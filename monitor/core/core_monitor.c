@@ -114,6 +114,12 @@ void place_take(struct dmonitor_core *core, struct place *place)
 	place_limit_hold(core, place);
 }
 
+static void end_ownership(struct dmonitor_core *core, struct monitor *monitor)
+{
+	core->held_ns += (double)(core->now_ns - monitor->owner->since_ns);
+	monitor->owner = NULL;
+}
+
 void place_queue(struct dmonitor_core *core, struct place *place, int64_t timeout_ms)
 {
 	place->ticket = ++core->ticket;
@@ -250,7 +256,7 @@ void place_wait(struct dmonitor_core *core, struct place *place, struct conditio
 {
 	struct monitor *monitor = place->monitor;
 
-	monitor->owner = NULL;
+	end_ownership(core, monitor);
 	core_timer_clear(core, &place->deadline);
 	loan_end(place);
 	take_turn(core, monitor);
@@ -276,7 +282,7 @@ const char *place_release(struct dmonitor_core *core, struct place *place)
 	struct monitor *monitor = place->monitor;
 	const char *next;
 
-	monitor->owner = NULL;
+	end_ownership(core, monitor);
 	monitor_hand_over(core, monitor);
 	next = monitor->owner == NULL ? "" : monitor->owner->session->id;
 	place_drop(core, place);
@@ -345,7 +351,7 @@ static void abandon_inside(struct dmonitor_core *core, struct monitor *monitor, 
 {
 	struct condition *condition, *next;
 
-	monitor->owner = NULL;
+	end_ownership(core, monitor);
 	monitor_abandon(monitor, abandon);
 	core->abandonments += abandon;
 	HASH_ITER (hh, monitor->conditions, condition, next)

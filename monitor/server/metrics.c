@@ -9,7 +9,19 @@
 const char *const server_role_words[] = { "starting", "standby", "active", "suspended",
 	                                  "stopping" };
 
-enum kind { GAUGE, SECONDS, COUNTER, ACTIONS, STATUSES, CODES, ROLE, VERSION, HISTOGRAM };
+/* The value of a TIME_COUNTER is a double, in nanoseconds. */
+enum kind {
+	GAUGE,
+	SECONDS,
+	COUNTER,
+	TIME_COUNTER,
+	ACTIONS,
+	STATUSES,
+	CODES,
+	ROLE,
+	VERSION,
+	HISTOGRAM
+};
 
 static const struct {
 	const char *type, *label;
@@ -18,6 +30,7 @@ static const struct {
 	[GAUGE] = { "gauge", NULL, 0 },
 	[SECONDS] = { "gauge", NULL, 0 },
 	[COUNTER] = { "counter", NULL, 0 },
+	[TIME_COUNTER] = { "counter", NULL, 0 },
 	[ACTIONS] = { "counter", "action", DMONITOR_ACTION_COUNT },
 	[STATUSES] = { "counter", "status", DMONITOR_STATUS_COUNT },
 	[CODES] = { "counter", "code", DMONITOR_CODE_COUNT },
@@ -43,6 +56,8 @@ static const struct metric {
 	  "Time in seconds since the server started" },
 	{ "loop_delay_seconds", SECONDS, AT(loop_delay_ns), NULL,
 	  "Time for which the main loop has been blocked" },
+	{ "busy_seconds_total", TIME_COUNTER, AT(busy_ns), NULL,
+	  "Time in which the main loop was not waiting or polling for requests" },
 	{ "holdoff_seconds", SECONDS, AT(gauges.holdoff_ns), NULL,
 	  "Time until the server grants monitors and items after a stale journal" },
 	{ "log_lines_dropped_total", COUNTER, AT(dropped_lines), NULL,
@@ -68,6 +83,8 @@ static const struct metric {
 	  "Longest time for which a queued client has waited to enter" },
 	{ "grants_total", COUNTER, AT(totals.grants), "grants",
 	  "Number of times a monitor was granted to a new owner" },
+	{ "held_seconds_total", TIME_COUNTER, AT(totals.held_ns), NULL,
+	  "Total time from the grants of monitors to their releases" },
 	{ "abandonments_total", COUNTER, AT(totals.abandonments), "abandonments",
 	  "Number of monitors abandoned because the owner's session ended while it held them" },
 	{ "loans_total", COUNTER, AT(totals.loans), "loans",
@@ -196,6 +213,10 @@ static void print_values(FILE *file, const struct metric *metric, const void *me
 		break;
 	case SECONDS:
 		print_value(file, metric, NULL, seconds(*values));
+		break;
+	case TIME_COUNTER:
+		fprintf(file, "dmonitor_%s %.6f\n", metric->name,
+		        *(const double *)member / DMONITOR_NS_PER_S);
 		break;
 	case ACTIONS:
 	case STATUSES:

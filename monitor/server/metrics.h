@@ -34,6 +34,7 @@ struct metrics_sample {
 	int64_t journal_available, journal_full, journal_bytes, journal_quota_bytes,
 	    compaction_fails;
 	int64_t certificate_expiry_s;
+	double busy_ns;
 	struct metrics_histogram commits;
 	struct dmonitor_limits limits;
 	struct dmonitor_totals totals;

@@ -284,6 +284,7 @@ static bool publish(struct telemetry *telemetry, const struct dmonitor_core *cor
 		dmonitor_core_totals(core, &sample->totals);
 		complete = dmonitor_core_scan(core, core_now_ns, &telemetry->scan, &sample->gauges);
 		sample->connections = dmonitor_transport_connections(telemetry->transport);
+		sample->busy_ns = (double)dmonitor_transport_busy_ns(telemetry->transport);
 	}
 	if (pthread_mutex_trylock(&telemetry->lock) == 0) {
 		telemetry->published = *sample;

@@ -414,6 +414,15 @@ int64_t dmonitor_transport_connections(const struct dmonitor_transport *transpor
 	return transport->gate.open;
 }
 
+int64_t dmonitor_transport_busy_ns(const struct dmonitor_transport *transport)
+{
+	const struct dmonitor_spin *spin = &transport->spin;
+
+	if (spin->end_ns == 0)
+		return 0;
+	return spin->busy_ns + dmonitor_clock_now_ns() - spin->end_ns;
+}
+
 static struct peer *find(const struct dmonitor_transport *transport, uint64_t number)
 {
 	struct peer *peer = transport->served;

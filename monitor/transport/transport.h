@@ -60,6 +60,9 @@ bool dmonitor_transport_has_backlog(const struct dmonitor_transport *transport);
 /* The number of connections that count towards the limit. */
 int64_t dmonitor_transport_connections(const struct dmonitor_transport *transport);
 
+/* The total time so far in which the caller was not waiting for input. */
+int64_t dmonitor_transport_busy_ns(const struct dmonitor_transport *transport);
+
 /* Sends what is still to be sent, for half a second at most. */
 void dmonitor_transport_free(struct dmonitor_transport **transport);
 
