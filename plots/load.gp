@@ -5,7 +5,7 @@ load "style.gp"
 title = "Latency under load: ".suite
 question = "Latency by offered rate (lower is better)"
 bars = "Latency counts from the scheduled arrival. ".pooling_note \
-	.if_shown("hollow", " Hollow marker: a lower bound, or a rate that was not sustained.")
+	.if_shown("hollow", " Hollow marker: a lower bound, a run that was too short, or a rate that was not sustained.")
 panel_height = 470
 panel_rows = (panels + 1) / 2
 panel_width = panels > 1 ? 480 : 1050

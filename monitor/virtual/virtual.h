@@ -145,7 +145,13 @@ void virtual_server_stop(void);
 /* Suspend the server until ${until_ns}; 0 resumes it. */
 void virtual_server_stall(int64_t until_ns);
 
-int64_t virtual_server_busy_ns(void);
+/* Totals since the server started. */
+struct virtual_usage {
+	int64_t busy_ns, commits, grants;
+	double held_ns; /* from the grants of monitors to their releases */
+};
+
+struct virtual_usage virtual_server_usage(void);
 
 /* The server's counters, which the caller frees. Reading them takes no time. */
 struct dmonitor_status_report *virtual_server_report(void);

@@ -9,6 +9,7 @@
 
 #include <utlist.h>
 
+#include "monitor/core/core_gauges.h"
 #include "monitor/core/pacing.h"
 
 static struct virtual_server {
@@ -21,7 +22,7 @@ static struct virtual_server {
 	unsigned in_row;       /* packets served since the core's timers last ran */
 	int64_t commit_due_ns; /* when to commit changes that have no reply; INT64_MAX: none */
 	int64_t busy_until_ns, stalled_until_ns;
-	int64_t busy_ns;
+	int64_t busy_ns, commits;
 } server;
 
 static void charge(int64_t span_ns)
@@ -173,6 +174,7 @@ static void flush(void)
 		charge(costs->commit_ns +
 		       costs->commit_change_ns * (int64_t)dmonitor_core_change_count(server.core));
 		dmonitor_core_written(server.core);
+		server.commits++;
 	}
 	server.commit_due_ns = INT64_MAX;
 	server.batch = 0;
@@ -265,9 +267,15 @@ void virtual_server_stall(int64_t until_ns)
 	schedule();
 }
 
-int64_t virtual_server_busy_ns(void)
+struct virtual_usage virtual_server_usage(void)
 {
-	return server.busy_ns;
+	struct dmonitor_totals totals;
+
+	dmonitor_core_totals(server.core, &totals);
+	return (struct virtual_usage){ .busy_ns = server.busy_ns,
+		                       .commits = server.commits,
+		                       .grants = (int64_t)totals.grants,
+		                       .held_ns = totals.held_ns };
 }
 
 struct dmonitor_status_report *virtual_server_report(void)

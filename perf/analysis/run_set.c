@@ -155,6 +155,9 @@ static int read_runs(const char *table, bool with_suspect, bool measured, struct
 		failure = run_set_keys(set);
 	if (failure == 0)
 		failure = run_set_scopes(set);
+	for (size_t i = 0; i < set->count && failure == 0; i++)
+		set->points[i].limit =
+		    point_limit_of(&set->table, set->points[i].rows, set->points[i].count);
 	if (failure == 0)
 		free_metric_choose(set);
 	if (failure == 0 && measured)

@@ -17,6 +17,7 @@
 #include "factor.h"
 #include "perf/results/file_names.h"
 #include "metrics.h"
+#include "point_limit.h"
 #include "pooled.h"
 
 enum {
@@ -80,6 +81,7 @@ struct run_set_point {
 	const struct run_set_scope *scope;       /* its scenario's points */
 	const char *cells[KEYS_PER_SECTION_MAX]; /* see run_set_cell() */
 	bool simulated;
+	struct point_limit limit;
 	const struct metric *free_metric; /* see free_metric.h */
 	const char *transport; /* the whole cell, which includes the link; NULL: unknown */
 

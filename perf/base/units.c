@@ -245,3 +245,15 @@ void units_print_thousands(double number, char text[UNITS_TEXT_BYTES])
 	else
 		units_print_number(number, text);
 }
+
+double units_round_up_ns(double time_ns)
+{
+	const double minute_ns = 60e9, hour_ns = 60 * minute_ns;
+	double unit_ns = 1;
+	if (time_ns > 2 * hour_ns)
+		unit_ns = hour_ns;
+	else if (time_ns > 2 * minute_ns)
+		unit_ns = minute_ns;
+	const double step_ns = unit_ns * pow(10, fmax(floor(log10(time_ns / unit_ns)) - 1, 0));
+	return ceil(time_ns / step_ns) * step_ns;
+}

@@ -51,6 +51,9 @@ void units_print_percent(int64_t value_ppm, char text[UNITS_TEXT_BYTES]);
 void units_print_time(double duration_ns, char text[UNITS_TEXT_BYTES]);
 void units_print_set_time(double duration_ns, char text[UNITS_TEXT_BYTES]);
 
+/* Round an advised setting up to two significant digits of hours, minutes or seconds. */
+double units_round_up_ns(double time_ns);
+
 /* The name of the unit that fits ${duration_ns}, from "ns" to "d", and its length. */
 const char *units_of_time(double duration_ns, double *unit_ns);
 

@@ -8,6 +8,7 @@
 #include "perf/machine/build_info.h"
 #include "perf/base/cpus.h"
 #include "perf/engines/engine.h"
+#include "perf/limits/limits.h"
 #include "perf/machine/machine.h"
 #include "perf/scenario/demand.h"
 #include "perf/scenario/trace_rules.h"
@@ -17,13 +18,12 @@
 /* Per completed operation. More would reach the 99th percentile. */
 #define UNFINISHED_MAX 0.01
 
-/* CPUs that the workers can use. */
-static double cpus_of(const struct factors *factors, const struct machine *machine)
+/* The number of CPUs that processes can use if they are pinned to ${list}. */
+static double cpus_of(const char *list, const struct machine *machine)
 {
 	cpu_set_t own;
 	double cpus = machine_cpus(machine);
-	if (strcmp(factors->worker_cpus, KEYS_ANY_CPU) == 0 ||
-	    cpus_read(factors->worker_cpus, &own) != 0)
+	if (strcmp(list, KEYS_ANY_CPU) == 0 || cpus_read(list, &own) != 0)
 		return cpus;
 	return fmin(cpus, CPU_COUNT(&own));
 }
@@ -79,49 +79,20 @@ static bool is_steady(const struct factors *factors)
 	return rates.low_per_s == rates.high_per_s;
 }
 
-/* ${cpus} is NAN unless the workers ran on this machine. */
-static struct quality_idle idle_of(const struct factors *factors, const struct run_result *result,
-                                   double cpus)
+static struct limits_input limits_input_of(const struct factors *factors,
+                                           const struct machine *machine,
+                                           const struct quality_facts *facts,
+                                           const struct run_result *result)
 {
-	const struct histogram *puts = &result->latency[OPERATION_PUT][OPERATION_SERVICE];
-	const struct histogram *gets = &result->latency[OPERATION_GET][OPERATION_SERVICE];
-	const struct item_result *items = &result->items;
-	const uint64_t traits = engine_of(factors->engine)->traits;
-	const double window_ns = (double)factors->duration_ns;
-	const double run_ns = (double)result->duration_ns;
-	const double buffers = (double)workload_monitors(factors, ROLE_PRODUCER);
-	/* The calls of the saturated side do not wait for the other side, so they are the shorter.
-	 */
-	const double call =
-	    fmin((double)histogram_quantile(puts, 0.5), (double)histogram_quantile(gets, 0.5)) /
-	    run_ns;
-	const double work = items->window_ns > 0
-	                        ? items->work_ns / (double)items->window_ns
-	                        : demand_work(factors, ROLE_CONSUMER).mean_ns *
-	                              (double)run_result_items(result, OPERATION_GET) /
-	                              fmax(run_ns, window_ns) / (double)factors->consumers;
-	/* The monitor is held for one round trip, and a confirmed exit makes a call take two. */
-	const double held = (double)(puts->count + gets->count) * call / buffers /
-	                    (factors->exit_mode == EXIT_CONFIRMED ? 2 : 1);
-	const bool in_monitor = workload_has_monitor_buffer(factors);
-	return (struct quality_idle){
-		.consumers = 1 - work - (double)gets->count * call / (double)factors->consumers,
-		.consumers_work = 1 - work,
-		.producers = 1 - (double)puts->count * call / (double)factors->producers,
-		.server =
-		    1 - fmax(result->server_busy_ratio, (double)result->server_cpu_ns / run_ns),
-		.cpus =
-		    1 - (double)(result->workers_cpu_ns + result->server_cpu_ns) / run_ns / cpus,
-		.lock = in_monitor ? 1 - held : 1,
-		.polls = traits & ENGINE_POLLS,
-		.bursts = !is_steady(factors),
-		.filled = (double)items->backlog_max > (double)factors->capacity * buffers,
-		.faults = strcmp(factors->faults, "none") != 0,
-		.holders = workload_count(factors, ROLE_HOLDER) > 0,
-		.batch_at_limit = in_monitor || factors->batch >= factors->capacity,
-		.hoards = factors->consumers > 1 && work > 0 &&
-		          run_result_items(result, OPERATION_GET) > 2 * gets->count,
-		.lockers = workload_count(factors, ROLE_LOCKER) > 0,
+	return (struct limits_input){
+		.factors = factors,
+		.result = result,
+		.cpus = isnan(facts->cpus) ? NAN : machine_cpus(machine),
+		.worker_cpus = facts->cpus,
+		.server_cpus = cpus_of(factors->server_cpu, machine),
+		.steady_rate = is_steady(factors),
+		.backlog_grows = quality_backlog_grows(&facts->items),
+		.misses_rate = facts->rate_achieved_ratio < QUALITY_RATE_MIN,
 	};
 }
 
@@ -157,7 +128,7 @@ void run_quality_judge(const struct factors *factors, const struct provenance *p
 	facts.timer_pair_p50_ns = resources->timer_pair_p50_ns;
 	if (real && factors->workers != WORKERS_JOINED) {
 		facts.workers = (int64_t)workload_workers(factors);
-		facts.cpus = cpus_of(factors, &machine);
+		facts.cpus = cpus_of(factors->worker_cpus, &machine);
 	}
 	if (is_steady(factors)) {
 		facts.drift_change = resources->drift_change;
@@ -174,11 +145,21 @@ void run_quality_judge(const struct factors *factors, const struct provenance *p
 		                "operations completed (raise duration)",
 		                100 * (1 - result->window.littles_law_ratio));
 	facts.items = items_of(factors, result);
-	if (facts.items.open)
-		facts.items.idle = idle_of(factors, result, facts.cpus);
 	facts.build_warning = real ? build_info_warning() : NULL;
 	facts.sanitized = real && provenance->sanitized;
+
+	/* A run that took turns had only parts of its window. */
+	const bool has_budget = result->turns < 0 && workload_run_kind(factors) != RUN_OF_KILLS;
+	const struct limits_input input = limits_input_of(factors, &machine, &facts, result);
+	struct limits_loads loads;
+	if (has_budget) {
+		limits_measure(&input, &result->budget, &loads);
+		facts.items.advice = limits_decide(&input, &loads, &result->budget);
+	}
 	quality_judge(&facts, &result->quality);
+	if (has_budget)
+		limits_check_steady(&input, &loads, result->quality.codes, &result->budget);
+
 	/* An open loop reports this as a missed rate. */
 	if (factors->mode == MODE_CLOSED &&
 	    (double)result->window.unfinished > UNFINISHED_MAX * (double)result->operations)

@@ -41,8 +41,8 @@ static void describe_bars(struct chart_page *page, struct chart_range runs)
 
 struct drawn_runs {
 	size_t count, simulated, disturbed;
-	uint64_t disturbances;                  /* a set of QUALITY_BIT() */
-	bool failed, bounds, producers, by_run; /* true of any of their points */
+	uint64_t disturbances;                            /* a set of QUALITY_BIT() */
+	bool failed, bounds, unsteady, producers, by_run; /* true of any of their points */
 };
 
 static struct drawn_runs count_drawn(const struct chart_page *page)
@@ -64,6 +64,7 @@ static struct drawn_runs count_drawn(const struct chart_page *page)
 		drawn.by_run |= free_metric_is_open(point) && point->count > 1;
 		drawn.failed |= point->runs > point->count;
 		drawn.producers |= point->producers > 0;
+		drawn.unsteady |= !page->without_latency && point->limit.unsteady != BUDGET_STEADY;
 		drawn.bounds |= !page->without_latency && pooled_any_at_least(point);
 	}
 	return drawn;
@@ -103,6 +104,9 @@ void chart_caption_write(struct chart_page *page)
 	sentence_append(text, sizeof(text), "%.0f run%s per point%s.%s", runs.high,
 	                sentence_s((size_t)runs.high), drawn.failed ? ", without failed runs" : "",
 	                drawn.bounds ? " Some latencies are only lower bounds." : "");
+	if (drawn.unsteady)
+		sentence_append(text, sizeof(text),
+		                " Some latencies are not those of a steady state.");
 	if (rate_definition_older_build(page->results) != NULL)
 		sentence_append(text, sizeof(text), " The builds define throughput differently.");
 	if (2 * drawn.disturbed > drawn.count)

@@ -50,7 +50,8 @@ static void write_curve(const struct chart_against *chart, size_t family, size_t
 			double achieved =
 			    run_set_column(chart->results, mark->point, "rate_achieved_ratio").low;
 			bool sustained = chart_metric_keeps_up(chart->results, mark->point) &&
-			                 mark->y[curve].ceiling.median == 0;
+			                 mark->y[curve].ceiling.median == 0 &&
+			                 mark->point->limit.unsteady == BUDGET_STEADY;
 
 			if (mark->line != family || value_ns < 0 ||
 			    (block != LINE && sustained != (block == SUSTAINED)))

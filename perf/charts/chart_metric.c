@@ -35,6 +35,9 @@ struct spread chart_metric_throughput(const struct run_set *results,
 
 bool chart_metric_keeps_up(const struct run_set *results, const struct run_set_point *point)
 {
+	if (point->count > 0 &&
+	    point_limit_load(&results->table, point->rows[0]) != BUDGET_NO_VERDICT)
+		return !point->limit.overloaded;
 	return !(run_set_column(results, point, "rate_achieved_ratio").low < 0.95) &&
 	       !run_set_unsteady(results, point);
 }
@@ -76,7 +79,10 @@ struct spread chart_metric_quantile(const struct run_set *results,
 		if (runs.count == point->count)
 			return runs;
 	}
-	if (latency && pooled_at_least(point, latency->operation, latency->clock, quantile))
+	const bool filling =
+	    latency == point->pooled.item && point->limit.unsteady == BUDGET_FILLING;
+	if (latency &&
+	    (filling || pooled_at_least(point, latency->operation, latency->clock, quantile)))
 		spread.ceiling.median = INFINITY;
 	return spread;
 }

@@ -118,6 +118,8 @@ struct engine_messages {
 	int64_t sent;
 	int64_t loans;   /* monitors that were lent, */
 	int64_t recalls; /* and times that one was asked for */
+	/* From the metrics of a monitor_server; all 0 if it has none, as before release 0.7.0. */
+	double grants, held_ns, busy_ns;
 };
 
 /* What is promised to who uses it, beyond exclusion; for people to compare. */
@@ -153,6 +155,7 @@ enum engine_trait {
 	ENGINE_FAULT_AUDIT = 1 << 18, /* the audit can tell what its killed workers had done */
 	ENGINE_TLS = 1 << 19,         /* another system that supports link = tls */
 	ENGINE_PROGRAM = 1 << 20,     /* it is external, and each worker runs its command */
+	ENGINE_ONE_THREAD = 1 << 21,  /* its server can use only one CPU for requests */
 };
 
 struct engine {

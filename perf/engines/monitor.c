@@ -292,7 +292,8 @@ const struct engine engine_monitor = {
 	        "the monitor. With storage = server, the buffer is a queue, and a put or get is "
 	        "one round trip",
 	.traits = ENGINE_LINKS | ENGINE_STORES | ENGINE_LENDS | ENGINE_EXITS | ENGINE_LEASES |
-	          ENGINE_FAULT_AUDIT | ENGINE_QUEUES | ENGINE_BATCHES | ENGINE_ACKS,
+	          ENGINE_FAULT_AUDIT | ENGINE_QUEUES | ENGINE_BATCHES | ENGINE_ACKS |
+	          ENGINE_ONE_THREAD,
 	.check = monitor_check,
 	.ack = monitor_ack,
 	.join = monitor_join,
@@ -302,5 +303,5 @@ const struct engine engine_monitor_poll = {
 	ON_MONITORS,
 	.name = "monitor-poll",
 	.help = "like monitor, but workers poll the server every poll_interval",
-	.traits = ENGINE_LINKS | ENGINE_STORES | ENGINE_POLLS | ENGINE_BATCHES,
+	.traits = ENGINE_LINKS | ENGINE_STORES | ENGINE_POLLS | ENGINE_BATCHES | ENGINE_ONE_THREAD,
 };

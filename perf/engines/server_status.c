@@ -2,6 +2,7 @@
 #include "server_status.h"
 
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include <cjson/cJSON.h>
@@ -10,7 +11,8 @@
 #include "monitor/base/clock.h"
 #include "monitor/base/child.h"
 
-#define REQUEST "{\"action\":\"STATUS\"}"
+#define REQUEST         "{\"action\":\"STATUS\"}"
+#define METRICS_REQUEST "{\"action\":\"STATUS\",\"view\":\"metrics\"}"
 
 enum {
 	ANSWER_TIMEOUT_MS = 2000, /* for one answer */
@@ -65,14 +67,39 @@ static int read_answer(const char *answer, size_t length, struct findings *findi
 	return failure;
 }
 
-static int ask(struct requester *requester, struct findings *findings)
+/* The value of the sample whose line follows ${start}, or 0. */
+static double sample_of(const char *metrics, const char *start)
+{
+	const char *line = strstr(metrics, start);
+	return line != NULL ? strtod(line + strlen(start), NULL) : 0;
+}
+
+static int read_metrics(const char *answer, size_t length, struct findings *findings)
+{
+	struct engine_messages *messages = &findings->messages;
+	cJSON *status = cJSON_ParseWithLength(answer, length);
+	const char *text =
+	    cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(status, "metrics"));
+	if (text != NULL) {
+		messages->grants = sample_of(text, "\ndmonitor_grants_total ");
+		messages->held_ns = 1e9 * sample_of(text, "\ndmonitor_held_seconds_total ");
+		messages->busy_ns = 1e9 * sample_of(text, "\ndmonitor_busy_seconds_total ");
+	}
+	cJSON_Delete(status);
+	return 0;
+}
+
+typedef int reply_reader(const char *answer, size_t length, struct findings *findings);
+
+static int ask(struct requester *requester, const char *request, reply_reader *read_reply,
+               struct findings *findings)
 {
 	const int64_t due_ns = dmonitor_clock_now_ns() + ANSWER_TIMEOUT_MS * DMONITOR_NS_PER_MS;
 	zmq_msg_t reply;
 	zmq_msg_init(&reply);
-	int failure = requester_ask(requester, REQUEST, due_ns, &reply);
+	int failure = requester_ask(requester, request, due_ns, &reply);
 	if (failure == 0)
-		failure = read_answer(zmq_msg_data(&reply), zmq_msg_size(&reply), findings);
+		failure = read_reply(zmq_msg_data(&reply), zmq_msg_size(&reply), findings);
 	zmq_msg_close(&reply);
 	return failure;
 }
@@ -84,13 +111,13 @@ static int ask_until_found(void *wanted)
 	struct requester requester = { .endpoints = findings->endpoint };
 	int failure;
 	int64_t deadline_ns = dmonitor_clock_now_ns() + PATIENCE_MS * DMONITOR_NS_PER_MS;
-	while ((failure = ask(&requester, findings)) == EAGAIN) {
+	while ((failure = ask(&requester, REQUEST, read_answer, findings)) == EAGAIN) {
 		int64_t now_ns = dmonitor_clock_now_ns();
 		if (now_ns > deadline_ns)
 			return ETIMEDOUT;
 		dmonitor_clock_sleep_until(now_ns + DMONITOR_NS_PER_MS);
 	}
-	return failure;
+	return failure != 0 ? failure : ask(&requester, METRICS_REQUEST, read_metrics, findings);
 }
 
 int server_status_messages(const char *endpoint, struct engine_messages *messages)

@@ -13,10 +13,10 @@ enum { ANSWER_FORMAT = 1 };
 
 static const char *const finding_kinds[FINDING_DETAIL + 1] = { "fail",      "regressed", "lost",
 	                                                       "undecided", "pass",      "answer",
-	                                                       "condition", "limit",     "figure",
-	                                                       "caveat",    "detail" };
-static const char *const claim_kinds[CLAIM_OVERLOAD + 1] = { "effect", "plateau", "range", "search",
-	                                                     "overload" };
+	                                                       "answer",    "condition", "limit",
+	                                                       "figure",    "caveat",    "detail" };
+static const char *const claim_kinds[CLAIM_LIMIT + 1] = { "effect", "plateau",  "range",
+	                                                  "search", "overload", "limit" };
 
 /* Add ${item} to an object, or to an array if ${name} is NULL. Returns it, or clears *${ok}. */
 static cJSON *add(bool *ok, cJSON *parent, const char *name, cJSON *item)
@@ -66,6 +66,15 @@ static void add_figures(bool *ok, cJSON *object, const struct claim *claim)
 	add(ok, object, "verdict", cJSON_CreateString(claim_verdict(claim)));
 }
 
+static void add_limit(bool *ok, cJSON *object, const struct point_limit *limit)
+{
+	char names[BUDGET_TEXT_BYTES];
+	add(ok, object, "limited_by",
+	    cJSON_CreateString(budget_print_limits(limit->resources, names)));
+	add(ok, object, "utilisation", cJSON_CreateNumber(limit->busy));
+	add(ok, object, "remedy", text_or_null(limit->remedy));
+}
+
 static void add_claim(bool *ok, cJSON *object, const struct claim *claim, size_t finding)
 {
 	add(ok, object, "kind", cJSON_CreateString(claim_kinds[claim->kind]));
@@ -82,6 +91,20 @@ static void add_claim(bool *ok, cJSON *object, const struct claim *claim, size_t
 		add_pair(ok, points, NULL, text_or_null(claim->points[i].ids[0]),
 		         text_or_null(claim->points[i].ids[1]));
 	add_figures(ok, object, claim);
+	if (claim->limit != NULL)
+		add_limit(ok, object, claim->limit);
+}
+
+/* Add either the claims on limits or all others. */
+static void add_claims(bool *ok, cJSON *claims, const struct findings *findings, bool limits)
+{
+	for (size_t i = 0; i < findings->count; i++) {
+		for (size_t k = findings->all[i].first_claim; k < findings->all[i].end_claim; k++) {
+			if ((findings->claims[k].kind == CLAIM_LIMIT) == limits)
+				add_claim(ok, add(ok, claims, NULL, cJSON_CreateObject()),
+				          &findings->claims[k], i);
+		}
+	}
 }
 
 bool findings_add_to_json(const struct findings *findings, struct cJSON *root)
@@ -94,10 +117,9 @@ bool findings_add_to_json(const struct findings *findings, struct cJSON *root)
 		cJSON *object = add(&ok, sentences, NULL, cJSON_CreateObject());
 		add(&ok, object, "kind", cJSON_CreateString(finding_kinds[finding->kind]));
 		add(&ok, object, "text", cJSON_CreateString(finding->text));
-		for (size_t k = finding->first_claim; k < finding->end_claim; k++)
-			add_claim(&ok, add(&ok, claims, NULL, cJSON_CreateObject()),
-			          &findings->claims[k], i);
 	}
+	add_claims(&ok, claims, findings, false);
+	add_claims(&ok, claims, findings, true);
 	return ok;
 }
 

@@ -9,7 +9,8 @@ enum claim_kind {
 	CLAIM_PLATEAU, /* a higher value, compared with the one at which the gains end */
 	CLAIM_RANGE,   /* the highest point, compared with the lowest */
 	CLAIM_SEARCH,
-	CLAIM_OVERLOAD
+	CLAIM_OVERLOAD,
+	CLAIM_LIMIT /* what limits one point */
 };
 
 /* Each array has the reference first. What does not apply is NULL, "" or NAN. */
@@ -22,6 +23,7 @@ struct claim {
 		const char *ids[2];
 	} * points; /* with several pairs, the ratio is their geometric mean */
 	size_t point_count;
+	const struct point_limit *limit;
 	const struct metric *metric; /* without one, the remaining members are unused */
 	double medians[2];
 	bool at_least[2];

@@ -11,9 +11,8 @@
 
 enum { NAMED_MAX = 3, LEADING_MAX = 5 };
 
-static const char *const labels[FINDING_DETAIL + 1] = { "FAIL", "REGRESSED", "LOST", "UNDECIDED",
-	                                                "PASS", "",          "",     "",
-	                                                "",     "",          "" };
+static const char *const labels[FINDING_PASS + 1] = { "FAIL", "REGRESSED", "LOST", "UNDECIDED",
+	                                              "PASS" };
 
 static void set_alert(struct findings *findings)
 {
@@ -92,13 +91,15 @@ void findings_rank(struct findings *findings, enum finding_kind kind, double siz
 	for (; at > findings->all && at[-1].kind == kind && at[-1].size < size; at--)
 		*at = at[-1];
 	*at = ranked;
-	set_alert(findings);
+	if (findings->all->kind < FINDING_PASS)
+		set_alert(findings);
 }
 
 const char *findings_label(const struct findings *findings, size_t index)
 {
 	const enum finding_kind kind = findings->all[index].kind;
-	return kind == FINDING_PASS && findings->all->kind < FINDING_PASS ? "" : labels[kind];
+	const bool is_suppressed = kind == FINDING_PASS && findings->all->kind < FINDING_PASS;
+	return kind > FINDING_PASS || is_suppressed ? "" : labels[kind];
 }
 
 const char *findings_verdict(const struct findings *findings)
@@ -110,12 +111,16 @@ const char *findings_verdict(const struct findings *findings)
 bool findings_leads(const struct findings *findings, size_t index)
 {
 	const enum finding_kind kind = findings->all[index].kind;
-	size_t first = 0;
+	size_t position = 0;
 	/* Only the first LEADING_MAX findings of a kind go above the tables. Figures share that
-	 * limit with answers, so count their position from the first answer. */
-	while (findings->all[first].kind < (kind == FINDING_FIGURE ? FINDING_ANSWER : kind))
-		first++;
-	return kind < FINDING_CAVEAT && index - first < LEADING_MAX;
+	 * limit with the answers and their conditions. */
+	for (const struct finding *earlier = findings->all; earlier < findings->all + index;
+	     earlier++) {
+		const bool shares =
+		    earlier->kind >= FINDING_ANSWER && earlier->kind != FINDING_CAUSE;
+		position += earlier->kind == kind || (kind == FINDING_FIGURE && shares);
+	}
+	return kind < FINDING_CAVEAT && position < LEADING_MAX;
 }
 
 void point_list_add(struct point_list *list, const char *name)

@@ -15,6 +15,7 @@ enum finding_kind {
 	FINDING_UNDECIDED, /* runs are missing, or a comparison could not be made */
 	FINDING_PASS,
 	FINDING_ANSWER,
+	FINDING_CAUSE,     /* the resources that limit a scenario; answer.json calls it an answer */
 	FINDING_CONDITION, /* an assumption on which an answer depends */
 	FINDING_LIMIT,     /* qualifies every table, such as the wait before "lost" or "never" */
 	FINDING_FIGURE,    /* a figure that supports the answers */

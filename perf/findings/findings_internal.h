@@ -49,6 +49,13 @@ void findings_add_summary(struct findings *findings);
 void findings_add_ranges(struct findings *findings);
 void findings_add_caveats(struct findings *findings);
 
+/* Name what limits the points of each scenario. */
+void findings_add_limits(struct findings *findings);
+
+/* Report the figures that the run's length, a default deadline or the consumers' quotas decided.
+ * findings_add_summary() calls this. */
+void findings_add_conditions(struct findings *findings);
+
 /* Add the findings on searches and trace replays. findings_add_problems() calls this. */
 void findings_add_searches(struct findings *findings);
 

@@ -54,7 +54,9 @@ static struct extremes find_extremes(const struct run_set *results, const struct
 				continue;
 			found.points[end] = point;
 			medians[end] = own.median;
-			found.claim.at_least[end] = own.ceiling.median > 0;
+			found.claim.at_least[end] =
+			    own.ceiling.median > 0 ||
+			    point_limit_unsteady(&point->limit, metric) == BUDGET_FILLING;
 		}
 	}
 	found.claim.ratio = medians[1] / medians[0];

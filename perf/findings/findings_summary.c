@@ -2,10 +2,11 @@
 #include "findings_internal.h"
 
 #include <math.h>
+#include <stdlib.h>
 #include <string.h>
 
-#include "perf/analysis/rate_definition.h"
 #include "perf/analysis/free_metric.h"
+#include "perf/analysis/rate_definition.h"
 #include "perf/base/units.h"
 #include "perf/results/stored_quality.h"
 
@@ -75,11 +76,7 @@ static void add_breakdowns(struct findings *findings)
 	char name[POINT_NAME_BYTES];
 	for (size_t i = 0; i < results->count; i++) {
 		const struct run_set_point *point = &results->points[i];
-		const size_t behind = run_set_runs_with(results, point,
-		                                        QUALITY_BIT(QUALITY_BACKLOG_GROWTH) |
-		                                            QUALITY_BIT(QUALITY_RATE));
-		if (free_metric_is_open(point) && !run_set_is_probe(point) &&
-		    2 * behind > point->count) {
+		if (point->limit.overloaded && !run_set_is_probe(point)) {
 			point_list_add(&overloaded, findings_name(results, point, name));
 			findings_claim(findings, (struct claim){ CLAIM_OVERLOAD,
 			                                         .scenario = point->scenario });
@@ -90,8 +87,11 @@ static void add_breakdowns(struct findings *findings)
 	}
 	if (overloaded.count > 0)
 		findings_add(findings, FINDING_ANSWER,
-		             "The load was not sustained at %zu point%s (%s).", overloaded.count,
-		             sentence_s(overloaded.count), point_list_end(&overloaded));
+		             "The load was not sustained at %zu point%s (%s).%s", overloaded.count,
+		             sentence_s(overloaded.count), point_list_end(&overloaded),
+		             results->plan != NULL && results->plan->settings.quick == QUICK_YES
+		                 ? " --quick raises low rates, so run without it to test yours."
+		                 : "");
 	if (stuck.count > 0)
 		findings_add(findings, FINDING_ANSWER,
 		             "At least one fault had no recovery at %zu point%s (%s).", stuck.count,
@@ -117,6 +117,8 @@ void findings_add_summary(struct findings *findings)
 	add_verdict(findings);
 	add_breakdowns(findings);
 	add_short_windows(findings);
+	if (!run_set_is_against(results))
+		findings_add_conditions(findings);
 	const char *build = rate_definition_older_build(results);
 	if (build != NULL)
 		findings_add(
@@ -126,43 +128,92 @@ void findings_add_summary(struct findings *findings)
 		    build);
 }
 
-/* Report the runs with the quality warning ${code}. It is a minor detail if it affects under a
- * third of each point's runs. Skip CPU oversubscription, which has a footnote in the table. */
-static void add_suspects(struct findings *findings, enum quality_code code)
+/* The runs of ${point} that have the quality warning ${code}. *${first} is the row of the first. */
+static size_t count_suspects(const struct run_set *results, const struct run_set_point *point,
+                             enum quality_code code, size_t *first)
+{
+	size_t count = 0;
+	for (size_t k = point->count; k-- > 0;) {
+		const size_t row = point->rows[k];
+		if (!results->run[row].excused &&
+		    (stored_quality_codes(&results->table, row) & QUALITY_BIT(code))) {
+			*first = row;
+			count++;
+		}
+	}
+	return count;
+}
+
+/* The remedy that the message of ${code} at ${point} lacks, or "". */
+static const char *remedy_of(const struct run_set *results, const struct run_set_point *point,
+                             enum quality_code code)
+{
+	/* Results that have reason codes store the remedy for a missed rate in their message. */
+	if (code == QUALITY_RATE && csv_read_column(&results->table, "quality_codes") >= 0)
+		return "";
+	const char *remedy = stored_quality_remedy(&results->table, point->rows[0], code);
+	return remedy != NULL ? remedy : "";
+}
+
+/* Whether ${code} comes with the same advice at two points. In an open loop, some messages include
+ * the remedy for the point's limit. */
+static bool share_advice(const struct run_set *results, const struct run_set_point *a,
+                         const struct run_set_point *b, enum quality_code code)
+{
+	if (code != QUALITY_RATE && code != QUALITY_BACKLOG_GROWTH && code != QUALITY_ITEM_LATENCY)
+		return strcmp(remedy_of(results, a, code), remedy_of(results, b, code)) == 0;
+	if (free_metric_is_open(a) != free_metric_is_open(b))
+		return false;
+	return !free_metric_is_open(a) || strcmp(a->limit.remedy, b->limit.remedy) == 0;
+}
+
+/* Report the runs with the quality warning ${code} that share the advice of the point ${example},
+ * and mark their points as ${reported}. The warning is a minor detail if it affects under a third
+ * of each point's runs. */
+static void add_suspects(struct findings *findings, enum quality_code code, size_t example,
+                         bool *reported)
 {
 	const struct run_set *results = &findings->results;
-	/* Results that have reason codes store the remedy for a missed rate in their message. */
-	const bool advised =
-	    code == QUALITY_RATE && csv_read_column(&results->table, "quality_codes") >= 0;
-	char remedies[QUALITY_REASONS_BYTES] = "";
-	char example[QUALITY_REASONS_BYTES] = "";
-	size_t runs = 0;
+	const char *remedy = remedy_of(results, &results->points[example], code);
+	char message[QUALITY_REASONS_BYTES] = "";
+	size_t runs = 0, row;
 	bool matters = false;
-	for (size_t i = 0; i < results->count; i++) {
+	for (size_t i = example; i < results->count; i++) {
 		const struct run_set_point *point = &results->points[i];
-		size_t own = 0;
-		for (size_t k = 0; k < point->count; k++) {
-			const size_t row = point->rows[k];
-			if (results->run[row].excused ||
-			    !(stored_quality_codes(&results->table, row) & QUALITY_BIT(code)))
-				continue;
-			own++;
-			if (*example == '\0')
-				stored_quality_message(&results->table, row, code, example);
-			const char *remedy = stored_quality_remedy(&results->table, row, code);
-			if (!advised && remedy != NULL && strstr(remedies, remedy) == NULL)
-				sentence_append(remedies, sizeof(remedies), "%s%s",
-				                *remedies != '\0' ? ", or " : "; ", remedy);
-		}
+		if (!share_advice(results, point, &results->points[example], code))
+			continue;
+		const size_t own = count_suspects(results, point, code, &row);
+		if (own > 0 && *message == '\0')
+			stored_quality_message(&results->table, row, code, message);
+		reported[i] = true;
 		runs += own;
 		/* add_short_windows() has reported the other points with too few cycles. */
 		if (code != QUALITY_FEW_CYCLES || run_set_is_probe(point))
 			matters |= own > 0 && 3 * own >= point->count;
 	}
-	if (*example != '\0' && code != QUALITY_OVERSUBSCRIPTION)
+	if (*message != '\0')
 		findings_add(findings, matters ? FINDING_CAVEAT : FINDING_DETAIL,
-		             "%s%s (%zu of %zu run%s).", example, remedies, runs, results->runs_ok,
-		             sentence_s(results->runs_ok));
+		             "%s%s%s (%zu of %zu run%s).", message, *remedy != '\0' ? "; " : "",
+		             remedy, runs, results->runs_ok, sentence_s(results->runs_ok));
+}
+
+/* CPU oversubscription has a footnote in the table instead. */
+static void add_all_suspects(struct findings *findings)
+{
+	const size_t count = findings->results.count;
+	bool *reported = malloc(count + 1);
+	findings->no_memory |= reported == NULL;
+	for (enum quality_code code = 0; code <= QUALITY_OTHER && reported != NULL; code++) {
+		memset(reported, code == QUALITY_OVERSUBSCRIPTION, count);
+		for (size_t i = 0; i < count; i++) {
+			size_t row;
+			if (!reported[i] &&
+			    count_suspects(&findings->results, &findings->results.points[i], code,
+			                   &row) > 0)
+				add_suspects(findings, code, i, reported);
+		}
+	}
+	free(reported);
 }
 
 static const char *lack_of(const struct run_set *results, size_t index)
@@ -203,6 +254,5 @@ void findings_add_caveats(struct findings *findings)
 		    findings, FINDING_ANSWER,
 		    "%zu of %zu points could not be measured; see \"Not supported\" below.",
 		    lacking, results->count);
-	for (enum quality_code code = 0; code <= QUALITY_OTHER; code++)
-		add_suspects(findings, code);
+	add_all_suspects(findings);
 }

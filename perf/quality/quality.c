@@ -8,9 +8,6 @@
 
 #include "perf/base/units.h"
 
-/* A part that is idle for less than this is saturated; for more than half, it is not. */
-#define SATURATED_IDLE 0.15
-
 const struct quality_kind quality_kinds[QUALITY_CODES] = {
 	[QUALITY_BUILD] = { "build", "rebuild with the default compiler flags" },
 	[QUALITY_STEAL] = { "steal", "use a machine with dedicated CPUs" },
@@ -108,59 +105,11 @@ static void judge_machine(const struct quality_facts *facts, struct quality *qua
 		                (long long)facts->timer_pair_p50_ns);
 }
 
-static const char *bottleneck(struct quality *quality, enum quality_code code, const char *advice)
+static const char *remedy(const struct quality_items *items, struct quality *quality)
 {
-	quality->codes |= QUALITY_BIT(code);
-	return advice;
-}
-
-/* Why an open loop's items were not delivered as they arrived, and what helps. Adds the code of a
- * saturated part to ${quality}. */
-static const char *remedy(const struct quality_idle *idle, struct quality *quality)
-{
-	const double least = fmin(fmin(idle->consumers, idle->producers), idle->lock);
-	if (idle->consumers_work < SATURATED_IDLE)
-		return "add consumers or lower the rate";
-	if (idle->server < SATURATED_IDLE)
-		return bottleneck(quality, QUALITY_BOTTLENECK_SYSTEM,
-		                  "the server was saturated: raise batch or lower the rate");
-	if (idle->cpus < SATURATED_IDLE)
-		return bottleneck(quality, QUALITY_BOTTLENECK_GENERATOR,
-		                  "the load generator and the server saturated this machine's "
-		                  "CPUs: lower the rate");
-	if (least > 0.5 && idle->hoards)
-		return "items waited in one consumer's batch while others were idle: lower batch";
-	if (least > 0.5 && idle->holders)
-		return "no worker was saturated, so the holders held the items up: lower hold_time";
-	if (idle->lock == least && idle->holders)
-		return "the buffer's lock was saturated: lower holders or the rate";
-	if (least > 0.5 && idle->faults)
-		return "no worker was saturated, so faults held the items up: raise fault_interval";
-	if (least > 0.5 && !idle->bursts)
-		return "no worker was saturated on average: raise duration, drain or max_lag";
-	if (idle->lock == least)
-		return idle->polls ? "the workers polled for the buffer's lock: lower "
-		                     "poll_interval or the rate"
-		                   : bottleneck(quality, QUALITY_BOTTLENECK_SYSTEM,
-		                                "the buffer's lock was saturated: set storage = "
-		                                "server or lower the rate");
-	if (idle->producers == least && idle->batch_at_limit)
-		return "each producer can wait for only one put at a time: add producers";
-	if (idle->producers == least)
-		return "each producer can wait for only one put at a time: add producers or raise "
-		       "batch";
-	if (idle->bursts && idle->filled)
-		return "a burst filled the buffer: add consumers or raise capacity";
-	if (1 - idle->consumers_work < (1 - idle->consumers) / 2 && !idle->batch_at_limit)
-		return "each consumer can wait for only one get at a time: add consumers or raise "
-		       "batch";
-	return "add consumers or lower the rate";
-}
-
-static const char *rate_remedy(const struct quality_items *items, struct quality *quality)
-{
-	return items->puts > 0 && !items->idle.lockers ? remedy(&items->idle, quality)
-	                                               : quality_kinds[QUALITY_RATE].remedy;
+	quality->codes |= items->advice.codes;
+	return *items->advice.text != '\0' ? items->advice.text
+	                                   : quality_kinds[QUALITY_RATE].remedy;
 }
 
 /* A window that is too short for a rate supports no conclusion from rates, unless work was left. */
@@ -187,7 +136,7 @@ static void judge_load(const struct quality_facts *facts, struct quality *qualit
 		quality_suspect(quality, QUALITY_RATE,
 		                "rate: only %.3g %% of the target rate was achieved%s%s%s",
 		                100 * facts->rate_achieved_ratio, advises ? " (" : "",
-		                advises ? rate_remedy(items, quality) : "", advises ? ")" : "");
+		                advises ? remedy(items, quality) : "", advises ? ")" : "");
 	if (fabs(facts->littles_law_ratio - 1) > QUALITY_LITTLE_MAX)
 		quality_suspect(quality, QUALITY_GENERATOR,
 		                "generator: the timed operations and the pauses account for %.3g "
@@ -215,7 +164,7 @@ bool quality_is_growth(double growth, double arrived, double share)
 }
 
 /* A backlog that also falls is a burst that drains, unless each burst leaves more behind. */
-static bool backlog_grows(const struct quality_items *items)
+bool quality_backlog_grows(const struct quality_items *items)
 {
 	const double growth = items->last - items->first;
 	const double in_one_half = fmin(items->middle - items->first, items->last - items->middle);
@@ -246,7 +195,7 @@ static void judge_littles_law(const struct quality_items *items, struct quality 
 		return;
 	const char *advice = items->counted ? "raise items" : "raise duration";
 	if (items->open && items->unfinished > 0)
-		advice = remedy(&items->idle, quality);
+		advice = remedy(items, quality);
 	else if (!items->open &&
 	         items->warmup_s * items->delivered < items->backlog_mean * items->window_s)
 		advice = "raise warmup_time and duration";
@@ -260,7 +209,7 @@ static void judge_littles_law(const struct quality_items *items, struct quality 
 static const char *growth_remedy(const struct quality_items *items, struct quality *quality)
 {
 	if (items->open)
-		return remedy(&items->idle, quality);
+		return remedy(items, quality);
 	if (items->unbounded)
 		return "the producers outpace the consumers, and the engine is not bounded: set "
 		       "mode = open";
@@ -284,7 +233,7 @@ static void judge_items(const struct quality_items *items, struct quality *quali
 	const char *per = units_of_rate(items->arrived / items->window_s, &unit_s);
 	units_print_number(items->arrived / items->window_s * unit_s, arrived);
 	units_print_number(items->delivered / items->window_s * unit_s, delivered);
-	if (backlog_grows(items))
+	if (quality_backlog_grows(items))
 		quality_suspect(quality, QUALITY_BACKLOG_GROWTH,
 		                "backlog: grew by %.0f items, because %s items%s "
 		                "arrived and %s items%s were delivered (%s)",

@@ -100,20 +100,10 @@ bool quality_is_suspect(const struct quality *quality);
 /* Whether a backlog's ${growth} exceeds both chance and ${share} of the arrivals. */
 bool quality_is_growth(double growth, double arrived, double share);
 
-/* The possible bottlenecks of the item flow. Each number is the share of the window in which that
- * part was idle; waiting for items, for space or for the lock counts as idle. */
-struct quality_idle {
-	double consumers;
-	double consumers_work; /* the same, if their calls count as idle too */
-	double producers, server, cpus;
-	double lock; /* of a buffer in a monitor; 1 for other buffers */
-	bool polls;  /* the workers poll for that lock */
-	bool bursts; /* the rate changes, so that a mean can hide saturation */
-	bool filled; /* the backlog exceeded the capacity */
-	bool faults, holders;
-	bool batch_at_limit; /* a larger batch would save no round trips */
-	bool hoards;         /* a consumer's batch can keep items from the other consumers */
-	bool lockers;        /* other workers share the rate, and may have missed it */
+/* Why an open loop's operations were late, and what helps. */
+struct quality_advice {
+	char text[160];
+	uint64_t codes; /* of the bottleneck; a run gets them together with the text */
 };
 
 /* The items of a run. A rule does not apply if its numbers are 0. */
@@ -134,8 +124,11 @@ struct quality_items {
 	double low_rise; /* of its low point, from the first to the last period of the load */
 	double backlog_mean, latency_mean_s;
 	double unfinished;
-	struct quality_idle idle;
+	struct quality_advice advice;
 };
+
+/* Whether the backlog rose by more than chance or a burst explains. */
+bool quality_backlog_grows(const struct quality_items *items);
 
 /* What the rules look at. NAN, and -1 of whole numbers, where it is not known: no rule applies. */
 struct quality_facts {

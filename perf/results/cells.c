@@ -197,6 +197,25 @@ void cells_text(const struct column *column, const struct row *row, char *cell)
 	}
 }
 
+void cells_budget(const struct column *column, const struct row *row, char *cell)
+{
+	const struct budget *budget = &row->result->budget;
+	char limits[BUDGET_TEXT_BYTES];
+	const struct {
+		const char *column, *text;
+	} texts[] = {
+		{ "sustained", budget_load_words[budget->load] },
+		{ "limited_by", budget_print_limits(budget->limits, limits) },
+		{ "limit_remedy", budget->remedy },
+		{ "unsteady",
+		  budget->checks_steady ? budget_unsteady_words[budget->unsteady] : "" },
+	};
+	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
+		if (measured(row) && strcmp(texts[i].column, column->name) == 0)
+			print_text(texts[i].text, cell);
+	}
+}
+
 static bool is_audited(const struct row *row)
 {
 	const enum run_audit audit = row->result->audit;

@@ -16,7 +16,7 @@
 #include "perf/machine/provenance.h"
 #include "perf/run/run.h"
 
-enum { COLUMNS_SCHEMA_VERSION = 17, COLUMNS_RUN_ID_BYTES = 192 };
+enum { COLUMNS_SCHEMA_VERSION = 18, COLUMNS_RUN_ID_BYTES = 192 };
 
 /* The column that files of release 0.5.0 and earlier lack; see analysis/rate_definition.h. */
 #define COLUMNS_OPS_CORRECTION "ops_correction_ratio"

@@ -15,6 +15,7 @@
 #define TORTURE(field)          .print = cells_result, .offset = offsetof(struct run_result, torture.field)
 #define RESULT(field)           .print = cells_result, .offset = offsetof(struct run_result, field)
 #define RATIO(field)            .print = cells_ratio, .offset = offsetof(struct run_result, field)
+#define BUDGET(member)          RATIO(budget.member)
 #define PER_TIME(member)        .print = cells_per_time, .offset = offsetof(struct run_result, member)
 #define KEY(name)               .print = cells_key, .key = name
 #define KEY_IF(name, condition) KEY(name), .when = condition
@@ -53,6 +54,15 @@
 	"with work or pauses: ops_per_second and items_per_second, divided by their values as "    \
 	"schema 14 and earlier defined them"
 #define JOB_LATENCY "job latency: the item latency plus the consumer's work on that item"
+#define ROLE_WORK   "share of the window in which the average worker of that role worked or thought"
+#define ROLE_WAIT                                                                                  \
+	"share of the window in which it waited for space or for items, or had finished its "      \
+	"share of the items"
+#define ROLE_MONITOR "share of the window in which it waited for a monitor that had another owner"
+#define ROLE_CALL                                                                                  \
+	"share of the window that it spent in calls, without the waits that other columns give"
+#define STEADY_SETTINGS                                                                            \
+	"if the run was unsteady: a `warmup_time` and a `duration` that are long enough"
 
 const struct column all_columns[] = {
 	{ "producers", COUNT, SAME_KEY, KEY_IF("producers", TRAIT(ANY)) },
@@ -535,7 +545,68 @@ const struct column all_columns[] = {
 	{ "engine_version", TEXT, "version that an engine's command reported",
 	  .print = cells_text },
 
-	{ "work", TEXT, SAME_KEY, KEY("work") },
+	{ "work", TEXT, SAME_KEY, KEY_IF("work", TRAIT(ANY)) },
+
+	/* The budget */
+	{ "producer_work_ratio", FRACTION, ROLE_WORK, BUDGET(roles[RESOURCE_PRODUCERS].work) },
+	{ "producer_wait_ratio", FRACTION, ROLE_WAIT, BUDGET(roles[RESOURCE_PRODUCERS].wait) },
+	{ "producer_monitor_ratio", FRACTION, ROLE_MONITOR,
+	  BUDGET(roles[RESOURCE_PRODUCERS].monitor) },
+	{ "producer_call_ratio", FRACTION, ROLE_CALL, BUDGET(roles[RESOURCE_PRODUCERS].call) },
+	{ "consumer_work_ratio", FRACTION, ROLE_WORK, BUDGET(roles[RESOURCE_CONSUMERS].work) },
+	{ "consumer_wait_ratio", FRACTION, ROLE_WAIT, BUDGET(roles[RESOURCE_CONSUMERS].wait) },
+	{ "consumer_monitor_ratio", FRACTION, ROLE_MONITOR,
+	  BUDGET(roles[RESOURCE_CONSUMERS].monitor) },
+	{ "consumer_call_ratio", FRACTION, ROLE_CALL, BUDGET(roles[RESOURCE_CONSUMERS].call) },
+	{ "process_work_ratio", FRACTION, ROLE_WORK, BUDGET(roles[RESOURCE_PROCESSES].work) },
+	{ "process_hold_ratio", FRACTION,
+	  "share of the window in which the average process held a lock",
+	  BUDGET(roles[RESOURCE_PROCESSES].hold) },
+	{ "process_monitor_ratio", FRACTION, ROLE_MONITOR,
+	  BUDGET(roles[RESOURCE_PROCESSES].monitor) },
+	{ "process_call_ratio", FRACTION, ROLE_CALL, BUDGET(roles[RESOURCE_PROCESSES].call) },
+	{ "puts_full_ratio", FRACTION, "share of the puts that found the buffer full",
+	  BUDGET(roles[RESOURCE_PRODUCERS].waiting_calls) },
+	{ "gets_empty_ratio", FRACTION, "share of the gets that found the buffer empty",
+	  BUDGET(roles[RESOURCE_CONSUMERS].waiting_calls) },
+	{ "monitor_busy_ratio", FRACTION,
+	  "share of the window in which the average monitor had an owner or was being handed over",
+	  BUDGET(monitor_busy) },
+	{ "monitor_futile_ratio", FRACTION,
+	  "share of the entries into a buffer's monitor that only found the buffer full or empty",
+	  BUDGET(monitor_futile) },
+	{ "server_load_ratio", FRACTION,
+	  "share of the server's capacity that the requests used, without spinning and without "
+	  "waits for the disk",
+	  BUDGET(server_busy) },
+	{ "cpu_busy_ratio", FRACTION,
+	  "share of the usable CPUs' time that the workers, the server and the proxy used",
+	  BUDGET(cpu_busy) },
+	{ "demand_ratio", FRACTION,
+	  "constant rate: the share of the busiest resource that this rate needs; above 1 in an "
+	  "overload",
+	  BUDGET(demand) },
+	{ "sustained", TEXT, "constant rate: `yes` if the system can keep up with it, or else `no`",
+	  .print = cells_budget },
+	{ "limited_by", TEXT,
+	  "the saturated resources, joined by `+`: `producers`, `consumers`, `processes`, "
+	  "`monitor`, "
+	  "`server`, `cpu`, `proxy` or `capacity`; or `rate` for an open loop that keeps up. Empty "
+	  "if "
+	  "the run does not show a limit",
+	  .print = cells_budget },
+	{ "limit_busy_ratio", FRACTION,
+	  "utilisation of the limit to relieve first; for `rate`, that of the busiest resource",
+	  BUDGET(limit_busy) },
+	{ "limit_remedy", TEXT, "a change that relieves that limit; the wording may change",
+	  .print = cells_budget },
+	{ "unsteady", TEXT,
+	  "why the latencies are not those of a steady state: the window was too `short`, or the "
+	  "buffer was still `filling`; otherwise `no`. Only for timed closed loops and sustained "
+	  "constant rates",
+	  .print = cells_budget },
+	{ "steady_warmup_ns", NS(TIME), STEADY_SETTINGS, RESULT(budget.steady_warmup_ns) },
+	{ "steady_duration_ns", NS(TIME), STEADY_SETTINGS, RESULT(budget.steady_duration_ns) },
 };
 
 const size_t all_column_count = sizeof(all_columns) / sizeof(all_columns[0]);

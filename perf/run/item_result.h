@@ -20,6 +20,20 @@ struct item_interval {
 	int64_t backlog_max;
 };
 
+/* The puts or the gets of all workers, as far as they lie in the window. A call *waits* if it finds
+ * the buffer full or empty. */
+struct item_calls {
+	double calls, items;
+	double waiting_calls; /* those that began before the call that they needed */
+	double call_ns;       /* their total time, including waits */
+	/* The other role's call frees a slot or adds an item at an unknown moment. The total wait
+	 * is min_wait_ns if that is the call's start, and max_wait_ns if it is its end. */
+	double min_wait_ns, max_wait_ns;
+	double idle_ns;      /* after each worker's last call and work */
+	double unblocked_ns; /* the mean time of a call that certainly did not wait; 0: unknown */
+	double fastest_ns;   /* including the warm-up */
+};
+
 /* Item statistics over the window (the measured period). All zero until item_flow_add(). */
 struct item_result {
 	int64_t window_ns;     /* 0: items were not traced */
@@ -39,6 +53,8 @@ struct item_result {
 	int64_t backlog_first, backlog_middle, backlog_last;
 	/* For a periodic load: the minimum backlog of the last period minus that of the first. */
 	int64_t backlog_low_rise;
+	bool has_calls;                  /* false in a run with faults */
+	struct item_calls calls[2];      /* puts and gets */
 	struct item_interval *intervals; /* in order of time; struct run_result owns them */
 	size_t interval_count;
 };

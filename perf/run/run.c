@@ -212,6 +212,11 @@ static void note_messages(const struct run *run, const struct engine_messages *b
 		result->loans = llround(share * (double)(after->loans - before->loans));
 		result->recalls = llround(share * (double)(after->recalls - before->recalls));
 	}
+	if (after->busy_ns > 0) {
+		result->usage.server_busy_ns = share * (after->busy_ns - before->busy_ns);
+		result->usage.grants = share * (after->grants - before->grants);
+		result->usage.held_ns = share * (after->held_ns - before->held_ns);
+	}
 }
 
 void run_watch_resources(struct run *run, const struct workers *workers)
@@ -300,6 +305,7 @@ int run_measure(struct run *run, int64_t warmup_ns, int64_t delay_ns, int64_t *s
 	timeshare_end(run->turns, result);
 	if (failure != 0)
 		return failure;
+	result->usage.span_ns = (double)(dmonitor_clock_now_ns() - *start_ns);
 	int64_t cpu_after = run->server != NULL ? server_process_cpu_ns(run->server) : -1;
 	const int64_t descendants_after = descendants_cpu_ns(run);
 	resources_end(&run->resources, &result->resources);

@@ -11,12 +11,14 @@
 #include "perf/statistics/histogram.h"
 #include "perf/scenario/keys.h"
 #include "perf/scenario/operation.h"
+#include "perf/quality/budget.h"
 #include "perf/quality/quality.h"
 #include "perf/machine/resources.h"
 #include "route_result.h"
 #include "item_result.h"
 #include "sample.h"
 #include "torture_result.h"
+#include "usage_result.h"
 #include "window_result.h"
 #include "worker_line.h"
 
@@ -98,6 +100,8 @@ struct run_result {
 	struct item_result items;
 	struct samples_result samples;
 	struct resources resources;
+	struct usage_result usage;
+	struct budget budget;
 	struct quality quality; /* what speaks against its numbers */
 	struct torture_result torture;
 };

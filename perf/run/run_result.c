@@ -20,6 +20,7 @@ void run_result_init(struct run_result *result)
 		.server_busy_ratio = NAN,
 		.workers_cpu_ns = -1,
 		.server_messages = -1,
+		.usage = { .server_busy = NAN, .server_busy_ns = NAN },
 		.loans = -1,
 		.recalls = -1,
 		.wakeups = -1,
@@ -51,6 +52,7 @@ void run_result_init(struct run_result *result)
 		           .proxy_cpu_ratio = NAN },
 	};
 	resources_init(&result->resources);
+	budget_init(&result->budget);
 	for (enum operation operation = 0; operation < OPERATIONS; operation++) {
 		for (enum operation_clock clock = 0; clock < OPERATION_CLOCKS; clock++)
 			histogram_init(&result->latency[operation][clock]);

@@ -40,19 +40,30 @@ static bool exceeds_consumers(const struct factors *factors)
 	       busy > (double)factors->consumers + margin;
 }
 
+/* The budget decides a constant load. The other rules are for changing loads, and for results that
+ * have no budget. */
+static bool is_overloaded(const struct csv_table *results, size_t row, const struct point *point)
+{
+	const struct factors *factors = &point->factors;
+	const enum budget_load load = point_limit_load(results, row);
+	if (load != BUDGET_NO_VERDICT)
+		return load == BUDGET_OVERLOADED;
+	if (factors->mode != MODE_OPEN ||
+	    search_is_one_burst(point->scenario, factors,
+	                        csv_read_value(results, row, "duration_ns")))
+		return false;
+	if (stored_quality_codes(results, row) & QUALITY_BIT(QUALITY_BACKLOG_GROWTH))
+		return true;
+	return factors->processes > 0 ? falls_behind(results, row) : exceeds_consumers(factors);
+}
+
 /* Return why the run in ${row} did not sustain its load, or NULL. In a closed loop, producers put
  * as fast as they can, so items left in the buffer are normal and not an overload. */
 static const char *find_overload(const struct csv_table *results, size_t row,
                                  struct probe_result *probe)
 {
-	const struct point *point = probe->point;
-	const struct factors *factors = &point->factors;
-	const bool open = factors->mode == MODE_OPEN;
-	if (open &&
-	    !search_is_one_burst(point->scenario, &point->factors,
-	                         csv_read_value(results, row, "duration_ns")) &&
-	    ((stored_quality_codes(results, row) & QUALITY_BIT(QUALITY_BACKLOG_GROWTH)) ||
-	     (factors->processes > 0 ? falls_behind(results, row) : exceeds_consumers(factors))))
+	const bool open = probe->point->factors.mode == MODE_OPEN;
+	if (is_overloaded(results, row, probe->point))
 		return "the backlog keeps growing";
 	if (csv_read_value(results, row, "ops_skipped") > 0) {
 		probe->cut_by = "max_lag";
@@ -90,6 +101,10 @@ static bool is_generator_limited(const struct csv_table *results, size_t row,
 		return true;
 	if (codes & QUALITY_BIT(QUALITY_BOTTLENECK_SYSTEM))
 		return false;
+	const unsigned limits = budget_parse_limits(csv_read_cell(results, row, "limited_by"));
+	if (factors->producers > 0 && limits != 0 &&
+	    point_limit_load(results, row) == BUDGET_OVERLOADED)
+		return limits == RESOURCE_BIT(RESOURCE_PRODUCERS);
 	if (factors->producers == 0)
 		return factors->processes <= factors->monitors &&
 		       csv_read_value(results, row, "lag_p50_ns") >

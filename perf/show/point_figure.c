@@ -82,5 +82,10 @@ struct point_value point_figure_value(const struct run_set *results,
 		return none;
 	if (figure->kind == POINT_FIGURE_RECOVERY && point->stuck.median >= 1)
 		return none;
-	return read_metric(results, point, metrics_find(figure->metric));
+
+	const struct metric *metric = metrics_find(figure->metric);
+	struct point_value value = read_metric(results, point, metric);
+	value.unsteady =
+	    !value.at_least && point_limit_unsteady(&point->limit, metric) != BUDGET_STEADY;
+	return value;
 }

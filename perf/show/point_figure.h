@@ -34,6 +34,7 @@ struct point_figure point_figure_of(const struct metric *metric);
 struct point_value {
 	double value;  /* NAN if the point has none */
 	bool at_least; /* it is a lower bound */
+	bool unsteady; /* a longer run may give another value */
 	bool pooled;   /* it covers the operations of all runs, and is not their median */
 };
 

@@ -36,6 +36,11 @@ static char **find_cell(struct sheet *sheet, size_t row, const char *name)
 	return &columns[index].cells[row];
 }
 
+void sheet_add_column(struct sheet *sheet, const char *column)
+{
+	sheet->no_memory |= sheet->rows > 0 && find_cell(sheet, 0, column) == NULL;
+}
+
 /* By default, LibreOffice also splits at semicolons and tabs. */
 static bool separates(char character)
 {

@@ -28,6 +28,9 @@ void sheet_text(struct sheet *sheet, size_t row, const char *column, const char 
  * Nothing happens unless it is finite. */
 void sheet_number(struct sheet *sheet, size_t row, const char *column, double value, int digits);
 
+/* Add ${column} even if none of its cells gets a value. */
+void sheet_add_column(struct sheet *sheet, const char *column);
+
 /* Move ${column}, if it exists, behind the others. */
 void sheet_move_last(struct sheet *sheet, const char *column);
 

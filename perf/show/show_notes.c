@@ -164,6 +164,7 @@ static const char *const footnotes[] = {
 	"* more than two workers per CPU, so latency includes waiting for a CPU",
 	"> a lower bound: operations were skipped, unfinished or lost",
 	"! not a sustainable rate: the backlog grew or shrank",
+	"~ not a steady state: a longer run may give another value",
 };
 
 enum { FOOTNOTES = sizeof(footnotes) / sizeof(*footnotes) };

@@ -194,6 +194,20 @@ static void print_figure(const struct run_set_point *point, const struct column_
 		print_value(column, own.value, own.at_least, cell);
 	if (kind == POINT_FIGURE_RATE && run_set_unsteady(column->results, point))
 		sentence_append(cell, POINT_NAME_BYTES, "!");
+	if (own.unsteady)
+		sentence_append(cell, POINT_NAME_BYTES, "~");
+}
+
+static void print_limit(const struct run_set_point *point, const struct column_shown *column,
+                        char cell[POINT_NAME_BYTES])
+{
+	const struct point_limit *limit = &point->limit;
+	char names[BUDGET_TEXT_BYTES];
+
+	(void)column;
+	sentence(cell, POINT_NAME_BYTES, "%s", budget_print_limits(limit->resources, names));
+	if (!isnan(limit->busy) && limit->resources != RESOURCE_BIT(RESOURCE_RATE))
+		sentence_append(cell, POINT_NAME_BYTES, " %.0f%%", 100 * point_limit_share(limit));
 }
 
 static struct column_shown column_of(struct point_figure figure)
@@ -213,7 +227,7 @@ struct layout {
 	const struct run_set *results;
 	const struct run_set_point **points;
 	size_t rows;
-	struct column_shown columns[FACTORS + POINT_FIGURES + ANSWER_TOPICS_MAX + 7];
+	struct column_shown columns[FACTORS + POINT_FIGURES + ANSWER_TOPICS_MAX + 8];
 	size_t count, keys, width;
 	factor_set shown;
 };
@@ -361,6 +375,13 @@ static void choose_figures(struct layout *layout, bool all)
 		add_column(layout, (struct column_shown){ "runs", .print = print_runs }, SIZE_MAX);
 	add_named(layout, lead);
 	add_column(layout, column_of(point_figures[first]), SIZE_MAX);
+
+	/* The limit comes after the figures, but takes its room before them. */
+	const struct column_shown limit = { "limited by", print_limit, .left = true };
+	const bool has_limit = add_column(layout, limit, SIZE_MAX);
+	const struct column_shown last = layout->columns[layout->count - 1];
+	layout->count -= has_limit;
+
 	if (!add_column(layout,
 	                (struct column_shown){ "95 % CI", print_interval, .figure.metric = lead },
 	                room) ||
@@ -375,6 +396,8 @@ static void choose_figures(struct layout *layout, bool all)
 		if (i != first && (all || rate || point_figures[i].loads & load))
 			add_column(layout, column_of(point_figures[i]), room);
 	}
+	if (has_limit)
+		layout->columns[layout->count++] = last;
 	if (!all)
 		return;
 	add_column(layout,

@@ -292,12 +292,25 @@ static void add_notes(struct sheet *sheet, const struct run_set *results, size_t
 		{ "incomplete",
 		  has_target && (int64_t)done.runs < point->planned->factors.repetitions },
 		{ "unsustainable", run_set_unsteady(results, point) },
+		{ "unsteady", point->limit.unsteady != BUDGET_STEADY },
 		{ "oversubscribed",
 		  run_set_runs_with(results, point, QUALITY_BIT(QUALITY_OVERSUBSCRIPTION)) > 0 },
 	};
 	for (size_t i = 0; i < sizeof(notes) / sizeof(*notes); i++) {
 		if (notes[i].applies)
 			sheet_text(sheet, row, "notes", notes[i].word);
+	}
+}
+
+static void add_limits(struct sheet *sheet, const struct run_set *results)
+{
+	if (csv_read_column(&results->table, "limited_by") >= 0)
+		sheet_add_column(sheet, "limited_by");
+	for (size_t i = 0; i < results->count; i++) {
+		const struct point_limit *limit = &results->points[i].limit;
+		char names[BUDGET_TEXT_BYTES];
+		sheet_text(sheet, i, "limited_by", budget_print_limits(limit->resources, names));
+		sheet_number(sheet, i, "limit_busy_ratio", limit->busy, FIGURE_DIGITS);
 	}
 }
 
@@ -313,6 +326,7 @@ int table_file_print(const struct findings *findings, FILE *out)
 	for (size_t row = 0; row < results->count; row++)
 		add_notes(&sheet, results, row);
 	sheet_move_last(&sheet, LOWER_BOUNDS_COLUMN);
+	add_limits(&sheet, results);
 	const int failure = sheet_print(&sheet, out);
 	sheet_fini(&sheet);
 	return failure;

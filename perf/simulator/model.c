@@ -25,8 +25,8 @@ static struct virtual_timer charge_end;
 static struct {
 	struct virtual_timer end;
 	bool running;
-	int64_t start_ns, busy_before_ns; /* the time and the busy time when the phase started */
-	int64_t span_ns, busy_ns;
+	int64_t start_ns, span_ns;
+	struct virtual_usage before, sum; /* when the phase started; in all measured phases */
 } load;
 
 static int64_t hop_ns(void)
@@ -65,6 +65,11 @@ void model_begin(const struct run *run)
 	virtual_server_start(options, &start, factors->journal != JOURNAL_NONE);
 }
 
+static int64_t commit_ns(const struct costs *costs)
+{
+	return costs->commit_ns + (factors->journal == JOURNAL_FULL ? costs->sync_ns : 0);
+}
+
 static void charge(bool on)
 {
 	const struct costs costs = on ? factors->costs : (struct costs){ 0 };
@@ -73,8 +78,7 @@ static void charge(bool on)
 		.server_message_ns = costs.server_message_ns,
 		.server_kib_ns = costs.server_kib_ns,
 		.client_message_ns = costs.client_message_ns,
-		.commit_ns =
-		    costs.commit_ns + (factors->journal == JOURNAL_FULL ? costs.sync_ns : 0),
+		.commit_ns = commit_ns(&costs),
 		.commit_change_ns = costs.commit_change_ns,
 	};
 }
@@ -86,7 +90,12 @@ static void end_load(void *unused)
 		return;
 	load.running = false;
 	load.span_ns += virtual_now_ns() - load.start_ns;
-	load.busy_ns += virtual_server_busy_ns() - load.busy_before_ns;
+
+	const struct virtual_usage now = virtual_server_usage();
+	load.sum.busy_ns += now.busy_ns - load.before.busy_ns;
+	load.sum.commits += now.commits - load.before.commits;
+	load.sum.grants += now.grants - load.before.grants;
+	load.sum.held_ns += now.held_ns - load.before.held_ns;
 }
 
 static void end_charge(void *unused)
@@ -106,11 +115,13 @@ void model_start_phase(int64_t end_ns)
 {
 	end_load(NULL);
 	/* Measure only the latest phase, except in a run with faults, which sums all its rounds. */
-	if (workload_run_kind(factors) != RUN_WITH_FAULTS)
-		load.span_ns = load.busy_ns = 0;
+	if (workload_run_kind(factors) != RUN_WITH_FAULTS) {
+		load.span_ns = 0;
+		load.sum = (struct virtual_usage){ 0 };
+	}
 	load.running = true;
 	load.start_ns = virtual_now_ns();
-	load.busy_before_ns = virtual_server_busy_ns();
+	load.before = virtual_server_usage();
 	load.end.fire = end_load;
 	virtual_timer_set(&load.end, end_ns);
 }
@@ -129,8 +140,16 @@ int model_charge_call(int result)
 static void note_busy_ratio(void)
 {
 	end_load(NULL);
-	if (load.span_ns > 0)
-		outcome->server_busy_ratio = fmin(1, (double)load.busy_ns / (double)load.span_ns);
+	if (load.span_ns <= 0)
+		return;
+
+	/* More requests would share the same commits, so the commits do not limit the server. */
+	const int64_t shared_ns = load.sum.commits * commit_ns(&factors->costs);
+	outcome->server_busy_ratio = fmin(1, (double)load.sum.busy_ns / (double)load.span_ns);
+	outcome->usage.server_busy =
+	    fmin(1, (double)(load.sum.busy_ns - shared_ns) / (double)load.span_ns);
+	outcome->usage.grants = (double)load.sum.grants;
+	outcome->usage.held_ns = load.sum.held_ns;
 }
 
 static int64_t sum(const uint64_t *counters, size_t bytes)

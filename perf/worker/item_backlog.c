@@ -13,11 +13,11 @@ enum source { PUTS, SKIPS_DUE, SKIPS_DROPPED, GETS };
 
 /* Iterates over one kind of event of one worker, in order of time. */
 struct stream {
+	int64_t at_ns; /* the time of the current event; first, because the heap points to it */
 	enum source source;
 	const struct item_flow_worker *worker;
 	size_t next;
 	struct item_skips skips;
-	int64_t at_ns; /* the time of the current event */
 };
 
 struct sweep {
@@ -49,18 +49,6 @@ static int64_t next_event(const struct item_flow *flow, struct stream *stream)
 	const int64_t dropped_ns = item_skips_dropped_ns(flow, due_ns);
 	return MAX(stream->at_ns,
 	           stream->skips.postponed ? MIN(dropped_ns, flow->window_ns) : dropped_ns);
-}
-
-static void sift(struct stream **heap, size_t count, size_t at)
-{
-	for (size_t child; (child = 2 * at + 1) < count; at = child) {
-		child += child + 1 < count && heap[child + 1]->at_ns < heap[child]->at_ns;
-		if (heap[at]->at_ns <= heap[child]->at_ns)
-			return;
-		struct stream *later = heap[at];
-		heap[at] = heap[child];
-		heap[child] = later;
-	}
 }
 
 static void hold_in_window(struct sweep *sweep, int64_t until_ns)
@@ -190,7 +178,7 @@ int item_backlog_add(const struct item_flow *flow, struct item_interval *interva
 {
 	const size_t max_streams = 3 * flow->producers + flow->consumers;
 	struct stream *streams = calloc(max_streams, sizeof(*streams));
-	struct stream **heap = calloc(max_streams, sizeof(struct stream *));
+	int64_t **heap = calloc(max_streams, sizeof(int64_t *));
 	struct sweep sweep = { .flow = flow,
 		               .result = result,
 		               .interval = intervals,
@@ -199,16 +187,17 @@ int item_backlog_add(const struct item_flow *flow, struct item_interval *interva
 	const int failure = streams == NULL || heap == NULL ? ENOMEM : 0;
 	const size_t used = failure == 0 ? open_streams(flow, streams) : 0;
 	for (size_t i = used; i-- > 0;) {
-		heap[i] = &streams[i];
-		sift(heap, used, i);
+		heap[i] = &streams[i].at_ns;
+		item_timeline_sift(heap, used, i);
 	}
 	while (used > 0) {
-		hold(&sweep, heap[0]->at_ns);
-		if (heap[0]->at_ns == NEVER)
+		struct stream *first = (struct stream *)heap[0];
+		hold(&sweep, first->at_ns);
+		if (first->at_ns == NEVER)
 			break;
-		count_event(&sweep, heap[0]);
-		heap[0]->at_ns = next_event(flow, heap[0]);
-		sift(heap, used, 0);
+		count_event(&sweep, first);
+		first->at_ns = next_event(flow, first);
+		item_timeline_sift(heap, used, 0);
 	}
 	add_trend(&sweep);
 	free(heap);

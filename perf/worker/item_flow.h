@@ -31,7 +31,8 @@ struct item_flow_worker {
 	int64_t *stamps;
 	/* For each log entry of a consumer: when it finished the item, or 0 if the item needed no
 	 * work. A negated time is when the consumer was killed during the work or, if the entry is
-	 * AUDIT_UNKNOWN, when a program's handler may have finished it. */
+	 * AUDIT_UNKNOWN, when a program's handler may have finished it.
+	 * For the last entry of each put in a run without faults: when the put returned. */
 	const int64_t *finishes;
 	/* An open-loop producer's schedule of arrivals for each phase; otherwise NULL. */
 	const struct arrivals *schedules[ITEM_PHASES];
@@ -41,6 +42,7 @@ struct item_flow_worker {
 struct item_flow {
 	const struct item_flow_worker *workers; /* producers, then consumers */
 	size_t producers, consumers, buffers;
+	int64_t capacity; /* of each buffer; 0: unbounded */
 	bool open, prefilled;
 	int64_t mean_work_ns; /* stands in for the work on an item that was never started */
 	/* one round of a run with faults; items overdue from earlier rounds count too */
@@ -64,6 +66,10 @@ void item_flow_add_work(const struct item_flow *flow, struct item_result *result
 
 /* Add one window to ${result}. Errors: ENOMEM, with the numbers of ${result} unchanged. */
 int item_flow_add(const struct item_flow *flow, struct item_result *result);
+
+/* Estimate how long the puts and gets of a run without faults waited for space and for items. Does
+ * nothing if memory runs out. */
+void item_waits_measure(const struct item_flow *flow, struct item_result *result);
 
 /* Estimate the change of the backlog from the numbers of puts and gets in each interval of
  * ${window}, for runs without item timestamps. This produces no item latencies. */

@@ -12,6 +12,19 @@
 /* Make a timestamp relative to the window. Returns ITEM_UNTIMED if it precedes the warm-up. */
 int64_t item_timeline_at(const struct item_flow *flow, int64_t stamp_ns);
 
+/* Restore a min-heap of ${count} pointers to times, after entry ${at} has become later. */
+static inline void item_timeline_sift(int64_t **heap, size_t count, size_t at)
+{
+	for (size_t child; (child = 2 * at + 1) < count; at = child) {
+		child += child + 1 < count && *heap[child + 1] < *heap[child];
+		if (*heap[at] <= *heap[child])
+			return;
+		int64_t *later = heap[at];
+		heap[at] = heap[child];
+		heap[child] = later;
+	}
+}
+
 /* An iterator over skipped arrivals: the times in a producer's schedule that match no put. */
 struct item_skips {
 	const struct item_flow_worker *producer;

@@ -39,8 +39,7 @@ void item_traces_clear(const struct window *window, size_t index, size_t count)
 	if (index >= count_traced(window))
 		return;
 	memset(window->traces[index].stamps, 0, count * sizeof(int64_t));
-	if (index >= workload_count(window->factors, ROLE_PRODUCER))
-		memset(window->traces[index].finishes, 0, count * sizeof(int64_t));
+	memset(window->traces[index].finishes, 0, count * sizeof(int64_t));
 }
 
 double item_traces_delivered(const struct window *window, int64_t start_ns, int64_t end_ns)
@@ -119,6 +118,7 @@ void item_traces_collect(const struct window *window, int64_t start_ns, int64_t 
 		.producers = workload_count(factors, ROLE_PRODUCER),
 		.consumers = workload_count(factors, ROLE_CONSUMER),
 		.buffers = workload_monitors(factors, ROLE_PRODUCER),
+		.capacity = window->engine->traits & ENGINE_UNBOUNDED ? 0 : factors->capacity,
 		.open = factors->mode == MODE_OPEN,
 		.prefilled = factors->prefill == PREFILL_HALF && window_of_items(window),
 		.mean_work_ns = mean_work_ns(window),
@@ -154,5 +154,7 @@ void item_traces_collect(const struct window *window, int64_t start_ns, int64_t 
 	(void)item_flow_add(&flow, result);
 	if (flow.round)
 		pass_round(window);
+	else
+		item_waits_measure(&flow, result);
 	free(workers);
 }

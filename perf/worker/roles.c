@@ -30,6 +30,7 @@ static int produce(struct player *player)
 		if (failure != 0)
 			return failure;
 		player_stamp(player, first, count, due_ns);
+		player_stamp_put_end(player);
 		player_end(player, due_ns, begin_ns, actor->end_ns, actor->count);
 	}
 }
@@ -200,6 +201,7 @@ static int lock(struct player *player)
 		int64_t leaving_ns = entered_ns;
 		court_take(player, at);
 		court_hold(player, &leaving_ns);
+		court_hand_over(player, at, begin_ns, entered_ns, leaving_ns);
 		court_leave(player, at);
 		failure = engine->exit(player->connection, at);
 		if (failure != 0)

@@ -25,6 +25,7 @@ void tally_clear(struct tally *tally)
 	tally->arrived = tally->late = tally->skipped = 0;
 	tally->longest_ns = 0;
 	tally->busy_ns = tally->work_end_ns = 0;
+	tally->handovers = tally->handover_ns = 0;
 	tally->work[WORK_PAUSE] = tally->work[WORK_HOLD] = (struct work_sums){ 0 };
 	if (has_buckets(tally))
 		histogram_init(&tally->service);

@@ -53,6 +53,9 @@ struct tally {
 	int64_t longest_ns; /* that an operation took from when it was meant to begin */
 	int64_t busy_ns;    /* time that is accounted for: operations, holding, drawn thinking */
 	struct work_sums work[WORK_KINDS];
+	/* The enters that ended in the window, and the part of their time in which the monitor had
+	 * no other owner. */
+	int64_t handovers, handover_ns;
 	int64_t work_end_ns; /* when a consumer finished its latest work; 0 without any */
 	struct series series[OPERATION_CLOCKS]; /* may have no intervals */
 	struct histogram service;

@@ -64,6 +64,14 @@ static void add_work(const struct tally *tally, struct throughput_role *role)
 	}
 }
 
+static void add_usage(const struct tally *tally, struct role_usage *usage)
+{
+	usage->work_ns += tally->work[WORK_PAUSE].inside_ns;
+	usage->hold_ns += tally->work[WORK_HOLD].inside_ns;
+	usage->handovers += (double)tally->handovers;
+	usage->handover_ns += (double)tally->handover_ns;
+}
+
 static void write_lines(const struct window *window, struct run_result *result)
 {
 	struct worker_line *lines = calloc(window->workers, sizeof(*lines));
@@ -195,6 +203,7 @@ static struct sums collect_workers(const struct window *window, int64_t start_ns
 		enum workload_role role = workload_seat(window->factors, i).role;
 		add_worker(&window->own[i], role, start_ns, result, &sums);
 		add_work(&window->own[i].tally, &sums.work.roles[role]);
+		add_usage(&window->own[i].tally, &result->usage.roles[role]);
 		sums.work_end_ns = MAX(sums.work_end_ns, window->own[i].tally.work_end_ns);
 		sums.work.incomplete |= window->plan.remote && !window->own[i].joined.has_work;
 	}
@@ -204,6 +213,7 @@ static struct sums collect_workers(const struct window *window, int64_t start_ns
 		if (role != ROLE_HOLDER)
 			add_latencies(&recorder->tally, role, result);
 	}
+	result->usage.has_work = !sums.work.incomplete && window->rounds == NULL;
 	write_lines(window, result);
 	window_samples_collect(window, &result->samples);
 	return sums;

@@ -27,6 +27,21 @@ void court_take(struct player *player, size_t at)
 		joined_audit_note(&player->own->log, token);
 }
 
+void court_hand_over(struct player *player, size_t at, int64_t begin_ns, int64_t entered_ns,
+                     int64_t leaving_ns)
+{
+	struct window_court *court = court_of(player, at);
+	struct tally *tally = player->tally;
+	if (!player->engine->audited || player->plan->remote)
+		return;
+
+	if (entered_ns >= tally->start_ns && entered_ns < player->end_ns) {
+		tally->handovers++;
+		tally->handover_ns += entered_ns - MAX(begin_ns, court->released_ns);
+	}
+	court->released_ns = leaving_ns;
+}
+
 void court_leave(struct player *player, size_t at)
 {
 	struct window_court *court = court_of(player, at);

@@ -10,6 +10,11 @@
 void court_take(struct player *player, size_t at);
 void court_leave(struct player *player, size_t at);
 
+/* Before court_leave(), record the handover to this owner: the time from its request, or from the
+ * previous owner's release if that was later, until it entered. */
+void court_hand_over(struct player *player, size_t at, int64_t begin_ns, int64_t entered_ns,
+                     int64_t leaving_ns);
+
 /* Stay inside for the drawn time from *${now_ns} on; then it is *${now_ns}. */
 void court_hold(struct player *player, int64_t *now_ns);
 

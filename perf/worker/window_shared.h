@@ -56,6 +56,7 @@ struct window_worker {
 struct window_court {
 	_Alignas(64) uint64_t token; /* of the latest owner */
 	uint64_t entries;            /* counted as only one can who is alone */
+	int64_t released_ns;         /* when the previous owner began its exit */
 	uint32_t owner;              /* a worker's index + 1; 0: nobody */
 };
 

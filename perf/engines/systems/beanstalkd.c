@@ -258,8 +258,8 @@ const struct engine engine_beanstalkd = {
 	.needs_server = true,
 	.server = "beanstalkd.py",
 	.audited = true,
-	.traits =
-	    ENGINE_TCP_ONLY | ENGINE_BATCHES | ENGINE_ACKS | ENGINE_UNBOUNDED | ENGINE_RESERVES,
+	.traits = ENGINE_TCP_ONLY | ENGINE_BATCHES | ENGINE_ACKS | ENGINE_UNBOUNDED |
+	          ENGINE_RESERVES | ENGINE_ONE_THREAD,
 	.promises = { .machines = true },
 	.open = tube_open,
 	.put = tube_put,

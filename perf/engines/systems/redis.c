@@ -145,7 +145,8 @@ static int redis_open(const struct engine_setup *setup, void **connection)
 }
 
 /* What all have in common. */
-#define COMMON_TRAITS (ENGINE_DURABLE | ENGINE_BATCHES | ENGINE_ACKS | ENGINE_TLS)
+#define COMMON_TRAITS                                                                              \
+	(ENGINE_DURABLE | ENGINE_BATCHES | ENGINE_ACKS | ENGINE_TLS | ENGINE_ONE_THREAD)
 #define ON_LISTS                                                                                   \
 	.needs_server = true, .audited = true, .open = redis_open, .put = redis_put,               \
 	.get = redis_get, .put_many = redis_batch_put, .get_many = redis_batch_get,                \

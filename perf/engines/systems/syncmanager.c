@@ -217,7 +217,7 @@ const struct engine engine_syncmanager = {
 	.server = "syncmanager.py",
 	.secret_variable = "SYNCMANAGER_AUTHKEY",
 	.audited = true,
-	.traits = ENGINE_TCP_ONLY,
+	.traits = ENGINE_TCP_ONLY | ENGINE_ONE_THREAD,
 	.promises = { .machines = true },
 	.open = syncmanager_open,
 	.put = syncmanager_put,

@@ -169,6 +169,7 @@ static bool sweep(const struct key *key)
 		"engine = monitor-poll\n",
 		"engine = redis\n",
 		"lend = yes\n",
+		"consume_time = 1 ms\n",
 		"storage = variables\n",
 		"clock = virtual\n",
 		"rtt = 5 ms\n",

@@ -99,7 +99,7 @@ def test_without_expect_the_load_must_be_sustained():
     assert "backlog keeps growing" in done.stdout and "suspect" not in done.stderr and "backlog:" not in done.stdout, done
     assert answers() == [("99", "101")]
     run(STEADY.replace("consume_time = 10 ms", "rtt = 10 ms") + "producers = 4; drain = 1 min; rate = 51/s .. 201/s + 2/s")
-    assert answers() == [("99", "101")]
+    assert answers() == [("97", "99")]  # a get takes 10.14 ms, with the cost model
     run(STEADY.replace("10 ms", "exp(10 ms)") + "arrival = poisson; drain = 1 min; rate = 70/s, 101/s", "--set", "duration=1 s")
     assert answers() == [("70", "101")] and "backlog: grew" not in read()[-1]["quality_reasons"]
     run(BURST.replace("expect = item_latency_max_ns <= 500 ms", ""))

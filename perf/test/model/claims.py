@@ -160,7 +160,7 @@ def check(s, results, gambles):
             if not s.is_random and not truth.may("growth", lambda count: (count or 0) > 0) \
                     and min(truth.values("achieved_without_warmup")) > 0.96:
                 yield f"{text}, but the model sustains the load"
-        else:
+        elif claim["kind"] != "limit":  # perf/test/oracles checks those
             yield from (f"{text}, but {complaint}" for complaint in arithmetic(claim, pairs))
             if claim["verdict"] != "inconclusive":
                 low, high = true_ratio(pairs, claim["metric"])

@@ -128,28 +128,25 @@ static void builds_clocks_and_quotas_are_judged(void **state)
 	assert_string_equal(own.reasons, "build: built without optimisation");
 }
 
-static void only_a_saturated_part_is_a_bottleneck(void **state)
+static void only_a_missed_rate_gets_the_advice_and_its_code(void **state)
 {
 	(void)state;
-	const uint64_t found[] = { 0, QUALITY_BIT(QUALITY_BOTTLENECK_SYSTEM),
-		                   QUALITY_BIT(QUALITY_BOTTLENECK_GENERATOR) };
-	for (size_t i = 0; i < 3; i++) {
-		struct quality quality = { .reasons = "" };
-		struct quality_facts facts;
-		quality_facts_init(&facts);
-		facts.items = (struct quality_items){ .open = true, .puts = 100, .window_s = 1 };
-		facts.items.idle = (struct quality_idle){ .consumers = 1,
-			                                  .consumers_work = 1,
-			                                  .producers = 1,
-			                                  .lock = 1,
-			                                  .server = i != 1,
-			                                  .cpus = i != 2 };
-		quality_judge(&facts, &quality);
-		assert_int_equal(quality.codes, 0);
-		facts.rate_achieved_ratio = 0.5;
-		quality_judge(&facts, &quality);
-		assert_int_equal(quality.codes, QUALITY_BIT(QUALITY_RATE) | found[i]);
-	}
+	struct quality quality = { .reasons = "" };
+	struct quality_facts facts;
+	quality_facts_init(&facts);
+	facts.items =
+	    (struct quality_items){ .open = true,
+		                    .puts = 100,
+		                    .window_s = 1,
+		                    .advice = { "raise batch",
+		                                QUALITY_BIT(QUALITY_BOTTLENECK_SYSTEM) } };
+	quality_judge(&facts, &quality);
+	assert_int_equal(quality.codes, 0);
+
+	facts.rate_achieved_ratio = 0.5;
+	quality_judge(&facts, &quality);
+	assert_int_equal(quality.codes, QUALITY_BIT(QUALITY_RATE) | facts.items.advice.codes);
+	assert_non_null(strstr(quality.reasons, "(raise batch)"));
 }
 
 int main(void)
@@ -158,7 +155,7 @@ int main(void)
 		cmocka_unit_test(reasons_are_told_apart_by_semicolons),
 		cmocka_unit_test(a_reason_is_kept_whole_or_not_at_all),
 		cmocka_unit_test(nothing_is_held_against_what_is_not_known),
-		cmocka_unit_test(only_a_saturated_part_is_a_bottleneck),
+		cmocka_unit_test(only_a_missed_rate_gets_the_advice_and_its_code),
 		cmocka_unit_test(each_limit_has_two_sides),
 		cmocka_unit_test(builds_clocks_and_quotas_are_judged),
 	};

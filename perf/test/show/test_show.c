@@ -135,7 +135,7 @@ static void remedies_name_only_the_keys_of_their_runs(void **state)
 		{ ROW("a,,1000,,", "drift"), "x; raise warmup_time and duration (" },
 		{ ROW("a,,,,", "drift"), "x; raise duration (" },
 		{ ROW("a,,0,,", "drift") ROW("b,9,,,", "drift"),
-		  "x; raise warmup_time and duration, or raise warmup and items (" },
+		  "x; raise warmup and items (1 of 2 runs)" },
 		{ ROW("a,9,,,", "harness"), "x; raise items (" },
 		{ ROW("a,,0,,", "harness"), "x; raise duration (" },
 		{ ROW("a,,,1 ms,5", "idle_victims"), "x; raise consume_time, rate or duration (" },

@@ -67,7 +67,7 @@ def test_the_manuals_pandas_example_works():
     os.chdir(folder)
     exec(re.search(r"```python\n(.*?)```", MANUAL.read_text(), re.S)[1], names)
     same(names["throughput"][2][10], float(rows[3]["ops_per_second"]))
-    same(list(names["table"].select_dtypes(exclude="number")), ["scenario", "audit", "notes"])
+    same(list(names["table"].select_dtypes(exclude="number")), ["scenario", "audit", "notes", "limited_by"])
 
 
 def test_keys_are_numbers_in_one_unit():

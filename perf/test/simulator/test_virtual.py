@@ -221,7 +221,7 @@ def test_only_the_columns_of_the_machine_are_empty():
     of_machine = {"server_cpu_ns", "workers_cpu_ns", "server_cpu_per_operation_ns", "start_skew_ns", "host_steal_ratio",
                   "others_cpu_ratio", "cpu_wait_ratio", "throttled_ns", "load_avg_1m", "involuntary_switches", "hosts",
                   "server_max_rss_kib", "harness_cpu_ns", "timer_pair_p50_ns", "window_slope_per_s", "rtt_measured_ns",
-                  "proxy_lag_mean_ns", "proxy_cpu_ratio", "quality_reasons", "quality_codes"}
+                  "proxy_lag_mean_ns", "proxy_cpu_ratio", "cpu_busy_ratio", "quality_reasons", "quality_codes"}
     assert {column for column in real if real[column] and not simulated[column]} <= of_machine
     assert not any(simulated[column] for column in of_machine), simulated
     assert (real["clock"], simulated["clock"], real["cost_sync_ns"], real["server_busy_ratio"]) == ("real", "virtual", "", "")

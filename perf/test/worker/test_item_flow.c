@@ -117,6 +117,7 @@ static struct quality judge(struct quality_items items)
 static struct quality judge_open(const struct item_result *result)
 {
 	return judge((struct quality_items){ .open = true,
+	                                     .advice.text = "add consumers or lower the rate",
 	                                     .window_s = 1,
 	                                     .arrived = (double)result->arrived,
 	                                     .delivered = (double)result->delivered,
@@ -291,7 +292,8 @@ static void each_rule_has_two_sides(void **state)
 		    .window_s = 1,
 		    .backlog_mean = 3,
 		    .latency_mean_s = 1,
-		    .unfinished = 3 },
+		    .unfinished = 3,
+		    .advice.text = "add consumers" },
 		  "add consumers" },
 	};
 	(void)state;

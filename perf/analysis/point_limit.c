@@ -1,0 +1,142 @@
+/* point_limit.c: see point_limit.h. */
+#include "point_limit.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "perf/results/stored_quality.h"
+
+static enum budget_unsteady unsteady_of(const struct csv_table *table, size_t row)
+{
+	const char *cell = csv_read_cell(table, row, "unsteady");
+	if (strcmp(cell, budget_unsteady_words[BUDGET_FILLING]) == 0)
+		return BUDGET_FILLING;
+	return strcmp(cell, budget_unsteady_words[BUDGET_SHORT]) == 0 ? BUDGET_SHORT
+	                                                              : BUDGET_STEADY;
+}
+
+enum budget_load point_limit_load(const struct csv_table *table, size_t row)
+{
+	const char *cell = csv_read_cell(table, row, "sustained");
+	if (*cell == '\0')
+		return BUDGET_NO_VERDICT;
+
+	/* A backlog that grew is an overload, unless the run's shortness explains it. */
+	const bool grew = stored_quality_codes(table, row) & QUALITY_BIT(QUALITY_BACKLOG_GROWTH);
+	if (grew && unsteady_of(table, row) == BUDGET_STEADY)
+		return BUDGET_OVERLOADED;
+	return strcmp(cell, budget_load_words[BUDGET_SUSTAINED]) == 0 ? BUDGET_SUSTAINED
+	                                                              : BUDGET_OVERLOADED;
+}
+
+/* A load that the system could sustain is still not delivered if max_lag drops much of it. */
+static bool is_overloaded(const struct csv_table *table, size_t row)
+{
+	const uint64_t codes = stored_quality_codes(table, row);
+	const bool misses_rate = codes & QUALITY_BIT(QUALITY_RATE);
+	const enum budget_load load = point_limit_load(table, row);
+	if (strcmp(csv_read_cell(table, row, "mode"), "open") != 0)
+		return false;
+	if (load == BUDGET_NO_VERDICT)
+		return misses_rate || (codes & QUALITY_BIT(QUALITY_BACKLOG_GROWTH));
+	return load == BUDGET_OVERLOADED ||
+	       (misses_rate && csv_read_value(table, row, "ops_skipped") > 0);
+}
+
+static unsigned limits_of(const struct csv_table *table, size_t row)
+{
+	return budget_parse_limits(csv_read_cell(table, row, "limited_by"));
+}
+
+static unsigned common_limits(const struct csv_table *table, const size_t *rows, size_t count)
+{
+	size_t votes[RESOURCES] = { 0 };
+	unsigned resources = 0;
+	for (size_t i = 0; i < count; i++) {
+		const unsigned own = limits_of(table, rows[i]);
+		for (enum resource resource = 0; resource < RESOURCES; resource++) {
+			votes[resource] += (own & RESOURCE_BIT(resource)) != 0;
+			if (2 * votes[resource] > count)
+				resources |= RESOURCE_BIT(resource);
+		}
+	}
+	return resources;
+}
+
+/* Take the utilisation and the remedy from the runs that name exactly the point's limit. */
+static void describe(const struct csv_table *table, const size_t *rows, size_t count,
+                     struct point_limit *limit)
+{
+	double sum = 0, runs = 0;
+	for (size_t i = 0; i < count && limit->resources != 0; i++) {
+		if (limits_of(table, rows[i]) != limit->resources)
+			continue;
+		if (runs++ == 0)
+			limit->remedy = csv_read_cell(table, rows[i], "limit_remedy");
+		sum += csv_read_value(table, rows[i], "limit_busy_ratio");
+	}
+	if (runs > 0)
+		limit->busy = sum / runs;
+	else /* the runs contradict each other */
+		limit->resources = 0;
+}
+
+static void find_unsteady(const struct csv_table *table, const size_t *rows, size_t count,
+                          struct point_limit *limit)
+{
+	size_t unsteady = 0, filling = 0;
+	for (size_t i = 0; i < count; i++) {
+		unsteady += unsteady_of(table, rows[i]) != BUDGET_STEADY;
+		filling += unsteady_of(table, rows[i]) == BUDGET_FILLING;
+		limit->steady_warmup_ns = fmax(limit->steady_warmup_ns,
+		                               csv_read_value(table, rows[i], "steady_warmup_ns"));
+		limit->steady_duration_ns =
+		    fmax(limit->steady_duration_ns,
+		         csv_read_value(table, rows[i], "steady_duration_ns"));
+	}
+	if (2 * unsteady > count)
+		limit->unsteady = 2 * filling > count ? BUDGET_FILLING : BUDGET_SHORT;
+}
+
+struct point_limit point_limit_of(const struct csv_table *table, const size_t *rows, size_t count)
+{
+	struct point_limit limit = { .resources = common_limits(table, rows, count),
+		                     .busy = NAN,
+		                     .remedy = "",
+		                     .steady_warmup_ns = NAN,
+		                     .steady_duration_ns = NAN };
+	size_t overloaded = 0;
+	double demand = 0;
+	for (size_t i = 0; i < count; i++) {
+		overloaded += is_overloaded(table, rows[i]);
+		demand += csv_read_value(table, rows[i], "demand_ratio") / (double)count;
+	}
+	limit.overloaded = 2 * overloaded > count;
+	limit.excess = limit.overloaded && demand > 1 ? demand : NAN;
+
+	describe(table, rows, count, &limit);
+	find_unsteady(table, rows, count, &limit);
+	return limit;
+}
+
+enum budget_unsteady point_limit_unsteady(const struct point_limit *limit,
+                                          const struct metric *metric)
+{
+	if (limit->unsteady == BUDGET_STEADY && isnan(limit->excess))
+		return BUDGET_STEADY;
+	const struct column *column = metrics_column(metric);
+	if (column == NULL)
+		return BUDGET_STEADY;
+
+	switch (column->quantity) {
+	case QUANTITY_ITEM_LATENCY:
+	case QUANTITY_JOB_LATENCY:
+	case QUANTITY_BACKLOG:
+		return limit->unsteady == BUDGET_FILLING ? BUDGET_FILLING : BUDGET_SHORT;
+	case QUANTITY_CALL_LATENCY:
+	case QUANTITY_LAG:
+		return BUDGET_SHORT;
+	default:
+		return BUDGET_STEADY;
+	}
+}

@@ -1,0 +1,343 @@
+/* limits_decide.c: the verdict on an open loop's load, the resources that limit a run, and the
+ * remedy. */
+#include "limits.h"
+
+#include <math.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "monitor/base/sentence.h"
+#include "perf/scenario/demand.h"
+#include "perf/scenario/traits.h"
+
+/* No resource is the limit unless it is this busy. */
+#define LIMIT_MIN 0.7
+
+/* A resource that is this close to the busiest would take over as soon as that is relieved. */
+#define CLOSE_SHARE 0.8
+
+/* An observed demand has sampling noise, so it must exceed this unless the backlog grew too. */
+#define OBSERVED_MAX 1.02
+
+/* Random arrivals move a backlog by about the square root of their number. */
+#define RUNAWAY_DEVIATIONS 4
+
+/* A buffer is too small if this share of the puts waits although the consumers wait too. */
+#define SMALL_BUFFER_MIN 0.15
+
+#define SHARED_RESOURCES                                                                           \
+	(RESOURCE_BIT(RESOURCE_MONITOR) | RESOURCE_BIT(RESOURCE_SERVER) |                          \
+	 RESOURCE_BIT(RESOURCE_CPU) | RESOURCE_BIT(RESOURCE_PROXY))
+
+/* Whether operations pile up in a workload without a buffer. There are no waiting items to count,
+ * so the scheduled operations that were not completed are the backlog. */
+static bool falls_behind(const struct limits_input *input)
+{
+	const double due = demand_arrivals(input->factors, 0, input->factors->duration_ns);
+	const double in_flight = demand_arrivals(input->factors, 0, MAX(input->factors->rtt_ns, 0));
+	const double missed = (1 - input->result->window.rate_achieved_ratio) * due - in_flight;
+	return input->factors->processes > 0 &&
+	       quality_is_growth(missed, due, QUALITY_STEADY_GROWTH_MAX);
+}
+
+/* Whether the backlog rose too far and too steadily for chance, or for the start of a run. */
+static bool runs_away(const struct item_result *items)
+{
+	const double rise = (double)(items->backlog_last - items->backlog_first);
+	const double late_rise = (double)(items->backlog_last - items->backlog_middle);
+	return rise > RUNAWAY_DEVIATIONS * sqrt((double)items->arrived) && late_rise > rise / 4;
+}
+
+static void judge_load(const struct limits_input *input, const struct limits_loads *loads,
+                       struct budget *budget)
+{
+	const bool grows = input->backlog_grows || falls_behind(input);
+	double demand = NAN, observed = NAN;
+	for (enum resource resource = 0; resource < RESOURCES; resource++) {
+		demand = fmax(demand, loads->of[resource].demand);
+		observed = fmax(observed, loads->of[resource].observed);
+	}
+
+	/* If the budget accounts for all time, a backlog that grew without an excess of demand is
+	 * chance, or the start of the run. */
+	const bool is_explained =
+	    loads->complete && observed <= 1 && !runs_away(&input->result->items);
+	const bool overloaded = demand > 1 || observed > OBSERVED_MAX || (grows && !is_explained);
+	budget->demand = fmax(demand, observed);
+	budget->load = overloaded ? BUDGET_OVERLOADED : BUDGET_SUSTAINED;
+}
+
+/* How strongly ${resource} limits the run; 0 if unknown. */
+static double pressure(const struct limits_loads *loads, enum resource resource)
+{
+	const struct resource_load *load = &loads->of[resource];
+	return fmax(fmax(load->busy, load->demand), 0);
+}
+
+/* The resource with the highest pressure among ${resources}; RESOURCES if none has any. */
+static enum resource busiest_of(const struct limits_loads *loads, unsigned resources)
+{
+	enum resource busiest = RESOURCES;
+	double max = 0;
+	for (enum resource resource = 0; resource < RESOURCE_CAPACITY; resource++) {
+		if ((resources & RESOURCE_BIT(resource)) && pressure(loads, resource) > max) {
+			busiest = resource;
+			max = pressure(loads, resource);
+		}
+	}
+	return busiest;
+}
+
+/* Whether ${role} is busy with its calls, and a queue's capacity keeps their batches small. */
+static bool has_cut_batches(const struct limits_input *input, const struct limits_loads *loads,
+                            enum resource role)
+{
+	return role <= RESOURCE_CONSUMERS && loads->calls_bound[role] &&
+	       workload_has_queue(input->factors) &&
+	       input->factors->batch > input->factors->capacity;
+}
+
+static unsigned saturated(const struct limits_input *input, const struct limits_loads *loads)
+{
+	const enum resource busiest = busiest_of(loads, ~0U);
+	const double max = busiest < RESOURCES ? pressure(loads, busiest) : 0;
+	unsigned resources = 0;
+	for (enum resource resource = 0; resource < RESOURCE_CAPACITY && max >= LIMIT_MIN;
+	     resource++) {
+		if (pressure(loads, resource) >= CLOSE_SHARE * fmin(max, 1))
+			resources |= RESOURCE_BIT(resource);
+	}
+	if (resources != 0 && has_cut_batches(input, loads, busiest))
+		resources |= RESOURCE_BIT(RESOURCE_CAPACITY);
+
+	const double small =
+	    input->factors->mode == MODE_OPEN ? LIMITS_SATURATED : SMALL_BUFFER_MIN;
+	if (max < LIMITS_SATURATED && loads->of[RESOURCE_CAPACITY].busy >= small)
+		resources |= RESOURCE_BIT(RESOURCE_CAPACITY);
+	return resources;
+}
+
+/* The resource to relieve first. More workers do not help while a shared resource is saturated. */
+static enum resource first_of(const struct limits_loads *loads, unsigned resources)
+{
+	const enum resource busiest = busiest_of(loads, resources);
+	if (busiest == RESOURCES)
+		return resources != 0 ? RESOURCE_CAPACITY : RESOURCES;
+	for (enum resource shared = RESOURCE_PROXY; shared >= RESOURCE_MONITOR; shared--) {
+		if ((resources & RESOURCE_BIT(shared)) &&
+		    pressure(loads, shared) >=
+		        fmax(LIMITS_SATURATED, CLOSE_SHARE * pressure(loads, busiest)))
+			return shared;
+	}
+	return busiest;
+}
+
+static bool can_raise_batch(const struct factors *factors)
+{
+	return factors->producers > 0 && (engine_of(factors->engine)->traits & ENGINE_BATCHES) &&
+	       !workload_has_monitor_buffer(factors) && factors->batch < factors->capacity;
+}
+
+static bool can_use_queue(const struct factors *factors)
+{
+	return factors->producers > 0 && workload_has_monitor_buffer(factors) &&
+	       factors->holders == 0 && (engine_of(factors->engine)->traits & ENGINE_QUEUES);
+}
+
+/* A remedy, and the cause that a quality message puts before it. */
+struct remedy {
+	const char *cause, *action;
+	bool lower_rate; /* in an open loop, offer that as an alternative */
+};
+
+static struct remedy monitor_remedy(const struct limits_input *input,
+                                    const struct limits_loads *loads)
+{
+	const struct factors *factors = input->factors;
+	const bool polls = engine_of(factors->engine)->traits & ENGINE_POLLS;
+	const char *cause = factors->processes > 0 ? "the monitor was saturated"
+	                                           : "the buffer's lock was saturated";
+	const bool polls_rarely =
+	    polls &&
+	    factors->poll_interval_ns > MAX(factors->rtt_ns, keys_named("poll_interval")->minimum);
+	if (factors->holders > 0)
+		return (struct remedy){ cause, "lower holders", true };
+	if (polls_rarely && !loads->holds_long)
+		return (struct remedy){ "the workers polled for the lock", "lower poll_interval",
+			                true };
+	if (factors->processes == 0 && can_use_queue(factors))
+		return (struct remedy){ cause, "set storage = server", true };
+	if (factors->processes > factors->monitors && loads->contended)
+		return (struct remedy){ cause, "add monitors", true };
+	if (loads->holds_long)
+		return (struct remedy){ cause, "lower hold", true };
+	if (factors->processes > 0)
+		return (struct remedy){ cause, "add processes and monitors", true };
+	return (struct remedy){ cause, factors->rtt_ns > 0 ? "lower rtt" : "set engine = monitor",
+		                true };
+}
+
+static struct remedy server_remedy(const struct factors *factors)
+{
+	struct remedy remedy = { "the server was saturated", "use a faster server", true };
+	if (can_raise_batch(factors))
+		remedy.action = "raise batch";
+	else if (can_use_queue(factors))
+		remedy.action = "set storage = server";
+	else if (factors->poll_interval_ns > 0 &&
+	         (engine_of(factors->engine)->traits & ENGINE_LINKS))
+		remedy.action = "set engine = monitor";
+	return remedy;
+}
+
+static struct remedy role_remedy(const struct limits_input *input, const struct limits_loads *loads,
+                                 enum resource role)
+{
+	static const struct {
+		const char *cause, *action, *with_batch;
+	} texts[BUDGET_ROLES] = {
+		{ "each producer can wait for only one put at a time", "add producers",
+		  "add producers or raise batch" },
+		{ "each consumer can wait for only one get at a time", "add consumers",
+		  "add consumers or raise batch" },
+		{ "each process can wait for only one enter at a time", "add processes",
+		  "add processes" },
+	};
+	if (!loads->calls_bound[role])
+		return (struct remedy){ NULL, texts[role].action, true };
+	if (has_cut_batches(input, loads, role))
+		return (struct remedy){ "the buffer was too small for a batch", "raise capacity",
+			                false };
+	const bool batches = can_raise_batch(input->factors);
+	return (struct remedy){ texts[role].cause,
+		                batches ? texts[role].with_batch : texts[role].action, false };
+}
+
+static struct remedy remedy_for(const struct limits_input *input, const struct limits_loads *loads,
+                                enum resource resource)
+{
+	switch (resource) {
+	case RESOURCE_MONITOR:
+		return monitor_remedy(input, loads);
+	case RESOURCE_SERVER:
+		return server_remedy(input->factors);
+	case RESOURCE_CPU:
+		return (struct remedy){ "the workers and the server saturated this machine's CPUs",
+			                "use more CPUs", true };
+	case RESOURCE_PROXY:
+		return (struct remedy){ "the proxy was saturated", "use a faster CPU", true };
+	case RESOURCE_CAPACITY:
+		return (struct remedy){ "both roles waited for the buffer", "raise capacity",
+			                true };
+	default:
+		return role_remedy(input, loads, resource);
+	}
+}
+
+/* Why an open loop's operations were late although no resource was saturated on average. */
+static struct remedy unsaturated_remedy(const struct limits_input *input,
+                                        const struct limits_loads *loads)
+{
+	const struct factors *factors = input->factors;
+	const struct run_result *result = input->result;
+	const uint64_t gets = result->latency[OPERATION_GET][OPERATION_SERVICE].count;
+	const bool hoards = factors->consumers > 1 &&
+	                    demand_work(factors, ROLE_CONSUMER).mean_ns > 0 &&
+	                    run_result_items(result, OPERATION_GET) > 2 * gets;
+	const enum resource busiest = busiest_of(loads, ~0U);
+	if (hoards)
+		return (
+		    struct remedy){ "items waited in one consumer's batch while others were idle",
+			            "lower batch", false };
+	if (workload_count(factors, ROLE_HOLDER) > 0)
+		return (struct remedy){ "no worker was saturated, so the holders held the items up",
+			                "lower hold_time", false };
+	if (strcmp(factors->faults, "none") != 0)
+		return (struct remedy){ "no worker was saturated, so faults held the items up",
+			                "raise fault_interval", false };
+	if (input->steady_rate && result->window.skipped <= 0 && result->window.unfinished <= 0 &&
+	    result->items.unfinished == 0)
+		return (struct remedy){ "the last operations were still in progress",
+			                "raise duration", false };
+	if (input->steady_rate || busiest == RESOURCES)
+		return (struct remedy){ "no worker was saturated on average",
+			                traits_apply(keys_named("drain"), factors)
+			                    ? "raise duration, drain or max_lag"
+			                    : "raise duration or max_lag",
+			                false };
+
+	/* The mean of a changing load hides its peaks, in which the busiest resource saturates. */
+	const int64_t slots =
+	    factors->capacity * (int64_t)workload_monitors(factors, ROLE_PRODUCER);
+	const bool bounded = traits_of(factors) & TRAIT(BOUNDED);
+	if (busiest == RESOURCE_CONSUMERS && bounded && result->items.backlog_max > slots)
+		return (struct remedy){ "a burst filled the buffer",
+			                "add consumers or raise capacity", false };
+	return remedy_for(input, loads, busiest);
+}
+
+static uint64_t codes_of(const struct factors *factors, enum resource resource)
+{
+	const bool polls = engine_of(factors->engine)->traits & ENGINE_POLLS;
+	const bool is_buffer_lock = factors->processes == 0 && factors->holders == 0 && !polls;
+	if (resource == RESOURCE_SERVER || (resource == RESOURCE_MONITOR && is_buffer_lock))
+		return QUALITY_BIT(QUALITY_BOTTLENECK_SYSTEM);
+	if (resource == RESOURCE_CPU && !demand_burns_cpu(factors))
+		return QUALITY_BIT(QUALITY_BOTTLENECK_GENERATOR);
+	return 0;
+}
+
+static struct quality_advice advise(const struct limits_input *input,
+                                    const struct limits_loads *loads, enum resource first)
+{
+	const struct remedy remedy =
+	    first < RESOURCES ? remedy_for(input, loads, first) : unsaturated_remedy(input, loads);
+	struct quality_advice advice = { .codes = codes_of(input->factors, first) };
+	sentence(advice.text, sizeof(advice.text), "%s%s%s%s",
+	         remedy.cause != NULL ? remedy.cause : "", remedy.cause != NULL ? ": " : "",
+	         remedy.action, remedy.lower_rate ? " or lower the rate" : "");
+	return advice;
+}
+
+static bool keeps_up(const struct limits_input *input, const struct budget *budget)
+{
+	if (input->factors->mode != MODE_OPEN || input->result->window.skipped > 0)
+		return false;
+	if (budget->load != BUDGET_NO_VERDICT)
+		return budget->load == BUDGET_SUSTAINED;
+	return !input->backlog_grows && !input->misses_rate;
+}
+
+struct quality_advice limits_decide(const struct limits_input *input,
+                                    const struct limits_loads *loads, struct budget *budget)
+{
+	const unsigned both = RESOURCE_BIT(RESOURCE_PRODUCERS) | RESOURCE_BIT(RESOURCE_CONSUMERS);
+	const bool open = input->factors->mode == MODE_OPEN;
+	const bool has_roles = input->factors->workload != WORKLOAD_BROADCAST;
+	if (open && input->steady_rate && has_roles)
+		judge_load(input, loads, budget);
+	budget->limits = saturated(input, loads);
+	const enum resource first = first_of(loads, budget->limits);
+
+	if (keeps_up(input, budget)) {
+		const enum resource busiest = busiest_of(loads, ~0U);
+		budget->limits = RESOURCE_BIT(RESOURCE_RATE);
+		if (busiest < RESOURCES && has_roles)
+			budget->limit_busy =
+			    fmin(fmax(pressure(loads, busiest), budget->demand), 1);
+		/* The peaks of a changing load wait for the resource that is the busiest on
+		 * average. */
+		const bool has_peaks = !input->steady_rate && !isnan(budget->limit_busy);
+		sentence(budget->remedy, sizeof(budget->remedy), "%s",
+		         has_peaks ? remedy_for(input, loads, busiest).action : "raise the rate");
+	} else if (first < RESOURCES) {
+		const bool balanced =
+		    !open && first <= RESOURCE_CONSUMERS && (budget->limits & both) == both;
+		budget->limit_busy = fmin(pressure(loads, first), 1);
+		sentence(budget->remedy, sizeof(budget->remedy), "%s",
+		         balanced ? "add both producers and consumers"
+		                  : remedy_for(input, loads, first).action);
+	}
+	return has_roles || first < RESOURCES ? advise(input, loads, first)
+	                                      : (struct quality_advice){ .text = "" };
+}

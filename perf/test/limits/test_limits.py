@@ -1,0 +1,223 @@
+#!/usr/bin/python3
+"""The budget, the limit and the conditions of an answer, in simulations whose figures follow from a calculation by hand."""
+import csv
+import json
+import pathlib
+import re
+
+from checking import execute, folder, in_folder, unwrapped
+from runner import ROOT, main, same, true
+
+# Every call takes the rtt.
+FREE = "; ".join(f"cost_{name} = 1 ns" for name in ("server_message", "server_kib", "client_call", "client_message", "wakeup"))
+
+
+class Run:
+    """One simulated scenario. Semicolons separate its keys."""
+
+    def __init__(self, keys, defaults=FREE):
+        pathlib.Path(folder, "a.ini").write_text(
+            f"[defaults]; clock = virtual; lease = 1 h; repetitions = 1; {defaults}; [scenario a]; {keys}\n".replace("; ", "\n"))
+        done = execute("run", "--no-plots", "a.ini")
+        same(done.returncode, 0, done.stdout + done.stderr)
+        self.directory = pathlib.Path(folder, "results/latest")
+        self.printed, self.text = done.stdout, unwrapped(done.stdout)
+        self.rows = list(csv.DictReader((self.directory / "performance_results_distributed.csv").open()))
+        self.table = list(csv.DictReader((self.directory / "table.csv").open()))
+        self.answer = json.loads((self.directory / "answer.json").read_text())
+
+    def column(self, name):
+        return [row[name] for row in self.rows]
+
+    def claims(self, kind):
+        return [claim for claim in self.answer["claims"] if claim["kind"] == kind]
+
+    def has(self, tolerance=0.02, **shares):
+        for name, expected in shares.items():
+            cell = self.rows[0][name + "_ratio"]
+            true(cell == "" if expected is None else cell and abs(float(cell) - expected) <= tolerance,
+                 f"{name}_ratio is {cell!r} instead of {expected}")
+
+
+def test_a_slow_consumer_makes_the_producer_wait_for_space():
+    run = Run("storage = server; rtt = 1 ms; produce_time = 1 ms; consume_time = 9 ms; duration = 2 s")
+    run.has(producer_work=0.1, producer_call=0.1, producer_wait=0.8, consumer_work=0.9, consumer_call=0.1, consumer_wait=0,
+            puts_full=1, gets_empty=0, monitor_busy=None, consumer_monitor=None, cpu_busy=None, limit_busy=1)
+    same((run.column("limited_by"), run.column("limit_remedy")), (["consumers"], ["add consumers"]))
+
+
+def test_a_slow_producer_makes_the_consumers_wait_for_items():
+    run = Run("storage = server; rtt = 1 ms; produce_time = 9 ms; consume_time = 3 ms; consumers = 2; duration = 2 s")
+    run.has(producer_work=0.9, producer_wait=0, consumer_work=0.15, consumer_call=0.05, consumer_wait=0.8, puts_full=0, gets_empty=1)
+    same(run.column("limited_by"), ["producers"])
+
+
+def test_batches_and_several_buffers_have_the_same_budget():
+    Run("storage = server; rtt = 10 ms; batch = 10; capacity = 20; monitors = 2; producers = 2; consumers = 2; "
+        "consume_time = 9 ms; duration = 10 s").has(producer_call=0.1, producer_wait=0.9, consumer_work=0.9, consumer_call=0.1)
+
+
+def test_a_run_of_items_counts_the_time_after_the_last_put():
+    run = Run("storage = server; rtt = 1 ms; items = 100; capacity = 100; consume_time = 9 ms")
+    run.has(producer_call=0.1, producer_wait=0.9, puts_full=0, consumer_work=0.9)
+    same(run.column("limited_by"), ["consumers"])
+
+
+def test_a_monitor_behind_a_network_reports_its_futile_entries():
+    run = Run("rtt = 1 ms; consumers = 8; duration = 2 s")
+    run.has(monitor_busy=1, monitor_futile=1 / 3, producer_call=1 / 3, producer_monitor=2 / 3)
+    same((run.column("limited_by"), run.column("limit_remedy")), (["monitor"], ["set storage = server"]))
+    true("the monitor (100 % busy; 33 % of the entries find the buffer full or empty)" in run.text, run.text)
+
+
+def test_a_lent_monitor_has_no_utilisation():
+    Run("rtt = 1 ms; lend = yes; produce_time = 20 ms; duration = 2 s").has(monitor_busy=None)
+
+
+def test_a_lock_counts_its_hold_and_its_handover():
+    idle = Run("workload = lock; rtt = 1 ms; hold = 2 ms; think = 7 ms; processes = 1; duration = 2 s")
+    idle.has(monitor_busy=0.3, process_work=0.7, process_hold=0.2, process_call=0.1, process_monitor=0)
+    busy = Run("workload = lock; rtt = 1 ms; hold = 4 ms; processes = 4; duration = 2 s")
+    busy.has(monitor_busy=1, process_hold=0.2, process_call=0.05, process_monitor=0.75)
+    same(idle.column("limited_by") + busy.column("limited_by"), ["processes", "monitor"])
+
+
+def test_shared_commits_do_not_saturate_the_server():
+    run = Run("storage = server; journal = full; cost_sync = 5 ms; producers = 8; consumers = 8; duration = 2 s", defaults="rtt = none")
+    true(float(run.rows[0]["server_busy_ratio"]) > 0.95 and float(run.rows[0]["server_load_ratio"]) < 0.1, run.rows[0])
+    same(run.column("limited_by"), ["producers+consumers"])
+
+
+def test_a_small_buffer_is_named_if_both_roles_wait():
+    keys = "storage = server; rtt = 10 us; produce_time = exp(1 ms); consume_time = exp(1 ms); duration = 5 s"
+    same(Run(f"{keys}; capacity = 1, 20").column("limited_by"), ["producers+consumers+capacity", "producers+consumers"])
+
+
+def test_the_table_and_the_answer_name_each_limit():
+    run = Run("storage = server; producers = 8; consumers = 1, 32; consume_time = 4 ms; duration = 1 s",
+              defaults="cost_server_message = 250 us")
+    same([row["limited_by"] for row in run.table], ["consumers", "server"])
+    true(re.search(r"consumers 100%\n.*server 100%\n", run.printed), run.printed)
+    limits = run.claims("limit")
+    same([(claim["points"][0][1], claim["limited_by"], round(claim["utilisation"], 1), claim["remedy"]) for claim in limits],
+         [(run.rows[0]["point_id"], "consumers", 1, "add consumers"), (run.rows[1]["point_id"], "server", 1, "raise batch")])
+    same(run.answer["claims"][-2:], limits, "the claims of earlier releases come first")
+    true(all(claim["remedy"] in run.answer["findings"][claim["finding"]]["text"] for claim in limits), run.answer)
+
+
+def test_results_without_a_budget_have_no_limit():
+    done = execute("show", str(ROOT / "perf/test/corpus/csv/measured/original"))
+    true(done.returncode == 0 and "limit" not in done.stdout, done.stdout + done.stderr)
+
+
+def test_demand_decides_a_window_that_looks_calm():
+    run = Run("storage = server; mode = open; rate = 1/s; consume_time = 20 s; rtt = 500 ms; consumers = 19, 20, 21; "
+              "capacity = 100; duration = 30 s; drain = 1 min")
+    same([round(float(cell), 2) for cell in run.column("demand_ratio")], [1.08, 1.02, 0.98])
+    same(list(zip(run.column("sustained"), run.column("limited_by"))), [("no", "consumers")] * 2 + [("yes", "rate")])
+    same([claim["points"][0][1] for claim in run.claims("overload")], run.column("point_id")[:2])
+
+
+def test_the_busiest_of_unevenly_shared_monitors_decides():
+    same(Run("workload = lock; mode = open; rate = 16/s; hold = 100 ms; monitors = 2; processes = 3, 4; duration = 2 s")
+         .column("sustained"), ["no", "yes"])
+    same(Run("storage = server; mode = open; rate = 24/s; consume_time = 100 ms; monitors = 2; producers = 2; consumers = 3, 4; "
+             "duration = 2 s").column("sustained"), ["no", "yes"])
+
+
+def test_a_search_stops_at_what_a_lock_can_serve():
+    run = Run("workload = lock; mode = open; processes = 20; hold = 1900 ms; rtt = 200 ms; duration = 1 min; "
+              "rate = 20/min .. 40/min + 1/min; search = highest rate")
+    true("You can go up to rate = 28/min" in run.text, run.text)
+
+
+def test_operations_in_flight_are_no_overload():
+    run = Run("storage = server; mode = open; rate = 50/s; producers = 32; consumers = 32; rtt = 200 ms; duration = 1 s")
+    true("rate" in run.rows[0]["quality_codes"].split(), "the code keeps its meaning")
+    same((run.claims("overload"), run.column("limited_by")), ([], ["rate"]))
+
+
+def test_points_with_different_limits_get_their_own_remedies():
+    run = Run("storage = server; mode = open; rate = 50/s; rtt = 50 ms; capacity = 1000; duration = 10 s; "
+              "producers = 1; consumers = 8; [scenario b]; storage = server; mode = open; rate = 50/s; capacity = 1000; "
+              "duration = 10 s; consume_time = 50 ms")
+    caveats = [finding["text"] for finding in run.answer["findings"] if finding["text"].startswith("backlog")]
+    same([re.findall(r"add (\w+).*\((\d) of 2 runs", text) for text in caveats], [[("producers", "1")], [("consumers", "1")]])
+
+
+def test_a_batch_that_exceeds_the_capacity_does_not_hide_an_overload():
+    run = Run("storage = server; mode = open; rate = 180/s, 220/s; batch = 100; capacity = 10; rtt = 50 ms; duration = 5 s")
+    same((run.column("sustained"), run.rows[1]["limit_remedy"]), (["yes", "no"], "raise capacity"))
+
+
+def test_a_batch_in_a_monitor_takes_an_entry_for_each_item():
+    run = Run("rtt = 1 ms; producers = 4; consumers = 4; batch = 50; capacity = 1000; duration = 5 s")
+    run.has(0.05, monitor_futile=0)
+    same(run.column("limited_by"), ["monitor"])
+
+
+def test_jobs_that_outlast_the_window():
+    run = Run("storage = server; capacity = 1; consume_time = 10 min; duration = 1 min; warmup_time = 0; drain = 1 h")
+    run.has(producer_wait=1, consumer_work=1)
+    same(run.column("limited_by"), ["consumers"])
+
+
+def test_an_overload_that_has_not_shown_is_not_equivalent():
+    run = Run("storage = server; mode = open; rate = 1/s; consume_time = 1 min; consumers = 50, 100; duration = 30 s")
+    same({claim["verdict"] for claim in run.claims("effect") if "latency" in claim["metric"]} - {"inconclusive"}, set())
+    true("the consumers (loaded to 120 %)" in run.text and "consumers 120%" in run.text and "s~" in run.text, run.text)
+
+
+def test_a_rarely_polled_lock_needs_more_polls():
+    same(Run("engine = monitor-poll; workload = lock; processes = 4; poll_interval = 100 ms; hold = 1 ms; duration = 10 s")
+         .column("limit_remedy"), ["lower poll_interval"])
+
+
+def test_no_verdict_or_remedy_without_evidence():
+    same(Run("workload = broadcast; mode = open; rate = 30/s; rtt = 100 ms; duration = 5 s").column("demand_ratio"), [""])
+    same(Run("items = 1; consume_time = 1 s").column("limited_by"), [""])
+
+
+def advised(run):
+    return re.search(r"Set warmup_time = (.*?) and duration = (.*?)\.(?: |$)", run.text).groups()
+
+
+def test_a_filling_buffer_gives_a_lower_bound_and_a_warm_up_that_ends_it():
+    keys = "storage = server; produce_time = 10 ms; consume_time = 20 ms; capacity = 10, 500"
+    run = Run(f"{keys}; duration = 3 s")
+    same(run.column("unsteady"), ["no", "filling"])
+    same([claim["lower_bounds"] for claim in run.claims("effect") if "latency" in claim["metric"]], [[False, True]])
+    true("unsteady" in run.table[1]["notes"] and "unsteady" not in run.table[0]["notes"], run.table)
+
+    warmup, duration = advised(run)
+    steady = Run(f"{keys}; warmup_time = {warmup}; duration = {duration}")
+    same((steady.column("unsteady"), round(int(steady.rows[1]["item_latency_mean_ns"]) / 1e9)), (["no", "no"], 10))
+
+
+def test_a_window_of_few_random_jobs_is_marked():
+    keys = "storage = server; mode = open; rate = 2/s; consumers = 40; capacity = 100; drain = 10 min"
+    run = Run(f"{keys}; consume_time = exp(10 s); duration = 1 min")
+    true(run.column("unsteady") == ["short"] and re.search(r"\ds~|s~ ", run.printed) and "~ not a steady" in run.text, run.printed)
+
+    warmup, duration = advised(run)
+    same(Run(f"{keys}; consume_time = exp(10 s); warmup_time = {warmup}; duration = {duration}").column("unsteady"), ["no"])
+    same(Run(f"{keys}; consume_time = 10 s; duration = 1 min").column("unsteady"), ["no"], "constant times never queue")
+
+
+def test_a_default_deadline_that_drops_slow_jobs_is_named():
+    keys = "workload = lock; mode = open; arrival = poisson; rate = 1/min; hold = 30 s; duration = 10 h"
+    run = Run(keys)
+    true(int(run.rows[0]["ops_skipped"]) > 0, run.rows[0])
+    value = re.search(r"The default max_lag = 10 s .* Set max_lag = (.*?)\.", run.text)[1]
+    same(Run(f"{keys}; max_lag = {value}").column("ops_skipped"), ["0"])
+    true("The default max_lag" not in Run(f"{keys}; max_lag = 5 s").text, "the user chose this deadline")
+
+
+def test_equal_shares_are_named_only_where_they_matter():
+    keys = "storage = server; items = 100; capacity = 100; consumers = 10"
+    for more, matters in (("consume_time = 1 s", False), ("consume_time = 1 s; batch = 100", True),
+                          ("consume_time = exp(1 s)", True), ("consume_time = exp(1 ms); produce_time = 1 s", False)):
+        same("equal share" in Run(f"{keys}; timeout = 1 h; {more}").text, matters, more)
+
+
+main(in_folder)

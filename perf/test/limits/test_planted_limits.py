@@ -1,0 +1,83 @@
+#!/usr/bin/python3
+"""Limits that are planted in real runs. Those that consist of sleeps show on a busy machine too; the others need idle CPUs."""
+import os
+import shutil
+
+from checking import execute, folder, in_folder
+from external_runs import TOY, read, write
+from runner import BUILD, Skip, main, same, true
+
+FIRST_CPU, LAST_CPU = min(os.sched_getaffinity(0)), max(os.sched_getaffinity(0))
+SLOW_GET = """import time
+import toy
+from toy import launch
+
+
+class Client(toy.Client):
+    def get(self, timeout):
+        time.sleep(0.05)
+        return super().get(timeout)
+"""
+
+
+def run(keys, engine=""):
+    write("a.ini", f"[suite]; repetitions = 1; {engine}; [scenario a]; duration = 1 s; warmup_time = 500 ms; {keys}\n"
+          .replace("; ", "\n"))
+    done = execute("run", "-o", "out", "--no-plots", "a.ini")
+    same(done.returncode, 0, done.stdout + done.stderr)
+    return read()[0]
+
+
+def names(row, resource):
+    same(row["limited_by"], resource, {name: cell for name, cell in row.items() if name.endswith("_ratio") and cell})
+
+
+def undisturbed(row):
+    if float(row["others_cpu_ratio"] or 1) + float(row["host_steal_ratio"] or 0) > 0.1:
+        raise Skip("other programs use the CPUs")
+    return row
+
+
+def test_the_work_of_each_role():
+    names(run("producers = 2; consumers = 2; produce_time = 40 ms"), "producers")
+    names(run("producers = 2; consumers = 2; consume_time = 40 ms; capacity = 2"), "consumers")
+    names(run("workload = lock; processes = 2; think = 40 ms"), "processes")
+
+
+def test_the_monitor_behind_a_network():
+    row = run("producers = 4; consumers = 4; rtt = 20 ms")
+    names(row, "monitor")
+    true(float(row["monitor_busy_ratio"]) > 0.85 and float(row["server_load_ratio"]) < 0.5, row)
+
+
+def test_the_lock_of_another_engine():
+    names(run("engine = local; workload = lock; processes = 4; hold = 20 ms"), "monitor")
+
+
+def test_the_slow_get_of_an_external_engine():
+    shutil.copy(TOY, f"{folder}/toy.py")
+    write("slow.py", SLOW_GET)
+    row = run("engine = slow; engine_options = bounded=1; producers = 2; consumers = 2; capacity = 4",
+              "[engine slow]; file = slow.py; features = bounded")
+    names(row, "consumers")
+    true(float(row["producer_wait_ratio"]) > 0.5 and float(row["consumer_call_ratio"]) > 0.8, row)
+
+
+def test_the_cpus():
+    names(undisturbed(run(f"storage = server; consumers = 4; consume_time = 5 ms; work = cpu; worker_cpus = {FIRST_CPU}")), "cpu")
+
+
+def test_a_redis_server_on_one_cpu():
+    if FIRST_CPU == LAST_CPU or not shutil.which("redis-server") or not os.path.exists(f"{BUILD}/engines/redis.so"):
+        raise Skip("Redis is not installed, or there is only one CPU")
+    row = run(f"engine = redis; producers = 8; consumers = 8; batch = 100; capacity = 1000; server_cpu = {FIRST_CPU}; "
+              f"worker_cpus = {LAST_CPU}")
+    names(undisturbed(row), "server")
+
+
+def test_a_spinning_server_is_not_saturated():
+    row = undisturbed(run("storage = server; rtt = none; produce_time = 20 us; work = cpu"))
+    true(not {"server", "cpu"} & set(row["limited_by"].split("+")), row)
+
+
+main(in_folder)
