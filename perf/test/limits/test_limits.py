@@ -48,7 +48,8 @@ def test_a_slow_consumer_makes_the_producer_wait_for_space():
 
 def test_a_slow_producer_makes_the_consumers_wait_for_items():
     run = Run("storage = server; rtt = 1 ms; produce_time = 9 ms; consume_time = 3 ms; consumers = 2; duration = 2 s")
-    run.has(producer_work=0.9, producer_wait=0, consumer_work=0.15, consumer_call=0.05, consumer_wait=0.8, puts_full=0, gets_empty=1)
+    run.has(producer_work=0.9, producer_wait=0, consumer_work=0.15, consumer_call=0.05, consumer_wait=0.8, puts_full=0,
+            gets_empty=1)
     same(run.column("limited_by"), ["producers"])
 
 
@@ -83,7 +84,8 @@ def test_a_lock_counts_its_hold_and_its_handover():
 
 
 def test_shared_commits_do_not_saturate_the_server():
-    run = Run("storage = server; journal = full; cost_sync = 5 ms; producers = 8; consumers = 8; duration = 2 s", defaults="rtt = none")
+    run = Run("storage = server; journal = full; cost_sync = 5 ms; producers = 8; consumers = 8; duration = 2 s",
+              defaults="rtt = none")
     true(float(run.rows[0]["server_busy_ratio"]) > 0.95 and float(run.rows[0]["server_load_ratio"]) < 0.1, run.rows[0])
     same(run.column("limited_by"), ["producers+consumers"])
 

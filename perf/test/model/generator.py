@@ -9,7 +9,8 @@ from truth import limits
 # The keys that change neither the work nor the arrivals, and those that only faults use.
 IRRELEVANT = """schema name description answer_key order seed max_repetitions ci_target cooldown max_total quick extends include
     engine_options tenure durability journal transport link cost_commit cost_commit_change cost_sync interval samples trace_size
-    trace_bad_rows timeout server server_cpu worker_cpus workers faults fault_interval overlap kills lease resume skip work""".split()
+    trace_bad_rows timeout server server_cpu worker_cpus workers faults fault_interval overlap kills lease resume skip
+    work""".split()
 MAX_JOBS = 400  # in a window, to save CPU time
 CHEAP_MESSAGES = dict.fromkeys(COSTS, 1e-8) | dict(cost_server_kib=0)  # a cost per byte is rounded, and so does not scale
 

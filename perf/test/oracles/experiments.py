@@ -1,4 +1,4 @@
-"""Random simulated systems, and the experiments that change them. A system is a dictionary of scenario keys; times are in seconds."""
+"""Random simulated systems, and the experiments that change them. A system is a dictionary of scenario keys, in seconds."""
 import csv
 import json
 import os
