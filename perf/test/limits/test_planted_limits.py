@@ -70,9 +70,10 @@ def test_the_cpus():
 def test_a_redis_server_on_one_cpu():
     if FIRST_CPU == LAST_CPU or not shutil.which("redis-server") or not os.path.exists(f"{BUILD}/engines/redis.so"):
         raise Skip("Redis is not installed, or there is only one CPU")
-    row = run(f"engine = redis; producers = 8; consumers = 8; batch = 100; capacity = 1000; server_cpu = {FIRST_CPU}; "
-              f"worker_cpus = {LAST_CPU}")
-    names(undisturbed(row), "server")
+    row = undisturbed(run("engine = redis; producers = 4; consumers = 4; batch = 1000; capacity = 4000; ack = yes; payload = 8 B; "
+                          f"server_cpu = {FIRST_CPU}; worker_cpus = {LAST_CPU}"))
+    # The workers need about three quarters of their own CPU, which on some machines makes that a limit too.
+    names(row, "server+cpu" if "cpu" in row["limited_by"] and float(row["cpu_busy_ratio"]) > 0.7 else "server")
 
 
 def test_a_spinning_server_is_not_saturated():
