@@ -293,9 +293,11 @@ static struct quality_advice advise(const struct limits_input *input,
 	const struct remedy remedy =
 	    first < RESOURCES ? remedy_for(input, loads, first) : unsaturated_remedy(input, loads);
 	struct quality_advice advice = { .codes = codes_of(input->factors, first) };
-	sentence(advice.text, sizeof(advice.text), "%s%s%s%s",
-	         remedy.cause != NULL ? remedy.cause : "", remedy.cause != NULL ? ": " : "",
-	         remedy.action, remedy.lower_rate ? " or lower the rate" : "");
+
+	if (remedy.cause != NULL)
+		sentence(advice.text, sizeof(advice.text), "%s: ", remedy.cause);
+	sentence_append(advice.text, sizeof(advice.text), "%s%s", remedy.action,
+	                remedy.lower_rate ? " or lower the rate" : "");
 	return advice;
 }
 

@@ -130,13 +130,16 @@ static void judge_load(const struct quality_facts *facts, struct quality *qualit
 	/* These reasons include the remedy already. */
 	const uint64_t advised = QUALITY_BIT(QUALITY_BACKLOG_GROWTH) |
 	                         (items->unfinished > 0 ? QUALITY_BIT(QUALITY_ITEM_LATENCY) : 0);
-	const bool advises = !(quality->codes & advised);
-	if (facts->rate_achieved_ratio < QUALITY_RATE_MIN &&
-	    !(items->replays && is_only_short(items, quality)))
+	const bool misses_rate = facts->rate_achieved_ratio < QUALITY_RATE_MIN &&
+	                         !(items->replays && is_only_short(items, quality));
+	if (misses_rate && (quality->codes & advised))
 		quality_suspect(quality, QUALITY_RATE,
-		                "rate: only %.3g %% of the target rate was achieved%s%s%s",
-		                100 * facts->rate_achieved_ratio, advises ? " (" : "",
-		                advises ? remedy(items, quality) : "", advises ? ")" : "");
+		                "rate: only %.3g %% of the target rate was achieved",
+		                100 * facts->rate_achieved_ratio);
+	else if (misses_rate)
+		quality_suspect(quality, QUALITY_RATE,
+		                "rate: only %.3g %% of the target rate was achieved (%s)",
+		                100 * facts->rate_achieved_ratio, remedy(items, quality));
 	if (fabs(facts->littles_law_ratio - 1) > QUALITY_LITTLE_MAX)
 		quality_suspect(quality, QUALITY_GENERATOR,
 		                "generator: the timed operations and the pauses account for %.3g "
