@@ -20,6 +20,8 @@ enum budget_load point_limit_load(const struct csv_table *table, size_t row)
 	const char *cell = csv_read_cell(table, row, "sustained");
 	if (*cell == '\0')
 		return BUDGET_NO_VERDICT;
+	if (strcmp(cell, budget_load_words[BUDGET_UNDECIDED]) == 0)
+		return BUDGET_UNDECIDED;
 
 	/* A backlog that grew is an overload, unless the run's shortness explains it. */
 	const bool grew = stored_quality_codes(table, row) & QUALITY_BIT(QUALITY_BACKLOG_GROWTH);
@@ -94,7 +96,7 @@ static void find_unsteady(const struct csv_table *table, const size_t *rows, siz
 		    fmax(limit->steady_duration_ns,
 		         csv_read_value(table, rows[i], "steady_duration_ns"));
 	}
-	if (2 * unsteady > count)
+	if (2 * unsteady > count || limit->undecided)
 		limit->unsteady = 2 * filling > count ? BUDGET_FILLING : BUDGET_SHORT;
 }
 
@@ -105,13 +107,16 @@ struct point_limit point_limit_of(const struct csv_table *table, const size_t *r
 		                     .remedy = "",
 		                     .steady_warmup_ns = NAN,
 		                     .steady_duration_ns = NAN };
-	size_t overloaded = 0;
+	size_t overloaded = 0, undecided = 0;
 	double demand = 0;
 	for (size_t i = 0; i < count; i++) {
 		overloaded += is_overloaded(table, rows[i]);
+		undecided += point_limit_load(table, rows[i]) == BUDGET_UNDECIDED;
 		demand += csv_read_value(table, rows[i], "demand_ratio") / (double)count;
 	}
 	limit.overloaded = 2 * overloaded > count;
+	limit.undecided =
+	    !limit.overloaded && undecided > 0 && 2 * (undecided + overloaded) >= count;
 	limit.excess = limit.overloaded && demand > 1 ? demand : NAN;
 
 	describe(table, rows, count, &limit);

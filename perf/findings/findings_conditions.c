@@ -17,13 +17,15 @@
 /* Advised deadlines are this multiple of the longest latency or the mean work. */
 #define DEADLINE_MARGIN 10
 
-/* A search's answer rests on its passing probe. */
+/* A search's answer rests on its passing probe, and on the verdict on its failing neighbour. */
 static bool decides(const struct findings *findings, const struct run_set_point *point)
 {
 	for (size_t i = 0; i < findings->searches.count && run_set_is_probe(point); i++) {
 		const struct search_answer *answer = &findings->searches.answers[i];
 		if (answer->passing != NULL && answer->passing->point == point->planned)
 			return true;
+		if (answer->failing != NULL && answer->failing->point == point->planned)
+			return point->limit.undecided;
 	}
 	return !run_set_is_probe(point);
 }
@@ -39,7 +41,20 @@ static const char *where(const struct run_set *results, struct point_list *point
 	return text;
 }
 
-static void add_unsteady(struct findings *findings, enum budget_unsteady why)
+/* What a longer run would change. The names of the points go between the two texts. */
+static const struct shortfall {
+	enum budget_unsteady why;
+	bool undecided;
+	const char *cause, *effect;
+} shortfalls[] = {
+	{ BUDGET_SHORT, true, "The run was too short to show whether the load is sustained", "" },
+	{ BUDGET_FILLING, false, "The buffer was still filling",
+	  ", so items wait longer in a steady state" },
+	{ BUDGET_SHORT, false, "The run was too short for a steady state",
+	  ", so a longer one may give other latencies" },
+};
+
+static void add_unsteady(struct findings *findings, const struct shortfall *shortfall)
 {
 	const struct run_set *results = &findings->results;
 	struct point_list points = { .count = 0 };
@@ -48,7 +63,9 @@ static void add_unsteady(struct findings *findings, enum budget_unsteady why)
 	double warmup_ns = NAN, duration_ns = NAN;
 	for (size_t i = 0; i < results->count; i++) {
 		const struct run_set_point *point = &results->points[i];
-		if (point->limit.unsteady != why || !decides(findings, point))
+		const bool applies = point->limit.unsteady == shortfall->why &&
+		                     point->limit.undecided == shortfall->undecided;
+		if (!applies || !decides(findings, point))
 			continue;
 		point_list_add(&points, findings_name(results, point, name));
 		warmup_ns = fmax(warmup_ns, point->limit.steady_warmup_ns);
@@ -61,23 +78,16 @@ static void add_unsteady(struct findings *findings, enum budget_unsteady why)
 		sentence(remedy, sizeof(remedy), "Run without --quick");
 	} else if (isnan(warmup_ns)) {
 		sentence(remedy, sizeof(remedy), "No run is long enough for that; %s",
-		         why == BUDGET_FILLING ? "set mode = open and a rate" : "lower the load");
+		         shortfall->why == BUDGET_FILLING ? "set mode = open and a rate"
+		                                          : "lower the load");
 	} else {
 		units_print_set_time(warmup_ns, warmup);
 		units_print_set_time(duration_ns, duration);
 		sentence(remedy, sizeof(remedy), "Set warmup_time = %s and duration = %s", warmup,
 		         duration);
 	}
-	if (why == BUDGET_FILLING)
-		findings_add(
-		    findings, FINDING_LIMIT,
-		    "The buffer was still filling%s, so items wait longer in a steady state. %s.",
-		    where(results, &points, text), remedy);
-	else
-		findings_add(findings, FINDING_LIMIT,
-		             "The run was too short for a steady state%s, so a longer one may give "
-		             "other latencies. %s.",
-		             where(results, &points, text), remedy);
+	findings_add(findings, FINDING_LIMIT, "%s%s%s. %s.", shortfall->cause,
+	             where(results, &points, text), shortfall->effect, remedy);
 }
 
 static bool has_default(const struct run_set_point *point, const char *name)
@@ -194,8 +204,8 @@ static void add_quotas(struct findings *findings)
 
 void findings_add_conditions(struct findings *findings)
 {
-	add_unsteady(findings, BUDGET_FILLING);
-	add_unsteady(findings, BUDGET_SHORT);
+	for (size_t i = 0; i < sizeof(shortfalls) / sizeof(*shortfalls); i++)
+		add_unsteady(findings, &shortfalls[i]);
 	add_dropped(findings, "max_lag", "skipped operations that had to wait");
 	add_dropped(findings, "drain", "left slow operations unfinished");
 	add_quotas(findings);

@@ -29,6 +29,8 @@ struct resource_load {
 
 struct limits_loads {
 	struct resource_load of[RESOURCES];
+	/* The highest demand if calls became as slow as they can under a lasting backlog. */
+	double worst_demand;
 	bool complete;                  /* a backlog that grows for ever would show in `observed` */
 	bool calls_bound[BUDGET_ROLES]; /* the role spent more time in calls than on work */
 	bool contended;                 /* the processes waited for each other at their locks */
@@ -41,6 +43,13 @@ struct limits_loads {
 /* Fill in the roles and the utilisations of ${budget}, and derive the ${loads}. */
 void limits_measure(const struct limits_input *input, struct budget *budget,
                     struct limits_loads *loads);
+
+/* Fill in the demand of a constant rate, and the verdict on it. */
+void limits_judge_load(const struct limits_input *input, const struct limits_loads *loads,
+                       struct budget *budget);
+
+/* A window of this length always gets a verdict on its constant rate. */
+double limits_decisive_window_ns(const struct factors *factors);
 
 /* Fill in the verdict on the load, the limits and the remedy. Returns the advice for the quality
  * messages of an open loop. */

@@ -1,5 +1,4 @@
-/* limits_decide.c: the verdict on an open loop's load, the resources that limit a run, and the
- * remedy. */
+/* limits_decide.c: the resources that limit a run, and the remedy. */
 #include "limits.h"
 
 #include <math.h>
@@ -16,56 +15,8 @@
 /* A resource that is this close to the busiest would take over as soon as that is relieved. */
 #define CLOSE_SHARE 0.8
 
-/* An observed demand has sampling noise, so it must exceed this unless the backlog grew too. */
-#define OBSERVED_MAX 1.02
-
-/* Random arrivals move a backlog by about the square root of their number. */
-#define RUNAWAY_DEVIATIONS 4
-
 /* A buffer is too small if this share of the puts waits although the consumers wait too. */
 #define SMALL_BUFFER_MIN 0.15
-
-#define SHARED_RESOURCES                                                                           \
-	(RESOURCE_BIT(RESOURCE_MONITOR) | RESOURCE_BIT(RESOURCE_SERVER) |                          \
-	 RESOURCE_BIT(RESOURCE_CPU) | RESOURCE_BIT(RESOURCE_PROXY))
-
-/* Whether operations pile up in a workload without a buffer. There are no waiting items to count,
- * so the scheduled operations that were not completed are the backlog. */
-static bool falls_behind(const struct limits_input *input)
-{
-	const double due = demand_arrivals(input->factors, 0, input->factors->duration_ns);
-	const double in_flight = demand_arrivals(input->factors, 0, MAX(input->factors->rtt_ns, 0));
-	const double missed = (1 - input->result->window.rate_achieved_ratio) * due - in_flight;
-	return input->factors->processes > 0 &&
-	       quality_is_growth(missed, due, QUALITY_STEADY_GROWTH_MAX);
-}
-
-/* Whether the backlog rose too far and too steadily for chance, or for the start of a run. */
-static bool runs_away(const struct item_result *items)
-{
-	const double rise = (double)(items->backlog_last - items->backlog_first);
-	const double late_rise = (double)(items->backlog_last - items->backlog_middle);
-	return rise > RUNAWAY_DEVIATIONS * sqrt((double)items->arrived) && late_rise > rise / 4;
-}
-
-static void judge_load(const struct limits_input *input, const struct limits_loads *loads,
-                       struct budget *budget)
-{
-	const bool grows = input->backlog_grows || falls_behind(input);
-	double demand = NAN, observed = NAN;
-	for (enum resource resource = 0; resource < RESOURCES; resource++) {
-		demand = fmax(demand, loads->of[resource].demand);
-		observed = fmax(observed, loads->of[resource].observed);
-	}
-
-	/* If the budget accounts for all time, a backlog that grew without an excess of demand is
-	 * chance, or the start of the run. */
-	const bool is_explained =
-	    loads->complete && observed <= 1 && !runs_away(&input->result->items);
-	const bool overloaded = demand > 1 || observed > OBSERVED_MAX || (grows && !is_explained);
-	budget->demand = fmax(demand, observed);
-	budget->load = overloaded ? BUDGET_OVERLOADED : BUDGET_SUSTAINED;
-}
 
 /* How strongly ${resource} limits the run; 0 if unknown. */
 static double pressure(const struct limits_loads *loads, enum resource resource)
@@ -317,7 +268,7 @@ struct quality_advice limits_decide(const struct limits_input *input,
 	const bool open = input->factors->mode == MODE_OPEN;
 	const bool has_roles = input->factors->workload != WORKLOAD_BROADCAST;
 	if (open && input->steady_rate && has_roles)
-		judge_load(input, loads, budget);
+		limits_judge_load(input, loads, budget);
 	budget->limits = saturated(input, loads);
 	const enum resource first = first_of(loads, budget->limits);
 

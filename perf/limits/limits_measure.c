@@ -40,6 +40,7 @@ static void measure_server(struct meter *meter)
 	/* Polls and the gets of an engine without items take time whatever the rate is. */
 	if (meter->engine->audited && !(meter->engine->traits & (ENGINE_POLLS | ENGINE_EXTERNAL)))
 		meter->loads->of[RESOURCE_SERVER].observed = busy * arrivals / served;
+	meter_allow_for(meter, CALL_SLOWDOWN * meter->loads->of[RESOURCE_SERVER].observed);
 }
 
 static bool may_spin(const struct meter *meter)

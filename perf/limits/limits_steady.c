@@ -33,6 +33,10 @@ static void advise(const struct factors *factors, enum budget_unsteady why, doub
 	budget->unsteady = why;
 	if (warmup_ns > (double)DISTRIBUTION_MAX_NS) /* no run is long enough */
 		return;
+
+	/* Keep an earlier reason's settings if they are longer. */
+	warmup_ns = fmax(warmup_ns, (double)budget->steady_warmup_ns);
+	duration_ns = fmax(duration_ns, (double)budget->steady_duration_ns);
 	budget->steady_warmup_ns = MAX(setting_ns(warmup_ns), factors->warmup_ns);
 	budget->steady_duration_ns = MAX(setting_ns(duration_ns), factors->duration_ns);
 }
@@ -49,15 +53,6 @@ static void check_window(const struct factors *factors, double settling_ns, stru
 static double relaxation_ns(double interval_ns, double utilisation)
 {
 	return interval_ns * utilisation / pow(1 - sqrt(utilisation), 2);
-}
-
-static bool has_random_work(const struct factors *factors)
-{
-	for (enum workload_role role = 0; role <= ROLE_LOCKER; role++) {
-		if (workload_count(factors, role) > 0 && demand_work(factors, role).random)
-			return true;
-	}
-	return factors->processes > 0 && demand_hold(factors).random;
 }
 
 static double longest_work_ns(const struct factors *factors)
@@ -79,7 +74,7 @@ static void check_open(const struct limits_input *input, const struct limits_loa
 	const double window_ns = (double)factors->duration_ns;
 	if (input->backlog_grows) /* by chance, or because the run had only just started */
 		advise(factors, BUDGET_SHORT, window_ns, WARM_WINDOW * window_ns, budget);
-	if (factors->arrival != ARRIVAL_POISSON && !has_random_work(factors))
+	if (!demand_is_random(factors))
 		return;
 
 	double demand = 0;
@@ -129,7 +124,7 @@ static void check_closed_buffer(const struct limits_input *input, const struct l
 		warmup_ns += ADVICE_MARGIN * (slots + in_calls) * interval_ns;
 		advise(factors, BUDGET_FILLING, bounded ? warmup_ns : INFINITY,
 		       COLD_WINDOW * interval_ns, budget);
-	} else if (has_random_work(factors) && backlog < slots / 2) {
+	} else if (demand_is_random(factors) && backlog < slots / 2) {
 		/* With balanced roles, the backlog is a random walk over the whole capacity. */
 		const double walk_ns = slots * slots / 4 * interval_ns;
 		const double busy = fmin(loads->of[RESOURCE_CONSUMERS].busy, 1);
@@ -144,12 +139,18 @@ void limits_check_steady(const struct limits_input *input, const struct limits_l
 	if (workload_run_kind(factors) != RUN_OF_TIME || !engine_of(factors->engine)->audited)
 		return;
 
-	budget->checks_steady = factors->mode == MODE_CLOSED || budget->load == BUDGET_SUSTAINED;
-	if (budget->load == BUDGET_SUSTAINED)
+	const bool may_keep_up =
+	    budget->load == BUDGET_SUSTAINED || budget->load == BUDGET_UNDECIDED;
+	budget->checks_steady = factors->mode == MODE_CLOSED || may_keep_up;
+	if (may_keep_up)
 		check_open(input, loads, budget);
+	if (budget->load == BUDGET_UNDECIDED) {
+		const double window_ns = ADVICE_MARGIN * limits_decisive_window_ns(factors);
+		advise(factors, BUDGET_SHORT, window_ns / WARM_WINDOW, window_ns, budget);
+	}
 	if (factors->mode == MODE_CLOSED && input->result->items.window_ns > 0)
 		check_closed_buffer(input, loads, codes, budget);
 	if (factors->mode == MODE_CLOSED && budget->unsteady == BUDGET_STEADY &&
-	    has_random_work(factors))
+	    demand_is_random(factors))
 		check_window(factors, longest_work_ns(factors), budget);
 }

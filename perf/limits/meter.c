@@ -6,6 +6,9 @@
 /* Another system's call that takes longer than this multiple of the fastest may have queued. */
 #define UNQUEUED_CALL_MAX 1.5
 
+/* An item needs three entries instead of two as soon as every put finds the buffer full. */
+#define MONITOR_SLOWDOWN 1.5
+
 double meter_share(double part, double whole)
 {
 	return fmin(fmax(part / whole, 0), 1);
@@ -91,6 +94,16 @@ double meter_full_batch(const struct meter *meter, const struct activity *activi
 double meter_batch_fill(const struct meter *meter, const struct activity *activity)
 {
 	return activity->items / activity->calls / meter_full_batch(meter, activity);
+}
+
+double meter_monitor_slowdown(const struct meter *meter)
+{
+	return demand_is_random(meter->factors) ? MONITOR_SLOWDOWN : CALL_SLOWDOWN;
+}
+
+void meter_allow_for(const struct meter *meter, double demand)
+{
+	meter->loads->worst_demand = fmax(meter->loads->worst_demand, demand);
 }
 
 bool meter_is_congested(const struct meter *meter)

@@ -10,6 +10,9 @@
 /* A role that waits for less than this share of its time or its calls is not held up. */
 #define NEGLIGIBLE_WAIT 0.05
 
+/* Under a lasting backlog, a call can take this multiple of its time in a short run. */
+#define CALL_SLOWDOWN 1.1
+
 struct meter {
 	const struct limits_input *input;
 	const struct factors *factors;
@@ -52,6 +55,13 @@ double meter_full_batch(const struct meter *meter, const struct activity *activi
 
 /* The share of that number that its calls reached. */
 double meter_batch_fill(const struct meter *meter, const struct activity *activity);
+
+/* Like CALL_SLOWDOWN, for the entries of a buffer's monitor and the handovers of a polled or lent
+ * lock. With random times, these depend on states that a short run may never reach. */
+double meter_monitor_slowdown(const struct meter *meter);
+
+/* Record that a resource could have this ${demand} under a lasting backlog. NAN is ignored. */
+void meter_allow_for(const struct meter *meter, double demand);
 
 /* Whether calls queued for a resource that all workers share. */
 bool meter_is_congested(const struct meter *meter);

@@ -5,6 +5,9 @@
  * does not make them rarer. */
 #define FUTILE_PERSISTENT 0.28
 
+/* The entries for an item whose put and get both have to wait. */
+#define ENTRIES_MAX 4
+
 void meter_buffer_monitor(struct meter *meter)
 {
 	const struct factors *factors = meter->factors;
@@ -34,6 +37,8 @@ void meter_buffer_monitor(struct meter *meter)
 
 	const double scale =
 	    meter_imbalance(puts.workers, buffers) * meter_arrivals(meter, ROLE_PRODUCER);
+	meter_allow_for(meter, scale * fmin(meter_monitor_slowdown(meter) * load->busy / puts.items,
+	                                    ENTRIES_MAX * entry_ns / time_ns));
 	if (meter->engine->traits & ENGINE_POLLS)
 		entry_ns = fmin(entry_ns, fastest_ns / 2);
 	else if (meter->budget->monitor_futile > FUTILE_PERSISTENT)
@@ -136,7 +141,9 @@ static void measure_buffer_role(struct meter *meter, enum workload_role kind)
 		const double stretch = demand_burns_cpu(meter->factors)
 		                           ? activity.work_ns / activity.items
 		                           : activity.mean_work_ns;
-		load->observed = scale * (stretch + call_ns / meter_full_batch(meter, &activity));
+		const double item_ns = call_ns / meter_full_batch(meter, &activity);
+		load->observed = scale * (stretch + item_ns);
+		meter_allow_for(meter, scale * (stretch + CALL_SLOWDOWN * item_ns));
 	}
 }
 
@@ -163,6 +170,7 @@ static void measure_capacity(struct meter *meter)
 		load->busy = activity.call_ns / activity.time_ns;
 		load->observed = load->busy * meter_batch_fill(meter, &activity) *
 		                 meter_arrivals(meter, ROLE_PRODUCER) / activity.items;
+		meter_allow_for(meter, CALL_SLOWDOWN * load->observed);
 	}
 }
 

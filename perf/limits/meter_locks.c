@@ -1,6 +1,10 @@
 /* meter_locks.c: the budget of locks and of the processes that take them. Pure. */
 #include "meter.h"
 
+/* Handovers that wait for the server can fill all time between the holds of a lock that keeps up.
+ * Only this share of them is therefore a lower bound. */
+#define CERTAIN_HANDOVER 0.99
+
 /* The mean time from a release, or from the request for a free lock, until the next owner enters.
  */
 static double handover_ns(const struct meter *meter)
@@ -12,9 +16,11 @@ static double handover_ns(const struct meter *meter)
 /* Polled and lent locks change hands faster under more load. */
 static bool has_fixed_handover(const struct meter *meter)
 {
-	return !(meter->engine->traits & ENGINE_POLLS) && meter->factors->lend != LEND_YES &&
-	       (meter->engine->promises.turns ||
-	        meter->factors->processes <= meter->factors->monitors);
+	if (meter->factors->lend == LEND_YES)
+		return false;
+	if (meter->factors->processes <= meter->factors->monitors)
+		return true;
+	return meter->engine->promises.turns && !(meter->engine->traits & ENGINE_POLLS);
 }
 
 static double held_ns(const struct meter *meter, const struct activity *activity)
@@ -43,10 +49,14 @@ static void measure_locks(struct meter *meter)
 		load->busy = fmax(load->busy, busy);
 	meter->loads->holds_long = !(handover_ns(meter) > hold_ns);
 
-	const double fixed_ns = has_fixed_handover(meter) ? fmax(handover_ns(meter), 0) : 0;
-	load->demand =
-	    fmax(load->demand, meter_arrivals(meter, ROLE_LOCKER) * (hold_ns + fixed_ns) *
-	                           meter_imbalance(activity.workers, locks) / time_ns);
+	const double scale =
+	    meter_arrivals(meter, ROLE_LOCKER) * meter_imbalance(activity.workers, locks) / time_ns;
+	const bool is_fixed = has_fixed_handover(meter);
+	const double fixed_ns = is_fixed ? fmax(handover_ns(meter), 0) : 0;
+	const double slowdown = is_fixed ? CALL_SLOWDOWN : meter_monitor_slowdown(meter);
+	load->demand = fmax(load->demand, scale * (hold_ns + CERTAIN_HANDOVER * fixed_ns));
+	load->observed = fmax(load->observed, scale * (hold_ns + fixed_ns));
+	meter_allow_for(meter, scale * (hold_ns + slowdown * handover_ns(meter)));
 }
 
 static void divide_time(const struct meter *meter, const struct activity *activity, double exit_ns,
@@ -74,6 +84,8 @@ static void measure_demand(struct meter *meter, const struct activity *activity,
 	const double in_use = role->hold + role->call + fmax(role->monitor, 0);
 	load->demand =
 	    arrivals * (hold_ns + (has_fixed_handover(meter) ? call_ns : 0)) / activity->time_ns;
+	meter_allow_for(meter, arrivals * (hold_ns / activity->time_ns +
+	                                   CALL_SLOWDOWN * role->call / activity->items));
 
 	if (has_fixed_handover(meter) && !isnan(role->monitor)) {
 		load->observed =

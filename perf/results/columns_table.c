@@ -586,7 +586,9 @@ const struct column all_columns[] = {
 	  "constant rate: the share of the busiest resource that this rate needs; above 1 in an "
 	  "overload",
 	  BUDGET(demand) },
-	{ "sustained", TEXT, "constant rate: `yes` if the system can keep up with it, or else `no`",
+	{ "sustained", TEXT,
+	  "constant rate: `yes` if the system can keep up with it, `no` if it cannot, or `unknown` "
+	  "if the window was too short to show that",
 	  .print = cells_budget },
 	{ "limited_by", TEXT,
 	  "the saturated resources, joined by `+`: `producers`, `consumers`, `processes`, "

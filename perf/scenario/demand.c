@@ -78,6 +78,17 @@ struct demand_time demand_hold(const struct factors *factors)
 	return parse_time(factors->hold, 1);
 }
 
+bool demand_is_random(const struct factors *factors)
+{
+	if (factors->mode == MODE_OPEN && factors->arrival == ARRIVAL_POISSON)
+		return true;
+	for (enum workload_role role = 0; role <= ROLE_LOCKER; role++) {
+		if (workload_count(factors, role) > 0 && demand_work(factors, role).random)
+			return true;
+	}
+	return factors->processes > 0 && demand_hold(factors).random;
+}
+
 bool demand_burns_cpu(const struct factors *factors)
 {
 	return factors->work == WORK_MODE_CPU;

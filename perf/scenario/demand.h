@@ -30,6 +30,9 @@ struct demand_time demand_hold(const struct factors *factors);
 /* Whether the times above are CPU time instead of sleeps. A holder's time is always a sleep. */
 bool demand_burns_cpu(const struct factors *factors);
 
+/* Whether arrivals, work or holds are drawn at random. */
+bool demand_is_random(const struct factors *factors);
+
 /* A consumer's work for one ${row} of the run's trace. */
 int64_t demand_row_ns(const struct factors *factors, const struct trace_row *row);
 

@@ -40,14 +40,16 @@ static bool exceeds_consumers(const struct factors *factors)
 	       busy > (double)factors->consumers + margin;
 }
 
-/* The budget decides a constant load. The other rules are for changing loads, and for results that
- * have no budget. */
+/* The budget decides a constant load. The other rules are for changing loads, for windows that it
+ * leaves undecided, and for results that have no budget. */
 static bool is_overloaded(const struct csv_table *results, size_t row, const struct point *point)
 {
 	const struct factors *factors = &point->factors;
 	const enum budget_load load = point_limit_load(results, row);
-	if (load != BUDGET_NO_VERDICT)
+	if (load == BUDGET_SUSTAINED || load == BUDGET_OVERLOADED)
 		return load == BUDGET_OVERLOADED;
+	if (csv_read_value(results, row, "demand_ratio") > 1)
+		return true;
 	if (factors->mode != MODE_OPEN ||
 	    search_is_one_burst(point->scenario, factors,
 	                        csv_read_value(results, row, "duration_ns")))
@@ -102,8 +104,9 @@ static bool is_generator_limited(const struct csv_table *results, size_t row,
 	if (codes & QUALITY_BIT(QUALITY_BOTTLENECK_SYSTEM))
 		return false;
 	const unsigned limits = budget_parse_limits(csv_read_cell(results, row, "limited_by"));
-	if (factors->producers > 0 && limits != 0 &&
-	    point_limit_load(results, row) == BUDGET_OVERLOADED)
+	const enum budget_load load = point_limit_load(results, row);
+	const bool may_be_overloaded = load == BUDGET_OVERLOADED || load == BUDGET_UNDECIDED;
+	if (factors->producers > 0 && limits != 0 && may_be_overloaded)
 		return limits == RESOURCE_BIT(RESOURCE_PRODUCERS);
 	if (factors->producers == 0)
 		return factors->processes <= factors->monitors &&

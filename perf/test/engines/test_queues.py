@@ -4,7 +4,7 @@ import csv
 import pathlib
 import tempfile
 
-from checking import execute, folder, in_folder
+from checking import execute, folder, in_folder, unwrapped
 from runner import ROOT, main, same, true
 
 TIMED = {"duration": "200 ms", "warmup_time": "50 ms", "drain": "30 s"}
@@ -23,7 +23,8 @@ def run(**keys):
     path = scenario(**keys)
     done = execute("run", "--no-plots", "-o", path.parent, path)
     same(done.returncode, 0, done.stdout + done.stderr)
-    true("batch" in keys or "batch" not in done.stdout, "the default batch size is shown")
+    # A remedy may advise a larger batch, depending on what limited the run.
+    true("batch" in keys or "batch" not in unwrapped(done.stdout).replace("raise batch", ""), "the default batch size is shown")
     files = {file.name: list(csv.DictReader(file.read_text().splitlines())) for file in path.parent.rglob("*.csv")}
     rows = files.pop("performance_results_distributed.csv")
     for row in rows:

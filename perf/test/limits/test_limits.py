@@ -184,6 +184,31 @@ def advised(run):
     return re.search(r"Set warmup_time = (.*?) and duration = (.*?)\.(?: |$)", run.text).groups()
 
 
+def test_a_short_window_near_saturation_gets_no_verdict():
+    # An item takes two entries of 10 ms at first, and three once the buffer is full, so the monitor can serve 33 items/s.
+    keys = "mode = open; arrival = poisson; rate = 10/s, 36/s; producers = 8; consumers = 2; capacity = 3; rtt = 10 ms"
+    run = Run(f"{keys}; duration = 1 s; warmup_time = 0")
+    same((run.column("sustained"), run.claims("overload")), (["yes", "unknown"], []))
+    true("too short to show whether the load is sustained at 1 point (36/s)" in run.text, run.text)
+    true(run.rows[1]["limited_by"] != "rate", run.rows[1])
+
+    warmup, duration = advised(run)
+    same(Run(f"{keys}; warmup_time = {warmup}; duration = {duration}").column("sustained"), ["yes", "no"])
+
+
+def test_handovers_that_fill_the_time_between_holds_are_no_overload():
+    run = Run("workload = lock; processes = 8; mode = open; rate = 1200.2253/s; rtt = 100 us; duration = 8 s",
+              defaults="cost_server_message = 250 us")
+    run.has(0.001, monitor_busy=1, rate_achieved=1)
+    same(run.column("sustained"), ["yes"])
+
+
+def test_polls_do_not_hide_the_overload_of_an_unshared_lock():
+    run = Run("engine = monitor-poll; workload = lock; processes = 1; mode = open; rate = 55/s; rtt = 10 ms; duration = 200 ms")
+    run.has(demand=1.1)
+    same(run.column("sustained"), ["no"])
+
+
 def test_a_filling_buffer_gives_a_lower_bound_and_a_warm_up_that_ends_it():
     keys = "storage = server; produce_time = 10 ms; consume_time = 20 ms; capacity = 10, 500"
     run = Run(f"{keys}; duration = 3 s")

@@ -84,21 +84,31 @@ def longer(system):
     return system | dict(duration=100 * system["duration"], warmup_time=10 * system["duration"], max_lag=1e5, drain=1e3)
 
 
+def with_advised_settings(system, row):
+    return system | dict(warmup_time=int(row["steady_warmup_ns"]) / 1e9, duration=int(row["steady_duration_ns"]) / 1e9)
+
+
+def is_undecided(row):
+    return row["sustained"] == "unknown" and not row["called_overloaded"]
+
+
 def check_loads(count):
     """A run that is 100 times as long decides each verdict that contradicts the system's full speed."""
-    loops = list(open_loops(count, [0.2, 0.6, 0.9, 1.06, 1.06, 1.3], [40, 100, 400]))
-    systems = [system for _, system in loops]
-    disputed = [(system, row) for (load, system), row in zip(loops, run(systems)) if row["called_overloaded"] != (load > 1)]
-    wrong, hedged = [], []
+    loads, systems = zip(*open_loops(count, [0.2, 0.6, 0.9, 1.06, 1.06, 1.3], [40, 100, 400]))
+    results = list(zip(loads, systems, run(systems)))
+    disputed = [(system, row) for load, system, row in results if not is_undecided(row) and row["called_overloaded"] != (load > 1)]
+    wrong = []
     for (system, row), long in zip(disputed, run([longer(system) for system, _ in disputed])):
         delivered = float(long["rate_achieved_ratio"])
         if not is_lock(system):
             delivered = min(delivered, throughput(long) / system["rate"] + 0.01)
-        if delivered > 0.998 if row["called_overloaded"] else delivered < 1 / 1.05:
-            faults = hedged if has_caveat(row) else wrong
-            faults.append((system, f'overloaded: {row["called_overloaded"]}; a long run delivers {delivered:.3f}'))
+        if delivered > 0.995 if row["called_overloaded"] else delivered < 1 / 1.05:
+            wrong.append((system, f'overloaded: {row["called_overloaded"]}; a long run delivers {delivered:.3f}'))
     require_few(wrong, count, 0, "wrong verdicts on a constant load")
-    require_few(hedged, count, 0.02, "overloads that a run missed, which was said to be too short")
+
+    undecided = [(system, load) for load, system, row in results if is_undecided(row)]
+    require_few(undecided, count, 0.2, "loads without a verdict")
+    require_few([(system, load) for system, load in undecided if load < 0.9], count, 0.02, "light loads without a verdict")
 
 
 def mean_latency(row):
@@ -118,8 +128,7 @@ def check_steady_latencies(count):
     require_few([(system, f"a long run has {ratio:.2f} times the latency") for (system, _), ratio in zip(plain, ratios)
                  if not 0.5 < ratio < 2], len(plain), 0.05, "latencies without a caveat that are off by a factor of 2")
 
-    advised = [system | dict(warmup_time=int(row["steady_warmup_ns"]) / 1e9, duration=int(row["steady_duration_ns"]) / 1e9)
-               for system, row in zip(systems, rows) if row["steady_duration_ns"] and
+    advised = [with_advised_settings(system, row) for system, row in zip(systems, rows) if row["steady_duration_ns"] and
                (int(row["steady_warmup_ns"]) + int(row["steady_duration_ns"])) / 1e9 < 300 * system["duration"]]
     require_few([(system, row["unsteady"]) for system, row in zip(advised, run(advised)) if has_caveat(row)], len(advised), 0.15,
                 "the advised settings leave the caveat")
