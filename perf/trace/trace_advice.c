@@ -27,10 +27,13 @@ static void add_members(struct sample *sample, const cJSON *object, const char *
 		size_t i = 0;
 		while (i < sample->count && strcmp(sample->fields[i].name, path) != 0)
 			i++;
-		if (i < sample->count || i == TRACE_SAMPLES_MAX || item->valuestring == NULL)
+		if (i == TRACE_SAMPLES_MAX || (item->valuestring == NULL && !cJSON_IsNull(item)))
 			continue;
-		memcpy(sample->fields[sample->count++].name, path, sizeof(path));
-		sentence(sample->fields[i].value, TRACE_CELL_BYTES, "%s", item->valuestring);
+		if (i == sample->count)
+			memcpy(sample->fields[sample->count++].name, path, sizeof(path));
+		if (*sample->fields[i].value == '\0' && item->valuestring != NULL)
+			sentence(sample->fields[i].value, TRACE_CELL_BYTES, "%s",
+			         item->valuestring);
 	}
 }
 

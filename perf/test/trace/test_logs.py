@@ -208,7 +208,8 @@ def test_advice_gives_the_true_reason():
 def test_a_refusal_of_cells_does_not_ask_for_keys_that_are_set():
     error = plan("t,w\n1,5\n2,-\n3,-\n", KEYS).stderr
     true("would skip them" in error and "trace_time" not in error and "trace_work" not in error, error)
-    for log, keys in ("t,w\n1,-\n", KEYS), ("1770000010,-\n", "trace_time = column 1 * 1 s\ntrace_work = column 2 * 1 ms"):
+    for log, keys in [("t,w\n1,-\n", KEYS), ('{"t":1,"w":null}\n', KEYS),
+                      ("1770000010,-\n", "trace_time = column 1 * 1 s\ntrace_work = column 2 * 1 ms")]:
         error = plan(log, keys).stderr
         true("No row can be read" in error and "set trace_work" not in error, error)
 
