@@ -18,31 +18,26 @@ static enum budget_unsteady unsteady_of(const struct csv_table *table, size_t ro
 enum budget_load point_limit_load(const struct csv_table *table, size_t row)
 {
 	const char *cell = csv_read_cell(table, row, "sustained");
-	if (*cell == '\0')
-		return BUDGET_NO_VERDICT;
-	if (strcmp(cell, budget_load_words[BUDGET_UNDECIDED]) == 0)
-		return BUDGET_UNDECIDED;
+	enum budget_load load = BUDGET_LOADS - 1;
+	while (load != BUDGET_NO_VERDICT && strcmp(cell, budget_load_words[load]) != 0)
+		load--;
 
 	/* A backlog that grew is an overload, unless the run's shortness explains it. */
 	const bool grew = stored_quality_codes(table, row) & QUALITY_BIT(QUALITY_BACKLOG_GROWTH);
-	if (grew && unsteady_of(table, row) == BUDGET_STEADY)
+	if (load != BUDGET_NO_VERDICT && grew && unsteady_of(table, row) == BUDGET_STEADY)
 		return BUDGET_OVERLOADED;
-	return strcmp(cell, budget_load_words[BUDGET_SUSTAINED]) == 0 ? BUDGET_SUSTAINED
-	                                                              : BUDGET_OVERLOADED;
+	return load;
 }
 
-/* A load that the system could sustain is still not delivered if max_lag drops much of it. */
 static bool is_overloaded(const struct csv_table *table, size_t row)
 {
-	const uint64_t codes = stored_quality_codes(table, row);
-	const bool misses_rate = codes & QUALITY_BIT(QUALITY_RATE);
 	const enum budget_load load = point_limit_load(table, row);
 	if (strcmp(csv_read_cell(table, row, "mode"), "open") != 0)
 		return false;
 	if (load == BUDGET_NO_VERDICT)
-		return misses_rate || (codes & QUALITY_BIT(QUALITY_BACKLOG_GROWTH));
-	return load == BUDGET_OVERLOADED ||
-	       (misses_rate && csv_read_value(table, row, "ops_skipped") > 0);
+		return stored_quality_codes(table, row) &
+		       (QUALITY_BIT(QUALITY_RATE) | QUALITY_BIT(QUALITY_BACKLOG_GROWTH));
+	return load == BUDGET_OVERLOADED || load == BUDGET_PARTLY;
 }
 
 static unsigned limits_of(const struct csv_table *table, size_t row)
@@ -114,10 +109,13 @@ struct point_limit point_limit_of(const struct csv_table *table, const size_t *r
 		undecided += point_limit_load(table, rows[i]) == BUDGET_UNDECIDED;
 		demand += csv_read_value(table, rows[i], "demand_ratio") / (double)count;
 	}
+	limit.constant_rate = count > 0 && point_limit_load(table, rows[0]) != BUDGET_NO_VERDICT;
 	limit.overloaded = 2 * overloaded > count;
 	limit.undecided =
 	    !limit.overloaded && undecided > 0 && 2 * (undecided + overloaded) >= count;
 	limit.excess = limit.overloaded && demand > 1 ? demand : NAN;
+	if (overloaded > 0) /* a system that collapsed in one run does not keep up */
+		limit.resources &= ~RESOURCE_BIT(RESOURCE_RATE);
 
 	describe(table, rows, count, &limit);
 	find_unsteady(table, rows, count, &limit);

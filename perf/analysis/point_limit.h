@@ -13,6 +13,7 @@ struct point_limit {
 	unsigned resources; /* those that more than half of the runs name */
 	double busy;        /* of the resource to relieve first; NAN if unknown */
 	const char *remedy; /* "" without a limit */
+	bool constant_rate; /* the budget judged the load */
 	bool overloaded;    /* an open loop did not sustain its load */
 	double excess;      /* the demand of such a load, if that is above 1; otherwise NAN */
 	bool undecided;     /* the runs were too short to show whether the load is sustained */

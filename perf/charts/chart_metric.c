@@ -35,8 +35,7 @@ struct spread chart_metric_throughput(const struct run_set *results,
 
 bool chart_metric_keeps_up(const struct run_set *results, const struct run_set_point *point)
 {
-	if (point->count > 0 &&
-	    point_limit_load(&results->table, point->rows[0]) != BUDGET_NO_VERDICT)
+	if (point->limit.constant_rate)
 		return !point->limit.overloaded;
 	return !(run_set_column(results, point, "rate_achieved_ratio").low < 0.95) &&
 	       !run_set_unsteady(results, point);

@@ -17,6 +17,11 @@
 /* Advised deadlines are this multiple of the longest latency or the mean work. */
 #define DEADLINE_MARGIN 10
 
+static bool is_quick(const struct run_set *results)
+{
+	return results->plan != NULL && results->plan->settings.quick == QUICK_YES;
+}
+
 /* A search's answer rests on its passing probe, and on the verdict on its failing neighbour. */
 static bool decides(const struct findings *findings, const struct run_set_point *point)
 {
@@ -51,7 +56,7 @@ static const struct shortfall {
 	{ BUDGET_FILLING, false, "The buffer was still filling",
 	  ", so items wait longer in a steady state" },
 	{ BUDGET_SHORT, false, "The run was too short for a steady state",
-	  ", so a longer one may give other latencies" },
+	  ", so a longer one may give another answer" },
 };
 
 static void add_unsteady(struct findings *findings, const struct shortfall *shortfall)
@@ -74,7 +79,7 @@ static void add_unsteady(struct findings *findings, const struct shortfall *shor
 	if (points.count == 0)
 		return;
 
-	if (results->plan != NULL && results->plan->settings.quick == QUICK_YES) {
+	if (is_quick(results)) {
 		sentence(remedy, sizeof(remedy), "Run without --quick");
 	} else if (isnan(warmup_ns)) {
 		sentence(remedy, sizeof(remedy), "No run is long enough for that; %s",
@@ -117,10 +122,7 @@ static bool drops_slow_jobs(const struct run_set *results, const struct run_set_
 		if (point_limit_load(table, row) != BUDGET_OVERLOADED)
 			runs += strcmp(key, "max_lag") == 0 ? skipped > 0 : unfinished;
 	}
-	const bool has_verdict =
-	    point->count > 0 &&
-	    point_limit_load(&results->table, point->rows[0]) != BUDGET_NO_VERDICT;
-	return runs > 0 && (has_verdict || !point->limit.overloaded);
+	return runs > 0 && (point->limit.constant_rate || !point->limit.overloaded);
 }
 
 /* The time for which an operation could wait behind all other workers, with a margin. */
@@ -202,8 +204,20 @@ static void add_quotas(struct findings *findings)
 		    where(results, &points, text));
 }
 
+static void add_quick_rates(struct findings *findings)
+{
+	const struct run_set *results = &findings->results;
+	bool overloaded = false;
+	for (size_t i = 0; i < results->count; i++)
+		overloaded |= results->points[i].limit.overloaded;
+	if (overloaded && is_quick(results))
+		findings_add(findings, FINDING_LIMIT,
+		             "--quick raises low rates, so run without it to test yours.");
+}
+
 void findings_add_conditions(struct findings *findings)
 {
+	add_quick_rates(findings);
 	for (size_t i = 0; i < sizeof(shortfalls) / sizeof(*shortfalls); i++)
 		add_unsteady(findings, &shortfalls[i]);
 	add_dropped(findings, "max_lag", "skipped operations that had to wait");

@@ -78,7 +78,7 @@ static void append_group(struct group *group, bool is_all, char text[FINDING_BYT
 		                point_list_end(&group->points));
 	append_resources(limit->resources, text);
 
-	sentence_append(text, FINDING_BYTES, " (%s%.0f", isnan(limit->excess) ? "" : "loaded to ",
+	sentence_append(text, FINDING_BYTES, " (%s%.0f", isnan(limit->excess) ? "" : "a demand of ",
 	                low);
 	if (low < high)
 		sentence_append(text, FINDING_BYTES, " to %.0f", high);
@@ -101,8 +101,9 @@ static void claim_limit(struct findings *findings, const struct run_set_point *p
 struct summary {
 	struct group groups[GROUPS_MAX];
 	size_t count, points;
-	size_t omitted;    /* points that belong to none of the groups */
-	size_t keeping_up; /* points whose limit is their rate */
+	size_t omitted;                    /* points that belong to none of the groups */
+	size_t keeping_up;                 /* points whose limit is their rate */
+	const struct point_limit *busiest; /* of those, except for probes; or NULL */
 };
 
 static void add_point(struct findings *findings, const struct run_set_point *point,
@@ -111,6 +112,10 @@ static void add_point(struct findings *findings, const struct run_set_point *poi
 	const bool keeps_up = point->limit.resources == RESOURCE_BIT(RESOURCE_RATE);
 	summary->points++;
 	summary->keeping_up += keeps_up;
+	if (keeps_up && !run_set_is_probe(point) && !isnan(point->limit.busy)) {
+		if (summary->busiest == NULL || point->limit.busy > summary->busiest->busy)
+			summary->busiest = &point->limit;
+	}
 	if (keeps_up || is_explained(findings, point))
 		claim_limit(findings, point);
 	if (keeps_up || !is_explained(findings, point))
@@ -126,6 +131,19 @@ static void add_point(struct findings *findings, const struct run_set_point *poi
 		add_to_group(&findings->results, point, &summary->groups[own]);
 	else
 		summary->omitted++;
+}
+
+static void append_rate(const struct summary *summary, char text[FINDING_BYTES])
+{
+	const struct point_limit *limit = summary->busiest;
+	sentence_append(
+	    text, FINDING_BYTES,
+	    " The system keeps up with the arrivals; its busiest resource is %s%.0f %% busy",
+	    summary->points > 1 ? "up to " : "", 100 * limit->busy);
+	if (!limit->constant_rate)
+		sentence_append(text, FINDING_BYTES,
+		                " on average. For more headroom in the peaks, %s", limit->remedy);
+	sentence_append(text, FINDING_BYTES, ".");
 }
 
 /* Describe the ${count} ${scopes} in one finding. */
@@ -152,13 +170,17 @@ static void add_scenarios(struct findings *findings, const struct run_set_scope 
 		sentence_append(text, sizeof(text),
 		                " The table has the limits of %zu more point%s.", summary.omitted,
 		                sentence_s(summary.omitted));
-	if (summary.count == 0)
+	const bool all_keep_up = summary.keeping_up == summary.points && summary.busiest != NULL;
+	if (all_keep_up)
+		append_rate(&summary, text);
+	else if (summary.count == 0)
 		sentence_append(text, sizeof(text),
 		                " %zu of %zu point%s kept up with the arrivals.",
 		                summary.keeping_up, summary.points, sentence_s(summary.points));
 	if (summary.count + summary.keeping_up > 0)
-		findings_add(findings, summary.count > 0 ? FINDING_CAUSE : FINDING_DETAIL, "%s",
-		             text + 1);
+		findings_add(findings,
+		             summary.count > 0 || all_keep_up ? FINDING_CAUSE : FINDING_DETAIL,
+		             "%s", text + 1);
 }
 
 /* Whether all points of ${scope} have the limit and the remedy of ${model}. */

@@ -87,11 +87,8 @@ static void add_breakdowns(struct findings *findings)
 	}
 	if (overloaded.count > 0)
 		findings_add(findings, FINDING_ANSWER,
-		             "The load was not sustained at %zu point%s (%s).%s", overloaded.count,
-		             sentence_s(overloaded.count), point_list_end(&overloaded),
-		             results->plan != NULL && results->plan->settings.quick == QUICK_YES
-		                 ? " --quick raises low rates, so run without it to test yours."
-		                 : "");
+		             "The load was not sustained at %zu point%s (%s).", overloaded.count,
+		             sentence_s(overloaded.count), point_list_end(&overloaded));
 	if (stuck.count > 0)
 		findings_add(findings, FINDING_ANSWER,
 		             "At least one fault had no recovery at %zu point%s (%s).", stuck.count,

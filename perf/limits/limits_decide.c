@@ -18,6 +18,8 @@
 /* A buffer is too small if this share of the puts waits although the consumers wait too. */
 #define SMALL_BUFFER_MIN 0.15
 
+#define BUFFER_ROLES (RESOURCE_BIT(RESOURCE_PRODUCERS) | RESOURCE_BIT(RESOURCE_CONSUMERS))
+
 /* How strongly ${resource} limits the run; 0 if unknown. */
 static double pressure(const struct limits_loads *loads, enum resource resource)
 {
@@ -68,9 +70,23 @@ static unsigned saturated(const struct limits_input *input, const struct limits_
 	return resources;
 }
 
-/* The resource to relieve first. More workers do not help while a shared resource is saturated. */
-static enum resource first_of(const struct limits_loads *loads, unsigned resources)
+/* Whether the buffer contributes more to a mixed workload's throughput than the separate locks. */
+static bool is_mostly_buffer(const struct limits_input *input)
 {
+	if (input->factors->workload != WORKLOAD_MIXED || input->factors->mode == MODE_OPEN)
+		return false;
+	return 2 * run_result_items(input->result, OPERATION_GET) >
+	       run_result_items(input->result, OPERATION_ENTER);
+}
+
+/* The resource to relieve first. More workers do not help while a shared resource is saturated. */
+static enum resource first_of(const struct limits_input *input, const struct limits_loads *loads,
+                              unsigned resources)
+{
+	const enum resource role = busiest_of(loads, resources & BUFFER_ROLES);
+	if (role < RESOURCES && !loads->calls_bound[role] && is_mostly_buffer(input))
+		resources &= ~(RESOURCE_BIT(RESOURCE_MONITOR) | RESOURCE_BIT(RESOURCE_PROCESSES));
+
 	const enum resource busiest = busiest_of(loads, resources);
 	if (busiest == RESOURCES)
 		return resources != 0 ? RESOURCE_CAPACITY : RESOURCES;
@@ -100,6 +116,27 @@ struct remedy {
 	const char *cause, *action;
 	bool lower_rate; /* in an open loop, offer that as an alternative */
 };
+
+/* More workers hide the latency of another system's calls, but not a queue that the harness cannot
+ * see. Returns that condition if it applies to the remedy for ${resource}, and otherwise "". */
+static const char *condition_of(const struct limits_input *input, const struct limits_loads *loads,
+                                enum resource resource)
+{
+	const struct engine *engine = engine_of(input->factors->engine);
+	const bool is_opaque =
+	    engine->audited && !(engine->traits & (ENGINE_LINKS | ENGINE_ONE_THREAD));
+	if (is_opaque && resource <= RESOURCE_PROCESSES && loads->calls_bound[resource])
+		return ", unless the calls queue inside the engine";
+	return "";
+}
+
+static bool needs_both_roles(const struct limits_input *input, const struct limits_loads *loads)
+{
+	if (input->factors->mode == MODE_OPEN)
+		return loads->of[RESOURCE_PRODUCERS].demand > 1 &&
+		       loads->of[RESOURCE_CONSUMERS].demand > 1;
+	return (saturated(input, loads) & BUFFER_ROLES) == BUFFER_ROLES;
+}
 
 static struct remedy monitor_remedy(const struct limits_input *input,
                                     const struct limits_loads *loads)
@@ -154,6 +191,8 @@ static struct remedy role_remedy(const struct limits_input *input, const struct 
 		{ "each process can wait for only one enter at a time", "add processes",
 		  "add processes" },
 	};
+	if (role <= RESOURCE_CONSUMERS && needs_both_roles(input, loads))
+		return (struct remedy){ NULL, "add both producers and consumers", true };
 	if (!loads->calls_bound[role])
 		return (struct remedy){ NULL, texts[role].action, true };
 	if (has_cut_batches(input, loads, role))
@@ -206,6 +245,12 @@ static struct remedy unsaturated_remedy(const struct limits_input *input,
 	if (strcmp(factors->faults, "none") != 0)
 		return (struct remedy){ "no worker was saturated, so faults held the items up",
 			                "raise fault_interval", false };
+	if (loads->of[RESOURCE_CONSUMERS].observed > 1)
+		return (struct remedy){ "the gets were slow, or queued inside the engine",
+			                "try more consumers", true };
+	if (loads->of[RESOURCE_PRODUCERS].observed > 1)
+		return (struct remedy){ "the puts were slow, or queued inside the engine",
+			                "try more producers", true };
 	if (input->steady_rate && result->window.skipped <= 0 && result->window.unfinished <= 0 &&
 	    result->items.unfinished == 0)
 		return (struct remedy){ "the last operations were still in progress",
@@ -261,36 +306,42 @@ static bool keeps_up(const struct limits_input *input, const struct budget *budg
 	return !input->backlog_grows && !input->misses_rate;
 }
 
+static void describe_rate(const struct limits_input *input, const struct limits_loads *loads,
+                          struct budget *budget)
+{
+	const enum resource busiest = busiest_of(loads, ~0U);
+	const bool has_roles = input->factors->workload != WORKLOAD_BROADCAST;
+	/* A worker whose batches are not full is always busy, and could still serve more. */
+	const bool has_spare_room = input->factors->batch > 1 && !isnan(budget->demand);
+	double busy = budget->demand;
+	if (busiest < RESOURCES && has_roles && !has_spare_room)
+		busy = fmax(busy, pressure(loads, busiest));
+	budget->limits = RESOURCE_BIT(RESOURCE_RATE);
+	budget->limit_busy = busy > 1 ? 1 : busy;
+
+	/* The peaks of a changing load wait for the resource that is the busiest on average. */
+	const bool has_peaks = !input->steady_rate && !isnan(busy);
+	sentence(budget->remedy, sizeof(budget->remedy), "%s",
+	         has_peaks ? remedy_for(input, loads, busiest).action : "raise the rate");
+}
+
 struct quality_advice limits_decide(const struct limits_input *input,
                                     const struct limits_loads *loads, struct budget *budget)
 {
-	const unsigned both = RESOURCE_BIT(RESOURCE_PRODUCERS) | RESOURCE_BIT(RESOURCE_CONSUMERS);
-	const bool open = input->factors->mode == MODE_OPEN;
-	const bool has_roles = input->factors->workload != WORKLOAD_BROADCAST;
-	if (open && input->steady_rate && has_roles)
+	if (input->factors->mode == MODE_OPEN && input->steady_rate)
 		limits_judge_load(input, loads, budget);
 	budget->limits = saturated(input, loads);
-	const enum resource first = first_of(loads, budget->limits);
+	const enum resource first = first_of(input, loads, budget->limits);
 
 	if (keeps_up(input, budget)) {
-		const enum resource busiest = busiest_of(loads, ~0U);
-		budget->limits = RESOURCE_BIT(RESOURCE_RATE);
-		if (busiest < RESOURCES && has_roles)
-			budget->limit_busy =
-			    fmin(fmax(pressure(loads, busiest), budget->demand), 1);
-		/* The peaks of a changing load wait for the resource that is the busiest on
-		 * average. */
-		const bool has_peaks = !input->steady_rate && !isnan(budget->limit_busy);
-		sentence(budget->remedy, sizeof(budget->remedy), "%s",
-		         has_peaks ? remedy_for(input, loads, busiest).action : "raise the rate");
+		describe_rate(input, loads, budget);
 	} else if (first < RESOURCES) {
-		const bool balanced =
-		    !open && first <= RESOURCE_CONSUMERS && (budget->limits & both) == both;
 		budget->limit_busy = fmin(pressure(loads, first), 1);
-		sentence(budget->remedy, sizeof(budget->remedy), "%s",
-		         balanced ? "add both producers and consumers"
-		                  : remedy_for(input, loads, first).action);
+		sentence(budget->remedy, sizeof(budget->remedy), "%s%s",
+		         remedy_for(input, loads, first).action, condition_of(input, loads, first));
 	}
-	return has_roles || first < RESOURCES ? advise(input, loads, first)
-	                                      : (struct quality_advice){ .text = "" };
+
+	if (input->factors->workload == WORKLOAD_BROADCAST && first == RESOURCES)
+		return (struct quality_advice){ .text = "" };
+	return advise(input, loads, first);
 }

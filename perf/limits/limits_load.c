@@ -81,9 +81,11 @@ static bool is_evident(const struct limits_input *input, const struct limits_loa
 {
 	const struct factors *factors = input->factors;
 	const double chance = CHANCE_DEVIATIONS * sqrt(arrivals_of(factors));
+	if ((double)factors->duration_ns < shortest_window_ns(factors))
+		return false;
 	if ((observed - 1) * arrivals_of(factors) > chance)
 		return true;
-	if (!grows || (double)factors->duration_ns < shortest_window_ns(factors))
+	if (!grows)
 		return false;
 
 	/* Batches grow while they wait for a saturated server, until that keeps up. */
@@ -128,4 +130,8 @@ void limits_judge_load(const struct limits_input *input, const struct limits_loa
 		budget->load = BUDGET_OVERLOADED;
 	else
 		budget->load = judge_window(input, loads, observed);
+
+	if (budget->load != BUDGET_OVERLOADED && input->misses_rate &&
+	    input->result->window.skipped > 0)
+		budget->load = BUDGET_PARTLY;
 }

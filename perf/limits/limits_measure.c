@@ -73,6 +73,21 @@ static double burnt_ns(const struct meter *meter, bool of_arrivals)
 	return sum_ns;
 }
 
+/* The share of the workers' CPUs that their work used or waited for, beside other programs. */
+static double contended_share(const struct meter *meter)
+{
+	const struct limits_input *input = meter->input;
+	const struct run_result *result = meter->result;
+	double elapsed_ns = 0;
+	for (enum workload_role role = 0; role <= ROLE_LOCKER; role++)
+		elapsed_ns += result->usage.roles[role].work_ns + result->usage.roles[role].hold_ns;
+
+	const double others =
+	    fmax(result->resources.others_cpu_ratio, 0) * input->cpus / input->worker_cpus;
+	return fmin(meter_share(elapsed_ns, meter->window_ns * input->worker_cpus),
+	            meter->budget->cpu_busy + others);
+}
+
 static void measure_cpus(struct meter *meter)
 {
 	const struct limits_input *input = meter->input;
@@ -93,7 +108,19 @@ static void measure_cpus(struct meter *meter)
 	const double available_ns = meter->window_ns * input->worker_cpus;
 	load->busy = may_spin(meter) ? meter_share(burnt_ns(meter, false), available_ns)
 	                             : meter->budget->cpu_busy;
+	if (demand_burns_cpu(meter->factors))
+		load->busy = fmax(load->busy, contended_share(meter));
 	load->demand = burnt_ns(meter, true) / available_ns;
+}
+
+/* A broadcaster waits for all its listeners, so its rounds show the demand but not the limit. */
+static void measure_broadcasters(struct meter *meter)
+{
+	const struct role_usage *usage = &meter->result->usage.roles[ROLE_BROADCASTER];
+	const double round_ns = usage->handovers > 0 ? usage->handover_ns / usage->handovers : NAN;
+	meter->loads->of[RESOURCE_PROCESSES].observed =
+	    meter_arrivals(meter, ROLE_BROADCASTER) * round_ns /
+	    meter_activity(meter, ROLE_BROADCASTER).time_ns;
 }
 
 static double window_of(const struct factors *factors, const struct run_result *result)
@@ -132,6 +159,8 @@ void limits_measure(const struct limits_input *input, struct budget *budget,
 		meter_locks(&meter);
 	if (has_buffer)
 		meter_buffer(&meter);
+	if (factors->workload == WORKLOAD_BROADCAST)
+		measure_broadcasters(&meter);
 
 	const bool sees_buffer = !has_buffer || !isnan(loads->of[RESOURCE_PRODUCERS].observed);
 	const bool sees_locks = !has_locks || !isnan(loads->of[RESOURCE_PROCESSES].observed);

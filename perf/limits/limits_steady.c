@@ -74,6 +74,8 @@ static void check_open(const struct limits_input *input, const struct limits_loa
 	const double window_ns = (double)factors->duration_ns;
 	if (input->backlog_grows) /* by chance, or because the run had only just started */
 		advise(factors, BUDGET_SHORT, window_ns, WARM_WINDOW * window_ns, budget);
+	if ((double)factors->warmup_ns + window_ns < longest_work_ns(factors)) /* no job ended */
+		check_window(factors, longest_work_ns(factors), budget);
 	if (!demand_is_random(factors))
 		return;
 
@@ -108,6 +110,12 @@ static void check_closed_buffer(const struct limits_input *input, const struct l
 	const double rise = (double)(items->backlog_last - items->backlog_first);
 	const double backlog = items->backlog_ns / window_ns;
 	const bool bounded = !(engine_of(factors->engine)->traits & ENGINE_UNBOUNDED);
+	if (bounded && factors->batch > factors->capacity && backlog >= slots) {
+		/* The first put fills the buffer, so only the batches in progress have to settle.
+		 */
+		check_window(factors, (slots + in_calls) * interval_ns, budget);
+		return;
+	}
 
 	/* A slow rise matters too, if it is steady and more than the calls in progress explain. */
 	const double jitter =
@@ -140,7 +148,7 @@ void limits_check_steady(const struct limits_input *input, const struct limits_l
 		return;
 
 	const bool may_keep_up =
-	    budget->load == BUDGET_SUSTAINED || budget->load == BUDGET_UNDECIDED;
+	    budget->load != BUDGET_NO_VERDICT && budget->load != BUDGET_OVERLOADED;
 	budget->checks_steady = factors->mode == MODE_CLOSED || may_keep_up;
 	if (may_keep_up)
 		check_open(input, loads, budget);

@@ -6,6 +6,9 @@
 /* Another system's call that takes longer than this multiple of the fastest may have queued. */
 #define UNQUEUED_CALL_MAX 1.5
 
+/* A call that does not queue needs at most this many round trips to the server. */
+#define CALL_TRIPS_MAX 4
+
 /* An item needs three entries instead of two as soon as every put finds the buffer full. */
 #define MONITOR_SLOWDOWN 1.5
 
@@ -48,7 +51,9 @@ struct activity meter_activity(const struct meter *meter, enum workload_role rol
 		activity.calls = traced->calls;
 		activity.items = traced->items;
 		activity.call_ns = fmin(latency->sum, traced->call_ns);
-		activity.fastest_ns = fmin(activity.fastest_ns, traced->fastest_ns);
+		/* The latencies include the part of an unfinished call before the deadline. */
+		if (result->window.unfinished > 0 || traced->fastest_ns < activity.fastest_ns)
+			activity.fastest_ns = traced->fastest_ns;
 		if (traced->unblocked_ns == 0) /* even the fastest call may have waited */
 			activity.fastest_ns =
 			    fmin(activity.fastest_ns,
@@ -124,6 +129,12 @@ double meter_unqueued_ns(const struct meter *meter, const struct activity *activ
 	const bool sees_waits = activity->role == ROLE_LOCKER
 	                            ? meter->result->usage.roles[ROLE_LOCKER].handovers > 0
 	                            : meter_traced(meter, activity->role) != NULL;
+	if (meter->budget->server_busy >= LIMITS_SATURATED) {
+		/* With many workers, even the fastest call has queued. */
+		const double trip_ns =
+		    fmax((double)meter->factors->rtt_ns, 0) + meter->window_ns / activity->calls;
+		call_ns = fmin(call_ns, CALL_TRIPS_MAX * trip_ns);
+	}
 	if (meter_is_congested(meter))
 		return fmin(call_ns, activity->fastest_ns);
 

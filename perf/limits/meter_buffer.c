@@ -143,7 +143,10 @@ static void measure_buffer_role(struct meter *meter, enum workload_role kind)
 		                           : activity.mean_work_ns;
 		const double item_ns = call_ns / meter_full_batch(meter, &activity);
 		load->observed = scale * (stretch + item_ns);
-		meter_allow_for(meter, scale * (stretch + CALL_SLOWDOWN * item_ns));
+		const double slowdown = workload_has_monitor_buffer(meter->factors)
+		                            ? meter_monitor_slowdown(meter)
+		                            : CALL_SLOWDOWN;
+		meter_allow_for(meter, scale * (stretch + slowdown * item_ns));
 	}
 }
 

@@ -5,6 +5,9 @@
  * Only this share of them is therefore a lower bound. */
 #define CERTAIN_HANDOVER 0.99
 
+/* Requests often queue at a server that is this busy. */
+#define QUEUEING_SERVER 0.4
+
 /* The mean time from a release, or from the request for a free lock, until the next owner enters.
  */
 static double handover_ns(const struct meter *meter)
@@ -21,6 +24,19 @@ static bool has_fixed_handover(const struct meter *meter)
 	if (meter->factors->processes <= meter->factors->monitors)
 		return true;
 	return meter->engine->promises.turns && !(meter->engine->traits & ENGINE_POLLS);
+}
+
+/* The handover under a lasting backlog, when all processes contend for the lock and the server. */
+static double worst_handover_ns(const struct meter *meter)
+{
+	const double slow_ns = meter_monitor_slowdown(meter) * handover_ns(meter);
+	if (has_fixed_handover(meter))
+		return meter->budget->server_busy > QUEUEING_SERVER
+		           ? slow_ns
+		           : CALL_SLOWDOWN * handover_ns(meter);
+	if ((meter->engine->traits & ENGINE_POLLS) && demand_is_random(meter->factors))
+		return fmax(slow_ns, (double)meter->factors->poll_interval_ns);
+	return slow_ns;
 }
 
 static double held_ns(const struct meter *meter, const struct activity *activity)
@@ -51,12 +67,10 @@ static void measure_locks(struct meter *meter)
 
 	const double scale =
 	    meter_arrivals(meter, ROLE_LOCKER) * meter_imbalance(activity.workers, locks) / time_ns;
-	const bool is_fixed = has_fixed_handover(meter);
-	const double fixed_ns = is_fixed ? fmax(handover_ns(meter), 0) : 0;
-	const double slowdown = is_fixed ? CALL_SLOWDOWN : meter_monitor_slowdown(meter);
+	const double fixed_ns = has_fixed_handover(meter) ? fmax(handover_ns(meter), 0) : 0;
 	load->demand = fmax(load->demand, scale * (hold_ns + CERTAIN_HANDOVER * fixed_ns));
 	load->observed = fmax(load->observed, scale * (hold_ns + fixed_ns));
-	meter_allow_for(meter, scale * (hold_ns + slowdown * handover_ns(meter)));
+	meter_allow_for(meter, scale * (hold_ns + worst_handover_ns(meter)));
 }
 
 static void divide_time(const struct meter *meter, const struct activity *activity, double exit_ns,

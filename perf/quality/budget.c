@@ -18,7 +18,7 @@ const struct resource_kind resource_kinds[RESOURCES] = {
 	[RESOURCE_RATE] = { "rate", "the arrival rate" },
 };
 
-const char *const budget_load_words[] = { "", "yes", "no", "unknown" };
+const char *const budget_load_words[] = { "", "yes", "no", "unknown", "partly" };
 const char *const budget_unsteady_words[] = { "no", "short", "filling" };
 
 const char *budget_print_limits(unsigned resources, char text[BUDGET_TEXT_BYTES])

@@ -47,8 +47,15 @@ struct role_budget {
 	double waiting_calls; /* the share of its calls that found the buffer full or empty */
 };
 
-/* Whether a constant rate is sustained. BUDGET_UNDECIDED: the window was too short to show it. */
-enum budget_load { BUDGET_NO_VERDICT, BUDGET_SUSTAINED, BUDGET_OVERLOADED, BUDGET_UNDECIDED };
+/* Whether a constant rate is sustained. */
+enum budget_load {
+	BUDGET_NO_VERDICT,
+	BUDGET_SUSTAINED,
+	BUDGET_OVERLOADED,
+	BUDGET_UNDECIDED, /* the window was too short to show it */
+	BUDGET_PARTLY,    /* no resource is overloaded, but max_lag skipped much of the load */
+	BUDGET_LOADS
+};
 
 /* Why the latencies are not those of a steady state. */
 enum budget_unsteady { BUDGET_STEADY, BUDGET_SHORT, BUDGET_FILLING };

@@ -587,8 +587,8 @@ const struct column all_columns[] = {
 	  "overload",
 	  BUDGET(demand) },
 	{ "sustained", TEXT,
-	  "constant rate: `yes` if the system can keep up with it, `no` if it cannot, or `unknown` "
-	  "if the window was too short to show that",
+	  "constant rate: `yes` if the system can keep up with it, `no` if it cannot, `unknown` if "
+	  "the window was too short to show that, or `partly` if `max_lag` skipped much of it",
 	  .print = cells_budget },
 	{ "limited_by", TEXT,
 	  "the saturated resources, joined by `+`: `producers`, `consumers`, `processes`, "

@@ -9,7 +9,9 @@
 /* Sums over the workers of one role, within the window. */
 struct role_usage {
 	double work_ns, hold_ns;
-	double handovers, handover_ns; /* see court_hand_over(); 0 with remote workers */
+	/* See court_hand_over(); 0 with remote workers. A broadcaster counts each whole round, in
+	 * which the monitor passes through all its listeners. */
+	double handovers, handover_ns;
 };
 
 struct usage_result {

@@ -46,7 +46,7 @@ static bool is_overloaded(const struct csv_table *results, size_t row, const str
 {
 	const struct factors *factors = &point->factors;
 	const enum budget_load load = point_limit_load(results, row);
-	if (load == BUDGET_SUSTAINED || load == BUDGET_OVERLOADED)
+	if (load != BUDGET_NO_VERDICT && load != BUDGET_UNDECIDED)
 		return load == BUDGET_OVERLOADED;
 	if (csv_read_value(results, row, "demand_ratio") > 1)
 		return true;

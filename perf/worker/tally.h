@@ -54,7 +54,7 @@ struct tally {
 	int64_t busy_ns;    /* time that is accounted for: operations, holding, drawn thinking */
 	struct work_sums work[WORK_KINDS];
 	/* The enters that ended in the window, and the part of their time in which the monitor had
-	 * no other owner. */
+	 * no other owner. For a broadcaster: its rounds, and their whole time. */
 	int64_t handovers, handover_ns;
 	int64_t work_end_ns; /* when a consumer finished its latest work; 0 without any */
 	struct series series[OPERATION_CLOCKS]; /* may have no intervals */

@@ -149,7 +149,10 @@ int player_broadcast(struct player *player)
 			return failure;
 		player_end(player, due_ns, group->broadcast_ns, group->last_wake_ns, 1);
 		tally_spend(tally, begin_ns, group->broadcast_ns);
-		tally_spend(tally, group->last_wake_ns, dmonitor_clock_now_ns());
+		const int64_t end_ns = dmonitor_clock_now_ns();
+		tally_spend(tally, group->last_wake_ns, end_ns);
+		tally->handovers++;
+		tally->handover_ns += end_ns - begin_ns;
 	}
 	failure = enter(player);
 	if (failure != 0)

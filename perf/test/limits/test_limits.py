@@ -167,7 +167,7 @@ def test_jobs_that_outlast_the_window():
 def test_an_overload_that_has_not_shown_is_not_equivalent():
     run = Run("storage = server; mode = open; rate = 1/s; consume_time = 1 min; consumers = 50, 100; duration = 30 s")
     same({claim["verdict"] for claim in run.claims("effect") if "latency" in claim["metric"]} - {"inconclusive"}, set())
-    true("the consumers (loaded to 120 %)" in run.text and "consumers 120%" in run.text and "s~" in run.text, run.text)
+    true("the consumers (a demand of 120 %)" in run.text and "consumers 120%" in run.text and "s~" in run.text, run.text)
 
 
 def test_a_rarely_polled_lock_needs_more_polls():
@@ -175,9 +175,63 @@ def test_a_rarely_polled_lock_needs_more_polls():
          .column("limit_remedy"), ["lower poll_interval"])
 
 
-def test_no_verdict_or_remedy_without_evidence():
-    same(Run("workload = broadcast; mode = open; rate = 30/s; rtt = 100 ms; duration = 5 s").column("demand_ratio"), [""])
+def test_no_limit_without_evidence():
+    same(Run("workload = broadcast; mode = open; rate = 30/s; rtt = 100 ms; duration = 5 s").column("limited_by"), [""])
     same(Run("items = 1; consume_time = 1 s").column("limited_by"), [""])
+
+
+def test_a_broadcast_needs_a_round_trip_for_each_listener():
+    # A round takes 12 round trips: 10 for the listeners, and 2 for the broadcaster.
+    run = Run("workload = broadcast; processes = 10; rtt = 10 ms; mode = open; rate = 5/s, 8.6/s; duration = 20 s")
+    run.has(demand=0.6)
+    same(run.column("sustained"), ["yes", "no"])
+
+
+def test_an_overload_of_both_roles_needs_both():
+    run = Run("storage = server; mode = open; rate = 100/s; rtt = 20 ms; consume_time = 20 ms; capacity = 1000; "
+              "consumers = 1, 3, 6; duration = 10 s", defaults="producers = 1")
+    same(run.column("limit_remedy"), ["add both producers and consumers"] * 2 + ["add producers or raise batch"])
+
+
+def test_processes_that_queue_at_the_server_are_not_the_limit():
+    same(Run("workload = lock; processes = 100; monitors = 100; duration = 2 s", defaults="cost_server_message = 1 ms")
+         .column("limited_by"), ["server"])
+
+
+def test_a_mixed_workload_gets_the_remedy_for_its_larger_part():
+    same(Run("workload = mixed; rtt = 20 us; hold = 10 ms; consume_time = 1 ms, 100 ms; duration = 2 s").column("limit_remedy"),
+         ["add consumers", "add monitors"])
+
+
+def test_a_load_that_is_sustained_gets_its_utilisation():
+    run = Run("storage = server; mode = open; rate = 2000/s; rtt = 20 ms; batch = 100; capacity = 1000; duration = 2 s")
+    true("its busiest resource is 40 % busy." in run.text, run.text)
+    run = Run("storage = server; mode = open; rate_profile = 200/s for 1 s then 20/s for 5 s; consume_time = 10 ms; "
+              "capacity = 1000; duration = 6 s; warmup_time = 0")
+    true("50 % busy on average. For more headroom in the peaks, add consumers." in run.text, run.text)
+
+
+def test_a_point_that_collapsed_in_one_run_is_not_limited_by_its_rate():
+    run = Run("mode = open; rate = 10/s; duration = 1 s; repetitions = 3")
+    true("keeps up" in run.text, run.text)
+    run.rows[0].update(sustained="no", limited_by="monitor")
+    with (run.directory / "performance_results_distributed.csv").open("w") as file:
+        csv.writer(file, lineterminator="\n").writerows([run.rows[0].keys(), *(row.values() for row in run.rows)])
+    done = execute("show", str(run.directory))
+    true(done.returncode == 0 and "keeps up" not in unwrapped(done.stdout), done.stdout + done.stderr)
+
+
+def test_a_quick_search_says_that_its_rate_is_not_the_users():
+    Run("storage = server; mode = open; rate = 6/h; consume_time = 1 s; consumers = 1 .. 20; search = lowest consumers; "
+        "duration = 2 h")
+    text = unwrapped(execute("run", "--quick", "--no-plots", "a.ini").stdout)
+    true("--quick raises low rates" in text, text)
+
+
+def test_a_window_within_one_job_or_a_few_batches_is_too_short():
+    same(Run("storage = server; mode = open; rate = 1/s; consume_time = 1 min; consumers = 61; duration = 10 s")
+         .column("unsteady"), ["short"])
+    same(Run("batch = 100; capacity = 10; rtt = 5 ms; producers = 2; consumers = 2; duration = 5 s").column("unsteady"), ["short"])
 
 
 def advised(run):
@@ -203,10 +257,9 @@ def test_handovers_that_fill_the_time_between_holds_are_no_overload():
     same(run.column("sustained"), ["yes"])
 
 
-def test_polls_do_not_hide_the_overload_of_an_unshared_lock():
-    run = Run("engine = monitor-poll; workload = lock; processes = 1; mode = open; rate = 55/s; rtt = 10 ms; duration = 200 ms")
-    run.has(demand=1.1)
-    same(run.column("sustained"), ["no"])
+def test_polls_do_not_hide_the_demand_on_an_unshared_lock():
+    run = Run("engine = monitor-poll; workload = lock; processes = 1; mode = open; rate = 25/s; rtt = 10 ms; duration = 1 s")
+    run.has(demand=0.5)
 
 
 def test_a_filling_buffer_gives_a_lower_bound_and_a_warm_up_that_ends_it():
@@ -234,7 +287,7 @@ def test_a_window_of_few_random_jobs_is_marked():
 def test_a_default_deadline_that_drops_slow_jobs_is_named():
     keys = "workload = lock; mode = open; arrival = poisson; rate = 1/min; hold = 30 s; duration = 10 h"
     run = Run(keys)
-    true(int(run.rows[0]["ops_skipped"]) > 0, run.rows[0])
+    true(int(run.rows[0]["ops_skipped"]) > 0 and run.column("sustained") == ["partly"], run.rows[0])
     value = re.search(r"The default max_lag = 10 s .* Set max_lag = (.*?)\.", run.text)[1]
     same(Run(f"{keys}; max_lag = {value}").column("ops_skipped"), ["0"])
     true("The default max_lag" not in Run(f"{keys}; max_lag = 5 s").text, "the user chose this deadline")

@@ -2,6 +2,7 @@
 """Limits that are planted in real runs. Those that consist of sleeps show on a busy machine too; the others need idle CPUs."""
 import os
 import shutil
+import subprocess
 
 from checking import execute, folder, in_folder
 from external_runs import TOY, read, write
@@ -61,10 +62,23 @@ def test_the_slow_get_of_an_external_engine():
               "[engine slow]; file = slow.py; features = bounded")
     names(row, "consumers")
     true(float(row["producer_wait_ratio"]) > 0.5 and float(row["consumer_call_ratio"]) > 0.8, row)
+    same(row["limit_remedy"], "add consumers, unless the calls queue inside the engine")
 
 
 def test_the_cpus():
     names(undisturbed(run(f"storage = server; consumers = 4; consume_time = 5 ms; work = cpu; worker_cpus = {FIRST_CPU}")), "cpu")
+
+
+def test_a_cpu_that_another_program_uses_too():
+    with subprocess.Popen(["sh", "-c", "while :; do :; done"]) as rival:
+        try:
+            os.sched_setaffinity(rival.pid, {FIRST_CPU})
+            row = run(f"storage = server; consumers = 2; consume_time = 20 ms; work = cpu; worker_cpus = {FIRST_CPU}")
+        finally:
+            rival.kill()
+    if not row["others_cpu_ratio"] or float(row["host_steal_ratio"] or 0) > 0.02 or float(row["consumer_work_ratio"]) < 0.7:
+        raise Skip("the machine disturbed the run in another way")
+    names(row, "cpu")
 
 
 def test_a_redis_server_on_one_cpu():

@@ -92,6 +92,12 @@ def is_undecided(row):
     return row["sustained"] == "unknown" and not row["called_overloaded"]
 
 
+def has_steady_latency(system, long):
+    """A load of 100.2 % is almost all delivered, but its latency rises again if the `long` run is repeated ten times as long."""
+    longest, = run([longer(system | dict(duration=10 * system["duration"]))])
+    return mean_latency(longest) < 2 * mean_latency(long)
+
+
 def check_loads(count):
     """A run that is 100 times as long decides each verdict that contradicts the system's full speed."""
     loads, systems = zip(*open_loops(count, [0.2, 0.6, 0.9, 1.06, 1.06, 1.3], [40, 100, 400]))
@@ -102,7 +108,11 @@ def check_loads(count):
         delivered = float(long["rate_achieved_ratio"])
         if not is_lock(system):
             delivered = min(delivered, throughput(long) / system["rate"] + 0.01)
-        if delivered > 0.995 if row["called_overloaded"] else delivered < 1 / 1.05:
+        if row["called_overloaded"]:
+            is_wrong = delivered > 0.995 and has_steady_latency(system, long)
+        else:
+            is_wrong = delivered < 1 / 1.05
+        if is_wrong:
             wrong.append((system, f'overloaded: {row["called_overloaded"]}; a long run delivers {delivered:.3f}'))
     require_few(wrong, count, 0, "wrong verdicts on a constant load")
 
