@@ -113,6 +113,7 @@ struct point_limit point_limit_of(const struct csv_table *table, const size_t *r
 	limit.overloaded = 2 * overloaded > count;
 	limit.undecided =
 	    !limit.overloaded && undecided > 0 && 2 * (undecided + overloaded) >= count;
+	limit.sometimes_overloaded = overloaded > 0 && !limit.overloaded && !limit.undecided;
 	limit.excess = limit.overloaded && demand > 1 ? demand : NAN;
 	if (overloaded > 0) /* a system that collapsed in one run does not keep up */
 		limit.resources &= ~RESOURCE_BIT(RESOURCE_RATE);

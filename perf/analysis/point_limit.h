@@ -17,6 +17,7 @@ struct point_limit {
 	bool overloaded;    /* an open loop did not sustain its load */
 	double excess;      /* the demand of such a load, if that is above 1; otherwise NAN */
 	bool undecided;     /* the runs were too short to show whether the load is sustained */
+	bool sometimes_overloaded; /* in at most half of the runs */
 	enum budget_unsteady unsteady;
 	double steady_warmup_ns, steady_duration_ns; /* NAN if no setting is long enough */
 };

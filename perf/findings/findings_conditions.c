@@ -68,11 +68,11 @@ static void add_unsteady(struct findings *findings, const struct shortfall *shor
 	double warmup_ns = NAN, duration_ns = NAN;
 	for (size_t i = 0; i < results->count; i++) {
 		const struct run_set_point *point = &results->points[i];
-		const bool applies = point->limit.unsteady == shortfall->why &&
-		                     point->limit.undecided == shortfall->undecided;
-		if (!applies || !decides(findings, point))
+		if (point->limit.unsteady != shortfall->why || !decides(findings, point))
 			continue;
-		point_list_add(&points, findings_name(results, point, name));
+		if (point->limit.undecided == shortfall->undecided)
+			point_list_add(&points, findings_name(results, point, name));
+		/* Both sentences about short runs advise the same settings. */
 		warmup_ns = fmax(warmup_ns, point->limit.steady_warmup_ns);
 		duration_ns = fmax(duration_ns, point->limit.steady_duration_ns);
 	}
@@ -204,6 +204,22 @@ static void add_quotas(struct findings *findings)
 		    where(results, &points, text));
 }
 
+/* The medians hide a collapse that only some runs had. */
+static void add_rare_overloads(struct findings *findings)
+{
+	const struct run_set *results = &findings->results;
+	struct point_list points = { .count = 0 };
+	char name[POINT_NAME_BYTES], text[FINDING_BYTES];
+	for (size_t i = 0; i < results->count; i++) {
+		const struct run_set_point *point = &results->points[i];
+		if (point->limit.sometimes_overloaded && !run_set_is_probe(point))
+			point_list_add(&points, findings_name(results, point, name));
+	}
+	if (points.count > 0)
+		findings_add(findings, FINDING_LIMIT, "Not every run kept up with the arrivals%s.",
+		             where(results, &points, text));
+}
+
 static void add_quick_rates(struct findings *findings)
 {
 	const struct run_set *results = &findings->results;
@@ -212,12 +228,14 @@ static void add_quick_rates(struct findings *findings)
 		overloaded |= results->points[i].limit.overloaded;
 	if (overloaded && is_quick(results))
 		findings_add(findings, FINDING_LIMIT,
-		             "--quick raises low rates, so run without it to test yours.");
+		             "--quick raises low rates, so this answer may not apply to your rate. "
+		             "Run without --quick.");
 }
 
 void findings_add_conditions(struct findings *findings)
 {
 	add_quick_rates(findings);
+	add_rare_overloads(findings);
 	for (size_t i = 0; i < sizeof(shortfalls) / sizeof(*shortfalls); i++)
 		add_unsteady(findings, &shortfalls[i]);
 	add_dropped(findings, "max_lag", "skipped operations that had to wait");

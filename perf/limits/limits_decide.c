@@ -294,6 +294,7 @@ static struct quality_advice advise(const struct limits_input *input,
 		sentence(advice.text, sizeof(advice.text), "%s: ", remedy.cause);
 	sentence_append(advice.text, sizeof(advice.text), "%s%s", remedy.action,
 	                remedy.lower_rate ? " or lower the rate" : "");
+	sentence_append(advice.text, sizeof(advice.text), "%s", condition_of(input, loads, first));
 	return advice;
 }
 
@@ -335,6 +336,8 @@ struct quality_advice limits_decide(const struct limits_input *input,
 
 	if (keeps_up(input, budget)) {
 		describe_rate(input, loads, budget);
+	} else if (budget->load == BUDGET_UNDECIDED && !(budget->demand > 1)) {
+		budget->limits = 0;
 	} else if (first < RESOURCES) {
 		budget->limit_busy = fmin(pressure(loads, first), 1);
 		sentence(budget->remedy, sizeof(budget->remedy), "%s%s",

@@ -50,6 +50,15 @@ static double missed_operations(const struct limits_input *input)
 	return (1 - input->result->window.rate_achieved_ratio) * arrivals_of(factors) - in_flight;
 }
 
+static bool falls_behind(const struct limits_input *input, double observed)
+{
+	const double missed = missed_operations(input);
+	if (observed > 1 && !demand_is_random(input->factors) && missed > QUALITY_GROWTH_ITEMS_MAX)
+		return true;
+	return input->backlog_grows ||
+	       quality_is_growth(missed, arrivals_of(input->factors), QUALITY_STEADY_GROWTH_MAX);
+}
+
 /* Whether the backlog rose too far and too steadily for chance, or for the start of a run. */
 static bool runs_away(const struct item_result *items)
 {
@@ -102,9 +111,7 @@ static enum budget_load judge_window(const struct limits_input *input,
 {
 	const struct factors *factors = input->factors;
 	const bool is_long = (double)factors->duration_ns >= limits_decisive_window_ns(factors);
-	const bool grows = input->backlog_grows ||
-	                   quality_is_growth(missed_operations(input), arrivals_of(factors),
-	                                     QUALITY_STEADY_GROWTH_MAX);
+	const bool grows = falls_behind(input, observed);
 
 	/* If the budget accounts for all time, a backlog that grew without an excess of demand is
 	 * chance, or the start of the run. */

@@ -121,6 +121,7 @@ static void measure_broadcasters(struct meter *meter)
 	meter->loads->of[RESOURCE_PROCESSES].observed =
 	    meter_arrivals(meter, ROLE_BROADCASTER) * round_ns /
 	    meter_activity(meter, ROLE_BROADCASTER).time_ns;
+	meter_allow_for(meter, CALL_SLOWDOWN * meter->loads->of[RESOURCE_PROCESSES].observed);
 }
 
 static double window_of(const struct factors *factors, const struct run_result *result)

@@ -65,8 +65,11 @@ static const char *find_overload(const struct csv_table *results, size_t row,
                                  struct probe_result *probe)
 {
 	const bool open = probe->point->factors.mode == MODE_OPEN;
+	const bool too_short = point_limit_load(results, row) == BUDGET_UNDECIDED;
+	probe->too_short |= too_short;
 	if (is_overloaded(results, row, probe->point))
-		return "the backlog keeps growing";
+		return too_short ? "the system appears to fall behind"
+		                 : "the backlog keeps growing";
 	if (csv_read_value(results, row, "ops_skipped") > 0) {
 		probe->cut_by = "max_lag";
 		return "operations were skipped after max_lag";

@@ -16,6 +16,7 @@ struct probe_result {
 	const struct point *point;
 	enum probe_outcome outcome;
 	const char *overload; /* why the load was not sustained, or NULL */
+	bool too_short;       /* a run could not show whether the load is sustained */
 	bool generator;       /* the workers could not offer the load */
 	const char *cut_by;   /* the timeout ("drain" or "max_lag") that alone caused failure */
 	double overflow;      /* the peak number of items that did not fit into the buffers */

@@ -200,6 +200,13 @@ static void add_measurement(const struct expect_verdict *verdict, char text[SEAR
 	                measured);
 }
 
+static const char *describe_load(const struct probe_result *probe)
+{
+	if (probe->overload != NULL)
+		return probe->overload;
+	return probe->too_short ? "the system appears to keep up" : "the load is sustained";
+}
+
 static void add_evidence(const struct search_answer *answer, char text[SEARCH_TEXT_BYTES])
 {
 	const struct probe_result *passing = answer->passing, *failing = answer->failing;
@@ -215,8 +222,7 @@ static void add_evidence(const struct search_answer *answer, char text[SEARCH_TE
 	if (measured)
 		add_measurement(&shown->verdict, text);
 	else
-		sentence_append(text, SEARCH_TEXT_BYTES, "%s",
-		                passing != NULL ? "the load is sustained" : shown->overload);
+		sentence_append(text, SEARCH_TEXT_BYTES, "%s", describe_load(shown));
 	if (passing == NULL) {
 		sentence_append(text, SEARCH_TEXT_BYTES, "%s", measured ? ")" : "");
 	} else if (failing == NULL && is_complete(answer)) {

@@ -182,7 +182,7 @@ def test_no_limit_without_evidence():
 
 def test_a_broadcast_needs_a_round_trip_for_each_listener():
     # A round takes 12 round trips: 10 for the listeners, and 2 for the broadcaster.
-    run = Run("workload = broadcast; processes = 10; rtt = 10 ms; mode = open; rate = 5/s, 8.6/s; duration = 20 s")
+    run = Run("workload = broadcast; processes = 10; rtt = 10 ms; mode = open; rate = 5/s, 8.45/s; duration = 200 s")
     run.has(demand=0.6)
     same(run.column("sustained"), ["yes", "no"])
 
@@ -218,7 +218,8 @@ def test_a_point_that_collapsed_in_one_run_is_not_limited_by_its_rate():
     with (run.directory / "performance_results_distributed.csv").open("w") as file:
         csv.writer(file, lineterminator="\n").writerows([run.rows[0].keys(), *(row.values() for row in run.rows)])
     done = execute("show", str(run.directory))
-    true(done.returncode == 0 and "keeps up" not in unwrapped(done.stdout), done.stdout + done.stderr)
+    text = unwrapped(done.stdout + done.stderr)
+    true("Not every run kept up" in text and "keeps up" not in text, text)
 
 
 def test_a_quick_search_says_that_its_rate_is_not_the_users():
@@ -231,7 +232,8 @@ def test_a_quick_search_says_that_its_rate_is_not_the_users():
 def test_a_window_within_one_job_or_a_few_batches_is_too_short():
     same(Run("storage = server; mode = open; rate = 1/s; consume_time = 1 min; consumers = 61; duration = 10 s")
          .column("unsteady"), ["short"])
-    same(Run("batch = 100; capacity = 10; rtt = 5 ms; producers = 2; consumers = 2; duration = 5 s").column("unsteady"), ["short"])
+    same(Run("batch = 100; capacity = 10; rtt = 5 ms; producers = 2; consumers = 2; duration = 5 s")
+         .column("unsteady"), ["short"])
 
 
 def advised(run):
@@ -248,6 +250,12 @@ def test_a_short_window_near_saturation_gets_no_verdict():
 
     warmup, duration = advised(run)
     same(Run(f"{keys}; warmup_time = {warmup}; duration = {duration}").column("sustained"), ["yes", "no"])
+
+
+def test_a_search_does_not_claim_a_verdict_that_its_runs_lack():
+    text = Run("workload = lock; engine = monitor-poll; processes = 4; hold = 10 ms; mode = open; arrival = poisson; "
+               "rate = 1/s .. 100/s + 1/s; search = highest rate; duration = 10 s").text
+    true("the system appears to keep up" in text and "too short to show whether" in text, text)
 
 
 def test_handovers_that_fill_the_time_between_holds_are_no_overload():
