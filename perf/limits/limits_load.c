@@ -6,6 +6,9 @@
 
 #include "perf/scenario/demand.h"
 
+/* Without random times, workers can be fully loaded. This allows for their negligible calls. */
+#define EVEN_DEMAND_MAX 1.0001
+
 /* An observed demand has sampling noise, so it must exceed this unless the backlog grew too. */
 #define OBSERVED_MAX 1.02
 
@@ -133,7 +136,8 @@ void limits_judge_load(const struct limits_input *input, const struct limits_loa
 	}
 
 	budget->demand = fmax(demand, observed);
-	if (demand > 1 || has_lasting_excess(input->factors, loads))
+	const double demand_max = demand_is_random(input->factors) ? 1 : EVEN_DEMAND_MAX;
+	if (demand > demand_max || has_lasting_excess(input->factors, loads))
 		budget->load = BUDGET_OVERLOADED;
 	else
 		budget->load = judge_window(input, loads, observed);

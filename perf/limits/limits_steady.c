@@ -22,6 +22,9 @@
 /* Advised settings exceed the estimate by this factor, because the estimate varies between runs. */
 #define ADVICE_MARGIN 2
 
+/* A rise was over at once if the mean backlog is less than this share of it below the last. */
+#define INSTANT_SHARE 0.05
+
 static int64_t setting_ns(double time_ns)
 {
 	return (int64_t)fmin(units_round_up_ns(time_ns), (double)DISTRIBUTION_MAX_NS);
@@ -120,12 +123,18 @@ static void check_closed_buffer(const struct limits_input *input, const struct l
 	/* A slow rise matters too, if it is steady and more than the calls in progress explain. */
 	const double jitter =
 	    fmax(in_calls + (double)factors->consumers, 2 * (double)items->backlog_fall);
-	const bool rises =
+	const bool rose =
 	    input->backlog_grows || rise > fmax(jitter, QUALITY_LITTLE_ERROR_MAX * backlog);
+	/* Without a warm-up, fast producers fill the buffer in the first moment of the window. */
+	const bool filled_at_once = bounded && (double)items->backlog_last >= slots &&
+	                            (double)items->backlog_last - backlog < INSTANT_SHARE * rise;
+	const bool rises = rose && !filled_at_once;
+
 	const double stay_ns = backlog * interval_ns; /* by Little's law */
-	const bool has_young_items = histogram_mean(&items->latency) < stay_ns &&
-	                             (double)factors->warmup_ns < ADVICE_MARGIN * stay_ns;
-	if (rises || (has_young_items && (codes & QUALITY_BIT(QUALITY_ITEM_LATENCY)))) {
+	const bool has_young_items =
+	    histogram_mean(&items->latency) < (1 - QUALITY_LITTLE_ERROR_MAX) * stay_ns &&
+	    (double)factors->warmup_ns < ADVICE_MARGIN * stay_ns;
+	if (rises || (has_young_items && (rose || (codes & QUALITY_BIT(QUALITY_ITEM_LATENCY))))) {
 		const double free_slots = fmax(slots - (double)items->backlog_last, 0);
 		double warmup_ns =
 		    rises ? elapsed_ns + free_slots / rise * window_ns : (double)factors->warmup_ns;

@@ -5,8 +5,8 @@
  * Only this share of them is therefore a lower bound. */
 #define CERTAIN_HANDOVER 0.99
 
-/* Requests often queue at a server that is this busy. */
-#define QUEUEING_SERVER 0.4
+/* If requests reach the server together, each waits for this share of them on average. */
+#define CONVOY_SHARE 0.5
 
 /* The mean time from a release, or from the request for a free lock, until the next owner enters.
  */
@@ -26,15 +26,21 @@ static bool has_fixed_handover(const struct meter *meter)
 	return meter->engine->promises.turns && !(meter->engine->traits & ENGINE_POLLS);
 }
 
-/* The handover under a lasting backlog, when all processes contend for the lock and the server. */
-static double worst_handover_ns(const struct meter *meter)
+/* The handover under a lasting backlog, when the owners of all ${locks} queue at the server. */
+static double worst_handover_ns(const struct meter *meter, const struct activity *activity,
+                                double locks)
 {
-	const double slow_ns = meter_monitor_slowdown(meter) * handover_ns(meter);
+	const double usual_ns = CALL_SLOWDOWN * handover_ns(meter);
+	if (!demand_is_random(meter->factors) || isnan(usual_ns))
+		return usual_ns;
+
+	const double served_ns =
+	    fmax(meter->budget->server_busy, 0) * meter->window_ns / activity->calls;
 	if (has_fixed_handover(meter))
-		return meter->budget->server_busy > QUEUEING_SERVER
-		           ? slow_ns
-		           : CALL_SLOWDOWN * handover_ns(meter);
-	if ((meter->engine->traits & ENGINE_POLLS) && demand_is_random(meter->factors))
+		return usual_ns + CONVOY_SHARE * locks * served_ns;
+
+	const double slow_ns = meter_monitor_slowdown(meter) * handover_ns(meter);
+	if (meter->engine->traits & ENGINE_POLLS)
 		return fmax(slow_ns, (double)meter->factors->poll_interval_ns);
 	return slow_ns;
 }
@@ -70,7 +76,7 @@ static void measure_locks(struct meter *meter)
 	const double fixed_ns = has_fixed_handover(meter) ? fmax(handover_ns(meter), 0) : 0;
 	load->demand = fmax(load->demand, scale * (hold_ns + CERTAIN_HANDOVER * fixed_ns));
 	load->observed = fmax(load->observed, scale * (hold_ns + fixed_ns));
-	meter_allow_for(meter, scale * (hold_ns + worst_handover_ns(meter)));
+	meter_allow_for(meter, scale * (hold_ns + worst_handover_ns(meter, &activity, locks)));
 }
 
 static void divide_time(const struct meter *meter, const struct activity *activity, double exit_ns,

@@ -120,6 +120,11 @@ def test_demand_decides_a_window_that_looks_calm():
     same([claim["points"][0][1] for claim in run.claims("overload")], run.column("point_id")[:2])
 
 
+def test_only_even_arrivals_can_load_the_workers_fully():
+    same(Run("storage = server; mode = open; rate = 6/min; consume_time = 10 s; arrival = constant, poisson; duration = 10 min")
+         .column("sustained"), ["yes", "no"])
+
+
 def test_the_busiest_of_unevenly_shared_monitors_decides():
     same(Run("workload = lock; mode = open; rate = 16/s; hold = 100 ms; monitors = 2; processes = 3, 4; duration = 2 s")
          .column("sustained"), ["no", "yes"])
@@ -280,6 +285,11 @@ def test_a_filling_buffer_gives_a_lower_bound_and_a_warm_up_that_ends_it():
     warmup, duration = advised(run)
     steady = Run(f"{keys}; warmup_time = {warmup}; duration = {duration}")
     same((steady.column("unsteady"), round(int(steady.rows[1]["item_latency_mean_ns"]) / 1e9)), (["no", "no"], 10))
+
+
+def test_a_buffer_that_is_full_at_once_is_not_filling():
+    run = Run("consumers = 4; capacity = 10, 200; consume_time = 1 s; duration = 1 min; warmup_time = 0; drain = 1 h")
+    same(run.column("unsteady"), ["no", "filling"], "an item needs 50 s to pass through the larger buffer")
 
 
 def test_a_window_of_few_random_jobs_is_marked():

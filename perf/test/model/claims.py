@@ -133,6 +133,8 @@ def omissions(s, claims, points):
             metrics = [metric for metric in family if all(median(point.rows, metric) for point in pair)]
             if family[0] not in metrics or not all(is_clear(point.rows, metric) for point in pair for metric in metrics):
                 continue
+            if family[0].startswith("item_latency") and all(is_filling(point.rows[0]) for point in pair):
+                continue
             for runs in 2, TIE_RUNS:
                 ends = [end for metric in metrics for end in true_ratio([pair], metric, runs)]
                 verdict = verdict_of(metrics[0], min(ends) > 1)
@@ -140,6 +142,13 @@ def omissions(s, claims, points):
                     break
             else:
                 yield f"the answer omits the {verdict} of {key} = {pair[1].truth.s.keys[key]}: {ends[0]:.3g} times the {metrics[0]}"
+
+
+def is_filling(row):
+    """Whether the latency is a lower bound: the harness says so, and by Little's law, items stay longer in the full buffer."""
+    if row["unsteady"] != "filling":
+        return False
+    return float(row["item_latency_mean_ns"]) / 1e9 * float(row["items_per_second"]) < 0.95 * float(row["backlog_max"])
 
 
 def is_clear(rows, metric):
