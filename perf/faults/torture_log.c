@@ -57,10 +57,11 @@ static void settle_due(const struct window *window, size_t index)
 	own->rounds.due_ns = 0;
 	if (due_ns == 0)
 		return;
-	int64_t *end =
-	    index < window_loggers(window) ? window->traces[index].stamps + own->log.count : NULL;
-	if (end != NULL && own->log.count > 0 && (end[-1] == 0 || end[-1] == due_ns)) {
-		end[-1] = due_ns;
+	struct item_times *end =
+	    index < window_loggers(window) ? window->traces[index].times + own->log.count : NULL;
+	if (end != NULL && own->log.count > 0 &&
+	    (end[-1].stamp_ns == 0 || end[-1].stamp_ns == due_ns)) {
+		end[-1].stamp_ns = due_ns;
 	} else if (own->tally.open) {
 		own->rounds.arrivals--;
 		own->tally.arrived--;
@@ -72,9 +73,9 @@ static void settle_due(const struct window *window, size_t index)
 static void settle_work(const struct window *window, size_t index)
 {
 	const size_t count = window->own[index].log.count;
-	int64_t *finishes = window->traces[index].finishes;
+	struct item_times *times = window->traces[index].times;
 	for (size_t k = count - MIN(count, (size_t)window->factors->batch); k < count; k++)
-		finishes[k] = MAX(finishes[k], -dmonitor_clock_now_ns());
+		times[k].finish_ns = MAX(times[k].finish_ns, -dmonitor_clock_now_ns());
 	if (atomic_exchange(&window->own[index].rounds.replying, false))
 		window->own[index].log.doubts[count - 1] = AUDIT_UNKNOWN;
 }

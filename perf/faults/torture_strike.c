@@ -71,7 +71,7 @@ static size_t server_of(const struct torment *torment)
 	return torment->window->workers;
 }
 
-/* Whether worker ${index} is a consumer that is working on a job; see item_flow_worker.finishes. */
+/* Whether worker ${index} is a consumer that is working on a job; see item_times.finish_ns. */
 static bool is_working(const struct window *window, size_t index)
 {
 	if (window->traces == NULL || workload_seat(window->factors, index).role != ROLE_CONSUMER)
@@ -80,10 +80,10 @@ static bool is_working(const struct window *window, size_t index)
 	if (program->killed_handler != 0 && program->killed_handler == program->handler)
 		return false;
 	const size_t count = __atomic_load_n(&window->own[index].log.count, __ATOMIC_ACQUIRE);
-	const int64_t *finishes = window->traces[index].finishes;
+	const struct item_times *times = window->traces[index].times;
 	const int64_t now_ns = dmonitor_clock_now_ns();
 	for (size_t k = count - MIN(count, (size_t)window->factors->batch); k < count; k++) {
-		if (-__atomic_load_n(&finishes[k], __ATOMIC_ACQUIRE) > now_ns)
+		if (-__atomic_load_n(&times[k].finish_ns, __ATOMIC_ACQUIRE) > now_ns)
 			return true;
 	}
 	return false;

@@ -34,7 +34,7 @@ static int64_t next_event(const struct item_flow *flow, struct stream *stream)
 	int64_t due_ns;
 	if (stream->source == PUTS || stream->source == GETS) {
 		while (stream->next < worker->log->count) {
-			int64_t stamp_ns = worker->stamps[stream->next++];
+			int64_t stamp_ns = worker->times[stream->next++].stamp_ns;
 			/* A timestamp of 0 means a put before the measurement, which adds to the
 			 * backlog, or a get after the measurement, which is ignored. */
 			if (stamp_ns > 0 || (stamp_ns == 0 && stream->source == PUTS))

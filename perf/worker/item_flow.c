@@ -25,8 +25,8 @@ typedef void item_visitor(struct latencies *latencies, int64_t due_ns, int64_t g
 /* The work time of log entry ${k}; negative if the consumer was killed during the work. */
 static int64_t work_of(const struct item_flow_worker *consumer, size_t k)
 {
-	const int64_t finish_ns = consumer->finishes[k];
-	return finish_ns > 0 ? finish_ns - consumer->stamps[k] : finish_ns;
+	const int64_t finish_ns = consumer->times[k].finish_ns;
+	return finish_ns > 0 ? finish_ns - consumer->times[k].stamp_ns : finish_ns;
 }
 
 static bool is_confirmed(const struct item_flow_worker *producer, size_t k)
@@ -48,7 +48,7 @@ static int64_t *stamp_of_put(const struct item_flow *flow, size_t i, size_t k, b
 		return NULL;
 	if (confirmed != NULL)
 		*confirmed = is_confirmed(producer, number);
-	return &producer->stamps[number];
+	return &producer->times[number].stamp_ns;
 }
 
 static void visit_gets(struct latencies *latencies, item_visitor *visit)
@@ -61,9 +61,9 @@ static void visit_gets(struct latencies *latencies, item_visitor *visit)
 			const int64_t due_ns =
 			    put != NULL ? item_timeline_at(flow, *put) : ITEM_UNTIMED;
 			if (due_ns != ITEM_UNTIMED &&
-			    (consumer->stamps[k] != 0 || consumer->log->doubts == NULL))
+			    (consumer->times[k].stamp_ns != 0 || consumer->log->doubts == NULL))
 				visit(latencies, due_ns,
-				      item_timeline_at(flow, consumer->stamps[k]),
+				      item_timeline_at(flow, consumer->times[k].stamp_ns),
 				      work_of(consumer, k));
 		}
 	}
@@ -75,7 +75,7 @@ enum get_kind { GET_CERTAIN, GET_DOUBTFUL, GET_MAYBE_FINISHED, GET_KILLED, GET_K
 
 static enum get_kind kind_of(const struct item_flow_worker *consumer, size_t k)
 {
-	if (consumer->finishes[k] < 0)
+	if (consumer->times[k].finish_ns < 0)
 		return consumer->log->doubts[k] == AUDIT_UNKNOWN ? GET_MAYBE_FINISHED : GET_KILLED;
 	return consumer->log->doubts[k] == AUDIT_CERTAIN ? GET_CERTAIN : GET_DOUBTFUL;
 }
@@ -89,7 +89,7 @@ static void include_items(const struct item_flow *flow, enum get_kind kind,
 	for (size_t i = 0; i < flow->consumers; i++) {
 		const struct item_flow_worker *consumer = &flow->workers[flow->producers + i];
 		for (size_t k = 0; k < consumer->log->count; k++) {
-			if (consumer->stamps[k] == 0 || kind_of(consumer, k) != kind)
+			if (consumer->times[k].stamp_ns == 0 || kind_of(consumer, k) != kind)
 				continue;
 			bool confirmed;
 			int64_t *put = stamp_of_put(flow, i, k, &confirmed);
@@ -100,7 +100,7 @@ static void include_items(const struct item_flow *flow, enum get_kind kind,
 			} else {
 				result->jobs_repeated +=
 				    kind < GET_MAYBE_FINISHED && put != NULL && *put > 0;
-				consumer->stamps[k] = 0;
+				consumer->times[k].stamp_ns = 0;
 			}
 		}
 	}
@@ -110,14 +110,15 @@ void item_flow_exclude_doubtful(const struct item_flow *flow, struct item_result
 {
 	for (size_t i = 0; i < flow->producers; i++) {
 		for (size_t k = 0; k < flow->workers[i].log->count; k++)
-			flow->workers[i].stamps[k] *= -1;
+			flow->workers[i].times[k].stamp_ns *= -1;
 	}
 	for (enum get_kind kind = 0; kind < GET_KINDS; kind++)
 		include_items(flow, kind, result);
 	for (size_t i = 0; i < flow->producers; i++) {
 		const struct item_flow_worker *producer = &flow->workers[i];
 		for (size_t k = 0; k < producer->log->count; k++)
-			result->jobs_lost += producer->stamps[k] < 0 && is_confirmed(producer, k);
+			result->jobs_lost +=
+			    producer->times[k].stamp_ns < 0 && is_confirmed(producer, k);
 	}
 }
 
@@ -127,9 +128,10 @@ void item_flow_add_work(const struct item_flow *flow, struct item_result *result
 		const struct item_flow_worker *consumer = &flow->workers[flow->producers + i];
 		int64_t sum_ns = 0;
 		for (size_t k = 0; k < consumer->log->count; k++) {
-			const int64_t from_ns = consumer->stamps[k] - flow->start_ns;
-			const int64_t to_ns = MIN(llabs(consumer->finishes[k]) - flow->start_ns,
-			                          flow->window_ns + flow->later_ns);
+			const int64_t from_ns = consumer->times[k].stamp_ns - flow->start_ns;
+			const int64_t to_ns =
+			    MIN(llabs(consumer->times[k].finish_ns) - flow->start_ns,
+			        flow->window_ns + flow->later_ns);
 			sum_ns += MAX(to_ns - MAX(from_ns, 0), 0);
 		}
 		result->work_ns += (double)sum_ns / (double)flow->consumers;

@@ -23,17 +23,22 @@
 
 enum item_phase { ITEM_WARMUP, ITEM_WINDOW, ITEM_PHASES };
 
+/* The times of one log entry. They are adjacent, so that a worker with few items uses one page. */
+struct item_times {
+	/* When the put was scheduled, or when the consumer started work on the item. 0: not timed.
+	 * Negated for a put that is excluded from the results. */
+	int64_t stamp_ns;
+	/* When the consumer finished the item, or 0 if the item needed no work. A negated time is
+	 * when the consumer was killed during the work or, if the entry is AUDIT_UNKNOWN, when a
+	 * program's handler may have finished it. For the last entry of each put in a run without
+	 * faults: when the put returned. */
+	int64_t finish_ns;
+};
+
 /* One producer or consumer. Worker n of a role belongs to buffer n % buffers. */
 struct item_flow_worker {
 	const struct audit_log *log;
-	/* For each log entry: when the put was scheduled, or when the consumer started work on the
-	 * item. 0: not timed. Negated for a put that is excluded from the results. */
-	int64_t *stamps;
-	/* For each log entry of a consumer: when it finished the item, or 0 if the item needed no
-	 * work. A negated time is when the consumer was killed during the work or, if the entry is
-	 * AUDIT_UNKNOWN, when a program's handler may have finished it.
-	 * For the last entry of each put in a run without faults: when the put returned. */
-	const int64_t *finishes;
+	struct item_times *times; /* one for each log entry */
 	/* An open-loop producer's schedule of arrivals for each phase; otherwise NULL. */
 	const struct arrivals *schedules[ITEM_PHASES];
 	uint64_t arrivals; /* how many arrivals the producer started or dropped in this round */

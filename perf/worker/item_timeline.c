@@ -35,7 +35,7 @@ bool item_skips_next(struct item_skips *skips, const struct item_flow *flow, int
 		if (stamp_ns >= end_ns && (!flow->round || skips->postponed)) {
 			begin_phase(skips, skips->phase + 1);
 		} else if (skips->next_put < producer->log->count &&
-		           llabs(producer->stamps[skips->next_put]) == stamp_ns) {
+		           llabs(producer->times[skips->next_put].stamp_ns) == stamp_ns) {
 			skips->next_put++;
 		} else {
 			*due_ns = item_timeline_at(flow, stamp_ns);

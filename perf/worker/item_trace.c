@@ -18,17 +18,17 @@ static size_t count_traced(const struct window *window)
 size_t item_traces_bytes(const struct window *window, size_t entries)
 {
 	const size_t count = count_traced(window);
-	return count > 0 ? count * sizeof(struct item_trace) + 2 * entries * sizeof(int64_t) : 0;
+	return count > 0 ? count * sizeof(struct item_trace) + entries * sizeof(struct item_times)
+	                 : 0;
 }
 
 void item_traces_deal(struct window *window)
 {
 	const size_t count = count_traced(window);
-	int64_t *stamps = (int64_t *)(window->traces + count);
+	struct item_times *times = (struct item_times *)(window->traces + count);
 	for (size_t i = 0; i < count; i++) {
-		window->traces[i].stamps = stamps;
-		window->traces[i].finishes = stamps + window->own[i].log.room;
-		stamps += 2 * window->own[i].log.room;
+		window->traces[i].times = times;
+		times += window->own[i].log.room;
 	}
 	if (count == 0)
 		window->traces = NULL;
@@ -38,8 +38,7 @@ void item_traces_clear(const struct window *window, size_t index, size_t count)
 {
 	if (index >= count_traced(window))
 		return;
-	memset(window->traces[index].stamps, 0, count * sizeof(int64_t));
-	memset(window->traces[index].finishes, 0, count * sizeof(int64_t));
+	memset(window->traces[index].times, 0, count * sizeof(struct item_times));
 }
 
 double item_traces_delivered(const struct window *window, int64_t start_ns, int64_t end_ns)
@@ -47,9 +46,9 @@ double item_traces_delivered(const struct window *window, int64_t start_ns, int6
 	const size_t count = count_traced(window);
 	double delivered = 0;
 	for (size_t i = workload_count(window->factors, ROLE_PRODUCER); i < count; i++) {
-		const int64_t *stamps = window->traces[i].stamps;
+		const struct item_times *times = window->traces[i].times;
 		for (size_t k = 0; k < window->own[i].log.count; k++)
-			delivered += stamps[k] >= start_ns && stamps[k] <= end_ns;
+			delivered += times[k].stamp_ns >= start_ns && times[k].stamp_ns <= end_ns;
 	}
 	return delivered;
 }
@@ -138,8 +137,7 @@ void item_traces_collect(const struct window *window, int64_t start_ns, int64_t 
 	}
 	for (size_t i = 0; i < count; i++) {
 		workers[i].log = &window->own[i].log;
-		workers[i].stamps = window->traces[i].stamps;
-		workers[i].finishes = window->traces[i].finishes;
+		workers[i].times = window->traces[i].times;
 		if (!flow.open || i >= flow.producers)
 			continue;
 		if (flow.warmup_ns > 0)

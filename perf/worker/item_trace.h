@@ -14,7 +14,7 @@ struct item_trace {
 	_Alignas(64) uint64_t gate; /* counts the puts or gets started; see ending_gate.c */
 	uint64_t total;    /* cached final sum of `gate` over the workers of this role and buffer */
 	uint64_t replayed; /* the number of arrivals in earlier rounds */
-	int64_t *stamps, *finishes;             /* see struct item_flow_worker */
+	struct item_times *times;               /* one for each log entry */
 	struct arrivals schedules[ITEM_PHASES]; /* lets the harness replay a producer's arrivals */
 };
 

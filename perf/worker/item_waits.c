@@ -53,13 +53,13 @@ static bool read_put(const struct item_flow *flow, struct caller *caller)
 {
 	const struct item_flow_worker *worker = caller->worker;
 	size_t last = caller->next;
-	while (last + 1 < worker->log->count && worker->stamps[last] != 0 &&
-	       worker->finishes[last] == 0)
+	while (last + 1 < worker->log->count && worker->times[last].stamp_ns != 0 &&
+	       worker->times[last].finish_ns == 0)
 		last++;
 
 	/* An open loop's put starts when its last item is due, or when the producer is free. */
-	caller->begin_ns = MAX(time_of(flow, worker->stamps[last]), caller->free_ns);
-	caller->end_ns = MAX(time_of(flow, worker->finishes[last]), caller->begin_ns);
+	caller->begin_ns = MAX(time_of(flow, worker->times[last].stamp_ns), caller->free_ns);
+	caller->end_ns = MAX(time_of(flow, worker->times[last].finish_ns), caller->begin_ns);
 	caller->free_ns = caller->end_ns;
 	caller->next = last + 1;
 	return true;
@@ -69,15 +69,15 @@ static bool read_put(const struct item_flow *flow, struct caller *caller)
 static bool read_get(const struct item_flow *flow, struct caller *caller)
 {
 	const struct item_flow_worker *worker = caller->worker;
-	int64_t free_ns = worker->stamps[caller->next];
+	int64_t free_ns = worker->times[caller->next].stamp_ns;
 	if (free_ns == 0)
 		return false;
 
 	caller->begin_ns = caller->free_ns;
 	caller->end_ns = MAX(time_of(flow, free_ns), caller->begin_ns);
-	for (; caller->next < worker->log->count && worker->stamps[caller->next] == free_ns;
+	for (; caller->next < worker->log->count && worker->times[caller->next].stamp_ns == free_ns;
 	     caller->next++)
-		free_ns = MAX(free_ns, worker->finishes[caller->next]);
+		free_ns = MAX(free_ns, worker->times[caller->next].finish_ns);
 	caller->free_ns = MAX(time_of(flow, free_ns), caller->end_ns);
 	return true;
 }

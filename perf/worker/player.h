@@ -109,16 +109,16 @@ static inline void player_stamp(struct player *player, size_t first, size_t coun
 	if (traces == NULL || first + count > player->own->log.room)
 		return;
 	for (size_t i = first; i < first + count; i++)
-		traces[player->index].stamps[i] = at_ns;
+		traces[player->index].times[i].stamp_ns = at_ns;
 }
 
-/* Store when the producer's latest put returned; see item_flow_worker.finishes. */
+/* Store when the producer's latest put returned; see item_times.finish_ns. */
 static inline void player_stamp_put_end(struct player *player)
 {
 	struct item_trace *traces = player->window->traces;
 	const struct audit_log *log = &player->own->log;
 	if (traces != NULL && player->window->rounds == NULL && log->count - 1 < log->room)
-		traces[player->index].finishes[log->count - 1] = player->actor.end_ns;
+		traces[player->index].times[log->count - 1].finish_ns = player->actor.end_ns;
 }
 
 /* Put or get ${count} items, according to the worker's role, without measuring the calls. */

@@ -120,7 +120,7 @@ static int work(struct player *player)
 		const int64_t from_ns = until_ns > 0 ? until_ns : dmonitor_clock_now_ns();
 		until_ns = MIN(from_ns + length_ns, 2 * PLAYER_ENDLESS_NS);
 		int64_t ignored_ns, *finish = traces != NULL && k < log->room
-		                                  ? &traces[player->index].finishes[k]
+		                                  ? &traces[player->index].times[k].finish_ns
 		                                  : &ignored_ns;
 		/* The finish time stays negative until the work is done, so that a killed consumer
 		 * never appears to have finished. The end of work on a CPU is not known yet. */

@@ -763,7 +763,7 @@ static void a_put_without_effect_is_repeated_and_one_in_doubt_is_not(void **stat
 		for (int kills = 0; kills < 2; kills++)
 			assert_int_equal(torture_settle(&window, 0), 0);
 		assert_int_equal(own->rounds.arrivals, own->watch.begun);
-		assert_int_equal(window.traces[0].stamps[0], own->watch.begun > 0 ? 77 : 0);
+		assert_int_equal(window.traces[0].times[0].stamp_ns, own->watch.begun > 0 ? 77 : 0);
 	}
 	window_fini(&window);
 }

@@ -23,7 +23,7 @@ enum { WORKERS = 4, ROOM = 4096, NEVER = INT32_MAX };
 
 static struct {
 	struct audit_entry entries[WORKERS][ROOM];
-	int64_t stamps[WORKERS][ROOM], finishes[WORKERS][ROOM];
+	struct item_times times[WORKERS][ROOM];
 	struct audit_log logs[WORKERS];
 	struct item_flow_worker workers[WORKERS];
 	struct item_flow flow;
@@ -38,9 +38,8 @@ static void begin(size_t buffers)
 	memset(&run, 0, sizeof(run));
 	for (size_t i = 0; i < WORKERS; i++) {
 		run.logs[i] = (struct audit_log){ .entries = run.entries[i], .room = ROOM };
-		run.workers[i] = (struct item_flow_worker){ .log = &run.logs[i],
-			                                    .stamps = run.stamps[i],
-			                                    .finishes = run.finishes[i] };
+		run.workers[i] =
+		    (struct item_flow_worker){ .log = &run.logs[i], .times = run.times[i] };
 	}
 	run.flow = (struct item_flow){ .workers = run.workers,
 		                       .producers = buffers,
@@ -59,8 +58,8 @@ static void pass_ns(size_t buffer, int64_t due_ns, int64_t got_ns)
 {
 	const size_t consumer = run.flow.buffers + buffer;
 	const size_t number = run.logs[buffer].count++;
-	run.stamps[buffer][number] = due_ns;
-	run.stamps[consumer][number] = got_ns;
+	run.times[buffer][number].stamp_ns = due_ns;
+	run.times[consumer][number].stamp_ns = got_ns;
 	run.entries[consumer][run.logs[consumer].count++].number = (uint32_t)number;
 }
 
@@ -350,13 +349,13 @@ static void count_job(enum audit_doubt put, const char *attempts)
 	put_doubt = (uint8_t)put;
 	run.logs[0].doubts = &put_doubt;
 	run.logs[0].count = 1;
-	run.stamps[0][0] = START;
+	run.times[0][0].stamp_ns = START;
 	run.logs[1].doubts = get_doubts;
 	run.logs[1].count = strlen(attempts);
 	for (size_t k = 0; k < run.logs[1].count; k++) {
 		const int64_t got_ns = START + (int64_t)(k + 1) * 100 * MS;
-		run.stamps[1][k] = got_ns;
-		run.finishes[1][k] = attempts[k] != 'f' ? -(got_ns + MS) : got_ns + MS;
+		run.times[1][k].stamp_ns = got_ns;
+		run.times[1][k].finish_ns = attempts[k] != 'f' ? -(got_ns + MS) : got_ns + MS;
 		get_doubts[k] = attempts[k] == '?' ? AUDIT_UNKNOWN : AUDIT_CERTAIN;
 	}
 	item_flow_exclude_doubtful(&run.flow, &run.result);
