@@ -69,6 +69,17 @@ static double longest_work_ns(const struct factors *factors)
 	return longest_ns;
 }
 
+static double highest_demand(const struct limits_loads *loads)
+{
+	/* fmax() skips what the run does not show, whereas fmin() would turn that into the cap. */
+	double demand = 0, apparent = fmax(loads->of[RESOURCE_MONITOR].busy, 0);
+	for (enum resource resource = 0; resource < RESOURCES; resource++) {
+		demand = fmax(demand, loads->of[resource].demand);
+		apparent = fmax(apparent, loads->of[resource].observed);
+	}
+	return fmax(demand, fmin(apparent, ELASTIC_MAX));
+}
+
 /* Evenly spaced arrivals of constant work never queue, so any window shows their latency. */
 static void check_open(const struct limits_input *input, const struct limits_loads *loads,
                        struct budget *budget)
@@ -82,12 +93,7 @@ static void check_open(const struct limits_input *input, const struct limits_loa
 	if (!demand_is_random(factors))
 		return;
 
-	double demand = 0;
-	for (enum resource resource = 0; resource < RESOURCES; resource++) {
-		const struct resource_load *load = &loads->of[resource];
-		demand = fmax(demand, fmax(load->demand, fmin(load->observed, ELASTIC_MAX)));
-	}
-	demand = fmax(demand, fmin(loads->of[RESOURCE_MONITOR].busy, ELASTIC_MAX));
+	const double demand = highest_demand(loads);
 	const double interval_ns = window_ns / demand_arrivals(factors, 0, factors->duration_ns);
 	const double queues =
 	    (double)MIN(factors->monitors, factors->producers + factors->processes);

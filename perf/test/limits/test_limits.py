@@ -302,6 +302,12 @@ def test_a_window_of_few_random_jobs_is_marked():
     same(Run(f"{keys}; consume_time = 10 s; duration = 1 min").column("unsteady"), ["no"], "constant times never queue")
 
 
+def test_only_a_heavy_load_needs_a_long_window():
+    for keys in ("storage = server; consumers = 8; consume_time = exp(10 ms); capacity = 1000; rate = 100/s, 400/s, 720/s",
+                 "workload = lock; processes = 8; hold = exp(1 ms); rate = 100/s, 500/s, 900/s"):
+        same(Run(f"{keys}; mode = open; arrival = poisson; duration = 2 s").column("unsteady"), ["no", "no", "short"], keys)
+
+
 def test_a_default_deadline_that_drops_slow_jobs_is_named():
     keys = "workload = lock; mode = open; arrival = poisson; rate = 1/min; hold = 30 s; duration = 10 h"
     run = Run(keys)

@@ -144,6 +144,13 @@ def check_steady_latencies(count):
                 "the advised settings leave the caveat")
 
 
+def check_light_loads(count):
+    """A caveat on every run would satisfy the other oracles. A load of 30 % hardly queues, so 400 arrivals are enough."""
+    systems = [system for _, system in open_loops(count, [0.3], [400])]
+    require_few([(system, "") for system, row in zip(systems, run(systems)) if has_caveat(row)], count, 0.1,
+                "light loads whose window is called too short")
+
+
 def cases(count):
     """The cases for main(), each with about `count` systems."""
     def test_relieving_the_named_limit_raises_the_throughput():
@@ -157,5 +164,8 @@ def cases(count):
 
     def test_a_long_run_confirms_each_latency_without_a_caveat():
         check_steady_latencies(count // 2)
+
+    def test_a_light_load_needs_no_long_window():
+        check_light_loads(count // 3)
 
     return {name.removeprefix("test_"): case for name, case in locals().items() if name.startswith("test_")}
