@@ -147,8 +147,10 @@ void virtual_server_stall(int64_t until_ns);
 
 /* Totals since the server started. */
 struct virtual_usage {
-	int64_t busy_ns, commits, grants;
-	double held_ns; /* from the grants of monitors to their releases */
+	int64_t busy_ns, grants;
+	int64_t commits_ns; /* the part of busy_ns that the journal took */
+	int64_t spare_ns;   /* the part of commits_ns that more requests could have shared */
+	double held_ns;     /* from the grants of monitors to their releases */
 };
 
 struct virtual_usage virtual_server_usage(void);

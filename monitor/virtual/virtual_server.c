@@ -22,7 +22,7 @@ static struct virtual_server {
 	unsigned in_row;       /* packets served since the core's timers last ran */
 	int64_t commit_due_ns; /* when to commit changes that have no reply; INT64_MAX: none */
 	int64_t busy_until_ns, stalled_until_ns;
-	int64_t busy_ns, commits;
+	int64_t busy_ns, commits_ns, spare_ns; /* see struct virtual_usage */
 } server;
 
 static void charge(int64_t span_ns)
@@ -171,10 +171,15 @@ static void flush(void)
 	const struct virtual_costs *costs = &virtual_model->costs;
 
 	if (server.commit_due_ns != INT64_MAX) {
-		charge(costs->commit_ns +
-		       costs->commit_change_ns * (int64_t)dmonitor_core_change_count(server.core));
+		const int64_t changes = (int64_t)dmonitor_core_change_count(server.core);
+		const int64_t commit_ns = costs->commit_ns + costs->commit_change_ns * changes;
+		const double fill =
+		    MAX((double)server.batch / BATCH_ARRIVALS, (double)changes / COMMIT_CHANGES);
+
+		charge(commit_ns);
 		dmonitor_core_written(server.core);
-		server.commits++;
+		server.commits_ns += commit_ns;
+		server.spare_ns += (int64_t)((double)costs->commit_ns * MAX(1 - fill, 0));
 	}
 	server.commit_due_ns = INT64_MAX;
 	server.batch = 0;
@@ -273,7 +278,8 @@ struct virtual_usage virtual_server_usage(void)
 
 	dmonitor_core_totals(server.core, &totals);
 	return (struct virtual_usage){ .busy_ns = server.busy_ns,
-		                       .commits = server.commits,
+		                       .commits_ns = server.commits_ns,
+		                       .spare_ns = server.spare_ns,
 		                       .grants = (int64_t)totals.grants,
 		                       .held_ns = totals.held_ns };
 }

@@ -3,6 +3,7 @@
 #include "findings_internal.h"
 
 #include <math.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
@@ -98,17 +99,14 @@ static void add_unsteady(struct findings *findings, const struct shortfall *shor
 static bool has_default(const struct run_set_point *point, const char *name)
 {
 	const struct key *key = keys_named(name);
-	const struct key_value fallback = keys_default(key);
-	struct key_value value;
-	keys_load(key, &point->planned->factors, &value);
-	return keys_equal(key, &value, &fallback);
+	return strtoll(run_set_setting(point, name), NULL, 10) == keys_default(key).number;
 }
 
 /* Whether the default of ${key} ended operations that the system would have completed. */
 static bool drops_slow_jobs(const struct run_set *results, const struct run_set_point *point,
                             const char *key)
 {
-	if (point->planned == NULL || run_set_is_probe(point) || !has_default(point, key))
+	if (run_set_is_probe(point) || !has_default(point, key))
 		return false;
 
 	size_t runs = 0;
@@ -128,10 +126,13 @@ static bool drops_slow_jobs(const struct run_set *results, const struct run_set_
 /* The time for which an operation could wait behind all other workers, with a margin. */
 static double deadline_ns(const struct run_set *results, const struct run_set_point *point)
 {
-	const struct factors *factors = &point->planned->factors;
-	const double job_ns =
-	    fmax(demand_work(factors, ROLE_CONSUMER).mean_ns * (double)factors->batch,
-	         demand_hold(factors).mean_ns * (double)factors->processes);
+	double job_ns = 0;
+	if (point->planned != NULL) {
+		const struct factors *factors = &point->planned->factors;
+		job_ns = fmax(demand_work(factors, ROLE_CONSUMER).mean_ns * (double)factors->batch,
+		              demand_hold(factors).mean_ns * (double)factors->processes);
+	}
+
 	const double seen_ns = fmax(run_set_column(results, point, "longest_wait_ns").high,
 	                            run_set_column(results, point, "item_latency_max_ns").high);
 	return units_round_up_ns(DEADLINE_MARGIN * fmax(fmax(job_ns, seen_ns), 1e9));

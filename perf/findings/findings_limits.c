@@ -78,8 +78,8 @@ static void append_group(struct group *group, bool is_all, char text[FINDING_BYT
 		                point_list_end(&group->points));
 	append_resources(limit->resources, text);
 
-	sentence_append(text, FINDING_BYTES, " (%s%.0f", isnan(limit->excess) ? "" : "a demand of ",
-	                low);
+	const char *demand = low > 100 ? "a demand of " : "a demand of just over ";
+	sentence_append(text, FINDING_BYTES, " (%s%.0f", isnan(limit->excess) ? "" : demand, low);
 	if (low < high)
 		sentence_append(text, FINDING_BYTES, " to %.0f", high);
 	sentence_append(text, FINDING_BYTES, " %%%s", isnan(limit->excess) ? " busy" : "");

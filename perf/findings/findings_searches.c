@@ -313,14 +313,20 @@ static void add_floor(struct findings *findings, const struct point *point, cons
 	             factors->rtt_ns > 0 ? ", or reduce rtt" : "");
 }
 
+/* Waits grow quickly near saturation, so advise this multiple of a timeout that ended a probe. */
+#define CUT_MARGIN 100
+
 static void add_cut(struct findings *findings, const struct probe_result *failing, const char *name)
 {
 	const struct key *key = keys_named(failing->cut_by);
 	struct key_value value;
-	char remedy[KEYS_TEXT_BYTES] = "";
+	char remedy[POINT_NAME_BYTES] = "", longer[UNITS_TEXT_BYTES];
 	keys_load(key, &failing->point->factors, &value);
+	const double longer_ns = units_round_up_ns(CUT_MARGIN * fmax((double)value.number, 1e9));
+	units_print_set_time(fmin(longer_ns, (double)key->maximum), longer);
 	if (value.number < key->maximum)
-		sentence(remedy, sizeof(remedy), " Raise %s, unless it is a deadline.", key->name);
+		sentence(remedy, sizeof(remedy), " Raise %s, unless it is a deadline. Try %s = %s.",
+		         key->name, key->name, longer);
 	findings_add(findings, FINDING_CONDITION,
 	             "%sThe value of %s decides this answer, because it ends the failing run "
 	             "before any limit is missed.%s",

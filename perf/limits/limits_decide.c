@@ -165,10 +165,15 @@ static struct remedy monitor_remedy(const struct limits_input *input,
 		                true };
 }
 
-static struct remedy server_remedy(const struct factors *factors)
+static struct remedy server_remedy(const struct limits_input *input)
 {
+	const struct factors *factors = input->factors;
+	const struct usage_result *usage = &input->result->usage;
 	struct remedy remedy = { "the server was saturated", "use a faster server", true };
-	if (can_raise_batch(factors))
+	/* Larger batches save messages, but the journal still has to commit every item. */
+	if (usage->journal_busy > usage->server_busy / 2)
+		remedy.action = "use a faster disk";
+	else if (can_raise_batch(factors))
 		remedy.action = "raise batch";
 	else if (can_use_queue(factors))
 		remedy.action = "set storage = server";
@@ -176,6 +181,13 @@ static struct remedy server_remedy(const struct factors *factors)
 	         (engine_of(factors->engine)->traits & ENGINE_LINKS))
 		remedy.action = "set engine = monitor";
 	return remedy;
+}
+
+/* Whether each process has a lock to itself that would get much slower with a second process. */
+static bool is_slow_to_share(const struct factors *factors)
+{
+	const bool polls = engine_of(factors->engine)->traits & ENGINE_POLLS;
+	return factors->processes <= factors->monitors && (polls || factors->lend == LEND_YES);
 }
 
 static struct remedy role_remedy(const struct limits_input *input, const struct limits_loads *loads,
@@ -210,7 +222,7 @@ static struct remedy remedy_for(const struct limits_input *input, const struct l
 	case RESOURCE_MONITOR:
 		return monitor_remedy(input, loads);
 	case RESOURCE_SERVER:
-		return server_remedy(input->factors);
+		return server_remedy(input);
 	case RESOURCE_CPU:
 		return (struct remedy){ "the workers and the server saturated this machine's CPUs",
 			                "use more CPUs", true };
@@ -219,8 +231,13 @@ static struct remedy remedy_for(const struct limits_input *input, const struct l
 	case RESOURCE_CAPACITY:
 		return (struct remedy){ "both roles waited for the buffer", "raise capacity",
 			                true };
-	default:
+	case RESOURCE_PRODUCERS:
+	case RESOURCE_CONSUMERS:
 		return role_remedy(input, loads, resource);
+	default:
+		if (is_slow_to_share(input->factors))
+			return (struct remedy){ NULL, "add processes and monitors", true };
+		return role_remedy(input, loads, RESOURCE_PROCESSES);
 	}
 }
 
@@ -346,5 +363,9 @@ struct quality_advice limits_decide(const struct limits_input *input,
 
 	if (input->factors->workload == WORKLOAD_BROADCAST && first == RESOURCES)
 		return (struct quality_advice){ .text = "" };
+	if (budget->load == BUDGET_PARTLY)
+		return (struct quality_advice){
+			.text = "operations waited too long: raise max_lag or lower the rate"
+		};
 	return advise(input, loads, first);
 }

@@ -29,17 +29,20 @@ static void measure_server(struct meter *meter)
 	meter->budget->server_busy = meter->loads->of[RESOURCE_SERVER].busy = busy;
 	meter->loads->of[RESOURCE_PROXY].busy = result->route.proxy_cpu_ratio;
 
-	double served = 0, arrivals = 0;
+	/* Fuller batches would save messages, but not the journal's work for each item. */
+	const double journal = fmax(usage->journal_busy, 0);
+	double served = 0, needed = 0;
 	for (enum workload_role role = 0; role <= ROLE_BROADCASTER; role++) {
 		if (role == ROLE_CONSUMER || workload_count(meter->factors, role) == 0)
 			continue;
 		const struct activity activity = meter_activity(meter, role);
 		served += activity.items;
-		arrivals += meter_arrivals(meter, role) * meter_batch_fill(meter, &activity);
+		needed += meter_arrivals(meter, role) *
+		          (journal + (busy - journal) * meter_batch_fill(meter, &activity));
 	}
 	/* Polls and the gets of an engine without items take time whatever the rate is. */
 	if (meter->engine->audited && !(meter->engine->traits & (ENGINE_POLLS | ENGINE_EXTERNAL)))
-		meter->loads->of[RESOURCE_SERVER].observed = busy * arrivals / served;
+		meter->loads->of[RESOURCE_SERVER].observed = needed / served;
 	meter_allow_for(meter, CALL_SLOWDOWN * meter->loads->of[RESOURCE_SERVER].observed);
 }
 

@@ -47,7 +47,12 @@ static void advise(const struct factors *factors, enum budget_unsteady why, doub
 static void check_window(const struct factors *factors, double settling_ns, struct budget *budget)
 {
 	const double needed = (double)factors->warmup_ns >= settling_ns ? WARM_WINDOW : COLD_WINDOW;
-	if ((double)factors->duration_ns < needed * settling_ns)
+	if (!((double)factors->duration_ns < needed * settling_ns))
+		return;
+
+	if (WARM_WINDOW * settling_ns > (double)DISTRIBUTION_MAX_NS) /* no run is long enough */
+		budget->unsteady = BUDGET_SHORT;
+	else
 		advise(factors, BUDGET_SHORT, ADVICE_MARGIN * settling_ns,
 		       COLD_WINDOW * settling_ns, budget);
 }
@@ -86,7 +91,10 @@ static void check_open(const struct limits_input *input, const struct limits_loa
 {
 	const struct factors *factors = input->factors;
 	const double window_ns = (double)factors->duration_ns;
-	if (input->backlog_grows) /* by chance, or because the run had only just started */
+	const bool has_excess = factors->producers > 0 && factors->lend != LEND_YES &&
+	                        demand_is_random(factors) && budget->demand > 1;
+	/* Chance, the start of the run or a very slight overload can cause both. */
+	if (input->backlog_grows || has_excess)
 		advise(factors, BUDGET_SHORT, window_ns, WARM_WINDOW * window_ns, budget);
 	if ((double)factors->warmup_ns + window_ns < longest_work_ns(factors)) /* no job ended */
 		check_window(factors, longest_work_ns(factors), budget);

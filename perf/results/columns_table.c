@@ -583,8 +583,8 @@ const struct column all_columns[] = {
 	  "share of the usable CPUs' time that the workers, the server and the proxy used",
 	  BUDGET(cpu_busy) },
 	{ "demand_ratio", FRACTION,
-	  "constant rate: the share of the busiest resource that this rate needs; above 1 in an "
-	  "overload",
+	  "constant rate: a lower bound on the share of the busiest resource that this rate needs; "
+	  "above 1 in an overload",
 	  BUDGET(demand) },
 	{ "sustained", TEXT,
 	  "constant rate: `yes` if the system can keep up with it, `no` if it cannot, `unknown` if "

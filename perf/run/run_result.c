@@ -20,7 +20,7 @@ void run_result_init(struct run_result *result)
 		.server_busy_ratio = NAN,
 		.workers_cpu_ns = -1,
 		.server_messages = -1,
-		.usage = { .server_busy = NAN, .server_busy_ns = NAN },
+		.usage = { .server_busy = NAN, .journal_busy = NAN, .server_busy_ns = NAN },
 		.loans = -1,
 		.recalls = -1,
 		.wakeups = -1,

@@ -22,6 +22,7 @@ struct usage_result {
 	double grants, held_ns;
 	/* NAN if unknown. */
 	double server_busy;    /* simulated: a share of the window, without the shared commits */
+	double journal_busy;   /* the part of that share that commits took */
 	double server_busy_ns; /* real: the time in which it was not waiting for requests */
 };
 

@@ -65,11 +65,6 @@ void model_begin(const struct run *run)
 	virtual_server_start(options, &start, factors->journal != JOURNAL_NONE);
 }
 
-static int64_t commit_ns(const struct costs *costs)
-{
-	return costs->commit_ns + (factors->journal == JOURNAL_FULL ? costs->sync_ns : 0);
-}
-
 static void charge(bool on)
 {
 	const struct costs costs = on ? factors->costs : (struct costs){ 0 };
@@ -78,7 +73,8 @@ static void charge(bool on)
 		.server_message_ns = costs.server_message_ns,
 		.server_kib_ns = costs.server_kib_ns,
 		.client_message_ns = costs.client_message_ns,
-		.commit_ns = commit_ns(&costs),
+		.commit_ns =
+		    costs.commit_ns + (factors->journal == JOURNAL_FULL ? costs.sync_ns : 0),
 		.commit_change_ns = costs.commit_change_ns,
 	};
 }
@@ -93,7 +89,8 @@ static void end_load(void *unused)
 
 	const struct virtual_usage now = virtual_server_usage();
 	load.sum.busy_ns += now.busy_ns - load.before.busy_ns;
-	load.sum.commits += now.commits - load.before.commits;
+	load.sum.commits_ns += now.commits_ns - load.before.commits_ns;
+	load.sum.spare_ns += now.spare_ns - load.before.spare_ns;
 	load.sum.grants += now.grants - load.before.grants;
 	load.sum.held_ns += now.held_ns - load.before.held_ns;
 }
@@ -143,11 +140,13 @@ static void note_busy_ratio(void)
 	if (load.span_ns <= 0)
 		return;
 
-	/* More requests would share the same commits, so the commits do not limit the server. */
-	const int64_t shared_ns = load.sum.commits * commit_ns(&factors->costs);
+	/* A commit limits the server only as far as its group is full. */
+	const int64_t shared_ns = load.sum.spare_ns;
 	outcome->server_busy_ratio = fmin(1, (double)load.sum.busy_ns / (double)load.span_ns);
 	outcome->usage.server_busy =
 	    fmin(1, (double)(load.sum.busy_ns - shared_ns) / (double)load.span_ns);
+	outcome->usage.journal_busy =
+	    (double)(load.sum.commits_ns - shared_ns) / (double)load.span_ns;
 	outcome->usage.grants = (double)load.sum.grants;
 	outcome->usage.held_ns = load.sum.held_ns;
 }

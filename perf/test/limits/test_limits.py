@@ -4,6 +4,7 @@ import csv
 import json
 import pathlib
 import re
+import shutil
 
 from checking import execute, folder, in_folder, unwrapped
 from runner import ROOT, main, same, true
@@ -88,6 +89,15 @@ def test_shared_commits_do_not_saturate_the_server():
               defaults="rtt = none")
     true(float(run.rows[0]["server_busy_ratio"]) > 0.95 and float(run.rows[0]["server_load_ratio"]) < 0.1, run.rows[0])
     same(run.column("limited_by"), ["producers+consumers"])
+
+
+def test_full_commits_saturate_the_server():
+    # A commit takes 5 ms for at most 1,000 changes, and each item is changed by its put and by its get.
+    keys = ("storage = server; journal = full; cost_sync = 5 ms; cost_commit_change = 1 ns; batch = 50; capacity = 100000; "
+            "producers = 32; consumers = 32; duration = 300 ms; warmup_time = 50 ms")
+    run = Run(keys)
+    true("server" in run.rows[0]["limited_by"] and run.column("limit_remedy") == ["use a faster disk"], run.text)
+    Run(f"{keys}; mode = open; rate = 50000/s; drain = 100 ms").has(server_load=0.5, limit_busy=0.5, tolerance=0.1)
 
 
 def test_a_small_buffer_is_named_if_both_roles_wait():
@@ -178,6 +188,12 @@ def test_an_overload_that_has_not_shown_is_not_equivalent():
 def test_a_rarely_polled_lock_needs_more_polls():
     same(Run("engine = monitor-poll; workload = lock; processes = 4; poll_interval = 100 ms; hold = 1 ms; duration = 10 s")
          .column("limit_remedy"), ["lower poll_interval"])
+
+
+def test_further_processes_need_their_own_lent_or_polled_locks():
+    for more in "lend = yes", "engine = monitor-poll; poll_interval = 100 ms":
+        run = Run(f"workload = lock; processes = 1; hold = 100 us; think = 10 ms; rtt = 1 ms; duration = 1 s; {more}")
+        same(run.column("limit_remedy"), ["add processes and monitors"], more)
 
 
 def test_no_limit_without_evidence():
@@ -308,13 +324,41 @@ def test_only_a_heavy_load_needs_a_long_window():
         same(Run(f"{keys}; mode = open; arrival = poisson; duration = 2 s").column("unsteady"), ["no", "no", "short"], keys)
 
 
+def test_a_demand_above_1_is_never_a_steady_state():
+    run = Run("mode = open; arrival = poisson; producers = 4; consumers = 4; rtt = 2 ms; consume_time = exp(2 ms); rate = 227/s; "
+              "warmup_time = 1 min; duration = 4 min; drain = 50 s; repetitions = 2", defaults="storage = shared_memory")
+    doubtful = [row for row in run.rows if row["sustained"] == "yes" and float(row["demand_ratio"]) > 1]
+    same({row["unsteady"] for row in doubtful}, {"short"})
+
+
+def test_no_settings_are_advised_that_cannot_suffice():
+    run = Run("storage = server; mode = open; arrival = poisson; rate = 2/h; consume_time = exp(27 min); capacity = 1000; "
+              "duration = 30 d; drain = 1 d")
+    true("No run is long enough for that; lower the load" in run.text, run.text)
+
+
+def test_an_overload_is_not_rounded_to_100_percent():
+    run = Run("storage = server; mode = open; arrival = poisson; rate = 100/s; consume_time = 10 ms; duration = 5 s")
+    true("(a demand of just over 100 %)" in run.text, run.text)
+
+
 def test_a_default_deadline_that_drops_slow_jobs_is_named():
     keys = "workload = lock; mode = open; arrival = poisson; rate = 1/min; hold = 30 s; duration = 10 h"
     run = Run(keys)
     true(int(run.rows[0]["ops_skipped"]) > 0 and run.column("sustained") == ["partly"], run.rows[0])
     value = re.search(r"The default max_lag = 10 s .* Set max_lag = (.*?)\.", run.text)[1]
+    true("saturated" not in run.text and "raise max_lag" in run.rows[0]["quality_reasons"], run.text)
+    lone = shutil.copy(run.directory / "performance_results_distributed.csv", folder)
+    true("The default max_lag = 10 s" in unwrapped(execute("show", lone).stdout), "a CSV file alone has no such condition")
     same(Run(f"{keys}; max_lag = {value}").column("ops_skipped"), ["0"])
     true("The default max_lag" not in Run(f"{keys}; max_lag = 5 s").text, "the user chose this deadline")
+
+
+def test_a_search_gives_a_max_lag_that_does_not_decide_it():
+    keys = ("workload = lock; processes = 4; hold = exp(7 s); mode = open; arrival = poisson; rate = 1/min, 3/min, 6/min; "
+            "search = highest rate; duration = 24 h; drain = 1 h")
+    value = re.search(r"Try max_lag = (.*?)\.", Run(keys).text)[1]
+    same(set(Run(f"{keys}; max_lag = {value}").column("ops_skipped")), {"0"})
 
 
 def test_equal_shares_are_named_only_where_they_matter():
