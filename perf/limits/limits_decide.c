@@ -183,11 +183,10 @@ static struct remedy server_remedy(const struct limits_input *input)
 	return remedy;
 }
 
-/* Whether each process has a lock to itself that would get much slower with a second process. */
+/* Whether a lock can get slower with each further process that shares it. */
 static bool is_slow_to_share(const struct factors *factors)
 {
-	const bool polls = engine_of(factors->engine)->traits & ENGINE_POLLS;
-	return factors->processes <= factors->monitors && (polls || factors->lend == LEND_YES);
+	return (engine_of(factors->engine)->traits & ENGINE_POLLS) || factors->lend == LEND_YES;
 }
 
 static struct remedy role_remedy(const struct limits_input *input, const struct limits_loads *loads,

@@ -74,15 +74,19 @@ static double longest_work_ns(const struct factors *factors)
 	return longest_ns;
 }
 
-static double highest_demand(const struct limits_loads *loads)
+static double highest_demand(const struct factors *factors, const struct limits_loads *loads)
 {
+	const bool has_fixed_costs =
+	    factors->processes == 0 && factors->lend != LEND_YES && factors->batch == 1;
 	/* fmax() skips what the run does not show, whereas fmin() would turn that into the cap. */
 	double demand = 0, apparent = fmax(loads->of[RESOURCE_MONITOR].busy, 0);
 	for (enum resource resource = 0; resource < RESOURCES; resource++) {
 		demand = fmax(demand, loads->of[resource].demand);
+		if (has_fixed_costs && resource <= RESOURCE_MONITOR)
+			demand = fmax(demand, loads->of[resource].observed);
 		apparent = fmax(apparent, loads->of[resource].observed);
 	}
-	return fmax(demand, fmin(apparent, ELASTIC_MAX));
+	return fmin(fmax(demand, fmin(apparent, ELASTIC_MAX)), 1);
 }
 
 /* Evenly spaced arrivals of constant work never queue, so any window shows their latency. */
@@ -91,17 +95,14 @@ static void check_open(const struct limits_input *input, const struct limits_loa
 {
 	const struct factors *factors = input->factors;
 	const double window_ns = (double)factors->duration_ns;
-	const bool has_excess = factors->producers > 0 && factors->lend != LEND_YES &&
-	                        demand_is_random(factors) && budget->demand > 1;
-	/* Chance, the start of the run or a very slight overload can cause both. */
-	if (input->backlog_grows || has_excess)
+	if (input->backlog_grows) /* by chance, or because the run had only just started */
 		advise(factors, BUDGET_SHORT, window_ns, WARM_WINDOW * window_ns, budget);
 	if ((double)factors->warmup_ns + window_ns < longest_work_ns(factors)) /* no job ended */
 		check_window(factors, longest_work_ns(factors), budget);
 	if (!demand_is_random(factors))
 		return;
 
-	const double demand = highest_demand(loads);
+	const double demand = highest_demand(factors, loads);
 	const double interval_ns = window_ns / demand_arrivals(factors, 0, factors->duration_ns);
 	const double queues =
 	    (double)MIN(factors->monitors, factors->producers + factors->processes);

@@ -191,8 +191,8 @@ def test_a_rarely_polled_lock_needs_more_polls():
 
 
 def test_further_processes_need_their_own_lent_or_polled_locks():
-    for more in "lend = yes", "engine = monitor-poll; poll_interval = 100 ms":
-        run = Run(f"workload = lock; processes = 1; hold = 100 us; think = 10 ms; rtt = 1 ms; duration = 1 s; {more}")
+    for more in "lend = yes; processes = 1", "engine = monitor-poll; poll_interval = 1 ms; processes = 2":
+        run = Run(f"workload = lock; hold = 100 us; think = 10 ms; rtt = 1 ms; duration = 1 s; {more}")
         same(run.column("limit_remedy"), ["add processes and monitors"], more)
 
 
@@ -324,10 +324,10 @@ def test_only_a_heavy_load_needs_a_long_window():
         same(Run(f"{keys}; mode = open; arrival = poisson; duration = 2 s").column("unsteady"), ["no", "no", "short"], keys)
 
 
-def test_a_demand_above_1_is_never_a_steady_state():
-    run = Run("mode = open; arrival = poisson; producers = 4; consumers = 4; rtt = 2 ms; consume_time = exp(2 ms); rate = 227/s; "
+def test_a_demand_near_1_is_never_a_steady_state():
+    run = Run("mode = open; arrival = poisson; producers = 4; consumers = 4; rtt = 2 ms; consume_time = exp(2 ms); rate = 226/s; "
               "warmup_time = 1 min; duration = 4 min; drain = 50 s; repetitions = 2", defaults="storage = shared_memory")
-    doubtful = [row for row in run.rows if row["sustained"] == "yes" and float(row["demand_ratio"]) > 1]
+    doubtful = [row for row in run.rows if row["sustained"] == "yes" and float(row["demand_ratio"]) > 0.99]
     same({row["unsteady"] for row in doubtful}, {"short"})
 
 
