@@ -14,12 +14,13 @@ import os
 import pathlib
 import re
 import shutil
+import signal
 import socket
 import subprocess
 import tempfile
 
 from joining import CLONE_NEWNET, ip, need_namespaces, until
-from runner import BUILD, Skip, true
+from runner import BUILD, Skip, living_processes, true
 
 CLONE_NEWUTS = 0x04000000
 PATH = f"{BUILD}:{os.environ['PATH']}:/usr/sbin"
@@ -58,6 +59,15 @@ def isolate_network():
     ip("address", "add", "127.0.0.2/8", "dev", "lo")  # Slurm resolves with AI_ADDRCONFIG, which does not count 127.0.0.1
 
 
+def kill_step_daemons():
+    """A step that starts while its job ends can leave a slurmstepd behind. Only this cluster's share the network namespace."""
+    for pid, _, _ in living_processes():
+        with contextlib.suppress(OSError):
+            is_ours = os.readlink(f"/proc/{pid}/ns/net") == os.readlink("/proc/self/ns/net")
+            if is_ours and pathlib.Path(f"/proc/{pid}/comm").read_text() == "slurmstepd\n":
+                os.kill(pid, signal.SIGKILL)
+
+
 class Slurm:
     """Runs `cpus` tasks at a time. Slurm's commands work in the environment `env`. Jobs start in `directory`, which is on their
     PATH, as is the build."""
@@ -73,6 +83,7 @@ class Slurm:
             self.env = {name: value for name, value in os.environ.items() if not name.startswith(("SLURM", "SBATCH", "SQUEUE"))}
             self.env |= {"SLURM_CONF": f"{self.state}/slurm.conf", "PATH": f"{self.directory}:{PATH}"}
             self._configure()
+            stack.callback(kill_step_daemons)
             self._start(stack, "munged", "--foreground", f"--socket={self.state}/munge",
                         *(f"--{kind}-file={self.state}/munge.{kind}" for kind in ("key", "pid", "seed")))
             until((self.state / "munge.pid").exists, self.log)
