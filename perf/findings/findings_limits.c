@@ -146,9 +146,9 @@ static void append_rate(const struct summary *summary, char text[FINDING_BYTES])
 	sentence_append(text, FINDING_BYTES, ".");
 }
 
-/* Describe the ${count} ${scopes} in one finding. */
+/* Describe the ${count} ${scopes} in one finding, which the terminal omits if it ${is_minor}. */
 static void add_scenarios(struct findings *findings, const struct run_set_scope *const *scopes,
-                          size_t count)
+                          size_t count, bool is_minor)
 {
 	const struct run_set *results = &findings->results;
 	struct summary summary = { .count = 0 };
@@ -177,10 +177,9 @@ static void add_scenarios(struct findings *findings, const struct run_set_scope 
 		sentence_append(text, sizeof(text),
 		                " %zu of %zu point%s kept up with the arrivals.",
 		                summary.keeping_up, summary.points, sentence_s(summary.points));
+	const bool leads = !is_minor && (summary.count > 0 || all_keep_up);
 	if (summary.count + summary.keeping_up > 0)
-		findings_add(findings,
-		             summary.count > 0 || all_keep_up ? FINDING_CAUSE : FINDING_DETAIL,
-		             "%s", text + 1);
+		findings_add(findings, leads ? FINDING_CAUSE : FINDING_DETAIL, "%s", text + 1);
 }
 
 /* Whether all points of ${scope} have the limit and the remedy of ${model}. */
@@ -196,6 +195,28 @@ static bool is_uniform(const struct run_set *results, const struct run_set_scope
 	return true;
 }
 
+/* In a long list of scenarios with one point each, a sentence for each would repeat the table.
+ * Returns a point with the most common limit of such a list, and otherwise NULL. */
+static const struct run_set_point *find_typical(const struct run_set *results)
+{
+	const struct run_set_point *typical = NULL;
+	size_t max = 0;
+	if (results->scope_count <= GROUPS_MAX || results->count > results->scope_count)
+		return NULL;
+
+	for (size_t i = 0; i < results->count; i++) {
+		const struct group group = { .first = &results->points[i] };
+		size_t count = 0;
+		for (size_t k = i; k < results->count; k++)
+			count += is_in_group(&results->points[k], &group);
+		if (group.first->limit.resources != 0 && count > max) {
+			typical = group.first;
+			max = count;
+		}
+	}
+	return typical;
+}
+
 /* Scenarios whose points all have the same limit share a sentence. */
 void findings_add_limits(struct findings *findings)
 {
@@ -209,6 +230,7 @@ void findings_add_limits(struct findings *findings)
 	for (size_t i = 0; i < results->scope_count; i++)
 		left[i] = &results->scopes[i];
 
+	const struct group typical = { .first = find_typical(results) };
 	for (size_t i = 0; i < results->scope_count; i++) {
 		if (left[i] == NULL)
 			continue;
@@ -222,7 +244,9 @@ void findings_add_limits(struct findings *findings)
 				left[k] = NULL;
 			}
 		}
-		add_scenarios(findings, chosen, count);
+		const bool is_minor = typical.first != NULL && !model->limit.overloaded &&
+		                      !is_in_group(model, &typical);
+		add_scenarios(findings, chosen, count, is_minor);
 	}
 	free((void *)left);
 }

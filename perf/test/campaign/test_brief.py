@@ -48,18 +48,21 @@ def shown(place):
 
 
 def test_make_bench_prints_at_most_35_lines():
-    """The output's length depends on the machine only through the quality warnings and the progress lines. Test the worst case by
-    replacing both with what a busy machine would print."""
+    """The output's length depends on the machine only through the limits, the quality warnings and the progress lines. Test the
+    worst case by replacing them with what a busy machine would print."""
+    limits = ["cpu", "monitor+capacity", "monitor", "server", "monitor+capacity", "producers"]
     with Place("") as place:
         printed = subprocess.run([PROGRAM, "run", "--brief", "--repetitions", "1", "-o", place.results, "configs/original.ini"],
                                  cwd=ROOT, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=True).stdout
         before, paths = printed.split(shown(place))
-        rows = place.rows()
+        rows = [row | dict(limited_by=limit, limit_busy_ratio=0.9, limit_remedy="set storage = server", monitor_futile_ratio=0.3)
+                for row, limit in zip(place.rows(), limits)]
         with open(os.path.join(place.latest(), RESULTS), "w", newline="") as file:
             csv.writer(file).writerows([rows[0], *((row | NOISE).values() for row in rows)])
         answer = shown(place)
         assert all(part in answer for part in ("\nPASS ", "\n8x8 * ", "\nsteal: ", "\nload: ", "\nquota: ")), answer
         assert max(map(len, answer.splitlines())) <= 80, answer
+        assert "The limit is the monitor and the buffer's capacity" in " ".join(answer.split()), answer
         progress = 3 * "progress\n" + re.sub(r".*original: \d of 6 runs\n", "", before)  # a 150 s run prints three
         output = progress + answer + paths + "next (from the Makefile)\n"
         assert len(output.splitlines()) <= 35, output
