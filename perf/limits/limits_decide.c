@@ -362,9 +362,10 @@ struct quality_advice limits_decide(const struct limits_input *input,
 
 	if (input->factors->workload == WORKLOAD_BROADCAST && first == RESOURCES)
 		return (struct quality_advice){ .text = "" };
+
+	struct quality_advice advice = advise(input, loads, first);
 	if (budget->load == BUDGET_PARTLY)
-		return (struct quality_advice){
-			.text = "operations waited too long: raise max_lag or lower the rate"
-		};
-	return advise(input, loads, first);
+		sentence(advice.text, sizeof(advice.text),
+		         "operations waited too long: raise max_lag or lower the rate");
+	return advice;
 }

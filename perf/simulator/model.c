@@ -140,13 +140,13 @@ static void note_busy_ratio(void)
 	if (load.span_ns <= 0)
 		return;
 
-	/* A commit limits the server only as far as its group is full. */
-	const int64_t shared_ns = load.sum.spare_ns;
 	outcome->server_busy_ratio = fmin(1, (double)load.sum.busy_ns / (double)load.span_ns);
+
+	/* A commit limits the server only as far as its group is full. */
 	outcome->usage.server_busy =
-	    fmin(1, (double)(load.sum.busy_ns - shared_ns) / (double)load.span_ns);
+	    fmin(1, (double)(load.sum.busy_ns - load.sum.spare_ns) / (double)load.span_ns);
 	outcome->usage.journal_busy =
-	    (double)(load.sum.commits_ns - shared_ns) / (double)load.span_ns;
+	    (double)(load.sum.commits_ns - load.sum.spare_ns) / (double)load.span_ns;
 	outcome->usage.grants = (double)load.sum.grants;
 	outcome->usage.held_ns = load.sum.held_ns;
 }

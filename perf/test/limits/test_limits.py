@@ -97,7 +97,8 @@ def test_full_commits_saturate_the_server():
             "producers = 32; consumers = 32; duration = 300 ms; warmup_time = 50 ms")
     run = Run(keys)
     true("server" in run.rows[0]["limited_by"] and run.column("limit_remedy") == ["use a faster disk"], run.text)
-    Run(f"{keys}; mode = open; rate = 50000/s; drain = 100 ms").has(server_load=0.5, limit_busy=0.5, tolerance=0.1)
+    # At 50,000 items/s, a commit has 500 changes of items, and one for the request of each of the 64 workers.
+    Run(f"{keys}; mode = open; rate = 50000/s; drain = 100 ms").has(server_load=0.564, limit_busy=0.564)
 
 
 def test_a_small_buffer_is_named_if_both_roles_wait():
@@ -352,6 +353,20 @@ def test_a_default_deadline_that_drops_slow_jobs_is_named():
     true("The default max_lag = 10 s" in unwrapped(execute("show", lone).stdout), "a CSV file alone has no such condition")
     same(Run(f"{keys}; max_lag = {value}").column("ops_skipped"), ["0"])
     true("The default max_lag" not in Run(f"{keys}; max_lag = 5 s").text, "the user chose this deadline")
+
+
+def test_a_partly_sustained_load_keeps_the_code_of_its_bottleneck():
+    run = Run("storage = server; producers = 4; consumers = 4; mode = open; arrival = poisson; rate = 1200/s; max_lag = 1 ms; "
+              "duration = 5 s", defaults="cost_server_message = 200 us")
+    same(run.column("sustained"), ["partly"])
+    true("bottleneck_system" in run.rows[0]["quality_codes"] and "raise max_lag" in run.rows[0]["quality_reasons"], run.rows[0])
+
+
+def test_an_overloaded_scenario_is_named_in_a_long_list():
+    calm = "".join(f"[scenario calm{count}]; consumers = {count}; " for count in range(2, 7))
+    run = Run(f"mode = open; rate = 300/s; consumers = 1; {calm}",
+              defaults=f"{FREE}; storage = server; consume_time = 10 ms; duration = 10 s")
+    true("the consumers (a demand of 300 %)" in run.text, run.text)
 
 
 def test_a_search_gives_a_max_lag_that_does_not_decide_it():
