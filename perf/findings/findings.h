@@ -65,6 +65,13 @@ int findings_load(const char *path, struct findings *findings, FILE *errors);
  * finding. */
 void findings_add_effects(struct findings *findings);
 
+enum { FINDINGS_HEADLINE_BYTES = 160 };
+
+/* State in one short line, without a full stop, how ${metric} depends on ${axis}: the title of a
+ * chart. With FACTOR_NONE, compare the scenarios. Returns false if there is nothing to state. */
+bool findings_headline(const struct findings *findings, enum factor axis,
+                       const struct metric *metric, char text[FINDINGS_HEADLINE_BYTES]);
+
 #define FINDINGS_ANSWER_NAME "answer.json"
 
 /* Store all findings and claims in the run directory. A failure is reported on ${errors}. */

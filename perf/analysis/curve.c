@@ -1,0 +1,108 @@
+/* curve.c: see curve.h. */
+#include "curve.h"
+
+#include <errno.h>
+#include <stdlib.h>
+
+static bool varies(const struct run_set *set, const struct run_set_scope *scope, enum factor factor)
+{
+	const struct run_set_point *value;
+	return run_set_axis(set, scope, factor, &value, 1) > 1;
+}
+
+/* The only part of the compound ${factor} that varies in ${scope}, or else ${factor} itself. */
+static enum factor only_part(const struct run_set *set, const struct run_set_scope *scope,
+                             enum factor factor)
+{
+	enum factor found = factor;
+	size_t count = 0;
+	for (enum factor part = FACTOR_OF_KEYS; part < FACTORS; part++) {
+		if ((factor_parts(factor) & FACTOR_BIT(part)) && varies(set, scope, part)) {
+			found = part;
+			count++;
+		}
+	}
+	return count == 1 ? found : factor;
+}
+
+static enum factor named_axis(const struct run_set *set, const struct run_set_scope *scope)
+{
+	const struct key *key = set->plan != NULL ? keys_named(set->plan->settings.answer_key) : NULL;
+	const enum factor factor = key != NULL ? factor_of_key(key) : FACTOR_NONE;
+	if (factor == FACTOR_NONE || !varies(set, scope, factor))
+		return FACTOR_NONE;
+
+	/* Keys that are tied to each other, such as producers and consumers, form one axis. */
+	const enum factor whole = factor_whole(factor);
+	return whole == FACTOR_WORKERS && (scope->axes & FACTOR_BIT(whole)) ? whole : factor;
+}
+
+enum factor curve_axis(const struct run_set *set, const struct run_set_scope *scope)
+{
+	enum factor axis = named_axis(set, scope);
+	if (axis == FACTOR_NONE)
+		axis = run_set_swept(set, scope);
+	return axis == FACTOR_WORKERS ? only_part(set, scope, axis) : axis;
+}
+
+static bool is_on(const struct curve *curve, const struct run_set_point *point)
+{
+	const struct run_set_point *first = curve->points[0];
+	return curve->axis == FACTOR_NONE ||
+	       (first->scope == point->scope && run_set_agree(first, point, curve->across));
+}
+
+static void insert(struct curve *curve, const struct run_set_point *point)
+{
+	const enum factor axis = curve->axis;
+	size_t at = curve->count++;
+	while (at > 0 && axis != FACTOR_NONE &&
+	       curve->points[at - 1]->factors[axis].number > point->factors[axis].number) {
+		curve->points[at] = curve->points[at - 1];
+		at--;
+	}
+	curve->points[at] = point;
+}
+
+int curves_init(struct curves *curves, const struct run_set *set, const struct run_set_scope *scope,
+                enum factor axis)
+{
+	*curves = (struct curves){ .all = calloc(scope->count + 1, sizeof(struct curve)),
+		                   .points = (const struct run_set_point **)calloc(
+		                       scope->count + 1, sizeof(struct run_set_point *)) };
+	bool *placed = calloc(scope->count + 1, sizeof(*placed));
+	if (curves->all == NULL || curves->points == NULL || placed == NULL) {
+		free(placed);
+		return ENOMEM;
+	}
+
+	struct curve next = { .axis = axis, .points = curves->points };
+	const struct run_set_scope *scenario = NULL;
+	for (size_t i = 0; i < scope->count; i++) {
+		const struct run_set_point *first = run_set_member(set, scope, i);
+		if (placed[i])
+			continue;
+		if (axis != FACTOR_NONE && first->scope != scenario)
+			next.across = run_set_across(set, first->scope, axis);
+		scenario = first->scope;
+
+		struct curve *curve = &curves->all[curves->count++];
+		*curve = next;
+		insert(curve, first);
+		for (size_t k = i + 1; k < scope->count; k++) {
+			if (!placed[k] && is_on(curve, run_set_member(set, scope, k))) {
+				insert(curve, run_set_member(set, scope, k));
+				placed[k] = true;
+			}
+		}
+		next.points += curve->count;
+	}
+	free(placed);
+	return 0;
+}
+
+void curves_fini(struct curves *curves)
+{
+	free(curves->all);
+	free((void *)curves->points);
+}
