@@ -2,7 +2,7 @@
 
 load "style.gp"
 
-title = "Backlog: ".suite
+title = "Backlog"
 question = "Waiting items and their latency during a run"
 bars = "For each point, the chart shows the run with the largest backlog.".grey_note(panels) \
 	.(backlog_shared ? "" : " The backlog panels use different scales.")

@@ -2,7 +2,7 @@
 
 load "style.gp"
 
-title = "Latency breakdown: ".suite
+title = "Latency breakdown"
 question = "Components of the mean time per operation or item"
 bars = "Each bar stacks the mean times of one point.".(part_name[4] eq "" ? "" : " Hold: as configured.") \
 	.(part_name[1] eq "" ? "" : " Start delay: time from the scheduled start to the actual start.")

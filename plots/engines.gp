@@ -4,7 +4,7 @@
 load "style.gp"
 
 subject = lines > 1 ? "Systems compared" : "One system"
-title = subject.(scenario eq "" ? "" : " in scenario ".scenario).": ".suite
+title = subject.(scenario eq "" ? "" : " in scenario ".scenario)
 drawable(text) = hides_name(format) ? subject." (no font can display the name)" : text
 settings = settings eq "" ? "" : "Settings: ".settings
 if (bare && settings ne "") { question = question." ".settings }

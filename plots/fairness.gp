@@ -2,7 +2,7 @@
 
 load "style.gp"
 
-title = "Fairness: ".suite
+title = "Fairness"
 question = (shows("bars") ? "Operations completed and longest" : "Longest")." wait per worker"
 bars = "Each point's run with the longest wait.".if_shown("index", " Jain's index is 1 for equal counts (n/a: fixed or random shares).") \
 	.(has_producers ? " A consumer's wait includes any idle time." : "") \

@@ -2,7 +2,7 @@
 
 load "style.gp"
 
-title = "Recovery time: ".suite
+title = "Recovery time"
 question = "Time from a fault until another worker completes an operation (lower is better)"
 bars = "Small marker: one fault. Large marker: median. Colour: the state of the affected worker. Overlapping faults are excluded."
 row_height = 66

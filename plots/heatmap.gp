@@ -2,7 +2,7 @@
 
 load "style.gp"
 
-title = "Heat map: ".suite
+title = "Heat map"
 question = "Results for each combination of two parameters (darker is worse)"
 has(text) = (sum [i = 1:2 * grids] strstrt(metric[i], text)) > 0
 bars = (has("throughput") ? "Throughput: median of the runs. " : "") \

@@ -2,7 +2,7 @@
 
 load "style.gp"
 
-title = "Latency histograms: ".suite
+title = "Latency histograms"
 question = "Number of operations by latency; all panels use the same logarithmic scales"
 bars = "Each panel pools the operations of all runs of one point; n is their number.".workers_note \
 	.((sum [i = 1:2 * rows] (poll_lines[i] * poll[i] > x_low)) > 0 ? " Dashed lines: the first multiples of the poll interval." : "")

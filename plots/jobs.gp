@@ -2,7 +2,7 @@
 
 load "style.gp"
 
-title = "Job safety: ".suite
+title = "Job safety"
 question = "Jobs lost / jobs repeated, and the number of faults that were injected"
 bars = "Sums over the successful runs. ".caveats
 row_height = as_text ? 3 * 2.1 * width / columns : 62

@@ -2,7 +2,7 @@
 
 load "style.gp"
 
-title = "Latency under load: ".suite
+title = "Latency under load"
 question = "Latency by offered rate (lower is better)"
 bars = "Latency counts from the scheduled arrival. ".pooling_note \
 	.if_shown("hollow", " Hollow marker: a lower bound, a run that was too short, or a rate that was not sustained.")

@@ -2,7 +2,7 @@
 
 load "style.gp"
 
-title = "Waiting time with lending: ".suite
+title = "Waiting time with lending"
 question = "Longest wait for the monitor by number of workers and tenure (lower is better)"
 bars = "Marker: median of the longest wait of each run. ".bar \
 	." Lending is client-side lock caching; the tenure is its time slice under contention."

@@ -2,7 +2,7 @@
 
 load "style.gp"
 
-title = "Latency percentiles: ".suite
+title = "Latency percentiles"
 question = "Typical latency on the left of each panel, tail latency on the right (lower is better)"
 bars = "A curve pools all runs of a point, and ends at the last percentile that 10 values exceed.".ring_note.workers_note
 panel_height = 560

@@ -2,7 +2,7 @@
 
 load "style.gp"
 
-title = "Consumers by period: ".suite
+title = "Consumers by period"
 question = "How many consumers does each period need to meet the limit?"
 bars = "Estimates from an ideal FIFO queue; in a schedule, add consumers one period early and remove them one period late. "
 bars = bars."Any dates use the time zone of the first row.".if_shown("missed", (on_paper ? " Black" : " Red").": the answer misses the limit.") \

@@ -2,7 +2,7 @@
 
 load "style.gp"
 
-title = "Polling".if_shown("push", " compared with push").": ".suite
+title = "Polling".if_shown("push", " compared with push")
 question = "Latency".(has_messages ? " and messages per operation" : "")." by poll interval (lower is better)"
 bars = "Filled marker: median of the runs (latency: p50). ".bar.if_shown("p99", " Hollow marker: p99 latency.") \
 	.if_shown("push", " Dashed line: dmonitor's push mode".if_shown("push p99", " (thin: its p99)").".")

@@ -2,7 +2,7 @@
 
 load "style.gp"
 
-title = "Variation between runs: ".suite
+title = "Variation between runs"
 question = "The ".quantity." of each run in execution order"
 bars = "Dot: one run.".(suspects ? " Hollow dot: a suspect run." : "") \
 	.(each ne "" ? sprintf(" Solid line: median of each group of %s consecutive runs.", each) : "")

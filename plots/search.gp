@@ -2,7 +2,7 @@
 
 load "style.gp"
 
-title = "Capacity search: ".suite
+title = "Capacity search"
 question = "Which values ".if_shown("limit", "meet the limit and ")."sustain the load?"
 bars = "Marker: the worst run of a probe".if_shown("triangle", "; a triangle is a lower bound").". A probe fails if it is overloaded or misses any limit."
 panel_height = 450

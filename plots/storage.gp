@@ -3,7 +3,7 @@
 
 load "style.gp"
 
-title = "Shared memory compared with monitor variables: ".suite
+title = "Shared memory compared with monitor variables"
 x_name(panel) = x_label[panel][1:strstrt(x_label[panel], " [") - 1]
 question = "CPU time per operation by ".x_name(1).(panels > 1 ? " and ".x_name(2) : "")." (lower is better)"
 bars = "CPU time is that of the server and all workers. Marker: median of the runs. ".bar

@@ -1,7 +1,9 @@
 # Settings that all charts share: colours, fonts, and the frame with the title and the caption.
 #
-# Each chart loads this file, sets title, question (the subtitle), bars (the explanation in the caption) and
+# Each chart loads this file, sets title, question (the subtitle), bars (the explanation in the footnote) and
 # height (in pixels), and then draws once per format:  do for [format in formats] { @start ... @finish }
+# The variable finding, unless it is empty, replaces the title. The frame appends settings to the subtitle, and grows
+# if its text needs more lines.
 # For a terminal or the HTML report the chart is drawn "bare": without the frame, whose text goes to NAME.words.
 
 if (!exists("name")) {
@@ -31,27 +33,32 @@ default_styles = 'set for [i = 1:6] linetype i lc rgb word(colours, i) lw 2.5 dt
 	pt int(word(marks, i)) ps marker(real(word(sizes, i)))'
 # Assign the styles of the series first to last to the line types 1 and following. A series has the same colour
 # in every chart of a suite.
-series_styles = 'set for [i = first:last] linetype i - first + 1 lc rgb word(colours, series_colour[i]) lw 2.5 \
+series_ink(i) = word(colours, on_paper ? series_mark[i] : series_colour[i])
+series_styles = 'set for [i = first:last] linetype i - first + 1 lc rgb series_ink(i) lw 2.5 \
 	dt int(on_paper ? int(word(dashes, series_mark[i])) : (series_dash[i] - 1) % 5 + 1) \
 	pt int(word(marks, series_mark[i])) ps marker(real(word(sizes, series_mark[i])))'
 set linetype cycle 6
 # Without this, gnuplot clears a white disc behind the marker of an error bar, which hides other markers.
 set pointintervalbox 0.01
 
-quiet = "#606060"
+quiet = "#666666"
 as_text = formats eq "txt"
-width = 1200
+# The narrow layout is for a phone, or for one column of a paper. Not every chart has one.
+width = narrow ? 600 : 1200
 
-set border 3 lw 1.5 lc rgb "#404040"
-set tics nomirror out scale 0.6
-grid = formats eq "txt" ? 'unset grid' : 'set grid xtics ytics lt 1 lw 1 lc rgb "#d8d8d8" dt 1'
+set border 3 lw 1 lc rgb "#999999"
+set tics nomirror out scale 0.4 textcolor rgb "#333333"
+grid = formats eq "txt" ? 'unset grid' : 'set grid xtics ytics lt 1 lw 1 lc rgb "#e8e8e8" dt 1'
 @grid
 set bars 0.6
 if (!as_text) { set xlabel offset 0, 0.4 }
 
 # Heights of the frame's parts, in pixels: titles above the panels, captions below.
-head = bare ? 12 : 118
-foot = as_text ? 36 : bare ? 12 : 72
+head = bare ? 12 : paper ? 36 : 104
+foot = as_text ? 36 : bare || paper ? 12 : 44
+# The room that the frame adds for further lines.
+more_head = 0
+more_foot = 0
 
 # The width, in pixels, of a legend to the right of a panel. As text, its letters cannot shrink.
 legend_width = 80 + 10.6 * (longest < 16 ? 16 : longest > 46 ? 46 : longest)
@@ -62,15 +69,20 @@ legend_below(entries) = as_text ? 107 : 27 * ((int(entries) + 1) / 2) + 10
 legend_column = longest > 45 ? 580 : 100 + 10.6 * longest
 
 # The y coordinate on the page of what is so many pixels below its top.
-below(pixels) = 1.0 - real(pixels) / height
+below(pixels) = 1.0 - real(pixels + more_head) / (height + more_head + more_foot)
 # The x coordinate of what is so many pixels from its left edge.
 along(pixels) = real(pixels) / width
 
 svg(height) = sprintf("set terminal svg size %d,%d noenhanced font 'DejaVu Sans,18' background rgb 'white'", width, height)
-png(height) = sprintf("set terminal pngcairo size %d,%d noenhanced font 'DejaVu Sans,13.5' background rgb 'white'", width, height)
-# The layout of the PNG at 144 pixels per inch.
+# For a paper, a PNG has twice the resolution.
+zoom = paper ? 2 : 1
+png(height) = sprintf("set terminal pngcairo size %d,%d noenhanced font 'DejaVu Sans,13.5' background rgb 'white' \
+	fontscale %d pointscale %d linewidth %d", zoom * width, zoom * height, zoom, zoom, zoom)
+# The layout of the PNG. In a paper, 600 pixels are a column of 8.5 cm.
+per_inch = paper ? 600 * 2.54 / 8.5 : 144.0
 pdf(height) = sprintf("set terminal pdfcairo size %.4fin,%.4fin noenhanced font 'DejaVu Sans,13.5' background rgb 'white' \
-	fontscale 0.5 pointscale 0.5", (width + 0.1) / 144, (height + 0.1) / 144)
+	fontscale %.4f pointscale %.4f linewidth %.4f", (width + 0.1) / per_inch, (height + 0.1) / per_inch, \
+	72 / per_inch, 72 / per_inch, 144 / per_inch)
 txt(height) = sprintf("set terminal dumb size %d,%d noenhanced", columns, height * columns / width / 2.1)
 terminal(height) = format eq "svg" ? svg(height) : format eq "png" ? png(height) : format eq "pdf" ? pdf(height) : txt(height)
 # In a legend of text bars would overprint the marks of the next line: there a series has two plots,
@@ -88,14 +100,15 @@ in_unit(unit) = unit eq "" ? "" : " [".unit."]"
 run_axis = 'set xtics (); set for [i = ceil(x_low / (1.0 * x_scale * x_step)):floor(x_high / (1.0 * x_scale * x_step))] \
 	xtics add ((labelled ? tick(i * x_step) : "") 1.0 * i * x_step * x_scale)'
 relative(size) = sprintf(",%g", format eq "svg" ? size : size * 0.75)
+bold(size) = "DejaVu Sans".(format eq "svg" ? " Bold" : ":Bold").relative(size)
 # The same, but smaller where there are more characters than there is room for.
 fitting(size, characters, room) = relative(characters > room ? 1.0 * size * room / characters : size)
 
 # A character that no font has makes cairo blacken the page, so a PNG or PDF goes without such a name.
 nameless = suite_characters ne "" && system("fc-list ':charset=".suite_characters."' family 2>/dev/null") eq ""
 hides_name(format) = nameless && (format eq "png" || format eq "pdf")
-before(text) = strstrt(text, suite) > 1 ? text[1:strstrt(text, suite) - 1] : ""
-drawable(text) = hides_name(format) ? before(text)."(no font can display the suite name)" : text
+drawable(text) = !hides_name(format) || !strstrt(text, suite) ? text \
+	: text[1:strstrt(text, suite) - 1]."(no font can display the suite name)".text[strstrt(text, suite) + strlen(suite):*]
 
 # Titles, legends and captions mention an optional element only if the chart has it.
 shows(feature) = strstrt(features, "[".feature."]") > 0
@@ -113,25 +126,50 @@ ring_note = if_shown("ring", " A ring marks a lower bound.")
 pooling_note = !exists("by_run") || !by_run ? "Percentiles pool all runs." \
 	: "Open-loop percentiles: median of the runs, or pooled if runs are too short."
 
-# The caption has two lines, and starts with the alert, whose bold letters are wider. It breaks between words.
-if (!exists("alert")) { alert = "" }
-alert_room = alert eq "" ? 0 : int(1.15 * strlen(alert)) + 4
+# Break a text between words into lines of at most `room` characters.
 word_end(text, at) = at < 1 || at > strlen(text) || text[at:at] eq " " ? at : word_end(text, at - 1)
-frame = 'caption = bars." ".runs.(left_out eq "" ? "" : " ".left_out); \
-	caption_room = (alert_room + strlen(caption)) / 2 + 7; \
-	caption_room = caption_room < 140 ? 140 : caption_room; \
-	caption_font = fitting(15, caption_room, 140); \
-	line_break = alert eq "" || strlen(caption) > 140 ? word_end(caption, caption_room - alert_room) : 0; \
-	set label 1 drawable(title) at screen along(24), screen below(30) left font fitting(26, strlen(title), 78); \
-	set label 2 question at screen along(24), screen below(64) left font fitting(20, strlen(question), 106); \
-	set label 9 machine at screen along(24), screen below(92) left font fitting(14, strlen(machine), 145) tc rgb quiet; \
-	set label 10 alert at screen along(24), screen below(height - 46) left \
-		font "DejaVu Sans".(format eq "svg" ? " Bold" : ":Bold").caption_font tc rgb "#c00000"; \
-	set label 3 caption[1:line_break] at screen along(24 + 1152.0 * alert_room / caption_room), screen below(height - 46) left \
-		font caption_font tc rgb quiet; \
-	set label 4 caption[line_break + 1:*] at screen along(24), screen below(height - 22) left font caption_font tc rgb quiet'
-words = 'set print name.".words"; print title; print question; print bars; print runs; print machine; print left_out; set print'
-start = 'eval terminal(height); set output name.".".format; eval default_styles; set multiplot; '.(bare ? words : frame)
+line_end(text, room) = strlen(text) <= room || word_end(text, room + 1) < 2 ? room : word_end(text, room + 1)
+line_count(text, room) = text eq "" ? 0 : 1 + line_count(text[line_end(text, room) + 1:*], room)
+line_of(text, room, i) = i == 1 ? text[1:line_end(text, room)] : line_of(text[line_end(text, room) + 1:*], room, i - 1)
+join(first, separator, second) = first.(first eq "" || second eq "" ? "" : separator).second
+
+# The text of the frame. A figure for a paper keeps only the quantity and any alert; its other text goes to NAME.words.
+compose = 'frame_title = finding eq "" ? title : finding; frame_subtitle = join(question, "; ", settings)'
+title_room = 82
+subtitle_room = narrow ? 58 : 120
+note_room = narrow ? 70 : 146
+measure_frame = 'frame_title = paper ? "" : drawable(frame_title); \
+	frame_subtitle = paper ? question : frame_subtitle; \
+	frame_note = paper ? "" : join(join(trim(bars), " ", runs), " ", left_out); \
+	frame_source = paper ? "" : drawable(join(suite, "; ", machine)); \
+	frame_note = line_count(frame_note." ".frame_source, note_room) > line_count(frame_note, note_room) \
+		? frame_note : join(frame_note, " ", frame_source); \
+	frame_source = strstrt(frame_note, frame_source) ? "" : frame_source; \
+	title_lines = line_count(frame_title, title_room); \
+	subtitle_lines = line_count(frame_subtitle, subtitle_room); \
+	note_lines = line_count(frame_note, note_room); \
+	source_lines = line_count(frame_source, note_room); \
+	alert_lines = line_count(alert, int(note_room / 1.15)); \
+	more_head = (paper ? 0 : 31 * (title_lines - 1)) + 24 * (subtitle_lines - 1); \
+	more_foot = 21 * (alert_lines + note_lines + source_lines - (paper ? 0 : 1))'
+frame_left = paper ? 8 : 30
+note_at(i) = below(height - (paper ? 2 : 22) + 21 * (i - 1))
+# The labels of the frame have tags from 9000.
+frame = 'set for [i = 1:title_lines] label 9000 + i line_of(frame_title, title_room, i) \
+		at screen along(frame_left), screen below(36 + 31 * (i - 1) - more_head) left font bold(22); \
+	set for [i = 1:subtitle_lines] label 9020 + i line_of(frame_subtitle, subtitle_room, i) \
+		at screen along(frame_left), screen below((paper ? 16 : 73) - 24 * (subtitle_lines - i)) left font relative(18) \
+		tc rgb (paper ? "#000000" : quiet); \
+	set for [i = 1:alert_lines] label 9040 + i line_of(alert, int(note_room / 1.15), i) \
+		at screen along(frame_left), screen note_at(i) left font bold(14.5) tc rgb "#c00000"; \
+	set for [i = 1:note_lines] label 9060 + i line_of(frame_note, note_room, i) \
+		at screen along(frame_left), screen note_at(alert_lines + i) left font relative(14.5) tc rgb quiet; \
+	set for [i = 1:source_lines] label 9080 + i line_of(frame_source, note_room, i) \
+		at screen along(frame_left), screen note_at(alert_lines + note_lines + i) left font relative(14.5) tc rgb quiet'
+words = 'set print name.".words"; print frame_title; print frame_subtitle; print bars; print runs; print machine; print left_out; set print'
+start = 'eval compose; '.(bare || paper ? 'eval words; ' : '').(bare ? '' : 'eval measure_frame; ') \
+	.'eval terminal(height + more_head + more_foot); set output name.(bare && narrow ? ".narrow." : ".").format; \
+	eval default_styles; set multiplot'.(bare ? '' : '; eval frame')
 # The frame is drawn with the first panel only.
-framed = 'unset label 1; unset label 2; unset label 3; unset label 4; unset label 9; unset label 10'
+framed = 'unset for [i = 9001:9099] label i'
 finish = 'unset multiplot; unset output'

@@ -2,7 +2,7 @@
 
 load "style.gp"
 
-title = "Throughput".(name eq "throughput" ? "" : " by ".x_name).": ".suite
+title = "Throughput".(name eq "throughput" ? "" : " by ".x_name)
 question = "Operations per ".(y_unit eq "operations/h" ? "hour" : "second")." by ".x_name \
 	.(open_loop ? " (in an open loop, the scenario sets the offered load)" : " (higher is better)")
 bars = "Marker: median of the runs. ".bar.roles_note \

@@ -2,7 +2,7 @@
 
 load "style.gp"
 
-title = "Timeline: ".suite
+title = "Timeline"
 question = "Throughput and latency during a run"
 bars = "Each point's run with the highest latency.".grey_note(panels) \
 	.((sum [i = 1:panels] faults[i]) > 0 ? " Triangle: a fault." : "") \

@@ -202,12 +202,30 @@ static void set_common(const struct drawing *drawing, struct chart_page *page)
 	chart_page_text(page, "name", page->name);
 	chart_page_text(page, "alert", drawing->findings->alert);
 	chart_page_text(page, "formats", drawing->formats);
-	chart_page_number(page, "on_paper", drawing->choice->print);
+	chart_page_number(page, "on_paper", drawing->choice->style == CHART_PRINT);
+	chart_page_number(page, "paper", drawing->choice->style == CHART_PAPER);
 	chart_page_number(page, "bare", drawing->visit != NULL);
 	chart_page_number(page, "columns", (double)drawing->columns);
 	chart_page_characters(page, results->suite);
 	chart_caption_machine(results, caption);
 	chart_page_text(page, "machine", caption);
+}
+
+static bool has_narrow_copy(const struct drawing *drawing, const struct chart_page *page)
+{
+	return is_for_report(drawing) && page->narrow;
+}
+
+static bool append_script(const struct drawing *drawing, const struct chart_page *page,
+                          const char *script)
+{
+	if (!chart_files_copy_script(drawing->scripts, script, page->variables))
+		return false;
+	if (!has_narrow_copy(drawing, page))
+		return true;
+
+	fputs("\nreset\nnarrow = 1\n", page->variables);
+	return chart_files_copy_script(drawing->scripts, script, page->variables);
 }
 
 /* Write NAME.gp and NAME.dat. Returns 1 if the chart applies, 0 if not, -1 if a file cannot be
@@ -229,11 +247,11 @@ static int make_page(const struct drawing *drawing, const struct chart *chart,
 		if (made && page->dull && is_for_report(drawing))
 			made = chart_page_skip(page, page->dull);
 		chart_caption_write(page);
+		chart_page_number(page, "narrow",
+		                  page->narrow && drawing->choice->style == CHART_PAPER);
 		chart_page_number(page, "longest", (double)page->longest);
 		chart_page_text(page, "left_out", made ? page->reason : "");
-		if (!chart_page_end(page) ||
-		    (made == 1 &&
-		     !chart_files_copy_script(drawing->scripts, script, page->variables)) ||
+		if (!chart_page_end(page) || (made == 1 && !append_script(drawing, page, script)) ||
 		    ferror(page->variables))
 			made = -1;
 	}
@@ -280,7 +298,7 @@ static void report_drawn(struct drawing *drawing, const struct chart_page *page)
 /* Show a chart that was drawn bare, with the words that its script has left. */
 static void visit_drawn(const struct drawing *drawing, const struct chart_page *page, bool leads)
 {
-	char text[WORDS_BYTES] = "", picture[PATH_MAX], *next = text;
+	char text[WORDS_BYTES] = "", picture[PATH_MAX], narrow[PATH_MAX], *next = text;
 	const char *words[WORDS];
 	FILE *file = chart_files_open(drawing->folder, page->name, ".words", "re");
 	size_t length = file ? fread(text, 1, sizeof(text) - 1, file) : 0;
@@ -296,10 +314,12 @@ static void visit_drawn(const struct drawing *drawing, const struct chart_page *
 	}
 	sentence(picture, sizeof(picture), "%s/%s.%s", drawing->folder, page->name,
 	         drawing->formats);
-	drawing->visit(&(struct chart_bare){ page->name, picture, words[0], words[1], words[2],
-	                                     words[3], words[4], words[5], page->legend,
-	                                     .leads = leads },
-	               drawing->context);
+	sentence(narrow, sizeof(narrow), "%s/%s.narrow.svg", drawing->folder, page->name);
+	drawing->visit(
+	    &(struct chart_bare){ page->name, picture, words[0], words[1], words[2], words[3],
+	                          words[4], words[5], page->legend, .leads = leads,
+	                          .narrow = has_narrow_copy(drawing, page) ? narrow : NULL },
+	    drawing->context);
 }
 
 static void leave_out(const struct drawing *drawing, const struct chart_page *page)
@@ -307,7 +327,7 @@ static void leave_out(const struct drawing *drawing, const struct chart_page *pa
 	if (drawing->visit)
 		drawing->visit(&(struct chart_bare){ .name = page->name, .left_out = page->reason },
 		               drawing->context);
-	else if (!drawing->choice->terse)
+	else if (!drawing->choice->terse && drawing->choice->charts != NULL)
 		fprintf(drawing->report, "%s: left out: %s\n", page->name, page->reason);
 }
 
@@ -539,6 +559,10 @@ static int draw_all(struct drawing *drawing)
 			choose_leaders(drawing);
 		run_jobs(drawing);
 		end_list(drawing);
+		if (drawing->drawn + drawing->failed == 0 && !drawing->visit &&
+		    !drawing->choice->charts && !drawing->choice->terse)
+			fputs("no chart applies to these results; --chart NAME gives the reason\n",
+			      drawing->report);
 	}
 	free(drawing->ranked);
 	free(drawing->series);

@@ -14,14 +14,21 @@
 
 #define CHART_FOLDER_NAME "charts" /* in a run folder */
 
+/* In the order of the words of `plot --style`. */
+enum chart_style {
+	CHART_SCREEN,
+	CHART_PRINT, /* greys and dashes instead of colours */
+	CHART_PAPER  /* a figure for one column of 8.5 cm, or for two, without a title */
+};
+
 /* What is drawn, and how. All zero: every chart, as SVG and PNG, for a screen. */
 struct chart_choice {
 	const char *charts;  /* names with commas between */
 	const char *formats; /* likewise, of svg, png and pdf */
 	const char *x;       /* the key on the x axis; NULL: the one that is swept */
-	bool print;          /* for paper: greys and dashes instead of colours */
-	bool terse;          /* say only which were drawn, in one line, and what went wrong */
-	bool unlisted;       /* with terse: omit that line too */
+	enum chart_style style;
+	bool terse;    /* say only which were drawn, in one line, and what went wrong */
+	bool unlisted; /* with terse: omit that line too */
 };
 
 /* Whether there are such charts, formats and axes. Returns 0, or EINVAL with a sentence. */
@@ -30,8 +37,8 @@ int chart_check(const struct chart_choice *choice, char *error, size_t room);
 /**
  * chart_draw(findings, output_folder, choice, report):
  * Draw every chart of ${choice} (NULL: all) that ${findings} has data for into ${output_folder},
- * which is made if need be. What was drawn, what was left out and why, and what went wrong is said
- * on ${report}, a line each.
+ * which is made if need be. ${report} gets a line for each chart that was drawn or that failed,
+ * and the reason for omitting any chart that ${choice} names.
  *
  * The scripts are looked for in $DMONITOR_PLOTS if that is set, else in ../plots and then in
  * ../share/dmonitor/plots, seen from the folder of the running program.
@@ -56,7 +63,8 @@ struct chart_bare {
 	/* A line per series: one digit each for its colour and its marker, a space, and its name.
 	 */
 	const char *legend;
-	bool leads; /* it answers the suite's question, so the report does not fold it */
+	bool leads;         /* it answers the suite's question, so the report does not fold it */
+	const char *narrow; /* like picture: an SVG for a phone, 600 pixels wide, or NULL */
 };
 
 typedef void chart_visitor(const struct chart_bare *chart, void *context);

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "chart_settings.h"
 #include "perf/analysis/free_metric.h"
 #include "perf/analysis/rate_definition.h"
 #include "perf/results/manifest.h"
@@ -90,15 +91,10 @@ void chart_caption_write(struct chart_page *page)
 {
 	const struct drawn_runs drawn = count_drawn(page);
 	const struct chart_range runs = page->runs;
-	const char *mark = drawn.count == 0 ? run_set_simulated(page->results) : "";
 	char text[CHART_CAPTION_BYTES] = "";
 
-	if (drawn.simulated > 0) {
-		const bool partly = drawn.simulated < drawn.count;
-
-		strcpy(text, partly ? "Partly simulated. " : "Simulated. ");
-		mark = partly ? " (partly simulated)" : " (simulated)";
-	}
+	if (drawn.simulated > 0)
+		strcpy(text, drawn.simulated < drawn.count ? "Partly simulated. " : "Simulated. ");
 	if (runs.low < runs.high)
 		sentence_append(text, sizeof(text), "%.0f to ", runs.low);
 	sentence_append(text, sizeof(text), "%.0f run%s per point%s.%s", runs.high,
@@ -112,7 +108,12 @@ void chart_caption_write(struct chart_page *page)
 	if (2 * drawn.disturbed > drawn.count)
 		append_disturbances(&drawn, text);
 	chart_page_text(page, "runs", drawn.count > 0 ? text : "");
-	chart_page_text(page, "suite", name_suite(page->results, mark, text));
+	chart_page_text(page, "suite",
+	                name_suite(page->results,
+	                           drawn.count > 0 ? "" : run_set_simulated(page->results), text));
+	chart_page_text(page, "finding", page->finding);
+	chart_settings_describe(page, text);
+	chart_page_text(page, "settings", text);
 	chart_page_text(page, "features", page->features);
 	chart_page_number(page, "has_producers", drawn.producers);
 	chart_page_number(page, "by_run", drawn.by_run);
@@ -137,10 +138,10 @@ void chart_caption_machine(const struct run_set *results, char text[CHART_CAPTIO
 {
 	const struct csv_table *table = &results->table;
 	const char *started = csv_read_cell(table, 0, "started_at_utc");
-
+	const bool simulated = results->count > 0 && results->simulated == results->count;
 	char path[PATH_MAX];
 
-	if (manifest_caption(run_set_beside(results, MANIFEST_NAME, path), text,
+	if (manifest_caption(run_set_beside(results, MANIFEST_NAME, path), !simulated, text,
 	                     CHART_CAPTION_BYTES) == 0)
 		return;
 	if (results->builds > 1)

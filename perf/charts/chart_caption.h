@@ -10,11 +10,12 @@
 
 enum { CHART_CAPTION_BYTES = 256 };
 
-/* Describe what the writer has drawn in the script's variables suite, runs, bar, features,
- * has_producers and by_run. */
+/* Describe what the writer has drawn in the script's variables finding, settings, suite, runs, bar,
+ * features, has_producers and by_run. */
 void chart_caption_write(struct chart_page *page);
 
-/* Machine, commit and date from the manifest; else the number of builds, or the date alone. */
+/* Machine, commit and date from the manifest; else the number of builds, or the date alone.
+ * The machine does not affect a simulation, so it is not named for one. */
 void chart_caption_machine(const struct run_set *results, char text[CHART_CAPTION_BYTES]);
 
 /* The suite's name for a title, with a mark if it is simulated. Returns ${text}. */

@@ -113,7 +113,7 @@ static void write_row(struct histograms *chart, size_t index)
 
 	name_row(chart->results, row->point, chart->page, index + 1);
 	chart_page_element(chart->page, "row_colour", index + 1,
-	                   (double)(series % CHART_SERIES_MAX + 1));
+	                   (double)chart_series_colour(series));
 	for (size_t side = 0; side < CHART_SIDES; side++)
 		write_panel(chart, row, side, CHART_SIDES * index + side + 1);
 }

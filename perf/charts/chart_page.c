@@ -2,6 +2,7 @@
 #include "chart_page.h"
 
 #include <math.h>
+#include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -73,6 +74,15 @@ void chart_page_text(struct chart_page *page, const char *name, const char *text
 {
 	fprintf(page->variables, "%s = ", name);
 	print_quoted(page->variables, text);
+}
+
+void chart_page_title(struct chart_page *page, const char *format, ...)
+{
+	va_list arguments;
+
+	va_start(arguments, format);
+	vsnprintf(page->finding, sizeof(page->finding), format, arguments);
+	va_end(arguments);
 }
 
 /* Begin to set an element of an array, which is then as long as need be. */

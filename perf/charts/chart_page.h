@@ -14,6 +14,7 @@
 
 enum {
 	CHART_REASON_BYTES = 256,
+	CHART_TITLE_BYTES = 256,
 	CHART_SERIES_MAX = 6,  /* in one panel */
 	CHART_POINTS_MAX = 30, /* in one picture of small multiples */
 	CHART_ARRAYS_MAX = 32,
@@ -53,6 +54,9 @@ struct chart_page {
 	const size_t *ranked;           /* see chart_metric_rank() */
 	double tick_ns;                 /* the unit of the last time axis */
 	bool as_text;                   /* for a terminal */
+	bool narrow; /* the script also has a layout for `narrow`, 600 pixels wide */
+	char finding[CHART_TITLE_BYTES]; /* see chart_page_title() */
+	factor_set unsaid;               /* settings that the subtitle omits, even if constant */
 	bool answers;     /* the chart suits these results well enough to lead their report */
 	const char *dull; /* why the report omits a chart that applies, or NULL */
 	enum factor axis; /* for a chart that can have any x axis; see chart_axis.h */
@@ -100,6 +104,10 @@ void chart_page_number(struct chart_page *page, const char *name, double value);
 void chart_page_text(struct chart_page *page, const char *name, const char *text);
 void chart_page_element(struct chart_page *page, const char *name, size_t index, double value);
 void chart_page_entry(struct chart_page *page, const char *name, size_t index, const char *text);
+
+/* State the chart's finding, without a full stop. It replaces the script's `title`. */
+void chart_page_title(struct chart_page *page, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
 
 /* Record that the chart draws the successful runs of ${point} that have a value in ${column}, or
  * all of them if that is NULL. */

@@ -104,8 +104,9 @@ static void write_series(struct repetitions *chart)
 			continue;
 		chart_series_factors(chart->results, examples[i], factors);
 		chart_fit(chart->results, examples[i]->scenario, factors, CHART_NAME_MAX, name);
-		chart_page_series(chart->page, ++count, name, i + 1, 1);
-		chart_page_element(chart->page, "series_colour", count, (double)i + 1);
+		chart_page_series(chart->page, ++count, name, chart_series_colour(i), 1);
+		chart_page_element(chart->page, "series_colour", count,
+		                   (double)chart_series_colour(i));
 		write_dots(chart, i, name);
 	}
 	if (!coloured)

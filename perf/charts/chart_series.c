@@ -55,6 +55,14 @@ size_t chart_series_of(const struct chart_page *page, const struct run_set_point
 	return page->series[point - page->results->points];
 }
 
+size_t chart_series_colour(size_t series)
+{
+	/* Blue, vermilion and green come first, because they are also legible as text. */
+	static const size_t order[CHART_SERIES_MAX] = { 5, 6, 4, 1, 2, 3 };
+
+	return order[series % CHART_SERIES_MAX];
+}
+
 void chart_series_factors(const struct run_set *results, const struct run_set_point *point,
                           char text[POINT_NAME_BYTES])
 {
@@ -77,8 +85,10 @@ void chart_series_panel(struct chart_page *page, size_t first,
 		while (uses[colour] > 0 && taken[mark])
 			mark = (mark + 1) % CHART_SERIES_MAX;
 		taken[mark] = true;
-		chart_page_series(page, first + i, entries[i].name, colour + 1, mark + 1);
-		chart_page_element(page, "series_colour", first + i, (double)colour + 1);
+		chart_page_series(page, first + i, entries[i].name, chart_series_colour(colour),
+		                  mark + 1);
+		chart_page_element(page, "series_colour", first + i,
+		                   (double)chart_series_colour(colour));
 		chart_page_element(page, "series_mark", first + i, (double)mark + 1);
 		chart_page_element(page, "series_dash", first + i, (double)++uses[colour]);
 	}

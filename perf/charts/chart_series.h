@@ -14,6 +14,9 @@ size_t *chart_series_number(const struct run_set *results);
 /* Return the series number of ${point}, which must have a successful run. */
 size_t chart_series_of(const struct chart_page *page, const struct run_set_point *point);
 
+/* The position of a series' colour in the palette of style.gp, from 1. */
+size_t chart_series_colour(size_t series);
+
 /* Name the parameters that distinguish the series of ${point} within its scenario. */
 void chart_series_factors(const struct run_set *results, const struct run_set_point *point,
                           char text[POINT_NAME_BYTES]);

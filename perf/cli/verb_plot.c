@@ -31,8 +31,11 @@ const struct option_row verb_plot_options[] = {
 	      "(default: the key with the most values)" },
 	{ "--format", "LIST", option_text, MEMBER(choice.formats),
 	  .help = "svg, png or pdf, comma-separated (default: svg,png)" },
-	{ "--style", "STYLE", option_word, MEMBER(choice.print), OPTION_WORDS("screen", "print"),
-	  .initial = "screen", .help = "screen (colour) or print (greyscale)" },
+	{ "--style", "STYLE", option_word, MEMBER(choice.style),
+	  OPTION_WORDS("screen", "print", "paper"), .initial = "screen",
+	  .help =
+	      "screen (colour), print (greyscale), or paper (no title, and readable in a column "
+	      "of 8.5 cm; charts with several panels span two columns)" },
 	{ VERB_HELP_OPTION },
 	{ .help = "\nExit status: 0 charts drawn; 1 no chart could be drawn; 2 invalid command "
 	          "line.\n" },

@@ -99,11 +99,11 @@ int manifest_write(const struct manifest *manifest, const char *folder,
                    char error[MANIFEST_ERROR_BYTES]);
 
 /**
- * manifest_caption(path, text, room_bytes):
- * Write for a chart where, from which commit and when the manifest at ${path} was measured.
+ * manifest_caption(path, with_machine, text, room_bytes):
+ * Write the machine (if ${with_machine}), the commit and the date of the manifest at ${path}.
  * Errors   those of fopen(3); EPROTO if it is no manifest; ENOMEM
  */
-int manifest_caption(const char *path, char *text, size_t room_bytes);
+int manifest_caption(const char *path, bool with_machine, char *text, size_t room_bytes);
 
 /* The side that a suite was compared with, and the rules of `run --against`. */
 struct manifest_baseline {

@@ -8,6 +8,7 @@
 #include <cjson/cJSON.h>
 
 #include "manifest.h"
+#include "monitor/base/sentence.h"
 
 enum { NAME_BYTES = 256 };
 
@@ -30,7 +31,7 @@ static bool has_other_machine(const cJSON *root, const char *id)
 	return found;
 }
 
-int manifest_caption(const char *path, char *text, size_t room_bytes)
+int manifest_caption(const char *path, bool with_machine, char *text, size_t room_bytes)
 {
 	const cJSON *machine, *cpus, *dirty;
 	cJSON *root = NULL;
@@ -48,10 +49,14 @@ int manifest_caption(const char *path, char *text, size_t room_bytes)
 	}
 	const bool others = has_other_machine(root, string_at(root, "machine", "machine_id"));
 
-	snprintf(text, room_bytes, "%s, %.0f CPUs%s; commit %.8s%s; %.10s",
-	         string_at(root, "machine", "cpu_model"), cpus->valuedouble,
-	         others ? ", and other machines" : "", string_at(root, "build", "commit"),
-	         cJSON_IsTrue(dirty) ? " (modified)" : "", string_at(root, NULL, "started_at_utc"));
+	text[0] = '\0';
+	if (with_machine)
+		sentence(text, room_bytes, "%s, %.0f CPUs%s; ",
+		         string_at(root, "machine", "cpu_model"), cpus->valuedouble,
+		         others ? ", and other machines" : "");
+	sentence_append(
+	    text, room_bytes, "commit %.8s%s; %.10s", string_at(root, "build", "commit"),
+	    cJSON_IsTrue(dirty) ? " (modified)" : "", string_at(root, NULL, "started_at_utc"));
 	cJSON_Delete(root);
 	return 0;
 }
