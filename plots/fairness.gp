@@ -1,65 +1,74 @@
-# The operation count and the longest wait of each worker. Two points are drawn side by side.
+# The operation count and the longest wait of each worker, for one run of each point.
 
 load "style.gp"
 
 title = "Fairness"
 question = (shows("bars") ? "Operations completed and longest" : "Longest")." wait per worker"
-bars = "Each point's run with the longest wait.".if_shown("index", " Jain's index is 1 for equal counts (n/a: fixed or random shares).") \
+bars = "Each point's run with the longest wait; the busiest worker of a role comes first." \
+	.if_shown("index", " Jain's index is 1 for equal counts.") \
+	.if_shown("random", " Counts are omitted where think or work times are random, because they differ by chance.") \
 	.(has_producers ? " A consumer's wait includes any idle time." : "") \
-	.(operations_shared ? "" : " The operation counts use different scales.")
-panel_height = 445
-panel_rows = (panels + 1) / 2
-panel_width = panels > 1 ? 480 : 1060
-height = head + foot + panel_rows * panel_height
-array left_edge[2] = [110, 690]
+	.(operations_shared ? "" : " The operation counts use different scales.").(longest > 0 ? workers_note : "")
+eval lay_out_cells
+if (!shows("bars")) {
+	height = height - int(down * 0.3 * cell_height)
+	cell_height = 0.7 * cell_height
+	part_height = cell_height - name_height - label_height - (as_text ? 80 : 34)
+}
 
+role_style(role) = role_name[role] eq "consumer" ? 2 : role_name[role] eq "producer" || roles == 1 ? 5 : role == 1 ? 4 : role == 2 ? 6 : 1
+legend = 'for [role = 1:roles] NaN with points lt role_style(role) pt 5 title (roles > 1 ? if_shown(role_name[role], role_name[role]) : "")'
+# A narrow cell has room only for the lowest index.
+lowest(text, i) = i > words(text) ? 1.0 : word(text, i)[1:1] eq "0" && real(word(text, i)[1:5]) < lowest(text, i + 1) \
+	? real(word(text, i)[1:5]) : lowest(text, i + 1)
+index_note(text) = cell_width > 500 || text eq "" ? text : sprintf("Jain %.3f", lowest(text, 1))
 unset xtics
 
 do for [format in formats] {
 	@start
 	do for [panel = 1:panels] {
-		side = panel % 2 == 1 ? 1 : 2
-		top = head + ((panel - 1) / 2) * panel_height
-		set lmargin at screen along(left_edge[side])
-		set rmargin at screen along(left_edge[side] + panel_width)
+		eval begin_cell
+		unset xtics
 		set xrange [0.3:workers[panel] + 0.7]
 		# White borders would cover narrow bars.
-		if (workers[panel] > 64) {
+		if (workers[panel] > cell_width / 9) {
 			set style fill solid 1 border
 		} else {
-			set style fill solid 0.8 border rgb "#ffffff"
+			set style fill solid 1 border rgb "#ffffff"
 		}
 		set boxwidth 0.9 * per_bar[panel]
 
-		set tmargin at screen below(top + 75)
-		set bmargin at screen below(top + 225)
-		set label 5 panel_name[panel] at screen along(left_edge[side] - 60), screen below(top + 18) left font fitting(20, strlen(panel_name[panel]), 50)
-		set label 6 "operations" at screen along(left_edge[side] - 60), screen below(top + 50) left font relative(16)
-		set label 7 note[panel] at screen along(left_edge[side] + panel_width), screen below(top + 50) right font fitting(15, strlen(note[panel]), 54)
-		unset logscale y
-		set yrange [0:operations_high[panel]]
-		set ytics nomirror 0, operations_step[panel] format "%.7g"
-		unset xlabel
-		unset key
-		if (!has_bars[panel]) { unset ytics }
-		set label 8 has_bars[panel] ? "" : "random times decide the counts" at graph 0.5, graph 0.5 center font relative(16) tc rgb quiet
-		plot for [role = 1:roles] "fairness.dat" index roles * (panel - 1) + role - 1 \
-			using (column("place")):(column("operations")) with boxes lt role == 1 ? 5 : role == 2 ? 2 : role notitle
-		@framed
+		part = 1
+		if (has_bars[panel]) {
+			part_name = shows("random") ? "operations" : in_first_column("operations")
+			eval place_part
+			set label 7 index_note(note[panel]) at graph 1, screen below(part_top(panel, 1) - label_height / 2 - 2) \
+				right font relative(cell_letters - 1) tc rgb quiet
+			unset logscale y
+			set yrange [0:operations_high[panel]]
+			set ytics nomirror 0, sparse_step(operations_high[panel], operations_step[panel]) format "%.7g"
+			plot for [role = 1:roles] "fairness.dat" index roles * (panel - 1) + role - 1 \
+				using (column("place")):(column("operations")) with boxes lt role_style(role) notitle, @legend
+			eval end_part
+			part = 2
+		}
 
-		set tmargin at screen below(top + 270)
-		set bmargin at screen below(top + 395)
-		unset label 5
-		unset label 7
-		unset label 8
-		set label 6 "longest wait".log_scale(wait_unit) at screen along(left_edge[side] - 60), screen below(top + 250) left font relative(16)
+		part_name = "longest wait".in_unit(wait_unit)
+		if (!shows("bars") || !shows("random")) { part_name = in_first_column(part_name) }
+		eval place_part
+		bottom = part_top(panel, shows("bars") ? 2 : 1) + part_height
+		set bmargin at screen below(bottom)
+		counts = per_bar[panel] > 1 ? sprintf("%s (%d per mark)", panel_roles[panel], per_bar[panel]) : panel_roles[panel]
+		set label 7 (cell_width > 7.5 * strlen(counts) ? counts : "") at screen along(cell_left(panel) + cell_width - 14), \
+			screen below(bottom + (as_text ? 32 : 14)) right font relative(cell_letters - 1) tc rgb quiet
 		set logscale y
 		set yrange [wait_low:wait_high]
 		set ytics () nomirror
-		set for [i = 1:wait_ticks] ytics add (wait_text[i] wait_tick[i])
-		set xlabel panel_roles[panel].(per_bar[panel] > 1 ? sprintf(" (%d per mark)", per_bar[panel]) : "") offset 0, 0.2
+		set for [i = 1:wait_ticks:tick_stride(wait_ticks)] ytics add (wait_text[i] wait_tick[i])
 		plot for [role = 1:roles] "fairness.dat" index roles * (panel - 1) + role - 1 \
-			using (column("place")):(column("wait")) with points lt role == 1 ? 5 : role == 2 ? 2 : role pt 7 notitle
+			using (column("place")):(column("wait")) with points lt role_style(role) pt 7 ps marker(across > 3 ? 0.9 : 1.4) notitle, @legend
+		eval end_part
+		unset label 7
 	}
 	@finish
 }

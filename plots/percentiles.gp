@@ -1,44 +1,79 @@
-# Latency percentiles of each point, from the merged histograms of its runs.
+# Latency percentiles of each point, from the merged histograms of its runs. Each sweep has a legend, and a panel for each
+# of up to two operations.
 
 load "style.gp"
 
 title = "Latency percentiles"
-question = "Typical latency on the left of each panel, tail latency on the right (lower is better)"
-bars = "A curve pools all runs of a point, and ends at the last percentile that 10 values exceed.".ring_note.workers_note
-panel_height = 560
-height = head + foot + panels * panel_height
+question = "Latency by percentile (lower is better)"
+bars = "A curve pools all runs of a point, and ends at the last percentile that 10 values exceed.".constants.ring_note \
+	.if_shown("workers", workers_note).roles_note
 
+across = panels > 3 && !as_text ? 2 : 1
+down = (int(panels) + across - 1) / across
+cell_width = (width - 30.0) / across
+cell_height = as_text ? 560 : narrow ? 340 : down == 1 ? 470 : down == 2 ? 370 : down == 3 ? 295 : down == 4 ? 230 : 186
+height = head + down * cell_height + 22 + foot
+letters = cell_width < 600 ? 13 : 16
+name_room = as_text ? 26 : cell_width < 600 ? 20 : 40
+key_letters = longest
+do for [i = 1:panels] { if (strlen(key_name[i]) - 5 > key_letters) { key_letters = strlen(key_name[i]) - 5 } }
+key_width = as_text ? ((key_letters < name_room ? key_letters : name_room) + 8.0) * width / columns \
+	: 62 + 0.6 * letters * (key_letters < 1.3 * name_room ? (key_letters < name_room ? key_letters : name_room) : key_letters / 1.3)
+
+# The values of an ordered key get darker as they grow.
+ramp = on_paper ? "#b0b0b0 #9c9c9c #888888 #747474 #606060 #484848 #303030 #000000" \
+	: "#e8b400 #8fc43c #35b779 #1f9e89 #26828e #31688e #3e4989 #440154"
+position(i) = i - first + 1
+ink(i) = ordered[panel] && last > first ? word(ramp, 1 + int(7.0 * (i - first) / (last - first) + 0.5)) \
+	: word(colours, int(word("5 6 4 1 2 3", position(i))))
+line_styles = 'set for [i = first:last] linetype position(i) lc rgb ink(i) lw (across > 1 ? 1.8 : 2.5) dt 1 \
+	pt int(word(marks." 6 4", position(i))) ps marker(across > 1 ? 0.9 : 1.4)'
+
+set linetype cycle 8
 set logscale xy
 set xrange [1:maximum_at * 2.5]
 set yrange [y_low:y_high]
-array left_edge[2] = [105, 685]
 
 do for [format in formats] {
 	@start
-	letters = fitting(18, longest, 46)
+	set label 3 "percentile" at screen 0.5, screen below(height - foot - 16) center font relative(16)
 	do for [panel = 1:panels] {
 		first = panel_first[panel]
 		last = panel_last[panel]
-		half = (first + last) / 2
-		top = head + (panel - 1) * panel_height
-		eval series_styles
+		left = 24 + ((panel - 1) % across) * cell_width
+		top = head + ((panel - 1) / across) * cell_height
+		plot_top = top + (panel_name[panel] eq "" ? 1 : 2) * (as_text ? 32 : letters + 7) + 8
+		plot_bottom = top + cell_height - (as_text ? 64 : 30)
+		eval line_styles
 		sides = side_name[2 * panel] eq "" ? 1 : 2
+		axis_width = as_text ? 100 : 4 * letters
+		side_width = (cell_width - axis_width - key_width) / sides
 		do for [side = 1:sides] {
-			set lmargin at screen along(left_edge[side])
-			set rmargin at screen along(left_edge[side] + (sides == 1 ? 1070 : 490))
-			set tmargin at screen below(top + 46)
-			set bmargin at screen below(top + panel_height - 192)
-			side_title = side_name[2 * panel - 2 + side].(strstrt(side_name[2 * panel - 2 + side], "time") ? "" : " latency")
-			set label 5 side_title.log_scale(y_unit) at screen along(left_edge[side] - 60), screen below(top + 18) left font relative(20)
-			set xtics () font "".relative(ticks > 5 ? 14 : 18)
-			set for [i = 1:ticks] xtics add (tick_name[i] tick_at[i])
+			edge = left + axis_width + (side - 1) * side_width
+			set lmargin at screen along(edge)
+			set rmargin at screen along(edge + side_width - 16)
+			set tmargin at screen below(plot_top)
+			set bmargin at screen below(plot_bottom)
+			set label 4 side == 1 ? panel_name[panel] : "" at screen along(left + 6), screen below(top + 10) left font relative(letters + 2)
+			set label 5 side_name[2 * panel - 2 + side].in_unit(y_unit) at screen along(side == 1 ? left + 6 : edge), \
+				screen below(plot_top - (as_text ? 32 : 15)) left font relative(letters) tc rgb quiet
+
+			# Ticks that would touch their neighbours get no label.
+			decade = (side_width - 16) / log10(maximum_at * 2.5)
+			labelled(i) = i <= 2 ? i == 2 && decade > 1.9 * letters || i == 1 && decade > 5 * letters \
+				: (decade > 0.6 * letters * strlen(tick_name[ticks]) || i % 2 == 0) \
+				&& decade * log10(maximum_at / tick_at[i]) > 0.31 * letters * (strlen(tick_name[i]) + 3.5)
+			set xtics () font "".relative(letters - 1)
+			set for [i = 1:ticks] xtics add ((labelled(i) ? tick_name[i] : "") tick_at[i])
 			set xtics add ("max" maximum_at)
-			set ytics ()
-			set for [i = 1:y_ticks] ytics add (y_text[i] y_tick[i])
-			set xlabel "percentile"
-			# One legend applies to both panels. Each panel draws one of its two columns.
-			set key at screen along(45 + (side - 1) * legend_column), screen below(top + panel_height - 107) \
-				left top Left reverse vertical maxrows 3 samplen 1.8 font letters
+			set ytics () font "".relative(letters - 1)
+			set for [i = 1:y_ticks:int(ceil(16.0 * y_ticks / (plot_bottom - plot_top)))] ytics add ((side == 1 ? y_text[i] : "") y_tick[i])
+
+			set label 6 side == sides ? key_name[panel] : "" at screen along(left + cell_width - key_width), \
+				screen below(plot_top - (as_text ? 32 : 15)) left font relative(letters)
+			set key at screen along(left + cell_width - key_width - 8), screen below(plot_top - 4) left top Left reverse \
+				samplen 1.4 font "".fitting(letters, longest < 1.3 * name_room ? longest : 1.3 * name_room, name_room)
+			if (side < sides || series_name[first] eq "") { unset key }
 			unset arrow
 			unset for [i = 1:bounds] label 100 + i
 			do for [i = 1:bounds] {
@@ -46,21 +81,19 @@ do for [format in formats] {
 					set arrow from graph 0, first bound_y[i] to bound_x[i], bound_y[i] \
 						nohead lw 2 lc rgb quiet dt 2
 					set label 100 + i bound_name[i] at graph 0.01, first bound_y[i] left \
-						offset character 0, 0.6 font relative(14) tc rgb quiet
+						offset character 0, -0.5 font relative(letters - 2) tc rgb quiet
 				}
 			}
 			plot for [i = first:last] "percentiles.dat" index (2 * (i - 1) + side - 1) * 3 \
-					using (column("x")):(column("latency")) with lines lt i - first + 1 notitle, \
-				for [i = first:last] "percentiles.dat" index (2 * (i - 1) + side - 1) * 3 + 1 \
-					using (column("x")):(column("latency")) with points lt i - first + 1 notitle, \
-				for [i = first:last] "percentiles.dat" index (2 * (i - 1) + side - 1) * 3 + 2 \
-					using (column("x")):(column("latency")) with points lt i - first + 1 notitle, \
+					using (column("x")):(column("latency")) with lines lt position(i) notitle, \
+				for [i = first:last] for [k = 1:2] "percentiles.dat" index (2 * (i - 1) + side - 1) * 3 + k \
+					using (column("x")):(column("latency")) with points lt position(i) notitle, \
 				for [i = first:last] for [k = 1:2] "percentiles.dat" index (2 * (i - 1) + side - 1) * 3 + k \
 					using (column("x")):(column("lower_bound") > 0 ? column("latency") : NaN) \
-					with points lt i - first + 1 pt 6 ps marker(3) notitle, \
-				for [i = (side == 1 ? first : half + 1):(side < sides ? half : last)] \
-					NaN with linespoints lt i - first + 1 title (i > last ? "" : series_name[i])
+					with points lt position(i) pt 6 ps marker(across > 1 ? 2 : 3) notitle, \
+				for [i = first:last] NaN with linespoints lt position(i) title series_name[i]
 			@framed
+			unset label 3
 		}
 	}
 	@finish

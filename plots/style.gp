@@ -99,6 +99,52 @@ in_unit(unit) = unit eq "" ? "" : " [".unit."]"
 # The x axis of a time series, whose data is in seconds. The ticks have labels if `labelled` is 1.
 run_axis = 'set xtics (); set for [i = ceil(x_low / (1.0 * x_scale * x_step)):floor(x_high / (1.0 * x_scale * x_step))] \
 	xtics add ((labelled ? tick(i * x_step) : "") 1.0 * i * x_step * x_scale)'
+# Small multiples: a grid with a cell for each of `panels` points. A cell has the point's name, an upper panel and a lower one.
+lay_out_cells = 'across = panels <= 2 ? panels : panels == 4 || narrow || as_text ? 2 : panels <= 9 && panels != 8 ? 3 : panels <= 16 ? 4 : 6; \
+	across = int(narrow && panels == 2 ? 1 : across); \
+	down = (int(panels) + across - 1) / across; \
+	cell_width = (width - 40.0) / across; \
+	cell_height = as_text ? 525 : down == 1 ? 480 : down == 2 ? 370 : down == 3 ? 285 : 218; \
+	cell_letters = cell_width < 300 ? 13 : 16; \
+	name_room = int(cell_width / 8.3); \
+	name_lines = longest == 0 ? 0 : longest > name_room ? 2 : 1; \
+	name_height = as_text ? 32 * name_lines : 4 + 18 * name_lines; \
+	label_height = as_text ? 32 : cell_letters + 9; \
+	part_height = (cell_height - name_height - 2 * label_height - (as_text ? 80 : 34)) / 2.0; \
+	cells_top = head + 34; \
+	height = cells_top + down * cell_height + 24 + foot'
+cell_left(panel) = 24 + ((panel - 1) % across) * cell_width
+cell_top(panel) = cells_top + ((panel - 1) / across) * cell_height
+part_top(panel, part) = cell_top(panel) + name_height + part * label_height + (part - 1) * part_height
+name_break(text) = strlen(text) <= name_room ? strlen(text) : line_end(text, longest < 1.6 * name_room ? name_room : int(longest / 2 + 8))
+# Begin the cell of `panel`. The legend of all cells is drawn with the first.
+begin_cell = 'set lmargin at screen along(cell_left(panel) + (as_text ? 100 : 4 * cell_letters)); \
+	set rmargin at screen along(cell_left(panel) + cell_width - 14); \
+	at = name_break(panel_name[panel]); \
+	name_font = fitting(cell_letters + 1, longest < 1.6 * name_room ? 1 : longest / 2 + 8, cell_width / (0.56 * (cell_letters + 1))); \
+	set label 5 panel_name[panel][1:at] at screen along(cell_left(panel) + 6), screen below(cell_top(panel) + 12) left font name_font; \
+	set label 4 panel_name[panel][at + 1:*] at screen along(cell_left(panel) + 6), screen below(cell_top(panel) + (as_text ? 44 : 30)) left font name_font; \
+	set tics font "".relative(cell_letters - 1); \
+	set key at screen along(22), screen below(head + 10) left center Left reverse vertical maxrows 1 samplen 1.6 width 1 font "".relative(16); \
+	if (panel > 1) { unset key }'
+# Place panel `part` (1 or 2) of the cell, with the heading `part_name`.
+place_part = 'set tmargin at screen below(part_top(panel, part)); \
+	set bmargin at screen below(part_top(panel, part) + part_height); \
+	set label 6 part_name at screen along(cell_left(panel) + 6), screen below(part_top(panel, part) - label_height / 2 - 2) \
+		left font relative(cell_letters - 1) tc rgb quiet'
+end_part = 'eval framed; unset label 3; unset label 4; unset label 5; unset key'
+in_first_column(text) = (panel - 1) % across == 0 ? text : ""
+# Low panels have fewer ticks.
+sparse_step(high, step) = step * ceil(18.0 * high / step / part_height)
+tick_stride(ticks) = int(ceil(18.0 * ticks / part_height))
+# The grey parts and the lower panel's axes of a time series.
+shade_outside = 'unset object; \
+	set for [i = 1:(x_low < 0)] object 1 rectangle from x_low, graph 0 to 0, graph 1 fc rgb "#ececec" fs solid 1.0 noborder behind; \
+	set for [i = 1:(measured_end[panel] < x_high)] object 2 rectangle from measured_end[panel], graph 0 to x_high, graph 1 \
+		fc rgb "#ececec" fs solid 1.0 noborder behind'
+latency_axis = 'set logscale y; set yrange [latency_low:latency_high]; set ytics (); \
+	set for [i = 1:latency_ticks:tick_stride(latency_ticks)] ytics add (latency_text[i] latency_tick[i])'
+time_label = 'set label 3 "time since the measurement began".in_unit(x_unit) at screen 0.5, screen below(height - foot - 16) center font relative(16)'
 relative(size) = sprintf(",%g", format eq "svg" ? size : size * 0.75)
 bold(size) = "DejaVu Sans".(format eq "svg" ? " Bold" : ":Bold").relative(size)
 # The same, but smaller where there are more characters than there is room for.
@@ -114,7 +160,8 @@ drawable(text) = !hides_name(format) || !strstrt(text, suite) ? text \
 shows(feature) = strstrt(features, "[".feature."]") > 0
 if_shown(feature, text) = shows(feature) ? text : ""
 # For time series, which are grey outside the measurement window.
-grey_note(panels) = x_low < 0 || (sum [i = 1:panels] (measured_end[i] < x_high)) > 0 ? " Grey: outside the measurement window." : ""
+grey_note(panels) = x_low < 0 || (sum [i = 1:panels] (measured_end[i] < x_high)) > 0 \
+	? " Grey: outside the measurement window".if_shown("cut", "; only the end of the warm-up is shown")."." : ""
 # For charts whose labels contain worker counts.
 workers_note = has_producers ? " 2x4: 2 producers, 4 consumers." : ""
 # For charts whose labels count the producers or the consumers alone.

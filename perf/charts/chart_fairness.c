@@ -11,6 +11,7 @@
 
 #include "monitor/base/sentence.h"
 #include "perf/results/quota.h"
+#include "chart_extremes.h"
 #include "chart_rows.h"
 
 enum { ROLES_MAX = CHART_SERIES_MAX };
@@ -32,6 +33,8 @@ struct shares {
 	bool unequal;   /* in some role that competes */
 	struct chart_range wait_ns;
 	double operations_high[CHART_ROWS_PANELS_MAX];
+	struct chart_extremes waits;  /* the longest of each panel */
+	struct chart_extremes ratios; /* of the lowest to the highest count of a role */
 };
 
 static int by_role_and_operations(const void *left, const void *right)
@@ -100,26 +103,32 @@ static double jain(const struct worker *workers, size_t rest, size_t *count)
 
 /* The note "Jain's index: producer 0.999, consumer 0.710", and the label "2 producers, 3
  * consumers". */
-static void write_texts(struct shares *chart, const struct worker *workers, size_t count,
-                        size_t panel)
+static void write_texts(struct shares *chart, const struct worker *workers,
+                        const struct chart_panel *panel)
 {
 	char note[POINT_NAME_BYTES] = "", label[POINT_NAME_BYTES] = "";
 	size_t group;
 
-	for (size_t first = 0; first < count; first += group) {
-		const double index = jain(&workers[first], count - first, &group);
-		const bool judged = workers[first].competes && !workers[first].by_chance;
+	for (size_t first = 0; first < panel->count; first += group) {
+		const struct worker *most = &workers[first];
+		const double index = jain(most, panel->count - first, &group);
+		const bool judged = most->competes && !most->by_chance;
 
 		chart->unequal |= judged && index < 0.99;
 		sentence_append(label, sizeof(label), "%s%zu %s%s", first ? ", " : "", group,
-		                workers[first].role, sentence_s(group));
-		if (group > 1 && !(judged && isnan(index)))
-			sentence_append(note, sizeof(note), judged ? "%s %s %.3f" : "%s %s n/a",
-			                *note ? "," : "Jain's index:", workers[first].role, index);
+		                most->role, sentence_s(group));
+		if (group == 1 || !judged || isnan(index))
+			continue;
+
+		sentence_append(note, sizeof(note), "%s %s %.3f", *note ? "," : "Jain's index:",
+		                most->role, index);
+		if (!chart->by_chance)
+			chart_extremes_add(&chart->ratios, panel->point,
+			                   most[group - 1].operations / most->operations, false);
 	}
 	chart_page_feature(chart->page, "index", *note != '\0');
-	chart_page_entry(chart->page, "note", panel, note);
-	chart_page_entry(chart->page, "panel_roles", panel, label);
+	chart_page_entry(chart->page, "note", panel->number, note);
+	chart_page_entry(chart->page, "panel_roles", panel->number, label);
 }
 
 /* The number of neighbouring workers that share a bar. */
@@ -142,6 +151,7 @@ static void write_workers(struct shares *chart, const struct worker *workers, si
 
 			if (strcmp(worker->role, chart->roles[role]) != 0)
 				continue;
+			chart_page_feature(chart->page, worker->role, true);
 			longest_ns = fmax(longest_ns, worker->longest_wait_ns);
 			if (i % workers_per_bar(count) == 0 || i + 1 == count ||
 			    strcmp(worker[1].role, worker->role) != 0) {
@@ -155,23 +165,45 @@ static void write_workers(struct shares *chart, const struct worker *workers, si
 	}
 }
 
-static void write_panel(struct shares *chart, const struct worker *workers, size_t count,
-                        size_t panel)
+static void write_panel(struct shares *chart, const struct worker *workers,
+                        const struct chart_panel *panel)
 {
-	double most = 0;
+	const size_t count = panel->count;
+	double most = 0, longest_ns = NAN;
 
 	chart->by_chance = false;
 	for (size_t i = 0; i < count; i++) {
 		chart->by_chance |= workers[i].by_chance;
 		most = chart->by_chance ? 0 : fmax(most, workers[i].operations);
+		longest_ns = fmax(longest_ns, workers[i].longest_wait_ns);
 	}
-	chart_page_feature(chart->page, "bars", !chart->by_chance);
-	chart_page_element(chart->page, "has_bars", panel, !chart->by_chance);
-	chart->operations_high[panel - 1] = most;
-	chart_page_element(chart->page, "workers", panel, (double)count);
-	chart_page_element(chart->page, "per_bar", panel, (double)workers_per_bar(count));
-	write_texts(chart, workers, count, panel);
+	chart_extremes_add(&chart->waits, panel->point, longest_ns, false);
+	chart->operations_high[panel->number - 1] = most;
+
+	chart_page_feature(chart->page, chart->by_chance ? "random" : "bars", true);
+	chart_page_element(chart->page, "has_bars", panel->number, !chart->by_chance);
+	chart_page_element(chart->page, "workers", panel->number, (double)count);
+	chart_page_element(chart->page, "per_bar", panel->number, (double)workers_per_bar(count));
+	write_texts(chart, workers, panel);
 	write_workers(chart, workers, count);
+}
+
+/* The title compares the counts of workers that compete, or else states the longest waits. */
+static void state_finding(const struct shares *chart)
+{
+	const struct chart_extreme *worst = &chart->ratios.low;
+	char text[POINT_NAME_BYTES];
+
+	if (!worst->point) {
+		chart_extremes_title(chart->page, &chart->waits, "The longest wait", CHART_TIME_NS);
+	} else if (worst->value == 1) {
+		chart_page_title(chart->page, "Competing workers complete the same number of operations");
+	} else {
+		sentence(text, sizeof(text),
+		         "At worst, a worker completes %.0f %% as many operations as its peer",
+		         floor(100 * worst->value));
+		chart_extremes_state(chart->page, text, worst->point);
+	}
 }
 
 /* Leave out the runs in which no workers compete, and find the roles of the others: each panel has
@@ -190,6 +222,8 @@ static void find_roles(struct shares *chart)
 			chart->roles[chart->role_count++] = role;
 	}
 	chart_page_number(chart->page, "roles", (double)chart->role_count);
+	for (size_t i = 0; i < chart->role_count; i++)
+		chart_page_entry(chart->page, "role_name", i + 1, chart->roles[i]);
 }
 
 static double wait_of(const struct csv_table *table, size_t row, const struct run_set_point *point)
@@ -226,8 +260,9 @@ bool chart_fairness(const struct run_set *results, struct chart_page *page)
 
 	for (size_t i = 0; i < count; i++) {
 		gather(&results->table, &panels[i], workers);
-		write_panel(&chart, workers, panels[i].count, i + 1);
+		write_panel(&chart, workers, &panels[i]);
 	}
+	state_finding(&chart);
 	page->answers = expects_fairness(results->plan);
 	if (!page->answers && !chart.unequal)
 		page->dull = "the workers have equal shares, or random times decide them";

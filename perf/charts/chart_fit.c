@@ -111,3 +111,13 @@ void chart_fit_point(const struct run_set *results, const struct run_set_point *
 	point_name(point, factors);
 	chart_fit(results, point->scenario, factors, CHART_NAME_MAX, text);
 }
+
+void chart_fit_label(const struct run_set *results, const struct run_set_point *point,
+                     char text[POINT_NAME_BYTES])
+{
+	char factors[POINT_NAME_BYTES];
+
+	point_name_factors(point, point->scope->telling | point->scope->marked, factors);
+	chart_fit(results, results->scope_count > 1 ? point->scenario : "", factors, CHART_NAME_MAX,
+	          text);
+}

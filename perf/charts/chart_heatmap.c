@@ -2,6 +2,7 @@
  * chart_heatmap.c: the data of plots/heatmap.gp. A grid is the points of a scenario that differ
  * only in the two factors with the most values. Its left panel shows throughput or, in an open
  * loop, the median latency, and its right panel the p99 latency. The darker cell is the worse one.
+ * All cells of a panel show the same operation, and panels of one quantity share their colours.
  */
 #include "chart_page.h"
 
@@ -9,6 +10,7 @@
 #include <string.h>
 
 #include "chart_axis.h"
+#include "chart_extremes.h"
 #include "chart_fit.h"
 #include "perf/base/units.h"
 #include "monitor/base/utf8.h"
@@ -16,6 +18,9 @@
 #include "monitor/base/sentence.h"
 
 enum { GRIDS_MAX = 8, SIDE_MAX = 64, COLUMNS_MAX = 16, COLUMNS_WIDE = 6, DARK_PERCENT = 55 };
+
+/* A grid takes a line for each of its rows, and some for its headings and its axis. */
+enum { LINES_MAX = 44, FRAME_LINES = 5, COLUMNS_NARROW = 4, NARROW_GRIDS_MAX = 2 };
 
 enum shade { MAIN, P99, METRICS };
 
@@ -29,6 +34,7 @@ struct grid_axis {
 struct grid {
 	const struct run_set_point *first; /* one of its points */
 	struct grid_axis x, y;
+	const struct pooled_operation *latency; /* of one point; all cells show its operation */
 };
 
 struct heatmap {
@@ -36,6 +42,9 @@ struct heatmap {
 	struct chart_page *page;
 	struct grid grids[GRIDS_MAX];
 	size_t count, all;
+	size_t empty_cells;
+	size_t lines; /* that the grids take, one below the other */
+	bool wide;    /* some grid has no room for another beside it */
 	const char *obstacle; /* why a scenario with several swept keys has no grid */
 	const char *time_unit;
 	double unit_ns;
@@ -46,13 +55,48 @@ static bool is_rate(const struct grid *grid, enum shade metric)
 	return metric == MAIN && !free_metric_is_open(grid->first);
 }
 
+static bool is_same_operation(const struct pooled_operation *a, const struct pooled_operation *b)
+{
+	return a && b && a->clock == b->clock && strcmp(a->operation, b->operation) == 0;
+}
+
+/* The durations that ${point} has of the operation of ${wanted}, or NULL. */
+static const struct pooled_operation *find_latency(const struct run_set_point *point,
+                                                   const struct pooled_operation *wanted)
+{
+	if (is_same_operation(point->pooled.item, wanted))
+		return point->pooled.item;
+	for (size_t i = 0; i < point->pooled.count; i++) {
+		if (is_same_operation(point->pooled.operations[i], wanted))
+			return point->pooled.operations[i];
+	}
+	return NULL;
+}
+
+/* The latency that describes ${point} best, or NULL. A get is not a candidate, because it is slowest
+ * where the consumers are idle. */
+static const struct pooled_operation *main_latency(const struct run_set_point *point)
+{
+	static const char *const calls[] = { "put", "enter", "wake", "broadcast" };
+
+	if (point->pooled.item)
+		return point->pooled.item;
+	for (size_t i = 0; i < sizeof(calls) / sizeof(*calls) && !free_metric_is_open(point); i++) {
+		for (size_t k = 0; k < point->pooled.count; k++) {
+			if (strcmp(point->pooled.operations[k]->operation, calls[i]) == 0)
+				return point->pooled.operations[k];
+		}
+	}
+	return chart_metric_latency(point);
+}
+
 static struct spread value_of(const struct heatmap *chart, const struct grid *grid,
                               const struct run_set_point *point, enum shade metric)
 {
-	return is_rate(grid, metric)
-	           ? chart_metric_throughput(chart->results, point)
-	           : chart_metric_quantile(chart->results, point, chart_metric_latency(point),
-	                                   metric == P99 ? 0.99 : 0.5);
+	if (is_rate(grid, metric))
+		return chart_metric_throughput(chart->results, point);
+	return chart_metric_quantile(chart->results, point, find_latency(point, grid->latency),
+	                             metric == P99 ? 0.99 : 0.5);
 }
 
 /* The factors that tell the grids of a scenario apart. Those that follow an axis do not. */
@@ -159,6 +203,48 @@ static void add_range(const struct heatmap *chart, const struct grid *grid, enum
 	}
 }
 
+/* Choose the operation of ${grid}: among the main latencies of its points, the one that most have. */
+static void choose_latency(const struct run_set *results, struct grid *grid)
+{
+	const struct run_set_scope *scope = grid->first->scope;
+	const struct pooled_operation *tried = NULL;
+	size_t most = 0;
+
+	grid->latency = NULL;
+	for (size_t i = 0; i < scope->count; i++) {
+		const struct run_set_point *point = run_set_member(results, scope, i);
+		const struct pooled_operation *latency = main_latency(point);
+		size_t count = 0;
+
+		if (!latency || !is_in_grid(grid, point) || is_same_operation(latency, tried))
+			continue;
+		tried = latency;
+		for (size_t k = 0; k < scope->count; k++) {
+			point = run_set_member(results, scope, k);
+			count += is_in_grid(grid, point) && find_latency(point, latency);
+		}
+		if (count > most) {
+			most = count;
+			grid->latency = latency;
+		}
+	}
+}
+
+/* Reserve room for ${grid} on the page. The first grid always gets it. */
+static bool reserve(struct heatmap *chart, const struct grid *grid)
+{
+	const size_t stacked = grid->x.count > COLUMNS_WIDE ? METRICS : 1;
+	const size_t lines = chart->lines + stacked * (grid->y.count + FRAME_LINES);
+	const bool wide = chart->wide || grid->x.count > COLUMNS_NARROW;
+	const size_t room = wide ? LINES_MAX : 2 * LINES_MAX;
+
+	if (chart->count == GRIDS_MAX || (chart->count > 0 && lines > room))
+		return false;
+	chart->lines = lines;
+	chart->wide = wide;
+	return true;
+}
+
 /* Remove the values of ${axis} that have no successful run in ${grid}. */
 static void trim(const struct run_set *results, const struct grid *grid, struct grid_axis *axis)
 {
@@ -202,11 +288,13 @@ static void find_grids(struct heatmap *chart)
 			known = is_in_grid(&grid, &chart->results->points[chart->page->ranked[k]]);
 		if (known)
 			continue;
+		choose_latency(chart->results, &grid);
 		add_range(chart, &grid, MAIN, &range);
 		if (range.high == 0)
 			chart->obstacle =
 			    "no cell has a throughput or, in an open loop, a median latency";
-		if (range.high == 0 || chart->all++ >= GRIDS_MAX)
+		chart->all += range.high > 0;
+		if (range.high == 0 || !reserve(chart, &grid))
 			continue;
 		size_t at = chart->count++;
 
@@ -246,32 +334,76 @@ static void write_axis(const struct heatmap *chart, const char *prefix, size_t a
 	chart_page_element(page, CHART_VARIABLE(prefix, "longest"), at + 1, (double)longest);
 }
 
-/* One panel. bad is 0 for the best cell and 100 for the worst, on a logarithmic scale that spans
- * at least a factor of 2, so that noise stays pale. */
+static bool is_same_quantity(const struct grid *a, const struct grid *b, enum shade metric)
+{
+	if (is_rate(a, metric) || is_rate(b, metric))
+		return is_rate(a, metric) && is_rate(b, metric);
+	return is_same_operation(a->latency, b->latency);
+}
+
+/* The values of all panels that show the same quantity as one panel of ${grid}. */
+static struct chart_range shared_range(const struct heatmap *chart, const struct grid *grid,
+                                       enum shade metric)
+{
+	struct chart_range range = { 0 };
+
+	for (size_t i = 0; i < chart->count; i++) {
+		if (is_same_quantity(grid, &chart->grids[i], metric))
+			add_range(chart, &chart->grids[i], metric, &range);
+	}
+	return range;
+}
+
+/* "p99 item latency" */
+static void name_latency(const struct grid *grid, enum shade metric, char text[POINT_NAME_BYTES])
+{
+	const struct pooled_operation *latency = grid->latency;
+	const bool response = latency && latency->clock == OPERATION_RESPONSE &&
+	                      strcmp(latency->operation, "item") != 0;
+
+	sentence(text, POINT_NAME_BYTES, "%s %s %s", metric == P99 ? "p99" : "p50",
+	         latency ? latency->operation : "", response ? "response time" : "latency");
+}
+
+/* List the cells of a panel that are not ${filled}, for the script to label. */
+static void write_empty(struct heatmap *chart, const struct grid *grid, size_t panel,
+                        bool filled[COLUMNS_MAX][SIDE_MAX])
+{
+	for (size_t x = 0; x < grid->x.count; x++) {
+		for (size_t y = 0; y < grid->y.count; y++) {
+			if (filled[x][y])
+				continue;
+			const size_t index = ++chart->empty_cells;
+
+			chart_page_feature(chart->page, "empty", true);
+			chart_page_element(chart->page, "empty_panel", index, (double)panel);
+			chart_page_element(chart->page, "empty_x", index, (double)x + 1);
+			chart_page_element(chart->page, "empty_y", index, (double)y + 1);
+		}
+	}
+}
+
+/* One panel. bad is 0 for the best cell of its quantity and 100 for the worst, on a logarithmic
+ * scale that spans at least a factor of 2, so that noise stays pale. */
 static void write_cells(struct heatmap *chart, const struct grid *grid, enum shade metric,
                         size_t panel)
 {
-	const bool items = free_metric_is_open(grid->first) && grid->first->pooled.item &&
-	                   grid->x.factor != FACTOR_WORKLOAD && grid->y.factor != FACTOR_WORKLOAD;
 	const bool rate = is_rate(grid, metric);
-	char title[POINT_NAME_BYTES], name[UNITS_TEXT_BYTES];
+	const struct chart_range range = shared_range(chart, grid, metric);
+	char title[POINT_NAME_BYTES] = "throughput", name[UNITS_TEXT_BYTES];
+	bool filled[COLUMNS_MAX][SIDE_MAX] = { 0 };
 	size_t cells = 0;
 	double scale = 1 / chart->unit_ns;
-	struct chart_range range = { 0 };
 
-	add_range(chart, grid, metric, &range);
+	if (!rate)
+		name_latency(grid, metric, title);
+	chart_page_block(chart->page, title, "x,y,bad,dark,text");
 	if (rate)
-		sentence(title, sizeof(title), "throughput [operations%s]",
-		         units_of_rate(range.high, &scale));
+		sentence_append(title, sizeof(title), " [operations%s]",
+		                units_of_rate(range.high, &scale));
 	else
-		sentence(title, sizeof(title), "%s %slatency [%s]", metric == P99 ? "p99" : "p50",
-		         items ? "item " : "", chart->time_unit);
-	chart_page_entry(chart->page, "metric", panel, range.high > 0 ? title : "");
-	chart_page_block(chart->page,
-	                 rate            ? "throughput"
-	                 : metric == P99 ? "p99"
-	                                 : "p50",
-	                 "x,y,bad,dark,text");
+		sentence_append(title, sizeof(title), " [%s]", chart->time_unit);
+
 	for (size_t i = 0; i < chart->results->count; i++) {
 		const struct run_set_point *point = &chart->results->points[i];
 
@@ -285,17 +417,51 @@ static void write_cells(struct heatmap *chart, const struct grid *grid, enum sha
 		if (!(value.median > 0))
 			continue;
 		chart_page_draws(chart->page, point, rate ? "ops_per_second" : NULL);
-		chart_page_feature(chart->page, "slowest", !rate && !free_metric_is_open(point));
 		cells++;
 		(rate ? units_print_thousands : chart_page_print_number)(value.median * scale,
 		                                                         name);
-		fprintf(chart->page->data, "%zu,%zu,%.4g,%d,%s%s\n",
-		        run_set_place(grid->x.values, grid->x.count, point, grid->x.factor) + 1,
-		        run_set_place(grid->y.values, grid->y.count, point, grid->y.factor) + 1,
-		        bad, bad > DARK_PERCENT, value.ceiling.median > 0 ? ">" : "", name);
+
+		const size_t x = run_set_place(grid->x.values, grid->x.count, point, grid->x.factor);
+		const size_t y = run_set_place(grid->y.values, grid->y.count, point, grid->y.factor);
+
+		filled[x][y] = true;
+		fprintf(chart->page->data, "%zu,%zu,%.4g,%d,%s%s\n", x + 1, y + 1, bad,
+		        bad > DARK_PERCENT, value.ceiling.median > 0 ? ">" : "", name);
 	}
-	chart_page_feature(chart->page, "empty",
-	                   cells > 0 && cells < grid->x.count * grid->y.count);
+
+	chart_page_entry(chart->page, "metric", panel, cells > 0 ? title : "");
+	if (cells > 0)
+		write_empty(chart, grid, panel, filled);
+}
+
+/* The title states the range of the first panel's quantity. */
+static void state_range(const struct heatmap *chart)
+{
+	const struct grid *first = chart->grids;
+	const bool rate = is_rate(first, MAIN);
+	struct chart_extremes extremes = { 0 };
+	char name[POINT_NAME_BYTES], subject[POINT_NAME_BYTES] = "Throughput";
+
+	for (const struct grid *grid = first; grid < first + chart->count; grid++) {
+		for (size_t i = 0; i < chart->results->count; i++) {
+			const struct run_set_point *point = &chart->results->points[i];
+
+			if (!is_same_quantity(first, grid, MAIN) || !is_in_grid(grid, point))
+				continue;
+			const struct spread value = value_of(chart, grid, point, MAIN);
+
+			if (value.median > 0)
+				chart_extremes_add(&extremes, point, value.median,
+				                   value.ceiling.median > 0);
+		}
+	}
+
+	if (!rate) {
+		name_latency(first, MAIN, name);
+		sentence(subject, sizeof(subject), "The %s", name);
+	}
+	chart_extremes_title(chart->page, &extremes, subject,
+	                     rate ? CHART_OPERATIONS_PER_S : CHART_TIME_NS);
 }
 
 /* One unit for all latencies of the chart, in which the lowest has digits if the highest fits. */
@@ -318,7 +484,7 @@ static void write_grid(struct heatmap *chart, size_t index)
 	char factors[POINT_NAME_BYTES], name[POINT_NAME_BYTES];
 
 	point_name_factors(grid->first, fixed_in(grid), factors);
-	chart_fit(chart->results, grid->first->scenario, factors, CHART_NAME_MAX, name);
+	chart_fit(chart->results, chart->results->scope_count > 1 ? grid->first->scenario : "", factors, CHART_NAME_MAX, name);
 	chart_page_entry(chart->page, "grid_name", index + 1, name);
 	chart_page_feature(chart->page, "workers",
 	                   grid->first->scope->axes & FACTOR_BIT(FACTOR_WORKERS));
@@ -342,9 +508,13 @@ bool chart_heatmap(const struct run_set *results, struct chart_page *page)
 	chart_page_crop(page, chart.count, chart.all, "grids");
 	chart_page_number(page, "grids", (double)chart.count);
 	chart_page_number(page, "side_max", SIDE_MAX);
+	chart_page_number(page, "paired", chart.count > 1 && chart.lines > LINES_MAX);
 	page->answers = true;
+	state_range(&chart);
 	choose_unit(&chart);
 	for (size_t i = 0; i < chart.count; i++)
 		write_grid(&chart, i);
+	chart_page_number(page, "empty_cells", (double)chart.empty_cells);
+	page->narrow = !chart.wide && chart.count <= NARROW_GRIDS_MAX;
 	return true;
 }

@@ -1,6 +1,6 @@
 /*
  * chart_histogram.c: the data of plots/histogram.gp: a row of two panels, such as put and get, for
- * each point. All panels have the same bins and the same axes. The latency axis is logarithmic,
+ * each point, under a heading for each pair of operations. All panels have the same bins and the same axes. The latency axis is logarithmic,
  * because the latencies of one suite can differ by a factor of 10,000. Each bin consists of whole
  * histogram buckets: splitting a bucket would show periodic peaks that the data does not have.
  */
@@ -11,19 +11,21 @@
 
 #include "chart_fit.h"
 #include "chart_pairs.h"
-#include "chart_series.h"
+#include "monitor/base/sentence.h"
 #include "perf/base/units.h"
 
 enum {
 	BINS_PER_OCTAVE = 8,
-	POLL_LINES_MAX = 8, /* further multiples of the poll interval are less than a bin apart */
-	ROW_NAME_MAX = 60   /* characters */
+	NARROW_NAME_MAX = 18, /* characters */
+	POLL_LINES_MAX = 8 /* further multiples of the poll interval are less than a bin apart */
 };
 
 struct histograms {
 	const struct run_set *results;
 	struct chart_page *page;
 	struct chart_pairs found;
+	struct chart_distribution rows[CHART_POINTS_MAX]; /* pair by pair */
+	size_t count;
 	double unit_ns;
 	double fullest; /* the largest count of any bin */
 };
@@ -76,46 +78,75 @@ static void write_panel(struct histograms *chart, const struct chart_distributio
 	if (histogram) {
 		write_bins(chart, histogram);
 		chart_page_print_time(chart->page, (double)histogram->maximum, longest);
-		snprintf(
-		    note, sizeof(note), "%.60s: n = %.0f, max %s%s", name, (double)histogram->count,
-		    pooled_at_least(row->point, row->pair->operations[side], row->pair->clock, 1)
-		        ? ">"
-		        : "",
-		    longest);
+		sentence(note, sizeof(note), "max %s%s",
+		         pooled_at_least(row->point, row->pair->operations[side], row->pair->clock, 1)
+		             ? ">"
+		             : "",
+		         longest);
 	}
 	chart_page_entry(chart->page, "note", panel, note);
 	chart_page_element(chart->page, "poll", panel, poll_ns / chart->unit_ns);
 	chart_page_element(chart->page, "poll_lines", panel, lines);
 }
 
-/* The point's name and, as scenarios may be called anything, its size. */
-static void name_row(const struct run_set *results, const struct run_set_point *point,
-                     struct chart_page *page, size_t row)
-{
-	factor_set size = POINT_NAME_SIZE;
-	char own[POINT_NAME_BYTES], name[POINT_NAME_BYTES], row_name[2 * POINT_NAME_BYTES + 2];
-
-	point_name(point, own);
-	chart_fit(results, point->scenario, own, ROW_NAME_MAX, name);
-	point_name_factors(point, FACTOR_BIT(FACTOR_WORKERS), own);
-	if (strcmp(own, point->scenario) == 0) /* avoid "2x2: 2x2" */
-		size &= ~FACTOR_BIT(FACTOR_WORKERS);
-	point_name_factors(point, size & ~point->scope->telling, own);
-	snprintf(row_name, sizeof(row_name), "%s%s%s", name, *point->scenario && *own ? ": " : "",
-	         *point->scenario ? own : "");
-	chart_page_entry(page, "row_name", row, row_name);
-}
-
 static void write_row(struct histograms *chart, size_t index)
 {
-	const struct chart_distribution *row = &chart->found.rows[index];
-	const size_t series = chart_series_of(chart->page, row->point);
+	const struct chart_distribution *row = &chart->rows[index];
+	char name[POINT_NAME_BYTES];
 
-	name_row(chart->results, row->point, chart->page, index + 1);
-	chart_page_element(chart->page, "row_colour", index + 1,
-	                   (double)chart_series_colour(series));
+	chart_fit_label(chart->results, row->point, name);
+	chart_page_name(chart->page, "row_name", index + 1, name);
 	for (size_t side = 0; side < CHART_SIDES; side++)
 		write_panel(chart, row, side, CHART_SIDES * index + side + 1);
+}
+
+/* Write all rows. The rows of one pair form a group, which has a heading for each side. */
+static void write_groups(struct histograms *chart)
+{
+	char name[POINT_NAME_BYTES];
+	size_t groups = 0;
+
+	for (size_t i = 0; i < chart->count; i++) {
+		const struct chart_pair *pair = chart->rows[i].pair;
+
+		groups += i == 0 || pair != chart->rows[i - 1].pair;
+		chart_page_element(chart->page, "row_group", i + 1, (double)groups);
+		for (size_t side = 0; side < CHART_SIDES; side++) {
+			chart_pairs_name(pair, side, name, sizeof(name));
+			chart_page_entry(chart->page, "side_name", CHART_SIDES * i + side + 1, name);
+		}
+		write_row(chart, i);
+	}
+	chart_page_number(chart->page, "rows", (double)chart->count);
+}
+
+/* Choose as many rows as fit. */
+static bool choose_rows(struct histograms *chart)
+{
+	const struct run_set *results = chart->results;
+	struct chart_pairs *found = &chart->found;
+	size_t *needs = chart_page_alloc(chart->page, results->count, sizeof(*needs));
+	struct chart_distribution row;
+
+	if (!needs)
+		return false;
+	for (size_t i = 0; i < results->count; i++) {
+		for (size_t k = 0; k < found->pair_count; k++)
+			needs[i] += chart_pairs_sides(&found->pairs[k], &results->points[i], row.sides);
+	}
+	chart_page_keep(chart->page, needs, CHART_POINTS_MAX, "distributions");
+
+	for (size_t k = 0; k < found->pair_count; k++) {
+		for (size_t i = 0; i < results->count; i++) {
+			row = (struct chart_distribution){ &results->points[i], .pair = &found->pairs[k] };
+			if (needs[i] == 0 || !chart_pairs_sides(row.pair, row.point, row.sides))
+				continue;
+			chart->rows[chart->count++] = row;
+			chart_pairs_draw(chart->page, found, &row);
+		}
+	}
+	return chart->count > 0 ||
+	       chart_page_skip(chart->page, "histograms.csv is missing or has no successful run");
 }
 
 bool chart_histogram(const struct run_set *results, struct chart_page *page)
@@ -123,16 +154,17 @@ bool chart_histogram(const struct run_set *results, struct chart_page *page)
 	struct histograms chart = { .results = results, .page = page };
 	const double bin_ratio = exp2(1.0 / BINS_PER_OCTAVE);
 
-	if (!chart_pairs_find(results, page, &chart.found))
+	if (!chart_pairs_find(results, page, &chart.found) || !choose_rows(&chart))
 		return false;
+
 	/* One latency axis covers all panels, with room for the outermost bins. */
 	const struct chart_range ns = { chart.found.ns.low / bin_ratio,
 		                        chart.found.ns.high * bin_ratio };
 
 	chart.unit_ns = chart_page_time_axis(page, "x", ns);
-	chart_page_number(page, "rows", (double)chart.found.count);
-	for (size_t i = 0; i < chart.found.count; i++)
-		write_row(&chart, i);
+	write_groups(&chart);
+	page->narrow = page->longest <= NARROW_NAME_MAX;
+	chart_pairs_title(page, &chart.found, 0.5);
 	chart_page_number(page, "y_high", fmax(10, 1.5 * chart.fullest));
 	return true;
 }

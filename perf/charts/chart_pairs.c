@@ -4,7 +4,10 @@
 #include <math.h>
 #include <string.h>
 
+#include "monitor/base/sentence.h"
+#include "chart_extremes.h"
 #include "chart_metric.h"
+#include "perf/analysis/point_name.h"
 
 /* In the order in which they are shown. Only an open loop has response times. */
 static const struct chart_pair known[] = {
@@ -34,8 +37,7 @@ static bool is_known(const char *operation)
 	return false;
 }
 
-/* Find the durations of ${point} on either side. Returns whether there are any. */
-static bool find_sides(const struct chart_pair *pair, const struct run_set_point *point,
+bool chart_pairs_sides(const struct chart_pair *pair, const struct run_set_point *point,
                        const struct histogram *sides[CHART_SIDES])
 {
 	const char *first = pair->operations[0];
@@ -58,7 +60,7 @@ static bool keep_measured(const struct run_set *results, struct chart_pair *pair
 	bool measured[CHART_SIDES] = { false };
 
 	for (size_t i = 0; i < results->count; i++) {
-		find_sides(pair, &results->points[i], sides);
+		chart_pairs_sides(pair, &results->points[i], sides);
 		for (size_t side = 0; side < CHART_SIDES; side++)
 			measured[side] |= sides[side] != NULL;
 	}
@@ -102,52 +104,85 @@ static size_t find_pairs(const struct run_set *results, struct chart_pair *pairs
 	return add_alone(results, pairs, count);
 }
 
-static void add_row(struct chart_pairs *found, struct chart_distribution row)
-{
-	if (!find_sides(row.pair, row.point, row.sides))
-		return;
-	found->rows[found->count++] = row;
-	for (size_t i = 0; i < CHART_SIDES; i++) {
-		if (!row.sides[i])
-			continue;
-		chart_range_add(&found->ns, fmax((double)row.sides[i]->minimum, 1));
-		chart_range_add(&found->ns, (double)row.sides[i]->maximum);
-		found->most = fmax(found->most, (double)row.sides[i]->count);
-	}
-}
-
 bool chart_pairs_find(const struct run_set *results, struct chart_page *page,
                       struct chart_pairs *found)
 {
-	size_t *needs = chart_page_alloc(page, results->count, sizeof(*needs));
-	const struct histogram *sides[CHART_SIDES];
-
-	if (!needs)
-		return false;
 	*found = (struct chart_pairs){ 0 };
 	found->pair_count = find_pairs(results, found->pairs);
-	for (size_t i = 0; i < results->count; i++) {
-		for (size_t k = 0; k < found->pair_count; k++)
-			needs[i] += find_sides(&found->pairs[k], &results->points[i], sides);
+	if (found->pair_count == 0)
+		return chart_page_skip(page, "histograms.csv is missing or has no successful run");
+	found->drawn = chart_page_alloc(page, found->pair_count * results->count, sizeof(bool));
+	return found->drawn != NULL;
+}
+
+void chart_pairs_draw(struct chart_page *page, struct chart_pairs *found,
+                      const struct chart_distribution *row)
+{
+	const size_t pair = (size_t)(row->pair - found->pairs);
+	const size_t point = (size_t)(row->point - page->results->points);
+
+	found->drawn[pair * page->results->count + point] = true;
+	chart_page_draws(page, row->point, NULL);
+	for (size_t i = 0; i < CHART_SIDES; i++) {
+		if (!row->sides[i])
+			continue;
+		chart_range_add(&found->ns, fmax((double)row->sides[i]->minimum, 1));
+		chart_range_add(&found->ns, (double)row->sides[i]->maximum);
+		found->most = fmax(found->most, (double)row->sides[i]->count);
 	}
-	chart_page_keep(page, needs, CHART_POINTS_MAX, "distributions");
+}
+
+/* Find the range of ${quantile} on the first side of ${pair} among the ${drawn} points. Returns
+ * false if one of them has too few durations. */
+static bool find_extremes(const struct run_set *results, const struct chart_pair *pair,
+                          const bool *drawn, double quantile, struct chart_extremes *extremes)
+{
+	*extremes = (struct chart_extremes){ 0 };
 	for (size_t i = 0; i < results->count; i++) {
-		if (needs[i] > 0)
-			chart_page_draws(page, &results->points[i], NULL);
-		for (size_t k = 0; k < found->pair_count && needs[i] > 0; k++)
-			add_row(found, (struct chart_distribution){ &results->points[i],
-			                                            .pair = &found->pairs[k] });
+		const struct run_set_point *point = &results->points[i];
+		const char *operation = pair->operations[0];
+		const struct histogram *histogram = pooled_find(point, operation, pair->clock);
+
+		if (!drawn[i] || !histogram)
+			continue;
+		if (pooled_ns(histogram, quantile) < 0)
+			return false;
+		chart_extremes_add(extremes, point, pooled_ns(histogram, quantile),
+		                   pooled_at_least(point, operation, pair->clock, quantile));
 	}
-	return found->count > 0 ||
-	       chart_page_skip(page, "histograms.csv is missing or has no successful run");
+	return true;
+}
+
+void chart_pairs_title(struct chart_page *page, const struct chart_pairs *found, double quantile)
+{
+	const struct run_set *results = page->results;
+	struct chart_extremes extremes = { 0 };
+	char name[POINT_NAME_BYTES], subject[POINT_NAME_BYTES] = "The latency";
+
+	for (size_t i = 0; i < found->pair_count && !extremes.low.point; i++) {
+		const struct chart_pair *pair = &found->pairs[i];
+		const bool *drawn = &found->drawn[i * results->count];
+		/* For an open loop, the table has the median of the runs' percentiles instead. */
+		const bool pooled = pair->clock == OPERATION_RESPONSE && page->runs.high > 1;
+
+		chart_pairs_name(pair, 0, name, sizeof(name));
+		if (find_extremes(results, pair, drawn, quantile, &extremes)) {
+			sentence(subject, sizeof(subject), "The %sp%g %s", pooled ? "pooled " : "",
+			         100 * quantile, name);
+		} else {
+			find_extremes(results, pair, drawn, 1, &extremes);
+			sentence(subject, sizeof(subject), "The maximum %s", name);
+		}
+	}
+	chart_extremes_title(page, &extremes, subject, CHART_TIME_NS);
 }
 
 void chart_pairs_name(const struct chart_pair *pair, size_t side, char *text, size_t room)
 {
 	const char *operation = pair->operations[side];
+	const bool response = !is_delivery(operation) && pair->clock == OPERATION_RESPONSE;
 
-	snprintf(text, room, "%s%s", operation,
-	         *operation && !is_delivery(operation) && pair->clock == OPERATION_RESPONSE
-	             ? " response time"
-	             : "");
+	*text = '\0';
+	if (*operation)
+		sentence(text, room, "%s %s", operation, response ? "response time" : "latency");
 }

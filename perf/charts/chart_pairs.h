@@ -24,17 +24,29 @@ struct chart_distribution {
 
 struct chart_pairs {
 	struct chart_pair pairs[CHART_PAIRS_MAX];
-	struct chart_distribution rows[CHART_POINTS_MAX]; /* point by point */
-	size_t pair_count, count;
+	size_t pair_count;
+	bool *drawn;           /* for each pair, by point */
 	struct chart_range ns; /* from 1 ns at least, because a logarithmic axis has no 0 */
 	double most;           /* operations in one histogram */
 };
 
-/* Find the measured pairs, and the points that fit on ${page}. Returns as a chart_writer. */
+/* Find the measured pairs, but no rows. Returns as a chart_writer. */
 bool chart_pairs_find(const struct run_set *results, struct chart_page *page,
                       struct chart_pairs *found);
 
-/* What one side shows: "put", "put response time"; "" of nothing. */
+/* Find the durations of ${point} on either side of ${pair}. Returns whether there are any. */
+bool chart_pairs_sides(const struct chart_pair *pair, const struct run_set_point *point,
+                       const struct histogram *sides[CHART_SIDES]);
+
+/* Record that ${page} draws the durations of ${row}, and extend the ranges of ${found} to them. */
+void chart_pairs_draw(struct chart_page *page, struct chart_pairs *found,
+                      const struct chart_distribution *row);
+
+/* Set the title to the range of ${quantile} of the first operation among the drawn points, or of the
+ * maximum if a point has too few durations for that. */
+void chart_pairs_title(struct chart_page *page, const struct chart_pairs *found, double quantile);
+
+/* What one side shows: "put latency", "put response time"; "" of nothing. */
 void chart_pairs_name(const struct chart_pair *pair, size_t side, char *text, size_t room);
 
 #endif

@@ -3,17 +3,20 @@
  * operation, put and get say, from the merged histograms of its runs. The axis is 1 / (1 - q), on
  * which p90, p99, p99.9 are equally far apart. A curve ends where fewer than ten operations lie
  * beyond it; the maximum stands apart, at the right. What a scenario expects of a percentile is a
- * line as far as that percentile, which its curve must stay below there.
+ * line as far as that percentile, which its curve must stay below there. A panel
+ * has the points of one sweep (see curve.h), or of the scenarios that sweep nothing.
  */
 #include "chart_page.h"
 
 #include <math.h>
 #include <string.h>
 
+#include "monitor/base/sentence.h"
+#include "perf/analysis/curve.h"
 #include "perf/results/cells.h"
+#include "chart_axis.h"
 #include "chart_fit.h"
 #include "chart_pairs.h"
-#include "chart_series.h"
 
 static const double ticks[] = { 0, 0.5, 0.9, 0.99, 0.999, 0.9999, 0.99999, 0.999999 };
 
@@ -21,8 +24,14 @@ enum {
 	TICKS = sizeof(ticks) / sizeof(*ticks),
 	STEPS_PER_DECADE = 24,
 	DECADES = 12,
-	BOUNDS_MAX = 32
+	BOUNDS_MAX = 32,
+	PANELS_MAX = 10,
+	NARROW_PANELS_MAX = 3,
+	LINES_MAX = 8 /* in a panel of an ordered sweep; others have CHART_SERIES_MAX */
 };
+
+/* An operation is constant if its longest duration is at most this multiple of its shortest. */
+static const double constant_ratio = 1.05;
 
 static double place(double quantile)
 {
@@ -84,10 +93,22 @@ static double lay_out_axis(struct chart_page *page, double longest)
 	return maximum_at;
 }
 
+/* Some points of one sweep, with one pair of operations. */
+struct panel {
+	struct chart_distribution lines[LINES_MAX];
+	size_t count;
+	enum factor axis; /* FACTOR_NONE: each line is a scenario */
+	factor_set across;
+	size_t priority; /* if not all panels fit, the lowest are kept */
+};
+
 struct percentiles {
 	const struct run_set *results;
 	struct chart_page *page;
 	struct chart_pairs found;
+	struct panel *candidates;
+	size_t candidate_count;
+	size_t distributions; /* that could be drawn */
 	size_t drawn, panels; /* curves, and panels so far */
 	double unit_ns, maximum_at;
 	const struct expectation *bounds[BOUNDS_MAX];
@@ -110,6 +131,14 @@ static void add_bound(struct percentiles *chart, const struct expectation *limit
 	chart_range_add(&chart->found.ns, limit->bound);
 }
 
+static bool is_bound_of(const struct expectation *bound, const struct chart_pair *pair, size_t side)
+{
+	const struct column *column = bound->column;
+
+	return (column->clock == OPERATION_RESPONSE) == (pair->clock == OPERATION_RESPONSE) &&
+	       strcmp(operation_name(column->operation), pair->operations[side]) == 0;
+}
+
 /* What is expected on one side of the panel. */
 static void write_bounds(struct percentiles *chart, const struct chart_pair *pair, size_t side)
 {
@@ -117,8 +146,7 @@ static void write_bounds(struct percentiles *chart, const struct chart_pair *pai
 		const struct column *column = chart->bounds[i]->column;
 		char name[EXPECT_PRINT_BYTES];
 
-		if ((column->clock == OPERATION_RESPONSE) != (pair->clock == OPERATION_RESPONSE) ||
-		    strcmp(operation_name(column->operation), pair->operations[side]) != 0)
+		if (!is_bound_of(chart->bounds[i], pair, side))
 			continue;
 		const size_t at = ++chart->bounds_drawn;
 
@@ -134,53 +162,241 @@ static void write_bounds(struct percentiles *chart, const struct chart_pair *pai
 	}
 }
 
-/* A panel with the first ${per_panel} of ${count} ${points}. */
-static void write_panel(struct percentiles *chart, const struct chart_pair *pair,
-                        const struct run_set_point **points, size_t count, size_t per_panel)
+/* The durations on one side of ${pair}, of all points. */
+static struct chart_range range_of(const struct run_set *results, const struct chart_pair *pair,
+                                   size_t side)
 {
-	struct chart_series_entry legend[CHART_SERIES_MAX];
+	const struct histogram *sides[CHART_SIDES];
+	struct chart_range ns = { 0 };
+
+	for (size_t i = 0; i < results->count; i++) {
+		if (!chart_pairs_sides(pair, &results->points[i], sides) || !sides[side])
+			continue;
+		chart_range_add(&ns, fmax((double)sides[side]->minimum, 1));
+		chart_range_add(&ns, (double)sides[side]->maximum);
+	}
+	return ns;
+}
+
+/* If the second operation of a pair always takes the same time, as a simulated exit does, and has no
+ * limit, state that time instead of drawing it. */
+static void omit_constants(struct percentiles *chart)
+{
+	char notes[POINT_NAME_BYTES] = "", name[POINT_NAME_BYTES], number[UNITS_TEXT_BYTES];
+
+	for (size_t i = 0; i < chart->found.pair_count; i++) {
+		struct chart_pair *pair = &chart->found.pairs[i];
+		const struct chart_range ns = range_of(chart->results, pair, 1);
+		bool omitted = ns.high > 0 && ns.high <= constant_ratio * ns.low;
+		double unit_ns;
+
+		for (size_t k = 0; k < chart->bound_count; k++)
+			omitted &= !is_bound_of(chart->bounds[k], pair, 1);
+		if (!omitted)
+			continue;
+
+		const char *unit = chart_page_unit_of(ns.high, &unit_ns);
+
+		chart_pairs_name(pair, 1, name, sizeof(name));
+		units_print_number(ns.high / unit_ns, number);
+		sentence_append(notes, sizeof(notes), " The %s is always about %s %s.", name, number,
+		                unit);
+		pair->operations[1] = "";
+	}
+	chart_page_text(chart->page, "constants", notes);
+}
+
+static bool is_ordered(enum factor axis)
+{
+	return axis == FACTOR_WORKERS || (axis != FACTOR_NONE && point_name_is_number(axis));
+}
+
+/* The position of ${point} among those that a cropped chart keeps. */
+static size_t rank_of(const struct percentiles *chart, const struct run_set_point *point)
+{
+	size_t rank = 0;
+
+	while (&chart->results->points[chart->page->ranked[rank]] != point)
+		rank++;
+	return rank;
+}
+
+/* Add the panels of ${curve} for one pair. A long ordered sweep is thinned evenly, and a long list of
+ * categories is spread over several panels. */
+static void add_panels(struct percentiles *chart, const struct curve *curve, size_t pair)
+{
+	struct chart_distribution line = { .pair = &chart->found.pairs[pair] };
+	const bool ordered = is_ordered(curve->axis);
+	struct panel *panel = NULL;
+	size_t count = 0, seen = 0;
+
+	for (size_t i = 0; i < curve->count; i++)
+		count += chart_pairs_sides(line.pair, curve->points[i], line.sides);
+	chart->distributions += count;
+	const size_t room = ordered ? LINES_MAX : chart_page_per_panel(count);
+
+	for (size_t i = 0; i < curve->count; i++) {
+		line.point = curve->points[i];
+		if (!chart_pairs_sides(line.pair, line.point, line.sides))
+			continue;
+		if (!panel || panel->count == room) {
+			panel = &chart->candidates[chart->candidate_count++];
+			*panel = (struct panel){ .axis = curve->axis,
+				                 .across = curve->across,
+				                 .priority = SIZE_MAX };
+		}
+		const size_t index = seen++;
+
+		if (ordered && index < panel->count * (count - 1) / (LINES_MAX - 1))
+			continue;
+
+		/* Every point's first pair is more important than any point's second. */
+		const struct histogram *ignored[CHART_SIDES];
+		size_t priority = rank_of(chart, line.point);
+
+		for (size_t k = 0; k < pair; k++) {
+			if (chart_pairs_sides(&chart->found.pairs[k], line.point, ignored))
+				priority += chart->results->count;
+		}
+		if (priority < panel->priority)
+			panel->priority = priority;
+		panel->lines[panel->count++] = line;
+	}
+}
+
+/* Add the panels of one pair: those of each scenario's sweeps, and then those of the scenarios that
+ * sweep nothing, for which ${singles} has room. Returns false if out of memory. */
+static bool add_pair(struct percentiles *chart, size_t pair, const struct run_set_point **singles)
+{
+	const struct run_set *results = chart->results;
+	struct curve unswept = { .axis = FACTOR_NONE, .points = singles };
+	int error = 0;
+
+	for (size_t i = 0; i < results->scope_count && error == 0; i++) {
+		const struct run_set_scope *scope = &results->scopes[i];
+		const enum factor axis = curve_axis(results, scope);
+		struct curves curves;
+
+		if (axis == FACTOR_NONE) {
+			for (size_t k = 0; k < scope->count; k++)
+				singles[unswept.count++] = run_set_member(results, scope, k);
+			continue;
+		}
+		error = curves_init(&curves, results, scope, axis);
+		for (size_t k = 0; k < curves.count; k++)
+			add_panels(chart, &curves.all[k], pair);
+		curves_fini(&curves);
+	}
+	add_panels(chart, &unswept, pair);
+	return error == 0;
+}
+
+/* Keep the PANELS_MAX candidates of the lowest priority, in their order. */
+static void crop(struct percentiles *chart)
+{
+	struct panel *panels = chart->candidates;
+	size_t lines = 0;
+
+	while (chart->candidate_count > PANELS_MAX) {
+		size_t last = 0;
+
+		for (size_t i = 1; i < chart->candidate_count; i++)
+			last = panels[i].priority > panels[last].priority ? i : last;
+		chart->candidate_count--;
+		memmove(&panels[last], &panels[last + 1],
+		        (chart->candidate_count - last) * sizeof(*panels));
+	}
+
+	for (size_t i = 0; i < chart->candidate_count; i++) {
+		for (size_t k = 0; k < panels[i].count; k++)
+			chart_pairs_draw(chart->page, &chart->found, &panels[i].lines[k]);
+		lines += panels[i].count;
+	}
+	chart_page_crop(chart->page, lines, chart->distributions, "distributions");
+}
+
+static bool choose_panels(struct percentiles *chart)
+{
+	struct chart_page *page = chart->page;
+	const size_t points = chart->results->count;
+	const struct run_set_point **singles =
+	    (const struct run_set_point **)chart_page_alloc(page, points, sizeof(*singles));
+
+	chart->candidates =
+	    chart_page_alloc(page, points * chart->found.pair_count, sizeof(struct panel));
+	if (!singles || !chart->candidates)
+		return false;
+	for (size_t pair = 0; pair < chart->found.pair_count; pair++) {
+		if (!add_pair(chart, pair, singles))
+			return chart_page_skip(page, "out of memory");
+	}
+	crop(chart);
+	return chart->candidate_count > 0 ||
+	       chart_page_skip(page, "histograms.csv is missing or has no successful run");
+}
+
+/* The panel's heading names what its lines share, and its legend the key in which they differ. */
+static void name_panel(struct percentiles *chart, const struct panel *panel)
+{
+	const struct run_set *results = chart->results;
+	const struct run_set_point *first = panel->lines[0].point;
+	const bool swept = panel->axis != FACTOR_NONE;
+	char factors[POINT_NAME_BYTES], name[POINT_NAME_BYTES] = "";
+
+	if (swept) {
+		point_name_factors(first, panel->across | first->scope->marked, factors);
+		chart_fit(results, results->scope_count > 1 ? first->scenario : "", factors,
+		          CHART_NAME_MAX, name);
+	}
+	chart_page_feature(chart->page, "roles", panel->across & factor_parts(FACTOR_WORKERS));
+	chart_page_feature(chart->page, "workers",
+	                   panel->axis == FACTOR_WORKERS || panel->across & FACTOR_BIT(FACTOR_WORKERS));
+	chart_page_entry(chart->page, "panel_name", chart->panels, name);
+	chart_page_entry(chart->page, "key_name", chart->panels,
+	                 swept ? chart_axis_title(results, panel->axis) : "");
+	chart_page_element(chart->page, "ordered", chart->panels, is_ordered(panel->axis));
+}
+
+static void write_line(struct percentiles *chart, const struct panel *panel, size_t index)
+{
+	const struct chart_distribution *line = &panel->lines[index];
+	/* Maxima are often alike: a little apart they stay visible. */
+	const double aside = pow(1.13, (double)index - (double)(panel->count - 1) / 2);
 	char name[POINT_NAME_BYTES];
 
-	count = count < per_panel ? count : per_panel;
+	if (panel->axis == FACTOR_NONE)
+		chart_fit_label(chart->results, line->point, name);
+	else
+		point_name_value(line->point, panel->axis, name);
+	chart_page_name(chart->page, "series_name", ++chart->drawn, name);
+
+	point_name_whole(line->point, name);
+	for (size_t side = 0; side < CHART_SIDES; side++)
+		write_curve(chart->page, line->point, line->pair->operations[side],
+		            line->pair->clock, name, chart->maximum_at * aside, chart->unit_ns);
+}
+
+static void write_panel(struct percentiles *chart, const struct panel *panel)
+{
+	const struct chart_pair *pair = panel->lines[0].pair;
+	char name[POINT_NAME_BYTES];
+
 	chart_page_element(chart->page, "panel_first", ++chart->panels, (double)chart->drawn + 1);
+	name_panel(chart, panel);
 	for (size_t side = 0; side < CHART_SIDES; side++) {
 		bool used = side == 0;
 
-		for (size_t i = 0; i < count; i++)
-			used |= pooled_find(points[i], pair->operations[side], pair->clock) != NULL;
+		for (size_t i = 0; i < panel->count; i++)
+			used |= panel->lines[i].sides[side] != NULL;
 		chart_pairs_name(pair, side, name, sizeof(name));
 		chart_page_entry(chart->page, "side_name",
 		                 (chart->panels - 1) * CHART_SIDES + side + 1, used ? name : "");
 		write_bounds(chart, pair, side);
 	}
-	for (size_t i = 0; i < count; i++) {
-		/* Maxima are often alike: a little apart they stay visible. */
-		const double aside = pow(1.13, (double)i - (double)(per_panel - 1) / 2);
 
-		legend[i].series = chart_series_of(chart->page, points[i]);
-		chart_fit_point(chart->results, points[i], legend[i].name);
-		point_name_whole(points[i], name);
-		for (size_t side = 0; side < CHART_SIDES; side++)
-			write_curve(chart->page, points[i], pair->operations[side], pair->clock,
-			            name, chart->maximum_at * aside, chart->unit_ns);
-	}
-	chart_series_panel(chart->page, chart->drawn + 1, legend, count);
-	chart->drawn += count;
+	for (size_t i = 0; i < panel->count; i++)
+		write_line(chart, panel, i);
 	chart_page_element(chart->page, "panel_last", chart->panels, (double)chart->drawn);
-}
-
-/* The panels of one pair: as few as can be, with equally many points in each. */
-static void write_pair(struct percentiles *chart, const struct chart_pair *pair)
-{
-	const struct run_set_point *points[CHART_POINTS_MAX];
-	size_t count = 0;
-
-	for (size_t i = 0; i < chart->found.count; i++) {
-		if (chart->found.rows[i].pair == pair)
-			points[count++] = chart->found.rows[i].point;
-	}
-	for (size_t i = 0, per_panel = chart_page_per_panel(count); i < count; i += per_panel)
-		write_panel(chart, pair, points + i, count - i, per_panel);
 }
 
 bool chart_percentiles(const struct run_set *results, struct chart_page *page)
@@ -195,14 +411,20 @@ bool chart_percentiles(const struct run_set *results, struct chart_page *page)
 		for (size_t k = 0; k < expected->count && chart.bound_count < BOUNDS_MAX; k++)
 			add_bound(&chart, &expected->all[k]);
 	}
+	omit_constants(&chart);
+	if (!choose_panels(&chart))
+		return false;
+
 	const struct chart_range ns = chart.found.ns;
 
 	page->answers = true;
+	page->narrow = chart.candidate_count <= NARROW_PANELS_MAX;
 	chart.unit_ns = chart_page_unit(page, "y", fmax(sqrt(ns.low * ns.high), ns.high / 1e5));
-	chart_page_time_ticks(page, "y", ns, chart.unit_ns, false);
+	chart_page_time_ticks(page, "y", ns, chart.unit_ns, chart.candidate_count > 2);
 	chart.maximum_at = lay_out_axis(page, fmax(1, chart.found.most / 10));
-	for (size_t i = 0; i < chart.found.pair_count; i++)
-		write_pair(&chart, &chart.found.pairs[i]);
+	for (size_t i = 0; i < chart.candidate_count; i++)
+		write_panel(&chart, &chart.candidates[i]);
+	chart_pairs_title(page, &chart.found, 0.99);
 	chart_page_number(page, "panels", (double)chart.panels);
 	chart_page_number(page, "bounds", (double)chart.bounds_drawn);
 	return true;

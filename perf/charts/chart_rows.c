@@ -7,6 +7,8 @@
 #include "monitor/base/sentence.h"
 #include "chart_fit.h"
 
+enum { NARROW_PANELS_MAX = 4 };
+
 bool chart_rows_load(struct chart_page *page, const char *name, const char *const *columns,
                      struct chart_rows *rows)
 {
@@ -70,6 +72,7 @@ size_t chart_rows_worst(struct chart_page *page, const struct chart_rows *rows,
 		if (!needs[i])
 			continue;
 		struct chart_panel *panel = &panels[count++];
+		char label[POINT_NAME_BYTES];
 
 		*panel = (struct chart_panel){ count, &results->points[i], .run = worst[i].run,
 			                       .table = table, .rows = chosen };
@@ -80,9 +83,11 @@ size_t chart_rows_worst(struct chart_page *page, const struct chart_rows *rows,
 		chosen += panel->count;
 		chart_page_draws_run(page, panel->run);
 		chart_fit_point(results, panel->point, panel->name);
-		chart_page_entry(page, "panel_name", count, panel->name);
+		chart_fit_label(results, panel->point, label);
+		chart_page_name(page, "panel_name", count, label);
 	}
 	chart_page_number(page, "panels", (double)count);
+	page->narrow = count <= NARROW_PANELS_MAX;
 	return count;
 }
 

@@ -8,7 +8,7 @@
 #include "perf/analysis/point_name.h"
 #include "chart_page.h"
 
-enum { CHART_ROWS_PANELS_MAX = 12 };
+enum { CHART_ROWS_PANELS_MAX = 24 };
 
 struct chart_rows {
 	const struct csv_table *table;

@@ -11,17 +11,31 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "monitor/base/sentence.h"
 #include "perf/run/item_result.h"
+#include "chart_extremes.h"
 #include "chart_rows.h"
 #include "chart_metric.h"
+
+/* The warm-up gets at most this much of the time axis, relative to the rest. */
+static const double warmup_share = 0.25;
+
+/* The throughput of one run within its measurement window. */
+struct window {
+	double end_s;
+	double operations, length_s;
+	double lowest_per_s;
+};
 
 struct timeline {
 	struct chart_page *page;
 	struct chart_panel panels[CHART_ROWS_PANELS_MAX];
 	double highs[CHART_ROWS_PANELS_MAX]; /* of the rate or the backlog */
+	struct window windows[CHART_ROWS_PANELS_MAX];
 	size_t count;
 	struct chart_range latency_ns;
-	double start_s, end_s;
+	double start_s, end_s;        /* of the x axis */
+	struct chart_extremes peaks; /* of the backlog */
 };
 
 /* One interval of a run. */
@@ -120,6 +134,15 @@ static size_t gather(const struct chart_panel *panel, const char *operation,
 	return count;
 }
 
+static void add_to_window(struct window *window, double rate, double start_s, double end_s)
+{
+	if (start_s < 0 || start_s >= window->end_s || end_s <= start_s)
+		return;
+	window->operations += rate * (end_s - start_s);
+	window->length_s += end_s - start_s;
+	window->lowest_per_s = fmin(window->lowest_per_s, rate);
+}
+
 static void write_row(struct timeline *chart, const struct chart_panel *panel,
                       const struct interval *interval, double start_ns, double end_ns)
 {
@@ -130,6 +153,11 @@ static void write_row(struct timeline *chart, const struct chart_panel *panel,
 	               (double[]){ start_ns / 1e9, end_ns / 1e9, rate, interval->p50_ns / 1e6,
 	                           interval->p99_ns / 1e6, interval->max_ns / 1e6,
 	                           interval->offered_per_s });
+	add_to_window(&chart->windows[panel->number - 1], rate, start_ns / 1e9, end_ns / 1e9);
+	if (end_ns / 1e9 <= chart->start_s)
+		return;
+
+	chart_page_feature(chart->page, "max", interval->max_ns > 0);
 	chart_page_feature(chart->page, "p50", interval->p50_ns > 0);
 	chart_page_feature(chart->page, "p99", interval->p99_ns > 0);
 	*high = fmax(*high, fmax(rate, interval->offered_per_s));
@@ -179,6 +207,7 @@ static void write_panel(struct timeline *chart, const struct chart_panel *panel)
 	         response ? "response time" : "latency");
 	chart_page_entry(chart->page, "latency_name", panel->number, latency);
 	chart_page_element(chart->page, "has_offered", panel->number, offered);
+	chart_page_feature(chart->page, "offered", offered);
 	chart_page_block(chart->page, panel->name,
 	                 offered ? "start,end,rate,p50,p99,max,offered"
 	                         : "start,end,rate,p50,p99,max");
@@ -220,23 +249,35 @@ static void cover(struct timeline *chart, const struct chart_panel *panel)
 			measured_end_s = fmax(measured_end_s, end_s);
 	}
 	chart_page_element(chart->page, "measured_end", panel->number, measured_end_s);
+	chart->windows[panel->number - 1] =
+	    (struct window){ .end_s = measured_end_s, .lowest_per_s = INFINITY };
+}
+
+/* Choose the runs by ${score}, and the part of them that the x axis shows. */
+static void choose_panels(struct timeline *chart, const struct chart_rows *rows,
+                          chart_rows_score *score)
+{
+	chart->count = chart_rows_worst(chart->page, rows, score, chart->panels);
+	for (size_t i = 0; i < chart->count; i++)
+		cover(chart, &chart->panels[i]);
+
+	const double earliest_s = -warmup_share * chart->end_s;
+
+	chart_page_feature(chart->page, "cut", chart->start_s < earliest_s);
+	chart->start_s = fmax(chart->start_s, earliest_s);
 }
 
 /* The axes of all panels: ${upper}, the latency, and x for `run_axis` in style.gp. */
 static void lay_out(struct timeline *chart, const char *upper)
 {
 	struct chart_page *page = chart->page;
-
-	for (size_t i = 0; i < chart->count; i++)
-		cover(chart, &chart->panels[i]);
 	const double unit_s =
-	    chart_page_unit(page, "x", 1e9 * fmax(chart->end_s, -chart->start_s)) / 1e9;
+	    chart_page_unit(page, "x", 1e9 * chart->end_s) / 1e9;
 
 	chart_page_number(page, "x_low", chart->start_s);
 	chart_page_number(page, "x_high", chart->end_s);
 	chart_page_number(page, "x_scale", unit_s);
-	chart_page_number(page, "x_step",
-	                  chart_page_step((chart->end_s - chart->start_s) / unit_s / 2));
+	chart_page_number(page, "x_step", chart_page_step((chart->end_s - chart->start_s) / unit_s));
 	chart_page_linear_axes(page, upper, chart->highs, chart->count);
 	chart_page_time_ticks(page, "latency", chart->latency_ns, 1e6, true);
 }
@@ -256,6 +297,37 @@ static double longest_of(const struct csv_table *table, size_t row,
 	           : fmax(0, csv_read_value(table, row, "max_ns"));
 }
 
+/* The title states the deepest dip of any run's throughput. */
+static void state_dip(const struct timeline *chart)
+{
+	struct chart_extremes shares = { 0 };
+	char text[POINT_NAME_BYTES];
+
+	for (size_t i = 0; i < chart->count; i++) {
+		const struct window *window = &chart->windows[i];
+
+		chart_extremes_add(&shares, chart->panels[i].point,
+		                   window->lowest_per_s * window->length_s / window->operations,
+		                   false);
+	}
+	const double percent = floor(100 * shares.low.value + 1e-6);
+
+	if (!shares.low.point) {
+		chart_page_title(chart->page, "No throughput in the measurement window");
+	} else if (shares.low.value == 0) {
+		chart_extremes_state(chart->page, "Throughput drops to zero during a run",
+		                     shares.low.point);
+	} else if (percent < 90) {
+		sentence(text, sizeof(text), "Throughput dips to %.2g %% of a run's mean",
+		         100 * shares.low.value);
+		chart_extremes_state(chart->page, text, shares.low.point);
+	} else {
+		sentence(text, sizeof(text), "Throughput never falls below %.0f %% of a run's mean",
+		         percent);
+		chart_page_title(chart->page, "%s", text);
+	}
+}
+
 bool chart_timeline(const struct run_set *results, struct chart_page *page)
 {
 	static const char *const columns[] = { "phase",  "start_ns", "length_ns", "operation",
@@ -270,7 +342,7 @@ bool chart_timeline(const struct run_set *results, struct chart_page *page)
 		return false;
 	if (!chart_rows_load(page, REPORT_FAULTS_NAME, fault_columns, &faults))
 		*page->reason = '\0'; /* the file is optional */
-	chart.count = chart_rows_worst(page, &rows, longest_of, chart.panels);
+	choose_panels(&chart, &rows, longest_of);
 	for (size_t i = 0; i < chart.count; i++) {
 		write_panel(&chart, &chart.panels[i]);
 		high = fmax(high, chart.highs[i]);
@@ -282,6 +354,7 @@ bool chart_timeline(const struct run_set *results, struct chart_page *page)
 		chart.highs[i] *= unit_s;
 	}
 	lay_out(&chart, "rate");
+	state_dip(&chart);
 	/* A long real run that sweeps nothing asks how the system behaves over time. */
 	page->answers |=
 	    chart.end_s >= 300 && results->simulated == 0 && results->count == results->scope_count;
@@ -299,7 +372,7 @@ static double backlog_of(const struct csv_table *table, size_t row,
 /* Write a row for the start and the end of each interval. Returns the peak, at least 1. */
 static double write_backlog(struct timeline *chart, const struct chart_panel *panel)
 {
-	double high = 1;
+	double high = 1, measured_peak = NAN;
 
 	chart_page_block(chart->page, panel->name, "time,mean,peak,p50,max");
 	for (size_t i = 0; i < panel->count; i++) {
@@ -313,12 +386,33 @@ static double write_backlog(struct timeline *chart, const struct chart_panel *pa
 		chart_page_row(chart->page, 6, row);
 		row[0] += chart_rows_value(panel, i, "length_ns") / 1e9;
 		chart_page_row(chart->page, 6, row);
+		if (row[0] <= chart->start_s)
+			continue;
+
 		chart_range_add(&chart->latency_ns, p50_ns);
 		chart_range_add(&chart->latency_ns, max_ns);
 		chart_page_feature(chart->page, "p50", p50_ns > 0);
 		high = fmax(high, peak);
+		if (strcmp(chart_rows_cell(panel, i, "phase"), "measured") == 0)
+			measured_peak = fmax(measured_peak, peak);
 	}
+	chart_extremes_add(&chart->peaks, panel->point, measured_peak, false);
 	return high;
+}
+
+/* Mark the capacity of all buffers together, unless it is far above the ${peak}. Other engines may
+ * ignore the setting. Returns the largest value of the panel. */
+static double mark_capacity(struct chart_page *page, const struct chart_panel *panel, double peak)
+{
+	const struct factor_value *factors = panel->point->factors;
+	const double capacity =
+	    factors[FACTOR_CAPACITY].number * fmax(1, factors[FACTOR_MONITORS].number);
+	const bool bounded = capacity > 0 && run_set_is_dmonitor(factors[FACTOR_ENGINE].text);
+	const bool marked = bounded && capacity <= 2 * peak;
+
+	chart_page_element(page, "capacity", panel->number, bounded ? capacity : -1);
+	chart_page_feature(page, "excess", marked && peak > capacity);
+	return marked ? fmax(peak, capacity) : peak;
 }
 
 bool chart_backlog(const struct run_set *results, struct chart_page *page)
@@ -330,14 +424,17 @@ bool chart_backlog(const struct run_set *results, struct chart_page *page)
 	(void)results;
 	if (!chart_rows_load(page, "timeseries.csv", columns, &rows))
 		return false;
-	chart.count = chart_rows_worst(page, &rows, backlog_of, chart.panels);
+	choose_panels(&chart, &rows, backlog_of);
 	page->dull = "the backlog never exceeds one item";
 	for (size_t i = 0; i < chart.count; i++) {
-		chart.highs[i] = write_backlog(&chart, &chart.panels[i]);
-		page->dull = chart.highs[i] > 1 ? NULL : page->dull;
+		const double peak = write_backlog(&chart, &chart.panels[i]);
+
+		chart.highs[i] = mark_capacity(page, &chart.panels[i], peak);
+		page->dull = peak > 1 ? NULL : page->dull;
 		page->answers |= free_metric_is_open(chart.panels[i].point);
 	}
 	lay_out(&chart, "backlog");
+	chart_extremes_title(page, &chart.peaks, "The peak backlog", CHART_ITEMS);
 	return chart.count > 0 ||
 	       chart_page_skip(page, "needs a successful timed run that transfers items");
 }

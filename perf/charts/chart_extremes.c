@@ -1,0 +1,92 @@
+/* chart_extremes.c: see chart_extremes.h. */
+#include "chart_extremes.h"
+
+#include <string.h>
+
+#include "monitor/base/sentence.h"
+#include "monitor/base/utf8.h"
+#include "chart_fit.h"
+
+enum { TITLE_CHARACTERS = 90, TITLE_BYTES = 3 * POINT_NAME_BYTES, VALUE_BYTES = 64 };
+
+void chart_extremes_add(struct chart_extremes *extremes, const struct run_set_point *point,
+                        double value, bool at_least)
+{
+	const struct chart_extreme extreme = { point, value, at_least };
+
+	if (!(value >= 0))
+		return;
+	if (!extremes->low.point || value < extremes->low.value)
+		extremes->low = extreme;
+	if (!extremes->high.point || value > extremes->high.value)
+		extremes->high = extreme;
+}
+
+static void print_value(const struct chart_extreme *extreme, enum chart_quantity quantity,
+                        char text[VALUE_BYTES])
+{
+	char number[UNITS_TEXT_BYTES];
+	double unit;
+
+	sentence(text, VALUE_BYTES, "%s", extreme->at_least ? "at least " : "");
+	if (quantity == CHART_ITEMS) {
+		sentence_append(text, VALUE_BYTES, "%.0f item%s", extreme->value,
+		                sentence_s((size_t)extreme->value));
+	} else if (quantity == CHART_TIME_NS) {
+		const char *name = chart_page_unit_of(extreme->value, &unit);
+
+		units_print_number(extreme->value / unit, number);
+		sentence_append(text, VALUE_BYTES, "%s %s", number, name);
+	} else {
+		const char *per = units_of_rate(extreme->value, &unit);
+
+		units_print_thousands(extreme->value * unit, number);
+		sentence_append(text, VALUE_BYTES, "%s ops%s", number, per);
+	}
+}
+
+/* " (2x2)", or "" if the point needs no name. */
+static void name_point(const struct chart_page *page, const struct run_set_point *point,
+                       char text[POINT_NAME_BYTES])
+{
+	char name[POINT_NAME_BYTES];
+
+	chart_fit_label(page->results, point, name);
+	sentence(text, POINT_NAME_BYTES, *name ? " (%s)" : "%s", name);
+}
+
+void chart_extremes_title(struct chart_page *page, const struct chart_extremes *extremes,
+                          const char *subject, enum chart_quantity quantity)
+{
+	char low[VALUE_BYTES], high[VALUE_BYTES], title[TITLE_BYTES];
+	char lowest[POINT_NAME_BYTES], highest[POINT_NAME_BYTES];
+
+	if (!extremes->low.point) {
+		sentence(title, sizeof(title), "%s is unknown", subject);
+		chart_page_title(page, "%s", title);
+		return;
+	}
+
+	print_value(&extremes->low, quantity, low);
+	print_value(&extremes->high, quantity, high);
+	name_point(page, extremes->low.point, lowest);
+	name_point(page, extremes->high.point, highest);
+
+	sentence(title, sizeof(title), "%s ranges from %s%s to %s%s", subject, low, lowest, high,
+	         highest);
+	if (strcmp(low, high) == 0)
+		sentence(title, sizeof(title), "%s is %s", subject, low);
+	else if (utf8_width(title) > TITLE_CHARACTERS)
+		sentence(title, sizeof(title), "%s ranges from %s to %s", subject, low, high);
+	chart_page_title(page, "%s", title);
+}
+
+void chart_extremes_state(struct chart_page *page, const char *statement,
+                          const struct run_set_point *point)
+{
+	char name[POINT_NAME_BYTES], title[TITLE_BYTES];
+
+	name_point(page, point, name);
+	sentence(title, sizeof(title), "%s%s", statement, name);
+	chart_page_title(page, "%s", utf8_width(title) > TITLE_CHARACTERS ? statement : title);
+}

@@ -1,0 +1,33 @@
+/* chart_extremes.h: the lowest and the highest value that a chart draws, and a title that states
+ * them. */
+#ifndef PERF_CHART_EXTREMES_H
+#define PERF_CHART_EXTREMES_H
+
+#include "chart_page.h"
+
+struct chart_extreme {
+	const struct run_set_point *point; /* NULL: no value was added */
+	double value;
+	bool at_least; /* the value is only a lower bound */
+};
+
+struct chart_extremes {
+	struct chart_extreme low, high;
+};
+
+enum chart_quantity { CHART_TIME_NS, CHART_OPERATIONS_PER_S, CHART_ITEMS };
+
+/* Extend ${extremes} to ${value}, unless that is negative or NAN. */
+void chart_extremes_add(struct chart_extremes *extremes, const struct run_set_point *point,
+                        double value, bool at_least);
+
+/* Set the title to "${subject} ranges from 1 ms (2x2) to 5 ms (4x4)", or "${subject} is 1 ms". The
+ * points are named if there is room. */
+void chart_extremes_title(struct chart_page *page, const struct chart_extremes *extremes,
+                          const char *subject, enum chart_quantity quantity);
+
+/* Set the title to ${statement}, followed by the name of ${point} if there is room. */
+void chart_extremes_state(struct chart_page *page, const char *statement,
+                          const struct run_set_point *point);
+
+#endif
