@@ -7,7 +7,7 @@ question = "Waiting items and their latency during a run"
 marked(panel) = capacity[panel] > 0 && capacity[panel] <= backlog_high[panel]
 exceeded = " The backlog can exceed the capacity: it includes items whose put is due or waiting, and items that a consumer has fetched but not started."
 bars = "Each point's run with the largest backlog.".if_shown("excess", exceeded).grey_note(panels) \
-	.(backlog_shared ? "" : " The backlog panels use different scales.").(longest > 0 ? workers_note : "")
+	.(backlog_shared ? "" : " The backlog panels use different scales.").if_shown("workers", workers_note)
 eval lay_out_cells
 
 set xrange [x_low:x_high]

@@ -8,7 +8,8 @@ bars = "Marker: ".(by_key ne "" ? "estimate of the ratio" : "estimate of the cha
 	.(beyond ? by_key ne "" ? " Arrow: the interval has no upper bound." : sprintf(" Arrow: the interval extends beyond %g %%.", beyond) : "") \
 	.(threshold > 0 ? sprintf(" Grey band: changes below the threshold of %g %%.", threshold) : "")." ".both \
 	.(without ? sprintf(" Rows that could not be compared: %d.", without) : "")
-row_height = 34
+settings = common
+row_height = rows > 24 ? 820 / rows : 34
 panel_height = 150 + row_height * rows
 height = head + foot + panel_height
 if (as_text) { height = 2.1 * width / columns * (rows + 10.5) } # a line for each row
@@ -25,7 +26,6 @@ array verdict[4] = ["regressed", "improved", passed, "inconclusive"]
 band_low = -threshold
 band_high = threshold
 if (by_key ne "") { # x is the decimal logarithm of the ratio
-	title = "Comparison by ".by_key
 	question = "Each metric relative to the reference value of ".by_key.", largest change first"
 	set xlabel "ratio to the reference value (logarithmic)"
 	set xrange [x_low:x_high]
@@ -43,8 +43,8 @@ if (by_key ne "") { # x is the decimal logarithm of the ratio
 
 do for [format in formats] {
 	@start
-	letters = fitting(18, longest, by_key ne "" ? 42 : 52)
-	set lmargin at screen along(500)
+	letters = fitting(rows > 32 ? 15 : 18, longest, (by_key ne "" ? 42 : 52) * (rows > 32 ? 1.2 : 1))
+	set lmargin at screen along(as_text || longest > 42 ? 500 : 59 + 10.5 * longest)
 	set rmargin at screen along(as_text ? 915 : 960)
 	if (as_text) {
 		set tmargin 1

@@ -3,13 +3,15 @@
 
 load "style.gp"
 
-subject = lines > 1 ? "Systems compared" : "One system"
-title = subject.(scenario eq "" ? "" : " in scenario ".scenario)
-drawable(text) = hides_name(format) ? subject." (no font can display the name)" : text
-settings = settings eq "" ? "" : "Settings: ".settings
-if (bare && settings ne "") { question = question." ".settings }
-bars = "Marker: median of the runs".if_shown("p99", "; p99 pools them").". ".bar \
-	.(lines > 1 ? if_shown("order", " Systems are ordered by their best median in the first panel.") : "").limits.ring_note.workers_note
+title = lines > 1 ? "Systems compared" : "One system"
+drawable(text) = hides_name(format) ? "(no font can display the name)" : text
+settings = ""
+context = join(scenario eq "" ? "" : "Scenario ".scenario, ": ", shared_settings)
+if (bare) { question = join(question, " ", context) }
+banded = !as_text && lines > 1 && (sum [i = 1:lines] is_dmonitor[i]) > 0 && (sum [i = 1:lines] is_dmonitor[i]) < lines
+bars = "Marker: median of the runs".if_shown("p99", "; p99 pools them".(has_producers ? ", for the slower of put and get" : "")).". ".bar \
+	.(lines > 1 ? if_shown("order", " Systems are ordered by their best median in the first panel.") : "") \
+	.(banded ? " The shaded rows are dmonitor." : "").limits.ring_note.(series > 1 ? workers_note : "")
 
 text_line = as_text ? 2.1 * width / columns : 0 # in pixels
 legend_step = as_text ? (longest + 6.0) * width / columns : 50 + 10 * (longest > 50 ? 50 : longest)
@@ -20,12 +22,14 @@ legend_height = series > 1 ? legend_line * ((int(series) - 1) / legend_columns +
 
 title_height = as_text ? 2 * text_line : 36
 axis_height = as_text ? 3 * text_line : 56
+# The height of a line, if all lines together should stay within `total`.
+limited(wanted, total) = lines * wanted <= total ? wanted : total / lines < 18 ? 18 : total / lines
 line_height(panel) = as_text ? text_line * (panel == 1 ? ceil(1.25 * series) : 2) \
-	: panel == 1 ? (series == 1 ? 40 : 12 + 17 * series) : 20 + 5 * series
+	: panel == 1 ? limited(series == 1 ? 40 : 12 + 17 * series, 500) : limited(20 + 5 * series, 230)
 panel_top(panel) = legend_top + legend_height + title_height \
 	+ (panel == 1 ? 0 : lines * line_height(1) + axis_height + title_height)
 panel_bottom(panel) = panel_top(panel) + lines * line_height(panel)
-height = panel_bottom(panels) + axis_height - 20 + foot
+height = panel_bottom(panels) + axis_height - (as_text ? 20 : 8) + foot
 left_edge = as_text ? (name_width + 4.0) * width / columns : 44 + 11 * name_width
 gap = 50
 panel_width(panel) = (width - left_edge + 10.0) / (panel == 1 ? 1 : panels - 1) - gap
@@ -39,8 +43,9 @@ if (as_text) { set bars small } else { set grid xtics noytics }
 unset key
 do for [format in formats] {
 	@start
+	eval nth_styles
 	if (!bare) {
-		set label 5 settings at screen along(24), screen below(116) left font fitting(17, strlen(settings), 125) tc rgb quiet
+		set label 5 drawable(context) at screen along(frame_left), screen below(head - 2) left font fitting(16, strlen(context), 130) tc rgb quiet
 	}
 	if (series > 1) {
 		set for [i = 1:series] label 20 + i series_name[i] \
@@ -69,7 +74,7 @@ do for [format in formats] {
 			set xtics add (value_text(panel, at) at)
 		}
 		do for [i = 1:lines] {
-			if (!as_text && is_dmonitor[i]) {
+			if (banded && is_dmonitor[i]) {
 				set object i rectangle from graph 0, first i - 0.5 to graph 1, first i + 0.5 behind \
 					fc rgb (on_paper ? "#ececec" : "#fdf6d8") fs solid noborder
 			}
@@ -86,7 +91,7 @@ do for [format in formats] {
 			with xerrorbars lt i dt 1 ps marker(panel == 1 ? 1.4 : 1) lw 1.8 notitle, \
 			for [i = 1:series] name.".dat" index block + i - 1 \
 			using (column("lower_bound") > 0 ? x_scale[panel] * column("median") : NaN):(column("y")) with points lt i pt 6 ps marker(2.4) notitle, \
-			for [i = 1:(panel == 1 ? series : 0)] name.".dat" index i - 1 \
+			for [i = 1:(panel == 1 && (as_text || line_height(1) >= 17 * series) ? series : 0)] name.".dat" index i - 1 \
 			using (x_scale[panel] * column("high")):(column("y")):(x_scale[panel] * column("median") >= 0 ? value_text(1, x_scale[panel] * column("median")) : "") \
 			with labels left offset (as_text ? 2 : 1), 0 font relative(series == 1 ? 17 : 15) notitle
 		unset label

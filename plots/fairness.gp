@@ -5,10 +5,10 @@ load "style.gp"
 title = "Fairness"
 question = (shows("bars") ? "Operations completed and longest" : "Longest")." wait per worker"
 bars = "Each point's run with the longest wait; the busiest worker of a role comes first." \
-	.if_shown("index", " Jain's index is 1 for equal counts.") \
+	.if_shown("index", " Jain's index".(panels > 2 ? " (J), of the least fair role," : "")." is 1 for equal counts.") \
 	.if_shown("random", " Counts are omitted where think or work times are random, because they differ by chance.") \
 	.(has_producers ? " A consumer's wait includes any idle time." : "") \
-	.(operations_shared ? "" : " The operation counts use different scales.").(longest > 0 ? workers_note : "")
+	.(operations_shared ? "" : " The operation counts use different scales.").if_shown("workers", workers_note)
 eval lay_out_cells
 if (!shows("bars")) {
 	height = height - int(down * 0.3 * cell_height)
@@ -21,8 +21,8 @@ legend = 'for [role = 1:roles] NaN with points lt role_style(role) pt 5 title (r
 # A narrow cell has room only for the lowest index.
 lowest(text, i) = i > words(text) ? 1.0 : word(text, i)[1:1] eq "0" && real(word(text, i)[1:5]) < lowest(text, i + 1) \
 	? real(word(text, i)[1:5]) : lowest(text, i + 1)
-index_note(text) = cell_width > 500 || text eq "" ? text : sprintf("Jain %.3f", lowest(text, 1))
-unset xtics
+index_note(text) = cell_width > 9 * strlen(text) + 160 || text eq "" ? text : sprintf(cell_width > 300 ? "Jain's index %.3f" : "J %.2f", lowest(text, 1))
+set style fill solid 1 border
 
 do for [format in formats] {
 	@start
@@ -30,23 +30,17 @@ do for [format in formats] {
 		eval begin_cell
 		unset xtics
 		set xrange [0.3:workers[panel] + 0.7]
-		# White borders would cover narrow bars.
-		if (workers[panel] > cell_width / 9) {
-			set style fill solid 1 border
-		} else {
-			set style fill solid 1 border rgb "#ffffff"
-		}
-		set boxwidth 0.9 * per_bar[panel]
+		set boxwidth (workers[panel] > cell_width / 9 ? 1.0 : 0.85) * per_bar[panel]
 
 		part = 1
 		if (has_bars[panel]) {
 			part_name = shows("random") ? "operations" : in_first_column("operations")
 			eval place_part
-			set label 7 index_note(note[panel]) at graph 1, screen below(part_top(panel, 1) - label_height / 2 - 2) \
+			set label 7 index_note(note[panel]) at graph 1, screen below(part_top(panel, 1) - (as_text ? 32 : 10)) \
 				right font relative(cell_letters - 1) tc rgb quiet
 			unset logscale y
 			set yrange [0:operations_high[panel]]
-			set ytics nomirror 0, sparse_step(operations_high[panel], operations_step[panel]) format "%.7g"
+			set ytics nomirror 0, ceil(sparse_step(operations_high[panel], operations_step[panel])) format "%.7g"
 			plot for [role = 1:roles] "fairness.dat" index roles * (panel - 1) + role - 1 \
 				using (column("place")):(column("operations")) with boxes lt role_style(role) notitle, @legend
 			eval end_part
@@ -62,7 +56,7 @@ do for [format in formats] {
 		set label 7 (cell_width > 7.5 * strlen(counts) ? counts : "") at screen along(cell_left(panel) + cell_width - 14), \
 			screen below(bottom + (as_text ? 32 : 14)) right font relative(cell_letters - 1) tc rgb quiet
 		set logscale y
-		set yrange [wait_low:wait_high]
+		set yrange [wait_low / 1.3:wait_high * 1.3]
 		set ytics () nomirror
 		set for [i = 1:wait_ticks:tick_stride(wait_ticks)] ytics add (wait_text[i] wait_tick[i])
 		plot for [role = 1:roles] "fairness.dat" index roles * (panel - 1) + role - 1 \

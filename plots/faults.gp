@@ -5,7 +5,7 @@ load "style.gp"
 title = "Recovery time"
 question = "Time from a fault until another worker completes an operation (lower is better)"
 bars = "Small marker: one fault. Large marker: median. Colour: the state of the affected worker. Overlapping faults are excluded."
-row_height = 66
+row_height = as_text || rows <= 12 ? 66 : rows <= 30 ? 800 / rows : 26
 left = longest < 18 ? 215 : longest < 38 ? 25 + 10.6 * longest : 428
 panel_height = 150 + row_height * rows
 height = head + foot + panel_height

@@ -4,8 +4,9 @@ load "style.gp"
 
 title = "Latency histograms"
 question = "Number of operations by latency"
-bars = sprintf("A row pools all runs of a point. The height of a bar is logarithmic, and a full row is %.0f operations.", y_high) \
-	.(longest > 0 ? workers_note : "") \
+bars = sprintf("A row pools all runs of a point. All rows share one logarithmic scale; the tallest bar is %.0f operation%s.", \
+	fullest, fullest == 1 ? "" : "s") \
+	.if_shown("workers", workers_note) \
 	.((sum [i = 1:2 * rows] (poll_lines[i] * poll[i] > x_low)) > 0 ? " Dashed lines: the first multiples of the poll interval." : "")
 
 groups = row_group[rows]
@@ -30,7 +31,7 @@ note_width = counted || as_text || narrow ? 24 : 130
 
 set logscale xy
 set xrange [x_low:x_high]
-set yrange [0.7:y_high]
+set yrange [0.5:y_high]
 set style fill solid 1.0 noborder
 set border 1
 if (!as_text) { set grid xtics noytics }
@@ -72,7 +73,7 @@ do for [format in formats] {
 				}
 			}
 			plot "histogram.dat" index panel - 1 \
-				using (column("low")):(column("count")):(column("low")):(column("high")):(0.7):(column("count")) \
+				using (column("low")):(column("count")):(column("low")):(column("high")):(0.5):(column("count")) \
 				with boxxyerror lc rgb word(colours, 5)
 			@framed
 		}

@@ -4,7 +4,7 @@
 load "style.gp"
 
 title = "Latency percentiles"
-question = "Latency by percentile (lower is better)"
+question = "Latency by percentile, on a logarithmic scale"
 bars = "A curve pools all runs of a point, and ends at the last percentile that 10 values exceed.".constants.ring_note \
 	.if_shown("workers", workers_note).roles_note
 
@@ -24,8 +24,7 @@ key_width = as_text ? ((key_letters < name_room ? key_letters : name_room) + 8.0
 ramp = on_paper ? "#b0b0b0 #9c9c9c #888888 #747474 #606060 #484848 #303030 #000000" \
 	: "#e8b400 #8fc43c #35b779 #1f9e89 #26828e #31688e #3e4989 #440154"
 position(i) = i - first + 1
-ink(i) = ordered[panel] && last > first ? word(ramp, 1 + int(7.0 * (i - first) / (last - first) + 0.5)) \
-	: word(colours, int(word("5 6 4 1 2 3", position(i))))
+ink(i) = ordered[panel] && last > first ? word(ramp, 1 + int(7.0 * (i - first) / (last - first) + 0.5)) : nth_ink(position(i))
 line_styles = 'set for [i = first:last] linetype position(i) lc rgb ink(i) lw (across > 1 ? 1.8 : 2.5) dt 1 \
 	pt int(word(marks." 6 4", position(i))) ps marker(across > 1 ? 0.9 : 1.4)'
 
@@ -43,7 +42,7 @@ do for [format in formats] {
 		left = 24 + ((panel - 1) % across) * cell_width
 		top = head + ((panel - 1) / across) * cell_height
 		plot_top = top + (panel_name[panel] eq "" ? 1 : 2) * (as_text ? 32 : letters + 7) + 8
-		plot_bottom = top + cell_height - (as_text ? 64 : 30)
+		plot_bottom = top + cell_height - (as_text ? 64 : 34)
 		eval line_styles
 		sides = side_name[2 * panel] eq "" ? 1 : 2
 		axis_width = as_text ? 100 : 4 * letters
@@ -63,7 +62,7 @@ do for [format in formats] {
 			labelled(i) = i <= 2 ? i == 2 && decade > 1.9 * letters || i == 1 && decade > 5 * letters \
 				: (decade > 0.6 * letters * strlen(tick_name[ticks]) || i % 2 == 0) \
 				&& decade * log10(maximum_at / tick_at[i]) > 0.31 * letters * (strlen(tick_name[i]) + 3.5)
-			set xtics () font "".relative(letters - 1)
+			set xtics () offset 0, (as_text ? 0 : 0.45) font "".relative(letters - 1)
 			set for [i = 1:ticks] xtics add ((labelled(i) ? tick_name[i] : "") tick_at[i])
 			set xtics add ("max" maximum_at)
 			set ytics () font "".relative(letters - 1)

@@ -3,12 +3,13 @@
 load "style.gp"
 
 title = "Consumers by period"
-question = "How many consumers does each period need to meet the limit?"
+question = "Consumers that each period needs to meet the limit"
 bars = "Estimates from an ideal FIFO queue; in a schedule, add consumers one period early and remove them one period late. "
 bars = bars."Any dates use the time zone of the first row.".if_shown("missed", (on_paper ? " Black" : " Red").": the answer misses the limit.") \
 	.if_shown("cross", " Cross: no number of consumers meets the limit.") \
 	.if_shown("day_first", " The log's dates are assumed to have the day first.")
-panel_height = 430
+heading = panels > 1 || as_text ? 34 : 0
+panel_height = as_text || panels <= 2 ? 430 : panels == 3 ? 300 : 240
 height = head + foot + panels * panel_height
 
 bar(missed) = column("missed") == missed && strcol("consumers") ne "nan" ? column("consumers") : NaN
@@ -25,14 +26,14 @@ do for [format in formats] {
 		top = head + (panel - 1) * panel_height
 		set lmargin at screen along(110)
 		set rmargin at screen along(1140)
-		set tmargin at screen below(top + 80)
+		set tmargin at screen below(top + heading + 46)
 		set bmargin at screen below(top + panel_height - 70)
-		set label 5 panel_name[panel] at screen along(50), screen below(top + 18) left font fitting(20, strlen(panel_name[panel]), 100)
-		set label 6 "consumers needed in each ".unit_name[panel] at screen along(50), screen below(top + 52) left font relative(16)
-		set key at screen along(1140), screen below(top + 52) right center horizontal maxrows 1 samplen 2
+		set label 5 (heading ? panel_name[panel] : "") at screen along(frame_left), screen below(top + 18) left font fitting(20, strlen(panel_name[panel]), 100)
+		set label 6 "consumers needed in each ".unit_name[panel] at screen along(frame_left), screen below(top + heading + 18) left font relative(16)
+		set key at screen along(1140), screen below(top + heading + 18) right center horizontal maxrows 1 samplen 2
 		set xrange [0.4:periods[panel] + 0.6]
 		set yrange [0:1.08 * high[panel]]
-		set ytics step[panel]
+		set ytics (panel_height < 400 ? 2 : 1) * step[panel]
 		set xtics ()
 		size = relative(16)
 		set xtics font size

@@ -5,10 +5,11 @@ load "style.gp"
 title = "Variation between runs"
 question = "The ".quantity." of each run in execution order"
 bars = "Dot: one run.".(suspects ? " Hollow dot: a suspect run." : "") \
-	.(each ne "" ? sprintf(" Solid line: median of each group of %s consecutive runs.", each) : "")
+	.(simulated ? " Simulated runs differ only in their random numbers, so their order does not matter." : "") \
+	.(each ne "" && !simulated ? sprintf(" Solid line: median of each group of %s consecutive runs.", each) : "")
 has_legend = series > 1 && !as_text # text has no colours
-legend = has_legend ? legend_width : 30
-height = head + foot + 480
+legend = !has_legend ? 30 : narrow ? 60 + 10.6 * longest : legend_width
+height = head + foot + (narrow ? 380 : 480)
 
 dot_colour(i) = coloured ? word(colours, series_colour[i]) : "#404040"
 
@@ -20,11 +21,11 @@ set key Left reverse samplen 0.6 width 1
 do for [format in formats] {
 	@start
 	letters = fitting(18, longest, 46)
-	set label 5 quantity." [% of the median of the same point]" at screen along(50), screen below(head + 14) left font relative(18)
-	set lmargin at screen along(110)
+	set label 5 quantity." [% of the median of the same point]" at screen along(frame_left), screen below(head + 14) left font relative(18)
+	set lmargin at screen along(narrow ? 66 : 110)
 	set rmargin at screen along(width - legend)
 	set tmargin at screen below(head + 40)
-	set bmargin at screen below(head + 400)
+	set bmargin at screen below(height - foot - 76)
 	if (has_legend) {
 		set key at screen along(width - legend + 10), screen below(head + 40) left top font letters
 	} else {
@@ -35,7 +36,7 @@ do for [format in formats] {
 			with points lc rgb dot_colour(i) pt 7 ps marker(0.9) title (coloured ? series_name[i] : ""), \
 		for [i = 1:series] for [k = 1:rings(format)] "repetitions.dat" index 2 * (i - 1) + 1 using (column("order")):(column("percent")) \
 			with points lc rgb dot_colour(i) pt 6 ps marker(ring(1.2, k)) lw 1.5 notitle, \
-		"repetitions.dat" index 2 * series using (column("order")):(column("percent")) \
+		"repetitions.dat" index 2 * series using (column("order")):(simulated ? NaN : column("percent")) \
 			with lines lw 3 dt 1 lc rgb "#808080" notitle
 	@framed
 	@finish

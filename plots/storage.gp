@@ -19,6 +19,7 @@ set logscale x
 
 do for [format in formats] {
 	@start
+	eval nth_styles
 	do for [panel = 1:panels] {
 		left = left_edge[panel]
 		set lmargin at screen along(left)

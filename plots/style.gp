@@ -37,6 +37,9 @@ series_ink(i) = word(colours, on_paper ? series_mark[i] : series_colour[i])
 series_styles = 'set for [i = first:last] linetype i - first + 1 lc rgb series_ink(i) lw 2.5 \
 	dt int(on_paper ? int(word(dashes, series_mark[i])) : (series_dash[i] - 1) % 5 + 1) \
 	pt int(word(marks, series_mark[i])) ps marker(real(word(sizes, series_mark[i])))'
+# For series that a chart numbers itself: the colours in the order of chart_series_colour().
+nth_ink(i) = word(colours, on_paper ? i : int(word("5 6 4 1 2 3", i)))
+nth_styles = 'set for [i = 1:6] linetype i lc rgb nth_ink(i)'
 set linetype cycle 6
 # Without this, gnuplot clears a white disc behind the marker of an error bar, which hides other markers.
 set pointintervalbox 0.01
@@ -125,12 +128,13 @@ begin_cell = 'set lmargin at screen along(cell_left(panel) + (as_text ? 100 : 4 
 	set label 5 panel_name[panel][1:at] at screen along(cell_left(panel) + 6), screen below(cell_top(panel) + 12) left font name_font; \
 	set label 4 panel_name[panel][at + 1:*] at screen along(cell_left(panel) + 6), screen below(cell_top(panel) + (as_text ? 44 : 30)) left font name_font; \
 	set tics font "".relative(cell_letters - 1); \
+	set xtics offset 0, (as_text ? 0 : 0.45); \
 	set key at screen along(22), screen below(head + 10) left center Left reverse vertical maxrows 1 samplen 1.6 width 1 font "".relative(16); \
 	if (panel > 1) { unset key }'
 # Place panel `part` (1 or 2) of the cell, with the heading `part_name`.
 place_part = 'set tmargin at screen below(part_top(panel, part)); \
 	set bmargin at screen below(part_top(panel, part) + part_height); \
-	set label 6 part_name at screen along(cell_left(panel) + 6), screen below(part_top(panel, part) - label_height / 2 - 2) \
+	set label 6 part_name at graph 0, screen below(part_top(panel, part) - (as_text ? 32 : 10)) \
 		left font relative(cell_letters - 1) tc rgb quiet'
 end_part = 'eval framed; unset label 3; unset label 4; unset label 5; unset key'
 in_first_column(text) = (panel - 1) % across == 0 ? text : ""
@@ -142,7 +146,7 @@ shade_outside = 'unset object; \
 	set for [i = 1:(x_low < 0)] object 1 rectangle from x_low, graph 0 to 0, graph 1 fc rgb "#ececec" fs solid 1.0 noborder behind; \
 	set for [i = 1:(measured_end[panel] < x_high)] object 2 rectangle from measured_end[panel], graph 0 to x_high, graph 1 \
 		fc rgb "#ececec" fs solid 1.0 noborder behind'
-latency_axis = 'set logscale y; set yrange [latency_low:latency_high]; set ytics (); \
+latency_axis = 'set logscale y; set yrange [latency_low / 1.3:latency_high]; set ytics (); \
 	set for [i = 1:latency_ticks:tick_stride(latency_ticks)] ytics add (latency_text[i] latency_tick[i])'
 time_label = 'set label 3 "time since the measurement began".in_unit(x_unit) at screen 0.5, screen below(height - foot - 16) center font relative(16)'
 relative(size) = sprintf(",%g", format eq "svg" ? size : size * 0.75)

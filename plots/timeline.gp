@@ -7,7 +7,7 @@ question = "Throughput and latency during a run"
 bars = "Each point's run with the highest latency.".grey_note(panels) \
 	.((sum [i = 1:panels] faults[i]) > 0 ? " Triangle: a fault." : "") \
 	.(has_producers ? " A delivered item counts as a put and a get." : "") \
-	.(rate_shared ? "" : " The throughput panels use different scales.").(longest > 0 ? workers_note : "")
+	.(rate_shared ? "" : " The throughput panels use different scales.").if_shown("workers", workers_note)
 eval lay_out_cells
 
 set xrange [x_low:x_high]

@@ -29,6 +29,7 @@ struct change {
 	size_t row;
 	double percent, low, high; /* high may be infinite */
 	double size;               /* by which rows are sorted */
+	double turn;               /* if not all rows fit, the lowest are kept */
 };
 
 struct comparison {
@@ -38,6 +39,7 @@ struct comparison {
 	struct change *changes; /* the greatest first */
 	size_t count, without;
 	bool ratios;
+	size_t rows; /* that are drawn */
 	double edge; /* the largest change on the axis, in percent */
 };
 
@@ -68,7 +70,7 @@ static void gather(struct comparison *chart)
 	for (size_t row = 0; row < chart->table->rows; row++) {
 		struct change change = { row, percent(chart, row, "change_ratio"),
 			                 percent(chart, row, "ci_low"),
-			                 percent(chart, row, "ci_high"), 0 };
+			                 percent(chart, row, "ci_high"), 0, 0 };
 
 		change.size = fabs(chart->ratios ? log(ratio(change.percent)) : change.percent);
 		if (strcmp(csv_read_cell(chart->table, row, "verdict"), "regressed") == 0)
@@ -83,10 +85,123 @@ static void gather(struct comparison *chart)
 	qsort(chart->changes, chart->count, sizeof(*chart->changes), by_size);
 }
 
+static bool has_cell(const struct comparison *chart, size_t row, const char *column, const char *text)
+{
+	return strcmp(csv_read_cell(chart->table, row, column), text) == 0;
+}
+
+static int by_turn(const void *left, const void *right)
+{
+	const struct change *a = left, *b = right;
+
+	return a->turn != b->turn ? (a->turn > b->turn) - (a->turn < b->turn) : by_size(left, right);
+}
+
+/* Move the ROWS_MAX changes to draw to the front: all regressions, and then the largest of each
+ * metric in turn, throughput first. By size alone, tail latencies would take all rows. */
+static void choose_rows(struct comparison *chart)
+{
+	for (size_t i = 0; i < chart->count; i++) {
+		struct change *change = &chart->changes[i];
+		const char *metric = csv_read_cell(chart->table, change->row, "metric");
+		const struct metric *known = metrics_find(metric);
+
+		change->turn = known && known->better == METRIC_MORE ? 1 : 1.5;
+		for (size_t k = 0; k < i && change->turn <= ROWS_MAX + 1; k++)
+			change->turn += has_cell(chart, chart->changes[k].row, "metric", metric);
+		if (has_cell(chart, change->row, "verdict", "regressed"))
+			change->turn = 0;
+	}
+	qsort(chart->changes, chart->count, sizeof(*chart->changes), by_turn);
+	qsort(chart->changes, ROWS_MAX, sizeof(*chart->changes), by_size);
+}
+
+/* The title counts the verdicts of all rows, drawn or not. ${words} are their names. */
+static void state_verdicts(const struct comparison *chart, const char *const *words)
+{
+	struct chart_page *page = chart->page;
+	const size_t all = chart->table->rows;
+	size_t counts[VERDICT_INCONCLUSIVE + 1] = { 0 };
+
+	for (size_t row = 0; row < all; row++) {
+		for (size_t i = 0; i <= VERDICT_INCONCLUSIVE; i++)
+			counts[i] += has_cell(chart, row, "verdict", words[i]);
+	}
+	const size_t worse = counts[VERDICT_REGRESSED], better = counts[VERDICT_IMPROVED];
+	const size_t open = counts[VERDICT_INCONCLUSIVE];
+
+	if (chart->ratios)
+		chart_page_title(page, "Changing %s: %zu gain%s and %zu cost%s",
+		                 csv_read_cell(chart->table, 0, "by_key"), better, sentence_s(better),
+		                 worse, sentence_s(worse));
+	else if (worse > 0)
+		chart_page_title(page, "%zu regression%s", worse, sentence_s(worse));
+	else
+		chart_page_title(page, "No regression was found");
+	sentence_append(page->finding, sizeof(page->finding), " in %zu comparison%s", all,
+	                sentence_s(all));
+
+	if (better > 0 && !chart->ratios)
+		sentence_append(page->finding, sizeof(page->finding), "; %zu improved", better);
+	if (open > 0)
+		sentence_append(page->finding, sizeof(page->finding), "; %zu %s inconclusive", open,
+		                open == 1 ? "is" : "are");
+}
+
 static const char *const verdicts[] = { "regressed", "improved", "equivalent", "inconclusive" };
 static const char *const by_verdicts[] = { "cost", "gain", "equivalent", "inconclusive" };
 static const char *const against_verdicts[] = { "regressed", "improved", VERDICT_NOT_SLOWER,
 	                                        "inconclusive" };
+
+/* The length of the first setting of a point's name. A distribution has commas in parentheses. */
+static size_t setting_length(const char *name)
+{
+	size_t length = 0;
+
+	for (int depth = 0; name[length] && (depth > 0 || name[length] != ','); length++)
+		depth += (name[length] == '(') - (name[length] == ')');
+	return length;
+}
+
+static const char *next_setting(const char *name)
+{
+	name += setting_length(name);
+	return name + strspn(name, ", ");
+}
+
+/* Whether the names of all drawn points have the first setting of ${setting}. */
+static bool is_constant(const struct comparison *chart, const char *setting)
+{
+	const size_t length = setting_length(setting);
+
+	for (size_t i = 0; i < chart->rows; i++) {
+		const char *own = csv_read_cell(chart->table, chart->changes[i].row, "point");
+
+		while (*own && (setting_length(own) != length || strncmp(own, setting, length) != 0))
+			own = next_setting(own);
+		if (!*own)
+			return false;
+	}
+	return true;
+}
+
+/* Name the point of ${row} by its ${constant} settings, or by those in which the drawn rows differ. */
+static void name_point(const struct comparison *chart, size_t row, bool constant, size_t characters,
+                       char text[POINT_NAME_BYTES])
+{
+	const char *scenario = csv_read_cell(chart->table, row, "scenario");
+	char settings[POINT_NAME_BYTES] = "";
+	bool one_scenario = true;
+
+	for (size_t i = 0; i < chart->rows; i++)
+		one_scenario &= has_cell(chart, chart->changes[i].row, "scenario", scenario);
+	for (const char *at = csv_read_cell(chart->table, row, "point"); *at; at = next_setting(at)) {
+		if (is_constant(chart, at) == constant)
+			sentence_append(settings, sizeof(settings), "%s%.*s", *settings ? ", " : "",
+			                (int)setting_length(at), at);
+	}
+	chart_fit(chart->results, one_scenario == constant ? scenario : "", settings, characters, text);
+}
 
 /* The name of a row at the left, and what it says at the right. */
 static void name_row(struct comparison *chart, size_t index)
@@ -98,9 +213,7 @@ static void name_row(struct comparison *chart, size_t index)
 	    metric ? metric->label : csv_read_cell(chart->table, change->row, "metric");
 	char point[POINT_NAME_BYTES], name[POINT_NAME_BYTES], note[POINT_NAME_BYTES];
 
-	chart_fit(chart->results, csv_read_cell(chart->table, change->row, "scenario"),
-	          csv_read_cell(chart->table, change->row, "point"),
-	          ROW_NAME_MAX - utf8_width(label) - 2, point);
+	name_point(chart, change->row, false, ROW_NAME_MAX - utf8_width(label) - 2, point);
 	point_name_join(point, label, name);
 	chart_page_name(chart->page, "row_name", index + 1, name);
 	const char *verdict = csv_read_cell(chart->table, change->row, "verdict");
@@ -206,10 +319,15 @@ static void append_runs(const struct comparison *chart, size_t rows, const char 
 static void write_rows(struct comparison *chart)
 {
 	size_t rows = chart->count < ROWS_MAX ? chart->count : ROWS_MAX;
-	char runs[POINT_NAME_BYTES] = "Runs:";
+	char runs[POINT_NAME_BYTES] = "Runs:", common[POINT_NAME_BYTES];
 	const char *by = csv_read_cell(chart->table, 0, "by_key");
 
 	chart->page->answers = true;
+	if (rows < chart->count)
+		choose_rows(chart);
+	chart->rows = rows;
+	name_point(chart, chart->changes->row, true, ROW_NAME_MAX, common);
+	chart_page_text(chart->page, "common", common);
 	lay_out(chart, rows);
 	chart_page_text(chart->page, "by_key", by);
 	append_runs(chart, rows, "new_n", "new,", runs);
@@ -226,6 +344,7 @@ static void write_rows(struct comparison *chart)
 		if (strcmp(csv_read_cell(chart->table, row, "verdict"), VERDICT_NOT_SLOWER) == 0)
 			words = against_verdicts;
 	}
+	state_verdicts(chart, words);
 	chart_page_number(chart->page, "sequential", verdict_file_is_sequential(chart->table));
 	chart_page_text(chart->page, "passed", words[VERDICT_EQUIVALENT]);
 	for (size_t i = 0; i <= VERDICT_INCONCLUSIVE; i++)

@@ -13,7 +13,9 @@
 #include "perf/recovery/recovery_attempt.h"
 #include "monitor/base/sentence.h"
 #include "monitor/base/utf8.h"
+#include "chart_extremes.h"
 #include "chart_metric.h"
+#include "chart_series.h"
 
 enum measure { LATENCY, RATE, P99, CPU, MESSAGES, GONE_ON, STUCK, LOST, MEASURES };
 
@@ -192,6 +194,11 @@ static enum measure main_measure(const struct engines *chart)
 	return chart->latency ? LATENCY : RATE;
 }
 
+static const char *name_measure(const struct engines *chart, enum measure measure)
+{
+	return measure == LATENCY && !chart->by_mean ? chart->latency->label : titles[measure].text;
+}
+
 /* A measure without values has no panel. */
 static void write_panel(struct engines *chart, enum measure measure)
 {
@@ -207,8 +214,7 @@ static void write_panel(struct engines *chart, enum measure measure)
 	}
 	if (low > high)
 		return;
-	sentence(text, sizeof(text), "%s%s",
-	         measure == LATENCY && !chart->by_mean ? chart->latency->label : title->text,
+	sentence(text, sizeof(text), "%s%s", name_measure(chart, measure),
 	         measure == P99 && is_of_locks(&chart->row) ? " of enter" : "");
 	if (title->time) {
 		sentence_append(text, sizeof(text), " [%s]",
@@ -267,6 +273,59 @@ static size_t rank(struct engines *chart)
 	return count;
 }
 
+static void name_system(const char *engine, char name[POINT_NAME_BYTES])
+{
+	sentence(name, POINT_NAME_BYTES, "%s%s", run_set_is_dmonitor(engine) ? "d" : "", engine);
+}
+
+/* The best value that system ${place} has drawn in the main panel; its point is NULL without any. */
+static struct chart_extreme best_of(const struct engines *chart, size_t place)
+{
+	const enum measure main = main_measure(chart);
+	struct chart_extremes own = { 0 };
+
+	for (size_t i = 0; i < chart->results->count; i++) {
+		const struct run_set_point *point = &chart->results->points[i];
+		const struct spread mark = mark_of(chart, i, main);
+
+		if (mark.count > 0 && chart_systems_place(&chart->systems, point) == place)
+			chart_extremes_add(&own, point, mark.median, mark.ceiling.median > 0);
+	}
+	return main == RATE ? own.high : own.low;
+}
+
+/* The title states the range of the systems' best values in the main panel. */
+static void state_range(const struct engines *chart)
+{
+	const enum measure main = main_measure(chart);
+	struct chart_page *page = chart->page;
+	struct chart_extremes systems = { 0 };
+	char subject[POINT_NAME_BYTES], low[POINT_NAME_BYTES], high[POINT_NAME_BYTES];
+	size_t stuck = 0;
+
+	for (size_t place = 0; place < chart->systems.count; place++) {
+		const struct chart_extreme best = best_of(chart, place);
+
+		if (best.point)
+			chart_extremes_add(&systems, best.point, best.value, best.at_least);
+		stuck += chart->row.of_kills && rate(chart, place) == -DBL_MAX;
+	}
+	if (!systems.low.point)
+		return;
+
+	name_system(systems.low.point->factors[FACTOR_ENGINE].text, low);
+	name_system(systems.high.point->factors[FACTOR_ENGINE].text, high);
+	systems.low.name = low;
+	systems.high.name = high;
+	sentence(subject, sizeof(subject), "The %s%s", chart->row.series_count > 1 ? "best " : "",
+	         name_measure(chart, main));
+	chart_extremes_title(page, &systems, subject,
+	                     main == RATE ? CHART_OPERATIONS_PER_S : CHART_TIME_NS);
+	if (stuck > 0)
+		sentence_append(page->finding, sizeof(page->finding),
+		                "; %zu system%s did not recover in time", stuck, sentence_s(stuck));
+}
+
 static void name_lines(const struct engines *chart, size_t lines)
 {
 	size_t longest = 0;
@@ -279,7 +338,7 @@ static void name_lines(const struct engines *chart, size_t lines)
 
 		if (line == 0)
 			continue;
-		sentence(name, sizeof(name), "%s%s", own ? "d" : "", engine);
+		name_system(engine, name);
 		chart_page_entry(chart->page, "line_name", line, name);
 		chart_page_element(chart->page, "is_dmonitor", line, own);
 		chart_page_element(chart->page, "never_recovered", line,
@@ -397,11 +456,11 @@ static void write_texts(const struct engines *chart)
 	name_limits(chart, text);
 	chart_page_text(page, "limits", text);
 	name_settings(chart->results, row, text);
-	chart_page_text(page, "settings", text);
+	chart_page_text(page, "shared_settings", text);
 	chart_page_number(page, "series", (double)row->series_count);
 	for (size_t i = 0; i < row->series_count; i++) {
 		chart_systems_name(row, i, text);
-		chart_page_series(page, i + 1, text, i + 1, i + 1);
+		chart_page_series(page, i + 1, text, chart_series_colour(i), i + 1);
 	}
 	if (row->series_omitted)
 		snprintf(page->reason, sizeof(page->reason), "Only %d series are shown.",
@@ -437,6 +496,7 @@ bool chart_engines(const struct run_set *results, struct chart_page *page)
 	}
 	name_lines(&chart, rank(&chart));
 	write_texts(&chart);
+	state_range(&chart);
 	const enum measure last = chart.row.of_kills ? LOST : MESSAGES;
 
 	for (enum measure measure = chart.row.of_kills ? GONE_ON : LATENCY; measure <= last;

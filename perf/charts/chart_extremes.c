@@ -7,12 +7,12 @@
 #include "monitor/base/utf8.h"
 #include "chart_fit.h"
 
-enum { TITLE_CHARACTERS = 90, TITLE_BYTES = 3 * POINT_NAME_BYTES, VALUE_BYTES = 64 };
+enum { TITLE_CHARACTERS = 82, TITLE_BYTES = 3 * POINT_NAME_BYTES, VALUE_BYTES = 64 };
 
 void chart_extremes_add(struct chart_extremes *extremes, const struct run_set_point *point,
                         double value, bool at_least)
 {
-	const struct chart_extreme extreme = { point, value, at_least };
+	const struct chart_extreme extreme = { point, value, at_least, NULL };
 
 	if (!(value >= 0))
 		return;
@@ -46,12 +46,15 @@ static void print_value(const struct chart_extreme *extreme, enum chart_quantity
 }
 
 /* " (2x2)", or "" if the point needs no name. */
-static void name_point(const struct chart_page *page, const struct run_set_point *point,
+static void name_point(struct chart_page *page, const struct chart_extreme *extreme,
                        char text[POINT_NAME_BYTES])
 {
 	char name[POINT_NAME_BYTES];
 
-	chart_fit_label(page->results, point, name);
+	if (extreme->name)
+		sentence(name, sizeof(name), "%s", extreme->name);
+	else
+		chart_fit_label(page, extreme->point, name);
 	sentence(text, POINT_NAME_BYTES, *name ? " (%s)" : "%s", name);
 }
 
@@ -69,8 +72,8 @@ void chart_extremes_title(struct chart_page *page, const struct chart_extremes *
 
 	print_value(&extremes->low, quantity, low);
 	print_value(&extremes->high, quantity, high);
-	name_point(page, extremes->low.point, lowest);
-	name_point(page, extremes->high.point, highest);
+	name_point(page, &extremes->low, lowest);
+	name_point(page, &extremes->high, highest);
 
 	sentence(title, sizeof(title), "%s ranges from %s%s to %s%s", subject, low, lowest, high,
 	         highest);
@@ -81,12 +84,25 @@ void chart_extremes_title(struct chart_page *page, const struct chart_extremes *
 	chart_page_title(page, "%s", title);
 }
 
+void chart_extremes_ratio(struct chart_page *page, const char *subject, struct chart_range ratios,
+                          const char *reference)
+{
+	char low[UNITS_TEXT_BYTES], high[UNITS_TEXT_BYTES];
+
+	units_print_number(ratios.low, low);
+	units_print_number(ratios.high, high);
+	if (strcmp(low, high) == 0)
+		chart_page_title(page, "%s is %s times %s", subject, low, reference);
+	else
+		chart_page_title(page, "%s is %s to %s times %s", subject, low, high, reference);
+}
+
 void chart_extremes_state(struct chart_page *page, const char *statement,
                           const struct run_set_point *point)
 {
 	char name[POINT_NAME_BYTES], title[TITLE_BYTES];
 
-	name_point(page, point, name);
+	name_point(page, &(struct chart_extreme){ .point = point }, name);
 	sentence(title, sizeof(title), "%s%s", statement, name);
 	chart_page_title(page, "%s", utf8_width(title) > TITLE_CHARACTERS ? statement : title);
 }

@@ -9,6 +9,7 @@ struct chart_extreme {
 	const struct run_set_point *point; /* NULL: no value was added */
 	double value;
 	bool at_least; /* the value is only a lower bound */
+	const char *name; /* NULL: the label of the point */
 };
 
 struct chart_extremes {
@@ -25,6 +26,10 @@ void chart_extremes_add(struct chart_extremes *extremes, const struct run_set_po
  * points are named if there is room. */
 void chart_extremes_title(struct chart_page *page, const struct chart_extremes *extremes,
                           const char *subject, enum chart_quantity quantity);
+
+/* Set the title to "${subject} is 1.2 to 3 times ${reference}". */
+void chart_extremes_ratio(struct chart_page *page, const char *subject, struct chart_range ratios,
+                          const char *reference);
 
 /* Set the title to ${statement}, followed by the name of ${point} if there is room. */
 void chart_extremes_state(struct chart_page *page, const char *statement,

@@ -18,6 +18,7 @@
 enum { ROWS_MAX = 200 };
 
 static const double unit_ns = 1e6;
+static const double shortest_ns = 1e4;
 
 struct sample {
 	size_t row;
@@ -114,7 +115,7 @@ static int take_line(struct faults *faults, size_t line)
 	faults->queues |=
 	    strcmp(faults->rows[row].point->factors[FACTOR_STORAGE].text, "server") == 0;
 	/* Less than 10 us is as good as at once, and would only stretch the axis. */
-	gone_on_ns = fmax(gone_on_ns, 1e4);
+	gone_on_ns = fmax(gone_on_ns, shortest_ns);
 	chart_range_add(&faults->range_ns, gone_on_ns);
 	faults->has_place[place] = true;
 	chart_page_draws_run(faults->page, run);
@@ -207,6 +208,14 @@ static void write_rows(struct faults *faults)
 		          name);
 		chart_page_name(faults->page, "row_name", i + 1, name);
 		write_note(faults, i);
+
+		const double longest_ns = faults->times_ns[collect(faults, i, FAULT_PLACES) - 1];
+
+		if (longest_ns == faults->range_ns.high && !*faults->page->finding) {
+			chart_page_print_time(faults->page, longest_ns, kind);
+			chart_page_title(faults->page, "The slowest observed recovery took %s%s (%s)",
+			                 longest_ns > shortest_ns ? "" : "at most ", kind, name);
+		}
 	}
 }
 

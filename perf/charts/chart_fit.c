@@ -1,6 +1,7 @@
 /* chart_fit.c: abbreviates scenario names for charts, while keeping them distinct. */
 #include "chart_fit.h"
 
+#include "monitor/base/sentence.h"
 #include "monitor/base/utf8.h"
 #include "chart_page.h"
 
@@ -112,12 +113,44 @@ void chart_fit_point(const struct run_set *results, const struct run_set_point *
 	chart_fit(results, point->scenario, factors, CHART_NAME_MAX, text);
 }
 
-void chart_fit_label(const struct run_set *results, const struct run_set_point *point,
+/* If the points of ${results} differ only in their producers or only in their consumers, name that
+ * count of ${point}: "4 consumers". Otherwise ${text} is empty. */
+static void name_only_role(const struct run_set *results, const struct run_set_point *point,
+                           char text[POINT_NAME_BYTES])
+{
+	bool producers = false, consumers = false, others = point->producers <= 0;
+
+	for (size_t i = 0; i < results->count; i++) {
+		const struct run_set_point *other = &results->points[i];
+
+		producers |= other->producers != point->producers;
+		consumers |= other->consumers != point->consumers;
+		others |= other->processes > 0;
+	}
+
+	const long long count = producers ? point->producers : point->consumers;
+
+	text[0] = '\0';
+	if (producers != consumers && !others)
+		sentence(text, POINT_NAME_BYTES, "%lld %s%s", count, producers ? "producer" : "consumer",
+		         sentence_s((size_t)count));
+}
+
+void chart_fit_label(struct chart_page *page, const struct run_set_point *point,
                      char text[POINT_NAME_BYTES])
 {
-	char factors[POINT_NAME_BYTES];
+	const struct run_set *results = page->results;
+	factor_set named = point->scope->telling | point->scope->marked;
+	char role[POINT_NAME_BYTES] = "", rest[POINT_NAME_BYTES], factors[POINT_NAME_BYTES];
 
-	point_name_factors(point, point->scope->telling | point->scope->marked, factors);
+	if (named & FACTOR_BIT(FACTOR_WORKERS))
+		name_only_role(results, point, role);
+	if (*role)
+		named &= ~FACTOR_BIT(FACTOR_WORKERS);
+	chart_page_feature(page, "workers", named & FACTOR_BIT(FACTOR_WORKERS));
+
+	point_name_factors(point, named, rest);
+	point_name_join(role, rest, factors);
 	chart_fit(results, results->scope_count > 1 ? point->scenario : "", factors, CHART_NAME_MAX,
 	          text);
 }

@@ -16,9 +16,11 @@ void chart_fit(const struct run_set *results, const char *scenario, const char *
 void chart_fit_point(const struct run_set *results, const struct run_set_point *point,
                      char text[POINT_NAME_BYTES]);
 
-/* Label ${point} by what distinguishes it from the other points of ${results}; "" if it is the only
- * one. */
-void chart_fit_label(const struct run_set *results, const struct run_set_point *point,
+struct chart_page;
+
+/* Label ${point} by what distinguishes it from the other points of the results; "" if it is the only
+ * one. A label such as 2x4 gives ${page} the feature "workers". */
+void chart_fit_label(struct chart_page *page, const struct run_set_point *point,
                      char text[POINT_NAME_BYTES]);
 
 #endif

@@ -1,7 +1,7 @@
 /*
  * chart_heatmap.c: the data of plots/heatmap.gp. A grid is the points of a scenario that differ
  * only in the two factors with the most values. Its left panel shows throughput or, in an open
- * loop, the median latency, and its right panel the p99 latency. The darker cell is the worse one.
+ * loop, the median latency, and its right panel the p99 latency, or the p90 of short runs. The darker cell is the worse one.
  * All cells of a panel show the same operation, and panels of one quantity share their colours.
  */
 #include "chart_page.h"
@@ -22,7 +22,7 @@ enum { GRIDS_MAX = 8, SIDE_MAX = 64, COLUMNS_MAX = 16, COLUMNS_WIDE = 6, DARK_PE
 /* A grid takes a line for each of its rows, and some for its headings and its axis. */
 enum { LINES_MAX = 44, FRAME_LINES = 5, COLUMNS_NARROW = 4, NARROW_GRIDS_MAX = 2 };
 
-enum shade { MAIN, P99, METRICS };
+enum shade { MAIN, TAIL, METRICS };
 
 /* The values of one factor among some points, in rising order. */
 struct grid_axis {
@@ -46,6 +46,7 @@ struct heatmap {
 	size_t lines; /* that the grids take, one below the other */
 	bool wide;    /* some grid has no room for another beside it */
 	const char *obstacle; /* why a scenario with several swept keys has no grid */
+	double tail; /* the quantile of the right panels */
 	const char *time_unit;
 	double unit_ns;
 };
@@ -96,7 +97,7 @@ static struct spread value_of(const struct heatmap *chart, const struct grid *gr
 	if (is_rate(grid, metric))
 		return chart_metric_throughput(chart->results, point);
 	return chart_metric_quantile(chart->results, point, find_latency(point, grid->latency),
-	                             metric == P99 ? 0.99 : 0.5);
+	                             metric == TAIL ? chart->tail : 0.5);
 }
 
 /* The factors that tell the grids of a scenario apart. Those that follow an axis do not. */
@@ -355,13 +356,13 @@ static struct chart_range shared_range(const struct heatmap *chart, const struct
 }
 
 /* "p99 item latency" */
-static void name_latency(const struct grid *grid, enum shade metric, char text[POINT_NAME_BYTES])
+static void name_latency(const struct heatmap *chart, const struct grid *grid, enum shade metric, char text[POINT_NAME_BYTES])
 {
 	const struct pooled_operation *latency = grid->latency;
 	const bool response = latency && latency->clock == OPERATION_RESPONSE &&
 	                      strcmp(latency->operation, "item") != 0;
 
-	sentence(text, POINT_NAME_BYTES, "%s %s %s", metric == P99 ? "p99" : "p50",
+	sentence(text, POINT_NAME_BYTES, "p%g %s %s", metric == TAIL ? 100 * chart->tail : 50,
 	         latency ? latency->operation : "", response ? "response time" : "latency");
 }
 
@@ -396,7 +397,7 @@ static void write_cells(struct heatmap *chart, const struct grid *grid, enum sha
 	double scale = 1 / chart->unit_ns;
 
 	if (!rate)
-		name_latency(grid, metric, title);
+		name_latency(chart, grid, metric, title);
 	chart_page_block(chart->page, title, "x,y,bad,dark,text");
 	if (rate)
 		sentence_append(title, sizeof(title), " [operations%s]",
@@ -457,11 +458,29 @@ static void state_range(const struct heatmap *chart)
 	}
 
 	if (!rate) {
-		name_latency(first, MAIN, name);
+		name_latency(chart, first, MAIN, name);
 		sentence(subject, sizeof(subject), "The %s", name);
 	}
 	chart_extremes_title(chart->page, &extremes, subject,
 	                     rate ? CHART_OPERATIONS_PER_S : CHART_TIME_NS);
+}
+
+/* Whether at least half of the cells with a successful run have a value in the right panel. */
+static bool has_most_tails(const struct heatmap *chart)
+{
+	size_t cells = 0, known = 0;
+
+	for (const struct grid *grid = chart->grids; grid < chart->grids + chart->count; grid++) {
+		for (size_t i = 0; i < chart->results->count; i++) {
+			const struct run_set_point *point = &chart->results->points[i];
+
+			if (point->count == 0 || !is_in_grid(grid, point))
+				continue;
+			cells++;
+			known += value_of(chart, grid, point, TAIL).median > 0;
+		}
+	}
+	return 2 * known >= cells;
 }
 
 /* One unit for all latencies of the chart, in which the lowest has digits if the highest fits. */
@@ -511,6 +530,9 @@ bool chart_heatmap(const struct run_set *results, struct chart_page *page)
 	chart_page_number(page, "paired", chart.count > 1 && chart.lines > LINES_MAX);
 	page->answers = true;
 	state_range(&chart);
+	chart.tail = 0.99;
+	if (!has_most_tails(&chart))
+		chart.tail = 0.9;
 	choose_unit(&chart);
 	for (size_t i = 0; i < chart.count; i++)
 		write_grid(&chart, i);

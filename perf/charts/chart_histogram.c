@@ -94,7 +94,7 @@ static void write_row(struct histograms *chart, size_t index)
 	const struct chart_distribution *row = &chart->rows[index];
 	char name[POINT_NAME_BYTES];
 
-	chart_fit_label(chart->results, row->point, name);
+	chart_fit_label(chart->page, row->point, name);
 	chart_page_name(chart->page, "row_name", index + 1, name);
 	for (size_t side = 0; side < CHART_SIDES; side++)
 		write_panel(chart, row, side, CHART_SIDES * index + side + 1);
@@ -165,6 +165,7 @@ bool chart_histogram(const struct run_set *results, struct chart_page *page)
 	write_groups(&chart);
 	page->narrow = page->longest <= NARROW_NAME_MAX;
 	chart_pairs_title(page, &chart.found, 0.5);
+	chart_page_number(page, "fullest", chart.fullest);
 	chart_page_number(page, "y_high", fmax(10, 1.5 * chart.fullest));
 	return true;
 }

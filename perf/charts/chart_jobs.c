@@ -8,6 +8,37 @@
 
 enum { ROWS_MAX = 400 };
 
+/* The title counts the cells with the worst outcome. */
+static void state_outcome(const struct job_grid *grid, struct chart_page *page)
+{
+	size_t cells = 0, lost = 0, stuck = 0, repeated = 0, proven = 0;
+
+	for (size_t i = 0; i < grid->row_count * grid->column_count; i++) {
+		const struct job_counts counts = job_grid_counts(grid->results, grid->cells[i]);
+
+		cells += *counts.outcome != '\0';
+		lost += counts.lost > 0;
+		stuck += counts.stuck > 0;
+		repeated += counts.repeated > 0;
+		proven += counts.lost == 0 && counts.faults > 0 && !(counts.unknown > 0);
+	}
+
+	const char *plural = sentence_s(cells);
+
+	if (lost > 0)
+		chart_page_title(page, "Jobs were lost in %zu of %zu test%s", lost, cells, plural);
+	else if (stuck > 0)
+		chart_page_title(page, "Consumers got stuck in %zu of %zu test%s", stuck, cells, plural);
+	else if (proven < cells)
+		chart_page_title(page, "No lost job was found, but %zu of %zu test%s gave no evidence",
+		                 cells - proven, cells, plural);
+	else if (repeated > 0)
+		chart_page_title(page, "No job was lost, but jobs were repeated in %zu of %zu test%s",
+		                 repeated, cells, plural);
+	else
+		chart_page_title(page, "No job was lost in %zu test%s", cells, plural);
+}
+
 bool chart_jobs(const struct run_set *results, struct chart_page *page)
 {
 	struct job_grid grid;
@@ -41,6 +72,7 @@ bool chart_jobs(const struct run_set *results, struct chart_page *page)
 				        counts.stuck);
 		}
 	}
+	state_outcome(&grid, page);
 	page->answers = true;
 	page->without_latency = true;
 	job_grid_fini(&grid);

@@ -4,6 +4,8 @@
 
 #include <math.h>
 
+#include "chart_extremes.h"
+
 static bool compares_tenures(const struct run_set *results, const struct run_set_scope *scope)
 {
 	double low_ns = INFINITY, high_ns = -1;
@@ -33,11 +35,17 @@ static void write_chart(struct chart_against *chart)
 	const double unit_ns =
 	    chart_page_time_axis(chart->page, "y", chart_against_range(chart, 0, 0));
 	const struct run_set_scope *scope = chart->marks[0].point->scope;
+	struct chart_extremes waits = { 0 };
 	char name[POINT_NAME_BYTES];
 	bool several = false; /* the marks come from several scenarios */
 
-	for (size_t i = 0; i < chart->count; i++)
-		several |= chart->marks[i].point->scope != scope;
+	for (size_t i = 0; i < chart->count; i++) {
+		const struct chart_mark *mark = &chart->marks[i];
+
+		several |= mark->point->scope != scope;
+		chart_extremes_add(&waits, mark->point, mark->y->median, mark->y->ceiling.median > 0);
+	}
+	chart_extremes_title(chart->page, &waits, "The longest wait", CHART_TIME_NS);
 	chart->page->answers = true;
 	chart_against_ticks(chart, 1.2);
 	chart_against_legends(chart, several);

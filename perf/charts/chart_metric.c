@@ -125,22 +125,38 @@ static double cost_of(const struct run_set *results, const struct run_set_point 
 	return !isnan(cost) ? cost : point->count > 0 ? DBL_MAX : INFINITY;
 }
 
+/* Whether member ${index} is the first with its value of ${factor}. */
+static bool is_first_with(const struct run_set_point *points, const size_t *members, size_t index,
+                          enum factor factor)
+{
+	size_t first = 0;
+
+	while (!run_set_same(&points[members[first]], &points[members[index]], factor))
+		first++;
+	return first == index;
+}
+
 /* On entry, ${keys} has cost_of() for each of a scenario's ${members}. Replace it with a display
- * priority: 0 for the best point, 0.5 for the worst, 0.75 for each other engine's best, 1 for the
+ * priority: 0 for the best point, 0.5 for the worst, 0.75 for each other engine's best, 0.9 for the best of
+ * each other worker count if another key is swept too, 1 for the
  * second best, 1.5 for the second worst, and so on. Failed points stay at infinity. */
 static void rank_scenario(const struct run_set_point *points, size_t *members, size_t count,
                           double *keys)
 {
+	const factor_set others = points[members[0]].scope->telling & ~FACTOR_BIT(FACTOR_WORKERS);
+	const bool crossed = others != 0;
+
 	qsort_r(members, count, sizeof(*members), by_key, keys);
 	while (count > 0 && isinf(keys[members[count - 1]]))
 		count--;
 	for (size_t i = 0; i < count; i++) {
-		size_t best = 0; /* the index of the best point with the same engine */
+		const double from_end = fmin((double)i, (double)(count - i) - 0.5);
 
-		while (!run_set_same(&points[members[best]], &points[members[i]], FACTOR_ENGINE))
-			best++;
-		keys[members[i]] =
-		    fmin(i > 0 && best == i ? 0.75 : (double)i, (double)(count - i) - 0.5);
+		keys[members[i]] = from_end;
+		if (is_first_with(points, members, i, FACTOR_ENGINE))
+			keys[members[i]] = fmin(from_end, 0.75);
+		else if (crossed && is_first_with(points, members, i, FACTOR_WORKERS))
+			keys[members[i]] = fmin(from_end, 0.9);
 	}
 }
 

@@ -29,7 +29,7 @@ struct spread chart_metric_mean(const struct run_set *results, const struct run_
 struct spread chart_metric_scale(struct spread spread, double factor);
 
 /* Return all point indices by priority, for charts that cannot show every point. In each scenario
- * the best point comes first, then the worst, the best of each other engine, the second best, and
+ * the best point comes first, then the worst, the best of each other engine and worker count, the second best, and
  * so on. The caller frees the array. */
 size_t *chart_metric_rank(const struct run_set *results);
 

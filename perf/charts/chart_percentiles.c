@@ -365,7 +365,7 @@ static void write_line(struct percentiles *chart, const struct panel *panel, siz
 	char name[POINT_NAME_BYTES];
 
 	if (panel->axis == FACTOR_NONE)
-		chart_fit_label(chart->results, line->point, name);
+		chart_fit_label(chart->page, line->point, name);
 	else
 		point_name_value(line->point, panel->axis, name);
 	chart_page_name(chart->page, "series_name", ++chart->drawn, name);

@@ -1,6 +1,8 @@
 /* chart_periods.c: the data of plots/periods.gp: the consumers that each period of a log needs. */
 #include <math.h>
+#include <string.h>
 
+#include "monitor/base/sentence.h"
 #include "chart_page.h"
 #include "perf/search/search_text.h"
 
@@ -38,6 +40,35 @@ static void write_panel(const struct periods *periods, size_t panel, struct char
 	chart_page_entry(page, "panel_name", panel, text);
 }
 
+/* The title states the range of the consumers that the periods need. */
+static void state_range(struct chart_page *page)
+{
+	const struct findings *findings = page->findings;
+	const char *unit = findings->periods[0]->unit;
+	size_t low = SIZE_MAX, high = 0, hopeless = 0;
+
+	for (size_t i = 0; i < findings->period_count; i++) {
+		const struct periods *periods = findings->periods[i];
+
+		if (strcmp(periods->unit, unit) != 0)
+			unit = "period";
+		for (const struct period *at = periods->all; at < periods->all + periods->count; at++) {
+			hopeless += at->hopeless;
+			low = !at->hopeless && at->needed < low ? at->needed : low;
+			high = !at->hopeless && at->needed > high ? at->needed : high;
+		}
+	}
+
+	if (hopeless > 0)
+		chart_page_title(page, "No number of consumers meets the limit in %zu %s%s", hopeless,
+		                 unit, sentence_s(hopeless));
+	else if (low == high)
+		chart_page_title(page, "Every %s needs %zu consumer%s", unit, high, sentence_s(high));
+	else
+		chart_page_title(page, "Depending on the %s, the pool needs %zu to %zu consumers", unit,
+		                 low, high);
+}
+
 bool chart_periods(const struct run_set *results, struct chart_page *page)
 {
 	const size_t panels = page->findings->period_count;
@@ -49,6 +80,9 @@ bool chart_periods(const struct run_set *results, struct chart_page *page)
 	chart_page_number(page, "panels", (double)panels);
 	for (size_t i = 0; i < panels; i++)
 		write_panel(page->findings->periods[i], i + 1, page);
+	if (panels > 0)
+		state_range(page);
+	page->unsaid = FACTOR_BIT(factor_of_key(keys_named("consumers")));
 	return panels > 0 ||
 	       chart_page_skip(page, "needs a search of consumers on a trace of several periods, "
 	                             "whose answer the estimate reproduces");

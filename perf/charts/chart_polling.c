@@ -8,7 +8,10 @@
 #include <math.h>
 #include <string.h>
 
+#include "monitor/base/sentence.h"
+#include "chart_extremes.h"
 #include "chart_metric.h"
+#include "chart_series.h"
 
 /* What the pushing point of a family has in common with its polling points. */
 static const factor_set families_differ_in =
@@ -106,13 +109,9 @@ static const struct run_set_point *find_push(const struct chart_against *chart, 
 	return push;
 }
 
-/* Lay out the y axes for the polling points and their ${pushes}. The latency spans powers of ten;
- * messages count from 0. Returns the ns of the latency's unit. */
-static double lay_out(const struct chart_against *chart, const struct chart_against *pushes)
+/* The operation whose latency all marks show, or "operation" if they differ. */
+static const char *operation_of(const struct chart_against *chart)
 {
-	struct chart_range ns = chart_against_range(chart, P50, P99);
-	const double messages = fmax(chart_against_range(chart, MESSAGES, MESSAGES).high,
-	                             chart_against_range(pushes, MESSAGES, MESSAGES).high);
 	const char *operation = NULL;
 
 	for (size_t i = 0; i < chart->count; i++) {
@@ -121,13 +120,48 @@ static double lay_out(const struct chart_against *chart, const struct chart_agai
 
 		operation = !operation || strcmp(operation, own) == 0 ? own : "operation";
 	}
+	return operation;
+}
+
+/* The title relates the p50 latency to that of ${pushes}, or gives its range without any. */
+static void state_finding(const struct chart_against *chart, const struct chart_mark *pushes)
+{
+	struct chart_extremes latencies = { 0 };
+	struct chart_range ratios = { 0 };
+	char subject[POINT_NAME_BYTES];
+
+	for (size_t i = 0; i < chart->count; i++) {
+		const struct chart_mark *mark = &chart->marks[i];
+		const struct spread *own = &mark->y[P50], *push = &pushes[mark->line].y[P50];
+		const bool exact = !(own->ceiling.median > 0) && !(push->ceiling.median > 0);
+
+		chart_extremes_add(&latencies, mark->point, own->median, own->ceiling.median > 0);
+		if (push->median > 0 && exact)
+			chart_range_add(&ratios, own->median / push->median);
+	}
+
+	sentence(subject, sizeof(subject), "With polling, the p50 %s latency", operation_of(chart));
+	if (ratios.high > 0)
+		chart_extremes_ratio(chart->page, subject, ratios, "that with push");
+	else
+		chart_extremes_title(chart->page, &latencies, subject, CHART_TIME_NS);
+}
+
+/* Lay out the y axes for the polling points and their ${pushes}. The latency spans powers of ten;
+ * messages count from 0. Returns the ns of the latency's unit. */
+static double lay_out(const struct chart_against *chart, const struct chart_against *pushes)
+{
+	struct chart_range ns = chart_against_range(chart, P50, P99);
+	const double messages = fmax(chart_against_range(chart, MESSAGES, MESSAGES).high,
+	                             chart_against_range(pushes, MESSAGES, MESSAGES).high);
+
 	chart_range_add(&ns, chart_against_range(pushes, P50, P99).low);
 	chart_range_add(&ns, chart_against_range(pushes, P50, P99).high);
 	chart_page_feature(chart->page, "p99", chart_against_range(chart, P99, P99).high > 0);
 	chart_page_feature(chart->page, "push",
 	                   chart_against_range(pushes, P50, MESSAGES).high > 0);
 	chart_page_feature(chart->page, "push p99", chart_against_range(pushes, P99, P99).high > 0);
-	chart_page_text(chart->page, "operation", operation);
+	chart_page_text(chart->page, "operation", operation_of(chart));
 	chart_page_number(chart->page, "has_messages", messages > 0);
 	chart_page_number(chart->page, "messages_high", messages > 0 ? 1.1 * messages : 1);
 	return chart_page_time_axis(chart->page, "y", ns);
@@ -153,7 +187,7 @@ static void write_family(const struct chart_against *chart, size_t family, const
 static factor_set names_of_families(const struct chart_against *chart, size_t families)
 {
 	const struct run_set_point *a = chart_against_first(chart, 0);
-	factor_set named = FACTOR_BIT(FACTOR_WORKERS) | FACTOR_BIT(FACTOR_CAPACITY);
+	factor_set named = 0;
 
 	for (size_t i = 1; i < families; i++) {
 		const struct run_set_point *b = chart_against_first(chart, i);
@@ -172,6 +206,7 @@ static void write_chart(struct chart_against *chart)
 {
 	const size_t families = chart->lines;
 	const factor_set named = names_of_families(chart, families);
+	const factor_set size = FACTOR_BIT(FACTOR_WORKERS) | FACTOR_BIT(FACTOR_CAPACITY);
 	const double interval_unit_ns = chart_page_unit(chart->page, "x", chart->marks[0].x);
 	struct chart_mark pushes[CHART_SERIES_MAX] = { 0 };
 
@@ -188,7 +223,10 @@ static void write_chart(struct chart_against *chart)
 	    lay_out(chart, &(struct chart_against){ .marks = pushes, .count = families });
 
 	chart_against_ticks(chart, 1.4);
+	state_finding(chart, pushes);
 	chart->page->answers = chart->count >= 3 * families;
+	if (chart->marks[0].x == chart->marks[chart->count - 1].x)
+		chart->page->dull = "all runs that poll have the same interval";
 	chart_page_number(chart->page, "series", (double)families);
 	for (size_t i = 0; i < families; i++) {
 		char name[POINT_NAME_BYTES];
@@ -199,7 +237,8 @@ static void write_chart(struct chart_against *chart)
 		                   named & ~FACTOR_BIT(FACTOR_ENGINE), name);
 		chart_page_entry(chart->page, "push_name", i + 1, name);
 		point_name_factors(first, named | (own ? 0 : FACTOR_BIT(FACTOR_ENGINE)), name);
-		chart_page_series(chart->page, i + 1, name, i + 1, i + 1);
+		chart_page_series(chart->page, i + 1, name, chart_series_colour(i), i + 1);
+		point_name_factors(first, named | size | (own ? 0 : FACTOR_BIT(FACTOR_ENGINE)), name);
 		write_family(chart, i, name, pushes[i].y, unit_ns);
 	}
 }

@@ -13,7 +13,7 @@
 #include "chart_fit.h"
 #include "chart_metric.h"
 
-enum { RUNS_TO_TELL = 3, STEPS = 10, STEP_RUNS = 5 };
+enum { RUNS_TO_TELL = 3, STEPS = 10, STEP_RUNS = 5, NARROW_NAME_MAX = 16 };
 
 struct dot {
 	double order, percent;
@@ -103,7 +103,7 @@ static void write_series(struct repetitions *chart)
 		if (!examples[i])
 			continue;
 		chart_series_factors(chart->results, examples[i], factors);
-		chart_fit(chart->results, examples[i]->scenario, factors, CHART_NAME_MAX, name);
+		chart_fit(chart->results, chart->results->scope_count > 1 ? examples[i]->scenario : "", factors, CHART_NAME_MAX, name);
 		chart_page_series(chart->page, ++count, name, chart_series_colour(i), 1);
 		chart_page_element(chart->page, "series_colour", count,
 		                   (double)chart_series_colour(i));
@@ -145,13 +145,22 @@ static void write_steps(struct repetitions *chart)
 /* 100 % in the middle, and at least 20 % to either side: a tenth more or less is no drift. */
 static void lay_out(struct repetitions *chart)
 {
-	double away = 20;
+	double away = 0;
 	size_t suspects = 0;
 
 	for (size_t i = 0; i < chart->count; i++) {
 		away = fmax(away, fabs(chart->dots[i].percent - 100));
 		suspects += chart->dots[i].suspect;
 	}
+	const char *quantity = chart->page->without_latency ? "throughput" : "latency";
+
+	if (away == 0)
+		chart_page_title(chart->page, "All runs of a point have the same %s", quantity);
+	else
+		chart_page_title(chart->page, "The %s of every run is within %.*f %% of its point's median",
+		                 quantity, away < 10, away < 10 ? ceil(10 * away - 1e-6) / 10 : ceil(away - 1e-6));
+
+	away = fmax(away, 20);
 	chart_page_number(chart->page, "y_low", fmax(0, 100 - away * 1.1));
 	chart_page_number(chart->page, "y_high", 100 + away * 1.1);
 	chart_page_number(chart->page, "x_low", chart->dots[0].order - 1);
@@ -174,8 +183,10 @@ bool chart_repetitions(const struct run_set *results, struct chart_page *page)
 	if (chart.count == 0)
 		return chart_page_skip(page, "needs a point with at least 3 successful runs that "
 		                             "have a throughput or, in an open loop, a latency");
+	chart_page_number(page, "simulated", results->simulated == results->count);
 	lay_out(&chart);
 	write_series(&chart);
 	write_steps(&chart);
+	page->narrow = page->longest <= NARROW_NAME_MAX;
 	return true;
 }

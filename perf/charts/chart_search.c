@@ -7,7 +7,7 @@
 #include "perf/results/columns.h"
 #include "perf/search/search_text.h"
 
-enum { PANELS_MAX = 12 };
+enum { PANELS_MAX = 12, NARROW_PROBES_MAX = 8 };
 
 /* Choose the limit to plot: the numeric expectation that failed, or else the first numeric one. If
  * the search has none, plot the backlog or lag, with NAN as the limit. */
@@ -91,5 +91,13 @@ bool chart_search(const struct run_set *results, struct chart_page *page)
 	chart_page_number(page, "panels", (double)panels);
 	for (size_t i = 0; i < panels; i++)
 		write_panel(table, i, page);
-	return panels > 0 || chart_page_skip(page, "needs a scenario with a search");
+	if (panels == 0)
+		return chart_page_skip(page, "needs a scenario with a search");
+
+	char title[SEARCH_TEXT_BYTES];
+
+	search_text_summary(table, title);
+	chart_page_title(page, "%s", title);
+	page->narrow = panels == 1 && table->answers->count <= NARROW_PROBES_MAX;
+	return true;
 }

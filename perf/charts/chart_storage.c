@@ -8,6 +8,8 @@
 #include <math.h>
 #include <string.h>
 
+#include "chart_extremes.h"
+
 enum { PANELS = 2, STORAGES = 2, TICK_BYTES = 32 };
 
 static const char *const storages[STORAGES] = { "shared_memory", "variables" };
@@ -147,15 +149,18 @@ static void write_panel(const struct chart_against *chart, size_t index, double 
 static double lay_out_costs(const struct chart_against *charts, size_t count)
 {
 	struct chart_page *page = charts->page;
-	double most_ns = 0, low = 1, high = 1, unit_ns;
+	struct chart_range ratios = { 0 };
+	double most_ns = 0, unit_ns;
 
 	for (size_t p = 0; p < count; p++) {
 		most_ns = fmax(most_ns, chart_against_range(&charts[p], 0, 1).high);
-		for (size_t i = 0; i < charts[p].count; i++) {
-			low = fmin(low, ratio(&charts[p].marks[i]));
-			high = fmax(high, ratio(&charts[p].marks[i]));
-		}
+		for (size_t i = 0; i < charts[p].count; i++)
+			chart_range_add(&ratios, ratio(&charts[p].marks[i]));
 	}
+	chart_extremes_ratio(page, "With variables, the CPU time", ratios, "that with shared memory");
+
+	const double low = fmin(1, ratios.low), high = fmax(1, ratios.high);
+
 	unit_ns = chart_page_unit(page, "cost", most_ns / 5);
 	chart_page_number(page, "cost_high", most_ns / unit_ns * 1.25);
 	/* There is room for the figures above the points. */
@@ -181,6 +186,7 @@ bool chart_storage(const struct run_set *results, struct chart_page *page)
 	const double unit_ns = lay_out_costs(charts, count);
 
 	page->answers = true;
+	page->unsaid = FACTOR_BIT(FACTOR_CAPACITY) | FACTOR_BIT(FACTOR_PAYLOAD); /* in the headings */
 	page->without_latency = true;
 	chart_page_number(page, "panels", (double)count);
 	for (size_t i = 0; i < count; i++)

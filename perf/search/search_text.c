@@ -139,6 +139,45 @@ void search_text_answer(const struct search_answer *answer, char text[SEARCH_TEX
 	add_answer(answer, false, text);
 }
 
+void search_text_summary(const struct search_table *table, char text[SEARCH_TEXT_BYTES])
+{
+	const struct search *search = &table->answers->first->scenario->search;
+	const struct probe_result *low = NULL, *high = NULL;
+	size_t found = 0;
+	bool alike = true;
+
+	for (size_t i = 0; i < table->count; i++) {
+		const struct search *own = &table->answers[i].first->scenario->search;
+		const struct probe_result *passing = table->answers[i].passing;
+
+		alike &= own->key == search->key && own->highest == search->highest;
+		if (passing == NULL)
+			continue;
+		found++;
+		if (low == NULL || number_of(passing) < number_of(low))
+			low = passing;
+		if (high == NULL || number_of(passing) > number_of(high))
+			high = passing;
+	}
+
+	char lowest[KEYS_TEXT_BYTES], highest[KEYS_TEXT_BYTES];
+
+	text[0] = '\0';
+	if (table->count == 1) {
+		add_answer(table->answers, true, text);
+	} else if (!alike || found < table->count || low == NULL) {
+		sentence(text, SEARCH_TEXT_BYTES, "%zu of %zu searches found a value that passes", found,
+		         table->count);
+	} else if (number_of(low) == number_of(high)) {
+		sentence(text, SEARCH_TEXT_BYTES, "All %zu searches end at %s = %s", found,
+		         search->key->name, search_text_value(low, lowest));
+	} else {
+		sentence(text, SEARCH_TEXT_BYTES, "The %s value of %s that passed ranges from %s to %s",
+		         search->highest ? "highest" : "lowest", search->key->name,
+		         search_text_value(low, lowest), search_text_value(high, highest));
+	}
+}
+
 static const char *evidence_of(const struct probe_result *probe, char text[SEARCH_TEXT_BYTES])
 {
 	const struct expect_verdict *verdict = &probe->verdict;

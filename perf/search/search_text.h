@@ -10,6 +10,9 @@ enum { SEARCH_TEXT_BYTES = 2048 };
 /* Format only the answer, such as "sizing, rate = 500/s: you need 22 consumers". */
 void search_text_answer(const struct search_answer *answer, char text[SEARCH_TEXT_BYTES]);
 
+/* One headline for all searches of ${table}, which has at least one: "You need 9 consumers". */
+void search_text_summary(const struct search_table *table, char text[SEARCH_TEXT_BYTES]);
+
 /* Format the answer and its evidence. With ${named}, start with the name of the search. */
 void search_text_sentence(const struct search_answer *answer, bool named,
                           char text[SEARCH_TEXT_BYTES]);
