@@ -12,7 +12,7 @@ eval lay_out_cells
 
 set xrange [x_low:x_high]
 if (cell_width < 300) { x_step = 2 * x_step }
-thick = across > 3 ? 1.5 : 2.5
+thick = shows("dense") ? 1 : across > 3 ? 1.5 : 2.5
 dashed = 'with lines lc rgb "#404040" lw 1.5 dt (8, 6)'
 
 do for [format in formats] {

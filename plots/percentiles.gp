@@ -5,7 +5,7 @@ load "style.gp"
 
 title = "Latency percentiles"
 question = "Latency by percentile, on a logarithmic scale"
-bars = "A curve pools all runs of a point, and ends at the last percentile that 10 values exceed.".constants.ring_note \
+bars = "A curve pools all runs of a point, and ends at the last percentile that 10 values exceed.".flat_notes.ring_note \
 	.if_shown("workers", workers_note).roles_note
 
 across = panels > 3 && !as_text ? 2 : 1
@@ -54,7 +54,7 @@ do for [format in formats] {
 			set tmargin at screen below(plot_top)
 			set bmargin at screen below(plot_bottom)
 			set label 4 side == 1 ? panel_name[panel] : "" at screen along(left + 6), screen below(top + 10) left font relative(letters + 2)
-			set label 5 side_name[2 * panel - 2 + side].in_unit(y_unit) at screen along(side == 1 ? left + 6 : edge), \
+			set label 5 side_name[2 * panel - 2 + side].in_unit(y_unit) at screen along(edge), \
 				screen below(plot_top - (as_text ? 32 : 15)) left font relative(letters) tc rgb quiet
 
 			# Ticks that would touch their neighbours get no label.

@@ -12,7 +12,7 @@ eval lay_out_cells
 
 set xrange [x_low:x_high]
 if (cell_width < 300) { x_step = 2 * x_step }
-thick = across > 3 ? 1.5 : 2.5
+thick = shows("dense") ? 1 : across > 3 ? 1.5 : 2.5
 dashed = 'with steps lc rgb "black" lw 1.5 dt 2'
 one_operation = (sum [i = 1:panels] (latency_name[i] ne latency_name[1])) == 0
 set style fill solid 0.25 noborder

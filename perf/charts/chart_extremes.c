@@ -7,7 +7,7 @@
 #include "monitor/base/utf8.h"
 #include "chart_fit.h"
 
-enum { TITLE_CHARACTERS = 82, TITLE_BYTES = 3 * POINT_NAME_BYTES, VALUE_BYTES = 64 };
+enum { LINE_CHARACTERS = 82, TITLE_CHARACTERS = 130, TITLE_BYTES = 3 * POINT_NAME_BYTES, VALUE_BYTES = 64 };
 
 void chart_extremes_add(struct chart_extremes *extremes, const struct run_set_point *point,
                         double value, bool at_least)
@@ -77,10 +77,12 @@ void chart_extremes_title(struct chart_page *page, const struct chart_extremes *
 
 	sentence(title, sizeof(title), "%s ranges from %s%s to %s%s", subject, low, lowest, high,
 	         highest);
+	if (utf8_width(title) > LINE_CHARACTERS)
+		sentence(title, sizeof(title), "%s: %s%s to %s%s", subject, low, lowest, high, highest);
+	if (utf8_width(title) > TITLE_CHARACTERS)
+		sentence(title, sizeof(title), "%s ranges from %s to %s", subject, low, high);
 	if (strcmp(low, high) == 0)
 		sentence(title, sizeof(title), "%s is %s", subject, low);
-	else if (utf8_width(title) > TITLE_CHARACTERS)
-		sentence(title, sizeof(title), "%s ranges from %s to %s", subject, low, high);
 	chart_page_title(page, "%s", title);
 }
 

@@ -30,8 +30,9 @@ enum {
 	LINES_MAX = 8 /* in a panel of an ordered sweep; others have CHART_SERIES_MAX */
 };
 
-/* An operation is constant if its longest duration is at most this multiple of its shortest. */
-static const double constant_ratio = 1.05;
+/* The curves of an operation are flat if its longest duration is at most this multiple of its
+ * shortest. */
+static const double flat_ratio = 2.5;
 
 static double place(double quantile)
 {
@@ -178,32 +179,66 @@ static struct chart_range range_of(const struct run_set *results, const struct c
 	return ns;
 }
 
-/* If the second operation of a pair always takes the same time, as a simulated exit does, and has no
- * limit, state that time instead of drawing it. */
-static void omit_constants(struct percentiles *chart)
+/* The number of pairs before ${pair} that ${point} has. */
+static size_t pairs_before(const struct percentiles *chart, const struct run_set_point *point,
+                           size_t pair)
+{
+	const struct histogram *sides[CHART_SIDES];
+	size_t count = 0;
+
+	for (size_t k = 0; k < pair; k++)
+		count += chart_pairs_sides(&chart->found.pairs[k], point, sides);
+	return count;
+}
+
+/* Whether the chart needs one side of a pair even if it is flat: it has a limit, or is the first
+ * operation of its pair or of some point. */
+static bool is_needed(const struct percentiles *chart, size_t index, size_t side)
+{
+	const struct chart_pair *pair = &chart->found.pairs[index];
+	const struct histogram *sides[CHART_SIDES];
+
+	for (size_t k = 0; k < chart->bound_count; k++) {
+		if (is_bound_of(chart->bounds[k], pair, side))
+			return true;
+	}
+	for (size_t i = 0; i < chart->results->count; i++) {
+		const struct run_set_point *point = &chart->results->points[i];
+
+		if (!chart_pairs_sides(pair, point, sides))
+			continue;
+		if (side == 1 ? !sides[0] : sides[1] || pairs_before(chart, point, index) == 0)
+			return true;
+	}
+	return false;
+}
+
+/* State the range of a secondary operation whose curves are flat, such as a simulated exit, instead
+ * of drawing it. */
+static void omit_flat(struct percentiles *chart)
 {
 	char notes[POINT_NAME_BYTES] = "", name[POINT_NAME_BYTES], number[UNITS_TEXT_BYTES];
 
 	for (size_t i = 0; i < chart->found.pair_count; i++) {
 		struct chart_pair *pair = &chart->found.pairs[i];
-		const struct chart_range ns = range_of(chart->results, pair, 1);
-		bool omitted = ns.high > 0 && ns.high <= constant_ratio * ns.low;
-		double unit_ns;
 
-		for (size_t k = 0; k < chart->bound_count; k++)
-			omitted &= !is_bound_of(chart->bounds[k], pair, 1);
-		if (!omitted)
-			continue;
+		for (size_t side = CHART_SIDES; side-- > 0;) {
+			const struct chart_range ns = range_of(chart->results, pair, side);
+			double unit_ns;
 
-		const char *unit = chart_page_unit_of(ns.high, &unit_ns);
+			if (ns.high == 0 || ns.high > flat_ratio * ns.low || is_needed(chart, i, side))
+				continue;
 
-		chart_pairs_name(pair, 1, name, sizeof(name));
-		units_print_number(ns.high / unit_ns, number);
-		sentence_append(notes, sizeof(notes), " The %s is always about %s %s.", name, number,
-		                unit);
-		pair->operations[1] = "";
+			const char *unit = chart_page_unit_of(ns.high, &unit_ns);
+
+			chart_pairs_name(pair, side, name, sizeof(name));
+			units_print_number(ns.high / unit_ns, number);
+			sentence_append(notes, sizeof(notes), " The %s is flat, at up to %s %s, and not drawn.",
+			                name, number, unit);
+			pair->operations[side] = "";
+		}
 	}
-	chart_page_text(chart->page, "constants", notes);
+	chart_page_text(chart->page, "flat_notes", notes);
 }
 
 static bool is_ordered(enum factor axis)
@@ -251,13 +286,9 @@ static void add_panels(struct percentiles *chart, const struct curve *curve, siz
 			continue;
 
 		/* Every point's first pair is more important than any point's second. */
-		const struct histogram *ignored[CHART_SIDES];
-		size_t priority = rank_of(chart, line.point);
+		const size_t priority = pairs_before(chart, line.point, pair) * chart->results->count +
+		                        rank_of(chart, line.point);
 
-		for (size_t k = 0; k < pair; k++) {
-			if (chart_pairs_sides(&chart->found.pairs[k], line.point, ignored))
-				priority += chart->results->count;
-		}
 		if (priority < panel->priority)
 			panel->priority = priority;
 		panel->lines[panel->count++] = line;
@@ -411,7 +442,7 @@ bool chart_percentiles(const struct run_set *results, struct chart_page *page)
 		for (size_t k = 0; k < expected->count && chart.bound_count < BOUNDS_MAX; k++)
 			add_bound(&chart, &expected->all[k]);
 	}
-	omit_constants(&chart);
+	omit_flat(&chart);
 	if (!choose_panels(&chart))
 		return false;
 

@@ -20,11 +20,19 @@
 /* The warm-up gets at most this much of the time axis, relative to the rest. */
 static const double warmup_share = 0.25;
 
-/* The throughput of one run within its measurement window. */
+/* With fewer operations per interval, the throughput of an interval is mostly chance. */
+enum { STEADY_OPERATIONS = 20 };
+
+/* A run with more rows is drawn with thin lines. */
+enum { DENSE_ROWS = 500 };
+
+/* One run within its measurement window. */
 struct window {
 	double end_s;
 	double operations, length_s;
 	double lowest_per_s;
+	size_t intervals;
+	double longest_ns; /* of the operation that is shown */
 };
 
 struct timeline {
@@ -134,13 +142,17 @@ static size_t gather(const struct chart_panel *panel, const char *operation,
 	return count;
 }
 
-static void add_to_window(struct window *window, double rate, double start_s, double end_s)
+static void add_to_window(struct window *window, const struct interval *interval, double start_s, double end_s)
 {
+	const double rate = interval->operations / interval->length_ns * 1e9;
+
 	if (start_s < 0 || start_s >= window->end_s || end_s <= start_s)
 		return;
 	window->operations += rate * (end_s - start_s);
 	window->length_s += end_s - start_s;
 	window->lowest_per_s = fmin(window->lowest_per_s, rate);
+	window->intervals++;
+	window->longest_ns = fmax(window->longest_ns, interval->max_ns);
 }
 
 static void write_row(struct timeline *chart, const struct chart_panel *panel,
@@ -153,7 +165,7 @@ static void write_row(struct timeline *chart, const struct chart_panel *panel,
 	               (double[]){ start_ns / 1e9, end_ns / 1e9, rate, interval->p50_ns / 1e6,
 	                           interval->p99_ns / 1e6, interval->max_ns / 1e6,
 	                           interval->offered_per_s });
-	add_to_window(&chart->windows[panel->number - 1], rate, start_ns / 1e9, end_ns / 1e9);
+	add_to_window(&chart->windows[panel->number - 1], interval, start_ns / 1e9, end_ns / 1e9);
 	if (end_ns / 1e9 <= chart->start_s)
 		return;
 
@@ -250,7 +262,7 @@ static void cover(struct timeline *chart, const struct chart_panel *panel)
 	}
 	chart_page_element(chart->page, "measured_end", panel->number, measured_end_s);
 	chart->windows[panel->number - 1] =
-	    (struct window){ .end_s = measured_end_s, .lowest_per_s = INFINITY };
+	    (struct window){ .end_s = measured_end_s, .lowest_per_s = INFINITY, .longest_ns = NAN };
 }
 
 /* Choose the runs by ${score}, and the part of them that the x axis shows. */
@@ -278,6 +290,8 @@ static void lay_out(struct timeline *chart, const char *upper)
 	chart_page_number(page, "x_high", chart->end_s);
 	chart_page_number(page, "x_scale", unit_s);
 	chart_page_number(page, "x_step", chart_page_step((chart->end_s - chart->start_s) / unit_s));
+	for (size_t i = 0; i < chart->count; i++)
+		chart_page_feature(page, "dense", chart->panels[i].count > DENSE_ROWS);
 	chart_page_linear_axes(page, upper, chart->highs, chart->count);
 	chart_page_time_ticks(page, "latency", chart->latency_ns, 1e6, true);
 }
@@ -312,9 +326,7 @@ static void state_dip(const struct timeline *chart)
 	}
 	const double percent = floor(100 * shares.low.value + 1e-6);
 
-	if (!shares.low.point) {
-		chart_page_title(chart->page, "No throughput in the measurement window");
-	} else if (shares.low.value == 0) {
+	if (shares.low.value == 0) {
 		chart_extremes_state(chart->page, "Throughput drops to zero during a run",
 		                     shares.low.point);
 	} else if (percent < 90) {
@@ -326,6 +338,37 @@ static void state_dip(const struct timeline *chart)
 		         percent);
 		chart_page_title(chart->page, "%s", text);
 	}
+}
+
+/* The title states the range of the longest latencies. */
+static void state_latency(const struct timeline *chart)
+{
+	const char *operation = main_operation(chart->panels);
+	struct chart_extremes longest = { 0 };
+	char subject[POINT_NAME_BYTES];
+
+	for (size_t i = 0; i < chart->count; i++) {
+		const struct chart_panel *panel = &chart->panels[i];
+
+		if (strcmp(main_operation(panel), operation) != 0)
+			operation = "";
+		chart_extremes_add(&longest, panel->point, chart->windows[i].longest_ns, false);
+	}
+	sentence(subject, sizeof(subject), "The peak %s%slatency in the window", operation, *operation ? " " : "");
+	chart_extremes_title(chart->page, &longest, subject, CHART_TIME_NS);
+}
+
+/* Whether a dip in throughput is a property of the system, and not of the arrivals or of chance. */
+static bool dips_matter(const struct timeline *chart)
+{
+	for (size_t i = 0; i < chart->count; i++) {
+		const struct window *window = &chart->windows[i];
+		const bool enough = window->operations > STEADY_OPERATIONS * (double)window->intervals;
+
+		if (!enough || free_metric_is_open(chart->panels[i].point))
+			return false;
+	}
+	return true;
 }
 
 bool chart_timeline(const struct run_set *results, struct chart_page *page)
@@ -354,12 +397,17 @@ bool chart_timeline(const struct run_set *results, struct chart_page *page)
 		chart.highs[i] *= unit_s;
 	}
 	lay_out(&chart, "rate");
-	state_dip(&chart);
+	if (high == 0)
+		return chart_page_skip(page, "timeseries.csv has no operation from a successful run");
+	if (dips_matter(&chart))
+		state_dip(&chart);
+	else
+		state_latency(&chart);
+
 	/* A long real run that sweeps nothing asks how the system behaves over time. */
 	page->answers |=
 	    chart.end_s >= 300 && results->simulated == 0 && results->count == results->scope_count;
-	return high > 0 ||
-	       chart_page_skip(page, "timeseries.csv has no operation from a successful run");
+	return true;
 }
 
 static double backlog_of(const struct csv_table *table, size_t row,
