@@ -1,18 +1,12 @@
-# The charts "network" and "items": two measures against one parameter, side by side for each group of lines.
+# The chart "network": two measures against one parameter, side by side for each group of lines.
 
 load "style.gp"
 
-if (name eq "network") {
-	title = "Network"
-	question = "Throughput (higher is better) and latency (lower is better) by round-trip time"
-	bars = "Marker: median of the runs. ".bar \
-		.(tick_name[1] eq "none" ? " none: a direct connection." : "").if_shown("closed", " Closed-loop latency: of an operation.") \
-		.if_shown("open", " Open-loop latency: item latency or response time.").ring_note
-} else {
-	title = "Item latency".(name eq "items" ? "" : " by ".x_name)
-	question = "Time from the intended start of a put until a consumer starts on it (lower is better)"
-	bars = (shows("p50") ? pooling_note.(by_run ? " ".bar : "") : "Mean: median of the runs. ".bar)." A p50 needs 20 items, and a p99 1,000.".ring_note.roles_note
-}
+title = "Network"
+question = "Throughput (higher is better) and latency (lower is better) by round-trip time"
+bars = "Marker: median of the runs. ".bar \
+	.(tick_name[1] eq "none" ? " none: a direct connection." : "").if_shown("closed", " Closed-loop latency: of an operation.") \
+	.if_shown("open", " Open-loop latency: item latency or response time.").ring_note
 # Room for slanted tick labels, of which the longest has x_slanted characters.
 slant_height = as_text ? 0 : ceil(10 * sin(x_angle * pi / 180)) * x_slanted
 legend = has_legend ? legend_below(per_panel) : 0

@@ -117,14 +117,12 @@ if_shown(feature, text) = shows(feature) ? text : ""
 grey_note(panels) = x_low < 0 || (sum [i = 1:panels] (measured_end[i] < x_high)) > 0 ? " Grey: outside the measurement window." : ""
 # For charts whose labels contain worker counts.
 workers_note = has_producers ? " 2x4: 2 producers, 4 consumers." : ""
-# For charts whose labels count the producers or the consumers alone.
-roles_note = if_shown("roles", " p: producers, c: consumers.")
 # For the charts that draw rings.
 ring_note = if_shown("ring", " A ring marks a lower bound.")
 
 # For the charts that draw single percentiles.
 pooling_note = !exists("by_run") || !by_run ? "Percentiles pool all runs." \
-	: "Open-loop percentiles: median of the runs, or pooled if runs are too short."
+	: "Percentiles: median of the runs (short runs are pooled)."
 
 # Break a text between words into lines of at most `room` characters.
 word_end(text, at) = at < 1 || at > strlen(text) || text[at:at] eq " " ? at : word_end(text, at - 1)
@@ -141,23 +139,27 @@ note_room = narrow ? 70 : 146
 measure_frame = 'frame_title = paper ? "" : drawable(frame_title); \
 	frame_subtitle = paper ? question : frame_subtitle; \
 	frame_note = paper ? "" : join(join(trim(bars), " ", runs), " ", left_out); \
-	frame_source = paper ? "" : drawable(join(suite, "; ", machine)); \
+	frame_source = paper ? "" : drawable(join("Source: ".suite, "; ", machine)); \
 	frame_note = line_count(frame_note." ".frame_source, note_room) > line_count(frame_note, note_room) \
 		? frame_note : join(frame_note, " ", frame_source); \
 	frame_source = strstrt(frame_note, frame_source) ? "" : frame_source; \
 	title_lines = line_count(frame_title, title_room); \
-	subtitle_lines = line_count(frame_subtitle, subtitle_room); \
+	question_lines = line_count(question, subtitle_room); \
+	subtitle_lines = strlen(frame_subtitle) <= subtitle_room || paper ? question_lines : question_lines + line_count(settings, subtitle_room); \
 	note_lines = line_count(frame_note, note_room); \
 	source_lines = line_count(frame_source, note_room); \
 	alert_lines = line_count(alert, int(note_room / 1.15)); \
 	more_head = (paper ? 0 : 31 * (title_lines - 1)) + 24 * (subtitle_lines - 1); \
 	more_foot = 21 * (alert_lines + note_lines + source_lines - (paper ? 0 : 1))'
+# The settings start a new line, unless the whole subtitle fits on one.
+subtitle_line(i) = subtitle_lines == 1 ? frame_subtitle \
+	: i <= question_lines ? line_of(question, subtitle_room, i) : line_of(settings, subtitle_room, i - question_lines)
 frame_left = paper ? 8 : 30
 note_at(i) = below(height - (paper ? 2 : 22) + 21 * (i - 1))
 # The labels of the frame have tags from 9000.
 frame = 'set for [i = 1:title_lines] label 9000 + i line_of(frame_title, title_room, i) \
 		at screen along(frame_left), screen below(36 + 31 * (i - 1) - more_head) left font bold(22); \
-	set for [i = 1:subtitle_lines] label 9020 + i line_of(frame_subtitle, subtitle_room, i) \
+	set for [i = 1:subtitle_lines] label 9020 + i subtitle_line(i) \
 		at screen along(frame_left), screen below((paper ? 16 : 73) - 24 * (subtitle_lines - i)) left font relative(18) \
 		tc rgb (paper ? "#000000" : quiet); \
 	set for [i = 1:alert_lines] label 9040 + i line_of(alert, int(note_room / 1.15), i) \

@@ -14,6 +14,7 @@
 
 #include "chart_axis.h"
 #include "chart_caption.h"
+#include "chart_chosen.h"
 #include "chart_files.h"
 #include "chart_gnuplot.h"
 #include "chart_page.h"
@@ -42,10 +43,10 @@ static const struct chart {
 	{ "comparison", .write = chart_comparison },
 	{ "jobs", .write = chart_jobs },
 	{ "engines", .write = chart_engines, .per_scenario = true },
-	{ "throughput", .against = &chart_throughput },
+	{ "throughput", .against = &chart_throughput, .script = "curves" },
 	{ "network", .against = &chart_network, .script = "measures" },
-	{ "load", .against = &chart_load },
-	{ "items", .against = &chart_items, .script = "measures" },
+	{ "load", .against = &chart_load, .script = "curves" },
+	{ "items", .against = &chart_items, .script = "curves" },
 	{ "backlog", .write = chart_backlog },
 	{ "percentiles", .write = chart_percentiles },
 	{ "histogram", .write = chart_histogram },
@@ -62,12 +63,18 @@ static const struct chart {
 
 enum { CHARTS = sizeof(charts) / sizeof(*charts) };
 
+/* With the shares of the roles' time, `breakdown` shows those, and the latency gets a second page.
+ */
+static const struct chart time_chart = { "breakdown", .write = chart_time, .script = "time" };
+
+static const struct chart chosen_chart = { "metric", .against = &chart_chosen, .script = "curves" };
+
 /* The first charts of this list that suit the results lead the report. */
-static const char *const leaders[] = { "comparison",  "periods", "search",  "jobs",
-	                               "timeline",    "faults",  "network", "engines",
-	                               "polling",     "storage", "load",    "fairness",
-	                               "throughput",  "loans",   "items",   "backlog",
-	                               "percentiles", "heatmap" };
+static const char *const leaders[] = { "comparison", "periods",     "search", "jobs",
+	                               "timeline",   "faults",      "metric", "engines",
+	                               "polling",    "storage",     "load",   "fairness",
+	                               "throughput", "loans",       "items",  "network",
+	                               "backlog",    "percentiles", "heatmap" };
 
 static const char *const formats[] = { "svg", "png", "pdf", NULL };
 
@@ -89,7 +96,8 @@ struct drawing {
 	size_t *ranked;
 	struct job *jobs, **end;
 	const struct chart_choice *choice;
-	enum factor axis; /* of the charts that can have any */
+	enum factor axis;     /* of the charts that can have any */
+	struct metric metric; /* of the chart metric-NAME */
 	const char *folder;
 	char scripts[PATH_MAX];
 	char formats[16]; /* separated by spaces */
@@ -105,6 +113,11 @@ struct drawing {
 static bool is_for_report(const struct drawing *drawing)
 {
 	return drawing->visit && drawing->columns == 0;
+}
+
+static bool is_selective(const struct chart_choice *choice)
+{
+	return choice->charts != NULL || choice->y != NULL;
 }
 
 static bool has_any_axis(const struct chart *chart)
@@ -152,6 +165,8 @@ static int check_axis(const struct chart_choice *choice, char *error, size_t roo
 
 	if (point_name_find(choice->x, wrong) == FACTOR_NONE)
 		return sentence(error, room, "--x: %s", wrong);
+	if (choice->y)
+		return 0;
 	for (size_t i = 0; i < CHARTS; i++) {
 		if (has_any_axis(&charts[i]) && is_listed(charts[i].name, choice->charts))
 			return 0;
@@ -167,6 +182,8 @@ int chart_check(const struct chart_choice *choice, char *error, size_t room)
 	for (size_t i = 0; i < CHARTS; i++)
 		names[i] = charts[i].name;
 	failure = check_list(choice->charts, "chart", names, error, room);
+	if (!failure && choice->y)
+		failure = chart_chosen_find(choice->y, &(struct metric){ 0 }, error, room);
 	if (!failure && choice->x)
 		failure = check_axis(choice, error, room);
 	return failure ? failure : check_list(choice->formats, "format", formats, error, room);
@@ -327,7 +344,7 @@ static void leave_out(const struct drawing *drawing, const struct chart_page *pa
 	if (drawing->visit)
 		drawing->visit(&(struct chart_bare){ .name = page->name, .left_out = page->reason },
 		               drawing->context);
-	else if (!drawing->choice->terse && drawing->choice->charts != NULL)
+	else if (!drawing->choice->terse && is_selective(drawing->choice))
 		fprintf(drawing->report, "%s: left out: %s\n", page->name, page->reason);
 }
 
@@ -368,6 +385,7 @@ static void add_page(struct drawing *drawing, const struct chart *chart,
 	job->page.series = drawing->series;
 	job->page.as_text = drawing->columns > 0;
 	job->page.ranked = drawing->ranked;
+	job->page.metric = &drawing->metric;
 	if (is_export(drawing))
 		chart_files_remove_one(drawing->folder, job->name, "pdf");
 	else
@@ -376,6 +394,10 @@ static void add_page(struct drawing *drawing, const struct chart *chart,
 	job->error = errno;
 	if (job->made == 0)
 		chart_files_remove(drawing->folder, job->name);
+	if (job->made == 0 && page->optional) {
+		free(job);
+		return;
+	}
 	*drawing->end = job;
 	drawing->end = &job->next;
 }
@@ -457,7 +479,7 @@ static void run_jobs(struct drawing *drawing)
 
 /* Queue the main page, and then a page NAME-KEY for each key that other scenarios sweep instead,
  * or a page NAME-SCENARIO for each further scenario. */
-static void add_chart(struct drawing *drawing, const struct chart *chart)
+static void add_chart(struct drawing *drawing, const struct chart *chart, const char *main_name)
 {
 	const struct run_set *results = &drawing->findings->results;
 	const bool paged = has_any_axis(chart) && !drawing->choice->x;
@@ -465,12 +487,10 @@ static void add_chart(struct drawing *drawing, const struct chart *chart)
 	const struct run_set_point *scenario =
 	    chart->per_scenario ? chart_systems_next(results, NULL) : NULL;
 	char name[CHART_FILES_NAME_BYTES];
-	struct chart_page page = { .name = chart->name,
-		                   .axis = drawing->axis,
-		                   .scenario = scenario };
+	struct chart_page page = { .name = main_name, .axis = drawing->axis, .scenario = scenario };
 
 	if ((has_any_axis(chart) || chart->per_scenario) && !is_export(drawing))
-		chart_files_remove_pages(drawing->folder, chart->name);
+		chart_files_remove_pages(drawing->folder, main_name);
 	if (paged)
 		page.main = drawing->axis;
 	add_page(drawing, chart, &page);
@@ -479,7 +499,7 @@ static void add_chart(struct drawing *drawing, const struct chart *chart)
 			continue;
 		const char *key = chart_axis_page_name(axis, further | FACTOR_BIT(drawing->axis));
 
-		chart_files_name_page(chart->name, key, axis, name);
+		chart_files_name_page(main_name, key, axis, name);
 		page = (struct chart_page){ .name = name, .axis = axis, .main = drawing->axis };
 		add_page(drawing, chart, &page);
 	}
@@ -487,9 +507,61 @@ static void add_chart(struct drawing *drawing, const struct chart *chart)
 		scenario = chart_systems_next(results, scenario);
 		if (!scenario)
 			break;
-		chart_files_name_page(chart->name, scenario->scenario, number, name);
+		chart_files_name_page(main_name, scenario->scenario, number, name);
 		page = (struct chart_page){ .name = name, .scenario = scenario };
 		add_page(drawing, chart, &page);
+	}
+}
+
+static void add_breakdown(struct drawing *drawing, const struct chart *latency)
+{
+	if (!is_export(drawing))
+		chart_files_remove_pages(drawing->folder, latency->name);
+	if (!chart_time_is_known(&drawing->findings->results)) {
+		add_chart(drawing, latency, latency->name);
+		return;
+	}
+	add_chart(drawing, &time_chart, time_chart.name);
+	add_page(drawing, latency,
+	         &(struct chart_page){ .name = "breakdown-latency", .optional = true });
+}
+
+/* Queue the chart of --y or, among all charts, that of the metric that answers the question. */
+static void add_chosen(struct drawing *drawing, bool all)
+{
+	const struct metric *answer =
+	    all ? chart_chosen_default(&drawing->findings->results, drawing->axis) : NULL;
+	char name[CHART_FILES_NAME_BYTES], error[SENTENCE_BYTES];
+
+	if (answer != NULL) {
+		drawing->metric = *answer;
+	} else if (drawing->choice->y == NULL) {
+		return;
+	} else if (chart_chosen_find(drawing->choice->y, &drawing->metric, error, sizeof(error))) {
+		report_failure(drawing, chosen_chart.name, error);
+		return;
+	}
+	chart_files_name_page(chosen_chart.name, drawing->metric.name, 1, name);
+	add_chart(drawing, &chosen_chart, name);
+}
+
+static void add_charts(struct drawing *drawing)
+{
+	const char *wanted = drawing->choice->charts;
+
+	if (wanted == NULL && drawing->choice->y != NULL)
+		wanted = "";
+	if (wanted == NULL && run_set_is_against(&drawing->findings->results))
+		wanted = "comparison";
+
+	add_chosen(drawing, wanted == NULL);
+	for (const struct chart *chart = charts; chart < charts + CHARTS; chart++) {
+		if (!is_listed(chart->name, wanted))
+			continue;
+		if (chart->write == chart_breakdown)
+			add_breakdown(drawing, chart);
+		else
+			add_chart(drawing, chart, chart->name);
 	}
 }
 
@@ -547,20 +619,13 @@ static int draw_all(struct drawing *drawing)
 		fprintf(drawing->report, "%s\n", error);
 		drawing->failed++;
 	} else {
-		const char *wanted = drawing->choice->charts;
-
-		if (wanted == NULL && run_set_is_against(&drawing->findings->results))
-			wanted = "comparison";
-		for (size_t i = 0; i < CHARTS; i++) {
-			if (is_listed(charts[i].name, wanted))
-				add_chart(drawing, &charts[i]);
-		}
+		add_charts(drawing);
 		if (is_for_report(drawing))
 			choose_leaders(drawing);
 		run_jobs(drawing);
 		end_list(drawing);
 		if (drawing->drawn + drawing->failed == 0 && !drawing->visit &&
-		    !drawing->choice->charts && !drawing->choice->terse)
+		    !is_selective(drawing->choice) && !drawing->choice->terse)
 			fputs("no chart applies to these results; --chart NAME gives the reason\n",
 			      drawing->report);
 	}

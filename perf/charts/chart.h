@@ -26,6 +26,7 @@ struct chart_choice {
 	const char *charts;  /* names with commas between */
 	const char *formats; /* likewise, of svg, png and pdf */
 	const char *x;       /* the key on the x axis; NULL: the one that is swept */
+	const char *y; /* a metric to draw against that key; then `charts` is none by default */
 	enum chart_style style;
 	bool terse;    /* say only which were drawn, in one line, and what went wrong */
 	bool unlisted; /* with terse: omit that line too */

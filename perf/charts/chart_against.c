@@ -7,6 +7,7 @@
 #include "chart_fit.h"
 #include "chart_series.h"
 #include "chart_metric.h"
+#include "perf/analysis/curve.h"
 
 static int by_position(const void *left, const void *right)
 {
@@ -19,27 +20,10 @@ static int by_position(const void *left, const void *right)
 	return (a->point > b->point) - (a->point < b->point);
 }
 
-/* Whether to number lines with chart_series.h, which gives a line one colour in all charts. */
-static bool has_suite_series(const struct chart_against *chart)
-{
-	return chart->axis == FACTOR_WORKERS;
-}
-
-/* Whether ${a} and ${b} are on one line. ${across} has the factors that distinguish the series. */
-static bool are_joined(const struct chart_against *chart, const struct run_set_point *a,
-                       const struct run_set_point *b, factor_set across)
-{
-	if (chart->kind->joined)
-		return chart->kind->joined(a, b);
-	return a->scope == b->scope &&
-	       (chart->kind->by_series ? run_set_agree(a, b, across)
-	                               : run_set_alike(a, b, FACTOR_BIT(chart->axis)));
-}
-
-/* Give ${mark}, a plotted point, two group IDs. ->line is the index of the first mark on the same
- * line, and ->value that of the first mark with the same x value. If x is the worker count, the IDs
- * are the series number and the producer count instead. */
-static void classify(const struct chart_against *chart, struct chart_mark *mark, factor_set across)
+/* Give ${mark}, a plotted point, two group IDs. ->value is the index of the first mark with the
+ * same x value, or the producer count if x is the worker count. If the kind has its own rule for
+ * lines, ->line becomes the index of the first mark on the same line. */
+static void classify(const struct chart_against *chart, struct chart_mark *mark)
 {
 	const struct run_set_point *point = mark->point;
 
@@ -48,13 +32,45 @@ static void classify(const struct chart_against *chart, struct chart_mark *mark,
 
 		if (other && run_set_same(other, point, chart->axis))
 			mark->value = i;
-		if (other && are_joined(chart, other, point, across))
+		if (other && chart->kind->joined && chart->kind->joined(other, point))
 			mark->line = i;
 	}
-	if (has_suite_series(chart)) {
-		mark->line = chart_series_of(chart->page, point);
+	if (chart->axis == FACTOR_WORKERS)
 		mark->value = point->factors[FACTOR_WORKERS].same;
+}
+
+static void number_curve(const struct chart_against *chart, const struct curve *curve)
+{
+	const struct run_set_point *points = chart->results->points, *first = curve->points[0];
+
+	for (size_t i = 0; i < curve->count; i++) {
+		if (curve->points[i] < first)
+			first = curve->points[i];
 	}
+	for (size_t i = 0; i < curve->count; i++)
+		chart->marks[curve->points[i] - points].line = (size_t)(first - points);
+}
+
+/* Set the line of every point's mark to the index of the first point of its curve. */
+static bool number_curves(const struct chart_against *chart)
+{
+	struct curves curves;
+	const bool good =
+	    curves_init(&curves, chart->results, &chart->results->all, chart->axis) == 0;
+
+	for (size_t i = 0; i < curves.count; i++)
+		number_curve(chart, &curves.all[i]);
+	curves_fini(&curves);
+	return good || chart_page_skip(chart->page, "out of memory");
+}
+
+static bool measure(const struct chart_against *chart, const struct run_set_point *point,
+                    struct spread *y)
+{
+	if (chart->kind->measure != NULL)
+		return chart->kind->measure(chart->results, point, y);
+	*y = run_set_metric(chart->results, point, chart->page->metric);
+	return y->count > 0;
 }
 
 /* Keep at most lines_max lines, those whose points come first in page->ranked. Renumber them from
@@ -84,29 +100,25 @@ static void keep_lines(struct chart_against *chart, size_t *lines)
 struct chart_against chart_against_find(struct chart_page *page, const struct chart_kind *kind)
 {
 	const struct run_set *results = page->results;
-	const enum factor axis = kind->axis != FACTOR_NONE ? kind->axis : page->axis;
+	const enum factor axis = kind->axis != FACTOR_NONE ? kind->axis : chart_axis_of(page);
 	struct chart_mark *marks = chart_page_alloc(page, results->count, sizeof(*marks));
 	size_t *lines = chart_page_alloc(page, results->count, sizeof(*lines));
 	struct chart_against chart = { results, page, kind, marks, .axis = axis };
-	factor_set across = 0;
 	bool on_page = true;
 
-	if (!marks || !lines)
+	chart.by_workers = (kind->axis != FACTOR_NONE ? axis : page->axis) == FACTOR_WORKERS;
+	if (!marks || !lines || !number_curves(&chart))
 		return chart;
 	for (size_t i = 0; i < results->count; i++) {
 		const struct run_set_point *point = &results->points[i];
-		const bool new_scope = i == 0 || point->scope != point[-1].scope;
 
-		if (new_scope)
+		if (i == 0 || point->scope != point[-1].scope)
 			on_page = chart_axis_shows(page, point->scope);
-		if (new_scope && kind->by_series)
-			across = run_set_across(results, point->scope, axis);
-		if (!on_page || point->count == 0 || !kind->measure(results, point, marks[i].y))
+		if (!on_page || point->count == 0 || !measure(&chart, point, marks[i].y))
 			continue;
-		chart_page_feature(page, "roles", across & factor_parts(FACTOR_WORKERS));
 		marks[i].point = point;
 		marks[i].x = point->factors[axis].number;
-		classify(&chart, &marks[i], across);
+		classify(&chart, &marks[i]);
 	}
 	keep_lines(&chart, lines);
 	qsort(marks, chart.count, sizeof(*marks), by_position);
@@ -184,14 +196,31 @@ void chart_against_ticks(const struct chart_against *chart, double margin)
 	chart_page_number(chart->page, "x_ticks", (double)ticks);
 }
 
-static void name_factors(const struct chart_against *chart, const struct run_set_point *point,
+static factor_set across_of(const struct chart_against *chart, const struct run_set_point *point)
+{
+	return run_set_across(chart->results, point->scope, chart->axis);
+}
+
+void chart_against_label(const struct chart_against *chart, size_t line,
                          char text[POINT_NAME_BYTES])
 {
-	if (has_suite_series(chart))
-		chart_series_factors(chart->results, point, text);
-	else
-		point_name_apart(point, run_set_across(chart->results, point->scope, chart->axis),
-		                 text);
+	const struct run_set_point *point = chart_against_first(chart, line);
+
+	chart_fit_label(chart->results, point, across_of(chart, point),
+	                chart->results->scope_count > 1, text);
+}
+
+void chart_against_label_mark(const struct chart_against *chart, const struct chart_mark *mark,
+                              char text[POINT_NAME_BYTES])
+{
+	factor_set factors = across_of(chart, mark->point);
+
+	for (size_t i = 0; i < chart->count; i++) {
+		if (!run_set_same(chart->marks[i].point, mark->point, chart->axis))
+			factors |= FACTOR_BIT(chart->axis);
+	}
+	chart_fit_label(chart->results, mark->point, factors, chart->results->scope_count > 1,
+	                text);
 }
 
 void chart_against_name(const struct chart_against *chart, size_t line, bool with_scenario,
@@ -200,7 +229,7 @@ void chart_against_name(const struct chart_against *chart, size_t line, bool wit
 	const struct run_set_point *point = chart_against_first(chart, line);
 	char factors[POINT_NAME_BYTES];
 
-	name_factors(chart, point, factors);
+	point_name_apart(point, across_of(chart, point), factors);
 	point_name_join(with_scenario ? point->scenario : "", factors, text);
 }
 
@@ -214,13 +243,11 @@ bool chart_against_legends(const struct chart_against *chart, bool with_scenario
 	for (size_t line = 0; line < chart->lines; line++) {
 		const struct run_set_point *point = chart_against_first(chart, line);
 		const size_t i = line % per_panel;
-		char factors[POINT_NAME_BYTES];
 
-		entries[i].series =
-		    has_suite_series(chart) ? chart_series_of(chart->page, point) : line;
-		name_factors(chart, point, factors);
-		chart_fit(chart->results, with_scenario ? point->scenario : "", factors,
-		          CHART_NAME_MAX, entries[i].name);
+		/* A series has one colour in all charts. */
+		entries[i].series = chart->by_workers ? chart_series_of(chart->page, point) : line;
+		chart_fit_label(chart->results, point, across_of(chart, point), with_scenario,
+		                entries[i].name);
 		if (i + 1 == per_panel || line + 1 == chart->lines)
 			chart_series_panel(chart->page, panels++ * per_panel + 1, entries, i + 1);
 	}

@@ -12,7 +12,8 @@ struct chart_mark {
 	const struct run_set_point *point;
 	size_t line;  /* the index of the mark's line, from 0 */
 	double x;     /* the numeric value of the factor */
-	double aside; /* an offset from x that keeps marks from overlapping */
+	double aside; /* an offset that keeps the marks of a category from overlapping */
+	bool hollow;  /* the point did not sustain its load */
 	size_t value; /* a tie-breaker for different values with the same x */
 	struct spread y[CHART_MEASURES_MAX]; /* the count is 0 if a measure is unknown */
 };
@@ -23,19 +24,19 @@ struct chart_against {
 	const struct chart_kind *kind;
 	struct chart_mark *marks; /* sorted along the x axis */
 	size_t count, lines;
-	enum factor axis; /* kind->axis, or page->axis if that is FACTOR_NONE */
+	enum factor axis; /* see chart_axis_of() */
+	bool by_workers;  /* that axis is the workers, or the only role whose number varies */
 };
 
 struct chart_kind {
 	enum factor axis;   /* the x axis; FACTOR_NONE: chosen by chart_axis.h */
-	bool by_series;     /* each line is a series; see chart_series.h */
 	size_t lines_max;   /* 0: no limit */
 	const char *column; /* runs without a value in this column are not drawn; may be NULL */
-	/* Store the y values of ${point} in ${y}. Returns false to omit the point. */
+	/* Store the y values of ${point} in ${y}. Returns false to omit the point. If this is NULL,
+	 * y[0] is the page's metric. */
 	bool (*measure)(const struct run_set *results, const struct run_set_point *point,
 	                struct spread *y);
-	/* Whether a line joins two points. If this is NULL, a line joins the points of one scenario
-	 * that differ only in the axis. */
+	/* Whether a line joins two points. If this is NULL, each line is a curve; see curve.h. */
 	bool (*joined)(const struct run_set_point *a, const struct run_set_point *b);
 	void (*write)(struct chart_against *chart);
 	const char *nothing; /* the reason to report if there is nothing to draw */
@@ -66,7 +67,14 @@ void chart_against_ticks(const struct chart_against *chart, double margin);
  * Returns whether a legend is needed: there are several lines or several scenarios. */
 bool chart_against_legends(const struct chart_against *chart, bool with_scenario);
 
-/* Label ${line} with its factors and, if ${with_scenario} is set, its scenario's full name. */
+/* Name what distinguishes ${line}, or ${mark}, from the others. The result may be empty. */
+void chart_against_label(const struct chart_against *chart, size_t line,
+                         char text[POINT_NAME_BYTES]);
+void chart_against_label_mark(const struct chart_against *chart, const struct chart_mark *mark,
+                              char text[POINT_NAME_BYTES]);
+
+/* The title of a data block: the factors of ${line} and, if ${with_scenario} is set, its scenario's
+ * full name. */
 void chart_against_name(const struct chart_against *chart, size_t line, bool with_scenario,
                         char text[POINT_NAME_BYTES]);
 

@@ -4,7 +4,21 @@
 #include <math.h>
 #include <string.h>
 
+#include "chart_fit.h"
 #include "monitor/base/sentence.h"
+#include "perf/analysis/curve.h"
+
+/* Up to this ratio of the most workers to the fewest, a linear scale shows them all well. */
+enum { LINEAR_WORKERS_MAX = 10 };
+
+/* The axis of the page on which ${scope} belongs. Sweeps of different roles share a page. */
+static enum factor page_axis(const struct run_set *results, const struct run_set_scope *scope)
+{
+	const enum factor axis = curve_axis(results, scope);
+	const bool is_role = factor_whole(axis) == FACTOR_WORKERS;
+
+	return is_role && (scope->axes & FACTOR_BIT(FACTOR_WORKERS)) ? FACTOR_WORKERS : axis;
+}
 
 enum factor chart_axis_main(const struct run_set *results)
 {
@@ -12,7 +26,7 @@ enum factor chart_axis_main(const struct run_set *results)
 	enum factor best = FACTOR_WORKERS;
 
 	for (size_t i = 0; i < results->scope_count; i++)
-		points[run_set_swept(results, &results->scopes[i])] += results->scopes[i].count;
+		points[page_axis(results, &results->scopes[i])] += results->scopes[i].count;
 	for (enum factor factor = FACTOR_NONE + 1; factor < FACTORS; factor++) {
 		if (points[factor] > points[best])
 			best = factor;
@@ -32,9 +46,43 @@ bool chart_axis_shows(const struct chart_page *page, const struct run_set_scope 
 		return true;
 	if (page->axis == FACTOR_WORKERS && page->main == FACTOR_WORKERS)
 		return !(scope->axes & factor_parts(FACTOR_WORKERS));
-	const enum factor swept = run_set_swept(page->results, scope);
+	const enum factor swept = page_axis(page->results, scope);
 
 	return page->axis == (swept == FACTOR_NONE ? page->main : swept);
+}
+
+static bool all_have(const struct chart_page *page, enum factor role)
+{
+	for (size_t i = 0; i < page->results->count; i++) {
+		const struct run_set_point *point = &page->results->points[i];
+
+		if (point->factors[role].number <= 0 && chart_axis_shows(page, point->scope))
+			return false;
+	}
+	return true;
+}
+
+enum factor chart_axis_of(const struct chart_page *page)
+{
+	const struct run_set *results = page->results;
+	enum factor role = FACTOR_NONE;
+
+	if (page->axis != FACTOR_WORKERS)
+		return page->axis;
+
+	for (size_t i = 0; i < results->scope_count; i++) {
+		const struct run_set_scope *scope = &results->scopes[i];
+
+		if (!(scope->varying & FACTOR_BIT(FACTOR_WORKERS)) ||
+		    !chart_axis_shows(page, scope))
+			continue;
+		const enum factor own = chart_fit_role(scope);
+
+		if (role != FACTOR_NONE && own != role)
+			return FACTOR_WORKERS;
+		role = own;
+	}
+	return role != FACTOR_NONE && all_have(page, role) ? role : FACTOR_WORKERS;
 }
 
 factor_set chart_axis_further(const struct run_set *results, enum factor main)
@@ -44,7 +92,7 @@ factor_set chart_axis_further(const struct run_set *results, enum factor main)
 
 	for (size_t i = 0; i < results->scope_count; i++) {
 		const struct run_set_scope *scope = &results->scopes[i];
-		const factor_set axis = FACTOR_BIT(run_set_swept(results, scope));
+		const factor_set axis = FACTOR_BIT(page_axis(results, scope));
 
 		axes |= axis;
 		if (scope->telling & FACTOR_BIT(FACTOR_WORKERS))
@@ -82,26 +130,9 @@ static bool begins_tick(const struct chart_against *chart, size_t mark)
 	       !run_set_same(chart->marks[mark - 1].point, chart->marks[mark].point, chart->axis);
 }
 
-/* Whether only the producers or only the consumers vary. */
-static bool is_one_sided(const struct chart_against *chart)
-{
-	const struct run_set_point *first = chart->marks[0].point;
-	bool producers = true, consumers = true;
-
-	for (size_t i = 0; i < chart->count; i++) {
-		const struct run_set_point *point = chart->marks[i].point;
-
-		if (point->producers <= 0 || point->processes != first->processes)
-			return false;
-		producers &= point->producers == first->producers;
-		consumers &= point->consumers == first->consumers;
-	}
-	return producers || consumers;
-}
-
 /* Set each mark's x from its worker count. Returns whether the counts form a sequence, such as 1x1,
- * 2x2, 4x4 or 1x1, 1x2, 1x4 (producers x consumers), or 1, 2, 4 processes. */
-static bool place_workers(const struct chart_against *chart)
+ * 2x2, 4x4 (producers x consumers) or 1, 2, 4 processes, which gets a logarithmic scale. */
+static bool place_workers(const struct chart_against *chart, char label[POINT_NAME_BYTES])
 {
 	bool ordered = true, paired = true, alone = true;
 	size_t ticks = 0;
@@ -122,11 +153,11 @@ static bool place_workers(const struct chart_against *chart)
 		          : paired ? log2((double)mark->point->producers)
 		                   : log2((double)mark->point->processes);
 	}
-	chart_page_text(chart->page, "x_label",
-	                paired  ? "producers x consumers"
-	                : alone ? (ordered && ticks > 2 ? "processes [log scale]" : "processes")
-	                        : "processes, or producers x consumers");
-	return ordered || is_one_sided(chart);
+	const char *name = alone ? "processes" : "processes, or producers x consumers";
+
+	sentence(label, POINT_NAME_BYTES, "%s%s", paired ? "producers x consumers" : name,
+	         ordered && ticks > 2 ? " [log scale]" : "");
+	return ordered;
 }
 
 /* Whether all x values are numbers. A distribution counts as a number only if it is constant. */
@@ -183,13 +214,17 @@ static struct scale try_scale(const struct chart_against *chart, bool logarithmi
 }
 
 /* Position the marks on a linear or logarithmic scale. Returns the suffix for the axis label. */
-static const char *place_numbers(const struct chart_against *chart)
+static const char *place_numbers(const struct chart_against *chart,
+                                 struct chart_axis_layout *layout)
 {
 	const struct scale linear = try_scale(chart, false), logarithmic = try_scale(chart, true);
 	const bool has_zero = logarithmic.first > linear.first;
 	/* Use a logarithmic scale if it spaces the ticks more evenly. It cannot show 0, so require
 	 * a much larger advantage if 0 is among the values. */
-	const bool by_log = logarithmic.evenness > linear.evenness * (has_zero ? 5 : 1.2);
+	const bool few_workers = factor_whole(chart->axis) == FACTOR_WORKERS &&
+	                         linear.low + linear.span <= LINEAR_WORKERS_MAX * linear.low;
+	const bool by_log =
+	    !few_workers && logarithmic.evenness > linear.evenness * (has_zero ? 5 : 1.2);
 	const struct scale *scale = by_log ? &logarithmic : &linear;
 	const double step = scale->values > 1 ? scale->span / (double)(scale->values - 1) : 1;
 	double left = 0;
@@ -201,6 +236,9 @@ static const char *place_numbers(const struct chart_against *chart)
 			left--;
 		chart->marks[i].x = left;
 	}
+	layout->logarithmic = by_log;
+	if (!by_log && scale->first == 0 && 3 * scale->low <= scale->span)
+		layout->low = -scale->low / step; /* start at 0, so that proportions show */
 	return !by_log ? "" : has_zero ? " [log scale, except 0]" : " [log scale]";
 }
 
@@ -223,10 +261,10 @@ static void shorten_workers(char *name)
 }
 
 /* Write the x ticks. Slant crowded labels unless ${upright}, and omit those that still overlap. */
-static void write_ticks(const struct chart_against *chart, bool upright, size_t characters)
+static void write_ticks(const struct chart_against *chart, const struct chart_axis_layout *layout,
+                        bool upright, size_t characters)
 {
-	const double low = chart->marks[0].x - 0.5, high = chart->marks[chart->count - 1].x + 0.5;
-	const double character = (high - low) / (double)characters;
+	const double character = (layout->high - layout->low) / (double)characters;
 	/* A reader cannot infer an omitted commit, so make room with vertical labels. */
 	const double slanted_width = 2.6 * character;
 	const bool vertical = chart->axis == FACTOR_BUILD && slanted_width > 1;
@@ -241,7 +279,7 @@ static void write_ticks(const struct chart_against *chart, bool upright, size_t 
 		if (!begins_tick(chart, i))
 			continue;
 		point_name_value(mark->point, chart->axis, name);
-		if (chart->axis == FACTOR_WORKERS)
+		if (factor_whole(chart->axis) == FACTOR_WORKERS)
 			shorten_workers(name);
 		const double half = character * ((double)strlen(name) + 0.6) / 2;
 		const bool fits = mark->x - half >= free_from;
@@ -253,15 +291,13 @@ static void write_ticks(const struct chart_against *chart, bool upright, size_t 
 			labelled = mark->x;
 			free_from = mark->x + half;
 		}
-		slanted += !fits;
+		slanted += !fits && !upright;
 		chart_page_element(chart->page, "tick_at", ++ticks, mark->x);
 		chart_page_entry(chart->page, "tick_name", ticks, name);
 	}
 	chart_page_number(chart->page, "ticks", (double)ticks);
 	chart_page_number(chart->page, "x_slanted", slanted > 0 ? (double)longest : 0);
 	chart_page_number(chart->page, "x_angle", vertical ? 90 : 35);
-	chart_page_number(chart->page, "x_low", low);
-	chart_page_number(chart->page, "x_high", high);
 }
 
 /* Return the x offset of a mark, so that error bars at the same position do not overlap. The total
@@ -283,30 +319,47 @@ static double aside(const struct chart_against *chart, size_t index)
 	                     fmin(0.07, 0.25 / (double)(all - 1));
 }
 
-void chart_axis_lay_out(const struct chart_against *chart, size_t characters)
+/* Leave a margin beside the outer marks: half a step for categories, and less on a scale. */
+static void set_range(const struct chart_against *chart, struct chart_axis_layout *layout)
+{
+	const double first = chart->marks[0].x, last = chart->marks[chart->count - 1].x;
+	const double margin = layout->joined ? 0.04 * (last - first) : 0.5;
+
+	layout->low = fmin(layout->low, first - margin);
+	layout->high = last + margin;
+	chart_page_number(chart->page, "x_low", layout->low);
+	chart_page_number(chart->page, "x_high", layout->high);
+	chart_page_number(chart->page, "x_first", first);
+	chart_page_number(chart->page, "x_last", last);
+}
+
+struct chart_axis_layout chart_axis_lay_out(const struct chart_against *chart, size_t characters)
 {
 	const char *name = chart_axis_title(chart->results, chart->axis);
+	struct chart_axis_layout layout = { .low = INFINITY };
 	char label[POINT_NAME_BYTES];
-	bool ordered;
+	bool on_scale = false;
 
+	sentence(label, sizeof(label), "%s", name);
 	if (chart->axis == FACTOR_WORKERS) {
-		ordered = place_workers(chart);
+		on_scale = layout.logarithmic = place_workers(chart, label);
 		name = "number of workers";
-	} else if (chart->axis == FACTOR_BUILD) {
-		ordered = true;
-		place_categories(chart);
-		chart_page_text(chart->page, "x_label", name);
+	} else if (is_numeric(chart)) {
+		on_scale = true;
+		sentence_append(label, sizeof(label), "%s", place_numbers(chart, &layout));
 	} else {
-		ordered = is_numeric(chart);
-		if (!ordered)
-			place_categories(chart);
-		sentence(label, sizeof(label), "%s%s", name, ordered ? place_numbers(chart) : "");
-		chart_page_text(chart->page, "x_label", label);
+		place_categories(chart);
 	}
-	chart_page_text(chart->page, "x_name", name);
-	write_ticks(chart, ordered && chart->page->as_text, characters);
-	for (size_t i = 0; i < chart->count; i++)
+
+	const bool ordered = on_scale || chart->axis == FACTOR_BUILD;
+
+	layout.joined = ordered && chart->marks[chart->count - 1].x > chart->marks[0].x;
+	for (size_t i = 0; i < chart->count && !layout.joined; i++)
 		chart->marks[i].aside = aside(chart, i);
-	chart_page_number(chart->page, "joined",
-	                  ordered && chart->marks[chart->count - 1].x > chart->marks[0].x);
+	set_range(chart, &layout);
+	write_ticks(chart, &layout, on_scale || (ordered && chart->page->as_text), characters);
+	chart_page_text(chart->page, "x_label", label);
+	chart_page_text(chart->page, "x_name", name);
+	chart_page_number(chart->page, "joined", layout.joined);
+	return layout;
 }

@@ -10,6 +10,10 @@
  * many values as the winner. */
 enum factor chart_axis_main(const struct run_set *results);
 
+/* The x axis of ${page}. If that is the workers, and all scenarios vary the same role, it is that
+ * role. */
+enum factor chart_axis_of(const struct chart_page *page);
+
 /* Whether ${page} shows the scenario ${scope}. A scenario is on the page of the key that it varies
  * most, or else on the main page. A main page by worker count shows all scenarios except matrices
  * such as producers by consumers, whose points have no order on that axis. */
@@ -27,15 +31,21 @@ const char *chart_axis_page_name(enum factor axis, factor_set all);
 /* The title of ${axis}: its key, or "commit" for builds that have commits. */
 const char *chart_axis_title(const struct run_set *results, enum factor axis);
 
+struct chart_axis_layout {
+	bool joined; /* lines may join the marks */
+	bool logarithmic;
+	double low, high;
+};
+
 /**
  * chart_axis_lay_out(chart, characters):
  * Replace the x of each mark with its position; neighbouring values are about 1 apart. Numbers are
  * placed on a linear or logarithmic scale, whichever spaces them more evenly, with `none` to their
- * left. Other values are categories. Sets the script's x_name, x_label, x_low, x_high, x_slanted,
- * x_angle, ticks, tick_at, tick_name and joined, which is 1 if lines may join the marks. The axis
- * is ${characters} wide.
+ * left. A small range of workers is always linear. Other values are categories. Sets the script's
+ * x_name, x_label, x_low, x_high, x_slanted, x_angle, ticks, tick_at, tick_name and joined, which
+ * is 1 if lines may join the marks. The axis is ${characters} wide.
  */
-void chart_axis_lay_out(const struct chart_against *chart, size_t characters);
+struct chart_axis_layout chart_axis_lay_out(const struct chart_against *chart, size_t characters);
 
 /* Whether ${mark} is drawn off the numeric scale, as `none` is, so that no line may join it. */
 bool chart_axis_is_apart(const struct chart_against *chart, const struct chart_mark *mark);

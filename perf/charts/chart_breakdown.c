@@ -11,13 +11,19 @@
 
 #include "chart_fit.h"
 #include "chart_rows.h"
+#include "chart_scale.h"
+#include "monitor/base/sentence.h"
 
-enum { BARS_MAX = 30, ROW_NAME_MAX = 56 };
+enum { BARS_MAX = 30 };
 
 enum part { LAG, SERVICE, WAIT, HOLD, EXIT, BUFFER, PARTS };
 
 static const char *const part_names[PARTS] = { "start delay", "service time", "enter",
 	                                       "hold",        "exit",         "in the buffer" };
+
+/* In the legend, "service time" would suggest the work on an item. */
+static const char *const part_labels[PARTS] = { "start delay", "in the call", "enter",
+	                                        "hold",        "exit",        "in the buffer" };
 
 struct bar {
 	const struct run_set_point *point;
@@ -135,60 +141,116 @@ static void write_part(struct breakdown *chart, enum part part, double unit_ns)
 	}
 }
 
-static void write_bars(struct breakdown *chart)
+static double total_ns(const struct bar *bar)
 {
-	double least_ns = INFINITY, most_ns = 0, unit_ns;
-	bool used[PARTS] = { false };
+	double sum_ns = 0;
 
-	chart_page_number(chart->page, "rows", (double)chart->count);
-	for (size_t i = 0; i < chart->count; i++) {
-		char factors[POINT_NAME_BYTES], rest[POINT_NAME_BYTES], name[POINT_NAME_BYTES];
-		double sum_ns = 0;
+	for (enum part part = 0; part < PARTS; part++)
+		sum_ns += bar->part_ns[part];
+	return sum_ns;
+}
 
-		chart_page_draws(chart->page, chart->bars[i].point, NULL);
-		point_name(chart->bars[i].point, factors);
-		point_name_join(factors, chart->bars[i].operation, rest);
-		chart_fit(chart->results, chart->bars[i].point->scenario, rest, ROW_NAME_MAX, name);
-		chart_page_name(chart->page, "row_name", i + 1, name);
-		chart_page_entry(chart->page, "row_mark", i + 1,
-		                 pooled_any_at_least(chart->bars[i].point) ? ">" : "");
-		for (enum part part = 0; part < PARTS; part++) {
-			sum_ns += chart->bars[i].part_ns[part];
-			used[part] |= chart->bars[i].part_ns[part] > 0;
-		}
-		least_ns = fmin(least_ns, sum_ns);
-		most_ns = fmax(most_ns, sum_ns);
-	}
-	unit_ns = chart_page_unit(chart->page, "x", most_ns / 2);
-	chart_page_number(chart->page, "x_high", most_ns / unit_ns * 1.05);
-	chart_page_number(chart->page, "parts", PARTS);
-	for (enum part part = 0; part < PARTS; part++) {
-		chart_page_entry(chart->page, "part_name", part + 1,
-		                 used[part] ? part_names[part] : "");
+static void write_data(struct breakdown *chart)
+{
+	double most_ns = 0;
+
+	for (size_t i = 0; i < chart->count; i++)
+		most_ns = fmax(most_ns, total_ns(&chart->bars[i]));
+
+	const double unit_ns = chart_page_unit(chart->page, "x", most_ns / 2);
+
+	for (enum part part = 0; part < PARTS; part++)
 		write_part(chart, part, unit_ns);
+	for (size_t i = 0; i < chart->count; i++)
+		chart_page_element(chart->page, "row_total", i + 1,
+		                   total_ns(&chart->bars[i]) / unit_ns);
+}
+
+static void write_row(const struct breakdown *chart, size_t index, bool mixed)
+{
+	const struct bar *bar = &chart->bars[index];
+	char name[POINT_NAME_BYTES], text[UNITS_TEXT_BYTES], total[UNITS_TEXT_BYTES];
+
+	chart_page_draws(chart->page, bar->point, NULL);
+	chart_fit_label(chart->results, bar->point, bar->point->scope->telling,
+	                chart->results->scope_count > 1, name);
+	if (mixed)
+		sentence_append(name, sizeof(name), "%s%s", *name ? ", " : "", bar->operation);
+	chart_page_name(chart->page, "row_name", index + 1, name);
+
+	chart_scale_print(&(struct chart_scale){ .unit = CHART_TIME }, total_ns(bar), total);
+	sentence(text, sizeof(text), "%s%s", pooled_any_at_least(bar->point) ? ">" : "", total);
+	chart_page_entry(chart->page, "row_text", index + 1, text);
+}
+
+static void write_words(struct breakdown *chart)
+{
+	const char *operation = chart->bars[0].operation;
+	struct chart_range totals = { 0 };
+	bool used[PARTS] = { false }, mixed = false;
+
+	for (size_t i = 0; i < chart->count; i++) {
+		const struct bar *bar = &chart->bars[i];
+
+		mixed |= strcmp(bar->operation, operation) != 0;
+		chart_range_add(&totals, total_ns(bar));
+		for (enum part part = 0; part < PARTS; part++)
+			used[part] |= bar->part_ns[part] > 0.002 * total_ns(bar);
 	}
-	if (chart->count > 1 && least_ns > 0.98 * most_ns)
+	for (size_t i = 0; i < chart->count; i++)
+		write_row(chart, i, mixed);
+	for (enum part part = 0; part < PARTS; part++)
+		chart_page_entry(chart->page, "part_name", part + 1,
+		                 used[part] ? part_labels[part] : "");
+	chart_page_number(chart->page, "rows", (double)chart->count);
+	chart_page_text(chart->page, "operation", mixed ? "operation" : operation);
+	if (chart->count > 1 && totals.low > 0.98 * totals.high)
 		chart->page->dull = "all points have the same mean latency";
+}
+
+/* Returns false, with the reason on the page, if there are no bars. */
+static bool find_bars(struct breakdown *chart)
+{
+	static const char *const columns[] = { "operation", "clock", "count", "mean_ns", NULL };
+	const struct run_set *results = chart->results;
+	struct chart_page *page = chart->page;
+	size_t *needs = chart_page_alloc(page, results->count, sizeof(*needs));
+
+	chart->sums = chart_page_alloc(page, results->count, sizeof(*chart->sums));
+	if (!needs || !chart->sums ||
+	    !chart_rows_load(page, "operations.csv", columns, &chart->rows))
+		return false;
+
+	add_up(chart);
+	for (size_t i = 0; i < results->count; i++)
+		needs[i] = find_bar(chart, i, &(struct bar){ 0 });
+	chart_page_keep(page, needs, BARS_MAX, "points");
+	for (size_t i = 0; i < results->count; i++) {
+		if (needs[i])
+			find_bar(chart, i, &chart->bars[chart->count++]);
+	}
+	return chart->count > 0 ||
+	       chart_page_skip(page, "needs a lock workload or an open-loop run (mode = open)");
+}
+
+size_t chart_breakdown_blocks(struct chart_page *page)
+{
+	struct breakdown chart = { .results = page->results, .page = page };
+	const bool found = find_bars(&chart);
+
+	if (found)
+		write_data(&chart);
+	page->reason[0] = '\0';
+	return found ? PARTS : 0;
 }
 
 bool chart_breakdown(const struct run_set *results, struct chart_page *page)
 {
-	static const char *const columns[] = { "operation", "clock", "count", "mean_ns", NULL };
 	struct breakdown chart = { .results = results, .page = page };
-	size_t *needs = chart_page_alloc(page, results->count, sizeof(*needs));
 
-	chart.sums = chart_page_alloc(page, results->count, sizeof(*chart.sums));
-	if (!needs || !chart.sums || !chart_rows_load(page, "operations.csv", columns, &chart.rows))
+	if (!find_bars(&chart))
 		return false;
-	add_up(&chart);
-	for (size_t i = 0; i < results->count; i++)
-		needs[i] = find_bar(&chart, i, &(struct bar){ 0 });
-	chart_page_keep(page, needs, BARS_MAX, "points");
-	for (size_t i = 0; i < results->count; i++) {
-		if (needs[i])
-			find_bar(&chart, i, &chart.bars[chart.count++]);
-	}
-	write_bars(&chart);
-	return chart.count > 0 ||
-	       chart_page_skip(page, "needs a lock workload or an open-loop run (mode = open)");
+	write_data(&chart);
+	write_words(&chart);
+	return true;
 }

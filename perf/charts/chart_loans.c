@@ -49,7 +49,6 @@ static void write_chart(struct chart_against *chart)
 
 const struct chart_kind chart_loans = {
 	.axis = FACTOR_WORKERS,
-	.by_series = true,
 	.measure = measure,
 	.write = write_chart,
 	.nothing = "no scenario varies the lending tenure",

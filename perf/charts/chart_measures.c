@@ -1,17 +1,10 @@
-/* chart_measures.c: writes the data for plots/measures.gp, which draws the charts `network` and
- * `items`. Each shows two metrics in adjacent panels with the same x axis. */
+/* chart_measures.c: writes the data for plots/measures.gp, which draws the chart `network`. It
+ * shows two metrics in adjacent panels with the same x axis. */
 #include "chart_axis.h"
 
 #include "chart_metric.h"
 
 enum { MEASURES = 2, AXIS_CHARACTERS = 48 };
-
-/* Hide the parts of ${y} that a logarithmic axis cannot show. */
-static struct spread positive(struct spread y)
-{
-	y.bar_low = y.bar_low > 0 ? y.bar_low : y.median;
-	return y.median > 0 ? y : (struct spread){ 0 };
-}
 
 /* Write both panels. The right one always shows a time; times are written in ms. */
 static void write_chart(const struct chart_against *chart, const char *left, double left_unit,
@@ -51,8 +44,8 @@ static bool varies_rtt(const struct run_set *results, const struct run_set_point
 static bool measure_network(const struct run_set *results, const struct run_set_point *point,
                             struct spread *y)
 {
-	y[0] = positive(chart_metric_throughput(results, point));
-	y[1] = positive(chart_metric_mean(results, point));
+	y[0] = chart_metric_positive(chart_metric_throughput(results, point));
+	y[1] = chart_metric_positive(chart_metric_mean(results, point));
 	return varies_rtt(results, point);
 }
 
@@ -71,53 +64,9 @@ static void write_network(struct chart_against *chart)
 
 const struct chart_kind chart_network = {
 	.axis = FACTOR_RTT,
-	.by_series = true,
 	.lines_max = CHART_LINES_MAX,
 	.column = "ops_per_second",
 	.measure = measure_network,
 	.write = write_network,
 	.nothing = "no scenario measures throughput at more than one rtt",
-};
-
-static bool measure_items(const struct run_set *results, const struct run_set_point *point,
-                          struct spread *y)
-{
-	static const double quantiles[] = { 0.5, 0.99, 1 };
-
-	for (size_t i = 0; i < sizeof(quantiles) / sizeof(*quantiles); i++)
-		y[i] = positive(
-		    chart_metric_quantile(results, point, point->pooled.item, quantiles[i]));
-	return y[2].count > 0;
-}
-
-static void write_items(struct chart_against *chart)
-{
-	const bool has_p50 = chart_against_range(chart, 0, 0).high > 0;
-	bool has_p99 = true;
-
-	for (size_t i = 0; i < chart->count; i++)
-		has_p99 &= chart->marks[i].y[1].count > 0;
-	for (size_t i = 0; i < chart->count && !has_p50; i++)
-		chart->marks[i].y[0] = positive(
-		    run_set_column(chart->results, chart->marks[i].point, "item_latency_mean_ns"));
-	for (size_t i = 0; i < chart->count && !has_p99; i++)
-		chart->marks[i].y[1] = chart->marks[i].y[2];
-	chart_page_feature(chart->page, "p50", has_p50);
-	chart_page_time_ticks(chart->page, "y1", chart_against_range(chart, 0, 1), 1e6, false);
-	chart_page_time_ticks(chart->page, "y2", chart_against_range(chart, 0, 1), 1e6, false);
-	/* Let this chart come first in the report if arrivals have a set rate (open loop) or x is
-	 * the capacity. If x is the rate, leave that position to the chart `load`. */
-	chart->page->answers = chart->count > 1 && chart->axis != FACTOR_RATE &&
-	                       (chart_against_open(chart) > 0 || chart->axis == FACTOR_CAPACITY);
-	write_chart(chart, has_p50 ? "p50 item latency" : "mean item latency", 1e6,
-	            has_p99 ? "p99 item latency" : "maximum item latency");
-}
-
-const struct chart_kind chart_items = {
-	.axis = FACTOR_NONE,
-	.by_series = true,
-	.lines_max = CHART_LINES_MAX,
-	.measure = measure_items,
-	.write = write_items,
-	.nothing = "no successful run has item latencies",
 };

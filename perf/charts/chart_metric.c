@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "monitor/base/sentence.h"
+
 static double count_of(const struct run_set_point *point, const char *operation)
 {
 	const struct histogram *histogram = pooled_find(point, operation, OPERATION_SERVICE);
@@ -104,6 +106,55 @@ struct spread chart_metric_mean(const struct run_set *results, const struct run_
 	                      point->producers > 0 ? "item_latency_mean_ns"
 	                      : lock               ? "enter_response_mean_ns"
 	                                           : "broadcast_response_mean_ns");
+}
+
+struct spread chart_metric_positive(struct spread spread)
+{
+	spread.bar_low = spread.bar_low > 0 ? spread.bar_low : spread.median;
+	return spread.median > 0 ? spread : (struct spread){ 0 };
+}
+
+static double mean_of(const struct run_set *results, const struct run_set_point *point,
+                      const char *column)
+{
+	return run_set_sum(results, point, column) / (double)point->count;
+}
+
+static double role_share(const struct run_set *results, const struct run_set_point *point,
+                         enum resource role, const char *part)
+{
+	static const char *const roles[BUDGET_ROLES] = { "producer", "consumer", "process" };
+	char column[COLUMN_NAME_BYTES];
+
+	sentence(column, sizeof(column), "%s_%s_ratio", roles[role], part);
+	return mean_of(results, point, column);
+}
+
+struct role_budget chart_metric_role(const struct run_set *results,
+                                     const struct run_set_point *point, enum resource role)
+{
+	/* fmax() replaces NAN with 0. */
+	return (struct role_budget){ .work = fmax(0, role_share(results, point, role, "work")),
+		                     .hold = fmax(0, role_share(results, point, role, "hold")),
+		                     .wait = fmax(0, role_share(results, point, role, "wait")),
+		                     .monitor =
+		                         fmax(0, role_share(results, point, role, "monitor")),
+		                     .call = role_share(results, point, role, "call") };
+}
+
+double chart_metric_busy(const struct run_set *results, const struct run_set_point *point,
+                         enum resource resource)
+{
+	static const char *const columns[] = { [RESOURCE_MONITOR] = "monitor_busy_ratio",
+		                               [RESOURCE_SERVER] = "server_load_ratio",
+		                               [RESOURCE_CPU] = "cpu_busy_ratio" };
+
+	if (resource >= (enum resource)BUDGET_ROLES)
+		return mean_of(results, point, columns[resource]);
+
+	const struct role_budget time = chart_metric_role(results, point, resource);
+
+	return time.work + time.hold + time.call;
 }
 
 static int by_key(const void *left, const void *right, void *context)

@@ -28,6 +28,17 @@ struct spread chart_metric_mean(const struct run_set *results, const struct run_
 
 struct spread chart_metric_scale(struct spread spread, double factor);
 
+/* Hide the parts of ${spread} that a logarithmic axis cannot show. */
+struct spread chart_metric_positive(struct spread spread);
+
+/* The mean shares of ${role}'s time. Unknown ones are 0, except that `call` is NAN if all are. */
+struct role_budget chart_metric_role(const struct run_set *results,
+                                     const struct run_set_point *point, enum resource role);
+
+/* The share of the time in which ${resource}, at most RESOURCE_CPU, was busy, or NAN. */
+double chart_metric_busy(const struct run_set *results, const struct run_set_point *point,
+                         enum resource resource);
+
 /* Return all point indices by priority, for charts that cannot show every point. In each scenario
  * the best point comes first, then the worst, the best of each other engine, the second best, and
  * so on. The caller frees the array. */

@@ -17,7 +17,7 @@ enum {
 	CHART_TITLE_BYTES = 256,
 	CHART_SERIES_MAX = 6,  /* in one panel */
 	CHART_POINTS_MAX = 30, /* in one picture of small multiples */
-	CHART_ARRAYS_MAX = 32,
+	CHART_ARRAYS_MAX = 48,
 	CHART_LEGEND_BYTES = 4096,
 	CHART_NAME_MAX = 40 /* characters of a legend's line */
 };
@@ -57,10 +57,12 @@ struct chart_page {
 	bool narrow; /* the script also has a layout for `narrow`, 600 pixels wide */
 	char finding[CHART_TITLE_BYTES]; /* see chart_page_title() */
 	factor_set unsaid;               /* settings that the subtitle omits, even if constant */
+	bool optional;                   /* no reason is given if it does not apply */
 	bool answers;     /* the chart suits these results well enough to lead their report */
 	const char *dull; /* why the report omits a chart that applies, or NULL */
 	enum factor axis; /* for a chart that can have any x axis; see chart_axis.h */
 	enum factor main; /* the main page's axis; FACTOR_NONE: this page shows all scenarios */
+	const struct metric *metric;          /* of the chart metric-NAME */
 	const struct run_set_point *scenario; /* on a page per scenario: one of its points */
 	char legend[CHART_LEGEND_BYTES];      /* as in struct chart_bare */
 	/* What the writer has drawn, which the title, the legend and the caption describe: */
@@ -89,6 +91,13 @@ chart_writer chart_comparison;
 chart_writer chart_engines;
 chart_writer chart_search;
 chart_writer chart_periods;
+chart_writer chart_time; /* only if chart_time_is_known() */
+
+/* Whether any point has the shares of its roles' time. Results of release 0.6.0 do not. */
+bool chart_time_is_known(const struct run_set *results);
+
+/* Write only the data of chart_breakdown(), if it applies. Returns the number of blocks. */
+size_t chart_breakdown_blocks(struct chart_page *page);
 
 /* Open and close the page, whose files are there. False: something was not written. */
 bool chart_page_begin(struct chart_page *page);

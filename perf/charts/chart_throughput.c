@@ -1,62 +1,61 @@
-/*
- * chart_throughput.c: the data of plots/throughput.gp: throughput against any factor (see
- * chart_axis.h).
- */
-#include "chart_axis.h"
-
-#include <math.h>
+/* chart_throughput.c: the data of the chart `throughput`, whose x axis is any factor. */
+#include "chart_curves.h"
 
 #include "chart_metric.h"
 #include "monitor/base/sentence.h"
 
-/* Where the fastest is so many times as fast as the slowest, a linear axis would hide the slow
- * ones. */
-enum { LINEAR_MOST = 50 };
+enum measure { OPERATIONS_PER_S, ITEMS_PER_S };
 
 static bool measure(const struct run_set *results, const struct run_set_point *point,
                     struct spread *y)
 {
-	*y = chart_metric_throughput(results, point);
+	y[OPERATIONS_PER_S] = chart_metric_throughput(results, point);
+	y[ITEMS_PER_S] = run_set_column(results, point, "items_per_second");
 	return point->throughput.count > 0;
 }
 
-/* Lay out the y axis. Returns its unit in operations per second. */
-static double lay_out(const struct chart_against *chart)
+/* The unit of the data file, in operations per second. */
+static double choose_unit(const struct chart_against *chart)
 {
-	const struct chart_range range = chart_against_range(chart, 0, 0);
-	const bool logarithmic = range.high > LINEAR_MOST * range.low;
-	double scale;
+	const double high = chart_against_range(chart, OPERATIONS_PER_S, OPERATIONS_PER_S).high;
+	double unit_s;
 
-	(void)units_of_rate(range.high, &scale);
-	const double unit = range.high >= 3000 ? 1000 : 1 / scale;
+	(void)units_of_rate(high, &unit_s);
+	const double unit = high >= 3000 ? 1000 : 1 / unit_s;
+	const char *name = unit < 1 ? "operations/h" : "operations/s";
 
-	chart_page_text(chart->page, "y_unit",
-	                unit > 1   ? "thousand operations/s"
-	                : unit < 1 ? "operations/h"
-	                           : "operations/s");
-	chart_page_number(chart->page, "logarithmic", logarithmic);
-	if (logarithmic) {
-		chart_page_log_axis(chart->page, "y", range.low / unit, range.high / unit);
-	} else {
-		chart_page_number(chart->page, "y_low", 0);
-		chart_page_number(chart->page, "y_high", range.high * 1.05 / unit);
-	}
+	chart_page_text(chart->page, "y_unit", unit > 1 ? "thousand operations/s" : name);
 	return unit;
+}
+
+/* The rate of an open loop counts items, so its chart does too. */
+static bool counts_items(const struct chart_against *chart)
+{
+	for (size_t i = 0; i < chart->count; i++) {
+		const struct chart_mark *mark = &chart->marks[i];
+
+		if (!free_metric_is_open(mark->point) || mark->y[ITEMS_PER_S].count == 0 ||
+		    mark->point->processes > 0)
+			return false;
+	}
+	return true;
 }
 
 static void write_series(const struct chart_against *chart, double unit, size_t series)
 {
-	const bool has_value = chart->axis != FACTOR_WORKERS;
+	const bool has_value = !chart->by_workers, has_items = counts_items(chart);
 	const bool has_workers = factor_whole(chart->axis) == FACTOR_WORKERS;
-	char name[POINT_NAME_BYTES], header[64];
+	char name[POINT_NAME_BYTES], header[128];
 	bool apart = false;
 
 	chart_against_name(chart, series, true, name);
-	sentence(header, sizeof(header), "x,median,low,high,runs%s%s", has_value ? ",value" : "",
-	         has_workers ? ",producers,consumers" : "");
+	sentence(header, sizeof(header), "x,median,low,high,runs%s%s%s", has_value ? ",value" : "",
+	         has_workers ? ",producers,consumers" : "",
+	         has_items ? ",items,items_low,items_high" : "");
 	chart_page_block(chart->page, name, header);
 	for (size_t i = 0; i < chart->count; i++) {
 		const struct chart_mark *mark = &chart->marks[i];
+		const struct spread *items = &mark->y[ITEMS_PER_S];
 		FILE *data = chart->page->data;
 
 		if (mark->line != series)
@@ -72,11 +71,14 @@ static void write_series(const struct chart_against *chart, double unit, size_t 
 			fprintf(data, ",\"%s\"", name);
 		if (has_workers)
 			fprintf(data, ",%lld,%lld", mark->point->producers, mark->point->consumers);
+		if (has_items)
+			fprintf(data, ",%.10g,%.10g,%.10g", items->median / unit,
+			        items->bar_low / unit, items->bar_high / unit);
 		fputc('\n', data);
 	}
 }
 
-/* A ring for each point whose buffer was not in a steady state, in one block after the series. */
+/* The points whose buffer was not in a steady state, in one block after the series. */
 static void write_unsteady(const struct chart_against *chart, double unit)
 {
 	size_t count = 0;
@@ -84,14 +86,13 @@ static void write_unsteady(const struct chart_against *chart, double unit)
 	for (size_t i = 0; i < chart->count; i++) {
 		const struct chart_mark *mark = &chart->marks[i];
 
-		if (!run_set_unsteady(chart->results, mark->point))
+		if (!mark->hollow)
 			continue;
 		if (count++ == 0)
 			chart_page_block(chart->page, "not sustained", "x,median,series");
 		fprintf(chart->page->data, "%.10g,%.10g,%zu\n", mark->x + mark->aside,
 		        mark->y->median / unit, mark->line + 1);
 	}
-	chart_page_number(chart->page, "unsteady", count > 0);
 }
 
 static bool keeps_up(const struct chart_against *chart)
@@ -123,15 +124,28 @@ static void note_omitted(const struct chart_against *chart)
 
 static void write_chart(struct chart_against *chart)
 {
-	const double unit = lay_out(chart);
+	const double unit = choose_unit(chart);
 	const size_t open = chart_against_open(chart);
+	struct chart_curves curves = { "Throughput",
+		                       "Operations",
+		                       metrics_find("ops_per_second"),
+		                       CHART_RATE,
+		                       .is_throughput = true,
+		                       .blocks = 1,
+		                       .columns = "median low high",
+		                       .data_unit = unit };
 
-	const bool has_legend = chart_against_legends(chart, true);
+	if (counts_items(chart)) {
+		curves.quantity = "Delivered items";
+		curves.metric = metrics_find("items_per_second");
+		curves.measure = ITEMS_PER_S;
+		curves.columns = "items items_low items_high";
+	}
+	for (size_t i = 0; i < chart->count; i++)
+		chart->marks[i].hollow = run_set_unsteady(chart->results, chart->marks[i].point);
+	chart_page_feature(chart->page, "operations", curves.measure == OPERATIONS_PER_S);
+	chart_curves_write(chart, &curves);
 
-	chart_axis_lay_out(
-	    chart,
-	    !has_legend ? 92 : 90 - (size_t)fmin(46, fmax(16, (double)chart->page->longest)));
-	chart_page_number(chart->page, "open_loop", open > 0);
 	chart->page->answers = chart->count > 1 && 2 * open <= chart->count;
 	for (size_t series = 0; series < chart->lines; series++)
 		write_series(chart, unit, series);
@@ -144,7 +158,6 @@ static void write_chart(struct chart_against *chart)
 
 const struct chart_kind chart_throughput = {
 	.axis = FACTOR_NONE,
-	.by_series = true,
 	.lines_max = CHART_LINES_MAX,
 	.column = "ops_per_second",
 	.measure = measure,

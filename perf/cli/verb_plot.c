@@ -27,8 +27,12 @@ const struct option_row verb_plot_options[] = {
 	      "jobs, timeline, network, items, backlog, fairness, breakdown, repetitions" },
 	{ "--x", "KEY", option_text, MEMBER(choice.x),
 	  .help =
-	      "put this scenario key, or commit, on the x axis of the throughput and items charts "
-	      "(default: the key with the most values)" },
+	      "put this scenario key, or commit, on the x axis of the throughput, items and --y "
+	      "charts (default: the key with the most values)" },
+	{ "--y", "METRIC", option_text, MEMBER(choice.y),
+	  .help =
+	      "draw this metric or column against the swept key, as the chart metric-NAME; other "
+	      "charts are then drawn only if --chart lists them" },
 	{ "--format", "LIST", option_text, MEMBER(choice.formats),
 	  .help = "svg, png or pdf, comma-separated (default: svg,png)" },
 	{ "--style", "STYLE", option_word, MEMBER(choice.style),

@@ -1,0 +1,116 @@
+/* chart_bounds.c: see chart_bounds.h. */
+#include "chart_bounds.h"
+
+#include <math.h>
+
+#include "chart_metric.h"
+
+/* Estimates of one bound may differ by this factor. If they differ more, it is not constant. */
+static const double agreement = 1.1;
+
+/* A resource that spends less of its time on useful work gives a bound too high to be useful. */
+static const double useful_min = 0.5;
+
+static double workers_of(const struct run_set_point *point, enum resource role)
+{
+	const long long counts[BUDGET_ROLES] = { point->producers, point->consumers,
+		                                 point->processes };
+
+	return (double)counts[role];
+}
+
+static double useful_share(const struct run_set *results, const struct run_set_point *point,
+                           enum resource resource)
+{
+	if (resource < (enum resource)BUDGET_ROLES) {
+		const struct role_budget time = chart_metric_role(results, point, resource);
+
+		return time.work + time.hold;
+	}
+	const double busy = chart_metric_busy(results, point, resource);
+	const double futile = run_set_column(results, point, "monitor_futile_ratio").median;
+
+	return resource == RESOURCE_MONITOR && futile > 0 ? busy * (1 - futile) : busy;
+}
+
+/* Whether ${role} has as many workers as the x axis says. */
+static bool is_on_axis(const struct chart_against *chart, enum resource role)
+{
+	if (role >= (enum resource)BUDGET_ROLES || factor_whole(chart->axis) != FACTOR_WORKERS)
+		return false;
+	if (chart->axis == FACTOR_WORKERS)
+		return (role == RESOURCE_PROCESSES) == (chart->marks[0].point->producers < 0);
+	return chart->axis == factor_of_key(keys_named(resource_kinds[role].name));
+}
+
+/* Estimate the bound from the points of its line that the resource limits. Returns false if these
+ * disagree, or if any point of the line exceeds the bound. */
+static bool estimate(const struct chart_against *chart, struct chart_bound *bound)
+{
+	struct chart_range estimates = { 0 };
+	double reached = 0;
+
+	for (size_t i = 0; i < chart->count; i++) {
+		const struct run_set_point *point = chart->marks[i].point;
+
+		if (chart->marks[i].line != bound->line)
+			continue;
+		if (free_metric_is_open(point) || run_set_unsteady(chart->results, point))
+			return false;
+
+		const double workers = bound->rises ? workers_of(point, bound->resource) : 1;
+		const double rate = chart->marks[i].y[0].median / workers;
+		const double useful = useful_share(chart->results, point, bound->resource);
+
+		reached = fmax(reached, rate);
+		if ((point->limit.resources & RESOURCE_BIT(bound->resource)) &&
+		    useful >= useful_min)
+			chart_range_add(&estimates, rate / useful);
+	}
+
+	bound->first = bound->last = estimates.high;
+	if (bound->rises) {
+		bound->first *= workers_of(chart->marks[0].point, bound->resource);
+		bound->last *= workers_of(chart->marks[chart->count - 1].point, bound->resource);
+	}
+	return estimates.high > 0 && estimates.high <= agreement * estimates.low &&
+	       reached <= 1.001 * estimates.high;
+}
+
+/* Let an earlier bound stand for ${bound}, if they are nearly the same. */
+static bool merge(struct chart_bound *bounds, size_t count, const struct chart_bound *bound)
+{
+	for (struct chart_bound *other = bounds; other < bounds + count; other++) {
+		const double ratio = bound->last / other->last;
+
+		if (other->resource != bound->resource || fmax(ratio, 1 / ratio) > agreement)
+			continue;
+		other->first = fmax(other->first, bound->first);
+		other->last = fmax(other->last, bound->last);
+		other->shared = true;
+		return true;
+	}
+	return false;
+}
+
+size_t chart_bounds_find(const struct chart_against *chart,
+                         struct chart_bound bounds[CHART_BOUNDS_MAX])
+{
+	size_t count = 0;
+
+	/* Other keys, such as batch or rtt, change what a resource allows. */
+	if (factor_whole(chart->axis) != FACTOR_WORKERS && chart->axis != FACTOR_CAPACITY)
+		return 0;
+
+	for (size_t line = 0; line < chart->lines; line++) {
+		for (enum resource resource = 0; resource <= RESOURCE_SERVER; resource++) {
+			struct chart_bound bound = { resource, line,
+				                     .rises = is_on_axis(chart, resource) };
+
+			if (count < CHART_BOUNDS_MAX && estimate(chart, &bound) &&
+			    !merge(bounds, count, &bound))
+				bounds[count++] = bound;
+		}
+	}
+	return count;
+}
