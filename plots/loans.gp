@@ -6,7 +6,7 @@ title = "Waiting time with lending"
 question = "Longest wait for the monitor by number of workers and tenure (lower is better)"
 bars = "Marker: median of the longest wait of each run. ".bar \
 	." Lending is client-side lock caching; the tenure is its time slice under contention."
-panel_height = 520
+panel_height = panels > 1 ? 460 : 520
 legend = legend_width
 height = head + foot + panels * panel_height
 
@@ -33,7 +33,7 @@ do for [format in formats] {
 		set tmargin at screen below(top + 40)
 		set bmargin at screen below(top + panel_height - 80)
 		set key at screen along(width - legend + 10), screen below(top + 40) left top font letters
-		set label 5 "longest wait".log_scale(y_unit) at screen along(50), screen below(top + 14) left font relative(18)
+		set label 5 "longest wait".log_scale(y_unit) at screen along(frame_left), screen below(top + 14) left font relative(18)
 		plot for [i = first:last] "loans.dat" index i - 1 \
 				using (column("workers")):(column("median")):(column("low")):(column("high")) \
 				with yerrorlines lt i - first + 1 title barred(series_name[i]), \

@@ -5,14 +5,19 @@ load "style.gp"
 title = "Network"
 question = "Throughput (higher is better) and latency (lower is better) by round-trip time"
 bars = "Marker: median of the runs. ".bar \
-	.(tick_name[1] eq "none" ? " none: a direct connection." : "").if_shown("closed", " Closed-loop latency: of an operation.") \
+	.(tick_name[1] eq "none" ? " none: a direct connection, which is not on the scale; a dashed line joins it." : "").if_shown("closed", " Closed-loop latency: of an operation.") \
 	.if_shown("open", " Open-loop latency: item latency or response time.").ring_note
 # Room for slanted tick labels, of which the longest has x_slanted characters.
 slant_height = as_text ? 0 : ceil(10 * sin(x_angle * pi / 180)) * x_slanted
 legend = has_legend ? legend_below(per_panel) : 0
-panel_height = 440 + slant_height + legend
+plot_height = panels > 1 && !as_text ? 230 : 311
+panel_height = plot_height + 129 + slant_height + legend
 array left_edge[2] = [105, 695]
 height = head + foot + panels * panel_height
+
+# A blank line in the data follows the row of `none`. Returns that row's x when given the next row's, and otherwise NaN.
+this_x = this_y = NaN
+from_none(x) = (last_x = this_x, last_y = this_y, this_x = x, this_y = column("value"), column(-1) == 1 && column(0) == 1 ? last_x : NaN)
 
 set logscale y
 set xrange [x_low:x_high]
@@ -38,16 +43,19 @@ do for [format in formats] {
 			set lmargin at screen along(left_edge[side])
 			set rmargin at screen along(left_edge[side] + 480)
 			set tmargin at screen below(top + 44)
-			set bmargin at screen below(top + 355)
+			set bmargin at screen below(top + 44 + plot_height)
 			# One legend applies to both panels. Each panel draws one of its two columns.
 			set key at screen along(45 + (side - 1) * legend_column), screen below(top + panel_height - legend) \
 				left top Left reverse samplen 1.8 font letters
 			if (!has_legend) { unset key }
 			set label 5 measure[side].log_scale(value(y."_unit")) \
-				at screen along(left_edge[side] - 60), screen below(top + 16) left font relative(20)
+				at screen along(left_edge[side] - 75), screen below(top + 16) left font relative(18)
 			block(i) = 2 * (i - 1) + side - 1
 			plot for [i = first:last] name.".dat" index block(i) \
-					using (column("x")):(joined > 0 ? column("value") : NaN) with lines lt i - first + 1 notitle, \
+					using (column("x")):(column("value")) with lines lt i - first + 1 notitle, \
+				for [i = first:last] name.".dat" index block(i) \
+					using (from_none(column("x"))):(last_y):(this_x - last_x):(this_y - last_y) \
+					with vectors nohead lt i - first + 1 dt (6, 6) notitle, \
 				for [i = first:last] name.".dat" index block(i) \
 					using (column("x")):(column("value")):(column("low")):(column("high")) with yerrorbars lt i - first + 1 notitle, \
 				for [i = first:last] name.".dat" index block(i) \

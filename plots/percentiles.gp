@@ -6,7 +6,7 @@ load "style.gp"
 title = "Latency percentiles"
 question = "Latency by percentile, on a logarithmic scale"
 bars = "A curve pools all runs of a point, and ends at the last percentile that 10 values exceed.".flat_notes.ring_note \
-	.if_shown("workers", workers_note).roles_note
+	.if_shown("workers", workers_note)
 
 across = panels > 3 && !as_text ? 2 : 1
 down = (int(panels) + across - 1) / across
@@ -18,7 +18,7 @@ name_room = as_text ? 26 : cell_width < 600 ? 20 : 40
 key_letters = longest
 do for [i = 1:panels] { if (strlen(key_name[i]) - 5 > key_letters) { key_letters = strlen(key_name[i]) - 5 } }
 key_width = as_text ? ((key_letters < name_room ? key_letters : name_room) + 8.0) * width / columns \
-	: 62 + 0.6 * letters * (key_letters < 1.3 * name_room ? (key_letters < name_room ? key_letters : name_room) : key_letters / 1.3)
+	: 52 + 0.6 * letters * (key_letters < 1.3 * name_room ? (key_letters < name_room ? key_letters : name_room) : key_letters / 1.3)
 
 # The values of an ordered key get darker as they grow.
 ramp = on_paper ? "#b0b0b0 #9c9c9c #888888 #747474 #606060 #484848 #303030 #000000" \
@@ -29,12 +29,14 @@ line_styles = 'set for [i = first:last] linetype position(i) lc rgb ink(i) lw (a
 	pt int(word(marks." 6 4", position(i))) ps marker(across > 1 ? 0.9 : 1.4)'
 
 set linetype cycle 8
+unset key
 set logscale xy
 set xrange [1:maximum_at * 2.5]
 set yrange [y_low:y_high]
 
 do for [format in formats] {
 	@start
+	key_font = fitting(letters, longest < 1.3 * name_room ? longest : 1.3 * name_room, name_room)
 	set label 3 "percentile" at screen 0.5, screen below(height - foot - 16) center font relative(16)
 	do for [panel = 1:panels] {
 		first = panel_first[panel]
@@ -70,9 +72,11 @@ do for [format in formats] {
 
 			set label 6 side == sides ? key_name[panel] : "" at screen along(left + cell_width - key_width), \
 				screen below(plot_top - (as_text ? 32 : 15)) left font relative(letters)
-			set key at screen along(left + cell_width - key_width - 8), screen below(plot_top - 4) left top Left reverse \
-				samplen 1.4 font "".fitting(letters, longest < 1.3 * name_room ? longest : 1.3 * name_room, name_room)
-			if (side < sides || series_name[first] eq "") { unset key }
+			unset for [i = 1:8] label 20 + i
+			pitch = as_text ? 32 : letters + 4
+			set for [i = first:(side == sides && series_name[first] ne "" ? last : 0)] label 20 + position(i) series_name[i] \
+				at screen along(left + cell_width - key_width + 8), screen below(plot_top + pitch * (position(i) - 0.6)) left \
+				point lt position(i) ps marker(1.2) offset (as_text ? 2 : 0.8), 0 font key_font
 			unset arrow
 			unset for [i = 1:bounds] label 100 + i
 			do for [i = 1:bounds] {
@@ -89,11 +93,11 @@ do for [format in formats] {
 					using (column("x")):(column("latency")) with points lt position(i) notitle, \
 				for [i = first:last] for [k = 1:2] "percentiles.dat" index (2 * (i - 1) + side - 1) * 3 + k \
 					using (column("x")):(column("lower_bound") > 0 ? column("latency") : NaN) \
-					with points lt position(i) pt 6 ps marker(across > 1 ? 2 : 3) notitle, \
-				for [i = first:last] NaN with linespoints lt position(i) title series_name[i]
+					with points lt position(i) pt 6 ps marker(across > 1 ? 2 : 3) notitle
 			@framed
 			unset label 3
 		}
 	}
+	unset label
 	@finish
 }

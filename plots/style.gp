@@ -107,14 +107,15 @@ lay_out_cells = 'across = panels <= 2 ? panels : panels == 4 || narrow || as_tex
 	across = int(narrow && panels == 2 ? 1 : across); \
 	down = (int(panels) + across - 1) / across; \
 	cell_width = (width - 40.0) / across; \
-	cell_height = as_text ? 525 : down == 1 ? 480 : down == 2 ? 370 : down == 3 ? 285 : 218; \
+	cell_height = as_text ? 560 : down == 1 ? 480 : down == 2 ? 370 : down == 3 ? 285 : 218; \
 	cell_letters = cell_width < 300 ? 13 : 16; \
 	name_room = int(cell_width / 8.3); \
 	name_lines = longest == 0 ? 0 : longest > name_room ? 2 : 1; \
 	name_height = as_text ? 32 * name_lines : 4 + 18 * name_lines; \
-	label_height = as_text ? 32 : cell_letters + 9; \
+	label_height = as_text ? 56 : cell_letters + 9; \
 	part_height = (cell_height - name_height - 2 * label_height - (as_text ? 80 : 34)) / 2.0; \
-	cells_top = head + 34; \
+	key_rows = narrow || as_text ? 2 : 1; \
+	cells_top = head + 12 + key_rows * (as_text ? 32 : 22); \
 	height = cells_top + down * cell_height + 24 + foot'
 cell_left(panel) = 24 + ((panel - 1) % across) * cell_width
 cell_top(panel) = cells_top + ((panel - 1) / across) * cell_height
@@ -129,7 +130,7 @@ begin_cell = 'set lmargin at screen along(cell_left(panel) + (as_text ? 100 : 4 
 	set label 4 panel_name[panel][at + 1:*] at screen along(cell_left(panel) + 6), screen below(cell_top(panel) + (as_text ? 44 : 30)) left font name_font; \
 	set tics font "".relative(cell_letters - 1); \
 	set xtics offset 0, (as_text ? 0 : 0.45); \
-	set key at screen along(22), screen below(head + 10) left center Left reverse vertical maxrows 1 samplen 1.6 width 1 font "".relative(16); \
+	set key at screen along(22), screen below(head) left top Left reverse vertical maxrows key_rows samplen 1.6 font "".relative(16); \
 	if (panel > 1) { unset key }'
 # Place panel `part` (1 or 2) of the cell, with the heading `part_name`.
 place_part = 'set tmargin at screen below(part_top(panel, part)); \

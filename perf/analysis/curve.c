@@ -27,7 +27,8 @@ static enum factor only_part(const struct run_set *set, const struct run_set_sco
 
 static enum factor named_axis(const struct run_set *set, const struct run_set_scope *scope)
 {
-	const struct key *key = set->plan != NULL ? keys_named(set->plan->settings.answer_key) : NULL;
+	const struct key *key =
+	    set->plan != NULL ? keys_named(set->plan->settings.answer_key) : NULL;
 	const enum factor factor = key != NULL ? factor_of_key(key) : FACTOR_NONE;
 	if (factor == FACTOR_NONE || !varies(set, scope, factor))
 		return FACTOR_NONE;

@@ -1,5 +1,6 @@
-/* curve.h: a curve is a series of points that differ in one key, with all other settings fixed. This
- * module chooses that key, and builds the curves for the answer, the charts and the table. Pure. */
+/* curve.h: a curve is a series of points that differ in one key, with all other settings fixed.
+ * This module chooses that key, and builds the curves for the answer, the charts and the table.
+ * Pure. */
 #ifndef PERF_CURVE_H
 #define PERF_CURVE_H
 

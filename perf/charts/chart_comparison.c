@@ -68,9 +68,12 @@ static void gather(struct comparison *chart)
 	chart->ratios =
 	    chart->table->rows > 0 && csv_read_cell(chart->table, 0, "by_key")[0] != '\0';
 	for (size_t row = 0; row < chart->table->rows; row++) {
-		struct change change = { row, percent(chart, row, "change_ratio"),
+		struct change change = { row,
+			                 percent(chart, row, "change_ratio"),
 			                 percent(chart, row, "ci_low"),
-			                 percent(chart, row, "ci_high"), 0, 0 };
+			                 percent(chart, row, "ci_high"),
+			                 0,
+			                 0 };
 
 		change.size = fabs(chart->ratios ? log(ratio(change.percent)) : change.percent);
 		if (strcmp(csv_read_cell(chart->table, row, "verdict"), "regressed") == 0)
@@ -85,7 +88,8 @@ static void gather(struct comparison *chart)
 	qsort(chart->changes, chart->count, sizeof(*chart->changes), by_size);
 }
 
-static bool has_cell(const struct comparison *chart, size_t row, const char *column, const char *text)
+static bool has_cell(const struct comparison *chart, size_t row, const char *column,
+                     const char *text)
 {
 	return strcmp(csv_read_cell(chart->table, row, column), text) == 0;
 }
@@ -94,7 +98,8 @@ static int by_turn(const void *left, const void *right)
 {
 	const struct change *a = left, *b = right;
 
-	return a->turn != b->turn ? (a->turn > b->turn) - (a->turn < b->turn) : by_size(left, right);
+	return a->turn != b->turn ? (a->turn > b->turn) - (a->turn < b->turn)
+	                          : by_size(left, right);
 }
 
 /* Move the ROWS_MAX changes to draw to the front: all regressions, and then the largest of each
@@ -132,8 +137,8 @@ static void state_verdicts(const struct comparison *chart, const char *const *wo
 
 	if (chart->ratios)
 		chart_page_title(page, "Changing %s: %zu gain%s and %zu cost%s",
-		                 csv_read_cell(chart->table, 0, "by_key"), better, sentence_s(better),
-		                 worse, sentence_s(worse));
+		                 csv_read_cell(chart->table, 0, "by_key"), better,
+		                 sentence_s(better), worse, sentence_s(worse));
 	else if (worse > 0)
 		chart_page_title(page, "%zu regression%s", worse, sentence_s(worse));
 	else
@@ -177,7 +182,8 @@ static bool is_constant(const struct comparison *chart, const char *setting)
 	for (size_t i = 0; i < chart->rows; i++) {
 		const char *own = csv_read_cell(chart->table, chart->changes[i].row, "point");
 
-		while (*own && (setting_length(own) != length || strncmp(own, setting, length) != 0))
+		while (*own &&
+		       (setting_length(own) != length || strncmp(own, setting, length) != 0))
 			own = next_setting(own);
 		if (!*own)
 			return false;
@@ -185,7 +191,8 @@ static bool is_constant(const struct comparison *chart, const char *setting)
 	return true;
 }
 
-/* Name the point of ${row} by its ${constant} settings, or by those in which the drawn rows differ. */
+/* Name the point of ${row} by its ${constant} settings, or by those in which the drawn rows differ.
+ */
 static void name_point(const struct comparison *chart, size_t row, bool constant, size_t characters,
                        char text[POINT_NAME_BYTES])
 {
@@ -195,12 +202,14 @@ static void name_point(const struct comparison *chart, size_t row, bool constant
 
 	for (size_t i = 0; i < chart->rows; i++)
 		one_scenario &= has_cell(chart, chart->changes[i].row, "scenario", scenario);
-	for (const char *at = csv_read_cell(chart->table, row, "point"); *at; at = next_setting(at)) {
+	for (const char *at = csv_read_cell(chart->table, row, "point"); *at;
+	     at = next_setting(at)) {
 		if (is_constant(chart, at) == constant)
 			sentence_append(settings, sizeof(settings), "%s%.*s", *settings ? ", " : "",
 			                (int)setting_length(at), at);
 	}
-	chart_fit(chart->results, one_scenario == constant ? scenario : "", settings, characters, text);
+	chart_fit(chart->results, one_scenario == constant ? scenario : "", settings, characters,
+	          text);
 }
 
 /* The name of a row at the left, and what it says at the right. */

@@ -278,7 +278,8 @@ static void name_system(const char *engine, char name[POINT_NAME_BYTES])
 	sentence(name, POINT_NAME_BYTES, "%s%s", run_set_is_dmonitor(engine) ? "d" : "", engine);
 }
 
-/* The best value that system ${place} has drawn in the main panel; its point is NULL without any. */
+/* The best value that system ${place} has drawn in the main panel; its point is NULL without any.
+ */
 static struct chart_extreme best_of(const struct engines *chart, size_t place)
 {
 	const enum measure main = main_measure(chart);

@@ -7,7 +7,12 @@
 #include "monitor/base/utf8.h"
 #include "chart_fit.h"
 
-enum { LINE_CHARACTERS = 82, TITLE_CHARACTERS = 130, TITLE_BYTES = 3 * POINT_NAME_BYTES, VALUE_BYTES = 64 };
+enum {
+	LINE_CHARACTERS = 82,
+	TITLE_CHARACTERS = 130,
+	TITLE_BYTES = 3 * POINT_NAME_BYTES,
+	VALUE_BYTES = 64
+};
 
 void chart_extremes_add(struct chart_extremes *extremes, const struct run_set_point *point,
                         double value, bool at_least)
@@ -54,7 +59,7 @@ static void name_point(struct chart_page *page, const struct chart_extreme *extr
 	if (extreme->name)
 		sentence(name, sizeof(name), "%s", extreme->name);
 	else
-		chart_fit_label(page, extreme->point, name);
+		chart_fit_varying(page, extreme->point, name);
 	sentence(text, POINT_NAME_BYTES, *name ? " (%s)" : "%s", name);
 }
 
@@ -78,7 +83,8 @@ void chart_extremes_title(struct chart_page *page, const struct chart_extremes *
 	sentence(title, sizeof(title), "%s ranges from %s%s to %s%s", subject, low, lowest, high,
 	         highest);
 	if (utf8_width(title) > LINE_CHARACTERS)
-		sentence(title, sizeof(title), "%s: %s%s to %s%s", subject, low, lowest, high, highest);
+		sentence(title, sizeof(title), "%s: %s%s to %s%s", subject, low, lowest, high,
+		         highest);
 	if (utf8_width(title) > TITLE_CHARACTERS)
 		sentence(title, sizeof(title), "%s ranges from %s to %s", subject, low, high);
 	if (strcmp(low, high) == 0)

@@ -8,7 +8,7 @@
 struct chart_extreme {
 	const struct run_set_point *point; /* NULL: no value was added */
 	double value;
-	bool at_least; /* the value is only a lower bound */
+	bool at_least;    /* the value is only a lower bound */
 	const char *name; /* NULL: the label of the point */
 };
 

@@ -120,8 +120,8 @@ static void write_texts(struct shares *chart, const struct worker *workers,
 		if (group == 1 || !judged || isnan(index))
 			continue;
 
-		sentence_append(note, sizeof(note), "%s %s %.3f", *note ? "," : "Jain's index:",
-		                most->role, index);
+		sentence_append(note, sizeof(note), "%s %s %.3f",
+		                *note ? "," : "Jain's index:", most->role, index);
 		if (!chart->by_chance)
 			chart_extremes_add(&chart->ratios, panel->point,
 			                   most[group - 1].operations / most->operations, false);
@@ -197,7 +197,8 @@ static void state_finding(const struct shares *chart)
 	if (!worst->point) {
 		chart_extremes_title(chart->page, &chart->waits, "The longest wait", CHART_TIME_NS);
 	} else if (worst->value == 1) {
-		chart_page_title(chart->page, "Competing workers complete the same number of operations");
+		chart_page_title(chart->page,
+		                 "Competing workers complete the same number of operations");
 	} else {
 		sentence(text, sizeof(text),
 		         "At worst, a worker completes %.0f %% as many operations as its peer",

@@ -169,44 +169,13 @@ void chart_fit_point(const struct run_set *results, const struct run_set_point *
 	chart_fit(results, point->scenario, factors, CHART_NAME_MAX, text);
 }
 
-/* If the points of ${results} differ only in their producers or only in their consumers, name that
- * count of ${point}: "4 consumers". Otherwise ${text} is empty. */
-static void name_only_role(const struct run_set *results, const struct run_set_point *point,
-                           char text[POINT_NAME_BYTES])
+void chart_fit_varying(struct chart_page *page, const struct run_set_point *point,
+                       char text[POINT_NAME_BYTES])
 {
-	bool producers = false, consumers = false, others = point->producers <= 0;
+	const struct run_set_scope *scope = point->scope;
+	const bool counts_workers = scope->telling & FACTOR_BIT(FACTOR_WORKERS);
 
-	for (size_t i = 0; i < results->count; i++) {
-		const struct run_set_point *other = &results->points[i];
-
-		producers |= other->producers != point->producers;
-		consumers |= other->consumers != point->consumers;
-		others |= other->processes > 0;
-	}
-
-	const long long count = producers ? point->producers : point->consumers;
-
-	text[0] = '\0';
-	if (producers != consumers && !others)
-		sentence(text, POINT_NAME_BYTES, "%lld %s%s", count, producers ? "producer" : "consumer",
-		         sentence_s((size_t)count));
-}
-
-void chart_fit_label(struct chart_page *page, const struct run_set_point *point,
-                     char text[POINT_NAME_BYTES])
-{
-	const struct run_set *results = page->results;
-	factor_set named = point->scope->telling | point->scope->marked;
-	char role[POINT_NAME_BYTES] = "", rest[POINT_NAME_BYTES], factors[POINT_NAME_BYTES];
-
-	if (named & FACTOR_BIT(FACTOR_WORKERS))
-		name_only_role(results, point, role);
-	if (*role)
-		named &= ~FACTOR_BIT(FACTOR_WORKERS);
-	chart_page_feature(page, "workers", named & FACTOR_BIT(FACTOR_WORKERS));
-
-	point_name_factors(point, named, rest);
-	point_name_join(role, rest, factors);
-	chart_fit(results, results->scope_count > 1 ? point->scenario : "", factors, CHART_NAME_MAX,
-	          text);
+	chart_page_feature(page, "workers",
+	                   counts_workers && chart_fit_role(scope) == FACTOR_WORKERS);
+	chart_fit_label(page->results, point, scope->telling, page->results->scope_count > 1, text);
 }

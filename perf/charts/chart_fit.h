@@ -26,9 +26,9 @@ void chart_fit_point(const struct run_set *results, const struct run_set_point *
 
 struct chart_page;
 
-/* Label ${point} by what distinguishes it from the other points of the results; "" if it is the only
- * one. A label such as 2x4 gives ${page} the feature "workers". */
-void chart_fit_label(struct chart_page *page, const struct run_set_point *point,
-                     char text[POINT_NAME_BYTES]);
+/* Label ${point} by what distinguishes it from the other points of the results; "" if it is the
+ * only one. A label such as 2x4 gives ${page} the feature "workers". */
+void chart_fit_varying(struct chart_page *page, const struct run_set_point *point,
+                       char text[POINT_NAME_BYTES]);
 
 #endif

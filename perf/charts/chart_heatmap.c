@@ -1,8 +1,9 @@
 /*
  * chart_heatmap.c: the data of plots/heatmap.gp. A grid is the points of a scenario that differ
  * only in the two factors with the most values. Its left panel shows throughput or, in an open
- * loop, the median latency, and its right panel the p99 latency, or the p90 of short runs. The darker cell is the worse one.
- * All cells of a panel show the same operation, and panels of one quantity share their colours.
+ * loop, the median latency, and its right panel the p99 latency, or the p90 of short runs. The
+ * darker cell is the worse one. All cells of a panel show the same operation, and panels of one
+ * quantity share their colours.
  */
 #include "chart_page.h"
 
@@ -43,10 +44,10 @@ struct heatmap {
 	struct grid grids[GRIDS_MAX];
 	size_t count, all;
 	size_t empty_cells;
-	size_t lines; /* that the grids take, one below the other */
-	bool wide;    /* some grid has no room for another beside it */
+	size_t lines;         /* that the grids take, one below the other */
+	bool wide;            /* some grid has no room for another beside it */
 	const char *obstacle; /* why a scenario with several swept keys has no grid */
-	double tail; /* the quantile of the right panels */
+	double tail;          /* the quantile of the right panels */
 	const char *time_unit;
 	double unit_ns;
 };
@@ -74,8 +75,8 @@ static const struct pooled_operation *find_latency(const struct run_set_point *p
 	return NULL;
 }
 
-/* The latency that describes ${point} best, or NULL. A get is not a candidate, because it is slowest
- * where the consumers are idle. */
+/* The latency that describes ${point} best, or NULL. A get is not a candidate, because it is
+ * slowest where the consumers are idle. */
 static const struct pooled_operation *main_latency(const struct run_set_point *point)
 {
 	static const char *const calls[] = { "put", "enter", "wake", "broadcast" };
@@ -204,7 +205,8 @@ static void add_range(const struct heatmap *chart, const struct grid *grid, enum
 	}
 }
 
-/* Choose the operation of ${grid}: among the main latencies of its points, the one that most have. */
+/* Choose the operation of ${grid}: among the main latencies of its points, the one that most have.
+ */
 static void choose_latency(const struct run_set *results, struct grid *grid)
 {
 	const struct run_set_scope *scope = grid->first->scope;
@@ -356,7 +358,8 @@ static struct chart_range shared_range(const struct heatmap *chart, const struct
 }
 
 /* "p99 item latency" */
-static void name_latency(const struct heatmap *chart, const struct grid *grid, enum shade metric, char text[POINT_NAME_BYTES])
+static void name_latency(const struct heatmap *chart, const struct grid *grid, enum shade metric,
+                         char text[POINT_NAME_BYTES])
 {
 	const struct pooled_operation *latency = grid->latency;
 	const bool response = latency && latency->clock == OPERATION_RESPONSE &&
@@ -422,8 +425,10 @@ static void write_cells(struct heatmap *chart, const struct grid *grid, enum sha
 		(rate ? units_print_thousands : chart_page_print_number)(value.median * scale,
 		                                                         name);
 
-		const size_t x = run_set_place(grid->x.values, grid->x.count, point, grid->x.factor);
-		const size_t y = run_set_place(grid->y.values, grid->y.count, point, grid->y.factor);
+		const size_t x =
+		    run_set_place(grid->x.values, grid->x.count, point, grid->x.factor);
+		const size_t y =
+		    run_set_place(grid->y.values, grid->y.count, point, grid->y.factor);
 
 		filled[x][y] = true;
 		fprintf(chart->page->data, "%zu,%zu,%.4g,%d,%s%s\n", x + 1, y + 1, bad,
@@ -500,14 +505,13 @@ static void choose_unit(struct heatmap *chart)
 static void write_grid(struct heatmap *chart, size_t index)
 {
 	const struct grid *grid = &chart->grids[index];
-	char factors[POINT_NAME_BYTES], name[POINT_NAME_BYTES];
+	char name[POINT_NAME_BYTES];
 
-	point_name_factors(grid->first, fixed_in(grid), factors);
-	chart_fit(chart->results, chart->results->scope_count > 1 ? grid->first->scenario : "", factors, CHART_NAME_MAX, name);
+	chart_fit_label(chart->results, grid->first, fixed_in(grid),
+	                chart->results->scope_count > 1, name);
 	chart_page_entry(chart->page, "grid_name", index + 1, name);
 	chart_page_feature(chart->page, "workers",
 	                   grid->first->scope->axes & FACTOR_BIT(FACTOR_WORKERS));
-	chart_page_feature(chart->page, "roles", fixed_in(grid) & factor_parts(FACTOR_WORKERS));
 	write_axis(chart, "x", index, &grid->x);
 	write_axis(chart, "y", index, &grid->y);
 	for (enum shade metric = MAIN; metric < METRICS; metric++)

@@ -1,8 +1,9 @@
 /*
  * chart_histogram.c: the data of plots/histogram.gp: a row of two panels, such as put and get, for
- * each point, under a heading for each pair of operations. All panels have the same bins and the same axes. The latency axis is logarithmic,
- * because the latencies of one suite can differ by a factor of 10,000. Each bin consists of whole
- * histogram buckets: splitting a bucket would show periodic peaks that the data does not have.
+ * each point, under a heading for each pair of operations. All panels have the same bins and the
+ * same axes. The latency axis is logarithmic, because the latencies of one suite can differ by a
+ * factor of 10,000. Each bin consists of whole histogram buckets: splitting a bucket would show
+ * periodic peaks that the data does not have.
  */
 #include "chart_page.h"
 
@@ -17,7 +18,7 @@
 enum {
 	BINS_PER_OCTAVE = 8,
 	NARROW_NAME_MAX = 18, /* characters */
-	POLL_LINES_MAX = 8 /* further multiples of the poll interval are less than a bin apart */
+	POLL_LINES_MAX = 8    /* further multiples of the poll interval are less than a bin apart */
 };
 
 struct histograms {
@@ -78,11 +79,12 @@ static void write_panel(struct histograms *chart, const struct chart_distributio
 	if (histogram) {
 		write_bins(chart, histogram);
 		chart_page_print_time(chart->page, (double)histogram->maximum, longest);
-		sentence(note, sizeof(note), "max %s%s",
-		         pooled_at_least(row->point, row->pair->operations[side], row->pair->clock, 1)
-		             ? ">"
-		             : "",
-		         longest);
+		sentence(
+		    note, sizeof(note), "max %s%s",
+		    pooled_at_least(row->point, row->pair->operations[side], row->pair->clock, 1)
+		        ? ">"
+		        : "",
+		    longest);
 	}
 	chart_page_entry(chart->page, "note", panel, note);
 	chart_page_element(chart->page, "poll", panel, poll_ns / chart->unit_ns);
@@ -94,7 +96,7 @@ static void write_row(struct histograms *chart, size_t index)
 	const struct chart_distribution *row = &chart->rows[index];
 	char name[POINT_NAME_BYTES];
 
-	chart_fit_label(chart->page, row->point, name);
+	chart_fit_varying(chart->page, row->point, name);
 	chart_page_name(chart->page, "row_name", index + 1, name);
 	for (size_t side = 0; side < CHART_SIDES; side++)
 		write_panel(chart, row, side, CHART_SIDES * index + side + 1);
@@ -113,7 +115,8 @@ static void write_groups(struct histograms *chart)
 		chart_page_element(chart->page, "row_group", i + 1, (double)groups);
 		for (size_t side = 0; side < CHART_SIDES; side++) {
 			chart_pairs_name(pair, side, name, sizeof(name));
-			chart_page_entry(chart->page, "side_name", CHART_SIDES * i + side + 1, name);
+			chart_page_entry(chart->page, "side_name", CHART_SIDES * i + side + 1,
+			                 name);
 		}
 		write_row(chart, i);
 	}
@@ -132,13 +135,15 @@ static bool choose_rows(struct histograms *chart)
 		return false;
 	for (size_t i = 0; i < results->count; i++) {
 		for (size_t k = 0; k < found->pair_count; k++)
-			needs[i] += chart_pairs_sides(&found->pairs[k], &results->points[i], row.sides);
+			needs[i] +=
+			    chart_pairs_sides(&found->pairs[k], &results->points[i], row.sides);
 	}
 	chart_page_keep(chart->page, needs, CHART_POINTS_MAX, "distributions");
 
 	for (size_t k = 0; k < found->pair_count; k++) {
 		for (size_t i = 0; i < results->count; i++) {
-			row = (struct chart_distribution){ &results->points[i], .pair = &found->pairs[k] };
+			row = (struct chart_distribution){ &results->points[i],
+				                           .pair = &found->pairs[k] };
 			if (needs[i] == 0 || !chart_pairs_sides(row.pair, row.point, row.sides))
 				continue;
 			chart->rows[chart->count++] = row;

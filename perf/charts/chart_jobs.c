@@ -28,12 +28,15 @@ static void state_outcome(const struct job_grid *grid, struct chart_page *page)
 	if (lost > 0)
 		chart_page_title(page, "Jobs were lost in %zu of %zu test%s", lost, cells, plural);
 	else if (stuck > 0)
-		chart_page_title(page, "Consumers got stuck in %zu of %zu test%s", stuck, cells, plural);
+		chart_page_title(page, "Consumers got stuck in %zu of %zu test%s", stuck, cells,
+		                 plural);
 	else if (proven < cells)
-		chart_page_title(page, "No lost job was found, but %zu of %zu test%s gave no evidence",
+		chart_page_title(page,
+		                 "No lost job was found, but %zu of %zu test%s gave no evidence",
 		                 cells - proven, cells, plural);
 	else if (repeated > 0)
-		chart_page_title(page, "No job was lost, but jobs were repeated in %zu of %zu test%s",
+		chart_page_title(page,
+		                 "No job was lost, but jobs were repeated in %zu of %zu test%s",
 		                 repeated, cells, plural);
 	else
 		chart_page_title(page, "No job was lost in %zu test%s", cells, plural);

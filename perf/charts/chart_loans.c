@@ -6,6 +6,8 @@
 
 #include "chart_extremes.h"
 
+enum { LINES_MAX = 2 * CHART_SERIES_MAX };
+
 static bool compares_tenures(const struct run_set *results, const struct run_set_scope *scope)
 {
 	double low_ns = INFINITY, high_ns = -1;
@@ -43,7 +45,8 @@ static void write_chart(struct chart_against *chart)
 		const struct chart_mark *mark = &chart->marks[i];
 
 		several |= mark->point->scope != scope;
-		chart_extremes_add(&waits, mark->point, mark->y->median, mark->y->ceiling.median > 0);
+		chart_extremes_add(&waits, mark->point, mark->y->median,
+		                   mark->y->ceiling.median > 0);
 	}
 	chart_extremes_title(chart->page, &waits, "The longest wait", CHART_TIME_NS);
 	chart->page->answers = true;
@@ -57,6 +60,7 @@ static void write_chart(struct chart_against *chart)
 
 const struct chart_kind chart_loans = {
 	.axis = FACTOR_WORKERS,
+	.lines_max = LINES_MAX,
 	.measure = measure,
 	.write = write_chart,
 	.nothing = "no scenario varies the lending tenure",

@@ -2,9 +2,11 @@
  * shows two metrics in adjacent panels with the same x axis. */
 #include "chart_axis.h"
 
+#include "monitor/base/sentence.h"
+#include "chart_extremes.h"
 #include "chart_metric.h"
 
-enum { MEASURES = 2, AXIS_CHARACTERS = 48 };
+enum { MEASURES = 2, AXIS_CHARACTERS = 48, LINES_MAX = 2 * CHART_SERIES_MAX };
 
 /* Write both panels. The right one always shows a time; times are written in ms. */
 static void write_chart(const struct chart_against *chart, const char *left, double left_unit,
@@ -13,7 +15,7 @@ static void write_chart(const struct chart_against *chart, const char *left, dou
 	char name[POINT_NAME_BYTES];
 
 	chart_axis_lay_out(chart, AXIS_CHARACTERS);
-	chart_against_legends(chart, true);
+	chart_against_legends(chart, chart->results->scope_count > 1);
 	chart_page_entry(chart->page, "measure", 1, left);
 	chart_page_entry(chart->page, "measure", 2, right);
 	for (size_t line = 0; line < chart->lines; line++) {
@@ -49,6 +51,43 @@ static bool measure_network(const struct run_set *results, const struct run_set_
 	return varies_rtt(results, point);
 }
 
+/* The title relates the throughput at the longest rtt to that at the shortest, on the lines that
+ * have both. The arrivals of an open loop set its throughput, so that gets the range of its
+ * latency. */
+static void state_finding(const struct chart_against *chart)
+{
+	const struct chart_mark *nearest = chart->marks,
+	                        *farthest = &chart->marks[chart->count - 1];
+	double near_rates[LINES_MAX] = { 0 };
+	struct chart_extremes latencies = { 0 };
+	struct chart_range ratios = { 0 };
+
+	for (const struct chart_mark *mark = nearest; mark <= farthest; mark++) {
+		const struct spread *latency = &mark->y[1];
+
+		if (latency->count > 0)
+			chart_extremes_add(&latencies, mark->point, latency->median,
+			                   latency->ceiling.median > 0);
+		if (run_set_same(mark->point, nearest->point, FACTOR_RTT))
+			near_rates[mark->line] = mark->y[0].median;
+		else if (run_set_same(mark->point, farthest->point, FACTOR_RTT) &&
+		         near_rates[mark->line] > 0)
+			chart_range_add(&ratios, mark->y[0].median / near_rates[mark->line]);
+	}
+	if (chart_against_open(chart) > 0 || ratios.high == 0) {
+		chart_extremes_title(chart->page, &latencies, "The mean latency", CHART_TIME_NS);
+		return;
+	}
+
+	char value[POINT_NAME_BYTES], subject[POINT_NAME_BYTES], reference[POINT_NAME_BYTES];
+
+	point_name_value(farthest->point, FACTOR_RTT, value);
+	sentence(subject, sizeof(subject), "Throughput with rtt = %s", value);
+	point_name_value(nearest->point, FACTOR_RTT, value);
+	sentence(reference, sizeof(reference), "that with rtt = %s", value);
+	chart_extremes_ratio(chart->page, subject, ratios, reference);
+}
+
 static void write_network(struct chart_against *chart)
 {
 	const struct chart_range rates = chart_against_range(chart, 0, 0);
@@ -59,12 +98,13 @@ static void write_network(struct chart_against *chart)
 	chart_page_log_axis(chart->page, "y1", rates.low, rates.high);
 	chart_page_text(chart->page, "y1_unit", "operations/s");
 	chart_page_time_ticks(chart->page, "y2", chart_against_range(chart, 1, 1), 1e6, false);
+	state_finding(chart);
 	write_chart(chart, "throughput", 1, "mean latency");
 }
 
 const struct chart_kind chart_network = {
 	.axis = FACTOR_RTT,
-	.lines_max = CHART_LINES_MAX,
+	.lines_max = LINES_MAX,
 	.column = "ops_per_second",
 	.measure = measure_network,
 	.write = write_network,

@@ -188,9 +188,9 @@ static bool is_first_with(const struct run_set_point *points, const size_t *memb
 }
 
 /* On entry, ${keys} has cost_of() for each of a scenario's ${members}. Replace it with a display
- * priority: 0 for the best point, 0.5 for the worst, 0.75 for each other engine's best, 0.9 for the best of
- * each other worker count if another key is swept too, 1 for the
- * second best, 1.5 for the second worst, and so on. Failed points stay at infinity. */
+ * priority: 0 for the best point, 0.5 for the worst, 0.75 for each other engine's best, 0.9 for the
+ * best of each other worker count if another key is swept too, 1 for the second best, 1.5 for the
+ * second worst, and so on. Failed points stay at infinity. */
 static void rank_scenario(const struct run_set_point *points, size_t *members, size_t count,
                           double *keys)
 {

@@ -40,8 +40,8 @@ double chart_metric_busy(const struct run_set *results, const struct run_set_poi
                          enum resource resource);
 
 /* Return all point indices by priority, for charts that cannot show every point. In each scenario
- * the best point comes first, then the worst, the best of each other engine and worker count, the second best, and
- * so on. The caller frees the array. */
+ * the best point comes first, then the worst, the best of each other engine and worker count, the
+ * second best, and so on. The caller frees the array. */
 size_t *chart_metric_rank(const struct run_set *results);
 
 #endif

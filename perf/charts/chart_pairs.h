@@ -42,8 +42,8 @@ bool chart_pairs_sides(const struct chart_pair *pair, const struct run_set_point
 void chart_pairs_draw(struct chart_page *page, struct chart_pairs *found,
                       const struct chart_distribution *row);
 
-/* Set the title to the range of ${quantile} of the first operation among the drawn points, or of the
- * maximum if a point has too few durations for that. */
+/* Set the title to the range of ${quantile} of the first operation among the drawn points, or of
+ * the maximum if a point has too few durations for that. */
 void chart_pairs_title(struct chart_page *page, const struct chart_pairs *found, double quantile);
 
 /* What one side shows: "put latency", "put response time"; "" of nothing. */

@@ -226,15 +226,17 @@ static void omit_flat(struct percentiles *chart)
 			const struct chart_range ns = range_of(chart->results, pair, side);
 			double unit_ns;
 
-			if (ns.high == 0 || ns.high > flat_ratio * ns.low || is_needed(chart, i, side))
+			if (ns.high == 0 || ns.high > flat_ratio * ns.low ||
+			    is_needed(chart, i, side))
 				continue;
 
 			const char *unit = chart_page_unit_of(ns.high, &unit_ns);
 
 			chart_pairs_name(pair, side, name, sizeof(name));
 			units_print_number(ns.high / unit_ns, number);
-			sentence_append(notes, sizeof(notes), " The %s is flat, at up to %s %s, and not drawn.",
-			                name, number, unit);
+			sentence_append(notes, sizeof(notes),
+			                " The %s is flat, at up to %s %s, and not drawn.", name,
+			                number, unit);
 			pair->operations[side] = "";
 		}
 	}
@@ -256,8 +258,8 @@ static size_t rank_of(const struct percentiles *chart, const struct run_set_poin
 	return rank;
 }
 
-/* Add the panels of ${curve} for one pair. A long ordered sweep is thinned evenly, and a long list of
- * categories is spread over several panels. */
+/* Add the panels of ${curve} for one pair. A long ordered sweep is thinned evenly, and a long list
+ * of categories is spread over several panels. */
 static void add_panels(struct percentiles *chart, const struct curve *curve, size_t pair)
 {
 	struct chart_distribution line = { .pair = &chart->found.pairs[pair] };
@@ -286,8 +288,9 @@ static void add_panels(struct percentiles *chart, const struct curve *curve, siz
 			continue;
 
 		/* Every point's first pair is more important than any point's second. */
-		const size_t priority = pairs_before(chart, line.point, pair) * chart->results->count +
-		                        rank_of(chart, line.point);
+		const size_t priority =
+		    pairs_before(chart, line.point, pair) * chart->results->count +
+		    rank_of(chart, line.point);
 
 		if (priority < panel->priority)
 			panel->priority = priority;
@@ -372,16 +375,13 @@ static void name_panel(struct percentiles *chart, const struct panel *panel)
 	const struct run_set *results = chart->results;
 	const struct run_set_point *first = panel->lines[0].point;
 	const bool swept = panel->axis != FACTOR_NONE;
-	char factors[POINT_NAME_BYTES], name[POINT_NAME_BYTES] = "";
+	char name[POINT_NAME_BYTES] = "";
 
-	if (swept) {
-		point_name_factors(first, panel->across | first->scope->marked, factors);
-		chart_fit(results, results->scope_count > 1 ? first->scenario : "", factors,
-		          CHART_NAME_MAX, name);
-	}
-	chart_page_feature(chart->page, "roles", panel->across & factor_parts(FACTOR_WORKERS));
+	if (swept)
+		chart_fit_label(results, first, panel->across, results->scope_count > 1, name);
 	chart_page_feature(chart->page, "workers",
-	                   panel->axis == FACTOR_WORKERS || panel->across & FACTOR_BIT(FACTOR_WORKERS));
+	                   panel->axis == FACTOR_WORKERS ||
+	                       panel->across & FACTOR_BIT(FACTOR_WORKERS));
 	chart_page_entry(chart->page, "panel_name", chart->panels, name);
 	chart_page_entry(chart->page, "key_name", chart->panels,
 	                 swept ? chart_axis_title(results, panel->axis) : "");
@@ -396,7 +396,7 @@ static void write_line(struct percentiles *chart, const struct panel *panel, siz
 	char name[POINT_NAME_BYTES];
 
 	if (panel->axis == FACTOR_NONE)
-		chart_fit_label(chart->page, line->point, name);
+		chart_fit_varying(chart->page, line->point, name);
 	else
 		point_name_value(line->point, panel->axis, name);
 	chart_page_name(chart->page, "series_name", ++chart->drawn, name);

@@ -52,7 +52,8 @@ static void state_range(struct chart_page *page)
 
 		if (strcmp(periods->unit, unit) != 0)
 			unit = "period";
-		for (const struct period *at = periods->all; at < periods->all + periods->count; at++) {
+		for (const struct period *at = periods->all; at < periods->all + periods->count;
+		     at++) {
 			hopeless += at->hopeless;
 			low = !at->hopeless && at->needed < low ? at->needed : low;
 			high = !at->hopeless && at->needed > high ? at->needed : high;
@@ -60,13 +61,14 @@ static void state_range(struct chart_page *page)
 	}
 
 	if (hopeless > 0)
-		chart_page_title(page, "No number of consumers meets the limit in %zu %s%s", hopeless,
-		                 unit, sentence_s(hopeless));
+		chart_page_title(page, "No number of consumers meets the limit in %zu %s%s",
+		                 hopeless, unit, sentence_s(hopeless));
 	else if (low == high)
-		chart_page_title(page, "Every %s needs %zu consumer%s", unit, high, sentence_s(high));
+		chart_page_title(page, "Every %s needs %zu consumer%s", unit, high,
+		                 sentence_s(high));
 	else
-		chart_page_title(page, "Depending on the %s, the pool needs %zu to %zu consumers", unit,
-		                 low, high);
+		chart_page_title(page, "Depending on the %s, the pool needs %zu to %zu consumers",
+		                 unit, low, high);
 }
 
 bool chart_periods(const struct run_set *results, struct chart_page *page)

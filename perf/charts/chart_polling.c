@@ -238,7 +238,8 @@ static void write_chart(struct chart_against *chart)
 		chart_page_entry(chart->page, "push_name", i + 1, name);
 		point_name_factors(first, named | (own ? 0 : FACTOR_BIT(FACTOR_ENGINE)), name);
 		chart_page_series(chart->page, i + 1, name, chart_series_colour(i), i + 1);
-		point_name_factors(first, named | size | (own ? 0 : FACTOR_BIT(FACTOR_ENGINE)), name);
+		point_name_factors(first, named | size | (own ? 0 : FACTOR_BIT(FACTOR_ENGINE)),
+		                   name);
 		write_family(chart, i, name, pushes[i].y, unit_ns);
 	}
 }

@@ -103,7 +103,9 @@ static void write_series(struct repetitions *chart)
 		if (!examples[i])
 			continue;
 		chart_series_factors(chart->results, examples[i], factors);
-		chart_fit(chart->results, chart->results->scope_count > 1 ? examples[i]->scenario : "", factors, CHART_NAME_MAX, name);
+		chart_fit(chart->results,
+		          chart->results->scope_count > 1 ? examples[i]->scenario : "", factors,
+		          CHART_NAME_MAX, name);
 		chart_page_series(chart->page, ++count, name, chart_series_colour(i), 1);
 		chart_page_element(chart->page, "series_colour", count,
 		                   (double)chart_series_colour(i));
@@ -157,8 +159,10 @@ static void lay_out(struct repetitions *chart)
 	if (away == 0)
 		chart_page_title(chart->page, "All runs of a point have the same %s", quantity);
 	else
-		chart_page_title(chart->page, "The %s of every run is within %.*f %% of its point's median",
-		                 quantity, away < 10, away < 10 ? ceil(10 * away - 1e-6) / 10 : ceil(away - 1e-6));
+		chart_page_title(chart->page,
+		                 "The %s of every run is within %.*f %% of its point's median",
+		                 quantity, away < 10,
+		                 away < 10 ? ceil(10 * away - 1e-6) / 10 : ceil(away - 1e-6));
 
 	away = fmax(away, 20);
 	chart_page_number(chart->page, "y_low", fmax(0, 100 - away * 1.1));

@@ -83,7 +83,7 @@ size_t chart_rows_worst(struct chart_page *page, const struct chart_rows *rows,
 		chosen += panel->count;
 		chart_page_draws_run(page, panel->run);
 		chart_fit_point(results, panel->point, panel->name);
-		chart_fit_label(page, panel->point, label);
+		chart_fit_varying(page, panel->point, label);
 		chart_page_name(page, "panel_name", count, label);
 	}
 	chart_page_number(page, "panels", (double)count);

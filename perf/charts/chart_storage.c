@@ -157,7 +157,8 @@ static double lay_out_costs(const struct chart_against *charts, size_t count)
 		for (size_t i = 0; i < charts[p].count; i++)
 			chart_range_add(&ratios, ratio(&charts[p].marks[i]));
 	}
-	chart_extremes_ratio(page, "With variables, the CPU time", ratios, "that with shared memory");
+	chart_extremes_ratio(page, "With variables, the CPU time", ratios,
+	                     "that with shared memory");
 
 	const double low = fmin(1, ratios.low), high = fmax(1, ratios.high);
 
@@ -186,7 +187,8 @@ bool chart_storage(const struct run_set *results, struct chart_page *page)
 	const double unit_ns = lay_out_costs(charts, count);
 
 	page->answers = true;
-	page->unsaid = FACTOR_BIT(FACTOR_CAPACITY) | FACTOR_BIT(FACTOR_PAYLOAD); /* in the headings */
+	page->unsaid =
+	    FACTOR_BIT(FACTOR_CAPACITY) | FACTOR_BIT(FACTOR_PAYLOAD); /* in the headings */
 	page->without_latency = true;
 	chart_page_number(page, "panels", (double)count);
 	for (size_t i = 0; i < count; i++)

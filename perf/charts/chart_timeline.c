@@ -42,7 +42,7 @@ struct timeline {
 	struct window windows[CHART_ROWS_PANELS_MAX];
 	size_t count;
 	struct chart_range latency_ns;
-	double start_s, end_s;        /* of the x axis */
+	double start_s, end_s;       /* of the x axis */
 	struct chart_extremes peaks; /* of the backlog */
 };
 
@@ -142,7 +142,8 @@ static size_t gather(const struct chart_panel *panel, const char *operation,
 	return count;
 }
 
-static void add_to_window(struct window *window, const struct interval *interval, double start_s, double end_s)
+static void add_to_window(struct window *window, const struct interval *interval, double start_s,
+                          double end_s)
 {
 	const double rate = interval->operations / interval->length_ns * 1e9;
 
@@ -283,13 +284,13 @@ static void choose_panels(struct timeline *chart, const struct chart_rows *rows,
 static void lay_out(struct timeline *chart, const char *upper)
 {
 	struct chart_page *page = chart->page;
-	const double unit_s =
-	    chart_page_unit(page, "x", 1e9 * chart->end_s) / 1e9;
+	const double unit_s = chart_page_unit(page, "x", 1e9 * chart->end_s) / 1e9;
 
 	chart_page_number(page, "x_low", chart->start_s);
 	chart_page_number(page, "x_high", chart->end_s);
 	chart_page_number(page, "x_scale", unit_s);
-	chart_page_number(page, "x_step", chart_page_step((chart->end_s - chart->start_s) / unit_s));
+	chart_page_number(page, "x_step",
+	                  chart_page_step((chart->end_s - chart->start_s) / unit_s));
 	for (size_t i = 0; i < chart->count; i++)
 		chart_page_feature(page, "dense", chart->panels[i].count > DENSE_ROWS);
 	chart_page_linear_axes(page, upper, chart->highs, chart->count);
@@ -354,7 +355,8 @@ static void state_latency(const struct timeline *chart)
 			operation = "";
 		chart_extremes_add(&longest, panel->point, chart->windows[i].longest_ns, false);
 	}
-	sentence(subject, sizeof(subject), "The peak %s%slatency in the window", operation, *operation ? " " : "");
+	sentence(subject, sizeof(subject), "The peak %s%slatency in the window", operation,
+	         *operation ? " " : "");
 	chart_extremes_title(chart->page, &longest, subject, CHART_TIME_NS);
 }
 
@@ -363,7 +365,8 @@ static bool dips_matter(const struct timeline *chart)
 {
 	for (size_t i = 0; i < chart->count; i++) {
 		const struct window *window = &chart->windows[i];
-		const bool enough = window->operations > STEADY_OPERATIONS * (double)window->intervals;
+		const bool enough =
+		    window->operations > STEADY_OPERATIONS * (double)window->intervals;
 
 		if (!enough || free_metric_is_open(chart->panels[i].point))
 			return false;
@@ -398,7 +401,8 @@ bool chart_timeline(const struct run_set *results, struct chart_page *page)
 	}
 	lay_out(&chart, "rate");
 	if (high == 0)
-		return chart_page_skip(page, "timeseries.csv has no operation from a successful run");
+		return chart_page_skip(page,
+		                       "timeseries.csv has no operation from a successful run");
 	if (dips_matter(&chart))
 		state_dip(&chart);
 	else

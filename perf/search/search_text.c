@@ -166,13 +166,14 @@ void search_text_summary(const struct search_table *table, char text[SEARCH_TEXT
 	if (table->count == 1) {
 		add_answer(table->answers, true, text);
 	} else if (!alike || found < table->count || low == NULL) {
-		sentence(text, SEARCH_TEXT_BYTES, "%zu of %zu searches found a value that passes", found,
-		         table->count);
+		sentence(text, SEARCH_TEXT_BYTES, "%zu of %zu searches found a value that passes",
+		         found, table->count);
 	} else if (number_of(low) == number_of(high)) {
 		sentence(text, SEARCH_TEXT_BYTES, "All %zu searches end at %s = %s", found,
 		         search->key->name, search_text_value(low, lowest));
 	} else {
-		sentence(text, SEARCH_TEXT_BYTES, "The %s value of %s that passed ranges from %s to %s",
+		sentence(text, SEARCH_TEXT_BYTES,
+		         "The %s value of %s that passed ranges from %s to %s",
 		         search->highest ? "highest" : "lowest", search->key->name,
 		         search_text_value(low, lowest), search_text_value(high, highest));
 	}

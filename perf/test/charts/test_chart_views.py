@@ -20,6 +20,7 @@ SUITES = {
     "large": BRIEF + "producers = 1, 2, 4; consumers = 1, 2, 4; capacity = 1, 2, 4, 8, 16, 32; consume_time = 20 ms",
     "pool": "consumers = 1, 2, 4, 8; rtt = none, 1 ms; consume_time = 4 ms; duration = 500 ms",
     "lock": BRIEF + "workload = lock; processes = 1 .. 64 * 2; hold = 1 ms; think = exp(9 ms)",
+    "long": "duration = 50 ms; warmup_time = 0; workload = lock; processes = 1 .. 15; hold = 1 ms .. 11 ms + 1 ms",
     "full": BRIEF + "producers = 4; capacity = 1; consume_time = 5 ms",
     "gap": BRIEF + "producers = 1, 2; consumers = 1, 2; consume_time = 1 ms; skip = producers=2 consumers=2",
     "engines": BRIEF + "engine = monitor, monitor-poll; poll_interval = 1 ms; rtt = 100 us, 1 ms",
@@ -87,7 +88,7 @@ def test_a_matrix_of_24_points_is_complete_on_one_screen():
 
 
 def test_a_cropped_matrix_keeps_every_worker_count():
-    for chart in "timeline", "histogram", "percentiles", "backlog":
+    for chart in "timeline", "histogram", "backlog":
         true(re.search(r"Only \d+ of 54", " ".join(draw("large", chart))), chart)
     same(len({re.search(r"\dx\d", name)[0] for name in values("backlog", "panel_name")}), 9)
 
@@ -106,6 +107,11 @@ def test_a_sweep_has_one_percentile_panel_with_distinct_colours():
     true("exit latency is flat" in " ".join(shown) and not any(text.startswith("exit latency [") for text in shown), shown)
     draw("pool", "percentiles")
     same(values("percentiles", "series_name"), ["1", "2", "4", "8"] * 2)
+
+
+def test_a_long_sweep_of_percentiles_is_thinned_evenly():
+    true("Only 80 of 165 distributions" in " ".join(draw("long", "percentiles")), "the count")
+    same(values("percentiles", "series_name"), ["1", "3", "5", "7", "9", "11", "13", "15"] * 10)
 
 
 def test_a_heat_map_shows_one_operation_on_one_scale():
@@ -153,6 +159,13 @@ def test_a_single_poll_interval_is_not_drawn_as_a_sweep():
     true("is {:.3g} to {:.3g} times that with push".format(*ratios) in title("engines", "polling"), ratios)
     succeed("report", "-o", "report.html", results("engines"))
     true(not re.search('<figure[^>]* id="polling"', pathlib.Path(folder, "report.html").read_text("utf-8")), "in the report")
+
+
+def test_the_network_chart_joins_a_direct_connection_to_the_others():
+    rates = {(row["consumers"], row["rtt_ns"]): float(row["ops_per_second"]) for row in runs("pool")}
+    ratios = sorted(rate / rates[consumers, ""] for (consumers, rtt), rate in rates.items() if rtt)
+    same(title("pool", "network"), f"Throughput with rtt = 1 ms is {ratios[0]:.3g} to {ratios[-1]:.3g} times that with rtt = none")
+    same(len(re.findall(r"<path [^>]*stroke-dasharray[^>]* d='M[\d.,]+ L", svg("network"))), 8)
 
 
 def test_a_cropped_comparison_keeps_throughput_and_regressions():
