@@ -13,8 +13,9 @@ if (hollows > 0) {
 	bars = join(trim(bars), " ", "Hollow marker: ".(!is_throughput ? "a lower bound (>), or no steady state (~)." \
 		: "the backlog was not steady".if_shown("operations", ", so only delivered items count, each as a put and a get")."."))
 }
-if (rows == 0) {
-	bars = join(trim(bars), " ", diagonal eq "" ? "" : "Dashed diagonal: the most that ".diagonal." allows.")
+if (rows == 0 && diagonal ne "") {
+	bars = join(trim(bars), " ", "Dashed diagonal: the most that ".diagonal." allows.")
+	question = question.(paper ? "; diagonal: what ".diagonal." allows" : "")
 }
 bars = trim(bars)
 
@@ -63,9 +64,9 @@ if (rows > 0) {
 		set for [i = 1:y_ticks:(y_ticks * 85 > right - left ? 2 : 1)] xtics add (literal(y_text[i]) y_tick[i])
 		do for [i = 1:rows] {
 			if (narrow) {
-				text = join(row_name[i], ": ", row_value[i])
-				set label 100 + i text at screen along(left), screen below(row_at(i) - 22) left \
-					font bold_in(18, text, 560) tc rgb ink(row_line[i])
+				heading = join(row_name[i], ": ", row_value[i])
+				set label 100 + i heading at screen along(left), screen below(row_at(i) - 22) left \
+					font bold_in(18, heading, 560) tc rgb ink(row_line[i])
 				set label 200 + i row_note[i] at screen along(left), screen below(row_at(i) + 21) left \
 					font plain_in(16, row_note[i], 560) tc rgb ink(row_line[i])
 			} else {
@@ -99,7 +100,9 @@ if (rows > 0) {
 	last_of(panel) = panel * per_panel < series ? panel * per_panel : series
 	note(line, i) = end_note[2 * (line - 1) + i]
 	# In the narrow layout, the labels of the lines are below the panel.
-	entry_height(line) = 28 + 20 * (note(line, 1) ne "") + 20 * (note(line, 2) ne "")
+	# A single line needs no name there, and its last value is beside the marker.
+	lone = narrow && series == 1 && joined && !has_legend
+	entry_height(line) = (lone ? 6 : 28) + 20 * (note(line, 1) ne "") + 20 * (note(line, 2) ne "")
 	entries(from, to) = narrow ? sum [k = from:to] entry_height(k) : 0
 	axis_height = 74 + slant_height
 	height = head + foot + panels * (14 + plot_height + axis_height) + entries(1, series)
@@ -124,7 +127,7 @@ if (rows > 0) {
 	do for [format in formats] {
 		@start
 		# Dashed and dotted. The terminals measure dashes in different units.
-		stroke = format eq "svg" ? 1 : 3.5
+		stroke = format eq "svg" ? 1 : format eq "png" ? 3.5 : 1.75
 		set dashtype 11 (9 * stroke, 9 * stroke)
 		set dashtype 12 (2.5 * stroke, 4.5 * stroke)
 		set xtics () font "".relative(narrow || slant_height > 0 ? 15 : 18)
@@ -146,9 +149,10 @@ if (rows > 0) {
 
 			do for [i = first:(as_text ? 0 : last)] {
 				text_x = narrow ? 52 : right + 30
-				text_y = narrow ? top + plot_height + axis_height + 10 + entries(first, i - 1) : top + end_top[i]
+				text_y = narrow ? top + plot_height + axis_height + (lone ? -12 : 10) + entries(first, i - 1) : top + end_top[i]
 				room = width - text_x - 12
-				set label 100 + i end_text[i] at screen along(text_x), screen below(text_y) left font bold_in(18, end_text[i], room) tc rgb ink(i)
+				heading = lone ? "" : end_text[i]
+				set label 100 + i heading at screen along(text_x), screen below(text_y) left font bold_in(18, heading, room) tc rgb ink(i)
 				set for [k = 1:2] label 100 + 100 * k + i note(i, k) at screen along(text_x), screen below(text_y + 2 + 20 * k) left \
 					font plain_in(narrow ? 16 : 15, note(i, k), room) tc rgb ink(i)
 				# A label that is not beside the end of its line repeats the marker.
@@ -184,7 +188,7 @@ if (rows > 0) {
 
 			plot for [i = first:last] data index int(blocks * (i - 1) + second_block) using (column("x")):(second eq "" ? NaN : y(1)) \
 					with linespoints lc rgb ink(i) lw 1.5 dt 12 pt shape(i) ps marker(0.5 * size(i)) notitle, \
-				for [i = first:last] data index main(i) using (column("x")):(joined ? y(1) : NaN) with lines lt i - first + 1 notitle, \
+				for [i = first:last] data index main(i) using (column("x")):(joined ? y(1) : NaN) with lines lt i - first + 1 dt 1 notitle, \
 				for [i = first:last] data index main(i) using (column("x") + apart(i)):(y(3) > y(2) ? y(1) : NaN):(y(2)):(y(3)) \
 					with yerrorbars lc rgb ink(i) lw 1.5 pt -1 notitle, \
 				for [i = first:last] data index main(i) using (column("x") + apart(i)):(y(1)) with points lt i - first + 1 title series_name[i]

@@ -137,14 +137,15 @@ title_room = 82
 subtitle_room = narrow ? 58 : 120
 note_room = narrow ? 70 : 146
 measure_frame = 'frame_title = paper ? "" : drawable(frame_title); \
-	frame_subtitle = paper ? question : frame_subtitle; \
+	frame_question = question.(paper ? simulated : ""); \
+	frame_subtitle = paper ? frame_question : frame_subtitle; \
 	frame_note = paper ? "" : join(join(trim(bars), " ", runs), " ", left_out); \
 	frame_source = paper ? "" : drawable(join("Source: ".suite, "; ", machine)); \
 	frame_note = line_count(frame_note." ".frame_source, note_room) > line_count(frame_note, note_room) \
 		? frame_note : join(frame_note, " ", frame_source); \
 	frame_source = strstrt(frame_note, frame_source) ? "" : frame_source; \
 	title_lines = line_count(frame_title, title_room); \
-	question_lines = line_count(question, subtitle_room); \
+	question_lines = line_count(frame_question, subtitle_room); \
 	subtitle_lines = strlen(frame_subtitle) <= subtitle_room || paper ? question_lines : question_lines + line_count(settings, subtitle_room); \
 	note_lines = line_count(frame_note, note_room); \
 	source_lines = line_count(frame_source, note_room); \
@@ -153,7 +154,7 @@ measure_frame = 'frame_title = paper ? "" : drawable(frame_title); \
 	more_foot = 21 * (alert_lines + note_lines + source_lines - (paper ? 0 : 1))'
 # The settings start a new line, unless the whole subtitle fits on one.
 subtitle_line(i) = subtitle_lines == 1 ? frame_subtitle \
-	: i <= question_lines ? line_of(question, subtitle_room, i) : line_of(settings, subtitle_room, i - question_lines)
+	: i <= question_lines ? line_of(frame_question, subtitle_room, i) : line_of(settings, subtitle_room, i - question_lines)
 frame_left = paper ? 8 : 30
 note_at(i) = below(height - (paper ? 2 : 22) + 21 * (i - 1))
 # The labels of the frame have tags from 9000.

@@ -13,25 +13,64 @@ inks = "#ffffff #ffffff #000000 #ffffff #000000 #000000"
 data = name.".dat"
 block(role, part) = int(first_block + parts * (role - 1) + part - 1)
 
-text_line = as_text ? 2.1 * width / columns : 0
-row_height = as_text ? text_line : narrow || bar_count > 12 ? 27 : bar_count > 6 ? 38 : 56
-heading_height = as_text ? text_line : 30
+heading(role) = word("Producers Consumers Processes", role_name[role] eq "producers" ? 1 : role_name[role] eq "consumers" ? 2 : 3)
+share = '(column("to_percent") - column("from_percent"))'
+middle = 'bar_at[int(column("row"))]'
+names = 0
+do for [i = 1:bar_count] { names = strlen(bar_name[i]) > names ? strlen(bar_name[i]) : names }
+
+# For a terminal, each part of a bar is a run of one letter.
+if (as_text) {
+	letters = "W H c M . _"
+	cells = (columns - names) / roles - 2
+	cells = cells < 10 ? 10 : cells > 50 ? 50 : cells
+	repeat(letter, count) = count < 1 ? "" : letter.repeat(letter, count - 1)
+	padded(text, count) = text.repeat(" ", count - strlen(text))
+	cell(percent) = int(percent * cells / 100.0 + 0.5)
+	array lines[bar_count]
+	do for [i = 1:bar_count] { lines[i] = padded(bar_name[i], names) }
+	header = padded("", names)
+	do for [role = 1:roles] {
+		header = header."  ".padded(heading(role), cells)
+		do for [i = 1:bar_count] {
+			bar_text = ""
+			do for [part = 1:parts] {
+				stats data index block(role, part) using (column("row") == i ? column("to_percent") : 0) nooutput
+				bar_text = bar_text.repeat(word(letters, part), cell(STATS_max) - strlen(bar_text))
+			}
+			lines[i] = lines[i]."  ".padded(bar_text, cells)
+		}
+	}
+	eval compose
+	eval words
+	set print name.".txt"
+	print header
+	do for [i = 1:bar_count] {
+		if (bar_heading[i] ne "") { print bar_heading[i] }
+		print lines[i]
+	}
+	do for [i = 1:parts] {
+		if (share_name[i] ne "") { print word(letters, i)."  ".share_name[i] }
+	}
+	set print
+	exit
+}
+
+row_height = narrow || bar_count > 12 ? 27 : bar_count > 6 ? 38 : 56
+heading_height = 30
 # The distance of the middle of each bar from the top of the panels.
 array bar_at[bar_count]
 rows_height = 0
-names = 0
 do for [i = 1:bar_count] {
 	rows_height = rows_height + row_height + (bar_heading[i] eq "" ? 0 : heading_height)
 	bar_at[i] = rows_height - row_height / 2.0
-	names = strlen(bar_name[i]) > names ? strlen(bar_name[i]) : names
 }
-letter = as_text ? 1.0 * width / columns : narrow ? 8.6 : 10.4
 names_max = narrow ? 20 : 30
 edge = narrow ? 8 : 30
-left = edge + (names == 0 ? 0 : 12 + letter * (names > names_max ? names_max : names))
+left = edge + (names == 0 ? 0 : 12 + (narrow ? 8.8 : 10.6) * (names > names_max ? names_max : names))
 gap = narrow ? 14 : 40
 panel_width = (width - edge - left + gap) / roles - gap
-top = head + (as_text ? 2 * text_line : 36)
+top = head + 36
 
 # The entries of the legend, in as many lines as they need.
 array entry_x[parts]
@@ -39,20 +78,14 @@ array entry_line[parts]
 next_x = edge
 legend_lines = 1
 do for [i = 1:parts] {
-	entry_width = share_name[i] eq "" ? 0 : (as_text ? 5 * letter : 50) + (as_text ? letter : 8.8) * strlen(share_name[i])
+	entry_width = share_name[i] eq "" ? 0 : 56 + 8.4 * strlen(share_name[i])
 	if (next_x + entry_width > width + 10) { next_x = edge; legend_lines = legend_lines + 1 }
 	entry_x[i] = next_x
 	entry_line[i] = legend_lines
 	next_x = next_x + entry_width
 }
-entry_height = as_text ? text_line : 28
-entry_y(i) = top + rows_height + 4 + entry_height * entry_line[i]
-height = top + rows_height + 26 + entry_height * legend_lines + foot
-# As text, each part is filled with a letter.
-letters = "W H c M . _"
-heading(text) = word("Producers Consumers Processes", text eq "producers" ? 1 : text eq "consumers" ? 2 : 3)
-share = '(column("to_percent") - column("from_percent"))'
-middle = 'bar_at[int(column("row"))]'
+entry_y(i) = top + rows_height + 4 + 28 * entry_line[i]
+height = top + rows_height + 26 + 28 * legend_lines + foot
 
 set xrange [0:100]
 set yrange [rows_height:0]
@@ -72,12 +105,9 @@ do for [format in formats] {
 	}
 	do for [i = 1:parts] {
 		if (share_name[i] ne "") {
-			set label 300 + i join(as_text ? word(letters, i) : "", " ", share_name[i]) \
-				at screen along(entry_x[i] + (as_text ? 0 : 26)), screen below(entry_y(i)) left font relative(16)
-			if (!as_text) {
-				set object i rectangle from screen along(entry_x[i]), screen below(entry_y(i) - 9) \
-					to screen along(entry_x[i] + 18), screen below(entry_y(i) + 9) fc rgb word(fills, i) fs solid 1 noborder noclip
-			}
+			set label 300 + i share_name[i] at screen along(entry_x[i] + 26), screen below(entry_y(i)) left font relative(16)
+			set object i rectangle from screen along(entry_x[i]), screen below(entry_y(i) - 9) \
+				to screen along(entry_x[i] + 18), screen below(entry_y(i) + 9) fc rgb word(fills, i) fs solid 1 noborder noclip
 		}
 	}
 	do for [role = 1:roles] {
@@ -86,17 +116,12 @@ do for [format in formats] {
 		set rmargin at screen along(panel_left + panel_width)
 		set tmargin at screen below(top)
 		set bmargin at screen below(top + rows_height)
-		set label 6 heading(role_name[role]) at screen along(panel_left), screen below(top - 18) left font bold(18)
-		if (as_text) {
-			plot for [i = 1:parts] for [at = 1:99] data index block(role, i) \
-				using (at):(@middle):(column("from_percent") <= at && at < column("to_percent") ? word(letters, i) : "") with labels
-		} else {
-			plot for [i = 1:parts] data index block(role, i) \
-					using (@share < 0.2 ? NaN : 0):(@middle):(column("from_percent")):(column("to_percent")) \
-					:(@middle - 0.42 * row_height):(@middle + 0.42 * row_height) with boxxyerror lw 1 lc rgb word(fills, i), \
-				for [i = 1:parts] data index block(role, i) using (column("from_percent") + @share / 2):(@middle) \
-					:(@share * panel_width >= 2400 ? sprintf("%.0f", @share) : "") with labels font relative(15) tc rgb word(inks, i)
-		}
+		set label 6 heading(role) at screen along(panel_left), screen below(top - 18) left font bold(18)
+		plot for [i = 1:parts] data index block(role, i) \
+				using (@share < 0.2 ? NaN : 0):(@middle):(column("from_percent")):(column("to_percent")) \
+				:(@middle - 0.42 * row_height):(@middle + 0.42 * row_height) with boxxyerror lw 1 lc rgb word(fills, i), \
+			for [i = 1:parts] data index block(role, i) using (column("from_percent") + @share / 2):(@middle) \
+				:(@share * panel_width >= 2200 ? sprintf("%.0f", @share) : "") with labels font relative(15) tc rgb word(inks, i)
 		unset label
 		unset object
 	}

@@ -7,6 +7,7 @@
 #include "chart_fit.h"
 #include "chart_series.h"
 #include "chart_metric.h"
+#include "monitor/base/sentence.h"
 #include "perf/analysis/curve.h"
 
 static int by_position(const void *left, const void *right)
@@ -114,8 +115,12 @@ struct chart_against chart_against_find(struct chart_page *page, const struct ch
 
 		if (i == 0 || point->scope != point[-1].scope)
 			on_page = chart_axis_shows(page, point->scope);
-		if (!on_page || point->count == 0 || !measure(&chart, point, marks[i].y))
+		if (!on_page || point->count == 0)
 			continue;
+		if (!measure(&chart, point, marks[i].y)) {
+			chart.omitted++;
+			continue;
+		}
 		marks[i].point = point;
 		marks[i].x = point->factors[axis].number;
 		classify(&chart, &marks[i]);
@@ -123,6 +128,16 @@ struct chart_against chart_against_find(struct chart_page *page, const struct ch
 	keep_lines(&chart, lines);
 	qsort(marks, chart.count, sizeof(*marks), by_position);
 	return chart;
+}
+
+void chart_against_note_omitted(const struct chart_against *chart, const char *what)
+{
+	struct chart_page *page = chart->page;
+
+	if (chart->omitted > 0)
+		sentence_append(page->reason, sizeof(page->reason),
+		                "%sNot shown: %zu point%s without %s.", *page->reason ? " " : "",
+		                chart->omitted, sentence_s(chart->omitted), what);
 }
 
 size_t chart_against_open(const struct chart_against *chart)

@@ -24,6 +24,7 @@ struct chart_against {
 	const struct chart_kind *kind;
 	struct chart_mark *marks; /* sorted along the x axis */
 	size_t count, lines;
+	size_t omitted;   /* successful points of the page that have no value */
 	enum factor axis; /* see chart_axis_of() */
 	bool by_workers;  /* that axis is the workers, or the only role whose number varies */
 };
@@ -77,6 +78,9 @@ void chart_against_label_mark(const struct chart_against *chart, const struct ch
  * full name. */
 void chart_against_name(const struct chart_against *chart, size_t line, bool with_scenario,
                         char text[POINT_NAME_BYTES]);
+
+/* Say in the caption how many points are omitted because they lack ${what}, if any are. */
+void chart_against_note_omitted(const struct chart_against *chart, const char *what);
 
 /* Count the marks of open-loop points. */
 size_t chart_against_open(const struct chart_against *chart);

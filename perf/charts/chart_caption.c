@@ -92,9 +92,15 @@ void chart_caption_write(struct chart_page *page)
 	const struct drawn_runs drawn = count_drawn(page);
 	const struct chart_range runs = page->runs;
 	char text[CHART_CAPTION_BYTES] = "";
+	const char *mark = "";
 
-	if (drawn.simulated > 0)
-		strcpy(text, drawn.simulated < drawn.count ? "Partly simulated. " : "Simulated. ");
+	if (drawn.simulated > 0) {
+		const bool partly = drawn.simulated < drawn.count;
+
+		strcpy(text, partly ? "Partly simulated. " : "Simulated. ");
+		mark = partly ? " (partly simulated)" : " (simulated)";
+	}
+	chart_page_text(page, "simulated", mark);
 	if (runs.low < runs.high)
 		sentence_append(text, sizeof(text), "%.0f to ", runs.low);
 	sentence_append(text, sizeof(text), "%.0f run%s per point%s.%s", runs.high,

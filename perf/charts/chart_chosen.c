@@ -101,8 +101,9 @@ static void write_chart(struct chart_against *chart)
 		chart_against_block(chart, line, 0, curves.data_unit, name,
 		                    "x,value,low,high,runs,lower_bound");
 	}
+	chart_against_note_omitted(chart, "a value");
 	chart->page->answers = true;
-	chart->page->without_latency = curves.unit != CHART_TIME;
+	chart->page->without_latency |= curves.unit != CHART_TIME;
 }
 
 const struct chart_kind chart_chosen = {

@@ -169,6 +169,7 @@ void chart_curves_write(struct chart_against *chart, const struct chart_curves *
 		figure.bound_count = chart_bounds_find(chart, figure.bounds);
 	lay_out_y(&figure, rows);
 	if (rows) {
+		chart_page_text(page, "diagonal", "");
 		chart_labels_write_rows(&figure);
 	} else {
 		chart_page_number(page, "rows", 0);

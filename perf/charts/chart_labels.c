@@ -17,7 +17,7 @@ enum {
 	NOTE_HEIGHT = 20,
 	TAG_HEIGHT = 19,
 	TAG_GAP = 8, /* from its point */
-	TAGS_MAX = 40,
+	TAGS_MAX = 48,
 	TAGGED_MARKS_MAX = 12
 };
 
@@ -41,6 +41,7 @@ struct tags {
 	double widths[LAYOUTS], heights[LAYOUTS]; /* of the panel */
 	struct box boxes[LAYOUTS][TAGS_MAX];      /* empty if a tag is not shown */
 	size_t count;
+	bool avoids_second; /* the dotted line too */
 };
 
 struct line_end {
@@ -211,7 +212,7 @@ static bool hides_a_line(const struct tags *tags, struct box box, enum layout la
 
 		if (next == NULL)
 			continue;
-		for (size_t k = 0; k <= figure->has_second; k++) {
+		for (size_t k = 0; k <= tags->avoids_second; k++) {
 			const size_t measure =
 			    k == 0 ? figure->curves->measure : figure->curves->second;
 
@@ -322,14 +323,13 @@ static void write_bounds(struct tags *tags)
 }
 
 /* Put the value of ${mark} at the first place around it that has room. */
-static void tag_mark(struct tags *tags, const struct chart_mark *mark)
+static void tag_mark(struct tags *tags, const struct chart_mark *mark, unsigned wanted)
 {
 	static const int sides[] = { 0, 1, -1 };
 	const struct chart_figure *figure = tags->figure;
 	const struct point_limit *limit = &mark->point->limit;
 	const struct spread *y = &mark->y[figure->curves->measure];
 	struct tag tag = { mark->x, y->median, mark->line, .side = 0 };
-	unsigned shown = 0;
 
 	print_value(figure, mark, tag.text);
 	if (limit->constant_rate && !isnan(point_limit_share(limit)) && figure->chart->lines == 1)
@@ -338,11 +338,12 @@ static void tag_mark(struct tags *tags, const struct chart_mark *mark)
 
 	const double bar = pixel_y(tags, y->bar_high, WIDE) - pixel_y(tags, y->bar_low, WIDE);
 
-	for (int place = 0; place < 6; place++) {
+	for (int place = 0; place < 12; place++) {
 		tag.side = sides[place % 3];
-		tag.below = place >= 3;
+		tag.below = place % 6 >= 3;
+		tags->avoids_second = figure->has_second && place < 6;
 		if (tag.side != 0 || bar < 2 * TAG_GAP)
-			shown |= add_tag(tags, &tag, ALL_LAYOUTS & ~shown);
+			wanted &= ~add_tag(tags, &tag, wanted);
 	}
 }
 
@@ -365,7 +366,7 @@ static const struct chart_mark *find_peak(const struct chart_figure *figure, siz
 	return value_of(figure, peak) > 1.05 * ends ? peak : NULL;
 }
 
-/* Label the peaks, and every mark of a single line but the last, which has the line's label. */
+/* Label the peaks, and the marks of a single line. */
 static void tag_marks(struct tags *tags)
 {
 	const struct chart_figure *figure = tags->figure;
@@ -375,13 +376,17 @@ static void tag_marks(struct tags *tags)
 		const struct chart_mark *peak = find_peak(figure, line);
 
 		if (peak != NULL)
-			tag_mark(tags, peak);
+			tag_mark(tags, peak, ALL_LAYOUTS);
 	}
-	if (chart->lines > 1 || chart->count > TAGGED_MARKS_MAX)
+	const struct chart_mark *last = last_mark(figure, 0), *peak = find_peak(figure, 0);
+
+	if (chart->lines > 1 || last == NULL)
 		return;
-	for (const struct chart_mark *mark = chart->marks; mark < last_mark(figure, 0); mark++) {
-		if (is_drawn(figure, mark, 0) && mark != find_peak(figure, 0))
-			tag_mark(tags, mark);
+	tag_mark(tags, last,
+	         1 << NARROW); /* the wide layout has its value at the end of the line */
+	for (const struct chart_mark *mark = chart->marks; mark < last; mark++) {
+		if (chart->count <= TAGGED_MARKS_MAX && is_drawn(figure, mark, 0) && mark != peak)
+			tag_mark(tags, mark, ALL_LAYOUTS);
 	}
 }
 

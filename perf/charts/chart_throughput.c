@@ -104,24 +104,6 @@ static bool keeps_up(const struct chart_against *chart)
 	return true;
 }
 
-/* A successful run has no throughput if, for example, its window was too short. */
-static void note_omitted(const struct chart_against *chart)
-{
-	struct chart_page *page = chart->page;
-	size_t omitted = 0;
-
-	for (size_t i = 0; i < chart->results->count; i++) {
-		const struct run_set_point *point = &chart->results->points[i];
-
-		if (point->count > 0 && point->throughput.count == 0)
-			omitted += chart_axis_shows(page, point->scope);
-	}
-	if (omitted > 0)
-		sentence_append(page->reason, sizeof(page->reason),
-		                "%sNot shown: %zu point%s without a throughput.",
-		                *page->reason ? " " : "", omitted, sentence_s(omitted));
-}
-
 static void write_chart(struct chart_against *chart)
 {
 	const double unit = choose_unit(chart);
@@ -150,7 +132,7 @@ static void write_chart(struct chart_against *chart)
 	for (size_t series = 0; series < chart->lines; series++)
 		write_series(chart, unit, series);
 	write_unsteady(chart, unit);
-	note_omitted(chart);
+	chart_against_note_omitted(chart, "a throughput"); /* a window may be too short for one */
 	chart->page->without_latency = true;
 	if (open == chart->count && keeps_up(chart))
 		chart->page->dull = "the throughput is the offered load, which the scenario fixes";

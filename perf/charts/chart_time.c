@@ -229,7 +229,9 @@ static void write_title(const struct time_chart *chart)
 		const char *activity = part == WAIT ? role_words[role].waiting : part_names[part];
 		const double percent = 100 * row->shares[role][part];
 
-		if (!has_role(row, role))
+		/* In an open loop, the producers only stand for the arrivals. */
+		if (!has_role(row, role) ||
+		    (role == RESOURCE_PRODUCERS && part == REST && free_metric_is_open(point)))
 			continue;
 		if (part == REST)
 			activity = free_metric_is_open(point) ? "idle" : "in the harness";
