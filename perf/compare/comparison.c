@@ -127,8 +127,9 @@ static bool is_quoted(const struct answer_metrics *quoted, const struct metric *
 
 /* Where both medians are 0 nothing changed; where only the base's is, no ratio tells how much. */
 static int weigh(struct maker *maker, const struct pair *pair, const struct metric *metric,
-                 const struct metric read[2], struct evidence *evidence)
+                 const struct metric read[2], struct comparison_row *row)
 {
+	struct evidence *evidence = &row->evidence;
 	const struct comparison *comparison = maker->comparison;
 	const struct comparison_options *options = comparison->options;
 	if (comparison->against && evidence->method != METHOD_SEEDS) {
@@ -143,6 +144,8 @@ static int weigh(struct maker *maker, const struct pair *pair, const struct metr
 		return failure;
 	}
 	interleaved_weigh(&maker->runs, read, evidence);
+	if (evidence->method == METHOD_PAIRS && row->runs[0] != NULL)
+		interleaved_values(&maker->runs, read, row->runs[0], row->runs[1]);
 	const bool unpaired = evidence->method == METHOD_UNPAIRED;
 	if (failure == 0 && unpaired &&
 	    (options->by.scope == NULL || is_quoted(options->by.quoted, metric)))
@@ -306,6 +309,22 @@ static bool usually_recovers(const struct comparison_side *side, const struct ru
 	       !(2 * stuck >= run_set_sum(side->set, point, "faults_done"));
 }
 
+/* Keep the values of the runs for average_rows(). Errors: ENOMEM. */
+static int keep_runs(const struct maker *maker, struct comparison_row *row)
+{
+	const size_t base_n = row->evidence.base_n, new_n = row->evidence.new_n;
+	if (maker->comparison->options->by.key == NULL)
+		return 0;
+	row->runs[0] = calloc(base_n + new_n + 1, sizeof(double));
+	if (row->runs[0] == NULL)
+		return ENOMEM;
+
+	row->runs[1] = row->runs[0] + base_n;
+	memcpy(row->runs[0], maker->base, base_n * sizeof(double));
+	memcpy(row->runs[1], maker->new, new_n * sizeof(double));
+	return 0;
+}
+
 /* A row is open, as INCONCLUSIVE, until all p values are there. */
 static int add_metric(struct maker *maker, const struct pair *pair, const struct metric *metric)
 {
@@ -344,6 +363,8 @@ static int add_metric(struct maker *maker, const struct pair *pair, const struct
 	row->gap = gap_of(maker->comparison, pair, metric);
 	/* before the values are sorted */
 	significance_record(evidence, maker->base, maker->new);
+	if (keep_runs(maker, row) != 0)
+		return ENOMEM;
 	if (pair->paired && base.count == new.count &&base.count > 0 &&
 	    paired_interval(evidence, maker->base, maker->new) != 0)
 		return ENOMEM;
@@ -386,7 +407,7 @@ static int add_metric(struct maker *maker, const struct pair *pair, const struct
 		return 0;
 	}
 	row->verdict = VERDICT_INCONCLUSIVE;
-	return weigh(maker, pair, metric, read, evidence);
+	return weigh(maker, pair, metric, read, row);
 }
 
 /* A point that is not compared has one row, for all of its metrics, with a reason if it is there.
@@ -548,6 +569,8 @@ int comparison_make(const struct comparison_side *base, const struct comparison_
 
 void comparison_free(struct comparison *comparison)
 {
+	for (size_t i = 0; i < comparison->count; i++)
+		free(comparison->rows[i].runs[0]);
 	free(comparison->rows);
 	free(comparison->pairs);
 	comparison->rows = NULL;

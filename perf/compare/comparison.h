@@ -72,10 +72,19 @@ struct comparison_row {
 	struct evidence evidence;    /* of a row that is judged */
 	enum verdict verdict;
 	struct spread spreads[2]; /* of the base and the new side, for their ceilings */
+	/* Only in a comparison by a key: the values of all runs of each side, in their order, or
+	 * those of the pairs. The comparison owns them. */
+	double *runs[2];
 	double gap; /* the share by which differing definitions alone can change the metric */
 	size_t runs_needed;                /* per side, to decide an inconclusive row; 0: unknown */
 	char reason[VERDICT_REASON_BYTES]; /* or "" */
 };
+
+/* Whether some run of ${row} has only a lower bound. */
+static inline bool comparison_has_lower_bound(const struct comparison_row *row)
+{
+	return row->spreads[0].ceiling.high > 0 || row->spreads[1].ceiling.high > 0;
+}
 
 struct comparison {
 	struct comparison_side base, new;

@@ -33,4 +33,8 @@ double interleaved_read(const struct interleaved *runs, size_t index,
 void interleaved_weigh(const struct interleaved *runs, const struct metric metrics[2],
                        struct evidence *evidence);
 
+/* Store the values of the pairs that interleaved_weigh() has used, in their order. */
+void interleaved_values(const struct interleaved *runs, const struct metric metrics[2], double *base,
+                        double *new);
+
 #endif

@@ -15,8 +15,8 @@ static const char *const finding_kinds[FINDING_DETAIL + 1] = { "fail",      "reg
 	                                                       "undecided", "pass",      "answer",
 	                                                       "answer",    "condition", "limit",
 	                                                       "figure",    "caveat",    "detail" };
-static const char *const claim_kinds[CLAIM_LIMIT + 1] = { "effect", "plateau",  "range",
-	                                                  "search", "overload", "limit" };
+static const char *const claim_kinds[CLAIM_LIMIT + 1] = { "effect",   "plateau", "range", "search",
+	                                                  "overload", "setting", "curve", "limit" };
 
 /* Add ${item} to an object, or to an array if ${name} is NULL. Returns it, or clears *${ok}. */
 static cJSON *add(bool *ok, cJSON *parent, const char *name, cJSON *item)
@@ -93,16 +93,25 @@ static void add_claim(bool *ok, cJSON *object, const struct claim *claim, size_t
 	add_figures(ok, object, claim);
 	if (claim->limit != NULL)
 		add_limit(ok, object, claim->limit);
+	if (claim->shape != NULL) {
+		add(ok, object, "shape", cJSON_CreateString(claim->shape));
+		add(ok, object, "turn", text_or_null(claim->turn));
+	}
 }
 
-/* Add either the claims on limits or all others. */
-static void add_claims(bool *ok, cJSON *claims, const struct findings *findings, bool limits)
+/* Add the claims of the kinds ${first} to ${last}, in the order of their findings' kinds. */
+static void add_claims(bool *ok, cJSON *claims, const struct findings *findings,
+                       enum claim_kind first, enum claim_kind last)
 {
-	for (size_t i = 0; i < findings->count; i++) {
-		for (size_t k = findings->all[i].first_claim; k < findings->all[i].end_claim; k++) {
-			if ((findings->claims[k].kind == CLAIM_LIMIT) == limits)
-				add_claim(ok, add(ok, claims, NULL, cJSON_CreateObject()),
-				          &findings->claims[k], i);
+	for (enum finding_kind kind = FINDING_FAIL; kind <= FINDING_DETAIL; kind++) {
+		for (size_t i = 0; i < findings->claim_count; i++) {
+			const struct claim *claim = &findings->claims[i];
+			if (claim->kind < first || claim->kind > last)
+				continue;
+			const struct finding *finding = findings_find(findings, claim->finding);
+			if (finding != NULL && finding->kind == kind)
+				add_claim(ok, add(ok, claims, NULL, cJSON_CreateObject()), claim,
+				          (size_t)(finding - findings->all));
 		}
 	}
 }
@@ -118,8 +127,9 @@ bool findings_add_to_json(const struct findings *findings, struct cJSON *root)
 		add(&ok, object, "kind", cJSON_CreateString(finding_kinds[finding->kind]));
 		add(&ok, object, "text", cJSON_CreateString(finding->text));
 	}
-	add_claims(&ok, claims, findings, false);
-	add_claims(&ok, claims, findings, true);
+	add_claims(&ok, claims, findings, CLAIM_EFFECT, CLAIM_OVERLOAD);
+	for (enum claim_kind kind = CLAIM_SETTING; kind <= CLAIM_LIMIT; kind++)
+		add_claims(&ok, claims, findings, kind, kind);
 	return ok;
 }
 

@@ -10,12 +10,15 @@ enum claim_kind {
 	CLAIM_RANGE,   /* the highest point, compared with the lowest */
 	CLAIM_SEARCH,
 	CLAIM_OVERLOAD,
-	CLAIM_LIMIT /* what limits one point */
+	CLAIM_SETTING, /* an effect at one setting of the other keys */
+	CLAIM_CURVE,   /* the shape of a curve, and its extreme points */
+	CLAIM_LIMIT    /* what limits one point */
 };
 
 /* Each array has the reference first. What does not apply is NULL, "" or NAN. */
 struct claim {
 	enum claim_kind kind;
+	size_t finding; /* the serial number of the finding that states it; 0: none yet */
 	const char *scenario;
 	const struct key *key;
 	char values[2][KEYS_TEXT_BYTES];
@@ -24,6 +27,7 @@ struct claim {
 	} * points; /* with several pairs, the ratio is their geometric mean */
 	size_t point_count;
 	const struct point_limit *limit;
+	const char *shape, *turn; /* of a curve: see shape_word(); the ID of its turning point */
 	const struct metric *metric; /* without one, the remaining members are unused */
 	double medians[2];
 	bool at_least[2];

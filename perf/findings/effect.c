@@ -7,6 +7,66 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "perf/compare/average.h"
+
+/* A longer run would raise the latency of a buffer that was still filling. That latency is thus a
+ * lower bound, which can show only that it is worse than the other side's. An overload that has not
+ * shown yet is no evidence of equal latencies either. */
+static void bound_unsteady(struct comparison_row *row)
+{
+	const struct run_set_point *points[] = { row->pair->base, row->pair->new };
+	if (row->metric == NULL || points[0] == NULL || points[1] == NULL)
+		return;
+
+	for (size_t side = 0; side < 2; side++) {
+		const struct point_limit *limit = &points[side]->limit;
+		const enum budget_unsteady why = point_limit_unsteady(limit, row->metric);
+		const bool hides_overload =
+		    why != BUDGET_STEADY && limit->overloaded && row->verdict == VERDICT_EQUIVALENT;
+		if (why != BUDGET_FILLING && !hides_overload)
+			continue;
+		row->spreads[side].ceiling.median = row->spreads[side].ceiling.high = INFINITY;
+		if (row->verdict != (side == 0 ? VERDICT_IMPROVED : VERDICT_REGRESSED))
+			row->verdict = VERDICT_INCONCLUSIVE;
+	}
+}
+
+int effect_compare(const struct comparison_side *side, const struct comparison_options *options,
+                   struct comparison *comparison, char error[RUN_SET_ERROR_BYTES])
+{
+	const int failure = comparison_make(side, side, options, comparison, error);
+	for (size_t i = 0; failure == 0 && i < comparison->count; i++)
+		bound_unsteady(&comparison->rows[i]);
+	return failure;
+}
+
+struct comparison_row effect_compare_pair(const struct run_set *results,
+                                          const struct comparison_options *options,
+                                          const struct pair *pair, const struct metric *metric)
+{
+	const struct metric *const metrics[] = { metric, NULL };
+	const struct comparison_side side = { .set = results };
+	struct comparison_options own = *options;
+	own.by = (struct comparison_by){ .points = { pair->base, pair->new } };
+	own.metrics = metrics;
+
+	struct comparison comparison;
+	char ignored[RUN_SET_ERROR_BYTES];
+	struct comparison_row row = { .evidence = { .base_median = NAN,
+		                                    .new_median = NAN,
+		                                    .change = NAN,
+		                                    .low = NAN,
+		                                    .high = NAN },
+		                      .verdict = VERDICT_NOT_COMPARABLE };
+	if (effect_compare(&side, &own, &comparison, ignored) == 0)
+		row = comparison.rows[comparison.count - 1];
+	comparison_free(&comparison);
+
+	row.pair = pair;
+	row.metric = metric;
+	return row;
+}
+
 bool effect_same_scenarios(const struct pair *a, const struct pair *b)
 {
 	return a->base != NULL && b->base != NULL && a->new->scope == b->new->scope &&
@@ -23,114 +83,32 @@ static size_t index_of(const struct effect *effect, const struct comparison_row 
 	return index;
 }
 
-/* Assume that runs vary by at least 5 %, because a few runs may agree closely by chance. */
-static const double deviation_min = 0.05;
-
-/* The method for an estimate that combines two others. */
-static enum method common_method(enum method a, enum method b)
-{
-	return a == b ? a : METHOD_UNPAIRED;
-}
-
-/* The number of values in the rounds of ${evidence}. */
-static size_t count_rounds(const struct evidence *evidence)
-{
-	const size_t runs = MIN(evidence->base_n, evidence->new_n);
-	return MIN(evidence->method == METHOD_PAIRS ? evidence->pairs : runs, EVIDENCE_ROUNDS);
-}
-
-static struct statistics_shift paired_shift(const double *base, const double *new, size_t runs)
-{
-	double logs[EVIDENCE_ROUNDS];
-	for (size_t i = 0; i < runs; i++)
-		logs[i] = new[i] == base[i] ? 0 : log(new[i] / base[i]);
-	return statistics_shift_paired(logs, runs);
-}
-
-/* Compare two samples on a log scale. Drop their extremes if those cause most of the variance. */
-static struct statistics_shift robust_shift(const double *base, const double *new, size_t runs)
-{
-	double sorted[2][EVIDENCE_ROUNDS];
-	for (size_t side = 0; side < 2; side++) {
-		memcpy(sorted[side], side == 0 ? base : new, runs * sizeof(double));
-		statistics_sort(sorted[side], runs);
-	}
-	const struct statistics_shift whole = statistics_shift(base, runs, new, runs);
-	const struct statistics_shift trimmed =
-	    statistics_shift_trimmed(sorted[0], runs, sorted[1], runs);
-	return trimmed.deviation < whole.deviation / 2 ? trimmed : whole;
-}
-
-/* Set the shifts of ${evidence}, and its confidence interval, widened to include its change. */
-static void set_interval(struct evidence *evidence, const double *base, const double *new,
-                         size_t runs)
-{
-	const bool exact = evidence->method == METHOD_SEEDS;
-	double low, high;
-	evidence->shift = robust_shift(base, new, runs);
-	if (evidence->method == METHOD_PAIRS)
-		evidence->of_pairs = paired_shift(base, new, runs);
-	statistics_shift_interval(verdict_shift(evidence), STATISTICS_LEVEL, &low, &high);
-	evidence->low = exact || low - 1 > evidence->change ? evidence->change : low - 1;
-	evidence->high = exact || high - 1 < evidence->change ? evidence->change : high - 1;
-}
-
 bool effect_has_value(const struct comparison_row *row, const struct comparison_row *mean)
 {
 	return mean == NULL || strcmp(row->pair->new_value, mean->pair->new_value) == 0;
 }
 
-/* One value of the key has a row for each setting of the other keys. Replace ${mean}, a copy of the
- * first such row, with their geometric mean, which can be significant when no single row is. */
-static void average(const struct effect *effect, struct comparison_row *mean)
+/* One value of the key has a row for each setting of the other keys. Replace each mean, a copy of
+ * the first such row, with their average. Errors: ENOMEM. */
+static int average(struct effect *effect)
 {
-	const struct comparison *comparison = effect->comparison;
-	const struct effect_range range = effect_range(effect, mean);
-	const double count = (double)range.count;
-	struct evidence all = { .base_median = NAN,
-		                .new_median = NAN,
-		                .p_corrected = NAN,
-		                .p_trimmed = NAN,
-		                .p_suite = NAN,
-		                .method = mean->evidence.method };
-	size_t runs = EVIDENCE_ROUNDS;
-	if (range.count == 1)
-		return;
-	for (size_t k = 0; k < EVIDENCE_ROUNDS; k++)
-		all.rounds[0][k] = all.rounds[1][k] = 1;
-	for (size_t i = 0; i < effect->count; i++) {
-		const struct evidence *own = &effect->rows[i]->evidence;
-		if (!effect_has_value(effect->rows[i], mean))
-			continue;
-		runs = MIN(runs, count_rounds(own));
-		for (size_t k = 0; k < 2 * runs; k++)
-			all.rounds[k % 2][k / 2] *= pow(own->rounds[k % 2][k / 2], 1 / count);
-
-		all.change += log1p(own->change) / count;
-		all.method = common_method(all.method, own->method);
-		all.noise_floor = fmax(all.noise_floor, fmax(own->noise_floor, own->clock_floor));
+	const struct comparison_row **rows = (const struct comparison_row **)calloc(
+	    effect->count + 1, sizeof(struct comparison_row *));
+	int failure = rows != NULL ? 0 : ENOMEM;
+	for (size_t i = 0; i < effect->value_count && failure == 0; i++) {
+		size_t count = 0;
+		for (size_t k = 0; k < effect->count; k++) {
+			if (effect_has_value(effect->rows[k], &effect->means[i]))
+				rows[count++] = effect->rows[k];
+		}
+		if (count > 1)
+			failure = average_rows(effect->comparison, rows, count, &effect->means[i]);
 	}
-	const size_t tests = MAX(comparison->tests / range.count, 1);
-	all.base_n = all.new_n = runs;
-
-	all.change = expm1(all.change);
-	set_interval(&all, all.rounds[0], all.rounds[1], runs);
-	all.p_separated =
-	    statistics_shift_test(&all.shift, deviation_min / sqrt(count)) * (double)tests;
-	if (all.method == METHOD_PAIRS)
-		all.p_corrected =
-		    statistics_shift_test(&all.of_pairs, deviation_min / sqrt(count)) *
-		    (double)tests;
-	mean->evidence = all;
-	mean->runs_needed = verdict_runs_needed(&all, &comparison->options->rules, tests);
-	mean->verdict = range.lower_bounds || isnan(all.low)
-	                    ? VERDICT_INCONCLUSIVE
-	                    : verdict_judge(&all, mean->metric->better, &comparison->options->rules,
-	                                    tests, mean->reason);
+	free((void *)rows);
+	return failure;
 }
 
-/* A value of the compared key as a number; -1 if it is a word. */
-static int64_t number_of(const struct effect *effect, const char *text)
+int64_t effect_number(const struct effect *effect, const char *text)
 {
 	const struct key *key = effect->comparison->options->by.key;
 	struct key_value value;
@@ -142,9 +120,9 @@ static int64_t number_of(const struct effect *effect, const char *text)
 
 static void insert_value(struct effect *effect, const struct comparison_row *row)
 {
-	const int64_t number = number_of(effect, row->pair->new_value);
+	const int64_t number = effect_number(effect, row->pair->new_value);
 	struct comparison_row *at = effect->means + effect->value_count++;
-	for (; at > effect->means && number_of(effect, at[-1].pair->new_value) > number; at--)
+	for (; at > effect->means && effect_number(effect, at[-1].pair->new_value) > number; at--)
 		*at = at[-1];
 	*at = *row;
 }
@@ -173,11 +151,8 @@ int effect_init(struct effect *effect, const struct comparison *comparison,
 		if (index_of(effect, row) == effect->value_count)
 			insert_value(effect, row);
 	}
-	for (size_t i = 0; i < effect->value_count; i++)
-		average(effect, &effect->means[i]);
-	effect->varied = model->context_end > model->context_start;
 	effect->complete = effect->count == pairs;
-	return 0;
+	return average(effect);
 }
 
 void effect_fini(struct effect *effect)
@@ -215,8 +190,7 @@ struct effect_range effect_range(const struct effect *effect, const struct compa
 			range.clear = row;
 		range.few_runs |= evidence->method != METHOD_SEEDS &&
 		                  MIN(evidence->base_n, evidence->new_n) < STATISTICS_RUNS_MIN;
-		range.lower_bounds |=
-		    row->spreads[0].ceiling.high > 0 || row->spreads[1].ceiling.high > 0;
+		range.lower_bounds |= comparison_has_lower_bound(row);
 	}
 	range.differ = range.count > 1 && 1 + range.highest->evidence.low >
 	                                      (1 + range.lowest->evidence.high) * (1 + threshold);
@@ -248,23 +222,21 @@ bool effect_is_significant(const struct effect *effect)
 	       effect_strongest(effect, VERDICT_REGRESSED) != NULL;
 }
 
-struct evidence effect_step(const struct comparison_row *from, const struct comparison_row *to)
+struct comparison_row effect_step(const struct effect *effect, const struct comparison_row *from,
+                                  const struct comparison_row *to, struct pair *pair)
 {
-	const struct evidence *a = &from->evidence, *b = &to->evidence;
-	const size_t runs = MIN(count_rounds(a), count_rounds(b));
-	struct evidence step = { .base_median = a->new_median,
-		                 .new_median = b->new_median,
-		                 .change = (1 + b->change) / (1 + a->change) - 1,
-		                 .method = common_method(a->method, b->method) };
-	set_interval(&step, a->rounds[1], b->rounds[1], runs);
-	return step;
+	const struct comparison *comparison = effect->comparison;
+	*pair = *to->pair;
+	pair->base = from->pair->new;
+	memcpy(pair->base_value, from->pair->new_value, sizeof(pair->base_value));
+	return effect_compare_pair(comparison->new.set, comparison->options, pair, to->metric);
 }
 
 bool effect_follows(const struct effect *effect, const struct comparison_row *from,
                     const struct comparison_row *to)
 {
 	return to->pair->base == from->pair->base &&
-	       number_of(effect, to->pair->new_value) > number_of(effect, from->pair->new_value);
+	       effect_number(effect, to->pair->new_value) > effect_number(effect, from->pair->new_value);
 }
 
 /* Whether all higher values of the key are equivalent to that of ${from}, and no lower one looks
@@ -274,14 +246,16 @@ static bool is_level(const struct effect *effect, const struct comparison_row *f
 	const double threshold = effect->comparison->options->rules.threshold;
 	size_t higher = 0;
 	for (size_t i = 0; i < effect->count; i++) {
-		if (effect->rows[i]->pair->base != from->pair->base)
+		const struct comparison_row *to = effect->rows[i];
+		if (to->pair->base != from->pair->base)
 			continue;
-		const struct evidence step = effect_step(from, effect->rows[i]);
-		const double gain =
-		    from->metric->better == METRIC_MORE ? step.change : -step.change;
-		if (!effect_follows(effect, from, effect->rows[i]) && gain <= threshold)
+		const double change = (1 + to->evidence.change) / (1 + from->evidence.change) - 1;
+		const double gain = from->metric->better == METRIC_MORE ? change : -change;
+		if (!effect_follows(effect, from, to) && gain <= threshold)
 			continue;
-		if (!(step.low >= -threshold && step.high <= threshold))
+
+		struct pair pair;
+		if (effect_step(effect, from, to, &pair).verdict != VERDICT_EQUIVALENT)
 			return false;
 		higher++;
 	}
@@ -296,10 +270,10 @@ const struct comparison_row *effect_find_plateau(const struct effect *effect)
 	if (!effect->complete || effect_range(effect, NULL).lower_bounds)
 		return NULL;
 	for (const struct comparison_row *mean = effect->means; mean < last; mean++) {
-		const int64_t number = number_of(effect, mean->pair->new_value);
+		const int64_t number = effect_number(effect, mean->pair->new_value);
 		bool level = mean->verdict == VERDICT_IMPROVED &&
-		             number > number_of(effect, mean->pair->base_value) &&
-		             number <= number_of(effect, last->pair->new_value) / 2;
+		             number > effect_number(effect, mean->pair->base_value) &&
+		             number <= effect_number(effect, last->pair->new_value) / 2;
 		for (size_t i = 0; i < effect->count && level; i++)
 			level = !effect_has_value(effect->rows[i], mean) ||
 			        is_level(effect, effect->rows[i]);

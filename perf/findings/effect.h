@@ -14,9 +14,18 @@ struct effect {
 	struct comparison_row *means;
 	size_t value_count;
 	bool numeric;  /* the key is a quantity or a work time */
-	bool varied;   /* other keys vary too */
 	bool complete; /* every pair of points has the metric */
 };
+
+/* Like comparison_make() within one ${side}, but a latency that was not steady is a lower bound. */
+int effect_compare(const struct comparison_side *side, const struct comparison_options *options,
+                   struct comparison *comparison, char error[RUN_SET_ERROR_BYTES]);
+
+/* Compare the points of ${pair} in the same way, by the rules of ${options}. The row refers to
+ * ${pair}, and its change is NAN if they cannot be compared. */
+struct comparison_row effect_compare_pair(const struct run_set *results,
+                                          const struct comparison_options *options,
+                                          const struct pair *pair, const struct metric *metric);
 
 /* Whether two pairs compare points of the same scenarios. */
 bool effect_same_scenarios(const struct pair *a, const struct pair *b);
@@ -26,6 +35,9 @@ bool effect_same_scenarios(const struct pair *a, const struct pair *b);
 int effect_init(struct effect *effect, const struct comparison *comparison,
                 const struct pair *model, const struct metric *metric);
 void effect_fini(struct effect *effect);
+
+/* A value of the compared key as a number; -1 if it is a word. */
+int64_t effect_number(const struct effect *effect, const char *text);
 
 /* Whether ${row} shows a significant improvement or regression. */
 bool effect_is_clear(const struct comparison_row *row);
@@ -50,8 +62,9 @@ const struct comparison_row *effect_strongest(const struct effect *effect, enum 
 /* Whether any row or mean is significant. */
 bool effect_is_significant(const struct effect *effect);
 
-/* Estimate the change from row ${from} to row ${to}, which must have the same reference. */
-struct evidence effect_step(const struct comparison_row *from, const struct comparison_row *to);
+/* Compare the new point of row ${to} with that of row ${from}. The result refers to ${pair}. */
+struct comparison_row effect_step(const struct effect *effect, const struct comparison_row *from,
+                                  const struct comparison_row *to, struct pair *pair);
 
 /* Whether ${to} has the reference of ${from}, and a higher value of the key. */
 bool effect_follows(const struct effect *effect, const struct comparison_row *from,

@@ -27,11 +27,10 @@ static void set_alert(struct findings *findings)
 void findings_add(struct findings *findings, enum finding_kind kind, const char *format, ...)
 {
 	struct finding *all = reallocarray(findings->all, findings->count + 1, sizeof(*all));
-	struct finding added = { .kind = kind,
-		                 .first_claim = findings->stated_claims,
-		                 .end_claim = findings->claim_count };
+	struct finding added = { .kind = kind, .serial = findings->count + 1 };
+	const size_t first_claim = findings->stated_claims;
 	va_list arguments;
-	findings->stated_claims = findings->claim_count;
+	findings_defer_claims(findings);
 	findings->all = all != NULL ? all : findings->all;
 	va_start(arguments, format);
 	findings->no_memory |= all == NULL || vasprintf(&added.text, format, arguments) < 0;
@@ -46,6 +45,9 @@ void findings_add(struct findings *findings, enum finding_kind kind, const char 
 			return;
 		}
 	}
+	for (size_t i = first_claim; i < findings->claim_count; i++)
+		findings->claims[i].finding = added.serial;
+
 	size_t index = findings->count++;
 	for (; index > 0 && all[index - 1].kind > kind; index--)
 		all[index] = all[index - 1];
@@ -63,6 +65,27 @@ void findings_claim(struct findings *findings, struct claim claim)
 		return;
 	findings->claims = claims;
 	claims[findings->claim_count++] = claim;
+}
+
+void findings_defer_claims(struct findings *findings)
+{
+	findings->stated_claims = findings->claim_count;
+}
+
+struct finding *findings_find(const struct findings *findings, size_t serial)
+{
+	for (size_t i = 0; i < findings->count; i++) {
+		if (findings->all[i].serial == serial)
+			return &findings->all[i];
+	}
+	return NULL;
+}
+
+void findings_unlist(struct findings *findings, size_t serial)
+{
+	struct finding *finding = findings_find(findings, serial);
+	if (finding != NULL)
+		finding->unlisted = true;
 }
 
 void findings_claim_points(struct findings *findings, const char *reference_id, const char *id)
@@ -118,7 +141,8 @@ bool findings_leads(const struct findings *findings, size_t index)
 	     earlier++) {
 		const bool shares =
 		    earlier->kind >= FINDING_ANSWER && earlier->kind != FINDING_CAUSE;
-		position += earlier->kind == kind || (kind == FINDING_FIGURE && shares);
+		if (!earlier->unlisted)
+			position += earlier->kind == kind || (kind == FINDING_FIGURE && shares);
 	}
 	return kind < FINDING_CAVEAT && position < LEADING_MAX;
 }

@@ -28,8 +28,9 @@ enum { FINDING_BYTES = 2048, FINDINGS_ALERT_BYTES = 100, FINDINGS_PERIODS_MAX = 
 struct finding {
 	enum finding_kind kind;
 	char *text;
-	double size;                   /* orders the findings of one kind, largest first */
-	size_t first_claim, end_claim; /* its part of findings.claims */
+	double size;   /* orders the findings of one kind, largest first */
+	size_t serial; /* from 1, in the order in which the findings were added */
+	bool unlisted; /* only answer.json has it, because other findings say the same */
 };
 
 struct cJSON;

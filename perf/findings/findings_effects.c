@@ -21,37 +21,6 @@ struct candidate {
 	bool quoted;
 };
 
-/* A longer run would raise the latency of a buffer that was still filling. That latency is thus a
- * lower bound, which can show only that it is worse than the other side's. An overload that has not
- * shown yet is no evidence of equal latencies either. */
-static void bound_unsteady(struct comparison_row *row)
-{
-	const struct run_set_point *points[] = { row->pair->base, row->pair->new };
-	if (row->metric == NULL || points[0] == NULL || points[1] == NULL)
-		return;
-
-	for (size_t side = 0; side < 2; side++) {
-		const struct point_limit *limit = &points[side]->limit;
-		const enum budget_unsteady why = point_limit_unsteady(limit, row->metric);
-		const bool hides_overload =
-		    why != BUDGET_STEADY && limit->overloaded && row->verdict == VERDICT_EQUIVALENT;
-		if (why != BUDGET_FILLING && !hides_overload)
-			continue;
-		row->spreads[side].ceiling.median = row->spreads[side].ceiling.high = INFINITY;
-		if (row->verdict != (side == 0 ? VERDICT_IMPROVED : VERDICT_REGRESSED))
-			row->verdict = VERDICT_INCONCLUSIVE;
-	}
-}
-
-static int compare(const struct comparison_side *side, const struct comparison_options *options,
-                   struct comparison *comparison, char error[RUN_SET_ERROR_BYTES])
-{
-	const int failure = comparison_make(side, side, options, comparison, error);
-	for (size_t i = 0; failure == 0 && i < comparison->count; i++)
-		bound_unsteady(&comparison->rows[i]);
-	return failure;
-}
-
 static int candidate_init(struct candidate *candidate, const struct comparison *comparison,
                           const struct pair *model, const struct metric *metric)
 {

@@ -44,6 +44,8 @@ size_t show_notes_findings(const struct findings *findings, enum show_part part,
 		const enum show_part own = kind >= FINDING_CAVEAT ? SHOW_CAVEATS
 		                           : leads                ? SHOW_LEAD
 		                                                  : SHOW_REST;
+		if (findings->all[i].unlisted)
+			continue;
 		if ((part == SHOW_PROBLEMS ? kind >= FINDING_PASS && kind != FINDING_LIMIT
 		                           : own != part) ||
 		    (kind == FINDING_DETAIL && format != TEXT_TABLE_HTML))
@@ -54,8 +56,12 @@ size_t show_notes_findings(const struct findings *findings, enum show_part part,
 		               : kind == FINDING_UNDECIDED || kind == FINDING_LIMIT ? "odd"
 		                                                                    : "good",
 		               findings->all[i].text, format, out);
-		if (part == SHOW_LEAD && kind < FINDING_FIGURE && i + 1 < findings->count &&
-		    findings->all[i + 1].kind == kind && !findings_leads(findings, i + 1))
+
+		size_t next = i + 1;
+		while (next < findings->count && findings->all[next].unlisted)
+			next++;
+		if (part == SHOW_LEAD && kind < FINDING_FIGURE && next < findings->count &&
+		    findings->all[next].kind == kind && !findings_leads(findings, next))
 			show_notes_paragraph("(More findings of this kind follow below.)", format,
 			                     out);
 	}

@@ -16,7 +16,7 @@
 #include "perf/analysis/free_metric.h"
 #include "perf/quality/quality.h"
 #include "show_notes.h"
-#include "point_figure.h"
+#include "perf/analysis/point_figure.h"
 
 void show_dense(const char *time, char *text, size_t room)
 {

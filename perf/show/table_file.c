@@ -15,7 +15,7 @@
 #include "perf/results/csv_write.h"
 #include "perf/results/lower_bounds.h"
 #include "perf/search/search_text.h"
-#include "point_figure.h"
+#include "perf/analysis/point_figure.h"
 #include "sheet.h"
 #include "perf/compare/failures.h"
 

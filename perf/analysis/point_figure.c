@@ -4,7 +4,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "perf/analysis/free_metric.h"
+#include "free_metric.h"
 
 enum { CLOSED = POINT_FIGURE_CLOSED, OPEN = POINT_FIGURE_OPEN, ANY = CLOSED | OPEN };
 

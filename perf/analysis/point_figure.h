@@ -3,7 +3,7 @@
 #ifndef PERF_POINT_FIGURE_H
 #define PERF_POINT_FIGURE_H
 
-#include "perf/analysis/run_set.h"
+#include "run_set.h"
 
 enum point_figure_kind {
 	POINT_FIGURE_METRIC,
