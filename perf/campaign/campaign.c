@@ -96,6 +96,7 @@ static int prepare(struct campaign *campaign, char error[ERROR_BYTES])
 {
 	const struct campaign_options *options = campaign->options;
 	struct manifest_facts facts = { .suite = campaign->suite->settings.name,
+		                        .omitted_scenarios = campaign->suite->unselected_count,
 		                        .scenario_file = campaign->suite->file,
 		                        .command = options->command,
 		                        .started_at_ns = dmonitor_clock_wall_ns(),

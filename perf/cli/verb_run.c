@@ -33,7 +33,6 @@
 #include "perf/results/suite_file.h"
 #include "monitor/base/standard_output.h"
 #include "perf/engines/external/declared.h"
-#include "perf/scenario/workload.h"
 #include "perf/statistics/statistics.h"
 #include "perf/results/manifest_shards.h"
 #include "monitor/base/files.h"
@@ -385,26 +384,25 @@ static int read_arguments(int argc, char **argv, const struct option_row *rows,
 	return EXIT_CODE_USAGE;
 }
 
-/* Report before the runs, and not after them, that they are too few for a comparison. */
-static void note_few_runs(const struct job *job, const struct campaign_options *options)
+/* Report before the runs, and not after them, that they are too few for --baseline-build. */
+static void warn_of_few_runs(const struct job *job, const struct campaign_options *options)
 {
-	const bool baseline = options->baseline != NULL, quick = job->suite->settings.quick;
+	if (options->baseline == NULL || options->resume != NULL ||
+	    options->against.request != NULL)
+		return;
+
 	int64_t fewest = STATISTICS_RUNS_MIN;
-	for (size_t i = 0; i < job->matrix->point_count && options->resume == NULL; i++) {
+	for (size_t i = 0; i < job->matrix->point_count; i++) {
 		const struct factors *factors = &job->matrix->points[i].factors;
-		const enum run_kind kind = workload_run_kind(factors);
-		const bool exempt =
-		    quick || kind == RUN_WITH_FAULTS || kind == RUN_OF_KILLS || factors->is_probe;
-		if (factors->clock == RUN_CLOCK_REAL && (baseline || !exempt) &&
-		    matrix_most_repetitions(factors) < fewest)
+		if (factors->clock == RUN_CLOCK_REAL && matrix_most_repetitions(factors) < fewest)
 			fewest = matrix_most_repetitions(factors);
 	}
-	if (fewest < STATISTICS_RUNS_MIN && options->against.request == NULL)
-		fprintf(stderr, "%s: %s needs %d runs per point, not %d; use --repetitions %d%s\n",
-		        job->suite->settings.name,
-		        baseline ? "warning: ruling out a regression" : "note: compare",
-		        STATISTICS_RUNS_MIN, (int)fewest, STATISTICS_RUNS_MIN,
-		        quick ? " without --quick" : "");
+	if (fewest < STATISTICS_RUNS_MIN)
+		fprintf(stderr,
+		        "%s: warning: ruling out a regression needs %d runs per point, not %d; use "
+		        "--repetitions %d%s\n",
+		        job->suite->settings.name, STATISTICS_RUNS_MIN, (int)fewest,
+		        STATISTICS_RUNS_MIN, job->suite->settings.quick ? " without --quick" : "");
 }
 
 /* Read one scenario file, as the arguments want it. Complains itself. */
@@ -466,8 +464,8 @@ static int load_all(const struct arguments *arguments, struct job *jobs)
 	ignored_options_warn_repeated(arguments->overrides, arguments->by_own_option,
 	                              arguments->override_count);
 	ignored_options_warn(&arguments->campaign, &uses);
-	for (size_t i = 0; i < arguments->file_count && !arguments->csv; i++)
-		note_few_runs(&jobs[i], &arguments->campaign);
+	for (size_t i = 0; i < arguments->file_count; i++)
+		warn_of_few_runs(&jobs[i], &arguments->campaign);
 	return EXIT_CODE_GOOD;
 }
 

@@ -1,6 +1,6 @@
 /* findings.h: the conclusions (findings) from one set of results, worst first. The terminal output,
  * the report and the chart captions all print from this list. Only findings_load.c,
- * findings_parts.c and answer_file.c use files. */
+ * findings_parts.c, findings_warnings.c and answer_file.c use files. */
 #ifndef PERF_FINDINGS_H
 #define PERF_FINDINGS_H
 

@@ -56,6 +56,14 @@ void findings_add_limits(struct findings *findings);
  * findings_add_summary() calls this. */
 void findings_add_conditions(struct findings *findings);
 
+/* Repeat the warnings about the scenario that affect its results, such as an ignored key.
+ * findings_add_summary() calls this. */
+void findings_add_warnings(struct findings *findings);
+
+/* Whether no run in ${scope} uses the scenario key ${key}; false if resolved.ini cannot tell. */
+bool findings_key_is_ignored(const struct findings *findings, const struct run_set_scope *scope,
+                             const struct key *key);
+
 /* Add the findings on searches and trace replays. findings_add_problems() calls this. */
 void findings_add_searches(struct findings *findings);
 

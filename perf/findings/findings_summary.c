@@ -112,6 +112,7 @@ void findings_add_summary(struct findings *findings)
 		sentence(findings->question, FINDING_BYTES, "Results%s%s",
 		         *results->suite ? " of " : "", results->suite);
 	add_verdict(findings);
+	findings_add_warnings(findings);
 	add_breakdowns(findings);
 	add_short_windows(findings);
 	if (!run_set_is_against(results))

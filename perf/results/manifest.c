@@ -176,6 +176,8 @@ int manifest_new(const struct manifest_facts *facts, FILE *warnings, struct mani
 	                 ? cJSON_AddArrayToObject(root, "warnings") != NULL
 	                 : add_warnings(root, &machine, &timer, facts->provenance, warnings)) &&
 	            add_text(root, "scenario", facts->scenario_text);
+	if (good && facts->omitted_scenarios > 0)
+		good = add_number(root, MANIFEST_OMITTED, (double)facts->omitted_scenarios);
 	if (!good) {
 		cJSON_Delete(root);
 		free(made);

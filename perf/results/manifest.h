@@ -14,6 +14,9 @@
 
 #define MANIFEST_NAME "manifest.json"
 
+/* The member that holds omitted_scenarios. It is absent if there are none. */
+#define MANIFEST_OMITTED "omitted_scenarios"
+
 enum { MANIFEST_ERROR_BYTES = 1024, MANIFEST_METRICS_BYTES = 8192, MANIFEST_SCHEMA_VERSION = 2 };
 
 struct cJSON;
@@ -29,7 +32,8 @@ struct manifest_facts {
 	const char *const *command; /* the program's arguments, ended by NULL */
 	int64_t started_at_ns;      /* wall clock */
 	const struct provenance *provenance;
-	bool simulated; /* all runs are, so the state of the machine needs no warning */
+	size_t omitted_scenarios; /* the file's scenarios that --scenario left out */
+	bool simulated;           /* all runs are, so the state of the machine needs no warning */
 };
 
 /* How a suite went, for the end of its manifest. */

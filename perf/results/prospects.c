@@ -159,7 +159,7 @@ static bool warn_of_quota(struct warnings *warnings, const struct matrix *matrix
 
 size_t prospects_warn(const struct suite *suite, const struct matrix *matrix, FILE *out)
 {
-	struct warnings warnings = { suite, out, 0 };
+	struct warnings warnings = { .suite = suite, .out = out };
 	for (size_t i = 0; i < suite->scenario_count; i++) {
 		const struct scenario *scenario = &suite->scenarios[i];
 		const struct expectation *all = scenario->expectations.all;

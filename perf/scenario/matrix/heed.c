@@ -1,6 +1,7 @@
 /* heed.c: each setting, compared with the traits of the runs that inherit it. */
 #include "heed.h"
 
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -87,6 +88,38 @@ static size_t all_scenarios(const struct suite *suite)
 	return suite->scenario_count + suite->unselected_count;
 }
 
+/* Returns a survey of each scenario, which the caller frees, or NULL without memory. */
+static struct survey *survey_suite(const struct suite *suite)
+{
+	struct survey *surveys = calloc(all_scenarios(suite), sizeof(*surveys));
+	for (size_t i = 0; surveys != NULL && i < all_scenarios(suite); i++)
+		survey_scenario(&suite->scenarios[i], &surveys[i]);
+	return surveys;
+}
+
+/* Name the first of the ${lacking} traits, and those that would still be missing after adding it.
+ */
+static void advise(const struct scenario *scenario, const struct key *key, uint64_t lacking,
+                   char advice[KEYS_SENTENCE_BYTES])
+{
+	const uint64_t first = traits_first(lacking);
+	const uint64_t later = lacking & (TRAIT(INJECTS) | TRAIT(HOLDERS));
+	const bool has_duration =
+	    !setting_is_default(keys_named("duration"), scenario_axis(scenario, "duration"));
+
+	sentence(advice, KEYS_SENTENCE_BYTES, "It requires %s", traits_name(first));
+	if (first == TRAIT(OPEN) && !has_duration)
+		sentence_append(advice, KEYS_SENTENCE_BYTES, " and a `duration`");
+	if (first == TRAIT(TIMED) && later != 0)
+		sentence_append(advice, KEYS_SENTENCE_BYTES, " and %s", traits_name(later));
+	if (later == TRAIT(HOLDERS) && first != TRAIT(LOAD))
+		sentence_append(advice, KEYS_SENTENCE_BYTES,
+		                ", which are additional processes; the workers of `workload = "
+		                "lock` use `hold`");
+	sentence_append(advice, KEYS_SENTENCE_BYTES, ". Change the scenario, or remove `%s`.",
+	                key->name);
+}
+
 /* Warn about key ${k} as scenario ${first} has it, unless a scenario with that setting uses it. */
 static void warn_of_key(struct warnings *warnings, struct survey *surveys, size_t first, size_t k)
 {
@@ -111,16 +144,13 @@ static void warn_of_key(struct warnings *warnings, struct survey *surveys, size_
 	}
 	if (used)
 		return;
-	const bool needs_duration =
-	    traits_first(lacking) == TRAIT(OPEN) &&
-	    setting_is_default(keys_named("duration"),
-	                       scenario_axis(&suite->scenarios[first], "duration"));
-	char advice[KEYS_SENTENCE_BYTES];
-	sentence(advice, sizeof(advice), "It requires %s%s. Change the scenario, or remove `%s`.",
-	         traits_name(lacking), needs_duration ? " and a `duration`" : "", key->name);
-	warning_print(warnings, setting->place, advice,
-	              "%s is ignored: it does not apply to any run of scenario %s%s", key->name,
-	              suite->scenarios[first].name, sharing > 1 ? " or of any other" : "");
+
+	char headline[SUITE_ERROR_BYTES], advice[KEYS_SENTENCE_BYTES];
+	sentence(headline, sizeof(headline),
+	         "%s is ignored: it does not apply to any run of scenario %s%s", key->name,
+	         suite->scenarios[first].name, sharing > 1 ? " or of any other" : "");
+	advise(&suite->scenarios[first], key, lacking, advice);
+	warning_of_key(warnings, &suite->scenarios[first], key, headline, advice);
 }
 
 static void warn_of_keys(struct warnings *warnings, struct survey *surveys)
@@ -265,19 +295,17 @@ static void warn_of_quick(struct warnings *warnings)
 
 size_t heed_warn(const struct suite *suite, const struct matrix *matrix, FILE *out)
 {
-	struct warnings warnings = { suite, out, 0 };
+	struct warnings warnings = { .suite = suite, .out = out };
 	for (const char *at = suite->remarks; at != NULL && *at != '\0'; warnings.count++)
 		at = strchr(at, '\n') + 1;
 	if (suite->remarks != NULL)
 		fputs(suite->remarks, out);
-	struct survey *surveys = calloc(all_scenarios(suite), sizeof(*surveys));
+	struct survey *surveys = survey_suite(suite);
 	if (surveys == NULL) {
 		warning_print(&warnings, (struct place){ 0 }, "Free some memory and try again.",
 		              "out of memory: cannot check for ignored keys");
 		return warnings.count;
 	}
-	for (size_t i = 0; i < all_scenarios(suite); i++)
-		survey_scenario(&suite->scenarios[i], &surveys[i]);
 	warn_of_engine(&warnings);
 	warn_of_quick(&warnings);
 	warn_of_seed(&warnings, surveys);
@@ -288,4 +316,35 @@ size_t heed_warn(const struct suite *suite, const struct matrix *matrix, FILE *o
 	for (size_t i = 0; i < suite->scenario_count; i++)
 		warning_print_rules(&warnings, matrix, &suite->scenarios[i]);
 	return warnings.count;
+}
+
+int heed_visit(const struct suite *suite, const struct matrix *matrix, bool whole,
+               warning_visitor *visit, void *context)
+{
+	struct warnings warnings = { .suite = suite, .visit = visit, .context = context };
+	struct survey *surveys = survey_suite(suite);
+	if (surveys == NULL)
+		return ENOMEM;
+
+	if (whole)
+		warn_of_keys(&warnings, surveys);
+	free(surveys);
+	for (size_t i = 0; i < suite->scenario_count; i++)
+		warning_print_rules(&warnings, matrix, &suite->scenarios[i]);
+	return 0;
+}
+
+bool heed_uses(const struct point *point, const struct key *key)
+{
+	const uint64_t traits = traits_of(&point->factors);
+	KEYS_FOREACH (user) {
+		if ((user->needs & ~traits) != 0)
+			continue;
+		for (const struct key *tie = user; tie != NULL;
+		     tie = point->scenario->axes[tie - scenario_keys].tied_to) {
+			if (tie == key)
+				return true;
+		}
+	}
+	return false;
 }

@@ -17,4 +17,13 @@
  */
 size_t heed_warn(const struct suite *suite, const struct matrix *matrix, FILE *out);
 
+/* Pass ${visit} the warnings that affect the results of a stored ${suite}: the rules with
+ * RULE_CAVEAT, and ignored keys. Keys are checked only in a ${whole} suite, because a scenario that
+ * --scenario left out may use them. Returns 0 or ENOMEM. */
+int heed_visit(const struct suite *suite, const struct matrix *matrix, bool whole,
+               warning_visitor *visit, void *context);
+
+/* Whether the runs of ${point} use ${key}, directly or through a key that refers to it with @. */
+bool heed_uses(const struct point *point, const struct key *key);
+
 #endif

@@ -27,6 +27,20 @@ void warning_print(struct warnings *warnings, struct place place, const char *ad
 	warnings->count++;
 }
 
+void warning_of_key(struct warnings *warnings, const struct scenario *scenario,
+                    const struct key *key, const char *headline, const char *advice)
+{
+	if (warnings->visit != NULL) {
+		warnings->visit(warnings->context, scenario, key, headline, advice);
+		return;
+	}
+
+	struct place place = scenario_axis(scenario, key->name)->place;
+	if (place.line == 0 && !place.overridden)
+		place = (struct place){ .line = scenario->line };
+	warning_print(warnings, place, advice, "%s", headline);
+}
+
 /* The most severe violation for each pair of rule and key, in the order of rules_table.h. */
 struct violations {
 	struct violation all[VIOLATIONS_MAX];
@@ -50,7 +64,7 @@ static void add_violation(struct violations *list, const struct violation *added
 	}
 }
 
-static void check_point(const struct point *point, struct violations *list)
+static void check_point(const struct point *point, unsigned consequences, struct violations *list)
 {
 	char title[MATRIX_TITLE_BYTES];
 	struct rule_input input = { &point->factors, point->scenario, title,
@@ -58,22 +72,19 @@ static void check_point(const struct point *point, struct violations *list)
 	struct violation violation = { .row = 0 };
 	matrix_title(point, title);
 	plan_print_time((int64_t)fmin(input.estimate_ns, 1e18), input.estimate);
-	while (rules_find(RULE_WARNING, &input, violation.row, &violation))
+	while (rules_find(consequences, &input, violation.row, &violation))
 		add_violation(list, &violation);
 }
 
 void warning_print_rules(struct warnings *warnings, const struct matrix *matrix,
                          const struct scenario *scenario)
 {
+	const unsigned consequences = warnings->visit != NULL ? RULE_CAVEAT : RULES_WARNINGS;
 	struct violations list = { .count = 0 };
 	for (size_t i = 0; i < matrix->point_count; i++) {
 		if (matrix->points[i].scenario == scenario)
-			check_point(&matrix->points[i], &list);
+			check_point(&matrix->points[i], consequences, &list);
 	}
-	for (const struct violation *at = list.all; at < list.all + list.count; at++) {
-		struct place place = scenario_axis(scenario, at->key)->place;
-		if (place.line == 0 && !place.overridden)
-			place = (struct place){ .line = scenario->line };
-		warning_print(warnings, place, at->advice, "%s", at->message);
-	}
+	for (const struct violation *at = list.all; at < list.all + list.count; at++)
+		warning_of_key(warnings, scenario, keys_named(at->key), at->message, at->advice);
 }

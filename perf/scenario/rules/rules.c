@@ -321,7 +321,7 @@ unsigned rules_find(unsigned consequences, const struct rule_input *input, int a
 	    replays ? replay.trace->rows[replay.trace->count - 1].time_ns : 0;
 
 	/* Only warnings use these values, some of which are expensive to compute. */
-	const bool warns = consequences & RULE_WARNING;
+	const bool warns = consequences & RULES_WARNINGS;
 	const char *name = warns ? scenario->name : "";
 	const char *rate_key = HAS(NO_PROFILE) ? "rate" : "rate_profile";
 	const struct load load = warns && HAS(OPEN) ? load_of(run) : (struct load){ 0 };

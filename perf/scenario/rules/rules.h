@@ -15,7 +15,10 @@ enum consequence {
 	RULE_TIMES_OUT = 1 << 5,    /* the run starts, but is certain to exceed its timeout */
 	RULE_WARNING = 1 << 6,      /* the run probably differs from what the user intended */
 	RULE_EMPTY_COLUMN = 1 << 7, /* a column that `expect` names will be empty */
+	RULE_CAVEAT =
+	    1 << 8, /* a warning that the answer repeats, because it affects the figures */
 
+	RULES_WARNINGS = RULE_WARNING | RULE_CAVEAT,
 	RULES_NOT_SUPPORTED = RULE_NO_ENGINE | RULE_NO_FEATURE | RULE_UNSUPPORTED,
 	RULES_NO_RESULT = RULES_NOT_SUPPORTED | RULE_FAILS | RULE_TIMES_OUT
 };
@@ -24,7 +27,7 @@ enum consequence {
 struct rule_input {
 	const struct factors *factors; /* unused keys are reset, except for RULE_INVALID */
 	const struct scenario *scenario;
-	/* Only for RULE_WARNING: */
+	/* Only for RULES_WARNINGS: */
 	const char *title;
 	double estimate_ns; /* the estimated duration of a run */
 	char estimate[32];  /* that duration as text */

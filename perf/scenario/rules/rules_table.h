@@ -237,52 +237,53 @@ RULE(TIMES_OUT, "timeout", HAS(COUNTED) && bottleneck(run).min_ns > (double)time
           "scenario's timeout key or reduce items",
           EXACT_TIME(run->timeout_ns), bottleneck(run).key, TIME(bottleneck(run).min_ns)));
 
-/* Warnings about a single run's settings. Those about keys that no run uses are in heed.c. */
-RULE(WARNING, "faults", HAS(INJECTS) && !APPLIES("faults"),
+/* Warnings about a single run's settings. Those about keys that no run uses are in heed.c. A
+ * CAVEAT is also checked against a stored resolved.ini, so it must not depend on a trace's rows. */
+RULE(CAVEAT, "faults", HAS(INJECTS) && !APPLIES("faults"),
      TEXT("faults is ignored: scenario %s has runs in which no fault is injected", name),
      TEXT("It requires %s. Change the scenario, or set `faults = none`.",
           traits_name(keys_named("faults")->needs & ~traits)));
-RULE(WARNING, "faults",
+RULE(CAVEAT, "faults",
      HAS(FAULT_RUN) && !audits_jobs && !HAS(SPAWNED) && server_faults(scenario).chars[0] != '\0',
      TEXT("faults = %s is ignored: scenario %s uses an existing server",
           server_faults(scenario).chars, name),
      "Set `server = spawn`, or choose other kinds of fault.");
-RULE(WARNING, "faults", APPLIES("fault_interval") && run->fault_interval_ns > run->duration_ns,
+RULE(CAVEAT, "faults", APPLIES("fault_interval") && run->fault_interval_ns > run->duration_ns,
      TEXT("faults may have no effect: in scenario %s, fault_interval exceeds duration", name),
      "Reduce `fault_interval`, or raise `duration`.");
-RULE(WARNING, "link", engine->absent == NULL && ignored_link(scenario, run, false),
+RULE(CAVEAT, "link", engine->absent == NULL && ignored_link(scenario, run, false),
      TEXT("link = %s is ignored: scenario %s runs %s without it",
           ignored_link(scenario, run, false), name, engines_without_link(scenario, *run).chars),
      "Only dmonitor has every link; Redis and Valkey have `tls`. Remove `link`, or omit the other "
      "engines' points with `skip`.");
-RULE(WARNING, "link",
+RULE(CAVEAT, "link",
      APPLIES("link") && EXPLICIT("link") && existing_server && ignored_link(scenario, run, true),
      TEXT("link = %s is ignored: the server of scenario %s is %s",
           ignored_link(scenario, run, true), name,
           HAS(UNENCRYPTED) ? "not encrypted" : TEXT("encrypted with %s", VALUE("link"))),
      "The prefix `curve+` or `tls+` of `server` selects encryption. Change `server`, or remove "
      "`link`.");
-RULE(WARNING, "journal",
+RULE(CAVEAT, "journal",
      APPLIES("journal") && (workload_parse_faults(run->faults) >> FAULT_SERVER & 1) &&
          EXPLICIT("journal") && LISTS("journal", "none") && !skips_without_journal(scenario, *run),
      TEXT("journal = none is ignored: scenario %s restarts its server", name),
      "`faults = server` replaces `none` with `process`. Remove `none`, or remove `journal`.");
-RULE(WARNING, "ack", HAS(PROGRAM) && HAS(BUFFER) && EXPLICIT("ack") && LISTS("ack", "no"),
+RULE(CAVEAT, "ack", HAS(PROGRAM) && HAS(BUFFER) && EXPLICIT("ack") && LISTS("ack", "no"),
      TEXT("ack = no is ignored: the program of engine %s decides when it acknowledges a job",
           engine->name),
      "Remove `ack`, and configure the program with `engine_options`.");
-RULE(WARNING, "tenure",
+RULE(CAVEAT, "tenure",
      APPLIES("tenure") && EXPLICIT("tenure") && run->tenure_ns > 0 &&
          run->tenure_ns < run->rtt_ns / RTT_PER_TENURE,
      TEXT("tenure is ignored: in scenario %s, it is below a quarter of rtt = %s", name,
           EXACT_TIME(run->rtt_ns)),
      "The library raises a tenure above 0 to a quarter of the round-trip time. Raise `tenure`, or "
      "remove it.");
-RULE(WARNING, "rate_profile", load.is_cut,
+RULE(CAVEAT, "rate_profile", load.is_cut,
      TEXT("rate_profile lasts %s%s, but duration is %s in scenario %s", EXACT_TIME(load.length_ns),
           load.repeats ? "" : " before its last step", EXACT_TIME(run->duration_ns), name),
      "The rest of the profile is ignored. Shorten it, or raise `duration`.");
-RULE(WARNING, "rate_profile", load.is_constant,
+RULE(CAVEAT, "rate_profile", load.is_constant,
      TEXT("rate_profile = %s is a constant rate in scenario %s", run->rate_profile, name),
      "Join steps with `then`; a comma starts another profile.");
 RULE(WARNING, "trace_volume", HAS(OPEN) && replays && load.arrivals < 0.999,
@@ -322,7 +323,7 @@ RULE(WARNING, "trace_size", cut_items > 0,
          ? "Raise `payload`, or remove it to get the largest size."
          : "No item can be larger. Check the unit of `trace_size`.",
      (double)cut_items);
-RULE(WARNING, "warmup_time",
+RULE(CAVEAT, "warmup_time",
      HAS(INJECTS) && LISTS("faults", "none") && EXPLICIT("warmup_time") &&
          (axis_of(scenario, "warmup_time")->value_count > 1 || !LISTS("warmup_time", "0")),
      TEXT("warmup_time is ignored in the runs of scenario %s that have faults", name),
@@ -333,7 +334,7 @@ RULE(WARNING, "drain",
      TEXT("drain is short for the search in scenario %s: it lasts fewer than ten jobs", name),
      "A probe fails if anything is still waiting then. Set `drain` to a time that no wait should "
      "exceed.");
-RULE(WARNING, "duration",
+RULE(CAVEAT, "duration",
      HAS(BUFFER) && HAS(TIMED) && HAS(CLOSED) && !HAS(BOUNDED) && (HAS(EXTERNAL) || !HAS(SPAWNED)),
      TEXT("duration: scenario %s is a closed loop, but the engine %s is not bounded", name,
           VALUE("engine")),

@@ -110,17 +110,15 @@ def test_help_starts_with_examples_and_run_lists_questions():
     assert "smoke" in rest and "original" not in rest, rest
 
 
-def test_too_few_repetitions_are_reported_in_advance():
+def test_too_few_repetitions_are_reported_only_for_a_comparison():
     def notice(keys, *options):
-        return "--repetitions 6" in run("[scenario a]\n" + keys, "--dry-run", *options).stderr
+        return run("[scenario a]\n" + keys, "--dry-run", *options).stderr
 
-    assert notice("repetitions = 5") and "--repetitions 6" in call("plan", "a.ini").stderr
-    assert not notice("", "--quick")
-    done = execute("run", "a.ini", "--dry-run", "--quick", "--baseline-build", PROGRAM)
-    assert re.search("warning: .*--repetitions 6 without --quick", done.stderr), done
-    for keys in ("repetitions = 6", "clock = virtual", "faults = kill\nduration = 1 s",
-                 "capacity = 1 .. 3\nsearch = lowest capacity\nexpect = throughput > 1"):
-        assert not notice(keys), keys
+    assert "compare" not in notice("") + call("plan", "a.ini").stderr
+    assert re.search("warning: .*--repetitions 6\n", notice("repetitions = 5", "--baseline-build", PROGRAM))
+    assert re.search("warning: .*--repetitions 6 without --quick", notice("", "--quick", "--baseline-build", PROGRAM))
+    for keys in ("repetitions = 6", "clock = virtual"):
+        assert "--repetitions" not in notice(keys, "--baseline-build", PROGRAM), keys
 
 
 if __name__ == "__main__":

@@ -176,6 +176,8 @@ def test_messages_name_the_cause():
             (TIMED + "mode = open; rate = 0.5/s, 6/min", "only 0.1 arrivals"),
             (TIMED + EXISTING + "faults = stall, server", "faults = stall+server is ignored"),
             ("rate = 5/s", "It requires `mode = open` and a `duration`"),
+            ("hold_time = 5 ms", "It requires a `duration` and `holders`, which are additional"),
+            ("fault_interval = 1 s", "It requires a `duration` and `faults`."),
             ("engine = null; lease = 30 s", "`terminate`"),
             ("rtt = 50 ms; lease = 200 ms", "raise lease to at least 250 ms"),
             ("rate_profile = 100/s for 1 s then 1,000/s for 1 s", "if 1,000 is one number, write 1000")):
