@@ -112,13 +112,14 @@ def test_help_starts_with_examples_and_run_lists_questions():
 
 def test_too_few_repetitions_are_reported_only_for_a_comparison():
     def notice(keys, *options):
-        return run("[scenario a]\n" + keys, "--dry-run", *options).stderr
+        """The warning precedes the refusal of a baseline that is the same build."""
+        return run("[scenario a]\n" + keys, "--dry-run", "--baseline-build", PROGRAM, *options, code=2).stderr
 
-    assert "compare" not in notice("") + call("plan", "a.ini").stderr
-    assert re.search("warning: .*--repetitions 6\n", notice("repetitions = 5", "--baseline-build", PROGRAM))
-    assert re.search("warning: .*--repetitions 6 without --quick", notice("", "--quick", "--baseline-build", PROGRAM))
+    assert "compare" not in run("[scenario a]\n", "--dry-run").stderr + call("plan", "a.ini").stderr
+    assert re.search("warning: .*--repetitions 6\n", notice("repetitions = 5"))
+    assert re.search("warning: .*--repetitions 6 without --quick", notice("", "--quick"))
     for keys in ("repetitions = 6", "clock = virtual"):
-        assert "--repetitions" not in notice(keys, "--baseline-build", PROGRAM), keys
+        assert "--repetitions" not in notice(keys), keys
 
 
 if __name__ == "__main__":
