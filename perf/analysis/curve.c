@@ -4,6 +4,8 @@
 #include <errno.h>
 #include <stdlib.h>
 
+#include "monitor/base/sentence.h"
+
 static bool varies(const struct run_set *set, const struct run_set_scope *scope, enum factor factor)
 {
 	const struct run_set_point *value;
@@ -27,7 +29,8 @@ static enum factor only_part(const struct run_set *set, const struct run_set_sco
 
 static enum factor named_axis(const struct run_set *set, const struct run_set_scope *scope)
 {
-	const struct key *key = set->plan != NULL ? keys_named(set->plan->settings.answer_key) : NULL;
+	const struct key *key =
+	    set->plan != NULL ? keys_named(set->plan->settings.answer_key) : NULL;
 	const enum factor factor = key != NULL ? factor_of_key(key) : FACTOR_NONE;
 	if (factor == FACTOR_NONE || !varies(set, scope, factor))
 		return FACTOR_NONE;
@@ -105,4 +108,46 @@ void curves_fini(struct curves *curves)
 {
 	free(curves->all);
 	free((void *)curves->points);
+}
+
+/* Whether the key of ${factor} applies to ${point}. A label omits it otherwise. */
+static bool applies(const struct run_set_point *point, enum factor factor)
+{
+	const struct key *key = factor_key(factor);
+	const struct factor_value *value = &point->factors[factor];
+	return *value->text != '\0' || (keys_is_numeric(key) && value->number >= 0) ||
+	       key->or_none || key->default_unsaid;
+}
+
+static void name_roles(const struct run_set_point *point, char text[POINT_NAME_BYTES])
+{
+	if (point->producers == point->consumers)
+		sentence(text, POINT_NAME_BYTES, "producers = consumers = %lld", point->producers);
+	else
+		sentence(text, POINT_NAME_BYTES, "producers = %lld, consumers = %lld",
+		         point->producers, point->consumers);
+}
+
+void curve_name(const struct run_set *set, const struct run_set_point *point, factor_set across,
+                char text[POINT_NAME_BYTES])
+{
+	text[0] = '\0';
+	for (enum factor whole = FACTOR_NONE + 1; whole < FACTORS; whole++) {
+		if (!(across & FACTOR_BIT(whole)))
+			continue;
+
+		char name[POINT_NAME_BYTES] = "", value[POINT_NAME_BYTES];
+		const enum factor factor = only_part(set, point->scope, whole);
+		if (factor == FACTOR_WORKERS && point->producers > 0 && point->processes <= 0) {
+			name_roles(point, name);
+		} else if (factor_key(factor) == NULL || factor_parts(factor) != 0) {
+			point_name_factors(point, FACTOR_BIT(factor), name);
+		} else if (applies(point, factor)) {
+			point_name_value(point, factor, value);
+			sentence(name, sizeof(name), "%s = %s", factor_key(factor)->name, value);
+		}
+		if (*name != '\0')
+			sentence_append(text, POINT_NAME_BYTES, "%s%s", *text != '\0' ? ", " : "",
+			                name);
+	}
 }

@@ -1,9 +1,10 @@
-/* curve.h: a curve is a series of points that differ in one key, with all other settings fixed. This
- * module chooses that key, and builds the curves for the answer, the charts and the table. Pure. */
+/* curve.h: a curve is a series of points that differ in one key, with all other settings fixed.
+ * This module chooses that key, and builds the curves for the answer, the charts and the table.
+ * Pure. */
 #ifndef PERF_CURVE_H
 #define PERF_CURVE_H
 
-#include "run_set.h"
+#include "point_name.h"
 
 struct curve {
 	enum factor axis;  /* FACTOR_NONE: each point is a scenario */
@@ -34,5 +35,9 @@ enum factor curve_axis(const struct run_set *set, const struct run_set_scope *sc
 int curves_init(struct curves *curves, const struct run_set *set, const struct run_set_scope *scope,
                 enum factor axis);
 void curves_fini(struct curves *curves);
+
+/* Write the settings that ${point} has of the factors ${across}: "rtt = 1 ms, lend = no". */
+void curve_name(const struct run_set *set, const struct run_set_point *point, factor_set across,
+                char text[POINT_NAME_BYTES]);
 
 #endif

@@ -62,7 +62,7 @@ static int set_interval(const struct comparison_row *const *rows, size_t count,
 int average_rows(const struct comparison *comparison, const struct comparison_row *const *rows,
                  size_t count, struct comparison_row *mean)
 {
-	struct evidence all = { .base_n = SIZE_MAX,
+	struct evidence all = { .base_n = count_rounds(&rows[0]->evidence),
 		                .base_median = NAN,
 		                .new_median = NAN,
 		                .p_corrected = NAN,
@@ -94,6 +94,7 @@ int average_rows(const struct comparison *comparison, const struct comparison_ro
 	mean->runs_needed = verdict_runs_needed(&all, rules, tests);
 	mean->verdict = VERDICT_INCONCLUSIVE;
 	if (!lower_bounds && !isnan(all.low))
-		mean->verdict = verdict_judge(&all, mean->metric->better, rules, tests, mean->reason);
+		mean->verdict =
+		    verdict_judge(&all, mean->metric->better, rules, tests, mean->reason);
 	return 0;
 }

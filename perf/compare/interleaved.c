@@ -115,14 +115,14 @@ void interleaved_weigh(const struct interleaved *runs, const struct metric metri
 	*evidence = paired;
 }
 
-void interleaved_values(const struct interleaved *runs, const struct metric metrics[2], double *base,
-                        double *new)
+void interleaved_values(const struct interleaved *runs, const struct metric metrics[2],
+                        double *base, double *new)
 {
 	for (size_t i = runs->count; i-- > 0;) {
 		double values[2];
 		if (isnan(interleaved_read(runs, i, metrics, values)))
 			continue;
 		*base++ = values[0];
-		*new++ = values[1];
+		*new ++ = values[1];
 	}
 }

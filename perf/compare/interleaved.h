@@ -34,7 +34,7 @@ void interleaved_weigh(const struct interleaved *runs, const struct metric metri
                        struct evidence *evidence);
 
 /* Store the values of the pairs that interleaved_weigh() has used, in their order. */
-void interleaved_values(const struct interleaved *runs, const struct metric metrics[2], double *base,
-                        double *new);
+void interleaved_values(const struct interleaved *runs, const struct metric metrics[2],
+                        double *base, double *new);
 
 #endif

@@ -27,7 +27,7 @@ struct claim {
 	} * points; /* with several pairs, the ratio is their geometric mean */
 	size_t point_count;
 	const struct point_limit *limit;
-	const char *shape, *turn; /* of a curve: see shape_word(); the ID of its turning point */
+	const char *shape, *turn;    /* of a curve: see shape_word(); the ID of its turning point */
 	const struct metric *metric; /* without one, the remaining members are unused */
 	double medians[2];
 	bool at_least[2];

@@ -108,21 +108,25 @@ static int average(struct effect *effect)
 	return failure;
 }
 
-int64_t effect_number(const struct effect *effect, const char *text)
+int64_t effect_number(const struct key *key, const char *text)
 {
-	const struct key *key = effect->comparison->options->by.key;
 	struct key_value value;
 	char ignored[KEYS_SENTENCE_BYTES];
-	return effect->numeric && keys_read(key, text, &value, ignored) == 0
+	return keys_is_numeric(key) && keys_read(key, text, &value, ignored) == 0
 	           ? axis_number(key, &value)
 	           : -1;
 }
 
+static int64_t number_of(const struct effect *effect, const char *text)
+{
+	return effect_number(effect->comparison->options->by.key, text);
+}
+
 static void insert_value(struct effect *effect, const struct comparison_row *row)
 {
-	const int64_t number = effect_number(effect, row->pair->new_value);
+	const int64_t number = number_of(effect, row->pair->new_value);
 	struct comparison_row *at = effect->means + effect->value_count++;
-	for (; at > effect->means && effect_number(effect, at[-1].pair->new_value) > number; at--)
+	for (; at > effect->means && number_of(effect, at[-1].pair->new_value) > number; at--)
 		*at = at[-1];
 	*at = *row;
 }
@@ -236,7 +240,7 @@ bool effect_follows(const struct effect *effect, const struct comparison_row *fr
                     const struct comparison_row *to)
 {
 	return to->pair->base == from->pair->base &&
-	       effect_number(effect, to->pair->new_value) > effect_number(effect, from->pair->new_value);
+	       number_of(effect, to->pair->new_value) > number_of(effect, from->pair->new_value);
 }
 
 /* Whether all higher values of the key are equivalent to that of ${from}, and no lower one looks
@@ -270,10 +274,10 @@ const struct comparison_row *effect_find_plateau(const struct effect *effect)
 	if (!effect->complete || effect_range(effect, NULL).lower_bounds)
 		return NULL;
 	for (const struct comparison_row *mean = effect->means; mean < last; mean++) {
-		const int64_t number = effect_number(effect, mean->pair->new_value);
+		const int64_t number = number_of(effect, mean->pair->new_value);
 		bool level = mean->verdict == VERDICT_IMPROVED &&
-		             number > effect_number(effect, mean->pair->base_value) &&
-		             number <= effect_number(effect, last->pair->new_value) / 2;
+		             number > number_of(effect, mean->pair->base_value) &&
+		             number <= number_of(effect, last->pair->new_value) / 2;
 		for (size_t i = 0; i < effect->count && level; i++)
 			level = !effect_has_value(effect->rows[i], mean) ||
 			        is_level(effect, effect->rows[i]);

@@ -36,8 +36,8 @@ int effect_init(struct effect *effect, const struct comparison *comparison,
                 const struct pair *model, const struct metric *metric);
 void effect_fini(struct effect *effect);
 
-/* A value of the compared key as a number; -1 if it is a word. */
-int64_t effect_number(const struct effect *effect, const char *text);
+/* A value of ${key} as a number; -1 if it is a word. */
+int64_t effect_number(const struct key *key, const char *text);
 
 /* Whether ${row} shows a significant improvement or regression. */
 bool effect_is_clear(const struct comparison_row *row);

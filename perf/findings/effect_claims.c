@@ -4,11 +4,18 @@
 /* A numeric sweep with more values than this, not counting the reference, is a long one. */
 enum { SHORT_SWEEP_MAX = 2 };
 
+static void store(struct findings *findings, const struct effect *effect, enum claim_kind kind,
+                  const struct comparison_row *row)
+{
+	struct claim claim = claim_of_row(kind, effect->comparison->options->by.key, row);
+	claim.finding = findings_statement(findings, row->pair->new).serial;
+	findings_claim(findings, claim);
+}
+
 static void claim_mean(struct findings *findings, const struct effect *effect,
                        const struct comparison_row *mean)
 {
-	const struct key *key = effect->comparison->options->by.key;
-	findings_claim(findings, claim_of_row(CLAIM_EFFECT, key, mean));
+	store(findings, effect, CLAIM_EFFECT, mean);
 	for (size_t i = 0; i < effect->count; i++) {
 		const struct pair *pair = effect->rows[i]->pair;
 		if (effect_has_value(effect->rows[i], mean))
@@ -19,7 +26,7 @@ static void claim_mean(struct findings *findings, const struct effect *effect,
 static void claim_row(struct findings *findings, const struct effect *effect, enum claim_kind kind,
                       const struct comparison_row *row)
 {
-	findings_claim(findings, claim_of_row(kind, effect->comparison->options->by.key, row));
+	store(findings, effect, kind, row);
 	findings_claim_points(findings, row->pair->base->id, row->pair->new->id);
 }
 
@@ -47,7 +54,8 @@ static void claim_plateau(struct findings *findings, const struct effect *effect
 		if (!effect_follows(effect, from, effect->rows[i]))
 			continue;
 		struct pair pair;
-		const struct comparison_row step = effect_step(effect, from, effect->rows[i], &pair);
+		const struct comparison_row step =
+		    effect_step(effect, from, effect->rows[i], &pair);
 		claim_row(findings, effect, CLAIM_PLATEAU, &step);
 	}
 }
@@ -80,5 +88,4 @@ void effect_claim(struct findings *findings, const struct effect *effect)
 		claim_significant(findings, effect);
 	for (size_t i = 0; i < effect->count && effect->count > effect->value_count; i++)
 		claim_row(findings, effect, CLAIM_SETTING, effect->rows[i]);
-	findings_defer_claims(findings);
 }

@@ -81,6 +81,14 @@ struct finding *findings_find(const struct findings *findings, size_t serial)
 	return NULL;
 }
 
+struct statement findings_statement(const struct findings *findings,
+                                    const struct run_set_point *point)
+{
+	if (findings->statements == NULL)
+		return (struct statement){ .serial = 0 };
+	return findings->statements[point - findings->results.points];
+}
+
 void findings_unlist(struct findings *findings, size_t serial)
 {
 	struct finding *finding = findings_find(findings, serial);

@@ -33,6 +33,13 @@ struct finding {
 	bool unlisted; /* only answer.json has it, because other findings say the same */
 };
 
+/* The finding that describes the curve of a point. */
+struct statement {
+	size_t serial; /* 0: there is none */
+	bool listed;   /* the printed answer has it */
+	bool quoted;   /* and it gives values of this curve */
+};
+
 struct cJSON;
 struct claim;
 struct comparison;
@@ -50,7 +57,8 @@ struct findings {
 	size_t count;
 	struct claim *claims;
 	size_t claim_count;
-	size_t stated_claims; /* the later ones belong to the next finding */
+	size_t stated_claims;         /* the later ones belong to the next finding */
+	struct statement *statements; /* by point; NULL before findings_add_effects() */
 	char question[FINDING_BYTES];
 	/* The worst problem in one short line, "FAIL: 2 of 12 runs failed"; "" if there is none. */
 	char alert[FINDINGS_ALERT_BYTES];

@@ -1,17 +1,16 @@
-/* findings_effects.c: adds one finding for each swept key in each scenario. It chooses which
- * results of `compare --by` to quote, and effect_text.c describes them. Pure. */
+/* findings_effects.c: stores the effect of each swept key in each scenario as claims, from the
+ * results of `compare --by`, and has the curves described. Pure. */
 #include "findings_internal.h"
 
 #include <errno.h>
 #include <math.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
 #include "perf/analysis/answer_metrics.h"
 #include "perf/scenario/workload.h"
-
-/* Limit the number of points in one comparison, because pairing them takes quadratic time. */
-enum { POINTS_MAX = 400 };
+#include "sweep.h"
 
 /* The effect on one metric. It has a separate comparison if the reference lacks that metric. */
 struct candidate {
@@ -31,7 +30,8 @@ static int candidate_init(struct candidate *candidate, const struct comparison *
 		return failure;
 	candidate->options = *comparison->options;
 	candidate->options.by.needs = metric;
-	failure = compare(&comparison->new, &candidate->options, &candidate->comparison, ignored);
+	failure =
+	    effect_compare(&comparison->new, &candidate->options, &candidate->comparison, ignored);
 	if (failure != 0) /* ENOENT: only one value has the metric */
 		return failure == ENOENT ? 0 : failure;
 	effect_fini(&candidate->effect);
@@ -66,21 +66,18 @@ static bool choose(struct findings *findings, const struct comparison *compariso
 	return significant;
 }
 
-static void add_finding(struct findings *findings, const struct pair *pair, const char *text)
+/* Whether the statements on the curves of ${model} are along ${key}. */
+static bool is_described(const struct findings *findings, const struct key *key,
+                         const struct pair *model)
 {
-	char scenarios[POINT_NAME_BYTES] = "", remark[FINDING_BYTES] = "";
-	if (pair->base->scope != pair->new->scope)
-		sentence(scenarios, sizeof(scenarios), "Scenarios %s and %s: ", pair->new->scenario,
-		         pair->base->scenario);
-	else if (findings->results.scope_count > 1)
-		sentence(scenarios, sizeof(scenarios), "Scenario %s: ", pair->new->scenario);
-	if (pair->new->planned == NULL && pair->base->scope == pair->new->scope &&
-	    pair->remark[0] != '\0')
-		sentence(remark, sizeof(remark), " (with %s, %s)", pair->new_value, pair->remark);
-	findings_add(findings, FINDING_ANSWER, "%s%s%s.", scenarios, text, remark);
+	if (model->base->scope != model->new->scope ||
+	    findings_statement(findings, model->new).serial == 0)
+		return false;
+	const enum factor axis = curve_axis(&findings->results, model->new->scope);
+	return axis == factor_of_key(key) || axis == factor_whole(factor_of_key(key));
 }
 
-/* Describe all topics if any effect is significant, and otherwise only the first. */
+/* Claim all topics if any effect is significant, and otherwise only the first. */
 static void add_effect(struct findings *findings, const struct comparison *comparison,
                        const struct pair *model)
 {
@@ -88,7 +85,7 @@ static void add_effect(struct findings *findings, const struct comparison *compa
 	    answer_metrics_of(comparison->new.set, model->new->scope);
 	const bool faults = run_set_column(comparison->new.set, model->new, "faults_done").high > 0;
 	struct candidate candidates[ANSWER_TOPICS_MAX * ANSWER_CHOICES] = { 0 };
-	char text[FINDING_BYTES] = "";
+	const size_t before = findings->claim_count;
 	bool significant = false;
 	for (size_t i = 0; i < metrics.count; i++)
 		significant |= choose(findings, comparison, model, metrics.topics[i],
@@ -99,14 +96,18 @@ static void add_effect(struct findings *findings, const struct comparison *compa
 		/* A suite with faults and few runs is meant to count lost jobs, not to measure
 		 * speed. */
 		if (quoted && !significant)
-			quoted = *text == '\0' && !(faults && effect_range(effect, NULL).few_runs);
+			quoted = findings->claim_count == before &&
+			         !(faults && effect_range(effect, NULL).few_runs);
 		if (quoted)
-			effect_describe(findings, effect, !significant, text);
+			effect_claim(findings, effect);
 		effect_fini(effect);
 		comparison_free(&candidates[i].comparison);
 	}
-	if (*text != '\0')
-		add_finding(findings, model, text);
+
+	if (is_described(findings, comparison->options->by.key, model))
+		findings_defer_claims(findings);
+	else if (findings->claim_count > before)
+		findings_add_contrast(findings, comparison, model);
 }
 
 void findings_add_effects_of(struct findings *findings, const struct comparison *comparison)
@@ -130,12 +131,13 @@ void findings_add_effects_of(struct findings *findings, const struct comparison 
 static size_t count_values(const struct run_set *results, const struct run_set_scope *scope,
                            const struct key *key)
 {
-	const struct run_set_point *values[POINTS_MAX], *point = run_set_member(results, scope, 0);
+	const struct run_set_point *values[SWEEP_POINTS_MAX],
+	    *point = run_set_member(results, scope, 0);
 	if (factor_of_key(key) == FACTOR_NONE || run_set_is_probe(point))
 		return 0;
 	if (point->planned != NULL)
 		return scenario_axis(point->planned->scenario, key->name)->value_count;
-	return run_set_axis(results, scope, factor_of_key(key), values, POINTS_MAX);
+	return run_set_axis(results, scope, factor_of_key(key), values, SWEEP_POINTS_MAX);
 }
 
 static size_t count_swept_keys(const struct run_set *results, const struct run_set_scope *scope)
@@ -157,16 +159,16 @@ static void compare_values(struct findings *findings, const struct key *key,
 		                              COMPARISON_DEFAULTS };
 	struct comparison comparison;
 	char error[RUN_SET_ERROR_BYTES];
-	if ((scope != NULL ? scope->count : side.set->count) > POINTS_MAX) {
+	if ((scope != NULL ? scope->count : side.set->count) > SWEEP_POINTS_MAX) {
 		findings_add(
 		    findings, FINDING_LIMIT,
 		    "With more than %d points, use `compare --by KEY` for the effect of a key.",
-		    POINTS_MAX);
+		    SWEEP_POINTS_MAX);
 		return;
 	}
 	if (scope != NULL)
 		options.rules.alpha /= (double)count_swept_keys(side.set, scope);
-	const int failure = compare(&side, &options, &comparison, error);
+	const int failure = effect_compare(&side, &options, &comparison, error);
 	if (failure == 0)
 		findings_add_effects_of(findings, &comparison);
 	else if (failure != ENOENT) /* ENOENT: only one value has runs */
@@ -180,7 +182,8 @@ static void add_key(struct findings *findings, const struct key *key)
 {
 	const struct run_set *results = &findings->results;
 	for (size_t i = 0; i < results->scope_count; i++) {
-		if (count_values(results, &results->scopes[i], key) > 1)
+		if (count_values(results, &results->scopes[i], key) > 1 &&
+		    !findings_key_is_ignored(findings, &results->scopes[i], key))
 			compare_values(findings, key, &results->scopes[i]);
 	}
 	/* Separate scenarios are often unrelated, so compare them only by engine. */
@@ -202,12 +205,34 @@ static size_t prominence(const struct run_set *results, const struct key *key)
 	return max > 1 ? 2 * max + (key->factor != FACTOR_WORKERS) : 0;
 }
 
+/* The summary lists the overloaded points, which the statements on their curves may all have. */
+static void unlist_overloads(struct findings *findings)
+{
+	const struct run_set *results = &findings->results;
+	for (size_t i = 0; i < results->count; i++) {
+		const struct run_set_point *point = &results->points[i];
+		if (point->limit.overloaded && !findings_statement(findings, point).listed)
+			return;
+	}
+	for (size_t i = 0; i < findings->claim_count; i++) {
+		if (findings->claims[i].kind == CLAIM_OVERLOAD)
+			findings_unlist(findings, findings->claims[i].finding);
+	}
+}
+
 void findings_add_effects(struct findings *findings)
 {
 	const struct suite *plan = findings->results.plan;
 	size_t left = 0, ranks[SCENARIO_KEYS_MAX] = { 0 };
 	if (run_set_is_against(&findings->results) || findings->results.is_shard)
 		return;
+	findings->statements = calloc(findings->results.count + 1, sizeof(struct statement));
+	findings->no_memory |= findings->statements == NULL;
+	if (findings->no_memory)
+		return;
+
+	findings_add_curves(findings);
+	unlist_overloads(findings);
 	findings_add_ranges(findings);
 	findings_add_limits(findings);
 	for (size_t i = 0; i < scenario_key_count; i++) {

@@ -1,9 +1,93 @@
 /* findings_headline.c: the finding in the title of a chart. Pure. */
 #include "findings_internal.h"
 
+#include <string.h>
+
+#include "sweep.h"
+
+#define APPEND(text, ...) sentence_append(text, FINDING_BYTES, __VA_ARGS__)
+
+/* Whether a chart along ${axis} shows ${scope}, and if so, along which of its keys. */
+static enum factor axis_in(const struct findings *findings, const struct run_set_scope *scope,
+                           enum factor axis)
+{
+	const struct run_set *results = &findings->results;
+	const enum factor own = curve_axis(results, scope);
+	const struct run_set_point *value;
+	if (axis == FACTOR_NONE || !sweep_applies(results, scope) ||
+	    run_set_axis(results, scope, axis, &value, 1) < 2)
+		return FACTOR_NONE;
+	return factor_whole(own) == axis ? own : axis;
+}
+
+static int find_shapes(const struct findings *findings, enum factor axis,
+                       const struct metric *metric, struct sweep *sweep)
+{
+	const struct run_set *results = &findings->results;
+	int failure = 0;
+	for (size_t i = 0; i < results->scope_count && failure == 0; i++) {
+		const struct run_set_scope *scope = &results->scopes[i];
+		const enum factor own = axis_in(findings, scope, axis);
+		if (own != FACTOR_NONE &&
+		    !findings_key_is_ignored(findings, scope, factor_key(own)))
+			failure = sweep_add_curves(sweep, results, scope, own, metric);
+	}
+	if (failure == 0 && sweep->count == 0)
+		failure = sweep_add_scenarios(sweep, results, metric, true);
+	return failure;
+}
+
+static void print_change(const struct shape *shape, bool labelled, char text[FINDING_BYTES])
+{
+	shape_print_change(shape, text);
+	if (labelled && *shape->label != '\0')
+		APPEND(text, " (%s)", shape->label);
+}
+
+/* Describe the first curve, and the last one that differs from it. */
+static void print_headline(const struct sweep *sweep, char text[FINDING_BYTES])
+{
+	const struct shape *first = NULL, *other = NULL;
+	char overloads[2][FINDING_BYTES] = { "", "" };
+	bool share_overloads = true;
+	for (size_t i = 0; i < sweep->count; i++) {
+		const struct shape *shape = &sweep->shapes[i];
+		if (shape->kind <= SHAPE_SINGLE || (first != NULL && *shape->key == '\0'))
+			continue;
+		overloads[1][0] = '\0';
+		shape_print_overloads(shape, overloads[first != NULL]);
+		if (first == NULL)
+			first = shape;
+		else
+			share_overloads &= strcmp(overloads[0], overloads[1]) == 0;
+		if (!sweep_changes_alike(first, shape))
+			other = shape;
+	}
+	if (first == NULL)
+		return;
+
+	sweep_print_metric(first->metric, text);
+	APPEND(text, " ");
+	print_change(first, other != NULL, text);
+	if (other != NULL) {
+		APPEND(text, ", but ");
+		print_change(other, true, text);
+	} else if (share_overloads && *overloads[0] != '\0') {
+		APPEND(text, "; the load was not sustained %s", overloads[0]);
+	}
+}
+
 bool findings_headline(const struct findings *findings, enum factor axis,
                        const struct metric *metric, char text[FINDINGS_HEADLINE_BYTES])
 {
-	sentence(text, FINDINGS_HEADLINE_BYTES, "%s by %s", metric->label, point_name_axis(axis));
-	return findings->results.count > 1;
+	struct sweep sweep = { .count = 0 };
+	char headline[FINDING_BYTES] = "";
+	if (!run_set_is_against(&findings->results) &&
+	    find_shapes(findings, axis, metric, &sweep) == 0)
+		print_headline(&sweep, headline);
+	sweep_fini(&sweep);
+
+	/* A truncated title could be false. */
+	sentence(text, FINDINGS_HEADLINE_BYTES, "%s", headline);
+	return *headline != '\0' && strlen(headline) < FINDINGS_HEADLINE_BYTES;
 }

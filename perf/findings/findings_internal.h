@@ -17,10 +17,29 @@ void findings_rank(struct findings *findings, enum finding_kind kind, double siz
 void findings_claim(struct findings *findings, struct claim claim);
 void findings_claim_points(struct findings *findings, const char *reference_id, const char *id);
 
-/* Store the claims of ${effect}, and append its sentence to ${text}. With ${advises}, explain what
- * an inconclusive effect needs. */
-void effect_describe(struct findings *findings, const struct effect *effect, bool advises,
-                     char text[FINDING_BYTES]);
+/* Let the pending claims keep the findings that they name, instead of joining the next one. */
+void findings_defer_claims(struct findings *findings);
+
+/* The finding with this ${serial} number, or NULL. The newest has the number findings->count. */
+struct finding *findings_find(const struct findings *findings, size_t serial);
+
+/* Keep that finding out of the printed answer. */
+void findings_unlist(struct findings *findings, size_t serial);
+
+/* The statement on the curve of ${point}, which is all zero if there is none. */
+struct statement findings_statement(const struct findings *findings,
+                                    const struct run_set_point *point);
+
+/* Store the claims of ${effect}. Each names the statement on its point, if there is one. */
+void effect_claim(struct findings *findings, const struct effect *effect);
+
+/* Describe each scenario along its main key, and compare the scenarios that sweep nothing. */
+void findings_add_curves(struct findings *findings);
+
+/* Describe where the key of ${comparison} matters most and least, between the scenarios of
+ * ${model}. */
+void findings_add_contrast(struct findings *findings, const struct comparison *comparison,
+                           const struct pair *model);
 
 /* A list of points that names only the first few. */
 struct point_list {

@@ -164,6 +164,7 @@ void findings_free(struct findings *findings)
 	for (size_t i = 0; i < findings->claim_count; i++)
 		free(findings->claims[i].points);
 	free(findings->claims);
+	free(findings->statements);
 	free(findings->all);
 	search_table_free(&findings->searches);
 	run_set_free(&findings->results);

@@ -141,6 +141,10 @@ static void add_range(struct findings *findings, const struct metric *metric,
 		findings_add(findings, kind,
 		             "%s ranges from %s to %s, but the runs establish no ranking.", subject,
 		             texts[0], texts[1]);
+
+	if (findings_statement(findings, found.points[0]).listed &&
+	    findings_statement(findings, found.points[1]).listed)
+		findings_unlist(findings, findings->count);
 }
 
 /* Report the metrics that the suite names. Returns false if it names none that was measured. */

@@ -17,7 +17,7 @@ bool findings_key_is_ignored(const struct findings *findings, const struct run_s
 {
 	for (size_t i = 0; i < scope->count; i++) {
 		const struct point *planned = run_set_member(&findings->results, scope, i)->planned;
-		if (planned == NULL || heed_uses(planned, key))
+		if (planned == NULL || key == NULL || heed_uses(planned, key))
 			return false;
 	}
 	return scope->count > 0;

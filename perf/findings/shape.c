@@ -64,7 +64,8 @@ const struct shape_point *shape_best(const struct shape *shape)
 
 double shape_span(const struct shape *shape)
 {
-	if (shape->kind == SHAPE_EMPTY || shape->highest->figure.value == shape->lowest->figure.value)
+	if (shape->kind == SHAPE_EMPTY ||
+	    shape->highest->figure.value == shape->lowest->figure.value)
 		return 1;
 	return shape->highest->figure.value / shape->lowest->figure.value;
 }
@@ -129,7 +130,8 @@ static bool is_change(struct step step)
 static size_t find_ends(struct shape *shape)
 {
 	size_t count = 0;
-	for (const struct shape_point *at = shape->points; at < shape->points + shape->count; at++) {
+	for (const struct shape_point *at = shape->points; at < shape->points + shape->count;
+	     at++) {
 		if (isnan(at->figure.value))
 			continue;
 		if (count++ == 0)
@@ -160,11 +162,9 @@ static struct step compare_extremes(const struct judge *judge)
 	    effect_compare_pair(judge->results, &judge->options, &pair, shape->metric);
 	if (isfinite(row.evidence.change))
 		shape->claim = claim_of_row(CLAIM_CURVE, NULL, &row);
-	shape->runs_needed = row.runs_needed;
-	if (row.evidence.method != METHOD_SEEDS && verdict_has_few_runs(&row.evidence))
-		shape->runs_needed = STATISTICS_RUNS_MIN;
-	if (from->figure.at_least || to->figure.at_least)
-		shape->runs_needed = 0;
+	const bool is_exact = row.evidence.method == METHOD_SEEDS;
+	const bool is_bound = from->figure.at_least || to->figure.at_least;
+	shape->few_runs = !is_exact && !is_bound && verdict_has_few_runs(&row.evidence);
 	return step_of(&row, from, to, shape->threshold);
 }
 
@@ -173,7 +173,8 @@ static bool is_flat(const struct judge *judge)
 {
 	const struct shape *shape = judge->shape;
 	for (const struct shape_point *at = shape->first; at <= shape->last; at++) {
-		if (!isnan(at->figure.value) && compare(judge, shape->first, at).trend != TREND_LEVEL)
+		if (!isnan(at->figure.value) &&
+		    compare(judge, shape->first, at).trend != TREND_LEVEL)
 			return false;
 	}
 	return true;
@@ -192,7 +193,8 @@ static void rank(const struct judge *judge)
 	}
 }
 
-/* Whether the curve moves to ${turn}, and back again. At least one of the two must be established. */
+/* Whether the curve moves to ${turn}, and back again. At least one of the two must be established.
+ */
 static bool find_turn(const struct judge *judge, const struct shape_point *turn)
 {
 	struct shape *shape = judge->shape;

@@ -25,6 +25,9 @@ enum shape_kind {
 
 enum { SHAPE_NAME_BYTES = 256 };
 
+/* The key of a curve with as many producers as consumers. */
+#define SHAPE_PAIRS "producers = consumers"
+
 struct shape_point {
 	const struct run_set_point *point;
 	char name[SHAPE_NAME_BYTES]; /* its value of the key, or its scenario */
@@ -36,8 +39,9 @@ struct shape_point {
 struct shape {
 	/* The caller sets these, and adds the points with shape_add(). */
 	const struct metric *metric;
-	char key[SHAPE_NAME_BYTES];   /* "consumers"; "" if the points are scenarios */
-	char label[POINT_NAME_BYTES]; /* the settings that distinguish it from other curves, or "" */
+	char key[SHAPE_NAME_BYTES]; /* "consumers"; "" if the points are scenarios */
+	char
+	    label[POINT_NAME_BYTES]; /* the settings that distinguish it from other curves, or "" */
 	bool numeric;
 	struct shape_point *points; /* those with runs */
 	size_t count;
@@ -48,9 +52,10 @@ struct shape {
 	bool tentative; /* the runs suggest the change, but do not establish it */
 	const struct shape_point *first, *last, *lowest, *highest; /* of those with the metric */
 	const struct shape_point *turn; /* the start of a plateau, a peak or the best; or NULL */
-	struct claim claim; /* compares the extremes, in the curve's order; no metric if impossible */
-	double threshold;   /* of changes that matter */
-	size_t runs_needed; /* per point, to decide a tentative or unclear shape; 0 if unknown */
+	struct claim
+	    claim;        /* compares the extremes, in the curve's order; no metric if impossible */
+	double threshold; /* of changes that matter */
+	bool few_runs;    /* more runs would probably decide a tentative or unclear shape */
 };
 
 /* Add ${point}, unless it has no runs. The points stay in ascending order of ${number}. Errors:
@@ -78,6 +83,9 @@ double shape_span(const struct shape *shape);
 /* The name of ${shape} in answer.json, such as "peaks". */
 const char *shape_word(const struct shape *shape);
 
+/* The plural noun for what a numeric curve counts, or NULL. Scenarios are ordered by workers. */
+const char *shape_counted(const struct shape *shape);
+
 /* The functions below append to ${text}. */
 
 /* "8 consumers", "rtt = 1 ms", or a scenario. */
@@ -96,7 +104,8 @@ void shape_print_values(const struct shape *shape, bool brief, char text[FINDING
 void shape_print_limits(const struct run_set *results, const struct shape *const *shapes,
                         size_t count, bool figures, char text[FINDING_BYTES]);
 
-/* The points that did not sustain their load, such as "from 800/s on"; nothing if there are none. */
+/* The points that did not sustain their load, such as "from 800/s on"; nothing if there are none.
+ */
 void shape_print_overloads(const struct shape *shape, char text[FINDING_BYTES]);
 
 #endif

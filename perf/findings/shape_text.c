@@ -17,48 +17,53 @@ enum { RATES_MAX = 4, LATENCIES_MAX = 5, RANKS_MAX = 6, QUOTED_MAX = 8, LEADERS_
 /* A larger ratio usually has an idle latency on one side, and means nothing. */
 #define RATIO_MAX 100
 
-/* The singular of a key that counts things, or NULL. */
-static const char *singular_of(const char *key)
+/* The ratio of paired runs, or of unpooled percentiles, may differ from that of the table's figures
+ * by more than this share. */
+#define RATIO_ROUNDING 0.02
+
+/* The keys that count things. Scenarios that form a curve count workers. */
+static const struct noun {
+	const char *key, *subject, *one, *several;
+} nouns[] = { { "producers", "producers", "producer", "producers" },
+	      { "consumers", "consumers", "consumer", "consumers" },
+	      { SHAPE_PAIRS, "producer/consumer pairs", "pair", "pairs" },
+	      { "processes", "processes", "process", "processes" },
+	      { "monitors", "monitors", "monitor", "monitors" },
+	      { "holders", "holders", "holder", "holders" },
+	      { "workers", "workers", "worker", "workers" },
+	      { "", "workers", "", "" } };
+
+static const struct noun *noun_of(const struct shape *shape)
 {
-	static const char *const nouns[][2] = { { "producers", "producer" },
-		                                { "consumers", "consumer" },
-		                                { "processes", "process" },
-		                                { "monitors", "monitor" },
-		                                { "holders", "holder" },
-		                                { "workers", "worker" } };
-	for (size_t i = 0; i < sizeof(nouns) / sizeof(*nouns); i++) {
-		if (strcmp(key, nouns[i][0]) == 0)
-			return nouns[i][1];
+	for (size_t i = 0; i < sizeof(nouns) / sizeof(*nouns) && shape->numeric; i++) {
+		if (strcmp(shape->key, nouns[i].key) == 0)
+			return &nouns[i];
 	}
 	return NULL;
+}
+
+const char *shape_counted(const struct shape *shape)
+{
+	return noun_of(shape) != NULL ? noun_of(shape)->subject : NULL;
 }
 
 void shape_print_point(const struct shape *shape, const struct shape_point *point,
                        char text[FINDING_BYTES])
 {
-	const char *singular = singular_of(shape->key);
+	const struct noun *noun = noun_of(shape);
 	if (*shape->key == '\0')
 		APPEND(text, "%s", point->name);
-	else if (singular != NULL)
-		APPEND(text, "%s %s", point->name, strcmp(point->name, "1") == 0 ? singular : shape->key);
-	else
+	else if (noun == NULL)
 		APPEND(text, "%s = %s", shape->key, point->name);
-}
-
-/* The plural noun for what a numeric curve counts, or NULL. Scenarios are ordered by workers. */
-static const char *counted(const struct shape *shape)
-{
-	if (singular_of(shape->key) != NULL)
-		return shape->key;
-	const bool has_workers =
-	    (*shape->key == '\0' && shape->numeric) || strcmp(shape->key, "producers = consumers") == 0;
-	return has_workers ? "workers" : NULL;
+	else
+		APPEND(text, "%s %s", point->name,
+		       strcmp(point->name, "1") == 0 ? noun->one : noun->several);
 }
 
 static void print_subject(const struct shape *shape, char text[FINDING_BYTES])
 {
-	if (counted(shape) != NULL)
-		APPEND(text, "the number of %s", counted(shape));
+	if (shape_counted(shape) != NULL)
+		APPEND(text, "the number of %s", shape_counted(shape));
 	else
 		APPEND(text, "%s", *shape->key != '\0' ? shape->key : "the scenario");
 }
@@ -67,8 +72,8 @@ static void print_trend(const struct shape *shape, char text[FINDING_BYTES])
 {
 	const char *verb = shape->rises ? "rise" : "fall";
 	APPEND(text, shape->tentative ? "appears to %s" : "%ss", verb);
-	if (counted(shape) != NULL)
-		APPEND(text, " with more %s", counted(shape));
+	if (shape_counted(shape) != NULL)
+		APPEND(text, " with more %s", shape_counted(shape));
 	else
 		APPEND(text, " as %s grows", shape->key);
 }
@@ -80,8 +85,8 @@ static void print_ranking(const struct shape *shape, char text[FINDING_BYTES])
 	for (size_t i = 0; i < shape->count; i++)
 		leaders += shape->points[i].leads;
 
-	APPEND(text, "%s %s%s with ", shape->tentative ? "appears to be" : "is", more ? "high" : "low",
-	       leaders > LEADERS_MAX ? "er" : "est");
+	APPEND(text, "%s %s%s with ", shape->tentative ? "appears to be" : "is",
+	       more ? "high" : "low", leaders > LEADERS_MAX ? "er" : "est");
 	shape_print_point(shape, shape->turn, text);
 	if (leaders > LEADERS_MAX) {
 		APPEND(text, " than with %s", (more ? shape->lowest : shape->highest)->name);
@@ -95,8 +100,9 @@ static void print_ranking(const struct shape *shape, char text[FINDING_BYTES])
 
 void shape_print_change(const struct shape *shape, char text[FINDING_BYTES])
 {
-	static const char *const turns[2][2] = { { "is lowest at", "peaks at" },
-		                                 { "appears to be lowest at", "appears to peak at" } };
+	static const char *const turns[2][2] = {
+		{ "is lowest at", "peaks at" }, { "appears to be lowest at", "appears to peak at" }
+	};
 	switch (shape->kind) {
 	case SHAPE_FLAT:
 		APPEND(text, "does not depend on ");
@@ -104,9 +110,11 @@ void shape_print_change(const struct shape *shape, char text[FINDING_BYTES])
 		APPEND(text, " (within %g %%)", 100 * shape->threshold);
 		break;
 	case SHAPE_UNCLEAR:
+		APPEND(text, "does not clearly depend on ");
+		print_subject(shape, text);
+		break;
 	case SHAPE_IRREGULAR:
-		APPEND(text, shape->kind == SHAPE_UNCLEAR ? "shows no clear change with "
-		                                          : "rises and falls with ");
+		APPEND(text, "rises and falls with ");
 		print_subject(shape, text);
 		break;
 	case SHAPE_RANKED:
@@ -239,20 +247,27 @@ static void print_figure(const struct shape *shape, const struct shape_point *po
 	APPEND(text, "%s%s", point->figure.at_least ? "at least " : "", figure);
 }
 
+/* A lower bound and an overload have marks of their own. */
+static bool is_unsteady(const struct shape_point *point)
+{
+	return point->figure.unsteady && !point->figure.at_least && !point->point->limit.overloaded;
+}
+
 /* In an open loop, the utilisation explains the latency. */
 static void print_state(const struct shape *shape, const struct shape_point *point, bool brief,
-                        char text[FINDING_BYTES])
+                        bool marks_unsteady, char text[FINDING_BYTES])
 {
 	const struct point_limit *limit = &point->point->limit;
 	const double ends[] = { shape->first->point->limit.busy, shape->last->point->limit.busy };
 	const bool load_varies = fabs(ends[0] - ends[1]) > 2 * shape->threshold;
-	const bool keeps_up = limit->resources == RESOURCE_BIT(RESOURCE_RATE) && limit->constant_rate;
+	const bool keeps_up =
+	    limit->resources == RESOURCE_BIT(RESOURCE_RATE) && limit->constant_rate;
 	char notes[FINDING_BYTES] = "";
 	if (limit->overloaded)
 		APPEND(notes, ", overloaded");
 	else if (keeps_up && load_varies && !brief && !isnan(limit->busy))
 		APPEND(notes, ", %.0f %% busy", 100 * limit->busy);
-	if (point->figure.unsteady && !point->figure.at_least && !limit->overloaded)
+	if (marks_unsteady && is_unsteady(point))
 		APPEND(notes, ", not steady");
 	if (*notes != '\0')
 		APPEND(text, " (%s)", notes + strlen(", "));
@@ -271,8 +286,11 @@ static bool print_equal(const struct shape *shape, char text[FINDING_BYTES])
 		APPEND(text, " with ");
 		shape_print_point(shape, shape->first, text);
 	} else if (shape->numeric && shape->count > 1) {
-		APPEND(text, " from %s to ", shape->first->name);
-		shape_print_point(shape, shape->last, text);
+		struct shape_point range;
+		sentence(range.name, sizeof(range.name), "%s to %s", shape->first->name,
+		         shape->last->name);
+		APPEND(text, " with ");
+		shape_print_point(shape, &range, text);
 	}
 	if (shape->lowest->figure.unsteady || shape->highest->figure.unsteady)
 		APPEND(text, " (not steady)");
@@ -292,7 +310,10 @@ static void print_ratio(const struct shape *shape, const struct quotes *quotes,
 	    strcmp(quotes->points[0]->name, claim->values[0]) != 0 ||
 	    strcmp(quotes->points[1]->name, claim->values[1]) != 0)
 		return;
-	APPEND(text, ", which is ");
+
+	const double quoted = quotes->points[1]->figure.value / quotes->points[0]->figure.value;
+	const bool agrees = fabs(claim->ratio / quoted - 1) < RATIO_ROUNDING;
+	APPEND(text, agrees ? ", which is " : "; run by run, the ratio is ");
 	claim_print_ratio(claim, text, FINDING_BYTES);
 }
 
@@ -302,6 +323,13 @@ void shape_print_values(const struct shape *shape, bool brief, char text[FINDING
 		return;
 
 	const struct quotes quotes = choose_quotes(shape, brief);
+	size_t unsteady = 0, steady = 0;
+	for (size_t i = 0; i < quotes.count; i++) {
+		unsteady += is_unsteady(quotes.points[i]);
+		steady += !quotes.points[i]->figure.unsteady && !quotes.points[i]->figure.at_least;
+	}
+
+	const bool none_steady = unsteady > 1 && steady == 0;
 	for (size_t i = 0; i < quotes.count; i++) {
 		const struct shape_point *point = quotes.points[i];
 		if (i > 0)
@@ -312,8 +340,10 @@ void shape_print_values(const struct shape *shape, bool brief, char text[FINDING
 			shape_print_point(shape, point, text);
 		else
 			APPEND(text, "%s", point->name);
-		print_state(shape, point, brief, text);
+		print_state(shape, point, brief, !none_steady, text);
 	}
 	if (!brief)
 		print_ratio(shape, &quotes, text);
+	if (none_steady)
+		APPEND(text, "; none is a steady state");
 }

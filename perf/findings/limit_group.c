@@ -1,0 +1,110 @@
+/* limit_group.c: see limit_group.h. */
+#include "limit_group.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "monitor/base/sentence.h"
+
+#define APPEND(text, ...) sentence_append(text, FINDING_BYTES, __VA_ARGS__)
+
+/* A smaller share of futile entries is not worth a mention. */
+#define FUTILE_MIN 0.1
+
+bool limit_group_matches(const struct point_limit *a, const struct point_limit *b)
+{
+	return a->resources == b->resources && isnan(a->excess) == isnan(b->excess) &&
+	       strcmp(a->remedy, b->remedy) == 0;
+}
+
+/* Whether only workers limit ${point}, and they spend most of their time in calls. */
+static bool is_calling(const struct run_set *results, const struct run_set_point *point)
+{
+	static const char *const columns[BUDGET_ROLES] = { "producer_call_ratio",
+		                                           "consumer_call_ratio",
+		                                           "process_call_ratio" };
+	unsigned resources = point->limit.resources;
+	for (enum resource role = 0; role <= RESOURCE_PROCESSES; role++) {
+		if (run_set_column(results, point, columns[role]).median > 0.5)
+			resources &= ~RESOURCE_BIT(role);
+	}
+	return resources == 0;
+}
+
+void limit_group_add(struct limit_group *group, const struct run_set *results,
+                     const struct run_set_point *point)
+{
+	if (group->count++ == 0) {
+		group->limit = &point->limit;
+		group->low = group->high = NAN;
+	}
+	group->calling += is_calling(results, point);
+	group->low = fmin(group->low, point_limit_share(&point->limit));
+	group->high = fmax(group->high, point_limit_share(&point->limit));
+	group->futile =
+	    fmax(group->futile, run_set_column(results, point, "monitor_futile_ratio").median);
+}
+
+static void print_resources(unsigned resources, char text[FINDING_BYTES])
+{
+	const char *separator = "";
+	for (enum resource resource = 0; resource < RESOURCES; resource++) {
+		if (!(resources & RESOURCE_BIT(resource)))
+			continue;
+		resources &= ~RESOURCE_BIT(resource);
+		APPEND(text, "%s%s", separator, resource_kinds[resource].phrase);
+		separator = (resources & (resources - 1)) != 0 ? ", " : " and ";
+	}
+}
+
+/* Of several resources, only the first to be relieved has a stored utilisation. A demand is rounded
+ * up, so that an overload never reads as 100 %. */
+static void print_share(const struct limit_group *group, char text[FINDING_BYTES])
+{
+	const unsigned resources = group->limit->resources;
+	const bool is_demand = !isnan(group->limit->excess);
+	const double low = fmax(round(100 * group->low), is_demand ? 101 : 0);
+	const double high = fmax(round(100 * group->high), low);
+	if (is_demand && round(100 * group->high) <= 100) {
+		APPEND(text, "a demand of just over 100 %%");
+		return;
+	}
+
+	APPEND(text, "%s", is_demand ? "a demand of " : "");
+	if ((resources & (resources - 1)) != 0)
+		APPEND(text, "up to ");
+	else if (low < high)
+		APPEND(text, "%.0f to ", low);
+	APPEND(text, "%.0f %%%s", high, is_demand ? "" : " busy");
+}
+
+void limit_group_print(const struct limit_group *group, bool figures, char text[FINDING_BYTES])
+{
+	const unsigned resources = group->limit->resources;
+	print_resources(resources, text);
+	if (resources == RESOURCE_BIT(RESOURCE_MONITOR))
+		APPEND(text, ", which serves one worker at a time");
+
+	if (figures) {
+		APPEND(text, " (");
+		print_share(group, text);
+		if (group->calling == group->count)
+			APPEND(text, ", mostly waiting for calls to return");
+		if ((resources & RESOURCE_BIT(RESOURCE_MONITOR)) && group->futile >= FUTILE_MIN)
+			APPEND(text, "; %s%.0f %% of the entries find the buffer full or empty",
+			       group->count > 1 ? "up to " : "", 100 * group->futile);
+		APPEND(text, ")");
+	}
+	APPEND(text, ": %s", group->limit->remedy);
+}
+
+void limit_group_print_rate(const struct limit_group *group, char text[FINDING_BYTES])
+{
+	APPEND(text,
+	       " The system keeps up with the arrivals; its busiest resource is %s%.0f %% busy",
+	       group->count > 1 ? "up to " : "", 100 * group->high);
+	if (!group->limit->constant_rate)
+		APPEND(text, " on average. For more headroom in the peaks, %s",
+		       group->limit->remedy);
+	APPEND(text, ".");
+}
