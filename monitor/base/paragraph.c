@@ -5,6 +5,7 @@
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "utf8.h"
 
@@ -21,7 +22,7 @@ void paragraph_print(FILE *out, const char *label, int indent, const char *forma
 		fputs("out of memory\n", out);
 		return;
 	}
-	size_t column = (size_t)indent;
+	size_t column = MAX((size_t)indent, utf8_width(label));
 	const char *gap = "";
 	fprintf(out, "%-*s", indent, label);
 	for (char *word = strtok_r(text, " ", &rest); word; word = strtok_r(NULL, " ", &rest)) {

@@ -135,14 +135,14 @@ static size_t find_extremes(const struct sweep *sweep, const struct shape *extre
 	return count;
 }
 
-static bool change_alike(const struct sweep *sweep, const struct shape *model)
+/* Of curves that do not change, an unclear one if there is any, or else ${flat}. */
+static const struct shape *least_certain(const struct sweep *sweep, const struct shape *flat)
 {
 	for (size_t i = 0; i < sweep->count; i++) {
-		if (sweep->shapes[i].kind > SHAPE_SINGLE &&
-		    !sweep_changes_alike(&sweep->shapes[i], model))
-			return false;
+		if (sweep->shapes[i].kind == SHAPE_UNCLEAR)
+			return &sweep->shapes[i];
 	}
-	return true;
+	return flat;
 }
 
 static void print_setting(const struct shape *shape, bool brief, char text[FINDING_BYTES])
@@ -168,7 +168,8 @@ static struct outcome print_sweep(const struct sweep *sweep, char text[FINDING_B
 		return (struct outcome){ .changes = false };
 
 	const struct shape *strongest = extremes[0], *other = extremes[1];
-	if (count > 1 && !shape_changes(strongest) && change_alike(sweep, strongest)) {
+	if (count > 1 && !shape_changes(strongest)) {
+		strongest = least_certain(sweep, strongest);
 		sweep_print_metric(strongest->metric, text);
 		APPEND(text, " ");
 		shape_print_change(strongest, text);

@@ -150,8 +150,11 @@ static void explain_categories(struct explanation *explanation)
 	size_t max = 0;
 	if (shape->count <= LIMITS_MAX + 1 && shape_changes(shape)) {
 		const struct shape_point *best = shape_best(shape);
-		explain(explanation, best == shape->lowest ? shape->highest : shape->lowest);
-		if (*shape->label == '\0')
+		const struct shape_point *worst =
+		    best == shape->lowest ? shape->highest : shape->lowest;
+		explain(explanation, worst);
+		if (*shape->label == '\0' &&
+		    best->point->limit.resources != worst->point->limit.resources)
 			explain(explanation, best);
 		return;
 	}

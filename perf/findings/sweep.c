@@ -204,7 +204,7 @@ void sweep_print_metric(const struct metric *metric, char text[FINDING_BYTES])
 {
 	const size_t length = strlen(text);
 	APPEND(text, "%s", metric->label);
-	if (length == 0 || (length > 1 && strcmp(text + length - 2, ". ") == 0))
+	if (length == 0 || (length > 1 && strncmp(text + length - 2, ". ", 2) == 0))
 		text[length] = (char)toupper((unsigned char)text[length]);
 }
 

@@ -27,9 +27,25 @@ static void print_labelled(const char *label, const char *style, const char *tex
 	}
 }
 
+/* Indent the further lines of an answer, so that each of several is easy to find. */
+static void print_hanging(const char *text, FILE *out)
+{
+	char first[FINDING_BYTES];
+	const int length = (int)strcspn(text, " ") + (strchr(text, ' ') != NULL);
+	sentence(first, sizeof(first), "%.*s", length, text);
+	paragraph_print(out, first, 2, "%s", text + length);
+}
+
 void show_notes_paragraph(const char *text, enum text_table_format format, FILE *out)
 {
 	print_labelled("", "note", text, format, out);
+}
+
+static const char *style_of(enum finding_kind kind)
+{
+	if (kind < FINDING_UNDECIDED)
+		return "bad";
+	return kind == FINDING_UNDECIDED || kind == FINDING_LIMIT ? "odd" : "good";
 }
 
 size_t show_notes_findings(const struct findings *findings, enum show_part part, const char *before,
@@ -51,11 +67,11 @@ size_t show_notes_findings(const struct findings *findings, enum show_part part,
 		    (kind == FINDING_DETAIL && format != TEXT_TABLE_HTML))
 			continue;
 		fputs(count++ == 0 ? before : "", out);
-		print_labelled(findings_label(findings, i),
-		               kind < FINDING_UNDECIDED                             ? "bad"
-		               : kind == FINDING_UNDECIDED || kind == FINDING_LIMIT ? "odd"
-		                                                                    : "good",
-		               findings->all[i].text, format, out);
+		if (format == TEXT_TABLE_TEXT && kind > FINDING_PASS && kind < FINDING_CAVEAT)
+			print_hanging(findings->all[i].text, out);
+		else
+			print_labelled(findings_label(findings, i), style_of(kind),
+			               findings->all[i].text, format, out);
 
 		size_t next = i + 1;
 		while (next < findings->count && findings->all[next].unlisted)

@@ -109,7 +109,7 @@ def test_planted_effects_are_reported_alike_everywhere():
             place = plant(keys, lambda row: size if row["point_id"] in affected else 1, seed=f"{key} {size}")
             text, truth = lead(place), 1 / size if key == "rate" else size
             compared = execute("compare", "--by", key, "--no-plots", place).stdout.split("\n\n")[0]
-            true(key in compared and " ".join(compared.split()) in text, f"{compared}\n{text}")
+            true(key in compared and ("does not" in compared) == (size == 1), f"{compared}\n{text}")
             same(reported(place), text)
             with open(f"{folder}/{place}/by-{key}/comparison.csv", newline="") as file:
                 clear = {row["new_value"] for row in csv.DictReader(file) if row["verdict"] in ("cost", "gain")}
@@ -118,8 +118,8 @@ def test_planted_effects_are_reported_alike_everywhere():
             same([abs(claim["ratio"] / truth - 1) < 0.08 for claim in found], [True] * len(clear), text)
             for low, high in re.findall(r"\[([\d.]+), ([\d.]+)\]", text):
                 true(float(high) / float(low) < 1.2, text)
-            true(size == 1 or re.search(re.escape(last) + r" (is|has) ", text), text)
-            same("item latency p99" in text, key == "rate" or size != 1, text)
+            true(size == 1 or re.search(r"(with|=) " + re.escape(last), text), text)
+            true("item latency p99" in text.lower() if key == "rate" else "latency" not in text or size != 1, text)
 
 
 def test_at_most_five_percent_of_suites_invent_an_effect():
@@ -135,14 +135,14 @@ def test_at_most_five_percent_of_suites_invent_an_effect():
 
 def test_too_few_runs_give_the_observation_and_no_denial():
     text = lead(plant("engine = monitor, sysv, local\nitems = 2", lambda row: 30 if row["engine"] == "local" else 1, 1, 0))
-    true("30.0x with local" in text and "--repetitions 6" in text and not ratios("new"), text)
+    true("appears to be highest" in text and "300k with local" in text and "--repetitions 6" in text and not ratios("new"), text)
 
 
 def test_no_difference_is_claimed_only_with_its_size():
     keys = "capacity = 1, 10\nitems = 2\nclock = virtual"
-    true("more than 5 %" in lead(plant(keys, noise=0.005)), lead("new"))
+    true("(within 5 %)" in lead(plant(keys, noise=0.005)), lead("new"))
     text = lead(plant(keys, lambda row: 1.1 if row["capacity"] == "10" else 1, noise=0.3))
-    low, high = map(float, re.search(r"allow ([\d.]+)x to ([\d.]+)x", text).groups())
+    low, high = map(float, re.search(r"x \[([\d.]+), ([\d.]+)\]", text).groups())
     true(low < 1.1 < high and "5 %" not in text, text)
 
 
@@ -152,7 +152,7 @@ def test_a_gain_that_levels_off_names_the_value():
                       lambda row: speed(int(row["capacity"]), row["producers"]), noise=noise)
         return {claim["values"][0] for claim in claims(place, "plateau", "ops_per_second")}
     same(plateau(lambda capacity, _: min(capacity, 16) ** 0.25, values="1, 256, 4, 64, 16"), {"16"})
-    true("above 16 bring no" in lead("new"), lead("new"))
+    true("until capacity = 16, and then levels off" in lead("new"), lead("new"))
     same(plateau(lambda capacity, _: min(capacity, 16) ** 0.25, noise=0.15), set(), "too noisy to show equivalence")
     same(plateau(lambda capacity, _: {1: 1, 4: 3}.get(capacity, 2)), set(), "level, but below the peak")
     same(plateau(lambda capacity, _: capacity ** 0.25), set())
@@ -163,14 +163,70 @@ def test_a_gain_that_levels_off_names_the_value():
 
 def test_a_decline_after_a_peak_is_not_called_level():
     text = lead(plant("capacity = 1 .. 256 * 4\nitems = 2\nclock = virtual", lambda row: 3 if row["capacity"] == "16" else 1))
-    true("capacity = 16 is" in text and "256 is" in text and not claims("new", "plateau"), text)
+    true("peaks at capacity = 16" in text and "with 256" in text and not claims("new", "plateau"), text)
+
+
+def shape(speeds, **noise):
+    """The shape and the text for one speed per capacity."""
+    values = [1, 2, 4, 8, 16][:len(speeds)]
+    place = plant(f"capacity = {str(values)[1:-1]}\nitems = 2\nclock = virtual",
+                  lambda row: speeds[values.index(int(row["capacity"]))], **{"noise": 0.005} | noise)
+    claim, = claims(place, "curve")
+    return claim["shape"], lead(place)
+
+
+def test_each_planted_shape_is_named_with_its_values():
+    for speeds, name, words in [([1, 2, 4, 8, 16], "proportional", "grows in proportion to capacity: 10k ops/s"),
+                                ([1, 1.5, 2, 3, 4], "rises", "rises as capacity grows"),
+                                ([4, 3, 2, 1.5, 1], "falls", "falls as capacity grows"),
+                                ([1, 2, 3, 3, 3], "levels_off", "rises until capacity = 4, and then levels off"),
+                                ([3, 1, 1, 1, 1], "levels_off", "falls until capacity = 2, and then levels off"),
+                                ([1, 3, 2, 2, 2], "peaks", "peaks at capacity = 2"),
+                                ([3, 2, 1, 2, 2], "dips", "is lowest at capacity = 4"),
+                                ([1, 3, 2, 3, 4], "irregular", "rises and falls with capacity"),
+                                ([1, 1, 1, 1, 1], "flat", "does not depend on capacity (within 5 %)")]:
+        found, text = shape(speeds)
+        true(found == name and words in text, f"{speeds}: {found}: {text}")
+        quoted = [float(value) for value in re.findall(r"([\d.]+)k (?:ops/s )?with", text)]
+        true(all(any(abs(value / (10 * speed) - 1) < 0.02 for value in quoted) for speed in (min(speeds), max(speeds))), text)
+
+
+def test_noise_is_neither_a_plateau_nor_a_peak():
+    for seed in range(4):
+        found, text = shape([1, 3, 3, 3, 3], noise=0.1, seed=seed)
+        true(found == "rises" and "levels off" not in text and "peak" not in text, text)
+
+
+def test_an_average_uses_all_runs():
+    def width(runs):
+        low, high = claims(plant("capacity = 1, 10\nlend = no, yes\nitems = 2\nclock = virtual", runs=runs, noise=0.15))[0]["interval"]
+        return math.log(high / low)
+    true(2 < width(32) / width(256) < 4, "eight times the runs give an interval that is about 2.8 times narrower")
+
+
+def test_a_gain_at_one_setting_is_not_averaged_away():
+    place = plant("consumers = 1, 2, 3, 4\ncapacity = 1, 16\nitems = 12\nclock = virtual", noise=0.005,
+                  speed=lambda row: 1.15 if (row["consumers"], row["capacity"]) == ("2", "16") else 1)
+    true(re.search(r"With consumers = 2, throughput rises as capacity grows: .*? 1.1[456]x", lead(place)), lead(place))
+    same([round(claim["ratio"], 1) > 1 for claim in claims(place, "setting", "ops_per_second") if claim["key"] == "capacity"],
+         [False, True, False, False])
+
+
+def test_the_latency_is_mentioned_only_if_it_changes_the_decision():
+    def answer(speed, latency):
+        def edit(row):
+            row.update({column: 1e6 * latency ** (row["capacity"] == "10") for column in LATENCIES})
+        return lead(plant("capacity = 1, 10\nitems = 2\nclock = virtual", lambda row: speed ** (row["capacity"] == "10"), edit=edit))
+    same(["Item latency p99" in answer(*case) for case in ((1, 50), (3, 50), (1, 1.3), (3, 0.1), (0.3, 50))],
+         [True, True, False, False, False])
 
 
 def test_points_are_ranked_only_if_they_differ():
     keys = "items = 2" + "".join(f"\n[scenario {name}]\nitems = 2\nrepetitions = 1" for name in "tuv")
     place = plant(keys, noise=0.1, edit=lambda row: row["scenario"] == "u" and row.update(put_p50_ns=8 * row["put_p50_ns"]))
     same([claim["metric"] for claim in significant(place, "range", None)], ["put_p50_ns"])
-    true(re.search(r"Throughput ranges [^(]* no ranking. Put p50 .*\(u\)", lead(place)), lead(place))
+    true("does not clearly depend on the scenario" in lead(place) and "highest" not in lead(place), lead(place))
+    true(re.search(r"(?s)Throughput ranges [^(]* no ranking.*Put p50 .*\(u\)", Path(folder, place, "answer.json").read_text()), place)
 
 
 def test_a_suite_names_the_metrics_of_its_answer():
@@ -194,13 +250,13 @@ def test_a_suite_names_the_key_that_leads_its_answer():
 def test_a_stalled_run_does_not_move_the_average():
     text = lead(plant("capacity = 1, 10\nlend = no, yes\nitems = 2\nclock = virtual", noise=0.005,
                       edit=lambda row: row["run_id"] == "r3" and row.update(ops_per_second=10)))
-    same(text.count("more than 5 %"), 2, text)
+    same([claim["verdict"] for claim in claims("new")], ["equivalent"] * 2, text)
 
 
 def test_a_rate_of_zero_is_a_regression():
     keys = "capacity = 1 .. 4\nlend = no, yes\nitems = 2\nclock = virtual"
     plant(keys, runs=6, edit=lambda row: row["capacity"] == "4" and row.update(ops_per_second=0))
-    true("capacity = 4 is 0.00x" in lead("new") and "nan" not in lead("new"), lead("new"))
+    true("0 with 4" in lead("new") and "nan" not in lead("new"), lead("new"))
     output("compare", "--no-plots", plant(keys, runs=6, name="base", seed=2), "new", code=3)
     plant(keys, runs=6, edit=lambda row: row["capacity"] == "4" and row.update(ops_per_second=1e4 * (row["repetition"] == 1)))
     text = execute("compare", "--no-plots", "base", "new").stdout
@@ -225,7 +281,7 @@ def test_puts_that_fill_a_buffer_decide_no_comparison_or_search():
 
 def test_a_range_says_which_points_it_covers():
     text = lead(plant(f"items = 2\nclock = virtual\n[scenario t]\nrepetitions = 1\n{OPEN}"))
-    true("(s), the throughput is" in text and "(t), the item latency p99 is" in text, text)
+    true("s: throughput is" in text and "t: item latency p99 is" in text, text)
 
 
 def test_a_resumed_suite_drops_its_outdated_comparison():
@@ -247,7 +303,7 @@ def test_opposite_effects_do_not_cancel():
 def test_a_reference_without_runs_does_not_hide_the_others():
     place = plant("engine = monitor, sysv, local\nitems = 2", lambda row: 3 if row["engine"] == "local" else 1, noise=0.001,
                   edit=lambda row: row["engine"] == "monitor" and row.update(status="not supported", status_reason="absent"))
-    true(ratios(place) == [3] and "as fast as sysv" in lead(place), lead(place))
+    true(ratios(place) == [3] and "with engine = sysv, and 30k with local" in lead(place), lead(place))
 
 
 def test_a_filling_buffer_is_judged_by_what_consumers_received():
@@ -308,7 +364,7 @@ def test_keys_that_the_harness_derives_do_not_prevent_a_comparison():
                       ("trace_start", f"0, 10 s\n{trace}"), ("duration", "200 s, 2 h\nmode = open\nrate = 0.2/s")]:
         runs = 1 if key == "trace_start" else 2  # with resolved.ini, one deterministic run is enough
         Path(folder, "s.ini").write_text(f"[scenario s]\nclock = virtual\nrepetitions = {runs}\n{key} = {rest}\n")
-        true(f"{key} = " in output("run", "--no-plots", "s.ini"), key)
+        true(re.search(f"{key} = |16 {key}|2 {key}", output("run", "--no-plots", "s.ini").partition("Settings")[0]), key)
         alone = shutil.copy(f"{folder}/results/latest/{RESULTS}", f"{folder}/alone.csv")
         for place in ["results/latest"] + [alone] * (key != "trace_start"):  # trace_start has no CSV column
             done = execute("compare", "--by", key, "--format", "csv", "--no-plots", place)
