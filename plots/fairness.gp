@@ -53,7 +53,7 @@ do for [format in formats] {
 		bottom = part_top(panel, shows("bars") ? 2 : 1) + part_height
 		set bmargin at screen below(bottom)
 		counts = per_bar[panel] > 1 ? sprintf("%s (%d per mark)", panel_roles[panel], per_bar[panel]) : panel_roles[panel]
-		set label 7 (cell_width > 7.5 * strlen(counts) ? counts : "") at screen along(cell_left(panel) + cell_width - 14), \
+		set label 7 (cell_width > 0.58 * cell_letters * strlen(counts) ? counts : "") at screen along(cell_left(panel) + cell_width - 14), \
 			screen below(bottom + (as_text ? 32 : 14)) right font relative(cell_letters - 1) tc rgb quiet
 		set logscale y
 		set yrange [wait_low / 1.3:wait_high * 1.3]

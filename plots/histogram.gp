@@ -39,10 +39,10 @@ unset key
 
 do for [format in formats] {
 	@start
-	small = relative(14)
+	small = relative(narrow ? 16 : 14)
 	do for [row = 1:rows] {
 		top = row_top(row)
-		stride = int(ceil(x_ticks * 46 / (side_width(row) - note_width)))
+		stride = int(ceil(x_ticks * (narrow ? 56 : 46) / (side_width(row) - note_width)))
 		set xtics () font small scale (ends_group(row) ? 0.4 : 0)
 		set for [i = 1:x_ticks:stride] xtics add ((ends_group(row) ? x_text[i] : "") x_tick[i])
 		set xlabel (ends_group(row) ? "latency".log_scale(x_unit) : "") offset 0, 0.5 font "".relative(15)

@@ -13,7 +13,7 @@ down = (int(panels) + across - 1) / across
 cell_width = (width - 30.0) / across
 cell_height = as_text ? 560 : narrow ? 340 : down == 1 ? 470 : down == 2 ? 370 : down == 3 ? 295 : down == 4 ? 230 : 186
 height = head + down * cell_height + 22 + foot
-letters = cell_width < 600 ? 13 : 16
+letters = across > 1 ? 13 : 16
 name_room = as_text ? 26 : cell_width < 600 ? 20 : 40
 key_letters = longest
 do for [i = 1:panels] { if (strlen(key_name[i]) - 5 > key_letters) { key_letters = strlen(key_name[i]) - 5 } }
@@ -57,7 +57,7 @@ do for [format in formats] {
 			set bmargin at screen below(plot_bottom)
 			set label 4 side == 1 ? panel_name[panel] : "" at screen along(left + 6), screen below(top + 10) left font relative(letters + 2)
 			set label 5 side_name[2 * panel - 2 + side].in_unit(y_unit) at screen along(edge), \
-				screen below(plot_top - (as_text ? 32 : 15)) left font relative(letters) tc rgb quiet
+				screen below(plot_top - (as_text ? 32 : 15)) left font fitting(letters, strlen(side_name[2 * panel - 2 + side]) + 5, side_width / (0.56 * letters)) tc rgb quiet
 
 			# Ticks that would touch their neighbours get no label.
 			decade = (side_width - 16) / log10(maximum_at * 2.5)
@@ -76,7 +76,7 @@ do for [format in formats] {
 			pitch = as_text ? 32 : letters + 4
 			set for [i = first:(side == sides && series_name[first] ne "" ? last : 0)] label 20 + position(i) series_name[i] \
 				at screen along(left + cell_width - key_width + 8), screen below(plot_top + pitch * (position(i) - 0.6)) left \
-				point lt position(i) ps marker(1.2) offset (as_text ? 2 : 0.8), 0 font key_font
+				point lt position(i) ps marker(1.2) offset (as_text ? 2 : 0.8), (as_text ? 0 : -0.15) font key_font
 			unset arrow
 			unset for [i = 1:bounds] label 100 + i
 			do for [i = 1:bounds] {

@@ -108,8 +108,8 @@ lay_out_cells = 'across = panels <= 2 ? panels : panels == 4 || narrow || as_tex
 	down = (int(panels) + across - 1) / across; \
 	cell_width = (width - 40.0) / across; \
 	cell_height = as_text ? 560 : down == 1 ? 480 : down == 2 ? 370 : down == 3 ? 285 : 218; \
-	cell_letters = cell_width < 300 ? 13 : 16; \
-	name_room = int(cell_width / 8.3); \
+	cell_letters = narrow ? 17 : cell_width < 300 ? 13 : 16; \
+	name_room = int(cell_width / (0.59 * (cell_letters + 1))); \
 	name_lines = longest == 0 ? 0 : longest > name_room ? 2 : 1; \
 	name_height = as_text ? 32 * name_lines : 4 + 18 * name_lines; \
 	label_height = as_text ? 56 : cell_letters + 9; \

@@ -27,6 +27,7 @@ enum {
 	BOUNDS_MAX = 32,
 	PANELS_MAX = 10,
 	NARROW_PANELS_MAX = 3,
+	NARROW_NAME_MAX = 12, /* characters */
 	LINES_MAX = 8 /* in a panel of an ordered sweep; others have CHART_SERIES_MAX */
 };
 
@@ -449,12 +450,12 @@ bool chart_percentiles(const struct run_set *results, struct chart_page *page)
 	const struct chart_range ns = chart.found.ns;
 
 	page->answers = true;
-	page->narrow = chart.candidate_count <= NARROW_PANELS_MAX;
 	chart.unit_ns = chart_page_unit(page, "y", fmax(sqrt(ns.low * ns.high), ns.high / 1e5));
 	chart_page_time_ticks(page, "y", ns, chart.unit_ns, chart.candidate_count > 2);
 	chart.maximum_at = lay_out_axis(page, fmax(1, chart.found.most / 10));
 	for (size_t i = 0; i < chart.candidate_count; i++)
 		write_panel(&chart, &chart.candidates[i]);
+	page->narrow = chart.panels <= NARROW_PANELS_MAX && page->longest <= NARROW_NAME_MAX;
 	chart_pairs_title(page, &chart.found, 0.99);
 	chart_page_number(page, "panels", (double)chart.panels);
 	chart_page_number(page, "bounds", (double)chart.bounds_drawn);
