@@ -4,8 +4,7 @@ load "style.gp"
 
 title = "Where the time goes"
 question = "Share of each worker's time, in per cent"
-bars = (bar eq "" ? "" : "Mean of the runs. ").(share_name[3] eq "" ? "" : "Calls include any wait that the run cannot tell apart.") \
-	.if_shown("pairs", workers_note)
+bars = (bar eq "" ? "" : "Mean of the runs. ").(share_name[3] eq "" ? "" : "Calls include any wait that the run cannot tell apart.")
 
 parts = 6
 fills = on_paper ? "#000000 #505050 #b8b8b8 #808080 #dddddd #f4f4f4" : "#0072b2 #009e73 #9ecae1 #d55e00 #d6d6d6 #f3efe2"
@@ -65,7 +64,7 @@ do for [i = 1:bar_count] {
 	rows_height = rows_height + row_height + (bar_heading[i] eq "" ? 0 : heading_height)
 	bar_at[i] = rows_height - row_height / 2.0
 }
-names_max = narrow ? 20 : 30
+names_max = narrow ? 22 : 30
 edge = narrow ? 8 : 30
 left = edge + (names == 0 ? 0 : 12 + (narrow ? 8.8 : 10.6) * (names > names_max ? names_max : names))
 gap = narrow ? 14 : 40

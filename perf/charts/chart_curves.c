@@ -3,7 +3,6 @@
 
 #include <math.h>
 
-#include "chart_fit.h"
 #include "chart_labels.h"
 #include "monitor/base/sentence.h"
 
@@ -98,22 +97,16 @@ static void write_hollow(const struct chart_figure *figure)
 	chart->page->without_latency |= count > 0; /* the markers say which latencies are meant */
 }
 
-static void write_features(const struct chart_figure *figure)
+static void write_features(const struct chart_figure *figure, bool rows)
 {
 	const struct chart_against *chart = figure->chart;
+	const bool has_worker_ticks = !rows && chart->axis == FACTOR_WORKERS;
 
 	for (size_t i = 0; i < chart->count; i++) {
-		const struct run_set_point *point = chart->marks[i].point;
 		const struct spread *y = &chart->marks[i].y[figure->curves->measure];
-		const bool varies = point->scope->telling & FACTOR_BIT(FACTOR_WORKERS);
-		const bool both_vary = varies && chart_fit_role(point->scope) == FACTOR_WORKERS &&
-		                       factor_whole(chart->axis) != FACTOR_WORKERS;
-		const bool on_axis = chart->axis == FACTOR_WORKERS &&
-		                     !run_set_same(point, chart->marks[0].point, FACTOR_WORKERS);
 
 		chart_page_feature(chart->page, "bars", y->bar_high > y->bar_low);
-		chart_page_feature(chart->page, "pairs",
-		                   point->producers > 0 && (both_vary || on_axis));
+		chart_page_feature(chart->page, "pairs", has_worker_ticks && chart->marks[i].point->producers > 0);
 	}
 }
 
@@ -176,7 +169,7 @@ void chart_curves_write(struct chart_against *chart, const struct chart_curves *
 		chart_labels_write_lines(&figure);
 	}
 	write_hollow(&figure);
-	write_features(&figure);
+	write_features(&figure, rows);
 	write_words(&figure);
 	write_source(page, curves);
 

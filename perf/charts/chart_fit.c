@@ -1,9 +1,9 @@
 /* chart_fit.c: abbreviates scenario names for charts, while keeping them distinct. */
 #include "chart_fit.h"
 
-#include "monitor/base/sentence.h"
 #include "monitor/base/utf8.h"
 #include "chart_page.h"
+#include "perf/analysis/curve.h"
 
 #include <stdbool.h>
 #include <stdio.h>
@@ -104,60 +104,19 @@ void chart_fit(const struct run_set *results, const char *scenario, const char *
 	point_name_join(name, factors, text);
 }
 
-enum factor chart_fit_role(const struct run_set_scope *scope)
-{
-	const factor_set roles = scope->differing & factor_parts(FACTOR_WORKERS);
-
-	for (enum factor role = FACTOR_OF_KEYS; role < FACTORS; role++) {
-		if (roles == FACTOR_BIT(role))
-			return role;
-	}
-	return FACTOR_WORKERS;
-}
-
-static void name_factor(const struct run_set_point *point, enum factor factor,
-                        char text[POINT_NAME_BYTES])
-{
-	const struct key *key = factor_key(factor);
-	const double count = point->factors[factor].number;
-	char value[POINT_NAME_BYTES];
-
-	const bool speaks_for_itself =
-	    factor == FACTOR_ENGINE || factor == FACTOR_CLOCK || factor == FACTOR_WORKLOAD;
-
-	point_name_factors(point, FACTOR_BIT(factor), text);
-	if (key == NULL || factor_parts(factor) != 0 || speaks_for_itself)
-		return;
-	if (*text == '\0' && !(key->default_unsaid && *run_set_setting(point, key->name)))
-		return; /* the key does not apply */
-
-	point_name_value(point, factor, value);
-	if (factor_whole(factor) != FACTOR_WORKERS)
-		sentence(text, POINT_NAME_BYTES, "%s = %s", key->name, value);
-	else if (strcmp(key->name, "processes") != 0)
-		sentence(text, POINT_NAME_BYTES, "%s %.*s", value,
-		         (int)strlen(key->name) - (count == 1), key->name);
-}
-
 void chart_fit_label(const struct run_set *results, const struct run_set_point *point,
                      factor_set factors, bool with_scenario, char text[POINT_NAME_BYTES])
 {
-	char names[POINT_NAME_BYTES] = "";
+	char names[POINT_NAME_BYTES], terse[POINT_NAME_BYTES];
 
-	for (enum factor factor = FACTOR_NONE + 1; factor < FACTORS; factor++) {
-		char name[POINT_NAME_BYTES] = "";
+	curve_name(results, point, factors | point->scope->marked, names);
+	point_name_apart(point, factors, terse);
 
-		if ((factors | point->scope->marked) & FACTOR_BIT(factor))
-			name_factor(
-			    point, factor == FACTOR_WORKERS ? chart_fit_role(point->scope) : factor,
-			    name);
-		sentence_append(names, sizeof(names), "%s%s", *names && *name ? ", " : "", name);
-	}
-	if (*names == '\0' || utf8_width(names) > CHART_NAME_MAX)
-		point_name_apart(point, factors, names); /* terser */
-	if (with_scenario && strcmp(names, point->scenario) == 0)
-		names[0] = '\0';
-	chart_fit(results, with_scenario ? point->scenario : "", names, CHART_NAME_MAX, text);
+	const char *chosen = *names == '\0' || utf8_width(names) > CHART_NAME_MAX ? terse : names;
+
+	if (with_scenario && strcmp(terse, point->scenario) == 0)
+		chosen = "";
+	chart_fit(results, with_scenario ? point->scenario : "", chosen, CHART_NAME_MAX, text);
 }
 
 void chart_fit_point(const struct run_set *results, const struct run_set_point *point,

@@ -12,11 +12,8 @@
 void chart_fit(const struct run_set *results, const char *scenario, const char *factors,
                size_t characters, char text[POINT_NAME_BYTES]);
 
-/* The only role whose number varies in ${scope}, or else FACTOR_WORKERS. */
-enum factor chart_fit_role(const struct run_set_scope *scope);
-
 /* Name the values that ${point} has for ${factors}, after its scenario if ${with_scenario}:
- * "rtt = 1 ms", "pool, 4 consumers". */
+ * "rtt = 1 ms", "pool, consumers = 4". */
 void chart_fit_label(const struct run_set *results, const struct run_set_point *point,
                      factor_set factors, bool with_scenario, char text[POINT_NAME_BYTES]);
 

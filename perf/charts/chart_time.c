@@ -134,7 +134,6 @@ static void write_rows(const struct time_chart *chart)
 		if (row->axis != FACTOR_NONE)
 			chart_fit_label(chart->results, row->point, axis_of(row), false, name);
 		chart_page_entry(page, "bar_name", i + 1, name);
-		chart_page_feature(page, "pairs", row->axis == FACTOR_WORKERS);
 	}
 	chart_page_number(page, "bar_count", (double)chart->count);
 }
@@ -195,7 +194,7 @@ static const struct row *choose_row(const struct time_chart *chart)
 	return chosen;
 }
 
-/* "In pool with 8 consumers", "With rtt = 1 ms and 8 consumers", or "" for the only point. */
+/* "In pool with consumers = 8", "With rtt = 1 ms and consumers = 8", or "" for the only point. */
 static void name_point(const struct time_chart *chart, const struct row *row,
                        char text[POINT_NAME_BYTES])
 {

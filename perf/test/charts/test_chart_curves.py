@@ -1,0 +1,242 @@
+"""Tests of the charts that answer a sweep: throughput, items, load, breakdown and `plot --y`. The systems are simulated, so their
+limits follow from their settings."""
+import csv
+import functools
+import math
+import pathlib
+import re
+import struct
+
+from checking import execute, folder, in_folder
+from runner import ROOT, SCRATCH, main, same, true
+from svg_text import problems, texts
+
+CHARTS = pathlib.Path(folder, "charts")
+OPEN = "mode = open; storage = server; capacity = 10000; consume_time = 2 ms; duration = 1 s; "
+SUITES = {
+    "pool": "consumers = 1, 2, 3, 8; rtt = none, 1 ms; consume_time = 4 ms; duration = 500 ms",
+    "wide": "consumers = 1, 2, 5, 50; consume_time = 50 ms; duration = 1 s",
+    "lock": "workload = lock; processes = 1, 2, 16, 32; hold = 1 ms; think = 9 ms; duration = 1 s",
+    "batch": "storage = server; cost_server_message = 250 us; producers = 4; consumers = 4; batch = 1, 2; duration = 300 ms",
+    "load": OPEN + "rate = 200/s, 400/s, 800/s; consumers = 1, 4",
+    "open-lock": "workload = lock; mode = open; rate = 200/s; hold = 1 ms, 2 ms; duration = 1 s",
+    "journal": "storage = server; journal = none, full; duration = 100 ms",
+    "roles": "consume_time = 4 ms; duration = 300 ms; consumers = 1, 2, 8; "
+             "[scenario b]; consume_time = 4 ms; duration = 300 ms; producers = 1, 2, 8",
+    "hours": "mode = open; rate = 30/h; consume_time = 10 min; consumers = 4, 6; capacity = 1000; duration = 4 h; drain = 9 h",
+    "long": "storage = server; items = 20; consume_time = 1 ms; consumers = 1 .. 40",
+}
+
+
+def succeed(*arguments):
+    done = execute(*map(str, arguments))
+    same(done.returncode, 0, done.stdout + done.stderr)
+    return done.stderr
+
+
+@functools.cache
+def results(suite):
+    path = pathlib.Path(SCRATCH, suite + ".ini")
+    path.write_text("[defaults]\nclock = virtual\nrepetitions = 1\nwarmup_time = 200 ms\n[scenario a]\n"
+                    + SUITES[suite].replace("; ", "\n") + "\n")
+    succeed("run", "--no-plots", "-o", path.with_suffix(""), path)
+    return path.with_suffix("") / "latest"
+
+
+def runs(suite):
+    return list(csv.DictReader((results(suite) / "performance_results_distributed.csv").read_text().splitlines()))
+
+
+def plot(suite, *options):
+    return succeed("plot", "--format", "svg", "-o", CHARTS, *options, results(suite))
+
+
+def labels(chart):
+    """Check that the chart is legible, and return its texts from top to bottom."""
+    svg = (CHARTS / f"{chart}.svg").read_text("utf-8")
+    same(list(problems(svg)), [], chart)
+    return [text for text, _, _ in sorted(texts(svg), key=lambda each: each[2][3].imag)]
+
+
+def values(chart, variable):
+    return re.findall(rf"^{variable}(?:\[\d+\])? = '?(.*?)'?$", (CHARTS / f"{chart}.gp").read_text("utf-8"), re.M)
+
+
+def blocks(chart):
+    """Each block of the chart's data, as its title and its rows."""
+    parts = (block.splitlines() for block in (CHARTS / f"{chart}.dat").read_text("utf-8").split("\n\n\n"))
+    return [(lines[0][2:], list(csv.DictReader(lines[1:]))) for lines in parts]
+
+
+def markers(chart):
+    """The positions of the circles, which mark the first line."""
+    found = re.findall(r"#gpPt6' transform='translate\(([\d.]+),([\d.]+)\)", (CHARTS / f"{chart}.svg").read_text("utf-8"))
+    return [(float(x), float(y)) for x, y in found]
+
+
+def near(value, expected, share=0.02):
+    true(abs(float(value) - expected) <= share * expected, f"{value} is not about {expected}")
+
+
+def test_linear_scaling_is_a_straight_line():
+    for suite, scale, counts in ("pool", float, (1, 2, 3, 8)), ("wide", math.log, (1, 2, 5, 50)):
+        plot(suite, "--chart", "throughput")
+        (left, bottom), *inner, (right, top) = markers("throughput")[:len(counts)]
+        for count, (x, y) in zip(counts[1:], inner):
+            share = (scale(count) - scale(counts[0])) / (scale(counts[-1]) - scale(counts[0]))
+            near((x - left) / (right - left), share)
+            near((y - bottom) / (top - bottom), share, 0.05)
+
+
+def test_lines_share_their_positions_and_keep_their_columns():
+    plot("pool", "--chart", "throughput")
+    (_, direct), (_, remote) = blocks("throughput")
+    same([row["x"] for row in direct], [row["x"] for row in remote])
+    same(list(direct[0]), "x median low high runs producers consumers".split())
+
+
+def test_sweeps_of_different_roles_are_not_joined():
+    plot("roles", "--chart", "throughput")
+    same((values("throughput", "joined"), values("throughput", "rows")), (["0"], ["6"]))
+
+
+def test_each_line_ends_with_its_value_and_its_limit():
+    plot("pool", "--chart", "throughput")
+    text = "\n".join(labels("throughput"))
+    last = {bool(row["rtt_ns"]): float(row["ops_per_second"]) for row in runs("pool") if row["consumers"] == "8"}
+    near(re.search(r"^rtt = none: ([\d,]+)$", text, re.M)[1].replace(",", ""), last[False], 0.005)
+    near(re.search(r"^rtt = 1 ms: ([\d,]+)$", text, re.M)[1], last[True], 0.005)
+    true(re.search("^limited by the consumers' work$.*^limited by the monitor from 2 on$", text, re.M | re.S), text)
+
+
+def test_the_frame_has_the_constant_settings_and_no_cpu():
+    plot("pool", "--chart", "throughput")
+    text = labels("throughput")
+    true("Operations per second; 1 producer, consume_time = 4 ms" in text, text)
+    true("Simulated." in " ".join(text) and "CPUs" not in " ".join(text), text)
+
+
+def test_a_bound_is_what_the_settings_allow():
+    plot("lock", "--chart", "throughput")
+    diagonal, level = zip(values("throughput", "bound_first"), values("throughput", "bound_last"))
+    near(diagonal[0], 100)  # a cycle takes 10 ms
+    near(diagonal[1], 3200)
+    near(level[0], 1000, 0.04)  # the lock is held for 1 ms
+    true(any(re.fullmatch(r"the monitor allows 9\d\d", text) for text in labels("throughput")), labels("throughput"))
+    same(len(blocks("throughput")), 1)
+
+
+def test_no_bound_is_drawn_along_a_key_that_changes_it():
+    same({"server" in row["limited_by"] for row in runs("batch")}, {True})
+    plot("batch", "--chart", "throughput")
+    same(values("throughput", "bounds"), ["0"])
+
+
+def test_categories_are_bars_with_their_own_limits():
+    plot("journal", "--chart", "throughput")
+    text = labels("throughput")
+    true({"journal = none", "journal = full"} <= set(text), text)
+    same(sum(line.startswith("limited by") for line in text), 2)
+
+
+def test_the_load_chart_compares_its_lines_in_one_panel():
+    plot("load", "--chart", "load")
+    text = labels("load")
+    same(values("load", "panels"), ["1"])
+    true({"keeps up through 400/s", "overloads the consumers at 800/s"} <= set(text), text)
+    true(any(re.fullmatch("consumers 1[01] to 4[01] % busy", line) for line in text), text)
+    same(values("load", "hollow_line"), ["1"])
+
+
+def test_the_throughput_of_an_open_loop_is_in_the_unit_of_its_rate():
+    plot("load", "--chart", "throughput")
+    text = "\n".join(labels("throughput"))
+    near(re.search(r"^consumers = 4: (\d+)$", text, re.M)[1], 800)
+    near(blocks("throughput")[1][1][-1]["median"], 1600)
+
+
+def test_latencies_keep_clear_of_the_axis_in_any_unit():
+    plot("hours", "--chart", "items,throughput")
+    true({"1 min", "1 h"} <= set(labels("items")), labels("items"))
+    true(any("items per hour" in line for line in labels("throughput")), labels("throughput"))
+    lowest = min(float(row["value"]) for row in blocks("items")[0][1])
+    true(float(values("items", "y_low")[0]) < 1e6 * lowest / 1.5, "a marker touches the axis")
+
+
+def test_the_breakdown_shows_the_budget_of_each_role():
+    plot("pool", "--chart", "breakdown")
+    shares = {title: [float(row["to_percent"]) - float(row["from_percent"]) for row in rows] for title, rows in blocks("breakdown")}
+    ordered = sorted(runs("pool"), key=lambda row: (row["rtt_ns"], int(row["consumers"])))
+    for title, column in (("consumers, working", "consumer_work_ratio"), ("producers, waiting for the monitor", "producer_monitor_ratio"),
+                          ("consumers, waiting for space or items", "consumer_wait_ratio")):
+        same([round(share - 100 * float(row[column])) for share, row in zip(shares[title], ordered)], [0] * 8, title)
+    text = labels("breakdown")
+    true(re.search("rtt = 1 ms.* producer spends 6. % of its time waiting for the monitor", " ".join(text[:2])), text)
+    true("holding the lock" not in text, "a legend entry without data")
+    true(re.search(r"^consumers = 8 +c+M+ +W+c+M+\.+$", execute("show", "--chart", "breakdown", str(results("pool"))).stdout, re.M),
+         "the chart as text")
+
+
+def test_the_breakdown_keeps_the_components_of_the_latency():
+    plot("lock", "--chart", "breakdown")
+    same(blocks("breakdown")[:6], blocks("breakdown-latency"))
+    same([title for title, _ in blocks("breakdown-latency")][2:5], ["enter", "hold", "exit"])
+    true("holding the lock" in labels("breakdown") and "hold" in labels("breakdown-latency"), "a legend is missing")
+    plot("pool", "--chart", "breakdown")
+    same(list(CHARTS.glob("breakdown-*")), [])
+
+
+def test_y_draws_any_metric_or_column_and_nothing_else():
+    for name, column in ("item p50", "item_latency_p50_ns"), ("monitor_busy_ratio", "monitor_busy_ratio"):
+        same(plot("pool", "--y", name), f"metric-{column}: {CHARTS}/metric-{column}.svg\n")
+        drawn = sorted(float(row["value"]) for _, rows in blocks("metric-" + column) for row in rows)
+        same(drawn, sorted(float(row[column]) for row in runs("pool")))
+        true("consumers" in labels("metric-" + column), "the x axis")
+    plot("pool", "--y", "item p50", "--x", "rtt", "--chart", "histogram")
+    true("rtt" in labels("metric-item_latency_p50_ns") and (CHARTS / "histogram.svg").exists(), "--x or --chart is ignored")
+
+
+def test_y_refuses_what_it_cannot_draw():
+    for name, status, message in (("item_latncy_p99_ns", 2, "did you mean item_latency_p99_ns"), ("scenario", 2, "holds no numbers"),
+                                  ("enter p99", 1, "no successful run has a value")):
+        done = execute("plot", "--y", name, "-o", str(CHARTS), str(results("pool")))
+        true(done.returncode == status and message in done.stderr, done.stderr)
+
+
+def test_the_report_of_an_open_loop_leads_with_its_latency():
+    for suite, first in ("load", "load"), ("hours", "items"), ("open-lock", "metric-enter_response_p50_ns"):
+        succeed("report", "-o", "report.html", results(suite))
+        same(re.findall(r'<figure[^>]* id="([^"]+)"', pathlib.Path(folder, "report.html").read_text("utf-8"))[0], first)
+
+
+def test_a_figure_for_a_paper_is_readable_in_one_column():
+    for suite, chart in ("pool", "throughput"), ("pool", "breakdown"), ("load", "load"), ("journal", "throughput"), ("long", "items"):
+        plot(suite, "--chart", chart)
+        title = labels(chart)[0]
+        plot(suite, "--chart", chart, "--style", "paper")
+        true(title not in labels(chart) and "(simulated)" in " ".join(labels(chart)), labels(chart))
+        svg = (CHARTS / f"{chart}.svg").read_text("utf-8")
+        points_per_pixel = 8.5 / 2.54 * 72 / float(re.search(r'viewBox="0 0 ([\d.]+)', svg)[1])
+        true(min(size for _, size, _ in texts(svg)) * points_per_pixel >= 6, f"{suite}: the type of {chart} is too small")
+        true((CHARTS / f"{chart}.words").read_text("utf-8").startswith(title), "the text for the caption is missing")
+    plot("pool", "--chart", "throughput", "--style", "paper", "--format", "png")
+    same(struct.unpack(">I", (CHARTS / "throughput.png").read_bytes()[16:20]), (1200,))
+
+
+def test_an_omission_is_explained_only_on_request():
+    path = ROOT / "perf/test/corpus/csv/seven_columns.csv"
+    same(succeed("plot", "--format", "svg", "-o", CHARTS, path), f"throughput: {CHARTS}/throughput.svg\n")
+    true("load: left out: needs" in succeed("plot", "--format", "svg", "--chart", "load,throughput", "-o", CHARTS, path), "no reason")
+
+
+def test_a_long_title_wraps():
+    plot("pool", "--chart", "throughput")
+    title = "Throughput grows in proportion to the consumers, but peaks at 2 and then falls (rtt = 1 ms, capacity = 10, lend = no)"
+    with (CHARTS / "style.gp").open("a") as style:
+        style.write(f'finding = "{title}"\n')
+    plot("pool", "--chart", "throughput")
+    same(" ".join(labels("throughput")[:2]), title)
+
+
+if __name__ == "__main__":
+    main(in_folder)
