@@ -131,10 +131,18 @@ void chart_fit_point(const struct run_set *results, const struct run_set_point *
 void chart_fit_varying(struct chart_page *page, const struct run_set_point *point,
                        char text[POINT_NAME_BYTES])
 {
+	const struct run_set *results = page->results;
 	const struct run_set_scope *scope = point->scope;
-	const bool counts_workers = scope->telling & FACTOR_BIT(FACTOR_WORKERS);
+	const factor_set roles = scope->differing & factor_parts(FACTOR_WORKERS);
+	const bool several_roles = (roles & (roles - 1)) != 0;
+	const bool with_scenario = results->scope_count > 1;
+	char terse[POINT_NAME_BYTES];
 
+	point_name_apart(point, scope->telling, terse);
+	if (several_roles)
+		chart_fit(results, with_scenario ? point->scenario : "", terse, CHART_NAME_MAX, text);
+	else
+		chart_fit_label(results, point, scope->telling, with_scenario, text);
 	chart_page_feature(page, "workers",
-	                   counts_workers && chart_fit_role(scope) == FACTOR_WORKERS);
-	chart_fit_label(page->results, point, scope->telling, page->results->scope_count > 1, text);
+	                   scope->telling & FACTOR_BIT(FACTOR_WORKERS) && strstr(text, terse));
 }

@@ -205,7 +205,7 @@ def test_titles_state_what_the_results_show():
             ("search", "search", "You need 3 consumers"),
             ("faults", "jobs", f"Jobs were lost in {lost} of 2 tests"),
             ("faults", "faults", f"recovery took {slowest / 1e6:.3g} ms"),
-            ("lock", "percentiles", f"to {longest[-1] / 1e6:.3g} ms (64 processes)"),
+            ("lock", "percentiles", f"to {longest[-1] / 1e6:.3g} ms (processes = 64)"),
             (CORPUS / "storage", "storage", "is 1.1 to 1.4 times that with shared memory")):
         true(expected in title(path, chart), f"{expected} is not in {values(chart, 'finding')}")
 
