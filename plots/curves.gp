@@ -81,12 +81,12 @@ if (rows > 0) {
 		# On a logarithmic axis, the length of a bar would mean nothing.
 		plot for [i = 1:series] data index main(i) \
 				using (y_low):(row(i)):(y_low):(y(1)):(row(i) - (logarithmic ? 0.01 : thickness)):(row(i) + (logarithmic ? 0.01 : thickness)) \
-				with boxxyerror lc rgb (logarithmic ? "#cccccc" : ink(i)), \
+				with boxxyerror lc rgb (logarithmic ? "#cccccc" : ink(i)) notitle, \
 			for [i = 1:series] data index main(i) using (y(3) > y(2) ? y(1) : NaN):(row(i)):(y(2)):(y(3)) \
-				with xerrorbars lc rgb (logarithmic ? ink(i) : on_paper || ink(i) eq "#000000" ? "#b0b0b0" : "#222222") lw 1.5 pt -1, \
+				with xerrorbars lc rgb (logarithmic ? ink(i) : on_paper || ink(i) eq "#000000" ? "#b0b0b0" : "#222222") lw 1.5 pt -1 notitle, \
 			for [i = 1:series] data index main(i) using (logarithmic ? y(1) : hollow(i)):(row(i)) \
-				with points lc rgb ink(i) pt shape(i) ps marker(1.2 * size(i)), \
-			for [i = 1:series] data index main(i) using (hollow(i)):(row(i)) with points lc rgb "white" pt shape(i) ps marker(0.7 * size(i))
+				with points lc rgb ink(i) pt shape(i) ps marker(1.2 * size(i)) notitle, \
+			for [i = 1:series] data index main(i) using (hollow(i)):(row(i)) with points lc rgb "white" pt shape(i) ps marker(0.7 * size(i)) notitle
 		@framed
 		@finish
 	}

@@ -6,8 +6,9 @@ load "style.gp"
 subject = lines > 1 ? "Systems compared" : "One system"
 title = subject.(scenario eq "" ? "" : " in scenario ".scenario)
 drawable(text) = hides_name(format) ? subject." (no font can display the name)" : text
-settings = settings eq "" ? "" : "Settings: ".settings
-if (bare && settings ne "") { question = question." ".settings }
+settings = ""
+engine_settings = engine_settings eq "" ? "" : "Settings: ".engine_settings
+if (bare && engine_settings ne "") { question = question." ".engine_settings }
 bars = "Marker: median of the runs".if_shown("p99", "; p99 pools them").". ".bar \
 	.(lines > 1 ? if_shown("order", " Systems are ordered by their best median in the first panel.") : "").limits.ring_note.workers_note
 
@@ -40,7 +41,7 @@ unset key
 do for [format in formats] {
 	@start
 	if (!bare) {
-		set label 5 settings at screen along(24), screen below(116) left font fitting(17, strlen(settings), 125) tc rgb quiet
+		set label 5 engine_settings at screen along(24), screen below(116) left font fitting(17, strlen(engine_settings), 125) tc rgb quiet
 	}
 	if (series > 1) {
 		set for [i = 1:series] label 20 + i series_name[i] \

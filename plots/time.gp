@@ -118,9 +118,9 @@ do for [format in formats] {
 		set label 6 heading(role) at screen along(panel_left), screen below(top - 18) left font bold(18)
 		plot for [i = 1:parts] data index block(role, i) \
 				using (@share < 0.2 ? NaN : 0):(@middle):(column("from_percent")):(column("to_percent")) \
-				:(@middle - 0.42 * row_height):(@middle + 0.42 * row_height) with boxxyerror lw 1 lc rgb word(fills, i), \
+				:(@middle - 0.42 * row_height):(@middle + 0.42 * row_height) with boxxyerror lw 1 lc rgb word(fills, i) notitle, \
 			for [i = 1:parts] data index block(role, i) using (column("from_percent") + @share / 2):(@middle) \
-				:(@share * panel_width >= 2200 ? sprintf("%.0f", @share) : "") with labels font relative(15) tc rgb word(inks, i)
+				:(@share * panel_width >= 2200 ? sprintf("%.0f", @share) : "") with labels font relative(15) tc rgb word(inks, i) notitle
 		unset label
 		unset object
 	}

@@ -397,7 +397,7 @@ static void write_texts(const struct engines *chart)
 	name_limits(chart, text);
 	chart_page_text(page, "limits", text);
 	name_settings(chart->results, row, text);
-	chart_page_text(page, "settings", text);
+	chart_page_text(page, "engine_settings", text);
 	chart_page_number(page, "series", (double)row->series_count);
 	for (size_t i = 0; i < row->series_count; i++) {
 		chart_systems_name(row, i, text);

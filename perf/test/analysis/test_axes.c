@@ -272,12 +272,12 @@ static void the_default_axis_and_its_scale_follow_the_sweep(void **state)
 		{ "consume_time = exp(1 ms), 1 ms", "tick_name[1] = 'exp(", "\nticks = 2\n",
 		  "joined = 0" },
 		{ "engine = monitor, redis, local\ncapacity = 1, 2", "x_label = 'capacity'",
-		  "\nseries = 3\n", "'a, local'" },
+		  "\nseries = 3\n", "'engine = local'" },
 		{ "capacity = 1, 2\nconsume_time = 1 ms, 2 ms, 3 ms", "x_label = 'consume_time'",
-		  "\nseries = 2\n", "'a, capacity 2'" },
+		  "\nseries = 2\n", "'capacity = 2'" },
 		{ "capacity = 1, 2, 3\nproducers = 1, 2\nconsumers = 1, 2", "x_label = 'capacity'",
-		  "'a, 2x1'", "\nticks = 3\n" },
-		{ "capacity = 1, 2\nproducers = 1, 2", "'producers x consumers'", "'2x1'",
+		  "'2 producers, 1 consumer'", "\nticks = 3\n" },
+		{ "capacity = 1, 2\nproducers = 1, 2", "x_label = 'producers'", "tick_name[2] = '2'",
 		  "\nticks = 2\n" },
 	};
 	(void)state;

@@ -26,6 +26,11 @@
 
 enum { TEXT_BYTES = 1 << 20 };
 
+/* A chart that is requested by name reports why it is left out. */
+static const char every_chart[] =
+    "search,periods,comparison,jobs,engines,throughput,network,load,items,backlog,percentiles,"
+    "histogram,heatmap,polling,loans,storage,faults,timeline,fairness,breakdown,repetitions";
+
 static char folder[TEMPORARY_PATH_BYTES];
 static char text[TEXT_BYTES]; /* of the file read last */
 
@@ -146,7 +151,7 @@ static void a_suite_that_polls_gets_the_charts_that_it_has_data_for(void **state
 	         "breakdown: left out: the results have no operations.csv\n"
 	         "repetitions: %s/repetitions.svg and .png\n",
 	         folder, folder, folder, folder, folder);
-	assert_int_equal(draw(CORPUS "polling", folder), 0);
+	assert_int_equal(draw_only(CORPUS "polling", every_chart), 0);
 	assert_string_equal(text, expected); /* and no warning of gnuplot's */
 	check_picture("throughput");
 	check_picture("percentiles");
@@ -250,7 +255,7 @@ static void bins_hold_whole_buckets_and_every_operation(void **state)
 static void without_histograms_no_percentile_is_made_up(void **state)
 {
 	(void)state;
-	assert_int_equal(draw(CORPUS "scaling", folder), 0);
+	assert_int_equal(draw_only(CORPUS "scaling", every_chart), 0);
 	assert_non_null(strstr(text, "throughput: "));
 	assert_non_null(strstr(text, "percentiles: left out: histograms.csv is missing"));
 	assert_non_null(strstr(text, "histogram: left out: histograms.csv is missing"));

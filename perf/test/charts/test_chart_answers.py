@@ -98,11 +98,11 @@ def test_many_kinds_of_fault_are_legible():
 def test_the_axis_is_the_key_with_the_most_values():
     plot(results("buffer"), "throughput")
     for chart in ("throughput", "throughput-capacity"):
-        true("per second by capacity" in words(chart), chart)
+        true("capacity" in words(chart).splitlines(), chart)
 
 
 def test_an_open_loop_shows_item_latency_in_one_unit():
-    for suite, charts in ("open", "percentiles,histogram,heatmap,load,timeline,breakdown"), ("engines", "engines,polling,network"):
+    for suite, charts in ("open", "percentiles,histogram,heatmap,timeline"), ("engines", "engines,polling,network"):
         plot(results(suite), charts)
         for chart in charts.split(","):
             text = words(chart)

@@ -97,7 +97,8 @@ def test_producers_by_consumers_are_lines():
     run("producers = 1, 2; consumers = 1, 2, 4")
     plot("throughput,items")
     for chart in "throughput", "items":
-        same([values(chart, name) for name in ("x_name", "joined", "series_name")], [["consumers"], ["1"], ["a, p=1", "a, p=2"]])
+        same([values(chart, name) for name in ("x_name", "joined", "series_name")], [["consumers"], ["1"],
+                                                                               ["producers = 1", "producers = 2"]])
     same([(row["producers"], row["consumers"]) for row in blocks("throughput")[1]], [("2", "1"), ("2", "2"), ("2", "4")])
     plot("throughput", "--x", "workers")
     same(len(values("throughput", "tick_name")), 6)
@@ -107,7 +108,7 @@ def test_a_matrix_has_its_own_chart_among_other_scenarios():
     run(SQUARE + "; [scenario b]; producers = 1, 2; consumers = @producers")
     plot("throughput")
     same(values("throughput", "tick_name"), ["1x1", "2x2"])
-    same(values("throughput-producers", "series_name"), ["a, c=1", "a, c=2", "a, c=4"])
+    same(values("throughput-producers", "series_name"), [f"a, consumers = {count}" for count in (1, 2, 4)])
     run(SQUARE + "; [scenario b]; capacity = 1 .. 10")
     plot("throughput")
     same(values("throughput-workers", "x_name"), ["producers"])

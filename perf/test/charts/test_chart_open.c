@@ -137,7 +137,7 @@ static void a_run_by_time_gets_every_chart_that_it_has_files_for(void **state)
 		snprintf(file, sizeof(file), "%s.words", drawn[i]);
 		assert_false(exists(file)); /* the words are in the picture */
 	}
-	assert_non_null(strstr(said, "polling: left out: "));
+	assert_null(strstr(said, "polling"));
 	assert_null(strstr(said, "warn"));
 }
 
@@ -185,7 +185,7 @@ static void a_rate_that_was_not_reached_is_hollow(void **state)
 		free(sustained);
 		free(hollow);
 	}
-	assert_true(has("load.gp", "enter'\n"));
+	assert_true(has("load.gp", " enter response time'\n"));
 }
 
 /* The operations of a run that missed its rate are pooled with those of the others. */
@@ -203,9 +203,9 @@ static void one_run_that_missed_its_rate_makes_the_mark_hollow(void **state)
 	                   "r1,,put,response,1000,1008,400\nr2,,put,response,8000,8064,400\n"
 	                   "r3,,put,response,1000,1008,400\nr4,,put,response,1000,1008,1200\n");
 	assert_int_equal(draw(input, "load", "svg"), 0);
-	check_block("load.dat", 1, "# sustained\nrate,latency,achieved\n50,1.003,0.95\n");
-	check_block("load.dat", 2, "# not sustained\nrate,latency,achieved\n100,1.003,0.94\n");
-	assert_true(has("load.gp", "quantiles = 2\n")); /* of p99.9 too few: not in the legend */
+	check_block("load.dat", 1, "# sustained\nrate,latency,achieved,x,low,high\n50,1.003,0.95,0,1.003,1.003\n");
+	check_block("load.dat", 2, "# not sustained\nrate,latency,achieved,x,low,high\n100,1.003,0.94,1,1.003,1.003\n");
+	assert_true(has("load.gp", "hollows = 1\n") && has("load.gp", "hollow_x[1] = 1\n"));
 }
 
 /* The p99 of a put is that of all runs together; of an enter it stands in no histogram. */
@@ -367,7 +367,7 @@ static void write_one_run(void)
 	              "r2,p1,one,mini,2,2,failed,,,,,ipc,2000000,900,4\n");
 }
 
-static void many_series_stay_by_their_tick_and_linear_begins_at_a_point(void **state)
+static void many_series_stay_on_their_ticks(void **state)
 {
 	char rows[2048] = "producers,consumers,items_per_producer,capacity,ops_per_second,"
 	                  "point_id,run_id,status\n";
@@ -384,8 +384,8 @@ static void many_series_stay_by_their_tick_and_linear_begins_at_a_point(void **s
 		                             .unlisted = true };
 	assert_int_equal(chart_draw_path(input, output, &choice, stderr), 0);
 	assert_true(has("throughput.gp", "panels = 1\n"));
-	assert_true(has("throughput.dat", "\n-0.125,10,10,10,1,1,1\n0.875,16,"));
-	assert_true(has("throughput.dat", "\n0.125,15,15,15,1,1,1\n1.125,21,"));
+	assert_true(has("throughput.dat", "\n0,10,10,10,1,1,1\n1,16,"));
+	assert_true(has("throughput.dat", "\n0,15,15,15,1,1,1\n1,21,"));
 }
 
 static void the_histogram_axis_covers_all_operations(void **state)
@@ -578,7 +578,7 @@ static void processes_are_an_axis_as_producers_and_consumers_are(void **state)
 	write_results(
 	    "r1,p1,one,mini,1,1,ok,0,0,,0,ipc,,10,2\nr2,p2,one,mini,1,2,ok,0,0,,0,ipc,,30,8\n");
 	assert_int_equal(draw(input, "throughput", "svg"), 0);
-	assert_true(has("throughput.dat", "\n1,10,10,10,1,-1,-1\n3,30,30,30,1,-1,-1\n"));
+	assert_true(has("throughput.dat", "\n0,10,10,10,1,-1,-1\n1,30,30,30,1,-1,-1\n"));
 	assert_true(has("throughput.gp", "tick_name[2] = '8'\n"));
 	assert_true(has("throughput.gp", "x_label = 'processes'\n"));
 }
@@ -627,7 +627,8 @@ static void a_file_or_a_column_that_is_not_there_is_the_reason(void **state)
 	support_write_file(support_path(input, "workers.csv"), "run_id,role,operations\nr1,a,1\n");
 	support_write_file(support_path(input, "operations.csv"),
 	                   "run_id,operation,clock,count,mean_ns\nr2,enter,service,10,1000000\n");
-	assert_int_equal(draw(input, NULL, "svg"), 0);
+	assert_int_equal(
+	    draw(input, "throughput,timeline,fairness,breakdown,comparison,load,heatmap,repetitions", "svg"), 0);
 	assert_non_null(strstr(said, "timeline: left out: the results have no timeseries.csv\n"));
 	assert_non_null(strstr(said, "workers.csv: missing column \"longest_wait_ns\"\n"));
 	assert_non_null(strstr(said, "operations.csv has no row from a successful run\n"));
@@ -650,7 +651,7 @@ int main(void)
 		TEST(a_rate_that_was_not_reached_is_hollow),
 		TEST(one_run_that_missed_its_rate_makes_the_mark_hollow),
 		TEST(polling_shows_latency_and_messages_against_the_interval),
-		TEST(many_series_stay_by_their_tick_and_linear_begins_at_a_point),
+		TEST(many_series_stay_on_their_ticks),
 		TEST(the_histogram_axis_covers_all_operations),
 		TEST(the_first_and_the_last_bucket_are_in_the_histogram),
 		TEST(a_single_point_has_percentiles),

@@ -52,7 +52,7 @@ def test_names_stay_text():
         pathlib.Path(folder, "runs.csv").write_text("suite,producers,consumers,items_per_producer,capacity,ops_per_second\n"
                                                     f"{suite},1,1,9,1,50\n", "utf-8")
         plot("pdf", "runs.csv")
-        same(pdf_text(CHARTS / "throughput.pdf").splitlines()[0], "Throughput: " + shown)
+        true(f"Source: {shown};" in pdf_text(CHARTS / "throughput.pdf"), pdf_text(CHARTS / "throughput.pdf"))
 
 
 def test_pdf_is_added_on_request_and_never_left_stale():

@@ -14,7 +14,7 @@ CORPUS = os.path.join(ROOT, "perf/test/corpus/csv")
 MEASURED = os.path.join(CORPUS, "measured")
 OPEN = os.path.join(CORPUS, "open")
 COLUMNS = "scenario,point_id,run_id,status,producers,consumers,items_per_producer,capacity,ops_per_second\n"
-ORANGE = re.compile(b"[\xe5\xe6][\x9e\x9f]\x00")  # #e69f00, which cairo may round down
+ORANGE = re.compile(b"[\xd4\xd5][\x5d\x5e]\x00")  # #d55e00, which cairo may round down
 
 
 def read(path):
@@ -81,7 +81,7 @@ def test_an_svg_marker_is_as_large_as_a_png_marker():
     # bar.
     widths = sorted(len(ORANGE.findall(row)) for row in rows if ORANGE.search(row))
     png_width = widths[len(widths) // 2] + 1  # add 1 for the anti-aliased edge, which is not pure orange
-    radii = re.findall(r"scale\(([\d.]+)\)' color='rgb\(230, 159,   0\)'", read(os.path.join(charts, "throughput.svg")))
+    radii = re.findall(r"scale\(([\d.]+)\)' color='rgb\(213,  94,   0\)'", read(os.path.join(charts, "throughput.svg")))
     true(radii, "the SVG has no orange marker")
     for radius in radii:
         true(0.8 < 2 * float(radius) / png_width < 1.25, f"SVG radius {radius}, PNG width {png_width}")
@@ -222,7 +222,7 @@ def test_any_scenario_name_gets_a_separate_chart():
     true(all(re.fullmatch(r"engines(-[\w-]+(\.\d+)?)?", chart, re.A) for chart in charts), charts)
     same(len(charts), len(names))
     shown = execute("show", "--chart", "engines", results)
-    same(re.findall(r"^Systems compared in scenario (.*): results$", shown.stdout, re.M), names, shown.stderr)
+    same(re.findall(r"^Systems compared in scenario (.*)$", shown.stdout, re.M), names, shown.stderr)
     same(execute("report", "-o", "names.html", results).returncode, 0)
     page = read(os.path.join(folder, "names.html"))
     ids = re.findall(r""" id=["']([^"']*)""", page)

@@ -93,12 +93,12 @@ static void check_title(const char *suite, const char *png)
 	    chart_draw_path(support_path(directory, "results.csv"), directory, NULL, report), 0);
 	fclose(report);
 	support_write_file(support_path(directory, "ask.gp"),
-	                   "load 'throughput.gp'\nformat = 'png'\nprint drawable(title)\n"
-	                   "format = 'svg'\nprint drawable(title)\nexit status 1\n");
+	                   "load 'throughput.gp'\nformat = 'png'\nprint drawable('Source: '.suite)\n"
+	                   "format = 'svg'\nprint drawable('Source: '.suite)\nexit status 1\n");
 	assert_int_not_equal(chart_gnuplot_run(directory, "ask.gp", output, sizeof(output)), 0);
-	snprintf(expected, sizeof(expected), "Throughput: %s", png);
+	snprintf(expected, sizeof(expected), "Source: %s", png);
 	assert_non_null(strstr(output, expected));
-	snprintf(expected, sizeof(expected), "Throughput: %s", suite);
+	snprintf(expected, sizeof(expected), "Source: %s", suite);
 	assert_non_null(strstr(output, expected));
 	char *svg = support_read_file(support_path(directory, "throughput.svg"), NULL);
 	assert_non_null(strstr(svg, expected));
