@@ -5,8 +5,8 @@ load "style.gp"
 title = "Variation between runs"
 question = "The ".quantity." of each run in execution order"
 bars = "Dot: one run.".(suspects ? " Hollow dot: a suspect run." : "") \
-	.(simulated ? " Simulated runs differ only in their random numbers, so their order does not matter." : "") \
-	.(each ne "" && !simulated ? sprintf(" Solid line: median of each group of %s consecutive runs.", each) : "")
+	.if_shown("simulated", " Simulated runs differ only in their random numbers, so their order does not matter.") \
+	.(each ne "" && !shows("simulated") ? sprintf(" Solid line: median of each group of %s consecutive runs.", each) : "")
 has_legend = series > 1 && !as_text # text has no colours
 legend = !has_legend ? 30 : narrow ? 60 + 10.6 * longest : legend_width
 height = head + foot + (narrow ? 380 : 480)
@@ -36,7 +36,7 @@ do for [format in formats] {
 			with points lc rgb dot_colour(i) pt 7 ps marker(0.9) title (coloured ? series_name[i] : ""), \
 		for [i = 1:series] for [k = 1:rings(format)] "repetitions.dat" index 2 * (i - 1) + 1 using (column("order")):(column("percent")) \
 			with points lc rgb dot_colour(i) pt 6 ps marker(ring(1.2, k)) lw 1.5 notitle, \
-		"repetitions.dat" index 2 * series using (column("order")):(simulated ? NaN : column("percent")) \
+		"repetitions.dat" index 2 * series using (column("order")):(shows("simulated") ? NaN : column("percent")) \
 			with lines lw 3 dt 1 lc rgb "#808080" notitle
 	@framed
 	@finish

@@ -169,8 +169,6 @@ grey_note(panels) = x_low < 0 || (sum [i = 1:panels] (measured_end[i] < x_high))
 	? " Grey: outside the measurement window".if_shown("cut", "; only the end of the warm-up is shown")."." : ""
 # For charts whose labels contain worker counts.
 workers_note = has_producers ? " 2x4: 2 producers, 4 consumers." : ""
-# For charts whose labels count the producers or the consumers alone.
-roles_note = if_shown("roles", " p: producers, c: consumers.")
 # For the charts that draw rings.
 ring_note = if_shown("ring", " A ring marks a lower bound.")
 

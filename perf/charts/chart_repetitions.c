@@ -187,7 +187,7 @@ bool chart_repetitions(const struct run_set *results, struct chart_page *page)
 	if (chart.count == 0)
 		return chart_page_skip(page, "needs a point with at least 3 successful runs that "
 		                             "have a throughput or, in an open loop, a latency");
-	chart_page_number(page, "simulated", results->simulated == results->count);
+	chart_page_feature(page, "simulated", results->simulated == results->count);
 	lay_out(&chart);
 	write_series(&chart);
 	write_steps(&chart);

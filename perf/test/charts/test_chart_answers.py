@@ -168,7 +168,7 @@ def test_a_key_that_follows_an_axis_does_not_split_a_heat_map():
 
 def test_random_think_times_do_not_look_unfair():
     plot(results("think"), "fairness")
-    true("locker n/a" in words("fairness") and not any(count > 0 for count in column("fairness", 0, "operations")), "bars")
+    true("Counts are omitted" in prose("fairness") and not any(count > 0 for count in column("fairness", 0, "operations")), "bars")
 
 
 def test_the_timeline_marks_each_fault():
@@ -202,7 +202,7 @@ def test_texts_mention_only_what_is_drawn():
     wrong = []
     for suite, chart, present, absent in (
             ("poll", "polling", "Polling: ", "push|Hollow"),
-            ("engines", "polling", "compared with push.*Dashed line", "thin"),
+            ("engines", "polling", "polling every 1 ms.*that with push|that with push.*polling every 1 ms", "thin|Dashed"),
             ("engines", "network", "Open-loop latency", "Closed|put, get"),
             ("kept-up", "load", "by offered rate", "saturated|Hollow"),
             ("open", "load", "Hollow marker", "saturated"),

@@ -289,10 +289,10 @@ static void service_and_response_time_are_apart(void **state)
 {
 	(void)state;
 	assert_int_equal(draw(OPEN, "percentiles,histogram", "svg"), 0);
-	assert_true(has("percentiles.gp", "side_name[3] = 'enter'\nside_name[4] = 'exit'\n"));
+	assert_true(has("percentiles.gp", "side_name[3] = 'enter latency'\nside_name[4] = 'exit latency'\n"));
 	assert_true(
 	    has("percentiles.gp", "side_name[1] = 'enter response time'\nside_name[2] = ''\n"));
-	assert_true(has("histogram.gp", "'enter response time: n = "));
+	assert_true(has("histogram.gp", "side_name[1] = 'enter response time'"));
 }
 
 /* Let ${input} hold the runs of OPEN with ${scenarios} as its resolved.ini. */
@@ -613,8 +613,8 @@ static void a_wild_interval_is_cut_with_an_arrow_and_scenarios_tell_rows_apart(v
 	            "# inconclusive\nchange,row,low,high\n30,2,10,100\n20,3,-50,100\n");
 	check_block("comparison.dat", 4, "# beyond\nfrom,row,length\n100,1,8\n100,2,8\n100,3,8\n");
 	assert_true(has("comparison.gp", "x_high = 108\nx_step = 50\n"));
-	assert_true(has("comparison.gp", "row_name[2] = 'b, 4x4, put p99'\n"));
-	assert_true(has("comparison.gp", "row_name[3] = 'a, 4x4, put p99'\n"));
+	assert_true(has("comparison.gp", "row_name[2] = 'b, put p99'\n"));
+	assert_true(has("comparison.gp", "row_name[3] = 'a, put p99'\n"));
 	assert_true(has("comparison.gp", "row_note[1] = '+400.0 %  regressed'\n"));
 	assert_true(has("comparison.gp", "beyond = 100\n"));
 	assert_true(displays("comparison.svg", "Arrow: the interval extends beyond 100 %"));
