@@ -16,13 +16,13 @@ if (!shows("bars")) {
 	part_height = cell_height - name_height - label_height - (as_text ? 80 : 34)
 }
 
-role_style(role) = role_name[role] eq "consumer" ? 2 : role_name[role] eq "producer" || roles == 1 ? 5 : role == 1 ? 4 : role == 2 ? 6 : 1
+role_style(role) = role_name[role] eq "consumer" ? 2 : role_name[role] eq "producer" || roles == 1 ? 5 : role_name[role] eq "locker" ? 4 : int(word("6 1 3 6 1 3", role))
 legend = 'for [role = 1:roles] NaN with points lt role_style(role) pt 5 title (roles > 1 ? if_shown(role_name[role], role_name[role]) : "")'
 # A narrow cell has room only for the lowest index.
 lowest(text, i) = i > words(text) ? 1.0 : word(text, i)[1:1] eq "0" && real(word(text, i)[1:5]) < lowest(text, i + 1) \
 	? real(word(text, i)[1:5]) : lowest(text, i + 1)
 index_note(text) = cell_width > 9 * strlen(text) + 160 || text eq "" ? text : sprintf(cell_width > 300 ? "Jain's index %.3f" : "J %.2f", lowest(text, 1))
-set style fill solid 1 border
+set style fill solid 1 noborder
 
 do for [format in formats] {
 	@start

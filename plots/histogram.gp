@@ -27,7 +27,7 @@ left = 44 + letter_width * (longest < name_room ? longest : name_room) + (counte
 sides(row) = side_name[2 * row] eq "" ? 1 : 2
 side_width(row) = (width - left - 10.0) / sides(row)
 # The maximum stands beside a low row, and above a tall one.
-note_width = counted || as_text || narrow ? 24 : 130
+note_width = counted || as_text || narrow ? 44 : 130
 
 set logscale xy
 set xrange [x_low:x_high]
@@ -56,12 +56,12 @@ do for [format in formats] {
 			# List the ticks, because gnuplot 6 adds a step instead of multiplying by it if the range is short.
 			unset ytics
 			if (counted && side == 1) {
-				set ytics () font small scale 0
+				set ytics () font small scale 0 tc rgb "#333333"
 				set for [i = 0:floor(log10(y_high)):int(ceil(20 * log10(y_high) / (row_height - 24)))] ytics add (gprintf("%.0s%c", 10.0 ** i) 10.0 ** i)
 			}
 			set label 5 side == 1 ? row_name[row] : "" at screen along(30), graph 0.4 left font fitting(15, strlen(row_name[row]), name_room)
 			set label 7 starts_group(row) ? side_name[panel] : "" at graph 0, screen below(top - heading_height / 2 + 2) left font relative(narrow ? 15 : 18)
-			if (note_width > 24) {
+			if (note_width > 44) {
 				set label 6 note[panel] at graph 1, graph 0.4 offset 0.3, 0 left font small tc rgb quiet
 			} else {
 				set label 6 (counted || as_text ? note[panel] : "") at graph 1, screen below(top + 14) right font small tc rgb quiet front

@@ -63,6 +63,12 @@ static void name_point(struct chart_page *page, const struct chart_extreme *extr
 	sentence(text, POINT_NAME_BYTES, *name ? " (%s)" : "%s", name);
 }
 
+/* A chart that has omitted some points says nothing about those. */
+static const char *scope_of(const struct chart_page *page)
+{
+	return *page->reason ? " among the points shown" : "";
+}
+
 void chart_extremes_title(struct chart_page *page, const struct chart_extremes *extremes,
                           const char *subject, enum chart_quantity quantity)
 {
@@ -89,7 +95,7 @@ void chart_extremes_title(struct chart_page *page, const struct chart_extremes *
 		sentence(title, sizeof(title), "%s ranges from %s to %s", subject, low, high);
 	if (strcmp(low, high) == 0)
 		sentence(title, sizeof(title), "%s is %s", subject, low);
-	chart_page_title(page, "%s", title);
+	chart_page_title(page, "%s%s", title, scope_of(page));
 }
 
 void chart_extremes_ratio(struct chart_page *page, const char *subject, struct chart_range ratios,
@@ -100,9 +106,9 @@ void chart_extremes_ratio(struct chart_page *page, const char *subject, struct c
 	units_print_number(ratios.low, low);
 	units_print_number(ratios.high, high);
 	if (strcmp(low, high) == 0)
-		chart_page_title(page, "%s is %s times %s", subject, low, reference);
+		chart_page_title(page, "%s is %s times %s%s", subject, low, reference, scope_of(page));
 	else
-		chart_page_title(page, "%s is %s to %s times %s", subject, low, high, reference);
+		chart_page_title(page, "%s is %s to %s times %s%s", subject, low, high, reference, scope_of(page));
 }
 
 void chart_extremes_state(struct chart_page *page, const char *statement,

@@ -335,7 +335,7 @@ static void state_dip(const struct timeline *chart)
 		         100 * shares.low.value);
 		chart_extremes_state(chart->page, text, shares.low.point);
 	} else {
-		sentence(text, sizeof(text), "Throughput never falls below %.0f %% of a run's mean",
+		sentence(text, sizeof(text), "In these runs, throughput never falls below %.0f %% of the mean",
 		         percent);
 		chart_page_title(chart->page, "%s", text);
 	}
@@ -355,7 +355,7 @@ static void state_latency(const struct timeline *chart)
 			operation = "";
 		chart_extremes_add(&longest, panel->point, chart->windows[i].longest_ns, false);
 	}
-	sentence(subject, sizeof(subject), "The peak %s%slatency in the window", operation,
+	sentence(subject, sizeof(subject), "The peak %s%slatency of these runs", operation,
 	         *operation ? " " : "");
 	chart_extremes_title(chart->page, &longest, subject, CHART_TIME_NS);
 }

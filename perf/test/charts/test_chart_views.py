@@ -2,6 +2,7 @@
 titles that the results confirm."""
 import csv
 import functools
+import math
 import pathlib
 import re
 
@@ -90,6 +91,7 @@ def test_a_matrix_of_24_points_is_complete_on_one_screen():
 def test_a_cropped_matrix_keeps_every_worker_count():
     for chart in "timeline", "histogram", "backlog":
         true(re.search(r"Only \d+ of 54", " ".join(draw("large", chart))), chart)
+    true(values("backlog", "finding")[0].endswith("among the points shown"), values("backlog", "finding"))
     same(len({re.search(r"\dx\d", name)[0] for name in values("backlog", "panel_name")}), 9)
 
 
@@ -97,6 +99,9 @@ def test_fairness_names_its_colours_and_has_no_empty_panel():
     shown = draw("matrix", "fairness")
     true({"producer", "consumer"} <= set(shown) and "operations" not in shown, shown)
     true("operations" in draw("pool", "fairness"), "fixed times give counts")
+    counts = [[float(row["operations"]) for row in block] for block in blocks("fairness")]
+    spread = max(100 * (1 - min(role) / max(role)) for role in counts)
+    true(f"differ by at most {math.ceil(spread)} %" in values("fairness", "finding")[0], spread)
 
 
 def test_a_sweep_has_one_percentile_panel_with_distinct_colours():
