@@ -4,7 +4,8 @@
 load "style.gp"
 
 title = subject.(sweeps ? " by ".x_name : "")
-question = quantity.(logarithmic ? " (log scale)" : "").(second eq "" ? "" : ", and the ".second." (dotted)")
+question = quantity.(logarithmic ? " (log scale)" : "").(sweeps || x_name ne "number of workers" ? " by ".x_name : "") \
+	.(second eq "" ? "" : ", and the ".second." (dotted)")
 bars = if_shown("item", "Item latency: from arrival until a consumer starts. ") \
 	.if_shown("response", "Latency counts from the scheduled arrival. ") \
 	.if_shown("gaps", "A p99 needs 1,000 values. ") \

@@ -41,7 +41,7 @@ unset key
 do for [format in formats] {
 	@start
 	if (!bare) {
-		set label 5 engine_settings at screen along(24), screen below(116) left font fitting(17, strlen(engine_settings), 125) tc rgb quiet
+		set label 5 engine_settings at screen along(30), screen below(head + (paper ? 4 : -6)) left font fitting(17, strlen(engine_settings), 125) tc rgb quiet
 	}
 	if (series > 1) {
 		set for [i = 1:series] label 20 + i series_name[i] \

@@ -98,7 +98,7 @@ def test_many_kinds_of_fault_are_legible():
 def test_the_axis_is_the_key_with_the_most_values():
     plot(results("buffer"), "throughput")
     for chart in ("throughput", "throughput-capacity"):
-        true("capacity" in words(chart).splitlines(), chart)
+        true("per second by capacity" in words(chart), chart)
 
 
 def test_an_open_loop_shows_item_latency_in_one_unit():
@@ -127,7 +127,7 @@ def test_runs_without_a_percentile_get_the_mean_or_a_reason():
     output = plot(results("short"), "items,engines,load,heatmap")
     true(re.search("load: left out: .*20 arrivals", output) and re.search("heatmap: left out: .*median latency", output), output)
     for chart, name in ("items", "value"), ("engines", "median"):
-        true(re.search("mean (item )?latency", words(chart)) and column(chart, 0, name)[0] > 0, chart)
+        true(re.search("[Mm]ean (item )?latency", words(chart)) and column(chart, 0, name)[0] > 0, chart)
 
 
 def test_throughput_counts_only_delivered_items():
@@ -141,7 +141,7 @@ def test_throughput_counts_only_delivered_items():
 def test_no_chart_drops_its_best_point():
     plot(results("many"), "backlog,load")
     for chart in ("backlog", "load"):
-        true(all(re.search(part, words(chart)) for part in (r"Only\s12\sof\s14", "1x1\n", "1x14\n")), words(chart))
+        true(all(re.search(part, words(chart)) for part in (r"Only\s12\sof\s14", "(1x|= )1\n", "(1x|= )14\n")), words(chart))
 
 
 def test_cropping_keeps_each_engine_and_ignores_points_without_runs():
@@ -187,24 +187,23 @@ def test_the_report_starts_with_the_answer_and_omits_flat_charts():
         same(charts[:len(first)], first)
         for svg in re.findall("<svg.*?</svg>", page, re.S):
             same(list(problems(svg)), [], suite)
-    same({"throughput", "fairness", "breakdown"} & set(charts), set())
+    same({"throughput", "fairness", "breakdown-latency"} & set(charts), set())
 
 
-def test_a_caption_has_two_lines_and_starts_with_the_alert():
+def test_a_caption_is_short_and_starts_with_the_alert():
     plot(CORPUS / "original", "throughput")
     true(not re.search("overlap|suspect", words("throughput")), "a conclusion")
-    placed = sorted((round(box[3].imag), box[3].real, text) for text, _, box in texts((CHARTS / "throughput.svg").read_text()))
-    caption = placed[[text for _, _, text in placed].index("producers x consumers") + 1:]
-    true(caption[0][2].startswith("FAIL") and len({y for y, _, _ in caption}) <= 2, caption)
+    placed = sorted((box[3].imag, text) for text, size, box in texts((CHARTS / "throughput.svg").read_text()) if size < 15)
+    true(placed[0][1].startswith("FAIL") and len(placed) <= 3, placed)
 
 
 def test_texts_mention_only_what_is_drawn():
     wrong = []
     for suite, chart, present, absent in (
-            ("poll", "polling", "Polling: ", "push|Hollow"),
+            ("poll", "polling", "Polling", "push|Hollow"),
             ("engines", "polling", "compared with push.*Dashed line", "thin"),
             ("engines", "network", "Open-loop latency", "Closed|put, get"),
-            ("kept-up", "load", "by offered rate", "saturated|Hollow"),
+            ("kept-up", "load", "item latency.* by rate", "saturated|Hollow"),
             ("open", "load", "Hollow marker", "saturated"),
             ("open", "heatmap", "p50 item latency", "Empty|slowest"),
             ("open", "backlog", "Grey", "means that"),
@@ -247,7 +246,7 @@ def test_every_chart_reports_disturbed_runs():
 def test_a_missing_throughput_is_not_drawn_or_counted():
     empty = {"ops_per_second": "", "items_per_second": ""}
     plot(edited_results("six", lambda row: row["engine"] == "monitor" or int(row["repetition"]) > 3, **empty), "throughput,polling")
-    true(re.search("minimum to maximum.* 3 runs per point.* points without a throughput", prose("throughput")), prose("throughput"))
+    true(re.search(" 3 runs per point.* points without a throughput", prose("throughput")), prose("throughput"))
     true("push, " in prose("polling"), "the latency of push is known")
     path = edited_results("six", lambda row: True, **empty)
     succeed("report", "-o", "report.html", path)

@@ -52,7 +52,8 @@ def test_each_build_has_a_distinct_label_in_the_order_of_the_file():
                 "ccccccc"]
     same(ticks("charts/throughput"), expected)
     for chart in "throughput", "heatmap":
-        same({*expected, "commit", "9 builds, run on machine m"} - set(labels("charts/" + chart)), set(), chart)
+        same({*expected, "commit"} - set(labels("charts/" + chart)), set(), chart)
+        true("9 builds, run on machine m" in " ".join(labels("charts/" + chart)), chart)
     true("\njoined = 1\n" in (HERE / "charts/throughput.gp").read_text("utf-8"), "no line joins the commits")
 
 
@@ -64,7 +65,8 @@ def test_thirty_commits_are_all_labelled():
 
 def test_builds_without_commits_keep_their_ids():
     plot(["b2,,,m", "b1,,,other"], "--x", "build")
-    same({"build", "build b2", "build b1", "2 builds, run on different machines"} - set(labels("charts/throughput")), set())
+    same({"build", "build b2", "build b1"} - set(labels("charts/throughput")), set())
+    true("2 builds, run on different machines" in " ".join(labels("charts/throughput")), "the machines")
 
 
 def test_the_documented_commands_chart_the_commits_of_a_checkout():

@@ -112,7 +112,7 @@ def test_each_line_ends_with_its_value_and_its_limit():
 def test_the_frame_has_the_constant_settings_and_no_cpu():
     plot("pool", "--chart", "throughput")
     text = labels("throughput")
-    true("Operations per second; 1 producer, consume_time = 4 ms" in text, text)
+    true("Operations per second by consumers; 1 producer, consume_time = 4 ms" in text, text)
     true("Simulated." in " ".join(text) and "CPUs" not in " ".join(text), text)
 
 

@@ -75,10 +75,9 @@ def png_rows(path):
 
 
 def test_an_svg_marker_is_as_large_as_a_png_marker():
-    charts = draw(make_results("two", runs=COLUMNS + "a,p1,r1,ok,1,1,9,1,50\nb,p2,r2,ok,2,2,9,2,60\n"), "svg,png")
-    rows = png_rows(os.path.join(charts, "throughput.png"))
-    # Measure the second series' marker, an orange square. Take the median width of the pixel rows, to ignore the legend's error
-    # bar.
+    charts = draw(make_results("two", runs=COLUMNS + "a,p1,r1,ok,1,1,9,1,50\na,p2,r2,ok,2,2,9,1,60\nb,p3,r3,ok,1,1,9,2,20\n"), "svg,png")
+    rows = [row[:len(row) // 2] for row in png_rows(os.path.join(charts, "throughput.png"))]  # without the labels
+    # Measure the second series' marker, an orange square. Take the median width of the pixel rows.
     widths = sorted(len(ORANGE.findall(row)) for row in rows if ORANGE.search(row))
     png_width = widths[len(widths) // 2] + 1  # add 1 for the anti-aliased edge, which is not pure orange
     radii = re.findall(r"scale\(([\d.]+)\)' color='rgb\(213,  94,   0\)'", read(os.path.join(charts, "throughput.svg")))
@@ -117,6 +116,14 @@ def legend(results, chart):
     return entries
 
 
+def lines(results):
+    """Map the full name of each line of the throughput chart to its (colour, marker)."""
+    names = re.findall("^# (.*)", read(os.path.join(draw(results), "throughput.dat")), re.M)
+    plots = (plot for plot in svg(results, "throughput").split('<g id="gnuplot_plot_')[1:] if "<title>gnuplot_plot" not in plot)
+    markers = (re.search(r"<use xlink:href='#(gpPt\d+)'[^>]* color='(rgb[^']+)'", plot) for plot in plots)
+    return {name: (marker.group(2), marker.group(1)) for name, marker in zip(names, markers)}
+
+
 def without_workers(name):
     return re.sub(r", \d+x\d+$", "", name)
 
@@ -124,9 +131,10 @@ def without_workers(name):
 def test_a_series_has_one_colour_in_all_charts():
     for suite in ("original", "waiting", "scaling", "polling"):
         results = os.path.join(MEASURED, suite)
-        colours = {name: colour for name, (colour, _) in legend(results, "throughput").items()}
+        colours = {name: colour for name, (colour, _) in legend(results, "repetitions").items()}
         true(len(set(colours.values())) == len(colours) > 1, f"{suite}: {colours}")
-        same({name: colour for name, (colour, _) in legend(results, "repetitions").items()}, colours, suite)
+        if suite != "original":  # its scenarios are bars of one colour
+            same({name: colour for name, (colour, _) in lines(results).items()}, colours, suite)
         curves = [(without_workers(name), colour) for name, (colour, _) in legend(results, "percentiles").items()]
         same(set(curves), set(colours.items()), suite)
         # The histogram has a row of two panels for each curve, in the same order.
@@ -137,9 +145,9 @@ def test_a_series_has_one_colour_in_all_charts():
 
 def test_the_lending_chart_uses_the_same_colours():
     results = os.path.join(MEASURED, "lending")
-    throughput, loans = legend(results, "throughput"), legend(results, "loans")
+    throughput, loans = lines(results), legend(results, "loans")
     same(len(loans), 6)
-    for name, style in loans.items():
+    for name, style in zip(re.findall("^# (.*)", read(os.path.join(draw(results), "loans.dat")), re.M), loans.values()):
         same(style, throughput["waiting, " + name], name)
 
 

@@ -164,7 +164,7 @@ def test_tables_and_charts_mark_them():
     rows = json.loads(stdout("show", "--format", "json", "--by", "rate", *metric, path))
     same([row["lower_bounds"] for row in rows], [None, None, "200/s", None])
     stdout("plot", "--chart", "percentiles,histogram,breakdown", "--format", "svg", path)
-    for chart, mark in ("percentiles", "A ring marks a lower bound"), ("histogram", "max &gt;6"), ("breakdown", "&gt;"):
+    for chart, mark in ("percentiles", "A ring marks a lower bound"), ("histogram", "max &gt;6"), ("breakdown-latency", "&gt;"):
         svg = (path / f"charts/{chart}.svg").read_text().replace(">>", ">&gt;").replace("max >", "max &gt;")
         true(mark in svg and "bounds." in svg, chart)
 
