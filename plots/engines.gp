@@ -45,7 +45,7 @@ do for [format in formats] {
 	@start
 	eval nth_styles
 	if (!bare) {
-		set label 5 drawable(context) at screen along(frame_left), screen below(head - 2) left font fitting(16, strlen(context), 130) tc rgb quiet
+		set label 5 drawable(context) at screen along(frame_left), screen below(head + (paper ? 4 : -4)) left font fitting(16, strlen(context), 130) tc rgb quiet
 	}
 	if (series > 1) {
 		set for [i = 1:series] label 20 + i series_name[i] \

@@ -18,7 +18,7 @@ do for [i = 1:kinds] { if (strlen(kind[i]) > cell_width / 8 && parts(kind[i]) > 
 kind_line = as_text ? 2.1 * width / columns : 18
 kind_text(i, n) = kind_lines > 1 ? part(kind[i], n) : kind[i]
 head = head + kind_line * (kind_lines - 1)
-height = head + foot + 64 + row_height * rows
+height = head + foot + 72 + row_height * rows
 
 # A long name breaks after a comma or, failing that, at the margin.
 comma(text, at) = at < 1 || text[at:at + 1] eq ", " ? at : comma(text, at - 1)
@@ -34,6 +34,10 @@ shade(lost, repeated, faults, unknown) = lost > 0 ? 1 : unknown > 0 ? 4 : repeat
 counted(count, noun) = sprintf("%.0f %s%s", count, noun, count == 1 ? "" : "s")
 basis(faults, failed) = faults < 0 ? "" : counted(faults, "fault").(failed > 0 ? ", ".counted(failed, "run")." failed" : "")
 doubt(unknown) = unknown > 0 ? ", ".counted(unknown, "job")." unknown" : ""
+cell_shade(dummy) = shade(column("stuck") > 0 ? 1 : column("lost"), column("repeated"), column("faults"), column("unknown"))
+# The legend has only the colours that occur.
+array occurs[4] = [0, 0, 0, 0]
+stats "jobs.dat" using (occurs[cell_shade(0)] = 1) nooutput
 
 set style fill solid 1.0 border rgb on_paper ? "#606060" : "#ffffff"
 unset grid
@@ -58,11 +62,11 @@ do for [format in formats] {
 	set for [i = 1:kinds] for [n = 0:kind_lines - 1] label 3000 + kind_lines * i + n kind_text(i, n) \
 		at first i, screen below(head + 16 - kind_line * (kind_lines > 1 ? parts(kind[i]) - 1 - n : 0)) center \
 		font fitting(kind_lines > 1 ? 14 : 18, strlen(kind_text(i, n)), cell_width / (kind_lines > 1 ? 8.5 : 11))
-	set key at screen along(24), screen below(height - foot - 16) left top Left reverse vertical maxrows 1 samplen 1 font medium
+	set key at screen along(24), screen below(height - foot - 24) left top Left reverse vertical maxrows 1 samplen 1 font medium
 	if (as_text) { unset key }
-	plot for [i = 1:(as_text ? 0 : 4)] keyentry with boxes fc rgb word(shades, i) title meaning[i], \
+	plot for [i = 1:(as_text ? 0 : 4)] keyentry with boxes fc rgb word(shades, i) title (occurs[i] ? meaning[i] : ""), \
 		for [i = 1:(as_text ? 0 : 1)] "jobs.dat" using (column("x")):(column("y")):(0.5):(0.5): \
-			(int("0x".word(shades, shade(column("stuck") > 0 ? 1 : column("lost"), column("repeated"), column("faults"), column("unknown")))[2:7])) \
+			(int("0x".word(shades, cell_shade(0))[2:7])) \
 			with boxxyerror fc rgb variable notitle, \
 		"jobs.dat" using (column("x")):(column("y") - ((column("lost") < 0 && column("stuck") == 0) || as_text ? 0 : 0.16)):(stringcolumn("outcome")) \
 			with labels font large notitle, \

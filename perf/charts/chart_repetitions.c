@@ -160,7 +160,7 @@ static void lay_out(struct repetitions *chart)
 		chart_page_title(chart->page, "All runs of a point have the same %s", quantity);
 	else
 		chart_page_title(chart->page,
-		                 "The %s of every run is within %.*f %% of its point's median",
+		                 "The %s of every run shown is within %.*f %% of its point's median",
 		                 quantity, away < 10,
 		                 away < 10 ? ceil(10 * away - 1e-6) / 10 : ceil(away - 1e-6));
 

@@ -209,10 +209,14 @@ def test_titles_state_what_the_results_show():
     for path, chart, expected in (
             ("search", "search", "You need 3 consumers"),
             ("faults", "jobs", f"Jobs were lost in {lost} of 2 tests"),
-            ("faults", "faults", f"recovery took {slowest / 1e6:.3g} ms"),
+            ("faults", "faults", f"recovery shown took {slowest / 1e6:.3g} ms"),
             ("lock", "percentiles", f"to {longest[-1] / 1e6:.3g} ms (processes = 64)"),
             (CORPUS / "storage", "storage", "is 1.1 to 1.4 times that with shared memory")):
         true(expected in title(path, chart), f"{expected} is not in {values(chart, 'finding')}")
+
+
+def test_the_legend_of_jobs_has_only_the_outcomes_that_occur():
+    same({"lost or stuck", "no evidence"} & set(draw("faults", "jobs")), {"lost or stuck"})
 
 
 def test_small_charts_fit_one_column_of_a_paper():
