@@ -106,9 +106,11 @@ void chart_extremes_ratio(struct chart_page *page, const char *subject, struct c
 	units_print_number(ratios.low, low);
 	units_print_number(ratios.high, high);
 	if (strcmp(low, high) == 0)
-		chart_page_title(page, "%s is %s times %s%s", subject, low, reference, scope_of(page));
+		chart_page_title(page, "%s is %s times %s%s", subject, low, reference,
+		                 scope_of(page));
 	else
-		chart_page_title(page, "%s is %s to %s times %s%s", subject, low, high, reference, scope_of(page));
+		chart_page_title(page, "%s is %s to %s times %s%s", subject, low, high, reference,
+		                 scope_of(page));
 }
 
 void chart_extremes_state(struct chart_page *page, const char *statement,

@@ -197,13 +197,17 @@ static void state_finding(const struct shares *chart)
 	if (!worst->point) {
 		chart_extremes_title(chart->page, &chart->waits, "The longest wait", CHART_TIME_NS);
 	} else if (worst->value == 1) {
-		chart_page_title(chart->page,
-		                 "In these runs, competing workers complete the same number of operations");
+		chart_page_title(
+		    chart->page,
+		    "In these runs, competing workers complete the same number of operations");
 	} else if (worst->value >= 0.9) {
-		chart_page_title(chart->page, "In these runs, the counts of competing workers differ by at most %.0f %%",
-		                 ceil(100 * (1 - worst->value) - 1e-6));
+		chart_page_title(
+		    chart->page,
+		    "In these runs, the counts of competing workers differ by at most %.0f %%",
+		    ceil(100 * (1 - worst->value) - 1e-6));
 	} else {
-		sentence(text, sizeof(text), "A worker completes only %.2g %% as many operations as a peer",
+		sentence(text, sizeof(text),
+		         "A worker completes only %.2g %% as many operations as a peer",
 		         100 * worst->value);
 		chart_extremes_state(chart->page, text, worst->point);
 	}

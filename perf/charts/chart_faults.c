@@ -213,8 +213,7 @@ static void write_rows(struct faults *faults)
 
 		if (longest_ns == faults->range_ns.high && !*faults->page->finding) {
 			chart_page_print_time(faults->page, longest_ns, kind);
-			chart_page_title(faults->page,
-			                 "The slowest recovery shown took %s%s (%s)",
+			chart_page_title(faults->page, "The slowest recovery shown took %s%s (%s)",
 			                 longest_ns > shortest_ns ? "" : "at most ", kind, name);
 		}
 	}

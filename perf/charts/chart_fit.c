@@ -140,7 +140,8 @@ void chart_fit_varying(struct chart_page *page, const struct run_set_point *poin
 
 	point_name_apart(point, scope->telling, terse);
 	if (several_roles)
-		chart_fit(results, with_scenario ? point->scenario : "", terse, CHART_NAME_MAX, text);
+		chart_fit(results, with_scenario ? point->scenario : "", terse, CHART_NAME_MAX,
+		          text);
 	else
 		chart_fit_label(results, point, scope->telling, with_scenario, text);
 	chart_page_feature(page, "workers",

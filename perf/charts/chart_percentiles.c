@@ -28,7 +28,7 @@ enum {
 	PANELS_MAX = 10,
 	NARROW_PANELS_MAX = 3,
 	NARROW_NAME_MAX = 12, /* characters */
-	LINES_MAX = 8 /* in a panel of an ordered sweep; others have CHART_SERIES_MAX */
+	LINES_MAX = 8         /* in a panel of an ordered sweep; others have CHART_SERIES_MAX */
 };
 
 /* The curves of an operation are flat if its longest duration is at most this multiple of its

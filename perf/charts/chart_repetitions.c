@@ -159,10 +159,10 @@ static void lay_out(struct repetitions *chart)
 	if (away == 0)
 		chart_page_title(chart->page, "All runs of a point have the same %s", quantity);
 	else
-		chart_page_title(chart->page,
-		                 "The %s of every run shown is within %.*f %% of its point's median",
-		                 quantity, away < 10,
-		                 away < 10 ? ceil(10 * away - 1e-6) / 10 : ceil(away - 1e-6));
+		chart_page_title(
+		    chart->page,
+		    "The %s of every run shown is within %.*f %% of its point's median", quantity,
+		    away < 10, away < 10 ? ceil(10 * away - 1e-6) / 10 : ceil(away - 1e-6));
 
 	away = fmax(away, 20);
 	chart_page_number(chart->page, "y_low", fmax(0, 100 - away * 1.1));

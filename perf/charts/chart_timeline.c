@@ -335,7 +335,8 @@ static void state_dip(const struct timeline *chart)
 		         100 * shares.low.value);
 		chart_extremes_state(chart->page, text, shares.low.point);
 	} else {
-		sentence(text, sizeof(text), "In these runs, throughput never falls below %.0f %% of the mean",
+		sentence(text, sizeof(text),
+		         "In these runs, throughput never falls below %.0f %% of the mean",
 		         percent);
 		chart_page_title(chart->page, "%s", text);
 	}

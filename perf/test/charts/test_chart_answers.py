@@ -140,8 +140,9 @@ def test_throughput_counts_only_delivered_items():
 
 def test_no_chart_drops_its_best_point():
     plot(results("many"), "backlog,load")
+    true("Only 12 of 14" in prose("load"), "nothing was cropped")
     for chart in ("backlog", "load"):
-        true(all(re.search(part, words(chart)) for part in (r"Only\s12\sof\s14", "(1x|= )1\n", "(1x|= )14\n")), words(chart))
+        true(all(re.search(part, words(chart)) for part in ("(1x|= )1\n", "(1x|= )14\n")), words(chart))
 
 
 def test_cropping_keeps_each_engine_and_ignores_points_without_runs():

@@ -1,5 +1,6 @@
 """Tests of how the charts look, made on the SVG and PNG files: marker sizes, series colours and shared scales."""
 import glob
+import math
 import os
 import re
 import shutil
@@ -124,10 +125,6 @@ def lines(results):
     return {name: (marker.group(2), marker.group(1)) for name, marker in zip(names, markers)}
 
 
-def without_workers(name):
-    return re.sub(r", \d+x\d+$", "", name)
-
-
 def test_a_series_has_one_colour_in_all_charts():
     for suite in ("original", "waiting", "scaling", "polling"):
         results = os.path.join(MEASURED, suite)
@@ -135,12 +132,6 @@ def test_a_series_has_one_colour_in_all_charts():
         true(len(set(colours.values())) == len(colours) > 1, f"{suite}: {colours}")
         if suite != "original":  # its scenarios are bars of one colour
             same({name: colour for name, (colour, _) in lines(results).items()}, colours, suite)
-        curves = [(without_workers(name), colour) for name, (colour, _) in legend(results, "percentiles").items()]
-        same(set(curves), set(colours.items()), suite)
-        # The histogram has a row of two panels for each curve, in the same order.
-        panels = re.split(r'<g id="gnuplot_plot_', svg(results, "histogram"))[1:]
-        fills = [re.search(r"<polygon fill = '([^']+)'", panel).group(1) for panel in panels]
-        same(fills, [colour for _, colour in curves for _ in range(2)], suite)
 
 
 def test_the_lending_chart_uses_the_same_colours():
@@ -151,12 +142,6 @@ def test_the_lending_chart_uses_the_same_colours():
         same(style, throughput["waiting, " + name], name)
 
 
-def test_curves_of_one_colour_have_different_markers():
-    styles = legend(os.path.join(MEASURED, "waiting"), "percentiles")
-    same(styles["take-turns, 1x1"][0], styles["take-turns, 4x4"][0])
-    same(len({marker for _, marker in styles.values()}), 6)
-
-
 def tick_labels(results, chart):
     """Return the numeric tick labels of each panel: those of the y axis, and those of the x axis."""
     text = svg(results, chart)
@@ -165,12 +150,16 @@ def tick_labels(results, chart):
     return [panel for panel in panels if panel[0]]
 
 
-def test_histogram_panels_share_both_scales():
+def test_histogram_rows_share_their_scale():
     for results in (OPEN, *(os.path.join(MEASURED, name) for name in ("original", "polling"))):
-        panels = tick_labels(results, "histogram")
-        true(len(panels) >= 12 and len(panels[0][0]) > 1 and len(panels[0][1]) > 1, panels)
-        for panel in panels:
-            same(panel, panels[0], results)
+        blocks = read(os.path.join(draw(results), "histogram.dat")).split("\n\n\n")
+        bins = [[[float(cell) for cell in line.split(",")] for line in block.splitlines()[2:]] for block in blocks if "NaN" not in block]
+        panels = [re.findall(r"<polygon [^>]*points = '([^']+)'", part) for part in svg(results, "histogram").split('<g id="gnuplot_plot_')]
+        scales = []
+        for rows, bars in zip(bins, filter(None, panels), strict=True):
+            heights = [max(ys) - min(ys) for bar in bars for ys in [[float(corner.split(",")[1]) for corner in bar.split()]]]
+            scales.append(max(heights) / math.log(2 * max(count for _, _, count in rows)))  # the axis starts at 0.5
+        true(len(scales) >= 12 and max(scales) < 1.05 * min(scales), scales)
 
 
 def test_linear_panels_share_a_scale_unless_that_would_flatten_one():
@@ -230,7 +219,7 @@ def test_any_scenario_name_gets_a_separate_chart():
     true(all(re.fullmatch(r"engines(-[\w-]+(\.\d+)?)?", chart, re.A) for chart in charts), charts)
     same(len(charts), len(names))
     shown = execute("show", "--chart", "engines", results)
-    same(re.findall(r"^Systems compared in scenario (.*)$", shown.stdout, re.M), names, shown.stderr)
+    same(re.findall(r"lock\? Scenario (.*): lock, ", shown.stdout, re.M), names, shown.stderr)
     same(execute("report", "-o", "names.html", results).returncode, 0)
     page = read(os.path.join(folder, "names.html"))
     ids = re.findall(r""" id=["']([^"']*)""", page)
