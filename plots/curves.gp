@@ -107,7 +107,7 @@ if (rows > 0) {
 	entries(from, to) = narrow ? sum [k = from:to] entry_height(k) : 0
 	axis_height = 74 + slant_height
 	height = head + foot + panels * (14 + plot_height + axis_height) + entries(1, series)
-	share(value) = logarithmic ? log(value / y_low) / log(y_high / y_low) : value / y_high
+	share(value) = logarithmic ? log(1.0 * value / y_low) / log(1.0 * y_high / y_low) : 1.0 * value / y_high
 	# A bound is straight, so two values give it at any x.
 	between(a, b, t) = logarithmic ? a * (1.0 * b / a) ** t : a + (b - a) * t
 	bound(i, x) = between(bound_first[i], bound_last[i], (x - x_first) / (1.0 * x_last - x_first))
@@ -164,7 +164,7 @@ if (rows > 0) {
 			}
 			do for [i = 1:(as_text ? 0 : tags)] {
 				if (is_shown(tag_layouts[i])) {
-					text_x = left + plot_width * (tag_x[i] - x_low) / (x_high - x_low) + 8 * tag_side[i]
+					text_x = left + plot_width * (tag_x[i] - x_low) / (1.0 * x_high - x_low) + 8 * tag_side[i]
 					text_y = top + plot_height * (1 - share(tag_y[i])) + (tag_below[i] ? 19 : tag_more[i] eq "" ? -17 : -36)
 					align = word("right center left", int(tag_side[i]) + 2)
 					eval 'set label 500 + i tag_text[i] at screen along(text_x), screen below(text_y) '.align \

@@ -135,7 +135,6 @@ join(first, separator, second) = first.(first eq "" || second eq "" ? "" : separ
 
 # The text of the frame. A figure for a paper keeps only the quantity and any alert; its other text goes to NAME.words.
 compose = 'frame_title = finding eq "" ? title : finding; frame_subtitle = join(question, "; ", settings)'
-title_room = 82
 subtitle_room = narrow ? 58 : 120
 note_room = narrow ? 70 : 146
 measure_frame = 'frame_title = paper ? "" : drawable(frame_title); \
@@ -146,6 +145,7 @@ measure_frame = 'frame_title = paper ? "" : drawable(frame_title); \
 	frame_note = line_count(frame_note." ".frame_source, note_room) > line_count(frame_note, note_room) \
 		? frame_note : join(frame_note, " ", frame_source); \
 	frame_source = strstrt(frame_note, frame_source) ? "" : frame_source; \
+	title_room = strlen(frame_title) > 86 && strlen(frame_title) < 140 ? strlen(frame_title) / 2 + 14 : 86; \
 	title_lines = line_count(frame_title, title_room); \
 	question_lines = line_count(frame_question, subtitle_room); \
 	subtitle_lines = strlen(frame_subtitle) <= subtitle_room || paper ? question_lines : question_lines + line_count(settings, subtitle_room); \

@@ -106,7 +106,8 @@ static void write_features(const struct chart_figure *figure, bool rows)
 		const struct spread *y = &chart->marks[i].y[figure->curves->measure];
 
 		chart_page_feature(chart->page, "bars", y->bar_high > y->bar_low);
-		chart_page_feature(chart->page, "pairs", has_worker_ticks && chart->marks[i].point->producers > 0);
+		chart_page_feature(chart->page, "pairs",
+		                   has_worker_ticks && chart->marks[i].point->producers > 0);
 	}
 }
 

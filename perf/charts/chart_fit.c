@@ -112,7 +112,13 @@ void chart_fit_label(const struct run_set *results, const struct run_set_point *
 	curve_name(results, point, factors | point->scope->marked, names);
 	point_name_apart(point, factors, terse);
 
-	const char *chosen = *names == '\0' || utf8_width(names) > CHART_NAME_MAX ? terse : names;
+	/* Decide by the number of parts, so that all labels of a scenario have the same form. */
+	size_t parts = with_scenario;
+
+	for (enum factor factor = FACTOR_NONE + 1; factor < FACTORS; factor++)
+		parts += (factors & FACTOR_BIT(factor)) != 0;
+
+	const char *chosen = *names == '\0' || parts > 2 ? terse : names;
 
 	if (with_scenario && strcmp(terse, point->scenario) == 0)
 		chosen = "";

@@ -77,6 +77,8 @@ static void write_tick(struct chart_page *page, const struct chart_scale *scale,
 
 	if (scale->unit == CHART_TIME)
 		print_time(value, 2 * unit, text);
+	else if (scale->unit != CHART_PERCENT && value >= 1e6) /* too wide for the margin */
+		sentence(text, sizeof(text), "%gM", value / 1e6);
 	else
 		chart_scale_print(scale, value, text);
 	chart_page_element(page, "y_tick", number, value);

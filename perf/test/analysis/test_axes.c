@@ -276,9 +276,9 @@ static void the_default_axis_and_its_scale_follow_the_sweep(void **state)
 		{ "capacity = 1, 2\nconsume_time = 1 ms, 2 ms, 3 ms", "x_label = 'consume_time'",
 		  "\nseries = 2\n", "'capacity = 2'" },
 		{ "capacity = 1, 2, 3\nproducers = 1, 2\nconsumers = 1, 2", "x_label = 'capacity'",
-		  "'2 producers, 1 consumer'", "\nticks = 3\n" },
-		{ "capacity = 1, 2\nproducers = 1, 2", "x_label = 'producers'", "tick_name[2] = '2'",
-		  "\nticks = 2\n" },
+		  "'producers = 2, consumers = 1'", "\nticks = 3\n" },
+		{ "capacity = 1, 2\nproducers = 1, 2", "x_label = 'producers'",
+		  "tick_name[2] = '2'", "\nticks = 2\n" },
 	};
 	(void)state;
 	for (size_t i = 0; i < COUNT(cases); i++) {

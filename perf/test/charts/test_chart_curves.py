@@ -18,6 +18,7 @@ SUITES = {
     "wide": "consumers = 1, 2, 5, 50; consume_time = 50 ms; duration = 1 s",
     "lock": "workload = lock; processes = 1, 2, 16, 32; hold = 1 ms; think = 9 ms; duration = 1 s",
     "batch": "storage = server; cost_server_message = 250 us; producers = 4; consumers = 4; batch = 1, 2; duration = 300 ms",
+    "capacity": "capacity = 10, 100; consume_time = 20 ms; duration = 2 s",
     "load": OPEN + "rate = 200/s, 400/s, 800/s; consumers = 1, 4",
     "open-lock": "workload = lock; mode = open; rate = 200/s; hold = 1 ms, 2 ms; duration = 1 s",
     "journal": "storage = server; journal = none, full; duration = 100 ms",
@@ -124,6 +125,13 @@ def test_a_bound_is_what_the_settings_allow():
     near(level[0], 1000, 0.04)  # the lock is held for 1 ms
     true(any(re.fullmatch(r"the monitor allows 9\d\d", text) for text in labels("throughput")), labels("throughput"))
     same(len(blocks("throughput")), 1)
+
+
+def test_the_label_of_a_bound_is_beside_it():
+    plot("capacity", "--chart", "throughput")
+    svg = (CHARTS / "throughput.svg").read_text("utf-8")
+    label, = (box[3].imag for text, _, box in texts(svg) if text == "the consumers' work allows 100")
+    true(abs(label - markers("throughput")[0][1]) < 30, "the label is elsewhere")
 
 
 def test_no_bound_is_drawn_along_a_key_that_changes_it():

@@ -203,8 +203,11 @@ static void one_run_that_missed_its_rate_makes_the_mark_hollow(void **state)
 	                   "r1,,put,response,1000,1008,400\nr2,,put,response,8000,8064,400\n"
 	                   "r3,,put,response,1000,1008,400\nr4,,put,response,1000,1008,1200\n");
 	assert_int_equal(draw(input, "load", "svg"), 0);
-	check_block("load.dat", 1, "# sustained\nrate,latency,achieved,x,low,high\n50,1.003,0.95,0,1.003,1.003\n");
-	check_block("load.dat", 2, "# not sustained\nrate,latency,achieved,x,low,high\n100,1.003,0.94,1,1.003,1.003\n");
+	check_block("load.dat", 1,
+	            "# sustained\nrate,latency,achieved,x,low,high\n50,1.003,0.95,0,1.003,1.003\n");
+	check_block(
+	    "load.dat", 2,
+	    "# not sustained\nrate,latency,achieved,x,low,high\n100,1.003,0.94,1,1.003,1.003\n");
 	assert_true(has("load.gp", "hollows = 1\n") && has("load.gp", "hollow_x[1] = 1\n"));
 }
 
@@ -628,7 +631,10 @@ static void a_file_or_a_column_that_is_not_there_is_the_reason(void **state)
 	support_write_file(support_path(input, "operations.csv"),
 	                   "run_id,operation,clock,count,mean_ns\nr2,enter,service,10,1000000\n");
 	assert_int_equal(
-	    draw(input, "throughput,timeline,fairness,breakdown,comparison,load,heatmap,repetitions", "svg"), 0);
+	    draw(input,
+	         "throughput,timeline,fairness,breakdown,comparison,load,heatmap,repetitions",
+	         "svg"),
+	    0);
 	assert_non_null(strstr(said, "timeline: left out: the results have no timeseries.csv\n"));
 	assert_non_null(strstr(said, "workers.csv: missing column \"longest_wait_ns\"\n"));
 	assert_non_null(strstr(said, "operations.csv has no row from a successful run\n"));

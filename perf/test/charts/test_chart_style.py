@@ -119,8 +119,8 @@ def legend(results, chart):
 def lines(results):
     """Map the full name of each line of the throughput chart to its (colour, marker)."""
     names = re.findall("^# (.*)", read(os.path.join(draw(results), "throughput.dat")), re.M)
-    plots = (plot for plot in svg(results, "throughput").split('<g id="gnuplot_plot_')[1:] if "<title>gnuplot_plot" not in plot)
-    markers = (re.search(r"<use xlink:href='#(gpPt\d+)'[^>]* color='(rgb[^']+)'", plot) for plot in plots)
+    plots = svg(results, "throughput").split('<g id="gnuplot_plot_')[1:]
+    markers = filter(None, (re.search(r"<use xlink:href='#(gpPt\d+)'[^>]* color='(rgb[^']+)'", plot.split("\n\t</g>\n<g")[0]) for plot in plots))
     return {name: (marker.group(2), marker.group(1)) for name, marker in zip(names, markers)}
 
 
@@ -133,7 +133,7 @@ def test_a_series_has_one_colour_in_all_charts():
         results = os.path.join(MEASURED, suite)
         colours = {name: colour for name, (colour, _) in legend(results, "repetitions").items()}
         true(len(set(colours.values())) == len(colours) > 1, f"{suite}: {colours}")
-        if suite != "original":  # its scenarios are bars of one colour
+        if suite in ("scaling", "polling"):  # the others have bars
             same({name: colour for name, (colour, _) in lines(results).items()}, colours, suite)
         curves = [(without_workers(name), colour) for name, (colour, _) in legend(results, "percentiles").items()]
         same(set(curves), set(colours.items()), suite)

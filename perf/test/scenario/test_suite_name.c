@@ -92,9 +92,10 @@ static void check_title(const char *suite, const char *png)
 	assert_int_equal(
 	    chart_draw_path(support_path(directory, "results.csv"), directory, NULL, report), 0);
 	fclose(report);
-	support_write_file(support_path(directory, "ask.gp"),
-	                   "load 'throughput.gp'\nformat = 'png'\nprint drawable('Source: '.suite)\n"
-	                   "format = 'svg'\nprint drawable('Source: '.suite)\nexit status 1\n");
+	support_write_file(
+	    support_path(directory, "ask.gp"),
+	    "load 'throughput.gp'\nformat = 'png'\nprint drawable('Source: '.suite)\n"
+	    "format = 'svg'\nprint drawable('Source: '.suite)\nexit status 1\n");
 	assert_int_not_equal(chart_gnuplot_run(directory, "ask.gp", output, sizeof(output)), 0);
 	snprintf(expected, sizeof(expected), "Source: %s", png);
 	assert_non_null(strstr(output, expected));
