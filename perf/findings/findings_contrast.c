@@ -50,7 +50,11 @@ static int add_point(const struct contrast *contrast, struct shape *shape,
                      const struct run_set_point *point, const char *value)
 {
 	const struct key *key = contrast->comparison->options->by.key;
-	return shape_add(shape, &contrast->findings->results, point, value,
+	char name[POINT_NAME_BYTES];
+	sentence(name, sizeof(name), "%s", value);
+	if (contrast->findings->results.measured && keys_is_numeric(key))
+		point_name_value(point, factor_of_key(key), name);
+	return shape_add(shape, &contrast->findings->results, point, name,
 	                 (double)effect_number(key, value));
 }
 
@@ -145,6 +149,15 @@ static const struct shape *least_certain(const struct sweep *sweep, const struct
 	return flat;
 }
 
+static bool change_alike(const struct sweep *sweep, const struct shape *model)
+{
+	for (const struct shape *at = sweep->shapes; at < sweep->shapes + sweep->count; at++) {
+		if (at->kind > SHAPE_SINGLE && !sweep_changes_alike(at, model))
+			return false;
+	}
+	return true;
+}
+
 static void print_setting(const struct shape *shape, bool brief, char text[FINDING_BYTES])
 {
 	if (*shape->label != '\0')
@@ -175,6 +188,16 @@ static struct outcome print_sweep(const struct sweep *sweep, char text[FINDING_B
 		shape_print_change(strongest, text);
 		APPEND(text, count == 2 ? " at either setting. " : " at any of the %zu settings. ",
 		       count);
+	} else if (count > 1 && change_alike(sweep, strongest)) {
+		APPEND(text, count == 2 ? "At both settings, " : "At all %zu settings, ", count);
+		sweep_print_metric(strongest->metric, text);
+		APPEND(text, " ");
+		shape_print_change(strongest, text);
+		for (size_t i = 0; i < 2; i++) {
+			APPEND(text, ". For %s: ", extremes[i]->label);
+			shape_print_values(extremes[i], extremes[i]->count > 2, text);
+		}
+		APPEND(text, ". ");
 	} else {
 		print_setting(strongest, count > 1 && strongest->count > 2, text);
 		if (other != strongest)
@@ -246,7 +269,7 @@ void findings_add_contrast(struct findings *findings, const struct comparison *c
 	const struct key *key = comparison->options->by.key;
 	const bool is_within = model->base->scope == scope;
 	struct contrast contrast = { findings, comparison, model, .across = 0 };
-	if (results->measured && is_within)
+	if (results->measured)
 		contrast.across = run_set_across(results, scope, factor_of_key(key));
 
 	char text[FINDING_BYTES] = "", scenarios[POINT_NAME_BYTES] = "";

@@ -179,9 +179,7 @@ static const struct metric *most_measured(const struct run_set *results, const s
 	return found;
 }
 
-/* An item's wait does not compare jobs of different lengths, and its median is 0 whenever most
- * items find an idle consumer. Returns the latency that completes an open loop's answer, or NULL.
- */
+/* An item's wait does not compare jobs of different lengths. Returns their latency, or NULL. */
 static const struct metric *second_of_open(const struct run_set *results, const struct shape *shape)
 {
 	const struct metric *const jobs[] = { metrics_find("job p99"),
@@ -192,8 +190,7 @@ static const struct metric *second_of_open(const struct run_set *results, const 
 		    shape->points->point->factors[work].number)
 			return most_measured(results, shape, jobs);
 	}
-	return shape->metric == metrics_find("item p50") ? metrics_find("item_latency_mean_ns")
-	                                                 : NULL;
+	return NULL;
 }
 
 /* Whether ${latency} speaks against the choice that ${rate} suggests, or decides an open one. */
@@ -272,8 +269,7 @@ static void print_group(struct writer *writer, const struct group *group, char t
 		print_several(writer, group, text);
 	} else {
 		APPEND(text, "%s%s", shape->label, *shape->label != '\0' ? ": " : "");
-		sweep_print(shape, shape->metric == metrics_find("item p50") && shape->numeric,
-		            text);
+		sweep_print(shape, false, text);
 		APPEND(text, ".");
 	}
 

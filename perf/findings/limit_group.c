@@ -11,6 +11,9 @@
 /* A smaller share of futile entries is not worth a mention. */
 #define FUTILE_MIN 0.1
 
+/* Nor is a network that takes a smaller share of the monitor's time. */
+#define NETWORK_MIN 0.3
+
 bool limit_group_matches(const struct point_limit *a, const struct point_limit *b)
 {
 	return a->resources == b->resources && isnan(a->excess) == isnan(b->excess) &&
@@ -31,6 +34,25 @@ static bool is_calling(const struct run_set *results, const struct run_set_point
 	return resources == 0;
 }
 
+bool limit_group_is_synced(const struct run_set_point *point)
+{
+	return strcmp(run_set_setting(point, "journal"), "full") == 0;
+}
+
+/* Whether round trips take much of a monitor's time. Each operation needs a handover, unless the
+ * monitor is lent, and a client that polls has other delays. */
+static bool is_distant(const struct run_set *results, const struct run_set_point *point)
+{
+	if (strcmp(run_set_setting(point, "engine"), "monitor") != 0 ||
+	    strcmp(run_set_setting(point, "lend"), "yes") == 0)
+		return false;
+	const double rtt_s = point->factors[factor_of_key(keys_named("rtt"))].number / 1e9;
+	const double monitors =
+	    fmax(point->factors[factor_of_key(keys_named("monitors"))].number, 1);
+	return rtt_s * run_set_column(results, point, "ops_per_second").median / monitors >=
+	       NETWORK_MIN;
+}
+
 void limit_group_add(struct limit_group *group, const struct run_set *results,
                      const struct run_set_point *point)
 {
@@ -39,6 +61,8 @@ void limit_group_add(struct limit_group *group, const struct run_set *results,
 		group->low = group->high = NAN;
 	}
 	group->calling += is_calling(results, point);
+	group->distant += is_distant(results, point);
+	group->synced += limit_group_is_synced(point);
 	group->low = fmin(group->low, point_limit_share(&point->limit));
 	group->high = fmax(group->high, point_limit_share(&point->limit));
 	group->futile =
@@ -78,6 +102,21 @@ static void print_share(const struct limit_group *group, char text[FINDING_BYTES
 	APPEND(text, "%.0f %%%s", high, is_demand ? "" : " busy");
 }
 
+static void print_causes(const struct limit_group *group, char text[FINDING_BYTES])
+{
+	const bool has_monitor = group->limit->resources & RESOURCE_BIT(RESOURCE_MONITOR);
+	const bool is_calling = group->calling == group->count;
+	if (is_calling)
+		APPEND(text, ", mostly waiting for calls to return");
+	if (has_monitor && group->distant == group->count)
+		APPEND(text, "; each handover takes a round trip");
+	if ((is_calling || has_monitor) && group->synced == group->count)
+		APPEND(text, "; each change waits for the journal's disk");
+	if (has_monitor && group->futile >= FUTILE_MIN)
+		APPEND(text, "; %s%.0f %% of the entries find the buffer full or empty",
+		       group->count > 1 ? "up to " : "", 100 * group->futile);
+}
+
 void limit_group_print(const struct limit_group *group, bool figures, char text[FINDING_BYTES])
 {
 	const unsigned resources = group->limit->resources;
@@ -88,11 +127,7 @@ void limit_group_print(const struct limit_group *group, bool figures, char text[
 	if (figures) {
 		APPEND(text, " (");
 		print_share(group, text);
-		if (group->calling == group->count)
-			APPEND(text, ", mostly waiting for calls to return");
-		if ((resources & RESOURCE_BIT(RESOURCE_MONITOR)) && group->futile >= FUTILE_MIN)
-			APPEND(text, "; %s%.0f %% of the entries find the buffer full or empty",
-			       group->count > 1 ? "up to " : "", 100 * group->futile);
+		print_causes(group, text);
 		APPEND(text, ")");
 	}
 	APPEND(text, ": %s", group->limit->remedy);

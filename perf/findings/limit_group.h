@@ -7,13 +7,18 @@
 struct limit_group {
 	const struct point_limit *limit; /* of its first point; NULL while it is empty */
 	size_t count;
-	size_t calling;   /* points whose limiting workers spend most of their time in calls */
+	/* The points at which the limiting workers spend most of their time in calls, at which the
+	 * network takes much of the monitor's time, and whose journal syncs each commit. */
+	size_t calling, distant, synced;
 	double low, high; /* of the utilisations */
 	double futile;    /* the highest share of futile entries into the monitors */
 };
 
 /* Whether two points belong to one group. */
 bool limit_group_matches(const struct point_limit *a, const struct point_limit *b);
+
+/* Whether every change at ${point} waits for a disk. */
+bool limit_group_is_synced(const struct run_set_point *point);
 
 void limit_group_add(struct limit_group *group, const struct run_set *results,
                      const struct run_set_point *point);

@@ -283,15 +283,16 @@ static bool has_setback(const struct judge *judge)
 	return false;
 }
 
-static void follow(const struct judge *judge)
+/* Find the shape of a numeric curve that changes. ${whole} compares its ends. */
+static void follow(const struct judge *judge, struct step whole)
 {
 	struct shape *shape = judge->shape;
 	const struct shape_point *best = shape_best(shape);
+	shape->tentative &= !(is_change(whole) && whole.established);
 	if (find_turn(judge, best) ||
 	    find_turn(judge, best == shape->lowest ? shape->highest : shape->lowest))
 		return;
 
-	const struct step whole = compare(judge, shape->first, shape->last);
 	shape->rises = whole.trend == TREND_UP;
 	if (!is_change(whole)) {
 		shape->kind = shape->tentative ? SHAPE_UNCLEAR : SHAPE_IRREGULAR;
@@ -318,9 +319,16 @@ void shape_find(struct shape *shape, const struct run_set *results,
 	if (count < 2)
 		return;
 
-	/* The compared points are selected by their values, so correct for all possible pairs. */
-	struct judge judge = { results, *options, shape };
-	judge.options.rules.alpha /= (double)curves * (double)count * (double)(count - 1) / 2;
+	/* Distributions with the same mean are categories. */
+	for (size_t i = 1; i < shape->count; i++)
+		shape->numeric &= shape->points[i - 1].number < shape->points[i].number;
+
+	/* The ends are fixed in advance. Other points are selected by their values, so their tests
+	 * are corrected for all possible pairs. */
+	struct judge ends = { results, *options, shape };
+	ends.options.rules.alpha /= (double)curves * (count > 2 ? 2 : 1);
+	struct judge judge = ends;
+	judge.options.rules.alpha /= (double)count * (double)(count - 1) / 2;
 
 	const struct step extremes = compare_extremes(&judge);
 	shape->tentative = is_change(extremes) && !extremes.established;
@@ -328,7 +336,7 @@ void shape_find(struct shape *shape, const struct run_set *results,
 		shape->kind =
 		    extremes.trend == TREND_LEVEL && is_flat(&judge) ? SHAPE_FLAT : SHAPE_UNCLEAR;
 	else if (shape->numeric)
-		follow(&judge);
+		follow(&judge, compare(&ends, shape->first, shape->last));
 	else
 		rank(&judge);
 }

@@ -12,16 +12,18 @@
 /* A sentence names at most this many points, and a curve has at most this many such sentences. */
 enum { NAMED_MAX = 3, LIMITS_MAX = 3 };
 
-/* Whether ${point} has the limit ${model} or, if that is NULL, any overload. */
-static bool has_limit(const struct shape_point *point, const struct point_limit *model)
+/* Whether ${point} has the limit of ${model} or, if that is NULL, any overload. */
+static bool has_limit(const struct shape_point *point, const struct run_set_point *model)
 {
 	const struct point_limit *limit = &point->point->limit;
 	if (model == NULL)
 		return limit->overloaded;
-	return limit->overloaded == model->overloaded && limit_group_matches(limit, model);
+	return limit->overloaded == model->limit.overloaded &&
+	       limit_group_matches(limit, &model->limit) &&
+	       limit_group_is_synced(point->point) == limit_group_is_synced(model);
 }
 
-static void print_list(const struct shape *shape, const struct point_limit *model, size_t count,
+static void print_list(const struct shape *shape, const struct run_set_point *model, size_t count,
                        char text[FINDING_BYTES])
 {
 	size_t named = 0;
@@ -39,8 +41,8 @@ static void print_list(const struct shape *shape, const struct point_limit *mode
 		APPEND(text, " and %zu more", count - named);
 }
 
-/* Describe the points with the limit ${model}, unless those are all. Returns their number. */
-static size_t print_where(const struct shape *shape, const struct point_limit *model,
+/* Describe the points with the limit of ${model}, unless those are all. Returns their number. */
+static size_t print_where(const struct shape *shape, const struct run_set_point *model,
                           char text[FINDING_BYTES])
 {
 	size_t count = 0, first = 0, last = 0;
@@ -79,13 +81,13 @@ struct explanation {
 	const struct shape *const *shapes; /* the first one stands for all */
 	size_t count;
 	bool figures;
-	const struct point_limit *named[LIMITS_MAX];
+	const struct run_set_point *named[LIMITS_MAX];
 	size_t named_count;
 	char *text;
 };
 
 static struct limit_group gather(const struct explanation *explanation,
-                                 const struct point_limit *model)
+                                 const struct run_set_point *model)
 {
 	struct limit_group group = { .count = 0 };
 	for (size_t k = 0; k < explanation->count; k++) {
@@ -107,27 +109,28 @@ static bool is_bottleneck(const struct point_limit *limit)
 /* Add a sentence on all points with the limit of ${point}, unless there already is one. */
 static void explain(struct explanation *explanation, const struct shape_point *point)
 {
-	const struct point_limit *model = &point->point->limit;
+	const struct run_set_point *model = point->point;
 	for (size_t i = 0; i < explanation->named_count; i++) {
 		if (has_limit(point, explanation->named[i]))
 			return;
 	}
-	if (explanation->named_count == LIMITS_MAX || !(is_bottleneck(model) || model->overloaded))
+	if (explanation->named_count == LIMITS_MAX ||
+	    !(is_bottleneck(&model->limit) || model->limit.overloaded))
 		return;
 	explanation->named[explanation->named_count++] = model;
 
 	char where[FINDING_BYTES] = "", *text = explanation->text;
 	print_where(explanation->shapes[0], model, where);
-	if (model->overloaded)
+	if (model->limit.overloaded)
 		APPEND(text, " The load was not sustained%s%s", *where != '\0' ? " " : "", where);
 	else if (*where != '\0')
 		APPEND(text, " %c%s, the limit is ", where[0] - 'a' + 'A', where + 1);
 	else
 		APPEND(text, " The limit is ");
 
-	if (is_bottleneck(model)) {
+	if (is_bottleneck(&model->limit)) {
 		const struct limit_group group = gather(explanation, model);
-		APPEND(text, "%s", model->overloaded ? "; the limit is " : "");
+		APPEND(text, "%s", model->limit.overloaded ? "; the limit is " : "");
 		limit_group_print(&group, explanation->figures, text);
 	}
 	APPEND(text, ".");
@@ -163,7 +166,7 @@ static void explain_categories(struct explanation *explanation)
 	     at++) {
 		size_t count = 0;
 		for (size_t i = 0; i < shape->count && is_bottleneck(&at->point->limit); i++)
-			count += has_limit(&shape->points[i], &at->point->limit);
+			count += has_limit(&shape->points[i], at->point);
 		if (count > max && !at->point->limit.overloaded) {
 			common = at;
 			max = count;

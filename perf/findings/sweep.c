@@ -189,7 +189,11 @@ const struct metric *sweep_metric(const struct run_set *results, const struct ru
 	bool is_shared = true;
 	for (size_t i = 0; i < scope->count; i++)
 		is_shared &= run_set_member(results, scope, i)->free_metric == shared;
-	return metrics.count > 0 && (metrics.named || !is_shared) ? metrics.topics[0][0] : shared;
+	if (metrics.count > 0 && (metrics.named || !is_shared))
+		return metrics.topics[0][0];
+
+	/* The median wait is almost 0 whenever most items find an idle consumer. */
+	return shared == metrics_find("item p50") ? metrics_find("item_latency_mean_ns") : shared;
 }
 
 bool sweep_changes_alike(const struct shape *a, const struct shape *b)
