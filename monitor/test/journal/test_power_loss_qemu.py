@@ -25,7 +25,7 @@ from runner import main, same, true
 
 CUTS = int(os.environ.get("CUTS", 3))
 SEED = int(os.environ.get("SEED", random.randrange(10**6)))
-BOOT_SECONDS = 600
+BOOT_SECONDS = max(600, runner.CASE_SECONDS)  # at low priority, the machine may get almost no CPU time
 MIN_ROUNDS, MAX_ROUNDS = 10, 30  # of the client, before its disk starts to fail
 REPORT = re.compile(r"@([\w-]+) (\w+) (\d+) (\d+) \.\r?\n")
 
