@@ -11,7 +11,7 @@
 #include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
 #include "perf/analysis/run_set.h"
-#include "perf/compare/comparison.h"
+#include "perf/compare/checks.h"
 #include "perf/results/csv_edit.h"
 #include "perf/results/samples_file.h"
 
@@ -63,17 +63,15 @@ static int merge_file(const struct merge *merge, const char *name)
  */
 static int keep_regression(const struct merge *merge, size_t index)
 {
-	char path[PATH_MAX], ignored[MERGE_ERROR_BYTES];
-	struct csv_table checks;
+	char path[PATH_MAX], ignored[RUN_SET_ERROR_BYTES];
+	struct checks checks;
 	bool regressed = false;
-	if (csv_read(files_path(merge->folders[index], COMPARISON_NAME, path), &checks, ignored,
-	             sizeof(ignored)) != 0)
-		return 0;
-	for (size_t row = 0; row < checks.rows; row++)
-		regressed |= *csv_read_cell(&checks, row, "by_key") == '\0' &&
-		             strcmp(csv_read_cell(&checks, row, "verdict"),
-		                    verdict_word(VERDICT_REGRESSED)) == 0;
-	csv_read_free(&checks);
+	(void)checks_read(files_path(merge->folders[index], COMPARISON_NAME, path), &checks,
+	                  ignored);
+	for (size_t row = 0; row < checks.count; row++)
+		regressed |=
+		    checks.all[row].verdict == VERDICT_REGRESSED && *checks.all[row].by_key == '\0';
+	checks_free(&checks);
 	return regressed ? append_file(merge, index, COMPARISON_NAME) : 0;
 }
 

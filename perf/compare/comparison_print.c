@@ -1,5 +1,4 @@
-/* comparison_print.c: the table for people, and the same for programs. Words carry the verdict. */
-#include <errno.h>
+/* comparison_print.c: the table of a comparison for the terminal. */
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -7,15 +6,11 @@
 
 #include "perf/analysis/point_name.h"
 #include "comparison.h"
-#include "perf/results/columns.h"
-#include "perf/results/csv_write.h"
-#include "perf/results/lower_bounds.h"
 #include "monitor/base/paragraph.h"
 #include "monitor/base/sentence.h"
 #include "perf/base/text_table.h"
 #include "perf/results/figure.h"
 #include "perf/machine/machine.h"
-#include "monitor/base/files.h"
 
 enum { SHORT_ID = 12, NOTES_MAX = 32 };
 
@@ -339,62 +334,4 @@ void comparison_print(const struct comparison *comparison, FILE *out)
 	print_legend(comparison, &notes, out);
 	if (is_by(comparison))
 		print_unpaired(comparison, out);
-}
-
-static void write_row(const struct comparison *comparison, const struct comparison_row *row,
-                      FILE *out)
-{
-	const struct evidence *evidence = &row->evidence;
-	const struct pair *pair = row->pair;
-	csv_write_first(out, comparison_point(pair)->scenario);
-	csv_write_text(out, (pair->base != NULL ? pair->base : pair->new)->id);
-	csv_write_text(out, pair->title);
-	csv_write_text(out, row->metric != NULL ? row->metric->name : "");
-	csv_write_text(out, row->metric != NULL ? metrics_unit(row->metric) : "");
-	csv_write_count(out, (int64_t)evidence->base_n);
-	csv_write_count(out, (int64_t)evidence->new_n);
-	csv_write_number(out, evidence->base_median);
-	csv_write_number(out, evidence->new_median);
-	csv_write_number(out, 1 + evidence->change);
-	csv_write_number(out, 1 + evidence->low);
-	csv_write_number(out, 1 + evidence->high);
-	csv_write_number(out, evidence->p);
-	csv_write_number(out, evidence->p_corrected);
-	csv_write_number(out, evidence->noise_floor);
-	csv_write_number(out, comparison->options->rules.threshold);
-	csv_write_text(out, comparison_word(comparison, row->verdict));
-	csv_write_text(out, row->reason);
-	csv_write_number(out, evidence->p_separated);
-	csv_write_text(out, is_by(comparison) ? comparison->options->by.key->name : "");
-	csv_write_text(out, pair->base_value);
-	csv_write_text(out, pair->new_value);
-	csv_write_text(out, pair->new != NULL ? pair->new->id : "");
-	csv_write_number(out, evidence->p_trimmed);
-	csv_write_number(out, evidence->p_suite);
-	char bounds[COLUMNS_CELL_BYTES] = "";
-	for (size_t side = 0; side < 2; side++) {
-		if (is_lower_bound(row, side))
-			lower_bounds_add(bounds, side == 0 ? "base_median" : "new_median");
-	}
-	csv_write_text(out, bounds);
-	csv_write_text(out, isnan(evidence->change) ? "" : verdict_method(evidence->method));
-	csv_write_count(out, (int64_t)evidence->pairs);
-	csv_write_end(out);
-}
-
-void comparison_write(const struct comparison *comparison, FILE *out)
-{
-	columns_write_header(COMPARISON_NAME, out);
-	for (size_t i = 0; i < comparison->count; i++)
-		write_row(comparison, &comparison->rows[i], out);
-}
-
-int comparison_write_file(const struct comparison *comparison, const char *path,
-                          char error[RUN_SET_ERROR_BYTES])
-{
-	FILE *file = fopen(path, "we");
-	if (file == NULL)
-		return files_explain(errno, path, error, RUN_SET_ERROR_BYTES);
-	comparison_write(comparison, file);
-	return csv_write_close(file, path, error, RUN_SET_ERROR_BYTES);
 }

@@ -7,7 +7,7 @@
 #include "findings.h"
 #include "monitor/base/sentence.h"
 #include "perf/analysis/point_name.h"
-#include "perf/compare/comparison.h"
+#include "perf/compare/checks.h"
 
 /* Set the ${size} of the newest finding of ${kind}, and move that finding before smaller ones. */
 void findings_rank(struct findings *findings, enum finding_kind kind, double size);
@@ -81,17 +81,6 @@ size_t findings_count_missing(const struct run_set *results);
 void findings_add_shards(struct findings *findings);
 void findings_add_lost_histograms(struct findings *findings);
 void findings_add_merged_plans(struct findings *findings);
-
-/* A row of a comparison of two builds, whether it was just made or read from comparison.csv. */
-struct check {
-	char point[POINT_NAME_BYTES];
-	const struct metric *metric; /* NULL: the row is about the whole point */
-	enum verdict verdict;
-	double medians[2]; /* the baseline's median, then the new one */
-	bool at_least[2];
-	double change, low, high, threshold; /* relative: 0.05 is 5 % more */
-	const char *reason;
-};
 
 void findings_add_checks(struct findings *findings, const struct check *checks, size_t count);
 

@@ -6,37 +6,13 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "perf/results/lower_bounds.h"
 #include "perf/results/manifest.h"
 #include "perf/compare/conditions.h"
-
-static void read_check(const struct csv_table *table, size_t row, struct check *check)
-{
-	static const char *const sides[] = { "base_median", "new_median" };
-	*check = (struct check){ .metric = metrics_find(csv_read_cell(table, row, "metric")),
-		                 .change = csv_read_value(table, row, "change_ratio") - 1,
-		                 .low = csv_read_value(table, row, "ci_low") - 1,
-		                 .high = csv_read_value(table, row, "ci_high") - 1,
-		                 .threshold = csv_read_value(table, row, "threshold_ratio"),
-		                 .reason = csv_read_cell(table, row, "reason") };
-	point_name_join(csv_read_cell(table, row, "scenario"), csv_read_cell(table, row, "point"),
-	                check->point);
-	while (check->verdict < VERDICT_MISSING &&
-	       strcmp(verdict_word(check->verdict), csv_read_cell(table, row, "verdict")) != 0)
-		check->verdict++;
-	if (strcmp(csv_read_cell(table, row, "verdict"), VERDICT_NOT_SLOWER) == 0)
-		check->verdict = VERDICT_EQUIVALENT;
-	for (size_t i = 0; i < 2; i++) {
-		check->medians[i] = csv_read_value(table, row, sides[i]);
-		check->at_least[i] =
-		    lower_bounds_lists(csv_read_cell(table, row, LOWER_BOUNDS_COLUMN), sides[i]);
-	}
-}
 
 static void add_stored_comparison(struct findings *findings)
 {
 	char path[PATH_MAX], error[RUN_SET_ERROR_BYTES];
-	struct csv_table table;
+	struct checks checks;
 	if (access(run_set_beside(&findings->results, COMPARISON_NAME, path), F_OK) != 0) {
 		if (run_set_is_against(&findings->results) && findings->results.runs_ok > 0)
 			findings_add(findings, FINDING_UNDECIDED,
@@ -44,20 +20,12 @@ static void add_stored_comparison(struct findings *findings)
 			             "--resume`.");
 		return;
 	}
-	if (csv_read(path, &table, error, sizeof(error)) != 0) {
+	if (checks_read(path, &checks, error) != 0)
 		findings_add(findings, FINDING_UNDECIDED, "Cannot read the stored comparison: %s",
 		             error);
-		return;
-	}
-	struct check *checks = calloc(table.rows + 1, sizeof(*checks));
-	findings->no_memory |= checks == NULL;
-	if (checks != NULL && table.rows > 0 && *csv_read_cell(&table, 0, "by_key") == '\0') {
-		for (size_t row = 0; row < table.rows; row++)
-			read_check(&table, row, &checks[row]);
-		findings_add_checks(findings, checks, table.rows);
-	}
-	free(checks);
-	csv_read_free(&table);
+	else if (checks.count > 0 && *checks.all->by_key == '\0')
+		findings_add_checks(findings, checks.all, checks.count);
+	checks_free(&checks);
 }
 
 static void add_warning(const char *name, const char *value, void *findings)
@@ -128,31 +96,16 @@ void findings_of_comparison(struct findings *findings, const struct comparison *
 		add_stored_comparison(findings);
 		return;
 	}
-	struct check *checks = calloc(comparison->count + 1, sizeof(*checks));
-	findings->no_memory |= checks == NULL;
-	if (checks == NULL)
+
+	struct checks checks;
+	if (checks_of(comparison, &checks) != 0) {
+		findings->no_memory = true;
 		return;
-	for (size_t i = 0; i < comparison->count; i++) {
-		const struct comparison_row *row = &comparison->rows[i];
-		const struct evidence *evidence = &row->evidence;
-		checks[i] =
-		    (struct check){ .metric = row->metric,
-			            .verdict = row->verdict,
-			            .medians = { evidence->base_median, evidence->new_median },
-			            .at_least = { row->spreads[0].ceiling.median > 0,
-			                          row->spreads[1].ceiling.median > 0 },
-			            .change = evidence->change,
-			            .low = evidence->low,
-			            .high = evidence->high,
-			            .threshold = comparison->options->rules.threshold,
-			            .reason = row->reason };
-		point_name_join(comparison_point(row->pair)->scenario, row->pair->title,
-		                checks[i].point);
 	}
-	findings_add_checks(findings, checks, comparison->count);
+	findings_add_checks(findings, checks.all, checks.count);
 	if (comparison->separate)
 		add_separate_suites(findings, comparison);
-	free(checks);
+	checks_free(&checks);
 }
 
 void findings_free(struct findings *findings)

@@ -3,6 +3,7 @@
 
 #include <inttypes.h>
 #include <math.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include <csv.h>
@@ -11,6 +12,8 @@
 #include "monitor/base/sentence.h"
 
 enum { NUMBER_BYTES = 32 };
+
+#define NUMBER_FORMAT "%.9g"
 
 void csv_write_first(FILE *file, const char *text)
 {
@@ -28,12 +31,19 @@ void csv_write_cell(FILE *file, bool first, const char *text)
 	(first ? csv_write_first : csv_write_text)(file, text);
 }
 
+double csv_write_rounded(double value)
+{
+	char text[NUMBER_BYTES];
+	sentence(text, sizeof(text), NUMBER_FORMAT, value);
+	return isfinite(value) ? strtod(text, NULL) : NAN;
+}
+
 /* The program never leaves the C locale. */
 void csv_write_number(FILE *file, double value)
 {
 	char text[NUMBER_BYTES] = "";
 	if (isfinite(value))
-		sentence(text, sizeof(text), "%.9g", value);
+		sentence(text, sizeof(text), NUMBER_FORMAT, value);
 	csv_write_text(file, text);
 }
 

@@ -31,4 +31,7 @@ int csv_write_whole(const char *path, csv_writer *write, void *context, char *er
  * sentence in ${error}, if not all of it is there. */
 int csv_write_close(FILE *file, const char *path, char *error, size_t room);
 
+/* The value that a reader gets from csv_write_number(): rounded, or NAN for an empty cell. */
+double csv_write_rounded(double value);
+
 #endif

@@ -4,9 +4,7 @@
 #include <cjson/cJSON.h>
 #include <errno.h>
 #include <stdlib.h>
-#include <sys/mman.h>
 #include <sys/param.h>
-#include <unistd.h>
 
 #include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
@@ -65,63 +63,45 @@ static void print_text(const struct compare_request *request, const struct compa
 	comparison_print_sides(comparison, stdout);
 }
 
-/* Get the cells of comparison.csv, which may not be stored anywhere. */
-static int tabulate(const struct comparison *comparison, struct csv_table *table,
-                    char error[RUN_SET_ERROR_BYTES])
-{
-	char path[PATH_MAX];
-	const int fd = memfd_create(COMPARISON_NAME, MFD_CLOEXEC);
-	if (fd < 0)
-		return files_explain(errno, COMPARISON_NAME, error, RUN_SET_ERROR_BYTES);
-	sentence(path, sizeof(path), "/proc/self/fd/%d", fd);
-	int failure = comparison_write_file(comparison, path, error);
-	if (failure == 0)
-		failure = csv_read(path, table, error, RUN_SET_ERROR_BYTES);
-	close(fd);
-	return failure;
-}
-
 static int print_markdown(const struct comparison *comparison, const struct findings *findings,
-                          const struct csv_table *table)
+                          const struct checks *checks)
 {
 	const struct verdict_rules *rules = &comparison->options->rules;
-	const size_t rows = MIN(table->rows, MARKDOWN_ROWS_MAX);
+	const size_t rows = MIN(checks->count, MARKDOWN_ROWS_MAX);
 	struct text_table cells = { 0 };
 	if (comparison->options->by.key == NULL)
 		printf("### Performance: %s\n", findings_verdict(findings));
 	show_notes_findings(findings, SHOW_LEAD, "", TEXT_TABLE_MARKDOWN, stdout);
 	fputc('\n', stdout);
-	show_comparison_rows(table, rows, true, &cells);
+	show_comparison_rows(checks, rows, true, &cells);
 	const int failure = text_table_print(&cells, TEXT_TABLE_MARKDOWN, stdout);
 	text_table_free(&cells);
-	if (rows < table->rows)
+	if (rows < checks->count)
 		printf("\nThe table has the first %zu of the %zu rows of " COMPARISON_NAME ".\n",
-		       rows, table->rows);
+		       rows, checks->count);
 	show_notes_findings(findings, SHOW_REST, "", TEXT_TABLE_MARKDOWN, stdout);
 	printf("\nBase and new are medians. The threshold is %g %%, and alpha is %g.\n",
 	       100 * rules->threshold, rules->alpha);
 	return failure;
 }
 
-static bool add_check(cJSON *checks, const struct csv_table *table, size_t row)
+static bool add_check(cJSON *array, const struct check *check)
 {
 	const struct column_file file = columns_file_find(COMPARISON_NAME);
-	cJSON *check = cJSON_CreateObject();
-	bool ok = cJSON_AddItemToArray(checks, check);
+	cJSON *object = cJSON_CreateObject();
+	bool ok = cJSON_AddItemToArray(array, object);
 	for (size_t i = 0; i < file.count && ok; i++) {
 		const char *name = file.columns[i].name;
 		if (file.columns[i].type == COLUMN_TEXT)
-			ok = cJSON_AddStringToObject(check, name,
-			                             csv_read_cell(table, row, name)) != NULL;
+			ok = cJSON_AddStringToObject(object, name, checks_text(check, i)) != NULL;
 		else
-			ok = cJSON_AddNumberToObject(check, name,
-			                             csv_read_value(table, row, name)) != NULL;
+			ok = cJSON_AddNumberToObject(object, name, checks_number(check, i)) != NULL;
 	}
 	return ok;
 }
 
 static int print_json(const struct comparison *comparison, const struct findings *findings,
-                      const struct csv_table *table)
+                      const struct checks *checks)
 {
 	cJSON *root = cJSON_CreateObject();
 	const cJSON *verdict =
@@ -129,10 +109,10 @@ static int print_json(const struct comparison *comparison, const struct findings
 	        ? cJSON_AddNullToObject(root, "verdict")
 	        : cJSON_AddStringToObject(root, "verdict", findings_verdict(findings));
 	bool ok = verdict != NULL && findings_add_to_json(findings, root);
-	cJSON *checks = cJSON_AddArrayToObject(root, "checks");
-	ok &= checks != NULL;
-	for (size_t row = 0; row < table->rows && ok; row++)
-		ok = add_check(checks, table, row);
+	cJSON *array = cJSON_AddArrayToObject(root, "checks");
+	ok &= array != NULL;
+	for (size_t row = 0; row < checks->count && ok; row++)
+		ok = add_check(array, &checks->all[row]);
 	char *text = ok ? cJSON_Print(root) : NULL;
 	cJSON_Delete(root);
 	if (text == NULL)
@@ -145,7 +125,6 @@ static int print_json(const struct comparison *comparison, const struct findings
 int compare_output(const struct compare_request *request, const struct comparison *comparison,
                    struct findings *findings, char error[RUN_SET_ERROR_BYTES])
 {
-	struct csv_table table = { 0 };
 	if (request->format == TEXT_TABLE_CSV) {
 		comparison_write(comparison, stdout);
 		return 0;
@@ -157,11 +136,12 @@ int compare_output(const struct compare_request *request, const struct compariso
 		print_text(request, comparison, findings);
 		return 0;
 	}
-	int failure = tabulate(comparison, &table, error);
-	if (failure != 0)
-		return failure;
-	failure = (request->format == TEXT_TABLE_JSON ? print_json : print_markdown)(
-	    comparison, findings, &table);
-	csv_read_free(&table);
+
+	struct checks checks;
+	int failure = checks_of(comparison, &checks);
+	if (failure == 0)
+		failure = (request->format == TEXT_TABLE_JSON ? print_json : print_markdown)(
+		    comparison, findings, &checks);
+	checks_free(&checks);
 	return files_explain(failure, "cannot print the comparison", error, RUN_SET_ERROR_BYTES);
 }

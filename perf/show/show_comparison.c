@@ -3,48 +3,31 @@
 
 #include <limits.h>
 #include <math.h>
+#include <string.h>
 
-#include "perf/analysis/point_name.h"
-#include "perf/analysis/metrics.h"
-#include "perf/results/lower_bounds.h"
+#include "perf/results/csv_write.h"
 #include "show_metrics.h"
-#include "perf/compare/verdict.h"
 
-/* A ratio, where 1 is no change, in percent. */
-static double percent(const struct csv_table *table, size_t row, const char *column)
+/* Figures are rounded as in the file, so that a new and a stored comparison look the same. */
+static double percent(double change)
 {
-	return 100 * (csv_read_value(table, row, column) - 1);
+	return 100 * (csv_write_rounded(1 + change) - 1);
 }
 
-/* A median in the unit of its row. */
-static void add_median(struct text_table *cells, const struct csv_table *table, size_t row,
-                       const char *column)
+static void add_row(struct text_table *cells, const struct check *check)
 {
-	double value = csv_read_value(table, row, column);
-	char name[SHOW_METRICS_CELL_BYTES] = "";
+	const double change = percent(check->change);
+	const double low = percent(check->low), high = percent(check->high);
 
-	if (!isnan(value))
-		show_metrics_value(csv_read_cell(table, row, "metric"), value, true, name);
-	text_table_format_cell(
-	    cells, "%s%s",
-	    lower_bounds_lists(csv_read_cell(table, row, LOWER_BOUNDS_COLUMN), column) ? ">" : "",
-	    name);
-}
-
-static void add_row(struct text_table *cells, const struct csv_table *table, size_t row)
-{
-	double change = percent(table, row, "change_ratio");
-	double low = percent(table, row, "ci_low"), high = percent(table, row, "ci_high");
-
-	const struct metric *metric = metrics_find(csv_read_cell(table, row, "metric"));
-	char point[POINT_NAME_BYTES];
-
-	point_name_join(csv_read_cell(table, row, "scenario"), csv_read_cell(table, row, "point"),
-	                point);
-	text_table_cell(cells, point);
-	text_table_cell(cells, metric ? metric->label : csv_read_cell(table, row, "metric"));
-	add_median(cells, table, row, "base_median");
-	add_median(cells, table, row, "new_median");
+	text_table_cell(cells, check->point);
+	text_table_cell(cells, check->metric ? check->metric->label : check->metric_name);
+	for (size_t side = 0; side < 2; side++) {
+		const double median = csv_write_rounded(check->medians[side]);
+		char text[SHOW_METRICS_CELL_BYTES] = "";
+		if (!isnan(median))
+			show_metrics_value(check->metric_name, median, true, text);
+		text_table_format_cell(cells, "%s%s", check->at_least[side] ? ">" : "", text);
+	}
 	if (isnan(change))
 		text_table_cell(cells, "");
 	else
@@ -55,14 +38,18 @@ static void add_row(struct text_table *cells, const struct csv_table *table, siz
 		text_table_format_cell(cells, "[%+.1f, +inf]", low);
 	else
 		text_table_format_cell(cells, "[%+.1f, %+.1f]", low, high);
-	text_table_cell(cells, csv_read_cell(table, row, "verdict"));
+	text_table_cell(cells, check->word);
 }
 
-void show_comparison_rows(const struct csv_table *table, size_t rows, bool with_reasons,
+void show_comparison_rows(const struct checks *checks, size_t rows, bool with_reasons,
                           struct text_table *cells)
 {
 	/* The level of a sequential interval depends on alpha and on the number of checks. */
-	const char *interval = verdict_file_is_sequential(table) ? "interval" : "95 % CI";
+	const char *interval = "95 % CI";
+	for (size_t row = 0; row < checks->count; row++) {
+		if (strcmp(checks->all[row].method, verdict_method(METHOD_SEQUENTIAL)) == 0)
+			interval = "interval";
+	}
 	const struct heading {
 		const char *text;
 		bool left;
@@ -75,9 +62,9 @@ void show_comparison_rows(const struct csv_table *table, size_t rows, bool with_
 	if (with_reasons)
 		text_table_heading(cells, "reason", true);
 	for (size_t row = 0; row < rows; row++) {
-		add_row(cells, table, row);
+		add_row(cells, &checks->all[row]);
 		if (with_reasons)
-			text_table_cell(cells, csv_read_cell(table, row, "reason"));
+			text_table_cell(cells, checks->all[row].reason);
 	}
 }
 
@@ -85,13 +72,12 @@ int show_comparison(const struct run_set *results, bool with_reasons, struct tex
                     char error[RUN_SET_ERROR_BYTES])
 {
 	char path[PATH_MAX];
-	struct csv_table table;
+	struct checks checks;
 
-	const int failure = csv_read(run_set_beside(results, COMPARISON_NAME, path), &table, error,
-	                             RUN_SET_ERROR_BYTES);
-	if (failure)
-		return failure;
-	show_comparison_rows(&table, table.rows, with_reasons, cells);
-	csv_read_free(&table);
-	return 0;
+	const int failure =
+	    checks_read(run_set_beside(results, COMPARISON_NAME, path), &checks, error);
+	if (failure == 0)
+		show_comparison_rows(&checks, checks.count, with_reasons, cells);
+	checks_free(&checks);
+	return failure;
 }

@@ -2,16 +2,16 @@
 #ifndef PERF_SHOW_COMPARISON_H
 #define PERF_SHOW_COMPARISON_H
 
-#include "perf/analysis/run_set.h"
 #include "perf/base/text_table.h"
+#include "perf/compare/checks.h"
 
 /* Fill ${table} with a row for each point and metric of the comparison beside the results. Errors:
  * as csv_read, with a sentence in ${error}; ENOENT where there is none. */
 int show_comparison(const struct run_set *results, bool with_reasons, struct text_table *table,
                     char error[RUN_SET_ERROR_BYTES]);
 
-/* The same for the first ${rows} of a comparison that has been read. */
-void show_comparison_rows(const struct csv_table *table, size_t rows, bool with_reasons,
+/* The same for the first ${rows} of ${checks}. */
+void show_comparison_rows(const struct checks *checks, size_t rows, bool with_reasons,
                           struct text_table *cells);
 
 #endif

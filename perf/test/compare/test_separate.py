@@ -3,7 +3,7 @@ import json
 import re
 from pathlib import Path
 
-from checking import folder, in_folder, unwrapped
+from checking import folder, in_folder, table_rows, unwrapped
 from runner import main, same
 from stored_runs import checks, store, tool
 
@@ -93,6 +93,17 @@ def test_json_starts_with_the_verdict_and_has_typed_cells():
     same((next(iter(answer.items())), check["scenario"], check["base_n"], check["ci_low"]), (("verdict", "FAIL"), "007", 8, None))
     assert check["reason"].endswith(TEXT), check
     tool("compare", "--format", "json", "-o", "-", "a", "b", code=2)
+
+
+def test_every_format_has_the_figures_of_the_stored_file():
+    # The change rounds to +6.3 %, but the file's nine digits give +6.2 %.
+    base, new = suite("a"), suite("b", 1.0625 + 1e-11)
+    printed = table_rows(tool("compare", "--no-plots", "--format", "md", base, new))
+    same(printed, table_rows(tool("show", "--format", "md", f"{new}/comparison.csv")))
+    same(printed[0]["change"], "+6.2 %")
+    row, = checks(base, new)
+    check, = json.loads(tool("compare", "--no-plots", "--format", "json", base, new))["checks"]
+    same(check, {name: cell if isinstance(check[name], str) else float(cell) if cell else None for name, cell in row.items()})
 
 
 if __name__ == "__main__":
