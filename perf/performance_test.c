@@ -87,6 +87,8 @@ static int unknown_verb(const char *name)
 	fprintf(stderr, "performance_test: unknown subcommand \"%s\"", name);
 	if (fnmatch("*.ini", name, 0) == 0)
 		fprintf(stderr, "; did you mean run %s?\n", name);
+	else if (strcmp(name, "demo") == 0)
+		fputs("; the animated demo is the program producer_consumer\n", stderr);
 	else if (meant != NULL)
 		fprintf(stderr, "; did you mean %s?\n", meant);
 	else

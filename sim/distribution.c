@@ -6,6 +6,7 @@
  */
 #include "distribution.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <math.h>
@@ -256,6 +257,16 @@ static int read_character(const char **text, char expected, char *error, size_t 
 	return 0;
 }
 
+static int refuse_name(const char *text, char *error, size_t room_bytes)
+{
+	text = skip_blanks(text);
+	snprintf(error, room_bytes,
+	         "unknown distribution '%.*s'; use exp(MEAN), uniform(MIN, MAX) or lognormal(MEAN, "
+	         "STANDARD_DEVIATION)",
+	         (int)strcspn(text, "( \t"), text);
+	return EINVAL;
+}
+
 int distribution_parse(const char *text, struct distribution *distribution, char *error,
                        size_t room_bytes)
 {
@@ -268,6 +279,8 @@ int distribution_parse(const char *text, struct distribution *distribution, char
 		read.kind = DISTRIBUTION_EXPONENTIAL;
 	else if (read_call(&text, "lognormal"))
 		read.kind = DISTRIBUTION_LOGNORMAL;
+	else if (isalpha((unsigned char)*skip_blanks(text)) && strchr(text, '(') != NULL)
+		return refuse_name(text, error, room_bytes);
 	if ((result = read_duration(&text, DISTRIBUTION_MAX_NS, &read.low_ns, error, room_bytes)) !=
 	    0)
 		return result;

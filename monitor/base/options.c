@@ -161,7 +161,7 @@ static void list_options(const struct option_row *rows, struct option *longs, ch
 	}
 }
 
-static int read_option(struct option_parser *parser, int found)
+static int read_option(struct option_parser *parser, int found, char **argv)
 {
 	for (int i = 0; parser->rows[i].help != NULL; i++)
 		if (found == FIRST_ROW + i || found == parser->rows[i].letter) {
@@ -172,6 +172,8 @@ static int read_option(struct option_parser *parser, int found)
 	if (parser->take_operand != NULL && optopt != 0 && optopt < FIRST_ROW)
 		return options_refuse(parser,
 		                      "put \"--\" before an argument that starts with \"-\"");
+	if (parser->hint != NULL && optopt == 0)
+		parser->hint(argv[optind - 1]);
 	return suggest_help(parser);
 }
 
@@ -212,7 +214,7 @@ int options_read(struct option_parser *parser, int argc, char **argv)
 	optind = 0; /* discard the state of an earlier parse */
 	while (status < 0 && (found = getopt_long(argc, argv, shorts, longs, NULL)) != -1)
 		if (found != OPERAND)
-			status = read_option(parser, found);
+			status = read_option(parser, found, argv);
 		else if (!parser->take_operand(parser->target, optarg))
 			break;
 	parser->operands = argv + optind;

@@ -48,6 +48,8 @@ struct option_parser {
 	/* If set, gets each operand in order, until "--" or until it returns false. The remaining
 	 * arguments are not parsed, and are left in ${operands}. */
 	bool (*take_operand)(void *target, char *operand);
+	/* If set, may print a hint after the error about the unknown long ${option}. */
+	void (*hint)(const char *option);
 
 	/* Set by the parser before it calls an option_reader: */
 	const struct option_row *row;

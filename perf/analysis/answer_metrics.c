@@ -5,6 +5,7 @@
 
 #include "free_metric.h"
 #include "monitor/base/sentence.h"
+#include "perf/results/columns.h"
 
 int answer_metrics_read(const char *text, struct answer_metrics *metrics, char *error, size_t room)
 {
@@ -14,6 +15,12 @@ int answer_metrics_read(const char *text, struct answer_metrics *metrics, char *
 		const size_t length = strcspn(text, ",");
 		sentence(name, sizeof(name), "%.*s", (int)length, text);
 		const struct metric *metric = metrics_find(name);
+		if (metric == NULL && columns_find_printed(name) != NULL)
+			return sentence(error, room,
+			                "answer_metrics: the answer cannot compare \"%s\"; use it "
+			                "in expect or show --metric, or choose from the first list "
+			                "of `performance_test help metrics`",
+			                name);
 		if (metric == NULL)
 			return sentence(error, room,
 			                "answer_metrics: unknown metric \"%s\"; see "

@@ -356,16 +356,54 @@ static int settle_shard(const struct option_parser *parser, struct campaign_opti
 	    options->resume, given.index, given.count);
 }
 
+static void suggest_set(const char *option)
+{
+	char name[KEYS_NAME_BYTES];
+	option += strspn(option, "-");
+	sentence(name, sizeof(name), "%.*s", (int)strcspn(option, "="), option);
+	for (char *dash = name; (dash = strchr(dash, '-')) != NULL;)
+		*dash = '_';
+	if (keys_named(name) != NULL || keys_find(KEY_OF_SUITE, name) != NULL)
+		fprintf(stderr, "%s is a key; use --set %s=VALUE.\n", name, name);
+}
+
+/* Without quotes, the shell turns the unit in `--set duration=1 s` into an operand. */
+static int check_quotes(const struct option_parser *parser, const struct arguments *arguments,
+                        const char *operand)
+{
+	char path[PATH_MAX];
+	if (access(operand, F_OK) == 0 || find_shipped(operand, path))
+		return OPTIONS_CONTINUE;
+
+	for (size_t i = 0; i < arguments->override_count; i++) {
+		char whole[KEYS_TEXT_BYTES], ignored[KEYS_SENTENCE_BYTES];
+		struct key_value value;
+		sentence(whole, sizeof(whole), "%s %s", arguments->overrides[i], operand);
+		char *text = whole;
+		const struct key *key = keys_named(strsep(&text, "="));
+		if (key == NULL || text == NULL || !keys_is_numeric(key))
+			continue;
+		if (keys_read(key, text, &value, ignored) == 0)
+			return options_refuse(parser,
+			                      "a value with a space needs quotes: --set %s=\"%s\"",
+			                      key->name, text);
+	}
+	return OPTIONS_CONTINUE;
+}
+
 /* Returns -1 to go on, else the exit code. */
 static int read_arguments(int argc, char **argv, const struct option_row *rows,
                           struct arguments *arguments)
 {
-	struct option_parser parser = { argv[0], rows, arguments, .has_operands = true };
+	struct option_parser parser = { argv[0], rows, arguments, .has_operands = true,
+		                        .hint = suggest_set };
 	int code = options_read(&parser, argc, argv);
 	if (code < 0 && rows == verb_run_options)
 		code = run_against_settle(&parser, &arguments->against, &arguments->campaign);
 	if (code < 0)
 		code = settle_shard(&parser, &arguments->campaign);
+	for (int i = 0; code < 0 && i < parser.operand_count; i++)
+		code = check_quotes(&parser, arguments, parser.operands[i]);
 	if (code >= 0)
 		return code;
 	arguments->files = parser.operands;
@@ -441,7 +479,11 @@ static int load(const char *file, const struct arguments *arguments, struct job 
 		        job->suite != NULL ? job->suite->trace_advice : "");
 		if (is_directory)
 			fputs("Name a scenario file (*.ini) instead of a directory.\n", stderr);
-		if (unknown_name)
+		char meant[PATH_MAX];
+		sentence(meant, sizeof(meant), "%s.ini", file);
+		if (access(file, F_OK) != 0 && access(meant, F_OK) == 0)
+			fprintf(stderr, "Did you mean %s?\n", meant);
+		else if (unknown_name)
 			list_shipped();
 		return failure;
 	}

@@ -89,7 +89,8 @@ const char *verbs_results(const struct option_parser *parser)
 {
 	if (parser->operand_count <= 1)
 		return parser->operand_count == 1 ? parser->operands[0] : verbs_latest();
-	options_refuse(parser, "too many arguments: expected one run directory or CSV file");
+	options_refuse(parser, "too many arguments: expected one run directory or CSV file; to "
+	                       "combine several, use `performance_test merge` first");
 	return NULL;
 }
 

@@ -12,7 +12,7 @@
 #include "perf/results/figure.h"
 #include "perf/machine/machine.h"
 
-enum { SHORT_ID = 12, NOTES_MAX = 32 };
+enum { SHORT_ID = 12, NOTES_MAX = 32, SCREEN_ROWS = 20, MARK_INDENT = 4 };
 
 /* Reasons are too long for the table, and many rows share one, so rows refer to them by number. */
 struct notes {
@@ -173,6 +173,33 @@ static void print_pair(const struct pair *pair, FILE *out)
 		paragraph_print(out, "", 2, "%s", pair->remark);
 }
 
+static void print_estimate_key(int indent, FILE *out)
+{
+	paragraph_print(out, "", indent, "~N: a verdict probably needs about N runs per side");
+}
+
+/* The marks that have been explained within the table. */
+struct explained {
+	bool estimate;
+	size_t notes;
+};
+
+/* Explain the marks that first appear in the rows from ${first} to ${last}. */
+static void explain_marks(const struct comparison_row *first, const struct comparison_row *last,
+                          const struct notes *notes, struct explained *explained, FILE *out)
+{
+	for (const struct comparison_row *row = first; row <= last; row++) {
+		if (row->runs_needed > 0 && !explained->estimate)
+			print_estimate_key(MARK_INDENT, out);
+		explained->estimate |= row->runs_needed > 0;
+
+		const size_t next = explained->notes;
+		if (next < notes->count && notes->texts[next] == own_reason(row))
+			paragraph_print(out, "", MARK_INDENT, "(%zu) %s", ++explained->notes,
+			                notes->texts[next]);
+	}
+}
+
 /* Each point has a line of its own, so that its name takes no width from the numbers. */
 static void print_rows(const struct comparison *comparison, struct notes *notes, FILE *out)
 {
@@ -182,15 +209,23 @@ static void print_rows(const struct comparison *comparison, struct notes *notes,
 		return;
 	}
 	const char *line = print_line(text, out);
+	const struct comparison_row *first = NULL;
+	struct explained explained = { .notes = 0 };
 	for (size_t i = 0; i < comparison->count; i++) {
 		const struct comparison_row *row = &comparison->rows[i];
-		if (i == 0 || row->pair != row[-1].pair)
+		if (first == NULL || row->pair != first->pair) {
+			first = row;
 			print_pair(row->pair, out);
+		}
 		if (row->metric != NULL)
 			line = print_line(line, out);
 		else
 			paragraph_print(out, "", 2, "%s: %s", word_of(comparison, row->verdict),
 			                row->reason);
+
+		const bool legend_is_far = comparison->count - i > SCREEN_ROWS;
+		if (legend_is_far && row[1].pair != row->pair)
+			explain_marks(first, row, notes, &explained, out);
 	}
 	free(text);
 }
@@ -310,7 +345,7 @@ static void print_legend(const struct comparison *comparison, const struct notes
 		fputs(">: a lower bound; operations were skipped, unfinished or out of range\n",
 		      out);
 	if (estimates)
-		fputs("~N: a verdict probably needs about N runs per side\n", out);
+		print_estimate_key(0, out);
 	for (size_t i = 0; i < notes->count; i++)
 		paragraph_print(out, "", 0, "(%zu) %s", i + 1, notes->texts[i]);
 }

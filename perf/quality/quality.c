@@ -140,10 +140,15 @@ static void judge_load(const struct quality_facts *facts, struct quality *qualit
 		quality_suspect(quality, QUALITY_RATE,
 		                "rate: only %.3g %% of the target rate was achieved (%s)",
 		                100 * facts->rate_achieved_ratio, remedy(items, quality));
-	if (fabs(facts->littles_law_ratio - 1) > QUALITY_LITTLE_MAX)
+	if (1 - facts->littles_law_ratio > QUALITY_LITTLE_MAX)
 		quality_suspect(quality, QUALITY_GENERATOR,
-		                "generator: the timed operations and the pauses account for %.3g "
-		                "%% of the workers' time instead of 100 %%",
+		                "generator: the workers lost %.0f %% of their time between "
+		                "operations, so the system may be faster than measured",
+		                100 * (1 - facts->littles_law_ratio));
+	if (facts->littles_law_ratio - 1 > QUALITY_LITTLE_MAX)
+		quality_suspect(quality, QUALITY_GENERATOR,
+		                "generator: the run was too short for its latency, so the measured "
+		                "times add up to %.0f %% of its length",
 		                100 * facts->littles_law_ratio);
 	if (facts->harness_cpu_ratio > QUALITY_HARNESS_MAX)
 		quality_suspect(quality, QUALITY_HARNESS,

@@ -33,8 +33,28 @@ const struct key *keys_find_printed(const char *name)
 	return keys_named(name);
 }
 
+/* What other tools call a scenario key. These names are only suggested, never accepted. */
+static const struct synonym {
+	const char *name, *meant;
+} synonyms[] = {
+	{ "buffer", "capacity" },
+	{ "buffer_size", "capacity" },
+	{ "queue_size", "capacity" },
+	{ "item_size", "payload" },
+	{ "message_size", "payload" },
+	{ "threads", "producers, consumers or processes" },
+	{ "clients", "producers, consumers or processes" },
+	{ "service_time", "consume_time" },
+	{ "runs", "repetitions" },
+};
+
 const char *keys_suggest(enum key_section section, const char *name)
 {
+	for (size_t i = 0; i < sizeof(synonyms) / sizeof(*synonyms); i++) {
+		if (section == KEY_OF_SCENARIO && strcmp(synonyms[i].name, name) == 0)
+			return synonyms[i].meant;
+	}
+
 	const char *names[KEYS_PER_SECTION_MAX + 1] = { NULL };
 	size_t count;
 	const struct key *keys = keys_of(section, &count);

@@ -327,15 +327,14 @@ void audit_describe(const struct audit_result *result, char *text, size_t room_b
 		         result->produced, result->consumed, faults);
 	else if (result->queue)
 		snprintf(text, room_bytes,
-		         "all is right: %" PRIu64
-		         " items put and delivered in order, within capacity;"
+		         "passed: %" PRIu64 " items delivered in order, within capacity;"
 		         " redeliveries: %" PRIu64,
 		         result->produced, result->redelivered);
 	else
 		snprintf(text, room_bytes,
-		         "all is right: %" PRIu64 " items put, each got once and in order%s",
+		         "passed: %" PRIu64 " items delivered exactly once and in order%s",
 		         result->produced,
 		         result->history_checked
-		             ? ", the buffer never outside its bounds, one owner at a time"
+		             ? ", within capacity, with one owner at a time"
 		             : " (no fencing tokens: bounds and mutual exclusion not checked)");
 }

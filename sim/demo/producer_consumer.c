@@ -116,8 +116,8 @@ static int report(const struct crew *crew, int64_t duration_ns)
 	if ((error = crew_audit(crew, &result)) != 0)
 		return complain_errno("cannot run the audit", error);
 	audit_describe(&result, sentence, sizeof(sentence));
-	printf("%" PRIu64 " items put and %" PRIu64 " got in %.3f s\naudit: %s\n", result.produced,
-	       result.consumed - result.redelivered,
+	printf("%" PRIu64 " items produced and %" PRIu64 " consumed in %.3f s\naudit: %s\n",
+	       result.produced, result.consumed - result.redelivered,
 	       (double)duration_ns / (double)DMONITOR_NS_PER_S, sentence);
 	if (standard_output_flush() != 0)
 		return complain_of_output();

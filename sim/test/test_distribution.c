@@ -232,8 +232,8 @@ static void what_is_no_duration_is_refused_with_a_sentence(void **state)
 		{ "uniform(1 ms, 3 ms", "expected ')' before ''" },
 		{ "exp(1 ms, 2 ms)", "expected ')' before ', 2 ms)'" },
 		{ "exp(1 ms))", "unexpected trailing text ')'" },
-		{ "gauss(1 ms)",
-		  "'gauss(1 ms)' is not a valid duration; expected, for example, 5 ms" },
+		{ "gauss(1 ms)", "unknown distribution 'gauss'; use exp(MEAN), uniform(MIN, MAX) "
+		                 "or lognormal(MEAN, STANDARD_DEVIATION)" },
 	};
 
 	(void)state;

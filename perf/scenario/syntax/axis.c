@@ -12,6 +12,12 @@
 
 enum { AXIS_VALUES_MAX = 256 };
 
+bool axis_can_tie(const struct key *key, const struct key *other)
+{
+	return key->sweepable && other->sweepable && other->type == key->type &&
+	       other->words == key->words;
+}
+
 static int read_tie(const struct key *key, const char *name, struct axis *axis,
                     char wrong[KEYS_SENTENCE_BYTES])
 {
@@ -22,7 +28,7 @@ static int read_tie(const struct key *key, const char *name, struct axis *axis,
 		                key->name, name, meant != NULL ? "; did you mean @" : "",
 		                meant != NULL ? meant : "", meant != NULL ? "?" : "");
 	}
-	if (!other->sweepable || other->type != key->type || other->words != key->words) {
+	if (!axis_can_tie(key, other)) {
 		return sentence(
 		    wrong, KEYS_SENTENCE_BYTES,
 		    "%s cannot refer to @%s: the two keys accept different kinds of value",

@@ -50,4 +50,7 @@ void axis_print(const struct key *key, const struct axis *axis, FILE *out);
 /* Free what it holds; it is empty then. */
 void axis_fini(struct axis *axis);
 
+/* Whether ${key} may refer to ${other} with @. */
+bool axis_can_tie(const struct key *key, const struct key *other);
+
 #endif

@@ -1,6 +1,7 @@
 /* ini.c: the strict reader behind ini.h. Errors are found in the order in which one reads. */
 #include "ini.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <stdarg.h>
 #include <stdbool.h>
@@ -57,6 +58,23 @@ static bool is_key_name(struct span name)
 			return false;
 	}
 	return name.length > 0;
+}
+
+static int refuse_key_name(struct span name, size_t number, struct ini_error *error)
+{
+	char lower[INI_LINE_BYTES_MAX];
+	const struct span meant = { lower, name.length < sizeof(lower) ? name.length : 0 };
+	for (size_t i = 0; i < meant.length; i++)
+		lower[i] = (char)tolower((unsigned char)name.at[i]);
+
+	if (is_key_name(meant))
+		return ini_complain(
+		    error, number, "\"%.*s\" is not a valid key name; write it in lower case: %.*s",
+		    span_shown(name), name.at, span_shown(meant), meant.at);
+	return ini_complain(
+	    error, number,
+	    "\"%.*s\" is not a valid key name; use a-z, 0-9 and _, starting with a letter",
+	    span_shown(name), name.at);
 }
 
 /* Append a section of kind and name to ${ini}. */
@@ -152,10 +170,7 @@ static int parse_key(struct ini *ini, struct span line, size_t number, struct in
 		                    span_shown(line), line.at);
 	struct span name = span_trim((struct span){ line.at, (size_t)(sign - line.at) });
 	if (!is_key_name(name))
-		return ini_complain(
-		    error, number,
-		    "\"%.*s\" is not a valid key name; use a-z, 0-9 and _, starting with a letter",
-		    span_shown(name), name.at);
+		return refuse_key_name(name, number, error);
 	struct span value = { sign + 1, line.length - (size_t)(sign + 1 - line.at) };
 	struct span comment = { 0 };
 	value = span_without_comment(value, &comment);

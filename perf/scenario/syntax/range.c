@@ -125,6 +125,13 @@ int range_read(const struct key *key, const char *text, int64_t ncpus, struct ra
 	const struct key numbers = range_key(key);
 	const char *dots = strstr(text, "..");
 	const char *last = skip_blanks(dots + 2);
+	if (dots == text || *last == '\0')
+		return sentence(
+		    wrong, KEYS_SENTENCE_BYTES,
+		    "%s: the range \"%.64s\" needs a first and a last value; write FIRST .. LAST "
+		    "+ STEP or FIRST .. LAST * FACTOR",
+		    key->name, text);
+
 	int64_t times;
 	const char *end = reserved_end(last, &times);
 	if (end == NULL)

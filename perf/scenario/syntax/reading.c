@@ -7,6 +7,7 @@
 #include "monitor/base/secret.h"
 #include "monitor/base/sentence.h"
 #include "lookalike.h"
+#include "mistake.h"
 #include "separator.h"
 #include "span.h"
 
@@ -24,7 +25,7 @@ static bool normalise(char *text)
 static int advise(const struct key *key, const char *text, char wrong[KEYS_SENTENCE_BYTES])
 {
 	char advice[KEYS_SENTENCE_BYTES];
-	if (separator_advise(key, text, advice))
+	if (mistake_advise(key, text, advice) || separator_advise(key, text, advice))
 		sentence_append(wrong, KEYS_SENTENCE_BYTES, "; %s", advice);
 	return EINVAL;
 }

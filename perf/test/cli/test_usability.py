@@ -122,5 +122,33 @@ def test_too_few_repetitions_are_reported_only_for_a_comparison():
         assert "--repetitions" not in notice(keys), keys
 
 
+def test_a_refused_setting_suggests_what_was_meant():
+    for setting, hint in (
+            ("buffer_size = 4", "did you mean capacity?"), ("threads = 4", "producers, consumers or processes"),
+            ("workers = 1, 2, 4", "producers, consumers or processes"), ("consumers = 1-4", "write 1 .. 4"),
+            ("consumers = producers", "write @producers"), ("warmup = 1 s", "warmup_time"),
+            ("Consumers = 4", "lower case: consumers"), ("lend = true", "did you mean yes?"), ("ack = off", "did you mean no?"),
+            ("payload = 64 B, 2 KB", "2 kB or 2 KiB"), ("consume_time = exponential(5 ms)", "use exp(MEAN)"),
+            ("consumers = 1, 2, ..., 8", "FIRST .. LAST"), ("[suite]\nanswer_metrics = server busy", "show --metric")):
+        assert hint in run(f"[scenario a]\n{setting}\n", code=2).stderr, setting
+    assert "did you mean capacity?" in run(SIMULATED, "--set", "buffer_size=4", code=2).stderr
+
+
+def test_no_hint_suggests_what_would_be_refused_too():
+    for setting, hint in (("repetitions = 1-4", ".."), ("consumers = duration", "@"), ("consumers = consumers", "@"),
+                          ("mode = true", "yes")):
+        assert hint not in run(f"[scenario a]\n{setting}\n", code=2).stderr, setting
+
+
+def test_a_refused_command_suggests_what_was_meant():
+    pathlib.Path(folder, "s.ini").write_text(SIMULATED)
+    for command, hint in (("run --producers 4 s.ini", "--set producers="), ("plan s.ini --hold-time=1ms", "--set hold_time="),
+                          ("plot A B", "merge"), ("demo", "producer_consumer"), ("run s", "mean s.ini?"),
+                          ("run --set duration=1 s s.ini", '--set duration="1 s"'), ("run --set consumers=1 s", "mean s.ini?")):
+        stderr = call(*command.split(), code=2).stderr
+        assert hint in stderr and "shipped" not in stderr, stderr
+    assert "--set" not in call("run", "--colour", "s.ini", code=2).stderr
+
+
 if __name__ == "__main__":
     main(in_folder)

@@ -276,6 +276,11 @@ def test_many_tests_hide_only_small_changes():
     same((row["verdict"], row["reason"]), ("inconclusive", "a verdict probably needs about 7 runs per side"))
     text = unwrapped(execute("compare", "--metric", "ops_per_second", "base.csv", "new.csv").stdout)
     true("inconclusive ~7" in text and re.findall("Possibly worse at (.*?):", text) == ["a, capacity 5"], text)
+    every = [row for i in range(24) for row in runs(f"a{i}", scaled(0.92 if i < 2 else 1)[:6])]
+    compare(slowed(1), every, code=0)
+    lines = execute("compare", "--metric", "ops_per_second", "base.csv", "new.csv").stdout.splitlines()
+    first = next(number for number, line in enumerate(lines) if "inconclusive ~" in line)
+    same([number for number, line in enumerate(lines) if "~N: " in line][:-1], [first + 1], "a distant legend is repeated once")
     same(compare(slowed(1)[6:], slowed(0.92)[6:], code=3)["a5", "ops_per_second"]["verdict"], "regressed", "of 23")
     rows = compare(slowed(1), slowed(0.8), code=3)
     same([point for (point, _), row in rows.items() if row["verdict"] != "equivalent"], ["a5"])

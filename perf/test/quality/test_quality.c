@@ -68,11 +68,11 @@ static void each_limit_has_two_sides(void **state)
 		{ FACT(rate_achieved_ratio), 0.96, 0.94,
 		  "rate: only 94 % of the target rate was achieved (lower the rate)" },
 		{ FACT(littles_law_ratio), 1.04, 1.06,
-		  "generator: the timed operations and the pauses account for 106 % of the "
-		  "workers' time instead of 100 %" },
+		  "generator: the run was too short for its latency, so the measured times add up "
+		  "to 106 % of its length" },
 		{ FACT(littles_law_ratio), 0.96, 0.9,
-		  "generator: the timed operations and the pauses account for 90 % of the "
-		  "workers' time instead of 100 %" },
+		  "generator: the workers lost 10 % of their time between operations, so the "
+		  "system may be faster than measured" },
 		{ FACT(cpus), 2, 1, "oversubscription: 4 workers on 1 CPUs" },
 		{ FACT(drift_change), -0.19, -0.22,
 		  "drift: throughput fell from 111 % to 89 % of its mean during the measurement" },

@@ -313,7 +313,7 @@ static void a_generator_that_is_the_bottleneck_is_named(void **state)
 	assert_null(strstr(result->quality.reasons, "generator: "));
 	result->window.littles_law_ratio = 0.94;
 	run_quality_judge(&factors, &plain, result);
-	assert_suspect(result, "generator: the timed operations and the pauses account for 94 %");
+	assert_suspect(result, "generator: the workers lost 6 % of their time");
 	free_result(result);
 }
 

@@ -116,9 +116,8 @@ static void good_run_is_right(void **state)
 	assert_int_equal(result->produced, 4);
 	assert_int_equal(result->consumed, 4);
 	audit_describe(result, text, sizeof(text));
-	assert_string_equal(text,
-	                    "all is right: 4 items put, each got once and in order, the buffer "
-	                    "never outside its bounds, one owner at a time");
+	assert_string_equal(text, "passed: 4 items delivered exactly once and in order, within "
+	                          "capacity, with one owner at a time");
 }
 
 static void nothing_at_all_is_right(void **state)

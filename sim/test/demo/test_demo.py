@@ -107,7 +107,7 @@ def test_snapshots_resume_after_a_server_restart():
 
 def test_no_snapshots_without_the_option():
     demo = Program("producer_consumer", "--produce-time", "0", "--consume-time", "0")
-    demo.ends(0, "40 items put and 40 got in ")
+    demo.ends(0, "40 items produced and 40 consumed in ")
     assert "monitor" not in demo.said, demo.said
 
 
@@ -115,7 +115,7 @@ def test_make_demo_is_watchable_and_shows_both_conditions():
     with open(f"{ROOT}/Makefile") as file:
         command = re.search(r"^demo:.*\n\t\$\(B\)/(.*)", file.read().replace("\\\n", " "), re.M).group(1)
     demo = Program(*shlex.split(command))
-    demo.ends(0, "audit: all is right: ")
+    demo.ends(0, "audit: passed: ")
     assert float(re.search(r" got in ([\d.]+) s", demo.said).group(1)) >= 20, demo.ending
     for text in ("owner: producer ", "owner: consumer ", "entry queue: producer ", "not_full: producer ",
                  "not_empty: consumer "):

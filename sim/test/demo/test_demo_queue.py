@@ -11,7 +11,7 @@ from runner import main
 QUEUE = ("producer_consumer", "--storage", "server")
 FAST = ("--produce-time", "0", "--consume-time", "0")
 STUCK = ("--producers", "1", "--consumers", "1", "--produce-time", "0", "--consume-time", "1 h", "--batch", "3")
-RIGHT = "audit: all is right: "
+RIGHT = "audit: passed: "
 
 
 def join(server, *roles):
@@ -21,7 +21,7 @@ def join(server, *roles):
 def test_every_item_is_shown_and_audited():
     for options in ((), ("--ack",), ("--batch", "3"), ("--batch", "7", "--ack", "--capacity", "2")):
         demo = Program(*QUEUE, *FAST, *options)
-        demo.ends(0, "40 items put and 40 got", RIGHT)
+        demo.ends(0, "40 items produced and 40 consumed", RIGHT)
         assert demo.said.count(" put item ") == demo.said.count(" got item ") == 40, demo.said
 
 
@@ -48,7 +48,7 @@ def test_joined_workers_pass_the_audit():
         demo = Program(*QUEUE, *FAST, "--server", server.tcp, "--gather", "--consumers", "2", "--batch", "4", "--ack")
         for worker in join(server, "producer", "producer", "consumer", "consumer"):
             worker.ends(0)
-        demo.ends(0, "40 items put and 40 got", RIGHT)
+        demo.ends(0, "40 items produced and 40 consumed", RIGHT)
 
 
 def test_the_items_of_a_killed_consumer_are_redelivered():
@@ -62,14 +62,14 @@ def test_the_items_of_a_killed_consumer_are_redelivered():
 
 def test_a_run_with_kills_passes_the_audit():
     demo = Program(*QUEUE, "--ack", "--batch", "2", "--produce-time", "0", "--consume-time", "50 ms", "--kill-consumer", "1 ms")
-    demo.ends(0, "40 items put and 40 got", RIGHT)
+    demo.ends(0, "40 items produced and 40 consumed", RIGHT)
     held = [1 + int(more or 0) for more in re.findall(r"holding item \S+(?: and (\d) more)?\n", demo.said)]
     assert held and f"consumers killed: {len(held)}\n" in demo.said and demo.said.count(" again\n") == sum(held), demo.said
 
 
 def test_a_queue_survives_server_crashes():
     demo = Program(*QUEUE, "--ack", "--batch", "2", "--items", "6", "--kill-server", "300 ms")
-    demo.ends(0, "the server was killed ", "12 items put and 12 got", RIGHT)
+    demo.ends(0, "the server was killed ", "12 items produced and 12 consumed", RIGHT)
 
 
 def test_options_that_do_not_apply_are_rejected():

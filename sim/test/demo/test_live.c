@@ -198,10 +198,9 @@ static void demo_shows_every_operation_and_all_is_right(void **state)
 		assert_int_equal(count(" got item "), 40);
 		assert_int_equal(count("producer 2 put item 2."), 20);
 		assert_int_equal(count("consumer 5 got item "), 8);
-		assert_int_equal(count("40 items put and 40 got in "), 1);
-		assert_int_equal(count("audit: all is right: 40 items put, each got once and in "
-		                       "order, the buffer never outside its bounds, one owner at "
-		                       "a time\n"),
+		assert_int_equal(count("40 items produced and 40 consumed in "), 1);
+		assert_int_equal(count("audit: passed: 40 items delivered exactly once and in "
+		                       "order, within capacity, with one owner at a time\n"),
 		                 1);
 	}
 }
@@ -216,7 +215,7 @@ static void shares_need_not_be_even(void **state)
 	(void)state;
 	start(odd);
 	assert_exit(0);
-	assert_int_equal(count("audit: all is right: 21 items put"), 1);
+	assert_int_equal(count("audit: passed: 21 items delivered"), 1);
 }
 
 static void seed_is_shown(void **state)
@@ -343,8 +342,8 @@ static void server_killed_again_and_again_loses_nothing(void **state)
 		    "--consume-time", "10 ms", i == 0 ? NULL : "--storage", "variables" });
 		assert_exit(0);
 		assert_non_null(strstr(demo.output, "the server was killed "));
-		assert_non_null(strstr(demo.output, "120 items put and 120 got"));
-		assert_non_null(strstr(demo.output, "all is right"));
+		assert_non_null(strstr(demo.output, "120 items produced and 120 consumed"));
+		assert_non_null(strstr(demo.output, "audit: passed"));
 	}
 }
 

@@ -10,7 +10,7 @@ from runner import main
 
 QUICKLY = ("--produce-time", "0", "--consume-time", "0")
 STEADILY = ("--produce-time", "5 ms", "--consume-time", "5 ms")
-RIGHT = "audit: all is right: "
+RIGHT = "audit: passed: "
 
 
 def gather(server, *options):
@@ -29,7 +29,7 @@ def test_three_hosts_that_share_nothing_but_the_server():
     with Hosts("server", "producers", "consumers") as (server, producers, consumers):
         organiser = gather(server, "--items", "200", *QUICKLY)
         workers = join(producers, organiser, "producer") + join(consumers, organiser, "consumer")
-        organiser.ends(0, "400 items put and 400 got in ", RIGHT + "400 items put, each got once and in order")
+        organiser.ends(0, "400 items produced and 400 consumed in ", RIGHT + "400 items delivered exactly once and in order")
         for worker in workers:
             worker.ends(0)
 
@@ -56,7 +56,7 @@ def test_a_link_that_goes_down_and_up_loses_nothing():
             organiser.until(" got item ", 50)
             next(host for host in hosts if host.name == faulty).cut_off(0.48 * LEASE)
             assert organiser.said.count(" got item ") < 600, "all was done before the link went down"
-            organiser.ends(0, RIGHT + "600 items put, each got once and in order")
+            organiser.ends(0, RIGHT + "600 items delivered exactly once and in order")
             for worker in workers:
                 worker.ends(0)
 

@@ -11,7 +11,7 @@ from runner import main, process_state
 
 QUICKLY = ("--produce-time", "0", "--consume-time", "0")
 SLOWLY = ("--produce-time", "20 ms", "--items", "100000")
-RIGHT = "audit: all is right: "
+RIGHT = "audit: passed: "
 GONE = "the coordinator has exited or is unreachable"
 
 
@@ -44,8 +44,8 @@ def test_workers_that_join_do_all_and_it_is_seen():
     for options in ((), ("--poll-interval", "1 ms"), ("--item-bytes", "5000", "--capacity", "1")):
         organiser = organise("--items", "20", *QUICKLY, *options)
         workers = join_all(organiser.endpoint())
-        organiser.ends(0, "2 of 2 producers and 2 of 2 consumers have joined\n", "40 items put and 40 got in ",
-                       RIGHT + "40 items put, each got once")
+        organiser.ends(0, "2 of 2 producers and 2 of 2 consumers have joined\n", "40 items produced and 40 consumed in ",
+                       RIGHT + "40 items delivered exactly once")
         assert organiser.said.count(" put item ") == 40 and organiser.said.count(" got item ") == 40, organiser.said
         assert "producer 2 put item 2.20" in organiser.said, organiser.said
         for worker in workers:
@@ -56,7 +56,7 @@ def test_many_workers():
     organiser = Program("producer_consumer", "--gather", "--producers", "6", "--consumers", "7", "--items", "30", *QUICKLY)
     endpoint = organiser.endpoint()
     workers = [join(endpoint, role) for role in ["producer"] * 6 + ["consumer"] * 7]
-    organiser.ends(0, "6 of 6 producers and 7 of 7 consumers have joined\n", RIGHT + "180 items put, each got once")
+    organiser.ends(0, "6 of 6 producers and 7 of 7 consumers have joined\n", RIGHT + "180 items delivered exactly once")
     for worker in workers:
         worker.ends(0)
 

@@ -29,7 +29,7 @@ def ends(slurm, job, state, text):
 def test_a_good_run_completes_and_has_a_time_limit():
     with Slurm() as slurm:
         job = submit(slurm)
-        ends(slurm, job, "COMPLETED", "audit: all is right")
+        ends(slurm, job, "COMPLETED", "audit: passed")
         assert re.search(r"TimeLimit=\d", slurm.run("scontrol", "show", "job", job))
 
 
