@@ -153,21 +153,31 @@ static void warn_of_key(struct warnings *warnings, struct survey *surveys, size_
 	warning_of_key(warnings, &suite->scenarios[first], key, headline, advice);
 }
 
+/* Whether the harness may have set ${key} in a resolved.ini, even if no run uses it. */
+static bool is_derived(const struct suite *suite, const struct scenario *scenario,
+                       const struct key *key)
+{
+	if (suite->settings.quick == QUICK_YES && quick_caps(key))
+		return true;
+
+	const bool has_trace =
+	    !setting_is_default(keys_named("trace"), scenario_axis(scenario, "trace"));
+	const bool is_deadline = key == keys_named("drain") || key == keys_named("max_lag");
+	return is_deadline && (has_trace || scenario->search.key != NULL);
+}
+
 static void warn_of_keys(struct warnings *warnings, struct survey *surveys)
 {
 	for (size_t i = 0; i < warnings->suite->scenario_count; i++) {
-		/* The resolved.ini of a quick run has shortened values in unused keys too. */
-		const bool shortened =
-		    surveys[i].complete && warnings->suite->settings.quick == QUICK_YES;
+		const struct scenario *scenario = &warnings->suite->scenarios[i];
 		for (size_t k = 0; k < scenario_key_count; k++) {
-			if (shortened && quick_caps(&scenario_keys[k]) &&
-			    !warnings->suite->scenarios[i].axes[k].place.overridden)
+			if (surveys[i].complete && !scenario->axes[k].place.overridden &&
+			    is_derived(warnings->suite, scenario, &scenario_keys[k]))
 				continue;
 			/* rules_table.h is stricter about faults and link. */
 			if (surveys[i].keys[k].ignored && scenario_keys[k].type != KEY_FAULTS &&
 			    scenario_keys[k].offset != offsetof(struct factors, link) &&
-			    setting_is_explicit(&warnings->suite->scenarios[i],
-			                        scenario_keys[k].name))
+			    setting_is_explicit(scenario, scenario_keys[k].name))
 				warn_of_key(warnings, surveys, i, k);
 		}
 	}

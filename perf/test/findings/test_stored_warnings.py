@@ -31,6 +31,11 @@ def test_other_ignored_settings_are_caveats():
     same(stored("[scenario a]\nlend = yes\nrtt = 1 ms\ntenure = 10 us\n"), [("caveat", "tenure")])
 
 
+def test_a_default_that_the_harness_changed_is_not_a_setting():
+    Path(folder, "log.csv").write_text("time\n2026-01-01T00:00:00.000Z\n2026-01-01T00:00:00.010Z\n")
+    same(stored("[scenario a]\ntrace = log.csv\ntrace_time = time\nfaults = kill\n"), [])
+
+
 def test_a_key_that_another_key_refers_to_is_used():
     same(stored("[scenario a]\nhold_time = 1 ms, 2 ms\nconsume_time = @hold_time\n"), [])
 

@@ -116,7 +116,7 @@ def test_make_demo_is_watchable_and_shows_both_conditions():
         command = re.search(r"^demo:.*\n\t\$\(B\)/(.*)", file.read().replace("\\\n", " "), re.M).group(1)
     demo = Program(*shlex.split(command))
     demo.ends(0, "audit: passed: ")
-    assert float(re.search(r" got in ([\d.]+) s", demo.said).group(1)) >= 20, demo.ending
+    assert float(re.search(r" consumed in ([\d.]+) s", demo.said).group(1)) >= 20, demo.ending
     for text in ("owner: producer ", "owner: consumer ", "entry queue: producer ", "not_full: producer ",
                  "not_empty: consumer "):
         assert any(text in snapshot for snapshot in snapshots(demo)), (text, demo.said)
