@@ -33,7 +33,7 @@ do for [format in formats] {
 		set key at screen along(1140), screen below(top + heading + 18) right center horizontal maxrows 1 samplen 2
 		set xrange [0.4:periods[panel] + 0.6]
 		set yrange [0:1.08 * high[panel]]
-		set ytics (panel_height < 400 ? 2 : 1) * step[panel]
+		set ytics step[panel] * (panel_height < 400 ? 2 : 1)
 		set xtics ()
 		size = relative(16)
 		set xtics font size

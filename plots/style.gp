@@ -141,6 +141,7 @@ end_part = 'eval framed; unset label 3; unset label 4; unset label 5; unset key'
 in_first_column(text) = (panel - 1) % across == 0 ? text : ""
 # Low panels have fewer ticks.
 sparse_step(high, step) = step * ceil(18.0 * high / step / part_height)
+sparse_time_step(step) = step * ceil(48.0 * (x_high - x_low) / x_scale / step / (cell_width - 70))
 tick_stride(ticks) = int(ceil(18.0 * ticks / part_height))
 # The grey parts and the lower panel's axes of a time series.
 shade_outside = 'unset object; \

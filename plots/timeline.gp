@@ -11,7 +11,7 @@ bars = "Each point's run with the highest latency.".grey_note(panels) \
 eval lay_out_cells
 
 set xrange [x_low:x_high]
-if (cell_width < 300) { x_step = 2 * x_step }
+x_step = sparse_time_step(x_step)
 thick = shows("dense") ? 1 : across > 3 ? 1.5 : 2.5
 dashed = 'with steps lc rgb "black" lw 1.5 dt 2'
 one_operation = (sum [i = 1:panels] (latency_name[i] ne latency_name[1])) == 0
@@ -25,7 +25,7 @@ do for [format in formats] {
 		eval shade_outside
 
 		part = 1
-		part_name = in_first_column("throughput [ops".rate_per."]")
+		part_name = in_first_column("throughput [operations".rate_per."]")
 		eval place_part
 		unset logscale y
 		set yrange [0:rate_high[panel]]

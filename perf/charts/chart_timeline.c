@@ -290,7 +290,7 @@ static void lay_out(struct timeline *chart, const char *upper)
 	chart_page_number(page, "x_high", chart->end_s);
 	chart_page_number(page, "x_scale", unit_s);
 	chart_page_number(page, "x_step",
-	                  chart_page_step((chart->end_s - chart->start_s) / unit_s));
+	                  chart_page_step((chart->end_s - chart->start_s) / unit_s / 2));
 	for (size_t i = 0; i < chart->count; i++)
 		chart_page_feature(page, "dense", chart->panels[i].count > DENSE_ROWS);
 	chart_page_linear_axes(page, upper, chart->highs, chart->count);

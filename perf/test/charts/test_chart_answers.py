@@ -248,7 +248,7 @@ def test_a_missing_throughput_is_not_drawn_or_counted():
     empty = {"ops_per_second": "", "items_per_second": ""}
     plot(edited_results("six", lambda row: row["engine"] == "monitor" or int(row["repetition"]) > 3, **empty), "throughput,polling")
     true(re.search(" 3 runs per point.* points without a throughput", prose("throughput")), prose("throughput"))
-    true("push, " in prose("polling"), "the latency of push is known")
+    true("that with push" in prose("polling"), "the latency of push is known")
     path = edited_results("six", lambda row: True, **empty)
     succeed("report", "-o", "report.html", path)
     page = re.sub("<[^>]*>", " ", pathlib.Path(folder, "report.html").read_text("utf-8"))

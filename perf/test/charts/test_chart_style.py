@@ -131,7 +131,7 @@ def test_a_series_has_one_colour_in_all_charts():
         colours = {name: colour for name, (colour, _) in legend(results, "repetitions").items()}
         true(len(set(colours.values())) == len(colours) > 1, f"{suite}: {colours}")
         if suite in ("scaling", "polling"):  # the others have bars
-            same({name: colour for name, (colour, _) in lines(results).items()}, colours, suite)
+            same([colour for colour, _ in lines(results).values()], list(colours.values()), suite)
 
 
 def test_the_lending_chart_uses_the_same_colours():

@@ -28,6 +28,8 @@ SUITES = {
     "sparse": OPEN.replace("200/s", "8/s") + "arrival = poisson; consumers = 2",
     "repeated": BRIEF + "consume_time = exp(4 ms); repetitions = 5",
     "search": OPEN + "consumers = 1 .. 8; search = lowest consumers; expect = item_latency_max_ns <= 1 ms",
+    "log": "storage = server; capacity = 1000; trace = log.csv; trace_time = time * 1 s; trace_work = work * 1 s; "
+           "consumers = 1 .. 8; search = lowest consumers; expect = item_latency_max_ns <= 1 s",
     "faults": OPEN + "consumers = 4; ack = no, yes; faults = kill; fault_interval = 200 ms",
 }
 
@@ -214,6 +216,12 @@ def test_titles_state_what_the_results_show():
             ("lock", "percentiles", f"to {longest[-1] / 1e6:.3g} ms (processes = 64)"),
             (CORPUS / "storage", "storage", "is 1.1 to 1.4 times that with shared memory")):
         true(expected in title(path, chart), f"{expected} is not in {values(chart, 'finding')}")
+
+
+def test_the_title_of_periods_has_the_range_of_its_bars():
+    jobs = [f"{second},100\n" for second in range(5)] + ["70,1\n", "130,1\n"]
+    pathlib.Path(SCRATCH, "log.csv").write_text("time,work\n" + "".join(jobs))
+    same(title("log", "periods"), "Depending on the minute, the pool needs 1 to 6 consumers")
 
 
 def test_the_legend_of_jobs_has_only_the_outcomes_that_occur():

@@ -66,7 +66,7 @@ def test_a_slow_run_is_described_in_hours():
                           "consume_time = 3 min"}, "--no-plots")
     assert "30/h 12 h" in output and "30 items/h arrived and 20 items/h" in output and not re.search(r"\de[+-]\d", output), output
     assert {"time since the measurement began [h]", "throughput [operations/h]", "12"} <= set(labels("timeline"))
-    assert "latency of delivered items [min]" in labels("backlog")  # its latencies span microseconds to hours
+    assert "item latency [min]" in labels("backlog")  # its latencies span microseconds to hours
     assert "maximum item latency [h, log scale]" in labels("items")
 
 
@@ -83,7 +83,7 @@ def test_polling_is_drawn_without_message_counts():
         writer = csv.DictWriter(file, rows[0])
         writer.writeheader()
         writer.writerow({**rows[0], "messages_per_operation": "", "server_messages": ""})
-    assert any(label.startswith("not counted") for label in labels("polling"))
+    assert "messages per operation" not in labels("polling") and "Messages are counted only" in " ".join(labels("polling"))
 
 
 def test_the_report_has_one_row_per_point_and_a_table_per_workload():
