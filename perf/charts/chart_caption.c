@@ -92,7 +92,7 @@ void chart_caption_write(struct chart_page *page)
 	const struct drawn_runs drawn = count_drawn(page);
 	const struct chart_range runs = page->runs;
 	char text[CHART_CAPTION_BYTES] = "";
-	const char *mark = "";
+	const char *mark = drawn.count == 0 ? run_set_simulated(page->results) : "";
 
 	if (drawn.simulated > 0) {
 		const bool partly = drawn.simulated < drawn.count;
@@ -114,9 +114,7 @@ void chart_caption_write(struct chart_page *page)
 	if (2 * drawn.disturbed > drawn.count)
 		append_disturbances(&drawn, text);
 	chart_page_text(page, "runs", drawn.count > 0 ? text : "");
-	chart_page_text(page, "suite",
-	                name_suite(page->results,
-	                           drawn.count > 0 ? "" : run_set_simulated(page->results), text));
+	chart_page_text(page, "suite", name_suite(page->results, mark, text));
 	chart_page_text(page, "finding", page->finding);
 	chart_settings_describe(page, text);
 	chart_page_text(page, "settings", text);

@@ -109,7 +109,7 @@ void chart_fit_label(const struct run_set *results, const struct run_set_point *
 {
 	char names[POINT_NAME_BYTES], terse[POINT_NAME_BYTES];
 
-	curve_name(results, point, factors | point->scope->marked, names);
+	curve_name(results, point, factors, names);
 	point_name_apart(point, factors, terse);
 
 	/* Decide by the number of parts, so that all labels of a scenario have the same form. */
@@ -118,7 +118,8 @@ void chart_fit_label(const struct run_set *results, const struct run_set_point *
 	for (enum factor factor = FACTOR_NONE + 1; factor < FACTORS; factor++)
 		parts += (factors & FACTOR_BIT(factor)) != 0;
 
-	const char *chosen = *names == '\0' || parts > 2 ? terse : names;
+	const bool is_terse = *names == '\0' || parts > 2 || point->scope->marked != 0;
+	const char *chosen = is_terse ? terse : names;
 
 	if (with_scenario && strcmp(terse, point->scenario) == 0)
 		chosen = "";
