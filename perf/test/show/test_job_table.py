@@ -209,7 +209,7 @@ def test_names_stay_text():
 
 
 def test_the_legend_of_a_narrow_chart_stays_in_one_row():
-    chart_texts(write(cell("a", "b", "kill")))
+    chart_texts(write(cell("a", "b", "kill", 1), cell("a", "c", "kill", faults_done=0)))
     groups = tree.parse(pathlib.Path(folder, "charts/jobs.svg")).iterfind(".//*[@transform]")
     y = {"".join(group.itertext()).strip(): group.attrib["transform"].split(",")[-1] for group in groups}
     same(y["no evidence"], y["lost or stuck"])
