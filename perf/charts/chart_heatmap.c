@@ -312,20 +312,32 @@ static void find_grids(struct heatmap *chart)
 	}
 }
 
+/* The factor whose values label ${axis}: of the workers, the only role whose number varies. */
+static enum factor labelled_by(const struct grid_axis *axis)
+{
+	const factor_set roles = axis->values[0]->scope->differing & factor_parts(FACTOR_WORKERS);
+
+	for (enum factor role = FACTOR_OF_KEYS; role < FACTORS; role++) {
+		if (axis->factor == FACTOR_WORKERS && roles == FACTOR_BIT(role))
+			return role;
+	}
+	return axis->factor;
+}
+
 /* Set PREFIX_count, PREFIX_title, PREFIX_name and PREFIX_longest for an axis of grid ${at}. */
 static void write_axis(const struct heatmap *chart, const char *prefix, size_t at,
                        const struct grid_axis *axis)
 {
-	const enum factor key =
-	    run_set_narrow(chart->results, axis->values[0]->scope, axis->factor);
+	const enum factor factor = labelled_by(axis);
+	const enum factor key = run_set_narrow(chart->results, axis->values[0]->scope, factor);
 	struct chart_page *page = chart->page;
 	size_t longest = 0;
 
 	for (size_t i = 0; i < axis->count; i++) {
 		char name[POINT_NAME_BYTES];
 
-		point_name_value(axis->values[i], axis->factor, name);
-		if (axis->factor == FACTOR_WORKERS)
+		point_name_value(axis->values[i], factor, name);
+		if (factor == FACTOR_WORKERS)
 			name[strcspn(name, " ")] = '\0';
 		chart_page_entry(page, CHART_VARIABLE(prefix, "name"), at * SIDE_MAX + i + 1, name);
 		if (utf8_width(name) > longest)
@@ -511,7 +523,9 @@ static void write_grid(struct heatmap *chart, size_t index)
 	                chart->results->scope_count > 1, name);
 	chart_page_entry(chart->page, "grid_name", index + 1, name);
 	chart_page_feature(chart->page, "workers",
-	                   grid->first->scope->axes & FACTOR_BIT(FACTOR_WORKERS));
+	                   labelled_by(&grid->x) == FACTOR_WORKERS ||
+	                       labelled_by(&grid->y) == FACTOR_WORKERS ||
+	                       fixed_in(grid) & FACTOR_BIT(FACTOR_WORKERS));
 	write_axis(chart, "x", index, &grid->x);
 	write_axis(chart, "y", index, &grid->y);
 	for (enum shade metric = MAIN; metric < METRICS; metric++)

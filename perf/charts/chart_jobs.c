@@ -16,7 +16,7 @@ static void state_outcome(const struct job_grid *grid, struct chart_page *page)
 	for (size_t i = 0; i < grid->row_count * grid->column_count; i++) {
 		const struct job_counts counts = job_grid_counts(grid->results, grid->cells[i]);
 
-		cells += *counts.outcome != '\0';
+		cells += grid->cells[i] != NULL && grid->cells[i]->runs > 0;
 		lost += counts.lost > 0;
 		stuck += counts.stuck > 0;
 		repeated += counts.repeated > 0;
@@ -76,6 +76,7 @@ bool chart_jobs(const struct run_set *results, struct chart_page *page)
 		}
 	}
 	state_outcome(&grid, page);
+	page->unsaid = FACTOR_BIT(FACTOR_FAULTS); /* the columns name them */
 	page->answers = true;
 	page->without_latency = true;
 	job_grid_fini(&grid);

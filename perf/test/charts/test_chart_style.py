@@ -153,12 +153,13 @@ def tick_labels(results, chart):
 def test_histogram_rows_share_their_scale():
     for results in (OPEN, *(os.path.join(MEASURED, name) for name in ("original", "polling"))):
         blocks = read(os.path.join(draw(results), "histogram.dat")).split("\n\n\n")
-        bins = [[[float(cell) for cell in line.split(",")] for line in block.splitlines()[2:]] for block in blocks if "NaN" not in block]
-        panels = [re.findall(r"<polygon [^>]*points = '([^']+)'", part) for part in svg(results, "histogram").split('<g id="gnuplot_plot_')]
+        counts = [[float(line.split(",")[2]) for line in block.splitlines()[2:]] for block in blocks if "NaN" not in block]
+        parts = svg(results, "histogram").split('<g id="gnuplot_plot_')
+        panels = [re.findall(r"<polygon [^>]*points = '([^']+)'", part) for part in parts]
         scales = []
-        for rows, bars in zip(bins, filter(None, panels), strict=True):
+        for bins, bars in zip(counts, filter(None, panels), strict=True):
             heights = [max(ys) - min(ys) for bar in bars for ys in [[float(corner.split(",")[1]) for corner in bar.split()]]]
-            scales.append(max(heights) / math.log(2 * max(count for _, _, count in rows)))  # the axis starts at 0.5
+            scales.append(max(heights) / math.log(2 * max(bins)))  # the axis starts at 0.5
         true(len(scales) >= 12 and max(scales) < 1.05 * min(scales), scales)
 
 

@@ -30,7 +30,7 @@ SUITES = {
     "search": OPEN + "consumers = 1 .. 8; search = lowest consumers; expect = item_latency_max_ns <= 1 ms",
     "log": "storage = server; capacity = 1000; trace = log.csv; trace_time = time * 1 s; trace_work = work * 1 s; "
            "consumers = 1 .. 8; search = lowest consumers; expect = item_latency_max_ns <= 1 s",
-    "faults": OPEN + "consumers = 4; ack = no, yes; faults = kill; fault_interval = 200 ms",
+    "faults": OPEN + "consumers = 4; ack = no, yes; faults = kill, pause; fault_interval = 200 ms",
 }
 
 
@@ -131,6 +131,11 @@ def test_a_heat_map_shows_one_operation_on_one_scale():
     same(shades, sorted(shades), "a slower cell is paler")
 
 
+def test_a_heat_map_names_the_only_role_that_varies():
+    draw("pool", "heatmap")
+    same((values("heatmap", "x_title"), values("heatmap", "x_name")), (["consumers"], ["1", "2", "4", "8"]))
+
+
 def test_a_missing_cell_is_labelled():
     same(draw("gap", "heatmap").count("no data"), 2)
 
@@ -177,8 +182,9 @@ def test_the_network_chart_joins_a_direct_connection_to_the_others():
 
 
 def test_a_cropped_comparison_keeps_throughput_and_regressions():
+    changes = ("put_p99_ns", 0.5, "improved"), ("ops_per_second", 1.01, "equivalent")
     rows = [f"s,\"simulated, exp(1 ms, 2 ms), c={i}\",{metric},6,6,{ratio},{ratio - 0.01},{ratio + 0.01},0.05,{verdict}\n"
-            for i in range(45) for metric, ratio, verdict in (("put_p99_ns", 0.5, "improved"), ("ops_per_second", 1.01, "equivalent"))]
+            for i in range(45) for metric, ratio, verdict in changes]
     path = pathlib.Path(folder, "comparison.csv")
     path.write_text("scenario,point,metric,base_n,new_n,change_ratio,ci_low,ci_high,threshold_ratio,verdict\n" + "".join(rows)
                     + "s,\"simulated, exp(1 ms, 2 ms), c=99\",put_p99_ns,6,6,1.1,1.09,1.11,0.05,regressed\n")
@@ -206,7 +212,7 @@ def test_simulated_repetitions_state_their_spread_and_no_drift():
 
 
 def test_titles_state_what_the_results_show():
-    lost = sum(int(row["jobs_lost"]) > 0 for row in runs("faults"))
+    lost = sum(int(row["jobs_lost"] or 0) > 0 for row in runs("faults"))
     slowest = max(float(row["gone_on_ns"] or 0) for row in runs("faults", "faults") if row["others"] == "0")
     longest = sorted(float(row["enter_max_ns"]) for row in runs("lock"))
     for path, chart, expected in (
@@ -225,7 +231,7 @@ def test_the_title_of_periods_has_the_range_of_its_bars():
 
 
 def test_the_legend_of_jobs_has_only_the_outcomes_that_occur():
-    same({"lost or stuck", "no evidence"} & set(draw("faults", "jobs")), {"lost or stuck"})
+    same({"lost or stuck", "only repeated"} & set(draw("faults", "jobs")), {"lost or stuck"})
 
 
 def test_small_charts_fit_one_column_of_a_paper():
