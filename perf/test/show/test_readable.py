@@ -67,7 +67,7 @@ def test_a_slow_run_is_described_in_hours():
     assert "30/h 12 h" in output and "30 items/h arrived and 20 items/h" in output and not re.search(r"\de[+-]\d", output), output
     assert {"time since the measurement began [h]", "throughput [operations/h]", "12"} <= set(labels("timeline"))
     assert "latency of delivered items [min]" in labels("backlog")  # its latencies span microseconds to hours
-    assert "maximum item latency [h, log scale]" in labels("items")
+    assert re.search(r"; maximum [\d.]+ h$", "\n".join(labels("items")), re.M)
 
 
 def test_the_report_is_written_whatever_happens_to_the_charts():
