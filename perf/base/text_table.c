@@ -290,30 +290,43 @@ void text_table_escape(FILE *out, const char *text)
 	}
 }
 
-/* Print the first column, and the columns from ${first} to before ${end}. */
+/* The number of columns that head a row of an HTML table. */
+static size_t html_keys(const struct text_table *table)
+{
+	return MAX(table->keys, 1);
+}
+
+/* On a narrow screen, the style sheet shows a cell's data-heading beside it, and hides empty cells.
+ */
+static void print_html_cell(const struct text_table *table, size_t row, size_t column, FILE *out)
+{
+	const bool is_key = column < html_keys(table);
+	const char *tag = row == 0 || is_key ? "th" : "td";
+
+	fprintf(out, "<%s%s", tag, table->left[column] ? "" : " class=\"number\"");
+	if (row == 0 || is_key)
+		fprintf(out, " scope=\"%s\"", row == 0 ? "col" : "row");
+	if (row > 0 && *cell(table, row, column) != '\0') {
+		fputs(" data-heading=\"", out);
+		text_table_escape(out, cell(table, 0, column));
+		fputs("\"", out);
+	}
+
+	fputs(">", out);
+	text_table_escape(out, row == 0 ? cell(table, row, column) : shown(table, row, column));
+	fprintf(out, "</%s>", tag);
+}
+
+/* Print the keys, and the columns from ${first} to before ${end}. */
 static void print_html_part(const struct text_table *table, size_t rows, size_t first, size_t end,
                             FILE *out)
 {
 	fputs("<div class=\"wide\"><table>\n", out);
 	for (size_t row = 0; row < rows; row++) {
 		fputs(row == 0 ? "<thead><tr>" : "<tr>", out);
-		for (size_t column = 0; column < end; column = column == 0 ? first : column + 1) {
-			const char *tag = row == 0 || column == 0 ? "th" : "td";
-
-			fprintf(out, "<%s%s%s", tag, table->left[column] ? "" : " class=\"number\"",
-			        row == 0      ? " scope=\"col\""
-			        : column == 0 ? " scope=\"row\""
-			                      : "");
-			/* What stands above the column is beside the cell on a narrow screen. */
-			if (row > 0 && column > 0) {
-				fputs(" data-heading=\"", out);
-				text_table_escape(out, cell(table, 0, column));
-				fputs("\"", out);
-			}
-			fputs(">", out);
-			text_table_escape(out, row == 0 ? cell(table, row, column)
-			                                : shown(table, row, column));
-			fprintf(out, "</%s>", tag);
+		for (size_t column = 0; column < end; column++) {
+			if (column < html_keys(table) || column >= first)
+				print_html_cell(table, row, column, out);
 		}
 		fputs(row == 0 ? "</tr></thead>\n<tbody>\n" : "</tr>\n", out);
 	}
@@ -338,13 +351,14 @@ static size_t html_width(const struct text_table *table, size_t rows, size_t col
 /* A wide table is printed in parts of about equal width, one below the other. */
 static void print_html(const struct text_table *table, size_t rows, FILE *out)
 {
-	const size_t room = HTML_WIDTH - MIN(html_width(table, rows, 0), HTML_WIDTH / 2);
-	size_t total = 0, used = 0, first = 1;
+	size_t keys = 0, total = 0, used = 0, first = html_keys(table);
 
-	for (size_t column = 1; column < table->columns; column++)
-		total += html_width(table, rows, column);
+	for (size_t column = 0; column < table->columns; column++)
+		*(column < first ? &keys : &total) += html_width(table, rows, column);
+	const size_t room = HTML_WIDTH - MIN(keys, HTML_WIDTH / 2);
 	const size_t share = total / (total / (room + 1) + 1);
-	for (size_t column = 1; column < table->columns; column++) {
+
+	for (size_t column = first; column < table->columns; column++) {
 		const size_t width = html_width(table, rows, column);
 
 		if (used > 0 && (used >= share || used + width > room)) {

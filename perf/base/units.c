@@ -194,11 +194,11 @@ const char *units_of_time(double duration_ns, double *unit_ns)
 void units_print_number(double number, char text[UNITS_TEXT_BYTES])
 {
 	const double size = fabs(number);
-	snprintf(text, UNITS_TEXT_BYTES,
-	         size >= 999.5 && size < 1e20 ? "%.0f"
-	         : size < 1e-4 && size > 0    ? "%.4f"
-	                                      : "%.3g",
-	         number);
+	if (size > 1e-20 && size < 1e-4)
+		snprintf(text, UNITS_TEXT_BYTES, "%.*f", (int)-floor(log10(size)), number);
+	else
+		snprintf(text, UNITS_TEXT_BYTES, size >= 999.5 && size < 1e20 ? "%.0f" : "%.3g",
+		         number);
 }
 
 void units_print_time(double duration_ns, char text[UNITS_TEXT_BYTES])

@@ -17,6 +17,7 @@
 #include "perf/analysis/run_set.h"
 #include "html_internal.h"
 #include "perf/base/text_table.h"
+#include "perf/quality/quality.h"
 #include "show.h"
 #include "show_notes.h"
 #include "show_points.h"
@@ -55,6 +56,48 @@ static void write_head(const struct run_set *results, FILE *page, FILE *errors)
 	fputs("</head>\n<body>\n", page);
 }
 
+static size_t count_runs_with(const struct run_set *results, uint64_t codes)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < results->count; i++)
+		count += run_set_runs_with(results, &results->points[i], codes);
+	return count;
+}
+
+/* If most runs were disturbed, a PASS alone would suggest that their figures are sound. */
+static void write_disturbances(const struct run_set *results, FILE *page)
+{
+	static const char *const causes[QUALITY_CODES] = {
+		[QUALITY_BUILD] = "a slow build",
+		[QUALITY_STEAL] = "the hypervisor",
+		[QUALITY_LOAD] = "other programs",
+		[QUALITY_QUOTA] = "a CPU quota",
+		[QUALITY_CLOCK] = "a slow clock",
+		[QUALITY_OVERSUBSCRIPTION] = "too many workers per CPU",
+		[QUALITY_HARNESS] = "the harness's own CPU use",
+		[QUALITY_SUSPENDED] = "a suspension",
+	};
+	const size_t disturbed = count_runs_with(results, QUALITY_ANY_DISTURBANCE);
+	const char *separator = "";
+
+	if (2 * disturbed <= results->runs_ok)
+		return;
+	fprintf(page,
+	        "<p class=\"odd\" id=\"disturbed\"><strong>DISTURBED</strong> The figures may be "
+	        "distorted: %zu of %zu successful run%s disturbed by ",
+	        disturbed, results->runs_ok, results->runs_ok == 1 ? " was" : "s were");
+	for (enum quality_code code = 0; code < QUALITY_CODES; code++) {
+		const size_t count = causes[code] ? count_runs_with(results, QUALITY_BIT(code)) : 0;
+
+		if (count == 0)
+			continue;
+		fprintf(page, "%s%s (%zu)", separator, causes[code], count);
+		separator = ", ";
+	}
+	fputs(".</p>\n", page);
+}
+
 static void write_answer(const struct findings *findings, FILE *page)
 {
 	char caption[CHART_CAPTION_BYTES];
@@ -69,7 +112,9 @@ static void write_answer(const struct findings *findings, FILE *page)
 	fputs(caveats ? ", <a href=\"#caveats\">with caveats</a>" : "", page);
 	fputs("</p>\n</header>\n<main>\n", page);
 	fputs("<section id=\"verdict\">\n", page);
-	show_notes_findings(findings, SHOW_LEAD, "", TEXT_TABLE_HTML, page);
+	show_notes_findings(findings, SHOW_VERDICT, "", TEXT_TABLE_HTML, page);
+	write_disturbances(&findings->results, page);
+	show_notes_findings(findings, SHOW_ANSWER, "", TEXT_TABLE_HTML, page);
 	fputs("</section>\n", page);
 }
 
@@ -84,6 +129,16 @@ static void write_caveats(const struct findings *findings, FILE *page)
 	         "<details id=\"caveats\"><summary>Caveats (%zu)</summary>\n", count);
 	if (show_notes_findings(findings, SHOW_CAVEATS, opening, TEXT_TABLE_HTML, page) > 0)
 		fputs("</details>\n", page);
+}
+
+/* Whether show_evidence() leaves the figures of some points out. */
+static bool omits_points(const struct run_set *results)
+{
+	for (size_t i = 0; i < results->count; i++) {
+		if (run_set_is_probe(&results->points[i]))
+			return true;
+	}
+	return results->count > 0 && run_set_is_against(results);
 }
 
 static int write_page(const struct findings *findings, FILE *page, FILE *errors)
@@ -102,9 +157,9 @@ static int write_page(const struct findings *findings, FILE *page, FILE *errors)
 	free(more);
 	write_caveats(findings, page);
 	html_comparison(results, page);
-	if (results->count > 0) {
-		fputs("<details id=\"columns\"><summary>All columns</summary>\n", page);
-		failed |= show_points(results, true, TEXT_TABLE_HTML, page) != 0;
+	if (omits_points(results)) {
+		fputs("<details id=\"columns\"><summary>All points</summary>\n", page);
+		failed |= show_points(results, SHOW_EVERYTHING, TEXT_TABLE_HTML, page) != 0;
 		fputs("</details>\n", page);
 	}
 	html_runs(results, page);

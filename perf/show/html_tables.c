@@ -33,7 +33,7 @@ static void html_folded_table(FILE *page, struct text_table *table)
 
 void html_comparison(const struct run_set *results, FILE *page)
 {
-	struct text_table table = { 0 };
+	struct text_table table = { .keys = 2 };
 	char error[SENTENCE_BYTES];
 
 	if (show_comparison(results, true, &table, error) == 0) {

@@ -5,21 +5,30 @@
 #include <string.h>
 
 #include "perf/analysis/free_metric.h"
+#include "perf/results/columns.h"
 
 enum { CLOSED = POINT_FIGURE_CLOSED, OPEN = POINT_FIGURE_OPEN, ANY = CLOSED | OPEN };
 
 const struct point_figure point_figures[] = {
-	{ "ops/s", "ops_per_second", .loads = 0, .kind = POINT_FIGURE_RATE },
-	{ "items/s", "items_per_second", .loads = OPEN },
-	{ "lost", "jobs_lost", .loads = ANY, .kind = POINT_FIGURE_SUM, .unless_zero = true },
-	{ "repeated", "jobs_repeated", .loads = ANY, .kind = POINT_FIGURE_SUM,
-	  .unless_zero = true },
-	{ "recovery", "gone_on_median_ns", .loads = ANY, .kind = POINT_FIGURE_RECOVERY },
+	{ "ops/s", "ops_per_second", .loads = 0, .kind = POINT_FIGURE_RATE,
+	  .importance = POINT_FIGURE_USEFUL },
+	{ "total time", "total_duration_s", .loads = CLOSED, .kind = POINT_FIGURE_OF_ITEMS,
+	  .importance = POINT_FIGURE_ESSENTIAL },
+	{ "mean latency", "avg_latency_ms", .loads = CLOSED, .kind = POINT_FIGURE_OF_ITEMS,
+	  .importance = POINT_FIGURE_ESSENTIAL },
+	{ "items/s", "items_per_second", .loads = OPEN, .importance = POINT_FIGURE_USEFUL },
+	{ "lost", "jobs_lost", .loads = ANY, .kind = POINT_FIGURE_SUM, .unless_zero = true,
+	  .importance = POINT_FIGURE_ESSENTIAL },
+	{ "repeated", "jobs_repeated", .loads = ANY, .kind = POINT_FIGURE_SUM, .unless_zero = true,
+	  .importance = POINT_FIGURE_ESSENTIAL },
+	{ "recovery", "gone_on_median_ns", .loads = ANY, .kind = POINT_FIGURE_RECOVERY,
+	  .importance = POINT_FIGURE_USEFUL },
 	{ "put p50", "put_p50_ns", .loads = CLOSED },
 	{ "put p99", "put_p99_ns", .loads = CLOSED },
 	{ "item p50", "item_latency_p50_ns", .loads = OPEN },
-	{ "item p99", "item_latency_p99_ns", .loads = ANY },
-	{ "job p99", "job_latency_p99_ns", .loads = OPEN, .kind = POINT_FIGURE_JOB },
+	{ "item p99", "item_latency_p99_ns", .loads = ANY, .importance = POINT_FIGURE_USEFUL },
+	{ "job p99", "job_latency_p99_ns", .loads = OPEN, .kind = POINT_FIGURE_JOB,
+	  .importance = POINT_FIGURE_USEFUL },
 	{ "backlog", "backlog_mean", .loads = OPEN },
 	{ "consumers busy", "consumer_busy_ratio", .loads = OPEN, .kind = POINT_FIGURE_BUSY,
 	  .unless_zero = true },
@@ -37,8 +46,9 @@ const struct point_figure point_figures[] = {
 	{ "broadcast response p99", "broadcast_response_p99_ns", .loads = OPEN },
 	{ "get p50", "get_p50_ns", .loads = 0, .kind = POINT_FIGURE_GET },
 	{ "get p99", "get_p99_ns", .loads = 0, .kind = POINT_FIGURE_GET },
-	{ "msg/op", "messages_per_operation", .loads = ANY },
-	{ "server busy", "server_busy_ratio", .loads = ANY, .kind = POINT_FIGURE_BUSY },
+	{ "msg/op", "messages_per_operation", .loads = ANY, .importance = POINT_FIGURE_MINOR },
+	{ "server busy", "server_busy_ratio", .loads = ANY, .kind = POINT_FIGURE_BUSY,
+	  .importance = POINT_FIGURE_MINOR },
 };
 
 struct point_figure point_figure_of(const struct metric *metric)
@@ -48,6 +58,12 @@ struct point_figure point_figure_of(const struct metric *metric)
 			return point_figures[i];
 	}
 	return (struct point_figure){ .heading = metric->label, .metric = metric->name };
+}
+
+const struct column *point_figure_column(const struct point_figure *figure)
+{
+	const struct metric *metric = metrics_find(figure->metric);
+	return metric != NULL ? metrics_column(metric) : columns_find(figure->metric);
 }
 
 /* A percentile covers the operations of all runs. Any other figure is the median of the runs, and
@@ -71,7 +87,9 @@ struct point_value point_figure_value(const struct run_set *results,
 	const struct point_value none = { .value = NAN };
 	if (figure->kind == POINT_FIGURE_SUM)
 		return (struct point_value){ .value = run_set_sum(results, point, figure->metric) };
-	if (figure->kind == POINT_FIGURE_BUSY)
+	if (figure->kind == POINT_FIGURE_OF_ITEMS && !(point->factors[FACTOR_ITEMS].number > 0))
+		return none;
+	if (figure->kind == POINT_FIGURE_BUSY || figure->kind == POINT_FIGURE_OF_ITEMS)
 		return (struct point_value){
 			.value = run_set_column(results, point, figure->metric).median
 		};

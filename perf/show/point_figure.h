@@ -12,10 +12,20 @@ enum point_figure_kind {
 	POINT_FIGURE_JOB,  /* omitted without work, where it repeats the item latency */
 	POINT_FIGURE_SUM,  /* over the runs */
 	POINT_FIGURE_BUSY,
-	POINT_FIGURE_RECOVERY
+	POINT_FIGURE_RECOVERY,
+	POINT_FIGURE_OF_ITEMS /* a column that only a run of a fixed number of items shows */
 };
 
-enum { POINT_FIGURE_CLOSED = 1, POINT_FIGURE_OPEN = 2, POINT_FIGURES = 28 };
+enum { POINT_FIGURE_CLOSED = 1, POINT_FIGURE_OPEN = 2, POINT_FIGURES = 30 };
+
+/* A narrow table drops the least important columns, and the last among equals. */
+enum point_figure_importance {
+	POINT_FIGURE_MINOR = -1,
+	POINT_FIGURE_ORDINARY,
+	POINT_FIGURE_USEFUL,
+	POINT_FIGURE_SPREAD, /* of the main figure */
+	POINT_FIGURE_ESSENTIAL /* never dropped */
+};
 
 struct point_figure {
 	const char *heading;
@@ -23,13 +33,17 @@ struct point_figure {
 	int loads;          /* for which the terminal shows it: closed loops, open loops or both */
 	enum point_figure_kind kind;
 	bool unless_zero; /* omitted if it is 0 at all points */
+	enum point_figure_importance importance;
 };
 
-/* In order of importance. */
+/* In the order of their columns. */
 extern const struct point_figure point_figures[POINT_FIGURES];
 
 /* The entry of point_figures for ${metric}, or else a plain figure. */
 struct point_figure point_figure_of(const struct metric *metric);
+
+/* The column that gives ${figure} its quantity and unit, for figure_print(). */
+const struct column *point_figure_column(const struct point_figure *figure);
 
 struct point_value {
 	double value;  /* NAN if the point has none */

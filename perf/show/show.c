@@ -199,7 +199,10 @@ int show_evidence(const struct findings *findings, enum text_table_format format
 	}
 	text_table_free(&probes);
 	text_table_free(&jobs);
-	return failure ? failure : show_points(&findings->results, false, format, out);
+	if (failure)
+		return failure;
+	return show_points(&findings->results, format == TEXT_TABLE_HTML ? SHOW_WIDE : SHOW_NARROW,
+	                   format, out);
 }
 
 int show_findings(const struct findings *findings, enum text_table_format format, FILE *out,
@@ -214,7 +217,7 @@ int show_findings(const struct findings *findings, enum text_table_format format
 		fputc('\n', out);
 		show_notes_findings(findings, SHOW_LEAD, gap, format, out);
 		fputc('\n', out);
-		failed |= show_points(&findings->results, true, format, out) != 0;
+		failed |= show_points(&findings->results, SHOW_EVERYTHING, format, out) != 0;
 	} else {
 		gap = "\n";
 		show_notes_paragraph(findings->question, format, out);

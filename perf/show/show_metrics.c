@@ -10,7 +10,7 @@
 #include "perf/analysis/metrics.h"
 #include "monitor/base/sentence.h"
 #include "perf/results/lower_bounds.h"
-#include "show_points.h"
+#include "point_column.h"
 #include "monitor/base/suggest.h"
 #include "perf/results/figure.h"
 #include "perf/results/columns.h"

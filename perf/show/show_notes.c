@@ -6,6 +6,7 @@
 #include "monitor/base/paragraph.h"
 #include "monitor/base/sentence.h"
 #include "perf/analysis/point_name.h"
+#include "perf/base/units.h"
 #include "perf/scenario/traits.h"
 
 static void print_labelled(const char *label, const char *style, const char *text,
@@ -32,21 +33,38 @@ void show_notes_paragraph(const char *text, enum text_table_format format, FILE 
 	print_labelled("", "note", text, format, out);
 }
 
+static bool belongs_to(const struct findings *findings, size_t index, enum show_part part,
+                       enum text_table_format format)
+{
+	const enum finding_kind kind = findings->all[index].kind;
+	/* A report keeps room for a chart on its first screen. */
+	const bool leads =
+	    findings_leads(findings, index) && (kind != FINDING_LIMIT || format != TEXT_TABLE_HTML);
+
+	switch (part) {
+	case SHOW_PROBLEMS:
+		return kind < FINDING_PASS || kind == FINDING_LIMIT;
+	case SHOW_LEAD:
+		return leads;
+	case SHOW_VERDICT:
+		return leads && kind <= FINDING_PASS;
+	case SHOW_ANSWER:
+		return leads && kind > FINDING_PASS;
+	case SHOW_REST:
+		return !leads && kind < FINDING_CAVEAT;
+	default:
+		return kind == FINDING_CAVEAT || (kind == FINDING_DETAIL && format == TEXT_TABLE_HTML);
+	}
+}
+
 size_t show_notes_findings(const struct findings *findings, enum show_part part, const char *before,
                            enum text_table_format format, FILE *out)
 {
+	const bool is_lead = part == SHOW_LEAD || part == SHOW_VERDICT || part == SHOW_ANSWER;
 	size_t count = 0;
 	for (size_t i = 0; i < findings->count; i++) {
 		const enum finding_kind kind = findings->all[i].kind;
-		/* A report keeps room for a chart on its first screen. */
-		const bool leads = findings_leads(findings, i) &&
-		                   (kind != FINDING_LIMIT || format != TEXT_TABLE_HTML);
-		const enum show_part own = kind >= FINDING_CAVEAT ? SHOW_CAVEATS
-		                           : leads                ? SHOW_LEAD
-		                                                  : SHOW_REST;
-		if ((part == SHOW_PROBLEMS ? kind >= FINDING_PASS && kind != FINDING_LIMIT
-		                           : own != part) ||
-		    (kind == FINDING_DETAIL && format != TEXT_TABLE_HTML))
+		if (!belongs_to(findings, i, part, format))
 			continue;
 		fputs(count++ == 0 ? before : "", out);
 		print_labelled(findings_label(findings, i),
@@ -54,7 +72,7 @@ size_t show_notes_findings(const struct findings *findings, enum show_part part,
 		               : kind == FINDING_UNDECIDED || kind == FINDING_LIMIT ? "odd"
 		                                                                    : "good",
 		               findings->all[i].text, format, out);
-		if (part == SHOW_LEAD && kind < FINDING_FIGURE && i + 1 < findings->count &&
+		if (is_lead && kind < FINDING_FIGURE && i + 1 < findings->count &&
 		    findings->all[i + 1].kind == kind && !findings_leads(findings, i + 1))
 			show_notes_paragraph("(More findings of this kind follow below.)", format,
 			                     out);
@@ -62,17 +80,78 @@ size_t show_notes_findings(const struct findings *findings, enum show_part part,
 	return count;
 }
 
+/* The engine, rate, capacity and numbers of workers and items are shown even at their defaults. */
+static bool is_basic(const struct key *key)
+{
+	return FACTOR_BIT(factor_whole(factor_of_key(key))) &
+	       (POINT_NAME_SIZE | FACTOR_BIT(FACTOR_ENGINE) | FACTOR_BIT(FACTOR_RATE));
+}
+
+static void print_planned(const struct point *plan, const struct key *key,
+                          char text[POINT_NAME_BYTES])
+{
+	const struct axis *axis = scenario_values(plan->scenario, key);
+	const struct key_value fallback = keys_default(key);
+	if (axis->value_count != 1 || !traits_apply(key, &plan->factors))
+		return;
+	if (key->or_auto && axis->values->number == KEYS_AUTO)
+		return;
+
+	if (key->type == KEY_RATE && axis->values->number > 0)
+		units_print_set_rate(axis->values->number, text);
+	else if (is_basic(key) || !keys_equal(key, axis->values, &fallback))
+		keys_print(key, axis->values, text);
+}
+
+/* Whether a scenario must have set the value that ${point} has for ${key}. A CSV file also has the
+ * defaults, and values for some keys that do not apply. */
+static bool was_set(const struct run_set_point *point, const struct key *key)
+{
+	const enum factor factor = factor_of_key(key);
+	const struct factor_value *value = &point->factors[factor];
+	const char *cell = run_set_setting(point, key->name);
+	if (*cell == '\0' || key->or_auto || (value->number < 0 && *value->text == '\0'))
+		return false;
+	if (is_basic(key))
+		return true;
+
+	/* A buffer on the server has no lock to exit, and most other systems have no choice. */
+	const bool has_queue = strcmp(run_set_setting(point, "storage"), "server") == 0;
+	if (factor == FACTOR_EXIT && ((has_queue && point->processes <= 0) ||
+	                              !run_set_is_dmonitor(run_set_setting(point, "engine"))))
+		return false;
+
+	if (keys_is_numeric(key) && *value->text == '\0')
+		return value->number != (double)keys_default(key).number;
+	return strcmp(cell, key->fallback) != 0;
+}
+
+static void print_stored(const struct run_set_point *point, const struct key *key,
+                         char text[POINT_NAME_BYTES])
+{
+	const enum factor factor = factor_of_key(key);
+	if (point->scope->varying & FACTOR_BIT(factor_whole(factor)) &&
+	    point->scope->differing & FACTOR_BIT(factor))
+		return;
+	if (!was_set(point, key))
+		return;
+
+	if (point->scope->differing & factor_minor() & FACTOR_BIT(factor))
+		sentence(text, POINT_NAME_BYTES, "several values");
+	else if (keys_is_numeric(key))
+		point_name_value(point, factor, text);
+	else
+		sentence(text, POINT_NAME_BYTES, "%s", run_set_setting(point, key->name));
+}
+
 /* Format the value of ${key} in the scenario ${scope}, from resolved.ini or else the CSV columns.
- * ${text} is "" if the key varies, is unused or has its default value. The engine, rate, capacity
- * and numbers of workers and items are shown even at their defaults. */
+ * ${text} is "" if the key varies, is unused or has its default value. */
 static void print_setting(const struct run_set *results, const struct run_set_scope *scope,
                           const struct key *key, char text[POINT_NAME_BYTES])
 {
-	const enum factor factor = factor_of_key(key);
-	const bool basic = FACTOR_BIT(factor_whole(factor)) &
-	                   (POINT_NAME_SIZE | FACTOR_BIT(FACTOR_ENGINE) | FACTOR_BIT(FACTOR_RATE));
-	const struct key_value fallback = keys_default(key);
 	text[0] = '\0';
+	if (factor_of_key(key) == FACTOR_NONE && strcmp(key->name, "trace") != 0)
+		return;
 	for (size_t i = 0; i < scope->count && strcmp(key->name, "link") == 0; i++) {
 		const struct run_set_point *point = run_set_member(results, scope, i);
 		const struct point *plan = point->planned;
@@ -80,28 +159,13 @@ static void print_setting(const struct run_set *results, const struct run_set_sc
 		    plan->factors.link != scenario_values(plan->scenario, key)->values->number)
 			return;
 	}
-	for (size_t i = 0; i < scope->count && *text == '\0' &&
-	                   (factor != FACTOR_NONE || strcmp(key->name, "trace") == 0);
-	     i++) {
+
+	for (size_t i = 0; i < scope->count && *text == '\0'; i++) {
 		const struct run_set_point *point = run_set_member(results, scope, i);
-		const char *cell = run_set_cell(point, key);
-		if (point->planned != NULL) {
-			const struct axis *axis = scenario_values(point->planned->scenario, key);
-			if (axis->value_count == 1 &&
-			    (basic || !keys_equal(key, axis->values, &fallback)) &&
-			    !(key->or_auto && axis->values->number == KEYS_AUTO) &&
-			    traits_apply(key, &point->planned->factors))
-				keys_print(key, axis->values, text);
-		} else if (cell != NULL && *cell != '\0' && !key->or_auto &&
-		           !(scope->varying & FACTOR_BIT(factor_whole(factor)))) {
-			point_name_value(point, factor, text);
-			if (!basic && (strcmp(text, key->fallback) == 0 ||
-			               (keys_is_quantity(key) &&
-			                point->factors[factor].number == (double)fallback.number)))
-				text[0] = '\0';
-			if (*text != '\0' && scope->differing & factor_minor() & FACTOR_BIT(factor))
-				sentence(text, POINT_NAME_BYTES, "several values");
-		}
+		if (point->planned != NULL)
+			print_planned(point->planned, key, text);
+		else
+			print_stored(point, key, text);
 	}
 }
 

@@ -12,6 +12,8 @@ void show_notes_paragraph(const char *text, enum text_table_format format, FILE 
 enum show_part {
 	SHOW_PROBLEMS, /* problems and limits; accompanies a table that the user has chosen */
 	SHOW_LEAD,     /* the main findings: the verdict and the answer */
+	SHOW_VERDICT,  /* the first part of SHOW_LEAD */
+	SHOW_ANSWER,   /* its second part */
 	SHOW_REST,     /* the findings that did not fit in SHOW_LEAD */
 	SHOW_CAVEATS
 };

@@ -1,284 +1,116 @@
-/* show_points.c: see show_points.h. A table of columns: what each says, and where it is needed. */
+/* show_points.c: see show_points.h. Chooses the rows and columns. */
 #include "show_points.h"
 
-#include <math.h>
-#include <stdio.h>
-#include <string.h>
 #include <errno.h>
+#include <math.h>
 #include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
 
-#include "perf/analysis/answer_metrics.h"
-#include "perf/analysis/waited.h"
-#include "perf/results/figure.h"
 #include "monitor/base/paragraph.h"
 #include "monitor/base/sentence.h"
 #include "monitor/base/utf8.h"
+#include "perf/analysis/answer_metrics.h"
+#include "perf/analysis/curve.h"
 #include "perf/analysis/free_metric.h"
 #include "perf/quality/quality.h"
+#include "point_column.h"
 #include "show_notes.h"
-#include "point_figure.h"
-
-void show_dense(const char *time, char *text, size_t room)
-{
-	const char *space = strchr(time, ' ');
-
-	snprintf(text, room, "%.*s%s", space ? (int)(space - time) : UNITS_TEXT_BYTES, time,
-	         space ? space + 1 : "");
-}
-
-static void show_time(double duration_ns, char *text, size_t room)
-{
-	char time[UNITS_TEXT_BYTES] = "-";
-
-	if (duration_ns >= 0)
-		units_print_time(duration_ns, time);
-	show_dense(time, text, room);
-}
-
-void show_time_marked(double duration_ns, bool at_least, char *text, size_t room)
-{
-	*text = '>';
-	show_time(duration_ns, text + at_least, room - at_least);
-}
 
 /* Wider parameter columns leave too little room for the figures, so one name replaces them. */
-enum { KEYS_WIDTH_MAX = 44 };
-
-/* Print what ${column} says of ${point}; "" where it has nothing. */
-struct column_shown;
-typedef void print_cell(const struct run_set_point *point, const struct column_shown *column,
-                        char cell[POINT_NAME_BYTES]);
-
-struct column_shown {
-	const char *heading;
-	print_cell *print;
-	struct point_figure figure;
-	bool left;      /* flush left, as words are */
-	double highest; /* median, which decides the unit of all its rates */
-	enum factor factor;
-	const struct run_set *results;
-};
-
-static void print_name(const struct run_set_point *point, const struct column_shown *column,
-                       char cell[POINT_NAME_BYTES])
-{
-	char settings[POINT_NAME_BYTES];
-
-	point_name_factors(point, point->scope->telling | point->scope->marked, settings);
-	point_name_join(column->results->scope_count > 1 ? point->scenario : "", settings, cell);
-}
-
-static void print_scenario(const struct run_set_point *point, const struct column_shown *column,
-                           char cell[POINT_NAME_BYTES])
-{
-	(void)column;
-	snprintf(cell, POINT_NAME_BYTES, "%s", point->scenario);
-}
-
-/* The factors whose full names would repeat the heading, as in "rtt 1 ms" or "async exit". */
-static const factor_set named_by_heading =
-    FACTOR_BIT(FACTOR_RTT) | FACTOR_BIT(FACTOR_JITTER) | FACTOR_BIT(FACTOR_EXIT) |
-    FACTOR_BIT(FACTOR_LEND) | FACTOR_BIT(FACTOR_TENURE) | FACTOR_BIT(FACTOR_HOLD) |
-    FACTOR_BIT(FACTOR_THINK) | FACTOR_BIT(FACTOR_BATCH) | FACTOR_BIT(FACTOR_ACK);
-
-/* Under a heading that says what they are numbers need no word. */
-static void print_factor(const struct run_set_point *point, const struct column_shown *column,
-                         char cell[POINT_NAME_BYTES])
-{
-	const enum factor factor = column->factor;
-	const double number = point->factors[factor].number;
-	char time[UNITS_TEXT_BYTES] = "-";
-
-	if (factor == FACTOR_POLL) {
-		if (number >= 0)
-			units_print_set_time(number, time);
-		show_dense(time, cell, POINT_NAME_BYTES);
-	} else if (factor == FACTOR_BUILD && *point->commit_label) {
-		sentence(cell, POINT_NAME_BYTES, "%.8s (commit %.*s)", point->build,
-		         (int)strcspn(point->commit_label, " "), point->commit_label);
-	} else if (factor_minor() & FACTOR_BIT(factor) || factor_whole(factor) != factor) {
-		point_name_value(point, factor, cell);
-	} else if (named_by_heading & FACTOR_BIT(factor)) {
-		point_name_value(point, factor, cell);
-		if (!factor_key(factor)->or_none && strcmp(cell, "none") == 0)
-			*cell = '\0'; /* the key does not apply */
-	} else if (factor != FACTOR_ITEMS && factor != FACTOR_CAPACITY &&
-	           !(factor == FACTOR_WORKERS && point->producers < 0)) {
-		point_name_factors(point, FACTOR_BIT(factor), cell);
-	} else if (number >= 0) {
-		snprintf(cell, POINT_NAME_BYTES, "%.15g", number);
-	}
-}
-
-static void print_runs(const struct run_set_point *point, const struct column_shown *column,
-                       char cell[POINT_NAME_BYTES])
-{
-	(void)column;
-	snprintf(cell, POINT_NAME_BYTES, "%zu/%zu", point->count, point->runs);
-}
-
-static void print_suspects(const struct run_set_point *point, const struct column_shown *column,
-                           char cell[POINT_NAME_BYTES])
-{
-	(void)column;
-	snprintf(cell, POINT_NAME_BYTES, "%zu", point->suspect);
-}
-
-static void print_value(const struct column_shown *column, double value, bool at_least,
-                        char cell[POINT_NAME_BYTES])
-{
-	const struct column *source = metrics_column(metrics_find(column->figure.metric));
-	const double typical = source->unit == UNIT_PER_S ? column->highest : value;
-	char text[UNITS_TEXT_BYTES];
-
-	sentence_append(cell, POINT_NAME_BYTES, "%s%s", at_least ? ">" : "",
-	                figure_print(source, value, typical, FIGURE_CELL, text));
-}
-
-static void print_range(const struct run_set_point *point, const struct column_shown *column,
-                        char cell[POINT_NAME_BYTES])
-{
-	const struct spread own = run_set_column(column->results, point, column->figure.metric);
-
-	if (own.count < 2)
-		return;
-	print_value(column, own.low, own.ceiling.low > 0, cell);
-	sentence_append(cell, POINT_NAME_BYTES, "..");
-	print_value(column, own.high, own.ceiling.high > 0, cell);
-}
-
-static void print_interval(const struct run_set_point *point, const struct column_shown *column,
-                           char cell[POINT_NAME_BYTES])
-{
-	const struct spread own = run_set_column(column->results, point, column->figure.metric);
-
-	if (!own.interval)
-		return;
-	print_value(column, own.bar_low, own.ceiling.bar_low > 0, cell);
-	sentence_append(cell, POINT_NAME_BYTES, "..");
-	print_value(column, own.bar_high, own.ceiling.bar_high > 0, cell);
-}
-
-void show_gone_on(const struct run_set_point *point, char cell[POINT_NAME_BYTES])
-{
-	char time[UNITS_TEXT_BYTES], waited[WAITED_BYTES];
-	double stuck = point->stuck.count > 0 ? point->stuck.median : 0;
-
-	*cell = '\0';
-	show_time(point->gone_on_ns.count > 0 ? point->gone_on_ns.median : -1, time, sizeof(time));
-	if (stuck >= 1)
-		snprintf(cell, POINT_NAME_BYTES, "never (waited %s)",
-		         waited_for_recovery(point, waited));
-	else if (stuck > 0)
-		snprintf(cell, POINT_NAME_BYTES, "%s, %.0f%% never (waited %s)", time, 100 * stuck,
-		         waited_for_recovery(point, waited));
-	else if (point->gone_on_ns.count > 0)
-		snprintf(cell, POINT_NAME_BYTES, "%s", time);
-}
-
-static void print_figure(const struct run_set_point *point, const struct column_shown *column,
-                         char cell[POINT_NAME_BYTES])
-{
-	const enum point_figure_kind kind = column->figure.kind;
-	const struct point_value own = point_figure_value(column->results, point, &column->figure);
-
-	if (kind == POINT_FIGURE_RECOVERY)
-		show_gone_on(point, cell);
-	else if (isnan(own.value))
-		return;
-	else if (kind == POINT_FIGURE_BUSY)
-		snprintf(cell, POINT_NAME_BYTES, "%.0f%%", 100 * own.value);
-	else if (kind == POINT_FIGURE_SUM)
-		snprintf(cell, POINT_NAME_BYTES, "%.0f", own.value);
-	else
-		print_value(column, own.value, own.at_least, cell);
-	if (kind == POINT_FIGURE_RATE && run_set_unsteady(column->results, point))
-		sentence_append(cell, POINT_NAME_BYTES, "!");
-	if (own.unsteady)
-		sentence_append(cell, POINT_NAME_BYTES, "~");
-}
-
-static void print_limit(const struct run_set_point *point, const struct column_shown *column,
-                        char cell[POINT_NAME_BYTES])
-{
-	const struct point_limit *limit = &point->limit;
-	char names[BUDGET_TEXT_BYTES];
-
-	(void)column;
-	sentence(cell, POINT_NAME_BYTES, "%s", budget_print_limits(limit->resources, names));
-	if (!isnan(limit->busy) && limit->resources != RESOURCE_BIT(RESOURCE_RATE))
-		sentence_append(cell, POINT_NAME_BYTES, " %.0f%%", 100 * point_limit_share(limit));
-}
-
-static struct column_shown column_of(struct point_figure figure)
-{
-	return (struct column_shown){ figure.heading, print_figure, .figure = figure };
-}
-
-static void print_audit(const struct run_set_point *point, const struct column_shown *column,
-                        char cell[POINT_NAME_BYTES])
-{
-	(void)column;
-	snprintf(cell, POINT_NAME_BYTES, "%s", point->audit ? point->audit : "");
-}
+enum { KEYS_WIDTH_MAX = 44, GAP = 2 };
 
 /* The rows and columns of one table. */
 struct layout {
 	const struct run_set *results;
 	const struct run_set_point **points;
 	size_t rows;
-	struct column_shown columns[FACTORS + POINT_FIGURES + ANSWER_TOPICS_MAX + 8];
-	size_t count, keys, width;
+	bool narrow;
+	struct placed {
+		struct point_column column;
+		size_t width; /* with the gap that follows it */
+		enum point_figure_importance importance;
+		bool constant; /* all its cells are equal */
+	} columns[FACTORS + POINT_FIGURES + ANSWER_TOPICS_MAX + 8];
+	size_t count, keys;
 	factor_set shown;
 };
 
-/* The first cell of a row carries the mark of oversubscription. Returns whether this one does. */
-static bool print_at(const struct run_set_point *point, const struct column_shown *column,
-                     bool first, char cell[POINT_NAME_BYTES])
+static bool is_crowded(const struct run_set *results, const struct run_set_point *point)
 {
-	const bool crowded = first && run_set_runs_with(column->results, point,
-	                                                QUALITY_BIT(QUALITY_OVERSUBSCRIPTION)) > 0;
-
-	cell[0] = '\0';
-	column->print(point, column, cell);
-	if (crowded)
-		sentence_append(cell, POINT_NAME_BYTES, " *");
-	return crowded;
+	return run_set_runs_with(results, point, QUALITY_BIT(QUALITY_OVERSUBSCRIPTION)) > 0;
 }
 
-/* Add ${column}, unless it is a duplicate, is empty or would make the table wider than ${room}.
- * With limited room, a column that has one value in many rows is omitted too, unless it is the
- * first figure. */
-static bool add_column(struct layout *layout, struct column_shown column, size_t room)
+static bool has_crowded_row(const struct layout *layout)
+{
+	for (size_t i = 0; i < layout->rows; i++) {
+		if (is_crowded(layout->results, layout->points[i]))
+			return true;
+	}
+	return false;
+}
+
+/* The width of the columns that have at least this ${importance}. */
+static size_t width_of(const struct layout *layout, enum point_figure_importance importance)
+{
+	size_t width = 0;
+
+	for (size_t i = 0; i < layout->count; i++)
+		width += layout->columns[i].importance >= importance ? layout->columns[i].width : 0;
+	return width;
+}
+
+static size_t total_width(const struct layout *layout)
+{
+	return width_of(layout, POINT_FIGURE_MINOR);
+}
+
+/* Add ${column}, unless it is empty or repeats a figure. Returns whether it was added. */
+static bool add_column(struct layout *layout, struct point_column column,
+                       enum point_figure_importance importance)
 {
 	char first[POINT_NAME_BYTES], other[POINT_NAME_BYTES];
 	size_t width = strlen(column.heading);
-	bool filled = false, constant = room != SIZE_MAX && layout->rows > 2 && column.figure.loads;
+	bool filled = false, constant = true;
 
 	for (size_t i = 0; i < layout->count && column.figure.metric; i++) {
-		if (strcmp(layout->columns[i].heading, column.heading) == 0)
+		if (strcmp(layout->columns[i].column.heading, column.heading) == 0)
 			return false;
 	}
-	for (size_t i = 0; i < layout->rows && column.figure.metric; i++)
-		column.highest =
-		    fmax(column.highest,
-		         run_set_column(layout->results, layout->points[i], column.figure.metric)
-		             .median);
+
 	column.results = layout->results;
 	column.left |= layout->count == 0;
+	for (size_t i = 0; i < layout->rows && column.figure.metric; i++) {
+		const struct spread own =
+		    run_set_column(layout->results, layout->points[i], column.figure.metric);
+		column.highest = fmax(column.highest, own.median);
+	}
+
 	for (size_t i = 0; i < layout->rows; i++) {
 		char *cell = i == 0 ? first : other;
 
-		print_at(layout->points[i], &column, layout->count == 0, cell);
+		cell[0] = '\0';
+		column.print(layout->points[i], &column, cell);
 		filled |= *cell && !(column.figure.unless_zero && *cell == '0');
 		constant &= strcmp(cell, first) == 0;
-		width = utf8_width(cell) > width ? utf8_width(cell) : width;
+		width = MAX(width, utf8_width(cell));
 	}
-	if (!filled || (constant && layout->count > layout->keys) || layout->width + width > room)
-		return false;
-	layout->columns[layout->count++] = column;
-	layout->width += width + 2;
-	return true;
+	if (filled)
+		layout->columns[layout->count++] =
+		    (struct placed){ column, width + GAP, importance, constant };
+	return filled;
+}
+
+static bool add_essential(struct layout *layout, struct point_column column)
+{
+	return add_column(layout, column, POINT_FIGURE_ESSENTIAL);
+}
+
+static void remove_column(struct layout *layout, size_t index)
+{
+	layout->count--;
+	memmove(&layout->columns[index], &layout->columns[index + 1],
+	        (layout->count - index) * sizeof(*layout->columns));
 }
 
 static bool varies(const struct layout *layout, factor_set factors)
@@ -290,60 +122,76 @@ static bool varies(const struct layout *layout, factor_set factors)
 	return false;
 }
 
-/* Of a compound such as transport and link, only the part that varies is shown. */
+/* The only part of ${whole} that varies, such as the consumers of the workers; or else ${whole}. */
+static enum factor varying_part(const struct layout *layout, enum factor whole)
+{
+	for (enum factor part = FACTOR_OF_KEYS; part < FACTORS; part++) {
+		const factor_set others = factor_parts(whole) & ~FACTOR_BIT(part);
+
+		if (others != factor_parts(whole) && varies(layout, FACTOR_BIT(part)) &&
+		    !varies(layout, others))
+			return part;
+	}
+	return whole;
+}
+
 static void add_factor(struct layout *layout, enum factor whole)
 {
-	const enum factor part = run_set_narrow(layout->results, &layout->results->all, whole);
-	const enum factor factor =
-	    varies(layout, factor_parts(whole) & ~FACTOR_BIT(part)) ? whole : part;
-	struct column_shown column = { point_name_heading(factor), print_factor, .factor = factor,
-		                       .left =
-		                           factor == FACTOR_POLL || !point_name_is_number(factor) };
+	const enum factor factor = varying_part(layout, whole);
+	struct point_column column = point_column_of_factor(factor);
 
 	for (size_t i = 0; i < layout->rows && factor == FACTOR_WORKERS; i++) {
 		if (layout->points[i]->producers < 0)
 			column.heading = "workers";
 	}
-	add_column(layout, column, SIZE_MAX);
+	add_essential(layout, column);
 	layout->shown |= FACTOR_BIT(factor);
 }
 
-/* The scenario, the factors that a scenario sweeps, and those of ${more} that vary. */
+/* The scenario, the factors that a scenario sweeps, and those of ${more} that vary. The axis of the
+ * curves comes last, because it changes from row to row. */
 static void add_keys(struct layout *layout, factor_set more)
 {
-	factor_set swept = 0;
+	const enum factor axis = factor_whole(curve_axis(layout->results, layout->points[0]->scope));
+	factor_set keys = 0;
 
-	layout->count = layout->width = 0;
-	layout->shown = 0;
 	for (size_t i = 0; i < layout->rows; i++) {
 		const struct run_set_scope *scope = layout->points[i]->scope;
 
-		swept |= scope->telling | scope->marked;
+		keys |= scope->telling | scope->marked;
 		if (layout->points[i]->planned == NULL) /* merged parts may differ in any key */
-			swept |= scope->differing & factor_minor();
+			keys |= scope->differing & factor_minor();
 	}
-	if (layout->results->scope_count > 1 || swept == 0)
-		add_column(layout,
-		           (struct column_shown){ "scenario", print_scenario, .left = true },
-		           SIZE_MAX);
+	layout->count = 0;
+	layout->shown = 0;
+	if (layout->results->scope_count > 1 || keys == 0)
+		add_essential(layout, point_column_scenario);
+
 	for (enum factor factor = FACTOR_NONE + 1; factor < FACTORS; factor++) {
-		if (swept & FACTOR_BIT(factor) ||
-		    (more & FACTOR_BIT(factor) && varies(layout, FACTOR_BIT(factor))))
+		if (more & FACTOR_BIT(factor) && varies(layout, FACTOR_BIT(factor)))
+			keys |= FACTOR_BIT(factor);
+		if (keys & FACTOR_BIT(factor) && factor != axis)
 			add_factor(layout, factor);
 	}
+	if (keys & FACTOR_BIT(axis))
+		add_factor(layout, axis);
 }
 
-static void choose_keys(struct layout *layout, bool all)
+static void choose_keys(struct layout *layout)
 {
 	add_keys(layout,
 	         layout->results->all.telling | POINT_NAME_SIZE | FACTOR_BIT(FACTOR_ENGINE));
-	if (layout->width > KEYS_WIDTH_MAX && !all)
+	if (total_width(layout) > KEYS_WIDTH_MAX && layout->narrow)
 		add_keys(layout, 0);
-	struct layout named = { layout->results, layout->points, .rows = layout->rows };
-	if (layout->width > KEYS_WIDTH_MAX &&
-	    add_column(&named, (struct column_shown){ "point", print_name, .left = true },
-	               layout->width - 3))
-		*layout = named;
+
+	if (total_width(layout) > KEYS_WIDTH_MAX) {
+		struct layout named = { layout->results, layout->points, layout->rows,
+			                .narrow = layout->narrow };
+
+		if (add_essential(&named, point_column_name) &&
+		    total_width(&named) < total_width(layout))
+			*layout = named;
+	}
 	layout->keys = layout->count;
 }
 
@@ -357,107 +205,219 @@ static void add_named(struct layout *layout, const char *lead)
 		const struct metric *metric = metrics.topics[i][0];
 
 		if (strcmp(metric->name, lead) != 0)
-			add_column(layout, column_of(point_figure_of(metric)), SIZE_MAX);
+			add_essential(layout, point_column_of_figure(point_figure_of(metric)));
 	}
 }
 
-static void choose_figures(struct layout *layout, bool all)
+/* Whether the runs of a point differ by enough to show in three digits. */
+static bool runs_differ(const struct layout *layout, const char *metric)
 {
-	const char *lead = layout->points[0]->free_metric->name;
-	const int load =
-	    free_metric_is_open(layout->points[0]) ? POINT_FIGURE_OPEN : POINT_FIGURE_CLOSED;
-	const size_t room = all ? SIZE_MAX : PARAGRAPH_WIDTH;
-	size_t first = 0;
+	for (size_t i = 0; i < layout->rows; i++) {
+		const struct spread own = run_set_column(layout->results, layout->points[i], metric);
 
-	while (strcmp(point_figures[first].metric, lead) != 0)
-		first++;
-	if (all || layout->results->runs_ok < layout->results->runs)
-		add_column(layout, (struct column_shown){ "runs", .print = print_runs }, SIZE_MAX);
-	add_named(layout, lead);
-	add_column(layout, column_of(point_figures[first]), SIZE_MAX);
-
-	/* The limit comes after the figures, but takes its room before them. */
-	const struct column_shown limit = { "limited by", print_limit, .left = true };
-	const bool has_limit = add_column(layout, limit, SIZE_MAX);
-	const struct column_shown last = layout->columns[layout->count - 1];
-	layout->count -= has_limit;
-
-	if (!add_column(layout,
-	                (struct column_shown){ "95 % CI", print_interval, .figure.metric = lead },
-	                room) ||
-	    all)
-		add_column(layout,
-		           (struct column_shown){ "min..max", print_range, .figure.metric = lead },
-		           room);
-	for (size_t i = 0; i < POINT_FIGURES; i++) {
-		/* Without items, the rate that an open loop reached is that of its operations. */
-		const bool rate = i == 0 && layout->points[0]->producers <= 0;
-
-		if (i != first && (all || rate || point_figures[i].loads & load))
-			add_column(layout, column_of(point_figures[i]), room);
+		if (own.count > 1 && own.high > 1.001 * own.low)
+			return true;
 	}
-	if (has_limit)
-		layout->columns[layout->count++] = last;
-	if (!all)
+	return false;
+}
+
+static void add_spread(struct layout *layout, const char *metric)
+{
+	if (layout->narrow && !runs_differ(layout, metric))
 		return;
-	add_column(layout,
-	           (struct column_shown){ "suspect", print_suspects, .figure.unless_zero = true },
-	           room);
-	add_column(layout, (struct column_shown){ "audit", .print = print_audit }, room);
+	if (!add_column(layout, point_column_interval(metric), POINT_FIGURE_SPREAD) ||
+	    !layout->narrow)
+		add_column(layout, point_column_range(metric), POINT_FIGURE_SPREAD);
+}
+
+static bool suits_load(const struct point_figure *figure, const struct run_set_point *point)
+{
+	/* Without items, the rate that an open loop reached is that of its operations. */
+	if (figure->kind == POINT_FIGURE_RATE)
+		return point->producers <= 0;
+	return figure->loads & (free_metric_is_open(point) ? POINT_FIGURE_OPEN : POINT_FIGURE_CLOSED);
+}
+
+/* A narrow table omits a figure that has one value in many rows, unless it is essential. */
+static void add_figure(struct layout *layout, const struct point_figure *figure)
+{
+	if (layout->narrow && !suits_load(figure, layout->points[0]))
+		return;
+	if (!add_column(layout, point_column_of_figure(*figure), figure->importance))
+		return;
+
+	const bool dull = layout->columns[layout->count - 1].constant && layout->rows > 2;
+	if (layout->narrow && dull && figure->importance != POINT_FIGURE_ESSENTIAL)
+		layout->count--;
+}
+
+/* The limit ends a narrow table. A wide one may be printed in parts, so the limit comes early. */
+static void choose_figures(struct layout *layout)
+{
+	const struct metric *lead = layout->points[0]->free_metric;
+
+	if (layout->narrow && layout->results->runs_ok < layout->results->runs)
+		add_essential(layout, point_column_runs);
+	add_named(layout, lead->name);
+	add_essential(layout, point_column_of_figure(point_figure_of(lead)));
+	add_spread(layout, lead->name);
+	if (!layout->narrow)
+		add_essential(layout, point_column_limit);
+
+	for (size_t i = 0; i < POINT_FIGURES; i++)
+		add_figure(layout, &point_figures[i]);
+
+	if (layout->narrow) {
+		add_essential(layout, point_column_limit);
+	} else {
+		add_essential(layout, point_column_runs);
+		add_essential(layout, point_column_suspect);
+		add_essential(layout, point_column_audit);
+	}
+}
+
+/* The mark of oversubscription belongs to the workers. If they are not shown, it goes to the row's
+ * name or its first figure, but not to an unrelated key. */
+static size_t column_to_mark(const struct layout *layout)
+{
+	for (size_t i = 0; i < layout->keys; i++) {
+		if (factor_whole(layout->columns[i].column.factor) == FACTOR_WORKERS)
+			return i;
+	}
+	return layout->columns[0].column.factor == FACTOR_NONE ? 0 : layout->keys;
+}
+
+/* The column to drop next, or the number of columns if all are essential. */
+static size_t least_important(const struct layout *layout)
+{
+	enum point_figure_importance lowest = POINT_FIGURE_SPREAD;
+	size_t found = layout->count;
+
+	for (size_t i = 0; i < layout->count; i++) {
+		if (layout->columns[i].importance <= lowest) {
+			lowest = layout->columns[i].importance;
+			found = i;
+		}
+	}
+	return found;
+}
+
+static void drop_columns(struct layout *layout)
+{
+	const size_t room = PARAGRAPH_WIDTH + GAP - (has_crowded_row(layout) ? strlen(" *") : 0);
+
+	/* A spread that cannot fit anyway must not displace the narrower figures. */
+	const bool spread_fits = width_of(layout, POINT_FIGURE_SPREAD) <= room;
+	for (size_t i = 0; i < layout->count && !spread_fits; i++) {
+		if (layout->columns[i].importance == POINT_FIGURE_SPREAD)
+			remove_column(layout, i);
+	}
+
+	while (total_width(layout) > room && least_important(layout) < layout->count)
+		remove_column(layout, least_important(layout));
 }
 
 /* Print the table, and add its marks to *${marks}. */
 static int print_layout(const struct layout *layout, enum text_table_format format, unsigned *marks,
                         FILE *out)
 {
+	const size_t marked = has_crowded_row(layout) ? column_to_mark(layout) : layout->count;
+	/* Spaces in place of the mark keep the digits aligned. */
+	const bool padded = format == TEXT_TABLE_TEXT && marked + 1 < layout->count &&
+	                    !layout->columns[marked].column.left;
 	struct text_table table = { .keys = layout->keys };
+	char text[POINT_NAME_BYTES];
 
-	for (size_t k = 0; k < layout->count; k++)
-		text_table_heading(&table, layout->columns[k].heading, layout->columns[k].left);
-	for (size_t i = 0; i < layout->rows * layout->count; i++) {
-		const struct column_shown *column = &layout->columns[i % layout->count];
-		char cell[POINT_NAME_BYTES] = "";
+	for (size_t k = 0; k < layout->count; k++) {
+		const struct point_column *column = &layout->columns[k].column;
 
-		if (print_at(layout->points[i / layout->count], column, column == layout->columns,
-		             cell))
-			*marks |= SHOW_MARK_CROWDED;
-		text_table_cell(&table, cell);
+		point_column_heading(column, text);
+		if (k == marked && padded)
+			sentence_append(text, sizeof(text), "  ");
+		text_table_heading(&table, text, column->left);
 	}
+	for (size_t i = 0; i < layout->rows * layout->count; i++) {
+		const struct run_set_point *point = layout->points[i / layout->count];
+		const size_t k = i % layout->count;
+		const struct point_column *column = &layout->columns[k].column;
+
+		text[0] = '\0';
+		column->print(point, column, text);
+		if (k == marked && is_crowded(layout->results, point))
+			sentence_append(text, sizeof(text), " *");
+		else if (k == marked && padded && *text != '\0')
+			sentence_append(text, sizeof(text), "  ");
+		text_table_cell(&table, text);
+	}
+
 	fputs(format == TEXT_TABLE_TEXT ? "\n" : "", out);
 	const int failure = layout->count > 0 ? text_table_print(&table, format, out) : 0;
-	*marks |= show_notes_marks(&table);
+	*marks |= show_notes_marks(&table) | (marked < layout->count ? SHOW_MARK_CROWDED : 0);
 	text_table_free(&table);
 	return failure;
 }
 
-int show_points(const struct run_set *results, bool all, enum text_table_format format, FILE *out)
+/* Store all points in ${ordered}: scenario by scenario, and in each, curve by curve. */
+static int order_points(const struct run_set *results, const struct run_set_point **ordered)
 {
-	struct layout layout = { results, .points = calloc(results->count + 1,
-		                                           sizeof(struct run_set_point *)) };
+	int failure = 0;
+
+	for (size_t i = 0; i < results->count && !failure; i++) {
+		const struct run_set_scope *scope = results->points[i].scope;
+		struct curves curves;
+
+		if (run_set_member(results, scope, 0) != &results->points[i])
+			continue;
+		failure = curves_init(&curves, results, scope, curve_axis(results, scope));
+		for (size_t k = 0; k < scope->count && !failure; k++)
+			*ordered++ = curves.points[k];
+		curves_fini(&curves);
+	}
+	return failure;
+}
+
+/* Each main metric has two tables: one for points with items, and one for the others. */
+static bool is_in_table(const struct run_set_point *point, size_t table)
+{
+	return point->free_metric == &all_metrics[table / 2] &&
+	       (point->producers > 0) == (table % 2 == 0) && !run_set_is_probe(point);
+}
+
+int show_points(const struct run_set *results, enum show_extent extent,
+                enum text_table_format format, FILE *out)
+{
+	const size_t tables = extent == SHOW_EVERYTHING ? 1 : 2 * all_metric_count;
+	/* The second half has the rows of the current table. */
+	const struct run_set_point **ordered = (const struct run_set_point **)calloc(
+	    2 * results->count + 1, sizeof(struct run_set_point *));
 	factor_set shown = 0, omitted = 0;
 	unsigned marks = 0;
-	int failure = layout.points ? 0 : ENOMEM;
+	int failure = ordered ? order_points(results, ordered) : ENOMEM;
 
-	for (size_t k = 0; k < (all ? 1 : 2 * all_metric_count) && !failure; k++) {
-		layout.rows = 0;
+	for (size_t k = 0; k < tables && !failure; k++) {
+		struct layout layout = { results, ordered + results->count,
+			                 .narrow = extent == SHOW_NARROW };
+
 		for (size_t i = 0; i < results->count; i++) {
-			const struct run_set_point *point = &results->points[i];
+			const struct run_set_point *point = ordered[i];
 
-			if (point->runs > 0 && (all || (point->free_metric == &all_metrics[k / 2] &&
-			                                (point->producers > 0) == (k % 2 == 0) &&
-			                                !run_set_is_probe(point))))
+			if (point->runs > 0 && (extent == SHOW_EVERYTHING || is_in_table(point, k)))
 				layout.points[layout.rows++] = point;
 		}
 		if (layout.rows == 0)
 			continue;
-		choose_keys(&layout, all);
-		choose_figures(&layout, all);
+
+		choose_keys(&layout);
+		choose_figures(&layout);
+		if (layout.narrow)
+			drop_columns(&layout);
 		failure = print_layout(&layout, format, &marks, out);
 		shown |= layout.shown;
 		omitted |= ~layout.shown;
 	}
+
 	show_notes_footnotes(marks, format, out);
 	show_notes_settings(results, shown & ~omitted, format, out);
-	free(layout.points);
+	free((void *)ordered);
 	return failure;
 }

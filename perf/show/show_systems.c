@@ -7,7 +7,7 @@
 #include "perf/engines/engine.h"
 #include "perf/recovery/recovery_attempt.h"
 #include "monitor/base/sentence.h"
-#include "show_points.h"
+#include "point_column.h"
 #include "perf/results/figure.h"
 
 /* The engine called ${name}; NULL for one that this program does not know. */

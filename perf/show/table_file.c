@@ -14,6 +14,7 @@
 #include "perf/results/columns.h"
 #include "perf/results/csv_write.h"
 #include "perf/results/lower_bounds.h"
+#include "perf/scenario/traits.h"
 #include "perf/search/search_text.h"
 #include "point_figure.h"
 #include "sheet.h"
@@ -136,6 +137,58 @@ static void add_keys(struct sheet *sheet, const struct run_set *results)
 	}
 }
 
+static bool differs(const struct run_set *results, const struct key *key)
+{
+	const struct run_set_point *first = &results->points[0];
+	for (size_t i = 1; i < results->count; i++) {
+		const struct run_set_point *other = &results->points[i];
+		if (key->sweepable ? !run_set_same(first, other, factor_of_key(key))
+		                   : strcmp(cell_of(first, key), cell_of(other, key)) != 0)
+			return true;
+	}
+	return false;
+}
+
+static bool has_cells(const struct run_set *results, const struct key *key)
+{
+	return results->count > 0 && run_set_cell(results->points, key) != NULL;
+}
+
+static const char *planned_text(const struct run_set_point *point, const struct key *key,
+                                char text[KEYS_TEXT_BYTES])
+{
+	const struct point *plan = point->planned;
+	return plan != NULL && traits_apply(key, &plan->factors) ? keys_text(key, &plan->factors, text)
+	                                                         : "";
+}
+
+/* Add a key that only resolved.ini records, such as worker_cpus, if the points differ in it. */
+static void add_planned_key(struct sheet *sheet, const struct run_set *results,
+                            const struct key *key)
+{
+	char first_text[KEYS_TEXT_BYTES], text[KEYS_TEXT_BYTES];
+	bool varies = false;
+	for (size_t i = 1; i < results->count; i++)
+		varies |= strcmp(planned_text(&results->points[0], key, first_text),
+		                 planned_text(&results->points[i], key, text)) != 0;
+	for (size_t i = 0; i < results->count && varies; i++)
+		sheet_text(sheet, i, key->name, planned_text(&results->points[i], key, text));
+}
+
+/* Scripts may select the earlier columns by position, so these keys follow the figures. */
+static void add_further_keys(struct sheet *sheet, const struct run_set *results)
+{
+	KEYS_FOREACH (key) {
+		if (key->not_factor || (key->sweepable && is_listed(results, key)))
+			continue;
+		/* The times without a column, timeout and interval, change no figure. */
+		if (differs(results, key))
+			add_key(sheet, results, key);
+		else if (!key->sweepable && !has_cells(results, key) && key->type != KEY_TIME)
+			add_planned_key(sheet, results, key);
+	}
+}
+
 /* Set the cell of ${metric} with ${suffix}, converting nanoseconds to microseconds. */
 static void put_figure(struct sheet *sheet, size_t row, const char *metric, const char *suffix,
                        double value, bool at_least)
@@ -232,8 +285,9 @@ static void add_figures(struct sheet *sheet, const struct run_set *results)
 	for (size_t i = 0; i < first.count; i++)
 		add_with_spread(sheet, results, first.all[i]);
 	for (size_t i = 0; i < POINT_FIGURES; i++) {
-		if (!is_main(&first, point_figures[i].metric))
-			add_figure(sheet, results, &point_figures[i]);
+		const struct point_figure *figure = &point_figures[i];
+		if (!is_main(&first, figure->metric) && figure->kind != POINT_FIGURE_OF_ITEMS)
+			add_figure(sheet, results, figure);
 	}
 	for (size_t i = 0; i < results->count; i++) {
 		const struct run_set_point *point = &results->points[i];
@@ -314,6 +368,25 @@ static void add_limits(struct sheet *sheet, const struct run_set *results)
 	}
 }
 
+static void add_figures_of_items(struct sheet *sheet, const struct run_set *results)
+{
+	for (const struct point_figure *figure = point_figures;
+	     figure < point_figures + POINT_FIGURES; figure++) {
+		if (figure->kind != POINT_FIGURE_OF_ITEMS)
+			continue;
+		const double unit_ns = column_units[point_figure_column(figure)->unit].ns;
+		const int stem = (int)(strrchr(figure->metric, '_') - figure->metric);
+		char name[SHEET_NAME_BYTES];
+		sentence(name, sizeof(name), "%.*s_us", stem, figure->metric);
+
+		for (size_t i = 0; i < results->count; i++) {
+			const struct point_value own =
+			    point_figure_value(results, &results->points[i], figure);
+			sheet_number(sheet, i, name, own.value * unit_ns / NS_PER_US, FIGURE_DIGITS);
+		}
+	}
+}
+
 int table_file_print(const struct findings *findings, FILE *out)
 {
 	const struct run_set *results = &findings->results;
@@ -327,6 +400,8 @@ int table_file_print(const struct findings *findings, FILE *out)
 		add_notes(&sheet, results, row);
 	sheet_move_last(&sheet, LOWER_BOUNDS_COLUMN);
 	add_limits(&sheet, results);
+	add_figures_of_items(&sheet, results);
+	add_further_keys(&sheet, results);
 	const int failure = sheet_print(&sheet, out);
 	sheet_fini(&sheet);
 	return failure;
