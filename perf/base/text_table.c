@@ -348,7 +348,8 @@ static size_t html_width(const struct text_table *table, size_t rows, size_t col
 	return table->left[column] ? MIN(width, HTML_TEXT_MAX) : width;
 }
 
-/* A wide table is printed in parts of about equal width, one below the other. */
+/* A wide table is printed in parts, one below the other. The first ones fill the page, but leave
+ * more than a column or two for the last. */
 static void print_html(const struct text_table *table, size_t rows, FILE *out)
 {
 	size_t keys = 0, total = 0, used = 0, first = html_keys(table);
@@ -356,7 +357,7 @@ static void print_html(const struct text_table *table, size_t rows, FILE *out)
 	for (size_t column = 0; column < table->columns; column++)
 		*(column < first ? &keys : &total) += html_width(table, rows, column);
 	const size_t room = HTML_WIDTH - MIN(keys, HTML_WIDTH / 2);
-	const size_t share = total / (total / (room + 1) + 1);
+	const size_t share = total > room ? total - room / 4 : total;
 
 	for (size_t column = first; column < table->columns; column++) {
 		const size_t width = html_width(table, rows, column);

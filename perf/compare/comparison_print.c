@@ -17,7 +17,7 @@
 #include "perf/machine/machine.h"
 #include "monitor/base/files.h"
 
-enum { SHORT_ID = 12, NOTES_MAX = 32 };
+enum { SHORT_ID = 12, NOTES_MAX = 32, SCREEN_ROWS = 24 };
 
 /* Reasons are too long for the table, and many rows share one, so rows refer to them by number. */
 struct notes {
@@ -179,9 +179,8 @@ static void print_pair(const struct pair *pair, FILE *out)
 }
 
 /* Each point has a line of its own, so that its name takes no width from the numbers. */
-static void print_rows(const struct comparison *comparison, struct notes *notes, FILE *out)
+static void print_rows(const struct comparison *comparison, const char *text, FILE *out)
 {
-	char *text = format_table(comparison, notes);
 	if (text == NULL) {
 		fputs("cannot print the table: out of memory\n", out);
 		return;
@@ -197,7 +196,6 @@ static void print_rows(const struct comparison *comparison, struct notes *notes,
 			paragraph_print(out, "", 2, "%s: %s", word_of(comparison, row->verdict),
 			                row->reason);
 	}
-	free(text);
 }
 
 /* What was compared, and of which runs nothing is in the numbers. */
@@ -334,9 +332,18 @@ void comparison_print_sides(const struct comparison *comparison, FILE *out)
 void comparison_print(const struct comparison *comparison, FILE *out)
 {
 	struct notes notes = { .count = 0 };
-	print_rows(comparison, &notes, out);
-	fputc('\n', out);
-	print_legend(comparison, &notes, out);
+	char *text = format_table(comparison, &notes);
+	/* The legend of a long table comes first, so that the reader has seen it. */
+	if (comparison->count > SCREEN_ROWS) {
+		print_legend(comparison, &notes, out);
+		fputc('\n', out);
+		print_rows(comparison, text, out);
+	} else {
+		print_rows(comparison, text, out);
+		fputc('\n', out);
+		print_legend(comparison, &notes, out);
+	}
+	free(text);
 	if (is_by(comparison))
 		print_unpaired(comparison, out);
 }

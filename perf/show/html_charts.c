@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "monitor/base/files.h"
+#include "monitor/base/sentence.h"
 #include "perf/charts/chart.h"
 #include "perf/analysis/point_name.h"
 #include "html_internal.h"
@@ -11,7 +12,7 @@
 
 /* Charts on their way onto the page. */
 struct gallery {
-	FILE *page, *more; /* for the first chart, and for the others */
+	FILE *page, *more; /* for the charts before the table, and for the others */
 	size_t count;
 	bool folding;
 	char *left_out; /* the list of those that are not drawn, as HTML */
@@ -62,7 +63,7 @@ static void print_paragraph(FILE *page, const char *kind, const char *text)
 	fprintf(page, "</%s>\n", kind);
 }
 
-/* For screens on which the picture's own would not be seen beside it. */
+/* For screens on which the picture's own legend is too small to read. */
 static void print_legend(FILE *page, const char *legend)
 {
 	if (!legend || !strchr(legend, '\n') || strchr(legend, '\n')[1] == '\0')
@@ -79,31 +80,50 @@ static void print_legend(FILE *page, const char *legend)
 	fputs("</ul>\n", page);
 }
 
+/* The style sheet chooses among a chart's pictures by their ${classes}. */
+static void print_picture(FILE *page, const char *path, const char *name, const char *classes)
+{
+	char *svg = files_read(path);
+
+	fprintf(page, "<div class=\"%s\">", classes);
+	if (svg)
+		print_inline(page, svg, name);
+	fputs("</div>\n", page);
+	free(svg);
+}
+
+static void print_pictures(FILE *page, const struct chart_bare *chart)
+{
+	char name[POINT_NAME_BYTES];
+
+	if (chart->narrow) {
+		sentence(name, sizeof(name), "%s-narrow", chart->name);
+		print_picture(page, chart->picture, chart->name, "picture for-desktop");
+		print_picture(page, chart->narrow, name, "picture for-phone");
+	} else {
+		print_legend(page, chart->legend);
+		print_picture(page, chart->picture, chart->name, "picture");
+	}
+}
+
 static void print_figure(struct gallery *gallery, const struct chart_bare *chart)
 {
-	char *svg = files_read(chart->picture);
-	FILE *page = gallery->count++ == 0 || !gallery->more ? gallery->page : gallery->more;
-	char title[POINT_NAME_BYTES];
+	const bool before_table = gallery->count++ == 0 || strcmp(chart->name, "breakdown") == 0;
+	FILE *page = before_table || !gallery->more ? gallery->page : gallery->more;
 
 	if (page == gallery->more && !chart->leads && !gallery->folding) {
 		fputs("<details id=\"more\"><summary>More charts</summary>\n", page);
 		gallery->folding = true;
 	}
 	fprintf(page, "<figure id=\"%s\">\n", chart->name);
-	/* The title ends with the suite's name, which the page already shows. */
-	snprintf(title, sizeof(title), "%.*s", (int)strcspn(chart->title, ":"), chart->title);
-	print_paragraph(page, "h3", title);
+	print_paragraph(page, "h3", chart->title);
 	print_paragraph(page, "p", chart->question);
-	print_legend(page, chart->legend);
-	fputs("<div class=\"picture\">", page);
-	if (svg)
-		print_inline(page, svg, chart->name);
-	fputs("</div>\n<figcaption>\n", page);
+	print_pictures(page, chart);
+	fputs("<figcaption>\n", page);
 	print_paragraph(page, "p", chart->bars);
 	print_paragraph(page, "p", chart->runs);
 	print_paragraph(page, "p", chart->left_out);
 	fputs("</figcaption>\n</figure>\n", page);
-	free(svg);
 }
 
 static void visit(const struct chart_bare *chart, void *context)

@@ -12,8 +12,8 @@ void html_comparison(const struct run_set *results, FILE *page);
 void html_runs(const struct run_set *results, FILE *page);
 void html_manifest(const struct run_set *results, FILE *page);
 
-/* The first chart. *${more}, which the caller frees, gets the HTML of the others, or NULL; those
- * that do not lead are folded. Returns as chart_draw(). */
+/* The main chart and the time chart. *${more}, which the caller frees, gets the HTML of the others,
+ * or NULL; those that do not lead are folded. Returns as chart_draw(). */
 int html_charts(const struct findings *findings, FILE *page, char **more, FILE *errors);
 
 #endif

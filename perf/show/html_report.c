@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "monitor/base/files.h"
+#include "monitor/base/sentence.h"
 #include "monitor/dmonitor.h"
 #include "perf/charts/chart_caption.h"
 #include "perf/charts/chart_files.h"
@@ -79,23 +80,25 @@ static void write_disturbances(const struct run_set *results, FILE *page)
 		[QUALITY_SUSPENDED] = "a suspension",
 	};
 	const size_t disturbed = count_runs_with(results, QUALITY_ANY_DISTURBANCE);
-	const char *separator = "";
+	const char *cause = NULL;
+	size_t most = 0;
 
 	if (2 * disturbed <= results->runs_ok)
 		return;
-	fprintf(page,
-	        "<p class=\"odd\" id=\"disturbed\"><strong>DISTURBED</strong> The figures may be "
-	        "distorted: %zu of %zu successful run%s disturbed by ",
-	        disturbed, results->runs_ok, results->runs_ok == 1 ? " was" : "s were");
 	for (enum quality_code code = 0; code < QUALITY_CODES; code++) {
 		const size_t count = causes[code] ? count_runs_with(results, QUALITY_BIT(code)) : 0;
 
-		if (count == 0)
-			continue;
-		fprintf(page, "%s%s (%zu)", separator, causes[code], count);
-		separator = ", ";
+		if (count > most) {
+			most = count;
+			cause = causes[code];
+		}
 	}
-	fputs(".</p>\n", page);
+
+	fprintf(page, "<p class=\"odd\"><strong>DISTURBED</strong> %zu of %zu run%s", disturbed,
+	        results->runs_ok, sentence_s(results->runs_ok));
+	if (cause != NULL)
+		fprintf(page, ", %sby %s", most < disturbed ? "most often " : "", cause);
+	fputs(". The figures may be distorted.</p>\n", page);
 }
 
 static void write_answer(const struct findings *findings, FILE *page)

@@ -216,7 +216,8 @@ const struct point_column point_column_audit = { "audit", .print = print_audit }
 struct point_column point_column_of_factor(enum factor factor)
 {
 	return (struct point_column){ point_name_heading(factor), print_factor, .factor = factor,
-		                      .left = factor == FACTOR_POLL || !point_name_is_number(factor) };
+		                      .left =
+		                          factor == FACTOR_POLL || !point_name_is_number(factor) };
 }
 
 struct point_column point_column_of_figure(struct point_figure figure)

@@ -23,7 +23,7 @@ enum point_figure_importance {
 	POINT_FIGURE_MINOR = -1,
 	POINT_FIGURE_ORDINARY,
 	POINT_FIGURE_USEFUL,
-	POINT_FIGURE_SPREAD, /* of the main figure */
+	POINT_FIGURE_SPREAD,   /* of the main figure */
 	POINT_FIGURE_ESSENTIAL /* never dropped */
 };
 

@@ -53,7 +53,8 @@ static bool belongs_to(const struct findings *findings, size_t index, enum show_
 	case SHOW_REST:
 		return !leads && kind < FINDING_CAVEAT;
 	default:
-		return kind == FINDING_CAVEAT || (kind == FINDING_DETAIL && format == TEXT_TABLE_HTML);
+		return kind == FINDING_CAVEAT ||
+		       (kind == FINDING_DETAIL && format == TEXT_TABLE_HTML);
 	}
 }
 

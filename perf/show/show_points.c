@@ -152,7 +152,8 @@ static void add_factor(struct layout *layout, enum factor whole)
  * curves comes last, because it changes from row to row. */
 static void add_keys(struct layout *layout, factor_set more)
 {
-	const enum factor axis = factor_whole(curve_axis(layout->results, layout->points[0]->scope));
+	const enum factor axis =
+	    factor_whole(curve_axis(layout->results, layout->points[0]->scope));
 	factor_set keys = 0;
 
 	for (size_t i = 0; i < layout->rows; i++) {
@@ -213,7 +214,8 @@ static void add_named(struct layout *layout, const char *lead)
 static bool runs_differ(const struct layout *layout, const char *metric)
 {
 	for (size_t i = 0; i < layout->rows; i++) {
-		const struct spread own = run_set_column(layout->results, layout->points[i], metric);
+		const struct spread own =
+		    run_set_column(layout->results, layout->points[i], metric);
 
 		if (own.count > 1 && own.high > 1.001 * own.low)
 			return true;
@@ -235,7 +237,8 @@ static bool suits_load(const struct point_figure *figure, const struct run_set_p
 	/* Without items, the rate that an open loop reached is that of its operations. */
 	if (figure->kind == POINT_FIGURE_RATE)
 		return point->producers <= 0;
-	return figure->loads & (free_metric_is_open(point) ? POINT_FIGURE_OPEN : POINT_FIGURE_CLOSED);
+	return figure->loads &
+	       (free_metric_is_open(point) ? POINT_FIGURE_OPEN : POINT_FIGURE_CLOSED);
 }
 
 /* A narrow table omits a figure that has one value in many rows, unless it is essential. */

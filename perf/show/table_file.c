@@ -158,8 +158,9 @@ static const char *planned_text(const struct run_set_point *point, const struct 
                                 char text[KEYS_TEXT_BYTES])
 {
 	const struct point *plan = point->planned;
-	return plan != NULL && traits_apply(key, &plan->factors) ? keys_text(key, &plan->factors, text)
-	                                                         : "";
+	return plan != NULL && traits_apply(key, &plan->factors)
+	           ? keys_text(key, &plan->factors, text)
+	           : "";
 }
 
 /* Add a key that only resolved.ini records, such as worker_cpus, if the points differ in it. */
@@ -382,7 +383,8 @@ static void add_figures_of_items(struct sheet *sheet, const struct run_set *resu
 		for (size_t i = 0; i < results->count; i++) {
 			const struct point_value own =
 			    point_figure_value(results, &results->points[i], figure);
-			sheet_number(sheet, i, name, own.value * unit_ns / NS_PER_US, FIGURE_DIGITS);
+			sheet_number(sheet, i, name, own.value * unit_ns / NS_PER_US,
+			             FIGURE_DIGITS);
 		}
 	}
 }
