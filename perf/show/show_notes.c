@@ -116,10 +116,11 @@ static bool was_set(const struct run_set_point *point, const struct key *key)
 	if (is_basic(key))
 		return true;
 
-	/* A buffer on the server has no lock to exit, and most other systems have no choice. */
-	const bool has_queue = strcmp(run_set_setting(point, "storage"), "server") == 0;
-	if (factor == FACTOR_EXIT && ((has_queue && point->processes <= 0) ||
-	                              !run_set_is_dmonitor(run_set_setting(point, "engine"))))
+	/* A buffer on the server has no lock to exit, and most other engines have no choice. */
+	const bool is_monitor = strcmp(run_set_setting(point, "engine"), "monitor") == 0;
+	const bool only_queue =
+	    strcmp(run_set_setting(point, "storage"), "server") == 0 && point->processes <= 0;
+	if (factor == FACTOR_EXIT && (only_queue || !is_monitor))
 		return false;
 
 	if (keys_is_numeric(key) && *value->text == '\0')

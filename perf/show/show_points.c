@@ -152,8 +152,10 @@ static void add_factor(struct layout *layout, enum factor whole)
  * curves comes last, because it changes from row to row. */
 static void add_keys(struct layout *layout, factor_set more)
 {
+	const struct run_set_point *first = layout->points[0];
+	const bool is_matrix = *first->scenario != '\0';
 	const enum factor axis =
-	    factor_whole(curve_axis(layout->results, layout->points[0]->scope));
+	    is_matrix ? factor_whole(curve_axis(layout->results, first->scope)) : FACTOR_NONE;
 	factor_set keys = 0;
 
 	for (size_t i = 0; i < layout->rows; i++) {

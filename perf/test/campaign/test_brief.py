@@ -60,7 +60,8 @@ def test_make_bench_prints_at_most_35_lines():
         with open(os.path.join(place.latest(), RESULTS), "w", newline="") as file:
             csv.writer(file).writerows([rows[0], *((row | NOISE).values() for row in rows)])
         answer = shown(place)
-        assert all(part in answer for part in ("\nPASS ", "\n8x8 * ", "\nsteal: ", "\nload: ", "\nquota: ")), answer
+        assert all(part in answer for part in ("\nPASS ", " 8x8 * ", " total time ", " mean latency ")), answer
+        assert all(part in answer for part in ("\nsteal: ", "\nload: ", "\nquota: ")), answer
         assert max(map(len, answer.splitlines())) <= 80, answer
         assert "The limit is the monitor and the buffer's capacity" in " ".join(answer.split()), answer
         progress = 3 * "progress\n" + re.sub(r".*original: \d of 6 runs\n", "", before)  # a 150 s run prints three

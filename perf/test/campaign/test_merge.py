@@ -71,7 +71,7 @@ def test_each_part_keeps_its_expectations():
 
 def test_differing_settings_and_the_question_are_kept():
     text = merge(part("a", "description=Why?"), part("b", "description=Why?", "capacity=2", "cost_server_message=50us"))
-    assert text.startswith("Why?") and "cap cost_server_message ops/s" in text, text
+    assert text.startswith("Why?") and "cost_server_message cap ops/s" in text, text
     assert "cost_server_message = several values" in unwrapped(tool("show", "--by", "capacity", "merged/latest"))
     same([row["cost_server_message_us"] for row in read("merged/latest", "table.csv")], ["5", "50"])
     assert "resume its parts" in execute("run", "--resume", "merged/latest").stderr

@@ -178,7 +178,7 @@ def test_a_suite_names_the_metrics_of_its_answer():
                                      "clock = virtual\nworkload = lock\nprocesses = 2, 5\nhold = 1 s\n"
                                      "duration = 100 s\ndrain = 9 s\n")
     text = output("run", "--no-plots", "s.ini")
-    true("workers longest wait Jain index" in text and "names gone_on_median_ns, but" in text, text)
+    true("processes longest wait Jain index" in text and "names gone_on_median_ns, but" in text, text)
     same([(claim["metric"], round(claim["ratio"], 1)) for claim in claims("results/latest")],
          [("longest_wait_ns", 4), ("jain_index", 1)])
     done = execute("run", "--set", "answer_metrics=jain_index, speed", "s.ini")

@@ -9,6 +9,7 @@ import shutil
 import subprocess
 import tempfile
 
+from checking import table_rows
 from runner import BUILD, ROOT, SCRATCH, Skip, main
 
 CORPUS = os.path.join(ROOT, "perf/test/corpus/csv")
@@ -92,7 +93,7 @@ def test_every_chart_is_there_with_its_question_and_caption(folder):
     for chart in ("comparison", "throughput", "load", "percentiles", "histogram", "timeline", "fairness",
                   "breakdown", "repetitions"):
         assert chart in page.ids, chart
-    assert page.tags.count("figure") == page.tags.count("svg") == 9
+    assert page.tags.count("figure") == page.tags.count("svg") - page.text.count('"picture for-phone"') == 9
     assert page.says("Operations completed and longest wait per worker") and page.says("6 runs per point")
     assert page.says("polling: needs the latency of a successful run that uses polling")
 
@@ -100,7 +101,7 @@ def test_every_chart_is_there_with_its_question_and_caption(folder):
 def test_failed_and_suspect_runs_are_named_with_their_reasons(folder):
     page = report(os.path.join(CORPUS, "original"), folder)
     assert page.says("FAIL 2 of 38 runs failed")
-    assert page.text.count('data-heading="why not ok"') == 38
+    assert page.text.count('data-heading="why not ok"') == 2 and page.text.count('data-heading="status"') == 38
     assert page.says("audit: 1 item lost") and page.says("not done after 60 s")
     page = report(os.path.join(CORPUS, "open"), folder)
     assert page.says("36 of 36 runs") and not page.says("FAIL")
@@ -112,7 +113,7 @@ def test_verdicts_of_a_comparison_are_words(folder):
     for words in ("regressed", "+14.8 %", "[+11.0, +19.5]", "missing", "only in the base", "4.21ms", "5.1k"):
         assert page.says(words), words
     page = report(os.path.join(CORPUS, "open/comparison.csv"), folder)
-    assert page.says("regressed") and page.tags.count("svg") == 1
+    assert page.says("regressed") and page.tags.count("figure") == 1 and "svg" in page.tags
 
 
 def test_expectations_are_told_as_pass_and_fail(folder):
@@ -164,6 +165,32 @@ def test_the_table_gives_workers_items_and_capacity(folder):
     page = report(os.path.join(CORPUS, "measured/scaling"), folder)
     assert "cap" not in points_table(page)[0]  # it does not vary, so the page states it once
     assert re.search(">Settings: [^<]*items = 500, capacity = 10", page.text)
+
+
+def test_the_answer_and_two_charts_precede_the_full_table(folder):
+    page = report(os.path.join(CORPUS, "open"), folder)
+    before_table = page.text[:page.text.index('<section id="points">')]
+    assert re.findall(r'<(?:section|figure) id="(\w+)"', before_table) == ["verdict", "charts", "comparison", "breakdown"]
+
+    page = report(os.path.join(CORPUS, "measured/scaling"), folder)
+    tables = page.text[page.text.index('<section id="points">'):].partition("</section>")[0]
+    markdown = program("show", "--format", "md", os.path.join(CORPUS, "measured/scaling")).stdout
+    assert set(re.findall(r'scope="col">([^<]*)<', tables)) == set(table_rows(markdown)[0]) > {"get p99", "audit"}
+
+
+def test_disturbed_runs_are_reported_beside_the_verdict(folder):
+    def verdict(*codes):
+        source = os.path.join(folder, "in.csv")
+        with open(source, "w", encoding="utf-8") as file:
+            file.write("producers,consumers,items_per_producer,capacity,ops_per_second,point_id,status,quality,quality_codes\n")
+            file.writelines(f"1,1,9,9,5,p,ok,{'suspect' if code else 'ok'},{code}\n" for code in codes)
+        text = report(source, folder, code=1, env={"PATH": ""}).text  # without gnuplot, which is slow
+        return re.findall(r"<strong>(\w+)</strong> ([^<]*)", text[:text.index("</section>")])
+
+    passed, disturbed = verdict("load", "steal load", "steal", "load", "")
+    assert passed[0] == "PASS" and disturbed[0] == "DISTURBED", (passed, disturbed)
+    assert disturbed[1].startswith("4 of 5 runs, most often by other programs."), disturbed
+    assert [label for label, _ in verdict("load", "load", "drift", "")] == ["PASS"]
 
 
 def test_names_are_no_markup(folder):
@@ -229,16 +256,19 @@ onload = () => { document.title = [...document.querySelectorAll('iframe')].map(f
   const page = frame.contentDocument, root = page.documentElement;
   const onScreen = selector => { const box = page.querySelector(selector).getBoundingClientRect();
     return Math.min(1, (root.clientHeight - box.top) / box.height) * (box.height > 0); };
+  const seen = e => e.getClientRects().length > 0;
   const first = [onScreen('#verdict strong'), onScreen('#charts svg')];
   page.querySelectorAll('#more').forEach(e => e.open = true);
   const small = [...page.querySelectorAll('p, li, td, th, h1, h2, h3')].filter(
     e => e.innerText && parseFloat(getComputedStyle(e).fontSize) < 11).length;
-  const seen = e => e.getClientRects().length > 0;
-  const cut = [...page.querySelectorAll('.wide')].filter(e => seen(e) && e.scrollWidth > e.clientWidth).length;
+  const cut = [...page.querySelectorAll('.wide, .picture')].filter(e => seen(e) && e.scrollWidth > e.clientWidth).length;
   const legends = [...page.querySelectorAll('.legend')].some(seen);
+  const titles = body => [...body.rows].map(row => [...row.querySelectorAll('th')].filter(seen).map(e => e.innerText).join());
+  const named = [...page.querySelectorAll('#points tbody')].every(body => new Set(titles(body)).size == body.rows.length);
   page.querySelectorAll('details').forEach(e => e.open = true);
-  return [...first, cut, legends, root.scrollWidth, root.clientWidth, small,
-    [...page.querySelectorAll('svg')].every(s => s.getBoundingClientRect().height > 100)].join(' '); }).join(); };</script>"""
+  const pictures = figure => [...figure.querySelectorAll('svg')].filter(s => s.getBoundingClientRect().height > 50).length;
+  return [...first, cut, legends, named, root.scrollWidth, root.clientWidth, small,
+    [...page.querySelectorAll('figure')].every(figure => pictures(figure) == 1)].join(' '); }).join(); };</script>"""
 
 
 def test_the_answer_is_on_the_first_screen_and_nothing_scrolls_sideways(folder):
@@ -246,19 +276,19 @@ def test_the_answer_is_on_the_first_screen_and_nothing_scrolls_sideways(folder):
     frames = {}
     for suite in "open", "original", "polling", "measured/engines":
         text = report(os.path.join(CORPUS, suite), folder).text.replace("&", "&amp;").replace('"', "&quot;")
-        frames |= {(suite, width): FRAME % (width, text) for width in (400 if suite == "original" else 360, 1200)}
+        frames |= {(suite, width): FRAME % (width, text) for width in (390 if suite == "original" else 360, 1200)}
     probe = os.path.join(folder, "probe.html")
     with open(probe, "w", encoding="utf-8") as file:
         file.write(PROBE % "".join(frames.values()))
     titles = re.search("<title>(.*?)</title>", browser("--dump-dom", f"file://{probe}")).group(1).split(",")
     for (suite, width), title in zip(frames, titles, strict=True):
-        verdict, chart, cut, legends, scroll, client, small, drawn = title.split()
+        verdict, chart, cut, legends, named, scroll, client, small, drawn = title.split()
         # The share of the first chart that must be visible. That of nine engines is higher than the screen.
         share = 0.3 if suite == "measured/engines" else 1
         assert verdict == "1" and (width < 1200 or float(chart) >= share), (suite, width, title)
         assert cut == "0" and legends == ("true" if width < 1200 else "false"), (suite, width, title)
         assert int(scroll) <= int(client) == width, (suite, width, title)
-        assert small == "0" and drawn == "true", (suite, width, title)
+        assert small == "0" and drawn == "true" and named == "true", (suite, width, title)
 
 
 def test_on_paper_what_was_folded_is_unfolded(folder):

@@ -90,7 +90,7 @@ def test_the_report_has_one_row_per_point_and_a_table_per_workload():
     slow = "mode = open; rate = 30/h; duration = 5 h; lease = 1 h; storage = server; consume_time = exp(3 min); "
     run({"a" * 63: slow + "consumers = 1, 2; capacity = 1, 9", "b": "workload = lock; duration = 10 ms"}, PATH="/nonexistent")
     results = re.search('<section id="points">.*?</section>', (LATEST / "report.html").read_text(), re.DOTALL)[0]
-    assert sorted(table.count('scope="row"') for table in results.split("<table>")[1:]) == [1, 4]
+    assert {table.count("<tr>") - 1 for table in results.split("<table>")[1:]} == {1, 4}
 
 
 def test_the_documented_pandas_call_keeps_text():

@@ -41,13 +41,31 @@ def test_it_has_the_printed_figures():
     same(list(rows[0])[:6], "scenario producers capacity ops_per_second ops_per_second_ci_low ops_per_second_ci_high".split())
     markdown = tool("show", "--format", "md")
     assert re.match(r"## How does .*\n\n\*\*PASS\*\* 24 of 24 runs.*\n\n[^|]*capacity = 1", markdown), markdown
-    for row, printed in zip(rows, table_rows(markdown), strict=True):
+    same(cells(rows, "producers", "capacity"), ["1,1", "1,10", "2,1", "2,10"])
+    by_curve = sorted(rows, key=lambda row: int(row["capacity"]))
+    for row, printed in zip(by_curve, table_rows(markdown), strict=True):
         runs = [run for run in read(TABLE.parent) if (run["producers"], run["capacity"]) == (row["producers"], row["capacity"])]
         rates = [float(run["ops_per_second"]) for run in runs]
         for suffix, expected in ("", statistics.median(rates)), ("_ci_low", min(rates)), ("_ci_high", max(rates)):
             same(row[f"ops_per_second{suffix}"], f"{expected:.6g}")
         assert not any(run["put_p99_ns"] for run in runs)
         same(f"{float(row['put_p99_us']):.3g} us", printed["put p99"])
+        for name, column, unit_us in ("total_duration_us", "total_duration_s", 1e6), ("avg_latency_us", "avg_latency_ms", 1e3):
+            same(float(row[name]), float(f"{unit_us * statistics.median(float(run[column]) for run in runs):.6g}"))
+
+
+def test_further_keys_follow_the_released_columns():
+    rows = run("duration = 20 ms; warmup_time = 0; consumers = 1, 2; [scenario b]; duration = 20 ms; warmup_time = 0; "
+               "rtt = 400 us; produce_time = exp(1 ms); cost_server_message = 250 us")
+    further = list(rows[0])[list(rows[0]).index("limit_busy_ratio") + 1:]
+    same(further, ["rtt_us", "rtt_kind", "produce_time_us", "produce_time_kind", "cost_server_message_us"])
+    same(cells(rows, "rtt_us", "produce_time_us", "cost_server_message_us"), ["0,0,5", "0,0,5", "400,1000,250"])
+
+
+def test_keys_without_a_column_in_the_main_file_are_listed():
+    cpu = min(os.sched_getaffinity(0))
+    rows = run(f"clock = real; items = 2; [scenario b]; clock = real; items = 2; worker_cpus = {cpu}")
+    same(cells(rows, "worker_cpus"), ["any", str(cpu)])
 
 
 def test_the_manuals_commands_work():
