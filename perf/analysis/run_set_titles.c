@@ -60,6 +60,9 @@ static void add_column(struct run_set *set, const struct run_set_scope *scope,
 		/* Simulation keys do not apply to real runs, so ignore their empty cells. */
 		if ((key->needs & TRAIT(VIRTUAL)) && !point->simulated)
 			continue;
+		/* Nor does jitter apply without a network, which the rtt already shows. */
+		if (key->factor == FACTOR_JITTER && run_set_setting(point, "rtt")[0] == '\0')
+			continue;
 		first = first != NULL ? first : cell_of(point, key);
 		differing = strcmp(cell_of(point, key), first) != 0;
 	}

@@ -102,6 +102,12 @@ def test_a_lone_csv_file_has_the_settings_of_its_scenario():
         same(settings(tool("show", "lone.csv")), expected)
 
 
+def test_a_sweep_of_the_rtt_names_no_jitter():
+    for keys, named in ("rtt = none, 1 ms", False), ("rtt = 1 ms; jitter = 0, 100 us", True):
+        run("items = 5; " + keys)
+        same(any("jitter" in row["point"] for row in read("results/latest", "summary.csv")), named)
+
+
 def test_a_long_comparison_explains_its_marks_first():
     for points, first in (1, False), (30, True):
         rows = [dict(point_id=f"p{n}", capacity=n + 1, ops_per_second=100 + run) for n in range(points) for run in range(6)]
