@@ -1,6 +1,6 @@
 /* findings.h: the conclusions (findings) from one set of results, worst first. The terminal output,
  * the report and the chart captions all print from this list. Only findings_load.c,
- * findings_parts.c and answer_file.c use files. */
+ * findings_parts.c, findings_warnings.c and answer_file.c use files. */
 #ifndef PERF_FINDINGS_H
 #define PERF_FINDINGS_H
 
@@ -28,8 +28,16 @@ enum { FINDING_BYTES = 2048, FINDINGS_ALERT_BYTES = 100, FINDINGS_PERIODS_MAX = 
 struct finding {
 	enum finding_kind kind;
 	char *text;
-	double size;                   /* orders the findings of one kind, largest first */
-	size_t first_claim, end_claim; /* its part of findings.claims */
+	double size;   /* orders the findings of one kind, largest first */
+	size_t serial; /* from 1, in the order in which the findings were added */
+	bool unlisted; /* only answer.json has it, because other findings say the same */
+};
+
+/* The finding that describes the curve of a point. */
+struct statement {
+	size_t serial; /* 0: there is none */
+	bool listed;   /* the printed answer has it */
+	bool quoted;   /* and it gives values of this curve */
 };
 
 struct cJSON;
@@ -49,7 +57,8 @@ struct findings {
 	size_t count;
 	struct claim *claims;
 	size_t claim_count;
-	size_t stated_claims; /* the later ones belong to the next finding */
+	size_t stated_claims;         /* the later ones belong to the next finding */
+	struct statement *statements; /* by point; NULL before findings_add_effects() */
 	char question[FINDING_BYTES];
 	/* The worst problem in one short line, "FAIL: 2 of 12 runs failed"; "" if there is none. */
 	char alert[FINDINGS_ALERT_BYTES];

@@ -3,7 +3,7 @@
 #define PERF_POINT_COLUMN_H
 
 #include "perf/analysis/point_name.h"
-#include "point_figure.h"
+#include "perf/analysis/point_figure.h"
 
 struct point_column {
 	const char *heading;

@@ -28,6 +28,15 @@ static void print_labelled(const char *label, const char *style, const char *tex
 	}
 }
 
+/* Indent the further lines of an answer, so that each of several is easy to find. */
+static void print_hanging(const char *text, FILE *out)
+{
+	char first[FINDING_BYTES];
+	const int length = (int)strcspn(text, " ") + (strchr(text, ' ') != NULL);
+	sentence(first, sizeof(first), "%.*s", length, text);
+	paragraph_print(out, first, 2, "%s", text + length);
+}
+
 void show_notes_paragraph(const char *text, enum text_table_format format, FILE *out)
 {
 	print_labelled("", "note", text, format, out);
@@ -58,6 +67,13 @@ static bool belongs_to(const struct findings *findings, size_t index, enum show_
 	}
 }
 
+static const char *style_of(enum finding_kind kind)
+{
+	if (kind < FINDING_UNDECIDED)
+		return "bad";
+	return kind == FINDING_UNDECIDED || kind == FINDING_LIMIT ? "odd" : "good";
+}
+
 size_t show_notes_findings(const struct findings *findings, enum show_part part, const char *before,
                            enum text_table_format format, FILE *out)
 {
@@ -65,16 +81,20 @@ size_t show_notes_findings(const struct findings *findings, enum show_part part,
 	size_t count = 0;
 	for (size_t i = 0; i < findings->count; i++) {
 		const enum finding_kind kind = findings->all[i].kind;
-		if (!belongs_to(findings, i, part, format))
+		if (findings->all[i].unlisted || !belongs_to(findings, i, part, format))
 			continue;
 		fputs(count++ == 0 ? before : "", out);
-		print_labelled(findings_label(findings, i),
-		               kind < FINDING_UNDECIDED                             ? "bad"
-		               : kind == FINDING_UNDECIDED || kind == FINDING_LIMIT ? "odd"
-		                                                                    : "good",
-		               findings->all[i].text, format, out);
-		if (is_lead && kind < FINDING_FIGURE && i + 1 < findings->count &&
-		    findings->all[i + 1].kind == kind && !findings_leads(findings, i + 1))
+		if (format == TEXT_TABLE_TEXT && kind > FINDING_PASS && kind < FINDING_CAVEAT)
+			print_hanging(findings->all[i].text, out);
+		else
+			print_labelled(findings_label(findings, i), style_of(kind),
+			               findings->all[i].text, format, out);
+
+		size_t next = i + 1;
+		while (next < findings->count && findings->all[next].unlisted)
+			next++;
+		if (is_lead && kind < FINDING_FIGURE && next < findings->count &&
+		    findings->all[next].kind == kind && !findings_leads(findings, next))
 			show_notes_paragraph("(More findings of this kind follow below.)", format,
 			                     out);
 	}

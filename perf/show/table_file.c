@@ -16,7 +16,7 @@
 #include "perf/results/lower_bounds.h"
 #include "perf/scenario/traits.h"
 #include "perf/search/search_text.h"
-#include "point_figure.h"
+#include "perf/analysis/point_figure.h"
 #include "sheet.h"
 #include "perf/compare/failures.h"
 
