@@ -320,6 +320,15 @@ static void drop_columns(struct layout *layout)
 
 	while (total_width(layout) > room && least_important(layout) < layout->count)
 		remove_column(layout, least_important(layout));
+
+	/* Gaps of one space are the next resort, and then "time" and "latency" as headings. */
+	const bool fits = total_width(layout) - (layout->count - 1) <= room;
+	for (size_t i = 0; i < layout->count && !fits; i++) {
+		struct point_column *column = &layout->columns[i].column;
+
+		if (column->figure.kind == POINT_FIGURE_OF_ITEMS)
+			column->heading = strchr(column->heading, ' ') + 1;
+	}
 }
 
 /* Print the table, and add its marks to *${marks}. */

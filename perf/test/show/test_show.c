@@ -307,7 +307,7 @@ static void a_broadcast_is_shown_by_its_completion_and_by_numbers_in_order(void 
 	assert_non_null(strstr(shown, " broadcast p50"));
 	assert_true(strstr(shown, " broadcast p50") < strstr(shown, " wake p50"));
 	assert_null(strstr(shown, "PxC"));
-	assert_non_null(strstr(shown, "\nprocesses "));
+	assert_non_null(strstr(shown, " processes  "));
 	wish = (struct show_choice){ .by = "processes" };
 	assert_int_equal(run(show_wish, folder, shown), 0);
 	const char *one = strstr(shown, "1 process "), *two = strstr(shown, "2 processes"),

@@ -62,6 +62,13 @@ def test_the_least_important_columns_are_dropped_first():
     same(headings("a" * 55), ["ops/s", "limited by"])
 
 
+def test_headings_shrink_before_a_table_is_split():
+    row = dict(scenario="a" * 20, ops_per_second=9, total_duration_s=1, avg_latency_ms=1, limit_busy_ratio=1,
+               limited_by="producers+consumers+server")
+    output = tool("show", store("s", [row]))
+    assert re.search(r"\nscenario +ops/s +time +latency +limited by\n", output), output
+
+
 def test_equal_runs_have_no_spread():
     assert "min..max" not in run("items = 5; repetitions = 3")
 
