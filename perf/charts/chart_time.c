@@ -134,7 +134,6 @@ static void write_rows(const struct time_chart *chart)
 		if (row->axis != FACTOR_NONE)
 			chart_fit_label(chart->results, row->point, axis_of(row), false, name);
 		chart_page_entry(page, "bar_name", i + 1, name);
-		chart_page_feature(page, "pairs", row->axis == FACTOR_WORKERS);
 	}
 	chart_page_number(page, "bar_count", (double)chart->count);
 }
@@ -195,7 +194,7 @@ static const struct row *choose_row(const struct time_chart *chart)
 	return chosen;
 }
 
-/* "In pool with 8 consumers", "With rtt = 1 ms and 8 consumers", or "" for the only point. */
+/* "In pool with consumers = 8", "With rtt = 1 ms and consumers = 8", or "" for the only point. */
 static void name_point(const struct time_chart *chart, const struct row *row,
                        char text[POINT_NAME_BYTES])
 {
@@ -229,7 +228,9 @@ static void write_title(const struct time_chart *chart)
 		const char *activity = part == WAIT ? role_words[role].waiting : part_names[part];
 		const double percent = 100 * row->shares[role][part];
 
-		if (!has_role(row, role))
+		/* In an open loop, the producers only stand for the arrivals. */
+		if (!has_role(row, role) ||
+		    (role == RESOURCE_PRODUCERS && part == REST && free_metric_is_open(point)))
 			continue;
 		if (part == REST)
 			activity = free_metric_is_open(point) ? "idle" : "in the harness";
