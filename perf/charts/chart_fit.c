@@ -3,6 +3,7 @@
 
 #include "monitor/base/utf8.h"
 #include "chart_page.h"
+#include "perf/analysis/curve.h"
 
 #include <stdbool.h>
 #include <stdio.h>
@@ -101,6 +102,21 @@ void chart_fit(const struct run_set *results, const char *scenario, const char *
 		cut(scenario, bytes, room, name);
 	}
 	point_name_join(name, factors, text);
+}
+
+void chart_fit_label(const struct run_set *results, const struct run_set_point *point,
+                     factor_set factors, bool with_scenario, char text[POINT_NAME_BYTES])
+{
+	char names[POINT_NAME_BYTES], terse[POINT_NAME_BYTES];
+
+	curve_name(results, point, factors | point->scope->marked, names);
+	point_name_apart(point, factors, terse);
+
+	const char *chosen = *names == '\0' || utf8_width(names) > CHART_NAME_MAX ? terse : names;
+
+	if (with_scenario && strcmp(terse, point->scenario) == 0)
+		chosen = "";
+	chart_fit(results, with_scenario ? point->scenario : "", chosen, CHART_NAME_MAX, text);
 }
 
 void chart_fit_point(const struct run_set *results, const struct run_set_point *point,

@@ -27,12 +27,19 @@ const struct option_row verb_plot_options[] = {
 	      "jobs, timeline, network, items, backlog, fairness, breakdown, repetitions" },
 	{ "--x", "KEY", option_text, MEMBER(choice.x),
 	  .help =
-	      "put this scenario key, or commit, on the x axis of the throughput and items charts "
-	      "(default: the key with the most values)" },
+	      "put this scenario key, or commit, on the x axis of the throughput, items and --y "
+	      "charts (default: the key with the most values)" },
+	{ "--y", "METRIC", option_text, MEMBER(choice.y),
+	  .help =
+	      "draw this metric or column against the swept key, as the chart metric-NAME; other "
+	      "charts are then drawn only if --chart lists them" },
 	{ "--format", "LIST", option_text, MEMBER(choice.formats),
 	  .help = "svg, png or pdf, comma-separated (default: svg,png)" },
-	{ "--style", "STYLE", option_word, MEMBER(choice.print), OPTION_WORDS("screen", "print"),
-	  .initial = "screen", .help = "screen (colour) or print (greyscale)" },
+	{ "--style", "STYLE", option_word, MEMBER(choice.style),
+	  OPTION_WORDS("screen", "print", "paper"), .initial = "screen",
+	  .help =
+	      "screen (colour), print (greyscale), or paper (no title, and readable in a column "
+	      "of 8.5 cm; charts with several panels span two columns)" },
 	{ VERB_HELP_OPTION },
 	{ .help = "\nExit status: 0 charts drawn; 1 no chart could be drawn; 2 invalid command "
 	          "line.\n" },
