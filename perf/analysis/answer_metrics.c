@@ -122,3 +122,17 @@ struct answer_metrics answer_metrics_of(const struct run_set *set,
 		add_defaults(&chooser);
 	return chooser.chosen;
 }
+
+const struct metric *answer_metrics_main(const struct run_set *set, const struct run_set_scope *scope)
+{
+	const struct answer_metrics metrics = answer_metrics_of(set, scope);
+	const struct metric *shared = run_set_member(set, scope, 0)->free_metric;
+	bool is_shared = true;
+	for (size_t i = 0; i < scope->count; i++)
+		is_shared &= run_set_member(set, scope, i)->free_metric == shared;
+	if (metrics.count > 0 && (metrics.named || !is_shared))
+		return metrics.topics[0][0];
+
+	/* The median wait is almost 0 whenever most items find an idle consumer. */
+	return shared == metrics_find("item p50") ? metrics_find("item_latency_mean_ns") : shared;
+}

@@ -21,4 +21,7 @@ int answer_metrics_read(const char *text, struct answer_metrics *metrics, char *
 struct answer_metrics answer_metrics_of(const struct run_set *set,
                                         const struct run_set_scope *scope);
 
+/* The metric with which the answer for ${scope} starts. */
+const struct metric *answer_metrics_main(const struct run_set *set, const struct run_set_scope *scope);
+
 #endif

@@ -21,6 +21,11 @@ enum { QUOTED_MAX = 3, SENTENCES_MAX = 3 };
 /* A second metric changes the decision only if it varies by at least this factor. */
 #define DECISIVE_SPAN 2
 
+/* The latency in the table of a run of items. Users cannot name it as a metric. */
+static const struct metric mean_latency = {
+	.name = "avg_latency_ms", .label = "mean latency", .column = "avg_latency_ms", .better = METRIC_LESS
+};
+
 /* The curves of one sentence. */
 struct group {
 	const struct shape **shapes;
@@ -149,7 +154,7 @@ static void print_total_time(const struct run_set *results, const struct shape *
 		if (*items == '\0' || strcmp(items, run_set_setting(point, "items")) != 0 ||
 		    point->producers != shape->first->point->producers || !(time_s >= 1))
 			return;
-		figure_print(metrics_column(metrics_find("put mean")), 1e9 * time_s, 1e9 * time_s,
+		figure_print(columns_find("total_duration_s"), time_s, time_s,
 		             FIGURE_SENTENCE, times[end]);
 	}
 
@@ -236,6 +241,9 @@ static void print_second(struct writer *writer, const struct shape *shape, const
 		const struct metric *metric = most_measured(results, shape, metrics.topics[i]);
 		if (is_open && !metrics.named)
 			metric = second_of_open(results, shape);
+		else if (!metrics.named && shape_counted(shape) != NULL && *shape->key == '\0' &&
+		         *run_set_setting(shape->first->point, "items") != '\0')
+			metric = &mean_latency;
 		if (metric == NULL)
 			continue;
 
@@ -380,7 +388,7 @@ static int find_shapes(struct writer *writer)
 		if (axis != FACTOR_NONE && sweep_applies(results, scope) &&
 		    !findings_key_is_ignored(writer->findings, scope, factor_key(axis)))
 			failure = sweep_add_curves(&writer->sweep, results, scope, axis,
-			                           sweep_metric(results, scope));
+			                           answer_metrics_main(results, scope));
 	}
 
 	/* Scenarios without a sweep are compared with those that have the same main metric. */
@@ -388,7 +396,7 @@ static int find_shapes(struct writer *writer)
 	for (size_t i = 0; i < results->scope_count && failure == 0; i++) {
 		if (results->scopes[i].count > 1)
 			continue;
-		const struct metric *metric = sweep_metric(results, &results->scopes[i]);
+		const struct metric *metric = answer_metrics_main(results, &results->scopes[i]);
 		bool is_new = true;
 		for (size_t k = swept; k < writer->sweep.count; k++)
 			is_new &= writer->sweep.shapes[k].metric != metric;

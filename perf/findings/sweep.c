@@ -143,7 +143,7 @@ int sweep_add_scenarios(struct sweep *sweep, const struct run_set *results,
 		const struct run_set_scope *scope = &results->scopes[i];
 		const struct run_set_point *point = run_set_member(results, scope, 0);
 		if (scope->count == 1 && sweep_applies(results, scope) &&
-		    (any || sweep_metric(results, scope) == metric))
+		    (any || answer_metrics_main(results, scope) == metric))
 			failure = shape_add(&all, results, point, point->scenario, 0);
 	}
 	shape_find(&all, results, &defaults, 1);
@@ -180,20 +180,6 @@ bool sweep_applies(const struct run_set *results, const struct run_set_scope *sc
 {
 	return scope->count <= SWEEP_POINTS_MAX &&
 	       !run_set_is_probe(run_set_member(results, scope, 0));
-}
-
-const struct metric *sweep_metric(const struct run_set *results, const struct run_set_scope *scope)
-{
-	const struct answer_metrics metrics = answer_metrics_of(results, scope);
-	const struct metric *shared = run_set_member(results, scope, 0)->free_metric;
-	bool is_shared = true;
-	for (size_t i = 0; i < scope->count; i++)
-		is_shared &= run_set_member(results, scope, i)->free_metric == shared;
-	if (metrics.count > 0 && (metrics.named || !is_shared))
-		return metrics.topics[0][0];
-
-	/* The median wait is almost 0 whenever most items find an idle consumer. */
-	return shared == metrics_find("item p50") ? metrics_find("item_latency_mean_ns") : shared;
 }
 
 bool sweep_changes_alike(const struct shape *a, const struct shape *b)

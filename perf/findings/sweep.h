@@ -35,9 +35,6 @@ struct shape sweep_reshape(const struct shape *shape, const struct run_set *resu
 /* Whether curves describe ${scope}. They do not describe a search, or a huge scenario. */
 bool sweep_applies(const struct run_set *results, const struct run_set_scope *scope);
 
-/* The metric with which the answer for ${scope} starts. */
-const struct metric *sweep_metric(const struct run_set *results, const struct run_set_scope *scope);
-
 /* Whether the same words describe the change of two shapes. */
 bool sweep_changes_alike(const struct shape *a, const struct shape *b);
 

@@ -198,7 +198,7 @@ static void choose_keys(struct layout *layout)
 	layout->keys = layout->count;
 }
 
-/* Add the metrics that the suite names, except ${lead}, which follows with its interval. */
+/* Add the metrics that the answer starts with, except ${lead}, which follows with its interval. */
 static void add_named(struct layout *layout, const char *lead)
 {
 	const struct answer_metrics metrics =
@@ -210,6 +210,10 @@ static void add_named(struct layout *layout, const char *lead)
 		if (strcmp(metric->name, lead) != 0)
 			add_essential(layout, point_column_of_figure(point_figure_of(metric)));
 	}
+
+	const struct metric *main = answer_metrics_main(layout->results, layout->points[0]->scope);
+	if (!metrics.named && main->better == METRIC_LESS && strcmp(main->name, lead) != 0)
+		add_essential(layout, point_column_of_figure(point_figure_of(main)));
 }
 
 /* Whether the runs of a point differ by enough to show in three digits. */

@@ -389,6 +389,19 @@ static void add_figures_of_items(struct sheet *sheet, const struct run_set *resu
 	}
 }
 
+/* An open loop that is too short for a p99 is answered with a mean, which has no column yet. */
+static void add_answer_figures(struct sheet *sheet, const struct run_set *results)
+{
+	const struct metric *mean = metrics_find("item_latency_mean_ns");
+	const struct point_figure figure = point_figure_of(mean);
+	for (size_t i = 0; i < results->scope_count; i++) {
+		if (answer_metrics_main(results, &results->scopes[i]) == mean) {
+			add_figure(sheet, results, &figure);
+			return;
+		}
+	}
+}
+
 int table_file_print(const struct findings *findings, FILE *out)
 {
 	const struct run_set *results = &findings->results;
@@ -404,6 +417,7 @@ int table_file_print(const struct findings *findings, FILE *out)
 	add_limits(&sheet, results);
 	add_figures_of_items(&sheet, results);
 	add_further_keys(&sheet, results);
+	add_answer_figures(&sheet, results);
 	const int failure = sheet_print(&sheet, out);
 	sheet_fini(&sheet);
 	return failure;
