@@ -4,7 +4,8 @@
 load "style.gp"
 
 title = subject.(sweeps ? " by ".x_name : "")
-question = quantity.(logarithmic ? " (log scale)" : "").(second eq "" ? "" : ", and the ".second." (dotted)")
+question = quantity.(logarithmic ? " (log scale)" : "").(sweeps || x_name ne "number of workers" ? " by ".x_name : "") \
+	.(second eq "" ? "" : ", and the ".second." (dotted)")
 bars = if_shown("item", "Item latency: from arrival until a consumer starts. ") \
 	.if_shown("response", "Latency counts from the scheduled arrival. ") \
 	.if_shown("gaps", "A p99 needs 1,000 values. ") \
@@ -81,12 +82,12 @@ if (rows > 0) {
 		# On a logarithmic axis, the length of a bar would mean nothing.
 		plot for [i = 1:series] data index main(i) \
 				using (y_low):(row(i)):(y_low):(y(1)):(row(i) - (logarithmic ? 0.01 : thickness)):(row(i) + (logarithmic ? 0.01 : thickness)) \
-				with boxxyerror lc rgb (logarithmic ? "#cccccc" : ink(i)), \
+				with boxxyerror lc rgb (logarithmic ? "#cccccc" : ink(i)) notitle, \
 			for [i = 1:series] data index main(i) using (y(3) > y(2) ? y(1) : NaN):(row(i)):(y(2)):(y(3)) \
-				with xerrorbars lc rgb (logarithmic ? ink(i) : on_paper || ink(i) eq "#000000" ? "#b0b0b0" : "#222222") lw 1.5 pt -1, \
+				with xerrorbars lc rgb (logarithmic ? ink(i) : on_paper || ink(i) eq "#000000" ? "#b0b0b0" : "#222222") lw 1.5 pt -1 notitle, \
 			for [i = 1:series] data index main(i) using (logarithmic ? y(1) : hollow(i)):(row(i)) \
-				with points lc rgb ink(i) pt shape(i) ps marker(1.2 * size(i)), \
-			for [i = 1:series] data index main(i) using (hollow(i)):(row(i)) with points lc rgb "white" pt shape(i) ps marker(0.7 * size(i))
+				with points lc rgb ink(i) pt shape(i) ps marker(1.2 * size(i)) notitle, \
+			for [i = 1:series] data index main(i) using (hollow(i)):(row(i)) with points lc rgb "white" pt shape(i) ps marker(0.7 * size(i)) notitle
 		@framed
 		@finish
 	}
@@ -106,7 +107,7 @@ if (rows > 0) {
 	entries(from, to) = narrow ? sum [k = from:to] entry_height(k) : 0
 	axis_height = 74 + slant_height
 	height = head + foot + panels * (14 + plot_height + axis_height) + entries(1, series)
-	share(value) = logarithmic ? log(value / y_low) / log(y_high / y_low) : value / y_high
+	share(value) = logarithmic ? log(1.0 * value / y_low) / log(1.0 * y_high / y_low) : 1.0 * value / y_high
 	# A bound is straight, so two values give it at any x.
 	between(a, b, t) = logarithmic ? a * (1.0 * b / a) ** t : a + (b - a) * t
 	bound(i, x) = between(bound_first[i], bound_last[i], (x - x_first) / (1.0 * x_last - x_first))
@@ -163,7 +164,7 @@ if (rows > 0) {
 			}
 			do for [i = 1:(as_text ? 0 : tags)] {
 				if (is_shown(tag_layouts[i])) {
-					text_x = left + plot_width * (tag_x[i] - x_low) / (x_high - x_low) + 8 * tag_side[i]
+					text_x = left + plot_width * (tag_x[i] - x_low) / (1.0 * x_high - x_low) + 8 * tag_side[i]
 					text_y = top + plot_height * (1 - share(tag_y[i])) + (tag_below[i] ? 19 : tag_more[i] eq "" ? -17 : -36)
 					align = word("right center left", int(tag_side[i]) + 2)
 					eval 'set label 500 + i tag_text[i] at screen along(text_x), screen below(text_y) '.align \

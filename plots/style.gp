@@ -117,6 +117,8 @@ if_shown(feature, text) = shows(feature) ? text : ""
 grey_note(panels) = x_low < 0 || (sum [i = 1:panels] (measured_end[i] < x_high)) > 0 ? " Grey: outside the measurement window." : ""
 # For charts whose labels contain worker counts.
 workers_note = has_producers ? " 2x4: 2 producers, 4 consumers." : ""
+# For charts whose labels count the producers or the consumers alone.
+roles_note = if_shown("roles", " p: producers, c: consumers.")
 # For the charts that draw rings.
 ring_note = if_shown("ring", " A ring marks a lower bound.")
 
@@ -133,7 +135,6 @@ join(first, separator, second) = first.(first eq "" || second eq "" ? "" : separ
 
 # The text of the frame. A figure for a paper keeps only the quantity and any alert; its other text goes to NAME.words.
 compose = 'frame_title = finding eq "" ? title : finding; frame_subtitle = join(question, "; ", settings)'
-title_room = 82
 subtitle_room = narrow ? 58 : 120
 note_room = narrow ? 70 : 146
 measure_frame = 'frame_title = paper ? "" : drawable(frame_title); \
@@ -144,6 +145,7 @@ measure_frame = 'frame_title = paper ? "" : drawable(frame_title); \
 	frame_note = line_count(frame_note." ".frame_source, note_room) > line_count(frame_note, note_room) \
 		? frame_note : join(frame_note, " ", frame_source); \
 	frame_source = strstrt(frame_note, frame_source) ? "" : frame_source; \
+	title_room = strlen(frame_title) > 86 && strlen(frame_title) < 140 ? strlen(frame_title) / 2 + 14 : 86; \
 	title_lines = line_count(frame_title, title_room); \
 	question_lines = line_count(frame_question, subtitle_room); \
 	subtitle_lines = strlen(frame_subtitle) <= subtitle_room || paper ? question_lines : question_lines + line_count(settings, subtitle_room); \

@@ -14,7 +14,7 @@ CORPUS = os.path.join(ROOT, "perf/test/corpus/csv")
 MEASURED = os.path.join(CORPUS, "measured")
 OPEN = os.path.join(CORPUS, "open")
 COLUMNS = "scenario,point_id,run_id,status,producers,consumers,items_per_producer,capacity,ops_per_second\n"
-ORANGE = re.compile(b"[\xe5\xe6][\x9e\x9f]\x00")  # #e69f00, which cairo may round down
+ORANGE = re.compile(b"[\xd4\xd5][\x5d\x5e]\x00")  # #d55e00, which cairo may round down
 
 
 def read(path):
@@ -75,13 +75,12 @@ def png_rows(path):
 
 
 def test_an_svg_marker_is_as_large_as_a_png_marker():
-    charts = draw(make_results("two", runs=COLUMNS + "a,p1,r1,ok,1,1,9,1,50\nb,p2,r2,ok,2,2,9,2,60\n"), "svg,png")
-    rows = png_rows(os.path.join(charts, "throughput.png"))
-    # Measure the second series' marker, an orange square. Take the median width of the pixel rows, to ignore the legend's error
-    # bar.
+    charts = draw(make_results("two", runs=COLUMNS + "a,p1,r1,ok,1,1,9,1,50\na,p2,r2,ok,2,2,9,1,60\nb,p3,r3,ok,1,1,9,2,20\n"), "svg,png")
+    rows = [row[:len(row) // 2] for row in png_rows(os.path.join(charts, "throughput.png"))]  # without the labels
+    # Measure the second series' marker, an orange square. Take the median width of the pixel rows.
     widths = sorted(len(ORANGE.findall(row)) for row in rows if ORANGE.search(row))
     png_width = widths[len(widths) // 2] + 1  # add 1 for the anti-aliased edge, which is not pure orange
-    radii = re.findall(r"scale\(([\d.]+)\)' color='rgb\(230, 159,   0\)'", read(os.path.join(charts, "throughput.svg")))
+    radii = re.findall(r"scale\(([\d.]+)\)' color='rgb\(213,  94,   0\)'", read(os.path.join(charts, "throughput.svg")))
     true(radii, "the SVG has no orange marker")
     for radius in radii:
         true(0.8 < 2 * float(radius) / png_width < 1.25, f"SVG radius {radius}, PNG width {png_width}")
@@ -117,6 +116,14 @@ def legend(results, chart):
     return entries
 
 
+def lines(results):
+    """Map the full name of each line of the throughput chart to its (colour, marker)."""
+    names = re.findall("^# (.*)", read(os.path.join(draw(results), "throughput.dat")), re.M)
+    plots = svg(results, "throughput").split('<g id="gnuplot_plot_')[1:]
+    markers = filter(None, (re.search(r"<use xlink:href='#(gpPt\d+)'[^>]* color='(rgb[^']+)'", plot.split("\n\t</g>\n<g")[0]) for plot in plots))
+    return {name: (marker.group(2), marker.group(1)) for name, marker in zip(names, markers)}
+
+
 def without_workers(name):
     return re.sub(r", \d+x\d+$", "", name)
 
@@ -124,9 +131,10 @@ def without_workers(name):
 def test_a_series_has_one_colour_in_all_charts():
     for suite in ("original", "waiting", "scaling", "polling"):
         results = os.path.join(MEASURED, suite)
-        colours = {name: colour for name, (colour, _) in legend(results, "throughput").items()}
+        colours = {name: colour for name, (colour, _) in legend(results, "repetitions").items()}
         true(len(set(colours.values())) == len(colours) > 1, f"{suite}: {colours}")
-        same({name: colour for name, (colour, _) in legend(results, "repetitions").items()}, colours, suite)
+        if suite in ("scaling", "polling"):  # the others have bars
+            same({name: colour for name, (colour, _) in lines(results).items()}, colours, suite)
         curves = [(without_workers(name), colour) for name, (colour, _) in legend(results, "percentiles").items()]
         same(set(curves), set(colours.items()), suite)
         # The histogram has a row of two panels for each curve, in the same order.
@@ -137,9 +145,9 @@ def test_a_series_has_one_colour_in_all_charts():
 
 def test_the_lending_chart_uses_the_same_colours():
     results = os.path.join(MEASURED, "lending")
-    throughput, loans = legend(results, "throughput"), legend(results, "loans")
+    throughput, loans = lines(results), legend(results, "loans")
     same(len(loans), 6)
-    for name, style in loans.items():
+    for name, style in zip(re.findall("^# (.*)", read(os.path.join(draw(results), "loans.dat")), re.M), loans.values()):
         same(style, throughput["waiting, " + name], name)
 
 
@@ -222,7 +230,7 @@ def test_any_scenario_name_gets_a_separate_chart():
     true(all(re.fullmatch(r"engines(-[\w-]+(\.\d+)?)?", chart, re.A) for chart in charts), charts)
     same(len(charts), len(names))
     shown = execute("show", "--chart", "engines", results)
-    same(re.findall(r"^Systems compared in scenario (.*): results$", shown.stdout, re.M), names, shown.stderr)
+    same(re.findall(r"^Systems compared in scenario (.*)$", shown.stdout, re.M), names, shown.stderr)
     same(execute("report", "-o", "names.html", results).returncode, 0)
     page = read(os.path.join(folder, "names.html"))
     ids = re.findall(r""" id=["']([^"']*)""", page)
