@@ -123,7 +123,8 @@ struct answer_metrics answer_metrics_of(const struct run_set *set,
 	return chooser.chosen;
 }
 
-const struct metric *answer_metrics_main(const struct run_set *set, const struct run_set_scope *scope)
+const struct metric *answer_metrics_main(const struct run_set *set,
+                                         const struct run_set_scope *scope)
 {
 	const struct answer_metrics metrics = answer_metrics_of(set, scope);
 	const struct metric *shared = run_set_member(set, scope, 0)->free_metric;

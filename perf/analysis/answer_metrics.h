@@ -22,6 +22,7 @@ struct answer_metrics answer_metrics_of(const struct run_set *set,
                                         const struct run_set_scope *scope);
 
 /* The metric with which the answer for ${scope} starts. */
-const struct metric *answer_metrics_main(const struct run_set *set, const struct run_set_scope *scope);
+const struct metric *answer_metrics_main(const struct run_set *set,
+                                         const struct run_set_scope *scope);
 
 #endif

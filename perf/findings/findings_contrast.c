@@ -249,8 +249,8 @@ static struct outcome describe_all(const struct contrast *contrast, struct findi
 		return (struct outcome){ .changes = false };
 	}
 
-	const struct outcome main =
-	    describe(contrast, findings, answer_metrics_main(&findings->results, scope), true, text);
+	const struct outcome main = describe(
+	    contrast, findings, answer_metrics_main(&findings->results, scope), true, text);
 	for (size_t i = 1; i < metrics.count && (metrics.named || !main.changes); i++) {
 		for (size_t k = 0; k < ANSWER_CHOICES && metrics.topics[i][k] != NULL; k++) {
 			if (describe(contrast, findings, metrics.topics[i][k], metrics.named, text)

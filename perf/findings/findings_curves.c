@@ -22,9 +22,10 @@ enum { QUOTED_MAX = 3, SENTENCES_MAX = 3 };
 #define DECISIVE_SPAN 2
 
 /* The latency in the table of a run of items. Users cannot name it as a metric. */
-static const struct metric mean_latency = {
-	.name = "avg_latency_ms", .label = "mean latency", .column = "avg_latency_ms", .better = METRIC_LESS
-};
+static const struct metric mean_latency = { .name = "avg_latency_ms",
+	                                    .label = "mean latency",
+	                                    .column = "avg_latency_ms",
+	                                    .better = METRIC_LESS };
 
 /* The curves of one sentence. */
 struct group {
@@ -154,8 +155,8 @@ static void print_total_time(const struct run_set *results, const struct shape *
 		if (*items == '\0' || strcmp(items, run_set_setting(point, "items")) != 0 ||
 		    point->producers != shape->first->point->producers || !(time_s >= 1))
 			return;
-		figure_print(columns_find("total_duration_s"), time_s, time_s,
-		             FIGURE_SENTENCE, times[end]);
+		figure_print(columns_find("total_duration_s"), time_s, time_s, FIGURE_SENTENCE,
+		             times[end]);
 	}
 
 	APPEND(text, " All items take %s", times[0]);
