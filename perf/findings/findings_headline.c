@@ -32,6 +32,14 @@ static int find_shapes(const struct findings *findings, enum factor axis,
 		    !findings_key_is_ignored(findings, scope, factor_key(own)))
 			failure = sweep_add_curves(sweep, results, scope, own, metric);
 	}
+
+	/* A chart along a constant key has a row for each point of the sweep. */
+	const struct run_set_scope *only = results->scope_count == 1 ? results->scopes : NULL;
+	const enum factor swept = only != NULL ? curve_axis(results, only) : FACTOR_NONE;
+	if (failure == 0 && swept != FACTOR_NONE && axis_in(findings, only, axis) == FACTOR_NONE &&
+	    sweep_applies(results, only) &&
+	    !findings_key_is_ignored(findings, only, factor_key(swept)))
+		failure = sweep_add_curves(sweep, results, only, swept, metric);
 	if (failure == 0 && sweep->count == 0)
 		failure = sweep_add_scenarios(sweep, results, metric, true);
 	return failure;
