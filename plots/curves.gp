@@ -105,7 +105,7 @@ if (rows > 0) {
 	lone = narrow && series == 1 && joined && !has_legend
 	entry_height(line) = (lone ? 6 : 28) + 20 * (note(line, 1) ne "") + 20 * (note(line, 2) ne "")
 	entries(from, to) = narrow ? sum [k = from:to] entry_height(k) : 0
-	axis_height = 74 + slant_height
+	axis_height = 82 + slant_height
 	height = head + foot + panels * (14 + plot_height + axis_height) + entries(1, series)
 	share(value) = logarithmic ? log(1.0 * value / y_low) / log(1.0 * y_high / y_low) : 1.0 * value / y_high
 	# A bound is straight, so two values give it at any x.

@@ -127,10 +127,14 @@ pooling_note = !exists("by_run") || !by_run ? "Percentiles pool all runs." \
 	: "Percentiles: median of the runs (short runs are pooled)."
 
 # Break a text between words into lines of at most `room` characters.
-word_end(text, at) = at < 1 || at > strlen(text) || text[at:at] eq " " ? at : word_end(text, at - 1)
+is_break(text, at) = text[at:at] eq " " && !strstrt(text[at - 1:at + 1], "=")
+word_end(text, at) = at < 2 || at > strlen(text) || is_break(text, at) ? at : word_end(text, at - 1)
 line_end(text, room) = strlen(text) <= room || word_end(text, room + 1) < 2 ? room : word_end(text, room + 1)
 line_count(text, room) = text eq "" ? 0 : 1 + line_count(text[line_end(text, room) + 1:*], room)
 line_of(text, room, i) = i == 1 ? text[1:line_end(text, room)] : line_of(text[line_end(text, room) + 1:*], room, i - 1)
+# A title of two lines breaks after a comma if it can, and otherwise near its middle.
+clause_end(text, at) = at < strlen(text) - 86 || at < 30 ? 0 : text[at:at + 1] eq ", " ? at : clause_end(text, at - 1)
+balanced(text) = clause_end(text, 86) >= strlen(text) / 2 ? clause_end(text, 86) : strlen(text) / 2 + 14
 join(first, separator, second) = first.(first eq "" || second eq "" ? "" : separator).second
 
 # The text of the frame. A figure for a paper keeps only the quantity and any alert; its other text goes to NAME.words.
@@ -145,7 +149,7 @@ measure_frame = 'frame_title = paper ? "" : drawable(frame_title); \
 	frame_note = line_count(frame_note." ".frame_source, note_room) > line_count(frame_note, note_room) \
 		? frame_note : join(frame_note, " ", frame_source); \
 	frame_source = strstrt(frame_note, frame_source) ? "" : frame_source; \
-	title_room = strlen(frame_title) > 86 && strlen(frame_title) < 140 ? strlen(frame_title) / 2 + 14 : 86; \
+	title_room = strlen(frame_title) > 86 && strlen(frame_title) < 140 ? balanced(frame_title) : 86; \
 	title_lines = line_count(frame_title, title_room); \
 	question_lines = line_count(frame_question, subtitle_room); \
 	subtitle_lines = strlen(frame_subtitle) <= subtitle_room || paper ? question_lines : question_lines + line_count(settings, subtitle_room); \

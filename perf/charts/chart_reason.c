@@ -12,7 +12,7 @@ enum { ROLE_BITS = (1 << BUDGET_ROLES) - 1 };
 /* Consecutive points of a line that have the same limit. */
 struct stretch {
 	const struct run_set_point *first, *last;
-	const struct run_set_point *typical; /* the others may have further limits */
+	const struct run_set_point *typical; /* the one at the end of the line */
 };
 
 static bool keeps_up(const struct run_set_point *point)
@@ -138,10 +138,9 @@ static bool is_like(const struct run_set *results, const struct run_set_point *t
 	const struct point_limit *own = &point->limit, *other = &typical->limit;
 	const unsigned resources = other->resources;
 
-	if (own->overloaded != other->overloaded || own->undecided != other->undecided)
+	if (own->resources != resources || own->overloaded != other->overloaded ||
+	    own->undecided != other->undecided)
 		return false;
-	if (resources == 0 || (own->resources & resources) != resources)
-		return own->resources == resources;
 	if (own->overloaded || (resources & ~(unsigned)ROLE_BITS))
 		return true;
 

@@ -107,7 +107,7 @@ def test_each_line_ends_with_its_value_and_its_limit():
     last = {bool(row["rtt_ns"]): float(row["ops_per_second"]) for row in runs("pool") if row["consumers"] == "8"}
     near(re.search(r"^rtt = none: ([\d,]+)$", text, re.M)[1].replace(",", ""), last[False], 0.005)
     near(re.search(r"^rtt = 1 ms: ([\d,]+)$", text, re.M)[1], last[True], 0.005)
-    true(re.search("^limited by the consumers' work$.*^limited by the monitor from 2 on$", text, re.M | re.S), text)
+    true(re.search("^limited by the consumers' work$.*^limited by the monitor from 3 on$", text, re.M | re.S), text)
 
 
 def test_the_frame_has_the_constant_settings_and_no_cpu():
