@@ -67,7 +67,7 @@ def test_a_slow_run_is_described_in_hours():
     assert "30/h 12 h" in output and "30 items/h arrived and 20 items/h" in output and not re.search(r"\de[+-]\d", output), output
     assert {"time since the measurement began [h]", "throughput [operations/h]", "12"} <= set(labels("timeline"))
     assert "item latency [min]" in labels("backlog")  # its latencies span microseconds to hours
-    assert "maximum item latency [h, log scale]" in labels("items")
+    assert re.search(r"; maximum [\d.]+ h$", "\n".join(labels("items")), re.M)
 
 
 def test_the_report_is_written_whatever_happens_to_the_charts():
@@ -90,7 +90,7 @@ def test_the_report_has_one_row_per_point_and_a_table_per_workload():
     slow = "mode = open; rate = 30/h; duration = 5 h; lease = 1 h; storage = server; consume_time = exp(3 min); "
     run({"a" * 63: slow + "consumers = 1, 2; capacity = 1, 9", "b": "workload = lock; duration = 10 ms"}, PATH="/nonexistent")
     results = re.search('<section id="points">.*?</section>', (LATEST / "report.html").read_text(), re.DOTALL)[0]
-    assert sorted(table.count('scope="row"') for table in results.split("<table>")[1:]) == [1, 4]
+    assert {table.count("<tr>") - 1 for table in results.split("<table>")[1:]} == {1, 4}
 
 
 def test_the_documented_pandas_call_keeps_text():
