@@ -69,7 +69,7 @@ do for [format in formats] {
 			unset arrow
 			do for [i = 1:poll_lines[panel]] {
 				if (i * poll[panel] > x_low) {
-					set arrow i from i * poll[panel], graph 0 to i * poll[panel], graph 1 nohead back lw 1 dt (6, 4) lc rgb quiet
+					set arrow i from i * poll[panel], graph 0 to i * poll[panel], graph 1 nohead back lw 1 dt (6, 4) lc rgb "#b0b0b0"
 				}
 			}
 			plot "histogram.dat" index panel - 1 \
