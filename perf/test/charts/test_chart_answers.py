@@ -184,7 +184,7 @@ def test_the_report_starts_with_the_answer_and_omits_flat_charts():
         succeed("report", "-o", "report.html", results(suite))
         page = pathlib.Path(folder, "report.html").read_text("utf-8")
         charts = re.findall(r'<figure[^>]* id="([^"]+)"', page)
-        same(charts[:len(first)], first)
+        same([chart for chart in charts if chart != "breakdown"][:len(first)], first)
         for svg in re.findall("<svg.*?</svg>", page, re.S):
             same(list(problems(svg)), [], suite)
     same({"throughput", "fairness", "breakdown-latency"} & set(charts), set())

@@ -175,7 +175,8 @@ def test_the_breakdown_shows_the_budget_of_each_role():
     plot("pool", "--chart", "breakdown")
     shares = {title: [float(row["to_percent"]) - float(row["from_percent"]) for row in rows] for title, rows in blocks("breakdown")}
     ordered = sorted(runs("pool"), key=lambda row: (row["rtt_ns"], int(row["consumers"])))
-    for title, column in (("consumers, working", "consumer_work_ratio"), ("producers, waiting for the monitor", "producer_monitor_ratio"),
+    for title, column in (("consumers, working", "consumer_work_ratio"),
+                          ("producers, waiting for the monitor", "producer_monitor_ratio"),
                           ("consumers, waiting for space or items", "consumer_wait_ratio")):
         same([round(share - 100 * float(row[column])) for share, row in zip(shares[title], ordered)], [0] * 8, title)
     text = labels("breakdown")
@@ -205,8 +206,8 @@ def test_y_draws_any_metric_or_column_and_nothing_else():
 
 
 def test_y_refuses_what_it_cannot_draw():
-    for name, status, message in (("item_latncy_p99_ns", 2, "did you mean item_latency_p99_ns"), ("scenario", 2, "holds no numbers"),
-                                  ("enter p99", 1, "no successful run has a value")):
+    for name, status, message in (("item_latncy_p99_ns", 2, "did you mean item_latency_p99_ns"),
+                                  ("scenario", 2, "holds no numbers"), ("enter p99", 1, "no successful run has a value")):
         done = execute("plot", "--y", name, "-o", str(CHARTS), str(results("pool")))
         true(done.returncode == status and message in done.stderr, done.stderr)
 
@@ -218,7 +219,8 @@ def test_the_report_of_an_open_loop_leads_with_its_latency():
 
 
 def test_a_figure_for_a_paper_is_readable_in_one_column():
-    for suite, chart in ("pool", "throughput"), ("pool", "breakdown"), ("load", "load"), ("journal", "throughput"), ("long", "items"):
+    for suite, chart in (("pool", "throughput"), ("pool", "breakdown"), ("load", "load"), ("journal", "throughput"),
+                         ("long", "items")):
         plot(suite, "--chart", chart)
         title = labels(chart)[0]
         plot(suite, "--chart", chart, "--style", "paper")
@@ -234,7 +236,8 @@ def test_a_figure_for_a_paper_is_readable_in_one_column():
 def test_an_omission_is_explained_only_on_request():
     path = ROOT / "perf/test/corpus/csv/seven_columns.csv"
     same(succeed("plot", "--format", "svg", "-o", CHARTS, path), f"throughput: {CHARTS}/throughput.svg\n")
-    true("load: left out: needs" in succeed("plot", "--format", "svg", "--chart", "load,throughput", "-o", CHARTS, path), "no reason")
+    message = succeed("plot", "--format", "svg", "--chart", "load,throughput", "-o", CHARTS, path)
+    true("load: left out: needs" in message, message)
 
 
 def test_a_long_title_wraps():

@@ -97,8 +97,8 @@ def test_producers_by_consumers_are_lines():
     run("producers = 1, 2; consumers = 1, 2, 4")
     plot("throughput,items")
     for chart in "throughput", "items":
-        same([values(chart, name) for name in ("x_name", "joined", "series_name")], [["consumers"], ["1"],
-                                                                               ["producers = 1", "producers = 2"]])
+        same([values(chart, name) for name in ("x_name", "joined", "series_name")],
+             [["consumers"], ["1"], ["producers = 1", "producers = 2"]])
     same([(row["producers"], row["consumers"]) for row in blocks("throughput")[1]], [("2", "1"), ("2", "2"), ("2", "4")])
     plot("throughput", "--x", "workers")
     same(len(values("throughput", "tick_name")), 6)

@@ -75,7 +75,8 @@ def png_rows(path):
 
 
 def test_an_svg_marker_is_as_large_as_a_png_marker():
-    charts = draw(make_results("two", runs=COLUMNS + "a,p1,r1,ok,1,1,9,1,50\na,p2,r2,ok,2,2,9,1,60\nb,p3,r3,ok,1,1,9,2,20\n"), "svg,png")
+    runs = COLUMNS + "a,p1,r1,ok,1,1,9,1,50\na,p2,r2,ok,2,2,9,1,60\nb,p3,r3,ok,1,1,9,2,20\n"
+    charts = draw(make_results("two", runs=runs), "svg,png")
     rows = [row[:len(row) // 2] for row in png_rows(os.path.join(charts, "throughput.png"))]  # without the labels
     # Measure the second series' marker, an orange square. Take the median width of the pixel rows.
     widths = sorted(len(ORANGE.findall(row)) for row in rows if ORANGE.search(row))
@@ -120,7 +121,7 @@ def lines(results):
     """Map the full name of each line of the throughput chart to its (colour, marker)."""
     names = re.findall("^# (.*)", read(os.path.join(draw(results), "throughput.dat")), re.M)
     plots = svg(results, "throughput").split('<g id="gnuplot_plot_')[1:]
-    markers = filter(None, (re.search(r"<use xlink:href='#(gpPt\d+)'[^>]* color='(rgb[^']+)'", plot.split("\n\t</g>\n<g")[0]) for plot in plots))
+    markers = filter(None, (re.search(r"<use xlink:href='#(gpPt\d+)'[^>]* color='(rgb[^']+)'", plot) for plot in plots))
     return {name: (marker.group(2), marker.group(1)) for name, marker in zip(names, markers)}
 
 

@@ -102,7 +102,8 @@ def test_other_engines_are_paired_with_the_queue():
     table = execute("show", results, "--by", "engine").stdout
     same(next(line for line in table.splitlines() if line.startswith("loopback, server, 8x8")).count("["), 2, table)
     true("shared_memory" not in table, table)
-    true("polling: left out" in execute("plot", "--chart", "polling", results, "-o", folder + "/charts").stderr, "NATS is drawn as dmonitor's polling")
+    drawn = execute("plot", "--chart", "polling", results, "-o", folder + "/charts")
+    true("polling: left out" in drawn.stderr, "NATS is drawn as dmonitor's polling")
 
 
 if __name__ == "__main__":
