@@ -157,12 +157,12 @@ measure_frame = 'frame_title = paper ? "" : drawable(frame_title); \
 	source_lines = line_count(frame_source, note_room); \
 	alert_lines = line_count(alert, int(note_room / 1.15)); \
 	more_head = (paper ? 0 : 31 * (title_lines - 1)) + 24 * (subtitle_lines - 1); \
-	more_foot = 21 * (alert_lines + note_lines + source_lines - (paper ? 0 : 1))'
+	more_foot = paper ? 24 * alert_lines : 21 * (alert_lines + note_lines + source_lines - 1)'
 # The settings start a new line, unless the whole subtitle fits on one.
 subtitle_line(i) = subtitle_lines == 1 ? frame_subtitle \
 	: i <= question_lines ? line_of(frame_question, subtitle_room, i) : line_of(settings, subtitle_room, i - question_lines)
 frame_left = paper ? 8 : 30
-note_at(i) = below(height - (paper ? 2 : 22) + 21 * (i - 1))
+note_at(i) = below(height - (paper ? -10 : 22) + 21 * (i - 1))
 # The labels of the frame have tags from 9000.
 frame = 'set for [i = 1:title_lines] label 9000 + i line_of(frame_title, title_room, i) \
 		at screen along(frame_left), screen below(36 + 31 * (i - 1) - more_head) left font bold(22); \

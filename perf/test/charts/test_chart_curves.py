@@ -233,6 +233,12 @@ def test_a_figure_for_a_paper_is_readable_in_one_column():
     same(struct.unpack(">I", (CHARTS / "throughput.png").read_bytes()[16:20]), (1200,))
 
 
+def test_a_figure_for_a_paper_keeps_its_alert():
+    succeed("plot", "--format", "svg", "--style", "paper", "--chart", "engines", "-o", CHARTS,
+            ROOT / "perf/test/corpus/csv/measured/engines")
+    true(labels("engines-killed-holder")[-1].startswith("UNDECIDED"), "the alert is missing")
+
+
 def test_an_omission_is_explained_only_on_request():
     path = ROOT / "perf/test/corpus/csv/seven_columns.csv"
     same(succeed("plot", "--format", "svg", "-o", CHARTS, path), f"throughput: {CHARTS}/throughput.svg\n")
