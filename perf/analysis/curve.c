@@ -27,6 +27,40 @@ static enum factor only_part(const struct run_set *set, const struct run_set_sco
 	return count == 1 ? found : factor;
 }
 
+/* Score ${factor} as an x axis. More values score higher; ties favour the workers, and then other
+ * numeric factors. The engine scores lowest, because it is better shown as separate series. */
+static size_t rank(const struct run_set *set, const struct run_set_scope *scope, enum factor factor)
+{
+	if (factor_whole(factor) == FACTOR_WORKERS)
+		return 3 * run_set_count_values(set, scope,
+		                                run_set_widest_part(set, scope, factor)) +
+		       2;
+	if (factor == FACTOR_BUILD) /* loses a tie with any key */
+		return 3 * (run_set_count_values(set, scope, factor) - 1) + 2;
+	if (factor == FACTOR_ENGINE)
+		return 1;
+	return 3 * run_set_count_values(set, scope, factor) + point_name_is_number(factor);
+}
+
+/* The swept key with the most values, or FACTOR_NONE. */
+static enum factor widest_axis(const struct run_set *set, const struct run_set_scope *scope)
+{
+	const factor_set swept = scope->axes & ~FACTOR_BIT(FACTOR_OTHER);
+	enum factor best = FACTOR_NONE;
+	size_t best_rank = 0;
+	for (enum factor factor = FACTOR_NONE + 1; factor < FACTORS; factor++) {
+		if (!(swept & FACTOR_BIT(factor)))
+			continue;
+		const enum factor axis = run_set_narrow(set, scope, factor);
+		const size_t own = rank(set, scope, axis);
+		if (own > best_rank) {
+			best = axis;
+			best_rank = own;
+		}
+	}
+	return best;
+}
+
 static enum factor named_axis(const struct run_set *set, const struct run_set_scope *scope)
 {
 	const struct key *key =
@@ -44,7 +78,7 @@ enum factor curve_axis(const struct run_set *set, const struct run_set_scope *sc
 {
 	enum factor axis = named_axis(set, scope);
 	if (axis == FACTOR_NONE)
-		axis = run_set_swept(set, scope);
+		axis = widest_axis(set, scope);
 	return axis == FACTOR_WORKERS ? only_part(set, scope, axis) : axis;
 }
 

@@ -260,12 +260,15 @@ enum factor run_set_find_axis(const struct run_set *set, const char *name,
 bool run_set_crossed(const struct run_set *set, const struct run_set_scope *scope, enum factor a,
                      enum factor b);
 
-/* The best x axis among the factors that ${scope} sweeps: the key with the most values.
- * FACTOR_NONE if it sweeps nothing. */
-enum factor run_set_swept(const struct run_set *set, const struct run_set_scope *scope);
+/* The number of values that ${factor} has in ${scope}, up to about 64. */
+size_t run_set_count_values(const struct run_set *set, const struct run_set_scope *scope,
+                            enum factor factor);
 
-/* The part of the compound ${factor} that has the most values in ${scope}. The workers, and factors
- * that have no parts, are returned unchanged. */
+/* The part of the compound ${factor} with the most values, or ${factor} if it has no parts. */
+enum factor run_set_widest_part(const struct run_set *set, const struct run_set_scope *scope,
+                                enum factor factor);
+
+/* The same, but the workers are returned unchanged. */
 enum factor run_set_narrow(const struct run_set *set, const struct run_set_scope *scope,
                            enum factor factor);
 

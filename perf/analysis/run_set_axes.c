@@ -31,22 +31,22 @@ enum factor run_set_find_axis(const struct run_set *set, const char *name,
 	return FACTOR_NONE;
 }
 
-static size_t count_values(const struct run_set *set, const struct run_set_scope *scope,
-                           enum factor factor)
+size_t run_set_count_values(const struct run_set *set, const struct run_set_scope *scope,
+                            enum factor factor)
 {
 	const struct run_set_point *values[VALUES_MAX];
 	return run_set_axis(set, scope, factor, values, VALUES_MAX);
 }
 
-static enum factor widest_part(const struct run_set *set, const struct run_set_scope *scope,
-                               enum factor factor)
+enum factor run_set_widest_part(const struct run_set *set, const struct run_set_scope *scope,
+                                enum factor factor)
 {
 	enum factor best = factor;
 	size_t max_count = 0;
 	for (enum factor part = FACTOR_OF_KEYS; part < FACTORS; part++) {
 		if (!(factor_parts(factor) & FACTOR_BIT(part)))
 			continue;
-		const size_t count = count_values(set, scope, part);
+		const size_t count = run_set_count_values(set, scope, part);
 		if (count > max_count) {
 			best = part;
 			max_count = count;
@@ -58,36 +58,5 @@ static enum factor widest_part(const struct run_set *set, const struct run_set_s
 enum factor run_set_narrow(const struct run_set *set, const struct run_set_scope *scope,
                            enum factor factor)
 {
-	return factor == FACTOR_WORKERS ? factor : widest_part(set, scope, factor);
-}
-
-/* Score ${factor} as an x axis. More values score higher; ties favour the workers, and then other
- * numeric factors. The engine scores lowest, because it is better shown as separate series. */
-static size_t rank(const struct run_set *set, const struct run_set_scope *scope, enum factor factor)
-{
-	if (factor_whole(factor) == FACTOR_WORKERS)
-		return 3 * count_values(set, scope, widest_part(set, scope, factor)) + 2;
-	if (factor == FACTOR_BUILD) /* loses a tie with any key */
-		return 3 * (count_values(set, scope, factor) - 1) + 2;
-	return factor == FACTOR_ENGINE
-	           ? 1
-	           : 3 * count_values(set, scope, factor) + point_name_is_number(factor);
-}
-
-enum factor run_set_swept(const struct run_set *set, const struct run_set_scope *scope)
-{
-	const factor_set swept = scope->axes & ~FACTOR_BIT(FACTOR_OTHER);
-	enum factor best = FACTOR_NONE;
-	size_t best_rank = 0;
-	for (enum factor factor = FACTOR_NONE + 1; factor < FACTORS; factor++) {
-		if (!(swept & FACTOR_BIT(factor)))
-			continue;
-		const enum factor axis = run_set_narrow(set, scope, factor);
-		const size_t own = rank(set, scope, axis);
-		if (own > best_rank) {
-			best = axis;
-			best_rank = own;
-		}
-	}
-	return best;
+	return factor == FACTOR_WORKERS ? factor : run_set_widest_part(set, scope, factor);
 }

@@ -68,7 +68,13 @@ static void print_headline(const struct sweep *sweep, char text[FINDING_BYTES])
 			first = shape;
 		else
 			share_overloads &= strcmp(overloads[0], overloads[1]) == 0;
-		if (!sweep_changes_alike(first, shape))
+
+		/* Of one trend that only some curves establish, state the weaker form. */
+		const bool same_trend = first->kind == SHAPE_TREND && shape->kind == SHAPE_TREND &&
+		                        first->rises == shape->rises;
+		if (same_trend && shape->tentative)
+			first = shape;
+		else if (!same_trend && !sweep_changes_alike(first, shape))
 			other = shape;
 	}
 	if (first == NULL)

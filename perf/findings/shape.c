@@ -250,7 +250,16 @@ static bool find_plateau(const struct judge *judge)
 		shape->turn = at;
 		return true;
 	}
-	return false;
+
+	/* With much noise, the values after the extreme one may be far lower, but not clearly so.
+	 */
+	const struct shape_point *extreme = shape->rises ? shape->highest : shape->lowest;
+	if (extreme->number * PLATEAU_SPAN > shape->last->number || shape->last->figure.at_least ||
+	    extreme == shape->first || extreme == shape->last)
+		return false;
+	shape->kind = SHAPE_FADING;
+	shape->turn = extreme;
+	return true;
 }
 
 static bool is_proportional(const struct shape *shape)

@@ -63,7 +63,7 @@ def test_make_bench_prints_at_most_35_lines():
         assert all(part in answer for part in ("\nPASS ", " 8x8 * ", " total time ", " mean latency ")), answer
         assert all(part in answer for part in ("\nsteal: ", "\nload: ", "\nquota: ")), answer
         assert max(map(len, answer.splitlines())) <= 80, answer
-        assert "The limit is the monitor and the buffer's capacity" in " ".join(answer.split()), answer
+        assert "With 8x8, the limit is the producers" in " ".join(answer.split()), answer
         progress = 3 * "progress\n" + re.sub(r".*original: \d of 6 runs\n", "", before)  # a 150 s run prints three
         output = progress + answer + paths + "next (from the Makefile)\n"
         assert len(output.splitlines()) <= 35, output

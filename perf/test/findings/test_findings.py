@@ -199,7 +199,8 @@ def test_noise_is_neither_a_plateau_nor_a_peak():
 
 def test_an_average_uses_all_runs():
     def width(runs):
-        low, high = claims(plant("capacity = 1, 10\nlend = no, yes\nitems = 2\nclock = virtual", runs=runs, noise=0.15))[0]["interval"]
+        place = plant("capacity = 1, 10\nlend = no, yes\nitems = 2\nclock = virtual", runs=runs, noise=0.15)
+        low, high = claims(place)[0]["interval"]
         return math.log(high / low)
     true(2 < width(32) / width(256) < 4, "eight times the runs give an interval that is about 2.8 times narrower")
 
@@ -216,7 +217,8 @@ def test_the_latency_is_mentioned_only_if_it_changes_the_decision():
     def answer(speed, latency):
         def edit(row):
             row.update({column: 1e6 * latency ** (row["capacity"] == "10") for column in LATENCIES})
-        return lead(plant("capacity = 1, 10\nitems = 2\nclock = virtual", lambda row: speed ** (row["capacity"] == "10"), edit=edit))
+        keys = "capacity = 1, 10\nitems = 2\nclock = virtual"
+        return lead(plant(keys, lambda row: speed ** (row["capacity"] == "10"), edit=edit))
     same(["Item latency p99" in answer(*case) for case in ((1, 50), (3, 50), (1, 1.3), (3, 0.1), (0.3, 50))],
          [True, True, False, False, False])
 
@@ -226,7 +228,8 @@ def test_points_are_ranked_only_if_they_differ():
     place = plant(keys, noise=0.1, edit=lambda row: row["scenario"] == "u" and row.update(put_p50_ns=8 * row["put_p50_ns"]))
     same([claim["metric"] for claim in significant(place, "range", None)], ["put_p50_ns"])
     true("does not clearly depend on the scenario" in lead(place) and "highest" not in lead(place), lead(place))
-    true(re.search(r"(?s)Throughput ranges [^(]* no ranking.*Put p50 .*\(u\)", Path(folder, place, "answer.json").read_text()), place)
+    stored = Path(folder, place, "answer.json").read_text()
+    true(re.search(r"(?s)Throughput ranges [^(]* no ranking.*Put p50 .*\(u\)", stored), stored)
 
 
 def test_a_suite_names_the_metrics_of_its_answer():

@@ -179,8 +179,8 @@ static void what_matters_is_named_and_noise_is_called_so(void **state)
 	}
 	support_write_file(support_path(folder, "performance_results_distributed.csv"), rows);
 	assert_int_equal(run(show_table, folder, text), 0);
-	assert_says(text, "engine = redis is on average 9.08x");
-	assert_says(strstr(text, "capacity = 1"), "inconclusive");
+	assert_says(text, "At both settings, throughput is highest with engine = redis");
+	assert_says(text, "does not clearly depend on capacity");
 	support_remove_folder(folder);
 }
 
