@@ -16,6 +16,7 @@ struct contrast {
 	const struct comparison *comparison;
 	const struct pair *model;
 	factor_set across; /* the other keys, if the results are measured */
+	bool of_base;      /* they vary in the scenario of the reference */
 };
 
 /* "capacity", or "producers = consumers" if the scenario ties two keys. */
@@ -40,7 +41,8 @@ static void name_setting(const struct contrast *contrast, const struct pair *pai
 	const int skipped = (int)strspn(context, ", ");
 	text[0] = '\0';
 	if (contrast->across != 0)
-		curve_name(&contrast->findings->results, pair->new, contrast->across, text);
+		curve_name(&contrast->findings->results, contrast->of_base ? pair->base : pair->new,
+		           contrast->across, text);
 	else if (pair->context_end > pair->context_start)
 		sentence(text, POINT_NAME_BYTES, "%.*s",
 		         pair->context_end - pair->context_start - skipped, context + skipped);
@@ -268,9 +270,11 @@ void findings_add_contrast(struct findings *findings, const struct comparison *c
 	const struct run_set_scope *scope = model->new->scope;
 	const struct key *key = comparison->options->by.key;
 	const bool is_within = model->base->scope == scope;
-	struct contrast contrast = { findings, comparison, model, .across = 0 };
+	struct contrast contrast = { findings, comparison, model,
+		                     .of_base = model->base->scope->count > scope->count };
 	if (results->measured)
-		contrast.across = run_set_across(results, scope, factor_of_key(key));
+		contrast.across = run_set_across(
+		    results, contrast.of_base ? model->base->scope : scope, factor_of_key(key));
 
 	char text[FINDING_BYTES] = "", scenarios[POINT_NAME_BYTES] = "";
 	const struct outcome outcome = describe_all(&contrast, findings, text);
