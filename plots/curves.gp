@@ -8,6 +8,7 @@ question = quantity.(logarithmic ? " (log scale)" : "").(sweeps || x_name ne "nu
 	.(second eq "" ? "" : ", and the ".second." (dotted)")
 bars = if_shown("item", "Item latency: from arrival until a consumer starts. ") \
 	.if_shown("response", "Latency counts from the scheduled arrival. ") \
+	.if_shown("twice", "Each item is two operations, a put and a get. ") \
 	.if_shown("gaps", "A p99 needs 1,000 values. ") \
 	.(bar eq "" ? "" : shows("percentile") ? pooling_note : "Median of the runs.").if_shown("bars", " ".bar).if_shown("pairs", workers_note)
 if (hollows > 0) {

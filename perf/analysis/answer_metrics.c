@@ -123,6 +123,52 @@ struct answer_metrics answer_metrics_of(const struct run_set *set,
 	return chooser.chosen;
 }
 
+/* Whether the points that the answer compares with those of ${scope} differ in the work per item.
+ */
+static bool work_varies(const struct run_set *set, const struct run_set_scope *scope)
+{
+	const enum factor work = factor_of_key(keys_named("consume_time"));
+	const struct run_set_point *first = run_set_member(set, scope, 0);
+	for (size_t i = 0; i < set->count; i++) {
+		const struct run_set_point *point = &set->points[i];
+		const bool is_compared = point->scope == first->scope ||
+		                         (point->scope->count == 1 && first->scope->count == 1);
+		if (is_compared && point->free_metric == first->free_metric &&
+		    point->factors[work].number != first->factors[work].number)
+			return true;
+	}
+	return false;
+}
+
+static bool all_have(const struct run_set *set, const struct run_set_scope *scope, const char *key,
+                     const char *value)
+{
+	for (size_t i = 0; i < scope->count; i++) {
+		if (strcmp(run_set_setting(run_set_member(set, scope, i), key), value) != 0)
+			return false;
+	}
+	return true;
+}
+
+/* The latency that answers better than the table's first metric ${shared}, or NULL. */
+static const char *better_latency(const struct run_set *set, const struct run_set_scope *scope,
+                                  const struct metric *shared)
+{
+	/* An item's wait does not compare jobs of different lengths, and its median is almost 0
+	 * whenever most items find an idle consumer. */
+	if (shared == metrics_find("item p99"))
+		return work_varies(set, scope) ? "job p99" : NULL;
+	if (shared == metrics_find("item p50"))
+		return work_varies(set, scope) ? "job_latency_mean_ns" : "item_latency_mean_ns";
+
+	/* A single item has no throughput to speak of, and broadcasts are spaced by pauses. */
+	if (all_have(set, scope, "items", "1") && all_have(set, scope, "producers", "1"))
+		return "item_latency_mean_ns";
+	if (shared->better == METRIC_MORE && all_have(set, scope, "workload", "broadcast"))
+		return "broadcast_mean_ns";
+	return NULL;
+}
+
 const struct metric *answer_metrics_main(const struct run_set *set,
                                          const struct run_set_scope *scope)
 {
@@ -134,6 +180,9 @@ const struct metric *answer_metrics_main(const struct run_set *set,
 	if (metrics.count > 0 && (metrics.named || !is_shared))
 		return metrics.topics[0][0];
 
-	/* The median wait is almost 0 whenever most items find an idle consumer. */
-	return shared == metrics_find("item p50") ? metrics_find("item_latency_mean_ns") : shared;
+	const char *name = better_latency(set, scope, shared);
+	const struct chooser chooser = { .set = set, .scope = scope };
+	if (name != NULL && count_points(&chooser, metrics_find(name)) > 0)
+		return metrics_find(name);
+	return shared;
 }

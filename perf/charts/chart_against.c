@@ -234,6 +234,12 @@ void chart_against_label_mark(const struct chart_against *chart, const struct ch
 		if (!run_set_same(chart->marks[i].point, mark->point, chart->axis))
 			factors |= FACTOR_BIT(chart->axis);
 	}
+
+	/* If one setting distinguishes the scenarios, it explains their results. */
+	const factor_set telling = chart->results->all.telling;
+
+	if (chart->results->count == chart->results->scope_count && (telling & (telling - 1)) == 0)
+		factors |= telling;
 	chart_fit_label(chart->results, mark->point, factors, chart->results->scope_count > 1,
 	                text);
 }

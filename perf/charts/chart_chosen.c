@@ -53,11 +53,11 @@ const struct metric *chart_chosen_default(const struct run_set *results, enum fa
 		return NULL;
 
 	const struct answer_metrics answer = answer_metrics_of(results, &results->all);
-	const struct metric *metric = answer.count > 0 ? answer.topics[0][0] : NULL;
+	const struct metric *metric = answer_metrics_main(results, &results->all);
 
-	if (metric == NULL || has_own_chart(metric, axis))
+	if (has_own_chart(metric, axis))
 		return NULL;
-	return answer.named || metric->clock == OPERATION_RESPONSE ? metric : NULL;
+	return answer.named || metric != metrics_find("recovery") ? metric : NULL;
 }
 
 /* The factor that converts a value of ${column} to the unit *${unit}. */

@@ -118,7 +118,10 @@ void chart_fit_label(const struct run_set *results, const struct run_set_point *
 	for (enum factor factor = FACTOR_NONE + 1; factor < FACTORS; factor++)
 		parts += (factors & FACTOR_BIT(factor)) != 0;
 
-	const bool is_terse = *names == '\0' || parts > 2 || point->scope->marked != 0;
+	const bool is_long =
+	    with_scenario && utf8_width(point->scenario) + utf8_width(names) + 2 > CHART_NAME_MAX;
+	const bool is_terse = *names == '\0' || parts > 2 || point->scope->marked != 0 ||
+	                      (is_long && point->scope->count == 1);
 	const char *chosen = is_terse ? terse : names;
 
 	if (with_scenario && strcmp(terse, point->scenario) == 0)

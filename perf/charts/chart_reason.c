@@ -6,6 +6,7 @@
 
 #include "chart_metric.h"
 #include "monitor/base/sentence.h"
+#include "perf/findings/limit_group.h"
 
 enum { ROLE_BITS = (1 << BUDGET_ROLES) - 1 };
 
@@ -113,9 +114,26 @@ static void describe(const struct run_set *results, const struct run_set_point *
 	else if (limit->overloaded)
 		sentence(text, BUDGET_TEXT_BYTES, "does not keep up");
 	else if (keeps_up(point))
-		sentence(text, BUDGET_TEXT_BYTES, "keeps up");
+		sentence(text, BUDGET_TEXT_BYTES, "keeps up%s",
+		         limit->constant_rate ? "" : " on average");
 	else if (*name)
 		sentence(text, BUDGET_TEXT_BYTES, "limited by %s", name);
+}
+
+/* Say what makes a monitor or the calls slow, as the answer does. */
+static void append_cause(const struct run_set *results, const struct run_set_point *point,
+                         char text[BUDGET_TEXT_BYTES])
+{
+	const bool has_monitor = point->limit.resources & RESOURCE_BIT(RESOURCE_MONITOR);
+	struct limit_group group = { .count = 0 };
+
+	if (*text == '\0')
+		return;
+	limit_group_add(&group, results, point);
+	if (group.synced > 0 && (has_monitor || group.calling > 0))
+		sentence_append(text, BUDGET_TEXT_BYTES, " (disk syncs)");
+	else if (group.distant > 0 && has_monitor)
+		sentence_append(text, BUDGET_TEXT_BYTES, " (round trips)");
 }
 
 struct chart_reason chart_reason_of_point(const struct run_set *results,
@@ -124,6 +142,7 @@ struct chart_reason chart_reason_of_point(const struct run_set *results,
 	struct chart_reason reason = { 0 };
 
 	describe(results, point, reason.lines[0]);
+	append_cause(results, point, reason.lines[0]);
 	if (keeps_up(point) && !isnan(point->limit.busy)) {
 		sentence_append(reason.lines[0], BUDGET_TEXT_BYTES, "; ");
 		describe_busy(results, &(struct stretch){ point, point, point }, reason.lines[0]);

@@ -126,6 +126,8 @@ static void write_chart(struct chart_against *chart)
 	for (size_t i = 0; i < chart->count; i++)
 		chart->marks[i].hollow = run_set_unsteady(chart->results, chart->marks[i].point);
 	chart_page_feature(chart->page, "operations", curves.measure == OPERATIONS_PER_S);
+	for (size_t i = 0; i < chart->count && curves.measure == OPERATIONS_PER_S; i++)
+		chart_page_feature(chart->page, "twice", chart->marks[i].point->producers > 0);
 	chart_curves_write(chart, &curves);
 
 	chart->page->answers = chart->count > 1 && 2 * open <= chart->count;

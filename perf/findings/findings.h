@@ -74,7 +74,7 @@ int findings_load(const char *path, struct findings *findings, FILE *errors);
  * finding. */
 void findings_add_effects(struct findings *findings);
 
-enum { FINDINGS_HEADLINE_BYTES = 160 };
+enum { FINDINGS_HEADLINE_BYTES = 220 };
 
 /* State in one short line, without a full stop, how ${metric} depends on ${axis}: the title of a
  * chart. With FACTOR_NONE, compare the scenarios. Returns false if there is nothing to state. */

@@ -53,11 +53,13 @@ static int add_point(const struct contrast *contrast, struct shape *shape,
 {
 	const struct key *key = contrast->comparison->options->by.key;
 	char name[POINT_NAME_BYTES];
+	double number = (double)effect_number(key, value);
 	sentence(name, sizeof(name), "%s", value);
-	if (contrast->findings->results.measured && keys_is_numeric(key))
+	if (contrast->findings->results.measured && keys_is_numeric(key)) {
 		point_name_value(point, factor_of_key(key), name);
-	return shape_add(shape, &contrast->findings->results, point, name,
-	                 (double)effect_number(key, value));
+		number = point->factors[factor_of_key(key)].number;
+	}
+	return shape_add(shape, &contrast->findings->results, point, name, number);
 }
 
 static bool has_point(const struct shape *shape, const struct run_set_point *point)
@@ -160,6 +162,22 @@ static bool change_alike(const struct sweep *sweep, const struct shape *model)
 	return true;
 }
 
+/* Give the values of the largest and the smallest of several like effects, if these differ. */
+static void print_range(const struct shape *const extremes[2], char text[FINDING_BYTES])
+{
+	const bool differ =
+	    shape_span(extremes[0]) > (1 + extremes[0]->threshold) * shape_span(extremes[1]);
+	APPEND(text,
+	       ". %s %s: ", differ ? "The observed effect is largest for" : "For example, for",
+	       extremes[0]->label);
+	shape_print_values(extremes[0], extremes[0]->count > 2, text);
+	if (differ) {
+		APPEND(text, ". It is smallest for %s: ", extremes[1]->label);
+		shape_print_values(extremes[1], extremes[1]->count > 2, text);
+	}
+	APPEND(text, ". ");
+}
+
 static void print_setting(const struct shape *shape, bool brief, char text[FINDING_BYTES])
 {
 	if (*shape->label != '\0')
@@ -195,11 +213,7 @@ static struct outcome print_sweep(const struct sweep *sweep, char text[FINDING_B
 		sweep_print_metric(strongest->metric, text);
 		APPEND(text, " ");
 		shape_print_change(strongest, text);
-		for (size_t i = 0; i < 2; i++) {
-			APPEND(text, ". For %s: ", extremes[i]->label);
-			shape_print_values(extremes[i], extremes[i]->count > 2, text);
-		}
-		APPEND(text, ". ");
+		print_range(extremes, text);
 	} else {
 		print_setting(strongest, count > 1 && strongest->count > 2, text);
 		if (other != strongest)
@@ -263,6 +277,14 @@ static struct outcome describe_all(const struct contrast *contrast, struct findi
 	return main;
 }
 
+static size_t count_keys(const struct run_set_scope *scope)
+{
+	size_t count = 0;
+	for (factor_set axes = scope->axes; axes != 0; axes &= axes - 1)
+		count++;
+	return count;
+}
+
 void findings_add_contrast(struct findings *findings, const struct comparison *comparison,
                            const struct pair *model)
 {
@@ -292,7 +314,9 @@ void findings_add_contrast(struct findings *findings, const struct comparison *c
 	const bool has_named_key =
 	    results->plan != NULL && *results->plan->settings.answer_key != '\0';
 	const bool leads = key->factor == FACTOR_ENGINE && !is_ranked && !has_named_key;
-	const bool repeats = (outcome.uniform || is_ranked) && is_quoted(findings, scope) &&
+	const bool is_obvious =
+	    outcome.uniform && outcome.strongest.count == 2 && count_keys(scope) == 2;
+	const bool repeats = (is_obvious || is_ranked) && is_quoted(findings, scope) &&
 	                     is_quoted(findings, model->base->scope);
 	if (leads)
 		findings_rank(findings, FINDING_ANSWER, 1);

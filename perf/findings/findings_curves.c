@@ -8,8 +8,6 @@
 
 #include "perf/analysis/answer_metrics.h"
 #include "perf/analysis/free_metric.h"
-#include "perf/results/columns.h"
-#include "perf/results/figure.h"
 #include "sweep.h"
 
 #define APPEND(text, ...) sentence_append(text, FINDING_BYTES, __VA_ARGS__)
@@ -21,7 +19,11 @@ enum { QUOTED_MAX = 3, SENTENCES_MAX = 3 };
 /* A second metric changes the decision only if it varies by at least this factor. */
 #define DECISIVE_SPAN 2
 
-/* The latency in the table of a run of items. Users cannot name it as a metric. */
+/* The figures in the table of a run of items. Users cannot name them as metrics. */
+static const struct metric total_time = { .name = "total_duration_s",
+	                                  .label = "total time",
+	                                  .column = "total_duration_s",
+	                                  .better = METRIC_LESS };
 static const struct metric mean_latency = { .name = "avg_latency_ms",
 	                                    .label = "mean latency",
 	                                    .column = "avg_latency_ms",
@@ -146,24 +148,22 @@ static void print_several(const struct writer *writer, const struct group *group
 static void print_total_time(const struct run_set *results, const struct shape *shape,
                              char text[FINDING_BYTES])
 {
-	const struct shape_point *ends[] = { shape->lowest, shape->highest };
-	const char *items = run_set_setting(shape->first->point, "items");
-	char times[2][UNITS_TEXT_BYTES];
-	for (size_t end = 0; end < 2; end++) {
-		const struct run_set_point *point = ends[end]->point;
-		const double time_s = run_set_column(results, point, "total_duration_s").median;
-		if (*items == '\0' || strcmp(items, run_set_setting(point, "items")) != 0 ||
-		    point->producers != shape->first->point->producers || !(time_s >= 1))
+	const struct run_set_point *first = shape->first->point;
+	for (size_t i = 0; i < shape->count; i++) {
+		const struct run_set_point *point = shape->points[i].point;
+		if (!run_set_same(point, first, FACTOR_ITEMS) ||
+		    point->producers != first->producers)
 			return;
-		figure_print(columns_find("total_duration_s"), time_s, time_s, FIGURE_SENTENCE,
-		             times[end]);
 	}
 
-	APPEND(text, " All items take %s", times[0]);
-	if (!shape_changes(shape))
+	struct shape times = sweep_reshape(shape, results, &total_time);
+	if (times.kind != SHAPE_EMPTY && times.highest->figure.value >= 1) {
+		APPEND(text, " The whole run takes ");
+		times.claim.metric = NULL; /* its ratio would repeat that of the throughput */
+		shape_print_values(&times, false, text);
 		APPEND(text, ".");
-	else
-		APPEND(text, " with %s, and %s with %s.", ends[0]->name, times[1], ends[1]->name);
+	}
+	shape_fini(&times);
 }
 
 /* The metric of ${choices} that the most points of ${shape} have, or NULL. */
@@ -185,18 +185,13 @@ static const struct metric *most_measured(const struct run_set *results, const s
 	return found;
 }
 
-/* An item's wait does not compare jobs of different lengths. Returns their latency, or NULL. */
+/* In an open loop, a small buffer does not delay the items, but blocks their producers. Returns the
+ * latency that shows this, or NULL. */
 static const struct metric *second_of_open(const struct run_set *results, const struct shape *shape)
 {
-	const struct metric *const jobs[] = { metrics_find("job p99"),
-		                              metrics_find("job_latency_mean_ns"), NULL };
-	const enum factor work = factor_of_key(keys_named("consume_time"));
-	for (size_t i = 0; i < shape->count; i++) {
-		if (shape->points[i].point->factors[work].number !=
-		    shape->points->point->factors[work].number)
-			return most_measured(results, shape, jobs);
-	}
-	return NULL;
+	const struct metric *const puts[] = { metrics_find("put response p99"),
+		                              metrics_find("put response p50"), NULL };
+	return strcmp(shape->key, "capacity") == 0 ? most_measured(results, shape, puts) : NULL;
 }
 
 /* Whether ${latency} speaks against the choice that ${rate} suggests, or decides an open one. */
@@ -235,7 +230,8 @@ static void print_second(struct writer *writer, const struct shape *shape, const
 	const struct run_set *results = writer->results;
 	const struct answer_metrics metrics = answer_metrics_of(results, scope_of(shape));
 	const bool is_open = free_metric_is_open(shape->first->point);
-	if (writer->sweep.count > QUOTED_MAX && !metrics.named)
+	const bool has_latency = !is_open && shape->metric->better == METRIC_LESS;
+	if ((writer->sweep.count > QUOTED_MAX || has_latency) && !metrics.named)
 		return;
 
 	for (size_t i = 1; i < metrics.count && (metrics.named || !writer->has_second); i++) {
@@ -249,10 +245,15 @@ static void print_second(struct writer *writer, const struct shape *shape, const
 			continue;
 
 		struct shape second = sweep_reshape(shape, results, metric);
-		const bool matters = metrics.named || is_open || changes_decision(shape, &second);
+		const bool matters = metrics.named || (is_open ? shape_changes(&second) &&
+		                                                     second.lowest > second.highest
+		                                               : changes_decision(shape, &second));
 		if (second.kind != SHAPE_EMPTY && matters) {
 			APPEND(text, *label != '\0' ? " For %s, " : " ", label);
-			if (!metrics.named && !is_open && only_waits(shape, &second))
+			if (!metrics.named && is_open)
+				APPEND(text, "%s full buffer blocks the producers, and ",
+				       *label != '\0' ? "a" : "A");
+			else if (!metrics.named && only_waits(shape, &second))
 				APPEND(text, "%surther workers only wait longer, so ",
 				       *label != '\0' ? "f" : "F");
 			sweep_print(&second, !is_open && shape->turn == NULL, text);

@@ -100,6 +100,8 @@ static void print_share(const struct limit_group *group, char text[FINDING_BYTES
 	else if (low < high)
 		APPEND(text, "%.0f to ", low);
 	APPEND(text, "%.0f %%%s", high, is_demand ? "" : " busy");
+	if (!is_demand && group->limit->overloaded && !group->limit->constant_rate)
+		APPEND(text, " on average, but not enough for the peaks");
 }
 
 static void print_causes(const struct limit_group *group, char text[FINDING_BYTES])
@@ -107,7 +109,7 @@ static void print_causes(const struct limit_group *group, char text[FINDING_BYTE
 	const bool has_monitor = group->limit->resources & RESOURCE_BIT(RESOURCE_MONITOR);
 	const bool is_calling = group->calling == group->count;
 	if (is_calling)
-		APPEND(text, ", mostly waiting for calls to return");
+		APPEND(text, ", mostly with calls rather than work");
 	if (has_monitor && group->distant == group->count)
 		APPEND(text, "; each handover takes a round trip");
 	if ((is_calling || has_monitor) && group->synced == group->count)
@@ -129,17 +131,19 @@ void limit_group_print(const struct limit_group *group, bool figures, char text[
 		print_share(group, text);
 		print_causes(group, text);
 		APPEND(text, ")");
+	} else if (group->synced > 0) {
+		APPEND(text, " (synced)");
 	}
 	APPEND(text, ": %s", group->limit->remedy);
 }
 
 void limit_group_print_rate(const struct limit_group *group, char text[FINDING_BYTES])
 {
+	const bool has_peaks = !group->limit->constant_rate;
 	APPEND(text,
-	       " The system keeps up with the arrivals; its busiest resource is %s%.0f %% busy",
-	       group->count > 1 ? "up to " : "", 100 * group->high);
-	if (!group->limit->constant_rate)
-		APPEND(text, " on average. For more headroom in the peaks, %s",
-		       group->limit->remedy);
-	APPEND(text, ".");
+	       " %s system keeps up with the arrivals; its busiest resource is %s%.0f %% busy.",
+	       has_peaks ? "On average, the" : "The", group->count > 1 ? "up to " : "",
+	       100 * group->high);
+	if (has_peaks)
+		APPEND(text, " For shorter waits in the peaks, %s.", group->limit->remedy);
 }

@@ -23,8 +23,8 @@ bool limit_group_is_synced(const struct run_set_point *point);
 void limit_group_add(struct limit_group *group, const struct run_set *results,
                      const struct run_set_point *point);
 
-/* Append, for example, "the server (100 % busy): raise batch". Without ${figures}, omit the
- * parentheses. */
+/* Append, for example, "the server (100 % busy): raise batch". Without ${figures}, the text
+ * serves only to tell which groups can share a sentence. */
 void limit_group_print(const struct limit_group *group, bool figures, char text[FINDING_BYTES]);
 
 /* Append a sentence, after a space, on points that all keep up with their arrivals. */

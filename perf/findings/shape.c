@@ -15,6 +15,9 @@
 /* A curve is proportional if each value is within this share of proportion to the first. */
 #define PROPORTION_ERROR 0.1
 
+/* The means of two distributions can differ by this share through rounding alone. */
+#define MEAN_ROUNDING 1e-6
+
 enum trend { TREND_UNKNOWN, TREND_LEVEL, TREND_UP, TREND_DOWN };
 
 struct step {
@@ -330,7 +333,8 @@ void shape_find(struct shape *shape, const struct run_set *results,
 
 	/* Distributions with the same mean are categories. */
 	for (size_t i = 1; i < shape->count; i++)
-		shape->numeric &= shape->points[i - 1].number < shape->points[i].number;
+		shape->numeric &= shape->points[i].number - shape->points[i - 1].number >
+		                  MEAN_ROUNDING * fabs(shape->points[i].number);
 
 	/* The ends are fixed in advance. Other points are selected by their values, so their tests
 	 * are corrected for all possible pairs. */

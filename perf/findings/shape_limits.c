@@ -26,17 +26,18 @@ static bool has_limit(const struct shape_point *point, const struct run_set_poin
 static void print_list(const struct shape *shape, const struct run_set_point *model, size_t count,
                        char text[FINDING_BYTES])
 {
+	struct shape_point list = { .name = "" };
 	size_t named = 0;
-	APPEND(text, "with ");
 	for (size_t i = 0; i < shape->count && named < NAMED_MAX; i++) {
 		if (!has_limit(&shape->points[i], model))
 			continue;
-		if (named++ == 0)
-			shape_print_point(shape, &shape->points[i], text);
-		else
-			APPEND(text, "%s%s", named == count ? " and " : ", ",
-			       shape->points[i].name);
+		const char *separator = ++named == count ? " and " : ", ";
+		sentence_append(list.name, sizeof(list.name), "%s%s", named > 1 ? separator : "",
+		                shape->points[i].name);
 	}
+
+	APPEND(text, "with ");
+	shape_print_point(shape, &list, text);
 	if (count > named)
 		APPEND(text, " and %zu more", count - named);
 }
@@ -61,7 +62,7 @@ static size_t print_where(const struct shape *shape, const struct run_set_point 
 		APPEND(text, "from ");
 		shape_print_point(shape, &shape->points[first], text);
 		APPEND(text, " on");
-	} else if (is_run && first == 0) {
+	} else if (is_run && first == 0 && count > NAMED_MAX) {
 		APPEND(text, "up to ");
 		shape_print_point(shape, &shape->points[last], text);
 	} else {

@@ -112,6 +112,8 @@ void shape_print_change(const struct shape *shape, char text[FINDING_BYTES])
 	case SHAPE_UNCLEAR:
 		APPEND(text, "does not clearly depend on ");
 		print_subject(shape, text);
+		if (shape->claim.metric != NULL && (shape->claim.low > 1 || shape->claim.high < 1))
+			APPEND(text, " by more than %g %%", 100 * shape->threshold);
 		break;
 	case SHAPE_IRREGULAR:
 		APPEND(text, "rises and falls with ");
@@ -206,16 +208,17 @@ static struct quotes quote_curve(const struct shape *shape, bool brief)
 	return quotes;
 }
 
-static int by_value(const void *left, const void *right)
+static int by_rank(const void *left, const void *right, void *better)
 {
 	const struct shape_point *a = *(const struct shape_point *const *)left;
 	const struct shape_point *b = *(const struct shape_point *const *)right;
 	if (a->figure.value == b->figure.value)
 		return (a > b) - (a < b);
-	return a->figure.value > b->figure.value ? 1 : -1;
+	const bool more_is_better = *(const enum metric_better *)better == METRIC_MORE;
+	return (a->figure.value > b->figure.value) == more_is_better ? -1 : 1;
 }
 
-/* More than two categories are listed from the lowest value to the highest. */
+/* More than two categories are listed from the best to the worst. */
 static struct quotes choose_quotes(const struct shape *shape, bool brief)
 {
 	if (shape->numeric && shape_changes(shape))
@@ -229,8 +232,11 @@ static struct quotes choose_quotes(const struct shape *shape, bool brief)
 		if (lists_all && (!shape->numeric || shape->count <= RATES_MAX))
 			quote(&quotes, at);
 	}
+
+	enum metric_better better = shape->metric->better;
 	if (quotes.count > 2 && !shape->numeric)
-		qsort((void *)quotes.points, quotes.count, sizeof(*quotes.points), by_value);
+		qsort_r((void *)quotes.points, quotes.count, sizeof(*quotes.points), by_rank,
+		        &better);
 	return quotes;
 }
 

@@ -389,16 +389,15 @@ static void add_figures_of_items(struct sheet *sheet, const struct run_set *resu
 	}
 }
 
-/* An open loop that is too short for a p99 is answered with a mean, which has no column yet. */
+/* The answer may start with a mean latency, which has no column yet. */
 static void add_answer_figures(struct sheet *sheet, const struct run_set *results)
 {
-	const struct metric *mean = metrics_find("item_latency_mean_ns");
-	const struct point_figure figure = point_figure_of(mean);
 	for (size_t i = 0; i < results->scope_count; i++) {
-		if (answer_metrics_main(results, &results->scopes[i]) == mean) {
+		const struct metric *metric = answer_metrics_main(results, &results->scopes[i]);
+		const struct point_figure figure = point_figure_of(metric);
+		if (metric->quantile == 0 && metrics_column(metric)->unit == UNIT_NS &&
+		    figure.kind == POINT_FIGURE_METRIC)
 			add_figure(sheet, results, &figure);
-			return;
-		}
 	}
 }
 

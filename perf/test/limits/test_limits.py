@@ -230,7 +230,7 @@ def test_a_load_that_is_sustained_gets_its_utilisation():
     true("its busiest resource is 40 % busy." in run.text, run.text)
     run = Run("storage = server; mode = open; rate_profile = 200/s for 1 s then 20/s for 5 s; consume_time = 10 ms; "
               "capacity = 1000; duration = 6 s; warmup_time = 0")
-    true("50 % busy on average. For more headroom in the peaks, add consumers." in run.text, run.text)
+    true("On average, the" in run.text and "50 % busy. For shorter waits in the peaks, add consumers." in run.text, run.text)
 
 
 def test_a_point_that_collapsed_in_one_run_is_not_limited_by_its_rate():

@@ -48,7 +48,7 @@ static void a_manifest_tells_what_one_must_know(void **state)
 	static const char *const command[] = { "performance_test", "a \"b\".ini", NULL };
 	struct manifest_facts facts = { "suite", "a.ini", "[suite]\nname = x\n",
 		                        command, NOON_NS, &provenance,
-		                        false };
+		                        0,       false };
 	struct manifest_end end = { NOON_NS + 1500000000, 3, 2, 1, 7 };
 	char error[MANIFEST_ERROR_BYTES];
 	struct manifest *manifest = NULL;
@@ -126,9 +126,8 @@ static void a_server_with_a_sanitizer_is_warned_of(void **state)
 	(void)state;
 	static const char *const command[] = { "x", NULL };
 	static const struct provenance sanitized = { .sanitized = true };
-	struct manifest_facts facts = {
-		"suite", "a.ini", "x", command, NOON_NS, &sanitized, false
-	};
+	struct manifest_facts facts = { "suite", "a.ini",    "x", command,
+		                        NOON_NS, &sanitized, 0,   false };
 	struct manifest *manifest = NULL;
 	char *said = NULL;
 	size_t length;
@@ -146,9 +145,8 @@ static void a_manifest_that_cannot_be_written_is_an_error(void **state)
 {
 	(void)state;
 	static const char *const command[] = { "x", NULL };
-	struct manifest_facts facts = {
-		"suite", "a.ini", "x", command, NOON_NS, &provenance, false
-	};
+	struct manifest_facts facts = { "suite", "a.ini",     "x", command,
+		                        NOON_NS, &provenance, 0,   false };
 	struct manifest *manifest = NULL;
 	char error[MANIFEST_ERROR_BYTES];
 	FILE *nowhere = fopen("/dev/null", "we");
