@@ -166,6 +166,8 @@ static const char *better_latency(const struct run_set *set, const struct run_se
 		return "item_latency_mean_ns";
 	if (shared->better == METRIC_MORE && all_have(set, scope, "workload", "broadcast"))
 		return "broadcast_mean_ns";
+	if (shared->better == METRIC_MORE && all_have(set, scope, "workload", "ping_pong"))
+		return "wake_mean_ns";
 	return NULL;
 }
 
