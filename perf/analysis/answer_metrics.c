@@ -3,9 +3,31 @@
 
 #include <string.h>
 
+#include "curve.h"
 #include "free_metric.h"
 #include "monitor/base/sentence.h"
 #include "perf/results/columns.h"
+
+const struct metric answer_total_time = { .name = "total_duration_s",
+	                                  .label = "total time",
+	                                  .column = "total_duration_s",
+	                                  .better = METRIC_LESS };
+const struct metric answer_mean_latency = { .name = "avg_latency_ms",
+	                                    .label = "mean latency",
+	                                    .column = "avg_latency_ms",
+	                                    .better = METRIC_LESS };
+
+bool answer_metrics_same_items(const struct run_set *set)
+{
+	for (size_t i = 0; i < set->count; i++) {
+		const struct run_set_point *point = &set->points[i];
+		if (!(point->factors[FACTOR_ITEMS].number > 0) ||
+		    point->producers != set->points->producers ||
+		    !run_set_same(point, set->points, FACTOR_ITEMS))
+			return false;
+	}
+	return true;
+}
 
 int answer_metrics_read(const char *text, struct answer_metrics *metrics, char *error, size_t room)
 {
@@ -150,10 +172,28 @@ static bool all_have(const struct run_set *set, const struct run_set_scope *scop
 	return true;
 }
 
+/* Whether all points of ${scope} keep up with their arrivals, and its curves follow the capacity.
+ */
+static bool sizes_buffer(const struct run_set *set, const struct run_set_scope *scope)
+{
+	for (size_t i = 0; i < scope->count; i++) {
+		const struct run_set_point *point = run_set_member(set, scope, i);
+		if (!free_metric_is_open(point) || point->limit.overloaded)
+			return false;
+	}
+	return set->measured &&
+	       curve_axis(set, run_set_member(set, scope, 0)->scope) == FACTOR_CAPACITY;
+}
+
 /* The latency that answers better than the table's first metric ${shared}, or NULL. */
 static const char *better_latency(const struct run_set *set, const struct run_set_scope *scope,
                                   const struct metric *shared)
 {
+	/* A full buffer does not delay the items, but blocks their producers. */
+	if (sizes_buffer(set, scope))
+		return shared == metrics_find("item p99") ? "put response p99"
+		                                          : "put_response_mean_ns";
+
 	/* An item's wait does not compare jobs of different lengths, and its median is almost 0
 	 * whenever most items find an idle consumer. */
 	if (shared == metrics_find("item p99"))

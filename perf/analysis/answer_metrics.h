@@ -25,4 +25,10 @@ struct answer_metrics answer_metrics_of(const struct run_set *set,
 const struct metric *answer_metrics_main(const struct run_set *set,
                                          const struct run_set_scope *scope);
 
+/* The figures in the table of a run of items. Users cannot name them as metrics. */
+extern const struct metric answer_total_time, answer_mean_latency;
+
+/* Whether all points pass the same fixed number of items, so that their total times compare. */
+bool answer_metrics_same_items(const struct run_set *set);
+
 #endif

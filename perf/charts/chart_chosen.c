@@ -47,6 +47,17 @@ static bool has_own_chart(const struct metric *metric, enum factor axis)
 	       metric->clock == OPERATION_RESPONSE;
 }
 
+/* Whoever runs a batch of items for minutes asks how long it takes. */
+static bool is_long_batch(const struct run_set *results)
+{
+	bool is_long = false;
+
+	for (size_t i = 0; i < results->count; i++)
+		is_long |=
+		    run_set_metric(results, &results->points[i], &answer_total_time).median >= 60;
+	return is_long && answer_metrics_same_items(results);
+}
+
 const struct metric *chart_chosen_default(const struct run_set *results, enum factor axis)
 {
 	if (results->count < 2 || run_set_is_probe(&results->points[0]))
@@ -55,6 +66,8 @@ const struct metric *chart_chosen_default(const struct run_set *results, enum fa
 	const struct answer_metrics answer = answer_metrics_of(results, &results->all);
 	const struct metric *metric = answer_metrics_main(results, &results->all);
 
+	if (!answer.named && metric->better == METRIC_MORE && is_long_batch(results))
+		return &answer_total_time;
 	if (has_own_chart(metric, axis))
 		return NULL;
 	return answer.named || metric != metrics_find("recovery") ? metric : NULL;
@@ -83,6 +96,8 @@ static void write_chart(struct chart_against *chart)
 	struct chart_curves curves = { subject, quantity, metrics_find(metric->name), .blocks = 1,
 		                       .columns = "value low high" };
 
+	if (strcmp(metric->name, answer_total_time.name) == 0)
+		curves.metric = &answer_total_time;
 	curves.data_unit = find_unit(column, &curves.unit);
 	for (size_t i = 0; i < chart->count; i++)
 		chart->marks[i].y[0] = chart_metric_scale(chart->marks[i].y[0], curves.data_unit);

@@ -121,18 +121,19 @@ static void describe(const struct run_set *results, const struct run_set_point *
 }
 
 /* Say what makes a monitor or the calls slow, as the answer does. */
-static void append_cause(const struct run_set *results, const struct run_set_point *point,
+static void append_cause(const struct run_set *results, const struct stretch *stretch,
                          char text[BUDGET_TEXT_BYTES])
 {
-	const bool has_monitor = point->limit.resources & RESOURCE_BIT(RESOURCE_MONITOR);
+	const bool has_monitor = stretch->typical->limit.resources & RESOURCE_BIT(RESOURCE_MONITOR);
 	struct limit_group group = { .count = 0 };
 
 	if (*text == '\0')
 		return;
-	limit_group_add(&group, results, point);
-	if (group.synced > 0 && (has_monitor || group.calling > 0))
+	limit_group_add(&group, results, stretch->first);
+	limit_group_add(&group, results, stretch->last);
+	if (group.synced == group.count && (has_monitor || group.calling == group.count))
 		sentence_append(text, BUDGET_TEXT_BYTES, " (disk syncs)");
-	else if (group.distant > 0 && has_monitor)
+	else if (group.distant == group.count && has_monitor)
 		sentence_append(text, BUDGET_TEXT_BYTES, " (round trips)");
 }
 
@@ -142,7 +143,7 @@ struct chart_reason chart_reason_of_point(const struct run_set *results,
 	struct chart_reason reason = { 0 };
 
 	describe(results, point, reason.lines[0]);
-	append_cause(results, point, reason.lines[0]);
+	append_cause(results, &(struct stretch){ point, point, point }, reason.lines[0]);
 	if (keeps_up(point) && !isnan(point->limit.busy)) {
 		sentence_append(reason.lines[0], BUDGET_TEXT_BYTES, "; ");
 		describe_busy(results, &(struct stretch){ point, point, point }, reason.lines[0]);
@@ -216,6 +217,7 @@ struct chart_reason chart_reason_of_line(const struct chart_against *chart, size
 
 	if (start.last == NULL) {
 		describe(chart->results, end.typical, reason.lines[0]);
+		append_cause(chart->results, &end, reason.lines[0]);
 		if (keeps_up(end.typical))
 			describe_busy(chart->results, &end, reason.lines[1]);
 		return reason;

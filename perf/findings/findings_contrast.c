@@ -222,8 +222,8 @@ static struct outcome print_sweep(const struct sweep *sweep, char text[FINDING_B
 
 	const bool agree =
 	    (other->highest > other->lowest) == (strongest->highest > strongest->lowest);
-	return (struct outcome){ shape_changes(strongest) && !strongest->tentative,
-		                 shape_changes(other) && agree, *strongest };
+	return (struct outcome){ shape_is_clear(strongest), shape_changes(other) && agree,
+		                 *strongest };
 }
 
 /* Append the sentences on ${metric} if it changes, or ${always}. */

@@ -19,16 +19,6 @@ enum { QUOTED_MAX = 3, SENTENCES_MAX = 3 };
 /* A second metric changes the decision only if it varies by at least this factor. */
 #define DECISIVE_SPAN 2
 
-/* The figures in the table of a run of items. Users cannot name them as metrics. */
-static const struct metric total_time = { .name = "total_duration_s",
-	                                  .label = "total time",
-	                                  .column = "total_duration_s",
-	                                  .better = METRIC_LESS };
-static const struct metric mean_latency = { .name = "avg_latency_ms",
-	                                    .label = "mean latency",
-	                                    .column = "avg_latency_ms",
-	                                    .better = METRIC_LESS };
-
 /* The curves of one sentence. */
 struct group {
 	const struct shape **shapes;
@@ -148,15 +138,10 @@ static void print_several(const struct writer *writer, const struct group *group
 static void print_total_time(const struct run_set *results, const struct shape *shape,
                              char text[FINDING_BYTES])
 {
-	const struct run_set_point *first = shape->first->point;
-	for (size_t i = 0; i < shape->count; i++) {
-		const struct run_set_point *point = shape->points[i].point;
-		if (!run_set_same(point, first, FACTOR_ITEMS) ||
-		    point->producers != first->producers)
-			return;
-	}
+	if (!answer_metrics_same_items(results))
+		return;
 
-	struct shape times = sweep_reshape(shape, results, &total_time);
+	struct shape times = sweep_reshape(shape, results, &answer_total_time);
 	if (times.kind != SHAPE_EMPTY && times.highest->figure.value >= 1) {
 		APPEND(text, " The whole run takes ");
 		times.claim.metric = NULL; /* its ratio would repeat that of the throughput */
@@ -185,21 +170,12 @@ static const struct metric *most_measured(const struct run_set *results, const s
 	return found;
 }
 
-/* In an open loop, a small buffer does not delay the items, but blocks their producers. Returns the
- * latency that shows this, or NULL. */
-static const struct metric *second_of_open(const struct run_set *results, const struct shape *shape)
-{
-	const struct metric *const puts[] = { metrics_find("put response p99"),
-		                              metrics_find("put response p50"), NULL };
-	return strcmp(shape->key, "capacity") == 0 ? most_measured(results, shape, puts) : NULL;
-}
-
 /* Whether ${latency} speaks against the choice that ${rate} suggests, or decides an open one. */
 static bool changes_decision(const struct shape *rate, const struct shape *latency)
 {
-	if (!shape_changes(latency) || latency->tentative || shape_span(latency) < DECISIVE_SPAN)
+	if (!shape_is_clear(latency) || shape_span(latency) < DECISIVE_SPAN)
 		return false;
-	if (!shape_changes(rate) || rate->tentative)
+	if (!shape_is_clear(rate))
 		return true;
 	if (!rate->numeric)
 		return !latency->points[shape_best(rate) - rate->points].leads;
@@ -229,34 +205,28 @@ static void print_second(struct writer *writer, const struct shape *shape, const
 {
 	const struct run_set *results = writer->results;
 	const struct answer_metrics metrics = answer_metrics_of(results, scope_of(shape));
-	const bool is_open = free_metric_is_open(shape->first->point);
-	const bool has_latency = !is_open && shape->metric->better == METRIC_LESS;
-	if ((writer->sweep.count > QUOTED_MAX || has_latency) && !metrics.named)
+	const bool is_rate =
+	    shape->metric->better == METRIC_MORE && !free_metric_is_open(shape->first->point);
+	if (!metrics.named && (!is_rate || writer->sweep.count > QUOTED_MAX))
 		return;
 
+	const bool is_series = *shape->key == '\0' && shape->numeric;
+	const bool counts_items = *run_set_setting(shape->first->point, "items") != '\0';
 	for (size_t i = 1; i < metrics.count && (metrics.named || !writer->has_second); i++) {
 		const struct metric *metric = most_measured(results, shape, metrics.topics[i]);
-		if (is_open && !metrics.named)
-			metric = second_of_open(results, shape);
-		else if (!metrics.named && shape_counted(shape) != NULL && *shape->key == '\0' &&
-		         *run_set_setting(shape->first->point, "items") != '\0')
-			metric = &mean_latency;
+		if (!metrics.named && is_series && counts_items)
+			metric = &answer_mean_latency;
 		if (metric == NULL)
 			continue;
 
 		struct shape second = sweep_reshape(shape, results, metric);
-		const bool matters = metrics.named || (is_open ? shape_changes(&second) &&
-		                                                     second.lowest > second.highest
-		                                               : changes_decision(shape, &second));
-		if (second.kind != SHAPE_EMPTY && matters) {
+		if (second.kind != SHAPE_EMPTY &&
+		    (metrics.named || changes_decision(shape, &second))) {
 			APPEND(text, *label != '\0' ? " For %s, " : " ", label);
-			if (!metrics.named && is_open)
-				APPEND(text, "%s full buffer blocks the producers, and ",
-				       *label != '\0' ? "a" : "A");
-			else if (!metrics.named && only_waits(shape, &second))
-				APPEND(text, "%surther workers only wait longer, so ",
-				       *label != '\0' ? "f" : "F");
-			sweep_print(&second, !is_open && shape->turn == NULL, text);
+			if (!metrics.named && only_waits(shape, &second))
+				APPEND(text, "%s workers only wait longer, so ",
+				       *label != '\0' ? "further" : "Further");
+			sweep_print(&second, shape->turn == NULL, text);
 			APPEND(text, ".");
 			writer->has_second = true;
 		}
@@ -307,8 +277,7 @@ static bool has_faults(const struct run_set *results, const struct shape *shape)
 static bool is_listed(const struct writer *writer, const struct group *group)
 {
 	const struct shape *best = find_extreme(group, true), *worst = find_extreme(group, false);
-	const bool is_clear = shape_changes(best) && !best->tentative;
-	if (!is_clear && has_faults(writer->results, best) &&
+	if (!shape_is_clear(best) && has_faults(writer->results, best) &&
 	    !answer_metrics_of(writer->results, scope_of(best)).named)
 		return false;
 

@@ -52,6 +52,11 @@ static void print_change(const struct shape *shape, bool labelled, char text[FIN
 		APPEND(text, " (%s)", shape->label);
 }
 
+static bool is_trend(const struct shape *shape)
+{
+	return shape->kind == SHAPE_TREND || shape->kind == SHAPE_PROPORTIONAL;
+}
+
 /* Describe the first curve, and the last one that differs from it. */
 static void print_headline(const struct sweep *sweep, char text[FINDING_BYTES])
 {
@@ -69,10 +74,10 @@ static void print_headline(const struct sweep *sweep, char text[FINDING_BYTES])
 		else
 			share_overloads &= strcmp(overloads[0], overloads[1]) == 0;
 
-		/* Of one trend that only some curves establish, state the weaker form. */
-		const bool same_trend = first->kind == SHAPE_TREND && shape->kind == SHAPE_TREND &&
-		                        first->rises == shape->rises;
-		if (same_trend && shape->tentative)
+		/* Of curves with one trend, describe the one that allows the weakest statement. */
+		const bool same_trend =
+		    is_trend(first) && is_trend(shape) && first->rises == shape->rises;
+		if (same_trend && (shape->tentative || first->kind == SHAPE_PROPORTIONAL))
 			first = shape;
 		else if (!same_trend && !sweep_changes_alike(first, shape))
 			other = shape;

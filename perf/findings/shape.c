@@ -192,7 +192,8 @@ static void rank(const struct judge *judge)
 		if (isnan(at->figure.value))
 			continue;
 		const struct step step = compare(judge, shape->turn, at);
-		at->leads = !is_change(step) || (!step.established && !shape->tentative);
+		at->leads = !is_change(step);
+		shape->tentative |= is_change(step) && !step.established;
 	}
 }
 
@@ -344,6 +345,7 @@ void shape_find(struct shape *shape, const struct run_set *results,
 	judge.options.rules.alpha /= (double)count * (double)(count - 1) / 2;
 
 	const struct step extremes = compare_extremes(&judge);
+	shape->apart = is_change(extremes) && extremes.established;
 	shape->tentative = is_change(extremes) && !extremes.established;
 	if (!is_change(extremes))
 		shape->kind =

@@ -33,7 +33,7 @@ struct shape_point {
 	char name[SHAPE_NAME_BYTES]; /* its value of the key, or its scenario */
 	double number;               /* that value, if the key is numeric */
 	struct point_value figure;   /* as in the table */
-	bool leads;                  /* in a ranking, it is not clearly worse than the best point */
+	bool leads; /* in a ranking, the runs do not suggest that it is worse than the best */
 };
 
 struct shape {
@@ -49,6 +49,7 @@ struct shape {
 	/* shape_find() sets these. */
 	enum shape_kind kind;
 	bool rises;     /* at its start */
+	bool apart;     /* the extremes differ significantly */
 	bool tentative; /* the runs suggest the change, but do not establish it */
 	const struct shape_point *first, *last, *lowest, *highest; /* of those with the metric */
 	const struct shape_point *turn; /* the start of a plateau, a peak or the best; or NULL */
@@ -72,6 +73,12 @@ void shape_fini(struct shape *shape);
 static inline bool shape_changes(const struct shape *shape)
 {
 	return shape->kind >= SHAPE_RANKED;
+}
+
+/* Whether the runs establish some change. */
+static inline bool shape_is_clear(const struct shape *shape)
+{
+	return shape_changes(shape) && (shape->apart || !shape->tentative);
 }
 
 /* The point with the best value of the metric. */

@@ -92,10 +92,17 @@ static void print_ranking(const struct shape *shape, char text[FINDING_BYTES])
 		APPEND(text, " than with %s", (more ? shape->lowest : shape->highest)->name);
 		return;
 	}
+
+	const bool is_tie = leaders > 1;
 	for (const struct shape_point *at = shape->first; at <= shape->last; at++) {
 		if (at->leads && at != shape->turn)
 			APPEND(text, "%s%s", --leaders > 1 ? ", " : " or ", at->name);
 	}
+	if (is_tie)
+		APPEND(text, " (no clear difference)");
+	if (shape->tentative && shape->apart)
+		APPEND(text, ", and is clearly %s with %s", more ? "lower" : "higher",
+		       (more ? shape->lowest : shape->highest)->name);
 }
 
 void shape_print_change(const struct shape *shape, char text[FINDING_BYTES])

@@ -126,7 +126,7 @@ static int add_series(struct sweep *sweep, const struct run_set *results, const 
 /* Whether ${series} has the range of ${all} scenarios, as far as the runs establish. */
 static bool spans(const struct shape *series, const struct shape *all)
 {
-	if (!shape_changes(all) || all->tentative)
+	if (!all->apart)
 		return true;
 	const double margin = 1 + 2 * all->threshold;
 	return series->kind != SHAPE_EMPTY &&
@@ -201,6 +201,9 @@ void sweep_print_metric(const struct metric *metric, char text[FINDING_BYTES])
 void sweep_print(const struct shape *shape, bool brief, char text[FINDING_BYTES])
 {
 	sweep_print_metric(shape->metric, text);
+	if (!brief && shape->kind != SHAPE_SINGLE && *shape->label == '\0' &&
+	    metrics_column(shape->metric)->quantity == QUANTITY_ITEM_LATENCY)
+		APPEND(text, " (the wait for a consumer)");
 	APPEND(text, " ");
 	shape_print_change(shape, text);
 	APPEND(text, shape->kind == SHAPE_SINGLE ? " " : ": ");

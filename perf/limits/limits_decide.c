@@ -52,6 +52,11 @@ static bool has_cut_batches(const struct limits_input *input, const struct limit
 
 static unsigned saturated(const struct limits_input *input, const struct limits_loads *loads)
 {
+	/* A single item saturates nothing, although its producer is busy for the whole run. */
+	if (workload_run_kind(input->factors) != RUN_OF_TIME && input->factors->items == 1 &&
+	    input->factors->producers == 1)
+		return 0;
+
 	const enum resource busiest = busiest_of(loads, ~0U);
 	const double max = busiest < RESOURCES ? pressure(loads, busiest) : 0;
 	unsigned resources = 0;

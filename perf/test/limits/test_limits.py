@@ -47,6 +47,10 @@ def test_a_slow_consumer_makes_the_producer_wait_for_space():
     same((run.column("limited_by"), run.column("limit_remedy")), (["consumers"], ["add consumers"]))
 
 
+def test_a_single_item_has_no_limit():
+    same(Run("storage = server; rtt = 10 ms; items = 1, 20").column("limited_by")[0], "")
+
+
 def test_a_slow_producer_makes_the_consumers_wait_for_items():
     run = Run("storage = server; rtt = 1 ms; produce_time = 9 ms; consume_time = 3 ms; consumers = 2; duration = 2 s")
     run.has(producer_work=0.9, producer_wait=0, consumer_work=0.15, consumer_call=0.05, consumer_wait=0.8, puts_full=0,
