@@ -277,12 +277,20 @@ static struct outcome describe_all(const struct contrast *contrast, struct findi
 	return main;
 }
 
-static size_t count_keys(const struct run_set_scope *scope)
+/* Whether ${scope} consists of two curves, which have one sentence each. */
+static bool has_two_sentences(const struct findings *findings, const struct run_set_scope *scope)
 {
-	size_t count = 0;
-	for (factor_set axes = scope->axes; axes != 0; axes &= axes - 1)
-		count++;
-	return count;
+	const struct run_set *results = &findings->results;
+	if (findings->statements == NULL)
+		return false;
+
+	struct curves curves;
+	bool two = curves_init(&curves, results, scope, curve_axis(results, scope)) == 0 &&
+	           curves.count == 2;
+	two = two && findings_statement(findings, curves.all[0].points[0]).serial !=
+	                 findings_statement(findings, curves.all[1].points[0]).serial;
+	curves_fini(&curves);
+	return two;
 }
 
 void findings_add_contrast(struct findings *findings, const struct comparison *comparison,
@@ -314,8 +322,7 @@ void findings_add_contrast(struct findings *findings, const struct comparison *c
 	const bool has_named_key =
 	    results->plan != NULL && *results->plan->settings.answer_key != '\0';
 	const bool leads = key->factor == FACTOR_ENGINE && !is_ranked && !has_named_key;
-	const bool is_obvious =
-	    outcome.uniform && outcome.strongest.count == 2 && count_keys(scope) == 2;
+	const bool is_obvious = outcome.uniform && has_two_sentences(findings, scope);
 	const bool repeats = (is_obvious || is_ranked) && is_quoted(findings, scope) &&
 	                     is_quoted(findings, model->base->scope);
 	if (leads)

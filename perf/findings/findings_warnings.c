@@ -30,6 +30,11 @@ static void repeat_warning(void *context, const struct scenario *scenario, const
 	struct repeated *repeated = context;
 	const bool swept = scenario_values(scenario, key)->value_count > 1;
 	repeated->keys[key - scenario_keys] = true;
+
+	/* A comparison of engines already lists the links that they used. */
+	if (key == keys_named("link") && !swept &&
+	    scenario_values(scenario, keys_named("engine"))->value_count > 1)
+		return;
 	findings_add(repeated->findings, swept ? FINDING_ANSWER : FINDING_CAVEAT, "%s. %s",
 	             headline, advice);
 }

@@ -538,7 +538,9 @@ def test_shards_merge_into_the_same_table_and_claims(server):
     for _ in unpacked(server, WITH_MATRICES):
         output("performance_test", "merge", "--no-plots", "-o", "new", "shard-1", "shard-2")
         same_rows("new/latest/table.csv", "matrix/table.csv")
-        same(verdict_and_claims("new/latest"), verdict_and_claims("matrix"))
+        (verdict, claims), (old_verdict, old_claims) = verdict_and_claims("new/latest"), verdict_and_claims("matrix")
+        same((verdict, claims[:len(old_claims)]), (old_verdict, old_claims))
+        same({claim["kind"] for claim in claims[len(old_claims):]} - {"setting", "curve", "limit"}, set())
         output("performance_test", "merge", "--no-plots", "-o", "new", "shard-1", expected=1)
 
 

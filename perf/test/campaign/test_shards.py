@@ -127,7 +127,7 @@ def test_real_points_meet_the_same_machines():
     for slowdown, part in zip((1, 3, 9), parts):
         write(part, [row | dict(ops_per_second={"1 ms": 900, "10 ms": 450}[row["produce_time"]] / slowdown) for row in read(part)])
     text = merge(*parts)
-    assert "PASS 14 of 14 runs" in text and "0.50x as fast" in text and "no single machine" in text, text
+    assert "PASS 14 of 14 runs" in text and "which is 0.50x" in text and "no single machine" in text, text
     rows = read("merged/latest")
     rows[0]["machine_id"] = rows[2]["machine_id"]
     write("merged/latest", rows)

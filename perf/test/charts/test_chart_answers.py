@@ -181,7 +181,8 @@ def test_the_timeline_marks_each_fault():
 
 
 def test_the_report_starts_with_the_answer_and_omits_flat_charts():
-    for suite, first in ("buffer", ["throughput", "items"]), ("faults", ["jobs", "timeline"]), ("kept-up", ["items"]):
+    for suite, first in ("buffer", ["throughput", "items"]), ("faults", ["jobs", "timeline"]), \
+            ("kept-up", ["metric-item_latency_mean_ns"]):
         succeed("report", "-o", "report.html", results(suite))
         page = pathlib.Path(folder, "report.html").read_text("utf-8")
         charts = re.findall(r'<figure[^>]* id="([^"]+)"', page)

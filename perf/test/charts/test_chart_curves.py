@@ -213,7 +213,8 @@ def test_y_refuses_what_it_cannot_draw():
 
 
 def test_the_report_of_an_open_loop_leads_with_its_latency():
-    for suite, first in ("load", "load"), ("hours", "items"), ("open-lock", "metric-enter_response_p50_ns"):
+    mean = "metric-item_latency_mean_ns"  # these runs are too short for a p99
+    for suite, first in ("load", mean), ("hours", mean), ("open-lock", "metric-enter_response_p50_ns"):
         succeed("report", "-o", "report.html", results(suite))
         same(re.findall(r'<figure[^>]* id="([^"]+)"', pathlib.Path(folder, "report.html").read_text("utf-8"))[0], first)
 

@@ -73,7 +73,7 @@ def test_a_monitor_behind_a_network_reports_its_futile_entries():
     run = Run("rtt = 1 ms; consumers = 8; duration = 2 s")
     run.has(monitor_busy=1, monitor_futile=1 / 3, producer_call=1 / 3, producer_monitor=2 / 3)
     same((run.column("limited_by"), run.column("limit_remedy")), (["monitor"], ["set storage = server"]))
-    true("one worker at a time (100 % busy; 33 % of the entries find the buffer full or empty)" in run.text, run.text)
+    true("(100 % busy; each handover takes a round trip; 33 % of the entries find the buffer full or empty)" in run.text, run.text)
 
 
 def test_a_lent_monitor_has_no_utilisation():

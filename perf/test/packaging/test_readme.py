@@ -20,7 +20,7 @@ def test_its_commands_run_a_matrix_and_print_and_plot_the_result():
     done = execute("run", "--no-plots", "--set", "clock=virtual", "--repetitions", "2", "-o", f"{folder}/results", ROOT / run[2])
     same(done.returncode, 0, done.stderr)
     answer = done.stdout.split("\n\n")[1]
-    true("consumers = " in answer and "rtt = " in answer, done.stdout)
+    true("peaks at 2 consumers" in answer and "rtt = " in answer, done.stdout)
     table = subprocess.check_output(inspect, cwd=folder, text=True).splitlines()
     true(len(table) == 1 + 8 and "ops_per_second" in table[0].split(","), table)
     same(execute(*plot[1:], "--chart", "throughput", inspect[-1]).returncode, 0)
@@ -38,7 +38,7 @@ def test_compare_explains_how_to_find_the_cost_of_an_edit_to_its_matrix():
     done = execute("compare", "base/latest", "new/latest")
     true(done.returncode == 1 and "`merge` in place of `compare`" in done.stderr, done)
     done = execute("merge", "--no-plots", "base/latest", "new/latest")
-    true(re.search(r"consume_time = 20 ms is (on average )?0\.\d+x", " ".join(done.stdout.split())), done)
+    true(re.search(r"falls as consume_time grows.* with 20 ms, which is 0\.\d+x", " ".join(done.stdout.split())), done)
 
 
 def test_its_c_code_is_part_of_a_program_that_test_install_runs():

@@ -286,7 +286,8 @@ def test_the_answer_is_on_the_first_screen_and_nothing_scrolls_sideways(folder):
         # The share of the first chart that must be visible. That of nine engines is higher than the screen.
         share = 0.3 if suite == "measured/engines" else 1
         assert verdict == "1" and (width < 1200 or float(chart) >= share), (suite, width, title)
-        assert cut == "0" and legends == ("true" if width < 1200 else "false"), (suite, width, title)
+        assert cut == "0" and (legends == "true") == (width < 1200 and "class=&quot;legend" in frames[suite, width]), \
+            (suite, width, title)
         assert int(scroll) <= int(client) == width, (suite, width, title)
         assert small == "0" and drawn == "true" and named == "true", (suite, width, title)
 

@@ -414,12 +414,13 @@ static void a_chart_is_text_as_wide_as_the_terminal(void **state)
 	assert_int_equal(show_charts(CORPUS "polling", "throughput,faults", 80, out, errors), 0);
 	rewind(out);
 	shown[fread(shown, 1, sizeof(shown) - 1, out)] = '\0';
-	assert_non_null(strstr(shown, "Throughput: polling\nOperations per second by "));
+	assert_non_null(
+	    strstr(shown, "Throughput falls as poll_interval grows\nOperations per second"));
 	assert_non_null(strstr(shown, "95 % confidence interval of the median"));
-	assert_non_null(strstr(shown, "1x1"));
+	assert_non_null(strstr(shown, "poll-1x1"));
 	assert_null(strchr(shown, '\f'));
 	assert_null(strstr(shown, "*G#")); /* a legend's bars over the next one's mark */
-	for (char *line = strtok(strstr(shown, "better)\n"), "\n"); line && *line != 'M';
+	for (char *line = strtok(strstr(shown, "8 B\n"), "\n"); line && *line != 'E';
 	     line = strtok(NULL, "\n"))
 		widest = strlen(line) > widest ? strlen(line) : widest;
 	assert_int_equal(widest, 80);

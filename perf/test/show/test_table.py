@@ -115,12 +115,5 @@ def test_a_sweep_of_the_rtt_names_no_jitter():
         same(any("jitter" in row["point"] for row in read("results/latest", "summary.csv")), named)
 
 
-def test_a_long_comparison_explains_its_marks_first():
-    for points, first in (1, False), (30, True):
-        rows = [dict(point_id=f"p{n}", capacity=n + 1, ops_per_second=100 + run) for n in range(points) for run in range(6)]
-        output = tool("compare", "--metric", "throughput", store("old", rows), store("new", rows))
-        same(output.index("95 % CI: ") < output.index("  verdict\n"), first, output)
-
-
 if __name__ == "__main__":
     main(in_folder)

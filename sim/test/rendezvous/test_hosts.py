@@ -40,7 +40,7 @@ def test_an_organiser_on_a_host_without_workers_and_without_the_server():
         organiser = other.start("producer_consumer", "--gather", "--server", server.tcp, "--items", "50", *QUICKLY)
         workers = [workplace.start("producer_consumer", "--join", server.tcp, "--role", role)
                    for role in ["producer"] * 2 + ["consumer"] * 5]
-        organiser.ends(0, RIGHT + "100 items put")
+        organiser.ends(0, RIGHT + "100 items delivered")
         for worker in workers:
             worker.ends(0)
         server.process.terminate()
@@ -68,7 +68,7 @@ def test_a_link_that_goes_down_and_up_before_the_start_costs_no_place():
         organiser.until("2 of 2 producers and 0 of 2 consumers have joined")
         producers.cut_off(0.48 * LEASE)
         workers += join(consumers, organiser, "consumer")
-        organiser.ends(0, RIGHT + "40 items put")
+        organiser.ends(0, RIGHT + "40 items delivered")
         for worker in workers:
             worker.ends(0)
         heard = organiser.said.split("2 of 2 producers and 0 of 2 consumers have joined", 1)[1]
@@ -93,7 +93,7 @@ def test_the_organisers_host_that_vanishes_ends_its_workers_and_the_next_one_can
             worker.ends(1, "producer_consumer: the coordinator has exited or is unreachable")
         lost.signal(signal.SIGKILL)
         organiser, workers = organise(host, "--items", "20", *QUICKLY)
-        organiser.ends(0, RIGHT + "20 items put")
+        organiser.ends(0, RIGHT + "20 items delivered")
         for worker in workers:
             worker.ends(0)
         server.process.terminate()
@@ -122,7 +122,7 @@ def test_a_host_that_vanishes_before_the_start_leaves_its_places_to_others():
         producers.link("down")
         organiser.until("0 of 2 producers and 0 of 2 consumers have joined", 2)
         workers = join(spare, organiser, "producer") + join(consumers, organiser, "consumer")
-        organiser.ends(0, RIGHT + "40 items put")
+        organiser.ends(0, RIGHT + "40 items delivered")
         for worker in workers:
             worker.ends(0)
         for worker in lost:
