@@ -135,7 +135,8 @@ def test_at_most_five_percent_of_suites_invent_an_effect():
 
 def test_too_few_runs_give_the_observation_and_no_denial():
     text = lead(plant("engine = monitor, sysv, local\nitems = 2", lambda row: 30 if row["engine"] == "local" else 1, 1, 0))
-    true("appears to be highest" in text and "300k ops/s with engine = local" in text and "--repetitions 6" in text and not ratios("new"), text)
+    true("appears to be highest" in text and "300k ops/s with engine = local" in text, text)
+    true("--repetitions 6" in text and not ratios("new"), text)
 
 
 def test_no_difference_is_claimed_only_with_its_size():
