@@ -83,6 +83,7 @@ const char *shape_word(const struct shape *shape)
 		[SHAPE_PLATEAU] = { "levels_off", "levels_off" },
 		[SHAPE_FADING] = { "falls", "rises" },
 		[SHAPE_TURNS] = { "dips", "peaks" },
+		[SHAPE_UNEVEN] = { "irregular", "irregular" },
 		[SHAPE_IRREGULAR] = { "irregular", "irregular" },
 	};
 	const char *word = words[shape->kind][shape->rises];
@@ -308,7 +309,8 @@ static void follow(const struct judge *judge, struct step whole)
 
 	shape->rises = whole.trend == TREND_UP;
 	if (!is_change(whole)) {
-		shape->kind = shape->tentative ? SHAPE_UNCLEAR : SHAPE_IRREGULAR;
+		shape->kind = shape->tentative ? SHAPE_UNCLEAR : SHAPE_UNEVEN;
+		shape->rises = shape->lowest < shape->highest;
 		shape->tentative = false;
 		return;
 	}

@@ -20,6 +20,7 @@ enum shape_kind {
 	SHAPE_PLATEAU, /* a trend up to the turn, to which the later points are equivalent */
 	SHAPE_FADING,  /* the same, but the later points only lack a clear difference */
 	SHAPE_TURNS,
+	SHAPE_UNEVEN, /* the extreme points differ, but the ends do not */
 	SHAPE_IRREGULAR
 };
 

@@ -105,11 +105,28 @@ static void print_ranking(const struct shape *shape, char text[FINDING_BYTES])
 		       (more ? shape->lowest : shape->highest)->name);
 }
 
+/* Scenarios that add workers ask whether those help. */
+static bool shows_no_gain(const struct shape *shape)
+{
+	if (*shape->key != '\0' || !shape->numeric || shape->metric->better != METRIC_MORE)
+		return false;
+	if (shape->kind == SHAPE_UNEVEN)
+		return !shape->rises;
+	return shape->kind == SHAPE_UNCLEAR &&
+	       shape->highest->figure.value <=
+	           (1 + 2 * shape->threshold) * shape->first->figure.value;
+}
+
 void shape_print_change(const struct shape *shape, char text[FINDING_BYTES])
 {
 	static const char *const turns[2][2] = {
 		{ "is lowest at", "peaks at" }, { "appears to be lowest at", "appears to peak at" }
 	};
+	if (shows_no_gain(shape)) {
+		APPEND(text, "shows no gain from more workers");
+		return;
+	}
+
 	switch (shape->kind) {
 	case SHAPE_FLAT:
 		APPEND(text, "does not depend on ");
@@ -121,6 +138,11 @@ void shape_print_change(const struct shape *shape, char text[FINDING_BYTES])
 		print_subject(shape, text);
 		if (shape->claim.metric != NULL && (shape->claim.low > 1 || shape->claim.high < 1))
 			APPEND(text, " by more than %g %%", 100 * shape->threshold);
+		break;
+	case SHAPE_UNEVEN:
+		APPEND(text, "has no clear trend, but is higher with ");
+		shape_print_point(shape, shape->highest, text);
+		APPEND(text, " than with %s", shape->lowest->name);
 		break;
 	case SHAPE_IRREGULAR:
 		APPEND(text, "rises and falls with ");
@@ -198,7 +220,7 @@ static struct quotes quote_curve(const struct shape *shape, bool brief)
 	quote(&quotes, shape->first);
 	quote(&quotes, shape->last);
 	quote(&quotes, shape->turn);
-	if (shape->kind == SHAPE_IRREGULAR) {
+	if (shape->kind == SHAPE_UNEVEN || shape->kind == SHAPE_IRREGULAR) {
 		quote(&quotes, shape->lowest);
 		quote(&quotes, shape->highest);
 	}

@@ -198,6 +198,15 @@ def test_noise_is_neither_a_plateau_nor_a_peak():
         true(found == "rises" and "levels off" not in text and "peak" not in text, text)
 
 
+def test_one_clear_step_is_not_called_a_rise_and_a_fall():
+    def edit(row):
+        if row["capacity"] == "4":  # the last point is too noisy to differ from either of the others
+            row.update(ops_per_second=8500 * (1.3 if row["repetition"] % 2 else 1 / 1.3))
+    keys = "capacity = 1, 2, 4\nitems = 2\nclock = virtual"
+    text = lead(plant(keys, lambda row: 0.75 if row["capacity"] == "2" else 1, edit=edit))
+    true("higher with capacity = 1 than with 2" in text and "rises and falls" not in text, text)
+
+
 def test_an_average_uses_all_runs():
     def width(runs):
         place = plant("capacity = 1, 10\nlend = no, yes\nitems = 2\nclock = virtual", runs=runs, noise=0.15)
