@@ -50,10 +50,10 @@ static bool has_own_chart(const struct metric *metric, enum factor axis)
 /* Whoever runs a batch of items for minutes asks how long it takes. */
 static bool is_long_batch(const struct run_set *results)
 {
-	bool is_long = false;
+	bool is_long = true;
 
 	for (size_t i = 0; i < results->count; i++)
-		is_long |=
+		is_long &=
 		    run_set_metric(results, &results->points[i], &answer_total_time).median >= 60;
 	return is_long && answer_metrics_same_items(results);
 }

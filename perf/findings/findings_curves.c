@@ -121,6 +121,7 @@ static void print_several(const struct writer *writer, const struct group *group
 	if (group->count > QUOTED_MAX)
 		APPEND(text, "At %s%zu settings, ", is_all ? "all " : "", group->count);
 	sweep_print_metric(first->metric, text);
+	sweep_print_meaning(first, text);
 	APPEND(text, " ");
 	shape_print_change(first, text);
 	APPEND(text, ".");
@@ -129,7 +130,7 @@ static void print_several(const struct writer *writer, const struct group *group
 		if (!is_quoted(group, group->shapes[i]))
 			continue;
 		APPEND(text, " For %s: ", group->shapes[i]->label);
-		shape_print_values(group->shapes[i], true, text);
+		shape_print_values(group->shapes[i], group->count > 2, text);
 		APPEND(text, ".");
 	}
 }
@@ -151,17 +152,16 @@ static void print_total_time(const struct run_set *results, const struct shape *
 	shape_fini(&times);
 }
 
-/* The metric of ${choices} that the most points of ${shape} have, or NULL. */
-static const struct metric *most_measured(const struct run_set *results, const struct shape *shape,
+/* The metric of ${choices} that the most points have, so that all curves use the same; or NULL. */
+static const struct metric *most_measured(const struct run_set *results,
                                           const struct metric *const *choices)
 {
 	const struct metric *found = NULL;
 	size_t max = 0;
 	for (size_t k = 0; k < ANSWER_CHOICES && choices[k] != NULL; k++) {
 		size_t count = 0;
-		for (size_t i = 0; i < shape->count; i++)
-			count +=
-			    run_set_metric(results, shape->points[i].point, choices[k]).count > 0;
+		for (size_t i = 0; i < results->count; i++)
+			count += run_set_metric(results, &results->points[i], choices[k]).count > 0;
 		if (count > max) {
 			found = choices[k];
 			max = count;
@@ -195,7 +195,8 @@ static bool only_waits(const struct shape *rate, const struct shape *latency)
 {
 	const unsigned shared = RESOURCE_BIT(RESOURCE_MONITOR) | RESOURCE_BIT(RESOURCE_SERVER);
 	const bool adds_workers = shape_counted(rate) != NULL && strcmp(rate->key, "monitors") != 0;
-	return adds_workers && latency->highest > latency->lowest &&
+	const bool stalls = rate->turn != NULL || !shape_changes(rate) || !rate->rises;
+	return adds_workers && stalls && latency->highest > latency->lowest &&
 	       (rate->last->point->limit.resources & shared) != 0;
 }
 
@@ -212,21 +213,23 @@ static void print_second(struct writer *writer, const struct shape *shape, const
 
 	const bool is_series = *shape->key == '\0' && shape->numeric;
 	const bool counts_items = *run_set_setting(shape->first->point, "items") != '\0';
-	for (size_t i = 1; i < metrics.count && (metrics.named || !writer->has_second); i++) {
-		const struct metric *metric = most_measured(results, shape, metrics.topics[i]);
+	const bool thinks =
+	    shape->first->point->factors[factor_of_key(keys_named("think"))].number > 0;
+	const bool always = metrics.named || thinks;
+	for (size_t i = 1; i < metrics.count && (always || !writer->has_second); i++) {
+		const struct metric *metric = most_measured(results, metrics.topics[i]);
 		if (!metrics.named && is_series && counts_items)
 			metric = &answer_mean_latency;
 		if (metric == NULL)
 			continue;
 
 		struct shape second = sweep_reshape(shape, results, metric);
-		if (second.kind != SHAPE_EMPTY &&
-		    (metrics.named || changes_decision(shape, &second))) {
+		if (second.kind != SHAPE_EMPTY && (always || changes_decision(shape, &second))) {
 			APPEND(text, *label != '\0' ? " For %s, " : " ", label);
-			if (!metrics.named && only_waits(shape, &second))
+			if (!metrics.named && shape_is_clear(&second) && only_waits(shape, &second))
 				APPEND(text, "%s workers only wait longer, so ",
 				       *label != '\0' ? "further" : "Further");
-			sweep_print(&second, shape->turn == NULL, text);
+			sweep_print(&second, shape->turn == NULL && !always, text);
 			APPEND(text, ".");
 			writer->has_second = true;
 		}

@@ -105,6 +105,14 @@ static void print_ranking(const struct shape *shape, char text[FINDING_BYTES])
 		       (more ? shape->lowest : shape->highest)->name);
 }
 
+/* Whether the runs show a change that is smaller than the threshold. */
+static bool has_small_change(const struct shape *shape)
+{
+	const struct claim *claim = &shape->claim;
+	return claim->metric != NULL && fabs(claim->ratio - 1) <= shape->threshold &&
+	       (claim->low > 1 || claim->high < 1);
+}
+
 /* Scenarios that add workers ask whether those help. */
 static bool shows_no_gain(const struct shape *shape)
 {
@@ -136,7 +144,7 @@ void shape_print_change(const struct shape *shape, char text[FINDING_BYTES])
 	case SHAPE_UNCLEAR:
 		APPEND(text, "does not clearly depend on ");
 		print_subject(shape, text);
-		if (shape->claim.metric != NULL && (shape->claim.low > 1 || shape->claim.high < 1))
+		if (has_small_change(shape))
 			APPEND(text, " by more than %g %%", 100 * shape->threshold);
 		break;
 	case SHAPE_UNEVEN:
@@ -228,7 +236,7 @@ static struct quotes quote_curve(const struct shape *shape, bool brief)
 		if (at->point->limit.overloaded != at[1].point->limit.overloaded)
 			quote(&quotes, at->point->limit.overloaded ? at + 1 : at);
 	}
-	if (brief || shape->kind == SHAPE_PROPORTIONAL)
+	if (brief || (shape->kind == SHAPE_PROPORTIONAL && shape->count > RATES_MAX))
 		return quotes;
 
 	const size_t max = shape->metric->better == METRIC_MORE ? RATES_MAX : LATENCIES_MAX;

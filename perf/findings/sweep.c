@@ -198,12 +198,25 @@ void sweep_print_metric(const struct metric *metric, char text[FINDING_BYTES])
 		text[length] = (char)toupper((unsigned char)text[length]);
 }
 
+void sweep_print_meaning(const struct shape *shape, char text[FINDING_BYTES])
+{
+	const struct column *column = metrics_column(shape->metric);
+	const struct run_set_point *point = shape->first->point;
+	if (column->quantity == QUANTITY_ITEM_LATENCY)
+		APPEND(text, " (the wait for a consumer)");
+	else if (column->quantity == QUANTITY_OPERATION_RATE && point->producers > 0 &&
+	         point->processes <= 0)
+		APPEND(text, " (puts plus gets)");
+	else if (column->quantity == QUANTITY_CALL_LATENCY &&
+	         column->operation == OPERATION_BROADCAST)
+		APPEND(text, " (until the last waiter runs)");
+}
+
 void sweep_print(const struct shape *shape, bool brief, char text[FINDING_BYTES])
 {
 	sweep_print_metric(shape->metric, text);
-	if (!brief && shape->kind != SHAPE_SINGLE && *shape->label == '\0' &&
-	    metrics_column(shape->metric)->quantity == QUANTITY_ITEM_LATENCY)
-		APPEND(text, " (the wait for a consumer)");
+	if (!brief && shape->kind != SHAPE_SINGLE && *shape->label == '\0')
+		sweep_print_meaning(shape, text);
 	APPEND(text, " ");
 	shape_print_change(shape, text);
 	APPEND(text, shape->kind == SHAPE_SINGLE ? " " : ": ");

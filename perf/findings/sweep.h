@@ -45,6 +45,9 @@ void sweep_print(const struct shape *shape, bool brief, char text[FINDING_BYTES]
 /* Add a finding, once, if more runs would decide ${shape}. */
 void sweep_add_doubt(struct findings *findings, const struct shape *shape);
 
+/* Append a few words, after a space, if readers could misunderstand the metric of ${shape}. */
+void sweep_print_meaning(const struct shape *shape, char text[FINDING_BYTES]);
+
 /* Append the label of ${metric}, with a capital as in sweep_print(). */
 void sweep_print_metric(const struct metric *metric, char text[FINDING_BYTES]);
 
