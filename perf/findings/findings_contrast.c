@@ -251,8 +251,8 @@ static bool is_quoted(const struct findings *findings, const struct run_set_scop
 	return true;
 }
 
-/* Describe the main metric, and the others that the suite or the user names. Any other metric gets
- * a sentence only if the main one does not change. */
+/* Describe the metrics of --metric, or else the main one. Any other metric gets a sentence only if
+ * it changes and the main one does not. */
 static struct outcome describe_all(const struct contrast *contrast, struct findings *findings,
                                    char text[FINDING_BYTES])
 {
@@ -267,10 +267,9 @@ static struct outcome describe_all(const struct contrast *contrast, struct findi
 
 	const struct outcome main = describe(
 	    contrast, findings, answer_metrics_main(&findings->results, scope), true, text);
-	for (size_t i = 1; i < metrics.count && (metrics.named || !main.changes); i++) {
+	for (size_t i = 1; i < metrics.count && !shape_changes(&main.strongest); i++) {
 		for (size_t k = 0; k < ANSWER_CHOICES && metrics.topics[i][k] != NULL; k++) {
-			if (describe(contrast, findings, metrics.topics[i][k], metrics.named, text)
-			        .changes)
+			if (describe(contrast, findings, metrics.topics[i][k], false, text).changes)
 				break;
 		}
 	}
@@ -317,11 +316,13 @@ void findings_add_contrast(struct findings *findings, const struct comparison *c
 		sentence(scenarios, sizeof(scenarios), "Scenario %s: ", model->new->scenario);
 	findings_add(findings, FINDING_ANSWER, "%s%.*s", scenarios, (int)strlen(text) - 1, text);
 
-	/* A suite with several engines is about them, unless it names another key. */
+	/* A suite with several engines is about them, unless its scenarios sweep a named key too.
+	 */
 	const bool is_ranked = !is_within && scope->count == 1 && model->base->scope->count == 1;
 	const bool has_named_key =
 	    results->plan != NULL && *results->plan->settings.answer_key != '\0';
-	const bool leads = key->factor == FACTOR_ENGINE && !is_ranked && !has_named_key;
+	const bool leads =
+	    key->factor == FACTOR_ENGINE && !is_ranked && (!has_named_key || !is_within);
 	const bool is_obvious = outcome.uniform && has_two_sentences(findings, scope);
 	const bool repeats = (is_obvious || is_ranked) && is_quoted(findings, scope) &&
 	                     is_quoted(findings, model->base->scope);

@@ -216,6 +216,8 @@ static void print_second(struct writer *writer, const struct shape *shape, const
 	const bool thinks =
 	    shape->first->point->factors[factor_of_key(keys_named("think"))].number > 0;
 	const bool always = metrics.named || thinks;
+	const bool is_brief =
+	    metrics.named ? writer->sweep.count > 1 : shape->turn == NULL && !thinks;
 	for (size_t i = 1; i < metrics.count && (always || !writer->has_second); i++) {
 		const struct metric *metric = most_measured(results, metrics.topics[i]);
 		if (!metrics.named && is_series && counts_items)
@@ -229,7 +231,7 @@ static void print_second(struct writer *writer, const struct shape *shape, const
 			if (!metrics.named && shape_is_clear(&second) && only_waits(shape, &second))
 				APPEND(text, "%s workers only wait longer, so ",
 				       *label != '\0' ? "further" : "Further");
-			sweep_print(&second, shape->turn == NULL && !always, text);
+			sweep_print(&second, is_brief, text);
 			APPEND(text, ".");
 			writer->has_second = true;
 		}

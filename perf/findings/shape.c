@@ -203,6 +203,10 @@ static void rank(const struct judge *judge)
 static bool find_turn(const struct judge *judge, const struct shape_point *turn)
 {
 	struct shape *shape = judge->shape;
+	if (turn->point->limit.overloaded && shape->last->point->limit.overloaded &&
+	    shape->metric->better == METRIC_LESS)
+		return false; /* both latencies grow with the length of the run */
+
 	const struct step there = compare(judge, shape->first, turn);
 	const struct step back = compare(judge, turn, shape->last);
 	if (!is_change(there) || !is_change(back) || there.trend == back.trend)
