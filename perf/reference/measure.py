@@ -50,7 +50,7 @@ STEPS = {
                             SUITE),
     "consumers": Step(2, f"{RUN} configs/consumers.ini", (*SUITE, "resolved.ini")),
     "no-spin": Step(0.5, f"env DMONITOR_NO_SPIN=1 {RUN} configs/spinning.ini", SUITE),
-    "original": Step(0.2, f"{RUN} --repetitions 10 configs/original.ini", (*SUITE, "histograms.csv", "resolved.ini")),
+    "original": Step(0.2, f"{RUN} --repetitions 6 configs/original.ini", (*SUITE, "histograms.csv", "resolved.ini")),
     "polling": Step(3, f"{RUN} configs/polling.ini", (*SUITE, "histograms.csv")),
     "faults": Step(1, f"{RUN} -s by-kind --set duration=5s configs/torture.ini", (*SUITE, "faults.csv")),
     "restarts": Step(2, f"{RUN} --set duration=1min configs/restarts.ini", (*SUITE, "faults.csv")),
