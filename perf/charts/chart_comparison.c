@@ -11,12 +11,13 @@
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "chart_fit.h"
 #include "perf/analysis/metrics.h"
 #include "monitor/base/sentence.h"
 #include "monitor/base/utf8.h"
-#include "perf/compare/verdict.h"
+#include "perf/compare/checks.h"
 
 enum { ROWS_MAX = 40, ROW_NAME_MAX = 52 };
 
@@ -26,14 +27,14 @@ static const double axis_room = 1.08; /* beyond the last bar, where the arrows a
 static const double ratio_max = 1e6;
 
 struct change {
-	size_t row;
+	const struct check *check;
 	double percent, low, high; /* high may be infinite */
 	double size;               /* by which rows are sorted */
 	double turn;               /* if not all rows fit, the lowest are kept */
 };
 
-struct comparison {
-	const struct csv_table *table;
+struct change_chart {
+	struct checks checks;
 	const struct run_set *results;
 	struct chart_page *page;
 	struct change *changes; /* the greatest first */
@@ -43,19 +44,13 @@ struct comparison {
 	double edge; /* the largest change on the axis, in percent */
 };
 
-/* A ratio, where 1 is no change, in percent. */
-static double percent(const struct comparison *chart, size_t row, const char *column)
-{
-	return 100 * (csv_read_value(chart->table, row, column) - 1);
-}
-
 static int by_size(const void *left, const void *right)
 {
 	const struct change *a = left, *b = right;
 	double difference = b->size - a->size;
 
 	return difference != 0 ? (difference > 0) - (difference < 0)
-	                       : (a->row > b->row) - (a->row < b->row);
+	                       : (a->check > b->check) - (a->check < b->check);
 }
 
 static double ratio(double change)
@@ -63,20 +58,16 @@ static double ratio(double change)
 	return fmax(1 + change / 100, 1 / ratio_max);
 }
 
-static void gather(struct comparison *chart)
+static void gather(struct change_chart *chart)
 {
-	chart->ratios =
-	    chart->table->rows > 0 && csv_read_cell(chart->table, 0, "by_key")[0] != '\0';
-	for (size_t row = 0; row < chart->table->rows; row++) {
-		struct change change = { row,
-			                 percent(chart, row, "change_ratio"),
-			                 percent(chart, row, "ci_low"),
-			                 percent(chart, row, "ci_high"),
-			                 0,
-			                 0 };
+	chart->ratios = chart->checks.count > 0 && *chart->checks.all->by_key != '\0';
+	for (size_t row = 0; row < chart->checks.count; row++) {
+		const struct check *check = &chart->checks.all[row];
+		struct change change = { check, 100 * check->change, 100 * check->low,
+			                 .high = 100 * check->high };
 
 		change.size = fabs(chart->ratios ? log(ratio(change.percent)) : change.percent);
-		if (strcmp(csv_read_cell(chart->table, row, "verdict"), "regressed") == 0)
+		if (check->verdict == VERDICT_REGRESSED)
 			change.size += 100 * ratio_max; /* first, so that cropping keeps it */
 		if (isnan(change.high))                 /* of a base that is 0 in some samples */
 			change.high = INFINITY;
@@ -86,12 +77,6 @@ static void gather(struct comparison *chart)
 			chart->changes[chart->count++] = change;
 	}
 	qsort(chart->changes, chart->count, sizeof(*chart->changes), by_size);
-}
-
-static bool has_cell(const struct comparison *chart, size_t row, const char *column,
-                     const char *text)
-{
-	return strcmp(csv_read_cell(chart->table, row, column), text) == 0;
 }
 
 static int by_turn(const void *left, const void *right)
@@ -104,17 +89,16 @@ static int by_turn(const void *left, const void *right)
 
 /* Move the ROWS_MAX changes to draw to the front: all regressions, and then the largest of each
  * metric in turn, throughput first. By size alone, tail latencies would take all rows. */
-static void choose_rows(struct comparison *chart)
+static void choose_rows(struct change_chart *chart)
 {
 	for (size_t i = 0; i < chart->count; i++) {
 		struct change *change = &chart->changes[i];
-		const char *metric = csv_read_cell(chart->table, change->row, "metric");
-		const struct metric *known = metrics_find(metric);
+		const struct check *check = change->check;
 
-		change->turn = known && known->better == METRIC_MORE ? 1 : 1.5;
+		change->turn = check->metric && check->metric->better == METRIC_MORE ? 1 : 1.5;
 		for (size_t k = 0; k < i && change->turn <= ROWS_MAX + 1; k++)
-			change->turn += has_cell(chart, chart->changes[k].row, "metric", metric);
-		if (has_cell(chart, change->row, "verdict", "regressed"))
+			change->turn += chart->changes[k].check->metric == check->metric;
+		if (check->verdict == VERDICT_REGRESSED)
 			change->turn = 0;
 	}
 	qsort(chart->changes, chart->count, sizeof(*chart->changes), by_turn);
@@ -122,23 +106,23 @@ static void choose_rows(struct comparison *chart)
 }
 
 /* The title counts the verdicts of all rows, drawn or not. ${words} are their names. */
-static void state_verdicts(const struct comparison *chart, const char *const *words)
+static void state_verdicts(const struct change_chart *chart, const char *const *words)
 {
 	struct chart_page *page = chart->page;
-	const size_t all = chart->table->rows;
+	const size_t all = chart->checks.count;
 	size_t counts[VERDICT_INCONCLUSIVE + 1] = { 0 };
 
 	for (size_t row = 0; row < all; row++) {
 		for (size_t i = 0; i <= VERDICT_INCONCLUSIVE; i++)
-			counts[i] += has_cell(chart, row, "verdict", words[i]);
+			counts[i] += strcmp(chart->checks.all[row].word, words[i]) == 0;
 	}
 	const size_t worse = counts[VERDICT_REGRESSED], better = counts[VERDICT_IMPROVED];
 	const size_t open = counts[VERDICT_INCONCLUSIVE];
 
 	if (chart->ratios)
 		chart_page_title(page, "Changing %s: %zu gain%s and %zu cost%s",
-		                 csv_read_cell(chart->table, 0, "by_key"), better,
-		                 sentence_s(better), worse, sentence_s(worse));
+		                 chart->checks.all->by_key, better, sentence_s(better), worse,
+		                 sentence_s(worse));
 	else if (worse > 0)
 		chart_page_title(page, "%zu regression%s", worse, sentence_s(worse));
 	else
@@ -175,12 +159,12 @@ static const char *next_setting(const char *name)
 }
 
 /* Whether the names of all drawn points have the first setting of ${setting}. */
-static bool is_constant(const struct comparison *chart, const char *setting)
+static bool is_constant(const struct change_chart *chart, const char *setting)
 {
 	const size_t length = setting_length(setting);
 
 	for (size_t i = 0; i < chart->rows; i++) {
-		const char *own = csv_read_cell(chart->table, chart->changes[i].row, "point");
+		const char *own = chart->changes[i].check->title;
 
 		while (*own &&
 		       (setting_length(own) != length || strncmp(own, setting, length) != 0))
@@ -191,76 +175,70 @@ static bool is_constant(const struct comparison *chart, const char *setting)
 	return true;
 }
 
-/* Name the point of ${row} by its ${constant} settings, or by those in which the drawn rows differ.
+/* Name the point of ${check} by its ${constant} settings, or by those in which the drawn rows
+ * differ.
  */
-static void name_point(const struct comparison *chart, size_t row, bool constant, size_t characters,
-                       char text[POINT_NAME_BYTES])
+static void name_point(const struct change_chart *chart, const struct check *check, bool constant,
+                       size_t characters, char text[POINT_NAME_BYTES])
 {
-	const char *scenario = csv_read_cell(chart->table, row, "scenario");
 	char settings[POINT_NAME_BYTES] = "";
 	bool one_scenario = true;
 
 	for (size_t i = 0; i < chart->rows; i++)
-		one_scenario &= has_cell(chart, chart->changes[i].row, "scenario", scenario);
-	for (const char *at = csv_read_cell(chart->table, row, "point"); *at;
-	     at = next_setting(at)) {
+		one_scenario &= strcmp(chart->changes[i].check->scenario, check->scenario) == 0;
+	for (const char *at = check->title; *at; at = next_setting(at)) {
 		if (is_constant(chart, at) == constant)
 			sentence_append(settings, sizeof(settings), "%s%.*s", *settings ? ", " : "",
 			                (int)setting_length(at), at);
 	}
-	chart_fit(chart->results, one_scenario == constant ? scenario : "", settings, characters,
-	          text);
+	chart_fit(chart->results, one_scenario == constant ? check->scenario : "", settings,
+	          characters, text);
 }
 
 /* The name of a row at the left, and what it says at the right. */
-static void name_row(struct comparison *chart, size_t index)
+static void name_row(struct change_chart *chart, size_t index)
 {
 	const struct change *change = &chart->changes[index];
-	const struct metric *metric =
-	    metrics_find(csv_read_cell(chart->table, change->row, "metric"));
-	const char *label =
-	    metric ? metric->label : csv_read_cell(chart->table, change->row, "metric");
+	const struct check *check = change->check;
+	const char *label = check->metric ? check->metric->label : check->metric_name;
 	char point[POINT_NAME_BYTES], name[POINT_NAME_BYTES], note[POINT_NAME_BYTES];
 
-	name_point(chart, change->row, false, ROW_NAME_MAX - utf8_width(label) - 2, point);
+	name_point(chart, check, false, ROW_NAME_MAX - utf8_width(label) - 2, point);
 	point_name_join(point, label, name);
 	chart_page_name(chart->page, "row_name", index + 1, name);
-	const char *verdict = csv_read_cell(chart->table, change->row, "verdict");
 	if (chart->ratios)
 		snprintf(note, sizeof(note), change->percent < 9900 ? "%.3gx  %s" : "%.0fx  %s",
-		         1 + change->percent / 100, verdict);
+		         1 + change->percent / 100, check->word);
 	else
-		snprintf(note, sizeof(note), "%+.1f %%  %s", change->percent, verdict);
+		snprintf(note, sizeof(note), "%+.1f %%  %s", change->percent, check->word);
 	chart_page_entry(chart->page, "row_note", index + 1, note);
 }
 
-static double clip(const struct comparison *chart, double value)
+static double clip(const struct change_chart *chart, double value)
 {
 	value = fmin(value, chart->edge);
 	return chart->ratios ? log10(ratio(value)) : fmax(-axis_max, value);
 }
 
 /* A block for each verdict, for each has a mark of its own. */
-static void write_verdict(struct comparison *chart, const char *verdict, size_t rows)
+static void write_verdict(struct change_chart *chart, const char *verdict, size_t rows)
 {
 	chart_page_block(chart->page, verdict, "change,row,low,high");
 	for (size_t i = 0; i < rows; i++) {
 		const struct change *change = &chart->changes[i];
 
-		if (strcmp(csv_read_cell(chart->table, change->row, "verdict"), verdict) != 0)
+		if (strcmp(change->check->word, verdict) != 0)
 			continue;
 		chart_page_feature(chart->page, verdict, true);
-		chart_page_draws_id(chart->page,
-		                    csv_read_cell(chart->table, change->row, "point_id"));
-		chart_page_draws_id(chart->page,
-		                    csv_read_cell(chart->table, change->row, "new_point_id"));
+		chart_page_draws_id(chart->page, change->check->ids[0]);
+		chart_page_draws_id(chart->page, change->check->ids[1]);
 		fprintf(chart->page->data, "%.6g,%zu,%.6g,%.6g\n", clip(chart, change->percent),
 		        i + 1, clip(chart, change->low), clip(chart, change->high));
 	}
 }
 
 /* The arrows of those that go on; a ratio has no less than -100 %. */
-static void write_beyond(struct comparison *chart, size_t rows)
+static void write_beyond(struct change_chart *chart, size_t rows)
 {
 	size_t written = 0;
 
@@ -276,7 +254,7 @@ static void write_beyond(struct comparison *chart, size_t rows)
 }
 
 /* The axis in decades, from 0.5 to 2 at least. */
-static void lay_out_ratios(struct comparison *chart, size_t rows)
+static void lay_out_ratios(struct change_chart *chart, size_t rows)
 {
 	double low = 0.5, high = 2;
 
@@ -292,10 +270,9 @@ static void lay_out_ratios(struct comparison *chart, size_t rows)
 }
 
 /* The axis, as wide to the left as to the right, with two or so ticks on either side. */
-static void lay_out(struct comparison *chart, size_t rows)
+static void lay_out(struct change_chart *chart, size_t rows)
 {
-	double away = 0, threshold = 100 * csv_read_value(chart->table, chart->changes[0].row,
-	                                                  "threshold_ratio");
+	double away = 0, threshold = 100 * chart->changes->check->threshold;
 
 	for (size_t i = 0; i < rows; i++)
 		away = fmax(away, fmax(fabs(chart->changes[i].low), fabs(chart->changes[i].high)));
@@ -312,35 +289,35 @@ static void lay_out(struct comparison *chart, size_t rows)
 	chart_page_number(chart->page, "threshold", threshold);
 }
 
-/* Append the range of the run counts in ${column}, and ${side}. */
-static void append_runs(const struct comparison *chart, size_t rows, const char *column,
-                        const char *side, char text[POINT_NAME_BYTES])
+/* Append the range of the run counts of ${side}, and its ${name}. */
+static void append_runs(const struct change_chart *chart, size_t rows, size_t side,
+                        const char *name, char text[POINT_NAME_BYTES])
 {
 	struct chart_range runs = { 0 };
 
 	for (size_t i = 0; i < rows; i++)
-		chart_range_add(&runs, csv_read_value(chart->table, chart->changes[i].row, column));
+		chart_range_add(&runs, chart->changes[i].check->runs[side]);
 	if (runs.low < runs.high)
 		sentence_append(text, POINT_NAME_BYTES, " %.0f to", runs.low);
-	sentence_append(text, POINT_NAME_BYTES, " %.0f %s", runs.high, side);
+	sentence_append(text, POINT_NAME_BYTES, " %.0f %s", runs.high, name);
 }
 
-static void write_rows(struct comparison *chart)
+static void write_rows(struct change_chart *chart)
 {
 	size_t rows = chart->count < ROWS_MAX ? chart->count : ROWS_MAX;
 	char runs[POINT_NAME_BYTES] = "Runs:", common[POINT_NAME_BYTES];
-	const char *by = csv_read_cell(chart->table, 0, "by_key");
+	const char *by = chart->checks.all->by_key;
 
 	chart->page->answers = true;
 	if (rows < chart->count)
 		choose_rows(chart);
 	chart->rows = rows;
-	name_point(chart, chart->changes->row, true, ROW_NAME_MAX, common);
+	name_point(chart, chart->changes->check, true, ROW_NAME_MAX, common);
 	chart_page_text(chart->page, "common", common);
 	lay_out(chart, rows);
 	chart_page_text(chart->page, "by_key", by);
-	append_runs(chart, rows, "new_n", "new,", runs);
-	append_runs(chart, rows, "base_n", "baseline.", runs);
+	append_runs(chart, rows, 1, "new,", runs);
+	append_runs(chart, rows, 0, "baseline.", runs);
 	chart_page_text(chart->page, "both", runs);
 	chart_page_number(chart->page, "rows", (double)rows);
 	chart_page_number(chart->page, "without", (double)chart->without);
@@ -349,12 +326,12 @@ static void write_rows(struct comparison *chart)
 	chart_page_crop(chart->page, rows, chart->count, "changes");
 	const char *const *words = by[0] != '\0' ? by_verdicts : verdicts;
 
-	for (size_t row = 0; row < chart->table->rows; row++) {
-		if (strcmp(csv_read_cell(chart->table, row, "verdict"), VERDICT_NOT_SLOWER) == 0)
+	for (size_t row = 0; row < chart->checks.count; row++) {
+		if (strcmp(chart->checks.all[row].word, VERDICT_NOT_SLOWER) == 0)
 			words = against_verdicts;
 	}
 	state_verdicts(chart, words);
-	chart_page_number(chart->page, "sequential", verdict_file_is_sequential(chart->table));
+	chart_page_number(chart->page, "sequential", checks_are_sequential(&chart->checks));
 	chart_page_text(chart->page, "passed", words[VERDICT_EQUIVALENT]);
 	for (size_t i = 0; i <= VERDICT_INCONCLUSIVE; i++)
 		write_verdict(chart, words[i], rows);
@@ -363,14 +340,22 @@ static void write_rows(struct comparison *chart)
 
 bool chart_comparison(const struct run_set *results, struct chart_page *page)
 {
-	struct comparison chart = { chart_page_read(page, COMPARISON_NAME), results, .page = page };
+	struct change_chart chart = { .results = results, .page = page };
+	char path[PATH_MAX], error[RUN_SET_ERROR_BYTES];
 
-	if (!chart.table ||
-	    !(chart.changes = chart_page_alloc(page, chart.table->rows, sizeof(*chart.changes))))
-		return false;
-	gather(&chart);
-	if (chart.count > 0)
-		write_rows(&chart);
-	return chart.count > 0 ||
-	       chart_page_skip(page, "no row of comparison.csv could be compared");
+	if (access(run_set_beside(results, COMPARISON_NAME, path), F_OK) != 0)
+		return chart_page_skip(page, "the results have no " COMPARISON_NAME);
+	if (checks_read(path, &chart.checks, error) != 0)
+		return chart_page_skip(page, error);
+
+	chart.changes = chart_page_alloc(page, chart.checks.count, sizeof(*chart.changes));
+	if (chart.changes != NULL) {
+		gather(&chart);
+		if (chart.count > 0)
+			write_rows(&chart);
+		else
+			chart_page_skip(page, "no row of comparison.csv could be compared");
+	}
+	checks_free(&chart.checks);
+	return chart.count > 0;
 }

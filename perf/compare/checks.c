@@ -143,6 +143,15 @@ void checks_free(struct checks *checks)
 	*checks = (struct checks){ .count = 0 };
 }
 
+bool checks_are_sequential(const struct checks *checks)
+{
+	for (size_t row = 0; row < checks->count; row++) {
+		if (strcmp(checks->all[row].method, verdict_method(METHOD_SEQUENTIAL)) == 0)
+			return true;
+	}
+	return false;
+}
+
 void comparison_write(const struct comparison *comparison, FILE *out)
 {
 	const struct column_file file = columns_file_find(COMPARISON_NAME);

@@ -32,6 +32,10 @@ int checks_read(const char *path, struct checks *checks, char error[RUN_SET_ERRO
 
 void checks_free(struct checks *checks);
 
+/* Whether the intervals are sequential. Their level depends on alpha and on the number of checks.
+ */
+bool checks_are_sequential(const struct checks *checks);
+
 /* The cell in the text or number column with the index ${column}, as the file has it. */
 const char *checks_text(const struct check *check, size_t column);
 double checks_number(const struct check *check, size_t column);

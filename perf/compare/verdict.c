@@ -149,16 +149,6 @@ bool verdict_has_few_runs(const struct evidence *evidence)
 	return evidence->base_n < STATISTICS_RUNS_MIN || evidence->new_n < STATISTICS_RUNS_MIN;
 }
 
-bool verdict_file_is_sequential(const struct csv_table *table)
-{
-	for (size_t row = 0; row < table->rows; row++) {
-		if (strcmp(csv_read_cell(table, row, "method"),
-		           verdict_method(METHOD_SEQUENTIAL)) == 0)
-			return true;
-	}
-	return false;
-}
-
 bool verdict_has_interval(double low, double high)
 {
 	return low > -1 || isfinite(high);

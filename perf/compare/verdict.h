@@ -6,7 +6,6 @@
 
 #include "perf/analysis/metrics.h"
 #include "perf/statistics/statistics.h"
-#include "perf/results/csv_read.h"
 
 enum verdict {
 	VERDICT_REGRESSED,
@@ -101,9 +100,6 @@ const char *verdict_method(enum method method);
 
 /* Whether a side has fewer than STATISTICS_RUNS_MIN values. */
 bool verdict_has_few_runs(const struct evidence *evidence);
-
-/* Whether a comparison.csv has sequential intervals. */
-bool verdict_file_is_sequential(const struct csv_table *table);
 
 /* Whether an interval of relative changes excludes any value. With too few pairs, it does not. */
 bool verdict_has_interval(double low, double high);

@@ -44,12 +44,7 @@ static void add_row(struct text_table *cells, const struct check *check)
 void show_comparison_rows(const struct checks *checks, size_t rows, bool with_reasons,
                           struct text_table *cells)
 {
-	/* The level of a sequential interval depends on alpha and on the number of checks. */
-	const char *interval = "95 % CI";
-	for (size_t row = 0; row < checks->count; row++) {
-		if (strcmp(checks->all[row].method, verdict_method(METHOD_SEQUENTIAL)) == 0)
-			interval = "interval";
-	}
+	const char *interval = checks_are_sequential(checks) ? "interval" : "95 % CI";
 	const struct heading {
 		const char *text;
 		bool left;
