@@ -12,9 +12,8 @@ static bool varies(const struct run_set *set, const struct run_set_scope *scope,
 	return run_set_axis(set, scope, factor, &value, 1) > 1;
 }
 
-/* The only part of the compound ${factor} that varies in ${scope}, or else ${factor} itself. */
-static enum factor only_part(const struct run_set *set, const struct run_set_scope *scope,
-                             enum factor factor)
+enum factor curve_only_part(const struct run_set *set, const struct run_set_scope *scope,
+                            enum factor factor)
 {
 	enum factor found = factor;
 	size_t count = 0;
@@ -79,7 +78,7 @@ enum factor curve_axis(const struct run_set *set, const struct run_set_scope *sc
 	enum factor axis = named_axis(set, scope);
 	if (axis == FACTOR_NONE)
 		axis = widest_axis(set, scope);
-	return axis == FACTOR_WORKERS ? only_part(set, scope, axis) : axis;
+	return axis == FACTOR_WORKERS ? curve_only_part(set, scope, axis) : axis;
 }
 
 static bool is_on(const struct curve *curve, const struct run_set_point *point)
@@ -171,7 +170,7 @@ void curve_name(const struct run_set *set, const struct run_set_point *point, fa
 			continue;
 
 		char name[POINT_NAME_BYTES] = "", value[POINT_NAME_BYTES];
-		const enum factor factor = only_part(set, point->scope, whole);
+		const enum factor factor = curve_only_part(set, point->scope, whole);
 		if (factor == FACTOR_WORKERS && point->producers > 0 && point->processes <= 0) {
 			name_roles(point, name);
 		} else if (factor_key(factor) == NULL || factor_parts(factor) != 0) {

@@ -24,6 +24,11 @@ struct curves {
  * otherwise the key with the most values. FACTOR_NONE if the scenario sweeps nothing. */
 enum factor curve_axis(const struct run_set *set, const struct run_set_scope *scope);
 
+/* The only part of the compound ${factor} that varies in ${scope}, such as the consumers of the
+ * workers; or else ${factor} itself. */
+enum factor curve_only_part(const struct run_set *set, const struct run_set_scope *scope,
+                            enum factor factor);
+
 /**
  * curves_init(curves, set, scope, axis):
  * Divide all points of ${scope} into curves along ${axis}, in the order of their first points. With

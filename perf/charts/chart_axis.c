@@ -50,18 +50,6 @@ bool chart_axis_shows(const struct chart_page *page, const struct run_set_scope 
 	return page->axis == (swept == FACTOR_NONE ? page->main : swept);
 }
 
-/* The only role whose number varies in ${scope}, or else FACTOR_WORKERS. */
-static enum factor varying_role(const struct run_set_scope *scope)
-{
-	const factor_set roles = scope->differing & factor_parts(FACTOR_WORKERS);
-
-	for (enum factor role = FACTOR_OF_KEYS; role < FACTORS; role++) {
-		if (roles == FACTOR_BIT(role))
-			return role;
-	}
-	return FACTOR_WORKERS;
-}
-
 static bool all_have(const struct chart_page *page, enum factor role)
 {
 	for (size_t i = 0; i < page->results->count; i++) {
@@ -87,7 +75,7 @@ enum factor chart_axis_of(const struct chart_page *page)
 		if (!(scope->varying & FACTOR_BIT(FACTOR_WORKERS)) ||
 		    !chart_axis_shows(page, scope))
 			continue;
-		const enum factor own = varying_role(scope);
+		const enum factor own = curve_only_part(results, scope, FACTOR_WORKERS);
 
 		if (role != FACTOR_NONE && own != role)
 			return FACTOR_WORKERS;

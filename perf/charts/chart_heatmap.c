@@ -13,6 +13,7 @@
 #include "chart_axis.h"
 #include "chart_extremes.h"
 #include "chart_fit.h"
+#include "perf/analysis/curve.h"
 #include "perf/base/units.h"
 #include "monitor/base/utf8.h"
 #include "chart_metric.h"
@@ -313,22 +314,18 @@ static void find_grids(struct heatmap *chart)
 }
 
 /* The factor whose values label ${axis}: of the workers, the only role whose number varies. */
-static enum factor labelled_by(const struct grid_axis *axis)
+static enum factor labelled_by(const struct heatmap *chart, const struct grid_axis *axis)
 {
-	const factor_set roles = axis->values[0]->scope->differing & factor_parts(FACTOR_WORKERS);
-
-	for (enum factor role = FACTOR_OF_KEYS; role < FACTORS; role++) {
-		if (axis->factor == FACTOR_WORKERS && roles == FACTOR_BIT(role))
-			return role;
-	}
-	return axis->factor;
+	if (axis->factor != FACTOR_WORKERS)
+		return axis->factor;
+	return curve_only_part(chart->results, axis->values[0]->scope, FACTOR_WORKERS);
 }
 
 /* Set PREFIX_count, PREFIX_title, PREFIX_name and PREFIX_longest for an axis of grid ${at}. */
 static void write_axis(const struct heatmap *chart, const char *prefix, size_t at,
                        const struct grid_axis *axis)
 {
-	const enum factor factor = labelled_by(axis);
+	const enum factor factor = labelled_by(chart, axis);
 	const enum factor key = run_set_narrow(chart->results, axis->values[0]->scope, factor);
 	struct chart_page *page = chart->page;
 	size_t longest = 0;
@@ -523,8 +520,8 @@ static void write_grid(struct heatmap *chart, size_t index)
 	                chart->results->scope_count > 1, name);
 	chart_page_entry(chart->page, "grid_name", index + 1, name);
 	chart_page_feature(chart->page, "workers",
-	                   labelled_by(&grid->x) == FACTOR_WORKERS ||
-	                       labelled_by(&grid->y) == FACTOR_WORKERS ||
+	                   labelled_by(chart, &grid->x) == FACTOR_WORKERS ||
+	                       labelled_by(chart, &grid->y) == FACTOR_WORKERS ||
 	                       fixed_in(grid) & FACTOR_BIT(FACTOR_WORKERS));
 	write_axis(chart, "x", index, &grid->x);
 	write_axis(chart, "y", index, &grid->y);
