@@ -76,8 +76,10 @@ static double burnt_ns(const struct meter *meter, bool of_arrivals)
 	return sum_ns;
 }
 
-/* The share of the workers' CPUs that their work used or waited for, beside other programs. */
-static double contended_share(const struct meter *meter)
+/* The share of the workers' CPUs that their work used or waited for, beside other programs. They
+ * used the share ${used}, and may also have waited during a call, such as while holding a monitor.
+ */
+static double contended_share(const struct meter *meter, double used)
 {
 	const struct limits_input *input = meter->input;
 	const struct run_result *result = meter->result;
@@ -87,8 +89,9 @@ static double contended_share(const struct meter *meter)
 
 	const double others =
 	    fmax(result->resources.others_cpu_ratio, 0) * input->cpus / input->worker_cpus;
-	return fmin(meter_share(elapsed_ns, meter->window_ns * input->worker_cpus),
-	            meter->budget->cpu_busy + others);
+	const double wanted = fmax(meter_share(elapsed_ns, meter->window_ns * input->worker_cpus),
+	                           used / (1 - fmax(result->resources.cpu_wait_ratio, 0)));
+	return fmin(wanted, meter->budget->cpu_busy + others);
 }
 
 static void measure_cpus(struct meter *meter)
@@ -112,7 +115,7 @@ static void measure_cpus(struct meter *meter)
 	load->busy = may_spin(meter) ? meter_share(burnt_ns(meter, false), available_ns)
 	                             : meter->budget->cpu_busy;
 	if (demand_burns_cpu(meter->factors))
-		load->busy = fmax(load->busy, contended_share(meter));
+		load->busy = fmax(load->busy, contended_share(meter, load->busy));
 	load->demand = burnt_ns(meter, true) / available_ns;
 }
 

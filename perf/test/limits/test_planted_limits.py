@@ -81,6 +81,22 @@ def test_a_cpu_that_another_program_uses_too():
     names(row, "cpu")
 
 
+def test_cpus_that_other_programs_take_from_the_owner_of_a_monitor():
+    rivals = [subprocess.Popen(["sh", "-c", "while :; do :; done"]) for _ in range(6)]
+    try:
+        for rival in rivals:
+            os.sched_setaffinity(rival.pid, {FIRST_CPU})
+        rows = [run(f"consumers = 4; produce_time = 0; consume_time = 1 ms; work = cpu; worker_cpus = {FIRST_CPU}; "
+                    f"server_cpu = {FIRST_CPU}") for _ in range(3)]
+    finally:
+        for rival in rivals:
+            rival.kill()
+            rival.wait()
+    if not all(row["others_cpu_ratio"] and row["cpu_wait_ratio"] for row in rows):
+        raise Skip("the kernel does not report the waits for a CPU")
+    true(all("cpu" in row["limited_by"].split("+") for row in rows), [row["limited_by"] for row in rows])
+
+
 def test_a_redis_server_on_one_cpu():
     if FIRST_CPU == LAST_CPU or not shutil.which("redis-server") or not os.path.exists(f"{BUILD}/engines/redis.so"):
         raise Skip("Redis is not installed, or there is only one CPU")
