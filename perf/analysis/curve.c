@@ -161,8 +161,8 @@ static void name_roles(const struct run_set_point *point, char text[POINT_NAME_B
 		         point->producers, point->consumers);
 }
 
-void curve_name(const struct run_set *set, const struct run_set_point *point, factor_set across,
-                char text[POINT_NAME_BYTES])
+void curve_name(const struct run_set *set, const struct run_set_scope *scope,
+                const struct run_set_point *point, factor_set across, char text[POINT_NAME_BYTES])
 {
 	text[0] = '\0';
 	for (enum factor whole = FACTOR_NONE + 1; whole < FACTORS; whole++) {
@@ -170,7 +170,7 @@ void curve_name(const struct run_set *set, const struct run_set_point *point, fa
 			continue;
 
 		char name[POINT_NAME_BYTES] = "", value[POINT_NAME_BYTES];
-		const enum factor factor = curve_only_part(set, point->scope, whole);
+		const enum factor factor = curve_only_part(set, scope, whole);
 		if (factor == FACTOR_WORKERS && point->producers > 0 && point->processes <= 0) {
 			name_roles(point, name);
 		} else if (factor_key(factor) == NULL || factor_parts(factor) != 0) {

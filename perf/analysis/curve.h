@@ -41,8 +41,9 @@ int curves_init(struct curves *curves, const struct run_set *set, const struct r
                 enum factor axis);
 void curves_fini(struct curves *curves);
 
-/* Write the settings that ${point} has of the factors ${across}: "rtt = 1 ms, lend = no". */
-void curve_name(const struct run_set *set, const struct run_set_point *point, factor_set across,
-                char text[POINT_NAME_BYTES]);
+/* Write the settings that ${point} has of the factors ${across}, which vary in ${scope}: "rtt = 1
+ * ms, lend = no". */
+void curve_name(const struct run_set *set, const struct run_set_scope *scope,
+                const struct run_set_point *point, factor_set across, char text[POINT_NAME_BYTES]);
 
 #endif

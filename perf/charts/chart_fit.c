@@ -109,7 +109,7 @@ void chart_fit_label(const struct run_set *results, const struct run_set_point *
 {
 	char names[POINT_NAME_BYTES], terse[POINT_NAME_BYTES];
 
-	curve_name(results, point, factors, names);
+	curve_name(results, point->scope, point, factors, names);
 	point_name_apart(point, factors, terse);
 
 	/* Decide by the number of parts, so that all labels of a scenario have the same form. */

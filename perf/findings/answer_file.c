@@ -146,12 +146,27 @@ static char *print_answer(const struct findings *findings)
 	return text;
 }
 
+static bool is_stored(const char *path, const char *text)
+{
+	char *stored = files_read(path);
+	const size_t length = strlen(text);
+	const bool same = stored != NULL && strncmp(stored, text, length) == 0 &&
+	                  strcmp(stored + length, "\n") == 0;
+	free(stored);
+	return same;
+}
+
 void findings_write_answer(const struct findings *findings, FILE *errors)
 {
 	char path[PATH_MAX];
 	struct files_draft draft;
 	char *text = print_answer(findings);
 	run_set_beside(&findings->results, FINDINGS_ANSWER_NAME, path);
+	if (text != NULL && is_stored(path, text)) { /* a full disk must not cost a valid answer */
+		free(text);
+		return;
+	}
+
 	int failure = text != NULL ? files_open_draft(&draft, path, ".new", "we") : ENOMEM;
 	if (failure == 0) {
 		fprintf(draft.file, "%s\n", text);

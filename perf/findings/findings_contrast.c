@@ -39,10 +39,11 @@ static void name_setting(const struct contrast *contrast, const struct pair *pai
 {
 	const char *context = pair->title + pair->context_start;
 	const int skipped = (int)strspn(context, ", ");
+	const struct run_set_point *point = contrast->of_base ? pair->base : pair->new;
 	text[0] = '\0';
 	if (contrast->across != 0)
-		curve_name(&contrast->findings->results, contrast->of_base ? pair->base : pair->new,
-		           contrast->across, text);
+		curve_name(&contrast->findings->results, point->scope, point, contrast->across,
+		           text);
 	else if (pair->context_end > pair->context_start)
 		sentence(text, POINT_NAME_BYTES, "%.*s",
 		         pair->context_end - pair->context_start - skipped, context + skipped);

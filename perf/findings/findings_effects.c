@@ -263,19 +263,17 @@ void findings_add_effects(struct findings *findings)
 	}
 	if (plan == NULL || *plan->settings.description != '\0')
 		return;
-	bool counts_jobs = true;
+	bool counts_jobs = true, has_faults = true;
 	for (size_t i = 0; i < findings->results.count; i++) {
 		const struct point *planned = findings->results.points[i].planned;
 		counts_jobs &= planned != NULL && workload_of_jobs(&planned->factors);
+		has_faults &= planned != NULL && planned->factors.producers > 0 &&
+		              strcmp(planned->factors.faults, "none") != 0;
 	}
-	const struct answer_metrics metrics =
-	    answer_metrics_of(&findings->results, &findings->results.all);
-	if (counts_jobs)
+	const struct run_set *results = &findings->results;
+	if (counts_jobs || (has_faults && !answer_metrics_of(results, &results->all).named))
 		sentence(findings->question, FINDING_BYTES, "Do faults lose or repeat jobs?");
 	else if (*swept != '\0')
-		sentence(
-		    findings->question, FINDING_BYTES, "How does the %s depend on %s?",
-		    (metrics.named ? metrics.topics[0][0] : findings->results.points->free_metric)
-		        ->label,
-		    swept);
+		sentence(findings->question, FINDING_BYTES, "How does the %s depend on %s?",
+		         answer_metrics_main(results, &results->all)->label, swept);
 }

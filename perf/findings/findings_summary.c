@@ -174,7 +174,7 @@ static void add_suspects(struct findings *findings, enum quality_code code, size
 	const struct run_set *results = &findings->results;
 	const char *remedy = remedy_of(results, &results->points[example], code);
 	char message[QUALITY_REASONS_BYTES] = "";
-	size_t runs = 0, row;
+	size_t runs = 0, points = 0, row;
 	bool matters = false;
 	for (size_t i = example; i < results->count; i++) {
 		const struct run_set_point *point = &results->points[i];
@@ -185,14 +185,22 @@ static void add_suspects(struct findings *findings, enum quality_code code, size
 			stored_quality_message(&results->table, row, code, message);
 		reported[i] = true;
 		runs += own;
+		points += own > 0;
 		/* add_short_windows() has reported the other points with too few cycles. */
 		if (code != QUALITY_FEW_CYCLES || run_set_is_probe(point))
 			matters |= own > 0 && 3 * own >= point->count;
 	}
+
+	/* The size of an overload differs much from point to point. */
+	char name[POINT_NAME_BYTES], source[FINDING_BYTES] = "";
+	const bool is_overload = code == QUALITY_RATE || code == QUALITY_BACKLOG_GROWTH;
+	if (is_overload && points > 1 && free_metric_is_open(&results->points[example]))
+		sentence(source, sizeof(source), " These figures are from %s.",
+		         findings_name(results, &results->points[example], name));
 	if (*message != '\0')
 		findings_add(findings, matters ? FINDING_CAVEAT : FINDING_DETAIL,
-		             "%s%s%s (%zu of %zu run%s).", message, *remedy != '\0' ? "; " : "",
-		             remedy, runs, results->runs_ok, sentence_s(results->runs_ok));
+		             "%s%s%s (%zu of %zu run%s).%s", message, *remedy != '\0' ? "; " : "",
+		             remedy, runs, results->runs_ok, sentence_s(results->runs_ok), source);
 }
 
 /* CPU oversubscription has a footnote in the table instead. */

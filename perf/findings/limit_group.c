@@ -81,15 +81,14 @@ static void print_resources(unsigned resources, char text[FINDING_BYTES])
 	}
 }
 
-/* Of several resources, only the first to be relieved has a stored utilisation. A demand is rounded
- * up, so that an overload never reads as 100 %. */
+/* Of several resources, only the first to be relieved has a stored utilisation. An overload never
+ * reads as 100 %. */
 static void print_share(const struct limit_group *group, char text[FINDING_BYTES])
 {
 	const unsigned resources = group->limit->resources;
 	const bool is_demand = !isnan(group->limit->excess);
-	const double low = fmax(round(100 * group->low), is_demand ? 101 : 0);
-	const double high = fmax(round(100 * group->high), low);
-	if (is_demand && round(100 * group->high) <= 100) {
+	const double low = round(100 * group->low), high = round(100 * group->high);
+	if (is_demand && high <= 100) {
 		APPEND(text, "a demand of just over 100 %%");
 		return;
 	}
@@ -98,7 +97,7 @@ static void print_share(const struct limit_group *group, char text[FINDING_BYTES
 	if ((resources & (resources - 1)) != 0)
 		APPEND(text, "up to ");
 	else if (low < high)
-		APPEND(text, "%.0f to ", low);
+		APPEND(text, "%s%.0f to ", is_demand && low <= 100 ? "just over " : "", low);
 	APPEND(text, "%.0f %%%s", high, is_demand ? "" : " busy");
 	if (!is_demand && group->limit->overloaded && !group->limit->constant_rate)
 		APPEND(text, " on average, but not enough for the peaks");

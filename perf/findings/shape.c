@@ -23,6 +23,7 @@ enum trend { TREND_UNKNOWN, TREND_LEVEL, TREND_UP, TREND_DOWN };
 struct step {
 	enum trend trend;
 	bool established; /* otherwise, the runs only suggest it */
+	bool moves;       /* its estimate exceeds the threshold, and its interval excludes 0 */
 };
 
 struct judge {
@@ -99,26 +100,27 @@ static struct step step_of(const struct comparison_row *row, const struct shape_
 	const bool from_zero = evidence->base_median == 0 && evidence->new_median > 0;
 	const bool agrees = from_zero ? up : up == (evidence->change > 0);
 	if (row->verdict == VERDICT_EQUIVALENT)
-		return (struct step){ TREND_LEVEL, true };
+		return (struct step){ TREND_LEVEL, .established = true };
 	if (!agrees) /* the table pools percentiles, and the comparison does not */
-		return (struct step){ TREND_UNKNOWN, false };
+		return (struct step){ TREND_UNKNOWN, .established = false };
 	if (effect_is_clear(row))
-		return (struct step){ up ? TREND_UP : TREND_DOWN, true };
+		return (struct step){ up ? TREND_UP : TREND_DOWN, .established = true };
 
 	const double low = isnan(evidence->low) ? evidence->change : evidence->low;
 	const double high = isnan(evidence->high) ? evidence->change : evidence->high;
 	if ((low > threshold || from_zero) && !from->figure.at_least)
-		return (struct step){ TREND_UP, false };
+		return (struct step){ TREND_UP, .established = false };
 	if (high < -threshold && !to->figure.at_least)
-		return (struct step){ TREND_DOWN, false };
-	return (struct step){ TREND_UNKNOWN, false };
+		return (struct step){ TREND_DOWN, .established = false };
+	return (struct step){ TREND_UNKNOWN, .moves = fabs(evidence->change) > threshold &&
+		                                      (low > 0 || high < 0) };
 }
 
 static struct step compare(const struct judge *judge, const struct shape_point *from,
                            const struct shape_point *to)
 {
 	if (from == to)
-		return (struct step){ TREND_LEVEL, true };
+		return (struct step){ TREND_LEVEL, .established = true };
 	const struct pair pair = { .base = from->point, .new = to->point };
 	const struct comparison_row row =
 	    effect_compare_pair(judge->results, &judge->options, &pair, judge->shape->metric);
@@ -238,7 +240,7 @@ static enum trend judge_tail(const struct judge *judge, const struct shape_point
 		if (isnan(at->figure.value))
 			continue;
 		const struct step step = compare(judge, start, at);
-		if (is_change(step))
+		if (is_change(step) || step.moves)
 			return TREND_UP;
 		if (step.trend == TREND_UNKNOWN)
 			trend = TREND_UNKNOWN;
@@ -252,8 +254,10 @@ static bool find_plateau(const struct judge *judge)
 	for (const struct shape_point *at = shape->first + 1; at < shape->last; at++) {
 		if (isnan(at->figure.value) || at->number * PLATEAU_SPAN > shape->last->number)
 			continue;
+		const double before = fabs(at->figure.value - shape->first->figure.value);
+		const double after = fabs(shape->last->figure.value - at->figure.value);
 		const enum trend tail = judge_tail(judge, at);
-		if (tail == TREND_UP)
+		if (tail == TREND_UP || after > before)
 			continue;
 		shape->kind = tail == TREND_LEVEL ? SHAPE_PLATEAU : SHAPE_FADING;
 		shape->turn = at;

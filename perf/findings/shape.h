@@ -31,9 +31,10 @@ enum { SHAPE_NAME_BYTES = 256 };
 
 struct shape_point {
 	const struct run_set_point *point;
-	char name[SHAPE_NAME_BYTES]; /* its value of the key, or its scenario */
-	double number;               /* that value, if the key is numeric */
-	struct point_value figure;   /* as in the table */
+	char name[SHAPE_NAME_BYTES];     /* its value of the key, or its scenario */
+	char settings[SHAPE_NAME_BYTES]; /* those that distinguish its scenario, if they are few */
+	double number;                   /* that value, if the key is numeric */
+	struct point_value figure;       /* as in the table */
 	bool leads; /* in a ranking, the runs do not suggest that it is worse than the best */
 };
 

@@ -42,6 +42,17 @@ static void print_list(const struct shape *shape, const struct run_set_point *mo
 		APPEND(text, " and %zu more", count - named);
 }
 
+/* Whether ${point} is on a plateau, and the limit of ${model} is among its own. Its other resources
+ * are only nearly saturated: the later points relieve them, and gain nothing. */
+static bool shares_plateau(const struct shape *shape, const struct shape_point *point,
+                           const struct run_set_point *model)
+{
+	if (model == NULL || model->limit.overloaded || shape->kind != SHAPE_PLATEAU ||
+	    point < shape->turn)
+		return false;
+	return (model->limit.resources & ~point->point->limit.resources) == 0;
+}
+
 /* Describe the points with the limit of ${model}, unless those are all. Returns their number. */
 static size_t print_where(const struct shape *shape, const struct run_set_point *model,
                           char text[FINDING_BYTES])
@@ -56,6 +67,10 @@ static size_t print_where(const struct shape *shape, const struct run_set_point 
 	}
 	if (count == 0 || count == shape->count)
 		return count;
+	for (; first + count == shape->count && first > 0 &&
+	       shares_plateau(shape, &shape->points[first - 1], model);
+	     first--)
+		count++;
 
 	const bool is_run = shape->numeric && count > 1 && last - first + 1 == count;
 	if (is_run && last + 1 == shape->count) {

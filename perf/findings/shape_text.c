@@ -306,6 +306,8 @@ static void print_state(const struct shape *shape, const struct shape_point *poi
 	const bool keeps_up =
 	    limit->resources == RESOURCE_BIT(RESOURCE_RATE) && limit->constant_rate;
 	char notes[FINDING_BYTES] = "";
+	if (*point->settings != '\0')
+		APPEND(notes, ", %s", point->settings);
 	if (limit->overloaded)
 		APPEND(notes, ", overloaded");
 	else if (keeps_up && load_varies && !brief && !isnan(limit->busy))

@@ -16,6 +16,9 @@
 /* Scenarios form a curve if they have at least this many different numbers of workers. */
 enum { SERIES_MIN = 3 };
 
+/* A ranking names the settings of its scenarios if it has at most this many of each. */
+enum { DESCRIBED_MAX = 4, SETTINGS_MAX = 2 };
+
 static const struct comparison_options defaults = { COMPARISON_DEFAULTS };
 
 struct shape *sweep_add(struct sweep *sweep, const struct shape *model)
@@ -59,7 +62,7 @@ static int add_curve(struct sweep *sweep, const struct run_set *results, const s
 		return ENOMEM;
 
 	char name[POINT_NAME_BYTES];
-	curve_name(results, curve->points[0], curve->across, name);
+	curve_name(results, curve->points[0]->scope, curve->points[0], curve->across, name);
 	point_name_join(results->scope_count > 1 ? curve->points[0]->scenario : "", name,
 	                shape->label);
 	sentence(shape->key, sizeof(shape->key), "%s",
@@ -134,6 +137,34 @@ static bool spans(const struct shape *series, const struct shape *all)
 	       all->lowest->figure.value * margin >= series->lowest->figure.value;
 }
 
+/* The names of scenarios need not say how these differ, so add their settings. */
+static void describe_scenarios(const struct run_set *results, struct shape *ranking)
+{
+	const factor_set keys = factor_rest(FACTOR_BIT(FACTOR_OTHER));
+	factor_set varying = 0;
+	size_t settings = 0;
+	if (results->count != ranking->count || ranking->count > DESCRIBED_MAX)
+		return;
+
+	for (enum factor factor = FACTOR_NONE + 1; factor < FACTORS; factor++) {
+		const struct run_set_point *value;
+		if ((keys & FACTOR_BIT(factor)) &&
+		    run_set_axis(results, &results->all, factor, &value, 1) > 1) {
+			varying |= FACTOR_BIT(factor);
+			settings++;
+		}
+	}
+	if (settings > SETTINGS_MAX)
+		return;
+
+	for (struct shape_point *at = ranking->points; at < ranking->points + ranking->count;
+	     at++) {
+		char text[POINT_NAME_BYTES];
+		curve_name(results, &results->all, at->point, varying, text);
+		sentence(at->settings, sizeof(at->settings), "%s", text);
+	}
+}
+
 int sweep_add_scenarios(struct sweep *sweep, const struct run_set *results,
                         const struct metric *metric, bool any)
 {
@@ -147,6 +178,7 @@ int sweep_add_scenarios(struct sweep *sweep, const struct run_set *results,
 			failure = shape_add(&all, results, point, point->scenario, 0);
 	}
 	shape_find(&all, results, &defaults, 1);
+	describe_scenarios(results, &all);
 	if (all.count == 1 && results->scope_count > 1)
 		sentence(all.label, sizeof(all.label), "%s", all.points->name);
 

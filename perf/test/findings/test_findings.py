@@ -198,6 +198,39 @@ def test_noise_is_neither_a_plateau_nor_a_peak():
         true(found == "rises" and "levels off" not in text and "peak" not in text, text)
 
 
+def test_a_small_last_step_is_not_denied():
+    for speeds in [1, 1.02, 1.03, 1.04, 1.12], [1, 1.5, 2, 2, 2.14]:
+        found, text = shape(speeds, noise=0.03)
+        true("rises as capacity grows" in text, text)
+
+
+def test_the_question_names_the_metric_of_the_answer():
+    Path(folder, "s.ini").write_text(f"[scenario s]\n{OPEN}rate = 100/s, 200/s\nconsume_time = 4 ms\n")
+    text = output("run", "--no-plots", "s.ini")
+    true(text.startswith("How does the item latency mean depend on rate?") and "Item latency mean " in text, text)
+
+
+def test_scenarios_are_quoted_with_the_setting_that_distinguishes_them():
+    Path(folder, "s.ini").write_text("[defaults]\nclock = virtual\nitems = 50\n[scenario a]\n[scenario b]\nrtt = 2 ms\n"
+                                     "consume_time = 1 ms\n")
+    text = output("run", "--no-plots", "s.ini")
+    true("with a (rtt = none, consume_time = 0" in text and "with b (rtt = 2 ms, consume_time = 1 ms)" in text, text)
+
+
+def test_the_figures_of_an_overload_name_their_point():
+    Path(folder, "s.ini").write_text("[scenario s]\nclock = virtual\nmode = open\nrate = 200/s, 1000/s\nconsume_time = 10 ms\n"
+                                     "duration = 5 s\n")
+    text = output("run", "--no-plots", "s.ini")
+    true(re.search(r"rate: only [^(]*\(6 of 6 runs\). These figures are from 200/s\.", text), text)
+
+
+def test_an_unchanged_answer_survives_a_failure_to_write():
+    place = plant("capacity = 1, 2\nitems = 2\nclock = virtual")
+    before = claims(place)
+    Path(folder, place, "answer.json.new").mkdir()
+    same(claims(place), before)
+
+
 def test_one_clear_step_is_not_called_a_rise_and_a_fall():
     def edit(row):
         if row["capacity"] == "4":  # the last point is too noisy to differ from either of the others
