@@ -9,6 +9,7 @@
 #include "chart_metric.h"
 #include "monitor/base/sentence.h"
 #include "perf/analysis/curve.h"
+#include "perf/analysis/point_figure.h"
 
 static int by_position(const void *left, const void *right)
 {
@@ -71,6 +72,16 @@ static bool measure(const struct chart_against *chart, const struct run_set_poin
 	if (chart->kind->measure != NULL)
 		return chart->kind->measure(chart->results, point, y);
 	*y = run_set_metric(chart->results, point, chart->page->metric);
+	if (chart->page->metric->quantile > 0) {
+		const struct point_figure figure = { .metric = chart->page->metric->name };
+		const struct point_value table = point_figure_value(chart->results, point, &figure);
+
+		/* A percentile of the operations of all runs has no error bar. */
+		if (table.pooled)
+			*y = (struct spread){ point->count, table.value, .bar_low = table.value,
+				              .bar_high = table.value,
+				              .ceiling.median = table.at_least ? INFINITY : 0 };
+	}
 	return y->count > 0;
 }
 

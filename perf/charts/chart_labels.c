@@ -332,9 +332,14 @@ static void tag_mark(struct tags *tags, const struct chart_mark *mark, unsigned 
 	struct tag tag = { mark->x, y->median, mark->line, .side = 0 };
 
 	print_value(figure, mark, tag.text);
-	if (limit->constant_rate && !isnan(point_limit_share(limit)) && figure->chart->lines == 1)
-		sentence(tag.more, sizeof(tag.more), "%.0f %% %s", 100 * point_limit_share(limit),
-		         isnan(limit->excess) ? "busy" : "demand");
+
+	const double percent = round(100 * point_limit_share(limit));
+	const bool is_demand = !isnan(limit->excess);
+
+	if (limit->constant_rate && !isnan(percent) && figure->chart->lines == 1)
+		sentence(tag.more, sizeof(tag.more), "%s%.0f %% %s",
+		         is_demand && percent <= 100 ? ">" : "", percent,
+		         is_demand ? "demand" : "busy");
 
 	const double bar = pixel_y(tags, y->bar_high, WIDE) - pixel_y(tags, y->bar_low, WIDE);
 

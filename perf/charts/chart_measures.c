@@ -31,7 +31,7 @@ static bool varies_rtt(const struct run_set *results, const struct run_set_point
 {
 	const struct run_set_scope *scope = point->scope;
 
-	if (!(scope->varying & FACTOR_BIT(FACTOR_RTT)) || !(point->throughput.median > 0))
+	if (!(scope->varying & FACTOR_BIT(FACTOR_RTT)))
 		return false;
 	for (size_t i = 0; i < scope->count; i++) {
 		const struct run_set_point *other = run_set_member(results, scope, i);
@@ -48,7 +48,7 @@ static bool measure_network(const struct run_set *results, const struct run_set_
 {
 	y[0] = chart_metric_positive(chart_metric_throughput(results, point));
 	y[1] = chart_metric_positive(chart_metric_mean(results, point));
-	return varies_rtt(results, point);
+	return point->throughput.median > 0 && varies_rtt(results, point);
 }
 
 /* The title relates the throughput at the longest rtt to that at the shortest, on the lines that
@@ -88,6 +88,18 @@ static void state_finding(const struct chart_against *chart)
 	chart_extremes_ratio(chart->page, subject, ratios, reference);
 }
 
+static void note_omitted(struct chart_against *chart)
+{
+	const struct run_set *results = chart->results;
+
+	chart->omitted = 0; /* it has counted the engines without a network too */
+	for (const struct run_set_point *at = results->points;
+	     at < results->points + results->count; at++)
+		chart->omitted +=
+		    at->count > 0 && !(at->throughput.median > 0) && varies_rtt(results, at);
+	chart_against_note_omitted(chart, "a throughput");
+}
+
 static void write_network(struct chart_against *chart)
 {
 	const struct chart_range rates = chart_against_range(chart, 0, 0);
@@ -98,6 +110,7 @@ static void write_network(struct chart_against *chart)
 	chart_page_log_axis(chart->page, "y1", rates.low, rates.high);
 	chart_page_text(chart->page, "y1_unit", "operations/s");
 	chart_page_time_ticks(chart->page, "y2", chart_against_range(chart, 1, 1), 1e6, false);
+	note_omitted(chart);
 	state_finding(chart);
 	write_chart(chart, "throughput", 1, "mean latency");
 }

@@ -39,7 +39,7 @@ const struct option_row verb_plot_options[] = {
 	  OPTION_WORDS("screen", "print", "paper"), .initial = "screen",
 	  .help =
 	      "screen (colour), print (greyscale), or paper (no title, and readable in a column "
-	      "of 8.5 cm; charts with several panels span two columns)" },
+	      "of 8.5 cm; some charts span two columns)" },
 	{ VERB_HELP_OPTION },
 	{ .help = "\nExit status: 0 charts drawn; 1 no chart could be drawn; 2 invalid command "
 	          "line.\n" },

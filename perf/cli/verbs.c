@@ -71,11 +71,11 @@ void verbs_usage(FILE *out)
 	      "  --version   print the version and how the program was built\n\n"
 	      "`performance_test help SUBCOMMAND` describes the options of a subcommand.\n\n"
 	      "Exit status: 0 success; 1 a run failed, nothing was measured, a comparison had\n"
-	      "too few runs, a file could not be read or written, or a chart could not be\n"
-	      "drawn; 2 invalid command line or scenario, and nothing was run; 3 an expectation\n"
-	      "was not met (run), a metric regressed (compare), or the machine is unsuitable\n"
-	      "(check); 4 with --strict: a comparison was undecided, or a check warned;\n"
-	      "130 interrupted by SIGINT; 143 interrupted by SIGTERM.\n",
+	      "too few runs, a file could not be read or written, or plot or report could not\n"
+	      "draw a chart; 2 invalid command line or scenario, and nothing was run; 3 an\n"
+	      "expectation was not met (run), a metric regressed (compare), or the machine is\n"
+	      "unsuitable (check); 4 with --strict: a comparison was undecided, or a check\n"
+	      "warned; 130 interrupted by SIGINT; 143 interrupted by SIGTERM.\n",
 	      out);
 }
 

@@ -79,10 +79,9 @@ void html_runs(const struct run_set *results, FILE *page)
 			                ? csv_read_cell(&results->table, row, headings[i].column)
 			                : name);
 	}
-	fprintf(page,
-	        "<details id=\"runs\"><summary>All %zu runs"
-	        "</summary>\n",
-	        results->table.rows);
+	fprintf(page, "<details id=\"runs\"><summary>%s %zu run%s</summary>\n",
+	        results->table.rows == 1 ? "The" : "All", results->table.rows,
+	        results->table.rows == 1 ? "" : "s");
 	html_folded_table(page, &table);
 	fputs("</details>\n", page);
 }

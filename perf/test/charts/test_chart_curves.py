@@ -25,6 +25,8 @@ SUITES = {
     "roles": "consume_time = 4 ms; duration = 300 ms; consumers = 1, 2, 8; "
              "[scenario b]; consume_time = 4 ms; duration = 300 ms; producers = 1, 2, 8",
     "hours": "mode = open; rate = 30/h; consume_time = 10 min; consumers = 4, 6; capacity = 1000; duration = 4 h; drain = 9 h",
+    "short": "consumers = 1, 2; consume_time = exp(10 ms); duration = 5 s; repetitions = 3",
+    "far": "consume_time = 4 ms; rtt = 1 ms, 2 ms, 100 ms; duration = 3 s",
     "long": "storage = server; items = 20; consume_time = 1 ms; consumers = 1 .. 40",
 }
 
@@ -196,13 +198,26 @@ def test_the_breakdown_keeps_the_components_of_the_latency():
 
 
 def test_y_draws_any_metric_or_column_and_nothing_else():
-    for name, column in ("item p50", "item_latency_p50_ns"), ("monitor_busy_ratio", "monitor_busy_ratio"):
+    for name, column in ("item_latency_mean_ns", "item_latency_mean_ns"), ("monitor_busy_ratio", "monitor_busy_ratio"):
         same(plot("pool", "--y", name), f"metric-{column}: {CHARTS}/metric-{column}.svg\n")
         drawn = sorted(float(row["value"]) for _, rows in blocks("metric-" + column) for row in rows)
         same(drawn, sorted(float(row[column]) for row in runs("pool")))
         true("consumers" in labels("metric-" + column), "the x axis")
     plot("pool", "--y", "item p50", "--x", "rtt", "--chart", "histogram")
     true("rtt" in labels("metric-item_latency_p50_ns") and (CHARTS / "histogram.svg").exists(), "--x or --chart is ignored")
+
+
+def test_y_draws_the_percentile_of_the_table():
+    plot("short", "--y", "item p99")  # no single run has enough items for it
+    table = csv.DictReader((results("short") / "table.csv").read_text().splitlines())
+    drawn = [row["value"] for _, rows in blocks("metric-item_latency_p99_ns") for row in rows]
+    for value, row in zip(drawn, table, strict=True):
+        near(value, 1000 * float(row["item_latency_p99_us"]), 0.001)
+
+
+def test_the_network_chart_counts_the_points_that_it_omits():
+    plot("far", "--chart", "network")
+    true("Not shown: 1 point without a throughput." in " ".join(labels("network")), labels("network"))
 
 
 def test_y_refuses_what_it_cannot_draw():
