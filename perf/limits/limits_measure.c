@@ -48,12 +48,14 @@ static void measure_server(struct meter *meter)
 
 static bool may_spin(const struct meter *meter)
 {
+	/* Contention for a fast lock uses CPU time too, and grows with the CPUs. */
+	const bool shares_lock = meter->factors->processes > meter->factors->monitors;
 	for (enum operation operation = 0; operation < OPERATIONS; operation++) {
 		const struct histogram *calls =
 		    &meter->result->latency[operation][OPERATION_SERVICE];
 		const bool is_short = operation != OPERATION_EXIT && calls->count > 0 &&
 		                      histogram_quantile(calls, 0.5) < SPINNING_CALL_MAX_NS;
-		if (is_short && (meter->engine->traits & ENGINE_LINKS))
+		if (is_short && ((meter->engine->traits & ENGINE_LINKS) || shares_lock))
 			return true;
 	}
 	return false;

@@ -55,6 +55,11 @@ def test_the_lock_of_another_engine():
     names(run("engine = local; workload = lock; processes = 4; hold = 20 ms"), "monitor")
 
 
+def test_contention_for_a_mutex_does_not_ask_for_more_cpus():
+    row = run("engine = local; workload = lock; processes = 4")
+    true("cpu" not in row["limited_by"].split("+"), row["limited_by"])
+
+
 def test_the_slow_get_of_an_external_engine():
     shutil.copy(TOY, f"{folder}/toy.py")
     write("slow.py", SLOW_GET)
