@@ -199,7 +199,7 @@ static void add_quotas(struct findings *findings)
 	if (points.count > 0)
 		findings_add(
 		    findings, FINDING_LIMIT,
-		    "A run of items gives each consumer an equal share, which no real queue does. "
+		    "A run of items gives each consumer an equal share, unlike a shared queue. "
 		    "That changes the result%s. To let free consumers take the next items, set a "
 		    "duration, or replay the jobs as a trace.",
 		    where(results, &points, text));

@@ -85,9 +85,12 @@ static void print_headline(const struct sweep *sweep, char text[FINDING_BYTES])
 	if (first == NULL)
 		return;
 
+	struct shape common = *first;
+	if (sweep->count > 1)
+		common.onset = NULL; /* the others may start their trend elsewhere */
 	sweep_print_metric(first->metric, text);
 	APPEND(text, " ");
-	print_change(first, other != NULL, text);
+	print_change(&common, other != NULL, text);
 	if (other != NULL) {
 		APPEND(text, ", but ");
 		print_change(other, true, text);

@@ -11,8 +11,8 @@
 /* A smaller share of futile entries is not worth a mention. */
 #define FUTILE_MIN 0.1
 
-/* Nor is a network that takes a smaller share of the monitor's time. */
-#define NETWORK_MIN 0.3
+/* Nor is a delay that takes a smaller share of the monitor's time. */
+#define DELAY_MIN 0.3
 
 bool limit_group_matches(const struct point_limit *a, const struct point_limit *b)
 {
@@ -39,6 +39,15 @@ bool limit_group_is_synced(const struct run_set_point *point)
 	return strcmp(run_set_setting(point, "journal"), "full") == 0;
 }
 
+/* The share of a monitor's time that passes if each operation delays it by ${delay_ns}. */
+static double share_of_handovers(const struct run_set *results, const struct run_set_point *point,
+                                 double delay_ns)
+{
+	const double monitors =
+	    fmax(point->factors[factor_of_key(keys_named("monitors"))].number, 1);
+	return delay_ns / 1e9 * run_set_column(results, point, "ops_per_second").median / monitors;
+}
+
 /* Whether round trips take much of a monitor's time. Each operation needs a handover, unless the
  * monitor is lent, and a client that polls has other delays. */
 static bool is_distant(const struct run_set *results, const struct run_set_point *point)
@@ -46,11 +55,15 @@ static bool is_distant(const struct run_set *results, const struct run_set_point
 	if (strcmp(run_set_setting(point, "engine"), "monitor") != 0 ||
 	    strcmp(run_set_setting(point, "lend"), "yes") == 0)
 		return false;
-	const double rtt_s = point->factors[factor_of_key(keys_named("rtt"))].number / 1e9;
-	const double monitors =
-	    fmax(point->factors[factor_of_key(keys_named("monitors"))].number, 1);
-	return rtt_s * run_set_column(results, point, "ops_per_second").median / monitors >=
-	       NETWORK_MIN;
+	return share_of_handovers(results, point, point->factors[FACTOR_RTT].number) >= DELAY_MIN;
+}
+
+/* Whether a monitor spends much of its time granted to a client that has not polled yet. That takes
+ * half an interval on average. */
+static bool is_polled(const struct run_set *results, const struct run_set_point *point)
+{
+	return share_of_handovers(results, point, point->factors[FACTOR_POLL].number / 2) >=
+	       DELAY_MIN;
 }
 
 void limit_group_add(struct limit_group *group, const struct run_set *results,
@@ -62,6 +75,7 @@ void limit_group_add(struct limit_group *group, const struct run_set *results,
 	}
 	group->calling += is_calling(results, point);
 	group->distant += is_distant(results, point);
+	group->polled += is_polled(results, point);
 	group->synced += limit_group_is_synced(point);
 	group->low = fmin(group->low, point_limit_share(&point->limit));
 	group->high = fmax(group->high, point_limit_share(&point->limit));
@@ -111,6 +125,8 @@ static void print_causes(const struct limit_group *group, char text[FINDING_BYTE
 		APPEND(text, ", mostly with calls rather than work");
 	if (has_monitor && group->distant == group->count)
 		APPEND(text, "; each handover takes a round trip");
+	if (has_monitor && group->polled == group->count)
+		APPEND(text, "; each handover waits for a poll");
 	if ((is_calling || has_monitor) && group->synced == group->count)
 		APPEND(text, "; each change waits for the journal's disk");
 	if (has_monitor && group->futile >= FUTILE_MIN)

@@ -9,7 +9,7 @@ struct limit_group {
 	size_t count;
 	/* The points at which the limiting workers spend most of their time in calls, at which the
 	 * network takes much of the monitor's time, and whose journal syncs each commit. */
-	size_t calling, distant, synced;
+	size_t calling, distant, polled, synced;
 	double low, high; /* of the utilisations */
 	double futile;    /* the highest share of futile entries into the monitors */
 };

@@ -305,6 +305,20 @@ static bool has_setback(const struct judge *judge)
 	return false;
 }
 
+/* The last of the later points that have not yet moved with the trend, or NULL. */
+static const struct shape_point *find_onset(const struct shape *shape)
+{
+	const struct shape_point *onset = NULL;
+	for (const struct shape_point *at = shape->first + 1; at < shape->last; at++) {
+		const double change = at->figure.value / shape->first->figure.value - 1;
+		const bool is_behind = (shape->rises ? change : -change) <= shape->threshold;
+		if (!is_behind || at->figure.at_least)
+			break;
+		onset = at;
+	}
+	return onset;
+}
+
 /* Find the shape of a numeric curve that changes. ${whole} compares its ends. */
 static void follow(const struct judge *judge, struct step whole)
 {
@@ -364,4 +378,8 @@ void shape_find(struct shape *shape, const struct run_set *results,
 		follow(&judge, compare(&ends, shape->first, shape->last));
 	else
 		rank(&judge);
+
+	/* Several curves are easier to read in one sentence, whatever their onsets. */
+	if (shape->kind == SHAPE_TREND && !shape->tentative && curves == 1)
+		shape->onset = find_onset(shape);
 }

@@ -54,7 +54,8 @@ struct shape {
 	bool apart;     /* the extremes differ significantly */
 	bool tentative; /* the runs suggest the change, but do not establish it */
 	const struct shape_point *first, *last, *lowest, *highest; /* of those with the metric */
-	const struct shape_point *turn; /* the start of a plateau, a peak or the best; or NULL */
+	const struct shape_point *turn;  /* the start of a plateau, a peak or the best; or NULL */
+	const struct shape_point *onset; /* the last point before a late trend starts; or NULL */
 	struct claim
 	    claim;        /* compares the extremes, in the curve's order; no metric if impossible */
 	double threshold; /* of changes that matter */

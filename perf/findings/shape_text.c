@@ -72,10 +72,14 @@ static void print_trend(const struct shape *shape, char text[FINDING_BYTES])
 {
 	const char *verb = shape->rises ? "rise" : "fall";
 	APPEND(text, shape->tentative ? "appears to %s" : "%ss", verb);
-	if (shape_counted(shape) != NULL)
+	if (shape->onset != NULL) {
+		APPEND(text, " beyond ");
+		shape_print_point(shape, shape->onset, text);
+	} else if (shape_counted(shape) != NULL) {
 		APPEND(text, " with more %s", shape_counted(shape));
-	else
+	} else {
 		APPEND(text, " as %s grows", shape->key);
+	}
 }
 
 static void print_ranking(const struct shape *shape, char text[FINDING_BYTES])
@@ -228,6 +232,7 @@ static struct quotes quote_curve(const struct shape *shape, bool brief)
 	quote(&quotes, shape->first);
 	quote(&quotes, shape->last);
 	quote(&quotes, shape->turn);
+	quote(&quotes, shape->onset);
 	if (shape->kind == SHAPE_UNEVEN || shape->kind == SHAPE_IRREGULAR) {
 		quote(&quotes, shape->lowest);
 		quote(&quotes, shape->highest);

@@ -179,6 +179,8 @@ def shape(speeds, **noise):
 def test_each_planted_shape_is_named_with_its_values():
     for speeds, name, words in [([1, 2, 4, 8, 16], "proportional", "grows in proportion to capacity: 10k ops/s"),
                                 ([1, 1.5, 2, 3, 4], "rises", "rises as capacity grows"),
+                                ([1, 1, 1, 2, 4], "rises", "rises beyond capacity = 4"),
+                                ([4, 4, 3, 2, 1], "falls", "falls beyond capacity = 2"),
                                 ([4, 3, 2, 1.5, 1], "falls", "falls as capacity grows"),
                                 ([1, 2, 3, 3, 3], "levels_off", "rises until capacity = 4, and then levels off"),
                                 ([3, 1, 1, 1, 1], "levels_off", "falls until capacity = 2, and then levels off"),
@@ -201,7 +203,7 @@ def test_noise_is_neither_a_plateau_nor_a_peak():
 def test_a_small_last_step_is_not_denied():
     for speeds in [1, 1.02, 1.03, 1.04, 1.12], [1, 1.5, 2, 2, 2.14]:
         found, text = shape(speeds, noise=0.03)
-        true("rises as capacity grows" in text, text)
+        true(found == "rises" and "until" not in text, text)
 
 
 def test_the_question_names_the_metric_of_the_answer():
