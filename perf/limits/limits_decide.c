@@ -319,13 +319,25 @@ static struct quality_advice advise(const struct limits_input *input,
 	return advice;
 }
 
+/* Whether the consumers cannot finish the arrivals within the window. The backlog of a burst may
+ * then be shrinking, but is still there at the end. */
+static bool brings_too_much_work(const struct factors *factors)
+{
+	const double work_ns = demand_arrivals(factors, 0, factors->duration_ns) *
+	                       demand_share(factors, ROLE_PRODUCER) *
+	                       demand_work(factors, ROLE_CONSUMER).mean_ns;
+	return factors->consumers > 0 &&
+	       work_ns > (double)factors->duration_ns * (double)factors->consumers;
+}
+
 static bool keeps_up(const struct limits_input *input, const struct budget *budget)
 {
 	if (input->factors->mode != MODE_OPEN || input->result->window.skipped > 0)
 		return false;
 	if (budget->load != BUDGET_NO_VERDICT)
 		return budget->load == BUDGET_SUSTAINED;
-	return !input->backlog_grows && !input->misses_rate;
+	return !input->backlog_grows && !input->misses_rate &&
+	       !brings_too_much_work(input->factors);
 }
 
 static void describe_rate(const struct limits_input *input, const struct limits_loads *loads,
