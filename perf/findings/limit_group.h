@@ -8,7 +8,7 @@ struct limit_group {
 	const struct point_limit *limit; /* of its first point; NULL while it is empty */
 	size_t count;
 	/* The points at which the limiting workers spend most of their time in calls, at which the
-	 * network takes much of the monitor's time, and whose journal syncs each commit. */
+	 * network or polls take much of the monitor's time, and whose journal syncs each commit. */
 	size_t calling, distant, polled, synced;
 	double low, high; /* of the utilisations */
 	double futile;    /* the highest share of futile entries into the monitors */

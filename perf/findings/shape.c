@@ -18,12 +18,15 @@
 /* The means of two distributions can differ by this share through rounding alone. */
 #define MEAN_ROUNDING 1e-6
 
+/* Two points are far apart if every run of one has this multiple of every run of the other. */
+#define FAR_APART 2
+
 enum trend { TREND_UNKNOWN, TREND_LEVEL, TREND_UP, TREND_DOWN };
 
 struct step {
 	enum trend trend;
 	bool established; /* otherwise, the runs only suggest it */
-	bool moves;       /* its estimate exceeds the threshold, and its interval excludes 0 */
+	bool differs;     /* it is no change that matters, but its interval excludes 0 */
 };
 
 struct judge {
@@ -91,7 +94,8 @@ const char *shape_word(const struct shape *shape)
 	return word == NULL || shape->tentative ? "unclear" : word;
 }
 
-/* A change is suggested if its interval, or without one its estimate, lies beyond the threshold. */
+/* A change is suggested if its interval, or without one its estimate, lies beyond the threshold,
+ * or if the runs are far apart. One idle run can make the interval of a latency useless. */
 static struct step step_of(const struct comparison_row *row, const struct shape_point *from,
                            const struct shape_point *to, double threshold)
 {
@@ -99,8 +103,9 @@ static struct step step_of(const struct comparison_row *row, const struct shape_
 	const bool up = to->figure.value > from->figure.value;
 	const bool from_zero = evidence->base_median == 0 && evidence->new_median > 0;
 	const bool agrees = from_zero ? up : up == (evidence->change > 0);
+	const bool differs = evidence->low > 0 || evidence->high < 0;
 	if (row->verdict == VERDICT_EQUIVALENT)
-		return (struct step){ TREND_LEVEL, .established = true };
+		return (struct step){ TREND_LEVEL, .established = true, .differs = differs };
 	if (!agrees) /* the table pools percentiles, and the comparison does not */
 		return (struct step){ TREND_UNKNOWN, .established = false };
 	if (effect_is_clear(row))
@@ -108,12 +113,14 @@ static struct step step_of(const struct comparison_row *row, const struct shape_
 
 	const double low = isnan(evidence->low) ? evidence->change : evidence->low;
 	const double high = isnan(evidence->high) ? evidence->change : evidence->high;
-	if ((low > threshold || from_zero) && !from->figure.at_least)
+	const struct spread *runs = row->spreads;
+	const bool far_above = runs[1].low > FAR_APART * runs[0].high;
+	const bool far_below = runs[0].low > FAR_APART * runs[1].high;
+	if ((low > threshold || from_zero || far_above) && !from->figure.at_least)
 		return (struct step){ TREND_UP, .established = false };
-	if (high < -threshold && !to->figure.at_least)
+	if ((high < -threshold || far_below) && !to->figure.at_least)
 		return (struct step){ TREND_DOWN, .established = false };
-	return (struct step){ TREND_UNKNOWN, .moves = fabs(evidence->change) > threshold &&
-		                                      (low > 0 || high < 0) };
+	return (struct step){ TREND_UNKNOWN, .differs = differs };
 }
 
 static struct step compare(const struct judge *judge, const struct shape_point *from,
@@ -196,6 +203,7 @@ static void rank(const struct judge *judge)
 			continue;
 		const struct step step = compare(judge, shape->turn, at);
 		at->leads = !is_change(step);
+		shape->has_minor_change |= at->leads && step.differs;
 		shape->tentative |= is_change(step) && !step.established;
 	}
 }
@@ -240,7 +248,8 @@ static enum trend judge_tail(const struct judge *judge, const struct shape_point
 		if (isnan(at->figure.value))
 			continue;
 		const struct step step = compare(judge, start, at);
-		if (is_change(step) || step.moves)
+		const double change = at->figure.value / start->figure.value - 1;
+		if (is_change(step) || (step.differs && fabs(change) > shape->threshold))
 			return TREND_UP;
 		if (step.trend == TREND_UNKNOWN)
 			trend = TREND_UNKNOWN;
@@ -378,6 +387,11 @@ void shape_find(struct shape *shape, const struct run_set *results,
 		follow(&judge, compare(&ends, shape->first, shape->last));
 	else
 		rank(&judge);
+
+	for (const struct shape_point *at = shape->last;
+	     shape->kind == SHAPE_FADING && at > shape->turn; at--)
+		shape->has_minor_change |=
+		    !isnan(at->figure.value) && compare(&judge, shape->turn, at).differs;
 
 	/* Several curves are easier to read in one sentence, whatever their onsets. */
 	if (shape->kind == SHAPE_TREND && !shape->tentative && curves == 1)

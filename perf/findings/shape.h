@@ -50,9 +50,10 @@ struct shape {
 
 	/* shape_find() sets these. */
 	enum shape_kind kind;
-	bool rises;     /* at its start */
-	bool apart;     /* the extremes differ significantly */
-	bool tentative; /* the runs suggest the change, but do not establish it */
+	bool rises;            /* at its start */
+	bool apart;            /* the extremes differ significantly */
+	bool has_minor_change; /* within a tie, or beyond the turn of SHAPE_FADING */
+	bool tentative;        /* the runs suggest the change, but do not establish it */
 	const struct shape_point *first, *last, *lowest, *highest; /* of those with the metric */
 	const struct shape_point *turn;  /* the start of a plateau, a peak or the best; or NULL */
 	const struct shape_point *onset; /* the last point before a late trend starts; or NULL */

@@ -82,6 +82,13 @@ static void print_trend(const struct shape *shape, char text[FINDING_BYTES])
 	}
 }
 
+/* Do not deny a small change that the runs show. */
+static void print_threshold(const struct shape *shape, char text[FINDING_BYTES])
+{
+	if (shape->has_minor_change)
+		APPEND(text, " of more than %g %%", 100 * shape->threshold);
+}
+
 static void print_ranking(const struct shape *shape, char text[FINDING_BYTES])
 {
 	const bool more = shape->metric->better == METRIC_MORE;
@@ -102,8 +109,11 @@ static void print_ranking(const struct shape *shape, char text[FINDING_BYTES])
 		if (at->leads && at != shape->turn)
 			APPEND(text, "%s%s", --leaders > 1 ? ", " : " or ", at->name);
 	}
-	if (is_tie)
-		APPEND(text, " (no clear difference)");
+	if (is_tie) {
+		APPEND(text, " (no clear difference");
+		print_threshold(shape, text);
+		APPEND(text, ")");
+	}
 	if (shape->tentative && shape->apart)
 		APPEND(text, ", and is clearly %s with %s", more ? "lower" : "higher",
 		       (more ? shape->lowest : shape->highest)->name);
@@ -174,8 +184,13 @@ void shape_print_change(const struct shape *shape, char text[FINDING_BYTES])
 	case SHAPE_FADING:
 		APPEND(text, "%s until ", shape->rises ? "rises" : "falls");
 		shape_print_point(shape, shape->turn, text);
-		APPEND(text, shape->kind == SHAPE_PLATEAU ? ", and then levels off"
-		                                          : ", with no clear change beyond");
+		if (shape->kind == SHAPE_PLATEAU) {
+			APPEND(text, ", and then levels off");
+			break;
+		}
+		APPEND(text, ", with no clear change");
+		print_threshold(shape, text);
+		APPEND(text, " beyond");
 		break;
 	case SHAPE_TURNS:
 		APPEND(text, "%s ", turns[shape->tentative][shape->rises]);

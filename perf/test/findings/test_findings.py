@@ -206,6 +206,28 @@ def test_a_small_last_step_is_not_denied():
         true(found == "rises" and "until" not in text, text)
 
 
+def test_a_small_certain_difference_is_not_denied():
+    keys = "engine = monitor, sysv, local\nitems = 2"
+    text = lead(plant(keys, lambda row: {"monitor": 1, "sysv": 0.97, "local": 0.5}[row["engine"]], noise=0.003))
+    true("monitor or sysv (no clear difference of more than 5 %)" in text, text)
+
+
+def test_one_extreme_run_does_not_hide_a_large_change():
+    def speed(row):
+        return 1000 if row["capacity"] == "2" else next(slow)
+    slow = iter([1, 1e-6, 2])
+    text = lead(plant("capacity = 1, 2\nitems = 2\nclock = virtual", speed, runs=3))
+    true("appears to rise as capacity grows" in text, text)
+
+
+def test_a_burst_that_outlasts_the_window_does_not_keep_up():
+    Path(folder, "s.ini").write_text("[scenario s]\nclock = virtual\nmode = open\nstorage = server\ncapacity = 2000\n"
+                                     "rate_profile = 10/s for 6 s then 100/s for 6 s then 10/s\nconsume_time = 200 ms\n"
+                                     "consumers = 4, 8\nduration = 48 s\ndrain = 1 min\n")
+    text = output("run", "--no-plots", "s.ini")
+    true("With 4 consumers, the limit is the consumers" in text and "keeps up" not in text, text)
+
+
 def test_the_question_names_the_metric_of_the_answer():
     Path(folder, "s.ini").write_text(f"[scenario s]\n{OPEN}rate = 100/s, 200/s\nconsume_time = 4 ms\n")
     text = output("run", "--no-plots", "s.ini")
