@@ -355,6 +355,17 @@ static void end_list(struct drawing *drawing)
 	drawing->listing = false;
 }
 
+/* Remove what a full disk has left of a chart. An export has not touched the other pictures. */
+static void remove_partial(const struct drawing *drawing, const char *name)
+{
+	static const char *const exported[] = { "pdf", "words", "gp", "dat" };
+
+	if (!is_export(drawing))
+		chart_files_remove(drawing->folder, name);
+	for (size_t i = 0; i < sizeof(exported) / sizeof(*exported); i++)
+		chart_files_remove_one(drawing->folder, name, exported[i]);
+}
+
 /* Say why a chart could not be drawn, on a line of its own. */
 static void report_failure(struct drawing *drawing, const char *name, const char *why)
 {
@@ -363,7 +374,7 @@ static void report_failure(struct drawing *drawing, const char *name, const char
 	end_list(drawing);
 	if (drawing->full) {
 		fprintf(drawing->report, "%s: %s: %s\n", name, drawing->folder, strerror(ENOSPC));
-		chart_files_remove(drawing->folder, name);
+		remove_partial(drawing, name);
 	} else {
 		fprintf(drawing->report, "%s: %s\n", name, why);
 	}
@@ -433,7 +444,7 @@ static void finish_job(struct drawing *drawing, const struct job *job)
 	    job->made == 1 && chart_gnuplot_finish(job->gnuplot, said, sizeof(said)) != 0;
 
 	if (drawing->full) {
-		chart_files_remove(drawing->folder, job->name);
+		remove_partial(drawing, job->name);
 	} else if (job->made == 0) {
 		leave_out(drawing, &job->page);
 	} else if (job->made < 0) {

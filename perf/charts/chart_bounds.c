@@ -62,10 +62,14 @@ static bool estimate(const struct chart_against *chart, struct chart_bound *boun
 		const double rate = chart->marks[i].y[0].median / workers;
 		const double useful = useful_share(chart->results, point, bound->resource);
 
+		/* That share is a mean over the runs, so divide their mean rate by it. */
+		const double mean = run_set_sum(chart->results, point, "ops_per_second") /
+		                    (double)point->count / workers;
+
 		reached = fmax(reached, rate);
 		if ((point->limit.resources & RESOURCE_BIT(bound->resource)) &&
 		    useful >= useful_min)
-			chart_range_add(&estimates, rate / useful);
+			chart_range_add(&estimates, mean / useful);
 	}
 
 	bound->first = bound->last = estimates.high;

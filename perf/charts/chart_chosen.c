@@ -109,6 +109,7 @@ static void write_chart(struct chart_against *chart)
 	if (curves.unit == CHART_NUMBER && *column_units[column->unit].name)
 		sentence_append(quantity, sizeof(quantity), " [%s]",
 		                column_units[column->unit].name);
+	chart_page_feature(chart->page, "percentile", metric->quantile > 0);
 	chart_curves_write(chart, &curves);
 
 	for (size_t line = 0; line < chart->lines; line++) {

@@ -261,13 +261,13 @@ static void cover(struct timeline *chart, const struct chart_panel *panel)
 		if (strcmp(chart_rows_cell(panel, i, "phase"), "measured") == 0)
 			measured_end_s = fmax(measured_end_s, end_s);
 	}
-	chart_page_element(chart->page, "measured_end", panel->number, measured_end_s);
 
 	/* In a run with faults, the workers stop one by one after the duration. */
 	const double duration_s =
 	    panel->point->factors[factor_of_key(keys_named("duration"))].number / 1e9;
 	const double end_s = duration_s > 0 ? fmin(duration_s, measured_end_s) : measured_end_s;
 
+	chart_page_element(chart->page, "measured_end", panel->number, end_s);
 	chart->windows[panel->number - 1] =
 	    (struct window){ .end_s = end_s, .lowest_per_s = INFINITY, .longest_ns = NAN };
 }

@@ -129,6 +129,18 @@ def test_a_bound_is_what_the_settings_allow():
     same(len(blocks("throughput")), 1)
 
 
+def test_a_stalled_run_does_not_raise_a_bound():
+    rows = [row | {"run_id": f"{row['run_id']}-{i}", "repetition": i + 1,
+                   **{name: float(row[name]) * share for name in ("ops_per_second", "consumer_work_ratio")}}
+            for i, share in enumerate((1, 1, 0.6)) for row in runs("wide")]
+    with open(f"{folder}/stalled.csv", "w", newline="") as file:
+        writer = csv.DictWriter(file, rows[0])
+        writer.writeheader()
+        writer.writerows(rows)
+    succeed("plot", "--format", "svg", "--chart", "throughput", "-o", CHARTS, f"{folder}/stalled.csv")
+    near(values("throughput", "bound_first")[0], 2 / 0.05)
+
+
 def test_the_label_of_a_bound_is_beside_it():
     plot("capacity", "--chart", "throughput")
     svg = (CHARTS / "throughput.svg").read_text("utf-8")

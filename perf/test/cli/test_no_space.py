@@ -108,5 +108,15 @@ def test_charts_report_a_full_disk_once():
             program.ends(1, f"{disk}/report.html: cannot be written: {FULL}")
 
 
+def test_a_failed_export_keeps_the_other_pictures():
+    results = f"{ROOT}/perf/test/corpus/csv/original"
+    with small("1m") as disk:
+        plot = ("performance_test", "plot", "--chart", "throughput", "-o", disk + "/charts", results)
+        Program(*plot).ends(0)
+        fill(disk, 0)
+        Program(*plot, "--format", "pdf").ends(1, FULL)
+        assert all(os.path.getsize(f"{disk}/charts/throughput.{ending}") for ending in ("svg", "png"))
+
+
 if __name__ == "__main__":
     main(no_program_left, setup=need_namespaces)
