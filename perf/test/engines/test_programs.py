@@ -127,7 +127,7 @@ def test_the_kill_of_another_worker_does_not_excuse_an_exit():
 
 
 def test_a_caller_that_faults_would_miss_is_refused():
-    write("s/remote.sh", 'echo "$DMONITOR_ENGINE_SOCKET" >fifo; sleep 99')
+    write("s/remote.sh", '(echo "$DMONITOR_ENGINE_SOCKET" >fifo); sleep 99')  # the second writer may get SIGPIPE
     os.mkfifo(f"{folder}/s/fifo")
     service = f"read -r path <fifo; DMONITOR_ENGINE_NAME=q DMONITOR_ENGINE_SOCKET=$path exec {COMMAND} producer"
     with subprocess.Popen(["sh", "-c", service], cwd=f"{folder}/s"):
