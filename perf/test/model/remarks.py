@@ -57,7 +57,8 @@ def quoted_settings(s, text):
         if none:
             chance = (1 - s.trace_volume) ** rows if s.trace else math.exp(-expected)
             yield "the percentage of empty runs", float(none), 100 * chance, rounding(none)
-    for length, window in re.findall(rf"lasts ({TIME})[^:]* duration is ({TIME}) in scenario {s.name}\b", text):
+    cut = rf"lasts ({TIME})(?: before its last step)?, but duration is ({TIME}) in scenario {s.name}\b"
+    for length, window in re.findall(cut, text):
         yield "the profile's length", seconds(length), sum(step.length for step in s.rate_profile if step.length < math.inf), 0
         yield "the duration", seconds(window), s.window, 0
     for count, span, work in re.findall(rf"\b{s.name}.csv: (\d+) rows over ({TIME})(?:, mean work ({TIME}))?", text):
