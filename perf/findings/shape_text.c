@@ -21,6 +21,9 @@ enum { RATES_MAX = 4, LATENCIES_MAX = 5, RANKS_MAX = 6, QUOTED_MAX = 8, LEADERS_
  * by more than this share. */
 #define RATIO_ROUNDING 0.02
 
+/* A smaller change hardly shows in figures of three digits. */
+#define CHANGE_MIN 0.01
+
 /* The keys that count things. Scenarios that form a curve count workers. */
 static const struct noun {
 	const char *key, *subject, *one, *several;
@@ -127,6 +130,20 @@ static bool has_small_change(const struct shape *shape)
 	       (claim->low > 1 || claim->high < 1);
 }
 
+static void print_flat(const struct shape *shape, char text[FINDING_BYTES])
+{
+	const double change = shape->claim.ratio - 1;
+	if (has_small_change(shape) && fabs(change) >= CHANGE_MIN) {
+		APPEND(text, "changes by only %.1f %% with ", 100 * fabs(change));
+		print_subject(shape, text);
+		return;
+	}
+
+	APPEND(text, "does not depend on ");
+	print_subject(shape, text);
+	APPEND(text, " (within %g %%)", 100 * shape->threshold);
+}
+
 /* Scenarios that add workers ask whether those help. */
 static bool shows_no_gain(const struct shape *shape)
 {
@@ -151,9 +168,7 @@ void shape_print_change(const struct shape *shape, char text[FINDING_BYTES])
 
 	switch (shape->kind) {
 	case SHAPE_FLAT:
-		APPEND(text, "does not depend on ");
-		print_subject(shape, text);
-		APPEND(text, " (within %g %%)", 100 * shape->threshold);
+		print_flat(shape, text);
 		break;
 	case SHAPE_UNCLEAR:
 		APPEND(text, "does not clearly depend on ");

@@ -187,6 +187,7 @@ def test_each_planted_shape_is_named_with_its_values():
                                 ([1, 3, 2, 2, 2], "peaks", "peaks at capacity = 2"),
                                 ([3, 2, 1, 2, 2], "dips", "is lowest at capacity = 4"),
                                 ([1, 3, 2, 3, 4], "irregular", "rises and falls with capacity"),
+                                ([1, 1, 1.03], "flat", "changes by only 3."),
                                 ([1, 1, 1, 1, 1], "flat", "does not depend on capacity (within 5 %)")]:
         found, text = shape(speeds)
         true(found == name and words in text, f"{speeds}: {found}: {text}")
