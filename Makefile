@@ -314,7 +314,7 @@ install-dmonitor: $(B)/man/dmonitor.1 install-directories
 	$(call install_programs,dmonitor.1)
 	install -D -m 644 monitor/operator/dmonitor.completion '$(INSTALLED)/share/bash-completion/completions/dmonitor'
 
-HELPERS := $(B)/echo_server $(B)/simulator $(ENGINES:%=$(B)/engines/%.so) $(wildcard perf/engines/servers/*.py)
+HELPERS := $(B)/echo_server $(B)/simulator $(ENGINES:%=$(B)/engines/%.so) $(wildcard perf/engines/servers/*.py perf/engines/servers/*.sh)
 install-performance_test: $(B)/man/performance_test.1 $(B)/man/producer_consumer.1 $(HELPERS) install-directories
 	$(call install_programs,performance_test.1 producer_consumer.1)
 	install -m 755 $(HELPERS) '$(INSTALLED)/$(ENGINEDIR)'
@@ -372,7 +372,7 @@ uninstall-python: ## remove the Python package
 
 uninstall: ## remove the files that make install installed
 	rm -f $(patsubst %,'$(INSTALLED)'/%,bin/monitor_server bin/monitor_check bin/dmonitor bin/producer_consumer bin/performance_test \
-		$(addprefix $(ENGINEDIR)/,echo_server simulator $(notdir $(wildcard perf/engines/servers/*.py)) $(OTHERS:=.so) journal_etcd.so) \
+		$(addprefix $(ENGINEDIR)/,echo_server simulator $(notdir $(wildcard perf/engines/servers/*.py perf/engines/servers/*.sh)) $(OTHERS:=.so) journal_etcd.so) \
 		$(addprefix include/,$(notdir $(HEADERS))) $(LIBDIR)/libdmonitor.* $(LIBDIR)/pkgconfig/dmonitor.pc \
 		$(foreach page,$(PROGRAM_PAGES),share/man/man$(patsubst .%,%,$(suffix $(page)))/$(notdir $(page))) \
 		$(addprefix share/man/man3/,$(notdir $(LIBRARY_PAGES)) dmonitor_* DMONITOR_* bounded_buffer_*))

@@ -3,7 +3,7 @@
 load "style.gp"
 
 title = "Comparison"
-question = "Change of each metric from the baseline to the new results".(shows("regressed") ? ": regressions first, then by size" : ", largest first")
+question = "Change of each metric from ".old_name." to ".new_name.(shows("regressed") ? ": regressions first, then by size" : ", largest first")
 bars = "Marker: ".(by_key ne "" ? "estimate of the ratio" : "estimate of the change").". Error bar: its ".(sequential ? "sequential" : "95 %")." confidence interval." \
 	.(beyond ? by_key ne "" ? " Arrow: the interval has no upper bound." : sprintf(" Arrow: the interval extends beyond %g %%.", beyond) : "") \
 	.(threshold > 0 ? sprintf(" Grey band: changes below the threshold of %g %%.", threshold) : "")." ".both \

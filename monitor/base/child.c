@@ -40,6 +40,8 @@ pid_t child_start(const struct child_program *program, int input, int output, in
 		return child;
 	if (program->prepare != NULL)
 		program->prepare();
+	for (char *const *at = program->variables; at != NULL && *at != NULL; at++)
+		(void)putenv(*at);
 	/* exec does not modify the arguments, although its prototype lacks the const. */
 	memcpy(&argv, &program->arguments, sizeof(argv));
 	/* Use execvp() only to search PATH: it would run a file of unknown format in a shell. */

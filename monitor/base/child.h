@@ -18,6 +18,8 @@ struct child_program {
 	int death_signal;      /* sent when the parent exits; 0: SIGKILL */
 	void (*prepare)(void); /* called in the child before exec; may be NULL */
 	const char *directory; /* NULL: the parent's working directory */
+	/* Environment variables to add, as NAME=VALUE, up to a NULL. May be NULL. */
+	char *const *variables;
 };
 
 /* As fork(2), but the child gets ${death_signal} (0: SIGKILL) when the calling thread exits. */

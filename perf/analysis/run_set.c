@@ -130,6 +130,14 @@ static int measure(const struct run_set *set, struct run_set_point *point,
 	return failure;
 }
 
+static void read_versions(struct run_set *set)
+{
+	char path[PATH_MAX];
+	set->manifest = manifest_load(run_set_beside(set, MANIFEST_NAME, path));
+	for (size_t i = 0; i < set->count; i++)
+		set->points[i].versions = manifest_point_versions(set->manifest, set->points[i].id);
+}
+
 static int read_runs(const char *table, bool with_suspect, bool measured, struct run_set *set,
                      char error[RUN_SET_ERROR_BYTES])
 {
@@ -147,6 +155,8 @@ static int read_runs(const char *table, bool with_suspect, bool measured, struct
 	failure = ceilings_read(&set->table, set->folder, &set->ceilings);
 	if (failure == 0)
 		failure = run_set_gather(set, with_suspect);
+	if (failure == 0 && run_set_is_against(set))
+		read_versions(set);
 	if (failure == 0)
 		failure = run_set_plan(set);
 	if (failure == 0 && measured)
@@ -226,6 +236,7 @@ void run_set_free(struct run_set *set)
 	run_set_keys_free(set);
 	matrix_free(&set->matrix);
 	suite_free(&set->plan);
+	manifest_free(&set->manifest);
 	ceilings_free(&set->ceilings);
 	csv_read_free(&set->table);
 	*set = (struct run_set){ .path = NULL };

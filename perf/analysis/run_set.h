@@ -16,6 +16,7 @@
 #include "ceilings.h"
 #include "factor.h"
 #include "perf/results/file_names.h"
+#include "perf/results/manifest_versions.h"
 #include "metrics.h"
 #include "point_limit.h"
 #include "pooled.h"
@@ -65,6 +66,7 @@ struct run_set_point {
 	const char *suite, *scenario;
 	const char *machine, *schema, *server, *engine_version;
 	const char *pairing, *pairing_reason; /* see results/pairing.h */
+	struct point_versions versions;
 	const char *mixed; /* a column that ought to be alike in all its runs and is not, or NULL */
 	/* If it ran on several machines: a hash of which one did each repetition. Otherwise 0. */
 	uint64_t machines;
@@ -123,7 +125,8 @@ struct run_set {
 	struct run_set_run *run; /* by row */
 	size_t runs, runs_ok;    /* as of points */
 	struct csv_index by_point, by_run_id;
-	struct suite *plan; /* resolved.ini, if it is there */
+	struct manifest *manifest; /* only of `run --against`, and if it is there */
+	struct suite *plan;        /* resolved.ini, if it is there */
 	struct matrix *matrix;
 	bool is_shard; /* one of several; the matrix then has only the points with runs */
 	char plan_error[SUITE_ERROR_BYTES]; /* why an existing resolved.ini is unusable, or "" */

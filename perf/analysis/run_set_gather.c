@@ -78,6 +78,12 @@ static const char *worse_audit(const char *a, const char *b)
 	return b;
 }
 
+static enum pairing_method method_of(const struct csv_table *table, size_t row)
+{
+	return pairing_method_of(csv_read_cell(table, row, "pairing"),
+	                         csv_read_cell(table, row, "pairing_reason"));
+}
+
 static void count_run(struct run_set *set, bool with_suspect, const size_t *rows, size_t count,
                       size_t row, struct run_set_point *point)
 {
@@ -86,7 +92,7 @@ static void count_run(struct run_set *set, bool with_suspect, const size_t *rows
 	const char *status = csv_read_cell(table, row, "status");
 	const char *audit = csv_read_cell(table, row, "audit");
 	run->good = set->legacy || (strcmp(status, "ok") == 0 && strcmp(audit, "violated") != 0);
-	const bool other_method = strcmp(csv_read_cell(table, row, "pairing"), point->pairing) != 0;
+	const bool other_method = method_of(table, row) != method_of(table, point->first);
 	run->good &= !other_method;
 	run->superseded = other_method || (!run->good && superseded(table, rows, count, row));
 	if (run->superseded)
@@ -115,16 +121,15 @@ static int by_repetition(const void *left, const void *right, void *table)
 	return difference < 0 ? -1 : difference > 0 ? 1 : (a > b) - (a < b);
 }
 
-/* The row that describes a point. If `run --against` has changed to whole runs, only those count.
- */
+/* The row that describes a point: the first one of its last method. */
 static size_t find_first(const struct csv_table *table, const size_t *rows, size_t count)
 {
-	const int pairing = csv_read_column(table, "pairing");
-	for (size_t i = 0; i < count; i++) {
-		if (strcmp(csv_read_text(table, rows[i], pairing), PAIRING_WHOLE) == 0)
-			return rows[i];
+	size_t first = rows[0];
+	for (size_t i = 1; i < count; i++) {
+		if (method_of(table, rows[i]) > method_of(table, first))
+			first = rows[i];
 	}
-	return rows[0];
+	return first;
 }
 
 /* Build ${point} from ${count} rows. Moves the usable runs to the front of ${rows}. */

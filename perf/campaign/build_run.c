@@ -28,6 +28,9 @@
 #include "perf/scenario/trace_rules.h"
 #include "perf/scenario/traits.h"
 #include "monitor/base/spin.h"
+#include "perf/engines/external/loaded_code.h"
+#include "perf/run/timeshare.h"
+#include "perf/versions/engine_code.h"
 #include "run_folder.h"
 
 #define PROGRAM_NAME  "performance_test"
@@ -38,7 +41,7 @@
 /* How often the harness looks up while the child works. */
 #define LOOK_MS 100
 
-enum { ARGUMENTS_MAX = 11 };
+enum { ARGUMENTS_MAX = 11, VARIABLES_MAX = 5 + ENGINE_CODE_VARIABLES };
 
 int build_run_find(const char *path, char **program)
 {
@@ -95,7 +98,8 @@ static bool is_worth_saying(const struct key *key, const struct key_value *value
 	return true;
 }
 
-void build_run_print(const char *suite, const struct point *point, int64_t seed, FILE *out)
+void build_run_print(const char *suite, const struct point *point, const struct declaration *engine,
+                     int64_t seed, FILE *out)
 {
 	const char *timeout = keys_find(KEY_OF_SCENARIO, "timeout")->name;
 	const char *interval = keys_find(KEY_OF_SCENARIO, "interval")->name;
@@ -108,7 +112,8 @@ void build_run_print(const char *suite, const struct point *point, int64_t seed,
 	if (keys_is_name(suite)) /* an older build refuses others */
 		fprintf(out, "name = %s\n", suite);
 	fprintf(out, "seed = %" PRId64 "\nrepetitions = 1\n", seed);
-	suite_print_engine(point->factors.engine, out);
+	if (engine != NULL)
+		suite_print_engine(engine, out);
 	fprintf(out, "\n[scenario %s]\n", point->scenario->name);
 	for (size_t i = 0; i < count; i++) {
 		struct key_value value;
@@ -134,7 +139,7 @@ static int write_scenario(const struct build_run_request *request, const char *p
 	FILE *out = fopen(path, "wxe");
 	if (out == NULL)
 		return errno;
-	build_run_print(request->suite, request->point, request->seed, out);
+	build_run_print(request->suite, request->point, request->engine, request->seed, out);
 	return files_close(out);
 }
 
@@ -145,13 +150,36 @@ static void leave_process_group(void)
 	interrupt_release();
 }
 
-static void prepare_for_turns(void)
+/* Fill the zeroed ${variables}, which the caller frees, for the child. Errors: ENOMEM. */
+static int list_variables(const struct build_run_request *request, char *variables[VARIABLES_MAX])
 {
-	leave_process_group();
-	setenv(DMONITOR_SPIN_TURNS_VARIABLE, "1", 1);
+	char folder[PATH_MAX], code[PATH_MAX] = "";
+	if (request->lists_code && realpath(request->folder, folder) != NULL)
+		files_path(folder, BUILD_RUN_CODE_NAME, code);
+	const bool turns = request->role == SIDE_FIRST || request->role == SIDE_SECOND;
+	const struct {
+		const char *name, *value;
+		bool applies;
+	} settings[] = { { DMONITOR_SPIN_TURNS_VARIABLE, "1", turns },
+		         { TURN_WAITERS_VARIABLE, "1", request->ignores_waiters },
+		         { "PYTHONDONTWRITEBYTECODE", "1", request->leaves_no_cache },
+		         { LOADED_CODE_VARIABLE, code, request->lists_code } };
+
+	for (size_t i = 0; i < sizeof(settings) / sizeof(*settings); i++) {
+		char *variable;
+		if (!settings[i].applies)
+			continue;
+		if (asprintf(&variable, "%s=%s", settings[i].name, settings[i].value) < 0)
+			return ENOMEM;
+		*variables++ = variable;
+	}
+	if (request->engine == NULL || *request->engine->path == '\0')
+		return 0;
+	return engine_code_variables(request->engine, variables);
 }
 
-static int start(const struct build_run_request *request, int input, pid_t *child)
+static int start(const struct build_run_request *request, char *const *variables, int input,
+                 pid_t *child)
 {
 	char scenario[PATH_MAX], output[PATH_MAX];
 	const char *arguments[ARGUMENTS_MAX] = { request->program, "run",       scenario, "-o",
@@ -167,10 +195,8 @@ static int start(const struct build_run_request *request, int input, pid_t *chil
 		arguments[count++] = "--side";
 		arguments[count] = side_roles[request->role];
 	}
-	const bool turns = request->role == SIDE_FIRST || request->role == SIDE_SECOND;
-	const struct child_program program = { arguments, SIGTERM,
-		                               .prepare = turns ? prepare_for_turns
-		                                                : leave_process_group };
+	const struct child_program program = { arguments, SIGTERM, .prepare = leave_process_group,
+		                               .variables = variables };
 	int fd = open(output, O_WRONLY | O_CREAT | O_CLOEXEC, 0666);
 	if (fd < 0)
 		return errno;
@@ -292,12 +318,17 @@ static void read_end(const struct build_run_request *request, int wait_status, c
 
 pid_t build_run_start(const struct build_run_request *request, int input, struct run_result *result)
 {
-	char scenario[PATH_MAX];
+	char scenario[PATH_MAX], *variables[VARIABLES_MAX] = { NULL };
 	pid_t child = -1;
 	run_result_init(result);
 	int failure = write_scenario(request, files_path(request->folder, SCENARIO_NAME, scenario));
 	if (failure == 0)
-		failure = start(request, input, &child);
+		failure = list_variables(request, variables);
+	if (failure == 0)
+		failure = start(request, variables, input, &child);
+	for (size_t i = 0; i < VARIABLES_MAX; i++)
+		free(variables[i]);
+
 	if (failure != 0) {
 		result->status = request->role == SIDE_NONE ? RUN_FAILED : RUN_INTERRUPTED;
 		sentence(result->reason, sizeof(result->reason), "cannot run %s: %s",

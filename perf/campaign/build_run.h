@@ -10,9 +10,13 @@
 
 #include "perf/scenario/matrix/matrix.h"
 #include "perf/run/run.h"
+#include "perf/engines/external/declared.h"
 #include "side.h"
 
 #define BUILD_RUN_OWN_PROGRAM "/proc/self/exe"
+
+/* In a run's directory: the list of loaded_code.h. */
+#define BUILD_RUN_CODE_NAME "code"
 
 struct build_run_request {
 	const char *program;        /* performance_test of the build */
@@ -20,9 +24,13 @@ struct build_run_request {
 	char folder[PATH_MAX];      /* to be made, for all files of this run */
 	const char *suite;          /* its name */
 	const struct point *point;
+	const struct declaration *engine; /* of this side; NULL for a built-in one */
 	int64_t seed;
-	enum side_role role; /* SIDE_NONE: an ordinary `run`, which every release has */
-	int stop_fd;         /* the run is interrupted when it can be read */
+	bool lists_code;      /* write BUILD_RUN_CODE_NAME */
+	bool leaves_no_cache; /* Python must not write bytecode next to the sources */
+	bool ignores_waiters; /* as in struct timeshare */
+	enum side_role role;  /* SIDE_NONE: an ordinary `run`, which every release has */
+	int stop_fd;          /* the run is interrupted when it can be read */
 	run_watch *watch;
 	void *watcher;
 };
@@ -61,6 +69,7 @@ bool build_run_knows_sides(const char *program);
 
 /* Print the scenario file of one run of ${point}: only what it does not say by default, so that
  * programs that know fewer keys understand it. */
-void build_run_print(const char *suite, const struct point *point, int64_t seed, FILE *out);
+void build_run_print(const char *suite, const struct point *point, const struct declaration *engine,
+                     int64_t seed, FILE *out);
 
 #endif

@@ -73,10 +73,12 @@ static int identify_builds(struct campaign *campaign, char error[ERROR_BYTES])
 	struct provenance *own = &campaign->builds[SCHEDULE_OWN],
 	                  *baseline = &campaign->builds[SCHEDULE_BASELINE];
 	provenance_look(NULL, options->server_program, own);
-	if (options->baseline == NULL)
-		return 0;
+	const int failure = build_run_find(BUILD_RUN_OWN_PROGRAM, &campaign->program);
+	if (failure != 0 || options->baseline == NULL)
+		return files_explain(failure, BUILD_RUN_OWN_PROGRAM, error, ERROR_BYTES);
+
 	*baseline = *own;
-	if (options->against.suite == NULL)
+	if (!against_uses_own_build(&options->against))
 		look_at_baseline(options->baseline, baseline);
 	if (options->against.request != NULL) {
 		mark_side(PAIRING_NEW, own);
@@ -87,8 +89,7 @@ static int identify_builds(struct campaign *campaign, char error[ERROR_BYTES])
 		    error, ERROR_BYTES,
 		    "%s: the baseline is the same build as this program; choose another build",
 		    options->baseline);
-	return files_explain(build_run_find(BUILD_RUN_OWN_PROGRAM, &campaign->program),
-	                     BUILD_RUN_OWN_PROGRAM, error, ERROR_BYTES);
+	return 0;
 }
 
 /* All that is to be known before anything is made or changed. */
@@ -124,6 +125,8 @@ static int prepare(struct campaign *campaign, char error[ERROR_BYTES])
 	if (failure == 0 && options->baseline != NULL)
 		failure = manifest_add_baseline(campaign->manifest, options->baseline,
 		                                &campaign->builds[SCHEDULE_BASELINE]);
+	if (failure == 0 && options->against.request != NULL && options->resume == NULL)
+		failure = campaign_name_versions(campaign);
 	if (failure == 0 && options->resume != NULL) {
 		struct resume resume = { .folder = options->resume,
 			                 .scenario_text = campaign->scenario_text,

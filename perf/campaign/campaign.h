@@ -7,6 +7,7 @@
 #include "perf/base/exit_code.h"
 #include "perf/run/invitation.h"
 #include "perf/scenario/matrix/matrix.h"
+#include "perf/versions/old_tree.h"
 #include "progress.h"
 #include "perf/scenario/matrix/shard.h"
 
@@ -18,9 +19,16 @@ struct against {
 	const struct compare_request *request; /* the rules; NULL without the option */
 	const struct suite *suite;             /* the old side's; NULL if it runs the same file */
 	const struct matrix *matrix;
-	int64_t budget_ns; /* 0: the default */
-	bool knows_sides;  /* the old program has `run --side` */
+	const struct old_tree *tree; /* if the old side is a git revision; otherwise NULL */
+	int64_t budget_ns;           /* 0: the default */
+	bool knows_sides;            /* the old program has `run --side` */
 };
+
+/* Whether the sides differ only in their engines. */
+static inline bool against_uses_own_build(const struct against *against)
+{
+	return against->suite != NULL || against->tree != NULL;
+}
 
 struct campaign_options {
 	struct against against;
@@ -50,6 +58,10 @@ struct campaign_options {
  */
 int campaign_check(const struct suite *suite, const struct matrix *matrix,
                    const struct campaign_options *options, char error[SUITE_ERROR_BYTES]);
+
+/* Whether the code that `run --against` has measured in ${folder} is unchanged. Errors: as above.
+ */
+int campaign_check_versions(const char *folder, char error[SUITE_ERROR_BYTES]);
 
 /* Run ${matrix} of ${suite}. Says what goes on on stderr, and at the end shows the table, and where
  * all is, on stdout. Returns the exit code. */

@@ -102,10 +102,15 @@ void campaign_against_describe(const struct campaign *campaign, FILE *out)
 		needed_ns += (double)minimum_time_ns(campaign, &matrix->points[i]);
 		external |= engine_of(matrix->points[i].factors.engine)->traits & ENGINE_EXTERNAL;
 	}
-	if (external && campaign->options->against.suite == NULL)
+	const struct versions versions = manifest_versions(campaign->manifest);
+	if (campaign->options->dry_run && versions.old != NULL)
+		paragraph_print(out, "", 0, "The old version is %s, and the new one is %s.",
+		                versions.old, versions.new);
+	if (external && !against_uses_own_build(&campaign->options->against))
 		paragraph_print(out, "", 0,
 		                "warning: both builds run the same external engine; to compare two "
-		                "versions of it, give --against the old scenario file");
+		                "versions of it, give --against a git revision or the old scenario "
+		                "file");
 	plan_print_time((int64_t)fmin(needed_ns, 1e18), time);
 	if (needed_ns > (double)total_budget_ns(campaign))
 		paragraph_print(out, "", 0,

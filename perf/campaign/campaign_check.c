@@ -38,6 +38,25 @@ static int check_baseline(const struct suite *suite, const struct matrix *matrix
 	                option, joined ? "workers = joined" : "--bind");
 }
 
+/* The same applies to an engine with `path`, whose runs each have a separate harness. */
+static int check_paths(const struct suite *suite, const struct matrix *matrix,
+                       const struct campaign_options *options, char error[SUITE_ERROR_BYTES])
+{
+	for (size_t i = 0; i < matrix->point_count; i++) {
+		const struct factors *factors = &matrix->points[i].factors;
+		const struct declaration *engine = declared_of(factors->engine);
+		const bool joined = factors->workers == WORKERS_JOINED;
+		if (engine != NULL && *engine->path != '\0' &&
+		    (joined || options->invitation.bind != NULL))
+			return sentence(
+			    error, SUITE_ERROR_BYTES,
+			    "%s: engine %s: path cannot be used with %s; set PYTHONPATH, PATH or "
+			    "LD_LIBRARY_PATH on each machine instead",
+			    suite->file, engine->name, joined ? "workers = joined" : "--bind");
+	}
+	return 0;
+}
+
 static int check_common_points(const struct suite *suite, const struct matrix *matrix,
                                const struct against *against, char error[SUITE_ERROR_BYTES])
 {
@@ -147,6 +166,8 @@ int campaign_check(const struct suite *suite, const struct matrix *matrix,
 	int failure = suite_check_engines(suite, error);
 	if (failure == 0)
 		failure = check_answer(suite, error);
+	if (failure == 0)
+		failure = check_paths(suite, matrix, options, error);
 	if (failure == 0)
 		failure = check_invitation(suite, matrix, options, error);
 	if (failure == 0)

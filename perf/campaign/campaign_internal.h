@@ -22,7 +22,7 @@ struct campaign {
 	const struct campaign_options *options;
 	char *scenario_text;     /* resolved */
 	char *old_scenario_text; /* likewise, of against.suite; or NULL */
-	char *program;           /* this one, if builds are compared */
+	char *program;           /* this one, for runs in a child process */
 	char *folder;
 	struct manifest *manifest;
 	const char *id_prefix; /* of its run IDs; the manifest owns it */
@@ -75,6 +75,14 @@ int campaign_against(struct campaign *campaign);
 /* campaign_pair.c: run each build's point, of which one may be NULL. Errors: likewise. */
 int campaign_pair(struct campaign *campaign, const struct point *const points[SCHEDULE_BUILDS_MAX],
                   const struct pair_plan *plan);
+
+/* campaign_versions.c: name both versions in a new manifest. Errors: ENOMEM. */
+int campaign_name_versions(const struct campaign *campaign);
+
+/* Record what the sides of a point's first successful pair ran. Errors: as campaign_trial(). */
+bool campaign_needs_review(const struct campaign *campaign, const struct point *point);
+int campaign_review(struct campaign *campaign, const struct build_run_request *old,
+                    const struct build_run_request *new);
 
 /* campaign_simulate.c: start the simulators of the next trials, as far as CPUs and memory allow,
  * and stop those that are not needed or no longer fit. A failure is left to campaign_trial(). */

@@ -28,7 +28,11 @@ static void prepare(struct campaign *campaign, const struct point *point,
 	side->row.result = &side->result;
 	side->row.pairing = *plan->why_whole != '\0' ? PAIRING_WHOLE : PAIRING_TURNS;
 	side->row.pairing_reason = plan->why_whole;
+	if (*plan->why_whole == '\0' && plan->ignores_waiters)
+		side->row.pairing_reason = "workers of both versions wait for many turns";
+
 	campaign_request(campaign, &side->row, side->build, &side->request);
+	side->request.ignores_waiters = plan->ignores_waiters;
 	side->request.watch = progress_watch_pair;
 	side->request.watcher = &campaign->progress;
 	if (campaign->options->against.knows_sides)
@@ -63,6 +67,14 @@ static void alternate(const struct campaign *campaign, struct side *sides, size_
 	}
 }
 
+static int review(struct campaign *campaign, const struct side sides[2])
+{
+	if (sides[0].result.status != RUN_OK || sides[1].result.status != RUN_OK)
+		return 0;
+	const size_t old = sides[0].build == SCHEDULE_BASELINE ? 0 : 1;
+	return campaign_review(campaign, &sides[old].request, &sides[1 - old].request);
+}
+
 static int store(struct campaign *campaign, const struct pair_plan *plan, struct side *side)
 {
 	char error[REPORT_ERROR_BYTES];
@@ -93,6 +105,12 @@ int campaign_pair(struct campaign *campaign, const struct point *const points[SC
 		sides[count].build = build;
 		prepare(campaign, points[build], plan, &sides[count++]);
 	}
+	const bool reviews =
+	    count == SCHEDULE_BUILDS_MAX && campaign_needs_review(campaign, *points);
+	sides[0].request.lists_code = sides[1].request.lists_code = reviews;
+	if (reviews && campaign->options->against.tree != NULL)
+		old_tree_forget_reads(campaign->options->against.tree);
+
 	if (count == SCHEDULE_BUILDS_MAX && *plan->why_whole == '\0')
 		failure = take_turns(campaign, sides);
 	else
@@ -103,7 +121,10 @@ int campaign_pair(struct campaign *campaign, const struct point *const points[SC
 		campaign_complain(sides[i].result.reason);
 		failure = EIO;
 	}
+
 	const bool interrupted = interrupt_pending() != 0;
+	if (reviews && !interrupted && failure == 0)
+		failure = review(campaign, sides);
 	if (interrupted) { /* half a pair is of no use */
 		campaign->order -= (int64_t)count;
 		campaign->counts.left += count;

@@ -100,17 +100,24 @@ void campaign_request(struct campaign *campaign, const struct row *row, size_t b
                       struct build_run_request *request)
 {
 	const struct campaign_options *options = campaign->options;
-	const bool own = build == SCHEDULE_OWN || options->against.suite != NULL;
+	const struct old_tree *tree = options->against.tree;
+	const int64_t kind = row->point->factors.engine;
+	const bool own = build == SCHEDULE_OWN || against_uses_own_build(&options->against);
 	*request =
 	    (struct build_run_request){ .program = own ? campaign->program : options->baseline,
 		                        .server_program = own ? options->server_program : NULL,
 		                        .suite = campaign->suite->settings.name,
 		                        .point = row->point,
+		                        .engine = declared_of(kind),
 		                        .seed = row->seed,
-		                        .role = SIDE_NONE,
+		                        .leaves_no_cache = tree != NULL,
+		                        .role = options->baseline != NULL ? SIDE_NONE : SIDE_ALONE,
 		                        .stop_fd = options->stop_fd,
 		                        .watch = watch_run,
 		                        .watcher = campaign };
+	if (build == SCHEDULE_BASELINE && tree != NULL && request->engine != NULL)
+		request->engine = &tree->engines[kind]->declaration;
+
 	sentence(request->folder, sizeof(request->folder), "%s/run-%04" PRId64, campaign->folder,
 	         row->order_index);
 	(void)run_folder_remove(request->folder); /* of a run that a crash has ended */
@@ -158,7 +165,10 @@ static int run_trial(struct campaign *campaign, struct trial *trial, struct row 
 {
 	struct build_run_request request;
 	char *results = NULL;
-	bool there = campaign->schedule->builds > 1;
+	/* Only a new process can have another search path for libraries. */
+	const struct declaration *engine = declared_of(row->point->factors.engine);
+	const bool there =
+	    campaign->schedule->builds > 1 || (engine != NULL && *engine->path != '\0');
 	if (there) {
 		campaign_request(campaign, row, trial->build, &request);
 		build_run_once(&request, result, &results);

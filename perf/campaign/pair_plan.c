@@ -15,6 +15,9 @@
 /* Turns that waits extend to this mean length are too few in a short pair. */
 #define MEAN_TURN_MAX_NS (5 * TURN_LENGTH_NS)
 
+/* With this mean length, most turns have been extended. */
+#define BACKOFF_TURN_NS (3 * TURN_LENGTH_NS / 2)
+
 /* A side that keeps fewer CPUs busy spends its time on sleeps or disks. */
 #define IDLE_CPUS 0.25
 
@@ -105,18 +108,44 @@ static bool makes_call(const struct factors *factors, const struct column *colum
 	       workload_callers(factors, column->operation) > 0;
 }
 
-/* A turn outlasts an occasional wait. If every call waits, however, some always span the pause. */
-static bool mostly_waits(const struct run_set *set, const struct run_set_point *side,
-                         const struct factors *factors)
+/* A turn outlasts an occasional wait. If every call waits, however, some always span the pause. A
+ * process that only waits for a CPU is not idle. */
+static bool always_waits(const struct run_set *set, const struct run_set_point *side,
+                         const struct factors *factors, const struct pair_plan *plan)
 {
 	const double own_ns = 1e9 * run_set_sum(set, side, "total_duration_s");
 	const double cpu_ns = run_set_sum(set, side, "workers_cpu_ns") +
 	                      fmax(run_set_sum(set, side, "server_cpu_ns"), 0);
-	const double turns = run_set_sum(set, side, "turns");
-	const double calls = run_set_sum(set, side, "operations") / (double)MAX(factors->batch, 1) /
-	                     (double)workload_workers(factors);
-	return own_ns / turns > (double)MEAN_TURN_MAX_NS ||
-	       (cpu_ns < IDLE_CPUS * own_ns && calls < TURN_CALLS_MIN * turns);
+	const double delayed = fmax(run_set_column(set, side, "cpu_wait_ratio").median, 0);
+	const bool is_idle = cpu_ns < IDLE_CPUS * own_ns * (1 - delayed);
+
+	double calls = run_set_sum(set, side, "operations") / (double)MAX(factors->batch, 1);
+	if (!plan->ignores_waiters)
+		calls /= (double)workload_workers(factors);
+	return is_idle && calls < TURN_CALLS_MIN * run_set_sum(set, side, "turns");
+}
+
+/* Whether waits extend the turns of ${side} beyond ${length_ns} on average. Other load does that
+ * too, but longest_turn_ns excludes it. */
+static bool has_long_turns(const struct run_set *set, const struct run_set_point *side,
+                           int64_t length_ns)
+{
+	const double own_ns = 1e9 * run_set_sum(set, side, "total_duration_s");
+	const double longest_ns = run_set_column(set, side, "longest_turn_ns").median;
+	return own_ns / run_set_sum(set, side, "turns") > (double)length_ns &&
+	       longest_ns > (double)MAX(length_ns, TURN_STALL_NS);
+}
+
+/* Whether some workers of both versions keep waiting, as those of a lock that back off do. If only
+ * one version has such waits, they are the change, and must be measured in full. */
+static bool both_back_off(const struct run_set *set, const struct run_set_point *const sides[2],
+                          const struct factors *factors, const struct pair_plan *plan)
+{
+	bool found = workload_workers(factors) > 1 && !plan->ignores_waiters;
+	for (size_t i = 0; i < 2; i++)
+		found &= has_long_turns(set, sides[i], BACKOFF_TURN_NS) &&
+		         !always_waits(set, sides[i], factors, plan);
+	return found;
 }
 
 /* Give up the turns if the runs of one ${side} show that they do not suit it. */
@@ -124,7 +153,8 @@ static void review_turns(const struct point *point, const struct comparison *sto
                          const struct run_set_point *side, struct pair_plan *plan)
 {
 	const struct run_set *set = stored->new.set;
-	if (mostly_waits(set, side, &point->factors))
+	if (always_waits(set, side, &point->factors, plan) ||
+	    has_long_turns(set, side, MEAN_TURN_MAX_NS))
 		sentence(plan->why_whole, sizeof(plan->why_whole),
 		         "the operations wait too long for turns; a shorter duration and "
 		         "warmup_time give a faster verdict");
@@ -147,7 +177,7 @@ static void review_checks(const struct comparison *stored, const struct run_set_
 		if (row->pair->new != side)
 			continue;
 		regressed |= row->verdict == VERDICT_REGRESSED;
-		if (row->verdict != VERDICT_INCONCLUSIVE)
+		if (row->verdict != VERDICT_INCONCLUSIVE || row->is_withheld)
 			continue;
 		plan->wanted = true;
 		stalls |= row->evidence.stalls && row->evidence.stalled_pairs >= PAIR_PLAN_ATTEMPTS;
@@ -221,7 +251,10 @@ void pair_plan_next(const struct point *point, const struct comparison *stored, 
 		return;
 	for (size_t i = 0; i < 2; i++) {
 		add_history(set, sides[i], &history);
-		if (strcmp(sides[i]->pairing, PAIRING_WHOLE) == 0)
+		const enum pairing_method method =
+		    pairing_method_of(sides[i]->pairing, sides[i]->pairing_reason);
+		plan->ignores_waiters |= method == PAIRING_IGNORING_WAITERS;
+		if (method == PAIRING_OF_WHOLE_RUNS)
 			sentence(plan->why_whole, sizeof(plan->why_whole), "%s",
 			         sides[i]->pairing_reason);
 		else
@@ -233,6 +266,16 @@ void pair_plan_next(const struct point *point, const struct comparison *stored, 
 		review_failure(set, sides, &history, retries, plan);
 		return;
 	}
+	if (sides[1]->versions.is_futile) {
+		plan->wanted = false;
+		return;
+	}
+	if (*plan->why_whole == '\0' && both_back_off(set, sides, &point->factors, plan)) {
+		plan->ignores_waiters = true;
+		plan->repetition = 1;
+		return;
+	}
+
 	for (size_t i = 0; i < 2 && *plan->why_whole == '\0'; i++)
 		review_turns(point, stored, sides[i], plan);
 	if (took_turns && *plan->why_whole != '\0')

@@ -11,8 +11,9 @@ enum { PAIR_PLAN_ATTEMPTS = 2 };
 struct pair_plan {
 	bool wanted;
 	int64_t repetition;
-	bool is_long;    /* with turns: use the scenario's duration and warm-up */
-	int64_t long_ns; /* the duration of the point's earlier long pairs, or 0 */
+	bool is_long;         /* with turns: use the scenario's duration and warm-up */
+	int64_t long_ns;      /* the duration of the point's earlier long pairs, or 0 */
+	bool ignores_waiters; /* with turns: as in struct timeshare */
 	char why_whole[VERDICT_REASON_BYTES]; /* why the runs cannot take turns; "" if they can */
 };
 

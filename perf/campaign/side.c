@@ -64,7 +64,8 @@ int side_run(const struct suite *suite, const struct point *point, enum side_rol
 		                 .order_index = 1,
 		                 .seed = matrix_seed(suite, point, 1) };
 	struct timeshare turns = { .partner_fd = fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0),
-		                   .goes_first = role == SIDE_FIRST };
+		                   .goes_first = role == SIDE_FIRST,
+		                   .ignores_waiters = getenv(TURN_WAITERS_VARIABLE) != NULL };
 	char error[REPORT_ERROR_BYTES] = "out of memory; reduce trace_volume";
 	if (turns.partner_fd < 0 || freopen("/dev/null", "r", stdin) == NULL) {
 		perror("performance_test: cannot take over stdin");

@@ -302,6 +302,16 @@ static void append_runs(const struct change_chart *chart, size_t rows, size_t si
 	sentence_append(text, POINT_NAME_BYTES, " %.0f %s", runs.high, name);
 }
 
+static void name_versions(const struct change_chart *chart)
+{
+	const struct versions versions = manifest_versions(chart->results->manifest);
+
+	chart_page_text(chart->page, "old_name",
+	                versions.old != NULL ? versions.old : "the baseline");
+	chart_page_text(chart->page, "new_name",
+	                versions.new != NULL ? versions.new : "the new results");
+}
+
 static void write_rows(struct change_chart *chart)
 {
 	size_t rows = chart->count < ROWS_MAX ? chart->count : ROWS_MAX;
@@ -316,6 +326,7 @@ static void write_rows(struct change_chart *chart)
 	chart_page_text(chart->page, "common", common);
 	lay_out(chart, rows);
 	chart_page_text(chart->page, "by_key", by);
+	name_versions(chart);
 	append_runs(chart, rows, 1, "new,", runs);
 	append_runs(chart, rows, 0, "baseline.", runs);
 	chart_page_text(chart->page, "both", runs);

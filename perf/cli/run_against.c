@@ -11,7 +11,8 @@
 #include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
 #include "perf/campaign/build_run.h"
-#include "perf/results/manifest.h"
+#include "monitor/base/own_file.h"
+#include "perf/results/manifest_versions.h"
 #include "sim/distribution.h"
 
 int run_against_budget(struct option_parser *parser)
@@ -35,12 +36,77 @@ static int refuse_rules(const struct option_parser *parser)
 	return OPTIONS_CONTINUE;
 }
 
+/* A name that was valid before revisions were keeps its meaning. */
+static bool may_be_revision(const char *name)
+{
+	char shipped[PATH_MAX], ignored[PATH_MAX];
+	sentence(shipped, sizeof(shipped), "configs/%s.ini", name);
+	return access(name, F_OK) != 0 && fnmatch("*.ini", name, 0) != 0 &&
+	       own_file_of_scenarios(shipped, ignored, sizeof(ignored)) != 0;
+}
+
+static int find_revision(const struct option_parser *parser, struct against_arguments *arguments)
+{
+	char error[REVISION_ERROR_BYTES];
+	if (revision_find(arguments->path, parser->operand_count > 0 ? parser->operands[0] : ".",
+	                  &arguments->tree.revision, error) == 0)
+		return OPTIONS_CONTINUE;
+	return options_refuse(
+	    parser,
+	    "--against %s: there is no such file or directory, and %s. Name a git "
+	    "revision, the old scenario file or the old build directory",
+	    arguments->path, error);
+}
+
+/* Take the revision of a resumed directory from its manifest, because names such as HEAD~1 move. */
+static int recall_revision(const struct option_parser *parser, const struct versions *stored,
+                           struct against_arguments *arguments)
+{
+	struct revision *revision = &arguments->tree.revision, given;
+	char error[REVISION_ERROR_BYTES];
+	if (revision_find(stored->commit, stored->repository, revision, error) != 0)
+		return options_refuse(parser, "cannot resume against %s: %s", stored->old, error);
+	sentence(revision->name, sizeof(revision->name), "%s", stored->old);
+
+	if (arguments->path == NULL)
+		return OPTIONS_CONTINUE;
+	if (may_be_revision(arguments->path) &&
+	    revision_find(arguments->path, stored->repository, &given, error) == 0 &&
+	    strcmp(given.commit, revision->commit) == 0)
+		return OPTIONS_CONTINUE;
+	return options_refuse(parser, "the comparison was started against %s; omit --against",
+	                      stored->old);
+}
+
+/* If the old side is a revision, find it. */
+static int settle_revision(const struct option_parser *parser, const char *resumed,
+                           struct against_arguments *arguments)
+{
+	const bool is_named = arguments->path != NULL && may_be_revision(arguments->path);
+	if (resumed == NULL)
+		return is_named ? find_revision(parser, arguments) : OPTIONS_CONTINUE;
+
+	char path[PATH_MAX];
+	struct manifest *manifest = manifest_load(files_path(resumed, MANIFEST_NAME, path));
+	const struct versions stored = manifest_versions(manifest);
+	int status = OPTIONS_CONTINUE;
+	if (stored.commit != NULL && stored.repository != NULL && stored.old != NULL)
+		status = recall_revision(parser, &stored, arguments);
+	else if (is_named)
+		status = options_refuse(
+		    parser, "%s was not started against a revision; omit --against", resumed);
+	manifest_free(&manifest);
+	return status;
+}
+
 /* Find out whether ${path} is a build or a scenario file. */
 static int find_old_side(const struct option_parser *parser, const char *path,
                          struct against_arguments *arguments)
 {
-	if (fnmatch("*.ini", path, 0) == 0 ||
-	    (access(path, X_OK) != 0 && (errno != ENOENT || strchr(path, '/') == NULL))) {
+	if (*arguments->tree.revision.commit != '\0') {
+		path = BUILD_RUN_OWN_PROGRAM;
+	} else if (fnmatch("*.ini", path, 0) == 0 ||
+	           (access(path, X_OK) != 0 && (errno != ENOENT || strchr(path, '/') == NULL))) {
 		sentence(arguments->file, sizeof(arguments->file), "%s", path);
 		path = BUILD_RUN_OWN_PROGRAM;
 	}
@@ -52,8 +118,8 @@ static int find_old_side(const struct option_parser *parser, const char *path,
 		return options_refuse(parser,
 		                      "--against: the directory %s has no performance_test; name a "
 		                      "build directory, or two scenario files: --against OLD.ini "
-		                      "NEW.ini",
-		                      path);
+		                      "NEW.ini. For a git revision of that name, write %s^0",
+		                      path, path);
 	if (failure != 0)
 		return options_refuse(parser,
 		                      "--against: cannot find a performance_test at %s (%s); name "
@@ -84,7 +150,9 @@ int run_against_settle(const struct option_parser *parser, struct against_argume
 		return options_refuse(parser, "use either --against or --baseline-build");
 	if (arguments->request.rules.rules.alpha == 0)
 		return options_refuse(parser, "no verdict is possible with --alpha 0");
-	const int status = find_old_side(parser, old, arguments);
+	int status = settle_revision(parser, options->resume, arguments);
+	if (status == OPTIONS_CONTINUE)
+		status = find_old_side(parser, old, arguments);
 	if (status != OPTIONS_CONTINUE)
 		return status;
 	if (options_given(parser, "--repetitions"))
@@ -94,6 +162,8 @@ int run_against_settle(const struct option_parser *parser, struct against_argume
 	compare_recall_rules(&arguments->request, &stored);
 	options->baseline = arguments->program;
 	options->against.request = &arguments->request;
+	if (*arguments->tree.revision.commit != '\0')
+		options->against.tree = &arguments->tree;
 	options->against.knows_sides = build_run_knows_sides(arguments->program);
 	return OPTIONS_CONTINUE;
 }

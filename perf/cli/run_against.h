@@ -9,8 +9,9 @@
 struct against_arguments {
 	const char *path; /* as typed; NULL without the option */
 	struct compare_request request;
-	char file[PATH_MAX]; /* the old scenario file; "" if the old side is a build */
-	char *program;       /* the old side's performance_test, which the caller frees */
+	char file[PATH_MAX];  /* the old scenario file; "" if the old side is not one */
+	struct old_tree tree; /* its commit is "" unless the old side is a git revision */
+	char *program;        /* the old side's performance_test, which the caller frees */
 };
 
 option_reader run_against_budget;

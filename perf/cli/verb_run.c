@@ -5,6 +5,7 @@
 #include "verbs.h"
 
 #include <dirent.h>
+#include <errno.h>
 #include <limits.h>
 #include <stdbool.h>
 #include <stdlib.h>
@@ -166,7 +167,8 @@ const struct option_row verb_run_options[] = {
 	          "optional. The scenario, the programs and, for real runs, the machine must be "
 	          "unchanged" },
 	{ "--against", "OLD", option_text, MEMBER(against.path),
-	  .help = "check whether FILE's version is slower than OLD: a scenario file with the old "
+	  .help = "check whether FILE's version is slower than OLD: a git revision, a scenario "
+	          "file with the old "
 	          "engines, or an old build directory. Pairs of runs are added until the verdict "
 	          "is known" },
 	{ "--budget", "TIME", run_against_budget, MEMBER(campaign.against.budget_ns), AGAINST,
@@ -544,7 +546,39 @@ static void warn_of_older_csv(const char *csv, const struct matrix *matrix)
 		        csv);
 }
 
-static int run_all(const struct arguments *arguments, const struct job *jobs)
+static int check_out(struct old_tree *tree, const struct job *jobs, size_t count,
+                     char error[SUITE_ERROR_BYTES])
+{
+	int failure = old_tree_create(tree, error);
+	for (size_t i = 0; i < count && failure == 0; i++)
+		failure = old_tree_add_engines(tree, jobs[i].matrix, error);
+	return failure != 0 ? failure : old_tree_build(tree, error);
+}
+
+/* Build the engines of both sides. Returns the exit status. */
+static int prepare_code(struct arguments *arguments, const struct job *jobs)
+{
+	const struct campaign_options *options = &arguments->campaign;
+	const bool resumes = options->resume != NULL;
+	char error[SUITE_ERROR_BYTES];
+	int failure = 0;
+	for (size_t i = 0; i < arguments->file_count && failure == 0; i++)
+		failure = engine_code_prepare(jobs[i].matrix, resumes, error);
+	if (failure == 0 && options->against.matrix != NULL)
+		failure = engine_code_prepare(options->against.matrix, resumes, error);
+	if (failure == 0 && resumes)
+		failure = campaign_check_versions(options->resume, error);
+	if (failure == 0 && options->against.tree != NULL &&
+	    check_out(&arguments->against.tree, jobs, arguments->file_count, error) != 0)
+		failure = EIO;
+	if (failure == 0)
+		return EXIT_CODE_GOOD;
+
+	fprintf(stderr, "performance_test: %s\n", error);
+	return failure == EIO ? EXIT_CODE_FAILED : EXIT_CODE_USAGE;
+}
+
+static int run_all(struct arguments *arguments, const struct job *jobs)
 {
 	struct campaign_options options = arguments->campaign;
 	char error[REPORT_ERROR_BYTES];
@@ -564,6 +598,12 @@ static int run_all(const struct arguments *arguments, const struct job *jobs)
 		fprintf(stderr, "performance_test: %s\n", error);
 		return EXIT_CODE_USAGE;
 	}
+	/* Signals are still fatal here. A side's parent has prepared its code. */
+	const bool needs_code = !options.dry_run && arguments->side == SIDE_NONE;
+	const int prepared = needs_code ? prepare_code(arguments, jobs) : EXIT_CODE_GOOD;
+	if (prepared != EXIT_CODE_GOOD)
+		return prepared;
+
 	int failure = interrupt_open(&options.stop_fd);
 	if (failure != 0) {
 		fprintf(stderr, "performance_test: cannot watch for signals: %s\n",
@@ -596,7 +636,7 @@ static int run_all(const struct arguments *arguments, const struct job *jobs)
 	return worst;
 }
 
-static int plan_all(const struct arguments *arguments, const struct job *jobs)
+static int plan_all(struct arguments *arguments, const struct job *jobs)
 {
 	int code = EXIT_CODE_GOOD;
 	for (size_t i = 0; i < arguments->file_count; i++) {
@@ -616,7 +656,7 @@ static int plan_all(const struct arguments *arguments, const struct job *jobs)
 
 /* Load all files, and do ${with_all} to them if they are good. */
 static int with_jobs(struct arguments *arguments,
-                     int (*with_all)(const struct arguments *arguments, const struct job *jobs))
+                     int (*with_all)(struct arguments *arguments, const struct job *jobs))
 {
 	struct job *jobs = calloc(arguments->file_count, sizeof(*jobs));
 	if (jobs == NULL) {
@@ -639,6 +679,7 @@ static void free_arguments(struct arguments *arguments)
 {
 	free(arguments->baseline);
 	free(arguments->against.program);
+	old_tree_remove(&arguments->against.tree);
 	free(arguments->resumed);
 	for (size_t i = 0; i < arguments->override_count; i++)
 		free(arguments->overrides[i]);

@@ -89,6 +89,18 @@ static bool is_within_gap(const struct comparison_row *row, const struct verdict
 	return !(low > rules->threshold || high < -rules->threshold);
 }
 
+/* A measurement of the wrong code proves nothing, unless the code that did differ is slower. */
+static void withhold(struct comparison_row *row)
+{
+	const struct point_versions *versions = &row->pair->new->versions;
+	if (!versions->is_futile && row->verdict == VERDICT_REGRESSED)
+		return;
+
+	row->is_withheld = versions->is_futile || row->verdict != VERDICT_INCONCLUSIVE;
+	row->verdict = VERDICT_INCONCLUSIVE;
+	sentence(row->reason, sizeof(row->reason), "the code of the old revision did not run");
+}
+
 static void judge_row(struct comparison *comparison, struct comparison_row *row)
 {
 	const struct verdict_rules *rules = &comparison->options->rules;
@@ -156,6 +168,9 @@ int comparison_judge(struct comparison *comparison)
 		struct comparison_row *row = &comparison->rows[i];
 		if (row->verdict == VERDICT_INCONCLUSIVE)
 			judge_row(comparison, row);
+		if (comparison->against && row->metric != NULL &&
+		    row->pair->new->versions.doubt != NULL)
+			withhold(row);
 		comparison->verdicts[row->verdict]++;
 	}
 	return 0;

@@ -241,7 +241,8 @@ static void print_side(const char *name, const struct comparison_side *side, FIL
 		const struct run_set_point *point = &side->set->points[i];
 		if (side->build != NULL && strcmp(point->build, side->build) != 0)
 			continue;
-		commit = side->build != NULL ? point->commit : "";
+		/* The findings name the versions of `run --against`; this commit is dmonitor's. */
+		commit = side->build != NULL && *point->pairing == '\0' ? point->commit : "";
 		counted += point->count;
 		excluded += point->excluded;
 		suspect += point->suspect;

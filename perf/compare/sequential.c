@@ -9,6 +9,7 @@
 #include "monitor/base/sentence.h"
 #include "perf/analysis/free_metric.h"
 #include "perf/results/pairing.h"
+#include "perf/run/timeshare.h"
 #include "perf/scenario/matrix/plan.h"
 
 /* No time is estimated for a verdict that would need more pairs. */
@@ -17,8 +18,8 @@ enum { PAIRS_MAX = 20000 };
 /* Long and short pairs often differ by this factor through noise alone. */
 #define DISAGREEMENT_MIN 1.1
 
-/* Only a stall extends a turn to this length. */
-#define STALL_NS (30 * DMONITOR_NS_PER_MS)
+/* A pair in which only one value is 0 counts as a change by this factor. */
+#define ZERO_FACTOR 1e4
 
 bool sequential_is_default(const struct run_set_point *point, const struct metric *metric)
 {
@@ -46,7 +47,7 @@ static bool has_new_stall(const struct interleaved *runs, size_t index)
 		                           { .column = "longest_turn_ns" } };
 	double turns_ns[2];
 	return interleaved_read(runs, index, longest, turns_ns) > log(2) &&
-	       turns_ns[1] > (double)STALL_NS;
+	       turns_ns[1] > (double)TURN_STALL_NS;
 }
 
 static double started_s(const struct csv_table *table, size_t row)
@@ -94,9 +95,11 @@ void sequential_weigh(const struct interleaved *runs, const struct metric metric
 		evidence->long_medians[side] = long_median(runs, metrics, side);
 	for (size_t i = 0; i < runs->count; i++) {
 		double values[2];
-		const double change = interleaved_read(runs, i, metrics, values);
+		double change = interleaved_read(runs, i, metrics, values);
 		if (isnan(change))
 			continue;
+		if (isinf(change))
+			change = copysign(log(ZERO_FACTOR), change);
 		statistics_sequence_add(&evidence->all_pairs, change);
 		const bool long_pair = is_long(table, runs->pairs[i].rows[1]);
 		statistics_sequence_add(long_pair ? &evidence->long_pairs : &evidence->short_pairs,
@@ -172,9 +175,9 @@ enum verdict sequential_judge(struct evidence *evidence, enum metric_better bett
 	evidence->low = expm1(pairs->mean - margin);
 	evidence->high = expm1(pairs->mean + margin);
 	reason[0] = '\0';
-	if (!isfinite(pairs->mean)) {
+	if (better == METRIC_MORE && evidence->base_median == 0 && evidence->new_median == 0) {
 		evidence->change = NAN;
-		sentence(reason, VERDICT_REASON_BYTES, "a value is 0, so the ratio is undefined");
+		sentence(reason, VERDICT_REASON_BYTES, "both versions have a value of 0");
 		return VERDICT_NOT_COMPARABLE;
 	}
 	const bool decided = fabs(beyond) > margin;

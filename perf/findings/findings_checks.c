@@ -55,6 +55,12 @@ static void describe(const struct check *check, bool with_medians, char text[FIN
 		sentence_append(text, FINDING_BYTES, " (%s)", check->reason);
 }
 
+/* Whether findings_add_versions() explains why ${check} has no verdict. */
+static bool has_doubt(const struct run_set *results, const struct check *check)
+{
+	return manifest_point_versions(results->manifest, check->ids[1]).doubt != NULL;
+}
+
 /* Add a finding if any of the ${count} checks of one point has ${verdict}. */
 static void add_point(struct findings *findings, const struct check *checks, size_t count,
                       enum verdict verdict, const char *prefix)
@@ -74,7 +80,7 @@ static void add_point(struct findings *findings, const struct check *checks, siz
 		if (leader == NULL || (undecided && worst_factor(check) > worst_factor(leader)))
 			leader = check;
 	}
-	if (leader == NULL)
+	if (leader == NULL || (undecided && has_doubt(&findings->results, leader)))
 		return;
 	describe(leader, !against, text);
 	for (const struct check *check = checks; check < checks + count; check++) {
@@ -182,6 +188,7 @@ static void add_against(struct findings *findings, const struct check *checks, s
 		    100 * checks->threshold, text);
 	}
 	add_points(findings, checks, count, VERDICT_IMPROVED, "Improved at ");
+	findings_add_harness_share(findings, checks, count);
 }
 
 void findings_add_checks(struct findings *findings, const struct check *checks, size_t count)

@@ -68,6 +68,12 @@ void findings_add_summary(struct findings *findings);
 void findings_add_ranges(struct findings *findings);
 void findings_add_caveats(struct findings *findings);
 
+/* For `run --against`: name the versions and the code that they share, and the points at which the
+ * harness could hide a regression from the ${checks}. */
+void findings_add_versions(struct findings *findings);
+void findings_add_harness_share(struct findings *findings, const struct check *checks,
+                                size_t count);
+
 /* Name what limits the points of each scenario. */
 void findings_add_limits(struct findings *findings);
 

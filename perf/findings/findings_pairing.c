@@ -13,7 +13,7 @@ static bool is_new_side(const struct run_set_point *point)
 }
 
 static void add_turns(struct findings *findings, const struct point_list *points,
-                      double shortest_ns, double longest_ns)
+                      enum pairing_method method, double shortest_ns, double longest_ns)
 {
 	char from[UNITS_TEXT_BYTES], to[UNITS_TEXT_BYTES];
 	const bool differ = shortest_ns < longest_ns;
@@ -21,9 +21,14 @@ static void add_turns(struct findings *findings, const struct point_list *points
 	units_print_set_time(longest_ns, to);
 	findings_add(findings, FINDING_CONDITION,
 	             "At %zu point%s, the versions took turns, with %s%s%s per run. The verdict "
-	             "does not cover tail latency, longer runs or rare events.",
+	             "does not cover tail latency, longer runs or rare events.%s",
 	             points->count, sentence_s(points->count), differ ? from : "",
-	             differ ? " to " : "", to);
+	             differ ? " to " : "", to,
+	             method == PAIRING_IGNORING_WAITERS
+	                 ? " Workers of both versions often waited while others ran, as in a "
+	                   "backoff. Such sleeps continued during the pauses, so they count only "
+	                   "half."
+	                 : "");
 }
 
 /* Report all points that have the same method as ${model}, for the same reason. */
@@ -46,8 +51,9 @@ static void add_method(struct findings *findings, const struct run_set_point *mo
 		point_name_join(point->scenario, point->title, name);
 		point_list_add(&points, name);
 	}
-	if (strcmp(model->pairing, PAIRING_TURNS) == 0)
-		add_turns(findings, &points, shortest_ns, longest_ns);
+	const enum pairing_method method = pairing_method_of(model->pairing, model->pairing_reason);
+	if (method != PAIRING_OF_WHOLE_RUNS)
+		add_turns(findings, &points, method, shortest_ns, longest_ns);
 	else
 		findings_add(findings, FINDING_CONDITION,
 		             "At %zu point%s (%s), whole runs alternated, because %s.",

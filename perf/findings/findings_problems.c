@@ -241,6 +241,7 @@ void findings_add_problems(struct findings *findings)
 	add_missing_runs(findings);
 	findings_add_lost_histograms(findings);
 	findings_add_merged_plans(findings);
+	findings_add_versions(findings);
 	findings_add_pairing(findings);
 	if (*findings->results.plan_error != '\0')
 		findings_add(findings, FINDING_UNDECIDED,

@@ -522,11 +522,14 @@ const struct column all_columns[] = {
 	  "with `run --against`: `turns` if the two versions took turns, or `whole` if whole runs "
 	  "alternated",
 	  .print = cells_text },
-	{ "pairing_reason", TEXT, "why the versions could not take turns", .print = cells_text },
+	{ "pairing_reason", TEXT,
+	  "why the versions could not take turns, or why the turns ignored waiting workers",
+	  .print = cells_text },
 	{ "turns", COUNT, "number of the run's turns, whose total length is total_duration_s",
 	  RESULT(turns) },
 	{ "longest_turn_ns", NS(TIME),
-	  "length of its longest turn, which a waiting operation extends",
+	  "length of its longest turn, which a waiting operation extends; waits for a CPU do not "
+	  "count",
 	  RESULT(longest_turn_ns) },
 
 	/* Jobs under faults */

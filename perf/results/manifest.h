@@ -17,6 +17,9 @@
 /* The member that holds omitted_scenarios. It is absent if there are none. */
 #define MANIFEST_OMITTED "omitted_scenarios"
 
+/* The member that manifest_versions.h describes. */
+#define MANIFEST_VERSIONS "versions"
+
 enum { MANIFEST_ERROR_BYTES = 1024, MANIFEST_METRICS_BYTES = 8192, MANIFEST_SCHEMA_VERSION = 2 };
 
 struct cJSON;
@@ -60,6 +63,9 @@ int manifest_new(const struct manifest_facts *facts, FILE *warnings, struct mani
 /* Read the manifest at ${path} into *${root}, for cJSON_Delete(). Errors: those of fopen(3); EPROTO
  * if it is no manifest. */
 int manifest_read(const char *path, struct cJSON **root);
+
+/* The manifest at ${path}, for manifest_free(); NULL if it cannot be read. */
+struct manifest *manifest_load(const char *path);
 
 /* Note the build that runs are compared with: its program, and what is known of it. ENOMEM. */
 int manifest_add_baseline(struct manifest *manifest, const char *program,

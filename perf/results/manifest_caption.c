@@ -54,6 +54,8 @@ int manifest_caption(const char *path, bool with_machine, char *text, size_t roo
 		sentence(text, room_bytes, "%s, %.0f CPUs%s; ",
 		         string_at(root, "machine", "cpu_model"), cpus->valuedouble,
 		         others ? ", and other machines" : "");
+	if (cJSON_HasObjectItem(root, MANIFEST_VERSIONS)) /* which have commits of their own */
+		sentence_append(text, room_bytes, "dmonitor ");
 	sentence_append(
 	    text, room_bytes, "commit %.8s%s; %.10s", string_at(root, "build", "commit"),
 	    cJSON_IsTrue(dirty) ? " (modified)" : "", string_at(root, NULL, "started_at_utc"));

@@ -23,6 +23,14 @@ int manifest_read(const char *path, struct cJSON **root)
 	return 0;
 }
 
+struct manifest *manifest_load(const char *path)
+{
+	struct manifest *manifest = calloc(1, sizeof(*manifest));
+	if (manifest != NULL && manifest_read(path, &manifest->root) != 0)
+		manifest_free(&manifest);
+	return manifest;
+}
+
 static int read_in(const char *folder, cJSON **root)
 {
 	char path[PATH_MAX];

@@ -11,6 +11,17 @@
 #define PAIRING_TURNS "turns"
 #define PAIRING_WHOLE "whole"
 
+/* A point's method only advances in this order, and only the rows of its last one count. */
+enum pairing_method { PAIRING_OF_TURNS, PAIRING_IGNORING_WAITERS, PAIRING_OF_WHOLE_RUNS };
+
+/* The method of a row, from its columns `pairing` and `pairing_reason`. */
+static inline enum pairing_method pairing_method_of(const char *pairing, const char *reason)
+{
+	if (strcmp(pairing, PAIRING_WHOLE) == 0)
+		return PAIRING_OF_WHOLE_RUNS;
+	return *reason != '\0' ? PAIRING_IGNORING_WAITERS : PAIRING_OF_TURNS;
+}
+
 /* The prefixes of build_id. They tell identical sides apart, and keep every command from pooling
  * these runs with others. */
 #define PAIRING_BASE "base-"

@@ -12,6 +12,9 @@
 
 #include "run_internal.h"
 #include "monitor/base/spin.h"
+#include "perf/machine/process_usage.h"
+
+#define NOBODY SIZE_MAX
 
 _Static_assert(TURN_LENGTH_NS / 2 >= DMONITOR_SPIN_PAUSE_NS, "a pause must not turn spinning off");
 
@@ -78,16 +81,51 @@ static bool is_over(const struct timeshare *turns)
 	       dmonitor_clock_now_ns() >= turns->window_end_ns;
 }
 
-/* Sleeps and disks continue during a pause, so a wait that spanned one would cost too little. The
- * turn therefore lasts until the operations that were already waiting at ${due_ns} have ended. */
-static void await_end_of_turn(const struct timeshare *turns, int64_t due_ns)
+/* The worker whose operation must end before the turn that was due at ${due_ns} can; or NOBODY. */
+static size_t find_waiter(const struct timeshare *turns, int64_t due_ns)
 {
 	const struct run_cast *cast = &turns->run->cast;
 	const int64_t limit_ns = due_ns - TURN_LENGTH_NS + TURN_LENGTH_MAX_NS;
-	dmonitor_clock_sleep_until(MIN(due_ns, turns->window_end_ns));
-	while (cast->progressed_ns(cast->context) < due_ns - TURN_WAIT_NS && !is_over(turns) &&
-	       dmonitor_clock_now_ns() < limit_ns)
-		dmonitor_clock_sleep_until(dmonitor_clock_now_ns() + TURN_WAIT_NS);
+	if (is_over(turns) || dmonitor_clock_now_ns() >= limit_ns)
+		return NOBODY;
+
+	size_t waiter = NOBODY;
+	for (size_t i = 0; i < cast->count; i++) {
+		const int64_t progressed_ns = cast->progressed_ns(cast->context, i);
+		const bool waits = progressed_ns < due_ns - TURN_WAIT_NS;
+		if (!waits && turns->ignores_waiters)
+			return NOBODY;
+		if (waits && progressed_ns >= 0 && waiter == NOBODY)
+			waiter = i;
+	}
+	return waiter;
+}
+
+static int64_t cpu_wait_ns(const struct timeshare *turns, size_t worker)
+{
+	struct process_usage usage = { .waited_ns = 0 };
+	(void)process_usage_add(workers_pid(turns->run->workers, worker), &usage);
+	return usage.waited_ns;
+}
+
+/* Sleeps and disks continue during a pause, so a wait that spanned one would cost too little. The
+ * turn therefore lasts until the operations that were already waiting at ${due_ns} have ended.
+ * Returns that extension, without the delays that other load has caused. */
+static int64_t extend_turn(const struct timeshare *turns, int64_t due_ns)
+{
+	int64_t extension_ns = 0;
+	for (size_t waiter = find_waiter(turns, due_ns); waiter != NOBODY;) {
+		const size_t worker = waiter;
+		const int64_t before_ns = dmonitor_clock_now_ns() - cpu_wait_ns(turns, worker);
+		int64_t seen_ns;
+		do {
+			seen_ns = dmonitor_clock_now_ns();
+			dmonitor_clock_sleep_until(seen_ns + TURN_WAIT_NS);
+			waiter = find_waiter(turns, due_ns);
+		} while (waiter == worker);
+		extension_ns += MAX(seen_ns - cpu_wait_ns(turns, worker) - before_ns, 0);
+	}
+	return extension_ns;
 }
 
 static void take_turn(struct timeshare *turns)
@@ -97,12 +135,13 @@ static void take_turn(struct timeshare *turns)
 	    TURN_LENGTH_NS / 2 + (int64_t)(distribution_next(&turns->random) % TURN_LENGTH_NS);
 	const int64_t began_ns = dmonitor_clock_now_ns();
 	continue_all(turns);
-	await_end_of_turn(turns, began_ns + length_ns);
+	dmonitor_clock_sleep_until(MIN(began_ns + length_ns, turns->window_end_ns));
+	const int64_t extension_ns = extend_turn(turns, began_ns + length_ns);
 	const int64_t ended_ns = MIN(dmonitor_clock_now_ns(), turns->window_end_ns);
 	signal_all(turns, SIGSTOP);
 	if (ended_ns > turns->window_start_ns) {
 		turns->own_ns += ended_ns - MAX(began_ns, turns->window_start_ns);
-		turns->longest_ns = MAX(turns->longest_ns, ended_ns - began_ns);
+		turns->longest_ns = MAX(turns->longest_ns, length_ns + extension_ns);
 		turns->count++;
 	}
 	if (turns->run->engine->traits & ENGINE_EXTERNAL) { /* which may fork at any time */

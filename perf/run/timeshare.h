@@ -19,6 +19,12 @@
 #define TURN_WAIT_NS       DMONITOR_NS_PER_MS
 #define TURN_LENGTH_MAX_NS (250 * DMONITOR_NS_PER_MS)
 
+/* Only a stall extends a turn to this length. */
+#define TURN_STALL_NS (30 * DMONITOR_NS_PER_MS)
+
+/* If this environment variable is set, a side has `ignores_waiters`. Older releases ignore it. */
+#define TURN_WAITERS_VARIABLE "DMONITOR_TURNS_IGNORE_WAITERS"
+
 /* With fewer calls per worker and turn, too many of them span a pause. */
 enum { TURN_CALLS_MIN = 10 };
 
@@ -28,10 +34,11 @@ struct factors;
 struct run;
 struct run_result;
 
-/* The caller sets the first two members, and zeroes the others. */
+/* The caller sets the first three members, and zeroes the others. */
 struct timeshare {
 	int partner_fd;
 	bool goes_first;
+	bool ignores_waiters; /* extend a turn only while all workers wait */
 
 	const struct run *run; /* NULL unless the thread exists */
 	pthread_t thread;
@@ -41,7 +48,7 @@ struct timeshare {
 	int32_t cpus[TIMESHARE_PLACES]; /* on which each ended the latest turn; -1 if unknown */
 	int64_t start_ns, window_start_ns, window_end_ns;
 	int64_t own_ns, count; /* the total length and the number of its turns in the window */
-	int64_t longest_ns;
+	int64_t longest_ns;    /* without the time for which its workers waited for a CPU */
 };
 
 /* Wait for the partner, replace *${start_ns} by the common start, and take turns from then until

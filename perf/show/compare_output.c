@@ -4,7 +4,6 @@
 #include <cjson/cJSON.h>
 #include <errno.h>
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
@@ -63,22 +62,40 @@ static void print_text(const struct compare_request *request, const struct compa
 	comparison_print_sides(comparison, stdout);
 }
 
+/* Keep all regressions, and as many of the first other rows as fit. */
+static void shorten(struct checks *checks)
+{
+	size_t regressed = 0, others = 0, kept = 0;
+	for (size_t i = 0; i < checks->count; i++)
+		regressed += checks->all[i].verdict == VERDICT_REGRESSED;
+
+	for (size_t i = 0; i < checks->count; i++) {
+		if (checks->all[i].verdict == VERDICT_REGRESSED ||
+		    regressed + others++ < MARKDOWN_ROWS_MAX)
+			checks->all[kept++] = checks->all[i];
+	}
+	checks->count = kept;
+}
+
 static int print_markdown(const struct comparison *comparison, const struct findings *findings,
-                          const struct checks *checks)
+                          struct checks *checks)
 {
 	const struct verdict_rules *rules = &comparison->options->rules;
-	const size_t rows = MIN(checks->count, MARKDOWN_ROWS_MAX);
+	const size_t rows = checks->count;
 	struct text_table cells = { 0 };
 	if (comparison->options->by.key == NULL)
 		printf("### Performance: %s\n", findings_verdict(findings));
 	show_notes_findings(findings, SHOW_LEAD, "", TEXT_TABLE_MARKDOWN, stdout);
 	fputc('\n', stdout);
-	show_comparison_rows(checks, rows, true, &cells);
+	shorten(checks);
+	show_comparison_rows(checks, true, &cells);
 	const int failure = text_table_print(&cells, TEXT_TABLE_MARKDOWN, stdout);
 	text_table_free(&cells);
-	if (rows < checks->count)
-		printf("\nThe table has the first %zu of the %zu rows of " COMPARISON_NAME ".\n",
-		       rows, checks->count);
+	if (checks->count < rows)
+		printf("\nThe table has %zu of the %zu rows of " COMPARISON_NAME
+		       ", including every %s.\n",
+		       checks->count, rows,
+		       comparison->options->by.key != NULL ? "cost" : "regression");
 	show_notes_findings(findings, SHOW_REST, "", TEXT_TABLE_MARKDOWN, stdout);
 	printf("\nBase and new are medians. The threshold is %g %%, and alpha is %g.\n",
 	       100 * rules->threshold, rules->alpha);
@@ -139,9 +156,10 @@ int compare_output(const struct compare_request *request, const struct compariso
 
 	struct checks checks;
 	int failure = checks_of(comparison, &checks);
-	if (failure == 0)
-		failure = (request->format == TEXT_TABLE_JSON ? print_json : print_markdown)(
-		    comparison, findings, &checks);
+	if (failure == 0 && request->format == TEXT_TABLE_JSON)
+		failure = print_json(comparison, findings, &checks);
+	else if (failure == 0)
+		failure = print_markdown(comparison, findings, &checks);
 	checks_free(&checks);
 	return files_explain(failure, "cannot print the comparison", error, RUN_SET_ERROR_BYTES);
 }

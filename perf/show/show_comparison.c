@@ -41,8 +41,7 @@ static void add_row(struct text_table *cells, const struct check *check)
 	text_table_cell(cells, check->word);
 }
 
-void show_comparison_rows(const struct checks *checks, size_t rows, bool with_reasons,
-                          struct text_table *cells)
+void show_comparison_rows(const struct checks *checks, bool with_reasons, struct text_table *cells)
 {
 	const char *interval = checks_are_sequential(checks) ? "interval" : "95 % CI";
 	const struct heading {
@@ -56,7 +55,7 @@ void show_comparison_rows(const struct checks *checks, size_t rows, bool with_re
 		text_table_heading(cells, headings[i].text, headings[i].left);
 	if (with_reasons)
 		text_table_heading(cells, "reason", true);
-	for (size_t row = 0; row < rows; row++) {
+	for (size_t row = 0; row < checks->count; row++) {
 		add_row(cells, &checks->all[row]);
 		if (with_reasons)
 			text_table_cell(cells, checks->all[row].reason);
@@ -72,7 +71,7 @@ int show_comparison(const struct run_set *results, bool with_reasons, struct tex
 	const int failure =
 	    checks_read(run_set_beside(results, COMPARISON_NAME, path), &checks, error);
 	if (failure == 0)
-		show_comparison_rows(&checks, checks.count, with_reasons, cells);
+		show_comparison_rows(&checks, with_reasons, cells);
 	checks_free(&checks);
 	return failure;
 }

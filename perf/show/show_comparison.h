@@ -10,8 +10,7 @@
 int show_comparison(const struct run_set *results, bool with_reasons, struct text_table *table,
                     char error[RUN_SET_ERROR_BYTES]);
 
-/* The same for the first ${rows} of ${checks}. */
-void show_comparison_rows(const struct checks *checks, size_t rows, bool with_reasons,
-                          struct text_table *cells);
+/* The same for ${checks}. */
+void show_comparison_rows(const struct checks *checks, bool with_reasons, struct text_table *cells);
 
 #endif

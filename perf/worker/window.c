@@ -79,17 +79,13 @@ static uint64_t steady_items(void *context)
 	return gets < consumers || window->winding_down ? 0 : gets;
 }
 
-static int64_t progressed_ns(const void *context)
+static int64_t progressed_ns(const void *context, size_t index)
 {
 	const struct window *window = context;
-	int64_t earliest_ns = INT64_MAX;
-	for (size_t i = 0; i < window->workers; i++) {
-		const struct tally *tally = &window->own[i].tally;
-		const int64_t end_ns = __atomic_load_n(&tally->last_end_ns, __ATOMIC_RELAXED);
-		if (__atomic_load_n(&tally->done, __ATOMIC_RELAXED) > 0 && end_ns < earliest_ns)
-			earliest_ns = end_ns;
-	}
-	return earliest_ns;
+	const struct tally *tally = &window->own[index].tally;
+	if (__atomic_load_n(&tally->done, __ATOMIC_RELAXED) == 0)
+		return -1;
+	return __atomic_load_n(&tally->last_end_ns, __ATOMIC_RELAXED);
 }
 
 /* Of the interval before the present one: in that nothing ends any more. */
@@ -356,8 +352,29 @@ static void audit_failed_run(struct run *run, const struct window *window)
 	sentence(result->reason, sizeof(then), "audit: %s; then %s", what, then);
 }
 
+/* The usual cause is a queue in the memory of one process, such as Python's queue.Queue. */
+static void explain_no_items(struct run *run, const struct window *window)
+{
+	uint64_t moved[2] = { 0, 0 }; /* by the producers, and by the consumers */
+	for (size_t i = 0; i < window->workers; i++) {
+		const struct window_worker *own = &window->own[i];
+		const enum workload_role role = workload_seat(window->factors, i).role;
+		if (role == ROLE_PRODUCER || role == ROLE_CONSUMER)
+			moved[role == ROLE_CONSUMER] += own->tally.done + own->tally.warmup_done;
+		if (own->error[0] != '\0')
+			return;
+	}
+	if (moved[0] > 0 && moved[1] == 0)
+		sentence_append(
+		    run->result->reason, sizeof(run->result->reason),
+		    "; no item ever arrived: each worker is a separate process, so a queue "
+		    "for threads cannot connect them");
+}
+
 void window_close(struct run *run, struct window *window)
 {
+	if (run->result->status == RUN_FAILED && (window->engine->traits & ENGINE_EXTERNAL))
+		explain_no_items(run, window);
 	if (run->result->status == RUN_FAILED && run->result->audit != RUN_AUDIT_VIOLATED)
 		audit_failed_run(run, window);
 	timeshare_end(run->turns, run->result);

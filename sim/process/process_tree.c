@@ -157,6 +157,11 @@ static void list_tree(pid_t root, void *list)
 	each_child(root, NULL, list_tree, list);
 }
 
+void process_list_add_tree(struct process_list *list, pid_t root)
+{
+	list_tree(root, list);
+}
+
 static void list_descendants(pid_t root, void *list)
 {
 	each_child(root, NULL, list_tree, list);

@@ -43,6 +43,9 @@ struct process_list {
 /* Add ${process}, unless it is listed or not positive, or memory runs out. */
 void process_list_add(struct process_list *list, pid_t process);
 
+/* Add ${root} and its descendants. */
+void process_list_add_tree(struct process_list *list, pid_t root);
+
 /* Add all descendants of the caller's children. */
 void process_list_add_below_children(struct process_list *list);
 

@@ -7,17 +7,33 @@ The first line names the interpreter that the workers embed, so that both find t
 
 import contextlib
 import glob
+import importlib.machinery
 import importlib.util
 import os
 import site
 import sys
 import traceback
 from types import ModuleType, SimpleNamespace, TracebackType
-from typing import Any, Callable
+from typing import Any, Callable, Sequence
 
 VERSION = "%d.%d" % sys.version_info[:2] + ("t" if "t" in sys.abiflags else "")  # t: free-threaded
-# The path of the engine's file, and the advice to print if a module is missing (hint) or cannot be loaded (library_hint).
-loaded = SimpleNamespace(path="", hint="", library_hint="")
+# The path of the engine's file, the modules that were there before it, and the advice to print if a module is missing (hint) or
+# cannot be loaded (library_hint).
+loaded = SimpleNamespace(path="", before=set(), hint="", library_hint="")
+
+
+class EnginePathFinder:
+    """Finds the modules in the engine's `path`. PYTHONPATH alone would lose to the import hook of an editable installation."""
+
+    def __init__(self, directories: list[str]) -> None:
+        self.directories = directories
+
+    def find_spec(self, name: str, path: Sequence[str] | None, target: object = None) -> importlib.machinery.ModuleSpec | None:
+        places = self.directories
+        if path is not None:
+            places = [place for place in path if place.startswith(tuple(top + os.sep for top in self.directories))]
+        spec = importlib.machinery.PathFinder.find_spec(name, places)
+        return spec if spec and spec.loader and name not in sys.builtin_module_names else None
 
 
 def prefer(packages: str) -> None:
@@ -67,6 +83,9 @@ def load(path: str) -> ModuleType:
     loaded.hint = f"; install it for Python {VERSION}, or activate a virtual environment that has it"
     use_active_environment()
     use_own_environment()
+    if directories := os.environ.get("DMONITOR_ENGINE_PATH"):
+        sys.meta_path.insert(0, EnginePathFinder(directories.split(":")))
+    loaded.before = set(sys.modules)
     sys.path.append(os.path.dirname(path))  # last, so that an engine named redis.py can import redis
     # Child processes of multiprocessing import the module by its name, unless another module has that name.
     name = os.path.basename(path)[:-len(".py")]
@@ -78,6 +97,27 @@ def load(path: str) -> ModuleType:
     with open(path, "rb") as source:
         exec(compile(source.read(), path, "exec"), vars(module))
     return module
+
+
+def report_modules() -> None:
+    """List the engine's modules as loaded_code.h describes, except for the standard library. Its direct imports come first."""
+    if not loaded.path or "DMONITOR_LOADED_CODE" not in os.environ:
+        return
+    with open(loaded.path, errors="replace") as source:
+        text = source.read()
+
+    standard = os.path.dirname(os.__file__) + os.sep
+    found = []
+    for name, module in list(sys.modules.items()):
+        with contextlib.suppress(AttributeError, KeyError):
+            file = object.__getattribute__(module, "__dict__")["__file__"]  # getattr() would load a lazy module
+            is_standard = isinstance(file, str) and file.startswith(standard) and "-packages" not in file
+            if isinstance(file, str) and file != loaded.path and name not in loaded.before and not is_standard:
+                package = name.partition(".")[0]
+                found.append((package not in text, name, f"{package}\t{os.path.realpath(file)}\n"))
+
+    with open(os.environ["DMONITOR_LOADED_CODE"], "ab", buffering=0) as report:
+        report.write(os.fsencode("".join(line for _, _, line in sorted(found))))
 
 
 def load_class(path: bytes, has_command: int) -> Any:

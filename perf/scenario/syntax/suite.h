@@ -77,13 +77,16 @@ bool suite_opens_with_question(const struct suite *suite);
  * from it in any environment. */
 void suite_print(const struct suite *suite, FILE *out);
 
-/* Check the files of the external engines that ${suite} uses. EINVAL with a message in ${error}. */
+/* Check the files of the external engines that ${suite} uses, unless a build has yet to make them.
+ * EINVAL with a message in ${error}. */
 int suite_check_engines(const struct suite *suite, char error[SUITE_ERROR_BYTES]);
 
 /* Free *${suite} and null it; it may be NULL. */
 void suite_free(struct suite **suite);
 
-/* Print the section that declares the engine ${kind}; nothing for a built-in engine. */
-void suite_print_engine(int64_t kind, FILE *out);
+struct declaration;
+
+/* Print the section that declares an engine, but not its keys `build` and `path`. */
+void suite_print_engine(const struct declaration *declaration, FILE *out);
 
 #endif

@@ -23,6 +23,33 @@ static void find_file(const char *scenario_file, const char *name, char path[PAT
 		         realpath(directory, real) != NULL ? real : directory, name);
 }
 
+/* Read the directories in ${text}, which is overwritten. Stored results separate them by colons. */
+static int read_path(const struct suite_reader *reader, const struct ini_key *given,
+                     const char *scenario_file, char *text, char path[PATH_MAX])
+{
+	path[0] = '\0';
+	for (char *name; (name = strsep(&text, ",:")) != NULL;) {
+		char directory[PATH_MAX];
+		name += strspn(name, " \t");
+		for (size_t end = strlen(name); end > 0 && strchr(" \t", name[end - 1]); end--)
+			name[end - 1] = '\0';
+		if (name[0] == '\0')
+			continue;
+
+		find_file(scenario_file, name, directory);
+		if (strpbrk(directory, ":;") != NULL ||
+		    strlen(path) + strlen(directory) + 2 > PATH_MAX)
+			return suite_complain(
+			    reader, given->place,
+			    "path: a search path cannot contain %s, which has a colon "
+			    "or a semicolon, or is too long",
+			    directory);
+		sentence_append(path, PATH_MAX, "%s%s", path[0] != '\0' ? ":" : "", directory);
+	}
+	return path[0] != '\0' ? 0
+	                       : suite_complain(reader, given->place, "path names no directory");
+}
+
 static int read_key(const struct suite_reader *reader, const struct ini_key *given,
                     struct declaration *declaration)
 {
@@ -36,10 +63,19 @@ static int read_key(const struct suite_reader *reader, const struct ini_key *giv
 		return suite_complain(reader, given->place,
 		                      "command is split at spaces and runs without a shell; move "
 		                      "quotes, operators or a very long command into a script");
-	if (is_command && declaration->directory[0] == '\0')
+	const bool is_build = strcmp(given->name, "build") == 0;
+	if (is_build && strlen(text) >= PATH_MAX)
+		return suite_complain(reader, given->place,
+		                      "build is too long; move the command into a script");
+	if (strcmp(given->name, "path") == 0)
+		return read_path(reader, given, scenario_file, text, declaration->path);
+
+	if ((is_command || is_build) && declaration->directory[0] == '\0')
 		find_file(scenario_file, "", declaration->directory);
 	if (is_command)
 		sentence(declaration->command, PATH_MAX, "%s", text);
+	else if (is_build)
+		sentence(declaration->build, PATH_MAX, "%s", text);
 	else if (strcmp(given->name, "directory") == 0)
 		find_file(scenario_file, text, declaration->directory);
 	else if (strcmp(given->name, "file") == 0)
@@ -51,7 +87,8 @@ static int read_key(const struct suite_reader *reader, const struct ini_key *giv
 	else if (strcmp(given->name, INCLUDE_KEY) != 0)
 		return suite_complain(
 		    reader, given->place,
-		    "unknown key %s; [engine NAME] takes file, command, directory and features",
+		    "unknown key %s; [engine NAME] takes file, command, directory, features, path "
+		    "and build",
 		    given->name);
 	return 0;
 }
@@ -66,7 +103,8 @@ int suite_read_engine(const struct suite_reader *reader, const struct ini_sectio
 		if (read_key(reader, &section->keys[i], &declaration) != 0)
 			return EINVAL;
 	}
-	if (declaration.command[0] == '\0' && declaration.directory[0] != '\0')
+	const bool has_build = declaration.build[0] != '\0';
+	if (declaration.command[0] == '\0' && !has_build && declaration.directory[0] != '\0')
 		return suite_complain(reader, place,
 		                      "[engine %s] needs a command to run in its directory",
 		                      section->name);
@@ -76,6 +114,7 @@ int suite_read_engine(const struct suite_reader *reader, const struct ini_sectio
 		    section->name, section->name);
 	/* Hash the engine's file, unless stored results supplied the digest. Tolerate a missing
 	 * file here: it is an error only if a run uses the engine. */
+	declaration.awaits_build = has_build && declaration.digest[0] == '\0';
 	const int unread = declaration.digest[0] == '\0'
 	                       ? declared_digest(&declaration, true, declaration.digest)
 	                       : 0;
@@ -109,7 +148,8 @@ int suite_check_engines(const struct suite *suite, char error[SUITE_ERROR_BYTES]
 {
 	char wrong[KEYS_SENTENCE_BYTES];
 	for (int64_t kind = ENGINE_KINDS; engine_names[kind] != NULL; kind++) {
-		if (uses(suite, kind) && declared_check(kind, wrong) != 0)
+		const bool has_build = declared_of(kind)->build[0] != '\0';
+		if (uses(suite, kind) && !has_build && declared_check(kind, wrong) != 0)
 			return sentence(error, SUITE_ERROR_BYTES, "%s: %s", suite->file, wrong);
 	}
 	return 0;
@@ -132,23 +172,30 @@ static void print_path(const char *key, const char *path, FILE *out)
 	}
 }
 
-void suite_print_engine(int64_t kind, FILE *out)
+static void print_engine(const struct declaration *declaration, bool whole, FILE *out)
 {
-	const struct declaration *declaration = declared_of(kind);
-	if (declaration == NULL)
-		return;
 	fprintf(out, "\n[engine %s]", declaration->name);
 	if (declaration->command[0] != '\0')
 		fprintf(out, "\ncommand = %s", declaration->command);
-	print_path("directory", declaration->directory, out);
+	if (whole && declaration->build[0] != '\0')
+		fprintf(out, "\nbuild = %s", declaration->build);
+	if (whole || declaration->command[0] != '\0')
+		print_path("directory", declaration->directory, out);
+	if (whole)
+		print_path("path", declaration->path, out);
 	print_path("file", declaration->file, out);
 	fprintf(out, "\nfeatures = %s\ndigest = %s\n", declaration->features, declaration->digest);
+}
+
+void suite_print_engine(const struct declaration *declaration, FILE *out)
+{
+	print_engine(declaration, false, out);
 }
 
 void suite_print_engines(const struct suite *suite, FILE *out)
 {
 	for (int64_t kind = ENGINE_KINDS; engine_names[kind] != NULL; kind++) {
 		if (uses(suite, kind))
-			suite_print_engine(kind, out);
+			print_engine(declared_of(kind), true, out);
 	}
 }

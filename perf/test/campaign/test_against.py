@@ -3,6 +3,7 @@ measures small ones."""
 import contextlib
 import itertools
 import os
+import re
 import shutil
 import signal
 import statistics
@@ -10,7 +11,7 @@ import subprocess
 from pathlib import Path
 
 from checking import PROGRAM, execute, folder, in_folder, unwrapped
-from runner import BUILD, ROOT, main, process_fields, same, until
+from runner import BUILD, ROOT, die_with_parent, main, process_fields, same, until
 from stored_runs import RESULTS, checks, read, tool, write
 
 ENGINE = """import fcntl, os, subprocess, time
@@ -166,6 +167,73 @@ def test_an_engine_that_always_waits_gets_whole_runs():
     version("new", "time.sleep(0.06)")
     assert "wait too long" in against("--metric", "throughput", code=3)
     same(column("pairing")[:4], 2 * ["turns"] + 2 * ["whole"])
+
+
+@contextlib.contextmanager
+def busy_loops(count, cpus):
+    allowed = os.sched_getaffinity(0)
+    os.sched_setaffinity(0, sorted(allowed)[:cpus])
+    loops = [subprocess.Popen(["sh", "-c", "while :; do :; done"], preexec_fn=die_with_parent) for _ in range(count)]
+    try:
+        yield
+    finally:
+        os.sched_setaffinity(0, allowed)
+        for loop in loops:
+            loop.kill()
+            loop.wait()
+
+
+def test_other_load_does_not_end_the_turns():
+    both(call="end = time.thread_time() + 0.0005\n        while time.thread_time() < end: pass")
+    for loops, cpus, comparisons, allowed in (2, 2, 10, 1), (6, 1, 1, 0):
+        with busy_loops(loops, cpus):
+            reasons = []
+            for _ in range(comparisons):
+                against(*LENIENT, "--set", "duration=250ms")
+                reasons += set(column("pairing_reason")) - {""}
+        assert len(reasons) <= allowed, reasons
+
+
+BACKOFF = """while True:
+            try:
+                fcntl.flock(self.file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+                break
+            except BlockingIOError:
+                time.sleep(0.05)
+        sum(range(5000))
+        {inside}
+        fcntl.flock(self.file, fcntl.LOCK_UN)"""
+
+
+def contended(side, inside=""):
+    """A lock whose waiters poll. Its section ends within lock(), so each worker has a monitor of its own for the audit."""
+    version(side, BACKOFF.format(inside=inside), start=f"self.file = open('{folder}/{side}.lock', 'w')", keys="monitors = 1")
+    path = Path(folder, side, "mine.ini")
+    path.write_text(path.read_text().replace("processes = 1", "processes = 4").replace("monitors = 1", "monitors = 4"))
+
+
+def test_waiters_that_back_off_keep_the_turns():
+    contended("old")
+    contended("new")
+    text = against(*LENIENT, "--set", "duration=500ms")
+    assert "PASS" in text and "as in a backoff" in text, text
+    same(set(column("pairing")), {"turns"})
+
+
+def test_a_stall_among_waiters_that_back_off_does_not_pass_in_turns():
+    contended("old")
+    contended("new", "time.sleep(0.1 * (self.calls % 1000 == 0))")
+    text = against(*LENIENT, "--set", "duration=1s", "--budget", "40s")
+    assert "UNDECIDED" in text or column("pairing")[-1] == "whole", text
+
+
+def test_the_harness_is_named_if_it_takes_most_of_the_time():
+    keys = "workload = lock; processes = 1; duration = 100 ms; warmup_time = 0; engine = null; work = cpu; hold = 100 us"
+    text = builtin(keys, "--threshold", "10%", "--metric", "CPU/op", *ONE_PAIR)
+    total, hidden = map(float, re.search(r"most of the measured time.* of the ([\d.]+) us .* by ([\d.]+) us", text).groups())
+    assert abs(hidden / total - 0.1) < 0.002, text
+    both()
+    assert "harness" not in against(*ONE_PAIR)
 
 
 def resume_after_stalls():

@@ -25,7 +25,7 @@ static void print_and_read(const struct point *point)
 	struct suite *suite = NULL;
 	struct matrix *matrix = NULL;
 	FILE *out = open_memstream(&text, &length);
-	build_run_print("again", point, 77, out);
+	build_run_print("again", point, NULL, 77, out);
 	assert_int_equal(fclose(out), 0);
 	if (suite_parse("again.ini", text, length, NULL, &suite, error) != 0 ||
 	    matrix_expand(suite, &matrix, error) != 0)
@@ -76,7 +76,7 @@ static void what_goes_without_saying_is_not_said(void **state)
 	assert_int_equal(suite_parse("f", scenario, strlen(scenario), NULL, &suite, error), 0);
 	assert_int_equal(matrix_expand(suite, &matrix, error), 0);
 	FILE *out = open_memstream(&text, &length);
-	build_run_print("b", &matrix->points[0], 5, out);
+	build_run_print("b", &matrix->points[0], NULL, 5, out);
 	fclose(out);
 	assert_string_equal(
 	    text, "[suite]\nname = b\nseed = 5\nrepetitions = 1\n\n[scenario a]\nitems = 7\n");
@@ -94,7 +94,7 @@ static void an_older_build_is_told_no_name_that_it_refuses(void **state)
 	char *text = NULL;
 	size_t length = 0;
 	FILE *out = open_memstream(&text, &length);
-	build_run_print("тест", &point, 77, out);
+	build_run_print("тест", &point, NULL, 77, out);
 	assert_int_equal(fclose(out), 0);
 	assert_null(strstr(text, "name"));
 	assert_non_null(strstr(text, "[suite]\nseed = 77\n"));

@@ -78,6 +78,33 @@ def test_a_stall_of_only_the_new_version_prevents_a_pass():
         same(checks(store("r", rows))[0]["verdict"], verdict)
 
 
+def test_a_throughput_of_zero_never_passes():
+    same(checks(store("r", pairs(0)), code=3)[0]["verdict"], "regressed")
+    same(checks(store("r", pairs(0, 15) + pairs(1, 5, 16)), code=3)[0]["verdict"], "regressed")
+    same(checks("--strict", store("r", pairs(1, 19) + pairs(0, 1, 20)), code=4)[0]["verdict"], "inconclusive")
+    same(checks("--strict", store("r", pairs(1, ops_per_second=0)), code=4)[0]["verdict"], "not comparable")
+
+
+def test_a_fall_to_zero_is_a_regression_between_suites_too():
+    old = store("old", pairs(1, build_id="1", pairing=""))
+    new = store("new", pairs(1, build_id="2", pairing="", ops_per_second=0))
+    same(checks("--metric", "throughput", old, new, code=3)[0]["verdict"], "regressed")
+
+
+def test_the_markdown_keeps_every_regression():
+    for slow in range(118, 120), range(10, 120):
+        rows = [row for point in range(120)
+                for row in pairs(0.5 if point in slow else 1, point_id=f"p{point}", scenario=f"s{point}")]
+        text = tool("compare", "--no-plots", "--format", "md", store("r", rows), code=3)
+        same([line.split()[1] for line in text.splitlines() if "| regressed |" in line], [f"s{point}" for point in slow])
+        assert f"has {max(100, len(slow))} of the 240 rows" in text, text
+
+
+def test_turns_that_ignore_waiters_replace_the_others():
+    found = checks(store("r", pairs(1) + pairs(0.8, 10, 21, pairing_reason="backoff")), code=3)[0]
+    same((found["pairs"], found["new_n"]), ("10", "10"))
+
+
 def test_whole_runs_replace_the_turns():
     found = checks(store("r", pairs(1) + pairs(0.8, 10, 21, pairing="whole")), code=3)[0]
     same((found["pairs"], found["new_n"]), ("10", "10"))

@@ -1,0 +1,239 @@
+"""`run --against REVISION`. The cases whose names start with "the" are part of `make check`."""
+import json
+import os
+import re
+import signal
+import subprocess
+import textwrap
+from pathlib import Path
+
+from checking import PROGRAM, folder, in_folder, unwrapped
+from repositories import (C_ENGINE, C_ENGINE_BUILD, C_LIBRARY_BUILD, ENVIRONMENT, INSTALLED, PROGRAM_ENGINE, PYTHON_ENGINE,
+                          REPOSITORY, SCENARIO, TEMPORARY, c_library, commit, put, python_library, run, scenario, shell)
+from runner import ROOT, main, same, until
+from stored_runs import read
+
+LATEST = f"{folder}/results/latest"
+FAST, SLOW = 100, 400
+RULES = "--metric CPU/op --threshold 50% --strict"
+ONE_PAIR = "--budget 1ms"
+
+
+def python_bench(*keys):
+    return {"bench/mine.py": PYTHON_ENGINE, "bench/mine.ini": scenario("file = mine.py", *keys)}
+
+
+def slower_library(files):
+    """Commit a fast library with `files`, install a copy, and make the working tree's slow."""
+    put({"quicklock.py": python_library(FAST)}, INSTALLED)
+    old = commit({"src/quicklock.py": python_library(FAST)} | files)
+    put({"src/quicklock.py": python_library(SLOW)})
+    return old
+
+
+def against(words="", code=0, revision="HEAD", file="bench/mine.ini"):
+    return run(f"--against {revision} {file} {RULES} {words}", code)
+
+
+def cpu_us(words="", **how):
+    """The CPU time per operation of the old and the new side, to the nearest 100 us."""
+    text = against(f"{ONE_PAIR} {words}", code=4, **how)
+    assert "did not run" not in text and "Nothing of" not in text, text
+    check, = read(LATEST, "comparison.csv")
+    return [round(float(check[side]) / 1000, -2) for side in ("base_median", "new_median")]
+
+
+def is_undecided(why, **how):
+    text = against(code=4, **how)
+    assert "UNDECIDED" in text and why in text, text
+    same(len(read(LATEST)), 2, "one pair is enough")
+    same(json.loads(shell(f"performance_test compare --no-plots --format json {LATEST}"))["verdict"], "UNDECIDED")
+
+
+def snapshot():
+    return {path: path.is_file() and path.read_bytes() for path in REPOSITORY.rglob("*")}
+
+
+def test_the_revision_is_compared_with_the_working_tree():
+    old = slower_library({})
+    new = commit({})
+    put(python_bench("path = ../src") | {"src/quicklock.py": python_library(SLOW + 1)})
+    before = snapshot()
+    text = against(revision="HEAD~1", code=3)
+    same((snapshot(), os.listdir(TEMPORARY)), (before, []))
+
+    markdown = shell(f"performance_test compare --format md {LATEST}", code=3).replace("\\", "")
+    chart = " ".join(re.sub("<[^>]*>", " ", Path(LATEST, "charts/comparison.svg").read_text()).split())
+    for output in text, markdown, chart:
+        assert f"HEAD~1 ({old[:8]})" in output and f"the working tree ({new[:8]}, modified)" in output, output
+
+
+def test_the_same_code_passes_and_is_called_so():
+    commit({"src/quicklock.py": python_library(FAST)} | python_bench("path = ../src"))
+    commit({"README": "a change that does not run"})
+    text = against(revision="HEAD^")
+    assert "PASS" in text and "Both sides ran the same code." in text, text
+
+
+def test_the_installed_copy_does_not_pass():
+    slower_library(python_bench())
+    is_undecided(f"but {INSTALLED}/quicklock.py")
+    put(python_bench("path = ."))
+    is_undecided("Nothing of HEAD (")
+
+
+def test_the_c_library_is_built_once_in_each_tree():
+    put({"quick.c": c_library(200)}, INSTALLED)
+    shell("cc -shared -fPIC -o libquick.so quick.c", INSTALLED)
+    build = f"build = {C_LIBRARY_BUILD} && {C_ENGINE_BUILD} && git describe --tags >>{folder}/builds"
+    commit({"src/quick.c": c_library(FAST), "bench/engine.c": "const int dmonitor_engine = does not compile"})
+    shell("git tag v1")
+    commit({"src/quick.c": c_library(SLOW), "bench/engine.c": C_ENGINE,
+            "bench/mine.ini": scenario("file = mine.so", "path = ../src", build) + "hold = 0, 1 ns\n"})
+    against(revision="v1", code=3)
+    same([line[:4] for line in Path(folder, "builds").read_text().split()], ["v1-1", "v1"])
+    same(shell("git status --short"), "?? bench/mine.so\n?? src/libquick.so")
+
+
+def test_the_stored_commit_is_resumed():
+    slower_library(python_bench("path = ../src"))
+    against(ONE_PAIR, code=4)
+    commit({"README": "HEAD now has the slow library"})
+    assert "omit --against" in run(f"--resume {LATEST} --against HEAD", code=2)
+    put({"src/quicklock.py": python_library(FAST)})
+    assert "quicklock.py has changed" in run(f"--resume {LATEST}", code=2)
+    put({"src/quicklock.py": python_library(SLOW)})
+    assert "REGRESSED" in run(f"--resume {LATEST}", code=3, cwd=folder)
+    same(os.listdir(TEMPORARY), [])
+
+
+def test_the_old_tree_does_not_survive_a_kill():
+    slower_library({})
+    for keys, started in ((["build = test -e ../new || sleep 600"], "*/*/bench/mine.ini"), ([], "../results/*/run-0002/run.ini")):
+        put(python_bench("path = ../src", *keys) | {"new": ""})
+        before = snapshot()
+        with subprocess.Popen([PROGRAM, "run", "-o", f"{folder}/results", "--set", "duration=5s", "--against", "HEAD",
+                               "bench/mine.ini"], cwd=REPOSITORY, env=os.environ | ENVIRONMENT, start_new_session=True) as harness:
+            until(lambda: any(TEMPORARY.glob(started)), "the old side", 60)
+            os.killpg(harness.pid, signal.SIGKILL)
+        until(lambda: not any(TEMPORARY.glob("dmonitor-old-*")), "the removal of the tree", 60)
+        same(snapshot(), before)
+
+
+def test_the_ci_job_compares_only_the_pull_request():
+    job = next(block for block in re.findall(r"```yaml\n(.*?)```", (ROOT / "docs/regressions.md").read_text(), re.S))
+    depth, command = re.search(r"fetch-depth: (\d+).*run: (performance_test run [^\n]*)", job, re.S).groups()
+    for on_main, in_request, code in (SLOW, FAST, 0), (FAST, SLOW, 3):
+        shell(f"rm -rf '{REPOSITORY}' job", folder)
+        commit({"src/quicklock.py": python_library(FAST)})
+        shell("git checkout -qb topic")
+        commit({"src/quicklock.py": python_library(in_request)} | python_bench("path = ../src"))
+        shell("git checkout -q main")
+        commit({"src/quicklock.py": python_library(on_main)})
+        shell(textwrap.dedent(f"""
+            git checkout -q --detach && git merge -q --no-ff -m merge topic && git update-ref refs/pull/1/merge HEAD
+            git init -q ../job && cd ../job && git fetch -q --depth {depth} 'file://{REPOSITORY}' refs/pull/1/merge
+            git checkout -q FETCH_HEAD"""))
+        shell(f"{command} {RULES} --no-plots", Path(folder, "job"), code)
+    assert "shallow clone" in run("--against HEAD~5 bench/mine.ini", 2, Path(folder, "job"))
+
+
+def test_without_the_keys_each_side_has_its_own_engine():
+    engine = PYTHON_ENGINE.replace("import quicklock\n", "").replace("quicklock.", "")
+    commit(python_bench() | {"bench/mine.py": python_library(FAST) + engine, "bench/mine.ini": "not a scenario"})
+    put(python_bench() | {"bench/mine.py": python_library(SLOW) + engine})
+    same(cpu_us(), [FAST, SLOW])
+
+
+def test_with_a_path_both_sides_have_the_working_trees_benchmark():
+    slower_library({"bench/mine.py": "raise SystemExit", "bench/helper.py": "raise SystemExit"})
+    put(python_bench("path = ../src") | {"bench/mine.py": "import helper\n" + PYTHON_ENGINE, "bench/helper.py": ""})
+    same(cpu_us(), [FAST, SLOW])
+
+
+def test_a_library_beside_the_engine_stays_the_revisions():
+    for top in "", "lib/":
+        commit({top + "quicklock.py": python_library(FAST)})
+        put({top + "quicklock.py": python_library(SLOW), top + "mine.py": PYTHON_ENGINE,
+             top + "mine.ini": scenario("file = mine.py", "path = .")})
+        same(cpu_us(file=top + "mine.ini"), [FAST, SLOW])
+
+
+def test_a_statically_linked_library_needs_only_a_build():
+    commit({"quick.c": c_library(FAST), "engine.c": C_ENGINE, "mine.ini": scenario("file = mine.so", "build = make -s"),
+            "Makefile": "mine.so: engine.o quick.o\n\tcc -shared -o $@ $^\nCFLAGS = -fPIC\n"})
+    put({"quick.c": c_library(SLOW)})
+    same(cpu_us(file="mine.ini"), [FAST, SLOW])
+
+    commit({"engine.c": c_library(FAST) + C_ENGINE, "Makefile": "mine.so: engine.c\n\tcc -shared -fPIC -o $@ $^\n"})
+    put({"engine.c": c_library(SLOW) + C_ENGINE})
+    is_undecided("Nothing of HEAD", file="mine.ini")
+
+
+def test_an_installed_c_library_does_not_pass():
+    commit({"src/quick.c": c_library(FAST), "bench/engine.c": C_ENGINE,
+            "bench/mine.ini": scenario("file = mine.so", f"build = {C_LIBRARY_BUILD} && {C_ENGINE_BUILD}")})
+    INSTALLED.mkdir()
+    shell(f"cc -shared -fPIC -o {INSTALLED}/libquick.so src/quick.c")
+    put({"src/quick.c": c_library(SLOW)})
+    is_undecided(f"but {INSTALLED}/libquick.so")
+
+
+def test_a_second_installed_package_does_not_pass():
+    put({"other/__init__.py": "", "other/core.py": ""}, INSTALLED)
+    commit({"src/quicklock.py": "import other.core\n" + python_library(FAST), "lib/other/core.py": "", "tests/other/a.py": ""} |
+           python_bench("path = ../src"))
+    put({"tests/other/a.py": "# only a namesake"})
+    assert "PASS" in against()
+    put({"lib/other/core.py": "# changed"})
+    is_undecided(f"but {INSTALLED}/other/core.py")
+
+
+def test_a_program_runs_the_revisions_library():
+    slower_library({"bench/mine.py": PROGRAM_ENGINE, "bench/mine.ini": scenario("command = python3 mine.py")})
+    is_undecided("src/quicklock.py has changed since HEAD")
+    put({"bench/mine.ini": scenario("command = python3 mine.py", "path = ../src"), "src/quicklock.py": python_library(5000)})
+    before = snapshot()
+    against(code=3)
+    same(snapshot(), before)
+
+
+def test_a_revision_without_the_engine_is_undecided():
+    slower_library({})
+    put(python_bench() | {"plain.ini": SCENARIO.replace("mine", "null")})
+    is_undecided("it has no bench/mine.py")
+    is_undecided("only built-in engines", file="plain.ini")
+    against(ONE_PAIR, code=4, file="plain.ini")
+    run("--against HEAD plain.ini")
+
+
+def test_submodules_and_ignored_exports_are_checked_out():
+    commit({"quicklock.py": python_library(FAST), ".gitattributes": "* export-ignore"}, Path(folder, "library"))
+    commit(python_bench("path = ../src"))
+    shell("git -c protocol.file.allow=always submodule -q add ../library src && git commit -qm submodule")
+    commit({"quicklock.py": python_library(SLOW)}, REPOSITORY / "src")
+    same(cpu_us(), [FAST, SLOW])
+
+
+def test_a_failed_build_is_reported():
+    slower_library(python_bench("path = ../src", "build = cat new"))
+    assert "No such file" in against(code=1)
+    put({"bench/new": ""} | python_bench("path = ../src", "build = cat new ../src/new"))
+    put({"src/new": ""})
+    assert "failed with status 1 in HEAD (" in against(code=1)
+    assert "HEAD (" in against("--dry-run")
+    same((os.listdir(TEMPORARY), Path(folder, "results").exists()), ([], False))
+
+
+def test_a_file_or_directory_keeps_its_meaning():
+    slower_library(python_bench("path = ../src"))
+    shell("git branch bench && git branch a/b")
+    assert "write bench^0" in against(code=2, revision="bench")
+    for revision in "bench^0", "a/b":
+        assert f"old version is {revision} (" in against("--dry-run", revision=revision)
+    for revision in "nowhere", "HEAD..HEAD", "HEAD:src", "--all":
+        assert "no such commit" in unwrapped(against(code=2, revision=revision)), revision
+
+
+if __name__ == "__main__":
+    main(in_folder)

@@ -1,0 +1,223 @@
+/* code_review.c: see code_review.h. */
+#include "code_review.h"
+
+#include <fnmatch.h>
+#include <string.h>
+
+#include "monitor/base/files.h"
+#include "monitor/base/sentence.h"
+
+#define APPEND(text, ...) sentence_append(text, CODE_REVIEW_BYTES, __VA_ARGS__)
+
+/* A file of the old tree may be part of a library of the same name, or the same part of it. */
+enum likeness { UNLIKE, RELATED, COUNTERPART };
+
+/* What the files of the old tree show. */
+struct survey {
+	struct code_review *review;
+	bool ran; /* the old side used a file of the revision, or one that was built from it */
+	bool ran_library; /* one in the engine's `path`, other than the engine's file */
+	bool differs;     /* from its counterpart in the working tree */
+	const struct code_file *stand_in; /* a shared library that is most like an unused file */
+	enum likeness likeness;
+	char unused[PATH_MAX]; /* a source file that has changed, but did not run */
+};
+
+static bool is_partial(const struct code_review *review)
+{
+	return review->has_server || review->lists[0].is_partial || review->lists[1].is_partial;
+}
+
+static bool is_source(const char *path)
+{
+	return declared_is_script(path) ||
+	       fnmatch("*.@(c|h|cc|cpp|hpp|rs|zig|pyx)", path, FNM_EXTMATCH) == 0;
+}
+
+static bool is_in_path(const struct declaration *engine, const char *path)
+{
+	char directory[PATH_MAX];
+	for (const char *rest = engine->path; declared_next_directory(&rest, directory);) {
+		if (old_tree_relative(directory, path) != NULL)
+			return true;
+	}
+	return false;
+}
+
+/* How ${file} of the old tree resembles a ${loaded} Python module. */
+static enum likeness compare_module(const struct code_file *loaded, const struct old_file *file)
+{
+	char pattern[PATH_MAX];
+	sentence(pattern, sizeof(pattern), "?(*/)%s@(.py|.pyx|/*)", loaded->library);
+	if (fnmatch(pattern, file->relative, FNM_EXTMATCH) != 0)
+		return UNLIKE;
+
+	const char *name = file->path + strlen(file->path);
+	while (name > file->path && strncmp(name, loaded->library, strlen(loaded->library)) != 0)
+		name--;
+	const size_t length = strlen(name), loaded_length = strlen(loaded->path);
+	const bool is_equal =
+	    loaded_length > length && strcmp(loaded->path + loaded_length - length, name) == 0;
+	return is_equal ? COUNTERPART : RELATED;
+}
+
+/* The same for a native library, such as libz.so.1, to which its header is related. */
+static enum likeness compare_library(const struct code_file *loaded, const struct old_file *file)
+{
+	char pattern[PATH_MAX];
+	const char *name = loaded->library;
+	name += strncmp(name, "lib", strlen("lib")) == 0 ? strlen("lib") : 0;
+	sentence(pattern, sizeof(pattern), "?(lib)%.*s.@(so|so.*|h|hpp)", (int)strcspn(name, "."),
+	         name);
+	if (fnmatch(pattern, basename(file->path), FNM_EXTMATCH) != 0)
+		return UNLIKE;
+	return strstr(basename(file->path), ".so") != NULL ? COUNTERPART : RELATED;
+}
+
+/* Look for a library that both sides loaded in place of the unused ${file}. */
+static void find_stand_in(struct survey *survey, const struct old_file *file, const char *working,
+                          bool has_changed)
+{
+	const struct code_review *review = survey->review;
+	const struct code_list *old = &review->lists[0];
+	for (const struct code_file *at = old->files; at < old->files + old->count; at++) {
+		enum likeness likeness = UNLIKE;
+		if (strchr(at->library, '.') != NULL)
+			likeness = compare_library(at, file);
+		else if (*at->library != '\0' && has_changed)
+			likeness = compare_module(at, file);
+
+		/* A module in `path` would have been imported, unless it is just a namesake. */
+		if (likeness == COUNTERPART && is_source(file->path) &&
+		    is_in_path(review->engines[0], file->path))
+			likeness = RELATED;
+		if (has_changed && strcmp(at->path, working) == 0)
+			likeness = COUNTERPART;
+		if (likeness > survey->likeness && code_list_has(&review->lists[1], at->path)) {
+			survey->likeness = likeness;
+			survey->stand_in = at;
+		}
+	}
+}
+
+static void visit(const struct old_file *file, void *context)
+{
+	struct survey *survey = context;
+	struct code_review *review = survey->review;
+	const bool is_built = file->origin == OLD_FILE_BUILT;
+	if (file->origin != OLD_FILE_OF_REVISION && !is_built)
+		return;
+
+	const bool used = file->was_read || code_list_has(&review->lists[0], file->path);
+	const bool may_be_code = is_source(file->path) || strstr(basename(file->path), ".so");
+	if (!used && !may_be_code)
+		return;
+
+	char working[PATH_MAX];
+	files_path(review->tree->revision.repository, file->relative, working);
+	const bool has_changed = code_list_digest(file->path) != code_list_digest(working);
+	if (!used) {
+		find_stand_in(survey, file, working, has_changed);
+		if (has_changed && !is_built)
+			sentence(survey->unused, sizeof(survey->unused), "%s", file->relative);
+		return;
+	}
+
+	review->keep(working, review->context);
+	if (is_built && !review->tree->built_from_revision)
+		return;
+	survey->ran = true;
+	survey->differs |= has_changed;
+	survey->ran_library |= is_in_path(review->engines[0], file->path) &&
+	                       strcmp(file->path, review->engines[0]->file) != 0;
+}
+
+static void explain_absence(struct code_review *review)
+{
+	const struct declaration *engine = review->engines[1];
+	APPEND(review->doubt, "Nothing of %s ran", review->tree->revision.name);
+	if (*review->missing != '\0')
+		APPEND(review->doubt,
+		       ", because it has no %s. With %s in [engine %s], both sides use the working "
+		       "tree's engine source.",
+		       review->missing, declared_is_script(review->missing) ? "path" : "build",
+		       engine->name);
+	else if (is_partial(review) && !review->tree->records_reads)
+		APPEND(review->doubt,
+		       ", as far as dmonitor can see. To let it see more, set TMPDIR to "
+		       "a file system that is not mounted with noatime.");
+	else
+		APPEND(review->doubt,
+		       ". In [engine %s], path must name the directories of %s that have the code "
+		       "under test, and build must compile that code if necessary.",
+		       engine->name, review->tree->revision.repository);
+}
+
+static void find_doubt(struct code_review *review, const struct survey *survey)
+{
+	const char *revision = review->tree->revision.name, *engine = review->engines[1]->name;
+	const bool is_wrong = survey->likeness >= (survey->ran_library ? COUNTERPART : RELATED);
+	const bool is_blind = is_partial(review) && !declared_locates_code(review->engines[1]);
+
+	if (!survey->ran || *review->missing != '\0')
+		explain_absence(review);
+	else if (is_wrong)
+		APPEND(review->doubt,
+		       "The old side did not run the library of %s, but %s. Add the library's "
+		       "directory to path in [engine %s].",
+		       revision, survey->stand_in->path, engine);
+	else if (is_blind && !survey->differs && *survey->unused != '\0')
+		APPEND(
+		    review->doubt,
+		    "%s has changed since %s, but no changed file ran on the old side, which may "
+		    "have used an installed copy. If that file is code under test, set path in "
+		    "[engine %s].",
+		    survey->unused, revision, engine);
+	review->is_futile = *review->doubt != '\0' && !survey->differs;
+}
+
+/* Returns whether the files of the tree that the old side used are those of the working tree. */
+static bool review_revision(struct code_review *review)
+{
+	struct survey survey = { .review = review };
+	old_tree_visit(review->tree, visit, &survey);
+	find_doubt(review, &survey);
+
+	for (size_t i = 0; i < review->lists[1].count; i++) {
+		const char *path = review->lists[1].files[i].path;
+		if (old_tree_relative(review->tree->revision.repository, path) != NULL)
+			review->keep(path, review->context);
+	}
+	return !survey.differs && (review->tree->records_reads || !is_partial(review));
+}
+
+void code_review(struct code_review *review)
+{
+	const struct declaration *old = review->engines[0], *new = review->engines[1];
+	const bool looks_equal = strcmp(old->digest, new->digest) == 0 &&
+	                         code_list_equal(&review->lists[0], &review->lists[1]);
+	bool sees_all = !is_partial(review) || old == new;
+	if (review->tree != NULL)
+		sees_all = review_revision(review);
+
+	char shared[CODE_REVIEW_BYTES] = "";
+	const size_t count =
+	    code_list_print_shared(&review->lists[1], &review->lists[0], shared, sizeof(shared));
+	if (looks_equal && sees_all)
+		APPEND(review->code, "Both sides ran the same code%s%s.",
+		       count > 0 ? ", with one copy of " : "", shared);
+	else if (count > 0 &&
+	         (review->tree == NULL || *review->doubt != '\0' || *new->path == '\0'))
+		APPEND(review->code, "Both sides used one copy of %s.", shared);
+
+	const bool may_be_wrong =
+	    looks_equal && review->tree == NULL && old != new &&strcmp(old->path, new->path) == 0;
+	if (may_be_wrong && !sees_all)
+		APPEND(review->code,
+		       "%sThe engine is the same on both sides, and dmonitor cannot see which "
+		       "scripts its programs load.",
+		       *review->code != '\0' ? " " : "");
+	if (may_be_wrong && (count > 0 || !sees_all))
+		APPEND(review->code, " To give each side its own library, set path in [engine %s].",
+		       new->name);
+}

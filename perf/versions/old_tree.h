@@ -1,0 +1,57 @@
+/* old_tree.h: the temporary checkout of a revision, and the engines that run in it. */
+#ifndef PERF_OLD_TREE_H
+#define PERF_OLD_TREE_H
+
+#include <sys/types.h>
+
+#include "engine_code.h"
+#include "revision.h"
+
+/* The modification times that old_tree.sh gives the revision's files, and those that it copies from
+ * the working tree. */
+enum { OLD_TREE_REVISION_TIME = 1000000000, OLD_TREE_COPY_TIME = 900000000 };
+
+struct old_engine {
+	struct declaration declaration;
+	/* A file that the revision lacks, or "". The old side then runs the working tree's engine.
+	 */
+	char missing[PATH_MAX];
+};
+
+/* The caller zeroes it, and sets the revision. */
+struct old_tree {
+	struct revision revision;
+	char path[PATH_MAX];
+	struct old_engine *engines[ENGINE_KINDS + DECLARED_MAX]; /* NULL for a built-in one */
+	bool records_reads;       /* its file system updates access times */
+	bool built_from_revision; /* a build has read a source file of the revision */
+	int64_t built_at_ns;      /* later files come from the runs */
+	pid_t remover;            /* removes the tree when remover_fd is closed; 0: there is none */
+	int remover_fd;
+};
+
+/* Check the revision out, add the engines of each matrix, and then build them. The working tree
+ * must have been built. All return 0, or EINVAL with a message in ${error}. */
+int old_tree_create(struct old_tree *tree, char error[SUITE_ERROR_BYTES]);
+int old_tree_add_engines(struct old_tree *tree, const struct matrix *matrix,
+                         char error[SUITE_ERROR_BYTES]);
+int old_tree_build(struct old_tree *tree, char error[SUITE_ERROR_BYTES]);
+
+void old_tree_remove(struct old_tree *tree);
+
+/* The part of ${path} after ${directory} and a slash; "." if they are equal; otherwise NULL. */
+const char *old_tree_relative(const char *directory, const char *path);
+
+struct old_file {
+	const char *path;
+	const char *relative; /* to the top of the tree */
+	enum { OLD_FILE_OF_REVISION, OLD_FILE_COPIED, OLD_FILE_BUILT, OLD_FILE_OF_RUN } origin;
+	bool was_read; /* since old_tree_forget_reads(); never true without records_reads */
+};
+
+/* Access times show which files a side has used, in any language, and without slowing it down. */
+void old_tree_forget_reads(const struct old_tree *tree);
+void old_tree_visit(const struct old_tree *tree,
+                    void (*visit)(const struct old_file *file, void *context), void *context);
+
+#endif
