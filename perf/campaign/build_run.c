@@ -41,7 +41,7 @@
 /* How often the harness looks up while the child works. */
 #define LOOK_MS 100
 
-enum { ARGUMENTS_MAX = 11, VARIABLES_MAX = 5 + ENGINE_CODE_VARIABLES };
+enum { ARGUMENTS_MAX = 11, VARIABLES_MAX = 6 + ENGINE_CODE_VARIABLES };
 
 int build_run_find(const char *path, char **program)
 {
@@ -162,7 +162,8 @@ static int list_variables(const struct build_run_request *request, char *variabl
 		bool applies;
 	} settings[] = { { DMONITOR_SPIN_TURNS_VARIABLE, "1", turns },
 		         { TURN_WAITERS_VARIABLE, "1", request->ignores_waiters },
-		         { "PYTHONDONTWRITEBYTECODE", "1", request->leaves_no_cache },
+		         { "PYTHONPYCACHEPREFIX", request->bytecode, request->bytecode != NULL },
+		         { "PYTHONDONTWRITEBYTECODE", "", request->bytecode != NULL },
 		         { LOADED_CODE_VARIABLE, code, request->lists_code } };
 
 	for (size_t i = 0; i < sizeof(settings) / sizeof(*settings); i++) {

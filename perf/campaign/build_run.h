@@ -27,7 +27,7 @@ struct build_run_request {
 	const struct declaration *engine; /* of this side; NULL for a built-in one */
 	int64_t seed;
 	bool lists_code;      /* write BUILD_RUN_CODE_NAME */
-	bool leaves_no_cache; /* Python must not write bytecode next to the sources */
+	const char *bytecode; /* the directory for Python's cache; NULL: the usual places */
 	bool ignores_waiters; /* as in struct timeshare */
 	enum side_role role;  /* SIDE_NONE: an ordinary `run`, which every release has */
 	int stop_fd;          /* the run is interrupted when it can be read */

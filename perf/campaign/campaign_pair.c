@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "build_run.h"
+#include "monitor/base/files.h"
 #include "perf/results/pairing.h"
 #include "run_folder.h"
 #include "sim/process/interrupt.h"
@@ -67,6 +68,15 @@ static void alternate(const struct campaign *campaign, struct side *sides, size_
 	}
 }
 
+/* With cached bytecode, Python would not read the sources. Both sides lose it, to be fair. */
+static void watch_files(const struct old_tree *tree)
+{
+	char cache[PATH_MAX];
+	(void)run_folder_remove(files_path(tree->bytecode, tree->path, cache));
+	(void)run_folder_remove(files_path(tree->bytecode, tree->revision.repository, cache));
+	old_tree_forget_reads(tree);
+}
+
 static int review(struct campaign *campaign, const struct side sides[2])
 {
 	if (sides[0].result.status != RUN_OK || sides[1].result.status != RUN_OK)
@@ -109,7 +119,7 @@ int campaign_pair(struct campaign *campaign, const struct point *const points[SC
 	    count == SCHEDULE_BUILDS_MAX && campaign_needs_review(campaign, *points);
 	sides[0].request.lists_code = sides[1].request.lists_code = reviews;
 	if (reviews && campaign->options->against.tree != NULL)
-		old_tree_forget_reads(campaign->options->against.tree);
+		watch_files(campaign->options->against.tree);
 
 	if (count == SCHEDULE_BUILDS_MAX && *plan->why_whole == '\0')
 		failure = take_turns(campaign, sides);

@@ -110,7 +110,7 @@ void campaign_request(struct campaign *campaign, const struct row *row, size_t b
 		                        .point = row->point,
 		                        .engine = declared_of(kind),
 		                        .seed = row->seed,
-		                        .leaves_no_cache = tree != NULL,
+		                        .bytecode = tree != NULL ? tree->bytecode : NULL,
 		                        .role = options->baseline != NULL ? SIDE_NONE : SIDE_ALONE,
 		                        .stop_fd = options->stop_fd,
 		                        .watch = watch_run,

@@ -122,12 +122,13 @@ static bool builds_are_equal(const struct campaign *campaign)
 static void review_builtin(const struct campaign *campaign, struct code_review *review)
 {
 	review->is_futile = review->tree != NULL && !has_external_engine(campaign->matrix);
+	review->is_same = builds_are_equal(campaign);
 	if (review->is_futile)
 		sentence(review->doubt, sizeof(review->doubt),
 		         "Nothing of %s ran, because the scenario uses only built-in engines. To "
 		         "compare two builds of dmonitor, give --against the old build directory.",
 		         review->tree->revision.name);
-	else if (builds_are_equal(campaign))
+	else if (review->is_same)
 		sentence(review->code, sizeof(review->code), "Both sides ran the same code.");
 }
 
@@ -186,7 +187,8 @@ int campaign_review(struct campaign *campaign, const struct build_run_request *o
 		failure = review_external(
 		    campaign, (const struct build_run_request *[]){ old, new }, &review);
 
-	const struct point_versions point = { .code = review.code,
+	const struct point_versions point = { .is_same = review.is_same,
+		                              .code = review.code,
 		                              .doubt = review.doubt,
 		                              .is_futile = review.is_futile,
 		                              .harness_ns = measure_harness(campaign, new->point) };

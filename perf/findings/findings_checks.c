@@ -188,6 +188,7 @@ static void add_against(struct findings *findings, const struct check *checks, s
 		    100 * checks->threshold, text);
 	}
 	add_points(findings, checks, count, VERDICT_IMPROVED, "Improved at ");
+	findings_add_false_changes(findings, checks, count);
 	findings_add_harness_share(findings, checks, count);
 }
 

@@ -68,9 +68,12 @@ void findings_add_summary(struct findings *findings);
 void findings_add_ranges(struct findings *findings);
 void findings_add_caveats(struct findings *findings);
 
-/* For `run --against`: name the versions and the code that they share, and the points at which the
- * harness could hide a regression from the ${checks}. */
+/* For `run --against`: name the versions and the code that they share; explain ${checks} that have
+ * changed although the code has not; and name the points at which the harness could hide a change.
+ */
 void findings_add_versions(struct findings *findings);
+void findings_add_false_changes(struct findings *findings, const struct check *checks,
+                                size_t count);
 void findings_add_harness_share(struct findings *findings, const struct check *checks,
                                 size_t count);
 

@@ -7,6 +7,7 @@
 
 #include "perf/base/units.h"
 #include "perf/results/pairing.h"
+#include "perf/scenario/demand.h"
 
 /* The harness's time comes from another run, so a smaller rest for the engine is mostly noise. */
 #define ENGINE_SHARE_MIN 0.2
@@ -70,10 +71,25 @@ static bool has_regressed(const struct run_set_point *point, const struct check 
 	return false;
 }
 
+void findings_add_false_changes(struct findings *findings, const struct check *checks, size_t count)
+{
+	for (const struct check *check = checks; check < checks + count; check++) {
+		const bool changed =
+		    check->verdict == VERDICT_REGRESSED || check->verdict == VERDICT_IMPROVED;
+		if (changed && check->metric != NULL &&
+		    manifest_point_versions(findings->results.manifest, check->ids[1]).is_same)
+			findings_add(
+			    findings, FINDING_CONDITION,
+			    "A change between runs of the same code comes from chance or from "
+			    "the surroundings, such as data files on different file systems.");
+	}
+}
+
 void findings_add_harness_share(struct findings *findings, const struct check *checks, size_t count)
 {
 	const struct run_set *results = &findings->results;
 	struct point_list points = { .count = 0 };
+	bool works = false;
 	double share = 0, total_ns = 0; /* of the point with the largest share */
 	for (const struct run_set_point *point = results->points;
 	     point < results->points + results->count; point++) {
@@ -87,6 +103,7 @@ void findings_add_harness_share(struct findings *findings, const struct check *c
 
 		point_name_join(point->scenario, point->title, name);
 		point_list_add(&points, name);
+		works |= point->planned != NULL && demand_burns_cpu(&point->planned->factors);
 		if (point->versions.harness_ns / cpu_ns > share) {
 			share = point->versions.harness_ns / cpu_ns;
 			total_ns = cpu_ns;
@@ -102,11 +119,10 @@ void findings_add_harness_share(struct findings *findings, const struct check *c
 	units_print_time(checks->threshold * total_ns, hidden);
 	findings_add(
 	    findings, FINDING_LIMIT,
-	    "At %s, the harness and the scenario's work take most of the measured time: %s "
-	    "%.0f %% of the %s of CPU time per operation%s. A slowdown by %s per operation "
-	    "could pass, which is %s %.0f %% of the engine's own time. A lower --threshold "
-	    "narrows that.",
-	    point_list_end(&points), about, 100 * (1 - engine_share), total,
-	    points.count > 1 ? ", at worst" : "", hidden, about,
+	    "At %s, the harness%s takes most of the measured time: %s %.0f %% of the %s of "
+	    "CPU time per operation%s. The engine could become slower by %s, which is %s "
+	    "%.0f %% of its own time, and still pass. A lower --threshold narrows that.",
+	    point_list_end(&points), works ? ", with the scenario's work," : "", about,
+	    100 * (1 - engine_share), total, points.count > 1 ? ", at worst" : "", hidden, about,
 	    100 * checks->threshold / engine_share);
 }

@@ -46,6 +46,7 @@ struct point_versions manifest_point_versions(const struct manifest *manifest, c
 	const cJSON *point = manifest != NULL ? find_point(manifest->root, point_id) : NULL;
 	return (struct point_versions){
 		.is_known = point != NULL,
+		.is_same = cJSON_IsTrue(cJSON_GetObjectItem(point, "same_code")),
 		.code = text_of(point, "code"),
 		.doubt = text_of(point, "doubt"),
 		.is_futile = cJSON_IsTrue(cJSON_GetObjectItem(point, "futile")),
@@ -72,6 +73,7 @@ int manifest_add_point_versions(struct manifest *manifest, const char *point_id,
 	cJSON *object = cJSON_AddObjectToObject(part_of(manifest->root, "points"), point_id);
 	const bool good =
 	    add_text(object, "code", point->code) && add_text(object, "doubt", point->doubt) &&
+	    cJSON_AddBoolToObject(object, "same_code", point->is_same) != NULL &&
 	    cJSON_AddBoolToObject(object, "futile", point->is_futile) != NULL &&
 	    cJSON_AddNumberToObject(object, "harness_cpu_ns", round(point->harness_ns)) != NULL;
 	return good ? 0 : ENOMEM;

@@ -15,6 +15,7 @@ struct versions {
 /* What the first successful pair of runs of a point has shown. */
 struct point_versions {
 	bool is_known;
+	bool is_same;      /* both sides ran the same code */
 	const char *code;  /* sentences on the code that the sides share */
 	const char *doubt; /* sentences on why the point cannot pass */
 	bool is_futile;    /* with a doubt: it cannot regress either, so further runs are useless */

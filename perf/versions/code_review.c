@@ -3,6 +3,7 @@
 
 #include <fnmatch.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
@@ -12,16 +13,40 @@
 /* A file of the old tree may be part of a library of the same name, or the same part of it. */
 enum likeness { UNLIKE, RELATED, COUNTERPART };
 
+struct file_names {
+	size_t count;
+	char first[PATH_MAX]; /* relative to the repository */
+};
+
 /* What the files of the old tree show. */
 struct survey {
 	struct code_review *review;
 	bool ran; /* the old side used a file of the revision, or one that was built from it */
 	bool ran_library; /* one in the engine's `path`, other than the engine's file */
 	bool differs;     /* from its counterpart in the working tree */
-	const struct code_file *stand_in; /* a shared library that is most like an unused file */
+	const struct code_file
+	    *stand_in; /* a library from elsewhere that is most like an unused file */
 	enum likeness likeness;
-	char unused[PATH_MAX]; /* a source file that has changed, but did not run */
+
+	/* The source files that have changed, by what the old side did with them. */
+	struct file_names loaded, compiled, unused;
+	struct file_names copied; /* helpers from the working tree that it used */
+	bool copied_library;      /* one of them is in `path` */
 };
+
+static void add_name(struct file_names *names, const struct old_file *file)
+{
+	if (names->count++ == 0)
+		sentence(names->first, sizeof(names->first), "%s", file->relative);
+}
+
+/* Append "a.c", or "a.c and 2 more". */
+static void print_names(const struct file_names *names, char text[CODE_REVIEW_BYTES])
+{
+	APPEND(text, "%s", names->first);
+	if (names->count > 1)
+		APPEND(text, " and %zu more", names->count - 1);
+}
 
 static bool is_partial(const struct code_review *review)
 {
@@ -74,7 +99,7 @@ static enum likeness compare_library(const struct code_file *loaded, const struc
 	return strstr(basename(file->path), ".so") != NULL ? COUNTERPART : RELATED;
 }
 
-/* Look for a library that both sides loaded in place of the unused ${file}. */
+/* Look for a library that the old side loaded in place of the unused ${file}. */
 static void find_stand_in(struct survey *survey, const struct old_file *file, const char *working,
                           bool has_changed)
 {
@@ -93,43 +118,90 @@ static void find_stand_in(struct survey *survey, const struct old_file *file, co
 			likeness = RELATED;
 		if (has_changed && strcmp(at->path, working) == 0)
 			likeness = COUNTERPART;
-		if (likeness > survey->likeness && code_list_has(&review->lists[1], at->path)) {
+		if (likeness > survey->likeness &&
+		    old_tree_relative(review->tree->path, at->path) == NULL) {
 			survey->likeness = likeness;
 			survey->stand_in = at;
 		}
 	}
 }
 
+static bool is_own(const struct declaration *engine, const struct old_file *file)
+{
+	char own[PATH_MAX];
+	for (size_t i = 0; declared_own_file(engine, i, own); i++) {
+		if (strcmp(basename(own), basename(file->path)) == 0)
+			return true;
+	}
+	return false;
+}
+
+static void note_unused(struct survey *survey, const struct old_file *file, const char *working)
+{
+	const bool is_revision = file->origin == OLD_FILE_OF_REVISION;
+	const bool is_code = is_source(file->path) || access(file->path, X_OK) == 0;
+	if (!is_code && strstr(basename(file->path), ".so") == NULL)
+		return;
+
+	const bool has_changed = code_list_digest(file->path) != code_list_digest(working);
+	find_stand_in(survey, file, working, has_changed);
+	if (has_changed && is_revision)
+		add_name(file->was_compiled ? &survey->compiled : &survey->unused, file);
+}
+
+static void note_used(struct survey *survey, const struct old_file *file, const char *working)
+{
+	const struct code_review *review = survey->review;
+	const bool is_built = file->origin == OLD_FILE_BUILT;
+	const bool is_helper = !is_own(review->engines[0], file);
+	const bool is_library = is_helper && is_in_path(review->engines[0], file->path);
+	review->keep(working, review->context);
+	if (file->origin == OLD_FILE_COPIED && is_helper && is_source(file->path)) {
+		add_name(&survey->copied, file);
+		survey->copied_library |= is_library;
+	}
+	if (file->origin == OLD_FILE_COPIED || (is_built && !review->tree->built_from_revision))
+		return;
+
+	const bool has_changed = code_list_digest(file->path) != code_list_digest(working);
+	survey->ran = true;
+	survey->ran_library |= is_library;
+	survey->differs |= has_changed;
+	if (has_changed && !is_built)
+		add_name(&survey->loaded, file);
+}
+
 static void visit(const struct old_file *file, void *context)
 {
 	struct survey *survey = context;
-	struct code_review *review = survey->review;
-	const bool is_built = file->origin == OLD_FILE_BUILT;
-	if (file->origin != OLD_FILE_OF_REVISION && !is_built)
-		return;
-
-	const bool used = file->was_read || code_list_has(&review->lists[0], file->path);
-	const bool may_be_code = is_source(file->path) || strstr(basename(file->path), ".so");
-	if (!used && !may_be_code)
-		return;
-
+	const struct code_review *review = survey->review;
 	char working[PATH_MAX];
-	files_path(review->tree->revision.repository, file->relative, working);
-	const bool has_changed = code_list_digest(file->path) != code_list_digest(working);
-	if (!used) {
-		find_stand_in(survey, file, working, has_changed);
-		if (has_changed && !is_built)
-			sentence(survey->unused, sizeof(survey->unused), "%s", file->relative);
+	if (file->origin == OLD_FILE_OF_RUN)
 		return;
-	}
 
-	review->keep(working, review->context);
-	if (is_built && !review->tree->built_from_revision)
-		return;
-	survey->ran = true;
-	survey->differs |= has_changed;
-	survey->ran_library |= is_in_path(review->engines[0], file->path) &&
-	                       strcmp(file->path, review->engines[0]->file) != 0;
+	files_path(review->tree->revision.repository, file->relative, working);
+	if (file->was_read || code_list_has(&review->lists[0], file->path))
+		note_used(survey, file, working);
+	else if (file->origin != OLD_FILE_COPIED)
+		note_unused(survey, file, working);
+}
+
+/* A native library in `path` that only the new side has, because nothing builds it; or NULL. */
+static const char *find_unbuilt(const struct code_review *review)
+{
+	const struct code_list *new = &review->lists[1];
+	for (size_t i = 0; i < new->count && * review->engines[1]->build == '\0'; i++) {
+		char old[PATH_MAX];
+		const char *name =
+		    old_tree_relative(review->tree->revision.repository, new->files[i].path);
+		if (name == NULL || fnmatch("*.so?(.*)", name, FNM_EXTMATCH) != 0 ||
+		    strstr(name, "-packages/") != NULL)
+			continue;
+		files_path(review->tree->path, name, old);
+		if (is_in_path(review->engines[0], old) && access(old, F_OK) != 0)
+			return name;
+	}
+	return NULL;
 }
 
 static void explain_absence(struct code_review *review)
@@ -156,68 +228,109 @@ static void explain_absence(struct code_review *review)
 static void find_doubt(struct code_review *review, const struct survey *survey)
 {
 	const char *revision = review->tree->revision.name, *engine = review->engines[1]->name;
+	const char *unbuilt = find_unbuilt(review);
 	const bool is_wrong = survey->likeness >= (survey->ran_library ? COUNTERPART : RELATED);
+	const bool misses_change = !survey->differs && survey->unused.count > 0;
 	const bool is_blind = is_partial(review) && !declared_locates_code(review->engines[1]);
 
 	if (!survey->ran || *review->missing != '\0')
 		explain_absence(review);
+	else if (unbuilt != NULL)
+		APPEND(review->doubt,
+		       "Only the new side loaded %s, which %s does not have. Set build in [engine "
+		       "%s], so that both trees have it.",
+		       unbuilt, revision, engine);
 	else if (is_wrong)
 		APPEND(review->doubt,
 		       "The old side did not run the library of %s, but %s. Add the library's "
 		       "directory to path in [engine %s].",
 		       revision, survey->stand_in->path, engine);
-	else if (is_blind && !survey->differs && *survey->unused != '\0')
+	else if (misses_change && survey->copied_library)
+		APPEND(
+		    review->doubt,
+		    "The old side ran the working tree's %s, which %s does not have, and not its "
+		    "own %s. If a module was renamed, let the engine import either name, and give "
+		    "the benchmark a separate directory.",
+		    survey->copied.first, revision, survey->unused.first);
+	else if (misses_change && is_blind)
 		APPEND(
 		    review->doubt,
 		    "%s has changed since %s, but no changed file ran on the old side, which may "
 		    "have used an installed copy. If that file is code under test, set path in "
 		    "[engine %s].",
-		    survey->unused, revision, engine);
+		    survey->unused.first, revision, engine);
 	review->is_futile = *review->doubt != '\0' && !survey->differs;
 }
 
-/* Returns whether the files of the tree that the old side used are those of the working tree. */
-static bool review_revision(struct code_review *review)
+/* Name the changes that the verdict does not cover. Only the user knows whether they matter. */
+static void describe_omissions(struct code_review *review, const struct survey *survey)
 {
-	struct survey survey = { .review = review };
-	old_tree_visit(review->tree, visit, &survey);
-	find_doubt(review, &survey);
+	const bool ran_change = survey->loaded.count + survey->compiled.count > 0;
+	if (!ran_change && survey->unused.count > 0) {
+		APPEND(review->code, " No changed source file ran; the changes are in ");
+		print_names(&survey->unused, review->code);
+		APPEND(review->code, ". If that is code under test, check path and build.");
+	}
+	if (!survey->differs && survey->compiled.count > 0) {
+		APPEND(review->code, " The changes in ");
+		print_names(&survey->compiled, review->code);
+		APPEND(review->code,
+		       " did not alter the binaries that ran. If they should, rebuild "
+		       "the working tree from scratch.");
+	}
+	if (survey->copied.count > 0) {
+		APPEND(review->code, " Changes in ");
+		print_names(&survey->copied, review->code);
+		APPEND(review->code, " are not measured, because that is engine source.");
+	}
+}
+
+static void review_revision(struct code_review *review, struct survey *survey)
+{
+	old_tree_visit(review->tree, visit, survey);
+	find_doubt(review, survey);
 
 	for (size_t i = 0; i < review->lists[1].count; i++) {
 		const char *path = review->lists[1].files[i].path;
 		if (old_tree_relative(review->tree->revision.repository, path) != NULL)
 			review->keep(path, review->context);
 	}
-	return !survey.differs && (review->tree->records_reads || !is_partial(review));
 }
 
 void code_review(struct code_review *review)
 {
 	const struct declaration *old = review->engines[0], *new = review->engines[1];
-	const bool looks_equal = strcmp(old->digest, new->digest) == 0 &&
-	                         code_list_equal(&review->lists[0], &review->lists[1]);
+	struct survey survey = { .review = review };
 	bool sees_all = !is_partial(review) || old == new;
-	if (review->tree != NULL)
-		sees_all = review_revision(review);
+	if (review->tree != NULL) {
+		review_revision(review, &survey);
+		sees_all |= review->tree->records_reads;
+	}
 
+	const bool looks_equal = !survey.differs && strcmp(old->digest, new->digest) == 0 &&
+	                         code_list_equal(&review->lists[0], &review->lists[1]);
 	char shared[CODE_REVIEW_BYTES] = "";
 	const size_t count =
 	    code_list_print_shared(&review->lists[1], &review->lists[0], shared, sizeof(shared));
-	if (looks_equal && sees_all)
-		APPEND(review->code, "Both sides ran the same code%s%s.",
+	review->is_same = looks_equal && sees_all;
+	if (review->is_same)
+		APPEND(review->code, " Both sides ran the same code%s%s.",
 		       count > 0 ? ", with one copy of " : "", shared);
-	else if (count > 0 &&
-	         (review->tree == NULL || *review->doubt != '\0' || *new->path == '\0'))
-		APPEND(review->code, "Both sides used one copy of %s.", shared);
+	else if (count > 0 && !survey.ran_library)
+		APPEND(review->code, " Both sides used one copy of %s.", shared);
 
 	const bool may_be_wrong =
 	    looks_equal && review->tree == NULL && old != new &&strcmp(old->path, new->path) == 0;
 	if (may_be_wrong && !sees_all)
 		APPEND(review->code,
-		       "%sThe engine is the same on both sides, and dmonitor cannot see which "
-		       "scripts its programs load.",
-		       *review->code != '\0' ? " " : "");
+		       " The engine is the same on both sides, and dmonitor cannot see "
+		       "which scripts its programs load.");
 	if (may_be_wrong && (count > 0 || !sees_all))
 		APPEND(review->code, " To give each side its own library, set path in [engine %s].",
 		       new->name);
+	if (review->tree != NULL && sees_all && *review->doubt == '\0')
+		describe_omissions(review, &survey);
+
+	if (*review->code == ' ')
+		memmove(review->code, review->code + 1, strlen(review->code));
 }

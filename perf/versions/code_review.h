@@ -21,7 +21,7 @@ struct code_review {
 
 	/* code_review() sets these, which struct point_versions explains. */
 	char code[CODE_REVIEW_BYTES], doubt[CODE_REVIEW_BYTES];
-	bool is_futile;
+	bool is_same, is_futile;
 };
 
 /* Call old_tree_forget_reads() before the pair. */

@@ -97,6 +97,7 @@ int old_tree_create(struct old_tree *tree, char error[SUITE_ERROR_BYTES])
 		                own_folder_parent("/var/tmp"), strerror(failure));
 
 	files_path(directory, basename(tree->revision.repository), tree->path);
+	sentence(tree->bytecode, PATH_MAX, "%s.bytecode", tree->path);
 	fprintf(stderr, "checking out %s\n", tree->revision.name);
 	failure = run_script(tree, "check_out", tree->revision.commit, tree->path, error);
 	tree->records_reads = failure == 0 && records_reads(tree);
@@ -146,6 +147,23 @@ static void relocate(const struct old_tree *tree, char path[PATH_MAX])
 		files_path(tree->path, name, path);
 }
 
+/* Replace the repository's absolute path in a command, which ${PWD} may have put there. */
+static void relocate_words(const struct old_tree *tree, const char *command, char old[PATH_MAX])
+{
+	const char *top = tree->revision.repository;
+	*old = '\0';
+	for (const char *at = command; *at != '\0';) {
+		const bool starts = at == command || at[-1] != '/';
+		const bool matches = starts && strncmp(at, top, strlen(top)) == 0 &&
+		                     strchr("/ \t\"':;,)", at[strlen(top)]) != NULL;
+		if (matches)
+			sentence_append(old, PATH_MAX, "%s", tree->path);
+		else
+			sentence_append(old, PATH_MAX, "%c", *at);
+		at += matches ? strlen(top) : 1;
+	}
+}
+
 static void relocate_engine(const struct old_tree *tree, const struct declaration *engine,
                             struct declaration *old)
 {
@@ -153,6 +171,7 @@ static void relocate_engine(const struct old_tree *tree, const struct declaratio
 	*old = *engine;
 	relocate(tree, old->file);
 	relocate(tree, old->directory);
+	relocate_words(tree, engine->build, old->build);
 
 	*old->path = '\0';
 	for (const char *rest = engine->path; declared_next_directory(&rest, directory);) {
@@ -220,7 +239,8 @@ static int copy_engine(const struct old_tree *tree, const struct declaration *en
 	int failure = copy(tree, "added", engine->directory, error);
 	for (size_t i = 0; failure == 0 && declared_own_file(engine, i, file); i++) {
 		sentence(directory, sizeof(directory), "%.*s.", (int)(basename(file) - file), file);
-		failure = copy(tree, "added", directory, error);
+		if (declared_is_script(file)) /* a binary may be in a directory of build outputs */
+			failure = copy(tree, "added", directory, error);
 		if (failure == 0)
 			failure = copy(tree, "sources", file, error);
 		if (failure == 0 && declared_is_script(file) &&
@@ -256,6 +276,8 @@ static void note_source(const struct old_file *file, void *found)
 	bool is_source = file->origin == OLD_FILE_OF_REVISION && file->was_read;
 	for (size_t i = 0; i < sizeof(recipes) / sizeof(*recipes); i++)
 		is_source &= fnmatch(recipes[i], basename(file->path), 0) != 0;
+	if (is_source)
+		old_tree_note_compiled(file);
 	*(bool *)found |= is_source;
 }
 
@@ -273,6 +295,12 @@ static int complete(const struct old_tree *tree, const struct declaration *engin
 	}
 	if (*old->missing != '\0' || lacks(tree, engine->directory, old->missing))
 		old->declaration = *engine;
+
+	for (const char *rest = engine->path; declared_next_directory(&rest, file);) {
+		if (lacks(tree, file, name))
+			fprintf(stderr, "warning: engine %s: path: %s has no directory %s\n",
+			        engine->name, tree->revision.name, name);
+	}
 
 	const int failure = declared_digest(&old->declaration, true, old->declaration.digest);
 	return files_explain(failure, old->declaration.file, error, SUITE_ERROR_BYTES);

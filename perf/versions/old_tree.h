@@ -22,6 +22,8 @@ struct old_engine {
 struct old_tree {
 	struct revision revision;
 	char path[PATH_MAX];
+	/* Python's cache for both sides, so that the working tree's own gives it no advantage. */
+	char bytecode[PATH_MAX];
 	struct old_engine *engines[ENGINE_KINDS + DECLARED_MAX]; /* NULL for a built-in one */
 	bool records_reads;       /* its file system updates access times */
 	bool built_from_revision; /* a build has read a source file of the revision */
@@ -46,11 +48,13 @@ struct old_file {
 	const char *path;
 	const char *relative; /* to the top of the tree */
 	enum { OLD_FILE_OF_REVISION, OLD_FILE_COPIED, OLD_FILE_BUILT, OLD_FILE_OF_RUN } origin;
-	bool was_read; /* since old_tree_forget_reads(); never true without records_reads */
+	bool was_read;     /* since old_tree_forget_reads(); never true without records_reads */
+	bool was_compiled; /* it is a source file of the revision that a build has read */
 };
 
 /* Access times show which files a side has used, in any language, and without slowing it down. */
 void old_tree_forget_reads(const struct old_tree *tree);
+void old_tree_note_compiled(const struct old_file *file);
 void old_tree_visit(const struct old_tree *tree,
                     void (*visit)(const struct old_file *file, void *context), void *context);
 

@@ -9,6 +9,9 @@
 /* The access time of a file that has not been read. Even with relatime, a read replaces it. */
 enum { UNREAD_TIME = OLD_TREE_COPY_TIME };
 
+/* The modification time of a file with was_compiled. */
+enum { COMPILED_TIME = OLD_TREE_REVISION_TIME - 2 };
+
 const char *old_tree_relative(const char *directory, const char *path)
 {
 	const size_t length = strlen(directory);
@@ -23,9 +26,10 @@ static struct old_file describe(const struct old_tree *tree, const FTSENT *entry
 {
 	const struct timespec modified = entry->fts_statp->st_mtim;
 	struct old_file file = { entry->fts_path, old_tree_relative(tree->path, entry->fts_path),
-		                 OLD_FILE_BUILT, entry->fts_statp->st_atime != UNREAD_TIME };
+		                 OLD_FILE_BUILT, entry->fts_statp->st_atime != UNREAD_TIME,
+		                 modified.tv_sec == COMPILED_TIME };
 
-	if (modified.tv_sec == OLD_TREE_REVISION_TIME)
+	if (modified.tv_sec == OLD_TREE_REVISION_TIME || file.was_compiled)
 		file.origin = OLD_FILE_OF_REVISION;
 	else if (modified.tv_sec == OLD_TREE_COPY_TIME)
 		file.origin = OLD_FILE_COPIED;
@@ -53,6 +57,12 @@ void old_tree_visit(const struct old_tree *tree,
 		}
 	}
 	(void)fts_close(walk);
+}
+
+void old_tree_note_compiled(const struct old_file *file)
+{
+	const struct timespec times[] = { { .tv_nsec = UTIME_OMIT }, { .tv_sec = COMPILED_TIME } };
+	(void)utimensat(AT_FDCWD, file->path, times, 0);
 }
 
 static void forget_read(const struct old_file *file, void *context)

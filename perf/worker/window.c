@@ -365,10 +365,9 @@ static void explain_no_items(struct run *run, const struct window *window)
 			return;
 	}
 	if (moved[0] > 0 && moved[1] == 0)
-		sentence_append(
-		    run->result->reason, sizeof(run->result->reason),
-		    "; no item ever arrived: each worker is a separate process, so a queue "
-		    "for threads cannot connect them");
+		sentence_append(run->result->reason, sizeof(run->result->reason),
+		                "; no item ever arrived (workers are processes, so a queue for "
+		                "threads cannot work)");
 }
 
 void window_close(struct run *run, struct window *window)

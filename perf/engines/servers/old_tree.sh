@@ -90,7 +90,7 @@ sources() {
 added() {
 	if [ -d "$tree/$1" ]; then
 		git -C "./$1" ls-files --cached --others --exclude-standard --directory | grep -v / || true
-	elif git check-ignore --quiet "./$1" 2>/dev/null; then
+	elif git check-ignore --quiet "./$1" 2>/dev/null && ls "./$1"/*.ini >/dev/null 2>&1; then # an ignored copy of a benchmark
 		git -C "./$1" ls-files --others
 	else
 		git -C "./$1" ls-files --cached --others --exclude-standard

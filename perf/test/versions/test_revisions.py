@@ -198,6 +198,61 @@ def test_a_program_runs_the_revisions_library():
     same(snapshot(), before)
 
 
+def test_neither_side_has_an_advantage_from_bytecode():
+    log = f"import os; print(__cached__.startswith('{TEMPORARY}'), os.path.exists(__cached__), file=open('{folder}/log', 'a'))\n"
+    commit({"src/quicklock.py": log + python_library(FAST), "bench/mine.py": PROGRAM_ENGINE,
+            "bench/mine.ini": scenario("command = python3 mine.py", "path = ../src") + "hold = 0, 1 ns\n"})
+    text = against(ONE_PAIR, code=4)
+    assert "Nothing of" not in text, text
+    same(set(Path(folder, "log").read_text().splitlines()), {"True True"})
+
+
+def test_the_outputs_of_a_build_are_not_copied():
+    """As with CMake, the build directory remembers where the sources are."""
+    build = (f"build = cd '{REPOSITORY}' && mkdir -p out && (test -e out/cache || pwd >out/cache) && "
+             'cc -shared -fPIC -o out/mine.so bench/engine.c "$(cat out/cache)/quick.c"')
+    commit({"quick.c": c_library(FAST), "bench/engine.c": C_ENGINE, ".gitignore": "out",
+            "bench/mine.ini": scenario("file = ../out/mine.so", build)})
+    put({"quick.c": c_library(SLOW)})
+    same(cpu_us(), [FAST, SLOW])
+
+
+def test_a_binary_that_only_the_working_tree_has_does_not_pass():
+    load = "import ctypes, os\nif os.path.exists(fast := os.path.dirname(__file__) + '/fast.so'): ctypes.CDLL(fast)\n"
+    commit({"src/quicklock.py": load + python_library(FAST), "src/fast.c": c_library(1)} | python_bench("path = ../src"))
+    shell("cc -shared -fPIC -o src/fast.so src/fast.c")
+    is_undecided("Only the new side loaded src/fast.so")
+
+
+def test_a_renamed_module_does_not_pass():
+    commit({"oldname.py": python_library(FAST), "util.py": ""})
+    shell("git mv oldname.py quicklock.py")
+    put({"quicklock.py": python_library(SLOW), "mine.py": "import util\n" + PYTHON_ENGINE,
+         "mine.ini": scenario("file = mine.py", "path = .")})
+    is_undecided("working tree's quicklock.py", file="mine.ini")
+
+
+def test_changes_that_did_not_run_are_named():
+    commit({"src/quicklock.py": python_library(FAST), "src/other.py": "", "bench/helper.py": ""} | python_bench("path = ../src"))
+    put({"src/other.py": "# changed", "bench/mine.py": "import helper\n" + PYTHON_ENGINE})
+    text = against()
+    assert "the changes are in src/other.py." in text and "Changes in bench/helper.py are not measured" in text, text
+
+
+def test_a_stale_binary_is_suspected():
+    commit({"quick.h": c_library(FAST), "engine.c": '#include "quick.h"\n' + C_ENGINE,
+            "mine.ini": scenario("file = mine.so", "build = test -e mine.so || cc -shared -fPIC -o mine.so engine.c")})
+    against(ONE_PAIR, code=4, file="mine.ini")
+    put({"quick.h": c_library(SLOW)})
+    assert "quick.h did not alter the binaries" in against(ONE_PAIR, code=4, file="mine.ini")
+
+
+def test_a_change_without_a_cause_in_the_code_is_called_so():
+    library = python_library(f"({FAST} if 'dmonitor-old' in __file__ else {SLOW}) * 1")
+    commit({"src/quicklock.py": library} | python_bench("path = ../src"))
+    assert "comes from chance or from the surroundings" in against(code=3)
+
+
 def test_a_revision_without_the_engine_is_undecided():
     slower_library({})
     put(python_bench() | {"plain.ini": SCENARIO.replace("mine", "null")})
