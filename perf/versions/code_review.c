@@ -30,8 +30,8 @@ struct survey {
 
 	/* The source files that have changed, by what the old side did with them. */
 	struct file_names loaded, compiled, unused;
-	struct file_names copied; /* helpers from the working tree that it used */
-	bool copied_library;      /* one of them is in `path` */
+	struct file_names edited; /* of the engine, which both sides take from the working tree */
+	struct file_names added;  /* new modules in `path`, which it took from there too */
 };
 
 static void add_name(struct file_names *names, const struct old_file *file)
@@ -73,6 +73,9 @@ static bool is_in_path(const struct declaration *engine, const char *path)
 static enum likeness compare_module(const struct code_file *loaded, const struct old_file *file)
 {
 	char pattern[PATH_MAX];
+	if (fnmatch("?(*/)@(test|tests|examples|docs)/*", file->relative, FNM_EXTMATCH) == 0)
+		return UNLIKE; /* a stub */
+
 	sentence(pattern, sizeof(pattern), "?(*/)%s@(.py|.pyx|/*)", loaded->library);
 	if (fnmatch(pattern, file->relative, FNM_EXTMATCH) != 0)
 		return UNLIKE;
@@ -156,10 +159,9 @@ static void note_used(struct survey *survey, const struct old_file *file, const 
 	const bool is_helper = !is_own(review->engines[0], file);
 	const bool is_library = is_helper && is_in_path(review->engines[0], file->path);
 	review->keep(working, review->context);
-	if (file->origin == OLD_FILE_COPIED && is_helper && is_source(file->path)) {
-		add_name(&survey->copied, file);
-		survey->copied_library |= is_library;
-	}
+	if (file->origin == OLD_FILE_COPIED && file->copy == OLD_COPY_ADDED && is_library &&
+	    is_source(file->path))
+		add_name(&survey->added, file);
 	if (file->origin == OLD_FILE_COPIED || (is_built && !review->tree->built_from_revision))
 		return;
 
@@ -180,7 +182,11 @@ static void visit(const struct old_file *file, void *context)
 		return;
 
 	files_path(review->tree->revision.repository, file->relative, working);
-	if (file->was_read || code_list_has(&review->lists[0], file->path))
+	const bool used = file->was_read || code_list_has(&review->lists[0], file->path);
+	if (file->copy == OLD_COPY_EDITED && (used || !declared_is_script(file->path)))
+		add_name(&survey->edited, file);
+
+	if (used)
 		note_used(survey, file, working);
 	else if (file->origin != OLD_FILE_COPIED)
 		note_unused(survey, file, working);
@@ -220,9 +226,10 @@ static void explain_absence(struct code_review *review)
 		       "a file system that is not mounted with noatime.");
 	else
 		APPEND(review->doubt,
-		       ". In [engine %s], path must name the directories of %s that have the code "
-		       "under test, and build must compile that code if necessary.",
-		       engine->name, review->tree->revision.repository);
+		       ". In [engine %s], path must list the directories that have the code under "
+		       "test in "
+		       "either version, and build must compile that code if necessary.",
+		       engine->name);
 }
 
 static void find_doubt(struct code_review *review, const struct survey *survey)
@@ -242,16 +249,17 @@ static void find_doubt(struct code_review *review, const struct survey *survey)
 		       unbuilt, revision, engine);
 	else if (is_wrong)
 		APPEND(review->doubt,
-		       "The old side did not run the library of %s, but %s. Add the library's "
+		       "The old side loaded %s instead of the library of %s. Add the library's "
 		       "directory to path in [engine %s].",
-		       revision, survey->stand_in->path, engine);
-	else if (misses_change && survey->copied_library)
-		APPEND(
-		    review->doubt,
-		    "The old side ran the working tree's %s, which %s does not have, and not its "
-		    "own %s. If a module was renamed, let the engine import either name, and give "
-		    "the benchmark a separate directory.",
-		    survey->copied.first, revision, survey->unused.first);
+		       survey->stand_in->path, revision, engine);
+	else if (misses_change && survey->added.count > 0)
+		APPEND(review->doubt,
+		       "%s has no %s, so both sides ran the working tree's, and its %s did not "
+		       "run. If a "
+		       "module was renamed, let the engine import either name, and give the "
+		       "benchmark a "
+		       "separate directory.",
+		       revision, survey->added.first, survey->unused.first);
 	else if (misses_change && is_blind)
 		APPEND(
 		    review->doubt,
@@ -267,20 +275,24 @@ static void describe_omissions(struct code_review *review, const struct survey *
 {
 	const bool ran_change = survey->loaded.count + survey->compiled.count > 0;
 	if (!ran_change && survey->unused.count > 0) {
-		APPEND(review->code, " No changed source file ran; the changes are in ");
+		APPEND(review->code,
+		       " The old side used no source file that has changed; the changes are in ");
 		print_names(&survey->unused, review->code);
-		APPEND(review->code, ". If that is code under test, check path and build.");
+		APPEND(
+		    review->code,
+		    ". If that is code under test, the engine must find it through path or build.");
 	}
 	if (!survey->differs && survey->compiled.count > 0) {
 		APPEND(review->code, " The changes in ");
 		print_names(&survey->compiled, review->code);
-		APPEND(review->code,
-		       " did not alter the binaries that ran. If they should, rebuild "
-		       "the working tree from scratch.");
+		APPEND(
+		    review->code,
+		    " did not alter the binaries that ran. If they should, check that build links "
+		    "this tree's library, or rebuild the working tree from scratch.");
 	}
-	if (survey->copied.count > 0) {
+	if (survey->edited.count > 0) {
 		APPEND(review->code, " Changes in ");
-		print_names(&survey->copied, review->code);
+		print_names(&survey->edited, review->code);
 		APPEND(review->code, " are not measured, because that is engine source.");
 	}
 }

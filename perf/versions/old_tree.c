@@ -314,7 +314,7 @@ int old_tree_build(struct old_tree *tree, char error[SUITE_ERROR_BYTES])
 		    engine_code_build(&tree->engines[kind]->declaration, error) == 0)
 			continue;
 		sentence_append(error, SUITE_ERROR_BYTES,
-		                " in %s, which has only its committed files and the engine's",
+		                " in the old tree of %s, which has no untracked or ignored files",
 		                tree->revision.name);
 		return EINVAL;
 	}

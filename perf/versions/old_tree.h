@@ -7,10 +7,6 @@
 #include "engine_code.h"
 #include "revision.h"
 
-/* The modification times that old_tree.sh gives the revision's files, and those that it copies from
- * the working tree. */
-enum { OLD_TREE_REVISION_TIME = 1000000000, OLD_TREE_COPY_TIME = 900000000 };
-
 struct old_engine {
 	struct declaration declaration;
 	/* A file that the revision lacks, or "". The old side then runs the working tree's engine.
@@ -48,13 +44,16 @@ struct old_file {
 	const char *path;
 	const char *relative; /* to the top of the tree */
 	enum { OLD_FILE_OF_REVISION, OLD_FILE_COPIED, OLD_FILE_BUILT, OLD_FILE_OF_RUN } origin;
+	enum { OLD_COPY_ADDED, OLD_COPY_EDITED, OLD_COPY_EQUAL } copy; /* since the revision */
 	bool was_read;     /* since old_tree_forget_reads(); never true without records_reads */
 	bool was_compiled; /* it is a source file of the revision that a build has read */
 };
 
+/* Set was_compiled for later visits. */
+void old_tree_note_compiled(const struct old_file *file);
+
 /* Access times show which files a side has used, in any language, and without slowing it down. */
 void old_tree_forget_reads(const struct old_tree *tree);
-void old_tree_note_compiled(const struct old_file *file);
 void old_tree_visit(const struct old_tree *tree,
                     void (*visit)(const struct old_file *file, void *context), void *context);
 

@@ -6,11 +6,17 @@
 #include <string.h>
 #include <sys/stat.h>
 
-/* The access time of a file that has not been read. Even with relatime, a read replaces it. */
-enum { UNREAD_TIME = OLD_TREE_COPY_TIME };
+/* A file's modification time shows its origin. old_tree.sh sets all of these but the last. */
+enum {
+	REVISION_TIME = 1000000000,
+	ADDED_TIME = 900000000,
+	EDITED_TIME = 900000010,
+	EQUAL_TIME = 900000020,
+	COMPILED_TIME = REVISION_TIME - 10
+};
 
-/* The modification time of a file with was_compiled. */
-enum { COMPILED_TIME = OLD_TREE_REVISION_TIME - 2 };
+/* The access time of a file that has not been read. Even with relatime, a read replaces it. */
+enum { UNREAD_TIME = ADDED_TIME };
 
 const char *old_tree_relative(const char *directory, const char *path)
 {
@@ -24,18 +30,26 @@ const char *old_tree_relative(const char *directory, const char *path)
 
 static struct old_file describe(const struct old_tree *tree, const FTSENT *entry)
 {
-	const struct timespec modified = entry->fts_statp->st_mtim;
-	struct old_file file = { entry->fts_path, old_tree_relative(tree->path, entry->fts_path),
-		                 OLD_FILE_BUILT, entry->fts_statp->st_atime != UNREAD_TIME,
-		                 modified.tv_sec == COMPILED_TIME };
+	const struct stat *status = entry->fts_statp;
+	const time_t modified = status->st_mtime;
+	const double modified_ns = 1e9 * (double)modified + (double)status->st_mtim.tv_nsec;
+	struct old_file file = { .path = entry->fts_path,
+		                 .relative = old_tree_relative(tree->path, entry->fts_path),
+		                 .origin = OLD_FILE_BUILT,
+		                 .was_read = status->st_atime != UNREAD_TIME,
+		                 .was_compiled = modified == COMPILED_TIME };
 
-	if (modified.tv_sec == OLD_TREE_REVISION_TIME || file.was_compiled)
+	if (modified == REVISION_TIME || file.was_compiled)
 		file.origin = OLD_FILE_OF_REVISION;
-	else if (modified.tv_sec == OLD_TREE_COPY_TIME)
+	else if (modified >= ADDED_TIME && modified <= EQUAL_TIME)
 		file.origin = OLD_FILE_COPIED;
-	else if ((double)modified.tv_sec * 1e9 + (double)modified.tv_nsec >
-	         (double)tree->built_at_ns)
+	else if (modified_ns > (double)tree->built_at_ns)
 		file.origin = OLD_FILE_OF_RUN;
+
+	if (modified == EDITED_TIME)
+		file.copy = OLD_COPY_EDITED;
+	else if (modified == EQUAL_TIME)
+		file.copy = OLD_COPY_EQUAL;
 	return file;
 }
 

@@ -85,7 +85,8 @@ def load(path: str) -> ModuleType:
     use_own_environment()
     if directories := os.environ.get("DMONITOR_ENGINE_PATH"):
         sys.meta_path.insert(0, EnginePathFinder(directories.split(":")))
-        loaded.hint = "; check the engine's path and build" + loaded.hint.replace("; install", ", or install", 1)
+        loaded.hint = "; check the engine's path, and set build if the module is generated" + loaded.hint.replace(
+            "; install", "; if it is a dependency, install", 1)
     loaded.before = set(sys.modules)
     sys.path.append(os.path.dirname(path))  # last, so that an engine named redis.py can import redis
     # Child processes of multiprocessing import the module by its name, unless another module has that name.

@@ -10,9 +10,11 @@
 # A FILE or DIRECTORY is relative to the repository.
 set -eu
 
-# The modification time shows where a file came from; see old_tree.h. Both precede any output of a build.
-REVISION_TIME=@1000000000
-COPY_TIME=@900000000
+# The modification time shows where a file came from; see old_tree_files.c. All precede any output of a build.
+REVISION_TIME=1000000000
+ADDED_TIME=900000000
+EDITED_TIME=900000010
+EQUAL_TIME=900000020
 
 git() { command git -c core.quotePath=false -c core.fsmonitor=false -c core.hooksPath=/dev/null "$@"; }
 
@@ -42,7 +44,7 @@ populate() (
 
 check_out() {
 	populate "$@"
-	find "$3" -name .git -prune -o -type f -exec touch -d "$REVISION_TIME" {} +
+	find "$3" -name .git -prune -o -type f -exec touch -d "@$REVISION_TIME" {} +
 }
 
 # A symbolic link in the revision could lead out of the tree.
@@ -58,12 +60,18 @@ is_binary() { head -c 7 "./$1" | LC_ALL=C grep -qaE '^(.ELF|!<arch>)'; }
 copy_file() {
 	[ -f "$1" ] && stays_in_tree "$1" || return 0
 
-	if [ -f "$tree/$1" ] && ! cmp -s "./$1" "$tree/$1"; then
-		echo "$1 belongs to the engine, so both sides use the working tree's version" >&2
+	if [ ! -f "$tree/$1" ]; then
+		time=$ADDED_TIME
+	elif ! cmp -s "./$1" "$tree/$1"; then
+		time=$EDITED_TIME
+	elif [ "$(stat -c %Y "$tree/$1")" -gt "$EQUAL_TIME" ]; then
+		time=$EQUAL_TIME
+	else
+		return 0 # it has been copied already
 	fi
 	mkdir -p "$tree/$(dirname "./$1")"
 	cp --remove-destination "./$1" "$tree/$1"
-	touch -d "$COPY_TIME" "$tree/$1"
+	touch -d "@$time" "$tree/$1"
 }
 
 # A copied binary would bring the working tree's code into the old side.

@@ -77,7 +77,7 @@ def test_the_same_code_passes_and_is_called_so():
 
 def test_the_installed_copy_does_not_pass():
     slower_library(python_bench())
-    is_undecided(f"but {INSTALLED}/quicklock.py")
+    is_undecided(f"loaded {INSTALLED}/quicklock.py instead")
     put(python_bench("path = ."))
     is_undecided("Nothing of HEAD (")
 
@@ -176,17 +176,17 @@ def test_an_installed_c_library_does_not_pass():
     INSTALLED.mkdir()
     shell(f"cc -shared -fPIC -o {INSTALLED}/libquick.so src/quick.c")
     put({"src/quick.c": c_library(SLOW)})
-    is_undecided(f"but {INSTALLED}/libquick.so")
+    is_undecided(f"loaded {INSTALLED}/libquick.so instead")
 
 
 def test_a_second_installed_package_does_not_pass():
     put({"other/__init__.py": "", "other/core.py": ""}, INSTALLED)
-    commit({"src/quicklock.py": "import other.core\n" + python_library(FAST), "lib/other/core.py": "", "tests/other/a.py": ""} |
+    commit({"src/quicklock.py": "import other.core\n" + python_library(FAST), "lib/other/core.py": "", "tests/other/core.py": ""} |
            python_bench("path = ../src"))
-    put({"tests/other/a.py": "# only a namesake"})
+    put({"tests/other/core.py": "# only a namesake"})
     assert "PASS" in against()
     put({"lib/other/core.py": "# changed"})
-    is_undecided(f"but {INSTALLED}/other/core.py")
+    is_undecided(f"loaded {INSTALLED}/other/core.py instead")
 
 
 def test_a_program_runs_the_revisions_library():
@@ -229,14 +229,14 @@ def test_a_renamed_module_does_not_pass():
     shell("git mv oldname.py quicklock.py")
     put({"quicklock.py": python_library(SLOW), "mine.py": "import util\n" + PYTHON_ENGINE,
          "mine.ini": scenario("file = mine.py", "path = .")})
-    is_undecided("working tree's quicklock.py", file="mine.ini")
+    is_undecided("has no quicklock.py, so both sides ran", file="mine.ini")
 
 
 def test_changes_that_did_not_run_are_named():
     commit({"src/quicklock.py": python_library(FAST), "src/other.py": "", "bench/helper.py": ""} | python_bench("path = ../src"))
     put({"src/other.py": "# changed", "bench/mine.py": "import helper\n" + PYTHON_ENGINE})
-    text = against()
-    assert "the changes are in src/other.py." in text and "Changes in bench/helper.py are not measured" in text, text
+    text = against()  # the helper is copied too, but has not changed
+    assert "the changes are in src/other.py." in text and "Changes in bench/mine.py are not measured" in text, text
 
 
 def test_a_stale_binary_is_suspected():
@@ -275,7 +275,7 @@ def test_a_failed_build_is_reported():
     assert "No such file" in against(code=1)
     put({"bench/new": ""} | python_bench("path = ../src", "build = cat new ../src/new"))
     put({"src/new": ""})
-    assert "failed with status 1 in HEAD (" in against(code=1)
+    assert "failed with status 1 in the old tree of HEAD (" in against(code=1)
     assert "HEAD (" in against("--dry-run")
     same((os.listdir(TEMPORARY), Path(folder, "results").exists()), ([], False))
 
