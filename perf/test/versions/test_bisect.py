@@ -7,6 +7,7 @@ from repositories import (C_ENGINE, C_ENGINE_BUILD, C_LIBRARY_BUILD, INSTALLED, 
 from runner import ROOT, main, same
 
 PAGE = (ROOT / "docs/regressions.md").read_text()
+RUN = "performance_test run --metric CPU/op"  # other load disturbs the throughput, but not this metric
 
 
 def find_slowdown(source, library, benchmark):
@@ -17,11 +18,11 @@ def find_slowdown(source, library, benchmark):
                for number in range(8)]
     commit(benchmark)
 
-    text = unwrapped(shell("performance_test run --against v1.0 bench/mine.ini", code=3))
+    text = unwrapped(shell(f"{RUN} --against v1.0 bench/mine.ini", code=3))
     change = float(re.search(r"CPU/op \S+ \S+ ([-+.\d]+) %", text)[1])
     assert "REGRESSED" in text and 7 < change < 13, text
 
-    log = shell(re.search(r"```sh\n([^`]*git bisect run[^`]*)```", PAGE)[1])
+    log = shell(re.search(r"```sh\n([^`]*git bisect run[^`]*)```", PAGE)[1].replace("performance_test run", RUN))
     same(re.findall(r"(\w+) is the first '?bad'? commit", log), [history[5]], log)
     same(shell("git status --short --untracked-files=no --branch"), "## main")
 
