@@ -224,7 +224,7 @@ def test_two_files_may_use_one_name_for_different_engines():
 
 def test_bad_declarations_and_options_are_refused():
     for section, cause in (("[engine]", "needs a name"), ("[engine q]", "needs a file"), ("[engine q]\nfile = q.c", ".so"),
-                           ("[engine redis]\nfile = q.py", "built-in"), ("[engine q]\npath = q.py", "a.ini:2: unknown key path"),
+                           ("[engine redis]\nfile = q.py", "built-in"), ("[engine q]\nname = q.py", "a.ini:2: unknown key name"),
                            ("[engine q]\nfile = q.py\nfeatures = acks", "\"acks\""), ("[defaults]\nengine = q", "[engine NAME]"),
                            ("[defaults]\nengine_options = a", "NAME=VALUE"),
                            ("[defaults]\nengine_options = a=1 password=hunter2", "environment variable"),
