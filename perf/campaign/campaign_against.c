@@ -96,16 +96,18 @@ void campaign_against_describe(const struct campaign *campaign, FILE *out)
 	                "verdict, not on repetitions or ci_target.",
 	                campaign->suite->settings.name, matrix->point_count,
 	                sentence_s(matrix->point_count), time);
+
+	const struct versions versions = manifest_versions(campaign->manifest);
+	if (campaign->options->dry_run && versions.old != NULL)
+		paragraph_print(out, "", 0, "The old version is %s, and the new one is %s.",
+		                versions.old, versions.new);
+
 	for (size_t i = 0; i < matrix->point_count; i++) {
 		if (campaign->options->dry_run)
 			describe_point(campaign, &matrix->points[i], out);
 		needed_ns += (double)minimum_time_ns(campaign, &matrix->points[i]);
 		external |= engine_of(matrix->points[i].factors.engine)->traits & ENGINE_EXTERNAL;
 	}
-	const struct versions versions = manifest_versions(campaign->manifest);
-	if (campaign->options->dry_run && versions.old != NULL)
-		paragraph_print(out, "", 0, "The old version is %s, and the new one is %s.",
-		                versions.old, versions.new);
 	if (external && !against_uses_own_build(&campaign->options->against))
 		paragraph_print(out, "", 0,
 		                "warning: both builds run the same external engine; to compare two "
