@@ -23,7 +23,7 @@ struct run_cast {
 	int64_t (*p99_ns)(const void *context);       /* as run_view has it; NULL: never known */
 	/* Only in a run of items: the deliveries so far, or 0 outside its steady part. */
 	uint64_t (*steady_items)(void *context);
-	/* Only for turns: when a worker last completed an operation; -1 if it has not yet. */
+	/* Only for turns: when a worker last completed an operation; -1 if not in the window. */
 	int64_t (*progressed_ns)(const void *context, size_t index);
 	/* Whether a call of an external engine hangs; ${text} says which. If the run is ${overdue},
 	 * any call does. NULL: that is not known. */

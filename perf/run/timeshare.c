@@ -89,14 +89,21 @@ static size_t find_waiter(const struct timeshare *turns, int64_t due_ns)
 	if (is_over(turns) || dmonitor_clock_now_ns() >= limit_ns)
 		return NOBODY;
 
+	/* If all workers wait, the one that ran last is the likely cause, such as a lock's owner.
+	 */
 	size_t waiter = NOBODY;
+	int64_t latest_ns = -1;
 	for (size_t i = 0; i < cast->count; i++) {
-		const int64_t progressed_ns = cast->progressed_ns(cast->context, i);
+		/* A worker that starves from the start waits too. The warm-up is not extended. */
+		const int64_t progressed_ns =
+		    MAX(cast->progressed_ns(cast->context, i), turns->window_start_ns);
 		const bool waits = progressed_ns < due_ns - TURN_WAIT_NS;
 		if (!waits && turns->ignores_waiters)
 			return NOBODY;
-		if (waits && progressed_ns >= 0 && waiter == NOBODY)
+		if (waits && progressed_ns > latest_ns) {
 			waiter = i;
+			latest_ns = progressed_ns;
+		}
 	}
 	return waiter;
 }
@@ -113,11 +120,10 @@ static int64_t cpu_wait_ns(const struct timeshare *turns, size_t worker)
  * Returns that extension, without the delays that other load has caused. */
 static int64_t extend_turn(const struct timeshare *turns, int64_t due_ns)
 {
-	int64_t extension_ns = 0;
+	int64_t extension_ns = 0, seen_ns = due_ns; /* this thread may have woken late */
 	for (size_t waiter = find_waiter(turns, due_ns); waiter != NOBODY;) {
 		const size_t worker = waiter;
-		const int64_t before_ns = dmonitor_clock_now_ns() - cpu_wait_ns(turns, worker);
-		int64_t seen_ns;
+		const int64_t before_ns = seen_ns - cpu_wait_ns(turns, worker);
 		do {
 			seen_ns = dmonitor_clock_now_ns();
 			dmonitor_clock_sleep_until(seen_ns + TURN_WAIT_NS);

@@ -222,7 +222,8 @@ def test_waiters_that_back_off_keep_the_turns():
 
 def test_a_stall_among_waiters_that_back_off_does_not_pass_in_turns():
     contended("old")
-    contended("new", "time.sleep(0.1 * (self.calls % 1000 == 0))")
+    # The stalls follow the clock, so that a run that gets little CPU time has them too.
+    contended("new", "if time.time() - os.stat(self.file.name).st_mtime > 0.7: time.sleep(0.25); os.utime(self.file.name)")
     text = against(*LENIENT, "--set", "duration=1s", "--budget", "40s")
     assert "UNDECIDED" in text or column("pairing")[-1] == "whole", text
 
