@@ -99,8 +99,7 @@ void campaign_against_describe(const struct campaign *campaign, FILE *out)
 
 	const struct versions versions = manifest_versions(campaign->manifest);
 	if (campaign->options->dry_run && versions.old != NULL)
-		paragraph_print(out, "", 0, "The old version is %s, and the new one is %s.",
-		                versions.old, versions.new);
+		paragraph_print(out, "", 0, VERSIONS_FORMAT, versions.old, versions.new);
 
 	for (size_t i = 0; i < matrix->point_count; i++) {
 		if (campaign->options->dry_run)

@@ -11,9 +11,9 @@
 #include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
 #include "perf/campaign/build_run.h"
-#include "monitor/base/own_file.h"
 #include "perf/results/manifest_versions.h"
 #include "sim/distribution.h"
+#include "verbs.h"
 
 int run_against_budget(struct option_parser *parser)
 {
@@ -36,13 +36,12 @@ static int refuse_rules(const struct option_parser *parser)
 	return OPTIONS_CONTINUE;
 }
 
-/* A name that was valid before revisions were keeps its meaning. */
+/* The name of a file, a directory or a shipped scenario file takes precedence over a revision. */
 static bool may_be_revision(const char *name)
 {
-	char shipped[PATH_MAX], ignored[PATH_MAX];
-	sentence(shipped, sizeof(shipped), "configs/%s.ini", name);
+	char shipped[PATH_MAX];
 	return access(name, F_OK) != 0 && fnmatch("*.ini", name, 0) != 0 &&
-	       own_file_of_scenarios(shipped, ignored, sizeof(ignored)) != 0;
+	       !verb_run_find_shipped(name, shipped);
 }
 
 static int find_revision(const struct option_parser *parser, struct against_arguments *arguments)

@@ -267,9 +267,7 @@ static int read_resumed(const char *program, struct arguments *arguments)
 	return -1;
 }
 
-/* "demo" and "configs/demo.ini" name a shipped file, unless a local file has that name. "demo.ini"
- * does not, so that a shipped file never replaces the user's edited copy. */
-static bool find_shipped(const char *file, char path[PATH_MAX])
+bool verb_run_find_shipped(const char *file, char path[PATH_MAX])
 {
 	char name[PATH_MAX];
 	struct stat local;
@@ -374,7 +372,7 @@ static int check_quotes(const struct option_parser *parser, const struct argumen
                         const char *operand)
 {
 	char path[PATH_MAX];
-	if (access(operand, F_OK) == 0 || find_shipped(operand, path))
+	if (access(operand, F_OK) == 0 || verb_run_find_shipped(operand, path))
 		return OPTIONS_CONTINUE;
 
 	for (size_t i = 0; i < arguments->override_count; i++) {
@@ -450,7 +448,7 @@ static int load(const char *file, const struct arguments *arguments, struct job 
 {
 	char error[SUITE_ERROR_BYTES];
 	char own[PATH_MAX];
-	if (find_shipped(file, own))
+	if (verb_run_find_shipped(file, own))
 		file = own;
 	int failure = suite_read(file, &job->suite, error);
 	const bool unknown_name = strchr(file, '/') == NULL && access(file, F_OK) != 0;

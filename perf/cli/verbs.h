@@ -60,4 +60,8 @@ const char *verbs_suggest(const char *name);
 /* What --help prints. */
 void verbs_usage(FILE *out);
 
+/* "demo" and "configs/demo.ini" name a shipped file, unless a local file has that name. "demo.ini"
+ * does not, so that a shipped file never replaces the user's edited copy. */
+bool verb_run_find_shipped(const char *file, char path[PATH_MAX]);
+
 #endif

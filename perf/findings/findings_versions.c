@@ -52,8 +52,7 @@ void findings_add_versions(struct findings *findings)
 	const struct run_set *results = &findings->results;
 	const struct versions versions = manifest_versions(results->manifest);
 	if (versions.old != NULL && versions.new != NULL)
-		findings_add(findings, FINDING_CONDITION,
-		             "The old version is %s, and the new one is %s.", versions.old,
+		findings_add(findings, FINDING_CONDITION, VERSIONS_FORMAT, versions.old,
 		             versions.new);
 	for (size_t i = 0; i < results->count; i++) {
 		add_text(findings, &results->points[i], FINDING_UNDECIDED);

@@ -12,6 +12,9 @@ struct versions {
 	const char *repository, *commit; /* if the old one is a git revision */
 };
 
+/* The sentence that names them. */
+#define VERSIONS_FORMAT "The old version is %s, and the new one is %s."
+
 /* What the first successful pair of runs of a point has shown. */
 struct point_versions {
 	bool is_known;

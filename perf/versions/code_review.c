@@ -24,8 +24,9 @@ struct survey {
 	bool ran; /* the old side used a file of the revision, or one that was built from it */
 	bool ran_library; /* one in the engine's `path`, other than the engine's file */
 	bool differs;     /* from its counterpart in the working tree */
-	const struct code_file
-	    *stand_in; /* a library from elsewhere that is most like an unused file */
+
+	/* The library from elsewhere that is most like an unused file. */
+	const struct code_file *stand_in;
 	enum likeness likeness;
 
 	/* The source files that have changed, by what the old side did with them. */
@@ -51,6 +52,11 @@ static void print_names(const struct file_names *names, char text[CODE_REVIEW_BY
 static bool is_partial(const struct code_review *review)
 {
 	return review->has_server || review->lists[0].is_partial || review->lists[1].is_partial;
+}
+
+static bool is_copy(const struct old_file *file)
+{
+	return file->origin >= OLD_FILE_ADDED;
 }
 
 static bool is_source(const char *path)
@@ -159,10 +165,9 @@ static void note_used(struct survey *survey, const struct old_file *file, const 
 	const bool is_helper = !is_own(review->engines[0], file);
 	const bool is_library = is_helper && is_in_path(review->engines[0], file->path);
 	review->keep(working, review->context);
-	if (file->origin == OLD_FILE_COPIED && file->copy == OLD_COPY_ADDED && is_library &&
-	    is_source(file->path))
+	if (file->origin == OLD_FILE_ADDED && is_library && is_source(file->path))
 		add_name(&survey->added, file);
-	if (file->origin == OLD_FILE_COPIED || (is_built && !review->tree->built_from_revision))
+	if (is_copy(file) || (is_built && !review->tree->built_from_revision))
 		return;
 
 	const bool has_changed = code_list_digest(file->path) != code_list_digest(working);
@@ -183,23 +188,26 @@ static void visit(const struct old_file *file, void *context)
 
 	files_path(review->tree->revision.repository, file->relative, working);
 	const bool used = file->was_read || code_list_has(&review->lists[0], file->path);
-	if (file->copy == OLD_COPY_EDITED && (used || !declared_is_script(file->path)))
+	if (file->origin == OLD_FILE_EDITED && (used || !declared_is_script(file->path)))
 		add_name(&survey->edited, file);
 
 	if (used)
 		note_used(survey, file, working);
-	else if (file->origin != OLD_FILE_COPIED)
+	else if (!is_copy(file))
 		note_unused(survey, file, working);
 }
 
 /* A native library in `path` that only the new side has, because nothing builds it; or NULL. */
 static const char *find_unbuilt(const struct code_review *review)
 {
-	const struct code_list *new = &review->lists[1];
-	for (size_t i = 0; i < new->count && * review->engines[1]->build == '\0'; i++) {
+	if (*review->engines[1]->build != '\0')
+		return NULL;
+
+	const struct code_list *loaded = &review->lists[1];
+	for (size_t i = 0; i < loaded->count; i++) {
 		char old[PATH_MAX];
 		const char *name =
-		    old_tree_relative(review->tree->revision.repository, new->files[i].path);
+		    old_tree_relative(review->tree->revision.repository, loaded->files[i].path);
 		if (name == NULL || fnmatch("*.so?(.*)", name, FNM_EXTMATCH) != 0 ||
 		    strstr(name, "-packages/") != NULL)
 			continue;
@@ -227,8 +235,7 @@ static void explain_absence(struct code_review *review)
 	else
 		APPEND(review->doubt,
 		       ". In [engine %s], path must list the directories that have the code under "
-		       "test in "
-		       "either version, and build must compile that code if necessary.",
+		       "test in either version, and build must compile that code if necessary.",
 		       engine->name);
 }
 
@@ -255,10 +262,8 @@ static void find_doubt(struct code_review *review, const struct survey *survey)
 	else if (misses_change && survey->added.count > 0)
 		APPEND(review->doubt,
 		       "%s has no %s, so both sides ran the working tree's, and its %s did not "
-		       "run. If a "
-		       "module was renamed, let the engine import either name, and give the "
-		       "benchmark a "
-		       "separate directory.",
+		       "run. If a module was renamed, let the engine import either name, and give "
+		       "the benchmark a separate directory.",
 		       revision, survey->added.first, survey->unused.first);
 	else if (misses_change && is_blind)
 		APPEND(
@@ -331,8 +336,8 @@ void code_review(struct code_review *review)
 	else if (count > 0 && !survey.ran_library)
 		APPEND(review->code, " Both sides used one copy of %s.", shared);
 
-	const bool may_be_wrong =
-	    looks_equal && review->tree == NULL && old != new &&strcmp(old->path, new->path) == 0;
+	const bool has_two_files = review->tree == NULL && old != new;
+	const bool may_be_wrong = looks_equal && has_two_files && strcmp(old->path, new->path) == 0;
 	if (may_be_wrong && !sees_all)
 		APPEND(review->code,
 		       " The engine is the same on both sides, and dmonitor cannot see "

@@ -242,17 +242,18 @@ static int copy_engine(const struct old_tree *tree, const struct declaration *en
 		if (declared_is_script(file)) /* a binary may be in a directory of build outputs */
 			failure = copy(tree, "added", directory, error);
 		if (failure == 0)
-			failure = copy(tree, "sources", file, error);
+			failure = copy(tree, "source", file, error);
 		if (failure == 0 && declared_is_script(file) &&
 		    has_only_helpers(tree, engine, directory))
 			failure = copy_helpers(tree, directory, file, error);
 	}
-	return failure != 0 ? failure : copy(tree, "sources", engine->directory, error);
+	return failure;
 }
 
 int old_tree_add_engines(struct old_tree *tree, const struct matrix *matrix,
                          char error[SUITE_ERROR_BYTES])
 {
+	bool has_copies = false;
 	for (size_t i = 0; i < matrix->point_count; i++) {
 		const int64_t kind = matrix->points[i].factors.engine;
 		const struct declaration *engine = declared_of(kind);
@@ -263,10 +264,14 @@ int old_tree_add_engines(struct old_tree *tree, const struct matrix *matrix,
 		if (tree->engines[kind] == NULL)
 			return sentence(error, SUITE_ERROR_BYTES, "out of memory");
 		relocate_engine(tree, engine, &tree->engines[kind]->declaration);
-		if (declared_locates_code(engine) && copy_engine(tree, engine, error) != 0)
+		if (!declared_locates_code(engine))
+			continue;
+
+		has_copies = true;
+		if (copy_engine(tree, engine, error) != 0)
 			return EINVAL;
 	}
-	return 0;
+	return has_copies ? run_script(tree, "engines", tree->path, NULL, error) : 0;
 }
 
 static void note_source(const struct old_file *file, void *found)

@@ -40,11 +40,21 @@ void old_tree_remove(struct old_tree *tree);
 /* The part of ${path} after ${directory} and a slash; "." if they are equal; otherwise NULL. */
 const char *old_tree_relative(const char *directory, const char *path);
 
+enum old_file_origin {
+	OLD_FILE_OF_REVISION,
+	OLD_FILE_BUILT,
+	OLD_FILE_OF_RUN,
+
+	/* Copies from the working tree, by how they compare with the revision. */
+	OLD_FILE_ADDED,
+	OLD_FILE_EDITED,
+	OLD_FILE_EQUAL
+};
+
 struct old_file {
 	const char *path;
 	const char *relative; /* to the top of the tree */
-	enum { OLD_FILE_OF_REVISION, OLD_FILE_COPIED, OLD_FILE_BUILT, OLD_FILE_OF_RUN } origin;
-	enum { OLD_COPY_ADDED, OLD_COPY_EDITED, OLD_COPY_EQUAL } copy; /* since the revision */
+	enum old_file_origin origin;
 	bool was_read;     /* since old_tree_forget_reads(); never true without records_reads */
 	bool was_compiled; /* it is a source file of the revision that a build has read */
 };

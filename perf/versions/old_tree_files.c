@@ -41,15 +41,14 @@ static struct old_file describe(const struct old_tree *tree, const FTSENT *entry
 
 	if (modified == REVISION_TIME || file.was_compiled)
 		file.origin = OLD_FILE_OF_REVISION;
-	else if (modified >= ADDED_TIME && modified <= EQUAL_TIME)
-		file.origin = OLD_FILE_COPIED;
+	else if (modified == ADDED_TIME)
+		file.origin = OLD_FILE_ADDED;
+	else if (modified == EDITED_TIME)
+		file.origin = OLD_FILE_EDITED;
+	else if (modified == EQUAL_TIME)
+		file.origin = OLD_FILE_EQUAL;
 	else if (modified_ns > (double)tree->built_at_ns)
 		file.origin = OLD_FILE_OF_RUN;
-
-	if (modified == EDITED_TIME)
-		file.copy = OLD_COPY_EDITED;
-	else if (modified == EQUAL_TIME)
-		file.copy = OLD_COPY_EQUAL;
 	return file;
 }
 

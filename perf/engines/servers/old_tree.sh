@@ -3,7 +3,8 @@
 #
 #   old_tree.sh check_out REPOSITORY COMMIT TREE   the revision, with its submodules
 #   old_tree.sh copy REPOSITORY TREE FILE          a file of the working tree
-#   old_tree.sh sources REPOSITORY TREE FILE       the same unless it is a binary, and all other sources of engines
+#   old_tree.sh source REPOSITORY TREE FILE        the same, unless it is a binary
+#   old_tree.sh engines REPOSITORY TREE            all source files of engines
 #   old_tree.sh added REPOSITORY TREE DIRECTORY    the files of that directory that the revision lacks
 #   old_tree.sh remove DIRECTORY                   when standard input ends
 #
@@ -84,15 +85,14 @@ copy_sources() {
 }
 
 # A committed binary of the engine would not be rebuilt from the copied source.
-sources() {
+copy_source() {
 	if [ -f "$1" ] && is_binary "$1" && stays_in_tree "$1"; then
 		rm -f "$tree/$1"
 	fi
-	{
-		printf '%s\n' "$1"
-		git grep --untracked -IlE 'dmonitor_engine *[=:{]|DMONITOR_ENGINE_SOCKET' || true
-	} | copy_sources
+	printf '%s\n' "$1" | copy_sources
 }
+
+engines() { git grep --untracked -IlE 'dmonitor_engine *[=:{]|DMONITOR_ENGINE_SOCKET' | copy_sources; }
 
 # Subdirectories count only if the whole directory is new. Otherwise, they may hold anything, up to the whole repository.
 added() {
@@ -129,7 +129,8 @@ remove) remove "$@" ;;
 	shift 2
 	case $action in
 	copy) copy_file "$@" ;;
-	sources) sources "$@" ;;
+	source) copy_source "$@" ;;
+	engines) engines ;;
 	added) added "$@" ;;
 	esac
 	;;

@@ -10,7 +10,7 @@ from pathlib import Path
 from checking import PROGRAM, folder, in_folder, unwrapped
 from repositories import (C_ENGINE, C_ENGINE_BUILD, C_LIBRARY_BUILD, ENVIRONMENT, INSTALLED, PROGRAM_ENGINE, PYTHON_ENGINE,
                           REPOSITORY, SCENARIO, TEMPORARY, c_library, commit, put, python_library, run, scenario, shell)
-from runner import ROOT, main, same, until
+from runner import ROOT, Skip, main, same, until
 from stored_runs import read
 
 LATEST = f"{folder}/results/latest"
@@ -278,6 +278,36 @@ def test_a_failed_build_is_reported():
     assert "failed with status 1 in the old tree of HEAD (" in against(code=1)
     assert "HEAD (" in against("--dry-run")
     same((os.listdir(TEMPORARY), Path(folder, "results").exists()), ([], False))
+
+
+def test_an_absolute_path_in_a_command_does_not_pass():
+    Path(folder, "link").symlink_to(REPOSITORY)
+    commit({"bench/mine.py": PROGRAM_ENGINE, "bench/quicklock.py": python_library(FAST),
+            "bench/mine.ini": scenario(f"command = python3 {folder}/link/bench/mine.py")})
+    put({"bench/quicklock.py": python_library(SLOW)})
+    assert "UNDECIDED" in against(code=4)
+
+
+def test_a_git_hook_leaves_the_index_alone():
+    slower_library(python_bench("path = ../src"))
+    put({".git/hooks/pre-commit": f"#!/bin/sh\nperformance_test run -o {folder}/results --against HEAD bench/mine.ini {RULES}\n"})
+    shell("chmod +x .git/hooks/pre-commit && git worktree add -q ../second")
+    put({"src/quicklock.py": python_library(SLOW)}, Path(folder, "second"))
+    for tree in REPOSITORY, Path(folder, "second"):  # in a linked tree, git also sets GIT_DIR
+        assert "REGRESSED" in shell("git commit -qam slow", tree, code=1)
+        same(shell("git status --short", tree), "M src/quicklock.py")
+
+
+def test_without_access_times_only_a_program_is_undecided():
+    slower_library(python_bench("path = ../src") | {"bench/program.py": PROGRAM_ENGINE,
+                                                    "bench/program.ini": scenario("command = python3 program.py", "path = ../src")})
+    if subprocess.run(["unshare", "-rm", "mount", "-t", "tmpfs", "none", folder], stderr=subprocess.DEVNULL).returncode != 0:
+        raise Skip("no user namespaces")
+
+    command = f"mount -t tmpfs -o noatime none $TMPDIR && performance_test run -o {folder}/results {RULES} --against HEAD"
+    assert "REGRESSED" in shell(f"unshare -rm sh -c '{command} bench/mine.ini'", code=3)
+    put({"src/quicklock.py": python_library(FAST + 1)})
+    assert "not mounted with noatime" in unwrapped(shell(f"unshare -rm sh -c '{command} bench/program.ini'", code=4))
 
 
 def test_a_file_or_directory_keeps_its_meaning():
