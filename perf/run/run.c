@@ -27,6 +27,10 @@
 /* How often the harness looks up while the workers work. */
 #define LOOK_NS (100 * DMONITOR_NS_PER_MS)
 
+/* The time that local workers need to wake up and then wait for the common start. */
+#define LEAD_NS            (3 * DMONITOR_NS_PER_MS)
+#define LEAD_PER_WORKER_NS (200 * DMONITOR_NS_PER_US)
+
 static bool must_stop(const struct run *run)
 {
 	struct pollfd stop = { .fd = run->request->stop_fd, .events = POLLIN };
@@ -175,6 +179,13 @@ int run_await(struct run *run, run_await_function *wait_for, const char *round)
 	return 0;
 }
 
+int64_t run_lead_ns(const struct run *run)
+{
+	if (run->simulation != NULL || run->gathering != NULL)
+		return RUN_START_LEAD_NS;
+	return MIN(LEAD_NS + (int64_t)run->cast.count * LEAD_PER_WORKER_NS, RUN_START_LEAD_NS);
+}
+
 int64_t run_go(struct run *run, int64_t lead_ns)
 {
 	int64_t start_ns = dmonitor_clock_now_ns() + lead_ns;
@@ -259,9 +270,11 @@ static int64_t descendants_cpu_ns(const struct run *run)
 	return sum_ns;
 }
 
-static int start_load(struct run *run, int64_t *start_ns)
+static int start_load(struct run *run, int64_t warmup_ns, int64_t *start_ns)
 {
-	*start_ns = dmonitor_clock_now_ns() + RUN_START_LEAD_NS;
+	/* After a short warm-up, run_measure() still needs time for its readings. */
+	const int64_t readings_ns = warmup_ns > 0 ? RUN_START_LEAD_NS - warmup_ns : 0;
+	*start_ns = dmonitor_clock_now_ns() + MAX(run_lead_ns(run), readings_ns);
 	const int failure = run->turns != NULL ? timeshare_begin(run->turns, run, start_ns) : 0;
 	if (failure == 0)
 		workers_go(run->workers, *start_ns);
@@ -276,7 +289,7 @@ int run_measure(struct run *run, int64_t warmup_ns, int64_t delay_ns, int64_t *s
 	struct engine_messages after = { 0 };
 	uint64_t done_before = 0;
 	int failure = count_messages(run, &before);
-	if (failure == 0 && warmup_ns > 0 && (failure = start_load(run, start_ns)) == 0) {
+	if (failure == 0 && warmup_ns > 0 && (failure = start_load(run, warmup_ns, start_ns)) == 0) {
 		*start_ns += warmup_ns;
 		/* The readings that follow must not disturb the window. */
 		failure = await_warmup(run, *start_ns + delay_ns - RUN_START_LEAD_NS);
@@ -296,7 +309,7 @@ int run_measure(struct run *run, int64_t warmup_ns, int64_t delay_ns, int64_t *s
 		return failure;
 	int64_t cpu_before = run->server != NULL ? server_process_cpu_ns(run->server) : -1;
 	const int64_t descendants_before = descendants_cpu_ns(run);
-	if (warmup_ns == 0 && (failure = start_load(run, start_ns)) != 0)
+	if (warmup_ns == 0 && (failure = start_load(run, 0, start_ns)) != 0)
 		return failure;
 	run->resources.of_items = run->simulation == NULL && cast->steady_items != NULL;
 	if (run->factors->duration_ns > 0)

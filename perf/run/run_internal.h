@@ -91,6 +91,9 @@ int64_t run_go(struct run *run, int64_t lead_ns);
 /* How long before a common start it is announced: enough for all to be asleep waiting for it. */
 #define RUN_START_LEAD_NS (30 * DMONITOR_NS_PER_MS)
 
+/* The same, but shorter for a few local workers. */
+int64_t run_lead_ns(const struct run *run);
+
 /* Delete the places of ${removal}, whose other members this fills in. A failure is reported if a
  * worker had ${connected}, because data may then remain. */
 void run_remove(struct run *run, struct removal *removal, bool connected);

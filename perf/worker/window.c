@@ -149,7 +149,7 @@ static bool hangs(void *context, bool overdue, char text[KEYS_SENTENCE_BYTES])
 
 int window_run_separate_warmup(struct run *run, struct window *window)
 {
-	run_go(run, RUN_START_LEAD_NS);
+	run_go(run, run_lead_ns(run));
 	const int failure = run_await(run, workers_await_ready, "warming up");
 	for (size_t i = 0; window->pools != NULL && i < WORKLOAD_ROLES; i++)
 		tally_clear(&window->pools[i].tally);
