@@ -20,7 +20,7 @@ bool csv_value_is_missing(const char *cell)
 	static const char *const words[] = { "",    "NA",  "N/A", "n/a",  "#N/A", "<NA>",
 		                             "#NV", "NaN", "nan", "NULL", "None", "null" };
 	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
-		if (strcmp(cell, words[i]) == 0)
+		if (*cell == *words[i] && strcmp(cell, words[i]) == 0)
 			return true;
 	}
 	return false;

@@ -2,13 +2,33 @@
 #include "decimal.h"
 
 #include <errno.h>
+#include <float.h>
 #include <locale.h>
 #include <math.h>
+#include <stdbool.h>
+#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 
+/* Most cells of the results are integers that a double holds exactly. */
+static bool read_small_integer(const char *text, double *value)
+{
+	int64_t sum = 0;
+	size_t digits = 0;
+	for (; digits < DBL_DIG && text[digits] >= '0' && text[digits] <= '9'; digits++)
+		sum = 10 * sum + (text[digits] - '0');
+	if (digits == 0 || text[digits] != '\0')
+		return false;
+
+	*value = (double)sum;
+	return true;
+}
+
 int decimal_read(const char *text, double *value)
 {
+	if (read_small_integer(text, value))
+		return 0;
+
 	char *end;
 	/* strtod also takes spaces, "nan", "infinity" and hexadecimal digits. */
 	if (*text == '\0' || text[strspn(text, "0123456789+-.eE")] != '\0')

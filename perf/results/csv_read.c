@@ -9,6 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <uthash.h>
+
 #include "csv_index.h"
 #include "perf/base/decimal.h"
 #include "csv_check.h"
@@ -22,20 +24,70 @@
 /* The header, and what may stand above it, are among the first bytes. */
 enum { HEADER_BYTES = 1 << 16 };
 
+struct csv_name {
+	UT_hash_handle hh;
+};
+
+/* Analysis looks up a column for nearly every cell that it reads. */
+static int index_names(struct csv_table *table)
+{
+	table->names = calloc(table->columns + 1, sizeof(*table->names));
+	if (table->names == NULL)
+		return ENOMEM;
+
+	for (size_t i = 0; i < table->columns; i++) {
+		const char *name = csv_read_name(table, i);
+		if (csv_read_column(table, name) >= 0)
+			continue;
+		HASH_ADD_KEYPTR(hh, table->by_name, name, (unsigned)strlen(name), &table->names[i]);
+		if (table->names[i].hh.tbl == NULL)
+			return ENOMEM;
+	}
+	return 0;
+}
+
+static unsigned hash_row(const struct csv_table *table, size_t row)
+{
+	unsigned sum = 0, hash;
+	for (size_t column = 0; column < table->columns; column++) {
+		const char *cell = csv_read_text(table, row, (int)column);
+		HASH_VALUE(cell, (unsigned)strlen(cell), hash);
+		sum = 31 * sum + hash;
+	}
+	return sum;
+}
+
+/* Set the line number of each repeated row to 0. The hash table holds row numbers, plus 1. */
+static int mark_copies(struct csv_table *table)
+{
+	const struct csv_index whole_rows = { .table = table };
+	const size_t room = 4 * table->rows + 1;
+	size_t *slots = calloc(room, sizeof(*slots));
+	if (slots == NULL)
+		return ENOMEM;
+
+	for (size_t row = 0; row < table->rows; row++) {
+		size_t at = hash_row(table, row) % room;
+		while (slots[at] != 0 && !csv_index_same(&whole_rows, slots[at] - 1, row))
+			at = (at + 1) % room;
+		if (slots[at] == 0)
+			slots[at] = row + 1;
+		else
+			table->lines[row + 1] = 0;
+	}
+	free(slots);
+	return 0;
+}
+
 /* Files that overlap may have been concatenated. Keep the first copy of each row of a run. */
 static int drop_copies(struct csv_table *table)
 {
-	struct csv_index index = { .table = table };
 	size_t kept = 0;
 	if (csv_read_column(table, "run_id") < 0)
 		return 0;
-	if (csv_index_make(&index) != 0)
+	if (mark_copies(table) != 0)
 		return ENOMEM;
-	for (size_t i = 1; i < table->rows; i++) {
-		if (csv_index_same(&index, index.rows[i - 1], index.rows[i]))
-			table->lines[index.rows[i] + 1] = 0; /* marks a copy */
-	}
-	free(index.rows);
+
 	for (size_t row = 1; row <= table->rows; row++) { /* the header comes first */
 		if (table->lines[row] == 0)
 			continue;
@@ -54,6 +106,8 @@ static int make_table(struct csv_rows *rows, enum csv_extent extent, struct csv_
 	int failure = csv_shape_find(rows, &shape, complaint);
 	if (failure == 0)
 		failure = csv_restore(&shape, table);
+	if (failure == 0)
+		failure = index_names(table);
 	if (failure == 0)
 		failure = csv_check(table, complaint);
 	if (failure == 0 && extent == CSV_WHOLE)
@@ -151,6 +205,8 @@ int csv_read_header(const char *path, struct csv_table *table, char *error, size
 
 void csv_read_free(struct csv_table *table)
 {
+	HASH_CLEAR(hh, table->by_name);
+	free(table->names);
 	free(table->path);
 	free(table->cells);
 	free(table->lines);
@@ -165,11 +221,9 @@ const char *csv_read_name(const struct csv_table *table, size_t column)
 
 int csv_read_column(const struct csv_table *table, const char *name)
 {
-	for (size_t i = 0; i < table->columns; i++) {
-		if (strcmp(csv_read_name(table, i), name) == 0)
-			return (int)i;
-	}
-	return -1;
+	const struct csv_name *found;
+	HASH_FIND_STR(table->by_name, name, found);
+	return found != NULL ? (int)(found - table->names) : -1;
 }
 
 const char *csv_read_text(const struct csv_table *table, size_t row, int column)

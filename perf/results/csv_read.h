@@ -16,6 +16,7 @@ struct csv_table {
 	size_t *cells; /* where in text each field begins, the header's first, row by row */
 	size_t *lines; /* the line of the file on which each row begins, the header's first */
 	char *text;
+	struct csv_name *names, *by_name; /* the columns, and the head of their hash table */
 	bool ours; /* rows can be added to the file as this program writes them */
 };
 

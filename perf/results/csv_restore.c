@@ -14,10 +14,10 @@
 static const char *const name_columns[] = { "suite", "scenario", "point", NULL };
 
 /* These columns hold the harness's keywords, which are all lower case. */
-static const char *const keyword_columns[] = { "status",  "audit",     "engine",    "transport",
-	                                       "storage", "exit_mode", "quality",   "workload",
-	                                       "mode",    "arrival",   "operation", "clock",
-	                                       "verdict", "metric",    "unit",      NULL };
+static const char *const keyword_columns[] = { "status",    "audit",     "transport", "storage",
+	                                       "exit_mode", "quality",   "workload",  "mode",
+	                                       "arrival",   "operation", "clock",     "verdict",
+	                                       "metric",    "unit",      NULL };
 
 static bool is_one_of(const char *column, const char *const *names)
 {
@@ -40,30 +40,43 @@ static struct csv_marks learn_marks(const struct csv_shape *shape)
 	return marks;
 }
 
+enum kind { KIND_UNCHANGED, KIND_INTEGER, KIND_REAL, KIND_TEXT, KIND_KEYWORD, KIND_ENGINE };
+
+static enum kind kind_of(const struct column *type)
+{
+	if (type == NULL || is_one_of(type->name, name_columns))
+		return KIND_UNCHANGED;
+	if (csv_shape_is_numeric(type))
+		return type->type == COLUMN_REAL ? KIND_REAL : KIND_INTEGER;
+	if (strcmp(type->name, "engine") == 0)
+		return KIND_ENGINE;
+	return is_one_of(type->name, keyword_columns) ? KIND_KEYWORD : KIND_TEXT;
+}
+
 /* Return ${cell} in the harness's format; the result may point to ${buffer}. An invalid number is
  * returned unchanged rather than rejected, because its column may never be read. */
-static const char *restore(const struct column *type, const char *cell,
-                           const struct csv_marks *marks, char buffer[CSV_VALUE_BYTES])
+static const char *restore(enum kind kind, const char *cell, const struct csv_marks *marks,
+                           char buffer[CSV_VALUE_BYTES])
 {
-	if (csv_shape_is_numeric(type)) {
+	if (kind == KIND_UNCHANGED)
+		return cell;
+	if (kind == KIND_INTEGER || kind == KIND_REAL) {
 		double value;
 		if (cell[strspn(cell, "0123456789")] == '\0')
 			return cell;
 		/* Do not reformat a valid number, or merging files could change its digits. */
-		if (type->type == COLUMN_REAL && !marks->comma && decimal_read(cell, &value) == 0)
+		if (kind == KIND_REAL && !marks->comma && decimal_read(cell, &value) == 0)
 			return cell;
 		if (csv_value_is_missing(cell))
 			return "";
 		return csv_value_number(cell, marks, buffer) ? buffer : cell;
 	}
-	if (is_one_of(type->name, name_columns))
-		return cell;
 	/* pandas turns the engine name "null" into a missing value. Every run has an engine, so
 	 * restore that name. */
 	if (csv_value_is_missing(cell))
-		return strcmp(type->name, "engine") == 0 ? "null" : "";
+		return kind == KIND_ENGINE ? "null" : "";
 	const size_t length = strlen(cell);
-	if (length >= CSV_VALUE_BYTES || !is_one_of(type->name, keyword_columns))
+	if (length >= CSV_VALUE_BYTES || kind == KIND_TEXT)
 		return cell;
 	for (size_t i = 0; i <= length; i++)
 		buffer[i] = (char)tolower((unsigned char)cell[i]);
@@ -71,10 +84,9 @@ static const char *restore(const struct column *type, const char *cell,
 }
 
 /* Whether the cell names an external engine. Users choose such names, so their case is kept. */
-static bool is_external_engine(const struct csv_shape *shape, size_t row, const struct column *type)
+static bool is_external_engine(const struct csv_shape *shape, size_t row)
 {
-	for (size_t k = 0; strcmp(type->name, "engine") == 0 && k < shape->chosen_column_count;
-	     k++) {
+	for (size_t k = 0; k < shape->chosen_column_count; k++) {
 		const size_t column = shape->chosen_columns[k];
 		if (shape->types[column] != NULL &&
 		    strcmp(shape->types[column]->name, "engine_digest") == 0)
@@ -83,16 +95,15 @@ static bool is_external_engine(const struct csv_shape *shape, size_t row, const 
 	return false;
 }
 
-static int add_cell(const struct csv_shape *shape, size_t row, size_t column,
+static int add_cell(const struct csv_shape *shape, size_t row, size_t column, enum kind kind,
                     const struct csv_marks *marks, size_t *at)
 {
 	struct csv_rows *rows = shape->rows;
-	const struct column *type = shape->types[column];
 	const char *cell = csv_shape_cell(shape, row, column);
 	char buffer[CSV_VALUE_BYTES];
-	const char *restored = type != NULL && !is_external_engine(shape, row, type)
-	                           ? restore(type, cell, marks, buffer)
-	                           : cell;
+	if (kind == KIND_ENGINE && is_external_engine(shape, row))
+		kind = KIND_UNCHANGED;
+	const char *restored = restore(kind, cell, marks, buffer);
 	if (restored != cell || *cell == '\0')
 		return csv_split_add_text(rows, restored, strlen(restored), at);
 	*at = (size_t)(cell - rows->text);
@@ -108,22 +119,28 @@ int csv_restore(const struct csv_shape *shape, struct csv_table *table)
 	table->rows = shape->chosen_row_count;
 	table->cells = calloc((table->rows + 1) * columns + 1, sizeof(*table->cells));
 	table->lines = calloc(table->rows + 1, sizeof(*table->lines));
-	if (table->cells == NULL || table->lines == NULL)
+	enum kind *kinds = calloc(columns + 1, sizeof(*kinds));
+	if (table->cells == NULL || table->lines == NULL || kinds == NULL) {
+		free(kinds);
 		return ENOMEM;
+	}
 
-	for (size_t k = 0; k < columns; k++)
+	for (size_t k = 0; k < columns; k++) {
 		table->cells[k] = rows->cells[rows->rows[0].first + shape->chosen_columns[k]];
+		kinds[k] = kind_of(shape->types[shape->chosen_columns[k]]);
+	}
 	table->lines[0] = rows->rows[0].line;
-	for (size_t i = 0; i < table->rows; i++) {
+
+	int failure = 0;
+	for (size_t i = 0; i < table->rows && failure == 0; i++) {
 		const size_t row = shape->chosen_rows[i];
 		table->lines[i + 1] = rows->rows[row].line;
-		for (size_t k = 0; k < columns; k++) {
-			if (add_cell(shape, row, shape->chosen_columns[k], &marks,
-			             &table->cells[(i + 1) * columns + k]) != 0)
-				return ENOMEM;
-		}
+		for (size_t k = 0; k < columns && failure == 0; k++)
+			failure = add_cell(shape, row, shape->chosen_columns[k], kinds[k], &marks,
+			                   &table->cells[(i + 1) * columns + k]);
 	}
+	free(kinds);
 	table->text = rows->text;
 	rows->text = NULL;
-	return 0;
+	return failure;
 }

@@ -289,7 +289,8 @@ int run_measure(struct run *run, int64_t warmup_ns, int64_t delay_ns, int64_t *s
 	struct engine_messages after = { 0 };
 	uint64_t done_before = 0;
 	int failure = count_messages(run, &before);
-	if (failure == 0 && warmup_ns > 0 && (failure = start_load(run, warmup_ns, start_ns)) == 0) {
+	if (failure == 0 && warmup_ns > 0 &&
+	    (failure = start_load(run, warmup_ns, start_ns)) == 0) {
 		*start_ns += warmup_ns;
 		/* The readings that follow must not disturb the window. */
 		failure = await_warmup(run, *start_ns + delay_ns - RUN_START_LEAD_NS);
