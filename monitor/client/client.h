@@ -44,6 +44,8 @@ struct dmonitor_transfer dmonitor_link_transfer(const struct dmonitor_link *link
  * NULL: as it is. */
 int dmonitor_link_receive(struct dmonitor_link *link, int64_t due_ns, const sigset_t *signals,
                           struct dmonitor_reply *reply);
+/* See is_local in parts.h. ${link} may be NULL. */
+void dmonitor_link_note_local(struct dmonitor_link *link);
 /* See sleeps_promptly in spin.h. */
 void dmonitor_link_sleep_promptly(struct dmonitor_link *link, bool promptly);
 /* Whether the server has greeted on it: so both ends live, and all that lies between. */

@@ -134,6 +134,9 @@ static void hear(dmonitor_session *session, struct dmonitor_reply *reply)
 		session->transferring = false;
 	if (greeting && session->conversation.linked == DMONITOR_LINKED)
 		dmonitor_connection_release_earlier(session);
+	if (greeting && reply->release == DMONITOR_RELEASE_DIRECT &&
+	    session->conversation.ends.is_loopback)
+		dmonitor_link_note_local(session->link);
 	if (session->conversation.confirmed_ns != confirmed_ns)
 		dmonitor_tenure_measure(session, session->conversation.confirmed_ns, greeting);
 	if (reply->failed_seq != 0)

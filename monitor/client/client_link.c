@@ -220,6 +220,12 @@ int dmonitor_link_note_incomplete(struct dmonitor_link *link, size_t size_bytes)
 	return EINPROGRESS;
 }
 
+void dmonitor_link_note_local(struct dmonitor_link *link)
+{
+	if (link != NULL)
+		link->parts.is_local = true;
+}
+
 void dmonitor_link_sleep_promptly(struct dmonitor_link *link, bool promptly)
 {
 	link->spin.sleeps_promptly = promptly;

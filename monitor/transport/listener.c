@@ -241,20 +241,6 @@ const char *listener_error(const char *text, int error)
 	return error == EEXIST ? "the path exists and is not a socket" : strerror(error);
 }
 
-bool listener_is_local(int descriptor)
-{
-	struct listener_address peer = { .size_bytes = sizeof(peer.storage) };
-	const struct in6_addr *v6 = &peer.v6.sin6_addr;
-
-	getpeername(descriptor, &peer.any, &peer.size_bytes);
-	if (peer.any.sa_family == AF_INET)
-		return ntohl(peer.v4.sin_addr.s_addr) >> 24 == 127;
-	if (peer.any.sa_family == AF_INET6)
-		return IN6_IS_ADDR_LOOPBACK(v6) ||
-		       (IN6_IS_ADDR_V4MAPPED(v6) && v6->s6_addr[12] == 127);
-	return peer.any.sa_family == AF_UNIX;
-}
-
 void listener_peer_user(int descriptor, char *text, size_t room_bytes)
 {
 	struct ucred peer;

@@ -49,7 +49,4 @@ const char *listener_error(const char *endpoint, int error);
 /* Write "user:NUMBER group:NUMBER" for the peer of an ipc connection, or "" for a TCP peer. */
 void listener_peer_user(int descriptor, char *text, size_t room_bytes);
 
-/* Whether the other end of the connection ${descriptor} is on this machine. */
-bool listener_is_local(int descriptor);
-
 #endif

@@ -12,6 +12,7 @@
 #include <utlist.h>
 
 #include "monitor/base/clock.h"
+#include "monitor/wire/socket_address.h"
 #include "accepting.h"
 #include "listener.h"
 #include "refusal.h"
@@ -218,7 +219,7 @@ struct peer *peers_add(struct dmonitor_transport *transport, int descriptor,
 	HASH_ADD(hh, transport->peers, number, sizeof(peer->number), peer);
 	if (peer->hh.tbl == NULL)
 		goto err0;
-	peer->local = listener_is_local(descriptor);
+	peer->local = dmonitor_socket_is_loopback(descriptor);
 	listener_peer_user(descriptor, peer->key, sizeof(peer->key));
 	dmonitor_socket_peer_name(descriptor, peer->address);
 	if (zeromq != NULL)

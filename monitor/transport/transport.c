@@ -275,6 +275,7 @@ static int serve(struct dmonitor_transport *transport, struct peer *peer,
 	arrival->peer = peer->number;
 	arrival->local = peer->local;
 	arrival->direct = is_direct(peer, &arrival->request);
+	peer->stream.parts.is_local |= arrival->direct && peer->local;
 	arrival->key = peer->key;
 	arrival->fingerprint = peer->fingerprint;
 	arrival->heavy = intake_is_heavy(&transport->intake);

@@ -127,7 +127,10 @@ bool dmonitor_parts_offer(const char *text, char *to, size_t room_bytes)
 
 bool dmonitor_parts_needed(const struct dmonitor_parts *parts, size_t size_bytes)
 {
-	return parts->sender.messages > 0 || (parts->enabled && size_bytes > WHOLE_BYTES);
+	/* Even a local link needs a limit, because a traffic shaper may slow it down. */
+	const size_t whole_bytes = parts->is_local ? FAST_PART_BYTES_MAX : WHOLE_BYTES;
+
+	return parts->sender.messages > 0 || (parts->enabled && size_bytes > whole_bytes);
 }
 
 bool dmonitor_parts_bypass(struct dmonitor_parts *parts, size_t size_bytes, int64_t now_ns)

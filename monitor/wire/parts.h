@@ -53,6 +53,7 @@ struct dmonitor_parts_receiver {
 /* The state of one end of a connection. Initialise it to all zero. */
 struct dmonitor_parts {
 	bool enabled;        /* the other end accepts parts */
+	bool is_local;       /* the other end is on this machine, with no proxy in between */
 	int64_t progress_ns; /* when a part last arrived at either end; 0: never */
 	unsigned useless;    /* redundant parts and acks since the last complete message */
 	struct dmonitor_parts_sender sender;

@@ -117,6 +117,15 @@ static bool is_local(union address address)
 	return local;
 }
 
+bool dmonitor_socket_is_loopback(int descriptor)
+{
+	union address peer;
+	char ignored[DMONITOR_PEER_NAME_BYTES];
+
+	get_address(descriptor, true, &peer);
+	return is_ip(&peer) ? write_ip(&peer, ignored) : peer.any.sa_family == AF_UNIX;
+}
+
 /* Get the addresses that the server compares with its own view to detect a proxy. A proxy on this
  * machine can have the client's source address and port by chance, so also report the address that
  * the client connected to. Omit that one if it is remote, because NAT may change it. */
@@ -125,6 +134,7 @@ void dmonitor_socket_ends(int descriptor, struct dmonitor_ends *ends)
 	union address server;
 
 	ends->server[0] = '\0';
+	ends->is_loopback = dmonitor_socket_is_loopback(descriptor);
 	get_address(descriptor, true, &server);
 	if (!write_address(descriptor, false, ends->client))
 		strcpy(ends->client, DMONITOR_NO_ADDRESS);

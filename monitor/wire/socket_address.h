@@ -17,9 +17,13 @@ enum { DMONITOR_PEER_NAME_BYTES = 56 };
 struct dmonitor_ends {
 	char client[DMONITOR_NAME_BYTES + 1];  /* the local address, or DMONITOR_NO_ADDRESS */
 	char server[DMONITOR_PEER_NAME_BYTES]; /* "" unless the server is local and uses TCP */
+	bool is_loopback;                      /* or a Unix socket */
 };
 
 void dmonitor_socket_ends(int descriptor, struct dmonitor_ends *ends);
+
+/* Whether the other end of ${descriptor} has a loopback address, or is a Unix socket. */
+bool dmonitor_socket_is_loopback(int descriptor);
 
 /* Whether the addresses in a ${hello} are those of the accepted socket ${descriptor}. */
 bool dmonitor_socket_matches(int descriptor, const struct dmonitor_request *hello);

@@ -3,6 +3,7 @@
 Leases and timeouts are so long that a busy machine cannot reach them. Their behaviour during transfers is tested in virtual time,
 in monitor/test/virtual/test_transfers.c."""
 import concurrent.futures
+import contextlib
 import ctypes
 import errno
 import functools
@@ -10,6 +11,8 @@ import itertools
 import os
 import pathlib
 import re
+import socket
+import struct
 import subprocess
 import sys
 import time
@@ -140,6 +143,32 @@ def test_commands_wait_for_transfers(programs):
 
 def hide_offer(data):
     return data.replace(b'"parts"', b'"PARTS"')
+
+
+def count_segments(port):
+    """The TCP segments with data that this process has received from `port`, and sent to it."""
+    for name in os.listdir("/proc/self/fd"):
+        with contextlib.suppress(OSError), socket.fromfd(int(name), socket.AF_INET, socket.SOCK_STREAM) as link:
+            if link.getpeername()[1:] == (port,):
+                return struct.unpack_from("II", link.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, 160), 152)
+    raise AssertionError("no connection")
+
+
+def test_a_direct_local_connection_needs_no_parts(programs):
+    server = serve(programs)
+    client, port, item = Client(server), int(server.rsplit(":", 1)[1]), MEDIUM[:16384]
+    before = count_segments(port)
+    client.put(item)
+    same(client.get(), item)
+    same([after - count for count, after in zip(before, count_segments(port))], [2, 2], "two requests, and their replies")
+
+
+def test_a_local_proxy_still_gets_parts(programs):
+    sent = []
+    client = Client(Relay(serve(programs), requests=lambda data: sent.append(data) or data).endpoint)
+    client.put(MEDIUM[:16384])
+    same(client.get(), MEDIUM[:16384])
+    true(b"PART " in b"".join(sent) and b"GOT " in b"".join(sent), "both ends used parts")
 
 
 def test_an_older_server_gets_whole_messages(programs):

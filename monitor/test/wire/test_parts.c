@@ -173,6 +173,15 @@ static uint64_t draw(uint64_t below)
 	return (seed >> 33) % below;
 }
 
+static void a_local_link_splits_only_very_long_messages(void **state)
+{
+	const struct dmonitor_parts local = { .enabled = true, .is_local = true };
+
+	(void)state;
+	assert_false(dmonitor_parts_needed(&local, 96 << 10));
+	assert_true(dmonitor_parts_needed(&local, 97 << 10));
+}
+
 static void transfers_end_whatever_the_link_does(void **state)
 {
 	(void)state;
@@ -282,6 +291,7 @@ int main(void)
 		cmocka_unit_test(the_window_fills_the_link_but_not_its_buffer),
 		cmocka_unit_test(a_pause_makes_the_sender_measure_again),
 		cmocka_unit_test(only_a_fast_link_carries_whole_messages),
+		cmocka_unit_test(a_local_link_splits_only_very_long_messages),
 		cmocka_unit_test(transfers_end_whatever_the_link_does),
 		cmocka_unit_test(invalid_parts_break_the_connection),
 		cmocka_unit_test(a_flood_without_news_breaks_the_connection),
