@@ -84,6 +84,11 @@ bench-regression: build-engines ## count how often planted slowdowns are found (
 	@$(MAKE) -s planted-server
 	/usr/bin/python3 perf/bench/regression.py $(B) $(OPTIONS)
 
+bench-harness: build-all ## compare the harness's own costs with those of the build in OLD
+	@$(if $(OLD),,$(error set OLD to the build directory of another checkout))
+	@.ci/install-packages python3 gnuplot-nox
+	/usr/bin/python3 perf/bench/harness_cost.py '$(OLD)' $(B) $(OPTIONS)
+
 partitions: build-engines ## check and time failover under kills, pauses and partitions
 	@.ci/install-packages python3 etcd-server iproute2 util-linux mount
 	/usr/bin/python3 perf/bench/partitions.py $(B) $(OPTIONS)
@@ -103,4 +108,4 @@ plots: build-all ## regenerate the manual's tables and charts from results/refer
 	/usr/bin/python3 perf/reference/publish.py $(B)
 
 .PHONY: build-engines engines packages-frameworks frameworks microbench validate recovery failover bench-python bench-search bench-regression \
-	planted-server partitions hostile reference plots
+	bench-harness planted-server partitions hostile reference plots

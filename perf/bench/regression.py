@@ -26,7 +26,7 @@ METHODS: dict[str, Callable[[methods.Setup], methods.Outcome]] = {
 PEERS = ("separate", "hyperfine")  # they get half as many trials
 VERDICTS = ("slower", "not slower", "undecided")
 COLUMNS = ("step", "method", "seconds", *methods.Outcome._fields)
-CALIBRATION_S = (10, 20, 40)
+CALIBRATION_S = (10, 10, 20, 40)
 
 
 class Plant(NamedTuple):
@@ -53,11 +53,13 @@ class Row(NamedTuple):
 ROWS = {
     "same-5": Row(WORK, 0, 0.05, 30, PEERS),
     "same-2": Row(WORK, 0, 0.02, 60),
+    "same-1": Row(WORK, 0, 0.01, 60),
     "same-loaded": Row(WORK, 0, 0.02, 60, loaded=True),
     "work-10": Row(WORK, 0.1, 0.05, 30, (*PEERS, "alternating")),
     "sleeps-10": Row(Plant("PLANTED_SLEEPS", {"server": 0.0025, "engine": 0.01}, 0.001), 0.1, 0.05, 30, (*PEERS, "alternating")),
     "serial-10": Row(Plant("PLANTED_SERIAL", {"engine": 0.15}), 0.1, 0.05, 30, (*PEERS, "alternating")),
     "work-5": Row(WORK, 0.05, 0.02, 60),
+    "work-2": Row(WORK, 0.02, 0.01, 60),
     "stalls-10": Row(Plant("PLANTED_SLEEPS", {"server": 0.0025, "engine": 0.01}, 0.05), 0.1, 0.05, 30),
 }
 STEPS = {f"{target}/{name}": row for name, row in ROWS.items() for target in row.plant.guesses}
@@ -86,6 +88,16 @@ def set_up(build: Path, step: str, amount: float) -> Iterator[methods.Setup]:
         yield setup
 
 
+def next_amount(losses: dict[float, float], wanted: float) -> float:
+    """Interpolate between the amounts whose `losses` are closest, because the cost is not proportional to the amount."""
+    low, low_loss = max([(0.0, 0.0), *((amount, loss) for amount, loss in losses.items() if loss <= wanted)])
+    above = [(amount, loss) for amount, loss in losses.items() if loss > wanted]
+    if not above:
+        return low * wanted / max(low_loss, wanted / 2)
+    high, high_loss = min(above)
+    return low + (high - low) * (wanted - low_loss) / (high_loss - low_loss)
+
+
 def calibrate(build: Path, step: str, path: Path) -> float:
     """Return the amount that costs the step's share of the throughput on this machine. `path` keeps it for a resumed run."""
     row, target = STEPS[step], step.split("/")[0]
@@ -95,11 +107,12 @@ def calibrate(build: Path, step: str, path: Path) -> float:
     if row.loss == 0 or step in amounts:
         return amounts.get(step, 0)
     amount = row.plant.guesses[target] * row.loss / 0.1
+    losses: dict[float, float] = {}
     for seconds in CALIBRATION_S:
         with set_up(build, step, amount) as setup:
-            loss = 1 - methods.estimate(setup._replace(budget_s=seconds))
+            loss = losses[amount] = 1 - methods.estimate(setup._replace(budget_s=seconds))
         print(f"{step}: {row.plant.variable}={amount:.3g} costs {loss:.1%}", file=sys.stderr)
-        amount *= row.loss / max(loss, row.loss / 2)
+        amount = next_amount(losses, row.loss)
     path.write_text(json.dumps(amounts | {step: amount}, indent=1) + "\n")
     return amount
 

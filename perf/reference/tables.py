@@ -251,17 +251,19 @@ def regressions(step: Step) -> Iterator[Table]:
         found = [row["verdict"] for row in step.select(step=name).values() if row["method"] == method]
         return " / ".join(str(found.count(verdict)) for verdict in ("slower", "not slower", "undecided")) if found else "–"
 
-    plants = {"same-5": "Nothing; 5 %", "same-2": "Nothing; 2 %", "same-loaded": "Nothing, with other load; 2 %",
+    plants = {"same-5": "Nothing; 5 %", "same-2": "Nothing; 2 %", "same-1": "Nothing; 1 %",
+              "same-loaded": "Nothing, with other load; 2 %",
               "work-10": "10 % by CPU work; 5 %", "sleeps-10": "10 % by 1 ms sleeps; 5 %", "serial-10": "10 % by a lock; 5 %",
-              "work-5": "5 % by CPU work; 2 %", "stalls-10": "10 % by 50 ms sleeps; 5 %"}
+              "work-5": "5 % by CPU work; 2 %", "work-2": "2 % by CPU work; 1 %", "stalls-10": "10 % by 50 ms sleeps; 5 %"}
     names = {f"{label}; {target}": f"{target}/{plant}" for plant, label in plants.items() for target in ("server", "engine")}
+    measured = {row["step"] for row in step.rows.values()}
     headings = ["Planted; threshold; target", "`--against`", "Its time (s)", "Its estimate (% of the old throughput)",
                 "Separate suites", "hyperfine"]
     yield Table("regressions", headings, {
         label: [verdicts(name, "against"), step.figure("seconds", "s", step=name, method="against"),
                 step.figure("ratio", "%", 100, step=name, method="against"),
                 verdicts(name, "separate"), verdicts(name, "hyperfine")]
-        for label, name in names.items() if name != "server/serial-10"})  # the server has only one thread
+        for label, name in names.items() if name in measured})
 
 
 def all_tables(reference: Path) -> dict[str, Table]:
