@@ -32,16 +32,25 @@ enum {
 	DELAY_SHARE = 100
 };
 
-static bool takes_turns;
+static int64_t turn_ns;
 
 __attribute__((constructor)) void dmonitor_spin_read_environment(void)
 {
-	takes_turns = getenv(DMONITOR_SPIN_TURNS_VARIABLE) != NULL;
+	const char *text = getenv(DMONITOR_SPIN_TURNS_VARIABLE);
+
+	turn_ns = text != NULL ? strtoll(text, NULL, 10) : 0;
+	if (text != NULL && turn_ns <= 1)
+		turn_ns = DMONITOR_SPIN_DEFAULT_TURN_NS;
+}
+
+int64_t dmonitor_spin_turn_ns(void)
+{
+	return turn_ns;
 }
 
 static void charge_delay(struct dmonitor_spin *spin, int64_t now_ns)
 {
-	if (takes_turns && now_ns - spin->begin_ns >= DMONITOR_SPIN_PAUSE_NS)
+	if (turn_ns > 0 && now_ns - spin->begin_ns >= turn_ns / 2)
 		return;
 	if (spin->repaid_ns < now_ns)
 		spin->repaid_ns = now_ns;

@@ -10,14 +10,17 @@
 
 enum { DMONITOR_SPIN_NS = 50000 }; /* the maximum spinning time per wait */
 
-/* `performance_test run --against` sets this variable for processes that it pauses regularly, for
- * at least this time. Such a delay does not turn spinning off, because a busy CPU did not cause it.
- */
+/* `performance_test run --against` sets this variable for processes that it pauses regularly. The
+ * value is the mean pause in ns; "1" stands for the default. A delay of at least half that length
+ * does not turn spinning off, because a busy CPU did not cause it. */
 #define DMONITOR_SPIN_TURNS_VARIABLE "DMONITOR_TAKES_TURNS"
-enum { DMONITOR_SPIN_PAUSE_NS = 5000000 };
+enum { DMONITOR_SPIN_DEFAULT_TURN_NS = 10000000 };
 
 /* Read that variable. This happens at start-up. */
 void dmonitor_spin_read_environment(void);
+
+/* The mean pause that the variable announces; 0 if it is not set. */
+int64_t dmonitor_spin_turn_ns(void);
 
 /* The history of one thread's or connection's waits. Start with all members zero. */
 struct dmonitor_spin {

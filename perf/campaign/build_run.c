@@ -153,14 +153,15 @@ static void leave_process_group(void)
 /* Fill the zeroed ${variables}, which the caller frees, for the child. Errors: ENOMEM. */
 static int list_variables(const struct build_run_request *request, char *variables[VARIABLES_MAX])
 {
-	char folder[PATH_MAX], code[PATH_MAX] = "";
+	char folder[PATH_MAX], code[PATH_MAX] = "", turn[32];
+	sentence(turn, sizeof(turn), "%" PRId64, request->turn_ns);
 	if (request->lists_code && realpath(request->folder, folder) != NULL)
 		files_path(folder, BUILD_RUN_CODE_NAME, code);
 	const bool turns = request->role == SIDE_FIRST || request->role == SIDE_SECOND;
 	const struct {
 		const char *name, *value;
 		bool applies;
-	} settings[] = { { DMONITOR_SPIN_TURNS_VARIABLE, "1", turns },
+	} settings[] = { { DMONITOR_SPIN_TURNS_VARIABLE, turn, turns },
 		         { TURN_WAITERS_VARIABLE, "1", request->ignores_waiters },
 		         { "PYTHONPYCACHEPREFIX", request->bytecode, request->bytecode != NULL },
 		         { "PYTHONDONTWRITEBYTECODE", "", request->bytecode != NULL },

@@ -29,6 +29,7 @@ struct build_run_request {
 	bool lists_code;      /* write BUILD_RUN_CODE_NAME */
 	const char *bytecode; /* the directory for Python's cache; NULL: the usual places */
 	bool ignores_waiters; /* as in struct timeshare */
+	int64_t turn_ns;      /* likewise, its length_ns */
 	enum side_role role;  /* SIDE_NONE: an ordinary `run`, which every release has */
 	int stop_fd;          /* the run is interrupted when it can be read */
 	run_watch *watch;

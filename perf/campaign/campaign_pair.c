@@ -34,6 +34,7 @@ static void prepare(struct campaign *campaign, const struct point *point,
 
 	campaign_request(campaign, &side->row, side->build, &side->request);
 	side->request.ignores_waiters = plan->ignores_waiters;
+	side->request.turn_ns = plan->turn_ns;
 	side->request.watch = progress_watch_pair;
 	side->request.watcher = &campaign->progress;
 	if (campaign->options->against.knows_sides)

@@ -21,6 +21,9 @@
 /* A side that keeps fewer CPUs busy spends its time on sleeps or disks. */
 #define IDLE_CPUS 0.25
 
+/* For brief turns: the calls per worker and turn, and the workers that are quickly signalled. */
+enum { BRIEF_CALLS_MIN = 5, BRIEF_WORKERS_MAX = 8 };
+
 static double longest_wait_ns(const struct factors *factors)
 {
 	double wait_ns = fmax(demand_hold(factors).mean_ns, (double)factors->poll_interval_ns);
@@ -93,7 +96,9 @@ static void blame_metric(const struct metric *metric, struct pair_plan *plan)
 
 struct pair_plan pair_plan_first(const struct point *point, const struct metric *const *metrics)
 {
-	struct pair_plan plan = { .wanted = true, .repetition = 1, .is_long = true };
+	struct pair_plan plan = {
+		.wanted = true, .repetition = 1, .is_long = true, .turn_ns = TURN_LENGTH_NS
+	};
 	sentence(plan.why_whole, sizeof(plan.why_whole), "%s", obstacle_to_turns(point));
 	for (; metrics != NULL && *metrics != NULL && *plan.why_whole == '\0'; metrics++) {
 		if (timeshare_falsifies(metrics_column(*metrics)))
@@ -164,6 +169,44 @@ static void review_turns(const struct point *point, const struct comparison *sto
 		    2 * run_set_metric(set, side, *metric).count < side->count)
 			blame_metric(*metric, plan);
 	}
+}
+
+/* Whether the run in ${row}, which had usual turns, shows that brief ones would suit it. */
+static bool suits_brief_turns(const struct csv_table *table, size_t row,
+                              const struct factors *factors)
+{
+	const double own_ns = 1e9 * csv_read_value(table, row, "total_duration_s");
+	const double cpu_ns = csv_read_value(table, row, "workers_cpu_ns") +
+	                      fmax(csv_read_value(table, row, "server_cpu_ns"), 0);
+	const double calls = csv_read_value(table, row, "operations") /
+	                     (double)MAX(factors->batch, 1) / (double)workload_workers(factors);
+
+	const bool is_fast = calls * (double)TURN_BRIEF_NS >= BRIEF_CALLS_MIN * own_ns;
+	const bool is_busy = cpu_ns >= IDLE_CPUS * own_ns;
+	const bool stalls = csv_read_value(table, row, "longest_turn_ns") > (double)TURN_STALL_NS;
+	return is_fast && is_busy && !stalls;
+}
+
+/* Short pairs get brief turns if the first pair allows that. Long pairs keep the usual
+ * length, so that they can reveal a distortion. */
+static void choose_turns(const struct point *point, const struct comparison *stored,
+                         const struct run_set_point *const sides[2], struct pair_plan *plan)
+{
+	const struct csv_table *table = &stored->new.set->table;
+	bool suits = !plan->is_long && !plan->ignores_waiters &&
+	             workload_workers(&point->factors) <= BRIEF_WORKERS_MAX;
+	for (const struct metric *const *metric = stored->options->metrics;
+	     metric != NULL && *metric != NULL; metric++)
+		suits &= !makes_call(&point->factors, metrics_column(*metric));
+
+	/* Release 0.6.0 leaves the length empty, and cannot change it. */
+	for (size_t i = 0; i < 2 && suits; i++) {
+		const size_t first = sides[i]->rows[0];
+		suits = csv_read_value(table, first, "turn_length_ns") > 0 &&
+		        suits_brief_turns(table, first, &point->factors);
+	}
+	if (suits)
+		plan->turn_ns = TURN_BRIEF_NS;
 }
 
 /* Want another pair while a check of ${side} is undecided and none has regressed. */
@@ -284,6 +327,9 @@ void pair_plan_next(const struct point *point, const struct comparison *stored, 
 		plan->wanted = plan->repetition <= point->factors.repetitions;
 	else
 		review_checks(stored, sides[1], plan);
+
+	if (*plan->why_whole == '\0' && sides[0]->count > 0 && sides[1]->count > 0)
+		choose_turns(point, stored, sides, plan);
 }
 
 void pair_plan_shorten(const struct pair_plan *plan, int64_t budget_ns, struct factors *factors)

@@ -14,6 +14,7 @@ struct pair_plan {
 	bool is_long;         /* with turns: use the scenario's duration and warm-up */
 	int64_t long_ns;      /* the duration of the point's earlier long pairs, or 0 */
 	bool ignores_waiters; /* with turns: as in struct timeshare */
+	int64_t turn_ns;      /* with turns: their mean length */
 	char why_whole[VERDICT_REASON_BYTES]; /* why the runs cannot take turns; "" if they can */
 };
 

@@ -8,6 +8,7 @@
 
 #include "campaign_internal.h"
 #include "monitor/base/secret.h"
+#include "monitor/base/spin.h"
 #include "one_run.h"
 #include "perf/results/samples_file.h"
 #include "perf/run/timeshare.h"
@@ -63,7 +64,9 @@ int side_run(const struct suite *suite, const struct point *point, enum side_rol
 		                 .repetition = 1,
 		                 .order_index = 1,
 		                 .seed = matrix_seed(suite, point, 1) };
+	const int64_t turn_ns = dmonitor_spin_turn_ns();
 	struct timeshare turns = { .partner_fd = fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0),
+		                   .length_ns = turn_ns > 0 ? turn_ns : TURN_LENGTH_NS,
 		                   .goes_first = role == SIDE_FIRST,
 		                   .ignores_waiters = getenv(TURN_WAITERS_VARIABLE) != NULL };
 	char error[REPORT_ERROR_BYTES] = "out of memory; reduce trace_volume";

@@ -216,6 +216,16 @@ void cells_budget(const struct column *column, const struct row *row, char *cell
 	}
 }
 
+void cells_item_pattern(const struct column *column, const struct row *row, char *cell)
+{
+	const struct factors *factors = &row->point->factors;
+	(void)column;
+	if (measured(row) && factors->clock == RUN_CLOCK_REAL && passes_items(row))
+		print_text(workload_item_pattern(factors) == ITEM_FAST ? COLUMNS_FAST_PATTERN
+		                                                       : "portable",
+		           cell);
+}
+
 static bool is_audited(const struct row *row)
 {
 	const enum run_audit audit = row->result->audit;

@@ -16,6 +16,9 @@
 #include "perf/machine/provenance.h"
 #include "perf/run/run.h"
 
+/* A value of the column item_pattern. */
+#define COLUMNS_FAST_PATTERN "fast"
+
 enum { COLUMNS_SCHEMA_VERSION = 18, COLUMNS_RUN_ID_BYTES = 192 };
 
 /* The column that files of release 0.5.0 and earlier lack; see analysis/rate_definition.h. */

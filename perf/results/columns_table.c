@@ -612,6 +612,14 @@ const struct column all_columns[] = {
 	  .print = cells_budget },
 	{ "steady_warmup_ns", NS(TIME), STEADY_SETTINGS, RESULT(budget.steady_warmup_ns) },
 	{ "steady_duration_ns", NS(TIME), STEADY_SETTINGS, RESULT(budget.steady_duration_ns) },
+
+	/* The instrument */
+	{ "item_pattern", TEXT,
+	  "how the workers of a real run generated and verified the items: `fast`, or `portable` "
+	  "as remote workers and releases before 0.7.0 do",
+	  .print = cells_item_pattern },
+	{ "turn_length_ns", NS(TIME), "planned mean length of the run's turns",
+	  RESULT(turn_length_ns) },
 };
 
 const size_t all_column_count = sizeof(all_columns) / sizeof(all_columns[0]);

@@ -76,7 +76,7 @@ struct run_result {
 	uint64_t operations;              /* measured: puts and gets, or what the workload does */
 	int64_t duration_ns; /* from the common start to the end of the last operation or work */
 	int64_t turns, turns_ns; /* the number and total length of its turns in the window */
-	int64_t longest_turn_ns;
+	int64_t turn_length_ns, longest_turn_ns;
 	struct run_rates rates;
 	struct run_rates correction; /* with work: the rates, divided by plain counts per second */
 	int64_t duration_needed_ns;  /* if the window was too short for the rates */

@@ -11,6 +11,7 @@ void run_result_init(struct run_result *result)
 		.started_at_ns = dmonitor_clock_wall_ns(),
 		.duration_ns = -1,
 		.turns = -1,
+		.turn_length_ns = -1,
 		.longest_turn_ns = -1,
 		.rates = { NAN, NAN },
 		.correction = { NAN, NAN },

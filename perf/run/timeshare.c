@@ -16,7 +16,8 @@
 
 #define NOBODY SIZE_MAX
 
-_Static_assert(TURN_LENGTH_NS / 2 >= DMONITOR_SPIN_PAUSE_NS, "a pause must not turn spinning off");
+_Static_assert(TURN_LENGTH_NS == DMONITOR_SPIN_DEFAULT_TURN_NS,
+               "older releases assume this length");
 
 /* The harness's other children are guardians and launchers. They are never stopped, so that they
  * can clean up if the harness is killed. */
@@ -81,11 +82,16 @@ static bool is_over(const struct timeshare *turns)
 	       dmonitor_clock_now_ns() >= turns->window_end_ns;
 }
 
+static int64_t wait_ns(const struct timeshare *turns)
+{
+	return TURN_WAIT_NS * turns->length_ns / TURN_LENGTH_NS;
+}
+
 /* The worker whose operation must end before the turn that was due at ${due_ns} can; or NOBODY. */
 static size_t find_waiter(const struct timeshare *turns, int64_t due_ns)
 {
 	const struct run_cast *cast = &turns->run->cast;
-	const int64_t limit_ns = due_ns - TURN_LENGTH_NS + TURN_LENGTH_MAX_NS;
+	const int64_t limit_ns = due_ns - turns->length_ns + TURN_LENGTH_MAX_NS;
 	if (is_over(turns) || dmonitor_clock_now_ns() >= limit_ns)
 		return NOBODY;
 
@@ -97,7 +103,7 @@ static size_t find_waiter(const struct timeshare *turns, int64_t due_ns)
 		/* A worker that starves from the start waits too. The warm-up is not extended. */
 		const int64_t progressed_ns =
 		    MAX(cast->progressed_ns(cast->context, i), turns->window_start_ns);
-		const bool waits = progressed_ns < due_ns - TURN_WAIT_NS;
+		const bool waits = progressed_ns < due_ns - wait_ns(turns);
 		if (!waits && turns->ignores_waiters)
 			return NOBODY;
 		if (waits && progressed_ns > latest_ns) {
@@ -126,7 +132,7 @@ static int64_t extend_turn(const struct timeshare *turns, int64_t due_ns)
 		const int64_t before_ns = seen_ns - cpu_wait_ns(turns, worker);
 		do {
 			seen_ns = dmonitor_clock_now_ns();
-			dmonitor_clock_sleep_until(seen_ns + TURN_WAIT_NS);
+			dmonitor_clock_sleep_until(seen_ns + wait_ns(turns));
 			waiter = find_waiter(turns, due_ns);
 		} while (waiter == worker);
 		extension_ns += MAX(seen_ns - cpu_wait_ns(turns, worker) - before_ns, 0);
@@ -138,7 +144,8 @@ static void take_turn(struct timeshare *turns)
 {
 	/* A fixed length would always hold the same whole number of slightly different sleeps. */
 	const int64_t length_ns =
-	    TURN_LENGTH_NS / 2 + (int64_t)(distribution_next(&turns->random) % TURN_LENGTH_NS);
+	    turns->length_ns / 2 +
+	    (int64_t)(distribution_next(&turns->random) % (uint64_t)turns->length_ns);
 	const int64_t began_ns = dmonitor_clock_now_ns();
 	continue_all(turns);
 	dmonitor_clock_sleep_until(MIN(began_ns + length_ns, turns->window_end_ns));
@@ -215,6 +222,7 @@ void timeshare_end(struct timeshare *turns, struct run_result *result)
 	turns->run = NULL;
 	free(turns->processes.pids);
 	result->turns = turns->count;
+	result->turn_length_ns = turns->length_ns;
 	result->longest_turn_ns = turns->longest_ns;
 	result->turns_ns = turns->own_ns;
 }

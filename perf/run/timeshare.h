@@ -14,8 +14,13 @@
 #include "sim/process/process_tree.h"
 #include "sim/distribution.h"
 
+/* The usual mean length of a turn, and the only one of release 0.6.0. */
 #define TURN_LENGTH_NS (10 * DMONITOR_NS_PER_MS)
-/* A turn is extended while an operation has been waiting for longer than this, up to a limit. */
+/* Brief turns cancel more noise, but suit only fast calls. A point's first pair never has them. */
+#define TURN_BRIEF_NS (2 * DMONITOR_NS_PER_MS)
+
+/* A usual turn is extended while an operation has been waiting for longer than this, up to a
+ * limit. For a brief turn, this time is shorter in proportion. */
 #define TURN_WAIT_NS       DMONITOR_NS_PER_MS
 #define TURN_LENGTH_MAX_NS (250 * DMONITOR_NS_PER_MS)
 
@@ -34,9 +39,10 @@ struct factors;
 struct run;
 struct run_result;
 
-/* The caller sets the first three members, and zeroes the others. */
+/* The caller sets the first four members, and zeroes the others. */
 struct timeshare {
 	int partner_fd;
+	int64_t length_ns; /* the mean length of a turn */
 	bool goes_first;
 	bool ignores_waiters; /* extend a turn only while all workers wait */
 

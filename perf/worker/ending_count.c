@@ -127,12 +127,18 @@ static int release_producers(struct player *player)
 	return failure != 0 ? failure : actor_ack(&player->actor);
 }
 
+static bool may_end_early(struct player *player)
+{
+	struct item_totals total;
+	return player->window->ends_early && exchange(player, &total) == 0 && total.balance == 0;
+}
+
 static int empty_buffer(struct player *player)
 {
-	int failure;
-	do
+	int failure = 0;
+	player->actor.ends = 0;
+	while (failure == 0 && player->actor.ends == 0 && !may_end_early(player))
 		failure = get(player);
-	while (failure == 0 && player->actor.ends == 0);
 	return failure != 0 ? failure : actor_ack(&player->actor);
 }
 

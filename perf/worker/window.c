@@ -311,6 +311,8 @@ int window_open(struct run *run, const struct factors *factors, struct window *w
 		                   .name = run->buffer_name,
 		                   .seed = run->request->seed,
 		                   .gathering = run->gathering };
+	/* The first pair of a comparison has already looked for late repeats. */
+	window->ends_early = run->turns != NULL && run->turns->length_ns < TURN_LENGTH_NS;
 	int failure = window_init(window);
 	if (failure != 0)
 		return run_fail(run, "cannot allocate shared memory for the workers: %s",

@@ -90,6 +90,7 @@ struct window {
 	struct profile load;              /* that the workers' arrivals share */
 	struct gathering_plan *gathering; /* the workers join (joined.h); NULL: they are forked */
 	struct run_plan plan;
+	bool ends_early; /* once all items have arrived, the drain does not wait for late repeats */
 	size_t workers;
 	size_t monitors; /* how many courts there are */
 	struct window_worker *own;

@@ -140,6 +140,21 @@ static void only_an_announced_pause_leaves_spinning_on(void **state)
 	}
 }
 
+static void the_announced_length_defines_a_pause(void **state)
+{
+	for (int64_t turn_ms = 10; turn_ms >= 2; turn_ms -= 8) {
+		setenv(DMONITOR_SPIN_TURNS_VARIABLE, turn_ms == 10 ? "10000000" : "2000000", 1);
+		dmonitor_spin_read_environment();
+		reset(state);
+		yield_ns = 4500 * US;
+		spun_ns(1, 20 * US);
+		yield_ns = US;
+		assert_int_equal(spun_ns(1, 20 * US), turn_ms == 10 ? 0 : 20 * US);
+	}
+	unsetenv(DMONITOR_SPIN_TURNS_VARIABLE);
+	dmonitor_spin_read_environment();
+}
+
 static void spinning_does_not_pass_a_deadline(void **state)
 {
 	const int64_t due_ns = now_ns + 10 * US;
@@ -165,6 +180,7 @@ int main(void)
 		cmocka_unit_test_setup(spinning_resumes_soon_after_the_process_was_stopped, reset),
 		cmocka_unit_test_setup(spinning_does_not_pass_a_deadline, reset),
 		cmocka_unit_test(only_an_announced_pause_leaves_spinning_on),
+		cmocka_unit_test(the_announced_length_defines_a_pause),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -154,6 +154,50 @@ def test_only_the_first_pair_is_long():
     same(column("warmup_ns")[:4], 2 * ["100000000"] + 2 * ["20000000"])
 
 
+def resume_as_if_fast(**old_cells):
+    """Continue as if the first pair had made a million calls in a busy second, except for `old_cells`."""
+    fast = dict(total_duration_s=1, operations=10**6, workers_cpu_ns=10**9, longest_turn_ns=10**7, turns=100)
+    write(LATEST, [row | fast | (old_cells if row["build_id"].startswith("base") else {}) for row in read(LATEST)])
+    return execute("run", "--no-plots", "--resume", LATEST, "--budget", "500ms")
+
+
+def second_turn_ms(*options, **old_cells):
+    both(call="pass")
+    against(*ONE_PAIR, *LENIENT, *options)
+    resume_as_if_fast(**old_cells)
+    same(column("turn_length_ns")[2], column("turn_length_ns")[3])
+    return int(column("turn_length_ns")[2]) // 10**6
+
+
+def test_only_fast_calls_of_few_workers_get_brief_turns():
+    same(second_turn_ms(), 2)
+    same(column("turn_length_ns")[:2], 2 * ["10000000"])
+    for cells in dict(operations=2000), dict(workers_cpu_ns=10**8), dict(longest_turn_ns=4 * 10**7), dict(turn_length_ns=""):
+        same(second_turn_ms(**cells), 10, cells)
+    same(second_turn_ms("--metric", "enter_p50_ns"), 10)
+    same(second_turn_ms("--set", "processes=9", "--set", "monitors=9"), 10)
+
+
+def test_a_pair_with_brief_turns_still_finds_a_lost_item():
+    for side in "old", "new":
+        Path(folder, side).mkdir()
+        Path(folder, side, "mine.py").write_text((ROOT / "perf/bench/planted_engine.py").read_text().replace(
+            "os.write(self.fd, item)", f"(self.items == 1 and os.path.exists('{side}/lose')) or os.write(self.fd, item)"))
+        Path(folder, side, "mine.ini").write_text("[engine mine]\nfile = mine.py\nfeatures = serverless, bounded\n[scenario s]\n"
+                                                  "engine = mine\nduration = 100 ms\nwarmup_time = 0\ndrain = 2 s\n")
+    against(*ONE_PAIR, *LENIENT)
+    Path(folder, "new/lose").touch()
+    assert "1 lost" in unwrapped(resume_as_if_fast().stdout)
+    same([(row["turn_length_ns"], row["audit"]) for row in read(LATEST)[2:]], [("2000000", "violated"), ("2000000", "ok")])
+
+
+def test_an_earlier_harness_is_named():
+    builtin("duration = 100 ms; warmup_time = 0", *ONE_PAIR)
+    assert "0.7.0" not in tool("show", LATEST)
+    write(LATEST, [row | dict(item_pattern="") if row["build_id"].startswith("base") else row for row in read(LATEST)])
+    assert "can hide a regression" in unwrapped(tool("show", LATEST))
+
+
 def test_a_turn_outlasts_a_long_wait():
     version("old")
     version("new", "time.sleep(0.2 * (self.calls > 1))")

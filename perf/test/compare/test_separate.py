@@ -41,6 +41,19 @@ def test_different_cpus_are_named_and_not_refused():
     assert "allowed from 1 to 2 CPUs" in unwrapped(tool("merge", "--no-plots", "a", "b"))
 
 
+def test_the_slower_harness_of_an_earlier_release_is_named():
+    def answer(base, new, code=0):
+        return unwrapped(tool("compare", "--no-plots", "--strict", base, new, code=code))
+
+    old, new = suite("a", schema_version=17, payload_bytes=64), suite("b", schema_version=18, payload_bytes=64, item_pattern="fast")
+    assert "base side was measured by a release before 0.7.0" in answer(old, new) and "can hide a regression" in answer(old, new)
+    assert "new side was measured by a release before 0.7.0" in answer(new, old)
+    assert "can hide a regression" in answer(old, suite("c", 0.5, schema_version=18, item_pattern="fast"), code=3)
+    assert "can hide a regression" in answer(old, suite("appended", schema_version=18, payload_bytes=64))
+    for base, other in (old, old), (new, new), (old, suite("remote", schema_version=18, item_pattern="portable")):
+        assert "0.7.0" not in answer(base, other)
+
+
 def test_a_chance_recovery_in_the_base_is_not_a_regression():
     stuck, recovered = dict(kills_stuck=1, faults_done=1), dict(kills_stuck=0, faults_done=1, gone_on_median_ns=1000)
     for count, code in (1, 1), (5, 3):
