@@ -17,6 +17,9 @@ enum {
 	FAST_PART_BYTES_MAX = 96 << 10, /* takes under 1 s even if the link drops to 1 Mbit/s */
 	/* Trust a measured rate only after this much data: traffic shapers allow short bursts. */
 	SUSTAINED_BYTES = 8 << 20,
+	/* A local link is rarely shaped, so trust it sooner, but at first only for small messages.
+	 */
+	LOCAL_SUSTAINED_BYTES = 256 << 10,
 	WHOLE_MS = 8, /* a message that takes less time than this to send is not split */
 	WINDOW_BYTES_MIN = 2 << 10,
 	WINDOW_BYTES_FIRST = 12 << 10, /* about TCP's initial window */
@@ -127,10 +130,7 @@ bool dmonitor_parts_offer(const char *text, char *to, size_t room_bytes)
 
 bool dmonitor_parts_needed(const struct dmonitor_parts *parts, size_t size_bytes)
 {
-	/* Even a local link needs a limit, because a traffic shaper may slow it down. */
-	const size_t whole_bytes = parts->is_local ? FAST_PART_BYTES_MAX : WHOLE_BYTES;
-
-	return parts->sender.messages > 0 || (parts->enabled && size_bytes > whole_bytes);
+	return parts->sender.messages > 0 || (parts->enabled && size_bytes > WHOLE_BYTES);
 }
 
 bool dmonitor_parts_bypass(struct dmonitor_parts *parts, size_t size_bytes, int64_t now_ns)
@@ -164,7 +164,7 @@ static void restart(struct dmonitor_parts_sender *sender, unsigned sharers, int6
 	sender->window_bytes = MAX(WINDOW_BYTES_FIRST / sharers, WINDOW_BYTES_MIN);
 	sender->fast_bytes = 0;
 	sender->resumed = sender->round = sender->sent;
-	sender->round_ns = now_ns;
+	sender->resumed_ns = sender->round_ns = now_ns;
 	sender->probe = 0;
 	if (sender->asked <= sender->acked)
 		sender->assumed = sender->asked = sender->sent;
@@ -262,10 +262,19 @@ void dmonitor_parts_release(struct dmonitor_parts *parts)
 	parts->sender.window_bytes = SIZE_MAX;
 }
 
+/* Use the average since the last idle period, because acks that arrive together inflate a round. */
+static size_t early_fast_bytes(const struct dmonitor_parts_sender *sender, int64_t now_ns)
+{
+	const int64_t elapsed_ms = (now_ns - sender->resumed_ns) / MS + 1;
+
+	return MIN((sender->acked - sender->resumed) / (uint64_t)elapsed_ms,
+	           FAST_PART_BYTES_MAX / WHOLE_MS);
+}
+
 /* Resize the window (the limit on unacknowledged bytes) once per round trip. Time beyond the
  * shortest round trip, base_ns, is queueing delay. Grow the window while that delay is within
  * QUEUEING_NS, and shrink it otherwise. */
-static void adjust_window(struct dmonitor_parts_sender *sender, int64_t now_ns)
+static void adjust_window(struct dmonitor_parts_sender *sender, bool is_local, int64_t now_ns)
 {
 	const int64_t rtt_ns = MAX(now_ns - sender->probe_ns, 1);
 	const double window = (double)sender->window_bytes;
@@ -290,6 +299,8 @@ static void adjust_window(struct dmonitor_parts_sender *sender, int64_t now_ns)
 	sender->window_bytes = (size_t)MIN(MAX(wanted, WINDOW_BYTES_MIN), WINDOW_BYTES_MAX);
 	if (sender->acked >= sender->resumed + SUSTAINED_BYTES)
 		sender->fast_bytes = (size_t)MIN(rate * (double)MS, WINDOW_BYTES_MAX);
+	else if (is_local && sender->acked >= sender->resumed + LOCAL_SUSTAINED_BYTES)
+		sender->fast_bytes = early_fast_bytes(sender, now_ns);
 	sender->probe = 0;
 	sender->round = sender->acked;
 	sender->round_ns = now_ns;
@@ -313,7 +324,7 @@ static enum dmonitor_parts_result take_ack(struct dmonitor_parts *parts, uint64_
 	sender->acked = offset;
 	parts->progress_ns = now_ns;
 	if (sender->probe != 0 && offset >= sender->probe)
-		adjust_window(sender, now_ns);
+		adjust_window(sender, parts->is_local, now_ns);
 	return PARTS_TAKEN;
 }
 

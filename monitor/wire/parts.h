@@ -36,7 +36,8 @@ struct dmonitor_parts_sender {
 	int64_t base_ns; /* the round-trip time without our own queueing delay; 0: unknown */
 	uint64_t round;  /* the offset and time at which the current rate measurement began */
 	int64_t round_ns;
-	uint64_t resumed;  /* the offset at which sending resumed after the last idle period */
+	uint64_t resumed; /* the offset and time at which sending resumed after a pause */
+	int64_t resumed_ns;
 	size_t fast_bytes; /* sustained bytes per ms, as measured at round_ns; 0: unknown */
 };
 

@@ -14,12 +14,12 @@
 
 /* What only this campaign can say of a run that another process has done. schema_version must be
  * first; see adopt(). */
-static const char *const own_columns[] = { "schema_version",  "suite",         "scenario",
-	                                   "point_id",        "repetition",    "run_id",
-	                                   "order_index",     "build_id",      "machine_id",
-	                                   "git_commit",      "git_dirty",     "quality",
-	                                   "quality_reasons", "quality_codes", "status",
-	                                   "status_reason",   "pairing",       "pairing_reason" };
+static const char *const own_columns[] = {
+	"schema_version", "suite",       "scenario",        "point_id",      "repetition",
+	"run_id",         "order_index", "build_id",        "machine_id",    "git_commit",
+	"git_dirty",      "quality",     "quality_reasons", "quality_codes", "status",
+	"status_reason",  "pairing",     "pairing_reason",  "work"
+};
 enum { OWN_COLUMNS = sizeof(own_columns) / sizeof(own_columns[0]), SUBSTITUTES };
 
 /* The cells of ${row} in those columns. */

@@ -8,19 +8,22 @@
 #include <string.h>
 
 #include "monitor/base/files.h"
+#include "perf/results/columns.h"
 #include "perf/results/csv_write.h"
 #include "perf/results/lower_bounds.h"
+
+enum { FIRST_FAST_SCHEMA = 18 };
 
 #define AT(member) offsetof(struct check, member)
 
 /* The member for each column, in the order of columns_files.c. */
 static const size_t offsets[] = {
-	AT(scenario),     AT(ids[0]),    AT(title),      AT(metric_name), AT(unit),
-	AT(runs[0]),      AT(runs[1]),   AT(medians[0]), AT(medians[1]),  AT(change),
-	AT(low),          AT(high),      AT(p),          AT(p_corrected), AT(noise_floor),
-	AT(threshold),    AT(word),      AT(reason),     AT(p_separated), AT(by_key),
-	AT(values[0]),    AT(values[1]), AT(ids[1]),     AT(p_trimmed),   AT(p_suite),
-	AT(lower_bounds), AT(method),    AT(pairs)
+	AT(scenario),     AT(ids[0]),    AT(title),      AT(metric_name),   AT(unit),
+	AT(runs[0]),      AT(runs[1]),   AT(medians[0]), AT(medians[1]),    AT(change),
+	AT(low),          AT(high),      AT(p),          AT(p_corrected),   AT(noise_floor),
+	AT(threshold),    AT(word),      AT(reason),     AT(p_separated),   AT(by_key),
+	AT(values[0]),    AT(values[1]), AT(ids[1]),     AT(p_trimmed),     AT(p_suite),
+	AT(lower_bounds), AT(method),    AT(pairs),      AT(slower_harness)
 };
 
 /* The file stores a change as a ratio, which is 1 more. */
@@ -39,6 +42,34 @@ double checks_number(const struct check *check, size_t column)
 {
 	const double value = *(const double *)(const void *)((const char *)check + offsets[column]);
 	return csv_write_rounded(is_ratio(column) ? 1 + value : value);
+}
+
+/* A row that was appended to the CSV file of an earlier release lacks the column. */
+static bool has_fast_items(const struct csv_table *table, const struct run_set_point *point)
+{
+	const int column = csv_read_column(table, "item_pattern");
+	if (column >= 0)
+		return strcmp(csv_read_text(table, point->rows[0], column), COLUMNS_FAST_PATTERN) ==
+		       0;
+
+	const bool is_local =
+	    !point->simulated && strcmp(run_set_setting(point, "workers"), "joined") != 0;
+	const bool has_items = csv_read_value(table, point->rows[0], "payload_bytes") > 0;
+	return is_local && has_items &&
+	       csv_read_value(table, point->rows[0], "schema_version") >= FIRST_FAST_SCHEMA;
+}
+
+static const char *find_slower_harness(const struct comparison *comparison, const struct pair *pair)
+{
+	if (pair->base == NULL || pair->new == NULL || strcmp(pair->base->id, pair->new->id) != 0)
+		return "";
+	if (pair->base->count == 0 || pair->new->count == 0)
+		return "";
+
+	const bool new_is_fast = has_fast_items(&comparison->new.set->table, pair->new);
+	if (has_fast_items(&comparison->base.set->table, pair->base) == new_is_fast)
+		return "";
+	return new_is_fast ? "base" : "new";
 }
 
 static struct check check_of(const struct comparison *comparison, const struct comparison_row *row)
@@ -64,6 +95,7 @@ static struct check check_of(const struct comparison *comparison, const struct c
 		.method = isnan(evidence->change) ? "" : verdict_method(evidence->method),
 		.word = comparison_word(comparison, row->verdict),
 		.reason = row->reason,
+		.slower_harness = find_slower_harness(comparison, pair),
 		.runs = { (double)evidence->base_n, (double)evidence->new_n },
 		.pairs = (double)evidence->pairs,
 		.medians = { evidence->base_median, evidence->new_median },

@@ -13,7 +13,7 @@ struct check {
 	bool at_least[2]; /* the median is a lower bound */
 
 	const char *scenario, *ids[2], *title, *by_key, *values[2];
-	const char *metric_name, *unit, *lower_bounds, *method, *word, *reason;
+	const char *metric_name, *unit, *lower_bounds, *method, *word, *reason, *slower_harness;
 	double runs[2], pairs, medians[2], p, p_corrected, p_separated, p_trimmed, p_suite;
 	double change, low, high, noise_floor, threshold; /* relative: 0.05 is 5 % more */
 };

@@ -72,10 +72,6 @@ void findings_add_caveats(struct findings *findings);
  * changed although the code has not; and name the points at which the harness could hide a change.
  */
 void findings_add_versions(struct findings *findings);
-
-/* Warn if the harness took more time per item at one of two compared points than at the other. */
-void findings_add_harness_change(struct findings *findings, const struct run_set *const sets[2],
-                                 const struct run_set_point *base, const struct run_set_point *new);
 void findings_add_false_changes(struct findings *findings, const struct check *checks,
                                 size_t count);
 void findings_add_harness_share(struct findings *findings, const struct check *checks,

@@ -105,12 +105,6 @@ void findings_of_comparison(struct findings *findings, const struct comparison *
 	findings_add_checks(findings, checks.all, checks.count);
 	if (comparison->separate)
 		add_separate_suites(findings, comparison);
-
-	const struct run_set *const sets[] = { comparison->base.set, comparison->new.set };
-	for (size_t i = 0; i < comparison->count; i++) {
-		const struct pair *pair = comparison->rows[i].pair;
-		findings_add_harness_change(findings, sets, pair->base, pair->new);
-	}
 	checks_free(&checks);
 }
 

@@ -6,14 +6,11 @@
 #include <string.h>
 
 #include "perf/base/units.h"
-#include "perf/results/columns.h"
 #include "perf/results/pairing.h"
 #include "perf/scenario/demand.h"
 
 /* The harness's time comes from another run, so a smaller rest for the engine is mostly noise. */
 #define ENGINE_SHARE_MIN 0.2
-
-enum { FIRST_FAST_SCHEMA = 18 };
 
 /* The doubt about the new side's ${point}, or the note on its code; NULL if there is none. */
 static const char *text_of(const struct run_set_point *point, enum finding_kind kind)
@@ -61,49 +58,6 @@ void findings_add_versions(struct findings *findings)
 		add_text(findings, &results->points[i], FINDING_UNDECIDED);
 		add_text(findings, &results->points[i], FINDING_CONDITION);
 	}
-
-	const struct run_set_point *end = results->points + results->count;
-	for (const struct run_set_point *base = results->points; base < end; base++) {
-		for (const struct run_set_point *new = results->points;
-		     new < end &&pairing_is(base->build, PAIRING_BASE); new ++) {
-			if (pairing_is(new->build, PAIRING_NEW))
-				findings_add_harness_change(
-				    findings, (const struct run_set *[]){ results, results }, base,
-				    new);
-		}
-	}
-}
-
-/* A row that was appended to the CSV file of an earlier release lacks the column. */
-static bool has_fast_items(const struct run_set *set, const struct run_set_point *point)
-{
-	const int column = csv_read_column(&set->table, "item_pattern");
-	if (column >= 0)
-		return strcmp(csv_read_text(&set->table, point->first, column),
-		              COLUMNS_FAST_PATTERN) == 0;
-	return csv_read_value(&set->table, point->first, "schema_version") >= FIRST_FAST_SCHEMA &&
-	       !point->simulated &&
-	       csv_read_value(&set->table, point->first, "payload_bytes") > 0 &&
-	       strcmp(run_set_setting(point, "workers"), "joined") != 0;
-}
-
-void findings_add_harness_change(struct findings *findings, const struct run_set *const sets[2],
-                                 const struct run_set_point *base, const struct run_set_point *new)
-{
-	if (base == NULL || new == NULL || base->count == 0 || new->count == 0 ||
-	    strcmp(base->id, new->id) != 0)
-		return;
-
-	const bool new_is_fast = has_fast_items(sets[1], new);
-	if (has_fast_items(sets[0], base) == new_is_fast)
-		return;
-	findings_add(findings, FINDING_LIMIT,
-	             "The %s side was measured by a release before 0.7.0, whose harness took more "
-	             "time per item, above all for large items. That %s. To avoid it, measure both "
-	             "sides with one performance_test.",
-	             new_is_fast ? "base" : "new",
-	             new_is_fast ? "makes the new side look faster, and can hide a regression"
-	                         : "makes it look slower, and can resemble a regression");
 }
 
 static bool has_regressed(const struct run_set_point *point, const struct check *checks,

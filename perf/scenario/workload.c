@@ -52,11 +52,6 @@ bool workload_has_monitor_buffer(const struct factors *factors)
 	return (engine_of(factors->engine)->traits & ENGINE_STORES) && !workload_has_queue(factors);
 }
 
-enum item_pattern workload_item_pattern(const struct factors *factors)
-{
-	return factors->workers == WORKERS_JOINED ? ITEM_PORTABLE : ITEM_FAST;
-}
-
 bool workload_has_batches(const struct factors *factors)
 {
 	return has_buffer(factors) &&

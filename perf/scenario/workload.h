@@ -8,7 +8,6 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "sim/audit/item.h"
 #include "sim/fault.h"
 #include "keys.h"
 #include "operation.h"
@@ -59,9 +58,6 @@ bool workload_has_monitor_buffer(const struct factors *factors);
 
 /* Whether producers and consumers use the engine's put_many and get_many. */
 bool workload_has_batches(const struct factors *factors);
-
-/* The fast pattern, unless the workers are remote: those may belong to another release. */
-enum item_pattern workload_item_pattern(const struct factors *factors);
 
 /* Whether it is a run with faults on a system other than dmonitor. Only its jobs can be audited. */
 bool workload_of_jobs(const struct factors *factors);

@@ -154,21 +154,28 @@ def count_segments(port):
     raise AssertionError("no connection")
 
 
-def test_a_direct_local_connection_needs_no_parts(programs):
-    server = serve(programs)
-    client, port, item = Client(server), int(server.rsplit(":", 1)[1]), MEDIUM[:16384]
-    before = count_segments(port)
-    client.put(item)
-    same(client.get(), item)
-    same([after - count for count, after in zip(before, count_segments(port))], [2, 2], "two requests, and their replies")
+def goes_whole_soon(endpoint):
+    """Whether a put and a get take one segment per message, long before a remote link would be trusted."""
+    client, port, item = Client(endpoint), int(endpoint.rsplit(":", 1)[1]), MEDIUM[:16384]
+    whole = 0
+    for _ in range(200):
+        before = count_segments(port)
+        client.put(item)
+        same(client.get(), item)
+        whole += [after - count for count, after in zip(before, count_segments(port))] == [2, 2]
+    same(call("dmonitor_disconnect", ctypes.byref(client.session)), None)
+    return whole > 0
 
 
-def test_a_local_proxy_still_gets_parts(programs):
-    sent = []
-    client = Client(Relay(serve(programs), requests=lambda data: sent.append(data) or data).endpoint)
-    client.put(MEDIUM[:16384])
-    same(client.get(), MEDIUM[:16384])
-    true(b"PART " in b"".join(sent) and b"GOT " in b"".join(sent), "both ends used parts")
+def test_only_a_direct_local_connection_soon_needs_no_parts(programs):
+    server, sent = serve(programs), []
+    until(lambda: goes_whole_soon(server), "whole messages in both directions", 120)
+
+    client = Client(Relay(server, requests=lambda data: sent.append(data) or data).endpoint)
+    for _ in range(200):
+        client.put(MEDIUM[:16384])
+        same(client.get(), MEDIUM[:16384])
+    same(b"".join(sent).count(b"LAST "), 200, "puts in parts")
 
 
 def test_an_older_server_gets_whole_messages(programs):

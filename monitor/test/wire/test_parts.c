@@ -173,13 +173,23 @@ static uint64_t draw(uint64_t below)
 	return (seed >> 33) % below;
 }
 
-static void a_local_link_splits_only_very_long_messages(void **state)
+static bool bypasses_soon(bool is_local, int64_t bytes_per_s, size_t size_bytes)
 {
-	const struct dmonitor_parts local = { .enabled = true, .is_local = true };
+	begin(bytes_per_s, 0);
+	net.ends[0].is_local = is_local;
+	assert_false(dmonitor_parts_bypass(&net.ends[0], size_bytes, net.now_ns));
+	transfer(VALUE_BYTES);
+	transfer(VALUE_BYTES);
+	return dmonitor_parts_bypass(&net.ends[0], size_bytes, net.now_ns);
+}
 
+static void a_local_link_is_trusted_sooner_unless_it_is_slow(void **state)
+{
 	(void)state;
-	assert_false(dmonitor_parts_needed(&local, 96 << 10));
-	assert_true(dmonitor_parts_needed(&local, 97 << 10));
+	assert_true(bypasses_soon(true, 1250000000, 96 << 10));
+	assert_false(bypasses_soon(true, 1250000000, 97 << 10));
+	assert_false(bypasses_soon(false, 1250000000, 16 << 10));
+	assert_false(bypasses_soon(true, 1250000, 16 << 10));
 }
 
 static void transfers_end_whatever_the_link_does(void **state)
@@ -291,7 +301,7 @@ int main(void)
 		cmocka_unit_test(the_window_fills_the_link_but_not_its_buffer),
 		cmocka_unit_test(a_pause_makes_the_sender_measure_again),
 		cmocka_unit_test(only_a_fast_link_carries_whole_messages),
-		cmocka_unit_test(a_local_link_splits_only_very_long_messages),
+		cmocka_unit_test(a_local_link_is_trusted_sooner_unless_it_is_slow),
 		cmocka_unit_test(transfers_end_whatever_the_link_does),
 		cmocka_unit_test(invalid_parts_break_the_connection),
 		cmocka_unit_test(a_flood_without_news_breaks_the_connection),

@@ -195,6 +195,7 @@ def test_an_earlier_harness_is_named():
     builtin("duration = 100 ms; warmup_time = 0", *ONE_PAIR)
     assert "0.7.0" not in tool("show", LATEST)
     write(LATEST, [row | dict(item_pattern="") if row["build_id"].startswith("base") else row for row in read(LATEST)])
+    assert "can hide a regression" in unwrapped(tool("compare", "--no-plots", LATEST))
     assert "can hide a regression" in unwrapped(tool("show", LATEST))
 
 

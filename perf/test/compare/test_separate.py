@@ -47,6 +47,7 @@ def test_the_slower_harness_of_an_earlier_release_is_named():
 
     old, new = suite("a", schema_version=17, payload_bytes=64), suite("b", schema_version=18, payload_bytes=64, item_pattern="fast")
     assert "base side was measured by a release before 0.7.0" in answer(old, new) and "can hide a regression" in answer(old, new)
+    assert "can hide a regression" in unwrapped(tool("show", new))
     assert "new side was measured by a release before 0.7.0" in answer(new, old)
     assert "can hide a regression" in answer(old, suite("c", 0.5, schema_version=18, item_pattern="fast"), code=3)
     assert "can hide a regression" in answer(old, suite("appended", schema_version=18, payload_bytes=64))
