@@ -137,6 +137,11 @@ static void before_exit(int status, void *unused)
 	outputs_finish();
 	if (has_blocked_thread) /* exit() would hang flushing the blocked thread's stream */
 		_exit(status);
+
+	/* The harness's pipe sends SIGCONT when the harness dies. That signal would discard the
+	 * SIGSTOP of LeakSanitizer's final check, which would then wait for ever. */
+	(void)fflush(stdout);
+	close(STDOUT_FILENO);
 }
 
 void outputs_protect(int descriptor)
