@@ -16,6 +16,10 @@ enum {
 	AVERAGED_WAITS = 8
 };
 
+/* Among many clients of a queue, each has short streaks of quick replies. If it began to spin then,
+ * one yield could cost it the CPU for over 10 ms. Its average therefore covers more waits. */
+enum { AVERAGED_PROMPT_WAITS = 64 };
+
 /* With more clients than CPUs, waits are too long for spinning. A busy thread (one that waits at
  * least once per BUSY_PERIOD_NS) then calls sched_yield() once before it sleeps. The reply often
  * arrives while other threads run, which avoids the sleep and saves about WAKEUP_NS. */
@@ -95,9 +99,9 @@ bool dmonitor_spin_begin(struct dmonitor_spin *spin, int64_t due_ns, dmonitor_sp
 	return false;
 }
 
-static void add_to_average(int64_t *average_ns, int64_t sample_ns, int64_t limit_ns)
+static void add_to_average(int64_t *average_ns, int64_t sample_ns, int64_t limit_ns, int64_t waits)
 {
-	*average_ns += (MIN(sample_ns, limit_ns) - *average_ns) / AVERAGED_WAITS;
+	*average_ns += (MIN(sample_ns, limit_ns) - *average_ns) / waits;
 }
 
 void dmonitor_spin_end(struct dmonitor_spin *spin)
@@ -107,8 +111,9 @@ void dmonitor_spin_end(struct dmonitor_spin *spin)
 	if (spin->begin_ns == 0)
 		return;
 	now_ns = dmonitor_clock_now_ns();
-	add_to_average(&spin->mean_ns, now_ns - spin->begin_ns, LONG_WAIT_NS);
-	add_to_average(&spin->period_ns, now_ns - spin->end_ns, LONG_PERIOD_NS);
+	add_to_average(&spin->mean_ns, now_ns - spin->begin_ns, LONG_WAIT_NS,
+	               spin->sleeps_promptly ? AVERAGED_PROMPT_WAITS : AVERAGED_WAITS);
+	add_to_average(&spin->period_ns, now_ns - spin->end_ns, LONG_PERIOD_NS, AVERAGED_WAITS);
 	if (spin->end_ns != 0)
 		spin->busy_ns += spin->begin_ns - spin->end_ns;
 	spin->end_ns = now_ns;

@@ -104,6 +104,16 @@ static void a_queue_client_spins_or_sleeps_but_does_not_yield_once(void **state)
 	assert_int_equal(spun_ns(1000, 200 * US), 0);
 }
 
+static void a_queue_client_ignores_a_streak_of_quick_replies(void **state)
+{
+	(void)state;
+	spin.sleeps_promptly = true;
+	spun_ns(500, 200 * US);
+	assert_int_equal(spun_ns(40, 20 * US), 0);
+	spun_ns(100, 20 * US);
+	assert_int_equal(spun_ns(1, 20 * US), 20 * US);
+}
+
 static void useful_yields_make_up_for_an_occasional_delay(void **state)
 {
 	(void)state;
@@ -169,6 +179,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup(a_queue_client_spins_or_sleeps_but_does_not_yield_once,
 		                       reset),
+		cmocka_unit_test_setup(a_queue_client_ignores_a_streak_of_quick_replies, reset),
 		cmocka_unit_test_setup(a_single_pause_costs_one_spin_and_does_not_end_spinning,
 		                       reset),
 		cmocka_unit_test_setup(spinning_stops_on_a_slow_link_and_resumes_on_a_fast_one,
