@@ -52,8 +52,7 @@ static bool has_fast_items(const struct csv_table *table, const struct run_set_p
 		return strcmp(csv_read_text(table, point->rows[0], column), COLUMNS_FAST_PATTERN) ==
 		       0;
 
-	const bool is_local =
-	    !point->simulated && strcmp(run_set_setting(point, "workers"), "joined") != 0;
+	const bool is_local = strcmp(run_set_setting(point, "workers"), "joined") != 0;
 	const bool has_items = csv_read_value(table, point->rows[0], "payload_bytes") > 0;
 	return is_local && has_items &&
 	       csv_read_value(table, point->rows[0], "schema_version") >= FIRST_FAST_SCHEMA;
@@ -63,7 +62,7 @@ static const char *find_slower_harness(const struct comparison *comparison, cons
 {
 	if (pair->base == NULL || pair->new == NULL || strcmp(pair->base->id, pair->new->id) != 0)
 		return "";
-	if (pair->base->count == 0 || pair->new->count == 0)
+	if (pair->base->count == 0 || pair->new->count == 0 || pair->new->simulated)
 		return "";
 
 	const bool new_is_fast = has_fast_items(&comparison->new.set->table, pair->new);

@@ -220,7 +220,7 @@ void cells_item_pattern(const struct column *column, const struct row *row, char
 {
 	const struct factors *factors = &row->point->factors;
 	(void)column;
-	if (measured(row) && factors->clock == RUN_CLOCK_REAL && passes_items(row))
+	if (measured(row) && passes_items(row))
 		print_text(engine_item_pattern(factors) == ITEM_FAST ? COLUMNS_FAST_PATTERN
 		                                                     : "portable",
 		           cell);

@@ -272,9 +272,10 @@ static int64_t descendants_cpu_ns(const struct run *run)
 
 static int start_load(struct run *run, int64_t warmup_ns, int64_t *start_ns)
 {
-	/* After a short warm-up, run_measure() still needs time for its readings. */
-	const int64_t readings_ns = warmup_ns > 0 ? RUN_START_LEAD_NS - warmup_ns : 0;
-	*start_ns = dmonitor_clock_now_ns() + MAX(run_lead_ns(run), readings_ns);
+	/* Before the window, the harness may still have to take readings, or stop the workers. */
+	const bool prepares = warmup_ns > 0 || run->turns != NULL;
+	const int64_t preparation_ns = prepares ? RUN_START_LEAD_NS - warmup_ns : 0;
+	*start_ns = dmonitor_clock_now_ns() + MAX(run_lead_ns(run), preparation_ns);
 	const int failure = run->turns != NULL ? timeshare_begin(run->turns, run, start_ns) : 0;
 	if (failure == 0)
 		workers_go(run->workers, *start_ns);

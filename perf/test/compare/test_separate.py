@@ -51,6 +51,8 @@ def test_the_slower_harness_of_an_earlier_release_is_named():
     assert "new side was measured by a release before 0.7.0" in answer(new, old)
     assert "can hide a regression" in answer(old, suite("c", 0.5, schema_version=18, item_pattern="fast"), code=3)
     assert "can hide a regression" in answer(old, suite("appended", schema_version=18, payload_bytes=64))
+    assert "0.7.0" not in answer(suite("d", schema_version=17, clock="virtual"),
+                                 suite("e", schema_version=18, clock="virtual", item_pattern="fast"))
     for base, other in (old, old), (new, new), (old, suite("remote", schema_version=18, item_pattern="portable")):
         assert "0.7.0" not in answer(base, other)
 
