@@ -28,6 +28,11 @@ ink(i) = ordered[panel] && last > first ? word(ramp, 1 + int(7.0 * (i - first) /
 line_styles = 'set for [i = first:last] linetype position(i) lc rgb ink(i) lw (across > 1 ? 1.8 : 2.5) dt 1 \
 	pt int(word(marks." 6 4", position(i))) ps marker(across > 1 ? 0.9 : 1.4)'
 
+# gnuplot reads the data file again for each series, so rings are plotted only if there are any.
+rings = !shows("ring") ? '' : ', for [i = first:last] for [k = 1:2] "percentiles.dat" index (2 * (i - 1) + side - 1) * 3 + k \
+	using (column("x")):(column("lower_bound") > 0 ? column("latency") : NaN) \
+	with points lt position(i) pt 6 ps marker(across > 1 ? 2 : 3) notitle'
+
 set linetype cycle 8
 unset key
 set logscale xy
@@ -90,10 +95,7 @@ do for [format in formats] {
 			plot for [i = first:last] "percentiles.dat" index (2 * (i - 1) + side - 1) * 3 \
 					using (column("x")):(column("latency")) with lines lt position(i) notitle, \
 				for [i = first:last] for [k = 1:2] "percentiles.dat" index (2 * (i - 1) + side - 1) * 3 + k \
-					using (column("x")):(column("latency")) with points lt position(i) notitle, \
-				for [i = first:last] for [k = 1:2] "percentiles.dat" index (2 * (i - 1) + side - 1) * 3 + k \
-					using (column("x")):(column("lower_bound") > 0 ? column("latency") : NaN) \
-					with points lt position(i) pt 6 ps marker(across > 1 ? 2 : 3) notitle
+					using (column("x")):(column("latency")) with points lt position(i) notitle @rings
 			@framed
 			unset label 3
 		}

@@ -43,7 +43,7 @@ static struct pooled_operation *add(struct pooled *pooled, const char *operation
 	}
 	sentence(added->operation, sizeof(added->operation), "%s", operation);
 	added->clock = clock;
-	histogram_init(&added->histogram);
+	histogram_init_totals(&added->histogram);
 	if (strcmp(operation, ITEM_RESULT_NAME) == 0 && clock == OPERATION_RESPONSE)
 		return pooled->item = added;
 	if (strcmp(operation, ITEM_RESULT_JOB_NAME) == 0 && clock == OPERATION_RESPONSE)

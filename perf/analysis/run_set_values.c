@@ -14,9 +14,9 @@
 #include "run_set.h"
 
 /* Store ${metric} of each run of ${point} in ${values}. If only a range is known for a value, store
- * its lower bound, or its upper bound if ${ceilings} is set. */
+ * its lower bound. ${uppers}, unless NULL, gets the upper bounds. */
 static int read_values(const struct run_set *set, const struct run_set_point *point,
-                       const struct metric *metric, bool ceilings, double *values, size_t *count,
+                       const struct metric *metric, double *values, double *uppers, size_t *count,
                        char error[RUN_SET_ERROR_BYTES])
 {
 	const struct csv_table *table = &set->table;
@@ -47,8 +47,11 @@ static int read_values(const struct run_set *set, const struct run_set_point *po
 		if (cells[2] < metric->over_min)
 			cells[2] = metric->over_min;
 		const double value = (cells[0] + cells[1]) / cells[2];
-		if (isfinite(value))
-			values[found++] = ceilings && ceiling > 0 ? ceiling : value;
+		if (!isfinite(value))
+			continue;
+		if (uppers != NULL)
+			uppers[found] = ceiling > 0 ? ceiling : value;
+		values[found++] = value;
 	}
 	*count = found;
 	return 0;
@@ -58,7 +61,7 @@ int run_set_values(const struct run_set *set, const struct run_set_point *point,
                    const struct metric *metric, double *values, size_t *count,
                    char error[RUN_SET_ERROR_BYTES])
 {
-	return read_values(set, point, metric, false, values, count, error);
+	return read_values(set, point, metric, values, NULL, count, error);
 }
 
 double run_set_value(const struct run_set *set, size_t row, const struct metric *metric)
@@ -67,7 +70,7 @@ double run_set_value(const struct run_set *set, size_t row, const struct metric 
 	char ignored[RUN_SET_ERROR_BYTES];
 	double value = NAN;
 	size_t count;
-	(void)read_values(set, &run, metric, false, &value, &count, ignored);
+	(void)read_values(set, &run, metric, &value, NULL, &count, ignored);
 	return value;
 }
 
@@ -91,14 +94,19 @@ int run_set_spread(const struct run_set *set, const struct run_set_point *point,
                    const struct metric *metric, struct spread *spread,
                    char error[RUN_SET_ERROR_BYTES])
 {
-	double *values = calloc(point->count + 1, sizeof(*values));
+	double *values = calloc(2 * point->count + 1, sizeof(*values));
+	if (values == NULL)
+		return ENOMEM;
+
+	double *uppers = values + point->count;
 	size_t count = 0;
-	int failure =
-	    values != NULL ? run_set_values(set, point, metric, values, &count, error) : ENOMEM;
-	if (failure == 0) {
+	const int failure = read_values(set, point, metric, values, uppers, &count, error);
+	const bool is_exact = memcmp(values, uppers, count * sizeof(*values)) == 0;
+	if (failure == 0)
 		*spread = spread_of(values, count);
-		(void)read_values(set, point, metric, true, values, &count, error);
-		const struct spread upper = spread_of(values, count);
+
+	if (failure == 0 && !is_exact) {
+		const struct spread upper = spread_of(uppers, count);
 		spread->ceiling =
 		    (struct spread_ceilings){ if_above(upper.median, spread->median),
 			                      if_above(upper.low, spread->low),

@@ -113,21 +113,36 @@ static bool makes_call(const struct factors *factors, const struct column *colum
 	       workload_callers(factors, column->operation) > 0;
 }
 
-/* A turn outlasts an occasional wait. If every call waits, however, some always span the pause. A
- * process that only waits for a CPU is not idle. */
-static bool always_waits(const struct run_set *set, const struct run_set_point *side,
-                         const struct factors *factors, const struct pair_plan *plan)
+/* The time that a side has had, and its use of that time. */
+struct activity {
+	double own_ns, calls;
+	bool is_idle; /* a process that only waits for a CPU is not idle */
+};
+
+static struct activity activity_of(const struct run_set *set, const struct run_set_point *side,
+                                   const struct factors *factors)
 {
 	const double own_ns = 1e9 * run_set_sum(set, side, "total_duration_s");
 	const double cpu_ns = run_set_sum(set, side, "workers_cpu_ns") +
 	                      fmax(run_set_sum(set, side, "server_cpu_ns"), 0);
 	const double delayed = fmax(run_set_column(set, side, "cpu_wait_ratio").median, 0);
-	const bool is_idle = cpu_ns < IDLE_CPUS * own_ns * (1 - delayed);
 
-	double calls = run_set_sum(set, side, "operations") / (double)MAX(factors->batch, 1);
+	return (struct activity){
+		.own_ns = own_ns,
+		.calls = run_set_sum(set, side, "operations") / (double)MAX(factors->batch, 1),
+		.is_idle = cpu_ns < IDLE_CPUS * own_ns * (1 - delayed),
+	};
+}
+
+/* A turn outlasts an occasional wait. If every call waits, however, some always span the pause. */
+static bool always_waits(const struct run_set *set, const struct run_set_point *side,
+                         const struct factors *factors, const struct pair_plan *plan)
+{
+	const struct activity activity = activity_of(set, side, factors);
+	double calls = activity.calls;
 	if (!plan->ignores_waiters)
 		calls /= (double)workload_workers(factors);
-	return is_idle && calls < TURN_CALLS_MIN * run_set_sum(set, side, "turns");
+	return activity.is_idle && calls < TURN_CALLS_MIN * run_set_sum(set, side, "turns");
 }
 
 /* Whether waits extend the turns of ${side} beyond ${length_ns} on average. Other load does that
@@ -171,20 +186,19 @@ static void review_turns(const struct point *point, const struct comparison *sto
 	}
 }
 
-/* Whether the run in ${row}, which had usual turns, shows that brief ones would suit it. */
-static bool suits_brief_turns(const struct csv_table *table, size_t row,
+/* Whether the first run of ${side}, which had usual turns, shows that brief ones would suit it. */
+static bool suits_brief_turns(const struct run_set *set, const struct run_set_point *side,
                               const struct factors *factors)
 {
-	const double own_ns = 1e9 * csv_read_value(table, row, "total_duration_s");
-	const double cpu_ns = csv_read_value(table, row, "workers_cpu_ns") +
-	                      fmax(csv_read_value(table, row, "server_cpu_ns"), 0);
-	const double calls = csv_read_value(table, row, "operations") /
-	                     (double)MAX(factors->batch, 1) / (double)workload_workers(factors);
+	const struct run_set_point first = { .rows = side->rows, .count = 1 };
+	const struct activity activity = activity_of(set, &first, factors);
+	const double calls = activity.calls / (double)workload_workers(factors);
 
-	const bool is_fast = calls * (double)TURN_BRIEF_NS >= BRIEF_CALLS_MIN * own_ns;
-	const bool is_busy = cpu_ns >= IDLE_CPUS * own_ns;
-	const bool stalls = csv_read_value(table, row, "longest_turn_ns") > (double)TURN_STALL_NS;
-	return is_fast && is_busy && !stalls;
+	/* Release 0.6.0 leaves the length empty, and cannot change it. */
+	const bool is_adjustable = run_set_sum(set, &first, "turn_length_ns") > 0;
+	const bool is_fast = calls * (double)TURN_BRIEF_NS >= BRIEF_CALLS_MIN * activity.own_ns;
+	const bool stalls = run_set_sum(set, &first, "longest_turn_ns") > (double)TURN_STALL_NS;
+	return is_adjustable && is_fast && !activity.is_idle && !stalls;
 }
 
 /* Short pairs get brief turns if the first pair allows that. Long pairs keep the usual
@@ -192,19 +206,14 @@ static bool suits_brief_turns(const struct csv_table *table, size_t row,
 static void choose_turns(const struct point *point, const struct comparison *stored,
                          const struct run_set_point *const sides[2], struct pair_plan *plan)
 {
-	const struct csv_table *table = &stored->new.set->table;
 	bool suits = !plan->is_long && !plan->ignores_waiters &&
 	             workload_workers(&point->factors) <= BRIEF_WORKERS_MAX;
 	for (const struct metric *const *metric = stored->options->metrics;
 	     metric != NULL && *metric != NULL; metric++)
 		suits &= !makes_call(&point->factors, metrics_column(*metric));
+	for (size_t i = 0; i < 2; i++)
+		suits &= suits_brief_turns(stored->new.set, sides[i], &point->factors);
 
-	/* Release 0.6.0 leaves the length empty, and cannot change it. */
-	for (size_t i = 0; i < 2 && suits; i++) {
-		const size_t first = sides[i]->rows[0];
-		suits = csv_read_value(table, first, "turn_length_ns") > 0 &&
-		        suits_brief_turns(table, first, &point->factors);
-	}
 	if (suits)
 		plan->turn_ns = TURN_BRIEF_NS;
 }

@@ -10,6 +10,7 @@
 #include <locale.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "chart_axis.h"
@@ -85,7 +86,7 @@ struct job {
 	char name[CHART_FILES_NAME_BYTES];
 	struct chart_page page;
 	int made, error; /* the result of make_page(), and its errno */
-	bool leads;
+	bool leads, started;
 	struct chart_gnuplot gnuplot;
 };
 
@@ -380,6 +381,29 @@ static void report_failure(struct drawing *drawing, const char *name, const char
 	}
 }
 
+/* Start gnuplot for the queued pages. With two processes per CPU, a slow page at the head of the
+ * queue seldom leaves a CPU idle. The head always starts, because it is reported first. */
+static void start_jobs(const struct drawing *drawing)
+{
+	long vacancies = MIN(2 * cpus_count(), RUNNING_MAX);
+
+	for (const struct job *job = drawing->jobs; job; job = job->next)
+		vacancies -= job->started;
+
+	for (struct job *job = drawing->jobs; job; job = job->next) {
+		char script[NAME_MAX];
+
+		if (vacancies <= 0 && job != drawing->jobs)
+			break;
+		if (job->made != 1 || job->started)
+			continue;
+		sentence(script, sizeof(script), "%s.gp", job->name);
+		job->gnuplot = chart_gnuplot_start(drawing->folder, script);
+		job->started = true;
+		vacancies--;
+	}
+}
+
 /* Write the files of a page, after removing those of an earlier call, and queue it. */
 static void add_page(struct drawing *drawing, const struct chart *chart,
                      const struct chart_page *page)
@@ -411,6 +435,7 @@ static void add_page(struct drawing *drawing, const struct chart *chart,
 	}
 	*drawing->end = job;
 	drawing->end = &job->next;
+	start_jobs(drawing);
 }
 
 /* Move the leading pages to the front. If no page suits the results, the first one leads. */
@@ -463,27 +488,12 @@ static void finish_job(struct drawing *drawing, const struct job *job)
 	}
 }
 
-/* Draw the pages concurrently, and report them in order. With two processes per CPU, a slow page
- * at the head of the queue seldom leaves a CPU idle. */
+/* The pages are drawn concurrently, but reported in order. */
 static void run_jobs(struct drawing *drawing)
 {
-	const long cpus = cpus_count();
-	const long most = 2 * cpus > RUNNING_MAX ? RUNNING_MAX : 2 * cpus;
-	struct job *next = drawing->jobs;
-	long running = 0;
-
 	for (struct job *job; (job = drawing->jobs); free(job)) {
-		for (; next && running < most; next = next->next) {
-			char script[NAME_MAX];
-
-			if (next->made != 1)
-				continue;
-			sentence(script, sizeof(script), "%s.gp", next->name);
-			next->gnuplot = chart_gnuplot_start(drawing->folder, script);
-			running++;
-		}
+		start_jobs(drawing);
 		finish_job(drawing, job);
-		running -= job->made == 1;
 		drawing->jobs = job->next;
 	}
 }

@@ -40,6 +40,13 @@ static double place(double quantile)
 	return 1 / (1 - quantile);
 }
 
+static void write_mark(struct chart_page *page, double x, double quantile, double latency,
+                       bool is_lower_bound)
+{
+	fprintf(page->data, "%.6g,%.8g,%.6g,%d\n", x, quantile, latency, is_lower_bound);
+	chart_page_feature(page, "ring", is_lower_bound);
+}
+
 /* The blocks of one curve: all of it, its marked percentiles, its maximum. */
 static void write_curve(struct chart_page *page, const struct run_set_point *point,
                         const char *operation, enum operation_clock clock, const char *title,
@@ -49,7 +56,6 @@ static void write_curve(struct chart_page *page, const struct run_set_point *poi
 	const struct histogram *histogram = pooled_find(point, operation, clock);
 
 	chart_page_block(page, title, "x,quantile,latency");
-	chart_page_feature(page, "ring", histogram && pooled_at_least(point, operation, clock, 1));
 	for (int step = 0; step < DECADES * STEPS_PER_DECADE; step++) {
 		double x = pow(10, (double)step / STEPS_PER_DECADE);
 		double value = pooled_ns(histogram, 1 - 1 / x);
@@ -63,15 +69,13 @@ static void write_curve(struct chart_page *page, const struct run_set_point *poi
 		double value = pooled_ns(histogram, ticks[i]);
 
 		if (value >= 0)
-			fprintf(page->data, "%.6g,%.8g,%.6g,%d\n", place(ticks[i]), ticks[i],
-			        value / unit_ns,
-			        pooled_at_least(point, operation, clock, ticks[i]));
+			write_mark(page, place(ticks[i]), ticks[i], value / unit_ns,
+			           pooled_at_least(point, operation, clock, ticks[i]));
 	}
 	chart_page_block(page, title, header);
 	if (histogram)
-		fprintf(page->data, "%.6g,1,%.6g,%d\n", maximum_at,
-		        pooled_ns(histogram, 1) / unit_ns,
-		        pooled_at_least(point, operation, clock, 1));
+		write_mark(page, maximum_at, 1, pooled_ns(histogram, 1) / unit_ns,
+		           pooled_at_least(point, operation, clock, 1));
 }
 
 /* The ticks as far as the longest curve reaches, and the place of the maxima. Returns that. */

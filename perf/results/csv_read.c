@@ -46,48 +46,20 @@ static int index_names(struct csv_table *table)
 	return 0;
 }
 
-static unsigned hash_row(const struct csv_table *table, size_t row)
-{
-	unsigned sum = 0, hash;
-	for (size_t column = 0; column < table->columns; column++) {
-		const char *cell = csv_read_text(table, row, (int)column);
-		HASH_VALUE(cell, (unsigned)strlen(cell), hash);
-		sum = 31 * sum + hash;
-	}
-	return sum;
-}
-
-/* Set the line number of each repeated row to 0. The hash table holds row numbers, plus 1. */
-static int mark_copies(struct csv_table *table)
-{
-	const struct csv_index whole_rows = { .table = table };
-	const size_t room = 4 * table->rows + 1;
-	size_t *slots = calloc(room, sizeof(*slots));
-	if (slots == NULL)
-		return ENOMEM;
-
-	for (size_t row = 0; row < table->rows; row++) {
-		size_t at = hash_row(table, row) % room;
-		while (slots[at] != 0 && !csv_index_same(&whole_rows, slots[at] - 1, row))
-			at = (at + 1) % room;
-		if (slots[at] == 0)
-			slots[at] = row + 1;
-		else
-			table->lines[row + 1] = 0;
-	}
-	free(slots);
-	return 0;
-}
-
 /* Files that overlap may have been concatenated. Keep the first copy of each row of a run. */
 static int drop_copies(struct csv_table *table)
 {
+	struct csv_index index = { .table = table };
 	size_t kept = 0;
 	if (csv_read_column(table, "run_id") < 0)
 		return 0;
-	if (mark_copies(table) != 0)
+	if (csv_index_make(&index) != 0)
 		return ENOMEM;
-
+	for (size_t i = 1; i < table->rows; i++) {
+		if (csv_index_same(&index, index.rows[i - 1], index.rows[i]))
+			table->lines[index.rows[i] + 1] = 0; /* marks a copy */
+	}
+	free(index.rows);
 	for (size_t row = 1; row <= table->rows; row++) { /* the header comes first */
 		if (table->lines[row] == 0)
 			continue;

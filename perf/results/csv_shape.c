@@ -52,6 +52,11 @@ static int name_columns(struct csv_shape *shape, const struct csv_complaint *com
 	                    "expected a header line with the column names, but found data");
 }
 
+static bool is_blank(char byte)
+{
+	return byte == ' ' || byte == '\t';
+}
+
 /* Strip spaces and tabs around the cells. R's format() pads its cells, for example. */
 static void trim_cells(struct csv_shape *shape)
 {
@@ -59,9 +64,10 @@ static void trim_cells(struct csv_shape *shape)
 	for (size_t i = 0; i < rows->cells_used; i++) {
 		char *cell = rows->text + rows->cells[i];
 		size_t length = strlen(cell);
-		while (length > 0 && strchr(" \t", cell[length - 1]) != NULL)
+		while (length > 0 && is_blank(cell[length - 1]))
 			cell[--length] = '\0';
-		rows->cells[i] += strspn(cell, " \t");
+		for (; is_blank(*cell); cell++)
+			rows->cells[i]++;
 	}
 }
 

@@ -112,7 +112,7 @@ const char *column_canonical(const char *printed, char name[COLUMN_NAME_BYTES])
 static const struct column *find(const struct column_table *table, const char *name)
 {
 	for (const struct column *at = table->columns; at < table->columns + table->count; at++) {
-		if (strcmp(at->name, name) == 0)
+		if (*at->name == *name && strcmp(at->name, name) == 0)
 			return at;
 	}
 	return NULL;
@@ -151,8 +151,12 @@ static const struct column *derive(const struct column_table *table, const char 
 const struct column *column_find_printed(const struct column_table *table, const char *printed)
 {
 	char room[COLUMN_NAME_BYTES];
-	const char *name = find(table, printed) != NULL ? printed : column_canonical(printed, room);
-	const struct column *column = find(table, name);
+	const struct column *column = find(table, printed);
+	if (column != NULL)
+		return column;
+
+	const char *name = column_canonical(printed, room);
+	column = find(table, name);
 	if (column == NULL)
 		column = find(&computed, name);
 	return column != NULL ? column : derive(table, name);
