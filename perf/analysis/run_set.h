@@ -234,6 +234,9 @@ void run_set_lower_bounds(const struct spread *spread, char cell[COLUMNS_CELL_BY
 size_t run_set_runs_with(const struct run_set *set, const struct run_set_point *point,
                          uint64_t codes);
 
+/* Whether the first run of ${point} used the fast item pattern, which 0.6.0 did not have. */
+bool run_set_has_fast_items(const struct run_set *set, const struct run_set_point *point);
+
 /* Whether a good run of ${point} is suspect because of its backlog: the buffer was not in a steady
  * state, so the operation rate cannot be sustained. */
 bool run_set_unsteady(const struct run_set *set, const struct run_set_point *point);

@@ -6,12 +6,15 @@
 
 #include "monitor/base/sentence.h"
 #include "free_metric.h"
+#include "perf/results/columns.h"
 #include "perf/results/stored_quality.h"
 #include "perf/results/lower_bounds.h"
 #include "perf/statistics/statistics.h"
 #include "histogram_rows.h"
 #include "rate_definition.h"
 #include "run_set.h"
+
+enum { FIRST_FAST_SCHEMA = 18 };
 
 /* Store ${metric} of each run of ${point} in ${values}. If only a range is known for a value, store
  * its lower bound. ${uppers}, unless NULL, gets the upper bounds. */
@@ -162,6 +165,21 @@ size_t run_set_runs_with(const struct run_set *set, const struct run_set_point *
 	for (size_t i = 0; i < point->count; i++)
 		runs += (stored_quality_codes(&set->table, point->rows[i]) & codes) != 0;
 	return runs;
+}
+
+bool run_set_has_fast_items(const struct run_set *set, const struct run_set_point *point)
+{
+	const struct csv_table *table = &set->table;
+	const size_t row = point->rows[0];
+	const int column = csv_read_column(table, "item_pattern");
+	if (column >= 0)
+		return strcmp(csv_read_text(table, row, column), COLUMNS_FAST_PATTERN) == 0;
+
+	/* A row that was appended to the CSV file of an earlier release lacks the column. */
+	const bool is_local = strcmp(run_set_setting(point, "workers"), "joined") != 0;
+	const bool has_items = csv_read_value(table, row, "payload_bytes") > 0;
+	return is_local && has_items &&
+	       csv_read_value(table, row, "schema_version") >= FIRST_FAST_SCHEMA;
 }
 
 bool run_set_unsteady(const struct run_set *set, const struct run_set_point *point)

@@ -8,11 +8,8 @@
 #include <string.h>
 
 #include "monitor/base/files.h"
-#include "perf/results/columns.h"
 #include "perf/results/csv_write.h"
 #include "perf/results/lower_bounds.h"
-
-enum { FIRST_FAST_SCHEMA = 18 };
 
 #define AT(member) offsetof(struct check, member)
 
@@ -44,20 +41,6 @@ double checks_number(const struct check *check, size_t column)
 	return csv_write_rounded(is_ratio(column) ? 1 + value : value);
 }
 
-/* A row that was appended to the CSV file of an earlier release lacks the column. */
-static bool has_fast_items(const struct csv_table *table, const struct run_set_point *point)
-{
-	const int column = csv_read_column(table, "item_pattern");
-	if (column >= 0)
-		return strcmp(csv_read_text(table, point->rows[0], column), COLUMNS_FAST_PATTERN) ==
-		       0;
-
-	const bool is_local = strcmp(run_set_setting(point, "workers"), "joined") != 0;
-	const bool has_items = csv_read_value(table, point->rows[0], "payload_bytes") > 0;
-	return is_local && has_items &&
-	       csv_read_value(table, point->rows[0], "schema_version") >= FIRST_FAST_SCHEMA;
-}
-
 static const char *find_slower_harness(const struct comparison *comparison, const struct pair *pair)
 {
 	if (pair->base == NULL || pair->new == NULL || strcmp(pair->base->id, pair->new->id) != 0)
@@ -65,8 +48,8 @@ static const char *find_slower_harness(const struct comparison *comparison, cons
 	if (pair->base->count == 0 || pair->new->count == 0 || pair->new->simulated)
 		return "";
 
-	const bool new_is_fast = has_fast_items(&comparison->new.set->table, pair->new);
-	if (has_fast_items(&comparison->base.set->table, pair->base) == new_is_fast)
+	const bool new_is_fast = run_set_has_fast_items(comparison->new.set, pair->new);
+	if (run_set_has_fast_items(comparison->base.set, pair->base) == new_is_fast)
 		return "";
 	return new_is_fast ? "base" : "new";
 }

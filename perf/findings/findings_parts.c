@@ -77,6 +77,34 @@ void findings_add_lost_histograms(struct findings *findings)
 	             lost, results->runs_ok, csv_read_cell(&results->table, last, "run_id"));
 }
 
+static bool has_fast_twin(const struct run_set *results, const struct run_set_point *point)
+{
+	size_t *rows;
+	const size_t count = csv_index_find(&results->by_point, point->id, &rows);
+	for (size_t i = 0; i < count; i++) {
+		const struct run_set_point *twin = &results->points[results->run[rows[i]].point];
+		if (twin->count > 0 && run_set_has_fast_items(results, twin))
+			return true;
+	}
+	return false;
+}
+
+/* For a history of builds. The checks of `run --against` have their own note. */
+void findings_add_mixed_harnesses(struct findings *findings)
+{
+	const struct run_set *results = &findings->results;
+	for (size_t i = 0; i < results->count; i++) {
+		const struct run_set_point *point = &results->points[i];
+		if (point->count == 0 || point->simulated || *point->pairing != '\0')
+			continue;
+		if (!run_set_has_fast_items(results, point) && has_fast_twin(results, point))
+			findings_add(
+			    findings, FINDING_LIMIT,
+			    "Some builds were measured by a release before 0.7.0, whose harness "
+			    "took more time per item. That makes the later builds look faster.");
+	}
+}
+
 void findings_add_shards(struct findings *findings)
 {
 	struct stored_shards shards = { .count = 0 };

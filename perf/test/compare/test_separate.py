@@ -57,6 +57,16 @@ def test_the_slower_harness_of_an_earlier_release_is_named():
         assert "0.7.0" not in answer(base, other)
 
 
+def test_a_history_names_the_slower_harness():
+    def history(*patterns):
+        rows = [dict(ops_per_second=1000, build_id=f"b{number}", git_commit=8 * str(number), item_pattern=pattern)
+                for number, pattern in enumerate(patterns)]
+        return unwrapped(tool("show", "--by", "commit", store("history", rows)))
+
+    assert "later builds look faster" in history("", "fast")
+    assert "0.7.0" not in history("fast", "fast") + history("", "")
+
+
 def test_a_chance_recovery_in_the_base_is_not_a_regression():
     stuck, recovered = dict(kills_stuck=1, faults_done=1), dict(kills_stuck=0, faults_done=1, gone_on_median_ns=1000)
     for count, code in (1, 1), (5, 3):
