@@ -62,7 +62,8 @@ struct findings {
 	char question[FINDING_BYTES];
 	/* The worst problem in one short line, "FAIL: 2 of 12 runs failed"; "" if there is none. */
 	char alert[FINDINGS_ALERT_BYTES];
-	bool incomplete; /* runs are missing */
+	bool incomplete;      /* runs are missing */
+	bool mixes_harnesses; /* a release before 0.7.0 measured some of the compared builds */
 	bool no_memory;
 };
 

@@ -198,12 +198,14 @@ static void add_slower_harness(struct findings *findings, const struct check *ch
 		const char *effect = "That makes it look slower, and can resemble a regression";
 		if (strcmp(check->slower_harness, "base") == 0)
 			effect = "That makes the new side look faster, and can hide a regression";
-		if (*check->slower_harness != '\0')
-			findings_add(
-			    findings, FINDING_LIMIT,
-			    "The %s side was measured by a release before 0.7.0, whose harness "
-			    "took more time per item, especially for large items. %s.",
-			    check->slower_harness, effect);
+		if (*check->slower_harness == '\0')
+			continue;
+
+		findings->mixes_harnesses = true;
+		findings_add(findings, FINDING_LIMIT,
+		             "The %s side was measured by a release before 0.7.0, whose harness "
+		             "took more time per item, especially for large items. %s.",
+		             check->slower_harness, effect);
 	}
 }
 

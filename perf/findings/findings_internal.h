@@ -108,10 +108,12 @@ size_t findings_count_missing(const struct run_set *results);
  * expectations and searches. findings_add_problems() calls these. */
 void findings_add_shards(struct findings *findings);
 void findings_add_lost_histograms(struct findings *findings);
-void findings_add_mixed_harnesses(struct findings *findings);
 void findings_add_merged_plans(struct findings *findings);
 
 void findings_add_checks(struct findings *findings, const struct check *checks, size_t count);
+
+/* Name the slower harness of an earlier release, unless findings_add_checks() has done so. */
+void findings_add_mixed_harnesses(struct findings *findings);
 
 void findings_add_effects_of(struct findings *findings, const struct comparison *comparison);
 

@@ -78,6 +78,7 @@ int findings_load(const char *path, struct findings *findings, FILE *errors)
 	findings_add_problems(findings);
 	findings_add_summary(findings);
 	add_stored_comparison(findings);
+	findings_add_mixed_harnesses(findings);
 	add_mixed_cpus(findings, results, "");
 	findings_add_caveats(findings);
 	(void)manifest_visit(run_set_beside(results, MANIFEST_NAME, text), add_warning, findings);

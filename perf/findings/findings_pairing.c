@@ -12,23 +12,25 @@ static bool is_new_side(const struct run_set_point *point)
 	return pairing_is(point->build, PAIRING_NEW) && point->count > 0;
 }
 
-static void add_turns(struct findings *findings, const struct point_list *points,
+static void add_turns(struct findings *findings, struct point_list *points,
                       enum pairing_method method, double shortest_ns, double longest_ns)
 {
-	char from[UNITS_TEXT_BYTES], to[UNITS_TEXT_BYTES];
+	char from[UNITS_TEXT_BYTES], to[UNITS_TEXT_BYTES], waiters[FINDING_BYTES] = "";
 	const bool differ = shortest_ns < longest_ns;
 	units_print_set_time(shortest_ns, from);
 	units_print_set_time(longest_ns, to);
+	if (method == PAIRING_IGNORING_WAITERS)
+		sentence(
+		    waiters, sizeof(waiters),
+		    " At %s, workers of both versions often waited while others ran, as in a "
+		    "backoff. Any sleeps continued during the pauses, so they count only half.",
+		    point_list_end(points));
+
 	findings_add(findings, FINDING_CONDITION,
 	             "At %zu point%s, the versions took turns, with %s%s%s per run. The verdict "
 	             "does not cover tail latency, longer runs or rare events.%s",
 	             points->count, sentence_s(points->count), differ ? from : "",
-	             differ ? " to " : "", to,
-	             method == PAIRING_IGNORING_WAITERS
-	                 ? " Workers of both versions often waited while others ran, as in a "
-	                   "backoff. Such sleeps continued during the pauses, so they count only "
-	                   "half."
-	                 : "");
+	             differ ? " to " : "", to, waiters);
 }
 
 /* Report all points that have the same method as ${model}, for the same reason. */

@@ -89,15 +89,16 @@ static bool has_fast_twin(const struct run_set *results, const struct run_set_po
 	return false;
 }
 
-/* For a history of builds. The checks of `run --against` have their own note. */
 void findings_add_mixed_harnesses(struct findings *findings)
 {
 	const struct run_set *results = &findings->results;
-	for (size_t i = 0; i < results->count; i++) {
+	for (size_t i = 0; i < results->count && !findings->mixes_harnesses; i++) {
 		const struct run_set_point *point = &results->points[i];
-		if (point->count == 0 || point->simulated || *point->pairing != '\0')
+		if (point->count == 0 || point->simulated || run_set_has_fast_items(results, point))
 			continue;
-		if (!run_set_has_fast_items(results, point) && has_fast_twin(results, point))
+
+		findings->mixes_harnesses = has_fast_twin(results, point);
+		if (findings->mixes_harnesses)
 			findings_add(
 			    findings, FINDING_LIMIT,
 			    "Some builds were measured by a release before 0.7.0, whose harness "

@@ -240,7 +240,6 @@ void findings_add_problems(struct findings *findings)
 	add_recovery_limits(findings);
 	add_missing_runs(findings);
 	findings_add_lost_histograms(findings);
-	findings_add_mixed_harnesses(findings);
 	findings_add_merged_plans(findings);
 	findings_add_versions(findings);
 	findings_add_pairing(findings);

@@ -196,7 +196,8 @@ def test_an_earlier_harness_is_named():
     assert "0.7.0" not in tool("show", LATEST)
     write(LATEST, [row | dict(item_pattern="") if row["build_id"].startswith("base") else row for row in read(LATEST)])
     assert "can hide a regression" in unwrapped(tool("compare", "--no-plots", LATEST))
-    assert "can hide a regression" in unwrapped(tool("show", LATEST))
+    shown = unwrapped(tool("show", LATEST))
+    assert "can hide a regression" in shown and shown.count("before 0.7.0") == 1, shown
 
 
 def test_a_turn_outlasts_a_long_wait():

@@ -64,6 +64,8 @@ def test_a_history_names_the_slower_harness():
         return unwrapped(tool("show", "--by", "commit", store("history", rows)))
 
     assert "later builds look faster" in history("", "fast")
+    tool("plot", "--x", "commit", "--chart", "throughput", "--format", "svg", "history")
+    assert "slower harness" in Path(folder, "history/charts/throughput.gp").read_text()
     assert "0.7.0" not in history("fast", "fast") + history("", "")
 
 
