@@ -318,7 +318,7 @@ static void write_rows(struct change_chart *chart)
 	char runs[POINT_NAME_BYTES] = "Runs:", common[POINT_NAME_BYTES];
 	const char *by = chart->checks.all->by_key;
 
-	chart->page->answers = true;
+	chart->page->answers = chart->page->has_baseline = true;
 	if (rows < chart->count)
 		choose_rows(chart);
 	chart->rows = rows;

@@ -70,6 +70,7 @@ struct chart_page {
 	struct chart_range runs;           /* per point */
 	char features[CHART_REASON_BYTES]; /* see chart_page_feature() */
 	bool without_latency;
+	bool has_baseline; /* the chart also shows results from another directory */
 };
 
 /* Make one chart's data and variables. Returns whether the chart applies to these results; if not,

@@ -12,55 +12,72 @@ static bool is_new_side(const struct run_set_point *point)
 	return pairing_is(point->build, PAIRING_NEW) && point->count > 0;
 }
 
-static void add_turns(struct findings *findings, struct point_list *points,
-                      enum pairing_method method, double shortest_ns, double longest_ns)
+static enum pairing_method method_of(const struct run_set_point *point)
 {
+	return pairing_method_of(point->pairing, point->pairing_reason);
+}
+
+static void list_point(struct point_list *points, const struct run_set_point *point)
+{
+	char name[POINT_NAME_BYTES];
+	point_name_join(point->scenario, point->title, name);
+	point_list_add(points, name);
+}
+
+static void add_turns(struct findings *findings)
+{
+	const struct run_set *results = &findings->results;
+	struct point_list waiting = { .count = 0 };
+	double shortest_ns = NAN, longest_ns = NAN;
+	size_t count = 0;
+	for (const struct run_set_point *point = results->points;
+	     point < results->points + results->count; point++) {
+		if (!is_new_side(point) || method_of(point) == PAIRING_OF_WHOLE_RUNS)
+			continue;
+		const struct spread duration = run_set_column(results, point, "duration_ns");
+		shortest_ns = fmin(shortest_ns, duration.low);
+		longest_ns = fmax(longest_ns, duration.high);
+		count++;
+		if (method_of(point) == PAIRING_IGNORING_WAITERS)
+			list_point(&waiting, point);
+	}
+	if (count == 0)
+		return;
+
 	char from[UNITS_TEXT_BYTES], to[UNITS_TEXT_BYTES], waiters[FINDING_BYTES] = "";
 	const bool differ = shortest_ns < longest_ns;
 	units_print_set_time(shortest_ns, from);
 	units_print_set_time(longest_ns, to);
-	if (method == PAIRING_IGNORING_WAITERS)
+	if (waiting.count > 0)
 		sentence(
 		    waiters, sizeof(waiters),
 		    " At %s, workers of both versions often waited while others ran, as in a "
 		    "backoff. Any sleeps continued during the pauses, so they count only half.",
-		    point_list_end(points));
-
+		    point_list_end(&waiting));
 	findings_add(findings, FINDING_CONDITION,
 	             "At %zu point%s, the versions took turns, with %s%s%s per run. The verdict "
 	             "does not cover tail latency, longer runs or rare events.%s",
-	             points->count, sentence_s(points->count), differ ? from : "",
-	             differ ? " to " : "", to, waiters);
+	             count, sentence_s(count), differ ? from : "", differ ? " to " : "", to,
+	             waiters);
 }
 
-/* Report all points that have the same method as ${model}, for the same reason. */
-static void add_method(struct findings *findings, const struct run_set_point *model)
+/* Report all points that had whole runs for the same reason as ${model}. */
+static void add_whole_runs(struct findings *findings, const struct run_set_point *model)
 {
 	const struct run_set *results = &findings->results;
 	struct point_list points = { .count = 0 };
-	double shortest_ns = NAN, longest_ns = NAN;
 	for (const struct run_set_point *point = results->points;
 	     point < results->points + results->count; point++) {
-		char name[POINT_NAME_BYTES];
 		if (!is_new_side(point) ||
 		    strcmp(point->pairing_reason, model->pairing_reason) != 0)
 			continue;
 		if (point < model)
 			return;
-		const struct spread duration = run_set_column(results, point, "duration_ns");
-		shortest_ns = fmin(shortest_ns, duration.low);
-		longest_ns = fmax(longest_ns, duration.high);
-		point_name_join(point->scenario, point->title, name);
-		point_list_add(&points, name);
+		list_point(&points, point);
 	}
-	const enum pairing_method method = pairing_method_of(model->pairing, model->pairing_reason);
-	if (method != PAIRING_OF_WHOLE_RUNS)
-		add_turns(findings, &points, method, shortest_ns, longest_ns);
-	else
-		findings_add(findings, FINDING_CONDITION,
-		             "At %zu point%s (%s), whole runs alternated, because %s.",
-		             points.count, sentence_s(points.count), point_list_end(&points),
-		             model->pairing_reason);
+	findings_add(findings, FINDING_CONDITION,
+	             "At %zu point%s (%s), whole runs alternated, because %s.", points.count,
+	             sentence_s(points.count), point_list_end(&points), model->pairing_reason);
 }
 
 /* Report the longest duration that the budget did not allow. */
@@ -90,9 +107,13 @@ static void add_shortened(struct findings *findings)
 void findings_add_pairing(struct findings *findings)
 {
 	const struct run_set *results = &findings->results;
-	for (size_t i = 0; i < results->count && run_set_is_against(results); i++) {
-		if (is_new_side(&results->points[i]))
-			add_method(findings, &results->points[i]);
+	if (run_set_is_against(results)) {
+		add_turns(findings);
+		for (size_t i = 0; i < results->count; i++) {
+			const struct run_set_point *point = &results->points[i];
+			if (is_new_side(point) && method_of(point) == PAIRING_OF_WHOLE_RUNS)
+				add_whole_runs(findings, point);
+		}
 	}
 	add_shortened(findings);
 }

@@ -48,6 +48,9 @@ def test_the_slower_harness_of_an_earlier_release_is_named():
     old, new = suite("a", schema_version=17, payload_bytes=64), suite("b", schema_version=18, payload_bytes=64, item_pattern="fast")
     assert "base side was measured by a release before 0.7.0" in answer(old, new) and "can hide a regression" in answer(old, new)
     assert "can hide a regression" in unwrapped(tool("show", new))
+    tool("plot", "--chart", "comparison,repetitions", "--format", "svg", new)
+    same(["slower harness" in Path(folder, new, f"charts/{name}.gp").read_text() for name in ("comparison", "repetitions")],
+         [True, False])
     assert "new side was measured by a release before 0.7.0" in answer(new, old)
     assert "can hide a regression" in answer(old, suite("c", 0.5, schema_version=18, item_pattern="fast"), code=3)
     assert "can hide a regression" in answer(old, suite("appended", schema_version=18, payload_bytes=64))
