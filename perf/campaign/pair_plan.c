@@ -115,34 +115,33 @@ static bool makes_call(const struct factors *factors, const struct column *colum
 
 /* The time that a side has had, and its use of that time. */
 struct activity {
-	double own_ns, calls;
-	bool is_idle; /* a process that only waits for a CPU is not idle */
+	double own_ns, cpu_ns, calls;
 };
 
 static struct activity activity_of(const struct run_set *set, const struct run_set_point *side,
                                    const struct factors *factors)
 {
-	const double own_ns = 1e9 * run_set_sum(set, side, "total_duration_s");
-	const double cpu_ns = run_set_sum(set, side, "workers_cpu_ns") +
-	                      fmax(run_set_sum(set, side, "server_cpu_ns"), 0);
-	const double delayed = fmax(run_set_column(set, side, "cpu_wait_ratio").median, 0);
-
 	return (struct activity){
-		.own_ns = own_ns,
+		.own_ns = 1e9 * run_set_sum(set, side, "total_duration_s"),
+		.cpu_ns = run_set_sum(set, side, "workers_cpu_ns") +
+		          fmax(run_set_sum(set, side, "server_cpu_ns"), 0),
 		.calls = run_set_sum(set, side, "operations") / (double)MAX(factors->batch, 1),
-		.is_idle = cpu_ns < IDLE_CPUS * own_ns * (1 - delayed),
 	};
 }
 
-/* A turn outlasts an occasional wait. If every call waits, however, some always span the pause. */
+/* A turn outlasts an occasional wait. If every call waits, however, some always span the pause. A
+ * process that only waits for a CPU is not idle. */
 static bool always_waits(const struct run_set *set, const struct run_set_point *side,
                          const struct factors *factors, const struct pair_plan *plan)
 {
 	const struct activity activity = activity_of(set, side, factors);
+	const double delayed = fmax(run_set_column(set, side, "cpu_wait_ratio").median, 0);
+	const bool is_idle = activity.cpu_ns < IDLE_CPUS * activity.own_ns * (1 - delayed);
+
 	double calls = activity.calls;
 	if (!plan->ignores_waiters)
 		calls /= (double)workload_workers(factors);
-	return activity.is_idle && calls < TURN_CALLS_MIN * run_set_sum(set, side, "turns");
+	return is_idle && calls < TURN_CALLS_MIN * run_set_sum(set, side, "turns");
 }
 
 /* Whether waits extend the turns of ${side} beyond ${length_ns} on average. Other load does that
@@ -197,8 +196,9 @@ static bool suits_brief_turns(const struct run_set *set, const struct run_set_po
 	/* Release 0.6.0 leaves the length empty, and cannot change it. */
 	const bool is_adjustable = run_set_sum(set, &first, "turn_length_ns") > 0;
 	const bool is_fast = calls * (double)TURN_BRIEF_NS >= BRIEF_CALLS_MIN * activity.own_ns;
+	const bool is_busy = activity.cpu_ns >= IDLE_CPUS * activity.own_ns;
 	const bool stalls = run_set_sum(set, &first, "longest_turn_ns") > (double)TURN_STALL_NS;
-	return is_adjustable && is_fast && !activity.is_idle && !stalls;
+	return is_adjustable && is_fast && is_busy && !stalls;
 }
 
 /* Short pairs get brief turns if the first pair allows that. Long pairs keep the usual

@@ -172,7 +172,8 @@ def second_turn_ms(*options, **old_cells):
 def test_only_fast_calls_of_few_workers_get_brief_turns():
     same(second_turn_ms(), 2)
     same(column("turn_length_ns")[:2], 2 * ["10000000"])
-    for cells in dict(operations=2000), dict(workers_cpu_ns=10**8), dict(longest_turn_ns=4 * 10**7), dict(turn_length_ns=""):
+    starved = dict(workers_cpu_ns=10**8, cpu_wait_ratio=0.9)
+    for cells in dict(operations=2000), starved, dict(longest_turn_ns=4 * 10**7), dict(turn_length_ns=""):
         same(second_turn_ms(**cells), 10, cells)
     same(second_turn_ms("--metric", "enter_p50_ns"), 10)
     same(second_turn_ms("--set", "processes=9", "--set", "monitors=9"), 10)
