@@ -115,14 +115,10 @@ class Publication:
         return (f"The harness marked {sum(row['quality'] == 'suspect' for row in rows):,} of the {len(rows):,} runs of step `main` "
                 f"as suspect.\nRuns per reason: {counts or 'none'}.")
 
-    def tutorial(self) -> dict[str, str]:
-        original = REFERENCE / "original"
-        shown = self.harness("show", original)
-        intervals = self.harness("show", "--metric", "ops_per_second,put_p50_ns", original)
-        head = (",".join(line.split(",")[:7]) for line in (original / RUNS).read_text(encoding="utf-8").split("\n")[:4])
-        return {"original": f"```text\n{shown}\n```",
-                "intervals": f"```text\n{intervals}\n```",
-                "csv rows": "\n".join(["```text", *head, "```"])}
+    def guide(self) -> dict[str, str]:
+        table = self.harness("show", "--table", REFERENCE / "consumers")
+        return {"guide output": f"```text\n{self.harness('show', REFERENCE / 'consumers')}\n```",
+                "guide table": "\n".join(["```text", *(",".join(line.split(",")[:7]) for line in table.splitlines()), "```"])}
 
     def first_output(self) -> str:
         question, answer, *_ = self.harness("show", REFERENCE / "consumers").split("\n\n")
@@ -149,7 +145,7 @@ class Publication:
     def blocks(self) -> dict[str, str]:
         return {
             **{name: self.table_with_source(table) for name, table in self.tables.items()},
-            **self.tutorial(),
+            **self.guide(),
             "first output": self.first_output(),
             "regression headline": self.regression_headline(),
             "lost jobs": self.lost_jobs("job-safety"),

@@ -92,7 +92,7 @@ def test_every_link_has_a_target():
 
 def test_the_index_lists_every_page_once():
     index = f"{ROOT}/docs/README.md"
-    linked = [path for path, _ in links(index)]
+    linked = [path for path, anchor in links(index) if not anchor]
     assert sorted([index, *linked]) == sorted(glob.glob(f"{ROOT}/docs/*.md")), linked
     assert (index, "") in links(f"{ROOT}/README.md")
 

@@ -1,4 +1,4 @@
-"""Tests of the examples in the README."""
+"""Tests of the examples in the README and the guide."""
 import os
 import re
 import shlex
@@ -23,6 +23,7 @@ def test_its_commands_run_a_matrix_and_print_and_plot_the_result():
     true("peaks at 2 consumers" in answer and "rtt = " in answer, done.stdout)
     table = subprocess.check_output(inspect, cwd=folder, text=True).splitlines()
     true(len(table) == 1 + 8 and "ops_per_second" in table[0].split(","), table)
+    same(table[0].count("_ci_low"), table[0].count("_ci_high"), "the command cuts an interval in two")
     same(execute(*plot[1:], "--chart", "throughput", inspect[-1]).returncode, 0)
     true(os.path.exists(f"{folder}/results/latest/charts/throughput.pdf"), "no chart")
     true(f"did you mean {folder}/results/latest?" in execute("plot", f"{folder}/results").stderr, "no hint")
@@ -39,6 +40,33 @@ def test_compare_explains_how_to_find_the_cost_of_an_edit_to_its_matrix():
     true(done.returncode == 1 and "`merge` in place of `compare`" in done.stderr, done)
     done = execute("merge", "--no-plots", "base/latest", "new/latest")
     true(re.search(r"falls as consume_time grows.* with 20 ms, which is 0\.\d+x", " ".join(done.stdout.split())), done)
+
+
+def test_the_guide_shows_the_results_of_its_own_matrix():
+    write("pool.ini", code_blocks("docs/tutorial.md", "ini")[0])
+    own, shipped = (execute("plan", file).stdout.splitlines()[1:] for file in ("pool.ini", ROOT / "configs/consumers.ini"))
+    same(len(own), 8)
+    same(*([line.split(" s ", 1)[1] for line in lines] for lines in (own, shipped)))
+
+
+def test_the_commands_of_the_guide_lead_to_a_figure():
+    write("pool.ini", code_blocks("docs/tutorial.md", "ini")[0])
+    outputs = []
+    for line in "".join(code_blocks("docs/tutorial.md", "sh")).splitlines():
+        program, *words = shlex.split(line, comments=True)
+        if program == "cut":
+            table = subprocess.check_output([program, *words], cwd=folder, text=True).splitlines()
+        elif program == "build/performance_test" and words != ["check"]:
+            done = execute(*words, *["--set", "clock=virtual", "--repetitions", "6"] * (words[0] == "run"))
+            same(done.returncode, 0, done.stderr)
+            outputs.append(" ".join(done.stdout.split()))
+
+    same(table[0], code_blocks("docs/tutorial.md", "text")[1].splitlines()[0])
+    true("limit is the monitor" in outputs[1] and "limit is the producer" in outputs[2], outputs[1:3])
+    named = re.findall(r"`(\w+\.png|figure/[\w.]+)`", (ROOT / "docs/tutorial.md").read_text("utf-8"))
+    true(len(named) > 5, named)
+    for name in named:
+        true(os.path.exists(f"{folder}/{name}") or os.path.exists(f"{folder}/results/latest/charts/{name}"), name)
 
 
 def test_its_c_code_is_part_of_a_program_that_test_install_runs():
