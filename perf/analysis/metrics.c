@@ -176,6 +176,8 @@ void metrics_help(FILE *out)
 	      "cap, the capacity; bytes, the payload; and poll, the poll_interval.\n"
 	      "\n"
 	      "Marks: - not measured, or too few samples for the percentile; > a lower bound;\n"
-	      "! a rate that is not sustainable, because the backlog was not steady.\n",
+	      "! a rate that is not sustainable, because the backlog was not steady; ~ a\n"
+	      "latency that is not that of a steady state; * more than two workers per CPU.\n"
+	      "`limited by` names the busiest resource, with its utilisation or demand.\n",
 	      out);
 }

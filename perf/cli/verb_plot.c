@@ -41,8 +41,8 @@ const struct option_row verb_plot_options[] = {
 	      "screen (colour), print (greyscale), or paper (no title, and readable in a column "
 	      "of 8.5 cm; some charts span two columns)" },
 	{ VERB_HELP_OPTION },
-	{ .help = "\nExit status: 0 charts drawn; 1 no chart could be drawn; 2 invalid command "
-	          "line.\n" },
+	{ .help = "\nExit status: 0 charts drawn; 1 a chart could not be drawn, or none applies;\n"
+	          "2 invalid command line.\n" },
 	{ .help = NULL },
 };
 

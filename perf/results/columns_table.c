@@ -502,7 +502,7 @@ const struct column all_columns[] = {
 
 	{ "quality_codes", TEXT,
 	  "stable codes for programs, separated by spaces: one for each of the quality_reasons in "
-	  "order, and then one for the bottleneck, if any",
+	  "order, and then any for the bottleneck and for `unused_consumers`",
 	  .print = cells_text },
 	{ "trace_volume_percent", REAL(RATIO, PERCENT), SAME_KEY, KEY("trace_volume") },
 	{ "trace_spread_ns", NS(TIME), SAME_KEY, KEY("trace_spread") },

@@ -96,7 +96,7 @@ const struct key scenario_keys[] = {
 	{ "rtt", SCENARIO(rtt_ns), TIME(0, DMONITOR_NS_PER_S), .or_none = true, .sweepable = true,
 	  .fallback = "none", .later = true, .factor = FACTOR_RTT, .title = "rtt %",
 	  .needs = TRAIT(SERVER),
-	  .help = "Round-trip time of a simulated network: a proxy delays data, and the opening "
+	  .help = "Round-trip time of an emulated network: a proxy delays data, and the opening "
 	          "and closing of connections, by half of it each way. `none` connects directly; 0 "
 	          "uses the proxy without a delay, which shows its own cost. It cannot be used "
 	          "with `workers = joined`." },

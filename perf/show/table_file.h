@@ -1,4 +1,4 @@
-/* table_file.h: table.csv, the table of points for spreadsheets and shell tools. docs/columns.md
+/* table_file.h: table.csv, the table of points for spreadsheets and shell tools. docs/table.md
  * defines it. */
 #ifndef PERF_TABLE_FILE_H
 #define PERF_TABLE_FILE_H
