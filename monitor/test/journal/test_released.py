@@ -36,6 +36,7 @@ WITH_STUDIES = WITH_DELAYS = VERSIONS[VERSIONS.index("0.4.0"):]
 WITH_RECORD = [*VERSIONS, "record-6", "record-8"]
 WITH_TLS = WITH_PRIMITIVES = WITH_CAMPAIGNS = VERSIONS[VERSIONS.index("0.5.0"):]
 WITH_MATRICES = VERSIONS[VERSIONS.index("0.6.0"):]
+WITH_REVISIONS = VERSIONS[VERSIONS.index("0.7.0"):]
 LATER_SCHEMAS = ["schema-12", "schema-13", "schema-15", "schema-16"]
 WITH_RESULTS = [*VERSIONS, "schema-9", *LATER_SCHEMAS]
 # Each version's fault suites
@@ -560,6 +561,21 @@ def test_calibrated_costs_apply_to_a_simulation(server):
                         for key, number, unit in re.findall(r"(cost_\w+) += (\S+) (\w+)", read(path))}
                        for path in ("costs.ini", "new/latest/resolved.ini"))
         assert len(costs) >= 8 and costs.items() <= used.items(), (costs, used)
+
+
+def test_a_comparison_with_a_revision_names_it_without_the_repository(server):
+    for _ in unpacked(server, WITH_REVISIONS):
+        contains(findings("revision"), "REGRESSED", "The old version is HEAD")
+        output("performance_test", "compare", "-o", "new.csv", "revision", expected=3)
+        same_rows("new.csv", "revision/comparison.csv")
+
+
+def test_results_keep_their_limits(server):
+    for _ in unpacked(server, WITH_REVISIONS):
+        contains(findings("limits"), "limit is the monitor")
+        output("performance_test", "merge", "--no-plots", "-o", "new", "limits")
+        same([row["limited_by"] for row in rows("new/latest/table.csv")], ["consumers", "monitor"])
+        same(verdict_and_claims("new/latest"), verdict_and_claims("limits"))
 
 
 def test_an_unedited_chart_style_is_not_saved_as_an_edited_one(server):

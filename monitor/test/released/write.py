@@ -4,8 +4,9 @@
 
 NAME is the version, or the format of a commit between two releases. The default is all parts in WRITERS. The programs run in a
 temporary directory, whose name is removed from the results. The files of 0.1.0 and 0.2.0 were written by an earlier version of
-this script. The part "studies" needs 0.4.0 or later, the parts after "journals" need 0.5.0, and "matrices" needs 0.6.0.
-The part "campaigns" compares two builds, so set PREVIOUS_BUILD to the absolute path of the previous release's build directory.
+this script. The part "studies" needs 0.4.0 or later, the parts after "journals" need 0.5.0, "matrices" needs 0.6.0, and
+"revisions" needs 0.7.0. The part "campaigns" compares two builds, so set PREVIOUS_BUILD to the absolute path of the
+previous release's build directory.
 """
 import ctypes
 import glob
@@ -68,6 +69,8 @@ PROGRAM = ("repetitions = 1\n[engine toy]\ncommand = python3 -S toy_program.py\n
            "consume_time = 80 ms\nfaults = kill, terminate\nfault_interval = 50 ms\ndrain = 500 ms\n")
 SHORT = "repetitions = 1\n[scenario pair]\nproducers = 1\nconsumers = 1\nitems = 10\n"
 MATRIX = "repetitions = 2\n[scenario pool]\nclock = virtual\nconsumers = 1, 2\nconsume_time = 4 ms\nduration = 200 ms\n"
+LIMITS = ("repetitions = 1\n[scenario pool]\nclock = virtual\nconsumers = 1, 8\nrtt = 1 ms\nconsume_time = 8 ms\n"
+          "duration = 1 s\n")
 VERSION = ("[engine fifo]\nfile = {side}.py\nfeatures = serverless, bounded\n[scenario mine]\nengine = fifo\ncapacity = 16\n"
            "payload = 1 KiB\nduration = 200 ms\nwarmup_time = 20 ms\n")
 
@@ -400,7 +403,19 @@ def matrices():
     run_suite("against", VERSION.format(side="new"), "--against", "old.ini", statuses=[3])
 
 
-WRITERS = {part.__name__: part for part in (record, results, studies, journals, tls, campaigns, primitives, matrices)}
+def revisions():
+    """Leaves a comparison of a slower working tree with its git revision, and results that name their limits."""
+    engine = Path(f"{BUILD}/../perf/bench/planted_engine.py").read_text()
+    Path("mine.py").write_text(engine)
+    for words in "init -q", "add mine.py", "-c user.name=dmonitor -c user.email=authors@dmonitor.example commit -qm first":
+        subprocess.run(["git", *words.split()], check=True)
+    Path("mine.py").write_text(engine.replace("BASE_ROUNDS = 3000", "BASE_ROUNDS = 6000"))
+    run_suite("revision", VERSION.format(side="mine"), "--against", "HEAD", statuses=[3])
+    run_suite("limits", LIMITS)
+
+
+WRITERS = {part.__name__: part
+           for part in (record, results, studies, journals, tls, campaigns, primitives, matrices, revisions)}
 os.chdir(scratch := tempfile.mkdtemp())
 os.mkdir("kept")
 for part in PARTS or WRITERS:
