@@ -13,8 +13,9 @@ from runner import ROOT, main
 
 SOURCE_DIRECTORIES = ("monitor/", "buffer/", "sim/", "perf/", "configs/", "docs/", "plots/", "debian/", ".ci/", "test/")
 SOURCE_SUFFIXES = (".c", ".h", ".cc", ".hpp", ".py", ".sh", ".pml", ".gp", ".mk", ".awk")
-# Files that the manual names but the source tree does not contain: examples that the reader saves, and a system header.
-NOT_IN_THE_TREE = {"myredis.py", "adapter.py", "tickets.c", "worker.c", "bridge.cc", "sys/tree.h"}
+# Files that the manual names but the source tree does not contain: the reader's own files, and a system header.
+NOT_IN_THE_TREE = {"myredis.py", "adapter.py", "tickets.c", "worker.c", "bridge.cc", "bench/mine.py", "bench/util.py",
+                   "figure/throughput.gp", "throughput.gp", "sys/tree.h"}
 
 
 def pages(root):
