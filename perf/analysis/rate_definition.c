@@ -64,20 +64,14 @@ enum rate_definition rate_definition_of(const struct run_set *set,
 	return counted || !may_have_work(table, point->first) ? RATES_COUNTED : RATES_APPENDED;
 }
 
+static bool is_corrected(const struct run_set *set, const struct run_set_point *point)
+{
+	return rate_definition_of(set, point) != RATES_COUNTED;
+}
+
 const char *rate_definition_older_build(const struct run_set *set)
 {
-	for (size_t i = 0; i < set->count && set->builds > 1; i++) {
-		const struct run_set_point *point = &set->points[i];
-		if (point->throughput.count == 0 || rate_definition_of(set, point) != RATES_COUNTED)
-			continue;
-		for (size_t k = 0; k < point->scope->count; k++) {
-			const struct run_set_point *other = run_set_member(set, point->scope, k);
-			if (strcmp(other->id, point->id) == 0 &&
-			    rate_definition_of(set, other) != RATES_COUNTED)
-				return point->build;
-		}
-	}
-	return NULL;
+	return run_set_build_without(set, is_corrected);
 }
 
 /* The definitions differ in how they count the last batch of each worker. */

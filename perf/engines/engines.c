@@ -188,8 +188,8 @@ int engine_no_step(void *connection, size_t monitor)
 const char *engine_strerror(int failure)
 {
 	if (failure == ECONNABORTED)
-		return "the connection or its lease ended during the call; a slow link needs a "
-		       "longer lease";
+		return "the connection or its lease ended during the call; on a slow link, try "
+		       "a longer lease";
 	return failure == ESTALE ? "the lease expired, or the server closed the session"
 	                         : strerror(failure);
 }

@@ -44,10 +44,15 @@ static void add_turns(struct findings *findings)
 	if (count == 0)
 		return;
 
-	char from[UNITS_TEXT_BYTES], to[UNITS_TEXT_BYTES], waiters[FINDING_BYTES] = "";
-	const bool differ = shortest_ns < longest_ns;
-	units_print_set_time(shortest_ns, from);
-	units_print_set_time(longest_ns, to);
+	char time[UNITS_TEXT_BYTES], length[FINDING_BYTES] = "";
+	if (shortest_ns < longest_ns) {
+		units_print_set_time(shortest_ns, time);
+		sentence(length, sizeof(length), "%s to ", time);
+	}
+	units_print_set_time(longest_ns, time);
+	sentence_append(length, sizeof(length), "%s", time);
+
+	char waiters[FINDING_BYTES] = "";
 	if (waiting.count > 0)
 		sentence(
 		    waiters, sizeof(waiters),
@@ -55,10 +60,9 @@ static void add_turns(struct findings *findings)
 		    "backoff. Any sleeps continued during the pauses, so they count only half.",
 		    point_list_end(&waiting));
 	findings_add(findings, FINDING_CONDITION,
-	             "At %zu point%s, the versions took turns, with %s%s%s per run. The verdict "
+	             "At %zu point%s, the versions took turns, with %s per run. The verdict "
 	             "does not cover tail latency, longer runs or rare events.%s",
-	             count, sentence_s(count), differ ? from : "", differ ? " to " : "", to,
-	             waiters);
+	             count, sentence_s(count), length, waiters);
 }
 
 /* Report all points that had whole runs for the same reason as ${model}. */

@@ -77,33 +77,22 @@ void findings_add_lost_histograms(struct findings *findings)
 	             lost, results->runs_ok, csv_read_cell(&results->table, last, "run_id"));
 }
 
-static bool has_fast_twin(const struct run_set *results, const struct run_set_point *point)
+static bool has_faster_harness(const struct run_set *results, const struct run_set_point *point)
 {
-	size_t *rows;
-	const size_t count = csv_index_find(&results->by_point, point->id, &rows);
-	for (size_t i = 0; i < count; i++) {
-		const struct run_set_point *twin = &results->points[results->run[rows[i]].point];
-		if (twin->count > 0 && run_set_has_fast_items(results, twin))
-			return true;
-	}
-	return false;
+	return point->count > 0 && !point->simulated && run_set_has_fast_items(results, point);
 }
 
 void findings_add_mixed_harnesses(struct findings *findings)
 {
-	const struct run_set *results = &findings->results;
-	for (size_t i = 0; i < results->count && !findings->mixes_harnesses; i++) {
-		const struct run_set_point *point = &results->points[i];
-		if (point->count == 0 || point->simulated || run_set_has_fast_items(results, point))
-			continue;
+	if (findings->mixes_harnesses)
+		return; /* a comparison has already named the side */
+	if (run_set_build_without(&findings->results, has_faster_harness) == NULL)
+		return;
 
-		findings->mixes_harnesses = has_fast_twin(results, point);
-		if (findings->mixes_harnesses)
-			findings_add(
-			    findings, FINDING_LIMIT,
-			    "Some builds were measured by a release before 0.7.0, whose harness "
-			    "took more time per item. That makes the later builds look faster.");
-	}
+	findings->mixes_harnesses = true;
+	findings_add(findings, FINDING_LIMIT,
+	             "Some builds were measured by a release before 0.7.0, whose harness "
+	             "took more time per item. That makes the later builds look faster.");
 }
 
 void findings_add_shards(struct findings *findings)

@@ -52,11 +52,6 @@ static int name_columns(struct csv_shape *shape, const struct csv_complaint *com
 	                    "expected a header line with the column names, but found data");
 }
 
-static bool is_blank(char byte)
-{
-	return byte == ' ' || byte == '\t';
-}
-
 /* Strip spaces and tabs around the cells. R's format() pads its cells, for example. */
 static void trim_cells(struct csv_shape *shape)
 {
@@ -64,9 +59,9 @@ static void trim_cells(struct csv_shape *shape)
 	for (size_t i = 0; i < rows->cells_used; i++) {
 		char *cell = rows->text + rows->cells[i];
 		size_t length = strlen(cell);
-		while (length > 0 && is_blank(cell[length - 1]))
+		while (length > 0 && isblank((unsigned char)cell[length - 1]))
 			cell[--length] = '\0';
-		for (; is_blank(*cell); cell++)
+		for (; isblank((unsigned char)*cell); cell++)
 			rows->cells[i]++;
 	}
 }
