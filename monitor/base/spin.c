@@ -78,9 +78,12 @@ bool dmonitor_spin_begin(struct dmonitor_spin *spin, int64_t due_ns, dmonitor_sp
 {
 	int64_t now_ns = dmonitor_clock_now_ns();
 
+	if (due_ns <= now_ns)
+		return false;
+
+	spin->begin_ns = now_ns;
 	if (due_ns <= now_ns + DMONITOR_SPIN_NS)
 		return false;
-	spin->begin_ns = now_ns;
 	if (spin->disabled || spin->repaid_ns - now_ns >= DELAY_ALLOWANCE_NS * DELAY_SHARE)
 		return false;
 	if (spin->mean_ns >= SHORT_WAIT_NS) {

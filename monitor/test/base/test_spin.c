@@ -174,6 +174,18 @@ static void spinning_does_not_pass_a_deadline(void **state)
 	assert_true(now_ns <= due_ns);
 }
 
+static void a_sleep_before_a_close_deadline_is_not_busy_time(void **state)
+{
+	(void)state;
+	spun_ns(1, 20 * US);
+	now_ns += 5 * US;
+	dmonitor_spin_begin(&spin, now_ns + 10 * US, has_arrived, &(int64_t){ INT64_MAX });
+	now_ns += MS; /* epoll_wait() rounds its timeout up */
+	dmonitor_spin_end(&spin);
+	spun_ns(1, 20 * US);
+	assert_int_equal(spin.busy_ns, 5 * US);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -190,6 +202,7 @@ int main(void)
 		cmocka_unit_test_setup(useful_yields_make_up_for_an_occasional_delay, reset),
 		cmocka_unit_test_setup(spinning_resumes_soon_after_the_process_was_stopped, reset),
 		cmocka_unit_test_setup(spinning_does_not_pass_a_deadline, reset),
+		cmocka_unit_test_setup(a_sleep_before_a_close_deadline_is_not_busy_time, reset),
 		cmocka_unit_test(only_an_announced_pause_leaves_spinning_on),
 		cmocka_unit_test(the_announced_length_defines_a_pause),
 	};
