@@ -142,7 +142,7 @@ struct dmonitor_options {
  *          EINTR         only with DMONITOR_INTERRUPTIBLE
  *          EMFILE, ENFILE, EAGAIN  not enough file descriptors or threads for a session
  *          EACCES        the caller has no permission to connect to the server's socket, or has no
- *                        authorised key
+ *                        authorised key; or a TLS certificate was rejected
  *          others        the errors of open(2), for history_path
  */
 DMONITOR_API int dmonitor_connect(const char *endpoint, const struct dmonitor_options *options,

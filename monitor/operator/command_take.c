@@ -42,7 +42,7 @@ static int take(struct queue_client *client)
 }
 
 /* Give the client IDs of this process and its commands common digits, so that the server lets the
- * commands store their results even above the journal's quota. */
+ * commands store their results even above its limits. */
 static void name_worker(void)
 {
 	char digits[sizeof("ffffffff")];

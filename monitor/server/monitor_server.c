@@ -137,14 +137,15 @@ static int read_journal(struct server *server)
 	return 0;
 }
 
-static void warn_of_excess(int64_t size_bytes, int64_t limit_bytes, const char *option)
+static void warn_of_excess(int64_t size_bytes, int64_t limit_bytes, const char *option,
+                           const char *exception)
 {
 	if (size_bytes > limit_bytes)
 		server_print(LOG_WARNS,
 		             "warning: the journal holds %" PRId64 " bytes, more than %s %" PRId64
 		             "; clients cannot add data until you raise the limit or they remove "
-		             "some, but workers can still put their results into queues",
-		             size_bytes, option, limit_bytes);
+		             "some%s",
+		             size_bytes, option, limit_bytes, exception);
 }
 
 static void warn_of_holdoff(const struct server *server, const char *path, int64_t now_ns)
@@ -197,8 +198,9 @@ static int start(struct server *server, const struct server_options *options)
 	grace_init(&server->grace, options->grace_ms, options->core.outage_ms, event.now_ns);
 	dmonitor_core_totals(server->core, &totals);
 	warn_of_excess(totals.variable_bytes, options->core.limits.all_variable_bytes,
-	               "--max-all-variable-bytes");
-	warn_of_excess(totals.items.bytes, options->core.limits.queue_bytes, "--max-queue-bytes");
+	               "--max-all-variable-bytes", "");
+	warn_of_excess(totals.items.bytes, options->core.limits.queue_bytes, "--max-queue-bytes",
+	               ", but workers can still put their results into queues");
 	fault = result == 0 ? dmonitor_core_check(server->core) : NULL;
 	if (fault != NULL)
 		return server_fail(
