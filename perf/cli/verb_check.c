@@ -67,7 +67,8 @@ const struct option_row verb_check_options[] = {
 	  .help = "exit with status 4 if any check prints WARN" },
 	{ VERB_HELP_OPTION },
 	{ .help = "\nExit status: 0 suitable; 2 invalid command line; 3 a check failed; 4 a check\n"
-	          "warned (only with --strict); 130 or 143 interrupted by SIGINT or SIGTERM.\n" },
+	          "warned (only with --strict); 129, 130 or 143 interrupted by SIGHUP, SIGINT or\n"
+	          "SIGTERM.\n" },
 	{ .help = NULL },
 };
 

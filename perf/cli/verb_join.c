@@ -97,7 +97,7 @@ const struct option_row verb_join_options[] = {
 	{ .help = "\nA worker that a run does not need waits until the last run has ended.\n\n"
 	          "Exit status: 0 all runs that this worker took part in completed; 1 one of them\n"
 	          "failed, the worker could not join, or --patience expired; 2 invalid command\n"
-	          "line; 130 or 143 interrupted by SIGINT or SIGTERM.\n" },
+	          "line; 129, 130 or 143 interrupted by SIGHUP, SIGINT or SIGTERM.\n" },
 	{ .help = NULL },
 };
 

@@ -70,8 +70,8 @@ const struct option_row verb_noise_options[] = {
 	{ VERB_HELP_OPTION },
 	{ .help =
 	      "\nExit status: 0 measured; 1 a run failed, or there are too few runs; 2 invalid\n"
-	      "command line or scenario; 3 an expectation was not met; 130 or 143 interrupted\n"
-	      "by SIGINT or SIGTERM.\n" },
+	      "command line or scenario; 3 an expectation was not met; 129, 130 or 143\n"
+	      "interrupted by SIGHUP, SIGINT or SIGTERM.\n" },
 	{ .help = NULL },
 };
 

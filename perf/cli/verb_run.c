@@ -205,8 +205,9 @@ const struct option_row verb_run_options[] = {
 	      "2 invalid command line or scenario, and nothing was run;\n"
 	      "3 an expectation was not met, a search found no passing value, or a result\n"
 	      "regressed from the baseline; 4 see --strict;\n"
-	      "130 or 143 interrupted by SIGINT or SIGTERM. The first signal keeps the results\n"
-	      "so far, and --resume continues the suite; a second one exits immediately.\n" },
+	      "129, 130 or 143 interrupted by SIGHUP, SIGINT or SIGTERM. The first signal keeps\n"
+	      "the results so far, and --resume continues the suite; a second one exits\n"
+	      "immediately.\n" },
 	{ .help = NULL },
 };
 
