@@ -79,11 +79,19 @@ static void state_finding(const struct chart_against *chart)
 		return;
 	}
 
+	/* "400 times" is easier to read than "0.0025 times". */
+	const struct chart_mark *named = farthest, *base = nearest;
+	if (ratios.high < 0.1 && ratios.low > 0) {
+		named = nearest;
+		base = farthest;
+		ratios = (struct chart_range){ .low = 1 / ratios.high, .high = 1 / ratios.low };
+	}
+
 	char value[POINT_NAME_BYTES], subject[POINT_NAME_BYTES], reference[POINT_NAME_BYTES];
 
-	point_name_value(farthest->point, FACTOR_RTT, value);
+	point_name_value(named->point, FACTOR_RTT, value);
 	sentence(subject, sizeof(subject), "Throughput with rtt = %s", value);
-	point_name_value(nearest->point, FACTOR_RTT, value);
+	point_name_value(base->point, FACTOR_RTT, value);
 	sentence(reference, sizeof(reference), "that with rtt = %s", value);
 	chart_extremes_ratio(chart->page, subject, ratios, reference);
 }

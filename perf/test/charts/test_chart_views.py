@@ -20,6 +20,7 @@ SUITES = {
                       "produce_time = exp(1 ms)",
     "large": BRIEF + "producers = 1, 2, 4; consumers = 1, 2, 4; capacity = 1, 2, 4, 8, 16, 32; consume_time = 20 ms",
     "pool": "consumers = 1, 2, 4, 8; rtt = none, 1 ms; consume_time = 4 ms; duration = 500 ms",
+    "distant": BRIEF + "rtt = 100 us, 10 ms",
     "lock": BRIEF + "workload = lock; processes = 1 .. 64 * 2; hold = 1 ms; think = exp(9 ms)",
     "long": "duration = 50 ms; warmup_time = 0; workload = lock; processes = 1 .. 15; hold = 1 ms .. 11 ms + 1 ms",
     "full": BRIEF + "producers = 4; capacity = 1; consume_time = 5 ms",
@@ -179,6 +180,11 @@ def test_the_network_chart_joins_a_direct_connection_to_the_others():
     ratios = sorted(rate / rates[consumers, ""] for (consumers, rtt), rate in rates.items() if rtt)
     same(title("pool", "network"), f"Throughput with rtt = 1 ms is {ratios[0]:.3g} to {ratios[-1]:.3g} times that with rtt = none")
     same(len(re.findall(r"<path [^>]*stroke-dasharray[^>]* d='M[\d.,]+ L", svg("network"))), 8)
+
+
+def test_the_network_title_inverts_a_tiny_ratio():
+    near, far = sorted((float(row["ops_per_second"]) for row in runs("distant")), reverse=True)
+    same(title("distant", "network"), f"Throughput with rtt = 100 us is {near / far:.3g} times that with rtt = 10 ms")
 
 
 def test_a_cropped_comparison_keeps_throughput_and_regressions():
