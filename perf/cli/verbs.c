@@ -75,7 +75,8 @@ void verbs_usage(FILE *out)
 	      "draw a chart; 2 invalid command line or scenario, and nothing was run; 3 an\n"
 	      "expectation was not met (run), a metric regressed (compare), or the machine is\n"
 	      "unsuitable (check); 4 with --strict: a comparison was undecided, or a check\n"
-	      "warned; 129, 130 or 143 interrupted by SIGHUP, SIGINT or SIGTERM.\n",
+	      "warned; 129 interrupted by SIGHUP; 130 interrupted by SIGINT; 143 interrupted by\n"
+	      "SIGTERM.\n",
 	      out);
 }
 

@@ -72,7 +72,7 @@ static void every_exit_code_is_explained(void **state)
 	(void)state;
 	verbs_usage(out);
 	fclose(out);
-	assert_int_equal(check_codes(page, usage), 7);
+	assert_int_equal(check_codes(page, usage), 8);
 	for (size_t i = 0; verbs[i].name != NULL; i++) {
 		size_t count = 0;
 		for (const struct option_row *row = verbs[i].options; row->help != NULL; row++)
