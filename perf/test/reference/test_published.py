@@ -189,7 +189,8 @@ def test_a_chart_is_replaced_only_if_its_data_changed():
     runs.write_text("".join(runs.read_text().splitlines(keepends=True)[:-8]))
     result = publish(tree)
     same(result.returncode, 0, result.stderr)
-    same([name for name, path in charts.items() if path.read_bytes() != b"old"], ["plots/consumers/throughput.png"])
+    same(sorted(name for name, path in charts.items() if path.read_bytes() != b"old"),
+         ["plots/consumers/breakdown.png", "plots/consumers/throughput.png"])
 
 
 def test_bad_data_is_explained_and_changes_nothing():
