@@ -22,7 +22,8 @@ def split(text):
     """Read it as awk does, and check the rules that hold for every table."""
     header, *lines = [line.split(",") for line in text.splitlines()]
     assert not re.search(r'[";\t\r]', text) and len(set(header)) == len(header), text
-    assert all(len(line) == len(header) for line in lines) and all(map(any, zip(*lines))), text
+    assert all(len(line) == len(header) for line in lines), text
+    assert all(any(column) for name, *column in zip(header, *lines) if name != "limited_by"), text
     return [dict(zip(header, line)) for line in lines]
 
 
@@ -119,6 +120,11 @@ def test_text_stays_text_and_failures_have_no_figures():
     rows = split(tool("show", "--table", store("stored", runs)))
     same(cells(rows, "scenario"), list(texts.values()))
     same(cells(rows[:2], "ops_per_second", "runs", "runs_ok", "notes"), [",1,0,failed", "0.0000001,1,1,"])
+
+
+def test_only_the_limit_keeps_its_empty_column():
+    row, = split(tool("show", "--table", store("unlimited", [dict(ops_per_second=1, limited_by="", limit_busy_ratio="")])))
+    same((row["limited_by"], "limit_busy_ratio" in row), ("", False))
 
 
 def test_programs_get_builds_by_their_ids():
