@@ -81,7 +81,7 @@ static void state_finding(const struct chart_against *chart)
 
 	/* "400 times" is easier to read than "0.0025 times". */
 	const struct chart_mark *named = farthest, *base = nearest;
-	if (ratios.high < 0.1 && ratios.low > 0) {
+	if (ratios.high < 0.1) {
 		named = nearest;
 		base = farthest;
 		ratios = (struct chart_range){ .low = 1 / ratios.high, .high = 1 / ratios.low };
