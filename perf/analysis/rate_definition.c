@@ -64,14 +64,16 @@ enum rate_definition rate_definition_of(const struct run_set *set,
 	return counted || !may_have_work(table, point->first) ? RATES_COUNTED : RATES_APPENDED;
 }
 
-static bool is_corrected(const struct run_set *set, const struct run_set_point *point)
+static bool lacks_correction(const struct run_set *set, const struct run_set_point *point,
+                             const struct run_set_point *twin)
 {
-	return rate_definition_of(set, point) != RATES_COUNTED;
+	return point->throughput.count > 0 && rate_definition_of(set, point) == RATES_COUNTED &&
+	       rate_definition_of(set, twin) != RATES_COUNTED;
 }
 
 const char *rate_definition_older_build(const struct run_set *set)
 {
-	return run_set_build_without(set, is_corrected);
+	return run_set_older_build(set, lacks_correction);
 }
 
 /* The definitions differ in how they count the last batch of each worker. */

@@ -237,10 +237,12 @@ size_t run_set_runs_with(const struct run_set *set, const struct run_set_point *
 /* Whether the first run of ${point} used the fast item pattern, which 0.6.0 did not have. */
 bool run_set_has_fast_items(const struct run_set *set, const struct run_set_point *point);
 
-/* A build that has measured a point without ${feature}, which another build has there; or NULL. */
-const char *run_set_build_without(const struct run_set *set,
-                                  bool (*feature)(const struct run_set *,
-                                                  const struct run_set_point *));
+/* Whether ${point} was measured by an older method than ${twin}, the same point of any build. */
+typedef bool run_set_predates(const struct run_set *set, const struct run_set_point *point,
+                              const struct run_set_point *twin);
+
+/* A build with a point that ${predates} one of its twins, or NULL. */
+const char *run_set_older_build(const struct run_set *set, run_set_predates *predates);
 
 /* Whether a good run of ${point} is suspect because of its backlog: the buffer was not in a steady
  * state, so the operation rate cannot be sustained. */

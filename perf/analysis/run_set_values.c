@@ -182,18 +182,13 @@ bool run_set_has_fast_items(const struct run_set *set, const struct run_set_poin
 	       csv_read_value(table, row, "schema_version") >= FIRST_FAST_SCHEMA;
 }
 
-const char *run_set_build_without(const struct run_set *set,
-                                  bool (*feature)(const struct run_set *,
-                                                  const struct run_set_point *))
+const char *run_set_older_build(const struct run_set *set, run_set_predates *predates)
 {
 	for (size_t i = 0; i < set->count && set->builds > 1; i++) {
 		const struct run_set_point *point = &set->points[i];
-		if (point->throughput.count == 0 || feature(set, point))
-			continue;
-
 		for (size_t k = 0; k < point->scope->count; k++) {
 			const struct run_set_point *other = run_set_member(set, point->scope, k);
-			if (strcmp(other->id, point->id) == 0 && feature(set, other))
+			if (strcmp(other->id, point->id) == 0 && predates(set, point, other))
 				return point->build;
 		}
 	}

@@ -82,11 +82,18 @@ static bool has_faster_harness(const struct run_set *results, const struct run_s
 	return point->count > 0 && !point->simulated && run_set_has_fast_items(results, point);
 }
 
+static bool had_slower_harness(const struct run_set *results, const struct run_set_point *point,
+                               const struct run_set_point *twin)
+{
+	return point->count > 0 && !has_faster_harness(results, point) &&
+	       has_faster_harness(results, twin);
+}
+
 void findings_add_mixed_harnesses(struct findings *findings)
 {
 	if (findings->mixes_harnesses)
 		return; /* a comparison has already named the side */
-	if (run_set_build_without(&findings->results, has_faster_harness) == NULL)
+	if (run_set_older_build(&findings->results, had_slower_harness) == NULL)
 		return;
 
 	findings->mixes_harnesses = true;

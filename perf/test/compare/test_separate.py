@@ -61,11 +61,12 @@ def test_the_slower_harness_of_an_earlier_release_is_named():
 
 
 def test_a_history_names_the_slower_harness():
-    def history(*patterns):
-        rows = [dict(ops_per_second=1000, build_id=f"b{number}", git_commit=8 * str(number), item_pattern=pattern)
+    def history(*patterns, rate=1000):
+        rows = [dict(ops_per_second=rate, put_mean_ns=500, build_id=f"b{number}", git_commit=8 * str(number), item_pattern=pattern)
                 for number, pattern in enumerate(patterns)]
         return unwrapped(tool("show", "--by", "commit", store("history", rows)))
 
+    assert "later builds look faster" in history("", "fast", rate="")
     assert "later builds look faster" in history("", "fast")
     tool("plot", "--x", "commit", "--chart", "throughput", "--format", "svg", "history")
     assert "slower harness" in Path(folder, "history/charts/throughput.gp").read_text()
