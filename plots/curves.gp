@@ -17,7 +17,6 @@ if (hollows > 0) {
 }
 if (rows == 0 && diagonal ne "") {
 	bars = join(trim(bars), " ", "Dashed diagonal: the most that ".diagonal." allows.")
-	question = question.(paper ? "; diagonal: what ".diagonal." allows" : "")
 }
 bars = trim(bars)
 
@@ -97,17 +96,24 @@ if (rows > 0) {
 	slant_height = as_text ? 0 : ceil(10 * sin(x_angle * pi / 180)) * x_slanted
 	plot_width = as_text ? width - 130 - (has_legend ? legend_width : 30) : narrow ? narrow_width : wide_width
 	plot_height = narrow ? narrow_height : wide_height
-	left = as_text ? 130 : narrow ? 94 : 110
+	left = as_text ? 130 : narrow ? 114 : 110
 	right = left + plot_width
 	last_of(panel) = panel * per_panel < series ? panel * per_panel : series
-	note(line, i) = end_note[2 * (line - 1) + i]
+	# For a paper, the y axis has a title and the legend has only names. The values and limits go to NAME.words.
+	axis_title = quantity.(logarithmic ? log_scale("") : "").simulated
+	axis_lines = line_count(axis_title, 40)
+	has_axis_title = paper && axis_lines <= 2
+	key_notes = !paper ? "" : join(diagonal eq "" ? "" : "Diagonal: the most that ".diagonal." allows.", " ", \
+		second eq "" ? "" : "Dotted: ".second.".")
+	full_note(line, i) = end_note[2 * (line - 1) + i]
+	note(line, i) = paper ? "" : full_note(line, i)
 	# In the narrow layout, the labels of the lines are below the panel.
 	# A single line needs no name there, and its last value is beside the marker.
 	lone = narrow && series == 1 && joined && !has_legend
 	entry_height(line) = (lone ? 6 : 28) + 20 * (note(line, 1) ne "") + 20 * (note(line, 2) ne "")
 	entries(from, to) = narrow ? sum [k = from:to] entry_height(k) : 0
 	axis_height = 82 + slant_height
-	height = head + foot + panels * (14 + plot_height + axis_height) + entries(1, series)
+	height = head + foot + panels * (14 + plot_height + axis_height) + entries(1, series) + (key_notes eq "" ? 0 : 22)
 	share(value) = logarithmic ? log(1.0 * value / y_low) / log(1.0 * y_high / y_low) : 1.0 * value / y_high
 	# A bound is straight, so two values give it at any x.
 	between(a, b, t) = logarithmic ? a * (1.0 * b / a) ** t : a + (b - a) * t
@@ -128,6 +134,11 @@ if (rows > 0) {
 	set xlabel x_label
 	do for [format in formats] {
 		@start
+		if (paper) {
+			set print name.".words" append
+			do for [i = 1:series] { print join(end_text[i], "; ", join(full_note(i, 1), "; ", full_note(i, 2))) }
+			set print
+		}
 		# Dashed and dotted. The terminals measure dashes in different units.
 		stroke = format eq "svg" ? 1 : format eq "png" ? 3.5 : 1.75
 		set dashtype 11 (9 * stroke, 9 * stroke)
@@ -148,13 +159,20 @@ if (rows > 0) {
 			set bmargin at screen below(top + plot_height)
 			unset key
 			if (as_text && has_legend) { set key at screen along(right + 10), screen below(top) left top Left reverse samplen 1.5 width 1 }
+			if (paper) {
+				set for [i = 1:(has_axis_title ? axis_lines : 0)] label 90 + i line_of(axis_title, 40, i) \
+					at screen along(19 * i - 7), screen below(top + plot_height / 2) center rotate by 90 font relative(16)
+				set label 90 (panel == panels ? key_notes : "") at screen along(28), screen below(height - foot - 8) left \
+					font plain_in(15, key_notes, 560) tc rgb quiet
+			}
 
 			do for [i = first:(as_text ? 0 : last)] {
 				text_x = narrow ? 52 : right + 30
 				text_y = narrow ? top + plot_height + axis_height + (lone ? -12 : 10) + entries(first, i - 1) : top + end_top[i]
 				room = width - text_x - 12
-				heading = lone ? "" : end_text[i]
-				set label 100 + i heading at screen along(text_x), screen below(text_y) left font bold_in(18, heading, room) tc rgb ink(i)
+				heading = lone ? "" : paper ? series_name[i] : end_text[i]
+				set label 100 + i heading at screen along(text_x), screen below(text_y) left \
+					font (paper ? plain_in(17, heading, room) : bold_in(18, heading, room)) tc rgb ink(i)
 				set for [k = 1:2] label 100 + 100 * k + i note(i, k) at screen along(text_x), screen below(text_y + 2 + 20 * k) left \
 					font plain_in(narrow ? 16 : 15, note(i, k), room) tc rgb ink(i)
 				# A label that is not beside the end of its line repeats the marker.

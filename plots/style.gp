@@ -190,10 +190,11 @@ join(first, separator, second) = first.(first eq "" || second eq "" ? "" : separ
 
 # The text of the frame. A figure for a paper keeps only the quantity and any alert; its other text goes to NAME.words.
 compose = 'frame_title = finding eq "" ? title : finding; frame_subtitle = join(question, "; ", settings)'
+has_axis_title = 0  # a chart sets this to 1 if its y axis names the quantity instead
 subtitle_room = narrow ? 58 : 120
 note_room = narrow ? 70 : 146
 measure_frame = 'frame_title = paper ? "" : drawable(frame_title); \
-	frame_question = question.(paper ? simulated : ""); \
+	frame_question = has_axis_title ? "" : question.(paper ? simulated : ""); \
 	frame_subtitle = paper ? frame_question : frame_subtitle; \
 	frame_note = paper ? "" : join(join(trim(bars), " ", runs), " ", left_out); \
 	frame_source = paper ? "" : drawable(join("Source: ".suite, "; ", machine)); \

@@ -81,17 +81,27 @@ static bool estimate(const struct chart_against *chart, struct chart_bound *boun
 	       reached <= 1.001 * estimates.high;
 }
 
+/* Whether one line and one label can describe both bounds. */
+static bool is_same_kind(const struct chart_bound *a, const struct chart_bound *b)
+{
+	const bool are_roles =
+	    a->resource < (enum resource)BUDGET_ROLES && b->resource < (enum resource)BUDGET_ROLES;
+
+	return a->resource == b->resource || (are_roles && a->rises == b->rises);
+}
+
 /* Let an earlier bound stand for ${bound}, if they are nearly the same. */
 static bool merge(struct chart_bound *bounds, size_t count, const struct chart_bound *bound)
 {
 	for (struct chart_bound *other = bounds; other < bounds + count; other++) {
 		const double ratio = bound->last / other->last;
 
-		if (other->resource != bound->resource || fmax(ratio, 1 / ratio) > agreement)
+		if (!is_same_kind(other, bound) || fmax(ratio, 1 / ratio) > agreement)
 			continue;
 		other->first = fmax(other->first, bound->first);
 		other->last = fmax(other->last, bound->last);
-		other->shared = true;
+		other->shared |= other->line != bound->line;
+		other->several_roles |= other->resource != bound->resource;
 		return true;
 	}
 	return false;

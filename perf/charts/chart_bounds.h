@@ -10,6 +10,7 @@ struct chart_bound {
 	enum resource resource;
 	size_t line;        /* the first line to which it applies */
 	bool shared;        /* it applies to other lines too */
+	bool several_roles; /* it applies to the work of other roles too */
 	bool rises;         /* it is proportional to the workers on the x axis */
 	double first, last; /* its values at the first and the last mark of the chart */
 };

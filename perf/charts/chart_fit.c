@@ -120,8 +120,10 @@ void chart_fit_label(const struct run_set *results, const struct run_set_point *
 
 	const bool is_long =
 	    with_scenario && utf8_width(point->scenario) + utf8_width(names) + 2 > CHART_NAME_MAX;
+	const bool is_pair = with_scenario && factors == FACTOR_BIT(FACTOR_WORKERS) &&
+	                     point->producers > 0 && point->producers == point->consumers;
 	const bool is_terse = *names == '\0' || parts > 2 || point->scope->marked != 0 ||
-	                      (is_long && point->scope->count == 1);
+	                      ((is_long || is_pair) && point->scope->count == 1);
 	const char *chosen = is_terse ? terse : names;
 
 	if (with_scenario && strcmp(terse, point->scenario) == 0)

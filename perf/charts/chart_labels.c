@@ -11,7 +11,7 @@
 
 enum {
 	WIDE_ROOM = 1090, /* for a panel and the labels to its right */
-	NARROW_WIDTH = 490,
+	NARROW_WIDTH = 470,
 	NARROW_HEIGHT = 320,
 	NAME_HEIGHT = 30,
 	NOTE_HEIGHT = 20,
@@ -20,6 +20,8 @@ enum {
 	TAGS_MAX = 48,
 	TAGGED_MARKS_MAX = 12
 };
+
+#define ALL_WORK "the workers' work"
 
 enum layout { WIDE, NARROW, LAYOUTS, ALL_LAYOUTS = (1 << LAYOUTS) - 1 };
 
@@ -307,10 +309,11 @@ static void write_bounds(struct tags *tags)
 
 		sentence(name, sizeof(name), "%s%s", resource_kinds[bound->resource].phrase,
 		         is_role ? "' work" : "");
+		if (bound->several_roles)
+			sentence(name, sizeof(name), ALL_WORK);
 		if (bound->rises)
 			sentence(diagonal, sizeof(diagonal), "%s",
-			         *diagonal && strcmp(diagonal, name) != 0 ? "the workers' work"
-			                                                  : name);
+			         *diagonal && strcmp(diagonal, name) != 0 ? ALL_WORK : name);
 		chart_page_element(page, "bound_layouts", i + 1,
 		                   bound->rises ? ALL_LAYOUTS : tag_bound(tags, bound, name));
 		chart_page_element(page, "bound_line", i + 1,
@@ -371,7 +374,8 @@ static const struct chart_mark *find_peak(const struct chart_figure *figure, siz
 	return value_of(figure, peak) > 1.05 * ends ? peak : NULL;
 }
 
-/* Label the peaks, and the marks of a single line. */
+/* Label the peaks, and the marks of a single line. A narrow panel with several lines has no values.
+ */
 static void tag_marks(struct tags *tags)
 {
 	const struct chart_figure *figure = tags->figure;
@@ -381,7 +385,7 @@ static void tag_marks(struct tags *tags)
 		const struct chart_mark *peak = find_peak(figure, line);
 
 		if (peak != NULL)
-			tag_mark(tags, peak, ALL_LAYOUTS);
+			tag_mark(tags, peak, chart->lines == 1 ? ALL_LAYOUTS : 1 << WIDE);
 	}
 	const struct chart_mark *last = last_mark(figure, 0), *peak = find_peak(figure, 0);
 
@@ -437,10 +441,12 @@ static void write_row(const struct chart_figure *figure, const struct chart_mark
 	const struct chart_against *chart = figure->chart;
 	const struct spread *second = &mark->y[figure->curves->second];
 	struct chart_reason reason = chart_reason_of_point(chart->results, mark->point);
-	char name[POINT_NAME_BYTES], value[UNITS_TEXT_BYTES];
+	char name[POINT_NAME_BYTES], pair[POINT_NAME_BYTES], value[UNITS_TEXT_BYTES];
 
 	chart_against_label_mark(chart, mark, name);
 	chart_page_name(chart->page, "row_name", row, name);
+	sentence(pair, sizeof(pair), "%lldx%lld", mark->point->producers, mark->point->consumers);
+	chart_page_feature(chart->page, "pairs", strstr(name, pair) != NULL);
 	chart_page_entry(chart->page, "row_value", row, print_value(figure, mark, value));
 	chart_page_element(chart->page, "row_line", row, (double)mark->line + 1);
 	chart_page_element(chart->page, "row_hollow", row, chart_labels_is_hollow(figure, mark));

@@ -118,7 +118,7 @@ static void print_several(const struct writer *writer, const struct group *group
 {
 	const struct shape *first = group->shapes[0];
 	const bool is_all = group->count == writer->sweep.count;
-	if (group->count > QUOTED_MAX)
+	if (group->count > QUOTED_MAX || !is_all)
 		APPEND(text, "At %s%zu settings, ", is_all ? "all " : "", group->count);
 	sweep_print_metric(first->metric, text);
 	sweep_print_meaning(first, text);

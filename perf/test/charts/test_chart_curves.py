@@ -27,6 +27,8 @@ SUITES = {
     "hours": "mode = open; rate = 30/h; consume_time = 10 min; consumers = 4, 6; capacity = 1000; duration = 4 h; drain = 9 h",
     "short": "consumers = 1, 2; consume_time = exp(10 ms); duration = 5 s; repetitions = 3",
     "far": "consume_time = 4 ms; rtt = 1 ms, 2 ms, 100 ms; duration = 3 s",
+    "pairs": "producers = 1, 2, 4; consumers = @producers; produce_time = 4 ms; consume_time = 4 ms; duration = 1 s",
+    "named": "items = 20; [scenario b]; items = 20; producers = 2; consumers = 2",
     "long": "storage = server; items = 20; consume_time = 1 ms; consumers = 1 .. 40",
 }
 
@@ -127,6 +129,19 @@ def test_a_bound_is_what_the_settings_allow():
     near(level[0], 1000, 0.04)  # the lock is held for 1 ms
     true(any(re.fullmatch(r"the monitor allows 9\d\d", text) for text in labels("throughput")), labels("throughput"))
     same(len(blocks("throughput")), 1)
+
+
+def test_roles_with_the_same_work_share_a_bound():
+    same({row["limited_by"] for row in runs("pairs")}, {"producers+consumers"})
+    plot("pairs", "--chart", "throughput")
+    same(values("throughput", "bounds"), ["1"])
+    true("the most that the workers' work allows" in " ".join(labels("throughput")), labels("throughput"))
+
+
+def test_bars_explain_their_worker_counts():
+    plot("named", "--chart", "throughput")
+    text = labels("throughput")
+    true("b, 2x2" in text and "2x4: 2 producers, 4 consumers." in " ".join(text), text)
 
 
 def test_a_stalled_run_does_not_raise_a_bound():
@@ -259,6 +274,18 @@ def test_a_figure_for_a_paper_is_readable_in_one_column():
         true((CHARTS / f"{chart}.words").read_text("utf-8").startswith(title), "the text for the caption is missing")
     plot("pool", "--chart", "throughput", "--style", "paper", "--format", "png")
     same(struct.unpack(">I", (CHARTS / "throughput.png").read_bytes()[16:20]), (1200,))
+
+
+def test_a_figure_for_a_paper_has_an_axis_title_and_a_plain_legend():
+    plot("pool", "--chart", "throughput", "--style", "paper")
+    svg = (CHARTS / "throughput.svg").read_text("utf-8")
+    true(re.search(r"rotate\(-90\)[^>]*>\s*<text>(<tspan[^>]*>)?Operations per second", svg), "the y axis has no title")
+    text = labels("throughput")
+    same(text[-3:], ["rtt = none", "rtt = 1 ms", "Diagonal: the most that the consumers' work allows."])
+    true(not any("limited by" in line for line in text), text)
+    *_, direct, remote = (CHARTS / "throughput.words").read_text("utf-8").splitlines()
+    true(re.fullmatch(r"rtt = none: [\d,]+; limited by the consumers.*", direct), direct)
+    true(re.fullmatch(r"rtt = 1 ms: \d+; .*limited by the monitor.*", remote), remote)
 
 
 def test_a_figure_for_a_paper_keeps_its_alert():
