@@ -103,8 +103,9 @@ if (rows > 0) {
 	axis_title = quantity.(logarithmic ? log_scale("") : "").simulated
 	axis_lines = line_count(axis_title, 40)
 	has_axis_title = paper && axis_lines <= 2
-	key_notes = !paper ? "" : join(diagonal eq "" ? "" : "Diagonal: the most that ".diagonal." allows.", " ", \
-		second eq "" ? "" : "Dotted: ".second.".")
+	# The legend ends with the dashed diagonal of a throughput, or with the dotted lines of a latency.
+	broken_name = !paper ? "" : diagonal ne "" ? "diagonal: the most that ".diagonal." allows" : second
+	broken_type = diagonal ne "" ? 11 : 12
 	full_note(line, i) = end_note[2 * (line - 1) + i]
 	note(line, i) = paper ? "" : full_note(line, i)
 	# In the narrow layout, the labels of the lines are below the panel.
@@ -113,7 +114,7 @@ if (rows > 0) {
 	entry_height(line) = (lone ? 6 : 28) + 20 * (note(line, 1) ne "") + 20 * (note(line, 2) ne "")
 	entries(from, to) = narrow ? sum [k = from:to] entry_height(k) : 0
 	axis_height = 82 + slant_height
-	height = head + foot + panels * (14 + plot_height + axis_height) + entries(1, series) + (key_notes eq "" ? 0 : 22)
+	height = head + foot + panels * (14 + plot_height + axis_height) + entries(1, series) + (broken_name eq "" ? 0 : 28)
 	share(value) = logarithmic ? log(1.0 * value / y_low) / log(1.0 * y_high / y_low) : 1.0 * value / y_high
 	# A bound is straight, so two values give it at any x.
 	between(a, b, t) = logarithmic ? a * (1.0 * b / a) ** t : a + (b - a) * t
@@ -137,6 +138,9 @@ if (rows > 0) {
 		if (paper) {
 			set print name.".words" append
 			do for [i = 1:series] { print join(end_text[i], "; ", join(full_note(i, 1), "; ", full_note(i, 2))) }
+			do for [i = 1:tags] {
+				if (tag_is_bound[i] && is_shown(tag_layouts[i])) { print "Dashed level line: ".tag_text[i]."." }
+			}
 			set print
 		}
 		# Dashed and dotted. The terminals measure dashes in different units.
@@ -162,8 +166,12 @@ if (rows > 0) {
 			if (paper) {
 				set for [i = 1:(has_axis_title ? axis_lines : 0)] label 90 + i line_of(axis_title, 40, i) \
 					at screen along(19 * i - 7), screen below(top + plot_height / 2) center rotate by 90 font relative(16)
-				set label 90 (panel == panels ? key_notes : "") at screen along(28), screen below(height - foot - 8) left \
-					font plain_in(15, key_notes, 560) tc rgb quiet
+			}
+			if (broken_name ne "" && panel == panels) {
+				text_y = top + plot_height + axis_height + (lone ? -6 : 10) + entries(first, last)
+				set label 90 broken_name at screen along(52), screen below(text_y) left font relative(17) tc rgb quiet
+				set arrow 90 from screen along(16), screen below(text_y) to screen along(44), screen below(text_y) \
+					nohead lw 1.5 dt broken_type lc rgb quiet
 			}
 
 			do for [i = first:(as_text ? 0 : last)] {

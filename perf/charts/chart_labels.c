@@ -35,6 +35,7 @@ struct tag {
 	size_t line; /* SIZE_MAX: grey */
 	int side;    /* -1: to the left of x; 0: centred; 1: to the right */
 	bool below;
+	bool is_bound; /* it labels a bound, not a mark */
 	char text[BUDGET_TEXT_BYTES], more[UNITS_TEXT_BYTES];
 };
 
@@ -271,6 +272,7 @@ static unsigned add_tag(struct tags *tags, const struct tag *tag, unsigned wante
 	                   tag->line == SIZE_MAX ? 0 : (double)tag->line + 1);
 	chart_page_element(page, "tag_side", number, tag->side);
 	chart_page_element(page, "tag_below", number, tag->below);
+	chart_page_element(page, "tag_is_bound", number, tag->is_bound);
 	chart_page_element(page, "tag_layouts", number, shown);
 	chart_page_entry(page, "tag_text", number, tag->text);
 	chart_page_entry(page, "tag_more", number, tag->more);
@@ -281,7 +283,9 @@ static unsigned add_tag(struct tags *tags, const struct tag *tag, unsigned wante
 static unsigned tag_bound(struct tags *tags, const struct chart_bound *bound, const char *name)
 {
 	const struct chart_figure *figure = tags->figure;
-	struct tag tag = { .y = bound->last, .line = bound->shared ? SIZE_MAX : bound->line };
+	struct tag tag = { .y = bound->last,
+		           .line = bound->shared ? SIZE_MAX : bound->line,
+		           .is_bound = true };
 	char value[UNITS_TEXT_BYTES];
 	unsigned shown = 0;
 

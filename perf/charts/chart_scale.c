@@ -6,7 +6,7 @@
 
 #include "monitor/base/sentence.h"
 
-enum { TICKS_MAX = 9, CANDIDATES_MAX = 160, SECONDS_PER_HOUR = 3600 };
+enum { TICKS_MIN = 4, TICKS_MAX = 9, CANDIDATES_MAX = 160, SECONDS_PER_HOUR = 3600 };
 
 static const double minute_ns = 60e9;
 
@@ -96,12 +96,12 @@ static size_t write_linear(struct chart_page *page, const struct chart_scale *sc
 	return count;
 }
 
-/* List the values on the axis that are 1, 2 or 5 times a power of ten in their own unit, such as
- * 20 s or 5 min. Only the first ${multiples} of those three factors count. */
+/* List the values on the axis that are 1, 2, 5, 3 or 7 times a power of ten in their own unit, such
+ * as 20 s or 5 min. Only the first ${multiples} of those factors count. */
 static size_t find_round(const struct chart_scale *scale, size_t multiples,
                          double ticks[CANDIDATES_MAX])
 {
-	static const double factors[] = { 1, 2, 5 };
+	static const double factors[] = { 1, 2, 5, 3, 7 };
 	size_t count = 0;
 
 	for (double from = scale->low; from < scale->high && count < CANDIDATES_MAX; from *= 1.1) {
@@ -110,7 +110,7 @@ static size_t find_round(const struct chart_scale *scale, size_t multiples,
 
 		for (size_t i = 0; i < multiples; i++) {
 			const double tick = factors[i] * power;
-			const bool is_next = count == 0 || tick > 1.5 * ticks[count - 1];
+			const bool is_next = count == 0 || tick > 1.35 * ticks[count - 1];
 
 			if (is_next && tick >= from && tick < fmin(from * 1.1, scale->high))
 				ticks[count++] = tick;
@@ -126,6 +126,8 @@ static size_t write_logarithmic(struct chart_page *page, const struct chart_scal
 
 	if (found > TICKS_MAX)
 		found = find_round(scale, 1, ticks);
+	else if (found < TICKS_MIN)
+		found = find_round(scale, 5, ticks);
 	for (size_t i = 0; i < found; i += (found + TICKS_MAX - 1) / TICKS_MAX)
 		write_tick(page, scale, ++count, ticks[i], unit_at(scale, ticks[i] * 1.01));
 	return count;

@@ -102,19 +102,22 @@ struct explanation {
 	char *text;
 };
 
+/* The points with the limit of ${model}. A sentence lists only points that have a figure, so the
+ * others count only if there is no such point. */
 static struct limit_group gather(const struct explanation *explanation,
                                  const struct run_set_point *model)
 {
-	struct limit_group group = { .count = 0 };
+	struct limit_group listed = { .count = 0 }, unlisted = { .count = 0 };
 	for (size_t k = 0; k < explanation->count; k++) {
 		const struct shape *shape = explanation->shapes[k];
 		for (size_t i = 0; i < shape->count; i++) {
-			if (has_limit(&shape->points[i], model))
-				limit_group_add(&group, explanation->results,
-				                shape->points[i].point);
+			const struct shape_point *at = &shape->points[i];
+			if (has_limit(at, model))
+				limit_group_add(isnan(at->figure.value) ? &unlisted : &listed,
+				                explanation->results, at->point);
 		}
 	}
-	return group;
+	return listed.count > 0 ? listed : unlisted;
 }
 
 static bool is_bottleneck(const struct point_limit *limit)

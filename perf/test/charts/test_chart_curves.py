@@ -28,6 +28,7 @@ SUITES = {
     "short": "consumers = 1, 2; consume_time = exp(10 ms); duration = 5 s; repetitions = 3",
     "far": "consume_time = 4 ms; rtt = 1 ms, 2 ms, 100 ms; duration = 3 s",
     "pairs": "producers = 1, 2, 4; consumers = @producers; produce_time = 4 ms; consume_time = 4 ms; duration = 1 s",
+    "flat": "consumers = 1, 2, 16, 64; rtt = 1 ms; duration = 2 s",
     "named": "items = 20; [scenario b]; items = 20; producers = 2; consumers = 2",
     "long": "storage = server; items = 20; consume_time = 1 ms; consumers = 1 .. 40",
 }
@@ -129,6 +130,12 @@ def test_a_bound_is_what_the_settings_allow():
     near(level[0], 1000, 0.04)  # the lock is held for 1 ms
     true(any(re.fullmatch(r"the monitor allows 9\d\d", text) for text in labels("throughput")), labels("throughput"))
     same(len(blocks("throughput")), 1)
+
+
+def test_a_short_logarithmic_axis_has_enough_ticks():
+    plot("flat", "--chart", "throughput")
+    same(values("throughput", "logarithmic"), ["1"])
+    true(len(values("throughput", "y_tick")) >= 4, values("throughput", "y_text"))
 
 
 def test_roles_with_the_same_work_share_a_bound():
@@ -281,9 +288,10 @@ def test_a_figure_for_a_paper_has_an_axis_title_and_a_plain_legend():
     svg = (CHARTS / "throughput.svg").read_text("utf-8")
     true(re.search(r"rotate\(-90\)[^>]*>\s*<text>(<tspan[^>]*>)?Operations per second", svg), "the y axis has no title")
     text = labels("throughput")
-    same(text[-3:], ["rtt = none", "rtt = 1 ms", "Diagonal: the most that the consumers' work allows."])
+    same(text[-3:], ["rtt = none", "rtt = 1 ms", "diagonal: the most that the consumers' work allows"])
     true(not any("limited by" in line for line in text), text)
-    *_, direct, remote = (CHARTS / "throughput.words").read_text("utf-8").splitlines()
+    *_, direct, remote, level = (CHARTS / "throughput.words").read_text("utf-8").splitlines()
+    true(re.fullmatch(r"Dashed level line: the monitor allows [\d,]+\.", level), level)
     true(re.fullmatch(r"rtt = none: [\d,]+; limited by the consumers.*", direct), direct)
     true(re.fullmatch(r"rtt = 1 ms: \d+; .*limited by the monitor.*", remote), remote)
 

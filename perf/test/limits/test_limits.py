@@ -380,6 +380,15 @@ def test_a_search_gives_a_max_lag_that_does_not_decide_it():
     same(set(Run(f"{keys}; max_lag = {value}").column("ops_skipped")), {"0"})
 
 
+def test_a_curve_quotes_the_futile_entries_of_its_listed_points():
+    run = Run("producers = 4, 8, 32; consumers = @producers; capacity = 2; rtt = 1 ms; consume_time = exp(4 ms); "
+              "produce_time = exp(4 ms); duration = 500 ms")
+    same([rate != "" for rate in run.column("ops_per_second")], [True, True, False])
+    *listed, unlisted = (round(100 * float(share)) for share in run.column("monitor_futile_ratio"))
+    true(unlisted > max(listed), "the test needs a higher share at the point without a throughput")
+    true(f"up to {max(listed)} % of the entries" in run.text, run.text)
+
+
 def test_equal_shares_are_named_only_where_they_matter():
     keys = "storage = server; items = 100; capacity = 100; consumers = 10"
     for more, matters in (("consume_time = 1 s", False), ("consume_time = 1 s; batch = 100", True),
