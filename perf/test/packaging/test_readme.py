@@ -51,7 +51,7 @@ def test_the_guide_shows_the_results_of_its_own_matrix():
 
 def test_the_commands_of_the_guide_lead_to_a_figure():
     write("pool.ini", code_blocks("docs/tutorial.md", "ini")[0])
-    outputs = []
+    answers = []
     for line in "".join(code_blocks("docs/tutorial.md", "sh")).splitlines():
         program, *words = shlex.split(line, comments=True)
         if program == "cut":
@@ -59,10 +59,11 @@ def test_the_commands_of_the_guide_lead_to_a_figure():
         elif program == "build/performance_test" and words != ["check"]:
             done = execute(*words, *["--set", "clock=virtual", "--repetitions", "6"] * (words[0] == "run"))
             same(done.returncode, 0, done.stderr)
-            outputs.append(" ".join(done.stdout.split()))
+            if words[0] == "run":
+                answers.append(" ".join(done.stdout.split()))
 
     same(table[0], code_blocks("docs/tutorial.md", "text")[1].splitlines()[0])
-    true("limit is the monitor" in outputs[1] and "limit is the producer" in outputs[2], outputs[1:3])
+    true("limit is the monitor" in answers[0] and "limit is the producer" in answers[1], answers)
     named = re.findall(r"`(\w+\.png|figure/[\w.]+)`", (ROOT / "docs/tutorial.md").read_text("utf-8"))
     true(len(named) > 5, named)
     for name in named:
