@@ -136,6 +136,9 @@ void run_quality_judge(const struct factors *factors, const struct provenance *p
 	}
 	if (result->window.rate_achieved_ratio + final_share(factors, result) < QUALITY_RATE_MIN)
 		facts.rate_achieved_ratio = result->window.rate_achieved_ratio;
+	if (factors->duration_ns > 0 && result->duration_ns > factors->duration_ns)
+		facts.overrun_ratio =
+		    1 - (double)factors->duration_ns / (double)result->duration_ns;
 	if (real)
 		facts.littles_law_ratio = result->window.littles_law_ratio;
 	else if (result->window.littles_law_ratio < 1 - QUALITY_LITTLE_MAX &&

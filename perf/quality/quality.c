@@ -140,16 +140,25 @@ static void judge_load(const struct quality_facts *facts, struct quality *qualit
 		quality_suspect(quality, QUALITY_RATE,
 		                "rate: only %.3g %% of the target rate was achieved (%s)",
 		                100 * facts->rate_achieved_ratio, remedy(items, quality));
-	if (1 - facts->littles_law_ratio > QUALITY_LITTLE_MAX)
+
+	/* After the window, a worker that has finished is idle until all others have. */
+	const double unexplained = 1 - facts->littles_law_ratio;
+	if (unexplained > facts->overrun_ratio + QUALITY_LITTLE_MAX)
 		quality_suspect(quality, QUALITY_GENERATOR,
 		                "generator: the workers lost %.0f %% of their time between "
 		                "operations, so the system may be faster than measured",
-		                100 * (1 - facts->littles_law_ratio));
+		                100 * unexplained);
+	else if (unexplained > QUALITY_LITTLE_MAX)
+		quality_suspect(quality, QUALITY_GENERATOR,
+		                "generator: the run was too short for its latency, so workers were "
+		                "idle for %.0f %% of it, while the last operations completed",
+		                100 * unexplained);
 	if (facts->littles_law_ratio - 1 > QUALITY_LITTLE_MAX)
 		quality_suspect(quality, QUALITY_GENERATOR,
 		                "generator: the run was too short for its latency, so the measured "
 		                "times add up to %.0f %% of its length",
 		                100 * facts->littles_law_ratio);
+
 	if (facts->harness_cpu_ratio > QUALITY_HARNESS_MAX)
 		quality_suspect(quality, QUALITY_HARNESS,
 		                "harness: the harness process used %.0f %% of one CPU",

@@ -137,6 +137,7 @@ struct quality_facts {
 	double harness_cpu_ratio;   /* of one CPU, what the harness itself used */
 	double rate_achieved_ratio; /* open loop: of the rate that was to be offered */
 	double littles_law_ratio;   /* closed loop: operations and pauses / workers x window */
+	double overrun_ratio;       /* the share of the run that came after its window */
 	double drift_change;        /* of the rate from beginning to end of the window */
 	double drift_t;             /* the same in its standard errors */
 	double watched_cpus;        /* the CPUs that others_cpu_ratio covers */

@@ -317,6 +317,27 @@ static void a_generator_that_is_the_bottleneck_is_named(void **state)
 	free_result(result);
 }
 
+static void a_wait_for_the_last_operations_is_not_blamed_on_the_harness(void **state)
+{
+	(void)state;
+	static const char keys[] = "engine = null\nduration = 40 ms\nwarmup_time = 0\n";
+	const struct factors factors = support_factors(keys);
+	struct run_result *result = run(keys, &plain);
+	result->duration_ns = 50 * DMONITOR_NS_PER_MS; /* a fifth is after the window */
+
+	result->window.littles_law_ratio = 0.88;
+	result->quality = (struct quality){ .reasons = "" };
+	run_quality_judge(&factors, &plain, result);
+	assert_suspect(result, "workers were idle for 12 % of it");
+	assert_null(strstr(result->quality.reasons, "may be faster"));
+
+	result->window.littles_law_ratio = 0.7;
+	result->quality = (struct quality){ .reasons = "" };
+	run_quality_judge(&factors, &plain, result);
+	assert_suspect(result, "may be faster than measured");
+	free_result(result);
+}
+
 static void a_sanitizer_is_named(void **state)
 {
 	(void)state;
@@ -360,6 +381,7 @@ int main(void)
 		cmocka_unit_test(the_start_and_end_of_a_run_of_items_are_not_drift),
 		cmocka_unit_test(a_rate_that_is_not_reached_is_named),
 		cmocka_unit_test(a_generator_that_is_the_bottleneck_is_named),
+		cmocka_unit_test(a_wait_for_the_last_operations_is_not_blamed_on_the_harness),
 		cmocka_unit_test(a_sanitizer_is_named),
 		cmocka_unit_test(of_a_run_that_failed_nothing_is_said),
 	};
