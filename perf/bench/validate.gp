@@ -1,5 +1,5 @@
 # Draws validation.png from validation.csv, which validate.py writes. Each metric has a column of two panels.
-set terminal pngcairo size 1500,900 font "sans,13" noenhanced
+set terminal pngcairo size 1500,900 font "DejaVu Sans,13" noenhanced
 set output "validation.png"
 set datafile separator comma
 
@@ -15,7 +15,7 @@ set border 3
 set tics nomirror out scale 0.6,0
 set grid lt 1 lw 1 lc rgb "#e0e0e0"
 set lmargin 11
-set multiplot layout 2,3 columnsfirst title "Simulated runs against real runs and queueing theory" font ",18"
+set multiplot layout 2,3 columnsfirst title "Simulated runs against real runs and queueing theory" font "DejaVu Sans:Bold,18"
 do for [m = 1:3] {
 	unset logscale
 	set xrange [*:*]

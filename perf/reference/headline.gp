@@ -1,36 +1,45 @@
 # The RTT chart. publish.py sets the variable machine and writes producers-consumers.dat, which has one block per
 # line of the chart, and in it the median, the minimum and the maximum for loopback and for 1, 5 and 20 ms.
-set terminal pngcairo size 1200,700 noenhanced font "DejaVu Sans,15" background rgb "white"
+set terminal pngcairo size 1200,700 noenhanced font "DejaVu Sans,13.5" background rgb "white"
 set output "producers-consumers.png"
+data = "producers-consumers.dat"
 
-ours = "#0072b2"; theirs = "#e69f00"; buffer = "#606060"
-set label "Producer/consumer throughput by round-trip time" at screen 0.02, 0.955 font ",21"
-set label "Puts and gets per second; higher is better" at screen 0.02, 0.9 font ",15"
-set label "8 producers, 8 consumers, capacity 10, 64 B items, every call confirmed. Medians; the bars span all runs." \
-	at screen 0.02, 0.06 font ",11" tc rgb "#606060"
-set label machine at screen 0.02, 0.025 font ",11" tc rgb "#606060"
+array name[3] = ["dmonitor queue", "Redis list", "dmonitor buffer in variables"]
+array ink[3] = ["#0072b2", "#e69f00", "#009e73"]
+array last[3]
+do for [i = 1:3] {
+	stats data index i - 1 every ::3 using 1 nooutput
+	last[i] = STATS_max
+}
 
-set lmargin at screen 0.11
-set rmargin at screen 0.97
-set tmargin at screen 0.85
+quiet = "#666666"
+set label sprintf("With a round trip of 20 ms, the queue is %.0f times as fast as the buffer", 1.0 * last[1] / last[3]) \
+	at screen 0.02, 0.95 font "DejaVu Sans:Bold,16.5"
+set label "Operations per second (log scale) by round-trip time; 8 producers, 8 consumers, capacity = 10" \
+	at screen 0.02, 0.895 tc rgb quiet
+set label "Each item of 64 B is two operations, a put and a get. Every call is confirmed. Median of the runs. Error bar: their range." \
+	at screen 0.02, 0.06 font ",11" tc rgb quiet
+set label "Source: ".machine at screen 0.02, 0.025 font ",11" tc rgb quiet
+set for [i = 1:3] label sprintf("%s: %.3g", name[i], last[i]) at 3.1, last[i] offset 0, real(word("0.6 -0.6 0", i)) \
+	font "DejaVu Sans:Bold,12" tc rgb ink[i]
+
+set lmargin at screen 0.1
+set rmargin at screen 0.71
+set tmargin at screen 0.84
 set bmargin at screen 0.2
-set border 3 lw 1.5 lc rgb "#404040"
-set tics nomirror out scale 0.6, 0
-set grid ytics lt 1 lw 1 lc rgb "#d8d8d8"
+set border 1 lc rgb "#999999"
+set tics nomirror out scale 0.6, 0 tc rgb "#333333"
+set grid ytics lt 1 lw 1 lc rgb "#e6e6e6"
 set logscale y
-set format y "%.0s%c"
-set ylabel "operations/s (log scale)"
+set ytics scale 0 ("10" 10, "100" 100, "1,000" 1e3, "10,000" 1e4, "100,000" 1e5, "1,000,000" 1e6)
 set xlabel "round-trip time between the workers and the server"
 set xtics ("loopback" 0, "1 ms" 1, "5 ms" 2, "20 ms" 3)
-set xrange [-0.2:3.2]
-set key top right reverse Left spacing 1.3 opaque
+set xrange [-0.15:3.1]
+unset key
 set bars 0.8
-set pointintervalbox 0.01
 
 # Redis has a wide line behind the queue's, so that both remain visible where they coincide.
-plot "producers-consumers.dat" index 1 using 0:1:2:3 with yerrorbars lc rgb theirs lw 2 ps 0 notitle, \
-	"" index 1 using 0:1 with linespoints lc rgb theirs lw 9 pt 5 ps 2.6 title "Redis list", \
-	"" index 0 using 0:1:2:3 with yerrorbars lc rgb ours lw 2 ps 0 notitle, \
-	"" index 0 using 0:1 with linespoints lc rgb ours lw 3 pt 7 ps 1.7 title "dmonitor queue", \
-	"" index 2 using 0:1:2:3 with yerrorbars lc rgb buffer lw 2 ps 0 notitle, \
-	"" index 2 using 0:1 with linespoints lc rgb buffer lw 3 dt 2 pt 9 ps 2 title "dmonitor buffer in variables"
+plot for [i = 3:1:-1] data index i - 1 using 0:1:2:3 with yerrorbars lc rgb ink[i] lw 1.5 ps 0, \
+	data index 1 using 0:1 with linespoints lc rgb ink[2] lw 7 pt 5 ps 2.2, \
+	data index 0 using 0:1 with linespoints lc rgb ink[1] lw 2.5 pt 7 ps 1.5, \
+	data index 2 using 0:1 with linespoints lc rgb ink[3] lw 2.5 pt 9 ps 1.8
