@@ -12,11 +12,11 @@ bars = if_shown("item", "Item latency: from arrival until a consumer starts. ") 
 	.if_shown("gaps", "A p99 needs 1,000 values. ") \
 	.(bar eq "" ? "" : shows("percentile") ? pooling_note : "Median of the runs.").if_shown("bars", " ".bar).if_shown("pairs", workers_note)
 if (hollows > 0) {
-	bars = join(trim(bars), " ", "Hollow marker: ".(!is_throughput ? "a lower bound (>), or no steady state (~)." \
+	bars = joined_by(trim(bars), " ", "Hollow marker: ".(!is_throughput ? "a lower bound (>), or no steady state (~)." \
 		: "the backlog was not steady".if_shown("operations", ", so only delivered items count, each as a put and a get")."."))
 }
 if (rows == 0 && diagonal ne "") {
-	bars = join(trim(bars), " ", "Dashed diagonal: the most that ".diagonal." allows.")
+	bars = joined_by(trim(bars), " ", "Dashed diagonal: the most that ".diagonal." allows.")
 }
 bars = trim(bars)
 
@@ -65,7 +65,7 @@ if (rows > 0) {
 		set for [i = 1:y_ticks:(y_ticks * 85 > right - left ? 2 : 1)] xtics add (literal(y_text[i]) y_tick[i])
 		do for [i = 1:rows] {
 			if (narrow) {
-				heading = join(row_name[i], ": ", row_value[i])
+				heading = joined_by(row_name[i], ": ", row_value[i])
 				set label 100 + i heading at screen along(left), screen below(row_at(i) - 22) left \
 					font bold_in(18, heading, 560) tc rgb ink(row_line[i])
 				set label 200 + i row_note[i] at screen along(left), screen below(row_at(i) + 21) left \
@@ -137,7 +137,7 @@ if (rows > 0) {
 		@start
 		if (paper) {
 			set print name.".words" append
-			do for [i = 1:series] { print join(end_text[i], "; ", join(full_note(i, 1), "; ", full_note(i, 2))) }
+			do for [i = 1:series] { print joined_by(end_text[i], "; ", joined_by(full_note(i, 1), "; ", full_note(i, 2))) }
 			do for [i = 1:tags] {
 				if (tag_is_bound[i] && is_shown(tag_layouts[i])) { print "Dashed level line: ".tag_text[i]."." }
 			}

@@ -6,8 +6,8 @@ load "style.gp"
 title = lines > 1 ? "Systems compared" : "One system"
 drawable(text) = hides_name(format) ? "(no font can display the name)" : text
 settings = ""
-context = join(scenario eq "" ? "" : "Scenario ".scenario, ": ", shared_settings)
-if (bare) { question = join(question, " ", context) }
+context = joined_by(scenario eq "" ? "" : "Scenario ".scenario, ": ", shared_settings)
+if (bare) { question = joined_by(question, " ", context) }
 banded = !as_text && lines > 1 && (sum [i = 1:lines] is_dmonitor[i]) > 0 && (sum [i = 1:lines] is_dmonitor[i]) < lines
 bars = "Marker: median of the runs".if_shown("p99", "; p99 pools them".(has_producers ? ", for the slower of put and get" : "")).". ".bar \
 	.(lines > 1 ? if_shown("order", " Systems are ordered by their best median in the first panel.") : "") \

@@ -37,8 +37,8 @@ p99_levels = pushed("p99_push", "1", "p99", "lw 1")
 message_levels = pushed("messages_push", "2", "median", "")
 push_marks = 'for [i = 1:(swept ? 0 : series)] "polling.dat" index 3 * (i - 1) using (1):(level(side == 1 ? p50_push[i] : messages_push[i])) \
 	with points lt i notitle'
-legend = 'for [i = 1:(side == 1 ? entries : 0)] NaN with linespoints lt i title (swept ? join("polling", ", ", series_name[i]) : series_name[i]), \
-	for [i = 1:(side == sides && swept ? series : 0)] NaN with lines lt i dt (12, 7) title (has_push(i) ? join("push", ", ", push_name[i]) : "")'
+legend = 'for [i = 1:(side == 1 ? entries : 0)] NaN with linespoints lt i title (swept ? joined_by("polling", ", ", series_name[i]) : series_name[i]), \
+	for [i = 1:(side == sides && swept ? series : 0)] NaN with lines lt i dt (12, 7) title (has_push(i) ? joined_by("push", ", ", push_name[i]) : "")'
 
 do for [format in formats] {
 	@start

@@ -186,20 +186,20 @@ line_of(text, room, i) = i == 1 ? text[1:line_end(text, room)] : line_of(text[li
 # A title of two lines breaks after a comma if it can, and otherwise near its middle.
 clause_end(text, at) = at < strlen(text) - 86 || at < 30 ? 0 : text[at:at + 1] eq ", " ? at : clause_end(text, at - 1)
 balanced(text) = clause_end(text, 86) >= strlen(text) / 2 ? clause_end(text, 86) : strlen(text) / 2 + 14
-join(first, separator, second) = first.(first eq "" || second eq "" ? "" : separator).second
+joined_by(first, separator, second) = first.(first eq "" || second eq "" ? "" : separator).second
 
 # The text of the frame. A figure for a paper keeps only the quantity and any alert; its other text goes to NAME.words.
-compose = 'frame_title = finding eq "" ? title : finding; frame_subtitle = join(question, "; ", settings)'
+compose = 'frame_title = finding eq "" ? title : finding; frame_subtitle = joined_by(question, "; ", settings)'
 has_axis_title = 0  # a chart sets this to 1 if its y axis names the quantity instead
 subtitle_room = narrow ? 58 : 120
 note_room = narrow ? 70 : 146
 measure_frame = 'frame_title = paper ? "" : drawable(frame_title); \
 	frame_question = has_axis_title ? "" : question.(paper ? simulated : ""); \
 	frame_subtitle = paper ? frame_question : frame_subtitle; \
-	frame_note = paper ? "" : join(join(trim(bars), " ", runs), " ", left_out); \
-	frame_source = paper ? "" : drawable(join("Source: ".suite, "; ", machine)); \
+	frame_note = paper ? "" : joined_by(joined_by(trim(bars), " ", runs), " ", left_out); \
+	frame_source = paper ? "" : drawable(joined_by("Source: ".suite, "; ", machine)); \
 	frame_note = line_count(frame_note." ".frame_source, note_room) > line_count(frame_note, note_room) \
-		? frame_note : join(frame_note, " ", frame_source); \
+		? frame_note : joined_by(frame_note, " ", frame_source); \
 	frame_source = strstrt(frame_note, frame_source) ? "" : frame_source; \
 	title_room = strlen(frame_title) > 86 && strlen(frame_title) < 140 ? balanced(frame_title) : 86; \
 	title_lines = line_count(frame_title, title_room); \
