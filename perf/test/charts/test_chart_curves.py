@@ -286,7 +286,7 @@ def test_a_figure_for_a_paper_is_readable_in_one_column():
 def test_a_figure_for_a_paper_has_an_axis_title_and_a_plain_legend():
     plot("pool", "--chart", "throughput", "--style", "paper")
     svg = (CHARTS / "throughput.svg").read_text("utf-8")
-    true(re.search(r"rotate\(-90\)[^>]*>\s*<text>(<tspan[^>]*>)?Operations per second", svg), "the y axis has no title")
+    true(re.search(r"rotate\(-90(\.0+)?\)[^>]*>\s*<text>(<tspan[^>]*>)?Operations per second", svg), "the y axis has no title")
     text = labels("throughput")
     same(text[-3:], ["rtt = none", "rtt = 1 ms", "diagonal: the most that the consumers' work allows"])
     true(not any("limited by" in line for line in text), text)
