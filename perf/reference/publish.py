@@ -132,10 +132,12 @@ class Publication:
             return f"{sum(row['verdict'] == 'slower' for row in rows)} of {len(rows)} trials"
 
         planted = trials("/work-10")
+        undecided = sum(row["verdict"] == "undecided" for row in planted)
         seconds = statistics.median(float(row["seconds"]) for row in planted)
         return textwrap.fill(f"In our [benchmark](docs/results.md#finding-regressions), it found a 10 % slowdown from extra "
-                             f"computation in {slower(planted)}, in a median of {seconds:.0f} seconds. It raised a false alarm "
-                             f"in {slower(trials('/same-'))} with an unchanged version.", 120, break_on_hyphens=False)
+                             f"computation in {slower(planted)}, and left {undecided} undecided. The median trial took "
+                             f"{seconds:.0f} seconds. It raised a false alarm in {slower(trials('/same-'))} with an unchanged "
+                             "version.", 120, break_on_hyphens=False)
 
     def lost_jobs(self, step: str) -> str:
         grid, note = self.harness("show", "--faults", "--format", "md", REFERENCE / step).partition("\n|")[2].split("\n\n")[:2]
