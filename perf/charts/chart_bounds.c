@@ -11,6 +11,9 @@ static const double agreement = 1.1;
 /* A resource that spends less of its time on useful work gives a bound too high to be useful. */
 static const double useful_min = 0.5;
 
+/* The resources that can have a bound. */
+enum { CANDIDATES = RESOURCE_SERVER + 1 };
+
 static double workers_of(const struct run_set_point *point, enum resource role)
 {
 	const long long counts[BUDGET_ROLES] = { point->producers, point->consumers,
@@ -44,7 +47,7 @@ static bool is_on_axis(const struct chart_against *chart, enum resource role)
 }
 
 /* Estimate the bound from the points of its line that the resource limits. Returns false if these
- * disagree, or if any point of the line exceeds the bound. */
+ * disagree. If any point of the line exceeds the bound, returns false and leaves the bound at 0. */
 static bool estimate(const struct chart_against *chart, struct chart_bound *bound)
 {
 	struct chart_range estimates = { 0 };
@@ -72,13 +75,30 @@ static bool estimate(const struct chart_against *chart, struct chart_bound *boun
 			chart_range_add(&estimates, mean / useful);
 	}
 
+	if (reached > 1.001 * estimates.high)
+		return false;
+
 	bound->first = bound->last = estimates.high;
 	if (bound->rises) {
 		bound->first *= workers_of(chart->marks[0].point, bound->resource);
 		bound->last *= workers_of(chart->marks[chart->count - 1].point, bound->resource);
 	}
-	return estimates.high > 0 && estimates.high <= agreement * estimates.low &&
-	       reached <= 1.001 * estimates.high;
+	return estimates.high > 0 && estimates.high <= agreement * estimates.low;
+}
+
+/* Whether another of a line's ${candidates} is clearly below ${bound} along the whole axis. */
+static bool has_lower(const struct chart_bound candidates[CANDIDATES],
+                      const struct chart_bound *bound)
+{
+	for (const struct chart_bound *other = candidates; other < candidates + CANDIDATES;
+	     other++) {
+		const bool is_lower = agreement * other->first < bound->first &&
+		                      agreement * other->last < bound->last;
+
+		if (other->last > 0 && is_lower)
+			return true;
+	}
+	return false;
 }
 
 /* Whether one line and one label can describe both bounds. */
@@ -117,13 +137,21 @@ size_t chart_bounds_find(const struct chart_against *chart,
 		return 0;
 
 	for (size_t line = 0; line < chart->lines; line++) {
-		for (enum resource resource = 0; resource <= RESOURCE_SERVER; resource++) {
-			struct chart_bound bound = { resource, line,
-				                     .rises = is_on_axis(chart, resource) };
+		struct chart_bound candidates[CANDIDATES];
+		bool is_constant[CANDIDATES];
 
-			if (count < CHART_BOUNDS_MAX && estimate(chart, &bound) &&
-			    !merge(bounds, count, &bound))
-				bounds[count++] = bound;
+		for (enum resource resource = 0; resource <= RESOURCE_SERVER; resource++) {
+			candidates[resource] =
+			    (struct chart_bound){ resource, line,
+				                  .rises = is_on_axis(chart, resource) };
+			is_constant[resource] = estimate(chart, &candidates[resource]);
+		}
+
+		for (size_t i = 0; i < CANDIDATES && count < CHART_BOUNDS_MAX; i++) {
+			const bool binds = is_constant[i] && !has_lower(candidates, &candidates[i]);
+
+			if (binds && !merge(bounds, count, &candidates[i]))
+				bounds[count++] = candidates[i];
 		}
 	}
 	return count;

@@ -28,6 +28,8 @@ SUITES = {
     "short": "consumers = 1, 2; consume_time = exp(10 ms); duration = 5 s; repetitions = 3",
     "far": "consume_time = 4 ms; rtt = 1 ms, 2 ms, 100 ms; duration = 3 s",
     "pairs": "producers = 1, 2, 4; consumers = @producers; produce_time = 4 ms; consume_time = 4 ms; duration = 1 s",
+    "uneven": "producers = 1, 2, 4; consumers = @producers; capacity = 4, 16; duration = 2 s; "
+              "produce_time = 5 ms; consume_time = 6 ms",
     "flat": "consumers = 1, 2, 16, 64; rtt = 1 ms; duration = 2 s",
     "named": "items = 20; [scenario b]; items = 20; producers = 2; consumers = 2",
     "long": "storage = server; items = 20; consume_time = 1 ms; consumers = 1 .. 40",
@@ -143,6 +145,16 @@ def test_roles_with_the_same_work_share_a_bound():
     plot("pairs", "--chart", "throughput")
     same(values("throughput", "bounds"), ["1"])
     true("the most that the workers' work allows" in " ".join(labels("throughput")), labels("throughput"))
+
+
+def test_only_the_slower_of_two_busy_roles_has_a_bound():
+    same({row["limited_by"] for row in runs("uneven")}, {"producers+consumers"})
+    plot("uneven", "--chart", "throughput", "--x", "capacity", "--style", "paper")
+    same([text for text in labels("throughput") if "allows" in text],
+         [f"the consumers' work allows {rate}" for rate in ("1,330", "667", "333")])
+
+    plot("uneven", "--chart", "throughput")
+    true("the most that the consumers' work allows" in " ".join(labels("throughput")), labels("throughput"))
 
 
 def test_bars_explain_their_worker_counts():
