@@ -57,6 +57,21 @@ static bool is_trend(const struct shape *shape)
 	return shape->kind == SHAPE_TREND || shape->kind == SHAPE_PROPORTIONAL;
 }
 
+static bool settles(const struct shape *shape)
+{
+	return shape->kind == SHAPE_PLATEAU || shape->kind == SHAPE_FADING;
+}
+
+/* Whether two curves differ at most in how much their runs prove. */
+static bool have_one_course(const struct shape *a, const struct shape *b)
+{
+	if (a->rises != b->rises)
+		return false;
+	if (settles(a) && settles(b))
+		return strcmp(a->turn->name, b->turn->name) == 0;
+	return is_trend(a) && is_trend(b);
+}
+
 /* Describe the first curve, and the last one that differs from it. */
 static void print_headline(const struct sweep *sweep, char text[FINDING_BYTES])
 {
@@ -74,12 +89,13 @@ static void print_headline(const struct sweep *sweep, char text[FINDING_BYTES])
 		else
 			share_overloads &= strcmp(overloads[0], overloads[1]) == 0;
 
-		/* Of curves with one trend, describe the one that allows the weakest statement. */
-		const bool same_trend =
-		    is_trend(first) && is_trend(shape) && first->rises == shape->rises;
-		if (same_trend && (shape->tentative || first->kind == SHAPE_PROPORTIONAL))
+		/* Of curves with one course, describe the one that allows the weakest statement. */
+		const bool same_course = have_one_course(first, shape);
+		const bool is_strong =
+		    first->kind == SHAPE_PROPORTIONAL || first->kind == SHAPE_PLATEAU;
+		if (same_course && (shape->tentative || is_strong))
 			first = shape;
-		else if (!same_trend && !sweep_changes_alike(first, shape))
+		else if (!same_course && !sweep_changes_alike(first, shape))
 			other = shape;
 	}
 	if (first == NULL)

@@ -162,6 +162,24 @@ def test_a_gain_that_levels_off_names_the_value():
          "only the geometric mean is level")
 
 
+def test_a_title_does_not_contrast_curves_that_stop_rising_at_one_value():
+    def title(noisy_turn):
+        def scatter(row):
+            if row["producers"] == "2" and int(row["capacity"]) > noisy_turn:
+                row["ops_per_second"] *= 1.12 if row["repetition"] % 2 else 1 / 1.12
+
+        def speed(row):
+            return min(int(row["capacity"]), noisy_turn if row["producers"] == "2" else 16) ** 0.5
+
+        place = plant("capacity = 1 .. 256 * 4\nproducers = 1, 2\nitems = 2\nclock = virtual", speed, noise=0.002, edit=scatter)
+        output("plot", "--chart", "throughput", "--format", "svg", "-o", "charts", place)
+        return re.search("^finding = '(.*)'$", Path(folder, "charts/throughput.gp").read_text("utf-8"), re.M)[1]
+
+    same(title(16), "Throughput rises until capacity = 16, with no clear change beyond")
+    true("and then levels off" in lead("new"), lead("new"))
+    true(", but rises until capacity = 4" in title(4), title(4))
+
+
 def test_a_decline_after_a_peak_is_not_called_level():
     text = lead(plant("capacity = 1 .. 256 * 4\nitems = 2\nclock = virtual", lambda row: 3 if row["capacity"] == "16" else 1))
     true("peaks at capacity = 16" in text and "with 256" in text and not claims("new", "plateau"), text)
