@@ -633,8 +633,8 @@ static int draw_all(struct drawing *drawing)
 	locale_t before = uselocale(c_locale);
 	char error[SENTENCE_BYTES];
 
-	drawing->axis = drawing->choice->x ? run_set_find_axis(&drawing->findings->results,
-	                                                       drawing->choice->x, error)
+	drawing->axis = drawing->choice->x ? chart_axis_named(&drawing->findings->results,
+	                                                      drawing->choice->x, error)
 	                                   : chart_axis_main(&drawing->findings->results);
 	if (drawing->axis == FACTOR_NONE || prepare(drawing, error, sizeof(error))) {
 		fprintf(drawing->report, "%s\n", error);

@@ -39,6 +39,22 @@ enum factor chart_axis_main(const struct run_set *results)
 	return best;
 }
 
+enum factor chart_axis_named(const struct run_set *results, const char *name,
+                             char error[RUN_SET_ERROR_BYTES])
+{
+	const enum factor axis = run_set_find_axis(results, name, error);
+	bool paired = factor_whole(axis) == FACTOR_WORKERS &&
+	              (results->all.varying & FACTOR_BIT(FACTOR_WORKERS)) != 0;
+
+	for (size_t i = 0; i < results->count; i++) {
+		const struct run_set_point *point = &results->points[i];
+
+		paired &= point->producers > 0 && point->producers == point->consumers &&
+		          point->processes <= 0;
+	}
+	return paired ? FACTOR_WORKERS : axis;
+}
+
 bool chart_axis_shows(const struct chart_page *page, const struct run_set_scope *scope)
 {
 	if (page->main == FACTOR_NONE)

@@ -10,6 +10,11 @@
  * many values as the winner. */
 enum factor chart_axis_main(const struct run_set *results);
 
+/* The axis that the user chose by ${name}, or FACTOR_NONE with an ${error}. If producers and
+ * consumers grow in pairs, either name selects the workers, because neither role acts alone. */
+enum factor chart_axis_named(const struct run_set *results, const char *name,
+                             char error[RUN_SET_ERROR_BYTES]);
+
 /* The x axis of ${page}. If that is the workers, and all scenarios vary the same role, it is that
  * role. */
 enum factor chart_axis_of(const struct chart_page *page);

@@ -5,7 +5,7 @@
 
 #include "chart_metric.h"
 
-/* Estimates of one bound may differ by this factor. If they differ more, it is not constant. */
+/* A bound is constant if its estimates are within this factor of their mean. */
 static const double agreement = 1.1;
 
 /* A resource that spends less of its time on useful work gives a bound too high to be useful. */
@@ -47,11 +47,12 @@ static bool is_on_axis(const struct chart_against *chart, enum resource role)
 }
 
 /* Estimate the bound from the points of its line that the resource limits. Returns false if these
- * disagree. If any point of the line exceeds the bound, returns false and leaves the bound at 0. */
+ * disagree, or if any point of the line exceeds them all. The bound is 0 without such points. */
 static bool estimate(const struct chart_against *chart, struct chart_bound *bound)
 {
 	struct chart_range estimates = { 0 };
-	double reached = 0;
+	double reached = 0, sum = 0;
+	size_t count = 0;
 
 	for (size_t i = 0; i < chart->count; i++) {
 		const struct run_set_point *point = chart->marks[i].point;
@@ -71,34 +72,25 @@ static bool estimate(const struct chart_against *chart, struct chart_bound *boun
 
 		reached = fmax(reached, rate);
 		if ((point->limit.resources & RESOURCE_BIT(bound->resource)) &&
-		    useful >= useful_min)
+		    useful >= useful_min) {
 			chart_range_add(&estimates, mean / useful);
+			sum += mean / useful;
+			count++;
+		}
 	}
-
-	if (reached > 1.001 * estimates.high)
+	if (count == 0)
 		return false;
 
-	bound->first = bound->last = estimates.high;
+	const double average = sum / (double)count;
+	const bool agree =
+	    estimates.high <= agreement * average && average <= agreement * estimates.low;
+
+	bound->first = bound->last = fmax(average, reached);
 	if (bound->rises) {
 		bound->first *= workers_of(chart->marks[0].point, bound->resource);
 		bound->last *= workers_of(chart->marks[chart->count - 1].point, bound->resource);
 	}
-	return estimates.high > 0 && estimates.high <= agreement * estimates.low;
-}
-
-/* Whether another of a line's ${candidates} is clearly below ${bound} along the whole axis. */
-static bool has_lower(const struct chart_bound candidates[CANDIDATES],
-                      const struct chart_bound *bound)
-{
-	for (const struct chart_bound *other = candidates; other < candidates + CANDIDATES;
-	     other++) {
-		const bool is_lower = agreement * other->first < bound->first &&
-		                      agreement * other->last < bound->last;
-
-		if (other->last > 0 && is_lower)
-			return true;
-	}
-	return false;
+	return agree && reached <= 1.001 * estimates.high;
 }
 
 /* Whether one line and one label can describe both bounds. */
@@ -108,6 +100,23 @@ static bool is_same_kind(const struct chart_bound *a, const struct chart_bound *
 	    a->resource < (enum resource)BUDGET_ROLES && b->resource < (enum resource)BUDGET_ROLES;
 
 	return a->resource == b->resource || (are_roles && a->rises == b->rises);
+}
+
+/* Whether another of a line's ${candidates} is below ${bound} along the whole axis, and too
+ * different to share a dashed line with it. */
+static bool has_lower(const struct chart_bound candidates[CANDIDATES],
+                      const struct chart_bound *bound)
+{
+	for (size_t i = 0; i < CANDIDATES; i++) {
+		const struct chart_bound *other = &candidates[i];
+		const double margin = is_same_kind(other, bound) ? agreement : 1;
+		const bool is_lower =
+		    margin * other->first < bound->first && margin * other->last < bound->last;
+
+		if (other->last > 0 && is_lower)
+			return true;
+	}
+	return false;
 }
 
 /* Let an earlier bound stand for ${bound}, if they are nearly the same. */

@@ -59,6 +59,14 @@ def plot(suite, *options):
     return succeed("plot", "--format", "svg", "-o", CHARTS, *options, results(suite))
 
 
+def plot_rows(rows, *options):
+    with open(f"{folder}/edited.csv", "w", newline="") as file:
+        writer = csv.DictWriter(file, rows[0])
+        writer.writeheader()
+        writer.writerows(rows)
+    succeed("plot", "--format", "svg", "--chart", "throughput", "-o", CHARTS, *options, f"{folder}/edited.csv")
+
+
 def labels(chart):
     """Check that the chart is legible, and return its texts from top to bottom."""
     svg = (CHARTS / f"{chart}.svg").read_text("utf-8")
@@ -157,6 +165,28 @@ def test_only_the_slower_of_two_busy_roles_has_a_bound():
     true("the most that the consumers' work allows" in " ".join(labels("throughput")), labels("throughput"))
 
 
+def test_monitors_that_wait_for_a_saturated_server_have_no_bound():
+    succeed("plot", "--format", "svg", "--chart", "throughput", "-o", CHARTS, ROOT / "results/reference/virtual-saturation")
+    same([text.split(" allows ")[0] for text in labels("throughput") if re.search(r"allows \d", text)], ["the server"] * 2)
+
+
+def test_noise_in_one_point_does_not_move_a_bound_to_the_faster_role():
+    rows = runs("uneven")
+    for row in rows:
+        row["consumer_work_ratio"] = float(row["consumer_work_ratio"]) * (0.94 if row["capacity"] == "4" else 1.06)
+    plot_rows(rows, "--x", "capacity")
+    same(len(values("throughput", "bound_last")), 3)
+    for bound, pairs in zip(values("throughput", "bound_last"), (1, 2, 4)):
+        near(bound, pairs * 2 / 0.006)
+
+
+def test_a_role_that_is_tied_to_the_other_is_not_an_axis_of_its_own():
+    for role in "producers", "consumers":
+        plot("pairs", "--chart", "throughput", "--x", role)
+        text = labels("throughput")
+        true("producer/consumer pairs" in text[0] and "producers x consumers [log scale]" in text, text)
+
+
 def test_bars_explain_their_worker_counts():
     plot("named", "--chart", "throughput")
     text = labels("throughput")
@@ -167,11 +197,7 @@ def test_a_stalled_run_does_not_raise_a_bound():
     rows = [row | {"run_id": f"{row['run_id']}-{i}", "repetition": i + 1,
                    **{name: float(row[name]) * share for name in ("ops_per_second", "consumer_work_ratio")}}
             for i, share in enumerate((1, 1, 0.6)) for row in runs("wide")]
-    with open(f"{folder}/stalled.csv", "w", newline="") as file:
-        writer = csv.DictWriter(file, rows[0])
-        writer.writeheader()
-        writer.writerows(rows)
-    succeed("plot", "--format", "svg", "--chart", "throughput", "-o", CHARTS, f"{folder}/stalled.csv")
+    plot_rows(rows)
     near(values("throughput", "bound_first")[0], 2 / 0.05)
 
 
