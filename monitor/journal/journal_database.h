@@ -9,8 +9,8 @@
 #include "monitor/core/core.h"
 #include "monitor/base/sentence.h"
 
-/* Added to the format version while commits may be in the -log file, so that older releases, which
- * would ignore that file, refuse the journal. */
+/* Added to the format version while commits may be in the -log file, so that the loss of that file
+ * is detected. */
 enum { FORMAT_WITH_LOG = 100 };
 
 /* How long a statement waits for another process. */

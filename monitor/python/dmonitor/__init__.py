@@ -46,7 +46,7 @@ from .rwlock import ReadWriteLock
 from .semaphores import BoundedSemaphore, Semaphore
 from .work_queue import Reservation, WorkQueue
 
-__version__ = "0.7.0"
+__version__ = "0.8.0"
 
 __all__ = [
     "AlreadyInside",
