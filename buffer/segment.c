@@ -15,6 +15,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "monitor/base/fnv.h"
 #include "server_liveness.h"
 
 #define SEGMENT_FOLDER "/dev/shm"
@@ -23,21 +24,10 @@
 /* On average, segment_clean_if_due() inspects at most this many of the server's segments. */
 enum { SEGMENTS_PER_CALL = 16 };
 
-/* FNV-1a, with the end of ${text} as one of its bytes. */
-static uint64_t hash(uint64_t so_far, const char *text)
-{
-	do
-		so_far = (so_far ^ (unsigned char)*text) * UINT64_C(0x100000001b3);
-	while (*text++ != '\0');
-	return so_far;
-}
-
 void segment_name(const char *server_id, const char *buffer_name, char name[SEGMENT_NAME_BYTES])
 {
-	const uint64_t basis = UINT64_C(0xcbf29ce484222325);
-
 	snprintf(name, SEGMENT_NAME_BYTES, "/" SEGMENT_PREFIX "%016" PRIx64,
-	         hash(hash(basis, server_id), buffer_name));
+	         digest_text(digest_text(DIGEST_START, server_id), buffer_name));
 }
 
 int segment_identify(struct segment_identity *identity, const char *server_id,

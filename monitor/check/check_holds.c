@@ -3,13 +3,14 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
+
+#include "monitor/base/fnv.h"
 
 void signals_add(struct signals *signals, bool all, const char *condition)
 {
-	uint64_t digest = UINT64_C(14695981039346656037) + all;
+	const uint64_t digest = digest_bytes(DIGEST_START + all, condition, strlen(condition));
 
-	for (; *condition != '\0'; condition++)
-		digest = (digest ^ (unsigned char)*condition) * UINT64_C(1099511628211);
 	signals->count++;
 	signals->sum += digest * digest + digest;
 }

@@ -1,7 +1,9 @@
 /* server_state.c: the file by which tokens rise over every restart. */
 #include "server_state.h"
 #include "monitor/base/files.h"
+#include "monitor/base/fnv.h"
 
+#include <endian.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -34,11 +36,9 @@ struct server_state {
 /* FNV-1a, over the number that counts. */
 static uint64_t sum_of(uint64_t reserved)
 {
-	uint64_t sum = UINT64_C(14695981039346656037);
+	const uint64_t bytes = htole64(reserved);
 
-	for (int shift = 0; shift < 64; shift += 8)
-		sum = (sum ^ ((reserved >> shift) & 0xff)) * UINT64_C(1099511628211);
-	return sum;
+	return digest_bytes(DIGEST_START, &bytes, sizeof(bytes));
 }
 
 static void write_line(uint64_t reserved, char *line)
