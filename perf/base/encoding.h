@@ -1,20 +1,27 @@
-/* encoding.h: converts text to UTF-8. This is needed because Notepad and Windows PowerShell write
- * UTF-16, or UTF-8 with a byte order mark. */
+/* encoding.h: text is UTF-8, unless it begins with the byte order mark of UTF-16 or UTF-32, as the
+ * files of Notepad and Windows PowerShell may. */
 #ifndef PERF_ENCODING_H
 #define PERF_ENCODING_H
 
+#include <stdbool.h>
 #include <stddef.h>
 
+#define ENCODING_NUL_ADVICE                                                                        \
+	"a NUL byte; if the file is UTF-16 without a byte order mark, save it as UTF-8"
+
+/* Whether ${bytes} begin with the byte order mark of UTF-16 or UTF-32. */
+bool encoding_is_foreign(const char *bytes, size_t length);
+
 /**
- * encoding_to_utf8(bytes, length, text, text_bytes):
- * Convert ${bytes} to a NUL-terminated *${text} of *${text_bytes}, without a byte order mark.
- * UTF-16 and UTF-32 are detected by that mark, and UTF-16 also by its zero bytes. Other text is
- * copied unchanged, except that the unit µs of a legacy code page is converted.
+ * encoding_to_utf8(text, length):
+ * Convert the allocated, NUL-terminated *${text} of *${length} bytes as its byte order mark
+ * requires, and remove the mark. Text without a mark stays unchanged, even if it is not valid
+ * UTF-8.
  *
- * Owns     on 0 the caller frees *${text}.
- * Errors   EILSEQ  UTF-16 or UTF-32 that is broken, or that this system cannot convert
+ * Owns     *${text} may be freed and replaced. The caller frees it, also after an error.
+ * Errors   EILSEQ  invalid UTF-16 or UTF-32, or this system cannot convert it
  *          ENOMEM
  */
-int encoding_to_utf8(const char *bytes, size_t length, char **text, size_t *text_bytes);
+int encoding_to_utf8(char **text, size_t *length);
 
 #endif

@@ -20,7 +20,7 @@ static int read_scenario(const char *folder, const char *name, struct ini **ini,
 	if (failure != 0)
 		sentence(error, SCENARIO_DIFF_BYTES, "%s: %s", path,
 		         failure == EPROTO ? "the file is empty" : strerror(failure));
-	else if (ini_parse(text, strlen(text), ini, &wrong) != 0)
+	else if (ini_parse_stored(text, strlen(text), ini, &wrong) != 0)
 		failure = sentence(error, SCENARIO_DIFF_BYTES, "%s:%zu: %s", path, wrong.line,
 		                   wrong.text);
 	free(text);
@@ -86,7 +86,7 @@ int scenario_diff_find(const struct scenario_diff *diff, char difference[SCENARI
 	*difference = '\0';
 	int failure = read_scenario(diff->folder, diff->name, &second, error);
 	if (failure == 0) {
-		failure = ini_parse(diff->text, strlen(diff->text), &first, &wrong);
+		failure = ini_parse_stored(diff->text, strlen(diff->text), &first, &wrong);
 		if (failure != 0)
 			sentence(error, SCENARIO_DIFF_BYTES, "%s", wrong.text);
 	}

@@ -4,8 +4,10 @@
 #include <strings.h>
 
 #include "monitor/base/sentence.h"
+#include "monitor/base/utf8.h"
 #include "trace_cell.h"
 #include "trace_guess.h"
+#include "trace_json.h"
 #include "trace_table.h"
 #include "trace_text.h"
 
@@ -16,25 +18,29 @@ struct sample {
 	struct trace_sample fields[TRACE_SAMPLES_MAX];
 };
 
-/* NOLINTNEXTLINE(misc-no-recursion): trace_line_json() limits the depth. */
-static void add_members(struct sample *sample, const cJSON *object, const char *prefix)
+/* List the strings, numbers and nulls of all objects, each with its first value. */
+static bool add_member(void *context, const struct trace_member *member)
 {
-	char path[TRACE_CELL_BYTES];
-	for (const cJSON *item = cJSON_IsObject(object) ? object->child : NULL; item != NULL;
-	     item = item->next) {
-		sentence(path, sizeof(path), "%s%s%s", prefix, *prefix ? "." : "", item->string);
-		add_members(sample, item, path);
-		size_t i = 0;
-		while (i < sample->count && strcmp(sample->fields[i].name, path) != 0)
-			i++;
-		if (i == TRACE_SAMPLES_MAX || (item->valuestring == NULL && !cJSON_IsNull(item)))
-			continue;
-		if (i == sample->count)
-			memcpy(sample->fields[sample->count++].name, path, sizeof(path));
-		if (*sample->fields[i].value == '\0' && item->valuestring != NULL)
-			sentence(sample->fields[i].value, TRACE_CELL_BYTES, "%s",
-			         item->valuestring);
+	struct sample *sample = context;
+	if (strchr("{[tf", *member->value.text) != NULL)
+		return true;
+
+	size_t i = 0;
+	while (i < sample->count && strcmp(sample->fields[i].name, member->path) != 0)
+		i++;
+	if (i == TRACE_SAMPLES_MAX)
+		return false;
+	struct trace_sample *field = &sample->fields[i];
+	if (i == sample->count) {
+		sentence(field->name, TRACE_CELL_BYTES, "%s", member->path);
+		sample->count++;
 	}
+	if (*field->value == '\0' && !starts(member->value.text, "null")) {
+		char decoded[TRACE_CELL_BYTES];
+		const struct trace_field text = trace_json_text(member->value, decoded);
+		sentence(field->value, TRACE_CELL_BYTES, "%.*s", (int)text.length, text.text);
+	}
+	return false;
 }
 
 /* The last of the comments that begin a table if it names the columns, as NumPy does; or NULL. */
@@ -61,9 +67,7 @@ static void take_sample(struct sample *sample, const char *text)
 	struct trace_line line;
 	const char *row = trace_layout_guess(text, false, TRACE_LIKELIEST, &layout);
 	for (size_t i = 0; layout.json && i < TRACE_TITLE_LINES_MAX; i++) {
-		cJSON *object = trace_line_json(&line, text + strspn(text, "\r\n"), NULL, 0);
-		add_members(sample, object, "");
-		cJSON_Delete(object);
+		trace_json_visit(&line, text + strspn(text, "\r\n"), add_member, sample);
 		text = line.end;
 	}
 	if (layout.json || *row == '\0' || (*text != '{' && csv_text_other_format(text) != NULL))
@@ -109,8 +113,8 @@ static void print_missing_work(const struct trace_guess *guess, char *advice, si
 		                guess->with_wait);
 	if (guess->without_unit != NULL)
 		sentence_append(advice, room,
-		                "If \"%s\" is the work, look up its unit, and append * 1 s, * 1 "
-		                "ms, * 1 us or * 1 ns.\n",
+		                "If \"%s\" is the work, look up its unit, and append " UNIT_CHOICES
+		                ".\n",
 		                guess->without_unit);
 }
 
@@ -131,7 +135,7 @@ static void print_guess(const struct trace_guess *guess, bool has_work, char *ad
 	if (*guess->time == '\0')
 		sentence_append(advice, room,
 		                "No column is clearly the arrival; set trace_time yourself. A "
-		                "number needs its unit, as in COLUMN * 1 s.\n");
+		                "number needs its unit: " UNIT_CHOICES ".\n");
 	if (*guess->work == '\0' && !has_work)
 		print_missing_work(guess, advice, room);
 	if (guess->may_be_end)
@@ -149,7 +153,12 @@ void trace_file_advise(const struct trace_request *request, char *advice, size_t
 	struct sample *sample = calloc(1, sizeof(*sample));
 	if (sample == NULL)
 		return;
-	take_sample(sample, request->text.bytes);
+	const struct csv_text *text = &request->text;
+	take_sample(sample, text->bytes);
+	if (sample->count > 0 && utf8_valid_bytes(text->bytes, text->length) < text->length)
+		sentence_append(advice, room,
+		                "The log has bytes that are not UTF-8 text. If it is Latin-1, or "
+		                "UTF-16 without a byte order mark, save it as UTF-8.\n");
 	for (size_t i = 0; i < sample->count; i++) {
 		struct trace_sample *field = &sample->fields[i];
 		char line[100];

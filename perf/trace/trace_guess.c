@@ -55,7 +55,8 @@ static const struct {
 	      { "us", " us \xc2\xb5s usec micros microseconds " },
 	      { "ns", " ns nsec nano nanos nanoseconds " },
 	      { "min", " mins minutes " },
-	      { "h", " hours " } };
+	      { "h", " hours " },
+	      { "d", " days " } };
 
 enum form { FORM_OTHER, FORM_DATE, FORM_INSTANT, FORM_LENGTH, FORM_WITHOUT_UNIT, FORMS };
 

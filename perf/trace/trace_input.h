@@ -6,8 +6,8 @@
 
 #include "perf/base/csv_text.h"
 
-/* Read ${file}, replacing NUL bytes with "?". Returns an error message, or NULL on success, in
- * which case the caller frees ${text}->bytes. */
+/* Read ${file}, replacing each NUL with a byte that is invalid in UTF-8. Returns an error message,
+ * or NULL on success, in which case the caller frees ${text}->bytes. */
 const char *trace_input_read(FILE *file, struct csv_text *text);
 
 #endif

@@ -26,7 +26,7 @@ struct trace_layout {
 
 enum trace_reading {
 	TRACE_LIKELIEST,
-	TRACE_ALTERNATIVE, /* the other reading of ambiguous commas */
+	TRACE_ALTERNATIVE, /* ambiguous commas are separators instead of decimal commas */
 	TRACE_MOST_VALUES, /* the separator with the most values, even if another gives a table */
 	TRACE_READINGS
 };

@@ -1,13 +1,9 @@
-/* trace_line.c: splits one row of a log, delimited text or JSON, into fields. */
+/* trace_line.c: splits one row of delimited text into fields. */
 #include "trace_line.h"
 
-#include <ctype.h>
 #include <string.h>
 
-enum { JSON_DEPTH_MAX = 100 };
-
 static struct trace_field fields[TRACE_FIELDS_MAX];
-static char json[3 * TRACE_JSON_BYTES_MAX + 1];
 
 /* Find the quote or bracket that closes the field at ${at}, or return NULL. A quote in mid-field
  * normally counts as text. Once the row has crossed a line end (${line}->joined), such a quote
@@ -153,105 +149,5 @@ struct trace_neighbours trace_line_neighbours(const struct trace_line *line, siz
 		found.before++;
 	for (size_t i = index + 1; i < line->count && consists_of(&line->fields[i], value); i++)
 		found.after += !continues_list(line, i) && !consists_of(&line->fields[i], ":");
-	return found;
-}
-
-/* The length of the string, number or other character at ${text}. */
-static size_t token_bytes(const char *text)
-{
-	const char *at = text + 1;
-	if (*text != '"')
-		return isdigit((unsigned char)*text) || *text == '-'
-		           ? strspn(text, "0123456789-+.eE")
-		           : 1;
-	while (*(at += strcspn(at, "\"\\\r\n")) == '\\')
-		at += at[1] == '"' || at[1] == '\\' ? 2 : 1;
-	return (size_t)(at - text) + (*at == '"');
-}
-
-static bool is_unused(const char *key, size_t length, const char *const *paths, size_t count)
-{
-	for (size_t i = 0; i < count; i++) {
-		if (length == 0 || (strchr(paths[i], *key) != NULL &&
-		                    memmem(paths[i], strlen(paths[i]), key, length) != NULL))
-			return false;
-	}
-	return count > 0 && memchr(key, '\\', length) == NULL;
-}
-
-/* Copy the JSON object at ${text} to json[] for cJSON to parse. Put numbers in quotes, because
- * cJSON's doubles would round nanosecond timestamps. For speed, drop members that ${paths} does not
- * need. Stop at the closing brace, as another object may follow on the same line. */
-static const char *prepare(struct trace_line *line, const char *text, const char *const *paths,
-                           size_t count)
-{
-	char *to = json;
-	int depth = 0, unused_depth = 0;
-	for (const char *at = text;
-	     *at != '\0' && *at != '\n' && *at != '\r' && (at == text || depth > 0);
-	     at = line->end) {
-		const size_t length = token_bytes(at);
-		const size_t number = isdigit((unsigned char)*at) || *at == '-';
-		if ((line->end = at + length) - text > TRACE_JSON_BYTES_MAX)
-			return "the JSON line is longer than 1 MiB; select its fields with jq -c";
-		if ((depth += (*at == '{' || *at == '[') - (*at == '}' || *at == ']')) >
-		    JSON_DEPTH_MAX)
-			return "the JSON is nested more than 100 levels deep";
-		if (unused_depth == 0 && *at == '"' && *line->end == ':' &&
-		    is_unused(at + 1, length - 2, paths, count))
-			unused_depth = depth;
-		if (unused_depth > 0 && depth < unused_depth) {
-			to -= to[-1] == ',';
-			unused_depth = 0;
-		}
-		if (unused_depth == 0 && *at != ' ' && *at != '\t')
-			to = mempcpy(mempcpy(mempcpy(to, "\"", number), at, length), "\"", number);
-		else if (*at == ',' && depth == unused_depth)
-			unused_depth = 0;
-	}
-	*to = '\0';
-	return NULL;
-}
-
-cJSON *trace_line_json(struct trace_line *line, const char *text, const char *const *paths,
-                       size_t count)
-{
-	text += strspn(text, " \t");
-	line->fields = fields;
-	line->defect = prepare(line, text, paths, count);
-	cJSON *object = line->defect == NULL && *text == '{' ? cJSON_Parse(json) : NULL;
-	if (object == NULL)
-		line->end = text + strcspn(text, "\r\n");
-	if (object == NULL && line->defect == NULL)
-		line->defect = "the line is not a JSON object; write one object per line, as jq -c "
-		               ". does, or jq -c '.[]' for an array";
-	return object;
-}
-
-static const char *text_of(const cJSON *item)
-{
-	if (cJSON_IsString(item))
-		return item->valuestring;
-	if (cJSON_IsBool(item))
-		return cJSON_IsTrue(item) ? "true" : "false";
-	if (cJSON_IsNull(item))
-		return "null";
-	return cJSON_IsArray(item) ? "[...]" : "{...}";
-}
-
-/* NOLINTNEXTLINE(misc-no-recursion): JSON_DEPTH_MAX is the limit. */
-const char *trace_line_member(const cJSON *object, const char *path)
-{
-	const char *found = NULL;
-	for (const cJSON *item = object->child; item != NULL && item->string != NULL;
-	     item = item->next) {
-		const size_t length = strlen(item->string);
-		if (strncmp(path, item->string, length) != 0)
-			continue;
-		if (path[length] == '\0')
-			return text_of(item);
-		if (path[length] == '.' && found == NULL)
-			found = trace_line_member(item, path + length + 1);
-	}
 	return found;
 }

@@ -1,11 +1,11 @@
-/* trace_line.h: the fields of one row of a log, which is separated text or a JSON object. */
+/* trace_line.h: the fields of one row of a log. */
 #ifndef PERF_TRACE_LINE_H
 #define PERF_TRACE_LINE_H
 
-#include <cjson/cJSON.h>
 #include <stdbool.h>
+#include <stddef.h>
 
-enum { TRACE_CELL_BYTES = 256, TRACE_FIELDS_MAX = 1 << 16, TRACE_JSON_BYTES_MAX = 1 << 20 };
+enum { TRACE_CELL_BYTES = 256, TRACE_FIELDS_MAX = 1 << 16 };
 
 enum trace_quoting {
 	TRACE_ONE_LINE,   /* CSV quoting, within one line */
@@ -42,13 +42,5 @@ struct trace_neighbours {
 };
 
 struct trace_neighbours trace_line_neighbours(const struct trace_line *line, size_t index);
-
-/* Parse one JSON object, with its numbers as strings; the caller deletes it. Members outside
- * ${paths} may be omitted. On failure, returns NULL and sets ${line}->defect. */
-cJSON *trace_line_json(struct trace_line *line, const char *text, const char *const *paths,
-                       size_t count);
-
-/* The value at a key or a path such as http.ms, as text; NULL if it is absent. */
-const char *trace_line_member(const cJSON *object, const char *path);
 
 #endif

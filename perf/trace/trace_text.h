@@ -7,6 +7,9 @@
 #include <string.h>
 
 #define FIELDS "#Fields:"
+#define UNIT_CHOICES                                                                               \
+	"* 1 ns, * 1 us, * 1 ms, * 1 s, * 1 min or * 1 h, or * 1 d for a spreadsheet's dates and " \
+	"durations, which count days"
 
 /* The length of ${prefix} if ${text} starts with it; otherwise 0. */
 static inline size_t starts(const char *text, const char *prefix)

@@ -337,7 +337,9 @@ int suite_parse_from(const struct suite_sources *sources, const char *file, cons
 	result->terms = sources->terms;
 	struct ini *ini = NULL;
 	struct ini_error wrong;
-	int failure = ini_parse(text, length, &ini, &wrong);
+	const bool is_stored =
+	    sources->terms.stored || strcmp(basename(file), SUITE_RESOLVED_NAME) == 0;
+	int failure = (is_stored ? ini_parse_stored : ini_parse)(text, length, &ini, &wrong);
 	if (failure == EINVAL)
 		suite_complain(&reader, (struct place){ .line = wrong.line }, "%s", wrong.text);
 	else if (failure != 0)
