@@ -95,7 +95,7 @@ static struct stage stage_of(const struct meter *meter, enum workload_role role,
 		stage.batch = (double)run_result_items(meter->result, operation) / (double)calls;
 	if (demand_burns_cpu(factors))
 		stage.mean_ns = fmax(stage.mean_ns, elapsed_mean_ns(&stage));
-	if ((stage.mean_ns == 0 && role != ROLE_CONSUMER) || meter->input->incomplete)
+	if (stage.mean_ns == 0 && role != ROLE_CONSUMER)
 		stage.sums = (struct work_sums){ measured->completed,
 			                         .length_ns = measured->completed * stage.mean_ns };
 	return stage;

@@ -84,6 +84,24 @@ int gathering_explain(char *error, int failure, const char *what, const dmonitor
 	return failure;
 }
 
+int gathering_check_release(const struct gathering_place *place, const char *own, const char *peer,
+                            char *error)
+{
+	const int order = strverscmp(place->peer_release, DMONITOR_VERSION);
+
+	if (order == 0)
+		return 0;
+	if (order < 0)
+		snprintf(error, GATHERING_ERROR_BYTES,
+		         "the %s is of an older release than the %s: upgrade the %s to %s", peer,
+		         own, peer, DMONITOR_VERSION);
+	else
+		snprintf(error, GATHERING_ERROR_BYTES,
+		         "the %s is of an older release than the %s: upgrade the %s to %s", own,
+		         peer, own, place->peer_release);
+	return EPROTO;
+}
+
 int gathering_connect(const char *endpoint, const char *label, dmonitor_session **session,
                       char *error)
 {
@@ -105,15 +123,16 @@ int gathering_open(dmonitor_session *session, const char *instance, const char *
 	return dmonitor_open(session, name, flags, monitor);
 }
 
-/* The instance in a line of its own, then numbers and the buffer's name, then the task. Later
- * additions follow the terminating NUL, where released workers do not look. */
+/* The instance in a line of its own, then numbers and the buffer's name, then the task. After a
+ * NUL come more numbers and the release. Keep this layout: a worker of another release must get as
+ * far as its slot, so that the coordinator can report which side to upgrade. */
 int gathering_write_plan(dmonitor *gathering, const struct gathering_plan *plan)
 {
 	char *text;
-	const int length =
-	    asprintf(&text, "%s\n%zu %zu %zu %zu %d %s\n%s%c%zu %zu %d", plan->instance,
-	             plan->producers, plan->consumers, plan->capacity, plan->item_bytes, plan->more,
-	             plan->buffer, plan->task, '\0', plan->lockers, plan->buffers, plan->queue);
+	const int length = asprintf(
+	    &text, "%s\n%zu %zu %zu %zu %d %s\n%s%c%zu %zu %d " DMONITOR_VERSION, plan->instance,
+	    plan->producers, plan->consumers, plan->capacity, plan->item_bytes, plan->more,
+	    plan->buffer, plan->task, '\0', plan->lockers, plan->buffers, plan->queue);
 	int error;
 
 	if (length < 0)
@@ -147,10 +166,9 @@ static int parse_plan(char *text, struct gathering_plan *plan)
 
 int gathering_read_plan(dmonitor *gathering, struct gathering_found *found)
 {
-	struct gathering_plan plan = { .endpoint = NULL };
+	struct gathering_found read = { .text = NULL };
 	const void *value;
 	size_t size_bytes, length;
-	char *text;
 	int queue = 0;
 	int error = dmonitor_get(gathering, GATHERING_PLAN, &value, &size_bytes);
 
@@ -159,16 +177,17 @@ int gathering_read_plan(dmonitor *gathering, struct gathering_found *found)
 	if (size_bytes == 0 || ((const char *)value)[size_bytes - 1] != '\0')
 		return EPROTO;
 	length = strlen(value);
-	if (length + 1 < size_bytes && sscanf((const char *)value + length + 1, "%zu %zu %d",
-	                                      &plan.lockers, &plan.buffers, &queue) < 2)
+	if (length + 1 < size_bytes &&
+	    sscanf((const char *)value + length + 1, "%zu %zu %d %31[0-9.]", &read.plan.lockers,
+	           &read.plan.buffers, &queue, read.release) < 2)
 		return EPROTO;
-	plan.queue = queue != 0;
-	if ((text = strdup(value)) == NULL)
+	read.plan.queue = queue != 0;
+	if ((read.text = strdup(value)) == NULL)
 		return ENOMEM;
-	if ((error = parse_plan(text, &plan)) != 0) {
-		free(text);
+	if ((error = parse_plan(read.text, &read.plan)) != 0) {
+		free(read.text);
 		return error;
 	}
-	*found = (struct gathering_found){ .plan = plan, .text = text };
+	*found = read;
 	return 0;
 }

@@ -84,14 +84,19 @@ static int look(struct gathering_place *place, const struct gathering_plan *plan
 }
 
 /* Inside the gathering: take the place that was found. */
-static int take(struct gathering_place *place, const struct gathering_plan *plan)
+static int take(struct gathering_place *place, const struct gathering_found *found)
 {
+	const struct gathering_plan *plan = &found->plan;
+	char description[GATHERING_WHO_BYTES + sizeof(DMONITOR_VERSION)];
 	char variable[GATHERING_VARIABLE_BYTES], condition[GATHERING_VARIABLE_BYTES];
 	char host[HOST_NAME_MAX + 1] = "";
 	int error;
 
 	gethostname(host, sizeof(host));
 	snprintf(place->who, sizeof(place->who), "pid %ld on %s", (long)getpid(), host);
+	const int size =
+	    snprintf(description, sizeof(description), "%s%c" DMONITOR_VERSION, place->who, '\0');
+	memcpy(place->peer_release, found->release, sizeof(place->peer_release));
 	snprintf(place->instance, sizeof(place->instance), "%s", plan->instance);
 	gathering_place_variable(place->index, variable);
 	gathering_joined_condition(place->index, condition);
@@ -102,7 +107,7 @@ static int take(struct gathering_place *place, const struct gathering_plan *plan
 	if (error == 0)
 		error = dmonitor_enter(place->worker);
 	if (error == 0)
-		error = dmonitor_set(place->gathering, variable, place->who, strlen(place->who));
+		error = dmonitor_set(place->gathering, variable, description, (size_t)size);
 	if (error == 0)
 		error = dmonitor_signal(place->gathering, condition);
 	place->turns = (struct turns){ .monitor = place->worker, .side = 'w' };
@@ -123,7 +128,7 @@ static int find_place(struct gathering_place *place, enum gathering_role role,
 		if (error != 0 && error != ENOENT)
 			return error;
 		if (chance == TAKEN)
-			return take(place, &found->plan);
+			return take(place, found);
 		if (chance == NONE && !found->plan.more)
 			return EUSERS;
 		free(found->text);
@@ -229,10 +234,9 @@ int gathering_await_go(struct gathering_place *place, const char *word, char *er
 
 void gathering_fail(struct gathering_place *place, const char *why)
 {
-	char bytes[sizeof(GATHERING_UNSUPPORTED) + GATHERING_ERROR_BYTES + 2];
-	const int size = snprintf(bytes, sizeof(bytes), "%s%.*s%c%c",
-	                          place->unsupported ? GATHERING_UNSUPPORTED : "",
-	                          GATHERING_ERROR_BYTES, why, '\0', (int)place->unsupported);
+	char bytes[GATHERING_ERROR_BYTES + 3];
+	const int size = snprintf(bytes, sizeof(bytes), "%.*s%c%c", GATHERING_ERROR_BYTES, why,
+	                          '\0', (int)place->unsupported);
 	const struct turn failed = { .word = "failed", .bytes = bytes, .size_bytes = (size_t)size };
 
 	if (turns_end(&place->turns, &failed) == 0)

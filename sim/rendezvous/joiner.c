@@ -71,7 +71,10 @@ static int work(struct joiner *joiner, struct worker *self)
 	/* From here on the watcher watches. */
 	worker_ready(self);
 	found.plan.endpoint = plan->endpoint;
-	if ((error = plan->work(place, &found.plan, board->why[WORKER])) != 0) {
+	error = gathering_check_release(place, "worker", "coordinator", board->why[WORKER]);
+	if (error == 0)
+		error = plan->work(place, &found.plan, board->why[WORKER]);
+	if (error != 0) {
 		gathering_fail(place, board->why[WORKER]);
 	} else {
 		__atomic_store_n(&board->over, true, __ATOMIC_RELEASE);

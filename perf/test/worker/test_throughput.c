@@ -14,9 +14,9 @@
 static struct run_result result;
 
 /* Measure 10 s in which the consumers report ${jobs} jobs of 1 s. */
-static void measure(const char *scenario, double jobs, bool incomplete)
+static void measure(const char *scenario, double jobs)
 {
-	struct throughput_input input = { .incomplete = incomplete, .last_call_ns = 10000000000 };
+	struct throughput_input input = { .last_call_ns = 10000000000 };
 	struct factors factors;
 	char error[SUITE_ERROR_BYTES];
 	assert_int_equal(suite_factors(scenario, &factors, error), 0);
@@ -34,29 +34,20 @@ static void a_rate_that_violates_the_law_is_omitted(void **state)
 		                          "[scenario a]\nconsume_time = 1 s\nduration = 10 s\n" };
 	(void)state;
 	for (size_t i = 0; i < 2; i++) {
-		measure(scenarios[i], 10, false);
+		measure(scenarios[i], 10);
 		assert_true(result.rates.operations_per_s == 2 && result.quality.codes == 0);
-		measure(scenarios[i], 11, false);
+		measure(scenarios[i], 11);
 		assert_true(isnan(result.rates.operations_per_s) &&
 		            isnan(result.rates.items_per_s));
 		assert_int_equal(result.quality.codes, QUALITY_BIT(QUALITY_UTILISATION));
 	}
 }
 
-static void older_remote_workers_need_a_long_window(void **state)
-{
-	(void)state;
-	measure("[scenario a]\nconsume_time = 1 s\nduration = 10 s\n", 10, true);
-	assert_int_equal(result.duration_needed_ns, 20000000000);
-	measure("[scenario a]\nconsume_time = 500 ms\nduration = 10 s\n", 21, true);
-	assert_true(result.rates.items_per_s == 2);
-}
-
 /* Jobs of 10 ms that took 1 s each: the window holds 10 cycles instead of 1,000. */
 static void cycles_on_a_cpu_have_their_elapsed_length(void **state)
 {
 	(void)state;
-	measure("[scenario a]\nconsume_time = 10 ms\nwork = cpu\nduration = 10 s\n", 5, false);
+	measure("[scenario a]\nconsume_time = 10 ms\nwork = cpu\nduration = 10 s\n", 5);
 	assert_int_equal(result.quality.codes, QUALITY_BIT(QUALITY_FEW_CYCLES));
 	assert_int_equal(result.duration_needed_ns, 20000000000);
 }
@@ -72,7 +63,6 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_rate_that_violates_the_law_is_omitted),
-		cmocka_unit_test(older_remote_workers_need_a_long_window),
 		cmocka_unit_test(cycles_on_a_cpu_have_their_elapsed_length),
 		cmocka_unit_test(interrupted_work_continues_at_its_mean_speed),
 	};

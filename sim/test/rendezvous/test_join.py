@@ -1,13 +1,16 @@
 """Tests of the demo with workers that join: processes that share nothing but the server's address."""
 import contextlib
 import os
+import re
 import signal
+import subprocess
 import sys
 
 sys.dont_write_bytecode = True
 
 from joining import WAITING_JOBS, Program, Server, no_program_left, until
-from runner import main, process_state
+from relay import Relay
+from runner import BUILD, main, process_state
 
 QUICKLY = ("--produce-time", "0", "--consume-time", "0")
 SLOWLY = ("--produce-time", "20 ms", "--items", "100000")
@@ -103,9 +106,24 @@ def test_who_cannot_work_says_why_and_its_place_is_another_ones():
     organiser = organise("--items", "5", *QUICKLY, "--gathering", "demo")
     stranger = Program("performance_test", "join", organiser.endpoint(), "--role", "consumer", "--gathering", "demo")
     stranger.ends(1, "the coordinator is a different program")
-    organiser.until(") failed to start: the coordinator is a different program or an incompatible version; its "
+    organiser.until(") failed to start: the coordinator is a different program, or another build of it; its "
                     "slot is free again\n")
     workers = join_all(organiser.endpoint(), "--gathering", "demo")
+    organiser.ends(0, RIGHT)
+    for worker in workers:
+        worker.ends(0)
+
+
+def test_a_worker_of_another_release_is_refused_and_both_sides_say_what_to_upgrade():
+    organiser = organise("--items", "5", *QUICKLY)
+    own = re.search(r"[\d.]+", subprocess.check_output([f"{BUILD}/producer_consumer", "--version"], text=True))[0]
+    older, newer = ("0." * len(own))[:len(own)], ("9." * len(own))[:len(own)]
+    for worker_release, coordinator_release, outdated, release in (older, newer, "worker", own), (newer, older, "coordinator", newer):
+        relay = Relay(organiser.endpoint(), requests=lambda data: data.replace(own.encode(), worker_release.encode()),
+                      replies=lambda data: data.replace(own.encode(), coordinator_release.encode()))
+        join(relay.endpoint, "consumer").ends(1, f"upgrade the {outdated} to {newer if outdated == 'worker' else own}")
+        organiser.until(f"upgrade the {outdated} to {release}; its slot is free again\n")
+    workers = join_all(organiser.endpoint())
     organiser.ends(0, RIGHT)
     for worker in workers:
         worker.ends(0)
