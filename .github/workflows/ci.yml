@@ -30,6 +30,6 @@ jobs:
           git config --system safe.directory '*'
       - uses: actions/checkout@v4
         with:
-          fetch-depth: 0 # the compatibility tests build earlier releases
+          fetch-depth: 0 # the upgrade tests build the previous release
           persist-credentials: false
       - run: .ci/run ${{ inputs.full && '--full' || '' }}

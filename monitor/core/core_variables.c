@@ -7,8 +7,8 @@
  * limits. What is written is staged before anything changes, so that writing cannot fail.
  *
  * A deletion that exceeds the limits becomes a spare deletion, so that a full monitor can still
- * report changes. Spare deletions have separate limits. They are omitted from the journal, because
- * release 0.2.0 refuses a journal whose deleted names exceed the variable limits.
+ * report changes. Spare deletions have separate limits. They are omitted from the journal, whose
+ * deleted names must be within the variable limits when it is loaded.
  */
 #include "core_internal.h"
 

@@ -100,7 +100,7 @@ static int make_client(const struct command_line *line, struct client *client)
 }
 
 /* Return the text of a client's key file. The client's public key goes in a # comment, because
- * older libraries would reject a new kind of line. */
+ * only people read it. */
 static char *client_text(const struct client *client, const struct list *list)
 {
 	char server[KEY_TEXT_BYTES], *text = NULL;

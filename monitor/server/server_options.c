@@ -102,8 +102,7 @@ static const struct option_row rows[] = {
 	  .help = "keep the session of a disconnected client until its lease expires, even if the "
 	          "client seems to have crashed. Use this behind a transparent proxy" },
 	{ "--resume-ms", INTEGER(core.resume_ms, 1, 60000),
-	  .default_help = "not set; only polling clients and libraries older than 0.3.0 then get a "
-	                  "grace period, of 50 ms",
+	  .default_help = "not set; only polling clients then get a grace period, of 50 ms",
 	  .help = "give every disconnected client a reconnect grace period of N ms instead of its "
 	          "lease. With --lease-only, N applies only to polling clients" },
 	{ "--tenure-us", "N", read_tenure, MEMBER(core.tenure_us), 0, 1000000, OPTION_WORDS("none"),

@@ -546,6 +546,13 @@ static void a_full_server_refuses_the_lock(void **state)
 
 /* ----- A table "l" and its rows "l/N" ----- */
 
+static int start_without_tenure(void **state)
+{
+	static const char *const arguments[] = { "--tenure-us", "0", NULL };
+
+	return live_start_with(state, arguments);
+}
+
 static dmonitor_rwlock *open_row(dmonitor_session *session, int number)
 {
 	dmonitor_rwlock *lock = NULL;
@@ -744,6 +751,8 @@ int main(void)
 		TEST(closing_does_not_hide_a_writers_crash),
 		TEST(the_first_users_keep_their_order),
 		TEST(a_table_does_not_wait_for_its_rows),
+		{ "nor_does_it_wait_on_a_server_without_tenure", a_table_does_not_wait_for_its_rows,
+		  start_without_tenure, live_stop, NULL },
 		TEST(a_new_row_times_out_behind_a_reader_of_its_table),
 		TEST(a_crashed_row_writer_is_reported_and_hides_no_reader),
 		TEST(a_lost_lock_is_not_acquired_again),

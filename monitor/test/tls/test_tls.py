@@ -278,7 +278,7 @@ def test_sessions_survive_an_upgrade_from_0_4_0_and_a_rollback(programs):
         owner.ask("HELLO", protocol=2, process_id="two", lease_ms=60000)
         server.process.terminate()
         programs.finish(server.process)
-        same(stored("principal", 1), [principal] * 2, "0.4.0 can resume the new session too")
+        same(stored("principal", 1), [principal] * 2)
         [fingerprint] = stored("fingerprint", 2)
     same(f"{int(fingerprint):016x}", hashlib.sha256(b"ann").hexdigest()[:16])
 
