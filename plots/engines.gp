@@ -4,7 +4,6 @@
 load "style.gp"
 
 title = lines > 1 ? "Systems compared" : "One system"
-drawable(text) = hides_name(format) ? "(no font can display the name)" : text
 settings = ""
 context = joined_by(scenario eq "" ? "" : "Scenario ".scenario, ": ", shared_settings)
 if (bare) { question = joined_by(question, " ", context) }
@@ -45,7 +44,7 @@ do for [format in formats] {
 	@start
 	eval nth_styles
 	if (!bare) {
-		set label 5 drawable(context) at screen along(frame_left), screen below(head + (paper ? 4 : -4)) left font fitting(16, strlen(context), 130) tc rgb quiet
+		set label 5 context at screen along(frame_left), screen below(head + (paper ? 4 : -4)) left font fitting(16, strlen(context), 130) tc rgb quiet
 	}
 	if (series > 1) {
 		set for [i = 1:series] label 20 + i series_name[i] \

@@ -94,8 +94,10 @@ barred(title) = as_text ? "" : title
 unbarred(title) = as_text ? title : ""
 # A tick of a logarithmic axis, without an exponent.
 tick(value) = value > 0 && value < 9e-5 ? sprintf("%.".ceil(-log10(value) - 1e-9)."f", value) : value < 1e6 ? sprintf("%g", value) : sprintf("%.0f", value)
-# The text of a tick is a format, so a % in a name must be doubled.
-literal(text) = strstrt(text, "%") ? text[1:strstrt(text, "%")]."%".literal(text[strstrt(text, "%") + 1:*]) : text
+# The text of a tick is a format, so a % in a name must be doubled. gnuplot cuts the result of a format at 49 bytes, so a
+# longer name gets a character reference in SVG, and otherwise the Arabic percent sign, which looks alike.
+percent_as(sign, text) = strstrt(text, "%") ? text[1:strstrt(text, "%") - 1].sign.percent_as(sign, text[strstrt(text, "%") + 1:*]) : text
+literal(text) = percent_as(sprintf("%.49s", text) eq text ? "%%" : format eq "svg" ? "&#x000025;" : "٪", text)
 # The end of an axis title.
 log_scale(unit) = " [".(unit eq "" ? "" : unit.", ")."log scale]"
 in_unit(unit) = unit eq "" ? "" : " [".unit."]"
@@ -156,12 +158,6 @@ bold(size) = "DejaVu Sans".(format eq "svg" ? " Bold" : ":Bold").relative(size)
 # The same, but smaller where there are more characters than there is room for.
 fitting(size, characters, room) = relative(characters > room ? 1.0 * size * room / characters : size)
 
-# A character that no font has makes cairo blacken the page, so a PNG or PDF goes without such a name.
-nameless = suite_characters ne "" && system("fc-list ':charset=".suite_characters."' family 2>/dev/null") eq ""
-hides_name(format) = nameless && (format eq "png" || format eq "pdf")
-drawable(text) = !hides_name(format) || !strstrt(text, suite) ? text \
-	: text[1:strstrt(text, suite) - 1]."(no font can display the suite name)".text[strstrt(text, suite) + strlen(suite):*]
-
 # Titles, legends and captions mention an optional element only if the chart has it.
 shows(feature) = strstrt(features, "[".feature."]") > 0
 if_shown(feature, text) = shows(feature) ? text : ""
@@ -193,11 +189,11 @@ compose = 'frame_title = finding eq "" ? title : finding; frame_subtitle = joine
 has_axis_title = 0  # a chart sets this to 1 if its y axis names the quantity instead
 subtitle_room = narrow ? 58 : 120
 note_room = narrow ? 70 : 146
-measure_frame = 'frame_title = paper ? "" : drawable(frame_title); \
+measure_frame = 'frame_title = paper ? "" : frame_title; \
 	frame_question = has_axis_title ? "" : question.(paper ? simulated : ""); \
 	frame_subtitle = paper ? frame_question : frame_subtitle; \
 	frame_note = paper ? "" : joined_by(joined_by(trim(bars), " ", runs), " ", left_out); \
-	frame_source = paper ? "" : drawable(joined_by("Source: ".suite, "; ", machine)); \
+	frame_source = paper ? "" : joined_by("Source: ".suite, "; ", machine); \
 	frame_note = line_count(frame_note." ".frame_source, note_room) > line_count(frame_note, note_room) \
 		? frame_note : joined_by(frame_note, " ", frame_source); \
 	frame_source = strstrt(frame_note, frame_source) ? "" : frame_source; \

@@ -38,6 +38,13 @@ static inline size_t utf8_character(const char *text, size_t length, uint32_t *c
 	return size;
 }
 
+enum { UTF8_CHARACTER_BYTES = 5 }; /* with the terminating NUL */
+
+/* Copy the first character of the non-empty string *${text} to ${shown}, advance past it, and
+ * return its code point. U+FFFD replaces what XML or HTML forbids: an invalid byte, a noncharacter,
+ * or a control character other than a tab or a line end. */
+uint32_t utf8_next_shown(const char **text, char shown[UTF8_CHARACTER_BYTES]);
+
 /* How many characters there are in ${text}. */
 size_t utf8_width(const char *text);
 

@@ -276,17 +276,20 @@ static void print_markdown(const struct text_table *table, size_t rows, FILE *ou
 
 void text_table_escape(FILE *out, const char *text)
 {
-	for (; *text; text++) {
-		if (*text == '<')
+	while (*text) {
+		char bytes[UTF8_CHARACTER_BYTES];
+		const uint32_t character = utf8_next_shown(&text, bytes);
+
+		if (character == '<')
 			fputs("&lt;", out);
-		else if (*text == '>')
+		else if (character == '>')
 			fputs("&gt;", out);
-		else if (*text == '&')
+		else if (character == '&')
 			fputs("&amp;", out);
-		else if (*text == '"')
+		else if (character == '"')
 			fputs("&quot;", out);
 		else
-			fputc(*text, out);
+			fputs(bytes, out);
 	}
 }
 

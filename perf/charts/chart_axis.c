@@ -102,20 +102,11 @@ enum factor chart_axis_of(const struct chart_page *page)
 
 factor_set chart_axis_further(const struct run_set *results, enum factor main)
 {
-	factor_set axes = 0, without_workers = 0;
-	bool workers = false;
+	factor_set axes = 0;
 
-	for (size_t i = 0; i < results->scope_count; i++) {
-		const struct run_set_scope *scope = &results->scopes[i];
-		const factor_set axis = FACTOR_BIT(page_axis(results, scope));
-
-		axes |= axis;
-		if (scope->telling & FACTOR_BIT(FACTOR_WORKERS))
-			workers = true;
-		else
-			without_workers |= axis;
-	}
-	return (axes & ~FACTOR_BIT(main)) | (workers ? without_workers : 0);
+	for (size_t i = 0; i < results->scope_count; i++)
+		axes |= FACTOR_BIT(page_axis(results, &results->scopes[i]));
+	return axes & ~FACTOR_BIT(main);
 }
 
 const char *chart_axis_page_name(enum factor axis, factor_set all)

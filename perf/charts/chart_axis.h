@@ -25,8 +25,7 @@ enum factor chart_axis_of(const struct chart_page *page);
 bool chart_axis_shows(const struct chart_page *page, const struct run_set_scope *scope);
 
 /* Return the x axes that get an extra chart file, NAME-KEY: each scenario's own axis, unless it is
- * ${main}. One exception keeps the files of earlier releases: if any scenario varies the worker
- * count, the axes of the scenarios that do not are all included, even ${main}. */
+ * ${main}. */
 factor_set chart_axis_further(const struct run_set *results, enum factor main);
 
 /* The KEY of the file NAME-KEY for ${axis}, one of ${all} the axes of a chart. If only one of them

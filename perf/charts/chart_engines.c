@@ -451,8 +451,6 @@ static void write_texts(const struct engines *chart)
 	char text[POINT_NAME_BYTES];
 
 	chart_page_text(page, "scenario", row->scenario);
-	sentence(text, sizeof(text), "%s%s", row->scenario, chart->results->suite);
-	chart_page_characters(page, text);
 	chart_page_text(page, "question", question_of(row));
 	name_limits(chart, text);
 	chart_page_text(page, "limits", text);

@@ -15,6 +15,8 @@
 #include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
 
+#define OLDEST_VERSION "5.4"
+
 static bool has_scripts(const char *folder)
 {
 	char style[PATH_MAX];
@@ -107,7 +109,8 @@ int chart_gnuplot_finish(struct chart_gnuplot started, char *said, size_t room)
 	status = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
 	if (status == CHILD_NOT_STARTED) {
 		snprintf(said, room,
-		         "gnuplot cannot be started; install it (Debian package: gnuplot-nox)");
+		         "gnuplot cannot be started; install version " OLDEST_VERSION
+		         " or later (Debian package: gnuplot-nox)");
 		return ENOENT;
 	}
 	if (status != 0)
@@ -120,6 +123,22 @@ int chart_gnuplot_finish(struct chart_gnuplot started, char *said, size_t room)
 int chart_gnuplot_run(const char *folder, const char *argument, char *said, size_t room)
 {
 	return chart_gnuplot_finish(chart_gnuplot_start(folder, argument), said, room);
+}
+
+/* style.gp needs `set datafile columnheaders`, which gnuplot 5.4 introduced. */
+int chart_gnuplot_check_version(char *error, size_t room)
+{
+	const char *const arguments[] = { "gnuplot", "--version", NULL };
+	const int failure = chart_gnuplot_finish(start("/", arguments), error, room);
+	char version[16];
+
+	if (failure != 0 || sscanf(error, "%*[^0-9]%15s", version) != 1 ||
+	    strverscmp(version, OLDEST_VERSION) >= 0)
+		return failure;
+	return sentence(error, room,
+	                "charts need gnuplot " OLDEST_VERSION " or later, but PATH has gnuplot %s; "
+	                "install a newer one",
+	                version);
 }
 
 int chart_gnuplot_check_pdf(char *error, size_t room)

@@ -33,7 +33,9 @@ struct chart_gnuplot {
 struct chart_gnuplot chart_gnuplot_start(const char *folder, const char *argument);
 int chart_gnuplot_finish(struct chart_gnuplot started, char *said, size_t room);
 
-/* Check that gnuplot can write PDF. Returns 0, or an errno value with a message in ${error}. */
+/* Check that gnuplot starts and is recent enough, or that it can write PDF. Each returns 0, or an
+ * errno value with a message in ${error}. */
+int chart_gnuplot_check_version(char *error, size_t room);
 int chart_gnuplot_check_pdf(char *error, size_t room);
 
 #endif

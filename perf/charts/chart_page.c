@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "chart_text.h"
 #include "monitor/base/sentence.h"
 #include "perf/analysis/point_name.h"
 #include "monitor/base/utf8.h"
@@ -50,19 +51,10 @@ void chart_range_add(struct chart_range *range, double value)
 	range->high = fmax(range->high, value);
 }
 
-/* In single quotes, where gnuplot takes everything literally but the quote itself. A quote is
- * concatenated rather than doubled, because gnuplot misreads a doubled quote at the start of a
- * string. */
-static void print_quoted(FILE *file, const char *text)
+static void print_value(struct chart_page *page, FILE *file, const char *text)
 {
-	fputc('\'', file);
-	for (; *text; text++) {
-		if (*text == '\'')
-			fputs("'.\"'\".'", file);
-		else
-			fputc(*text == '\n' || *text == '\r' ? ' ' : *text, file);
-	}
-	fputs("'\n", file);
+	page->lacks_font |= chart_text_quote(file, text, page->needs_fonts);
+	fputc('\n', file);
 }
 
 void chart_page_number(struct chart_page *page, const char *name, double value)
@@ -73,7 +65,7 @@ void chart_page_number(struct chart_page *page, const char *name, double value)
 void chart_page_text(struct chart_page *page, const char *name, const char *text)
 {
 	fprintf(page->variables, "%s = ", name);
-	print_quoted(page->variables, text);
+	print_value(page, page->variables, text);
 }
 
 void chart_page_title(struct chart_page *page, const char *format, ...)
@@ -108,7 +100,7 @@ void chart_page_element(struct chart_page *page, const char *name, size_t index,
 
 void chart_page_entry(struct chart_page *page, const char *name, size_t index, const char *text)
 {
-	print_quoted(element_of(page, name, index), text);
+	print_value(page, element_of(page, name, index), text);
 }
 
 void chart_page_name(struct chart_page *page, const char *array, size_t index, const char *name)
@@ -126,6 +118,8 @@ void chart_page_series(struct chart_page *page, size_t index, const char *name, 
 
 	chart_page_name(page, "series_name", index, name);
 	snprintf(line, sizeof(line), "%zu%zu %s\n", colour, mark, name);
+	for (char *at = line; (at = strchr(at, '\n')) != NULL && at[1] != '\0';)
+		*at = ' ';
 	/* Panels that have the same series need only one legend. */
 	if (!strstr(page->legend, line) && used + strlen(line) < sizeof(page->legend))
 		strcpy(page->legend + used, line);
@@ -208,6 +202,13 @@ void chart_page_row(struct chart_page *page, int digits, const double *values)
 	}
 }
 
+void chart_page_cell(struct chart_page *page, const char *text)
+{
+	fputs(",\"", page->data);
+	chart_text_write_data(page->data, text);
+	fputc('"', page->data);
+}
+
 static void end_block(struct chart_page *page)
 {
 	if (page->block_begin > 0 && ftell(page->data) == page->block_begin)
@@ -219,7 +220,9 @@ void chart_page_block(struct chart_page *page, const char *title, const char *he
 	end_block(page);
 	if (ftell(page->data) > 0)
 		fputs("\n\n", page->data); /* gnuplot's mark between blocks */
-	fprintf(page->data, "# %s\n%s\n", title, header);
+	fputs("# ", page->data);
+	chart_text_write_data(page->data, title);
+	fprintf(page->data, "\n%s\n", header);
 	page->block_begin = ftell(page->data);
 	page->block_columns = 1;
 	for (; *header; header++)
@@ -412,18 +415,4 @@ void chart_page_linear_axes(struct chart_page *page, const char *name, const dou
 		chart_page_element(page, CHART_VARIABLE(name, "step"), i + 1,
 		                   chart_page_step(high));
 	}
-}
-
-void chart_page_characters(struct chart_page *page, const char *text)
-{
-	enum { FIRST_BEYOND = 0x0530 };
-	char numbers[1024] = "";
-	size_t used = 0, bytes;
-	uint32_t character;
-
-	for (; (bytes = utf8_character(text, strlen(text), &character)) > 0; text += bytes) {
-		if (character >= FIRST_BEYOND && used < sizeof(numbers) - 8)
-			used += (size_t)sprintf(numbers + used, " %x", character);
-	}
-	chart_page_text(page, "suite_characters", numbers);
 }

@@ -62,8 +62,9 @@ static void write_panel(const struct search_table *table, size_t index, struct c
 		chart_page_feature(page, "triangle", decided && bound);
 		(time && !isnan(value) ? chart_page_print_number
 		                       : units_print_thousands)(value / unit, text);
-		fprintf(page->data, "%zu,\"%s\",%s,%.9g,%d,\"%s%s\"\n", i + 1,
-		        search_text_value(probe, candidate), search_text_outcome(probe), value,
+		fprintf(page->data, "%zu", i + 1);
+		chart_page_cell(page, search_text_value(probe, candidate));
+		fprintf(page->data, ",%s,%.9g,%d,\"%s%s\"\n", search_text_outcome(probe), value,
 		        bound, bound ? ">" : "", text);
 	}
 	const size_t panel = index + 1;

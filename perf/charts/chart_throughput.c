@@ -68,7 +68,7 @@ static void write_series(const struct chart_against *chart, double unit, size_t 
 		        mark->y->count);
 		point_name_value(mark->point, chart->axis, name);
 		if (has_value)
-			fprintf(data, ",\"%s\"", name);
+			chart_page_cell(chart->page, name);
 		if (has_workers)
 			fprintf(data, ",%lld,%lld", mark->point->producers, mark->point->consumers);
 		if (has_items)

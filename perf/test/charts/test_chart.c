@@ -403,8 +403,8 @@ static void without_gnuplot_there_is_a_sentence_and_old_pictures_stay(void **sta
 	setenv("PATH", path, 1);
 	free(path);
 	assert_int_equal(result, 1);
-	assert_string_equal(
-	    text, "gnuplot cannot be started; install it (Debian package: gnuplot-nox)\n");
+	assert_string_equal(text, "gnuplot cannot be started; install version 5.4 or later (Debian "
+	                          "package: gnuplot-nox)\n");
 	assert_true(exists("polling.png"));
 }
 
@@ -433,7 +433,7 @@ static int draw_with_fake(const char *command)
 
 	path_of("gnuplot", program);
 	file = fopen(program, "w");
-	fprintf(file, "#!/bin/sh\n[ \"$2\" = /dev/null ] || %s\n", command);
+	fprintf(file, "#!/bin/sh\n[ \"$1\" = --version ] || %s\n", command);
 	fclose(file);
 	chmod(program, 0755);
 	snprintf(places, sizeof(places), "%s:%s", folder, path);

@@ -97,8 +97,8 @@ def test_many_kinds_of_fault_are_legible():
 
 def test_the_axis_is_the_key_with_the_most_values():
     plot(results("buffer"), "throughput")
-    for chart in ("throughput", "throughput-capacity"):
-        true("per second by capacity" in words(chart), chart)
+    true("per second by capacity" in words("throughput"), words("throughput"))
+    same(list(pathlib.Path(folder).rglob("throughput-capacity.*")), [])
 
 
 def test_an_open_loop_shows_item_latency_in_one_unit():

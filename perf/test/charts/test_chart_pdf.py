@@ -48,7 +48,7 @@ def test_every_chart_is_one_vector_page_in_the_shape_of_its_png():
 
 def test_names_stay_text():
     name = "a_b^c {d} <b>&amp; 5% `id` @e \\f it's µ"
-    for suite, shown in (name, name), ("\U0010fffd", "(no font can display the suite name)"):
+    for suite, shown in (name, name), ("\U0010fffd", "?"):
         pathlib.Path(folder, "runs.csv").write_text("suite,producers,consumers,items_per_producer,capacity,ops_per_second\n"
                                                     f"{suite},1,1,9,1,50\n", "utf-8")
         plot("pdf", "runs.csv")

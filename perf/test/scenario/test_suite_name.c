@@ -1,4 +1,4 @@
-/* test_suite_name.c: file names in any alphabet give distinct suite names, also in charts. */
+/* test_suite_name.c: file names in any alphabet give distinct suite names. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -9,11 +9,7 @@
 
 #include <cmocka.h>
 
-#include "perf/charts/chart.h"
-#include "perf/charts/chart_gnuplot.h"
 #include "perf/scenario/suite_name.h"
-#include "perf/test/support/support.h"
-#include "monitor/test/support/temporary.h"
 
 static void a_suite_is_named_after_its_file(void **state)
 {
@@ -74,54 +70,12 @@ static void a_suffix_is_never_cut(void **state)
 	assert_string_equal(name + SUITE_NAME_CHARACTERS - 8, "aa-quick");
 }
 
-/* Check that a chart of ${suite} has the title ${png} in PNG, and the full name in SVG. */
-static void check_title(const char *suite, const char *png)
-{
-	char *directory = support_make_folder();
-	char text[512];
-	char output[1024];
-	char expected[128];
-	snprintf(text, sizeof(text),
-	         "producers,consumers,items_per_producer,capacity,ops_per_second,suite,scenario,"
-	         "point_id\n1,1,9,9,5,%s,a,1\n1,1,9,8,6,%s,b,2\n",
-	         suite, suite);
-	support_write_file(support_path(directory, "results.csv"), text);
-	setenv("DMONITOR_PLOTS", "plots", 0);
-	FILE *report = temporary_file();
-	assert_non_null(report);
-	assert_int_equal(
-	    chart_draw_path(support_path(directory, "results.csv"), directory, NULL, report), 0);
-	fclose(report);
-	support_write_file(
-	    support_path(directory, "ask.gp"),
-	    "load 'throughput.gp'\nformat = 'png'\nprint drawable('Source: '.suite)\n"
-	    "format = 'svg'\nprint drawable('Source: '.suite)\nexit status 1\n");
-	assert_int_not_equal(chart_gnuplot_run(directory, "ask.gp", output, sizeof(output)), 0);
-	snprintf(expected, sizeof(expected), "Source: %s", png);
-	assert_non_null(strstr(output, expected));
-	snprintf(expected, sizeof(expected), "Source: %s", suite);
-	assert_non_null(strstr(output, expected));
-	char *svg = support_read_file(support_path(directory, "throughput.svg"), NULL);
-	assert_non_null(strstr(svg, expected));
-	free(svg);
-	support_remove_folder(directory);
-}
-
-/* No font has a glyph for the private-use character U+10FFFD. */
-static void a_png_omits_a_name_that_no_font_can_display(void **state)
-{
-	(void)state;
-	check_title("a\U0010FFFD", "(no font can display the suite name)");
-	check_title("größe-тест", "größe-тест");
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_suite_is_named_after_its_file),
 		cmocka_unit_test(invisible_and_invalid_characters_are_rejected),
 		cmocka_unit_test(a_suffix_is_never_cut),
-		cmocka_unit_test(a_png_omits_a_name_that_no_font_can_display),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
