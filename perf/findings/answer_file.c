@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "monitor/base/files.h"
+#include "monitor/base/json_text.h"
 
 enum { ANSWER_FORMAT = 1 };
 
@@ -141,7 +142,8 @@ static char *print_answer(const struct findings *findings)
 	add(&ok, root, "format", cJSON_CreateNumber(ANSWER_FORMAT));
 	add(&ok, root, "question", cJSON_CreateString(findings->question));
 	add(&ok, root, "verdict", cJSON_CreateString(findings_verdict(findings)));
-	char *text = ok && findings_add_to_json(findings, root) ? cJSON_Print(root) : NULL;
+	char *text =
+	    ok && findings_add_to_json(findings, root) ? json_text_print(root, true) : NULL;
 	cJSON_Delete(root);
 	return text;
 }

@@ -1,4 +1,4 @@
-/* csv_write.c: libcsv quotes; stdio keeps its errors until the end. */
+/* csv_write.c: every cell is quoted; stdio keeps its errors until the end. */
 #include "csv_write.h"
 
 #include <inttypes.h>
@@ -6,18 +6,32 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include <csv.h>
-
 #include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
+#include "monitor/base/utf8.h"
 
 enum { NUMBER_BYTES = 32 };
 
 #define NUMBER_FORMAT "%.9g"
 
+/* A message may quote a path that is not UTF-8, which would make the whole file unreadable. */
 void csv_write_first(FILE *file, const char *text)
 {
-	csv_fwrite(file, text, strlen(text));
+	fputc('"', file);
+	for (size_t left = strlen(text), size; left > 0; text += size, left -= size) {
+		uint32_t character;
+
+		size = utf8_character(text, left, &character);
+		if (character == '"')
+			fputc('"', file);
+		if (size > 0) {
+			fwrite(text, 1, size, file);
+		} else {
+			fputs("\ufffd", file);
+			size = 1;
+		}
+	}
+	fputc('"', file);
 }
 
 void csv_write_text(FILE *file, const char *text)

@@ -15,6 +15,7 @@
 #include "perf/machine/machine.h"
 #include "perf/quality/quality.h"
 #include "monitor/base/files.h"
+#include "monitor/base/json_text.h"
 #include "monitor/base/sentence.h"
 #include "perf/machine/timer.h"
 
@@ -206,7 +207,7 @@ int manifest_finish(struct manifest *manifest, const struct manifest_end *end)
 int manifest_write(const struct manifest *manifest, const char *folder,
                    char error[MANIFEST_ERROR_BYTES])
 {
-	char *text = cJSON_Print(manifest->root);
+	char *text = json_text_print(manifest->root, true);
 	char file[PATH_MAX];
 	struct files_draft draft;
 	int failure = ENOMEM;
@@ -215,7 +216,7 @@ int manifest_write(const struct manifest *manifest, const char *folder,
 		fprintf(draft.file, "%s\n", text);
 		failure = files_commit_draft(&draft);
 	}
-	cJSON_free(text);
+	free(text);
 	return files_explain(failure, file, error, MANIFEST_ERROR_BYTES);
 }
 

@@ -8,6 +8,7 @@
 
 #include "manifest.h"
 #include "monitor/base/files.h"
+#include "monitor/base/json_text.h"
 #include "monitor/base/sentence.h"
 
 int manifest_read(const char *path, struct cJSON **root)
@@ -15,7 +16,7 @@ int manifest_read(const char *path, struct cJSON **root)
 	char *text = files_read(path);
 	if (text == NULL)
 		return errno;
-	cJSON *read = cJSON_Parse(text);
+	cJSON *read = json_text_parse(text);
 	free(text);
 	if (read == NULL)
 		return EPROTO;

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "monitor/base/files.h"
+#include "monitor/base/json_text.h"
 #include "monitor/base/sentence.h"
 #include "perf/results/columns.h"
 #include "perf/search/search_text.h"
@@ -130,7 +131,7 @@ static int print_json(const struct comparison *comparison, const struct findings
 	ok &= array != NULL;
 	for (size_t row = 0; row < checks->count && ok; row++)
 		ok = add_check(array, &checks->all[row]);
-	char *text = ok ? cJSON_Print(root) : NULL;
+	char *text = ok ? json_text_print(root, true) : NULL;
 	cJSON_Delete(root);
 	if (text == NULL)
 		return ENOMEM;
