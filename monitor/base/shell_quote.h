@@ -5,7 +5,7 @@
 #include <stddef.h>
 
 /* Enough room to quote any word of ${length} bytes. */
-#define SHELL_QUOTE_BYTES(length) (4 * (length) + 3)
+#define SHELL_QUOTE_BYTES(length) (20 * (length) + 3)
 
 /* Write ${word} into ${text}, quoted if necessary, so that a POSIX shell reads it as one literal
  * word. Returns ${text}, which is truncated to fit ${room_bytes}. */

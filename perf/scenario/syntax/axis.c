@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "expand.h"
 #include "perf/base/list.h"
 #include "perf/scenario/profile.h"
 #include "sim/distribution.h"
@@ -237,7 +238,8 @@ void axis_print(const struct key *key, const struct axis *axis, FILE *out)
 	for (size_t i = 0; i < axis->value_count && !axis->abridged; i++) {
 		char text[KEYS_TEXT_BYTES];
 		keys_print(key, &axis->values[i], text);
-		fprintf(out, "%s%s", i > 0 ? ", " : "", profile_text(text));
+		fputs(i > 0 ? ", " : "", out);
+		expand_print(profile_text(text), out);
 	}
 }
 

@@ -2,10 +2,12 @@
 #include "expand.h"
 
 #include <stdbool.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "monitor/base/sentence.h"
 #include "monitor/base/utf8.h"
+#include "span.h"
 
 static bool is_variable_name(const char *name)
 {
@@ -24,6 +26,47 @@ bool expand_reads_back(const char *value)
 	}
 	return strstr(value, "${") == NULL &&
 	       utf8_valid_bytes(value, strlen(value)) == strlen(value);
+}
+
+/* Whether the character ${at} of ${value} would be refused, trimmed or taken for syntax. */
+static bool needs_escape(const char *value, const char *at)
+{
+	if (span_is_blank(*at))
+		return at == value || at[1] == '\0';
+	if (span_opens_comment(*at))
+		return at == value || span_is_blank(at[-1]);
+	return (unsigned char)*at < 0x20 || *at == 0x7F || (*at == '$' && at[1] == '{');
+}
+
+void expand_print(const char *value, FILE *out)
+{
+	for (const char *at = value; *at != '\0';) {
+		uint32_t character;
+		const size_t size = utf8_character(at, strnlen(at, 4), &character);
+		if (size == 0 || needs_escape(value, at)) {
+			fprintf(out, "${0x%02X}", (unsigned char)*at++);
+		} else {
+			fwrite(at, 1, size, out);
+			at += size;
+		}
+	}
+}
+
+void expand_print_key(const char *key, const char *value, FILE *out)
+{
+	if (*value == '\0')
+		return;
+	fprintf(out, "%s = ", key);
+	expand_print(value, out);
+	fputc('\n', out);
+}
+
+/* The byte that ${inside} stands for if it has the form 0xHH; otherwise NUL. */
+static char escaped_byte(const char *inside)
+{
+	const bool is_escape = strlen(inside) == 4 && strncmp(inside, "0x", 2) == 0 &&
+	                       strspn(inside + 2, "0123456789ABCDEFabcdef") == 2;
+	return (char)(is_escape ? strtol(inside, NULL, 16) : 0);
 }
 
 /* What stands between ${ and }: NAME or NAME:-default. */
@@ -79,6 +122,9 @@ static int append_variable(char expanded[EXPAND_BYTES], size_t *used, const char
 	memcpy(inside, *text + 2, length);
 	inside[length] = '\0';
 	*text = end + 1;
+	const char byte = escaped_byte(inside);
+	if (byte != '\0')
+		return append(expanded, used, &byte, 1, wrong);
 	const char *value = NULL;
 	int failure = look_up(inside, environment, &value, wrong);
 	if (failure != 0)

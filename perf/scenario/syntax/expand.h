@@ -1,6 +1,8 @@
-/* expand.h: ${NAME} and ${NAME:-default} in the values of scenario files. */
+/* expand.h: ${NAME}, ${NAME:-default} and the byte ${0xHH} in the values of scenario files. */
 #ifndef PERF_EXPAND_H
 #define PERF_EXPAND_H
+
+#include <stdio.h>
 
 #include "perf/scenario/keys.h"
 
@@ -22,5 +24,11 @@ int expand(const char *text, expand_environment *environment, char expanded[EXPA
 
 /* Whether a reader of the printed scenario would see the same value: no comment, no variable. */
 bool expand_reads_back(const char *value);
+
+/* Print ${value} for a scenario file, with ${0xHH} for each byte that would not read back. */
+void expand_print(const char *value, FILE *out);
+
+/* Print the line "${key} = ${value}" in that way, unless ${value} is empty. */
+void expand_print_key(const char *key, const char *value, FILE *out);
 
 #endif

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/distribution.h"
+#include "expand.h"
 #include "perf/base/decimal.h"
 #include "perf/base/list.h"
 #include "monitor/base/sentence.h"
@@ -284,7 +285,8 @@ void expect_print(const struct expectations *expectations, FILE *out)
 	for (size_t i = 0; i < expectations->count; i++) {
 		char text[EXPECT_PRINT_BYTES];
 		expect_name(&expectations->all[i], text);
-		fprintf(out, "%s%s", i > 0 ? ", " : "", text);
+		fputs(i > 0 ? ", " : "", out);
+		expand_print(text, out);
 	}
 }
 

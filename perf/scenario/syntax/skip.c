@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "expand.h"
 #include "perf/base/list.h"
 #include "range.h"
 #include "span.h"
@@ -149,8 +150,8 @@ void skip_print(const struct skip *skip, FILE *out)
 	for (size_t i = 0; i < skip->count; i++) {
 		char text[KEYS_TEXT_BYTES];
 		keys_print(skip->conditions[i].key, &skip->conditions[i].value, text);
-		fprintf(out, "%s%s=%s", i > 0 ? " " : "", skip->conditions[i].key->name,
-		        profile_text(text));
+		fprintf(out, "%s%s=", i > 0 ? " " : "", skip->conditions[i].key->name);
+		expand_print(profile_text(text), out);
 	}
 }
 

@@ -124,15 +124,18 @@ static void print_trace_origin(const struct scenario *scenario, const struct key
 {
 	for (enum trace_role role = 0; role < TRACE_ROLES; role++) {
 		if (strcmp(key->name, trace_keys[role]) == 0 &&
-		    scenario->trace_origins[role][0] != '\0')
-			fprintf(out, " ; from %s", scenario->trace_origins[role]);
+		    scenario->trace_origins[role][0] != '\0') {
+			fputs(" ; from ", out);
+			expand_print(scenario->trace_origins[role], out);
+		}
 	}
 }
 
 bool suite_opens_with_question(const struct suite *suite)
 {
 	const char *text = suite->settings.description;
-	return suite_place(suite, "description").line == 0 && strchr(text, '?') != NULL &&
+	const struct place place = suite_place(suite, "description");
+	return place.line == 0 && !place.overridden && strchr(text, '?') != NULL &&
 	       !expand_reads_back(text);
 }
 
@@ -147,9 +150,8 @@ void suite_print(const struct suite *suite, FILE *out)
 	for (size_t i = 0; i < count; i++) {
 		char text[KEYS_TEXT_BYTES];
 		keys_text(&keys[i], &suite->settings, text);
-		if (text[0] != '\0' &&
-		    (!as_comment || strcmp(text, suite->settings.description) != 0))
-			fprintf(out, "%s = %s\n", keys[i].name, text);
+		if (!as_comment || strcmp(text, suite->settings.description) != 0)
+			expand_print_key(keys[i].name, text, out);
 	}
 	keys = keys_of(KEY_OF_SCENARIO, &count);
 	for (size_t i = 0; i < suite->scenario_count; i++) {

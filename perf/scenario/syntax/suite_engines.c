@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "monitor/base/sentence.h"
-#include "monitor/base/utf8.h"
 #include "perf/engines/external/declared.h"
 
 /* Resolve ${name} relative to ${scenario_file}. ${path} is absolute, so --resume works anywhere. */
@@ -23,12 +22,24 @@ static void find_file(const char *scenario_file, const char *name, char path[PAT
 		         realpath(directory, real) != NULL ? real : directory, name);
 }
 
-/* Read the directories in ${text}, which is overwritten. Stored results separate them by colons. */
-static int read_path(const struct suite_reader *reader, const struct ini_key *given,
-                     const char *scenario_file, char *text, char path[PATH_MAX])
+/* Only generated files have a digest. */
+static bool is_generated(const struct ini_section *section)
 {
+	for (size_t i = 0; i < section->key_count; i++) {
+		if (strcmp(section->keys[i].name, "digest") == 0)
+			return true;
+	}
+	return false;
+}
+
+/* Read the directories in ${text}, which is overwritten. A ${generated} file has absolute paths,
+ * which may contain commas, and separates them by colons. */
+static int read_path(const struct suite_reader *reader, const struct ini_key *given,
+                     const char *scenario_file, bool generated, char *text, char path[PATH_MAX])
+{
+	const char *separators = generated && text[0] == '/' ? ":" : ",:";
 	path[0] = '\0';
-	for (char *name; (name = strsep(&text, ",:")) != NULL;) {
+	for (char *name; (name = strsep(&text, separators)) != NULL;) {
 		char directory[PATH_MAX];
 		name += strspn(name, " \t");
 		for (size_t end = strlen(name); end > 0 && strchr(" \t", name[end - 1]); end--)
@@ -50,7 +61,7 @@ static int read_path(const struct suite_reader *reader, const struct ini_key *gi
 	                       : suite_complain(reader, given->place, "path names no directory");
 }
 
-static int read_key(const struct suite_reader *reader, const struct ini_key *given,
+static int read_key(const struct suite_reader *reader, const struct ini_key *given, bool generated,
                     struct declaration *declaration)
 {
 	char text[EXPAND_BYTES];
@@ -68,7 +79,7 @@ static int read_key(const struct suite_reader *reader, const struct ini_key *giv
 		return suite_complain(reader, given->place,
 		                      "build is too long; move the command into a script");
 	if (strcmp(given->name, "path") == 0)
-		return read_path(reader, given, scenario_file, text, declaration->path);
+		return read_path(reader, given, scenario_file, generated, text, declaration->path);
 
 	if ((is_command || is_build) && declaration->directory[0] == '\0')
 		find_file(scenario_file, "", declaration->directory);
@@ -100,7 +111,7 @@ int suite_read_engine(const struct suite_reader *reader, const struct ini_sectio
 	char wrong[KEYS_SENTENCE_BYTES];
 	sentence(declaration.name, sizeof(declaration.name), "%s", section->name);
 	for (size_t i = 0; i < section->key_count; i++) {
-		if (read_key(reader, &section->keys[i], &declaration) != 0)
+		if (read_key(reader, &section->keys[i], is_generated(section), &declaration) != 0)
 			return EINVAL;
 	}
 	const bool has_build = declaration.build[0] != '\0';
@@ -155,36 +166,18 @@ int suite_check_engines(const struct suite *suite, char error[SUITE_ERROR_BYTES]
 	return 0;
 }
 
-/* Print ${key} unless ${path} is empty, with "_" for each character that a value cannot contain. */
-static void print_path(const char *key, const char *path, FILE *out)
-{
-	if (path[0] != '\0')
-		fprintf(out, "\n%s = ", key);
-	for (const char *at = path; *at != '\0';) {
-		uint32_t character;
-		const size_t bytes = utf8_character(at, strlen(at), &character);
-		if (bytes == 0 || character < ' ' || character == 0x7f || *at == '$' ||
-		    (*at == ' ' && (at[1] == ';' || at[1] == '#')))
-			fputc('_', out);
-		else
-			fprintf(out, "%.*s", (int)bytes, at);
-		at += bytes > 0 ? bytes : 1;
-	}
-}
-
 static void print_engine(const struct declaration *declaration, bool whole, FILE *out)
 {
-	fprintf(out, "\n[engine %s]", declaration->name);
-	if (declaration->command[0] != '\0')
-		fprintf(out, "\ncommand = %s", declaration->command);
-	if (whole && declaration->build[0] != '\0')
-		fprintf(out, "\nbuild = %s", declaration->build);
-	if (whole || declaration->command[0] != '\0')
-		print_path("directory", declaration->directory, out);
+	fprintf(out, "\n[engine %s]\n", declaration->name);
+	expand_print_key("command", declaration->command, out);
 	if (whole)
-		print_path("path", declaration->path, out);
-	print_path("file", declaration->file, out);
-	fprintf(out, "\nfeatures = %s\ndigest = %s\n", declaration->features, declaration->digest);
+		expand_print_key("build", declaration->build, out);
+	if (whole || declaration->command[0] != '\0')
+		expand_print_key("directory", declaration->directory, out);
+	if (whole)
+		expand_print_key("path", declaration->path, out);
+	expand_print_key("file", declaration->file, out);
+	fprintf(out, "features = %s\ndigest = %s\n", declaration->features, declaration->digest);
 }
 
 void suite_print_engine(const struct declaration *declaration, FILE *out)
