@@ -252,7 +252,7 @@ static int etcd_open(const struct engine_setup *setup, void **connection)
 	if (failure == 0)
 		failure = sign_in(etcd);
 	if (failure == 0)
-		failure = etcd_watch_open(setup->endpoint, way, etcd->gateway.http, &etcd->watch);
+		failure = etcd_watch_open(setup->endpoint, etcd->gateway.http, &etcd->watch);
 	if (failure == 0)
 		return 0;
 	if (setup->error[0] == '\0')
@@ -303,7 +303,7 @@ static int service_exit(void *connection, size_t monitor)
 const struct engine engine_etcd = {
 	ON_ETCD,
 	.name = "etcd",
-	.help = "etcd leases, transactions and watches, accessed through the JSON gateway",
+	.help = "etcd leases and transactions through the JSON gateway, and gRPC watches",
 	.enter = etcd_enter,
 	.exit = etcd_exit,
 };

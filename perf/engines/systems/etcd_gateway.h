@@ -58,8 +58,7 @@ struct etcd_watch;
 
 enum etcd_change { ETCD_PUT, ETCD_DELETION };
 
-int etcd_watch_open(const char *endpoint, enum etcd_way way, struct etcd_http *http,
-                    struct etcd_watch **watch);
+int etcd_watch_open(const char *endpoint, struct etcd_http *http, struct etcd_watch **watch);
 void etcd_watch_close(struct etcd_watch *watch); /* may be NULL */
 
 /* Block until ${key} may have changed since ${revision}, at which the caller has seen it: it is to
