@@ -103,7 +103,7 @@ POLISH = Configuration(environment=LOCALES | {"LC_ALL": "pl_PL.UTF-8"}, targets=
 # A configuration runs the tests that are tagged with its name in tests.txt. Do not set LOCPATH with AddressSanitizer: glibc never
 # frees its copy of the value, which is reported as a leak.
 CONFIGURATIONS = {
-    "check": Configuration(environment=LOCALES, targets=("optional-locale",)),
+    "check": Configuration(environment=LOCALES | {"DMONITOR_TEST_OMIT_SLOW": "1"}, targets=("optional-locale",)),
     "quick": Configuration(),
     "extras": Configuration(targets=("optional-guest", "optional-actionlint", "planted-server")),
     "long": POLISH,

@@ -57,6 +57,13 @@ def test_cases_are_listed_and_selected():
     assert status == 1 and "no case matches 'other'" in output and "run  good" not in output, output
 
 
+def test_a_slow_case_is_omitted_only_on_request_and_unless_it_is_named():
+    code = "def test_fast(): pass\n@runner.slow\ndef test_long(): pass\nrunner.main()"
+    omitting = "os.environ['DMONITOR_TEST_OMIT_SLOW'] = '1'\n" + code
+    same([re.findall(r"^ok +(\w+)", run(*words)[1], re.M) for words in ([code], [omitting], [omitting, "long"])],
+         [["fast", "long"], ["fast"], ["long"]])
+
+
 def test_a_skip_in_the_setup_names_each_case():
     same(run("def setup(): raise runner.Skip('why')\nrunner.main(cases={'a': int, 'b': int}, setup=setup)"),
          (0, "skipped: a: why\nskipped: b: why\n0 passed, 0 failed, 2 skipped\n"))

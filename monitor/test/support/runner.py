@@ -3,7 +3,7 @@
     /usr/bin/python3 FILE BUILD/monitor_server [CASE... | --list]
 
 Run it from the top of the tree, with */test/support and perf/bench in PYTHONPATH, as .ci/run-tests does. A CASE is the name of
-a function without "test_", or a shell pattern.
+a function without "test_", or a shell pattern. Without a CASE, DMONITOR_TEST_OMIT_SLOW=1 omits the cases that are marked @slow.
 
 Each case runs in its own process, process group and TMPDIR. It fails if it exceeds its time limit, or leaves a process or a
 temporary file behind. Importing this module makes the build's package `dmonitor` importable."""
@@ -43,6 +43,12 @@ class Skip(Exception):
 
 class Failure(Exception):
     """A failure that is reported without a traceback."""
+
+
+def slow(test):
+    """Mark a case that takes too long for `make check`. The other configurations of its file still run it."""
+    test.is_slow = True
+    return test
 
 
 def same(got, expected, about=""):
@@ -255,6 +261,8 @@ def main(fixture=lambda test: test(), cases=(), setup=lambda: None, jobs=1):
     if sys.argv[2:] == ["--list"]:
         print(*tests, sep="\n")
         sys.exit()
+    if os.environ.pop("DMONITOR_TEST_OMIT_SLOW", "") and not sys.argv[2:]:
+        tests = {name: test for name, test in tests.items() if not hasattr(test, "is_slow")}
     selected = {name: functools.partial(fixture, tests[name]) for name in select(tests, sys.argv[2:])}
     for number in STOP_SIGNALS:
         signal.signal(number, lambda number, _: sys.exit(128 + number))

@@ -7,7 +7,7 @@ import re
 from checking import execute, folder, in_folder
 from external_runs import cells, read
 from program_runs import FAULTS, PROBE, contains, counts_match_the_log, declare, harness, logged
-from runner import ROOT, main, same, true
+from runner import ROOT, main, same, slow, true
 
 CI_LINE = re.search(r"In CI,[^`]*`(expect = [^`]*)`", (ROOT / "docs/faults.md").read_text("utf-8"))[1]
 
@@ -24,6 +24,7 @@ def judge(keys, enough=lambda row: int(row["faults_on_jobs"]) >= 2):
     raise AssertionError("too few faults")
 
 
+@slow
 def test_consumers_that_stop_taking_jobs_are_named():
     row, verdict, status = judge(FAULTS + "faults = oom; engine_options = fork=1 requeue=1 stuck=1; expect = jobs_lost <= 0",
                                  lambda _: logged("stuck"))
@@ -35,6 +36,7 @@ def test_consumers_that_stop_taking_jobs_are_named():
     same([victims.count(number) for number in re.findall(r"consumer (\d)", row["status_reason"])], [1] * stuck)
 
 
+@slow
 def test_consumers_are_not_accused_of_a_stuck_producer():
     row, verdict, _ = judge(FAULTS + "faults = oom; engine_options = fork=1 requeue=1 hang=1", lambda row: row["faults_oom"] != "0")
     same((verdict, int(row["consumers_stuck"] or 0)), ("FAIL", 0))
@@ -46,6 +48,7 @@ def test_standby_consumers_are_not_accused():
     same((verdict, row["consumers_stuck"]), ("PASS", "0"), row["status_reason"])
 
 
+@slow
 def test_standby_consumers_that_have_had_a_job_take_over_in_the_check():
     row, verdict, _ = judge(FAULTS.replace("40/s", "10/s") + "faults = kill; engine_options = requeue=1 active=1")
     same((verdict, row["consumers_stuck"]), ("PASS", "0"), row["status_reason"])
@@ -66,6 +69,7 @@ def test_a_replacement_that_crashes_at_its_start_counts_as_restarted():
     same(int(row["sessions_lost"]), logged("broken").total())
 
 
+@slow
 def test_a_replacement_that_hangs_at_its_start_fails_the_run():
     row, verdict, _ = judge(FAULTS + "faults = kill; engine_options = requeue=1 restart=hang", lambda _: logged("broken"))
     same(verdict, "FAIL")
@@ -94,6 +98,7 @@ def test_oom_restarts_a_single_process_and_ends_its_work():
     contains(harness("show", "--faults", "out/latest"), "Programs exited or failed to start 1 time after a fault")
 
 
+@slow
 def test_a_kill_right_after_oom_does_not_interrupt_the_job_again():
     row, _, _ = judge("mode = open; rate_profile = 20/s for 1 s then 0/s; consumers = 2; consume_time = 2 s; duration = 1.5 s; "
                       "faults = oom+kill; fault_interval = 10 ms; drain = 100 ms; engine_options = fork=1 rest=0.05",
@@ -107,6 +112,7 @@ def test_all_faults_omits_terminate_and_oom():
     same(cells([row], "faults_terminate", "faults_oom"), [("0", "0")])
 
 
+@slow
 def test_a_reply_to_an_orphan_leaves_the_job_unknown():
     keys = FAULTS + "faults = terminate; lease = 1 h; engine_options = helper=1"
     row, verdict, _ = judge(keys)

@@ -13,7 +13,7 @@ import tempfile
 sys.dont_write_bytecode = True
 
 from checking import execute, folder, in_folder
-from runner import BUILD, ROOT, Skip, main, same, true
+from runner import BUILD, ROOT, Skip, main, same, slow, true
 
 RUNS = "performance_results_distributed.csv"
 PAGES = [ROOT / "README.md", *ROOT.glob("docs/*.md")]
@@ -193,6 +193,7 @@ def test_a_chart_is_replaced_only_if_its_data_changed():
          ["plots/consumers/breakdown.png", "plots/consumers/throughput.png"])
 
 
+@slow
 def test_bad_data_is_explained_and_changes_nothing():
     def failed_run(tree):
         replace(tree / "results/reference/no-spin" / RUNS, ",ok,,ok,", ",failed,a worker crashed,ok,")

@@ -13,7 +13,7 @@ import sys
 sys.dont_write_bytecode = True
 
 from checking import execute, folder, in_folder, unwrapped
-from runner import main
+from runner import main, slow
 
 QUEUE = "clock = virtual; storage = server; capacity = 100000; "
 REPLAY = QUEUE + "trace = log.csv; trace_time = time * 1 s; trace_work = work * 1 s; "
@@ -280,6 +280,7 @@ def test_the_lowest_capacity_holds_the_waiting_requests():
     assert "waited outside" in run(keys, *capacity, "expect=put_response_max_ns <= 500 ms") and 20 < answer() < 30
 
 
+@slow
 def test_only_a_drain_that_the_user_set_overrides_the_limit():
     keys = (QUEUE + "mode = open; arrival = poisson; duration = 2 d; consumers = 4; consume_time = exp(3 min); repetitions = 3; "
             "rate = 20/h .. 79/h + 1/h; search = highest rate; expect = item_latency_p90_ns <= 15 min")
