@@ -15,6 +15,7 @@
 #include "perf/campaign/run_folder.h"
 #include "perf/results/columns.h"
 #include "perf/cli/verbs.h"
+#include "sim/process/temp_dir.h"
 
 static void go_on(int signal_number)
 {
@@ -74,8 +75,10 @@ static int run_verb(const struct verb *verb, int argc, char **argv)
 	argv[1] = name;
 	follow_latest(argc, argv);
 	find_unpacked_programs();
-	if (verb->leaves_files)
+	if (verb->leaves_files) {
 		sigaction(SIGPIPE, &going_on, NULL);
+		temp_dir_sweep_defaults();
+	}
 	int code = verb->run(argc - 1, argv + 1);
 	int failure = standard_output_flush();
 	return verb->leaves_files && (failure == EPIPE || failure == EBADF) ? code : flushed(code);

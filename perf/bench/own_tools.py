@@ -32,7 +32,8 @@ sys.path.insert(0, os.path.join(HERE, "../engines/servers"))
 @contextlib.contextmanager
 def server_of(system):
     command = [os.path.join(HERE, "../engines/servers", f"{system}.py"), "--durability", "relaxed"]
-    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as server:
+    with tempfile.TemporaryDirectory(dir="/dev/shm") as folder, \
+            subprocess.Popen([*command, "--folder", folder], stdout=subprocess.PIPE, text=True) as server:
         word, _, endpoint = server.stdout.readline().strip().partition(" ")
         try:
             yield endpoint if word == "listening" else None

@@ -128,15 +128,15 @@ void build_run_print(const char *suite, const struct point *point, const struct 
 	}
 }
 
-static int write_scenario(const struct build_run_request *request, const char *path)
+static int write_scenario(const struct build_run_request *request)
 {
-	if (mkdir(request->folder, 0777) != 0)
-		return errno;
+	char path[PATH_MAX];
 	char ignored[SUITE_ERROR_BYTES];
-	const int unsaved = suite_trace_save(request->point->scenario, request->folder, ignored);
+	const int unsaved =
+	    suite_trace_save(request->point->scenario, request->folder->path, ignored);
 	if (unsaved != 0)
 		return unsaved;
-	FILE *out = fopen(path, "wxe");
+	FILE *out = fopen(files_path(request->folder->path, SCENARIO_NAME, path), "wxe");
 	if (out == NULL)
 		return errno;
 	build_run_print(request->suite, request->point, request->engine, request->seed, out);
@@ -155,7 +155,7 @@ static int list_variables(const struct build_run_request *request, char *variabl
 {
 	char folder[PATH_MAX], code[PATH_MAX] = "", turn[32];
 	sentence(turn, sizeof(turn), "%" PRId64, request->turn_ns);
-	if (request->lists_code && realpath(request->folder, folder) != NULL)
+	if (request->lists_code && realpath(request->folder->path, folder) != NULL)
 		files_path(folder, BUILD_RUN_CODE_NAME, code);
 	const bool turns = request->role == SIDE_FIRST || request->role == SIDE_SECOND;
 	const struct {
@@ -184,11 +184,11 @@ static int start(const struct build_run_request *request, char *const *variables
                  pid_t *child)
 {
 	char scenario[PATH_MAX], output[PATH_MAX];
-	const char *arguments[ARGUMENTS_MAX] = { request->program, "run",       scenario, "-o",
-		                                 request->folder,  "--no-plots" };
+	const char *arguments[ARGUMENTS_MAX] = { request->program,      "run",       scenario, "-o",
+		                                 request->folder->path, "--no-plots" };
 	size_t count = 6;
-	files_path(request->folder, SCENARIO_NAME, scenario);
-	files_path(request->folder, OUTPUT_NAME, output);
+	files_path(request->folder->path, SCENARIO_NAME, scenario);
+	files_path(request->folder->path, OUTPUT_NAME, output);
 	if (request->server_program != NULL) {
 		arguments[count++] = "--server-program";
 		arguments[count++] = request->server_program;
@@ -299,7 +299,7 @@ static void read_end(const struct build_run_request *request, int wait_status, c
 	int code = WIFEXITED(wait_status) ? WEXITSTATUS(wait_status) : 128 + WTERMSIG(wait_status);
 	char latest[PATH_MAX];
 	char followed[PATH_MAX];
-	files_path(request->folder, request->role == SIDE_NONE ? LATEST_NAME : ".", latest);
+	files_path(request->folder->path, request->role == SIDE_NONE ? LATEST_NAME : ".", latest);
 	const char *folder = run_folder_follow(latest, followed);
 	if ((code <= 1 || code > 128) && read_row(folder, result) == 0 &&
 	    (*results = strdup(folder)) != NULL)
@@ -309,8 +309,8 @@ static void read_end(const struct build_run_request *request, int wait_status, c
 	if (code == SIDE_CANNOT_STORE && request->role != SIDE_NONE) {
 		result->status = RUN_INTERRUPTED;
 		sentence(result->reason, sizeof(result->reason),
-		         "cannot store a run in %s (%s); check the free space", request->folder,
-		         last);
+		         "cannot store a run in %s (%s); check the free space",
+		         request->folder->path, last);
 		return;
 	}
 	result->status = RUN_FAILED;
@@ -318,12 +318,14 @@ static void read_end(const struct build_run_request *request, int wait_status, c
 	         request->program, code, last);
 }
 
-pid_t build_run_start(const struct build_run_request *request, int input, struct run_result *result)
+pid_t build_run_start(struct build_run_request *request, int input, struct run_result *result)
 {
-	char scenario[PATH_MAX], *variables[VARIABLES_MAX] = { NULL };
+	char *variables[VARIABLES_MAX] = { NULL };
 	pid_t child = -1;
 	run_result_init(result);
-	int failure = write_scenario(request, files_path(request->folder, SCENARIO_NAME, scenario));
+	int failure = temp_dir_make(request->parent, "dmonitor-run", &request->folder);
+	if (failure == 0)
+		failure = write_scenario(request);
 	if (failure == 0)
 		failure = list_variables(request, variables);
 	if (failure == 0)
@@ -346,11 +348,10 @@ void build_run_finish(const struct build_run_request *request, pid_t child,
 	*results = NULL;
 	if (child > 0)
 		read_end(request, await(request, child),
-		         files_path(request->folder, OUTPUT_NAME, output), result, results);
+		         files_path(request->folder->path, OUTPUT_NAME, output), result, results);
 }
 
-void build_run_once(const struct build_run_request *request, struct run_result *result,
-                    char **results)
+void build_run_once(struct build_run_request *request, struct run_result *result, char **results)
 {
 	build_run_finish(request, build_run_start(request, CHILD_NULL, result), result, results);
 }

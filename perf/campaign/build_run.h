@@ -12,6 +12,7 @@
 #include "perf/run/run.h"
 #include "perf/engines/external/declared.h"
 #include "side.h"
+#include "sim/process/temp_dir.h"
 
 #define BUILD_RUN_OWN_PROGRAM "/proc/self/exe"
 
@@ -21,8 +22,10 @@
 struct build_run_request {
 	const char *program;        /* performance_test of the build */
 	const char *server_program; /* NULL: where that finds it */
-	char folder[PATH_MAX];      /* to be made, for all files of this run */
-	const char *suite;          /* its name */
+	const char *parent;         /* of folder */
+	/* Has all files of this run. build_run_start() creates it, and the caller removes it. */
+	struct temp_dir *folder;
+	const char *suite; /* its name */
 	const struct point *point;
 	const struct declaration *engine; /* of this side; NULL for a built-in one */
 	int64_t seed;
@@ -55,13 +58,11 @@ int build_run_find(const char *path, char **program);
  *
  * Blocks   as long as the run lasts.
  */
-void build_run_once(const struct build_run_request *request, struct run_result *result,
-                    char **results);
+void build_run_once(struct build_run_request *request, struct run_result *result, char **results);
 
 /* The two halves of build_run_once(), for runs that overlap. ${input} becomes the child's stdin. If
  * the child cannot start, its pid is -1 and *${result} has the reason. */
-pid_t build_run_start(const struct build_run_request *request, int input,
-                      struct run_result *result);
+pid_t build_run_start(struct build_run_request *request, int input, struct run_result *result);
 void build_run_finish(const struct build_run_request *request, pid_t child,
                       struct run_result *result, char **results);
 

@@ -11,7 +11,6 @@
 #include "build_run.h"
 #include "monitor/base/files.h"
 #include "perf/results/pairing.h"
-#include "run_folder.h"
 #include "sim/process/interrupt.h"
 
 struct side {
@@ -73,8 +72,8 @@ static void alternate(const struct campaign *campaign, struct side *sides, size_
 static void watch_files(const struct old_tree *tree)
 {
 	char cache[PATH_MAX];
-	(void)run_folder_remove(files_path(tree->bytecode, tree->path, cache));
-	(void)run_folder_remove(files_path(tree->bytecode, tree->revision.repository, cache));
+	temp_dir_remove_tree(files_path(tree->bytecode, tree->path, cache));
+	temp_dir_remove_tree(files_path(tree->bytecode, tree->revision.repository, cache));
 	old_tree_forget_reads(tree);
 }
 
@@ -143,7 +142,7 @@ int campaign_pair(struct campaign *campaign, const struct point *const points[SC
 	for (size_t i = 0; i < count; i++) {
 		if (failure == 0 && !interrupted)
 			failure = store(campaign, plan, &sides[i]);
-		(void)run_folder_remove(sides[i].request.folder);
+		temp_dir_remove(&sides[i].request.folder);
 		run_result_fini(&sides[i].result);
 		free(sides[i].results);
 	}

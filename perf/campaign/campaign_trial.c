@@ -16,7 +16,6 @@
 #include "perf/scenario/rules/rules.h"
 #include "perf/trace/trace_shape.h"
 #include "one_run.h"
-#include "run_folder.h"
 #include "run_quality.h"
 #include "monitor/base/secret.h"
 #include "monitor/base/sentence.h"
@@ -106,6 +105,7 @@ void campaign_request(struct campaign *campaign, const struct row *row, size_t b
 	*request =
 	    (struct build_run_request){ .program = own ? campaign->program : options->baseline,
 		                        .server_program = own ? options->server_program : NULL,
+		                        .parent = campaign->folder,
 		                        .suite = campaign->suite->settings.name,
 		                        .point = row->point,
 		                        .engine = declared_of(kind),
@@ -117,10 +117,6 @@ void campaign_request(struct campaign *campaign, const struct row *row, size_t b
 		                        .watcher = campaign };
 	if (build == SCHEDULE_BASELINE && tree != NULL && request->engine != NULL)
 		request->engine = &tree->engines[kind]->declaration;
-
-	sentence(request->folder, sizeof(request->folder), "%s/run-%04" PRId64, campaign->folder,
-	         row->order_index);
-	(void)run_folder_remove(request->folder); /* of a run that a crash has ended */
 }
 
 /* What speaks against a run beside what the run itself has found; and a run in which nothing has
@@ -179,8 +175,8 @@ static int run_trial(struct campaign *campaign, struct trial *trial, struct row 
 	note(campaign, trial, result);
 	progress_end(&campaign->progress, result);
 	int failure = campaign_store(campaign, row, trial->build, results, error);
-	if (there && failure == 0)
-		(void)run_folder_remove(request.folder);
+	if (there)
+		temp_dir_remove(&request.folder);
 	free(results);
 	return failure;
 }

@@ -155,7 +155,7 @@ static int review_external(const struct campaign *campaign,
 	for (size_t i = 0; i < 2; i++) {
 		char path[PATH_MAX];
 		review->engines[i] = sides[i]->engine;
-		files_path(sides[i]->folder, BUILD_RUN_CODE_NAME, path);
+		files_path(sides[i]->folder->path, BUILD_RUN_CODE_NAME, path);
 		if (code_list_read(path, &review->lists[i]) != 0)
 			keeper.failure = ENOMEM;
 	}

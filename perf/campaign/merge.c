@@ -11,6 +11,7 @@
 #include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
 #include "perf/analysis/run_set.h"
+#include "perf/base/draft.h"
 #include "perf/compare/checks.h"
 #include "perf/results/csv_edit.h"
 #include "perf/results/samples_file.h"
@@ -100,17 +101,13 @@ static int merge_detail(const char *path, const void *context, char error[MERGE_
 	           : 0;
 }
 
-/* All that is to be there, the results last. */
-static int put_together(struct merge *merge, const char *parent)
+/* Copy the results first. A suite that is still running stores a run's row after its details, so
+ * every copied row then has them. */
+static int put_together(const struct merge *merge)
 {
 	const size_t shards = merge->shards->count > 0 ? merge->shards->all->shard.count : 0;
 	char path[PATH_MAX];
-	if (merge->first->rows == 0)
-		return sentence(merge->error, MERGE_ERROR_BYTES, "no runs found in %s%s",
-		                merge->folders[0],
-		                merge->count > 1 ? " or the other directories" : "");
-	int failure = run_folder_make(parent, csv_read_cell(merge->first, 0, "suite"),
-	                              dmonitor_clock_wall_ns(), &merge->folder, merge->error);
+	int failure = merge_file(merge, REPORT_RESULTS_NAME);
 	if (failure == 0)
 		failure = manifest_merge(merge->folders, merge->count, shards, merge->folder,
 		                         merge->error);
@@ -126,13 +123,45 @@ static int put_together(struct merge *merge, const char *parent)
 		if (failure == 0)
 			failure = keep_regression(merge, i);
 	}
-	if (failure == 0)
-		failure = merge_file(merge, REPORT_RESULTS_NAME);
 	/* The answer quotes the first of several runs, which must not depend on the division. */
 	if (failure == 0 && shards > 1)
 		failure = csv_edit_sort(files_path(merge->folder, REPORT_RESULTS_NAME, path),
 		                        "repetition", merge->error);
-	return failure != 0 ? failure : run_folder_go_on(merge->folder, merge->error);
+	return failure;
+}
+
+/* Fill a draft, and then rename it to a new run directory, so that no partial merge remains. */
+static int create(struct merge *merge, const char *parent, char **folder)
+{
+	char path[PATH_MAX];
+	struct temp_dir *drafts = NULL;
+	if (merge->first->rows == 0)
+		return sentence(merge->error, MERGE_ERROR_BYTES, "no runs found in %s%s",
+		                merge->folders[0],
+		                merge->count > 1 ? " or the other directories" : "");
+	int failure = files_make_folder(parent);
+	if (failure == 0)
+		failure = temp_dir_make(parent, DRAFT_FOLDER_NAME, &drafts);
+	if (failure == 0)
+		failure =
+		    files_make_folder(merge->folder = files_path(drafts->path, "merged", path));
+	if (failure != 0)
+		sentence(merge->error, MERGE_ERROR_BYTES, "cannot create a directory in %s: %s",
+		         parent, strerror(failure));
+	if (failure == 0)
+		failure = put_together(merge);
+	if (failure == 0)
+		failure = run_folder_make(parent, csv_read_cell(merge->first, 0, "suite"),
+		                          dmonitor_clock_wall_ns(), folder, merge->error);
+	if (failure == 0 && rename(path, *folder) != 0)
+		failure = files_explain(errno, *folder, merge->error, MERGE_ERROR_BYTES);
+	merge->folder = NULL;
+	temp_dir_remove(&drafts);
+	if (failure == 0)
+		failure = run_folder_go_on(*folder, merge->error);
+	if (failure != 0 && *folder != NULL)
+		temp_dir_remove_tree(*folder);
+	return failure;
 }
 
 int merge_folders(const char *const *folders, size_t count, const char *parent,
@@ -149,13 +178,10 @@ int merge_folders(const char *const *folders, size_t count, const char *parent,
 	if (failure == 0)
 		failure = merge_check(&merge);
 	if (failure == 0)
-		failure = put_together(&merge, parent);
-	if (failure != 0 && merge.folder != NULL)
-		(void)run_folder_remove(merge.folder);
+		failure = create(&merge, parent, &merged->folder);
 	for (size_t i = 0; i < count && merge.results != NULL; i++)
 		csv_read_free(&merge.results[i]);
 	free(merge.results);
 	free(merge.tags);
-	merged->folder = merge.folder;
 	return failure;
 }

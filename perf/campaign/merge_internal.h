@@ -17,7 +17,7 @@ struct merge {
 	/* For each directory: "", or a prefix that distinguishes its run IDs from another one's. */
 	char (*tags)[RUN_FOLDER_TAG_BYTES + 1];
 	struct stored_shards *shards; /* empty unless the directories are shards of one suite */
-	char *folder;                 /* the one that is made */
+	const char *folder;           /* the draft of the new directory */
 	char *error;                  /* room for MERGE_ERROR_BYTES */
 };
 

@@ -2,7 +2,6 @@
 #include "run_folder.h"
 
 #include <errno.h>
-#include <ftw.h>
 #include <inttypes.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -16,6 +15,7 @@
 #include "monitor/base/clock.h"
 #include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
+#include "perf/base/draft.h"
 
 #define LATEST "latest"
 
@@ -74,14 +74,14 @@ static int make_pointer(const char *name, const char *path)
 /* Let ${parent}/latest point to ${name}: at every instant it points to some folder. */
 static int point_latest(const char *parent, const char *name)
 {
-	char latest[PATH_MAX], draft[PATH_MAX + 32], tag[RUN_FOLDER_TAG_BYTES];
-	/* Process IDs are not unique on a shared file system. */
-	sentence(draft, sizeof(draft), "%s/latest.%s", parent, run_folder_tag(tag));
-	int failure = make_pointer(name, draft);
+	char latest[PATH_MAX], draft[PATH_MAX];
+	struct temp_dir *drafts = NULL;
+	int failure = temp_dir_make(parent, DRAFT_FOLDER_NAME, &drafts);
+	if (failure == 0)
+		failure = make_pointer(name, files_path(drafts->path, LATEST, draft));
 	if (failure == 0 && rename(draft, files_path(parent, LATEST, latest)) != 0)
 		failure = errno;
-	if (failure != 0)
-		unlink(draft);
+	temp_dir_remove(&drafts);
 	return failure;
 }
 
@@ -161,17 +161,4 @@ const char *run_folder_follow(const char *path, char followed[PATH_MAX])
 		return followed;
 	}
 	return path;
-}
-
-static int remove_one(const char *path, const struct stat *status, int type, struct FTW *walk)
-{
-	(void)status;
-	(void)type;
-	(void)walk;
-	return remove(path);
-}
-
-int run_folder_remove(const char *folder)
-{
-	return nftw(folder, remove_one, 16, FTW_DEPTH | FTW_PHYS) == 0 ? 0 : errno;
 }

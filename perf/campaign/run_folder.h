@@ -31,9 +31,6 @@ int run_folder_go_on(const char *folder, char error[RUN_FOLDER_ERROR_BYTES]);
  * Otherwise return ${path}. */
 const char *run_folder_follow(const char *path, char followed[PATH_MAX]);
 
-/* Remove ${folder} and all that is in it. Errors: any errno value. */
-int run_folder_remove(const char *folder);
-
 /* The last part of a folder's path. */
 const char *run_folder_name(const char *folder);
 

@@ -10,6 +10,7 @@
 #include <gsl/gsl_sort_double.h>
 
 #include "sim/process/interrupt.h"
+#include "perf/base/draft.h"
 #include "perf/base/exit_code.h"
 #include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
@@ -97,21 +98,19 @@ static void print_costs(const struct calibration *calibration, FILE *out)
 static int calibrate(struct calibration *calibration, const char *path,
                      char error[KEYS_SENTENCE_BYTES])
 {
-	struct files_draft draft;
-	char suffix[32];
+	struct draft draft;
 	int stop_fd = -1;
 	(void)interrupt_open(&stop_fd);
 	if (strcmp(path, "-") == 0)
 		return measure(calibration, stop_fd, error);
-	sentence(suffix, sizeof(suffix), ".%ld", (long)getpid());
-	int failure = files_open_draft(&draft, path, suffix, "wxe");
+	int failure = draft_open_chosen(&draft, path);
 	if (failure == 0) {
 		if (measure(calibration, stop_fd, error) != 0) {
-			files_discard_draft(&draft);
+			draft_discard(&draft);
 			return EINVAL;
 		}
 		print_costs(calibration, draft.file);
-		failure = files_commit_draft(&draft);
+		failure = draft_commit(&draft);
 	}
 	if (failure == 0)
 		return 0;

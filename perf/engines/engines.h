@@ -18,6 +18,9 @@ extern const struct engine engine_nats;
 extern const struct engine engine_beanstalkd;
 extern const struct engine engine_adapter; /* what all external engines have in common */
 
+/* Set the directory in which engine_local creates its shared memory. The default is /dev/shm. */
+void engine_local_set_folder(const char *path);
+
 /* Those over other systems are in libraries of their own, and found there by these names. */
 #define ENGINE_LOADED __attribute__((visibility("default")))
 extern ENGINE_LOADED const struct engine engine_redis;

@@ -20,9 +20,7 @@
 #include "monitor/base/clock.h"
 #include "monitor/base/sentence.h"
 
-#define FOLDER "/dev/shm"
-
-enum { CONDITIONS_MAX = 1024, CONDITION_BYTES = 16, NAME_BYTES = 128 };
+enum { CONDITIONS_MAX = 1024, CONDITION_BYTES = 16, FOLDER_BYTES = 64, NAME_BYTES = 128 };
 
 /* A monitor, in shared memory. Its conditions get their names when they are first used. */
 struct site {
@@ -45,7 +43,7 @@ struct local_monitor {
 	struct site *site;
 	uint64_t token; /* of this worker's last ownership */
 	size_t site_bytes;
-	char name[NAME_BYTES];
+	char path[FOLDER_BYTES + NAME_BYTES];
 };
 
 struct local_connection {
@@ -53,11 +51,18 @@ struct local_connection {
 	struct local_monitor monitors[];
 };
 
+static char folder[FOLDER_BYTES] = "/dev/shm";
+
+void engine_local_set_folder(const char *path)
+{
+	sentence(folder, sizeof(folder), "%s", path);
+}
+
 /* Names of shared memory have no slashes. */
 static void name_site(const char *name, char text[NAME_BYTES])
 {
-	sentence(text, NAME_BYTES, "/%s", name);
-	for (char *slash = text + 1; (slash = strchr(slash, '/')) != NULL;)
+	sentence(text, NAME_BYTES, "%s", name);
+	for (char *slash = text; (slash = strchr(slash, '/')) != NULL;)
 		*slash = '-';
 }
 
@@ -129,11 +134,11 @@ static int open_site(struct local_monitor *monitor)
 	bool first;
 	bool removed; /* by who made it, for want of room, while we were about to open it */
 	do {
-		file = shm_open(monitor->name, O_RDWR | O_CREAT | O_EXCL, 0600);
+		file = open(monitor->path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
 		first = file != -1;
 		removed = false;
 		if (!first && errno == EEXIST) {
-			file = shm_open(monitor->name, O_RDWR, 0600);
+			file = open(monitor->path, O_RDWR | O_NOFOLLOW | O_CLOEXEC);
 			removed = file == -1 && errno == ENOENT;
 		}
 	} while (removed);
@@ -141,7 +146,7 @@ static int open_site(struct local_monitor *monitor)
 		return errno;
 	int failure = first ? reserve(file, monitor) : 0;
 	if (failure != 0)
-		shm_unlink(monitor->name);
+		unlink(monitor->path);
 	while (failure == 0 && !first && status.st_size == 0) {
 		failure = fstat(file, &status) != 0 ? errno : 0;
 		if (status.st_size == 0)
@@ -165,7 +170,9 @@ static int open_site(struct local_monitor *monitor)
 
 static int join(struct local_monitor *monitor, const char *name, size_t capacity, size_t item_bytes)
 {
-	name_site(name, monitor->name);
+	char file[NAME_BYTES];
+	name_site(name, file);
+	sentence(monitor->path, sizeof(monitor->path), "%s/%s", folder, file);
 	monitor->site_bytes = sizeof(struct site) + capacity * item_bytes;
 	int failure = open_site(monitor);
 	if (failure == 0)
@@ -185,7 +192,7 @@ static int part(struct local_monitor *monitor)
 	int failure = enter(monitor);
 	if (failure == 0) {
 		if (--monitor->site->users == 0)
-			shm_unlink(monitor->name);
+			unlink(monitor->path);
 		failure = leave(monitor);
 	}
 	munmap(monitor->site, monitor->site_bytes);
@@ -344,17 +351,15 @@ static uint64_t local_token(void *connection)
 static int local_remove(const struct engine_setup *setup)
 {
 	char name[NAME_BYTES];
-	DIR *folder = opendir(FOLDER);
+	DIR *entries = opendir(folder);
 	const struct dirent *entry;
 	name_site(setup->buffer_name, name);
-	while (folder != NULL && (entry = readdir(folder)) != NULL) {
-		char found[NAME_MAX + 2];
-		snprintf(found, sizeof(found), "/%s", entry->d_name);
-		if (strncmp(found, name, strlen(name)) == 0)
-			shm_unlink(found);
+	while (entries != NULL && (entry = readdir(entries)) != NULL) {
+		if (strncmp(entry->d_name, name, strlen(name)) == 0)
+			unlinkat(dirfd(entries), entry->d_name, 0);
 	}
-	if (folder != NULL)
-		closedir(folder);
+	if (entries != NULL)
+		closedir(entries);
 	return 0;
 }
 

@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "sim/process/interrupt.h"
-#include "sim/process/own_folder.h"
+#include "sim/process/temp_dir.h"
 #include "sim/process/server_process.h"
 #include "monitor/base/child.h"
 #include "monitor/base/sentence.h"
@@ -19,7 +19,7 @@
 #define HISTORY "history-"
 
 struct recording {
-	char folder[KEYS_TEXT_BYTES / 2];
+	struct temp_dir *folder;
 	char server_file[KEYS_TEXT_BYTES];
 };
 
@@ -29,12 +29,14 @@ int recording_new(struct recording **recording)
 	if (made == NULL)
 		return ENOMEM;
 	int failure =
-	    own_folder_make("/tmp", "performance_test", made->folder, sizeof(made->folder));
+	    temp_dir_make(temp_dir_parent(TEMP_DIR_SMALL), "dmonitor-record", &made->folder);
+	if (failure == 0 && strlen(made->folder->path) >= KEYS_TEXT_BYTES / 2)
+		failure = ENAMETOOLONG;
 	if (failure != 0) {
-		free(made);
+		recording_free(&made, false);
 		return failure;
 	}
-	sentence(made->server_file, sizeof(made->server_file), "%s/" RECORD, made->folder);
+	sentence(made->server_file, sizeof(made->server_file), "%s/" RECORD, made->folder->path);
 	*recording = made;
 	return 0;
 }
@@ -47,7 +49,8 @@ const char *recording_server_file(const struct recording *recording)
 void recording_history_file(const struct recording *recording, size_t index, size_t serial,
                             char path[KEYS_TEXT_BYTES])
 {
-	sentence(path, KEYS_TEXT_BYTES, "%s/" HISTORY "%zu-%zu", recording->folder, index, serial);
+	sentence(path, KEYS_TEXT_BYTES, "%s/" HISTORY "%zu-%zu", recording->folder->path, index,
+	         serial);
 }
 
 /* The checker's arguments, to be freed with their first one's text and each history's. */
@@ -55,7 +58,7 @@ static char **arguments_of(const struct recording *recording, size_t *count)
 {
 	size_t room = 8;
 	char **arguments = calloc(room, sizeof(*arguments));
-	DIR *folder = opendir(recording->folder);
+	DIR *folder = opendir(recording->folder->path);
 	bool good = arguments != NULL && folder != NULL;
 	*count = 2; /* the program, the record */
 	for (const struct dirent *entry; good && (entry = readdir(folder)) != NULL;) {
@@ -68,8 +71,8 @@ static char **arguments_of(const struct recording *recording, size_t *count)
 			arguments = good ? more : arguments;
 		}
 		char *option = NULL;
-		if (good &&
-		    asprintf(&option, "--history=%s/%s", recording->folder, entry->d_name) < 0)
+		if (good && asprintf(&option, "--history=%s/%s", recording->folder->path,
+		                     entry->d_name) < 0)
 			good = false;
 		if (good)
 			arguments[(*count)++] = option;
@@ -141,8 +144,8 @@ int recording_check(const struct recording *recording, const char *server_progra
 	free(arguments);
 	if (status == 0)
 		return 0;
-	sentence(wrong, KEYS_SENTENCE_BYTES, CHECKER " failed on %.100s: %.300s", recording->folder,
-	         said[0] != '\0' ? said : "it printed no diagnostic");
+	sentence(wrong, KEYS_SENTENCE_BYTES, CHECKER " failed on %.100s: %.300s",
+	         recording->folder->path, said[0] != '\0' ? said : "it printed no diagnostic");
 	return EPROTO;
 }
 
@@ -152,7 +155,9 @@ void recording_free(struct recording **address, bool keep)
 	*address = NULL;
 	if (recording == NULL)
 		return;
-	if (!keep)
-		own_folder_remove(recording->folder);
+	if (keep)
+		temp_dir_keep(&recording->folder);
+	else
+		temp_dir_remove(&recording->folder);
 	free(recording);
 }

@@ -52,11 +52,11 @@ struct run {
 	struct server_process *server;           /* NULL: somebody else's, or none */
 	const struct run_simulation *simulation; /* NULL in a real run */
 	struct workers *workers;
-	struct timeshare *turns;       /* the request's, once the server has been warmed up */
-	bool warming_up;               /* in a timed warm-up */
-	struct recording *recording;   /* NULL: none is wanted */
-	char journal[KEYS_TEXT_BYTES]; /* the folder of the server's; "": none is wanted there */
-	struct server_process *etcd;   /* where it is in etcd; NULL: it is not */
+	struct timeshare *turns;     /* the request's, once the server has been warmed up */
+	bool warming_up;             /* in a timed warm-up */
+	struct recording *recording; /* NULL: none is wanted */
+	struct temp_dir *journal;    /* the directory of the server's journal, or NULL */
+	struct server_process *etcd; /* where it is in etcd; NULL: it is not */
 	struct resources_watch resources;
 	int64_t deadline_ns;
 	char buffer_name[64];

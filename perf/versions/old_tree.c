@@ -5,7 +5,6 @@
 #include <fcntl.h>
 #include <fnmatch.h>
 #include <glob.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -16,7 +15,7 @@
 #include "monitor/base/files.h"
 #include "monitor/base/own_file.h"
 #include "monitor/base/sentence.h"
-#include "sim/process/own_folder.h"
+#include "sim/process/temp_dir.h"
 #include "sim/process/process_tree.h"
 
 #define SCRIPT_NAME "old_tree.sh"
@@ -41,32 +40,6 @@ static int run_script(const struct old_tree *tree, const char *action, const cha
 	                tree->revision.name, tree->path);
 }
 
-static void leave_session(void)
-{
-	(void)setsid();
-}
-
-/* Start the process that removes ${directory}. It must outlive us, so it gets a harmless signal. */
-static int start_remover(struct old_tree *tree, const char *directory)
-{
-	const char *const arguments[] = { "/bin/sh", script, "remove", directory, NULL };
-	const struct child_program program = { arguments, SIGURG, .prepare = leave_session };
-	int ends[2];
-	if (pipe2(ends, O_CLOEXEC) != 0)
-		return errno;
-
-	const pid_t child = child_start(&program, ends[0], CHILD_NULL, CHILD_NULL);
-	const int failure = child < 0 ? errno : 0;
-	close(ends[0]);
-	if (failure != 0) {
-		close(ends[1]);
-		return failure;
-	}
-	tree->remover = child;
-	tree->remover_fd = ends[1];
-	return 0;
-}
-
 static bool records_reads(const struct old_tree *tree)
 {
 	const struct timespec times[] = { { .tv_sec = 1 }, { .tv_nsec = UTIME_OMIT } };
@@ -79,22 +52,19 @@ static bool records_reads(const struct old_tree *tree)
 
 int old_tree_create(struct old_tree *tree, char error[SUITE_ERROR_BYTES])
 {
-	char made[PATH_MAX], directory[PATH_MAX];
+	const char *parent = temp_dir_parent(TEMP_DIR_DISK);
+	char directory[PATH_MAX];
 	if (own_file_of_engine(SCRIPT_NAME, script, sizeof(script)) != 0)
 		return sentence(error, SUITE_ERROR_BYTES,
 		                "cannot find " SCRIPT_NAME "; reinstall dmonitor");
 
-	int failure = own_folder_make("/var/tmp", "dmonitor-old", made, sizeof(made));
-	if (failure == 0) {
-		failure =
-		    realpath(made, directory) != NULL ? start_remover(tree, directory) : errno;
-		if (failure != 0)
-			(void)rmdir(made);
-	}
+	int failure = temp_dir_make(parent, "dmonitor-old", &tree->folder);
+	if (failure == 0 && realpath(tree->folder->path, directory) == NULL)
+		failure = errno;
 	if (failure != 0)
 		return sentence(error, SUITE_ERROR_BYTES,
 		                "cannot create a directory for the old tree in %s: %s; set TMPDIR",
-		                own_folder_parent("/var/tmp"), strerror(failure));
+		                parent, strerror(failure));
 
 	files_path(directory, basename(tree->revision.repository), tree->path);
 	sentence(tree->bytecode, PATH_MAX, "%s.bytecode", tree->path);
@@ -108,10 +78,7 @@ void old_tree_remove(struct old_tree *tree)
 {
 	for (size_t kind = 0; kind < KINDS; kind++)
 		free(tree->engines[kind]);
-	if (tree->remover <= 0)
-		return;
-	close(tree->remover_fd);
-	(void)child_wait(tree->remover);
+	temp_dir_remove(&tree->folder);
 }
 
 /* The name of ${path} within the repository, which points into ${real}; NULL if it is outside. The

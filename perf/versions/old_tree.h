@@ -2,8 +2,6 @@
 #ifndef PERF_OLD_TREE_H
 #define PERF_OLD_TREE_H
 
-#include <sys/types.h>
-
 #include "engine_code.h"
 #include "revision.h"
 
@@ -24,8 +22,7 @@ struct old_tree {
 	bool records_reads;       /* its file system updates access times */
 	bool built_from_revision; /* a build has read a source file of the revision */
 	int64_t built_at_ns;      /* later files come from the runs */
-	pid_t remover;            /* removes the tree when remover_fd is closed; 0: there is none */
-	int remover_fd;
+	struct temp_dir *folder;  /* contains the tree and the cache; or NULL */
 };
 
 /* Check the revision out, add the engines of each matrix, and then build them. The working tree

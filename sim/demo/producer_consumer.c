@@ -24,7 +24,7 @@
 #include "killer.h"
 #include "observer.h"
 #include "options.h"
-#include "sim/process/own_folder.h"
+#include "sim/process/temp_dir.h"
 #include "screen.h"
 #include "sim/process/server_process.h"
 #include "monitor/base/standard_output.h"
@@ -349,7 +349,8 @@ static int run(const struct options *options, int stop_fd)
 {
 	char bind[128], sentence[512];
 	const char *arguments[] = { "--journal", NULL, "--sync", "process", NULL };
-	char folder[PATH_MAX] = "", journal[PATH_MAX + 16];
+	char journal[PATH_MAX + 16];
+	struct temp_dir *folder = NULL;
 	struct server_process_options server_options = {
 		.program = options->server_program,
 		.bind = bind,
@@ -368,18 +369,18 @@ static int run(const struct options *options, int stop_fd)
 		if (error != 0)
 			return complain_errno("cannot choose an endpoint for the server", error);
 		if (options->kill_server_ms > 0) {
-			error =
-			    own_folder_make("/var/tmp", "dmonitor-journal", folder, sizeof(folder));
+			error = temp_dir_make(temp_dir_parent(TEMP_DIR_DISK), "dmonitor-journal",
+			                      &folder);
 			if (error != 0)
 				return complain_errno("cannot create a directory for the journal",
 				                      error);
-			snprintf(journal, sizeof(journal), "%s/journal", folder);
+			snprintf(journal, sizeof(journal), "%s/journal", folder->path);
 			arguments[1] = journal;
 			server_options.arguments = arguments;
 		}
 		if (server_process_start(&server_options, &server, sentence, sizeof(sentence)) !=
 		    0) {
-			own_folder_remove(folder);
+			temp_dir_remove(&folder);
 			return complain(sentence);
 		}
 		endpoint = server_process_endpoint(server);
@@ -388,7 +389,7 @@ static int run(const struct options *options, int stop_fd)
 	status = run_crew(options, endpoint, server, stop_fd);
 	if (server_process_stop(&server, sentence, sizeof(sentence)) != 0 && status == 0)
 		status = complain(sentence);
-	own_folder_remove(folder);
+	temp_dir_remove(&folder);
 	return status;
 }
 

@@ -3,21 +3,18 @@
 
 #include <dirent.h>
 #include <errno.h>
-#include <limits.h>
 #include <sched.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
-#include <sys/random.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "monitor/base/child.h"
 #include "monitor/base/clock.h"
-#include "own_folder.h"
 
 #define RETRY_NS (20 * DMONITOR_NS_PER_US)
 /* How long a thread may take to stop. In an uninterruptible sleep it may never do so: vfork()
@@ -253,19 +250,8 @@ static void reap_child(pid_t child, void *reaped)
 	*(bool *)reaped |= kill(child, SIGKILL) == 0 && child_wait(child) != -1;
 }
 
-/* Choose the child's scratch file, and pass its name on. Other users cannot guess the name. */
-static int name_scratch_file(char path[PATH_MAX])
-{
-	unsigned long long number;
-
-	if (getrandom(&number, sizeof(number), 0) == -1)
-		return errno;
-	snprintf(path, PATH_MAX, "%s/dmonitor-scratch-%016llx", own_folder_parent("/tmp"), number);
-	return setenv("DMONITOR_SCRATCH_FILE", path, 1) == 0 ? 0 : errno;
-}
-
 /* The guardian's body. All signals are blocked. */
-static _Noreturn void guard(pid_t child, sigset_t *signals, const char *scratch_file)
+static _Noreturn void guard(pid_t child, sigset_t *signals)
 {
 	int status = 0;
 
@@ -281,7 +267,6 @@ static _Noreturn void guard(pid_t child, sigset_t *signals, const char *scratch_
 		each_child(getpid(), NULL, reap_child, &reaped);
 	}
 	kill(-child, SIGKILL); /* for kernels that do not list children */
-	unlink(scratch_file);
 	if (WIFSIGNALED(status)) {
 		prctl(PR_SET_DUMPABLE, 0UL); /* keep the child's core file */
 		signal(WTERMSIG(status), SIG_DFL);
@@ -295,11 +280,7 @@ static _Noreturn void guard(pid_t child, sigset_t *signals, const char *scratch_
 void process_tree_guard(void)
 {
 	sigset_t all, before;
-	char scratch_file[PATH_MAX];
-	const int error = name_scratch_file(scratch_file);
 
-	if (error != 0)
-		_exit(error);
 	sigfillset(&all);
 	sigprocmask(SIG_SETMASK, &all, &before);
 	prctl(PR_SET_PDEATHSIG, SIGTERM);
@@ -310,7 +291,7 @@ void process_tree_guard(void)
 	if (child == -1)
 		_exit(errno);
 	if (child != 0)
-		guard(child, &all, scratch_file);
+		guard(child, &all);
 	setpgid(0, 0);
 	sigprocmask(SIG_SETMASK, &before, NULL);
 }

@@ -28,10 +28,7 @@ void process_tree_signal_descendants(pid_t root, int number);
 /* Fork, and return in the child, which leads a new process group. The caller, which must come from
  * child_fork(), becomes its guardian: it adopts and reaps orphans. When the child or the guardian's
  * parent exits, or on SIGTERM, it kills and reaps all descendants, and exits as the child did. If
- * the fork fails, it exits with the errno value.
- *
- * The child may create the file that its environment variable DMONITOR_SCRATCH_FILE names. The
- * guardian deletes that file, however the child ends. */
+ * the fork fails, it exits with the errno value. */
 void process_tree_guard(void);
 
 /* The caller zeroes it, and finally frees `pids`. */

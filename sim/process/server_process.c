@@ -19,6 +19,7 @@
 #include "monitor/base/descriptors.h"
 #include "monitor/base/sentence.h"
 #include "interrupt.h"
+#include "temp_dir.h"
 #include "process_tree.h"
 
 #ifndef PREFIX
@@ -40,6 +41,7 @@ struct server_process {
 	    tls_files[ENDPOINT_BYTES]; /* "?ca=..." of a TLS server, which does not announce them */
 	char version[SERVER_VERSION_BYTES];
 	bool is_script;
+	struct temp_dir *folder;   /* of a script */
 	int64_t timeout_ns;        /* of a start */
 	char bind[ENDPOINT_BYTES]; /* after the first start, the endpoint with its real port */
 	char **arguments;          /* ended by NULL; all but bind are allocated */
@@ -49,7 +51,7 @@ static const int64_t start_timeout_ns = 5 * DMONITOR_NS_PER_S;
 static const int64_t stop_timeout_ns = 2 * DMONITOR_NS_PER_S;
 
 /* The folder of the running program, without a slash at its end. */
-static int own_folder(char *folder, size_t room_bytes)
+static int temp_dir(char *folder, size_t room_bytes)
 {
 	const ssize_t length = readlink("/proc/self/exe", folder, room_bytes - 1);
 
@@ -79,7 +81,7 @@ int server_process_find(const char *program, char *path, size_t room_bytes)
 
 	if (program != NULL)
 		return try_path("", program, path, room_bytes);
-	if ((error = own_folder(folder, sizeof(folder))) != 0)
+	if ((error = temp_dir(folder, sizeof(folder))) != 0)
 		return error;
 	if ((error = try_path(folder, "/" SERVER_NAME, path, room_bytes)) == ENOENT &&
 	    (error = try_path(folder, "/../" SERVER_NAME, path, room_bytes)) == ENOENT &&
@@ -161,11 +163,17 @@ static int keep_arguments(struct server_process *server,
                           const struct server_process_options *options, const char *path,
                           const char *connections)
 {
-	const char *const own[] = { path, "--bind", server->bind, "--max-connections",
-		                    connections };
-	const size_t count = options->program == NULL ? 5 : 3; /* others take only --bind */
+	const char *own[5] = { path, "--bind", server->bind };
+	size_t count = 3;
 	size_t extra = 0;
 
+	if (options->program == NULL) {
+		own[count++] = "--max-connections";
+		own[count++] = connections;
+	} else if (server->folder != NULL) {
+		own[count++] = "--folder";
+		own[count++] = server->folder->path;
+	}
 	while (options->arguments != NULL && options->arguments[extra] != NULL)
 		extra++;
 	if ((server->arguments = calloc(count + extra + 1, sizeof(char *))) == NULL)
@@ -186,6 +194,7 @@ static void free_server(struct server_process *server)
 		if (server->arguments[i] != server->bind)
 			free(server->arguments[i]);
 	free(server->arguments);
+	temp_dir_remove(&server->folder);
 	free(server);
 }
 
@@ -341,6 +350,21 @@ static void explain_start(int error, const char *path, const char *excuse, char 
 	}
 }
 
+/* A script's data goes where dmonitor's journal goes, because /tmp may be in memory. */
+static int make_data_folder(struct server_process *server, bool in_memory, char *text,
+                            size_t room_bytes)
+{
+	const char *parent = temp_dir_parent(TEMP_DIR_DISK);
+
+	if (in_memory && access(TEMP_DIR_MEMORY, W_OK) == 0)
+		parent = TEMP_DIR_MEMORY;
+	const int error = temp_dir_make(parent, "dmonitor-engine", &server->folder);
+	if (error != 0)
+		snprintf(text, room_bytes, "cannot create a directory for the server in %s: %s",
+		         parent, strerror(error));
+	return error;
+}
+
 int server_process_start(const struct server_process_options *options,
                          struct server_process **result, char *text, size_t room_bytes)
 {
@@ -371,6 +395,11 @@ int server_process_start(const struct server_process_options *options,
 		sentence(server->tls_files, ENDPOINT_BYTES, "%s", strchrnul(server->bind, '?'));
 	server->is_script = use->is_script;
 	server->timeout_ns = use->timeout_ns > 0 ? use->timeout_ns : start_timeout_ns;
+	if (use->is_script &&
+	    (error = make_data_folder(server, use->in_memory, text, room_bytes)) != 0) {
+		free_server(server);
+		return error;
+	}
 	if ((error = keep_arguments(server, use, path, connections)) == 0)
 		error = spawn(server);
 	if (error == 0 && (error = read_endpoint(server)) != 0)

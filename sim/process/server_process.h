@@ -26,6 +26,8 @@ struct server_process_options {
 	/* The program behaves like perf/engines/servers/serve.py: the server is its descendants,
 	 * which it restarts on SIGUSR1. A pending interrupt (interrupt.h) ends the wait for it. */
 	bool is_script;
+	/* Put the temporary directory that a script gets with --folder in /dev/shm, if possible. */
+	bool in_memory;
 };
 
 /**

@@ -23,6 +23,7 @@
 #include "monitor/base/child.h"
 #include "monitor/base/clock.h"
 #include "interrupt.h"
+#include "temp_dir.h"
 #include "process_tree.h"
 #include "workers_gate.h"
 
@@ -40,7 +41,8 @@ struct workers {
 	size_t gate_bytes;
 	int news_fd;
 	struct child *children;
-	struct pollfd *polled; /* scratch: stop, news, and one for each child */
+	struct pollfd *polled;    /* scratch: stop, news, and one for each child */
+	struct temp_dir *scratch; /* of guarded workers, or NULL */
 	char error[256];
 	char late[64];
 };
@@ -84,6 +86,8 @@ static _Noreturn void be_worker(struct workers *workers, size_t index, int life_
 
 	if (workers->plan.guarded) {
 		process_tree_guard();
+		setenv("DMONITOR_SCRATCH", workers->scratch != NULL ? workers->scratch->path : "",
+		       1);
 		if (write(life_fd, &(pid_t){ getpid() }, sizeof(pid_t)) == -1)
 			_exit(EOWNERDEAD);
 	}
@@ -148,6 +152,9 @@ int workers_start(const struct workers_plan *plan, struct workers **result)
 	workers->polled = calloc(plan->count + 2, sizeof(*workers->polled));
 	if (error == 0 && (workers->children == NULL || workers->polled == NULL))
 		error = ENOMEM;
+	if (plan->guarded) /* a worker that needs the directory reports its absence */
+		(void)temp_dir_make(temp_dir_parent(TEMP_DIR_SMALL), "dmonitor-scratch",
+		                    &workers->scratch);
 	for (size_t i = 0; error == 0 && i < plan->count; i++)
 		workers->children[i].life_fd = -1;
 	for (size_t i = 0; error == 0 && i < plan->count; i++)
@@ -413,6 +420,7 @@ void workers_free(struct workers **address)
 			             may_be_stopped(&workers->children[i], 0) ? SIGSTOP : SIGKILL);
 	for (size_t i = 0; workers->children != NULL && i < workers->plan.count; i++)
 		end(&workers->children[i]);
+	temp_dir_remove(&workers->scratch);
 	free(workers->polled);
 	free(workers->children);
 	close(workers->news_fd);

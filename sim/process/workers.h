@@ -34,7 +34,8 @@ struct workers_plan {
 	size_t needed; /* so many, the first ones, make an end of all; 0: everyone does */
 	int stop_fd;   /* when it can be read, waiting ends with EINTR; -1: none. See interrupt.h */
 	/* Each worker gets a guardian (process_tree.h). SIGSTOP, SIGCONT and SIGKILL then reach all
-	 * its descendants, and it counts as ended only when they are dead. */
+	 * its descendants, and it counts as ended only when they are dead. The environment
+	 * variable DMONITOR_SCRATCH names a temporary directory, or is empty if there is none. */
 	bool guarded;
 };
 

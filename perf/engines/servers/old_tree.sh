@@ -1,12 +1,11 @@
 #!/bin/sh
-# old_tree.sh: creates and removes the temporary tree of `run --against REVISION`. It only reads the user's repository.
+# old_tree.sh: creates the temporary tree of `run --against REVISION`. It only reads the user's repository.
 #
 #   old_tree.sh check_out REPOSITORY COMMIT TREE   the revision, with its submodules
 #   old_tree.sh copy REPOSITORY TREE FILE          a file of the working tree
 #   old_tree.sh source REPOSITORY TREE FILE        the same, unless it is a binary
 #   old_tree.sh engines REPOSITORY TREE            all source files of engines
 #   old_tree.sh added REPOSITORY TREE DIRECTORY    the files of that directory that the revision lacks
-#   old_tree.sh remove DIRECTORY                   when standard input ends
 #
 # A FILE or DIRECTORY is relative to the repository.
 set -eu
@@ -107,22 +106,10 @@ added() {
 	done | copy_sources
 }
 
-# The caller holds the other end of standard input, so this also works if it is killed. Its children may still be exiting then.
-remove() {
-	trap '' HUP INT TERM
-	cat
-	for _ in 1 2 3; do
-		chmod -R u+rwX "$1" || true
-		rm -rf "$1" && break
-		sleep 1
-	done
-}
-
 action=$1
 shift
 case $action in
 check_out) check_out "$@" ;;
-remove) remove "$@" ;;
 *)
 	cd "$1"
 	tree=$2

@@ -99,8 +99,10 @@ class Switchboard:
         self.state = state
         self.listener = socket.socket(socket.AF_UNIX)
         # The socket's file is deleted at once and reached through /proc. Only this user can then connect, and the path fits into
-        # a socket address however long TMPDIR is. If the worker is killed first, its guardian deletes it (process_tree.h).
-        directory, name = os.path.split(os.environ["DMONITOR_SCRATCH_FILE"])
+        # a socket address however long TMPDIR is. The harness owns the directory (workers.h).
+        directory, name = os.environ["DMONITOR_SCRATCH"], f"scratch-{os.getpid()}"
+        if not directory:
+            raise Failure("cannot create a temporary directory for the command's socket; set TMPDIR to a writable directory")
         parent = os.open(directory, os.O_PATH)
         os.fchmod(self.listener.fileno(), 0o600)
         self.listener.bind(f"/proc/self/fd/{parent}/{name}")

@@ -13,6 +13,7 @@
 #include "monitor/base/files.h"
 #include "monitor/base/own_file.h"
 #include "monitor/base/sentence.h"
+#include "perf/base/draft.h"
 #include "monitor/base/utf8.h"
 #include "perf/base/units.h"
 #include "perf/trace/trace_file.h"
@@ -309,7 +310,7 @@ int suite_trace_save(const struct scenario *scenario, const char *directory,
                      char error[SUITE_ERROR_BYTES])
 {
 	char folder[PATH_MAX], path[PATH_MAX];
-	struct files_draft draft;
+	struct draft draft;
 	if (scenario->trace == NULL || scenario->trace->missing)
 		return 0;
 	const char *name = scenario_axis(scenario, "trace")->values[0].text;
@@ -319,10 +320,10 @@ int suite_trace_save(const struct scenario *scenario, const char *directory,
 	if (failure == 0 && access(path, F_OK) == 0)
 		return 0;
 	if (failure == 0)
-		failure = files_open_draft(&draft, path, ".new", "we");
+		failure = draft_open(&draft, path);
 	if (failure == 0) {
 		trace_file_write(scenario->trace, draft.file);
-		failure = files_commit_draft(&draft);
+		failure = draft_commit(&draft);
 		(void)files_sync_folder(folder); /* not every file system can */
 	}
 	struct cached *copy = failure == 0 ? find_cached(scenario, path) : NULL;

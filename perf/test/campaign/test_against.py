@@ -320,7 +320,7 @@ def test_a_single_failure_in_the_first_pair_counts():
 
 def test_a_run_that_cannot_be_stored_is_not_a_regression():
     version("old")
-    version("new", start=f"os.mkdir('{folder}/{LATEST}/run-0002/{RESULTS}')")
+    version("new", start=f"os.mkdir(os.path.dirname(os.environ['DMONITOR_LOADED_CODE']) + '/{RESULTS}')")
     against(code=1)
     same(read(LATEST), [])
 

@@ -317,7 +317,7 @@ static void check_engine(void **state)
 		assert_int_equal(own_file_of_engine(engine->server, program, sizeof(program)), 0);
 		options.program = program;
 		options.arguments = arguments;
-		options.is_script = true;
+		options.is_script = options.in_memory = true;
 	}
 	const int failure = engine->absent != NULL
 	                        ? ENOPKG

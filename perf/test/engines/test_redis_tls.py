@@ -32,7 +32,7 @@ def existing_server():
         subprocess.run(["openssl", "req", "-x509", "-nodes", "-newkey", "ed25519", "-subj", f"/CN={name}", "-addext",
                         "subjectAltName=IP:127.0.0.1", "-keyout", name, "-out", name], cwd=folder, check=True, capture_output=True)
     bind = "tls+tcp://127.0.0.1:*?ca={0}&cert={0}&key={0}".format(f"{folder}/good")
-    with subprocess.Popen([sys.executable, "-B", ROOT / "perf/engines/servers/redis.py", "--bind", bind],
+    with subprocess.Popen([sys.executable, "-B", ROOT / "perf/engines/servers/redis.py", "--bind", bind, "--folder", folder],
                           stdout=subprocess.PIPE, text=True) as server:
         try:
             yield server.stdout.readline().split()[1]

@@ -1,10 +1,11 @@
-"""serve.py, with a user's launch(): it restarts the server, explains failures, and leaves no process or file behind.
+"""serve.py, with a user's launch(): it restarts the server, explains failures, and leaves no process behind.
 
 The runner fails a case that leaves a temporary file."""
 import contextlib
 import functools
 import os
 import pathlib
+import shutil
 import signal
 import subprocess
 import sys
@@ -29,18 +30,18 @@ def script(body):
     """Start a server script whose launch() function has the given body, beginning on line 3 of engine.py."""
     pathlib.Path(folder, "engine.py").write_text("import os, subprocess, time, serve\ndef launch(place, log):\n" +
                                                  textwrap.indent(body, "    ") + "\nserve.STOP_S = 0.1\nserve.run(launch)\n")
-    with subprocess.Popen([sys.executable, "-B", f"{folder}/engine.py", "--file", "ignored"], stdout=subprocess.PIPE,
-                          stderr=subprocess.PIPE, text=True,
-                          env={**os.environ, "PYTHONPATH": f"{ROOT}/perf/engines/servers", "TMPDIR": folder}) as process:
+    shutil.rmtree(f"{folder}/run", ignore_errors=True)
+    with subprocess.Popen([sys.executable, "-B", f"{folder}/engine.py", "--file", "ignored", "--folder", folder],
+                          stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
+                          env={**os.environ, "PYTHONPATH": f"{ROOT}/perf/engines/servers"}) as process:
         try:
             yield process
         finally:
             process.terminate()
-    same(list(pathlib.Path(folder).glob("dmonitor-engine-*")), [])
 
 
 def pids():
-    return [int(pid) for file in pathlib.Path(folder).glob("dmonitor-engine-*/pids") for pid in file.read_text().split()]
+    return [int(pid) for file in pathlib.Path(folder).glob("run/pids") for pid in file.read_text().split()]
 
 
 def exist(processes):

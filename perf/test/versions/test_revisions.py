@@ -109,7 +109,7 @@ def test_the_stored_commit_is_resumed():
 
 def test_the_old_tree_does_not_survive_a_kill():
     slower_library({})
-    for keys, started in ((["build = test -e ../new || sleep 600"], "*/*/bench/mine.ini"), ([], "../results/*/run-0002/run.ini")):
+    for keys, started in ((["build = test -e ../new || sleep 600"], "*/*/bench/mine.ini"), ([], "../results/*/dmonitor-run-*/run.ini")):
         put(python_bench("path = ../src", *keys) | {"new": ""})
         before = snapshot()
         with subprocess.Popen([PROGRAM, "run", "-o", f"{folder}/results", "--set", "duration=5s", "--against", "HEAD",
