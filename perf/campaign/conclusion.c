@@ -62,7 +62,7 @@ static void write_files(const struct conclusion_request *request, const struct f
 	files_path(request->folder, CHART_FOLDER_NAME, charts);
 	files_path(request->folder, HTML_REPORT_NAME, report);
 	const struct chart_choice choice = { .terse = true, .unlisted = true };
-	const bool tabled = !request->older && table_file_write(findings, stderr) == 0;
+	const bool tabled = table_file_write(findings, stderr) == 0;
 	const bool drawn = request->charts && interrupt_pending() == 0 &&
 	                   findings->results.runs_ok > 0 &&
 	                   chart_draw(findings, charts, &choice, stderr) == 0;
@@ -87,8 +87,7 @@ struct conclusion conclusion_draw(const struct conclusion_request *request)
 		return (struct conclusion){ .failed = true, .unmet = true };
 	const struct conclusion conclusion = judge(&findings);
 	findings_add_effects(&findings);
-	if (!request->older)
-		findings_write_answer(&findings, stderr);
+	findings_write_answer(&findings, stderr);
 	show_findings(&findings, TEXT_TABLE_TEXT, stdout, stderr);
 	fflush(stdout);
 	write_files(request, &findings);

@@ -9,7 +9,6 @@ struct conclusion_request {
 	const char *folder;
 	const char *csv; /* a further file that has the rows, or NULL */
 	bool charts, report;
-	bool older; /* write only the files that the results of release 0.5.0 have */
 };
 
 struct conclusion {

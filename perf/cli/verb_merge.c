@@ -6,7 +6,6 @@
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "monitor/base/files.h"
 #include "perf/base/exit_code.h"
@@ -16,17 +15,6 @@
 #include "perf/show/compare.h"
 #include "monitor/base/paragraph.h"
 #include "monitor/base/sentence.h"
-
-/* Merged results have the same files as their parts, which may be from an earlier release. */
-static bool has_answer(const char *const *folders, size_t count)
-{
-	char path[PATH_MAX];
-	for (size_t i = 0; i < count; i++) {
-		if (access(files_path(folders[i], FINDINGS_ANSWER_NAME, path), F_OK) == 0)
-			return true;
-	}
-	return false;
-}
 
 /* "Shards 1, 3 of 4 ran on node7 (...)." for each machine. */
 static void print_machines(const struct stored_shards *shards)
@@ -64,10 +52,9 @@ static int compare_builds(const char *folder)
 }
 
 /* Returns the exit status that one run of the whole suite would have. */
-static int present(const char *folder, bool plots, bool older)
+static int present(const char *folder, bool plots)
 {
-	const struct conclusion_request request = { folder, .charts = plots,
-		                                    .report = plots && !older, .older = older };
+	const struct conclusion_request request = { folder, .charts = plots, .report = plots };
 	const int verdict = compare_builds(folder);
 	const struct conclusion conclusion = conclusion_draw(&request);
 	if (conclusion.failed)
@@ -87,9 +74,9 @@ static int merge(const char *const *folders, size_t count, const char *parent, b
 	} else if (merged.shards.count > 0) {
 		print_machines(&merged.shards);
 		putchar('\n');
-		code = present(merged.folder, plots, false);
+		code = present(merged.folder, plots);
 	} else {
-		(void)present(merged.folder, plots, !has_answer(folders, count));
+		(void)present(merged.folder, plots);
 	}
 	free(merged.folder);
 	free(merged.shards.all);

@@ -414,8 +414,7 @@ def test_merge_reproduces_every_file_of_the_results(server):
     for version in unpacked(server, WITH_FAULTS):
         for suite in map(pathlib.Path, ("results", *WITH_FAULTS[version])):
             output("performance_test", "merge", "--no-plots", "-o", "merged", suite)
-            added = {"table.csv"} if version == "schema-15" else set()
-            same(set(os.listdir("merged/latest")), set(os.listdir(suite)) | added)
+            same(set(os.listdir("merged/latest")), set(os.listdir(suite)) | {"table.csv", "answer.json"})
             for path in suite.iterdir():
                 merged = read(f"merged/latest/{path.name}")
                 if path.name == "manifest.json":
