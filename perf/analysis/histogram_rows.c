@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "migration.h"
 #include "monitor/base/sentence.h"
 
 static int find_columns(struct histogram_rows *rows, char *error, size_t room)
@@ -50,9 +51,7 @@ enum operation_clock histogram_rows_clock(const struct histogram_rows *rows, siz
 
 bool histogram_rows_truncated(const struct csv_table *results, size_t row)
 {
-	return csv_read_value(results, row, "histogram_overflow") > 0 ||
-	       (csv_read_value(results, row, "schema_version") <= 10 &&
-	        csv_read_value(results, row, "item_latency_max_ns") >= HISTOGRAM_ROWS_OLD_END_NS);
+	return *csv_read_cell(results, row, MIGRATION_TRUNCATED) != '\0';
 }
 
 int histogram_rows_add(const struct histogram_rows *rows, size_t row, struct histogram *histogram,

@@ -19,7 +19,6 @@ struct metric {
 	const char *column; /* in which each run has its value */
 	const char *more;   /* a column to add to it, or NULL */
 	const char *over;   /* a column to divide it by, or NULL */
-	double over_min;    /* replaces a lower value of `over` */
 	enum metric_better better;
 	bool usual;      /* compared where nobody says what to compare */
 	bool on_request; /* summary.csv omits it, so that stored results keep their rows */

@@ -9,7 +9,7 @@
 #include "run_set.h"
 
 enum rate_definition {
-	RATES_COUNTED,   /* as release 0.5.0 defined them; without work, nothing has changed */
+	RATES_COUNTED,   /* as schema 14 defined them; without work, nothing has changed */
 	RATES_CORRECTED, /* the correction ratios convert them to counted rates */
 	RATES_APPENDED   /* corrected, but appended to an older file that lacks those ratios */
 };
@@ -19,8 +19,5 @@ enum rate_definition rate_definition_of(const struct run_set *set,
 
 /* A build that has not corrected a point's throughput although another build has; or NULL. */
 const char *rate_definition_older_build(const struct run_set *set);
-
-/* By how much the two definitions can differ for a rate of ${point}, as a fraction of it. */
-double rate_definition_gap(const struct run_set *set, const struct run_set_point *point);
 
 #endif

@@ -13,8 +13,8 @@
 #include "monitor/base/sentence.h"
 #include "perf/results/columns.h"
 #include "perf/results/manifest.h"
-#include "perf/results/quota.h"
 #include "free_metric.h"
+#include "migration.h"
 
 /* The columns that say what was run, whether they are there or not. */
 static void find_told(struct run_set *set)
@@ -146,12 +146,12 @@ static int read_runs(const char *table, bool with_suspect, bool measured, struct
 		failure = check_shown(set, error);
 	if (failure == 0)
 		failure = check(&set->table, !measured, error);
+	if (failure == 0)
+		failure = migration_apply(&set->table);
 	if (failure != 0)
 		return failure;
 	find_told(set);
-	quota_clear_stored(&set->table);
 	set->suite = csv_read_cell(&set->table, 0, "suite");
-	set->legacy = csv_read_column(&set->table, "status") < 0;
 	failure = ceilings_read(&set->table, set->folder, &set->ceilings);
 	if (failure == 0)
 		failure = run_set_gather(set, with_suspect);

@@ -117,7 +117,6 @@ struct run_set {
 	char *folder; /* in which the table lies, and other files beside it */
 	struct csv_table table;
 	struct ceilings ceilings;
-	bool legacy; /* without a column "status", such as the original program's: all are good */
 	const char *suite;            /* of its first run */
 	struct run_set_point *points; /* in the order of their first runs */
 	size_t count;
@@ -234,8 +233,11 @@ void run_set_lower_bounds(const struct spread *spread, char cell[COLUMNS_CELL_BY
 size_t run_set_runs_with(const struct run_set *set, const struct run_set_point *point,
                          uint64_t codes);
 
-/* Whether the first run of ${point} used the fast item pattern, which 0.6.0 did not have. */
 bool run_set_has_fast_items(const struct run_set *set, const struct run_set_point *point);
+
+/* Whether ${point} of ${set} lacks the fast item_pattern of ${twin}, the same point in ${twins}. */
+bool run_set_has_slower_harness(const struct run_set *set, const struct run_set_point *point,
+                                const struct run_set *twins, const struct run_set_point *twin);
 
 /* Whether ${point} was measured by an older method than ${twin}, the same point of any build. */
 typedef bool run_set_predates(const struct run_set *set, const struct run_set_point *point,

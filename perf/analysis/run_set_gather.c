@@ -91,7 +91,7 @@ static void count_run(struct run_set *set, bool with_suspect, const size_t *rows
 	struct run_set_run *run = &set->run[row];
 	const char *status = csv_read_cell(table, row, "status");
 	const char *audit = csv_read_cell(table, row, "audit");
-	run->good = set->legacy || (strcmp(status, "ok") == 0 && strcmp(audit, "violated") != 0);
+	run->good = strcmp(status, "ok") == 0 && strcmp(audit, "violated") != 0;
 	const bool other_method = method_of(table, row) != method_of(table, point->first);
 	run->good &= !other_method;
 	run->superseded = other_method || (!run->good && superseded(table, rows, count, row));

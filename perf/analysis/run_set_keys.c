@@ -66,9 +66,11 @@ static int read_cell(struct run_set *set, const struct run_set_point *point, siz
 	text[0] = '\0';
 	if (index_of(set, told) >= 0) {
 		*cell = csv_read_text(&set->table, point->first, index_of(set, told));
-		return 0;
-	}
-	if (point->planned != NULL && told != SIZE_MAX) {
+		/* An older row may have only the mean, in a file that has gained the column. */
+		if (**cell != '\0' || index_of(set, mean) < 0 ||
+		    !(csv_read_value(&set->table, point->first, set->told[mean].column->name) > 0))
+			return 0;
+	} else if (point->planned != NULL && told != SIZE_MAX) {
 		const struct row row = { set->plan, point->planned, .result = &no_result };
 		columns_print(set->told[told].column, &row, text);
 		return store(set, text, cell);

@@ -152,11 +152,6 @@ size_t run_set_differences(const struct run_set *a, const struct run_set_point *
 		/* If the file formats differ, an empty cell may only mean "not recorded". */
 		if (strcmp(of_a->schema, of_b->schema) != 0 && (*cell_a == '\0' || *cell_b == '\0'))
 			continue;
-		/* `storage` applies only to dmonitor, but versions up to 0.3.0 also wrote
-		 * shared_memory for other systems. That is not a real difference. */
-		if (key->factor == FACTOR_STORAGE &&
-		    !run_set_is_dmonitor(cell_of(of_a, keys_named("engine"))))
-			continue;
 		if (differences++ > 0)
 			continue;
 		print_value(key, cell_a, text_a);

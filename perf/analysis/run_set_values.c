@@ -14,8 +14,6 @@
 #include "rate_definition.h"
 #include "run_set.h"
 
-enum { FIRST_FAST_SCHEMA = 18 };
-
 /* Store ${metric} of each run of ${point} in ${values}. If only a range is known for a value, store
  * its lower bound. ${uppers}, unless NULL, gets the upper bounds. */
 static int read_values(const struct run_set *set, const struct run_set_point *point,
@@ -47,8 +45,6 @@ static int read_values(const struct run_set *set, const struct run_set_point *po
 			cells[0] = HISTOGRAM_ROWS_OLD_END_NS;
 		if (isnan(cells[1]) && metric->parts[1] != NULL)
 			cells[1] = 0;
-		if (cells[2] < metric->over_min)
-			cells[2] = metric->over_min;
 		const double value = (cells[0] + cells[1]) / cells[2];
 		if (!isfinite(value))
 			continue;
@@ -169,17 +165,15 @@ size_t run_set_runs_with(const struct run_set *set, const struct run_set_point *
 
 bool run_set_has_fast_items(const struct run_set *set, const struct run_set_point *point)
 {
-	const struct csv_table *table = &set->table;
-	const size_t row = point->rows[0];
-	const int column = csv_read_column(table, "item_pattern");
-	if (column >= 0)
-		return strcmp(csv_read_text(table, row, column), COLUMNS_FAST_PATTERN) == 0;
+	const char *pattern = csv_read_cell(&set->table, point->rows[0], "item_pattern");
+	return strcmp(pattern, COLUMNS_FAST_PATTERN) == 0;
+}
 
-	/* A row that was appended to the CSV file of an earlier release lacks the column. */
-	const bool is_local = strcmp(run_set_setting(point, "workers"), "joined") != 0;
-	const bool has_items = csv_read_value(table, row, "payload_bytes") > 0;
-	return is_local && has_items &&
-	       csv_read_value(table, row, "schema_version") >= FIRST_FAST_SCHEMA;
+bool run_set_has_slower_harness(const struct run_set *set, const struct run_set_point *point,
+                                const struct run_set *twins, const struct run_set_point *twin)
+{
+	return point->count > 0 && twin->count > 0 && !twin->simulated &&
+	       !run_set_has_fast_items(set, point) && run_set_has_fast_items(twins, twin);
 }
 
 const char *run_set_older_build(const struct run_set *set, run_set_predates *predates)

@@ -12,8 +12,7 @@
 #include "perf/results/csv_edit.h"
 #include "perf/results/report_tables.h"
 
-/* What only this campaign can say of a run that another process has done. schema_version must be
- * first; see adopt(). */
+/* What only this campaign can say of a run that another process has done. */
 static const char *const own_columns[] = {
 	"schema_version", "suite",       "scenario",        "point_id",      "repetition",
 	"run_id",         "order_index", "build_id",        "machine_id",    "git_commit",
@@ -49,6 +48,21 @@ static int adopt_file(const struct campaign *campaign, const char *results, cons
 	return csv_edit_append(from, to, substitutes, SUBSTITUTES, error);
 }
 
+struct adopted_row {
+	struct csv_table results;
+	const struct csv_substitute *substitutes;
+};
+
+static void print_adopted(const struct column *column, const void *row,
+                          char cell[COLUMNS_CELL_BYTES])
+{
+	const struct adopted_row *adopted = row;
+	char joined[CSV_EDIT_CELL_BYTES];
+	sentence(cell, COLUMNS_CELL_BYTES, "%s",
+	         csv_edit_cell(&adopted->results, 0, column->name, adopted->substitutes,
+	                       SUBSTITUTES, joined));
+}
+
 /* Take over the numbers of a run that lie in ${results}. The row comes last: it stands for all that
  * the other files hold of its run. */
 static int adopt(const struct campaign *campaign, const char *results, const struct row *row,
@@ -57,7 +71,6 @@ static int adopt(const struct campaign *campaign, const char *results, const str
 	char cells[OWN_COLUMNS][COLUMNS_CELL_BYTES];
 	struct csv_substitute substitutes[SUBSTITUTES];
 	char from[PATH_MAX];
-	const char *csv = campaign->options->csv;
 	print_own(row, cells, substitutes);
 	files_path(results, REPORT_RESULTS_NAME, from);
 	int failure = 0;
@@ -67,12 +80,15 @@ static int adopt(const struct campaign *campaign, const char *results, const str
 	substitutes[OWN_COLUMNS].text = "real";
 	if (failure == 0)
 		failure = adopt_file(campaign, results, REPORT_RESULTS_NAME, substitutes, error);
-	if (failure != 0 || csv == NULL)
+	if (failure != 0 || campaign->options->csv == NULL)
 		return failure;
 
-	/* In an older file, only the row's own schema_version shows how it defines throughput. */
-	const size_t first = csv_edit_has(csv, COLUMNS_OPS_CORRECTION) ? 0 : 1;
-	return csv_edit_append(from, csv, substitutes + first, SUBSTITUTES - first, error);
+	struct adopted_row adopted = { .substitutes = substitutes };
+	failure = csv_read(from, &adopted.results, error, REPORT_ERROR_BYTES);
+	if (failure == 0 && adopted.results.rows > 0)
+		failure = report_add_to_history(campaign->report, print_adopted, &adopted, error);
+	csv_read_free(&adopted.results);
+	return failure;
 }
 
 /* What the baseline's program says of itself and of what it was built with. */

@@ -112,7 +112,7 @@ void chart_caption_write(struct chart_page *page)
 	if (rate_definition_older_build(page->results) != NULL)
 		sentence_append(text, sizeof(text), " The builds define throughput differently.");
 	if (page->findings->mixes_harnesses && (page->has_baseline || page->results->builds > 1))
-		sentence_append(text, sizeof(text), " Builds before 0.7.0 had a slower harness.");
+		sentence_append(text, sizeof(text), " Some builds had a slower harness.");
 	if (2 * drawn.disturbed > drawn.count)
 		append_disturbances(&drawn, text);
 	chart_page_text(page, "runs", drawn.count > 0 ? text : "");

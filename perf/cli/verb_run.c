@@ -28,8 +28,6 @@
 #include "perf/search/estimate.h"
 #include "perf/show/show_notes.h"
 #include "perf/results/prospects.h"
-#include "perf/results/csv_edit.h"
-#include "perf/worker/throughput.h"
 #include "perf/results/report.h"
 #include "perf/results/suite_file.h"
 #include "monitor/base/standard_output.h"
@@ -143,8 +141,8 @@ const struct option_row verb_run_options[] = {
 	{ "--output", "DIR", option_directory, MEMBER(campaign.parent), .letter = 'o',
 	  .help = "create the run directories in DIR (default: results)" },
 	{ "--csv", "FILE", option_text, MEMBER(campaign.csv),
-	  .help = "also append all rows to FILE; its columns must match. With -, the rows go to "
-	          "stdout and all other text to stderr" },
+	  .help = "also append all rows to FILE, and add the columns that it lacks. With -, the "
+	          "rows go to stdout and all other text to stderr" },
 	{ "--no-plots", NULL, option_off, MEMBER(campaign.plots),
 	  .help = "write no charts and no report" },
 	{ "--brief", NULL, option_on, MEMBER(campaign.brief),
@@ -532,19 +530,6 @@ static void print_estimates(const struct job *job, bool conditions, FILE *out)
 	}
 }
 
-static void warn_of_older_csv(const char *csv, const struct matrix *matrix)
-{
-	bool has_work = false;
-	for (size_t i = 0; i < matrix->point_count; i++)
-		has_work |= throughput_has_work(&matrix->points[i].factors);
-	if (has_work && csv_edit_has(csv, "point_id") && !csv_edit_has(csv, COLUMNS_OPS_CORRECTION))
-		fprintf(stderr,
-		        "performance_test: warning: %s is from release 0.5.0 or earlier, which "
-		        "defined throughput with work or pauses differently; compare allows for "
-		        "that, but other programs may show a step\n",
-		        csv);
-}
-
 static int check_out(struct old_tree *tree, const struct job *jobs, size_t count,
                      char error[SUITE_ERROR_BYTES])
 {
@@ -593,7 +578,7 @@ static int run_all(struct arguments *arguments, const struct job *jobs)
 		columns_write_header(REPORT_RESULTS_NAME, options.rows);
 		fflush(options.rows);
 	}
-	if (options.csv != NULL && report_check_csv(options.csv, error) != 0) {
+	if (options.csv != NULL && history_check(options.csv, error) != 0) {
 		fprintf(stderr, "performance_test: %s\n", error);
 		return EXIT_CODE_USAGE;
 	}
@@ -620,8 +605,6 @@ static int run_all(struct arguments *arguments, const struct job *jobs)
 			worst = exit_code_worse(worst, EXIT_CODE_FAILED);
 			continue;
 		}
-		if (options.csv != NULL)
-			warn_of_older_csv(options.csv, job->matrix);
 		print_estimates(job, false, stderr);
 		int code = campaign_run(job->suite, job->matrix, &options);
 		worst = exit_code_worse(code, worst);

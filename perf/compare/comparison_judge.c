@@ -77,18 +77,6 @@ static bool is_hidden(const struct comparison_row *row, const struct verdict_rul
 	return isinf(base) || isinf(new);
 }
 
-/* Whether the verdict of ${row} depends on a difference between the definitions of its sides. */
-static bool is_within_gap(const struct comparison_row *row, const struct verdict_rules *rules)
-{
-	if (row->gap == 0 || row->verdict == VERDICT_INCONCLUSIVE)
-		return false;
-	const double low = (1 + row->evidence.low) * (1 - row->gap) - 1;
-	const double high = (1 + row->evidence.high) / (1 - row->gap) - 1;
-	if (row->verdict == VERDICT_EQUIVALENT)
-		return low < -rules->threshold || high > rules->threshold;
-	return !(low > rules->threshold || high < -rules->threshold);
-}
-
 /* A measurement of the wrong code proves nothing, unless the code that did differ is slower. */
 static void withhold(struct comparison_row *row)
 {
@@ -125,13 +113,9 @@ static void judge_row(struct comparison *comparison, struct comparison_row *row)
 		             ? "lower the load, or raise drain or max_lag"
 		             : "raise duration");
 	}
-	bool explained = is_within_gap(row, rules);
-	if (explained)
-		sentence(reason, sizeof(reason),
-		         "that could change this verdict, because the file lacks the correction "
-		         "ratios; compare the run directories");
-	else if (comparison->separate && evidence->method == METHOD_UNPAIRED &&
-	         (row->verdict == VERDICT_REGRESSED || row->verdict == VERDICT_IMPROVED))
+	bool explained = false;
+	if (comparison->separate && evidence->method == METHOD_UNPAIRED &&
+	    (row->verdict == VERDICT_REGRESSED || row->verdict == VERDICT_IMPROVED))
 		explained = conditions_explain(comparison, row, reason);
 	if (explained)
 		row->verdict = VERDICT_INCONCLUSIVE;

@@ -18,7 +18,7 @@ struct failures failures_count(const struct run_set *set, const struct run_set_p
 		if (set->run[row].superseded || set->run[row].lacking || (interrupted && !violated))
 			continue;
 		failures.runs++;
-		if (set->legacy || (strcmp(status, "ok") == 0 && !violated))
+		if (strcmp(status, "ok") == 0 && !violated)
 			continue;
 		failures.violated += violated;
 		if (failures.failed++ == 0)

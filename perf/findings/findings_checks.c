@@ -192,26 +192,12 @@ static void add_against(struct findings *findings, const struct check *checks, s
 	findings_add_harness_share(findings, checks, count);
 }
 
-static void add_slower_harness(struct findings *findings, const struct check *checks, size_t count)
-{
-	for (const struct check *check = checks; check < checks + count; check++) {
-		const char *effect = "That makes it look slower, and can resemble a regression";
-		if (strcmp(check->slower_harness, "base") == 0)
-			effect = "That makes the new side look faster, and can hide a regression";
-		if (*check->slower_harness == '\0')
-			continue;
-
-		findings->mixes_harnesses = true;
-		findings_add(findings, FINDING_LIMIT,
-		             "The %s side was measured by a release before 0.7.0, whose harness "
-		             "took more time per item, especially for large items. %s.",
-		             check->slower_harness, effect);
-	}
-}
-
 void findings_add_checks(struct findings *findings, const struct check *checks, size_t count)
 {
-	add_slower_harness(findings, checks, count);
+	for (const struct check *check = checks; check < checks + count; check++) {
+		if (*check->slower_harness != '\0')
+			findings_add_slower_harness(findings, check->slower_harness);
+	}
 	if (run_set_is_against(&findings->results)) {
 		add_against(findings, checks, count);
 		return;

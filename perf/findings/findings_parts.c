@@ -77,29 +77,27 @@ void findings_add_lost_histograms(struct findings *findings)
 	             lost, results->runs_ok, csv_read_cell(&results->table, last, "run_id"));
 }
 
-static bool has_faster_harness(const struct run_set *results, const struct run_set_point *point)
+void findings_add_slower_harness(struct findings *findings, const char *side)
 {
-	return point->count > 0 && !point->simulated && run_set_has_fast_items(results, point);
+	findings->mixes_harnesses = true;
+	findings_add(findings, FINDING_LIMIT,
+	             "The item_pattern differs: the %s runs had a slower harness, especially for "
+	             "large items, which can hide or resemble a regression.",
+	             side);
 }
 
-static bool had_slower_harness(const struct run_set *results, const struct run_set_point *point,
+static bool has_slower_harness(const struct run_set *results, const struct run_set_point *point,
                                const struct run_set_point *twin)
 {
-	return point->count > 0 && !has_faster_harness(results, point) &&
-	       has_faster_harness(results, twin);
+	return run_set_has_slower_harness(results, point, results, twin);
 }
 
 void findings_add_mixed_harnesses(struct findings *findings)
 {
-	if (findings->mixes_harnesses)
-		return; /* a comparison has already named the side */
-	if (run_set_older_build(&findings->results, had_slower_harness) == NULL)
-		return;
-
-	findings->mixes_harnesses = true;
-	findings_add(findings, FINDING_LIMIT,
-	             "Some builds were measured by a release before 0.7.0, whose harness "
-	             "took more time per item. That makes the later builds look faster.");
+	/* A comparison may already have named the side. */
+	if (!findings->mixes_harnesses &&
+	    run_set_older_build(&findings->results, has_slower_harness) != NULL)
+		findings_add_slower_harness(findings, "older");
 }
 
 void findings_add_shards(struct findings *findings)

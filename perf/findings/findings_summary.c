@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "perf/analysis/free_metric.h"
+#include "perf/analysis/migration.h"
 #include "perf/analysis/rate_definition.h"
 #include "perf/base/units.h"
 #include "perf/results/stored_quality.h"
@@ -146,8 +147,7 @@ static size_t count_suspects(const struct run_set *results, const struct run_set
 static const char *remedy_of(const struct run_set *results, const struct run_set_point *point,
                              enum quality_code code)
 {
-	/* Results that have reason codes store the remedy for a missed rate in their message. */
-	if (code == QUALITY_RATE && csv_read_column(&results->table, "quality_codes") >= 0)
+	if (code == QUALITY_RATE) /* its message includes the remedy */
 		return "";
 	const char *remedy = stored_quality_remedy(&results->table, point->rows[0], code);
 	return remedy != NULL ? remedy : "";
@@ -234,7 +234,7 @@ void findings_add_caveats(struct findings *findings)
 {
 	const struct run_set *results = &findings->results;
 	size_t lacking = 0;
-	if (results->legacy)
+	if (csv_read_column(&results->table, MIGRATION_NO_STATUS) >= 0)
 		findings_add(
 		    findings, FINDING_CAVEAT,
 		    "The file has no \"status\" column, so every run counts as successful.");

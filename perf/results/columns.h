@@ -21,7 +21,10 @@
 
 enum { COLUMNS_SCHEMA_VERSION = 18, COLUMNS_RUN_ID_BYTES = 192 };
 
-/* The column that files of release 0.5.0 and earlier lack; see analysis/rate_definition.h. */
+/* Every file of results starts with the columns of schema 6. */
+enum { COLUMNS_OF_FIRST_SCHEMA = 172 };
+
+/* The column that files before schema 15 lack; see analysis/rate_definition.h. */
 #define COLUMNS_OPS_CORRECTION "ops_correction_ratio"
 
 /* One run and all that is said about it. */

@@ -226,8 +226,9 @@ static const struct column comparison[] = {
 	TEXT("method", "how the change was estimated: unpaired, pairs (interleaved runs), "
 	               "sequential (`run --against`) or seeds (simulated pairs)"),
 	INTEGER("pairs", COUNT, NONE, "number of pairs that the method used"),
-	TEXT("slower_harness", "`base` or `new` if only that side was measured by a release before "
-	                       "0.7.0, whose harness took more time per item"),
+	TEXT("slower_harness",
+	     "`base` or `new` if only that side lacks the fast `item_pattern`, so "
+	     "that its harness took more time per item"),
 };
 
 static const struct column noise[] = {

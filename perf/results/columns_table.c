@@ -615,8 +615,8 @@ const struct column all_columns[] = {
 
 	/* The instrument */
 	{ "item_pattern", TEXT,
-	  "how the workers generated the bytes of the items: `fast`, or `portable` for remote "
-	  "workers, which may be of an earlier release",
+	  "how the workers generated the bytes of the items: `fast`; older results have the slower "
+	  "`portable`, or nothing",
 	  .print = cells_item_pattern },
 	{ "turn_length_ns", NS(TIME), "planned mean length of the run's turns",
 	  RESULT(turn_length_ns) },

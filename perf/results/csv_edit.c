@@ -9,12 +9,9 @@
 #include "csv_write.h"
 #include "monitor/base/sentence.h"
 
-enum { JOINED_BYTES = 1024 };
-
-/* What stands in column ${to} of a row. */
-static const char *cell(const struct csv_table *from, size_t row, const char *to,
-                        const struct csv_substitute *substitutes, size_t count,
-                        char joined[JOINED_BYTES])
+const char *csv_edit_cell(const struct csv_table *from, size_t row, const char *to,
+                          const struct csv_substitute *substitutes, size_t count,
+                          char joined[CSV_EDIT_CELL_BYTES])
 {
 	int column = csv_read_column(from, to);
 	const char *text = csv_read_text(from, row, column);
@@ -24,7 +21,7 @@ static const char *cell(const struct csv_table *from, size_t row, const char *to
 			continue;
 		if (!substitutes[i].is_prefix)
 			return substitutes[i].text;
-		sentence(joined, JOINED_BYTES, "%s%s", substitutes[i].text, text);
+		sentence(joined, CSV_EDIT_CELL_BYTES, "%s%s", substitutes[i].text, text);
 		return joined;
 	}
 	return text;
@@ -78,7 +75,7 @@ int csv_edit_append(const char *from, const char *to, const struct csv_substitut
 	struct csv_table header = { 0 };
 	struct csv_table table = { 0 };
 	FILE *file = NULL;
-	char joined[JOINED_BYTES];
+	char joined[CSV_EDIT_CELL_BYTES];
 	int failure = csv_read_header(to, &header, error, CSV_EDIT_ERROR_BYTES);
 	if (failure == 0)
 		failure = csv_read(from, &table, error, CSV_EDIT_ERROR_BYTES);
@@ -87,8 +84,8 @@ int csv_edit_append(const char *from, const char *to, const struct csv_substitut
 	for (size_t row = 0; row < table.rows && failure == 0; row++) {
 		for (size_t i = 0; i < header.columns; i++)
 			csv_write_cell(file, i == 0,
-			               cell(&table, row, csv_read_name(&header, i), substitutes,
-			                    count, joined));
+			               csv_edit_cell(&table, row, csv_read_name(&header, i),
+			                             substitutes, count, joined));
 		csv_write_end(file);
 	}
 	if (file != NULL)

@@ -10,7 +10,7 @@
 
 #include "csv_read.h"
 
-enum { CSV_EDIT_ERROR_BYTES = 1024 };
+enum { CSV_EDIT_ERROR_BYTES = 1024, CSV_EDIT_CELL_BYTES = 1024 };
 
 /* What stands in a column instead of what the row says. */
 struct csv_substitute {
@@ -19,6 +19,11 @@ struct csv_substitute {
 	bool if_missing; /* only where rows have no such column */
 	bool is_prefix;  /* the text precedes the cell */
 };
+
+/* The cell of ${row} in the column ${to} after ${count} ${substitutes}; it may be ${joined}. */
+const char *csv_edit_cell(const struct csv_table *from, size_t row, const char *to,
+                          const struct csv_substitute *substitutes, size_t count,
+                          char joined[CSV_EDIT_CELL_BYTES]);
 
 /* Whether ${path} is a CSV file with the column ${name}. */
 bool csv_edit_has(const char *path, const char *name);

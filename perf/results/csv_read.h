@@ -9,6 +9,13 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+/* How the file is written, for those who append to it. */
+struct csv_format {
+	bool is_plain; /* UTF-8 lines that end with a newline, and cells that all have a heading */
+	char separator;
+	bool has_crlf, has_decimal_comma;
+};
+
 struct csv_table {
 	char *path; /* as given, for sentences */
 	size_t columns;
@@ -16,8 +23,9 @@ struct csv_table {
 	size_t *cells; /* where in text each field begins, the header's first, row by row */
 	size_t *lines; /* the line of the file on which each row begins, the header's first */
 	char *text;
+	size_t text_used, text_room;
 	struct csv_name *names, *by_name; /* the columns, and the head of their hash table */
-	bool ours; /* rows can be added to the file as this program writes them */
+	struct csv_format format;
 };
 
 /**
@@ -39,6 +47,10 @@ int csv_read_recovered(const char *path, struct csv_table *table, bool *cut, cha
 int csv_read_header(const char *path, struct csv_table *table, char *error, size_t room);
 
 void csv_read_free(struct csv_table *table);
+
+/* Change a cell in memory, and add its ${column} if necessary. This invalidates all pointers to
+ * cells, so ${text} must not be one. Errors: ENOMEM, after which the table can only be freed. */
+int csv_read_set(struct csv_table *table, size_t row, const char *column, const char *text);
 
 const char *csv_read_name(const struct csv_table *table, size_t column);
 

@@ -115,6 +115,7 @@ int csv_restore(const struct csv_shape *shape, struct csv_table *table)
 	struct csv_rows *rows = shape->rows;
 	const struct csv_marks marks = learn_marks(shape);
 	const size_t columns = shape->chosen_column_count;
+	table->format.has_decimal_comma = marks.comma && !marks.point;
 	table->columns = columns;
 	table->rows = shape->chosen_row_count;
 	table->cells = calloc((table->rows + 1) * columns + 1, sizeof(*table->cells));
@@ -141,6 +142,8 @@ int csv_restore(const struct csv_shape *shape, struct csv_table *table)
 	}
 	free(kinds);
 	table->text = rows->text;
+	table->text_used = rows->text_used;
+	table->text_room = rows->text_room;
 	rows->text = NULL;
 	return failure;
 }

@@ -51,13 +51,3 @@ unsigned quota_free_roles_of_row(const struct csv_table *results, size_t row)
 	return quota_free_roles(&factors, count_in(results, row, "ops_skipped") > 0 ||
 	                                      count_in(results, row, "ops_unfinished") > 0);
 }
-
-void quota_clear_stored(struct csv_table *results)
-{
-	const int column = csv_read_column(results, QUOTA_COLUMN);
-	for (size_t row = 0; row < results->rows && column >= 0; row++) {
-		const size_t length = strlen(csv_read_text(results, row, column));
-		if (length > 0 && quota_free_roles_of_row(results, row) == 0)
-			results->cells[(row + 1) * results->columns + (size_t)column] += length;
-	}
-}

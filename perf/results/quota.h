@@ -16,7 +16,4 @@ unsigned quota_free_roles(const struct factors *factors, bool overloaded);
 /* Like quota_free_roles(), for a stored run. Returns all roles if columns are missing. */
 unsigned quota_free_roles_of_row(const struct csv_table *results, size_t row);
 
-/* Earlier versions stored a fairness index even if all operation counts were fixed. Clear those. */
-void quota_clear_stored(struct csv_table *results);
-
 #endif

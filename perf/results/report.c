@@ -16,30 +16,26 @@
 #include "report_tables.h"
 #include "monitor/base/sentence.h"
 
-/* What the results of the first release have. */
-enum { RELEASED_COLUMNS = 172 };
-
 struct output {
 	char path[PATH_MAX];
 	FILE *file;       /* NULL: not wanted */
 	off_t kept_bytes; /* its length without the run that is being added */
-	size_t columns;   /* of results: an older file has fewer */
 };
 
 struct report {
 	struct output results;
 	struct output tables[REPORT_TABLES];
-	struct output appended;
+	struct history *history; /* NULL without --csv */
 };
 
-static void write_row(const struct output *output, const struct row *row)
+static void write_results(FILE *file, const struct row *row)
 {
-	for (size_t i = 0; i < output->columns; i++) {
+	for (size_t i = 0; i < all_column_count; i++) {
 		char cell[COLUMNS_CELL_BYTES];
 		columns_print(&all_columns[i], row, cell);
-		csv_write_cell(output->file, i == 0, cell);
+		csv_write_cell(file, i == 0, cell);
 	}
-	csv_write_end(output->file);
+	csv_write_end(file);
 }
 
 /* Put what was written on the disk. Nothing before has looked at errors: stdio keeps them. */
@@ -78,18 +74,12 @@ static void close_output(struct output *output)
 		fclose(output->file);
 }
 
-/* Whether a table has the first columns of ours, and no others. */
-static bool has_first_columns(const struct csv_table *table)
+bool report_has_our_columns(const struct csv_table *table)
 {
-	bool same = table->columns <= all_column_count;
+	bool same = table->columns == all_column_count;
 	for (size_t i = 0; i < table->columns && same; i++)
 		same = csv_read_column(table, all_columns[i].name) == (int)i;
 	return same;
-}
-
-bool report_has_our_columns(const struct csv_table *table)
-{
-	return table->columns == all_column_count && has_first_columns(table);
 }
 
 int report_visit_details(const char *folder, report_visitor *visit, const void *context,
@@ -108,50 +98,6 @@ int report_visit_details(const char *folder, report_visitor *visit, const void *
 	}
 	closedir(entries);
 	return failure;
-}
-
-int report_check_csv(const char *file, char error[REPORT_ERROR_BYTES])
-{
-	struct stat status;
-	if (stat(file, &status) != 0 && errno == ENOENT)
-		return 0;
-	if (access(file, R_OK | W_OK) != 0)
-		return files_explain(errno, file, error, REPORT_ERROR_BYTES);
-	if (status.st_size == 0)
-		return 0;
-	struct csv_table table;
-	int failure = csv_read(file, &table, error, REPORT_ERROR_BYTES);
-	if (failure != 0)
-		return failure;
-	const bool same = table.columns >= RELEASED_COLUMNS && has_first_columns(&table);
-	const bool ours = table.ours;
-	csv_read_free(&table);
-	if (same && ours)
-		return 0;
-	if (same)
-		return sentence(error, REPORT_ERROR_BYTES,
-		                "%s: cannot append because another program saved the file in a "
-		                "different CSV format; use a new file, or save this one as UTF-8 "
-		                "with comma separators and a final newline",
-		                file);
-	return sentence(error, REPORT_ERROR_BYTES,
-	                "%s:1: cannot append because the columns differ from those that this "
-	                "version writes; see `performance_test help columns`",
-	                file);
-}
-
-/* How many columns the results in ${path} have; all of ours where it is new. */
-static size_t count_columns(const char *path)
-{
-	char error[REPORT_ERROR_BYTES];
-	struct csv_table header;
-	size_t count = all_column_count;
-	if (csv_read_header(path, &header, error, sizeof(error)) != 0)
-		return count;
-	if (header.columns >= RELEASED_COLUMNS && header.columns < count)
-		count = header.columns;
-	csv_read_free(&header);
-	return count;
 }
 
 /* Open the tables that are ${optional}, or the others. */
@@ -180,15 +126,12 @@ static int open_all(const char *folder, const char *csv, const char *mode, struc
 		return ENOMEM;
 	}
 	char path[PATH_MAX];
-	made->results.columns = all_column_count;
 	int failure = open_output(&made->results, files_path(folder, REPORT_RESULTS_NAME, path),
 	                          REPORT_RESULTS_NAME, mode, error);
 	if (failure == 0)
 		failure = open_tables(made, folder, false, mode, error);
-	if (failure == 0 && csv != NULL) {
-		made->appended.columns = count_columns(csv);
-		failure = open_output(&made->appended, csv, REPORT_RESULTS_NAME, "a+e", error);
-	}
+	if (failure == 0 && csv != NULL)
+		failure = history_open(csv, &made->history, error);
 	if (failure != 0) {
 		report_close(&made);
 		return failure;
@@ -231,6 +174,17 @@ static void take_back(const struct output *output)
 		(void)!ftruncate(fileno(output->file), output->kept_bytes);
 }
 
+int report_add_to_history(struct report *report, history_print *print, const void *row,
+                          char error[REPORT_ERROR_BYTES])
+{
+	return report->history != NULL ? history_append(report->history, print, row, error) : 0;
+}
+
+static void print_cell(const struct column *column, const void *row, char cell[COLUMNS_CELL_BYTES])
+{
+	columns_print(column, row, cell);
+}
+
 int report_add(struct report *report, const struct row *row, char error[REPORT_ERROR_BYTES])
 {
 	/* The tables first: a row whose histogram is missing would be half a result. */
@@ -241,16 +195,10 @@ int report_add(struct report *report, const struct row *row, char error[REPORT_E
 		report_tables[i].write(report->tables[i].file, row);
 	}
 	note_length(&report->results);
-	write_row(&report->results, row);
+	write_results(report->results.file, row);
 	int failure = sync_all(report, error);
-	/* Others may append there too, so that its length is of use for a moment only. */
-	if (failure == 0 && report->appended.file != NULL) {
-		note_length(&report->appended);
-		write_row(&report->appended, row);
-		failure = sync_output(&report->appended, error);
-		if (failure != 0)
-			take_back(&report->appended);
-	}
+	if (failure == 0)
+		failure = report_add_to_history(report, print_cell, row, error);
 	if (failure == 0)
 		return 0;
 	for (size_t i = 0; i < REPORT_TABLES; i++)
@@ -266,14 +214,9 @@ void report_close(struct report **report)
 	close_output(&(*report)->results);
 	for (size_t i = 0; i < REPORT_TABLES; i++)
 		close_output(&(*report)->tables[i]);
-	close_output(&(*report)->appended);
+	history_close((*report)->history);
 	free(*report);
 	*report = NULL;
-}
-
-static void write_results(FILE *file, const struct row *row)
-{
-	write_row(&(struct output){ .file = file, .columns = all_column_count }, row);
 }
 
 static int write_table(const char *folder, const struct report_table *table, const struct row *row,

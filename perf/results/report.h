@@ -12,25 +12,16 @@
 #include "columns.h"
 #include "csv_read.h"
 #include "file_names.h"
+#include "history.h"
 
-enum { REPORT_ERROR_BYTES = 1024 };
+enum { REPORT_ERROR_BYTES = HISTORY_ERROR_BYTES };
 
 struct report;
 
 /**
- * report_check_csv(file, error):
- * Whether rows can be appended to ${file}: it does not exist, is empty, or is a whole CSV file with
- * exactly our columns.
- *
- * Errors   EINVAL  it is another, or a part of one; a sentence is in ${error}
- *          others  it cannot be read, or not be written; likewise
- */
-int report_check_csv(const char *file, char error[REPORT_ERROR_BYTES]);
-
-/**
  * report_open(folder, csv, report, error):
  * Begin the files in ${folder}, and, unless ${csv} is NULL, appending to the file ${csv}, which
- * report_check_csv() has found good.
+ * history_check() has found good.
  *
  * Owns     on 0 the caller owns *${report} until report_close().
  * Errors   any errno value, with a sentence in ${error}
@@ -57,6 +48,10 @@ int report_visit_details(const char *folder, report_visitor *visit, const void *
 /* Add a run to all files and sync them. Errors: any errno value, with a sentence in ${error}; the
  * files are then as they were. */
 int report_add(struct report *report, const struct row *row, char error[REPORT_ERROR_BYTES]);
+
+/* Add a run only to the file of --csv, if there is one. Errors: as history_append(). */
+int report_add_to_history(struct report *report, history_print *print, const void *row,
+                          char error[REPORT_ERROR_BYTES]);
 
 /* Close the files, free *${report} and null it; it may be NULL. */
 void report_close(struct report **report);

@@ -25,7 +25,7 @@ void stored_quality_print(const struct quality *quality, char cell[QUALITY_REASO
 	}
 }
 
-static enum quality_code code_named(const char *text)
+enum quality_code stored_quality_code(const char *text)
 {
 	const size_t length = strcspn(text, " :;");
 	for (enum quality_code code = 0; code < QUALITY_CODES; code++) {
@@ -34,26 +34,6 @@ static enum quality_code code_named(const char *text)
 			return code;
 	}
 	return QUALITY_OTHER;
-}
-
-/* Return the quality code for a warning ${message} from a file without codes (schema 11 or older),
- * and add any bottleneck that it names to *${codes}. The strings must match those old files. */
-static enum quality_code parse_old(const char *message, uint64_t *codes)
-{
-	static const char *const starts[QUALITY_CODES] = {
-		[QUALITY_BACKLOG_GROWTH] = "backlog: grew", [QUALITY_BACKLOG_IMBALANCE] = "backlog",
-		[QUALITY_ITEM_LATENCY] = "item latency",    [QUALITY_WARMUP] = "warm-up",
-		[QUALITY_AUDIT_FULL] = "the audit log",
-	};
-	if (strstr(message, "the load generator and the server saturated") != NULL)
-		*codes |= QUALITY_BIT(QUALITY_BOTTLENECK_GENERATOR);
-	if (strstr(message, "server was saturated") || strstr(message, "lock was saturated"))
-		*codes |= QUALITY_BIT(QUALITY_BOTTLENECK_SYSTEM);
-	for (enum quality_code code = 0; code < QUALITY_CODES; code++) {
-		if (starts[code] && strncmp(message, starts[code], strlen(starts[code])) == 0)
-			return code;
-	}
-	return code_named(message);
 }
 
 static const char *next(const char *list, const char *separator)
@@ -68,11 +48,10 @@ struct quality stored_quality_read(const struct csv_table *results, size_t row)
 	const char *name = csv_read_cell(results, row, "quality_codes");
 	const char *message = csv_read_cell(results, row, "quality_reasons");
 	for (; *message != '\0'; message = next(message, ";"), name = next(name, " "))
-		quality_suspect(
-		    &quality, *name != '\0' ? code_named(name) : parse_old(message, &quality.codes),
-		    "%.*s", (int)strcspn(message, ";"), message);
+		quality_suspect(&quality, stored_quality_code(name), "%.*s",
+		                (int)strcspn(message, ";"), message);
 	for (; *name != '\0'; name = next(name, " "))
-		quality.codes |= QUALITY_BIT(code_named(name));
+		quality.codes |= QUALITY_BIT(stored_quality_code(name));
 	return quality;
 }
 

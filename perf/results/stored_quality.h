@@ -8,6 +8,9 @@
 /* List the warning codes in ${cell}: first those with messages, in message order, then the rest. */
 void stored_quality_print(const struct quality *quality, char cell[QUALITY_REASONS_BYTES]);
 
+/* The code whose name is the first word of ${text}, or QUALITY_OTHER. */
+enum quality_code stored_quality_code(const char *text);
+
 struct quality stored_quality_read(const struct csv_table *results, size_t row);
 
 /* The warning codes of ${row}, as a set of QUALITY_BIT(). */

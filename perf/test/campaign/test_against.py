@@ -194,11 +194,11 @@ def test_a_pair_with_brief_turns_still_finds_a_lost_item():
 
 def test_an_earlier_harness_is_named():
     builtin("duration = 100 ms; warmup_time = 0", *ONE_PAIR)
-    assert "0.7.0" not in tool("show", LATEST)
+    assert "slower harness" not in unwrapped(tool("show", LATEST))
     write(LATEST, [row | dict(item_pattern="") if row["build_id"].startswith("base") else row for row in read(LATEST)])
-    assert "can hide a regression" in unwrapped(tool("compare", "--no-plots", LATEST))
+    assert "base runs had a slower harness" in unwrapped(tool("compare", "--no-plots", LATEST))
     shown = unwrapped(tool("show", LATEST))
-    assert "can hide a regression" in shown and shown.count("before 0.7.0") == 1, shown
+    assert shown.count("slower harness") == 1 and "base runs" in shown, shown
 
 
 def test_a_turn_outlasts_a_long_wait():

@@ -46,18 +46,20 @@ def test_the_slower_harness_of_an_earlier_release_is_named():
         return unwrapped(tool("compare", "--no-plots", "--strict", base, new, code=code))
 
     old, new = suite("a", schema_version=17, payload_bytes=64), suite("b", schema_version=18, payload_bytes=64, item_pattern="fast")
-    assert "base side was measured by a release before 0.7.0" in answer(old, new) and "can hide a regression" in answer(old, new)
-    assert "can hide a regression" in unwrapped(tool("show", new))
+    assert "base runs had a slower harness" in answer(old, new)
+    assert "base runs had a slower harness" in unwrapped(tool("show", new))
     tool("plot", "--chart", "comparison,repetitions", "--format", "svg", new)
     same(["slower harness" in Path(folder, new, f"charts/{name}.gp").read_text() for name in ("comparison", "repetitions")],
          [True, False])
-    assert "new side was measured by a release before 0.7.0" in answer(new, old)
-    assert "can hide a regression" in answer(old, suite("c", 0.5, schema_version=18, item_pattern="fast"), code=3)
-    assert "can hide a regression" in answer(old, suite("appended", schema_version=18, payload_bytes=64))
-    assert "0.7.0" not in answer(suite("d", schema_version=17, clock="virtual"),
-                                 suite("e", schema_version=18, clock="virtual", item_pattern="fast"))
-    for base, other in (old, old), (new, new), (old, suite("remote", schema_version=18, item_pattern="portable")):
-        assert "0.7.0" not in answer(base, other)
+    assert "new runs had a slower harness" in answer(new, old)
+    assert "base runs had a slower harness" in answer(old, suite("c", 0.5, schema_version=18, item_pattern="fast"), code=3)
+    assert "base runs had a slower harness" in answer(old, suite("appended", schema_version=18, payload_bytes=64))
+    assert "harness" not in answer(suite("d", schema_version=17, clock="virtual"),
+                                   suite("e", schema_version=18, clock="virtual", item_pattern="fast"))
+    remote = suite("remote", schema_version=18, item_pattern="portable")
+    same(answer(remote, new).count("base runs had a slower harness"), 1)
+    for base, other in (old, old), (new, new), (old, remote):
+        assert "harness" not in answer(base, other)
 
 
 def test_a_history_names_the_slower_harness():
@@ -66,11 +68,11 @@ def test_a_history_names_the_slower_harness():
                 for number, pattern in enumerate(patterns)]
         return unwrapped(tool("show", "--by", "commit", store("history", rows)))
 
-    assert "later builds look faster" in history("", "fast", rate="")
-    assert "later builds look faster" in history("", "fast")
+    assert "older runs had a slower harness" in history("", "fast", rate="")
+    assert "older runs had a slower harness" in history("", "fast")
     tool("plot", "--x", "commit", "--chart", "throughput", "--format", "svg", "history")
     assert "slower harness" in Path(folder, "history/charts/throughput.gp").read_text()
-    assert "0.7.0" not in history("fast", "fast") + history("", "")
+    assert "harness" not in history("fast", "fast") + history("", "")
 
 
 def test_a_chance_recovery_in_the_base_is_not_a_regression():

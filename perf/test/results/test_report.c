@@ -14,6 +14,7 @@
 
 #include <cmocka.h>
 
+#include "perf/analysis/migration.h"
 #include "perf/results/stored_quality.h"
 #include "perf/results/suite_file.h"
 #include "perf/results/report.h"
@@ -634,7 +635,7 @@ static void append_once(struct fixture *fixture, const char *csv)
 	char error[REPORT_ERROR_BYTES];
 	struct report *report = NULL;
 	char *folder = support_make_folder();
-	if (report_check_csv(csv, error) != 0)
+	if (history_check(csv, error) != 0)
 		fail_msg("%s", error);
 	assert_int_equal(report_open(folder, csv, &report, error), 0);
 	assert_int_equal(report_add(report, &fixture->row, error), 0);
@@ -657,7 +658,7 @@ static void rows_are_appended_under_one_header(void **state)
 	tear_down(&fixture);
 }
 
-static void a_file_of_the_first_release_keeps_its_columns(void **state)
+static void a_file_of_the_first_release_gains_columns(void **state)
 {
 	(void)state;
 	struct fixture fixture;
@@ -674,7 +675,7 @@ static void a_file_of_the_first_release_keeps_its_columns(void **state)
 	append_once(&fixture, csv);
 	struct cells *cells = read_csv(csv);
 	assert_int_equal(cells->rows, 2);
-	assert_int_equal(cells->columns, released);
+	assert_int_equal(cells->columns, all_column_count);
 	assert_string_equal(cell(cells, 1, "scenario"), "a");
 	free_cells(cells);
 	tear_down(&fixture);
@@ -702,16 +703,16 @@ static void nearly_our_columns_are_not_ours(void **state)
 		int expected;
 	} cases[] = {
 		{ "seed", "seed", 0 },
-		{ "seed", "need", EINVAL },                                      /* another */
-		{ "out_of_order_items", "out_of_order_items,one_more", EINVAL }, /* one more */
-		{ "out_of_order_items", "items_out_of_order", EINVAL },          /* the last */
+		{ "seed", "need", EINVAL },                                 /* another */
+		{ "out_of_order_items", "out_of_order_items,one_more", 0 }, /* the user's */
+		{ "out_of_order_items", "items_out_of_order", EINVAL },     /* the last */
 	};
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		char error[REPORT_ERROR_BYTES];
 		char *folder = support_make_folder();
 		const char *csv = support_path(folder, "near.csv");
 		write_header_but(csv, cases[i].from, cases[i].to);
-		assert_int_equal(report_check_csv(csv, error), cases[i].expected);
+		assert_int_equal(history_check(csv, error), cases[i].expected);
 		support_remove_folder(folder);
 	}
 }
@@ -723,27 +724,29 @@ static void other_columns_are_not_appended_to(void **state)
 	char *folder = support_make_folder();
 	const char *csv = support_path(folder, "other.csv");
 	support_write_file(csv, "producers,consumers\n1,2\n");
-	assert_int_equal(report_check_csv(csv, error), EINVAL);
+	assert_int_equal(history_check(csv, error), EINVAL);
 	assert_non_null(strstr(error, "other.csv:1: cannot append because the columns differ"));
-	assert_int_equal(report_check_csv(support_path(folder, "none.csv"), error), 0);
+	assert_int_equal(history_check(support_path(folder, "none.csv"), error), 0);
 	support_write_file(support_path(folder, "empty.csv"), "");
-	assert_int_equal(report_check_csv(support_path(folder, "empty.csv"), error), 0);
-	assert_int_not_equal(report_check_csv(folder, error), 0);
+	assert_int_equal(history_check(support_path(folder, "empty.csv"), error), 0);
+	assert_int_not_equal(history_check(folder, error), 0);
 	/* half a row: what is appended would become the rest of it */
 	support_write_file(support_path(folder, "cut.csv"), "producers,consumers\n1");
-	assert_int_equal(report_check_csv(support_path(folder, "cut.csv"), error), EINVAL);
+	assert_int_equal(history_check(support_path(folder, "cut.csv"), error), EINVAL);
 	support_remove_folder(folder);
 }
 
-/* Rows with commas would follow others with semicolons, or the last line itself. */
-static void what_another_program_has_saved_is_not_appended_to(void **state)
+/* Without a final newline, the first row would continue the last line. */
+static void only_a_plain_format_is_appended_to(void **state)
 {
 	(void)state;
 	static const struct {
 		char separator;
 		const char *end;
 		int expected;
-	} cases[] = { { ',', "\n", 0 }, { ';', "\n", EINVAL }, { ',', "", EINVAL } };
+	} cases[] = {
+		{ ',', "\n", 0 }, { ';', "\n", 0 }, { ' ', "\n", EINVAL }, { ',', "", EINVAL }
+	};
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		char error[REPORT_ERROR_BYTES] = "";
 		char *folder = support_make_folder();
@@ -755,7 +758,7 @@ static void what_another_program_has_saved_is_not_appended_to(void **state)
 			        k + 1 < all_column_count ? cases[i].separator : ' ');
 		fputs(cases[i].end, file);
 		fclose(file);
-		assert_int_equal(report_check_csv(csv, error), cases[i].expected);
+		assert_int_equal(history_check(csv, error), cases[i].expected);
 		if (cases[i].expected != 0)
 			assert_non_null(strstr(
 			    error, "saved.csv: cannot append because another program saved"));
@@ -818,7 +821,7 @@ static void reasons_are_read_by_code_or_from_old_messages(void **state)
 		  "drift rate bottleneck_system", "reworded" },
 		{ "a; b,future rate", "other rate", "b" },
 		{ "backlog: grew (no worker was saturated); rate: low,", "backlog_growth rate",
-		  "rate: low" },
+		  "rate: low (lower the rate)" },
 		{ "backlog: grew (the load generator and the server saturated),",
 		  "backlog_growth bottleneck_generator", "" },
 		{ "item latency: (the server was saturated); ci_target missed,",
@@ -834,6 +837,7 @@ static void reasons_are_read_by_code_or_from_old_messages(void **state)
 		fflush(file);
 		snprintf(path, sizeof(path), "/proc/self/fd/%d", fileno(file));
 		assert_int_equal(csv_read(path, &table, text, sizeof(text)), 0);
+		assert_int_equal(migration_apply(&table), 0);
 		const struct quality quality = stored_quality_read(&table, 0);
 		stored_quality_print(&quality, text);
 		assert_string_equal(text, cases[i].codes);
@@ -860,10 +864,10 @@ int main(void)
 		cmocka_unit_test(text_is_never_a_formula),
 		cmocka_unit_test(histograms_hold_every_operation),
 		cmocka_unit_test(rows_are_appended_under_one_header),
-		cmocka_unit_test(a_file_of_the_first_release_keeps_its_columns),
+		cmocka_unit_test(a_file_of_the_first_release_gains_columns),
 		cmocka_unit_test(nearly_our_columns_are_not_ours),
 		cmocka_unit_test(other_columns_are_not_appended_to),
-		cmocka_unit_test(what_another_program_has_saved_is_not_appended_to),
+		cmocka_unit_test(only_a_plain_format_is_appended_to),
 		cmocka_unit_test(results_are_never_overwritten),
 		cmocka_unit_test(the_dictionary_is_the_table),
 	};

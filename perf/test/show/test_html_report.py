@@ -105,7 +105,7 @@ def test_failed_and_suspect_runs_are_named_with_their_reasons(folder):
     assert page.says("audit: 1 item lost") and page.says("not done after 60 s")
     page = report(os.path.join(CORPUS, "open"), folder)
     assert page.says("36 of 36 runs") and not page.says("FAIL")
-    assert page.says("rate not reached; lower the rate (7 of 36 runs)")
+    assert page.says("rate not reached (lower the rate) (7 of 36 runs)")
 
 
 def test_verdicts_of_a_comparison_are_words(folder):

@@ -9,6 +9,7 @@ from runner import main
 from test_virtual import RESULTS, near, read, results_of, scenario, simulate, tool
 
 POOL = "storage = server; capacity = 100; "
+OLD_WIDTHS = 172, 244  # the number of columns in schemas 6 and 14
 
 
 def test_a_run_of_items_includes_its_last_jobs():
@@ -144,7 +145,8 @@ def test_the_corrected_definition_is_not_a_change_in_speed():
                 with open(old / RESULTS, "w", newline="") as out:
                     writer = csv.DictWriter(out, list(row)[:list(row).index("duration_needed_ns")], extrasaction="ignore")
                     writer.writeheader()
-                    writer.writerow(row | {"ops_per_second": speed * operations, "items_per_second": speed * items})
+                    writer.writerow(row | {"schema_version": 14, "ops_per_second": speed * operations,
+                                           "items_per_second": speed * items})
                 tool("compare", "--no-plots", "--threshold", "0.1%", old, new, code=code)
                 assert [line["verdict"] for line in read(new, "comparison.csv") if line["unit"] == "1/s"] == [verdict] * 2
 
@@ -160,34 +162,44 @@ def as_released(row, columns, speed):
     return {name: old[name] for name in list(row)[:columns]}
 
 
+def write_history(path, *builds):
+    """Store six repetitions of each row, with the columns of the first."""
+    with open(path, "w", newline="") as out:
+        writer = csv.DictWriter(out, list(builds[0]), extrasaction="ignore", lineterminator="\n")
+        writer.writeheader()
+        writer.writerows(row | {"repetition": n + 1, "run_id": f"{row['build_id']}-{n}"} for row in builds for n in range(6))
+
+
 def test_rows_appended_to_an_older_file_show_only_real_changes():
-    released = 172, 244  # the number of columns in 0.1.0 and 0.5.0
-    for keys, widths, unchanged in (
-            ("workload = lock; processes = 8; hold = 1 ms; think = 100 ms; duration = 1 s", released, "equivalent"),
-            (POOL + "consumers = 4; batch = 5; items = 100; consume_time = 100 ms", [244], "inconclusive"),
-            (POOL + "items = 10; consume_time = 100 ms", released, "inconclusive"),
-            (POOL + "items = 500; consume_time = 100 ms", [244], "equivalent"),
-            (POOL + "consume_time = 200 ms; duration = 1 s", [244], None)):
+    for keys in ("workload = lock; processes = 8; hold = 1 ms; think = 100 ms; duration = 1 s",
+                 POOL + "consumers = 4; batch = 5; items = 100; consume_time = 100 ms",
+                 POOL + "consume_time = 200 ms; duration = 1 s"):
         with scenario(keys) as file:
             folder, history = results_of(file).resolve(), file.parent / "history.csv"
             row, = read(folder)
-            for columns, speed in itertools.product(widths, (1, 2)):
-                old = as_released(row, columns, speed)
-                with open(history, "w", newline="") as out:
-                    rows = [(old | {"repetition": n + 1, "run_id": f"old-{n}"}).values() for n in range(6)]
-                    csv.writer(out, lineterminator="\n").writerows([old, *rows])
+            for columns, (speed, verdict, code) in itertools.product(OLD_WIDTHS, ((1, "equivalent", 0), (2, "regressed", 3))):
+                write_history(history, as_released(row, columns, speed))
                 tool("run", "--no-plots", "-o", file.parent / "again", "--repetitions", "6", "--csv", history, file)
-                code = 3 if speed > 1 else 0
                 tool("compare", "--no-plots", "--base-build", "old", "-o", file.parent / "c.csv", history, code=code)
-                verdict = read(file.parent, "c.csv")[0]["verdict"]
-                assert verdict == ("regressed" if speed > 1 else unchanged or verdict), (keys, columns, speed, verdict)
+                assert read(file.parent, "c.csv")[0]["verdict"] == verdict, (keys, columns, speed)
             assert "not corrected for the edges" in " ".join(tool("show", history).split())
 
-            # The appended rows have the same definition as a run directory.
-            lines = history.read_text().splitlines(keepends=True)
-            history.write_text("".join(lines[:1] + lines[7:]))
-            tool("compare", "--no-plots", "--threshold", "0.1%", "-o", file.parent / "c.csv", history, folder)
-            assert read(file.parent, "c.csv")[0]["verdict"] == "equivalent" and "!" not in tool("show", history)
+
+def test_rows_that_lost_their_ratios_are_not_compared_with_the_older_definition():
+    with scenario(POOL + "consume_time = 200 ms; duration = 1 s") as file:
+        folder, history = results_of(file).resolve(), file.parent / "history.csv"
+        row, = read(folder)
+        write_history(folder / RESULTS, row)
+        for columns in OLD_WIDTHS:
+            write_history(history, as_released(row, columns, 2), row | {"build_id": "appended"})
+            for _ in range(2):  # the second time, the file has gained the columns
+                answer = tool("compare", "--no-plots", "--base-build", "old", "--new-build", "appended", "--metric",
+                              "throughput,put_mean_ns", "-o", file.parent / "c.csv", history)
+                assert answer.startswith("UNDECIDED") and read(file.parent, "c.csv")[0]["verdict"] == "not comparable", answer
+                tool("compare", "--no-plots", "--threshold", "0.1%", "--base-build", "appended", "-o", file.parent / "c.csv",
+                     history, folder)
+                assert read(file.parent, "c.csv")[0]["verdict"] == "equivalent"
+                tool("run", "--no-plots", "-o", file.parent / "again", "--csv", history, file)
 
 
 def test_a_table_with_both_definitions_says_so():
