@@ -12,16 +12,19 @@ sys.dont_write_bytecode = True
 from runner import ROOT, Skip, main, same
 
 TOOLS = ("sh make awk sed grep find xargs nproc env tail echo gcc as ld pkg-config getconf cat ls mkdir mktemp rm mv cp ln "
-         "chmod stat realpath readlink true tar head").split()
+         "chmod stat realpath readlink true tar head tr").split()
 # All packages but $MISSING are installed. One source is broken. An installation fails if it matches $UNAVAILABLE, or if the lock
 # is held and apt may not wait. A download copies the archives in $WORK/mirror.
 STAND_INS = {
     "id": "echo $USER_ID",
     "sudo": 'echo "sudo $*" >>$WORK/log; [ "$1" != -n ] || shift; [ "$SUDO" ] && exec "$@"',
     "dpkg-query": '[ "$4" != upgraded:all ] || exec echo installed\n'
-                  'for name; do case " $MISSING " in *" $name "*) ;; *) printf "installed:%s " "$name" ;; esac; done',
+                  'for name in $(grep -ho "[a-z][a-z0-9+-]*" Makefile .ci/tests.mk); do\n'
+                  'case " $MISSING " in *" $name "*) ;; *) echo "installed $name" ;; esac; done',
+    "apt-config": "",
     "apt-get": '''all=$*; case " $* " in
         *" update "*) exit 100 ;;
+        *--simulate*) exit ;;
         *--download-only*) echo "download${all##*recommends}" >>$WORK/log; exec cp $WORK/mirror/* $WORK/build/deps/apt/archives ;;
         *${UNAVAILABLE:-none}*) exit 100 ;;
         *Lock::Timeout=[1-9]*) ;;
