@@ -9,12 +9,12 @@
 #include <unistd.h>
 
 #include "monitor/base/standard_output.h"
+#include "sim/process/interrupt.h"
+#include "terminal.h"
 
 /* What every terminal of the last decades understands (ECMA-48). */
-#define HIDE_CURSOR "\033[?25l"
-#define SHOW_CURSOR "\033[?25h"
-#define CURSOR_UP   "\033[%zuA\r"
-#define CLEAR_LINE  "\033[K"
+#define CURSOR_UP  "\033[%zuA\r"
+#define CLEAR_LINE "\033[K"
 
 enum { COLUMNS = 80, LINE_BYTES = 128 };
 
@@ -44,7 +44,6 @@ int screen_init(struct screen *screen, bool plain, const struct picture *picture
 	screen->text_bytes = (lines + 8) * LINE_BYTES;
 	if ((screen->text = malloc(screen->text_bytes)) == NULL)
 		return ENOMEM;
-	printf(HIDE_CURSOR);
 	return 0;
 }
 
@@ -65,17 +64,17 @@ static void draw(struct screen *screen)
 }
 
 /* Returns whether ${line} differs from the one last ${shown}. Plain output then gets the line. */
-static bool update(const struct screen *screen, char shown[SCREEN_MONITOR_BYTES], const char *line)
+static bool update(bool plain, char shown[SCREEN_MONITOR_BYTES], const char *line)
 {
 	if (strcmp(line, shown) == 0)
 		return false;
 	strcpy(shown, line);
-	if (screen->plain)
+	if (plain)
 		puts(line);
 	return true;
 }
 
-int screen_show(struct screen *screen, struct history *history)
+static int show(struct screen *screen, struct history *history, bool plain)
 {
 	struct picture *picture = &screen->picture;
 	struct history_event event;
@@ -83,11 +82,11 @@ int screen_show(struct screen *screen, struct history *history)
 	bool changed = screen->drawn == 0;
 
 	picture_describe_kill(&picture->kill, line, sizeof(line));
-	changed |= update(screen, screen->kill, line);
+	changed |= update(plain, screen->kill, line);
 	while (history_next(history, &event)) {
 		changed = true;
 		picture_apply(picture, &event);
-		if (screen->plain) {
+		if (plain) {
 			picture_describe(&event, history->queue ? 0 : history->capacity, line,
 			                 sizeof(line));
 			puts(line);
@@ -98,19 +97,30 @@ int screen_show(struct screen *screen, struct history *history)
 			picture_describe_queue(picture, line, sizeof(line));
 		else
 			picture_describe_monitor(picture->monitor, line, sizeof(line));
-		changed |= update(screen, screen->monitor, line);
+		changed |= update(plain, screen->monitor, line);
 	}
-	if (changed && !screen->plain)
+	if (changed && !plain)
 		draw(screen);
 	return standard_output_flush() == 0 ? 0 : EIO;
 }
 
+int screen_show(struct screen *screen, struct history *history)
+{
+	if (screen->plain)
+		return show(screen, history, true);
+
+	const bool foreground = terminal_begin_frame();
+	/* The shell may have written below the previous frame. */
+	if (interrupt_was_suspended() || !foreground)
+		screen->drawn = 0;
+	const int error = show(screen, history, !foreground);
+	terminal_end_frame();
+	return error;
+}
+
 void screen_fini(struct screen *screen)
 {
-	if (!screen->plain) {
-		printf(SHOW_CURSOR);
-		fflush(stdout);
-	}
+	terminal_restore();
 	free(screen->text);
 	screen->text = NULL;
 }

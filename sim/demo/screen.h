@@ -28,7 +28,7 @@ struct screen {
 int screen_init(struct screen *screen, bool plain, const struct picture *picture);
 
 /* Show what ${history} has to tell that was not shown yet, and the picture's snapshot if it has
- * changed. Errors: EIO if stdout is gone. */
+ * changed. In the background, the lines are plain. Errors: EIO if stdout is gone. */
 int screen_show(struct screen *screen, struct history *history);
 
 /* Leave the terminal as it was, the last picture included. */
