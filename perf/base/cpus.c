@@ -2,6 +2,7 @@
 #include "cpus.h"
 
 #include <errno.h>
+#include <stdbool.h>
 #include <string.h>
 
 #include "factors.h"
@@ -48,17 +49,13 @@ int64_t cpus_count(void)
 
 void cpus_add(const char *text, cpu_set_t *cpus)
 {
-	cpu_set_t added;
-	if (cpus_read(text, &added) == 0 || sched_getaffinity(0, sizeof(added), &added) == 0)
-		CPU_OR(cpus, cpus, &added);
-}
-
-int cpus_selected(const char *text)
-{
-	cpu_set_t cpus;
-	CPU_ZERO(&cpus);
-	cpus_add(text, &cpus);
-	return CPU_COUNT(&cpus);
+	/* Only the kernel knows which of the CPUs are online and in our cpuset. */
+	cpu_set_t before, granted;
+	const bool moved = strcmp(text, KEYS_ANY_CPU) != 0 && cpus_stay_on(text, &before) == 0;
+	if (sched_getaffinity(0, sizeof(granted), &granted) == 0)
+		CPU_OR(cpus, cpus, &granted);
+	if (moved)
+		cpus_go_back(&before);
 }
 
 int cpus_stay_on(const char *text, cpu_set_t *before)

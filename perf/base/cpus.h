@@ -11,11 +11,8 @@ int64_t cpus_count(void);
 /* Read ${text} into *${cpus}. Returns 0, or EINVAL: something else, or a CPU above CPU_SETSIZE. */
 int cpus_read(const char *text, cpu_set_t *cpus);
 
-/* Add the CPUs that ${text} selects to *${cpus}. "any" selects those of the calling thread. */
+/* Add to *${cpus} the CPUs on which the calling thread would run after cpus_stay_on(${text}). */
 void cpus_add(const char *text, cpu_set_t *cpus);
-
-/* The number of CPUs that ${text} selects. */
-int cpus_selected(const char *text);
 
 /**
  * cpus_stay_on(text, before):

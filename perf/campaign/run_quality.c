@@ -2,31 +2,20 @@
 #include "run_quality.h"
 
 #include <math.h>
-#include <string.h>
 
 #include "monitor/base/clock.h"
 #include "perf/machine/build_info.h"
-#include "perf/base/cpus.h"
 #include "perf/engines/engine.h"
 #include "perf/limits/limits.h"
 #include "perf/machine/machine.h"
 #include "perf/scenario/demand.h"
+#include "perf/scenario/placement.h"
 #include "perf/scenario/trace_rules.h"
 #include "perf/scenario/workload.h"
 #include "perf/worker/throughput.h"
 
 /* Per completed operation. More would reach the 99th percentile. */
 #define UNFINISHED_MAX 0.01
-
-/* The number of CPUs that processes can use if they are pinned to ${list}. */
-static double cpus_of(const char *list, const struct machine *machine)
-{
-	cpu_set_t own;
-	double cpus = machine_cpus(machine);
-	if (strcmp(list, KEYS_ANY_CPU) == 0 || cpus_read(list, &own) != 0)
-		return cpus;
-	return fmin(cpus, CPU_COUNT(&own));
-}
 
 static struct quality_items items_of(const struct factors *factors, const struct run_result *result)
 {
@@ -84,12 +73,15 @@ static struct limits_input limits_input_of(const struct factors *factors,
                                            const struct quality_facts *facts,
                                            const struct run_result *result)
 {
+	const double quota = machine->quota_cpus;
 	return (struct limits_input){
 		.factors = factors,
 		.result = result,
-		.cpus = isnan(facts->cpus) ? NAN : machine_cpus(machine),
+		.cpus = placement_cpus(factors, PLACEMENT_ALL, quota),
+		.worker_and_server_cpus =
+		    placement_cpus(factors, PLACEMENT_WORKERS | PLACEMENT_SERVER, quota),
+		.server_cpus = placement_cpus(factors, PLACEMENT_SERVER, quota),
 		.worker_cpus = facts->cpus,
-		.server_cpus = cpus_of(factors->server_cpu, machine),
 		.steady_rate = is_steady(factors),
 		.backlog_grows = quality_backlog_grows(&facts->items),
 		.misses_rate = facts->rate_achieved_ratio < QUALITY_RATE_MIN,
@@ -128,7 +120,7 @@ void run_quality_judge(const struct factors *factors, const struct provenance *p
 	facts.timer_pair_p50_ns = resources->timer_pair_p50_ns;
 	if (real && factors->workers != WORKERS_JOINED) {
 		facts.workers = (int64_t)workload_workers(factors);
-		facts.cpus = cpus_of(factors->worker_cpus, &machine);
+		facts.cpus = placement_cpus(factors, PLACEMENT_WORKERS, machine.quota_cpus);
 	}
 	if (is_steady(factors)) {
 		facts.drift_change = resources->drift_change;

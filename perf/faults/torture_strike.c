@@ -9,6 +9,7 @@
 
 #include "monitor/base/clock.h"
 #include "sim/process/process_tree.h"
+#include "perf/base/cpus.h"
 #include "perf/run/route.h"
 #include "torture_log.h"
 
@@ -275,7 +276,13 @@ static const enum proxy_order orders[FAULT_KINDS] = {
 static int restart(struct torment *torment)
 {
 	char error[KEYS_SENTENCE_BYTES];
-	if (server_process_restart(torment->run->server, error, sizeof(error)) != 0)
+	const char *cpus = torment->run->factors->server_cpu;
+	cpu_set_t before;
+	if (cpus_stay_on(cpus, &before) != 0)
+		return run_fail(torment->run, "this machine has no CPU %s for the server", cpus);
+	const int failure = server_process_restart(torment->run->server, error, sizeof(error));
+	cpus_go_back(&before);
+	if (failure != 0)
 		return run_fail(torment->run, "%s", error);
 	torment->bouts[server_of(torment)].until_ns = dmonitor_clock_now_ns();
 	/* A script takes a moment to kill its server, and a call in that time is no recovery. */

@@ -18,12 +18,12 @@ static void measure_server(struct meter *meter)
 	const struct run_result *result = meter->result;
 	const struct usage_result *usage = &result->usage;
 	const double run_ns = cpu_span_ns(meter);
-	const double cpus =
-	    meter->engine->traits & ENGINE_ONE_THREAD ? 1 : meter->input->server_cpus;
+	const double threads = meter->engine->traits & ENGINE_ONE_THREAD ? 1 : INFINITY;
+	const double cpus = fmin(threads, meter->input->server_cpus);
 	double busy = usage->server_busy;
 
 	/* CPU time includes spinning, and the busy time includes waits for the disk or a CPU. */
-	if (meter->factors->clock == RUN_CLOCK_REAL && result->server_cpu_ns >= 0 && !isnan(cpus))
+	if (meter->factors->clock == RUN_CLOCK_REAL && result->server_cpu_ns >= 0 && cpus > 0)
 		busy = meter_share(fmin((double)result->server_cpu_ns, usage->server_busy_ns),
 		                   run_ns * cpus);
 	meter->budget->server_busy = meter->loads->of[RESOURCE_SERVER].busy = busy;
@@ -103,15 +103,20 @@ static void measure_cpus(struct meter *meter)
 	struct resource_load *load = &meter->loads->of[RESOURCE_CPU];
 	const double run_ns = cpu_span_ns(meter);
 	const double workers_ns = (double)result->workers_cpu_ns;
-	if (isnan(input->cpus) || workers_ns < 0)
+	if (isnan(input->worker_cpus) || workers_ns < 0)
 		return;
 
 	const double server_ns =
 	    fmax(fmin((double)result->server_cpu_ns, result->usage.server_busy_ns), 0);
 	const double proxy_ns = fmax(result->route.proxy_cpu_ratio, 0) * run_ns;
-	meter->budget->cpu_busy =
-	    fmax(meter_share(workers_ns + server_ns + proxy_ns, run_ns * input->cpus),
-	         meter_share(workers_ns, run_ns * input->worker_cpus));
+
+	/* Idle CPUs on which only the server or the proxy may run do not help the other processes.
+	 */
+	const double of_workers = meter_share(workers_ns, run_ns * input->worker_cpus);
+	const double with_server =
+	    meter_share(workers_ns + server_ns, run_ns * input->worker_and_server_cpus);
+	const double of_all = meter_share(workers_ns + server_ns + proxy_ns, run_ns * input->cpus);
+	meter->budget->cpu_busy = fmax(of_workers, fmax(with_server, of_all));
 
 	const double available_ns = meter->window_ns * input->worker_cpus;
 	load->busy = may_spin(meter) ? meter_share(burnt_ns(meter, false), available_ns)

@@ -8,7 +8,7 @@
 #include <csv.h>
 
 #include "monitor/base/clock.h"
-#include "perf/base/cpus.h"
+#include "perf/scenario/placement.h"
 #include "perf/engines/engine.h"
 #include "monitor/base/sentence.h"
 #include "perf/scenario/demand.h"
@@ -67,7 +67,7 @@ double plan_needed_ns(const struct factors *factors)
 	if (demand_burns_cpu(factors) && factors->workers == WORKERS_FORKED) {
 		const double cpu_ns =
 		    put_ns * (double)factors->producers + get_ns * (double)factors->consumers;
-		work_ns = fmax(work_ns, cpu_ns / cpus_selected(factors->worker_cpus));
+		work_ns = fmax(work_ns, cpu_ns / placement_planned_cpus(factors));
 	}
 	return start_ns + 2 * all * (double)operation_ns(factors) + work_ns;
 }

@@ -14,6 +14,7 @@
 #include "perf/engines/engine.h"
 #include "perf/scenario/demand.h"
 #include "perf/scenario/network.h"
+#include "perf/scenario/placement.h"
 #include "perf/scenario/server_key.h"
 #include "perf/scenario/simulated.h"
 #include "perf/scenario/syntax/setting.h"
@@ -186,7 +187,7 @@ static struct bottleneck bottleneck(const struct factors *run)
 	if (demand_burns_cpu(run) && run->workers == WORKERS_FORKED) {
 		const double shared_ns =
 		    (put_ns * (double)run->producers + get_ns * (double)run->consumers) /
-		    cpus_selected(run->worker_cpus);
+		    placement_planned_cpus(run);
 		if (shared_ns > fmax(network_min_ns(run), fmax(put_ns, get_ns)))
 			return (struct bottleneck){ "work = cpu", shared_ns };
 	}
