@@ -15,6 +15,7 @@
 #include "perf/campaign/run_folder.h"
 #include "perf/results/columns.h"
 #include "perf/cli/verbs.h"
+#include "perf/versions/search_order.h"
 #include "sim/process/temp_dir.h"
 
 static void go_on(int signal_number)
@@ -115,6 +116,15 @@ static void print_version(void)
 
 int main(int argc, char **argv)
 {
+	const int failure = search_order_apply(argc, argv);
+	if (failure != 0) {
+		fprintf(stderr,
+		        "performance_test: cannot restart with the libraries of the engine's path: "
+		        "%s\n",
+		        strerror(failure));
+		return EXIT_CODE_FAILED;
+	}
+
 	descriptors_keep_standard();
 	descriptors_raise();      /* each worker takes one */
 	signal(SIGPIPE, SIG_DFL); /* who has started us may ignore it */

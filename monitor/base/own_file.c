@@ -4,22 +4,43 @@
 #include <errno.h>
 #include <limits.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/auxv.h>
 #include <unistd.h>
 
 #ifndef ENGINEDIR
 #define ENGINEDIR "share/dmonitor/engines"
 #endif
 
+bool own_file_is_run_by_loader(void)
+{
+	return getauxval(AT_BASE) == 0 && program_invocation_name[0] == '/';
+}
+
+const char *own_file_program(void)
+{
+	return own_file_is_run_by_loader() ? program_invocation_name : "/proc/self/exe";
+}
+
+int own_file_folder(char folder[PATH_MAX])
+{
+	memset(folder, 0, PATH_MAX);
+	const bool found = own_file_is_run_by_loader()
+	                       ? realpath(own_file_program(), folder) != NULL
+	                       : readlink(own_file_program(), folder, PATH_MAX - 1) > 0;
+	if (!found)
+		return errno;
+	*strrchr(folder, '/') = '\0';
+	return 0;
+}
+
 /* Look for ${name} in ${places}, seen from the folder of the running program; NULL ends them. */
 static int find(const char *const *places, const char *name, char *path, size_t room_bytes)
 {
-	char own[PATH_MAX] = "";
-	ssize_t length = readlink("/proc/self/exe", own, sizeof(own) - 1);
-	char *slash = length > 0 ? strrchr(own, '/') : NULL;
-	if (slash == NULL)
+	char own[PATH_MAX];
+	if (own_file_folder(own) != 0)
 		return ENOENT;
-	*slash = '\0';
 	for (; *places != NULL; places++) {
 		int needed = snprintf(path, room_bytes, "%s/%s/%s", own, *places, name);
 		if (needed > 0 && (size_t)needed < room_bytes && access(path, R_OK) == 0)

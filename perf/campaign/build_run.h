@@ -14,8 +14,6 @@
 #include "side.h"
 #include "sim/process/temp_dir.h"
 
-#define BUILD_RUN_OWN_PROGRAM "/proc/self/exe"
-
 /* In a run's directory: the list of loaded_code.h. */
 #define BUILD_RUN_CODE_NAME "code"
 

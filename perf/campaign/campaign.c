@@ -17,6 +17,7 @@
 #include "perf/search/search_text.h"
 #include "resume.h"
 #include "run_folder.h"
+#include "monitor/base/own_file.h"
 #include "monitor/base/sentence.h"
 #include "perf/results/pairing.h"
 #include "perf/show/compare.h"
@@ -73,9 +74,9 @@ static int identify_builds(struct campaign *campaign, char error[ERROR_BYTES])
 	struct provenance *own = &campaign->builds[SCHEDULE_OWN],
 	                  *baseline = &campaign->builds[SCHEDULE_BASELINE];
 	provenance_look(NULL, options->server_program, own);
-	const int failure = build_run_find(BUILD_RUN_OWN_PROGRAM, &campaign->program);
+	const int failure = build_run_find(own_file_program(), &campaign->program);
 	if (failure != 0 || options->baseline == NULL)
-		return files_explain(failure, BUILD_RUN_OWN_PROGRAM, error, ERROR_BYTES);
+		return files_explain(failure, own_file_program(), error, ERROR_BYTES);
 
 	*baseline = *own;
 	if (!against_uses_own_build(&options->against))

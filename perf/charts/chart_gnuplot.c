@@ -13,6 +13,7 @@
 
 #include "monitor/base/child.h"
 #include "monitor/base/files.h"
+#include "monitor/base/own_file.h"
 #include "monitor/base/sentence.h"
 
 #define OLDEST_VERSION "5.4"
@@ -27,8 +28,7 @@ int chart_gnuplot_scripts(char *folder, size_t room, char *error, size_t error_r
 {
 	static const char *const places[] = { "../plots", "../share/dmonitor/plots" };
 	const char *named = getenv("DMONITOR_PLOTS");
-	char program[PATH_MAX] = "", *slash;
-	ssize_t length;
+	char program[PATH_MAX];
 
 	if (named && *named) {
 		snprintf(folder, room, "%s", named);
@@ -37,11 +37,8 @@ int chart_gnuplot_scripts(char *folder, size_t room, char *error, size_t error_r
 		snprintf(error, error_room, "cannot read %s/style.gp; check DMONITOR_PLOTS", named);
 		return ENOENT;
 	}
-	length = readlink("/proc/self/exe", program, sizeof(program) - 1);
-	program[length > 0 ? length : 0] = '\0';
-	slash = strrchr(program, '/');
-	if (slash)
-		*slash = '\0';
+	if (own_file_folder(program) != 0)
+		*program = '\0';
 	for (size_t i = 0; i < sizeof(places) / sizeof(*places); i++) {
 		snprintf(folder, room, "%s/%s", program, places[i]);
 		if (has_scripts(folder))

@@ -9,6 +9,7 @@
 
 #include "ignored_options.h"
 #include "monitor/base/files.h"
+#include "monitor/base/own_file.h"
 #include "monitor/base/sentence.h"
 #include "perf/campaign/build_run.h"
 #include "perf/results/manifest_versions.h"
@@ -103,11 +104,11 @@ static int find_old_side(const struct option_parser *parser, const char *path,
                          struct against_arguments *arguments)
 {
 	if (*arguments->tree.revision.commit != '\0') {
-		path = BUILD_RUN_OWN_PROGRAM;
+		path = own_file_program();
 	} else if (fnmatch("*.ini", path, 0) == 0 ||
 	           (access(path, X_OK) != 0 && (errno != ENOENT || strchr(path, '/') == NULL))) {
 		sentence(arguments->file, sizeof(arguments->file), "%s", path);
-		path = BUILD_RUN_OWN_PROGRAM;
+		path = own_file_program();
 	}
 	if (*arguments->file != '\0' && parser->operand_count > 1)
 		return options_refuse(parser, "--against %s needs exactly one new scenario file",

@@ -10,6 +10,7 @@
 #include <zmq.h>
 
 #include "monitor/base/child.h"
+#include "monitor/base/own_file.h"
 #include "monitor/base/sentence.h"
 
 #ifndef BUILD_FLAGS
@@ -87,7 +88,7 @@ void build_info_commit(const char *program, char commit[BUILD_INFO_COMMIT_BYTES]
 	char change[PATH_MAX];
 	commit[0] = '\0';
 	*dirty = false;
-	if (realpath(program != NULL ? program : "/proc/self/exe", folder) == NULL)
+	if (realpath(program != NULL ? program : own_file_program(), folder) == NULL)
 		return;
 	*strrchr(folder, '/') = '\0';
 	const char *ask_top[] = { "git", "-C", folder, "rev-parse", "--show-toplevel", NULL };

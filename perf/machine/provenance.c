@@ -11,9 +11,8 @@
 
 #include "sim/process/server_process.h"
 #include "machine.h"
+#include "monitor/base/own_file.h"
 #include "monitor/base/sentence.h"
-
-#define OWN_PROGRAM "/proc/self/exe"
 
 /* Whether a program calls a sanitizer's run time. The names are put together here, so that this
  * program does not hold them itself. */
@@ -56,8 +55,8 @@ void provenance_look(const char *harness, const char *server, struct provenance 
 	char path[PATH_MAX];
 	uint64_t digest = DIGEST_START;
 	*provenance = (struct provenance){ .build_id = "" };
-	bool known =
-	    read_program(harness != NULL ? harness : OWN_PROGRAM, &digest, &provenance->sanitized);
+	bool known = read_program(harness != NULL ? harness : own_file_program(), &digest,
+	                          &provenance->sanitized);
 	if (server_process_find(server, path, sizeof(path)) == 0)
 		known &= read_program(path, &digest, &provenance->sanitized);
 	if (known)

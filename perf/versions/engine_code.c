@@ -89,10 +89,9 @@ int engine_code_prepare(const struct matrix *matrix, bool resumes, char error[SU
 
 int engine_code_variables(const struct declaration *engine, char *variables[ENGINE_CODE_VARIABLES])
 {
-	static const char *const names[ENGINE_CODE_VARIABLES] = {
-		"PATH", "PYTHONPATH", "LD_LIBRARY_PATH",
-		"DMONITOR_ENGINE_PATH" /* for external.py */
-	};
+	static const char *const names[ENGINE_CODE_VARIABLES] = { "PATH", "PYTHONPATH",
+		                                                  "LD_LIBRARY_PATH",
+		                                                  ENGINE_CODE_PATH_VARIABLE };
 	for (size_t i = 0; i < ENGINE_CODE_VARIABLES; i++) {
 		const char *rest = getenv(names[i]);
 		if (rest == NULL)

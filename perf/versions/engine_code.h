@@ -14,6 +14,9 @@ int engine_code_build(const struct declaration *engine, char error[SUITE_ERROR_B
  * message in ${error}. */
 int engine_code_prepare(const struct matrix *matrix, bool resumes, char error[SUITE_ERROR_BYTES]);
 
+/* The directories of `path` alone, for external.py and search_order.h. */
+#define ENGINE_CODE_PATH_VARIABLE "DMONITOR_ENGINE_PATH"
+
 enum { ENGINE_CODE_VARIABLES = 4 };
 
 /* Fill ${variables} with the environment variables, as NAME=VALUE, that put the `path` of ${engine}

@@ -17,6 +17,7 @@
 #include "monitor/base/child.h"
 #include "monitor/base/clock.h"
 #include "monitor/base/descriptors.h"
+#include "monitor/base/own_file.h"
 #include "monitor/base/sentence.h"
 #include "interrupt.h"
 #include "temp_dir.h"
@@ -50,20 +51,6 @@ struct server_process {
 static const int64_t start_timeout_ns = 5 * DMONITOR_NS_PER_S;
 static const int64_t stop_timeout_ns = 2 * DMONITOR_NS_PER_S;
 
-/* The folder of the running program, without a slash at its end. */
-static int temp_dir(char *folder, size_t room_bytes)
-{
-	const ssize_t length = readlink("/proc/self/exe", folder, room_bytes - 1);
-
-	if (length <= 0)
-		return errno;
-	if ((size_t)length == room_bytes - 1)
-		return ENAMETOOLONG;
-	folder[length] = '\0';
-	*strrchr(folder, '/') = '\0';
-	return 0;
-}
-
 /* Put the path together; whether a program is there. */
 static int try_path(const char *folder, const char *name, char *path, size_t room_bytes)
 {
@@ -76,12 +63,12 @@ static int try_path(const char *folder, const char *name, char *path, size_t roo
 
 int server_process_find(const char *program, char *path, size_t room_bytes)
 {
-	char folder[4096];
+	char folder[PATH_MAX];
 	int error;
 
 	if (program != NULL)
 		return try_path("", program, path, room_bytes);
-	if ((error = temp_dir(folder, sizeof(folder))) != 0)
+	if ((error = own_file_folder(folder)) != 0)
 		return error;
 	if ((error = try_path(folder, "/" SERVER_NAME, path, room_bytes)) == ENOENT &&
 	    (error = try_path(folder, "/../" SERVER_NAME, path, room_bytes)) == ENOENT &&

@@ -5,7 +5,7 @@ from pathlib import Path
 from checking import folder, in_folder
 from repositories import (C_ENGINE, C_ENGINE_BUILD, C_LIBRARY_BUILD, INSTALLED, PROGRAM_ENGINE, PYTHON_ENGINE, REPOSITORY,
                           c_library, put, python_library, run, scenario, shell)
-from runner import main, same
+from runner import BUILD, ROOT, Skip, main, same
 from stored_runs import read
 
 LATEST = f"{folder}/results/latest"
@@ -44,6 +44,38 @@ def test_an_ordinary_run_builds_its_engine():
     same((REPOSITORY / "bench/count").read_text(), "\n")
     (REPOSITORY / "bench/mine.so").unlink()
     assert "PASS" in run(f"{LATEST}/resolved.ini")
+
+
+def link_with_unpacked_libraries():
+    """Link the harness as a build without root does. It needs libdirect, which needs libindirect. Returns the program."""
+    build = Path(folder, "build")
+    put({"run": Path(ROOT, ".ci/run-unpacked").read_text(), "root/usr/lib/empty.c": ""}, build / "deps")
+    (build / "deps/run").chmod(0o755)
+    shell("for name in indirect quick; do cc -shared -o lib$name.so empty.c; done; "
+          "cc -shared -o libdirect.so empty.c -L. -Wl,--no-as-needed -lindirect", build / "deps/root/usr/lib")
+    built = Path(BUILD).absolute()
+    inputs = [built / "obj/perf/performance_test.o", *built.glob("*.a")]
+    (build / "obj/perf").mkdir(parents=True)
+    for path in *inputs, built / "engines", built / "monitor_server", *built.glob("deps/root/usr/lib/*-linux-*"):
+        (build / path.relative_to(built)).symlink_to(path)
+    (build / "external.py").symlink_to(f"{ROOT}/perf/engines/servers/external.py")
+    unchanged = " ".join(f"-o {build / path.relative_to(built)}" for path in inputs)
+    shell(f"make -s B={build} {unchanged} PYTHON_LDFLAGS='-Wl,--no-as-needed -ldirect' {build}/performance_test", ROOT)
+    return build / "performance_test"
+
+
+def test_a_path_precedes_unpacked_libraries():
+    if b"__asan_init" in Path(BUILD, "performance_test").read_bytes():
+        raise Skip("the harness is linked again without a sanitizer")
+    harness = link_with_unpacked_libraries()
+    put({"src/quick.c": c_library(10), "src/own.c": "void own(void) {}", "bench/engine.c": C_ENGINE,
+         "bench/mine.py": PYTHON_ENGINE,
+         "src/quicklock.py": "import ctypes\nacquire = ctypes.CDLL('libquick.so').quick_acquire\nctypes.CDLL(None).own"})
+    shell(f"{C_LIBRARY_BUILD} && {C_ENGINE_BUILD} && cc -shared -o ../src/libindirect.so ../src/own.c", REPOSITORY / "bench")
+    for file in "mine.so", "mine.py":
+        put({"bench/mine.ini": scenario(f"file = {file}", "path = ../src")})
+        shell(f"{harness} run --no-plots -o {folder}/results --repetitions 1 bench/mine.ini")
+        same([row["status"] for row in read(LATEST)], ["ok"], file)
 
 
 def test_two_engines_of_a_suite_have_their_own_paths():
