@@ -24,6 +24,7 @@
 #include "perf/results/report.h"
 #include "monitor/base/sentence.h"
 #include "perf/scenario/profile.h"
+#include "perf/scenario/syntax/expand.h"
 #include "perf/scenario/syntax/suite_trace.h"
 #include "perf/scenario/trace_rules.h"
 #include "perf/scenario/traits.h"
@@ -124,7 +125,7 @@ void build_run_print(const char *suite, const struct point *point, const struct 
 		keys_load(&keys[i], &given, &value);
 		keys_print(&keys[i], &value, text);
 		if (is_worth_saying(&keys[i], &value, &point->factors, &said))
-			fprintf(out, "%s = %s\n", keys[i].name, profile_text(text));
+			expand_print_key(keys[i].name, profile_text(text), out);
 	}
 }
 

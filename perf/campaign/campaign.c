@@ -11,6 +11,7 @@
 #include "monitor/base/files.h"
 #include "sim/process/interrupt.h"
 #include "perf/scenario/matrix/plan.h"
+#include "perf/scenario/syntax/expand.h"
 #include "perf/scenario/syntax/suite_trace.h"
 #include "perf/machine/machine.h"
 #include "perf/machine/provenance.h"
@@ -39,11 +40,11 @@ static char *resolve(const struct suite *suite)
 	if (out == NULL)
 		return NULL;
 	/* The file's name has its own paragraph, so that it is never taken for a question. */
-	if (!suite_opens_with_question(suite))
-		fprintf(out,
-		        "; Run this file to repeat the suite.\n;\n"
-		        "; It is %s with every default and variable filled in.\n\n",
-		        suite->file);
+	if (!suite_opens_with_question(suite)) {
+		fputs("; Run this file to repeat the suite.\n;\n; It is ", out);
+		expand_print(suite->file, out);
+		fputs(" with every default and variable filled in.\n\n", out);
+	}
 	suite_print(suite, out);
 	bool good = !ferror(out);
 	if (fclose(out) == 0 && good)

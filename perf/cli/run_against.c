@@ -11,6 +11,7 @@
 #include "monitor/base/files.h"
 #include "monitor/base/own_file.h"
 #include "monitor/base/sentence.h"
+#include "monitor/base/shell_quote.h"
 #include "perf/campaign/build_run.h"
 #include "perf/results/manifest_versions.h"
 #include "sim/distribution.h"
@@ -113,13 +114,14 @@ static int find_old_side(const struct option_parser *parser, const char *path,
 	if (*arguments->file != '\0' && parser->operand_count > 1)
 		return options_refuse(parser, "--against %s needs exactly one new scenario file",
 		                      arguments->file);
+	char word[SHELL_QUOTE_BYTES(PATH_MAX)];
 	const int failure = build_run_find(path, &arguments->program);
 	if (failure == ENOENT && access(path, F_OK) == 0)
 		return options_refuse(parser,
 		                      "--against: the directory %s has no performance_test; name a "
 		                      "build directory, or two scenario files: --against OLD.ini "
 		                      "NEW.ini. For a git revision of that name, write %s^0",
-		                      path, path);
+		                      path, dmonitor_shell_quote(path, word, sizeof(word)));
 	if (failure != 0)
 		return options_refuse(parser,
 		                      "--against: cannot find a performance_test at %s (%s); name "

@@ -30,6 +30,7 @@
 #include "perf/results/prospects.h"
 #include "perf/results/report.h"
 #include "perf/results/suite_file.h"
+#include "monitor/base/shell_quote.h"
 #include "monitor/base/standard_output.h"
 #include "perf/engines/external/declared.h"
 #include "perf/statistics/statistics.h"
@@ -411,11 +412,13 @@ static int read_arguments(int argc, char **argv, const struct option_row *rows,
 		return read_resumed(argv[0], arguments);
 	if (arguments->file_count > 0)
 		return -1;
+	char word[SHELL_QUOTE_BYTES(PATH_MAX)];
 	if (arguments->against.path != NULL)
-		return options_refuse(&parser,
-		                      "--against names only the old version; add the scenario file "
-		                      "of the new one: --against %s FILE",
-		                      arguments->against.path);
+		return options_refuse(
+		    &parser,
+		    "--against names only the old version; add the scenario file "
+		    "of the new one: --against %s FILE",
+		    dmonitor_shell_quote(arguments->against.path, word, sizeof(word)));
 	fprintf(stderr, "%s: no scenario file given; try the name original\n", argv[0]);
 	list_shipped();
 	return EXIT_CODE_USAGE;
